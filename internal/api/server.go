@@ -45,14 +45,13 @@ type server struct{ Daemon }
 func NewHandler(d Daemon) http.Handler {
 	s := &server{d}
 	mux := http.NewServeMux()
-	handle := func(pattern string, h http.HandlerFunc) { mux.HandleFunc(pattern, s.settled(h)) }
-	mux.HandleFunc("GET /v1/status", s.status) // it tells of a daemon without a state, too
-	handle("GET /v1/events", s.events)
-	handle("GET /v1/state", s.state)
-	handle("GET /v1/situation", s.situation)
-	handle("GET /v1/config", s.config)
-	handle("POST /v1/plan", s.plan)
-	handle("POST /v1/request", s.request)
+	for _, route := range routes() {
+		h := func(w http.ResponseWriter, r *http.Request) { route.serve(s, w, r) }
+		if !route.early {
+			h = s.settled(h)
+		}
+		mux.HandleFunc(route.pattern, h)
+	}
 	return mux
 }
 
