@@ -60,6 +60,7 @@ func newLabUp(o *labOptions) *cobra.Command {
   ha lab up --name big --nodes 5 --links 3 --detection fast
   ha lab up --watchdog               no fence device: hosts that are cut off reset themselves
   ha lab up --witness                a pair, and host3 that only votes
+  ha lab up --systemd                hosts that systemd runs: units, packages, reboot
   ha lab up --bare                   hosts without a cluster`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -109,6 +110,7 @@ func newLabUp(o *labOptions) *cobra.Command {
 	setUpFlags(cmd, &spec)
 	cmd.Flags().IntVar(&spec.Links, "links", 2, "how many links between them")
 	cmd.Flags().StringVar(&detection, "detection", detection, "failure detection: extreme, fast, normal or patient")
+	cmd.Flags().BoolVar(&spec.Systemd, "systemd", false, "systemd is process 1 of each host (needs root)")
 	cmd.Flags().BoolVar(&bare, "bare", false, "only the hosts, no cluster")
 	return cmd
 }

@@ -22,7 +22,7 @@ const formTimeout = 30 * time.Second
 // the first, join on the others, and apply BaseConfig.
 func (l *Lab) Form(ctx context.Context, detection string) error {
 	first := NodeName(1)
-	printed, err := l.ha(ctx, first, append([]string{"init", "--name", l.Spec.Name, "--detection", detection, "--daemon"}, l.linkFlags(1)...)...)
+	printed, err := l.ha(ctx, first, append([]string{"init", "--name", l.Spec.Name, "--detection", detection}, l.nodeFlags(1)...)...)
 	if err != nil {
 		return fmt.Errorf("make a cluster: %w", err)
 	}
@@ -37,7 +37,7 @@ func (l *Lab) Form(ctx context.Context, detection string) error {
 		if join == nil {
 			return fmt.Errorf("no join command in what ha printed: %q", printed)
 		}
-		args := append([]string{"join", join[1], "--token", join[2], "--daemon"}, l.linkFlags(n)...)
+		args := append([]string{"join", join[1], "--token", join[2]}, l.nodeFlags(n)...)
 		if _, err := l.ha(ctx, NodeName(n), args...); err != nil {
 			return fmt.Errorf("join: %w", err)
 		}
@@ -53,8 +53,12 @@ var joinCommand = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`ha join (\S+) --token (\S+)`)
 })
 
-func (l *Lab) linkFlags(n int) []string {
+// nodeFlags are those of init and join for node n.
+func (l *Lab) nodeFlags(n int) []string {
 	var flags []string
+	if !l.Spec.Systemd {
+		flags = append(flags, "--daemon")
+	}
 	for link := 1; link <= l.Spec.Links; link++ {
 		flags = append(flags, "--link", Address(n, link).String())
 	}

@@ -200,7 +200,7 @@ func (h *host) bringUp(m *machine) error {
 	}
 	spec := initSpec{
 		hostID: h.hostID, Dir: string(h.dir), Binary: h.lab.dir.binary(), Power: h.lab.dir.power(), Shared: h.lab.dir.shared(), BootID: m.bootID,
-		Everyone: h.lab.spec.hosts(), Unprivileged: h.lab.unprivileged, Cgroup: h.lab.cgroup != "",
+		Everyone: h.lab.spec.hosts(), Unprivileged: h.lab.unprivileged, Cgroup: h.lab.cgroup != "", Systemd: h.hasSystemd(),
 	}
 	text, err := json.Marshal(spec)
 	if err != nil {
@@ -382,7 +382,7 @@ func (h *host) pause() error {
 	if err := h.applyCables(); err != nil {
 		return err
 	}
-	return h.running.tell("stop")
+	return errors.Join(h.signalSystemd(unix.SIGSTOP), h.running.tell("stop"))
 }
 
 func (h *host) resume() error {
@@ -398,7 +398,7 @@ func (h *host) resume() error {
 	if err := h.applyCables(); err != nil {
 		return err
 	}
-	return h.running.tell("continue")
+	return errors.Join(h.signalSystemd(unix.SIGCONT), h.running.tell("continue"))
 }
 
 // rewire changes the cables of a link, or of all if link is 0.

@@ -40,6 +40,7 @@ type initSpec struct {
 	Everyone     []hostID `json:"everyone"`
 	Unprivileged bool     `json:"unprivileged"`
 	Cgroup       bool     `json:"cgroup"`
+	Systemd      bool     `json:"systemd"`
 }
 
 // initMain is process 1 of a host: it mounts the host's root, starts the daemon,
@@ -70,11 +71,21 @@ func initMain(args []string) int {
 		os.Setenv(name, value)
 	}
 	fmt.Fprintln(control, "ok")
+	if !spec.Systemd {
+		return serveHost(spec.Name, control, listener)
+	}
+	if _, err := orders.ReadString('\n'); err == nil { // "go": the links are there
+		fmt.Fprintln(control, becomeSystemd(spec.Name))
+	}
+	return 1
+}
 
-	host := &initProcess{name: spec.Name, children: map[int]chan syscall.WaitStatus{}}
+// serveHost runs commands, and obeys the supervisor until that is gone.
+func serveHost(name string, control, listener *os.File) int {
+	host := &initProcess{name: name, children: map[int]chan syscall.WaitStatus{}}
 	go host.reap()
 	go host.serveCommands(listener)
-	orders = bufio.NewReader(control)
+	orders := bufio.NewReader(control)
 	for {
 		line, err := orders.ReadString('\n')
 		if err != nil {
@@ -215,14 +226,14 @@ func awaitStopped() error {
 }
 
 // runningThread returns the directory in /proc of a thread, other than those of
-// process 1, that is not stopped; "" if there is none.
+// this process, that is not stopped; "" if there is none.
 func runningThread() (string, error) {
 	threads, err := filepath.Glob("/proc/[0-9]*/task/[0-9]*")
 	if err != nil {
 		return "", err
 	}
 	for _, thread := range threads {
-		if strings.HasPrefix(thread, "/proc/1/") {
+		if strings.HasPrefix(thread, fmt.Sprintf("/proc/%d/", os.Getpid())) {
 			continue
 		}
 		text, err := os.ReadFile(thread + "/stat")

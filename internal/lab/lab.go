@@ -41,6 +41,7 @@ const clientNumber = 254
 const (
 	faceSupervisor   = "ha-lab-power"
 	faceInit         = "ha-lab-init"
+	faceConsole      = "ha-lab-console"
 	faceFence        = "fence_lab"
 	faceProbe        = "ha-lab-probe"
 	faceServer       = "ha-lab-server"
@@ -58,6 +59,7 @@ func Faces() map[string]func(args []string) int {
 	return map[string]func([]string) int{
 		faceSupervisor:   superviseMain,
 		faceInit:         initMain,
+		faceConsole:      consoleMain,
 		faceFence:        fenceMain,
 		faceProbe:        probeMain,
 		faceServer:       serverMain,
@@ -77,6 +79,8 @@ type Spec struct {
 	Links int    `json:"links"`
 	// Watchdog: what a cluster made here relies on instead of a fence device.
 	Watchdog bool `json:"watchdog,omitempty"`
+	// Systemd: it is process 1 of each node, and runs the daemon.
+	Systemd bool `json:"systemd,omitempty"`
 	// Witness: the last node of a cluster made here votes and runs nothing.
 	Witness bool `json:"witness,omitempty"`
 	// Temporary: it ends with the process that made it, however that ends, and
@@ -101,6 +105,8 @@ func (s Spec) Validate() error {
 		return fmt.Errorf("%d nodes with watchdogs alone: they need a majority that outlives one node, so three or more; of two, fencing is the vote", s.Nodes)
 	case s.Witness && s.Nodes < 3:
 		return fmt.Errorf("%d nodes, one of them a witness: it decides between two others, so there must be three or more", s.Nodes)
+	case s.Systemd:
+		return CheckSystemd()
 	}
 	return nil
 }

@@ -278,9 +278,16 @@ func (m *mounter) install(spec initSpec, dir hostDirectory) {
 		m.replace("/etc/hostname", spec.Name+"\n")
 		m.replace("/etc/machine-id", id+"\n")
 		m.replace("/etc/hosts", hosts)
+		if spec.Systemd {
+			m.installSystemd(spec)
+		}
 		m.write(done, "", 0o644)
 	}
-	m.bind(spec.Binary, "/usr/sbin/ha")
+	if spec.Systemd {
+		m.detachDisks(dir)
+	} else {
+		m.bind(spec.Binary, "/usr/sbin/ha")
+	}
 }
 
 // replace writes a file of the host in place of the machine's, which may be a
@@ -304,13 +311,7 @@ func (m *mounter) link(path, target string) {
 func (m *mounter) hideClusterTools() {
 	for _, dir := range []string{"/usr/bin", "/usr/sbin"} {
 		for _, pattern := range clusterTools {
-			found, err := filepath.Glob(filepath.Join(dir, pattern))
-			m.do("look for cluster tools", err)
-			for _, path := range found {
-				if m.err == nil {
-					m.do("hide a cluster tool", os.Remove(path))
-				}
-			}
+			m.removeMatching(filepath.Join(dir, pattern))
 		}
 	}
 }
