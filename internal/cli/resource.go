@@ -33,7 +33,8 @@ func newMove() *cobra.Command {
 		Use:   "move RESOURCE [NODE]",
 		Short: "Move a resource to a node or away from where it is",
 		Long: "Move a resource to a node, or without NODE away from where it is. It stays there, whatever other node is preferred, until it has to\n" +
-			"leave (its node is lost, drained or stopped, or it fails there) or 'ha resource clear' frees it. No constraint is left behind.",
+			"leave (its node is lost, drained or stopped, or it fails there) or 'ha resource clear' frees it. No constraint is left behind.\n\n" +
+			"Of a promotable clone the promoted role moves, and only to an instance that its agent finds fit.",
 		Example: `  ha resource move site beta
   ha resource move site`,
 		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: completeMove,
@@ -46,7 +47,8 @@ func newMove() *cobra.Command {
 			return err
 		}
 		move := cluster.Move{Resource: r.ID, Begun: time.Now().UTC()}
-		from := runsOn(r)
+		where := placeToMove(r)
+		from := where(r)
 		if len(args) == 2 {
 			if err := knownNode(cmd.Context(), args[1]); err != nil {
 				return err
@@ -74,14 +76,14 @@ func newMove() *cobra.Command {
 			return nil
 		}
 		moved := func(r *api.Resource) bool {
-			to := runsOn(r)
-			return well(r) && (move.Node == "" || slices.Contains(to, move.Node)) && !slices.Contains(to, move.Away)
+			to := where(r)
+			return well(r) && len(to) > 0 && (move.Node == "" || slices.Contains(to, move.Node)) && !slices.Contains(to, move.Away)
 		}
 		last, now, err := settle(cmd.Context(), *wait, r.ID, moved)
 		if err != nil || now == nil {
 			return fmt.Errorf("move %s: %w", r.ID, cmp.Or(err, errRemoved))
 		}
-		took, to, troubles := time.Since(begin), runsOn(now), d.read(cmd.Context())
+		took, to, troubles := time.Since(begin), where(now), d.read(cmd.Context())
 		if !moved(now) && len(troubles) == 0 {
 			troubles = known(last, now)
 		}

@@ -30,7 +30,10 @@ func (m Move) Next(s *State) *Move {
 	if r == nil {
 		return nil
 	}
-	on := s.activeOn(r)
+	on := s.nodesWhere(r, (*ResourceHistory).promoted) // of a promotable clone the primary moves
+	if len(on) == 0 {
+		on = s.nodesWhere(r, (*ResourceHistory).Active)
+	}
 	switch {
 	case m.Stays():
 		if len(on) == 0 || slices.Contains(on, m.Node) { // who is stopped comes back to the same place
@@ -47,12 +50,12 @@ func (m Move) Next(s *State) *Move {
 	return &m
 }
 
-// activeOn lists the nodes where a resource, or any part of it, is active.
-func (s *State) activeOn(r *Resource) []string {
+// nodesWhere lists the nodes where something is true of a resource, or of any part of it.
+func (s *State) nodesWhere(r *Resource, is func(*ResourceHistory) bool) []string {
 	var out []string
 	for i := range s.Members {
 		m := &s.Members[i]
-		if slices.ContainsFunc(m.History, func(h ResourceHistory) bool { return h.Active() && r.find(ConfiguredID(h.ID)) != nil }) {
+		if slices.ContainsFunc(m.History, func(h ResourceHistory) bool { return is(&h) && r.find(ConfiguredID(h.ID)) != nil }) {
 			out = append(out, m.Name)
 		}
 	}
