@@ -251,7 +251,11 @@ func (r *Runner) end(op event.Operation, started time.Time, result event.Result)
 		return
 	}
 	result.ID, result.Started, result.Duration = op.ID, started, time.Since(started)
-	r.o.Log.Debug("operation ended", "resource", op.Name, "action", op.Action, "code", result.Code, "status", result.Status, "took", result.Duration)
+	level := slog.LevelInfo
+	if op.Action == "monitor" { // they would drown all else
+		level = slog.LevelDebug
+	}
+	r.o.Log.Log(context.Background(), level, "operation ended", "resource", op.Name, "action", op.Action, "code", result.Code, "status", result.Status, "took", result.Duration)
 	r.noteResult(op, result)
 	if (op.Action == "start" || op.Action == "reload-agent") && result.Status == cluster.StatusDone && result.Code == cluster.CodeOK {
 		result.ForceRestart, result.RestartDigest = r.restarts(op)

@@ -27,7 +27,8 @@ const maxLines = 800
 // test: whoever adds one decides here where it stands.
 var mayImport = map[string][]string{
 	"architecture": {},
-	"settings":     {}, // what can be set, and what it means: below the data that carries it
+	"acceptance":   {"lab"}, // tests the recipes on a lab's hosts
+	"settings":     {},      // what can be set, and what it means: below the data that carries it
 	"cluster":      {"settings"},
 	"recordedtest": {}, // finds what conformance tests compare with
 	"config":       {"cluster", "settings"},
