@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
@@ -61,10 +62,20 @@ func newLabUp(o *labOptions) *cobra.Command {
   ha lab up --watchdog               no fence device: hosts that are cut off reset themselves
   ha lab up --witness                a pair, and host3 that only votes
   ha lab up --systemd                hosts that systemd runs: units, packages, reboot
+  ha lab up --kernel --nodes 2       each boots a kernel of its own: DRBD, NFS, softdog
   ha lab up --bare                   hosts without a cluster`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			spec.Name = o.name
+			if spec.Kernel != "" {
+				var err error
+				if spec.Kernel, err = filepath.Abs(spec.Kernel); err != nil {
+					return err
+				}
+				if !cmd.Flag("detection").Changed {
+					detection = "patient" // Such hosts stand still for seconds on a busy machine.
+				}
+			}
 			if err := checkLab(spec, detection); err != nil {
 				return err
 			}
@@ -75,6 +86,9 @@ func newLabUp(o *labOptions) *cobra.Command {
 			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 			defer stop()
 			begun := time.Now()
+			if spec.Kernel != "" && !o.json {
+				fmt.Fprintf(cmd.ErrOrStderr(), "the hosts boot the kernel in %s ...\n", spec.Kernel)
+			}
 			l, err := lab.Up(ctx, spec, binary)
 			if err != nil {
 				return err
@@ -108,6 +122,9 @@ func newLabUp(o *labOptions) *cobra.Command {
 		},
 	}
 	setUpFlags(cmd, &spec)
+	cmd.Flags().StringVar(&spec.Kernel, "kernel", "", "each host boots User-Mode Linux from this `directory`; detection is then patient by default")
+	cmd.Flag("kernel").NoOptDefVal = lab.DefaultKernel
+	cmd.Flags().BoolVar(&spec.KernelClient, "kernel-client", false, "the client boots that kernel too, and can mount NFS")
 	cmd.Flags().IntVar(&spec.Links, "links", 2, "how many links between them")
 	cmd.Flags().StringVar(&detection, "detection", detection, "failure detection: extreme, fast, normal or patient")
 	cmd.Flags().BoolVar(&spec.Systemd, "systemd", false, "systemd is process 1 of each host (needs root)")

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"time"
@@ -32,7 +33,12 @@ func (l *Lab) Status() (*Status, error) {
 func (l *Lab) Crash(host string) error { return l.order(request{Op: opPowerOff, Host: host}) }
 
 // Start powers a host on and returns when it takes commands.
-func (l *Lab) Start(host string) error { return l.order(request{Op: opPowerOn, Host: host}) }
+func (l *Lab) Start(host string) error {
+	if err := l.order(request{Op: opPowerOn, Host: host}); err != nil {
+		return err
+	}
+	return l.awaitKernels(context.Background(), host)
+}
 
 // Pause silences a host's network and stops all of its processes.
 func (l *Lab) Pause(host string) error { return l.order(request{Op: opPause, Host: host}) }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -92,11 +91,15 @@ func (l *Lab) BaseConfig(detection string) string {
 		witness = fmt.Sprintf("\nnode %q { witness = true }\n", NodeName(l.Spec.Nodes))
 	}
 	if l.Spec.Watchdog {
+		timeout := WatchdogTimeout
+		if l.Spec.Kernel != "" {
+			timeout = softdogTimeout
+		}
 		return fmt.Sprintf(`cluster %q {
   detection = %q
   watchdog  = { device = %q, timeout = %q }
 }
-%s`, l.Spec.Name, detection, hostWatchdog, WatchdogTimeout, witness)
+%s`, l.Spec.Name, detection, hostWatchdog, timeout, witness)
 	}
 	var hosts []string
 	for _, node := range l.Nodes() {
@@ -118,10 +121,10 @@ func (l *Lab) Apply(ctx context.Context, text string) error {
 	const path = "/tmp/cluster.hcl"
 	var errs []error
 	for _, node := range l.Nodes() { // the first that answers
-		if err := os.WriteFile(l.HostDir(node, "tmp", "cluster.hcl"), []byte(text), 0o644); err != nil {
-			return fmt.Errorf("write the configuration: %w", err)
+		err := l.WriteFile(ctx, node, path, text)
+		if err == nil {
+			_, err = l.ha(ctx, node, "apply", "--yes", "--allow-removal", path)
 		}
-		_, err := l.ha(ctx, node, "apply", "--yes", "--allow-removal", path)
 		if err == nil {
 			return nil
 		}

@@ -251,6 +251,23 @@ func (l *Lab) output(ctx context.Context, c Command) (stdout, stderr string, err
 	return texts[0], texts[1], err
 }
 
+// WriteFile writes a file on a host.
+func (l *Lab) WriteFile(ctx context.Context, host, path, text string) error {
+	r, w, err := os.Pipe()
+	if err != nil {
+		return err
+	}
+	defer r.Close()
+	go func() {
+		defer w.Close()
+		_, _ = w.WriteString(text) // It fails only if the command does.
+	}()
+	if _, said, err := l.output(ctx, Command{Host: host, Args: []string{"sh", "-c", `cat >"$0"`, path}, Stdin: r}); err != nil {
+		return fmt.Errorf("write %s: %s%w", path, said, err)
+	}
+	return nil
+}
+
 // maxOutput bounds what Output keeps of a stream, in bytes.
 const maxOutput = 64 << 20
 
@@ -277,7 +294,7 @@ func (l *Lab) Interact(ctx context.Context, host string, args []string) error {
 	defer term.Restore(int(os.Stdin.Fd()), old)
 	resize := func() {
 		if size, err := unix.IoctlGetWinsize(int(os.Stdin.Fd()), unix.TIOCGWINSZ); err == nil {
-			_ = unix.IoctlSetWinsize(int(master.Fd()), unix.TIOCSWINSZ, size) // a wrong size only looks odd
+			resizeTerminal(master, size)
 		}
 	}
 	resize()

@@ -36,6 +36,7 @@ type initSpec struct {
 	Binary       string   `json:"binary"` // the lab's copy of ha
 	Power        string   `json:"power"`  // directory of the power socket
 	Shared       string   `json:"shared"` // directory that all hosts see as SharedDisk
+	Kernel       string   `json:"kernel"` // directory of its own kernel, if it has one
 	BootID       string   `json:"boot_id"`
 	Everyone     []hostID `json:"everyone"`
 	Unprivileged bool     `json:"unprivileged"`
@@ -72,7 +73,7 @@ func initMain(args []string) int {
 	}
 	fmt.Fprintln(control, "ok")
 	if !spec.Systemd {
-		return serveHost(spec.Name, control, listener)
+		return serveHost(spec, control, listener)
 	}
 	if _, err := orders.ReadString('\n'); err == nil { // "go": the links are there
 		fmt.Fprintln(control, becomeSystemd(spec.Name))
@@ -81,8 +82,8 @@ func initMain(args []string) int {
 }
 
 // serveHost runs commands, and obeys the supervisor until that is gone.
-func serveHost(name string, control, listener *os.File) int {
-	host := &initProcess{name: name, children: map[int]chan syscall.WaitStatus{}}
+func serveHost(spec initSpec, control, listener *os.File) int {
+	host := &initProcess{name: spec.Name, chassis: spec.Kernel != "", children: map[int]chan syscall.WaitStatus{}}
 	go host.reap()
 	go host.serveCommands(listener)
 	orders := bufio.NewReader(control)
@@ -93,7 +94,11 @@ func serveHost(name string, control, listener *os.File) int {
 		}
 		switch line {
 		case "go\n":
-			err = host.startDaemon()
+			if host.chassis {
+				err = host.startKernel(spec.hostID)
+			} else {
+				err = host.startDaemon()
+			}
 		case "stop\n":
 			err = host.stopAll()
 		case "continue\n":
@@ -111,7 +116,8 @@ func serveHost(name string, control, listener *os.File) int {
 
 // initProcess is the state of a host's process 1.
 type initProcess struct {
-	name string
+	name    string
+	chassis bool // commands are meant for the kernel that it runs
 
 	mu       sync.Mutex // held over fork, so that the reaper knows every child
 	children map[int]chan syscall.WaitStatus
@@ -289,6 +295,9 @@ func (p *initProcess) serveCommand(conn *net.UnixConn) {
 	if err != nil {
 		sendMessage(conn, commandResult{Error: err.Error()})
 		return
+	}
+	if p.chassis {
+		r = standIn(r)
 	}
 	pid, ended, err := p.start(r, files)
 	for _, fd := range files {

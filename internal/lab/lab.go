@@ -51,6 +51,8 @@ const (
 	faceAddressWatch = "ha-lab-address"
 	faceHypervisor   = "ha-lab-hypervisor"
 	faceGuest        = "ha-lab-guest"
+	faceKernelInit   = "ha-lab-boot"
+	faceStandIn      = "ha-lab-stand-in"
 )
 
 // Faces maps the names (argv[0]) under which the binary does the lab's inner
@@ -69,6 +71,8 @@ func Faces() map[string]func(args []string) int {
 		faceAddressWatch: addressWatchMain,
 		faceHypervisor:   hypervisorMain,
 		faceGuest:        guestMain,
+		faceKernelInit:   kernelInitMain,
+		faceStandIn:      standInMain,
 	}
 }
 
@@ -77,6 +81,10 @@ type Spec struct {
 	Name  string `json:"name"`
 	Nodes int    `json:"nodes"`
 	Links int    `json:"links"`
+	// Kernel is the directory of the kernel that each node boots; "": they share the machine's.
+	Kernel string `json:"kernel,omitempty"`
+	// KernelClient: the client boots that kernel, too.
+	KernelClient bool `json:"kernel_client,omitempty"`
 	// Watchdog: what a cluster made here relies on instead of a fence device.
 	Watchdog bool `json:"watchdog,omitempty"`
 	// Systemd: it is process 1 of each node, and runs the daemon.
@@ -105,8 +113,14 @@ func (s Spec) Validate() error {
 		return fmt.Errorf("%d nodes with watchdogs alone: they need a majority that outlives one node, so three or more; of two, fencing is the vote", s.Nodes)
 	case s.Witness && s.Nodes < 3:
 		return fmt.Errorf("%d nodes, one of them a witness: it decides between two others, so there must be three or more", s.Nodes)
+	case s.Systemd && s.Kernel != "":
+		return errors.New("hosts with a kernel of their own run no systemd: use --kernel or --systemd")
+	case s.KernelClient && s.Kernel == "":
+		return errors.New("--kernel-client needs --kernel")
 	case s.Systemd:
 		return CheckSystemd()
+	case s.Kernel != "":
+		return CheckKernel(s.Kernel)
 	}
 	return nil
 }

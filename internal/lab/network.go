@@ -25,27 +25,41 @@ func LinkInterface(link int) string { return fmt.Sprintf("link%d", link) }
 func createSwitch(links int) error {
 	// The switch has no business with the traffic that it carries: bridges and
 	// ports get no IPv6 addresses, which would send packets of their own.
-	for _, which := range []string{"all", "default"} {
-		err := os.WriteFile("/proc/sys/net/ipv6/conf/"+which+"/disable_ipv6", []byte("1"), 0)
-		if err != nil && !errors.Is(err, os.ErrNotExist) {
-			return fmt.Errorf("switch off IPv6 in the switch: %w", err)
-		}
+	if err := disableIPv6(); err != nil {
+		return err
 	}
 	for link := 1; link <= links; link++ {
-		attrs := netlink.NewLinkAttrs()
-		attrs.Name = LinkInterface(link)
-		// Snooping would withhold multicast, such as neighbour advertisements,
-		// from hosts that have not yet asked for it.
-		snooping := false
-		bridge := &netlink.Bridge{LinkAttrs: attrs, MulticastSnooping: &snooping}
-		if err := netlink.LinkAdd(bridge); err != nil {
-			return fmt.Errorf("add bridge %s: %w", attrs.Name, err)
-		}
-		if err := netlink.LinkSetUp(bridge); err != nil {
-			return fmt.Errorf("set bridge %s up: %w", attrs.Name, err)
+		if _, err := addBridge(LinkInterface(link)); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// disableIPv6 switches IPv6 off in the caller's network namespace.
+func disableIPv6() error {
+	for _, which := range []string{"all", "default"} {
+		err := os.WriteFile("/proc/sys/net/ipv6/conf/"+which+"/disable_ipv6", []byte("1"), 0)
+		if err != nil && !errors.Is(err, os.ErrNotExist) {
+			return fmt.Errorf("switch off IPv6: %w", err)
+		}
+	}
+	return nil
+}
+
+func addBridge(name string) (*netlink.Bridge, error) {
+	attrs := netlink.NewLinkAttrs()
+	attrs.Name = name
+	// Snooping would withhold multicast, such as neighbour advertisements,
+	// from hosts that have not yet asked for it.
+	bridge := &netlink.Bridge{LinkAttrs: attrs, MulticastSnooping: new(false)}
+	if err := netlink.LinkAdd(bridge); err != nil {
+		return nil, fmt.Errorf("add bridge %s: %w", name, err)
+	}
+	if err := netlink.LinkSetUp(bridge); err != nil {
+		return nil, fmt.Errorf("set bridge %s up: %w", name, err)
+	}
+	return bridge, nil
 }
 
 // wiring is a host's connection to the switch while the host is on.
@@ -127,14 +141,7 @@ func (w *wiring) plugLink(link int) error {
 	}
 	w.cards = append(w.cards, card.Attrs().Index)
 	for _, prefix := range []netip.Prefix{w.host.prefix4(link), w.host.prefix6(link)} {
-		address := &netlink.Addr{IPNet: &net.IPNet{
-			IP:   prefix.Addr().AsSlice(),
-			Mask: net.CIDRMask(prefix.Bits(), prefix.Addr().BitLen()),
-		}}
-		if prefix.Addr().Is6() {
-			address.Flags = unix.IFA_F_NODAD
-		}
-		err := w.inside.AddrAdd(card, address)
+		err := w.inside.AddrAdd(card, interfaceAddress(prefix))
 		if prefix.Addr().Is6() && (errors.Is(err, unix.EOPNOTSUPP) || errors.Is(err, unix.EACCES)) {
 			continue // a machine without IPv6
 		}
@@ -146,6 +153,18 @@ func (w *wiring) plugLink(link int) error {
 		return fmt.Errorf("set interface up: %w", err)
 	}
 	return nil
+}
+
+// interfaceAddress is an address that can be used as soon as it is added.
+func interfaceAddress(prefix netip.Prefix) *netlink.Addr {
+	address := &netlink.Addr{IPNet: &net.IPNet{
+		IP:   prefix.Addr().AsSlice(),
+		Mask: net.CIDRMask(prefix.Bits(), prefix.Addr().BitLen()),
+	}}
+	if prefix.Addr().Is6() {
+		address.Flags = unix.IFA_F_NODAD
+	}
+	return address
 }
 
 // setCarrier sets the port of a link up or down; the host sees its carrier go.

@@ -56,6 +56,9 @@ func mountRoot(spec initSpec) error {
 	m.bind(dir.sub("etc-ha"), "/etc/ha")
 	m.install(spec, dir)
 	m.bootID(spec.BootID)
+	if spec.Kernel != "" {
+		m.chassisFiles(spec, dir)
+	}
 	// The last of what hides the lab's own directory; nothing reaches it from here.
 	tmp := openPath(m, dir.sub("tmp"))
 	empty := openPath(m, dir.sub("empty"))

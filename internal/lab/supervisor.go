@@ -286,6 +286,9 @@ func (s *supervisor) cut(h *host, r request) error {
 	if !r.Direction.Valid() {
 		return fmt.Errorf("direction %q: want in, out or both", r.Direction)
 	}
+	if r.Unplug && s.spec.kernelOf(h.Name) != "" {
+		return fmt.Errorf("the kernel of %s cannot see a carrier go: cut without --unplug", h.Name)
+	}
 	if r.Peer == "" {
 		return h.rewire(r.Link, func(_ int, c *cable) {
 			c.cutIn = c.cutIn || r.Direction.in()

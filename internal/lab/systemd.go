@@ -154,7 +154,7 @@ func consoleMain(args []string) int {
 	}
 	control := os.NewFile(initControl, "control")
 	fmt.Fprintln(control, "ok")
-	return serveHost(args[1], control, os.NewFile(initCommands, "commands"))
+	return serveHost(initSpec{hostID: hostID{Name: args[1]}}, control, os.NewFile(initCommands, "commands"))
 }
 
 // hasSystemd tells whether systemd runs the host; the client has no use for it.

@@ -72,6 +72,9 @@ func Up(ctx context.Context, spec Spec, binary string) (l *Lab, err error) {
 		return nil, err
 	}
 	l.lifeline, err = startSupervisor(ctx, dir, lock)
+	if err == nil {
+		err = l.awaitKernels(ctx, append(l.Nodes(), Client)...)
+	}
 	if err != nil || spec.Temporary {
 		return l, err
 	}

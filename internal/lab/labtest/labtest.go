@@ -112,6 +112,15 @@ func Need(t testing.TB) {
 	}
 }
 
+// Kernel returns the directory of a kernel for hosts, and skips the test without one.
+func Kernel(t testing.TB) string {
+	t.Helper()
+	if err := lab.CheckKernel(lab.DefaultKernel); err != nil {
+		t.Skip(err)
+	}
+	return lab.DefaultKernel
+}
+
 // Name returns a lab name that no other test has.
 func Name() string { return fmt.Sprintf("t%d-%d", os.Getpid(), count.Add(1)) }
 
@@ -146,7 +155,7 @@ func Guard(t testing.TB, l *lab.Lab) {
 func showLogs(t testing.TB, l *lab.Lab) {
 	logs := []string{filepath.Join(l.Dir(), "log")}
 	for _, node := range l.Nodes() {
-		logs = append(logs, l.HostDir(node, "disk", "var-log", "ha.log"))
+		logs = append(logs, l.HostDir(node, "disk", "var-log", "ha.log"), l.Console(node))
 	}
 	for _, path := range logs {
 		if text, err := os.ReadFile(path); err == nil && len(text) > 0 {
