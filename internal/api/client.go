@@ -10,6 +10,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -26,13 +27,25 @@ func SocketPath(root string) string { return filepath.Join("/", root, "run/ha/ha
 // Client talks to one daemon.
 type Client struct {
 	http   http.Client
-	socket string
+	socket string // "": over the network
+	base   string
+	token  string
+	person string
+}
+
+// forHeader names the person for whom root acts.
+const forHeader = "Ha-For"
+
+// For has the changes of a client that runs as root logged under a person's name.
+func (c *Client) For(person string) *Client {
+	c.person = url.PathEscape(person)
+	return c
 }
 
 // NewClient returns a client of the daemon at the unix socket.
 func NewClient(socket string) *Client {
-	c := &Client{socket: socket}
-	c.http.Transport = &http.Transport{DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+	c := &Client{socket: socket, base: "http://ha"}
+	c.http.Transport = &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		var d net.Dialer
 		return d.DialContext(ctx, "unix", socket)
 	}}
@@ -49,9 +62,15 @@ func (c *Client) do(ctx context.Context, method, path string, body any, read fun
 		}
 		in = bytes.NewReader(data)
 	}
-	req, err := http.NewRequestWithContext(ctx, method, "http://ha"+path, in)
+	req, err := http.NewRequestWithContext(ctx, method, c.base+path, in)
 	if err != nil {
 		return err
+	}
+	if c.token != "" {
+		req.Header.Set("Authorization", "Bearer "+c.token)
+	}
+	if c.person != "" {
+		req.Header.Set(forHeader, c.person)
 	}
 	resp, err := c.http.Do(req)
 	if err != nil {
@@ -92,6 +111,8 @@ func (c *Client) get(ctx context.Context, path string, v any) error {
 // explain turns a failed connection into what to do about it.
 func (c *Client) explain(err error) error {
 	switch {
+	case c.socket == "":
+		return errors.Unwrap(err) // the URL around it names no real host
 	case errors.Is(err, os.ErrNotExist), errors.Is(err, syscall.ECONNREFUSED):
 		return fmt.Errorf("no daemon is running here (%s); start it with 'systemctl start ha' or 'ha daemon', or make a cluster with 'ha init'", c.socket)
 	case errors.Is(err, os.ErrPermission):

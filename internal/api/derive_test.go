@@ -71,7 +71,7 @@ func TestUnactedWarnings(t *testing.T) {
 			got = append(got, w.Text)
 		}
 	}
-	if len(got) != 2 || !strings.HasPrefix(got[0], "alert mail, alert pager: no alert will be sent: ") || !strings.HasPrefix(got[1], "role reader: nobody's access is limited: ") {
+	if len(got) != 2 || !strings.HasPrefix(got[0], "alert mail, alert pager: no alert will be sent: ") || !strings.HasPrefix(got[1], "role reader: this gives nobody access: ") {
 		t.Errorf("warned of %q", got)
 	}
 }

@@ -82,23 +82,47 @@ func without(pairs []cluster.NVPair, name string) (out []cluster.NVPair) {
 	return out
 }
 
-// asked tells of orders that leave no trace in the configuration who gave them.
-func asked(r *Request) (out []cluster.Command) {
-	say := func(resource, node, format string, args ...any) {
-		out = append(out, cluster.Command{Event: &cluster.Event{Kind: "resource", Resource: resource, Node: node, Text: r.By + " " + fmt.Sprintf(format, args...)}})
-	}
-	if r.By == "" {
-		return nil
+// asked tells of orders that leave no trace in the configuration who gave them. Transient
+// attributes that root sets are left out: agents set them all the time.
+func asked(r *Request, root bool) (out []cluster.Command) {
+	say := func(kind, resource, node, format string, args ...any) {
+		out = append(out, cluster.Command{Event: &cluster.Event{Kind: kind, Resource: resource, Node: node, Text: r.By + " " + fmt.Sprintf(format, args...)}})
 	}
 	for _, c := range r.Commands {
 		switch {
 		case c.Move != nil && c.Move.Node != "":
-			say(c.Move.Resource, c.Move.Node, "moves %s to %s", c.Move.Resource, c.Move.Node)
+			say("resource", c.Move.Resource, c.Move.Node, "moves %s to %s", c.Move.Resource, c.Move.Node)
 		case c.Move != nil:
-			say(c.Move.Resource, c.Move.Away, "moves %s away from %s", c.Move.Resource, c.Move.Away)
+			say("resource", c.Move.Resource, c.Move.Away, "moves %s away from %s", c.Move.Resource, c.Move.Away)
+		case c.MoveDone != nil:
+			say("resource", c.MoveDone.Resource, "", "ends the move of %s", c.MoveDone.Resource)
+		case c.Ticket != nil:
+			say("config", "", "", "changes ticket %s", c.Ticket.ID)
+		case c.Token != nil:
+			say("access", "", "", "makes a token for a node to join")
+		case c.Admit != nil:
+			say("node", "", c.Admit.Member.Name, "admits %s", c.Admit.Member.Name)
+		case c.Remove != nil:
+			say("node", "", c.Remove.Node, "removes %s", c.Remove.Node)
+		case c.Attribute != nil && !root:
+			say("node", "", c.Attribute.Node, "changes attribute %s of %s", c.Attribute.Name, c.Attribute.Node)
 		case c.Forget != nil:
-			say(c.Forget.Resource, c.Forget.Node, "has failures forgotten: %s on %s", cmp.Or(c.Forget.Resource, "all resources"), cmp.Or(c.Forget.Node, "all nodes"))
+			say("resource", c.Forget.Resource, c.Forget.Node, "has failures forgotten: %s on %s", cmp.Or(c.Forget.Resource, "all resources"), cmp.Or(c.Forget.Node, "all nodes"))
 		}
 	}
 	return out
+}
+
+// askedWithoutCommand tells who gave an order that no event can travel with; nil for all others.
+func askedWithoutCommand(r *Request) *cluster.Event {
+	switch {
+	case r.Refresh != nil:
+		return &cluster.Event{Kind: "resource", Resource: r.Refresh.Resource, Node: r.Refresh.Node,
+			Text: fmt.Sprintf("%s has %s probed on %s", r.By, cmp.Or(r.Refresh.Resource, "all resources"), cmp.Or(r.Refresh.Node, "all nodes"))}
+	case r.Transfer != nil:
+		return &cluster.Event{Kind: "quorum", Node: *r.Transfer, Text: r.By + " hands the lead to " + cmp.Or(*r.Transfer, "another node")}
+	case r.Confirm != "":
+		return &cluster.Event{Kind: "fencing", Node: r.Confirm, Text: r.By + " says that " + r.Confirm + " is off"}
+	}
+	return nil
 }

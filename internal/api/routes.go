@@ -14,35 +14,61 @@ type route struct {
 	open    string             // the word by which an administrator opens it to everybody; "": never
 	summary string
 	query   []parameter
+	headers []parameter
 	in, out any    // values of the types of the bodies; nil: there is none, or it is no JSON
 	media   string // of the answer, where it is not one JSON value
 	early   bool   // it is answered by a daemon that has no state yet, too
 	serve   func(*server, http.ResponseWriter, *http.Request)
 }
 
-// parameter is one of a query.
+// parameter is one of a query, or a header.
 type parameter struct{ name, meaning string }
-
-const jsonLines = "application/x-ndjson"
 
 // routes returns every route.
 func routes() []route {
+	match := []parameter{{"If-Match", "the ETag of the configuration that is to be replaced, or *"}}
 	return []route{
 		{pattern: "GET /v1/status", role: cluster.Viewer, serve: (*server).status, out: Status{}, early: true,
 			summary: "The cluster as this node sees it",
 			query:   []parameter{{"watch", "1: go on with a line after each change"}}},
 		{pattern: "GET /v1/events", role: cluster.Viewer, serve: (*server).events, out: cluster.Event{}, media: jsonLines,
 			summary: "What happened, oldest first",
-			query:   []parameter{{"from", "number of the first event"}, {"follow", "1: go on with what happens"}}},
+			query:   []parameter{{"from", "number of the first event"}, {"after", "number of the last event that the client has"}, {"follow", "1: go on with what happens"}},
+			headers: []parameter{{"Last-Event-ID", "as after; browsers send it when they resume server-sent events"}}},
 		{pattern: "GET /v1/state", role: cluster.Viewer, serve: (*server).state, out: cluster.State{},
 			summary: "The whole replicated state"},
 		{pattern: "GET /v1/situation", role: cluster.Viewer, serve: (*server).situation, out: Situation{},
-			summary: "The state and this node's own view, as agents ask for them"},
+			summary: "The state and this node's own view, as agents ask for them",
+			query:   []parameter{{"history", "0: without what ran where"}}},
 		{pattern: "GET /v1/config", role: cluster.Viewer, serve: (*server).config, out: ConfigView{},
 			summary: "The running configuration"},
-		{pattern: "POST /v1/plan", role: cluster.Admin, serve: (*server).plan, in: cluster.Config{}, out: Plan{},
-			summary: "What a configuration would change"},
-		{pattern: "POST /v1/request", role: cluster.Operator, serve: (*server).request, in: Request{}, out: Answer{},
-			summary: "Have something done"},
+		{pattern: "PUT /v1/config", role: cluster.Admin, serve: (*server).putConfig, in: ConfigView{}, out: Answer{}, headers: match,
+			summary: "Replace the configuration",
+			query:   []parameter{{"allow_removal", "1: it is meant that protection, or many services, are taken away"}}},
+		{pattern: "GET /v1/health", role: cluster.Viewer, open: "health", serve: (*server).health, out: Health{}, early: true,
+			summary: "Whether this node is online and has quorum"},
+		{pattern: "GET /v1/health/leader", role: cluster.Viewer, open: "health", serve: (*server).leads, out: Health{}, early: true,
+			summary: "Whether this node leads"},
+		{pattern: "GET /v1/resources/{resource}/here", role: cluster.Viewer, open: "health", serve: (*server).here, out: Health{},
+			summary: "Whether a resource runs on this node",
+			query:   []parameter{{"role", "promoted or unpromoted: only in this role"}}},
+		{pattern: "GET /v1/openapi.json", role: cluster.Viewer, serve: (*server).openAPI, early: true,
+			summary: "This API as an OpenAPI document"},
+		{pattern: "GET /v1/whoami", role: cluster.Viewer, serve: (*server).whoami, out: Caller{}, early: true,
+			summary: "The caller's name and role"},
+		{pattern: "GET /v1/access", role: cluster.Admin, serve: (*server).access, out: AccessView{},
+			summary: "Who has which role, and what is open to everybody"},
+		{pattern: "POST /v1/access/rights", role: cluster.Admin, serve: (*server).grant, in: Grant{}, out: Granted{},
+			summary: "Give a role to a user, a group, a new token or a certificate"},
+		{pattern: "DELETE /v1/access/rights/{kind}/{name}", role: cluster.Admin, serve: (*server).revoke, out: Answer{},
+			summary: "Revoke a right"},
+		{pattern: "PUT /v1/access/open/{part}", role: cluster.Admin, serve: (*server).setOpen, out: Answer{},
+			summary: "Open health or metrics to everybody"},
+		{pattern: "DELETE /v1/access/open/{part}", role: cluster.Admin, serve: (*server).setOpen, out: Answer{},
+			summary: "Close what was opened"},
+		{pattern: "POST /v1/plan", role: cluster.Viewer, serve: (*server).plan, in: cluster.Config{}, out: Plan{},
+			summary: "What a configuration would change; below admin, only the running one with what an operator may set"},
+		{pattern: "POST /v1/request", role: cluster.Operator, serve: (*server).request, in: Request{}, out: Answer{}, headers: match,
+			summary: "Have something done; most orders need an admin"},
 	}
 }

@@ -4,24 +4,25 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
+	"net"
 	"net/http"
-	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 )
 
 // MaxBody bounds what a client may send, in bytes.
 const MaxBody = 16 << 20
-
-// watchPause is the shortest time between two lines of a followed answer.
-const watchPause = 50 * time.Millisecond
 
 // Daemon is what the server needs of the daemon.
 type Daemon interface {
@@ -39,20 +40,42 @@ type Daemon interface {
 	Warnings() []Warning
 }
 
-type server struct{ Daemon }
+type server struct {
+	Daemon
+	log      *slog.Logger
+	proofOf  func(*http.Request) proof
+	known    func(*tls.Conn)
+	derived  derived
+	planning sync.Mutex // those who are no admins get one processor for all their plans
+}
 
-// NewHandler serves the API of d.
+// NewServer returns the server of d's API, for a Local listener and for TLS connections.
+// Known is told of those on which somebody has shown a right.
+func NewServer(d Daemon, log *slog.Logger, known func(*tls.Conn)) *http.Server {
+	s := &server{Daemon: d, log: log, proofOf: proofOf, known: known}
+	return &http.Server{
+		Handler: s.handler(), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 32 << 10,
+		HTTP2:    &http.HTTP2Config{MaxConcurrentStreams: 32},
+		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug), // strangers must not fill the disk
+		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
+			return context.WithValue(ctx, connKey{}, conn)
+		},
+	}
+}
+
+// NewHandler serves the API of d as to root, whoever asks. It is for tests of clients.
 func NewHandler(d Daemon) http.Handler {
-	s := &server{d}
+	s := &server{Daemon: d, log: slog.Default(), proofOf: func(*http.Request) proof { return proof{root: true} }}
+	return s.handler()
+}
+
+func (s *server) handler() http.Handler {
 	mux := http.NewServeMux()
 	for _, route := range routes() {
-		h := func(w http.ResponseWriter, r *http.Request) { route.serve(s, w, r) }
-		if !route.early {
-			h = s.settled(h)
-		}
-		mux.HandleFunc(route.pattern, h)
+		mux.HandleFunc(route.pattern, s.guard(route))
 	}
-	return mux
+	// A browser shows its certificate by itself, also when another site's page makes the request.
+	return http.NewCrossOriginProtection().Handler(mux)
 }
 
 // stateTime is how long a client of a daemon that has just started waits for the
@@ -98,6 +121,7 @@ func Await(ctx context.Context, d Daemon, ok func(*cluster.State, *event.Local) 
 var httpStatus = map[cluster.RefusalKind]int{
 	cluster.RefusedInvalid: http.StatusBadRequest, cluster.RefusedNotFound: http.StatusNotFound, cluster.RefusedConflict: http.StatusConflict, cluster.RefusedUnsafe: http.StatusConflict,
 	cluster.RefusedNoLeader: http.StatusServiceUnavailable, cluster.RefusedNoQuorum: http.StatusServiceUnavailable, cluster.RefusedTimeout: http.StatusGatewayTimeout,
+	RefusedUnknown: http.StatusUnauthorized, RefusedForbidden: http.StatusForbidden, RefusedChanged: http.StatusPreconditionFailed, RefusedUnmatched: http.StatusPreconditionRequired,
 }
 
 func refuse(w http.ResponseWriter, r *event.Refusal) {
@@ -105,11 +129,14 @@ func refuse(w http.ResponseWriter, r *event.Refusal) {
 	if !ok {
 		code = http.StatusInternalServerError
 	}
+	if r.Kind == RefusedUnknown {
+		w.Header().Set("WWW-Authenticate", "Bearer")
+	}
 	answer(w, code, Answer{Error: r})
 }
 
 func answer(w http.ResponseWriter, code int, v any) {
-	data, err := json.Marshal(v)
+	data, err := encodeFor(w, v)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
@@ -124,81 +151,8 @@ func (s *server) view() *Status {
 	return Derive(state, local, s.Warnings(), time.Now().UTC())
 }
 
-// status answers once, or with ?watch=1 a line whenever something changed.
-func (s *server) status(w http.ResponseWriter, r *http.Request) {
-	if r.FormValue("watch") == "" {
-		answer(w, http.StatusOK, s.view())
-		return
-	}
-	s.follow(w, r, func(out *json.Encoder) error { return out.Encode(s.view()) })
-}
-
-// follow calls write now and after each change, until the client goes.
-func (s *server) follow(w http.ResponseWriter, r *http.Request, write func(*json.Encoder) error) {
-	w.Header().Set("Content-Type", "application/x-ndjson")
-	flush := http.NewResponseController(w)
-	out := json.NewEncoder(w)
-	for {
-		changed := s.Changed()
-		if write(out) != nil || flush.Flush() != nil {
-			return
-		}
-		select {
-		case <-changed:
-		case <-r.Context().Done():
-			return
-		}
-		select {
-		case <-time.After(watchPause):
-		case <-r.Context().Done():
-			return
-		}
-	}
-}
-
-// events answers with the events numbered from ?from= on, one a line; with
-// ?follow=1 it goes on.
-func (s *server) events(w http.ResponseWriter, r *http.Request) {
-	next, err := strconv.ParseUint(orZero(r.FormValue("from")), 10, 64)
-	if err != nil {
-		refuse(w, &event.Refusal{Kind: cluster.RefusedInvalid, Text: fmt.Sprintf("from: %q is not a number", r.FormValue("from"))})
-		return
-	}
-	write := func(out *json.Encoder) error {
-		state, _ := s.State()
-		for _, e := range state.Events {
-			if e.Number < next {
-				continue
-			}
-			if err := out.Encode(e); err != nil {
-				return err
-			}
-			next = e.Number + 1
-		}
-		return nil
-	}
-	if r.FormValue("follow") != "" {
-		s.follow(w, r, write)
-		return
-	}
-	w.Header().Set("Content-Type", "application/x-ndjson")
-	_ = write(json.NewEncoder(w)) // the client has gone: nobody to tell
-}
-
-func orZero(s string) string {
-	if s == "" {
-		return "0"
-	}
-	return s
-}
-
 func (s *server) state(w http.ResponseWriter, _ *http.Request) {
 	answer(w, http.StatusOK, asTheNodeKnows(s.State()))
-}
-
-func (s *server) config(w http.ResponseWriter, _ *http.Request) {
-	state, _ := s.State()
-	answer(w, http.StatusOK, ConfigView{Revision: state.Revision, Config: state.Config})
 }
 
 // decode reads a bounded JSON body; it answers and returns false if that fails.
@@ -227,19 +181,39 @@ func (s *server) plan(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	state, _ := s.State()
-	wrong, remarks := s.check(r.Context(), state, &cfg, true)
+	c := callerOf(r)
+	if c.Role != cluster.Admin { // to check another configuration, nodes run the agents that it names
+		whole, ok := switched(state, &cfg)
+		if !ok {
+			refuse(w, c.lacks(cluster.Admin, "the plan of another configuration than the running one"))
+			return
+		}
+		cfg = *whole
+	}
+	wrong, remarks := s.check(r.Context(), state, &cfg, c.Role == cluster.Admin)
 	if bad := invalid(wrong); bad != nil {
 		refuseInvalid(w, bad)
 		return
 	}
-	p, err := s.Plan(r.Context(), &cfg)
+	p, err := s.planFor(r.Context(), c, &cfg)
 	if err != nil {
 		refuse(w, &event.Refusal{Kind: cluster.RefusedInvalid, Text: err.Error()})
 		return
 	}
 	plan := NewPlan(state, &cfg, p)
 	plan.Removes, plan.Remarks = removals(state, &cfg), remarks
+	if c.Role != cluster.Admin { // these are texts, which quote parameters
+		plan.Config, plan.Remarks = append([]Change{}, config.Diff(concealed(&state.Config), concealed(&cfg))...), nil
+	}
 	answer(w, http.StatusOK, plan)
+}
+
+func (s *server) planFor(ctx context.Context, c Caller, cfg *cluster.Config) (*cluster.Plan, error) {
+	if c.Role != cluster.Admin {
+		s.planning.Lock()
+		defer s.planning.Unlock()
+	}
+	return s.Plan(ctx, cfg)
 }
 
 // refuseInvalid refuses a configuration with all that is wrong with it.
@@ -249,7 +223,28 @@ func refuseInvalid(w http.ResponseWriter, bad *Invalid) {
 
 func (s *server) request(w http.ResponseWriter, r *http.Request) {
 	var req event.Request
-	if !decode(w, r, &req) {
+	if decode(w, r, &req) {
+		s.carryOut(w, r, req)
+	}
+}
+
+// carryOut checks a request as a client has made it, has it done, and answers.
+func (s *server) carryOut(w http.ResponseWriter, r *http.Request, req Request) {
+	matched, no := ifMatch(r, &req)
+	fail := func(no *Refusal) {
+		if state, _ := s.State(); no.Kind == cluster.RefusedConflict && matched != 0 && matched != state.Revision {
+			no = changedMeanwhile(RefusedChanged, state)
+		}
+		refuse(w, no)
+	}
+	if c := callerOf(r); no == nil && c.Role != cluster.Admin {
+		state, local := s.State()
+		if no = limitToOperator(c, state, &req); no != nil {
+			s.log.Warn("a request is refused", "by", c.signature("", local.Node), "reason", no.Text)
+		}
+	}
+	if no != nil {
+		fail(no)
 		return
 	}
 	for _, c := range req.Commands {
@@ -268,10 +263,9 @@ func (s *server) request(w http.ResponseWriter, r *http.Request) {
 		}
 		c.Config.Note = cmp.Or(c.Config.Note, note(&state.Config, &c.Config.Config))
 	}
-	req.Commands = append(req.Commands, asked(&req)...)
 	reply := s.Request(r.Context(), req)
 	if reply.Err != nil {
-		refuse(w, reply.Err)
+		fail(reply.Err)
 		return
 	}
 	answer(w, http.StatusOK, Answer{Index: reply.Index, Off: reply.Off, Lost: reply.Text})

@@ -1,5 +1,5 @@
 // Package api is how people and programs talk to a daemon: HTTP and JSON over a
-// unix socket. The server needs a Node; the client is what the command line uses.
+// unix socket or TLS. The server needs a Daemon; the client is what the command line uses.
 package api
 
 import (

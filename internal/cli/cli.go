@@ -95,6 +95,8 @@ func newRoot(args ...string) *cobra.Command {
 		Short:         "Keep services running through the loss of a process, a host, a disk or a network",
 		SilenceUsage:  true,
 		SilenceErrors: true,
+
+		PersistentPreRunE: refuseRemote,
 	}
 	root.PersistentFlags().StringVar(&rootDir, "root", os.Getenv("HA_ROOT"), "directory below which /etc/ha, /run/ha and /var/lib/ha are kept (default $HA_ROOT)")
 	wanted := commands
@@ -220,6 +222,7 @@ var commands = []command{
 	{"resource", newResource},
 	{"fence", newFence},
 	{"quorum", newQuorum},
+	{"access", newAccess},
 	{"ticket", newTicket},
 	{"lab", newLab},
 	{"demo", newDemo},

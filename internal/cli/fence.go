@@ -49,7 +49,7 @@ func newFence() *cobra.Command {
 			return err
 		}
 		begin := time.Now()
-		if _, err := client().Request(cmd.Context(), api.Request{By: by, Fence: &api.FenceRequest{Node: node, Action: action, Reason: "asked for by " + by}}); err != nil {
+		if _, err := client().Request(cmd.Context(), api.Request{By: by, Fence: &api.FenceRequest{Node: node, Action: action}}); err != nil {
 			return fmt.Errorf("fence %s: %w", node, err)
 		}
 		out := cmd.OutOrStdout()
@@ -61,7 +61,7 @@ func newFence() *cobra.Command {
 			return nil
 		}
 		f, err := endOfFencing(cmd.Context(), *wait, func(f *cluster.Fencing) bool {
-			return f.ID >= before.State.NextFence && f.Target.Node == node && f.Requested == by
+			return f.ID >= before.State.NextFence && f.Target.Node == node && f.Requested != ""
 		})
 		if err != nil {
 			return fmt.Errorf("the fencing of %s has begun, and how it ends is not known yet: %w; see 'ha fence history'", node, err)

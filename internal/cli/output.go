@@ -9,12 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-
-	"linuxha/internal/api"
 )
-
-// client talks to the daemon of this host.
-func client() *api.Client { return api.NewClient(api.SocketPath(rootDir)) }
 
 // addJSON gives a command its --json flag.
 func addJSON(cmd *cobra.Command) *bool {

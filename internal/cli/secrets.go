@@ -24,17 +24,30 @@ func printable(cmd *cobra.Command, cfg *cluster.Config) (*cluster.Config, error)
 		fmt.Fprintf(cmd.ErrOrStderr(), "secrets are shown as %s; a file gets them ('%s > FILE'); %s\n", cluster.HiddenValue, cmd.CommandPath(), better)
 		return shown, nil
 	}
+	changed, err := keepPrivate(cmd)
+	if changed {
+		fmt.Fprintf(cmd.ErrOrStderr(), "the file has passwords: only its owner may read it now; %s\n", better)
+	}
+	return cfg, err
+}
+
+// keepPrivate lets only its owner read the file that cmd prints to, if it is one, and tells
+// whether others could before.
+func keepPrivate(cmd *cobra.Command) (bool, error) {
+	out, ok := cmd.OutOrStdout().(*screen)
+	if !ok {
+		return false, nil
+	}
 	file, ok := out.file.(*os.File)
 	if !ok {
-		return cfg, nil
+		return false, nil
 	}
 	info, err := file.Stat()
 	if err != nil || !info.Mode().IsRegular() || info.Mode().Perm()&0o077 == 0 {
-		return cfg, err
+		return false, err
 	}
 	if err := file.Chmod(info.Mode().Perm() &^ 0o077); err != nil {
-		return nil, fmt.Errorf("others could read the passwords in this file: %w", err)
+		return false, fmt.Errorf("others could read the secrets in this file: %w", err)
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "the file has passwords: only its owner may read it now; %s\n", better)
-	return cfg, nil
+	return true, nil
 }

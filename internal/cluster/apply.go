@@ -119,6 +119,12 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.ticket(c.Ticket)
 	case c.Token != nil:
 		return a.token(c.Token)
+	case (c.Access != nil || c.Keys != nil) && a.s.FormatInUse() < 4:
+		return reject(RefusedConflict, AccessTooNew)
+	case c.Access != nil:
+		return a.access(c.Access)
+	case c.Keys != nil:
+		return a.keys(c.Keys)
 	case c.Move != nil:
 		return a.move(c.Move)
 	case c.MoveDone != nil:
@@ -142,6 +148,7 @@ func (c *Command) members() int {
 	n := 0
 	for _, set := range []bool{
 		c.Init != nil, c.Fork != nil, c.Admit != nil, c.Remove != nil, c.Node != nil, c.Report != nil, c.Voters != nil,
+		c.Access != nil, c.Keys != nil,
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
 		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
 		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Stop != nil,

@@ -65,6 +65,8 @@ type Command struct {
 	Device     *DeviceState      `json:"device,omitempty"`     // what was learnt of a fence device
 	Format     *FormatChange     `json:"format,omitempty"`     // every member knows a newer one
 	Stop       *StopStep         `json:"stop,omitempty"`       // the whole cluster stops, or starts again (format 3)
+	Access     *AccessChange     `json:"access,omitempty"`     // who may use the API (format 4)
+	Keys       *KeyStep          `json:"keys,omitempty"`       // the keys are rotated (format 4)
 }
 
 // Init begins a cluster.

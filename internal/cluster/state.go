@@ -27,6 +27,9 @@ type State struct {
 
 	Stop *ClusterStop `json:"stop,omitempty"` // the whole cluster stops, or has stopped (format 3)
 
+	Access    Access `json:"access,omitzero"`      // who may use the API (format 4)
+	KeySerial uint64 `json:"key_serial,omitempty"` // of the newest KeyStep (format 4)
+
 	Transition uint64  `json:"transition"`       // number of the last transition begun
 	Events     []Event `json:"events,omitempty"` // newest EventLimit, oldest first
 	NextEvent  uint64  `json:"next_event"`       // number of the next event

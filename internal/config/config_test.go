@@ -205,7 +205,7 @@ user_group "staff" { roles = ["reader"] }
 		got = append(got, w.Error())
 	}
 	want := []string{
-		"t.hcl:2:3: cluster web: nobody's access is limited",
+		"t.hcl:2:3: cluster web: enable_acl has no effect",
 		"t.hcl:3:3: cluster web: fencing_max_attempts has no effect: ",
 		"t.hcl:6:14: node far: there will be no node behind this connection",
 		"t.hcl:12:5: resource web: start_delay has no effect: ",
@@ -213,9 +213,9 @@ user_group "staff" { roles = ["reader"] }
 		"t.hcl:19:19: template link: there will be no node behind this connection",
 		"t.hcl:20:1: bundle box: nothing of this bundle will be started",
 		"t.hcl:24:1: alert mail: no alert will be sent",
-		"t.hcl:25:1: role reader: nobody's access is limited",
-		"t.hcl:28:1: user joe: nobody's access is limited",
-		"t.hcl:29:1: user_group staff: nobody's access is limited",
+		"t.hcl:25:1: role reader: this gives nobody access",
+		"t.hcl:28:1: user joe: this gives nobody access",
+		"t.hcl:29:1: user_group staff: this gives nobody access",
 	}
 	if !slices.EqualFunc(got, want, strings.HasPrefix) {
 		t.Errorf("warnings:\n%s\nwant, each the beginning of one:\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"iter"
 	"slices"
-	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/settings"
@@ -21,9 +20,9 @@ var (
 	noAlert = unacted{"`alert`",
 		"no alert will be sent: alerts are kept, and not acted on yet",
 		"let a program of your own follow 'ha events --follow --json'"}
-	noAccess = unacted{"`role`, `user`, `user_group`, `enable_acl = true`",
-		"nobody's access is limited: access rules are kept, and not applied yet",
-		"only root may use the daemon's socket, and may do everything"}
+	noAccess = unacted{"`role`, and a `user` or `user_group` that names one",
+		"this gives nobody access: rules for parts of the configuration are kept, and not applied",
+		`remove the role block, and write roles = ["viewer"], ["operator"] or ["admin"] in user and user_group`}
 	noNode = unacted{"`node` with `kind = \"remote\"`, `remote_node` in `meta`, the agent `ocf:pacemaker:remote`",
 		"there will be no node behind this connection, and what names it in a constraint does not wait for it: remote and guest nodes are kept, and not acted on yet",
 		"install ha there and let it join: beyond the voters a node is a satellite"}
@@ -41,9 +40,6 @@ func (u unacted) at(object, member string) Problem {
 // order of the text.
 func Unacted(cfg *cluster.Config) []Problem {
 	var out []Problem
-	if cfg.At(time.Time{}).Cluster().AccessRules {
-		out = append(out, noAccess.at("cluster "+cfg.Name, "enable_acl"))
-	}
 	for i := range cfg.Nodes {
 		if cfg.Nodes[i].Kind != cluster.NodeCluster {
 			out = append(out, noNode.at("node "+cfg.Nodes[i].Name, "kind"))
@@ -73,7 +69,9 @@ func Unacted(cfg *cluster.Config) []Problem {
 		out = append(out, noAccess.at("role "+r.ID, ""))
 	}
 	for _, t := range cfg.ACLTargets {
-		out = append(out, noAccess.at(targetTitle(t), ""))
+		if !slices.ContainsFunc(t.Roles, cfg.IsAccessRole) {
+			out = append(out, noAccess.at(targetTitle(t), ""))
+		}
 	}
 	return out
 }

@@ -302,8 +302,8 @@ func (v *validator) access() {
 	}
 	for _, t := range v.cfg.ACLTargets {
 		for _, r := range t.Roles {
-			if !roles[r] {
-				v.add(targetTitle(t), "roles", "", "role %q is not defined", r)
+			if !roles[r] && !v.cfg.IsAccessRole(r) {
+				v.add(targetTitle(t), "roles", "take viewer, operator or admin", "role %q is not defined", r)
 			}
 		}
 	}

@@ -114,6 +114,10 @@ func (c *Core) carryOutCommands(p proposal) *event.Refusal {
 		case x.Stop != nil && x.Stop.Step != cluster.StopDone:
 		case c.state.Stop != nil && x.Stop == nil && x.Forget == nil && x.Event == nil && x.Attribute == nil:
 			return refuse(cluster.RefusedConflict, "%s: nothing is changed until it has started again (to take that back: ha cluster start)", c.state.Stop)
+		case x.Access != nil, x.Keys != nil:
+			if c.state.FormatInUse() < 4 { // an older member stops at an entry that it cannot read
+				return refuse(cluster.RefusedConflict, cluster.AccessTooNew)
+			}
 		case x.Config != nil, x.Admit != nil, x.Remove != nil, x.Forget != nil, x.Attribute != nil,
 			x.Ticket != nil, x.Token != nil, x.Move != nil, x.MoveDone != nil, x.Event != nil:
 		default:

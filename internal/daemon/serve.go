@@ -20,13 +20,15 @@ const stopServing = time.Second
 // socketPause is how often it is looked whether the socket is still there.
 const socketPause = time.Second
 
-// serveAPI serves the API on the unix socket and returns what ends it.
+// serveAPI serves the API on the unix socket and on the port, and returns what ends it.
 func (d *Daemon) serveAPI() (func() error, error) {
 	socket, err := d.listenAPI()
 	if err != nil {
 		return nil, fmt.Errorf("serve the API: %w", err)
 	}
-	server := &http.Server{Handler: api.NewHandler(d), ReadHeaderTimeout: 10 * time.Second}
+	d.publishAuthority()
+	web := d.listener.Web((&https{d: d}).config)
+	server := api.NewServer(d, d.log, web.Known)
 	var serving sync.WaitGroup
 	serve := func(socket net.Listener) {
 		serving.Go(func() {
@@ -36,6 +38,7 @@ func (d *Daemon) serveAPI() (func() error, error) {
 		})
 	}
 	serve(socket)
+	serve(web)
 	ended := make(chan struct{})
 	serving.Go(func() { d.keepSocket(socket, serve, ended) })
 	return func() error {
@@ -53,7 +56,7 @@ func (d *Daemon) serveAPI() (func() error, error) {
 }
 
 // listenAPI makes the socket.
-func (d *Daemon) listenAPI() (*net.UnixListener, error) {
+func (d *Daemon) listenAPI() (net.Listener, error) {
 	path := d.root.Socket()
 	if err := d.linkTools(); err != nil {
 		return nil, err
@@ -66,15 +69,15 @@ func (d *Daemon) listenAPI() (*net.UnixListener, error) {
 	if err != nil {
 		return nil, err
 	}
-	socket.SetUnlinkOnClose(false) // another one may have its name by then
-	if err := os.Chmod(path, 0o600); err != nil {
+	socket.SetUnlinkOnClose(false)                // another one may have its name by then
+	if err := os.Chmod(path, 0o666); err != nil { // the server asks the kernel who has connected
 		return nil, errors.Join(err, socket.Close())
 	}
-	return socket, nil
+	return api.Local(socket), nil
 }
 
 // keepSocket makes the socket anew when it has vanished: people empty /run/ha.
-func (d *Daemon) keepSocket(socket *net.UnixListener, serve func(net.Listener), ended <-chan struct{}) {
+func (d *Daemon) keepSocket(socket net.Listener, serve func(net.Listener), ended <-chan struct{}) {
 	tick := time.NewTicker(socketPause)
 	defer tick.Stop()
 	for failed := false; ; {

@@ -121,9 +121,6 @@ var (
 		Meaning: "Pacemaker's own note that its hosts have watchdogs; here `watchdog` says it."})
 )
 
-// accessRules has no effect yet.
-var accessRules = newFlag(ClusterOptions, false, Option{Name: "enable-acl", Meaning: "Access rules count; they are kept, and not applied yet."})
-
 // How much is done at once.
 var (
 	batchLimit = newNumber(ClusterOptions, 0, 1, Option{Name: "batch-limit", Fixed: true, By: Core, Default: "no limit",
@@ -174,6 +171,7 @@ var _ = []*Option{
 	ClusterOptions.add(Option{Name: "cluster-recheck-interval", Kind: Duration,
 		Instead: "the cluster looks again at the moment at which a rule or a time-out may change something"}),
 	ClusterOptions.add(Option{Name: "dc-deadtime", Kind: Duration, Instead: byDetection}),
+	ClusterOptions.add(Option{Name: "enable-acl", Kind: Boolean, Instead: "access is always limited to root and to those who have a role"}),
 	ClusterOptions.add(Option{Name: "election-timeout", Kind: Duration, Instead: byDetection}),
 	ClusterOptions.add(Option{Name: "join-finalization-timeout", Also: []string{"crmd-finalization-timeout"}, Kind: Duration, Instead: joinsAtLeisure}),
 	ClusterOptions.add(Option{Name: "join-integration-timeout", Also: []string{"crmd-integration-timeout"}, Kind: Duration, Instead: joinsAtLeisure}),
@@ -225,7 +223,6 @@ type Cluster struct {
 	HealthRed      int
 	Name           string // "": not set
 	HaveWatchdog   bool
-	AccessRules    bool
 
 	ShutdownLock        bool
 	ShutdownLockLimit   time.Duration
@@ -243,7 +240,7 @@ func ReadCluster(v Values) Cluster {
 		Symmetric: symmetric.of(v), Maintenance: MaintenanceMode.of(v), StopAll: StopAll.of(v), StopRemoved: stopRemoved.of(v),
 		CancelRemoved: cancelRemoved.of(v), StartupProbes: startupProbes.of(v), Placement: placement.of(v), HealthStrategy: healthStrategy.of(v),
 		HealthBase: healthBase.of(v), HealthGreen: healthGreen.of(v), HealthYellow: healthYellow.of(v), HealthRed: healthRed.of(v),
-		Name: v[clusterName.Name], HaveWatchdog: haveWatchdog.of(v), AccessRules: accessRules.of(v),
+		Name: v[clusterName.Name], HaveWatchdog: haveWatchdog.of(v),
 
 		ShutdownLock: ShutdownLock.of(v), ShutdownLockLimit: shutdownLockLimit.of(v), StartupFencing: startupFencing.of(v),
 		PendingTimeout: pendingTimeout.of(v), ConcurrentFencing: concurrentFencing.of(v), FenceRemoteNoQuorum: fenceRemote.of(v),

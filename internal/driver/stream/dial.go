@@ -188,6 +188,9 @@ func (p *peer) greet(ctx context.Context, raw net.Conn, i int) (*connection, err
 
 // keepAlive makes a connection fail soon after its peer has gone.
 func keepAlive(conn net.Conn, dead time.Duration) {
+	if c, ok := conn.(*accepted); ok {
+		conn = c.TCPConn
+	}
 	tcp, ok := conn.(*net.TCPConn)
 	if !ok {
 		return

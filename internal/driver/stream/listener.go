@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -41,6 +42,7 @@ type Listener struct {
 	log      *slog.Logger
 	sockets  []net.Listener
 	places   places
+	web      atomic.Pointer[Web]
 	done     sync.WaitGroup
 
 	mu       sync.Mutex // guards what follows
@@ -106,7 +108,7 @@ func (l *Listener) refused(conn *tls.Conn, err error) {
 
 func (l *Listener) accept(socket net.Listener) {
 	for {
-		conn, err := socket.Accept()
+		tcp, err := socket.Accept()
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
@@ -115,6 +117,7 @@ func (l *Listener) accept(socket net.Listener) {
 			time.Sleep(50 * time.Millisecond) // out of file descriptors: let some go
 			continue
 		}
+		conn := &accepted{TCPConn: tcp.(*net.TCPConn), closed: make(chan struct{})}
 		if !l.track(conn) {
 			conn.Close()
 			continue
@@ -143,18 +146,23 @@ func (l *Listener) untrack(conn net.Conn) {
 	delete(l.open, conn)
 }
 
-func (l *Listener) serve(raw net.Conn) {
+func (l *Listener) serve(raw *accepted) {
 	defer l.places.leave(raw)
 	conn := tls.Server(raw, l.config())
 	conn.SetDeadline(time.Now().Add(handshakeTime))
 	err := conn.Handshake()
 	if err != nil {
 		l.refused(conn, err)
+		answerPlain(err)
 		conn.Close()
 		return
 	}
 	conn.SetDeadline(time.Time{})
 	state := conn.ConnectionState()
+	if web := l.web.Load(); web != nil && !ours(state.NegotiatedProtocol) {
+		web.serve(conn, raw)
+		return
+	}
 	peer := ""
 	if len(state.PeerCertificates) > 0 {
 		if peer, err = l.identity.Verify(state.PeerCertificates); err != nil {
@@ -184,6 +192,12 @@ func (l *Listener) config() *tls.Config {
 		base.NextProtos = append(base.NextProtos, protocol)
 	}
 	l.mu.Unlock()
+	base.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+		if web := l.web.Load(); web != nil && !ours(hello.SupportedProtos...) {
+			return web.config(hello)
+		}
+		return nil, nil
+	}
 	base.VerifyConnection = func(state tls.ConnectionState) error {
 		if len(state.PeerCertificates) > 0 {
 			_, err := l.identity.Verify(state.PeerCertificates)

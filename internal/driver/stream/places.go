@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"cmp"
 	"net"
 	"net/netip"
 	"slices"
@@ -16,6 +17,7 @@ const maxStrangers = 64
 // them loses its oldest one, and a member's address is spared. So idle or slow
 // connections cost only who makes them.
 type places struct {
+	limit   int // 0: maxStrangers
 	mu      sync.Mutex
 	taken   []place // oldest first
 	members map[string][]netip.Addr
@@ -31,18 +33,20 @@ func (p *places) take(conn net.Conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.taken = append(p.taken, place{conn, sourceOf(conn)})
-	if len(p.taken) > maxStrangers {
+	if len(p.taken) > cmp.Or(p.limit, maxStrangers) {
 		i := p.worst()
 		p.taken[i].conn.Close()
 		p.taken = slices.Delete(p.taken, i, i+1)
 	}
 }
 
-// leave gives the place of conn back, if it has not lost it.
-func (p *places) leave(conn net.Conn) {
+// leave gives the place of conn back, and tells whether it had one.
+func (p *places) leave(conn net.Conn) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	before := len(p.taken)
 	p.taken = slices.DeleteFunc(p.taken, func(x place) bool { return x.conn == conn })
+	return len(p.taken) < before
 }
 
 // worst returns the oldest place of the address that has most of them, of a

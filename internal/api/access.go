@@ -1,0 +1,148 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/pem"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// tokenPrefix lets people and scanners for leaked secrets recognise a token.
+const tokenPrefix = "hat_"
+
+// Grant asks for a right.
+type Grant struct {
+	Kind        cluster.RightKind  `json:"kind"`
+	Name        string             `json:"name"`
+	Role        cluster.AccessRole `json:"role,omitempty"` // viewer, unless said
+	Expires     time.Time          `json:"expires,omitzero"`
+	Certificate string             `json:"certificate,omitempty"` // PEM, for that kind
+}
+
+// Granted is a new right. The token is told this once; the cluster keeps only its hash.
+type Granted struct {
+	cluster.Right
+	Token string `json:"token,omitempty"`
+}
+
+// AccessView is who has which role, and what is open to everybody.
+type AccessView struct {
+	Rights []cluster.Right `json:"rights"`
+	Open   []string        `json:"open"`
+}
+
+// Openable returns the parts of the API that can be opened to everybody.
+func Openable() (parts []string) {
+	for _, r := range routes() {
+		if r.open != "" && !slices.Contains(parts, r.open) {
+			parts = append(parts, r.open)
+		}
+	}
+	return parts
+}
+
+func (s *server) whoami(w http.ResponseWriter, r *http.Request) {
+	answer(w, http.StatusOK, callerOf(r))
+}
+
+func (s *server) access(w http.ResponseWriter, _ *http.Request) {
+	state, _ := s.State()
+	answer(w, http.StatusOK, AccessView{append([]cluster.Right{}, state.Rights()...), append([]string{}, state.Access.Open...)})
+}
+
+func (s *server) grant(w http.ResponseWriter, r *http.Request) {
+	var g Grant
+	if !decode(w, r, &g) {
+		return
+	}
+	made := Granted{Right: cluster.Right{Kind: g.Kind, Name: g.Name, Role: cmp.Or(g.Role, cluster.Viewer), Expires: g.Expires.UTC()}}
+	switch g.Kind {
+	case cluster.TokenRight:
+		made.Token = tokenPrefix + strings.ToLower(rand.Text())
+		made.Hash = hashOf([]byte(made.Token))
+	case cluster.CertificateRight:
+		certificate, err := x509.ParseCertificate(FirstCertificate([]byte(g.Certificate)).Bytes)
+		if err != nil {
+			refuse(w, refusal(cluster.RefusedInvalid, "this is no certificate in PEM form, which begins with -----BEGIN CERTIFICATE----- (%v)", err))
+			return
+		}
+		made.Hash = hashOf(certificate.RawSubjectPublicKeyInfo)
+		if made.Expires.IsZero() || made.Expires.After(certificate.NotAfter) {
+			made.Expires = certificate.NotAfter
+		}
+	}
+	if reply := s.Request(r.Context(), Request{Commands: []cluster.Command{{Access: &cluster.AccessChange{Grant: &made.Right}}}}); reply.Err != nil {
+		refuse(w, reply.Err)
+		return
+	}
+	answer(w, http.StatusOK, made)
+}
+
+// FirstCertificate returns the first certificate of a PEM text, which may hold keys as well;
+// an empty block if there is none.
+func FirstCertificate(text []byte) *pem.Block {
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		if block.Type == "CERTIFICATE" {
+			return block
+		}
+	}
+	return &pem.Block{}
+}
+
+func (s *server) revoke(w http.ResponseWriter, r *http.Request) {
+	right := &cluster.Right{Kind: cluster.RightKind(r.PathValue("kind")), Name: r.PathValue("name")}
+	s.carryOut(w, r, Request{Commands: []cluster.Command{{Access: &cluster.AccessChange{Revoke: right}}}})
+}
+
+func (s *server) setOpen(w http.ResponseWriter, r *http.Request) {
+	part := r.PathValue("part")
+	if !slices.Contains(Openable(), part) {
+		refuse(w, refusal(cluster.RefusedInvalid, "%.40q is nothing that can be open to everybody: take %s", part, strings.Join(Openable(), " or ")))
+		return
+	}
+	change := &cluster.AccessChange{Open: part}
+	if r.Method == http.MethodDelete {
+		change = &cluster.AccessChange{Close: part}
+	}
+	s.carryOut(w, r, Request{Commands: []cluster.Command{{Access: change}}})
+}
+
+// Whoami returns as whom the daemon knows this client.
+func (c *Client) Whoami(ctx context.Context) (*Caller, error) {
+	var v Caller
+	return &v, c.get(ctx, "/v1/whoami", &v)
+}
+
+// Access returns who has which role.
+func (c *Client) Access(ctx context.Context) (*AccessView, error) {
+	var v AccessView
+	return &v, c.get(ctx, "/v1/access", &v)
+}
+
+// Grant gives a right.
+func (c *Client) Grant(ctx context.Context, g Grant) (*Granted, error) {
+	var v Granted
+	return &v, c.do(ctx, "POST", "/v1/access/rights", g, into(&v))
+}
+
+// Revoke ends a right.
+func (c *Client) Revoke(ctx context.Context, kind cluster.RightKind, name string) error {
+	return c.do(ctx, "DELETE", "/v1/access/rights/"+string(kind)+"/"+url.PathEscape(name), nil, into(&Answer{}))
+}
+
+// SetOpen opens one of Openable to everybody, or closes it.
+func (c *Client) SetOpen(ctx context.Context, part string, open bool) error {
+	method := "DELETE"
+	if open {
+		method = "PUT"
+	}
+	return c.do(ctx, method, "/v1/access/open/"+url.PathEscape(part), nil, into(&Answer{}))
+}

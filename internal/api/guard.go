@@ -1,0 +1,103 @@
+package api
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// Refusals that come from the API itself.
+const (
+	RefusedUnknown   cluster.RefusalKind = "unauthenticated"
+	RefusedForbidden cluster.RefusalKind = "forbidden"
+	RefusedChanged   cluster.RefusalKind = "changed"     // If-Match names another revision
+	RefusedUnmatched cluster.RefusalKind = "no-if-match" // it is needed, and missing
+)
+
+func refusal(kind cluster.RefusalKind, format string, args ...any) *Refusal {
+	return &Refusal{Kind: kind, Text: fmt.Sprintf(format, args...)}
+}
+
+// guard serves a route to those who may call it.
+func (s *server) guard(route route) http.HandlerFunc {
+	serve := func(w http.ResponseWriter, r *http.Request) { route.serve(s, w, r) }
+	if !route.early {
+		serve = s.settled(serve)
+	}
+	return func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Cache-Control", "no-store")
+		w.Header().Set("X-Content-Type-Options", "nosniff")
+		state, local := s.State()
+		c := s.proofOf(r).caller(state)
+		if no := route.refuses(c, state); no != nil {
+			if c.Role != "" { // strangers must not fill the disk
+				s.log.Warn("a request is refused", "by", c.signature("", local.Node), "route", route.pattern)
+			}
+			refuse(w, no)
+			return
+		}
+		if conn, ok := r.Context().Value(connKey{}).(*tls.Conn); ok && c.Role != "" {
+			s.known(conn)
+		}
+		ctx, cancel := context.WithCancel(context.WithValue(r.Context(), callerKey{}, c))
+		defer cancel()
+		if r.Method == http.MethodGet && !c.proof.root {
+			go func() { // an answer that goes on ends with the right to it
+				s.whileAllowed(ctx, route, c.proof)
+				cancel()
+			}()
+		}
+		if c.Role != cluster.Admin {
+			w = discreet{w}
+		}
+		serve(w, r.WithContext(ctx))
+	}
+}
+
+// refuses says why c may not call the route; nil if it may.
+func (route *route) refuses(c Caller, state *cluster.State) *Refusal {
+	switch {
+	case c.Role != "" && c.Role.Includes(route.role), slices.Contains(state.Access.Open, route.open):
+		return nil
+	case c.Role != "":
+		return c.lacks(route.role, "this")
+	case state.Lineage.ID == "":
+		return refusal(cluster.RefusedNoLeader, "this node has no state yet, and so knows nobody's rights: try again, or ask another node")
+	case c.Kind == cluster.UserRight:
+		return refusal(RefusedForbidden, "user %s has no access to this cluster: become root, or ask an administrator for 'ha access grant %[1]s'", c.Name)
+	case c.Kind != "":
+		return refusal(RefusedUnknown, "this %s is unknown, revoked or expired: an administrator gives access with 'ha access grant'", c.Kind)
+	}
+	return refusal(RefusedUnknown, "send 'Authorization: Bearer TOKEN' or a certificate: an administrator makes a token with 'ha access grant NAME --token'")
+}
+
+func (c Caller) lacks(role cluster.AccessRole, what string) *Refusal {
+	return refusal(RefusedForbidden, "%s needs the role %s, and %s %s is %s", what, role, c.Kind, c.Name, c.Role)
+}
+
+// whileAllowed returns when p does not open the route any more, or ctx ends.
+func (s *server) whileAllowed(ctx context.Context, route route, p proof) {
+	for {
+		changed := s.Changed()
+		state, _ := s.State()
+		c := p.caller(state)
+		if route.refuses(c, state) != nil {
+			return
+		}
+		var expired <-chan time.Time
+		if !c.Expires.IsZero() {
+			expired = time.After(time.Until(c.Expires))
+		}
+		select {
+		case <-changed:
+		case <-expired:
+		case <-ctx.Done():
+			return
+		}
+	}
+}

@@ -1,0 +1,134 @@
+package api
+
+import (
+	"cmp"
+	"encoding"
+	"encoding/json"
+	"maps"
+	"net/http"
+	"reflect"
+	"strings"
+	"time"
+	"unicode"
+)
+
+type object = map[string]any
+
+func (s *server) openAPI(w http.ResponseWriter, _ *http.Request) { answer(w, http.StatusOK, OpenAPI()) }
+
+// OpenAPI describes the table of routes and their types as an OpenAPI 3.1 document.
+func OpenAPI() map[string]any {
+	types, paths := schemas{}, map[string]object{}
+	for _, r := range routes() {
+		method, path, _ := strings.Cut(r.pattern, " ")
+		if paths[path] == nil {
+			paths[path] = object{}
+		}
+		paths[path][strings.ToLower(method)] = r.operation(types)
+	}
+	return object{
+		"openapi":  "3.1.0",
+		"info":     object{"title": "Linux-HA", "version": "1", "description": "Every node answers for the whole cluster."},
+		"paths":    paths,
+		"security": []object{{"token": []string{}}, {"certificate": []string{}}},
+		"components": object{"schemas": types, "securitySchemes": object{
+			"token": object{"type": "http", "scheme": "bearer"}, "certificate": object{"type": "mutualTLS"},
+		}},
+	}
+}
+
+func (route *route) operation(types schemas) object {
+	content := func(media string, v any) object {
+		return object{cmp.Or(media, "application/json"): object{"schema": types.of(reflect.TypeOf(v))}}
+	}
+	responses := object{
+		"200":     object{"description": "The answer", "content": content(route.media, route.out)},
+		"default": object{"description": "Why it is refused", "content": content("", Answer{})},
+	}
+	if _, is := route.out.(Health); is {
+		responses["503"] = object{"description": "The answer is no", "content": content("", route.out)}
+	}
+	parameters := []object{}
+	add := func(in string, list ...parameter) {
+		for _, p := range list {
+			parameters = append(parameters, object{"name": p.name, "in": in, "description": p.meaning, "required": in == "path", "schema": object{"type": "string"}})
+		}
+	}
+	for part := range strings.SplitSeq(route.pattern, "/") {
+		if name := strings.Trim(part, "{}"); name != part {
+			add("path", parameter{name, "the " + name})
+		}
+	}
+	add("query", route.query...)
+	add("header", route.headers...)
+	description := "Needs the role " + string(route.role)
+	if route.open != "" {
+		description += ", or none after `ha access open " + route.open + "`"
+	}
+	words := strings.FieldsFunc(strings.ToLower(strings.Replace(route.pattern, "/v1", "", 1)), func(r rune) bool { return !unicode.IsLetter(r) })
+	op := object{"operationId": strings.Join(words, "_"), "summary": route.summary, "description": description + ".", "x-role": route.role, "parameters": parameters, "responses": responses}
+	if route.in != nil {
+		op["requestBody"] = object{"required": true, "content": content("", route.in)}
+	}
+	return op
+}
+
+// schemas are the JSON schemas of named structs, by their names in Go.
+type schemas map[string]object
+
+// of returns the schema of what encoding/json makes of a type.
+func (s schemas) of(t reflect.Type) object {
+	switch {
+	case t == nil:
+		return object{}
+	case t.Kind() == reflect.Pointer:
+		return s.of(t.Elem())
+	case t == reflect.TypeFor[time.Time]():
+		return object{"type": "string", "format": "date-time"}
+	case t == reflect.TypeFor[time.Duration]():
+		return object{"type": "integer", "format": "int64", "description": "nanoseconds"}
+	case t.Kind() == reflect.Interface, t.Implements(reflect.TypeFor[json.Marshaler]()):
+		return object{}
+	case t == reflect.TypeFor[[]byte](), t.Implements(reflect.TypeFor[encoding.TextMarshaler]()):
+		return object{"type": "string"}
+	}
+	switch t.Kind() {
+	case reflect.String:
+		return object{"type": "string"}
+	case reflect.Bool:
+		return object{"type": "boolean"}
+	case reflect.Float32, reflect.Float64:
+		return object{"type": "number"}
+	case reflect.Slice, reflect.Array:
+		return object{"type": "array", "items": s.of(t.Elem())}
+	case reflect.Map:
+		return object{"type": "object", "additionalProperties": s.of(t.Elem())}
+	case reflect.Struct:
+		if t.Name() == "" {
+			return object{"type": "object", "properties": s.properties(t)}
+		}
+		if name := t.String(); s[name] == nil {
+			s[name] = object{"type": "object"} // before its members, which may be of this type
+			s[name]["properties"] = s.properties(t)
+		}
+		return object{"$ref": "#/components/schemas/" + t.String()}
+	}
+	return object{"type": "integer", "format": "int64"}
+}
+
+func (s schemas) properties(t reflect.Type) object {
+	out := object{}
+	for f := range t.Fields() {
+		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
+		switch kind := f.Type.Kind(); {
+		case f.Anonymous && name == "" && kind == reflect.Struct:
+			maps.Copy(out, s.properties(f.Type))
+		case !f.IsExported() || name == "-":
+		case options == "" && (kind == reflect.Pointer || kind == reflect.Slice || kind == reflect.Map):
+			out[cmp.Or(name, f.Name)] = object{"anyOf": []object{s.of(f.Type), {"type": "null"}}}
+		default:
+			out[cmp.Or(name, f.Name)] = s.of(f.Type)
+		}
+	}
+	return out
+}

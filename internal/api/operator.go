@@ -1,0 +1,101 @@
+package api
+
+import (
+	"bytes"
+	"encoding/json"
+	"reflect"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+)
+
+// limitToOperator refuses a request that is more than an operator may give. It names what is
+// allowed, so that whatever is added to requests later is for admins.
+func limitToOperator(c Caller, state *cluster.State, r *Request) *Refusal {
+	if !reflect.DeepEqual(*r, Request{By: r.By, Commands: r.Commands, Barrier: r.Barrier, Refresh: r.Refresh}) {
+		return c.lacks(cluster.Admin, "this order")
+	}
+	for _, x := range r.Commands {
+		if x != (cluster.Command{Move: x.Move, MoveDone: x.MoveDone, Forget: x.Forget, Config: x.Config}) {
+			return c.lacks(cluster.Admin, "this order")
+		}
+		if x.Config == nil {
+			continue
+		}
+		if x.Config.Base != 0 && x.Config.Base != state.Revision {
+			return changedMeanwhile(cluster.RefusedConflict, state)
+		}
+		cfg, ok := switched(state, &x.Config.Config)
+		if !ok || !reflect.DeepEqual(*x.Config, cluster.ConfigChange{Base: x.Config.Base, Config: x.Config.Config, By: x.Config.By, Note: x.Config.Note}) {
+			return c.lacks(cluster.Admin, "this change of the configuration")
+		}
+		*x.Config = cluster.ConfigChange{Base: state.Revision, Config: *cfg}
+	}
+	return nil
+}
+
+// switchValues are what standby, maintenance and their like can be set to.
+var switchValues = []string{"", "true", "false", "started", "stopped", "promoted", "unpromoted", "master", "slave"}
+
+// switched returns the running configuration with its switches set as in wanted, which comes
+// from somebody who does not see secrets, and whether wanted differs in nothing else. No
+// other part of wanted gets into the result: an agent's parameters would run as root.
+func switched(state *cluster.State, wanted *cluster.Config) (*cluster.Config, bool) {
+	referred := map[string]bool{} // a switch must not take an id by which parameters get their value
+	cfg := copyOf(&state.Config, func(part any) {
+		if p, is := part.(*cluster.NVPair); is && p.Ref != "" {
+			referred[p.Ref] = true
+		}
+	})
+	take := func(is, want []cluster.AttrSet, set func(string, cluster.NVPair), names ...string) {
+		for _, name := range names {
+			if p := pairOf(want, name); p != pairOf(is, name) && !referred[p.ID] && slices.Contains(switchValues, strings.ToLower(p.Value)) {
+				set(name, cluster.NVPair{ID: p.ID, Value: p.Value})
+			}
+		}
+	}
+	take(cfg.Options, wanted.Options, func(name string, p cluster.NVPair) { config.SetOption(cfg, name, p) }, config.MaintenanceMode)
+	for _, m := range state.Members {
+		take(attributesOf(cfg, m.Name), attributesOf(wanted, m.Name), func(name string, p cluster.NVPair) { config.SetNode(cfg, m.Name, name, p) },
+			config.Standby, config.Maintenance)
+	}
+	var walk func(is, want []cluster.Resource)
+	walk = func(is, want []cluster.Resource) {
+		for i := range min(len(is), len(want)) {
+			if r := &is[i]; !isFenceDevice(cfg, r) { // to stop one takes protection away
+				take(r.Meta, want[i].Meta, func(name string, p cluster.NVPair) { config.SetMeta(r, name, p) }, config.TargetRole, config.Managed, config.Maintenance)
+			}
+			walk(is[i].Children, want[i].Children)
+		}
+	}
+	walk(cfg.Resources, wanted.Resources)
+	made, _ := json.Marshal(concealed(cfg)) // both have come as JSON
+	asked, _ := json.Marshal(wanted)
+	return cfg, bytes.Equal(made, asked)
+}
+
+// isFenceDevice tells whether r is a fence device, or contains one.
+func isFenceDevice(cfg *cluster.Config, r *cluster.Resource) bool {
+	return r.Agent.IsFence() ||
+		slices.ContainsFunc(cfg.Templates, func(t cluster.Resource) bool { return t.ID == r.Template && t.Agent.IsFence() }) ||
+		slices.ContainsFunc(r.Children, func(child cluster.Resource) bool { return isFenceDevice(cfg, &child) })
+}
+
+// pairOf returns the first pair of a name that counts without a condition.
+func pairOf(sets []cluster.AttrSet, name string) cluster.NVPair {
+	for _, set := range sets {
+		if at := slices.IndexFunc(set.Pairs, func(p cluster.NVPair) bool { return p.Name == name }); at >= 0 && set.Rule == nil {
+			return set.Pairs[at]
+		}
+	}
+	return cluster.NVPair{}
+}
+
+func attributesOf(cfg *cluster.Config, node string) []cluster.AttrSet {
+	if at := slices.IndexFunc(cfg.Nodes, func(n cluster.Node) bool { return strings.EqualFold(n.Name, node) }); at >= 0 {
+		return cfg.Nodes[at].Attributes
+	}
+	return nil
+}

@@ -1,0 +1,63 @@
+package api
+
+import (
+	"context"
+	"slices"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// Request is the way of every change from a route to the daemon. It signs the request with
+// who has asked and from where, and adds events for what would leave no trace of that.
+func (s *server) Request(ctx context.Context, r Request) event.Reply {
+	c := callerIn(ctx)
+	if no := s.stillEntitled(ctx, c, &r); no != nil {
+		return event.Reply{Err: no}
+	}
+	state, local := s.State()
+	r.By = c.signature(r.By, local.Node)
+	for _, x := range r.Commands {
+		switch {
+		case x.Config != nil:
+			x.Config.By = r.By
+		case x.Stop != nil:
+			x.Stop.By = r.By
+		case x.Access != nil:
+			x.Access.By = r.By
+		}
+		// An older leader would not even see what is asked of it.
+		if (x.Access != nil || x.Keys != nil) && state.FormatInUse() < 4 {
+			return event.Reply{Err: refusal(cluster.RefusedConflict, cluster.AccessTooNew)}
+		}
+	}
+	if r.Fence != nil && r.Fence.Reason != "" {
+		r.Fence.Reason += " (" + r.By + ")"
+	}
+	r.Commands = slices.Concat(r.Commands, asked(&r, c.proof.root))
+	reply := s.Daemon.Request(ctx, r)
+	if e := askedWithoutCommand(&r); e != nil && reply.Err == nil {
+		if told := s.Daemon.Request(ctx, Request{By: r.By, Commands: []cluster.Command{{Event: e}}}); told.Err != nil {
+			s.log.Warn("an order is missing from the events", "order", e.Text, "error", told.Err)
+		}
+	}
+	return reply
+}
+
+// stillEntitled checks the caller's right against a state that a majority vouches for: a node
+// that was cut off may not have heard yet that it was revoked.
+func (s *server) stillEntitled(ctx context.Context, c Caller, r *Request) *Refusal {
+	if c.proof.root {
+		return nil
+	}
+	if r.ForceQuorum {
+		return refusal(RefusedForbidden, "only root on the node itself can force quorum: without quorum nobody knows whether a right still holds")
+	}
+	if reply := s.Daemon.Request(ctx, Request{Barrier: true}); reply.Err != nil {
+		return reply.Err
+	}
+	if state, _ := s.State(); !c.proof.caller(state).Role.Includes(c.Role) {
+		return refusal(RefusedForbidden, "%s %s is no %s any more", c.Kind, c.Name, c.Role)
+	}
+	return nil
+}

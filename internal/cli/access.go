@@ -1,0 +1,234 @@
+package cli
+
+import (
+	"cmp"
+	"encoding/pem"
+	"fmt"
+	"os"
+	"os/user"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+	"linuxha/internal/daemon"
+	"linuxha/internal/document"
+)
+
+func newAccess() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "access", Short: "Say who may see and change the cluster, beside root",
+		Long: "A viewer sees everything but secrets. An operator also starts, stops, moves and drains what is configured.\n" +
+			"An admin does all that root does, and can run any program as root on every node.\n\n" +
+			"From another machine, set HA_SERVER (addresses of nodes, with commas), HA_AUTHORITY (a copy of /etc/ha/authority.crt),\n" +
+			"and HA_TOKEN, or HA_CERTIFICATE and HA_KEY.",
+	}
+	cmd.AddCommand(newGrant(), newRevoke(), newAccessList(), newWhoami(),
+		accessSwitch("open", "Let everybody who reaches the port ask a part of the API", "%s is open to everybody who reaches a node\n"),
+		accessSwitch("close", "Ask for a right again where none was needed", "%s needs the role viewer\n"))
+	return cmd
+}
+
+func newGrant() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "grant NAME", Short: "Give a role to a user or group of the nodes, a new token, or a certificate",
+		Long: "Give a role to a user or group of the nodes, a new token, or a certificate. It counts on every node, and replaces\n" +
+			"what that user, group, token or certificate had. A token is printed once, and cannot be shown again.",
+		Example: `  ha access grant anna
+  ha access grant oncall --group --role operator
+  ha access grant prometheus --token > prometheus.token
+  ha access grant deploy --token --role admin --for 8h
+  ha access grant laptop --certificate laptop.crt`,
+		Args: cobra.ExactArgs(1), ValidArgsFunction: cobra.NoFileCompletions,
+	}
+	asJSON := addJSON(cmd)
+	role := cmd.Flags().String("role", string(cluster.Viewer), "viewer, operator or admin")
+	group := cmd.Flags().Bool("group", false, "NAME is a group of users")
+	token := cmd.Flags().Bool("token", false, "make a token called NAME, for use over the network")
+	certificate := cmd.Flags().String("certificate", "", "file with a client's certificate, of any issuer")
+	valid := cmd.Flags().Duration("for", 0, "end the right after this time")
+	cmd.RegisterFlagCompletionFunc("role", cobra.FixedCompletions([]string{"viewer", "operator", "admin"}, cobra.ShellCompDirectiveNoFileComp))
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		g := api.Grant{Kind: cluster.UserRight, Name: args[0], Role: cluster.AccessRole(*role)}
+		switch certified := cmd.Flags().Changed("certificate"); {
+		case *group && *token, certified && (*group || *token):
+			return usage("take one of --group, --token and --certificate")
+		case *group:
+			g.Kind = cluster.GroupRight
+		case *token:
+			g.Kind = cluster.TokenRight
+			if _, err := keepPrivate(cmd); err != nil {
+				return err
+			}
+		case certified:
+			text, err := readCertificate(*certificate)
+			if err != nil {
+				return usage("--certificate: %w", err)
+			}
+			g.Kind, g.Certificate = cluster.CertificateRight, text
+		}
+		if cmd.Flags().Changed("for") {
+			if *valid <= 0 {
+				return usage("--for wants a time such as 8h, not %s", *valid)
+			}
+			g.Expires = time.Now().Add(*valid)
+		}
+		made, err := client().Grant(cmd.Context(), g)
+		if err != nil {
+			return err
+		}
+		if *asJSON {
+			return printJSON(cmd.OutOrStdout(), made)
+		}
+		printGranted(cmd, made)
+		return nil
+	}
+	return cmd
+}
+
+// readCertificate returns the certificate in a file of at most 1 MiB, without any key beside it.
+func readCertificate(path string) (string, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer file.Close()
+	text, err := document.Read(file, 1<<20)
+	return string(pem.EncodeToMemory(api.FirstCertificate([]byte(text)))), err
+}
+
+// printGranted leaves a token alone on standard output, for a file or a variable to take it.
+func printGranted(cmd *cobra.Command, made *api.Granted) {
+	out, notes := cmd.OutOrStdout(), cmd.ErrOrStderr()
+	said := holder(made.Kind, made.Name, made.Role, made.Expires)
+	if made.Token == "" {
+		fmt.Fprintln(out, said)
+		if _, err := user.Lookup(made.Name); made.Kind == cluster.UserRight && err != nil && os.Getenv("HA_SERVER") == "" {
+			fmt.Fprintf(notes, "note: /etc/passwd here has no %s; for a group add --group, for access over the network --token\n", made.Name)
+		}
+		return
+	}
+	fmt.Fprintln(out, made.Token)
+	fmt.Fprintf(notes, "%s; it is not shown again. Use it so:\n  curl --cacert %s -H \"Authorization: Bearer $TOKEN\" https://NODE:694/v1/status\n", said, daemon.Root(rootDir).Authority())
+}
+
+// holder says who has which role for how long.
+func holder(kind cluster.RightKind, name string, role cluster.AccessRole, expires time.Time) string {
+	text := fmt.Sprintf("%s %s is %s", kind, name, role)
+	if !expires.IsZero() {
+		text += " until " + expires.Local().Format(time.DateTime)
+	}
+	return text
+}
+
+func newRevoke() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "revoke NAME", Short: "End every right that was granted under a name",
+		Example: "  ha access revoke anna\n  ha access revoke anna --kind token", Args: cobra.ExactArgs(1), ValidArgsFunction: completeRights,
+	}
+	asJSON := addJSON(cmd)
+	kind := cmd.Flags().String("kind", "", "only that of the user, group, token or certificate")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		access, err := client().Access(cmd.Context())
+		if err != nil {
+			return err
+		}
+		rights := slices.DeleteFunc(access.Rights, func(r cluster.Right) bool { return r.Name != args[0] || *kind != "" && string(r.Kind) != *kind })
+		if len(rights) == 0 {
+			return usage("there is no %s called %q; 'ha access list' shows those that there are", cmp.Or(*kind, "right"), args[0])
+		}
+		for _, r := range rights { // those of the configuration come last
+			if r.By == "" {
+				return fmt.Errorf("%s %s is still %s by the configuration: remove its block there, and apply that", r.Kind, r.Name, r.Role)
+			}
+			if err := client().Revoke(cmd.Context(), r.Kind, r.Name); err != nil {
+				return err
+			}
+			if !*asJSON {
+				fmt.Fprintf(cmd.OutOrStdout(), "the right of %s %s is revoked\n", r.Kind, r.Name)
+			}
+		}
+		if *asJSON {
+			return printJSON(cmd.OutOrStdout(), map[string]any{"revoked": rights})
+		}
+		return nil
+	}
+	return cmd
+}
+
+func completeRights(cmd *cobra.Command, _ []string, _ string) (names []string, _ cobra.ShellCompDirective) {
+	if access, err := client().Access(cmd.Context()); err == nil {
+		for _, r := range access.Rights {
+			names = append(names, r.Name)
+		}
+	}
+	return names, cobra.ShellCompDirectiveNoFileComp
+}
+
+func newAccessList() *cobra.Command {
+	cmd := &cobra.Command{Use: "list", Short: "Show who has which role, and what is open to everybody", Example: "  ha access list", Args: cobra.NoArgs}
+	asJSON := addJSON(cmd)
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		access, err := client().Access(cmd.Context())
+		if err != nil {
+			return err
+		}
+		out := cmd.OutOrStdout()
+		if *asJSON {
+			return printJSON(out, access)
+		}
+		t := &table{}
+		t.add("NAME", "KIND", "ROLE", "EXPIRES", "GIVEN BY")
+		t.add("root", "user", "admin", "never")
+		for _, r := range access.Rights {
+			expires := "never"
+			if r.Expired(time.Now()) {
+				expires = styleOf(out).warn("expired")
+			} else if !r.Expires.IsZero() {
+				expires = r.Expires.Local().Format(time.DateTime)
+			}
+			t.add(r.Name, string(r.Kind), string(r.Role), expires, cmp.Or(r.By, "the configuration"))
+		}
+		t.print(out)
+		fmt.Fprintf(out, "\nopen to everybody: %s\n", cmp.Or(strings.Join(access.Open, ", "), "nothing"))
+		return nil
+	}
+	return cmd
+}
+
+func newWhoami() *cobra.Command {
+	cmd := &cobra.Command{Use: "whoami", Short: "Show as whom the cluster knows you", Example: "  ha access whoami", Args: cobra.NoArgs}
+	asJSON := addJSON(cmd)
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		c, err := client().Whoami(cmd.Context())
+		if err != nil {
+			return err
+		}
+		if *asJSON {
+			return printJSON(cmd.OutOrStdout(), c)
+		}
+		fmt.Fprintln(cmd.OutOrStdout(), holder(c.Kind, c.Name, c.Role, c.Expires))
+		return nil
+	}
+	return cmd
+}
+
+func accessSwitch(use, short, done string) *cobra.Command {
+	parts := api.Openable()
+	cmd := &cobra.Command{Use: use + " " + strings.Join(parts, "|"), Short: short, Example: "  ha access " + use + " health", Args: cobra.ExactArgs(1), ValidArgs: parts}
+	asJSON := addJSON(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := client().SetOpen(cmd.Context(), args[0], use == "open"); err != nil {
+			return err
+		}
+		if *asJSON {
+			return printJSON(cmd.OutOrStdout(), map[string]any{"part": args[0], "open": use == "open"})
+		}
+		fmt.Fprintf(cmd.OutOrStdout(), done, args[0])
+		return nil
+	}
+	return cmd
+}

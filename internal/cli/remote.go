@@ -1,0 +1,32 @@
+package cli
+
+import (
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/internal/api"
+)
+
+// client talks to the daemon of this host, or to the nodes that HA_SERVER names.
+func client() *api.Client {
+	if nodes := os.Getenv("HA_SERVER"); nodes != "" {
+		return api.NewRemoteClient(api.Remote{
+			Nodes: strings.Split(nodes, ","), Authority: os.Getenv("HA_AUTHORITY"),
+			Token: strings.TrimSpace(os.Getenv("HA_TOKEN")), Certificate: os.Getenv("HA_CERTIFICATE"), Key: os.Getenv("HA_KEY"),
+		})
+	}
+	return api.NewClient(api.SocketPath(rootDir)).For(whoami())
+}
+
+// refuseRemote keeps commands that work on this host's files from mixing those up with another cluster.
+func refuseRemote(cmd *cobra.Command, _ []string) error {
+	switch cmd.CommandPath() {
+	case "ha init", "ha join", "ha token":
+		if os.Getenv("HA_SERVER") != "" {
+			return usage("'%s' works on the host where it is typed: unset HA_SERVER", cmd.CommandPath())
+		}
+	}
+	return nil
+}

@@ -1,0 +1,99 @@
+package daemon
+
+import (
+	"crypto/tls"
+	"slices"
+	"sync"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/driver/keys"
+)
+
+// Authority is the certificate by which clients of the API recognise the nodes. Everybody may read it.
+func (r Root) Authority() string { return r.path("etc/ha", authorityCertificate) }
+
+// publishAuthority writes that file. The cluster works without it.
+func (d *Daemon) publishAuthority() {
+	text, _, err := d.credentials.authority.PEM()
+	if err == nil {
+		err = writeFile(d.root.Authority(), text, 0o644)
+	}
+	if err != nil {
+		d.log.Warn("clients of the API find no certificate of the cluster's authority here", "error", err)
+	}
+}
+
+// https holds the certificates that the API shows.
+type https struct {
+	d *Daemon
+
+	mu        sync.Mutex
+	authority *keys.Authority
+	issued    *tls.Certificate
+	issuedAt  time.Time // by the wall clock, which is the one that clients go by
+	own       *tls.Certificate
+	ownReadAt time.Time
+	ownError  string
+}
+
+const (
+	reissuePause = 14 * 24 * time.Hour
+	rereadPause  = 5 * time.Second
+)
+
+// config says how TLS is spoken with a client of the API.
+func (h *https) config(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+	certificate, err := h.certificate(hello)
+	if err != nil {
+		return nil, err
+	}
+	// The probes of some load balancers know nothing newer than TLS 1.2.
+	config := &tls.Config{MinVersion: tls.VersionTLS12, NextProtos: []string{"h2", "http/1.1", "http/1.0"}, Certificates: []tls.Certificate{*certificate}, SessionTicketsDisabled: true}
+	// A browser may put the request for a certificate before its user, so it is made only if one could count.
+	if state, _ := h.d.State(); slices.ContainsFunc(state.Access.Rights, func(r cluster.Right) bool { return r.Kind == cluster.CertificateRight }) {
+		config.ClientAuth = tls.RequestClientCert
+	}
+	return config, nil
+}
+
+// certificate is the administrator's own for who asks for one of its names, else one of the
+// cluster's authority.
+func (h *https) certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.readOwn(); h.own != nil && h.own.Leaf.VerifyHostname(hello.ServerName) == nil {
+		return h.own, nil
+	}
+	authority, now := h.d.credentials.authority, time.Now().Round(0)
+	if h.authority != authority || now.Sub(h.issuedAt).Abs() > reissuePause {
+		names := []string{h.d.settings.Node}
+		if host := DefaultNode(); host != names[0] && keys.CheckName(host) == nil {
+			names = append(names, host)
+		}
+		issued, err := authority.IssueServer(names, addressesOf(h.d.local), now)
+		if err != nil {
+			return nil, err
+		}
+		h.authority, h.issued, h.issuedAt = authority, issued, now
+	}
+	return h.issued, nil
+}
+
+// readOwn notices a renewed certificate. While its two files do not fit, the former one stays.
+func (h *https) readOwn() {
+	if time.Since(h.ownReadAt) < rereadPause {
+		return
+	}
+	h.ownReadAt = time.Now()
+	file := h.d.root.path("etc/ha/api.crt")
+	switch pair, err := tls.LoadX509KeyPair(file, h.d.root.path("etc/ha/api.key")); {
+	case err == nil:
+		h.own, h.ownError = &pair, ""
+	case !exists(file):
+		h.own = nil
+	case err.Error() != h.ownError:
+		h.ownError = err.Error()
+		h.d.log.Error("the API's own certificate cannot be used", "file", file, "error", err)
+	}
+}
