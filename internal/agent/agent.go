@@ -410,7 +410,7 @@ func resolve(op event.Operation) ([]cluster.NVPair, error) {
 		if params[i].File == "" {
 			continue
 		}
-		content, err := readSecret(params[i].File)
+		content, err := ReadSecret(params[i].File)
 		if err == nil {
 			params[i].Value, params[i].File = content, ""
 			continue

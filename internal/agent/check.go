@@ -122,7 +122,7 @@ func (c *checker) use(ctx context.Context, use *cluster.AgentUse) {
 		if p.File == "" {
 			continue
 		}
-		if _, err := readSecret(p.File); err != nil {
+		if _, err := ReadSecret(p.File); err != nil {
 			readable = false
 			c.add(use, cluster.AgentProblem{Parameter: p.Name, Text: err.Error()})
 		}

@@ -53,9 +53,9 @@ func bootClock() time.Duration {
 	return time.Duration(now.Nano())
 }
 
-// readSecret reads a file that stands for a value; a line end at its end does
+// ReadSecret reads a file that stands for a value; a line end at its end does
 // not count.
-func readSecret(path string) (string, error) {
+func ReadSecret(path string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return "", err

@@ -289,6 +289,7 @@ func warnings(s *cluster.State, v *Status) []Warning {
 	linkWarnings(s, add)
 	out = append(out, degraded(s)...)
 	out = append(out, fenceWarnings(s, v)...)
+	out = append(out, alertWarnings(s)...)
 	if failed := lastFencing(s); failed != nil {
 		add("fencing-failed", "error", fmt.Sprintf("fencing %s failed: %s", failed.Target.Node, failed.Error),
 			fmt.Sprintf("check the device, or make sure that it is off and say so: ha fence confirm %s", failed.Target.Node))
@@ -310,7 +311,7 @@ func warnings(s *cluster.State, v *Status) []Warning {
 }
 
 // unactedWarnings are what people could rely on and the cluster does not act on, by
-// kind: nobody must believe that an alert will be sent.
+// kind: nobody must believe that a bundle will be started.
 func unactedWarnings(cfg *cluster.Config) (out []Warning) {
 	said := config.Unacted(cfg)
 	by := map[string][]string{} // who says so, by what is to be known of it

@@ -60,10 +60,10 @@ func TestLinkWarnings(t *testing.T) {
 	}
 }
 
-// Nobody must believe that an alert will be sent, or that access is limited.
+// Nobody must believe that a bundle will be started, or that access is limited.
 func TestUnactedWarnings(t *testing.T) {
 	s := &cluster.State{Config: cluster.Config{
-		Alerts: []cluster.Alert{{ID: "mail"}, {ID: "pager"}}, ACLRoles: []cluster.ACLRole{{ID: "reader"}},
+		Resources: []cluster.Resource{{ID: "a", Kind: cluster.Bundle}, {ID: "b", Kind: cluster.Bundle}}, ACLRoles: []cluster.ACLRole{{ID: "reader"}},
 	}}
 	var got []string
 	for _, w := range warnings(s, &Status{Quorate: true}) {
@@ -71,7 +71,7 @@ func TestUnactedWarnings(t *testing.T) {
 			got = append(got, w.Text)
 		}
 	}
-	if len(got) != 2 || !strings.HasPrefix(got[0], "alert mail, alert pager: no alert will be sent: ") || !strings.HasPrefix(got[1], "role reader: this gives nobody access: ") {
+	if len(got) != 2 || !strings.HasPrefix(got[0], "bundle a, bundle b: nothing of this bundle will be started") || !strings.HasPrefix(got[1], "role reader: this gives nobody access: ") {
 		t.Errorf("warned of %q", got)
 	}
 }

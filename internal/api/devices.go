@@ -97,13 +97,13 @@ func fenceWarnings(s *cluster.State, v *Status) (out []Warning) {
 		}
 		if d.State == "lies" {
 			out = append(out, Warning{
-				Code: "fence-device-lies", Severity: "error", Text: fmt.Sprintf("fence device %s is not to be trusted: %s", d.ID, d.Error),
+				Code: "fence-device-lies", Object: d.ID, Severity: "error", Text: fmt.Sprintf("fence device %s is not to be trusted: %s", d.ID, d.Error),
 				Hint: "services may run twice when a node is lost: find out what it really switches, and mend its settings; this message goes when they have changed",
 			})
 		}
 		if d.State == "fails" {
 			out = append(out, Warning{
-				Code: "fence-device", Severity: "error", Text: fmt.Sprintf("fence device %s does not work: %s", d.ID, d.Error),
+				Code: "fence-device", Object: d.ID, Severity: "error", Text: fmt.Sprintf("fence device %s does not work: %s", d.ID, d.Error),
 				Hint: "what it is for cannot be fenced if that is needed now; see: ha fence devices",
 			})
 		}
@@ -112,7 +112,7 @@ func fenceWarnings(s *cluster.State, v *Status) (out []Warning) {
 		m := &s.Members[i]
 		if f := lastUnfencing(s, m); f != nil && f.Result == cluster.FencingFailed && m.State == cluster.NodeOnline {
 			out = append(out, Warning{
-				Code: "unfencing", Severity: "error", Text: fmt.Sprintf("%s could not be unfenced: %s", m.Name, f.Error),
+				Code: "unfencing", Object: m.Name, Severity: "error", Text: fmt.Sprintf("%s could not be unfenced: %s", m.Name, f.Error),
 				Hint: "what requires that does not start there; it is tried again by itself",
 			})
 		}
@@ -125,7 +125,7 @@ func fenceWarnings(s *cluster.State, v *Status) (out []Warning) {
 			}
 			if len(held) > 0 {
 				out = append(out, Warning{
-					Code: "node-cut", Severity: "error",
+					Code: "node-cut", Object: m.Name, Severity: "error",
 					Text: fmt.Sprintf("%s was cut off from its storage or network only; it may still run %s, which is not recovered", m.Name, strings.Join(held, ", ")),
 					Hint: fmt.Sprintf("power it off, then say: ha fence confirm %s; what only needs its storage says so with requires = \"unfencing\"", m.Name),
 				})
@@ -133,7 +133,7 @@ func fenceWarnings(s *cluster.State, v *Status) (out []Warning) {
 		}
 		if len(v.Devices) > 0 && !covered[m.Name] && !s.IsWitness(m) && len(s.Members) > 1 && s.Config.Watchdog == nil {
 			out = append(out, Warning{
-				Code: "unfenceable", Severity: "error", Text: fmt.Sprintf("no fence device is for %s: nothing will be recovered from it if it is lost", m.Name),
+				Code: "unfenceable", Object: m.Name, Severity: "error", Text: fmt.Sprintf("no fence device is for %s: nothing will be recovered from it if it is lost", m.Name),
 				Hint: "add it to the hosts of a fence_device; see: ha fence devices",
 			})
 		}

@@ -26,6 +26,7 @@ const MaxBody = 16 << 20
 
 // Daemon is what the server needs of the daemon.
 type Daemon interface {
+	Monitored
 	// State returns the applied state and this node's own view, never nil; read-only.
 	State() (*cluster.State, *event.Local)
 	// Changed is closed when State next changes.

@@ -27,6 +27,7 @@ type Situation struct {
 func (s *server) situation(w http.ResponseWriter, r *http.Request) {
 	state, local := s.State()
 	known := *state
+	known.Outbox = cluster.Outbox{}
 	known.Events, known.Tokens = nil, nil
 	if r.FormValue("history") == "0" {
 		known.Members = slices.Clone(known.Members)

@@ -18,7 +18,7 @@ func Told(s *cluster.State, by func(node string) bool) (out []Warning) {
 		}
 		seen[k] = true
 		if e.Severity != "info" {
-			out = append(out, Warning{Code: k.code, Severity: e.Severity, Text: e.Text, Hint: e.Details[cluster.Remedy]})
+			out = append(out, Warning{Code: k.code, Object: k.node, Severity: e.Severity, Text: e.Text, Hint: e.Details[cluster.Remedy]})
 		}
 	}
 	slices.Reverse(out)

@@ -42,13 +42,16 @@ var mayImport = map[string][]string{
 	"sim":          {"cluster", "core", "scheduler"},
 	// The API derives views from State, and checks and compares configurations.
 	"api":    {"cluster", "config", "core", "settings"},
-	"daemon": {"agent", "api", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings"},
+	"daemon": {"agent", "alert", "metrics", "api", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings"},
 	"lab":    {"api"}, // a client of the clusters that it forms
+	// Monitoring tells others what the API shows.
+	"alert":   {"api", "cluster", "core", "settings"},
+	"metrics": {"api", "cluster", "core", "settings"},
 	// Pacemaker's tools: clients of the API that read and write CIBs.
 	"crm": {"api", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"agent", "api", "cluster", "config", "crm", "daemon", "document", "lab", "pacemaker", "scheduler", "settings", "sim"},
+	"cli": {"agent", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "lab", "pacemaker", "scheduler", "settings", "sim"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader

@@ -224,6 +224,8 @@ var commands = []command{
 	{"quorum", newQuorum},
 	{"access", newAccess},
 	{"ticket", newTicket},
+	{"alert", newAlert},
+	{"metrics", newMetrics},
 	{"lab", newLab},
 	{"demo", newDemo},
 	{"sim", newSim},

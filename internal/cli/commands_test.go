@@ -131,27 +131,27 @@ func TestCommandsOnACluster(t *testing.T) {
 	}
 
 	// What is accepted and not acted on is said wherever somebody may look.
-	h.write("/tmp/alert.hcl", "alert \"mail\" { path = \"/bin/true\" }\n"+config)
-	const where, noAlert = "/tmp/alert.hcl:1:1: alert mail: ", "no alert will be sent"
+	h.write("/tmp/remote.hcl", "template \"link\" { agent = \"ocf:pacemaker:remote\" }\n"+config)
+	const where, noNode = "/tmp/remote.hcl:1:19: template link: ", "there will be no node"
 	for _, args := range [][]string{{"config", "check"}, {"plan"}, {"apply", "--yes"}} {
-		code, stdout, stderr := h.try(append(args, "/tmp/alert.hcl")...)
-		if code != 0 || !strings.Contains(stderr, where+noAlert) {
-			t.Errorf("ha %s of an alert: exit code %d, %s%s", args[0], code, stdout, stderr)
+		code, stdout, stderr := h.try(append(args, "/tmp/remote.hcl")...)
+		if code != 0 || !strings.Contains(stderr, where+noNode) {
+			t.Errorf("ha %s of a connection: exit code %d, %s%s", args[0], code, stdout, stderr)
 		}
 		var said struct {
 			Warnings []struct{ File, Summary string }
 		}
-		if err := json.Unmarshal([]byte(h.run(append(args, "--json", "/tmp/alert.hcl")...)), &said); err != nil || len(said.Warnings) != 1 ||
-			said.Warnings[0].File != "/tmp/alert.hcl" || !strings.Contains(said.Warnings[0].Summary, noAlert) {
-			t.Errorf("ha %s --json of an alert: %v, %+v", args[0], err, said)
+		if err := json.Unmarshal([]byte(h.run(append(args, "--json", "/tmp/remote.hcl")...)), &said); err != nil || len(said.Warnings) != 1 ||
+			said.Warnings[0].File != "/tmp/remote.hcl" || !strings.Contains(said.Warnings[0].Summary, noNode) {
+			t.Errorf("ha %s --json of a connection: %v, %+v", args[0], err, said)
 		}
 	}
-	if out := h.run("status"); !strings.Contains(out, noAlert) {
-		t.Errorf("the status does not say that no alert will be sent:\n%s", out)
+	if out := h.run("status"); !strings.Contains(out, noNode) {
+		t.Errorf("the status does not say that there will be no node:\n%s", out)
 	}
 	h.run("apply", "--yes", "/tmp/site.hcl")
-	if out := h.run("status"); strings.Contains(out, noAlert) {
-		t.Errorf("the status speaks of an alert that is gone:\n%s", out)
+	if out := h.run("status"); strings.Contains(out, noNode) {
+		t.Errorf("the status speaks of a connection that is gone:\n%s", out)
 	}
 
 	// A site runs where its ticket is granted, and only there.

@@ -131,6 +131,8 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.moveDone(c.MoveDone)
 	case c.Transition != nil:
 		return a.transition(c.Transition)
+	case c.Outbox != nil:
+		return a.outbox(c.Outbox)
 	case c.Device != nil:
 		return a.device(c.Device)
 	case c.Format != nil:
@@ -148,7 +150,7 @@ func (c *Command) members() int {
 	n := 0
 	for _, set := range []bool{
 		c.Init != nil, c.Fork != nil, c.Admit != nil, c.Remove != nil, c.Node != nil, c.Report != nil, c.Voters != nil,
-		c.Access != nil, c.Keys != nil,
+		c.Access != nil, c.Keys != nil, c.Outbox != nil,
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
 		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
 		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Stop != nil,
@@ -252,6 +254,7 @@ func (a *applier) config(c *ConfigChange) *Rejection {
 	a.s.Revision = a.s.Index
 	a.redefined(&old)
 	a.removed(&old)
+	a.trimOutbox()
 	text := ConfigChanged
 	if c.By != "" {
 		text += " by " + c.By

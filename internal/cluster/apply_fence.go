@@ -120,6 +120,7 @@ func (a *applier) fenceEnd(c *FenceEnd) *Rejection {
 		e.Severity = "error"
 	}
 	a.event(e)
+	a.notifyOfFencing(&ended, e)
 	m := a.member(c.Target.Node)
 	if !success || m == nil || !m.Incarnation.Same(c.Target) && !(ended.ends() && mutant.Is("admit while a fencing is open")) {
 		return nil

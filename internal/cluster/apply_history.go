@@ -170,6 +170,7 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	}
 	a.historyGrants(m, c)
 	a.historyEvent(m, c)
+	a.notifyOfResult(c)
 	return nil
 }
 

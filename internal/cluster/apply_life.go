@@ -180,6 +180,7 @@ func (a *applier) enter(m *Member, state NodeState, reason string) {
 		e.Severity, e.Stage, e.Cause = "error", "lost", m.Incarnation.cause()
 	}
 	a.event(e)
+	a.notifyOfNode(m, was, e)
 }
 
 // cause ties the events of one failover together.

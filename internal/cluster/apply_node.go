@@ -166,6 +166,7 @@ func (a *applier) attribute(c *AttributeChange) *Rejection {
 	if c.Name == "" {
 		return reject(RefusedInvalid, "a node attribute needs a name")
 	}
+	a.notifyOfAttribute(m, c)
 	if c.Delete {
 		m.deleteAttributes(func(name string) bool { return name == c.Name })
 	} else {

@@ -67,6 +67,7 @@ type Command struct {
 	Stop       *StopStep         `json:"stop,omitempty"`       // the whole cluster stops, or starts again (format 3)
 	Access     *AccessChange     `json:"access,omitempty"`     // who may use the API (format 4)
 	Keys       *KeyStep          `json:"keys,omitempty"`       // the keys are rotated (format 4)
+	Outbox     *OutboxChange     `json:"outbox,omitempty"`     // what alerts have to tell, or have told (format 4)
 }
 
 // Init begins a cluster.

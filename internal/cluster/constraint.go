@@ -97,25 +97,6 @@ type FencingLevel struct {
 	Devices   []string `json:"devices"`
 }
 
-// Alert is a program that is told of events.
-type Alert struct {
-	ID         string      `json:"id"`
-	Path       string      `json:"path"`
-	Select     []string    `json:"select,omitempty"` // nodes, fencing, resources, attributes; empty: the default three
-	Attributes []string    `json:"attributes,omitempty"`
-	Meta       []AttrSet   `json:"meta,omitempty"`
-	Params     []AttrSet   `json:"params,omitempty"`
-	Recipients []Recipient `json:"recipients,omitempty"`
-}
-
-// Recipient is one address that an alert program is called for.
-type Recipient struct {
-	ID     string    `json:"id"`
-	Value  string    `json:"value"`
-	Meta   []AttrSet `json:"meta,omitempty"`
-	Params []AttrSet `json:"params,omitempty"`
-}
-
 // ACLRole is a named list of permissions.
 type ACLRole struct {
 	ID          string          `json:"id"`

@@ -63,7 +63,7 @@ func (c *Config) WithoutSecrets(before *Config) *Config {
 	out.Templates = hideInResources(c.Templates, before)
 	out.Alerts = slices.Clone(c.Alerts)
 	for i := range out.Alerts {
-		out.Alerts[i].Params = hideInSets(out.Alerts[i].Params, nil)
+		out.Alerts[i] = out.Alerts[i].withoutSecrets()
 	}
 	return &out
 }

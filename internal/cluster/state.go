@@ -36,6 +36,8 @@ type State struct {
 	NextGrant  uint64  `json:"next_grant"`
 	NextFence  uint64  `json:"next_fence"`
 
+	Outbox Outbox `json:"outbox,omitzero"` // of alerts (format 4)
+
 	eventTail *eventTail // who may append to Events in place
 	agreed    *Agreed    // what Config says; nil in a state that was not committed
 }

@@ -2,43 +2,9 @@ package config
 
 import (
 	"github.com/hashicorp/hcl/v2"
-	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
 )
-
-func (r *reader) alert(b *hcl.Block) {
-	c := r.open("alert "+b.Labels[0], b.DefRange, b.Body, []string{"path", "recipients", "select", "attributes", "params", "meta"},
-		hcl.BlockHeaderSchema{Type: "recipient", LabelNames: []string{"id"}}, setBlock("params_set"), setBlock("meta_set"))
-	a := cluster.Alert{ID: b.Labels[0], Path: c.require("path"), Select: c.list("select"), Attributes: c.list("attributes")}
-	for _, s := range a.Select {
-		if !slices.Contains([]string{"nodes", "fencing", "resources", "attributes"}, s) {
-			r.errorf(b.DefRange, "select nodes, fencing, resources or attributes", "%s: there is nothing called %q to select", c.at, s)
-		}
-	}
-	a.Params = c.attrSets("params", "params_set", (*body).free)
-	a.Meta = c.attrSets("meta", "meta_set", (*body).alertMeta)
-	for _, v := range c.list("recipients") {
-		a.Recipients = append(a.Recipients, cluster.Recipient{Value: v})
-	}
-	for _, block := range c.content.Blocks {
-		if block.Type != "recipient" {
-			continue
-		}
-		k := r.open("", block.DefRange, block.Body, []string{"value", "params", "meta"}, setBlock("params_set"), setBlock("meta_set"))
-		k.at = c.at + " recipient " + block.Labels[0]
-		a.Recipients = append(a.Recipients, cluster.Recipient{
-			ID: block.Labels[0], Value: k.require("value"),
-			Params: k.attrSets("params", "params_set", (*body).free), Meta: k.attrSets("meta", "meta_set", (*body).alertMeta),
-		})
-	}
-	r.cfg.Alerts = append(r.cfg.Alerts, a)
-}
-
-func (b *body) alertMeta(e entry) (cluster.NVPair, bool) {
-	return b.known(e, settings.AlertOptions)
-}
 
 func (r *reader) role(b *hcl.Block) {
 	c := r.open("role "+b.Labels[0], b.DefRange, b.Body, nil, hcl.BlockHeaderSchema{Type: "allow", LabelNames: []string{"kind"}},

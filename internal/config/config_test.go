@@ -212,7 +212,6 @@ user_group "staff" { roles = ["reader"] }
 		"t.hcl:17:3: resource guest: there will be no node behind this connection",
 		"t.hcl:19:19: template link: there will be no node behind this connection",
 		"t.hcl:20:1: bundle box: nothing of this bundle will be started",
-		"t.hcl:24:1: alert mail: no alert will be sent",
 		"t.hcl:25:1: role reader: this gives nobody access",
 		"t.hcl:28:1: user joe: this gives nobody access",
 		"t.hcl:29:1: user_group staff: this gives nobody access",

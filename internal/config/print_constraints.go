@@ -113,7 +113,11 @@ func (p *printer) access(cfg *cluster.Config) {
 	for i := range cfg.Alerts {
 		a := &cfg.Alerts[i]
 		p.begin("alert", a.ID)
-		p.str("path", a.Path)
+		if a.BuiltIn() {
+			p.str("agent", a.Path)
+		} else {
+			p.str("path", a.Path)
+		}
 		if len(a.Select) > 0 {
 			p.attr("select", list(a.Select))
 		}

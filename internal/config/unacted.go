@@ -17,9 +17,6 @@ type unacted struct {
 }
 
 var (
-	noAlert = unacted{"`alert`",
-		"no alert will be sent: alerts are kept, and not acted on yet",
-		"let a program of your own follow 'ha events --follow --json'"}
 	noAccess = unacted{"`role`, and a `user` or `user_group` that names one",
 		"this gives nobody access: rules for parts of the configuration are kept, and not applied",
 		`remove the role block, and write roles = ["viewer"], ["operator"] or ["admin"] in user and user_group`}
@@ -29,7 +26,7 @@ var (
 	noBundle = unacted{"`bundle`",
 		"nothing of this bundle will be started, and what names it in a constraint does not wait for it: bundles are kept, and not acted on yet",
 		"run the container as a resource of its own, by an agent such as ocf:heartbeat:podman"}
-	allUnacted = []unacted{noAlert, noAccess, noNode, noBundle, noUpstart, noWatch}
+	allUnacted = []unacted{noAccess, noNode, noBundle, noUpstart, noWatch}
 )
 
 func (u unacted) at(object, member string) Problem {
@@ -61,9 +58,6 @@ func Unacted(cfg *cluster.Config) []Problem {
 		if r.Kind == cluster.Bundle {
 			out = append(out, noBundle.at(title(r), ""))
 		}
-	}
-	for _, a := range cfg.Alerts {
-		out = append(out, noAlert.at("alert "+a.ID, ""))
 	}
 	for _, r := range cfg.ACLRoles {
 		out = append(out, noAccess.at("role "+r.ID, ""))

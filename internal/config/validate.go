@@ -65,6 +65,7 @@ func Validate(cfg *cluster.Config) []Problem {
 	v.nodes()
 	v.constraints()
 	v.fencing()
+	v.alerts()
 	v.access()
 	return append(v.problems, OnCondition(cfg)...)
 }

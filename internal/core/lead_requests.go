@@ -112,6 +112,7 @@ func (c *Core) carryOutCommands(p proposal) *event.Refusal {
 		x := &p.wish.Commands[i]
 		switch {
 		case x.Stop != nil && x.Stop.Step != cluster.StopDone:
+		case x.Outbox != nil && c.state.FormatInUse() >= 4:
 		case c.state.Stop != nil && x.Stop == nil && x.Forget == nil && x.Event == nil && x.Attribute == nil:
 			return refuse(cluster.RefusedConflict, "%s: nothing is changed until it has started again (to take that back: ha cluster start)", c.state.Stop)
 		case x.Access != nil, x.Keys != nil:

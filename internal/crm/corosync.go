@@ -49,7 +49,7 @@ func cmapctl(c *call) error {
 	}
 	for i := range known.Members {
 		m := &known.Members[i]
-		id := nodeID(known, m.Name)
+		id := known.NodeID(m.Name)
 		node := "nodelist.node." + id + "."
 		say(node+"name", "str", m.Name)
 		say(node+"nodeid", "u32", id)
@@ -63,7 +63,7 @@ func cmapctl(c *call) error {
 		if isMember(known, m) {
 			state = "joined"
 		}
-		say("runtime.members."+nodeID(known, m.Name)+".status", "str", state)
+		say("runtime.members."+known.NodeID(m.Name)+".status", "str", state)
 	}
 	say("totem.cluster_name", "str", known.Config.Name)
 	if !found {
@@ -102,9 +102,9 @@ func quorumtool(c *call) error {
 		}
 	}
 	if !*list {
-		ring := fmt.Sprintf("%s.%x", nodeID(known, s.seen.Node), known.Index)
+		ring := fmt.Sprintf("%s.%x", known.NodeID(s.seen.Node), known.Index)
 		fmt.Fprintf(c.out, "Quorum information\n------------------\nDate:             %s\nQuorum provider:  ha\nNodes:            %d\nNode ID:          %s\nRing ID:          %s\nQuorate:          %s\n\n",
-			now().Format(dateForm), len(here), nodeID(known, s.seen.Node), ring, map[bool]string{true: "Yes", false: "No"}[s.seen.Quorate])
+			now().Format(dateForm), len(here), known.NodeID(s.seen.Node), ring, map[bool]string{true: "Yes", false: "No"}[s.seen.Quorate])
 		flags := ""
 		if s.seen.Quorate {
 			flags = "Quorate"
@@ -118,7 +118,7 @@ func quorumtool(c *call) error {
 		if m.Name == s.seen.Node {
 			local = " (local)"
 		}
-		fmt.Fprintf(c.out, "%10s %10d         NR %s%s\n", nodeID(known, m.Name), vote(m), m.Name, local)
+		fmt.Fprintf(c.out, "%10s %10d         NR %s%s\n", known.NodeID(m.Name), vote(m), m.Name, local)
 	}
 	if !s.seen.Quorate {
 		return &failure{code: 2}
@@ -143,7 +143,7 @@ func cfgtool(c *call) error {
 		return err
 	}
 	known := s.seen.State
-	fmt.Fprintf(c.out, "Local node ID %s, transport ha\n", nodeID(known, s.seen.Node))
+	fmt.Fprintf(c.out, "Local node ID %s, transport ha\n", known.NodeID(s.seen.Node))
 	self := known.Member(s.seen.Node)
 	if self == nil {
 		return nil
@@ -160,7 +160,7 @@ func cfgtool(c *call) error {
 					state = "connected"
 				}
 			}
-			fmt.Fprintf(c.out, "\t\tnodeid:%11s:\t%s\n", nodeID(known, n.Name), state)
+			fmt.Fprintf(c.out, "\t\tnodeid:%11s:\t%s\n", known.NodeID(n.Name), state)
 		}
 	}
 	return nil

@@ -36,7 +36,7 @@ func crmadmin(c *call) error {
 	case *nodes:
 		for i := range known.Members {
 			if m := &known.Members[i]; !known.IsWitness(m) {
-				say(m.Name, "member node: %s (%s)", m.Name, nodeID(known, m.Name))
+				say(m.Name, "member node: %s (%s)", m.Name, known.NodeID(m.Name))
 			}
 		}
 	case *status != "":

@@ -3,10 +3,8 @@ package crm
 import (
 	"context"
 	"errors"
-	"hash/crc32"
 	"reflect"
 	"slices"
-	"strconv"
 	"time"
 
 	"linuxha/internal/api"
@@ -33,31 +31,20 @@ func model(seen *api.Situation, stored *cluster.Config) (*cluster.Config, *clust
 		}
 	}
 	for i := range config.Nodes {
-		config.Nodes[i].ID = nodeID(s, config.Nodes[i].Name)
+		config.Nodes[i].ID = s.NodeID(config.Nodes[i].Name)
 	}
 	for i := range status.Nodes {
 		n := &status.Nodes[i]
-		n.ID = nodeID(s, n.Name)
+		n.ID = s.NodeID(n.Name)
 		for j := range n.Attributes {
 			n.Attributes[j].Pairs = slices.DeleteFunc(slices.Clone(n.Attributes[j].Pairs), func(p cluster.NVPair) bool { return cluster.HeldAttribute(p.Name) })
 		}
 	}
 	status.Quorate = seen.Quorate
 	if seen.Leader != "" {
-		status.Coordinator = nodeID(s, seen.Leader)
+		status.Coordinator = s.NodeID(seen.Leader)
 	}
 	return &config, status
-}
-
-// nodeID returns the id of a node: the one that it is configured with, else a number
-// that follows from its name, since many programs expect one that never changes.
-func nodeID(s *cluster.State, name string) string {
-	for i := range s.Config.Nodes {
-		if n := &s.Config.Nodes[i]; n.Name == name && n.ID != "" && (n.ID != name || n.Kind != cluster.NodeCluster) {
-			return n.ID
-		}
-	}
-	return strconv.FormatUint(uint64(max(crc32.ChecksumIEEE([]byte(name))&0x7fffffff, 1)), 10)
 }
 
 // errUnchanged ends an edit that has nothing to do.

@@ -45,14 +45,14 @@ func crmNode(c *call) error {
 			if isMember(known, m) {
 				state = "member"
 			}
-			fmt.Fprintln(c.out, nodeID(known, m.Name), m.Name, state)
+			fmt.Fprintln(c.out, known.NodeID(m.Name), m.Name, state)
 		}
 	case *quorum:
 		fmt.Fprintln(c.out, map[bool]int{true: 1}[s.seen.Quorate])
 	case *id:
-		fmt.Fprintln(c.out, nodeID(known, s.seen.Node))
+		fmt.Fprintln(c.out, known.NodeID(s.seen.Node))
 	case *byID != "":
-		i := slices.IndexFunc(known.Members, func(m cluster.Member) bool { return nodeID(known, m.Name) == *byID })
+		i := slices.IndexFunc(known.Members, func(m cluster.Member) bool { return known.NodeID(m.Name) == *byID })
 		if i < 0 {
 			return fail(exitNone, "there is no node with the id %s", *byID)
 		}

@@ -21,7 +21,7 @@ func (c *call) node(s *source, given string) (name, id string, err error) {
 			name = s.seen.Node
 		}
 		if m := s.seen.State.Member(name); m != nil {
-			return name, nodeID(s.seen.State, name), nil
+			return name, s.seen.State.NodeID(name), nil
 		}
 		return "", "", fail(exitNone, "Could not map name=%s to a UUID", name)
 	}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/http"
 	"net/netip"
 	"strconv"
 	"strings"
@@ -22,6 +23,7 @@ import (
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/store"
 	"linuxha/internal/driver/stream"
+	"linuxha/internal/metrics"
 )
 
 // Options say which node the daemon is.
@@ -48,6 +50,7 @@ type Daemon struct {
 	listener    *stream.Listener
 	vitals      link.Vitals
 	measures    measures
+	metrics     http.Handler
 	strangers   strangers
 	view        view
 	attributes  attributes
@@ -80,6 +83,7 @@ func New(o Options) (*Daemon, error) {
 		return nil, err
 	}
 	d.view.init(settings)
+	d.metrics = metrics.Handler(d)
 	return d, nil
 }
 
@@ -126,6 +130,7 @@ func (d *Daemon) Run(ctx context.Context) error {
 	}
 	defer d.closing("API", closeAPI)
 	defer close(d.ended)
+	defer d.sendAlerts()()
 	damping, stopDamping := context.WithCancel(ctx)
 	defer stopDamping()
 	go d.keepDamped(damping)

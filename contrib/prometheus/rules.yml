@@ -1,0 +1,107 @@
+# Alert rules for Linux-HA. Scrape all nodes of one cluster in one job.
+# Every node exports the whole cluster: the rules believe those that have quorum,
+# and make one alert of what they say.
+groups:
+  - name: linux-ha
+    rules:
+      - alert: HADaemonDown
+        expr: (up == 0 and on (job, instance) last_over_time(ha_up[7d])) or ha_up == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "The daemon at {{ $labels.instance }} does not answer"}
+      - alert: HANoQuorum
+        expr: ha_quorate == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} has no quorum"}
+      - alert: HATwoLeaders
+        expr: sum by (job) (ha_leader) > 1
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "Two nodes lead, so services may have two owners"}
+      - alert: HAServiceDown
+        expr: max by (job, resource) (ha_resource_wanted > ha_resource_up and on (job, instance) ha_quorate == 1)
+        for: 30s
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.resource }} should run and does not"}
+      - alert: HATwoOwners
+        expr: max by (job, resource) (count by (job, instance, resource) (ha_resource_state{role="started"}) > 1 and on (job, instance, resource) ha_resource_info{clone=""})
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.resource }} runs on more than one node"}
+      - alert: HANodeNotFenced
+        expr: max by (job, node) (ha_node_state{state="unclean"} == 1 and on (job, instance) ha_quorate == 1)
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.node }} is lost and not fenced, so its services are not recovered"}
+      - alert: HAFenceDeviceFails
+        expr: max by (job, device) (ha_fence_device_up == 0 and on (job, instance) ha_quorate == 1)
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "The fence device {{ $labels.device }} does not work"}
+      - alert: HATrouble
+        expr: max by (job, code, object) (ha_warning{level="error", code!~"no-quorum|node-lost|node-off|last-node|not-running|fence-device.*|clocks-apart"})
+        for: 5m
+        labels: {severity: critical}
+        annotations: {summary: "ha status shows the error {{ $labels.code }} {{ $labels.object }}"}
+      - alert: HANodeFenced
+        expr: max by (job, node) (increase(ha_fencings_total{result="ok"}[15m]) > 0)
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.node }} was fenced"}
+      - alert: HANodeOffline
+        expr: max by (job, node) (ha_node_state{state="offline"} == 1 and on (job, instance) ha_quorate == 1)
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.node }} is offline"}
+      - alert: HANoSpare
+        expr: max by (job) (ha_warning{code="last-node"} and on (job, instance) ha_quorate == 1)
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "One node is left to run services, and nothing takes over from it"}
+      - alert: HALinkDown
+        expr: ha_link_up == 0 and on (job, instance, peer) ha_link_up == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "Link {{ $labels.link }} from {{ $labels.node }} to {{ $labels.peer }} is down"}
+      - alert: HAResourceFailed
+        expr: max by (job, resource, node) (ha_resource_failures > 0 and on (job, instance) ha_quorate == 1)
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.resource }} has failed on {{ $labels.node }}"}
+      - alert: HAOperationSlow
+        expr: max by (job, resource, operation) (ha_operation_duration_seconds / ignoring (node) group_left ha_operation_timeout_seconds > 0.8 and on (job, instance) ha_quorate == 1)
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.operation }} of {{ $labels.resource }} took more than 80% of its time-out"}
+      - alert: HANodeSetAside
+        expr: max by (job, node, mode) (ha_node_mode == 1 and on (job, instance) ha_quorate == 1)
+        for: 4h
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.node }} has been in {{ $labels.mode }} for hours"}
+      - alert: HAResourceUnmanaged
+        expr: max by (job, resource) (ha_resource_managed == 0 and on (job, instance) ha_quorate == 1)
+        for: 4h
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.resource }} has been unmanaged or in maintenance for hours"}
+      - alert: HABanLeftOver
+        expr: max by (job, constraint) (ha_cluster_pacemaker_location_constraints{constraint=~"cli-ban-.*"})
+        for: 1d
+        labels: {severity: warning}
+        annotations: {summary: "The ban {{ $labels.constraint }} is more than a day old"}
+      - alert: HAAlertsFail
+        expr: max by (job, object) (ha_warning{code="alert-fails"} and on (job, instance) ha_quorate == 1)
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The alert {{ $labels.object }} is not delivered"}
+      - alert: HACertificateExpires
+        expr: ha_certificate_expiry_timestamp_seconds - time() < 30 * 86400
+        labels: {severity: warning}
+        annotations: {summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires within 30 days"}
+      - alert: HAVersionsMixed
+        expr: count by (job) (count by (job, version) (ha_build_info)) > 1
+        for: 1d
+        labels: {severity: warning}
+        annotations: {summary: "The nodes have run different versions for a day"}
+      - alert: HAClocksApart
+        expr: abs(ha_clock_offset_seconds) > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The clock of {{ $labels.instance }} is more than 5 s off that of the leader"}

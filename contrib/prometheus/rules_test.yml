@@ -1,0 +1,56 @@
+# promtool test rules rules_test.yml
+rule_files: [rules.yml]
+tests:
+  - name: a node without quorum is not believed, and what the others say is one alert
+    interval: 1m
+    input_series:
+      - {series: 'ha_quorate{job="c",instance="a"}', values: 1+0x9}
+      - {series: 'ha_quorate{job="c",instance="b"}', values: 1+0x9}
+      - {series: 'ha_quorate{job="c",instance="c"}', values: 0+0x9}
+      - {series: 'ha_node_state{job="c",instance="a",node="c",state="unclean"}', values: 1+0x9}
+      - {series: 'ha_node_state{job="c",instance="b",node="c",state="unclean"}', values: 1+0x9}
+      - {series: 'ha_node_state{job="c",instance="c",node="a",state="unclean"}', values: 1+0x9}
+    promql_expr_test:
+      - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="HANoQuorum"}', value: 1}
+          - {labels: '{alertname="HANodeNotFenced",node="c"}', value: 1}
+  - name: what was stopped on purpose is not down, and a clone has many owners
+    interval: 1m
+    input_series:
+      - {series: 'ha_quorate{job="c",instance="a"}', values: 1+0x9}
+      - {series: 'ha_resource_wanted{job="c",instance="a",resource="web"}', values: 1+0x9}
+      - {series: 'ha_resource_up{job="c",instance="a",resource="web"}', values: 0+0x9}
+      - {series: 'ha_resource_wanted{job="c",instance="a",resource="old"}', values: 0+0x9}
+      - {series: 'ha_resource_up{job="c",instance="a",resource="old"}', values: 0+0x9}
+      - {series: 'ha_resource_info{job="c",instance="a",resource="ip"}', values: 1+0x9}
+      - {series: 'ha_resource_state{job="c",instance="a",resource="ip",node="a",role="started"}', values: 1+0x9}
+      - {series: 'ha_resource_state{job="c",instance="a",resource="ip",node="b",role="started"}', values: 1+0x9}
+      - {series: 'ha_resource_info{job="c",instance="a",resource="ping",clone="pings"}', values: 1+0x9}
+      - {series: 'ha_resource_state{job="c",instance="a",resource="ping",node="a",role="started"}', values: 1+0x9}
+      - {series: 'ha_resource_state{job="c",instance="a",resource="ping",node="b",role="started"}', values: 1+0x9}
+      - {series: 'ha_operation_duration_seconds{job="c",instance="a",resource="db",node="a",operation="stop"}', values: 17+0x9}
+      - {series: 'ha_operation_timeout_seconds{job="c",instance="a",resource="db",operation="stop"}', values: 20+0x9}
+    promql_expr_test:
+      - expr: count by (alertname, resource) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="HAServiceDown",resource="web"}', value: 1}
+          - {labels: '{alertname="HATwoOwners",resource="ip"}', value: 1}
+          - {labels: '{alertname="HAOperationSlow",resource="db"}', value: 1}
+  - name: the links of a dead peer, and targets of other jobs, raise nothing
+    interval: 1m
+    input_series:
+      - {series: 'ha_link_up{job="c",instance="a",peer="b",link="1"}', values: 1+0x9}
+      - {series: 'ha_link_up{job="c",instance="a",peer="b",link="2"}', values: 0+0x9}
+      - {series: 'ha_link_up{job="c",instance="a",peer="c",link="1"}', values: 0+0x9}
+      - {series: 'ha_up{job="c",instance="c"}', values: 1 stale}
+      - {series: 'up{job="c",instance="c"}', values: 1 0+0x8}
+      - {series: 'up{job="other",instance="x"}', values: 0+0x9}
+    promql_expr_test:
+      - expr: count by (alertname, peer) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="HALinkDown",peer="b"}', value: 1}
+          - {labels: '{alertname="HADaemonDown"}', value: 1}

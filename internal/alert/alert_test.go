@@ -1,0 +1,225 @@
+package alert
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"net/mail"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// world is two nodes that share one state, and the server of their webhook.
+type world struct {
+	state  *cluster.State
+	leader string
+	now    time.Time
+
+	mu     sync.Mutex
+	status int // that the server answers
+	got    []message
+}
+
+func newWorld(t *testing.T) *world {
+	w := &world{leader: "a", now: time.Now(), status: http.StatusOK}
+	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		var m message
+		if err := json.NewDecoder(r.Body).Decode(&m); err != nil || r.Header.Get("Authorization") != "Bearer from /token" {
+			t.Errorf("%v, %v", err, r.Header)
+		}
+		if w.status == http.StatusOK {
+			w.got = append(w.got, m)
+		}
+		out.WriteHeader(w.status)
+	}))
+	t.Cleanup(server.Close)
+	w.state = &cluster.State{Format: 4, Lineage: cluster.Lineage{ID: "1"}, Config: cluster.Config{Name: "c", Alerts: []cluster.Alert{{
+		ID: "hook", Path: cluster.AlertWebhook, Recipients: []cluster.Recipient{{Value: server.URL + "/s3cret"}},
+		Params: []cluster.AttrSet{{Pairs: []cluster.NVPair{{Name: "token", File: "/token"}}}},
+	}}}}
+	for _, name := range []string{"a", "b"} {
+		w.state.Members = append(w.state.Members, cluster.Member{Name: name, State: cluster.NodeOnline, Incarnation: cluster.Incarnation{Node: name, Counter: 1}})
+	}
+	return w
+}
+
+type node struct {
+	*world
+	name string
+}
+
+func (n node) State() (*cluster.State, *event.Local) {
+	return n.state, &event.Local{Node: n.name, Incarnation: n.state.Member(n.name).Incarnation, Leader: n.leader, Quorate: true}
+}
+
+func (w *world) Request(_ context.Context, r event.Request) (reply event.Reply) {
+	var rejections []*cluster.Rejection
+	if w.state, rejections = w.state.Apply(w.state.Index+1, &cluster.Entry{Time: w.now, Atomic: true, Commands: r.Commands}); rejections[0] != nil {
+		reply.Err = &event.Refusal{Text: rejections[0].Text}
+	}
+	return reply
+}
+
+func (w *world) courier(name string) *courier {
+	read := func(path string) (string, error) { return "from " + path, nil }
+	return &courier{id: "hook/1", Dispatcher: &Dispatcher{Node: node{w, name}, Log: slog.New(slog.DiscardHandler), ReadFile: read}}
+}
+
+func (w *world) raise(codes ...string) {
+	for _, code := range codes {
+		w.courier("a").commit(context.Background(), cluster.OutboxChange{Trouble: &cluster.Notice{Kind: cluster.NoticeTrouble, Code: code}})
+	}
+}
+
+func (w *world) answer(status int) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.status = status
+}
+
+// run lets a courier do what is due, and compares the codes of all that has arrived.
+func (w *world) run(t *testing.T, c *courier, want ...string) {
+	t.Helper()
+	for c.step(t.Context(), nil, w.now) {
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !slices.EqualFunc(w.got, want, func(m message, code string) bool { return m.Code == code }) {
+		t.Fatalf("got %+v, want %q", w.got, want)
+	}
+}
+
+func TestLeaderChangesDuringADelivery(t *testing.T) {
+	w := newWorld(t)
+	a, b := w.courier("a"), w.courier("b")
+	w.raise("one", "two", "one")
+	w.run(t, b)
+	a.step(t.Context(), nil, w.now)
+	w.leader = "b"
+	w.run(t, b, "one")
+	w.run(t, a, "one")
+	w.run(t, b, "one", "two")
+	if len(w.state.Outbox.Notices) != 0 {
+		t.Errorf("the outbox keeps %v", w.state.Outbox.Notices)
+	}
+}
+
+func TestStaleLeaderSendsNothing(t *testing.T) {
+	w := newWorld(t)
+	w.raise("one")
+	stale := w.state
+	w.run(t, w.courier("a"), "one")
+	b := w.courier("b")
+	b.deliver(t.Context(), stale, stale.Config.Destinations()[0], stale.Members[1].Incarnation, w.now)
+	w.run(t, b, "one")
+}
+
+func TestSenderDiesBeforeItCommits(t *testing.T) {
+	w := newWorld(t)
+	w.raise("one")
+	w.courier("a").step(t.Context(), nil, w.now)
+	w.leader, w.state.Members[0].State = "b", cluster.NodeFenced
+	if w.run(t, w.courier("b"), "one", "one"); w.got[0].ID != w.got[1].ID {
+		t.Errorf("the copy cannot be recognized: %+v", w.got)
+	}
+}
+
+func TestFailuresAndFloods(t *testing.T) {
+	w := newWorld(t)
+	a := w.courier("a")
+	w.answer(http.StatusBadRequest)
+	w.raise("refused")
+	w.run(t, a)
+	w.answer(http.StatusServiceUnavailable)
+	w.raise("kept")
+	w.run(t, a)
+	if d := w.state.Outbox.Delivery(a.id); d.Dropped != 1 || !strings.Contains(d.Error, "503") || strings.Contains(d.Error, "s3cret") {
+		t.Errorf("%+v", d)
+	}
+	w.answer(http.StatusOK)
+	w.run(t, a) // it rests
+	w.now = w.now.Add(maxRetryPause)
+	w.run(t, a, "kept")
+	w.raise(strings.Split("abcdefghijkl", "")...)
+	if w.run(t, a, "kept", "digest"); len(w.got[1].Messages) != 12 {
+		t.Errorf("%+v", w.got[1])
+	}
+	w.state.Config.Alerts[0].Meta = []cluster.AttrSet{{Pairs: []cluster.NVPair{{Name: "enabled", Value: "false"}}}}
+	w.raise("unwanted")
+	w.run(t, a, "kept", "digest")
+}
+
+// A node that is lost and then fenced is one trouble, and a short absence is none.
+func TestTroublesSettle(t *testing.T) {
+	w := newWorld(t)
+	var tracked tracker
+	for _, step := range []struct {
+		state   cluster.NodeState
+		seconds int
+		want    string
+	}{
+		{cluster.NodeLost, 2, "[]"}, {cluster.NodeOnline, 9, "[]"}, {cluster.NodeLost, 9, "[trouble]"},
+		{cluster.NodeFenced, 9, "[trouble]"}, {cluster.NodeOnline, 2, "[trouble]"}, {cluster.NodeOnline, 9, "[trouble resolved]"},
+	} {
+		w.state.Members[1].State, w.state.Members[1].Reason = step.state, "silence"
+		for range step.seconds {
+			w.now = w.now.Add(time.Second)
+			state, local := node{w, "a"}.State()
+			if changes := tracked.look(state, local, w.now); len(changes) > 0 {
+				w.courier("a").commit(t.Context(), changes...)
+			}
+		}
+		kinds := map[string][]cluster.NoticeKind{}
+		for _, n := range w.state.Outbox.Notices {
+			kinds[n.Code] = append(kinds[n.Code], n.Kind)
+		}
+		if fmt.Sprint(kinds["node-down"]) != step.want || fmt.Sprint(kinds["last-node"]) != step.want {
+			t.Fatalf("%+v: %v", step, kinds)
+		}
+	}
+}
+
+func TestWordsOfAgentsStayText(t *testing.T) {
+	m, err := mail.ReadMessage(bytes.NewReader(letter("a@b", "c@d", compose("c", &cluster.Notice{Severity: "error", Summary: "no\r\nCc: x@y"}))))
+	if must(t, err); m.Header.Get("Cc") != "" || m.Header.Get("Subject") != "[c] ERROR: no Cc: x@y" {
+		t.Errorf("%v", m.Header)
+	}
+}
+
+func TestScriptThatFailsOrHangs(t *testing.T) {
+	w, dir := newWorld(t), t.TempDir()
+	must(t, os.Chmod(filepath.Dir(dir), 0o755)) // for hacluster
+	for i, c := range []struct{ script, timeout, want string }{
+		{`echo "$CRM_alert_kind $CRM_alert_timestamp $token"; exit 3`, "1m", "exit status 3: test 100% ********"},
+		{`sleep 1000`, "100ms", "timed out after 100ms"},
+	} {
+		a := &w.state.Config.Alerts[0]
+		a.Path = filepath.Join(dir, fmt.Sprint(i))
+		a.Meta = []cluster.AttrSet{{Pairs: []cluster.NVPair{{Name: "timeout", Value: c.timeout}, {Name: "timestamp-format", Value: "100%%"}}}}
+		must(t, os.WriteFile(a.Path, []byte("#!/bin/sh\n"+c.script), 0o755))
+		if err := w.courier("a").Test(t.Context(), w.state.Config.Destinations()[0]); !strings.HasSuffix(fmt.Sprint(err), c.want) {
+			t.Errorf("%s: %v", c.script, err)
+		}
+	}
+}

@@ -1,0 +1,134 @@
+package alert
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+const (
+	maxRetryPause = time.Minute
+	flood         = 10  // more notices than these at once are sent as one message
+	maxDigest     = 200 // notices in such a message
+)
+
+// courier serves one destination.
+type courier struct {
+	*Dispatcher
+	id   string
+	busy sync.Mutex // held by who calls step
+
+	outcome  *cluster.DeliveryEnd // that is not committed yet
+	awaited  cluster.Delivery     // of another sender
+	awaiting time.Time            // since when
+
+	backoff  time.Duration
+	retry    time.Time
+	revision uint64 // of the configuration that has failed
+
+	quorum   *cluster.Notice // the loss of it that the destination was told of
+	repeated time.Time
+}
+
+// step does the next thing that is due, and tells whether more may be. Lost is the loss
+// of quorum that this node has to tell of, or nil.
+func (c *courier) step(ctx context.Context, lost *cluster.Notice, now time.Time) bool {
+	state, local := c.Node.State()
+	if c.outcome != nil && local.Quorate {
+		if !c.commit(ctx, cluster.OutboxChange{End: c.outcome}) {
+			return false
+		}
+		c.outcome = nil
+		return true
+	}
+	all := state.Config.Destinations()
+	i := slices.IndexFunc(all, func(d cluster.Destination) bool { return d.ID == c.id })
+	if i < 0 || now.Before(c.retry) && state.Revision == c.revision {
+		return false
+	}
+	to := all[i]
+	switch {
+	case c.quorum != nil && c.quorum != lost:
+		resolved := c.quorum.Resolved(now)
+		if over, _ := c.try(ctx, state, to, now, &resolved); over {
+			c.quorum = nil
+		}
+	case c.quorum == nil && lost != nil && to.Alert.Selects(lost):
+		if over, _ := c.try(ctx, state, to, now, lost); over {
+			c.quorum = lost
+		}
+	case leads(local) && len(state.Outbox.Waiting(to)) > 0:
+		return c.deliver(ctx, state, to, local.Incarnation, now)
+	case to.Alert.Path == cluster.Alertmanager && now.Sub(c.repeated) >= repeatPause:
+		open := state.Outbox.Open
+		if c.quorum != nil {
+			open = []*cluster.Notice{c.quorum}
+		} else if !leads(local) {
+			return false
+		}
+		if c.repeated = now; len(open) > 0 && to.Alert.Selects(open[0]) {
+			c.try(ctx, state, to, now, open...)
+		}
+	}
+	return false
+}
+
+// deliver sends the next message from the outbox, after it is committed that this node does.
+func (c *courier) deliver(ctx context.Context, state *cluster.State, to cluster.Destination, self cluster.Incarnation, now time.Time) bool {
+	delivery := state.Outbox.Delivery(c.id)
+	if m := state.Member(delivery.Sender.Node); m != nil && delivery.Sender != self && m.Incarnation == delivery.Sender && !m.Off() && m.State != cluster.NodeLost {
+		// A former leader is still at it, and will say how it went.
+		if c.awaited.Sender != delivery.Sender || c.awaited.Through != delivery.Through {
+			c.awaited, c.awaiting = delivery, now
+		}
+		if now.Sub(c.awaiting) < state.Config.At(now).Alert(to).Timeout+2*commitTime {
+			return false
+		}
+	}
+	if !c.commit(ctx, cluster.OutboxChange{Begin: &cluster.DeliveryBegin{ID: c.id, Through: delivery.Through, Sender: self, Replaces: delivery.Sender}}) {
+		return false
+	}
+	c.awaited = cluster.Delivery{}
+	notices := state.Outbox.Waiting(to)
+	if len(notices) > flood && to.Alert.BuiltIn() {
+		notices = notices[:min(len(notices), maxDigest)]
+	} else {
+		notices = notices[:1]
+	}
+	c.outcome = &cluster.DeliveryEnd{ID: c.id, Sender: self}
+	over, err := c.try(ctx, state, to, now, notices...)
+	if over {
+		c.outcome.Through = notices[len(notices)-1].Number
+	}
+	if over && err != nil {
+		c.outcome.Dropped = uint64(len(notices))
+	}
+	if err != nil && err != errDisabled {
+		c.outcome.Error = err.Error()
+	}
+	return true
+}
+
+var errDisabled = errors.New("the alert is not enabled")
+
+// try sends notices. Unless it is over with that, for better or worse, the courier rests
+// for longer after each failure.
+func (c *courier) try(ctx context.Context, state *cluster.State, to cluster.Destination, now time.Time, notices ...*cluster.Notice) (over bool, err error) {
+	if !state.Config.At(now).Alert(to).Enabled {
+		return true, errDisabled
+	}
+	if err = c.send(ctx, state, to, notices...); err != nil {
+		c.Log.Warn("an alert is not delivered", "alert", c.id, "error", err)
+	}
+	if _, final := errors.AsType[finalError](err); err == nil || final {
+		c.backoff, c.retry = 0, time.Time{}
+		return true, err
+	}
+	c.backoff = min(max(2*c.backoff, time.Second), maxRetryPause)
+	c.retry, c.revision = now.Add(c.backoff), state.Revision
+	return false, err
+}

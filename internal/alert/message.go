@@ -1,0 +1,138 @@
+package alert
+
+import (
+	"context"
+	"crypto/sha256"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+	"unicode"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/settings"
+)
+
+// Kinds of messages that never are in the outbox.
+const (
+	kindTest   cluster.NoticeKind = "test"
+	kindDigest cluster.NoticeKind = "digest"
+)
+
+// message is a notice on its way, and the body of a webhook.
+type message struct {
+	ID      string `json:"id"`                // the same whoever sends it, and however often
+	Trouble string `json:"trouble,omitempty"` // of a resolved one: the id of the message that began it
+	Cluster string `json:"cluster"`
+	Text    string `json:"text"` // the member that chat services show
+	cluster.Notice
+	Messages []message `json:"messages,omitempty"` // of a digest
+}
+
+// compose makes one message of notices: a digest if they are several.
+func compose(name string, notices ...*cluster.Notice) message {
+	m := message{Cluster: name, Notice: *notices[0]}
+	if len(notices) > 1 {
+		last := notices[len(notices)-1]
+		m.Notice = cluster.Notice{
+			Number: last.Number, Time: last.Time, Kind: kindDigest, Code: "digest", Severity: "info",
+			Summary: fmt.Sprintf("%d messages, the first: %s", len(notices), m.Summary),
+		}
+		for _, n := range notices {
+			m.Messages = append(m.Messages, compose(name, n))
+			if m.Severity != "error" && n.Severity != "info" && n.Kind != cluster.NoticeResolved {
+				m.Severity = n.Severity
+			}
+		}
+	}
+	id := func(number uint64, t time.Time) string {
+		sum := sha256.Sum256(fmt.Appendln(nil, name, m.Code, m.Object, number, t.UnixNano()))
+		return fmt.Sprintf("%x", sum[:12])
+	}
+	word := m.Severity
+	if m.Kind == cluster.NoticeResolved {
+		word, m.Trouble = "resolved", id(m.Resolves, m.Since)
+	}
+	m.ID, m.Text = id(m.Number, m.Time), oneLine(fmt.Sprintf("[%s] %s: %s", name, strings.ToUpper(word), m.Summary))
+	return m
+}
+
+// parts returns the messages of a digest, or m itself.
+func (m message) parts() []message {
+	if m.Kind == kindDigest {
+		return m.Messages
+	}
+	return []message{m}
+}
+
+// oneLine makes what agents and servers have said fit for a subject or a status.
+func oneLine(text string) string {
+	const most = 300
+	line := []rune(strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }), " "))
+	if len(line) > most {
+		return string(line[:most]) + "..."
+	}
+	return string(line)
+}
+
+// finalError is a failure after which the message is not tried again.
+type finalError struct{ error }
+
+// send hands notices to a destination's agent, as one message. Its errors hold no secret.
+func (d *Dispatcher) send(ctx context.Context, state *cluster.State, to cluster.Destination, notices ...*cluster.Notice) error {
+	now := state.Config.At(time.Now())
+	options := now.Alert(to)
+	params, err := now.AlertParams(to, d.ReadFile)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, options.Timeout)
+	defer cancel()
+	m, recipient := compose(state.Config.Name, notices...), to.Recipient.Value
+	switch to.Alert.Path {
+	case cluster.AlertMail:
+		err = sendMail(ctx, recipient, params, m)
+	case cluster.AlertWebhook:
+		err = post(ctx, recipient, params, m.ID, m)
+	case cluster.Alertmanager:
+		err = postAlerts(ctx, recipient, params, m)
+	default:
+		err = runScript(ctx, to.Alert.Path, scriptEnvironment(ctx, d.Tools, recipient, params, options, m))
+	}
+	if err == nil {
+		return nil
+	}
+	text := strings.ReplaceAll(err.Error(), recipient, to.Alert.Shown(recipient))
+	for name, value := range params {
+		if value != "" && cluster.SecretName(name) {
+			text = strings.ReplaceAll(text, value, cluster.HiddenValue)
+		}
+	}
+	if ctx.Err() == context.DeadlineExceeded {
+		text = fmt.Sprintf("timed out after %s", options.Timeout)
+	}
+	if _, final := errors.AsType[finalError](err); final {
+		return finalError{errors.New(oneLine(text))}
+	}
+	return errors.New(oneLine(text))
+}
+
+// trust says whose certificates are accepted: those signed by ca_file, else by the host's authorities.
+func trust(params settings.Values) (*tls.Config, error) {
+	path := params["ca_file"]
+	if path == "" {
+		return &tls.Config{}, nil
+	}
+	pem, err := os.ReadFile(path)
+	if err != nil {
+		return nil, fmt.Errorf("ca_file: %w", err)
+	}
+	roots := x509.NewCertPool()
+	if !roots.AppendCertsFromPEM(pem) {
+		return nil, fmt.Errorf("ca_file: %s holds no certificate in PEM form", path)
+	}
+	return &tls.Config{RootCAs: roots}, nil
+}

@@ -1,0 +1,117 @@
+package cluster
+
+import (
+	"slices"
+	"time"
+)
+
+// Outbox has the messages of alerts until every recipient has them. It is replicated, so
+// that a new leader goes on exactly where the last one has stopped (format 4).
+type Outbox struct {
+	Last       uint64     `json:"last,omitempty"`    // number of the newest notice
+	Notices    []*Notice  `json:"notices,omitempty"` // that somebody waits for, oldest first
+	Open       []*Notice  `json:"open,omitempty"`    // troubles that are not resolved
+	Deliveries []Delivery `json:"deliveries,omitempty"`
+}
+
+// OutboxLimit is how many notices wait at most; then the oldest are dropped.
+const OutboxLimit = 5000
+
+// NoticeKind is what a notice tells of.
+type NoticeKind string
+
+const (
+	NoticeTrouble   NoticeKind = "trouble" // lasts until it is resolved
+	NoticeResolved  NoticeKind = "resolved"
+	NoticeNode      NoticeKind = "node"
+	NoticeFencing   NoticeKind = "fencing"
+	NoticeResource  NoticeKind = "resource"
+	NoticeAttribute NoticeKind = "attribute"
+)
+
+// Notice is one thing that recipients are told. It never changes once it has a number.
+type Notice struct {
+	Number   uint64     `json:"number,omitempty"`
+	Time     time.Time  `json:"time"`
+	Kind     NoticeKind `json:"kind"`
+	Code     string     `json:"code"`             // stable; with Object it names a trouble
+	Object   string     `json:"object,omitempty"` // a node, resource, device or link
+	Node     string     `json:"node,omitempty"`
+	Severity string     `json:"severity"` // info, warning, error
+	Summary  string     `json:"summary"`
+	Hint     string     `json:"hint,omitempty"`
+
+	// Of a resolved trouble: the number and the time of the notice that began it.
+	Resolves uint64    `json:"resolves,omitempty"`
+	Since    time.Time `json:"since,omitzero"`
+
+	// Details are named as the variables of Pacemaker's alert agents, without CRM_alert_.
+	Details map[string]string `json:"details,omitempty"`
+}
+
+// Same tells whether two notices are about one trouble.
+func (n *Notice) Same(o *Notice) bool { return n.Code == o.Code && n.Object == o.Object }
+
+// Resolved returns the notice that ends the trouble n.
+func (n Notice) Resolved(now time.Time) Notice {
+	n.Kind, n.Resolves, n.Since, n.Time, n.Hint = NoticeResolved, n.Number, n.Time, now, ""
+	return n
+}
+
+// Delivery is how far one destination has been served.
+type Delivery struct {
+	ID      string      `json:"id"`                // of the Destination
+	Through uint64      `json:"through,omitempty"` // no notice up to this one waits for it
+	Sender  Incarnation `json:"sender,omitzero"`   // who is sending the next one
+	Error   string      `json:"error,omitempty"`   // of the last attempt
+	Sent    time.Time   `json:"sent,omitzero"`     // of the last success
+	Dropped uint64      `json:"dropped,omitempty"` // notices that it will never get
+}
+
+// OutboxChange is one of: a trouble begins or is resolved, or a delivery begins or ends.
+type OutboxChange struct {
+	Trouble  *Notice        `json:"trouble,omitempty"`
+	Resolved *Notice        `json:"resolved,omitempty"`
+	Begin    *DeliveryBegin `json:"begin,omitempty"`
+	End      *DeliveryEnd   `json:"end,omitempty"`
+}
+
+// DeliveryBegin makes Sender the one who sends what follows Through. It is refused unless
+// the delivery still is as the sender has seen it: two never send the same.
+type DeliveryBegin struct {
+	ID       string      `json:"id"`
+	Through  uint64      `json:"through,omitempty"`
+	Sender   Incarnation `json:"sender"`
+	Replaces Incarnation `json:"replaces,omitzero"` // a sender that has not ended
+}
+
+// DeliveryEnd is the outcome of an attempt.
+type DeliveryEnd struct {
+	ID      string      `json:"id"`
+	Sender  Incarnation `json:"sender,omitzero"`
+	Through uint64      `json:"through,omitempty"` // 0: all has to be tried again
+	Error   string      `json:"error,omitempty"`
+	Dropped uint64      `json:"dropped,omitempty"`
+}
+
+// Delivery returns that of a destination. A new destination begins with the next notice.
+func (o *Outbox) Delivery(id string) Delivery {
+	if i := slices.IndexFunc(o.Deliveries, func(d Delivery) bool { return d.ID == id }); i >= 0 {
+		return o.Deliveries[i]
+	}
+	return Delivery{ID: id, Through: o.Last}
+}
+
+// Waiting returns the notices that a destination has yet to get, oldest first.
+func (o *Outbox) Waiting(d Destination) (out []*Notice) {
+	through := o.Delivery(d.ID).Through
+	for _, n := range o.Notices {
+		if n.Number > through && d.Alert.Selects(n) {
+			out = append(out, n)
+		}
+	}
+	return out
+}
+
+// Alerting tells whether there are alerts, and all members know how to keep their messages.
+func (s *State) Alerting() bool { return len(s.Config.Alerts) > 0 && s.FormatInUse() >= 4 }

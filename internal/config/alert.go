@@ -1,0 +1,120 @@
+package config
+
+import (
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hashicorp/hcl/v2"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/settings"
+)
+
+func (r *reader) alert(b *hcl.Block) {
+	c := r.open("alert "+b.Labels[0], b.DefRange, b.Body, []string{"agent", "path", "recipients", "select", "attributes", "params", "meta"},
+		hcl.BlockHeaderSchema{Type: "recipient", LabelNames: []string{"id"}}, setBlock("params_set"), setBlock("meta_set"))
+	a := cluster.Alert{ID: b.Labels[0], Path: c.text("agent") + c.text("path"), Select: c.list("select"), Attributes: c.list("attributes")}
+	if c.has("agent") == c.has("path") || a.Path == "" || c.has("agent") && !a.BuiltIn() {
+		r.errorf(b.DefRange, `write agent = "ha:mail", "ha:webhook" or "ha:alertmanager", or the path of a script`, "%s needs either a built-in agent or a path", c.at)
+	}
+	for _, s := range a.Select {
+		if !slices.Contains(cluster.AlertTopics, s) {
+			r.errorf(b.DefRange, "select among "+strings.Join(cluster.AlertTopics, ", "), "%s: there is nothing called %q to select", c.at, s)
+		}
+	}
+	a.Params = c.attrSets("params", "params_set", (*body).param)
+	a.Meta = c.attrSets("meta", "meta_set", (*body).alertMeta)
+	for _, v := range c.list("recipients") {
+		a.Recipients = append(a.Recipients, cluster.Recipient{Value: v})
+	}
+	for _, block := range c.content.Blocks {
+		if block.Type != "recipient" {
+			continue
+		}
+		k := r.open("", block.DefRange, block.Body, []string{"value", "params", "meta"}, setBlock("params_set"), setBlock("meta_set"))
+		k.at = c.at + " recipient " + block.Labels[0]
+		a.Recipients = append(a.Recipients, cluster.Recipient{
+			ID: block.Labels[0], Value: k.require("value"),
+			Params: k.attrSets("params", "params_set", (*body).param), Meta: k.attrSets("meta", "meta_set", (*body).alertMeta),
+		})
+	}
+	r.cfg.Alerts = append(r.cfg.Alerts, a)
+}
+
+func (b *body) alertMeta(e entry) (cluster.NVPair, bool) {
+	return b.known(e, settings.AlertOptions)
+}
+
+// alerts checks what built-in agents are given. What a script takes is its own affair.
+func (v *validator) alerts() {
+	http := []string{"token", "user", "password", "ca_file"}
+	takes := map[string][]string{
+		cluster.AlertMail: {"server", "from", "tls", "user", "password", "ca_file"}, cluster.AlertWebhook: http, cluster.Alertmanager: http,
+	}
+	seen := map[string]bool{}
+	for _, d := range v.cfg.Destinations() {
+		if seen[d.ID] {
+			v.add("alert "+d.Alert.ID, "", "give one of them another name", "there are two alerts or recipients called %s", d.ID)
+		}
+		seen[d.ID] = true
+	}
+	for _, a := range v.cfg.Alerts {
+		at, known := "alert "+a.ID, takes[a.Path]
+		switch {
+		case !a.BuiltIn():
+			continue
+		case known == nil:
+			v.add(at, "agent", "there are "+strings.Join(slices.Sorted(maps.Keys(takes)), ", "), "there is no alert agent %q", a.Path)
+			continue
+		case len(a.Recipients) == 0:
+			v.add(at, "", "list mail addresses or URLs in recipients", "it has no recipient")
+		}
+		v.alertParams(at, a.Params, known)
+		for _, r := range a.Recipients {
+			v.alertParams(at, r.Params, known)
+			switch {
+			case strings.Contains(r.Value, cluster.HiddenValue):
+				v.add(at, "recipients", "write it in full: 'ha config show > FILE' does", "a part of %q is hidden", a.Shown(r.Value))
+			case a.Path == cluster.AlertMail && !isMailAddress(r.Value):
+				v.add(at, "recipients", "write NAME@DOMAIN", "%q is no mail address", a.Shown(r.Value))
+			case a.Path != cluster.AlertMail && !isWebAddress(r.Value):
+				v.add(at, "recipients", "write https://HOST/PATH or http://HOST:PORT", "%q is no URL", a.Shown(r.Value))
+			}
+		}
+	}
+}
+
+func (v *validator) alertParams(at string, sets []cluster.AttrSet, known []string) {
+	for _, set := range sets {
+		for _, p := range set.Pairs {
+			switch {
+			case p.Ref != "":
+			case !slices.Contains(known, p.Name):
+				v.add(at, "params", "there are "+strings.Join(known, ", "), "its agent has no parameter %q", p.Name)
+			case p.File != "":
+			case p.Name == "tls" && !slices.Contains([]string{"starttls", "implicit", "none"}, p.Value):
+				v.add(at, "params", "write starttls, implicit or none", "tls cannot be %q", p.Value)
+			case p.Name == "from" && !isMailAddress(p.Value):
+				v.add(at, "params", "write NAME@DOMAIN", "from: %q is no mail address", p.Value)
+			case p.Name == "server" && (strings.ContainsAny(p.Value, "/@?#") || !isWebAddress("http://"+p.Value)):
+				v.add(at, "params", "write HOST or HOST:PORT", "server is no address")
+			}
+		}
+	}
+}
+
+func isMailAddress(text string) bool {
+	name, domain, _ := strings.Cut(text, "@")
+	return name != "" && domain != "" && !strings.ContainsAny(name+domain, "@<>,; \t\r\n")
+}
+
+func isWebAddress(text string) bool {
+	u, err := url.Parse(text)
+	if err == nil && u.Port() != "" {
+		_, err = strconv.ParseUint(u.Port(), 10, 16)
+	}
+	return err == nil && u.Hostname() != "" && (u.Scheme == "http" || u.Scheme == "https")
+}

@@ -1,0 +1,49 @@
+package daemon
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"linuxha/internal/agent"
+	"linuxha/internal/alert"
+	"linuxha/internal/cluster"
+	"linuxha/internal/metrics"
+)
+
+// ServeMetrics answers a scrape.
+func (d *Daemon) ServeMetrics(w http.ResponseWriter, r *http.Request) { d.metrics.ServeHTTP(w, r) }
+
+// Vitals are the metrics of this daemon itself.
+func (d *Daemon) Vitals() metrics.Vitals {
+	identity := d.credentials.identity
+	return metrics.Vitals{
+		Version:      d.options.Version,
+		Certificates: map[string]time.Time{"node": identity.Certificate.Leaf.NotAfter, "authority": identity.Authority.NotAfter},
+		Delays:       map[string]time.Duration{"sync": d.measures.sync.get(), "loop": d.measures.loop.get(), "heartbeat": d.measures.beat.get()},
+	}
+}
+
+// TestAlert sends a message from this node to one destination.
+func (d *Daemon) TestAlert(ctx context.Context, to cluster.Destination) error {
+	return d.alerts().Test(ctx, to)
+}
+
+func (d *Daemon) alerts() *alert.Dispatcher {
+	return &alert.Dispatcher{Node: d, Log: d.log, Tools: d.root.tools(), ReadFile: agent.ReadSecret}
+}
+
+// sendAlerts begins to send alerts and returns what ends it. It outlasts the lives of the
+// daemon: who has told of a lost quorum and then joins afresh still tells that it is back.
+func (d *Daemon) sendAlerts() (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		d.alerts().Run(ctx)
+	}()
+	return func() {
+		cancel()
+		<-done
+	}
+}

@@ -1,0 +1,100 @@
+package metrics
+
+import (
+	"strconv"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"linuxha/internal/api"
+)
+
+func (s *scrape) daemon(v Vitals) {
+	s.gauge("ha_up", upHelp)(1)
+	s.gauge("ha_build_info", "The version of this daemon.", "version")(1, v.Version)
+	s.gauge("ha_info", "The names of the cluster and of the node that answers.", "name", "node")(1, s.status.Cluster, s.status.Node)
+	s.gauge("ha_clock_offset_seconds", "By how much the leader's clock is ahead of this node's.")(s.local.Apart.Seconds())
+	expiry := s.gauge("ha_certificate_expiry_timestamp_seconds", "When the certificate of this node, or of the cluster's authority, expires.", "certificate")
+	for name, t := range v.Certificates {
+		expiry(float64(t.Unix()), name)
+	}
+	delay := s.gauge("ha_peak_delay_seconds", "The longest delay in the last one to two minutes: of a disk sync, the event loop, a heartbeat.", "of")
+	for name, d := range v.Delays {
+		delay(d.Seconds(), name)
+	}
+}
+
+func (s *scrape) cluster() {
+	v := s.status
+	s.gauge("ha_quorate", "Whether this node has quorum. Without it, what it says of other nodes may be old.")(truth(v.Quorate))
+	s.gauge("ha_leader", "Whether this node leads.")(truth(v.Quorate && v.Leader == v.Node))
+	s.gauge("ha_term", "The Raft term, which grows with each election.")(float64(s.local.Term))
+	s.gauge("ha_config_revision", "The revision of the configuration.")(float64(v.Revision))
+	s.gauge("ha_maintenance", "Whether the whole cluster is in maintenance.")(truth(s.options.Cluster().Maintenance))
+	s.gauge("ha_dead_time_seconds", "After how much silence a node is lost.")(s.state.Config.Detection.Resolve().DeadTime.Seconds())
+	warning := s.gauge("ha_warning", "1 for each warning of 'ha status'.", "code", "object", "level")
+	for _, w := range v.Warnings {
+		warning(1, w.Code, w.Object, w.Severity)
+	}
+	device := s.gauge("ha_fence_device_up", "Whether a fence device works; absent until it was asked.", "device")
+	for _, d := range v.Devices {
+		if d.State != "unknown" {
+			device(truth(d.State == "works"), d.ID)
+		}
+	}
+	ticket := s.gauge("ha_ticket_granted", "Whether a ticket is granted to this site and not in standby.", "ticket")
+	for _, t := range v.Tickets {
+		ticket(truth(t.Granted && !t.Standby), t.ID)
+	}
+}
+
+func (s *scrape) nodes() {
+	var (
+		state  = s.gauge("ha_node_state", "1 for the state of a node: online, pending, unclean or offline.", "node", "state")
+		mode   = s.gauge("ha_node_mode", "Whether a node is in standby, or in maintenance.", "node", "mode")
+		info   = s.gauge("ha_node_info", "The version that a node runs.", "node", "version")
+		up     = s.gauge("ha_link_up", "Whether this node and a peer hear each other on a link.", "node", "peer", "link")
+		loss   = s.gauge("ha_link_loss_ratio", "The share of heartbeats that a link has lost of late.", "node", "peer", "link")
+		places = 0
+	)
+	for _, n := range s.status.Nodes {
+		for _, word := range []string{"online", "pending", "unclean", "offline"} {
+			state(truth(n.State == word), n.Name, word)
+		}
+		mode(truth(n.Standby), n.Name, "standby")
+		mode(truth(n.Maintenance), n.Name, "maintenance")
+		info(1, n.Name, n.Version)
+		for _, k := range n.Links {
+			up(truth(k.Up), s.status.Node, n.Name, strconv.Itoa(k.Link+1))
+			loss(k.Loss, s.status.Node, n.Name, strconv.Itoa(k.Link+1))
+		}
+		if n.State == "online" && !n.Standby && !n.Maintenance && !s.state.IsWitness(s.state.Member(n.Name)) {
+			places++
+		}
+	}
+	s.gauge("ha_spare_nodes", "How many nodes that may run services can be lost before none is left.")(float64(max(places-1, 0)))
+	all, heard := s.voters()
+	voters := s.gauge("ha_voters", "How many voters this node hears (heard), itself included, and does not hear (silent).", "state")
+	voters(float64(heard), "heard")
+	voters(float64(all-heard), "silent")
+}
+
+func (s *scrape) voters() (all, heard int) {
+	for _, n := range s.status.Nodes {
+		if n.Voter {
+			all++
+		}
+		if n.Voter && n.Reachable {
+			heard++
+		}
+	}
+	return all, heard
+}
+
+func (s *scrape) alerts() {
+	waiting := s.gauge("ha_alert_waiting_messages", "How many messages a recipient of an alert has yet to get.", "recipient")
+	dropped := s.family(prometheus.CounterValue, "ha_alert_dropped_messages_total", "Messages that a recipient of an alert will never get.", "recipient")
+	for _, r := range api.AlertRecipients(s.state, s.status.Time) {
+		waiting(float64(r.Waiting), r.ID)
+		dropped(float64(r.Dropped), r.ID)
+	}
+}

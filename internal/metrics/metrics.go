@@ -1,0 +1,101 @@
+// Package metrics shows the cluster to Prometheus. Every node exports all of it, from its
+// own copy of the state, so that nothing is missing when there is no quorum.
+package metrics
+
+import (
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// Source is what metrics need of the daemon.
+type Source interface {
+	State() (*cluster.State, *event.Local)
+	Warnings() []api.Warning
+	Vitals() Vitals
+}
+
+// Vitals are what a daemon knows of itself.
+type Vitals struct {
+	Version      string
+	Certificates map[string]time.Time     // when they expire: node, authority
+	Delays       map[string]time.Duration // the longest of late: sync, loop, heartbeat
+}
+
+// Down is all that can be said of a daemon that does not answer.
+const Down = "# HELP ha_up " + upHelp + "\n# TYPE ha_up gauge\nha_up 0\n"
+
+const upHelp = "Whether the daemon answers."
+
+// Handler answers scrapes.
+func Handler(source Source) http.Handler {
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(&collector{source, newTotals()}, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	return promhttp.HandlerFor(registry, promhttp.HandlerOpts{MaxRequestsInFlight: 8})
+}
+
+type collector struct {
+	source Source
+	totals *totals
+}
+
+// Describe says nothing beforehand: each metric is declared where it gets its values.
+func (*collector) Describe(chan<- *prometheus.Desc) {}
+
+func (c *collector) Collect(out chan<- prometheus.Metric) {
+	state, local := c.source.State()
+	status := api.Derive(state, local, c.source.Warnings(), time.Now())
+	s := &scrape{out: out, state: state, local: local, status: status, services: api.Services(state, status), options: state.Config.At(status.Time)}
+	s.daemon(c.source.Vitals())
+	s.cluster()
+	s.nodes()
+	s.resources()
+	s.operations()
+	s.alerts()
+	s.exporter()
+	c.totals.collect(state, out)
+}
+
+// scrape is one look at the cluster.
+type scrape struct {
+	out      chan<- prometheus.Metric
+	state    *cluster.State
+	local    *event.Local
+	status   *api.Status
+	services []api.Service
+	options  *cluster.Evaluation
+}
+
+// family declares a metric and returns what adds a sample to it. Of samples with the same
+// labels the first counts: a second one would spoil the whole scrape.
+func (s *scrape) family(kind prometheus.ValueType, name, help string, labels ...string) func(float64, ...string) {
+	desc, seen := prometheus.NewDesc(name, help, labels, nil), map[string]bool{}
+	return func(value float64, labels ...string) {
+		for i := range labels {
+			labels[i] = strings.ToValidUTF8(labels[i], "?")
+		}
+		if key := strings.Join(labels, "\xff"); !seen[key] {
+			seen[key] = true
+			s.out <- prometheus.MustNewConstMetric(desc, kind, value, labels...)
+		}
+	}
+}
+
+func (s *scrape) gauge(name, help string, labels ...string) func(float64, ...string) {
+	return s.family(prometheus.GaugeValue, name, help, labels...)
+}
+
+func truth(b bool) float64 {
+	if b {
+		return 1
+	}
+	return 0
+}
