@@ -18,21 +18,6 @@ import (
 	"linuxha/internal/core/event"
 )
 
-const (
-	dropInRoot = "/run/systemd/system"
-	dropInName = "50-linux-ha.conf"
-	// dropIn keeps systemd from restarting what the cluster has given up, and
-	// from stopping units under the daemon's feet at shutdown.
-	dropIn = `# Written by ha while the cluster runs this unit.
-[Unit]
-Description=Cluster-controlled %s
-Before=ha.service
-
-[Service]
-Restart=no
-`
-)
-
 // Agent runs the operations of class systemd. It connects when it is first needed.
 type Agent struct {
 	notices func(event.ResourceNotice)
@@ -157,17 +142,13 @@ func (a *Agent) start(ctx context.Context, conn *dbus.Conn, op event.Operation, 
 	} else if state != "loaded" {
 		return notInstalled(fmt.Errorf("unit %s is %s", unit, state))
 	}
-	dir := filepath.Join(dropInRoot, unit+".d")
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	if err := writeDropIn(unit, starting(unit)); err != nil {
 		return failed(err)
-	}
-	if err := os.WriteFile(filepath.Join(dir, dropInName), fmt.Appendf(nil, dropIn, unit), 0o644); err != nil {
-		return failed(err)
-	}
-	if err := conn.ReloadContext(ctx); err != nil {
-		return failed(fmt.Errorf("reload systemd: %w", err))
 	}
 	result := job(ctx, "start", unit, conn.StartUnitContext)
+	if err := completeDropIn(ctx, conn, unit); err != nil && result.Code == cluster.CodeOK {
+		return failed(err)
+	}
 	if result.Code == cluster.CodeOK {
 		a.watch(unit, op.Name)
 	}
@@ -183,12 +164,8 @@ func (a *Agent) stop(ctx context.Context, conn *dbus.Conn, unit string) event.Re
 	}
 	// The drop-in goes first: while ha.service itself stops, a unit that is ordered
 	// before it could not stop until the daemon has ended, which waits for the unit.
-	dir := filepath.Join(dropInRoot, unit+".d")
-	if err := os.Remove(filepath.Join(dir, dropInName)); err == nil {
-		os.Remove(dir) // if it was ours alone
-		if err := conn.ReloadContext(ctx); err != nil {
-			return failed(fmt.Errorf("reload systemd: %w", err))
-		}
+	if err := removeDropIn(ctx, conn, unit); err != nil {
+		return failed(err)
 	}
 	return job(ctx, "stop", unit, conn.StopUnitContext)
 }
@@ -201,6 +178,9 @@ func (a *Agent) monitor(ctx context.Context, conn *dbus.Conn, op event.Operation
 		}
 		switch state {
 		case "active", "reloading":
+			if err := completeDropIn(ctx, conn, unit); err != nil { // of a start that an earlier daemon began
+				return failed(err)
+			}
 			a.watch(unit, op.Name)
 			return event.Result{}
 		case "activating", "deactivating", "maintenance":

@@ -1,0 +1,66 @@
+package systemd
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/coreos/go-systemd/v22/dbus"
+)
+
+func dropInPath(unit string) string {
+	return filepath.Join("/run/systemd/system", unit+".d", "50-linux-ha.conf")
+}
+
+// starting is the drop-in of a unit from the beginning of its start. It keeps systemd
+// from restarting what the cluster has given up.
+func starting(unit string) string {
+	text := "# Written by ha while the cluster runs this unit.\n"
+	if strings.HasSuffix(unit, ".service") {
+		text += "[Service]\nRestart=no\n\n"
+	}
+	return text + "[Unit]\nDescription=Cluster-controlled %n\n"
+}
+
+// order keeps systemd from stopping a unit under the daemon's feet at a shutdown. It is
+// added when the start is over: a daemon that restarts would have to wait for the unit,
+// and its host would be fenced meanwhile.
+const order = "Before=ha.service\n"
+
+func writeDropIn(unit, text string) error {
+	if err := os.MkdirAll(filepath.Dir(dropInPath(unit)), 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(dropInPath(unit), []byte(text), 0o644)
+}
+
+// completeDropIn adds the order to the drop-in of a unit that the cluster has started.
+func completeDropIn(ctx context.Context, conn *dbus.Conn, unit string) error {
+	if ctx.Err() != nil {
+		return context.Cause(ctx) // the start may go on
+	}
+	if text, err := os.ReadFile(dropInPath(unit)); err != nil || string(text) != starting(unit) {
+		return nil
+	}
+	if err := writeDropIn(unit, starting(unit)+order); err != nil {
+		return err
+	}
+	return reload(ctx, conn)
+}
+
+func removeDropIn(ctx context.Context, conn *dbus.Conn, unit string) error {
+	if os.Remove(dropInPath(unit)) != nil {
+		return nil
+	}
+	os.Remove(filepath.Dir(dropInPath(unit))) // if it was ours alone
+	return reload(ctx, conn)
+}
+
+func reload(ctx context.Context, conn *dbus.Conn) error {
+	if err := conn.ReloadContext(ctx); err != nil {
+		return fmt.Errorf("reload systemd: %w", err)
+	}
+	return nil
+}
