@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -31,6 +32,9 @@ services go on. After SIGTERM this takes the stop back. If that came from system
 'systemctl start --no-block ha', too: systemd kills a daemon that has not ended 30
 minutes after 'systemctl stop', and then starts it again at once.
 
+'systemctl restart ha' leaves services running, too. If the binary is damaged, or too old
+for the cluster, SIGHUP is refused in the log, and at a restart the node leaves first.
+
 SIGTERM a second time, or SIGKILL: it ends at once and services go on, so the others
 fence this host if the daemon is not back within moments.`,
 		Example: "  ha daemon",
@@ -43,14 +47,31 @@ fence this host if the daemon is not back within moments.`,
 	return cmd
 }
 
+// leaveAgain is set in the environment of a daemon whose predecessor in this process was
+// told to stop after it had announced a restart. Only the new one can still leave.
+const leaveAgain = "HA_LEAVE_AFTER_RESTART"
+
 func runDaemon(out io.Writer, verbose bool) error {
+	signals := make(chan os.Signal, 4)
+	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP)
 	log := slog.New(newLogHandler(out, verbose))
-	if err := os.Setenv("HA_ROOT", rootDir); err != nil { // for the tools that agents call
+	leave := os.Getenv(leaveAgain) != ""
+	// HA_ROOT is for the tools that agents call.
+	if err := errors.Join(os.Setenv("HA_ROOT", rootDir), os.Unsetenv(leaveAgain)); err != nil {
+		return err
+	}
+	program, err := os.Executable() // now: later it would follow a file that is moved aside
+	if err != nil {
 		return err
 	}
 	d, err := daemon.New(daemon.Options{
 		Root: daemon.Root(rootDir), Version: Version, Log: log, Tools: crm.Names(),
-		Ready: func() { notify(log, sd.SdNotifyReady) },
+		Ready: func() {
+			notify(log, sd.SdNotifyReady)
+			if leave {
+				signals <- syscall.SIGTERM
+			}
+		},
 	})
 	if err != nil {
 		return err
@@ -59,41 +80,83 @@ func runDaemon(out io.Writer, verbose bool) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	go func() { ended <- d.Run(ctx) }()
-	signals := make(chan os.Signal, 4)
-	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP)
-	restart, asked := false, false
+	e := &ending{daemon: d, log: log, program: program, abort: cancel}
 	for {
 		select {
 		case s := <-signals:
-			if asked && (restart || s != syscall.SIGHUP) {
-				log.Warn("asked again: the daemon ends at once, services go on")
-				cancel()
-				continue
-			}
-			asked, restart = true, s == syscall.SIGHUP
-			if restart {
-				notify(log, sd.SdNotifyReloading)
+			if s == syscall.SIGHUP {
+				e.reload(ctx)
 			} else {
-				notify(log, sd.SdNotifyStopping)
+				e.stop(ctx)
 			}
-			d.Stop(restart)
 		case err := <-ended:
-			if err != nil || !restart {
+			if err != nil || !e.reloading {
 				return err
 			}
-			return again()
+			return e.again()
 		}
 	}
 }
 
-// again runs the binary anew in this process, so that whoever watches over the
-// daemon sees no end of it.
-func again() error {
-	program, err := os.Executable()
-	if err != nil {
-		return fmt.Errorf("start anew: %w", err)
+// ending is how signals have asked a daemon to end.
+type ending struct {
+	daemon  *daemon.Daemon
+	log     *slog.Logger
+	program string
+	abort   func()
+
+	reloading, stopping bool
+}
+
+func (e *ending) reload(ctx context.Context) {
+	notify(e.log, sd.SdNotifyReloading)
+	if err := e.daemon.CheckSuccessor(ctx, e.program); err != nil {
+		e.log.Error("the daemon does not start anew, and goes on as it is", "reason", err)
+		notify(e.log, sd.SdNotifyReady)
+		return
 	}
-	return fmt.Errorf("start anew: %w", syscall.Exec(program, os.Args, os.Environ()))
+	e.reloading, e.stopping = true, false
+	e.daemon.Stop(true)
+}
+
+func (e *ending) stop(ctx context.Context) {
+	switch {
+	case e.stopping:
+		e.log.Warn("asked again: the daemon ends at once, services go on")
+		e.reloading = false
+		e.abort()
+	case !e.reloading:
+		notify(e.log, sd.SdNotifyStopping)
+		e.daemon.Stop(e.comesBack(ctx))
+	}
+	e.stopping = true
+}
+
+// comesBack tells whether another daemon is sure to follow this one at once. In doubt the
+// node leaves: that costs a move, where a wrong guess would have the host fenced.
+func (e *ending) comesBack(ctx context.Context) bool {
+	restarts, err := daemon.SystemdRestarts(ctx)
+	if err != nil {
+		e.log.Warn("the node leaves: systemd does not say whether this is a restart", "error", err)
+	}
+	if !restarts {
+		return false
+	}
+	if err := e.daemon.CheckSuccessor(ctx, e.program); err != nil {
+		e.log.Error("the node leaves: its daemon will not come back from this restart", "reason", err)
+		return false
+	}
+	return true
+}
+
+// again runs the program anew in this process, so that whoever watches over the
+// daemon sees no end of it.
+func (e *ending) again() error {
+	environment := os.Environ()
+	if e.stopping {
+		environment = append(environment, leaveAgain+"=1")
+	}
+	return fmt.Errorf("start anew: %w", syscall.Exec(e.program, os.Args, environment))
 }
 
 // notify tells systemd, where it is there.

@@ -5,10 +5,12 @@ import (
 	"runtime"
 
 	"github.com/spf13/cobra"
+
+	"linuxha/internal/cluster"
 )
 
 // Version is the release that this binary was built from.
-var Version = "0.1.0"
+var Version = "0.2.0"
 
 func newVersion() *cobra.Command {
 	cmd := &cobra.Command{
@@ -20,7 +22,7 @@ func newVersion() *cobra.Command {
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *asJSON {
-			return printJSON(cmd.OutOrStdout(), map[string]string{"version": Version, "os": runtime.GOOS, "arch": runtime.GOARCH, "go": runtime.Version()})
+			return printJSON(cmd.OutOrStdout(), map[string]any{"version": Version, "format": cluster.Format, "os": runtime.GOOS, "arch": runtime.GOARCH, "go": runtime.Version()})
 		}
 		_, err := fmt.Fprintf(cmd.OutOrStdout(), "ha %s %s/%s\n", Version, runtime.GOOS, runtime.GOARCH)
 		return err

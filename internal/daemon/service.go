@@ -2,43 +2,29 @@ package daemon
 
 import (
 	"context"
+	_ "embed"
 	"fmt"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
 )
 
-// Unit is the systemd unit of the daemon. Services that the daemon starts are
-// not to end with it: KillMode is process. It waits for no network, since a host with
-// one dead link is needed all the same; but it ends before the network does, and before
-// what OCF agents have put into resource-agents-deps.target (volumes, file systems,
-// libvirt). It sets no limit on open files, which would be that of all services.
-const Unit = `[Unit]
-Description=Linux-HA cluster node
-Wants=resource-agents-deps.target
-After=network.target dbus.service time-sync.target resource-agents-deps.target
-StartLimitIntervalSec=60
-StartLimitBurst=60
+//go:embed ha.service
+var unit string
 
-[Service]
-Type=notify
-NotifyAccess=main
-ExecStart=%s daemon
-ExecReload=/bin/kill -HUP $MAINPID
-KillMode=process
-Restart=on-failure
-RestartSec=100ms
-TimeoutStopSec=30min
-TasksMax=infinity
-Delegate=yes
-
-[Install]
-WantedBy=multi-user.target
-`
+// Unit is the systemd unit that runs the daemon from the given file.
+func Unit(program string) string {
+	if strings.ContainsAny(program, " \t\"'\\") {
+		program = strconv.Quote(program)
+	}
+	return strings.Replace(unit, "/usr/sbin/ha", strings.ReplaceAll(program, "%", "%%"), 1)
+}
 
 // unitName is what administrators type after systemctl.
 const unitName = "ha.service"
@@ -54,8 +40,9 @@ func StartService(ctx context.Context, root Root) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("install the service: %w", err)
 	}
-	if !exists("/lib/systemd/system/" + unitName) { // a package brings its own
-		if err := writeFile("/etc/systemd/system/"+unitName, fmt.Appendf(nil, Unit, program), 0o644); err != nil {
+	installed := func(prefix string) bool { return exists(prefix + "/lib/systemd/system/" + unitName) }
+	if !slices.ContainsFunc([]string{"", "/usr", "/usr/local"}, installed) { // by a package, or 'make install'
+		if err := writeFile("/etc/systemd/system/"+unitName, []byte(Unit(program)), 0o644); err != nil {
 			return false, fmt.Errorf("install the service: %w", err)
 		}
 	}
