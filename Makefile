@@ -3,11 +3,12 @@
 
 VERSION  ?= $(shell git describe --tags --dirty 2>/dev/null | sed 's/^v//')
 LDFLAGS  := -s -w $(if $(VERSION),-X linuxha/internal/cli.Version=$(VERSION))
+PREFIX   ?= /usr
 PACKAGES ?= ./...
 # Lab tests form whole clusters; a package may take minutes on a small machine.
 TESTFLAGS ?= -timeout 20m
 
-.PHONY: build test demo bench clean
+.PHONY: install package build test demo bench clean
 # What the linker wrote, the kernel keeps in single pages, a copy in larger pieces:
 # each start of a copy is half a millisecond faster.
 build: # one static binary, bin/ha
@@ -15,6 +16,16 @@ build: # one static binary, bin/ha
 	cp bin/ha.linked bin/ha.copied
 	mv bin/ha.copied bin/ha
 	rm bin/ha.linked
+
+# 'make && sudo make install' needs no Go for root.
+bin/ha: go.mod $(shell find cmd internal -type f)
+	$(MAKE) build
+
+install: bin/ha
+	packaging/install bin/ha '$(DESTDIR)' '$(PREFIX)'
+
+package: build # a .deb and an .rpm, in dist
+	packaging/build bin/ha dist
 
 test: build
 	scripts/test-deps
@@ -28,4 +39,4 @@ bench: build
 	go test ./internal/scheduler -run XXX -bench . -benchtime 5x -timeout 30m
 
 clean:
-	rm -rf bin
+	rm -rf bin dist

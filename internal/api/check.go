@@ -47,9 +47,9 @@ func (s *server) check(ctx context.Context, state *cluster.State, cfg *cluster.C
 	}
 	var running []config.Problem
 	looked := false
-	for _, p := range problems(state, cfg) {
+	for _, p := range Problems(state, cfg) {
 		if !p.Remark && !looked {
-			running, looked = problems(state, &state.Config), true
+			running, looked = Problems(state, &state.Config), true
 		}
 		take(p, slices.Contains(running, p))
 	}
@@ -67,7 +67,7 @@ func (s *server) check(ctx context.Context, state *cluster.State, cfg *cluster.C
 	return wrong, remarks
 }
 
-// problems are those that can be seen without asking the nodes.
-func problems(state *cluster.State, cfg *cluster.Config) []config.Problem {
+// Problems are those of a configuration that can be seen without asking the nodes.
+func Problems(state *cluster.State, cfg *cluster.Config) []config.Problem {
 	return slices.Concat(config.Validate(cfg), config.CheckAgents(cfg), config.CheckAddresses(cfg), config.CheckOrders(cfg), config.CheckMembers(cfg, state.Members))
 }

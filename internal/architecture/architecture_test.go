@@ -39,6 +39,8 @@ var mayImport = map[string][]string{
 	"cibtest":      {"cluster", "pacemaker", "scheduler"}, // random problems for the scheduler's tests
 	"agent":        {"cluster", "core", "settings"},
 	"driver":       {"cluster", "core"},
+	"install":      {"crm", "daemon"},
+	"upgrade":      {"api", "cluster", "scheduler"},
 	"sim":          {"cluster", "core", "scheduler"},
 	// The API derives views from State, and checks and compares configurations.
 	"api":    {"cluster", "config", "core", "settings"},
@@ -51,7 +53,7 @@ var mayImport = map[string][]string{
 	"crm": {"api", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"agent", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "lab", "pacemaker", "scheduler", "settings", "sim"},
+	"cli": {"agent", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "install", "lab", "pacemaker", "scheduler", "settings", "sim", "upgrade"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader

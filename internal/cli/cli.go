@@ -226,6 +226,8 @@ var commands = []command{
 	{"ticket", newTicket},
 	{"alert", newAlert},
 	{"metrics", newMetrics},
+	{"upgrade", newUpgrade},
+	{"install-files", newInstallFiles},
 	{"lab", newLab},
 	{"demo", newDemo},
 	{"sim", newSim},

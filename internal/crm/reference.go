@@ -15,9 +15,9 @@ Made from the program by ` + "`go test ./internal/cli -run Reference -update`" +
 
 Resource agents, exporters and scripts call Pacemaker's command-line tools and read what they print. ` + "`ha`" + ` is these tools, too: started under
 one of the names below it takes the same options, prints the same text and ends with the same exit code. Agents find them without any set-up: they get the directory ` + "`/run/ha/sbin`" + ` by ` + "`PATH`" + `
-and ` + "`HA_SBIN_DIR`" + `. For programs that the cluster does not start, link the names into the system:
+and ` + "`HA_SBIN_DIR`" + `. For programs that the cluster does not start, a package has them in a directory of their own:
 
-    for tool in $(ls /run/ha/sbin); do ln -s /usr/sbin/ha /usr/local/sbin/$tool; done
+    PATH=/usr/libexec/ha:$PATH
 
 People have better commands: ` + "`ha status`, `ha explain`, `ha plan`" + `.
 

@@ -52,7 +52,7 @@ func Binary(t testing.TB) string {
 			return
 		}
 		built = filepath.Join(buildDir, "ha")
-		cmd := exec.Command("go", "build", "-o", built, "linuxha/cmd/ha")
+		cmd := exec.Command("go", "build", "-ldflags=-s -w", "-o", built, "linuxha/cmd/ha")
 		cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 		if text, err := cmd.CombinedOutput(); err != nil {
 			buildErr = fmt.Errorf("build ha: %w\n%s", err, text)

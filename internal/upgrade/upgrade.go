@@ -1,0 +1,137 @@
+// Package upgrade says what stands in the way of running this version of ha on the nodes
+// of a cluster. It needs only what daemons of every version tell: their state and status.
+package upgrade
+
+import (
+	"fmt"
+
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+	"linuxha/internal/scheduler"
+)
+
+// Report is how far an upgrade has come, and whether the next node may have its turn.
+type Report struct {
+	Version     string    `json:"version"`       // of this program
+	Format      int       `json:"format"`        // the newest that it knows
+	FormatInUse int       `json:"format_in_use"` // a version that knows less cannot take part
+	Node        string    `json:"node"`          // who was asked
+	Nodes       []Node    `json:"nodes"`
+	Obstacles   []Finding `json:"obstacles"` // to be removed first
+	Notes       []Finding `json:"notes"`     // worth knowing
+}
+
+// Node is what a member ran when it was last heard.
+type Node struct {
+	Name     string `json:"name"`
+	State    string `json:"state"`
+	Version  string `json:"version"`
+	Format   int    `json:"format"`
+	Upgraded bool   `json:"upgraded"`
+}
+
+// Finding is one fact, and what to do about it.
+type Finding struct {
+	Code string `json:"code"` // stable
+	Text string `json:"text"`
+	Hint string `json:"hint"`
+}
+
+// Check judges a cluster for this program, which is of the given version.
+func Check(version string, state *cluster.State, status *api.Status) *Report {
+	r := &Report{
+		Version: version, Format: cluster.Format, FormatInUse: state.FormatInUse(), Node: status.Node,
+		Nodes: []Node{}, Obstacles: []Finding{}, Notes: []Finding{},
+	}
+	if r.FormatInUse > r.Format {
+		r.obstacle("too-old", "keep the version that runs: there is no way back", "the cluster uses format %d, which version %s cannot read", r.FormatInUse, version)
+	}
+	if !status.Quorate || status.Leader == "" {
+		r.obstacle("no-quorum", "'ha status' says for whom it waits", "%s has no quorum", status.Node)
+	}
+	if status.Stop != nil {
+		r.obstacle("stopping", "let it end, or say 'ha cluster start'", "the whole cluster stops")
+	}
+	for _, n := range status.Nodes {
+		if m := state.Member(n.Name); m != nil {
+			r.checkNode(n, m)
+		}
+	}
+	if len(r.Obstacles) == 0 { // else the plan is about those, and not about the version
+		r.checkPlan(state, status)
+	}
+	for _, p := range api.Problems(state, &state.Config) {
+		if !p.Remark {
+			r.note("configuration", "it stays in force, but a new cluster would refuse it", "%s: %s", p.At, p.Text)
+		}
+	}
+	r.noteLastNode()
+	return r
+}
+
+// Left lists the nodes that run another version.
+func (r *Report) Left() []string {
+	var left []string
+	for _, n := range r.Nodes {
+		if !n.Upgraded {
+			left = append(left, n.Name)
+		}
+	}
+	return left
+}
+
+func (r *Report) checkNode(n api.Node, m *cluster.Member) {
+	upgraded := m.Version == r.Version && m.Format == r.Format
+	r.Nodes = append(r.Nodes, Node{Name: n.Name, State: n.State, Version: m.Version, Format: max(m.Format, 1), Upgraded: upgraded})
+	switch {
+	case m.Off():
+		if !upgraded {
+			r.note("node-off", fmt.Sprintf("upgrade and start it, or say 'ha node remove %s'", n.Name), "%s is off, and the upgrade is not complete without it", n.Name)
+		}
+	case n.State == "unclean":
+		r.obstacle("node-unclean", "wait until it is fenced or back", "%s is lost", n.Name)
+	case m.State != cluster.NodeOnline || !m.Reported || !n.Reachable:
+		r.obstacle("node-changing", "wait for it", "the daemon of %s is starting, stopping or silent", n.Name)
+	case len(n.Starting) > 0:
+		r.obstacle("starting", "wait until it runs", "%s is starting on %s", n.Starting[0], n.Name)
+	}
+}
+
+// checkPlan asks this version's scheduler what it would do as the leader. In a cluster
+// at rest, all that it would do is the upgrade's doing.
+func (r *Report) checkPlan(state *cluster.State, status *api.Status) {
+	upgraded := *state
+	upgraded.Format = r.Format
+	state = upgraded.WithConfig(state.Config) // a format may change what the configuration means
+	now := state.Status(status.Time)
+	now.Quorate, now.Coordinator = true, status.Leader
+	plan, err := scheduler.Schedule(state.SchedulerConfig(), now, status.Time, scheduler.Options{Reasons: true})
+	if err != nil {
+		r.obstacle("no-plan", "correct the configuration first", "version %s cannot plan for this cluster: %v", r.Version, err)
+		return
+	}
+	for _, m := range api.NewPlan(state, &state.Config, plan).Moves {
+		r.obstacle("would-act", "if that is under way, wait; else this version's 'ha simulate' says why", "version %s would %s %s", r.Version, m.What, m.Instance)
+	}
+}
+
+// noteLastNode warns of the step that takes a newer format into use.
+func (r *Report) noteLastNode() {
+	var holding []Node
+	for _, n := range r.Nodes {
+		if n.Format <= r.FormatInUse {
+			holding = append(holding, n)
+		}
+	}
+	if r.Format > r.FormatInUse && len(holding) == 1 {
+		r.note("last-node", "try the new version on the others first", "once %s is upgraded, no node can go back to %s", holding[0].Name, holding[0].Version)
+	}
+}
+
+func (r *Report) obstacle(code, hint, format string, args ...any) {
+	r.Obstacles = append(r.Obstacles, Finding{code, fmt.Sprintf(format, args...), hint})
+}
+
+func (r *Report) note(code, hint, format string, args ...any) {
+	r.Notes = append(r.Notes, Finding{code, fmt.Sprintf(format, args...), hint})
+}
