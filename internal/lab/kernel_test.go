@@ -142,6 +142,12 @@ node "host3" { witness = true }
 		awaitServed(t)
 	}
 
+	t.Run("an address leaves its neighbours", func(t *testing.T) {
+		host := configure(t, 5*time.Minute)
+		if got := labtest.Output(t, l, host, "cat", "/proc/sys/net/ipv4/conf/link1/promote_secondaries"); got != "1\n" {
+			t.Errorf("this kernel has not taken the address agent's setting: promote_secondaries is %q", got)
+		}
+	})
 	t.Run("by sysrq without quorum", func(t *testing.T) {
 		host := configure(t, 5*time.Minute)
 		labtest.Output(t, l, host, "sh", "-c", "echo 0 >/proc/sys/kernel/sysrq") // That concerns the keyboard only.

@@ -78,7 +78,8 @@ func (a *Agent) promoteSecondaries(p *place) {
 	link.Index = int32(p.index)
 	request.AddData(link)
 	families := nl.NewRtAttr(unix.IFLA_AF_SPEC, nil)
-	settings := families.AddRtAttr(unix.AF_INET, nil).AddRtAttr(unix.IFLA_INET_CONF, nil)
+	// Newer kernels refuse the settings unless they are marked as nested.
+	settings := families.AddRtAttr(unix.AF_INET, nil).AddRtAttr(unix.IFLA_INET_CONF|unix.NLA_F_NESTED, nil)
 	settings.AddRtAttr(number, nl.Uint32Attr(1))
 	request.AddData(families)
 	if _, err := request.Execute(unix.NETLINK_ROUTE, 0); err != nil {
