@@ -135,13 +135,14 @@ func (p *initProcess) startKernel(host hostID) error {
 		return err
 	}
 	go forward(power, "unix", defaultPowerSocket)
-	_, ended, err := p.start(commandRequest{
+	pid, ended, err := p.start(commandRequest{
 		Path: chassisKernel + "/linux", Args: kernelArguments(host), Dir: "/",
 		Env: []string{"LD_LIBRARY_PATH=" + chassisKernel, "TMPDIR=/dev/shm"},
 	}, files)
 	if err != nil {
 		return err
 	}
+	pin(pid, host.Number)
 	go func() {
 		how, status := unix.LINUX_REBOOT_CMD_POWER_OFF, <-ended
 		if _, err := os.Stat(chassisBooted); err == nil && status != 0 {
@@ -150,6 +151,23 @@ func (p *initProcess) startKernel(host hostID) error {
 		_ = unix.Reboot(how) // This ends the process namespace of the chassis, and does not return.
 	}()
 	return nil
+}
+
+// pin keeps a kernel on the nth of the processors that it may use, counted in a circle.
+// It takes turns with its processes at each system call, which costs more across processors.
+func pin(pid, n int) {
+	var allowed, one unix.CPUSet
+	if unix.SchedGetaffinity(0, &allowed) != nil {
+		return
+	}
+	var cpus []int
+	for cpu := 0; len(cpus) < allowed.Count(); cpu++ {
+		if allowed.IsSet(cpu) {
+			cpus = append(cpus, cpu)
+		}
+	}
+	one.Set(cpus[n%len(cpus)])
+	_ = unix.SchedSetaffinity(pid, &one) // Without it the host is only slower.
 }
 
 func kernelArguments(host hostID) []string {
