@@ -117,10 +117,19 @@ func Run(t *testing.T, l *lab.Lab, s Service) {
 	t.Logf("%s: %d writes confirmed, none lost; load %s\n%s", s.Page, len(r.writes.confirmed()), strings.TrimSpace(string(load)), table(outcomes))
 }
 
+// paced lengthens a pause for hosts with a kernel of their own. Programs start so slowly
+// there that the test would otherwise leave them no time for the service.
+func (r *trial) paced(pause time.Duration) time.Duration {
+	if r.lab.Spec.Kernel != "" {
+		return 4 * pause
+	}
+	return pause
+}
+
 // await waits until try succeeds. It gives up at once when a watcher has failed the test.
 func (r *trial) await(what string, try func() error) {
 	r.t.Helper()
-	for deadline := time.Now().Add(patience); !r.t.Failed(); time.Sleep(pause) {
+	for deadline := time.Now().Add(patience); !r.t.Failed(); time.Sleep(r.paced(pause)) {
 		err := try()
 		if err == nil {
 			return

@@ -19,7 +19,7 @@ func (r *trial) primaries(ctx context.Context) []string {
 // watchPrimaries fails the test if two hosts are primary at once. They are asked one
 // after the other, so the first is asked again: the role may just have changed hands.
 func (r *trial) watchPrimaries(ctx context.Context) {
-	for ; ctx.Err() == nil; time.Sleep(pause / 2) {
+	for ; ctx.Err() == nil; time.Sleep(r.paced(pause / 2)) {
 		if found := r.primaries(ctx); len(found) > 1 && r.isPrimary(ctx, found[0]) {
 			r.t.Errorf("two primaries at %s: %v", time.Now().Format(time.StampMilli), found)
 			return

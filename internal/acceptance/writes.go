@@ -102,9 +102,9 @@ func (r *trial) writeAllTheTime(ctx context.Context) {
 		})
 		select {
 		case <-ended:
-		case <-time.After(writeOverlap):
+		case <-time.After(r.paced(writeOverlap)):
 		}
-		time.Sleep(writePause)
+		time.Sleep(r.paced(writePause))
 	}
 }
 
