@@ -153,7 +153,7 @@ func editConfig(ctx context.Context, change func(*cluster.Config) error) error {
 
 // waitStatus waits until done says so, at most for limit.
 func waitStatus(ctx context.Context, limit time.Duration, done func(*api.Status) bool) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("not done after %s", limit))
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("not done after %s; the cluster goes on with it, as 'ha status' shows", limit))
 	defer cancel()
 	errDone := errors.New("done")
 	err := client().WatchStatus(ctx, func(s *api.Status) error {
