@@ -39,7 +39,7 @@ func TestDRBDStack(t *testing.T) {
 		IsPrimary: drbdIsPrimary,
 		Redundant: drbdRedundant,
 		Kill:      `kill -KILL $(head -1 /srv/data/pg/postmaster.pid)`,
-		Move:      `ha resource move db`,
+		Move:      `ha resource move --wait 4m db`,
 	})
 }
 
@@ -57,7 +57,7 @@ func TestNFS(t *testing.T) {
 		IsPrimary: drbdIsPrimary,
 		Redundant: drbdRedundant,
 		Kill:      `echo 0 >/proc/fs/nfsd/threads`, // The kernel's threads take no signal.
-		Move:      `ha resource move nfs`,
+		Move:      `ha resource move --wait 4m nfs`,
 	})
 }
 
@@ -97,7 +97,7 @@ func TestDRBDStaleCopy(t *testing.T) {
 	must(l.Heal(""))
 	must(l.Start("host1"))
 	r.awaitRedundancy()
-	if got := on("host2", `ha resource move data host2 >&2; cat /srv/data/file`); got != "newest\n" {
+	if got := on("host2", `ha resource move --wait 4m data host2 >&2; cat /srv/data/file`); got != "newest\n" {
 		t.Errorf("host2 has %q", got)
 	}
 }
