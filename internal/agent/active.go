@@ -3,6 +3,7 @@ package agent
 import (
 	"net/netip"
 	"path/filepath"
+	"slices"
 
 	"linuxha/internal/agent/ip"
 	"linuxha/internal/cluster"
@@ -17,6 +18,7 @@ func (r *Runner) noteActive(op event.Operation) error {
 	switch op.Action {
 	case "start", "promote", "migrate_from":
 		_, known := r.active.Get(op.Name)
+		op.ForceRestart, op.RestartDigest = r.restarts(op)
 		return r.active.Put(op.Name, record{Operation: &op, Boot: r.o.Boot, Before: known || r.lost})
 	}
 	return nil
@@ -34,6 +36,7 @@ func (r *Runner) asStarted(op event.Operation) event.Operation {
 	if !known || rec.Operation.Action == "monitor" && len(rec.Operation.Params) == 0 {
 		return op // or it was found by its processes, which do not tell their parameters
 	}
+	op.Meta = withCloneMeta(op.Meta, rec.Operation.Meta)
 	sameAgent := rec.Operation.Agent == op.Agent
 	if op.Action == "demote" && sameAgent && len(op.Params) > 0 {
 		return op
@@ -42,6 +45,21 @@ func (r *Runner) asStarted(op event.Operation) event.Operation {
 		op.Agent, op.Params = rec.Operation.Agent, rec.Operation.Params
 	}
 	return op
+}
+
+// withCloneMeta adds what an instance was told of its clone at its start, where the
+// configuration does not say it any more. Agents of databases take themselves for
+// misconfigured without it, and report a stop that they have not done.
+func withCloneMeta(meta, started []cluster.NVPair) []cluster.NVPair {
+	for _, p := range started {
+		switch p.Name {
+		case "clone", "clone_max", "clone_node_max", "globally_unique", "notify", "promoted_max", "promoted_node_max", "master_max", "master_node_max":
+			if !slices.ContainsFunc(meta, func(given cluster.NVPair) bool { return given.Name == p.Name }) {
+				meta = append(slices.Clip(meta), p)
+			}
+		}
+	}
+	return meta
 }
 
 // noteResult ends that when a stop has succeeded. It also keeps on file what a probe
@@ -59,7 +77,7 @@ func (r *Runner) noteResult(op event.Operation, result event.Result) {
 	case (op.Action == "reload" || op.Action == "reload-agent") && ok:
 		r.amend(op, func(rec *record) {
 			changed := *rec.Operation
-			changed.Params = op.Params
+			changed.Params, changed.OpDigest = op.Params, op.OpDigest
 			rec.Operation = &changed
 		})
 	case result.Status != cluster.StatusDone:

@@ -73,7 +73,7 @@ type Runner struct {
 		systemd *systemd.Agent
 	}
 	metadata metadataCache
-	learnt   atomic.Uint64 // revision of the configuration whose fence agents are known
+	learnt   atomic.Uint64 // revision of the configuration whose agents are known
 
 	mu        sync.Mutex
 	working   sync.WaitGroup // operations and fence calls, up to their report
@@ -203,6 +203,9 @@ func (r *Runner) Run(op event.Operation) {
 		return
 	}
 	op = r.asStarted(op)
+	if op.Action == "reload" && op.Agent.Class == "ocf" {
+		op.Action = "reload-agent" // their "reload" is that of the service
+	}
 	started := time.Now()
 	record := &record{Operation: &op, Boot: r.o.Boot, Deadline: bootClock() + op.Timeout}
 	if err := errors.Join(r.noteActive(op), r.records.Put(op.ID, *record)); err != nil {
@@ -257,7 +260,7 @@ func (r *Runner) end(op event.Operation, started time.Time, result event.Result)
 	}
 	r.o.Log.Log(context.Background(), level, "operation ended", "resource", op.Name, "action", op.Action, "code", result.Code, "status", result.Status, "took", result.Duration)
 	r.noteResult(op, result)
-	if (op.Action == "start" || op.Action == "reload-agent") && result.Status == cluster.StatusDone && result.Code == cluster.CodeOK {
+	if showsParameters(op, result) {
 		result.ForceRestart, result.RestartDigest = r.restarts(op)
 	}
 	r.o.Results(result)

@@ -91,28 +91,32 @@ func (r *Runner) isUnit(ctx context.Context, agent cluster.Agent) bool {
 	return err != nil && r.agents.systemd.Has(ctx, agent.Type)
 }
 
-// Learn reads the metadata of a configuration's fence agents ahead of time, so
-// that a fencing need not wait for it: agents in Python take a good part of a
-// second. It returns at once; a revision that was learnt already costs nothing.
+// Learn reads the metadata of a configuration's agents ahead of time. A fencing is not to
+// wait for it, since agents in Python take a good part of a second; nor is a start, which
+// notes the parameters that can be reloaded. It returns at once; a revision that was
+// learnt already costs nothing.
 func (r *Runner) Learn(revision uint64, config *cluster.Config) {
 	if r.learnt.Swap(revision) == revision {
 		return
 	}
-	go func() {
-		for _, agent := range fenceAgents(config.Resources, fenceAgents(config.Templates, nil)) {
-			if _, err := r.Metadata(context.Background(), agent); err != nil {
-				r.o.Log.Debug("a fence agent gives no metadata", "error", err)
+	isOCF := func(a cluster.Agent) bool { return a.Class == "ocf" }
+	for _, kind := range []func(cluster.Agent) bool{cluster.Agent.IsFence, isOCF} {
+		go func() {
+			for _, agent := range agentsOf(config.Resources, kind, agentsOf(config.Templates, kind, nil)) {
+				if _, err := r.Metadata(context.Background(), agent); err != nil {
+					r.o.Log.Debug("an agent gives no metadata", "error", err)
+				}
 			}
-		}
-	}()
+		}()
+	}
 }
 
-func fenceAgents(resources []cluster.Resource, found []cluster.Agent) []cluster.Agent {
+func agentsOf(resources []cluster.Resource, kind func(cluster.Agent) bool, found []cluster.Agent) []cluster.Agent {
 	for i := range resources {
-		if a := resources[i].Agent; a.IsFence() && !slices.Contains(found, a) {
+		if a := resources[i].Agent; kind(a) && !slices.Contains(found, a) {
 			found = append(found, a)
 		}
-		found = fenceAgents(resources[i].Children, found)
+		found = agentsOf(resources[i].Children, kind, found)
 	}
 	return found
 }

@@ -9,6 +9,16 @@ import (
 	"linuxha/internal/core/event"
 )
 
+// showsParameters tells whether the scheduler will take the parameters of an operation for
+// those that the resource runs with.
+func showsParameters(op event.Operation, result event.Result) bool {
+	switch op.Action {
+	case "start", "promote", "migrate_from", "reload", "reload-agent", "monitor":
+		return op.Interval == 0 && result.Status == cluster.StatusDone && (result.Code == cluster.CodeOK || result.Code == cluster.CodePromoted)
+	}
+	return false
+}
+
 // restarts returns the parameters of op whose change needs a restart, and their digest;
 // nothing if all do. Agents older than OCF 1.1 are restarted: by their "reload" many have
 // the service read its files again, and do not look at their own parameters.

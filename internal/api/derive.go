@@ -40,7 +40,11 @@ func Derive(s *cluster.State, l *event.Local, extra []Warning, now time.Time) *S
 		v.Nodes = append(v.Nodes, deriveNode(s, &s.Members[i], l))
 	}
 	var idle []string
-	v.Resources, idle = resources(s, v.Nodes, now)
+	var unpromoted []Warning
+	v.Resources, idle, unpromoted = resources(s, v.Nodes, now)
+	if !v.Quorate || s.Stop != nil { // that explains it
+		unpromoted = nil
+	}
 	for _, f := range s.Fencings {
 		if f.Open() {
 			v.Fencings = append(v.Fencings, f)
@@ -54,7 +58,7 @@ func Derive(s *cluster.State, l *event.Local, extra []Warning, now time.Time) *S
 	}
 	v.Failures = failures(s)
 	v.Devices = devices(s)
-	v.Warnings = slices.Concat(awaited(l), warnings(s, v), away(s, v, idle), extra)
+	v.Warnings = slices.Concat(awaited(l), warnings(s, v), away(s, v, idle), unpromoted, extra)
 	v.Warnings = append(v.Warnings, Told(s, func(node string) bool { return node != l.Node && s.Member(node) != nil })...)
 	if l.Removed != "" {
 		v.Warnings = []Warning{{

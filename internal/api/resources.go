@@ -11,8 +11,8 @@ import (
 )
 
 // resources tells of each configured resource where it is, and how it does; and which
-// ones are idle: they should run, and are stopped.
-func resources(s *cluster.State, nodes []Node, now time.Time) (out []Resource, idle []string) {
+// ones are idle: they should run, and are stopped. It warns of those that lack a primary.
+func resources(s *cluster.State, nodes []Node, now time.Time) (out []Resource, idle []string, unpromoted []Warning) {
 	options := s.Config.At(now)
 	d := deriver{state: s, options: options, maintenance: options.Cluster().Maintenance, nodes: map[string]*Node{}, starting: map[string][]string{}}
 	for i := range nodes {
@@ -27,9 +27,9 @@ func resources(s *cluster.State, nodes []Node, now time.Time) (out []Resource, i
 		out = append(out, d.resource([]*cluster.Resource{&s.Config.Resources[i]}))
 	}
 	if options.Cluster().StopAll {
-		return out, nil
+		return out, nil, nil
 	}
-	return out, d.idle
+	return out, d.idle, d.unpromoted
 }
 
 type deriver struct {
@@ -39,6 +39,7 @@ type deriver struct {
 	nodes       map[string]*Node
 	starting    map[string][]string // nodes, by resource
 	idle        []string
+	unpromoted  []Warning
 }
 
 // resource describes the last resource of a path, which begins at the top.
@@ -70,6 +71,7 @@ func (d *deriver) resource(path []*cluster.Resource) Resource {
 	out.Starting = d.starting[r.ID]
 	out.Maintenance = out.Maintenance || len(out.On) > 0 && !slices.ContainsFunc(out.On, func(i Instance) bool { return !d.nodes[i.Node].Maintenance })
 	out.State = d.stateOf(r.ID, &out)
+	d.checkPromotion(path, &out, says.Target)
 	if out.State == "stopped" && says.Target != settings.RoleStopped && out.Managed && !r.Agent.IsFence() && !ticketed(d.state, path) {
 		d.idle = append(d.idle, r.ID)
 	}

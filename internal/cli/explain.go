@@ -91,6 +91,9 @@ func printReasons(out io.Writer, st style, r *api.Resource, reasons []cluster.Re
 		} else {
 			fmt.Fprintf(out, "\n%s belongs on %s: %s\n", st.bold(reason.Instance), reason.Node, strings.TrimPrefix(reason.Summary, "on "+reason.Node+": "))
 		}
+		if reason.Promotion != "" {
+			fmt.Fprintf(out, "  %s\n", reason.Promotion)
+		}
 		t := &table{} // what the columns say is all that a reason's own text says
 		for _, f := range reason.Because {
 			t.add("  "+cmp.Or(f.Node, "everywhere"), f.Score, f.Constraint)

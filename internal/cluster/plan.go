@@ -97,6 +97,8 @@ type Reason struct {
 	Node     string   `json:"node,omitempty"`
 	Summary  string   `json:"summary"`
 	Because  []Factor `json:"because,omitempty"`
+	// Promotion says why an instance of a promotable clone is promoted, or is not.
+	Promotion string `json:"promotion,omitempty"`
 }
 
 // Factor is one contribution to a decision.

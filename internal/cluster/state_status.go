@@ -17,6 +17,8 @@ func (s *State) Status(now time.Time) *Status {
 	st := &Status{
 		HaveWatchdog:  s.Config.Watchdog != nil,
 		FencingUsable: s.Agreed().Fencing && (len(s.Config.FenceDevices()) > 0 || s.Config.Watchdog != nil),
+
+		DemotionsKeepDigests: true,
 	}
 	for i := range s.Members {
 		if m := &s.Members[i]; !s.IsWitness(m) {

@@ -11,6 +11,9 @@ type Status struct {
 	Coordinator   string `json:"coordinator,omitempty"`    // dc-uuid: node id of the deciding node
 	HaveWatchdog  bool   `json:"have_watchdog,omitempty"`  //
 	FencingUsable bool   `json:"fencing_usable,omitempty"` // native clusters: some device can fence
+	// DemotionsKeepDigests: in native clusters the entry of a demotion has the digests of
+	// the parameters that the instance runs with, not of those that it was demoted with.
+	DemotionsKeepDigests bool `json:"demotions_keep_digests,omitempty"`
 
 	Nodes   []NodeStatus   `json:"nodes,omitempty"`
 	Tickets []TicketStatus `json:"tickets,omitempty"`

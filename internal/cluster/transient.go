@@ -65,3 +65,17 @@ func resourcesLookAt(attribute string, resources []Resource) bool {
 			slices.ContainsFunc(r.Operations, func(o Operation) bool { return setsLookAt(attribute, o.Meta, o.Params) })
 	})
 }
+
+// PromotionScore returns the score that the agent of a resource has set on a member, until
+// the next boot or for good; "" if there is none.
+func (s *State) PromotionScore(id, node string) string {
+	for _, p := range s.Member(node).Attributes {
+		if ConfiguredID(p.Name) == "master-"+id {
+			return p.Value
+		}
+	}
+	if n := s.Config.node(node); n != nil {
+		return Value(n.Attributes, "master-"+id)
+	}
+	return ""
+}

@@ -34,6 +34,7 @@ func (x *Executor) report(now event.Time, order uint64, op event.Operation, resu
 	case op.Action == "migrate_from":
 		entry.MigrateSource, entry.MigrateTarget = meta(op, "migrate_source"), x.self.Node
 	}
+	x.resource(op.Name, true).carryOver(&entry)
 	h := &x.resource(op.Name, true).history
 	h.Operations = slices.Clone(h.Operations) // may be shared with a State
 	if op.Action == "cancel" {

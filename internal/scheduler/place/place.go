@@ -24,6 +24,10 @@ type progress struct {
 	sortedIn      int         // ... as of the sort with this number
 	companionMark int         // of the last companions that it is one of
 
+	promotionBar  string      // the constraint that keeps an instance from being promoted
+	agentScore    model.Score // for its promotion where it is placed ...
+	agentScoreSet bool        // ... if there is one
+
 	// Promotable clones.
 	scoresAdded    bool // promotion scores are in the instances' node scores
 	promotionReady bool // promotion wishes are merged, instances sorted

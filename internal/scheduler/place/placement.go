@@ -30,10 +30,16 @@ type Placement struct {
 // requirePromotionTickets bars r from every node for promotion if a ticket that
 // the promoted role needs is missing.
 func (rn *Placement) requirePromotionTickets(r *model.Resource) {
+	if ticket := missingPromotionTicket(r); ticket != "" {
+		rn.Ban(r, nil, -model.Infinity, "ticket "+ticket)
+	}
+}
+
+func missingPromotionTicket(r *model.Resource) string {
 	for _, t := range r.Tickets {
 		if t.Role == settings.RolePromoted && t.Missing {
-			rn.Ban(r, nil, -model.Infinity, "ticket "+t.Ticket)
-			return
+			return t.Ticket
 		}
 	}
+	return ""
 }

@@ -138,10 +138,11 @@ func (rn *Placement) setPromotionPriority(c, i *model.Resource) {
 	if n == nil {
 		return
 	}
+	s, set := rn.promotionScore(i, n)
+	rn.of(i).agentScore, rn.of(i).agentScoreSet = s, set
 	next := nextRoleOf(i)
 	switch next {
 	case settings.RoleStarted, settings.RoleUnknown:
-		s, set := rn.promotionScore(i, n)
 		if !set {
 			s = -1 // a location score for the promoted role can still outweigh it
 		}
@@ -155,16 +156,20 @@ func (rn *Placement) setPromotionPriority(c, i *model.Resource) {
 		}
 		for _, ns := range l.Scores {
 			if ns.Node == n {
+				before := i.Priority
 				i.Priority = i.Priority.Add(ns.Score)
+				rn.notePromotionBar(i, before, l.ID)
 			}
 		}
 	}
 	for _, k := range rn.thisWithOf(i) {
+		before := i.Priority
 		if k.DependentRole >= settings.RoleUnpromoted {
 			rn.colocateWith(i, k.Primary, k) // a group competes as a whole
 		} else {
 			rn.colocate(i, k.Primary, k)
 		}
+		rn.notePromotionBar(i, before, k.ID)
 	}
 	i.Promotion = i.Priority
 	if next == settings.RolePromoted || i.Promotion > -model.Infinity && promotionUnderWay(i, n) {

@@ -64,6 +64,7 @@ func (rn *Placement) reasonFor(r *model.Resource) cluster.Reason {
 		out.Summary = "stopped: stop-all-resources is set"
 		return out
 	}
+	out.Promotion = rn.promotionReason(r)
 	rn.Factors[r] = sumUp(rn.Factors[r])
 	causes := rn.decisive(r)
 	for _, c := range causes {
