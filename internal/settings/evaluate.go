@@ -125,13 +125,13 @@ func (e *Evaluator) mergeOne(set *AttrSet, c Context, into Values, table *Table)
 	}
 	for i := range set.Pairs {
 		p := &set.Pairs[i]
-		name, value := p.Name, p.Value
+		name, value, file := p.Name, p.Value, p.File
 		if p.Ref != "" {
 			target := e.References().Pairs[p.Ref]
 			if target == nil {
 				continue
 			}
-			value = target.Value
+			value, file = target.Value, target.File
 			if name == "" {
 				name = target.Name
 			}
@@ -145,8 +145,12 @@ func (e *Evaluator) mergeOne(set *AttrSet, c Context, into Values, table *Table)
 		}
 		if value == "#default" {
 			delete(into, name)
+			delete(c.Files, name)
 		} else if _, set := into[name]; !set {
 			into[name] = value
+			if file != "" && c.Files != nil {
+				c.Files[name] = file
+			}
 		}
 	}
 }

@@ -17,6 +17,8 @@ type Context struct {
 	Operation string
 	Interval  int64    // of the operation, in ms
 	Matches   []string // submatches of a resource pattern: %0 to %9 in names of attributes
+	// Files, if not nil, gets the path of each merged value that stands in a file.
+	Files Values
 }
 
 // Attributes are those of a node.

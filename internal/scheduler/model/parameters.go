@@ -12,6 +12,7 @@ import (
 // parameters are the agent parameters of a resource, by name, as evaluated for a node.
 type parameters struct {
 	byName map[string]string
+	files  settings.Values  // the paths of those that the node reads from a file
 	inList []cluster.NVPair // those that digests cover, sorted, once needed
 }
 
@@ -19,6 +20,9 @@ type parameters struct {
 func (p *parameters) covered() []cluster.NVPair {
 	if p.inList == nil {
 		p.inList = slices.DeleteFunc(Pairs(p.byName), func(p cluster.NVPair) bool { return cluster.OutsideDigests(p.Name) })
+		for i := range p.inList {
+			p.inList[i].File = p.files[p.inList[i].Name]
+		}
 	}
 	return p.inList
 }
@@ -48,6 +52,7 @@ func (rn *Run) paramsFor(r *Resource, n *Node) *parameters {
 	}
 	m := map[string]string{}
 	c := rn.context(r, n)
+	c.Files = settings.Values{}
 	c.Own = func(source, name string) (value string, set bool) { // parameters cannot be looked at while they are evaluated
 		if source != "param" {
 			value, set = r.Meta[name]
@@ -62,7 +67,7 @@ func (rn *Run) paramsFor(r *Resource, n *Node) *parameters {
 	if owner.paramCache == nil {
 		owner.paramCache = make(map[*Node]*parameters, 1)
 	}
-	p := &parameters{byName: m}
+	p := &parameters{byName: m, files: c.Files}
 	owner.paramCache[n] = p
 	return p
 }
@@ -127,11 +132,14 @@ func (rn *Run) OperationParams(r *Resource, n *Node, task string, interval int64
 		}
 	}
 	if op := r.ConfiguredOperation(task, interval, true); op != nil && op.config != nil && len(op.config.Params) > 0 {
-		more := map[string]string{}
-		rn.Eval.Merge(op.config.Params, rn.context(r, n), more)
+		more, c := map[string]string{}, rn.context(r, n)
+		c.Files = settings.Values{}
+		rn.Eval.Merge(op.config.Params, c, more)
 		for name, value := range more {
 			if !cluster.OutsideDigests(name) {
 				params = WithParam(params, name, value)
+				at, _ := FindParam(params, name)
+				params[at].File = c.Files[name]
 			}
 		}
 		own = len(more) > 0
