@@ -115,6 +115,8 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.fenceBegin(c.Fence)
 	case c.FenceDone != nil:
 		return a.fenceEnd(c.FenceDone)
+	case c.TicketAttribute != nil:
+		return a.ticketAttribute(c.TicketAttribute)
 	case c.Ticket != nil:
 		return a.ticket(c.Ticket)
 	case c.Token != nil:
@@ -152,7 +154,7 @@ func (c *Command) members() int {
 		c.Init != nil, c.Fork != nil, c.Admit != nil, c.Remove != nil, c.Node != nil, c.Report != nil, c.Voters != nil,
 		c.Access != nil, c.Keys != nil, c.Outbox != nil,
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
-		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
+		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.TicketAttribute != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
 		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Stop != nil,
 	} {
 		if set {
@@ -270,20 +272,13 @@ func (a *applier) ticket(t *Ticket) *Rejection {
 	if t.ID == "" {
 		return reject(RefusedInvalid, "a ticket needs a name")
 	}
-	tickets := slices.Clone(a.s.Tickets)
-	i, found := slices.BinarySearchFunc(tickets, t.ID, func(t Ticket, id string) int { return compareText(t.ID, id) })
-	ticket := *t
-	if found {
-		if ticket.LastGranted.IsZero() {
-			ticket.LastGranted = tickets[i].LastGranted
-		}
-	} else {
-		tickets = slices.Insert(tickets, i, Ticket{})
-	}
-	if ticket.Granted && !tickets[i].Granted {
+	tickets, ticket := a.s.ticketsWith(t.ID)
+	if t.Granted && !ticket.Granted {
 		ticket.LastGranted = a.time
+	} else if !t.LastGranted.IsZero() {
+		ticket.LastGranted = t.LastGranted
 	}
-	tickets[i] = ticket
+	ticket.Granted, ticket.Standby = t.Granted, t.Standby
 	a.s.Tickets = tickets
 	a.event(Event{Kind: "config", Text: fmt.Sprintf("ticket %s: granted %t, standby %t", t.ID, t.Granted, t.Standby)})
 	return nil

@@ -68,6 +68,8 @@ type Command struct {
 	Access     *AccessChange     `json:"access,omitempty"`     // who may use the API (format 4)
 	Keys       *KeyStep          `json:"keys,omitempty"`       // the keys are rotated (format 4)
 	Outbox     *OutboxChange     `json:"outbox,omitempty"`     // what alerts have to tell, or have told (format 4)
+
+	TicketAttribute *TicketAttribute `json:"ticket_attribute,omitempty"`
 }
 
 // Init begins a cluster.

@@ -180,6 +180,8 @@ type Ticket struct {
 	Granted     bool      `json:"granted"`
 	Standby     bool      `json:"standby,omitempty"`
 	LastGranted time.Time `json:"last_granted,omitzero"`
+	// Attributes change only by the command TicketAttribute (format 4).
+	Attributes map[string]string `json:"attributes,omitempty"`
 }
 
 // Token admits one node, once. Only its hash is kept.

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,6 +38,9 @@ func (s *State) Status(now time.Time) *Status {
 		ts := TicketStatus{ID: t.ID, Granted: strconv.FormatBool(t.Granted), Standby: strconv.FormatBool(t.Standby)}
 		if !t.LastGranted.IsZero() {
 			ts.LastGranted = strconv.FormatInt(t.LastGranted.Unix(), 10)
+		}
+		for _, name := range slices.Sorted(maps.Keys(t.Attributes)) {
+			ts.Extra = append(ts.Extra, NVPair{Name: name, Value: t.Attributes[name]})
 		}
 		st.Tickets = append(st.Tickets, ts)
 	}

@@ -119,8 +119,10 @@ func (c *Core) carryOutCommands(p proposal) *event.Refusal {
 			if c.state.FormatInUse() < 4 { // an older member stops at an entry that it cannot read
 				return refuse(cluster.RefusedConflict, cluster.AccessTooNew)
 			}
+		case x.TicketAttribute != nil && c.state.FormatInUse() < 4: // older nodes would stop at the entry
+			return refuse(cluster.RefusedConflict, cluster.NoTicketAttributes)
 		case x.Config != nil, x.Admit != nil, x.Remove != nil, x.Forget != nil, x.Attribute != nil,
-			x.Ticket != nil, x.Token != nil, x.Move != nil, x.MoveDone != nil, x.Event != nil:
+			x.Ticket != nil, x.TicketAttribute != nil, x.Token != nil, x.Move != nil, x.MoveDone != nil, x.Event != nil:
 		default:
 			return refuse(cluster.RefusedUnsafe, "command %d is the cluster's own, not for a request", i+1)
 		}

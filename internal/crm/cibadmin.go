@@ -29,6 +29,7 @@ func cibadmin(c *call) error {
 	replace := c.flags.BoolP("replace", "R", false, "put an element in the place of the one with its id")
 	remove := c.flags.BoolP("delete", "D", false, "remove an element")
 	c.flags.BoolVarP(&w.all, "delete-all", "d", false, "remove everything that --xpath selects")
+	patch := c.flags.BoolP("patch", "P", false, "make the changes that crm_diff has printed, all or none")
 	bump := c.flags.BoolP("bump", "B", false, "count the epoch up")
 	empty := c.flags.BoolP("empty", "a", false, "print an empty CIB")
 	text := c.flags.StringP("xml-text", "X", "", "the element")
@@ -55,7 +56,7 @@ func cibadmin(c *call) error {
 	case *empty:
 		_, err := io.WriteString(c.out, emptyCIB)
 		return err
-	case !*query && !*create && !*modify && !*replace && !*remove && !w.all && !*bump:
+	case !*query && !*create && !*modify && !*replace && !*remove && !w.all && !*bump && !*patch:
 		return fail(exitUsage, "say what to do:\n%s", c.flags.FlagUsages())
 	}
 	if w.given, err = c.element(*text, *file, *pipe); err != nil {
@@ -80,6 +81,8 @@ func cibadmin(c *call) error {
 			return w.modify(s.cib)
 		case *replace:
 			return w.replace(s.cib)
+		case *patch:
+			return applyPatch(s.cib, w.given)
 		case *bump:
 			epoch, _ := strconv.Atoi(s.cib.Get("epoch"))
 			s.cib.Set("epoch", strconv.Itoa(epoch+1))

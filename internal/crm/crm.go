@@ -30,11 +30,13 @@ const featureSet = "3.16.1"
 const (
 	exitOK           = 0
 	exitError        = 1
+	exitNotAllowed   = 4
 	exitUsage        = 64
 	exitData         = 65
 	exitNoInput      = 66
 	exitConfig       = 78
 	exitDisconnected = 102
+	exitOld          = 103
 	exitNone         = 105 // there is no such thing
 	exitQuorum       = 106
 	exitUnsafe       = 107
@@ -85,6 +87,7 @@ func tools() map[string]tool {
 		"corosync-cmapctl":    {cmapctl, "prints names, ids and addresses of the nodes"},
 		"corosync-quorumtool": {quorumtool, "tells of votes and quorum; without quorum it ends with 2"},
 		"crm_attribute":       {crmAttribute, "reads and sets attributes of nodes, promotion scores and cluster options"},
+		"crm_diff":            {crmDiff, "prints the patch between two CIBs for `cibadmin --patch`; it ends with 1 if they differ"},
 		"crm_failcount":       {crmFailcount, "tells how often a resource has failed on a node, and forgets it"},
 		"crm_master":          {crmMaster, "is `crm_attribute` for the promotion score of the resource whose agent calls"},
 		"crm_mon":             {crmMon, "shows nodes, resources, attributes, operations and failures"},

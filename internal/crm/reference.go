@@ -33,10 +33,11 @@ What a tool makes permanent, an attribute of a node say, outlives ` + "`ha apply
 | a change | is on its way when the tool ends | is committed. Only an attribute that lasts until the next boot may still be on its way, when nobody leads the cluster |
 | a new value that waits (` + "`--delay`" + `) | counts when the delay of its attribute is over | counts when no newer one has come for its own delay, on all nodes at once |
 | a node's id | a number from corosync.conf | a number that follows from the node's name, and never changes |
-| attributes of tickets | any | granted, standby, last-granted: ` + "`booth`" + ` needs others, and does not work with these tools |
+| granting or revoking a ticket | needs ` + "`--force`" + ` | needs it only to grant one that the cluster has never heard of |
+| a patch | has format 1 or 2, and is refused after any change of the CIB | has format 2, and is refused after a change of the configuration |
 | capacities of a node | permanent, or until its next boot | permanent |
 | the status in the CIB | can be written to | is what the cluster has seen |
-| ` + "`crm_simulate`" + ` | names the function that a score comes from | gives each resource's final scores; each step of a move is a line of its own |
+| ` + "`crm_simulate`" + ` | also gives the scores that groups and clones have on the way | gives the final scores of primitives, and the promotion scores of those that have a place; each step of a move is a line of its own |
 `)
 	all := tools()
 	for _, name := range Names() {
@@ -60,8 +61,9 @@ What a tool makes permanent, an attribute of a node say, outlives ` + "`ha apply
 		code int
 		text string
 	}{
-		{exitOK, "done"}, {exitError, "not done, for another reason than those below"}, {exitUsage, "wrong options"}, {exitData, "wrong content"},
-		{exitNoInput, "a file cannot be read"}, {exitConfig, "a CIB that is wrong"}, {exitDisconnected, "no daemon runs here"}, {exitNone, "there is no such attribute, node or object"},
+		{exitOK, "done"}, {exitError, "not done, for another reason than those below"}, {exitNotAllowed, "it needs `--force`"}, {exitUsage, "wrong options"}, {exitData, "wrong content"},
+		{exitNoInput, "a file cannot be read"}, {exitConfig, "a CIB that is wrong"}, {exitDisconnected, "no daemon runs here"}, {exitOld, "the configuration has changed since the patch was made"},
+		{exitNone, "there is no such attribute, node or object"},
 		{exitQuorum, "nobody leads the cluster now"}, {exitUnsafe, "refused, since it would be unsafe"}, {exitExists, "it exists already"},
 		{exitMultiple, "several things fit: say which one"}, {exitTimeout, "no answer in time"},
 	} {

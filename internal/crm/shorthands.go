@@ -8,9 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/api"
-	"linuxha/internal/cluster"
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/scheduler"
 	"linuxha/internal/settings"
 )
 
@@ -115,77 +113,6 @@ func crmVerify(c *call) error {
 		return err
 	}
 	return check(cib.String())
-}
-
-// crmSimulate shows what the scheduler would do, with the scores that it goes by.
-func crmSimulate(c *call) error {
-	file := c.flags.StringP("xml-file", "x", "", "file with the CIB")
-	c.flags.BoolP("live-check", "L", false, "that of the cluster, or of CIB_file; the default")
-	scores := c.flags.BoolP("show-scores", "s", false, "print scores")
-	simulate := c.flags.BoolP("simulate", "S", false, "print what would be done")
-	run := c.flags.BoolP("run", "R", false, "the same")
-	if _, err := c.parse(); err != nil {
-		return err
-	}
-	var s *source
-	var err error
-	if *file != "" {
-		s, err = openFile(*file)
-	} else {
-		s, err = c.open(true)
-	}
-	if err != nil {
-		return err
-	}
-	m := &monitor{sections: map[string]bool{"nodes": true, "resources": true}, inactive: true}
-	if err := m.see(s); err != nil {
-		return err
-	}
-	fmt.Fprintf(c.out, "Current cluster status:\n%s\n", indented(m.text()))
-	m.status.Quorate = m.quorate
-	plan, err := scheduler.Schedule(m.config, m.status, now(), scheduler.Options{Scores: *scores, Reasons: true})
-	if err != nil {
-		return err
-	}
-	if *scores {
-		fmt.Fprintln(c.out, "Assignment Scores:")
-		for _, x := range plan.Scores {
-			kind := "allocation"
-			if x.Kind == "promotion" {
-				kind = x.Kind
-			}
-			prefix := "pcmk__primitive_assign: "
-			if kind == "promotion" {
-				prefix = ""
-			}
-			fmt.Fprintf(c.out, "  * %s%s %s score on %s: %s\n", prefix, x.Resource, kind, x.Node, x.Score)
-		}
-		fmt.Fprintln(c.out)
-	}
-	if *simulate || *run || !*scores {
-		fmt.Fprintln(c.out, "Transition Summary:")
-		for _, a := range plan.Actions {
-			switch a.Kind {
-			case cluster.ActionStart, cluster.ActionStop, cluster.ActionPromote, cluster.ActionDemote, cluster.ActionFence:
-				what := a.Instance
-				if a.Kind == cluster.ActionFence {
-					what = a.Detail
-				}
-				fmt.Fprintf(c.out, "  * %-10s %-23s ( %s )\n", strings.ToUpper(string(a.Kind[:1]))+string(a.Kind[1:]), what, a.Node)
-			}
-		}
-	}
-	return nil
-}
-
-func indented(text string) string {
-	lines := strings.SplitAfter(text, "\n")
-	for i := range lines {
-		if strings.TrimSpace(lines[i]) != "" {
-			lines[i] = "  " + lines[i]
-		}
-	}
-	return strings.Join(lines, "")
 }
 
 // check reads a CIB strictly.

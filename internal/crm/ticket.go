@@ -14,7 +14,7 @@ import (
 // crmTicket tells of tickets, and grants and revokes them.
 func crmTicket(c *call) error {
 	id := c.flags.StringP("ticket", "t", "", "ticket")
-	short := c.flags.BoolP("info", "l", false, "tickets with their state; the default")
+	c.flags.BoolP("info", "l", false, "tickets with their state; the default")
 	c.flags.BoolP("details", "L", false, "the same")
 	raw := c.flags.BoolP("raw", "w", false, "ids of tickets")
 	text := c.flags.BoolP("query-xml", "q", false, "the state of a ticket as XML")
@@ -24,12 +24,23 @@ func crmTicket(c *call) error {
 	standby := c.flags.BoolP("standby", "s", false, "stop what depends on it, and keep it")
 	activate := c.flags.BoolP("activate", "a", false, "end that")
 	c.flags.Bool("quiet", false, "has no effect")
-	c.flags.BoolP("force", "f", false, "has no effect: nothing is asked")
+	force := c.flags.BoolP("force", "f", false, "grant a ticket that the cluster has never heard of, too")
 	otherwise := c.flags.StringP("default", "d", "", "what to print if there is no such attribute")
-	set := c.flags.StringP("set-attr", "S", "", "not kept here: attributes of tickets other than granted and standby")
-	c.flags.StringP("attr-value", "v", "", "value for --set-attr")
+	names := c.flags.StringArrayP("set-attr", "S", nil, "set an attribute; a ticket has up to 64, of 1024 bytes each")
+	values := c.flags.StringArrayP("attr-value", "v", nil, "value for each --set-attr")
+	removed := c.flags.StringArrayP("delete-attr", "D", nil, "remove an attribute")
 	if _, err := c.parse(); err != nil {
 		return err
+	}
+	if len(*names) != len(*values) {
+		return fail(exitUsage, "each --set-attr needs its --attr-value")
+	}
+	var commands []cluster.Command
+	for i, name := range *names {
+		commands = append(commands, cluster.Command{TicketAttribute: &cluster.TicketAttribute{Ticket: *id, Name: name, Value: (*values)[i]}})
+	}
+	for _, name := range *removed {
+		commands = append(commands, cluster.Command{TicketAttribute: &cluster.TicketAttribute{Ticket: *id, Name: name}})
 	}
 	s, err := c.open(true)
 	if err != nil {
@@ -41,8 +52,11 @@ func crmTicket(c *call) error {
 	}
 	all := p.tickets()
 	at := slices.IndexFunc(all, func(t cluster.TicketStatus) bool { return t.ID == *id })
-	change := *grant || *revoke || *standby || *activate
+	switched := *grant || *revoke || *standby || *activate
+	change := switched || len(commands) > 0
 	switch {
+	case *id != "" && at < 0 && *grant && !*force: // booth tries that out when it starts
+		return fail(exitNotAllowed, "nothing depends on a ticket %s; --force grants it all the same", *id)
 	case *id == "", at < 0 && change:
 	case at < 0:
 		return fail(exitNone, "Could not query ticket XML: No such device or address")
@@ -65,12 +79,13 @@ func crmTicket(c *call) error {
 		}
 		known.Granted = (known.Granted || *grant) && !*revoke
 		known.Standby = (known.Standby || *standby) && !*activate
+		if switched {
+			commands = append(commands, cluster.Command{Ticket: &known})
+		}
 		return c.connected(func(ctx context.Context, daemon *api.Client) error {
-			_, err := daemon.Request(ctx, api.Request{By: c.requester(), Commands: []cluster.Command{{Ticket: &known}}})
+			_, err := daemon.Request(ctx, api.Request{By: c.requester(), Commands: commands})
 			return err
 		})
-	case *set != "":
-		return fail(exitUsage, "a ticket has no attributes here but granted and standby: --grant, --revoke, --standby, --activate")
 	case *text:
 		fmt.Fprintf(c.out, "State XML:\n\n%s", ticketXML(&all[0]))
 		return nil
@@ -84,7 +99,6 @@ func crmTicket(c *call) error {
 		fmt.Fprintln(c.out, value)
 		return nil
 	}
-	_ = short // it is what is left
 	for i := range all {
 		if *raw {
 			fmt.Fprintln(c.out, all[i].ID)

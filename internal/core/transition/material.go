@@ -19,7 +19,7 @@ func (e *Engine) Material(old, new *cluster.State) bool {
 		return true
 	}
 	for i := range new.Tickets {
-		if old.Tickets[i] != new.Tickets[i] {
+		if !old.Tickets[i].SameState(new.Tickets[i]) {
 			return true
 		}
 	}

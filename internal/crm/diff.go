@@ -1,0 +1,136 @@
+package crm
+
+import (
+	"slices"
+	"strconv"
+
+	"linuxha/internal/pacemaker"
+)
+
+// versionAttributes of a CIB count its changes.
+var versionAttributes = []string{"admin_epoch", "epoch", "num_updates"}
+
+// crmDiff prints the patch from one CIB to another, or what a patch makes of one.
+func crmDiff(c *call) error {
+	oldFile := c.flags.StringP("original", "o", "", "file with the CIB before")
+	oldText := c.flags.StringP("original-string", "O", "", "the CIB before")
+	newFile := c.flags.StringP("new", "n", "", "file with the CIB after")
+	newText := c.flags.StringP("new-string", "N", "", "the CIB after")
+	patchFile := c.flags.StringP("patch", "p", "", "file with a patch: print the CIB after it")
+	anyVersion := c.flags.BoolP("no-version", "u", false, "make a patch that fits any version of the CIB")
+	c.flags.BoolP("cib", "c", false, "has no effect")
+	if _, err := c.parse(); err != nil {
+		return err
+	}
+	if *patchFile != "" {
+		newFile = patchFile
+	}
+	before, err := c.element(*oldText, *oldFile, false)
+	if err != nil {
+		return err
+	}
+	given, err := c.element(*newText, *newFile, false)
+	switch {
+	case err != nil:
+		return err
+	case before == nil || given == nil:
+		return fail(exitUsage, "name what to compare: --original, and --new or --patch")
+	case *patchFile != "":
+		if err := applyPatch(before, given); err != nil {
+			return err
+		}
+		return before.Write(c.out)
+	case !sameElement(before, given):
+		return fail(exitData, "%s and %s are not two versions of one element", place(before), place(given))
+	}
+	patch := element("diff", "format", "2")
+	for _, name := range versionAttributes {
+		switch was := before.Get(name); {
+		case was == "":
+		case *anyVersion:
+			given.Set(name, was)
+		default:
+			patch.At("version", "source").Set(name, was)
+			patch.At("version", "target").Set(name, given.Get(name))
+		}
+	}
+	diffElement(patch, before, given)
+	if patch.Child("change") == nil {
+		return nil
+	}
+	if err := patch.Write(c.out); err != nil {
+		return err
+	}
+	return fail(exitError, "") // as diff(1)
+}
+
+func sameElement(a, b *pacemaker.Tree) bool { return keyOf(a) == keyOf(b) }
+
+// elementKey is what the path in a patch tells siblings apart by.
+type elementKey struct{ name, id string }
+
+func keyOf(e *pacemaker.Tree) elementKey { return elementKey{e.Name, e.Get("id")} }
+
+func childrenByKey(e *pacemaker.Tree) map[elementKey][]*pacemaker.Tree {
+	children := map[elementKey][]*pacemaker.Tree{}
+	for _, c := range e.Children {
+		children[keyOf(c)] = append(children[keyOf(c)], c)
+	}
+	return children
+}
+
+// diffElement adds the changes of an element, and of all that is in it, to a patch.
+// Siblings that no path tells apart are deleted and created anew.
+func diffElement(patch, before, after *pacemaker.Tree) {
+	if before.String() == after.String() {
+		return
+	}
+	change := func(operation string, at *pacemaker.Tree) *pacemaker.Tree {
+		return patch.Add(element("change", "operation", operation, "path", place(at)))
+	}
+	if list := changedAttributes(before, after); len(list.Children) > 0 {
+		modify := change("modify", before)
+		modify.Add(list)
+		modify.At("change-result", after.Name).Attributes = after.Attributes
+	}
+	were, are := childrenByKey(before), childrenByKey(after)
+	stays := func(e *pacemaker.Tree) bool { return len(were[keyOf(e)]) == 1 && len(are[keyOf(e)]) == 1 }
+	var unplaced []*pacemaker.Tree
+	for _, e := range before.Children {
+		if stays(e) {
+			unplaced = append(unplaced, e)
+		} else {
+			change("delete", e)
+		}
+	}
+	for position, e := range after.Children {
+		if !stays(e) {
+			create := change("create", before)
+			create.Set("position", strconv.Itoa(position))
+			create.Add(e)
+			continue
+		}
+		old := were[keyOf(e)][0]
+		diffElement(patch, old, e)
+		at := slices.Index(unplaced, old)
+		if at > 0 {
+			change("move", old).Set("position", strconv.Itoa(position))
+		}
+		unplaced = slices.Delete(unplaced, at, at+1)
+	}
+}
+
+func changedAttributes(before, after *pacemaker.Tree) *pacemaker.Tree {
+	list := element("change-list")
+	for _, a := range after.Attributes {
+		if !slices.Contains(before.Attributes, a) {
+			list.Add(pacemaker.NewTree("change-attr", "name", a.Name, "operation", "set", "value", a.Value))
+		}
+	}
+	for _, b := range before.Attributes {
+		if !slices.ContainsFunc(after.Attributes, func(a pacemaker.Attribute) bool { return a.Name == b.Name }) {
+			list.Add(element("change-attr", "name", b.Name, "operation", "unset"))
+		}
+	}
+	return list
+}
