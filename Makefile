@@ -8,7 +8,11 @@ PACKAGES ?= ./...
 # Lab tests form whole clusters; a package may take minutes on a small machine.
 TESTFLAGS ?= -timeout 20m
 
+<<<<<<< HEAD
 .PHONY: install package build test demo bench clean
+=======
+.PHONY: build test acceptance demo bench clean
+>>>>>>> 9d211ba (Add 'make acceptance', with stops of the whole cluster and the tools' times)
 # What the linker wrote, the kernel keeps in single pages, a copy in larger pieces:
 # each start of a copy is half a millisecond faster.
 build: # one static binary, bin/ha
@@ -30,6 +34,13 @@ package: build # a .deb and an .rpm, in dist
 test: build
 	scripts/test-deps
 	CGO_ENABLED=0 scripts/test $(TESTFLAGS) $(PACKAGES)
+
+# The recipes with real services, each fault ROUNDS times; SERVICES selects tests by name.
+ROUNDS   ?= 10
+SERVICES ?= .
+acceptance: build
+	scripts/test-deps acceptance
+	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -parallel 1 -timeout 0 -run '$(SERVICES)' ./internal/acceptance
 
 demo: build
 	bin/ha demo

@@ -84,7 +84,7 @@ clone "db" {
 		a.sees(`echo "[$(crm_simulate -LS | sed 1,/Summary/d)]"`, "[]")
 		a.types("host1", `[ "$(cat /run/calls)" = "`+want+` " ]; : >/run/calls`)
 	}
-	configure(`envfile = "/run/a"`)
+	configure(`state = "/run/state", envfile = "/run/a"`)
 	a.sees("ha status", "(promoted)")
 	a.sees("crm_master -r state -l reboot -N host1 -G && crm_master -r state -l reboot -N host2 -G && echo both", "both")
 	a.types("host1", "ha resource move db host2")
@@ -95,17 +95,17 @@ clone "db" {
 
 	// Each change of a parameter that can be reloaded leaves the primary as it is, also
 	// under a new daemon.
-	configure(`envfile = "/run/b"`)
+	configure(`state = "/run/state", envfile = "/run/b"`)
 	called("reload-agent/1")
 	a.types("host1", "kill -HUP $(pgrep -f 'ha daemon$')")
 	a.sees("grep -c 'this node takes part' /var/log/ha.log", "2")
 	a.sees("crm_mon -1", "Online: [ host1 host2 ]")
-	configure(`envfile = "/run/c"`)
+	configure(`state = "/run/state", envfile = "/run/c"`)
 	called("reload-agent/1")
 
 	// The score that the demotion sets interrupts the restart, which goes on all the same.
 	a.types("host1", "ha node standby host2")
-	configure(`envfile = "/run/c", other = "x"`)
+	configure(`state = "/run/./state", envfile = "/run/c"`)
 	called("demote/1 stop/1 start/1 promote/1")
 
 	a.types("host1", "crm_master -r state -l reboot -v -1")

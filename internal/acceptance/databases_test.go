@@ -1,8 +1,11 @@
 package acceptance
 
 import (
+	"errors"
+	"fmt"
 	"strconv"
 	"testing"
+	"time"
 
 	"linuxha/internal/lab"
 	"linuxha/internal/lab/labtest"
@@ -10,15 +13,61 @@ import (
 
 var twoHosts = lab.Spec{Nodes: 2, Links: 2}
 
-func TestPostgreSQL(t *testing.T) {
-	Need(t, "postgresql-15", "resource-agents")
+func TestPostgreSQL(t *testing.T) { survives(t, postgreSQL(t)) }
+func TestRedis(t *testing.T)      { survives(t, redis(t)) }
+func TestMariaDB(t *testing.T)    { survives(t, mariaDB(t)) }
+
+func survives(t *testing.T, s Service) {
 	t.Parallel()
+	Run(t, labtest.Up(t, twoHosts), s)
+}
+
+// A database keeps its data over a stop of the whole cluster and over a blackout, and ends
+// when it is taken out of the configuration.
+func TestDatabasesStopAndReturn(t *testing.T) {
+	Long(t)
+	for process, service := range map[string]func(*testing.T) Service{"postgres": postgreSQL, "redis-server": redis, "mariadbd": mariaDB} {
+		t.Run(process, func(t *testing.T) {
+			a := &admin{trial{Service: service(t), t: t, lab: labtest.Up(t, twoHosts)}}
+			defer a.explainFailure()
+			client := func(commands string) {
+				a.await(commands, func() error {
+					_, err := shell(t.Context(), a.lab, lab.Client, commands)
+					return err
+				})
+			}
+			Follow(t, a.lab, a.Page)
+			a.awaitRedundancy()
+			client(a.Prepare)
+			for number, before := range []string{"ha cluster stop --yes", "ha apply --yes /root/cluster.hcl"} {
+				client(fmt.Sprintf("set -- %d; %s", number, a.Write))
+				a.writes.answered(number, time.Now(), true)
+				a.types("host1", before)
+				if err := errors.Join(a.lab.Crash("host1"), a.lab.Crash("host2"), a.lab.Start("host1"), a.lab.Start("host2")); err != nil {
+					t.Fatal(err)
+				}
+				a.awaitRedundancy()
+				a.checkWrites()
+			}
+			a.types("host1", "sed '/^resource/,$d' /root/cluster.hcl >/tmp/empty.hcl; ha apply --yes --allow-removal /tmp/empty.hcl")
+			for _, node := range a.lab.Nodes() {
+				a.await(process+" has ended on "+node, func() error {
+					_, err := shell(t.Context(), a.lab, node, "! pidof "+process)
+					return err
+				})
+			}
+		})
+	}
+}
+
+func postgreSQL(t *testing.T) Service {
+	Need(t, "postgresql-15", "resource-agents")
 	const (
 		psql   = "/usr/lib/postgresql/15/bin/psql -XqtA "
 		remote = psql + "'host=10.77.1.100 user=app password=APP-PASSWORD sslmode=disable' -c "
 		local  = "setpriv --reuid postgres " + psql + "-c "
 	)
-	Run(t, labtest.Up(t, twoHosts), Service{
+	return Service{
 		Page:      "postgresql.md",
 		Logs:      []string{"/var/log/postgresql/ha.log"},
 		Prepare:   remote + `"create table if not exists numbers (n int)"`,
@@ -29,17 +78,16 @@ func TestPostgreSQL(t *testing.T) {
 			/run/ha/sbin/crm_attribute -l reboot -N "$replica" -n pg-status -Gq | grep -x HS:sync`,
 		Kill: `kill -KILL $(head -1 /var/lib/postgresql/ha/data/postmaster.pid)`,
 		Move: `ha resource move db`,
-	})
+	}
 }
 
-func TestRedis(t *testing.T) {
+func redis(t *testing.T) Service {
 	Need(t, "redis-server", "resource-agents")
-	t.Parallel()
 	const (
 		local  = "REDISCLI_AUTH=PASSWORD redis-cli "
 		remote = local + "-h 10.77.1.100 "
 	)
-	Run(t, labtest.Up(t, twoHosts), Service{
+	return Service{
 		Page:    "redis.md",
 		Logs:    []string{"/var/log/redis/redis-server.log"},
 		Prepare: remote + `ping | grep PONG`,
@@ -53,15 +101,14 @@ func TestRedis(t *testing.T) {
 			/run/ha/sbin/crm_mon -1 | grep Unpromoted:`,
 		Kill: `kill -KILL $(cat /run/redis/redis-server.pid)`,
 		Move: `ha resource move db`,
-	})
+	}
 }
 
-func TestMariaDB(t *testing.T) {
+func mariaDB(t *testing.T) Service {
 	Long(t)
 	Need(t, "mariadb-server", "bc", "resource-agents")
-	t.Parallel()
 	const remote = "mariadb -h 10.77.1.100 -u app -pAPP-PASSWORD app -Ne "
-	Run(t, labtest.Up(t, twoHosts), Service{
+	return Service{
 		Page:      "mariadb.md",
 		Logs:      []string{"/var/log/mariadb.log"},
 		Prepare:   remote + `"create table if not exists numbers (n int primary key)"`,
@@ -73,5 +120,5 @@ func TestMariaDB(t *testing.T) {
 			/run/ha/sbin/crm_mon -1 | grep Unpromoted:`,
 		Kill: `kill -KILL $(cat /run/mysqld/mysqld.pid)`,
 		Move: `ha node standby $1; ha node online $1`,
-	})
+	}
 }

@@ -71,7 +71,7 @@ func (rn *Input) compareOn(r *model.Resource, h *model.NodeHistory) {
 			rn.cancelFromHistory(r, n, e, "maintenance mode")
 		case e.IntervalMS > 0, e.Operation == model.TaskMonitor, e.Operation == model.TaskStart,
 			e.Operation == model.TaskPromote, e.Operation == model.TaskMigrateFrom,
-			e.Operation == model.TaskDemote && !e.Failed() && rn.Status.DemotionsKeepDigests:
+			e.Operation == model.TaskDemote && e.OpDigest != "" && !e.Failed() && rn.Status.DemotionsKeepDigests:
 			if r.IsConnection && rn.Params(r, n)["addr"] == "#uname" {
 				rn.deferred = append(rn.deferred, deferredCheck{r, h, e})
 				continue
