@@ -8,11 +8,7 @@ PACKAGES ?= ./...
 # Lab tests form whole clusters; a package may take minutes on a small machine.
 TESTFLAGS ?= -timeout 20m
 
-<<<<<<< HEAD
-.PHONY: install package build test demo bench clean
-=======
-.PHONY: build test acceptance demo bench clean
->>>>>>> 9d211ba (Add 'make acceptance', with stops of the whole cluster and the tools' times)
+.PHONY: install package build test acceptance demo bench clean
 # What the linker wrote, the kernel keeps in single pages, a copy in larger pieces:
 # each start of a copy is half a millisecond faster.
 build: # one static binary, bin/ha
