@@ -251,6 +251,9 @@ func (a *applier) config(c *ConfigChange) *Rejection {
 	if c.Base != 0 && c.Base != a.s.Revision {
 		return reject(RefusedConflict, "the configuration was changed meanwhile (revision %d, yours was made from %d): look at it again and repeat", a.s.Revision, c.Base)
 	}
+	if r := a.s.CheckDeadlines(c); r != nil {
+		return r
+	}
 	old := a.s.Config
 	a.s.setConfig(c.Config)
 	a.s.Revision = a.s.Index
@@ -264,6 +267,7 @@ func (a *applier) config(c *ConfigChange) *Rejection {
 	if c.Note != "" {
 		text += ": " + c.Note
 	}
+	text += a.deadlines(c, &old)
 	a.event(Event{Kind: "config", Text: text})
 	return nil
 }

@@ -135,6 +135,9 @@ type ConfigChange struct {
 	Config Config `json:"config"`
 	By     string `json:"by,omitempty"`
 	Note   string `json:"note,omitempty"`
+
+	Deadline *DeadlineChange `json:"deadline,omitempty"` // format 4
+	Trial    *TrialChange    `json:"trial,omitempty"`    // format 4
 }
 
 // GrantChange adds grants, all or none: an exclusive resource that has a grant

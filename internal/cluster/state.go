@@ -16,6 +16,9 @@ type State struct {
 	Revision uint64    `json:"revision"` // Index of the entry that last changed Config
 	Members  []Member  `json:"members"`  // by name
 
+	Deadlines []Deadline `json:"deadlines,omitempty"` // of holds that end by themselves (format 4)
+	Trial     *Trial     `json:"trial,omitempty"`     // Config is yet to be confirmed (format 4)
+
 	Grants   []Grant       `json:"grants,omitempty"`   // by resource instance, role, node
 	Fencings []Fencing     `json:"fencings,omitempty"` // open ones, and the newest HistoryLimit ended ones, oldest first
 	Culprits []Culprit     `json:"culprits,omitempty"` // resources that a node was fenced for (format 2)

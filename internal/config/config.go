@@ -34,6 +34,9 @@ type Document struct {
 	reader   *reader
 }
 
+// NewDocument stands for a configuration that comes from no text.
+func NewDocument(cfg *cluster.Config) *Document { return &Document{Config: cfg, reader: newReader()} }
+
 // Locate puts a problem to its place in the text.
 func (d *Document) Locate(p Problem) *Error { return d.reader.locate(p) }
 

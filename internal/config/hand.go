@@ -70,7 +70,11 @@ func ForgetNode(cfg *cluster.Config, node string) bool {
 	for _, p := range set {
 		SetNode(cfg, node, p.Name, ByHand(""))
 	}
-	return len(set) > 0
+	bans := slices.DeleteFunc(cfg.Holds(), func(h cluster.Hold) bool { return h.Kind != cluster.HoldBan || h.Node != node })
+	for _, h := range bans {
+		SetHold(cfg, h, false)
+	}
+	return len(set)+len(bans) > 0
 }
 
 // SetMeta sets a meta-attribute of a resource, or removes it, and returns what was set
