@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -63,7 +65,7 @@ func Open(o Options) (*Links, error) {
 		return nil, fmt.Errorf("open links: %w", err)
 	}
 	for i, local := range o.Local {
-		s, err := listen(local)
+		s, err := l.socketFor(local)
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("open link %d on %s: %w", i, local, err), l.Close())
 		}
@@ -75,6 +77,20 @@ func Open(o Options) (*Links, error) {
 	l.done.Go(l.receive)
 	l.done.Go(l.run)
 	return l, nil
+}
+
+// socketFor returns the socket of the next link. While a link gets another number it has
+// both, so that nodes can change one after the other; the two share a socket.
+func (l *Links) socketFor(local netip.AddrPort) (socket, error) {
+	first := slices.Index(l.options.Local, local)
+	if first == len(l.sockets) {
+		return listen(local)
+	}
+	fd, err := unix.FcntlInt(l.sockets[first].Fd(), unix.F_DUPFD_CLOEXEC, 0)
+	if err != nil {
+		return socket{}, err
+	}
+	return socket{os.NewFile(uintptr(fd), "link")}, nil
 }
 
 // SetPeers says where each peer listens, by link.
@@ -141,6 +157,9 @@ func (l *Links) receive() {
 
 // take gives a datagram on if it is a peer's fresh heartbeat.
 func (l *Links) take(i int, datagram []byte, from func() netip.AddrPort) {
+	if local := l.options.Local; len(datagram) > linkAt && int(datagram[linkAt]) < len(local) && local[datagram[linkAt]] == local[i] {
+		i = int(datagram[linkAt]) // the socket may be that of two numbers
+	}
 	l.opening.Lock()
 	p, err := l.opener.open(i, datagram)
 	l.opening.Unlock()

@@ -23,6 +23,7 @@ import (
 const (
 	magic         = 'H'
 	headerVersion = 1
+	linkAt        = 3 // where the header has the number of the link
 	saltSize      = 16
 	fixedHeader   = 4 + saltSize + 8 + 8 + 1
 	maxDatagram   = fixedHeader + maxText + maxPacket + 16
@@ -112,7 +113,7 @@ func (o *opener) open(link int, datagram []byte) (heartbeat.Packet, error) {
 	r := reader{b: datagram}
 	fixed := r.take(fixedHeader - 1)
 	name := r.text()
-	if !r.ok() || fixed[0] != magic || fixed[1] != headerVersion || int(fixed[3]) != link {
+	if !r.ok() || fixed[0] != magic || fixed[1] != headerVersion || int(fixed[linkAt]) != link {
 		return p, errForeign
 	}
 	header := datagram[:fixedHeader+len(name)]

@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -26,6 +27,7 @@ const (
 	ProtocolNode  = "ha-node/1"
 	ProtocolJoin  = "ha-join/1"
 	ProtocolCheck = "ha-check/1" // a member asks what this host could run
+	ProtocolHost  = "ha-host/1"  // a member passes on what people ask of this host
 
 	ProtocolMember = "ha-member/1" // a node asks whether it is still a member
 )
@@ -58,7 +60,10 @@ func Listen(identity *keys.Identity, local []netip.AddrPort, log *slog.Logger) (
 		identity: identity, log: log, handlers: map[string]Handler{}, open: map[net.Conn]struct{}{},
 	}
 	config := net.ListenConfig{Control: control(unix.IP_FREEBIND)}
-	for _, address := range local {
+	for i, address := range local {
+		if slices.Contains(local[:i], address) {
+			continue // a link has two numbers while it gets another one
+		}
 		socket, err := config.Listen(context.Background(), "tcp", address.String())
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("listen on %s: %w", address, err), l.Close())
