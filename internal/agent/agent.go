@@ -167,6 +167,18 @@ func (o *Options) complete() error {
 		}
 		o.Program = program
 	}
+	o.places()
+	if o.Notices == nil {
+		o.Notices = func(event.ResourceNotice) {}
+	}
+	if o.Log == nil {
+		o.Log = slog.Default()
+	}
+	return nil
+}
+
+// places fills in where agents are.
+func (o *Options) places() {
 	defaults(&o.OCFRoot, "/usr/lib/ocf")
 	defaults(&o.InitDir, "/etc/init.d")
 	defaults(&o.ResourceTemp, "/run/resource-agents")
@@ -177,13 +189,6 @@ func (o *Options) complete() error {
 			}
 		}
 	}
-	if o.Notices == nil {
-		o.Notices = func(event.ResourceNotice) {}
-	}
-	if o.Log == nil {
-		o.Log = slog.Default()
-	}
-	return nil
 }
 
 func defaults(option *string, value string) {
@@ -336,10 +341,12 @@ func (r *Runner) perform(ctx context.Context, op event.Operation, record *record
 	result := r.carryOut(ctx, op, record)
 	// Secrets go first: what is cut out of a text could hold a half of one.
 	reason, output := said.Without(secrets, said.Plain(result.Reason)), said.Without(secrets, said.Plain(result.Output))
-	if result.Reason = said.Why(reason, ""); explains(op, result) {
+	if result.Reason = said.Why(reason, ""); explains(op, result) && !record.watched {
 		result.Reason = said.Why(reason, output)
 	}
-	result.Output = cut(output, maxOutput)
+	if result.Output = output; !record.watched {
+		result.Output = cut(output, maxOutput)
+	}
 	return result
 }
 

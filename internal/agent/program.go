@@ -112,7 +112,12 @@ func (r *Runner) runOCF(ctx context.Context, op event.Operation, rec *record) ev
 	if err != nil {
 		return notInstalled(err)
 	}
-	env, err := ocf.Environment(r.ocfHost(), op)
+	host, args := r.ocfHost(), []string{path, op.Action}
+	host.Syslog = host.Syslog && !rec.watched
+	if rec.traced {
+		args = traceCommand(args)
+	}
+	env, err := ocf.Environment(host, op)
 	if err != nil {
 		return event.Result{Code: cluster.CodeArgs, Status: cluster.StatusDone, Reason: err.Error()}
 	}
@@ -120,12 +125,12 @@ func (r *Runner) runOCF(ctx context.Context, op event.Operation, rec *record) ev
 	if err := os.MkdirAll(r.o.ResourceTemp, 0o755); err != nil {
 		return notRun(err)
 	}
-	e, err := r.program(ctx, op.ID, rec, spawn.Command{Args: []string{path, op.Action}, Env: env, Dir: "/"})
+	e, err := r.program(ctx, op.ID, rec, spawn.Command{Args: args, Env: env, Dir: "/"})
 	if err != nil {
 		return notRun(err)
 	}
 	reason, rest := ocf.Output(e.output)
-	if reason != "" { // it has said itself what people should know
+	if reason != "" && !rec.watched { // it has said itself what people should know
 		rest = ""
 	}
 	return e.result(e.exit.Code, reason, rest)

@@ -24,6 +24,8 @@ type record struct {
 	Boot      string           `json:"boot"`
 	Process   *spawn.ID        `json:"process,omitempty"`  // nil: nothing outside the daemon
 	Deadline  time.Duration    `json:"deadline,omitempty"` // on the boot-time clock; that of the operation's time-out
+
+	watched, traced bool // a person reads its output, and wants each command in it
 }
 
 // check refuses what belongs to another boot, and what makes no sense.

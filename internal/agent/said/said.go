@@ -70,6 +70,7 @@ func Without(secrets []string, text string) string {
 	for _, s := range secrets {
 		if len(s) >= 4 {
 			text = strings.ReplaceAll(text, s, "********")
+			text = strings.ReplaceAll(text, strings.ReplaceAll(s, "'", `'\''`), "********") // as a shell's trace quotes it
 		}
 	}
 	return text
