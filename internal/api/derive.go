@@ -60,6 +60,8 @@ func Derive(s *cluster.State, l *event.Local, extra []Warning, now time.Time) *S
 	v.Devices = devices(s)
 	v.Warnings = slices.Concat(awaited(l), warnings(s, v), away(s, v, idle), unpromoted, extra)
 	v.Warnings = append(v.Warnings, Told(s, func(node string) bool { return node != l.Node && s.Member(node) != nil })...)
+	v.Idle, v.Holds, v.Trial = idle, holds(s), s.Trial.Shown()
+	v.Warnings = append(v.Warnings, deadlineWarnings(v)...)
 	if l.Removed != "" {
 		v.Warnings = []Warning{{
 			Code: "removed", Severity: "error", Text: fmt.Sprintf("%s was removed from the cluster, says %s", l.Node, l.Removed),
@@ -341,7 +343,7 @@ func linkWarnings(s *cluster.State, add func(code, severity, text, hint string))
 	for i := range s.Members {
 		if m := &s.Members[i]; len(m.Links) > 0 && len(m.Links) < most && !m.Witness {
 			add("few-links", "warning", fmt.Sprintf("%s uses %d of %d links: it may be lost, and fenced, by a failure that other nodes survive", m.Name, len(m.Links), most),
-				fmt.Sprintf("on %s add its other addresses to \"links\" in /etc/ha/node.json, in the order of the other nodes, and say 'systemctl reload ha'", m.Name))
+				"connect it to the other networks, then say for each: ha link add "+m.Name+"=ADDRESS")
 		}
 	}
 }

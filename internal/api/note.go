@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"linuxha/internal/cluster"
@@ -16,6 +17,7 @@ const mostNoted = 6
 // note sums up in a few words what a new configuration changes, for the event log.
 func note(old, new *cluster.Config) string {
 	var out []string
+	old, out = noteHolds(old, new)
 	for _, c := range config.Diff(old, new) {
 		switch {
 		case c.What == "reordered":
@@ -33,6 +35,26 @@ func note(old, new *cluster.Config) string {
 		out = append(out[:mostNoted], fmt.Sprintf("and %d more", more))
 	}
 	return strings.Join(out, ", ")
+}
+
+// noteHolds tells of bans, and of the maintenance of resources, in their own words. It returns
+// old with those changes made.
+func noteHolds(old, new *cluster.Config) (rest *cluster.Config, out []string) {
+	rest = config.Editable(old)
+	was, is := old.Holds(), new.Holds()
+	for _, h := range slices.Concat(was, is) {
+		begins := slices.Contains(is, h)
+		if begins == slices.Contains(was, h) || h.Resource == "" && h.Node != "" {
+			continue
+		}
+		config.SetHold(rest, h, begins)
+		if begins {
+			out = append(out, h.String()+" begins")
+		} else {
+			out = append(out, h.String()+" ends")
+		}
+	}
+	return rest, out
 }
 
 // noteNode tells of standby and maintenance in their own words.
@@ -106,6 +128,8 @@ func asked(r *Request, root bool) (out []cluster.Command) {
 			say("node", "", c.Remove.Node, "removes %s", c.Remove.Node)
 		case c.Attribute != nil && !root:
 			say("node", "", c.Attribute.Node, "changes attribute %s of %s", c.Attribute.Name, c.Attribute.Node)
+		case c.Forget != nil && !c.Forget.Failcount:
+			say("resource", c.Forget.Resource, c.Forget.Node, "has %s probed on %s", cmp.Or(c.Forget.Resource, "all resources"), cmp.Or(c.Forget.Node, "all nodes"))
 		case c.Forget != nil:
 			say("resource", c.Forget.Resource, c.Forget.Node, "has failures forgotten: %s on %s", cmp.Or(c.Forget.Resource, "all resources"), cmp.Or(c.Forget.Node, "all nodes"))
 		}

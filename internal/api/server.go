@@ -27,6 +27,7 @@ const MaxBody = 16 << 20
 // Daemon is what the server needs of the daemon.
 type Daemon interface {
 	Monitored
+	Hosts
 	// State returns the applied state and this node's own view, never nil; read-only.
 	State() (*cluster.State, *event.Local)
 	// Changed is closed when State next changes.
@@ -153,7 +154,9 @@ func (s *server) view() *Status {
 }
 
 func (s *server) state(w http.ResponseWriter, _ *http.Request) {
-	answer(w, http.StatusOK, asTheNodeKnows(s.State()))
+	known := *asTheNodeKnows(s.State())
+	known.Trial = known.Trial.Shown()
+	answer(w, http.StatusOK, &known)
 }
 
 // decode reads a bounded JSON body; it answers and returns false if that fails.
@@ -253,6 +256,10 @@ func (s *server) carryOut(w http.ResponseWriter, r *http.Request, req Request) {
 			continue
 		}
 		state, _ := s.State()
+		if bad := state.CheckDeadlines(c.Config); bad != nil { // an older leader would pass over a deadline in silence
+			refuse(w, &Refusal{Kind: bad.Kind, Text: bad.Text})
+			return
+		}
 		wrong, _ := s.check(r.Context(), state, &c.Config.Config, false)
 		if bad := invalid(wrong); bad != nil {
 			refuseInvalid(w, bad)

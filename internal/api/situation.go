@@ -28,7 +28,7 @@ func (s *server) situation(w http.ResponseWriter, r *http.Request) {
 	state, local := s.State()
 	known := *state
 	known.Outbox = cluster.Outbox{}
-	known.Events, known.Tokens = nil, nil
+	known.Events, known.Tokens, known.Trial = nil, nil, state.Trial.Shown()
 	if r.FormValue("history") == "0" {
 		known.Members = slices.Clone(known.Members)
 		for i := range known.Members {

@@ -39,6 +39,10 @@ type Status struct {
 	Devices   []Device          `json:"devices,omitempty"`
 	Warnings  []Warning         `json:"warnings,omitempty"`
 	Stop      *Stop             `json:"stop,omitempty"` // the whole cluster stops
+
+	Idle  []string           `json:"idle,omitempty"`  // resources that should run, and are stopped
+	Holds []cluster.Deadline `json:"holds,omitempty"` // maintenance, standby and bans
+	Trial *cluster.Trial     `json:"trial,omitempty"` // the configuration is yet to be confirmed
 }
 
 // Stop is how far the stop of the whole cluster has come.

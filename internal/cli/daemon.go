@@ -72,6 +72,7 @@ func runDaemon(out io.Writer, verbose bool) error {
 				signals <- syscall.SIGTERM
 			}
 		},
+		Reload: func() { signals <- syscall.SIGHUP },
 	})
 	if err != nil {
 		return err

@@ -37,7 +37,7 @@ func (d *Daemon) CheckAgents(ctx context.Context, questions map[string][]cluster
 			if node == d.settings.Node {
 				a.HostAnswer, a.Err = d.checkHere(ctx, uses)
 			} else {
-				a.HostAnswer, a.Err = d.checkThere(ctx, state.Member(node), uses)
+				a.Err = d.call(ctx, state.Member(node), stream.ProtocolCheck, uses, &a.HostAnswer)
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -56,14 +56,14 @@ func (d *Daemon) checkHere(ctx context.Context, uses []cluster.AgentUse) (a clus
 	return cluster.HostAnswer{Problems: l.runner.Check(ctx, uses), Zone: time.Now().Format("-07:00")}, nil
 }
 
-// checkThere asks another member, over whichever link connects first.
-func (d *Daemon) checkThere(ctx context.Context, m *cluster.Member, uses []cluster.AgentUse) (a cluster.HostAnswer, err error) {
+// call asks another member, over whichever link connects first.
+func (d *Daemon) call(ctx context.Context, m *cluster.Member, protocol string, question, answer any) error {
 	if m == nil {
-		return a, errors.New("it has left")
+		return errors.New("it has left")
 	}
 	addresses, err := link.ParseAddresses(m.Links)
 	if err != nil {
-		return a, err
+		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -77,36 +77,30 @@ func (d *Daemon) checkThere(ctx context.Context, m *cluster.Member, uses []clust
 			return err
 		},
 	}
-	conn, err := dialFirst(ctx, addresses, stream.ProtocolCheck, config)
+	conn, err := dialFirst(ctx, addresses, protocol, config)
 	if err != nil && strings.Contains(err.Error(), "no application protocol") {
-		return a, errors.New("an older version of ha runs there")
+		return errors.New("an older version of ha runs there")
 	}
 	if err != nil {
-		return a, err
+		return err
 	}
 	defer conn.Close()
 	stop := context.AfterFunc(ctx, func() { conn.NetConn().Close() })
 	defer stop()
-	if err := json.NewEncoder(conn).Encode(uses); err != nil {
-		return a, errors.Join(err, ctx.Err())
+	if err := json.NewEncoder(conn).Encode(question); err != nil {
+		return errors.Join(err, ctx.Err())
 	}
-	if err := json.NewDecoder(io.LimitReader(conn, maxCheck)).Decode(&a); err != nil {
-		return a, errors.Join(err, ctx.Err())
+	if err := json.NewDecoder(io.LimitReader(conn, maxCheck)).Decode(answer); err != nil {
+		return errors.Join(err, ctx.Err())
 	}
-	return a, nil
+	return nil
 }
 
 // serveCheck answers a member that asks what this host could run.
 func (d *Daemon) serveCheck(conn *tls.Conn, peer string) {
 	defer conn.Close()
-	conn.SetDeadline(time.Now().Add(checkTime))
-	state, _ := d.State()
-	if state.Member(peer) == nil || d.allowed(peer, conn.ConnectionState().PeerCertificates[0]) != nil {
-		return
-	}
 	var uses []cluster.AgentUse
-	if err := json.NewDecoder(io.LimitReader(conn, maxCheck)).Decode(&uses); err != nil {
-		d.log.Debug("a question about agents cannot be read", "from", peer, "error", err)
+	if !d.readQuestion(conn, peer, &uses) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), checkTime)

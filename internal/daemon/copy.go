@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
+	"sync"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -25,22 +27,60 @@ const lineageMark = "# history "
 // Configuration is where that copy lies.
 func (r Root) Configuration() string { return r.path("var/lib/ha/cluster.hcl") }
 
+// copies are the states whose configurations are yet to be written down. Each one counts,
+// however soon the next follows: people go back to the one before the last.
+type copies struct {
+	writing sync.Mutex
+
+	mu       sync.Mutex // guards what follows, and is never held while the disk works
+	lineage  string
+	revision uint64
+	waiting  []*cluster.State
+}
+
+// note takes a state if it has a new configuration.
+func (c *copies) note(s *cluster.State) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if s.Lineage.ID != "" && (s.Lineage.ID != c.lineage || s.Revision != c.revision) {
+		c.lineage, c.revision = s.Lineage.ID, s.Revision
+		c.waiting = append(c.waiting[max(0, len(c.waiting)-maxFormer):], s)
+	}
+}
+
+// write writes down what waits. After an error it goes on waiting.
+func (c *copies) write(root Root) error {
+	c.writing.Lock()
+	defer c.writing.Unlock()
+	c.mu.Lock()
+	states := slices.Clone(c.waiting)
+	c.mu.Unlock()
+	if len(states) == 0 {
+		return nil
+	}
+	if err := writeConfiguration(root, states[len(states)-1]); err != nil {
+		return err
+	}
+	for _, s := range states {
+		if err := keepFormer(root, s); err != nil {
+			return err
+		}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.waiting = slices.DeleteFunc(c.waiting, func(s *cluster.State) bool { return slices.Contains(states, s) })
+	return nil
+}
+
 // copyConfiguration writes each new configuration down, until this life ends.
 func (l *life) copyConfiguration() {
-	written, failed := "", false
-	for {
+	for failed := false; ; {
 		changed := l.d.Changed()
-		state, _ := l.d.State()
-		newest := fmt.Sprint(state.Lineage.ID, " ", state.Revision)
-		if state.Lineage.ID != "" && newest != written {
-			err := writeConfiguration(l.d.root, state)
-			if err == nil {
-				written = newest
-			} else if !failed {
-				l.d.log.Error("the configuration is not written down", "error", err)
-			}
-			failed = err != nil
+		err := l.d.copies.write(l.d.root)
+		if err != nil && !failed {
+			l.d.log.Error("the configuration is not written down", "error", err)
 		}
+		failed = err != nil
 		select {
 		case <-l.ended:
 			return
@@ -69,10 +109,7 @@ func writeConfiguration(root Root, s *cluster.State) error {
 		return err
 	}
 	text := fmt.Sprintf("# The configuration of cluster %s at its revision %d. This node keeps it up to date.\n%s\n", s.Config.Name, s.Revision, mark)
-	if err := writeFile(path, append([]byte(text), config.Format(&s.Config)...), 0o600); err != nil {
-		return err
-	}
-	return keepFormer(root, s)
+	return writeFile(path, append([]byte(text), config.Format(&s.Config)...), 0o600)
 }
 
 // readConfiguration reads the copy.

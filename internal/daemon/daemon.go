@@ -35,6 +35,8 @@ type Options struct {
 	Tools []string
 	// Ready is called once the node takes part, or tries to join afresh; may be nil.
 	Ready func()
+	// Reload has the daemon start anew while services go on, and returns at once.
+	Reload func()
 }
 
 // Daemon is one process. It lives on when its core has to join afresh.
@@ -54,6 +56,9 @@ type Daemon struct {
 	strangers   strangers
 	view        view
 	attributes  attributes
+	copies      copies
+	testing     sync.Mutex  // held while people test an agent
+	relinking   atomic.Bool // the settings have other links than those in use
 	stopping    chan event.Stopping
 	ended       chan struct{} // closed when Run returns
 	ready       sync.Once
@@ -122,6 +127,7 @@ func (d *Daemon) Run(ctx context.Context) error {
 	defer d.closing("listener", d.listener.Close)
 	d.listener.Handle(stream.ProtocolJoin, d.admit)
 	d.listener.Handle(stream.ProtocolCheck, d.serveCheck)
+	d.listener.Handle(stream.ProtocolHost, d.serveHost)
 	d.listener.Handle(stream.ProtocolMember, d.serveMembership)
 	d.listener.HandleForeign(d.strangers.met)
 	closeAPI, err := d.serveAPI()

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 )
@@ -24,11 +25,14 @@ import (
 const maxFormer = 50
 
 // Former is one of those configurations.
-type Former struct {
-	Time     time.Time `json:"time"`
-	Revision uint64    `json:"revision"`
-	Change   string    `json:"change"` // who made it, and why
-	File     string    `json:"file"`
+type Former = api.Former
+
+// History lists them, with the one that was applied a moment ago.
+func (d *Daemon) History() ([]Former, error) {
+	if err := d.copies.write(d.root); err != nil {
+		return nil, err
+	}
+	return FormerConfigurations(d.root)
 }
 
 func (r Root) former() string { return r.path("var/lib/ha/former") }
@@ -58,6 +62,9 @@ func keepFormer(root Root, s *cluster.State) error {
 			at, change = e.Time, e.Text
 			break
 		}
+	}
+	if n := len(kept); n > 0 && kept[n-1].Revision >= s.Revision && (change == "" || !kept[n-1].Time.Before(at.Truncate(time.Second))) {
+		return nil // a daemon that starts reads its log once more
 	}
 	if err := os.MkdirAll(root.former(), 0o700); err != nil {
 		return err

@@ -111,11 +111,15 @@ func Join(ctx context.Context, root Root, o JoinOptions) (*Joined, error) {
 		VerifyConnection:   func(state tls.ConnectionState) error { return checkPin(token, state.PeerCertificates) },
 	}
 	var missing *MissingLink
-	if len(o.Links) == 0 {
-		theirs, err := linksOf(ctx, member, config, &joinRequest{Token: token.String(), Node: o.Node, Version: o.Version})
-		if err != nil {
-			return nil, fmt.Errorf("join by %s: %w", member, err)
+	theirs, err := linksOf(ctx, member, config, &joinRequest{Token: token.String(), Node: o.Node, Version: o.Version})
+	if err != nil {
+		return nil, fmt.Errorf("join by %s: %w", member, err)
+	}
+	if len(o.Links) > 0 {
+		if err := checkOrder(links, theirs); err != nil {
+			return nil, err
 		}
+	} else {
 		if len(theirs) > 0 {
 			if links, missing, err = fitLinks(theirs, member, links[0]); err != nil {
 				return nil, err

@@ -106,6 +106,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	l.working.Go(l.save)
 	l.working.Go(l.runWork)
 	l.working.Go(l.writeDown)
+	l.working.Go(l.keepDeadlines)
 	l.working.Go(l.copyConfiguration)
 	l.working.Go(l.tellTroubles)
 	exit := l.loop(ctx)

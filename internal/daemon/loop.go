@@ -135,6 +135,10 @@ func (l *life) handle(r event.Ready) {
 		}
 	}
 	l.act(&r)
+	if r.State != nil { // before the answers: who has changed something then sees it
+		l.d.copies.note(r.State)
+		l.d.view.setState(r.State)
+	}
 	for _, reply := range r.Replies {
 		if answer := l.waiting[reply.ID]; answer != nil {
 			delete(l.waiting, reply.ID)
@@ -142,7 +146,6 @@ func (l *life) handle(r event.Ready) {
 		}
 	}
 	if r.State != nil {
-		l.d.view.setState(r.State)
 		l.updatePeers(r.State)
 		l.runner.Learn(r.State.Revision, &r.State.Config)
 	}

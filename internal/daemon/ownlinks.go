@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
@@ -62,20 +63,16 @@ func fitLinks(member []netip.AddrPort, asked, source netip.AddrPort) ([]netip.Ad
 // network. A link has the same number on all nodes, so the first network that this host
 // is not in ends the list.
 func sameNetworks(member []netip.AddrPort, port uint16) ([]netip.AddrPort, error) {
-	own, err := netlink.AddrList(nil, netlink.FAMILY_ALL)
+	own, err := ownNetworks()
 	if err != nil {
-		return nil, fmt.Errorf("list this host's addresses: %w", err)
+		return nil, err
 	}
 	var links []netip.AddrPort
 	for _, there := range member {
 		var best netip.Prefix
-		for _, a := range own {
-			if a.Flags&unix.IFA_F_SECONDARY != 0 { // a service's, or (IPv6) temporary
-				continue
-			}
-			network, err := netip.ParsePrefix(a.IPNet.String())
+		for _, network := range own {
 			taken := slices.Contains(links, netip.AddrPortFrom(network.Addr(), port))
-			if err == nil && !taken && network.Contains(there.Addr()) && (!best.IsValid() || network.Bits() > best.Bits()) {
+			if !taken && network.Contains(there.Addr()) && (!best.IsValid() || network.Bits() > best.Bits()) {
 				best = network
 			}
 		}
@@ -85,4 +82,39 @@ func sameNetworks(member []netip.AddrPort, port uint16) ([]netip.AddrPort, error
 		links = append(links, netip.AddrPortFrom(best.Addr(), port))
 	}
 	return links, nil
+}
+
+// ownNetworks lists this host's own addresses, each with the length of its network.
+func ownNetworks() (out []netip.Prefix, err error) {
+	all, err := netlink.AddrList(nil, netlink.FAMILY_ALL)
+	if err != nil {
+		return nil, fmt.Errorf("list this host's addresses: %w", err)
+	}
+	for _, a := range all {
+		// A secondary one is a service's, or (IPv6) temporary.
+		if network, err := netip.ParsePrefix(a.IPNet.String()); err == nil && a.Flags&unix.IFA_F_SECONDARY == 0 {
+			out = append(out, network)
+		}
+	}
+	return out, nil
+}
+
+// checkOrder refuses a link that is in the network of a member's link with another number.
+// Heartbeats would cross between the networks, and the loss of either could cut both links.
+// Of an address that is in none of the member's networks nothing is known: it may be routed.
+func checkOrder(links, member []netip.AddrPort) error {
+	own, err := ownNetworks()
+	if err != nil {
+		return err
+	}
+	for i, here := range links {
+		beside := func(there netip.AddrPort) bool {
+			return slices.ContainsFunc(own, func(p netip.Prefix) bool { return p.Addr() == here.Addr() && p.Contains(there.Addr()) })
+		}
+		if k := slices.IndexFunc(member, beside); k >= 0 && i < len(member) && !beside(member[i]) {
+			return badInput("%s is given as link %d, but its network is link %d of the members: give --link in their order (%s), or leave it out",
+				here.Addr(), i+1, k+1, strings.Join(formatLinks(member), ", "))
+		}
+	}
+	return nil
 }

@@ -1,0 +1,146 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"sync"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// Hosts is what the server needs of a daemon beyond the replicated state.
+type Hosts interface {
+	// AskHost has the daemon of a member answer.
+	AskHost(ctx context.Context, node string, q HostQuestion) (*HostView, error)
+	// History lists the configurations that this node has kept, oldest first.
+	History() ([]Former, error)
+}
+
+// HostQuestion is what one daemon asks another. An empty one asks only what it hears and does.
+type HostQuestion struct {
+	By    string      `json:"by,omitempty"` // who asks, for the event log; the server fills it in
+	Links *LinkChange `json:"links,omitempty"`
+	Test  *AgentTest  `json:"test,omitempty"`
+	Since time.Time   `json:"since,omitzero"` // asks for the files of a report, with the log from then on
+}
+
+// HostView is what only a node's own daemon knows.
+type HostView struct {
+	Node      string            `json:"node"`
+	Index     uint64            `json:"index"`               // of the last entry applied there
+	Addresses []string          `json:"addresses"`           // by link
+	Hears     map[string][]Link `json:"hears,omitempty"`     // by peer
+	InFlight  []string          `json:"in_flight,omitempty"` // operations, as RESOURCE_ACTION_INTERVAL
+	Tested    *AgentResult      `json:"tested,omitempty"`
+	Files     map[string]string `json:"files,omitempty"` // of a report, by name
+	Error     *Refusal          `json:"error,omitempty"` // why it does not answer
+}
+
+// Up tells whether the node and a peer hear each other on a link, counted from 0.
+func (v *HostView) Up(peer string, link int) bool {
+	for _, l := range v.Hears[peer] {
+		if l.Link == link {
+			return l.Up
+		}
+	}
+	return false
+}
+
+// LinkChange gives a node other addresses. Its daemon starts anew with them; services go on.
+type LinkChange struct {
+	From   []string `json:"from"`              // those that it has
+	To     []string `json:"to"`                // a network, as 10.0.3.0/24, stands for the node's address in it
+	DryRun bool     `json:"dry_run,omitempty"` // only check the new addresses, and answer with them
+}
+
+// AgentTest runs one action of a resource's agent for a person.
+type AgentTest struct {
+	Resource string `json:"resource"`
+	Action   string `json:"action"`
+	Trace    bool   `json:"trace,omitempty"`
+}
+
+// AgentResult is what came of an AgentTest.
+type AgentResult struct {
+	Resource string        `json:"resource"`
+	Node     string        `json:"node"`
+	Action   string        `json:"action"`
+	OK       bool          `json:"ok"`
+	Code     int           `json:"code"`
+	Outcome  string        `json:"outcome"`
+	Output   string        `json:"output"`
+	Took     time.Duration `json:"took"`
+}
+
+// refusalOf returns the refusal that err is, or else one that says that a node is silent.
+func refusalOf(node string, err error) *Refusal {
+	if r, ok := errors.AsType[*Refusal](err); ok {
+		return r
+	}
+	return &Refusal{Kind: cluster.RefusedTimeout, Text: fmt.Sprintf("%s does not answer: %v", node, err)}
+}
+
+// hostTime is how long a daemon may take to tell what it hears and does.
+const hostTime = 5 * time.Second
+
+// views asks all members at once that are not known to be off.
+func (s *server) views(ctx context.Context) []HostView {
+	ctx, cancel := context.WithTimeout(ctx, hostTime)
+	defer cancel()
+	state, local := s.State()
+	out := make([]HostView, len(state.Members))
+	var asking sync.WaitGroup
+	for i := range state.Members {
+		m := &state.Members[i]
+		out[i] = HostView{Node: m.Name, Addresses: m.Links, Error: &Refusal{Kind: cluster.RefusedConflict, Text: m.Name + " is offline"}}
+		if m.Off() && local.Quorate {
+			continue
+		}
+		asking.Go(func() {
+			if v, err := s.AskHost(ctx, m.Name, HostQuestion{}); err != nil {
+				out[i].Error = refusalOf(m.Name, err)
+			} else {
+				out[i] = *v
+			}
+		})
+	}
+	asking.Wait()
+	return out
+}
+
+func (s *server) hosts(w http.ResponseWriter, r *http.Request) {
+	answer(w, http.StatusOK, s.views(r.Context()))
+}
+
+// host passes a question on to a node.
+func (s *server) host(w http.ResponseWriter, r *http.Request) {
+	var q HostQuestion
+	if !decode(w, r, &q) {
+		return
+	}
+	_, local := s.State()
+	q.By = callerOf(r).signature("", local.Node)
+	node := r.PathValue("node")
+	v, err := s.AskHost(r.Context(), node, q)
+	if err != nil {
+		refuse(w, refusalOf(node, err))
+		return
+	}
+	answer(w, http.StatusOK, v)
+}
+
+// Hosts returns what each member hears and does.
+func (c *Client) Hosts(ctx context.Context) (views []HostView, err error) {
+	err = c.get(ctx, "/v1/hosts", &views)
+	return views, err
+}
+
+// AskHost has the daemon of a member answer.
+func (c *Client) AskHost(ctx context.Context, node string, q HostQuestion) (*HostView, error) {
+	var v HostView
+	return &v, c.do(ctx, "POST", "/v1/hosts/"+url.PathEscape(node), q, into(&v))
+}

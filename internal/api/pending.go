@@ -1,0 +1,71 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+)
+
+// Pending is what the cluster still has to do.
+type Pending struct {
+	Waits []string `json:"waits"` // for people; none: the cluster is at rest
+}
+
+func (s *server) pending(w http.ResponseWriter, r *http.Request) {
+	answer(w, http.StatusOK, Pending{append([]string{}, s.waits(r.Context())...)})
+}
+
+func (s *server) waits(ctx context.Context) (out []string) {
+	if _, local := s.State(); !local.Quorate {
+		return []string{"quorum"}
+	}
+	// The nodes are asked first: what ends meanwhile is then in the state that is planned from.
+	// A plan does not show an operation that a former plan has begun.
+	views := s.views(ctx)
+	if reply := s.Request(ctx, Request{Barrier: true}); reply.Err != nil {
+		return []string{"an answer of the leader"}
+	}
+	add := func(format string, args ...any) {
+		if text := fmt.Sprintf(format, args...); !slices.Contains(out, text) {
+			out = append(out, text)
+		}
+	}
+	state, _ := s.State()
+	for i := range state.Members {
+		if m := &state.Members[i]; m.State != cluster.NodeOnline && !m.Off() {
+			add("%s, which is %s", m.Name, m.State)
+		} else if state.OpenFencing(m.Name) != nil {
+			add("the fencing of %s", m.Name)
+		}
+	}
+	plan, err := s.Plan(ctx, &state.Config)
+	if err != nil {
+		return append(out, "a plan: "+err.Error())
+	}
+	for _, i := range inOrder(plan) {
+		if a := &plan.Actions[i]; !a.Internal && !a.Implied && a.Name != "" && a.Kind != cluster.ActionPoint && a.Kind != cluster.ActionMonitor {
+			add("%s of %s on %s", a.Kind, a.Name, a.Node)
+		}
+	}
+	if out != nil {
+		return out
+	}
+	for _, v := range views {
+		for _, operation := range v.InFlight {
+			if name, once := strings.CutSuffix(operation, "_0"); once {
+				add("%s on %s", name, v.Node)
+			}
+		}
+	}
+	return out
+}
+
+// Pending returns what the cluster still has to do.
+func (c *Client) Pending(ctx context.Context) (*Pending, error) {
+	var p Pending
+	return &p, c.get(ctx, "/v1/pending", &p)
+}

@@ -1,0 +1,128 @@
+package daemon
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/scheduler"
+)
+
+// TestActions are those that people may try.
+var TestActions = []string{"monitor", "validate-all", "start", "stop", "promote", "demote"}
+
+// testAgent runs one action of a resource's agent on this host, outside of any plan.
+func (d *Daemon) testAgent(ctx context.Context, by string, t *api.AgentTest) (*api.AgentResult, error) {
+	l := d.life.Load()
+	switch {
+	case !slices.Contains(TestActions, t.Action):
+		return nil, refusal(cluster.RefusedInvalid, "there is no action %.30q to test; there are %s", t.Action, strings.Join(TestActions, ", "))
+	case l == nil:
+		return nil, stopped()
+	case !d.testing.TryLock():
+		return nil, errors.New("another test runs there")
+	}
+	defer d.testing.Unlock()
+	state, _ := d.State()
+	op, err := operationFor(state, d.settings.Node, t, time.Now())
+	if err != nil {
+		return nil, err
+	}
+	if t.Action != "monitor" && t.Action != "validate-all" {
+		if reply := d.request(ctx, event.Request{Barrier: true}); reply.Err != nil {
+			return nil, reply.Err
+		}
+		state, local := d.State()
+		if err := mayTest(state, local, op, time.Now()); err != nil {
+			return nil, err
+		}
+		if err := d.announce(ctx, cluster.Event{Kind: "resource", Resource: t.Resource, Text: fmt.Sprintf("%s tests %s of %s on %s", by, t.Action, t.Resource, local.Node)}); err != nil {
+			return nil, err
+		}
+		// The cluster learns by a probe what came of it, also when whoever asked has gone.
+		defer d.request(context.WithoutCancel(ctx), event.Request{By: by, Refresh: &cluster.HistoryForget{Node: local.Node, Resource: t.Resource}})
+	}
+	r := l.runner.Try(*op, t.Trace)
+	entry := cluster.HistoryEntry{RC: r.Code, Status: r.Status, ExitReason: r.Reason}
+	return &api.AgentResult{
+		Resource: t.Resource, Node: d.settings.Node, Action: t.Action, Code: r.Code, Outcome: entry.Outcome(), Output: r.Output, Took: r.Duration,
+		OK: r.Status == cluster.StatusDone && (r.Code == cluster.CodeOK || r.Code == cluster.CodePromoted && t.Action == "monitor"),
+	}, nil
+}
+
+// operationFor gives an action the parameters that the cluster would. They are those of the
+// probe that the scheduler plans where it knows nothing of the resource.
+func operationFor(s *cluster.State, node string, t *api.AgentTest, now time.Time) (*event.Operation, error) {
+	r := s.Config.FindResource(t.Resource)
+	switch {
+	case r == nil:
+		return nil, refusal(cluster.RefusedNotFound, "there is no resource %.60q", t.Resource)
+	case r.Kind != cluster.Primitive:
+		return nil, refusal(cluster.RefusedInvalid, "%s is a %s and has no agent: test a resource in it", r.ID, r.Kind)
+	}
+	unknown, _ := s.Apply(s.Index+1, &cluster.Entry{Time: now, Commands: []cluster.Command{{Forget: &cluster.HistoryForget{Node: node, Resource: r.ID}}}})
+	cfg, status := unknown.SchedulerConfig(), unknown.Status(now)
+	cfg.Options, cfg.Locations, cfg.Orders, status.Quorate = nil, nil, nil, true // each can keep a probe from being planned
+	plan, err := scheduler.Schedule(cfg, status, now, scheduler.Options{})
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range plan.Actions {
+		if a.Kind == cluster.ActionProbe && a.Resource == r.ID && a.Node == node {
+			if a.Agent.Class != "ocf" && (t.Trace || t.Action == "validate-all") {
+				return nil, refusal(cluster.RefusedInvalid, "only OCF agents have validate-all and --trace, and that of %s is %s", r.ID, a.Agent)
+			}
+			return &event.Operation{
+				ID: "test-" + randomHex(), Name: cmp.Or(a.Name, a.Instance), Resource: r.ID, Instance: a.Instance, Agent: a.Agent, Action: t.Action, Params: a.Params,
+				Meta:    slices.DeleteFunc(slices.Clone(a.Meta), func(p cluster.NVPair) bool { return p.Name == "timeout" || p.Name == "name" }),
+				Timeout: s.Config.At(now).Timeout(r, t.Action),
+			}, nil
+		}
+	}
+	return nil, fmt.Errorf("%s cannot run there now; see 'ha status'", r.ID)
+}
+
+// mayTest allows an action that changes a resource only where people could do the same by
+// hand: the cluster leaves it alone for long enough, and no other node may have it.
+func mayTest(s *cluster.State, local *event.Local, op *event.Operation, now time.Time) error {
+	covers := func(h cluster.Hold) bool {
+		if until := s.Until(h); h.Kind != cluster.HoldMaintenance || h.Node != "" || !until.IsZero() && until.Before(now.Add(op.Timeout)) {
+			return false
+		}
+		return h.Resource == "" || (&cluster.Config{Resources: []cluster.Resource{*s.Config.FindResource(h.Resource)}}).FindResource(op.Resource) != nil
+	}
+	if !slices.ContainsFunc(s.Config.Holds(), covers) {
+		return refusal(cluster.RefusedUnsafe, "the cluster has to leave %s alone for the %s that a %s may take: first say 'ha resource maintenance %[1]s'", op.Resource, op.Timeout, op.Action)
+	}
+	if slices.ContainsFunc(local.InFlight, func(o string) bool { return strings.HasPrefix(o, op.Name+"_") && strings.HasSuffix(o, "_0") }) {
+		return fmt.Errorf("the cluster still works on %s: say 'ha wait', and repeat", op.Resource)
+	}
+	if op.Action == "stop" || op.Action == "demote" {
+		return nil
+	}
+	for i := range s.Members {
+		m := &s.Members[i]
+		if m.Name == local.Node {
+			continue
+		}
+		if m.State != cluster.NodeOnline && !m.Off() {
+			return refusal(cluster.RefusedUnsafe, "%s is %s, so nobody knows whether %s runs there", m.Name, m.State, op.Resource)
+		}
+		exclusive := s.Exclusive(op.Instance)
+		granted := slices.ContainsFunc(s.Grants, func(g cluster.Grant) bool {
+			there := slices.ContainsFunc(g.Holders, func(h cluster.Incarnation) bool { return h.Node == m.Name })
+			return there && g.Resource == op.Resource && (exclusive || op.Action == "promote" && g.Role == cluster.GrantPromoted)
+		})
+		if granted || exclusive && m.MayRun(op.Name) {
+			return refusal(cluster.RefusedUnsafe, "%s has %s, and a %s on %s would make a second one: test it there, with --node %[1]s", m.Name, op.Resource, op.Action, local.Node)
+		}
+	}
+	return nil
+}

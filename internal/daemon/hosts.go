@@ -1,0 +1,105 @@
+package daemon
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/driver/stream"
+)
+
+// AskHost has the daemon of a member answer.
+func (d *Daemon) AskHost(ctx context.Context, node string, q api.HostQuestion) (*api.HostView, error) {
+	state, _ := d.State()
+	v := &api.HostView{}
+	switch m := state.Member(node); {
+	case node == d.settings.Node:
+		v = d.answerHost(ctx, q)
+	case m == nil:
+		return nil, refusal(cluster.RefusedNotFound, "there is no node %.60q", node)
+	default:
+		if err := d.call(ctx, m, stream.ProtocolHost, q, v); err != nil {
+			return nil, err
+		}
+	}
+	if v.Error != nil {
+		return nil, v.Error
+	}
+	return v, nil
+}
+
+func refusal(kind cluster.RefusalKind, format string, args ...any) *event.Refusal {
+	return &event.Refusal{Kind: kind, Text: fmt.Sprintf(format, args...)}
+}
+
+// serveHost answers a member.
+func (d *Daemon) serveHost(conn *tls.Conn, peer string) {
+	defer conn.Close()
+	var q api.HostQuestion
+	if !d.readQuestion(conn, peer, &q) {
+		return
+	}
+	answer := d.answerHost(context.Background(), q) // each part has its own time limit
+	conn.SetDeadline(time.Now().Add(checkTime))
+	if err := json.NewEncoder(conn).Encode(answer); err != nil {
+		d.log.Debug("a question about this host is not answered", "from", peer, "error", err)
+	}
+}
+
+// readQuestion reads what a peer asks, and tells whether it is to be answered: only members are.
+func (d *Daemon) readQuestion(conn *tls.Conn, peer string, question any) bool {
+	conn.SetDeadline(time.Now().Add(checkTime))
+	state, _ := d.State()
+	if state.Member(peer) == nil || d.allowed(peer, conn.ConnectionState().PeerCertificates[0]) != nil {
+		return false
+	}
+	err := json.NewDecoder(io.LimitReader(conn, maxCheck)).Decode(question)
+	if err != nil {
+		d.log.Debug("a question cannot be read", "from", peer, "error", err)
+	}
+	return err == nil
+}
+
+func (d *Daemon) answerHost(ctx context.Context, q api.HostQuestion) *api.HostView {
+	v := d.hostView()
+	var err error
+	switch {
+	case q.Links != nil:
+		v.Addresses, err = d.changeLinks(ctx, q.By, q.Links)
+	case q.Test != nil:
+		v.Tested, err = d.testAgent(ctx, q.By, q.Test)
+	case !q.Since.IsZero():
+		v.Files = d.reportFiles(ctx, q.Since)
+	}
+	if err != nil && !errors.As(err, &v.Error) {
+		v.Error = refusal(cluster.RefusedConflict, "%s: %v", v.Node, err)
+	}
+	return v
+}
+
+func (d *Daemon) hostView() *api.HostView {
+	state, local := d.State()
+	v := &api.HostView{Index: state.Index, Node: d.settings.Node, Addresses: d.settings.Links, InFlight: local.InFlight, Hears: map[string][]api.Link{}}
+	for _, p := range local.Peers {
+		for _, l := range p.Links {
+			v.Hears[p.Node] = append(v.Hears[p.Node], api.Link(l))
+		}
+	}
+	return v
+}
+
+// announce logs what is about to be done on this host. It fails without quorum.
+func (d *Daemon) announce(ctx context.Context, e cluster.Event) error {
+	e.Node = d.settings.Node
+	if reply := d.request(ctx, event.Request{Commands: []cluster.Command{{Event: &e}}}); reply.Err != nil {
+		return reply.Err
+	}
+	return nil
+}
