@@ -29,7 +29,11 @@ func newPlan() *cobra.Command {
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		_, p, err := planFile(cmd.Context(), args[0])
+		doc, running, err := readBeside(cmd.Context(), args[0])
+		if err != nil {
+			return err
+		}
+		p, err := planDocument(cmd.Context(), args[0], doc, running)
 		if err != nil {
 			return err
 		}
@@ -58,49 +62,20 @@ func newApply() *cobra.Command {
 			"cluster block keeps the running cluster block. What was set by a command stays, unless the file sets the same: standby, maintenance,\n" +
 			"resources that were stopped or moved.\n\n" +
 			"A file that removes the last fence device, everything that runs, or a third of it (three services at least) is refused unless\n" +
-			"--allow-removal says that this is meant.",
-		Example: "  ha apply cluster.hcl\n  ha apply --yes site.d/\n  ha apply --yes --base 348 cluster.hcl     only if nobody has changed anything since 'ha plan' said 348",
+			"--allow-removal says that this is meant.\n\n" +
+			"With --confirm-within the cluster goes back to the former configuration unless 'ha config confirm' comes in time, whatever\n" +
+			"becomes of this terminal, this host or the leader. It needs quorum for that. Further changes until then need the flag, too: they\n" +
+			"set a new deadline, and are kept or taken back together with the first.",
+		Example: "  ha apply cluster.hcl\n  ha apply --yes site.d/\n  ha apply --confirm-within 5m cluster.hcl\n  ha apply --yes --base 348 cluster.hcl     only if nobody has changed anything since 'ha plan' said 348",
 		Args:    cobra.ExactArgs(1),
 	}
-	asJSON := addJSON(cmd)
-	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
-	allowRemoval := cmd.Flags().Bool("allow-removal", false, "let it remove the last fence device, or a third or more of what runs")
-	base := cmd.Flags().Uint64("base", 0, "refuse if the running configuration has another revision than this")
+	o := addProposal(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		out := cmd.OutOrStdout()
-		cfg, p, err := planFile(cmd.Context(), args[0])
+		doc, running, err := readBeside(cmd.Context(), args[0])
 		if err != nil {
 			return err
 		}
-		if cmd.Flags().Changed("base") && *base != p.Base {
-			return &ExitError{Code: ExitFailure, Err: fmt.Errorf("nothing was changed: the running configuration has revision %d, not %d; see 'ha plan %s' and repeat", p.Base, *base, args[0])}
-		}
-		if !*asJSON {
-			printPlan(out, styleOf(out), p.Plan)
-			printKept(out, p.Kept)
-			printWarnings(cmd.ErrOrStderr(), p.Warnings)
-		}
-		if len(p.Removes) > 0 && !*allowRemoval {
-			return usage("nothing was changed: %s; if that is meant, add --allow-removal", removes(args[0], p))
-		}
-		if len(p.Config) > 0 {
-			if !*yes {
-				if err := confirm(cmd, "apply this?"); err != nil {
-					return err
-				}
-			}
-			_, err := client().Request(cmd.Context(), api.Request{By: whoami(), AllowRemoval: *allowRemoval, Commands: []cluster.Command{{Config: &cluster.ConfigChange{Base: p.Base, Config: *cfg, By: whoami()}}}})
-			if err != nil {
-				return fmt.Errorf("apply %s: %w", args[0], err)
-			}
-		}
-		if *asJSON {
-			return printJSON(out, p)
-		}
-		if len(p.Config) > 0 {
-			fmt.Fprintln(out, "applied")
-		}
-		return nil
+		return o.apply(args[0], doc, running)
 	}
 	return cmd
 }
@@ -110,6 +85,8 @@ type filePlan struct {
 	*api.Plan
 	Kept     []config.Kept   `json:"kept,omitempty"` // set by hand, and left alone
 	Warnings []*config.Error `json:"warnings,omitempty"`
+	Applied  bool            `json:"applied"`
+	Trial    *cluster.Trial  `json:"trial,omitempty"` // the running configuration is yet to be confirmed
 }
 
 // removes says what a file takes away that one has to allow.
@@ -117,28 +94,36 @@ func removes(path string, p *filePlan) string {
 	return path + " removes " + strings.Join(p.Removes, " and ")
 }
 
-// planFile reads a configuration and asks the daemon what it would change.
-func planFile(ctx context.Context, path string) (*cluster.Config, *filePlan, error) {
+// readBeside reads a file, and the running configuration that it is to replace.
+func readBeside(ctx context.Context, path string) (*config.Document, *api.ConfigView, error) {
 	doc, err := readConfig(path) // the daemon checks the rest, and knows what runs already
 	if err != nil {
 		return nil, nil, err
 	}
-	cfg := doc.Config
 	running, err := client().Config(ctx)
-	if err != nil {
-		return nil, nil, err
-	}
+	return doc, running, err
+}
+
+// keepClusterBlock gives a configuration without a cluster block the running one.
+func keepClusterBlock(running, cfg *cluster.Config) {
 	if cfg.Name == "" {
-		cfg.Name, cfg.Detection, cfg.Watchdog, cfg.Options = running.Config.Name, running.Config.Detection, running.Config.Watchdog, running.Config.Options
+		cfg.Name, cfg.Detection, cfg.Watchdog, cfg.Options = running.Name, running.Detection, running.Watchdog, running.Options
 	}
+}
+
+// planDocument adds to a configuration what stays of the running one, and asks the daemon what
+// it would change.
+func planDocument(ctx context.Context, path string, doc *config.Document, running *api.ConfigView) (*filePlan, error) {
+	cfg := doc.Config
+	keepClusterBlock(&running.Config, cfg)
 	if cfg.Name != running.Config.Name {
-		return nil, nil, usage("%s is for the cluster %q, but this is %q; nothing was changed", path, cfg.Name, running.Config.Name)
+		return nil, usage("%s is for the cluster %q, but this is %q; nothing was changed", path, cfg.Name, running.Config.Name)
 	}
 	cfg.Origin = running.Config.Origin
 	kept := config.KeepByHand(&running.Config, cfg)
 	status, err := client().Status(ctx)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	for _, m := range status.Moved {
 		if cfg.FindResource(m.Resource) != nil {
@@ -147,18 +132,18 @@ func planFile(ctx context.Context, path string) (*cluster.Config, *filePlan, err
 	}
 	p, err := client().Plan(ctx, cfg)
 	if bad, ok := errors.AsType[*api.Invalid](err); ok {
-		return nil, nil, unusable(path, located(doc, bad.Problems))
+		return nil, unusable(path, located(doc, bad.Problems))
 	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("plan %s: %w", path, err)
+		return nil, fmt.Errorf("plan %s: %w", path, err)
 	}
 	p.Base = running.Revision // what was changed since is not in cfg
-	out := &filePlan{p, kept, doc.Warnings}
+	out := &filePlan{Plan: p, Kept: kept, Warnings: doc.Warnings, Trial: status.Trial}
 	for _, r := range p.Remarks {
 		out.Warnings = append(out.Warnings, doc.Locate(r))
 	}
 	p.Remarks = nil // they are among the warnings, with their places
-	return cfg, out, nil
+	return out, nil
 }
 
 // located puts problems to their places in a file.
@@ -174,25 +159,7 @@ func printPlan(out io.Writer, st style, p *api.Plan) {
 	if len(p.Config) == 0 {
 		fmt.Fprintln(out, "no change of the configuration")
 	}
-	for _, c := range p.Config {
-		switch c.What {
-		case "added":
-			fmt.Fprintf(out, "%s %s %s\n", st.good("+"), c.Kind, c.Name)
-		case "removed":
-			fmt.Fprintf(out, "%s %s %s\n", st.bad("-"), c.Kind, c.Name)
-		case "reordered":
-			fmt.Fprintf(out, "%s the order of blocks\n", st.warn("~"))
-		default:
-			fmt.Fprintf(out, "%s %s %s\n", st.warn("~"), c.Kind, c.Name)
-			for _, l := range lineDiff(c.Old, c.New) {
-				paint := st.good
-				if l[0] == '-' {
-					paint = st.bad
-				}
-				fmt.Fprintf(out, "    %s\n", paint(l))
-			}
-		}
-	}
+	printChanges(out, st, p.Config, false)
 	fences := printFences(out, st, p)
 	if len(p.Moves) == 0 && len(p.Config) > 0 && !fences {
 		fmt.Fprintln(out, "no service is touched")
@@ -213,6 +180,29 @@ func printPlan(out io.Writer, st style, p *api.Plan) {
 			t.add("  "+st.bold(m.What), m.Instance, where, st.faint(strings.TrimPrefix(m.Reason, "on "+m.To+": ")))
 		}
 		t.print(out)
+	}
+}
+
+// printChanges lists the blocks that differ, with the lines of those that have changed, or
+// with whole those of all.
+func printChanges(out io.Writer, st style, changes []config.Change, whole bool) {
+	signs := map[string]string{"added": st.good("+"), "removed": st.bad("-"), "changed": st.warn("~")}
+	for _, c := range changes {
+		if c.What == "reordered" {
+			fmt.Fprintf(out, "%s the order of blocks\n", st.warn("~"))
+			continue
+		}
+		fmt.Fprintf(out, "%s %s %s\n", signs[c.What], c.Kind, c.Name)
+		if c.What != "changed" && !whole {
+			continue
+		}
+		for _, l := range lineDiff(c.Old, c.New) {
+			paint := st.good
+			if l[0] == '-' {
+				paint = st.bad
+			}
+			fmt.Fprintf(out, "    %s\n", paint(l))
+		}
 	}
 }
 
@@ -251,7 +241,7 @@ func printKept(out io.Writer, kept []config.Kept) {
 		case config.Standby:
 			ends = "ha node online " + k.Name
 		case config.Maintenance:
-			ends = "ha node ready " + k.Name
+			ends = "ha " + k.Kind + " ready " + k.Name
 		case config.MaintenanceMode:
 			what, ends = "in maintenance", "ha cluster ready"
 		case config.TargetRole:
@@ -269,6 +259,9 @@ func printKept(out io.Writer, kept []config.Kept) {
 				ends = "crm_resource --meta --delete-parameter " + k.Set + " --resource " + k.Name
 			case "location":
 				ends = fmt.Sprintf(`cibadmin --delete --xpath //rsc_location[@id="%s"]`, k.Name)
+				if node, banned := strings.CutPrefix(k.Name, cluster.Hold{Resource: k.Value}.Constraint()); banned {
+					k.Name, what, ends = k.Value, "banned from "+node, "ha resource clear "+k.Value+" "+node
+				}
 			}
 		}
 		t.add("  "+k.Name, what, "'"+ends+"' ends that")
@@ -276,24 +269,29 @@ func printKept(out io.Writer, kept []config.Kept) {
 	t.print(out)
 }
 
-// lineDiff lists the lines that only one of two texts has, in order.
+// lineDiff lists the lines that only one of two texts has, in order. How they are
+// aligned does not count.
 func lineDiff(old, new string) []string {
+	unaligned := func(line string) string {
+		name, value, _ := strings.Cut(line, "=")
+		return strings.TrimRight(name, " ") + "=" + value
+	}
 	count := map[string]int{}
 	for _, l := range strings.Split(old, "\n") {
-		count[l]++
+		count[unaligned(l)]++
 	}
 	var added []string
 	for _, l := range strings.Split(new, "\n") {
-		if count[l] > 0 {
-			count[l]--
+		if count[unaligned(l)] > 0 {
+			count[unaligned(l)]--
 		} else {
 			added = append(added, "+"+l)
 		}
 	}
 	var out []string
 	for _, l := range strings.Split(old, "\n") {
-		if count[l] > 0 {
-			count[l]--
+		if count[unaligned(l)] > 0 {
+			count[unaligned(l)]--
 			out = append(out, "-"+l)
 		}
 	}

@@ -106,6 +106,11 @@ func newRoot(args ...string) *cobra.Command {
 	for _, c := range wanted {
 		root.AddCommand(c.build())
 	}
+	root.Long = root.Short + ".\n\n" + exitCodes
+	if len(wanted) > 1 {
+		groupCommands(root)
+		addCompletion(root)
+	}
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
@@ -202,7 +207,7 @@ type command struct {
 	build func() *cobra.Command
 }
 
-// commands holds every command, in the order of the help.
+// commands holds every command; help.go says where the help lists it.
 var commands = []command{
 	{"init", newInit},
 	{"join", newJoin},
@@ -215,6 +220,15 @@ var commands = []command{
 	{"config", newConfig},
 	{"plan", newPlan},
 	{"apply", newApply},
+	{"agent", newAgent},
+	{"link", newLink},
+	{"maintenance", newMaintenance},
+	{"is", newIs},
+	{"wait", newWait},
+	{"check", newCheck},
+	{"report", newReport},
+	{"backup", newBackup},
+	{"restore", newRestore},
 	{"simulate", newSimulate},
 	{"import", newImport},
 	{"cluster", newCluster},

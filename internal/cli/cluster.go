@@ -19,8 +19,7 @@ func newCluster() *cobra.Command {
 	}
 	cmd.AddCommand(
 		newClusterStop(), newClusterStart(),
-		newClusterMaintenance("maintenance", "true", "Leave all resources alone, whatever happens to them", "all resources are left alone until 'ha cluster ready'"),
-		newClusterMaintenance("ready", "", "End the maintenance of the cluster", "resources are looked after again"),
+		maintenanceSwitch("cluster", "maintenance", true), maintenanceSwitch("cluster", "ready", false),
 	)
 	return cmd
 }

@@ -16,8 +16,9 @@ import (
 )
 
 func newConfig() *cobra.Command {
-	cmd := &cobra.Command{Use: "config", Short: "Show and check configurations"}
-	cmd.AddCommand(newConfigShow(), newConfigCheck(), newConfigHistory())
+	cmd := &cobra.Command{Use: "config", Short: "Show, change and compare configurations, and go back to older ones"}
+	cmd.AddCommand(newConfigShow(), newConfigCheck(), newConfigEdit(), newConfigSet(), newConfigUnset(),
+		newConfigDiff(), newConfigHistory(), newConfigRollback(), newConfigConfirm())
 	return cmd
 }
 
@@ -25,6 +26,7 @@ func newConfigShow() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "show",
 		Short: "Print the running configuration",
+		Long:  "Print the running configuration. The text leaves out what ends by itself (--for); 'ha status' shows that.",
 		Example: `  ha config show > cluster.hcl      keep it in version control
   ha apply cluster.hcl              applies back without a change`,
 		Args: cobra.NoArgs,
@@ -43,6 +45,11 @@ func newConfigShow() *cobra.Command {
 		if *asJSON {
 			return printJSON(cmd.OutOrStdout(), v)
 		}
+		s, err := client().Status(cmd.Context())
+		if err != nil {
+			return err
+		}
+		dropTimed(&v.Config, s)
 		_, err = cmd.OutOrStdout().Write(config.Format(&v.Config))
 		return err
 	}
@@ -117,6 +124,15 @@ func readConfig(path string) (*config.Document, error) {
 	sources, err := loadConfig(path)
 	if err != nil {
 		return nil, &ExitError{Code: ExitUsage, Err: err}
+	}
+	return readSources(path, sources)
+}
+
+func readSources(path string, sources []config.Source) (*config.Document, error) {
+	for _, s := range sources {
+		if err := config.CheckMarks(s); err != nil {
+			return nil, unusable(path, err)
+		}
 	}
 	doc, err := config.Read(sources...)
 	if err != nil {

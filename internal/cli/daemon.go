@@ -72,7 +72,8 @@ func runDaemon(out io.Writer, verbose bool) error {
 				signals <- syscall.SIGTERM
 			}
 		},
-		Reload: func() { signals <- syscall.SIGHUP },
+		Program: program,
+		Reload:  func() { signals <- syscall.SIGHUP },
 	})
 	if err != nil {
 		return err

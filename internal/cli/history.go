@@ -1,13 +1,19 @@
 package cli
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/config"
 	"linuxha/internal/daemon"
 )
 
@@ -15,33 +21,166 @@ func newConfigHistory() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "history",
 		Short: "List the newest configurations, to see what was changed or to go back",
-		Long: "List the newest configurations that were applied, with what each changed. This node keeps each in a file that only root may read:\n" +
-			"'ha plan' shows what going back to one would do, and 'ha apply' does it. What was set by a command is in none of them, and stays.",
-		Example: `  ha config history
-  ha plan /var/lib/ha/former/20260701-120000-348.hcl`,
-		Args: cobra.NoArgs,
+		Long: "List the newest 50 configurations that were applied while this node was there, with what each changed. What was set by a\n" +
+			"command (standby, maintenance, bans) is in none of them. --json also names the file that this node keeps of each.",
+		Example: "  ha config history\n  ha config diff 348\n  ha config rollback 348",
+		Args:    cobra.NoArgs,
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		kept, err := daemon.FormerConfigurations(daemon.Root(rootDir))
-		if err != nil {
-			return err
+		kept, err := client().History(cmd.Context())
+		byFiles := err != nil
+		if byFiles { // root needs no daemon for this
+			if kept, _ = daemon.FormerConfigurations(daemon.Root(rootDir)); len(kept) == 0 {
+				return err
+			}
+			fmt.Fprintf(cmd.ErrOrStderr(), "warning: %v\nthese are the files on this host\n", err)
 		}
 		if *asJSON {
-			return printJSON(cmd.OutOrStdout(), append([]daemon.Former{}, kept...))
-		}
-		if len(kept) == 0 {
-			fmt.Fprintln(cmd.OutOrStdout(), "no configuration was applied while this node was there")
-			return nil
+			return printJSON(cmd.OutOrStdout(), kept)
 		}
 		t := &table{}
-		t.add("TIME", "REVISION", "FILE", "CHANGED BY")
+		t.add("TIME", "REVISION", "CHANGED BY")
 		for _, f := range kept {
 			who := strings.TrimPrefix(strings.TrimPrefix(f.Change, cluster.ConfigChanged), " by ")
-			t.add(f.Time.Local().Format(time.DateTime), fmt.Sprint(f.Revision), f.File, who)
+			if byFiles {
+				who += " (" + f.File + ")"
+			}
+			t.add(f.Time.Local().Format(time.DateTime), fmt.Sprint(f.Revision), who)
 		}
 		t.print(cmd.OutOrStdout())
 		return nil
 	}
 	return cmd
+}
+
+// readRevision reads a configuration of the history; "" is the one before the last.
+func readRevision(ctx context.Context, number string) (doc *config.Document, name string, err error) {
+	revision, err := strconv.ParseUint(number, 10, 64)
+	if number == "" {
+		kept, err := client().History(ctx)
+		if err != nil {
+			return nil, "", err
+		}
+		if len(kept) < 2 {
+			return nil, "", errors.New("this node knows no configuration before the running one; an older node may")
+		}
+		revision = kept[len(kept)-2].Revision
+	} else if err != nil {
+		return nil, "", usage("%q is no revision; 'ha config history' lists them", number)
+	}
+	f, err := client().Former(ctx, revision)
+	if r, ok := errors.AsType[*api.Refusal](err); ok && r.Kind == cluster.RefusedNotFound {
+		err = usage("%w", err)
+	}
+	if err != nil {
+		return nil, "", err
+	}
+	name = fmt.Sprint("revision ", revision)
+	doc, err = readSources(name, []config.Source{{Name: f.File, Text: []byte(f.Text)}})
+	return doc, name, err
+}
+
+func newConfigRollback() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "rollback [REVISION]",
+		Short: "Go back to an older configuration",
+		Long: "Apply a configuration of 'ha config history' again, with the checks, the plan and the question of 'ha apply'. Without\n" +
+			"REVISION it is the one before the running one, so a second rollback undoes the first; or, while something waits to be\n" +
+			"confirmed, the last confirmed one. What was set by a command stays.",
+		Example: "  ha config rollback\n  ha config rollback 348 --dry-run",
+		Args:    cobra.MaximumNArgs(1),
+	}
+	o := addProposal(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		running, err := client().Config(cmd.Context())
+		if err != nil {
+			return err
+		}
+		s, err := client().Status(cmd.Context())
+		if err != nil {
+			return err
+		}
+		if s.Trial != nil && len(args) == 0 && *o.within == 0 {
+			return o.abandon(s.Trial, running)
+		}
+		doc, name, err := readRevision(cmd.Context(), strings.Join(args, ""))
+		if err != nil {
+			return err
+		}
+		if o.note = "back to " + name; !*o.asJSON {
+			fmt.Fprintln(cmd.OutOrStdout(), o.note)
+		}
+		return o.apply(name, doc, running)
+	}
+	return cmd
+}
+
+func newConfigDiff() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "diff [REVISION|FILE] [REVISION|FILE]",
+		Short: "Show how two configurations differ",
+		Long: "Compare two configurations block by block. Layout, comments and what was set by a command do not count, and secrets are\n" +
+			"hidden. A number is a revision of 'ha config history'. Two files are compared without a cluster.",
+		Example: `  ha config diff                           the last change
+  ha config diff 348                       from that revision to the running configuration
+  ha config diff 348 412
+  ha config diff --exit-code cluster.hcl   from the running configuration to a file`,
+		Args: cobra.MaximumNArgs(2),
+	}
+	asJSON := addJSON(cmd)
+	exitCode := cmd.Flags().Bool("exit-code", false, "exit with 3 if they differ")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		sides, names, err := diffSides(cmd.Context(), args)
+		if err != nil {
+			return err
+		}
+		out := cmd.OutOrStdout()
+		changes := append([]config.Change{}, config.Diff(sides[0].WithoutSecrets(nil), sides[1].WithoutSecrets(sides[0]))...)
+		switch {
+		case *asJSON:
+			err = printJSON(out, map[string]any{"from": names[0], "to": names[1], "changes": changes})
+		case len(changes) == 0:
+			fmt.Fprintf(out, "%s and %s say the same\n", names[0], names[1])
+		default:
+			fmt.Fprintf(out, "from %s to %s\n", names[0], names[1])
+			printChanges(out, styleOf(out), changes, true)
+		}
+		if err == nil && *exitCode && len(changes) > 0 {
+			err = &ExitError{Code: ExitTrouble}
+		}
+		return err
+	}
+	return cmd
+}
+
+// diffSides reads the older and the newer configuration that the arguments of diff mean.
+func diffSides(ctx context.Context, args []string) (sides []*cluster.Config, names []string, err error) {
+	if len(args) == 0 {
+		args = []string{""}
+	}
+	runningAt := 0
+	for _, name := range args {
+		var doc *config.Document
+		if strings.Trim(name, "0123456789") == "" {
+			doc, name, err = readRevision(ctx, name)
+			runningAt = 1
+		} else {
+			doc, err = readConfig(name)
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		sides, names = append(sides, doc.Config), append(names, name)
+	}
+	if len(sides) == 2 {
+		return sides, names, nil
+	}
+	v, err := wholeConfig(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	running := config.OfFiles(&v.Config)
+	keepClusterBlock(running, sides[0])
+	return slices.Insert(sides, runningAt, running), slices.Insert(names, runningAt, "the running configuration"), nil
 }

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -43,8 +42,8 @@ address in the same network.`,
 		}
 		if m := joined.Missing; m != nil {
 			fmt.Fprintf(cmd.ErrOrStderr(), "warning: this host has no address in the network of %s, which is link %d of the members: it joins with %s alone\n"+
-				"  --link names a host's addresses at a join; now add what is missing to \"links\" in %s, in the members' order, and say 'systemctl reload ha'\n",
-				m.Member, m.Number, strings.Join(joined.Links, ", "), filepath.Join(rootDir, "/etc/ha/node.json"))
+				"  --link names a host's addresses at a join; once this one is connected, say 'ha link add %s=ADDRESS'\n",
+				m.Member, m.Number, strings.Join(joined.Links, ", "), joined.Node)
 		}
 		started, err := flags.start(cmd)
 		if err != nil {

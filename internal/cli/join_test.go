@@ -22,6 +22,8 @@ func TestJoinWithoutLinks(t *testing.T) {
 		args[1] = "10.77.1.1" // by whichever link
 		(&host{t, l, on}).screen(exit, words, append(args, "--daemon")...)
 	}
+	swapped := append(strings.Fields(first.run("token"))[1:], "--link", "10.77.1.2", "--link", "fd00:77:0:2::2")
+	(&host{t, l, "host2"}).screen(2, "10.77.1.2 is given as link 1, but its network is link 2|(fd00:77:0:2::1, 10.77.1.1)", swapped...)
 	join("host2", 0, "(links: fd00:77:0:2::2, 10.77.1.2)")
 	labtest.Output(t, l, "host3", "ip", "address", "del", "10.77.1.3/24", "dev", "link1")
 	labtest.Output(t, l, "host3", "ip", "route", "add", "10.77.1.1", "dev", "link1")
@@ -45,5 +47,7 @@ func TestJoinWithoutLinks(t *testing.T) {
 		}
 		return len(s.Nodes) == 3 && up("host2") == 2 && up("host3") == 1
 	})
-	first.screen(0, "host3 uses 1 of 2 links", "status")
+	first.screen(0, "host3 uses 1 of 2 links|ha link add host3=", "status")
+	labtest.Output(t, l, "host3", "ip", "address", "add", "10.77.1.3/24", "dev", "link1")
+	first.say(0, "[1/1] the daemon of host3", "link add -y 10.77.1.0/24")
 }

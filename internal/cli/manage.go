@@ -9,28 +9,6 @@ import (
 	"linuxha/internal/config"
 )
 
-// newClusterMaintenance makes a command that sets (value "": as the file says) whether the
-// cluster acts on any resource.
-func newClusterMaintenance(use, value, short, done string) *cobra.Command {
-	cmd := &cobra.Command{Use: use, Short: short, Example: "  ha cluster " + use, Args: cobra.NoArgs}
-	asJSON := addJSON(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		err := editConfig(cmd.Context(), func(cfg *cluster.Config) error {
-			config.SetOption(cfg, config.MaintenanceMode, config.ByHand(value))
-			return nil
-		})
-		if err != nil {
-			return fmt.Errorf("%s: %w", use, err)
-		}
-		if *asJSON {
-			return printJSON(cmd.OutOrStdout(), map[string]bool{"maintenance": value != ""})
-		}
-		fmt.Fprintln(cmd.OutOrStdout(), done)
-		return nil
-	}
-	return cmd
-}
-
 // newManage makes a command that sets whether the cluster acts on a resource (value "":
 // as its file says).
 func newManage(use, value, short, done string) *cobra.Command {

@@ -34,7 +34,7 @@ func nodeSwitch(use, attribute, value, short, done string, drains bool) *cobra.C
 		Use: use + " NODE", Short: short, Example: "  ha node " + use + " alpha", Args: cobra.ExactArgs(1),
 		ValidArgsFunction: completeNodes,
 	}
-	asJSON := addJSON(cmd)
+	asJSON, lasts := addJSON(cmd), addFor(cmd, value != "")
 	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait until nothing runs there; 0: do not wait")
 	if !drains {
 		cmd.Flags().Lookup("wait").Hidden = true
@@ -58,10 +58,8 @@ func nodeSwitch(use, attribute, value, short, done string, drains bool) *cobra.C
 		if err != nil {
 			return err
 		}
-		err = editConfig(cmd.Context(), func(cfg *cluster.Config) error {
-			config.SetNode(cfg, node, attribute, config.ByHand(value))
-			return nil
-		})
+		h := cluster.Hold{Kind: cluster.HoldKind(attribute), Node: node}
+		until, err := setHold(cmd.Context(), h, value != "", *lasts, nil)
 		if err != nil {
 			return fmt.Errorf("%s %s: %w", use, node, err)
 		}
@@ -75,13 +73,16 @@ func nodeSwitch(use, attribute, value, short, done string, drains bool) *cobra.C
 			troubles = append(d.read(cmd.Context()), homeless(cmd.Context(), ran)...)
 		}
 		if *asJSON {
-			result := map[string]any{"node": node, attribute: value}
+			result := map[string]any{"node": node, attribute: value, "until": until}
 			if troubles != nil {
 				result["troubles"] = troubles
 			}
 			return printJSON(cmd.OutOrStdout(), result)
 		}
 		printTroubles(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), troubles)
+		if until != nil {
+			done += " " + lasting(h, until)
+		}
 		fmt.Fprintf(cmd.OutOrStdout(), "%s %s\n", node, done)
 		return nil
 	}
@@ -134,16 +135,21 @@ func completeNodes(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.Sh
 // editConfig changes the running configuration; when somebody else changed it
 // meanwhile, it starts over from what is running then.
 func editConfig(ctx context.Context, change func(*cluster.Config) error) error {
+	return changeConfig(ctx, func(c *cluster.ConfigChange) error { return change(&c.Config) })
+}
+
+// changeConfig is editConfig for who also sets a deadline.
+func changeConfig(ctx context.Context, change func(*cluster.ConfigChange) error) error {
 	for attempt := 0; ; attempt++ {
 		v, err := client().Config(ctx)
 		if err != nil {
 			return err
 		}
-		if err := change(&v.Config); err != nil {
+		c := &cluster.ConfigChange{Base: v.Revision, Config: v.Config, By: whoami()}
+		if err := change(c); err != nil {
 			return err
 		}
-		_, err = client().Request(ctx, api.Request{By: whoami(), Commands: []cluster.Command{
-			{Config: &cluster.ConfigChange{Base: v.Revision, Config: v.Config, By: whoami()}}}})
+		_, err = client().Request(ctx, api.Request{By: whoami(), Commands: []cluster.Command{{Config: c}}})
 		if r, ok := errors.AsType[*api.Refusal](err); ok && r.Kind == cluster.RefusedConflict && attempt < 5 {
 			continue
 		}

@@ -51,7 +51,8 @@ func TestHelpIsComplete(t *testing.T) {
 func commandReference() string {
 	var b strings.Builder
 	b.WriteString("# Commands\n\nMade from the program's own help by `go test ./internal/cli -run Reference -update`.\n\n" +
-		"Exit codes: 0 done; 1 understood, but not done; 2 wrong command line or input, nothing was changed.\n")
+		exitCodes + "\n\nWith `--json` the standard output is JSON alone; progress and errors go to standard error. Later versions add fields, and neither remove\n" +
+		"nor rename any. Times are RFC 3339, durations nanoseconds. `ha completion --help` says how a shell learns to complete commands and names.\n")
 	var walk func(c *cobra.Command)
 	walk = func(c *cobra.Command) {
 		if c.Hidden || c.Name() == "help" || c.Name() == "completion" {

@@ -25,6 +25,7 @@ func newResource() *cobra.Command {
 		resourceSwitch("start", "", "Let a stopped resource run again"),
 		newManage("unmanage", "false", "Leave a resource alone, whatever happens to it", "%[1]s is left alone until 'ha resource manage %[1]s'"),
 		newManage("manage", "", "Look after a resource again that was left alone", "%s is looked after"))
+	cmd.AddCommand(newBan(), newResourceProbe(), newResourceTest(), maintenanceSwitch("resource", "maintenance", true), maintenanceSwitch("resource", "ready", false))
 	return cmd
 }
 

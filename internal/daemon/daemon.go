@@ -35,8 +35,9 @@ type Options struct {
 	Tools []string
 	// Ready is called once the node takes part, or tries to join afresh; may be nil.
 	Ready func()
-	// Reload has the daemon start anew while services go on, and returns at once.
-	Reload func()
+	// Reload has the daemon start anew from Program while services go on, and returns at once.
+	Reload  func()
+	Program string
 }
 
 // Daemon is one process. It lives on when its core has to join afresh.

@@ -27,6 +27,9 @@ func (d *Daemon) changeLinks(ctx context.Context, by string, c *api.LinkChange) 
 	if slices.Equal(settings.Links, d.settings.Links) {
 		return settings.Links, nil
 	}
+	if err := d.CheckSuccessor(ctx, d.options.Program); err != nil {
+		return nil, fmt.Errorf("its daemon could not start anew: %w", err)
+	}
 	if err := d.mayUse(settings.Links); err != nil || c.DryRun {
 		return settings.Links, err
 	}

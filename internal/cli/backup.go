@@ -1,0 +1,179 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+	"linuxha/internal/daemon"
+	"linuxha/internal/document"
+)
+
+// backupFormat is the newest form of a backup. Every later version reads the earlier ones.
+const backupFormat = 1
+
+// maxBackup bounds a backup, in bytes.
+const maxBackup = 64 << 20
+
+// backup is what it takes to build a cluster anew. It has nothing of what ran where: only the
+// hosts can tell that, and an old word of it would be trusted wrongly.
+type backup struct {
+	Format   int            `json:"ha_backup"`
+	Version  string         `json:"version"`
+	Time     time.Time      `json:"time"`
+	Revision uint64         `json:"revision"`
+	Nodes    []backupNode   `json:"nodes"`
+	Config   cluster.Config `json:"config"`
+}
+
+type backupNode struct {
+	Name  string   `json:"name"`
+	Links []string `json:"links"`
+}
+
+func newBackup() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "backup [FILE]",
+		Short: "Save what it takes to build this cluster anew",
+		Long: `Save the configuration with its secrets, what commands have set without a deadline (standby, bans, stopped services), and
+the nodes with their addresses. Only its owner may read the file; "-" is standard output. It works without quorum, too.
+
+Not in it are the data of services, the files that file("PATH") names, granted tickets, and the cluster's keys and tokens:
+a new cluster makes its own, so that no host of the old one gets in.`,
+		Example: "  ha backup\n  ha backup - | gpg --encrypt --recipient admins > web.json.gpg",
+		Args:    cobra.MaximumNArgs(1),
+	}
+	o := addOutputFile(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		v, err := wholeConfig(cmd.Context())
+		if err != nil {
+			return withCopy(err)
+		}
+		s, err := client().Status(cmd.Context())
+		if err != nil {
+			return err
+		}
+		b := backup{Format: backupFormat, Version: Version, Time: s.Time, Revision: v.Revision, Config: *config.OfPeople(&v.Config)}
+		dropTimed(&b.Config, s)
+		for _, n := range s.Nodes {
+			b.Nodes = append(b.Nodes, backupNode{n.Name, n.Addresses})
+		}
+		var warnings []string
+		if !s.Quorate {
+			warnings = append(warnings, s.Node+" has no quorum: other nodes may know a newer configuration")
+		}
+		if s.Trial != nil {
+			warnings = append(warnings, "this configuration is not confirmed yet")
+		}
+		for _, found := range regexp.MustCompile(`= file\((".*")\)`).FindAllSubmatch(config.Format(&b.Config), -1) {
+			if w := fmt.Sprintf("the file %s is not in the backup: save it yourself", found[1]); !slices.Contains(warnings, w) {
+				warnings = append(warnings, w)
+			}
+		}
+		var data bytes.Buffer
+		if err := printJSON(&data, b); err != nil {
+			return err
+		}
+		what := fmt.Sprintf("revision %d of cluster %s, with %d nodes and %d resources", b.Revision, s.Cluster, len(b.Nodes), countPrimitives(b.Config.Resources))
+		return o.write(args, stamped("ha-backup")+".json", data.Bytes(), what, warnings)
+	}
+	return cmd
+}
+
+func newRestore() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "restore FILE",
+		Short: "Bring back what 'ha backup' has saved",
+		Long: `Apply a backup, with the checks, the plan and the question of 'ha apply'. What commands have set in the running cluster stays.
+On a host that belongs to no cluster it prints the commands that form the cluster of the backup anew; restore after those.
+The file may be compressed, and has at most 64 MiB; "-" is standard input.
+
+One lost host needs no backup: 'ha token' and 'ha join' bring it back.`,
+		Example: "  ha restore ha-backup-20260701-120000.json\n  gpg --decrypt web.json.gpg | ha restore --yes -",
+		Args:    cobra.ExactArgs(1),
+	}
+	o := addProposal(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		b, err := readBackup(args[0])
+		if err != nil {
+			return usage("nothing was changed: %s: %w", args[0], err)
+		}
+		running, err := client().Config(cmd.Context())
+		if _, none := daemon.ReadSettings(daemon.Root(rootDir)); err != nil && errors.Is(none, daemon.ErrNoCluster) {
+			return fmt.Errorf("this host belongs to no cluster. Make sure that ha runs on no host of the former one, form it anew, and restore then:\n%s", b.bringUp())
+		}
+		if err != nil {
+			return err
+		}
+		if o.note = "the backup of " + b.Time.Local().Format(time.DateTime) + " is restored"; !*o.asJSON {
+			fmt.Fprintf(cmd.OutOrStdout(), "backup of cluster %s from %s (%s)\n", b.Config.Name, b.Time.Local().Format(time.DateTime), ago(time.Now(), b.Time))
+		}
+		return o.apply(args[0], config.NewDocument(&b.Config), running)
+	}
+	return cmd
+}
+
+func readBackup(path string) (*backup, error) {
+	in := os.Stdin
+	if path != "-" {
+		f, err := os.Open(path)
+		if err != nil {
+			return nil, errors.Unwrap(err)
+		}
+		defer f.Close()
+		in = f
+	}
+	text, err := document.Read(in, maxBackup)
+	if err != nil {
+		return nil, err
+	}
+	var b backup
+	d := json.NewDecoder(strings.NewReader(text))
+	d.DisallowUnknownFields() // what a newer version has saved must not be dropped in silence
+	err = d.Decode(&b)
+	switch {
+	case !strings.Contains(text, `"ha_backup"`):
+		return nil, errors.New("this is no file of 'ha backup'; a configuration is for 'ha apply'")
+	case b.Format > backupFormat:
+		return nil, cluster.ErrFormat
+	case err != nil:
+		return nil, fmt.Errorf("the backup is damaged, or of a newer version of ha: %w", err)
+	case d.More() || b.Config.Name == "" || len(b.Nodes) == 0 || !utf8.ValidString(text):
+		return nil, errors.New("the backup is damaged: take another copy")
+	}
+	return &b, nil
+}
+
+// bringUp returns the commands that form the cluster of a backup.
+func (b *backup) bringUp() string {
+	word := func(text string) string {
+		if regexp.MustCompile(`^[\w.:%-]+$`).MatchString(text) {
+			return text
+		}
+		return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+	}
+	var lines []string
+	for i, n := range b.Nodes {
+		line := "ha join ... --token ..."
+		if i == 0 {
+			line = "ha init --name " + word(b.Config.Name)
+		}
+		line += " --node " + word(n.Name)
+		for _, address := range n.Links {
+			line += " --link " + word(address)
+		}
+		lines = append(lines, "  "+line)
+	}
+	return strings.Join(lines, "\n") + "\n'ha token' on the first node prints the beginning of each join"
+}

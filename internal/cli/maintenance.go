@@ -1,0 +1,74 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/internal/cluster"
+)
+
+func newMaintenance() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "maintenance", Short: "Leave all resources alone, for a while or until further notice",
+		Long: "Leave all resources alone. For less than all there are 'ha node maintenance' and 'ha resource maintenance'.",
+	}
+	cmd.AddCommand(maintenanceSwitch("maintenance", "on", true), maintenanceSwitch("maintenance", "off", false))
+	return cmd
+}
+
+// maintenanceSwitch makes the command below parent that begins or ends a maintenance: that of
+// a resource below "resource", else that of the cluster.
+func maintenanceSwitch(parent, use string, on bool) *cobra.Command {
+	cmd := &cobra.Command{Use: use, Example: "  ha " + parent + " " + use, Args: cobra.NoArgs}
+	whom := "all resources"
+	if parent == "resource" {
+		cmd.Use, cmd.Example, cmd.Args, whom = use+" RESOURCE", cmd.Example+" nginx", cobra.ExactArgs(1), "a resource"
+	}
+	cmd.Short = "End the maintenance of " + whom
+	if on {
+		cmd.Short = "Leave " + whom + " alone: no monitor, no start, no stop"
+		cmd.Example += "\n" + cmd.Example + " --for 30m"
+	}
+	asJSON, lasts := addJSON(cmd), addFor(cmd, on)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		ctx, out := cmd.Context(), cmd.OutOrStdout()
+		h, subject := cluster.Hold{Kind: cluster.HoldMaintenance}, "all resources are"
+		result := map[string]any{"maintenance": on}
+		if len(args) > 0 {
+			r, err := resourceNamed(ctx, args[0])
+			if err != nil {
+				return err
+			}
+			h.Resource, result["resource"], subject = r.ID, r.ID, r.ID+" is"
+		}
+		until, err := setHold(ctx, h, on, *lasts, nil)
+		if err != nil {
+			return err
+		}
+		result["until"] = until
+		switch {
+		case *asJSON:
+			return printJSON(out, result)
+		case on:
+			fmt.Fprintln(out, subject, "left alone", lasting(h, until))
+			return nil
+		}
+		s, err := client().Status(ctx)
+		if err != nil {
+			return err
+		}
+		others := slices.DeleteFunc(s.Holds, func(d cluster.Deadline) bool { return d.Kind != cluster.HoldMaintenance })
+		if len(others) == 0 {
+			fmt.Fprintln(out, subject, "looked after again")
+			return nil
+		}
+		fmt.Fprintln(out, h, "has ended")
+		for _, d := range others {
+			fmt.Fprintf(out, "%s goes on: '%s' ends that\n", d.Hold, d.Undo())
+		}
+		return nil
+	}
+	return cmd
+}

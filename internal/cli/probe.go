@@ -1,0 +1,142 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+)
+
+func newResourceProbe() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "probe [RESOURCE]",
+		Aliases: []string{"refresh"},
+		Short:   "Ask the agents anew what runs where",
+		Long: "Forget what is known of a resource (without RESOURCE: of all), failures included, and ask its agent on each node whether it\n" +
+			"runs there. Use it after something was started or stopped by hand. The cluster acts on what it finds, except in maintenance.",
+		Example: "  ha resource probe nginx\n  ha resource probe --node beta",
+		Args:    cobra.MaximumNArgs(1),
+	}
+	asJSON := addJSON(cmd)
+	node := cmd.Flags().String("node", "", "only on this node")
+	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait for the answers; 0: do not wait")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		ctx, out := cmd.Context(), cmd.OutOrStdout()
+		meant := func() ([]*api.Resource, error) {
+			s, err := client().Status(ctx)
+			if err == nil && *node != "" {
+				err = findNode(s, *node)
+			}
+			r := &api.Resource{Members: s.Resources}
+			if err == nil && len(args) > 0 {
+				r, err = findResource(s, args[0])
+			}
+			if err != nil {
+				return nil, err
+			}
+			return primitivesOf(r), nil
+		}
+		resources, err := meant()
+		if err != nil {
+			return err
+		}
+		request := api.Request{By: whoami()}
+		if len(args) == 0 {
+			resources = []*api.Resource{{}} // no name stands for all
+		}
+		for _, r := range resources {
+			request.Commands = append(request.Commands, cluster.Command{Forget: &cluster.HistoryForget{Node: *node, Resource: r.ID}})
+		}
+		if _, err := client().Request(ctx, request); err != nil {
+			return fmt.Errorf("probe: %w", err)
+		}
+		var found []*api.Resource
+		if *wait > 0 {
+			if _, err := waitFor(cmd, *wait, pendingWork()); err != nil {
+				return err
+			}
+			if found, err = meant(); err != nil {
+				return err
+			}
+		}
+		if *asJSON {
+			return printJSON(out, map[string]any{"resources": append([]*api.Resource{}, found...)})
+		}
+		if *wait <= 0 {
+			fmt.Fprintln(out, "the agents are asked; see 'ha status'")
+		}
+		for _, r := range found {
+			fmt.Fprintln(out, whereabouts(r))
+		}
+		return nil
+	}
+	return cmd
+}
+
+func newResourceTest() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "test RESOURCE [ACTION]",
+		Short: "Run one action of a resource's agent, and show all that it prints",
+		Long: `Run one action of a resource's agent with the parameters and the time-out that the cluster would give it, and show the last
+64 KiB of what it prints, without secrets. It runs where the resource does, or else on this node.
+
+monitor (the default) and validate-all only look. start, stop, promote and demote act as if you called the agent by hand,
+without regard to constraints or to what depends on the resource. They need the resource or the cluster in maintenance, and
+nothing is started or promoted that another node may have. The cluster probes the resource afterwards.
+
+The exit code is 0 if the action succeeds, which for monitor means that the resource runs, and 1 otherwise.`,
+		Example: `  ha resource test db
+  ha resource maintenance db --for 30m
+  ha resource test db start --node beta --trace`,
+		Args: cobra.RangeArgs(1, 2),
+	}
+	asJSON := addJSON(cmd)
+	node := cmd.Flags().String("node", "", "run it on this node")
+	trace := cmd.Flags().Bool("trace", false, "show each command of an OCF agent that is a shell script")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		ctx, out := cmd.Context(), cmd.OutOrStdout()
+		s, err := client().Status(ctx)
+		if err != nil {
+			return err
+		}
+		r, err := findResource(s, args[0])
+		if err != nil {
+			return err
+		}
+		where := s.Node
+		if nodes := runsOn(r); len(nodes) > 0 && !slices.Contains(nodes, where) {
+			where = nodes[0]
+		}
+		where = cmp.Or(*node, where)
+		if err := findNode(s, where); err != nil {
+			return err
+		}
+		test := &api.AgentTest{Resource: r.ID, Action: append(args, "monitor")[1], Trace: *trace}
+		slow := time.AfterFunc(progressPause, func() { fmt.Fprintf(cmd.ErrOrStderr(), "waiting for %s of %s on %s\n", test.Action, r.ID, where) })
+		v, err := client().AskHost(ctx, where, api.HostQuestion{Test: test})
+		slow.Stop()
+		if err != nil {
+			return err
+		}
+		t := v.Tested
+		if *asJSON {
+			err = printJSON(out, t)
+		} else {
+			if text := strings.TrimSpace(t.Output); text != "" {
+				fmt.Fprintln(out, text)
+			}
+			fmt.Fprintf(out, "%s of %s on %s: %s, after %s\n", t.Action, t.Resource, t.Node, t.Outcome, span(t.Took))
+		}
+		if err == nil && !t.OK {
+			err = &ExitError{Code: ExitFailure}
+		}
+		return err
+	}
+	return cmd
+}

@@ -1,0 +1,184 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+)
+
+// proposal is the way of every new configuration, wherever it comes from: it is planned, shown,
+// agreed to and applied.
+type proposal struct {
+	cmd                               *cobra.Command
+	asJSON, yes, dryRun, allowRemoval *bool
+	base                              *uint64
+	within                            *time.Duration
+	note                              string // for the event log, in place of a list of changes
+}
+
+// addProposal gives a command the flags for that.
+func addProposal(cmd *cobra.Command) *proposal {
+	f := cmd.Flags()
+	return &proposal{
+		cmd: cmd, asJSON: addJSON(cmd),
+		yes:          f.BoolP("yes", "y", false, "do not ask"),
+		dryRun:       f.Bool("dry-run", false, "show the plan, and change nothing"),
+		allowRemoval: f.Bool("allow-removal", false, "let it remove the last fence device, or a third or more of what runs"),
+		base:         f.Uint64("base", 0, "refuse if the running configuration has another revision than this"),
+		within:       addPeriod(cmd, "confirm-within", "take it back after this time, unless 'ha config confirm' comes first"),
+	}
+}
+
+// apply makes a document, which is called name, the configuration in place of running.
+func (o *proposal) apply(name string, doc *config.Document, running *api.ConfigView) error {
+	ctx, out := o.cmd.Context(), o.cmd.OutOrStdout()
+	p, err := planDocument(ctx, name, doc, running)
+	if err != nil {
+		return err
+	}
+	if err := o.checkBase(running); err != nil {
+		return err
+	}
+	if !*o.asJSON {
+		printPlan(out, styleOf(out), p.Plan)
+		printKept(out, p.Kept)
+		printWarnings(o.cmd.ErrOrStderr(), p.Warnings)
+	}
+	prolongs := p.Trial != nil && *o.within > 0
+	switch {
+	case *o.dryRun:
+	case len(p.Removes) > 0 && !*o.allowRemoval:
+		return usage("nothing was changed: %s; if that is meant, add --allow-removal", removes(name, p))
+	case p.Trial != nil && !prolongs:
+		return fmt.Errorf("nothing was changed: what %s has applied is not confirmed yet, and this would be taken back with it;\n"+
+			"first say 'ha config confirm' or 'ha config rollback', or add --confirm-within", p.Trial.By)
+	case len(p.Config) > 0 || prolongs:
+		if err := o.commit(doc.Config, p); err != nil {
+			return err
+		}
+	}
+	switch {
+	case *o.asJSON:
+		return printJSON(out, p)
+	case p.Applied && p.Trial != nil:
+		fmt.Fprintf(out, "applied; it is taken back at %s unless you say 'ha config confirm'\n", p.Trial.Until.Local().Format(time.DateTime))
+	case p.Applied:
+		fmt.Fprintln(out, "applied")
+	}
+	return nil
+}
+
+func (o *proposal) checkBase(running *api.ConfigView) error {
+	if o.cmd.Flags().Changed("base") && *o.base != running.Revision {
+		return fmt.Errorf("nothing was changed: the running configuration has revision %d, not %d; see 'ha plan' and repeat", running.Revision, *o.base)
+	}
+	return nil
+}
+
+func (o *proposal) ask(question string) error {
+	if *o.yes {
+		return nil
+	}
+	return confirm(o.cmd, question)
+}
+
+func (o *proposal) commit(cfg *cluster.Config, p *filePlan) error {
+	if err := o.ask("apply this?"); err != nil {
+		return err
+	}
+	change := &cluster.ConfigChange{Base: p.Base, Config: *cfg, By: whoami(), Note: o.note}
+	if *o.within > 0 {
+		change.Trial = &cluster.TrialChange{Within: *o.within}
+		p.Trial = &cluster.Trial{Until: time.Now().Add(*o.within).UTC(), By: whoami()}
+	}
+	if _, err := client().Request(o.cmd.Context(), api.Request{By: whoami(), AllowRemoval: *o.allowRemoval, Commands: []cluster.Command{{Config: change}}}); err != nil {
+		return fmt.Errorf("apply: %w", err)
+	}
+	p.Applied = true
+	return nil
+}
+
+func newConfigConfirm() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "confirm",
+		Short:   "Keep a configuration that was applied with --confirm-within",
+		Long:    "Keep a configuration that was applied with --confirm-within. Any node takes the word. The exit code is 1 if it comes too late.",
+		Example: "  ha apply --yes --confirm-within 5m cluster.hcl && ha wait && ha check && ha config confirm",
+		Args:    cobra.NoArgs,
+	}
+	asJSON := addJSON(cmd)
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if err := changeTrial(cmd.Context(), cluster.TrialChange{End: true}, "it is confirmed"); err != nil {
+			return err
+		}
+		if *asJSON {
+			return printJSON(cmd.OutOrStdout(), map[string]bool{"confirmed": true})
+		}
+		fmt.Fprintln(cmd.OutOrStdout(), "confirmed: the configuration stays")
+		return nil
+	}
+	return cmd
+}
+
+func changeTrial(ctx context.Context, t cluster.TrialChange, note string) error {
+	return changeConfig(ctx, func(c *cluster.ConfigChange) error {
+		c.Trial, c.Note = &t, note
+		return nil
+	})
+}
+
+// abandon has the cluster take back now what it would at the end of a trial.
+func (o *proposal) abandon(t *cluster.Trial, running *api.ConfigView) error {
+	if err := o.checkBase(running); err != nil {
+		return err
+	}
+	what := fmt.Sprintf("what %s has applied, and nobody has confirmed", t.By)
+	said := "this would take back " + what
+	if !*o.dryRun {
+		if err := o.ask("take back " + what + "?"); err != nil {
+			return err
+		}
+		if err := changeTrial(o.cmd.Context(), cluster.TrialChange{}, "it will not be confirmed"); err != nil {
+			return err
+		}
+		_, err := waitFor(o.cmd, time.Minute, func(ctx context.Context) ([]string, error) {
+			s, err := client().Status(ctx)
+			if err == nil && (s.Trial != nil || !s.Quorate) {
+				return []string{"the leader to take it back"}, nil
+			}
+			return nil, err
+		})
+		if err != nil {
+			return err
+		}
+		said = "taken back: " + what
+	}
+	if *o.asJSON {
+		return printJSON(o.cmd.OutOrStdout(), filePlan{Applied: !*o.dryRun, Plan: &api.Plan{Base: running.Revision, Config: []api.Change{}, Actions: []api.PlanAction{}, Moves: []api.PlanMove{}}})
+	}
+	fmt.Fprintln(o.cmd.OutOrStdout(), said)
+	return nil
+}
+
+// wholeConfig returns the running configuration with its secrets, or an error: what others than
+// admins get cannot be edited, compared or saved.
+func wholeConfig(ctx context.Context) (*api.ConfigView, error) {
+	if err := needAdmin(ctx); err != nil {
+		return nil, err
+	}
+	return client().Config(ctx)
+}
+
+// needAdmin refuses whom the daemon knows as less. If it does not answer, the next question tells.
+func needAdmin(ctx context.Context) error {
+	if me, err := client().Whoami(ctx); err == nil && me.Role != cluster.Admin {
+		return fmt.Errorf("this needs the role admin, and %s has the role %s", me.Name, me.Role)
+	}
+	return nil
+}

@@ -1,0 +1,201 @@
+package cli
+
+import (
+	"archive/tar"
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/internal/agent/said"
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+	"linuxha/internal/daemon"
+)
+
+// reportTime is how long each part of a report may take.
+const reportTime = 20 * time.Second
+
+func newReport() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "report [FILE]",
+		Short: "Collect what somebody needs to help you, without secrets",
+		Long: `Write a tar.gz with the status, the events, the configuration and its history, the links, the fencings, and of each node its
+own view, its system and the last 4 MiB of its log. It needs no ssh and no quorum. Without a daemon it has what is on this host.
+
+Keys are never read. Parameters that might hold a secret (by their name, or as command lines and URLs do) are hidden wherever
+their values appear, and so are join tokens and what follows words like "password=". Names and addresses stay, and so does a
+secret that nothing marks as one: look through the files before you pass them on.
+
+The exit code is 3 if the report is written and something is missing from it.`,
+		Example: "  ha report\n  ha report --last 2h /tmp/failover.tar.gz",
+		Args:    cobra.MaximumNArgs(1),
+	}
+	o := addOutputFile(cmd)
+	last := addPeriod(cmd, "last", "how far back events and systemd's journal go (default 7d)")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := needAdmin(cmd.Context()); err != nil {
+			return err
+		}
+		r := &supportReport{files: map[string]string{}, since: time.Now().Add(-cmp.Or(*last, 7*24*time.Hour))}
+		r.collect(cmd.Context(), cmd.ErrOrStderr())
+		name := stamped("ha-report")
+		data, err := r.archive(name)
+		if err == nil {
+			err = o.write(args, name+".tar.gz", data, fmt.Sprintf("%d files, %d KiB; look through them before you pass them on", len(r.files), len(data)>>10+1), r.missing)
+		}
+		if err == nil && len(r.missing) > 0 {
+			err = &ExitError{Code: ExitTrouble}
+		}
+		return err
+	}
+	return cmd
+}
+
+// supportReport gathers what it can: it is wanted most when the cluster answers least.
+type supportReport struct {
+	since time.Time
+
+	mu      sync.Mutex // guards what follows while nodes are asked
+	files   map[string]string
+	secrets []string
+	missing []string
+}
+
+// got tells whether there is no error, and otherwise notes what is missing.
+func (r *supportReport) got(what string, err error) bool {
+	if err != nil {
+		r.missing = append(r.missing, fmt.Sprintf("the report lacks %s: %v", what, err))
+		r.files["missing.txt"] = strings.Join(r.missing, "\n") + "\n"
+	}
+	return err == nil
+}
+
+func (r *supportReport) addJSON(name string, v any, err error) {
+	var text strings.Builder
+	if r.got(name, err) && r.got(name, printJSON(&text, v)) {
+		r.files[name] = text.String()
+	}
+}
+
+// addConfig notes the secrets of a configuration, and adds it without them.
+func (r *supportReport) addConfig(name string, cfg *cluster.Config) {
+	shown := api.Concealed(cfg.WithoutSecrets(nil))
+	r.files[name] = string(config.Format(shown))
+	r.secrets = append(r.secrets, config.Mask(cfg, shown).Secrets()...)
+}
+
+func (r *supportReport) addHost(node string, files map[string]string) {
+	for name, text := range files {
+		r.files[path.Join("nodes", path.Base(node), path.Base(name))] = text
+	}
+}
+
+func (r *supportReport) collect(ctx context.Context, progress io.Writer) {
+	s, err := client().Status(ctx)
+	if !r.got("all that the daemon knows", err) || len(s.Nodes) == 0 && !r.got("the other nodes", errors.New("this one has no state")) {
+		root := daemon.Root(rootDir)
+		r.addHost(daemon.DefaultNode(), daemon.HostFiles(ctx, root, Version, r.since))
+		if doc, err := readConfig(root.Configuration()); r.got("the configuration", err) {
+			r.addConfig("cluster.hcl", doc.Config)
+		}
+		return
+	}
+	fmt.Fprintf(progress, "asking %d nodes\n", len(s.Nodes))
+	var text strings.Builder
+	printStatus(&text, style{}, s)
+	r.files["status.txt"] = text.String()
+	if state, err := client().State(ctx); r.got("the configuration and the events", err) {
+		r.addConfig("cluster.hcl", &state.Config)
+		r.addJSON("fencings.json", state.Fencings, nil)
+		r.addJSON("events.json", slices.DeleteFunc(state.Events, func(e cluster.Event) bool { return e.Time.Before(r.since) }), nil)
+		if p, err := client().Plan(ctx, &state.Config); r.got("the plan", err) {
+			r.addJSON("plan.json", map[string]any{"actions": p.Actions, "reasons": p.Plan.Reasons, "remarks": p.Remarks}, nil)
+		}
+	}
+	kept, err := client().History(ctx)
+	r.addJSON("history.json", kept, err)
+	for _, f := range kept { // all of them: an old secret may stand in an old line of a log
+		if doc, _, err := readRevision(ctx, fmt.Sprint(f.Revision)); r.got(fmt.Sprint("revision ", f.Revision), err) {
+			r.addConfig(fmt.Sprintf("history/%d.hcl", f.Revision), doc.Config)
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, reportTime)
+	defer cancel()
+	hosts := make([]api.HostView, len(s.Nodes))
+	var asking sync.WaitGroup
+	for i, n := range s.Nodes {
+		asking.Go(func() {
+			v, err := client().AskHost(ctx, n.Name, api.HostQuestion{Since: r.since})
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			if !r.got("the files of "+n.Name, err) {
+				v = &api.HostView{Node: n.Name, Addresses: n.Addresses, Error: &api.Refusal{}}
+			}
+			hosts[i] = *v
+			r.addHost(n.Name, v.Files)
+		})
+	}
+	asking.Wait()
+	r.addJSON("links.json", linkEnds(hosts), nil)
+}
+
+// archive packs the files into a directory, and hides the secrets in each.
+func (r *supportReport) archive(dir string) ([]byte, error) {
+	var data bytes.Buffer
+	packed := gzip.NewWriter(&data)
+	files := tar.NewWriter(packed)
+	hide := hider(r.secrets)
+	for _, name := range slices.Sorted(maps.Keys(r.files)) {
+		text := hide(r.files[name])
+		if err := files.WriteHeader(&tar.Header{Name: dir + "/" + name, Mode: 0o600, Size: int64(len(text)), ModTime: time.Now().Truncate(time.Second)}); err != nil {
+			return nil, err
+		}
+		if _, err := io.WriteString(files, text); err != nil {
+			return nil, err
+		}
+	}
+	err := errors.Join(files.Close(), packed.Close())
+	return data.Bytes(), err
+}
+
+// hider returns what takes out of a text the given secrets, in each way that they may be
+// quoted there, and what looks like another one.
+func hider(secrets []string) func(string) string {
+	var forms []string
+	for _, s := range secrets {
+		if s == "true" || s == "false" { // as of use_auth: to hide it would spoil all JSON
+			continue
+		}
+		plain, err := strconv.Unquote(`"` + strings.NewReplacer("$${", "${", "%%{", "%{").Replace(s) + `"`)
+		if err != nil {
+			plain = s
+		}
+		inJSON, _ := json.Marshal(plain) // a string always can be
+		forms = append(forms, s, plain, string(inJSON[1:len(inJSON)-1]))
+	}
+	slices.SortFunc(forms, func(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(a, b)) }) // one may be part of another
+	forms = slices.Compact(forms)
+	const word = `(?:pass(?:w[a-z]*|phrase)?|pwd|secret|token|key)`
+	named := regexp.MustCompile(`(?i)(` + word + `=|--[a-z-]*` + word + ` +|\bbearer +|\bha1-)(?:'[^'"\n]*'|\\"[^"\n]*\\"|"[^"\s,][^"\n]*"|[^\s"'\\]+)`)
+	inURL := regexp.MustCompile(`(://[^\s/:@"]*:)[^\s/"]+@`)
+	return func(text string) string {
+		text = named.ReplaceAllString(said.Without(forms, text), "${1}"+cluster.HiddenValue)
+		return inURL.ReplaceAllString(text, "${1}"+cluster.HiddenValue+"@")
+	}
+}

@@ -1,0 +1,56 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"linuxha/internal/api"
+)
+
+// Scripts act on a "yes, it is stopped": it is never said of what may run.
+func TestVerdicts(t *testing.T) {
+	one := func(id string, on ...api.Instance) api.Resource {
+		return api.Resource{ID: id, Kind: "primitive", On: on}
+	}
+	s := &api.Status{Quorate: true, Nodes: []api.Node{{Name: "a", State: "online"}, {Name: "b", State: "online", Standby: true}, {Name: "c", State: "unclean"}}}
+	s.Resources = []api.Resource{
+		one("lost", api.Instance{Node: "c", Unknown: true}),
+		one("db", api.Instance{Node: "a", Role: "promoted"}, api.Instance{Node: "b", Role: "started"}),
+		one("stuck", api.Instance{Node: "a", Failed: "stop"}),
+		{ID: "coming", Kind: "primitive", Starting: []string{"a"}},
+		{ID: "half", Kind: "group", Members: []api.Resource{one("up", api.Instance{Node: "a"}), one("down")}},
+	}
+	for want, questions := range map[string]string{
+		answerYes:     "lost stopped a, db promoted a, db unpromoted b, db started, down stopped, stuck failed, b standby",
+		answerNo:      "db promoted b, half started, half stopped, stuck stopped, stuck started, coming stopped, coming started, c online, a maintenance",
+		answerUnknown: "lost stopped, lost started, c offline",
+		"":            "dbb started, db started d, db online, a online b",
+	} {
+		for question := range strings.SplitSeq(questions, ", ") {
+			words := append(strings.Fields(question), "")
+			if v, err := judgeState(s, words[0], words[1], words[2]); v.Answer != want || isUsage(err) != (want == "") {
+				t.Errorf("%s: %v, %v; want %q", question, v, err, want)
+			}
+		}
+	}
+	s.Quorate = false
+	if v, _ := judgeState(s, "db", "promoted", "a"); v.Answer != answerUnknown {
+		t.Errorf("without quorum: %v", v)
+	}
+}
+
+func TestCheckIsOneLine(t *testing.T) {
+	c := examine(&api.Status{Quorate: true, Warnings: []api.Warning{{Severity: "warning", Text: "a|b\nc"}, {Severity: "error", Text: "worst"}}}, nil)
+	if line := c.line(); c.Code != checkCritical || !strings.Contains(line, "worst []; a/b c") || strings.Count(line, "|") != 1 {
+		t.Errorf("%d: %s", c.Code, line)
+	}
+}
+
+func TestReportHidesSecrets(t *testing.T) {
+	hide := hider([]string{`hunter<\"2`})
+	for _, text := range []string{`hunter<"2`, `hunter\u003c\"2`, "PGPASSWORD=hunter3 x", `password="a hunter"`, `"x password=\"a hunter\""`, "--password hunter3", "redis://:hunter3@h/", "ha1-hunter3"} {
+		if got := hide(text); strings.Contains(got, "hunter") {
+			t.Errorf("%s becomes %s", text, got)
+		}
+	}
+}
