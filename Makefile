@@ -36,7 +36,9 @@ ROUNDS   ?= 10
 SERVICES ?= .
 acceptance: build
 	scripts/test-deps acceptance
+	-scripts/lab-kernel
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -parallel 1 -timeout 0 -run '$(SERVICES)' ./internal/acceptance
+	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -timeout 0 -run '^TestKernel.*($(SERVICES))' ./internal/lab
 
 demo: build
 	bin/ha demo

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/internal/acceptance"
 	"linuxha/internal/api"
 	"linuxha/internal/lab"
 	"linuxha/internal/lab/labtest"
@@ -101,6 +102,7 @@ func TestKernelHost(t *testing.T) {
 
 // The two ways in which a real host ends itself: the kernel's console tells which it was.
 func TestKernelResets(t *testing.T) {
+	acceptance.Long(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1, Witness: true, Watchdog: true, Kernel: labtest.Kernel(t)})
 	must(t, l.Form(t.Context(), "patient"))
 	awaitServed := func(t *testing.T) string {
