@@ -83,6 +83,8 @@ func routes() []route {
 			summary: "Open health or metrics to everybody"},
 		{pattern: "DELETE /v1/access/open/{part}", role: cluster.Admin, serve: (*server).setOpen, out: Answer{},
 			summary: "Close what was opened"},
+		{pattern: "POST /v1/keys/rotate", role: cluster.Admin, serve: (*server).rotateKeys, in: Rotation{}, out: Rotated{},
+			summary: "Replace the cluster key and the authority"},
 		{pattern: "POST /v1/plan", role: cluster.Viewer, serve: (*server).plan, in: cluster.Config{}, out: Plan{},
 			summary: "What a configuration would change; below admin, only the running one with what an operator may set"},
 		{pattern: "POST /v1/request", role: cluster.Operator, serve: (*server).request, in: Request{}, out: Answer{}, headers: match,

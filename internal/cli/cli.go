@@ -237,6 +237,7 @@ var commands = []command{
 	{"fence", newFence},
 	{"quorum", newQuorum},
 	{"access", newAccess},
+	{"keys", newKeys},
 	{"ticket", newTicket},
 	{"alert", newAlert},
 	{"metrics", newMetrics},

@@ -25,13 +25,9 @@ import (
 )
 
 // grant runs 'ha access grant' once the cluster uses a format that has rights.
-func (n *node) grant(args ...string) (out string) {
+func (n *node) grant(args ...string) string {
 	n.t.Helper()
-	until(n.t, "a right is granted", func() (err error) {
-		out, err = n.run(append([]string{"access", "grant"}, args...)...)
-		return err
-	})
-	return strings.TrimSpace(out)
+	return strings.TrimSpace(n.eventually(append([]string{"access", "grant"}, args...)...))
 }
 
 // https sends a request to the node's port as any HTTP/2 client does.

@@ -181,7 +181,7 @@ func (d *Daemon) newMember(request *joinRequest, addresses []netip.Addr, state *
 			return fmt.Errorf("there is a node %s: names have to differ in more than case", m.Name)
 		}
 	}
-	if answer.Certificate, err = d.credentials.authority.Issue(request.Request, request.Node, addresses); err != nil {
+	if answer.Certificate, err = d.credentials.authority.Load().Issue(request.Request, request.Node, addresses); err != nil {
 		return err
 	}
 	certificate, err := keys.ReadCertificate(answer.Certificate)
@@ -189,7 +189,7 @@ func (d *Daemon) newMember(request *joinRequest, addresses []netip.Addr, state *
 		return err
 	}
 	admit.TokenHash, admit.Member.CertHash = token.Hash(), keys.Hash(certificate)
-	answer.Ring = d.credentials.ring
-	answer.Authority, answer.AuthorityKey, err = d.credentials.authority.PEM()
+	answer.Ring = d.credentials.ring()
+	answer.Authority, answer.AuthorityKey, err = d.credentials.authority.Load().PEM()
 	return err
 }

@@ -139,8 +139,10 @@ func install(root Root, b *bringUp) error {
 		return err
 	}
 	// Without settings, state is what a bring-up that did not end has left.
-	if err := os.Remove(root.state()); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("remove state of an unfinished bring-up: %w", err)
+	for _, left := range []string{root.state(), root.key(rotatedKeys)} {
+		if err := os.Remove(left); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("remove state of an unfinished bring-up: %w", err)
+		}
 	}
 	s, _, err := store.Open(root.state())
 	if err != nil {

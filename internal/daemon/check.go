@@ -68,8 +68,11 @@ func (d *Daemon) call(ctx context.Context, m *cluster.Member, protocol string, q
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	config := &tls.Config{
-		Certificates: []tls.Certificate{d.credentials.identity.Certificate}, InsecureSkipVerify: true,
+		Certificates: []tls.Certificate{d.credentials.identity.Certificate()}, InsecureSkipVerify: true,
 		VerifyConnection: func(state tls.ConnectionState) error {
+			if protocol == stream.ProtocolKeys {
+				return checkKey(m, state.PeerCertificates)
+			}
 			name, err := d.credentials.identity.Verify(state.PeerCertificates)
 			if err == nil && name != m.Name {
 				err = fmt.Errorf("%s answers in its place", name)

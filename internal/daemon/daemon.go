@@ -76,7 +76,7 @@ func New(o Options) (*Daemon, error) {
 		return nil, err
 	}
 	d := &Daemon{options: o, log: o.Log, root: o.Root, settings: settings, stopping: make(chan event.Stopping, 1), ended: make(chan struct{})}
-	if d.credentials, err = readCredentials(o.Root); err != nil {
+	if d.credentials, err = readCredentials(o.Root, settings.Node); err != nil {
 		return nil, err
 	}
 	if d.credentials.identity.Node != settings.Node {
@@ -130,6 +130,8 @@ func (d *Daemon) Run(ctx context.Context) error {
 	d.listener.Handle(stream.ProtocolCheck, d.serveCheck)
 	d.listener.Handle(stream.ProtocolHost, d.serveHost)
 	d.listener.Handle(stream.ProtocolMember, d.serveMembership)
+	d.listener.Handle(stream.ProtocolKeys, d.serveKeys)
+	d.listener.SetHolders(d.credentials.shared.Load().Holders)
 	d.listener.HandleForeign(d.strangers.met)
 	closeAPI, err := d.serveAPI()
 	if err != nil {
@@ -138,9 +140,10 @@ func (d *Daemon) Run(ctx context.Context) error {
 	defer d.closing("API", closeAPI)
 	defer close(d.ended)
 	defer d.sendAlerts()()
-	damping, stopDamping := context.WithCancel(ctx)
-	defer stopDamping()
-	go d.keepDamped(damping)
+	running, stop := context.WithCancel(ctx)
+	defer stop()
+	go d.keepDamped(running)
+	go d.keepKeys(running)
 	for {
 		exit, err := d.live(ctx, stored)
 		if err != nil || exit == nil {

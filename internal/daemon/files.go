@@ -35,15 +35,6 @@ func (r Root) members() string        { return r.path("var/lib/ha/members.json")
 // Log is the file that a daemon in the background writes to.
 func (r Root) Log() string { return r.path("var/log/ha.log") }
 
-// Names of the files with keys.
-const (
-	authorityCertificate = "authority.crt"
-	authorityKey         = "authority.key"
-	nodeCertificate      = "node.crt"
-	nodeKey              = "node.key"
-	clusterKeys          = "cluster.json"
-)
-
 // Settings are what only this host knows of its node. The file is written last
 // in bring-up: a host without it belongs to no cluster.
 type Settings struct {
@@ -71,36 +62,6 @@ func ReadSettings(root Root) (*Settings, error) {
 		return nil, fmt.Errorf("%s: %w", root.settings(), err)
 	}
 	return &s, nil
-}
-
-// credentials are the secrets of a node.
-type credentials struct {
-	identity  *keys.Identity
-	authority *keys.Authority
-	ring      *keys.Ring
-}
-
-func readCredentials(root Root) (*credentials, error) {
-	var files [4][]byte
-	for i, name := range []string{nodeCertificate, nodeKey, authorityCertificate, authorityKey} {
-		data, err := os.ReadFile(root.key(name))
-		if err != nil {
-			return nil, fmt.Errorf("read the node's keys: %w; bring them back from a copy, or empty %s and %s and join anew ('ha token' on a member)", err, filepath.Dir(root.settings()), filepath.Dir(root.state()))
-		}
-		files[i] = data
-	}
-	c := &credentials{ring: new(keys.Ring)}
-	var err error
-	if c.identity, err = keys.NewIdentity(files[0], files[1], files[2]); err != nil {
-		return nil, err
-	}
-	if c.authority, err = keys.ReadAuthority(files[2], files[3]); err != nil {
-		return nil, err
-	}
-	if err := readJSON(root.key(clusterKeys), c.ring); err != nil {
-		return nil, err
-	}
-	return c, nil
 }
 
 // readMembers returns the members that the node knew last, none if it knew none.

@@ -15,7 +15,7 @@ func (r Root) Authority() string { return r.path("etc/ha", authorityCertificate)
 
 // publishAuthority writes that file. The cluster works without it.
 func (d *Daemon) publishAuthority() {
-	text, _, err := d.credentials.authority.PEM()
+	text, _, err := d.credentials.authority.Load().PEM()
 	if err == nil {
 		err = writeFile(d.root.Authority(), text, 0o644)
 	}
@@ -65,7 +65,7 @@ func (h *https) certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error
 	if h.readOwn(); h.own != nil && h.own.Leaf.VerifyHostname(hello.ServerName) == nil {
 		return h.own, nil
 	}
-	authority, now := h.d.credentials.authority, time.Now().Round(0)
+	authority, now := h.d.credentials.authority.Load(), time.Now().Round(0)
 	if h.authority != authority || now.Sub(h.issuedAt).Abs() > reissuePause {
 		names := []string{h.d.settings.Node}
 		if host := DefaultNode(); host != names[0] && keys.CheckName(host) == nil {

@@ -41,9 +41,9 @@ func Invite(root Root, valid time.Duration) (*Invitation, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, err := readCredentials(root)
+	c, err := readCredentials(root, settings.Node)
 	if err != nil {
 		return nil, err
 	}
-	return invite(c.authority, links[0], valid), nil
+	return invite(c.authority.Load(), links[0], valid), nil
 }

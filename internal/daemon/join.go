@@ -194,7 +194,7 @@ func rejoin(ctx context.Context, c *credentials, settings *Settings, members []c
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	config := &tls.Config{
-		Certificates: []tls.Certificate{c.identity.Certificate}, InsecureSkipVerify: true,
+		Certificates: []tls.Certificate{c.identity.Certificate()}, InsecureSkipVerify: true,
 		VerifyConnection: func(state tls.ConnectionState) error {
 			_, err := c.identity.Verify(state.PeerCertificates)
 			return err

@@ -61,7 +61,7 @@ func (d *Daemon) askMember(ctx context.Context, name string, addresses []netip.A
 	defer cancel()
 	identity := d.credentials.identity
 	conn, err := dialFirst(ctx, addresses, stream.ProtocolMember, &tls.Config{
-		Certificates: []tls.Certificate{identity.Certificate}, InsecureSkipVerify: true,
+		Certificates: []tls.Certificate{identity.Certificate()}, InsecureSkipVerify: true,
 		VerifyConnection: func(state tls.ConnectionState) error {
 			who, err := identity.Verify(state.PeerCertificates)
 			if err == nil && who != name {

@@ -19,7 +19,7 @@ func (d *Daemon) Warnings() []api.Warning {
 	if o := d.outside.Load(); o != nil {
 		return []api.Warning{o.warning(d.root)}
 	}
-	var out []api.Warning
+	out := d.keyWarnings()
 	state, _ := d.State()
 	times := state.Config.Detection.Resolve()
 	name := times.Preset

@@ -18,6 +18,7 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -132,10 +133,18 @@ func (k *NodeKey) PEM() ([]byte, error) { return writeKey(k.signer) }
 
 // Identity is what a node shows and believes in TLS.
 type Identity struct {
-	Node        string
-	Certificate tls.Certificate
-	Authority   *x509.Certificate
-	roots       *x509.CertPool
+	Node  string
+	shown atomic.Pointer[tls.Certificate]
+	roots atomic.Pointer[x509.CertPool]
+}
+
+// Certificate is what the node shows now.
+func (id *Identity) Certificate() tls.Certificate { return *id.shown.Load() }
+
+// Become has id show and believe what next does, from the next handshake on.
+func (id *Identity) Become(next *Identity) {
+	id.roots.Store(next.roots.Load())
+	id.shown.Store(next.shown.Load())
 }
 
 // NewIdentity puts a node's identity together from the PEM forms of its
@@ -149,13 +158,15 @@ func NewIdentity(certificate, key, authority []byte) (*Identity, error) {
 	if err != nil {
 		return nil, err
 	}
-	id := &Identity{Certificate: pair, Authority: root, roots: x509.NewCertPool()}
-	id.roots.AddCert(root)
+	id := &Identity{}
+	id.roots.Store(x509.NewCertPool())
+	id.roots.Load().AddCert(root)
 	if id.Node, err = id.Verify([]*x509.Certificate{pair.Leaf}); err != nil {
 		return nil, fmt.Errorf("the node's own certificate: %w", err)
 	}
 	// A joining node pins the authority, so it is shown as well.
-	id.Certificate.Certificate = append(id.Certificate.Certificate, root.Raw)
+	pair.Certificate = append(pair.Certificate, root.Raw)
+	id.shown.Store(&pair)
 	return id, nil
 }
 
@@ -165,7 +176,7 @@ func (id *Identity) Verify(shown []*x509.Certificate) (string, error) {
 		return "", errors.New("the peer showed no certificate")
 	}
 	leaf := shown[0]
-	if _, err := leaf.Verify(x509.VerifyOptions{Roots: id.roots, CurrentTime: notBefore.Add(time.Hour), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}}); err != nil {
+	if _, err := leaf.Verify(x509.VerifyOptions{Roots: id.roots.Load(), CurrentTime: notBefore.Add(time.Hour), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}}); err != nil {
 		return "", fmt.Errorf("not a certificate of this cluster: %w", err)
 	}
 	if err := CheckName(leaf.Subject.CommonName); err != nil {

@@ -25,7 +25,7 @@ func TestIdentity(t *testing.T) {
 		t.Errorf("the identity is of %q", alpha.Node)
 	}
 	beta := issue(t, authority, "beta")
-	if name, err := alpha.Verify([]*x509.Certificate{beta.Certificate.Leaf}); err != nil || name != "beta" {
+	if name, err := alpha.Verify([]*x509.Certificate{beta.Certificate().Leaf}); err != nil || name != "beta" {
 		t.Errorf("alpha does not know beta: %q, %v", name, err)
 	}
 	other, err := NewAuthority("web")
@@ -33,10 +33,10 @@ func TestIdentity(t *testing.T) {
 		t.Fatal(err)
 	}
 	stranger := issue(t, other, "beta")
-	if name, err := alpha.Verify([]*x509.Certificate{stranger.Certificate.Leaf, other.Certificate}); err == nil {
+	if name, err := alpha.Verify([]*x509.Certificate{stranger.Certificate().Leaf, other.Certificate}); err == nil {
 		t.Errorf("a certificate of another cluster was taken for %s", name)
 	}
-	if Hash(beta.Certificate.Leaf) == Hash(stranger.Certificate.Leaf) {
+	if Hash(beta.Certificate().Leaf) == Hash(stranger.Certificate().Leaf) {
 		t.Error("two keys have one hash")
 	}
 	_, request, err := NewNodeKey("gamma")

@@ -205,7 +205,7 @@ func openLinks(t *testing.T, node string, ring *keys.Ring, v *Vitals, local ...s
 		t.Fatal(err)
 	}
 	l, err := Open(Options{
-		Node: node, Local: addresses, Ring: ring, Vitals: v, Log: slog.New(slog.DiscardHandler),
+		Node: node, Local: addresses, Ring: func() *keys.Ring { return ring }, Vitals: v, Log: slog.New(slog.DiscardHandler),
 		Received: func(link int, p heartbeat.Packet) { ch <- received{link, p} },
 	})
 	if err != nil {
@@ -338,5 +338,35 @@ func TestForeignHeartbeats(t *testing.T) {
 	}
 	if alpha.Foreign() != nil {
 		t.Error("alpha heard nothing")
+	}
+}
+
+func TestNoHeartbeatIsLostWhenTheKeyChanges(t *testing.T) {
+	old, fresh := keys.Key{ID: 1}, keys.Key{ID: 2, Secret: [32]byte{9}}
+	ring := &keys.Ring{Active: 1, Keys: []keys.Key{old, fresh}}
+	o := &opener{sessions: map[string]*session{}}
+	sender := func(node string, ring func() *keys.Ring) func() error {
+		l := &Links{options: Options{Node: node, Ring: ring}}
+		var s *sealer
+		return func() error {
+			p := example()
+			p.Node = node
+			s = l.sealerFor(p.Counter, s)
+			datagram, _ := s.seal(0, &p)
+			_, err := o.open(0, datagram)
+			return err
+		}
+	}
+	member := sender("alpha", func() *keys.Ring { return ring })
+	removed := sender("gamma", func() *keys.Ring { return &keys.Ring{Active: 1, Keys: []keys.Key{old}} })
+	for step, next := range []*keys.Ring{ring, {Active: 2, Keys: ring.Keys}, {Active: 2, Keys: ring.Keys[1:]}} {
+		ring = next
+		o.use(ring)
+		if err := member(); err != nil {
+			t.Errorf("step %d: %v", step+1, err)
+		}
+		if err := removed(); (err != nil) != (step == 2) {
+			t.Errorf("step %d, with the old key: %v", step+1, err)
+		}
 	}
 }

@@ -24,8 +24,8 @@ import (
 // Options say who sends, and from where.
 type Options struct {
 	Node   string
-	Local  []netip.AddrPort // this node's address on each link
-	Ring   *keys.Ring
+	Local  []netip.AddrPort  // this node's address on each link
+	Ring   func() *keys.Ring // the present one; it must not block
 	Vitals *Vitals
 	Log    *slog.Logger
 	// Received gets each authentic, fresh heartbeat. It must not block.
@@ -57,7 +57,7 @@ func Open(o Options) (*Links, error) {
 	if n := len(o.Local); n == 0 || n > heartbeat.MaxLinks {
 		return nil, fmt.Errorf("open links: %d given, 1 to %d are possible", n, heartbeat.MaxLinks)
 	}
-	l := &Links{options: o, opener: opener{ring: o.Ring, sessions: map[string]*session{}}}
+	l := &Links{options: o, opener: opener{sessions: map[string]*session{}}}
 	rand.Read(l.salt[:]) // never fails
 	l.peers.Store(&map[string][]netip.AddrPort{})
 	var err error
@@ -161,6 +161,7 @@ func (l *Links) take(i int, datagram []byte, from func() netip.AddrPort) {
 		i = int(datagram[linkAt]) // the socket may be that of two numbers
 	}
 	l.opening.Lock()
+	l.opener.use(l.options.Ring())
 	p, err := l.opener.open(i, datagram)
 	l.opening.Unlock()
 	if err != nil {

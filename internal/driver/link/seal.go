@@ -8,6 +8,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 
 	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/driver/keys"
@@ -101,6 +102,19 @@ type session struct {
 type opener struct {
 	ring     *keys.Ring
 	sessions map[string]*session
+}
+
+// use changes the ring, and forgets senders whose key is not in it any more.
+func (o *opener) use(ring *keys.Ring) {
+	if ring == o.ring {
+		return
+	}
+	maps.DeleteFunc(o.sessions, func(_ string, s *session) bool {
+		was, _ := o.ring.Find(s.keyID)
+		is, _ := ring.Find(s.keyID)
+		return is != was
+	})
+	o.ring = ring
 }
 
 // open checks a datagram that came in on a link and returns its content.

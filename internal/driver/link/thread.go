@@ -49,10 +49,7 @@ func (l *Links) run() {
 			l.noteDelay(now - next)
 		}
 		last = now
-		if s == nil || s.counter != content.Packet.Counter {
-			s = l.newSealer(content.Packet.Counter)
-		}
-		if s != nil {
+		if s = l.sealerFor(content.Packet.Counter, s); s != nil {
 			round++
 			l.beat(s, content, round)
 		}
@@ -87,15 +84,25 @@ func (l *Links) noteDelay(d time.Duration) {
 	}
 }
 
-func (l *Links) newSealer(counter uint64) *sealer {
+// sealerFor returns old, unless the incarnation or the active key has changed.
+func (l *Links) sealerFor(counter uint64, old *sealer) *sealer {
 	o := l.options
-	key, _ := o.Ring.Find(o.Ring.Active)
+	ring := o.Ring()
+	key, _ := ring.Find(ring.Active)
+	same := old != nil && old.counter == counter
+	if same && old.key == key {
+		return old
+	}
 	aead, err := newAEAD(key, o.Node, counter, l.salt)
 	if err != nil {
 		o.Log.Error("heartbeats cannot be sealed", "error", err)
 		return nil
 	}
-	return &sealer{node: o.Node, counter: counter, salt: l.salt, key: key, aead: aead}
+	s := &sealer{node: o.Node, counter: counter, salt: l.salt, key: key, aead: aead}
+	if same {
+		s.sent = old.sent // receivers would take numbers that begin anew for replays
+	}
+	return s
 }
 
 // beat sends one heartbeat to every peer on every link.

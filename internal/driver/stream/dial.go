@@ -157,7 +157,7 @@ func (p *peer) greet(ctx context.Context, raw net.Conn, i int) (*connection, err
 	stop := context.AfterFunc(ctx, func() { raw.Close() })
 	conn := tls.Client(raw, &tls.Config{
 		MinVersion: tls.VersionTLS13, NextProtos: []string{ProtocolNode},
-		Certificates: []tls.Certificate{s.options.Identity.Certificate},
+		Certificates: []tls.Certificate{s.options.Identity.Certificate()},
 		// Nodes are known by name, not by address: VerifyConnection checks the chain.
 		InsecureSkipVerify: true,
 		VerifyConnection:   func(state tls.ConnectionState) error { return s.check(state, p.name) },

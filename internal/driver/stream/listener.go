@@ -6,6 +6,7 @@ package stream
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -30,6 +31,9 @@ const (
 	ProtocolHost  = "ha-host/1"  // a member passes on what people ask of this host
 
 	ProtocolMember = "ha-member/1" // a node asks whether it is still a member
+
+	// ProtocolKeys has members share keys. Its handler gets certificates that nobody has checked.
+	ProtocolKeys = "ha-keys/1"
 )
 
 const handshakeTime = 5 * time.Second
@@ -50,14 +54,15 @@ type Listener struct {
 	mu       sync.Mutex // guards what follows
 	handlers map[string]Handler
 	foreign  func(from netip.Addr, cluster string)
-	open     map[net.Conn]struct{}
+	open     map[net.Conn][]*x509.Certificate // with what a node has shown there
+	holders  []string
 	closed   bool
 }
 
 // Listen binds the port on each of the addresses. Nothing is served before Handle.
 func Listen(identity *keys.Identity, local []netip.AddrPort, log *slog.Logger) (*Listener, error) {
 	l := &Listener{
-		identity: identity, log: log, handlers: map[string]Handler{}, open: map[net.Conn]struct{}{},
+		identity: identity, log: log, handlers: map[string]Handler{}, open: map[net.Conn][]*x509.Certificate{},
 	}
 	config := net.ListenConfig{Control: control(unix.IP_FREEBIND)}
 	for i, address := range local {
@@ -99,14 +104,33 @@ func (l *Listener) HandleForeign(told func(from netip.Addr, cluster string)) {
 	l.foreign = told
 }
 
+// SetHolders names the members' keys after a rotation. Whoever else has connected under an
+// authority that counts no more loses the connection.
+func (l *Listener) SetHolders(hashes []string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.holders = hashes
+	for conn, shown := range l.open {
+		if len(shown) == 0 || slices.Contains(hashes, keys.Hash(shown[0])) {
+			continue
+		}
+		if _, err := l.identity.Verify(shown); err != nil {
+			conn.Close()
+		}
+	}
+}
+
 // refused notes a handshake that failed: perhaps it was a node of another cluster.
 func (l *Listener) refused(conn *tls.Conn, err error) {
 	l.log.Debug("connection refused", "from", conn.RemoteAddr().String(), "error", err)
 	l.mu.Lock()
-	told := l.foreign
+	told, shown := l.foreign, conn.ConnectionState().PeerCertificates
+	if len(shown) > 0 && slices.Contains(l.holders, keys.Hash(shown[0])) {
+		told = nil // a member that has missed a rotation
+	}
 	l.mu.Unlock()
 	from, isIP := conn.RemoteAddr().(*net.TCPAddr)
-	if cluster, ok := keys.ClusterOf(conn.ConnectionState().PeerCertificates); ok && isIP && told != nil {
+	if cluster, ok := keys.ClusterOf(shown); ok && isIP && told != nil {
 		told(from.AddrPort().Addr().Unmap(), cluster)
 	}
 }
@@ -123,7 +147,7 @@ func (l *Listener) accept(socket net.Listener) {
 			continue
 		}
 		conn := &accepted{TCPConn: tcp.(*net.TCPConn), closed: make(chan struct{})}
-		if !l.track(conn) {
+		if !l.track(conn, nil) {
 			conn.Close()
 			continue
 		}
@@ -135,13 +159,13 @@ func (l *Listener) accept(socket net.Listener) {
 	}
 }
 
-func (l *Listener) track(conn net.Conn) bool {
+func (l *Listener) track(conn net.Conn, shown []*x509.Certificate) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.closed {
 		return false
 	}
-	l.open[conn] = struct{}{}
+	l.open[conn] = shown
 	return true
 }
 
@@ -169,7 +193,8 @@ func (l *Listener) serve(raw *accepted) {
 		return
 	}
 	peer := ""
-	if len(state.PeerCertificates) > 0 {
+	if len(state.PeerCertificates) > 0 && state.NegotiatedProtocol != ProtocolKeys {
+		l.track(raw, state.PeerCertificates)
 		if peer, err = l.identity.Verify(state.PeerCertificates); err != nil {
 			conn.Close()
 			return
@@ -189,7 +214,7 @@ func (l *Listener) serve(raw *accepted) {
 // config asks nodes for their certificate, and lets others come without.
 func (l *Listener) config() *tls.Config {
 	base := &tls.Config{
-		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{l.identity.Certificate},
+		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{l.identity.Certificate()},
 		ClientAuth: tls.RequestClientCert, SessionTicketsDisabled: true,
 	}
 	l.mu.Lock()
@@ -204,7 +229,7 @@ func (l *Listener) config() *tls.Config {
 		return nil, nil
 	}
 	base.VerifyConnection = func(state tls.ConnectionState) error {
-		if len(state.PeerCertificates) > 0 {
+		if len(state.PeerCertificates) > 0 && state.NegotiatedProtocol != ProtocolKeys {
 			_, err := l.identity.Verify(state.PeerCertificates)
 			return err
 		}

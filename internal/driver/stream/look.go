@@ -55,7 +55,7 @@ func lookAt(ctx context.Context, identity *keys.Identity, node string, address n
 	defer stop()
 	known := false // whose daemon it is
 	conn := tls.Client(raw, &tls.Config{
-		MinVersion: tls.VersionTLS13, NextProtos: []string{ProtocolJoin}, Certificates: []tls.Certificate{identity.Certificate},
+		MinVersion: tls.VersionTLS13, NextProtos: []string{ProtocolJoin}, Certificates: []tls.Certificate{identity.Certificate()},
 		InsecureSkipVerify: true, // who it is shows in what follows
 		VerifyConnection: func(state tls.ConnectionState) error {
 			known = true

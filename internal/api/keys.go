@@ -1,0 +1,54 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"linuxha/internal/cluster"
+)
+
+// Rotation asks for new keys.
+type Rotation struct {
+	// Away are members that are not online and may fetch the new keys when they return.
+	Away []string `json:"away,omitempty"`
+}
+
+// Rotated tells which members have the new keys, and which have yet to fetch them.
+type Rotated struct {
+	Nodes []string `json:"nodes"`
+	Away  []string `json:"away"`
+}
+
+func (s *server) rotateKeys(w http.ResponseWriter, r *http.Request) {
+	var asked Rotation
+	if !decode(w, r, &asked) {
+		return
+	}
+	if reply := s.Request(r.Context(), Request{Barrier: true}); reply.Err != nil { // it has to be known who is a member
+		refuse(w, reply.Err)
+		return
+	}
+	state, local := s.State()
+	if state.FormatInUse() < 4 {
+		refuse(w, refusal(cluster.RefusedConflict, cluster.AccessTooNew))
+		return
+	}
+	// It goes on to its end when the client goes.
+	done, err := s.RotateKeys(context.WithoutCancel(r.Context()), callerOf(r).signature("", local.Node), asked.Away)
+	if err != nil {
+		kind := cluster.RefusedConflict
+		if no, is := errors.AsType[*Refusal](err); is {
+			kind = no.Kind
+		}
+		refuse(w, refusal(kind, "%v", err))
+		return
+	}
+	answer(w, http.StatusOK, done)
+}
+
+// RotateKeys replaces the secrets that all members share.
+func (c *Client) RotateKeys(ctx context.Context, r Rotation) (*Rotated, error) {
+	var v Rotated
+	return &v, c.do(ctx, "POST", "/v1/keys/rotate", r, into(&v))
+}
