@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"reflect"
-	"slices"
-	"strings"
 
 	"linuxha/internal/cluster"
 )
@@ -29,7 +27,7 @@ func encodeFor(w http.ResponseWriter, v any) ([]byte, error) {
 func concealed[T any](v T) T {
 	lent := map[string]bool{} // ids of pairs whose value is used under another name
 	v = copyOf(v, func(part any) {
-		if p, is := part.(*cluster.NVPair); is && p.Ref != "" && confidentialName(p.Name) {
+		if p, is := part.(*cluster.NVPair); is && p.Ref != "" && cluster.MayBeSecret(*p) {
 			lent[p.Ref] = true
 		}
 		conceal(part)
@@ -48,12 +46,13 @@ func concealed[T any](v T) T {
 func conceal(part any) {
 	switch x := part.(type) {
 	case *cluster.NVPair:
-		// Passwords also stand inside command lines, options and URLs: only single words are shown.
-		if confidentialName(x.Name) || strings.ContainsAny(x.Value, " \t\n=@?\"") || strings.Contains(x.Value, "://") || strings.HasPrefix(x.Value, "-p") {
+		if cluster.MayBeSecret(*x) {
 			hide(&x.Value)
 		}
 	case *cluster.Recipient:
 		hide(&x.Value)
+	case *AlertRecipient:
+		hide(&x.Recipient)
 	case *cluster.BundleSpec:
 		hide(&x.RunCommand, x.Options)
 	case *cluster.Action:
@@ -67,12 +66,6 @@ func conceal(part any) {
 	case *cluster.State:
 		x.Tokens, x.Access = nil, cluster.Access{}
 	}
-}
-
-func confidentialName(name string) bool {
-	name = strings.ToLower(name)
-	return cluster.SecretName(name) || slices.ContainsFunc([]string{"pass", "pw", "psk", "auth", "community", "cookie", "digest"},
-		func(part string) bool { return strings.Contains(name, part) })
 }
 
 func hide(texts ...*string) {

@@ -164,6 +164,12 @@ func TestAnOperatorDoesNotBecomeAdmin(t *testing.T) {
 		func(c *cluster.Config) { stopDB(c); c.FindResource("db").Params[0].Pairs[0].Value = "true" },
 		func(c *cluster.Config) { c.Resources = append(c.Resources, parse(t, services(1)).Resources...) },
 		func(c *cluster.Config) { c.Resources = c.Resources[:1] },
+		func(c *cluster.Config) {
+			config.SetHold(c, cluster.Hold{Kind: cluster.HoldBan, Resource: "power", Node: "alpha"}, true)
+		},
+		func(c *cluster.Config) {
+			c.Locations = []cluster.Location{{ID: "cli-ban-db-on-alpha", Resource: "db", Node: "alpha", Score: "-INFINITY", Discovery: "never"}}
+		},
 		func(c *cluster.Config) { c.ACLTargets = []cluster.ACLTarget{{ID: "me", Roles: []string{"admin"}}} },
 		func(c *cluster.Config) { c.Alerts = []cluster.Alert{{ID: "a", Path: "/bin/true"}} },
 		func(c *cluster.Config) { config.SetOption(c, "fencing-enabled", config.ByHand("false")) },

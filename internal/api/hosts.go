@@ -122,6 +122,10 @@ func (s *server) host(w http.ResponseWriter, r *http.Request) {
 	if !decode(w, r, &q) {
 		return
 	}
+	if no := s.stillEntitled(r.Context(), callerOf(r)); no != nil {
+		refuse(w, no)
+		return
+	}
 	_, local := s.State()
 	q.By = callerOf(r).signature("", local.Node)
 	node := r.PathValue("node")

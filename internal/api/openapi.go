@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"net/http"
 	"reflect"
@@ -14,10 +15,10 @@ import (
 
 type object = map[string]any
 
-func (s *server) openAPI(w http.ResponseWriter, _ *http.Request) { answer(w, http.StatusOK, OpenAPI()) }
+func (s *server) openAPI(w http.ResponseWriter, _ *http.Request) { answer(w, http.StatusOK, openAPI()) }
 
-// OpenAPI describes the table of routes and their types as an OpenAPI 3.1 document.
-func OpenAPI() map[string]any {
+// openAPI describes the table of routes and their types as an OpenAPI 3.1 document.
+func openAPI() object {
 	types, paths := schemas{}, map[string]object{}
 	for _, r := range routes() {
 		method, path, _ := strings.Cut(r.pattern, " ")
@@ -35,6 +36,21 @@ func OpenAPI() map[string]any {
 			"token": object{"type": "http", "scheme": "bearer"}, "certificate": object{"type": "mutualTLS"},
 		}},
 	}
+}
+
+// Reference is the table of routes as a page of the manual.
+func Reference() string {
+	var b strings.Builder
+	b.WriteString("# Routes of the API\n\nMade from the server's table by `go test ./internal/cli -run Reference -update`. [How to use them](../API.md).\n\n")
+	b.WriteString("| route | least role | what |\n|---|---|---|\n")
+	for _, r := range routes() {
+		fmt.Fprintf(&b, "| `%s` | %s | %s", r.pattern, r.role, r.summary)
+		for _, p := range r.query {
+			fmt.Fprintf(&b, "<br>`?%s=` %s", p.name, p.meaning)
+		}
+		b.WriteString(" |\n")
+	}
+	return b.String()
 }
 
 func (route *route) operation(types schemas) object {

@@ -28,10 +28,10 @@ func limitToOperator(c Caller, state *cluster.State, r *Request) *Refusal {
 			return changedMeanwhile(cluster.RefusedConflict, state)
 		}
 		cfg, ok := switched(state, &x.Config.Config)
-		if !ok || !reflect.DeepEqual(*x.Config, cluster.ConfigChange{Base: x.Config.Base, Config: x.Config.Config, By: x.Config.By, Note: x.Config.Note}) {
+		if !ok || !reflect.DeepEqual(*x.Config, cluster.ConfigChange{Base: x.Config.Base, Config: x.Config.Config, By: x.Config.By, Note: x.Config.Note, Deadline: x.Config.Deadline}) {
 			return c.lacks(cluster.Admin, "this change of the configuration")
 		}
-		*x.Config = cluster.ConfigChange{Base: state.Revision, Config: *cfg}
+		*x.Config = cluster.ConfigChange{Base: state.Revision, Config: *cfg, Deadline: x.Config.Deadline}
 	}
 	return nil
 }
@@ -39,7 +39,7 @@ func limitToOperator(c Caller, state *cluster.State, r *Request) *Refusal {
 // switchValues are what standby, maintenance and their like can be set to.
 var switchValues = []string{"", "true", "false", "started", "stopped", "promoted", "unpromoted", "master", "slave"}
 
-// switched returns the running configuration with its switches set as in wanted, which comes
+// switched returns the running configuration with its switches and bans as in wanted, which comes
 // from somebody who does not see secrets, and whether wanted differs in nothing else. No
 // other part of wanted gets into the result: an agent's parameters would run as root.
 func switched(state *cluster.State, wanted *cluster.Config) (*cluster.Config, bool) {
@@ -71,9 +71,39 @@ func switched(state *cluster.State, wanted *cluster.Config) (*cluster.Config, bo
 		}
 	}
 	walk(cfg.Resources, wanted.Resources)
+	takeBans(state, cfg, wanted)
 	made, _ := json.Marshal(concealed(cfg)) // both have come as JSON
 	asked, _ := json.Marshal(wanted)
 	return cfg, bytes.Equal(made, asked)
+}
+
+// takeBans gives cfg the locations of wanted, if they differ only by plain bans that were
+// added, and by what 'ha resource clear' removes.
+func takeBans(state *cluster.State, cfg, wanted *cluster.Config) {
+	byCommand := func(l cluster.Location) bool {
+		r := cfg.FindResource(l.Resource)
+		return (strings.HasPrefix(l.ID, "cli-ban-") || strings.HasPrefix(l.ID, "cli-prefer-")) && r != nil && !isFenceDevice(cfg, r)
+	}
+	same := func(a, b cluster.Location) bool { return reflect.DeepEqual(a, b) }
+	others := func(c *cluster.Config) []cluster.Location {
+		return slices.DeleteFunc(slices.Clone(c.Locations), byCommand)
+	}
+	if !slices.EqualFunc(others(cfg), others(wanted), same) {
+		return
+	}
+	for _, l := range wanted.Locations {
+		hold, _ := l.Ban()
+		plain := state.Member(l.Node) != nil && same(l, cluster.Location{ID: hold.Constraint(), Resource: l.Resource, Node: l.Node, Score: "-INFINITY"})
+		if byCommand(l) && !plain && !slices.ContainsFunc(cfg.Locations, func(old cluster.Location) bool { return same(l, old) }) {
+			return
+		}
+	}
+	cfg.Locations = wanted.Locations
+	if !reflect.DeepEqual(cfg.Tags, wanted.Tags) {
+		config.MarkLocations(cfg, func(l *cluster.Location) bool {
+			return byCommand(*l) && slices.ContainsFunc(wanted.Tags, func(t cluster.Tag) bool { return t.ID == cluster.ByHandTag && slices.Contains(t.References, l.ID) })
+		})
+	}
 }
 
 // isFenceDevice tells whether r is a fence device, or contains one.

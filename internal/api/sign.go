@@ -12,7 +12,10 @@ import (
 // who has asked and from where, and adds events for what would leave no trace of that.
 func (s *server) Request(ctx context.Context, r Request) event.Reply {
 	c := callerIn(ctx)
-	if no := s.stillEntitled(ctx, c, &r); no != nil {
+	if r.ForceQuorum && !c.proof.root {
+		return event.Reply{Err: refusal(RefusedForbidden, "only root on the node itself can force quorum: without quorum nobody knows whether a right still holds")}
+	}
+	if no := s.stillEntitled(ctx, c); no != nil {
 		return event.Reply{Err: no}
 	}
 	state, local := s.State()
@@ -46,12 +49,9 @@ func (s *server) Request(ctx context.Context, r Request) event.Reply {
 
 // stillEntitled checks the caller's right against a state that a majority vouches for: a node
 // that was cut off may not have heard yet that it was revoked.
-func (s *server) stillEntitled(ctx context.Context, c Caller, r *Request) *Refusal {
+func (s *server) stillEntitled(ctx context.Context, c Caller) *Refusal {
 	if c.proof.root {
 		return nil
-	}
-	if r.ForceQuorum {
-		return refusal(RefusedForbidden, "only root on the node itself can force quorum: without quorum nobody knows whether a right still holds")
 	}
 	if reply := s.Daemon.Request(ctx, Request{Barrier: true}); reply.Err != nil {
 		return reply.Err

@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os/signal"
+	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -29,13 +32,23 @@ func newEvents() *cobra.Command {
 	asJSON := addJSON(cmd)
 	follow := cmd.Flags().BoolP("follow", "f", false, "go on with what happens from now on")
 	last := cmd.Flags().IntP("last", "n", 50, "how many of the past events to show")
-	since := cmd.Flags().Duration("since", 0, "only events of this long ago at most, all of them")
+	sinceText := cmd.Flags().String("since", "", "all events since a time (14:30, 2026-07-01, '2026-07-01 14:30'), or of the last 30m, 8h, 2d")
+	after := cmd.Flags().Uint64("after", 0, "all events after the one with this number, to resume")
 	node := cmd.Flags().String("node", "", "only events of this node")
 	resource := cmd.Flags().String("resource", "", "only events of this resource")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *last < 0 {
 			return usage("--last wants a number of events, not %d", *last)
 		}
+		since, err := parseSince(*sinceText, time.Now())
+		if err != nil {
+			return err
+		}
+		var next uint64
+		if cmd.Flags().Changed("after") {
+			next = *after + 1
+		}
+		all := (!since.IsZero() || next > 0) && !cmd.Flags().Changed("last")
 		ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 		defer stop()
 		out := cmd.OutOrStdout()
@@ -60,11 +73,13 @@ func newEvents() *cobra.Command {
 			return *resource == "" || e.Resource != "" && contains(of, cluster.ConfiguredID(e.Resource))
 		}
 		wanted := func(e *cluster.Event) bool {
-			return (*since <= 0 || time.Since(e.Time) <= *since) && ofNode(e) && ofResource(e)
+			return e.Kind == api.Gap || !e.Time.Before(since) && ofNode(e) && ofResource(e)
 		}
 		var past []*cluster.Event
-		var next uint64
-		err = client().Events(ctx, 0, false, func(e *cluster.Event) error {
+		err = client().Events(ctx, next, false, func(e *cluster.Event) error {
+			if next == 0 && e.Number > 1 && !since.IsZero() && e.Time.After(since) {
+				fmt.Fprintf(cmd.ErrOrStderr(), "events before %s are not kept any more\n", e.Time.Local().Format(time.DateTime))
+			}
 			if ofNode(e) { // what was removed is still known by its events
 				noNode = nil
 			}
@@ -87,7 +102,7 @@ func newEvents() *cobra.Command {
 			return nil
 		}
 		for i, e := range past {
-			if i >= len(past)-*last || *since > 0 && !cmd.Flags().Changed("last") {
+			if i >= len(past)-*last || all {
 				if err := show(e); err != nil {
 					return err
 				}
@@ -108,6 +123,31 @@ func newEvents() *cobra.Command {
 	return cmd
 }
 
+// parseSince reads a local time, or a span before now. No limit is the zero time.
+func parseSince(text string, now time.Time) (time.Time, error) {
+	if span, err := time.ParseDuration(cmp.Or(text, "0")); err == nil {
+		if span <= 0 {
+			return time.Time{}, nil
+		}
+		return now.Add(-span), nil
+	}
+	if days, err := strconv.ParseUint(strings.TrimSuffix(text, "d"), 10, 16); err == nil && strings.HasSuffix(text, "d") {
+		return now.AddDate(0, 0, -int(days)), nil
+	}
+	for _, layout := range []string{time.RFC3339, time.DateTime, "2006-01-02 15:04", time.DateOnly} {
+		if t, err := time.ParseInLocation(layout, text, now.Location()); err == nil {
+			return t, nil
+		}
+		if t, err := time.ParseInLocation(layout, now.Format(time.DateOnly)+" "+text, now.Location()); err == nil {
+			if t.After(now) { // 23:00, typed in the morning
+				t = t.AddDate(0, 0, -1)
+			}
+			return t, nil
+		}
+	}
+	return time.Time{}, usage("--since wants a duration such as 30s, 8h or 2d, or a time such as 14:30 or '2026-07-01 14:30', not %q", text)
+}
+
 // goOnPause is the time between two attempts to reach a daemon that has ended.
 const goOnPause = time.Second
 
@@ -125,8 +165,11 @@ func goOn(ctx context.Context, messages io.Writer, follow func(written func(erro
 		if failed != nil || ctx.Err() != nil {
 			return failed
 		}
+		if r, is := errors.AsType[*api.Refusal](err); is && (r.Kind == api.RefusedUnknown || r.Kind == api.RefusedForbidden) {
+			return err
+		}
 		if !told {
-			fmt.Fprintln(messages, "ha: the daemon here has ended; this goes on when it is back:", cmp.Or(err, io.EOF))
+			fmt.Fprintln(messages, "ha: the connection to the daemon has ended; this goes on when one answers:", cmp.Or(err, io.EOF))
 			told = true
 		}
 		select {

@@ -18,7 +18,7 @@ var sections = []struct{ title, commands string }{
 	{"Look:", "status events explain report"},
 	{"Act:", "resource node maintenance cluster ticket fence quorum"},
 	{"For scripts and monitoring:", "is wait check metrics alert api"},
-	{"Keep it safe:", "access login logout keys backup restore upgrade"},
+	{"Keep it safe:", "access keys backup restore upgrade"},
 	{"Try things out:", "simulate demo lab sim"},
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/crm"
@@ -21,6 +22,7 @@ func TestReference(t *testing.T) {
 		"commands.md":      commandReference(),
 		"configuration.md": config.Reference(),
 		"agents.md":        agentReference(),
+		"routes.md":        api.Reference(),
 		"tools.md":         crm.Reference(),
 	} {
 		golden(t, filepath.Join("..", "..", "..", "docs", "reference", name), text)

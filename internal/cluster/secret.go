@@ -29,6 +29,14 @@ func SecretName(name string) bool {
 	return false
 }
 
+// MayBeSecret is the wider rule for readers who are no admins. Passwords also stand inside
+// command lines, options and URLs, so they see plain words only.
+func MayBeSecret(p NVPair) bool {
+	named := func(part string) bool { return strings.Contains(strings.ToLower(p.Name), part) }
+	return SecretName(p.Name) || slices.ContainsFunc([]string{"pass", "pw", "psk", "auth", "community", "cookie", "digest"}, named) ||
+		strings.ContainsAny(p.Value, " \t\n=@?\"") || strings.Contains(p.Value, "://") || strings.HasPrefix(p.Value, "-p")
+}
+
 // HideSecrets returns parameters without their secrets; where before has another value,
 // it says that there is a new one.
 func HideSecrets(params, before []NVPair) []NVPair {

@@ -102,6 +102,19 @@ func (n *node) awaitService(want string) {
 	})
 }
 
+// leastRoles says a second time which routes need no admin, so that a slip in the table shows.
+var leastRoles = map[cluster.AccessRole][]string{
+	cluster.Viewer: {
+		"GET /v1/status", "GET /v1/events", "GET /metrics", "GET /v1/alerts", "GET /v1/state",
+		"GET /v1/situation", "GET /v1/config", "GET /v1/config/history", "GET /v1/pending", "GET /v1/hosts",
+		"GET /v1/health", "GET /v1/health/leader", "GET /v1/resources/{resource}/here", "GET /v1/openapi.json", "GET /v1/whoami",
+		"POST /v1/plan",
+	},
+	cluster.Operator: {
+		"POST /v1/alerts/test", "POST /v1/request",
+	},
+}
+
 func TestEveryRoleAgainstEveryRoute(t *testing.T) {
 	n := makeCluster(t, 17810, 1)[0]
 	n.startService()
@@ -121,7 +134,15 @@ func TestEveryRoleAgainstEveryRoute(t *testing.T) {
 		for path, methods := range document.Paths {
 			for method, operation := range methods {
 				route := strings.ToUpper(method) + " " + path
-				least := operation.Role
+				least := cluster.Admin
+				for role, routes := range leastRoles {
+					if slices.Contains(routes, route) {
+						least = role
+					}
+				}
+				if operation.Role != least {
+					t.Errorf("%s is described as for %q, want %q", route, operation.Role, least)
+				}
 				for token, role := range roles {
 					code, text := n.ask(token, strings.NewReplacer("{resource}", "job", "{", "", "}", "").Replace(route))
 					allowed := role.Includes(least) || slices.Contains(open, path)
@@ -159,11 +180,14 @@ func TestAColleagueWithoutRoot(t *testing.T) {
 	n := makeCluster(t, 17811, 1)[0]
 	n.startService()
 	os.Chmod(filepath.Dir(n.root), 0o755)
-	says := func(line, want string) {
-		t.Helper()
+	run := func(line string) ([]byte, error) {
 		cmd := n.command(strings.Fields(line)...)
 		cmd.Path, cmd.SysProcAttr = "/proc/self/exe", &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: id, Gid: id}}
-		if out, err := cmd.CombinedOutput(); !strings.Contains(string(out), want) {
+		return cmd.CombinedOutput()
+	}
+	says := func(line, want string) {
+		t.Helper()
+		if out, err := run(line); !strings.Contains(string(out), want) {
 			t.Errorf("ha %s: want %q, got %v: %s", line, want, err, out)
 		}
 	}
@@ -177,6 +201,11 @@ func TestAColleagueWithoutRoot(t *testing.T) {
 	says("resource restart job", "job restarted")
 	says("node standby node1", "node1 is in standby")
 	says("node online node1", "may run resources")
+	for _, line := range []string{"resource ban job node1 --for 1h --wait 0", "resource clear job", "resource probe job", "resource cleanup job", "maintenance on --for 1h", "maintenance off"} {
+		if out, err := run(line); err != nil {
+			t.Errorf("ha %s: %v: %s", line, err, out)
+		}
+	}
 	says("events", "by "+colleague.Username+" on node1: node1 in standby")
 	says("access grant me --role admin", "needs the role admin")
 	n.must("access", "revoke", group.Name, "--kind", "group")

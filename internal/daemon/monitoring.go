@@ -19,7 +19,7 @@ func (d *Daemon) Vitals() metrics.Vitals {
 	identity := d.credentials.identity
 	return metrics.Vitals{
 		Version:      d.options.Version,
-		Certificates: map[string]time.Time{"node": identity.Certificate().Leaf.NotAfter, "authority": identity.Authority.NotAfter},
+		Certificates: map[string]time.Time{"node": identity.Certificate().Leaf.NotAfter, "authority": d.credentials.authority.Load().Certificate.NotAfter},
 		Delays:       map[string]time.Duration{"sync": d.measures.sync.get(), "loop": d.measures.loop.get(), "heartbeat": d.measures.beat.get()},
 	}
 }

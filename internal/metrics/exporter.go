@@ -66,7 +66,10 @@ func (s *scrape) pacemakerNodes() {
 				}
 			}
 		}
-		for _, p := range cluster.HideSecrets(pairs, nil) {
+		for _, p := range pairs {
+			if cluster.MayBeSecret(p) {
+				p.Value = cluster.HiddenValue
+			}
 			if !strings.HasPrefix(p.Name, "#") && !strings.HasPrefix(p.Name, "fail-count-") && !strings.HasPrefix(p.Name, "last-failure-") {
 				attributes(1, n.Name, p.Name, p.Value)
 			}
