@@ -6,11 +6,15 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// endMoves ends people's wishes that this transition has fulfilled, or could not. Those
-// that came true stay in the State in another form; people may have another wish by
-// then, and it counts, so both steps are one change.
-func (e *Engine) endMoves() {
-	for _, m := range e.walk.moves {
+// endMoves ends people's wishes that this transition has fulfilled, or could not: all of them
+// at its end, and before that those for which it has nothing more to do. Those that came true
+// stay in the State in another form; people may have another wish by then, and it counts, so
+// both steps are one change.
+func (e *Engine) endMoves(all bool) {
+	e.walk.moves = slices.DeleteFunc(e.walk.moves, func(m cluster.Move) bool {
+		if r := e.state.Config.FindResource(m.Resource); !all && r != nil && e.walk.changes(r) {
+			return false
+		}
 		next := m.Next(e.state)
 		switch {
 		case next == nil:
@@ -18,7 +22,15 @@ func (e *Engine) endMoves() {
 		case !next.Same(m):
 			e.out.Together = append(e.out.Together, []cluster.Command{{MoveDone: &m}, {Move: next}})
 		}
-	}
+		return true
+	})
+}
+
+// changes tells whether the walk has yet to start, stop, promote or demote some part of r.
+func (w *walk) changes(r *cluster.Resource) bool {
+	open := func(i int) bool { return w.steps[i].state != finished }
+	return slices.ContainsFunc(w.uses[r.ID], open) || slices.ContainsFunc(w.ends[r.ID], open) ||
+		slices.ContainsFunc(r.Children, func(member cluster.Resource) bool { return w.changes(&member) })
 }
 
 // materialMoves tells whether people wish for another place, or free a resource.

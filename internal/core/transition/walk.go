@@ -245,10 +245,11 @@ func (e *Engine) finish(now event.Time) {
 		e.end(result, w.aborted)
 		return
 	}
-	if w.states[ordered] > 0 || len(w.grants.asked) > 0 || w.unsure || w.grants.unsure {
+	goesOn := w.states[ordered] > 0 || len(w.grants.asked) > 0 || w.unsure || w.grants.unsure
+	e.endMoves(!goesOn)
+	if goesOn {
 		return
 	}
-	e.endMoves()
 	if w.states[waiting]+w.states[failed] > 0 { // on a node that is not there, say
 		e.end("blocked", e.alarm())
 		return
