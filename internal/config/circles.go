@@ -18,7 +18,27 @@ func CheckOrders(cfg *cluster.Config) []Problem {
 	if len(cfg.Orders) == 0 {
 		return nil // groups alone make no circle
 	}
-	w := readWaits(cfg)
+	return circles(cfg, readWaits(cfg, false), "it closes a circle, in which nothing can begin: ")
+}
+
+// CheckOptionalOrders remarks on circles that need an optional order. That holds whenever both
+// of its resources are to start, or to stop, and then they wait for each other like any.
+func CheckOptionalOrders(cfg *cluster.Config) []Problem {
+	if len(cfg.Orders) == 0 {
+		return nil
+	}
+	out := circles(cfg, readWaits(cfg, true), "it closes a circle, in which nothing begins when all are to start or stop together, be an order optional or not: ")
+	if len(out) > 0 && len(CheckOrders(cfg)) > 0 {
+		return nil // the worse ones first
+	}
+	for i := range out {
+		out[i].Remark = true
+	}
+	return out
+}
+
+// circles blames one order for each circle.
+func circles(cfg *cluster.Config, w *waits, text string) []Problem {
 	var out []Problem
 	for circle := w.circle(); circle != nil; circle = w.circle() {
 		last := 0 // the order that was written last is the one to blame
@@ -32,7 +52,7 @@ func CheckOrders(cfg *cluster.Config) []Problem {
 			break // a group that holds a resource twice, which is refused elsewhere
 		}
 		circle = slices.Concat(circle[last:], circle[:last])
-		out = append(out, Problem{At: "order " + cfg.Orders[blamed].ID, Text: "it closes a circle, in which nothing can begin: " + w.tell(circle), Hint: w.remedy(cfg, circle)})
+		out = append(out, Problem{At: "order " + cfg.Orders[blamed].ID, Text: text + w.tell(circle), Hint: w.remedy(cfg, circle)})
 		w.drop(blamed)
 	}
 	return out

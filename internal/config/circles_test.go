@@ -76,7 +76,11 @@ resource "www" { agent = "ocf:heartbeat:Dummy" }
 		{"tag", []string{`tag "t" { references = ["a", "b"] }`, order("o", "t", "c"), order("p", "c", "b")}, []string{"order p"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			got := CheckOrders(parseText(t, "site.hcl", resources+strings.Join(tt.text, "\n")))
+			cfg := parseText(t, "site.hcl", resources+strings.Join(tt.text, "\n"))
+			if remarks := CheckOptionalOrders(cfg); (len(remarks) == 1 && remarks[0].Remark) != strings.Contains(tt.name, "optional") {
+				t.Errorf("remarks on optional orders: %v", remarks)
+			}
+			got := CheckOrders(cfg)
 			for i, p := range got {
 				if i >= len(tt.wrong) || !strings.HasPrefix(p.String(), tt.wrong[i]) {
 					t.Errorf("%s", p)

@@ -50,6 +50,8 @@ type due struct {
 // waits are all that must happen before something else, as the scheduler reads mandatory
 // orders (SCHEDULER.md 23 and 24).
 type waits struct {
+	optional bool // optional orders count as well
+
 	moments []due
 	all     []wait
 	said    []int // where in all each order's begin
@@ -63,8 +65,8 @@ type waits struct {
 	stands map[string][]string // for which resources a template or tag stands
 }
 
-func readWaits(cfg *cluster.Config) *waits {
-	w := &waits{index: map[moment]int{}, groups: map[string]bool{}, top: map[string]string{}, parent: map[string]string{}, stands: map[string][]string{}}
+func readWaits(cfg *cluster.Config, optional bool) *waits {
+	w := &waits{optional: optional, index: map[moment]int{}, groups: map[string]bool{}, top: map[string]string{}, parent: map[string]string{}, stands: map[string][]string{}}
 	at := cfg.At(time.Time{})
 	acted := cfg.ActedOn()
 	for i := range acted.Resources {
@@ -168,13 +170,12 @@ func (w *waits) moment(m moment) int {
 	return at
 }
 
-// mandatory tells whether an order of this kind makes anything wait that could also go
-// without.
-func mandatory(kind, score string) bool {
-	if kind == "" {
-		return score == "" || scoreNumber(score) != 0
+// counts tells whether an order of this kind makes anything wait.
+func (w *waits) counts(kind, score string) bool {
+	if kind == "" && score != "" && scoreNumber(score) == 0 || strings.EqualFold(kind, "Optional") {
+		return w.optional
 	}
-	return !strings.EqualFold(kind, "Optional") && !strings.EqualFold(kind, "Serialize")
+	return !strings.EqualFold(kind, "Serialize")
 }
 
 // order adds what a configured order says, which is one among sets, or as good as that.
@@ -211,12 +212,12 @@ func (w *waits) order(number int, o *cluster.Order, named map[string]*cluster.Re
 		if kind == "" {
 			kind, score = o.Kind, o.Score
 		}
-		if mandatory(kind, score) && settings.TrueOr(s.Sequential, true) {
+		if w.counts(kind, score) && settings.TrueOr(s.Sequential, true) {
 			for j := 1; j < len(s.Resources); j++ {
 				w.pair(s.Resources[j-1:j], s.Action, s.Resources[j:j+1], s.Action, k, true, symmetrical)
 			}
 		}
-		if last != nil && mandatory(o.Kind, o.Score) {
+		if last != nil && w.counts(o.Kind, o.Score) {
 			w.between(last, &s, k, symmetrical)
 		}
 		last = &s
