@@ -234,6 +234,26 @@ func setRole(ctx context.Context, id string, role cluster.NVPair) (before cluste
 	return before, err
 }
 
+// keepInPlace has a resource that runs on one node start there again, until free is called:
+// what is stopped has no stickiness.
+func keepInPlace(ctx context.Context, r *api.Resource) (free func(), err error) {
+	s, err := client().Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	nodes := runsOn(r)
+	if len(nodes) != 1 || slices.ContainsFunc(append(s.Moves, s.Moved...), func(m cluster.Move) bool { return m.Resource == r.ID }) {
+		return func() {}, nil
+	}
+	stay := cluster.Move{Resource: r.ID, Node: nodes[0], Away: nodes[0]}
+	ask := func(c cluster.Command) error {
+		_, err := client().Request(context.WithoutCancel(ctx), api.Request{By: whoami(), Commands: []cluster.Command{c}})
+		return err
+	}
+	// Where it could not start there, the cluster has freed it already.
+	return func() { _ = ask(cluster.Command{MoveDone: &stay}) }, ask(cluster.Command{Move: &stay})
+}
+
 func newRestart() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "restart RESOURCE",
@@ -257,6 +277,11 @@ func newRestart() *cobra.Command {
 		if err != nil {
 			return err
 		}
+		free, err := keepInPlace(ctx, r)
+		if err != nil {
+			return fmt.Errorf("restart %s: %w", r.ID, err)
+		}
+		defer free()
 		before, err := setRole(ctx, r.ID, config.ByHand("Stopped"))
 		if err != nil {
 			return fmt.Errorf("restart %s: %w", r.ID, err)
