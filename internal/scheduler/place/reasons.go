@@ -288,6 +288,11 @@ func (rn *Placement) otherFactors(r *model.Resource, decisive []string) []cluste
 			out = append(out, factorOf(f))
 		}
 	}
+	for i, n := range rn.Nodes {
+		if n.Unavailable() != "" && r.Allowed[i] != model.Absent && !decided[nodeCause(n)] {
+			out = append(out, rn.describe(r, nodeCause(n))...)
+		}
+	}
 	return out
 }
 
