@@ -58,7 +58,7 @@ func away(s *cluster.State, v *Status, idle []string) (out []Warning) {
 // unwantedOff says why a node is off, "" if it is not or if people wanted it to be. Who has a
 // node fenced with a reboot wants it back.
 func unwantedOff(s *cluster.State, m *cluster.Member) string {
-	if !m.Off() || m.Incarnation.Counter == 0 || m.State == cluster.NodeOffline && m.Reason == cluster.HasLeft { // 0: it has just joined
+	if !m.Off() || m.Detached || m.Incarnation.Counter == 0 || m.State == cluster.NodeOffline && m.Reason == cluster.HasLeft { // 0: it has just joined
 		return ""
 	}
 	why := m.Reason

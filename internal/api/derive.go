@@ -58,10 +58,11 @@ func Derive(s *cluster.State, l *event.Local, extra []Warning, now time.Time) *S
 	}
 	v.Failures = failures(s)
 	v.Devices = devices(s)
-	v.Warnings = slices.Concat(awaited(l), warnings(s, v), away(s, v, idle), unpromoted, extra)
+	v.Warnings = slices.Concat(awaited(l), warnings(s, v), away(s, v, idle), unpromoted, detached(s, v), linksDown(v), extra)
 	v.Warnings = append(v.Warnings, Told(s, func(node string) bool { return node != l.Node && s.Member(node) != nil })...)
 	v.Idle, v.Holds, v.Trial = idle, holds(s), s.Trial.Shown()
 	v.Warnings = append(v.Warnings, deadlineWarnings(v)...)
+	v.Warnings = leftBehind(l, v.Warnings)
 	if l.Removed != "" {
 		v.Warnings = []Warning{{
 			Code: "removed", Severity: "error", Text: fmt.Sprintf("%s was removed from the cluster, says %s", l.Node, l.Removed),
@@ -111,7 +112,7 @@ func asTheNodeKnows(s *cluster.State, l *event.Local) *cluster.State {
 	m := &now.Members[i]
 	switch {
 	case l.Incarnation.Boot != "" && m.Incarnation.Boot != "" && m.Incarnation.Boot != l.Incarnation.Boot:
-		m.History, m.State = nil, cluster.NodeJoining
+		m.History, m.State, m.Detached = nil, cluster.NodeJoining, false
 		m.Reason = "it has booted, and the cluster has not taken it back yet"
 	case l.Own != nil:
 		m.History = l.Own
@@ -150,7 +151,7 @@ func nodeWord(st cluster.NodeState) string {
 func deriveNode(s *cluster.State, m *cluster.Member, l *event.Local) Node {
 	n := Node{
 		Name: m.Name, State: nodeWord(m.State), Since: m.Since, Reason: m.Reason, Leader: m.Name == l.Leader,
-		Voter: m.Voter, Witness: m.Witness, Version: m.Version, Addresses: m.Links, Reachable: m.Name == l.Node,
+		Voter: m.Voter, Witness: m.Witness, Version: m.Version, Addresses: m.Links, Reachable: m.Name == l.Node, Detached: m.Detached,
 	}
 	n.Standby = NodeAttribute(&s.Config, m.Name, "standby") == "true"
 	n.Maintenance = NodeAttribute(&s.Config, m.Name, "maintenance") == "true"
@@ -281,7 +282,7 @@ func warnings(s *cluster.State, v *Status) []Warning {
 		}
 	}
 	for i := range s.Members {
-		if m := &s.Members[i]; m.State == cluster.NodeLeaving {
+		if m := &s.Members[i]; m.State == cluster.NodeLeaving && !s.MayDetach(m) {
 			if alone := s.LeftAlone(m.Name, v.Time); alone.Why() != "" {
 				add("cannot-leave", "error", alone.Why(), alone.Remedy())
 			}
@@ -312,6 +313,9 @@ func warnings(s *cluster.State, v *Status) []Warning {
 	}
 	for _, p := range config.CheckOrders(&s.Config) { // which an older version accepted
 		add("circular-order", "error", p.At+": "+p.Text, p.Hint)
+	}
+	for _, p := range config.CheckOptionalOrders(&s.Config) {
+		add("circular-order", "warning", p.At+": "+p.Text, p.Hint)
 	}
 	return append(out, unactedWarnings(&s.Config)...)
 }

@@ -69,7 +69,7 @@ func (d *deriver) resource(path []*cluster.Resource) Resource {
 		}
 	}
 	out.Starting = d.starting[r.ID]
-	out.Maintenance = out.Maintenance || len(out.On) > 0 && !slices.ContainsFunc(out.On, func(i Instance) bool { return !d.nodes[i.Node].Maintenance })
+	out.Maintenance = out.Maintenance || len(out.On) > 0 && !slices.ContainsFunc(out.On, func(i Instance) bool { return !d.nodes[i.Node].Maintenance && !d.nodes[i.Node].Detached })
 	out.State = d.stateOf(r.ID, &out)
 	d.checkPromotion(path, &out, says.Target)
 	if out.State == "stopped" && says.Target != settings.RoleStopped && out.Managed && !r.Agent.IsFence() && !ticketed(d.state, path) {

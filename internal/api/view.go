@@ -60,6 +60,7 @@ type Node struct {
 	Reason      string    `json:"reason,omitempty"`
 	Standby     bool      `json:"standby,omitempty"`
 	Maintenance bool      `json:"maintenance,omitempty"`
+	Detached    bool      `json:"detached,omitempty"` // offline, and Running was left running there
 	Leader      bool      `json:"leader,omitempty"`
 	Voter       bool      `json:"voter,omitempty"`
 	Witness     bool      `json:"witness,omitempty"`

@@ -36,9 +36,10 @@ say 'systemctl start ha' on them. Nobody is fenced for it. (If daemons are stopp
 one after the other, only the last one knows the newest state, and has to be there.)
 
 Until everything has stopped nothing else can be changed. The command says for what
-it waits: a node that is lost, or a service that does not stop, as an unmanaged one.
-Stop that by hand, then say 'ha resource cleanup'. 'ha cluster start' takes the order
-back.`,
+it waits: a node that is lost, or a service that does not stop. Stop that by hand,
+then say 'ha resource cleanup'. 'ha cluster start' takes the order back.
+
+It is refused while a service runs that is unmanaged or in maintenance.`,
 		Example: "  ha cluster stop", Args: cobra.NoArgs,
 	}
 	asJSON := addJSON(cmd)

@@ -164,6 +164,9 @@ func nodeState(st style, n *api.Node) string {
 	if n.Maintenance {
 		extra = append(extra, "maintenance")
 	}
+	if n.Detached {
+		extra = append(extra, "services left running")
+	}
 	if len(extra) > 0 {
 		return paint(word) + st.warn(" ("+strings.Join(extra, ", ")+")")
 	}
@@ -225,7 +228,7 @@ func resourceRows(t *table, st style, r *api.Resource, moved []cluster.Move, dep
 	}
 	switch {
 	case r.Maintenance:
-		state += st.warn(" (maintenance: not watched)")
+		state = st.warn(r.State + " when last seen (maintenance: not watched)")
 	case !r.Managed:
 		state += st.warn(" (unmanaged)")
 	}

@@ -413,7 +413,7 @@ func (a *applier) forget(c *HistoryForget) *Rejection {
 		return reject(RefusedNotFound, "there is no node %s", c.Node)
 	}
 	for i := range a.s.Members {
-		if c.Node != "" && a.s.Members[i].Name != c.Node {
+		if c.Node != "" && a.s.Members[i].Name != c.Node || a.s.Members[i].Detached { // nobody could look again there
 			continue
 		}
 		m := a.member(a.s.Members[i].Name)
@@ -462,6 +462,11 @@ func (a *applier) forgetHistories(m *Member, resource string) {
 		}
 		if h.Active() && !slices.Contains(m.Unsure, h.ID) {
 			m.Unsure = append(slices.Clone(m.Unsure), h.ID)
+		}
+		if slices.Contains(m.Unsure, h.ID) && a.s.Config.FindResource(ConfiguredID(h.ID)) == nil && a.s.FormatInUse() >= 4 {
+			a.histories(m)[i].Operations = nil // nothing else says which agent stops what was removed
+			i++
+			continue
 		}
 		m.History = slices.Delete(a.histories(m), i, i+1)
 	}

@@ -22,6 +22,13 @@ func (a *applier) node(c *NodeChange) *Rejection {
 			return r
 		}
 	}
+	if c.Detached {
+		if m.Incarnation != c.Incarnation || c.State != NodeOffline || !a.s.MayDetach(m) {
+			return reject(RefusedConflict, "%s is %s: it cannot leave its services running now", name, m.State)
+		}
+		a.detach(m)
+		return nil
+	}
 	if m.Incarnation != c.Incarnation {
 		if c.Incarnation.Counter <= m.Incarnation.Counter {
 			return reject(RefusedConflict, "%s: incarnation %d is not newer than %d", name, c.Incarnation.Counter, m.Incarnation.Counter)
@@ -155,7 +162,7 @@ func (a *applier) lossFinal(m *Member) *Rejection {
 // enter sets m's state with what follows from it.
 func (a *applier) enter(m *Member, state NodeState, reason string) {
 	was := m.State
-	m.State, m.Reason, m.Since = state, reason, a.time
+	m.State, m.Reason, m.Since, m.Detached = state, reason, a.time, false
 	if state == NodeLost && mutant.Is("lost means off") {
 		a.releaseBoot(m.Name, m.Incarnation.Boot)
 	}

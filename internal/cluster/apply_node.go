@@ -16,7 +16,8 @@ func (i Incarnation) Same(other Incarnation) bool {
 	return i == other
 }
 
-// Off tells whether nothing of m's newest incarnation can be running.
+// Off tells whether m's newest incarnation is over. Nothing of it can be running then,
+// unless it is Cut or Detached.
 func (m *Member) Off() bool { return m.State == NodeOffline || m.State == NodeFenced }
 
 // HasLeft is the reason of a node that is offline since its daemon was told to end.
@@ -131,6 +132,8 @@ func (a *applier) remove(c *Remove) *Rejection {
 		return reject(RefusedUnsafe, "%s is %s: only a node that is confirmed off can be removed; stop it, or fence it first", c.Node, m.State)
 	case m.Cut:
 		return reject(RefusedUnsafe, "%s may still run, only its storage or network was cut: power it off and say so: ha fence confirm %s", c.Node, c.Node)
+	case m.Detached:
+		return reject(RefusedUnsafe, "services were left running on %s: start ha there and end the maintenance, or power it off and say so: ha fence confirm %s", c.Node, c.Node)
 	case a.s.OpenFencing(c.Node) != nil:
 		return reject(RefusedUnsafe, "%s is being fenced: wait for the end of that", c.Node)
 	case slices.ContainsFunc(a.s.Grants, func(g Grant) bool { return g.heldBy(c.Node) }):

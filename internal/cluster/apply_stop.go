@@ -1,6 +1,9 @@
 package cluster
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // ClusterStop is the stop of the whole cluster in good order: all resources stop, who votes
 // stays as it is, and then every daemon ends. It lasts until a majority has begun anew.
@@ -21,6 +24,8 @@ func (c *ClusterStop) String() string {
 type StopStep struct {
 	Step string `json:"step"` // StopAsked, StopDone, StopOver
 	By   string `json:"by,omitempty"`
+	// Detached are, with StopDone, the members whose services run on (format 4).
+	Detached []string `json:"detached,omitempty"`
 }
 
 const (
@@ -46,11 +51,13 @@ func (a *applier) stop(c *StopStep) *Rejection {
 	case stop == nil:
 		return reject(RefusedConflict, "the cluster does not stop")
 	case c.Step == StopDone:
-		if why := a.s.Unstopped(); why != "" {
+		if why := a.s.Unstopped(c.Detached...); why != "" {
 			return reject(RefusedUnsafe, "the cluster has not stopped: %s", why)
 		}
 		for i := range a.s.Members {
-			if m := a.member(a.s.Members[i].Name); !m.Off() {
+			if m := a.member(a.s.Members[i].Name); a.s.MayDetach(m) && slices.Contains(c.Detached, m.Name) {
+				a.detach(m)
+			} else if !m.Off() {
 				a.releaseBoot(m.Name, m.Incarnation.Boot) // fence devices
 				a.enter(m, NodeOffline, "the whole cluster has stopped")
 			}
@@ -74,8 +81,13 @@ func askedBy(who string) string {
 }
 
 // Unstopped says what keeps the cluster from having stopped, "" if nothing does: a member
-// that is not off has to have reported, and must hold nothing.
-func (s *State) Unstopped() string {
+// that is not off has to have reported, and must hold nothing, unless it detaches.
+func (s *State) Unstopped(detaching ...string) string {
+	keeps := map[string]bool{}
+	for i := range s.Members {
+		m := &s.Members[i]
+		keeps[m.Name] = m.Detached || slices.Contains(detaching, m.Name) && s.MayDetach(m)
+	}
 	for i := range s.Members {
 		if m := &s.Members[i]; m.Cut || m.State == NodeLost {
 			return fmt.Sprintf("%s is lost, and not known to be off", m.Name)
@@ -83,14 +95,14 @@ func (s *State) Unstopped() string {
 	}
 	for i := range s.Grants {
 		g := &s.Grants[i]
-		if r := s.Config.FindResource(g.Resource); r == nil || !r.Agent.IsFence() {
+		if r := s.Config.FindResource(g.Resource); (r == nil || !r.Agent.IsFence()) && !keeps[g.Holders[0].Node] {
 			return fmt.Sprintf("%s has not stopped on %s", g.Instance, g.Holders[0].Node)
 		}
 	}
 	for i := range s.Members {
 		m := &s.Members[i]
 		switch {
-		case m.Off():
+		case m.Off(), keeps[m.Name]:
 		case m.State == NodeJoining, !m.Reported:
 			return fmt.Sprintf("%s has not said yet what runs there", m.Name)
 		case len(m.Arriving) > 0, len(m.Unsure) > 0:

@@ -103,6 +103,7 @@ type NodeChange struct {
 	Links           []string      `json:"links,omitempty"`
 	WatchdogTimeout time.Duration `json:"watchdog_timeout,omitempty"`
 	Lease           time.Duration `json:"lease,omitempty"`
+	Detached        bool          `json:"detached,omitempty"` // it goes offline with what it holds (format 4)
 }
 
 // Report is what a new incarnation found running, in flight or waiting. It

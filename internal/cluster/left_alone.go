@@ -8,7 +8,7 @@ import (
 )
 
 // LeftAlone is what a node holds that the cluster does not stop, because people have told
-// it to leave that alone. The node cannot leave before they take that back.
+// it to leave that alone. The node detaches when it leaves; before format 4 it cannot leave.
 type LeftAlone struct {
 	Node      string
 	Instances []string

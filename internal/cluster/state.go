@@ -101,6 +101,9 @@ type Member struct {
 	// Cut: fenced by a device that cuts storage or network only: what does not
 	// require unfencing may still run there.
 	Cut bool `json:"cut,omitempty"`
+	// Detached: offline, but services that people had told the cluster to leave alone go on
+	// there. It keeps its grants and its history (format 4).
+	Detached bool `json:"detached,omitempty"`
 
 	// What this incarnation reported of its watchdog: safety rule 8's arithmetic uses it.
 	WatchdogTimeout time.Duration `json:"watchdog_timeout,omitempty"` // 0: none armed

@@ -68,7 +68,7 @@ func (c *Config) node(name string) *Node {
 
 // nodeStatus expresses a member's life in Pacemaker's terms (SCHEDULER.md 7).
 func (s *State) nodeStatus(m *Member) NodeStatus {
-	st := NodeStatus{ID: m.Name, Name: m.Name, History: s.blockedHistory(s.leftRunning(m, m.knownHistory()))}
+	st := NodeStatus{ID: m.Name, Name: m.Name, Detached: m.Detached, History: s.blockedHistory(s.leftRunning(m, m.knownHistory()))}
 	if n := s.Config.node(m.Name); n != nil && n.ID != "" {
 		st.ID = n.ID
 	}

@@ -40,6 +40,9 @@ type NodeStatus struct {
 	Attributes  []AttrSet         `json:"attributes,omitempty"`  // transient ones
 	Utilization []AttrSet         `json:"utilization,omitempty"` // transient capacities
 	History     []ResourceHistory `json:"history,omitempty"`
+
+	// Detached: the node is offline, and what its history shows goes on there as in maintenance.
+	Detached bool `json:"detached,omitempty"`
 }
 
 // ResourceHistory is what one node knows of one resource (lrm_resource).

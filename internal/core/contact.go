@@ -143,6 +143,9 @@ func (c *Core) judgeContact() {
 	case !c.inContact() && !k.gaveUp:
 		k.gaveUp, k.lost = true, k.since
 		policy := c.noQuorumPolicy()
+		if c.detached() {
+			policy = "freeze"
+		}
 		c.trace("no contact with a quorate leader for %v: %s", c.lease(), policy)
 		if c.leave.alone {
 			return // it stops everything anyway

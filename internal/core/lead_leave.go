@@ -33,7 +33,8 @@ func (c *Core) offline(m *cluster.Member) {
 		return // all become offline together
 	}
 	d := c.lead.departures[m.Name]
-	if d.of != m.Incarnation && c.state.IsWitness(m) { // it runs nothing, and no plan knows of it
+	detaches := c.detaches(m)
+	if d.of != m.Incarnation && (c.state.IsWitness(m) || detaches) { // no plan need come to its shutdown
 		d = departure{of: m.Incarnation, since: c.now.Mono}
 		c.lead.departures[m.Name] = d
 	}
@@ -42,13 +43,16 @@ func (c *Core) offline(m *cluster.Member) {
 	}
 	why := ""
 	switch held := c.heldBy(m.Name); {
-	case len(held) > 0:
+	case len(held) > 0 && !detaches:
 		if c.now.Mono < d.look {
 			return
 		}
 		d.look = c.now.Mono + leavePatience
 		c.lead.departures[m.Name] = d
 		if alone := c.state.LeftAlone(m.Name, c.now.Wall); alone.Why() != "" {
+			if c.state.MayDetach(m) {
+				return // when the transition is over
+			}
 			why = alone.Why() + "; " + alone.Remedy()
 			break
 		}
@@ -66,7 +70,7 @@ func (c *Core) offline(m *cluster.Member) {
 		return // who is to decide when it is gone gets the vote before
 	default:
 		c.want(lifeKey(m.Incarnation, cluster.NodeOffline), cluster.Command{Node: &cluster.NodeChange{
-			Incarnation: m.Incarnation, State: cluster.NodeOffline, Reason: cluster.HasLeft,
+			Incarnation: m.Incarnation, State: cluster.NodeOffline, Reason: cluster.HasLeft, Detached: detaches,
 		}})
 		return
 	}
@@ -75,11 +79,18 @@ func (c *Core) offline(m *cluster.Member) {
 	}
 }
 
-// mayLeave tells whether a leaving member has stopped everything: until then it votes. One
+// detaches tells whether a leaving member goes with services running: people have told the
+// cluster to leave some alone, and all has stopped that can stop beside them.
+func (c *Core) detaches(m *cluster.Member) bool {
+	atRest := c.settled() && !c.schedule.dirty && !c.schedule.waits && !c.engine.Active() && !c.engine.Unseen() && !c.engine.Releasing()
+	return atRest && c.state.MayDetach(m) && len(c.state.LeftAlone(m.Name, c.now.Wall).Instances) > 0
+}
+
+// mayLeave tells whether a leaving member has stopped all that it is to stop: until then it votes. One
 // without which no majority is left waits a moment more: perhaps all are asked to stop.
 func (c *Core) mayLeave(m *cluster.Member) bool {
 	d := c.lead.departures[m.Name]
-	return d.of == m.Incarnation && len(c.heldBy(m.Name)) == 0 && (c.now.Mono-d.since >= allAsked || c.majorityStays())
+	return d.of == m.Incarnation && (len(c.heldBy(m.Name)) == 0 || c.detaches(m)) && (c.now.Mono-d.since >= allAsked || c.majorityStays())
 }
 
 // majorityStays tells whether those who are up, and were not asked to stop, are a majority

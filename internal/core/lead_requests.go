@@ -1,7 +1,6 @@
 package core
 
 import (
-	"slices"
 	"strings"
 
 	"linuxha/internal/cluster"
@@ -80,16 +79,18 @@ func (c *Core) carryOut(p proposal) *event.Refusal {
 }
 
 // proposeFor proposes commands in the name of who asked.
-func (c *Core) proposeFor(p proposal, commands ...cluster.Command) *event.Refusal {
-	commands = slices.Clone(commands)
-	for i := range commands {
-		if f := commands[i].Forget; f != nil {
-			forget := *f
-			if forget.Requested = ""; c.state.FormatInUse() >= 2 {
-				forget.Requested = requester(p)
-			}
-			commands[i].Forget = &forget
+func (c *Core) proposeFor(p proposal, asked ...cluster.Command) *event.Refusal {
+	var commands []cluster.Command
+	for _, x := range asked {
+		if x.Forget == nil {
+			commands = append(commands, x)
+			continue
 		}
+		forget := *x.Forget
+		if forget.Requested = ""; c.state.FormatInUse() >= 2 {
+			forget.Requested = requester(p)
+		}
+		commands = append(commands, forgetAll(forget, c.state.Config.FindResource(forget.Resource))...)
 	}
 	entry := &cluster.Entry{Version: c.state.FormatInUse(), Time: c.now.Wall, ID: p.number, Proposer: p.from, Atomic: true, Commands: commands}
 	data, err := cluster.EncodeEntry(entry)
@@ -105,13 +106,29 @@ func (c *Core) proposeFor(p proposal, commands ...cluster.Command) *event.Refusa
 	return nil
 }
 
+// forgetAll erases what is known of a resource, which may be nil. Groups and clones have no
+// history of their own: people mean that of their members.
+func forgetAll(forget cluster.HistoryForget, r *cluster.Resource) (commands []cluster.Command) {
+	if r == nil || len(r.Children) == 0 {
+		return []cluster.Command{{Forget: &forget}}
+	}
+	for i := range r.Children {
+		forget.Resource = r.Children[i].ID
+		commands = append(commands, forgetAll(forget, &r.Children[i])...)
+	}
+	return commands
+}
+
 // carryOutCommands proposes an administrator's commands, of the kinds that are
 // his to give.
 func (c *Core) carryOutCommands(p proposal) *event.Refusal {
 	for i := range p.wish.Commands {
 		x := &p.wish.Commands[i]
 		switch {
-		case x.Stop != nil && x.Stop.Step != cluster.StopDone:
+		case x.Stop != nil && x.Stop.Step != cluster.StopDone && x.Stop.Detached == nil:
+			if refusal := c.leftAlone(); refusal != nil && x.Stop.Step == cluster.StopAsked {
+				return refusal
+			}
 		case x.Outbox != nil && c.state.FormatInUse() >= 4:
 		case c.state.Stop != nil && x.Stop == nil && x.Forget == nil && x.Event == nil && x.Attribute == nil:
 			return refuse(cluster.RefusedConflict, "%s: nothing is changed until it has started again (to take that back: ha cluster start)", c.state.Stop)
@@ -210,7 +227,7 @@ func (c *Core) carryOutConfirm(p proposal) *event.Refusal {
 	switch {
 	case m == nil:
 		return refuse(cluster.RefusedNotFound, "there is no node %s", name)
-	case m.Off() && !m.Cut:
+	case m.Off() && !m.Cut && !m.Detached:
 		return refuse(cluster.RefusedConflict, "%s is %s already", name, m.State)
 	case name == c.self.Node:
 		return refuse(cluster.RefusedUnsafe, "%s is up: it answers this", name)
@@ -218,7 +235,7 @@ func (c *Core) carryOutConfirm(p proposal) *event.Refusal {
 	if who := c.hearer(name); who != "" && !mutant.Is("confirm what is heard") {
 		return stillHeard(who, name)
 	}
-	if m.State != cluster.NodeLost && !m.Cut {
+	if m.State != cluster.NodeLost && !m.Off() {
 		return refuse(cluster.RefusedConflict, "%s is %s, not lost: there is nothing to confirm", name, m.State)
 	}
 	var commands []cluster.Command

@@ -2,11 +2,13 @@ package core
 
 import (
 	"slices"
+	"strings"
 
 	"go.etcd.io/raft/v3/raftpb"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/mutant"
+	"linuxha/internal/core/event"
 	"linuxha/internal/core/membership"
 )
 
@@ -14,21 +16,30 @@ import (
 // are, so that any majority of them can start it again.
 
 // leadStop goes on with it. It begins by itself when everyone who is up was asked to stop:
-// one after the other they could not, since the last ones need each other to leave. It does
-// not begin while something is left alone: it would not end, and people could not change that.
+// one after the other they could not, since the last ones need each other to leave. Where nodes
+// cannot detach, it does not begin while something is left alone: it would not end, and people
+// could not change that.
 func (c *Core) leadStop() {
 	switch {
 	case c.state.Stop == nil:
 		if c.now.Mono < c.lead.alone || !c.allLeave() {
 			return
 		}
-		if c.someLeftAlone() {
+		if c.state.FormatInUse() < 4 && c.leftAlone() != nil {
 			c.lead.alone = c.now.Mono + c.detector.Times().Interval
 		} else {
 			c.want("stop", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopAsked, By: "all nodes, whose daemons were told to end"}})
 		}
-	case c.votesAreBack() && c.state.Unstopped() == "":
-		c.want("stopped", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopDone}})
+	case c.votesAreBack():
+		var detached []string
+		for i := range c.state.Members {
+			if m := &c.state.Members[i]; c.detaches(m) {
+				detached = append(detached, m.Name)
+			}
+		}
+		if c.state.Unstopped(detached...) == "" {
+			c.want("stopped", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopDone, Detached: detached}})
+		}
 	}
 }
 
@@ -51,11 +62,19 @@ func (c *Core) allLeave() bool {
 	return up > 1
 }
 
-// someLeftAlone tells whether some node runs what nobody stops.
-func (c *Core) someLeftAlone() bool {
-	return slices.ContainsFunc(c.state.Members, func(m cluster.Member) bool {
-		return !m.Off() && c.state.LeftAlone(m.Name, c.now.Wall).Why() != ""
-	})
+// leftAlone refuses to stop all services while some node runs what nobody stops.
+func (c *Core) leftAlone() *event.Refusal {
+	for i := range c.state.Members {
+		m := &c.state.Members[i]
+		if m.Detached {
+			return refuse(cluster.RefusedConflict, "services were left running on %s, and nothing can stop them: start ha there first", m.Name)
+		}
+		if alone := c.state.LeftAlone(m.Name, c.now.Wall); !m.Off() && len(alone.Instances) > 0 {
+			return refuse(cluster.RefusedConflict, "the cluster was told to leave alone what runs on %s (%s); to have it stopped, first say: %s; to let it run on, stop the daemons instead: systemctl stop ha",
+				m.Name, strings.Join(alone.Instances, ", "), strings.Join(alone.Undo, ", "))
+		}
+	}
+	return nil
 }
 
 // votesAreBack gives a vote to those who had left in good order before, though they are not

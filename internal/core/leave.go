@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -32,6 +33,7 @@ type leaving struct {
 	led     time.Duration // when a leader was last heard
 	alone   bool          // none is: it stops what it runs by itself
 	stopped time.Duration // since when this node knows that the whole cluster has stopped
+	left    uint64        // index by which it is committed that this node has detached
 	look    time.Duration // when to look again what keeps it
 	told    string        // what the log was told of that
 }
@@ -64,6 +66,11 @@ func (c *Core) keepLeaving() {
 	l := &c.leave
 	switch {
 	case !l.asked, c.state.HasStopped(): // keepStopped ends it
+	case c.hasLeft() && c.detached():
+		// The next daemon has to find that on the disk, or it would stop the services.
+		if commit, _ := c.raft.Synced(); commit >= l.left {
+			c.end("left the cluster; what is in maintenance or unmanaged runs on")
+		}
 	case l.restart:
 		if c.raft.Leads() && c.lead.active && c.now.Mono-l.at < c.detector.Times().Dead && c.nodeCanLead(nil) {
 			return
@@ -89,10 +96,11 @@ func (c *Core) keepLeaving() {
 	}
 }
 
-// sayWhatStays tells this node's own log, too, why its daemon does not end.
+// sayWhatStays tells this node's own log, too, why its daemon does not end where nodes cannot
+// detach.
 func (c *Core) sayWhatStays() {
 	l := &c.leave
-	if c.now.Mono-l.at < leavePatience || c.now.Mono < l.look {
+	if c.state.FormatInUse() >= 4 || c.now.Mono-l.at < leavePatience || c.now.Mono < l.look {
 		return
 	}
 	l.look = c.now.Mono + leavePatience
@@ -126,17 +134,32 @@ func (c *Core) followLife() {
 		c.exit(event.Exit{Code: 1, Reset: true, Reason: fmt.Sprintf("the cluster holds this boot of %s for off (%s)", c.self.Node, m.Reason)})
 		return
 	}
-	if c.leave.asked && c.hasLeft() && !c.state.HasStopped() {
-		reason := "left the cluster"
-		if c.soleVoter() && len(c.state.Members) > 1 {
-			reason += ": only this node knows its newest state, so start it first (to stop all nodes: ha cluster stop)"
-		}
-		c.exit(event.Exit{Reason: reason})
+	switch {
+	case !c.leave.asked || !c.hasLeft() || c.state.HasStopped():
+	case m.Detached:
+		c.leave.left = cmp.Or(c.leave.left, c.state.Index) // keepLeaving ends it
+	default:
+		c.end("left the cluster")
 	}
 }
 
-// hasLeft tells whether it is committed that this node has stopped everything: nobody
-// counts on its watchdog any more, whatever is still being probed here.
+// end ends the daemon of a node that has left.
+func (c *Core) end(reason string) {
+	if c.soleVoter() && len(c.state.Members) > 1 {
+		reason += ": only this node knows its newest state, so start it first (to stop all nodes: ha cluster stop)"
+	}
+	c.exit(event.Exit{Reason: reason})
+}
+
+// detached tells whether this boot has left the cluster with services running, and has had
+// no contact since. Nobody counts on its watchdog then, nor on its stopping them (SAFETY.md 5).
+func (c *Core) detached() bool {
+	m := c.state.Member(c.self.Node)
+	return m != nil && m.Detached && m.Incarnation.Boot == c.self.Boot && (m.Incarnation == c.self || !c.contact.had)
+}
+
+// hasLeft tells whether it is committed that this node has stopped everything, or detached:
+// nobody counts on its watchdog any more, whatever is still being probed here.
 func (c *Core) hasLeft() bool { return c.isHeldFor(cluster.NodeOffline) }
 
 // isHeldFor tells whether the applied state has this life of this node in a state.

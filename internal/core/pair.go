@@ -389,7 +389,7 @@ func (c *Core) forkCommands() []cluster.Command {
 	}
 	for _, name := range f.Off {
 		m := c.state.Member(name)
-		if m == nil || m.Off() {
+		if m == nil || m.Off() && !m.Detached {
 			continue
 		}
 		if v, ok := c.detector.Peer(c.now.Mono, name); ok {

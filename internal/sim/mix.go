@@ -26,7 +26,7 @@ var mix = []struct {
 // planFaults draws the faults of a seed's run, each kind by itself: what is added to
 // one leaves the others as they are.
 func planFaults(s Shape, length time.Duration) []Fault {
-	return inOrder(mixed(s, length, s.rand(2)), stuckStreams(s, length, s.rand(6)), beside(s, length, s.rand(5)), fitting(s, length, s.rand(7)), lateRequests(s, length, s.rand(8)), ofThree(s, length, s.rand(9)), lostRecords(s, length, s.rand(20)), wholeStops(s, length, s.rand(21)))
+	return inOrder(mixed(s, length, s.rand(2)), stuckStreams(s, length, s.rand(6)), beside(s, length, s.rand(5)), fitting(s, length, s.rand(7)), lateRequests(s, length, s.rand(8)), ofThree(s, length, s.rand(9)), lostRecords(s, length, s.rand(20)), wholeStops(s, length, s.rand(21)), detachments(s, length, s.rand(22)))
 }
 
 func inOrder(lists ...[]Fault) []Fault {
@@ -84,6 +84,14 @@ func wholeStops(s Shape, length time.Duration, rng *rand.Rand) []Fault {
 		return nil
 	}
 	return aimedFaults(s, length, rng, "stop cluster", "stop all")
+}
+
+// detachments has people stop daemons during maintenance in every eighth run.
+func detachments(s Shape, length time.Duration, rng *rand.Rand) []Fault {
+	if rng.IntN(8) > 0 {
+		return nil
+	}
+	return aimedFaults(s, length, rng, "detach")
 }
 
 // rareKinds are faults that the mix would hardly meet.

@@ -43,6 +43,7 @@ var mutants = []struct {
 	{name: "plan without what is not committed", rule: "4"},
 	{name: "what is under way counts as done", rule: "4"},
 	{live: true, name: "hear other lineages", rule: "4, 5"},
+	{name: "who detaches holds nothing", rule: "5"},
 	{quick: true, name: "a witness votes beside any number of nodes", rule: "5"},
 	{name: "vote with a change of voters under way", rule: "6"},
 	{name: "say that voters are synced when they are applied", rule: "6"},

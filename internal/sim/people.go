@@ -48,7 +48,7 @@ func (w *World) administer(f Fault, h *Host) {
 	case "config":
 		c := w.shape.config()
 		c.Options = append(c.Options, cluster.AttrSet{ID: fmt.Sprint("extra-", w.now), Pairs: []cluster.NVPair{{Name: "cluster-recheck-interval", Value: fmt.Sprint(w.now.Seconds())}}})
-		ask(event.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: c}}}})
+		ask(apply(c))
 	case "upgrade":
 		w.upgrade(0, !h.next)
 	case "stop cluster": // a daemon that has ended is started again soon
@@ -57,6 +57,8 @@ func (w *World) administer(f Fault, h *Host) {
 		}
 		ask(stop(cluster.StopAsked))
 		w.ending(10*time.Second+f.For, func() { w.ask(h, stop(cluster.StopOver)) }) // if it has not come to an end
+	case "detach":
+		w.detach(f, h)
 	case "stop all":
 		for _, o := range w.hosts {
 			w.after(w.between(0, 2*time.Second), func() { w.administer(Fault{Kind: "stop", For: f.For}, o) })

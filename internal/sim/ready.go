@@ -114,7 +114,7 @@ func (h *Host) newBeat(b *event.Heartbeat) {
 }
 
 // leavesAlone notes the services that nothing is done with: what could not be stopped,
-// and what a node that was only cut off may still run.
+// and what a node that was only cut off may still run, and what is in maintenance.
 func (w *World) leavesAlone(s *cluster.State) {
 	for _, c := range s.Culprits {
 		if c.Blocked != "" {
@@ -122,7 +122,7 @@ func (w *World) leavesAlone(s *cluster.State) {
 		}
 	}
 	for _, g := range s.Grants {
-		if slices.ContainsFunc(g.Holders, func(h cluster.Incarnation) bool { m := s.Member(h.Node); return m != nil && m.Cut }) {
+		if slices.ContainsFunc(g.Holders, func(h cluster.Incarnation) bool { m := s.Member(h.Node); return m != nil && (m.Cut || m.Detached) }) || inMaintenance(s) {
 			w.truth.LeftAlone(g.Resource)
 		}
 	}

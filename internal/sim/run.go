@@ -198,6 +198,9 @@ func (w *World) recover() time.Duration {
 			if s := l.daemon.state; s != nil && s.Stop != nil { // they see that it does not come to an end
 				w.ask(l, event.Request{Commands: []cluster.Command{{Stop: &cluster.StopStep{Step: cluster.StopOver}}}})
 			}
+			if s := l.daemon.state; s != nil && inMaintenance(s) {
+				w.ask(l, apply(w.shape.config()))
+			}
 		}
 		began = max(began, w.started, w.forced) // before, it was for a host to boot, or for people to act
 		if w.spares() || w.holdsLinks(healed) {

@@ -22,16 +22,15 @@ var leftAlone = map[string]func(c *cluster.Config, node string){
 	},
 }
 
-func onNode(c *cluster.Config, node, attribute string) {
-	c.Nodes = append(c.Nodes, cluster.Node{Name: node, Attributes: attributes(node, attribute, "true")})
-}
+// beforeDetaching is a world of a version whose nodes cannot detach.
+func beforeDetaching(s Shape) Shape { s.Format = 3; return s }
 
 // TestWhatIsLeftAloneKeepsTheDaemon: the daemon stays, and the cluster says why. People take
 // the stop back, or let the service be stopped. Nobody is fenced, and nothing runs twice.
 func TestWhatIsLeftAloneKeepsTheDaemon(t *testing.T) {
 	for way, leave := range leftAlone {
 		for _, back := range []bool{true, false} {
-			play(t, shape(3), func(s *stage) {
+			play(t, beforeDetaching(shape(3)), func(s *stage) {
 				s.await(20, "r1 runs", func() bool { return len(s.truth.Owners("r1")) == 1 })
 				n := s.runs("r1")
 				home, since := s.host(n).name, s.boots()
@@ -76,7 +75,7 @@ func (s *stage) saysWhy(node string) bool {
 // TestAllAreAskedWhileLeftAlone: all daemons are told to stop during the maintenance of the
 // cluster. People can still end that, and then all end in good order.
 func TestAllAreAskedWhileLeftAlone(t *testing.T) {
-	play(t, shape(3), func(s *stage) {
+	play(t, beforeDetaching(shape(3)), func(s *stage) {
 		since := s.boots()
 		config := s.shape.config()
 		leftAlone["cluster"](&config, "")

@@ -27,10 +27,6 @@ func (s *stage) mistype(resource string) event.Request {
 	return apply(c)
 }
 
-func apply(c cluster.Config) event.Request {
-	return event.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: c}}}}
-}
-
 // TestAMistypedAgent: one wrong letter, applied, costs its service and no host. With the
 // letter put right the service comes back by itself.
 func TestAMistypedAgent(t *testing.T) {

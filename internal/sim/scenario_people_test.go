@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 // People's word stands until they end it (SAFETY.md 12).
@@ -36,5 +37,59 @@ func TestAMovedServiceStays(t *testing.T) {
 		s.never(10, "r1 went when the daemon there restarted", left)
 		s.crash(away)
 		s.await(20, "r1 is back where it prefers to be", on(home))
+	})
+}
+
+// TestAMoveBesideASlowStart: a move comes true, and ends, while the transition still waits
+// for another service.
+func TestAMoveBesideASlowStart(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		away := s.host(s.runs("r1")%3 + 1)
+		third := s.host((away.index+1)%3 + 1)
+		there := func() bool { o := s.truth.Owners("r1"); return len(o) == 1 && o[0] == away.name }
+		config := s.shape.config()
+		config.Resources = append(config.Resources, primitive("slow"))
+		config.Locations = append(config.Locations, cluster.Location{ID: "slow", Resource: "slow", Node: third.name, Score: "100"})
+		s.agent = append(s.agent, agentTrouble{host: third.index, action: "start", fault: agentHangs, until: s.now + time.Minute})
+		s.wish(s.leader(), apply(config))
+		s.await(5, "the slow start begins", func() bool { return len(s.agent) == 0 })
+		s.wish(s.leader(), moveTo(away.name))
+		s.await(3, "r1 has moved", there)
+		s.await(0.5, "the move is known to have come true", func() bool {
+			moves := s.host(s.leader()).daemon.state.Moves
+			return len(moves) == 1 && moves[0].Stays()
+		})
+	})
+}
+
+// TestRefreshOfWhatWasRemoved: people have all history erased just when a service has left the
+// configuration. It is stopped all the same.
+func TestRefreshOfWhatWasRemoved(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		config := s.shape.config()
+		config.Resources = append(config.Resources, primitive("old"))
+		s.wish(s.leader(), apply(config))
+		s.await(5, "it runs", func() bool { return len(s.truth.Owners("old")) == 1 })
+		s.pass(1)
+		both := apply(s.shape.config())
+		both.Commands = append(both.Commands, cluster.Command{Forget: &cluster.HistoryForget{}})
+		s.wish(s.leader(), both)
+		s.await(10, "it is stopped", func() bool { return len(s.truth.Owners("old")) == 0 })
+	})
+}
+
+// TestCleanupOfAGroup: its members' failures are forgotten.
+func TestCleanupOfAGroup(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		config := s.shape.config()
+		config.Resources = append(config.Resources, cluster.Resource{ID: "shop", Kind: cluster.Group, Children: []cluster.Resource{primitive("till")}})
+		for _, h := range s.hosts {
+			s.agent = append(s.agent, agentTrouble{host: h.index, action: "start", fault: agentFails, until: s.now + time.Minute})
+		}
+		s.wish(s.leader(), apply(config))
+		s.await(20, "it has failed everywhere", func() bool { return len(s.agent) == 0 })
+		s.pass(5)
+		s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Forget: &cluster.HistoryForget{Resource: "shop", Failcount: true}}}})
+		s.await(10, "it runs", func() bool { return len(s.truth.Owners("till")) == 1 })
 	})
 }

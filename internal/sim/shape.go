@@ -39,6 +39,7 @@ type Shape struct {
 	Drift      float64       `json:"drift"`              // by how much clocks run fast or slow, at most
 	Slow       bool          `json:"slow,omitempty"`     // agents take seconds to start and to promote something
 	After      string        `json:"after,omitempty"`    // a service "after" waits for this: the start of the clone, the promotion of the promotable
+	Format     int           `json:"format,omitempty"`   // newest that the present version knows, if that is an older one
 	Many       int           `json:"many,omitempty"`     // services beside all others, which nothing happens to
 }
 

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -30,7 +31,7 @@ func (h *Host) format() int {
 	if h.next {
 		return cluster.Format + 1
 	}
-	return cluster.Format
+	return cmp.Or(h.w.shape.Format, cluster.Format)
 }
 
 // knows is the newest that the running daemon knows.
@@ -38,7 +39,7 @@ func (h *Host) knows() int {
 	if h.daemon.next {
 		return cluster.Format + 1
 	}
-	return cluster.Format
+	return cmp.Or(h.w.shape.Format, cluster.Format)
 }
 
 // upgrade installs a version on one host after the other, back to the present one if

@@ -5,10 +5,10 @@ package sim
 
 import (
 	"fmt"
-	"hash/fnv"
 	"io"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -173,6 +173,10 @@ func (w *World) show(h *Host, s *cluster.State) {
 		if m := &s.Members[i]; m.State == cluster.NodeFenced || m.State == cluster.NodeOffline {
 			if !w.seen.once(m) {
 				continue
+			}
+			if m.Detached {
+				w.count("node detached")
+				continue // it keeps what it has
 			}
 			if m.State == cluster.NodeFenced && m.Cut {
 				continue // from the network only
@@ -346,17 +350,48 @@ func (f fences) once(m *cluster.Member) bool {
 // fingerprint condenses a state: all of what safety rests on, and by the number
 // of events a good deal of the rest.
 func fingerprint(s *cluster.State) uint64 {
-	h := fnv.New64a()
-	fmt.Fprint(h, s.Lineage.ID, s.Index, s.Revision, s.Transition, s.NextEvent, s.NextGrant, s.NextFence)
+	var h digest
+	h.text(s.Lineage.ID)
+	h.numbers(s.Index, s.Revision, s.Transition, s.NextEvent, s.NextGrant, s.NextFence)
 	for i := range s.Members {
 		m := &s.Members[i]
-		fmt.Fprint(h, m.Name, m.RaftID, m.Incarnation, m.State, m.Since.UnixNano(), m.Voter, m.Reported, m.LastCall, len(m.History), m.Attributes)
+		h.text(m.Name, m.Incarnation.Boot, string(m.State), strconv.FormatBool(m.Voter), strconv.FormatBool(m.Reported))
+		h.numbers(m.RaftID, m.Incarnation.Counter, uint64(m.Since.UnixNano()), uint64(m.LastCall), uint64(len(m.History)))
+		for _, p := range m.Attributes {
+			h.text(p.Name, p.Value)
+		}
 	}
 	for i := range s.Grants {
-		fmt.Fprint(h, s.Grants[i].ID, s.Grants[i].Instance, s.Grants[i].Role, s.Grants[i].Holders)
+		g := &s.Grants[i]
+		h.numbers(g.ID)
+		h.text(g.Instance, string(g.Role))
+		for _, holder := range g.Holders {
+			h.text(holder.Node, holder.Boot)
+			h.numbers(holder.Counter)
+		}
 	}
 	for i := range s.Tickets {
-		fmt.Fprint(h, s.Tickets[i].ID, s.Tickets[i].LastGranted.UnixNano())
+		h.text(s.Tickets[i].ID)
+		h.numbers(uint64(s.Tickets[i].LastGranted.UnixNano()))
 	}
-	return h.Sum64()
+	return uint64(h)
+}
+
+// digest is a hash in the manner of FNV that allocates nothing: every state of every node
+// is condensed.
+type digest uint64
+
+func (h *digest) numbers(list ...uint64) {
+	for _, n := range list {
+		*h = (*h ^ digest(n)) * 1099511628211
+	}
+}
+
+func (h *digest) text(list ...string) {
+	for _, s := range list {
+		h.numbers(uint64(len(s)))
+		for i := range len(s) {
+			h.numbers(uint64(s[i]))
+		}
+	}
 }

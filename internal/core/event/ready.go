@@ -241,6 +241,8 @@ type PeerView struct {
 	Counter   uint64 // of the incarnation last heard, 0: none
 	Reachable bool
 	Links     []LinkView
+	// Ahead: it is heard, and has committed what is not in this node's history.
+	Ahead bool
 }
 
 // LinkView is one link to a peer. A link counts only when both ends hear each other.

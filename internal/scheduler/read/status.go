@@ -100,7 +100,7 @@ func (rn *Input) readNodeAttributes(n *model.Node) {
 	}
 	n.Shutdown = n.ShutdownRequested()
 	n.Standby = n.Standby || settings.IsTrue(n.Attrs["standby"])
-	n.Maintenance = n.Maintenance || settings.IsTrue(n.Attrs["maintenance"])
+	n.Maintenance = n.Maintenance || n.Status.Detached || settings.IsTrue(n.Attrs["maintenance"])
 	readFailures(n, transient)
 	for _, a := range rn.ReadAmounts(n.Status.Utilization) {
 		if n.Utilization.Find(a.Name) == nil { // the configuration's word on a capacity stands
@@ -220,7 +220,7 @@ func (rn *Input) readyForHistory(n *model.Node) bool {
 		c := n.Connection
 		return c != nil && (rn.Options.ShutdownLock || c.Role == settings.RoleStarted)
 	}
-	return rn.Options.Fencing || rn.Options.ShutdownLock || n.Online
+	return rn.Options.Fencing || rn.Options.ShutdownLock || n.Online || n.Status.Detached
 }
 
 func (rn *Input) readNodeHistory(n *model.Node) {

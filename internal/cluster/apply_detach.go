@@ -1,0 +1,26 @@
+package cluster
+
+import (
+	"slices"
+
+	"linuxha/internal/cluster/mutant"
+)
+
+// MayDetach tells whether a member can go offline while its services run on (SAFETY.md 5).
+// An end of a migration cannot: the other end waits for its word.
+func (s *State) MayDetach(m *Member) bool {
+	migrates := func(g Grant) bool { return len(g.Holders) > 1 && g.heldBy(m.Name) }
+	return s.FormatInUse() >= 4 && m.State == NodeLeaving && len(m.Arriving) == 0 && !slices.ContainsFunc(s.Grants, migrates)
+}
+
+// detach makes a member offline without an end of what it holds. That ends as it does for a
+// lost one: by its next report, another boot, a fencing, or people's word.
+func (a *applier) detach(m *Member) {
+	history, unsure := m.History, m.Unsure
+	a.enter(m, NodeOffline, "left, and what is in maintenance or unmanaged runs on")
+	if mutant.Is("who detaches holds nothing") {
+		a.releaseBoot(m.Name, m.Incarnation.Boot)
+		return
+	}
+	m.History, m.Unsure, m.Detached = history, unsure, true
+}
