@@ -24,8 +24,8 @@ func newDaemon() *cobra.Command {
 		Long: `Run this node in the foreground until it has left the cluster.
 
 SIGTERM: the node leaves; what it runs is stopped or moves away first. What is
-unmanaged or in maintenance is not stopped: then the daemon goes on, and its log and
-'ha status' say what to do.
+unmanaged or in maintenance runs on, and starts nowhere else until the daemon is back
+or the host is known to be off.
 
 SIGHUP: the daemon starts itself anew (from a new binary, if there is one) while
 services go on. After SIGTERM this takes the stop back. If that came from systemd, say

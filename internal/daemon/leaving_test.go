@@ -99,8 +99,8 @@ func TestFormerCluster(t *testing.T) {
 	})
 }
 
-// TestStopDuringMaintenance: a daemon whose services are left alone does not end, and says
-// why. SIGHUP takes the stop back; when the maintenance is over, a stop comes to its end.
+// TestStopDuringMaintenance: a daemon whose services are left alone ends without them. They
+// start nowhere else, also when the maintenance is over, and the next daemon takes them back.
 func TestStopDuringMaintenance(t *testing.T) {
 	nodes := makeCluster(t, 17719, 2)
 	n := nodes[1]
@@ -133,42 +133,20 @@ location "here" {
 	}
 	until(t, "svc runs", runsOn(n))
 	nodes[0].must("node", "maintenance", n.name)
-	signal := func(s syscall.Signal) {
-		t.Helper()
-		if err := n.daemon.Process.Signal(s); err != nil {
-			t.Fatal(err)
-		}
+	if err := n.daemon.Process.Signal(syscall.SIGTERM); err != nil {
+		t.Fatal(err)
 	}
-	explained := func() error {
-		status, err := nodes[0].run("status")
-		for what, said := range map[string]string{"status": status, "log": n.log.String()} {
-			if !strings.Contains(said, n.name+" cannot leave") || !strings.Contains(said, "ha node ready "+n.name) {
-				err = errors.Join(err, fmt.Errorf("the %s does not say why: %s", what, said))
-			}
-		}
-		return err
-	}
-	signal(syscall.SIGTERM)
-	until(t, "it says why it does not end", explained)
-
-	before := counter(t, nodes[0], n.name)
-	signal(syscall.SIGHUP)
-	until(t, "it has started anew", func() error {
-		if now := counter(t, nodes[0], n.name); now != before+1 {
-			return fmt.Errorf("incarnation %d, was %d", now, before)
-		}
-		return errors.Join(online(nodes...), runsOn(n)())
-	})
-	if _, err := warns(nodes[0], "cannot-leave"); err == nil {
-		t.Error("the status still says that it cannot leave")
-	}
-
-	signal(syscall.SIGTERM)
-	until(t, "it says so again", func() error { _, err := warns(nodes[0], "cannot-leave"); return err })
-	nodes[0].must("node", "ready", n.name)
 	if err := n.wait(); err != nil {
 		t.Errorf("the daemon ended with %v", err)
 	}
-	until(t, "svc runs on the other node", runsOn(nodes[0]))
+	nodes[0].must("node", "ready", n.name)
+	if text, err := warns(nodes[0], "detached"); err != nil || !strings.Contains(text, "has left svc running") {
+		t.Errorf("the status says %q, %v", text, err)
+	}
+	n.start()
+	until(t, "it is back", func() error { return errors.Join(online(nodes...), runsOn(n)()) })
+	if events := nodes[0].must("events"); strings.Count(events, "svc started on") != 1 || strings.Contains(events, "svc stopped on") {
+		t.Errorf("svc has not just run on:\n%s", events)
+	}
 	nodes[0].must("resource", "stop", "svc") // it would outlive the test
 }

@@ -123,7 +123,9 @@ func (x *Executor) Dispatch(now event.Time, term uint64, d *event.Dispatch) {
 
 func (x *Executor) order(now event.Time, o event.Order) {
 	if (o.Number <= x.before && !mutant.Is("a report does not overtake orders") || x.obeyed[o.Number]) && !mutant.Is("obey an order twice") {
-		x.trace("refuses order %d: obeyed or overtaken already", o.Number)
+		if !x.obeyed[o.Number] { // the leader repeats what takes long: that is not worth a line
+			x.trace("refuses order %d: obeyed or overtaken already", o.Number)
+		}
 		return
 	}
 	x.obeyed[o.Number] = true

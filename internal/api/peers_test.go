@@ -1,0 +1,39 @@
+package api
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+func TestTroublesOfPeers(t *testing.T) {
+	half := []event.LinkView{{Link: 0}, {Link: 1, Up: true}}
+	for _, tt := range []struct {
+		name      string
+		state     cluster.NodeState
+		peer      event.PeerView
+		says, not string
+	}{
+		{"one link is down", cluster.NodeOnline, event.PeerView{Reachable: true, Links: half}, "link 1 does not work between a and b (10.0.1.2)", "link 2"},
+		{"it is off", cluster.NodeFenced, event.PeerView{Links: half}, "b is off", "does not work"},
+		{"it was left behind", cluster.NodeFenced, event.PeerView{Ahead: true}, "b is up and cannot join", "has not come back"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := &cluster.State{Members: []cluster.Member{
+				{Name: "a", State: cluster.NodeOnline},
+				{Name: "b", State: tt.state, Links: []string{"10.0.1.2", "10.0.2.2"}, Incarnation: cluster.Incarnation{Node: "b", Counter: 1}},
+			}}
+			tt.peer.Node = "b"
+			var said string
+			for _, w := range Derive(s, &event.Local{Node: "a", Quorate: true, Peers: []event.PeerView{tt.peer}}, nil, time.Now()).Warnings {
+				said += w.Text + "\n"
+			}
+			if !strings.Contains(said, tt.says) || strings.Contains(said, tt.not) {
+				t.Errorf("the status says:\n%s", said)
+			}
+		})
+	}
+}
