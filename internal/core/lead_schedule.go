@@ -101,6 +101,9 @@ func (c *Core) allReported() bool {
 	all := true
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
+		if m.State == cluster.NodeJoining && c.lead.wishes[lifeKey(m.Incarnation, cluster.NodeOnline)].entry != 0 {
+			all = false // its report is on its way into the log
+		}
 		if m.State != cluster.NodeOnline && m.State != cluster.NodeLeaving || c.reports.asked[m.Name].answered == m.Incarnation {
 			continue
 		}

@@ -121,6 +121,14 @@ func TestRegressionBusySeeds(t *testing.T) {
 	})
 }
 
+// TestRegressionStopSeeds: seeds that failed with stops of the whole cluster, and of daemons
+// during maintenance, among the faults.
+func TestRegressionStopSeeds(t *testing.T) {
+	replayIn(t, shapeOf, []failed{
+		{300000084, "a start outlives its daemon, and nobody is told of it"},
+	}, planFaults)
+}
+
 // failed is a seed of three minutes that once broke a rule, and what was wrong then.
 type failed struct {
 	seed uint64

@@ -47,11 +47,16 @@ func (r *resource) tell(now event.Time, op *event.Operation, result *event.Order
 	case r.untold != nil && op.TellsOf() == r.untold.Operation.Action:
 		r.toldAt = now.Mono
 	case op.Action == "notify" || op.Action == "monitor" || op.Action == "cancel":
-	case result != nil && result.Number > 0 && op.Notifies() && !result.Entry.Failed() && result.Entry.Status == cluster.StatusDone:
+	case result != nil && result.Number > 0 && isNews(result):
 		r.untold, r.toldAt = result, 0
 	default:
 		r.untold = nil
 	}
+}
+
+// isNews tells whether the others of a clone have to be told of a result.
+func isNews(r *event.OrderResult) bool {
+	return r.Operation.Notifies() && !r.Entry.Failed() && r.Entry.Status == cluster.StatusDone
 }
 
 // tells tells whether a waiting order is a notification of something that is done: it

@@ -79,6 +79,9 @@ func (x *Executor) reportFound(now event.Time, run *running, result event.Result
 	}
 	result.Started = now.Wall
 	x.report(now, 0, op, result)
+	if done := x.results[len(x.results)-1]; run.kind == orphaned && isNews(&done) {
+		r.untold, r.toldAt = &done, 0 // its order was lost with the former daemon
+	}
 }
 
 // Results are those not yet known to be taken, oldest first. All of them go into
