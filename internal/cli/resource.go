@@ -41,7 +41,7 @@ func newMove() *cobra.Command {
 		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: completeMove,
 	}
 	asJSON := addJSON(cmd)
-	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait until it has moved; 0: do not wait")
+	wait := cmd.Flags().Duration("wait", 5*time.Minute, "how long to wait until it has moved; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		r, err := resourceNamed(cmd.Context(), args[0])
 		if err != nil {

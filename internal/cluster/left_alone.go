@@ -50,7 +50,7 @@ func (s *State) LeftAlone(node string, now time.Time) *LeftAlone {
 			l.Undo = append(l.Undo, "ha resource manage "+r.ID)
 		}
 		if says.Maintenance {
-			l.Undo = append(l.Undo, "apply a configuration without the maintenance of "+r.ID)
+			l.Undo = append(l.Undo, "ha resource ready "+r.ID)
 		}
 		if everywhere || here || !says.Managed || says.Maintenance {
 			l.Instances = append(l.Instances, held[r.ID]...)
