@@ -11,8 +11,9 @@ import (
 	"linuxha/internal/lab/labtest"
 )
 
-// services are one of each kind: a child of the daemon, a unit, and what an agent leaves running.
+// services are one of each kind: a mount, a child of the daemon, a unit, and what an agent leaves running.
 const services = `
+resource "data" { agent = "systemd:srv-data.mount" }
 resource "worker" {
   agent  = "ha:process"
   params = { command = "/bin/sleep infinity" }
@@ -23,7 +24,7 @@ resource "shop" {
   op "monitor" { interval = "10s" }
 }
 resource "guest" { agent = "ocf:test:guest" }
-group "stack" { members = ["worker", "shop", "guest"] }
+group "stack" { members = ["data", "worker", "shop", "guest"] }
 `
 
 const limit = 90 * time.Second

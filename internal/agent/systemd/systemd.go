@@ -167,6 +167,9 @@ func (a *Agent) stop(ctx context.Context, conn *dbus.Conn, unit string) event.Re
 	if err := removeDropIn(ctx, conn, unit); err != nil {
 		return failed(err)
 	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go unblockStop(ctx, conn, unit)
 	return job(ctx, "stop", unit, conn.StopUnitContext)
 }
 

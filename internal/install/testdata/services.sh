@@ -20,6 +20,9 @@ unit blk-availability
 unit shop 'Restart=always
 ExecStartPre=/bin/sh -c "while [ -e /srv/shared/slow ]; do sleep 0.1; done"'
 
+# systemd stops a mount only after every ordinary service, the daemon included.
+printf '[Mount]\nWhat=tmpfs\nWhere=/srv/data\nType=tmpfs\n' >/etc/systemd/system/srv-data.mount
+
 # An agent that asks for its order as VirtualDomain and LVM-activate do. It is slow to
 # stop, so that whatever does not wait for it is seen to stop first.
 mkdir -p /usr/lib/ocf/resource.d/test

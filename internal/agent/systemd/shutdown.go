@@ -1,0 +1,42 @@
+package systemd
+
+import (
+	"context"
+	"time"
+
+	"github.com/coreos/go-systemd/v22/dbus"
+)
+
+// unblockStop lets a unit stop out of turn if its stop waits for the end of the daemon,
+// which waits for the unit. At a shutdown that happens to mounts, sockets and whatever
+// else systemd orders before ordinary services. It watches until ctx ends.
+func unblockStop(ctx context.Context, conn *dbus.Conn, unit string) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(250 * time.Millisecond):
+		}
+		if jobs, err := conn.ListJobsContext(ctx); err == nil && onlyDaemonStops(jobs, unit) {
+			// It becomes one with the job that waits. If it fails, the next round tries again.
+			_, _ = conn.StopUnitContext(ctx, unit, "ignore-dependencies", nil)
+		}
+	}
+}
+
+// onlyDaemonStops tells whether the stop of a unit waits while systemd works on nothing
+// but the stop of the daemon. All else that could stop before the unit has stopped then.
+func onlyDaemonStops(jobs []dbus.JobStatus, unit string) bool {
+	waits, daemon := false, false
+	for _, j := range jobs {
+		switch {
+		case j.Status != "running":
+			waits = waits || j.Unit == unit && j.JobType == "stop"
+		case j.Unit == "ha.service" && j.JobType == "stop":
+			daemon = true
+		default:
+			return false
+		}
+	}
+	return waits && daemon
+}
