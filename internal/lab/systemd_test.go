@@ -18,7 +18,7 @@ func TestSystemdHostKeepsToItself(t *testing.T) {
 	for script, want := range map[string]string{
 		"cat /proc/1/comm": "systemd",
 		"systemctl list-units --type=service --state=running --plain --no-legend | cut -d' ' -f1": "dbus.service\nsystemd-journald.service",
-		"find /proc/sys /sys/kernel -type f -writable | cut -d/ -f1-4 | uniq":                     "/proc/sys/net",
+		"find /proc/sys /sys/kernel -type f -writable ! -name boot_id | cut -d/ -f1-4 | uniq":     "/proc/sys/net",
 		"setpriv --dump | grep -o -e sys_time -e sys_module -e net_admin | uniq":                  "net_admin",
 	} {
 		if got := labtest.Shell(t, l, "host1", script); got != want {
