@@ -342,7 +342,14 @@ func unactedWarnings(cfg *cluster.Config) (out []Warning) {
 func linkWarnings(s *cluster.State, add func(code, severity, text, hint string)) {
 	most := 0
 	for i := range s.Members {
-		most = max(most, len(s.Members[i].Links))
+		m := &s.Members[i]
+		most = max(most, len(m.Links))
+		for k, address := range m.Links {
+			if first := slices.Index(m.Links, address); first < k {
+				add("double-link", "warning", fmt.Sprintf("links %d and %d of %s are one and the same: the removal of a link is not finished", first+1, k+1, m.Name),
+					fmt.Sprintf("if that command was interrupted, repeat it: ha link remove %d", first+1))
+			}
+		}
 	}
 	for i := range s.Members {
 		if m := &s.Members[i]; len(m.Links) > 0 && len(m.Links) < most && !m.Witness {

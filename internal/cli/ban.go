@@ -40,26 +40,28 @@ func newBan() *cobra.Command {
 			return err
 		}
 		r = placedAs(s, r)
-		places, role := runsOn, ""
+		places, role, banned := runsOn, "", "is banned from"
 		if *promoted {
+			banned = "may not be promoted on"
 			places, role = func(r *api.Resource) []string { return nodesIn(r, "promoted") }, settings.RolePromoted.String()
 		}
 		h := cluster.Hold{Kind: cluster.HoldBan, Resource: r.ID}
 		switch from := places(r); {
-		case *promoted && r.Kind != string(cluster.Clone):
-			return usage("%s is no promotable clone: leave out --promoted", r.ID)
 		case len(args) == 2:
 			h.Node = args[1]
 		case len(from) == 1:
 			h.Node = from[0]
 		default:
-			return usage("%s is on %d nodes; say which one is meant: ha resource ban %[1]s NODE", r.ID, len(from))
+			return usage("%s; say which node is meant: ha resource ban %s NODE", whereabouts(r), r.ID)
 		}
 		if err := findNode(s, h.Node); err != nil {
 			return err
 		}
 		there := slices.Contains(places(r), h.Node)
 		until, err := setHold(ctx, h, true, *lasts, func(cfg *cluster.Config) error {
+			if clone := cfg.FindResource(r.ID); *promoted && clone != nil && !clone.LegacyPromotable && !cfg.At(time.Now()).Resource([]*cluster.Resource{clone}).Promotable {
+				return usage("%s is no promotable clone: leave out --promoted", r.ID)
+			}
 			cfg.Locations[len(cfg.Locations)-1].Role = role
 			if *force || !there {
 				return nil
@@ -70,7 +72,7 @@ func newBan() *cobra.Command {
 			return err
 		}
 		if !*asJSON {
-			fmt.Fprintln(out, r.ID, "is banned from", h.Node, lasting(h, until))
+			fmt.Fprintln(out, r.ID, banned, h.Node, lasting(h, until))
 		}
 		waited := there && *wait > 0
 		if waited {

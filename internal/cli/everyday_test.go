@@ -89,6 +89,7 @@ func bans(h *host) {
 	h.say(0, "", "wait site started --on host2")
 	h.say(0, "site may run on host1 again", "resource clear site")
 	h.say(0, "", "wait")
+	h.say(2, "no promotable clone", "resource ban site host1 --promoted")
 	h.say(2, "from 1s to 366d", "resource ban site --for 0")
 }
 

@@ -122,7 +122,7 @@ func (r *supportReport) collect(ctx context.Context, progress io.Writer) {
 	r.files["status.txt"] = text.String()
 	if state, err := client().State(ctx); r.got("the configuration and the events", err) {
 		r.addConfig("cluster.hcl", &state.Config)
-		r.addJSON("fencings.json", state.Fencings, nil)
+		r.addJSON("fencings.json", append([]cluster.Fencing{}, state.Fencings...), nil)
 		r.addJSON("events.json", slices.DeleteFunc(state.Events, func(e cluster.Event) bool { return e.Time.Before(r.since) }), nil)
 		if p, err := client().Plan(ctx, &state.Config); r.got("the plan", err) {
 			r.addJSON("plan.json", map[string]any{"actions": p.Actions, "reasons": p.Plan.Reasons, "remarks": p.Remarks}, nil)

@@ -79,13 +79,6 @@ func (s *State) CheckDeadlines(c *ConfigChange) *Rejection {
 // deadlines follows a change from the configuration old, and returns what its event has to
 // add. The deadline of a hold that has ended goes with it: it must not end the next one.
 func (a *applier) deadlines(c *ConfigChange, old *Config) (said string) {
-	a.s.Deadlines = slices.DeleteFunc(slices.Clone(a.s.Deadlines), func(d Deadline) bool {
-		return !a.s.Config.Has(d.Hold) || c.Deadline != nil && c.Deadline.Hold == d.Hold
-	})
-	if d := c.Deadline; d != nil && d.For > 0 {
-		a.s.Deadlines = append(a.s.Deadlines, Deadline{d.Hold, a.time.Add(d.For)})
-		said = fmt.Sprintf(" (for %s)", d.For)
-	}
 	switch t := c.Trial; {
 	case t == nil:
 	case t.End:
@@ -98,6 +91,14 @@ func (a *applier) deadlines(c *ConfigChange, old *Config) (said string) {
 		if t.Within > 0 {
 			said += fmt.Sprintf(" (to be confirmed within %s)", t.Within)
 		}
+	}
+	a.s.Deadlines = slices.DeleteFunc(slices.Clone(a.s.Deadlines), func(d Deadline) bool {
+		mayReturn := a.s.Trial != nil && d.Resource != "" && a.s.Config.FindResource(d.Resource) == nil // with its resource
+		return !a.s.Config.Has(d.Hold) && !mayReturn || c.Deadline != nil && c.Deadline.Hold == d.Hold
+	})
+	if d := c.Deadline; d != nil && d.For > 0 {
+		a.s.Deadlines = append(a.s.Deadlines, Deadline{d.Hold, a.time.Add(d.For)})
+		said += fmt.Sprintf(" (for %s)", d.For)
 	}
 	return said
 }

@@ -44,3 +44,16 @@ func TestDeadlines(t *testing.T) {
 		t.Errorf("a snapshot lacks the last confirmed configuration, or the newest deadline: %v\n%s", err, data)
 	}
 }
+
+func TestADeadlineReturnsWithItsResource(t *testing.T) {
+	w := newWorld(t, "a")
+	w.s.Format = 4
+	banned, ban := w.s.Config, Hold{HoldBan, "web", "a"}
+	banned.Locations = []Location{{ID: ban.Constraint(), Resource: "web", Node: "a"}}
+	w.ok(Command{Config: &ConfigChange{Config: banned, Deadline: &DeadlineChange{ban, time.Hour}}})
+	w.ok(Command{Config: &ConfigChange{Trial: &TrialChange{Within: time.Minute}}})
+	w.ok(Command{Config: &ConfigChange{Config: banned, Trial: &TrialChange{End: true}}})
+	if w.s.Until(ban).IsZero() {
+		t.Error("a ban for an hour has become one for good")
+	}
+}

@@ -44,7 +44,7 @@ func due(s *cluster.State, now time.Time) []cluster.Command {
 		return []cluster.Command{{Config: change}}
 	}
 	for _, d := range s.Deadlines {
-		if !now.Before(d.Until) {
+		if !now.Before(d.Until) && s.Config.Has(d.Hold) {
 			change.Config, change.Deadline = *config.Editable(&s.Config), &cluster.DeadlineChange{Hold: d.Hold}
 			change.Note = d.Hold.String() + " has run out"
 			config.SetHold(&change.Config, d.Hold, false)
