@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -35,6 +35,16 @@ type backup struct {
 	Revision uint64         `json:"revision"`
 	Nodes    []backupNode   `json:"nodes"`
 	Config   cluster.Config `json:"config"`
+	Checksum string         `json:"checksum"` // of Config
+}
+
+// configChecksum is that of the configuration in a backup's text. It depends neither on the
+// layout nor on the members that this version of ha knows.
+func configChecksum(text []byte) string {
+	var b struct{ Config any }
+	_ = json.Unmarshal(text, &b) // what cannot be read has another checksum
+	canonical, _ := json.Marshal(b.Config)
+	return fmt.Sprintf("sha256:%x", sha256.Sum256(canonical))
 }
 
 type backupNode struct {
@@ -81,6 +91,11 @@ a new cluster makes its own, so that no host of the old one gets in.`,
 				warnings = append(warnings, w)
 			}
 		}
+		text, err := json.Marshal(b)
+		if err != nil {
+			return err
+		}
+		b.Checksum = configChecksum(text)
 		var data bytes.Buffer
 		if err := printJSON(&data, b); err != nil {
 			return err
@@ -149,8 +164,8 @@ func readBackup(path string) (*backup, error) {
 		return nil, cluster.ErrFormat
 	case err != nil:
 		return nil, fmt.Errorf("the backup is damaged, or of a newer version of ha: %w", err)
-	case d.More() || b.Config.Name == "" || len(b.Nodes) == 0 || !utf8.ValidString(text):
-		return nil, errors.New("the backup is damaged: take another copy")
+	case b.Checksum != configChecksum([]byte(text)):
+		return nil, errors.New("the backup is damaged, or was edited: its checksum does not fit; take another copy")
 	}
 	return &b, nil
 }

@@ -166,6 +166,8 @@ func reportAndBackup(h *host) {
 	if modes := h.shell("stat -c %a /tmp/b.json /tmp/r.tar.gz; head -c 900 /tmp/b.json > /tmp/cut.json"); modes != "600\n600\n" {
 		h.t.Errorf("others may read them: %s", modes)
 	}
+	h.shell("sed s/1.100/1.101/ /tmp/b.json > /tmp/other.json")
+	h.say(2, "checksum", "restore /tmp/other.json")
 	h.say(2, "damaged", "restore /tmp/cut.json")
 	h.say(2, "is for 'ha apply'", "restore /tmp/site.hcl")
 
