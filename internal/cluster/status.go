@@ -17,10 +17,21 @@ type Status struct {
 
 	Nodes   []NodeStatus   `json:"nodes,omitempty"`
 	Tickets []TicketStatus `json:"tickets,omitempty"`
+	Untold  []End          `json:"untold,omitempty"` // of which the other instances have yet to be notified
 
 	// ExecutionDate is the moment stored with a recorded status; zero if none.
 	ExecutionDate time.Time `json:"execution_date,omitzero"`
 }
+
+// End is a stop or a demotion of a clone's instance, by its agent or with its host.
+type End struct {
+	Action   string `json:"action"`
+	Instance string `json:"instance"`
+	Node     string `json:"node"`
+}
+
+// Resource is the configured id of the instance.
+func (e End) Resource() string { return ConfiguredID(e.Instance) }
 
 // NodeStatus is one node's part of the status (a node_state element). The five
 // texts keep Pacemaker's values, where a time and a boolean may stand for each

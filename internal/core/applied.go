@@ -18,6 +18,7 @@ func (c *Core) changed(old *cluster.State, entry *cluster.Entry, rejections []*c
 		c.identity.Forced = nil
 		c.disk.identity = true
 	}
+	c.engine.Observe(old, c.state, entry, c.lead.term != 0)
 	if c.lead.term != 0 {
 		c.noteStages(old)
 		if c.material(old) {

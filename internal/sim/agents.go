@@ -108,6 +108,9 @@ func (w *World) duration(action string) time.Duration {
 		}
 		return w.between(5*time.Millisecond, 200*time.Millisecond)
 	case "stop", "demote":
+		if w.slowStops {
+			return w.between(2*time.Second, 4*time.Second)
+		}
 		return w.between(5*time.Millisecond, 150*time.Millisecond)
 	default:
 		return w.between(time.Millisecond, 15*time.Millisecond)
@@ -182,6 +185,9 @@ func (a *agents) begun(op event.Operation) {
 		if about := op.TellsOf(); about != "" {
 			w.truth.Told(h.name, op.Resource, about)
 		}
+	}
+	if w.onOperation != nil {
+		w.onOperation(h, &op)
 	}
 	switch op.Action {
 	case "start", "migrate_from", "migrate_to":

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 	"linuxha/internal/sim/truth"
 )
 
@@ -56,6 +57,9 @@ type World struct {
 	trace   io.Writer    // nil: none
 	told    uint64       // number of the first event not traced
 	readies func([]byte) // gets every Ready, encoded; nil: none
+
+	onOperation func(*Host, *event.Operation) // lets a scenario see what agents begin; may be nil
+	slowStops   bool                          // stops and demotions take seconds
 }
 
 // loss is when the newest state first had an incarnation for lost.

@@ -132,6 +132,11 @@ func (o *Operation) Notifies() bool {
 	return (o.Action == "start" || o.Action == "promote") && o.meta("notify") == "true"
 }
 
+// NotifiesOfEnd is Notifies for a stop or a demotion.
+func (o *Operation) NotifiesOfEnd() bool {
+	return (o.Action == "stop" || o.Action == "demote") && o.meta("notify") == "true"
+}
+
 // TellsOf returns which action a notification tells of that is done, "" if none.
 func (o *Operation) TellsOf() string {
 	if o.Action != "notify" || o.meta("notify_type") != "post" {

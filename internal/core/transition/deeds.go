@@ -31,6 +31,9 @@ func (e *Engine) noteDeed(from cluster.Incarnation, r *event.OrderResult, o *ord
 	if well && op.Notifies() && o != nil {
 		e.deeds = append(e.deeds, deed{to: from, op: *op, call: r.Entry.CallID, action: o.action})
 	}
+	if well && op.NotifiesOfEnd() && o != nil {
+		e.noteEnd(cluster.End{Action: op.Action, Instance: op.Instance, Node: from.Node}, o.action > 0)
+	}
 }
 
 // toldOf drops what a notification tells of, unless the next plan has to tell more nodes.
@@ -45,6 +48,7 @@ func (e *Engine) toldOf(s *step) {
 // leaveDeeds ends a walk's part in them: if all was done that could be, nobody waits to
 // be told.
 func (e *Engine) leaveDeeds(done bool) {
+	e.forgetEnds(func(x end) bool { return done && x.planned })
 	e.deeds = slices.DeleteFunc(e.deeds, func(d deed) bool { return done && d.action > 0 || e.gone(d.to) })
 	for i := range e.deeds {
 		e.deeds[i].action = 0

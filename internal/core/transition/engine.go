@@ -11,7 +11,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// Engine is the leader's transition engine. One that does not lead is never asked.
+// Engine is the leader's transition engine. One that does not lead only observes.
 type Engine struct {
 	knows    func(cluster.Incarnation) uint64 // up to where this very life shows that it has what is committed
 	term     uint64
@@ -19,6 +19,7 @@ type Engine struct {
 	orders   map[uint64]*order // sent, not answered
 	busy     map[place]string  // operations in flight of which nothing but their name is known
 	deeds    []deed            // that others have to be told of
+	untold   []end             // likewise
 	proposed map[cluster.Incarnation]proposal
 	state    *cluster.State
 	walk     *walk
@@ -115,7 +116,7 @@ func New(knows func(cluster.Incarnation) uint64) *Engine {
 // have reported.
 func (e *Engine) Lead(term uint64) {
 	*e = Engine{
-		knows: e.knows, term: term, next: term<<28 + 1, state: &cluster.State{}, orders: map[uint64]*order{}, busy: map[place]string{},
+		knows: e.knows, untold: e.untold, term: term, next: term<<28 + 1, state: &cluster.State{}, orders: map[uint64]*order{}, busy: map[place]string{},
 		proposed: map[cluster.Incarnation]proposal{}, giving: map[part]time.Duration{}, lowering: map[uint64]time.Duration{},
 		settling: map[uint64]time.Duration{}, told: map[cluster.Incarnation]int{}, asking: map[string][]asked{}, arriving: map[uint64]uint64{}, alarmed: map[string]bool{},
 	}

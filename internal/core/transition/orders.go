@@ -151,6 +151,7 @@ func (e *Engine) order(now event.Time, s *step, m *cluster.Member, grant uint64)
 		action: s.ID, wait: resendFirst, again: now.Mono + resendFirst, limit: now.Mono + op.Timeout + answerSlack,
 	}
 	e.next++
+	e.settleEnds(&op)
 	e.orders[o.number] = o
 	w.keys[op.TransitionKey] = true
 	e.send(o)
@@ -209,6 +210,7 @@ func (e *Engine) Decorate(st *cluster.Status) {
 	for i := range e.deeds {
 		e.rewind(st, &e.deeds[i])
 	}
+	e.showEnds(st)
 }
 
 // pend adds a pending operation to one node's history.

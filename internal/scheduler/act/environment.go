@@ -199,6 +199,13 @@ func (rn *transition) notifyLists(c *model.Resource) map[string]string {
 			}
 		}
 	})
+	for _, task := range []string{model.TaskStop, model.TaskDemote} {
+		for _, x := range rn.untold(c, task) {
+			if past := (instanceOnNode{x.Instance, x.Node}); !slices.Contains(lists[task], past) {
+				lists[task] = append(lists[task], past)
+			}
+		}
+	}
 	lists["master"], lists["slave"] = lists["promoted"], lists["unpromoted"]
 
 	env := map[string]string{}

@@ -3,6 +3,7 @@ package act
 import (
 	"strings"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/scheduler/model"
 	"linuxha/internal/settings"
 )
@@ -95,10 +96,28 @@ func (rn *transition) notifyAround(c *model.Resource, task string, points *notif
 				p.Optional = false
 			}
 		}
+	} else if len(rn.untold(c, task)) > 0 {
+		points.post.Optional, points.postDone.Optional = false, false
+		if task == model.TaskDemote {
+			rn.Relate(points.postDone, rn.notifications[c].stop.post, model.RelSeq)
+		}
 	} else if task != model.TaskStop {
 		return
 	}
 	c.Primitives(func(r *model.Resource) { rn.notifyInstance(r, task, points) })
+}
+
+// untold returns the stops or demotions in a clone that were over before this plan, and of
+// which it has to notify all the same.
+func (rn *transition) untold(c *model.Resource, task string) (ends []cluster.End) {
+	for _, x := range rn.Status.Untold {
+		inClone := false
+		c.Primitives(func(p *model.Resource) { inClone = inClone || model.BaseID(p.ID) == x.Resource() })
+		if inClone && x.Action == task {
+			ends = append(ends, x)
+		}
+	}
+	return ends
 }
 
 // willDo tells whether some part of r has a required action of that task that

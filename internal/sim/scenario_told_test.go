@@ -1,0 +1,71 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// primary is the number of the host whose instance is promoted, 0 if there is none.
+func (s *stage) primary() int {
+	for n := 1; n <= len(s.hosts); n++ {
+		if m := s.member(n); m != nil && slices.ContainsFunc(m.History, func(h cluster.ResourceHistory) bool { return m.MayBePromoted(h.ID) }) {
+			return n
+		}
+	}
+	return 0
+}
+
+// successorIsTold waits for the next promotion: that host must have heard of the demotion
+// and the stop before, once each.
+func (s *stage) successorIsTold(meanwhile func()) {
+	s.t.Helper()
+	told := map[*Host][]string{}
+	var promoted *Host
+	s.onOperation = func(h *Host, op *event.Operation) {
+		if about := op.TellsOf(); about != "" && promoted == nil {
+			told[h] = append(told[h], about)
+		} else if op.Action == "promote" {
+			promoted = h
+		}
+	}
+	meanwhile()
+	s.await(90, "another instance is promoted", func() bool { return promoted != nil })
+	if got := slices.DeleteFunc(told[promoted], func(about string) bool { return about == "start" }); !slices.Equal(got, []string{"demote", "stop"}) {
+		s.t.Errorf("%v: before its promotion %s was told of %v", s, promoted.name, got)
+	}
+}
+
+// TestTheEndOfAPrimaryIsTold: a replica applies what it has received when it hears that
+// its primary is gone. It has to hear that also if the plan is made only afterwards.
+func TestTheEndOfAPrimaryIsTold(t *testing.T) {
+	for _, nodes := range []int{2, 3} {
+		world := shape(nodes)
+		world.Promotable, world.Slow = true, true
+		settled := func(s *stage) int {
+			s.await(90, "an instance is promoted", func() bool { return s.primary() > 0 })
+			s.pass(20)
+			return s.primary()
+		}
+		t.Run(fmt.Sprint("one of ", nodes, " hosts crashes"), func(t *testing.T) {
+			perhaps(t, world, 4, func(s *stage) {
+				primary := settled(s)
+				s.successorIsTold(func() { s.crash(primary) })
+			})
+		})
+		t.Run(fmt.Sprint("one of ", nodes, " hosts leaves while plans are interrupted"), func(t *testing.T) {
+			perhaps(t, world, 4, func(s *stage) {
+				primary := settled(s)
+				s.successorIsTold(func() {
+					s.slowStops = true
+					s.leave(primary)
+					s.begins("demote")
+					s.apply("")
+				})
+			})
+		})
+	}
+}
