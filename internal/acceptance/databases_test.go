@@ -92,10 +92,10 @@ func redis(t *testing.T) Service {
 		Logs:    []string{"/var/log/redis/redis-server.log"},
 		Prepare: remote + `ping | grep PONG`,
 		// The client's id shows that redis-cli has not connected anew before the WAIT.
-		Write: `set -- $(printf 'client id\nsadd numbers %s\nwait 1 100\nclient id\n' $1 | ` + remote + `)
-			[ "$2" = 1 ]
+		Write: `set -- $(printf 'client id\nrpush numbers %s\nwait 1 100\nclient id\n' $1 | ` + remote + `)
+			[ "$2" -gt 0 ]
 			[ "$3 $4" = "1 $1" ] || exit ` + strconv.Itoa(Unconfirmed),
-		Read:      remote + `-e smembers numbers`,
+		Read:      remote + `-e lrange numbers 0 -1`,
 		IsPrimary: local + `role | grep -x master`,
 		Redundant: local + `info replication | grep state=online
 			/run/ha/sbin/crm_mon -1 | grep Unpromoted:`,
