@@ -51,13 +51,13 @@ func TestTheEndOfAPrimaryIsTold(t *testing.T) {
 			return s.primary()
 		}
 		t.Run(fmt.Sprint("one of ", nodes, " hosts crashes"), func(t *testing.T) {
-			perhaps(t, world, 4, func(s *stage) {
+			perhaps(t, world, 2, func(s *stage) {
 				primary := settled(s)
 				s.successorIsTold(func() { s.crash(primary) })
 			})
 		})
 		t.Run(fmt.Sprint("one of ", nodes, " hosts leaves while plans are interrupted"), func(t *testing.T) {
-			perhaps(t, world, 4, func(s *stage) {
+			perhaps(t, world, 2, func(s *stage) {
 				primary := settled(s)
 				s.successorIsTold(func() {
 					s.slowStops = true

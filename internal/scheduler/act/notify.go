@@ -98,6 +98,7 @@ func (rn *transition) notifyAround(c *model.Resource, task string, points *notif
 		}
 	} else if len(rn.untold(c, task)) > 0 {
 		points.post.Optional, points.postDone.Optional = false, false
+		points.post.Runnable, points.postDone.Runnable = true, true // though no instance has that task
 		if task == model.TaskDemote {
 			rn.Relate(points.postDone, rn.notifications[c].stop.post, model.RelSeq)
 		}
