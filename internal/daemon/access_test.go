@@ -201,7 +201,7 @@ func TestAColleagueWithoutRoot(t *testing.T) {
 	says("resource restart job", "job restarted")
 	says("node standby node1", "node1 is in standby")
 	says("node online node1", "may run resources")
-	for _, line := range []string{"resource ban job node1 --for 1h --wait 0", "resource clear job", "resource probe job", "resource cleanup job", "maintenance on --for 1h", "maintenance off"} {
+	for _, line := range []string{"resource ban job node1 --for 1h --wait 0 --force", "resource clear job", "resource probe job", "resource cleanup job", "maintenance on --for 1h", "maintenance off"} {
 		if out, err := run(line); err != nil {
 			t.Errorf("ha %s: %v: %s", line, err, out)
 		}
