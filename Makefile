@@ -45,6 +45,7 @@ demo: build
 
 bench: build
 	bin/ha lab bench --name bench
+	bin/ha lab bench --name bench --sizes
 	go test ./internal/scheduler -run XXX -bench . -benchtime 5x -timeout 30m
 
 clean:

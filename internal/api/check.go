@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -70,4 +71,17 @@ func (s *server) check(ctx context.Context, state *cluster.State, cfg *cluster.C
 // Problems are those of a configuration that can be seen without asking the nodes.
 func Problems(state *cluster.State, cfg *cluster.Config) []config.Problem {
 	return slices.Concat(config.Validate(cfg), config.CheckAgents(cfg), config.CheckAddresses(cfg), config.CheckOrders(cfg), config.CheckOptionalOrders(cfg), config.CheckMonitors(cfg), config.CheckMembers(cfg, state.Members))
+}
+
+// measuredSize is the most instances that were measured on real hosts (docs/RESULTS.md), with
+// some room for fence devices and the like.
+const measuredSize = 3100
+
+// unmeasured remarks on a plan that is larger than that.
+func unmeasured(p *cluster.Plan) []config.Problem {
+	if len(p.Reasons) <= measuredSize { // there is one for each instance
+		return nil
+	}
+	return []config.Problem{{At: "cluster", Remark: true, Text: fmt.Sprintf("it has %d instances of resources, and no more than about 3,000 were measured", len(p.Reasons)),
+		Hint: `try it on hosts that serve nobody first, and consider detection = "patient"`}}
 }

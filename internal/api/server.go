@@ -207,7 +207,7 @@ func (s *server) plan(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	plan := NewPlan(state, &cfg, p)
-	plan.Removes, plan.Remarks = removals(state, &cfg), remarks
+	plan.Removes, plan.Remarks = removals(state, &cfg), append(remarks, unmeasured(p)...)
 	if c.Role != cluster.Admin { // these are texts, which quote parameters
 		plan.Config, plan.Remarks = append([]Change{}, config.Diff(concealed(&state.Config), concealed(&cfg))...), nil
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 func newLabBench(o *labOptions) *cobra.Command {
-	runs := lab.MinRuns
+	runs, sizes := lab.MinRuns, false
 	cmd := &cobra.Command{
 		Use:   "bench",
 		Short: "Measure failover on this machine, as a client sees it",
@@ -34,9 +34,14 @@ several minutes.`,
 			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 			defer stop()
 			talk := cmd.ErrOrStderr()
-			bench, err := lab.RunBench(ctx, o.name, binary, runs,
-				func(text string) { fmt.Fprintln(talk, "... "+text) },
-				func(m lab.Measurement) { fmt.Fprintf(talk, "%s: median %.1f %s\n", m.Name, m.Median, m.Unit) })
+			say := func(text string) { fmt.Fprintln(talk, "... "+text) }
+			tell := func(m lab.Measurement) { fmt.Fprintf(talk, "%s: median %.1f %s\n", m.Name, m.Median, m.Unit) }
+			var bench lab.Bench
+			if sizes {
+				bench, err = lab.RunSizes(ctx, o.name, binary, say, tell)
+			} else {
+				bench, err = lab.RunBench(ctx, o.name, binary, runs, say, tell)
+			}
 			if err != nil {
 				return err
 			}
@@ -57,5 +62,6 @@ several minutes.`,
 		},
 	}
 	cmd.Flags().IntVar(&runs, "runs", runs, "how often each thing is measured")
+	cmd.Flags().BoolVar(&sizes, "sizes", false, "measure instead, once each, how long 100 to 3,000 resources take to start")
 	return cmd
 }

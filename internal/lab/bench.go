@@ -57,9 +57,7 @@ func RunBench(ctx context.Context, name, binary string, runs int, say func(strin
 		b.Measurements = append(b.Measurements, m)
 		tell(m)
 	}
-	if load, err := os.ReadFile("/proc/loadavg"); err == nil {
-		b.Load = strings.Join(strings.Fields(string(load))[:3], " ")
-	}
+	b.Load = machineLoad()
 	spec := Spec{Name: name, Nodes: 3, Links: 2, Temporary: true}
 
 	say("forming clusters")
@@ -91,6 +89,15 @@ func RunBench(ctx context.Context, name, binary string, runs int, say func(strin
 		}
 	}
 	return b, nil
+}
+
+// machineLoad is the load over 1, 5 and 15 minutes, "" if that is not known.
+func machineLoad() string {
+	load, err := os.ReadFile("/proc/loadavg")
+	if err != nil {
+		return ""
+	}
+	return strings.Join(strings.Fields(string(load))[:3], " ")
 }
 
 // timeToService measures from nothing to an answering service, in milliseconds.

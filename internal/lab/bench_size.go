@@ -1,0 +1,96 @@
+package lab
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/internal/api"
+)
+
+// size is a number of resources, with the goals for their start and for their recovery after
+// the crash of a host. Without a goal the recovery is not measured.
+type size struct {
+	resources       int
+	start, recovery time.Duration
+}
+
+var sizes = []size{{100, 3 * time.Second, 0}, {300, 6 * time.Second, 0}, {1000, 15 * time.Second, 6 * time.Second}, {3000, 45 * time.Second, 0}}
+
+// RunSizes measures, once for each of several sizes, how long three nodes take to start many
+// new resources beside a service that must not be disturbed.
+func RunSizes(ctx context.Context, name, binary string, say func(string), tell func(Measurement)) (b Bench, err error) {
+	b.Load = machineLoad()
+	for _, s := range sizes {
+		say(fmt.Sprintf("measuring with %d resources", s.resources))
+		l, err := Up(ctx, Spec{Name: name, Nodes: 3, Links: 2, Temporary: true}, binary)
+		if err != nil {
+			return b, err
+		}
+		b.Filesystem = filesystem(l.Dir())
+		err = l.measureSize(ctx, s, func(what string, goal, took time.Duration) {
+			m := newMeasurement(fmt.Sprintf("%d %s", s.resources, what), goal, []float64{float64(took.Milliseconds())})
+			b.Measurements = append(b.Measurements, m)
+			tell(m)
+		})
+		if err = errors.Join(err, l.Down(context.WithoutCancel(ctx))); err != nil {
+			return b, fmt.Errorf("%d resources: %w", s.resources, err)
+		}
+	}
+	return b, nil
+}
+
+func (l *Lab) measureSize(ctx context.Context, s size, record func(what string, goal, took time.Duration)) error {
+	if err := l.formWithService(ctx, "normal"); err != nil {
+		return err
+	}
+	if _, err := l.Await(ctx, serviceTimeout, "the service runs", func(s *api.Status) bool { return l.AllOnline(s) && ServedBy(s) != "" }); err != nil {
+		return err
+	}
+	var many strings.Builder
+	for i := range s.resources {
+		fmt.Fprintf(&many, "resource \"r%d\" {\n  agent  = \"ha:process\"\n  params = { command = \"sleep infinity\" }\n}\n", i)
+	}
+	// A large status costs the machine time that the starts need, so it is seldom asked for.
+	seldom := max(100*time.Millisecond, time.Duration(s.resources)*time.Millisecond/3)
+	allRun := func(status *api.Status) bool {
+		return len(status.Resources) > s.resources && !slices.ContainsFunc(status.Resources, func(r api.Resource) bool { return r.State != "started" })
+	}
+	begun := time.Now()
+	if err := l.Apply(ctx, l.BaseConfig("normal")+ServiceConfig(ProcessServer)+many.String()); err != nil {
+		return err
+	}
+	home := ""
+	var disturbed error
+	status, err := l.await(ctx, serviceTimeout+4*s.start, seldom, "all run", func(status *api.Status) bool {
+		if home == "" {
+			home = ServedBy(status)
+		}
+		if !l.AllOnline(status) || home == "" || ServedBy(status) != home {
+			disturbed = errors.New("a node was lost, or the service beside them was stopped")
+		}
+		return disturbed != nil || allRun(status)
+	})
+	if err = errors.Join(err, disturbed); err != nil {
+		return err
+	}
+	record("new resources run", s.start, time.Since(begun))
+	if s.recovery == 0 {
+		return nil
+	}
+	begun = time.Now()
+	if err := l.Crash(status.Leader); err != nil {
+		return err
+	}
+	noticed := func(n api.Node) bool { return n.Name == status.Leader && n.Since.After(begun) }
+	if _, err := l.await(ctx, serviceTimeout, seldom, "all run again", func(now *api.Status) bool {
+		return slices.ContainsFunc(now.Nodes, noticed) && allRun(now)
+	}); err != nil {
+		return err
+	}
+	record("resources run again after the leader's crash", s.recovery, time.Since(begun))
+	return nil
+}
