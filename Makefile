@@ -8,7 +8,7 @@ PACKAGES ?= ./...
 # Lab tests form whole clusters; a package may take minutes on a small machine.
 TESTFLAGS ?= -timeout 20m
 
-.PHONY: install package build test acceptance demo bench clean
+.PHONY: install package build test acceptance conformance demo bench clean
 # What the linker wrote, the kernel keeps in single pages, a copy in larger pieces:
 # each start of a copy is half a millisecond faster.
 build: # one static binary, bin/ha
@@ -39,6 +39,10 @@ acceptance: build
 	-scripts/lab-kernel
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -parallel 1 -timeout 0 -run '$(SERVICES)' ./internal/acceptance
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -timeout 0 -run '^TestKernel.*($(SERVICES))' ./internal/lab
+
+conformance: build # prints the tables of docs/AGENTS.md
+	scripts/test-deps conformance
+	bin/ha lab agents --name conformance
 
 demo: build
 	bin/ha demo

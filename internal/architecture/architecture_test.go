@@ -46,6 +46,8 @@ var mayImport = map[string][]string{
 	"api":    {"cluster", "config", "core", "settings"},
 	"daemon": {"agent", "alert", "metrics", "api", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings"},
 	"lab":    {"api"}, // a client of the clusters that it forms
+	// Plays agents on labs.
+	"conformance": {"api", "cluster", "lab"},
 	// Monitoring tells others what the API shows.
 	"alert":   {"api", "cluster", "core", "settings"},
 	"metrics": {"api", "cluster", "core", "settings"},
@@ -53,7 +55,7 @@ var mayImport = map[string][]string{
 	"crm": {"api", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"agent", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "install", "lab", "pacemaker", "scheduler", "settings", "sim", "upgrade"},
+	"cli": {"agent", "conformance", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "install", "lab", "pacemaker", "scheduler", "settings", "sim", "upgrade"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader
