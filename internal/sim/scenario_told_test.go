@@ -69,3 +69,37 @@ func TestTheEndOfAPrimaryIsTold(t *testing.T) {
 		})
 	}
 }
+
+// TestANewcomerHearsOfAPromotion: a host comes back while an instance is being promoted.
+// Its own instance must not hear of the end of that without the beginning.
+func TestANewcomerHearsOfAPromotion(t *testing.T) {
+	world := shape(3)
+	world.Promotable, world.Slow = true, true
+	met := false
+	perhaps(t, world, 3, func(s *stage) {
+		s.await(90, "an instance is promoted", func() bool { return s.primary() > 0 })
+		s.pass(20)
+		former, announced := s.primary(), false
+		s.onOperation = func(h *Host, op *event.Operation) {
+			switch {
+			case h != s.host(former) || op.Action != "notify":
+			case op.TellsOf() == "promote":
+				if met = true; !announced {
+					s.t.Errorf("%v: %s gets post-promote without pre-promote", s, h.name)
+				}
+			case slices.Contains(op.Meta, cluster.NVPair{Name: "notify_operation", Value: "promote"}):
+				announced = true
+			}
+		}
+		s.leave(former)
+		s.await(30, "its daemon has ended", s.ended(former))
+		s.begins("promote")
+		s.begin(former)
+		s.pass(1)
+		s.apply("")
+		s.pass(30)
+	})
+	if !met {
+		t.Error("the host never came back in time")
+	}
+}

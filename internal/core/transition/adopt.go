@@ -2,6 +2,7 @@ package transition
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -56,7 +57,7 @@ func (e *Engine) adopt() {
 			e.abort(fmt.Sprintf("%s of %s on %s has ended", d.op.Action, d.op.Name, d.to.Node))
 		}
 	}
-	w.announced(begun)
+	w.announced(begun, maps.Clone(e.fresh))
 	for _, d := range e.deeds {
 		if d.action > 0 {
 			w.complete(&w.steps[d.action-1])
@@ -110,18 +111,25 @@ func (e *Engine) sameStep(to cluster.Incarnation, op *event.Operation, steps []*
 }
 
 // announced completes the notifications that come before operations which are all under
-// way: those who run were told of them.
-func (w *walk) announced(begun map[place]bool) {
+// way: those who run were told of them. Instances that start only after a promotion has
+// begun were not; they start as if there were no primary, and wait to hear of one.
+func (w *walk) announced(begun, fresh map[place]bool) {
 	if len(begun) == 0 {
 		return
 	}
 	for i := range w.steps {
 		if s := &w.steps[i]; s.state == waiting && !s.mere() {
 			delete(begun, place{string(s.Kind), s.Resource})
+			if s.Kind == cluster.ActionStart {
+				fresh[place{s.Node, s.Resource}] = true
+			}
 		}
 	}
 	for i := range w.steps {
 		s := &w.steps[i]
+		if s.Detail == "pre-promote" && fresh[place{s.Node, s.Resource}] {
+			continue
+		}
 		if about, before := strings.CutPrefix(s.Detail, "pre-"); before && s.Kind == cluster.ActionNotify && begun[place{about, s.Resource}] {
 			w.complete(s)
 		}

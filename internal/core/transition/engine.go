@@ -20,6 +20,7 @@ type Engine struct {
 	busy     map[place]string  // operations in flight of which nothing but their name is known
 	deeds    []deed            // that others have to be told of
 	untold   []end             // likewise
+	fresh    map[place]bool    // instances, by resource, that were told of no coming promotion since their start
 	proposed map[cluster.Incarnation]proposal
 	state    *cluster.State
 	walk     *walk
@@ -116,7 +117,7 @@ func New(knows func(cluster.Incarnation) uint64) *Engine {
 // have reported.
 func (e *Engine) Lead(term uint64) {
 	*e = Engine{
-		knows: e.knows, untold: e.untold, term: term, next: term<<28 + 1, state: &cluster.State{}, orders: map[uint64]*order{}, busy: map[place]string{},
+		knows: e.knows, untold: e.untold, term: term, next: term<<28 + 1, state: &cluster.State{}, orders: map[uint64]*order{}, busy: map[place]string{}, fresh: map[place]bool{},
 		proposed: map[cluster.Incarnation]proposal{}, giving: map[part]time.Duration{}, lowering: map[uint64]time.Duration{},
 		settling: map[uint64]time.Duration{}, told: map[cluster.Incarnation]int{}, asking: map[string][]asked{}, arriving: map[uint64]uint64{}, alarmed: map[string]bool{},
 	}

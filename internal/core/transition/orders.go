@@ -152,6 +152,11 @@ func (e *Engine) order(now event.Time, s *step, m *cluster.Member, grant uint64)
 	}
 	e.next++
 	e.settleEnds(&op)
+	if at := (place{s.Node, s.Resource}); s.Kind == cluster.ActionStart && op.Notifies() {
+		e.fresh[at] = true
+	} else if s.Kind == cluster.ActionStop || s.Detail == "pre-promote" {
+		delete(e.fresh, at)
+	}
 	e.orders[o.number] = o
 	w.keys[op.TransitionKey] = true
 	e.send(o)
