@@ -3,7 +3,6 @@ package acceptance
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -18,21 +17,21 @@ func TestTimesOfTheTools(t *testing.T) {
 	Follow(t, a.lab, a.Page)
 	a.awaitRedundancy()
 	follower := strings.TrimSpace(a.types("host1", `crmadmin -qN | grep -vx "$(crmadmin -qD)"`))
-	table := "| call | median | 95th percentile |\n|---|---|---|\n"
+	table := "| call | median | 95th percentile | its own processor time |\n|---|---|---|---|\n"
 	for _, call := range []string{
 		"crm_node -n", "crm_attribute -l reboot -n pg-status -G", "crm_mon -1 --output-as=xml", "cibadmin -Q", "crm_resource --locate -r db",
 		"attrd_updater -n a -U $i", "crm_attribute -N host1 -l forever -n b -v $i",
 	} {
-		var times []float64
-		for word := range strings.FieldsSeq(a.types(follower, "TIMEFORMAT=%R; for i in {1..200}; do time "+call+" >/dev/null; done")) {
-			seconds, err := strconv.ParseFloat(word, 64)
-			if err != nil {
-				t.Fatalf("%s: %v", call, err)
+		var times, work []float64
+		for line := range strings.Lines(a.types(follower, "TIMEFORMAT='%R %U %S'; for i in {1..60}; do time "+call+" >/dev/null; done")) {
+			var elapsed, user, system float64
+			if _, err := fmt.Sscan(line, &elapsed, &user, &system); err != nil {
+				t.Fatalf("%s prints %q: %v", call, line, err)
 			}
-			times = append(times, seconds*1000)
+			times, work = append(times, elapsed*1000), append(work, (user+system)*1000)
 		}
 		slices.Sort(times)
-		table += fmt.Sprintf("| `%s` | %.0f ms | %.0f ms |\n", call, median(times), times[len(times)*95/100])
+		table += fmt.Sprintf("| `%s` | %.0f ms | %.0f ms | %.0f ms |\n", call, median(times), times[len(times)*95/100], median(work))
 	}
 	t.Logf("load %s%s", a.types(follower, "cat /proc/loadavg"), table)
 }
