@@ -113,7 +113,7 @@ func asked(r *Request, root bool) (out []cluster.Command) {
 	for _, c := range r.Commands {
 		switch {
 		case c.Move != nil && c.Move.Stays():
-			say(c.Move.Resource, c.Move.Node, "keeps %s on %s", c.Move.Resource, c.Move.Node)
+			say("resource", c.Move.Resource, c.Move.Node, "keeps %s on %s", c.Move.Resource, c.Move.Node)
 		case c.Move != nil && c.Move.Node != "":
 			say("resource", c.Move.Resource, c.Move.Node, "moves %s to %s", c.Move.Resource, c.Move.Node)
 		case c.Move != nil:

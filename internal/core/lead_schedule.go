@@ -236,7 +236,8 @@ func (c *Core) transitionDone(d *transition.Outcome) {
 		c.schedule.pause = c.now.Mono + max(c.detector.Times().Interval, 50*time.Millisecond)
 	}
 	switch {
-	case d.Result == "aborted", d.Result == "failed" && d.Backoff <= 0, d.Forgot && d.Result != "failed" && !mutant.Is("nothing follows what was forgotten"):
+	case d.Result == "aborted", d.Result == "failed" && d.Backoff <= 0, d.Pinned && d.Result != "failed",
+		d.Forgot && d.Result != "failed" && !mutant.Is("nothing follows what was forgotten"):
 		c.schedule.dirty = true
 	case d.Backoff > 0:
 		c.schedule.recheck = earlier(c.schedule.recheck, c.now.Mono+d.Backoff)

@@ -18,7 +18,7 @@ func (w *World) detach(f Fault, h *Host) {
 	onNode(&c, h.name, "maintenance")
 	w.ask(h, apply(c))
 	f.Kind = []string{"stop", "stop", "stop all"}[w.rng.IntN(3)]
-	w.after(w.between(0, 2*time.Second), func() { w.begin(f) })
+	w.ending(w.between(0, 2*time.Second), func() { w.begin(f) })
 	w.ending(w.between(time.Second, 30*time.Second), func() { w.ask(h, apply(w.shape.config())) })
 }
 

@@ -61,7 +61,7 @@ func (w *World) administer(f Fault, h *Host) {
 		w.detach(f, h)
 	case "stop all":
 		for _, o := range w.hosts {
-			w.after(w.between(0, 2*time.Second), func() { w.administer(Fault{Kind: "stop", For: f.For}, o) })
+			w.ending(w.between(0, 2*time.Second), func() { w.administer(Fault{Kind: "stop", For: f.For}, o) })
 		}
 	case "stop", "restart":
 		if h.daemon == nil || h.awake > w.now {

@@ -125,6 +125,7 @@ func TestRegressionBusySeeds(t *testing.T) {
 // during maintenance, among the faults.
 func TestRegressionStopSeeds(t *testing.T) {
 	replayIn(t, shapeOf, []failed{
+		{200000378, "people stop a daemon after the faults are over, and never start it"},
 		{300000084, "a start outlives its daemon, and nobody is told of it"},
 	}, planFaults)
 }

@@ -93,3 +93,17 @@ func TestCleanupOfAGroup(t *testing.T) {
 		s.await(10, "it runs", func() bool { return len(s.truth.Owners("till")) == 1 })
 	})
 }
+
+// TestAMoveOfWhatIsStarting: the start comes to its end, and then the service moves.
+func TestAMoveOfWhatIsStarting(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		config := s.shape.config()
+		config.Resources = append(config.Resources, primitive("slow"))
+		config.Locations = append(config.Locations, cluster.Location{ID: "slow", Resource: "slow", Node: s.host(1).name, Score: "100"})
+		s.agent = append(s.agent, agentTrouble{host: 0, action: "start", fault: agentSlow, until: s.now + time.Minute})
+		s.wish(s.leader(), apply(config))
+		s.await(5, "the slow start begins", func() bool { return len(s.agent) == 0 })
+		s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Move: &cluster.Move{Resource: "slow", Node: s.host(2).name}}}})
+		s.await(30, "it has moved", func() bool { o := s.truth.Owners("slow"); return len(o) == 1 && o[0] == s.host(2).name })
+	})
+}

@@ -39,6 +39,7 @@ func (e *Engine) adopt() {
 		if s != nil {
 			w.keys[op.TransitionKey] = true
 			w.set(s, ordered)
+			w.pinned = w.pinned || s.Kind == cluster.ActionStart || s.Kind == cluster.ActionPromote
 			begun[place{string(s.Kind), s.Resource}] = true
 		}
 		return s

@@ -76,6 +76,8 @@ type Outcome struct {
 	Refused bool
 	// Forgot: failures were erased; the plan was made while they still counted.
 	Forgot bool
+	// Pinned: the plan left in its place what was under way. That is over, and may belong elsewhere.
+	Pinned bool
 }
 
 // place is one resource instance on one node.

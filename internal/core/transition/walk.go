@@ -47,6 +47,7 @@ type walk struct {
 	refused bool // a node obeys no orders just now
 	forgot  bool // it had failures erased, which had kept resources from their places
 	begun   bool // the begin of the transition was proposed
+	pinned  bool // the plan had to leave a start or promotion where it was under way
 	partial bool // the daemon of a node was just starting: the plan tells that node nothing
 
 	// What the plan holds, by what it is looked for.
@@ -275,6 +276,7 @@ func (e *Engine) end(result, reason string) {
 	}
 	e.leaveDeeds((result == "complete" || result == "blocked") && !w.partial)
 	e.releaseUnused()
+	out.Pinned = w.pinned && len(e.deeds) == 0
 	e.out.Done = out
 }
 
