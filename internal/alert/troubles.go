@@ -58,7 +58,8 @@ func troubles(s *cluster.State, l *event.Local, now time.Time) (out []*cluster.N
 		add(w)
 	}
 	for _, x := range api.Services(s, v) {
-		if x.Wanted && !x.Up() {
+		told := func(n *cluster.Notice) bool { return n.Code == serviceDown && n.Object == x.ID }
+		if !x.Up() && (x.Wanted || !x.Managed && slices.ContainsFunc(s.Outbox.Open, told)) { // maintenance mends nothing
 			text := fmt.Sprintf("%s should run and is %s", x.ID, x.State)
 			if x.Options.Promotable {
 				text = x.ID + " has no promoted instance that works"

@@ -62,6 +62,9 @@ func unwantedOff(s *cluster.State, m *cluster.Member) string {
 		return ""
 	}
 	why := m.Reason
+	if why == cluster.StoppedWithAll {
+		why = "it was stopped with the others, which have started again"
+	}
 	for i := range s.Fencings {
 		f := &s.Fencings[i]
 		switch {

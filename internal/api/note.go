@@ -118,6 +118,8 @@ func asked(r *Request, root bool) (out []cluster.Command) {
 			say("resource", c.Move.Resource, c.Move.Node, "moves %s to %s", c.Move.Resource, c.Move.Node)
 		case c.Move != nil:
 			say("resource", c.Move.Resource, c.Move.Away, "moves %s away from %s", c.Move.Resource, c.Move.Away)
+		case c.MoveDone != nil && c.MoveDone.Stays():
+			say("resource", c.MoveDone.Resource, "", "no longer keeps %s on %s", c.MoveDone.Resource, c.MoveDone.Node)
 		case c.MoveDone != nil:
 			say("resource", c.MoveDone.Resource, "", "ends the move of %s", c.MoveDone.Resource)
 		case c.Ticket != nil:

@@ -55,6 +55,7 @@ func (d *deriver) resource(path []*cluster.Resource) Resource {
 	}
 	if r.Kind != cluster.Primitive {
 		out.State = together(out.Members)
+		out.Maintenance = out.Maintenance || len(out.Members) > 0 && !slices.ContainsFunc(out.Members, func(m Resource) bool { return !m.Maintenance })
 		return out
 	}
 	for i := range d.state.Members {

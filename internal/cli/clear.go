@@ -57,7 +57,15 @@ func newClear() *cobra.Command {
 		}
 		if node != "" {
 			fmt.Fprintf(out, "%s need not stay on %s any more\n", r.ID, node)
-		} else if len(constraints) == 0 {
+		}
+		banned := false
+		for _, h := range s.Holds {
+			if h.Resource != r.ID && h.Node != "" && contains(r, h.Resource) {
+				banned = true
+				fmt.Fprintf(out, "its member %[1]s is still banned from %[2]s: ha resource clear %[1]s\n", h.Resource, h.Node)
+			}
+		}
+		if node == "" && len(constraints) == 0 && !banned {
 			fmt.Fprintf(out, "%s is free already%s: it has no ban, and nobody has moved it, or it had to leave since\n", r.ID, on(only))
 		}
 		return nil

@@ -50,6 +50,9 @@ func newMove() *cobra.Command {
 		move := cluster.Move{Resource: r.ID, Begun: time.Now().UTC()}
 		where := placeToMove(r)
 		from := where(r)
+		if len(from) == 0 {
+			from = r.Starting
+		}
 		if len(args) == 2 {
 			if err := knownNode(cmd.Context(), args[1]); err != nil {
 				return err
@@ -234,6 +237,22 @@ func setRole(ctx context.Context, id string, role cluster.NVPair) (before cluste
 	return before, err
 }
 
+// untouched says why the cluster leaves a resource, or a part of it, as it is; "" if it does not.
+func untouched(r *api.Resource) string {
+	switch {
+	case r.Maintenance:
+		return r.ID + " is in maintenance"
+	case !r.Managed:
+		return r.ID + " is unmanaged"
+	}
+	for i := range r.Members {
+		if why := untouched(&r.Members[i]); why != "" {
+			return why
+		}
+	}
+	return ""
+}
+
 // keepInPlace has a resource that runs on one node start there again, until free is called:
 // what is stopped has no stickiness.
 func keepInPlace(ctx context.Context, r *api.Resource) (free func(), err error) {
@@ -264,7 +283,7 @@ func newRestart() *cobra.Command {
 	asJSON := addJSON(cmd)
 	wait := cmd.Flags().Duration("wait", 2*time.Minute, "how long each half may take")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
+		ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP) // the service may be what the terminal hangs on
 		defer stop()
 		r, err := resourceNamed(ctx, args[0])
 		if err != nil {
@@ -272,6 +291,9 @@ func newRestart() *cobra.Command {
 		}
 		if len(runsOn(r)) == 0 {
 			return &ExitError{Code: ExitFailure, Err: fmt.Errorf("%s does not run; see 'ha status'", r.ID)}
+		}
+		if why := untouched(r); why != "" {
+			return &ExitError{Code: ExitFailure, Err: fmt.Errorf("%s, so the cluster does not restart it; end that first", why)}
 		}
 		d, err := beginDiary(ctx, concerns(r))
 		if err != nil {
@@ -385,6 +407,9 @@ func resourceSwitch(use, role, short string) *cobra.Command {
 		}
 		if _, err := setRole(cmd.Context(), r.ID, config.ByHand(role)); err != nil {
 			return fmt.Errorf("%s %s: %w", use, r.ID, err)
+		}
+		if why := untouched(r); why != "" {
+			fmt.Fprintf(cmd.ErrOrStderr(), "%s: this takes effect only when that ends\n", why)
 		}
 		if *asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]string{"resource": r.ID, "target_role": role})

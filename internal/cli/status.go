@@ -189,14 +189,20 @@ func links(st style, n *api.Node, self string) string {
 	return strings.Join(parts, " ")
 }
 
+// mostRunning is how many resources a node's row names; their own table has all.
+const mostRunning = 12
+
 // running lists what runs on a node, as far as that is known.
 func running(n *api.Node) string {
-	if n.State != "unclean" {
-		return strings.Join(n.Running, " ")
-	}
 	var out []string
-	for _, r := range n.Running {
-		out = append(out, r+"?")
+	for _, r := range n.Running[:min(len(n.Running), mostRunning)] {
+		if n.State == "unclean" {
+			r += "?"
+		}
+		out = append(out, r)
+	}
+	if more := len(n.Running) - mostRunning; more > 0 {
+		out = append(out, fmt.Sprintf("and %d more", more))
 	}
 	return strings.Join(out, " ")
 }

@@ -34,6 +34,9 @@ const (
 	StopOver  = "over"  // the cluster starts again, or people have thought better of it
 )
 
+// StoppedWithAll is the reason of a node that is offline since such a stop.
+const StoppedWithAll = "the whole cluster has stopped"
+
 // HasStopped tells whether the whole cluster has stopped, and has not begun anew.
 func (s *State) HasStopped() bool { return s.Stop != nil && s.Stop.Done > 0 }
 
@@ -59,7 +62,7 @@ func (a *applier) stop(c *StopStep) *Rejection {
 				a.detach(m)
 			} else if !m.Off() {
 				a.releaseBoot(m.Name, m.Incarnation.Boot) // fence devices
-				a.enter(m, NodeOffline, "the whole cluster has stopped")
+				a.enter(m, NodeOffline, StoppedWithAll)
 			}
 		}
 		a.s.Stop = &ClusterStop{Asked: stop.Asked, Done: a.s.Index, By: stop.By}

@@ -161,7 +161,7 @@ func (c *Core) sayParted() {
 	if first.told {
 		what = fmt.Sprintf("%s hears a node that has another history of this cluster", nodes[0])
 	}
-	c.partedWhy = what + ": each side has gone on without the other; what runs goes on, but neither side starts, moves or fences anything as long as they hear each other"
+	c.partedWhy = what + ": each side has gone on without the other; what runs goes on, but this side starts, moves and fences nothing as long as it hears the other"
 }
 
 // reunite ends that, once the other history is heard no more.
