@@ -106,6 +106,7 @@ func (m *mounter) chassisFiles(spec initSpec, dir hostDirectory) {
 	m.bindReadOnly(spec.Kernel, chassisKernel)
 	m.bind(dir.sub("images"), chassisDisks)
 	m.link("/run/"+faceKernelInit, "/usr/sbin/ha")
+	m.link("/run/"+faceKernelReset, "/usr/sbin/ha")
 	text, err := json.Marshal(spec)
 	m.do("describe the host", err)
 	m.write(chassisSpec, string(text), 0o600)
@@ -153,6 +154,10 @@ func (p *initProcess) startKernel(host hostID) error {
 	return nil
 }
 
+// kernelResetMain is what a kernel becomes at a reset, when it runs its argv[0] again. A
+// new kernel would find the network cards taken; this exit code reboots the chassis.
+func kernelResetMain([]string) int { return 1 }
+
 // pin keeps a kernel on the nth of the processors that it may use, counted in a circle.
 // It takes turns with its processes at each system call, which costs more across processors.
 func pin(pid, n int) {
@@ -172,9 +177,7 @@ func pin(pid, n int) {
 
 func kernelArguments(host hostID) []string {
 	args := []string{
-		// At a reset the kernel runs its argv[0] again, with network cards that are
-		// still taken. Since there is no such file it ends, and the chassis reboots.
-		"/reset/" + host.Name,
+		"/run/" + faceKernelReset,
 		"mem=" + kernelMemory, "seccomp=auto", "uml_dir=/run/", "umid=uml",
 		"rootfstype=hostfs", "rw", "init=/run/" + faceKernelInit,
 		"ubd0=" + chassisDisks + "/root", "ubd1=" + chassisDisks + "/data",

@@ -52,6 +52,7 @@ const (
 	faceHypervisor   = "ha-lab-hypervisor"
 	faceGuest        = "ha-lab-guest"
 	faceKernelInit   = "ha-lab-boot"
+	faceKernelReset  = "ha-lab-kernel"
 	faceStandIn      = "ha-lab-stand-in"
 )
 
@@ -72,6 +73,7 @@ func Faces() map[string]func(args []string) int {
 		faceHypervisor:   hypervisorMain,
 		faceGuest:        guestMain,
 		faceKernelInit:   kernelInitMain,
+		faceKernelReset:  kernelResetMain,
 		faceStandIn:      standInMain,
 	}
 }
