@@ -104,6 +104,7 @@ func (c *Core) tellWatchdog() time.Duration {
 // watchdogChanged takes what the driver did.
 func (c *Core) watchdogChanged(w event.WatchdogState) {
 	c.guard.state, c.guard.arming = w, false
+	c.guard.nextFeed = 0 // What was due by a longer time-out would come too late.
 	if w.Err != nil {
 		c.guard.retry = c.now.Mono + watchdogRetry
 		c.trace("watchdog: %v", w.Err)

@@ -12,6 +12,9 @@ import (
 func (l *life) guard(action event.WatchdogAction) {
 	switch action {
 	case event.WatchdogArm:
+		// When the settings change, the core may release and arm within one batch of events,
+		// of which only the last action arrives here. A kernel's device opens only once.
+		l.releaseWatchdog()
 		l.released = false
 		l.do(l.armWatchdog)
 	case event.WatchdogFeed:

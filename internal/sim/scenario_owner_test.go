@@ -166,6 +166,24 @@ func TestSettingsChangeWhileCutOff(t *testing.T) {
 	})
 }
 
+// TestWatchdogIsShortened: a watchdog that gets a much shorter time-out is fed by that
+// one from the start.
+func TestWatchdogIsShortened(t *testing.T) {
+	play(t, watchdogs(shape(3)), func(s *stage) {
+		boots := func() int { return int(s.host(1).boots + s.host(2).boots + s.host(3).boots) }
+		before := boots()
+		for _, timeout := range []time.Duration{5 * time.Minute, s.shape.Timeout} {
+			s.shape.Timeout = timeout // The devices take it from there.
+			c := s.shape.config()
+			s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: c}}}})
+			s.pass(15)
+		}
+		if n := boots() - before; n > 0 {
+			t.Errorf("%v: %d healthy hosts were reset", s, n)
+		}
+	})
+}
+
 // TestAnswerOfALateFencing: the device takes long; its target is back, and lost
 // again, before its answer comes.
 func TestAnswerOfALateFencing(t *testing.T) {
