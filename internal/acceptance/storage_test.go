@@ -97,6 +97,8 @@ func TestDRBDStaleCopy(t *testing.T) {
 	must(l.Heal(""))
 	must(l.Start("host1"))
 	r.awaitRedundancy()
+	_, err = l.Await(t.Context(), patience, "host1 serves its copy", func(s *api.Status) bool { return lab.PlaceOf(s, "data") == "host1" })
+	must(err)
 	if got := on("host2", `ha resource move --wait 4m data host2 >&2; cat /srv/data/file`); got != "newest\n" {
 		t.Errorf("host2 has %q", got)
 	}
