@@ -59,7 +59,7 @@ func troubles(s *cluster.State, l *event.Local, now time.Time) (out []*cluster.N
 	}
 	for _, x := range api.Services(s, v) {
 		told := func(n *cluster.Notice) bool { return n.Code == serviceDown && n.Object == x.ID }
-		if !x.Up() && (x.Wanted || !x.Managed && slices.ContainsFunc(s.Outbox.Open, told)) { // maintenance mends nothing
+		if !x.Up() && (x.Wanted || (!x.Managed || x.Maintenance) && slices.ContainsFunc(s.Outbox.Open, told)) { // maintenance mends nothing
 			text := fmt.Sprintf("%s should run and is %s", x.ID, x.State)
 			if x.Options.Promotable {
 				text = x.ID + " has no promoted instance that works"

@@ -66,7 +66,7 @@ func (d *deriver) resource(path []*cluster.Resource) Resource {
 				continue
 			}
 			n := d.nodes[m.Name]
-			out.On = append(out.On, Instance{Node: m.Name, Role: historyRole(h), Unknown: n.State == "unclean", Failed: failedNow(h)})
+			out.On = append(out.On, Instance{Node: m.Name, Role: historyRole(h), Unknown: n.State == "unclean" || n.Detached, Failed: failedNow(h)})
 		}
 	}
 	out.Starting = d.starting[r.ID]

@@ -32,7 +32,7 @@ func Services(s *cluster.State, v *Status) (out []Service) {
 			return
 		case cluster.Primitive:
 			x.Resource, x.Configured, x.Options = shown, r, options.Resource(path)
-			x.Wanted = x.Wanted && shown.Managed && x.Options.Target != settings.RoleStopped && !r.Agent.IsFence() && !ticketed(s, path)
+			x.Wanted = x.Wanted && shown.Managed && !shown.Maintenance && x.Options.Target != settings.RoleStopped && !r.Agent.IsFence() && !ticketed(s, path)
 			out = append(out, x)
 		}
 		for i := range shown.Members {

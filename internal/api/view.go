@@ -100,7 +100,7 @@ type Resource struct {
 type Instance struct {
 	Node    string `json:"node"`
 	Role    string `json:"role"`
-	Unknown bool   `json:"unknown,omitempty"` // the node is unclean: it may run there
+	Unknown bool   `json:"unknown,omitempty"` // the node is unclean or detached: it may run there
 	Failed  string `json:"failed,omitempty"`  // the operation that failed there last, if none has succeeded since
 }
 

@@ -196,7 +196,7 @@ const mostRunning = 12
 func running(n *api.Node) string {
 	var out []string
 	for _, r := range n.Running[:min(len(n.Running), mostRunning)] {
-		if n.State == "unclean" {
+		if n.State == "unclean" || n.Detached {
 			r += "?"
 		}
 		out = append(out, r)
@@ -233,6 +233,8 @@ func resourceRows(t *table, st style, r *api.Resource, moved []cluster.Move, dep
 		state = st.warn(state)
 	}
 	switch {
+	case r.Maintenance && r.State == "unknown":
+		state += st.warn(" (not watched)")
 	case r.Maintenance:
 		state = st.warn(r.State + " when last seen (maintenance: not watched)")
 	case !r.Managed:

@@ -58,8 +58,9 @@ func keepFormer(root Root, s *cluster.State) error {
 	}
 	at, change := time.Now(), ""
 	for _, e := range slices.Backward(s.Events) {
+		at = e.Time // without a change among the events, it is as old as the oldest
 		if strings.HasPrefix(e.Text, cluster.ConfigChanged) {
-			at, change = e.Time, e.Text
+			change = e.Text
 			break
 		}
 	}

@@ -143,6 +143,9 @@ location "here" {
 	if text, err := warns(nodes[0], "detached"); err != nil || !strings.Contains(text, "has left svc running") {
 		t.Errorf("the status says %q, %v", text, err)
 	}
+	if said, err := nodes[0].run("is", "svc", "started"); err == nil {
+		t.Errorf("nobody can know, and it says %q", said)
+	}
 	n.start()
 	until(t, "it is back", func() error { return errors.Join(online(nodes...), runsOn(n)()) })
 	if events := nodes[0].must("events"); strings.Count(events, "svc started on") != 1 || strings.Contains(events, "svc stopped on") {

@@ -46,6 +46,7 @@ type life struct {
 
 	// The loop's own:
 	incarnation cluster.Incarnation
+	stored      uint64           // the commit index on the disk: states before it are the past, and not shown
 	heartbeat   *event.Heartbeat // the newest
 	peers       []cluster.Member // whom there are addresses of
 	waiting     map[uint64]chan event.Reply
@@ -75,7 +76,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	var seed [8]byte
 	rand.Read(seed[:]) // never fails
 	l := &life{
-		d: d, ended: make(chan struct{}), peers: peers,
+		d: d, ended: make(chan struct{}), peers: peers, stored: stored.HardState.GetCommit(),
 		events: make(chan event.Event, eventQueue), heartbeats: make(chan event.HeartbeatReceived, heartbeatQueue),
 		saves: make(chan *event.Persist, 1), work: make(chan func(), workQueue), members: make(chan []cluster.Member, 1),
 		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask),

@@ -135,7 +135,7 @@ func (l *life) handle(r event.Ready) {
 		}
 	}
 	l.act(&r)
-	if r.State != nil { // before the answers: who has changed something then sees it
+	if r.State != nil && r.State.Index >= l.stored { // before the answers: who has changed something then sees it
 		l.d.copies.note(r.State)
 		l.d.view.setState(r.State)
 	}
