@@ -49,6 +49,7 @@ func (d *deriver) checkPromotion(path []*cluster.Resource, r *Resource, target s
 	d.unpromoted = append(d.unpromoted, Warning{
 		Code: "not-promoted", Object: path[0].ID, Severity: "error",
 		Text: fmt.Sprintf("no instance of %s is promoted: %s (promotion scores: %s)", r.ID, why, strings.Join(scores, ", ")),
-		Hint: "agents may take some monitors to choose; if it lasts: ha explain " + path[0].ID,
+		Hint: "agents may take some monitors to choose; if it lasts: ha explain " + path[0].ID +
+			"; the agent's own reasons are in its node attributes (/run/ha/sbin/crm_mon -1A) and in the system log of each node",
 	})
 }

@@ -59,6 +59,11 @@ func maintenanceSwitch(parent, use string, on bool) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		for _, w := range s.Warnings {
+			if w.Code == "detached" {
+				defer printTroubles(out, styleOf(out), []string{"but " + w.Text + "; " + w.Hint})
+			}
+		}
 		others := slices.DeleteFunc(s.Holds, func(d cluster.Deadline) bool { return d.Kind != cluster.HoldMaintenance })
 		if len(others) == 0 {
 			fmt.Fprintln(out, subject, "looked after again")

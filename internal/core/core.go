@@ -74,10 +74,10 @@ type Core struct {
 	two       pairing
 	boot      certainty
 	helping   []*help
-	graces    map[string]time.Duration // announced restarts of daemons: until when silence is no loss
-	parted    map[string]parting       // by node: histories of this cluster that are heard and have parted from ours
-	partedWhy string                   // in words
-	toldStale time.Duration            // before which no node is told anew that its state is old
+	graces    map[string]grace   // announced restarts of daemons, by node
+	parted    map[string]parting // by node: histories of this cluster that are heard and have parted from ours
+	partedWhy string             // in words
+	toldStale time.Duration      // before which no node is told anew that its state is old
 
 	lastPacket  *event.Heartbeat
 	lastLocal   *event.Local
@@ -107,7 +107,7 @@ func New(o Options) (*Core, error) {
 	c := &Core{
 		options: o, now: o.Now, started: o.Now.Mono, random: random(o.Seed),
 		identity: id, state: &cluster.State{}, names: map[uint64]string{}, carriers: map[int]bool{},
-		fences: fencing.New(), two: pairing{vote: fencing.New()}, graces: map[string]time.Duration{}, parted: map[string]parting{},
+		fences: fencing.New(), two: pairing{vote: fencing.New()}, graces: map[string]grace{}, parted: map[string]parting{},
 	}
 	c.engine = transition.New(c.knownTo)
 	if reason := unusable(&o); reason != "" {

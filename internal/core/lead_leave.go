@@ -7,17 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 )
-
-// leaves takes a peer's announcement.
-func (c *Core) leaves(from cluster.Incarnation, l *event.Leave) {
-	delete(c.graces, from.Node)
-	if l.Restart {
-		c.graces[from.Node] = c.now.Mono + restartGrace
-		c.trace("the daemon of %s restarts", from.Node)
-	}
-}
 
 // departure is a leaving member that the transition is done with.
 type departure struct {

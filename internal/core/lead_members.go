@@ -150,9 +150,6 @@ func (c *Core) reviewSameLife(m *cluster.Member, v heartbeat.View) {
 	}
 }
 
-// restarts tells whether a node announced that its daemon restarts, and still has time.
-func (c *Core) restarts(name string) bool { return c.now.Mono < c.graces[name] }
-
 // reviewSilent looks at a member that should be heard and is not.
 func (c *Core) reviewSilent(m *cluster.Member, v heartbeat.View) {
 	now := c.now.Mono

@@ -11,8 +11,6 @@ import (
 )
 
 const (
-	// restartGrace is how long an announced restart of a daemon may take.
-	restartGrace = 30 * time.Second
 	// leaveAlone is the least time that a leaving node waits for a leader.
 	leaveAlone = 5 * time.Second
 	// leavePatience is after how long an administrator is told what keeps a node

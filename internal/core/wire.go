@@ -262,7 +262,7 @@ func (c *Core) heard(e event.HeartbeatReceived) (news bool) {
 	newer, changed := c.detector.Received(c.now.Mono, e.Link, p)
 	if newer {
 		c.trace("%s is heard, incarnation %d", p.Node, p.Counter)
-		delete(c.graces, p.Node) // the restart is over
+		c.heardAnew(p)
 		if c.raft.Leads() {
 			// What was on its way to the former incarnation is lost.
 			c.raft.Unreachable(p.RaftID)

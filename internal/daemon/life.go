@@ -67,6 +67,10 @@ const (
 	workQueue      = 4096
 )
 
+// lastWords is how long a daemon that ends waits for its last messages to arrive: who misses
+// the announcement of a restart takes the silence for a loss.
+const lastWords = 500 * time.Millisecond
+
 // live runs one core on what is stored, until it exits or ctx ends (then nil).
 func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, error) {
 	peers, err := d.peersOf()
@@ -116,6 +120,9 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	}
 	d.life.Store(nil)
 	close(l.ended)
+	if exit != nil && exit.Code == 0 && l.streams != nil {
+		l.streams.Flush(lastWords)
+	}
 	l.close()
 	return exit, nil
 }

@@ -107,3 +107,19 @@ func TestAMoveOfWhatIsStarting(t *testing.T) {
 		s.await(30, "it has moved", func() bool { o := s.truth.Owners("slow"); return len(o) == 1 && o[0] == s.host(2).name })
 	})
 }
+
+// TestARestartThatWakesSlowly: a daemon that announced its restart is heard again, and hears
+// nobody for some dead times. Its host is not fenced for that.
+func TestARestartThatWakesSlowly(t *testing.T) {
+	play(t, shape(2), func(s *stage) {
+		since, other := s.boots(), s.leader()
+		n := 3 - other
+		s.host(n).daemonStep(event.Stopping{Restart: true})
+		s.pass(0.02)
+		s.oneWay(other, n, 1)
+		s.pass(3.5)
+		s.oneWay(other, n, -1)
+		s.pass(10)
+		s.noShots(since, 1, 2)
+	})
+}

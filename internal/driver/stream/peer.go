@@ -122,6 +122,13 @@ func (p *peer) learn(addresses []netip.AddrPort) {
 	p.notify()
 }
 
+// awaited tells whether the peer is heard, and has yet to acknowledge something.
+func (p *peer) awaited() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.up != 0 && len(p.queue) > 0
+}
+
 // age returns how long an answer has been owed.
 func (p *peer) age(now time.Duration) time.Duration {
 	p.mu.Lock()

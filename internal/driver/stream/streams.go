@@ -5,7 +5,9 @@ import (
 	"crypto/x509"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/netip"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -81,6 +83,16 @@ func (s *Streams) SetPeer(name string, addresses []netip.AddrPort, up uint8) {
 	if p := s.peer(name); p != nil {
 		s.listener.places.know(name, addresses)
 		p.setLinks(addresses, up)
+	}
+}
+
+// Flush waits until the peers that are heard have acknowledged all that was sent, for at most limit.
+func (s *Streams) Flush(limit time.Duration) {
+	s.mu.Lock()
+	peers := slices.Collect(maps.Values(s.peers))
+	s.mu.Unlock()
+	for end := time.Now().Add(limit); slices.ContainsFunc(peers, (*peer).awaited) && time.Now().Before(end); {
+		time.Sleep(time.Millisecond)
 	}
 }
 
