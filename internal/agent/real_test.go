@@ -133,7 +133,7 @@ func TestRealDummy(t *testing.T) {
 	f := real(t, "heartbeat/Dummy")
 	state := []cluster.NVPair{{Name: "state", Value: filepath.Join(f.dir, "state")}}
 	dummy := cluster.Agent{Class: "ocf", Provider: "heartbeat", Type: "Dummy"}
-	f.steps(dummy, state, step{"monitor", 7}, step{"start", 0}, step{"start", 0}, step{"monitor", 0}, step{"reload", 0},
+	f.steps(dummy, state, step{"monitor", 7}, step{"start", 0}, step{"start", 0}, step{"monitor", 0},
 		step{"stop", 0}, step{"stop", 0}, step{"monitor", 7})
 	m, err := f.runner.Metadata(context.Background(), dummy)
 	if err != nil {

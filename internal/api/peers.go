@@ -13,7 +13,7 @@ import (
 // the cluster to look after them again.
 func detached(s *cluster.State, v *Status) (out []Warning) {
 	for _, n := range v.Nodes {
-		if !n.Detached || n.Reachable {
+		if !n.Detached || n.Name == v.Node {
 			continue
 		}
 		w := Warning{

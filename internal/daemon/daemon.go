@@ -131,7 +131,7 @@ func (d *Daemon) Run(ctx context.Context) error {
 	d.listener.Handle(stream.ProtocolHost, d.serveHost)
 	d.listener.Handle(stream.ProtocolMember, d.serveMembership)
 	d.listener.Handle(stream.ProtocolKeys, d.serveKeys)
-	d.listener.SetHolders(d.credentials.shared.Load().Holders)
+	d.listener.SetHolders(d.knownKeys())
 	d.listener.HandleForeign(d.strangers.met)
 	closeAPI, err := d.serveAPI()
 	if err != nil {

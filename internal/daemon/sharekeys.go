@@ -47,6 +47,17 @@ func (d *Daemon) holders(set *keys.Set) []cluster.Member {
 	})
 }
 
+// knownKeys are the hashes of the members' keys that a daemon finds at its start. If it has
+// missed a rotation, they come with an authority that it does not know, and are no strangers.
+func (d *Daemon) knownKeys() []string {
+	hashes := slices.Clone(d.credentials.shared.Load().Holders)
+	members, _ := readMembers(d.root) // without the file nobody is known
+	for i := range members {
+		hashes = append(hashes, members[i].CertHash)
+	}
+	return hashes
+}
+
 // checkKey refuses a peer that has not shown the key that m joined with.
 func checkKey(m *cluster.Member, shown []*x509.Certificate) error {
 	if len(shown) == 0 || keys.Hash(shown[0]) != m.CertHash {
