@@ -137,6 +137,8 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.outbox(c.Outbox)
 	case c.Device != nil:
 		return a.device(c.Device)
+	case c.Block != nil:
+		return a.block(c.Block)
 	case c.Format != nil:
 		return a.format(c.Format)
 	case c.Stop != nil:
@@ -155,7 +157,7 @@ func (c *Command) members() int {
 		c.Access != nil, c.Keys != nil, c.Outbox != nil,
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
 		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.TicketAttribute != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
-		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Stop != nil,
+		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Block != nil, c.Stop != nil,
 	} {
 		if set {
 			n++

@@ -16,7 +16,7 @@ import (
 // nothing is done with it anywhere until people clean it up or change its definition.
 type Culprit struct {
 	Resource string    `json:"resource"`
-	Fenced   string    `json:"fenced"` // the node
+	Fenced   string    `json:"fenced"` // the node; "": no device could, so it was blocked at once
 	Since    time.Time `json:"since"`
 	Blocked  string    `json:"blocked,omitempty"` // the node where it could not be stopped again, "" none yet
 }
@@ -63,6 +63,36 @@ func (a *applier) blame(c *FenceBegin) *Rejection {
 	return nil
 }
 
+// Block names the resources for whose failure a node would be fenced, if a device could.
+type Block struct {
+	Target Incarnation `json:"target"`
+	For    []string    `json:"for"`
+}
+
+// block gives up those resources, so that all others need not wait for that fencing.
+func (a *applier) block(c *Block) *Rejection {
+	m := a.s.Member(c.Target.Node)
+	if m == nil || m.Incarnation != c.Target || m.Off() {
+		return reject(RefusedConflict, "that life of %s is over", c.Target.Node)
+	}
+	for _, resource := range c.For {
+		if a.s.Culprit(resource) == nil {
+			a.s.Culprits = append(slices.Clip(a.s.Culprits), Culprit{Resource: resource, Since: a.time})
+			a.stopFailed(m, resource)
+		}
+	}
+	return nil
+}
+
+// unblock ends such blocks on a node that has nothing left: that is all a fencing would have done.
+func (a *applier) unblock(m *Member) {
+	for _, known := range a.s.Culprits {
+		if known.Fenced == "" && known.Blocked == m.Name && len(m.History) == 0 {
+			a.acquit(known.Resource)
+		}
+	}
+}
+
 // cannotStop tells whether a resource has failed to stop on m.
 func (m *Member) cannotStop(resource string) bool {
 	return slices.ContainsFunc(m.History, func(h ResourceHistory) bool {
@@ -94,6 +124,9 @@ func (a *applier) stopFailed(m *Member, resource string) {
 
 // Text says why a resource is blocked.
 func (c *Culprit) Text() string {
+	if c.Fenced == "" {
+		return fmt.Sprintf("%s is blocked: after its failure %s would have to be fenced or rebooted, and no device can do that", c.Resource, c.Blocked)
+	}
 	return fmt.Sprintf("%s is blocked: it could not be stopped on %s, after %s had been fenced for it", c.Resource, c.Blocked, c.Fenced)
 }
 

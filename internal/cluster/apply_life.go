@@ -176,6 +176,7 @@ func (a *applier) enter(m *Member, state NodeState, reason string) {
 		m.History, m.Unsure, m.Arriving, m.Reported = nil, nil, nil, false
 		m.WatchdogTimeout, m.Lease = 0, 0
 	}
+	a.unblock(m)
 	if state != NodeOnline && slices.ContainsFunc(a.s.Moves, func(o Move) bool { return o.Node == m.Name }) {
 		a.s.Moves = slices.DeleteFunc(slices.Clone(a.s.Moves), func(o Move) bool { return o.Node == m.Name })
 	}

@@ -70,6 +70,7 @@ type Command struct {
 	Outbox     *OutboxChange     `json:"outbox,omitempty"`     // what alerts have to tell, or have told (format 4)
 
 	TicketAttribute *TicketAttribute `json:"ticket_attribute,omitempty"`
+	Block           *Block           `json:"block,omitempty"` // in place of a fencing that nothing can carry out (format 4)
 }
 
 // Init begins a cluster.

@@ -204,6 +204,9 @@ func (c *Core) fenceWish(f transition.Fence) {
 	}
 	if len(fencing.Routes(c.state, f.Node, f.Action)) == 0 {
 		c.trace("a plan wants %s fenced, but no device can", f.Node)
+		if blamed := c.blamedOn(f.Node); len(blamed) > 0 && m.State != cluster.NodeLost && c.state.FormatInUse() >= 4 {
+			c.want("block/"+f.Node, cluster.Command{Block: &cluster.Block{Target: m.Incarnation, For: blamed}})
+		}
 		return
 	}
 	if f.Node == c.self.Node {

@@ -123,3 +123,20 @@ func TestARestartThatWakesSlowly(t *testing.T) {
 		s.noShots(since, 1, 2)
 	})
 }
+
+// TestAFailedStopWithoutADevice: where there are only watchdogs, nothing fences a host that is
+// well. The service is blocked until that host has booted, and all others are looked after.
+func TestAFailedStopWithoutADevice(t *testing.T) {
+	play(t, watchdogs(shape(3)), func(s *stage) {
+		n := s.runs("r1")
+		s.agent = append(s.agent, agentTrouble{host: n - 1, action: "stop", fault: agentFails, until: s.now + time.Minute})
+		s.wish(s.leader(), moveTo(s.host(n%3+1).name))
+		s.await(5, "r1 is blocked", func() bool { return s.host(n).daemon.state.Culprit("r1") != nil })
+		config := s.shape.config()
+		config.Resources = append(config.Resources, primitive("new"))
+		s.wish(s.leader(), apply(config))
+		s.await(5, "another service starts", func() bool { return len(s.truth.Owners("new")) == 1 })
+		s.crash(n)
+		s.await(30, "r1 runs again", func() bool { return len(s.truth.Owners("r1")) == 1 })
+	})
+}
