@@ -293,7 +293,7 @@ func TestAStaleLogDoesNotHoldUp(t *testing.T) {
 func TestForcedTwice(t *testing.T) {
 	play(t, noFencing(shape(2)), func(s *stage) {
 		s.crash(2)
-		s.pass(3)
+		s.pass(10) // until its wish to join counts as a sign of life no more
 		sprung := s.when(stepAlone, 1, 0, func(*Host) { s.crash(1) })
 		s.host(1).request(event.Request{ForceQuorum: true, By: "admin"}, func(event.Reply) {})
 		s.await(5, "the forced configuration", sprung)
