@@ -118,6 +118,7 @@ func TestNewMemberWhileMostAreAway(t *testing.T) {
 func TestRemovedNode(t *testing.T) {
 	play(t, shape(3), func(s *stage) {
 		s.remove(3)
+		s.pass(5) // else the entry may still reach it, and its daemon ends with that news
 		since := s.boots()
 		s.boot(3)
 		s.await(20, "n3 knows that it was removed", func() bool { return s.host(3).daemon != nil && s.host(3).daemon.local.Removed != "" })
