@@ -6,7 +6,7 @@ LDFLAGS  := -s -w $(if $(VERSION),-X linuxha/internal/cli.Version=$(VERSION))
 PREFIX   ?= /usr
 PACKAGES ?= ./...
 # Lab tests form whole clusters; a package may take minutes on a small machine.
-TESTFLAGS ?= -timeout 20m
+TESTFLAGS ?= -timeout 35m
 
 .PHONY: install package build test acceptance conformance demo bench clean
 # What the linker wrote, the kernel keeps in single pages, a copy in larger pieces:
