@@ -116,6 +116,12 @@ func (h *Host) newBeat(b *event.Heartbeat) {
 // leavesAlone notes the services that nothing is done with: what could not be stopped,
 // and what a node that was only cut off may still run, and what is in maintenance.
 func (w *World) leavesAlone(s *cluster.State) {
+	for i := range s.Members { // Without a fence device, the instance that did not stop is blocked.
+		m := &s.Members[i]
+		if !w.shape.Fencing && m.Attribute("fail-count-database#stop_0") != "" {
+			w.truth.Excuse(m.Name, "database")
+		}
+	}
 	for _, c := range s.Culprits {
 		if c.Blocked != "" {
 			w.truth.LeftAlone(c.Resource)

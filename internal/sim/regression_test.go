@@ -126,6 +126,7 @@ func TestRegressionBusySeeds(t *testing.T) {
 func TestRegressionStopSeeds(t *testing.T) {
 	replayIn(t, shapeOf, []failed{
 		{200000378, "people stop a daemon after the faults are over, and never start it"},
+		{200001508, "the truth expects a notification of an instance that is blocked"},
 		{300000084, "a start outlives its daemon, and nobody is told of it"},
 	}, planFaults)
 }
