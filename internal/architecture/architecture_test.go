@@ -42,20 +42,23 @@ var mayImport = map[string][]string{
 	"install":      {"crm", "daemon"},
 	"upgrade":      {"api", "cluster", "scheduler"},
 	"sim":          {"cluster", "core", "scheduler"},
+	// What would happen, and what has happened.
+	"readiness": {"cluster", "core", "scheduler", "settings"},
+	"timeline":  {"cluster"},
 	// The API derives views from State, and checks and compares configurations.
-	"api":    {"cluster", "config", "core", "settings"},
+	"api":    {"cluster", "config", "core", "readiness", "settings", "timeline"},
 	"daemon": {"agent", "alert", "metrics", "api", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings"},
 	"lab":    {"api"}, // a client of the clusters that it forms
 	// Plays agents on labs.
 	"conformance": {"api", "cluster", "lab"},
 	// Monitoring tells others what the API shows.
 	"alert":   {"api", "cluster", "core", "settings"},
-	"metrics": {"api", "cluster", "core", "settings"},
+	"metrics": {"api", "cluster", "core", "readiness", "settings", "timeline"},
 	// Pacemaker's tools: clients of the API that read and write CIBs.
 	"crm": {"api", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"agent", "conformance", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "install", "lab", "pacemaker", "scheduler", "settings", "sim", "upgrade"},
+	"cli": {"agent", "conformance", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "install", "lab", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "upgrade"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader

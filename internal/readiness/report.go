@@ -1,0 +1,173 @@
+// Package readiness says what would become of each service if something failed now, and for
+// how long it would be away. It asks the scheduler that the cluster itself asks, and adds what
+// that does not know: who keeps quorum, who can be fenced, and how long things have taken.
+package readiness
+
+import "time"
+
+// Report is the readiness of a cluster at one moment.
+type Report struct {
+	Time  time.Time `json:"time"`  // when it was worked out
+	Index uint64    `json:"index"` // of the state that it is about
+	// Unknown says why nothing can be foreseen now, as without quorum. There are no scenarios then.
+	Unknown string `json:"unknown,omitempty"`
+
+	Services []Service `json:"services"` // in the order of the configuration
+	// Singles has every node, network, cable, fence device and process, in that order.
+	Singles []Scenario `json:"singles"`
+	// Pairs are two failures at once, if they were asked for: any two nodes, and of the other
+	// pairs those that do what neither failure does alone.
+	Pairs []Scenario `json:"pairs,omitempty"`
+	// Skipped counts the scenarios that a large cluster leaves no time for. Each can be asked for by itself.
+	Skipped int `json:"skipped,omitempty"`
+
+	Quorum  Quorum      `json:"quorum"`
+	Fencing []FencePath `json:"fencing"` // by node
+	Links   []Network   `json:"links"`
+	Spare   Spare       `json:"spare"`
+}
+
+// Service is a resource at the top of the configuration that is no fence device: a primitive, a
+// group or a clone. A group serves when all its members run, a clone when one instance does,
+// a promotable clone when one is promoted.
+type Service struct {
+	ID      string   `json:"id"`
+	Kind    string   `json:"kind"`    // primitive, group, clone, promotable
+	Members []string `json:"members"` // its primitives
+	State   State    `json:"state"`
+	On      []string `json:"on,omitempty"`     // nodes where it serves
+	Copies  []string `json:"copies,omitempty"` // nodes of instances that are not promoted
+	Next    string   `json:"next,omitempty"`   // where it would serve if its node failed
+	// Ready: it serves, and comes back by itself after any single failure.
+	Ready bool `json:"ready"`
+	// Worst is what the single failure does to it that harms it most, and WorstIf is that failure.
+	Worst   *Effect `json:"worst,omitempty"`
+	WorstIf Fault   `json:"worst_if,omitempty"`
+}
+
+// State is how a service does now.
+type State string
+
+const (
+	Serving   State = "serving"
+	Away      State = "away"      // it should serve, and does not
+	Stopped   State = "stopped"   // as people want it, or a ticket
+	Unmanaged State = "unmanaged" // or in maintenance: the cluster leaves it alone
+)
+
+// Fault names one thing that fails. Links count from 1, as in 'ha link list'.
+//
+//	node:beta        the host dies
+//	network:2        link 2 fails between all nodes, as with its switch
+//	cable:beta:2     beta alone loses link 2
+//	device:ipmi-b    the fence device stops answering
+//	process:db       the primitive dies where it serves
+type Fault string
+
+// Scenario is what follows from failures that happen at once.
+type Scenario struct {
+	Faults  []Fault  `json:"faults"`
+	Text    string   `json:"text"`           // "beta fails"
+	Outcome Outcome  `json:"outcome"`        // the worst of Effects
+	Lost    []string `json:"lost,omitempty"` // nodes that are gone then: dead, or cut off
+	Quorate bool     `json:"quorate"`        // the others go on deciding
+	Then    string   `json:"then,omitempty"` // a sentence on what is left afterwards
+	// Effects has the services that notice it, worst first. All others stay as they are.
+	Effects []Effect `json:"effects,omitempty"`
+}
+
+// Outcome is what becomes of a service.
+type Outcome string
+
+// The outcomes, from the best to the worst.
+const (
+	Stays    Outcome = "stays"
+	Fewer    Outcome = "fewer"    // it serves on, with fewer instances
+	Restarts Outcome = "restarts" // on the same node
+	Moves    Outcome = "moves"    // to another node; of a promotable clone another instance is promoted
+	Waits    Outcome = "waits"    // it is away until a person acts: nobody knows that its node is off, or it is unmanaged
+	Stops    Outcome = "stops"    // it is away until something is mended: it has no place, or there is no quorum
+)
+
+// Effect is what a scenario does to one service.
+type Effect struct {
+	Service string   `json:"service"`
+	Outcome Outcome  `json:"outcome"`
+	To      []string `json:"to,omitempty"` // where it serves afterwards
+	// Outage is the sum of Stages, for a service that restarts or moves.
+	Outage time.Duration `json:"outage,omitempty"`
+	Guess  bool          `json:"guess,omitempty"` // a stage has never been measured
+	Stages []Stage       `json:"stages,omitempty"`
+	Why    string        `json:"why,omitempty"` // it waits or stops
+	Mend   *Mend         `json:"mend,omitempty"`
+}
+
+// Stage is one part of an expected outage.
+type Stage struct {
+	Name  string        `json:"name"` // detect, fence, start (with the stops and promotions that it needs)
+	Takes time.Duration `json:"takes"`
+	Basis Basis         `json:"basis"`
+}
+
+// Basis is where a time comes from.
+type Basis string
+
+const (
+	Configured Basis = "configured"
+	Measured   Basis = "measured"
+	Guessed    Basis = "guessed"
+)
+
+// Mend is a command that ends a trouble, shields from it, or shows more of it.
+type Mend struct {
+	Command string `json:"command"` // "ha node online beta"
+	// Order is set where a program can offer a button for the command: online, maintenance-off
+	// (of Node, of Resource, or of the cluster), manage, clear, cleanup, move (Resource to Node), fence-confirm.
+	Order    string `json:"order,omitempty"`
+	Resource string `json:"resource,omitempty"`
+	Node     string `json:"node,omitempty"`
+}
+
+// Quorum is how near the cluster is to deciding nothing.
+type Quorum struct {
+	Voters  int    `json:"voters"`
+	Present int    `json:"present"`
+	MayFail int    `json:"may_fail"` // voters at once
+	Text    string `json:"text"`     // "one may fail"
+}
+
+// FencePath is how the others would make sure that a node is off.
+type FencePath struct {
+	Node     string        `json:"node"`
+	Works    bool          `json:"works"`
+	Why      string        `json:"why,omitempty"`      // not
+	Devices  []string      `json:"devices,omitempty"`  // that would do it
+	Watchdog bool          `json:"watchdog,omitempty"` // they would wait for its watchdog
+	Takes    time.Duration `json:"takes,omitempty"`
+	Basis    Basis         `json:"basis,omitempty"`
+	// Proven is when these devices, set up as they are now, last really fenced it; absent: never.
+	Proven time.Time `json:"proven,omitzero"`
+}
+
+// Network is one link as all nodes hear it. GET /v1/hosts has each node's own view.
+type Network struct {
+	Link int      `json:"link"`           // from 1
+	Up   []string `json:"up"`             // nodes that hear another one on it
+	Down []string `json:"down,omitempty"` // nodes that are online, have an address on it, and hear nobody there
+}
+
+// Spare is the room that is left.
+type Spare struct {
+	// Fits: whichever node fails, the others have a place for all that it runs.
+	Fits     bool       `json:"fits"`
+	Text     string     `json:"text"`
+	Capacity []Capacity `json:"capacity,omitempty"` // where nodes state any
+}
+
+// Capacity is how much of one thing a node has, and how much of that its services need.
+type Capacity struct {
+	Node  string `json:"node"`
+	Name  string `json:"name"`
+	Total int    `json:"total"`
+	Used  int    `json:"used"`
+}

@@ -1,0 +1,101 @@
+// Package timeline reads the past out of the replicated state: where everything ran, what was
+// away and for how long, how each fail-over went, and who ordered what.
+package timeline
+
+import (
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// Timeline is what happened between two moments. All its lists have the oldest first.
+type Timeline struct {
+	From      time.Time       `json:"from"`
+	To        time.Time       `json:"to"`
+	Nodes     []Lane          `json:"nodes"`
+	Services  []Lane          `json:"services"`
+	Outages   []Outage        `json:"outages"`
+	Failovers []Failover      `json:"failovers"`
+	Orders    []Order         `json:"orders"`
+	Drills    []cluster.Drill `json:"drills"`
+}
+
+// Lane is the past of one node or service. Of the time before its first span nothing is known.
+type Lane struct {
+	Name  string `json:"name"`
+	Spans []Span `json:"spans"`
+}
+
+// Span is a time in which nothing changed. It ends where the next one begins. The first one
+// may begin before the timeline does.
+type Span struct {
+	From time.Time `json:"from"`
+	// State of a node: online, standby, maintenance, joining, leaving, lost, fenced, offline, removed.
+	// Of a service: serving, planned (away as people or their rules wanted), unplanned (away
+	// by a failure), removed.
+	State  string   `json:"state"`
+	On     []string `json:"on,omitempty"`     // nodes where a service serves
+	Copies []string `json:"copies,omitempty"` // nodes of instances that are not promoted
+	Why    string   `json:"why,omitempty"`    // a service is away
+}
+
+// Outage is a time in which a service did not serve.
+type Outage struct {
+	Service string        `json:"service"`
+	Began   time.Time     `json:"began"`
+	Took    time.Duration `json:"took"`           // so far, if it is open
+	Open    bool          `json:"open,omitempty"` // it has not ended
+	Planned bool          `json:"planned"`
+	Why     string        `json:"why"`
+	From    []string      `json:"from,omitempty"` // nodes
+	To      []string      `json:"to,omitempty"`
+	Cause   string        `json:"cause,omitempty"` // of the Failover that it belongs to
+}
+
+// Failover is the recovery from the loss of a node.
+type Failover struct {
+	Cause   string        `json:"cause"` // as its events have it
+	Node    string        `json:"node"`
+	Began   time.Time     `json:"began"`
+	Took    time.Duration `json:"took"`           // so far, if it is open
+	Open    bool          `json:"open,omitempty"` // it has not ended; its last stage is under way
+	Stages  []Stage       `json:"stages"`
+	Outages []Outage      `json:"outages,omitempty"`
+}
+
+// Stage is one step of a fail-over.
+type Stage struct {
+	Name  string        `json:"name"` // detect, elect, fence, wait (for a person or a watchdog), decide, start, announce
+	Began time.Time     `json:"began"`
+	Took  time.Duration `json:"took"`
+	Text  string        `json:"text"`
+}
+
+// Order is something that a person or a program has asked for.
+type Order struct {
+	Event uint64    `json:"event"` // its number
+	Time  time.Time `json:"time"`
+	By    string    `json:"by"`
+	Text  string    `json:"text"`
+}
+
+// Availability is how much one service has served between From and now.
+type Availability struct {
+	Service string `json:"service"`
+	// From is later than was asked for if the service is younger, or its older past is not kept.
+	From      time.Time `json:"from"`
+	Planned   Downtime  `json:"planned"`
+	Unplanned Downtime  `json:"unplanned"`
+	// Ratio is the share of the time in which it served, from 0 to 1.
+	Ratio float64 `json:"ratio"`
+	// RatioWanted leaves planned outages out of that time.
+	RatioWanted float64        `json:"ratio_wanted"`
+	LastDrill   *cluster.Drill `json:"last_drill,omitempty"`
+}
+
+// Downtime sums outages up.
+type Downtime struct {
+	Count   int           `json:"count"`
+	Total   time.Duration `json:"total"`
+	Longest time.Duration `json:"longest"`
+}
