@@ -108,7 +108,7 @@ func without(pairs []cluster.NVPair, name string) (out []cluster.NVPair) {
 // attributes that root sets are left out: agents set them all the time.
 func asked(r *Request, root bool) (out []cluster.Command) {
 	say := func(kind, resource, node, format string, args ...any) {
-		out = append(out, cluster.Command{Event: &cluster.Event{Kind: kind, Resource: resource, Node: node, Text: r.By + " " + fmt.Sprintf(format, args...)}})
+		out = append(out, cluster.Command{Event: &cluster.Event{Kind: kind, Resource: resource, Node: node, Text: r.By + " " + fmt.Sprintf(format, args...), Details: cluster.Ordered(r.By)}})
 	}
 	for _, c := range r.Commands {
 		switch {
@@ -145,12 +145,12 @@ func asked(r *Request, root bool) (out []cluster.Command) {
 func askedWithoutCommand(r *Request) *cluster.Event {
 	switch {
 	case r.Refresh != nil:
-		return &cluster.Event{Kind: "resource", Resource: r.Refresh.Resource, Node: r.Refresh.Node,
+		return &cluster.Event{Kind: "resource", Resource: r.Refresh.Resource, Node: r.Refresh.Node, Details: cluster.Ordered(r.By),
 			Text: fmt.Sprintf("%s has %s probed on %s", r.By, cmp.Or(r.Refresh.Resource, "all resources"), cmp.Or(r.Refresh.Node, "all nodes"))}
 	case r.Transfer != nil:
-		return &cluster.Event{Kind: "quorum", Node: *r.Transfer, Text: r.By + " hands the lead to " + cmp.Or(*r.Transfer, "another node")}
+		return &cluster.Event{Kind: "quorum", Node: *r.Transfer, Text: r.By + " hands the lead to " + cmp.Or(*r.Transfer, "another node"), Details: cluster.Ordered(r.By)}
 	case r.Confirm != "":
-		return &cluster.Event{Kind: "fencing", Node: r.Confirm, Text: r.By + " says that " + r.Confirm + " is off"}
+		return &cluster.Event{Kind: "fencing", Node: r.Confirm, Text: r.By + " says that " + r.Confirm + " is off", Details: cluster.Ordered(r.By)}
 	}
 	return nil
 }

@@ -46,7 +46,7 @@ func (s *server) waits(ctx context.Context) (out []string) {
 	if err != nil {
 		return append(out, "a plan: "+err.Error())
 	}
-	for _, i := range inOrder(plan) {
+	for _, i := range plan.InOrder() {
 		if a := &plan.Actions[i]; !a.Internal && !a.Implied && a.Name != "" && a.Kind != cluster.ActionPoint && a.Kind != cluster.ActionMonitor {
 			add("%s of %s on %s", a.Kind, a.Name, a.Node)
 		}

@@ -14,7 +14,7 @@ func NewPlan(state *cluster.State, cfg *cluster.Config, p *cluster.Plan) *Plan {
 	out.Config = append(out.Config, config.Diff(state.Config.WithoutSecrets(nil), cfg.WithoutSecrets(&state.Config))...)
 	kinds := map[string]map[cluster.ActionKind]bool{}
 	actions := map[string][]*cluster.Action{}
-	for _, i := range inOrder(p) {
+	for _, i := range p.InOrder() {
 		a := &p.Actions[i]
 		if a.Internal || a.Kind == cluster.ActionPoint {
 			continue
@@ -75,36 +75,4 @@ func happens(p *cluster.Placement, kinds map[cluster.ActionKind]bool) string {
 	default:
 		return "keep"
 	}
-}
-
-// inOrder returns the indices of the actions in an order in which they can be
-// done: each after those that it waits for, else by id.
-func inOrder(p *cluster.Plan) []int {
-	waits := make([]int, len(p.Actions))
-	next := make([][]int, len(p.Actions))
-	for i := range p.Actions {
-		for _, before := range p.Actions[i].After {
-			if before >= 1 && before <= len(p.Actions) {
-				waits[i]++
-				next[before-1] = append(next[before-1], i)
-			}
-		}
-	}
-	var out, ready []int
-	for i, n := range waits {
-		if n == 0 {
-			ready = append(ready, i)
-		}
-	}
-	for len(ready) > 0 {
-		i := ready[0]
-		ready = ready[1:]
-		out = append(out, i)
-		for _, j := range next[i] {
-			if waits[j]--; waits[j] == 0 {
-				ready = append(ready, j)
-			}
-		}
-	}
-	return out
 }

@@ -116,19 +116,10 @@ func (d *deriver) stateOf(id string, r *Resource) string {
 
 // failedNow returns the newest operation of an active resource if it has failed, else "".
 func failedNow(h *cluster.ResourceHistory) string {
-	if e := newest(h); e != nil && e.Failed() {
+	if e := h.Newest(); e != nil && e.Failed() {
 		return e.Operation
 	}
 	return ""
-}
-
-func newest(h *cluster.ResourceHistory) (newest *cluster.HistoryEntry) {
-	for i := range h.Operations {
-		if e := &h.Operations[i]; newest == nil || e.CallID > newest.CallID {
-			newest = e
-		}
-	}
-	return newest
 }
 
 // degraded warns of what runs, but not as it should, by the word of its agent.
@@ -136,7 +127,7 @@ func degraded(s *cluster.State) (out []Warning) {
 	for i := range s.Members {
 		m := &s.Members[i]
 		for j := range m.History {
-			if e := newest(&m.History[j]); e != nil && e.Degraded() {
+			if e := m.History[j].Newest(); e != nil && e.Degraded() {
 				out = append(out, Warning{Code: "degraded", Severity: "warning", Text: fmt.Sprintf("%s on %s runs, but not as it should: %s", m.History[j].ID, m.Name, e.Outcome())})
 			}
 		}

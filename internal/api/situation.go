@@ -27,7 +27,7 @@ type Situation struct {
 func (s *server) situation(w http.ResponseWriter, r *http.Request) {
 	state, local := s.State()
 	known := *state
-	known.Outbox = cluster.Outbox{}
+	known.Outbox, known.Chronicle = cluster.Outbox{}, cluster.Chronicle{}
 	known.Events, known.Tokens, known.Trial = nil, nil, state.Trial.Shown()
 	if r.FormValue("history") == "0" {
 		known.Members = slices.Clone(known.Members)

@@ -17,6 +17,7 @@ import (
 type Agreed struct {
 	settings.Agreed
 	resources map[string]agreedResource // by id, all that are configured
+	services  []*Service
 }
 
 type agreedResource struct {
@@ -24,6 +25,8 @@ type agreedResource struct {
 	// Both as they are under no condition.
 	priority int
 	unfences bool // a fence device: nodes need its "on" before they may run what requires that
+
+	service *Service // that it belongs to
 }
 
 // Agreed returns what is agreed on by the configuration in force.
@@ -85,6 +88,9 @@ type agreement struct {
 	*Agreed
 	*Evaluation
 	format int
+
+	service     *Service // whose resources are being added
+	restStopped bool     // one of its members so far is told to stop
 }
 
 // Agree returns what all nodes would agree on by a configuration.
@@ -105,7 +111,7 @@ func (a *agreement) add(path []*Resource) {
 	r := path[len(path)-1]
 	if _, known := a.resources[r.ID]; !known {
 		says := a.Resource(path)
-		x := agreedResource{Ownership: says.Ownership, priority: says.Priority, unfences: says.ProvidesUnfencing}
+		x := agreedResource{Ownership: says.Ownership, priority: says.Priority, unfences: says.ProvidesUnfencing, service: a.serve(path, says)}
 		if a.format < 2 {
 			x.Ownership = a.ownedByFormat1(path)
 		} else {

@@ -43,9 +43,11 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 	rejections := make([]*Rejection, len(e.Commands))
 	failed := -1
 	for i := range e.Commands {
+		first := a.s.NextEvent
 		if rejections[i] = a.command(&e.Commands[i]); rejections[i] != nil && failed < 0 {
 			failed = i
 		}
+		a.ordered(&e.Commands[i], first)
 	}
 	if e.Atomic && failed >= 0 {
 		a = newApplier(s, index, e.Time)
@@ -55,6 +57,7 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 			}
 		}
 	}
+	a.chronicle(s, e, rejections)
 	return a.s, rejections
 }
 
@@ -83,6 +86,9 @@ func (a *applier) command(c *Command) *Rejection {
 	}
 	if a.s.Lineage.ID == "" && c.Init == nil {
 		return reject(RefusedInvalid, "the cluster does not exist yet: its first command must be init")
+	}
+	if r := a.s.TooNew(c); r != nil {
+		return r
 	}
 	switch {
 	case c.Init != nil:
@@ -121,8 +127,6 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.ticket(c.Ticket)
 	case c.Token != nil:
 		return a.token(c.Token)
-	case (c.Access != nil || c.Keys != nil) && a.s.FormatInUse() < 4:
-		return reject(RefusedConflict, AccessTooNew)
 	case c.Access != nil:
 		return a.access(c.Access)
 	case c.Keys != nil:
@@ -143,6 +147,8 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.format(c.Format)
 	case c.Stop != nil:
 		return a.stop(c.Stop)
+	case c.Drill != nil:
+		return a.drill(c.Drill)
 	default:
 		a.event(*c.Event)
 		return nil
@@ -154,7 +160,7 @@ func (c *Command) members() int {
 	n := 0
 	for _, set := range []bool{
 		c.Init != nil, c.Fork != nil, c.Admit != nil, c.Remove != nil, c.Node != nil, c.Report != nil, c.Voters != nil,
-		c.Access != nil, c.Keys != nil, c.Outbox != nil,
+		c.Access != nil, c.Keys != nil, c.Outbox != nil, c.Drill != nil,
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
 		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.TicketAttribute != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
 		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Block != nil, c.Stop != nil,

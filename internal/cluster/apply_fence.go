@@ -45,7 +45,7 @@ func (a *applier) fenceBegin(c *FenceBegin) *Rejection {
 		a.releaseBoot(m.Name, m.Incarnation.Boot)
 	}
 	e := Event{
-		Kind: "fencing", Severity: "warning", Node: m.Name, Stage: "fence", Cause: c.Target.cause(),
+		Kind: "fencing", Severity: "warning", Node: m.Name, Stage: "fence", Cause: c.Target.Cause(),
 		Text: fmt.Sprintf("fencing of %s (%s) begun: %s", m.Name, c.Action, c.Reason),
 	}
 	if !f.ends() { // no stage of a failover
@@ -104,7 +104,7 @@ func (a *applier) fenceEnd(c *FenceEnd) *Rejection {
 
 	success := c.Result == FencingOK || c.Result == FencingConfirmed
 	e := Event{
-		Kind: "fencing", Node: c.Target.Node, Stage: "fence", Cause: c.Target.cause(), Took: ended.Ended.Sub(ended.Begun),
+		Kind: "fencing", Node: c.Target.Node, Stage: "fence", Cause: c.Target.Cause(), Took: ended.Ended.Sub(ended.Begun),
 		Text: fmt.Sprintf("%s: %s", what, c.Result),
 	}
 	if !ended.ends() {

@@ -185,11 +185,11 @@ func (a *applier) enter(m *Member, state NodeState, reason string) {
 		e.Text += ": " + reason
 	}
 	if state == NodeLost {
-		e.Severity, e.Stage, e.Cause = "error", "lost", m.Incarnation.cause()
+		e.Severity, e.Stage, e.Cause = "error", "lost", m.Incarnation.Cause()
 	}
 	a.event(e)
 	a.notifyOfNode(m, was, e)
 }
 
-// cause ties the events of one failover together.
-func (i Incarnation) cause() string { return fmt.Sprintf("%s.%d", i.Node, i.Counter) }
+// Cause ties the events of one failover together.
+func (i Incarnation) Cause() string { return fmt.Sprintf("%s.%d", i.Node, i.Counter) }

@@ -8,9 +8,6 @@ import (
 )
 
 func (a *applier) outbox(c *OutboxChange) *Rejection {
-	if a.s.FormatInUse() < 4 {
-		return reject(RefusedConflict, "alerts are not sent before every node runs a version of ha that knows them: upgrade the others")
-	}
 	o := &a.s.Outbox
 	switch {
 	case c.Trouble != nil:

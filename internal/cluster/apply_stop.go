@@ -41,9 +41,6 @@ const StoppedWithAll = "the whole cluster has stopped"
 func (s *State) HasStopped() bool { return s.Stop != nil && s.Stop.Done > 0 }
 
 func (a *applier) stop(c *StopStep) *Rejection {
-	if a.s.FormatInUse() < 3 {
-		return reject(RefusedConflict, "some node has an older version of ha, which cannot stop the whole cluster: update it, or stop the daemons one after the other")
-	}
 	stop := a.s.Stop
 	switch {
 	case c.Step == StopAsked && stop == nil:

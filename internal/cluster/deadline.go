@@ -65,7 +65,7 @@ func (s *State) CheckDeadlines(c *ConfigChange) *Rejection {
 	switch {
 	case d == nil && t == nil:
 	case s.FormatInUse() < 4:
-		return reject(RefusedConflict, "some node has an older version of ha, which would not keep a deadline: update it first")
+		return reject(RefusedConflict, noDeadlines)
 	case d != nil && outside(d.For), t != nil && outside(t.Within):
 		return reject(RefusedInvalid, "a deadline lies in the future, by at most %d days", MaxDeadline/(24*time.Hour))
 	case d != nil && d.For > 0 && !c.Config.Has(d.Hold):

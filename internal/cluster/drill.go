@@ -1,6 +1,11 @@
 package cluster
 
-import "time"
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+)
 
 // Drill is a fail-over that people have asked for to see that it works (format 5).
 type Drill struct {
@@ -12,6 +17,10 @@ type Drill struct {
 	To       string        `json:"to"`       // where it is expected; once it has passed, where it went
 	Expected time.Duration `json:"expected"` // outage
 	Begun    time.Time     `json:"begun"`
+	// With are the other services that it interrupts, while it is under way.
+	With []string `json:"with,omitempty"`
+	// Kept: people had moved the service to From, so it is moved back there (SAFETY.md 12).
+	Kept bool `json:"kept,omitempty"`
 
 	Ended  time.Time     `json:"ended,omitzero"`
 	Result DrillResult   `json:"result,omitempty"`
@@ -26,3 +35,107 @@ const (
 	DrillPassed DrillResult = "passed"
 	DrillFailed DrillResult = "failed"
 )
+
+// Deadline is when a drill that has not passed has failed.
+func (d *Drill) Deadline() time.Time { return d.Begun.Add(5*time.Minute + 3*d.Expected) }
+
+func (d *Drill) concerns(service string) bool {
+	return d.Service == service || slices.Contains(d.With, service)
+}
+
+// owns tells whether a move is the one by which the drill takes its service away.
+func (d *Drill) owns(m Move) bool { return m.Resource == d.Service && m.Begun.Equal(d.Begun) }
+
+// OpenDrill returns the drill that is under way, or nil.
+func (c *Chronicle) OpenDrill() *Drill {
+	if n := len(c.Drills); n > 0 && c.Drills[n-1].Result == "" {
+		return &c.Drills[n-1]
+	}
+	return nil
+}
+
+// drill begins a drill, or with an ID gives up the one that is under way. All that follows its
+// beginning is done by applying the log, so it needs neither its client nor its leader to end.
+func (a *applier) drill(c *Drill) *Rejection {
+	open := a.s.Chronicle.OpenDrill()
+	switch {
+	case c.ID != 0 && (open == nil || open.ID != c.ID):
+		return reject(RefusedNotFound, "drill %d is not under way", c.ID)
+	case c.ID != 0:
+		a.endDrill(cmp.Or(c.Error, "it was given up"))
+		return nil
+	case open != nil:
+		return reject(RefusedConflict, "a drill of %s is under way: wait for its end", open.Service)
+	case !slices.Equal(recordIn(a.s.Chronicle.Services, c.Service).Now().On, []string{c.From}):
+		return reject(RefusedConflict, "%s does not serve on %s any more: look again", c.Service, c.From)
+	}
+	d := Drill{ID: a.s.Index, Service: c.Service, Fence: c.Fence, By: c.By, From: c.From, To: c.To, Expected: c.Expected, With: c.With, Begun: a.time}
+	if !d.Fence {
+		d.Kept = slices.ContainsFunc(a.s.Moves, func(m Move) bool { return m.Resource == d.Service })
+		if r := a.move(&Move{Resource: d.Service, Node: d.To}); r != nil {
+			return r
+		}
+	}
+	a.s.Chronicle.Drills = appendWithin(a.s.Chronicle.Drills, mostDrills, d)
+	a.event(Event{Kind: "resource", Resource: d.Service, Node: d.From, Text: fmt.Sprintf("%s begins a drill of %s, from %s to %s", d.By, d.Service, d.From, d.To)})
+	return nil
+}
+
+// drillLoses ends a drill in which a node is lost that was not to be.
+func (c *chronicler) drillLoses(node string) {
+	if d := c.OpenDrill(); d != nil && !(d.Fence && d.From == node) {
+		c.endDrill(node + " was lost meanwhile")
+	}
+}
+
+// followDrill ends the drill when its service and all that went with it serve again, or will not.
+func (c *chronicler) followDrill() {
+	d := c.OpenDrill()
+	if d == nil {
+		return
+	}
+	back := true
+	for _, id := range append([]string{d.Service}, d.With...) {
+		v := c.s.Agreed().ServiceOf(id)
+		if v == nil || v.Stopped || c.s.Stop != nil {
+			c.endDrill(id + " was stopped meanwhile")
+			return
+		}
+		back = back && c.Service(v).Now().State == SpanServing
+	}
+	switch {
+	case !back, slices.ContainsFunc(c.s.Moves, func(m Move) bool { return d.owns(m) && !m.Stays() }):
+	case !slices.Contains(recordIn(c.Services, d.Service).Now().On, d.From):
+		c.endDrill("")
+	case !d.Fence || recordIn(c.Services, d.Service).Now().From.After(d.Begun) && c.Node(d.From).Now().From.After(d.Begun):
+		c.endDrill(fmt.Sprintf("no other node has taken over: %s serves on %s", d.Service, d.From))
+	}
+}
+
+// endDrill ends the drill that is under way, if there is one, and takes its move back. Without a failure it has passed.
+func (a *applier) endDrill(failure string) {
+	chronicle := &a.s.Chronicle
+	if chronicle.OpenDrill() == nil {
+		return
+	}
+	chronicle.Drills = slices.Clone(chronicle.Drills)
+	d := chronicle.OpenDrill()
+	r, end := cmp.Or(recordIn(chronicle.Services, d.Service), &Record{}), a.time
+	for _, s := range slices.Backward(r.Spans) {
+		if s.Away() && end.After(d.Begun) {
+			d.Outage += end.Sub(s.From)
+		}
+		end = s.From
+	}
+	d.Ended, d.With, d.Result, d.Error = a.time, nil, DrillFailed, shortened(failure)
+	e := Event{Kind: "resource", Severity: "warning", Resource: d.Service, Text: fmt.Sprintf("the drill of %s has failed: %s", d.Service, d.Error)}
+	if failure == "" {
+		d.Result, d.To = DrillPassed, r.Now().On[0]
+		e.Severity, e.Text = "", fmt.Sprintf("the drill of %s has passed: it was away for %v", d.Service, d.Outage.Round(time.Millisecond))
+	}
+	a.event(e)
+	a.s.Moves = slices.DeleteFunc(slices.Clone(a.s.Moves), d.owns)
+	if d.Kept && !slices.ContainsFunc(a.s.Moves, func(m Move) bool { return m.Resource == d.Service }) {
+		_ = a.move(&Move{Resource: d.Service, Node: d.From}) // refused only if one of the two is gone
+	}
+}

@@ -116,3 +116,35 @@ type ScoreEntry struct {
 	Node     string `json:"node"`
 	Score    string `json:"score"`
 }
+
+// InOrder returns the indices of the actions in an order in which they can be
+// done: each after those that it waits for, else by id.
+func (p *Plan) InOrder() []int {
+	waits := make([]int, len(p.Actions))
+	next := make([][]int, len(p.Actions))
+	for i := range p.Actions {
+		for _, before := range p.Actions[i].After {
+			if before >= 1 && before <= len(p.Actions) {
+				waits[i]++
+				next[before-1] = append(next[before-1], i)
+			}
+		}
+	}
+	var out, ready []int
+	for i, n := range waits {
+		if n == 0 {
+			ready = append(ready, i)
+		}
+	}
+	for len(ready) > 0 {
+		i := ready[0]
+		ready = ready[1:]
+		out = append(out, i)
+		for _, j := range next[i] {
+			if waits[j]--; waits[j] == 0 {
+				ready = append(ready, j)
+			}
+		}
+	}
+	return out
+}

@@ -41,6 +41,8 @@ type State struct {
 
 	Outbox Outbox `json:"outbox,omitzero"` // of alerts (format 4)
 
+	Chronicle Chronicle `json:"chronicle,omitzero"` // format 5
+
 	eventTail *eventTail // who may append to Events in place
 	agreed    *Agreed    // what Config says; nil in a state that was not committed
 }

@@ -23,7 +23,7 @@ func (s *State) Status(now time.Time) *Status {
 	}
 	for i := range s.Members {
 		if m := &s.Members[i]; !s.IsWitness(m) {
-			st.Nodes = append(st.Nodes, s.nodeStatus(m))
+			st.Nodes = append(st.Nodes, s.NodeStatus(m))
 		}
 	}
 	// A configured node that has not joined runs nothing of ours.
@@ -31,7 +31,7 @@ func (s *State) Status(now time.Time) *Status {
 		n := &s.Config.Nodes[i]
 		if n.Kind == NodeCluster && !n.Witness && s.Member(n.Name) == nil {
 			down := Member{Name: n.Name, State: NodeOffline}
-			st.Nodes = append(st.Nodes, s.nodeStatus(&down))
+			st.Nodes = append(st.Nodes, s.NodeStatus(&down))
 		}
 	}
 	for _, t := range s.Tickets {
@@ -66,8 +66,8 @@ func (c *Config) node(name string) *Node {
 	return nil
 }
 
-// nodeStatus expresses a member's life in Pacemaker's terms (SCHEDULER.md 7).
-func (s *State) nodeStatus(m *Member) NodeStatus {
+// NodeStatus expresses a member's life in Pacemaker's terms (SCHEDULER.md 7).
+func (s *State) NodeStatus(m *Member) NodeStatus {
 	st := NodeStatus{ID: m.Name, Name: m.Name, Detached: m.Detached, History: s.blockedHistory(s.leftRunning(m, m.knownHistory()))}
 	if n := s.Config.node(m.Name); n != nil && n.ID != "" {
 		st.ID = n.ID

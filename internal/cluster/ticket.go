@@ -14,9 +14,6 @@ type TicketAttribute struct {
 	Value  string `json:"value,omitempty"`
 }
 
-// NoTicketAttributes is the refusal of a TicketAttribute before format 4.
-const NoTicketAttributes = "some node has an older version of ha, which keeps no attributes of tickets: update it"
-
 // Limits of a ticket's attributes: their number, and the bytes of a name with its value.
 const (
 	maxTicketAttributes    = 64
@@ -41,8 +38,6 @@ func (s *State) ticketsWith(id string) ([]Ticket, *Ticket) {
 func (a *applier) ticketAttribute(c *TicketAttribute) *Rejection {
 	const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_"
 	switch {
-	case a.s.FormatInUse() < 4:
-		return reject(RefusedConflict, NoTicketAttributes)
 	case c.Ticket == "":
 		return reject(RefusedInvalid, "a ticket needs a name")
 	case len(c.Name)+len(c.Value) > maxTicketAttributeSize:

@@ -2,7 +2,6 @@ package core
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -68,7 +67,7 @@ func (c *Core) callers(target string, s fencing.Step) []string {
 	helpers := slices.Concat(watching, others)
 	helpers = helpers[:min(len(helpers), maxHelpers)]
 	switch {
-	case c.bannedFrom(s.Call.Device, c.self.Node):
+	case c.state.Config.Bans(s.Call.Device, c.self.Node):
 		return helpers
 	case c.lead.unable[s.Call.Device]:
 		return append(helpers, "")
@@ -78,14 +77,7 @@ func (c *Core) callers(target string, s fencing.Step) []string {
 
 // mayHelp tells whether another node may call a device.
 func (c *Core) mayHelp(m *cluster.Member, device string) bool {
-	return m.Name != c.self.Node && m.State == cluster.NodeOnline && !c.state.IsWitness(m) && c.peer(m.Name).Reachable && !c.bannedFrom(device, m.Name)
-}
-
-// bannedFrom tells whether a location keeps the device from a node.
-func (c *Core) bannedFrom(device, node string) bool {
-	return slices.ContainsFunc(c.state.Config.Locations, func(l cluster.Location) bool {
-		return l.Resource == device && strings.EqualFold(l.Node, node) && strings.EqualFold(l.Score, "-infinity")
-	})
+	return m.Name != c.self.Node && m.State == cluster.NodeOnline && !c.state.IsWitness(m) && c.peer(m.Name).Reachable && !c.state.Config.Bans(device, m.Name)
 }
 
 // orderCall asks another node to call a device.

@@ -43,10 +43,7 @@ func (c *Core) tooMany(node string) bool {
 	if m := c.state.Member(node); m != nil && c.fencingTried(m) {
 		return false // it is one of those already
 	}
-	limit := max(1, (len(c.state.Members)-1)/2)
-	if n := c.state.Agreed().FenceLimit; n > 0 {
-		limit = n
-	}
+	limit := c.state.FenceLimit()
 	if c.fencingsUnderWay() < limit {
 		c.lead.limited = 0
 		delete(c.lead.alarmed, "too many fencings")

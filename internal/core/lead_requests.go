@@ -124,21 +124,18 @@ func forgetAll(forget cluster.HistoryForget, r *cluster.Resource) (commands []cl
 func (c *Core) carryOutCommands(p proposal) *event.Refusal {
 	for i := range p.wish.Commands {
 		x := &p.wish.Commands[i]
+		if r := c.state.TooNew(x); r != nil {
+			return refuse(r.Kind, "%s", r.Text)
+		}
 		switch {
 		case x.Stop != nil && x.Stop.Step != cluster.StopDone && x.Stop.Detached == nil:
 			if refusal := c.leftAlone(); refusal != nil && x.Stop.Step == cluster.StopAsked {
 				return refusal
 			}
-		case x.Outbox != nil && c.state.FormatInUse() >= 4:
+		case x.Outbox != nil:
 		case c.state.Stop != nil && x.Stop == nil && x.Forget == nil && x.Event == nil && x.Attribute == nil:
 			return refuse(cluster.RefusedConflict, "%s: nothing is changed until it has started again (to take that back: ha cluster start)", c.state.Stop)
-		case x.Access != nil, x.Keys != nil:
-			if c.state.FormatInUse() < 4 { // an older member stops at an entry that it cannot read
-				return refuse(cluster.RefusedConflict, cluster.AccessTooNew)
-			}
-		case x.TicketAttribute != nil && c.state.FormatInUse() < 4: // older nodes would stop at the entry
-			return refuse(cluster.RefusedConflict, cluster.NoTicketAttributes)
-		case x.Config != nil, x.Admit != nil, x.Remove != nil, x.Forget != nil, x.Attribute != nil,
+		case x.Config != nil, x.Admit != nil, x.Remove != nil, x.Forget != nil, x.Attribute != nil, x.Access != nil, x.Keys != nil, x.Drill != nil,
 			x.Ticket != nil, x.TicketAttribute != nil, x.Token != nil, x.Move != nil, x.MoveDone != nil, x.Event != nil:
 		default:
 			return refuse(cluster.RefusedUnsafe, "command %d is the cluster's own, not for a request", i+1)

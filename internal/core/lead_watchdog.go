@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 )
 
 // countOn commits what a node says of its watchdog. The caller makes sure that it
@@ -45,12 +44,7 @@ func (c *Core) countdown(m *cluster.Member) {
 		c.lead.lostSince[m.Incarnation] = c.now.Boot
 		return
 	}
-	span := m.Lease + m.WatchdogTimeout
-	if mutant.Is("count the watchdog without the lease") {
-		span = m.WatchdogTimeout / 2
-	}
-	margin := span/50 + time.Second // drift of both clocks, and the device's granularity
-	if c.now.Boot-since < span+margin {
+	if c.now.Boot-since < m.WatchdogWait() {
 		return
 	}
 	state := cluster.NodeOffline // it may come back in the same boot: everything is stopped there
@@ -59,7 +53,7 @@ func (c *Core) countdown(m *cluster.Member) {
 	}
 	commands := []cluster.Command{{Node: &cluster.NodeChange{
 		Incarnation: m.Incarnation, State: state,
-		Reason: "it has stopped everything, or its watchdog has reset it: " + (span + margin).String() + " without contact",
+		Reason: "it has stopped everything, or its watchdog has reset it: " + m.WatchdogWait().String() + " without contact",
 	}}}
 	if f := c.state.OpenFencing(m.Name); f != nil {
 		if busy, _ := c.fences.Busy(f.ID); busy {

@@ -291,34 +291,13 @@ func (c *Core) voteRoutes(f *cluster.Fencing) []fencing.Route {
 func onlySelf(string, fencing.Step) []string { return []string{""} }
 
 // pairHeadStart is the delay before the first call: what the device has, and what
-// priority_fencing_delay gives a target that runs what matters more; where both
-// matter alike it would only cost time.
+// priority_fencing_delay gives a target that runs what matters more.
 func (c *Core) pairHeadStart(f *cluster.Fencing) time.Duration {
 	if c.two.order != nil {
 		return 0
 	}
 	base, extra := fencing.Delay(c.state, c.voteRoutes(f), f.Target.Node)
-	delay := base + c.random.upTo(extra)
-	if extra := c.state.Agreed().PriorityDelay; extra > 0 && c.priorityOf(c.self.Node) < c.priorityOf(f.Target.Node) {
-		delay += extra
-	}
-	return delay
-}
-
-// priorityOf sums up the priorities of what a node was granted; a promoted
-// instance counts one more.
-func (c *Core) priorityOf(node string) int {
-	sum := 0
-	for _, g := range c.state.Grants {
-		if !slices.ContainsFunc(g.Holders, func(h cluster.Incarnation) bool { return h.Node == node }) {
-			continue
-		}
-		sum += c.state.Agreed().Priority(g.Resource)
-		if g.Role == cluster.GrantPromoted {
-			sum++
-		}
-	}
-	return sum
+	return base + c.random.upTo(extra) + c.state.PriorityDelay(c.self.Node, f.Target.Node)
 }
 
 // soleVoter tells whether this node alone decides.

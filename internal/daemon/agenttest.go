@@ -43,7 +43,7 @@ func (d *Daemon) testAgent(ctx context.Context, by string, t *api.AgentTest) (*a
 		if err := mayTest(state, local, op, time.Now()); err != nil {
 			return nil, err
 		}
-		if err := d.announce(ctx, cluster.Event{Kind: "resource", Resource: t.Resource, Text: fmt.Sprintf("%s tests %s of %s on %s", by, t.Action, t.Resource, local.Node)}); err != nil {
+		if err := d.announce(ctx, cluster.Event{Kind: "resource", Resource: t.Resource, Details: cluster.Ordered(by), Text: fmt.Sprintf("%s tests %s of %s on %s", by, t.Action, t.Resource, local.Node)}); err != nil {
 			return nil, err
 		}
 		// The cluster learns by a probe what came of it, also when whoever asked has gone.

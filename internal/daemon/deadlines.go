@@ -51,5 +51,8 @@ func due(s *cluster.State, now time.Time) []cluster.Command {
 			return []cluster.Command{{Config: change}}
 		}
 	}
+	if d := s.Chronicle.OpenDrill(); d != nil && now.After(d.Deadline()) {
+		return []cluster.Command{{Drill: &cluster.Drill{ID: d.ID, Error: "not all that it interrupted was back in time"}}}
+	}
 	return nil
 }

@@ -36,7 +36,7 @@ func (d *Daemon) changeLinks(ctx context.Context, by string, c *api.LinkChange) 
 	if !slices.Equal(c.From, d.settings.Links) || !d.relinking.CompareAndSwap(false, true) {
 		return nil, errors.New("somebody else changes its links: see 'ha link list'")
 	}
-	err = d.announce(ctx, cluster.Event{Kind: "node", Text: fmt.Sprintf("%s changes the links of %s to %s", by, settings.Node, strings.Join(settings.Links, ", "))})
+	err = d.announce(ctx, cluster.Event{Kind: "node", Details: cluster.Ordered(by), Text: fmt.Sprintf("%s changes the links of %s to %s", by, settings.Node, strings.Join(settings.Links, ", "))})
 	if err == nil {
 		err = writeJSON(d.root.settings(), settings, 0o644)
 	}

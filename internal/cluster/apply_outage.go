@@ -1,0 +1,183 @@
+package cluster
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+)
+
+// look records where a service serves now. An outage begins only for a reason, which is away:
+// a group is not away because it has got a new member that is yet to start.
+func (c *chronicler) look(v *Service, away *Span) {
+	if v == nil {
+		return
+	}
+	was, is := c.Service(v).Now(), Span{From: c.time, State: SpanServing}
+	is.On, is.Copies = c.s.Serving(v)
+	switch {
+	case len(is.On) > 0 && slices.Equal(is.On, was.On) && slices.Equal(is.Copies, was.Copies):
+		return
+	case len(is.On) > 0:
+		if away != nil {
+			is.Cause = away.Cause
+		}
+	case away != nil && was.State == SpanServing:
+		is = *away
+	default:
+		return
+	}
+	c.begin(v.ID, is)
+}
+
+func (c *chronicler) begin(service string, s Span) {
+	s.Why = shortened(s.Why)
+	c.editService(service).begin(s, c.spansEach())
+}
+
+func (c *chronicler) spansEach() int {
+	return min(mostSpans, max(fewestSpans, spansInAll/max(1, len(c.s.Agreed().services))))
+}
+
+// Took is how long the operation ran.
+func (e *HistoryEntry) Took() time.Duration {
+	ms, _ := strconv.ParseInt(e.ExecTime, 10, 32)
+	return time.Duration(ms) * time.Millisecond
+}
+
+// result records what an operation has done to its service.
+func (c *chronicler) result(h *HistoryChange) {
+	e, node, id := &h.Entry, h.Incarnation.Node, ConfiguredID(h.Resource)
+	v := c.s.Agreed().ServiceOf(id)
+	if v == nil || h.Cancelled || e.Status == StatusCancelled {
+		return
+	}
+	if e.Operation != "monitor" && !e.Failed() {
+		r := c.editService(v.ID)
+		took := map[string]time.Duration{}
+		maps.Copy(took, r.Took)
+		took[id+" "+e.Operation], r.Took = e.Took(), took
+	}
+	was := c.before.Member(node)
+	probe := e.Operation == "monitor" && e.IntervalMS == 0
+	switch {
+	case e.Operation == "notify":
+	case probe && (e.Failed() || e.RC == CodeNotRunning) && (was == nil || !was.MayRun(h.Resource)):
+	case e.Failed():
+		failure := Span{From: c.time.Add(-e.Took()), State: SpanUnplanned, Why: shortened(fmt.Sprintf("%s of %s failed on %s: %s", e.Operation, id, node, e.Outcome()))}
+		c.Upset = &failure
+		if c.Service(v).Now().State == SpanPlanned && !v.Stopped { // it would be back by now
+			c.begin(v.ID, failure)
+		}
+		c.look(v, &failure)
+		if d := c.OpenDrill(); d != nil && d.concerns(v.ID) {
+			c.endDrill(failure.Why)
+		}
+	case e.Operation == "stop", e.Operation == "demote":
+		c.look(v, c.stopped(v, node, e))
+	case probe && e.RC == CodeNotRunning:
+		c.look(v, &Span{From: c.time, State: SpanUnplanned, Why: fmt.Sprintf("%s was found stopped on %s", id, node)})
+	default:
+		c.look(v, nil)
+	}
+}
+
+// stopped says why a part of a service was stopped or demoted, and since when it has not served.
+func (c *chronicler) stopped(v *Service, node string, e *HistoryEntry) *Span {
+	s := &Span{From: c.time.Add(-e.Took()), State: SpanPlanned}
+	moves := func(m Move) bool { return !m.Stays() && c.s.Agreed().ServiceOf(m.Resource) == v }
+	switch d, m := c.OpenDrill(), c.s.Member(node); {
+	case e.unordered():
+		return c.gaveUp(node, e)
+	case d != nil && d.concerns(v.ID):
+		s.Why = "a drill by " + d.By
+	case v.Stopped:
+		s.Why = "it was told to stop"
+	case c.s.Stop != nil:
+		s.Why = "the whole cluster was stopped"
+	case slices.ContainsFunc(c.before.Moves, moves):
+		s.Why = "it was moved"
+	case c.s.Config.Standby(node):
+		s.Why = node + " went into standby"
+	case m != nil && m.State == NodeLeaving:
+		s.Why = node + " left"
+	case c.Upset != nil && s.From.Sub(c.Upset.From) < aftermath:
+		s.State, s.Why, s.Cause = c.Upset.State, c.Upset.Why, c.Upset.Cause
+	default:
+		s.Why = "the configuration asked for it"
+	}
+	return s
+}
+
+// aftermath is for how long a failure is blamed for stops that nothing else explains.
+const aftermath = 5 * time.Minute
+
+// calm ends that earlier, when a node has come or the configuration has changed, unless a
+// service is still away for the failure.
+func (c *chronicler) calm() {
+	if c.Upset != nil && !slices.ContainsFunc(c.Services, func(r *Record) bool { return r.Now().Why == c.Upset.Why }) {
+		c.Upset = nil
+	}
+}
+
+// unordered tells whether a node has run the operation by itself, as it does without quorum.
+func (e *HistoryEntry) unordered() bool { return e.TransitionKey == "" }
+
+// gaveUp is the outage of what a node has stopped while nothing could be committed. Only its own clock knows when.
+func (c *chronicler) gaveUp(node string, e *HistoryEntry) *Span {
+	s := &Span{From: c.time, State: SpanUnplanned, Why: node + " had no quorum"}
+	if at := time.Unix(e.LastRun, 0).UTC(); e.LastRun > 0 && at.Before(c.time) {
+		s.From = at
+	}
+	return s
+}
+
+// reported records what has changed on a node while the cluster did not hear of it.
+func (c *chronicler) reported(m *Member) {
+	for _, v := range c.s.Agreed().services {
+		var away *Span
+		if m != nil && slices.Contains(c.Service(v).Now().On, m.Name) {
+			away = &Span{From: c.time, State: SpanUnplanned, Why: "it was found stopped on " + m.Name}
+			if h := m.HistoryOf(v.Parts[len(v.Parts)-1]); h != nil && h.Newest() != nil && h.Newest().Operation == "stop" {
+				away = c.stopped(v, m.Name, h.Newest())
+			}
+		}
+		c.look(v, away)
+	}
+}
+
+// configured brings the records in line with a new configuration.
+func (c *chronicler) configured() {
+	agreed, limit := c.s.Agreed(), c.spansEach()
+	for _, r := range c.Services {
+		switch v, now := agreed.ServiceOf(r.Name), r.Now(); {
+		case (v == nil || v.ID != r.Name) && now.State != SpanRemoved:
+			c.begin(r.Name, Span{From: c.time, State: SpanRemoved})
+			c.editService(r.Name).Took = nil
+		case now.State == SpanUnplanned && v.Stopped:
+			c.begin(r.Name, Span{From: c.time, State: SpanPlanned, Why: "it was told to stop"})
+		case len(r.Spans) > limit:
+			c.editService(r.Name).trim(limit)
+		}
+	}
+	c.Services = withoutLongGone(c.Services)
+	for _, v := range agreed.services {
+		if c.Service(v).Now().State != SpanServing {
+			c.look(v, nil)
+		}
+	}
+	for _, r := range c.Nodes {
+		if r.Fenced != nil && c.before.Config.fenceDigest(r.Fenced.Device) != c.s.Config.fenceDigest(r.Fenced.Device) {
+			c.editNode(r.Name).Fenced = nil
+		}
+	}
+}
+
+// fenceDigest returns the digest of a device's definition, "" if there is none.
+func (c *Config) fenceDigest(id string) string {
+	if r := c.FindResource(id); r != nil {
+		return FenceDigest(c.FenceParams(r))
+	}
+	return ""
+}

@@ -1,0 +1,66 @@
+package cluster
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/internal/cluster/mutant"
+)
+
+// These rules of fencing are shared by the core, which follows them, and by forecasts of what it would do.
+
+// FenceLimit is how many nodes may be fenced before the membership is smaller: a minority, or
+// one, unless fencing_max_nodes says otherwise.
+func (s *State) FenceLimit() int {
+	if n := s.Agreed().FenceLimit; n > 0 {
+		return n
+	}
+	return max(1, (len(s.Members)-1)/2)
+}
+
+// Bans tells whether a location keeps a fence device from a node.
+func (c *Config) Bans(device, node string) bool {
+	return slices.ContainsFunc(c.Locations, func(l Location) bool {
+		return l.Resource == device && strings.EqualFold(l.Node, node) && strings.EqualFold(l.Score, "-infinity")
+	})
+}
+
+// PriorityDelay is the head start that one of a pair gives a target that runs what matters
+// more. Where both matter alike it would only cost time.
+func (s *State) PriorityDelay(caller, target string) time.Duration {
+	if delay := s.Agreed().PriorityDelay; delay > 0 && s.priorityOf(caller) < s.priorityOf(target) {
+		return delay
+	}
+	return 0
+}
+
+// priorityOf sums up the priorities of what a node was granted; a promoted
+// instance counts one more.
+func (s *State) priorityOf(node string) int {
+	sum := 0
+	for _, g := range s.Grants {
+		if !g.heldBy(node) {
+			continue
+		}
+		sum += s.Agreed().Priority(g.Resource)
+		if g.Role == GrantPromoted {
+			sum++
+		}
+	}
+	return sum
+}
+
+// WatchdogWait is how long after the commit of its loss a member's watchdog must have reset it (SAFETY.md 8).
+func (m *Member) WatchdogWait() time.Duration {
+	span := m.Lease + m.WatchdogTimeout
+	if mutant.Is("count the watchdog without the lease") {
+		span = m.WatchdogTimeout / 2
+	}
+	return span + span/50 + time.Second // drift of both clocks, and the device's granularity
+}
+
+// FencingFailed tells whether a member is lost, and an attempt to fence it has failed.
+func (s *State) FencingFailed(m *Member) bool {
+	return m.State == NodeLost && slices.ContainsFunc(s.Fencings, func(f Fencing) bool { return f.Target == m.Incarnation && f.Result == FencingFailed })
+}
