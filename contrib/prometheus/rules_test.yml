@@ -54,3 +54,14 @@ tests:
         exp_samples:
           - {labels: '{alertname="HALinkDown",peer="b"}', value: 1}
           - {labels: '{alertname="HADaemonDown"}', value: 1}
+  - name: a service that is not ready is one alert, and the reboot of its spare host is none
+    interval: 1m
+    input_series:
+      - {series: 'ha_service_ready{job="c",instance="a",service="db"}', values: 0+0x15}
+      - {series: 'ha_service_ready{job="c",instance="b",service="db"}', values: 0+0x15}
+      - {series: 'ha_service_ready{job="c",instance="a",service="web"}', values: 1+0x7 0+0x7}
+    promql_expr_test:
+      - expr: count by (alertname, service) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="HANotReady",service="db"}', value: 1}

@@ -16,6 +16,8 @@ import (
 type Monitored interface {
 	// ServeMetrics answers a scrape.
 	ServeMetrics(http.ResponseWriter, *http.Request)
+	// Forecaster works out readiness, for the API and the metrics alike.
+	Forecaster() *Forecaster
 	// TestAlert sends a message from this node to one destination.
 	TestAlert(context.Context, cluster.Destination) error
 }

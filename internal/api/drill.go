@@ -1,6 +1,12 @@
 package api
 
 import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
 )
@@ -20,4 +26,96 @@ type DrillPlan struct {
 	Effects    []readiness.Effect `json:"effects"`              // on every service that notices it
 	Afterwards []readiness.Effect `json:"afterwards,omitempty"` // what goes back by itself when it is over
 	Consent    string             `json:"consent"`
+}
+
+func (s *server) drills(w http.ResponseWriter, _ *http.Request) {
+	state, _ := s.State()
+	answer(w, http.StatusOK, append([]cluster.Drill{}, state.Chronicle.Drills...))
+}
+
+func (s *server) drill(w http.ResponseWriter, r *http.Request) {
+	var q DrillRequest
+	if !decode(w, r, &q) {
+		return
+	}
+	if c := callerOf(r); q.Fence && c.Role != cluster.Admin {
+		refuse(w, c.lacks(cluster.Admin, "a drill that fences"))
+		return
+	}
+	var plan *DrillPlan
+	var no error
+	err := s.Forecaster().work(r.Context(), true, func(facts readiness.Facts) { plan, no = planDrill(facts, q) })
+	if err = cmp.Or(err, no, r.Context().Err()); err == nil && !q.DryRun {
+		err = s.beginDrill(context.WithoutCancel(r.Context()), &plan.Drill) // a client that goes must not leave half of it
+	}
+	answerUnless(w, plan, err)
+}
+
+func planDrill(facts readiness.Facts, q DrillRequest) (*DrillPlan, error) {
+	state := facts.State
+	v := state.Agreed().ServiceOf(q.Service)
+	at := slices.Index(state.Agreed().Services(), v)
+	switch open := state.Chronicle.OpenDrill(); {
+	case at < 0:
+		return nil, refusal(cluster.RefusedNotFound, "there is no service %.60q: 'ha ready' lists them", q.Service)
+	case state.FormatInUse() < 5:
+		return nil, refusal(cluster.RefusedConflict, cluster.NoChronicle)
+	case open != nil:
+		return nil, refusal(cluster.RefusedConflict, "a drill of %s is under way: wait for its end", open.Service)
+	}
+	if is := servicesOf(state, facts.Now, state.Serving)[at].State; is != readiness.Serving {
+		return nil, refusal(cluster.RefusedConflict, "no drill of %s: it is %s", v.ID, is)
+	}
+	for _, m := range state.Members {
+		if m.State != cluster.NodeOnline && !m.Off() {
+			return nil, refusal(cluster.RefusedConflict, "no drill while %s is %s", m.Name, m.State)
+		}
+	}
+	d, effects, afterwards, err := readiness.New(facts).Drill(v, q.Fence)
+	if err != nil {
+		return nil, refusal(cluster.RefusedUnsafe, "no drill of %s: %v", v.ID, err)
+	}
+	var consequences []string
+	for _, e := range slices.Concat(effects, afterwards) {
+		consequences = append(consequences, fmt.Sprint(e.Service, e.Outcome, e.To))
+	}
+	slices.Sort(consequences)
+	plan := &DrillPlan{d, effects, afterwards, hashOf(fmt.Append(nil, d.From, d.Fence, consequences))[:16]}
+	if q.Consent != "" && q.Consent != plan.Consent {
+		return nil, refusal(cluster.RefusedConflict, "the cluster has changed, and the drill would do something else than was shown: look again")
+	}
+	return plan, nil
+}
+
+// beginDrill commits a drill, and gives it its ID.
+func (s *server) beginDrill(ctx context.Context, d *cluster.Drill) error {
+	_, local := s.State()
+	d.By = callerIn(ctx).signature("", local.Node)
+	asked := *d
+	reply := s.Request(ctx, Request{Commands: []cluster.Command{{Drill: &asked}}})
+	if reply.Err != nil {
+		return reply.Err
+	}
+	if d.ID = reply.Index; !d.Fence {
+		return nil
+	}
+	state, _ := s.State()
+	no := s.Request(ctx, Request{Fence: &FenceRequest{Node: d.From, Action: cluster.FencingAction(state.Agreed().FenceAction), Reason: "a drill of " + d.Service}}).Err
+	if no == nil || no.Kind == cluster.RefusedTimeout { // it may be under way; if not, the drill's deadline ends it
+		return nil
+	}
+	s.Daemon.Request(ctx, Request{Commands: []cluster.Command{{Drill: &cluster.Drill{ID: d.ID, Error: no.Text}}}})
+	return no
+}
+
+// Drill begins a drill, or tells what it would do.
+func (c *Client) Drill(ctx context.Context, q DrillRequest) (*DrillPlan, error) {
+	var p DrillPlan
+	return &p, c.do(ctx, "POST", "/v1/drills", q, into(&p))
+}
+
+// Drills returns the drills that are kept, oldest first.
+func (c *Client) Drills(ctx context.Context) (out []cluster.Drill, err error) {
+	err = c.get(ctx, "/v1/drills", &out)
+	return out, err
 }

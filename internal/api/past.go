@@ -2,11 +2,60 @@ package api
 
 import (
 	"context"
+	"net/http"
 	"net/url"
 	"time"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/timeline"
 )
+
+// AvailabilityWindow is over how long availability is told unless somebody says otherwise.
+const AvailabilityWindow = 30 * 24 * time.Hour
+
+// period reads the moments that a request for the past names; it answers and returns false if
+// that fails. Without them it is the given time until now.
+func period(w http.ResponseWriter, r *http.Request, state *cluster.State, now time.Time, length time.Duration) (from, to time.Time, ok bool) {
+	var no *Refusal
+	moment := func(name string, otherwise time.Time) time.Time {
+		text := r.FormValue(name)
+		t, err := time.Parse(time.RFC3339, text)
+		if text == "" {
+			return otherwise
+		} else if err != nil {
+			no = refusal(cluster.RefusedInvalid, "%s=%.40q is no time such as 2026-07-01T14:30:00Z", name, text)
+		}
+		return t.UTC()
+	}
+	to = moment("to", now)
+	switch from = moment("from", to.Add(-length)); {
+	case no != nil:
+	case from.After(to):
+		no = refusal(cluster.RefusedInvalid, "the time that is asked for begins at %s, after its end", from.Format(time.RFC3339))
+	case state.FormatInUse() < 5:
+		no = refusal(cluster.RefusedConflict, cluster.NoChronicle)
+	default:
+		return from, to, true
+	}
+	refuse(w, no)
+	return from, to, false
+}
+
+func (s *server) timeline(w http.ResponseWriter, r *http.Request) {
+	state, _ := s.State()
+	now := time.Now().UTC()
+	if from, to, ok := period(w, r, state, now, 24*time.Hour); ok {
+		answer(w, http.StatusOK, timeline.Read(state, from, to, now))
+	}
+}
+
+func (s *server) availability(w http.ResponseWriter, r *http.Request) {
+	state, _ := s.State()
+	now := time.Now().UTC()
+	if from, _, ok := period(w, r, state, now, AvailabilityWindow); ok {
+		answer(w, http.StatusOK, timeline.Availabilities(state, from, now))
+	}
+}
 
 // Timeline returns what happened between two moments. With the same one twice it tells where everything was then.
 func (c *Client) Timeline(ctx context.Context, from, to time.Time) (*timeline.Timeline, error) {

@@ -2,8 +2,11 @@ package api
 
 import (
 	"context"
+	"net/http"
 	"net/url"
+	"slices"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
 )
 
@@ -15,14 +18,71 @@ type Readiness struct {
 	readiness.Report
 }
 
+func (s *server) readiness(w http.ResponseWriter, r *http.Request) {
+	pairs := r.FormValue("pairs") == "1"
+	if r.FormValue("fresh") != "1" {
+		answer(w, http.StatusOK, s.Forecaster().Readiness(r.Context(), pairs))
+		return
+	}
+	v, err := s.Forecaster().Fresh(r.Context(), pairs)
+	answerUnless(w, v, err)
+}
+
+// answerUnless answers with v, unless there is an error.
+func answerUnless(w http.ResponseWriter, v any, err error) {
+	if err != nil {
+		refuse(w, refusalOf("this node", err))
+		return
+	}
+	answer(w, http.StatusOK, v)
+}
+
+func (s *server) verdict(w http.ResponseWriter, r *http.Request) {
+	answer(w, http.StatusOK, s.Forecaster().Readiness(r.Context(), false).Verdict)
+}
+
+// mostFaults is how many things can be made to fail at once.
+const mostFaults = 64
+
+func (s *server) whatIf(w http.ResponseWriter, r *http.Request) {
+	state, _ := s.State()
+	names := r.URL.Query()["fail"]
+	if len(names) == 0 || len(names) > mostFaults {
+		refuse(w, refusal(cluster.RefusedInvalid, "say what fails, 1 to %d times: fail=node:NAME", mostFaults))
+		return
+	}
+	var faults []readiness.Fault
+	for _, name := range names {
+		f, err := readiness.ParseFault(state, name)
+		if err != nil {
+			refuse(w, refusal(cluster.RefusedInvalid, "%v", err))
+			return
+		}
+		if !slices.Contains(faults, f) {
+			faults = append(faults, f)
+		}
+	}
+	var v readiness.Scenario
+	err := s.Forecaster().work(r.Context(), r.FormValue("fresh") == "1", func(facts readiness.Facts) { v = readiness.New(facts).WhatIf(faults...) })
+	answerUnless(w, v, err)
+}
+
 // Readiness returns what each single failure would do, and with pairs what two at once would.
 func (c *Client) Readiness(ctx context.Context, pairs bool) (*Readiness, error) {
-	path := "/v1/readiness"
+	return c.readiness(ctx, url.Values{}, pairs)
+}
+
+// FreshReadiness is Readiness that has all nodes asked anew, however long that takes.
+func (c *Client) FreshReadiness(ctx context.Context, pairs bool) (*Readiness, error) {
+	return c.readiness(ctx, url.Values{"fresh": {"1"}}, pairs)
+}
+
+func (c *Client) readiness(ctx context.Context, query url.Values, pairs bool) (*Readiness, error) {
 	if pairs {
-		path += "?pairs=1"
+		query.Set("pairs", "1")
 	}
 	var r Readiness
-	return &r, c.get(ctx, path, &r)
+	return &r, c.get(ctx, "/v1/readiness?"+query.Encode(), &r)
 }
 
 // Verdict returns the verdict alone.
@@ -33,7 +93,7 @@ func (c *Client) Verdict(ctx context.Context) (*Verdict, error) {
 
 // WhatIf returns what would follow if all of faults happened at once.
 func (c *Client) WhatIf(ctx context.Context, faults ...readiness.Fault) (*readiness.Scenario, error) {
-	query := url.Values{}
+	query := url.Values{"fresh": {"1"}}
 	for _, f := range faults {
 		query.Add("fail", string(f))
 	}

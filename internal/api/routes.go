@@ -4,6 +4,8 @@ import (
 	"net/http"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/readiness"
+	"linuxha/internal/timeline"
 )
 
 // route is one thing that the API answers. The server, its check of rights and the OpenAPI
@@ -27,6 +29,7 @@ type parameter struct{ name, meaning string }
 // routes returns every route.
 func routes() []route {
 	match := []parameter{{"If-Match", "the ETag of the configuration that is to be replaced, or *"}}
+	fresh := parameter{"fresh", "1: ask all nodes anew, and wait for the result"}
 	return []route{
 		{pattern: "GET /v1/status", role: cluster.Viewer, serve: (*server).status, out: Status{}, early: true,
 			summary: "The cluster as this node sees it",
@@ -35,6 +38,24 @@ func routes() []route {
 			summary: "What happened, oldest first",
 			query:   []parameter{{"from", "number of the first event"}, {"after", "number of the last event that the client has"}, {"follow", "1: go on with what happens"}},
 			headers: []parameter{{"Last-Event-ID", "as after; browsers send it when they resume server-sent events"}}},
+		{pattern: "GET /v1/verdict", role: cluster.Viewer, serve: (*server).verdict, out: Verdict{}, early: true,
+			summary: "The most urgent trouble and what mends it, or that there is none"},
+		{pattern: "GET /v1/readiness", role: cluster.Viewer, serve: (*server).readiness, out: Readiness{}, early: true,
+			summary: "What each failure would do to each service, and for how long",
+			query:   []parameter{{"pairs", "1: also two failures at once"}, fresh}},
+		{pattern: "GET /v1/whatif", role: cluster.Viewer, serve: (*server).whatIf, out: readiness.Scenario{},
+			summary: "What stops, moves or waits if these things fail at once",
+			query:   []parameter{{"fail", "node:NAME, network:LINK, cable:NODE:LINK, device:ID or process:ID; may be repeated"}, fresh}},
+		{pattern: "GET /v1/timeline", role: cluster.Viewer, serve: (*server).timeline, out: timeline.Timeline{},
+			summary: "Where everything ran, with outages, fail-overs and orders",
+			query:   []parameter{{"from", "a time as in RFC 3339; by default a day before the end"}, {"to", "the end; by default now"}}},
+		{pattern: "GET /v1/availability", role: cluster.Viewer, serve: (*server).availability, out: []timeline.Availability{},
+			summary: "How long each service was away, planned and unplanned",
+			query:   []parameter{{"from", "a time as in RFC 3339; by default 30 days ago"}}},
+		{pattern: "GET /v1/drills", role: cluster.Viewer, serve: (*server).drills, out: []cluster.Drill{},
+			summary: "The drills and their results, oldest first"},
+		{pattern: "POST /v1/drills", role: cluster.Operator, serve: (*server).drill, in: DrillRequest{}, out: DrillPlan{},
+			summary: "Fail a service over and measure that, or tell what it would do; to fence needs an admin"},
 		{pattern: "GET /metrics", role: cluster.Viewer, open: "metrics", serve: (*server).metrics, media: "text/plain", early: true,
 			summary: "The cluster's metrics, for Prometheus"},
 		{pattern: "GET /v1/alerts", role: cluster.Viewer, serve: (*server).alerts, out: Alerts{},

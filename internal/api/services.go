@@ -2,8 +2,10 @@ package api
 
 import (
 	"slices"
+	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/readiness"
 	"linuxha/internal/settings"
 )
 
@@ -52,4 +54,41 @@ func Services(s *cluster.State, v *Status) (out []Service) {
 func (s Service) Up() bool {
 	promote := s.Options.Promotable && s.Options.Target != settings.RoleUnpromoted
 	return slices.ContainsFunc(s.On, func(i Instance) bool { return !i.Unknown && i.Failed == "" && (!promote || i.Role == "promoted") })
+}
+
+// servicesOf tells how the resources at the top do, each as a whole.
+func servicesOf(s *cluster.State, now time.Time, where func(*cluster.Service) (on, copies []string)) []readiness.Service {
+	options := s.Config.At(now)
+	all, holds, out := options.Cluster(), s.Config.Holds(), []readiness.Service{}
+	watched := func(node string) bool {
+		return !s.Member(node).Detached && !slices.Contains(holds, cluster.Hold{Kind: cluster.HoldMaintenance, Node: node})
+	}
+	for _, v := range s.Agreed().Services() {
+		x := readiness.Service{ID: v.ID, Kind: string(v.Kind), Members: v.Parts, State: readiness.Away}
+		if x.On, x.Copies = where(v); v.Promotable {
+			x.Kind = "promotable"
+		}
+		stopped, alone := all.StopAll || s.Stop != nil, all.Maintenance || len(x.On) > 0 && !slices.ContainsFunc(x.On, watched)
+		var walk func(path []*cluster.Resource)
+		walk = func(path []*cluster.Resource) {
+			r := path[len(path)-1]
+			if slices.Contains(v.Parts, r.ID) {
+				says := options.Resource(path)
+				stopped, alone = stopped || says.Target == settings.RoleStopped || ticketed(s, path), alone || says.Maintenance || !says.Managed
+			}
+			for i := range r.Children {
+				walk(append(slices.Clip(path), &r.Children[i]))
+			}
+		}
+		switch walk([]*cluster.Resource{s.Config.FindResource(v.ID)}); {
+		case stopped && len(x.On) == 0:
+			x.State = readiness.Stopped
+		case alone:
+			x.State = readiness.Unmanaged
+		case len(x.On) > 0:
+			x.State = readiness.Serving
+		}
+		out = append(out, x)
+	}
+	return out
 }

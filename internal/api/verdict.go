@@ -1,6 +1,14 @@
 package api
 
-import "linuxha/internal/readiness"
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/readiness"
+)
 
 // Verdict answers "must I do something now?". It is the most urgent trouble, or says that there is none.
 type Verdict struct {
@@ -11,7 +19,7 @@ type Verdict struct {
 // Trouble is one line of a verdict.
 type Trouble struct {
 	Level  Level           `json:"level"`
-	Code   string          `json:"code"`             // stable: ready, away, at-risk, or that of a Warning
+	Code   string          `json:"code"`             // stable: ready, unknown, away, at-risk, unmanaged, or that of a Warning
 	Object string          `json:"object,omitempty"` // the node, service or device
 	Text   string          `json:"text"`             // "If beta fails now, orders stays away until you act."
 	Detail string          `json:"detail,omitempty"` // why, and what to do
@@ -26,3 +34,211 @@ const (
 	LevelDegraded Level = "degraded" // all serves, but one more failure would hurt, or something needs a look
 	LevelFailing  Level = "failing"  // a service is away now, or this node has no quorum
 )
+
+// judge gives the verdict. What the services say of failures counts only if it is foreseen for this state.
+func judge(s *cluster.State, v *Status, services []readiness.Service, foreseen bool) Verdict {
+	var grave, errors, others []Trouble
+	for _, w := range v.Warnings {
+		t := Trouble{Level: LevelDegraded, Code: w.Code, Object: w.Object, Text: w.Text, Detail: w.Hint, Mend: mendOf(s, w)}
+		switch {
+		case slices.Contains([]string{"no-quorum", "two-histories", "removed", NoState}, w.Code):
+			t.Level = LevelFailing
+			grave = append(grave, t)
+		case w.Severity == "error":
+			errors = append(errors, t)
+		default:
+			others = append(others, t)
+		}
+	}
+	if v.Quorate {
+		grave = append(grave, outages(s, v, services)...)
+		if foreseen {
+			grave = append(grave, risks(slices.DeleteFunc(slices.Clone(services), func(x readiness.Service) bool { return x.State != readiness.Serving }), "now")...)
+		}
+		errors = append(errors, leftAlone(s, services)...)
+	}
+	if all := slices.Concat(grave, errors, others); len(all) > 0 {
+		return Verdict{all[0], all[1:]}
+	}
+	return Verdict{Trouble: allWell(services, foreseen)}
+}
+
+func allWell(services []readiness.Service, foreseen bool) Trouble {
+	t, serving := Trouble{Level: LevelOK, Code: "ready"}, 0
+	var longest readiness.Service
+	for _, x := range services {
+		if x.State == readiness.Serving {
+			serving++
+		}
+		if x.Worst != nil && x.Worst.Outage > 0 && x.Worst.Worse(longest.Worst) {
+			longest = x
+		}
+	}
+	switch {
+	case len(services) == 0:
+		t.Text, t.Detail = "No service is configured.", "'ha apply FILE' says what is to run."
+	case serving == 0:
+		t.Text = "All services are stopped, as was asked for."
+	case !foreseen:
+		t.Code, t.Text, t.Detail = "unknown", "Everything runs.", "What a failure would do is being worked out."
+	default:
+		t.Text = "Everything runs, and any one node may fail."
+		if e := longest.Worst; e != nil {
+			t.Detail = fmt.Sprintf("The longest outage would be that of %s if %s: about %s", longest.ID, longest.WorstIf.Text(), readiness.Length(e.Outage))
+			if e.Guess {
+				t.Detail += ", partly a guess"
+			}
+			t.Detail += "."
+		}
+	}
+	return t
+}
+
+// alike makes one trouble of the services for which describe returns the same. In its text
+// the first %s stands for their names, and the second for the verb that fits their number.
+func alike(services []readiness.Service, one, many string, describe func(*readiness.Service) *Trouble) (out []Trouble) {
+	var names [][]string
+	at := map[[2]string]int{}
+	for i := range services {
+		t := describe(&services[i])
+		if t == nil {
+			continue
+		}
+		key := [2]string{t.Text, t.Detail}
+		if len(out) >= mostTroubles { // the rest share the reason of the first of them
+			key[1] = ""
+		}
+		if _, known := at[key]; !known {
+			t.Object = services[i].ID
+			at[key], out, names = len(out), append(out, *t), append(names, nil)
+		}
+		names[at[key]] = append(names[at[key]], services[i].ID)
+	}
+	for i := range out {
+		verb := one
+		if len(names[i]) > 1 {
+			verb = many
+		}
+		out[i].Text = strings.Replace(out[i].Text, "%s %s", readiness.List(names[i])+" "+verb, 1)
+	}
+	return out
+}
+
+// mostTroubles is how many services get a line of their own for a reason of their own.
+const mostTroubles = 5
+
+// risks are the services that a single failure would take away for good.
+func risks(services []readiness.Service, when string) []Trouble {
+	return alike(services, "stays", "stay", func(x *readiness.Service) *Trouble {
+		if x.Worst == nil || !x.Worst.Outcome.Lasting() {
+			return nil
+		}
+		end := "."
+		if x.Worst.Outcome == readiness.Waits {
+			end = " until you act."
+		}
+		return &Trouble{Level: LevelDegraded, Code: "at-risk", Text: "If " + x.WorstIf.Text() + " " + when + ", %s %s away" + end, Detail: x.Worst.Why, Mend: x.Worst.Mend}
+	})
+}
+
+func leftAlone(s *cluster.State, services []readiness.Service) []Trouble {
+	troubles := alike(services, "is", "are", func(x *readiness.Service) *Trouble {
+		if x.State != readiness.Unmanaged {
+			return nil
+		}
+		return &Trouble{Level: LevelDegraded, Code: "unmanaged", Text: "%s %s left alone: no failure is mended.", Detail: "that is so in maintenance, and for what is unmanaged"}
+	})
+	for i := range troubles {
+		v := s.Agreed().ServiceOf(troubles[i].Object)
+		on, _ := s.Serving(v)
+		troubles[i].Mend = cmp.Or(readiness.MendLeftAlone(s, v, on), &readiness.Mend{Command: "ha resource manage " + v.ID, Order: "manage", Resource: v.ID})
+	}
+	return troubles
+}
+
+// outages are the services that are away, with what they wait for.
+func outages(s *cluster.State, v *Status, services []readiness.Service) []Trouble {
+	var online []string
+	held, starting := map[*cluster.Service]string{}, map[*cluster.Service]string{}
+	for _, n := range v.Nodes {
+		if n.State == "online" {
+			online = append(online, n.Name)
+		}
+	}
+	for _, g := range s.Grants {
+		service, m := s.Agreed().ServiceOf(g.Resource), s.Member(g.Holders[0].Node)
+		switch {
+		case m.State == cluster.NodeLost || m.Cut:
+			held[service] = m.Name
+		case !m.MayRun(g.Instance), g.Role == cluster.GrantPromoted && !m.MayBePromoted(g.Instance):
+			starting[service] = m.Name
+		}
+	}
+	troubles := alike(services, "is", "are", func(x *readiness.Service) *Trouble {
+		if x.State != readiness.Away {
+			return nil
+		}
+		service := s.Agreed().ServiceOf(x.ID)
+		t := &Trouble{Level: LevelFailing, Code: "away", Text: "%s %s away.", Detail: s.Chronicle.Service(service).Now().Why}
+		failed := slices.IndexFunc(v.Failures, func(f Failure) bool { return s.Agreed().ServiceOf(f.Resource) == service })
+		switch node := held[service]; {
+		case node != "" && needsConfirmation(s, s.Member(node)):
+			t.Text, t.Mend = "%s %s away until you act.", confirmation(node)
+			t.Detail = node + " is lost and cannot be fenced: make sure that it is off, then say so"
+		case node != "":
+			t.Text, t.Detail = "%s %s failing over.", node+" is lost: the others make sure that it is off"
+		case starting[service] != "":
+			t.Text = "%s %s starting on " + starting[service] + "."
+		case failed >= 0 && (t.Detail == "" || v.Failures[failed].Operation == "start" || v.Failures[failed].Operation == "stop"):
+			f := v.Failures[failed]
+			t.Detail = fmt.Sprintf("%s of %s failed on %s: %s", f.Operation, f.Resource, f.Node, f.Outcome)
+		}
+		return t
+	})
+	for i := range troubles {
+		if service := s.Agreed().ServiceOf(troubles[i].Object); held[service]+starting[service] == "" {
+			troubles[i].Mend = readiness.MendPlace(s, service, online)
+		}
+	}
+	return troubles
+}
+
+// needsConfirmation tells whether only a person can end the doubt about a node.
+func needsConfirmation(s *cluster.State, m *cluster.Member) bool {
+	return m.Cut || m.State == cluster.NodeLost && m.WatchdogTimeout == 0 && (s.FencingFailed(m) || s.OpenFencing(m.Name) == nil)
+}
+
+func confirmation(node string) *readiness.Mend {
+	return &readiness.Mend{Command: "ha fence confirm " + node, Order: "fence-confirm", Node: node}
+}
+
+// mendOf returns the command that goes with a warning, nil if no single one does.
+func mendOf(s *cluster.State, w Warning) *readiness.Mend {
+	switch w.Code {
+	case "node-lost", "fencing-failed", "node-cut":
+		for i := range s.Members {
+			if m := &s.Members[i]; needsConfirmation(s, m) && (w.Object == m.Name || strings.HasSuffix(w.Hint, " "+m.Name)) {
+				return confirmation(m.Name)
+			}
+		}
+	case "last-node", "no-place", "ban", "deadline":
+		for _, h := range s.Config.Holds() {
+			if strings.Contains(w.Hint+",", h.Undo()+",") {
+				return readiness.MendHold(h)
+			}
+		}
+	case "maintenance":
+		return readiness.MendHold(cluster.Hold{Kind: cluster.HoldMaintenance})
+	case "blocked":
+		return &readiness.Mend{Command: "ha resource cleanup " + w.Object, Order: "cleanup", Resource: w.Object}
+	case "fence-device", "fence-device-lies", "unfenceable":
+		return &readiness.Mend{Command: "ha fence devices"}
+	case "link-down", "few-links":
+		return &readiness.Mend{Command: "ha link list"}
+	case "not-promoted":
+		return &readiness.Mend{Command: "ha explain " + w.Object}
+	case "unconfirmed":
+		return &readiness.Mend{Command: "ha config confirm"}
+	}
+	return nil
+}

@@ -25,7 +25,7 @@ import (
 const completionTime = 3 * time.Second
 
 // flagWords says what the values of flags are.
-var flagWords = map[string]string{"node": "NODE", "on": "NODE", "fail": "NODE", "resource": "RESOURCE", "peer": "HOST", "detection": "DETECTION"}
+var flagWords = map[string]string{"node": "NODE", "on": "NODE", "fail": "NODE", "without": "NAME", "resource": "RESOURCE", "peer": "HOST", "detection": "DETECTION"}
 
 // addCompletion completes the arguments and flags of cmd, and of all commands below it, that have
 // no completion of their own.
@@ -71,7 +71,7 @@ func candidates(cmd *cobra.Command, args []string, word string) (out []string) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), completionTime)
 	defer cancel()
 	switch word {
-	case "NODE", "RESOURCE", "NAME", "LINK", "STATE":
+	case "NODE", "RESOURCE", "SERVICE", "NAME", "LINK", "STATE":
 		if s, err := client().Status(ctx); err == nil {
 			return namesIn(s, args, word)
 		}
@@ -104,7 +104,7 @@ func candidates(cmd *cobra.Command, args []string, word string) (out []string) {
 }
 
 func namesIn(s *api.Status, args []string, word string) []string {
-	var nodes, resources, links []string
+	var nodes, resources, services, links []string
 	for _, n := range s.Nodes {
 		nodes = append(nodes, n.Name)
 		for len(links) < len(n.Addresses) {
@@ -114,9 +114,14 @@ func namesIn(s *api.Status, args []string, word string) []string {
 	for rest := s.Resources; len(rest) > 0; rest = append(rest[1:], rest[0].Members...) {
 		resources = append(resources, rest[0].ID)
 	}
+	for _, r := range s.Resources {
+		if !slices.ContainsFunc(s.Devices, func(d api.Device) bool { return d.ID == r.ID }) {
+			services = append(services, r.ID)
+		}
+	}
 	states := resourceStates
 	if len(args) > 0 && slices.Contains(nodes, args[0]) {
 		states = nodeStates
 	}
-	return map[string][]string{"NODE": nodes, "RESOURCE": resources, "NAME": slices.Concat(resources, nodes), "LINK": links, "STATE": states}[word]
+	return map[string][]string{"NODE": nodes, "RESOURCE": resources, "SERVICE": services, "NAME": slices.Concat(resources, nodes), "LINK": links, "STATE": states}[word]
 }

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent"
+	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/link"
@@ -53,6 +54,7 @@ type Daemon struct {
 	listener    *stream.Listener
 	vitals      link.Vitals
 	measures    measures
+	forecaster  *api.Forecaster
 	metrics     http.Handler
 	strangers   strangers
 	view        view
@@ -89,7 +91,7 @@ func New(o Options) (*Daemon, error) {
 		return nil, err
 	}
 	d.view.init(settings)
-	d.metrics = metrics.Handler(d)
+	d.metrics, d.forecaster = metrics.Handler(d), api.NewForecaster(d)
 	return d, nil
 }
 
@@ -144,6 +146,7 @@ func (d *Daemon) Run(ctx context.Context) error {
 	defer stop()
 	go d.keepDamped(running)
 	go d.keepKeys(running)
+	go d.markAlive(running)
 	for {
 		exit, err := d.live(ctx, stored)
 		if err != nil || exit == nil {

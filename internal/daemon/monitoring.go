@@ -7,12 +7,16 @@ import (
 
 	"linuxha/internal/agent"
 	"linuxha/internal/alert"
+	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/metrics"
 )
 
 // ServeMetrics answers a scrape.
 func (d *Daemon) ServeMetrics(w http.ResponseWriter, r *http.Request) { d.metrics.ServeHTTP(w, r) }
+
+// Forecaster works out readiness.
+func (d *Daemon) Forecaster() *api.Forecaster { return d.forecaster }
 
 // Vitals are the metrics of this daemon itself.
 func (d *Daemon) Vitals() metrics.Vitals {

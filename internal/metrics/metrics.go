@@ -3,6 +3,7 @@
 package metrics
 
 import (
+	"context"
 	"net/http"
 	"strings"
 	"time"
@@ -21,6 +22,7 @@ type Source interface {
 	State() (*cluster.State, *event.Local)
 	Warnings() []api.Warning
 	Vitals() Vitals
+	Forecaster() *api.Forecaster
 }
 
 // Vitals are what a daemon knows of itself.
@@ -60,6 +62,8 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	s.resources()
 	s.operations()
 	s.alerts()
+	s.readiness(c.source.Forecaster().Readiness(context.Background(), false))
+	s.availability()
 	s.exporter()
 	c.totals.collect(state, out)
 }

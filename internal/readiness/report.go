@@ -19,7 +19,8 @@ type Report struct {
 	// pairs those that do what neither failure does alone.
 	Pairs []Scenario `json:"pairs,omitempty"`
 	// Skipped counts the scenarios that a large cluster leaves no time for. Each can be asked for by itself.
-	Skipped int `json:"skipped,omitempty"`
+	Skipped      int `json:"skipped,omitempty"` // deaths of processes
+	SkippedPairs int `json:"skipped_pairs,omitempty"`
 
 	Quorum  Quorum      `json:"quorum"`
 	Fencing []FencePath `json:"fencing"` // by node
@@ -38,9 +39,10 @@ type Service struct {
 	On      []string `json:"on,omitempty"`     // nodes where it serves
 	Copies  []string `json:"copies,omitempty"` // nodes of instances that are not promoted
 	Next    string   `json:"next,omitempty"`   // where it would serve if its node failed
-	// Ready: it serves, and comes back by itself after any single failure.
+	// Ready: it serves, and comes back by itself after any single failure but that of a whole
+	// network, from which no fail-over helps.
 	Ready bool `json:"ready"`
-	// Worst is what the single failure does to it that harms it most, and WorstIf is that failure.
+	// Worst is what the one of those failures does to it that harms it most, and WorstIf is that failure.
 	Worst   *Effect `json:"worst,omitempty"`
 	WorstIf Fault   `json:"worst_if,omitempty"`
 }

@@ -29,19 +29,20 @@ type Ban struct {
 
 // SurveyedNode is the state of one node.
 type SurveyedNode struct {
-	ID, Name    string
-	Kind        cluster.NodeKind
-	Container   string // that a guest runs in
-	Online      bool
-	Standby     bool
-	Maintenance bool
-	Pending     bool
-	Unclean     bool
-	Shutdown    bool
-	ExpectedUp  bool
-	Coordinator bool
-	Attributes  map[string]string
-	Running     []*SurveyedResource // primitive instances, in the order found
+	ID, Name       string
+	Kind           cluster.NodeKind
+	Container      string // that a guest runs in
+	Online         bool
+	Standby        bool
+	Maintenance    bool
+	Pending        bool
+	Unclean        bool
+	Shutdown       bool
+	ExpectedUp     bool
+	Coordinator    bool
+	Attributes     map[string]string
+	Running        []*SurveyedResource // primitive instances, in the order found
+	Capacity, Used map[string]int      // by utilization attribute
 }
 
 // SurveyedResource is one resource, or one instance of it, with what is in it.
@@ -94,7 +95,14 @@ func Look(config *cluster.Config, status *cluster.Status, now time.Time) *Survey
 		v.Resources = append(v.Resources, v.survey(r, seen))
 	}
 	for i, n := range input.Nodes {
+		v.Nodes[i].Capacity, v.Nodes[i].Used = map[string]int{}, map[string]int{}
+		for _, a := range n.Utilization {
+			v.Nodes[i].Capacity[a.Name] = a.N
+		}
 		for _, r := range n.Active {
+			for _, a := range r.Utilization {
+				v.Nodes[i].Used[a.Name] += a.N
+			}
 			if s := seen[r]; s != nil {
 				v.Nodes[i].Running = append(v.Nodes[i].Running, s)
 			}

@@ -26,18 +26,8 @@ type Lane struct {
 	Spans []Span `json:"spans"`
 }
 
-// Span is a time in which nothing changed. It ends where the next one begins. The first one
-// may begin before the timeline does.
-type Span struct {
-	From time.Time `json:"from"`
-	// State of a node: online, standby, maintenance, joining, leaving, lost, fenced, offline, removed.
-	// Of a service: serving, planned (away as people or their rules wanted), unplanned (away
-	// by a failure), removed.
-	State  string   `json:"state"`
-	On     []string `json:"on,omitempty"`     // nodes where a service serves
-	Copies []string `json:"copies,omitempty"` // nodes of instances that are not promoted
-	Why    string   `json:"why,omitempty"`    // a service is away
-}
+// Span is a time in which nothing changed. The first of a lane may begin before the timeline does.
+type Span = cluster.Span
 
 // Outage is a time in which a service did not serve.
 type Outage struct {
@@ -83,19 +73,12 @@ type Order struct {
 type Availability struct {
 	Service string `json:"service"`
 	// From is later than was asked for if the service is younger, or its older past is not kept.
-	From      time.Time `json:"from"`
-	Planned   Downtime  `json:"planned"`
-	Unplanned Downtime  `json:"unplanned"`
+	From      time.Time        `json:"from"`
+	Planned   cluster.Downtime `json:"planned"`
+	Unplanned cluster.Downtime `json:"unplanned"`
 	// Ratio is the share of the time in which it served, from 0 to 1.
 	Ratio float64 `json:"ratio"`
 	// RatioWanted leaves planned outages out of that time.
 	RatioWanted float64        `json:"ratio_wanted"`
 	LastDrill   *cluster.Drill `json:"last_drill,omitempty"`
-}
-
-// Downtime sums outages up.
-type Downtime struct {
-	Count   int           `json:"count"`
-	Total   time.Duration `json:"total"`
-	Longest time.Duration `json:"longest"`
 }

@@ -1,0 +1,124 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+	"linuxha/internal/core/event"
+	"linuxha/internal/readiness"
+)
+
+// hostFacts are what a forecast needs and only each node knows. The maps are replaced, never changed.
+type hostFacts struct {
+	of              string // the configuration and the lives of the nodes that were asked
+	looked, checked time.Time
+	own, deaf       map[readiness.Path]bool
+	unable          map[readiness.Place]string
+}
+
+// gather asks the nodes what is not known, or too old. Who does not answer is taken to be well.
+func (h *hostFacts) gather(ctx context.Context, d Daemon, fresh bool) {
+	state, local := d.State()
+	of, own := fmt.Sprint(state.Revision), ownDeafness(state, local)
+	var online []string
+	for _, m := range state.Members {
+		if m.State == cluster.NodeOnline {
+			online, of = append(online, m.Name), of+fmt.Sprint(m.Incarnation)
+		}
+	}
+	fresh, h.of = fresh || of != h.of, of
+	if fresh || time.Since(h.looked) >= lookAgain || !maps.Equal(own, h.own) {
+		h.own, h.deaf, h.looked = own, deafness(ctx, d, state, online), time.Now()
+	}
+	if fresh || time.Since(h.checked) >= checkAgain {
+		h.unable, h.checked = inability(ctx, d, state, online), time.Now()
+	}
+}
+
+// ownDeafness returns the links on which this node does not hear one that is online.
+func ownDeafness(state *cluster.State, local *event.Local) map[readiness.Path]bool {
+	deaf := map[readiness.Path]bool{}
+	for _, p := range local.Peers {
+		for _, l := range p.Links {
+			if m := state.Member(p.Node); !l.Up && m != nil && m.State == cluster.NodeOnline {
+				deaf[readiness.Path{From: p.Node, To: local.Node, Link: l.Link + 1}] = true
+			}
+		}
+	}
+	return deaf
+}
+
+// deafness returns the links on which nodes do not hear each other.
+func deafness(ctx context.Context, d Daemon, state *cluster.State, nodes []string) map[readiness.Path]bool {
+	ctx, cancel := context.WithTimeout(ctx, hostTime)
+	defer cancel()
+	views := make(chan *HostView)
+	for _, node := range nodes {
+		go func() {
+			v, _ := d.AskHost(ctx, node, HostQuestion{})
+			views <- v
+		}()
+	}
+	deaf := map[readiness.Path]bool{}
+	for range nodes {
+		v := <-views
+		for _, peer := range nodes {
+			for k := range state.Member(peer).Links {
+				if v != nil && peer != v.Node && k < len(v.Addresses) && !v.Up(peer, k) {
+					deaf[readiness.Path{From: peer, To: v.Node, Link: k + 1}] = true
+				}
+			}
+		}
+	}
+	return deaf
+}
+
+// inability returns what nodes could not run, and why.
+func inability(ctx context.Context, d Daemon, state *cluster.State, nodes []string) map[readiness.Place]string {
+	questions := map[string][]cluster.AgentUse{}
+	for _, use := range config.Uses(&state.Config) {
+		for _, node := range nodes {
+			if use.MayRun(node) && !state.IsWitness(state.Member(node)) {
+				questions[node] = append(questions[node], use.AgentUse)
+			}
+		}
+	}
+	answers := d.CheckAgents(ctx, questions)
+	// What a node objects to in the parameters of something that runs there keeps it from no other node.
+	harmless := map[cluster.AgentProblem]bool{}
+	for node, a := range answers {
+		for _, p := range a.Problems {
+			harmless[p] = harmless[p] || p.Parameter != "" && state.Presence(state.Member(node), p.Resource) != cluster.Absent
+		}
+	}
+	unable := map[readiness.Place]string{}
+	for node, a := range answers {
+		for _, p := range slices.Backward(a.Problems) {
+			if !harmless[p] && (!p.Remark || lacksNetwork(state, p)) {
+				unable[readiness.Place{Resource: p.Resource, Node: node}] = lack(p)
+			}
+		}
+	}
+	return unable
+}
+
+// lacksNetwork tells whether a remark says that an address has no interface, and nothing starts
+// before it that could make one.
+func lacksNetwork(state *cluster.State, p cluster.AgentProblem) bool {
+	r, v := state.Config.FindResource(p.Resource), state.Agreed().ServiceOf(p.Resource)
+	return v != nil && r.Agent == cluster.Agent{Class: "ha", Type: "ip"} && p.Parameter != "" && v.Parts[0] == r.ID &&
+		!slices.ContainsFunc(state.Config.Orders, func(o cluster.Order) bool { return state.Agreed().ServiceOf(o.Then) == v })
+}
+
+// lack words a problem for every role: a node's own text may quote a parameter, and that may be a secret.
+func lack(p cluster.AgentProblem) string {
+	if p.Parameter == "" || p.Remark {
+		return p.Text
+	}
+	return fmt.Sprintf("its parameter %s does not work there ('ha plan' says why)", p.Parameter)
+}

@@ -1,0 +1,113 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/readiness"
+	"linuxha/internal/timeline"
+)
+
+func newAvailability() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "availability [SERVICE]",
+		Short: "Show how long each service was away, planned and unplanned",
+		Long: `Show for how much of the time each service has served, since it first did. An outage is planned if
+people or their rules asked for it: a move, a stop, a standby, a change, a drill. It is unplanned if
+a failure caused it. With SERVICE, also list its outages.`,
+		Example: "  ha availability\n  ha availability site --since 2026-07-01",
+		Args:    cobra.MaximumNArgs(1),
+	}
+	asJSON := addJSON(cmd)
+	sinceText := cmd.Flags().String("since", "30d", "a time (14:30, 2026-07-01), or the last 8h, 365d")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		ctx, out := cmd.Context(), cmd.OutOrStdout()
+		since, err := parseSince(*sinceText, time.Now())
+		if err != nil {
+			return err
+		}
+		service, err := serviceNamed(ctx, args)
+		if err != nil {
+			return err
+		}
+		status, err := client().Status(ctx)
+		if err != nil {
+			return err
+		}
+		if !status.Quorate {
+			fmt.Fprintf(cmd.ErrOrStderr(), "%s has no quorum: what has happened since it lost that is missing\n", status.Node)
+		}
+		var v struct {
+			Services []timeline.Availability `json:"services"`
+			Outages  []timeline.Outage       `json:"outages,omitempty"`
+		}
+		if v.Services, err = client().Availability(ctx, since); err != nil {
+			return err
+		}
+		if service != "" {
+			past, err := client().Timeline(ctx, since, status.Time)
+			if err != nil {
+				return err
+			}
+			v.Services = slices.DeleteFunc(v.Services, func(a timeline.Availability) bool { return a.Service != service })
+			v.Outages = slices.DeleteFunc(past.Outages, func(o timeline.Outage) bool { return o.Service != service })
+		}
+		switch p := (readyText{out, styleOf(out)}); {
+		case *asJSON:
+			return printJSON(out, v)
+		case len(v.Services) == 0:
+			fmt.Fprintln(out, "there is no record of", cmp.Or(service, "any service"), "yet: it begins when one first serves")
+		default:
+			p.availability(v.Services, status.Time)
+			p.outages(v.Outages)
+		}
+		return nil
+	}
+	return cmd
+}
+
+func (p readyText) availability(services []timeline.Availability, now time.Time) {
+	percent := func(ratio float64) string { return fmt.Sprintf("%.4f %%", math.Floor(ratio*1e6)/1e4) } // no outage is rounded away
+	down := func(d cluster.Downtime) string {
+		if d.Count == 0 {
+			return "none"
+		}
+		return fmt.Sprintf("%s (%d)", readiness.Length(d.Total), d.Count)
+	}
+	t := &table{}
+	p.heading(t, "SERVICE", "OVER", "SERVED", "BUT FOR PLANNED", "UNPLANNED", "PLANNED", "LAST DRILL")
+	for _, a := range services {
+		drill := "never"
+		if d := a.LastDrill; d != nil {
+			drill = string(d.Result) + " " + ago(now, d.Ended)
+		}
+		t.add(a.Service, span(now.Sub(a.From)), percent(a.Ratio), percent(a.RatioWanted), down(a.Unplanned), down(a.Planned), drill)
+	}
+	t.print(p.out)
+}
+
+func (p readyText) outages(outages []timeline.Outage) {
+	if len(outages) == 0 {
+		return
+	}
+	t := &table{}
+	p.heading(t, "BEGAN", "AWAY", "KIND", "FROM", "TO", "WHY")
+	for _, o := range outages {
+		away, kind := readiness.Length(o.Took), p.warn(cluster.SpanUnplanned)
+		if o.Open {
+			away += " so far"
+		}
+		if o.Planned {
+			kind = cluster.SpanPlanned
+		}
+		t.add(o.Began.Local().Format(time.DateTime), away, kind, readiness.List(o.From), readiness.List(o.To), o.Why)
+	}
+	fmt.Fprintln(p.out)
+	t.print(p.out)
+}

@@ -1,0 +1,157 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/signal"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+	"linuxha/internal/readiness"
+)
+
+func newDrill() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "drill [SERVICE]",
+		Short: "Fail a service over for real, measure its outage, and keep the result",
+		Long: `Stop a service where it runs, and have the node take over that would do so after a failure. With
+--fence its node is fenced instead, with all that runs there, which also proves the fence device.
+Clients notice either. Without SERVICE, list the drills so far.
+
+A drill shows what it will do and asks first. It is refused if a service would not come back. The
+cluster carries it out by itself, so it ends also if this command does not. It leaves no constraint:
+the service stays on the new node unless the configuration prefers another one.
+
+The exit code is 1 if the drill is refused, or fails.`,
+		Example: `  ha drill site
+  ha drill site --fence --dry-run
+  ha drill`,
+		Args: cobra.MaximumNArgs(1),
+	}
+	asJSON := addJSON(cmd)
+	fence := cmd.Flags().Bool("fence", false, "have the service's node fenced")
+	dryRun := cmd.Flags().Bool("dry-run", false, "only show what it would do")
+	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		ctx, out := cmd.Context(), cmd.OutOrStdout()
+		service, err := serviceNamed(ctx, args)
+		switch {
+		case err != nil:
+			return err
+		case service == "" && (*fence || *dryRun || *yes):
+			return usage("something is missing: type 'ha drill SERVICE'")
+		case service == "":
+			return listDrills(cmd, *asJSON)
+		}
+		plan, err := client().Drill(ctx, api.DrillRequest{Service: service, Fence: *fence, DryRun: true})
+		if err != nil {
+			return err
+		}
+		if *asJSON && *dryRun {
+			return printJSON(out, plan)
+		}
+		text := readyText{out, styleOf(out)}
+		if *asJSON {
+			text = readyText{out: cmd.ErrOrStderr()}
+		}
+		if text.drillPlan(ctx, plan); *dryRun {
+			return nil
+		}
+		if !*yes {
+			if err := confirm(cmd, "Interrupt "+service+" now?"); err != nil {
+				return err
+			}
+		}
+		if plan, err = client().Drill(ctx, api.DrillRequest{Service: service, Fence: *fence, Consent: plan.Consent}); err != nil {
+			return err
+		}
+		d, err := awaitDrill(cmd, plan.Drill)
+		if err == nil && *asJSON {
+			err = printJSON(out, d)
+		}
+		if err != nil {
+			return err
+		}
+		if d.Result == cluster.DrillFailed {
+			return fmt.Errorf("the drill has failed: %s; 'ha status' shows what the cluster has made of that", d.Error)
+		}
+		fmt.Fprintf(text.out, "%s %s took %s over. It was away for %s; %s was expected.\n", text.good("Passed:"), d.To, d.Service, readiness.Length(d.Outage), readiness.Length(d.Expected))
+		return nil
+	}
+	return cmd
+}
+
+func (p readyText) drillPlan(ctx context.Context, plan *api.DrillPlan) {
+	d := &plan.Drill
+	if !d.Fence {
+		fmt.Fprintf(p.out, "The drill takes %s away from %s:\n", d.Service, d.From)
+		if p.effects(plan.Effects); len(plan.Afterwards) > 0 {
+			fmt.Fprintln(p.out, "Afterwards, since a constraint or an earlier move wants it so:")
+			p.effects(plan.Afterwards)
+		}
+		return
+	}
+	fmt.Fprintf(p.out, "The drill has %s, without a shutdown:\n", p.warn(d.From+" fenced"))
+	p.effects(plan.Effects)
+	fmt.Fprintf(p.out, "What prefers %s goes back when that has joined again.\n", d.From)
+	if s, err := client().Status(ctx); err == nil && s.Node == d.From && os.Getenv("HA_SERVER") == "" {
+		fmt.Fprintln(p.out, p.warn("That is this host, so this session ends with it.")+" 'ha drill' on any node shows the result.")
+	}
+}
+
+// awaitDrill returns a drill when it has ended.
+func awaitDrill(cmd *cobra.Command, d cluster.Drill) (cluster.Drill, error) {
+	ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
+	defer stop()
+	cmd.SetContext(ctx)
+	_, err := waitFor(cmd, d.Deadline().Sub(d.Begun)+time.Minute, func(ctx context.Context) ([]string, error) {
+		all, err := client().Drills(ctx)
+		if i := slices.IndexFunc(all, func(x cluster.Drill) bool { return x.ID == d.ID && x.Result != "" }); i >= 0 {
+			d = all[i]
+			return nil, nil
+		}
+		return []string{d.To + " to take " + d.Service + " over"}, err
+	})
+	if ctx.Err() != nil {
+		err = errors.New("the drill goes on and ends by itself; 'ha drill' shows its result")
+	}
+	return d, err
+}
+
+func listDrills(cmd *cobra.Command, asJSON bool) error {
+	out := cmd.OutOrStdout()
+	all, err := client().Drills(cmd.Context())
+	switch {
+	case err != nil:
+		return err
+	case asJSON:
+		return printJSON(out, all)
+	case len(all) == 0:
+		fmt.Fprintln(out, "there has been no drill; 'ha drill SERVICE' makes one")
+		return nil
+	}
+	p, t := readyText{out, styleOf(out)}, &table{}
+	p.heading(t, "BEGUN", "SERVICE", "FROM", "TO", "EXPECTED", "AWAY", "BY", "RESULT")
+	for _, d := range all {
+		away, result := "", "under way"
+		switch d.Result {
+		case cluster.DrillPassed:
+			away, result = readiness.Length(d.Outage), p.good("passed")
+		case cluster.DrillFailed:
+			result = p.bad("failed") + ": " + d.Error
+		}
+		if d.Fence {
+			d.From += ", fenced"
+		}
+		t.add(d.Begun.Local().Format(time.DateTime), d.Service, d.From, d.To, readiness.Length(d.Expected), away, d.By, result)
+	}
+	t.print(out)
+	return nil
+}

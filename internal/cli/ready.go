@@ -1,0 +1,136 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/internal/api"
+	"linuxha/internal/readiness"
+)
+
+func newReady() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "ready [SERVICE]",
+		Short: "Say whether a fail-over would succeed now, and how long it would take",
+		Long: `Work out what would become of each service if a node, a cable, a network, a fence device or a
+process failed now. Nothing is changed. With SERVICE, list every failure and every pair of failures
+that it would notice.
+
+Times come from the configuration and from what fencing, stopping and starting took the last time.
+One with "~" is partly a guess; 'ha drill' measures it.
+
+The exit code is 3 if a service is away or left alone, or would stay away after one failure.`,
+		Example: `  ha ready
+  ha ready site
+  ha ready --pairs
+  ha ready --without beta                  what stops, moves or waits if beta fails
+  ha ready --without cable:beta:1,ipmi-b   ... if it loses link 1, and its fence device fails`,
+		Args: cobra.MaximumNArgs(1),
+	}
+	asJSON := addJSON(cmd)
+	pairs := cmd.Flags().Bool("pairs", false, "also list two failures at once")
+	gone := cmd.Flags().StringSlice("without", nil, "what fails at once: nodes, fence devices, primitives, network:LINK, cable:NODE:LINK")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		ctx, out := cmd.Context(), cmd.OutOrStdout()
+		if *pairs && cmd.Flags().Changed("without") {
+			return usage("--without asks for one case, and --pairs for all: leave one of them out")
+		}
+		service, err := serviceNamed(ctx, args)
+		if err != nil {
+			return err
+		}
+		slow := time.AfterFunc(progressPause, func() { fmt.Fprintln(cmd.ErrOrStderr(), "asking all nodes, and working out each failure") })
+		defer slow.Stop()
+		text := readyText{out, styleOf(out)}
+		end := func(v any, show func(), trouble bool) (err error) {
+			if slow.Stop(); *asJSON {
+				err = printJSON(out, v)
+			} else {
+				show()
+			}
+			if err == nil && trouble {
+				return &ExitError{Code: ExitTrouble}
+			}
+			return err
+		}
+		if cmd.Flags().Changed("without") {
+			var faults []readiness.Fault
+			for _, name := range *gone {
+				faults = append(faults, readiness.Fault(name))
+			}
+			s, err := client().WhatIf(ctx, faults...)
+			if err != nil {
+				return err
+			}
+			if service != "" {
+				*s = s.Only(service)
+			}
+			return end(s, func() { text.scenario(s, service) }, s.Outcome.Lasting())
+		}
+		r, err := client().FreshReadiness(ctx, *pairs || service != "")
+		if err != nil {
+			return err
+		}
+		show := func() { text.overview(r) }
+		if service != "" {
+			if err := narrow(ctx, r, service); err != nil {
+				return err
+			}
+			show = func() { text.service(r) }
+		}
+		unready := func(s readiness.Service) bool { return !s.Ready && s.State != readiness.Stopped }
+		return end(r, show, r.Unknown != "" || slices.ContainsFunc(r.Services, unready))
+	}
+	return cmd
+}
+
+// serviceNamed returns the service that the argument names, or is a member of; "" without one.
+func serviceNamed(ctx context.Context, args []string) (string, error) {
+	if len(args) == 0 {
+		return "", nil
+	}
+	s, err := client().Status(ctx)
+	if err != nil {
+		return "", err
+	}
+	r, err := findResource(s, args[0])
+	if err != nil {
+		return "", err
+	}
+	if slices.ContainsFunc(s.Devices, func(d api.Device) bool { return d.ID == r.ID }) {
+		return "", usage("%s is a fence device, not a service; what depends on it: ha ready --without %[1]s,NODE", r.ID)
+	}
+	top := slices.IndexFunc(s.Resources, func(top api.Resource) bool { return contains(&top, r.ID) })
+	return s.Resources[top].ID, nil
+}
+
+// narrow leaves in r what concerns one service, and asks for the deaths of its processes if they were skipped.
+func narrow(ctx context.Context, r *api.Readiness, service string) error {
+	r.Services = slices.DeleteFunc(r.Services, func(s readiness.Service) bool { return s.ID != service })
+	if len(r.Services) == 0 {
+		return usage("the cluster does not run %s as a service", service)
+	}
+	own := &r.Services[0]
+	for _, member := range own.Members {
+		death := readiness.Fault(readiness.ProcessFault + ":" + member)
+		if r.Skipped == 0 || slices.ContainsFunc(r.Singles, func(s readiness.Scenario) bool { return s.Faults[0] == death }) {
+			continue
+		}
+		s, err := client().WhatIf(ctx, death)
+		if err != nil {
+			return err
+		}
+		r.Singles, own.Ready = append(r.Singles, *s), own.Ready && !s.Only(service).Outcome.Lasting()
+	}
+	for _, list := range []*[]readiness.Scenario{&r.Singles, &r.Pairs} {
+		for i, s := range *list {
+			(*list)[i] = s.Only(service)
+		}
+		*list = slices.DeleteFunc(*list, func(s readiness.Scenario) bool { return s.Effects == nil })
+	}
+	return nil
+}

@@ -1,0 +1,283 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"linuxha/internal/api"
+	"linuxha/internal/readiness"
+)
+
+// readyText shows readiness to people.
+type readyText struct {
+	out io.Writer
+	style
+}
+
+// mostRows is how many services the overview lists; those that are not ready come first then.
+const mostRows = 40
+
+func (p readyText) heading(t *table, titles ...string) {
+	for i := range titles {
+		titles[i] = p.faint(titles[i])
+	}
+	t.add(titles...)
+}
+
+func (p readyText) verdict(v *api.Verdict) {
+	colours := map[api.Level]func(string) string{api.LevelOK: p.good, api.LevelDegraded: p.warn, api.LevelFailing: p.bad}
+	for _, t := range append([]api.Trouble{v.Trouble}, v.Others...) {
+		fmt.Fprintln(p.out, colours[t.Level](t.Text))
+		if t.Detail != "" {
+			fmt.Fprintln(p.out, "  "+t.Detail)
+		}
+		if t.Mend != nil && !strings.Contains(t.Detail, t.Mend.Command) {
+			fmt.Fprintln(p.out, "  try: "+p.bold(t.Mend.Command))
+		}
+	}
+}
+
+// expected is the length of an outage, marked if it is partly a guess.
+func expected(e *readiness.Effect) string {
+	if e.Guess {
+		return "~" + readiness.Length(e.Outage)
+	}
+	return readiness.Length(e.Outage)
+}
+
+// cell says an effect in a few words.
+func (p readyText) cell(e *readiness.Effect) string {
+	switch {
+	case e == nil, e.Outcome == readiness.Fewer:
+		return "serves on"
+	case e.Outcome == readiness.Waits:
+		return p.warn("waits for you")
+	case e.Outcome == readiness.Stops:
+		return p.warn("stops")
+	case e.Outcome == readiness.Moves:
+		return expected(e) + ", to " + readiness.List(e.To)
+	}
+	return expected(e)
+}
+
+func (p readyText) overview(r *api.Readiness) {
+	p.verdict(&r.Verdict)
+	if r.Unknown != "" {
+		fmt.Fprintf(p.out, "\nNothing can be foreseen: %s.\n", r.Unknown)
+		return
+	}
+	p.matrix(r)
+	p.reserves(r)
+	if len(r.Pairs) > 0 {
+		t := &table{}
+		p.heading(t, "TWO AT ONCE", "THEN")
+		for _, s := range r.Pairs {
+			t.add(s.Text, p.summary(&s))
+		}
+		fmt.Fprintln(p.out)
+		t.print(p.out)
+	}
+	p.notes(r)
+}
+
+// matrix has for each service the worst that each kind of failure does to it.
+func (p readyText) matrix(r *api.Readiness) {
+	if len(r.Services) == 0 {
+		return
+	}
+	worst := map[[2]string]*readiness.Effect{}
+	for _, s := range r.Singles {
+		for i := range s.Effects {
+			if e, key := &s.Effects[i], [2]string{s.Effects[i].Service, s.Faults[0].Kind()}; e.Worse(worst[key]) {
+				worst[key] = e
+			}
+		}
+	}
+	services := r.Services
+	if len(services) > mostRows {
+		only := func(ready bool) []readiness.Service {
+			return slices.DeleteFunc(slices.Clone(services), func(s readiness.Service) bool { return (s.Ready || s.State == readiness.Stopped) != ready })
+		}
+		services = append(only(false), only(true)...)[:mostRows]
+	}
+	t := &table{}
+	p.heading(t, "SERVICE", "ON", "IF A NODE FAILS", "A PROCESS", "A CABLE", "A NETWORK")
+	for _, s := range services {
+		if len(s.On) == 0 {
+			t.add(s.ID, string(s.State))
+			continue
+		}
+		row := []string{s.ID, s.On[0]}
+		if len(s.On) > 1 {
+			row[1] = fmt.Sprint(len(s.On), " nodes")
+		}
+		for _, kind := range []string{readiness.NodeFault, readiness.ProcessFault, readiness.CableFault, readiness.NetworkFault} {
+			if e := worst[[2]string{s.ID, kind}]; e == nil && kind == readiness.ProcessFault && r.Skipped > 0 {
+				row = append(row, "?")
+			} else {
+				row = append(row, p.cell(e))
+			}
+		}
+		t.add(row...)
+	}
+	fmt.Fprintln(p.out)
+	t.print(p.out)
+	if more := len(r.Services) - len(services); more > 0 {
+		fmt.Fprintf(p.out, "and %d more: ha ready SERVICE, or --json\n", more)
+	}
+}
+
+// reserves tells of quorum, fencing, links and room.
+func (p readyText) reserves(r *api.Readiness) {
+	t, last := &table{}, ""
+	add := func(topic, format string, args ...any) {
+		if topic == last {
+			t.add("", fmt.Sprintf(format, args...))
+			return
+		}
+		last = topic
+		t.add(p.bold(topic), fmt.Sprintf(format, args...))
+	}
+	add("Quorum", "%d of %d voters; %s", r.Quorum.Present, r.Quorum.Voters, r.Quorum.Text)
+	for _, f := range r.Fencing {
+		takes, proven := expected(&readiness.Effect{Outage: f.Takes, Guess: f.Basis == readiness.Guessed}), "never proven"
+		if !f.Proven.IsZero() {
+			proven = "proven " + ago(r.Time, f.Proven)
+		}
+		switch {
+		case !f.Works:
+			add("Fencing", "%s %s: %s", f.Node, p.warn("cannot be fenced"), f.Why)
+		case f.Watchdog:
+			add("Fencing", "%s by its watchdog in %s", f.Node, takes)
+		default:
+			add("Fencing", "%s by %s in %s, %s", f.Node, readiness.List(f.Devices), takes, proven)
+		}
+	}
+	for _, n := range r.Links {
+		if len(n.Down) == 0 {
+			add("Links", "link %d is up", n.Link)
+		} else {
+			add("Links", "link %d is %s on %s", n.Link, p.warn("down"), readiness.List(n.Down))
+		}
+	}
+	add("Spare", "%s", r.Spare.Text)
+	for _, c := range r.Spare.Capacity {
+		add("Spare", "%s has %d of %d %s free", c.Node, c.Total-c.Used, c.Total, c.Name)
+	}
+	fmt.Fprintln(p.out)
+	t.print(p.out)
+}
+
+// summary says the worst that a scenario does.
+func (p readyText) summary(s *readiness.Scenario) string {
+	var names []string
+	var longest *readiness.Effect
+	for i, e := range s.Effects {
+		if e.Outcome.Lasting() == s.Outcome.Lasting() && e.Outcome != readiness.Fewer {
+			if names = append(names, e.Service); e.Worse(longest) {
+				longest = &s.Effects[i]
+			}
+		}
+	}
+	switch {
+	case names == nil:
+		return "all serves on"
+	case s.Outcome.Lasting():
+		return p.warn("away until mended: ") + readiness.List(names)
+	}
+	return "away for up to " + expected(longest) + ": " + readiness.List(names)
+}
+
+func (p readyText) notes(r *api.Readiness) {
+	if slices.ContainsFunc(r.Singles, func(s readiness.Scenario) bool { return guesses(s.Effects) }) {
+		fmt.Fprintln(p.out, p.faint("\n~ is partly a guess. 'ha drill SERVICE' measures it, with --fence the fencing too."))
+	}
+	if n := r.Skipped + r.SkippedPairs; n > 0 {
+		fmt.Fprintln(p.out, p.faint(fmt.Sprintf("\nA cluster of this size leaves no time for %d more cases; --without answers any of them.", n)))
+	}
+}
+
+func guesses(effects []readiness.Effect) bool {
+	return slices.ContainsFunc(effects, func(e readiness.Effect) bool { return e.Guess })
+}
+
+// columns says an effect in full: what happens, for how long, and why.
+func (p readyText) columns(first string, e *readiness.Effect) []string {
+	var stages []string
+	for _, s := range e.Stages {
+		stages = append(stages, s.Name+" "+expected(&readiness.Effect{Outage: s.Takes, Guess: s.Basis == readiness.Guessed}))
+	}
+	away := "away for " + expected(e)
+	if len(stages) > 1 {
+		away += p.faint(" (" + strings.Join(stages, ", ") + ")")
+	}
+	switch e.Outcome {
+	case readiness.Fewer:
+		return []string{first, "serves on", "with fewer instances"}
+	case readiness.Restarts:
+		return []string{first, "restarts", away}
+	case readiness.Moves:
+		return []string{first, "moves to " + readiness.List(e.To), away}
+	}
+	return []string{first, p.cell(e), e.Why}
+}
+
+func (p readyText) effects(effects []readiness.Effect) {
+	t := &table{}
+	for _, e := range effects {
+		t.add(p.columns("  "+e.Service, &e)...)
+	}
+	t.print(p.out)
+}
+
+func (p readyText) scenario(s *readiness.Scenario, service string) {
+	if len(s.Effects) == 0 {
+		fmt.Fprintf(p.out, "If %s, %s stays as it is.\n", s.Text, cmp.Or(service, "every service"))
+	} else {
+		fmt.Fprintf(p.out, "If %s:\n", s.Text)
+		p.effects(s.Effects)
+	}
+	if s.Then != "" {
+		fmt.Fprintln(p.out, s.Then)
+	}
+}
+
+// service shows a readiness that was narrowed to one service.
+func (p readyText) service(r *api.Readiness) {
+	s := &r.Services[0]
+	switch {
+	case r.Unknown != "":
+		p.overview(r)
+		return
+	case len(s.On) == 0:
+		fmt.Fprintf(p.out, "%s is %s; to see why: ha explain %[1]s\n", s.ID, s.State)
+		return
+	case s.Ready:
+		fmt.Fprintf(p.out, "%s serves on %s, and is %s.\n", s.ID, readiness.List(s.On), p.good("ready"))
+	default:
+		fmt.Fprintf(p.out, "%s serves on %s, and is %s.\n", s.ID, readiness.List(s.On), p.warn("not ready"))
+		if s.Worst != nil && s.Worst.Mend != nil {
+			fmt.Fprintln(p.out, "  try: "+p.bold(s.Worst.Mend.Command))
+		}
+	}
+	alone := map[readiness.Fault]readiness.Outcome{}
+	singles, pairs := &table{}, &table{}
+	for _, x := range r.Singles {
+		alone[x.Faults[0]] = x.Outcome
+		singles.add(p.columns("  "+x.Text, &x.Effects[0])...)
+	}
+	for _, x := range r.Pairs {
+		if a, b := alone[x.Faults[0]], alone[x.Faults[1]]; x.Faults[1].Kind() == readiness.NodeFault || x.Outcome != a && x.Outcome != b {
+			pairs.add(p.columns("  "+x.Text, &x.Effects[0])...)
+		}
+	}
+	fmt.Fprintln(p.out, "\n"+p.bold("One failure")+" (it notices no other)")
+	if singles.print(p.out); pairs.rows != nil {
+		fmt.Fprintln(p.out, "\n"+p.bold("Two at once")+" (other pairs do no more than one of the two)")
+		pairs.print(p.out)
+	}
+	p.notes(r)
+}

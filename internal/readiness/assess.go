@@ -1,0 +1,196 @@
+package readiness
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"linuxha/internal/cluster"
+)
+
+const (
+	// effort bounds the runs of the scheduler for the single failures, and twice that those for
+	// the pairs. A run counts by the size of the cluster; all take a few seconds of one processor.
+	effort = 2_000_000
+	// mostPaired is up to how many primitives their deaths are paired with other failures.
+	mostPaired = 30
+)
+
+// Assess works out every single failure, and with pairs every two at once. The services are
+// those of the cluster as they do now.
+func (m *Model) Assess(services []Service, pairs bool) *Report {
+	r := &Report{Time: m.Now.UTC(), Index: m.State.Index, Services: services, Singles: []Scenario{}, Fencing: []FencePath{}, Links: m.networks()}
+	faults := Faults(m.State)
+	allowed := effort / ((len(faults) + 20) * (len(m.State.Members) + 8))
+	limit, restarts := m.runs+allowed, m.plainRestarts()
+	for _, f := range faults {
+		switch s, done := restarts[f]; {
+		case done:
+			r.Singles = append(r.Singles, s)
+		case m.runs < limit || f.Kind() != ProcessFault:
+			r.Singles = append(r.Singles, m.WhatIf(f))
+		default:
+			r.Skipped++
+		}
+	}
+	if pairs {
+		m.pairs(r, len(faults), m.runs+2*allowed)
+	}
+	for _, n := range m.State.Members {
+		if !m.State.IsWitness(&n) && !n.Off() {
+			r.Fencing = append(r.Fencing, m.fencePath(n.Name, without(m.present, n.Name), nil, n.Voter && len(m.voters()) == 2).FencePath)
+		}
+	}
+	m.judge(r)
+	r.Quorum, r.Spare = m.quorum(r), m.spare(r)
+	return r
+}
+
+// plainRestarts answers for many processes by few runs of the scheduler. It lets one primitive
+// die in each service that no constraint ties to another, and keeps the answers of those that
+// just restart.
+func (m *Model) plainRestarts() map[Fault]Scenario {
+	out, free := map[Fault]Scenario{}, m.untied()
+	for k := 0; ; k++ {
+		free = slices.DeleteFunc(free, func(v *cluster.Service) bool { return k >= len(v.Parts) })
+		if len(free) < 2 {
+			return out
+		}
+		f, d := &failure{}, &damage{survivors: m.present, apart: true}
+		for _, v := range free {
+			f.processes = append(f.processes, v.Parts[k])
+		}
+		m.kill(d, f)
+		for _, e := range m.recover(d).effects() {
+			if v := m.agreed.ServiceOf(e.Service); e.Outcome == Restarts && slices.Contains(free, v) {
+				fault := Fault(ProcessFault + ":" + v.Parts[k])
+				out[fault] = Scenario{Faults: []Fault{fault}, Text: fault.Text(), Outcome: Restarts, Quorate: true, Effects: []Effect{e}}
+			}
+		}
+	}
+}
+
+// untied returns the services that no order or colocation names; none if one names a tag or a template.
+func (m *Model) untied() []*cluster.Service {
+	var names []string
+	var sets []cluster.ResourceSet
+	for _, o := range m.config.Orders {
+		names, sets = append(names, o.First, o.Then), append(sets, o.Sets...)
+	}
+	for _, c := range m.config.Colocations {
+		names, sets = append(names, c.Resource, c.With), append(sets, c.Sets...)
+	}
+	for _, set := range sets {
+		names = append(names, set.Resources...)
+	}
+	tied := map[*cluster.Service]bool{}
+	for _, name := range without(names, "") {
+		tied[m.agreed.ServiceOf(name)] = true
+	}
+	return slices.DeleteFunc(slices.Clone(m.agreed.Services()), func(v *cluster.Service) bool { return tied[v] || tied[nil] })
+}
+
+// pairs adds two failures at once, those of two nodes first, until the scheduler has run limit times.
+func (m *Model) pairs(r *Report, faults, limit int) {
+	singles := r.Singles
+	if i := slices.IndexFunc(singles, func(s Scenario) bool { return s.Faults[0].Kind() == ProcessFault }); i >= 0 && len(singles)-i > mostPaired {
+		singles = singles[:i]
+	}
+	r.SkippedPairs = faults * (faults - 1) / 2
+	for i, b := range singles {
+		for _, a := range singles[:i] {
+			if m.runs >= limit {
+				return
+			}
+			r.SkippedPairs--
+			both := m.WhatIf(a.Faults[0], b.Faults[0])
+			if b.Faults[0].Kind() == NodeFault || worseThanEach(&both, &a, &b) {
+				r.Pairs = append(r.Pairs, both)
+			}
+		}
+	}
+}
+
+// worseThanEach tells whether both failures together lose a node, or do something to a service, that neither does alone.
+func worseThanEach(both, a, b *Scenario) bool {
+	alone := map[string]int{}
+	for _, e := range slices.Concat(a.Effects, b.Effects) {
+		alone[e.Service] = max(alone[e.Service], e.Outcome.rank())
+	}
+	return len(without(without(both.Lost, a.Lost...), b.Lost...)) > 0 ||
+		slices.ContainsFunc(both.Effects, func(e Effect) bool { return e.Outcome.rank() > alone[e.Service] && alone[e.Service] < Waits.rank() })
+}
+
+// judge finds the worst single failure of each service.
+func (m *Model) judge(r *Report) {
+	byID := map[string]*Service{}
+	for i := range r.Services {
+		byID[r.Services[i].ID] = &r.Services[i]
+	}
+	for _, x := range r.Singles {
+		kind, node, _ := x.Faults[0].Split()
+		for i := range x.Effects {
+			e := &x.Effects[i]
+			s := byID[e.Service]
+			if kind != NetworkFault && e.Worse(s.Worst) {
+				s.Worst, s.WorstIf = e, x.Faults[0]
+			}
+			if next := without(e.To, s.On...); kind == NodeFault && slices.Contains(s.On, node) && len(next) > 0 {
+				s.Next = next[0]
+			}
+		}
+	}
+	shielded := map[Fault]bool{} // one offer for each node is enough, and each costs runs of the scheduler
+	for i := range r.Services {
+		s := &r.Services[i]
+		s.Ready = s.State == Serving && (s.Worst == nil || !s.Worst.Outcome.Lasting())
+		if s.Worst != nil && s.Worst.Mend == mendFencing && !shielded[s.WorstIf] {
+			shielded[s.WorstIf] = true
+			m.shield(s, r.Fencing)
+		}
+	}
+}
+
+func (m *Model) quorum(r *Report) Quorum {
+	q := Quorum{Voters: len(m.voters()), Present: len(m.votersAmong(m.present))}
+	q.MayFail = max(0, q.Present-q.Voters/2-1)
+	switch {
+	case q.Voters == 2 && !slices.ContainsFunc(r.Singles, func(s Scenario) bool { return s.Faults[0].Kind() == NodeFault && !s.Quorate }):
+		q.MayFail, q.Text = 1, "one may fail: the other fences it and goes on"
+	case q.MayFail == 0:
+		q.Text = "none may fail"
+	case q.MayFail == 1:
+		q.Text = "one may fail"
+	default:
+		q.Text = fmt.Sprintf("%d may fail at once", q.MayFail)
+	}
+	return q
+}
+
+// spare asks whether there is room without each node, whatever quorum and fencing say.
+func (m *Model) spare(r *Report) Spare {
+	var needed []string
+	for _, x := range r.Singles {
+		kind, node, _ := x.Faults[0].Split()
+		if kind != NodeFault || !x.Outcome.Lasting() {
+			continue
+		}
+		effects := m.recover(&damage{survivors: without(m.present, node), lost: []loss{{node: node}}}).effects()
+		if slices.ContainsFunc(effects, func(e Effect) bool { return e.Outcome == Stops }) {
+			needed = append(needed, node)
+		}
+	}
+	s := Spare{Fits: needed == nil, Text: "what any one node runs fits on the others"}
+	if !s.Fits {
+		s.Text = "not all that runs on " + List(needed) + " has another place"
+	}
+	for _, n := range m.survey.Nodes {
+		for _, name := range slices.Sorted(maps.Keys(n.Capacity)) {
+			s.Capacity = append(s.Capacity, Capacity{n.Name, name, n.Capacity[name], n.Used[name]})
+		}
+	}
+	return s
+}
+
+// Serving returns where a service serves once the cluster has done what it is doing.
+func (m *Model) Serving(v *cluster.Service) (on, copies []string) { return m.where(v, m.up) }

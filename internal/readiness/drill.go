@@ -1,0 +1,100 @@
+package readiness
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+)
+
+// moving returns the model after a service was moved to a node.
+func (m *Model) moving(service, node string) *Model {
+	others := slices.DeleteFunc(slices.Clone(m.State.Moves), func(x cluster.Move) bool { return x.Resource == service })
+	return m.withMoves(append(others, cluster.Move{Resource: service, Node: node}))
+}
+
+// Drill plans a drill of a service that serves: what it does, and what goes back by itself
+// afterwards. It fails if the service, or any other, would not come back.
+func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects, afterwards []Effect, err error) {
+	on, _ := m.Serving(v)
+	switch {
+	case len(m.Pending) > 0 || len(on) == 0:
+		return d, nil, nil, errors.New("the cluster is moving services just now: 'ha wait' waits for the end of that")
+	case len(on) > 1:
+		return d, nil, nil, fmt.Errorf("it serves on %s at once, so nothing fails over", List(on))
+	}
+	s := m.WhatIf(Fault(NodeFault + ":" + on[0]))
+	own := s.On(v.ID)
+	if own == nil || own.Outcome.Lasting() {
+		return d, nil, nil, hopeless("if "+s.Text, own)
+	}
+	d = cluster.Drill{Service: v.ID, Fence: fence, From: on[0], To: own.To[0]}
+	if fence {
+		if err := m.ordered(&s, d.From); err != nil {
+			return d, nil, nil, err
+		}
+	} else {
+		moved := m.moving(v.ID, d.To)
+		moved.swapScores(v, d.From, d.To)
+		s, afterwards = Scenario{Effects: moved.Pending}, moved.withMoves(m.State.Moves).Pending
+		s.sum()
+	}
+	if s.Outcome.Lasting() {
+		return d, nil, nil, hopeless("after it", &s.Effects[0])
+	}
+	if own = s.On(v.ID); own == nil || own.Outcome != Moves {
+		return d, nil, nil, fmt.Errorf("a constraint holds it on %s as long as that is up (ha explain %s); --fence takes the node away", d.From, v.ID)
+	}
+	d.Expected = own.Outage
+	for _, e := range s.Effects {
+		if e.Service != v.ID && e.Outage > 0 {
+			d.With = append(d.With, e.Service)
+		}
+	}
+	return d, s.Effects, afterwards, nil
+}
+
+// swapScores exchanges the promotion scores of two nodes, as agents do who rate the primary highest.
+func (m *Model) swapScores(v *cluster.Service, a, b string) {
+	for i := range m.status.Nodes {
+		n := &m.status.Nodes[i]
+		other, swaps := map[string]string{a: b, b: a}[n.Name]
+		if !swaps || len(n.Attributes) == 0 {
+			continue
+		}
+		pairs := slices.Clone(n.Attributes[0].Pairs)
+		for k, p := range pairs {
+			if id, rates := strings.CutPrefix(p.Name, "master-"); rates && m.agreed.ServiceOf(id) == v {
+				pairs[k].Value = m.State.PromotionScore(cluster.ConfiguredID(id), other)
+			}
+		}
+		n.Attributes = []cluster.AttrSet{{ID: n.Attributes[0].ID, Pairs: pairs}}
+	}
+}
+
+func hopeless(when string, e *Effect) error {
+	if e == nil {
+		return errors.New("the daemon of its node is away")
+	}
+	text := fmt.Sprintf("%s, %s stays away: %s", when, e.Service, e.Why)
+	if e.Mend != nil {
+		text += "; try: " + e.Mend.Command
+	}
+	return errors.New(text)
+}
+
+// ordered turns the loss of a node into its fencing by order. Nobody has to miss it first, but in
+// a pair: there the other one cannot commit before it does.
+func (m *Model) ordered(s *Scenario, node string) error {
+	if p := m.fencePath(node, without(m.present, node), nil, false); p.way == nil {
+		return fmt.Errorf("no fence device works for %s, and a watchdog cannot be ordered to reset it", node)
+	}
+	for i := range s.Effects {
+		if e := &s.Effects[i]; len(m.voters()) > 2 {
+			e.setStages(slices.DeleteFunc(slices.Clone(e.Stages), func(x Stage) bool { return x.Name == "detect" }))
+		}
+	}
+	return nil
+}

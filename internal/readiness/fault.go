@@ -1,0 +1,130 @@
+package readiness
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"linuxha/internal/cluster"
+)
+
+// The kinds of faults.
+const (
+	NodeFault    = "node"
+	NetworkFault = "network"
+	CableFault   = "cable"
+	DeviceFault  = "device"
+	ProcessFault = "process"
+)
+
+// Split returns the parts of a fault; those that its kind lacks are empty.
+func (f Fault) Split() (kind, name string, link int) {
+	kind, name, _ = strings.Cut(string(f), ":")
+	number := ""
+	switch kind {
+	case NetworkFault:
+		name, number = "", name
+	case CableFault:
+		name, number, _ = strings.Cut(name, ":")
+	}
+	link, _ = strconv.Atoi(number)
+	return kind, name, link
+}
+
+// Kind returns the first of those parts.
+func (f Fault) Kind() string {
+	kind, _, _ := f.Split()
+	return kind
+}
+
+// Text says the fault as a clause: "beta fails".
+func (f Fault) Text() string {
+	switch kind, name, link := f.Split(); kind {
+	case NetworkFault:
+		return fmt.Sprintf("link %d fails everywhere", link)
+	case CableFault:
+		return fmt.Sprintf("%s loses link %d", name, link)
+	case DeviceFault:
+		return "fence device " + name + " fails"
+	case ProcessFault:
+		return name + " dies"
+	default:
+		return name + " fails"
+	}
+}
+
+// Faults lists all that can fail in a cluster.
+func Faults(s *cluster.State) []Fault {
+	var nodes, networks, rest []Fault
+	for _, n := range s.Members {
+		nodes = append(nodes, Fault(NodeFault+":"+n.Name))
+		for k := range n.Links {
+			rest = append(rest, Fault(fmt.Sprintf("%s:%s:%d", CableFault, n.Name, k+1)))
+			if k == len(networks) {
+				networks = append(networks, Fault(fmt.Sprintf("%s:%d", NetworkFault, k+1)))
+			}
+		}
+	}
+	for _, d := range s.Config.FenceDevices() {
+		rest = append(rest, Fault(DeviceFault+":"+d.ID))
+	}
+	for _, v := range s.Agreed().Services() {
+		for _, part := range v.Parts {
+			rest = append(rest, Fault(ProcessFault+":"+part))
+		}
+	}
+	return slices.Concat(nodes, networks, rest)
+}
+
+// ParseFault reads a fault of a cluster. Its kind may be left out where a name says it.
+func ParseFault(s *cluster.State, text string) (Fault, error) {
+	var names []string
+	for _, f := range Faults(s) {
+		_, short, _ := strings.Cut(string(f), ":")
+		if text == string(f) || text == short {
+			return f, nil
+		}
+		names = append(names, string(f), short)
+	}
+	hint := "name a node, a fence device, a primitive, network:LINK or cable:NODE:LINK"
+	if v := s.Agreed().ServiceOf(strings.TrimPrefix(text, ProcessFault+":")); v != nil && len(v.Parts) > 0 {
+		hint = "name one of its primitives: " + List(v.Parts)
+	} else if near := cluster.Nearest(fmt.Sprintf("%.100s", text), names); near != "" {
+		hint = "did you mean " + near + "?"
+	}
+	return "", fmt.Errorf("%.100q is nothing that can fail here; %s", text, hint)
+}
+
+// failure is several faults at once.
+type failure struct {
+	nodes, devices, processes []string
+	cables                    []cable
+}
+
+// cable is a node's link; without a node, that of all.
+type cable struct {
+	node string
+	link int
+}
+
+func gather(faults []Fault) *failure {
+	f := &failure{}
+	for _, x := range faults {
+		switch kind, name, link := x.Split(); kind {
+		case NodeFault:
+			f.nodes = append(f.nodes, name)
+		case DeviceFault:
+			f.devices = append(f.devices, name)
+		case ProcessFault:
+			f.processes = append(f.processes, name)
+		default:
+			f.cables = append(f.cables, cable{name, link})
+		}
+	}
+	return f
+}
+
+func (f *failure) unplugs(node string, link int) bool {
+	return slices.Contains(f.cables, cable{node, link}) || slices.Contains(f.cables, cable{"", link})
+}

@@ -1,0 +1,194 @@
+package readiness
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/fencing"
+)
+
+// usualFencing is about what the management board of a server takes to cut its power.
+const usualFencing = 5 * time.Second
+
+// way is a route of fencing with what is known of its devices.
+type way struct {
+	fencing.Route
+	devices []string
+	broken  string           // why it does not work, whoever calls
+	barred  map[Place]string // why a node cannot call a device
+	// delay is the head start of the target, and random the most that chance adds to it.
+	delay, random time.Duration
+	takes         time.Duration // without those
+	basis         Basis
+}
+
+func (m *Model) routes(node string) []fencing.Route {
+	return fencing.Routes(m.State, node, cluster.FencingAction(m.agreed.FenceAction))
+}
+
+func (m *Model) waysTo(node string) (ways []way) {
+	if !m.agreed.Fencing {
+		return nil
+	}
+	routes := m.routes(node)
+	for _, r := range routes {
+		w := way{Route: r, barred: map[Place]string{}}
+		w.delay, w.random = fencing.Delay(m.State, routes, node)
+		for _, step := range r.Steps {
+			w.devices = append(w.devices, step.Call.Device)
+			w.broken = cmp.Or(w.broken, m.examine(step, w.barred))
+		}
+		if m.State.FencingFailed(m.State.Member(node)) { // monitors may be content with a device that cannot switch
+			w.broken = cmp.Or(w.broken, "its fencing has failed")
+		}
+		w.takes, w.basis = m.fencingTime(node, r)
+		ways = append(ways, w)
+	}
+	return ways
+}
+
+// examine says why a device does not work, "" if it does, and notes the nodes that cannot call it.
+func (m *Model) examine(step fencing.Step, barred map[Place]string) string {
+	id, digest := step.Call.Device, cluster.FenceDigest(step.Call.Agent, step.Call.Params)
+	failure, watched := "", false
+	for i := range m.State.Members {
+		n := &m.State.Members[i]
+		at, h := Place{id, n.Name}, cmp.Or(n.HistoryOf(id), &cluster.ResourceHistory{})
+		switch k := slices.IndexFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.Failed() }); {
+		case m.Unable[at] != "":
+			barred[at] = m.Unable[at]
+		case m.State.Presence(n, id) != cluster.Absent:
+			watched = true
+		case k >= 0:
+			failure = h.Operations[k].Outcome()
+			barred[at] = failure
+		}
+	}
+	if learnt := m.State.Device(id, digest); learnt != nil && learnt.Error != "" {
+		failure, watched = learnt.Error, false
+	}
+	if slices.ContainsFunc(m.State.Events, func(e cluster.Event) bool { return e.Resource == id && e.Details[cluster.Belied] == digest }) {
+		failure, watched = "it has called a node off that was not", false
+	}
+	if failure == "" || watched {
+		return ""
+	}
+	return fmt.Sprintf("fence device %s does not work (%s)", id, failure)
+}
+
+// fencingTime is what a route took for this node, or else for another one.
+func (m *Model) fencingTime(node string, r fencing.Route) (time.Duration, Basis) {
+	var like *cluster.Record
+	for _, n := range m.State.Chronicle.Nodes {
+		if n.Fenced != nil && r.Uses(n.Fenced.Device) && (like == nil || n.Name == node) {
+			like = n
+		}
+	}
+	if like == nil {
+		return usualFencing * time.Duration(len(r.Steps)), Guessed
+	}
+	delay, random := fencing.Delay(m.State, m.routes(like.Name), like.Name)
+	return max(0, like.Fenced.Took-delay-random/2), Measured
+}
+
+// path is how a node would be made sure of, with the way that is taken.
+type path struct {
+	FencePath
+	way *way
+}
+
+// fencePath finds how survivors would make sure that a node is off. The last of a pair has to
+// call a device that cuts power, and by itself (SAFETY.md 6).
+func (m *Model) fencePath(node string, survivors, failed []string, pair bool) path {
+	p := path{FencePath: FencePath{Node: node}}
+	var wasted time.Duration
+	for i := range m.ways[node] {
+		w := &m.ways[node][i]
+		if pair && !w.EndsBoot() {
+			p.Why = cmp.Or(p.Why, "no fence device can cut its power")
+			continue
+		}
+		if proof := cmp.Or(m.State.Chronicle.Node(node), &cluster.Record{}).Fenced; proof != nil && w.Uses(proof.Device) {
+			p.Proven = proof.Time
+		}
+		if why := m.obstacle(w, survivors, failed, pair); why != "" {
+			p.Why, wasted = cmp.Or(p.Why, why), wasted+w.Steps[0].Call.Timeout
+			continue
+		}
+		p.Works, p.Why, p.Devices, p.way = true, "", w.devices, w
+		p.Takes, p.Basis = w.delay+w.random/2+wasted+w.takes, w.basis
+		if wasted > 0 { // a device may as well fail at once
+			p.Basis = Guessed
+		}
+		return p
+	}
+	switch n := m.State.Member(node); {
+	case n.WatchdogTimeout > 0 && len(m.voters()) > 2:
+		p.Works, p.Why, p.Watchdog, p.Takes, p.Basis = true, "", true, n.WatchdogWait(), Configured
+	case p.Why != "":
+	case n.WatchdogTimeout > 0:
+		p.Why = "watchdogs do not help two voters"
+	case m.State.Config.Watchdog != nil:
+		p.Why = "its watchdog is not armed"
+	case !m.agreed.Fencing:
+		p.Why = "fencing is switched off"
+	default:
+		p.Why = "it has no fence device"
+	}
+	return p
+}
+
+// obstacle says what keeps survivors from going a way, "" if nothing does.
+func (m *Model) obstacle(w *way, survivors, failed []string, pair bool) string {
+	if w.broken != "" {
+		return w.broken
+	}
+	for _, id := range w.devices {
+		if slices.Contains(failed, id) {
+			return "fence device " + id + " has failed"
+		}
+		why := "no node is left that may call fence device " + id
+		calls := func(node string) bool {
+			if barred := w.barred[Place{id, node}]; barred != "" {
+				why = fmt.Sprintf("%s cannot call fence device %s (%s)", node, id, barred)
+				return false
+			}
+			return pair || !m.State.IsWitness(m.State.Member(node)) && !m.State.Config.Bans(id, node)
+		}
+		if !slices.ContainsFunc(survivors, calls) {
+			return why
+		}
+	}
+	return ""
+}
+
+// fence works out how the survivors get rid of the lost nodes. Fencings wait for each other
+// where they share a device, or are more than may be under way.
+func (m *Model) fence(d *damage, lost []string, failed []string, pair bool) {
+	limit := m.State.FenceLimit()
+	busy := map[string]time.Duration{}
+	for i, node := range lost {
+		p := m.fencePath(node, d.survivors, failed, pair)
+		l := loss{node: node}
+		switch {
+		case !p.Works:
+			l.unknown = fmt.Sprintf("nobody can make sure that %s is off: %s", node, p.Why)
+		case p.way != nil:
+			l.cut = !p.way.EndsBoot()
+			if i >= limit {
+				p.Takes += d.fence.Takes
+			} else if devices := strings.Join(p.Devices, " "); p.way.Steps[0].Limit == 1 {
+				p.Takes += busy[devices]
+				busy[devices] += p.way.takes
+			}
+		}
+		if p.Works && p.Takes >= d.fence.Takes {
+			d.fence = Stage{"fence", p.Takes, p.Basis}
+		}
+		d.lost = append(d.lost, l)
+	}
+}

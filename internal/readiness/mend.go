@@ -1,0 +1,131 @@
+package readiness
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+)
+
+var mendFencing = &Mend{Command: "ha fence devices"}
+
+// explain says why a service does not come back, and what would change that.
+func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
+	e := Effect{Service: v.ID, Outcome: Waits, Why: f.waits, Mend: f.mend}
+	if e.Why != "" {
+		if on, _ := r.m.where(v, r.m.up); e.Mend == nil {
+			e.Mend = MendLeftAlone(r.m.State, v, on)
+		}
+		return e
+	}
+	part, reason := r.obstacle(v)
+	cut := slices.DeleteFunc(slices.Clone(r.unplugged), func(u unplugged) bool { return u.Resource != part })
+	alone, leftAlone := strings.CutPrefix(reason, "left as it is: ")
+	switch {
+	case leftAlone:
+		on, _ := r.m.where(v, r.m.up)
+		e.Why, e.Mend = alone, MendLeftAlone(r.m.State, v, on)
+		return e
+	case reason == "" && r.stuck != "":
+		e.Why, e.Mend = r.stuck, mendFencing
+		return e
+	case len(cut) > 0 && len(cut) == len(r.survivors):
+		e.Outcome, e.Why = Stops, fmt.Sprintf("clients reach %s by link %d, which no node has then", part, cut[0].link)
+		return e
+	case reason != "":
+		e.Why = part + " " + strings.Replace(reason, "stopped:", "is stopped:", 1)
+	case v.Promotable:
+		e.Why = "no other instance may be promoted, by its agent's word or by a constraint"
+	case slices.ContainsFunc(r.dead, func(x death) bool { return slices.Contains(v.Parts, x.Resource) }):
+		e.Why = "its on_fail does not have it restarted"
+	default:
+		e.Why = "something that has to start before it cannot"
+	}
+	e.Outcome, e.Mend = Stops, MendPlace(r.m.State, v, r.survivors)
+	for _, node := range r.survivors {
+		for _, part := range v.Parts {
+			if lacks := r.m.Unable[Place{part, node}]; lacks != "" {
+				e.Why, e.Mend = fmt.Sprintf("%s cannot run %s: %s", node, part, lacks), nil
+			}
+		}
+	}
+	return e
+}
+
+// obstacle returns the first part of a service that the last plan leaves alone or finds no
+// place for, with the scheduler's reason.
+func (r *recovery) obstacle(v *cluster.Service) (part, reason string) {
+	reasons := cmp.Or(r.plan, &cluster.Plan{}).Reasons
+	for _, part := range v.Parts {
+		placed, reason := false, ""
+		i, _ := slices.BinarySearchFunc(reasons, part, func(x cluster.Reason, id string) int { return strings.Compare(x.Instance, id) })
+		for ; i < len(reasons) && strings.HasPrefix(reasons[i].Instance, part); i++ {
+			if x := &reasons[i]; cluster.ConfiguredID(x.Instance) == part {
+				placed, reason = placed || strings.HasPrefix(x.Summary, "on "), cmp.Or(reason, x.Summary)
+			}
+		}
+		if !placed && reason != "" {
+			return part, reason
+		}
+	}
+	return "", ""
+}
+
+// MendPlace returns what may give a service a place on one of nodes.
+func MendPlace(s *cluster.State, v *cluster.Service, nodes []string) *Mend {
+	for _, node := range nodes {
+		for _, a := range s.Member(node).Attributes {
+			rest, counts := strings.CutPrefix(a.Name, "fail-count-")
+			if instance, _, _ := strings.Cut(rest, "#"); counts && s.Agreed().ServiceOf(instance) == v && s.Presence(s.Member(node), cluster.ConfiguredID(instance)) == cluster.Absent {
+				return &Mend{Command: "ha resource cleanup " + v.ID, Order: "cleanup", Resource: v.ID}
+			}
+		}
+	}
+	for _, h := range slices.Backward(s.Config.Holds()) { // bans first: they concern this service alone
+		if slices.Contains(nodes, h.Node) && (h.Resource == "" || s.Agreed().ServiceOf(h.Resource) == v) {
+			return MendHold(h)
+		}
+	}
+	return &Mend{Command: "ha explain " + v.ID}
+}
+
+// MendLeftAlone returns what ends the maintenance of a service on one of nodes; nil if it is in none.
+func MendLeftAlone(s *cluster.State, v *cluster.Service, nodes []string) *Mend {
+	for _, h := range s.Config.Holds() {
+		if h.Kind == cluster.HoldMaintenance && (h.Resource+h.Node == "" || slices.Contains(nodes, h.Node) || s.Agreed().ServiceOf(h.Resource) == v) {
+			return MendHold(h)
+		}
+	}
+	return nil
+}
+
+// MendHold returns what ends a hold.
+func MendHold(h cluster.Hold) *Mend {
+	order := map[cluster.HoldKind]string{cluster.HoldBan: "clear", cluster.HoldStandby: "online", cluster.HoldMaintenance: "maintenance-off"}
+	return &Mend{Command: h.Undo(), Order: order[h.Kind], Resource: h.Resource, Node: h.Node}
+}
+
+func mendStandstill(outcome Outcome) *Mend {
+	if outcome == Waits {
+		return mendFencing
+	}
+	return nil
+}
+
+// shield offers to move a service from a node that cannot be fenced to one that can.
+func (m *Model) shield(s *Service, paths []FencePath) {
+	for _, p := range paths {
+		if !p.Works || len(s.On) != 1 || p.Node == s.On[0] || m.State.IsWitness(m.State.Member(p.Node)) {
+			continue
+		}
+		moved := Scenario{Effects: m.moving(s.ID, p.Node).Pending}
+		if moved.sum(); moved.On(s.ID) != nil && moved.Outcome == Moves {
+			worst := *s.Worst
+			worst.Mend = &Mend{Command: fmt.Sprintf("ha resource move %s %s", s.ID, p.Node), Order: "move", Resource: s.ID, Node: p.Node}
+			s.Worst = &worst
+			return
+		}
+	}
+}

@@ -1,0 +1,110 @@
+package readiness
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/scheduler"
+)
+
+// Facts are what a forecast rests on.
+type Facts struct {
+	State  *cluster.State
+	Now    time.Time
+	Leader string
+	Deaf   map[Path]bool    // what does not work now
+	Unable map[Place]string // why a node could not run a primitive, or call a fence device
+	// Pause is called before each run of the scheduler, so that more urgent work can go first. It may be nil.
+	Pause func()
+}
+
+// Path is the way from one node to another on a link, which counts from 1.
+type Path struct {
+	From, To string
+	Link     int
+}
+
+// Place is a primitive on a node.
+type Place struct{ Resource, Node string }
+
+// Model is a cluster that can be made to fail. It is the cluster as it will be when it has
+// done what it is doing. It is not for use by several at once.
+type Model struct {
+	Facts
+	// Pending is what the cluster is about to do to services, or does just now.
+	Pending []Effect
+
+	agreed  *cluster.Agreed
+	config  *cluster.Config // as the scheduler gets it
+	status  *cluster.Status
+	survey  *scheduler.Survey
+	present []string // nodes that take part
+	up      map[Place]cluster.Presence
+
+	ways      map[string][]way // to fence each node
+	addresses []address
+	known     map[string][]Effect // by what is left to recover from
+	runs      int                 // of the scheduler
+}
+
+// unable names the ban that stands for Facts.Unable in the scheduler's reasons.
+const unable = "what the host lacks"
+
+// New makes the model of a cluster that has quorum.
+func New(f Facts) *Model {
+	s := f.State
+	m := &Model{Facts: f, agreed: s.Agreed(), status: s.Status(f.Now), up: map[Place]cluster.Presence{}, ways: map[string][]way{}}
+	m.status.Quorate, m.status.Coordinator = true, f.Leader
+	for i := range s.Members {
+		n := &s.Members[i]
+		if !n.Off() && n.State != cluster.NodeLost {
+			m.present = append(m.present, n.Name)
+		}
+		for j := range n.History {
+			if id := cluster.ConfiguredID(n.History[j].ID); n.History[j].Active() {
+				m.up[Place{id, n.Name}] = s.Presence(n, id)
+			}
+		}
+		m.ways[n.Name] = m.waysTo(n.Name)
+	}
+	m.findAddresses()
+	m.settle()
+	return m
+}
+
+// settle lets the cluster do what it has to by its state.
+func (m *Model) settle() {
+	m.config, m.known = m.State.SchedulerConfig(), map[string][]Effect{}
+	for at := range m.Unable {
+		if m.up[at] == cluster.Absent && m.agreed.ServiceOf(at.Resource) != nil {
+			m.config.Locations = append(m.config.Locations, ban(unable, at))
+		}
+	}
+	r := m.recover(&damage{survivors: m.present})
+	m.Pending, m.status, m.up = r.effects(), r.statusAfter(), r.up
+	m.survey = scheduler.Look(m.config, m.status, m.Now)
+}
+
+// ban keeps a primitive from a node. In truth it would be tried there, and its start would fail.
+func ban(why string, at Place) cluster.Location {
+	return cluster.Location{ID: why, Resource: at.Resource, Node: at.Node, Score: "-" + cluster.Infinity}
+}
+
+// withMoves returns the model of the cluster after people's moves have been replaced by others.
+func (m *Model) withMoves(moves []cluster.Move) *Model {
+	next, state := *m, *m.State
+	state.Moves, next.State = moves, &state
+	next.settle()
+	return &next
+}
+
+// where returns where a service serves by up, and where its other instances are.
+func (m *Model) where(v *cluster.Service, up map[Place]cluster.Presence) (on, copies []string) {
+	return v.Where(m.State.Members, func(n *cluster.Member, part string) cluster.Presence { return up[Place{part, n.Name}] })
+}
+
+// without returns the names that are not among others.
+func without(names []string, others ...string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
+}

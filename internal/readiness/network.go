@@ -1,0 +1,137 @@
+package readiness
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"linuxha/internal/cluster"
+)
+
+// hears tells whether two nodes hear each other on a link now.
+func (m *Model) hears(a, b string, link int) bool {
+	return link <= len(m.State.Member(a).Links) && link <= len(m.State.Member(b).Links) && !m.Deaf[Path{a, b, link}] && !m.Deaf[Path{b, a, link}]
+}
+
+// reach returns the node and those of alive that it still hears after f.
+func (m *Model) reach(node string, alive []string, f *failure) []string {
+	links := len(m.State.Member(node).Links)
+	return slices.DeleteFunc(slices.Clone(alive), func(peer string) bool {
+		for link := 1; link <= links; link++ {
+			if !f.unplugs(node, link) && !f.unplugs(peer, link) && m.hears(node, peer, link) {
+				return false
+			}
+		}
+		return peer != node
+	})
+}
+
+func (m *Model) networks() []Network {
+	out := []Network{}
+	for _, node := range m.present {
+		for k := range m.State.Member(node).Links {
+			if k == len(out) {
+				out = append(out, Network{Link: k + 1, Up: []string{}})
+			}
+			if len(m.present) == 1 || slices.ContainsFunc(without(m.present, node), func(peer string) bool { return m.hears(node, peer, k+1) }) {
+				out[k].Up = append(out[k].Up, node)
+			} else {
+				out[k].Down = append(out[k].Down, node)
+			}
+		}
+	}
+	return out
+}
+
+// address is a service's address in the network of one of the cluster's links: clients use
+// the same cables as heartbeats do.
+type address struct {
+	resource string
+	link     int
+	// watcher is the primitive whose monitor notices that the link is gone; "": none does.
+	watcher string
+}
+
+func (m *Model) findAddresses() {
+	pinger := ""
+	for _, v := range m.agreed.Services() {
+		for _, part := range v.Parts {
+			agent, params := m.State.Config.FenceParams(m.State.Config.FindResource(part))
+			param := func(name string) string { return cluster.Value([]cluster.AttrSet{{Pairs: params}}, name) }
+			a := address{resource: part}
+			switch {
+			case agent.Class == "ha" && agent.Type == "ip" && param("link") != "lo":
+				ip, bits, _ := strings.Cut(param("address"), "/")
+				a.link, a.watcher = m.linkOf(ip, bits), part
+			case strings.HasPrefix(agent.Type, "IPaddr"):
+				a.link = m.linkOf(param("ip"), param("cidr_netmask"))
+			case agent.Type == "ping", agent.Type == "ethmonitor":
+				pinger = part
+			}
+			if a.link > 0 {
+				m.addresses = append(m.addresses, a)
+			}
+		}
+	}
+	for i := range m.addresses {
+		if m.addresses[i].watcher == "" {
+			m.addresses[i].watcher = pinger
+		}
+	}
+}
+
+// linkOf returns the link in whose network an address lies, 0 if in none. Where its length is
+// not said, the usual one is taken.
+func (m *Model) linkOf(ip, length string) int {
+	addr, _ := netip.ParseAddr(ip)
+	bits, err := strconv.Atoi(length)
+	if err != nil || bits == addr.BitLen() {
+		bits = map[bool]int{true: 24, false: 64}[addr.Is4()]
+	}
+	network := netip.PrefixFrom(addr, bits)
+	for _, n := range m.State.Members {
+		for k, text := range n.Links {
+			own, _ := netip.ParseAddr(text)
+			if withPort, err := netip.ParseAddrPort(text); err == nil {
+				own = withPort.Addr()
+			}
+			if network.Contains(own) {
+				return k + 1
+			}
+		}
+	}
+	return 0
+}
+
+// unplug adds what lost links do to addresses on the nodes that go on.
+func (m *Model) unplug(d *damage, f *failure) {
+	cables := f.cables
+	if len(m.Deaf) > 0 {
+		for _, n := range m.networks() {
+			for _, node := range n.Down {
+				if len(n.Up) > 0 { // else nobody can tell whose cable it is
+					cables = append(slices.Clip(cables), cable{node, n.Link})
+				}
+			}
+		}
+	}
+	all := &failure{cables: cables}
+	for _, a := range m.addresses {
+		for _, node := range d.survivors {
+			if !all.unplugs(node, a.link) {
+				continue
+			}
+			switch at := (Place{a.resource, node}); {
+			case m.up[at] == cluster.Absent:
+				d.unplugged = append(d.unplugged, unplugged{at, a.link})
+			case !f.unplugs(node, a.link): // it has stayed there so far
+			case a.watcher == "":
+				d.dead = append(d.dead, death{Place: at, unnoticed: fmt.Sprintf("clients reach %s by link %d, and its agent does not notice that this is gone", a.resource, a.link)})
+			default:
+				d.unplugged, d.dead = append(d.unplugged, unplugged{at, a.link}), append(d.dead, m.death(at, a.watcher))
+			}
+		}
+	}
+}

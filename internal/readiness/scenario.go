@@ -1,0 +1,226 @@
+package readiness
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/settings"
+)
+
+// WhatIf returns what would follow if all of faults happened at once.
+func (m *Model) WhatIf(faults ...Fault) Scenario {
+	var clauses []string
+	for _, x := range faults {
+		clauses = append(clauses, x.Text())
+	}
+	s := Scenario{Faults: faults, Text: strings.Join(clauses, " and ")}
+	f := gather(faults)
+	alive := without(m.present, f.nodes...)
+	switch survivors := m.majority(alive, f); {
+	case survivors != nil:
+		m.goOn(&s, f, survivors, "")
+	case len(m.voters()) == 2:
+		m.pairParts(&s, f, alive)
+	default:
+		m.standStill(&s, f, alive, m.agreed.NoQuorum, Stops, "too few voters hear each other, so there is no quorum")
+	}
+	s.sum()
+	return s
+}
+
+func (s *Scenario) sum() {
+	s.Effects = slices.SortedStableFunc(slices.Values(s.Effects), func(a, b Effect) int {
+		return cmp.Or(b.Outcome.rank()-a.Outcome.rank(), cmp.Compare(b.Outage, a.Outage))
+	})
+	if s.Outcome = Stays; len(s.Effects) > 0 {
+		s.Outcome = s.Effects[0].Outcome
+	}
+}
+
+func (m *Model) voters() (names []string) {
+	for i := range m.State.Members {
+		if m.State.Members[i].Voter {
+			names = append(names, m.State.Members[i].Name)
+		}
+	}
+	return names
+}
+
+func (m *Model) votersAmong(nodes []string) []string {
+	return slices.DeleteFunc(m.voters(), func(name string) bool { return !slices.Contains(nodes, name) })
+}
+
+// majority returns the nodes that a leader with quorum would hear, nil if there would be none.
+// A leader hands over to a voter that hears more (SAFETY.md 1).
+func (m *Model) majority(alive []string, f *failure) (best []string) {
+	for _, leader := range m.votersAmong(alive) {
+		heard := m.reach(leader, alive, f)
+		if 2*len(m.votersAmong(heard)) > len(m.voters()) && (len(heard) > len(best) || len(heard) == len(best) && leader == m.Leader) {
+			best = heard
+		}
+		if len(best) == len(alive) {
+			break
+		}
+	}
+	return best
+}
+
+// goOn is what the survivors do, who have quorum: by a majority, or because the winner of a pair is among them.
+func (m *Model) goOn(s *Scenario, f *failure, survivors []string, winner string) {
+	s.Quorate, s.Lost = true, without(m.present, survivors...)
+	d := &damage{survivors: survivors}
+	if len(s.Lost) > 0 {
+		d.detect = m.State.Config.Detection.Resolve().DeadTime
+		m.fence(d, s.Lost, f.devices, winner != "")
+		if winner != "" {
+			d.fence.Takes += m.State.PriorityDelay(winner, without(m.voters(), winner)[0])
+		}
+		s.Then = "Then " + List(survivors) + " are left."
+		if len(survivors) == 1 {
+			s.Then = "Then only " + survivors[0] + " is left."
+		}
+	}
+	m.unplug(d, f)
+	m.kill(d, f)
+	if len(d.lost)+len(d.dead) == 0 {
+		return
+	}
+	key := fmt.Sprint(*d)
+	if _, known := m.known[key]; !known {
+		m.known[key] = m.recover(d).effects()
+	}
+	s.Effects = m.known[key]
+}
+
+// pairParts is what two voters do that do not hear each other: fencing is the vote (SAFETY.md 6).
+func (m *Model) pairParts(s *Scenario, f *failure, alive []string) {
+	type shot struct {
+		by    string
+		after time.Duration
+		*way
+	}
+	var shots []shot
+	why := ""
+	for _, node := range m.votersAmong(alive) {
+		other := without(m.voters(), node)[0]
+		if p := m.fencePath(other, []string{node}, f.devices, true); p.Works {
+			shots = append(shots, shot{node, p.way.delay + m.State.PriorityDelay(node, other), p.way})
+		} else {
+			why = fmt.Sprintf("%s cannot go on alone, since it cannot fence %s: %s", node, other, p.Why)
+		}
+	}
+	if len(shots) == 0 {
+		m.standStill(s, f, alive, settings.QuorumIgnore, Waits, why)
+		return
+	}
+	slices.SortStableFunc(shots, func(a, b shot) int { return cmp.Compare(a.after, b.after) })
+	first, last := shots[0], shots[len(shots)-1]
+	lead := last.after - first.after - first.random
+	switch {
+	case len(shots) == 1, lead > first.takes, lead > 0 && first.basis == Guessed:
+		m.goOn(s, f, m.reach(first.by, alive, f), first.by)
+	case first.random+last.random > 0: // chance decides, so each service gets the worse of both
+		var other Scenario
+		m.goOn(s, f, m.reach(first.by, alive, f), first.by)
+		m.goOn(&other, f, m.reach(last.by, alive, f), last.by)
+		s.Effects, s.Then = slices.Clone(s.Effects), "Chance decides which of the two is left."
+		for _, e := range other.Effects {
+			if have := s.On(e.Service); have == nil {
+				s.Effects = append(s.Effects, e)
+			} else if e.Worse(have) {
+				*have = e
+			}
+		}
+	default:
+		m.standStill(s, f, alive, settings.QuorumStop, Stops, List(m.voters())+" may fence each other at once: give one a head start by a delay of its fence device")
+	}
+}
+
+// standStill is what becomes of services when nobody decides any more: nothing starts, and the
+// policy says what goes on where it is (SAFETY.md 8).
+func (m *Model) standStill(s *Scenario, f *failure, alive []string, policy settings.QuorumPolicy, outcome Outcome, why string) {
+	s.Lost, s.Then = without(m.present, alive...), "Then nothing starts until there is quorum again."
+	if len(alive) == 0 {
+		outcome, why, s.Then = Stops, "no other node is there", "Then no node is left."
+	}
+	d := &damage{survivors: alive}
+	m.unplug(d, f)
+	m.kill(d, f)
+	left := map[Place]cluster.Presence{}
+	for at, presence := range m.up {
+		switch {
+		case slices.Contains(f.nodes, at.Node), policy == settings.QuorumStop, policy == settings.QuorumFence:
+		case policy == settings.QuorumDemote:
+			left[at] = min(presence, cluster.Present)
+		default:
+			left[at] = presence
+		}
+	}
+	for _, x := range d.dead {
+		delete(left, x.Place)
+	}
+	for _, v := range m.agreed.Services() {
+		on, copies := m.where(v, m.up)
+		switch to, copiesLeft := m.where(v, left); {
+		case len(on) > 0 && len(to) == 0:
+			s.Effects = append(s.Effects, Effect{Service: v.ID, Outcome: outcome, Why: why, Mend: mendStandstill(outcome)})
+		case len(on) > 0 && len(to)+len(copiesLeft) < len(on)+len(copies):
+			s.Effects = append(s.Effects, Effect{Service: v.ID, Outcome: Fewer, To: to})
+		}
+	}
+}
+
+// kill adds the processes that die: of a clone the first instance that serves.
+func (m *Model) kill(d *damage, f *failure) {
+	for _, id := range f.processes {
+		best := Place{}
+		for _, node := range m.present {
+			if m.up[Place{id, node}] > m.up[best] {
+				best = Place{id, node}
+			}
+		}
+		if slices.Contains(d.survivors, best.Node) {
+			d.dead = append(d.dead, m.death(best, id))
+		}
+	}
+}
+
+// death is the end of a primitive, which the monitor of watcher has to notice. The kernel and
+// systemd tell at once; any other monitor may just have run.
+func (m *Model) death(at Place, watcher string) death {
+	x, watch := death{Place: at}, cluster.Agent{}
+	x.name, _, x.interval = m.monitor(at)
+	if _, watch, x.detect = m.monitor(Place{watcher, at.Node}); watch.Class == "ha" || watch.Class == "systemd" {
+		x.detect = 0
+	}
+	if x.interval == 0 {
+		x.unnoticed = "no monitor watches " + at.Resource + " on " + at.Node
+	}
+	return x
+}
+
+// monitor returns the name of a running primitive in its node's history, its agent, and the
+// interval of the recurring monitor that watches it, 0 if none does.
+func (m *Model) monitor(at Place) (name string, agent cluster.Agent, interval time.Duration) {
+	for _, n := range m.status.Nodes {
+		for i := 0; n.Name == at.Node && i < len(n.History); i++ {
+			h := &n.History[i]
+			if !strings.HasPrefix(h.ID, at.Resource) || cluster.ConfiguredID(h.ID) != at.Resource || !h.Active() {
+				continue
+			}
+			for _, e := range h.Operations {
+				every := time.Duration(e.IntervalMS) * time.Millisecond
+				ofRole := (e.Expected() == cluster.CodePromoted) == (m.up[at] == cluster.Primary)
+				if every > 0 && ofRole && !e.Failed() && (interval == 0 || every < interval) {
+					interval = every
+				}
+			}
+			return h.ID, h.Agent, interval
+		}
+	}
+	return "", agent, 0
+}

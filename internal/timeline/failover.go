@@ -1,0 +1,119 @@
+package timeline
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// failovers puts the kept stages together. A node that was taken back may be lost again under
+// the same cause, so each loss begins a new one.
+func failovers(s *cluster.State, caused map[string][]Outage, now time.Time) (out []Failover) {
+	var groups [][]cluster.Event
+	newest := map[string]int{}
+	for _, e := range s.Chronicle.Stages {
+		i, known := newest[e.Cause]
+		if (e.Stage == "lost" || e.Stage == "detect") && (!known || e.Time.After(groups[i][0].Time) && e.Stage == "lost") {
+			i, known = len(groups), true
+			groups, newest[e.Cause] = append(groups, nil), i
+		}
+		if known {
+			groups[i] = append(groups[i], e)
+		}
+	}
+	for i, events := range groups {
+		f := Failover{Cause: events[0].Cause, Node: events[0].Node}
+		if newest[f.Cause] == i {
+			f.Outages = caused[f.Cause]
+		}
+		f.stage(s, events, now)
+		out = append(out, f)
+	}
+	return out
+}
+
+// stage lays the stages out in time. Events tell how long each took, but several are committed
+// at once, so the moments come from the node's own record.
+func (f *Failover) stage(s *cluster.State, events []cluster.Event, now time.Time) {
+	said := map[string]cluster.Event{} // the last word on each stage
+	for _, e := range events {
+		said[e.Stage] = e
+	}
+	add := func(name string, began time.Time, took time.Duration, text string) {
+		if text != "" {
+			f.Stages = append(f.Stages, Stage{name, began, max(0, took), text})
+			f.Took = max(f.Took, began.Add(took).Sub(f.Began))
+		}
+	}
+	committed, fence := events[0].Time, said["fence"]
+	noticed := committed
+	if fence.Time.Equal(committed) { // one of a pair has fenced first
+		noticed = noticed.Add(-fence.Took)
+	}
+	f.Began = noticed
+	if detect := said["detect"]; detect.Time.Equal(committed) {
+		f.Began = noticed.Add(-detect.Took)
+		add("detect", f.Began, detect.Took, detect.Text)
+	}
+	if elect := said["elect"]; elect.Took < noticed.Sub(f.Began) {
+		add("elect", noticed.Add(-elect.Took), elect.Took, elect.Text)
+	}
+
+	over, ended := endOfLoss(s.Chronicle.Node(f.Node), committed)
+	if f.Open = !ended; f.Open {
+		over = now
+	}
+	switch failed := slices.IndexFunc(events, func(e cluster.Event) bool { return e.Stage == "fence" && e.Severity == "error" }); {
+	case failed >= 0:
+		add("fence", noticed, events[failed].Time.Sub(noticed), events[failed].Text)
+		add("wait", events[failed].Time, over.Sub(events[failed].Time), f.waitsFor(s))
+	case fence.Text == "" || fence.Time.After(committed) && fence.Took == 0: // no device was called
+		add("wait", noticed, over.Sub(noticed), f.waitsFor(s))
+	default:
+		add("fence", noticed, over.Sub(noticed), fence.Text)
+	}
+	if f.Open {
+		return
+	}
+
+	add("decide", over, said["decide"].Took, said["decide"].Text)
+	back, text := over, "what it ran was started elsewhere"
+	for _, o := range f.Outages {
+		if end := o.Began.Add(o.Took); end.After(back) {
+			back = end
+		}
+		if o.Open {
+			f.Open, text = true, o.Service+" has not come back"
+		}
+	}
+	if back.After(over) {
+		add("start", over, back.Sub(over), text)
+	}
+	if announce := said["announce"]; announce.Took > 0 && !f.Open {
+		add("announce", over, announce.Took, announce.Text)
+	}
+}
+
+// endOfLoss returns when a node that was lost at a moment was known to be off, or was back.
+func endOfLoss(node *cluster.Record, lost time.Time) (at time.Time, ended bool) {
+	if node == nil || node.Spans[0].From.After(lost) { // too long ago
+		return lost, true
+	}
+	for _, s := range node.Spans {
+		if !s.From.Before(lost) && s.State != string(cluster.NodeLost) {
+			return s.From, true
+		}
+	}
+	return at, false
+}
+
+func (f *Failover) waitsFor(s *cluster.State) string {
+	switch m := s.Member(f.Node); {
+	case !f.Open:
+		return "nobody knew whether " + f.Node + " was off"
+	case m != nil && m.WatchdogTimeout > 0:
+		return "waits until the watchdog of " + f.Node + " must have reset it"
+	}
+	return "waits for you: make sure that " + f.Node + " is off, then say: ha fence confirm " + f.Node
+}
