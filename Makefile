@@ -47,8 +47,10 @@ conformance: build # prints the tables of docs/AGENTS.md
 demo: build
 	bin/ha demo
 
-bench: build
-	bin/ha lab bench --name bench
+bench: build # as root, on Debian; 'ha lab bench' alone needs neither
+	scripts/lab-peers
+	bin/ha lab bench --name bench --peers
+	bin/ha lab bench --name bench --hosts 16
 	bin/ha lab bench --name bench --sizes
 	go test ./internal/scheduler -run XXX -bench . -benchtime 5x -timeout 30m
 

@@ -1,67 +1,201 @@
 package cli
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
+	"slices"
+	"strings"
 	"syscall"
 	"text/tabwriter"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/lab"
 )
 
+// benchFlags choose what 'ha lab bench' measures.
+type benchFlags struct {
+	runs, hosts  int
+	sizes, peers bool
+	only         []string
+}
+
 func newLabBench(o *labOptions) *cobra.Command {
-	runs, sizes := lab.MinRuns, false
+	var f benchFlags
 	cmd := &cobra.Command{
 		Use:   "bench",
 		Short: "Measure failover on this machine, as a client sees it",
 		Long: `Form clusters of three nodes in a lab and measure how long a client gets no
 answer from an address and a server when a host crashes, is cut off, loses the
 server, or hands it over. State is on disk, with every write synced. It takes
-several minutes.`,
-		Example: "  ha lab bench --runs 11 --json",
-		Args:    cobra.NoArgs,
+several minutes, and wants a machine that does nothing else.
+
+--peers does the same to keepalived and to Pacemaker, at their defaults and
+tuned, and compares. That needs root, and Debian's packages as
+scripts/lab-peers unpacks them; they run on the lab's hosts only.`,
+		Example: `  ha lab bench --runs 11 --json
+  ha lab bench --peers
+  ha lab bench --only extreme,keepalived-tuned
+  ha lab bench --hosts 16`,
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			binary, err := os.Executable()
-			if err != nil {
-				return fmt.Errorf("find this program's file: %w", err)
-			}
-			if runs < lab.MinRuns {
-				return usage("--runs %d: want at least %d", runs, lab.MinRuns)
-			}
-			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
-			defer stop()
-			talk := cmd.ErrOrStderr()
-			say := func(text string) { fmt.Fprintln(talk, "... "+text) }
-			tell := func(m lab.Measurement) { fmt.Fprintf(talk, "%s: median %.1f %s\n", m.Name, m.Median, m.Unit) }
-			var bench lab.Bench
-			if sizes {
-				bench, err = lab.RunSizes(ctx, o.name, binary, say, tell)
-			} else {
-				bench, err = lab.RunBench(ctx, o.name, binary, runs, say, tell)
-			}
+			contenders, err := f.contenders(cmd.Flags().Changed)
 			if err != nil {
 				return err
 			}
-			if o.json {
-				return printJSON(cmd.OutOrStdout(), bench)
-			}
-			fmt.Fprintf(cmd.OutOrStdout(), "state on %s; load of the machine before: %s\n", bench.Filesystem, bench.Load)
-			table := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', tabwriter.AlignRight)
-			fmt.Fprintln(table, "RUNS\tMEDIAN\tP90\tMAX\tGOAL\t  ")
-			for _, m := range bench.Measurements {
-				goal := "-"
-				if m.Goal > 0 {
-					goal = fmt.Sprintf("%.0f", m.Goal)
+			for _, c := range contenders {
+				if err := c.Check(); err != nil {
+					return err
 				}
-				fmt.Fprintf(table, "%d\t%.1f\t%.1f\t%.1f\t%s\t  %s, %s\n", len(m.Samples), m.Median, m.P90, m.Max, goal, m.Name, m.Unit)
 			}
-			return table.Flush()
+			bench, err := f.measure(cmd, o.name, contenders)
+			if errors.Is(err, context.Canceled) {
+				err = errors.New("the measurement was interrupted")
+			}
+			switch {
+			case bench == nil || len(bench.Measurements) == 0:
+				return err
+			case o.json:
+				return errors.Join(err, printJSON(cmd.OutOrStdout(), bench))
+			}
+			printMeasurements(cmd.OutOrStdout(), bench)
+			printComparison(cmd.OutOrStdout(), bench.Results)
+			return err
 		},
 	}
-	cmd.Flags().IntVar(&runs, "runs", runs, "how often each thing is measured")
-	cmd.Flags().BoolVar(&sizes, "sizes", false, "measure instead, once each, how long 100 to 3,000 resources take to start")
+	cmd.Flags().IntVar(&f.runs, "runs", 0, "how often each thing is measured (default 7, and 4 for slow peers)")
+	cmd.Flags().BoolVar(&f.sizes, "sizes", false, "measure instead, once each, how long 100 to 3,000 resources take to start")
+	cmd.Flags().BoolVar(&f.peers, "peers", false, "also measure detection extreme, keepalived and Pacemaker, and compare")
+	cmd.Flags().StringSliceVar(&f.only, "only", nil, "measure only these `rows` of the table of --peers")
+	cmd.Flags().IntVar(&f.hosts, "hosts", 0, "compare instead a crash among so many hosts with one among three")
+	_ = cmd.RegisterFlagCompletionFunc("only", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) { // the flag exists
+		return contenderNames(), cobra.ShellCompDirectiveNoFileComp
+	})
 	return cmd
+}
+
+func contenderNames() (names []string) {
+	for _, c := range lab.Field() {
+		names = append(names, c.Name)
+	}
+	return names
+}
+
+func (f *benchFlags) contenders(given func(flag string) bool) ([]lab.Contender, error) {
+	for _, name := range f.only {
+		if !slices.Contains(contenderNames(), name) {
+			return nil, usage("--only %q: want some of %s", name, strings.Join(contenderNames(), ", "))
+		}
+	}
+	field, hosts := f.peers || len(f.only) > 0, given("hosts")
+	switch {
+	case given("runs") && f.runs < lab.MinRuns:
+		return nil, usage("--runs %d: want at least %d", f.runs, lab.MinRuns)
+	case f.sizes && hosts, field && (f.sizes || hosts):
+		return nil, usage("--sizes, --hosts and --peers (or --only) are different measurements: choose one")
+	case hosts && (f.hosts < 4 || f.hosts > lab.MaxNodes):
+		return nil, usage("--hosts %d: want 4 to %d", f.hosts, lab.MaxNodes)
+	case hosts:
+		return lab.FewAndMany(f.hosts), nil
+	case field:
+		return slices.DeleteFunc(lab.Field(), func(c lab.Contender) bool { return len(f.only) > 0 && !slices.Contains(f.only, c.Name) }), nil
+	}
+	return lab.Presets(), nil
+}
+
+// measure returns what was measured, also if it did not come to the end.
+func (f *benchFlags) measure(cmd *cobra.Command, name string, contenders []lab.Contender) (*lab.Bench, error) {
+	binary, err := os.Executable()
+	if err != nil {
+		return nil, fmt.Errorf("find this program's file: %w", err)
+	}
+	ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
+	defer stop()
+	bench, talk, begun := lab.NewBench(), cmd.ErrOrStderr(), time.Now()
+	o := lab.BenchOptions{
+		Name: name, Binary: binary, Runs: f.runs,
+		Say: func(text string) { fmt.Fprintln(talk, "... "+text) },
+		Tell: func(m lab.Measurement) {
+			fmt.Fprintf(talk, "%6s  %s: median %.1f %s\n", span(time.Since(begun)), m.Name, m.Median, m.Unit)
+		},
+	}
+	if f.sizes {
+		return bench, bench.MeasureSizes(ctx, o)
+	}
+	if f.hosts == 0 && len(f.only) == 0 {
+		if err := bench.MeasureForming(ctx, o); err != nil {
+			return nil, err
+		}
+	}
+	return bench, bench.Measure(ctx, o, contenders)
+}
+
+func printMeasurements(out io.Writer, bench *lab.Bench) {
+	fmt.Fprintf(out, "state on %s; load of the machine before: %s\n", bench.Filesystem, bench.Load)
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
+	defer table.Flush()
+	fmt.Fprintln(table, "RUNS\tMEDIAN\tP90\tMAX\tGOAL\t  ")
+	for _, m := range bench.Measurements {
+		goal := "-"
+		if m.Goal > 0 {
+			goal = fmt.Sprintf("%.0f", m.Goal)
+		}
+		fmt.Fprintf(table, "%d\t%.1f\t%.1f\t%.1f\t%s\t  %s, %s\n", len(m.Samples), m.Median, m.P90, m.Max, goal, m.Name, m.Unit)
+	}
+}
+
+// printComparison prints the medians side by side, and then in words what figures would hide.
+func printComparison(out io.Writer, results []lab.Result) {
+	if len(results) == 0 {
+		return
+	}
+	columns := []struct{ key, format string }{
+		{"crash", "%.0f ms"}, {"cut", "%.0f ms"}, {"kill", "%.0f ms"}, {"move", "%.0f ms"}, {"cpu", "%.2f %%"}, {"memory", "%.1f MiB"},
+	}
+	var t table
+	var notes strings.Builder
+	t.add("MEDIANS", "FENCES", "CRASH", "CUT", "KILL", "MOVE", "CPU", "MEMORY")
+	for _, r := range results {
+		medians, ratios := []string{r.Name, "yes"}, []string{"  / ha " + r.Against, ""}
+		var ahead []string
+		for _, c := range columns {
+			medians, ratios = append(medians, figure(r.Medians, c.key, c.format)), append(ratios, figure(r.Ratios, c.key, "%.2fx"))
+			if ratio, ok := r.Ratios[c.key]; ok && ratio < 1 && r.Version != "" {
+				ahead = append(ahead, c.key)
+			}
+		}
+		if r.Version == "" {
+			medians[0] = "ha " + r.Name
+		} else {
+			fmt.Fprintf(&notes, "\n%s: %s\n  (%s)\n", r.Name, r.Setting, r.Version)
+		}
+		if len(ahead) > 0 {
+			fmt.Fprintf(&notes, "  It does better than ha %s in: %s.\n", r.Against, strings.Join(ahead, ", "))
+		}
+		if !r.Fences {
+			medians[1] = "no"
+			notes.WriteString("  It does not fence: a host that is cut off keeps the address and its server.\n")
+		}
+		if r.Mistakes > 0 {
+			fmt.Fprintf(&notes, "\n%s was not stable here. Healthy hosts fenced: %d.\n", medians[0], r.Mistakes)
+		}
+		if t.add(medians...); len(r.Ratios) > 0 {
+			t.add(ratios...)
+		}
+	}
+	fmt.Fprintln(out)
+	t.print(out)
+	fmt.Fprint(out, notes.String())
+}
+
+func figure(figures map[string]float64, key, format string) string {
+	if value, ok := figures[key]; ok {
+		return fmt.Sprintf(format, value)
+	}
+	return "-"
 }

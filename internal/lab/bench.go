@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,11 +11,9 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"linuxha/internal/api"
 )
 
-// MinRuns is the least number of runs that a measurement is made of.
+// MinRuns is the least number of runs that a measurement of ha is made of.
 const MinRuns = 7
 
 // Measurement is what was measured of one thing.
@@ -45,50 +44,46 @@ type Bench struct {
 	Filesystem   string        `json:"filesystem"` // that the nodes' state is on
 	Load         string        `json:"load"`       // of the machine before, over 1, 5 and 15 minutes
 	Measurements []Measurement `json:"measurements"`
+	Results      []Result      `json:"results,omitempty"` // the medians again, by contender
 }
 
-// RunBench measures in labs of that name, each thing so many times, with the
-// leader and another node in turn. tell gets each measurement when it is done.
-func RunBench(ctx context.Context, name, binary string, runs int, say func(string), tell func(Measurement)) (b Bench, err error) {
-	if runs < MinRuns {
-		return b, fmt.Errorf("%d runs: want at least %d", runs, MinRuns)
-	}
-	record := func(m Measurement) {
-		b.Measurements = append(b.Measurements, m)
-		tell(m)
-	}
-	b.Load = machineLoad()
-	spec := Spec{Name: name, Nodes: 3, Links: 2, Temporary: true}
+// BenchOptions say where and how often a bench measures.
+type BenchOptions struct {
+	Name, Binary string            // of its labs
+	Runs         int               // of each fault; 0: as many as suit each contender
+	Say          func(string)      // gets what is begun
+	Tell         func(Measurement) // gets each measurement when it is done
+}
 
-	say("forming clusters")
+func (b *Bench) record(o BenchOptions, m Measurement) {
+	b.Measurements = append(b.Measurements, m)
+	o.Tell(m)
+}
+
+// MeasureForming measures the disk, and the time from nothing to a running service.
+func (b *Bench) MeasureForming(ctx context.Context, o BenchOptions) error {
+	o.Say("forming clusters")
 	var starts, syncs []float64
-	for range runs {
-		took, err := timeToService(ctx, spec, binary, func(l *Lab) error {
-			b.Filesystem = filesystem(l.Dir())
+	for range cmp.Or(o.Runs, MinRuns) {
+		took, err := timeToService(ctx, Spec{Name: o.Name, Nodes: 3, Links: 2, Temporary: true}, o.Binary, func(l *Lab) (err error) {
 			if syncs == nil {
-				var err error
 				syncs, err = measureSync(l.Dir())
-				return err
 			}
-			return nil
+			return err
 		})
 		if err != nil {
-			return b, fmt.Errorf("form a cluster: %w", err)
+			return fmt.Errorf("form a cluster: %w", err)
 		}
 		starts = append(starts, took)
 	}
-	record(newMeasurement("write and fsync of 4 KiB", 0, syncs))
-	record(newMeasurement("nothing to a running service, 3 nodes", 3*time.Second, starts))
+	b.record(o, newMeasurement("write and fsync of 4 KiB", 0, syncs))
+	b.record(o, newMeasurement("nothing to a running service, 3 nodes", 3*time.Second, starts))
+	return nil
+}
 
-	for _, preset := range []struct {
-		detection string
-		goal      time.Duration
-	}{{"normal", 1200 * time.Millisecond}, {"fast", 300 * time.Millisecond}} {
-		if err := benchCluster(ctx, spec, binary, runs, preset.detection, preset.goal, say, record); err != nil {
-			return b, err
-		}
-	}
-	return b, nil
+// NewBench notes the state of the machine before anything is measured.
+func NewBench() *Bench {
+	return &Bench{Load: machineLoad(), Filesystem: filesystem(filepath.Dir(Directory("")))}
 }
 
 // machineLoad is the load over 1, 5 and 15 minutes, "" if that is not known.
@@ -130,143 +125,6 @@ func (l *Lab) formWithService(ctx context.Context, detection string) error {
 		return err
 	}
 	return l.Apply(ctx, l.BaseConfig(detection)+ServiceConfig(ProcessServer))
-}
-
-func benchCluster(ctx context.Context, spec Spec, binary string, runs int, detection string, goal time.Duration, say func(string), record func(Measurement)) (err error) {
-	say("measuring with detection " + detection)
-	l, err := Up(ctx, spec, binary)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, l.Down(context.WithoutCancel(ctx))) }()
-	if err := l.formWithService(ctx, detection); err != nil {
-		return err
-	}
-	if err := l.measureCost(ctx, detection, record); err != nil {
-		return err
-	}
-	series := []struct {
-		name string
-		goal time.Duration
-		act  func(active string) error
-		done func(*api.Status, string) bool
-	}{
-		{"host crash, fenced, served again", goal, l.Crash, moved},
-		{"all links of a host cut", 0, func(active string) error { return l.Cut(Cut{Host: active, Direction: Both}) }, moved},
-		{"server process killed", 60 * time.Millisecond, func(active string) error { return l.killServer(ctx, active) },
-			func(s *api.Status, _ string) bool { return ServedBy(s) != "" }},
-		{"planned move", 100 * time.Millisecond, func(active string) error {
-			_, err := l.ha(ctx, active, "resource", "move", serviceGroup)
-			return err
-		}, moved},
-	}
-	for _, s := range series {
-		var samples []float64
-		for run := range runs {
-			onLeader := run%2 == 0
-			if err := l.placeService(ctx, onLeader); err != nil {
-				return fmt.Errorf("%s, run %d: %w", s.name, run+1, err)
-			}
-			o, err := l.measure(ctx, s.act, s.done)
-			if err != nil {
-				return fmt.Errorf("%s, run %d: %w", s.name, run+1, err)
-			}
-			if o.Leader != onLeader {
-				return fmt.Errorf("%s, run %d: the leader moved meanwhile", s.name, run+1)
-			}
-			if err := l.Heal(""); err != nil {
-				return err
-			}
-			samples = append(samples, o.OutageMS)
-		}
-		record(newMeasurement(detection+": "+s.name, s.goal, samples))
-	}
-	return nil
-}
-
-// costTime is how long the cost of a cluster at rest is measured.
-const costTime = 10 * time.Second
-
-// measureCost records what a node at rest costs: processor time of all of the
-// host's processes, the service's among them, and memory of the daemon.
-func (l *Lab) measureCost(ctx context.Context, detection string, record func(Measurement)) error {
-	if _, err := l.Await(ctx, serviceTimeout, "every node is online and the service runs", func(s *api.Status) bool {
-		return l.AllOnline(s) && ServedBy(s) != ""
-	}); err != nil {
-		return err
-	}
-	used := func() (all []float64, err error) { // seconds of processor time of each node
-		for _, node := range l.Nodes() {
-			text, _, err := l.Output(ctx, node, "cat", "/sys/fs/cgroup/cpu.stat")
-			if err != nil {
-				return nil, err
-			}
-			var microseconds float64
-			if _, err := fmt.Sscanf(text, "usage_usec %g", &microseconds); err != nil {
-				return nil, fmt.Errorf("read the processor time of %s: %w", node, err)
-			}
-			all = append(all, microseconds/1e6)
-		}
-		return all, nil
-	}
-	if _, err := os.Stat(l.dir.cgroupFile()); err == nil {
-		before, err := used()
-		begun := time.Now()
-		if err != nil {
-			return err
-		}
-		if err := pause(ctx, costTime); err != nil {
-			return err
-		}
-		after, err := used()
-		if err != nil {
-			return err
-		}
-		for i := range after {
-			after[i] = (after[i] - before[i]) / time.Since(begun).Seconds() * 100
-		}
-		m := newMeasurement(detection+": processor time of a node at rest", 0, after)
-		m.Unit = "% of a core"
-		record(m)
-	}
-	var memory []float64
-	for _, node := range l.Nodes() {
-		text, _, err := l.Output(ctx, node, "sh", "-c",
-			`for p in /proc/[0-9]*; do [ "$(cat $p/comm)" = ha ] && grep -q daemon $p/cmdline && grep ^Pss: $p/smaps_rollup; done 2>/dev/null; :`)
-		var kilobytes float64
-		if _, scanErr := fmt.Sscanf(strings.TrimSpace(text), "Pss: %g kB", &kilobytes); err != nil || scanErr != nil {
-			return fmt.Errorf("read the memory of the daemon on %s: %w", node, errors.Join(err, scanErr))
-		}
-		memory = append(memory, kilobytes/1024)
-	}
-	m := newMeasurement(detection+": memory (PSS) of the daemon", 0, memory)
-	m.Unit = "MiB"
-	record(m)
-	return nil
-}
-
-// placeService has the service run on the leader, or on another node.
-func (l *Lab) placeService(ctx context.Context, onLeader bool) error {
-	wanted := func(s *api.Status) bool { return (ServedBy(s) == s.Leader) == onLeader }
-	status, err := l.Await(ctx, serviceTimeout, "every node is online and the service runs", func(s *api.Status) bool {
-		return l.AllOnline(s) && ServedBy(s) != ""
-	})
-	if err != nil || wanted(status) {
-		return err
-	}
-	to := status.Leader
-	if !onLeader {
-		for _, node := range l.Nodes() {
-			if node != status.Leader {
-				to = node
-			}
-		}
-	}
-	if _, err := l.ha(ctx, to, "resource", "move", serviceGroup, to); err != nil {
-		return err
-	}
-	_, err = l.Await(ctx, serviceTimeout, "the service runs on "+to, func(s *api.Status) bool { return ServedBy(s) == to })
-	return err
 }
 
 // measureSync times small synced writes in a directory, in milliseconds.

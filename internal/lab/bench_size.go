@@ -20,27 +20,23 @@ type size struct {
 
 var sizes = []size{{100, 3 * time.Second, 0}, {300, 6 * time.Second, 0}, {1000, 15 * time.Second, 6 * time.Second}, {3000, 45 * time.Second, 0}}
 
-// RunSizes measures, once for each of several sizes, how long three nodes take to start many
+// MeasureSizes measures, once for each of several sizes, how long three nodes take to start many
 // new resources beside a service that must not be disturbed.
-func RunSizes(ctx context.Context, name, binary string, say func(string), tell func(Measurement)) (b Bench, err error) {
-	b.Load = machineLoad()
+func (b *Bench) MeasureSizes(ctx context.Context, o BenchOptions) error {
 	for _, s := range sizes {
-		say(fmt.Sprintf("measuring with %d resources", s.resources))
-		l, err := Up(ctx, Spec{Name: name, Nodes: 3, Links: 2, Temporary: true}, binary)
+		o.Say(fmt.Sprintf("measuring with %d resources", s.resources))
+		l, err := Up(ctx, Spec{Name: o.Name, Nodes: 3, Links: 2, Temporary: true}, o.Binary)
 		if err != nil {
-			return b, err
+			return err
 		}
-		b.Filesystem = filesystem(l.Dir())
 		err = l.measureSize(ctx, s, func(what string, goal, took time.Duration) {
-			m := newMeasurement(fmt.Sprintf("%d %s", s.resources, what), goal, []float64{float64(took.Milliseconds())})
-			b.Measurements = append(b.Measurements, m)
-			tell(m)
+			b.record(o, newMeasurement(fmt.Sprintf("%d %s", s.resources, what), goal, []float64{float64(took.Milliseconds())}))
 		})
 		if err = errors.Join(err, l.Down(context.WithoutCancel(ctx))); err != nil {
-			return b, fmt.Errorf("%d resources: %w", s.resources, err)
+			return fmt.Errorf("%d resources: %w", s.resources, err)
 		}
 	}
-	return b, nil
+	return nil
 }
 
 func (l *Lab) measureSize(ctx context.Context, s size, record func(what string, goal, took time.Duration)) error {

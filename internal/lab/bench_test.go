@@ -12,3 +12,12 @@ func TestMeasurementRanks(t *testing.T) {
 		t.Errorf("%+v", m)
 	}
 }
+
+func TestRatiosNeedBothFigures(t *testing.T) {
+	var b Bench
+	b.add(Result{Contender: Contender{Name: "a"}, Medians: map[string]float64{"crash": 100}})
+	b.add(Result{Contender: Contender{Name: "b", Against: "a"}, Medians: map[string]float64{"crash": 50, "cut": 70}})
+	if r := b.Results[1].Ratios; len(r) != 1 || r["crash"] != 0.5 {
+		t.Errorf("ratios: %v", r)
+	}
+}

@@ -1,0 +1,68 @@
+package lab
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+)
+
+// Presets returns ha with the detections normal and fast.
+func Presets() []Contender {
+	return []Contender{preset("normal", 1200*time.Millisecond), preset("fast", 300*time.Millisecond)}
+}
+
+// FewAndMany returns ha on three hosts and on so many, for crashes alone.
+func FewAndMany(hosts int) []Contender {
+	few := Presets()[0]
+	few.Name, few.faults = "3 hosts", few.faults[:1]
+	many := few
+	many.Name, many.Hosts, many.Against = fmt.Sprintf("%d hosts", hosts), hosts, few.Name
+	return []Contender{few, many}
+}
+
+func preset(detection string, crashGoal time.Duration) Contender {
+	return Contender{
+		Name: detection, Setting: "ha with detection " + detection, Hosts: 3, Fences: true,
+		system: product{detection}, programs: `*ha\ daemon*`, faults: benchFaults(), runs: MinRuns, period: 100 * time.Millisecond,
+		goals: map[string]time.Duration{"crash": crashGoal, "kill": 60 * time.Millisecond, "move": 100 * time.Millisecond},
+	}
+}
+
+// product is ha itself.
+type product struct{ detection string }
+
+func (p product) install(ctx context.Context, l *Lab) error {
+	return l.formWithService(ctx, p.detection)
+}
+
+// boot has nothing to do, since a lab's host starts the daemon by itself.
+func (product) boot(context.Context, *Lab, string) error { return nil }
+
+func (product) ready(ctx context.Context, l *Lab) (string, error) {
+	status, err := l.ClusterStatus(ctx)
+	if err != nil {
+		return "", err
+	}
+	if !l.AllOnline(status) || ServedBy(status) == "" {
+		return "", errors.New("the cluster does not recover: " + describe(status))
+	}
+	return status.Leader, nil
+}
+
+func (product) holder(ctx context.Context, l *Lab) string {
+	status, err := l.ClusterStatus(ctx)
+	if err != nil {
+		return ""
+	}
+	return ServedBy(status)
+}
+
+func (product) move(ctx context.Context, l *Lab, from, to string) error {
+	args := []string{"resource", "move", serviceGroup}
+	if to != "" {
+		args = append(args, to)
+	}
+	_, err := l.ha(ctx, from, args...)
+	return err
+}
