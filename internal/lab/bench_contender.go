@@ -90,6 +90,7 @@ type benchFault struct {
 	key, name string
 	fatal     bool // the host is lost to the others
 	inPlace   bool // the service may come back on the same host
+	runs      int  // 0: as many as of the contender's other faults
 	act       func(ctx context.Context, t *trial, host string) error
 }
 
@@ -137,13 +138,12 @@ func (t *trial) run(ctx context.Context) (err error) {
 	if _, _, err := t.settle(ctx); err != nil {
 		return err
 	}
-	runs := cmp.Or(t.options.Runs, t.runs)
-	if err := t.measureCost(ctx, min(costTime, time.Duration(runs)*costTime/4)); err != nil {
+	if err := t.measureCost(ctx); err != nil {
 		return err
 	}
 	for _, f := range t.faults {
 		var samples []float64
-		offset := rand.Float64()
+		runs, offset := cmp.Or(t.options.Runs, f.runs, t.runs), rand.Float64()
 		for run := range runs {
 			// Without the delay each fault would come at the same moment between two heartbeats.
 			delay := time.Duration((float64(run) + offset) / float64(runs) * float64(t.period))

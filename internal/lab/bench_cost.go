@@ -14,11 +14,11 @@ const costTime = 10 * time.Second
 
 // measureCost records what each host at rest costs: the processor time of all its
 // processes, agents and the server among them, and the memory of the contender's daemons.
-func (t *trial) measureCost(ctx context.Context, long time.Duration) error {
+func (t *trial) measureCost(ctx context.Context) error {
 	// Processor time is counted by control groups, which a lab does not have everywhere.
 	if before, err := t.lab.processorTimes(); err == nil {
 		begun := time.Now()
-		if err := pause(ctx, long); err != nil {
+		if err := pause(ctx, costTime); err != nil {
 			return err
 		}
 		used, err := t.lab.processorTimes()

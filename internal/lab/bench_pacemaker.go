@@ -18,13 +18,15 @@ type pacemaker struct {
 }
 
 func (p pacemaker) contender(name, against string, runs int) Contender {
-	token := "default token"
+	token, faults := "default token", benchFaults()
 	if p.token > 0 {
 		token = fmt.Sprintf("token %v", p.token)
+	} else {
+		faults[0].runs, faults[1].runs = 2, 2 // Nearly all of a crash and a cut is a long, fixed wait.
 	}
 	return Contender{
 		Name: name, Setting: fmt.Sprintf("%s, checks the server every %v", token, p.monitor), Hosts: 3, Fences: true, Against: against,
-		system: p, packages: []string{"pacemaker", "corosync"}, programs: "corosync*|*pacemaker*", faults: benchFaults(), runs: runs, period: p.monitor,
+		system: p, packages: []string{"pacemaker", "corosync"}, programs: "corosync*|*pacemaker*", faults: faults, runs: runs, period: p.monitor,
 	}
 }
 
