@@ -12,6 +12,7 @@ import (
 
 	"linuxha/internal/agent/ocf"
 	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -117,13 +118,11 @@ const repairPause = time.Second
 
 // watchRecords writes records anew when they vanish, until the Runner is closed.
 func (r *Runner) watchRecords() {
-	tick := time.NewTicker(repairPause)
-	defer tick.Stop()
 	for {
 		select {
 		case <-r.closing:
 			return
-		case <-tick.C:
+		case <-cadence.Next(repairPause):
 			r.repair()
 		}
 	}

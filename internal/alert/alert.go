@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -46,14 +47,12 @@ func (d *Dispatcher) Run(ctx context.Context) {
 	var troubles tracker
 	var quorum quorumWatch
 	couriers := map[string]*courier{}
-	tick := time.NewTicker(pause)
-	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			time.AfterFunc(grace, abort)
 			return
-		case <-tick.C:
+		case <-cadence.Next(pause):
 		}
 		state, local := d.Node.State()
 		now := time.Now()

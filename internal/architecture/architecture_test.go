@@ -33,11 +33,12 @@ var mayImport = map[string][]string{
 	"recordedtest": {}, // finds what conformance tests compare with
 	"config":       {"cluster", "settings"},
 	"document":     {}, // reads files, knows nothing of what is in them
+	"cadence":      {},
 	"scheduler":    {"cluster", "settings"},
 	"pacemaker":    {"cluster", "settings"},
 	"core":         {"cluster", "settings"},
 	"cibtest":      {"cluster", "pacemaker", "scheduler"}, // random problems for the scheduler's tests
-	"agent":        {"cluster", "core", "settings"},
+	"agent":        {"cadence", "cluster", "core", "settings"},
 	"driver":       {"cluster", "core"},
 	"install":      {"crm", "daemon"},
 	"upgrade":      {"api", "cluster", "scheduler"},
@@ -47,12 +48,12 @@ var mayImport = map[string][]string{
 	"timeline":  {"cluster"},
 	// The API derives views from State, and checks and compares configurations.
 	"api":    {"cluster", "config", "core", "readiness", "settings", "timeline"},
-	"daemon": {"agent", "alert", "metrics", "api", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings"},
+	"daemon": {"cadence", "agent", "alert", "metrics", "api", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings"},
 	"lab":    {"api"}, // a client of the clusters that it forms
 	// Plays agents on labs.
 	"conformance": {"api", "cluster", "lab"},
 	// Monitoring tells others what the API shows.
-	"alert":   {"api", "cluster", "core", "settings"},
+	"alert":   {"cadence", "api", "cluster", "core", "settings"},
 	"metrics": {"api", "cluster", "core", "readiness", "settings", "timeline"},
 	// Pacemaker's tools: clients of the API that read and write CIBs.
 	"crm": {"api", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},

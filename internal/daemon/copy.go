@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 )
@@ -84,7 +85,7 @@ func (l *life) copyConfiguration() {
 		select {
 		case <-l.ended:
 			return
-		case <-time.After(copyPause):
+		case <-cadence.Next(copyPause):
 		}
 		select {
 		case <-l.ended:

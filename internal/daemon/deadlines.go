@@ -3,6 +3,7 @@ package daemon
 import (
 	"time"
 
+	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
@@ -20,7 +21,7 @@ func (l *life) keepDeadlines() {
 		select {
 		case <-l.ended:
 			return
-		case <-time.After(deadlinePause):
+		case <-cadence.Next(deadlinePause):
 		}
 		state, local := l.d.State()
 		if !local.Quorate || local.Leader != local.Node || state.Stop != nil {

@@ -20,12 +20,15 @@ const (
 
 // loop is the one goroutine that touches the core.
 func (l *life) loop(ctx context.Context) *event.Exit {
+	timer, err := clock.NewTimer()
+	if err != nil {
+		return &event.Exit{Code: 1, Reason: err.Error()}
+	}
+	defer timer.Close()
 	l.handle(l.core.Ready()) // the new incarnation, to be made durable
 	l.step(l.runner.Recorded())
 	l.step(event.Tick{})
 	l.handle(l.core.Ready())
-	timer := time.NewTimer(time.Hour)
-	defer timer.Stop()
 	for l.exit == nil {
 		l.arm(timer)
 		select {
@@ -51,24 +54,26 @@ func (l *life) loop(ctx context.Context) *event.Exit {
 	return l.exit
 }
 
-// arm sets the timer to the core's deadline, if that has changed.
-func (l *life) arm(timer *time.Timer) {
-	if l.deadline == l.armed {
-		return
+// arm sets the timer to the core's deadline. At rest the loop also sends the heartbeats, so
+// that the daemon wakes once for both.
+func (l *life) arm(timer *clock.Timer) {
+	next := l.deadline
+	if l.links != nil && l.pace.threads == threadsAtRest {
+		if due := l.links.Relieve(); due != 0 {
+			next = min(next, due)
+		}
 	}
-	l.armed = l.deadline
-	wait := time.Hour
-	if l.deadline != 0 {
-		wait = max(l.deadline-clock.Mono(), 0)
+	if next != l.armed {
+		l.armed = next
+		timer.Set(next)
 	}
-	timer.Reset(wait)
 }
 
 func (l *life) tick() {
-	l.armed = 0
-	if late := clock.Mono() - l.deadline; l.deadline != 0 && late > 0 {
+	if late := clock.Mono() - l.armed; l.armed != 0 && late > 0 {
 		l.d.measures.loop.add(late)
 	}
+	l.armed = 0
 	l.step(event.Tick{})
 }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"linuxha/internal/api"
+	"linuxha/internal/cadence"
 )
 
 // stopServing is how long answers under way get when the daemon ends.
@@ -78,13 +79,11 @@ func (d *Daemon) listenAPI() (net.Listener, error) {
 
 // keepSocket makes the socket anew when it has vanished: people empty /run/ha.
 func (d *Daemon) keepSocket(socket net.Listener, serve func(net.Listener), ended <-chan struct{}) {
-	tick := time.NewTicker(socketPause)
-	defer tick.Stop()
 	for failed := false; ; {
 		select {
 		case <-ended:
 			return
-		case <-tick.C:
+		case <-cadence.Next(socketPause):
 		}
 		if exists(d.root.Socket()) {
 			continue

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/keys"
@@ -121,7 +122,7 @@ func (d *Daemon) keepKeys(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(sharePause):
+		case <-cadence.Next(sharePause):
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"linuxha/internal/api"
+	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -108,7 +109,7 @@ func (l *life) tellTroubles() {
 		select {
 		case <-l.ended:
 			return
-		case <-time.After(tellPause):
+		case <-cadence.Next(tellPause):
 		}
 		state, local := l.d.State()
 		if !local.Quorate {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/vishvananda/netlink"
@@ -31,17 +32,20 @@ func Watch(ctx context.Context, local []netip.Addr, changed func(link int, up bo
 	ticker := time.NewTicker(recheck)
 	defer ticker.Stop()
 	var known []bool
-	for {
-		now, err := look(local)
-		if err != nil {
-			return err
-		}
-		for i, up := range now {
-			if known == nil || known[i] != up {
-				changed(i, up)
+	for news := true; ; {
+		if news {
+			now, err := look(local)
+			if err != nil {
+				return err
 			}
+			for i, up := range now {
+				if known == nil || known[i] != up {
+					changed(i, up)
+				}
+			}
+			known = now
 		}
-		known = now
+		news = true
 		select {
 		case <-ctx.Done():
 			return nil
@@ -49,10 +53,13 @@ func Watch(ctx context.Context, local []netip.Addr, changed func(link int, up bo
 			if !ok {
 				return fmt.Errorf("watch network interfaces: the kernel's notices ended")
 			}
-		case _, ok := <-addresses:
+		case u, ok := <-addresses:
 			if !ok {
 				return fmt.Errorf("watch network addresses: the kernel's notices ended")
 			}
+			// The addresses of services come and go in a failover, when time is short.
+			address, _ := netip.AddrFromSlice(u.LinkAddress.IP)
+			news = slices.ContainsFunc(local, func(a netip.Addr) bool { return a.WithZone("") == address.Unmap() })
 		case <-ticker.C:
 		}
 	}

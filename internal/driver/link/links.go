@@ -18,6 +18,7 @@ import (
 
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/driver/clock"
 	"linuxha/internal/driver/keys"
 )
 
@@ -39,6 +40,7 @@ type Links struct {
 	poller  poller
 	salt    salt
 	wake    int // eventfd: wakes the sending thread
+	rhythm  rhythm
 
 	content atomic.Pointer[event.Heartbeat]
 	peers   atomic.Pointer[map[string][]netip.AddrPort]
@@ -64,6 +66,9 @@ func Open(o Options) (*Links, error) {
 	if l.wake, err = unix.Eventfd(0, unix.EFD_CLOEXEC|unix.EFD_NONBLOCK); err != nil {
 		return nil, fmt.Errorf("open links: %w", err)
 	}
+	if l.rhythm.alarm, err = clock.NewAlarm(); err != nil {
+		return nil, errors.Join(fmt.Errorf("open links: %w", err), unix.Close(l.wake))
+	}
 	for i, local := range o.Local {
 		s, err := l.socketFor(local)
 		if err != nil {
@@ -86,11 +91,11 @@ func (l *Links) socketFor(local netip.AddrPort) (socket, error) {
 	if first == len(l.sockets) {
 		return listen(local)
 	}
-	fd, err := unix.FcntlInt(l.sockets[first].Fd(), unix.F_DUPFD_CLOEXEC, 0)
+	fd, err := unix.FcntlInt(l.sockets[first].fd, unix.F_DUPFD_CLOEXEC, 0)
 	if err != nil {
 		return socket{}, err
 	}
-	return socket{os.NewFile(uintptr(fd), "link")}, nil
+	return socketOf(os.NewFile(uintptr(fd), "link")), nil
 }
 
 // SetPeers says where each peer listens, by link.
@@ -191,5 +196,5 @@ func (l *Links) Close() error {
 	for _, s := range l.sockets {
 		errs = append(errs, s.Close())
 	}
-	return errors.Join(append(errs, unix.Close(l.wake))...)
+	return errors.Join(append(errs, unix.Close(l.wake), unix.Close(int(l.rhythm.alarm)))...)
 }

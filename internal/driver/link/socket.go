@@ -18,7 +18,12 @@ const networkControl = 7
 
 // A socket is one end of a link. It is not known to the Go runtime's poller,
 // which would wake a thread for each datagram that has left.
-type socket struct{ *os.File }
+type socket struct {
+	*os.File
+	fd uintptr // asking the file for it is a system call each time
+}
+
+func socketOf(f *os.File) socket { return socket{f, f.Fd()} }
 
 // listen binds one link. The address may come later or go away for a while: the
 // socket stays.
@@ -44,26 +49,30 @@ func listen(local netip.AddrPort) (socket, error) {
 		return socket{}, err
 	}
 	file, err := conn.(*net.UDPConn).File() // a second descriptor; the first goes, and the poller's interest with it
-	return socket{file}, errors.Join(err, conn.Close())
+	return socketOf(file), errors.Join(err, conn.Close())
 }
 
 // send gives one datagram to the kernel, or drops it where that would wait. A
 // link that is down refuses: silence is what the peer is to see then.
 func (s socket) send(datagram []byte, to netip.AddrPort) {
-	unix.Sendto(int(s.Fd()), datagram, unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL, sockaddr(to))
+	address, size := sockaddr(to)
+	unix.RawSyscall6(unix.SYS_SENDTO, s.fd, uintptr(unsafe.Pointer(&datagram[0])), uintptr(len(datagram)), // see readAll
+		unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL, uintptr(address), size)
 }
 
-func sockaddr(a netip.AddrPort) unix.Sockaddr {
+// sockaddr returns an address as the kernel reads it, and its size.
+func sockaddr(a netip.AddrPort) (unsafe.Pointer, uintptr) {
+	port := binary.NativeEndian.Uint16(binary.BigEndian.AppendUint16(nil, a.Port()))
 	if a.Addr().Is4() {
-		return &unix.SockaddrInet4{Port: int(a.Port()), Addr: a.Addr().As4()}
+		return unsafe.Pointer(&unix.RawSockaddrInet4{Family: unix.AF_INET, Port: port, Addr: a.Addr().As4()}), unix.SizeofSockaddrInet4
 	}
-	v6 := &unix.SockaddrInet6{Port: int(a.Port()), Addr: a.Addr().As16()}
+	v6 := &unix.RawSockaddrInet6{Family: unix.AF_INET6, Port: port, Addr: a.Addr().As16()}
 	if zone := a.Addr().Zone(); zone != "" {
 		if i, err := net.InterfaceByName(zone); err == nil {
-			v6.ZoneId = uint32(i.Index)
+			v6.Scope_id = uint32(i.Index)
 		}
 	}
-	return v6
+	return unsafe.Pointer(v6), unix.SizeofSockaddrInet6
 }
 
 // poller waits for datagrams on all links at once.
@@ -79,8 +88,8 @@ func newPoller(sockets []socket) (poller, error) {
 	}
 	p := poller{os.NewFile(uintptr(fd), "links")}
 	for _, s := range sockets {
-		event := unix.EpollEvent{Events: unix.EPOLLIN, Fd: int32(s.Fd())}
-		if err := unix.EpollCtl(fd, unix.EPOLL_CTL_ADD, int(s.Fd()), &event); err != nil {
+		event := unix.EpollEvent{Events: unix.EPOLLIN, Fd: int32(s.fd)}
+		if err := unix.EpollCtl(fd, unix.EPOLL_CTL_ADD, int(s.fd), &event); err != nil {
 			return poller{}, errors.Join(err, p.Close())
 		}
 	}
@@ -113,7 +122,7 @@ func (p poller) readAll(sockets []socket, handle func(link int, datagram []byte,
 func (s socket) receive(buffer []byte, sender *unix.RawSockaddrAny) (n int, ok bool) {
 	size := uint32(unix.SizeofSockaddrAny)
 	for {
-		n, _, err := unix.RawSyscall6(unix.SYS_RECVFROM, s.Fd(), uintptr(unsafe.Pointer(&buffer[0])), uintptr(len(buffer)),
+		n, _, err := unix.RawSyscall6(unix.SYS_RECVFROM, s.fd, uintptr(unsafe.Pointer(&buffer[0])), uintptr(len(buffer)),
 			unix.MSG_DONTWAIT, uintptr(unsafe.Pointer(sender)), uintptr(unsafe.Pointer(&size)))
 		switch err {
 		case 0:

@@ -2,6 +2,7 @@ package link
 
 import (
 	"runtime"
+	"sync"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -16,11 +17,17 @@ const (
 	niceness         = -15 // where real time is not allowed
 )
 
-// shortest is the pause between a heartbeat and one that is sent at once.
+// shortest is the pause between two heartbeats that are sent at once.
 const shortest = 10 * time.Millisecond
 
-// idle is how long the thread sleeps while it has nothing to send.
-const idle = time.Second
+// rhythm is when heartbeats leave, and what they are sealed with.
+type rhythm struct {
+	sync.Mutex
+	alarm  clock.Alarm   // wakes the thread at next
+	next   time.Duration // when heartbeats are due; 0: there is nothing to send
+	round  uint64
+	sealer *sealer
+}
 
 // run is the heartbeat thread. It sleeps in the kernel, not on the runtime's
 // timers, and sends on time whatever the rest of the daemon does, as long as
@@ -28,43 +35,65 @@ const idle = time.Second
 func (l *Links) run() {
 	runtime.LockOSThread() // for good: the thread ends with this function
 	l.raisePriority()
-	var s *sealer
-	round := uint64(0)
-	next := clock.Mono()
-	var last time.Duration // when heartbeats last left
+	r := &l.rhythm
+	var last time.Duration // when it last sent heartbeats at once
 	for !l.closed.Load() {
-		kicked := l.sleep(next - clock.Mono())
-		if kicked {
-			if wait := last + shortest - clock.Mono(); wait > 0 {
-				l.sleepOut(wait)
-			}
+		kicked := l.sleep()
+		if wait := last + shortest - clock.Mono(); kicked && wait > 0 {
+			l.sleepOut(wait)
 		}
-		content := l.content.Load()
-		if content == nil || content.Packet.Interval <= 0 {
-			next = clock.Mono() + idle
-			continue
-		}
+		r.Lock()
 		now := clock.Mono()
-		if !kicked {
-			l.noteDelay(now - next)
+		if kicked {
+			r.next, last = now, now
 		}
-		last = now
-		if s = l.sealerFor(content.Packet.Counter, s); s != nil {
-			round++
-			l.beat(s, content, round)
+		if r.next != 0 && now >= r.next {
+			l.noteDelay(now - r.next)
+			l.sendRound(now)
 		}
-		if next += content.Packet.Interval; next <= now || kicked {
-			next = now + content.Packet.Interval
-		}
+		r.Unlock()
 	}
 }
 
-// sleep waits for d, or until it is kicked, and says which.
-func (l *Links) sleep(d time.Duration) (kicked bool) {
-	timeout := unix.NsecToTimespec(int64(max(d, 0)))
-	fds := []unix.PollFd{{Fd: int32(l.wake), Events: unix.POLLIN}}
-	n, err := unix.Ppoll(fds, &timeout, nil)
-	if err != nil || n == 0 {
+// Relieve sends the heartbeats that are almost due in place of the thread, which then
+// sleeps on, and returns when to be called for the next ones; 0: not at all. A quiet
+// daemon's loop wakes that often anyway. If it does not call in time, the thread sends.
+func (l *Links) Relieve() time.Duration {
+	r := &l.rhythm
+	r.Lock()
+	defer r.Unlock()
+	if r.next == 0 {
+		return 0
+	}
+	ahead := l.content.Load().Packet.Interval / 20
+	if now := clock.Mono(); now >= r.next-ahead {
+		l.sendRound(now)
+	}
+	return max(r.next-ahead, 0)
+}
+
+// sendRound sends heartbeats and sets the time of the next ones. The caller holds the rhythm.
+func (l *Links) sendRound(now time.Duration) {
+	r := &l.rhythm
+	defer func() { r.alarm.Set(r.next) }()
+	content := l.content.Load()
+	if content == nil || content.Packet.Interval <= 0 {
+		r.next = 0
+		return
+	}
+	if r.sealer = l.sealerFor(content.Packet.Counter, r.sealer); r.sealer != nil {
+		r.round++
+		l.beat(r.sealer, content, r.round)
+	}
+	if r.next += content.Packet.Interval; r.next <= now {
+		r.next = now + content.Packet.Interval
+	}
+}
+
+// sleep waits until heartbeats are due, or the thread is kicked, and says which.
+func (l *Links) sleep() (kicked bool) {
+	fds := []unix.PollFd{{Fd: int32(l.wake), Events: unix.POLLIN}, {Fd: int32(l.rhythm.alarm), Events: unix.POLLIN}}
+	if _, err := unix.Ppoll(fds, nil, nil); err != nil || fds[0].Revents == 0 {
 		return false
 	}
 	var count [8]byte
