@@ -197,8 +197,8 @@ type fenceAction struct {
 func writeFenceMetadata(w io.Writer) error {
 	metadata := fenceMetadata{
 		Name: faceFence, ShortDesc: "Power control of the hosts of 'ha lab'",
-		LongDesc: "Switches a host of a lab off and on. It reports \"off\" only when the host's links are down, " +
-			"its processes are killed and its network namespace is gone. A reboot succeeds when the host is off; it then boots by itself.",
+		LongDesc: "Switches a host of a lab off and on. It reports \"off\" only when the host's links are down " +
+			"and its processes have ended. A reboot succeeds when the host is off; it then boots by itself.",
 	}
 	for _, p := range []struct{ name, kind, standard, text string }{
 		{"action", "string", opReboot, "What to do"},

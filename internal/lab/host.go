@@ -288,11 +288,9 @@ func (h *host) powerOff() error {
 	return nil
 }
 
-// cutPower is a power cut, in this order: its links go down, every process is
-// killed, the network namespace goes. Only then is the host off, since as long
-// as a namespace lingers the kernel answers for its addresses. On an error it
-// names the step that failed, and the host counts as on.
-func (h *host) cutPower() (step string, err error) {
+// silence is all of a power cut that others can see: the host's links go down, and every
+// process ends. On an error it names the step that failed.
+func (h *host) silence() (step string, err error) {
 	m := h.running
 	if m == nil {
 		return "", nil
@@ -311,6 +309,17 @@ func (h *host) cutPower() (step string, err error) {
 	case <-m.ended:
 	case <-time.After(killTimeout):
 		return "kill its processes", errors.New("they do not end")
+	}
+	return "", nil
+}
+
+// cutPower silences the host and lets its network namespace go: as long as that
+// lingers, the kernel would answer for its addresses on a link that is set up again.
+// On an error it names the step that failed, and the host counts as on.
+func (h *host) cutPower() (step string, err error) {
+	m := h.running
+	if step, err := h.silence(); err != nil || m == nil {
+		return step, err
 	}
 	if m.wiring != nil {
 		if err := m.wiring.dismantle(); err != nil {
@@ -333,14 +342,26 @@ const killTimeout = 10 * time.Second
 // before its boot takes processor time from them.
 const firmwareTime = time.Second
 
+// dismantleAfter is how long the namespace of a fenced host stays, without processes or links.
+// Removing it takes a lock of the kernel that all hosts share, and that its neighbours need
+// to take its addresses over.
+const dismantleAfter = 50 * time.Millisecond
+
 // reboot powers the host off, and on again without waiting for it.
 func (h *host) reboot() error {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if step, err := h.cutPower(); err != nil {
+	h.mu.Lock() // until the namespace is gone, so that nobody sets a link up before
+	if step, err := h.silence(); err != nil {
+		h.mu.Unlock()
 		return fmt.Errorf("power %s off: %s: %w", h.Name, step, err)
 	}
-	h.scheduleRestart()
+	time.AfterFunc(dismantleAfter, func() {
+		defer h.mu.Unlock()
+		if step, err := h.cutPower(); err != nil {
+			h.lab.logf("power %s off: %s: %v", h.Name, step, err)
+			return
+		}
+		h.scheduleRestart()
+	})
 	return nil
 }
 
