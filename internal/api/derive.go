@@ -94,6 +94,9 @@ func awaited(l *event.Local) (out []Warning) {
 		case event.SignNone:
 			w.Hint = fmt.Sprintf("switch %s on; if it is gone for good, see 'ha quorum force --help'", a.Node)
 		}
+		if a.OtherHistory {
+			w.Hint = "decide which history counts; on every node of the other one: systemctl stop ha, empty " + stateDirectory + ", systemctl start ha"
+		}
 		out = append(out, w)
 	}
 	return out

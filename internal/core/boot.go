@@ -106,7 +106,11 @@ func (c *Core) makeSure() {
 	for _, m := range silent {
 		if why := c.awaits(m); why != "" {
 			s := c.signOf(m.Name)
-			b.awaited = append(b.awaited, event.Awaited{Node: m.Name, Sign: s.Sign, Cluster: s.Cluster, Power: c.powerOf(m.Name), Why: why})
+			v := c.peer(m.Name)
+			b.awaited = append(b.awaited, event.Awaited{
+				Node: m.Name, Sign: s.Sign, Cluster: s.Cluster, Power: c.powerOf(m.Name), Why: why,
+				OtherHistory: v.Heard && c.rivals(&v.Packet),
+			})
 		}
 	}
 	if b.many && len(b.awaited) == 0 {
@@ -149,6 +153,14 @@ func (c *Core) follows(p *heartbeat.Packet) bool {
 	}
 	i := slices.IndexFunc(c.ancestors(), func(a heartbeat.Ancestor) bool { return a.Lineage == p.Lineage })
 	return i >= 0 && p.Commit <= c.ancestors()[i].Branch
+}
+
+// rivals tells whether who sent a packet has another history, of which ours is no part and
+// which is no part of ours.
+func (c *Core) rivals(p *heartbeat.Packet) bool {
+	own := c.identity.Lineage.ID
+	contains := func(a heartbeat.Ancestor) bool { return a.Lineage == own && a.Branch >= c.raft.Commit() }
+	return p.Lineage != own && p.Commit > 0 && c.knowsLineage() && !c.follows(p) && !slices.ContainsFunc(p.Ancestors, contains)
 }
 
 // signOf returns what was last found of a member that is not heard, as long as it counts.

@@ -143,6 +143,7 @@ func (w *World) lookAfter() {
 		w.leaderless = w.now
 	case w.now-w.leaderless > patience:
 		w.forceQuorum()
+		w.chooseHistory()
 	}
 	if w.healed {
 		w.joinAgain()
@@ -253,14 +254,40 @@ func (w *World) undoLies() {
 		}
 		other := h.lineage() != "" && !w.truth.Descends(leader.lineage(), h.lineage())
 		if other {
-			w.note("people give up what %s has on its disk", h.name)
-			h.disk.wipe()
-			h.counter = 0
+			w.giveUp(h)
 		}
 		if other || m.State == cluster.NodeFenced && m.Incarnation == h.daemon.self {
 			w.crash(h, 5*time.Second)
 		}
 	}
+}
+
+// chooseHistory is what people do when a device's lie has made two histories, and nobody
+// leads since all have booted: they give up the one that a node says it waits for.
+func (w *World) chooseHistory() {
+	if !w.healed || !w.shape.Lying {
+		return
+	}
+	for _, h := range w.hosts {
+		if h.daemon == nil || h.daemon.local == nil {
+			continue
+		}
+		for _, a := range h.daemon.local.Awaited {
+			other := w.byName[a.Node]
+			if a.OtherHistory && !w.truth.Descends(other.lineage(), h.lineage()) {
+				w.giveUp(other)
+				w.crash(other, 5*time.Second)
+				w.leaderless = w.now
+				return
+			}
+		}
+	}
+}
+
+func (w *World) giveUp(h *Host) {
+	w.note("people give up what %s has on its disk", h.name)
+	h.disk.wipe()
+	h.counter = 0
 }
 
 // lastIndex is the end of the log on a host's disk.

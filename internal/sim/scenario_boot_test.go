@@ -125,6 +125,30 @@ func TestTwinsShoot(t *testing.T) {
 	})
 }
 
+// TestTwoHistoriesBoot: both of a pair have gone on alone, and boot at the same time. Neither
+// leads, both say why, and the cluster serves once people have given one history up.
+func TestTwoHistoriesBoot(t *testing.T) {
+	play(t, shape(2), func(s *stage) {
+		s.crash(2)
+		s.await(30, "n1 goes on alone", func() bool { return s.alone(1) && s.owns(1) })
+		s.crash(1)
+		s.boot(2)
+		s.pass(12)
+		s.force(2)
+		s.await(40, "n2 goes on alone", func() bool { return s.alone(2) && s.owns(2) })
+		s.crash(2)
+		s.boot(1, 2)
+		s.never(30, "one of them leads", func() bool { return s.leader() > 0 })
+		for _, h := range s.hosts {
+			if awaited := h.daemon.local.Awaited; len(awaited) != 1 || !awaited[0].OtherHistory {
+				t.Errorf("%v: %s waits for %+v", s, h.name, awaited)
+			}
+		}
+		s.startAfresh(1)
+		s.await(60, "the cluster serves", s.goesOn)
+	})
+}
+
 // TestLastBootsAlone: all daemons were stopped in order, all hosts are up, and the one that
 // left last boots alone: it waits, and says for whom.
 func TestLastBootsAlone(t *testing.T) {

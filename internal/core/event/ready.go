@@ -114,7 +114,8 @@ type Operation struct {
 	Meta     []cluster.NVPair `json:"meta,omitempty"` // CRM_meta_* without the prefix
 	Interval time.Duration    `json:"interval,omitempty"`
 	Timeout  time.Duration    `json:"timeout"`
-	// SkipDuplicateCheck: the former owner is confirmed off.
+	// SkipDuplicateCheck: the former owner has just withdrawn the address, or is confirmed
+	// off. Whether somebody else has it is asked after the start.
 	SkipDuplicateCheck bool `json:"skip_duplicate_check,omitempty"`
 
 	Order uint64 `json:"order,omitempty"` // number of the order that it carries out; 0: the executor's own wish
@@ -166,6 +167,9 @@ type Result struct {
 	// Announced is how long after Started the neighbours were first told of an
 	// address that was started; 0: there was none.
 	Announced time.Duration
+	// Withdrawn: a stop has taken away the address that its parameters name, and nobody
+	// else was known to have it.
+	Withdrawn bool `json:",omitempty"`
 	// NotRun: nothing of the operation was carried out.
 	NotRun bool
 	// What a change of parameters will be compared with, if the agent takes over some of
@@ -238,6 +242,8 @@ type Awaited struct {
 	Cluster string // SignForeign: the name of that cluster
 	Power   string // what a fence device says: on, off, or "" if none does
 	Why     string // for people
+	// OtherHistory: it is heard, and each of the two has committed what the other lacks.
+	OtherHistory bool
 }
 
 // PeerView is how this node hears a peer.
