@@ -30,7 +30,8 @@ var builtins = []*AgentMetadata{
 		Short:   "An IPv4 or IPv6 address that moves between nodes",
 		Long: "Adds the address to a network interface and tells the neighbours by gratuitous ARP or unsolicited neighbour advertisements, " +
 			"in a burst at take-over and now and then afterwards. Before it takes the address over it asks for at most 20 ms whether somebody else " +
-			"answers for it, unless the former owner is confirmed off or the interface is no Ethernet; where arp_rate has no room for that, it asks afterwards. The loss of the address, " +
+			"answers for it, unless the interface is no Ethernet. It asks afterwards instead if the former owner has just given the address up or is confirmed off, " +
+			"or if arp_rate has no room for the question. The loss of the address, " +
 			"of its interface or of the carrier is noticed at once. A stop removes the address wherever it is by then, whatever the interface is called, " +
 			"but only if a start has added it: one that was there before, such as the host's own, stays. So that no other address of the network " +
 			"goes with it, the kernel's promote_secondaries is switched on for the interface.",

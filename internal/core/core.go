@@ -252,6 +252,7 @@ func (c *Core) settle() {
 		}
 		c.elect()
 		c.watchLeadership()
+		c.keepRequests() // first, so that a leader carries out its own in this turn
 		if c.lead.active {
 			c.doLead()
 		}
@@ -259,7 +260,6 @@ func (c *Core) settle() {
 		c.executor.Tick(c.now)
 		c.takeExecutor()
 		c.keepWatchdog()
-		c.keepRequests()
 		if !c.more() {
 			break
 		}
@@ -329,6 +329,7 @@ func (c *Core) nextDeadline() time.Duration {
 		sooner(c.guard.nextFeed)
 	}
 	if c.lead.active {
+		sooner(c.lead.due)
 		sooner(c.engine.Deadline())
 		sooner(c.fences.Deadline())
 	}

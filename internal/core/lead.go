@@ -26,6 +26,7 @@ type leadership struct {
 	batch     []cluster.Command // to be proposed at the end of this turn
 	keys      []string          // what batch is for
 	walked    int               // how many of batch are of the transition's
+	due       time.Duration     // when batch is proposed at the latest; 0: it has not waited yet
 	last      wish              // the newest entry proposed, until it is applied or that takes too long
 	wishes    map[string]wish   // by key: what was proposed lately
 	alarmed   map[string]bool   // alarms given in this term
@@ -317,6 +318,10 @@ func (c *Core) alarm(key, node, text string) {
 // holdBack is how long a large transition waits for its last entry before it proposes more.
 const holdBack = 100 * time.Millisecond
 
+// gatherFor is how long results wait for further ones while a transition goes on without
+// their commit. So the disks are free when a grant is needed.
+const gatherFor = 10 * time.Millisecond
+
 // flush proposes what has come together as one entry.
 func (c *Core) flush() {
 	l := &c.lead
@@ -325,6 +330,11 @@ func (c *Core) flush() {
 	}
 	if l.walked == len(l.batch) && c.engine.Large() && l.last.entry != 0 && c.now.Mono < l.last.until {
 		return // all that comes until then makes one entry, and not hundreds
+	}
+	if l.walked == len(l.batch) && c.engine.Brisk() {
+		if l.due = earlier(l.due, c.now.Mono+gatherFor); c.now.Mono < l.due {
+			return
+		}
 	}
 	id, err := c.propose(l.batch, false)
 	l.last = wish{entry: id, until: c.now.Mono + holdBack}
@@ -338,7 +348,7 @@ func (c *Core) flush() {
 	if err != nil {
 		c.trace("propose: %v", err)
 	}
-	l.batch, l.keys, l.walked = nil, nil, 0
+	l.batch, l.keys, l.walked, l.due = nil, nil, 0, 0
 }
 
 // propose appends one entry to the log.

@@ -143,6 +143,9 @@ func (c *Core) leadFencing() {
 			c.trace("fencing %d of %s: %s %s", end.ID, end.Target.Node, end.Result, end.Error)
 			if end.Result == cluster.FencingOK {
 				c.fences.Succeeded(end.Target.Node, f.Action)
+				if f.Action != cluster.FenceOn && !end.Cut && !c.frozen() {
+					c.engine.Fenced(c.now, end.Target)
+				}
 			} else {
 				c.fences.Failed(now, end.Target.Node, f.Action)
 			}

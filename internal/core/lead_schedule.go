@@ -72,14 +72,14 @@ func (c *Core) leadTransition() {
 		return
 	}
 	reported := c.allReported() // and who was not heard when the last plan was made is asked
-	switch {
-	case !s.dirty || s.waits:
-	case c.engine.Active():
-		if s.urgent || now-s.since >= patience {
-			c.engine.Abort(c.now, "the state has changed")
-			c.takeEngine()
-		}
-	case reported && now >= s.pause && !c.engine.Unseen():
+	if !s.dirty || s.waits {
+		return
+	}
+	if c.engine.Active() && (s.urgent || now-s.since >= patience) {
+		c.engine.Abort(c.now, "the state has changed")
+		c.takeEngine()
+	}
+	if !c.engine.Active() && reported && now >= s.pause && !c.engine.Unseen() {
 		c.askSchedule()
 	}
 }

@@ -31,6 +31,8 @@ type process struct {
 
 // agentRun is one run of an agent.
 type agentRun struct {
+	besideMaintenance bool // it began while a node was left alone, which is owed no word of it
+
 	op      event.Operation
 	peer    target // of a migration
 	began   time.Duration
@@ -121,6 +123,7 @@ func (w *World) duration(action string) time.Duration {
 func (a *agents) run(op event.Operation) {
 	h, w := a.h, a.h.w
 	r := &agentRun{op: op, peer: a.migratesTo(op), began: w.now}
+	r.besideMaintenance = h.daemon != nil && h.daemon.state != nil && inMaintenance(h.daemon.state)
 	a.runs = append(a.runs, r)
 	w.note("%s: %s of %s begins (order %d)", h.name, op.Action, op.Name, op.Order)
 	a.begun(op)
@@ -361,7 +364,7 @@ func (a *agents) end(r *agentRun) {
 	case r.op.Action == "monitor" && r.op.Interval == 0 && r.result.Code != cluster.CodeNotRunning && !r.result.Unable() && !known:
 		a.record[r.op.Name] = r.op // found, though nobody has said that it was started here
 	}
-	if r.op.Notifies() && r.result.Status == cluster.StatusDone && r.result.Code == cluster.CodeOK && !a.lost { // else nobody can know that it was done just now
+	if r.op.Notifies() && !r.besideMaintenance && r.result.Status == cluster.StatusDone && r.result.Code == cluster.CodeOK && !a.lost { // else nobody can know that it was done just now
 		a.h.w.truth.Did(a.h.w.now, a.h.name, r.op.Resource, r.op.Action)
 	}
 	a.step(r.op, "ends")

@@ -127,6 +127,9 @@ func TestRegressionStopSeeds(t *testing.T) {
 	replayIn(t, shapeOf, []failed{
 		{200000378, "people stop a daemon after the faults are over, and never start it"},
 		{200001508, "the truth expects a notification of an instance that is blocked"},
+		{200002839, "people do not choose between two histories while nobody leads"},
+		{200004065, "a daemon returns during a promotion, and is not told of it"},
+		{200004719, "the truth expects a notification of what began during maintenance"},
 		{300000084, "a start outlives its daemon, and nobody is told of it"},
 	}, planFaults)
 }

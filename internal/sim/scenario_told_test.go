@@ -103,3 +103,28 @@ func TestANewcomerHearsOfAPromotion(t *testing.T) {
 		t.Error("the host never came back in time")
 	}
 }
+
+// TestWhoReturnsHearsOfAPromotion: a promotion is planned while a daemon is lost, which is
+// back, with its instance still running, before that promotion has ended.
+func TestWhoReturnsHearsOfAPromotion(t *testing.T) {
+	world := noFencing(fast(shape(3)))
+	world.Promotable = true
+	perhaps(t, world, 6, func(s *stage) {
+		s.await(90, "an instance is promoted", func() bool { return s.primary() > 0 })
+		s.pass(20)
+		primary, away := s.host(s.primary()), s.host(s.primary()%3+1)
+		away.kill()
+		away.stopped = true
+		s.pass(2)
+		s.onOperation = func(_ *Host, op *event.Operation) {
+			if op.Action == "promote" && away.stopped {
+				away.stopped = false
+				s.after(0, away.start)
+			}
+		}
+		primary.agents.die("database")
+		s.await(60, "a promotion begins", func() bool { return !away.stopped })
+		s.pass(30)
+		s.truth.Settled(s.now)
+	})
+}

@@ -58,9 +58,9 @@ func (a *Agent) checkLater(resource string) {
 		if err != nil {
 			a.o.Log.Warn("an address was taken over without a check for duplicates", "address", c.addr, "error", err)
 		}
-		if owner != nil {
-			a.mu.Lock()
-			defer a.mu.Unlock()
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		if owner != nil && a.held[resource] == h { // else it may be the next owner who has answered
 			h.contested = inUse(owner, &p, c)
 			a.o.Notices(event.ResourceNotice{Name: resource, Reason: h.contested})
 		}

@@ -148,8 +148,8 @@ func (a *Agent) start(ctx context.Context, op event.Operation, c config) event.R
 // takeOver adds the address, unless somebody else answers for it. It returns false if
 // that is still to be asked.
 func (a *Agent) takeOver(ctx context.Context, op event.Operation, c config, p *place) (result *event.Result, asked bool) {
-	asked = true
-	if !op.SkipDuplicateCheck && p.hasNeighbours() && len(p.mac) == len(broadcast) {
+	asked = !p.hasNeighbours() || len(p.mac) != len(broadcast) // there is nobody to ask
+	if !asked && !op.SkipDuplicateCheck {
 		var problem string
 		if problem, asked = a.checkFirst(ctx, p, c); problem != "" {
 			return &event.Result{Code: cluster.CodeError, Reason: problem}, true
@@ -181,6 +181,7 @@ func (a *Agent) stop(op event.Operation) event.Result {
 		return event.Result{}
 	}
 	c, _ := parseConfig(op.Params) // tells the link where the record does not
+	alone := held != nil && held.contested == "" && c.addr == mine.Address.Addr()
 	c.addr = mine.Address.Addr()
 	p, err := find(c, mine)
 	if err != nil {
@@ -192,7 +193,7 @@ func (a *Agent) stop(op event.Operation) event.Result {
 		}
 	}
 	a.forget(op.Name)
-	return event.Result{}
+	return event.Result{Withdrawn: alone && p != nil}
 }
 
 func (a *Agent) monitor(op event.Operation, c config) event.Result {

@@ -283,7 +283,27 @@ func TestDuplicate(t *testing.T) {
 			if r := w.agent.Run(context.Background(), op); r.Code != cluster.CodeOK {
 				t.Errorf("the former owner is confirmed off: %+v", r)
 			}
+			w.notice("is in use by")
+			if w.expect("stop", address, cluster.CodeOK).Withdrawn {
+				t.Error("the next start would not ask for an address that somebody else has")
+			}
 		})
+	}
+}
+
+// TestWithdrawn: only the stop that takes an address away says that it is free.
+func TestWithdrawn(t *testing.T) {
+	const address = "10.9.0.100/24"
+	w := newWorld(t)
+	w.expect("start", address, cluster.CodeOK)
+	for _, want := range []bool{true, false} {
+		if r := w.expect("stop", address, cluster.CodeOK); r.Withdrawn != want {
+			t.Errorf("withdrawn: %v, want %v", r.Withdrawn, want)
+		}
+	}
+	w.expect("start", address, cluster.CodeOK)
+	if w.expect("stop", "10.9.0.101/24", cluster.CodeOK).Withdrawn {
+		t.Error("a stop vouches for an address that the resource did not have")
 	}
 }
 

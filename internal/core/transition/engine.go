@@ -31,6 +31,8 @@ type Engine struct {
 	told     map[cluster.Incarnation]int // newest result of whom has reported to this leader, as of then
 	asking   map[string][]asked          // grants that were proposed, by instance
 	arriving map[uint64]uint64           // two-sided grants, and an index by which the State had them
+	vacated  map[vacancy]time.Duration   // and until when that counts
+	off      cluster.Incarnation         // whose fencing ends in the entry that is being put together
 	now      event.Time
 	failures int // transitions in a row that failed
 	alarmed  map[string]bool
@@ -122,6 +124,7 @@ func (e *Engine) Lead(term uint64) {
 		knows: e.knows, untold: e.untold, term: term, next: term<<28 + 1, state: &cluster.State{}, orders: map[uint64]*order{}, busy: map[place]string{}, fresh: map[place]bool{},
 		proposed: map[cluster.Incarnation]proposal{}, giving: map[part]time.Duration{}, lowering: map[uint64]time.Duration{},
 		settling: map[uint64]time.Duration{}, told: map[cluster.Incarnation]int{}, asking: map[string][]asked{}, arriving: map[uint64]uint64{}, alarmed: map[string]bool{},
+		vacated: map[vacancy]time.Duration{},
 	}
 }
 
@@ -139,6 +142,26 @@ const largeWalk = 300
 // better come together than soon.
 func (e *Engine) Large() bool { return e.walk != nil && len(e.walk.steps) > largeWalk }
 
+// Brisk tells whether the transition under way needs no commit to go on, and waits only for
+// built-in agents, which answer within milliseconds as a rule and do not look at the State.
+func (e *Engine) Brisk() bool {
+	w := e.walk
+	if w == nil || w.aborted != "" || len(e.orders) == 0 || len(w.looked.steps) > 0 {
+		return false
+	}
+	for _, o := range e.orders {
+		if o.sent.Operation.Agent.Class != "ha" {
+			return false
+		}
+	}
+	for id := range w.grants.asked {
+		if w.steps[id-1].before == 0 {
+			return false
+		}
+	}
+	return true
+}
+
 // Take returns what is to be done, once.
 func (e *Engine) Take() Output {
 	out := e.out
@@ -155,7 +178,9 @@ func (e *Engine) propose(c cluster.Command) { e.out.Commands = append(e.out.Comm
 // Applied takes every newly applied State.
 func (e *Engine) Applied(now event.Time, s *cluster.State) {
 	granted := len(s.Grants) > 0 && (len(e.state.Grants) == 0 || &s.Grants[0] != &e.state.Grants[0])
+	old := e.state
 	e.now, e.state = now, s
+	e.noteFenced(old)
 	e.forgetGiven()
 	e.forgetAsked()
 	for _, o := range e.under(func(o *order) bool { return e.gone(o.to) }) {
@@ -168,6 +193,7 @@ func (e *Engine) Applied(now event.Time, s *cluster.State) {
 	}
 	if e.walk != nil {
 		e.walk.grants.look = true
+		e.walk.partial = e.walk.partial || someoneJoins(s)
 		if granted {
 			e.releaseUnused() // what an aborted transition had asked for may come only now
 		}

@@ -144,7 +144,7 @@ func (e *Engine) order(now event.Time, s *step, m *cluster.Member, grant uint64)
 		op.Timeout = device.Timeout("monitor", op.Timeout)
 	}
 	if s.Kind == cluster.ActionStart {
-		op.SkipDuplicateCheck = e.formerOwnerOff(s)
+		op.SkipDuplicateCheck = e.fillsVacancy(s)
 	}
 	o := &order{
 		number: e.next, to: m.Incarnation, sent: event.Order{Number: e.next, Action: s.ID, Grant: grant, Operation: op},
@@ -172,17 +172,6 @@ func operation(a *cluster.Action) string {
 		return "monitor"
 	}
 	return string(a.Kind)
-}
-
-// formerOwnerOff tells whether the node that had the instance before is confirmed
-// off: the plan only implies its stop there.
-func (e *Engine) formerOwnerOff(s *step) bool {
-	for _, node := range e.walk.implied[s.Instance] {
-		if m := e.state.Member(node); m != nil && m.State == cluster.NodeFenced {
-			return true
-		}
-	}
-	return false
 }
 
 // send puts an order among those to be dispatched.

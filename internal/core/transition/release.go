@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 // inFlight is what is under way, by what it is looked for.
@@ -39,6 +40,9 @@ func (f *inFlight) under(e *Engine, node string, g *cluster.Grant) bool {
 // releasing tells whether the release of h's part in instance is under way: what
 // is proposed from now on comes behind it.
 func (e *Engine) releasing(instance string, h cluster.Incarnation) bool {
+	if h == e.off {
+		return true
+	}
 	if len(e.giving) == 0 {
 		return false
 	}
@@ -48,6 +52,18 @@ func (e *Engine) releasing(instance string, h cluster.Incarnation) bool {
 		}
 	}
 	return false
+}
+
+// Fenced says that the next entry confirms an incarnation off. What that held is asked for
+// in the same entry, which saves the recovery a commit. The State checks those grants like
+// all others, and refuses them if it has refused the confirmation (SAFETY.md 2).
+func (e *Engine) Fenced(now event.Time, target cluster.Incarnation) {
+	if e.walk == nil {
+		return
+	}
+	e.now, e.off, e.walk.grants.look = now, target, true
+	e.advance(now)
+	e.off = cluster.Incarnation{}
 }
 
 // release proposes the end of h's part in g. From now on nothing begins under it.

@@ -82,6 +82,7 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 	}
 	if !again {
 		e.noteDeed(from, r, o)
+		e.noteWithdrawn(r)
 	}
 }
 

@@ -48,14 +48,13 @@ type walk struct {
 	forgot  bool // it had failures erased, which had kept resources from their places
 	begun   bool // the begin of the transition was proposed
 	pinned  bool // the plan had to leave a start or promotion where it was under way
-	partial bool // the daemon of a node was just starting: the plan tells that node nothing
+	partial bool // the daemon of a node was starting, or has come back since: the plan tells that node nothing
 
 	// What the plan holds, by what it is looked for.
 	kinds    map[cluster.ActionKind]int
 	probes   map[string]int       // unfinished ones, by resource
 	uses     map[string][]int     // indices of the steps that need a grant, by resource
 	ends     map[string][]int     // and of those that stop or demote it
-	implied  map[string][]string  // nodes where a stop is implied, by instance
 	journeys map[string][2]string // the two ends of migrations, by instance
 
 	abortedAt time.Duration
@@ -86,12 +85,12 @@ func (e *Engine) Begin(now event.Time, number uint64, plan *cluster.Plan, s *clu
 func newWalk(number uint64, plan *cluster.Plan, s *cluster.State) *walk {
 	w := &walk{
 		number: number, steps: make([]step, len(plan.Actions)), moves: slices.Clone(s.Moves), looked: newLooks(s), keys: map[string]bool{},
-		kinds: map[cluster.ActionKind]int{}, probes: map[string]int{}, uses: map[string][]int{}, ends: map[string][]int{}, implied: map[string][]string{}, journeys: map[string][2]string{},
+		kinds: map[cluster.ActionKind]int{}, probes: map[string]int{}, uses: map[string][]int{}, ends: map[string][]int{}, journeys: map[string][2]string{},
 		grants: wants{asked: map[int]proposal{}, look: true},
 		limits: limits{batch: s.Agreed().BatchLimit, node: s.Agreed().NodeActionLimit, migrations: s.Agreed().MigrationLimit},
 	}
 	w.states[waiting] = len(w.steps)
-	w.partial = slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return m.State == cluster.NodeJoining })
+	w.partial = someoneJoins(s)
 	for i := range plan.Actions {
 		a := &plan.Actions[i]
 		w.steps[i].Action = a
@@ -113,6 +112,10 @@ func newWalk(number uint64, plan *cluster.Plan, s *cluster.State) *walk {
 	return w
 }
 
+func someoneJoins(s *cluster.State) bool {
+	return slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return m.State == cluster.NodeJoining })
+}
+
 // list notes what step i is, for those who look for it.
 func (w *walk) list(i int) {
 	s := &w.steps[i]
@@ -126,10 +129,6 @@ func (w *walk) list(i int) {
 	switch both := w.journeys[s.Instance]; s.Kind {
 	case cluster.ActionProbe:
 		w.probes[s.Resource]++
-	case cluster.ActionStop:
-		if s.Implied {
-			w.implied[s.Instance] = append(w.implied[s.Instance], s.Node)
-		}
 	case cluster.ActionMigrateTo:
 		w.journeys[s.Instance] = [2]string{s.Node, both[1]}
 	case cluster.ActionMigrateFrom:
