@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"linuxha/internal/cluster/mutant"
 )
 
 // Infinity is the text form of the largest score and fail count.
@@ -351,13 +353,26 @@ func (m *Member) MayBePromoted(instance string) bool {
 	return m.byHistory(instance, (*ResourceHistory).promoted)
 }
 
-// promoted tells whether the resource is, or may be, promoted by its newest operation.
-// What did not stop, or was not demoted, is what it was before: anything, where a
-// daemon that was started again knows no more.
+// ShownUnpromoted tells whether some operation has shown that an instance is not promoted on m.
+// A history of nothing but failed monitors, as after a restart of the daemon, shows no role.
+func (m *Member) ShownUnpromoted(instance string) bool {
+	return !m.MayBePromoted(instance) && m.byHistory(instance, func(h *ResourceHistory) bool {
+		_, known := h.promotion()
+		return known || mutant.Is("a failed probe shows no primary")
+	})
+}
+
 func (h *ResourceHistory) promoted() bool {
+	promoted, _ := h.promotion()
+	return promoted
+}
+
+// promotion tells whether the resource is, or may be, promoted by its newest operation.
+// What did not stop, or was not demoted, is what it was before: anything, where a
+// daemon that was started again knows no more. known is false if no operation tells.
+func (h *ResourceHistory) promotion() (promoted, known bool) {
 	operations := slices.Clone(h.Operations)
 	slices.SortStableFunc(operations, func(x, y HistoryEntry) int { return x.CallID - y.CallID })
-	promoted, known := false, false
 	for i := range operations {
 		e := &operations[i]
 		switch {
@@ -378,7 +393,7 @@ func (h *ResourceHistory) promoted() bool {
 		}
 		known = true
 	}
-	return promoted
+	return promoted, known
 }
 
 // Active tells whether the resource is, or may be, active by its newest operation.

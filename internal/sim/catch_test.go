@@ -23,6 +23,7 @@ func TestScenariosCatch(t *testing.T) {
 		{"TestTwoToThree", "vote with a change of voters under way"},
 		{"TestTheWitnessLeavesWithTheNode", "a witness votes beside any number of nodes"},
 		{"TestTheWitnessLeadsBriefly", "a witness never campaigns"},
+		{"TestAPrimaryFailsItsProbe", "a failed probe shows no primary"},
 		{"TestDetachedKeepsWhatItHolds", "who detaches holds nothing"},
 		{"TestFencedOneAfterTheOther", "fence any number of nodes"},
 		{"TestFencingThatLeavesTheBootAlive", "a device that leaves the boot alive is a vote"},

@@ -130,6 +130,7 @@ func TestRegressionStopSeeds(t *testing.T) {
 		{200002839, "people do not choose between two histories while nobody leads"},
 		{200004065, "a daemon returns during a promotion, and is not told of it"},
 		{200004719, "the truth expects a notification of what began during maintenance"},
+		{200004799, "a primary in maintenance fails its probe, and another one is promoted"},
 		{300000084, "a start outlives its daemon, and nobody is told of it"},
 	}, planFaults)
 }

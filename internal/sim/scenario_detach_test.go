@@ -107,3 +107,24 @@ func TestAllDetach(t *testing.T) {
 		}
 	}
 }
+
+// TestAPrimaryFailsItsProbe: its daemon returns during maintenance, and the agent gives no
+// answer. Nothing may stop the instance, and nothing shows its role, so it keeps its grant.
+func TestAPrimaryFailsItsProbe(t *testing.T) {
+	world := shape(2)
+	world.Promotable = true
+	play(t, world, func(s *stage) {
+		s.await(90, "an instance is promoted", func() bool { return s.primary() > 0 })
+		n, config := s.primary(), s.shape.config()
+		onNode(&config, s.host(n).name, "maintenance")
+		s.wish(n, apply(config))
+		s.pass(2)
+		s.leave(n)
+		s.await(15, "the daemon ends", s.ended(n))
+		s.agent = append(s.agent, agentTrouble{host: n - 1, action: "monitor", fault: agentFails, until: s.now + seconds(5)})
+		s.begin(n)
+		s.never(30, "the other instance is promoted", func() bool { return s.primary() == 3-n })
+		s.wish(n, apply(s.shape.config()))
+		s.await(60, "there is a primary after the maintenance", func() bool { return s.primary() > 0 })
+	})
+}

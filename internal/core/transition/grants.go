@@ -164,11 +164,12 @@ func (e *Engine) ask(now event.Time, s *step, busy *inFlight) {
 	g := &w.grants
 	p, asked := g.asked[s.ID]
 	switch {
-	case !asked && len(g.asked) >= grantsAtOnce, !e.obtainable(s, busy):
-		return // the next State lets others have their turn
 	case asked && now.Mono < p.at+proposeWait:
 		g.again(p.at + proposeWait)
 		return
+	case !asked && len(g.asked) >= grantsAtOnce, !e.obtainable(s, busy):
+		delete(g.asked, s.ID) // what was refused and cannot be had is not waited for
+		return                // the next State lets others have their turn
 	case p.call >= 5:
 		w.failure = true
 		e.abort("no grant of " + s.Instance + " on " + s.Node)

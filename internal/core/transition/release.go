@@ -187,7 +187,7 @@ func (e *Engine) releaseUnused() {
 			switch {
 			case !runs:
 				e.release(g, h)
-			case len(g.Holders) == 1 && !m.MayBePromoted(g.Instance):
+			case len(g.Holders) == 1 && m.ShownUnpromoted(g.Instance):
 				e.lower(g)
 			}
 		}

@@ -102,10 +102,13 @@ func (e *Engine) releaseStopped(m *cluster.Member, op *event.Operation, entry *c
 	if call, told := e.told[m.Incarnation]; !told || call > entry.CallID {
 		return // an earlier leader may have ordered more there, whose result is still to come
 	}
-	if !isStopped || g == nil || e.wanted(g, m.Incarnation) || e.inFlight().under(e, m.Name, g) {
-		return
+	switch {
+	case !isStopped || g == nil || e.inFlight().under(e, m.Name, g):
+	case !e.wanted(g, m.Incarnation):
+		e.release(g, m.Incarnation)
+	case g.Role == cluster.GrantPromoted && !probe && !m.MayBePromoted(g.Instance):
+		e.lower(g) // its role was not known, so no demotion has given that back
 	}
-	e.release(g, m.Incarnation)
 }
 
 // answered moves a step on by its result.
