@@ -74,7 +74,11 @@ func (c *Core) confChanges(conf *raftpb.ConfState) []*raftpb.ConfChangeSingle {
 		changes = append(changes, &raftpb.ConfChangeSingle{Type: t.Enum(), NodeId: &id})
 	}
 	var candidates []membership.Candidate
-	members := map[uint64]bool{}
+	members, near, commit := map[uint64]bool{}, map[uint64]bool{}, c.raft.Commit()
+	c.raft.EachReplica(func(id, match uint64, flows bool) bool {
+		near[id] = flows && match+nearlyAll > commit
+		return true
+	})
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
 		members[m.RaftID] = true
@@ -87,8 +91,7 @@ func (c *Core) confChanges(conf *raftpb.ConfState) []*raftpb.ConfChangeSingle {
 		voter := slices.Contains(conf.GetVoters(), m.RaftID)
 		caughtUp := self || voter // of voters it does not matter
 		if known && !caughtUp && v.Reachable {
-			match, flows := c.raft.Match(m.RaftID)
-			caughtUp = flows && match+nearlyAll > c.raft.Commit() && v.Packet.Voters >= c.raft.ConfIndex()
+			caughtUp = near[m.RaftID] && v.Packet.Voters >= c.raft.ConfIndex()
 		}
 		candidates = append(candidates, membership.Candidate{
 			ID: m.RaftID, Name: m.Name, Voter: voter, Witness: c.state.IsWitness(m), Leader: self, CaughtUp: caughtUp,
