@@ -58,3 +58,17 @@ func TestTheLeaderTakesItsOwnRequestsAtOnce(t *testing.T) {
 		}
 	})
 }
+
+// TestAPromotionFollowsTheFencingAtOnce: its grant is not asked for too early and refused.
+func TestAPromotionFollowsTheFencingAtOnce(t *testing.T) {
+	world := shape(3)
+	world.Promotable, world.FenceTime = true, seconds(0.1)
+	play(t, world, func(s *stage) {
+		s.await(90, "an instance is promoted", func() bool { return s.primary() > 0 })
+		lost, promoted := s.primary(), false
+		s.onOperation = func(_ *Host, op *event.Operation) { promoted = promoted || op.Action == "promote" }
+		s.crash(lost)
+		s.await(30, "the host is confirmed off", func() bool { return s.leader() > 0 && s.member(lost).Off() })
+		s.await(0.4, "another instance is promoted", func() bool { return promoted })
+	})
+}

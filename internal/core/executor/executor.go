@@ -167,6 +167,18 @@ func (x *Executor) cancel(now event.Time, r *resource, match func(*recurring) bo
 	r.recurring = kept
 }
 
+// leaveRole ends the monitors of a role that is about to change: they would take the new one
+// for a failure. A plan cancels them too, but not one that holds the start to be under way.
+func (x *Executor) leaveRole(now event.Time, r *resource) {
+	monitors := r.recurring
+	x.cancel(now, r, all)
+	for _, m := range monitors {
+		op := m.op
+		op.Action = "cancel"
+		x.report(now, 0, op, event.Result{Status: cluster.StatusCancelled})
+	}
+}
+
 func all(*recurring) bool { return true }
 
 // forgetOldest bounds the memory of obeyed orders.
@@ -290,6 +302,9 @@ func (x *Executor) next(now event.Time, r *resource) {
 				x.next(now, r)
 				return
 			}
+		}
+		if j.op.Action == "promote" || j.op.Action == "demote" {
+			x.leaveRole(now, r)
 		}
 		x.run(now, r, &running{op: j.op, kind: j.kind, order: j.order, grant: j.grant})
 		return

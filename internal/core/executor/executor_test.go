@@ -316,3 +316,14 @@ func TestMemoryOfOrdersIsBounded(t *testing.T) {
 		t.Fatal("an order whose memory is gone was obeyed again")
 	}
 }
+
+func TestAPromotionEndsTheMonitorOfTheFormerRole(t *testing.T) {
+	h := newHost(t, event.Recorded{})
+	h.order(5, 1, op("db", "monitor", time.Second))
+	h.done("db.monitor1s", 0)
+	h.order(5, 2, op("db", "promote", 0))
+	h.done("db.promote", 0)
+	h.after(time.Minute)
+	h.want("db.monitor1s db.promote")
+	h.results("1:db.monitor=0/0 0:db.cancel=0/1 2:db.promote=0/0")
+}

@@ -290,6 +290,9 @@ func (e *Engine) promotedElsewhere(s *step, busy *inFlight) bool {
 		if g.Role != cluster.GrantPromoted || g.Holders[0].Node == s.Node {
 			continue
 		}
+		if h := g.Holders[0]; h != e.off && e.fencing(h.Node) && e.state.OpenFencing(h.Node) != nil {
+			return true // asked for now it would be refused, and asked for again only after a pause
+		}
 		for _, i := range e.walk.ends[s.Resource] {
 			if d := &e.walk.steps[i]; d.Node == g.Holders[0].Node && !e.demoting(g.Holders[0]) {
 				return true
