@@ -35,6 +35,7 @@ const (
 	GroupRight       RightKind = "group" // a member of a group there
 	TokenRight       RightKind = "token"
 	CertificateRight RightKind = "certificate"
+	SessionRight     RightKind = "session" // a browser that somebody has signed in (format 5)
 )
 
 // Right gives a role to somebody. Kind and Name together identify it.
@@ -45,6 +46,7 @@ type Right struct {
 	Hash    string     `json:"hash,omitempty"` // SHA-256 of the token, or of the certificate's public key, in hex
 	Expires time.Time  `json:"expires,omitzero"`
 	By      string     `json:"by,omitempty"` // who gave it; "": the configuration
+	Session Session    `json:"session,omitzero"`
 }
 
 // Expired tells whether the right has ended by now.
@@ -107,18 +109,24 @@ func (a *applier) access(c *AccessChange) *Rejection {
 	case c.Grant != nil:
 		right := *c.Grant
 		right.By = c.By
-		others := slices.DeleteFunc(slices.Clone(access.Rights), func(r Right) bool { return right.same(r) || r.Expired(a.time) })
-		if wrong := right.check(others, a.time); wrong != nil {
+		rights := WithRight(access.Rights, right, a.time)
+		if wrong := right.check(rights[:len(rights)-1], a.time); wrong != nil {
 			return wrong
 		}
-		access.Rights = append(others, right)
+		access.Rights = rights
 		text = fmt.Sprintf("gives the role %s to %s %s", right.Role, right.Kind, right.Name)
+		if c.OfSession() {
+			text = fmt.Sprintf("signs in as %s (session %s)", right.Role, right.Name)
+		}
 	case c.Revoke != nil:
 		if !slices.ContainsFunc(access.Rights, c.Revoke.same) {
 			return reject(RefusedNotFound, "nothing was granted to %s %q: see 'ha access list'", c.Revoke.Kind, c.Revoke.Name)
 		}
 		access.Rights = slices.DeleteFunc(slices.Clone(access.Rights), c.Revoke.same)
 		text = fmt.Sprintf("revokes the right of %s %s", c.Revoke.Kind, c.Revoke.Name)
+		if c.OfSession() {
+			text = "ends session " + c.Revoke.Name
+		}
 	case c.Open != "":
 		access.Open = slices.Compact(slices.Sorted(slices.Values(append([]string{c.Open}, access.Open...))))
 		text = "opens " + c.Open + " to everybody"
@@ -128,13 +136,14 @@ func (a *applier) access(c *AccessChange) *Rejection {
 	default:
 		return reject(RefusedInvalid, "a change of access has to grant, revoke, open or close")
 	}
+	a.endOrphans()
 	a.event(Event{Kind: "access", Text: c.By + " " + text})
 	return nil
 }
 
 // check says why r cannot be granted beside others.
 func (r *Right) check(others []Right, now time.Time) *Rejection {
-	hashed := r.Kind == TokenRight || r.Kind == CertificateRight
+	hashed := r.Kind == TokenRight || r.Kind == CertificateRight || r.Kind == SessionRight
 	twin := slices.IndexFunc(others, func(o Right) bool { return hashed && o.Hash == r.Hash })
 	switch {
 	case !hashed && r.Kind != UserRight && r.Kind != GroupRight:

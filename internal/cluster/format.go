@@ -9,6 +9,8 @@ func (c *Command) Needs() (format int, refusal string) {
 	switch {
 	case c.Drill != nil:
 		return 5, NoChronicle
+	case c.Access.OfSession():
+		return 5, SessionsTooNew
 	case c.Access != nil, c.Keys != nil:
 		return 4, AccessTooNew
 	case c.TicketAttribute != nil:
