@@ -90,7 +90,7 @@ func (c *Core) proposeFor(p proposal, asked ...cluster.Command) *event.Refusal {
 		if forget.Requested = ""; c.state.FormatInUse() >= 2 {
 			forget.Requested = requester(p)
 		}
-		commands = append(commands, forgetAll(forget, c.state.Config.FindResource(forget.Resource))...)
+		commands = append(commands, forget.OfParts(c.state.Config.FindResource(forget.Resource))...)
 	}
 	entry := &cluster.Entry{Version: c.state.FormatInUse(), Time: c.now.Wall, ID: p.number, Proposer: p.from, Atomic: true, Commands: commands}
 	data, err := cluster.EncodeEntry(entry)
@@ -104,19 +104,6 @@ func (c *Core) proposeFor(p proposal, asked ...cluster.Command) *event.Refusal {
 		return refuse(cluster.RefusedNoLeader, "the change was not taken: %v; repeat it", err)
 	}
 	return nil
-}
-
-// forgetAll erases what is known of a resource, which may be nil. Groups and clones have no
-// history of their own: people mean that of their members.
-func forgetAll(forget cluster.HistoryForget, r *cluster.Resource) (commands []cluster.Command) {
-	if r == nil || len(r.Children) == 0 {
-		return []cluster.Command{{Forget: &forget}}
-	}
-	for i := range r.Children {
-		forget.Resource = r.Children[i].ID
-		commands = append(commands, forgetAll(forget, &r.Children[i])...)
-	}
-	return commands
 }
 
 // carryOutCommands proposes an administrator's commands, of the kinds that are
