@@ -8,7 +8,7 @@ PACKAGES ?= ./...
 # Lab tests form whole clusters; a package may take minutes on a small machine.
 TESTFLAGS ?= -timeout 35m
 
-.PHONY: install package build test acceptance conformance demo bench clean
+.PHONY: install package build test acceptance conformance web demo demo-web bench clean
 # What the linker wrote, the kernel keeps in single pages, a copy in larger pieces:
 # each start of a copy is half a millisecond faster.
 build: # one static binary, bin/ha
@@ -46,6 +46,13 @@ conformance: build # prints the tables of docs/AGENTS.md
 
 demo: build
 	bin/ha demo
+
+demo-web: build
+	bin/ha demo --web
+
+# Only who changes the web page needs Node.js (20.19 or later): what this builds is committed.
+web:
+	cd web && npm ci && npm run format && npm run build
 
 bench: build # as root, on Debian; 'ha lab bench' alone needs neither
 	scripts/lab-peers

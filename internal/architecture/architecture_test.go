@@ -47,7 +47,7 @@ var mayImport = map[string][]string{
 	"readiness": {"cluster", "core", "scheduler", "settings"},
 	"timeline":  {"cluster"},
 	// The API derives views from State, and checks and compares configurations.
-	"api":    {"cluster", "config", "core", "readiness", "settings", "timeline"},
+	"api":    {"page", "cluster", "config", "core", "readiness", "settings", "timeline"},
 	"daemon": {"cadence", "agent", "alert", "metrics", "api", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings"},
 	"lab":    {"api"}, // a client of the clusters that it forms
 	// Plays agents on labs.
@@ -59,7 +59,7 @@ var mayImport = map[string][]string{
 	"crm": {"api", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"agent", "conformance", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "install", "lab", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "upgrade"},
+	"cli": {"page", "agent", "conformance", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "install", "lab", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "upgrade"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader

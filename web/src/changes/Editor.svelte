@@ -1,0 +1,124 @@
+<script module>
+  // A draft outlives a look at another screen. It is stored nowhere: it may have new secrets.
+  let kept = $state.raw();
+  addEventListener('beforeunload', (event) => kept && event.preventDefault());
+</script>
+
+<script>
+  import { live } from '../lib/live.svelte.js';
+  import Order from '../orders/Order.svelte';
+
+  let { running } = $props();
+  let area;
+  let scrolled = $state(0);
+  let mistakes = $state.raw([]);
+
+  const admin = $derived(live.caller?.role === 'admin');
+  const draft = $derived(admin && kept?.by === live.caller.name ? kept.draft : undefined);
+  const text = $derived((draft ?? running).text);
+  const lines = $derived(text.split('\n'));
+
+  function edit(text) {
+    kept = text === running.text ? undefined : { by: live.caller.name, draft: { text, of: (draft ?? running).of } };
+  }
+
+  function discard() {
+    [kept, mistakes] = [undefined, []];
+  }
+
+  function show({ line }) {
+    if (!line || line > lines.length) return;
+    const end = lines.slice(0, line).join('\n').length;
+    area.focus();
+    area.setSelectionRange(end - lines[line - 1].length, end);
+    area.scrollTop = (area.scrollHeight * line) / lines.length - area.clientHeight / 2;
+  }
+
+  function onmistakes(found) {
+    mistakes = found;
+    show(found[0]);
+  }
+</script>
+
+<h2 id="editor">{draft ? 'Your draft' : 'The running configuration'}</h2>
+<div class="editor">
+  <pre aria-hidden="true" style:translate="0 {-scrolled}px">{lines.map((_, i) => i + 1).join('\n')}</pre>
+  <textarea
+    aria-labelledby="editor"
+    wrap="off"
+    spellcheck="false"
+    autocapitalize="off"
+    readonly={!admin}
+    bind:this={area}
+    bind:value={() => text, edit}
+    onscroll={() => (scrolled = area.scrollTop)}></textarea>
+</div>
+<div role="alert">
+  {#each draft ? mistakes.slice(0, 10) : [] as mistake}
+    <p class="note bad">
+      {#if mistake.line}<button class="quiet" onclick={() => show(mistake)}>Line {mistake.line}</button>{/if}
+      {mistake.summary}{mistake.hint ? `; ${mistake.hint}` : ''}
+    </p>
+  {/each}
+</div>
+{#if draft}
+  <p class="bar" onclickcapture={() => (mistakes = [])}>
+    {#if live.status.trial}First keep or take back the last change.{:else}<Order
+        do="apply"
+        label="Preview"
+        primary
+        {draft}
+        {onmistakes}
+        ongiven={discard}
+      />{/if}
+    <button onclick={discard}>Discard</button>
+  </p>
+{/if}
+{#if admin}
+  <small>
+    Edit it here, or paste a file. Numbered marks stand for secrets, and keep them. Comments are not kept. If you keep a
+    cluster.hcl, put the change there as well.
+  </small>
+{/if}
+
+<style>
+  h2 {
+    line-height: 32px;
+  }
+  .editor {
+    display: flex;
+    height: max(280px, 100dvh - 350px);
+    margin-bottom: 8px;
+    overflow: hidden;
+    border: 1px solid var(--control);
+    border-radius: 6px;
+    background: var(--shade);
+  }
+  .editor:focus-within {
+    outline: 2px solid var(--accent);
+  }
+  pre {
+    padding: 8px;
+    color: var(--soft);
+    text-align: right;
+  }
+  textarea {
+    flex: 1;
+    min-width: 0;
+    margin: 0;
+    padding: 8px 12px;
+    border: 0;
+    outline: 0;
+    background: var(--paper);
+    color: inherit;
+    resize: none;
+  }
+  .note {
+    margin-bottom: 4px;
+  }
+  .quiet {
+    min-height: 0;
+    padding: 0;
+    text-decoration: underline;
+  }
+</style>

@@ -1,0 +1,87 @@
+<!-- What has to be known on every screen. -->
+<script>
+  import { useCluster } from '../lib/cluster.svelte.js';
+  import { moment } from '../lib/format.js';
+  import { live, relayed } from '../lib/live.svelte.js';
+  import { href, route } from '../lib/route.svelte.js';
+  import { session } from '../lib/session.svelte.js';
+  import Order from '../orders/Order.svelte';
+  import { desk } from '../orders/orders.svelte.js';
+
+  const { verdict } = useCluster();
+  const { node, quorate, as_of, trial } = $derived(live.status);
+
+  $effect(() => {
+    const timer = desk.given && setTimeout(() => (desk.given = ''), 6000);
+    return () => clearTimeout(timer);
+  });
+</script>
+
+<section aria-label="Notices" class:doubt={live.stale || !quorate}>
+  {#if live.stale}
+    <p class="lost" role="alert">
+      <b>Not live.</b> This is how it was at {moment(live.time)}, when {node} last answered. Trying all nodes…
+      {#if relayed}Does <code>ha web</code> still run?{:else}<a href={href({ about: 'session' })}>
+          Your browser may have to accept their certificates.
+        </a>{/if}
+    </p>
+  {:else if !quorate}
+    <p class="note bad" role="alert">
+      <b>{node} has no quorum.</b> What it shows of other nodes is {as_of ? `of ${moment(as_of)}` : 'old'}, and it takes
+      no orders from here.
+    </p>
+  {:else if verdict.data?.level === 'failing' && route.screen !== 'now'}
+    <p class="note bad"><b>{verdict.data.text}</b> <a href={href({}, 'now')}>See what to do</a></p>
+  {/if}
+  {#if session.limited}
+    <p class="note">
+      This session can only look, and only at this node. When it began: {session.limited}. Type <code>ha web</code> again
+      when that is over.
+    </p>
+  {/if}
+  {#if trial}
+    <p class="note warn bar">
+      <span class="grow">
+        The change by {trial.by} is taken back at <b>{moment(trial.until)}</b>, unless it is confirmed.
+      </span>
+      <Order do="confirm" primary /><Order do="take-back" />
+    </p>
+  {/if}
+  <div role="status">
+    {#if desk.given}<span class="given">Ordered: {desk.given}</span>{/if}
+  </div>
+</section>
+
+<style>
+  section {
+    margin: 0;
+  }
+  .doubt {
+    position: sticky;
+    top: 0;
+    z-index: 3;
+  }
+  p {
+    margin: 0;
+    padding: 10px var(--gutter);
+    border-radius: 0;
+  }
+  a {
+    color: inherit;
+  }
+  .lost,
+  .given {
+    background: var(--ink);
+    color: var(--paper);
+  }
+  .given {
+    position: fixed;
+    z-index: 3;
+    bottom: 24px;
+    left: 50%;
+    padding: 10px 16px;
+    border-radius: 8px;
+    translate: -50%;
+    pointer-events: none;
+  }
+</style>

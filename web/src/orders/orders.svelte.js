@@ -1,0 +1,123 @@
+// The orders of POST /v1/orders, and drills: what each is called, who may give it, and its command.
+import { HOUR, MINUTE } from '../lib/format.js';
+import { ask, live } from '../lib/live.svelte.js';
+
+class Desk {
+  /** The order whose dialog is open. */
+  order = $state.raw();
+  /** The title of the one that was just given. */
+  given = $state('');
+}
+
+export const desk = new Desk();
+
+const hold = { label: 'Ends by itself', flag: '--for', times: [30 * MINUTE, 2 * HOUR, 8 * HOUR, 24 * HOUR] };
+const trial = {
+  label: 'Take it back unless confirmed',
+  flag: '--confirm-within',
+  times: [2 * MINUTE, 5 * MINUTE, 30 * MINUTE],
+};
+
+export function describe(order) {
+  const { resource = '', node = '', revision } = order;
+  const whom = resource || node || 'the cluster';
+  const scope = resource ? 'resource' : node && 'node';
+  return {
+    move: {
+      title: `Move ${resource} to ${node}`,
+      command: `resource move ${resource} ${node}`,
+      means: 'It stays there until it has to leave, or you free it.',
+    },
+    ban: {
+      title: `Ban ${resource} from ${node}`,
+      command: `resource ban ${resource} ${node}`,
+      means: 'A ban holds even when no other node is left.',
+      deadline: hold,
+    },
+    clear: {
+      title: `Free ${resource}`,
+      command: `resource clear ${resource} ${node}`,
+      means: `This ends its ${node ? `ban from, or move to, ${node}` : 'bans and its move'}.`,
+    },
+    start: { title: `Start ${resource}`, command: `resource start ${resource}` },
+    stop: {
+      title: `Stop ${resource}`,
+      command: `resource stop ${resource}`,
+      means: 'It stays stopped until somebody starts it.',
+      danger: true,
+    },
+    manage: { title: `Manage ${resource} again`, command: `resource manage ${resource}` },
+    cleanup: {
+      title: `Forget the failures of ${whom}`,
+      command: `resource cleanup ${resource} ${node && `--node ${node}`}`,
+      means: 'What has failed may run there again. Mend the cause first.',
+    },
+    drill: {
+      title: `Drill ${resource}`,
+      command: `drill ${resource}`,
+      means: 'This is a real fail-over. Its outage is measured and kept.',
+    },
+    standby: {
+      title: `Drain ${node}`,
+      command: `node standby ${node}`,
+      means: 'It goes into standby: it runs nothing, and keeps its vote.',
+      deadline: hold,
+    },
+    online: { title: `End the standby of ${node}`, command: `node online ${node}` },
+    maintenance: {
+      title: `Begin maintenance of ${whom}`,
+      command: scope ? `${scope} maintenance ${whom}` : 'maintenance on',
+      means: 'What runs goes on running, but is neither watched nor recovered.',
+      deadline: hold,
+    },
+    'maintenance-off': {
+      title: `End maintenance of ${whom}`,
+      command: scope ? `${scope} ready ${whom}` : 'maintenance off',
+      means: 'What was started or stopped by hand meanwhile is not known yet, and is put right as well.',
+    },
+    fence: {
+      title: `Fence ${node}`,
+      command: `fence ${node}`,
+      means: `${node} loses power at once, and boots again.`,
+      admin: true,
+      danger: true,
+    },
+    'fence-confirm': {
+      title: `Confirm that ${node} is off`,
+      command: `fence confirm ${node}`,
+      means: 'The cluster believes you. If the node still runs, its services will run twice, and data may be lost.',
+      oath: `I have made sure that ${node} is off`,
+      admin: true,
+      danger: true,
+    },
+    apply: { title: 'Apply the change', command: 'config edit', admin: true, deadline: trial },
+    rollback: {
+      title: `Roll back to revision ${revision}`,
+      command: `config rollback ${revision}`,
+      admin: true,
+      deadline: trial,
+    },
+    confirm: { title: 'Keep the change', command: 'config confirm', admin: true },
+    'take-back': { title: 'Take the change back', command: 'config rollback', admin: true },
+  }[order.do];
+}
+
+/** Tells whether the caller's role and the cluster's situation allow an order. */
+export function allowed(order) {
+  const kind = describe(order);
+  const { quorate, stop, devices } = live.status;
+  if (!kind || live.stale || !quorate || stop) return false;
+  const ofDevice = order.do !== 'cleanup' && devices?.some((d) => d.id === order.resource);
+  return live.caller?.role === 'admin' || (live.caller?.role === 'operator' && !kind.admin && !ofDevice);
+}
+
+export function preview(order) {
+  if (order.do === 'drill') return ask('/v1/drills', { body: { service: order.resource, dry_run: true } });
+  return ask('/v1/orders/preview', { body: order });
+}
+
+/** An order is sent once. If its answer is lost, only a person can tell whether to repeat it. */
+export function give(order, consent) {
+  if (order.do === 'drill') return ask('/v1/drills', { body: { service: order.resource, consent } });
+  return ask('/v1/orders', { body: { ...order, consent } });
+}

@@ -1,0 +1,27 @@
+<script>
+  import { count, moment, percent, span } from '../lib/format.js';
+  import { Query } from '../lib/query.svelte.js';
+
+  let { service } = $props();
+  const all = new Query(() => '/v1/availability', { pause: 2000 });
+  const record = $derived(all.data?.find((a) => a.service === service.id));
+  const drill = $derived(record?.last_drill);
+  const sum = (downtime) => (downtime.count ? `${count(downtime.count, 'time')}, ${span(downtime.total)}` : 'never');
+</script>
+
+{#if record}
+  <section>
+    <h3>Since {moment(record.from)}</h3>
+    <ul class="rows">
+      <li><span class="grow">Available</span><b>{percent(record.ratio)}</b></li>
+      <li><span class="grow">Away by a failure</span>{sum(record.unplanned)}</li>
+      <li><span class="grow">Away as planned</span>{sum(record.planned)}</li>
+      <li>
+        <span class="grow">
+          Last drill{#if drill}<small>{moment(drill.begun)} {drill.error}</small>{/if}
+        </span>
+        {drill ? (drill.result ? `${drill.result}, ${span(drill.outage)}` : 'under way') : 'none'}
+      </li>
+    </ul>
+  </section>
+{/if}

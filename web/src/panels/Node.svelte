@@ -1,0 +1,43 @@
+<script>
+  import { useCluster } from '../lib/cluster.svelte.js';
+  import { distance, list } from '../lib/format.js';
+  import { live } from '../lib/live.svelte.js';
+  import { nodeState } from '../lib/words.js';
+  import Events from '../parts/Events.svelte';
+  import Mark from '../parts/Mark.svelte';
+  import FenceOrders from '../safety/FenceOrders.svelte';
+  import FencePath from '../safety/FencePath.svelte';
+  import NodeOrders from '../safety/NodeOrders.svelte';
+  import Hearing from './Hearing.svelte';
+  import Without from './Without.svelte';
+
+  let { node } = $props();
+  const cluster = useCluster();
+  const { mark, text } = $derived(nodeState(node));
+  const unknown = $derived(cluster.services.filter((s) => s.places.get(node.name) === 'unknown').map((s) => s.id));
+</script>
+
+<p>
+  <Mark is={mark} />
+  {text}{node.state !== 'online' && node.reason ? `: ${node.reason}` : ''}
+  <small>{node.state} for {distance(node.since)}, {node.voter ? 'voter' : 'no voter'}, version {node.version}</small>
+</p>
+<section class="bar"><NodeOrders {node} /><FenceOrders {node} /></section>
+{#if node.state === 'online'}
+  <Without fault="node:{node.name}" />
+{:else if unknown.length}
+  <section>
+    <h3>What it may still run</h3>
+    <p>{list(unknown, 12)}</p>
+    <small>It counts as their owner until it is known to be off.</small>
+  </section>
+{/if}
+{#if !node.witness}<section>
+    <h3>Can it be fenced?</h3>
+    <FencePath path={cluster.fencePath(node.name)} />
+  </section>{/if}
+<Hearing nodes={[node.name]} links={cluster.links.slice(0, node.addresses?.length)} />
+<section>
+  <h3>Lately</h3>
+  <Events events={live.events.filter((e) => e.node === node.name)} first={4} />
+</section>

@@ -1,0 +1,83 @@
+<!-- Answers the questions about one thing: beside the screen, or on a narrow one in its place. -->
+<script>
+  import { tick } from 'svelte';
+  import { useCluster } from '../lib/cluster.svelte.js';
+  import { live } from '../lib/live.svelte.js';
+  import { adjust } from '../lib/route.svelte.js';
+  import { faultName } from '../lib/words.js';
+  import { desk } from '../orders/orders.svelte.js';
+  import Device from './Device.svelte';
+  import Hearing from './Hearing.svelte';
+  import Node from './Node.svelte';
+  import Service from './Service.svelte';
+  import Session from './Session.svelte';
+  import Without from './Without.svelte';
+
+  let { about } = $props();
+  const cluster = useCluster();
+  const [kind, name, link] = $derived(about.split(':'));
+  const service = $derived(kind === 'service' && cluster.service(name));
+  const node = $derived(kind === 'node' && live.status.nodes.find((n) => n.name === name));
+  const device = $derived(kind === 'device' && live.status.devices?.find((d) => d.id === name));
+  const opener = document.activeElement;
+
+  async function close() {
+    adjust({ about: '' });
+    await tick();
+    opener?.focus();
+  }
+</script>
+
+<svelte:window onkeydown={(event) => event.key === 'Escape' && !desk.order && close()} />
+
+<aside aria-labelledby="about">
+  <header>
+    <h2 id="about" class="grow" tabindex="-1" {@attach (heading) => heading.focus()}>
+      {kind === 'session' ? 'Your session' : service?.id || faultName(about)}
+    </h2>
+    <button class="quiet" onclick={close}>Close</button>
+  </header>
+  {#if service}
+    <Service {service} />
+  {:else if node}
+    <Node {node} />
+  {:else if device}
+    <Device {device} />
+  {:else if kind === 'network' || kind === 'cable'}
+    <Without fault={about} />
+    <Hearing links={[Number(link ?? name)]} nodes={link ? [name] : live.status.nodes.map((n) => n.name)} />
+  {:else if kind === 'session'}
+    <Session />
+  {:else}
+    <p class="soft">The cluster has nothing of this name now.</p>
+  {/if}
+</aside>
+
+<style>
+  aside {
+    flex: none;
+    width: 100%;
+  }
+  aside :global(section) {
+    margin-top: 24px;
+  }
+  header {
+    display: flex;
+    align-items: center;
+  }
+  h2 {
+    font-size: 20px;
+    scroll-margin-top: 200px;
+  }
+  @media (width >= 1000px) {
+    aside {
+      position: sticky;
+      top: 48px;
+      width: 400px;
+      height: calc(100dvh - 84px);
+      padding: 4px 4px 16px 32px;
+      overflow-y: auto;
+      border-left: 1px solid var(--line);
+    }
+  }
+</style>

@@ -1,0 +1,57 @@
+<script>
+  import { list } from '../lib/format.js';
+  import { live } from '../lib/live.svelte.js';
+  import { Query } from '../lib/query.svelte.js';
+  import Answer from '../parts/Answer.svelte';
+  import Some from '../parts/Some.svelte';
+
+  let { service } = $props();
+  const reasons = new Query(() => `/v1/resources/${encodeURIComponent(service.id)}/reasons`);
+  const unsure = $derived(list([...service.places.keys()].filter((node) => service.places.get(node) === 'unknown')));
+  const score = (text) =>
+    ({ '-INFINITY': 'never', INFINITY: 'always', '+INFINITY': 'always' })[text] ??
+    (/^[1-9]/.test(text) ? `+${text}` : text);
+</script>
+
+<section>
+  <h3>{service.on.length ? 'Why is it there?' : 'Why does it not serve?'}</h3>
+  {#if !live.status.quorate}
+    <p class="note bad">{live.status.node} has no quorum, so nothing is started.</p>
+  {:else if unsure && !service.on.length}
+    <p class="note bad">It may still run on {unsure}. It starts elsewhere only when that is known to be off.</p>
+  {/if}
+  <Answer to={reasons}>
+    {#snippet children(all)}
+      <Some items={all} first={4}>
+        {#snippet children(reasons)}
+          <ul class="rows">
+            {#each reasons as reason}
+              <li>
+                <div class="grow">
+                  <b>{reason.instance}</b>
+                  {reason.node ? 'belongs' : 'is'}
+                  {reason.summary}{reason.promotion ? `; ${reason.promotion}` : ''}
+                  {#each reason.because as factor}
+                    <small>
+                      <span>{factor.node ?? 'everywhere'}</span> <b>{score(factor.score)}</b>
+                      <span>{factor.constraint}</span>
+                    </small>
+                  {/each}
+                </div>
+              </li>
+            {/each}
+          </ul>
+        {/snippet}
+      </Some>
+    {/snippet}
+  </Answer>
+</section>
+
+<style>
+  small {
+    display: grid;
+    grid-template-columns: 72px 48px minmax(0, 1fr);
+    gap: 8px;
+    margin-top: 4px;
+  }
+</style>

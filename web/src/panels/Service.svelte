@@ -1,0 +1,51 @@
+<script>
+  import { useCluster } from '../lib/cluster.svelte.js';
+  import { live } from '../lib/live.svelte.js';
+  import { lasting, outage, outcome } from '../lib/words.js';
+  import Events from '../parts/Events.svelte';
+  import Mark from '../parts/Mark.svelte';
+  import Some from '../parts/Some.svelte';
+  import Availability from './Availability.svelte';
+  import Failures from './Failures.svelte';
+  import Reasons from './Reasons.svelte';
+  import ServiceOrders from './ServiceOrders.svelte';
+
+  let { service } = $props();
+  const cluster = useCluster();
+  const threats = $derived(
+    cluster.report?.singles?.flatMap(({ text, effects = [] }) =>
+      effects.filter((e) => e.service === service.id).map((effect) => ({ text, effect })),
+    ),
+  );
+</script>
+
+<p><Mark is={service.mark} /> {service.text}<small>{service.ready?.kind ?? service.kind}: {service.madeOf}</small></p>
+<ServiceOrders {service} />
+<Failures resource={service.id} names={service.names} />
+<Reasons {service} />
+{#if threats?.length}
+  <section>
+    <h3>What may fail?</h3>
+    <Some items={threats} first={5}>
+      {#snippet children(threats)}
+        <ul class="rows">
+          {#each threats as { text, effect }}
+            <li>
+              <span class="grow">If {text}<small>{effect.why ?? `it ${outcome(effect)}`}</small></span><b
+                class="figure"
+                class:warn={lasting(effect)}
+              >
+                {outage(effect)}
+              </b>
+            </li>
+          {/each}
+        </ul>
+      {/snippet}
+    </Some>
+  </section>
+{/if}
+<Availability {service} />
+<section>
+  <h3>Lately</h3>
+  <Events events={live.events.filter((e) => service.names.includes(e.resource?.split(':')[0]))} first={4} />
+</section>

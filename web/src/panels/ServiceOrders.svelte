@@ -1,0 +1,51 @@
+<script>
+  import { live } from '../lib/live.svelte.js';
+  import Order from '../orders/Order.svelte';
+  import { allowed } from '../orders/orders.svelte.js';
+
+  let { service } = $props();
+  const resource = $derived(service.id);
+  const { nodes, holds = [], moves = [], moved = [] } = $derived(live.status);
+  const held = (kind, node) =>
+    holds.some((h) => h.kind === kind && h.resource === resource && (!node || h.node === node));
+  const takes = (n) =>
+    n.state === 'online' &&
+    !n.standby &&
+    !n.maintenance &&
+    !n.witness &&
+    !service.on.includes(n.name) &&
+    !held('ban', n.name);
+  const stopped = $derived([service, ...service.primitives].find((r) => /stopped/i.test(r.target)));
+</script>
+
+{#if allowed({ do: 'stop', resource })}
+  <section class="bar">
+    {#if held('maintenance')}
+      <Order do="maintenance-off" {resource} label="End maintenance" />
+    {:else if service.maintenance}
+      <span class="soft">It is left alone until the maintenance ends.</span>
+    {:else if !service.managed}
+      <Order do="manage" {resource} label="Manage" />
+    {:else if stopped}
+      <Order do="start" resource={stopped.id} primary />
+    {:else}
+      {#if service.movable && service.on.length}
+        {#each nodes.filter(takes) as { name } (name)}<Order
+            do="move"
+            {resource}
+            node={name}
+            label="Move to {name}"
+          />{/each}
+        {#if service.kind !== 'clone'}<Order do="ban" {resource} node={service.on[0]} label="Ban" />{/if}
+        {#if service.ready?.next}<Order do="drill" {resource} label="Drill" />{/if}
+      {/if}
+      <Order do="stop" {resource} label="Stop" />
+      <Order do="maintenance" {resource} label="Maintenance" />
+    {/if}
+    {#if held('ban') || [...moves, ...moved].some((m) => m.resource === resource)}<Order
+        do="clear"
+        {resource}
+        label="Free"
+      />{/if}
+  </section>
+{/if}

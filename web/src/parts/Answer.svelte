@@ -1,0 +1,13 @@
+<!-- Draws the data of a Query, or says why there is none. -->
+<script>
+  import { live } from '../lib/live.svelte.js';
+
+  let { to, children } = $props();
+</script>
+
+{#if to.data !== undefined}
+  {#if to.behind && !live.stale}<small>Of a moment ago; being worked out again…</small>{/if}
+  {@render children(to.data)}
+{:else}
+  <p class="soft" aria-busy={!to.error}>{to.error || 'Asking…'}</p>
+{/if}

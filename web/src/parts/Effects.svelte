@@ -1,0 +1,28 @@
+<!-- What a failure or an order does to services, and for how long. -->
+<script>
+  import { span } from '../lib/format.js';
+  import { lasting, outage, outcome } from '../lib/words.js';
+  import Mark from './Mark.svelte';
+  import Some from './Some.svelte';
+
+  let { effects, none = 'No service would notice.' } = $props();
+  const stages = (effect) =>
+    effect.stages?.map((s) => `${s.name} ${span(s.takes)}${s.basis === 'guessed' ? ' (a guess)' : ''}`).join(' + ');
+</script>
+
+<Some items={effects} first={8} {none}>
+  {#snippet children(effects)}
+    <ul class="rows">
+      {#each effects as effect}
+        <li>
+          <Mark is={lasting(effect) ? 'warn' : effect.outcome === 'moves' ? 'next' : 'dot'} />
+          <span class="grow">
+            <b>{effect.service}</b>
+            {outcome(effect)}<small>{effect.why ?? stages(effect)}</small>
+          </span>
+          <b class="figure" class:warn={lasting(effect)}>{outage(effect)}</b>
+        </li>
+      {/each}
+    </ul>
+  {/snippet}
+</Some>

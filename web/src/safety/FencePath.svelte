@@ -1,0 +1,19 @@
+<!-- How the others would make sure that a node is off. -->
+<script>
+  import { distance, list, span } from '../lib/format.js';
+  import Mark from '../parts/Mark.svelte';
+
+  let { path } = $props();
+</script>
+
+<span class="grow">
+  {#if path}
+    <Mark is={path.works ? 'ok' : 'warn'} />
+    {#if path.works}Yes, by {list(path.devices) || 'its watchdog'}, in {path.basis === 'guessed' ? '≈ ' : ''}{span(
+        path.takes,
+      )}{:else}No: {path.why}{/if}
+    <small>{path.proven ? `Last proven ${distance(path.proven)} ago` : 'Never proven by a real fencing'}</small>
+  {:else}
+    <span class="soft">Not known now</span>
+  {/if}
+</span>

@@ -1,0 +1,98 @@
+<script>
+  import { useCluster } from '../lib/cluster.svelte.js';
+  import { distance, list, moment } from '../lib/format.js';
+  import { live } from '../lib/live.svelte.js';
+  import { lasting, nodeState } from '../lib/words.js';
+  import Order from '../orders/Order.svelte';
+  import Mark from '../parts/Mark.svelte';
+  import Name from '../parts/Name.svelte';
+  import Some from '../parts/Some.svelte';
+  import NodeOrders from './NodeOrders.svelte';
+
+  const cluster = useCluster();
+
+  function mayReboot(node) {
+    const scenario = cluster.scenario(`node:${node.name}`);
+    const runs = cluster.services.filter((s) => s.places.get(node.name)).map((s) => s.id);
+    const stuck = scenario?.effects?.filter(lasting) ?? [];
+    if (node.state !== 'online') return ['off', `It is ${nodeState(node).text}.`, node.reason];
+    if (!scenario || cluster.readiness.behind) return ['off', 'Not known now.'];
+    if (!scenario.quorate) return ['warn', 'Better not: the others need its vote.', scenario.then];
+    if (stuck.length) return ['warn', `Not yet: ${list(stuck.map((e) => e.service))} would be at risk.`, stuck[0].why];
+    if (runs.length) return ['next', 'Drain it first.', `It runs ${list(runs)}.`];
+    return ['ok', 'Yes: it runs no service.', scenario.then];
+  }
+
+  const ends = { ban: 'clear', standby: 'online', maintenance: 'maintenance-off' };
+  const words = (h) =>
+    h.kind === 'ban'
+      ? `${h.resource} is banned from ${h.node}`
+      : `${h.resource ?? h.node ?? 'The cluster'} is in ${h.kind}`;
+  const holds = $derived([
+    ...(live.status.holds ?? []).map((h) => ({ ...h, text: words(h), end: ends[h.kind] })),
+    ...(live.status.moved ?? []).map((m) => ({ ...m, text: `${m.resource} is kept on ${m.node}`, end: 'clear' })),
+    ...cluster.services
+      .filter((s) => /stopped/i.test(s.target))
+      .map((s) => ({ resource: s.id, text: `${s.id} is kept stopped`, end: 'start' })),
+  ]);
+</script>
+
+<div class="bar">
+  <div class="grow">
+    <h1>Maintenance</h1>
+    <p class="soft">Draining moves services away. Maintenance leaves them where they are, unwatched.</p>
+  </div>
+  {#if holds.every((h) => h.node || h.resource)}<Order do="maintenance" />{/if}
+</div>
+<section>
+  <h2>May I reboot this node?</h2>
+  <ul class="nodes">
+    {#each live.status.nodes as node (node.name)}
+      {@const [mark, answer, why] = mayReboot(node)}
+      <li>
+        <p class="bar">
+          <span class="grow"><Name kind="node" name={node.name} /></span><span class="soft">
+            {nodeState(node).text}
+          </span>
+        </p>
+        <p class="grow"><Mark is={mark} /> {answer}<small>{why}</small></p>
+        <p class="bar"><NodeOrders {node} /></p>
+      </li>
+    {/each}
+  </ul>
+</section>
+<section>
+  <h2>In force</h2>
+  <Some items={holds} none="No standby, maintenance, ban, move or stop is in force.">
+    {#snippet children(holds)}
+      <ul class="rows">
+        {#each holds as { text, until, end, node, resource }}
+          <li>
+            <span class="grow">
+              {text}<small>
+                {until ? `for another ${distance(until)}, until ${moment(until)}` : 'until somebody ends that'}
+              </small>
+            </span>
+            <Order do={end} {node} {resource} label="End" />
+          </li>
+        {/each}
+      </ul>
+    {/snippet}
+  </Some>
+</section>
+
+<style>
+  .nodes {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(280px, 1fr));
+    gap: 16px;
+  }
+  .nodes li {
+    display: flex;
+    flex-direction: column;
+    gap: 12px;
+    padding: 16px;
+    border: 1px solid var(--line);
+    border-radius: 10px;
+  }
+</style>

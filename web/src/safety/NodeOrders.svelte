@@ -1,0 +1,14 @@
+<script>
+  import Order from '../orders/Order.svelte';
+
+  let { node } = $props();
+</script>
+
+{#if !node.witness}
+  <Order do={node.standby ? 'online' : 'standby'} node={node.name} label={node.standby ? 'End standby' : 'Drain'} />
+  <Order
+    do={node.maintenance ? 'maintenance-off' : 'maintenance'}
+    node={node.name}
+    label={node.maintenance ? 'End maintenance' : 'Maintenance'}
+  />
+{/if}

@@ -1,0 +1,53 @@
+<script>
+  import { useCluster } from '../lib/cluster.svelte.js';
+  import { count } from '../lib/format.js';
+  import { live } from '../lib/live.svelte.js';
+  import { nodeState } from '../lib/words.js';
+  import Mark from '../parts/Mark.svelte';
+  import Name from '../parts/Name.svelte';
+
+  const cluster = useCluster();
+  const quorum = $derived(cluster.readiness.data?.quorum);
+</script>
+
+<section>
+  <h2>Quorum{quorum?.voters ? `: ${quorum.present} of ${count(quorum.voters, 'vote')}, ${quorum.text}` : ''}</h2>
+  <ul class="bar">
+    {#each live.status.nodes as node (node.name)}
+      <li class="grow" class:voter={node.voter} class:present={node.reachable}>
+        <Name kind="node" name={node.name} /><small>
+          {nodeState(node).text}, {!node.voter ? 'has no vote' : node.reachable ? 'votes' : 'its vote is missing'}
+        </small>
+      </li>
+    {/each}
+  </ul>
+</section>
+{#if live.status.tickets}
+  <section>
+    <h2>Tickets</h2>
+    <ul class="rows">
+      {#each live.status.tickets as { id, granted, standby }}
+        <li>
+          <Mark is={granted && !standby ? 'ok' : 'off'} /><b class="grow">{id}</b>{granted
+            ? 'granted to this site'
+            : 'not granted'}{standby ? ', in standby' : ''}
+        </li>
+      {/each}
+    </ul>
+  </section>
+{/if}
+
+<style>
+  .bar li {
+    flex-basis: 100px;
+    align-self: start;
+    padding-top: 8px;
+    border-top: 6px solid var(--line);
+  }
+  .bar .voter {
+    border-top: 6px dashed var(--warn);
+  }
+  .bar .voter.present {
+    border-top: 6px solid var(--ok);
+  }
+</style>
