@@ -3,7 +3,6 @@ package api
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"crypto/x509"
 	"encoding/pem"
 	"net/http"
@@ -66,8 +65,7 @@ func (s *server) grant(w http.ResponseWriter, r *http.Request) {
 	made := Granted{Right: cluster.Right{Kind: g.Kind, Name: g.Name, Role: cmp.Or(g.Role, cluster.Viewer), Expires: g.Expires.UTC()}}
 	switch g.Kind {
 	case cluster.TokenRight:
-		made.Token = tokenPrefix + strings.ToLower(rand.Text())
-		made.Hash = hashOf([]byte(made.Token))
+		made.Token, made.Hash = newSecret(tokenPrefix)
 	case cluster.CertificateRight:
 		certificate, err := x509.ParseCertificate(FirstCertificate([]byte(g.Certificate)).Bytes)
 		if err != nil {

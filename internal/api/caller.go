@@ -24,6 +24,7 @@ type Caller struct {
 	Expires time.Time          `json:"expires,omitzero"`
 
 	proof proof
+	right cluster.Right // that gives the role
 }
 
 // proof is what a caller has shown. What it is worth depends on the state and the time.
@@ -34,6 +35,7 @@ type proof struct {
 	kind    cluster.RightKind // of hash
 	hash    string
 	from    string
+	signIns *signIns // of the node that is asked
 }
 
 // proofOf collects what the request and its connection show. A token counts before a certificate.
@@ -43,12 +45,24 @@ func proofOf(r *http.Request) proof {
 	}
 	var p proof
 	p.from, _, _ = net.SplitHostPort(r.RemoteAddr)
-	if scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(scheme, "Bearer") {
-		p.kind, p.hash = cluster.TokenRight, hashOf([]byte(strings.TrimSpace(token)))
+	if token := bearer(r); token != "" {
+		p.kind, p.hash = cluster.TokenRight, hashOf([]byte(token))
+		// A code opens nothing but the route that uses it up.
+		if strings.HasPrefix(token, sessionPrefix) || strings.HasPrefix(token, codePrefix) && r.Pattern == "POST /v1/session" {
+			p.kind = cluster.SessionRight
+		}
 	} else if r.TLS != nil && len(r.TLS.PeerCertificates) > 0 {
 		p.kind, p.hash = cluster.CertificateRight, hashOf(r.TLS.PeerCertificates[0].RawSubjectPublicKeyInfo)
 	}
 	return p
+}
+
+// bearer returns the token of a request, "" if it has none.
+func bearer(r *http.Request) string {
+	if scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(scheme, "Bearer") {
+		return strings.TrimSpace(token)
+	}
+	return ""
 }
 
 func hashOf(data []byte) string {
@@ -70,9 +84,13 @@ func (p proof) caller(state *cluster.State) Caller {
 			return r.Kind == cluster.UserRight && r.Name == a.name || r.Kind == cluster.GroupRight && slices.Contains(a.groups, r.Name)
 		}
 	}
-	for _, r := range state.Rights() {
-		if holds(r) && !r.Expired(time.Now()) && !c.Role.Includes(r.Role) {
-			c.Name, c.Role, c.Expires = cmp.Or(c.Name, r.Name), r.Role, r.Expires
+	rights := state.Rights()
+	if p.kind == cluster.SessionRight {
+		rights = append(rights, p.signIns.all()...)
+	}
+	for _, r := range rights {
+		if holds(r) && r.Holds(rights, time.Now()) && !c.Role.Includes(r.Role) {
+			c.Name, c.Role, c.Expires, c.right = cmp.Or(c.Name, r.Session.Person, r.Name), r.Role, r.Expires, r
 		}
 	}
 	return c
@@ -84,6 +102,8 @@ func (c Caller) signature(claimed, node string) string {
 	switch {
 	case c.proof.root:
 		return cmp.Or(claimed, c.proof.claimed, c.Name) + " on " + node
+	case c.Kind == cluster.SessionRight:
+		return fmt.Sprintf("%s (web) from %s via %s", c.Name, c.From, node)
 	case c.Kind == cluster.UserRight:
 		return c.Name + " on " + node
 	}

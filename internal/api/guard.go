@@ -33,7 +33,9 @@ func (s *server) guard(route route) http.HandlerFunc {
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("X-Content-Type-Options", "nosniff")
 		state, local := s.State()
-		c := s.proofOf(r).caller(state)
+		shown := s.proofOf(r)
+		shown.signIns = &s.signIns
+		c := shown.caller(state)
 		if no := route.refuses(c, state); no != nil {
 			if c.Role != "" { // strangers must not fill the disk
 				s.log.Warn("a request is refused", "by", c.signature("", local.Node), "route", route.pattern)
@@ -70,6 +72,8 @@ func (route *route) refuses(c Caller, state *cluster.State) *Refusal {
 		return refusal(cluster.RefusedNoLeader, "this node has no state yet, and so knows nobody's rights: try again, or ask another node")
 	case c.Kind == cluster.UserRight:
 		return refusal(RefusedForbidden, "user %s has no access to this cluster: become root, or ask an administrator for 'ha access grant %[1]s'", c.Name)
+	case c.Kind == cluster.SessionRight:
+		return refusal(RefusedUnknown, "this session has ended, or its address was used or is too old: 'ha web' prints a new one")
 	case c.Kind != "":
 		return refusal(RefusedUnknown, "this %s is unknown, revoked or expired: an administrator gives access with 'ha access grant'", c.Kind)
 	}

@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/config"
 	"linuxha/internal/core/event"
+	"linuxha/internal/page"
 )
 
 // MaxBody bounds what a client may send, in bytes.
@@ -36,6 +36,8 @@ type Daemon interface {
 	Request(ctx context.Context, r event.Request) event.Reply
 	// Plan schedules the state as if cfg were its configuration.
 	Plan(ctx context.Context, cfg *cluster.Config) (*cluster.Plan, error)
+	// Foresee schedules a state that the cluster might come to have.
+	Foresee(state *cluster.State) (*cluster.Plan, error)
 	// CheckAgents asks each node what would keep it from running what it is asked about.
 	CheckAgents(ctx context.Context, questions map[string][]cluster.AgentUse) map[string]NodeAnswer
 	// RotateKeys replaces the secrets that all members share, without those who are away.
@@ -50,6 +52,7 @@ type server struct {
 	proofOf  func(*http.Request) proof
 	known    func(*tls.Conn)
 	derived  derived
+	signIns  signIns
 	planning sync.Mutex // those who are no admins get one processor for all their plans
 }
 
@@ -78,8 +81,8 @@ func (s *server) handler() http.Handler {
 	for _, route := range routes() {
 		mux.HandleFunc(route.pattern, s.guard(route))
 	}
-	// A browser shows its certificate by itself, also when another site's page makes the request.
-	return http.NewCrossOriginProtection().Handler(mux)
+	page.Mount(mux, s.originURLs)
+	return forBrowsers(mux)
 }
 
 // stateTime is how long a client of a daemon that has just started waits for the
@@ -146,8 +149,7 @@ func answer(w http.ResponseWriter, code int, v any) {
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	w.WriteHeader(code)
-	w.Write(append(data, '\n'))
+	send(w, code, append(data, '\n'))
 }
 
 func (s *server) view() *Status {
@@ -209,7 +211,7 @@ func (s *server) plan(w http.ResponseWriter, r *http.Request) {
 	plan := NewPlan(state, &cfg, p)
 	plan.Removes, plan.Remarks = removals(state, &cfg), append(remarks, unmeasured(p)...)
 	if c.Role != cluster.Admin { // these are texts, which quote parameters
-		plan.Config, plan.Remarks = append([]Change{}, config.Diff(concealed(&state.Config), concealed(&cfg))...), nil
+		plan.Config, plan.Remarks = differenceFor(c, &state.Config, &cfg), nil
 	}
 	answer(w, http.StatusOK, plan)
 }

@@ -194,4 +194,6 @@ type Answer struct {
 	Problems []config.Problem `json:"problems,omitempty"`
 	Off      []string         `json:"off,omitempty"`         // who is left out when quorum is forced
 	Lost     string           `json:"may_be_lost,omitempty"` // with them
+	// Mistakes are those of a text that was refused for them, with their lines.
+	Mistakes []*config.Error `json:"mistakes,omitempty"`
 }

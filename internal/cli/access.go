@@ -130,7 +130,7 @@ func newRevoke() *cobra.Command {
 		Example: "  ha access revoke anna\n  ha access revoke anna --kind token", Args: cobra.ExactArgs(1), ValidArgsFunction: completeRights,
 	}
 	asJSON := addJSON(cmd)
-	kind := cmd.Flags().String("kind", "", "only that of the user, group, token or certificate")
+	kind := cmd.Flags().String("kind", "", "only that of the user, group, token, certificate or session")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		access, err := client().Access(cmd.Context())
 		if err != nil {

@@ -104,18 +104,11 @@ func readBeside(ctx context.Context, path string) (*config.Document, *api.Config
 	return doc, running, err
 }
 
-// keepClusterBlock gives a configuration without a cluster block the running one.
-func keepClusterBlock(running, cfg *cluster.Config) {
-	if cfg.Name == "" {
-		cfg.Name, cfg.Detection, cfg.Watchdog, cfg.Options = running.Name, running.Detection, running.Watchdog, running.Options
-	}
-}
-
 // planDocument adds to a configuration what stays of the running one, and asks the daemon what
 // it would change.
 func planDocument(ctx context.Context, path string, doc *config.Document, running *api.ConfigView) (*filePlan, error) {
 	cfg := doc.Config
-	keepClusterBlock(&running.Config, cfg)
+	config.KeepClusterBlock(&running.Config, cfg)
 	if cfg.Name != running.Config.Name {
 		return nil, usage("%s is for the cluster %q, but this is %q; nothing was changed", path, cfg.Name, running.Config.Name)
 	}

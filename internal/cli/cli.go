@@ -219,6 +219,7 @@ var commands = []command{
 	{"drill", newDrill},
 	{"availability", newAvailability},
 	{"explain", newExplain},
+	{"web", newWeb},
 	{"events", newEvents},
 	{"config", newConfig},
 	{"plan", newPlan},

@@ -9,6 +9,7 @@ import (
 	"os/signal"
 	"syscall"
 	"text/tabwriter"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -25,6 +26,7 @@ and break one thing after the other, while a client asks the site every 5 ms and
 measures for how long it gets no answer. Nothing is left behind.`,
 		Example: `  ha demo
   ha demo --detection fast
+  ha demo --web                      watch it in a browser
   ha demo --keep                     leave the lab standing, to look around`,
 		Args: cobra.NoArgs,
 	}
@@ -33,47 +35,76 @@ measures for how long it gets no answer. Nothing is left behind.`,
 	cmd.Flags().IntVar(&spec.Nodes, "nodes", 3, "how many hosts besides the client; at least 3 survive all that is shown")
 	detection := cmd.Flags().String("detection", "normal", "failure detection: extreme, fast, normal or patient")
 	keep := cmd.Flags().Bool("keep", false, "leave the lab standing")
+	web := cmd.Flags().Bool("web", false, "show it on the web page, and go on until interrupted")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := checkLab(spec, *detection); err != nil {
 			return err
 		}
 		ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 		defer stop()
-		out, talk := cmd.OutOrStdout(), cmd.ErrOrStderr()
+		talk := cmd.ErrOrStderr()
 		st := styleOf(talk)
-		steps, err := runDemo(ctx, spec, *detection, *keep,
-			func(text string) { fmt.Fprintln(talk, st.faint("... "+text)) },
-			func(s lab.DemoStep) { fmt.Fprintf(talk, "%s. %s\n", s.What, st.bold(describeOutage(s.Outage))) })
-		if err != nil {
+		say := func(text string) { fmt.Fprintln(talk, st.faint("... "+text)) }
+		say(fmt.Sprintf("booting %d hosts and a client", spec.Nodes))
+		return inDemoLab(ctx, spec, *keep, func(l *lab.Lab) error {
+			err := l.PrepareDemo(ctx, *detection, say)
+			if err == nil && *web {
+				err = showLab(ctx, spec.Name, talk)
+			}
+			if err != nil {
+				return err
+			}
+			var steps []lab.DemoStep
+			err = l.Demo(ctx, func(text string) {
+				if *web {
+					timeToLook(ctx)
+				}
+				say(text)
+			}, func(s lab.DemoStep) {
+				steps = append(steps, s)
+				fmt.Fprintf(talk, "%s. %s\n", s.What, st.bold(describeOutage(s.Outage)))
+			})
+			if err != nil {
+				return err
+			}
+			if *asJSON {
+				err = printJSON(cmd.OutOrStdout(), map[string]any{"detection": *detection, "nodes": spec.Nodes, "steps": steps})
+			} else {
+				err = printDemo(cmd.OutOrStdout(), steps)
+			}
+			if *keep {
+				fmt.Fprintf(talk, "\nlook around: ha lab --name %[1]s exec host1 -- ha status\n             ha web --lab %[1]s\nend it:      ha lab --name %[1]s down\n", spec.Name)
+			}
+			if *web {
+				fmt.Fprintf(talk, "\nThe cluster is yours until Ctrl-C: give it orders on the page, or try 'ha lab --name %s crash host2'.\n", spec.Name)
+				<-ctx.Done()
+			} else if !*keep && !*asJSON {
+				fmt.Fprintf(talk, "\nwatch the same in a browser: %s demo --web\n", os.Args[0])
+			}
 			return err
-		}
-		if *asJSON {
-			return printJSON(out, map[string]any{"detection": *detection, "nodes": spec.Nodes, "steps": steps})
-		}
-		fmt.Fprintln(out)
-		if err := printDemo(out, steps); err != nil {
-			return err
-		}
-		if *keep {
-			fmt.Fprintf(talk, "\nlook around: ha lab --name %s exec host1 -- ha status\nend it:      ha lab --name %s down\n", spec.Name, spec.Name)
-		}
-		return nil
+		})
 	}
 	return cmd
 }
 
-// runDemo makes the lab, shows the demonstration, and takes the lab down also
-// after a failure.
-func runDemo(ctx context.Context, spec lab.Spec, detection string, keep bool, say func(string), tell func(lab.DemoStep)) (steps []lab.DemoStep, err error) {
+// timeToLook lets people see one step on the page before the next begins.
+func timeToLook(ctx context.Context) {
+	select {
+	case <-time.After(6 * time.Second):
+	case <-ctx.Done():
+	}
+}
+
+// inDemoLab makes the lab for show, and takes it down also after a failure.
+func inDemoLab(ctx context.Context, spec lab.Spec, keep bool, show func(*lab.Lab) error) (err error) {
 	binary, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("find this program's file: %w", err)
+		return fmt.Errorf("find this program's file: %w", err)
 	}
-	say(fmt.Sprintf("booting %d hosts and a client", spec.Nodes))
 	spec.Temporary = !keep
 	l, err := lab.Up(ctx, spec, binary)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() {
 		if keep {
@@ -83,15 +114,11 @@ func runDemo(ctx context.Context, spec lab.Spec, detection string, keep bool, sa
 		switch {
 		case downErr != nil:
 			err = errors.Join(err, downErr)
-		case ctx.Err() != nil:
+		case err != nil && ctx.Err() != nil:
 			err = errors.New("interrupted; nothing is left of the lab")
 		}
 	}()
-	err = l.Demo(ctx, detection, say, func(s lab.DemoStep) {
-		steps = append(steps, s)
-		tell(s)
-	})
-	return steps, err
+	return show(l)
 }
 
 func describeOutage(o lab.Outage) string {
@@ -106,6 +133,7 @@ func describeOutage(o lab.Outage) string {
 const outageNoticed = 15
 
 func printDemo(w io.Writer, steps []lab.DemoStep) error {
+	fmt.Fprintln(w)
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "EVENT\tSITE BEFORE\tSITE AFTER\tLONGEST OUTAGE\tREQUESTS ANSWERED")
 	for _, s := range steps {

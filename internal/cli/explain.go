@@ -38,7 +38,7 @@ func newExplain() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("explain %s: %w", r.ID, err)
 		}
-		reasons := reasonsOf(r, p.Plan)
+		reasons := api.ReasonsOf(r, p.Plan)
 		if !now.Quorate {
 			for i := range reasons {
 				reasons[i].Summary = fmt.Sprintf("%s has no quorum, so nothing is started; %s", now.Node, reasons[i].Summary)
@@ -52,27 +52,6 @@ func newExplain() *cobra.Command {
 		return nil
 	}
 	return cmd
-}
-
-// reasonsOf picks the reasons of a resource and of all that it is made of.
-func reasonsOf(r *api.Resource, p *cluster.Plan) []cluster.Reason {
-	wanted := map[string]bool{}
-	var walk func(r *api.Resource)
-	walk = func(r *api.Resource) {
-		wanted[r.ID] = true
-		for i := range r.Members {
-			walk(&r.Members[i])
-		}
-	}
-	walk(r)
-	out := []cluster.Reason{}
-	for _, reason := range p.Reasons {
-		base, _, _ := strings.Cut(reason.Instance, ":")
-		if wanted[reason.Instance] || wanted[base] {
-			out = append(out, reason)
-		}
-	}
-	return out
 }
 
 func printReasons(out io.Writer, st style, r *api.Resource, reasons []cluster.Reason) {

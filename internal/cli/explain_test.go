@@ -21,7 +21,7 @@ func TestExplain(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		printReasons(&out, style{}, r, reasonsOf(r, plan))
+		printReasons(&out, style{}, r, api.ReasonsOf(r, plan))
 		out.WriteString("\n")
 	}
 	golden(t, "explain.txt", out.String())

@@ -181,6 +181,6 @@ func diffSides(ctx context.Context, args []string) (sides []*cluster.Config, nam
 		return nil, nil, err
 	}
 	running := config.OfFiles(&v.Config)
-	keepClusterBlock(running, sides[0])
+	config.KeepClusterBlock(running, sides[0])
 	return slices.Insert(sides, runningAt, running), slices.Insert(names, runningAt, "the running configuration"), nil
 }

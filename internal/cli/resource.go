@@ -122,12 +122,12 @@ func whyNot(ctx context.Context, r *api.Resource, node string) string {
 	if err != nil || p.Plan == nil {
 		return ""
 	}
-	for _, reason := range reasonsOf(r, p.Plan) {
+	for _, reason := range api.ReasonsOf(r, p.Plan) {
 		if strings.HasPrefix(reason.Promotion, "not ") && (node == "" || node == reason.Node) {
 			return fmt.Sprintf("; on %s it is %s", reason.Node, reason.Promotion)
 		}
 	}
-	for _, reason := range reasonsOf(r, p.Plan) {
+	for _, reason := range api.ReasonsOf(r, p.Plan) {
 		for _, f := range reason.Because {
 			if f.Score == "-INFINITY" && (f.Node == node || f.Node == "") {
 				return fmt.Sprintf("; %s forbids %s there", f.Constraint, reason.Instance)

@@ -230,3 +230,10 @@ func says(sets []cluster.AttrSet, name string) bool {
 		return slices.ContainsFunc(s.Pairs, func(p cluster.NVPair) bool { return p.Name == name })
 	})
 }
+
+// KeepClusterBlock gives a configuration without a cluster block the running one.
+func KeepClusterBlock(running, cfg *cluster.Config) {
+	if cfg.Name == "" {
+		cfg.Name, cfg.Detection, cfg.Watchdog, cfg.Options = running.Name, running.Detection, running.Watchdog, running.Options
+	}
+}

@@ -32,6 +32,10 @@ func (n *node) grant(args ...string) string {
 
 // https sends a request to the node's port as any HTTP/2 client does.
 func (n *node) https(ctx context.Context, token, line string, header ...string) (*http.Response, error) {
+	return n.httpsWith(ctx, token, line, nil, header...)
+}
+
+func (n *node) httpsWith(ctx context.Context, token, line string, body io.Reader, header ...string) (*http.Response, error) {
 	authority, err := os.ReadFile(daemon.Root(n.root).Authority())
 	if err != nil {
 		return nil, err
@@ -39,7 +43,7 @@ func (n *node) https(ctx context.Context, token, line string, header ...string) 
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(authority)
 	method, path, _ := strings.Cut(line, " ")
-	r, _ := http.NewRequestWithContext(ctx, method, "https://"+n.links[0]+path, nil)
+	r, _ := http.NewRequestWithContext(ctx, method, "https://"+n.links[0]+path, body)
 	if token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}
@@ -105,6 +109,8 @@ func (n *node) awaitService(want string) {
 // leastRoles says a second time which routes need no admin, so that a slip in the table shows.
 var leastRoles = map[cluster.AccessRole][]string{
 	cluster.Viewer: {
+		"POST /v1/session/code", "POST /v1/session", "DELETE /v1/session", "POST /v1/news",
+		"GET /v1/resources/{resource}/reasons", "GET /v1/config/text", "GET /v1/config/history/{revision}/changes",
 		"GET /v1/status", "GET /v1/events", "GET /metrics", "GET /v1/alerts", "GET /v1/state",
 		"GET /v1/verdict", "GET /v1/readiness", "GET /v1/whatif", "GET /v1/timeline", "GET /v1/availability", "GET /v1/drills",
 		"GET /v1/situation", "GET /v1/config", "GET /v1/config/history", "GET /v1/pending", "GET /v1/hosts",
@@ -112,7 +118,7 @@ var leastRoles = map[cluster.AccessRole][]string{
 		"POST /v1/plan",
 	},
 	cluster.Operator: {
-		"POST /v1/alerts/test", "POST /v1/drills", "POST /v1/request",
+		"POST /v1/alerts/test", "POST /v1/drills", "POST /v1/orders/preview", "POST /v1/orders", "POST /v1/request",
 	},
 }
 

@@ -57,6 +57,12 @@ func (d *Daemon) Plan(ctx context.Context, cfg *cluster.Config) (*cluster.Plan, 
 	return foresee(state.WithConfig(*cfg), local, time.Now())
 }
 
+// Foresee schedules a state that the cluster might come to have.
+func (d *Daemon) Foresee(state *cluster.State) (*cluster.Plan, error) {
+	_, local := d.State()
+	return foresee(state, local, time.Now())
+}
+
 // foresee plans for people: what the cluster does in a state, and also what it does next
 // where it begins by forgetting failures, as it does with those of another definition.
 func foresee(state *cluster.State, local *event.Local, now time.Time) (*cluster.Plan, error) {

@@ -15,10 +15,8 @@ type DemoStep struct {
 	Outage
 }
 
-// Demo forms a cluster in the lab, runs a web site on it, breaks one thing after
-// the other, and tells each step when it is over. say tells what is about to
-// happen.
-func (l *Lab) Demo(ctx context.Context, detection string, say func(string), tell func(DemoStep)) error {
+// PrepareDemo forms a cluster in the lab, and runs a web site on it.
+func (l *Lab) PrepareDemo(ctx context.Context, detection string, say func(string)) error {
 	begun := time.Now()
 	say(fmt.Sprintf("forming a cluster of %d nodes", l.Spec.Nodes))
 	if err := l.Form(ctx, detection); err != nil {
@@ -31,6 +29,12 @@ func (l *Lab) Demo(ctx context.Context, detection string, say func(string), tell
 		return err
 	}
 	say(fmt.Sprintf("the web site answers at http://%s after %.1f s", ServiceTarget, time.Since(begun).Seconds()))
+	return nil
+}
+
+// Demo breaks one thing after the other under that site, and tells each step when it is over.
+// say tells what is about to happen.
+func (l *Lab) Demo(ctx context.Context, say func(string), tell func(DemoStep)) error {
 	for _, step := range l.demoSteps(ctx) {
 		if step.majority && l.Spec.Nodes < 3 {
 			say("not shown with two nodes: " + step.name + "; the one that is cut off may fence the other first")

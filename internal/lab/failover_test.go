@@ -381,7 +381,8 @@ func TestDemo(t *testing.T) {
 	}
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 2})
 	var steps []lab.DemoStep
-	must(t, l.Demo(context.WithoutCancel(t.Context()), "normal", func(text string) { t.Log(text) }, func(s lab.DemoStep) { steps = append(steps, s) }))
+	must(t, l.PrepareDemo(t.Context(), "normal", func(text string) { t.Log(text) }))
+	must(t, l.Demo(context.WithoutCancel(t.Context()), func(text string) { t.Log(text) }, func(s lab.DemoStep) { steps = append(steps, s) }))
 	if len(steps) != 5 {
 		t.Fatalf("%d steps", len(steps))
 	}

@@ -66,6 +66,7 @@ func Faces() map[string]func(args []string) int {
 		faceFence:        fenceMain,
 		faceProbe:        probeMain,
 		faceServer:       serverMain,
+		faceDial:         dialMain,
 		faceKill:         killMain,
 		faceLedger:       ledgerMain,
 		faceWriter:       writerMain,

@@ -1,0 +1,34 @@
+package api
+
+import (
+	"net/http"
+
+	"linuxha/internal/cluster"
+)
+
+// reasons tells why a resource, and all that it is made of, belongs where it does.
+func (s *server) reasons(w http.ResponseWriter, r *http.Request) {
+	state, local := s.State()
+	found := resourceIn(s.derived.of(state, local).Resources, r.PathValue("resource"))
+	if found == nil {
+		refuse(w, refusal(cluster.RefusedNotFound, "there is no resource %.80q", r.PathValue("resource")))
+		return
+	}
+	p, err := s.planFor(r.Context(), callerOf(r), &state.Config)
+	if err != nil {
+		refuse(w, &Refusal{Text: err.Error()})
+		return
+	}
+	answer(w, http.StatusOK, ReasonsOf(found, p))
+}
+
+// ReasonsOf picks the reasons of a resource and of all that it is made of.
+func ReasonsOf(r *Resource, p *cluster.Plan) []cluster.Reason {
+	out, tree := []cluster.Reason{}, []Resource{*r}
+	for _, reason := range p.Reasons {
+		if resourceIn(tree, reason.Instance) != nil || resourceIn(tree, cluster.ConfiguredID(reason.Instance)) != nil {
+			out = append(out, reason)
+		}
+	}
+	return out
+}

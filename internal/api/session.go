@@ -1,0 +1,189 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// A browser signs in by two steps. Somebody with a right asks a node for a code, which is part
+// of an address and so gets into the browser's history. The page trades it, once, for the token
+// of a session, which is never part of an address.
+const (
+	codePrefix    = "hac_"
+	sessionPrefix = "has_"
+
+	CodeTime       = 10 * time.Minute    // within which a code has to be used
+	SessionTime    = 12 * time.Hour      // unless another is asked for
+	MaxSessionTime = 30 * 24 * time.Hour // enough for a screen on the wall
+
+	// commitTime is how long a sign-in waits for a majority before it does without.
+	commitTime = 5 * time.Second
+)
+
+// SignIn asks for a code.
+type SignIn struct {
+	Role cluster.AccessRole `json:"role,omitempty"` // the caller's, unless a lower one is said
+	For  time.Duration      `json:"for,omitempty"`
+}
+
+// Code signs one browser in, at the node that has made it.
+type Code struct {
+	Code    string             `json:"code"`
+	Node    string             `json:"node"`
+	Person  string             `json:"person"`
+	Role    cluster.AccessRole `json:"role"`
+	Expires time.Time          `json:"expires"` // the session
+}
+
+// Session is what a browser gets for a code.
+type Session struct {
+	Token string `json:"token"`
+	// Limited says why the cluster could not keep the session. It is a viewer's then, and counts at this node only.
+	Limited string `json:"limited,omitempty"`
+}
+
+// signIns are the rights that only this daemon knows: unused codes, and limited sessions.
+type signIns struct {
+	mu     sync.Mutex
+	rights []cluster.Right
+	ends   map[string]time.Time // of the session that a code leads to, by the code's hash
+}
+
+func (k *signIns) add(r cluster.Right, sessionEnds time.Time) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	ends := map[string]time.Time{}
+	k.rights = cluster.WithRight(k.rights, r, time.Now())
+	for _, kept := range k.rights {
+		ends[kept.Hash] = k.ends[kept.Hash]
+	}
+	ends[r.Hash], k.ends = sessionEnds, ends
+}
+
+func (k *signIns) all() []cluster.Right {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.rights
+}
+
+// take removes a right, and tells whether it was there.
+func (k *signIns) take(r cluster.Right) (sessionEnds time.Time, found bool) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	sessionEnds, found = k.ends[r.Hash]
+	delete(k.ends, r.Hash)
+	k.rights = slices.DeleteFunc(slices.Clone(k.rights), func(o cluster.Right) bool { return o.Hash == r.Hash })
+	return sessionEnds, found
+}
+
+// newSecret returns a token and its hash.
+func newSecret(prefix string) (token, hash string) {
+	token = prefix + strings.ToLower(rand.Text())
+	return token, hashOf([]byte(token))
+}
+
+func (s *server) makeCode(w http.ResponseWriter, r *http.Request) {
+	var asked SignIn
+	if !decode(w, r, &asked) {
+		return
+	}
+	c := callerOf(r)
+	role := cmp.Or(asked.Role, c.Role)
+	switch {
+	case c.Kind == cluster.SessionRight:
+		refuse(w, refusal(RefusedForbidden, "a session cannot begin another one: type 'ha web' on a node"))
+	case !slices.Contains(cluster.AccessRoles, role):
+		refuse(w, refusal(cluster.RefusedInvalid, "there is no role %.40q: take viewer, operator or admin", role))
+	case !c.Role.Includes(role):
+		refuse(w, c.lacks(role, "such a session"))
+	case asked.For < 0 || asked.For > MaxSessionTime:
+		refuse(w, refusal(cluster.RefusedInvalid, "a session lasts at most %d days", MaxSessionTime/(24*time.Hour)))
+	default:
+		answer(w, http.StatusOK, s.codeFor(c, role, cmp.Or(asked.For, SessionTime)))
+	}
+}
+
+func (s *server) codeFor(c Caller, role cluster.AccessRole, lasts time.Duration) Code {
+	now := time.Now().UTC()
+	if !c.Expires.IsZero() {
+		lasts = min(lasts, c.Expires.Sub(now))
+	}
+	person := c.Name
+	if c.proof.root {
+		person = cmp.Or(c.proof.claimed, person)
+	} else if c.Kind != cluster.UserRight {
+		person = string(c.Kind) + " " + person
+	}
+	code, hash := newSecret(codePrefix)
+	s.signIns.add(cluster.Right{
+		Kind: cluster.SessionRight, Name: "web-" + hash[:8], Role: role, Hash: hash, Expires: now.Add(min(lasts, CodeTime)),
+		Session: cluster.Session{Person: person, Kind: c.right.Kind, Name: c.right.Name, Hash: c.right.Hash},
+	}, now.Add(lasts))
+	_, local := s.State()
+	return Code{Code: code, Node: local.Node, Person: person, Role: role, Expires: now.Add(lasts)}
+}
+
+// beginSession works without quorum, too: that is when people want to look most.
+func (s *server) beginSession(w http.ResponseWriter, r *http.Request) {
+	c := callerOf(r)
+	right, unused := c.right, false
+	if strings.HasPrefix(bearer(r), codePrefix) {
+		right.Expires, unused = s.signIns.take(right)
+	}
+	if !unused {
+		refuse(w, refusal(cluster.RefusedInvalid, "a session begins with an unused code of 'ha web' as the bearer token"))
+		return
+	}
+	var session Session
+	session.Token, right.Hash = newSecret(sessionPrefix)
+	if no := s.changeSession(r.Context(), c, cluster.AccessChange{Grant: new(right)}); no != nil {
+		session.Token, right.Hash = newSecret(sessionPrefix) // the first may still be committed
+		session.Limited, right.Role = no.Text, cluster.Viewer
+		s.signIns.add(right, right.Expires)
+	}
+	answer(w, http.StatusOK, session)
+}
+
+func (s *server) endSession(w http.ResponseWriter, r *http.Request) {
+	c := callerOf(r)
+	var no *Refusal
+	if c.Kind != cluster.SessionRight {
+		no = refusal(cluster.RefusedInvalid, "this is no session: 'ha access revoke' ends other rights")
+	} else if _, limited := s.signIns.take(c.right); !limited {
+		no = s.changeSession(r.Context(), c, cluster.AccessChange{Revoke: &cluster.Right{Kind: c.Kind, Name: c.right.Name}})
+	}
+	if no != nil {
+		refuse(w, no)
+		return
+	}
+	answer(w, http.StatusOK, Answer{})
+}
+
+// changeSession needs no fresh check of the caller's right: a session counts only while that does.
+func (s *server) changeSession(ctx context.Context, c Caller, change cluster.AccessChange) *Refusal {
+	state, local := s.State()
+	switch {
+	case state.FormatInUse() < 5:
+		return refusal(cluster.RefusedConflict, cluster.SessionsTooNew)
+	case !local.Quorate:
+		return refusal(cluster.RefusedNoQuorum, "%s has no quorum", local.Node)
+	}
+	ctx, cancel := context.WithTimeout(ctx, commitTime)
+	defer cancel()
+	change.By = c.signature("", local.Node)
+	return s.Daemon.Request(ctx, Request{By: change.By, Commands: []cluster.Command{{Access: &change}}}).Err
+}
+
+// SignIn returns a code by which a browser acts as this client.
+func (c *Client) SignIn(ctx context.Context, asked SignIn) (*Code, error) {
+	var code Code
+	return &code, c.do(ctx, "POST", "/v1/session/code", asked, into(&code))
+}

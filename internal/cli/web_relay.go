@@ -1,0 +1,90 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"strings"
+	"sync"
+
+	"linuxha/internal/api"
+	"linuxha/internal/lab"
+	"linuxha/internal/page"
+)
+
+// relayPort is fixed, so that ssh can be told to forward it before the relay runs.
+const relayPort = 6940
+
+// labEntrance has a node of a lab make the code.
+func labEntrance(ctx context.Context, name string, asked api.SignIn) (*entrance, error) {
+	l, err := lab.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	said := ""
+	for _, node := range l.Nodes() {
+		e := &entrance{remote: api.Remote{Authority: l.HostDir(node, "etc-ha", "authority.crt"), Dial: l.Dial}}
+		stdout, stderr, err := l.Output(ctx, node, "ha", "web", "--json", "--role", string(asked.Role), "--for", cmp.Or(asked.For, api.SessionTime).String())
+		if err != nil {
+			said = cmp.Or(strings.TrimSpace(strings.TrimPrefix(stderr, "ha: ")), err.Error())
+			continue
+		}
+		for i, name := range l.Nodes() {
+			e.nodes = append(e.nodes, api.Node{Name: name, Addresses: []string{lab.Address(i+1, 1).String()}})
+		}
+		return e, json.Unmarshal([]byte(stdout), &e.Code)
+	}
+	return nil, fmt.Errorf("no node of lab %s signs you in: %s", name, said)
+}
+
+// listen takes a port on the loopback address only: what passes there is not encrypted.
+func (e *entrance) listen(port uint16) (net.Listener, error) {
+	l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
+	if err != nil {
+		return nil, fmt.Errorf("%w; choose another port with --port, or any with --port 0", err)
+	}
+	e.setOrigin("http://" + l.Addr().String())
+	return l, nil
+}
+
+func (e *entrance) relay() *page.Relay {
+	r := &page.Relay{Nodes: []string{e.Node}}
+	r.Dial = func(ctx context.Context, node string) (net.Conn, error) { return e.connect(ctx, e.addresses(node)...) }
+	for _, n := range e.nodes {
+		if n.Name != e.Node {
+			r.Nodes = append(r.Nodes, n.Name)
+		}
+	}
+	return r
+}
+
+func explainRelay(w io.Writer, l net.Listener) {
+	if os.Getenv("SSH_CONNECTION") != "" {
+		fmt.Fprintf(w, "Your ssh has to forward the port: -L %d:%s\n", l.Addr().(*net.TCPAddr).Port, l.Addr())
+	}
+	fmt.Fprintln(w, "The page is served until you press Ctrl-C, which also signs you out.")
+}
+
+// showLab relays the page of a lab until ctx ends, and returns when somebody has opened it.
+func showLab(ctx context.Context, name string, w io.Writer) error {
+	e, err := labEntrance(ctx, name, api.SignIn{})
+	if err != nil {
+		return err
+	}
+	l, err := e.listen(relayPort)
+	if err != nil {
+		if l, err = e.listen(0); err != nil {
+			return err
+		}
+	}
+	fmt.Fprintf(w, "\nOpen this address; the failures begin when you have:\n\n  %s\n\n", e.URL)
+	explainRelay(w, l)
+	r, ended := e.relay(), make(chan error, 2)
+	r.Opened = sync.OnceFunc(func() { ended <- nil })
+	go func() { ended <- cmp.Or(r.Serve(ctx, l), ctx.Err()) }()
+	return <-ended
+}

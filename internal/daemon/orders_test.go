@@ -1,0 +1,101 @@
+package daemon_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/internal/api"
+)
+
+// post sends an order, or asks for its preview.
+func (n *node) post(token, path string, o api.Order) (code int, c struct {
+	api.Consequences
+	api.Answer
+}) {
+	n.t.Helper()
+	body, _ := json.Marshal(o)
+	response, err := n.httpsWith(n.t.Context(), token, "POST /v1/orders"+path, bytes.NewReader(body))
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	defer response.Body.Close()
+	if err := json.NewDecoder(response.Body).Decode(&c); err != nil {
+		n.t.Fatal(err)
+	}
+	return response.StatusCode, c
+}
+
+func TestOrdersDoWhatTheirPreviewsSay(t *testing.T) {
+	n := makeCluster(t, 17871, 1)[0]
+	n.startService()
+	operator, admin := n.grant("op", "--token", "--role", "operator"), n.grant("boss", "--token", "--role", "admin")
+	give := func(token string, o api.Order, moves, state string) {
+		t.Helper()
+		n.must("wait")
+		before := n.must("config", "show")
+		code, c := n.post(token, "/preview", o)
+		said := ""
+		for _, m := range c.Moves {
+			said += m.What
+		}
+		if code != 200 || said != moves || n.must("config", "show") != before {
+			t.Fatalf("preview of %+v: %d %v, %q", o, code, c.Error, said)
+		}
+		o.Consent = c.Consent
+		if code, c := n.post(token, "", o); code != 200 {
+			t.Fatalf("%+v: %d %v", o, code, c.Error)
+		}
+		n.awaitService(state)
+	}
+	_, harmless := n.post(operator, "/preview", api.Order{Do: "start", Resource: "job"})
+	give(operator, api.Order{Do: "stop", Resource: "job"}, "stop", "stopped")
+	if code, _ := n.post(operator, "", api.Order{Do: "start", Resource: "job", Consent: harmless.Consent}); code != 412 {
+		t.Errorf("with the consent to something else: %d", code)
+	}
+	give(operator, api.Order{Do: "start", Resource: "job"}, "start", "started")
+	give(operator, api.Order{Do: "standby", Node: n.name, For: time.Hour}, "stop", "stopped")
+	give(operator, api.Order{Do: "online", Node: n.name}, "start", "started")
+	give(operator, api.Order{Do: "ban", Resource: "job", Node: n.name}, "stop", "stopped")
+	give(operator, api.Order{Do: "clear", Resource: "job"}, "start", "started")
+	for _, do := range []string{"maintenance", "maintenance-off", "cleanup"} {
+		give(operator, api.Order{Do: do}, "", "started")
+	}
+
+	n.must("config", "set", "--yes", "template.t.agent=ocf:heartbeat:Dummy", "template.t.params.password=hidden-word")
+	var draft api.Draft
+	if _, text := n.ask(admin, "GET /v1/config/text"); json.Unmarshal([]byte(text), &draft) != nil || strings.Contains(text, "hidden-word") {
+		t.Fatal(text)
+	}
+	draft.Text = strings.Replace(draft.Text, "600", "601", 1)
+	give(admin, api.Order{Do: "apply", Draft: &draft, For: time.Hour}, "restart", "started")
+	if text := n.must("config", "show"); !strings.Contains(text, "hidden-word") || !strings.Contains(text, "s3cret sleep 601") {
+		t.Errorf("a secret is lost:\n%s", text)
+	}
+	for _, bad := range []struct {
+		token string
+		order api.Order
+		want  string
+	}{
+		{admin, api.Order{Do: "apply", Draft: &draft}, "409 somebody has applied"},
+		{admin, api.Order{Do: "apply", Draft: &api.Draft{Text: "\nresource {"}}, "400 cluster.hcl:2"},
+		{admin, api.Order{Do: "apply"}, "400 apply needs a draft"},
+		{admin, api.Order{Do: "rollback", Revision: 9999}, "404"},
+		{admin, api.Order{Do: "fence-confirm", Node: n.name}, "409"},
+		{admin, api.Order{Do: "stop"}, "400 stop needs a resource"},
+		{admin, api.Order{Do: "standby", Node: "nobody"}, "404"},
+		{admin, api.Order{Do: "dance"}, "400 there is no order"},
+		{operator, api.Order{Do: "apply", Draft: &draft}, "403"},
+		{operator, api.Order{Do: "fence", Node: n.name}, "403"},
+	} {
+		for _, path := range []string{"/preview", ""} {
+			if code, c := n.post(bad.token, path, bad.order); !strings.HasPrefix(fmt.Sprint(code, c.Error), bad.want) {
+				t.Errorf("%s%s: %d %v, want %s", bad.order.Do, path, code, c.Error, bad.want)
+			}
+		}
+	}
+	give(admin, api.Order{Do: "take-back"}, "restart", "started")
+}
