@@ -34,6 +34,7 @@ var mayImport = map[string][]string{
 	"config":       {"cluster", "settings"},
 	"document":     {}, // reads files, knows nothing of what is in them
 	"cadence":      {},
+	"page":         {}, // serves files, knows nothing of the cluster
 	"scheduler":    {"cluster", "settings"},
 	"pacemaker":    {"cluster", "settings"},
 	"core":         {"cluster", "settings"},
