@@ -364,6 +364,9 @@ func (a *agents) end(r *agentRun) {
 	case r.op.Action == "monitor" && r.op.Interval == 0 && r.result.Code != cluster.CodeNotRunning && !r.result.Unable() && !known:
 		a.record[r.op.Name] = r.op // found, though nobody has said that it was started here
 	}
+	if r.op.Action != "notify" {
+		a.h.w.truth.Unseen(a.h.name, r.op.Resource, false)
+	}
 	if r.op.Notifies() && !r.besideMaintenance && r.result.Status == cluster.StatusDone && r.result.Code == cluster.CodeOK && !a.lost { // else nobody can know that it was done just now
 		a.h.w.truth.Did(a.h.w.now, a.h.name, r.op.Resource, r.op.Action)
 	}
@@ -408,6 +411,7 @@ func (a *agents) die(name string) {
 	w := a.h.w
 	w.count("service died")
 	w.note("%s: %s dies", a.h.name, name)
+	w.truth.Unseen(a.h.name, a.active[name].service, true)
 	a.deactivate(name)
 	a.plan(w.between(time.Millisecond, 5*time.Millisecond), func() {
 		a.h.daemonStep(event.ResourceNotice{Name: name, Reason: "process ended"})

@@ -131,6 +131,7 @@ func TestRegressionStopSeeds(t *testing.T) {
 		{200004065, "a daemon returns during a promotion, and is not told of it"},
 		{200004719, "the truth expects a notification of what began during maintenance"},
 		{200004799, "a primary in maintenance fails its probe, and another one is promoted"},
+		{200005280, "the truth expects a death to be known before the first monitor"},
 		{300000084, "a start outlives its daemon, and nobody is told of it"},
 	}, planFaults)
 }

@@ -22,6 +22,8 @@ type debt struct {
 type done struct {
 	at time.Duration
 	by []Holder
+	// unseen is the host on which it has died by itself since, and no operation has looked.
+	unseen string
 }
 
 // lag is how long an order may have been on its way, and how long the cluster may take
@@ -43,7 +45,23 @@ func (t *Truth) Pass(now time.Duration) {
 			}
 		}
 		if by != nil {
-			t.done[o] = done{now, by}
+			t.done[o] = done{at: now, by: by}
+		} else if last := t.done[o]; slices.ContainsFunc(last.by, func(h Holder) bool { return h.Host == last.unseen && t.has(h) }) {
+			last.at = now
+			t.done[o] = last
+		}
+	}
+}
+
+// Unseen says whether a service has died on a host without any operation having looked at it
+// since, as before its first monitor. For so long the cluster may count on it.
+func (t *Truth) Unseen(host, service string, unseen bool) {
+	for o, last := range t.done {
+		if o.first == service && slices.ContainsFunc(last.by, func(h Holder) bool { return h.Host == host }) {
+			if last.unseen = ""; unseen {
+				last.unseen = host
+			}
+			t.done[o] = last
 		}
 	}
 }
