@@ -57,6 +57,7 @@ func TestInABrowser(t *testing.T) {
 	run("watch a fail-over", visit.failOver)
 	run("go on from another node", visit.goOn)
 	run("through the relay", visit.relay)
+	run("without quorum", visit.withoutQuorum)
 	run("roles", visit.roles)
 	run("names stay text", visit.markup)
 	run("accessibility", visit.accessibility)
@@ -247,6 +248,23 @@ func (v visit) relay() {
 	labtest.Eventually(v.t, patience, "the relay has ended its session", func() bool { return sessions() == before-1 })
 }
 
+// withoutQuorum leaves host1 in reach of the browser alone. Without a fence device it stays on.
+func (v visit) withoutQuorum() {
+	v.ha("host1", "config", "unset", "--yes", "--allow-removal", "fence_device.power")
+	v.signIn("host1")
+	for _, peer := range []string{"host2", "host3"} {
+		must(v.t, v.lab.Cut(lab.Cut{Host: "host1", Peer: peer, Direction: lab.Both}))
+	}
+	v.sees("header", "live from host[23]")
+	v.signIn("host1")
+	v.sees("header", "root, viewer")
+	v.sees("[role=alert]", "host1 has no quorum")
+	for _, screen := range screens {
+		v.show(screen)
+	}
+	v.ha("host2", "config", "rollback", "--yes")
+}
+
 func (v visit) roles() {
 	for role, want := range map[string]string{"viewer": "", "operator": "Drain… Stop…", "admin": "Drain… Stop… Fence… back… s3cret"} {
 		v.signIn("host1", "--role", role)
@@ -328,7 +346,7 @@ func (v visit) thousand() {
 		v.show(screen)
 		v.until("() => document.querySelectorAll('*').length < 3000")
 	}
-	v.types("/job-777")
+	v.types("/" + kb.Backspace + "job-777") // unlike a keyboard, the driver types a key that the page has taken
 	v.press("job-777")
 	v.press("Stop…")
 	v.give("Stop job-777")

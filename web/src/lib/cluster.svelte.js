@@ -4,7 +4,7 @@ import { list } from './format.js';
 import { live } from './live.svelte.js';
 import { Query } from './query.svelte.js';
 import { found } from './route.svelte.js';
-import { lasting } from './words.js';
+import { lasting, worstFirst } from './words.js';
 
 export const [useCluster, shareCluster] = createContext();
 
@@ -16,7 +16,8 @@ function placeOn(node, primitives, promotable) {
   if (here.some((i) => i.unknown)) return 'unknown';
   if (here.some((i) => i.failed)) return 'bad';
   if (here.length >= primitives.length) return promotable && !here.some((i) => i.role === 'promoted') ? 'copy' : 'ok';
-  if (here.length || primitives.some((p) => p.starting_on?.includes(node))) return 'busy';
+  if (primitives.some((p) => p.starting_on?.includes(node))) return 'busy';
+  if (here.length) return 'off';
 }
 
 function condition(resource, on, ready) {
@@ -89,7 +90,6 @@ export class Cluster {
   }
 
   worst(faults, service) {
-    const harm = (effect) => (lasting(effect) ? Number.MAX_VALUE : (effect.outage ?? 0));
-    return faults.map((fault) => this.effect(fault, service)).sort((a, b) => harm(b) - harm(a))[0];
+    return faults.map((fault) => this.effect(fault, service)).sort(worstFirst)[0];
   }
 }

@@ -88,7 +88,7 @@ async function listen(token) {
       take(news, !seen.event);
       seen = rewritten ? {} : news.seen;
       if (!live.status.quorate) seekQuorum();
-      if (news.status) await sleep(150 + live.status.resources.length / 2);
+      if (news.status) await sleep(Math.min(1500, 150 + live.status.resources.length));
     } catch (error) {
       if (token !== session.token) return;
       live.stale = true;

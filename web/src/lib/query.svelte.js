@@ -37,8 +37,10 @@ export class Query {
     clearTimeout(job.timer);
     do {
       job.due = false;
+      const began = Date.now();
       await this.#fetch(job);
-      await sleep(job.pause + (this.behind ? 1000 : 0));
+      // A node or a line that is slow to answer gets as long a rest.
+      await sleep(job.pause + Math.min(3000, Date.now() - began) + (this.behind ? 1000 : 0));
     } while (job.due && !job.over);
     job.busy = false;
     job.timer = setTimeout(() => this.#refresh(job), job.every);

@@ -12,10 +12,20 @@ export function nodeState(node) {
   return { mark: 'ok', text: node.witness ? 'witness' : node.leader ? 'leader' : 'online' };
 }
 
-export const placeWords = { ok: 'runs', copy: 'copy', busy: 'in part', bad: 'failed', unknown: 'may still run' };
+export const placeWords = {
+  ok: 'runs',
+  copy: 'copy',
+  busy: 'starting',
+  off: 'in part',
+  bad: 'failed',
+  unknown: 'may still run',
+};
 
 /** A service does not come back by itself from such an effect. */
 export const lasting = (effect) => effect?.outcome === 'waits' || effect?.outcome === 'stops';
+
+const harm = (effect) => (lasting(effect) ? Number.MAX_VALUE : (effect.outage ?? 0));
+export const worstFirst = (a, b) => harm(b) - harm(a);
 
 export function outage(effect) {
   if (lasting(effect)) return effect.outcome === 'waits' ? 'until you act' : 'stays away';

@@ -120,5 +120,8 @@
     p {
       flex-direction: column;
     }
+    .service :global(a) {
+      font-size: 12px;
+    }
   }
 </style>

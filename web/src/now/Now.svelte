@@ -20,6 +20,12 @@
   );
   const notable = (event) =>
     event.severity !== 'info' || !(['transition', 'access'].includes(event.kind) || event.stage === 'detect');
+
+  function hint({ error, data, behind }) {
+    if (error || data?.unknown) return `There is no forecast now: ${error || data.unknown}.`;
+    if (behind) return 'The figures are of a moment ago, and are being worked out again…';
+    return 'Choose a service: why is it there? A node or a link: what stops without it?';
+  }
 </script>
 
 <Verdict />
@@ -28,13 +34,7 @@
   <section bind:clientWidth={width}>
     <header>
       <h2>What runs where, and what may fail</h2>
-      <p class="soft">
-        {cluster.readiness.error ||
-          cluster.readiness.data?.unknown ||
-          (cluster.readiness.behind
-            ? 'The figures are of a moment ago, and are being worked out again…'
-            : 'Choose a service: why is it there? A node or a link: what stops without it?')}
-      </p>
+      <p class="soft">{hint(cluster.readiness)}</p>
     </header>
     <Some items={cluster.shown} first={20} {none}>
       {#snippet children(services)}

@@ -1,4 +1,5 @@
 <script>
+  import { useCluster } from '../lib/cluster.svelte.js';
   import { count, list } from '../lib/format.js';
   import Diff from '../parts/Diff.svelte';
   import Effects from '../parts/Effects.svelte';
@@ -7,9 +8,30 @@
 
   let { plan } = $props();
 
+  const cluster = useCluster();
+
+  // Effects say nothing of what does not serve now, or is removed.
+  const untold = $derived.by(() => {
+    const affected = new Set(plan.effects.map((effect) => effect.service));
+    const told = new Set(cluster.services.filter((s) => affected.has(s.id)).flatMap((s) => s.names));
+    const moves = plan.moves?.filter((move) => !told.has(move.instance.split(':')[0])) ?? [];
+    return moves.sort((a, b) => (b.what === 'stop') - (a.what === 'stop'));
+  });
+
   const where = (move) =>
     move.what === 'move' ? `from ${list(move.from)} to ${move.to}` : `on ${move.to ?? list(move.from)}`;
 </script>
+
+{#snippet steps(moves)}
+  <ul class="rows">
+    {#each moves as move}<li>
+        <Mark is={move.what === 'stop' ? 'warn' : 'dot'} /><span class="grow">
+          {move.what} <b>{move.instance}</b>
+          {where(move)}<small>{move.reason?.replace(`on ${move.to}: `, '')}</small>
+        </span>
+      </li>{/each}
+  </ul>
+{/snippet}
 
 {#snippet warnings(items)}
   <ul class="rows">
@@ -25,23 +47,13 @@
   <h3>What happens, and the outage</h3>
   {#if plan.fences}<p class="note bad">This fences {list(plan.fences)}.</p>{/if}
   <Effects effects={plan.effects} none={plan.moves ? '' : 'Nothing starts, stops or moves.'} />
-  {#if plan.moves}
-    <details open={!plan.effects.length || plan.moves.some((move) => ['start', 'stop'].includes(move.what))}>
-      <summary class="soft">{count(plan.moves.length, 'step')}</summary>
-      <Some items={plan.moves}>
-        {#snippet children(moves)}
-          <ul class="rows">
-            {#each moves as move}
-              <li>
-                <span class="grow">
-                  {move.what} <b>{move.instance}</b>
-                  {where(move)}<small>{move.reason?.replace(`on ${move.to}: `, '')}</small>
-                </span>
-              </li>
-            {/each}
-          </ul>
-        {/snippet}
-      </Some>
+  <Some items={untold} first={6} children={steps} />
+  {#if plan.moves?.length > untold.length}
+    <details>
+      <summary class="soft">{count(plan.moves.length, 'step')}, with reasons</summary><Some
+        items={plan.moves}
+        children={steps}
+      />
     </details>
   {/if}
 </section>

@@ -11,7 +11,7 @@
 
 {#if record}
   <section>
-    <h3>Since {moment(record.from)}</h3>
+    <h2>Since {moment(record.from)}</h2>
     <ul class="rows">
       <li><span class="grow">Available</span><b>{percent(record.ratio)}</b></li>
       <li><span class="grow">Away by a failure</span>{sum(record.unplanned)}</li>

@@ -16,7 +16,7 @@
 <Failures resource={device.id} names={[device.id]} />
 <Without fault="device:{device.id}" />
 <section>
-  <h3>And if a node fails then?</h3>
+  <h2>And if a node fails then?</h2>
   <ul class="rows">
     {#each device.fences ?? device.may_fence as node}
       <li><a href={href({ without: `device:${device.id},node:${node}` }, 'map')}>Without {device.id} and {node}</a></li>

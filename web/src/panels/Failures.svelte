@@ -14,7 +14,7 @@
 
 {#if failures.length}
   <section>
-    <h3>Failures</h3>
+    <h2>Failures</h2>
     <Events events={failures.map(asEvent).reverse()} first={4} />
     <Order do="cleanup" {resource} label="Forget them" />
   </section>

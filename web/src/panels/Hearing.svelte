@@ -22,7 +22,7 @@
 </script>
 
 <section>
-  <h3>Who hears {nodes.length > 1 ? 'whom' : 'it'}?</h3>
+  <h2>Who hears {nodes.length > 1 ? 'whom' : 'it'}?</h2>
   <Answer to={hosts}>
     {#snippet children(views)}
       <ul class="rows">

@@ -27,17 +27,17 @@
   <Without fault="node:{node.name}" />
 {:else if unknown.length}
   <section>
-    <h3>What it may still run</h3>
+    <h2>What it may still run</h2>
     <p>{list(unknown, 12)}</p>
     <small>It counts as their owner until it is known to be off.</small>
   </section>
 {/if}
 {#if !node.witness}<section>
-    <h3>Can it be fenced?</h3>
+    <h2>Can it be fenced?</h2>
     <FencePath path={cluster.fencePath(node.name)} />
   </section>{/if}
 <Hearing nodes={[node.name]} links={cluster.links.slice(0, node.addresses?.length)} />
 <section>
-  <h3>Lately</h3>
+  <h2>Lately</h2>
   <Events events={live.events.filter((e) => e.node === node.name)} first={4} />
 </section>

@@ -1,6 +1,7 @@
 <!-- Answers the questions about one thing: beside the screen, or on a narrow one in its place. -->
 <script>
   import { tick } from 'svelte';
+  import { MediaQuery } from 'svelte/reactivity';
   import { useCluster } from '../lib/cluster.svelte.js';
   import { live } from '../lib/live.svelte.js';
   import { adjust } from '../lib/route.svelte.js';
@@ -19,6 +20,7 @@
   const service = $derived(kind === 'service' && cluster.service(name));
   const node = $derived(kind === 'node' && live.status.nodes.find((n) => n.name === name));
   const device = $derived(kind === 'device' && live.status.devices?.find((d) => d.id === name));
+  const beside = new MediaQuery('min-width: 1000px');
   const opener = document.activeElement;
 
   async function close() {
@@ -30,11 +32,11 @@
 
 <svelte:window onkeydown={(event) => event.key === 'Escape' && !desk.order && close()} />
 
-<aside aria-labelledby="about">
+<svelte:element this={beside.current ? 'aside' : 'main'} class="panel" aria-labelledby="about">
   <header>
-    <h2 id="about" class="grow" tabindex="-1" {@attach (heading) => heading.focus()}>
+    <h1 id="about" class="grow" tabindex="-1" {@attach (heading) => heading.focus()}>
       {kind === 'session' ? 'Your session' : service?.id || faultName(about)}
-    </h2>
+    </h1>
     <button class="quiet" onclick={close}>Close</button>
   </header>
   {#if service}
@@ -51,26 +53,30 @@
   {:else}
     <p class="soft">The cluster has nothing of this name now.</p>
   {/if}
-</aside>
+</svelte:element>
 
 <style>
-  aside {
+  .panel {
     flex: none;
     width: 100%;
   }
-  aside :global(section) {
+  .panel :global(h2) {
+    font-size: 14px;
+    line-height: 20px;
+  }
+  .panel :global(section) {
     margin-top: 24px;
   }
   header {
     display: flex;
     align-items: center;
   }
-  h2 {
+  h1 {
     font-size: 20px;
     scroll-margin-top: 200px;
   }
   @media (width >= 1000px) {
-    aside {
+    .panel {
       position: sticky;
       top: 48px;
       width: 400px;

@@ -14,7 +14,7 @@
 </script>
 
 <section>
-  <h3>{service.on.length ? 'Why is it there?' : 'Why does it not serve?'}</h3>
+  <h2>{service.on.length ? 'Why is it there?' : 'Why does it not serve?'}</h2>
   {#if !live.status.quorate}
     <p class="note bad">{live.status.node} has no quorum, so nothing is started.</p>
   {:else if unsure && !service.on.length}

@@ -25,7 +25,7 @@
 <Reasons {service} />
 {#if threats?.length}
   <section>
-    <h3>What may fail?</h3>
+    <h2>What may fail?</h2>
     <Some items={threats} first={5}>
       {#snippet children(threats)}
         <ul class="rows">
@@ -46,6 +46,6 @@
 {/if}
 <Availability {service} />
 <section>
-  <h3>Lately</h3>
+  <h2>Lately</h2>
   <Events events={live.events.filter((e) => service.names.includes(e.resource?.split(':')[0]))} first={4} />
 </section>

@@ -20,7 +20,7 @@
 <p>{live.caller?.name} is {live.caller?.role} until {moment(live.caller?.expires)}.</p>
 <section><button onclick={leave}>Sign out</button></section>
 <section>
-  <h3>Where this page can go on</h3>
+  <h2>Where this page can go on</h2>
   <ul class="rows">
     {#each nodes as { name, reached }}
       <li>

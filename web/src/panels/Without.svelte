@@ -10,7 +10,7 @@
 </script>
 
 <section>
-  <h3>What stops if {faultName(fault)} goes?</h3>
+  <h2>What stops if {faultName(fault)} goes?</h2>
   <Answer to={scenario}>
     {#snippet children({ effects, then })}
       <Effects {effects} />

@@ -88,6 +88,19 @@
     inset-block: -3px;
     border-left: 2px solid var(--accent);
   }
+  @container (width < 700px) {
+    li {
+      gap: 2px 12px;
+      height: auto;
+      padding: 4px 0;
+    }
+    .track {
+      grid-area: 2 / 1 / auto / -1;
+    }
+    li > :last-child {
+      grid-column: 3;
+    }
+  }
   @container (width < 46px) {
     .span span {
       display: none;

@@ -103,6 +103,13 @@
     margin-top: 12px;
   }
   @container (width < 700px) {
+    section {
+      --lane: minmax(0, 1fr) 0 auto;
+    }
+    [type='range'],
+    .ticks {
+      grid-column: 1 / -1;
+    }
     small:nth-child(even) {
       display: none;
     }
