@@ -50,7 +50,8 @@ var mayImport = map[string][]string{
 	// The API derives views from State, and checks and compares configurations.
 	"api":    {"page", "cluster", "config", "core", "readiness", "settings", "timeline"},
 	"daemon": {"cadence", "agent", "alert", "metrics", "api", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings"},
-	"lab":    {"api"}, // a client of the clusters that it forms
+	"lab":    {"api"},                                     // a client of the clusters that it forms
+	"top":    {"api", "cluster", "readiness", "timeline"}, // shows what the API answers
 	// Plays agents on labs.
 	"conformance": {"api", "cluster", "lab"},
 	// Monitoring tells others what the API shows.
@@ -60,7 +61,7 @@ var mayImport = map[string][]string{
 	"crm": {"api", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"page", "agent", "conformance", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "install", "lab", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "upgrade"},
+	"cli": {"page", "agent", "conformance", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "install", "lab", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader

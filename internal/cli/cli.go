@@ -215,6 +215,7 @@ var commands = []command{
 	{"daemon", newDaemon},
 	{"agent-web", newAgentWeb},
 	{"status", newStatus},
+	{"top", newTop},
 	{"ready", newReady},
 	{"drill", newDrill},
 	{"availability", newAvailability},

@@ -15,7 +15,7 @@ const exitCodes = `Exit codes: 0 done; 1 understood, but not done; 2 wrong comma
 var sections = []struct{ title, commands string }{
 	{"Set up a cluster:", "init join token link import daemon"},
 	{"Say what runs:", "plan apply config agent"},
-	{"Look:", "status web ready events availability explain report"},
+	{"Look:", "status top web ready events availability explain report"},
 	{"Act:", "resource node maintenance cluster ticket fence quorum drill"},
 	{"For scripts and monitoring:", "is wait check metrics alert api"},
 	{"Keep it safe:", "access keys backup restore upgrade"},

@@ -1,0 +1,250 @@
+package top
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+const (
+	minColumns, minRows = 40, 14
+	// wideColumns is the width from which the detail stands beside the list.
+	wideColumns = 130
+	// bannerRows is fixed, so that the list does not jump when the verdict changes.
+	bannerRows = 3
+)
+
+// frame returns the whole screen.
+func (m *model) frame() []line {
+	if m.columns < minColumns || m.rows < minRows {
+		return box(m.columns, m.rows, append(m.banner(), soft.sayf("The rest needs %dx%d.", minColumns, minRows)))
+	}
+	height := m.rows - bannerRows - 3
+	body, position := m.body(height)
+	if !m.live() && !m.help {
+		for i := range body {
+			body[i] = soft.say(body[i].String())
+		}
+	}
+	return slices.Concat([]line{m.title()}, box(m.columns, bannerRows, m.banner()), []line{m.tabs()},
+		box(m.columns, height, body), []line{m.spread(m.hints(), soft.say(position))})
+}
+
+// box cuts or fills lines to a rectangle.
+func box(columns, rows int, lines []line) []line {
+	out := make([]line, rows)
+	copy(out, lines)
+	for i := range out {
+		out[i] = out[i].fit(columns)
+	}
+	return out
+}
+
+// spread puts two texts at the ends of a line.
+func (m *model) spread(left, right line) line {
+	return left.fit(m.columns-right.width()-1).and(blanks(1), right).fit(m.columns)
+}
+
+func rule(columns int, title line) line {
+	return title.and(soft.say(strings.Repeat("─", max(0, columns-title.width())))).fit(columns)
+}
+
+func (m *model) title() line {
+	s := m.status
+	name := strong.say(s.Cluster)
+	if !m.live() {
+		return m.spread(name, bad.sayf("as of %s from %s", moment(m.heard, m.now), s.Node))
+	}
+	online := 0
+	for _, n := range s.Nodes {
+		if n.State == "online" {
+			online++
+		}
+	}
+	quorum := plain.say("quorum")
+	if !s.Quorate {
+		quorum = bad.say("no quorum")
+	}
+	return m.spread(name.and(plain.sayf("  %d of %d nodes online, ", online, len(s.Nodes)), quorum),
+		soft.sayf("%s live from %s", m.now.Format(time.TimeOnly), s.Node))
+}
+
+// banner is the verdict, or says that nothing on the screen is the present.
+func (m *model) banner() []line {
+	if !m.live() {
+		why := "The daemon stands still, or the way to it does."
+		if m.lost != nil {
+			why = m.lost.Error()
+		}
+		return wrap(m.columns,
+			alarm.say(" NOT LIVE ").and(bad.sayf(" No answer for %s. Below is the past. Still trying.", m.now.Sub(m.heard).Round(time.Second))),
+			plain.say("  "+why))
+	}
+	all := m.troubles()
+	lines := wrap(m.columns, troubleLines(all[0])...)
+	if len(lines) > bannerRows {
+		// Half a command must not be taken for the whole.
+		more := soft.say(" (6: more)")
+		lines[bannerRows-1] = lines[bannerRows-1].and(soft.say("…")).fit(m.columns - more.width()).and(more)
+	}
+	for _, t := range all[1:min(len(all), bannerRows)] {
+		lines = append(lines, levelMark(t.Level).and(plain.say(t.Text)))
+	}
+	return lines[:min(len(lines), bannerRows)]
+}
+
+func (m *model) tabs() line {
+	var l line
+	for v := range views {
+		name := fmt.Sprintf(" %d %s ", v+1, viewNames[v])
+		if v == troublesView && m.live() {
+			if n := len(m.troubleList().rows); n > 0 {
+				name += fmt.Sprintf("(%d) ", n)
+			}
+		}
+		switch {
+		case v == m.view:
+			l = l.and(picked.say(name))
+		case m.columns < 70:
+			l = l.and(plain.sayf(" %d ", v+1))
+		default:
+			l = l.and(plain.say(name))
+		}
+	}
+	return rule(m.columns, l)
+}
+
+func (m *model) hints() line {
+	enter := "details"
+	if m.view == mapView {
+		enter = "why"
+	}
+	switch {
+	case m.typing:
+		return strong.say("/"+m.filter).and(picked.say(" "), soft.say("  Enter keep  Esc clear"))
+	case m.opened || m.help:
+		return soft.say("↑↓ scroll  Esc back  q quit")
+	case m.filter != "":
+		return warn.say("filter: " + m.filter).and(soft.sayf("  Esc clear  Enter %s  q quit", enter))
+	}
+	return soft.sayf("↑↓ choose  Enter %s  Tab view  / filter  ? help  q quit", enter)
+}
+
+// sideWidth is that of the detail beside the list, 0 where there is no room for it.
+func (m *model) sideWidth() int {
+	if m.columns < wideColumns {
+		return 0
+	}
+	return m.columns * 3 / 8
+}
+
+// body returns what stands below the tabs, and which part of the whole that is.
+func (m *model) body(height int) ([]line, string) {
+	if m.help {
+		return m.scrolled(height, helpLines())
+	}
+	l, chosen := m.list()
+	switch {
+	case m.opened && chosen < 0:
+		return []line{soft.say("It is not in the list any more.")}, ""
+	case m.opened:
+		return m.scrolled(height, l.rows[chosen].detail())
+	}
+	chosen = max(chosen, 0)
+	side := m.sideWidth()
+	width := m.columns - side
+	lines := m.table(l, chosen, width, height)
+	if room := height - len(lines) - 2; room > 0 && m.view == mapView {
+		lines = append(append(lines, nil, rule(width, strong.say("Lately "))), m.latest(room, func(*cluster.Event) bool { return true })...)
+	}
+	if len(l.rows) == 0 {
+		return lines, ""
+	}
+	if side > 0 {
+		detail := wrap(side-3, l.rows[chosen].detail()...)
+		if len(detail) > height {
+			detail[height-1] = soft.say("… Enter shows all")
+		}
+		lines = box(width, height, lines)
+		for i, beside := range box(side-3, height, detail) {
+			lines[i] = lines[i].and(soft.say(" │ "), beside)
+		}
+	}
+	return lines, fmt.Sprintf("%d of %d", chosen+1, len(l.rows))
+}
+
+// table draws the part of a list that holds the chosen row.
+func (m *model) table(l list, chosen, width, height int) []line {
+	m.page = max(1, height-len(l.intro)-len(l.head))
+	first := &m.places[m.view].first
+	*first = max(0, chosen-m.page+1, min(*first, chosen, len(l.rows)-m.page))
+	cells := l.head
+	for _, r := range l.rows[*first:min(*first+m.page, len(l.rows))] {
+		cells = append(cells, r.cells)
+	}
+	lines := l.intro
+	for i, text := range align(width-2, cells) {
+		if i-len(l.head) == chosen-*first {
+			// Only the first cell is lit, so that the others keep their colours.
+			name, others := text.split(cells[i][0].width())
+			lines = append(lines, picked.say("> "+name.String()).and(others))
+		} else {
+			lines = append(lines, blanks(2).and(text))
+		}
+	}
+	if len(l.rows) == 0 {
+		lines = append(lines, wrap(width, blanks(2).and(l.empty))...)
+	}
+	return lines
+}
+
+func (m *model) scrolled(height int, lines []line) ([]line, string) {
+	lines = wrap(m.columns, lines...)
+	m.page, m.scroll = height, max(0, min(m.scroll, len(lines)-height))
+	if len(lines) <= height {
+		return lines, ""
+	}
+	return lines[m.scroll:][:height], fmt.Sprintf("lines %d-%d of %d", m.scroll+1, m.scroll+height, len(lines))
+}
+
+func headings(names ...string) (cells []line) {
+	for _, name := range names {
+		cells = append(cells, strong.say(name))
+	}
+	return cells
+}
+
+// section puts a heading above lines, if there are any.
+func section(title string, lines []line) []line {
+	if len(lines) == 0 {
+		return nil
+	}
+	return append([]line{nil, strong.say(title)}, lines...)
+}
+
+func helpLines() (lines []line) {
+	for text := range strings.SplitSeq(`1 Map       what runs where; Enter says why, and what a failure would do
+2 Nodes     links and fencing; Enter says what stops without the node
+3 Ready     each single failure, with the outage to expect
+4 Outages   what was away in 30 days; Enter shows the stages of a failover
+5 Events    what happened, the newest first
+6 Troubles  all that needs a look, and what to do
+
+Tab, Left, Right     another view
+Up, Down, j, k       choose; PgUp, PgDn, Home, End (b, Space, g, G) go further
+/                    show only rows with all these words; Esc clears
+q, Ctrl-C            quit; Ctrl-Z suspends, Ctrl-L draws anew
+
+● runs here, or works      ○ a copy that is not promoted
+→ would go here next       ? may still run here
+▲ needs a look             ■ is away, or has failed
+~ partly a guess           ( ) foreseen before the last change
+
+No key changes the cluster.`, "\n") {
+		lines = append(lines, plain.say(text))
+	}
+	return lines
+}

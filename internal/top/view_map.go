@@ -1,0 +1,236 @@
+package top
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+	"linuxha/internal/readiness"
+)
+
+// resourceList is the map: a row for each resource, and a column for each node if they fit.
+func (m *model) resourceList() list {
+	l := list{empty: soft.say("There are no resources yet: 'ha apply FILE' configures them.")}
+	nodes := m.mapColumns()
+	if l.head = [][]line{headings("RESOURCE", "STATE")}; nodes == nil {
+		l.head[0] = append(l.head[0], headings("ON", "NEXT")...)
+	} else {
+		l.head = append(l.head, []line{nil, nil}, []line{nil, soft.say("links")})
+		for _, n := range nodes {
+			for i, cell := range []line{strong.sayf("%-*s", markWidth, n.Name), nodeState(n), m.linkMarks(n)} {
+				l.head[i] = append(l.head[i], cell)
+			}
+		}
+	}
+	l.head[0] = append(l.head[0], strong.say("IF NODE FAILS"))
+	risks := m.nodeRisks()
+	var add func(r, service *api.Resource, depth int)
+	add = func(r, service *api.Resource, depth int) {
+		on, risk, next := instances(r), risks[r.ID], ""
+		if risk.Outcome == readiness.Moves && m.foreseen() {
+			next = listed(risk.To)
+		}
+		cells := []line{blanks(2 * depth).and(plain.say(r.ID)), m.resourceState(r)}
+		if nodes == nil {
+			cells = append(cells, plain.say(listed(hosts(on))), soft.say(next))
+		}
+		for _, n := range nodes {
+			cells = append(cells, placeMark(on, n.Name, next))
+		}
+		if risk.Outcome != "" && m.foreseen() {
+			cells = append(cells, outage(risk))
+		} else if risk.Outcome != "" {
+			cells = append(cells, soft.sayf("(%s)", outage(risk)))
+		}
+		l.rows = append(l.rows, row{r.ID, cells, service.ID + " " + r.Agent + " " + listed(hosts(on)), func() []line { return m.why(r, service.ID) }})
+		for i := range r.Members {
+			add(&r.Members[i], service, depth+1)
+		}
+	}
+	all := slices.Clone(m.status.Resources)
+	slices.SortStableFunc(all, func(a, b api.Resource) int { return m.rank(&a) - m.rank(&b) })
+	for i := range all {
+		add(&all[i], &all[i], 0)
+	}
+	return l
+}
+
+// nodeRisks has for each service the worst that the failure of one node does to it.
+func (m *model) nodeRisks() map[string]readiness.Effect {
+	risks := map[string]readiness.Effect{}
+	for _, s := range m.report().Singles {
+		if !slices.ContainsFunc(s.Faults, func(f readiness.Fault) bool { return strings.HasPrefix(string(f), "node:") }) {
+			continue
+		}
+		for _, e := range s.Effects {
+			if old := risks[e.Service]; !old.Outcome.Lasting() && (e.Outcome.Lasting() || e.Outage >= old.Outage) {
+				risks[e.Service] = e
+			}
+		}
+	}
+	return risks
+}
+
+// rank puts fence devices last, and trouble first in a list so long that it could hide there.
+func (m *model) rank(r *api.Resource) int {
+	switch {
+	case len(m.status.Resources) > 5 && m.troubled(r):
+		return 0
+	case strings.HasPrefix(r.Agent, "stonith:"):
+		return 2
+	}
+	return 1
+}
+
+func (m *model) troubled(r *api.Resource) bool {
+	switch r.State {
+	case "failed", "partial", "blocked", "unknown":
+		return true
+	case "stopped":
+		return slices.Contains(m.status.Idle, r.ID) || slices.ContainsFunc(r.Members, func(member api.Resource) bool { return m.troubled(&member) })
+	}
+	return false
+}
+
+// markWidth is that of the usual marks, which every node's column has room for, so that a move shifts none.
+const markWidth = 10
+
+// mapColumns returns the nodes, or nil if they leave the other columns too little room.
+func (m *model) mapColumns() []api.Node {
+	room := m.columns - m.sideWidth() - 36
+	for _, n := range m.status.Nodes {
+		room -= max(len(n.Name), markWidth) + 2
+	}
+	if room < 0 {
+		return nil
+	}
+	return m.status.Nodes
+}
+
+func (m *model) resourceState(r *api.Resource) line {
+	switch {
+	case r.Maintenance:
+		return warn.say("maintenance")
+	case m.troubled(r):
+		return bad.say(r.State)
+	case !r.Managed:
+		return warn.say("unmanaged")
+	}
+	return plain.say(r.State)
+}
+
+// instances lists where a resource or a member of it is active or starts.
+func instances(r *api.Resource) []api.Instance {
+	all := slices.Clone(r.On)
+	for i := range all {
+		all[i].Unknown = all[i].Unknown || r.Maintenance
+	}
+	for _, node := range r.Starting {
+		all = append(all, api.Instance{Node: node, Role: "starting"})
+	}
+	for i := range r.Members {
+		all = append(all, instances(&r.Members[i])...)
+	}
+	return all
+}
+
+func hosts(on []api.Instance) (names []string) {
+	for _, i := range on {
+		if i.Role == "promoted" {
+			i.Node += " (promoted)"
+		}
+		if i.Unknown {
+			i.Node += "?"
+		}
+		if !slices.Contains(names, i.Node) {
+			names = append(names, i.Node)
+		}
+	}
+	return names
+}
+
+// placeMark says the gravest thing that holds of the instances on a node.
+func placeMark(on []api.Instance, node, next string) line {
+	var roles []string
+	for _, i := range on {
+		switch {
+		case i.Node != node:
+		case i.Unknown:
+			return warn.say("? maybe")
+		case i.Failed != "":
+			return bad.say("■ failed")
+		default:
+			roles = append(roles, i.Role)
+		}
+	}
+	// The status calls a copy "started" until it has been demoted once.
+	isCopy := slices.Contains(roles, "unpromoted") || len(roles) > 0 && slices.ContainsFunc(on, func(i api.Instance) bool { return i.Role == "promoted" })
+	switch {
+	case slices.Contains(roles, "starting"):
+		return warn.say("… starts")
+	case slices.Contains(roles, "promoted"):
+		return good.say("● ").and(strong.say("promoted"))
+	case isCopy && node == next:
+		return plain.say("○ next")
+	case isCopy:
+		return plain.say("○ copy")
+	case len(roles) > 0:
+		return good.say("● ").and(plain.say("runs"))
+	case node == next:
+		return soft.say("→ next")
+	}
+	return nil
+}
+
+// holds tells whether an instance is of a resource or of one of its members.
+func holds(r *api.Resource, instance string) bool {
+	return r.ID == cluster.ConfiguredID(instance) || slices.ContainsFunc(r.Members, func(member api.Resource) bool { return holds(&member, instance) })
+}
+
+// why says why a resource is where it is, and what failures would do to its service.
+func (m *model) why(r *api.Resource, service string) []line {
+	title := strong.say(r.ID).and(soft.sayf(" (%s) ", cmp.Or(r.Agent, r.Kind)), m.resourceState(r))
+	if on := hosts(instances(r)); on != nil {
+		title = title.and(plain.say(" on " + listed(on)))
+	}
+	var failures, risks []line
+	for _, f := range m.status.Failures {
+		if holds(r, f.Resource) {
+			failures = append(failures, warn.say("▲ ").and(plain.sayf("%s %s of %s on %s: %s", moment(f.Time, m.now), f.Operation, f.Resource, f.Node, f.Outcome)))
+		}
+	}
+	if failures != nil {
+		failures = append(failures, command("ha resource cleanup "+r.ID))
+	}
+	for _, s := range m.report().Singles {
+		if e := s.On(service); e != nil {
+			risks = append(risks, plain.sayf("If %s: ", s.Text).and(effect(*e)))
+		}
+	}
+	return slices.Concat([]line{title}, section("Failures", failures), section("Why"+m.dated(m.plan.index), m.reasons(r)),
+		section("What may happen"+m.datedForecast(), risks), m.eventsOf(func(e *cluster.Event) bool { return holds(r, e.Resource) }))
+}
+
+func (m *model) reasons(r *api.Resource) (lines []line) {
+	switch {
+	case !m.status.Quorate:
+		return []line{plain.sayf("%s has no quorum, so it starts nothing, and does not know what the others do.", m.status.Node)}
+	case m.plan.value == nil || m.plan.value.Plan == nil:
+		return []line{m.plan.missing()}
+	}
+	for _, reason := range m.plan.value.Plan.Reasons {
+		if !holds(r, reason.Instance) {
+			continue
+		}
+		lines = append(lines, plain.sayf("%s %s", reason.Instance, reason.Summary))
+		if reason.Promotion != "" {
+			lines = append(lines, plain.say("  "+reason.Promotion))
+		}
+		for _, f := range reason.Because {
+			lines = append(lines, soft.sayf("  %-10s %9s  %s", cmp.Or(f.Node, "everywhere"), f.Score, f.Constraint))
+		}
+	}
+	return lines
+}

@@ -1,0 +1,104 @@
+package top
+
+import (
+	"slices"
+
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+	"linuxha/internal/readiness"
+)
+
+func (m *model) nodeList() list {
+	l := list{head: [][]line{headings("NODE", "STATE", "FOR", "VOTE", "LINKS", "RUNS", "FENCING")}, empty: soft.say("This node has no state yet.")}
+	for _, n := range m.status.Nodes {
+		vote := "no"
+		if n.Voter {
+			vote = "yes"
+		}
+		l.rows = append(l.rows, row{n.Name, []line{
+			plain.say(n.Name), nodeState(n), plain.say(lasting(m.status.Time.Sub(n.Since))), plain.say(vote),
+			m.linkMarks(n), plain.sayf("%d", len(n.Running)), m.fencePath(n.Name),
+		}, n.State + " " + listed(n.Running), func() []line { return m.nodeDetail(n) }})
+	}
+	return l
+}
+
+// nodeState is the one word that matters most.
+func nodeState(n api.Node) line {
+	switch {
+	case n.State == "unclean":
+		return bad.say(n.State)
+	case n.Detached:
+		return warn.say("detached")
+	case n.State != "online":
+		return warn.say(n.State)
+	case n.Maintenance:
+		return warn.say("maintenance")
+	case n.Standby:
+		return warn.say("standby")
+	case n.Witness:
+		return plain.say("witness")
+	case n.Leader:
+		return plain.say("leader")
+	}
+	return plain.say(n.State)
+}
+
+// linkMarks shows on which links a node is heard from here. This node's own work where it hears any other.
+func (m *model) linkMarks(n api.Node) (marks line) {
+	for link, address := range n.Addresses {
+		up := func(peer api.Node) bool {
+			return slices.ContainsFunc(peer.Links, func(l api.Link) bool { return l.Link == link && l.Up })
+		}
+		switch {
+		case address == "" || len(m.status.Nodes) == 1:
+		case up(n) || n.Name == m.status.Node && slices.ContainsFunc(m.status.Nodes, up):
+			marks = marks.and(soft.sayf("%d", link+1), good.say("● "))
+		default:
+			marks = marks.and(bad.sayf("%d■ ", link+1))
+		}
+	}
+	return marks
+}
+
+func (m *model) fencePath(node string) line {
+	for _, p := range m.report().Fencing {
+		by := p.Devices
+		if p.Watchdog {
+			by = append(slices.Clip(by), "watchdog")
+		}
+		switch {
+		case p.Node != node:
+		case !p.Works:
+			return warn.say("▲ " + p.Why)
+		case p.Proven.IsZero():
+			return plain.say(listed(by)).and(soft.say(", never proven"))
+		default:
+			return plain.say(listed(by)).and(soft.sayf(", proven %s ago", lasting(m.status.Time.Sub(p.Proven))))
+		}
+	}
+	return soft.say("not known")
+}
+
+func (m *model) nodeDetail(n api.Node) []line {
+	lines := []line{strong.say(n.Name+" ").and(nodeState(n), soft.sayf("  %s since %s, version %s", n.State, moment(n.Since, m.now), n.Version))}
+	if n.Reason != "" {
+		lines = append(lines, plain.say(n.Reason))
+	}
+	lines = append(lines, plain.say("Addresses: "+listed(n.Addresses)), plain.say("Fencing: ").and(m.fencePath(n.Name)))
+	var links, without []line
+	for _, l := range n.Links {
+		if l.Up {
+			links = append(links, good.say("● ").and(plain.sayf("link %d is up, %.0f %% lost", l.Link+1, 100*l.Loss)))
+		} else {
+			links = append(links, bad.sayf("■ link %d is down", l.Link+1))
+		}
+	}
+	for _, s := range m.report().Singles {
+		if slices.Contains(s.Faults, readiness.Fault("node:"+n.Name)) {
+			without = consequences(s)
+		}
+	}
+	return slices.Concat(lines, section("As "+m.status.Node+" hears it", links), section("If it fails"+m.datedForecast(), without),
+		m.eventsOf(func(e *cluster.Event) bool { return e.Node == n.Name }))
+}

@@ -1,0 +1,129 @@
+package top
+
+import (
+	"slices"
+
+	"linuxha/internal/readiness"
+)
+
+// report is the last readiness, empty if there is none or this node cannot know.
+func (m *model) report() readiness.Report {
+	if m.ready.value == nil || !m.status.Quorate {
+		return readiness.Report{}
+	}
+	return m.ready.value.Report
+}
+
+// foreseen tells whether the report is about the state on the screen.
+func (m *model) foreseen() bool {
+	return m.ready.value != nil && !m.ready.value.Stale && m.ready.index == m.status.Index
+}
+
+const earlier = " (before the last change)"
+
+// dated marks a heading whose answer is about another state than the present one.
+func (m *model) dated(index uint64) string {
+	if index == 0 || index == m.status.Index {
+		return ""
+	}
+	return earlier
+}
+
+func (m *model) datedForecast() string {
+	if m.foreseen() {
+		return ""
+	}
+	return earlier
+}
+
+// readyList has each single failure; first those after which a service stays away.
+func (m *model) readyList() list {
+	r := m.report()
+	switch {
+	case !m.status.Quorate:
+		return list{empty: warn.say("Nothing can be foreseen without quorum.")}
+	case m.ready.value == nil:
+		return list{empty: m.ready.missing()}
+	case r.Unknown != "":
+		return list{empty: warn.say("Nothing can be foreseen: " + r.Unknown)}
+	}
+	l := list{head: [][]line{headings("IF", "THEN"+m.datedForecast())}, intro: []line{
+		plain.sayf("  Quorum: %d of %d votes, %s", r.Quorum.Present, r.Quorum.Voters, r.Quorum.Text), plain.say("  Spare:  " + r.Spare.Text), nil,
+	}}
+	if r.Skipped > 0 {
+		l.intro[2] = soft.sayf("  %d more failures were not worked out: see 'ha ready --help'.", r.Skipped)
+	}
+	var harmless []row
+	for _, s := range r.Singles {
+		then := soft.say("no service notices")
+		var services []string
+		for _, e := range s.Effects {
+			services = append(services, e.Service)
+		}
+		if len(s.Effects) > 0 {
+			then = effect(s.Effects[0])
+		}
+		if len(s.Effects) > 1 {
+			then = then.and(soft.sayf(" (+%d)", len(s.Effects)-1))
+		}
+		next := row{s.Text, []line{plain.say(s.Text), then}, listed(services), func() []line {
+			return append([]line{strong.say("If " + s.Text + m.datedForecast())}, consequences(s)...)
+		}}
+		if s.Outcome.Lasting() {
+			l.rows = append(l.rows, next)
+		} else {
+			harmless = append(harmless, next)
+		}
+	}
+	l.rows = slices.Concat(l.rows, harmless)
+	return l
+}
+
+// outage is the shortest word for an effect. What only might happen is never red.
+func outage(e readiness.Effect) line {
+	switch {
+	case e.Outcome.Lasting():
+		return warn.say("▲ stays away")
+	case e.Outage == 0:
+		return plain.say("serves on")
+	case e.Guess:
+		return plain.say("away ~" + lasting(e.Outage))
+	}
+	return plain.say("away " + lasting(e.Outage))
+}
+
+func effect(e readiness.Effect) line {
+	switch e.Outcome {
+	case readiness.Waits:
+		return warn.sayf("▲ %s stays away until you act", e.Service)
+	case readiness.Stops:
+		return warn.sayf("▲ %s stops", e.Service)
+	case readiness.Fewer:
+		return plain.sayf("%s serves on with fewer instances", e.Service)
+	case readiness.Moves:
+		return plain.sayf("%s moves to %s, ", e.Service, listed(e.To)).and(outage(e))
+	}
+	return plain.sayf("%s %s, ", e.Service, e.Outcome).and(outage(e))
+}
+
+func consequences(s readiness.Scenario) (lines []line) {
+	if len(s.Effects) == 0 {
+		lines = append(lines, plain.say("No service notices."))
+	}
+	for _, e := range s.Effects {
+		lines = append(lines, effect(e))
+		for _, stage := range e.Stages {
+			lines = append(lines, soft.sayf("  %-8s %7s  %s", stage.Name, lasting(stage.Takes), stage.Basis))
+		}
+		if e.Why != "" {
+			lines = append(lines, plain.say("  "+e.Why))
+		}
+		if e.Mend != nil {
+			lines = append(lines, command(e.Mend.Command))
+		}
+	}
+	if s.Then != "" {
+		lines = append(lines, plain.say(s.Then))
+	}
+	return lines
+}

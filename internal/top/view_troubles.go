@@ -1,0 +1,72 @@
+package top
+
+import (
+	"fmt"
+
+	"linuxha/internal/api"
+)
+
+// troubles returns the verdict and then the lesser troubles. A daemon that is busy or of
+// an older version gives no verdict: its warnings stand in, and nothing says that all is well.
+func (m *model) troubles() (all []api.Trouble) {
+	if m.verdict != nil {
+		return append([]api.Trouble{m.verdict.Trouble}, m.verdict.Others...)
+	}
+	var lesser []api.Trouble
+	for _, w := range m.status.Warnings {
+		t := api.Trouble{Level: api.LevelDegraded, Code: w.Code, Object: w.Object, Text: w.Text, Detail: w.Hint}
+		if w.Severity == "error" {
+			t.Level = api.LevelFailing
+			all = append(all, t)
+		} else {
+			lesser = append(lesser, t)
+		}
+	}
+	if all = append(all, lesser...); len(all) == 0 {
+		return []api.Trouble{{Text: "The daemon has given no verdict yet."}}
+	}
+	return all
+}
+
+func (m *model) troubleList() list {
+	l := list{empty: soft.say("No trouble is known.")}
+	seen := map[string]int{}
+	for _, t := range m.troubles() {
+		if t.Level != api.LevelDegraded && t.Level != api.LevelFailing {
+			continue
+		}
+		kind := t.Code + " " + t.Object // The text may hold a time that runs.
+		seen[kind]++
+		l.rows = append(l.rows, row{fmt.Sprint(kind, " ", seen[kind]), []line{levelMark(t.Level).and(plain.say(t.Text))}, kind, func() []line { return troubleLines(t) }})
+	}
+	return l
+}
+
+func levelMark(level api.Level) line {
+	switch level {
+	case api.LevelOK:
+		return good.say("● ")
+	case api.LevelDegraded:
+		return warn.say("▲ ")
+	case api.LevelFailing:
+		return bad.say("■ ")
+	}
+	return blanks(2)
+}
+
+func troubleLines(t api.Trouble) []line {
+	text := strong
+	if t.Level == api.LevelFailing {
+		text = bad
+	}
+	lines := []line{levelMark(t.Level).and(text.say(t.Text))}
+	if t.Detail != "" {
+		lines = append(lines, plain.say("  "+t.Detail))
+	}
+	if t.Mend != nil {
+		lines = append(lines, command(t.Mend.Command))
+	}
+	return lines
+}
+
+func command(text string) line { return soft.say("  $ ").and(strong.say(text)) }
