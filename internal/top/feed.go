@@ -3,7 +3,6 @@ package top
 import (
 	"context"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -29,30 +28,31 @@ const (
 
 // present is what is cheap to ask for.
 type present struct {
-	status  *api.Status
-	heard   time.Time    // when the last answer came
-	verdict *api.Verdict // nil: the daemon has given none in time
-	events  []cluster.Event
+	status *api.Status
+	heard  time.Time // when the status came
+	events []cluster.Event
 }
 
 // answer is something that takes the daemon work, as of an index of its log.
 type answer[T any] struct {
 	value *T
 	index uint64
+	came  time.Time
 	err   error
 }
 
 // outlook is all such answers.
 type outlook struct {
-	ready answer[api.Readiness]
-	plan  answer[api.Plan]
-	past  answer[timeline.Timeline]
+	verdict answer[api.Verdict]
+	ready   answer[api.Readiness]
+	plan    answer[api.Plan]
+	past    answer[timeline.Timeline]
 }
 
 // need says for which state an answer is wanted. With the zero need it is not on the screen, and not asked for.
 type need struct {
-	index   uint64
-	verdict string // It also changes with what is not in the log, such as links.
+	index    uint64
+	warnings int // They also tell of what is not in the log, such as links and quorum.
 }
 
 // question is asked by a goroutine of its own, so that a slow answer holds up no other.
@@ -75,14 +75,14 @@ func (q *question) want(shown bool, n need) {
 
 // feed asks the daemon, and hands the answers over as changes of the model.
 type feed struct {
-	client            *api.Client
-	updates           chan func(*model)
-	ready, plan, past question
+	client                     *api.Client
+	updates                    chan func(*model)
+	verdict, ready, plan, past question
 }
 
 func newFeed(client *api.Client) *feed {
 	f := &feed{client: client, updates: make(chan func(*model))}
-	for _, q := range []*question{&f.ready, &f.plan, &f.past} {
+	for _, q := range []*question{&f.verdict, &f.ready, &f.plan, &f.past} {
 		q.wake = make(chan struct{}, 1)
 	}
 	return f
@@ -90,7 +90,8 @@ func newFeed(client *api.Client) *feed {
 
 // serve has the feed ask for what the model shows.
 func (f *feed) serve(m *model) {
-	n := need{m.status.Index, m.troubles()[0].Text}
+	n := need{m.status.Index, len(m.status.Warnings)}
+	f.verdict.want(m.live(), n)
 	f.ready.want(m.live() && m.view <= readyView, n)
 	f.plan.want(m.live() && m.view == mapView && (m.opened || m.sideWidth() > 0), n)
 	f.past.want(m.live() && m.view == outagesView, n)
@@ -125,20 +126,13 @@ func (f *feed) askPresent(ctx context.Context, last present) (present, error) {
 	if n := len(next.events); n > 0 {
 		from = next.events[n-1].Number + 1
 	}
-	// The status must not grow old over these two. What fails now is asked for again in the next round.
-	ctx, cancel := context.WithTimeout(ctx, liveTime/2)
+	// The status must not grow old over the events. Those that do not come now are asked for in the next round.
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	var asking sync.WaitGroup
-	asking.Go(func() {
-		if verdict, err := f.client.Verdict(ctx); err == nil {
-			next.verdict, next.heard = verdict, time.Now()
-		}
-	})
 	_ = f.client.Events(ctx, from, false, func(e *cluster.Event) error {
 		next.events = append(next.events, *e)
 		return nil
 	})
-	asking.Wait()
 	next.events = next.events[max(0, len(next.events)-maxEvents):]
 	return next, nil
 }
@@ -156,9 +150,17 @@ func (f *feed) follow(ctx context.Context, q *question, ask func(ctx context.Con
 		update, again = ask(limited, n.index)
 		cancel()
 		send(ctx, f.updates, update)
-		// A large cluster that changes all the time has better things to do than to answer.
-		rest(ctx, min(outlookTime, 3*time.Since(begun)), nil)
+		if q != &f.verdict { // A large cluster that changes all the time has better things to do than to answer.
+			rest(ctx, min(outlookTime, 3*time.Since(begun)), nil)
+		}
 	}
+}
+
+func (f *feed) followVerdict(ctx context.Context) {
+	f.follow(ctx, &f.verdict, func(ctx context.Context, index uint64) (func(*model), time.Duration) {
+		verdict, err := f.client.Verdict(ctx)
+		return func(m *model) { m.verdict.set(verdict, index, err) }, 2 * time.Second
+	})
 }
 
 func (f *feed) followReady(ctx context.Context) {
@@ -185,14 +187,14 @@ func (f *feed) followPlan(ctx context.Context) {
 
 func (f *feed) followPast(ctx context.Context) {
 	f.follow(ctx, &f.past, func(ctx context.Context, index uint64) (func(*model), time.Duration) {
-		past, err := f.client.Timeline(ctx, time.Now().Add(-pastTime), time.Time{})
-		return func(m *model) { m.past.set(past, index, err) }, time.Second // Open outages grow.
+		past, err := f.client.Timeline(ctx, time.Now().Add(-pastTime), time.Now().Add(pastTime)) // The clock of the daemon may be ahead.
+		return func(m *model) { m.past.set(past, index, err) }, time.Second                      // Open outages grow.
 	})
 }
 
 func (a *answer[T]) set(value *T, index uint64, err error) {
 	if *a = (answer[T]{err: err}); err == nil {
-		a.value, a.index = value, index
+		a.value, a.index, a.came = value, index, time.Now()
 	}
 }
 

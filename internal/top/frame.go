@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 )
 
@@ -85,10 +86,17 @@ func (m *model) banner() []line {
 	}
 	all := m.troubles()
 	lines := wrap(m.columns, troubleLines(all[0])...)
-	if len(lines) > bannerRows {
-		// Half a command must not be taken for the whole.
-		more := soft.say(" (6: more)")
-		lines[bannerRows-1] = lines[bannerRows-1].and(soft.say("…")).fit(m.columns - more.width()).and(more)
+	if first := all[0]; len(lines) > bannerRows && first.Level != api.LevelOK {
+		// The command is shown whole or not at all.
+		var mend []line
+		if first.Mend != nil && command(first.Mend.Command).width() <= m.columns {
+			mend = []line{command(first.Mend.Command)}
+		}
+		first.Mend = nil
+		lines = box(m.columns, bannerRows-len(mend), wrap(m.columns, troubleLines(first)...))
+		more, last := soft.say(" (key 6)"), len(lines)-1
+		lines[last] = lines[last].fit(m.columns - more.width()).and(more)
+		return append(lines, mend...)
 	}
 	for _, t := range all[1:min(len(all), bannerRows)] {
 		lines = append(lines, levelMark(t.Level).and(plain.say(t.Text)))
@@ -127,6 +135,8 @@ func (m *model) hints() line {
 		return strong.say("/"+m.filter).and(picked.say(" "), soft.say("  Enter keep  Esc clear"))
 	case m.opened || m.help:
 		return soft.say("↑↓ scroll  Esc back  q quit")
+	case m.columns < 70 && m.filter == "":
+		return soft.say("? help  q quit")
 	case m.filter != "":
 		return warn.say("filter: " + m.filter).and(soft.sayf("  Esc clear  Enter %s  q quit", enter))
 	}

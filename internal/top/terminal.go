@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"golang.org/x/sys/unix"
 	"golang.org/x/term"
 )
 
@@ -29,8 +30,11 @@ func newTerminal(in, out *os.File) *terminal {
 	return &terminal{in: in, out: out, colour: os.Getenv("NO_COLOR") == "", utf8: strings.Contains(locale, "utf")}
 }
 
-// enter takes the terminal, or takes it again after a shell had it.
+// enter takes the terminal, or takes it again after a shell had it. In the background it does nothing.
 func (t *terminal) enter() error {
+	if t.background() {
+		return nil
+	}
 	before, err := term.MakeRaw(int(t.in.Fd()))
 	if err != nil {
 		return fmt.Errorf("prepare the terminal: %w", err)
@@ -38,6 +42,11 @@ func (t *terminal) enter() error {
 	t.before, t.shown = cmp.Or(t.before, before), nil
 	_, err = t.out.WriteString(enterScreen)
 	return err
+}
+
+func (t *terminal) background() bool {
+	group, err := unix.IoctlGetUint32(int(t.in.Fd()), unix.TIOCGPGRP)
+	return err == nil && int(group) != unix.Getpgrp()
 }
 
 // leave gives the terminal back as it was. That fails only if it is gone.
@@ -56,6 +65,11 @@ func (t *terminal) size() (columns, rows int) {
 
 // draw sends the lines that have changed.
 func (t *terminal) draw(lines []line) error {
+	if t.before == nil {
+		if err := t.enter(); err != nil || t.before == nil {
+			return err
+		}
+	}
 	var b strings.Builder
 	next := make([]string, len(lines))
 	for i, l := range lines {

@@ -36,11 +36,12 @@ func Run(ctx context.Context, client *api.Client, in, out *os.File, filter strin
 	s.model.filter = filter
 	signal.Notify(s.signals, syscall.SIGWINCH, syscall.SIGTSTP, syscall.SIGCONT)
 	defer signal.Stop(s.signals)
+	signal.Ignore(syscall.SIGTTIN) // It would stop a suspended job again before that could obey 'kill'.
 	defer s.terminal.leave()
 	if err := s.terminal.enter(); err != nil {
 		return err
 	}
-	for _, work := range []func(context.Context){s.read, s.feed.followPresent, s.feed.followReady, s.feed.followPlan, s.feed.followPast} {
+	for _, work := range []func(context.Context){s.read, s.feed.followPresent, s.feed.followVerdict, s.feed.followReady, s.feed.followPlan, s.feed.followPast} {
 		go func() {
 			defer func() { // A panic here would end the program with the terminal still taken.
 				if fault := recover(); fault != nil {
@@ -67,6 +68,9 @@ func (s *session) read(ctx context.Context) {
 	defer close(s.typed)
 	for buffer := make([]byte, 1024); ; {
 		n, err := s.terminal.in.Read(buffer)
+		if err != nil && s.terminal.background() && rest(ctx, presentPause, nil) {
+			continue
+		}
 		if err != nil || !send(ctx, s.typed, string(buffer[:n])) {
 			return
 		}
@@ -113,7 +117,7 @@ func (s *session) press(keys []key) error {
 	for _, k := range keys {
 		switch k {
 		case keySuspend:
-			return syscall.Kill(0, syscall.SIGTSTP) // the whole job, as a terminal would
+			return s.suspend(0)
 		case keyRedraw:
 			s.terminal.shown = nil
 		default:
@@ -129,17 +133,23 @@ func (s *session) obey(received os.Signal) error {
 		s.terminal.shown = nil
 		return nil
 	case syscall.SIGTSTP:
-		if !underJobControl() {
-			return nil
-		}
-		s.terminal.leave()
-		if err := syscall.Kill(os.Getpid(), syscall.SIGSTOP); err != nil {
-			return err
-		}
-		for <-s.signals != syscall.SIGCONT {
-		}
+		return s.suspend(os.Getpid())
 	}
 	return s.terminal.enter()
+}
+
+// suspend stops this process, or with pid 0 its whole job, as a terminal would.
+func (s *session) suspend(pid int) error {
+	if !underJobControl() {
+		return nil
+	}
+	s.terminal.leave()
+	if err := syscall.Kill(pid, syscall.SIGSTOP); err != nil {
+		return err
+	}
+	for <-s.signals != syscall.SIGCONT {
+	}
+	return nil
 }
 
 // underJobControl tells whether a shell could continue this process. Under 'ssh -t HOST ha top' none can.

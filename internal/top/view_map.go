@@ -14,7 +14,7 @@ import (
 func (m *model) resourceList() list {
 	l := list{empty: soft.say("There are no resources yet: 'ha apply FILE' configures them.")}
 	nodes := m.mapColumns()
-	if l.head = [][]line{headings("RESOURCE", "STATE")}; nodes == nil {
+	if l.head = [][]line{headings("RESOURCE", "STATE   ")}; nodes == nil {
 		l.head[0] = append(l.head[0], headings("ON", "NEXT")...)
 	} else {
 		l.head = append(l.head, []line{nil, nil}, []line{nil, soft.say("links")})
@@ -24,14 +24,16 @@ func (m *model) resourceList() list {
 			}
 		}
 	}
-	l.head[0] = append(l.head[0], strong.say("IF NODE FAILS"))
-	risks := m.nodeRisks()
+	l.head[0] = append(l.head[0], strong.say("IF A NODE FAILS"))
+	risks, nexts := m.nodeRisks(), map[string]string{}
+	if m.foreseen() {
+		for _, s := range m.report().Services {
+			nexts[s.ID] = s.Next
+		}
+	}
 	var add func(r, service *api.Resource, depth int)
 	add = func(r, service *api.Resource, depth int) {
-		on, risk, next := instances(r), risks[r.ID], ""
-		if risk.Outcome == readiness.Moves && m.foreseen() {
-			next = listed(risk.To)
-		}
+		on, risk, next := instances(r), risks[r.ID], nexts[r.ID]
 		cells := []line{blanks(2 * depth).and(plain.say(r.ID)), m.resourceState(r)}
 		if nodes == nil {
 			cells = append(cells, plain.say(listed(hosts(on))), soft.say(next))
@@ -99,7 +101,7 @@ const markWidth = 10
 
 // mapColumns returns the nodes, or nil if they leave the other columns too little room.
 func (m *model) mapColumns() []api.Node {
-	room := m.columns - m.sideWidth() - 36
+	room := m.columns - m.sideWidth() - 40
 	for _, n := range m.status.Nodes {
 		room -= max(len(n.Name), markWidth) + 2
 	}

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/timeline"
@@ -18,7 +19,7 @@ func (m *model) eventCells(e *cluster.Event) []line {
 	case "warning":
 		text = warn.say("▲ ").and(text)
 	}
-	if e.Stage != "" && e.Took > 0 {
+	if e.Stage != "" && e.Took >= time.Millisecond {
 		text = strong.sayf("%s %s: ", e.Stage, lasting(e.Took)).and(text)
 	}
 	return []line{soft.say(moment(e.Time, m.now)), text}

@@ -9,8 +9,8 @@ import (
 // troubles returns the verdict and then the lesser troubles. A daemon that is busy or of
 // an older version gives no verdict: its warnings stand in, and nothing says that all is well.
 func (m *model) troubles() (all []api.Trouble) {
-	if m.verdict != nil {
-		return append([]api.Trouble{m.verdict.Trouble}, m.verdict.Others...)
+	if v := m.verdict.value; v != nil && m.now.Sub(m.verdict.came) < 2*liveTime && !m.belies(v) {
+		return append([]api.Trouble{v.Trouble}, v.Others...)
 	}
 	var lesser []api.Trouble
 	for _, w := range m.status.Warnings {
@@ -26,6 +26,11 @@ func (m *model) troubles() (all []api.Trouble) {
 		return []api.Trouble{{Text: "The daemon has given no verdict yet."}}
 	}
 	return all
+}
+
+// belies tells whether the status, which may be newer, shows trouble where the verdict sees none.
+func (m *model) belies(v *api.Verdict) bool {
+	return v.Level == api.LevelOK && len(m.status.Warnings) > len(v.Others)
 }
 
 func (m *model) troubleList() list {

@@ -1,0 +1,117 @@
+package top
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+	"unicode"
+
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+	"linuxha/internal/readiness"
+	"linuxha/internal/timeline"
+)
+
+// example is a cluster in which every name and message holds text.
+func example(text string, resources int) *model {
+	m := &model{now: time.Now(), columns: 80, rows: 24}
+	mend := &readiness.Mend{Command: text}
+	trouble := api.Trouble{Level: api.LevelDegraded, Text: "verdict " + text, Detail: text, Mend: mend}
+	m.present = present{
+		heard: m.now,
+		status: &api.Status{Cluster: text, Node: text, Quorate: true, Index: 1,
+			Nodes: []api.Node{{Name: text, State: "online", Reason: text}}, Failures: []api.Failure{{Resource: "r0", Outcome: text}}},
+		events: []cluster.Event{{Text: text, Resource: "r0", Details: map[string]string{text: text}}},
+	}
+	for i := range resources {
+		m.status.Resources = append(m.status.Resources, api.Resource{ID: fmt.Sprint("r", i), Agent: text, State: "started", Managed: true, On: []api.Instance{{Node: text}}})
+	}
+	m.ready.set(&api.Readiness{Report: readiness.Report{Singles: []readiness.Scenario{{Faults: []readiness.Fault{"node:a"}, Text: text,
+		Effects: []readiness.Effect{{Service: "r0", Outcome: readiness.Moves, Outage: time.Second, Why: text, Mend: mend}}}}}}, 1, nil)
+	m.verdict.set(&api.Verdict{Trouble: trouble, Others: []api.Trouble{trouble}}, 1, nil)
+	m.plan.set(&api.Plan{Plan: &cluster.Plan{Reasons: []cluster.Reason{{Instance: "r0", Summary: text}}}}, 1, nil)
+	m.past.set(&timeline.Timeline{Outages: []timeline.Outage{{Service: text, Why: text}}, Failovers: []timeline.Failover{{Stages: []timeline.Stage{{Text: text, Took: time.Hour}}}}}, 1, nil)
+	return m
+}
+
+func expect(t *testing.T, m *model, typed, want, not string) {
+	t.Helper()
+	keys, _ := decode(typed)
+	for _, k := range keys {
+		m.press(k)
+	}
+	if screen := fmt.Sprintf("%q", m.frame()); !strings.Contains(screen, want) || strings.Contains(screen, not) {
+		t.Errorf("after %q, want %q and not %q:\n%s", typed, want, not, screen)
+	}
+}
+
+func TestFramesFitAndTextStaysText(t *testing.T) {
+	const hostile = "\x1b]0;x\a\x1b[31m\u009b2J\x9b\r\n\u202e日本e\u0301"
+	keys := []key{"1", "2", "3", "4", "5", "6", "\r", "\r", "/", "?", "日", "\x7f", keyEscape, keyEscape, keyDown, keyEnd, keyPageUp}
+	rng := rand.New(rand.NewPCG(1, 1))
+	for _, m := range []*model{example(hostile, 3), example(strings.Repeat(hostile, 30), 40), {present: present{status: &api.Status{}}}} {
+		for range 600 {
+			m.columns, m.rows = 1+rng.IntN(200), 1+rng.IntN(50)
+			if m.lost = nil; rng.IntN(10) == 0 {
+				m.lost = errors.New(hostile)
+			}
+			m.press(keys[rng.IntN(len(keys))])
+			frame := m.frame()
+			if len(frame) != m.rows {
+				t.Fatalf("%d lines on %d rows", len(frame), m.rows)
+			}
+			for _, l := range frame {
+				if len(ascii(l.String())) != m.columns || strings.ContainsFunc(l.String(), func(r rune) bool { return unicode.In(r, unicode.Cc, unicode.Cf) }) {
+					t.Fatalf("on %d columns: %q", m.columns, l)
+				}
+			}
+		}
+	}
+}
+
+func TestAThousandResources(t *testing.T) {
+	m := example("a", 1000)
+	expect(t, m, "\x1b[F", "> r999", "r0")
+	m.status.Resources[500].State = "failed"
+	expect(t, m, "", "> r999", "r500")
+	expect(t, m, "g", "> r500", "r999")
+	expect(t, m, "/R77 started\rj", "2 of 11", "r500")
+	expect(t, m, "\r", "r770 (a)", "r771")
+	m.status.Resources = m.status.Resources[:100]
+	expect(t, m, "", "not in the list", "r77")
+}
+
+func TestThePastIsNotShownAsThePresent(t *testing.T) {
+	m := example("a", 1)
+	expect(t, m, "", " away 1.0 s", "NOT LIVE")
+	m.status.Index++
+	expect(t, m, "", "(away 1.0 s)", "NOT LIVE")
+	m.status.Quorate = false
+	expect(t, m, "", "no quorum", "away")
+	m.now = m.now.Add(liveTime)
+	expect(t, m, "", "NOT LIVE", "verdict")
+}
+
+func TestAWarningEndsAGoodVerdict(t *testing.T) {
+	m := example("a", 1)
+	m.verdict.set(&api.Verdict{Trouble: api.Trouble{Level: api.LevelOK, Text: "all is well"}}, 1, nil)
+	expect(t, m, "", "all is well", "is lost")
+	m.status.Warnings = []api.Warning{{Text: "b is lost"}}
+	expect(t, m, "", "b is lost", "all is well")
+}
+
+func TestKeysThatArriveInPieces(t *testing.T) {
+	var all, keys []key
+	rest := ""
+	for _, b := range []byte("\x1b[A\x1bOBä\x1b[1;5q\x1b[6~\x1bq") {
+		keys, rest = decode(rest + string([]byte{b}))
+		all = append(all, keys...)
+	}
+	if want := []key{keyUp, keyDown, "ä", keyPageDown, keyEscape, "q"}; !slices.Equal(all, want) || rest != "" {
+		t.Errorf("%q and %q, want %q", all, rest, want)
+	}
+}
