@@ -91,10 +91,12 @@ nodelist {
 }
 
 // pacemakerCIB shortens dc-deadtime, the wait for others at a start, which is no part of a failover.
+// It also keeps Pacemaker from slowing down by the load, which here is that of all hosts together.
 const pacemakerCIB = `<cib validate-with="pacemaker-3.0" admin_epoch="0" epoch="1" num_updates="0">
 <configuration>
   <crm_config><cluster_property_set id="cib-bootstrap-options">
     <nvpair id="start" name="dc-deadtime" value="3s"/>
+    <nvpair id="load" name="load-threshold" value="10000%%"/>
   </cluster_property_set></crm_config>
   <nodes/>
   <resources>
