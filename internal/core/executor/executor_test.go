@@ -269,13 +269,14 @@ func TestStopAll(t *testing.T) {
 		h.done("vip.start", 0)
 		h.order(1, 62, op("web", "start", 0))
 		h.done("vip.stop", 0)
-		h.done("web.stop", 1) // fails: the others go on
+		h.done("web.stop", 1)  // fails: the others go on
+		h.done("db.demote", 1) // and so does the stop
 		h.done("db.stop", 0)
 		if h.x.Idle() {
 			t.Fatal("idle before everything stopped")
 		}
 		h.done("fs.stop", 0)
-		h.want("vip.start vip.stop web.stop db.stop fs.stop")
+		h.want("vip.start vip.stop web.stop db.demote db.stop fs.stop")
 		h.active("web=Started")
 		h.x.Resume()
 		h.order(1, 70, op("web", "stop", 0))

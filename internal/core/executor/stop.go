@@ -92,8 +92,12 @@ func (x *Executor) stopNext(now event.Time) {
 	if len(next.running) > 0 {
 		return // its end comes back here
 	}
-	s.failed[next.name] = true // once; a success makes it irrelevant
+	action := s.action
+	if next.role == promoted {
+		action = "demote" // Agents may refuse to stop a primary. The stop follows, whatever comes of this.
+	}
+	s.failed[next.name] = action == s.action // once; a success makes it irrelevant
 	x.cancel(now, next, all)
-	next.queue = append(next.queue, &job{kind: giving, op: next.derive(s.action, 0)})
+	next.queue = append(next.queue, &job{kind: giving, op: next.derive(action, 0)})
 	x.next(now, next)
 }
