@@ -6,7 +6,11 @@ import "linuxha/internal/cluster"
 // when a snapshot replaced it.
 func (c *Core) changed(old *cluster.State, entry *cluster.Entry, rejections []*cluster.Rejection) {
 	c.out.State = c.state
-	if old.Config.Detection != c.state.Config.Detection {
+	switch {
+	case old.Config.Detection == c.state.Config.Detection:
+	case c.online():
+		c.detector.Approach(c.now.Mono, c.times())
+	default:
 		c.detector.SetTimes(c.times())
 	}
 	c.executor.Applied(c.state)

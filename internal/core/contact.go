@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -14,7 +15,8 @@ import (
 // asked.
 type contact struct {
 	since   time.Duration // Boot: when this node sent the newest request that was answered
-	told    time.Duration // the lease that others were told of; 0: none yet
+	told    time.Duration // the longest lease that others were told of; 0: none yet
+	counted time.Duration // what they count at least: the first that was told, or a longer one that is committed
 	had     bool          // a leader has ever answered
 	nextAsk time.Duration // Mono
 	askedTo uint64        // leader that was last asked
@@ -34,19 +36,22 @@ type waitingContact struct {
 }
 
 // lease is how long contact lasts: the stall time, so that the election after a
-// leader's crash does not make anyone stop; but what this incarnation told once,
-// since others count on that (SAFETY.md 8).
+// leader's crash does not make anyone stop; but no longer than others count (SAFETY.md 8).
 func (c *Core) lease() time.Duration {
-	if c.contact.told > 0 {
-		return c.contact.told
+	stall := c.detector.Times().Stall
+	if mutant.Is("lengthen the lease before others count it") {
+		return max(c.contact.counted, stall)
 	}
-	return c.detector.Times().Stall
+	return cmp.Or(c.contact.counted, stall)
 }
 
-// tellLease returns the lease for a message to others: from now on it stays.
+// tellLease returns the lease for a message to others. It never gets shorter, so whichever
+// word is committed later covers what this node has taken from an earlier one.
 func (c *Core) tellLease() time.Duration {
-	c.contact.told = c.lease()
-	return c.contact.told
+	k := &c.contact
+	k.told = max(k.told, c.detector.Times().Stall)
+	k.counted = cmp.Or(k.counted, k.told)
+	return k.told
 }
 
 // leased tells whether the lease has not run out. It is counted with the length that
@@ -56,7 +61,8 @@ func (c *Core) leased() bool { return c.now.Boot < c.contact.since+c.lease() }
 // contactInterval is how often the lease is renewed: often enough that most of it
 // is left when a leader falls silent.
 func (c *Core) contactInterval() time.Duration {
-	return max(c.detector.Times().Interval, c.lease()/8)
+	t := c.detector.Times()
+	return min(max(t.Interval, t.Stall/8), c.lease()/4)
 }
 
 // keepContact renews the lease, and acts when it has run out.
@@ -83,10 +89,17 @@ func (c *Core) keepContact() {
 
 // followContact has contact asked for at once when the applied state says something
 // new of this node: what it asked for before was not answered to who was lost or off.
+// Other detection times may need a longer lease, which counts once it is committed.
 func (c *Core) followContact(old *cluster.State) {
 	was, is := old.Member(c.self.Node), c.state.Member(c.self.Node)
 	if is != nil && (was == nil || was.State != is.State || was.Incarnation != is.Incarnation) {
 		c.contact.askedTo = 0
+	}
+	if old.Config.Detection != c.state.Config.Detection {
+		c.contact.askedTo, c.contact.nextAsk = 0, 0
+	}
+	if is != nil && is.Incarnation == c.self {
+		c.contact.counted = max(c.contact.counted, is.Lease)
 	}
 }
 

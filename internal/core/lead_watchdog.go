@@ -6,12 +6,12 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// countOn commits what a node says of its watchdog. The caller makes sure that it
+// countOn commits what a node says of its watchdog and lease. The caller makes sure that it
 // was said to the leader of this term: within one, words come in order. It tells
 // whether there is something to commit.
 func (c *Core) countOn(from cluster.Incarnation, timeout, lease time.Duration) bool {
 	m := c.state.Member(from.Node)
-	if m == nil || m.Incarnation != from || m.State != cluster.NodeOnline || m.WatchdogTimeout == timeout || lease <= 0 {
+	if m == nil || m.Incarnation != from || m.State != cluster.NodeOnline || m.WatchdogTimeout == timeout && m.Lease >= lease || lease <= 0 {
 		return false
 	}
 	return c.want("watchdog/"+causeOf(from), cluster.Command{Node: &cluster.NodeChange{

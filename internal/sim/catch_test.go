@@ -24,6 +24,7 @@ func TestScenariosCatch(t *testing.T) {
 		{"TestTheWitnessLeavesWithTheNode", "a witness votes beside any number of nodes"},
 		{"TestTheWitnessLeadsBriefly", "a witness never campaigns"},
 		{"TestAPrimaryFailsItsProbe", "a failed probe shows no primary"},
+		{"TestCutOffAsDetectionSlows", "lengthen the lease before others count it"},
 		{"TestDetachedKeepsWhatItHolds", "who detaches holds nothing"},
 		{"TestFencedOneAfterTheOther", "fence any number of nodes"},
 		{"TestFencingThatLeavesTheBootAlive", "a device that leaves the boot alive is a vote"},

@@ -203,6 +203,7 @@ func (w *World) show(h *Host, s *cluster.State) {
 		return
 	}
 	w.radius(h, s)
+	w.net.dead = s.Config.Detection.Resolve().DeadTime
 	a := truth.Agreed{Lineage: lineage.ID, Index: s.Index, Holders: map[string][]truth.Holder{}, Master: map[string][]truth.Holder{}, Lives: map[string]string{}}
 	for i := range s.Members {
 		if m := &s.Members[i]; !m.Off() && m.State != cluster.NodeLost {

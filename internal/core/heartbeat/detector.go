@@ -29,6 +29,9 @@ type Detector struct {
 	peers   []*peer
 	changes uint64 // grows when a peer or a link of it comes up or goes down
 
+	coming   Times // in force from comingAt on; zero: no change is under way
+	comingAt time.Duration
+
 	lastTurn  time.Duration // when the loop last turned
 	turned    bool
 	extended  time.Duration // by how much deadlines were moved in this row of late turns
@@ -87,7 +90,17 @@ func New(self string, counter uint64, t Times) *Detector {
 }
 
 // SetTimes puts other detection times in force.
-func (d *Detector) SetTimes(t Times) { d.times = t }
+func (d *Detector) SetTimes(t Times) { d.times, d.coming = t, Times{} }
+
+// Approach is SetTimes among peers that still go by the former times. Shorter limits wait for
+// half the former dead time: the usual pause between two heartbeats may exceed them.
+func (d *Detector) Approach(now time.Duration, t Times) {
+	if t.Dead >= d.times.Dead {
+		d.SetTimes(t)
+		return
+	}
+	d.times.Interval, d.coming, d.comingAt = t.Interval, t, now+d.times.Dead/2
+}
 
 // Changes grows whenever a peer, or a link to one, is heard first, comes up or goes down.
 func (d *Detector) Changes() uint64 { return d.changes }
@@ -237,6 +250,9 @@ func (d *Detector) InDoubt(now time.Duration) bool { return now < d.doubtTill }
 
 // Tick looks at all deadlines.
 func (d *Detector) Tick(now time.Duration) {
+	if d.coming.Dead > 0 && now >= d.comingAt {
+		d.SetTimes(d.coming)
+	}
 	for _, x := range d.peers {
 		d.judge(now, x)
 	}

@@ -54,7 +54,7 @@ func (s *Streams) receive(conn *tls.Conn, peer string) error {
 	if _, err := conn.Write(answer); err != nil {
 		return err
 	}
-	acks := &acks{conn: conn, pause: s.dead() / 8}
+	acks := &acks{conn: conn}
 	for {
 		k, body, err := readFrame(r)
 		if err != nil {
@@ -77,27 +77,26 @@ func (s *Streams) receive(conn *tls.Conn, peer string) error {
 		if !from.hand(conn, number, func() { s.options.Received(peer, *m) }) {
 			return errors.New("a newer stream of this peer has taken over")
 		}
-		acks.owe(number)
+		acks.owe(number, s.dead()/8)
 	}
 }
 
 // acks acknowledges what was handed over, one frame for all of a short while:
 // that something was received matters to nobody at once.
 type acks struct {
-	conn  *tls.Conn
-	pause time.Duration
+	conn *tls.Conn
 
 	mu     sync.Mutex
 	newest uint64
 	timer  *time.Timer // nil while nothing is owed
 }
 
-func (a *acks) owe(number uint64) {
+func (a *acks) owe(number uint64, pause time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.newest = number
 	if a.timer == nil {
-		a.timer = time.AfterFunc(a.pause, a.send)
+		a.timer = time.AfterFunc(pause, a.send)
 	}
 }
 
