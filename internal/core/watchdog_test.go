@@ -105,10 +105,8 @@ func TestWatchdogIsToldAtOnce(t *testing.T) {
 	}
 }
 
-// A node's lease is as long as the configuration says when it joins, and stays so for
-// its incarnation: also when it was lost for a moment, and is asked anew, it must not
-// tell a shorter one while an answer under the longer one still holds.
-func TestLeaseStays(t *testing.T) {
+// The lease that others count grows with a slower detection, and never gets shorter.
+func TestLeaseOnlyGrows(t *testing.T) {
 	c := served()
 	c.Resources = c.Resources[1:]
 	c.Detection = cluster.Detection{Preset: "fast"}
@@ -124,19 +122,21 @@ func TestLeaseStays(t *testing.T) {
 		}
 	}
 	leases(time.Second)
-	c.Detection.Preset = "normal"
-	if r := w.request("a", event.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: c}}}}); r.Err != nil {
-		t.Fatal(r.Err)
+	for _, preset := range []string{"normal", "fast"} {
+		c.Detection.Preset = preset
+		if r := w.request("a", event.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: c}}}}); r.Err != nil {
+			t.Fatal(r.Err)
+		}
+		w.run(5 * time.Second)
+		leases(4 * time.Second)
 	}
-	w.run(5 * time.Second)
-	leases(time.Second)
 	for _, other := range []string{"a", "c"} {
 		w.isolate("b", other, true)
 	}
 	w.until(5*time.Second, "b is lost", func() bool { return w.member("a", "b") == cluster.NodeLost })
 	w.cut = map[[2]string]bool{}
 	w.until(10*time.Second, "b is back", func() bool { return w.allOnline(3) })
-	leases(time.Second)
+	leases(4 * time.Second)
 }
 
 // A node that leaves in an orderly way releases its watchdog, also on a busy host,
