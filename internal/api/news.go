@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 // newsTime is how long a question for news waits for some. Its answer is also the sign that
@@ -36,9 +37,10 @@ func (s *server) news(w http.ResponseWriter, r *http.Request) {
 	}
 	for silence := time.After(newsTime); ; {
 		changed := s.Changed()
-		status := s.view()
-		if digest := digestOf(status); digest != seen.Status {
-			state, _ := s.State()
+		state, local := s.State()
+		warnings, now := s.Warnings(), time.Now().UTC()
+		if digest := digestOf(state, local, warnings, now); digest != seen.Status {
+			status := Derive(state, local, warnings, now)
 			next := seen.Event + 1
 			if seen.Event == 0 {
 				next = 0
@@ -58,15 +60,15 @@ func (s *server) news(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// digestOf a status leaves out what changes with time alone.
-func digestOf(v *Status) string {
-	steady := *v
-	steady.Time, steady.AsOf = time.Time{}, time.Time{}
-	steady.Nodes = copyOf(v.Nodes, func(part any) {
-		if l, is := part.(*Link); is {
+// digestOf stands for all that a status is derived from, so that a page of a cluster at rest costs
+// next to nothing. It leaves out what changes with each heartbeat. Rules may depend on the minute.
+func digestOf(state *cluster.State, local *event.Local, warnings []Warning, now time.Time) string {
+	steady := copyOf(*local, func(part any) {
+		if l, is := part.(*event.LinkView); is {
 			l.Age, l.Loss = 0, 0
 		}
 	})
-	data, _ := json.Marshal(steady) // it holds nothing that JSON cannot say
+	steady.Apart, steady.Contact, steady.InFlight = 0, 0, nil
+	data, _ := json.Marshal([]any{state.Lineage.ID, state.Index, steady, warnings, now.Truncate(time.Minute)}) // JSON can say all of that
 	return hashOf(data)[:16]
 }

@@ -23,6 +23,7 @@ func resources(s *cluster.State, nodes []Node, now time.Time) (out []Resource, i
 			d.starting[id] = append(d.starting[id], n.Name)
 		}
 	}
+	d.readHistories()
 	for i := range s.Config.Resources {
 		out = append(out, d.resource([]*cluster.Resource{&s.Config.Resources[i]}))
 	}
@@ -37,9 +38,29 @@ type deriver struct {
 	options     *cluster.Evaluation
 	maintenance bool // of the whole cluster
 	nodes       map[string]*Node
-	starting    map[string][]string // nodes, by resource
+	starting    map[string][]string   // nodes, by resource
+	on          map[string][]Instance // by resource
+	failed      map[string]bool       // resources with a failed operation anywhere
 	idle        []string
 	unpromoted  []Warning
+}
+
+// readHistories goes through them once, however many resources there are.
+func (d *deriver) readHistories() {
+	d.on, d.failed = map[string][]Instance{}, map[string]bool{}
+	for i := range d.state.Members {
+		m := &d.state.Members[i]
+		for j := range m.History {
+			h := &m.History[j]
+			id := cluster.ConfiguredID(h.ID)
+			if n := d.nodes[m.Name]; h.Active() {
+				d.on[id] = append(d.on[id], Instance{Node: m.Name, Role: historyRole(h), Unknown: n.State == "unclean" || n.Detached, Failed: failedNow(h)})
+			}
+			for k := range h.Operations {
+				d.failed[id] = d.failed[id] || h.Operations[k].Failed()
+			}
+		}
+	}
 }
 
 // resource describes the last resource of a path, which begins at the top.
@@ -58,17 +79,7 @@ func (d *deriver) resource(path []*cluster.Resource) Resource {
 		out.Maintenance = out.Maintenance || len(out.Members) > 0 && !slices.ContainsFunc(out.Members, func(m Resource) bool { return !m.Maintenance })
 		return out
 	}
-	for i := range d.state.Members {
-		m := &d.state.Members[i]
-		for j := range m.History {
-			h := &m.History[j]
-			if cluster.ConfiguredID(h.ID) != r.ID || !h.Active() {
-				continue
-			}
-			n := d.nodes[m.Name]
-			out.On = append(out.On, Instance{Node: m.Name, Role: historyRole(h), Unknown: n.State == "unclean" || n.Detached, Failed: failedNow(h)})
-		}
-	}
+	out.On = d.on[r.ID]
 	out.Starting = d.starting[r.ID]
 	out.Maintenance = out.Maintenance || len(out.On) > 0 && !slices.ContainsFunc(out.On, func(i Instance) bool { return !d.nodes[i.Node].Maintenance && !d.nodes[i.Node].Detached })
 	out.State = d.stateOf(r.ID, &out)
@@ -108,7 +119,7 @@ func (d *deriver) stateOf(id string, r *Resource) string {
 		return state
 	case len(r.Starting) > 0:
 		return "starting"
-	case !strings.EqualFold(r.Target, "Stopped") && failedLast(d.state, id):
+	case !strings.EqualFold(r.Target, "Stopped") && d.failed[id]:
 		return "failed"
 	}
 	return "stopped"
@@ -174,21 +185,4 @@ func together(members []Resource) string {
 		return "stopped"
 	}
 	return state
-}
-
-func failedLast(s *cluster.State, id string) bool {
-	for i := range s.Members {
-		for j := range s.Members[i].History {
-			h := &s.Members[i].History[j]
-			if cluster.ConfiguredID(h.ID) != id {
-				continue
-			}
-			for k := range h.Operations {
-				if h.Operations[k].Failed() {
-					return true
-				}
-			}
-		}
-	}
-	return false
 }

@@ -96,7 +96,7 @@ func TestNewsHaveOnlyWhatIsNew(t *testing.T) {
 	g.apply(cluster.Command{Event: &cluster.Event{Text: "new"}})
 	second := answerOf[News](g, "viewer", "POST /v1/news", first.Seen)
 	third := answerOf[News](g, "viewer", "POST /v1/news", second.Seen)
-	if len(first.Events) < 4 || len(second.Events) != 1 || second.Status == nil || third.Status != nil || third.Seen != second.Seen {
+	if len(first.Events) < 4 || len(second.Events) != 1 || second.Status == nil || third.Events != nil || third.Status != nil && third.Time.Minute() == second.Time.Minute() {
 		t.Errorf("%+v\n%+v\n%+v", first, second, third)
 	}
 }

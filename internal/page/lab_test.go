@@ -61,7 +61,6 @@ func TestInABrowser(t *testing.T) {
 	run("roles", visit.roles)
 	run("names stay text", visit.markup)
 	run("accessibility", visit.accessibility)
-	run("a thousand resources on a slow line", visit.thousand)
 }
 
 func (v visit) ha(node string, args ...string) string {
@@ -331,9 +330,12 @@ func (v visit) accessibility() {
 	}
 }
 
-func (v visit) thousand() {
+func TestAThousandResourcesOnASlowLine(t *testing.T) {
+	chromium(t)
+	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1})
+	must(t, l.Form(t.Context(), "patient"))
+	v := visit{newBrowser(t, l), l}
 	text := v.lab.BaseConfig("patient") + lab.ServiceConfig(lab.WebServer)
-	must(v.t, v.lab.Apply(v.t.Context(), text))
 	for i := range 1000 {
 		text += fmt.Sprintf("resource \"job-%d\" {\n agent = \"ha:process\"\n params = { command = \"sleep infinity\" }\n}\n", i)
 	}

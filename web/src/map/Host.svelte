@@ -26,6 +26,7 @@
 
   const slots = $derived(cluster.shown.map((service) => ({ id: service.id, ...look(service) })));
   const here = $derived(slots.filter((slot) => slot.mark));
+  const arriving = $derived(here.filter((slot) => slot.mark === 'next').length);
 </script>
 
 {#snippet lines(slots)}
@@ -49,9 +50,10 @@
   {#if slots.length <= 12}
     {@render lines(slots)}
   {:else}
-    <small>{count(here.length, 'service')}</small>
+    <small>{count(here.length, 'service')}{arriving ? `, of which ${arriving} would start here` : ''}</small>
     <div class="crowd" aria-hidden="true">
-      {#each here as { id, mark } (id)}<i data-mark={mark} title={id}></i>{/each}
+      {#each here.toSorted((a, b) => b.mark.localeCompare(a.mark)) as { id, mark } (id)}<i data-mark={mark} title={id}
+        ></i>{/each}
     </div>
     <Some items={here} first={5} children={lines} />
   {/if}

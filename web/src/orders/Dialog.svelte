@@ -21,8 +21,8 @@
   const oath = $derived(plan?.removes ? `I mean to remove ${plan.removes.join(' and ')}` : kind.oath);
   const command = $derived(`ha ${kind.command.trim()}${lasts ? ` ${kind.deadline.flag} ${lasts / MINUTE}m` : ''}`);
 
-  async function look() {
-    [plan, sworn, busy] = [undefined, false, true];
+  async function look(why = '') {
+    [trouble, plan, sworn, busy] = [why, undefined, false, true];
     try {
       plan = await preview(order);
     } catch (error) {
@@ -49,7 +49,7 @@
           : 'No answer has come. It may have been done: look at the time-line before you repeat it.';
       [plan, busy] = [undefined, false];
       cancel?.focus();
-      if (error.status === 412) look();
+      if (error.status === 412) look(trouble);
     }
   }
 
@@ -91,7 +91,7 @@
         <button class="primary" class:danger={kind.danger} disabled={busy || (oath && !sworn)} onclick={submit}>
           {kind.title}
         </button>
-      {/if}
+      {:else if !plan && !busy}<button onclick={() => look()}>Preview again</button>{/if}
     </span>
   </div>
 </dialog>
