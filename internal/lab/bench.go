@@ -86,6 +86,20 @@ func NewBench() *Bench {
 	return &Bench{Load: machineLoad(), Filesystem: filesystem(filepath.Dir(Directory("")))}
 }
 
+// withLogs saves the hosts' logs from the lab's end, and adds to a failure where they are.
+func (l *Lab) withLogs(failure error) error {
+	dir, err := os.MkdirTemp("", "ha-bench-")
+	for _, node := range l.Nodes() {
+		if err == nil {
+			err = os.CopyFS(filepath.Join(dir, node), os.DirFS(l.HostDir(node, "disk", "var-log")))
+		}
+	}
+	if err != nil {
+		return errors.Join(failure, fmt.Errorf("save the logs: %w", err))
+	}
+	return fmt.Errorf("%w (load %s; the hosts' logs are in %s)", failure, machineLoad(), dir)
+}
+
 // machineLoad is the load over 1, 5 and 15 minutes, "" if that is not known.
 func machineLoad() string {
 	load, err := os.ReadFile("/proc/loadavg")

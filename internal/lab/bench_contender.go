@@ -88,9 +88,10 @@ func (b *Bench) add(r Result) {
 // benchFault is what is done to the host that serves.
 type benchFault struct {
 	key, name string
-	fatal     bool // the host is lost to the others
-	inPlace   bool // the service may come back on the same host
-	runs      int  // 0: as many as of the contender's other faults
+	fatal     bool          // the host is lost to the others
+	inPlace   bool          // the service may come back on the same host
+	runs      int           // 0: as many as of the contender's other faults
+	rest      time.Duration // before it, at least
 	act       func(ctx context.Context, t *trial, host string) error
 }
 
@@ -130,7 +131,12 @@ func (t *trial) run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, t.lab.Down(context.WithoutCancel(ctx))) }()
+	defer func() {
+		if err != nil && ctx.Err() == nil {
+			err = t.lab.withLogs(err)
+		}
+		err = errors.Join(err, t.lab.Down(context.WithoutCancel(ctx)))
+	}()
 	t.boots = map[string]int{}
 	if err := t.system.install(ctx, t.lab); err != nil {
 		return err
@@ -146,7 +152,7 @@ func (t *trial) run(ctx context.Context) (err error) {
 		runs, offset := cmp.Or(t.options.Runs, f.runs, t.runs), rand.Float64()
 		for run := range runs {
 			// Without the delay each fault would come at the same moment between two heartbeats.
-			delay := time.Duration((float64(run) + offset) / float64(runs) * float64(t.period))
+			delay := f.rest + time.Duration((float64(run)+offset)/float64(runs)*float64(t.period))
 			outage, err := t.round(ctx, f, run%2 == 0, delay)
 			if err != nil {
 				return fmt.Errorf("%s, run %d: %w", f.name, run+1, err)

@@ -80,7 +80,7 @@ vrrp_instance site {
 
 func (keepalived) boot(ctx context.Context, l *Lab, host string) error {
 	_, err := l.shell(ctx, host, `echo 0 >/run/drained; echo 1 >/run/server-ended
-		keepalived --vrrp --dont-fork --log-console --no-syslog >/run/keepalived.log 2>&1 &`)
+		keepalived --vrrp --dont-fork --log-console --no-syslog >/var/log/keepalived.log 2>&1 &`)
 	return err
 }
 
@@ -93,7 +93,7 @@ func (keepalived) ready(ctx context.Context, l *Lab) (string, error) {
 				echo 0 >/run/server-ended
 				{ %s %d || echo 1 >/run/server-ended; } &
 			else
-				sed -n 's/.*Entering \([A-Z]*\) STATE.*/\1/p' /run/keepalived.log | tail -n 1
+				sed -n 's/.*Entering \([A-Z]*\) STATE.*/\1/p' /var/log/keepalived.log | tail -n 1
 			fi`, faceServer, ServiceTarget.Port()))
 		if err != nil {
 			return "", err

@@ -24,6 +24,9 @@ func (p pacemaker) contender(name, against string, runs int) Contender {
 	} else {
 		faults[0].runs, faults[1].runs = 2, 2 // Nearly all of a crash and a cut is a long, fixed wait.
 	}
+	// Pacemaker dates results in whole seconds. A server that failed in the second of its
+	// first monitor was seen to stay "started" for good.
+	faults[2].rest = time.Second
 	return Contender{
 		Name: name, Setting: fmt.Sprintf("%s, checks the server every %v", token, p.monitor), Hosts: 3, Fences: true, Against: against,
 		system: p, packages: []string{"pacemaker", "corosync"}, programs: "corosync*|*pacemaker*", faults: faults, runs: runs, period: p.monitor,
