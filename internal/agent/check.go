@@ -179,6 +179,8 @@ func (c *checker) builtin(ctx context.Context, use *cluster.AgentUse) {
 	}
 	if use.Agent.Type == "ip" {
 		c.link(use, params)
+	} else if result.Reason != "" {
+		c.add(use, cluster.AgentProblem{Parameter: "command", Text: result.Reason, Hint: "install it, unless something that starts before brings it", Remark: true})
 	}
 }
 

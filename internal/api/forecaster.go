@@ -217,7 +217,7 @@ func (c *forecast) adopt(services []readiness.Service) (all bool) {
 	all = len(services) == len(c.Services)
 	for i := range min(len(services), len(c.Services)) {
 		if is, was := &services[i], &c.Services[i]; is.ID == was.ID && is.State == was.State && slices.Equal(is.On, was.On) {
-			is.Next, is.Ready, is.Worst, is.WorstIf = was.Next, was.Ready, was.Worst, was.WorstIf
+			is.Next, is.Ready, is.Worst, is.WorstIf, is.Stuck = was.Next, was.Ready, was.Worst, was.WorstIf, was.Stuck
 		} else {
 			all = false
 		}

@@ -93,13 +93,13 @@ func inability(ctx context.Context, d Daemon, state *cluster.State, nodes []stri
 	harmless := map[cluster.AgentProblem]bool{}
 	for node, a := range answers {
 		for _, p := range a.Problems {
-			harmless[p] = harmless[p] || p.Parameter != "" && state.Presence(state.Member(node), p.Resource) != cluster.Absent
+			harmless[p] = harmless[p] || !p.Remark && p.Parameter != "" && state.Presence(state.Member(node), p.Resource) != cluster.Absent
 		}
 	}
 	unable := map[readiness.Place]string{}
 	for node, a := range answers {
 		for _, p := range slices.Backward(a.Problems) {
-			if !harmless[p] && (!p.Remark || lacksNetwork(state, p)) {
+			if !harmless[p] && (!p.Remark || missedForGood(state, p)) {
 				unable[readiness.Place{Resource: p.Resource, Node: node}] = lack(p)
 			}
 		}
@@ -107,12 +107,15 @@ func inability(ctx context.Context, d Daemon, state *cluster.State, nodes []stri
 	return unable
 }
 
-// lacksNetwork tells whether a remark says that an address has no interface, and nothing starts
-// before it that could make one.
-func lacksNetwork(state *cluster.State, p cluster.AgentProblem) bool {
-	r, v := state.Config.FindResource(p.Resource), state.Agreed().ServiceOf(p.Resource)
-	return v != nil && r.Agent == cluster.Agent{Class: "ha", Type: "ip"} && p.Parameter != "" && v.Parts[0] == r.ID &&
-		!slices.ContainsFunc(state.Config.Orders, func(o cluster.Order) bool { return state.Agreed().ServiceOf(o.Then) == v })
+// missedForGood tells whether a remark says that a built-in agent misses its interface or its
+// program, and nothing starts before it that could bring that.
+func missedForGood(state *cluster.State, p cluster.AgentProblem) bool {
+	v := state.Agreed().ServiceOf(p.Resource)
+	if v == nil || p.Parameter == "" || slices.ContainsFunc(state.Config.Orders, func(o cluster.Order) bool { return o.Sets != nil || state.Agreed().ServiceOf(o.Then) == v }) {
+		return false
+	}
+	upToIt := v.Parts[:slices.Index(v.Parts, p.Resource)+1]
+	return len(upToIt) > 0 && !slices.ContainsFunc(upToIt, func(id string) bool { return state.Config.FindResource(id).Agent.Class != "ha" })
 }
 
 // lack words a problem for every role: a node's own text may quote a parameter, and that may be a secret.

@@ -48,7 +48,7 @@ func (s *server) whatIf(w http.ResponseWriter, r *http.Request) {
 	state, _ := s.State()
 	names := r.URL.Query()["fail"]
 	if len(names) == 0 || len(names) > mostFaults {
-		refuse(w, refusal(cluster.RefusedInvalid, "say what fails, 1 to %d times: fail=node:NAME", mostFaults))
+		refuse(w, refusal(cluster.RefusedInvalid, "name 1 to %d things that fail, such as node:NAME", mostFaults))
 		return
 	}
 	var faults []readiness.Fault

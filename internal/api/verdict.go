@@ -13,7 +13,7 @@ import (
 // Verdict answers "must I do something now?". It is the most urgent trouble, or says that there is none.
 type Verdict struct {
 	Trouble
-	Others []Trouble `json:"others,omitempty"` // the more urgent first; every warning of the status is among them
+	Others []Trouble `json:"others,omitempty"` // the more urgent first; the warnings of the status are among them
 }
 
 // Trouble is one line of a verdict.
@@ -44,6 +44,7 @@ func judge(s *cluster.State, v *Status, services []readiness.Service, foreseen b
 		case slices.Contains([]string{"no-quorum", "two-histories", "removed", NoState}, w.Code):
 			t.Level = LevelFailing
 			grave = append(grave, t)
+		case w.Code == "maintenance" && v.Quorate && len(leftAlone(s, services)) > 0: // that says what follows from it
 		case w.Severity == "error":
 			errors = append(errors, t)
 		default:
@@ -158,13 +159,7 @@ func leftAlone(s *cluster.State, services []readiness.Service) []Trouble {
 
 // outages are the services that are away, with what they wait for.
 func outages(s *cluster.State, v *Status, services []readiness.Service) []Trouble {
-	var online []string
 	held, starting := map[*cluster.Service]string{}, map[*cluster.Service]string{}
-	for _, n := range v.Nodes {
-		if n.State == "online" {
-			online = append(online, n.Name)
-		}
-	}
 	for _, g := range s.Grants {
 		service, m := s.Agreed().ServiceOf(g.Resource), s.Member(g.Holders[0].Node)
 		switch {
@@ -174,13 +169,15 @@ func outages(s *cluster.State, v *Status, services []readiness.Service) []Troubl
 			starting[service] = m.Name
 		}
 	}
-	troubles := alike(services, "is", "are", func(x *readiness.Service) *Trouble {
+	return alike(services, "is", "are", func(x *readiness.Service) *Trouble {
 		if x.State != readiness.Away {
 			return nil
 		}
 		service := s.Agreed().ServiceOf(x.ID)
 		t := &Trouble{Level: LevelFailing, Code: "away", Text: "%s %s away.", Detail: s.Chronicle.Service(service).Now().Why}
-		failed := slices.IndexFunc(v.Failures, func(f Failure) bool { return s.Agreed().ServiceOf(f.Resource) == service })
+		failed := slices.IndexFunc(v.Failures, func(f Failure) bool {
+			return (f.Operation == "start" || f.Operation == "stop") && s.Agreed().ServiceOf(f.Resource) == service
+		})
 		switch node := held[service]; {
 		case node != "" && needsConfirmation(s, s.Member(node)):
 			t.Text, t.Mend = "%s %s away until you act.", confirmation(node)
@@ -189,18 +186,15 @@ func outages(s *cluster.State, v *Status, services []readiness.Service) []Troubl
 			t.Text, t.Detail = "%s %s failing over.", node+" is lost: the others make sure that it is off"
 		case starting[service] != "":
 			t.Text = "%s %s starting on " + starting[service] + "."
-		case failed >= 0 && (t.Detail == "" || v.Failures[failed].Operation == "start" || v.Failures[failed].Operation == "stop"):
+		case failed >= 0:
 			f := v.Failures[failed]
 			t.Detail = fmt.Sprintf("%s of %s failed on %s: %s", f.Operation, f.Resource, f.Node, f.Outcome)
+			t.Mend = &readiness.Mend{Command: "ha resource cleanup " + x.ID, Order: "cleanup", Resource: x.ID}
+		case x.Stuck != nil:
+			t.Detail, t.Mend = x.Stuck.Why, x.Stuck.Mend
 		}
 		return t
 	})
-	for i := range troubles {
-		if service := s.Agreed().ServiceOf(troubles[i].Object); held[service]+starting[service] == "" {
-			troubles[i].Mend = readiness.MendPlace(s, service, online)
-		}
-	}
-	return troubles
 }
 
 // needsConfirmation tells whether only a person can end the doubt about a node.

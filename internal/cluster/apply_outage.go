@@ -21,7 +21,7 @@ func (c *chronicler) look(v *Service, away *Span) {
 		return
 	case len(is.On) > 0:
 		if away != nil {
-			is.Cause = away.Cause
+			is.From, is.Cause = away.From, away.Cause
 		}
 	case away != nil && was.State == SpanServing:
 		is = *away

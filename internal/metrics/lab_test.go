@@ -69,6 +69,7 @@ location "first" {
 	holds(`sum(ha_cluster_pacemaker_resources{resource="site-web",node="host1",role="started",status="active",group="site"}) == 3`)
 	holds(`sum(ha_cluster_pacemaker_nodes{status="dc"}) == 3 and min(ha_spare_nodes) == 2 and min(ha_voters{state="heard"}) == 3`)
 	holds(`ha_cluster_pacemaker_location_constraints{constraint="first"} == +Inf`)
+	holds(`sum(ha_service_ready{service="site"}) == 3`)
 	holds(`absent(ALERTS{alertstate="firing"})`)
 
 	text := labtest.Output(t, l, "host1", "ha", "metrics")
@@ -93,6 +94,8 @@ location "first" {
 	labtest.Output(t, l, "host3", "ha", "node", "standby", "host1")
 	labtest.Output(t, l, "host3", "ha", "node", "standby", "host2")
 	holds(`ALERTS{alertname="HANoSpare"}`)
+	holds(`ALERTS{alertname="HANotReady",service="site"}`)
+	holds(`min(ha_service_outages_total{service="site",kind="unplanned"}) >= 1`)
 	var dashboard struct {
 		Panels []struct{ Targets []struct{ Expr string } }
 	}

@@ -22,7 +22,8 @@ func (m *Model) Assess(services []Service, pairs bool) *Report {
 	r := &Report{Time: m.Now.UTC(), Index: m.State.Index, Services: services, Singles: []Scenario{}, Fencing: []FencePath{}, Links: m.networks()}
 	faults := Faults(m.State)
 	allowed := effort / ((len(faults) + 20) * (len(m.State.Members) + 8))
-	limit, restarts := m.runs+allowed, m.plainRestarts()
+	limit := m.runs + allowed
+	restarts := m.plainRestarts(limit)
 	for _, f := range faults {
 		switch s, done := restarts[f]; {
 		case done:
@@ -42,52 +43,9 @@ func (m *Model) Assess(services []Service, pairs bool) *Report {
 		}
 	}
 	m.judge(r)
+	m.explainAway(r.Services)
 	r.Quorum, r.Spare = m.quorum(r), m.spare(r)
 	return r
-}
-
-// plainRestarts answers for many processes by few runs of the scheduler. It lets one primitive
-// die in each service that no constraint ties to another, and keeps the answers of those that
-// just restart.
-func (m *Model) plainRestarts() map[Fault]Scenario {
-	out, free := map[Fault]Scenario{}, m.untied()
-	for k := 0; ; k++ {
-		free = slices.DeleteFunc(free, func(v *cluster.Service) bool { return k >= len(v.Parts) })
-		if len(free) < 2 {
-			return out
-		}
-		f, d := &failure{}, &damage{survivors: m.present, apart: true}
-		for _, v := range free {
-			f.processes = append(f.processes, v.Parts[k])
-		}
-		m.kill(d, f)
-		for _, e := range m.recover(d).effects() {
-			if v := m.agreed.ServiceOf(e.Service); e.Outcome == Restarts && slices.Contains(free, v) {
-				fault := Fault(ProcessFault + ":" + v.Parts[k])
-				out[fault] = Scenario{Faults: []Fault{fault}, Text: fault.Text(), Outcome: Restarts, Quorate: true, Effects: []Effect{e}}
-			}
-		}
-	}
-}
-
-// untied returns the services that no order or colocation names; none if one names a tag or a template.
-func (m *Model) untied() []*cluster.Service {
-	var names []string
-	var sets []cluster.ResourceSet
-	for _, o := range m.config.Orders {
-		names, sets = append(names, o.First, o.Then), append(sets, o.Sets...)
-	}
-	for _, c := range m.config.Colocations {
-		names, sets = append(names, c.Resource, c.With), append(sets, c.Sets...)
-	}
-	for _, set := range sets {
-		names = append(names, set.Resources...)
-	}
-	tied := map[*cluster.Service]bool{}
-	for _, name := range without(names, "") {
-		tied[m.agreed.ServiceOf(name)] = true
-	}
-	return slices.DeleteFunc(slices.Clone(m.agreed.Services()), func(v *cluster.Service) bool { return tied[v] || tied[nil] })
 }
 
 // pairs adds two failures at once, those of two nodes first, until the scheduler has run limit times.

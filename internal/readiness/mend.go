@@ -37,13 +37,13 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 	case reason != "":
 		e.Why = part + " " + strings.Replace(reason, "stopped:", "is stopped:", 1)
 	case v.Promotable:
-		e.Why = "no other instance may be promoted, by its agent's word or by a constraint"
+		e.Why = "no instance is left that may be promoted, by its agent's word or by a constraint"
 	case slices.ContainsFunc(r.dead, func(x death) bool { return slices.Contains(v.Parts, x.Resource) }):
 		e.Why = "its on_fail does not have it restarted"
 	default:
-		e.Why = "something that has to start before it cannot"
+		return Effect{Service: v.ID, Outcome: Stops, Why: "something that has to start before it cannot", Mend: &Mend{Command: "ha explain " + v.ID}}
 	}
-	e.Outcome, e.Mend = Stops, MendPlace(r.m.State, v, r.survivors)
+	e.Outcome, e.Mend = Stops, mendPlace(r.m.State, v, r.survivors)
 	for _, node := range r.survivors {
 		for _, part := range v.Parts {
 			if lacks := r.m.Unable[Place{part, node}]; lacks != "" {
@@ -52,6 +52,25 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 		}
 	}
 	return e
+}
+
+// explainAway says of the services that are away why they stay so, if they do.
+func (m *Model) explainAway(services []Service) {
+	d, stuck := &damage{survivors: m.present}, map[*cluster.Service]*Service{}
+	for i, v := range m.agreed.Services() {
+		if on, _ := m.Serving(v); services[i].State == Away && len(on) == 0 {
+			d.missed, stuck[v] = append(d.missed, v), &services[i]
+		}
+	}
+	if len(stuck) == 0 {
+		return
+	}
+	r := m.recover(d)
+	for v, s := range stuck {
+		if f := r.fates[v]; f.away {
+			s.Stuck = new(r.explain(v, f))
+		}
+	}
 }
 
 // obstacle returns the first part of a service that the last plan leaves alone or finds no
@@ -73,8 +92,8 @@ func (r *recovery) obstacle(v *cluster.Service) (part, reason string) {
 	return "", ""
 }
 
-// MendPlace returns what may give a service a place on one of nodes.
-func MendPlace(s *cluster.State, v *cluster.Service, nodes []string) *Mend {
+// mendPlace returns what may give a service a place on one of nodes.
+func mendPlace(s *cluster.State, v *cluster.Service, nodes []string) *Mend {
 	for _, node := range nodes {
 		for _, a := range s.Member(node).Attributes {
 			rest, counts := strings.CutPrefix(a.Name, "fail-count-")

@@ -18,9 +18,10 @@ type damage struct {
 	lost      []loss
 	dead      []death
 	unplugged []unplugged
-	detect    time.Duration // until the lost nodes are missed
-	fence     Stage         // until all of them are off that can be
-	apart     bool          // the deaths stand for scenarios of their own, and do not wait for each other
+	missed    []*cluster.Service // that are away already
+	detect    time.Duration      // until the lost nodes are missed
+	fence     Stage              // until all of them are off that can be
+	apart     bool               // the deaths stand for scenarios of their own, and do not wait for each other
 }
 
 type loss struct {
@@ -51,6 +52,7 @@ type recovery struct {
 	clock  moment
 	up     map[Place]cluster.Presence
 	fates  map[*cluster.Service]*fate
+	fences bool   // a plan has a node fenced that the damage has left alive
 	stuck  string // why a fencing does not end
 }
 
@@ -71,6 +73,9 @@ func (m *Model) recover(d *damage) *recovery {
 	config, status := *m.config, *m.status
 	config.Locations, status.Nodes = slices.Clip(config.Locations), slices.Clone(status.Nodes)
 	r := &recovery{damage: d, m: m, config: &config, status: &status, up: maps.Clone(m.up), fates: map[*cluster.Service]*fate{}}
+	for _, v := range d.missed {
+		r.fates[v] = &fate{away: true, interrupted: true}
+	}
 	for _, l := range d.lost {
 		r.lose(l)
 	}
@@ -78,6 +83,9 @@ func (m *Model) recover(d *damage) *recovery {
 		config.Locations = append(config.Locations, ban(fmt.Sprintf("the loss of link %d", u.link), u.Place))
 	}
 	for _, x := range d.dead {
+		if m.Unable[x.Place] != "" { // it runs there, and would not start again
+			config.Locations = append(config.Locations, ban(unable, x.Place))
+		}
 		r.die(x)
 	}
 	for round := range rounds {

@@ -42,6 +42,8 @@ type Service struct {
 	// Ready: it serves, and comes back by itself after any single failure but that of a whole
 	// network, from which no fail-over helps.
 	Ready bool `json:"ready"`
+	// Stuck says why a service that is away does not come back by itself.
+	Stuck *Effect `json:"stuck,omitempty"`
 	// Worst is what the one of those failures does to it that harms it most, and WorstIf is that failure.
 	Worst   *Effect `json:"worst,omitempty"`
 	WorstIf Fault   `json:"worst_if,omitempty"`

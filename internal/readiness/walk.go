@@ -101,6 +101,7 @@ func (r *recovery) duration(a *cluster.Action) (takes moment, possible bool) {
 		if r.m.State.Member(a.Node) == nil || slices.ContainsFunc(r.lost, func(l loss) bool { return l.node == a.Node }) {
 			return takes, false
 		}
+		r.fences = r.fences || slices.Contains(r.survivors, a.Node)
 		p := r.m.fencePath(a.Node, without(r.survivors, a.Node), nil, false)
 		if takes.after = p.Takes; p.Basis == Guessed {
 			takes.guessed = p.Takes

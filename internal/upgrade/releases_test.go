@@ -143,6 +143,7 @@ func (r release) nodeByNode(t *testing.T, old string) {
 		s.sh(node, forward)
 	}
 	s.until("host1", fmt.Sprintf("ha upgrade check | grep 'uses format %d'", cluster.Format))
+	s.until("host2", "ha availability site | grep '^site .* none  *none ' && ha ready --json | grep worst_if") // the chronicle begins with what runs
 	if r.format < cluster.Format {
 		s.sh("host1", put("old")+"systemctl reload ha")
 		s.until("host1", "journalctl -u ha -p err | grep 'cannot read this cluster'")

@@ -126,7 +126,12 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 		return a.start(ctx, op, c)
 	case "monitor":
 		return a.monitor(ctx, op, c)
-	case "reload", "reload-agent", "validate-all":
+	case "validate-all":
+		if _, err := findProgram(c.args[0], c.directory); err != nil {
+			return event.Result{Reason: err.Error()} // no failure: it may be on a file system that is mounted first
+		}
+		return event.Result{}
+	case "reload", "reload-agent":
 		return event.Result{}
 	}
 	return event.Result{Code: cluster.CodeUnimplemented, Reason: fmt.Sprintf("%s has no action %s", op.Agent, op.Action)}

@@ -1,0 +1,116 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+	"linuxha/internal/core/event"
+	"linuxha/internal/readiness"
+	"linuxha/internal/scheduler"
+)
+
+// foreseen is a daemon of three nodes, of which alpha runs web.
+type foreseen struct {
+	Daemon
+	state    atomic.Pointer[cluster.State]
+	asked    atomic.Int32
+	problems map[string]NodeAnswer
+}
+
+func newForeseen(t *testing.T) *foreseen {
+	cfg, err := config.Parse(config.Source{Name: "t.hcl", Text: []byte("fence_device \"power\" { agent = \"fence_x\" }\nresource \"web\" { agent = \"ha:web\" }")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, d := &cluster.State{Format: cluster.Format}, &foreseen{}
+	for _, name := range []string{"alpha", "beta", "gamma"} {
+		s.Members = append(s.Members, cluster.Member{Name: name, State: cluster.NodeOnline, Voter: true, Links: []string{name}, Incarnation: cluster.Incarnation{Node: name}})
+	}
+	s.Members[0].History = []cluster.ResourceHistory{{ID: "web", Agent: cfg.FindResource("web").Agent}}
+	s = s.WithConfig(*cfg)
+	status := s.Status(time.Now())
+	status.Quorate = true
+	plan, _ := scheduler.Schedule(s.SchedulerConfig(), status, time.Now(), scheduler.Options{})
+	start := slices.IndexFunc(plan.Actions, func(a cluster.Action) bool { return a.Resource == "web" && a.Kind == cluster.ActionStart })
+	s.Members[0].History[0].Record(cluster.HistoryEntry{Operation: "start", CallID: 1, OpDigest: plan.Actions[start].OpDigest})
+	s.Grants = []cluster.Grant{{Resource: "web", Instance: "web", Holders: []cluster.Incarnation{{Node: "alpha"}}}}
+	d.state.Store(s)
+	return d
+}
+
+func (d *foreseen) State() (*cluster.State, *event.Local) {
+	return d.state.Load(), &event.Local{Node: "beta", Leader: "beta", Quorate: true, Peers: []event.PeerView{{Node: "alpha", Reachable: true}}}
+}
+func (d *foreseen) Warnings() []Warning { return nil }
+func (d *foreseen) AskHost(context.Context, string, HostQuestion) (*HostView, error) {
+	d.asked.Add(1)
+	return nil, errors.New("silent")
+}
+func (d *foreseen) CheckAgents(context.Context, map[string][]cluster.AgentUse) map[string]NodeAnswer {
+	return d.problems
+}
+
+func TestAForecastIsKeptAndWaitsForAFailover(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := newForeseen(t)
+		f := NewForecaster(d)
+		if time.Sleep(time.Hour); d.asked.Load() > 0 {
+			t.Fatal("it works unasked")
+		}
+		first := f.Readiness(t.Context(), false)
+		time.Sleep(time.Second)
+		if again := f.Readiness(t.Context(), false); again.Verdict.Code != "ready" || again.Time != first.Time || d.asked.Load() != 3 {
+			t.Fatalf("%d questions, %+v", d.asked.Load(), again.Verdict)
+		}
+
+		lost := *d.state.Load()
+		lost.Members = slices.Clone(lost.Members)
+		lost.Members[0].State, lost.Members[0].Since = cluster.NodeLost, time.Now()
+		d.state.Store(&lost)
+		r := f.Readiness(t.Context(), false)
+		if synctest.Wait(); !r.Stale || d.asked.Load() != 3 || r.Verdict.Level != LevelFailing || r.Verdict.Mend.Command != "ha fence confirm alpha" {
+			t.Errorf("during the fail-over: stale %t, %d questions, %+v", r.Stale, d.asked.Load(), r.Verdict)
+		}
+		if time.Sleep(2 * failoverTime); f.Readiness(t.Context(), false).Stale {
+			t.Error("it stays stale")
+		}
+	})
+}
+
+func TestWhatNodesLackMakesTheVerdict(t *testing.T) {
+	for want, p := range map[string]cluster.AgentProblem{
+		"no such program":    {Resource: "web", Parameter: "command", Text: "no such program", Remark: true},
+		"parameter password": {Resource: "web", Parameter: "password", Text: "hunter2 is wrong"},
+	} {
+		d, lacks := newForeseen(t), NodeAnswer{HostAnswer: cluster.HostAnswer{Problems: []cluster.AgentProblem{p}}}
+		d.problems = map[string]NodeAnswer{"beta": lacks, "gamma": lacks}
+		r, _ := NewForecaster(d).Fresh(t.Context(), false)
+		if v := r.Verdict; v.Text != "If alpha fails now, web stays away." || !strings.Contains(v.Detail, want) || strings.Contains(v.Detail, "hunter2") {
+			t.Errorf("%+v", v)
+		}
+	}
+}
+
+func TestConsentIsForWhatWasShown(t *testing.T) {
+	facts := readiness.Facts{State: newForeseen(t).state.Load(), Now: time.Now()}
+	shown, err := planDrill(facts, DrillRequest{Service: "web"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	consent := DrillRequest{Service: "web", Consent: shown.Consent}
+	if _, err := planDrill(facts, consent); err != nil {
+		t.Error(err)
+	}
+	facts.Unable = map[readiness.Place]string{{Resource: "web", Node: shown.Drill.To}: "no agent"}
+	if _, err := planDrill(facts, consent); err == nil || !strings.Contains(err.Error(), "something else") {
+		t.Errorf("it goes elsewhere now: %v", err)
+	}
+}

@@ -1,0 +1,192 @@
+package readiness
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+)
+
+const (
+	power = `fence_device "power" { agent = "fence_x" };`
+	// web runs on n1 if it can.
+	prefers = `location "first" {; resource = "web"; node = "n1"; score = 100; };`
+	web     = `resource "web" { agent = "ocf:x:web" };` + prefers
+	db      = `resource "pg" { agent = "ocf:x:pg" }; clone "web" {; resource = "pg"; promotable = true; };`
+)
+
+// factsOf returns a cluster of voters on two links that is about to start what text says, in
+// which ";" ends a line.
+func factsOf(t testing.TB, nodes int, text string) Facts {
+	t.Helper()
+	cfg, err := config.Parse(config.Source{Name: "test.hcl", Text: []byte(strings.ReplaceAll(text, ";", "\n"))})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &cluster.State{Format: cluster.Format}
+	for n := 1; n <= nodes; n++ {
+		s.Members = append(s.Members, cluster.Member{
+			Name: fmt.Sprint("n", n), State: cluster.NodeOnline, Voter: n <= 7, Links: []string{fmt.Sprintf("10.0.1.%d:694", n), fmt.Sprintf("10.0.2.%d:694", n)},
+		})
+	}
+	return Facts{State: s.WithConfig(*cfg), Now: time.Unix(1e9, 0), Leader: "n1"}
+}
+
+// started lets the cluster start everything.
+func started(f Facts) Facts {
+	for _, n := range New(f).status.Nodes {
+		f.State.Member(n.Name).History = slices.SortedFunc(slices.Values(n.History), func(a, b cluster.ResourceHistory) int { return strings.Compare(a.ID, b.ID) })
+	}
+	return f
+}
+
+func attribute(name string, values ...string) func(*Facts) {
+	return func(f *Facts) {
+		for i, value := range values {
+			f.State.Members[i].Attributes = []cluster.NVPair{{Name: name, Value: value}}
+		}
+	}
+}
+
+func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
+	delayed := `fence_device "power" {; agent = "fence_x"; params = { pcmk_delay_base = "n2:9s" }; };`
+	address := func(agent, params string) string {
+		return power + fmt.Sprintf(`resource "web" {; agent = %q; params = { %s }; };`, agent, params) + prefers
+	}
+	watchdogs := func(f *Facts) {
+		for i := range f.State.Members {
+			f.State.Members[i].WatchdogTimeout, f.State.Members[i].Lease = 5*time.Second, 5*time.Second
+		}
+	}
+	lacks := func(id string) func(*Facts) {
+		return func(f *Facts) { f.Unable = map[Place]string{{id, "n2"}: "no agent"} }
+	}
+	for _, c := range []struct {
+		name         string
+		nodes        int
+		config       string
+		change       func(*Facts)
+		faults, want string // want has parts, divided by "|"
+	}{
+		{"all is well", 2, power + web, nil, "node:n1", "moves [n2]"},
+		{"alone", 1, web, nil, "node:n1", "stops|no other node"},
+		{"standby", 2, power + web + `node "n2" { standby = true }`, nil, "node:n1", "stops|ha node online n2"},
+		{"maintenance of the spare", 2, power + web + `node "n2" { maintenance = true }`, nil, "node:n1", "stops|ha node ready n2"},
+		{"ban", 2, power + web + `location "cli-ban-web-on-n2" {; resource = "web"; node = "n2"; score = -infinity; }`, nil, "node:n1", "stops|ha resource clear web n2"},
+		{"fail count", 2, power + web, attribute("fail-count-web#start_0", "0", "INFINITY"), "node:n1", "stops|ha resource cleanup web"},
+		{"missing agent", 2, power + web, lacks("web"), "node:n1", "stops|n2 cannot run web: no agent"},
+		{"missing fence agent", 2, power + web, lacks("power"), "node:n1", "waits|n2 cannot call"},
+		{"capacity", 2, power + `cluster "c" { placement_strategy = "utilization" }; node "n1" { utilization = { cpu = 4 } }; node "n2" { utilization = { cpu = 1 } };
+			resource "web" {; agent = "ocf:x:web"; utilization = { cpu = 2 }; }`, nil, "node:n1", "stops|cannot run anywhere"},
+		{"replica in sync", 2, power + db, attribute("master-pg", "10", "5"), "node:n1", "moves [n2]"},
+		{"replica behind", 2, power + db, attribute("master-pg", "10", "-INFINITY"), "node:n1", "stops|promoted"},
+		{"primary without its monitor", 2, power + db, attribute("master-pg", "10", "5"), "process:pg", "waits|no monitor"},
+		{"no device", 3, web, nil, "node:n1", "waits|no fence device"},
+		{"host and device", 3, power + web, nil, "node:n1 device:power", "waits|has failed"},
+		{"only the victim may call the device", 3, power + web + `node "n3" { witness = true }; location "l" {; resource = "power"; node = "n2"; score = -infinity; }`, nil, "node:n1", "waits|may call"},
+		{"storage is not power", 3, `fence_device "d" { agent = "fence_scsi" };` + web, nil, "node:n1", "waits|cuts only storage"},
+		{"watchdogs", 3, web, watchdogs, "node:n1", "moves|fence 11.2s configured"},
+		{"watchdogs in a pair", 2, web, watchdogs, "node:n1", "waits|two voters"},
+		{"two of three", 3, power + web, nil, "node:n2 node:n3", "stops|no quorum"},
+		{"two of five, one device", 5, power + web, nil, "node:n1 node:n2", "moves|fence 10s guessed"},
+		{"a pair is cut", 2, power + web, nil, "network:1 network:2", "stops|each other"},
+		{"a pair with a head start is cut", 2, delayed + web, nil, "network:1 network:2", "moves [n2]"},
+		{"one of two links", 3, power + web, nil, "cable:n1:1", "<nil>"},
+		{"the last link", 3, power + web, func(f *Facts) { f.Deaf = map[Path]bool{{"n1", "n2", 2}: true, {"n3", "n1", 2}: true} }, "cable:n1:1", "moves|detect 1s"},
+		{"the clients' cable", 2, address("ha:ip", `address = "10.0.1.100/24"`), nil, "cable:n1:1", "moves [n2]"},
+		{"the clients' network", 2, address("ha:ip", `address = "10.0.1.100/24"`), nil, "network:1", "stops|by link 1"},
+		{"a cable that nothing watches", 2, address("ocf:heartbeat:IPaddr2", `ip = "10.0.1.100"`), nil, "cable:n1:1", "waits|does not notice"},
+		{"process", 2, power + web, nil, "process:web", "restarts [n1]|detect 10s"},
+		{"threshold", 2, power + `resource "web" {; agent = "ocf:x:web"; meta = { migration_threshold = 1 }; };` + prefers, nil, "process:web", "moves [n2]"},
+		{"measured times", 3, power + web, func(f *Facts) {
+			f.State.Chronicle.Nodes = []*cluster.Record{{Name: "n3", Fenced: &cluster.FenceProof{Device: "power", Took: 3 * time.Second}}}
+			f.State.Chronicle.Services = []*cluster.Record{{Name: "web", Took: map[string]time.Duration{"web start": 7 * time.Second}}}
+		}, "node:n1", "11.003s false|fence 3s measured"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			f := factsOf(t, c.nodes, c.config)
+			if c.change != nil {
+				c.change(&f)
+			}
+			var faults []Fault
+			for name := range strings.FieldsSeq(c.faults) {
+				faults = append(faults, Fault(name))
+			}
+			s := New(started(f)).WhatIf(faults...)
+			got := fmt.Sprint(s.On("web"))
+			if e := s.On("web"); e != nil {
+				got += fmt.Sprint(e.Mend)
+			}
+			for part := range strings.SplitSeq(c.want, "|") {
+				if !strings.Contains(got, part) {
+					t.Errorf("no %q in %s", part, got)
+				}
+			}
+		})
+	}
+}
+
+func assess(m *Model, pairs bool) *Report {
+	var services []Service
+	for _, v := range m.agreed.Services() {
+		on, _ := m.Serving(v)
+		services = append(services, Service{ID: v.ID, State: Serving, On: on})
+	}
+	return m.Assess(services, pairs)
+}
+
+// many configures groups of two, of which the first few are ordered in pairs.
+func many(groups, tied int) string {
+	var b strings.Builder
+	for i := range groups {
+		fmt.Fprintf(&b, `resource "a%d" { agent = "ocf:x:a" }; resource "b%[1]d" { agent = "ocf:x:b" }; group "g%[1]d" { members = ["a%[1]d", "b%[1]d"] };`, i)
+		if i < tied && i%2 == 1 {
+			fmt.Fprintf(&b, `order "o%d" {; first = "g%d"; then = "g%[1]d"; };`, i, i-1)
+		}
+	}
+	return power + b.String()
+}
+
+func TestDeathsWorkedOutTogetherAreAsAlone(t *testing.T) {
+	fences := `resource "x" {; agent = "ocf:x:x"; op "monitor" {; interval = "5s"; on_fail = "fence"; }; };`
+	for _, text := range []string{many(40, 4), many(6, 0) + fences} {
+		m := New(started(factsOf(t, 3, text)))
+		for _, s := range assess(m, false).Singles {
+			if alone := m.WhatIf(s.Faults...); fmt.Sprint(s) != fmt.Sprint(alone) {
+				t.Fatalf("together %+v\nalone %+v", s, alone)
+			}
+		}
+	}
+}
+
+func TestALargeClusterTakesFewRuns(t *testing.T) {
+	m := New(started(factsOf(t, 16, many(500, 500))))
+	if r := assess(m, false); r.Skipped > 0 || m.runs > 50 || slices.ContainsFunc(r.Services, func(s Service) bool { return !s.Ready || s.Next == "" }) {
+		t.Errorf("%d runs, %d skipped, %+v", m.runs, r.Skipped, r.Services[0])
+	}
+}
+
+func TestAServiceIsOfferedANodeThatCanBeFenced(t *testing.T) {
+	r := assess(New(started(factsOf(t, 3, `fence_device "d" {; agent = "fence_x"; hosts = ["n3"]; };`+web))), false)
+	if s := r.Services[0]; s.Ready || s.Worst.Mend.Command != "ha resource move web n3" || !r.Spare.Fits {
+		t.Errorf("%+v %+v %+v", s, s.Worst.Mend, r.Spare)
+	}
+}
+
+func BenchmarkAssess(b *testing.B) {
+	for _, c := range []struct {
+		nodes, groups, tied int
+		pairs               bool
+	}{{3, 5, 2, false}, {3, 5, 2, true}, {16, 500, 0, false}, {16, 500, 500, false}, {16, 500, 0, true}} {
+		b.Run(fmt.Sprintf("%+v", c), func(b *testing.B) {
+			f := started(factsOf(b, c.nodes, many(c.groups, c.tied)))
+			for b.Loop() {
+				assess(New(f), c.pairs)
+			}
+		})
+	}
+}
