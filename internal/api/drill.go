@@ -44,7 +44,7 @@ func (s *server) drill(w http.ResponseWriter, r *http.Request) {
 	}
 	var plan *DrillPlan
 	var no error
-	err := s.Forecaster().work(r.Context(), true, func(facts readiness.Facts) { plan, no = planDrill(facts, q) })
+	err := s.Forecaster().work(r.Context(), askDevices, func(facts readiness.Facts) { plan, no = planDrill(facts, q) })
 	if err = cmp.Or(err, no, r.Context().Err()); err == nil && !q.DryRun {
 		err = s.beginDrill(context.WithoutCancel(r.Context()), &plan.Drill) // a client that goes must not leave half of it
 	}

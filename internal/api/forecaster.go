@@ -66,12 +66,12 @@ func (f *Forecaster) Readiness(ctx context.Context, pairs bool) *Readiness {
 	return f.present(f.kept(), pairs)
 }
 
-// Fresh asks all nodes anew, and waits for the forecast.
-func (f *Forecaster) Fresh(ctx context.Context, pairs bool) (r *Readiness, err error) {
+// fresh asks all nodes anew, and waits for the forecast.
+func (f *Forecaster) fresh(ctx context.Context, how depth, pairs bool) (r *Readiness, err error) {
 	if state, local := f.daemon.State(); unforeseeable(state, local) != "" {
 		return f.present(nil, pairs), nil
 	}
-	err = f.work(ctx, true, func(facts readiness.Facts) { r = f.present(f.assess(facts, pairs), pairs) })
+	err = f.work(ctx, how, func(facts readiness.Facts) { r = f.present(f.assess(facts, pairs), pairs) })
 	return r, err
 }
 
@@ -99,7 +99,7 @@ func (f *Forecaster) refresh(state *cluster.State, local *event.Local, pairs boo
 			if old != nil {
 				time.Sleep(time.Until(old.rest))
 			}
-			_ = f.work(context.Background(), false, func(facts readiness.Facts) { f.assess(facts, pairs) }) // present says why there is none
+			_ = f.work(context.Background(), askOld, func(facts readiness.Facts) { f.assess(facts, pairs) }) // present says why there is none
 			f.mu.Lock()
 			defer f.mu.Unlock()
 			close(f.doing)
@@ -110,7 +110,7 @@ func (f *Forecaster) refresh(state *cluster.State, local *event.Local, pairs boo
 }
 
 // work waits for its turn, gathers the facts, and hands them to do.
-func (f *Forecaster) work(ctx context.Context, fresh bool, do func(readiness.Facts)) error {
+func (f *Forecaster) work(ctx context.Context, how depth, do func(readiness.Facts)) error {
 	select {
 	case f.turn <- struct{}{}:
 		defer func() { <-f.turn }()
@@ -119,7 +119,7 @@ func (f *Forecaster) work(ctx context.Context, fresh bool, do func(readiness.Fac
 	}
 	pause := f.yielding()
 	pause()
-	f.hosts.gather(context.WithoutCancel(ctx), f.daemon, fresh) // others go by the answers, too
+	f.hosts.gather(context.WithoutCancel(ctx), f.daemon, how) // others go by the answers, too
 	state, local := f.daemon.State()
 	if why := unforeseeable(state, local); why != "" {
 		return refusal(cluster.RefusedNoQuorum, "nothing can be foreseen: %s", why)
@@ -234,7 +234,7 @@ type Preview struct {
 // Preview foresees what the cluster would do if next were its state.
 func (f *Forecaster) Preview(ctx context.Context, next *cluster.State) (*Preview, error) {
 	p := &Preview{Effects: []readiness.Effect{}}
-	return p, f.work(ctx, false, func(facts readiness.Facts) {
+	return p, f.work(ctx, askOld, func(facts readiness.Facts) {
 		atRisk := map[string]bool{}
 		for _, s := range f.assess(facts, false).Services {
 			atRisk[s.ID] = s.Worst != nil && s.Worst.Outcome.Lasting()

@@ -92,7 +92,7 @@ func TestWhatNodesLackMakesTheVerdict(t *testing.T) {
 	} {
 		d, lacks := newForeseen(t), NodeAnswer{HostAnswer: cluster.HostAnswer{Problems: []cluster.AgentProblem{p}}}
 		d.problems = map[string]NodeAnswer{"beta": lacks, "gamma": lacks}
-		r, _ := NewForecaster(d).Fresh(t.Context(), false)
+		r, _ := NewForecaster(d).fresh(t.Context(), askNodes, false)
 		if v := r.Verdict; v.Text != "If alpha fails now, web stays away." || !strings.Contains(v.Detail, want) || strings.Contains(v.Detail, "hunter2") {
 			t.Errorf("%+v", v)
 		}

@@ -19,10 +19,20 @@ type hostFacts struct {
 	looked, checked time.Time
 	own, deaf       map[readiness.Path]bool
 	unable          map[readiness.Place]string
+	unreached       bool // a fence device was tried in vain
 }
 
+// depth is how much is asked anew for a forecast.
+type depth int
+
+const (
+	askOld     depth = iota // what is too old
+	askNodes                // all that nodes know
+	askDevices              // that, and whether they reach the fence devices
+)
+
 // gather asks the nodes what is not known, or too old. Who does not answer is taken to be well.
-func (h *hostFacts) gather(ctx context.Context, d Daemon, fresh bool) {
+func (h *hostFacts) gather(ctx context.Context, d Daemon, how depth) {
 	state, local := d.State()
 	of, own := fmt.Sprint(state.Revision), ownDeafness(state, local)
 	var online []string
@@ -31,12 +41,18 @@ func (h *hostFacts) gather(ctx context.Context, d Daemon, fresh bool) {
 			online, of = append(online, m.Name), of+fmt.Sprint(m.Incarnation)
 		}
 	}
-	fresh, h.of = fresh || of != h.of, of
+	fresh := how > askOld || of != h.of
+	h.of = of
 	if fresh || time.Since(h.looked) >= lookAgain || !maps.Equal(own, h.own) {
 		h.own, h.deaf, h.looked = own, deafness(ctx, d, state, online), time.Now()
 	}
 	if fresh || time.Since(h.checked) >= checkAgain {
 		h.unable, h.checked = inability(ctx, d, state, online), time.Now()
+		if how == askDevices || h.unreached {
+			unreached := unreachedDevices(ctx, d, state, online)
+			h.unreached = len(unreached) > 0
+			maps.Copy(h.unable, unreached)
+		}
 	}
 }
 

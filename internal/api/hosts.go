@@ -22,10 +22,11 @@ type Hosts interface {
 
 // HostQuestion is what one daemon asks another. An empty one asks only what it hears and does.
 type HostQuestion struct {
-	By    string      `json:"by,omitempty"` // who asks, for the event log; the server fills it in
-	Links *LinkChange `json:"links,omitempty"`
-	Test  *AgentTest  `json:"test,omitempty"`
-	Since time.Time   `json:"since,omitzero"` // asks for the files of a report, with the log from then on
+	By     string      `json:"by,omitempty"` // who asks, for the event log; the server fills it in
+	Links  *LinkChange `json:"links,omitempty"`
+	Test   *AgentTest  `json:"test,omitempty"`
+	Device string      `json:"device,omitempty"` // a fence device whose monitor the node is to call
+	Since  time.Time   `json:"since,omitzero"`   // asks for the files of a report, with the log from then on
 }
 
 // HostView is what only a node's own daemon knows.

@@ -20,12 +20,23 @@ type Readiness struct {
 
 func (s *server) readiness(w http.ResponseWriter, r *http.Request) {
 	pairs := r.FormValue("pairs") == "1"
-	if r.FormValue("fresh") != "1" {
+	if depthOf(r) == askOld {
 		answer(w, http.StatusOK, s.Forecaster().Readiness(r.Context(), pairs))
 		return
 	}
-	v, err := s.Forecaster().Fresh(r.Context(), pairs)
+	v, err := s.Forecaster().fresh(r.Context(), depthOf(r), pairs)
 	answerUnless(w, v, err)
+}
+
+// depthOf says how much a request has asked anew. A viewer has no fence device called.
+func depthOf(r *http.Request) depth {
+	switch {
+	case r.FormValue("fresh") != "1":
+		return askOld
+	case callerOf(r).Role.Includes(cluster.Operator):
+		return askDevices
+	}
+	return askNodes
 }
 
 // answerUnless answers with v, unless there is an error.
@@ -63,7 +74,7 @@ func (s *server) whatIf(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	var v readiness.Scenario
-	err := s.Forecaster().work(r.Context(), r.FormValue("fresh") == "1", func(facts readiness.Facts) { v = readiness.New(facts).WhatIf(faults...) })
+	err := s.Forecaster().work(r.Context(), depthOf(r), func(facts readiness.Facts) { v = readiness.New(facts).WhatIf(faults...) })
 	answerUnless(w, v, err)
 }
 

@@ -30,8 +30,8 @@ func (s *server) Request(ctx context.Context, r Request) event.Reply {
 			x.Access.By = r.By
 		}
 		// An older leader would not even see what is asked of it.
-		if (x.Access != nil || x.Keys != nil) && state.FormatInUse() < 4 {
-			return event.Reply{Err: refusal(cluster.RefusedConflict, cluster.AccessTooNew)}
+		if no := state.TooNew(&x); no != nil {
+			return event.Reply{Err: refusal(no.Kind, "%s", no.Text)}
 		}
 	}
 	if r.Fence != nil && r.Fence.Reason != "" {

@@ -49,12 +49,32 @@ func (d *Daemon) testAgent(ctx context.Context, by string, t *api.AgentTest) (*a
 		// The cluster learns by a probe what came of it, also when whoever asked has gone.
 		defer d.request(context.WithoutCancel(ctx), event.Request{By: by, Refresh: &cluster.HistoryForget{Node: local.Node, Resource: t.Resource}})
 	}
-	r := l.runner.Try(*op, t.Trace)
+	return l.try(op, t.Trace), nil
+}
+
+// tryDevice finds out whether this host reaches a fence device.
+func (d *Daemon) tryDevice(id string) (*api.AgentResult, error) {
+	state, _ := d.State()
+	l, r := d.life.Load(), state.Config.FindResource(id)
+	switch {
+	case r == nil || !r.Agent.IsFence():
+		return nil, refusal(cluster.RefusedNotFound, "there is no fence device %.60q", id)
+	case l == nil:
+		return nil, stopped()
+	}
+	// Only a monitor with an interval calls the device; a probe does not.
+	op := &event.Operation{ID: "test-" + randomHex(), Name: id, Resource: id, Instance: id, Action: "monitor", Interval: time.Minute, Timeout: api.DeviceTime}
+	op.Agent, op.Params = state.Config.FenceParams(r)
+	return l.try(op, false), nil
+}
+
+func (l *life) try(op *event.Operation, trace bool) *api.AgentResult {
+	r := l.runner.Try(*op, trace)
 	entry := cluster.HistoryEntry{RC: r.Code, Status: r.Status, ExitReason: r.Reason}
 	return &api.AgentResult{
-		Resource: t.Resource, Node: d.settings.Node, Action: t.Action, Code: r.Code, Outcome: entry.Outcome(), Output: r.Output, Took: r.Duration,
-		OK: r.Status == cluster.StatusDone && (r.Code == cluster.CodeOK || r.Code == cluster.CodePromoted && t.Action == "monitor"),
-	}, nil
+		Resource: op.Resource, Node: l.d.settings.Node, Action: op.Action, Code: r.Code, Outcome: entry.Outcome(), Output: r.Output, Took: r.Duration,
+		OK: r.Status == cluster.StatusDone && (r.Code == cluster.CodeOK || r.Code == cluster.CodePromoted && op.Action == "monitor"),
+	}
 }
 
 // operationFor gives an action the parameters that the cluster would. They are those of the

@@ -75,6 +75,8 @@ func (d *Daemon) answerHost(ctx context.Context, q api.HostQuestion) *api.HostVi
 		v.Addresses, err = d.changeLinks(ctx, q.By, q.Links)
 	case q.Test != nil:
 		v.Tested, err = d.testAgent(ctx, q.By, q.Test)
+	case q.Device != "":
+		v.Tested, err = d.tryDevice(q.Device)
 	case !q.Since.IsZero():
 		v.Files = d.reportFiles(ctx, q.Since)
 	}

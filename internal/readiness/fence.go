@@ -130,6 +130,8 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 	case n.WatchdogTimeout > 0 && len(m.voters()) > 2:
 		p.Works, p.Why, p.Watchdog, p.Takes, p.Basis = true, "", true, n.WatchdogWait(), Configured
 	case p.Why != "":
+	case len(m.voters()) == 1 && n.Voter:
+		p.Why = "it is the only voter"
 	case n.WatchdogTimeout > 0:
 		p.Why = "watchdogs do not help two voters"
 	case m.State.Config.Watchdog != nil:

@@ -145,4 +145,14 @@ func (s site) play() {
 	}
 	s.fails("ready", "If "+owner+" fails now, site stays away.")
 	s.fails("drill site --yes", "ha node online")
+
+	// The recurring monitor of the fence device runs on the owner, and finds nothing wrong.
+	for _, node := range s.Nodes() {
+		if node != owner {
+			s.ha(node, "node online "+node)
+			labtest.Shell(s.T, s.Lab, node, `f=$(which fence_lab); rm $f; printf '#!/bin/sh\nexit 1\n' >$f; chmod +x $f`)
+		}
+	}
+	s.fails("ready", "If "+owner+" fails now, site stays away until you act.")
+	s.fails("drill site --fence --yes", "cannot call fence device power")
 }

@@ -14,9 +14,11 @@ var mendFencing = &Mend{Command: "ha fence devices"}
 // explain says why a service does not come back, and what would change that.
 func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 	e := Effect{Service: v.ID, Outcome: Waits, Why: f.waits, Mend: f.mend}
+	on, _ := r.m.Serving(v)
+	maintained := MendLeftAlone(r.m.State, v, on)
 	if e.Why != "" {
-		if on, _ := r.m.where(v, r.m.up); e.Mend == nil {
-			e.Mend = MendLeftAlone(r.m.State, v, on)
+		if e.Mend == nil && maintained != nil {
+			e.Why, e.Mend = "nothing watches it during maintenance", maintained
 		}
 		return e
 	}
@@ -25,8 +27,7 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 	alone, leftAlone := strings.CutPrefix(reason, "left as it is: ")
 	switch {
 	case leftAlone:
-		on, _ := r.m.where(v, r.m.up)
-		e.Why, e.Mend = alone, MendLeftAlone(r.m.State, v, on)
+		e.Why, e.Mend = alone, maintained
 		return e
 	case reason == "" && r.stuck != "":
 		e.Why, e.Mend = r.stuck, mendFencing

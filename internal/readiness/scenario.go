@@ -25,6 +25,8 @@ func (m *Model) WhatIf(faults ...Fault) Scenario {
 		m.goOn(&s, f, survivors, "")
 	case len(m.voters()) == 2:
 		m.pairParts(&s, f, alive)
+	case len(m.voters()) == 1:
+		m.standStill(&s, f, alive, m.agreed.NoQuorum, Stops, m.voters()[0]+" is the only voter")
 	default:
 		m.standStill(&s, f, alive, m.agreed.NoQuorum, Stops, "too few voters hear each other, so there is no quorum")
 	}
@@ -199,6 +201,9 @@ func (m *Model) death(at Place, watcher string) death {
 	}
 	if x.interval == 0 {
 		x.unnoticed = "no monitor watches " + at.Resource + " on " + at.Node
+		if m.up[at] == cluster.Primary {
+			x.unnoticed += `: a primary needs an op "monitor" of its own, with role = "promoted" and another interval`
+		}
 	}
 	return x
 }
