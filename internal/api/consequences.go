@@ -61,7 +61,7 @@ func (s *server) consequences(ctx context.Context, o *Order) (*Consequences, err
 		return c, nil
 	}
 	// In next the node is off already, and nothing tells what its loss does to services and quorum.
-	return c, s.Forecaster().work(ctx, false, func(facts readiness.Facts) {
+	return c, s.Forecaster().work(ctx, askOld, func(facts readiness.Facts) {
 		loss := readiness.New(facts).WhatIf(readiness.Fault(readiness.NodeFault + ":" + o.Node))
 		if c.Effects, c.Moves = append([]readiness.Effect{}, loss.Effects...), nil; !loss.Quorate {
 			c.Risks = []Trouble{{Level: LevelFailing, Code: "no-quorum", Text: loss.Then}}

@@ -96,9 +96,7 @@ func (f *Forecaster) refresh(state *cluster.State, local *event.Local, pairs boo
 	if f.doing == nil {
 		f.doing = make(chan struct{})
 		go func() {
-			if old != nil {
-				time.Sleep(time.Until(old.rest))
-			}
+			f.rest(old)
 			_ = f.work(context.Background(), askOld, func(facts readiness.Facts) { f.assess(facts, pairs) }) // present says why there is none
 			f.mu.Lock()
 			defer f.mu.Unlock()
@@ -107,6 +105,18 @@ func (f *Forecaster) refresh(state *cluster.State, local *event.Local, pairs boo
 		}()
 	}
 	return f.doing
+}
+
+// rest waits between two forecasts. That ends early when the cluster has come to rest in a
+// state for which the old one gives no verdict.
+func (f *Forecaster) rest(old *forecast) {
+	for old != nil && time.Now().Before(old.rest) {
+		before, _ := f.daemon.State()
+		time.Sleep(min(time.Until(old.rest), forecastPatience))
+		if state, _ := f.daemon.State(); state == before && !old.adopt(state, servicesOf(state, time.Now(), state.Serving)) {
+			return
+		}
+	}
 }
 
 // work waits for its turn, gathers the facts, and hands them to do.
@@ -202,8 +212,7 @@ func (f *Forecaster) present(c *forecast, pairs bool) *Readiness {
 		r.Unknown, r.Stale = "it is being worked out", true
 	default:
 		r.Report, r.Stale = *c.Report, !c.fits(state, local, pairs)
-		holds = c.adopt(services) && slices.EqualFunc(c.facts.State.Members, state.Members, func(a, b cluster.Member) bool { return a.State == b.State })
-		if holds = holds && c.facts.State.Revision == state.Revision; !pairs {
+		if holds = c.adopt(state, services); !pairs {
 			r.Pairs, r.SkippedPairs = nil, 0
 		}
 	}
@@ -212,9 +221,11 @@ func (f *Forecaster) present(c *forecast, pairs bool) *Readiness {
 	return r
 }
 
-// adopt gives services what the forecast says of them, if they are as they were, and tells whether all are.
-func (c *forecast) adopt(services []readiness.Service) (all bool) {
-	all = len(services) == len(c.Services)
+// adopt gives services what the forecast says of them, if they are as they were, and tells
+// whether all of them, the nodes and the configuration are.
+func (c *forecast) adopt(state *cluster.State, services []readiness.Service) (all bool) {
+	all = len(services) == len(c.Services) && c.facts.State.Revision == state.Revision &&
+		slices.EqualFunc(c.facts.State.Members, state.Members, func(a, b cluster.Member) bool { return a.State == b.State })
 	for i := range min(len(services), len(c.Services)) {
 		if is, was := &services[i], &c.Services[i]; is.ID == was.ID && is.State == was.State && slices.Equal(is.On, was.On) {
 			is.Next, is.Ready, is.Worst, is.WorstIf, is.Stuck = was.Next, was.Ready, was.Worst, was.WorstIf, was.Stuck

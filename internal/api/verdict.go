@@ -19,7 +19,7 @@ type Verdict struct {
 // Trouble is one line of a verdict.
 type Trouble struct {
 	Level  Level           `json:"level"`
-	Code   string          `json:"code"`             // stable: ready, unknown, away, at-risk, unmanaged, or that of a Warning
+	Code   string          `json:"code"`             // stable: ready, unknown, away, cut-off, at-risk, unmanaged, or that of a Warning
 	Object string          `json:"object,omitempty"` // the node, service or device
 	Text   string          `json:"text"`             // "If beta fails now, orders stays away until you act."
 	Detail string          `json:"detail,omitempty"` // why, and what to do
@@ -54,7 +54,7 @@ func judge(s *cluster.State, v *Status, services []readiness.Service, foreseen b
 	if v.Quorate {
 		grave = append(grave, outages(s, v, services)...)
 		if foreseen {
-			grave = append(grave, risks(slices.DeleteFunc(slices.Clone(services), func(x readiness.Service) bool { return x.State != readiness.Serving }), "now")...)
+			grave = append(grave, risks(slices.DeleteFunc(slices.Clone(services), func(x readiness.Service) bool { return x.State != readiness.Serving || x.Stuck != nil }), "now")...)
 		}
 		errors = append(errors, leftAlone(s, services)...)
 	}
@@ -170,6 +170,9 @@ func outages(s *cluster.State, v *Status, services []readiness.Service) []Troubl
 		}
 	}
 	return alike(services, "is", "are", func(x *readiness.Service) *Trouble {
+		if x.Stuck != nil && len(x.On) > 0 {
+			return &Trouble{Level: LevelFailing, Code: "cut-off", Text: "%s %s probably out of the clients' reach on " + x.On[0] + ".", Detail: x.Stuck.Why, Mend: x.Stuck.Mend}
+		}
 		if x.State != readiness.Away {
 			return nil
 		}

@@ -43,7 +43,9 @@ The exit code is 3 if a service is away or left alone, or would stay away after 
 		if err != nil {
 			return err
 		}
-		slow := time.AfterFunc(progressPause, func() { fmt.Fprintln(cmd.ErrOrStderr(), "asking nodes and fence devices, and working out each failure") })
+		slow := time.AfterFunc(progressPause, func() {
+			fmt.Fprintln(cmd.ErrOrStderr(), "asking nodes and fence devices, and working out each failure")
+		})
 		defer slow.Stop()
 		text := readyText{out, styleOf(out)}
 		end := func(v any, show func(), trouble bool) (err error) {

@@ -192,6 +192,9 @@ func (p readyText) summary(s *readiness.Scenario) string {
 }
 
 func (p readyText) notes(r *api.Readiness) {
+	if slices.ContainsFunc(r.Singles, func(s readiness.Scenario) bool { return s.Then == readiness.NeedsCarrier }) {
+		fmt.Fprintln(p.out, "\n"+p.faint(strings.Replace(readiness.NeedsCarrier, ". ", ".\n", 1)))
+	}
 	if slices.ContainsFunc(r.Singles, func(s readiness.Scenario) bool { return guesses(s.Effects) }) {
 		fmt.Fprintln(p.out, p.faint("\n~ is partly a guess. 'ha drill SERVICE' measures it, with --fence the fencing too."))
 	}

@@ -98,6 +98,7 @@ func (m *Model) judge(r *Report) {
 			}
 		}
 	}
+	m.findCutOff(byID)
 	shielded := map[Fault]bool{} // one offer for each node is enough, and each costs runs of the scheduler
 	for i := range r.Services {
 		s := &r.Services[i]

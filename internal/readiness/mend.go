@@ -127,6 +127,10 @@ func MendHold(h cluster.Hold) *Mend {
 	return &Mend{Command: h.Undo(), Order: order[h.Kind], Resource: h.Resource, Node: h.Node}
 }
 
+func mendByMove(service, node string) *Mend {
+	return &Mend{Command: "ha resource move " + service + " " + node, Order: "move", Resource: service, Node: node}
+}
+
 func mendStandstill(outcome Outcome) *Mend {
 	if outcome == Waits {
 		return mendFencing
@@ -143,7 +147,7 @@ func (m *Model) shield(s *Service, paths []FencePath) {
 		moved := Scenario{Effects: m.moving(s.ID, p.Node).Pending}
 		if moved.sum(); moved.On(s.ID) != nil && moved.Outcome == Moves {
 			worst := *s.Worst
-			worst.Mend = &Mend{Command: fmt.Sprintf("ha resource move %s %s", s.ID, p.Node), Order: "move", Resource: s.ID, Node: p.Node}
+			worst.Mend = mendByMove(s.ID, p.Node)
 			s.Worst = &worst
 			return
 		}

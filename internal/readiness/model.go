@@ -44,6 +44,7 @@ type Model struct {
 
 	ways      map[string][]way // to fence each node
 	addresses []address
+	broken    *failure            // cables
 	known     map[string][]Effect // by what is left to recover from
 	runs      int                 // of the scheduler
 }
@@ -69,6 +70,7 @@ func New(f Facts) *Model {
 		m.ways[n.Name] = m.waysTo(n.Name)
 	}
 	m.findAddresses()
+	m.broken = m.brokenCables()
 	m.settle()
 	return m
 }

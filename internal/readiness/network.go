@@ -105,28 +105,52 @@ func (m *Model) linkOf(ip, length string) int {
 	return 0
 }
 
-// unplug adds what lost links do to addresses on the nodes that go on.
-func (m *Model) unplug(d *damage, f *failure) {
-	cables := f.cables
-	if len(m.Deaf) > 0 {
-		for _, n := range m.networks() {
-			for _, node := range n.Down {
-				if len(n.Up) > 0 { // else nobody can tell whose cable it is
-					cables = append(slices.Clip(cables), cable{node, n.Link})
-				}
+// brokenCables returns the links on which a node is silent while others hear each other. In a
+// pair nobody can tell whose cable it is.
+func (m *Model) brokenCables() *failure {
+	f := &failure{}
+	for _, n := range m.networks() {
+		for _, node := range n.Down {
+			if len(n.Up) > 0 {
+				f.cables = append(f.cables, cable{node, n.Link})
 			}
 		}
 	}
-	all := &failure{cables: cables}
+	return f
+}
+
+func (a address) cutOff(node string) string {
+	return fmt.Sprintf("%s lies in the network of link %d, where nobody hears %s; nothing moves for that while the link has its carrier", a.resource, a.link, node)
+}
+
+// findCutOff marks the services whose address stays behind a broken cable.
+func (m *Model) findCutOff(services map[string]*Service) {
+	for _, a := range m.addresses {
+		if s := services[m.agreed.ServiceOf(a.resource).ID]; len(s.On) == 1 && m.up[Place{a.resource, s.On[0]}] != cluster.Absent && m.broken.unplugs(s.On[0], a.link) {
+			s.Stuck = &Effect{Service: s.ID, Outcome: Waits, Why: a.cutOff(s.On[0]), Mend: &Mend{Command: "ha link list"}}
+			if s.Next != "" {
+				s.Stuck.Mend = mendByMove(s.ID, s.Next)
+			}
+		}
+	}
+}
+
+// NeedsCarrier is what every forecast depends on in which an address leaves a failed link.
+const NeedsCarrier = "An address moves only if its link loses the carrier. If the link just drops packets, that takes a ping resource with a location rule."
+
+// unplug adds what lost links do to addresses on the nodes that go on.
+func (m *Model) unplug(d *damage, f *failure) {
 	for _, a := range m.addresses {
 		for _, node := range d.survivors {
-			if !all.unplugs(node, a.link) {
+			if !f.unplugs(node, a.link) && !m.broken.unplugs(node, a.link) {
 				continue
 			}
 			switch at := (Place{a.resource, node}); {
 			case m.up[at] == cluster.Absent:
 				d.unplugged = append(d.unplugged, unplugged{at, a.link})
 			case !f.unplugs(node, a.link): // it has stayed there so far
+			case m.broken.unplugs(node, a.link):
+				d.dead = append(d.dead, death{Place: at, unnoticed: a.cutOff(node)})
 			case a.watcher == "":
 				d.dead = append(d.dead, death{Place: at, unnoticed: fmt.Sprintf("clients reach %s by link %d, and its agent does not notice that this is gone", a.resource, a.link)})
 			default:

@@ -177,6 +177,17 @@ func TestAServiceIsOfferedANodeThatCanBeFenced(t *testing.T) {
 	}
 }
 
+func TestAnAddressBehindASilentLink(t *testing.T) {
+	f := started(factsOf(t, 3, power+`resource "web" {; agent = "ha:ip"; params = { address = "10.0.1.100/24" }; };`+prefers))
+	if s := New(f).WhatIf("cable:n1:1"); s.Then != NeedsCarrier {
+		t.Errorf("beforehand: %+v", s)
+	}
+	f.Deaf = map[Path]bool{{"n1", "n2", 1}: true, {"n1", "n3", 1}: true}
+	if s := assess(New(f), false).Services[0]; s.Ready || s.Stuck == nil || s.Stuck.Mend.Order != "move" {
+		t.Errorf("%+v", s)
+	}
+}
+
 func BenchmarkAssess(b *testing.B) {
 	for _, c := range []struct {
 		nodes, groups, tied int

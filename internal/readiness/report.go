@@ -42,7 +42,8 @@ type Service struct {
 	// Ready: it serves, and comes back by itself after any single failure but that of a whole
 	// network, from which no fail-over helps.
 	Ready bool `json:"ready"`
-	// Stuck says why a service that is away does not come back by itself.
+	// Stuck says why a service that is away does not come back by itself, or why clients may
+	// not reach one that serves.
 	Stuck *Effect `json:"stuck,omitempty"`
 	// Worst is what the one of those failures does to it that harms it most, and WorstIf is that failure.
 	Worst   *Effect `json:"worst,omitempty"`
@@ -75,7 +76,7 @@ type Scenario struct {
 	Outcome Outcome  `json:"outcome"`        // the worst of Effects
 	Lost    []string `json:"lost,omitempty"` // nodes that are gone then: dead, or cut off
 	Quorate bool     `json:"quorate"`        // the others go on deciding
-	Then    string   `json:"then,omitempty"` // a sentence on what is left afterwards
+	Then    string   `json:"then,omitempty"` // a sentence on what is left afterwards, or on what it depends
 	// Effects has the services that notice it, worst first. All others stay as they are.
 	Effects []Effect `json:"effects,omitempty"`
 }

@@ -87,6 +87,9 @@ func (m *Model) goOn(s *Scenario, f *failure, survivors []string, winner string)
 		}
 	}
 	m.unplug(d, f)
+	if s.Then == "" && slices.ContainsFunc(d.dead, func(x death) bool { return x.unnoticed == "" }) && f.cables[0].node != "" {
+		s.Then = NeedsCarrier
+	}
 	m.kill(d, f)
 	if len(d.lost)+len(d.dead) == 0 {
 		return
