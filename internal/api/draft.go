@@ -42,7 +42,7 @@ func (d *Draft) read(state *cluster.State) (*config.Document, error) {
 	if masked, of := editable(state); d.Of == of {
 		source.Text = []byte(masked.Unmask(d.Text))
 	} else if d.Of != "" {
-		return nil, refusal(cluster.RefusedConflict, "somebody has applied another configuration since you began: copy your changes, discard the draft, and make them again")
+		return nil, refusal(cluster.RefusedConflict, "somebody has applied another configuration since you began: merge that into your draft")
 	}
 	if err := config.CheckMarks(source); err != nil {
 		return nil, err

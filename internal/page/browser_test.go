@@ -161,7 +161,7 @@ func (b *browser) tabTo(name string) {
 	b.t.Helper()
 	const is = `(e) => !e.disabled && (e.labels?.[0] ?? e.ariaLabelledByElements?.[0] ?? e).textContent.trim() === name`
 	b.until(`(name) => [...document.querySelectorAll('a, button, input, textarea')].some(`+is+`)`, name)
-	for range 200 {
+	for end := time.Now().Add(patience); time.Now().Before(end); {
 		if b.eval(`(name) => [...document.querySelectorAll(':is(a, button, input, textarea):focus')].some(`+is+`)`, name) == "true" {
 			return
 		}
@@ -175,10 +175,15 @@ func (b *browser) types(keys string) {
 	b.do(chromedp.KeyEvent(keys))
 }
 
+// press tries again if the control has gone before the key came: orders do while a node is silent.
 func (b *browser) press(name string) {
 	b.t.Helper()
-	b.tabTo(name)
-	b.types(kb.Enter)
+	b.eval("() => { window.pressed = false; addEventListener('click', () => (window.pressed = true), { once: true, capture: true }) }")
+	labtest.Eventually(b.t, patience, name+" is pressed", func() bool {
+		b.tabTo(name)
+		b.types(kb.Enter)
+		return b.eval("() => window.pressed") == "true"
+	})
 }
 
 // give agrees to the order of the open dialog.

@@ -155,6 +155,14 @@ func (v visit) applyAndRollBack() {
 	v.press("Preview…")
 	v.sees("[role=alert]", `Line \d+`)
 	replace("oops(", `"new words"`)
+	replace("10.77.1.100", "10.78.1.100")
+	v.press("Preview…")
+	v.sees("dialog li", "site stops.*cannot run site-ip")
+	v.types(kb.Escape)
+	v.ha("host2", "config", "set", "--yes", "resource.mail.meta.priority=77")
+	v.press("Merge it into my draft")
+	v.until(`() => /priority += 77/.test(document.activeElement.value)`)
+	replace("10.78.1.100", "10.77.1.100")
 	v.press("Preview…")
 	v.sees("dialog ins", "new words")
 	v.sees("dialog", "site restarts")
@@ -258,7 +266,7 @@ func (v visit) withoutQuorum() {
 	v.signIn("host1")
 	v.sees("header", "root, viewer")
 	v.sees("[role=alert]", "host1 has no quorum")
-	for _, screen := range screens {
+	for _, screen := range []string{"map?without=node:host2", "safety?about=service:site", "maintenance", "time"} {
 		v.show(screen)
 	}
 	v.ha("host2", "config", "rollback", "--yes")

@@ -5,8 +5,10 @@
 </script>
 
 <script>
+  import { tick } from 'svelte';
   import { live } from '../lib/live.svelte.js';
   import Order from '../orders/Order.svelte';
+  import { merge } from './merge.js';
 
   let { running } = $props();
   let area;
@@ -18,8 +20,16 @@
   const text = $derived((draft ?? running).text);
   const lines = $derived(text.split('\n'));
 
-  function edit(text) {
-    kept = text === running.text ? undefined : { by: live.caller.name, draft: { text, of: (draft ?? running).of } };
+  function edit(text, base = draft ? kept.base : running) {
+    kept = text === running.text ? undefined : { by: live.caller.name, base, draft: { text, of: base.of } };
+  }
+
+  async function catchUp() {
+    edit(merge(text, kept.base.text, running.text), running);
+    await tick();
+    const line = lines.findIndex((l) => l.startsWith('<<<<<<<')) + 1;
+    if (line) onmistakes([{ line, summary: 'you have both changed this', hint: 'keep the lines that are right' }]);
+    else area.focus();
   }
 
   function discard() {
@@ -63,14 +73,13 @@
 </div>
 {#if draft}
   <p class="bar" onclickcapture={() => (mistakes = [])}>
-    {#if live.status.trial}First keep or take back the last change.{:else}<Order
-        do="apply"
-        label="Preview"
-        primary
-        {draft}
-        {onmistakes}
-        ongiven={discard}
-      />{/if}
+    {#if draft.of !== running.of}
+      <span class="note warn" role="alert">Somebody has applied another change since you began.</span>
+      <button class="primary" onclick={catchUp}>Merge it into my draft</button>
+    {:else if live.status.trial}
+      First keep or take back the last change.
+    {:else}
+      <Order do="apply" label="Preview" primary {draft} {onmistakes} ongiven={discard} />{/if}
     <button onclick={discard}>Discard</button>
   </p>
 {/if}

@@ -25,6 +25,8 @@ function condition(resource, on, ready) {
   if (!resource.managed || resource.maintenance) {
     return { mark: 'warn', text: `${resource.maintenance ? 'in maintenance' : 'unmanaged'} ${where}`, odd: true };
   }
+  if (where && ready?.state === 'serving' && ready.stuck)
+    return { mark: 'bad', text: `out of reach ${where}`, odd: true };
   if (where) return { mark: ready?.state === 'serving' && lasting(ready.worst) ? 'warn' : 'ok', text: where };
   if (ready?.state === 'stopped' || /stopped/i.test(resource.target))
     return { mark: 'off', text: 'stopped', odd: true };

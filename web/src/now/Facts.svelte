@@ -8,7 +8,7 @@
   const cluster = useCluster();
 
   function services() {
-    const serving = cluster.services.filter((s) => s.on.length);
+    const serving = cluster.services.filter((s) => s.on.length && s.mark !== 'bad');
     const away = cluster.services.filter((s) => s.mark === 'bad').map((s) => s.id);
     const note = away.length ? `away: ${list(away, 2)}` : 'none is away';
     return {

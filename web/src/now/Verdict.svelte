@@ -7,6 +7,7 @@
   import Command from '../parts/Command.svelte';
   import Mark from '../parts/Mark.svelte';
   import Some from '../parts/Some.svelte';
+  import LastChange from './LastChange.svelte';
 
   const query = useCluster().verdict;
   const verdict = $derived(query.data ?? { text: query.error || 'Looking at the cluster…' });
@@ -30,6 +31,7 @@
       <p class="grow detail">{verdict.detail}</p>
       {@render remedy(verdict.mend, true)}
     </div>
+    {#if verdict.code === 'away' && (verdict.mend || live.status.failures)}<LastChange />{/if}
   </div>
 </div>
 <div class="others">

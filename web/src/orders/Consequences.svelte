@@ -37,7 +37,9 @@
   <ul class="rows">
     {#each items as item}
       <li>
-        <Mark is="warn" /><span class="grow">{item.text ?? item.summary}<small>{item.detail ?? item.hint}</small></span>
+        <Mark is={item.level === 'failing' ? 'bad' : 'warn'} /><span class="grow">
+          {item.text ?? item.summary}<small>{item.detail ?? item.hint}</small>
+        </span>
       </li>
     {/each}
   </ul>

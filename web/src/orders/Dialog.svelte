@@ -2,6 +2,7 @@
 <script>
   import { MINUTE, span } from '../lib/format.js';
   import { Refusal } from '../lib/http.js';
+  import { lasting } from '../lib/words.js';
   import Command from '../parts/Command.svelte';
   import Consequences from './Consequences.svelte';
   import { allowed, describe, desk, give, preview } from './orders.svelte.js';
@@ -88,7 +89,12 @@
     <span class="bar">
       <button bind:this={cancel} disabled={busy && plan} onclick={() => dialog.close()}>Cancel</button>
       {#if plan && allowed(order)}
-        <button class="primary" class:danger={kind.danger} disabled={busy || (oath && !sworn)} onclick={submit}>
+        <button
+          class="primary"
+          class:danger={kind.danger || plan.fences || plan.effects.some(lasting)}
+          disabled={busy || (oath && !sworn)}
+          onclick={submit}
+        >
           {kind.title}
         </button>
       {:else if !plan && !busy}<button onclick={() => look()}>Preview again</button>{/if}

@@ -9,8 +9,20 @@
   const reasons = new Query(() => `/v1/resources/${encodeURIComponent(service.id)}/reasons`);
   const unsure = $derived(list([...service.places.keys()].filter((node) => service.places.get(node) === 'unknown')));
   const score = (text) =>
-    ({ '-INFINITY': 'never', INFINITY: 'always', '+INFINITY': 'always' })[text] ??
+    ({ '-INFINITY': 'ruled out', INFINITY: 'must', '+INFINITY': 'must' })[text] ??
     (/^[1-9]/.test(text) ? `+${text}` : text);
+
+  /** The first member of a group decides. That the others may run nowhere but beside it says nothing. */
+  function inOrder(reasons) {
+    const rank = (reason) => service.names.indexOf(reason.instance.split(':')[0]);
+    return reasons
+      .toSorted((a, b) => rank(a) - rank(b))
+      .map((reason, i) => {
+        if (service.kind !== 'group' || i === 0 || !reason.node) return reason;
+        const because = reason.because?.filter((factor) => factor.constraint !== `group ${service.id}`);
+        return { ...reason, because, summary: `on ${reason.node}, with its group` };
+      });
+  }
 </script>
 
 <section>
@@ -22,7 +34,7 @@
   {/if}
   <Answer to={reasons}>
     {#snippet children(all)}
-      <Some items={all} first={4}>
+      <Some items={inOrder(all)} first={4}>
         {#snippet children(reasons)}
           <ul class="rows">
             {#each reasons as reason}
@@ -50,7 +62,7 @@
 <style>
   small {
     display: grid;
-    grid-template-columns: 72px 48px minmax(0, 1fr);
+    grid-template-columns: 72px 64px minmax(0, 1fr);
     gap: 8px;
     margin-top: 4px;
   }

@@ -1,13 +1,26 @@
 <script>
+  import { onMount } from 'svelte';
+  import { SvelteMap } from 'svelte/reactivity';
   import { moment } from '../lib/format.js';
   import { live, probe, relayed, signOut } from '../lib/live.svelte.js';
   import { adjust } from '../lib/route.svelte.js';
   import Mark from '../parts/Mark.svelte';
 
   const ways = (node) => live.origins.filter((o) => o.node === node).map((o) => o.url);
-  const check = () =>
-    live.status.nodes.map(({ name }) => ({ name, reached: Promise.any(ways(name).map((url) => probe(url))) }));
-  let nodes = $state.raw(check());
+  const reached = new SvelteMap();
+
+  function check() {
+    for (const { name } of live.status.nodes) {
+      const note = (answers) => () => reached.set(name, answers);
+      Promise.any(ways(name).map((url) => probe(url))).then(note(true), note(false));
+    }
+  }
+
+  onMount(() => {
+    check();
+    const timer = setInterval(check, 6000);
+    return () => clearInterval(timer);
+  });
 
   function leave() {
     signOut();
@@ -15,20 +28,20 @@
   }
 </script>
 
-<svelte:window onfocus={() => (nodes = check())} />
+<svelte:window onfocus={check} />
 
 <p>{live.caller?.name} is {live.caller?.role} until {moment(live.caller?.expires)}.</p>
 <section><button onclick={leave}>Sign out</button></section>
 <section>
   <h2>Where this page can go on</h2>
   <ul class="rows">
-    {#each nodes as { name, reached }}
+    {#each live.status.nodes as { name }}
       <li>
-        {#await reached}
+        {#if !reached.has(name)}
           <Mark is="busy" /><span><b>{name}</b> is being asked…</span>
-        {:then}
+        {:else if reached.get(name)}
           <Mark is="ok" /><span><b>{name}</b> answers</span>
-        {:catch}
+        {:else}
           <Mark is="warn" />
           <span class="grow">
             <b>{name}</b> is not reached{#each relayed ? [] : ways(name) as url}<a
@@ -40,7 +53,7 @@
                 {url}
               </a>{/each}
           </span>
-        {/await}
+        {/if}
       </li>
     {/each}
   </ul>
