@@ -70,15 +70,17 @@ func (s *server) consequences(ctx context.Context, o *Order) (*Consequences, err
 }
 
 // review has a new configuration checked, if there is one, and puts what is found to its lines.
+// Remarks on what does not change are left out: they would hide those that matter.
 func (s *server) review(ctx context.Context, state *cluster.State, doc *config.Document) (warnings []*config.Error, err error) {
 	if doc == nil {
 		return nil, nil
 	}
-	wrong, remarks := s.check(ctx, state, doc.Config, true)
+	wrong, remarks := s.check(ctx, state, doc.Config, false)
 	for _, p := range wrong {
 		err = errors.Join(err, doc.Locate(p))
 	}
-	for _, p := range remarks {
+	known := Problems(state, &state.Config)
+	for _, p := range slices.DeleteFunc(remarks, func(p config.Problem) bool { return slices.Contains(known, p) }) {
 		warnings = append(warnings, doc.Locate(p))
 	}
 	return slices.Concat(doc.Warnings, warnings), err
@@ -101,7 +103,9 @@ func (s *server) foresee(state *cluster.State, o *Order, req Request) (*Conseque
 	if o.Do == "apply" || o.Do == "rollback" || o.Do == "take-back" {
 		c.Config = plan.Config
 	}
-	for _, a := range plan.Actions {
+	turn := map[string]int{} // of each instance's last action
+	for i, a := range plan.Actions {
+		turn[a.Resource] = i
 		if a.Kind == string(cluster.ActionFence) && a.Detail != string(cluster.FenceOn) {
 			c.Fences = append(c.Fences, a.Node)
 		}
@@ -111,6 +115,7 @@ func (s *server) foresee(state *cluster.State, o *Order, req Request) (*Conseque
 		agreed = fmt.Appendln(agreed, m.What, m.Instance, m.From, m.To)
 	}
 	c.Consent = hashOf(agreed)[:16]
+	slices.SortStableFunc(c.Moves, func(a, b PlanMove) int { return turn[a.Instance] - turn[b.Instance] })
 	return c, next, nil
 }
 

@@ -239,7 +239,7 @@ func (c *forecast) adopt(state *cluster.State, services []readiness.Service) (al
 // Preview is what a change would do to services, and to their readiness.
 type Preview struct {
 	Effects []readiness.Effect `json:"effects"`         // of the change itself, with its outages
-	Risks   []Trouble          `json:"risks,omitempty"` // what is worse afterwards than now
+	Risks   []Trouble          `json:"risks,omitempty"` // what is away afterwards, or worse than now
 }
 
 // Preview foresees what the cluster would do if next were its state.
@@ -250,10 +250,15 @@ func (f *Forecaster) Preview(ctx context.Context, next *cluster.State) (*Preview
 		for _, s := range f.assess(facts, false).Services {
 			atRisk[s.ID] = s.Worst != nil && s.Worst.Outcome.Lasting()
 		}
-		facts.State = next
-		m := readiness.New(facts)
+		m := readiness.New(factsAfter(ctx, f.daemon, facts, next))
 		after := m.Assess(servicesOf(next, facts.Now, m.Serving), false).Services
 		p.Effects = append(p.Effects, m.Pending...)
-		p.Risks = risks(slices.DeleteFunc(after, func(s readiness.Service) bool { return atRisk[s.ID] }), "afterwards")
+		p.Risks = alike(after, "is", "are", func(s *readiness.Service) *Trouble {
+			if s.State != readiness.Away {
+				return nil
+			}
+			return &Trouble{Level: LevelFailing, Code: "away", Text: "%s %s away afterwards."}
+		})
+		p.Risks = append(p.Risks, risks(slices.DeleteFunc(after, func(s readiness.Service) bool { return atRisk[s.ID] }), "afterwards")...)
 	})
 }

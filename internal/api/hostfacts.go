@@ -47,7 +47,7 @@ func (h *hostFacts) gather(ctx context.Context, d Daemon, how depth) {
 		h.own, h.deaf, h.looked = own, deafness(ctx, d, state, online), time.Now()
 	}
 	if fresh || time.Since(h.checked) >= checkAgain {
-		h.unable, h.checked = inability(ctx, d, state, online), time.Now()
+		h.unable, h.checked = inability(ctx, d, state, config.Uses(&state.Config), online), time.Now()
 		if how == askDevices || h.unreached {
 			unreached := unreachedDevices(ctx, d, state, online)
 			h.unreached = len(unreached) > 0
@@ -95,9 +95,9 @@ func deafness(ctx context.Context, d Daemon, state *cluster.State, nodes []strin
 }
 
 // inability returns what nodes could not run, and why.
-func inability(ctx context.Context, d Daemon, state *cluster.State, nodes []string) map[readiness.Place]string {
+func inability(ctx context.Context, d Daemon, state *cluster.State, uses []config.Use, nodes []string) map[readiness.Place]string {
 	questions := map[string][]cluster.AgentUse{}
-	for _, use := range config.Uses(&state.Config) {
+	for _, use := range uses {
 		for _, node := range nodes {
 			if use.MayRun(node) && !state.IsWitness(state.Member(node)) {
 				questions[node] = append(questions[node], use.AgentUse)
@@ -121,6 +121,32 @@ func inability(ctx context.Context, d Daemon, state *cluster.State, nodes []stri
 		}
 	}
 	return unable
+}
+
+// factsAfter returns the facts of a state that is not there yet. Nodes are asked about what it defines anew.
+func factsAfter(ctx context.Context, d Daemon, facts readiness.Facts, next *cluster.State) readiness.Facts {
+	changed := config.Changed(config.Uses(&next.Config), config.Uses(&facts.State.Config))
+	if facts.State = next; len(changed) == 0 {
+		return facts
+	}
+	facts.Redefined = map[string]bool{}
+	for _, use := range changed {
+		facts.Redefined[use.Resource] = true
+	}
+	var online []string
+	for _, m := range next.Members {
+		if m.State == cluster.NodeOnline {
+			online = append(online, m.Name)
+		}
+	}
+	unable := inability(ctx, d, next, changed, online)
+	for at, why := range facts.Unable {
+		if !facts.Redefined[at.Resource] {
+			unable[at] = why
+		}
+	}
+	facts.Unable = unable
+	return facts
 }
 
 // missedForGood tells whether a remark says that a built-in agent misses its interface or its

@@ -15,6 +15,8 @@ type Facts struct {
 	Leader string
 	Deaf   map[Path]bool    // what does not work now
 	Unable map[Place]string // why a node could not run a primitive, or call a fence device
+	// Redefined are primitives with new parameters: that one runs on a node does not show that it can.
+	Redefined map[string]bool
 	// Pause is called before each run of the scheduler, so that more urgent work can go first. It may be nil.
 	Pause func()
 }
@@ -79,7 +81,7 @@ func New(f Facts) *Model {
 func (m *Model) settle() {
 	m.config, m.known = m.State.SchedulerConfig(), map[string][]Effect{}
 	for at := range m.Unable {
-		if m.up[at] == cluster.Absent && m.agreed.ServiceOf(at.Resource) != nil {
+		if (m.up[at] == cluster.Absent || m.Redefined[at.Resource]) && m.agreed.ServiceOf(at.Resource) != nil {
 			m.config.Locations = append(m.config.Locations, ban(unable, at))
 		}
 	}
