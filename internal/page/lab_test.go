@@ -138,6 +138,7 @@ func (v visit) move() {
 	v.types(kb.Enter)
 	v.give("Move site to " + other)
 	v.sees("aside > p", "on "+other)
+	v.sees("aside :focus", "site") // the button has gone
 	v.ha(other, "is", "site", "started", "--on", other)
 	v.press("Time-line")
 	v.sees("section", `^Who ordered what.*root \(web\) from 10.77.1.254.* moves site to `+other)

@@ -23,7 +23,7 @@
     { id: 'maintenance', title: 'Maintenance', View: Maintenance },
   ];
   const screen = $derived(screens.find((s) => s.id === route.screen) ?? screens[0]);
-  let main;
+  let main, focused;
 
   shareCluster(new Cluster());
 
@@ -36,7 +36,19 @@
     main.focus({ preventScroll: true });
   });
   $effect(() => () => (desk.order = undefined)); // it must not wait for whoever signs in next
+
+  // A button goes when its order is done, or cannot be given any more. The keyboard stays near.
+  $effect(() => {
+    const observer = new MutationObserver(() => {
+      if (focused?.isConnected || document.activeElement !== document.body) return;
+      (document.getElementById('about') ?? main)?.focus({ preventScroll: true });
+    });
+    observer.observe(document.body, { childList: true, subtree: true });
+    return () => observer.disconnect();
+  });
 </script>
+
+<svelte:document onfocusin={(event) => (focused = event.target)} />
 
 <Header {screens} {screen} />
 <Notices />

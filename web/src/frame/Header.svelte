@@ -23,9 +23,11 @@
   });
 
   function onkeydown(event) {
-    if (event.key !== '/' || !search || event.target.closest('input, textarea, dialog')) return;
+    if (event.key !== '/' || event.target.closest('input, textarea, dialog')) return;
     event.preventDefault();
-    search.focus();
+    if (search) return search.focus();
+    addEventListener('hashchange', () => setTimeout(() => search?.focus()), { once: true });
+    location.hash = href({}, 'now');
   }
 </script>
 
@@ -42,7 +44,7 @@
   {#if ['now', 'map', 'time'].includes(screen.id)}
     <input
       type="search"
-      class:few={cluster.services.length <= 12 && !route.params.find}
+      class:few={cluster.services.length <= 6 && !route.params.find}
       placeholder="Find a service  /"
       aria-label="Find a service"
       bind:this={search}

@@ -1,15 +1,17 @@
 <!-- What has to be known on every screen. -->
 <script>
   import { useCluster } from '../lib/cluster.svelte.js';
-  import { moment } from '../lib/format.js';
+  import { distance, list, moment } from '../lib/format.js';
   import { live, relayed } from '../lib/live.svelte.js';
   import { href, route } from '../lib/route.svelte.js';
   import { session } from '../lib/session.svelte.js';
   import Order from '../orders/Order.svelte';
   import { desk } from '../orders/orders.svelte.js';
 
-  const { verdict } = useCluster();
+  const cluster = useCluster();
+  const { verdict } = cluster;
   const { node, quorate, as_of, trial } = $derived(live.status);
+  const runsHere = $derived(cluster.services.filter((s) => s.places.get(node)).map((s) => s.id));
 
   $effect(() => {
     const timer = desk.given && setTimeout(() => (desk.given = ''), 6000);
@@ -27,8 +29,9 @@
     </p>
   {:else if !quorate}
     <p class="note bad" role="alert">
-      <b>{node} has no quorum.</b> What it shows of other nodes is {as_of ? `of ${moment(as_of)}` : 'old'}, and it takes
-      no orders from here.
+      <b>{node} has no quorum, and runs {list(runsHere) || 'no service'}.</b>
+      It records no events and takes no orders from here. What it shows of other nodes is
+      <span aria-live="off">{as_of ? distance(as_of) : ''}</span> old.
     </p>
   {:else if verdict.data?.level === 'failing' && route.screen !== 'now'}
     <p class="note bad"><b>{verdict.data.text}</b> <a href={href({}, 'now')}>See what to do</a></p>

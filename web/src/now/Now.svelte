@@ -6,6 +6,7 @@
   import Mark from '../parts/Mark.svelte';
   import Some from '../parts/Some.svelte';
   import Facts from './Facts.svelte';
+  import { lately } from './lately.js';
   import Matrix from './Matrix.svelte';
   import ServiceList from './ServiceList.svelte';
   import Verdict from './Verdict.svelte';
@@ -18,8 +19,6 @@
       ? 'No service has such a name.'
       : 'There is no service yet. An admin adds one under Changes, or with ha apply.',
   );
-  const notable = (event) =>
-    event.severity !== 'info' || !(['transition', 'access'].includes(event.kind) || event.stage === 'detect');
 
   function hint({ error, data, behind }) {
     if (error || data?.unknown) return `There is no forecast now: ${error || data.unknown}.`;
@@ -58,7 +57,7 @@
       <h2 class="grow">Lately</h2>
       <a href={href({}, 'time')}>All events</a>
     </header>
-    <Events events={live.events.filter(notable).slice(-9)} />
+    <Events events={lately(live.events)} />
   </section>
 </div>
 

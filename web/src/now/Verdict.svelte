@@ -12,6 +12,7 @@
   const query = useCluster().verdict;
   const verdict = $derived(query.data ?? { text: query.error || 'Looking at the cluster…' });
   const old = $derived(query.data && (live.stale || query.behind));
+  const firstWith = (mend) => [verdict, ...(verdict.others ?? [])].find((t) => t.mend?.command === mend?.command);
 </script>
 
 {#snippet remedy(mend, primary)}
@@ -42,7 +43,7 @@
           <li>
             <Mark is={levelMark[trouble.level]} label={trouble.level} />
             <span class="grow text">{trouble.text}<small>{trouble.detail}</small></span>
-            {@render remedy(trouble.mend, false)}
+            {#if firstWith(trouble.mend) === trouble}{@render remedy(trouble.mend, false)}{/if}
           </li>
         {/each}
       </ul>

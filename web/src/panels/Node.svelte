@@ -20,7 +20,9 @@
 <p>
   <Mark is={mark} />
   {text}{node.state !== 'online' && node.reason ? `: ${node.reason}` : ''}
-  <small>{node.state} for {distance(node.since)}, {node.voter ? 'voter' : 'no voter'}, version {node.version}</small>
+  <small>
+    {node.state === 'online' ? 'online' : text} for {distance(node.since)}, {node.voter ? 'voter' : 'no voter'}, version {node.version}
+  </small>
 </p>
 <section class="bar"><NodeOrders {node} /><FenceOrders {node} /></section>
 {#if node.state === 'online'}

@@ -18,7 +18,12 @@
     if (node.state !== 'online') return ['off', `It is ${nodeState(node).text}.`, node.reason];
     if (!scenario || cluster.readiness.behind) return ['off', 'Not known now.'];
     if (!scenario.quorate) return ['warn', 'Better not: the others need its vote.', scenario.then];
-    if (stuck.length) return ['warn', `Not yet: ${list(stuck.map((e) => e.service))} would be at risk.`, stuck[0].why];
+    if (stuck.length)
+      return [
+        'warn',
+        `Not yet: ${list(stuck.map((e) => e.service))} ${stuck[0].outcome === 'stops' ? 'would stop' : 'would not be recovered'}.`,
+        stuck[0].why,
+      ];
     if (runs.length) return ['next', 'Drain it first.', `It runs ${list(runs)}.`];
     return ['ok', 'Yes: it runs no service.', scenario.then];
   }

@@ -1,5 +1,6 @@
 <script>
   import { list, moment } from '../lib/format.js';
+  import { live } from '../lib/live.svelte.js';
   import Name from '../parts/Name.svelte';
 
   let { kind, lane, share, at } = $props();
@@ -15,7 +16,11 @@
     removed: 'none',
   };
 
-  const spans = $derived(lane.spans.filter((span, i, all) => i === 0 || words(span) !== words(all[i - 1])));
+  // Without quorum nothing is recorded, so the last span does not last until now.
+  const unrecorded = $derived(live.status.as_of ? [{ from: live.status.as_of, state: 'not known' }] : []);
+  const spans = $derived(
+    [...lane.spans, ...unrecorded].filter((span, i, all) => i === 0 || words(span) !== words(all[i - 1])),
+  );
   const starts = $derived(spans.map((span) => Date.parse(span.from)));
   const then = $derived(spans[starts.findLastIndex((start) => !(start > at))]);
 </script>

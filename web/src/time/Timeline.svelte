@@ -43,7 +43,9 @@
 
 <div class="bar">
   <h1 class="grow">
-    {past.data ? `${count(past.data.failovers?.length ?? 0, 'fail-over')} since ${moment(from)}` : 'Time-line'}
+    {past.data
+      ? `${count(past.data.outages?.filter((o) => !o.planned).length ?? 0, 'unplanned outage')} since ${moment(from)}`
+      : 'Time-line'}
   </h1>
   <div class="bar" role="group" aria-label="Show the last">
     {#each ranges.keys() as last}<button aria-pressed={last === range} onclick={() => adjust({ last, at: '' })}>
@@ -57,7 +59,7 @@
     <div class="columns">
       <div>
         <section>
-          <h2>Fail-overs</h2>
+          <h2>Fail-overs from lost nodes</h2>
           <Some items={failovers?.toReversed()} first={5} none="No node was lost in this time.">
             {#snippet children(failovers)}
               {#each failovers as failover, i (failover.cause + failover.began)}<Failover
