@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/scheduler/act"
 	"linuxha/internal/scheduler/model"
 	"linuxha/internal/scheduler/place"
@@ -29,11 +30,23 @@ func Schedule(config *cluster.Config, status *cluster.Status, now time.Time, opt
 
 // Decide is Schedule, and also returns an Observer of what comes of the plan.
 func Decide(config *cluster.Config, status *cluster.Status, now time.Time, opts Options) (*cluster.Plan, *Observer, error) {
+	plan, observer := decide(config, status, now, opts)
+	other := undermined(plan, status, func(s *cluster.Status) *cluster.Plan {
+		p, _ := decide(config, s, now, Options{})
+		return p
+	})
+	if other != nil && !mutant.Is("stop what an operation under way rests on") {
+		plan, observer = decide(config, other, now, opts)
+	}
+	return plan, observer, nil
+}
+
+func decide(config *cluster.Config, status *cluster.Status, now time.Time, opts Options) (*cluster.Plan, *Observer) {
 	input := read.New(config, status, now, opts)
 	input.Read()
 	placement := place.Place(input.Run)
 	input.CompareDeferred() // parameters that name the host of a container
 	act.Act(input.Run, placement)
 	placement.WriteReasons()
-	return input.Plan, &Observer{input}, nil
+	return input.Plan, &Observer{input}
 }

@@ -25,6 +25,7 @@ func TestScenariosCatch(t *testing.T) {
 		{"TestTheWitnessLeadsBriefly", "a witness never campaigns"},
 		{"TestAPrimaryFailsItsProbe", "a failed probe shows no primary"},
 		{"TestCutOffAsDetectionSlows", "lengthen the lease before others count it"},
+		{"TestTheGroundFailsDuringAStart", "stop what an operation under way rests on"},
 		{"TestDetachedKeepsWhatItHolds", "who detaches holds nothing"},
 		{"TestFencedOneAfterTheOther", "fence any number of nodes"},
 		{"TestFencingThatLeavesTheBootAlive", "a device that leaves the boot alive is a vote"},

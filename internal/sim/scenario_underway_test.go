@@ -91,3 +91,24 @@ func TestAPlanInterrupted(t *testing.T) {
 		})
 	}
 }
+
+// TestTheGroundFailsDuringAStart: the first member of a group fails while the second one starts.
+// It is stopped only when that start has ended and was undone.
+func TestTheGroundFailsDuringAStart(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		h := s.host(s.runs("g1"))
+		s.agent = append(s.agent, agentTrouble{host: h.index, action: "start", fault: agentSlow, until: s.now + seconds(1)})
+		h.agents.die("g2")
+		s.begins("start")
+		var stops []string
+		s.onOperation = func(_ *Host, op *event.Operation) {
+			if op.Action == "stop" {
+				stops = append(stops, op.Name)
+			}
+		}
+		h.agents.die("g1")
+		if s.pass(30); fmt.Sprint(stops) != "[g2 g1]" {
+			t.Errorf("%v: stopped were %v", s, stops)
+		}
+	})
+}
