@@ -94,6 +94,9 @@ func awaited(l *event.Local) (out []Warning) {
 		case event.SignNone:
 			w.Hint = fmt.Sprintf("switch %s on; if it is gone for good, see 'ha quorum force --help'", a.Node)
 		}
+		if a.Sign == event.SignNone && a.Power == "on" {
+			w.Hint = fmt.Sprintf("look at the cables and switches between the two, and at 'ha status' on %s: it may be serving", a.Node)
+		}
 		if a.OtherHistory {
 			w.Hint = "decide which history counts; on every node of the other one: systemctl stop ha, empty " + stateDirectory + ", systemctl start ha"
 		}

@@ -136,6 +136,9 @@ func (c *Core) expireRequests() {
 		refusal := unanswered()
 		if q.leader == 0 {
 			refusal = &event.Refusal{Kind: cluster.RefusedNoLeader, Text: "there is no leader: is a majority of the voters up and connected? See: ha status"}
+			if q.wish.Confirm != "" {
+				refusal.Text += "; to go on without a majority, as the last one of a pair: ha quorum force"
+			}
 		}
 		c.out.Replies = append(c.out.Replies, event.Reply{ID: q.id, Err: refusal})
 		return true

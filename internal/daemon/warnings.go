@@ -31,7 +31,7 @@ func (d *Daemon) Warnings() []api.Warning {
 		if took > limit {
 			out = append(out, api.Warning{
 				Code: code, Severity: "warning",
-				Text: fmt.Sprintf("detection %q is too tight for this machine: %s took %s, and %s is the most that it leaves room for", name, what, took.Round(time.Millisecond), limit),
+				Text: fmt.Sprintf("detection %q is too tight for %s: %s took %s, and %s is the most that it leaves room for", name, d.settings.Node, what, took.Round(time.Millisecond), limit),
 				Hint: "choose slower detection times, or find out what slows the machine",
 			})
 		}
