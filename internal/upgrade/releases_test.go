@@ -23,6 +23,7 @@ type release struct {
 // releases are those from which a cluster can be upgraded. Each new one gets a row.
 var releases = []release{
 	{"0.1.0", "d3dbbd3", 1},
+	{"0.2.0", "1cff03d", 4},
 }
 
 func TestFromEachRelease(t *testing.T) {
