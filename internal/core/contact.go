@@ -74,7 +74,7 @@ func (c *Core) keepContact() {
 	}
 	leader := c.raft.Leader()
 	switch {
-	case c.lead.active:
+	case c.givesContact():
 		c.answerContacts()
 	case leader != 0 && leader != c.identity.RaftID && (now.Mono >= k.nextAsk || leader != k.askedTo):
 		k.nextAsk, k.askedTo = now.Mono+c.contactInterval(), leader
@@ -124,7 +124,7 @@ func (c *Core) contacted(m *event.Message) (news bool) {
 	if c.lead.active && m.Term == c.raft.Term() {
 		news = c.countOn(m.From, m.Contact.Watchdog, m.Contact.Lease)
 	}
-	if c.lead.active && len(k.waiting) < 1000 {
+	if c.givesContact() && len(k.waiting) < 1000 {
 		k.waiting = append(k.waiting, waitingContact{m.From, m.Contact.SentAt})
 		if k.served[m.From.Node] != m.From.Counter {
 			k.nextAsk = min(k.nextAsk, c.now.Mono) // it begins: nothing starts there before

@@ -6,11 +6,16 @@ import (
 	"linuxha/internal/core/event"
 )
 
+// givesContact tells whether this node renews leases. A leader that has run late does so too,
+// though it decides nothing: each answer waits for a majority's word anyway, and a busy leader
+// would otherwise have every node stop its services.
+func (c *Core) givesContact() bool { return c.lead.term != 0 && c.mayLead() }
+
 // answerContacts asks the majority now and then whether this node still leads, and
 // answers who asked before.
 func (c *Core) answerContacts() {
 	k := &c.contact
-	if k.round || !c.settled() || c.now.Mono < k.nextAsk {
+	if k.round || c.raft.Applied() < c.lead.start || c.now.Mono < k.nextAsk {
 		return
 	}
 	k.round, k.nextAsk = true, c.now.Mono+c.contactInterval()

@@ -231,7 +231,7 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 // repeated reports a recurring monitor if its result is new, and sets its timer.
 func (x *Executor) repeated(now event.Time, run *running, result event.Result) {
 	m := run.monitor
-	if m.ended {
+	if m.ended || run.givenUp {
 		return
 	}
 	m.due = now.Mono + m.op.Interval
@@ -274,8 +274,8 @@ func (x *Executor) Tick(now event.Time) {
 func (x *Executor) Deadline() time.Duration {
 	var next time.Duration
 	for _, r := range x.resources {
-		if len(r.running) > 0 {
-			continue // its end is the next event
+		if len(r.running) > 0 || x.monitorsRest() {
+			continue // the end of that is the next event
 		}
 		for _, m := range r.recurring {
 			if next == 0 || m.due < next {
@@ -315,7 +315,7 @@ func (x *Executor) next(now event.Time, r *resource) {
 			due = m
 		}
 	}
-	if due != nil {
+	if due != nil && !x.monitorsRest() {
 		due.again = false
 		x.run(now, r, &running{op: due.op, kind: repeating, monitor: due})
 	}

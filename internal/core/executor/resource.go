@@ -68,6 +68,7 @@ type running struct {
 	grant    uint64
 	resource *resource
 	monitor  *recurring
+	givenUp  bool // a monitor was cut short, and its result says nothing
 	idle     bool // nothing of the resource was active when it began
 }
 

@@ -43,15 +43,19 @@ func (x *Executor) StopAll(now event.Time, policy string) {
 		if s.action != "stop" {
 			continue
 		}
-		x.cancel(now, r, all)
 		for _, run := range r.running {
 			if run.kind == repeating {
+				run.givenUp = true
 				x.out.Cancels = append(x.out.Cancels, run.op.ID) // nobody waits for it any more
 			}
 		}
 	}
 	x.stopNext(now)
 }
+
+// monitorsRest tells whether recurring monitors wait, so that they hold up no stop. Those of
+// what is not stopped by the time that quorum returns go on.
+func (x *Executor) monitorsRest() bool { return x.stopping != nil && x.stopping.action == "stop" }
 
 // Resume ends StopAll: there is quorum again.
 func (x *Executor) Resume() {
@@ -97,7 +101,6 @@ func (x *Executor) stopNext(now event.Time) {
 		action = "demote" // Agents may refuse to stop a primary. The stop follows, whatever comes of this.
 	}
 	s.failed[next.name] = action == s.action // once; a success makes it irrelevant
-	x.cancel(now, next, all)
 	next.queue = append(next.queue, &job{kind: giving, op: next.derive(action, 0)})
 	x.next(now, next)
 }
