@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"linuxha/internal/api"
-	"linuxha/internal/cluster"
 )
 
 const (
@@ -168,7 +167,7 @@ func (m *model) body(height int) ([]line, string) {
 	width := m.columns - side
 	lines := m.table(l, chosen, width, height)
 	if room := height - len(lines) - 2; room > 0 && m.view == mapView {
-		lines = append(append(lines, nil, rule(width, strong.say("Lately "))), m.latest(room, func(*cluster.Event) bool { return true })...)
+		lines = append(append(lines, nil, rule(width, strong.say("Lately "))), m.lately(room)...)
 	}
 	if len(l.rows) == 0 {
 		return lines, ""

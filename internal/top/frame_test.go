@@ -92,6 +92,7 @@ func TestThePastIsNotShownAsThePresent(t *testing.T) {
 	expect(t, m, "", "(away 1.0 s)", "NOT LIVE")
 	m.status.Quorate = false
 	expect(t, m, "", "no quorum", "away")
+	expect(t, m, "5", "nothing is recorded", "NOT LIVE")
 	m.now = m.now.Add(liveTime)
 	expect(t, m, "", "NOT LIVE", "verdict")
 }
@@ -102,6 +103,13 @@ func TestAWarningEndsAGoodVerdict(t *testing.T) {
 	expect(t, m, "", "all is well", "is lost")
 	m.status.Warnings = []api.Warning{{Text: "b is lost"}}
 	expect(t, m, "", "b is lost", "all is well")
+}
+
+func TestManyStartsDoNotHideTheirCause(t *testing.T) {
+	m := example("a", 1)
+	m.events = append([]cluster.Event{{Text: "b is lost"}}, slices.Repeat([]cluster.Event{{Kind: "resource", Severity: "info"}}, 300)...)
+	expect(t, m, "", "b is lost", "298 more")
+	expect(t, m, "", "299 more", "298 more")
 }
 
 func TestKeysThatArriveInPieces(t *testing.T) {

@@ -25,6 +25,9 @@ func (m *model) resourceList() list {
 		}
 	}
 	l.head[0] = append(l.head[0], strong.say("IF A NODE FAILS"))
+	if nodes != nil && m.status.Quorate && m.ready.err == nil && !m.foreseen() {
+		l.head[1] = append(l.head[1], soft.say("(being renewed)"))
+	}
 	risks, nexts := m.nodeRisks(), map[string]string{}
 	if m.foreseen() {
 		for _, s := range m.report().Services {

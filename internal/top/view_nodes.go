@@ -27,7 +27,7 @@ func (m *model) nodeList() list {
 func nodeState(n api.Node) line {
 	switch {
 	case n.State == "unclean":
-		return bad.say(n.State)
+		return bad.say("lost")
 	case n.Detached:
 		return warn.say("detached")
 	case n.State != "online":

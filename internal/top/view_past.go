@@ -26,7 +26,7 @@ func (m *model) eventCells(e *cluster.Event) []line {
 }
 
 func (m *model) eventList() list {
-	l := list{empty: soft.say("There are no events.")}
+	l := list{intro: m.unrecorded(), empty: soft.say("There are no events.")}
 	for i := range slices.Backward(m.events) {
 		e := &m.events[i]
 		l.rows = append(l.rows, row{fmt.Sprint(e.Number), m.eventCells(e), listed([]string{e.Kind, e.Severity, e.Node, e.Resource}), func() []line {
@@ -38,6 +38,31 @@ func (m *model) eventList() list {
 		}})
 	}
 	return l
+}
+
+// unrecorded warns that the record of the past has stopped, if it has.
+func (m *model) unrecorded() []line {
+	if m.status.Quorate {
+		return nil
+	}
+	return []line{bad.say("■ ").and(plain.say("Without quorum nothing is recorded: losses and stops since are missing here."))}
+}
+
+// lately returns the newest events in so many lines. Many starts and stops in a row take one, or they would hide their cause.
+func (m *model) lately(room int) []line {
+	lines := m.unrecorded()
+	for end := len(m.events); end > 0 && len(lines) < room; end-- {
+		cells, run := m.eventCells(&m.events[end-1]), 0
+		for run < end && m.events[end-1-run].Kind == "resource" && m.events[end-1-run].Severity == "info" {
+			run++
+		}
+		if run > 3 {
+			cells[1] = cells[1].and(soft.sayf(", after %d more such events", run-1))
+			end -= run - 1
+		}
+		lines = append(lines, cells[0].and(blanks(2), cells[1]))
+	}
+	return lines
 }
 
 // latest returns so many of the wanted events at most, the newest first.
@@ -60,7 +85,7 @@ func (m *model) outageList() list {
 	if past == nil {
 		return list{empty: m.past.missing()}
 	}
-	l := list{head: [][]line{headings("BEGAN", "SERVICE", "AWAY", "WHY"+m.dated(m.past.index))}, empty: soft.say("No outage is recorded for the last 30 days.")}
+	l := list{intro: m.unrecorded(), head: [][]line{headings("BEGAN", "SERVICE", "AWAY", "WHY"+m.dated(m.past.index))}, empty: soft.say("No outage is recorded for the last 30 days.")}
 	for _, o := range slices.Backward(past.Outages) {
 		away, why := plain.say(lasting(o.Took)), plain.say(o.Why)
 		switch {

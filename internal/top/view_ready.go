@@ -60,11 +60,10 @@ func (m *model) readyList() list {
 		for _, e := range s.Effects {
 			services = append(services, e.Service)
 		}
-		if len(s.Effects) > 0 {
+		if len(s.Effects) == 1 {
 			then = effect(s.Effects[0])
-		}
-		if len(s.Effects) > 1 {
-			then = then.and(soft.sayf(" (+%d)", len(s.Effects)-1))
+		} else if len(s.Effects) > 1 {
+			then = plain.say(services[0]+" ").and(outage(s.Effects[0]), plain.say("; also hits "+readiness.List(services[1:])))
 		}
 		next := row{s.Text, []line{plain.say(s.Text), then}, listed(services), func() []line {
 			return append([]line{strong.say("If " + s.Text + m.datedForecast())}, consequences(s)...)
