@@ -78,7 +78,7 @@ export function describe(order) {
     fence: {
       title: `Fence ${node}`,
       command: `fence ${node}`,
-      means: `${node} loses power at once, and boots again.`,
+      means: `${node} loses power at once, and boots again. This cannot be taken back: if its device fails, its services stay away until you act.`,
       admin: true,
       danger: true,
     },

@@ -25,7 +25,7 @@
             style:margin-left={part((Date.parse(stage.began) - Date.parse(failover.began)) * MS)}
             style:width={part(stage.took)}
           ></i>
-          <small>{stage.text}</small>
+          <small>{stage.text.split('; recovered from')[0]}</small>
         </div>
         <b>{span(stage.took)}</b>
       </li>
