@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
@@ -43,6 +44,9 @@ func judge(s *cluster.State, v *Status, services []readiness.Service, foreseen b
 		switch {
 		case slices.Contains([]string{"no-quorum", "two-histories", "removed", NoState}, w.Code):
 			t.Level = LevelFailing
+			if gone := givenUp(s, v.Node, services); gone != nil && w.Code == "no-quorum" {
+				t.Text = strings.Replace(t.Text, "has no quorum", "has no quorum, and has stopped "+readiness.List(gone), 1)
+			}
 			grave = append(grave, t)
 		case w.Code == "maintenance" && v.Quorate && len(leftAlone(s, services)) > 0: // that says what follows from it
 		case w.Severity == "error":
@@ -62,6 +66,30 @@ func judge(s *cluster.State, v *Status, services []readiness.Service, foreseen b
 		return Verdict{all[0], all[1:]}
 	}
 	return Verdict{Trouble: allWell(services, foreseen)}
+}
+
+// givenUp returns the services that a node served when it last had quorum, and serves no more.
+func givenUp(s *cluster.State, node string, services []readiness.Service) (names []string) {
+	for _, x := range services {
+		if slices.Contains(s.Chronicle.Service(s.Agreed().ServiceOf(x.ID)).Now().On, node) && !slices.Contains(x.On, node) {
+			names = append(names, x.ID)
+		}
+	}
+	return names
+}
+
+// brokenByLastChange tells whether the last change of the configuration has stopped a service, which has not served since.
+func brokenByLastChange(s *cluster.State, service *cluster.Service) bool {
+	r := s.Chronicle.Service(service)
+	if r == nil || len(r.Spans) < 2 || r.Spans[len(r.Spans)-2].Why != cluster.Reconfigured {
+		return false
+	}
+	for _, e := range slices.Backward(s.Chronicle.Orders) {
+		if strings.HasPrefix(e.Text, cluster.ConfigChanged) {
+			return e.Time.Before(r.Now().From) && r.Spans[len(r.Spans)-2].From.Sub(e.Time) < time.Minute
+		}
+	}
+	return false
 }
 
 func allWell(services []readiness.Service, foreseen bool) Trouble {
@@ -193,6 +221,9 @@ func outages(s *cluster.State, v *Status, services []readiness.Service) []Troubl
 			f := v.Failures[failed]
 			t.Detail = fmt.Sprintf("%s of %s failed on %s: %s", f.Operation, f.Resource, f.Node, f.Outcome)
 			t.Mend = &readiness.Mend{Command: "ha resource cleanup " + x.ID, Order: "cleanup", Resource: x.ID}
+			if brokenByLastChange(s, service) {
+				t.Text, t.Mend = "%s %s away since the last change of the configuration.", &readiness.Mend{Command: "ha config rollback"}
+			}
 		case x.Stuck != nil:
 			t.Detail, t.Mend = x.Stuck.Why, x.Stuck.Mend
 		}

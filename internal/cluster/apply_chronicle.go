@@ -137,8 +137,11 @@ func (c *chronicler) nodeChanged(was, m *Member) {
 			c.drillLoses(m.Name)
 		}
 		for _, r := range c.Services {
-			if now := r.Now(); slices.Contains(now.On, m.Name) || slices.Contains(now.Copies, m.Name) {
-				c.look(c.s.Agreed().ServiceOf(r.Name), &gone)
+			switch now, v := r.Now(), c.s.Agreed().ServiceOf(r.Name); {
+			case slices.Contains(now.On, m.Name):
+				c.look(v, &gone)
+			case slices.Contains(now.Copies, m.Name): // that is no reason for an outage
+				c.look(v, nil)
 			}
 		}
 	}
@@ -168,8 +171,8 @@ func (c *chronicler) fencingEnded(end *FenceEnd) {
 	}
 }
 
-// backdate moves the beginning of outages to when their host had surely died. Where all hosts
-// lose power, nobody is left to notice that in time.
+// backdate moves the beginning of outages to when their host had surely died. Without quorum
+// nobody could record that in time.
 func (c *chronicler) backdate(e *Event) {
 	dead, err := time.Parse(time.RFC3339, e.Details[DeadBy])
 	if err != nil || e.Cause == "" {
@@ -181,8 +184,10 @@ func (c *chronicler) backdate(e *Event) {
 			if last < 1 || r.Spans[last].Away() && !slices.Contains(r.Spans[last-1].On, e.Node) {
 				continue
 			}
-			first := last // instances on other hosts of the same blackout were missed a moment earlier
-			for first > 1 && r.Spans[first-1].Cause != "" && r.Spans[first-1].From.After(dead) {
+			// Other instances may have been missed, or stopped, while this one still seemed to serve.
+			first := last
+			for first > 1 && r.Spans[first-1].From.After(dead) && slices.Contains(r.Spans[first-2].On, e.Node) &&
+				(r.Spans[first-1].Cause != "" || slices.Equal(r.Spans[first-1].On, r.Spans[first-2].On)) {
 				first--
 			}
 			r = edit(r.Name)

@@ -25,6 +25,10 @@ func (c *chronicler) look(v *Service, away *Span) {
 		}
 	case away != nil && was.State == SpanServing:
 		is = *away
+		// Copies that came or went since then do not make the outage shorter.
+		for r := c.editService(v.ID); len(r.Spans) > 1 && r.Now().From.After(is.From) && slices.Equal(r.Now().On, r.Spans[len(r.Spans)-2].On); {
+			r.Spans = r.Spans[:len(r.Spans)-1]
+		}
 	default:
 		return
 	}
@@ -83,6 +87,9 @@ func (c *chronicler) result(h *HistoryChange) {
 	}
 }
 
+// Reconfigured is why a service is away that was stopped for no other known reason.
+const Reconfigured = "the configuration asked for it"
+
 // stopped says why a part of a service was stopped or demoted, and since when it has not served.
 func (c *chronicler) stopped(v *Service, node string, e *HistoryEntry) *Span {
 	s := &Span{From: c.time.Add(-e.Took()), State: SpanPlanned}
@@ -104,8 +111,10 @@ func (c *chronicler) stopped(v *Service, node string, e *HistoryEntry) *Span {
 		s.Why = node + " left"
 	case c.Upset != nil && s.From.Sub(c.Upset.From) < aftermath:
 		s.State, s.Why, s.Cause = c.Upset.State, c.Upset.Why, c.Upset.Cause
+	case len(c.Drills) > 0 && c.Drills[len(c.Drills)-1].Service == v.ID && s.From.Sub(c.Drills[len(c.Drills)-1].Ended) < 2*time.Second:
+		s.Why = "the end of a drill"
 	default:
-		s.Why = "the configuration asked for it"
+		s.Why = Reconfigured
 	}
 	return s
 }

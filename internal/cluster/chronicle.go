@@ -34,7 +34,7 @@ const (
 const (
 	// OrderedBy names who gave the order that an event tells of.
 	OrderedBy = "by"
-	// DeadBy is when the incarnation in an event's Cause had surely ended, as its host has found after a boot.
+	// DeadBy is when the incarnation in an event's Cause had surely ended, as a node tells later.
 	DeadBy = "dead_by"
 )
 

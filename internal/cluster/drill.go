@@ -104,6 +104,8 @@ func (c *chronicler) followDrill() {
 		back = back && c.Service(v).Now().State == SpanServing
 	}
 	switch {
+	case c.s.Config.Standby(d.To) && !d.Fence:
+		c.endDrill(d.To + " was put into standby meanwhile")
 	case !back, slices.ContainsFunc(c.s.Moves, func(m Move) bool { return d.owns(m) && !m.Stays() }):
 	case !slices.Contains(recordIn(c.Services, d.Service).Now().On, d.From):
 		c.endDrill("")

@@ -14,7 +14,7 @@ import (
 
 // alivePause is how often a daemon leaves a sign of life on its disk. That is the time of a
 // file, which needs no sync.
-const alivePause = time.Minute
+const alivePause = 10 * time.Second
 
 // markAlive lets the next boot find out when this one ended. When all hosts lose power nobody
 // sees it happen, and the outage would seem to begin when they are back.
@@ -27,7 +27,10 @@ func (d *Daemon) markAlive(ctx context.Context) {
 		return
 	}
 	path := d.root.path("var/lib/ha/alive")
-	d.tellOfDeath(ctx, path)
+	if file, err := os.Stat(path); err == nil {
+		former, _ := os.ReadFile(path)
+		d.tellOfDeath(ctx, d.settings.Node, string(former), file.ModTime().Add(alivePause))
+	}
 	for named := ""; ; {
 		_, local := d.State()
 		if cause := local.Incarnation.Cause(); cause != named || os.Chtimes(path, time.Time{}, time.Now()) != nil {
@@ -43,22 +46,54 @@ func (d *Daemon) markAlive(ctx context.Context) {
 	}
 }
 
-// tellOfDeath corrects the chronicle if it has missed the former incarnation much later than that died.
-func (d *Daemon) tellOfDeath(ctx context.Context, path string) {
+// watchSilence notes when peers fall silent. Without quorum nobody can commit that, and they
+// may have booted by the time that somebody can.
+func (d *Daemon) watchSilence(ctx context.Context) {
+	silent := map[cluster.Incarnation]time.Time{}
+	for {
+		changed := d.Changed()
+		state, local := d.State()
+		for _, p := range local.Peers {
+			switch m := state.Member(p.Node); {
+			case m == nil || m.Incarnation.Counter != p.Counter || m.State != cluster.NodeOnline:
+			case p.Reachable:
+				delete(silent, m.Incarnation)
+			case silent[m.Incarnation].IsZero():
+				silent[m.Incarnation] = time.Now().Add(-state.Config.Detection.Resolve().DeadTime)
+			}
+		}
+		for peer, since := range silent {
+			if m := state.Member(peer.Node); !local.Quorate || m != nil && m.Incarnation == peer && m.State == cluster.NodeOnline {
+				continue
+			}
+			delete(silent, peer)
+			// If this node was lost meanwhile, the silence was its own, and the others know better.
+			if self := state.Member(local.Node); self != nil && self.Since.Before(since) {
+				d.tellOfDeath(ctx, peer.Node, peer.Cause(), since)
+			}
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// tellOfDeath corrects the chronicle if it has missed an incarnation much later than that died.
+// A fail-over that has gone its usual way needs no correction.
+func (d *Daemon) tellOfDeath(ctx context.Context, node, cause string, dead time.Time) {
 	state, local := d.State()
-	cause, _ := os.ReadFile(path)
-	file, err := os.Stat(path)
-	own := state.Chronicle.Node(local.Node)
-	if err != nil || len(cause) == 0 || own == nil {
+	dead = dead.Add(local.Apart).UTC()
+	late := func(s cluster.Span) bool { return s.Cause == cause && s.From.Sub(dead) > 2*time.Second }
+	if r := state.Chronicle.Node(node); r == nil || cause == "" || !slices.ContainsFunc(r.Spans, late) {
 		return
 	}
-	dead := file.ModTime().Add(alivePause).UTC()
-	if !slices.ContainsFunc(own.Spans, func(s cluster.Span) bool { return s.Cause == string(cause) && s.From.After(dead) }) {
-		return
+	e := &cluster.Event{
+		Kind: "node", Node: node, Cause: cause, Details: map[string]string{cluster.DeadBy: dead.Format(time.RFC3339Nano)},
+		Text: fmt.Sprintf("%s had gone down by %s, when nobody could record that", node, dead.Format(time.RFC3339)),
 	}
-	at := dead.Format(time.RFC3339)
-	e := cluster.Event{Kind: "node", Cause: string(cause), Details: map[string]string{cluster.DeadBy: at}, Text: fmt.Sprintf("%s had gone down in the minute before %s", local.Node, at)}
-	if err := d.announce(ctx, e); err != nil {
-		d.log.Warn("the last outage is recorded as shorter than it was", "error", err)
+	if reply := d.request(ctx, event.Request{Commands: []cluster.Command{{Event: e}}}); reply.Err != nil {
+		d.log.Warn("the last outage is recorded as shorter than it was", "error", reply.Err)
 	}
 }

@@ -147,6 +147,7 @@ func (d *Daemon) Run(ctx context.Context) error {
 	go d.keepDamped(running)
 	go d.keepKeys(running)
 	go d.markAlive(running)
+	go d.watchSilence(running)
 	for {
 		exit, err := d.live(ctx, stored)
 		if err != nil || exit == nil {

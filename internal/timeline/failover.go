@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -91,7 +92,8 @@ func (f *Failover) stage(s *cluster.State, events []cluster.Event, now time.Time
 		add("start", over, back.Sub(over), text)
 	}
 	if announce := said["announce"]; announce.Took > 0 && !f.Open {
-		add("announce", over, announce.Took, announce.Text)
+		text, _, _ := strings.Cut(announce.Text, "; ") // the rest is about the whole transition, with what no service waits for
+		add("announce", over, announce.Took, text)
 	}
 }
 

@@ -25,6 +25,11 @@ const services = `resource "web" { agent = "ocf:x:x" }
 resource "app" { agent = "ocf:x:x" }
 resource "one" { agent = "ocf:x:x" }
 clone "pool" { resource = "one" }
+resource "pg" { agent = "ocf:x:x" }
+clone "db" {
+  resource   = "pg"
+  promotable = true
+}
 fence_device "power" { agent = "fence_x" }`
 
 func begin(t *testing.T) *story {
@@ -127,13 +132,15 @@ func TestOutages(t *testing.T) {
 			s.run(92, "start one b")
 		}, "pool unplanned 20+72"},
 		"all lose power": {func(s *story) {
+			s.run(11, "start pg a")
+			s.run(12, "promote pg b")
 			for _, node := range []string{"a", "b"} {
 				s.at(900, cluster.Command{Node: &cluster.NodeChange{Incarnation: cluster.Incarnation{Node: node, Counter: 2, Boot: "2"}, State: cluster.NodeJoining}})
 			}
 			for _, node := range []string{"b", "a"} {
 				s.at(901, cluster.Command{Event: &cluster.Event{Node: node, Cause: node + ".1", Details: map[string]string{cluster.DeadBy: second(100).Format(time.RFC3339)}}})
 			}
-		}, "pool unplanned 100+900, web unplanned 100+900"},
+		}, "db unplanned 100+900, pool unplanned 100+900, web unplanned 100+900"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := begin(t)
