@@ -20,7 +20,7 @@ func away(s *cluster.State, v *Status, idle []string) (out []Warning) {
 		if why := unwantedOff(s, m); why != "" {
 			out = append(out, Warning{
 				Code: "node-off", Object: m.Name, Severity: "error", Text: fmt.Sprintf("%s is off and has not come back: %s", m.Name, why),
-				Hint: "look what is wrong with it, and start it; if it is gone for good: ha node remove " + m.Name,
+				Hint: "look what is wrong with it, and start it; if it is on, look at its cables; if it is gone for good: ha node remove " + m.Name,
 			})
 		}
 		switch {

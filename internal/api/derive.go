@@ -93,6 +93,9 @@ func awaited(l *event.Local) (out []Warning) {
 			w.Hint = "if that cluster has taken the place of this one, empty " + stateDirectory + " and /etc/ha here, and let this host join"
 		case event.SignNone:
 			w.Hint = fmt.Sprintf("switch %s on; if it is gone for good, see 'ha quorum force --help'", a.Node)
+			if a.Power == "on" {
+				w.Hint = fmt.Sprintf("%s may well be serving: look at the cables, switches and firewalls between the two", a.Node)
+			}
 		}
 		if a.Sign == event.SignNone && a.Power == "on" {
 			w.Hint = fmt.Sprintf("look at the cables and switches between the two, and at 'ha status' on %s: it may be serving", a.Node)
@@ -256,6 +259,9 @@ func warnings(s *cluster.State, v *Status) []Warning {
 		hint := "bring back " + strings.Join(missing, " or ") + "; if that is impossible, see 'ha quorum force --help'"
 		if len(missing) == 0 {
 			hint = "all voters are heard: it should come back by itself in a moment"
+		}
+		if m := s.Member(v.Node); m != nil && m.State == cluster.NodeLost && (s.OpenFencing(m.Name) != nil || s.FencingFailed(m)) {
+			hint = "the others are fencing it: it takes part again when it has booted"
 		}
 		add("no-quorum", "error", text, hint)
 	}

@@ -25,6 +25,7 @@ type DrillPlan struct {
 	Drill      cluster.Drill      `json:"drill"`                // has an ID once it has begun
 	Effects    []readiness.Effect `json:"effects"`              // on every service that notices it
 	Afterwards []readiness.Effect `json:"afterwards,omitempty"` // what goes back by itself when it is over
+	Risk       string             `json:"risk,omitempty"`       // what happens if it goes wrong, where that is more than a fail-over
 	Consent    string             `json:"consent"`
 }
 
@@ -80,7 +81,13 @@ func planDrill(facts readiness.Facts, q DrillRequest) (*DrillPlan, error) {
 		consequences = append(consequences, fmt.Sprint(e.Service, e.Outcome, e.To))
 	}
 	slices.Sort(consequences)
-	plan := &DrillPlan{d, effects, afterwards, hashOf(fmt.Append(nil, d.From, d.Fence, consequences))[:16]}
+	plan := &DrillPlan{Drill: d, Effects: effects, Afterwards: afterwards, Consent: hashOf(fmt.Append(nil, d.From, d.Fence, consequences))[:16]}
+	if q.Fence {
+		plan.Risk = fmt.Sprintf("A fencing cannot be taken back. If the device fails, all this stays away until you have switched %s off by hand.", d.From)
+		if r := state.Chronicle.Node(d.From); r == nil || r.Fenced == nil {
+			plan.Risk += fmt.Sprintf("\nIt has never fenced %s. To try that while nothing runs there: ha node standby %[1]s; ha fence %[1]s", d.From)
+		}
+	}
 	if q.Consent != "" && q.Consent != plan.Consent {
 		return nil, refusal(cluster.RefusedConflict, "the cluster has changed, and the drill would do something else than was shown: look again")
 	}

@@ -142,6 +142,7 @@ func (f *Forecaster) work(ctx context.Context, how depth, do func(readiness.Fact
 func (f *Forecaster) assess(facts readiness.Facts, pairs bool) *forecast {
 	c := &forecast{facts: facts, pairs: pairs, own: f.hosts.own}
 	if old := f.kept(); old != nil && old.facts.State == facts.State && (old.pairs || !pairs) && time.Since(old.Time) < checkAgain &&
+		!slices.ContainsFunc(facts.State.Fencings, func(x cluster.Fencing) bool { return x.Open() }) && // it may be overdue by now
 		maps.Equal(old.facts.Deaf, facts.Deaf) && maps.Equal(old.facts.Unable, facts.Unable) {
 		c.Report, c.pairs = old.Report, old.pairs
 	} else {
@@ -217,7 +218,7 @@ func (f *Forecaster) present(c *forecast, pairs bool) *Readiness {
 		}
 	}
 	r.Services = services
-	r.Verdict = judge(known, Derive(state, local, f.daemon.Warnings(), now), services, holds)
+	r.Verdict = judge(known, Derive(state, local, f.daemon.Warnings(), now), &r.Report, holds)
 	return r
 }
 

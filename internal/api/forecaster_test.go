@@ -85,6 +85,20 @@ func TestAForecastIsKeptAndWaitsForAFailover(t *testing.T) {
 	})
 }
 
+func TestAFencingThatHangsIsCalledOverdue(t *testing.T) {
+	for age, want := range map[time.Duration]string{time.Second: "web is failing over.", time.Minute: "web is away: the fencing of alpha is overdue."} {
+		synctest.Test(t, func(t *testing.T) {
+			d := newForeseen(t)
+			s := d.state.Load()
+			s.Members[0].State = cluster.NodeLost
+			s.Fencings = []cluster.Fencing{{Target: s.Members[0].Incarnation, Action: cluster.FenceReboot, Begun: time.Now().Add(-age)}}
+			if r, _ := NewForecaster(d).fresh(t.Context(), askNodes, false); r.Verdict.Text != want || r.Fencing[0].Works != (age < time.Minute) {
+				t.Errorf("after %s: %+v, %+v", age, r.Verdict.Trouble, r.Fencing[0])
+			}
+		})
+	}
+}
+
 func TestWhatNodesLackMakesTheVerdict(t *testing.T) {
 	for want, p := range map[string]cluster.AgentProblem{
 		"no such program":    {Resource: "web", Parameter: "command", Text: "no such program", Remark: true},

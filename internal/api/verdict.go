@@ -37,8 +37,9 @@ const (
 )
 
 // judge gives the verdict. What the services say of failures counts only if it is foreseen for this state.
-func judge(s *cluster.State, v *Status, services []readiness.Service, foreseen bool) Verdict {
-	var grave, errors, others []Trouble
+func judge(s *cluster.State, v *Status, r *readiness.Report, foreseen bool) Verdict {
+	services := r.Services
+	var grave, errors, others, notes []Trouble
 	for _, w := range v.Warnings {
 		t := Trouble{Level: LevelDegraded, Code: w.Code, Object: w.Object, Text: w.Text, Detail: w.Hint, Mend: mendOf(s, w)}
 		switch {
@@ -49,6 +50,8 @@ func judge(s *cluster.State, v *Status, services []readiness.Service, foreseen b
 			}
 			grave = append(grave, t)
 		case w.Code == "maintenance" && v.Quorate && len(leftAlone(s, services)) > 0: // that says what follows from it
+		case strings.HasPrefix(w.Code, "slow-"): // it comes and goes with the load, and must not hide the answer
+			notes = append(notes, t)
 		case w.Severity == "error":
 			errors = append(errors, t)
 		default:
@@ -63,9 +66,9 @@ func judge(s *cluster.State, v *Status, services []readiness.Service, foreseen b
 		errors = append(errors, leftAlone(s, services)...)
 	}
 	if all := slices.Concat(grave, errors, others); len(all) > 0 {
-		return Verdict{all[0], all[1:]}
+		return Verdict{all[0], append(all[1:], notes...)}
 	}
-	return Verdict{Trouble: allWell(services, foreseen)}
+	return Verdict{allWell(r, foreseen), notes}
 }
 
 // givenUp returns the services that a node served when it last had quorum, and serves no more.
@@ -92,7 +95,8 @@ func brokenByLastChange(s *cluster.State, service *cluster.Service) bool {
 	return false
 }
 
-func allWell(services []readiness.Service, foreseen bool) Trouble {
+func allWell(r *readiness.Report, foreseen bool) Trouble {
+	services := r.Services
 	t, serving := Trouble{Level: LevelOK, Code: "ready"}, 0
 	var longest readiness.Service
 	for _, x := range services {
@@ -118,6 +122,9 @@ func allWell(services []readiness.Service, foreseen bool) Trouble {
 				t.Detail += ", partly a guess"
 			}
 			t.Detail += "."
+		}
+		if i := slices.IndexFunc(r.Singles, func(s readiness.Scenario) bool { return s.Outcome.Lasting() }); i >= 0 {
+			t.Detail += fmt.Sprintf(" No fail-over helps %s if %s.", r.Singles[i].Effects[0].Service, r.Singles[i].Text)
 		}
 	}
 	return t
@@ -188,6 +195,10 @@ func leftAlone(s *cluster.State, services []readiness.Service) []Trouble {
 // outages are the services that are away, with what they wait for.
 func outages(s *cluster.State, v *Status, services []readiness.Service) []Trouble {
 	held, starting := map[*cluster.Service]string{}, map[*cluster.Service]string{}
+	overdue := map[string]bool{}
+	for _, f := range v.Fencings {
+		overdue[f.Target.Node] = readiness.Overdue(s, f.Target.Node, v.Time)
+	}
 	for _, g := range s.Grants {
 		service, m := s.Agreed().ServiceOf(g.Resource), s.Member(g.Holders[0].Node)
 		switch {
@@ -213,6 +224,9 @@ func outages(s *cluster.State, v *Status, services []readiness.Service) []Troubl
 		case node != "" && needsConfirmation(s, s.Member(node)):
 			t.Text, t.Mend = "%s %s away until you act.", confirmation(node)
 			t.Detail = node + " is lost and cannot be fenced: make sure that it is off, then say so"
+		case node != "" && overdue[node]:
+			t.Text, t.Mend = "%s %s away: the fencing of "+node+" is overdue.", confirmation(node)
+			t.Detail = "look at its fence device; or switch " + node + " off by hand, then say so"
 		case node != "":
 			t.Text, t.Detail = "%s %s failing over.", node+" is lost: the others make sure that it is off"
 		case starting[service] != "":

@@ -80,7 +80,7 @@ The exit code is 1 if the drill is refused, or fails.`,
 			return err
 		}
 		if d.Result == cluster.DrillFailed {
-			return fmt.Errorf("the drill has failed: %s; 'ha status' shows what the cluster has made of that", d.Error)
+			return fmt.Errorf("the drill has failed: %s\n'ha ready' says what to do now", d.Error)
 		}
 		fmt.Fprintf(text.out, "%s %s took %s over. It was away for %s; %s was expected.\n", text.good("Passed:"), d.To, d.Service, readiness.Length(d.Outage), readiness.Length(d.Expected))
 		return nil
@@ -101,6 +101,7 @@ func (p readyText) drillPlan(ctx context.Context, plan *api.DrillPlan) {
 	fmt.Fprintf(p.out, "The drill has %s, without a shutdown:\n", p.warn(d.From+" fenced"))
 	p.effects(plan.Effects)
 	fmt.Fprintf(p.out, "What prefers %s goes back when that has joined again.\n", d.From)
+	fmt.Fprintln(p.out, p.warn(plan.Risk))
 	if s, err := client().Status(ctx); err == nil && s.Node == d.From && os.Getenv("HA_SERVER") == "" {
 		fmt.Fprintln(p.out, p.warn("That is this host, so this session ends with it.")+" 'ha drill' on any node shows the result.")
 	}
@@ -111,11 +112,17 @@ func awaitDrill(cmd *cobra.Command, d cluster.Drill) (cluster.Drill, error) {
 	ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	cmd.SetContext(ctx)
+	began := time.Now()
 	_, err := waitFor(cmd, d.Deadline().Sub(d.Begun)+time.Minute, func(ctx context.Context) ([]string, error) {
 		all, err := client().Drills(ctx)
 		if i := slices.IndexFunc(all, func(x cluster.Drill) bool { return x.ID == d.ID && x.Result != "" }); i >= 0 {
 			d = all[i]
 			return nil, nil
+		}
+		if time.Since(began) > d.Expected+progressPause {
+			if v, err := client().Verdict(ctx); err == nil && v.Code == "away" && v.Mend != nil {
+				return []string{fmt.Sprintf("%s. %s\n  %s: %s", d.Service, v.Text, v.Detail, v.Mend.Command)}, nil
+			}
 		}
 		return []string{d.To + " to take " + d.Service + " over"}, err
 	})

@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"linuxha/internal/api"
 	"linuxha/internal/readiness"
@@ -32,7 +33,7 @@ func (p readyText) verdict(v *api.Verdict) {
 	for _, t := range append([]api.Trouble{v.Trouble}, v.Others...) {
 		fmt.Fprintln(p.out, colours[t.Level](t.Text))
 		if t.Detail != "" {
-			fmt.Fprintln(p.out, "  "+t.Detail)
+			fmt.Fprintln(p.out, "  "+strings.ReplaceAll(t.Detail, ". ", ".\n  "))
 		}
 		if t.Mend != nil && !strings.Contains(t.Detail, t.Mend.Command) {
 			fmt.Fprintln(p.out, "  try: "+p.bold(t.Mend.Command))
@@ -142,10 +143,15 @@ func (p readyText) reserves(r *api.Readiness) {
 		t.add(p.bold(topic), fmt.Sprintf(format, args...))
 	}
 	add("Quorum", "%d of %d voters; %s", r.Quorum.Present, r.Quorum.Voters, r.Quorum.Text)
+	if r.Quorum.Risk != "" {
+		add("Quorum", "%s", p.warn(r.Quorum.Risk))
+	}
 	for _, f := range r.Fencing {
 		takes, proven := expected(&readiness.Effect{Outage: f.Takes, Guess: f.Basis == readiness.Guessed}), "never proven"
 		if !f.Proven.IsZero() {
-			proven = "proven " + ago(r.Time, f.Proven)
+			proven = "proven " + ago(time.Now(), f.Proven)
+		} else if !f.Failed.IsZero() {
+			proven = p.warn("failed when it was last tried, " + ago(time.Now(), f.Failed))
 		}
 		switch {
 		case !f.Works:

@@ -87,7 +87,12 @@ func (c *Command) orderedBy() string {
 	return ""
 }
 
-func shortened(text string) string { return fmt.Sprintf("%.*s", longestText, text) }
+func shortened(text string) string {
+	if runes := []rune(text); len(runes) > longestText {
+		return string(runes[:longestText-3]) + "..."
+	}
+	return text
+}
 
 // keepEvents keeps the stages of fail-overs. Of a fencing that fails again and again only the
 // first failure is kept, or it would push all others out.
@@ -136,10 +141,10 @@ func (c *chronicler) nodeChanged(was, m *Member) {
 			c.editNode(m.Name).begin(Span{From: gone.From, State: string(NodeLost), Cause: gone.Cause}, mostSpans)
 			c.drillLoses(m.Name)
 		}
-		for _, r := range c.Services {
+		for _, r := range c.before.Chronicle.Services {
 			switch now, v := r.Now(), c.s.Agreed().ServiceOf(r.Name); {
 			case slices.Contains(now.On, m.Name):
-				c.look(v, &gone)
+				c.left(v, m.Name, &gone)
 			case slices.Contains(now.Copies, m.Name): // that is no reason for an outage
 				c.look(v, nil)
 			}
@@ -167,38 +172,14 @@ func (c *chronicler) fencingEnded(end *FenceEnd) {
 	case end.Result == FencingOK && end.Device != "":
 		c.editNode(node).Fenced = &FenceProof{Time: c.time, Device: end.Device, Took: c.took(node, "fence")}
 	case end.Result == FencingFailed:
-		c.endDrill(fmt.Sprintf("%s could not be fenced: %s", node, end.Error))
-	}
-}
-
-// backdate moves the beginning of outages to when their host had surely died. Without quorum
-// nobody could record that in time.
-func (c *chronicler) backdate(e *Event) {
-	dead, err := time.Parse(time.RFC3339, e.Details[DeadBy])
-	if err != nil || e.Cause == "" {
-		return
-	}
-	correct := func(records []*Record, edit func(string) *Record) {
-		for _, r := range records {
-			last := slices.IndexFunc(r.Spans, func(s Span) bool { return s.Cause == e.Cause && s.From.After(dead) })
-			if last < 1 || r.Spans[last].Away() && !slices.Contains(r.Spans[last-1].On, e.Node) {
-				continue
-			}
-			// Other instances may have been missed, or stopped, while this one still seemed to serve.
-			first := last
-			for first > 1 && r.Spans[first-1].From.After(dead) && slices.Contains(r.Spans[first-2].On, e.Node) &&
-				(r.Spans[first-1].Cause != "" || slices.Equal(r.Spans[first-1].On, r.Spans[first-2].On)) {
-				first--
-			}
-			r = edit(r.Name)
-			r.Spans = slices.Clone(r.Spans)
-			for i := first; i <= last; i++ {
-				r.Spans[i].From = later(dead, r.Spans[first-1].From)
+		for _, r := range c.Services { // nobody has planned this
+			if now := r.Now(); now.State == SpanPlanned && now.Cause == end.Target.Cause() {
+				now.State, now.Why = SpanUnplanned, now.Why+", and that failed"
+				c.editService(r.Name).Spans = append(slices.Clone(r.Spans[:len(r.Spans)-1]), now)
 			}
 		}
+		c.endDrill(fmt.Sprintf("%s could not be fenced, which is tried again until it is off: %s", node, end.Error))
 	}
-	correct(c.Nodes, c.editNode)
-	correct(c.Services, c.editService)
 }
 
 // editNode returns the record of a node for changing.

@@ -20,19 +20,21 @@ func (c *chronicler) look(v *Service, away *Span) {
 	case len(is.On) > 0 && slices.Equal(is.On, was.On) && slices.Equal(is.Copies, was.Copies):
 		return
 	case len(is.On) > 0:
-		if away != nil {
-			is.From, is.Cause = away.From, away.Cause
-		}
 	case away != nil && was.State == SpanServing:
 		is = *away
-		// Copies that came or went since then do not make the outage shorter.
-		for r := c.editService(v.ID); len(r.Spans) > 1 && r.Now().From.After(is.From) && slices.Equal(r.Now().On, r.Spans[len(r.Spans)-2].On); {
-			r.Spans = r.Spans[:len(r.Spans)-1]
-		}
+		is.From = c.time
 	default:
 		return
 	}
 	c.begin(v.ID, is)
+}
+
+// left is look after an instance on a node has ended, as and when gone says.
+func (c *chronicler) left(v *Service, node string, gone *Span) {
+	c.look(v, gone)
+	if r := c.Service(v); r != nil && gone != nil && r.ended(len(r.Spans)-1, node, gone.From) {
+		c.editService(v.ID).retract(len(r.Spans)-1, node, *gone)
+	}
 }
 
 func (c *chronicler) begin(service string, s Span) {
@@ -74,12 +76,12 @@ func (c *chronicler) result(h *HistoryChange) {
 		if c.Service(v).Now().State == SpanPlanned && !v.Stopped { // it would be back by now
 			c.begin(v.ID, failure)
 		}
-		c.look(v, &failure)
+		c.left(v, node, &failure)
 		if d := c.OpenDrill(); d != nil && d.concerns(v.ID) {
 			c.endDrill(failure.Why)
 		}
 	case e.Operation == "stop", e.Operation == "demote":
-		c.look(v, c.stopped(v, node, e))
+		c.left(v, node, c.stopped(v, node, e))
 	case probe && e.RC == CodeNotRunning:
 		c.look(v, &Span{From: c.time, State: SpanUnplanned, Why: fmt.Sprintf("%s was found stopped on %s", id, node)})
 	default:
@@ -144,15 +146,18 @@ func (c *chronicler) gaveUp(node string, e *HistoryEntry) *Span {
 
 // reported records what has changed on a node while the cluster did not hear of it.
 func (c *chronicler) reported(m *Member) {
+	if m == nil { // the same entry has removed it
+		return
+	}
 	for _, v := range c.s.Agreed().services {
 		var away *Span
-		if m != nil && slices.Contains(c.Service(v).Now().On, m.Name) {
+		if slices.Contains(c.Service(v).Now().On, m.Name) {
 			away = &Span{From: c.time, State: SpanUnplanned, Why: "it was found stopped on " + m.Name}
 			if h := m.HistoryOf(v.Parts[len(v.Parts)-1]); h != nil && h.Newest() != nil && h.Newest().Operation == "stop" {
 				away = c.stopped(v, m.Name, h.Newest())
 			}
 		}
-		c.look(v, away)
+		c.left(v, m.Name, away)
 	}
 }
 

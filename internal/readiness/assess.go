@@ -116,6 +116,9 @@ func (m *Model) quorum(r *Report) Quorum {
 	switch {
 	case q.Voters == 2 && !slices.ContainsFunc(r.Singles, func(s Scenario) bool { return s.Faults[0].Kind() == NodeFault && !s.Quorate }):
 		q.MayFail, q.Text = 1, "one may fail: the other fences it and goes on"
+		if cut := m.WhatIf(slices.DeleteFunc(Faults(m.State), func(f Fault) bool { return f.Kind() != NetworkFault })...); !cut.Quorate && cut.Outcome == Stops {
+			q.Risk = "if all links fail, " + cut.Effects[0].Why
+		}
 	case q.MayFail == 0:
 		q.Text = "none may fail"
 	case q.MayFail == 1:

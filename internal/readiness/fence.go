@@ -44,11 +44,41 @@ func (m *Model) waysTo(node string) (ways []way) {
 		}
 		if m.State.FencingFailed(m.State.Member(node)) { // monitors may be content with a device that cannot switch
 			w.broken = cmp.Or(w.broken, "its fencing has failed")
+		} else if Overdue(m.State, node, m.Now) {
+			w.broken = cmp.Or(w.broken, "its fencing is overdue")
 		}
 		w.takes, w.basis = m.fencingTime(node, r)
 		ways = append(ways, w)
 	}
 	return ways
+}
+
+// Overdue tells whether the fencing of a node has been open for much longer than it should take.
+func Overdue(s *cluster.State, node string, now time.Time) bool {
+	f := s.OpenFencing(node)
+	if f == nil {
+		return false
+	}
+	delay, random := fencing.Delay(s, fencing.Routes(s, node, f.Action), node)
+	usual := delay + random
+	if r := s.Chronicle.Node(node); r != nil && r.Fenced != nil {
+		usual = max(usual, r.Fenced.Took)
+	}
+	return now.Sub(f.Begun) > usual+4*usualFencing
+}
+
+// lastFailure returns when devices last failed to fence a node, if they have not succeeded since.
+func (m *Model) lastFailure(node string) (at time.Time) {
+	for _, f := range m.State.Fencings {
+		switch {
+		case f.Target.Node != node || f.Action == cluster.FenceOn:
+		case f.Result == cluster.FencingOK:
+			at = time.Time{}
+		case f.Result == cluster.FencingFailed && f.Attempts > 0:
+			at = f.Ended
+		}
+	}
+	return at
 }
 
 // examine says why a device does not work, "" if it does, and notes the nodes that cannot call it.
@@ -104,7 +134,7 @@ type path struct {
 // fencePath finds how survivors would make sure that a node is off. The last of a pair has to
 // call a device that cuts power, and by itself (SAFETY.md 6).
 func (m *Model) fencePath(node string, survivors, failed []string, pair bool) path {
-	p := path{FencePath: FencePath{Node: node}}
+	p := path{FencePath: FencePath{Node: node, Failed: m.lastFailure(node)}}
 	var wasted time.Duration
 	for i := range m.ways[node] {
 		w := &m.ways[node][i]
@@ -112,7 +142,7 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 			p.Why = cmp.Or(p.Why, "no fence device can cut its power")
 			continue
 		}
-		if proof := cmp.Or(m.State.Chronicle.Node(node), &cluster.Record{}).Fenced; proof != nil && w.Uses(proof.Device) {
+		if proof := cmp.Or(m.State.Chronicle.Node(node), &cluster.Record{}).Fenced; proof != nil && w.Uses(proof.Device) && p.Failed.IsZero() {
 			p.Proven = proof.Time
 		}
 		if why := m.obstacle(w, survivors, failed, pair); why != "" {

@@ -139,6 +139,8 @@ type Quorum struct {
 	Present int    `json:"present"`
 	MayFail int    `json:"may_fail"` // voters at once
 	Text    string `json:"text"`     // "one may fail"
+	// Risk says what becomes of a pair that is cut apart, if that is for good.
+	Risk string `json:"risk,omitempty"`
 }
 
 // FencePath is how the others would make sure that a node is off.
@@ -152,6 +154,8 @@ type FencePath struct {
 	Basis    Basis         `json:"basis,omitempty"`
 	// Proven is when these devices, set up as they are now, last really fenced it; absent: never.
 	Proven time.Time `json:"proven,omitzero"`
+	// Failed is when its last fencing failed, if it did. That undoes the proof.
+	Failed time.Time `json:"failed,omitzero"`
 }
 
 // Network is one link as all nodes hear it. GET /v1/hosts has each node's own view.

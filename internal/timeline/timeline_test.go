@@ -131,6 +131,16 @@ func TestOutages(t *testing.T) {
 			s.run(90, "stop one b", byItself)
 			s.run(92, "start one b")
 		}, "pool unplanned 20+72"},
+		"a dead node seems to serve until quorum is back": {func(s *story) {
+			s.run(90, "stop one a", func(e *cluster.HistoryEntry) { e.TransitionKey, e.LastRun = "", second(24).Unix() })
+			s.run(91, "start one a")
+			s.at(92, cluster.Command{Node: &cluster.NodeChange{Incarnation: cluster.Incarnation{Node: "b", Counter: 2, Boot: "2"}, State: cluster.NodeJoining}})
+			s.at(93, cluster.Command{Event: &cluster.Event{Node: "b", Cause: "b.1", Details: map[string]string{cluster.DeadBy: second(20).Format(time.RFC3339)}}})
+		}, "pool unplanned 24+67"},
+		"an ordered fencing fails": {func(s *story) {
+			s.at(20, cluster.Command{Fence: &cluster.FenceBegin{Target: s.state.Member("a").Incarnation, Action: cluster.FenceOff, Requested: "anna"}})
+			s.fenced(80, cluster.FencingFailed)
+		}, "web unplanned 20+980"},
 		"all lose power": {func(s *story) {
 			s.run(11, "start pg a")
 			s.run(12, "promote pg b")

@@ -1,0 +1,69 @@
+package cluster
+
+import (
+	"slices"
+	"time"
+)
+
+// The log always learns late that an instance is gone: by the length of a stop, by the dead
+// time, or by all the time without quorum. So spans are first written as of their commit, and
+// then corrected.
+
+// ended tells whether span i is the first without a node that had served until then, as far as was known, and begins after since.
+func (r *Record) ended(i int, node string, since time.Time) bool {
+	return i > 0 && r.Spans[i].From.After(since) && slices.Contains(r.Spans[i-1].On, node) && !slices.Contains(r.Spans[i].On, node)
+}
+
+// retract takes a node out of the spans before end, back to the beginning of gone. Where no
+// other node had served, the service was away as gone says.
+func (r *Record) retract(end int, node string, gone Span) {
+	first := end - 1
+	for first > 0 && r.Spans[first].From.After(gone.From) && slices.Contains(r.Spans[first-1].On, node) {
+		first--
+	}
+	spans := slices.Clone(r.Spans[:first+1])
+	add := func(s Span) {
+		if n := len(spans) - 1; n > 0 && spans[n].From.Equal(s.From) {
+			spans = spans[:n]
+		}
+		if last := spans[len(spans)-1]; last.State != s.State || !slices.Equal(last.On, s.On) || !slices.Equal(last.Copies, s.Copies) {
+			spans = append(spans, s)
+		}
+	}
+	for _, s := range r.Spans[first:end] {
+		from := later(s.From, gone.From)
+		if s.On = slices.DeleteFunc(slices.Clone(s.On), func(name string) bool { return name == node }); len(s.On) == 0 {
+			s = gone
+		}
+		s.From = from
+		add(s)
+	}
+	add(r.Spans[end])
+	r.Spans = append(spans, r.Spans[end+1:]...)
+}
+
+// backdate moves the loss of a node, and of what it served, to when it had surely died.
+func (c *chronicler) backdate(e *Event) {
+	dead, err := time.Parse(time.RFC3339, e.Details[DeadBy])
+	node := c.Node(e.Node)
+	if err != nil || e.Cause == "" || node == nil {
+		return
+	}
+	lost := slices.IndexFunc(node.Spans, func(s Span) bool { return s.Cause == e.Cause && s.From.After(dead) })
+	if lost < 1 {
+		return
+	}
+	noticed := node.Spans[lost].From
+	gone := Span{From: later(dead, node.Spans[lost-1].From), State: SpanUnplanned, Why: e.Node + " went down", Cause: e.Cause}
+	node = c.editNode(e.Node)
+	node.Spans = slices.Clone(node.Spans)
+	node.Spans[lost].From = gone.From
+	for _, r := range c.Services {
+		for i, s := range r.Spans {
+			if !s.From.Before(noticed) && r.ended(i, e.Node, gone.From) && !r.Spans[i-1].From.After(noticed) {
+				c.editService(r.Name).retract(i, e.Node, gone)
+				break
+			}
+		}
+	}
+}
