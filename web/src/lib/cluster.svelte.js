@@ -28,6 +28,7 @@ function condition(resource, on, ready) {
   if (where && ready?.state === 'serving' && ready.stuck)
     return { mark: 'bad', text: `out of reach ${where}`, odd: true };
   if (where) return { mark: ready?.state === 'serving' && lasting(ready.worst) ? 'warn' : 'ok', text: where };
+  if (!live.status.quorate) return { mark: 'unknown', text: 'not known to serve', odd: true }; // others may have it
   if (ready?.state === 'stopped' || /stopped/i.test(resource.target))
     return { mark: 'off', text: 'stopped', odd: true };
   return {
