@@ -14,7 +14,8 @@ type order struct {
 	number uint64
 	to     cluster.Incarnation
 	sent   event.Order
-	action int // of the walk, 0: its walk is gone
+	action int           // of the walk, 0: its walk is gone
+	since  time.Duration // when this leader sent it; 0: an earlier one did
 	again  time.Duration
 	wait   time.Duration
 	limit  time.Duration // by then the node should have answered
@@ -148,7 +149,7 @@ func (e *Engine) order(now event.Time, s *step, m *cluster.Member, grant uint64)
 	}
 	o := &order{
 		number: e.next, to: m.Incarnation, sent: event.Order{Number: e.next, Action: s.ID, Grant: grant, Operation: op},
-		action: s.ID, wait: resendFirst, again: now.Mono + resendFirst, limit: now.Mono + op.Timeout + answerSlack,
+		action: s.ID, since: now.Mono, wait: resendFirst, again: now.Mono + resendFirst, limit: now.Mono + op.Timeout + answerSlack,
 	}
 	e.next++
 	e.settleEnds(&op)

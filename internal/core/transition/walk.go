@@ -231,9 +231,9 @@ func (e *Engine) finish(now event.Time) {
 		return // the next plan must see these results
 	}
 	if w.aborted != "" {
-		// What is under way is soon over, as a rule: a plan that knows its end is better.
+		// What has just begun is soon over, as a rule: a plan that knows its end is better.
 		for _, o := range e.orders {
-			if until := w.abortedAt + abortWait; o.action > 0 && now.Mono < until {
+			if until := min(w.abortedAt, o.since) + abortWait; o.action > 0 && now.Mono < until {
 				w.again(until)
 				return
 			}
