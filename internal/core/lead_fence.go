@@ -154,9 +154,12 @@ func (c *Core) leadFencing() {
 	c.learnDevices()
 }
 
-// spares tells whether no device is called for f, since another history of this
-// cluster is heard: people decide first, and may fence for that.
-func (c *Core) spares(f *cluster.Fencing) bool { return c.frozen() && f.Requested == "" }
+// spares tells whether no device is called for f. While another history of this cluster is
+// heard, people decide first, and may fence for that. And the power supply of a node that is up
+// again is not switched on: somebody may be switching its supplies off, one after the other.
+func (c *Core) spares(f *cluster.Fencing) bool {
+	return c.frozen() && f.Requested == "" || c.pointless(f) && !mutant.Is("switch on who is up again")
+}
 
 // fencedKey names the wish that ends a fencing.
 func fencedKey(id uint64) string { return "fenced/" + strconv.FormatUint(id, 10) }
@@ -193,23 +196,28 @@ func (c *Core) powerBack(f *cluster.Fencing, end *cluster.FenceEnd) *cluster.Fen
 	return nil
 }
 
-// endPointless ends what would switch on or unfence a node that is not to be: one
-// that is no longer online, or is to be fenced. A call under way is waited for.
+// pointless tells whether f would switch on or unfence a node that is not to be: one that is
+// in another state by now, or is to be fenced.
+func (c *Core) pointless(f *cluster.Fencing) bool {
+	if f.Action != cluster.FenceOn {
+		return false
+	}
+	fitting := cluster.NodeOnline
+	if f.Device != "" {
+		fitting = cluster.NodeFenced
+	}
+	m := c.state.Member(f.Target.Node)
+	return m == nil || !m.Incarnation.Same(f.Target) || m.State != fitting || c.state.OpenFencing(m.Name) != nil
+}
+
+// endPointless ends those. A call under way is waited for.
 func (c *Core) endPointless() {
 	for i := range c.state.Fencings {
 		f := &c.state.Fencings[i]
-		if !f.Open() || f.Action != cluster.FenceOn {
+		if !f.Open() || !c.pointless(f) {
 			continue
 		}
-		m := c.state.Member(f.Target.Node)
-		fits := m != nil && m.Incarnation.Same(f.Target) && c.state.OpenFencing(m.Name) == nil
-		if fits && f.Device == "" {
-			fits = m.State == cluster.NodeOnline
-		}
-		if fits && f.Device != "" {
-			fits = m.State == cluster.NodeFenced
-		}
-		if busy, _ := c.fences.Busy(f.ID); fits || busy || c.mayBeCalled(f) {
+		if busy, _ := c.fences.Busy(f.ID); busy || c.mayBeCalled(f) {
 			continue
 		}
 		c.want(fencedKey(f.ID), cluster.Command{FenceDone: &cluster.FenceEnd{

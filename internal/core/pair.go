@@ -296,7 +296,11 @@ func (c *Core) pairHeadStart(f *cluster.Fencing) time.Duration {
 	if c.two.order != nil {
 		return 0
 	}
-	base, extra := fencing.Delay(c.state, c.voteRoutes(f), f.Target.Node)
+	routes := c.voteRoutes(f)
+	base, extra := fencing.Delay(c.state, routes, f.Target.Node)
+	if open := c.state.OpenOn(f.Target.Node); open != nil && open.Device != "" && len(routes) > 0 && !routes[0].Alone() {
+		base += c.longestCall(open) // A call under way could switch one supply on again before the next is off.
+	}
 	return base + c.random.upTo(extra) + c.state.PriorityDelay(c.self.Node, f.Target.Node)
 }
 

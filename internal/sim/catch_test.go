@@ -26,6 +26,7 @@ func TestScenariosCatch(t *testing.T) {
 		{"TestAPrimaryFailsItsProbe", "a failed probe shows no primary"},
 		{"TestCutOffAsDetectionSlows", "lengthen the lease before others count it"},
 		{"TestTheGroundFailsDuringAStart", "stop what an operation under way rests on"},
+		{"TestNoSupplyIsSwitchedOnLate", "switch on who is up again"},
 		{"TestDetachedKeepsWhatItHolds", "who detaches holds nothing"},
 		{"TestFencedOneAfterTheOther", "fence any number of nodes"},
 		{"TestFencingThatLeavesTheBootAlive", "a device that leaves the boot alive is a vote"},

@@ -190,6 +190,7 @@ func (h *Host) ended() {
 	h.life++
 	h.daemon = nil
 	h.w.truth.Excuse(h.name, "")
+	h.w.truth.Unseen(h.name, "database", true) // It may have stopped that without a leader to tell.
 	h.disk.killed(h.w)
 	h.agents.daemonGone()
 }

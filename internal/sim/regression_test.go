@@ -132,6 +132,8 @@ func TestRegressionStopSeeds(t *testing.T) {
 		{200004719, "the truth expects a notification of what began during maintenance"},
 		{200004799, "a primary in maintenance fails its probe, and another one is promoted"},
 		{200005280, "the truth expects a death to be known before the first monitor"},
+		{200008976, "the truth expects a stop to be known that no leader could be told of"},
+		{200009694, "one of a pair switches its own supply on while the other fences it"},
 		{300000084, "a start outlives its daemon, and nobody is told of it"},
 	}, planFaults)
 }

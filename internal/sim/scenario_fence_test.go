@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
 
@@ -31,5 +32,23 @@ func TestConfirmedWhileAFormerLeaderCalls(t *testing.T) {
 		s.never(20, "it takes part though it may be shot", func() bool { return admitted() && len(s.host(l).calls) > 0 })
 		s.await(15, "it takes part", admitted)
 		s.heal(l)
+	})
+}
+
+// TestNoSupplyIsSwitchedOnLate: the survivor of a pair dies before it has switched the other's
+// two supplies on again, and people do that. What is left of its order must not be carried out
+// later, when it could fall between the two calls of the next fencing.
+func TestNoSupplyIsSwitchedOnLate(t *testing.T) {
+	world := shape(2)
+	world.Supplies, world.FenceTime = true, seconds(5)
+	play(t, world, func(s *stage) {
+		s.crash(2)
+		s.await(60, "n2 is to be switched on", func() bool { return s.leader() == 1 && s.host(1).daemon.state.OpenOn("n2") != nil })
+		s.crash(1)
+		s.host(2).repower()
+		s.boot(1, 2)
+		s.await(30, "n2 is back", func() bool { return s.leader() > 0 && s.member(2).State == cluster.NodeOnline })
+		s.host(2).supplies[1] = false
+		s.never(30, "a supply of n2 is switched on", func() bool { return s.host(2).supplies[1] })
 	})
 }

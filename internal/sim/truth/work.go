@@ -22,7 +22,7 @@ type debt struct {
 type done struct {
 	at time.Duration
 	by []Holder
-	// unseen is the host on which it has died by itself since, and no operation has looked.
+	// unseen is the host on which it has ended unreported since, and no operation has looked.
 	unseen string
 }
 
@@ -46,14 +46,14 @@ func (t *Truth) Pass(now time.Duration) {
 		}
 		if by != nil {
 			t.done[o] = done{at: now, by: by}
-		} else if last := t.done[o]; slices.ContainsFunc(last.by, func(h Holder) bool { return h.Host == last.unseen && t.has(h) }) {
+		} else if last := t.done[o]; slices.ContainsFunc(last.by, func(h Holder) bool { return h.Host == last.unseen && t.newest.Lives[h.Host] == h.Boot }) {
 			last.at = now
 			t.done[o] = last
 		}
 	}
 }
 
-// Unseen says whether a service has died on a host without any operation having looked at it
+// Unseen says whether a service has ended unreported on a host, without any operation having looked at it
 // since, as before its first monitor. For so long the cluster may count on it.
 func (t *Truth) Unseen(host, service string, unseen bool) {
 	for o, last := range t.done {
