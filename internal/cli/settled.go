@@ -21,7 +21,7 @@ const quietPause = 300 * time.Millisecond
 func settle(ctx context.Context, limit time.Duration, id string, done func(*api.Resource) bool) (*api.Status, *api.Resource, error) {
 	var last *api.Status
 	var r *api.Resource
-	var asked time.Time
+	asked := time.Now() // A plan keeps every node busy, and would lengthen the outage of a quick move.
 	quiet := 0
 	err := waitStatus(ctx, limit, func(s *api.Status) bool {
 		last = s
