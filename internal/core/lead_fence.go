@@ -158,7 +158,7 @@ func (c *Core) leadFencing() {
 // heard, people decide first, and may fence for that. And the power supply of a node that is up
 // again is not switched on: somebody may be switching its supplies off, one after the other.
 func (c *Core) spares(f *cluster.Fencing) bool {
-	return c.frozen() && f.Requested == "" || c.pointless(f) && !mutant.Is("switch on who is up again")
+	return c.frozen() && f.Requested == "" || f.Device != "" && c.pointless(f) && !mutant.Is("switch on who is up again")
 }
 
 // fencedKey names the wish that ends a fencing.

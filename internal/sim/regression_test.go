@@ -134,6 +134,7 @@ func TestRegressionStopSeeds(t *testing.T) {
 		{200005280, "the truth expects a death to be known before the first monitor"},
 		{200008976, "the truth expects a stop to be known that no leader could be told of"},
 		{200009694, "one of a pair switches its own supply on while the other fences it"},
+		{200010397, "an unfencing of a former boot holds up that of this one"},
 		{300000084, "a start outlives its daemon, and nobody is told of it"},
 	}, planFaults)
 }
