@@ -18,7 +18,7 @@ func TestCommandsAreBuiltByTheirNames(t *testing.T) {
 func TestWrongCommandLines(t *testing.T) {
 	for line, want := range map[string]string{
 		"statsu":                    "did you mean 'ha status'?",
-		"foo bar":                   "there is no command 'ha foo'; there are a",
+		"frobnicate bar":            "there is no command 'ha frobnicate'; there are a",
 		"node drain":                "there is no command 'ha node drain'; there are maintenance,",
 		"node standy":               "did you mean 'ha node standby'?",
 		"--root /tmp/x node standy": "did you mean 'ha node standby'?",
