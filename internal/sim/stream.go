@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -20,7 +21,8 @@ type stream struct {
 	sent     int       // how many of the queue were written to the present connection
 	number   uint64    // of the newest message
 	owed     time.Duration
-	up       uint8 // links on which the sender hears the receiver
+	downAt   time.Duration // since when the peer is not heard any more
+	up       uint8         // links on which the sender hears the receiver
 	conn     *connection
 	dialling bool          // or it waits for the next attempt
 	pause    time.Duration // before that
@@ -82,7 +84,7 @@ func (n *network) age(from, to *Host) time.Duration {
 	if s.settle(); s.owed == 0 {
 		return 0
 	}
-	return max(n.w.now-s.owed, 1)
+	return max(cmp.Or(s.downAt, n.w.now)-s.owed, 1)
 }
 
 // keep looks after the streams of a host's daemon, several times a second.
@@ -115,7 +117,9 @@ func (n *network) linksChanged(h *Host) {
 		if s.up == 0 && s.owed != 0 {
 			s.owed = n.w.now // it could not answer while it was away
 		}
-		s.up = up
+		if s.up, s.downAt = up, 0; up == 0 {
+			s.downAt = n.w.now
+		}
 		if s.conn != nil && up != 0 && up&(1<<s.conn.link) == 0 {
 			s.end(s.conn.link)
 		}

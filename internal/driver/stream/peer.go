@@ -2,6 +2,7 @@ package stream
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"net/netip"
@@ -29,6 +30,7 @@ type peer struct {
 	addresses []netip.AddrPort
 	learned   bool          // addresses came from the peer itself
 	up        uint8         // links on which the peer is heard
+	downAt    time.Duration // boot clock since when it is heard on none any more; 0: it is heard, or never was
 	queue     []item        // in order; the first sent ones await their acknowledgement
 	sent      int           // how many of queue were written to the present connection
 	next      uint64        // number of the next message
@@ -93,7 +95,11 @@ func (p *peer) forget(n int) {
 func (p *peer) setLinks(addresses []netip.AddrPort, up uint8) {
 	p.mu.Lock()
 	changed := !slices.Equal(p.addresses, addresses) || p.up != up
+	if p.up != 0 && up == 0 {
+		p.downAt = clock.Boot()
+	}
 	if p.up == 0 && up != 0 {
+		p.downAt = 0
 		if p.owed != 0 {
 			p.owed = clock.Boot() // it could not answer while it was away
 		}
@@ -129,14 +135,15 @@ func (p *peer) awaited() bool {
 	return p.up != 0 && len(p.queue) > 0
 }
 
-// age returns how long an answer has been owed.
+// age returns how long an answer has been owed. Time in which the peer was away does not count:
+// on its return it would take this node's stream for stuck, and have this node fenced.
 func (p *peer) age(now time.Duration) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.owed == 0 {
 		return 0
 	}
-	return max(now-p.owed, 1)
+	return max(cmp.Or(p.downAt, now)-p.owed, 1)
 }
 
 func (p *peer) end() {

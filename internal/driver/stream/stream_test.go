@@ -19,6 +19,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/driver/clock"
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/keys/keystest"
 )
@@ -108,6 +109,15 @@ func TestOrderAndAge(t *testing.T) {
 	alpha.SetPeer("gamma", []netip.AddrPort{netip.MustParseAddrPort("127.0.0.3:17695")}, 0)
 	alpha.send("gamma", 1)
 	until(t, "the age grows", func() bool { return alpha.Age("gamma") > 50*time.Millisecond })
+
+	// But not for the time in which it is away.
+	for _, up := range []uint8{1, 0} {
+		alpha.SetPeer("gamma", []netip.AddrPort{netip.MustParseAddrPort("127.0.0.3:17695")}, up)
+	}
+	alpha.send("gamma", 2)
+	if age := alpha.peer("gamma").age(clock.Boot() + time.Hour); age >= time.Hour {
+		t.Errorf("after an hour of silence an answer is owed for %v", age)
+	}
 }
 
 // TestMove freezes the link in use, again and again: nothing is lost, doubled
