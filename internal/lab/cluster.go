@@ -203,14 +203,18 @@ func describe(s *api.Status) string {
 
 // AllOnline reports whether every node of the lab is online and not in standby,
 // and nothing is being fenced.
+// Of three or more, three have to vote again: only then may any of them fail.
 func (l *Lab) AllOnline(s *api.Status) bool {
-	online := 0
+	online, voters := 0, 0
 	for _, n := range s.Nodes {
 		if n.State == "online" && !n.Standby {
 			online++
 		}
+		if n.Voter {
+			voters++
+		}
 	}
-	return online == l.Spec.Nodes && len(s.Fencings) == 0
+	return online == l.Spec.Nodes && (online < 3 || voters >= 3) && len(s.Fencings) == 0
 }
 
 // PlaceOf returns the node on which a primitive is started, "" if there is none
