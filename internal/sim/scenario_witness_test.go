@@ -36,7 +36,9 @@ func TestTheWitnessLeadsBriefly(t *testing.T) {
 		if r := s.wish(1, online("n1")); r.Err != nil { // an entry that n2 does not get
 			t.Errorf("%v: %v", s, r.Err)
 		}
+		s.pass(0.1)
 		s.crash(1)
+		s.pass(0.6) // What n1 has sent is lost by then.
 		s.heal(2)
 		s.await(20, "n2 leads and runs everything", func() bool { return s.leader() == 2 && s.owns(2) })
 	})
