@@ -63,7 +63,7 @@ func (c *Core) reviewOff(m *cluster.Member, v heartbeat.View) {
 		c.lead.off[m.Incarnation] = v.Packet.SentAt + max(c.now.Mono-v.HeardAt, 0) + c.detector.Times().Dead
 		return
 	}
-	key := "heard/" + causeOf(m.Incarnation)
+	key := "heard/" + m.Incarnation.Cause()
 	if v.Packet.SentAt <= limit || c.lead.alarmed[key] {
 		return
 	}

@@ -95,7 +95,7 @@ func (c *Core) leadFencing() {
 				c.want("fence/"+m.Name, cluster.Command{Fence: begin})
 			}
 			if m.WatchdogTimeout == 0 && (!c.state.Agreed().Fencing || len(fencing.Routes(c.state, m.Name, c.fenceAction())) == 0) {
-				c.alarm("unfenceable/"+causeOf(m.Incarnation), m.Name, fmt.Sprintf(
+				c.alarm("unfenceable/"+m.Incarnation.Cause(), m.Name, fmt.Sprintf(
 					"%s is lost and no device can fence it: what it ran is not recovered; make sure that it is off, then say: ha fence confirm %s", m.Name, m.Name))
 			}
 		}

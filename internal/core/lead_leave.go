@@ -65,7 +65,7 @@ func (c *Core) offline(m *cluster.Member) {
 		return
 	}
 	if c.now.Mono-d.since >= leavePatience {
-		c.alarm("leaves/"+causeOf(m.Incarnation)+"/"+why, m.Name, why)
+		c.alarm("leaves/"+m.Incarnation.Cause()+"/"+why, m.Name, why)
 	}
 }
 

@@ -12,13 +12,11 @@ import (
 // Stages of a failover, for the event log. State itself records "lost" and
 // "fence"; the rest is noted here under the same cause.
 
-func causeOf(i cluster.Incarnation) string { return fmt.Sprintf("%s.%d", i.Node, i.Counter) }
-
 // stagesOfLoss are the events that belong to the commit of a loss, for a reason that
 // has lasted so long.
 func (c *Core) stagesOfLoss(m *cluster.Member, reason string, lasted time.Duration) []cluster.Command {
 	lasted = max(lasted, 0)
-	cause := causeOf(m.Incarnation)
+	cause := m.Incarnation.Cause()
 	stage := func(name, text string, took time.Duration) cluster.Command {
 		return cluster.Command{Event: &cluster.Event{Kind: "node", Node: m.Name, Cause: cause, Stage: name, Took: took, Text: text}}
 	}
@@ -61,7 +59,7 @@ func (c *Core) stageAnnounced(r *event.OrderResult) {
 func (c *Core) stageStarted(d *transition.Outcome) {
 	f := c.failover
 	m := c.state.Member(f.node)
-	if f.cause == "" || f.walking == 0 || d.Result != "complete" || m != nil && causeOf(m.Incarnation) == f.cause && !m.Off() {
+	if f.cause == "" || f.walking == 0 || d.Result != "complete" || m != nil && m.Incarnation.Cause() == f.cause && !m.Off() {
 		return // its loss may not even be committed, or what it runs is not known
 	}
 	c.failover = failover{}
@@ -87,7 +85,7 @@ func (c *Core) noteStages(old *cluster.State) {
 	if was != nil && is != nil && was.State == cluster.NodeLost && is.State == cluster.NodeFenced {
 		c.failover.walking = c.now.Mono
 	}
-	if was != nil && is != nil && was.State == cluster.NodeJoining && is.State == cluster.NodeOnline && causeOf(is.Incarnation) == c.failover.cause {
+	if was != nil && is != nil && was.State == cluster.NodeJoining && is.State == cluster.NodeOnline && is.Incarnation.Cause() == c.failover.cause {
 		c.failover = failover{} // it is back, with what it runs
 	}
 }

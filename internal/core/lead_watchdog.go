@@ -14,7 +14,7 @@ func (c *Core) countOn(from cluster.Incarnation, timeout, lease time.Duration) b
 	if m == nil || m.Incarnation != from || m.State != cluster.NodeOnline || m.WatchdogTimeout == timeout && m.Lease >= lease || lease <= 0 {
 		return false
 	}
-	return c.want("watchdog/"+causeOf(from), cluster.Command{Node: &cluster.NodeChange{
+	return c.want("watchdog/"+from.Cause(), cluster.Command{Node: &cluster.NodeChange{
 		Incarnation: from, State: cluster.NodeOnline, WatchdogTimeout: timeout, Lease: lease,
 	}})
 }

@@ -390,7 +390,7 @@ func (c *Core) forkCommands() []cluster.Command {
 			commands = append(commands, cluster.Command{Fence: back})
 		}
 		if f.Result != cluster.FencingConfirmed {
-			commands = append(commands, cluster.Command{Event: &cluster.Event{Kind: "fencing", Node: name, Cause: causeOf(m.Incarnation), Stage: "fence", Took: f.Took,
+			commands = append(commands, cluster.Command{Event: &cluster.Event{Kind: "fencing", Node: name, Cause: m.Incarnation.Cause(), Stage: "fence", Took: f.Took,
 				Text: fmt.Sprintf("%s was fenced: that was the vote, %s goes on alone", name, c.self.Node)}})
 		}
 	}

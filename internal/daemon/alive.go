@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/api"
+	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -41,7 +42,7 @@ func (d *Daemon) markAlive(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(alivePause):
+		case <-cadence.Next(alivePause):
 		}
 	}
 }

@@ -291,7 +291,7 @@ func (e *Engine) promotedElsewhere(s *step, busy *inFlight) bool {
 			continue
 		}
 		if h := g.Holders[0]; h != e.off && e.fencing(h.Node) && e.state.OpenFencing(h.Node) != nil {
-			return true // asked for now it would be refused, and asked for again only after a pause
+			return true // Before that fencing ends the grant would be refused, and the next try comes a second later.
 		}
 		for _, i := range e.walk.ends[s.Resource] {
 			if d := &e.walk.steps[i]; d.Node == g.Holders[0].Node && !e.demoting(g.Holders[0]) {
