@@ -3,6 +3,8 @@ package cluster
 import (
 	"fmt"
 	"slices"
+	"sort"
+	"strings"
 	"time"
 )
 
@@ -185,11 +187,17 @@ func (a *applier) member(name string) *Member {
 	return &a.s.Members[i]
 }
 
+// memberAt is Member for one who knows where it most likely stands.
+func (s *State) memberAt(i int, name string) *Member {
+	if i < len(s.Members) && s.Members[i].Name == name {
+		return &s.Members[i]
+	}
+	return s.Member(name)
+}
+
 // memberIndex returns where the member called name stands, or -1.
 func (s *State) memberIndex(name string) int {
-	i, found := slices.BinarySearchFunc(s.Members, name, func(m Member, name string) int {
-		return compareText(m.Name, name)
-	})
+	i, found := sort.Find(len(s.Members), func(i int) int { return strings.Compare(name, s.Members[i].Name) })
 	if !found {
 		return -1
 	}

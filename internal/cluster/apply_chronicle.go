@@ -14,6 +14,7 @@ type chronicler struct {
 	before      *State
 	events      []Event // of this entry
 	ownServices bool
+	places      map[*Service]place
 }
 
 // chronicle is the last step of applying an entry.
@@ -21,12 +22,12 @@ func (a *applier) chronicle(before *State, e *Entry, rejections []*Rejection) {
 	if a.s.FormatInUse() < 5 {
 		return
 	}
-	c := &chronicler{applier: a, Chronicle: &a.s.Chronicle, before: before, events: a.eventsSince(before.NextEvent)}
+	c := &chronicler{applier: a, Chronicle: &a.s.Chronicle, before: before, events: a.eventsSince(before.NextEvent), places: map[*Service]place{}}
 	c.keepEvents()
 	configured := before.Revision != a.s.Revision || before.Format != a.s.Format
 	for i := range a.s.Members {
 		m := &a.s.Members[i]
-		if was := before.Member(m.Name); configured || was == nil || was.State != m.State || was.Incarnation != m.Incarnation {
+		if was := before.memberAt(i, m.Name); configured || was == nil || was.State != m.State || was.Incarnation != m.Incarnation {
 			c.nodeChanged(cmp.Or(was, m), m)
 		}
 	}

@@ -15,7 +15,7 @@ func (c *chronicler) look(v *Service, away *Span) {
 		return
 	}
 	was, is := c.Service(v).Now(), Span{From: c.time, State: SpanServing}
-	is.On, is.Copies = c.s.Serving(v)
+	is.On, is.Copies = c.serving(v)
 	switch {
 	case len(is.On) > 0 && slices.Equal(is.On, was.On) && slices.Equal(is.Copies, was.Copies):
 		return
@@ -27,6 +27,24 @@ func (c *chronicler) look(v *Service, away *Span) {
 		return
 	}
 	c.begin(v.ID, is)
+}
+
+// place is where a service serves, for as long as its record is the same.
+type place struct {
+	record     *Record
+	on, copies []string
+}
+
+// serving goes through the members once for a service, though one entry may bring the reports
+// of hundreds of them.
+func (c *chronicler) serving(v *Service) (on, copies []string) {
+	p, known := c.places[v]
+	if record := c.Service(v); !known || p.record != record {
+		p.record = record
+		p.on, p.copies = c.s.Serving(v)
+		c.places[v] = p
+	}
+	return p.on, p.copies
 }
 
 // left is look after an instance on a node has ended, as and when gone says.

@@ -233,10 +233,8 @@ const Belied = "belied"
 
 // Member returns the member called name, or nil.
 func (s *State) Member(name string) *Member {
-	for i := range s.Members {
-		if s.Members[i].Name == name {
-			return &s.Members[i]
-		}
+	if i := s.memberIndex(name); i >= 0 {
+		return &s.Members[i]
 	}
 	return nil
 }
