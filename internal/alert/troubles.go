@@ -123,6 +123,15 @@ type quorumWatch struct {
 	lost  *cluster.Notice
 }
 
+// tellsFirst tells whether a peer goes before this node. In a large cluster voters go before
+// satellites, who do not hear each other.
+func tellsFirst(s *cluster.State, l *event.Local, peer string) bool {
+	if satellite := l.OnlyVoters(s.Member(l.Node)); satellite != l.OnlyVoters(s.Member(peer)) {
+		return satellite
+	}
+	return peer < l.Node
+}
+
 // look returns the same notice for as long as the loss lasts, else nil.
 func (q *quorumWatch) look(s *cluster.State, l *event.Local, now time.Time) *cluster.Notice {
 	switch {
@@ -130,7 +139,7 @@ func (q *quorumWatch) look(s *cluster.State, l *event.Local, now time.Time) *clu
 		*q = quorumWatch{}
 	case q.since.IsZero() || s.Stop != nil || !s.Alerting():
 		q.since = now
-	case q.lost == nil && now.Sub(q.since) >= outageTime && !slices.ContainsFunc(l.Peers, func(p event.PeerView) bool { return p.Reachable && p.Node < l.Node }):
+	case q.lost == nil && now.Sub(q.since) >= outageTime && !slices.ContainsFunc(l.Peers, func(p event.PeerView) bool { return p.Reachable && tellsFirst(s, l, p.Node) }):
 		for _, w := range api.Derive(s, l, nil, now).Warnings {
 			if w.Code == "no-quorum" {
 				q.lost = &cluster.Notice{

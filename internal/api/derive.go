@@ -177,8 +177,11 @@ func deriveNode(s *cluster.State, m *cluster.Member, l *event.Local) Node {
 			n.Starting = append(n.Starting, g.Instance)
 		}
 	}
+	if n.Unwatched = l.Unwatched(s, m); n.Unwatched {
+		n.Reachable = l.Quorate && !m.Off() && m.State != cluster.NodeLost
+	}
 	for _, p := range l.Peers {
-		if p.Node != m.Name {
+		if p.Node != m.Name || n.Unwatched {
 			continue
 		}
 		n.Reachable = p.Reachable
@@ -188,6 +191,9 @@ func deriveNode(s *cluster.State, m *cluster.Member, l *event.Local) Node {
 	}
 	if !l.Quorate && !n.Reachable && (n.State == "online" || n.State == "pending") {
 		n.State, n.Reason = "unclean", fmt.Sprintf("%s has no quorum and does not hear it", l.Node)
+		if n.Unwatched {
+			n.Reason = fmt.Sprintf("%s has no quorum, and only voters watch it", l.Node)
+		}
 	}
 	return n
 }

@@ -134,7 +134,7 @@ func (f *Forecaster) work(ctx context.Context, how depth, do func(readiness.Fact
 	if why := unforeseeable(state, local); why != "" {
 		return refusal(cluster.RefusedNoQuorum, "nothing can be foreseen: %s", why)
 	}
-	do(readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Pause: pause})
+	do(readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Pause: pause})
 	return nil
 }
 

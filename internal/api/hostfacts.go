@@ -44,7 +44,7 @@ func (h *hostFacts) gather(ctx context.Context, d Daemon, how depth) {
 	fresh := how > askOld || of != h.of
 	h.of = of
 	if fresh || time.Since(h.looked) >= lookAgain || !maps.Equal(own, h.own) {
-		h.own, h.deaf, h.looked = own, deafness(ctx, d, state, online), time.Now()
+		h.own, h.deaf, h.looked = own, deafness(ctx, d, state, local, online), time.Now()
 	}
 	if fresh || time.Since(h.checked) >= checkAgain {
 		h.unable, h.checked = inability(ctx, d, state, config.Uses(&state.Config), online), time.Now()
@@ -61,7 +61,7 @@ func ownDeafness(state *cluster.State, local *event.Local) map[readiness.Path]bo
 	deaf := map[readiness.Path]bool{}
 	for _, p := range local.Peers {
 		for _, l := range p.Links {
-			if m := state.Member(p.Node); !l.Up && m != nil && m.State == cluster.NodeOnline {
+			if m := state.Member(p.Node); !l.Up && m != nil && m.State == cluster.NodeOnline && !local.Unwatched(state, m) {
 				deaf[readiness.Path{From: p.Node, To: local.Node, Link: l.Link + 1}] = true
 			}
 		}
@@ -69,19 +69,21 @@ func ownDeafness(state *cluster.State, local *event.Local) map[readiness.Path]bo
 	return deaf
 }
 
-// deafness returns the links on which nodes do not hear each other.
-func deafness(ctx context.Context, d Daemon, state *cluster.State, nodes []string) map[readiness.Path]bool {
+// deafness returns the links on which nodes do not hear each other. In a large cluster a voter
+// is at one end of each, and only they are asked.
+func deafness(ctx context.Context, d Daemon, state *cluster.State, local *event.Local, nodes []string) map[readiness.Path]bool {
+	asked := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return local.OnlyVoters(state.Member(node)) })
 	ctx, cancel := context.WithTimeout(ctx, hostTime)
 	defer cancel()
 	views := make(chan *HostView)
-	for _, node := range nodes {
+	for _, node := range asked {
 		go func() {
 			v, _ := d.AskHost(ctx, node, HostQuestion{})
 			views <- v
 		}()
 	}
 	deaf := map[readiness.Path]bool{}
-	for range nodes {
+	for range asked {
 		v := <-views
 		for _, peer := range nodes {
 			for k := range state.Member(peer).Links {

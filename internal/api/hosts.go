@@ -31,14 +31,20 @@ type HostQuestion struct {
 
 // HostView is what only a node's own daemon knows.
 type HostView struct {
-	Node      string            `json:"node"`
-	Index     uint64            `json:"index"`               // of the last entry applied there
-	Addresses []string          `json:"addresses"`           // by link
-	Hears     map[string][]Link `json:"hears,omitempty"`     // by peer
-	InFlight  []string          `json:"in_flight,omitempty"` // operations, as RESOURCE_ACTION_INTERVAL
-	Tested    *AgentResult      `json:"tested,omitempty"`
-	Files     map[string]string `json:"files,omitempty"` // of a report, by name
-	Error     *Refusal          `json:"error,omitempty"` // why it does not answer
+	Node       string            `json:"node"`
+	Index      uint64            `json:"index"`                 // of the last entry applied there
+	Addresses  []string          `json:"addresses"`             // by link
+	Hears      map[string][]Link `json:"hears,omitempty"`       // by peer
+	OnlyVoters bool              `json:"only_voters,omitempty"` // it is a satellite of a large cluster, and hears no other satellite
+	InFlight   []string          `json:"in_flight,omitempty"`   // operations, as RESOURCE_ACTION_INTERVAL
+	Tested     *AgentResult      `json:"tested,omitempty"`
+	Files      map[string]string `json:"files,omitempty"` // of a report, by name
+	Error      *Refusal          `json:"error,omitempty"` // why it does not answer
+}
+
+// Watches tells whether two nodes are meant to hear each other.
+func (v *HostView) Watches(peer *HostView) bool {
+	return v.Node != peer.Node && !(v.OnlyVoters && peer.OnlyVoters)
 }
 
 // Up tells whether the node and a peer hear each other on a link, counted from 0.
@@ -97,7 +103,7 @@ func (s *server) views(ctx context.Context) []HostView {
 	var asking sync.WaitGroup
 	for i := range state.Members {
 		m := &state.Members[i]
-		out[i] = HostView{Node: m.Name, Addresses: m.Links, Error: &Refusal{Kind: cluster.RefusedConflict, Text: m.Name + " is offline"}}
+		out[i] = HostView{Node: m.Name, Addresses: m.Links, OnlyVoters: local.OnlyVoters(m), Error: &Refusal{Kind: cluster.RefusedConflict, Text: m.Name + " is offline"}}
 		if m.Off() && local.Quorate {
 			continue
 		}

@@ -69,6 +69,7 @@ type Node struct {
 	Running     []string  `json:"running,omitempty"`   // primitive instances
 	Starting    []string  `json:"starting,omitempty"`  // primitive instances that may be active there, and are not known to be
 	Reachable   bool      `json:"reachable"`           // by the node that answers
+	Unwatched   bool      `json:"unwatched,omitempty"` // it and the node that answers are satellites of a large cluster: it has no links, and is reachable by the voters' word
 	Links       []Link    `json:"links,omitempty"`     // as the node that answers sees them
 }
 

@@ -168,7 +168,7 @@ func problemsOf(s *api.Status) []api.Warning {
 		}
 		for k := range n.Addresses {
 			shared := slices.ContainsFunc(s.Nodes, func(own api.Node) bool { return own.Name == s.Node && own.Name != n.Name && k < len(own.Addresses) })
-			if shared && !slices.ContainsFunc(n.Links, func(l api.Link) bool { return l.Link == k && l.Up }) {
+			if shared && !n.Unwatched && !slices.ContainsFunc(n.Links, func(l api.Link) bool { return l.Link == k && l.Up }) {
 				add("warning", "link-down", n.Name, "link %d between %s and %s is down", k+1, s.Node, n.Name)
 			}
 		}

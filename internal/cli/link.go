@@ -39,7 +39,7 @@ func linkEnds(hosts []api.HostView) []linkEnd {
 			e := linkEnd{Link: k + 1, Node: h.Node, Address: address, State: "up", Up: []string{}, Down: []string{}}
 			for _, peer := range hosts {
 				switch {
-				case h.Error != nil || peer.Node == h.Node || k >= len(peer.Addresses):
+				case h.Error != nil || !h.Watches(&peer) || k >= len(peer.Addresses):
 				case h.Up(peer.Node, k):
 					links := h.Hears[peer.Node]
 					e.Up, e.Loss = append(e.Up, peer.Node), max(e.Loss, links[slices.IndexFunc(links, func(l api.Link) bool { return l.Link == k })].Loss)

@@ -121,7 +121,7 @@ func (r *relinking) check(hosts []api.HostView) error {
 			continue
 		}
 		for _, peer := range hosts {
-			if peer.Node != h.Node && !slices.ContainsFunc(h.Hears[peer.Node], func(l api.Link) bool { return l.Up && l.Link != r.link }) {
+			if h.Watches(&peer) && !slices.ContainsFunc(h.Hears[peer.Node], func(l api.Link) bool { return l.Up && l.Link != r.link }) {
 				return fmt.Errorf("no other link works between %s and %s, so one of them would be fenced; see 'ha link list'", h.Node, peer.Node)
 			}
 		}
@@ -187,7 +187,7 @@ func (s linkStep) unsettled(ctx context.Context) ([]string, error) {
 			// A link with two numbers has to work under the new one before it loses the old one.
 			k, last := slices.Index(h.Addresses, h.Addresses[len(h.Addresses)-1]), len(h.Addresses)-1
 			renumbered := len(peer.Addresses) > last && peer.Addresses[k] == peer.Addresses[last] && h.Up(peer.Node, last)
-			if peer.Node != h.Node && (renumbered && !h.Up(peer.Node, k) || !slices.ContainsFunc(h.Hears[peer.Node], func(l api.Link) bool { return l.Up })) {
+			if h.Watches(&peer) && (renumbered && !h.Up(peer.Node, k) || !slices.ContainsFunc(h.Hears[peer.Node], func(l api.Link) bool { return l.Up })) {
 				return []string{h.Node + " to hear " + peer.Node}, nil
 			}
 		}

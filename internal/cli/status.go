@@ -178,6 +178,9 @@ func links(st style, n *api.Node, self string) string {
 	if n.Name == self {
 		return st.faint("this node")
 	}
+	if n.Unwatched {
+		return st.faint("see a voter")
+	}
 	var parts []string
 	for _, l := range n.Links {
 		if l.Up {

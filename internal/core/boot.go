@@ -70,7 +70,8 @@ func (c *Core) makeSure() {
 			c.becomeSure() // who leads was sure
 		}
 	}
-	if c.sure() {
+	if c.sure() || c.watch.narrow && !mutant.Is("make sure of whom one does not watch") { // Who hears only a few waits for a leader.
+		b.many, b.awaited = false, nil
 		if !c.leaderHeard() {
 			c.lookAround()
 		}
@@ -245,7 +246,7 @@ func (c *Core) lookAround() {
 func (c *Core) look(silent []*cluster.Member) {
 	b := &c.boot
 	now := c.now.Mono
-	if len(silent) == 0 || now-c.started < 2*c.detector.Times().Dead || b.looked > 0 && now-b.looked < lookEvery {
+	if len(silent) == 0 || c.watchedFor() < 2*c.detector.Times().Dead || b.looked > 0 && now-b.looked < lookEvery {
 		return
 	}
 	b.looked = now
@@ -345,8 +346,8 @@ func (c *Core) lookedAt(e event.Looked) {
 // those who meet, the one that is likely to lead does it, and if it cannot the next one.
 func (c *Core) formerToFence() (targets []cluster.Incarnation) {
 	b := &c.boot
-	grace := max(startGrace, 10*c.detector.Times().Dead)
-	if c.sure() || !b.many || c.now.Mono-c.started < grace*time.Duration(1+c.rank()) {
+	grace := c.firstGrace()
+	if c.sure() || !b.many || c.watchedFor() < grace*time.Duration(1+c.rank()) {
 		return nil
 	}
 	for _, a := range b.awaited {

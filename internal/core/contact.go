@@ -124,7 +124,7 @@ func (c *Core) contacted(m *event.Message) (news bool) {
 	if c.lead.active && m.Term == c.raft.Term() {
 		news = c.countOn(m.From, m.Contact.Watchdog, m.Contact.Lease)
 	}
-	if c.givesContact() && len(k.waiting) < 1000 {
+	if c.givesContact() && len(k.waiting) < max(1000, 4*len(c.state.Members)) {
 		k.waiting = append(k.waiting, waitingContact{m.From, m.Contact.SentAt})
 		if k.served[m.From.Node] != m.From.Counter {
 			k.nextAsk = min(k.nextAsk, c.now.Mono) // it begins: nothing starts there before

@@ -9,6 +9,7 @@ package core
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -33,6 +34,8 @@ type Options struct {
 	Now     event.Time
 	Stored  event.Stored
 	Peers   []cluster.Member // whom a joining node may talk to before it has a State
+	// FullMesh lets small simulated clusters behave like large ones; 0: fullMesh.
+	FullMesh int
 }
 
 // Core is one node.
@@ -42,14 +45,15 @@ type Core struct {
 	started time.Duration // Mono
 	random  random
 
-	self     cluster.Incarnation
-	identity event.Identity
-	disk     disk
-	out      event.Ready
-	deadline time.Duration // the last one given
-	news     bool          // something but routine has happened since the last Ready
-	taken    bool          // something has been taken in that Ready has to settle
-	over     bool          // Exit was given: nothing more happens
+	self      cluster.Incarnation
+	identity  event.Identity
+	disk      disk
+	out       event.Ready
+	deadline  time.Duration // the last one given
+	settledAt time.Duration // when every part last looked at what has changed
+	news      bool          // something but routine has happened since the last Ready
+	taken     bool          // something has been taken in that Ready has to settle
+	over      bool          // Exit was given: nothing more happens
 
 	state    *cluster.State
 	raft     *consensus.Node
@@ -58,6 +62,7 @@ type Core struct {
 	carriers map[int]bool      // links without carrier
 
 	detector  *heartbeat.Detector
+	watch     watching
 	election  election
 	lead      leadership
 	fences    *fencing.Coordinator
@@ -116,6 +121,7 @@ func New(o Options) (*Core, error) {
 	}
 	c.identity.Node, c.identity.Boot, c.identity.Machine = o.Node, o.Boot, o.Machine
 	c.identity.Counter++
+	c.identity.Peers = slices.SortedFunc(slices.Values(id.Peers), byRaftID)
 	c.self = cluster.Incarnation{Node: o.Node, Counter: c.identity.Counter, Boot: o.Boot}
 	c.disk.identity = true
 	if err := c.restore(); errors.Is(err, cluster.ErrFormat) {
@@ -188,14 +194,16 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 	if !c.disk.first() {
 		c.judgeContact() // before anything that came late can be obeyed
 	}
-	routine, taken := false, false
+	routine, taken, crowd := false, false, false
 	switch e := ev.(type) {
 	case event.Tick: // settle does it
 	case event.Recorded:
 		c.executor.Begin(now, e)
 	case event.HeartbeatReceived:
 		routine = !c.heard(e)
+		crowd = c.fromCrowd(e.Packet.RaftID)
 	case event.MessageReceived:
+		crowd = c.fromCrowd(e.Message.RaftID) && e.Message.Term == c.lead.term
 		routine = !c.received(e)
 		taken = e.Message.Results != nil || e.Message.Dispatch != nil
 	case event.LinkChanged:
@@ -220,6 +228,9 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 	case event.Looked:
 		c.lookedAt(e)
 	}
+	if crowd && !routine {
+		routine, c.deadline = true, min(c.deadline, max(now.Mono, c.settledAt+gatherNews))
+	}
 	if routine && late == 0 && gaveUp == c.contact.gaveUp && now.Mono < c.deadline {
 		return // nothing that anyone has to look at before the deadline
 	}
@@ -237,7 +248,7 @@ func (c *Core) settle() {
 	if c.over {
 		return
 	}
-	c.taken = false
+	c.taken, c.settledAt = false, c.now.Mono
 	c.expireRequests()
 	if c.disk.first() {
 		return
@@ -246,6 +257,7 @@ func (c *Core) settle() {
 	c.reunite()
 	for range 50 { // a bound against a fault of ours, far above what happens
 		c.drain()
+		c.keepWatching()
 		c.keepPair()
 		if c.two.force != nil && c.two.force.out {
 			break // the history so far has ended
@@ -271,6 +283,7 @@ func (c *Core) settle() {
 	}
 	c.compact()
 	c.maybePersist()
+	c.keepWatching()
 	c.beat()
 }
 

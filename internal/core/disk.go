@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -106,6 +107,7 @@ func (c *Core) remember() bool {
 			list = append(list, *x)
 		}
 	}
+	slices.SortFunc(list, byRaftID)
 	if slices.Equal(list, c.identity.Peers) {
 		return false
 	}
@@ -115,13 +117,14 @@ func (c *Core) remember() bool {
 
 // memoryOf returns what the disk remembers of a packet's sender, or nil.
 func (c *Core) memoryOf(p *heartbeat.Packet) *event.PeerMemory {
-	for i := range c.identity.Peers {
-		if x := &c.identity.Peers[i]; x.RaftID == p.RaftID && x.Node == p.Node {
-			return x
-		}
+	i, found := slices.BinarySearchFunc(c.identity.Peers, event.PeerMemory{RaftID: p.RaftID}, byRaftID)
+	if !found || c.identity.Peers[i].Node != p.Node {
+		return nil
 	}
-	return nil
+	return &c.identity.Peers[i]
 }
+
+func byRaftID(a, b event.PeerMemory) int { return cmp.Compare(a.RaftID, b.RaftID) }
 
 func dueFrom(wanted bool, due, otherwise time.Duration) time.Duration {
 	switch {

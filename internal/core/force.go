@@ -26,6 +26,10 @@ type order struct {
 	only  bool // they only ask what it would mean
 	since time.Duration
 
+	asked    bool          // the silent members are tried at their addresses
+	sought   []string      // those of them that the others have yet to listen for
+	soughtAt time.Duration // since when they do so for the first ones
+
 	begun    bool                  // nobody gave a sign: the rest is switched off where a device can
 	off      []string              // who is left out
 	targets  []cluster.Incarnation // of whom a device is still to say so
@@ -44,11 +48,24 @@ func (c *Core) forceQuorum(id uint64, r *event.Request) {
 		return
 	}
 	c.two.order = &order{id: id, by: r.By, only: r.Ask, since: c.now.Mono}
+}
+
+// askSilent asks the silent members for a sign of life, and tells whether it has. A satellite
+// of a large cluster has to find out first who they are.
+func (c *Core) askSilent(o *order) bool {
+	if o.asked || c.watchedFor() < c.answerTime() {
+		return o.asked
+	}
+	o.asked, o.since, o.soughtAt = true, c.now.Mono, c.now.Mono
 	for _, name := range c.appendPeers(nil) {
 		if !c.peer(name).Reachable {
 			c.lookAt(name)
+			if c.large() {
+				o.sought = append(o.sought, name)
+			}
 		}
 	}
+	return true
 }
 
 // mayNotForce returns what forbids to force quorum on this node, as far as it knows by itself.
@@ -98,8 +115,9 @@ func (c *Core) keepOrder() {
 	if !o.begun {
 		refusal := c.mayNotForce()
 		done := false
-		if refusal == nil {
+		if refusal == nil && c.askSilent(o) {
 			done, refusal = c.leftOut(o)
+			done = c.searchedAll(o) && done
 		}
 		if refusal != nil {
 			c.answerOrder(event.Reply{Err: refusal})

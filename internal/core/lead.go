@@ -27,6 +27,7 @@ type leadership struct {
 	keys      []string          // what batch is for
 	walked    int               // how many of batch are of the transition's
 	due       time.Duration     // when batch is proposed at the latest; 0: it has not waited yet
+	busy      time.Duration     // in a large cluster: until when the entries so far count as keeping it busy
 	last      wish              // the newest entry proposed, until it is applied or that takes too long
 	wishes    map[string]wish   // by key: what was proposed lately
 	alarmed   map[string]bool   // alarms given in this term
@@ -336,6 +337,11 @@ func (c *Core) flush() {
 			return
 		}
 	}
+	if next := c.nextEntry(); c.now.Mono < next {
+		l.due = next
+		return
+	}
+	c.noteEntry()
 	id, err := c.propose(l.batch, false)
 	l.last = wish{entry: id, until: c.now.Mono + holdBack}
 	for _, key := range l.keys {

@@ -52,7 +52,7 @@ func (c *Core) tooMany(node string) bool {
 	if c.lead.limited == 0 {
 		c.lead.limited = c.now.Mono
 	}
-	if c.now.Mono-c.lead.limited < max(startGrace, 10*c.detector.Times().Dead) {
+	if c.now.Mono-c.lead.limited < c.firstGrace() {
 		return true // the membership is about to get smaller
 	}
 	c.alarm("too many fencings", node, fmt.Sprintf(

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -15,6 +16,9 @@ const (
 	// gets before it counts as lost: a whole site does not boot in lockstep.
 	startGrace = 10 * time.Second
 )
+
+// firstGrace is that time under the detection in force.
+func (c *Core) firstGrace() time.Duration { return max(startGrace, 10*c.detector.Times().Dead) }
 
 // lossIsFinal tells whether m is lost for good: its fencing has begun, so only
 // another boot brings it back (SAFETY.md 4).
@@ -153,10 +157,10 @@ func (c *Core) reviewSameLife(m *cluster.Member, v heartbeat.View) {
 // reviewSilent looks at a member that should be heard and is not.
 func (c *Core) reviewSilent(m *cluster.Member, v heartbeat.View) {
 	now := c.now.Mono
-	if c.detector.InDoubt(now) || c.restarts(m.Name) || v.New {
+	if c.detector.InDoubt(now) || c.restarts(m.Name) || v.New || c.tooSoon(&v) {
 		return
 	}
-	if v.Packet.Counter < m.Incarnation.Counter && now-c.started < max(startGrace, 10*c.detector.Times().Dead) {
+	if v.Packet.Counter < m.Incarnation.Counter && now-c.started < c.firstGrace() {
 		return
 	}
 	if c.handOver(m, v) {
@@ -178,7 +182,8 @@ func (c *Core) reviewSilent(m *cluster.Member, v heartbeat.View) {
 
 // handOver keeps the leader from declaring lost what another voter still hears:
 // it gives that voter a moment to notice the same, and then, if the voter hears
-// strictly more than itself, hands leadership over.
+// strictly more than itself, hands leadership over. The satellites of a large cluster are only
+// counted in heartbeats, so whoever hears more is taken to hear this one.
 func (c *Core) handOver(m *cluster.Member, v heartbeat.View) (wait bool) {
 	now, t := c.now.Mono, c.detector.Times()
 	better, heardBy := uint64(0), ""
@@ -188,12 +193,14 @@ func (c *Core) handOver(m *cluster.Member, v heartbeat.View) (wait bool) {
 		if id == c.identity.RaftID || !p.Reachable {
 			continue
 		}
-		for _, h := range p.Packet.Heard {
-			if h.Node == m.Name && h.Counter == m.Incarnation.Counter && h.Links != 0 {
-				heardBy = p.Node
-				if match, flows := c.raft.Match(id); len(p.Packet.Heard) > own && flows && match+64 > c.raft.Commit() {
-					better = id
-				}
+		more := max(len(p.Packet.Heard), p.Packet.Hears) > own
+		named := slices.ContainsFunc(p.Packet.Heard, func(h heartbeat.Heard) bool {
+			return h.Node == m.Name && h.Counter == m.Incarnation.Counter && h.Links != 0
+		})
+		if named || more && c.fromCrowd(m.RaftID) && !mutant.Is("go by the satellites that heartbeats name") {
+			heardBy = p.Node
+			if more && c.canLead(id) {
+				better = id
 			}
 		}
 	}

@@ -31,9 +31,9 @@ func (c *Core) leadRequests() {
 			continue
 		}
 		if p.since == 0 {
-			p.since = c.now.Mono
+			p.since, p.sought = c.now.Mono, c.now.Mono
 		}
-		if p.wish.Confirm != "" && c.hearer(p.wish.Confirm) == "" && !c.toldSince(p.since) {
+		if p.wish.Confirm != "" && c.hearer(p.wish.Confirm) == "" && !c.searched(p.wish.Confirm, &p.sought) {
 			if c.now.Mono-p.since < requestTime {
 				c.requests.asked = append(c.requests.asked, p)
 			}
@@ -236,24 +236,6 @@ func (c *Core) carryOutConfirm(p proposal) *event.Refusal {
 
 func stillHeard(who, name string) *event.Refusal {
 	return refuse(cluster.RefusedUnsafe, "%s still hears %s: it is not off; cut its power and repeat", who, name)
-}
-
-// hearer returns who hears a node, "" if nobody does as far as is known here.
-func (c *Core) hearer(name string) string {
-	if v, _ := c.detector.Peer(c.now.Mono, name); v.Heard {
-		return c.self.Node
-	}
-	for _, v := range c.detector.Peers(c.now.Mono) {
-		if !v.Heard {
-			continue
-		}
-		for _, h := range v.Packet.Heard {
-			if h.Node == name {
-				return v.Node
-			}
-		}
-	}
-	return ""
 }
 
 func (c *Core) carryOutTransfer(p proposal) *event.Refusal {

@@ -26,7 +26,7 @@ func (c *Core) reviewVoters() {
 	if c.lead.confAt > 0 && c.lead.confIndex == c.raft.ConfIndex() && c.now.Mono-c.lead.confAt < 5*c.detector.Times().Interval {
 		return
 	}
-	if s := &c.lead.seats; s.state == c.state && s.conf == c.raft.ConfIndex() {
+	if s := &c.lead.seats; s.state == c.state && s.conf == c.raft.ConfIndex() || c.now.Mono < c.lead.confAt+4*c.entryTime() {
 		return
 	}
 	changes := c.confChanges(conf)
@@ -39,7 +39,9 @@ func (c *Core) reviewVoters() {
 	}
 	if len(changes) == 0 {
 		offline := func(m cluster.Member) bool { return m.State != cluster.NodeOnline }
-		if len(conf.GetVoters()) == len(c.state.Members) && !slices.ContainsFunc(c.state.Members, offline) {
+		voters := len(conf.GetVoters())
+		full := voters == len(c.state.Members) || c.large() && voters == membership.MaxVoters && voters+len(conf.GetLearners()) == len(c.state.Members)
+		if full && !slices.ContainsFunc(c.state.Members, offline) {
 			c.lead.seats = seats{c.state, c.raft.ConfIndex()}
 		}
 		return
@@ -50,8 +52,8 @@ func (c *Core) reviewVoters() {
 	}
 }
 
-// seats is the newest state and configuration in which every member is online, votes
-// and should: as long as both stand, nothing else can change who votes.
+// seats is the newest state and configuration in which every member is online, and no seat is
+// left to give: as long as both stand, nothing else can change who votes.
 type seats struct {
 	state *cluster.State
 	conf  uint64
@@ -82,7 +84,7 @@ func (c *Core) confChanges(conf *raftpb.ConfState) []*raftpb.ConfChangeSingle {
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
 		members[m.RaftID] = true
-		known := slices.Contains(conf.GetVoters(), m.RaftID) || slices.Contains(conf.GetLearners(), m.RaftID)
+		_, known := near[m.RaftID]
 		v := c.peer(m.Name)
 		self := m.Name == c.self.Node
 		if !known && v.Reachable && v.Packet.RaftID == m.RaftID {

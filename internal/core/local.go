@@ -45,7 +45,7 @@ func (c *Core) viewLocal() {
 	}
 	l := &event.Local{
 		Node: c.self.Node, Incarnation: c.self, Role: g.role, Term: g.term,
-		Leader: g.leader, Quorate: g.quorate, Committed: c.raft.Commit(), InFlight: c.executor.InFlight(), Forked: g.forked, Awaited: c.boot.awaited, Removed: g.removed,
+		Leader: g.leader, Quorate: g.quorate, Committed: c.raft.Commit(), InFlight: c.executor.InFlight(), Forked: g.forked, Awaited: c.boot.awaited, Removed: g.removed, Large: c.large(),
 	}
 	if !g.quorate && c.executor.Knows() {
 		l.Own = append([]cluster.ResourceHistory{}, c.executor.History()...) // not nil

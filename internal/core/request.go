@@ -65,6 +65,7 @@ type proposal struct {
 	number uint64
 	wish   event.Request
 	since  time.Duration // Mono: when it was first looked at
+	sought time.Duration // Mono: since when the others are asked whether they hear whom it calls off
 }
 
 // requested takes a wish of an administrator.
@@ -151,21 +152,6 @@ func (c *Core) dropRequests(reason string) {
 		c.out.Replies = append(c.out.Replies, event.Reply{ID: q.id, Err: refuse(cluster.RefusedTimeout, "this node's daemon ends (%s): the outcome is unknown, ask again on another node", reason)})
 	}
 	c.requests.list = nil
-}
-
-// toldSince tells whether everyone who is heard has said whom he hears in words
-// sent after since.
-func (c *Core) toldSince(since time.Duration) bool {
-	sent := since + 2*c.detector.Times().Interval
-	if c.now.Mono < sent {
-		return false
-	}
-	for _, v := range c.detector.Peers(c.now.Mono) {
-		if v.Heard && v.HeardAt < sent {
-			return false
-		}
-	}
-	return true
 }
 
 // answered takes the answer to a request of ours. One that was carried out is

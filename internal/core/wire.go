@@ -3,7 +3,6 @@ package core
 import (
 	"bytes"
 	"fmt"
-	"slices"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
@@ -42,6 +41,9 @@ func (c *Core) sendRaft(m *raftpb.Message) {
 func (c *Core) nodeOf(id uint64) string {
 	if id == c.identity.RaftID {
 		return c.self.Node
+	}
+	if m := c.state.Member(c.names[id]); m != nil && m.RaftID == id {
+		return m.Name
 	}
 	for i := range c.state.Members {
 		if c.state.Members[i].RaftID == id {
@@ -239,6 +241,9 @@ func (c *Core) stepRaft(r *raftpb.Message) {
 // heard takes a heartbeat, and tells whether it says anything but that all is as before.
 func (c *Core) heard(e event.HeartbeatReceived) (news bool) {
 	p := &e.Packet
+	if p.Answer && !c.watch.watches(p.Node) && !c.detector.Follows(p.Node) {
+		return false // its sender has yet to notice that it is not watched any more
+	}
 	if c.stale(p) {
 		return true
 	}
@@ -293,48 +298,4 @@ func (c *Core) peer(name string) heartbeat.View {
 		v.Reachable, v.Reason = false, "it belongs to another lineage"
 	}
 	return v
-}
-
-// beat hands new content to the heartbeat thread, if there is any.
-func (c *Core) beat() {
-	t := c.detector.Times()
-	index, term := c.raft.Last()
-	p := heartbeat.Packet{
-		Node: c.self.Node, Counter: c.self.Counter, Boot: c.self.Boot, RaftID: c.identity.RaftID,
-		Leaving: c.leave.asked && !c.leave.restart, Lineage: c.identity.Lineage.ID, Term: c.raft.Term(), Leader: c.raft.Leader(),
-		LastIndex: index, LastTerm: term, Interval: t.Interval,
-		Heard: c.detector.AppendHeard(c.scratch.heard[:0], c.now.Mono), Parted: c.hearsParted(),
-	}
-	p.Ancestors = c.ancestors()
-	p.Ancestors = p.Ancestors[:min(len(p.Ancestors), heartbeat.MaxAncestors)]
-	p.Commit, p.Voters = c.raft.Synced()
-	if mutant.Is("say that voters are synced when they are applied") {
-		p.Voters = c.raft.ConfIndex()
-	}
-	if c.raft.Leads() && !c.mayLead() || c.state.Lineage.ID != c.identity.Lineage.ID {
-		p.Leader = 0
-	}
-	peers := c.appendPeers(c.scratch.peers[:0])
-	c.scratch.heard, c.scratch.peers = p.Heard, peers
-	if l := c.lastPacket; l != nil && l.Limit == t.Stall/2 && l.Packet.Equal(&p) && slices.Equal(l.Peers, peers) {
-		return
-	}
-	c.scratch.heard, c.scratch.peers = nil, nil // they are given away
-	c.lastPacket = &event.Heartbeat{Packet: p, Peers: peers, Limit: t.Stall / 2}
-	c.out.Heartbeat = c.lastPacket
-}
-
-func (c *Core) isPeer(name string) bool { return slices.Contains(c.appendPeers(nil), name) }
-
-func (c *Core) appendPeers(names []string) []string {
-	members := c.state.Members
-	if len(members) == 0 {
-		members = c.options.Peers
-	}
-	for i := range members {
-		if members[i].Name != c.self.Node {
-			names = append(names, members[i].Name)
-		}
-	}
-	return names
 }

@@ -154,6 +154,8 @@ func cfgtool(c *call) error {
 			state := "disconnected"
 			if n.Name == s.seen.Node {
 				state = "localhost"
+			} else if n.Unwatched && n.Reachable {
+				state = "connected"
 			}
 			for _, l := range n.Links {
 				if l.Link == link && l.Up {

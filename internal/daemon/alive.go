@@ -57,7 +57,7 @@ func (d *Daemon) watchSilence(ctx context.Context) {
 		for _, p := range local.Peers {
 			switch m := state.Member(p.Node); {
 			case m == nil || m.Incarnation.Counter != p.Counter || m.State != cluster.NodeOnline:
-			case p.Reachable:
+			case p.Reachable || local.Unwatched(state, m):
 				delete(silent, m.Incarnation)
 			case silent[m.Incarnation].IsZero():
 				silent[m.Incarnation] = time.Now().Add(-state.Config.Detection.Resolve().DeadTime)

@@ -89,6 +89,7 @@ func (d *Daemon) answerHost(ctx context.Context, q api.HostQuestion) *api.HostVi
 func (d *Daemon) hostView() *api.HostView {
 	state, local := d.State()
 	v := &api.HostView{Index: state.Index, Node: d.settings.Node, Addresses: d.settings.Links, InFlight: local.InFlight, Hears: map[string][]api.Link{}}
+	v.OnlyVoters = local.OnlyVoters(state.Member(v.Node))
 	for _, p := range local.Peers {
 		for _, l := range p.Links {
 			v.Hears[p.Node] = append(v.Hears[p.Node], api.Link(l))

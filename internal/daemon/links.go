@@ -51,7 +51,7 @@ func (d *Daemon) changeLinks(ctx context.Context, by string, c *api.LinkChange) 
 // mayUse refuses links with which this node would be cut off from a member, or would share an
 // address with a service.
 func (d *Daemon) mayUse(links []string) error {
-	state, _ := d.State()
+	state, local := d.State()
 	view := d.hostView()
 	members := slices.Clone(state.Members)
 	for i := range members {
@@ -63,7 +63,7 @@ func (d *Daemon) mayUse(links []string) error {
 			m.Links = links
 			continue
 		}
-		stays := false
+		stays := local.Unwatched(state, m)
 		for k := range min(len(links), len(view.Addresses)) {
 			stays = stays || links[k] == view.Addresses[k] && view.Up(m.Name, k)
 		}

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
@@ -31,6 +32,9 @@ type sharedKeys struct {
 const (
 	shareTime  = 5 * time.Second
 	sharePause = 2 * time.Second
+	// fewAsked is about how many others a satellite without quorum asks at a time in a large
+	// cluster. The voters that it knows may all be gone.
+	fewAsked = 2
 )
 
 // holders are the other members, as far as they may have a set of keys.
@@ -116,7 +120,8 @@ func (d *Daemon) keepKeys(ctx context.Context) {
 		state, local := d.State()
 		set := d.credentials.shared.Load()
 		members := slices.DeleteFunc(d.holders(set), func(m cluster.Member) bool {
-			return state.KeySerial <= set.Serial && slices.ContainsFunc(local.Peers, func(p event.PeerView) bool { return p.Node == m.Name && p.Reachable })
+			return local.Unwatched(state, &m) && (local.Quorate || rand.N(len(state.Members)) >= fewAsked) ||
+				state.KeySerial <= set.Serial && slices.ContainsFunc(local.Peers, func(p event.PeerView) bool { return p.Node == m.Name && p.Reachable })
 		})
 		d.shareKeys(ctx, set, members)
 		select {

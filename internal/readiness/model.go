@@ -14,6 +14,7 @@ type Facts struct {
 	Now    time.Time
 	Leader string
 	Deaf   map[Path]bool    // what does not work now
+	Large  bool             // satellites exchange heartbeats with voters only
 	Unable map[Place]string // why a node could not run a primitive, or call a fence device
 	// Redefined are primitives with new parameters: that one runs on a node does not show that it can.
 	Redefined map[string]bool

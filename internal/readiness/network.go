@@ -12,7 +12,8 @@ import (
 
 // hears tells whether two nodes hear each other on a link now.
 func (m *Model) hears(a, b string, link int) bool {
-	return link <= len(m.State.Member(a).Links) && link <= len(m.State.Member(b).Links) && !m.Deaf[Path{a, b, link}] && !m.Deaf[Path{b, a, link}]
+	x, y := m.State.Member(a), m.State.Member(b)
+	return (!m.Large || x.Voter || y.Voter) && link <= min(len(x.Links), len(y.Links)) && !m.Deaf[Path{a, b, link}] && !m.Deaf[Path{b, a, link}]
 }
 
 // reach returns the node and those of alive that it still hears after f.

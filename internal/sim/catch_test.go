@@ -20,6 +20,12 @@ func TestScenariosCatch(t *testing.T) {
 	for _, x := range []struct{ scenario, broken string }{
 		{"TestThreeToTwoToOne", "say that voters are synced when they are applied"},
 		{"TestThreeToTwoToOne", "vote though the other may not know the voters"},
+		{"TestOnlyASatelliteHearsIt", "call off whom nobody has sought"},
+		{"TestForceOnASatellite", "call off whom nobody has sought"},
+		{"TestASatelliteLeadsAtOnce", "accuse whom one has not watched"},
+		{"TestALeaderMissesASatellite", "go by the satellites that heartbeats name"},
+		{"TestASatelliteMissesAllChanges", "answer only whom one watches"},
+		{"TestABootedSatelliteShootsNobody", "make sure of whom one does not watch"},
 		{"TestTwoToThree", "vote with a change of voters under way"},
 		{"TestTheWitnessLeavesWithTheNode", "a witness votes beside any number of nodes"},
 		{"TestTheWitnessLeadsBriefly", "a witness never campaigns"},

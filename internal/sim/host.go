@@ -68,6 +68,7 @@ type daemon struct {
 	reported uint64 // orders up to this number were overtaken by a report
 	replies  map[uint64]func(event.Reply)
 	nextID   uint64
+	streams  []*stream // that it has used, by the receiver's index
 	self     cluster.Incarnation
 	armed    bool   // it has armed the watchdog
 	applied  uint64 // change of voters that it goes by
@@ -154,7 +155,7 @@ func (h *Host) start() {
 	}
 	c, err := core.New(core.Options{
 		Node: h.name, Boot: h.bootID(), Machine: h.name, Version: h.version(), Format: h.format(), Links: []string{"l"}, Seed: w.rng.Uint64(),
-		Now: h.clocks(), Stored: h.read(), Peers: peers,
+		Now: h.clocks(), Stored: h.read(), Peers: peers, FullMesh: w.shape.FullMesh,
 	})
 	if errors.Is(err, cluster.ErrFormat) && !h.next {
 		h.tooOld(err.Error())
@@ -275,11 +276,12 @@ func (h *Host) round() {
 	d.lastBeat = w.now
 	p := d.beat.Packet
 	p.SentAt, p.LoopAge, p.SyncAge = h.clocks().Boot, loop, sync
-	for _, name := range d.beat.Peers {
+	for i, name := range d.beat.Peers {
 		to := w.byName[name]
 		if to == nil {
 			continue
 		}
+		d.beat.Address(&p, i)
 		p.StreamAge = w.net.age(h, to)
 		for link := range w.net.paths {
 			d.sequence++

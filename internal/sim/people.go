@@ -213,8 +213,12 @@ func (w *World) hearsAll(h *Host) bool {
 		// One that follows an older lineage does not count as reachable, but its links do.
 		heard[p.Node] = p.Reachable || slices.ContainsFunc(p.Links, func(l event.LinkView) bool { return l.Up })
 	}
+	unwatched := func(o *Host) bool {
+		s := h.daemon.state
+		return s != nil && s.Member(o.name) != nil && h.daemon.local.Unwatched(s, s.Member(o.name)) && o.beats()
+	}
 	for _, o := range w.hosts {
-		if o != h && o != w.spoilt && (!heard[o.name] || o.awake > w.now || !w.net.hears(h.index, o.index)) {
+		if o != h && o != w.spoilt && (!heard[o.name] && !unwatched(o) || o.awake > w.now || !w.net.hears(h.index, o.index)) {
 			return false
 		}
 	}

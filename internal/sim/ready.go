@@ -7,7 +7,6 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/scheduler"
 )
 
@@ -105,10 +104,9 @@ func (h *Host) wakeAt(deadline time.Duration) {
 // leaves at once.
 func (h *Host) newBeat(b *event.Heartbeat) {
 	d := h.daemon
-	news := d.beat == nil || d.beat.Packet.Term != b.Packet.Term || d.beat.Packet.Leader != b.Packet.Leader ||
-		!slices.EqualFunc(d.beat.Packet.Heard, b.Packet.Heard, func(x, y heartbeat.Heard) bool { return x == y })
+	news := d.beat == nil || d.beat.Packet.Term != b.Packet.Term || d.beat.Packet.Leader != b.Packet.Leader || !d.beat.HearsAs(b)
 	d.beat = b
-	if news && h.w.now-d.lastBeat >= 10*time.Millisecond {
+	if news && h.w.now-d.lastBeat >= b.Pause() {
 		h.round()
 	}
 }
@@ -222,9 +220,7 @@ func (h *Host) join() {
 		retry()
 		return
 	}
-	w.nextRaft++
-	w.owners[w.nextRaft] = h
-	member := cluster.Member{Name: h.name, RaftID: w.nextRaft, Links: []string{"l"}, Version: h.version(), Format: h.format(), Incarnation: cluster.Incarnation{Node: h.name, Boot: h.bootID()}}
+	member := h.asMember()
 	admit := &cluster.Admit{Member: member}
 	commands := []cluster.Command{{Admit: admit}}
 	if via.daemon.state.Member(h.name) == nil {
@@ -267,6 +263,14 @@ func (h *Host) join() {
 		answered = true
 		retry()
 	}
+}
+
+// asMember gives this host a fresh Raft id, and returns the member that it asks to be.
+func (h *Host) asMember() cluster.Member {
+	w := h.w
+	w.nextRaft++
+	w.owners[w.nextRaft] = h
+	return cluster.Member{Name: h.name, RaftID: w.nextRaft, Links: []string{"l"}, Version: h.version(), Format: h.format(), Incarnation: cluster.Incarnation{Node: h.name, Boot: h.bootID()}}
 }
 
 // record gives a Ready to whoever compares runs.

@@ -108,7 +108,7 @@ func TestRegressionPresentSeeds(t *testing.T) {
 
 // TestRegressionBusySeeds runs seeds that broke a rule where agents take seconds.
 func TestRegressionBusySeeds(t *testing.T) {
-	replayIn(t, shapeOf, []failed{
+	replayIn(t, busyShape, []failed{
 		{181, "a start has ended, and the plan that comes before that is committed has it once more"},
 		{152, "a node that obeys nothing just now is told of no start"},
 		{465, "what has just started is found running, and nobody is told of its start"},
@@ -124,7 +124,7 @@ func TestRegressionBusySeeds(t *testing.T) {
 // TestRegressionStopSeeds: seeds that failed with stops of the whole cluster, and of daemons
 // during maintenance, among the faults.
 func TestRegressionStopSeeds(t *testing.T) {
-	replayIn(t, shapeOf, []failed{
+	replayIn(t, busyShape, []failed{
 		{200000378, "people stop a daemon after the faults are over, and never start it"},
 		{200001508, "the truth expects a notification of an instance that is blocked"},
 		{200002839, "people do not choose between two histories while nobody leads"},

@@ -66,9 +66,14 @@ func (w *World) form() bool {
 	w.nextRaft++
 	w.owners[w.nextRaft] = first
 	id := event.Identity{Node: first.name, RaftID: w.nextRaft, Lineage: w.lineage, Machine: first.name}
-	p, err := core.Bootstrap(id, &cluster.Entry{Time: epoch, Commands: []cluster.Command{{Init: &cluster.Init{
+	commands := []cluster.Command{{Init: &cluster.Init{
 		Lineage: w.lineage, Config: w.shape.config(), First: cluster.Member{Name: first.name, RaftID: id.RaftID, Links: []string{"l"}},
-	}}}})
+	}}}
+	if w.shape.Admitted {
+		commands[0].Init.First.Format = first.format()
+		commands = append(commands, w.admitAll()...)
+	}
+	p, err := core.Bootstrap(id, &cluster.Entry{Time: epoch, Commands: commands})
 	if err != nil {
 		panic(err)
 	}
@@ -90,6 +95,19 @@ func (w *World) form() bool {
 		}
 	}
 	return true
+}
+
+// admitAll gives all hosts but the first the identity of a member, and returns the commands
+// that admit them.
+func (w *World) admitAll() []cluster.Command {
+	commands := []cluster.Command{{Format: &cluster.FormatChange{Format: w.hosts[0].format()}}}
+	for _, h := range w.hosts[1:] {
+		member := h.asMember()
+		token := cluster.Token{Hash: h.name, Expires: epoch.Add(time.Hour)}
+		commands = append(commands, cluster.Command{Token: &token}, cluster.Command{Admit: &cluster.Admit{Member: member, TokenHash: token.Hash}})
+		h.disk.apply(&event.Persist{Identity: &event.Identity{Node: h.name, RaftID: member.RaftID, Lineage: w.lineage, Machine: h.name}})
+	}
+	return commands
 }
 
 func (w *World) stuck(what string) {

@@ -31,20 +31,29 @@ type Shape struct {
 	Beside     bool          `json:"beside,omitempty"`   // ... and if it fails, another one cuts the power
 	Supplies   bool          `json:"supplies,omitempty"` // two power supplies, a fence device for each, both of one level
 	Watchdog   bool          `json:"watchdog"`
-	Timeout    time.Duration `json:"timeout,omitempty"`  // of the watchdogs; 0: two seconds
-	Delay      string        `json:"delay,omitempty"`    // the head start that the device gives, as in "n1:5s"
-	FenceTime  time.Duration `json:"fence_time"`         // what a device usually takes
-	Versions   string        `json:"versions,omitempty"` // of ha: "" the present one, "next", or "mixed": on every second host the next
-	Sync       time.Duration `json:"sync"`               // what a disk usually takes
-	Drift      float64       `json:"drift"`              // by how much clocks run fast or slow, at most
-	Slow       bool          `json:"slow,omitempty"`     // agents take seconds to start and to promote something
-	After      string        `json:"after,omitempty"`    // a service "after" waits for this: the start of the clone, the promotion of the promotable
-	Format     int           `json:"format,omitempty"`   // newest that the present version knows, if that is an older one
-	Many       int           `json:"many,omitempty"`     // services beside all others, which nothing happens to
+	Timeout    time.Duration `json:"timeout,omitempty"`   // of the watchdogs; 0: two seconds
+	Delay      string        `json:"delay,omitempty"`     // the head start that the device gives, as in "n1:5s"
+	FenceTime  time.Duration `json:"fence_time"`          // what a device usually takes
+	Versions   string        `json:"versions,omitempty"`  // of ha: "" the present one, "next", or "mixed": on every second host the next
+	Sync       time.Duration `json:"sync"`                // what a disk usually takes
+	Drift      float64       `json:"drift"`               // by how much clocks run fast or slow, at most
+	Slow       bool          `json:"slow,omitempty"`      // agents take seconds to start and to promote something
+	After      string        `json:"after,omitempty"`     // a service "after" waits for this: the start of the clone, the promotion of the promotable
+	Format     int           `json:"format,omitempty"`    // newest that the present version knows, if that is an older one
+	Many       int           `json:"many,omitempty"`      // services beside all others, which nothing happens to
+	FullMesh   int           `json:"full_mesh,omitempty"` // above so many members it counts as large; 0: as a real one
+	Admitted   bool          `json:"admitted,omitempty"`  // all hosts are members from the first entry on
 }
 
 // shapeOf draws a world.
 func shapeOf(seed uint64) Shape {
+	s := busyShape(seed)
+	s.drawMesh()
+	return s
+}
+
+// busyShape draws one in which everybody watches everybody.
+func busyShape(seed uint64) Shape {
 	s := plainShape(seed)
 	s.drawWork()
 	return s
@@ -129,6 +138,19 @@ func (s *Shape) drawWork() {
 	}
 }
 
+// drawMesh lets some worlds behave like large ones. A few of those have enough hosts for
+// several satellites at all times.
+func (s *Shape) drawMesh() {
+	rng := rand.New(rand.NewPCG(s.Seed, 22))
+	if s.Nodes < 4 || rng.IntN(3) > 0 {
+		return
+	}
+	s.FullMesh = 3
+	if rng.IntN(6) == 0 && s.Many == 0 {
+		s.Nodes = 11
+	}
+}
+
 // What the service "after" may wait for.
 const (
 	afterStart     = "start"
@@ -164,7 +186,7 @@ func (s *Shape) kinds() (list []string) {
 		{s.Storage && !s.Beside, "with a device that cuts the storage"}, {s.Beside, "with devices that cut the storage, or else the power"}, {s.Supplies, "with two power supplies"},
 		{s.Versions == "mixed", "with two versions"}, {s.Versions == "next", "with the next version"}, {s.Watchdog && !s.Fencing, "with watchdogs alone"}, {s.Watchdog && s.Fencing, "with watchdogs"},
 		{s.NoQuorum != "", "with no_quorum " + s.NoQuorum}, {s.Clone, "with a clone"}, {s.Promotable, "with a promotable"}, {s.Migrate, "with migration"},
-		{s.Slow, "with slow agents"}, {s.Many > 0, "with hundreds of services"},
+		{s.Slow, "with slow agents"}, {s.Many > 0, "with hundreds of services"}, {s.FullMesh > 0, "with satellites that watch only voters"},
 	} {
 		if x.is {
 			list = append(list, x.text)

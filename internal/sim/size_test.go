@@ -30,8 +30,10 @@ func TestFlatInSize(t *testing.T) {
 func failoverTimes(t *testing.T, hosts int) (medians [2]time.Duration) {
 	world := shape(hosts)
 	world.Seed, world.Resources, world.Group, world.FenceTime = 1000, 1, 0, 20*time.Millisecond
+	world.Admitted = hosts > 48 // A thousand joins are thousands of entries, for each of a thousand cores.
 	s := newStage(t, world)
 	s.form()
+	s.pass(3) // Nobody is fenced who has just asked to be let in.
 	for i, ofLeader := range []bool{false, true} {
 		var times []time.Duration
 		for range max(1, *crashes) {

@@ -62,6 +62,10 @@ func (n *network) stream(from, to *Host) *stream {
 	if s == nil || s.life != from.life {
 		s = &stream{n: n, from: from, to: to, life: from.life, avoid: -1, pause: firstPause}
 		n.streams[from.index][to.index] = s
+		if d := from.daemon; d != nil {
+			at, _ := slices.BinarySearchFunc(d.streams, to.index, func(o *stream, index int) int { return o.to.index - index })
+			d.streams = slices.Insert(d.streams, at, s)
+		}
 	}
 	return s
 }
@@ -89,9 +93,9 @@ func (n *network) age(from, to *Host) time.Duration {
 
 // keep looks after the streams of a host's daemon, several times a second.
 func (n *network) keep(h *Host) {
-	for _, to := range n.w.hosts {
-		if to != h {
-			n.stream(h, to).keep()
+	for _, s := range slices.Clone(h.daemon.streams) {
+		if s.alive() {
+			s.keep()
 		}
 	}
 }
@@ -109,22 +113,33 @@ func (n *network) linksChanged(h *Host) {
 				up |= 1 << l.Link
 			}
 		}
-		s := n.stream(h, to)
-		if up == s.up {
-			continue
-		}
-		s.settle()
-		if s.up == 0 && s.owed != 0 {
-			s.owed = n.w.now // it could not answer while it was away
-		}
-		if s.up, s.downAt = up, 0; up == 0 {
-			s.downAt = n.w.now
-		}
-		if s.conn != nil && up != 0 && up&(1<<s.conn.link) == 0 {
-			s.end(s.conn.link)
-		}
-		s.turn()
+		n.stream(h, to).heardOn(up)
 	}
+	if local := h.daemon.local; local.Large {
+		for _, s := range h.daemon.streams {
+			if _, followed := slices.BinarySearchFunc(local.Peers, s.to.name, func(p event.PeerView, name string) int { return cmp.Compare(p.Node, name) }); !followed {
+				s.heardOn(0)
+			}
+		}
+	}
+}
+
+// heardOn takes the links on which the receiver is heard.
+func (s *stream) heardOn(up uint8) {
+	if up == s.up {
+		return
+	}
+	s.settle()
+	if s.up == 0 && s.owed != 0 {
+		s.owed = s.n.w.now // it could not answer while it was away
+	}
+	if s.up, s.downAt = up, 0; up == 0 {
+		s.downAt = s.n.w.now
+	}
+	if s.conn != nil && up != 0 && up&(1<<s.conn.link) == 0 {
+		s.end(s.conn.link)
+	}
+	s.turn()
 }
 
 // turn writes what waits, or dials where there is reason to.

@@ -4,6 +4,7 @@
 package sim
 
 import (
+	"encoding/binary"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -395,6 +396,9 @@ func (h *digest) numbers(list ...uint64) {
 func (h *digest) text(list ...string) {
 	for _, s := range list {
 		h.numbers(uint64(len(s)))
+		for ; len(s) >= 4; s = s[4:] {
+			h.numbers(uint64(binary.LittleEndian.Uint32([]byte(s[:4]))))
+		}
 		for i := range len(s) {
 			h.numbers(uint64(s[i]))
 		}

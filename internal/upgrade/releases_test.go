@@ -24,6 +24,7 @@ type release struct {
 var releases = []release{
 	{"0.1.0", "d3dbbd3", 1},
 	{"0.2.0", "1cff03d", 4},
+	{"0.3.0", "4da76b5", 5},
 }
 
 func TestFromEachRelease(t *testing.T) {

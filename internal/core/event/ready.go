@@ -6,7 +6,6 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/heartbeat"
 )
 
 // Ready is what the core wants done. The driver may do everything in it at once
@@ -91,14 +90,6 @@ type Stored struct {
 	Entries   []*raftpb.Entry // after Snapshot, contiguous
 	Fresh     bool            // nothing was ever written
 	Torn      string          // not "": state was found damaged, and why; it must not be used
-}
-
-// Heartbeat is what the heartbeat thread sends until the next one.
-type Heartbeat struct {
-	Packet heartbeat.Packet
-	Peers  []string // whom to send to
-	// The thread sends only while the loop turned and syncs ended within Limit.
-	Limit time.Duration
 }
 
 // Operation is one run of an agent on this node. The driver records it in
@@ -228,6 +219,7 @@ type Local struct {
 	Contact     time.Duration // age of the last contact lease, on the boot clock; negative: this daemon never had one
 	Committed   uint64
 	Peers       []PeerView
+	Large       bool                      // satellites exchange heartbeats with voters only
 	InFlight    []string                  // operations running now
 	Own         []cluster.ResourceHistory // without quorum: what this node knows of its resources, which nobody can commit; else nil
 	Forked      string                    // why nothing is granted: a node is heard whose history and ours have parted; "" if not
@@ -273,3 +265,12 @@ type Exit struct {
 	History string
 	Reset   bool // the host is to be reset at once, without a clean stop (no_quorum = fence, or held for off)
 }
+
+// Unwatched tells whether this node and m are two satellites of a large cluster. They exchange
+// no heartbeats, so the voters' word on m is all that there is.
+func (l *Local) Unwatched(s *cluster.State, m *cluster.Member) bool {
+	return m.Name != l.Node && l.OnlyVoters(m) && l.OnlyVoters(s.Member(l.Node))
+}
+
+// OnlyVoters tells whether m is a satellite of a large cluster.
+func (l *Local) OnlyVoters(m *cluster.Member) bool { return l.Large && m != nil && !m.Voter }

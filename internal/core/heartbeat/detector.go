@@ -2,7 +2,6 @@ package heartbeat
 
 import (
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -25,9 +24,10 @@ type Detector struct {
 	self    string
 	counter uint64 // of our own incarnation
 	times   Times
-	down    uint8 // bit i: our own link i has no carrier
-	peers   []*peer
-	changes uint64 // grows when a peer or a link of it comes up or goes down
+	down    uint8            // bit i: our own link i has no carrier
+	peers   []*peer          // that are followed, by name
+	byName  map[string]*peer // the retired ones, too
+	changes uint64           // grows when a peer or a link of it comes up or goes down
 
 	coming   Times // in force from comingAt on; zero: no change is under way
 	comingAt time.Duration
@@ -44,6 +44,7 @@ type peer struct {
 	last      Packet        // newest
 	heardAt   time.Duration // when it came
 	links     [MaxLinks]link
+	retired   bool
 	reachable bool
 	was       bool          // this incarnation has been reachable
 	since     time.Duration // of reachable
@@ -86,7 +87,7 @@ type LinkView struct {
 
 // New returns a Detector for the incarnation counter of node self.
 func New(self string, counter uint64, t Times) *Detector {
-	return &Detector{self: self, counter: counter, times: t}
+	return &Detector{self: self, counter: counter, times: t, byName: map[string]*peer{}}
 }
 
 // SetTimes puts other detection times in force.
@@ -115,12 +116,11 @@ func (d *Detector) Received(now time.Duration, number int, p *Packet) (newer, ch
 	if number < 0 || number >= MaxLinks || p.Node == d.self || p.Node == "" {
 		return false, false
 	}
-	x := d.peer(p.Node)
+	x := d.byName[p.Node]
 	switch {
 	case x == nil:
-		x = &peer{name: p.Node, since: now, reason: "not yet heard both ways"}
-		d.peers = append(d.peers, x)
-		slices.SortFunc(d.peers, func(a, b *peer) int { return strings.Compare(a.name, b.name) })
+		x = &peer{name: p.Node}
+		d.enlist(now, x)
 		newer = true
 	case p.Counter < x.last.Counter:
 		return false, false // a late packet of a former life
@@ -131,6 +131,9 @@ func (d *Detector) Received(now time.Duration, number int, p *Packet) (newer, ch
 		x.reachable, x.since, x.reason = false, now, "new incarnation, not yet heard both ways"
 		x.last = Packet{}
 		newer = true
+	}
+	if x.retired {
+		d.enlist(now, x)
 	}
 	l := &x.links[number]
 	was, reason, silent := x.linksUp(), x.reason, !l.heard || now-l.heardAt >= d.times.Dead
@@ -261,6 +264,7 @@ func (d *Detector) Tick(now time.Duration) {
 // Forget drops a peer that has left the cluster.
 func (d *Detector) Forget(name string) {
 	d.peers = slices.DeleteFunc(d.peers, func(x *peer) bool { return x.name == name })
+	delete(d.byName, name)
 	d.changes++
 }
 
@@ -281,7 +285,7 @@ func (d *Detector) judge(now time.Duration, x *peer) {
 		reason = diskStands
 	case x.last.StreamAge > d.times.Stall:
 		reason = streamStands
-	case !any && now-x.newest() < d.times.Dead:
+	case !any && d.heard(now, x):
 		reason = d.whyNot(now, x)
 	case !any:
 		reason = notHeard
@@ -383,7 +387,7 @@ func (x *peer) newest() time.Duration {
 	return newest
 }
 
-// Peers returns what is known of every peer ever heard, by name.
+// Peers returns what is known of every peer that is followed, by name.
 func (d *Detector) Peers(now time.Duration) []View {
 	views := make([]View, 0, len(d.peers))
 	for _, x := range d.peers {
@@ -394,7 +398,7 @@ func (d *Detector) Peers(now time.Duration) []View {
 
 // Peer returns what is known of the peer called name; ok is false if it was never heard.
 func (d *Detector) Peer(now time.Duration, name string) (v View, ok bool) {
-	if x := d.peer(name); x != nil {
+	if x := d.byName[name]; x != nil {
 		return d.view(now, x), true
 	}
 	return View{Node: name, Reason: "never heard"}, false
@@ -402,14 +406,14 @@ func (d *Detector) Peer(now time.Duration, name string) (v View, ok bool) {
 
 func (d *Detector) view(now time.Duration, x *peer) View {
 	return View{
-		Node: x.name, Reachable: x.reachable, New: !x.was && now-x.since < d.times.Dead, Heard: now-x.newest() < d.times.Dead,
+		Node: x.name, Reachable: x.reachable, New: !x.was && !x.retired && now-x.since < d.times.Dead, Heard: d.heard(now, x),
 		Since: x.since, HeardAt: x.heardAt, Reason: x.reason, Lasted: d.lasted(now, x), Packet: x.last,
 	}
 }
 
 // Links returns the links to a peer on which anything was ever heard.
 func (d *Detector) Links(now time.Duration, name string) []LinkView {
-	x := d.peer(name)
+	x := d.byName[name]
 	if x == nil {
 		return nil
 	}
@@ -466,13 +470,4 @@ func (d *Detector) Deadline(now time.Duration) time.Duration {
 		}
 	}
 	return next
-}
-
-func (d *Detector) peer(name string) *peer {
-	for _, x := range d.peers {
-		if x.name == name {
-			return x
-		}
-	}
-	return nil
 }

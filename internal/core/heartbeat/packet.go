@@ -34,7 +34,12 @@ type Packet struct {
 	Parted bool
 
 	Interval time.Duration // the sender's; a receiver knows by it what to expect
-	Heard    []Heard       // whom the sender hears, by name
+	Heard    []Heard       // whom the sender hears; in a large cluster only voters, the sought, and the receiver
+
+	// These are set in a large cluster only.
+	Hears  int      // how many the sender hears in all
+	Sought []string // the receiver is to watch them, and to name those that it hears
+	Answer bool     // the sender does not watch the receiver, and wants no heartbeats back
 
 	Sequence  uint64        // driver: grows by one a packet, over all links
 	SentAt    time.Duration // driver: sender's boot-time clock
@@ -53,8 +58,8 @@ func (p *Packet) Equal(o *Packet) bool {
 func (p *Packet) says(o *Packet) bool {
 	return p.Node == o.Node && p.Counter == o.Counter && p.Boot == o.Boot && p.RaftID == o.RaftID && p.Leaving == o.Leaving && p.Parted == o.Parted &&
 		p.Lineage == o.Lineage && p.Term == o.Term && p.Leader == o.Leader && p.LastIndex == o.LastIndex && p.LastTerm == o.LastTerm &&
-		p.Commit == o.Commit && p.Voters == o.Voters && p.Interval == o.Interval &&
-		slices.Equal(p.Ancestors, o.Ancestors) && slices.Equal(p.Heard, o.Heard)
+		p.Commit == o.Commit && p.Voters == o.Voters && p.Interval == o.Interval && p.Hears == o.Hears && p.Answer == o.Answer &&
+		slices.Equal(p.Ancestors, o.Ancestors) && slices.Equal(p.Heard, o.Heard) && slices.Equal(p.Sought, o.Sought)
 }
 
 // stamp takes the driver's stamps of o.
@@ -64,6 +69,9 @@ func (p *Packet) stamp(o *Packet) {
 
 // MaxAncestors is how many former lineages a packet names.
 const MaxAncestors = 16
+
+// MaxSought is how many nodes a packet asks for.
+const MaxSought = 128
 
 // Ancestor is a lineage that another one branched from.
 type Ancestor struct {

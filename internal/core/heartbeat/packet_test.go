@@ -19,7 +19,7 @@ func TestEqualLooksAtEveryField(t *testing.T) {
 			f.SetBool(true)
 		case reflect.Uint64:
 			f.SetUint(1)
-		case reflect.Int64:
+		case reflect.Int, reflect.Int64:
 			f.SetInt(1)
 		case reflect.Slice:
 			f.Set(reflect.MakeSlice(f.Type(), 1, 1))

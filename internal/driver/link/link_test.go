@@ -29,6 +29,20 @@ func example() heartbeat.Packet {
 	}
 }
 
+func TestPacketOfALargeCluster(t *testing.T) {
+	want := heartbeat.Packet{Node: "alpha", Hears: 1006, Answer: true, Sought: []string{"beta", "gamma"}}
+	b, err := appendPacket(nil, &want)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := decodePacket(b); err != nil || !got.Equal(&want) {
+		t.Errorf("read %+v, %v", got, err)
+	}
+	if _, err := decodePacket(b[:len(b)-1]); err == nil {
+		t.Error("half a name was read")
+	}
+}
+
 func TestPacketRoundTrip(t *testing.T) {
 	for _, want := range []heartbeat.Packet{{}, example()} {
 		data, err := appendPacket(nil, &want)

@@ -99,28 +99,25 @@ func (l *Links) socketFor(local netip.AddrPort) (socket, error) {
 }
 
 // SetPeers says where each peer listens, by link.
-func (l *Links) SetPeers(peers map[string][]netip.AddrPort) { l.peers.Store(&peers) }
+func (l *Links) SetPeers(peers map[string][]netip.AddrPort) {
+	l.peers.Store(&peers)
+	for _, s := range l.sockets {
+		s.makeRoom(len(peers))
+	}
+}
 
 // Send sets what the thread sends from now on. What others must know soon (a
 // new term or leader, whom we hear, a leave, which voters we have synced) is sent at once.
 func (l *Links) Send(h *event.Heartbeat) {
 	before := l.content.Swap(h)
-	if before == nil || urgent(&before.Packet, &h.Packet) {
+	if before == nil || !before.HearsAs(h) || urgent(&before.Packet, &h.Packet) {
 		l.kick()
 	}
 }
 
 func urgent(old, new *heartbeat.Packet) bool {
-	if old.Term != new.Term || old.Leader != new.Leader || old.Leaving != new.Leaving || old.Parted != new.Parted || old.Lineage != new.Lineage || old.Voters != new.Voters ||
-		old.Interval != new.Interval || len(old.Heard) != len(new.Heard) {
-		return true
-	}
-	for i := range old.Heard {
-		if old.Heard[i] != new.Heard[i] {
-			return true
-		}
-	}
-	return false
+	return old.Term != new.Term || old.Leader != new.Leader || old.Leaving != new.Leaving || old.Parted != new.Parted || old.Lineage != new.Lineage || old.Voters != new.Voters ||
+		old.Interval != new.Interval
 }
 
 func (l *Links) kick() {

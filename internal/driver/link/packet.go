@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"linuxha/internal/core/heartbeat"
@@ -57,6 +58,17 @@ func appendPacket(b []byte, p *heartbeat.Packet) ([]byte, error) {
 		b = binary.AppendUvarint(appendText(b, a.Lineage), a.Branch)
 	}
 	b = binary.AppendUvarint(b, flag(p.Parted))
+	if p.Hears > 0 || p.Answer || len(p.Sought) > 0 {
+		for _, n := range []uint64{uint64(p.Hears), flag(p.Answer), uint64(len(p.Sought))} {
+			b = binary.AppendUvarint(b, n)
+		}
+	}
+	for _, name := range p.Sought {
+		if len(name) > maxText {
+			return nil, fmt.Errorf("encode heartbeat: %.20q... is longer than %d bytes", name, maxText)
+		}
+		b = appendText(b, name)
+	}
 	if len(b)-start > maxPacket {
 		return nil, fmt.Errorf("encode heartbeat: %d bytes, at most %d are allowed", len(b)-start, maxPacket)
 	}
@@ -116,9 +128,19 @@ func decodePacket(b []byte) (heartbeat.Packet, error) {
 		p.Ancestors = append(p.Ancestors, a)
 	}
 	if len(r.b) > 0 { // an older sender says no more
-		if p.Parted = r.number() == 1; !r.ok() {
+		p.Parted = r.number() == 1
+	}
+	if len(r.b) > 0 { // nor does one in a small cluster
+		p.Hears, p.Answer, count = int(min(r.number(), math.MaxInt32)), r.number() == 1, r.number()
+		if count > heartbeat.MaxSought {
 			return heartbeat.Packet{}, errPacket
 		}
+		for range count {
+			p.Sought = append(p.Sought, r.text())
+		}
+	}
+	if !r.ok() {
+		return heartbeat.Packet{}, errPacket
 	}
 	return p, nil
 }

@@ -147,3 +147,17 @@ func addrPort(s *unix.RawSockaddrAny) netip.AddrPort {
 	}
 	return netip.AddrPort{}
 }
+
+// makeRoom lets the socket hold a few heartbeats of each peer, since news make all of them send
+// at the same moment. Without the right to more, the system's limit holds.
+func (s socket) makeRoom(peers int) {
+	fd, size := int(s.fd), peers*(4<<10)
+	for _, option := range [][2]int{{unix.SO_RCVBUF, unix.SO_RCVBUFFORCE}, {unix.SO_SNDBUF, unix.SO_SNDBUFFORCE}} {
+		if has, err := unix.GetsockoptInt(fd, unix.SOL_SOCKET, option[0]); err != nil || has >= size {
+			continue
+		}
+		if unix.SetsockoptInt(fd, unix.SOL_SOCKET, option[1], size) != nil {
+			unix.SetsockoptInt(fd, unix.SOL_SOCKET, option[0], size)
+		}
+	}
+}

@@ -17,9 +17,6 @@ const (
 	niceness         = -15 // where real time is not allowed
 )
 
-// shortest is the pause between two heartbeats that are sent at once.
-const shortest = 10 * time.Millisecond
-
 // rhythm is when heartbeats leave, and what they are sealed with.
 type rhythm struct {
 	sync.Mutex
@@ -39,8 +36,8 @@ func (l *Links) run() {
 	var last time.Duration // when it last sent heartbeats at once
 	for !l.closed.Load() {
 		kicked := l.sleep()
-		if wait := last + shortest - clock.Mono(); kicked && wait > 0 {
-			l.sleepOut(wait)
+		if content := l.content.Load(); kicked && content != nil {
+			l.sleepOut(last + content.Pause() - clock.Mono())
 		}
 		r.Lock()
 		now := clock.Mono()
@@ -103,6 +100,9 @@ func (l *Links) sleep() (kicked bool) {
 
 // sleepOut waits for d, kicked or not.
 func (l *Links) sleepOut(d time.Duration) {
+	if d <= 0 {
+		return
+	}
 	timeout := unix.NsecToTimespec(int64(d))
 	unix.Nanosleep(&timeout, nil)
 }
@@ -144,7 +144,8 @@ func (l *Links) beat(s *sealer, content *event.Heartbeat, round uint64) {
 	}
 	p.Sequence = round
 	addresses := *l.peers.Load()
-	for _, peer := range content.Peers {
+	for at, peer := range content.Peers {
+		content.Address(&p, at)
 		if l.options.Vitals.Stream != nil {
 			p.StreamAge = l.options.Vitals.Stream(peer)
 		}

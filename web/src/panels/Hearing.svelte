@@ -9,8 +9,9 @@
   const hosts = new Query(() => '/v1/hosts', { every: 3000 });
 
   function hearing(views, node, link) {
+    const satellite = views.find((v) => v.node === node)?.only_voters;
     const all = views
-      .filter((v) => v.node !== node && !v.error)
+      .filter((v) => v.node !== node && !v.error && !(satellite && v.only_voters))
       .map((v) => ({ by: v.node, ...v.hears?.[node]?.find((l) => l.link === link - 1) }));
     const names = (up) => list(all.filter((l) => Boolean(l.up) === up).map((l) => l.by));
     return {
