@@ -14,6 +14,9 @@ type storage struct {
 	*raft.MemoryStorage
 	node  *Node
 	state func() ([]byte, error)
+
+	made   *raftpb.Snapshot // of the state as it is; nil: none yet
+	behind bool             // entries count as applied that the state has not been given yet
 }
 
 func newStorage() *storage { return &storage{MemoryStorage: raft.NewMemoryStorage()} }
@@ -24,13 +27,18 @@ func (s *storage) InitialState() (*raftpb.HardState, *raftpb.ConfState, error) {
 	return hard, s.node.conf, err
 }
 
-// Snapshot implements raft.Storage.
+// Snapshot implements raft.Storage. Hundreds of nodes may need one at the same moment.
 func (s *storage) Snapshot() (*raftpb.Snapshot, error) {
-	snapshot, err := s.node.Snapshot()
-	if err != nil {
+	if s.behind {
 		return nil, raft.ErrSnapshotTemporarilyUnavailable
 	}
-	return snapshot, nil
+	if s.made == nil {
+		var err error
+		if s.made, err = s.node.Snapshot(); err != nil {
+			return nil, raft.ErrSnapshotTemporarilyUnavailable
+		}
+	}
+	return s.made, nil
 }
 
 // Snapshot returns the applied state with the configuration that belongs to it.
@@ -143,7 +151,7 @@ func (n *Node) Durable() (Output, error) {
 			}
 			n.applied = w.snapshot.GetMetadata().GetIndex()
 			n.conf, n.confAt = w.snapshot.GetMetadata().GetConfState(), n.applied
-			out.Restored = w.snapshot
+			out.Restored, n.log.made = w.snapshot, nil
 		}
 		if err := n.log.Append(w.entries); err != nil {
 			return out, fmt.Errorf("append %d entries: %w", len(w.entries), err)

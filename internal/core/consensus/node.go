@@ -376,7 +376,7 @@ func (n *Node) Take() (Output, error) {
 			return out, err
 		}
 	}
-	out.Trace, n.trace = n.trace, nil
+	out.Trace, n.trace, n.log.behind = n.trace, nil, false
 	return out, nil
 }
 
@@ -406,6 +406,7 @@ func (n *Node) takeOnce(out *Output) error {
 
 // apply hands out committed entries, and tells Raft that they are applied.
 func (n *Node) apply(m *raftpb.Message, out *Output) error {
+	n.log.made, n.log.behind = nil, true
 	for _, e := range m.GetEntries() {
 		var change raftpb.ConfChangeI
 		switch e.GetType() {
