@@ -28,13 +28,19 @@ func TestOrdersWithoutACommit(t *testing.T) {
 		if l == 0 || satellite == 0 {
 			t.Fatalf("%v: leader %d, satellite %d", s, l, satellite)
 		}
+		s.wish(l, moveTo(s.host(l).name))
+		s.pass(3)
+		stops := s.when(stepBegins+"stop", l, 0, func(*Host) {})
+		s.host(l).request(moveTo(s.host(satellite).name), func(event.Reply) {})
+		if !s.until(5*time.Second, 100*time.Microsecond, stops) {
+			t.Fatalf("%v: the move does not begin", s)
+		}
 		for n := range s.hosts {
 			if n+1 != l && n+1 != satellite {
 				s.cut(l, n+1, 1)
 				s.cut(satellite, n+1, 1)
 			}
 		}
-		s.host(l).request(moveTo(s.host(satellite).name), func(event.Reply) {})
 		s.pass(20)
 		for n := range s.hosts {
 			if n+1 != l && n+1 != satellite {

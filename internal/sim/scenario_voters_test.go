@@ -5,6 +5,10 @@ import (
 	"os"
 	"strconv"
 	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 // TestDeathAtEveryStep: voters change, and at the k-th step of that (entry
@@ -88,4 +92,30 @@ func TestDeathAtEveryStep(t *testing.T) {
 			}
 		}
 	}
+}
+
+// TestLeftBehindByTheVotersOfBefore: one of three leaves. The leader's disk is slow, so it
+// commits further writes with the leaver's vote while the third node, which lacks them,
+// already goes by two voters. That one must not go on alone (SAFETY.md 6).
+func TestLeftBehindByTheVotersOfBefore(t *testing.T) {
+	perhaps(t, shape(3), 4, func(s *stage) {
+		l := s.leader()
+		leaver, behind := l%3+1, (l+1)%3+1
+		s.host(l).slow = 300 * time.Millisecond
+		var write func()
+		write = func() {
+			if s.host(l).request(event.Request{Commands: []cluster.Command{{Event: &cluster.Event{Text: "written"}}}}, func(event.Reply) {}) && !s.healed {
+				s.after(70*time.Millisecond, write)
+			}
+		}
+		write()
+		stuck := s.when(stepApplied, behind, 0, func(*Host) {
+			s.stuckStream(Fault{Host: l - 1, Peer: behind - 1, Link: -1, For: 5 * time.Second})
+		})
+		s.leave(leaver)
+		s.await(20, "the third goes by two voters", stuck)
+		s.pass(1.5)
+		s.crash(l, leaver)
+		s.pass(15)
+	})
 }

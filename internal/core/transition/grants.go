@@ -70,7 +70,7 @@ func (e *Engine) ends(s *step) (ends []cluster.Incarnation, ok bool) {
 // usable returns the committed grant under which a step may begin, or nil.
 func (e *Engine) usable(s *step, m *cluster.Member) *cluster.Grant {
 	g := e.state.GrantFor(s.Instance, m.Name)
-	if _, asked := e.walk.grants.asked[s.ID]; g == nil && asked && mutant.Is("start before the grant is committed") {
+	if g == nil && s.before == 0 && mutant.Is("start before the grant is committed") {
 		return &cluster.Grant{}
 	}
 	if g == nil || s.role() == cluster.GrantPromoted && g.Role != cluster.GrantPromoted {
