@@ -23,6 +23,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"linuxha/internal/lab/server"
 )
 
 // Limits of a lab.
@@ -44,7 +46,7 @@ const (
 	faceConsole      = "ha-lab-console"
 	faceFence        = "fence_lab"
 	faceProbe        = "ha-lab-probe"
-	faceServer       = "ha-lab-server"
+	faceServer       = server.Name
 	faceKill         = "ha-lab-kill"
 	faceLedger       = "ha-lab-ledger"
 	faceWriter       = "ha-lab-writer"
@@ -65,7 +67,6 @@ func Faces() map[string]func(args []string) int {
 		faceConsole:      consoleMain,
 		faceFence:        fenceMain,
 		faceProbe:        probeMain,
-		faceServer:       serverMain,
 		faceDial:         dialMain,
 		faceKill:         killMain,
 		faceLedger:       ledgerMain,

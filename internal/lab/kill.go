@@ -3,36 +3,12 @@ package lab
 import (
 	"errors"
 	"fmt"
-	"net"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
 )
-
-// serverMain is a small service to protect: argv is its face and a TCP port, and
-// it answers every request with the name of its host.
-func serverMain(args []string) int {
-	if len(args) != 2 {
-		fmt.Fprintf(os.Stderr, "usage: %s PORT\n", faceServer)
-		return 2
-	}
-	host, err := os.Hostname()
-	if err != nil {
-		fmt.Fprintf(os.Stderr, "%s: %v\n", faceServer, err)
-		return 1
-	}
-	listener, err := net.Listen("tcp", ":"+args[1])
-	if err != nil {
-		fmt.Fprintf(os.Stderr, "%s: %v\n", faceServer, err)
-		return 1
-	}
-	err = http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, host) }))
-	fmt.Fprintf(os.Stderr, "%s: %v\n", faceServer, err)
-	return 1
-}
 
 // killMain kills the process that serves a TCP port of its host, as a crash of
 // the service does: argv is its face and the port. It prints the pid.
