@@ -4,7 +4,6 @@
 package conformance
 
 import (
-	_ "embed"
 	"fmt"
 	"maps"
 	"os"
@@ -13,45 +12,37 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hashicorp/hcl/v2/hclsimple"
-
 	"linuxha/internal/lab"
 )
 
-//go:embed catalog.hcl
-var catalogText []byte
-
 // Catalog says how each agent is played, or why it is not.
 type Catalog struct {
-	Cases []Case `hcl:"agent,block"`
-	Skips []struct {
-		Reason string   `hcl:"reason,label"`
-		Agents []string `hcl:"agents"` // patterns of their last names
-	} `hcl:"skip,block"`
+	Cases []Case
+	Skips []Skip
+}
+
+// Skip says why some agents are not played.
+type Skip struct {
+	Reason string
+	Agents []string // patterns of their last names
 }
 
 // Case is how to set up, observe and break what one agent manages. Its commands are run by a
 // host's shell, and look at the thing itself rather than ask the agent.
 type Case struct {
-	Agent  string            `hcl:"agent,label"`
-	Needs  []string          `hcl:"needs,optional"`  // programs
-	Kernel bool              `hcl:"kernel,optional"` // it touches disks or modules, so hosts need a kernel of their own
-	Params map[string]string `hcl:"params,optional"`
-	Note   string            `hcl:"note,optional"`
+	Agent  string
+	Needs  []string // programs
+	Kernel bool     // it touches disks or modules, so hosts need a kernel of their own
+	Params map[string]string
+	Note   string
 	// FailsAt is the step at which a fault of the agent itself, which Note explains, is known to show.
-	FailsAt string `hcl:"fails_at,optional"`
+	FailsAt string
 
-	Prepare  string `hcl:"prepare,optional"`
-	Runs     string `hcl:"runs"`              // succeeds where it is started, and only there
-	Effect   string `hcl:"effect,optional"`   // succeeds where it is started, and may go on to after a stop
-	Promoted string `hcl:"promoted,optional"` // succeeds where it is promoted; makes it a promotable clone
-	Break    string `hcl:"break"`
-}
-
-// Load reads the catalog.
-func Load() (*Catalog, error) {
-	var c Catalog
-	return &c, hclsimple.Decode("catalog.hcl", catalogText, nil, &c)
+	Prepare  string
+	Runs     string // succeeds where it is started, and only there
+	Effect   string // succeeds where it is started, and may go on to after a stop
+	Promoted string // succeeds where it is promoted; makes it a promotable clone
+	Break    string
 }
 
 // Installed lists the OCF agents of this machine.

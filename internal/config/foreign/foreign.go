@@ -15,7 +15,7 @@ import (
 // format is one kind of file, known by a line that only it has.
 type format struct {
 	name string
-	mark *regexp.Regexp
+	mark string // a regular expression; compiling it here would slow every start of the binary
 	// read takes the text over; nil where that is not possible.
 	read func(t *takeover, text string) error
 	// instead says what to do with a file that is not taken over.
@@ -24,17 +24,17 @@ type format struct {
 
 // Order counts: what is more particular comes first.
 var formats = []format{
-	{"a keepalived.conf", regexp.MustCompile(`(?m)^\s*(vrrp_(instance|script|sync_group)|virtual_server)\b`), (*takeover).keepalived, nil},
-	{"a corosync.conf", regexp.MustCompile(`(?m)^\s*totem\s*\{`), nil, corosyncInstead},
-	{"the output of 'pcs config'", regexp.MustCompile(`(?m)^(Corosync|Pacemaker) Nodes:|^\s*Resource: \S+ \(class=`), nil, cibInstead},
-	{"the output of 'crm configure show'", regexp.MustCompile(`(?m)^(primitive \S+ \S+|property cib-bootstrap-options:)`), nil, cibInstead},
-	{"a configuration of drbd-reactor", regexp.MustCompile(`(?m)^\s*\[\[promoter\]\]`), nil, func(string) string {
+	{"a keepalived.conf", `(?m)^\s*(vrrp_(instance|script|sync_group)|virtual_server)\b`, (*takeover).keepalived, nil},
+	{"a corosync.conf", `(?m)^\s*totem\s*\{`, nil, corosyncInstead},
+	{"the output of 'pcs config'", `(?m)^(Corosync|Pacemaker) Nodes:|^\s*Resource: \S+ \(class=`, nil, cibInstead},
+	{"the output of 'crm configure show'", `(?m)^(primitive \S+ \S+|property cib-bootstrap-options:)`, nil, cibInstead},
+	{"a configuration of drbd-reactor", `(?m)^\s*\[\[promoter\]\]`, nil, func(string) string {
 		return "write a promotable clone for the DRBD resource, and a group with what it lists under 'start', placed with the promoted instance"
 	}},
-	{"a configuration of Patroni", regexp.MustCompile(`(?ms)^scope:.*^postgresql:`), nil, func(string) string {
+	{"a configuration of Patroni", `(?ms)^scope:.*^postgresql:`, nil, func(string) string {
 		return "Patroni keeps choosing its leader; ha can keep the address beside it: an ha:ip and an ha:process whose ready_command asks Patroni's /primary"
 	}},
-	{"Heartbeat's haresources", regexp.MustCompile(`(?m)^[\w.-]+\s+(\S+\s+)*(IPaddr2?::)?\d+\.\d+\.\d+\.\d+(/\S*)?(\s|\z)`), (*takeover).haresources, nil},
+	{"Heartbeat's haresources", `(?m)^[\w.-]+\s+(\S+\s+)*(IPaddr2?::)?\d+\.\d+\.\d+\.\d+(/\S*)?(\s|\z)`, (*takeover).haresources, nil},
 }
 
 // Name says what kind of file a text is, "" if it is none of those known here.
@@ -47,7 +47,7 @@ func Name(text string) string {
 
 func find(text string) *format {
 	for i := range formats {
-		if formats[i].mark.MatchString(text) {
+		if regexp.MustCompile(formats[i].mark).MatchString(text) {
 			return &formats[i]
 		}
 	}
