@@ -9,7 +9,7 @@ import (
 
 // Agents start the binary many times in a failover, and one import can slow each of those starts.
 func TestStartStaysCheap(t *testing.T) {
-	for ours, costly := range map[string]string{"./cmd/ha": "github.com/google/go-cmp/cmp", "./internal/lab/server": "os"} {
+	for ours, costly := range map[string]string{"./cmd/ha": "github.com/google/go-cmp/cmp", "./internal/lab/server": "unicode"} {
 		list := exec.Command("go", "list", "-buildvcs=false", "-deps", ours)
 		list.Dir = moduleRoot(t)
 		out, err := list.CombinedOutput()

@@ -3,12 +3,12 @@
 //
 // Its start is part of every outage that is measured, so it does not wait for the rest of
 // the binary to be initialised: it takes over the process in its own init function. Go runs
-// that early only as long as this package imports neither os nor anything that does.
+// that early only as long as this package does without os and unicode, and so without strings.
 package server
 
 import (
+	"slices"
 	"strconv"
-	"strings"
 	"syscall"
 	"unsafe"
 )
@@ -22,12 +22,13 @@ func init() {
 	if string(name[:len(Name)+1]) != Name+"\x00" {
 		return
 	}
-	_, argument, _ := strings.Cut(readFile("/proc/self/cmdline"), "\x00")
-	port, err := strconv.ParseUint(strings.TrimSuffix(argument, "\x00"), 10, 16)
+	args := readFile("/proc/self/cmdline")
+	args = args[:len(args)-1] // each one ends with a zero
+	port, err := strconv.ParseUint(string(args[slices.Index(args, 0)+1:]), 10, 16)
 	if err != nil {
 		exit(2, "usage: "+Name+" PORT")
 	}
-	host := readFile("/proc/sys/kernel/hostname")
+	host := string(readFile("/proc/sys/kernel/hostname"))
 	response := []byte("HTTP/1.0 200 OK\r\nContent-Type: text/plain\r\nContent-Length: " + strconv.Itoa(len(host)) + "\r\n\r\n" + host)
 	listener := listen(int(port))
 	for {
@@ -56,13 +57,13 @@ func listen(port int) int {
 	return fd
 }
 
-// answer responds once the head of a request has come. It drops a client whose head exceeds
-// 8 KiB, or that is silent for 10 s.
+// answer responds at the empty line that ends the head of a request. It drops a client that
+// is silent for 10 s.
 func answer(conn int, response []byte) {
 	defer syscall.Close(conn)
 	syscall.SetsockoptTimeval(conn, syscall.SOL_SOCKET, syscall.SO_RCVTIMEO, &syscall.Timeval{Sec: 10})
 	var chunk [512]byte
-	for head := ""; len(head) < 8<<10; {
+	for lineEmpty := false; ; {
 		n, err := syscall.Read(conn, chunk[:])
 		if err == syscall.EINTR {
 			continue
@@ -70,22 +71,25 @@ func answer(conn int, response []byte) {
 		if n <= 0 {
 			return
 		}
-		if head += string(chunk[:n]); strings.Contains(head, "\n\r\n") || strings.Contains(head, "\n\n") {
-			syscall.Write(conn, response)
-			return
+		for _, c := range chunk[:n] {
+			if c == '\n' && lineEmpty {
+				syscall.Write(conn, response)
+				return
+			}
+			lineEmpty = c == '\n' || c == '\r' && lineEmpty
 		}
 	}
 }
 
 // readFile returns a short file of the kernel.
-func readFile(path string) string {
+func readFile(path string) []byte {
 	fd, err := syscall.Open(path, syscall.O_RDONLY, 0)
 	check("open "+path, err)
 	defer syscall.Close(fd)
 	var text [4096]byte
 	n, err := syscall.Read(fd, text[:])
 	check("read "+path, err)
-	return string(text[:n])
+	return text[:n]
 }
 
 func check(doing string, err error) {
