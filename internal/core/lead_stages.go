@@ -37,6 +37,7 @@ type failover struct {
 	began   time.Duration
 	decided time.Duration // how long the plan took
 	walking time.Duration // since when it is carried out
+	fenced  time.Duration // when the node was known to be off
 
 	address   string        // the last resource that announced one
 	announced time.Duration // how long its start took until then
@@ -83,9 +84,19 @@ func (c *Core) noteStages(old *cluster.State) {
 	}
 	was, is := old.Member(c.failover.node), c.state.Member(c.failover.node)
 	if was != nil && is != nil && was.State == cluster.NodeLost && is.State == cluster.NodeFenced {
-		c.failover.walking = c.now.Mono
+		c.failover.walking, c.failover.fenced = c.now.Mono, c.now.Mono
 	}
 	if was != nil && is != nil && was.State == cluster.NodeJoining && is.State == cluster.NodeOnline && is.Incarnation.Cause() == c.failover.cause {
 		c.failover = failover{} // it is back, with what it runs
 	}
+}
+
+// startsFirst is how long the starts after a fencing have disks and processors to themselves.
+const startsFirst = 30 * time.Millisecond
+
+// recovering tells whether a node was fenced a moment ago, and what it ran is being started.
+// The commits that take its vote away can wait that long.
+func (c *Core) recovering() bool {
+	f := &c.failover
+	return f.fenced > 0 && c.now.Mono-f.fenced < startsFirst && c.engine.Active()
 }

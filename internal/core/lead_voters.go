@@ -19,6 +19,9 @@ func (c *Core) reviewVoters() {
 	if len(conf.GetVotersOutgoing()) > 0 {
 		return // a change is under way
 	}
+	if c.recovering() {
+		return
+	}
 	if !c.votersRecorded(conf) {
 		c.want("voters", cluster.Command{Voters: &cluster.Voters{IDs: slices.Clone(conf.GetVoters())}})
 		return
