@@ -74,6 +74,9 @@ func (l *life) tick() {
 		l.d.measures.loop.add(late)
 	}
 	l.armed = 0
+	if l.streams != nil && l.pace.threads == threadsAtRest {
+		l.streams.Acknowledge()
+	}
 	l.step(event.Tick{})
 }
 

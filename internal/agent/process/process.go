@@ -18,6 +18,7 @@ import (
 
 	"linuxha/internal/agent/records"
 	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -196,15 +197,13 @@ func (a *Agent) supervise(resource string, s *service, p *spawn.Process, log str
 	}
 	s.process, s.notify, s.stopping = p, notify, false
 	go func() {
-		tick := time.NewTicker(time.Second)
-		defer tick.Stop()
 		defer notify.end()
 		for {
 			select {
 			case <-p.Done():
 				a.ended(resource, s, p, log)
 				return
-			case <-tick.C:
+			case <-cadence.Next(time.Second):
 				boundLog(log)
 			}
 			a.mu.Lock()

@@ -258,6 +258,7 @@ func (p *peer) acknowledged(number uint64) {
 	switch {
 	case len(p.queue) == 0:
 		p.owed = 0
+		p.notify() // the writer stops its timer
 	case n > 0:
 		p.owed = clock.Boot()
 	}
@@ -323,6 +324,7 @@ func (p *peer) write(conn *connection) {
 			conn.abandon(err)
 			return
 		}
+		conn.tls.SetWriteDeadline(time.Time{}) // its timer would wake the daemon
 		if len(fresh) > 0 || waiting {
 			p.await(conn, patience)
 		} else {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"sync"
 	"time"
 
 	"linuxha/internal/core/event"
@@ -54,7 +53,7 @@ func (s *Streams) receive(conn *tls.Conn, peer string) error {
 	if _, err := conn.Write(answer); err != nil {
 		return err
 	}
-	acks := &acks{conn: conn}
+	acks := &acks{conn: conn, owing: &s.owing}
 	for {
 		k, body, err := readFrame(r)
 		if err != nil {
@@ -78,35 +77,6 @@ func (s *Streams) receive(conn *tls.Conn, peer string) error {
 			return errors.New("a newer stream of this peer has taken over")
 		}
 		acks.owe(number, s.dead()/8)
-	}
-}
-
-// acks acknowledges what was handed over, one frame for all of a short while:
-// that something was received matters to nobody at once.
-type acks struct {
-	conn *tls.Conn
-
-	mu     sync.Mutex
-	newest uint64
-	timer  *time.Timer // nil while nothing is owed
-}
-
-func (a *acks) owe(number uint64, pause time.Duration) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.newest = number
-	if a.timer == nil {
-		a.timer = time.AfterFunc(pause, a.send)
-	}
-}
-
-func (a *acks) send() {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.timer = nil
-	a.conn.SetWriteDeadline(time.Now().Add(handshakeTime))
-	if _, err := a.conn.Write(appendAck(nil, a.newest)); err != nil {
-		a.conn.NetConn().Close() // its reader ends the stream
 	}
 }
 

@@ -40,6 +40,7 @@ type Streams struct {
 	deadTime atomic.Int64
 	stop     chan struct{}
 	done     sync.WaitGroup
+	owing    sync.Map // of *acks
 
 	mu     sync.Mutex // guards what follows
 	peers  map[string]*peer
