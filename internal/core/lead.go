@@ -202,6 +202,9 @@ func (c *Core) confirmed(round uint64) {
 			then()
 		}
 	}
+	if len(c.raft.Conf().GetVoters()) > 1 && c.replicated() {
+		l.nextTick = c.now.Mono + c.tickInterval() // the question has told every replica what a tick would
+	}
 }
 
 // confirmThen does something once a majority has said, from now on, that this
