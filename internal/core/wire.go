@@ -265,6 +265,7 @@ func (c *Core) heard(e event.HeartbeatReceived) (news bool) {
 		return true
 	}
 	newer, changed := c.detector.Received(c.now.Mono, e.Link, p)
+	c.detector.Backdate(c.now.Mono, e.Link, p.Node, e.Age)
 	if newer {
 		c.trace("%s is heard, incarnation %d", p.Node, p.Counter)
 		c.heardAnew(p)

@@ -36,6 +36,7 @@ func (l *life) loop(ctx context.Context) *event.Exit {
 			return nil
 		case s := <-l.d.stopping:
 			l.d.log.Info("asked to stop", "restart", s.Restart)
+			l.hear()
 			l.step(s)
 		case e := <-l.events:
 			l.hear()
@@ -43,6 +44,7 @@ func (l *life) loop(ctx context.Context) *event.Exit {
 		case h := <-l.heartbeats:
 			l.step(h)
 		case a := <-l.asks:
+			l.hear()
 			l.ask(a)
 		case <-timer.C:
 			l.tick()
@@ -54,10 +56,13 @@ func (l *life) loop(ctx context.Context) *event.Exit {
 	return l.exit
 }
 
-// arm sets the timer to the core's deadline. At rest the loop also sends the heartbeats, so
-// that the daemon wakes once for both.
+// arm sets the timer to the core's deadline. At rest the loop also sends the heartbeats and
+// reads those of others, so that the daemon wakes once for all of that.
 func (l *life) arm(timer *clock.Timer) {
 	next := l.deadline
+	if l.links != nil {
+		l.links.Doze(l.pace.threads == threadsAtRest && calm(l.d.State()))
+	}
 	if l.links != nil && l.pace.threads == threadsAtRest {
 		if due := l.links.Relieve(); due != 0 {
 			next = min(next, due)
@@ -77,6 +82,7 @@ func (l *life) tick() {
 	if l.streams != nil && l.pace.threads == threadsAtRest {
 		l.streams.Acknowledge()
 	}
+	l.hear()
 	l.step(event.Tick{})
 }
 
@@ -85,6 +91,9 @@ func (l *life) tick() {
 func (l *life) hear() {
 	for range len(l.heartbeats) {
 		l.step(<-l.heartbeats)
+	}
+	if l.links != nil {
+		l.links.Collect(func(h event.HeartbeatReceived) { l.step(h) })
 	}
 }
 

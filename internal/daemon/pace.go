@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"time"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
 
@@ -37,4 +38,25 @@ func (p *pace) set(threads int) {
 		p.threads = threads
 		runtime.GOMAXPROCS(threads)
 	}
+}
+
+// mostCalm is the most nodes whose heartbeats may wait: they fill a small part of a socket's buffer.
+const mostCalm = 16
+
+// calm tells whether heartbeats may wait for the loop's next turn, which is at most an interval
+// away: that is short beside the dead time, and every link is heard as it should be. The view
+// is renewed twice a second, so a silence ends the calm before it has lasted for the dead time.
+func calm(state *cluster.State, local *event.Local) bool {
+	d := state.Config.Detection.Resolve()
+	if d.Interval > 100*time.Millisecond || d.DeadTime < time.Second || !local.Quorate || len(state.Members) > mostCalm {
+		return false
+	}
+	for _, p := range local.Peers {
+		for _, k := range p.Links {
+			if !p.Reachable || !k.Up || k.Age > 2*d.Interval {
+				return false
+			}
+		}
+	}
+	return true
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
-	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -41,6 +40,7 @@ type Links struct {
 	salt    salt
 	wake    int // eventfd: wakes the sending thread
 	rhythm  rhythm
+	doze    doze
 
 	content atomic.Pointer[event.Heartbeat]
 	peers   atomic.Pointer[map[string][]netip.AddrPort]
@@ -91,11 +91,7 @@ func (l *Links) socketFor(local netip.AddrPort) (socket, error) {
 	if first == len(l.sockets) {
 		return listen(local)
 	}
-	fd, err := unix.FcntlInt(l.sockets[first].fd, unix.F_DUPFD_CLOEXEC, 0)
-	if err != nil {
-		return socket{}, err
-	}
-	return socketOf(os.NewFile(uintptr(fd), "link")), nil
+	return socketOf(l.sockets[first].fd)
 }
 
 // SetPeers says where each peer listens, by link.
@@ -159,6 +155,13 @@ func (l *Links) receive() {
 
 // take gives a datagram on if it is a peer's fresh heartbeat.
 func (l *Links) take(i int, datagram []byte, from func() netip.AddrPort) {
+	if h, ok := l.open(i, datagram, from); ok {
+		l.options.Received(h.Link, h.Packet)
+	}
+}
+
+// open returns the heartbeat in a datagram, if that is a peer's fresh one.
+func (l *Links) open(i int, datagram []byte, from func() netip.AddrPort) (event.HeartbeatReceived, bool) {
 	if local := l.options.Local; len(datagram) > linkAt && int(datagram[linkAt]) < len(local) && local[datagram[linkAt]] == local[i] {
 		i = int(datagram[linkAt]) // the socket may be that of two numbers
 	}
@@ -174,11 +177,9 @@ func (l *Links) take(i int, datagram []byte, from func() netip.AddrPort) {
 		if count := l.refused.Add(1); count&(count-1) == 0 {
 			l.options.Log.Warn("heartbeat refused", "link", i, "from", from().String(), "reason", err, "refused", count)
 		}
-		return
+		return event.HeartbeatReceived{}, false
 	}
-	if p.Node != l.options.Node {
-		l.options.Received(i, p)
-	}
+	return event.HeartbeatReceived{Link: i, Packet: p}, p.Node != l.options.Node
 }
 
 // Close ends sending and receiving, and waits until both have ended.

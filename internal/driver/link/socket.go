@@ -23,7 +23,18 @@ type socket struct {
 	fd uintptr // asking the file for it is a system call each time
 }
 
-func socketOf(f *os.File) socket { return socket{f, f.Fd()} }
+// socketOf returns a socket with a copy of the descriptor. Only one that blocks stays unknown
+// to the runtime's poller, so each call says by itself that it does not wait.
+func socketOf(original uintptr) (socket, error) {
+	if err := unix.SetNonblock(int(original), false); err != nil {
+		return socket{}, err
+	}
+	fd, err := unix.FcntlInt(original, unix.F_DUPFD_CLOEXEC, 0)
+	if err != nil {
+		return socket{}, err
+	}
+	return socket{os.NewFile(uintptr(fd), "link"), uintptr(fd)}, nil
+}
 
 // listen binds one link. The address may come later or go away for a while: the
 // socket stays.
@@ -48,8 +59,13 @@ func listen(local netip.AddrPort) (socket, error) {
 	if err != nil {
 		return socket{}, err
 	}
-	file, err := conn.(*net.UDPConn).File() // a second descriptor; the first goes, and the poller's interest with it
-	return socketOf(file), errors.Join(err, conn.Close())
+	defer conn.Close()
+	file, err := conn.(*net.UDPConn).File()
+	if err != nil {
+		return socket{}, err
+	}
+	defer file.Close()
+	return socketOf(file.Fd())
 }
 
 // send gives one datagram to the kernel, or drops it where that would wait. A
@@ -76,7 +92,10 @@ func sockaddr(a netip.AddrPort) (unsafe.Pointer, uintptr) {
 }
 
 // poller waits for datagrams on all links at once.
-type poller struct{ *os.File }
+type poller struct {
+	*os.File
+	fd int
+}
 
 func newPoller(sockets []socket) (poller, error) {
 	fd, err := unix.EpollCreate1(unix.EPOLL_CLOEXEC)
@@ -86,7 +105,7 @@ func newPoller(sockets []socket) (poller, error) {
 	if err := unix.SetNonblock(fd, true); err != nil { // makes the runtime's poller wait for ours
 		return poller{}, errors.Join(err, unix.Close(fd))
 	}
-	p := poller{os.NewFile(uintptr(fd), "links")}
+	p := poller{os.NewFile(uintptr(fd), "links"), fd}
 	for _, s := range sockets {
 		event := unix.EpollEvent{Events: unix.EPOLLIN, Fd: int32(s.fd)}
 		if err := unix.EpollCtl(fd, unix.EPOLL_CTL_ADD, int(s.fd), &event); err != nil {
