@@ -15,7 +15,7 @@ func (c *Core) results(from cluster.Incarnation, done []event.OrderResult) {
 		return
 	}
 	for i := range done {
-		c.stageAnnounced(&done[i])
+		c.stageResult(&done[i])
 	}
 	c.engine.Results(c.now, from, done)
 }

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -36,23 +37,31 @@ type failover struct {
 	node    string
 	began   time.Duration
 	decided time.Duration // how long the plan took
-	walking time.Duration // since when it is carried out
+	planned time.Duration // when it was made
 	fenced  time.Duration // when the node was known to be off
+	started time.Duration // when the last start or promotion of a service ended
 
 	address   string        // the last resource that announced one
 	announced time.Duration // how long its start took until then
 }
 
 func (c *Core) stageDecided(took time.Duration) {
-	if c.failover.cause != "" {
-		c.failover.decided, c.failover.walking = took, c.now.Mono
+	if c.failover.cause != "" && c.failover.started == 0 {
+		c.failover.decided, c.failover.planned = took, c.now.Mono
 	}
 }
 
-// stageAnnounced notes when the agent of an address had told the neighbours.
-func (c *Core) stageAnnounced(r *event.OrderResult) {
-	if f := &c.failover; f.cause != "" && r.Result.Announced > 0 {
-		f.address, f.announced = r.Operation.Name, r.Result.Announced
+// stageResult notes when a service had started, and when the agent of an address had told the neighbours.
+func (c *Core) stageResult(r *event.OrderResult) {
+	f, op := &c.failover, &r.Operation
+	if f.cause == "" {
+		return
+	}
+	if m := c.state.Member(f.node); m != nil && m.State != cluster.NodeLost && f.planned > 0 && (op.Action == "start" || op.Action == "promote") && !op.Agent.IsFence() {
+		f.started = c.now.Mono
+	}
+	if r.Result.Announced > 0 {
+		f.address, f.announced = op.Name, r.Result.Announced
 	}
 }
 
@@ -60,21 +69,24 @@ func (c *Core) stageAnnounced(r *event.OrderResult) {
 func (c *Core) stageStarted(d *transition.Outcome) {
 	f := c.failover
 	m := c.state.Member(f.node)
-	if f.cause == "" || f.walking == 0 || d.Result != "complete" || m != nil && m.Incarnation.Cause() == f.cause && !m.Off() {
+	if f.cause == "" || max(f.planned, f.fenced) == 0 || d.Result != "complete" || m != nil && m.Incarnation.Cause() == f.cause && !m.Off() {
 		return // its loss may not even be committed, or what it runs is not known
 	}
 	c.failover = failover{}
-	stage := func(name, text string, took time.Duration) cluster.Command {
-		return cluster.Command{Event: &cluster.Event{Kind: "transition", Node: f.node, Cause: f.cause, Stage: name, Took: took, Text: text}}
+	started := cmp.Or(f.started, c.now.Mono) // first monitors and fence devices keep no client waiting
+	stage := func(name, text string, took, ended time.Duration) cluster.Command {
+		return cluster.Command{Event: &cluster.Event{
+			Time: c.now.Wall.Add(ended - c.now.Mono), Kind: "transition", Node: f.node, Cause: f.cause, Stage: name, Took: took, Text: text,
+		}}
 	}
-	text := fmt.Sprintf("recovered from the loss of %s, %v after the first sign of it", f.node, (c.now.Mono - f.began).Round(time.Millisecond))
+	text := fmt.Sprintf("recovered from the loss of %s, %v after the first sign of it", f.node, (started - f.began).Round(time.Millisecond))
 	if f.address != "" {
 		text = fmt.Sprintf("%s was announced %v into its start; %s", f.address, f.announced.Round(10*time.Microsecond), text)
 	}
 	c.lead.batch = append(c.lead.batch,
-		stage("decide", "what to recover was decided", f.decided),
-		stage("start", "what it ran was started elsewhere", c.now.Mono-f.walking),
-		stage("announce", text, f.announced))
+		stage("decide", "what to recover was decided", f.decided, cmp.Or(f.planned, f.fenced)),
+		stage("start", "what it ran was started elsewhere", max(started-max(f.planned, f.fenced), 0), started),
+		stage("announce", text, f.announced, started))
 }
 
 // noteStages follows the stages of a failover in the applied state.
@@ -84,7 +96,7 @@ func (c *Core) noteStages(old *cluster.State) {
 	}
 	was, is := old.Member(c.failover.node), c.state.Member(c.failover.node)
 	if was != nil && is != nil && was.State == cluster.NodeLost && is.State == cluster.NodeFenced {
-		c.failover.walking, c.failover.fenced = c.now.Mono, c.now.Mono
+		c.failover.fenced = c.now.Mono
 	}
 	if was != nil && is != nil && was.State == cluster.NodeJoining && is.State == cluster.NodeOnline && is.Incarnation.Cause() == c.failover.cause {
 		c.failover = failover{} // it is back, with what it runs
