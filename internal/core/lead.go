@@ -324,7 +324,7 @@ const holdBack = 100 * time.Millisecond
 
 // gatherFor is how long results wait for further ones while a transition goes on without
 // their commit. So the disks are free when a grant is needed.
-const gatherFor = 10 * time.Millisecond
+const gatherFor = 20 * time.Millisecond
 
 // flush proposes what has come together as one entry.
 func (c *Core) flush() {
