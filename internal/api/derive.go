@@ -245,7 +245,7 @@ func warnings(s *cluster.State, v *Status) []Warning {
 		out = append(out, Warning{Code: code, Severity: severity, Text: text, Hint: hint})
 	}
 	if s.Stop != nil {
-		hint := "a majority of its nodes starts it again: systemctl start ha"
+		hint := "a majority of its voters starts it again: systemctl start ha"
 		if v.Stop.Waits != "" {
 			hint = "it waits: " + v.Stop.Waits
 		}
@@ -257,12 +257,19 @@ func warnings(s *cluster.State, v *Status) []Warning {
 			text += ", and what other nodes do is shown as of " + v.AsOf.Format(time.DateTime)
 		}
 		var missing []string
+		heard := 0
 		for _, n := range v.Nodes {
 			if n.Voter && !n.Reachable {
 				missing = append(missing, n.Name)
+			} else if n.Voter {
+				heard++
 			}
 		}
-		hint := "bring back " + strings.Join(missing, " or ") + "; if that is impossible, see 'ha quorum force --help'"
+		whom := strings.Join(missing, " or ")
+		if needed := (heard+len(missing))/2 + 1 - heard; needed > 1 {
+			whom = fmt.Sprintf("%d of the voters %s", needed, strings.Join(missing, ", "))
+		}
+		hint := "bring back " + whom + "; if that is impossible, see 'ha quorum force --help'"
 		if len(missing) == 0 {
 			hint = "all voters are heard: it should come back by itself in a moment"
 		}

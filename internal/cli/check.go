@@ -168,7 +168,10 @@ func problemsOf(s *api.Status) []api.Warning {
 		}
 		for k := range n.Addresses {
 			shared := slices.ContainsFunc(s.Nodes, func(own api.Node) bool { return own.Name == s.Node && own.Name != n.Name && k < len(own.Addresses) })
-			if shared && !n.Unwatched && !slices.ContainsFunc(n.Links, func(l api.Link) bool { return l.Link == k && l.Up }) {
+			told := slices.ContainsFunc(s.Warnings, func(w api.Warning) bool {
+				return w.Code == "link-down" && strings.Contains(w.Text, "("+n.Addresses[k]+")")
+			})
+			if shared && !told && !n.Unwatched && !slices.ContainsFunc(n.Links, func(l api.Link) bool { return l.Link == k && l.Up }) {
 				add("warning", "link-down", n.Name, "link %d between %s and %s is down", k+1, s.Node, n.Name)
 			}
 		}

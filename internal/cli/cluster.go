@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -31,7 +32,7 @@ func newClusterStop() *cobra.Command {
 		Long: `Stop all services, and then the daemon of every node, as before all hosts are
 switched off.
 
-Afterwards any majority of the nodes starts the cluster again: boot the hosts, or
+Afterwards any majority of the voters starts the cluster again: boot the hosts, or
 say 'systemctl start ha' on them. Nobody is fenced for it. (If daemons are stopped
 one after the other, only the last one knows the newest state, and has to be there.)
 
@@ -54,8 +55,10 @@ It is refused while a service runs that is unmanaged or in maintenance.`,
 		if err := clusterStep(cmd.Context(), cluster.StopAsked); err != nil {
 			return fmt.Errorf("stop the cluster: %w", err)
 		}
+		var stopped *api.Status
 		if *wait > 0 {
-			if err := awaitStop(cmd, *wait); err != nil {
+			var err error
+			if stopped, err = awaitStop(cmd, *wait); err != nil {
 				return fmt.Errorf("stop the cluster: %w", err)
 			}
 		}
@@ -63,7 +66,7 @@ It is refused while a service runs that is unmanaged or in maintenance.`,
 			return printJSON(cmd.OutOrStdout(), map[string]bool{"stopped": *wait > 0})
 		}
 		if *wait > 0 {
-			fmt.Fprintln(cmd.OutOrStdout(), "everything has stopped, and the daemons end; any majority of the nodes starts the cluster again")
+			fmt.Fprintf(cmd.OutOrStdout(), "everything has stopped, and the daemons end; any majority of %s starts the cluster again\n", whoVotes(stopped))
 		} else {
 			fmt.Fprintln(cmd.OutOrStdout(), "the cluster stops; see ha status")
 		}
@@ -78,7 +81,7 @@ func newClusterStart() *cobra.Command {
 		Short: "Take 'ha cluster stop' back while daemons still run",
 		Long: `Take 'ha cluster stop' back while daemons still run: services start again.
 
-A cluster that has stopped starts by itself as soon as a majority of its nodes is up:
+A cluster that has stopped starts by itself as soon as a majority of its voters is up:
 boot the hosts, or say 'systemctl start ha' on them.`,
 		Example: "  ha cluster start", Args: cobra.NoArgs,
 	}
@@ -101,14 +104,28 @@ func clusterStep(ctx context.Context, step string) error {
 	return err
 }
 
+// whoVotes names the voters, unless all nodes are.
+func whoVotes(s *api.Status) string {
+	var voters []string
+	for _, n := range s.Nodes {
+		if n.Voter {
+			voters = append(voters, n.Name)
+		}
+	}
+	if len(voters) == len(s.Nodes) {
+		return "the nodes"
+	}
+	return "the voters (" + strings.Join(voters, ", ") + ")"
+}
+
 // awaitStop waits until everything has stopped, and says now and then for what.
-func awaitStop(cmd *cobra.Command, limit time.Duration) error {
+func awaitStop(cmd *cobra.Command, limit time.Duration) (last *api.Status, err error) {
 	done, said, since := false, "", time.Now()
-	err := waitStatus(cmd.Context(), limit, func(s *api.Status) bool {
+	err = waitStatus(cmd.Context(), limit, func(s *api.Status) bool {
 		if s.Stop == nil {
 			return true // somebody has taken it back
 		}
-		done = s.Stop.Done
+		last, done = s, s.Stop.Done
 		if w := s.Stop.Waits; w != said && time.Since(since) > 3*time.Second && !done {
 			said = w
 			fmt.Fprintln(cmd.ErrOrStderr(), "it waits:", w)
@@ -117,11 +134,11 @@ func awaitStop(cmd *cobra.Command, limit time.Duration) error {
 	})
 	switch {
 	case done:
-		return nil
+		return last, nil
 	case err == nil:
-		return fmt.Errorf("somebody has taken it back: see ha events")
+		return nil, fmt.Errorf("somebody has taken it back: see ha events")
 	case said != "":
-		return fmt.Errorf("%w; it waits: %s", err, said)
+		return nil, fmt.Errorf("%w; it waits: %s", err, said)
 	}
-	return fmt.Errorf("%w; whether everything has stopped is not known here: ask another node for its ha status", err)
+	return nil, fmt.Errorf("%w; whether everything has stopped is not known here: ask another node for its ha status", err)
 }

@@ -32,7 +32,8 @@ func newQuorumForce() *cobra.Command {
 		Short: "Make this node the only voter, since the others are gone for good",
 		Long: `Make this node the only voter and go on, when the majority of the voters is gone.
 
-Every member is asked for a sign of life first, at each of its addresses. It is
+Members that this node hears go on with it, and get votes again. Every other one is
+asked for a sign of life first, at each of its addresses. The command is
 refused while one gives any: start ha there, or cut its power. Whoever gives none
 is switched off by a fence device, where there is one; where there is none you say
 by this command that it is off. The cluster believes you:
@@ -81,6 +82,9 @@ nothing, and says so. Start them only where they reach this node.`,
 			return printJSON(cmd.OutOrStdout(), map[string]any{"node": after.Node, "off": append([]string{}, off...), "lineage": after.Lineage, "may_be_lost": lost})
 		}
 		fmt.Fprintf(cmd.OutOrStdout(), "%s goes on alone\n", after.Node)
+		if len(after.Nodes) > len(off)+1 {
+			fmt.Fprintln(cmd.OutOrStdout(), "the members that are up join it by themselves")
+		}
 		if len(off) > 0 {
 			fmt.Fprintf(cmd.OutOrStdout(), "left out: %s\nlost with them: %s\nstart the others only where they reach %s\n", strings.Join(off, ", "), lost, after.Node)
 		}

@@ -84,10 +84,12 @@ func printStatus(out io.Writer, st style, s *api.Status) {
 		printWarningsOf(out, st, s)
 		return
 	}
-	online := 0
+	online, unknown := 0, 0
 	for _, n := range s.Nodes {
 		if n.State == "online" {
 			online++
+		} else if unseen(s, &n) {
+			unknown++
 		}
 	}
 	quorum := st.good("quorum")
@@ -96,6 +98,9 @@ func printStatus(out io.Writer, st style, s *api.Status) {
 	}
 	if !s.AsOf.IsZero() {
 		quorum += st.bad(" (last contact " + ago(s.Time, s.AsOf) + ")")
+	}
+	if unknown > 0 {
+		quorum = fmt.Sprintf("%d unknown to a satellite, %s", unknown, quorum)
 	}
 	leader := s.Leader
 	if leader == "" {
@@ -108,7 +113,11 @@ func printStatus(out io.Writer, st style, s *api.Status) {
 	t.add(st.bold("NODE"), st.bold("STATE"), st.bold("SINCE"), st.bold("LINKS"), st.bold("ROLE"), st.bold("RUNNING"))
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
-		t.add(n.Name, nodeState(st, n), span(s.Time.Sub(n.Since)), links(st, n, s.Node), nodeRole(n), running(n))
+		state, since := nodeState(st, n), span(s.Time.Sub(n.Since))
+		if unseen(s, n) {
+			state, since = st.warn("unknown"), ""
+		}
+		t.add(n.Name, state, since, links(st, n, s.Node), nodeRole(n), running(n))
 	}
 	fmt.Fprintln(out)
 	t.print(out)
@@ -137,6 +146,11 @@ func printStatus(out io.Writer, st style, s *api.Status) {
 		fmt.Fprintln(out)
 		t.print(out)
 	}
+}
+
+// unseen tells whether a node counts as unclean only because the one that answers cannot know better.
+func unseen(s *api.Status, n *api.Node) bool {
+	return n.Unwatched && !s.Quorate && n.State == "unclean"
 }
 
 func printWarningsOf(out io.Writer, st style, s *api.Status) {
@@ -270,8 +284,25 @@ func resourceRows(t *table, st style, r *api.Resource, moved []cluster.Move, dep
 	if agent == "" {
 		agent, on = r.Kind, runsOn(r)
 	}
-	t.add(strings.Repeat("  ", depth)+r.ID, state, strings.Join(on, " "), st.faint(agent))
+	t.add(strings.Repeat("  ", depth)+r.ID, state, someNodes(on), st.faint(agent))
 	for i := range r.Members {
 		resourceRows(t, st, &r.Members[i], moved, depth+1)
 	}
+}
+
+// mostNodes is how many nodes a resource's row names without a reason; their own table has all.
+const mostNodes = 8
+
+// someNodes shortens a long list of nodes. Those with a remark in brackets stay.
+func someNodes(on []string) string {
+	var shown []string
+	for _, name := range on {
+		if len(shown) < mostNodes || len(on) <= 2*mostNodes || strings.HasSuffix(name, ")") {
+			shown = append(shown, name)
+		}
+	}
+	if more := len(on) - len(shown); more > 0 {
+		shown = append(shown, fmt.Sprintf("and %d more", more))
+	}
+	return strings.Join(shown, " ")
 }
