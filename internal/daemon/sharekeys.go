@@ -14,7 +14,6 @@ import (
 
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/stream"
 )
@@ -32,9 +31,9 @@ type sharedKeys struct {
 const (
 	shareTime  = 5 * time.Second
 	sharePause = 2 * time.Second
-	// fewAsked is about how many others a satellite without quorum asks at a time in a large
-	// cluster. The voters that it knows may all be gone.
-	fewAsked = 2
+	// mostAsked is how many silent members are asked at a time. One answer is enough, and each
+	// handshake burdens a cluster that may be short of time just then.
+	mostAsked = 4
 )
 
 // holders are the other members, as far as they may have a set of keys.
@@ -119,11 +118,17 @@ func (d *Daemon) keepKeys(ctx context.Context) {
 	for {
 		state, local := d.State()
 		set := d.credentials.shared.Load()
+		heard := map[string]bool{}
+		for _, p := range local.Peers {
+			if p.Reachable {
+				heard[p.Node] = true
+			}
+		}
 		members := slices.DeleteFunc(d.holders(set), func(m cluster.Member) bool {
-			return local.Unwatched(state, &m) && (local.Quorate || rand.N(len(state.Members)) >= fewAsked) ||
-				state.KeySerial <= set.Serial && slices.ContainsFunc(local.Peers, func(p event.PeerView) bool { return p.Node == m.Name && p.Reachable })
+			return state.KeySerial <= set.Serial && (heard[m.Name] || len(heard) > 0 && local.Unwatched(state, &m))
 		})
-		d.shareKeys(ctx, set, members)
+		rand.Shuffle(len(members), func(i, k int) { members[i], members[k] = members[k], members[i] })
+		d.shareKeys(ctx, set, members[:min(len(members), mostAsked)])
 		select {
 		case <-ctx.Done():
 			return

@@ -195,15 +195,26 @@ func (p *peer) run() {
 
 // wanted waits until there is reason to connect; false: the stream was ended.
 func (p *peer) wanted() bool {
+	var turn <-chan time.Time // when to connect though there is nothing to send
 	for {
 		p.mu.Lock()
 		p.dropOld(clock.Boot())
-		ended, reason := p.ended, len(p.addresses) > 0 && (p.up != 0 || len(p.queue) > 0)
+		known := len(p.addresses) > 0
+		ended, waits, heard := p.ended, known && len(p.queue) > 0, known && p.up != 0
 		p.mu.Unlock()
-		if ended || reason {
+		switch {
+		case ended || waits:
 			return !ended
+		case !heard:
+			turn = nil
+		case turn == nil:
+			turn = time.After(p.streams.spread())
 		}
-		<-p.wake
+		select {
+		case <-p.wake:
+		case <-turn:
+			return true
+		}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"math/rand/v2"
 	"net/netip"
 	"slices"
 	"sync"
@@ -69,6 +70,23 @@ func New(o Options, l *Listener) *Streams {
 func (s *Streams) SetDeadTime(d time.Duration) { s.deadTime.Store(int64(d)) }
 
 func (s *Streams) dead() time.Duration { return time.Duration(s.deadTime.Load()) }
+
+// From manyPeers on, streams with nothing to send connect about one in every idleDial. A new
+// voter hears all satellites at once, and their handshakes would crowd out its heartbeats.
+const (
+	manyPeers = 16
+	idleDial  = 200 * time.Millisecond
+)
+
+// spread returns how long such a stream waits.
+func (s *Streams) spread() time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.peers) < manyPeers {
+		return 0
+	}
+	return rand.N(time.Duration(len(s.peers)) * idleDial)
+}
 
 // Send queues a message to its receiver. Where the queue is full or has waited
 // too long, the oldest go: every sender of messages repeats itself.
