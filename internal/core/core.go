@@ -179,8 +179,8 @@ func (c *Core) times() heartbeat.Times {
 	return heartbeat.Times{Interval: d.Interval, Dead: d.DeadTime, Stall: d.StallTime()}
 }
 
-// Step takes one event. Time never goes back between calls. Orders and results, of which
-// many come at a time, are only taken in: Ready settles what follows from them.
+// Step takes one event. Time never goes back between calls. Heartbeats, orders, results and
+// what a leader is told come many at a time. They are only taken in: Ready settles what follows.
 func (c *Core) Step(now event.Time, ev event.Event) {
 	if c.over {
 		return
@@ -200,12 +200,13 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 	case event.Recorded:
 		c.executor.Begin(now, e)
 	case event.HeartbeatReceived:
-		routine = !c.heard(e)
+		routine, taken = !c.heard(e), true
 		crowd = c.fromCrowd(e.Packet.RaftID)
 	case event.MessageReceived:
-		crowd = c.fromCrowd(e.Message.RaftID) && e.Message.Term == c.lead.term
 		routine = !c.received(e)
-		taken = e.Message.Results != nil || e.Message.Dispatch != nil
+		led := c.raft.Leads() && c.raft.Term() == c.lead.term // The end of that must not wait.
+		crowd = led && c.fromCrowd(e.Message.RaftID)
+		taken = led || e.Message.Results != nil || e.Message.Dispatch != nil
 	case event.LinkChanged:
 		c.detector.Carrier(now.Mono, e.Link, e.Carrier)
 	case event.Persisted:

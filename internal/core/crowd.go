@@ -1,6 +1,10 @@
 package core
 
-import "time"
+import (
+	"time"
+
+	"go.etcd.io/raft/v3/raftpb"
+)
 
 // Whatever a voter of a large cluster does costs it something for each member. So it does
 // things less often there, and more of them at a time.
@@ -33,4 +37,17 @@ func (c *Core) entryTime() time.Duration {
 		return 0
 	}
 	return time.Duration(len(c.state.Members)) * entryCost
+}
+
+// sparesCrowd tells whether a beat of Raft is kept from a satellite. The leader sends one to all
+// at every tick while anyone is behind, and for every confirmation. A satellite needs it only
+// to have lost entries sent again.
+func (c *Core) sparesCrowd(m *raftpb.Message) bool {
+	if m.GetType() != raftpb.MsgHeartbeat || !c.fromCrowd(m.GetTo()) {
+		return false
+	}
+	if c.now.Mono-c.lead.crowdBeat >= c.detector.Times().Dead/2 {
+		c.lead.crowdBeat = c.now.Mono
+	}
+	return c.lead.crowdBeat != c.now.Mono
 }

@@ -20,6 +20,7 @@ type leadership struct {
 	round     uint64        // of the confirmation waited for
 	suspended time.Duration // since when, the last time
 	nextTick  time.Duration
+	crowdBeat time.Duration // when the satellites of a large cluster last got a tick
 	since     time.Duration
 	elected   time.Duration // how long the election took; 0: nothing was lost before
 

@@ -26,7 +26,7 @@ func (c *Core) send(to string, m event.Message) {
 
 func (c *Core) sendRaft(m *raftpb.Message) {
 	to := c.nodeOf(m.GetTo())
-	if to == "" {
+	if to == "" || c.sparesCrowd(m) {
 		return
 	}
 	data, err := proto.Marshal(m)

@@ -70,6 +70,7 @@ type daemon struct {
 	nextID   uint64
 	streams  []*stream // that it has used, by the receiver's index
 	self     cluster.Incarnation
+	batch    bool   // it has taken events in, and is yet to ask what follows
 	armed    bool   // it has armed the watchdog
 	applied  uint64 // change of voters that it goes by
 	noted    uint64 // ... and that its disk holds, while traps watch
@@ -302,7 +303,7 @@ func (h *Host) received(from string, m event.Message) {
 		h.led = true
 	}
 	if m.Dispatch == nil {
-		h.daemonStep(event.MessageReceived{Peer: from, Message: m})
+		h.takeIn(event.MessageReceived{Peer: from, Message: m})
 		return
 	}
 	old := map[string]string{} // orders that must not be obeyed any more, by transition key
@@ -341,6 +342,24 @@ func (h *Host) daemonStep(ev event.Event) {
 	h.daemon.turned = h.w.now
 	h.daemon.core.Step(h.clocks(), ev)
 	h.ready()
+}
+
+// takeIn is daemonStep for what comes over the network. A busy loop takes several such
+// events before it asks what the core wants.
+func (h *Host) takeIn(ev event.Event) {
+	d := h.daemon
+	if d == nil || !h.w.shape.Batches {
+		h.daemonStep(ev)
+		return
+	}
+	d.core.Step(h.clocks(), ev)
+	if !d.batch {
+		d.batch = true
+		h.inLife(time.Millisecond, func() {
+			d.batch, d.turned = false, h.w.now
+			h.ready()
+		})
+	}
 }
 
 // request hands an administrator's wish to the daemon.

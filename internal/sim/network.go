@@ -64,7 +64,7 @@ func (n *network) datagram(from, to *Host, link int, e event.HeartbeatReceived) 
 				if to.daemon != nil {
 					to.met[from.name] = true
 				}
-				to.daemonStep(e)
+				to.takeIn(e)
 			}, true)
 		}
 	}

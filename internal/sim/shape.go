@@ -42,6 +42,7 @@ type Shape struct {
 	Format     int           `json:"format,omitempty"`    // newest that the present version knows, if that is an older one
 	Many       int           `json:"many,omitempty"`      // services beside all others, which nothing happens to
 	FullMesh   int           `json:"full_mesh,omitempty"` // above so many members it counts as large; 0: as a real one
+	Batches    bool          `json:"batches,omitempty"`   // loops take in what comes within a millisecond before they act
 	Admitted   bool          `json:"admitted,omitempty"`  // all hosts are members from the first entry on
 }
 
@@ -49,6 +50,7 @@ type Shape struct {
 func shapeOf(seed uint64) Shape {
 	s := busyShape(seed)
 	s.drawMesh()
+	s.Batches = s.rand(23).IntN(4) == 0
 	return s
 }
 
@@ -186,7 +188,7 @@ func (s *Shape) kinds() (list []string) {
 		{s.Storage && !s.Beside, "with a device that cuts the storage"}, {s.Beside, "with devices that cut the storage, or else the power"}, {s.Supplies, "with two power supplies"},
 		{s.Versions == "mixed", "with two versions"}, {s.Versions == "next", "with the next version"}, {s.Watchdog && !s.Fencing, "with watchdogs alone"}, {s.Watchdog && s.Fencing, "with watchdogs"},
 		{s.NoQuorum != "", "with no_quorum " + s.NoQuorum}, {s.Clone, "with a clone"}, {s.Promotable, "with a promotable"}, {s.Migrate, "with migration"},
-		{s.Slow, "with slow agents"}, {s.Many > 0, "with hundreds of services"}, {s.FullMesh > 0, "with satellites that watch only voters"},
+		{s.Slow, "with slow agents"}, {s.Many > 0, "with hundreds of services"}, {s.FullMesh > 0, "with satellites that watch only voters"}, {s.Batches, "with busy loops"},
 	} {
 		if x.is {
 			list = append(list, x.text)

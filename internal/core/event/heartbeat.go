@@ -42,5 +42,5 @@ func (h *Heartbeat) HearsAs(o *Heartbeat) bool {
 // Pause is the least time between two rounds of heartbeats that leave at once for their news.
 // It grows with the receivers, so that sending never takes a whole processor.
 func (h *Heartbeat) Pause() time.Duration {
-	return max(10*time.Millisecond, min(time.Duration(len(h.Peers))*50*time.Microsecond, h.Packet.Interval))
+	return max(10*time.Millisecond, min(time.Duration(len(h.Peers))*time.Millisecond, h.Packet.Interval/2))
 }
