@@ -101,7 +101,8 @@ func (l *life) hear() {
 func (l *life) drain() {
 	end := clock.Mono() + batchTime
 	for range batch {
-		if clock.Mono() > end {
+		if now := clock.Mono(); now > end {
+			l.pace.work(now) // A loop that is behind must not share one thread with the heartbeats.
 			return
 		}
 		select {

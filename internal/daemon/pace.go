@@ -26,11 +26,15 @@ type pace struct {
 
 func (p *pace) turn(now time.Duration, r *event.Ready) {
 	if r.Persist != nil || r.Schedule != nil || len(r.Operations) > 0 || len(r.Fences) > 0 {
-		p.worked = now
-		p.set(threadsAtWork)
+		p.work(now)
 	} else if now-p.worked > restAfter {
 		p.set(threadsAtRest)
 	}
+}
+
+func (p *pace) work(now time.Duration) {
+	p.worked = now
+	p.set(threadsAtWork)
 }
 
 func (p *pace) set(threads int) {
