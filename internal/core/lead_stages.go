@@ -3,6 +3,7 @@ package core
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -27,8 +28,20 @@ func (c *Core) stagesOfLoss(m *cluster.Member, reason string, lasted time.Durati
 		c.lead.elected = 0
 		commands = append(commands, stage("elect", fmt.Sprintf("%s leads now", c.self.Node), took))
 	}
-	c.failover = failover{cause: cause, node: m.Name, began: c.now.Mono - lasted}
+	// Nodes that die together have one recovery. It is named after one that took a service with it.
+	began := c.now.Mono - lasted
+	if c.failover.cause == "" || began-c.failover.began > c.detector.Times().Dead || c.servesAlone(m) {
+		c.failover = failover{cause: cause, node: m.Name, began: began}
+	}
 	return commands
+}
+
+// servesAlone tells whether a member has a part of a service, or a role, that runs only once.
+func (c *Core) servesAlone(m *cluster.Member) bool {
+	return slices.ContainsFunc(c.state.Grants, func(g cluster.Grant) bool {
+		v := c.state.Agreed().ServiceOf(g.Resource)
+		return slices.Contains(g.Holders, m.Incarnation) && v != nil && (v.Kind != cluster.Clone || g.Role == cluster.GrantPromoted)
+	})
 }
 
 // failover is the recovery whose stages are being noted.

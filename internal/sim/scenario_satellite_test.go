@@ -184,3 +184,21 @@ func TestLargeBesideAnOlderVersion(t *testing.T) {
 		}
 	})
 }
+
+// TestTwoDieTogether: the recovery is named after the one that had the service.
+func TestTwoDieTogether(t *testing.T) {
+	world := large(2)
+	world.Resources, world.Group = 1, 0
+	for serves := range 2 {
+		play(t, world, func(s *stage) {
+			voters, satellites := s.seats()
+			owner := s.host(satellites[serves]).name
+			s.wish(voters[0], moveTo(owner))
+			s.pass(5)
+			s.crash(satellites...)
+			s.await(20, "the events name "+owner, func() bool {
+				return slices.ContainsFunc(s.host(voters[0]).daemon.state.Events, func(e cluster.Event) bool { return e.Stage == "start" && e.Node == owner })
+			})
+		})
+	}
+}
