@@ -68,7 +68,7 @@ scripts/lab-peers unpacks them; they run on the lab's hosts only.`,
 			return err
 		},
 	}
-	cmd.Flags().IntVar(&f.runs, "runs", 0, "how often each thing is measured (default 7, and fewer for slow peers)")
+	cmd.Flags().IntVar(&f.runs, "runs", 0, "how often each thing is measured, at least 7 (default 7, and fewer for slow peers)")
 	cmd.Flags().BoolVar(&f.sizes, "sizes", false, "measure instead, once each, how long 100 to 3,000 resources take to start")
 	cmd.Flags().BoolVar(&f.peers, "peers", false, "also measure detection extreme, keepalived and Pacemaker, and compare")
 	cmd.Flags().StringSliceVar(&f.only, "only", nil, "measure only these `rows` of the table of --peers")
