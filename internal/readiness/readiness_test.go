@@ -33,6 +33,7 @@ func factsOf(t testing.TB, nodes int, text string) Facts {
 			Name: fmt.Sprint("n", n), State: cluster.NodeOnline, Voter: n <= 7, Links: []string{fmt.Sprintf("10.0.1.%d:694", n), fmt.Sprintf("10.0.2.%d:694", n)},
 		})
 	}
+	slices.SortFunc(s.Members, func(a, b cluster.Member) int { return strings.Compare(a.Name, b.Name) })
 	return Facts{State: s.WithConfig(*cfg), Now: time.Unix(1e9, 0), Leader: "n1"}
 }
 
