@@ -187,9 +187,7 @@ func (c *Core) take(out consensus.Output, err error) {
 	}
 	c.out.Trace = append(c.out.Trace, out.Trace...)
 	for _, m := range out.Messages {
-		if !c.precedesLoss(m) {
-			c.sendRaft(m)
-		}
+		c.sendRaft(m)
 	}
 	if out.Restored != nil {
 		c.restored(out.Restored)
@@ -200,14 +198,6 @@ func (c *Core) take(out consensus.Output, err error) {
 	for _, round := range out.Confirmed {
 		c.confirmed(round)
 	}
-}
-
-// precedesLoss tells whether m carries the empty entry with which Raft begins a term, after
-// the last leader was lost. The entry of that loss follows in this turn, and would have to
-// wait until followers have synced the empty one. So m is dropped: Raft sends both together
-// as soon as a follower has answered its first heartbeat, which needs no disk.
-func (c *Core) precedesLoss(m *raftpb.Message) bool {
-	return m.GetType() == raftpb.MsgApp && m.GetTerm() != c.lead.term && c.election.lost.node != ""
 }
 
 // restored replaces the applied state by that of a snapshot.

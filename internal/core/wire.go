@@ -26,7 +26,7 @@ func (c *Core) send(to string, m event.Message) {
 
 func (c *Core) sendRaft(m *raftpb.Message) {
 	to := c.nodeOf(m.GetTo())
-	if to == "" || c.sparesCrowd(m) {
+	if to == "" || c.precedesLoss(m) || c.sparesCrowd(m) {
 		return
 	}
 	data, err := proto.Marshal(m)
@@ -35,6 +35,14 @@ func (c *Core) sendRaft(m *raftpb.Message) {
 		return
 	}
 	c.send(to, event.Message{Raft: data})
+}
+
+// precedesLoss tells whether m carries the empty entry with which Raft begins a term, after
+// the last leader was lost. The entry of that loss follows in this turn, and would have to
+// wait until followers have synced the empty one. So m is dropped: Raft sends both together
+// as soon as a follower has answered its first heartbeat, which needs no disk.
+func (c *Core) precedesLoss(m *raftpb.Message) bool {
+	return m.GetType() == raftpb.MsgApp && m.GetTerm() != c.lead.term && c.election.lost.node != ""
 }
 
 // nodeOf returns the node that has a Raft id, "" if it is not known.
