@@ -40,7 +40,7 @@ acceptance: build
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -parallel 1 -timeout 0 -run '$(SERVICES)' ./internal/acceptance
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -timeout 0 -run '^TestKernel.*($(SERVICES))' ./internal/lab
 
-conformance: build # prints the tables of docs/AGENTS.md
+conformance: build # prints the tables of docs/reference/ocf-agents.md
 	scripts/test-deps conformance
 	bin/ha lab agents --name conformance
 

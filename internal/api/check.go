@@ -73,7 +73,7 @@ func Problems(state *cluster.State, cfg *cluster.Config) []config.Problem {
 	return slices.Concat(config.Validate(cfg), config.CheckAgents(cfg), config.CheckAddresses(cfg), config.CheckOrders(cfg), config.CheckOptionalOrders(cfg), config.CheckMonitors(cfg), config.CheckMembers(cfg, state.Members))
 }
 
-// measuredSize is the most instances that were measured on real hosts (docs/RESULTS.md), with
+// measuredSize is the most instances that were measured on real hosts (docs/internals/RESULTS.md), with
 // some room for fence devices and the like.
 const measuredSize = 3100
 

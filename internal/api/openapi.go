@@ -41,7 +41,7 @@ func openAPI() object {
 // Reference is the table of routes as a page of the manual.
 func Reference() string {
 	var b strings.Builder
-	b.WriteString("# Routes of the API\n\nMade from the server's table by `go test ./internal/cli -run Reference -update`. [How to use them](../API.md).\n\n")
+	b.WriteString("# Routes of the API\n\nMade from the server's table by `go test ./internal/cli -run Reference -update`. [How to use them](api.md).\n\n")
 	b.WriteString("| route | least role | what |\n|---|---|---|\n")
 	for _, r := range routes() {
 		fmt.Fprintf(&b, "| `%s` | %s | %s", r.pattern, r.role, r.summary)

@@ -32,21 +32,21 @@ func TestDocsNameWhatExists(t *testing.T) {
 	}
 	for file, text := range source {
 		for _, m := range regexp.MustCompile(`(SAFETY|SCHEDULER)\.md (\d+)`).FindAllStringSubmatch(text, -1) {
-			if !strings.Contains(pages["docs/"+m[1]+".md"], "\n## "+m[2]+" ") {
+			if !strings.Contains(pages["docs/internals/"+m[1]+".md"], "\n## "+m[2]+" ") {
 				t.Errorf("%s cites %s, which does not exist", file, m[0])
 			}
 		}
 	}
 	for name := range mayImport {
-		if !strings.Contains(pages["docs/DESIGN.md"], "`"+name+"`") {
-			t.Errorf("docs/DESIGN.md does not say what internal/%s is for", name)
+		if !strings.Contains(pages["docs/internals/DESIGN.md"], "`"+name+"`") {
+			t.Errorf("docs/internals/DESIGN.md does not say what internal/%s is for", name)
 		}
 	}
 }
 
 // TestDocsCheckerSeesWhatIsMissing proves that the check can fail.
 func TestDocsCheckerSeesWhatIsMissing(t *testing.T) {
-	text := "`TestGone` `TestHere/a case` `internal/gone` `internal/architecture` [a](GONE.md) [b](HOWTO.md#x) [c](https://example.org/x)\n"
+	text := "`TestGone` `TestHere/a case` `internal/gone` `internal/architecture` [a](GONE.md) [b](start/HOWTO.md#x) [c](https://example.org/x)\n"
 	got := missingIn(moduleRoot(t), "docs/X.md", text, map[string]bool{"TestHere": true})
 	if want := []string{"TestGone", "internal/gone", "GONE.md"}; !slices.Equal(got, want) {
 		t.Errorf("missing: %q, want %q", got, want)

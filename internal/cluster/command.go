@@ -16,7 +16,7 @@ import (
 //
 // Format 1 is that of version 0.1.0. Whatever a daemon of 0.1.0 would not read, or
 // would apply in another way, has no effect before format 2 is in use:
-// State.FormatInUse() >= 2. docs/PROTOCOL.md lists what each later format adds.
+// State.FormatInUse() >= 2. docs/internals/PROTOCOL.md lists what each later format adds.
 const Format = 6
 
 // ErrFormat is what was written by a newer version in a format that this one does

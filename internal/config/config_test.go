@@ -305,7 +305,7 @@ func FuzzRule(f *testing.F) {
 
 // TestHowtoExamples: what the HOWTO shows is accepted as it stands.
 func TestHowtoExamples(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join("..", "..", "docs", "HOWTO.md"))
+	text, err := os.ReadFile(filepath.Join("..", "..", "docs", "start", "HOWTO.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -336,7 +336,7 @@ agent "ocf:heartbeat:anything" {
 # Databases.
 
 agent "ocf:heartbeat:pgsql" {
-  note    = "one server; [replicated](recipes/postgresql.md)"
+  note    = "one server; [replicated](../recipes/postgresql.md)"
   needs   = ["pg_createcluster"]
   params  = { pgctl = "/srv/bin/pg_ctl", psql = "/srv/bin/psql", pgdata = "/srv/pg" }
   prepare = <<-END
@@ -507,7 +507,7 @@ skip "It would fetch images from outside the lab, and needs a container engine."
   agents = ["docker", "docker-compose", "podman", "rkt"]
 }
 
-skip "Its [recipe](recipes/README.md) is played instead, with a client that writes." {
+skip "Its [recipe](../recipes/README.md) is played instead, with a client that writes." {
   agents = ["mariadb", "drbd", "nfsserver", "exportfs"]
 }
 

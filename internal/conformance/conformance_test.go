@@ -21,13 +21,13 @@ func load(t *testing.T) *Catalog {
 }
 
 func TestManualHasEveryCase(t *testing.T) {
-	page, err := os.ReadFile("../../docs/AGENTS.md")
+	page, err := os.ReadFile("../../docs/reference/ocf-agents.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range load(t).Cases {
 		if !strings.Contains(string(page), "| "+strings.TrimPrefix(c.Agent, "ocf:")+" |") {
-			t.Errorf("docs/AGENTS.md lacks %s: run 'ha lab agents' again", c.Agent)
+			t.Errorf("docs/reference/ocf-agents.md lacks %s: run 'ha lab agents' again", c.Agent)
 		}
 	}
 }

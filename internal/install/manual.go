@@ -76,7 +76,7 @@ func (p *page) commonToAll() {
 	p.item("/etc/ha", "This node's settings and keys.")
 	p.item("/var/lib/ha", "The cluster's state, and a copy of its configuration.")
 	p.item("/run/ha", "The daemon's socket, and its records of what runs.")
-	p.item("/usr/share/doc/linux-ha", "The manual. Begin with HOWTO.md.")
+	p.item("/usr/share/doc/linux-ha", "The manual. Begin with start/HOWTO.md.")
 }
 
 func (p *page) section(title string) { fmt.Fprintf(p, ".SH %s\n", title) }

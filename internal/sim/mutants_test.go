@@ -80,7 +80,7 @@ var mutants = []struct {
 // first, HA_SIM_MINUTES how long each is, HA_SIM_FOR how long all may take;
 // HA_SIM_MUTANT picks those whose name contains one of its words, which commas part,
 // HA_SIM_QUICK those that few seeds find. What is not found soon is looked for again,
-// from there on, after the others. It prints the table of docs/SIMULATOR.md.
+// from there on, after the others. It prints the table of docs/internals/SIMULATOR.md.
 func TestMutants(t *testing.T) {
 	seeds, first, minutes := uint64(2000), uint64(1), 10.0
 	if n, err := strconv.ParseUint(os.Getenv("HA_SIM_SEEDS"), 10, 64); err == nil {
