@@ -53,7 +53,6 @@ type life struct {
 	nextRequest uint64
 	asks        chan ask
 	schedule    scheduling
-	pace        pace
 	released    bool // the core wants the watchdog released
 	exit        *event.Exit
 	deadline    time.Duration // of the core, on Mono; 0: none

@@ -56,21 +56,11 @@ func (l *life) loop(ctx context.Context) *event.Exit {
 	return l.exit
 }
 
-// arm sets the timer to the core's deadline. At rest the loop also sends the heartbeats and
-// reads those of others, so that the daemon wakes once for all of that.
+// arm sets the timer to the core's deadline.
 func (l *life) arm(timer *clock.Timer) {
-	next := l.deadline
-	if l.links != nil {
-		l.links.Doze(l.pace.threads == threadsAtRest && calm(l.d.State()))
-	}
-	if l.links != nil && l.pace.threads == threadsAtRest {
-		if due := l.links.Relieve(); due != 0 {
-			next = min(next, due)
-		}
-	}
-	if next != l.armed {
-		l.armed = next
-		timer.Set(next)
+	if l.deadline != l.armed {
+		l.armed = l.deadline
+		timer.Set(l.deadline)
 	}
 }
 
@@ -79,9 +69,6 @@ func (l *life) tick() {
 		l.d.measures.loop.add(late)
 	}
 	l.armed = 0
-	if l.streams != nil && l.pace.threads == threadsAtRest {
-		l.streams.Acknowledge()
-	}
 	l.hear()
 	l.step(event.Tick{})
 }
@@ -92,17 +79,13 @@ func (l *life) hear() {
 	for range len(l.heartbeats) {
 		l.step(<-l.heartbeats)
 	}
-	if l.links != nil {
-		l.links.Collect(func(h event.HeartbeatReceived) { l.step(h) })
-	}
 }
 
 // drain steps what has come meanwhile, as far as a batch goes.
 func (l *life) drain() {
 	end := clock.Mono() + batchTime
 	for range batch {
-		if now := clock.Mono(); now > end {
-			l.pace.work(now) // A loop that is behind must not share one thread with the heartbeats.
+		if clock.Mono() > end {
 			return
 		}
 		select {
@@ -130,7 +113,6 @@ func (l *life) step(e event.Event) {
 
 // handle does what the core wants. What is slow is begun here and ends elsewhere.
 func (l *life) handle(r event.Ready) {
-	l.pace.turn(clock.Mono(), &r)
 	if r.Heartbeat != nil {
 		// First: a new term has to be in heartbeats before the vote for it leaves.
 		l.heartbeat = r.Heartbeat

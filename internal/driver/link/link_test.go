@@ -14,7 +14,6 @@ import (
 
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
-	"linuxha/internal/driver/clock"
 	"linuxha/internal/driver/keys"
 )
 
@@ -284,39 +283,6 @@ func TestLinks(t *testing.T) {
 		}
 		if r.p.Term == 15 {
 			break
-		}
-	}
-}
-
-// TestRelieve: heartbeats that are almost due leave by whoever relieves the thread, once, and
-// the thread sends the next ones when nobody does.
-func TestRelieve(t *testing.T) {
-	ring := keys.NewRing()
-	alpha, _ := openLinks(t, "alpha", ring, &Vitals{}, "127.0.0.1:17697")
-	_, heard := openLinks(t, "beta", ring, &Vitals{}, "127.0.0.2:17697")
-	alpha.SetPeers(map[string][]netip.AddrPort{"beta": {netip.MustParseAddrPort("127.0.0.2:17697")}})
-	p := example()
-	p.Interval = 100 * time.Hour
-	alpha.Send(&event.Heartbeat{Packet: p, Peers: []string{"beta"}})
-	receive(t, heard)
-	dueIn := func(d time.Duration) {
-		alpha.rhythm.Lock()
-		defer alpha.rhythm.Unlock()
-		alpha.rhythm.next = clock.Mono() + d
-	}
-
-	dueIn(time.Hour)
-	if first, second := alpha.Relieve(), alpha.Relieve(); first != second || receive(t, heard).p.Sequence != 2 {
-		t.Errorf("to be called again at %v, then at %v; want the second heartbeat and no third", first, second)
-	}
-
-	p.Interval = 5 * time.Millisecond
-	alpha.content.Store(&event.Heartbeat{Packet: p, Peers: []string{"beta"}}) // without waking the thread
-	dueIn(0)
-	alpha.Relieve()
-	for want := uint64(3); want < 8; want++ {
-		if got := receive(t, heard).p.Sequence; got != want {
-			t.Fatalf("heartbeat %d, want %d", got, want)
 		}
 	}
 }

@@ -40,7 +40,6 @@ type Links struct {
 	salt    salt
 	wake    int // eventfd: wakes the sending thread
 	rhythm  rhythm
-	doze    doze
 
 	content atomic.Pointer[event.Heartbeat]
 	peers   atomic.Pointer[map[string][]netip.AddrPort]
@@ -49,9 +48,8 @@ type Links struct {
 	refused atomic.Uint64 // datagrams that were not a peer's fresh heartbeat
 	foreign atomic.Pointer[Foreign]
 
-	opening sync.Mutex // guards opener
-	opener  opener
-	done    sync.WaitGroup
+	opener opener // used only by the receiving goroutine
+	done   sync.WaitGroup
 }
 
 // Open binds the links and begins to receive; nothing is sent before Send.
@@ -155,20 +153,11 @@ func (l *Links) receive() {
 
 // take gives a datagram on if it is a peer's fresh heartbeat.
 func (l *Links) take(i int, datagram []byte, from func() netip.AddrPort) {
-	if h, ok := l.open(i, datagram, from); ok {
-		l.options.Received(h.Link, h.Packet)
-	}
-}
-
-// open returns the heartbeat in a datagram, if that is a peer's fresh one.
-func (l *Links) open(i int, datagram []byte, from func() netip.AddrPort) (event.HeartbeatReceived, bool) {
 	if local := l.options.Local; len(datagram) > linkAt && int(datagram[linkAt]) < len(local) && local[datagram[linkAt]] == local[i] {
 		i = int(datagram[linkAt]) // the socket may be that of two numbers
 	}
-	l.opening.Lock()
 	l.opener.use(l.options.Ring())
 	p, err := l.opener.open(i, datagram)
-	l.opening.Unlock()
 	if err != nil {
 		if errors.Is(err, errForeign) {
 			l.noteForeign(from)
@@ -177,9 +166,11 @@ func (l *Links) open(i int, datagram []byte, from func() netip.AddrPort) (event.
 		if count := l.refused.Add(1); count&(count-1) == 0 {
 			l.options.Log.Warn("heartbeat refused", "link", i, "from", from().String(), "reason", err, "refused", count)
 		}
-		return event.HeartbeatReceived{}, false
+		return
 	}
-	return event.HeartbeatReceived{Link: i, Packet: p}, p.Node != l.options.Node
+	if p.Node != l.options.Node {
+		l.options.Received(i, p)
+	}
 }
 
 // Close ends sending and receiving, and waits until both have ended.

@@ -2,7 +2,6 @@ package link
 
 import (
 	"runtime"
-	"sync"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -17,9 +16,8 @@ const (
 	niceness         = -15 // where real time is not allowed
 )
 
-// rhythm is when heartbeats leave, and what they are sealed with.
+// rhythm is when heartbeats leave, and what they are sealed with. Only the heartbeat thread uses it.
 type rhythm struct {
-	sync.Mutex
 	alarm  clock.Alarm   // wakes the thread at next
 	next   time.Duration // when heartbeats are due; 0: there is nothing to send
 	round  uint64
@@ -28,7 +26,7 @@ type rhythm struct {
 
 // run is the heartbeat thread. It sleeps in the kernel, not on the runtime's
 // timers, and sends on time whatever the rest of the daemon does, as long as
-// the loop and the disk are alive.
+// the loop and the disk are alive. It must take no lock that another goroutine can hold.
 func (l *Links) run() {
 	runtime.LockOSThread() // for good: the thread ends with this function
 	l.raisePriority()
@@ -39,7 +37,6 @@ func (l *Links) run() {
 		if content := l.content.Load(); kicked && content != nil {
 			l.sleepOut(last + content.Pause() - clock.Mono())
 		}
-		r.Lock()
 		now := clock.Mono()
 		if kicked {
 			r.next, last = now, now
@@ -48,28 +45,10 @@ func (l *Links) run() {
 			l.noteDelay(now - r.next)
 			l.sendRound(now)
 		}
-		r.Unlock()
 	}
 }
 
-// Relieve sends the heartbeats that are almost due in place of the thread, which then
-// sleeps on, and returns when to be called for the next ones; 0: not at all. A quiet
-// daemon's loop wakes that often anyway. If it does not call in time, the thread sends.
-func (l *Links) Relieve() time.Duration {
-	r := &l.rhythm
-	r.Lock()
-	defer r.Unlock()
-	if r.next == 0 {
-		return 0
-	}
-	ahead := l.content.Load().Packet.Interval / 20
-	if now := clock.Mono(); now >= r.next-ahead {
-		l.sendRound(now)
-	}
-	return max(r.next-ahead, 0)
-}
-
-// sendRound sends heartbeats and sets the time of the next ones. The caller holds the rhythm.
+// sendRound sends heartbeats and sets the time of the next ones.
 func (l *Links) sendRound(now time.Duration) {
 	r := &l.rhythm
 	defer func() { r.alarm.Set(r.next) }()

@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -28,18 +29,24 @@ type peer struct {
 
 	mu        sync.Mutex // guards what follows
 	addresses []netip.AddrPort
-	learned   bool          // addresses came from the peer itself
-	up        uint8         // links on which the peer is heard
-	downAt    time.Duration // boot clock since when it is heard on none any more; 0: it is heard, or never was
-	queue     []item        // in order; the first sent ones await their acknowledgement
-	sent      int           // how many of queue were written to the present connection
-	next      uint64        // number of the next message
-	owed      time.Duration // boot clock since when an answer is owed; 0: none is
+	learned   bool    // addresses came from the peer itself
+	up        uint8   // links on which the peer is heard
+	downAt    instant // boot clock since when it is heard on none any more; 0: it is heard, or never was
+	queue     []item  // in order; the first sent ones await their acknowledgement
+	sent      int     // how many of queue were written to the present connection
+	next      uint64  // number of the next message
+	owed      instant // boot clock since when an answer is owed; 0: none is
 	receiver  cluster.Incarnation
 	conn      *connection // nil while there is none
 	anew      func()      // ends an attempt to connect, and the pause after it
 	ended     bool
 }
+
+// instant is a time on the boot clock that is written under the peer's lock and read without it.
+type instant struct{ nanoseconds atomic.Int64 }
+
+func (i *instant) get() time.Duration  { return time.Duration(i.nanoseconds.Load()) }
+func (i *instant) set(t time.Duration) { i.nanoseconds.Store(int64(t)) }
 
 type item struct {
 	number uint64
@@ -59,8 +66,8 @@ func (p *peer) enqueue(m event.Message) {
 	now := clock.Boot()
 	p.mu.Lock()
 	p.next++
-	if p.owed == 0 {
-		p.owed = now
+	if p.owed.get() == 0 {
+		p.owed.set(now)
 	}
 	p.queue = append(p.queue, item{number: p.next, queued: now, m: m})
 	p.dropOld(now)
@@ -88,7 +95,7 @@ func (p *peer) forget(n int) {
 	p.queue = slices.Delete(p.queue, 0, n)
 	p.sent = max(p.sent-n, 0)
 	if len(p.queue) == 0 {
-		p.owed = 0
+		p.owed.set(0)
 	}
 }
 
@@ -96,13 +103,13 @@ func (p *peer) setLinks(addresses []netip.AddrPort, up uint8) {
 	p.mu.Lock()
 	changed := !slices.Equal(p.addresses, addresses) || p.up != up
 	if p.up != 0 && up == 0 {
-		p.downAt = clock.Boot()
+		p.downAt.set(clock.Boot())
 	}
 	if p.up == 0 && up != 0 {
-		p.downAt = 0
-		if p.owed != 0 {
-			p.owed = clock.Boot() // it could not answer while it was away
+		if p.owed.get() != 0 {
+			p.owed.set(clock.Boot()) // it could not answer while it was away
 		}
+		p.downAt.set(0) // after owed: see age
 		if p.anew != nil {
 			p.anew() // an attempt from before would take its time to fail
 		}
@@ -138,12 +145,13 @@ func (p *peer) awaited() bool {
 // age returns how long an answer has been owed. Time in which the peer was away does not count:
 // on its return it would take this node's stream for stuck, and have this node fenced.
 func (p *peer) age(now time.Duration) time.Duration {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.owed == 0 {
+	// Read in the opposite order of setLinks, so that a peer that has just returned is not charged its absence.
+	until := cmp.Or(p.downAt.get(), now)
+	owed := p.owed.get()
+	if owed == 0 {
 		return 0
 	}
-	return max(cmp.Or(p.downAt, now)-p.owed, 1)
+	return max(until-owed, 1)
 }
 
 func (p *peer) end() {
@@ -236,8 +244,8 @@ func (p *peer) use(conn *connection) error {
 		// What may have reached a former incarnation is not for this one.
 		p.queue = slices.DeleteFunc(p.queue, func(i item) bool { return i.tried })
 		p.receiver = conn.hello.Incarnation
-		if p.owed != 0 {
-			p.owed = clock.Boot()
+		if p.owed.get() != 0 {
+			p.owed.set(clock.Boot())
 		}
 	}
 	p.conn, p.sent = conn, 0
@@ -268,10 +276,10 @@ func (p *peer) acknowledged(number uint64) {
 	p.forget(n)
 	switch {
 	case len(p.queue) == 0:
-		p.owed = 0
+		p.owed.set(0)
 		p.notify() // the writer stops its timer
 	case n > 0:
-		p.owed = clock.Boot()
+		p.owed.set(clock.Boot())
 	}
 }
 
@@ -304,7 +312,7 @@ func (p *peer) write(conn *connection) {
 		now := clock.Boot()
 		patience := max(p.streams.dead()/2, 100*time.Millisecond) // several times the pause of acknowledgements
 		p.mu.Lock()
-		stalled := p.sent > 0 && p.owed != 0 && now-p.owed > patience && p.otherLink(conn.link)
+		stalled := p.sent > 0 && p.owed.get() != 0 && now-p.owed.get() > patience && p.otherLink(conn.link)
 		waiting := p.sent > 0
 		fresh := slices.Clone(p.queue[p.sent:])
 		for i := p.sent; i < len(p.queue); i++ {

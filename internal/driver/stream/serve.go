@@ -53,7 +53,7 @@ func (s *Streams) receive(conn *tls.Conn, peer string) error {
 	if _, err := conn.Write(answer); err != nil {
 		return err
 	}
-	acks := &acks{conn: conn, owing: &s.owing}
+	acks := &acks{conn: conn}
 	for {
 		k, body, err := readFrame(r)
 		if err != nil {

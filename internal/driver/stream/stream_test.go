@@ -413,3 +413,17 @@ func TestConnectsAnewWhenHeard(t *testing.T) {
 	beta.expect(t, 1)
 	beta.expect(t, 2)
 }
+
+// The heartbeat thread asks for the age, also while the event loop is descheduled inside Send.
+func TestAgeTakesNoLock(t *testing.T) {
+	s, p := &Streams{}, &peer{}
+	s.peers.Store(&map[string]*peer{"beta": p})
+	p.owed.set(1)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	age := make(chan time.Duration, 1)
+	go func() { age <- s.Age("beta") }()
+	until(t, "Age returns", func() bool { return len(age) == 1 })
+}

@@ -41,10 +41,9 @@ type Streams struct {
 	deadTime atomic.Int64
 	stop     chan struct{}
 	done     sync.WaitGroup
-	owing    sync.Map // of *acks
+	peers    atomic.Pointer[map[string]*peer] // replaced under mu and never modified, so that Age needs no lock
 
-	mu     sync.Mutex // guards what follows
-	peers  map[string]*peer
+	mu     sync.Mutex         // guards what follows
 	heard  map[string]*sender // by name of the node that dialled
 	closed bool
 }
@@ -60,7 +59,8 @@ type sender struct {
 
 // New makes the streams; l serves what peers dial.
 func New(o Options, l *Listener) *Streams {
-	s := &Streams{options: o, listener: l, stop: make(chan struct{}), peers: map[string]*peer{}, heard: map[string]*sender{}}
+	s := &Streams{options: o, listener: l, stop: make(chan struct{}), heard: map[string]*sender{}}
+	s.peers.Store(&map[string]*peer{})
 	s.SetDeadTime(o.DeadTime)
 	l.Handle(ProtocolNode, s.serve)
 	return s
@@ -80,12 +80,11 @@ const (
 
 // spread returns how long such a stream waits.
 func (s *Streams) spread() time.Duration {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(s.peers) < manyPeers {
+	count := len(*s.peers.Load())
+	if count < manyPeers {
 		return 0
 	}
-	return rand.N(time.Duration(len(s.peers)) * idleDial)
+	return rand.N(time.Duration(count) * idleDial)
 }
 
 // Send queues a message to its receiver. Where the queue is full or has waited
@@ -107,19 +106,16 @@ func (s *Streams) SetPeer(name string, addresses []netip.AddrPort, up uint8) {
 
 // Flush waits until the peers that are heard have acknowledged all that was sent, for at most limit.
 func (s *Streams) Flush(limit time.Duration) {
-	s.mu.Lock()
-	peers := slices.Collect(maps.Values(s.peers))
-	s.mu.Unlock()
+	peers := slices.Collect(maps.Values(*s.peers.Load()))
 	for end := time.Now().Add(limit); slices.ContainsFunc(peers, (*peer).awaited) && time.Now().Before(end); {
 		time.Sleep(time.Millisecond)
 	}
 }
 
-// Age tells how long a peer's stream has owed an answer; 0 if it owes none.
+// Age tells how long a peer's stream has owed an answer; 0 if it owes none. The heartbeat
+// thread calls it, so it takes no lock.
 func (s *Streams) Age(name string) time.Duration {
-	s.mu.Lock()
-	p := s.peers[name]
-	s.mu.Unlock()
+	p := (*s.peers.Load())[name]
 	if p == nil {
 		return 0
 	}
@@ -133,10 +129,12 @@ func (s *Streams) peer(name string) *peer {
 	if s.closed || name == s.options.Self.Node {
 		return nil
 	}
-	p := s.peers[name]
+	p := (*s.peers.Load())[name]
 	if p == nil {
 		p = &peer{streams: s, name: name, wake: make(chan struct{}, 1)}
-		s.peers[name] = p
+		peers := maps.Clone(*s.peers.Load())
+		peers[name] = p
+		s.peers.Store(&peers)
 		s.done.Go(p.run)
 	}
 	return p
@@ -146,10 +144,12 @@ func (s *Streams) peer(name string) *peer {
 func (s *Streams) Forget(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if p := s.peers[name]; p != nil {
+	if p := (*s.peers.Load())[name]; p != nil {
 		s.listener.places.know(name, nil)
 		p.end()
-		delete(s.peers, name)
+		peers := maps.Clone(*s.peers.Load())
+		delete(peers, name)
+		s.peers.Store(&peers)
 	}
 }
 
@@ -161,7 +161,7 @@ func (s *Streams) Close() {
 		s.closed = true
 		close(s.stop)
 	}
-	for _, p := range s.peers {
+	for _, p := range *s.peers.Load() {
 		p.end()
 	}
 	var senders []*sender
