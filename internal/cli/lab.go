@@ -45,7 +45,7 @@ the first link only. Nothing of a lab shows in the machine's own network.`,
 	cmd.PersistentFlags().BoolVar(&o.json, "json", false, "print JSON")
 	cmd.AddCommand(
 		newLabUp(o), newLabStatus(o), newLabExec(o), newLabCrash(o), newLabStart(o), newLabCut(o), newLabLoss(o),
-		newLabHeal(o), newLabPause(o), newLabResume(o), newLabProbe(o), newLabBench(o), newLabChaos(o), newLabAgents(o), newLabDown(o),
+		newLabFault(o), newLabHeal(o), newLabPause(o), newLabResume(o), newLabProbe(o), newLabBench(o), newLabChaos(o), newLabAgents(o), newLabDown(o),
 	)
 	return cmd
 }
@@ -60,6 +60,7 @@ func newLabUp(o *labOptions) *cobra.Command {
 		Example: `  ha lab up
   ha lab up --name big --nodes 5 --links 3 --detection fast
   ha lab up --watchdog               no fence device: hosts that are cut off reset themselves
+  ha lab up --fence-time 5s --boot-time 20s      as slow as real BMCs and hosts
   ha lab up --witness                a pair, and host3 that only votes
   ha lab up --systemd                hosts that systemd runs: units, packages, reboot
   ha lab up --kernel --nodes 2       each boots a kernel of its own: DRBD, NFS, softdog
@@ -137,6 +138,9 @@ func setUpFlags(cmd *cobra.Command, spec *lab.Spec) {
 	cmd.Flags().IntVar(&spec.Nodes, "nodes", 3, "how many hosts besides the client")
 	cmd.Flags().BoolVar(&spec.Watchdog, "watchdog", false, "rely on the hosts' watchdogs instead of a fence device")
 	cmd.Flags().BoolVar(&spec.Witness, "witness", false, "the last host votes and runs nothing")
+	cmd.Flags().DurationVar(&spec.FenceTime, "fence-time", 0, "how long the fence device takes to switch a host; a status query takes a fifth of it")
+	cmd.Flags().DurationVar(&spec.BootTime, "boot-time", 0, "how long a host takes to boot, except the first time (default: 1s after a reset, none after a power-on)")
+	cmd.Flags().BoolVar(&spec.Gateway, "gateway", false, "give the hosts a default route to "+lab.GatewayAddress.String()+", which answers ARP and ping")
 }
 
 // checkLab refuses a lab that cannot be made, before anything is.
@@ -178,6 +182,9 @@ func printLabStatus(w io.Writer, status *lab.Status) error {
 	fmt.Fprintln(table, "HOST\tPOWER\tBOOTS\tWATCHDOG\tADDRESSES\tCABLES")
 	for _, h := range status.Hosts {
 		cables := describeCables(h.Links)
+		for _, fault := range h.Faults {
+			cables += "; " + fault
+		}
 		if h.Error != "" {
 			cables = h.Error
 		}
@@ -283,14 +290,20 @@ func labAction(o *labOptions, cmd *cobra.Command, do func(l *lab.Lab, args []str
 }
 
 func newLabCrash(o *labOptions) *cobra.Command {
-	return labAction(o, &cobra.Command{
+	withDevice := false
+	cmd := labAction(o, &cobra.Command{
 		Use:     "crash HOST",
 		Short:   "Cut a host's power; return when it is off for certain",
-		Example: "  ha lab crash host1",
+		Example: "  ha lab crash host1\n  ha lab crash host1 --with-fence-device",
 		Args:    cobra.ExactArgs(1),
 	}, func(l *lab.Lab, args []string) (string, error) {
+		if withDevice {
+			return args[0] + " and its fence device are off", l.Blackout(args[0])
+		}
 		return args[0] + " is off", l.Crash(args[0])
 	})
+	cmd.Flags().BoolVar(&withDevice, "with-fence-device", false, "its fence device loses power too, as a BMC does, until 'ha lab start'")
+	return cmd
 }
 
 func newLabStart(o *labOptions) *cobra.Command {
@@ -335,6 +348,7 @@ func newLabCut(o *labOptions) *cobra.Command {
 		Example: `  ha lab cut host1 --link 1
   ha lab cut host1 --direction in    it hears nobody, all hear it
   ha lab cut host1 --peer host2      only between these two
+  ha lab cut host1 --peer gateway    it no longer reaches the gateway
   ha lab cut host1 --unplug          its interfaces lose their carrier too`,
 		Args: cobra.ExactArgs(1),
 	}, func(l *lab.Lab, args []string) (string, error) {
@@ -381,7 +395,7 @@ func newLabLoss(o *labOptions) *cobra.Command {
 func newLabHeal(o *labOptions) *cobra.Command {
 	return labAction(o, &cobra.Command{
 		Use:     "heal [HOST]",
-		Short:   "Mend all cuts and losses, of one host or of all",
+		Short:   "End all cuts, losses and faults, of one host or of all",
 		Example: "  ha lab heal",
 		Args:    cobra.MaximumNArgs(1),
 	}, func(l *lab.Lab, args []string) (string, error) {

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,6 +30,20 @@ func (l *Lab) Status() (*Status, error) {
 	return answer.Status, err
 }
 
+// HostStatus tells the state of one host.
+func (l *Lab) HostStatus(host string) (HostStatus, error) {
+	status, err := l.Status()
+	if err != nil {
+		return HostStatus{}, err
+	}
+	for _, h := range status.Hosts {
+		if h.Name == host {
+			return h, nil
+		}
+	}
+	return HostStatus{}, fmt.Errorf("no host %q in lab %s", host, l.Spec.Name)
+}
+
 // Crash cuts a host's power and returns when the host is off for certain.
 func (l *Lab) Crash(host string) error { return l.order(request{Op: opPowerOff, Host: host}) }
 
@@ -36,6 +51,19 @@ func (l *Lab) Crash(host string) error { return l.order(request{Op: opPowerOff, 
 func (l *Lab) Start(host string) error {
 	if err := l.order(request{Op: opPowerOn, Host: host}); err != nil {
 		return err
+	}
+	for l.Spec.BootTime > 0 {
+		h, err := l.HostStatus(host)
+		if err != nil {
+			return err
+		}
+		if h.State == "off" {
+			return fmt.Errorf("%s did not boot: %s", host, cmp.Or(h.Error, "it was switched off again"))
+		}
+		if h.State != "booting" {
+			break
+		}
+		time.Sleep(20 * time.Millisecond)
 	}
 	return l.awaitKernels(context.Background(), host)
 }
@@ -60,7 +88,7 @@ func (l *Lab) Cut(c Cut) error {
 	return l.order(request{Op: opCut, Host: c.Host, Link: c.Link, Direction: c.Direction, Peer: c.Peer, Unplug: c.Unplug})
 }
 
-// Heal mends all cuts and losses of a host, or of all hosts if host is "".
+// Heal ends all cuts, losses and other faults of a host, or of all hosts if host is "".
 func (l *Lab) Heal(host string) error { return l.order(request{Op: opHeal, Host: host}) }
 
 // Loss makes a link of the host, or every link if link is 0, lose packets at

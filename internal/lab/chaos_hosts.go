@@ -2,7 +2,6 @@ package lab
 
 import (
 	"context"
-	"fmt"
 	"time"
 )
 
@@ -55,16 +54,8 @@ func (c *chaos) loseDaemon(ctx context.Context, host string) error {
 
 // bootID returns that of a host, "" while it is off.
 func (c *chaos) bootID(host string) (string, error) {
-	status, err := c.lab.Status()
-	if err != nil {
-		return "", err
-	}
-	for _, h := range status.Hosts {
-		if h.Name == host {
-			return h.BootID, nil
-		}
-	}
-	return "", fmt.Errorf("no host %s", host)
+	h, err := c.lab.HostStatus(host)
+	return h.BootID, err
 }
 
 // stopDaemon stops a daemon in an orderly way, and starts it again. One that cannot

@@ -49,6 +49,7 @@ const (
 	opReboot      = "reboot" // answers when the host is off; it comes back by itself
 	opPowerStatus = "power"
 	opList        = "list"
+	opLogin       = "login" // precedes on, off and reboot; see device.go
 
 	opStatus = "status"
 	opCut    = "cut"
@@ -57,9 +58,12 @@ const (
 	opPause  = "pause"
 	opResume = "resume"
 	opDown   = "down"
+
+	opFailFence = "fail-fence"
+	opBlackout  = "blackout"
 )
 
-var powerOps = []string{opPowerOn, opPowerOff, opReboot, opPowerStatus, opList}
+var powerOps = []string{opPowerOn, opPowerOff, opReboot, opPowerStatus, opList, opLogin}
 
 // reply answers a request.
 type reply struct {
@@ -81,15 +85,17 @@ type Status struct {
 // HostStatus is what is known of a host.
 type HostStatus struct {
 	Name      string   `json:"name"`
-	State     string   `json:"state"` // on, off, paused
+	State     string   `json:"state"` // on, off, paused, booting (only with Spec.BootTime)
 	Addresses []string `json:"addresses"`
 	BootID    string   `json:"boot_id,omitempty"`
 	Boots     int      `json:"boots"` // how often it was powered on
 	// Watchdog is the time-out of its watchdog, in nanoseconds; 0: it is not armed.
 	Watchdog time.Duration `json:"watchdog,omitempty"`
 	Resets   int           `json:"resets,omitempty"` // by its watchdog
+	Fenced   int           `json:"fenced,omitempty"` // how often the fence device has switched it off or reset it
 	Links    []LinkStatus  `json:"links"`
-	Error    string        `json:"error,omitempty"` // why the last power-on failed
+	Faults   []string      `json:"faults,omitempty"` // other than those of its links
+	Error    string        `json:"error,omitempty"`  // why the last power-on failed
 }
 
 // LinkStatus is what was done to a host's link.

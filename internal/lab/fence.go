@@ -27,7 +27,7 @@ const (
 )
 
 // fenceTimeout bounds one call of the power control.
-const fenceTimeout = 15 * time.Second
+const fenceTimeout = MaxFenceTime + 15*time.Second
 
 // fenceMain is the fence agent of the lab's power control. It keeps the
 // interface of existing fence agents: options as key=value lines on standard
@@ -111,8 +111,10 @@ func fence(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		fmt.Fprintln(stdout, "Status: ON")
 		return fenceOK
 	}
-	if _, err := ask(action); err != nil {
-		return fail(err)
+	for _, op := range []string{opLogin, action} {
+		if _, err := ask(op); err != nil {
+			return fail(err)
+		}
 	}
 	return fenceOK
 }

@@ -46,7 +46,7 @@ func TestFenceAgentInterface(t *testing.T) {
 			return reply{Error: "no host " + r.Host}
 		case r.Op == opPowerStatus:
 			return reply{On: state}
-		case r.Op == opPowerOff || r.Op == opReboot || r.Op == opPowerOn:
+		case r.Op == opLogin || r.Op == opPowerOff || r.Op == opReboot || r.Op == opPowerOn:
 			return reply{}
 		}
 		return reply{Error: "unexpected " + r.Op}

@@ -2,6 +2,7 @@ package lab
 
 import (
 	"bufio"
+	"cmp"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -33,6 +35,10 @@ type host struct {
 	lastErr error       // of the last power-on
 	restart *time.Timer // powers it on again after a reboot; nil: none is due
 	resets  int         // by its watchdog
+
+	fenced       atomic.Int32 // how often the fence device has switched it off or reset it
+	deviceFailed atomic.Bool  // see Lab.FailFence
+	blackout     atomic.Bool  // see Lab.Blackout
 }
 
 // machine is a host that is on.
@@ -70,6 +76,23 @@ func (h *host) powerOn() error {
 	h.lastErr = h.boot()
 	return h.lastErr
 }
+
+// switchOn is powerOn that takes the lab's boot time, and does not wait for its end.
+func (h *host) switchOn() error {
+	h.blackout.Store(false)
+	if h.lab.spec.BootTime == 0 {
+		return h.powerOn()
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.running == nil && h.restart == nil {
+		h.scheduleRestart()
+	}
+	return nil
+}
+
+// booting reports whether the host has power and runs nothing yet.
+func (h *host) booting() bool { return h.lab.spec.BootTime > 0 && h.restart != nil }
 
 func (h *host) boot() error {
 	id, err := newBootID()
@@ -213,6 +236,11 @@ func (h *host) bringUp(m *machine) error {
 	m.wiring, err = plugIn(h.hostID, m.init.Process.Pid, h.lab.nextNamespace())
 	if err != nil {
 		return err
+	}
+	if h.lab.spec.Gateway {
+		if err := m.wiring.addDefaultRoute(); err != nil {
+			return err
+		}
 	}
 	for i, c := range h.cables {
 		if err := m.wiring.apply(i+1, c, false); err != nil {
@@ -368,7 +396,7 @@ func (h *host) reboot() error {
 func (h *host) scheduleRestart() {
 	h.cancelRestart()
 	var timer *time.Timer
-	timer = time.AfterFunc(firmwareTime, func() {
+	timer = time.AfterFunc(cmp.Or(h.lab.spec.BootTime, firmwareTime), func() {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		if h.restart != timer {
@@ -450,13 +478,19 @@ func (h *host) applyCables() error {
 func (h *host) isOn() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.running != nil
+	return h.running != nil || h.booting()
 }
 
 func (h *host) status() HostStatus {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	s := HostStatus{Name: h.Name, State: "off", Boots: h.boots, Resets: h.resets}
+	s := HostStatus{Name: h.Name, State: "off", Boots: h.boots, Resets: h.resets, Fenced: int(h.fenced.Load())}
+	if h.booting() {
+		s.State = "booting"
+	}
+	if !h.deviceWorks() {
+		s.Faults = append(s.Faults, "dead fence device")
+	}
 	if h.lastErr != nil {
 		s.Error = h.lastErr.Error()
 	}

@@ -23,6 +23,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"linuxha/internal/lab/server"
 )
@@ -95,6 +96,13 @@ type Spec struct {
 	Systemd bool `json:"systemd,omitempty"`
 	// Witness: the last node of a cluster made here votes and runs nothing.
 	Witness bool `json:"witness,omitempty"`
+	// FenceTime is how long the fence device takes to switch a host, in nanoseconds.
+	FenceTime time.Duration `json:"fence_time,omitempty"`
+	// BootTime is how long a host takes from power-on or a reset until it runs anything,
+	// in nanoseconds. With 0 a power-on is immediate, and a reset takes firmwareTime.
+	BootTime time.Duration `json:"boot_time,omitempty"`
+	// Gateway: the hosts have a default route to GatewayAddress, which answers ARP and ping.
+	Gateway bool `json:"gateway,omitempty"`
 	// Temporary: it ends with the process that made it, however that ends, and
 	// leaves nothing.
 	Temporary bool `json:"temporary,omitempty"`
@@ -113,6 +121,12 @@ func (s Spec) Validate() error {
 		return fmt.Errorf("%d nodes: a lab has 1 to %d", s.Nodes, MaxNodes)
 	case s.Links < 1 || s.Links > MaxLinks:
 		return fmt.Errorf("%d links: a lab has 1 to %d", s.Links, MaxLinks)
+	case s.FenceTime < 0 || s.FenceTime > MaxFenceTime:
+		return fmt.Errorf("--fence-time %v: want 0 to %v", s.FenceTime, MaxFenceTime)
+	case s.BootTime < 0 || s.BootTime > MaxBootTime:
+		return fmt.Errorf("--boot-time %v: want 0 to %v", s.BootTime, MaxBootTime)
+	case s.Gateway && s.Kernel != "":
+		return errors.New("hosts with a kernel of their own get no default route: use --kernel or --gateway")
 	case s.Watchdog && s.Nodes < 3:
 		return fmt.Errorf("%d nodes with watchdogs alone: they need a majority that outlives one node, so three or more; of two, fencing is the vote", s.Nodes)
 	case s.Witness && s.Nodes < 3:

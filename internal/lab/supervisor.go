@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -121,6 +120,11 @@ func newSupervisor(dir directory) (*supervisor, []*net.UnixListener, error) {
 	if err := createSwitch(s.spec.Links); err != nil {
 		return nil, nil, err
 	}
+	if s.spec.Gateway {
+		if err := createGateway(); err != nil {
+			return nil, nil, err
+		}
+	}
 	for _, id := range s.spec.hosts() {
 		s.hosts = append(s.hosts, newHost(s, id))
 	}
@@ -202,8 +206,8 @@ func (s *supervisor) answer(conn net.Conn, powerOnly bool) {
 	}
 	var answer reply
 	var err error
-	if powerOnly && !slices.Contains(powerOps, r.Op) {
-		err = fmt.Errorf("%q is not for hosts to ask", r.Op)
+	if powerOnly {
+		answer, err = s.device(r)
 	} else {
 		answer, err = s.handle(r)
 	}
@@ -231,6 +235,8 @@ func (s *supervisor) handle(r request) (reply, error) {
 		return reply{}, s.powerAllOff()
 	case opHeal:
 		return reply{}, s.heal(r)
+	case opFailFence:
+		return reply{}, s.failFence(r.Host)
 	}
 	h, err := s.host(r.Host)
 	if err != nil {
@@ -245,7 +251,10 @@ func (s *supervisor) handle(r request) (reply, error) {
 	case opPowerStatus:
 		return reply{On: h.isOn()}, nil
 	case opPowerOn:
-		return reply{}, h.powerOn()
+		return reply{}, h.switchOn()
+	case opBlackout:
+		h.blackout.Store(true)
+		return reply{}, h.powerOff()
 	case opPowerOff:
 		return reply{}, h.powerOff()
 	case opReboot:
@@ -281,6 +290,18 @@ func (s *supervisor) host(name string) (*host, error) {
 	return nil, fmt.Errorf("no host %q in lab %s: it has %s to %s and %s", name, s.spec.Name, NodeName(1), NodeName(s.spec.Nodes), Client)
 }
 
+// nodes returns the host of that name, or every node if name is "".
+func (s *supervisor) nodes(name string) ([]*host, error) {
+	if name == "" {
+		return s.hosts[:s.spec.Nodes], nil
+	}
+	h, err := s.host(name)
+	if err != nil {
+		return nil, err
+	}
+	return []*host{h}, nil
+}
+
 // cut cuts a host's links, or only what it hears from and says to a peer.
 func (s *supervisor) cut(h *host, r request) error {
 	if !r.Direction.Valid() {
@@ -295,6 +316,9 @@ func (s *supervisor) cut(h *host, r request) error {
 			c.cutOut = c.cutOut || r.Direction.out()
 			c.unplugged = c.unplugged || r.Unplug
 		})
+	}
+	if r.Peer == Gateway {
+		return s.cutGateway(h, r)
 	}
 	peer, err := s.host(r.Peer)
 	if err != nil {
@@ -317,24 +341,17 @@ func (s *supervisor) cut(h *host, r request) error {
 	return nil
 }
 
-// heal mends every cut and loss of a host, or of all hosts.
+// heal ends every fault of a host, or of all hosts.
 func (s *supervisor) heal(r request) error {
-	if r.Host == "" {
-		return s.all(func(h *host) error {
-			return h.rewire(0, func(_ int, c *cable) { *c = cable{deafTo: map[string][6]byte{}} })
-		})
-	}
-	healed, err := s.host(r.Host)
-	if err != nil {
+	if _, err := s.nodes(r.Host); err != nil {
 		return err
 	}
 	return s.all(func(h *host) error {
-		return h.rewire(0, func(_ int, c *cable) {
-			if h == healed {
-				*c = cable{deafTo: map[string][6]byte{}}
-			}
-			delete(c.deafTo, healed.Name)
-		})
+		if r.Host != "" && r.Host != h.Name {
+			return h.rewire(0, func(_ int, c *cable) { delete(c.deafTo, r.Host) })
+		}
+		h.deviceFailed.Store(false)
+		return h.rewire(0, func(_ int, c *cable) { *c = cable{deafTo: map[string][6]byte{}} })
 	})
 }
 
