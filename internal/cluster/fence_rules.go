@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster/mutant"
+	"linuxha/internal/settings"
 )
 
 // These rules of fencing are shared by the core, which follows them, and by forecasts of what it would do.
@@ -24,6 +25,22 @@ func (c *Config) Bans(device, node string) bool {
 	return slices.ContainsFunc(c.Locations, func(l Location) bool {
 		return l.Resource == device && strings.EqualFold(l.Node, node) && strings.EqualFold(l.Score, "-infinity")
 	})
+}
+
+// LevelApplies tells whether a fencing level is meant for a node.
+func (c *Config) LevelApplies(l FencingLevel, node string) bool {
+	switch {
+	case l.Attribute != "":
+		value := ""
+		if i := slices.IndexFunc(c.Nodes, func(n Node) bool { return strings.EqualFold(n.Name, node) }); i >= 0 {
+			value = Value(c.Nodes[i].Attributes, l.Attribute)
+		}
+		return value == l.Value
+	case l.Pattern != "":
+		p, err := settings.CompilePattern(l.Pattern)
+		return err == nil && p.MatchString(node)
+	}
+	return l.Target != "" && strings.EqualFold(l.Target, node)
 }
 
 // PriorityDelay is the head start that one of a pair gives a target that runs what matters

@@ -26,7 +26,7 @@ const fencingCIB = `<cib crm_feature_set="3.19.0" validate-with="pacemaker-3.9" 
   <node id="2" uname="beta"/><node id="3" uname="gamma1"/>
 </nodes>
 <resources>
-  <primitive id="ipmi" class="stonith" type="fence_ipmilan">
+  <primitive id="ipmi" class="stonith" type="fence_apc">
     <instance_attributes id="i">
       <nvpair id="i1" name="ip" value="10.0.9.1"/>
       <nvpair id="i2" name="pcmk_host_map" value="alpha:1;beta:2,3"/>

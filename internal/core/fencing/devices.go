@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/core/event"
-	"linuxha/internal/settings"
 )
 
 // defaultTimeout is Pacemaker's stonith-timeout.
@@ -53,7 +53,20 @@ func (r Route) EndsBoot() bool {
 
 // Routes returns the ways to carry out action (off, reboot, on) on the node
 // called target, in the order in which they are tried; none if no device can.
+// No route uses an unsafe device.
 func Routes(s *cluster.State, target string, action cluster.FencingAction) []Route {
+	return safe(s, allRoutes(s, target, action))
+}
+
+// safe removes the routes with a device whose success would prove nothing.
+func safe(s *cluster.State, routes []Route) []Route {
+	unsafe := fencesafety.Check(&s.Config, s.Members)
+	return slices.DeleteFunc(routes, func(r Route) bool {
+		return slices.ContainsFunc(r.Steps, func(step Step) bool { _, found := unsafe[step.Call.Device]; return found })
+	})
+}
+
+func allRoutes(s *cluster.State, target string, action cluster.FencingAction) []Route {
 	if action == cluster.FenceOn {
 		if r := unfencing(s, target); len(r.Steps) > 0 {
 			return []Route{r}
@@ -120,29 +133,12 @@ func Delay(s *cluster.State, routes []Route, target string) (base, extra time.Du
 func levelsOf(c *cluster.Config, target string) []cluster.FencingLevel {
 	var levels []cluster.FencingLevel
 	for _, l := range c.FencingLevels {
-		match := l.Target != "" && strings.EqualFold(l.Target, target)
-		if l.Pattern != "" {
-			p, err := settings.CompilePattern(l.Pattern)
-			match = err == nil && p.MatchString(target)
-		}
-		if l.Attribute != "" {
-			match = attribute(c, target, l.Attribute) == l.Value
-		}
-		if match {
+		if c.LevelApplies(l, target) {
 			levels = append(levels, l)
 		}
 	}
 	slices.SortStableFunc(levels, func(a, b cluster.FencingLevel) int { return cmp.Compare(a.Index, b.Index) })
 	return levels
-}
-
-func attribute(c *cluster.Config, node, name string) string {
-	for i := range c.Nodes {
-		if strings.EqualFold(c.Nodes[i].Name, node) {
-			return cluster.Value(c.Nodes[i].Attributes, name)
-		}
-	}
-	return ""
 }
 
 // levelRoute returns the steps of one level; ok is false if a device is missing.
@@ -188,7 +184,7 @@ func PowerBack(s *cluster.State, target, devices string) []Route {
 	if len(r.Steps) == 0 {
 		return nil
 	}
-	return []Route{r}
+	return safe(s, []Route{r})
 }
 
 // device is a fence device with its parameters and what was learnt of it.

@@ -100,12 +100,12 @@ func TestRoutes(t *testing.T) {
 }
 
 func TestEndingBoot(t *testing.T) {
-	c := config("p fence_ipmilan", "s fence_scsi", "n fence_custom provides=unfencing", "u fence_unknown", "k fence_kdump", "h fence_heuristics_ping")
+	c := config("p fence_apc", "s fence_scsi", "n fence_custom provides=unfencing", "u fence_unknown", "k fence_kdump", "h fence_heuristics_ping")
 	learn(c, cluster.DeviceState{ID: "u", Actions: []string{"on", "off", "status"}})
 	if got, want := describe(EndingBoot(Routes(c, "a", cluster.FenceOff))), "p:off | k:off"; got != want {
 		t.Errorf("%q, want %q: cutting storage does not end a boot", got, want)
 	}
-	c = config("p fence_ipmilan", "h fence_heuristics_ping", "level a 1 h,p", "level a 2 h")
+	c = config("p fence_apc", "h fence_heuristics_ping", "level a 1 h,p", "level a 2 h")
 	if got, want := describe(EndingBoot(Routes(c, "a", cluster.FenceOff))), "h:off p:off"; got != want {
 		t.Errorf("%q, want %q: a level ends a boot if one of its devices does", got, want)
 	}

@@ -1,0 +1,154 @@
+// Package fencesafety finds the fence devices whose success does not prove that the
+// target is off. The cluster never fences with such a device, and rejects a change
+// that adds one.
+package fencesafety
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/settings"
+)
+
+// Finding explains why a device is unsafe and how to correct it.
+type Finding struct {
+	Reason string
+	Hint   string
+}
+
+// SBD is the finding for fence_sbd. The agent reports success once it has written its
+// message, and the sbd daemon that would read it runs only together with Corosync.
+var SBD = Finding{
+	Reason: "fence_sbd only writes a message to a disk, and nothing shows that the target reads it (sbd runs only with Corosync)",
+	Hint: `replace it with a power fence device (BMC, PDU or hypervisor), or with three or more voters use watchdogs: ` +
+		`watchdog = { device = "/dev/watchdog" } in the cluster block`,
+}
+
+const onePerHost = `define one fence_device per host, each with the address of that host's BMC and hosts = ["NAME"]`
+
+// Check returns the unsafe devices of a configuration by ID. The members matter for
+// devices that select their targets by pattern or have no host list.
+func Check(c *cluster.Config, members []cluster.Member) map[string]Finding {
+	unsafe := map[string]Finding{}
+	var controllers []controller
+	for _, r := range c.FenceDevices() {
+		agent, params := c.FenceParams(r)
+		if agent.Type == "fence_sbd" {
+			unsafe[r.ID] = SBD
+		} else if d, ok := asController(r.ID, agent.Type, params); ok {
+			controllers = append(controllers, d)
+		}
+	}
+	if len(controllers) == 0 {
+		return unsafe
+	}
+
+	t := newTargets(c, members)
+	uses := map[machine][]use{}
+	for _, d := range controllers {
+		if d.settings.Check != settings.HostStatic && len(t.byLevel[d.id]) == 0 && d.machine("a") == d.machine("b") {
+			unsafe[d.id] = Finding{fmt.Sprintf("%s controls a single machine, but the device has no hosts, so it would be used for every node", d.agent), onePerHost}
+		}
+		for _, node := range t.of(d) {
+			m := d.machine(node)
+			uses[m] = append(uses[m], use{d, t.identity(node)})
+		}
+	}
+	for m, list := range uses {
+		hosts := map[string]bool{}
+		for _, u := range list {
+			hosts[u.host] = true
+		}
+		if len(hosts) <= m.maxHosts() {
+			continue
+		}
+		names := strings.Join(slices.Sorted(maps.Keys(hosts)), ", ")
+		for _, u := range list {
+			f := Finding{fmt.Sprintf("%s controls a single machine, but %s is configured for %s: fencing one of them could switch off another", u.device.agent, m, names), u.device.hint()}
+			// A device can share several machines; the result must not depend on map order.
+			if old, ok := unsafe[u.device.id]; !ok || f.Reason < old.Reason {
+				unsafe[u.device.id] = f
+			}
+		}
+	}
+	return unsafe
+}
+
+// use is a device that is configured for a host.
+type use struct {
+	device controller
+	host   string
+}
+
+// targets resolves which nodes a device is configured for.
+type targets struct {
+	nodes     map[string]bool     // members and configured nodes, in lower case
+	byShort   map[string]string   // those, by their names without the domain
+	byLevel   map[string][]string // by device: the nodes whose fencing levels use it
+	unleveled []string            // nodes without fencing levels, for which every device is considered
+}
+
+func newTargets(c *cluster.Config, members []cluster.Member) *targets {
+	t := &targets{nodes: map[string]bool{}, byShort: map[string]string{}, byLevel: map[string][]string{}}
+	var names []string
+	add := func(name string) {
+		if lower := strings.ToLower(name); !t.nodes[lower] {
+			t.nodes[lower], t.byShort[shortName(name)] = true, lower
+			names = append(names, name)
+		}
+	}
+	for i := range members {
+		add(members[i].Name)
+	}
+	for i := range c.Nodes {
+		add(c.Nodes[i].Name)
+	}
+	leveled := map[string]bool{}
+	for _, l := range c.FencingLevels {
+		matched := []string{l.Target}
+		if l.Target == "" {
+			matched = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !c.LevelApplies(l, name) })
+		}
+		for _, name := range matched {
+			leveled[strings.ToLower(name)] = true
+		}
+		for _, id := range l.Devices {
+			t.byLevel[id] = append(t.byLevel[id], matched...)
+		}
+	}
+	t.unleveled = slices.DeleteFunc(names, func(name string) bool { return leveled[strings.ToLower(name)] })
+	return t
+}
+
+// of returns the nodes that d is configured for. A fencing level uses its devices
+// regardless of their host lists.
+func (t *targets) of(d controller) []string {
+	if d.settings.Check != settings.HostStatic {
+		return slices.Concat(t.byLevel[d.id], t.unleveled)
+	}
+	nodes := slices.Concat(t.byLevel[d.id], d.settings.Hosts)
+	for _, p := range d.settings.Map {
+		nodes = append(nodes, p.Node)
+	}
+	return nodes
+}
+
+// identity maps the spellings of a host to one name: host lists often contain both the
+// short and the fully qualified name.
+func (t *targets) identity(name string) string {
+	if lower := strings.ToLower(name); t.nodes[lower] {
+		return lower
+	}
+	if node, ok := t.byShort[shortName(name)]; ok {
+		return node
+	}
+	return shortName(name)
+}
+
+func shortName(name string) string {
+	short, _, _ := strings.Cut(strings.ToLower(name), ".")
+	return short
+}

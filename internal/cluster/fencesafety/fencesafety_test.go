@@ -1,0 +1,109 @@
+package fencesafety
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"linuxha/internal/cluster"
+)
+
+// config builds devices from "ID AGENT NAME=VALUE ..." (with + for a space), and levels
+// from "level TARGET DEVICE,DEVICE"; a target in slashes is a pattern.
+func config(lines ...string) *cluster.Config {
+	c := &cluster.Config{}
+	for _, line := range lines {
+		f := strings.Fields(line)
+		if f[0] == "level" {
+			l := cluster.FencingLevel{Target: f[1], Index: 1, Devices: strings.Split(f[2], ",")}
+			if strings.HasPrefix(f[1], "/") {
+				l.Target, l.Pattern = "", strings.Trim(f[1], "/")
+			}
+			c.FencingLevels = append(c.FencingLevels, l)
+			continue
+		}
+		var set cluster.AttrSet
+		for _, p := range f[2:] {
+			name, value, _ := strings.Cut(p, "=")
+			set.Pairs = append(set.Pairs, cluster.NVPair{Name: name, Value: strings.ReplaceAll(value, "+", " ")})
+		}
+		c.Resources = append(c.Resources, cluster.Resource{
+			ID: f[0], Kind: cluster.Primitive, Agent: cluster.Agent{Class: "stonith", Type: f[1]}, Params: []cluster.AttrSet{set},
+		})
+	}
+	return c
+}
+
+func TestCheck(t *testing.T) {
+	const forA, forB = " pcmk_host_list=a", " pcmk_host_list=b"
+	members := []cluster.Member{{Name: "a"}, {Name: "b"}}
+	for _, test := range []struct {
+		name   string
+		config []string
+		unsafe string
+	}{
+		{"sbd", []string{"s fence_sbd devices=/dev/sdb" + forA}, "s"},
+		{"PDU", []string{"p fence_apc ip=pdu pcmk_host_map=a:1;b:2"}, ""},
+		{"one BMC per host", []string{"x fence_ipmilan ip=10.0.0.1" + forA, "y fence_ipmilan ip=10.0.0.2" + forB}, ""},
+		{"two protocols for one host", []string{"x fence_ipmilan ip=10.0.0.1" + forA, "y fence_redfish ip=10.0.0.1" + forA}, ""},
+		{"short and qualified name", []string{"x fence_ipmilan ip=10.0.0.1 pcmk_host_list=A,a.example.com"}, ""},
+		{"plugs", []string{"x fence_ipmilan ip=10.0.0.1 pcmk_host_map=a:1;b:2"}, "x"},
+		{"host list", []string{"x fence_redfish ip=10.0.0.1 pcmk_host_list=a,b"}, "x"},
+		{"host that joins later", []string{"x fence_ilo4 ip=10.0.0.1 pcmk_host_list=a,c"}, "x"},
+		{"no hosts", []string{"x fence_idrac ip=10.0.0.1"}, "x"},
+		{"host check overrides the list", []string{"x fence_idrac ip=10.0.0.1 pcmk_host_check=none" + forA}, "x"},
+		{"same BMC twice", []string{"x fence_ipmilan ip=bmc" + forA, "y fence_redfish ipaddr=BMC. ipport=443" + forB, "z fence_apc ip=bmc"}, "x y"},
+		{"same IPv6 address", []string{"x fence_ipmilan ip=fd00::1" + forA, "y fence_ipmilan ip=[FD00:0::1]" + forB}, "x y"},
+		{"virtual BMCs on one address", []string{"x fence_ipmilan ip=kvm ipport=6230" + forA, "y fence_ipmilan ip=kvm ipport=6231" + forB}, ""},
+		{"bridged targets", []string{"x fence_ipmilan ip=box target=0x82" + forA, "y fence_ipmilan ip=box target=0x84" + forB}, ""},
+		{"Redfish systems", []string{"x fence_redfish ip=box systems-uri=/s/1" + forA, "y fence_redfish ip=box systems_uri=/s/2" + forB}, ""},
+		{"plug as address", []string{"x fence_ipmilan port_as_ip=1 pcmk_host_map=a:10.0.0.1;b:10.0.0.2"}, ""},
+		{"same plug as address", []string{"x fence_ipmilan port_as_ip=1 pcmk_host_map=a:10.0.0.1;b:10.0.0.1"}, "x"},
+		{"fixed plug as address", []string{"x fence_ipmilan port_as_ip=1 plug=10.0.0.1 pcmk_host_map=a:10.0.0.1;b:10.0.0.2"}, "x"},
+		{"address as host argument", []string{"x fence_ipmilan pcmk_host_argument=ip pcmk_host_map=a:10.0.0.1;b:10.0.0.2"}, ""},
+		{"fixed address wins over the host argument", []string{"x fence_ipmilan ip=10.0.0.1 pcmk_host_argument=ip pcmk_host_map=a:10.0.0.1;b:10.0.0.2"}, "x"},
+		{"levels instead of hosts", []string{"x fence_ipmilan ip=10.0.0.1", "y fence_ipmilan ip=10.0.0.2", "level a x", "level b y"}, ""},
+		{"node without a level", []string{"x fence_ipmilan ip=10.0.0.1", "level a x"}, "x"},
+		{"level of another host", []string{"x fence_ipmilan ip=10.0.0.1" + forA, "level b x"}, "x"},
+		{"level for every host", []string{"x fence_ipmilan ip=10.0.0.1" + forA, "level /.*/ x"}, "x"},
+		{"DRAC 5", []string{"x fence_drac5 ip=drac pcmk_host_map=a:1;b:2"}, "x"},
+		{"blade chassis", []string{"x fence_drac5 ip=cmc drac_version=DRAC+CMC pcmk_host_map=a:1;b:2"}, ""},
+		{"cable between two hosts", []string{"x fence_rcd_serial serial_port=/dev/ttyS0 pcmk_host_list=a,b"}, ""},
+		{"cable for three hosts", []string{"x fence_rcd_serial serial_port=/dev/ttyS0 pcmk_host_list=a,b,c"}, "x"},
+	} {
+		found := Check(config(test.config...), members)
+		if got := strings.Join(slices.Sorted(maps.Keys(found)), " "); got != test.unsafe {
+			t.Errorf("%s: unsafe devices are %q, want %q: %v", test.name, got, test.unsafe, found)
+		}
+	}
+}
+
+// A device without hosts must be rejected before the second node joins.
+func TestNoHostsWithOneMember(t *testing.T) {
+	if found := Check(config("x fence_ipmilan ip=10.0.0.1"), []cluster.Member{{Name: "a"}}); !strings.Contains(found["x"].Reason, "has no hosts") {
+		t.Errorf("found %v", found)
+	}
+}
+
+// An agent of the fence-agents library that takes an address and never reads a plug
+// controls a single machine.
+func TestInstalledAgentsAreKnown(t *testing.T) {
+	paths, err := filepath.Glob("/usr/sbin/fence_*")
+	if err != nil || !slices.Contains(paths, "/usr/sbin/fence_ipmilan") {
+		t.Skip("fence-agents is not installed")
+	}
+	for _, path := range paths {
+		data, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, name := string(data), filepath.Base(path)
+		single := strings.Contains(text, `"ipaddr"`) && !strings.Contains(text, `"port"`) && !strings.Contains(text, "--plug")
+		if known := slices.Contains(bmcAgents, name); single != known && name != "fence_drac5" {
+			t.Errorf("%s: controls a single machine: %t, listed: %t", name, single, known)
+		}
+	}
+}
