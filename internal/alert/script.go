@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"time"
 
+	"linuxha/internal/protect"
 	"linuxha/internal/settings"
 )
 
@@ -40,7 +41,7 @@ func scriptEnvironment(ctx context.Context, tools, recipient string, params sett
 
 // timestamp leaves the work to date(1), by whose formats the option is defined.
 func timestamp(ctx context.Context, t time.Time, format string) string {
-	out, err := exec.CommandContext(ctx, "date", "-d", fmt.Sprintf("@%d.%09d", t.Unix(), t.Nanosecond()), "+"+format).Output()
+	out, err := protect.Command(ctx, "date", "-d", fmt.Sprintf("@%d.%09d", t.Unix(), t.Nanosecond()), "+"+format).Output()
 	if err != nil {
 		return t.Local().Format("15:04:05.000000")
 	}
@@ -51,7 +52,7 @@ func timestamp(ctx context.Context, t time.Time, format string) string {
 // since nobody knows what it has done before it failed.
 func runScript(ctx context.Context, path string, env []string) error {
 	var said beginning
-	cmd := exec.CommandContext(ctx, path)
+	cmd := protect.Command(ctx, path)
 	cmd.Env, cmd.Dir, cmd.Stdout, cmd.Stderr = env, "/", &said, &said
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Credential: scriptUser()}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

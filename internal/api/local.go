@@ -5,13 +5,14 @@ import (
 	"errors"
 	"net"
 	"os"
-	"os/exec"
 	"os/user"
 	"strconv"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
+
+	"linuxha/internal/protect"
 )
 
 // Everybody may connect to the socket, so the connections of users other than root are
@@ -127,7 +128,7 @@ func directoryAccount(number string) account {
 	ctx, cancel := context.WithTimeout(context.Background(), directoryTime)
 	defer cancel()
 	names := func(flags string) []string {
-		out, _ := exec.CommandContext(ctx, "id", flags, number).Output() // it fails if one group has no name, and prints the rest
+		out, _ := protect.Command(ctx, "id", flags, number).Output() // it fails if one group has no name, and prints the rest
 		return strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 })
 	}
 	if name := names("-unz"); len(name) == 1 {

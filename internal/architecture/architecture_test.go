@@ -34,12 +34,14 @@ var mayImport = map[string][]string{
 	"config":       {"cluster", "settings"},
 	"document":     {}, // reads files, knows nothing of what is in them
 	"cadence":      {},
+	"logqueue":     {},
+	"protect":      {},
 	"page":         {}, // serves files, knows nothing of the cluster
 	"scheduler":    {"cluster", "settings"},
 	"pacemaker":    {"cluster", "settings"},
 	"core":         {"cluster", "settings"},
 	"cibtest":      {"cluster", "pacemaker", "scheduler"}, // random problems for the scheduler's tests
-	"agent":        {"cadence", "cluster", "core", "settings"},
+	"agent":        {"cadence", "cluster", "core", "settings", "protect"},
 	"driver":       {"cluster", "core"},
 	"install":      {"crm", "daemon"},
 	"upgrade":      {"api", "cluster", "scheduler"},
@@ -48,20 +50,20 @@ var mayImport = map[string][]string{
 	"readiness": {"cluster", "core", "scheduler", "settings"},
 	"timeline":  {"cluster"},
 	// The API derives views from State, and checks and compares configurations.
-	"api":    {"page", "cluster", "config", "core", "readiness", "settings", "timeline"},
-	"daemon": {"cadence", "agent", "alert", "metrics", "api", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings"},
+	"api":    {"page", "cluster", "config", "core", "readiness", "settings", "timeline", "protect"},
+	"daemon": {"cadence", "agent", "alert", "metrics", "api", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect"},
 	"lab":    {"api"},                                     // a client of the clusters that it forms
 	"top":    {"api", "cluster", "readiness", "timeline"}, // shows what the API answers
 	// Plays agents on labs.
 	"conformance": {"api", "cluster", "lab"},
 	// Monitoring tells others what the API shows.
-	"alert":   {"cadence", "api", "cluster", "core", "settings"},
+	"alert":   {"cadence", "api", "cluster", "core", "settings", "protect"},
 	"metrics": {"api", "cluster", "core", "readiness", "settings", "timeline"},
 	// Pacemaker's tools: clients of the API that read and write CIBs.
 	"crm": {"api", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"page", "agent", "conformance", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "install", "lab", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade"},
+	"cli": {"page", "agent", "conformance", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "install", "lab", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader

@@ -19,6 +19,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/crm"
 	"linuxha/internal/lab"
+	"linuxha/internal/protect"
 )
 
 // Exit codes. Commands return an *ExitError to choose one.
@@ -49,6 +50,7 @@ func (e *ExitError) Unwrap() error { return e.Err }
 var faces = func() map[string]func(args []string) int {
 	all := lab.Faces()
 	maps.Copy(all, crm.Faces())
+	all[protect.Launcher] = protect.Launch
 	return all
 }()
 

@@ -15,6 +15,7 @@ import (
 
 	"linuxha/internal/crm"
 	"linuxha/internal/daemon"
+	"linuxha/internal/protect"
 )
 
 func newDaemon() *cobra.Command {
@@ -54,7 +55,10 @@ const leaveAgain = "HA_LEAVE_AFTER_RESTART"
 func runDaemon(out io.Writer, verbose bool) error {
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP)
-	log := slog.New(newLogHandler(out, verbose))
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // a log reader that exits must not end the daemon
+	log, flushLog := newLog(out, verbose)
+	defer flushLog()
+	unprotected := protect.Self()
 	leave := os.Getenv(leaveAgain) != ""
 	// HA_ROOT is for the tools that agents call.
 	if err := errors.Join(os.Setenv("HA_ROOT", rootDir), os.Unsetenv(leaveAgain)); err != nil {
@@ -65,7 +69,7 @@ func runDaemon(out io.Writer, verbose bool) error {
 		return err
 	}
 	d, err := daemon.New(daemon.Options{
-		Root: daemon.Root(rootDir), Version: Version, Log: log, Tools: crm.Names(),
+		Root: daemon.Root(rootDir), Version: Version, Log: log, FlushLog: flushLog, Tools: crm.Names(),
 		Ready: func() {
 			notify(log, sd.SdNotifyReady)
 			if leave {
@@ -77,6 +81,9 @@ func runDaemon(out io.Writer, verbose bool) error {
 	})
 	if err != nil {
 		return err
+	}
+	if unprotected != nil {
+		log.Warn("the daemon is not fully protected against load on this host", "reason", unprotected)
 	}
 	ended := make(chan error, 1)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -95,6 +102,7 @@ func runDaemon(out io.Writer, verbose bool) error {
 			if err != nil || !e.reloading {
 				return err
 			}
+			flushLog()
 			return e.again()
 		}
 	}
@@ -158,7 +166,7 @@ func (e *ending) again() error {
 	if e.stopping {
 		environment = append(environment, leaveAgain+"=1")
 	}
-	return fmt.Errorf("start anew: %w", syscall.Exec(e.program, os.Args, environment))
+	return fmt.Errorf("start anew: %w", protect.Exec(e.program, os.Args, environment))
 }
 
 // notify tells systemd, where it is there.

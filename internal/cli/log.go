@@ -4,9 +4,27 @@ import (
 	"bytes"
 	"io"
 	"log/slog"
+	"time"
 
 	"github.com/coreos/go-systemd/v22/journal"
+
+	"linuxha/internal/logqueue"
 )
+
+const (
+	logQueueSize = 1 << 20 // bytes
+	// logFlushTime is how long the last lines may delay an exit, a restart or a reset of the host.
+	logFlushTime = 100 * time.Millisecond
+)
+
+// newLog returns the daemon's log, which never blocks, and a function that writes what is queued.
+func newLog(out io.Writer, verbose bool) (log *slog.Logger, flush func()) {
+	direct := slog.New(newLogHandler(out, verbose))
+	queue := logqueue.New(out, logQueueSize, func(lines int) {
+		direct.Warn("log lines were dropped because the log was not accepting output", "lines", lines)
+	})
+	return slog.New(newLogHandler(queue, verbose)), func() { queue.Flush(logFlushTime) }
+}
 
 // newLogHandler writes a line a record for people: with milliseconds, or for systemd's
 // journal, which has its own time, with a priority.

@@ -32,6 +32,8 @@ type Options struct {
 	Root    Root
 	Version string
 	Log     *slog.Logger
+	// FlushLog briefly waits for what Log has queued; may be nil.
+	FlushLog func()
 	// Tools are the names under which this binary answers agents.
 	Tools []string
 	// Ready is called once the node takes part, or tries to join afresh; may be nil.

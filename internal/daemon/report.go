@@ -7,11 +7,11 @@ import (
 	"io"
 	"net"
 	"os"
-	"os/exec"
 	"strings"
 	"time"
 
 	"linuxha/internal/api"
+	"linuxha/internal/protect"
 )
 
 // maxReportLog is how many bytes from the end of a log go into a report.
@@ -47,7 +47,7 @@ func HostFiles(ctx context.Context, root Root, version string, since time.Time) 
 	if root == "" && exists("/run/systemd/system") {
 		ctx, cancel := context.WithTimeout(ctx, checkTime)
 		defer cancel()
-		out, err := exec.CommandContext(ctx, "journalctl", "--unit", unitName, "--output", "short-iso-precise", "--lines", "20000", "--since", fmt.Sprint("@", since.Unix())).CombinedOutput()
+		out, err := protect.Command(ctx, "journalctl", "--unit", unitName, "--output", "short-iso-precise", "--lines", "20000", "--since", fmt.Sprint("@", since.Unix())).CombinedOutput()
 		if err != nil {
 			out = fmt.Appendln(out, "journalctl:", err)
 		}

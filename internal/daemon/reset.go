@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -14,15 +13,9 @@ import (
 // written to a disk, any more. A node below another root is not the host's own,
 // and only ends itself.
 func (d *Daemon) reset(reason string) {
-	// Who reads the log may wait for the very disk that is the trouble.
-	logged := make(chan struct{})
-	go func() {
-		d.log.Error("this host resets itself", "reason", reason)
-		close(logged)
-	}()
-	select {
-	case <-logged:
-	case <-time.After(100 * time.Millisecond):
+	d.log.Error("this host resets itself", "reason", reason)
+	if d.options.FlushLog != nil {
+		d.options.FlushLog()
 	}
 	if filepath.Clean(d.root.path()) != "/" {
 		return

@@ -4,13 +4,13 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"os/exec"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
 
 	"linuxha/internal/agent/spawn"
+	"linuxha/internal/protect"
 )
 
 // awaitReady returns when the service serves, has ended, or ctx is done.
@@ -56,7 +56,7 @@ func (c *config) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(ctx, program, c.readyCommand[1:]...)
+	cmd := protect.Command(ctx, program, c.readyCommand[1:]...)
 	cmd.Dir, cmd.Env = c.directory, c.env("")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: c.credential}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

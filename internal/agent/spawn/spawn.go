@@ -16,6 +16,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"linuxha/internal/protect"
 )
 
 // ID names one process for ever (process ids are used again, the triple is not), and
@@ -86,7 +88,10 @@ func Start(c Command, boot string, record func(ID) error) (*Process, error) {
 		<-p.Done()
 		return nil, fmt.Errorf("start %s: record process %d: %w", c.Args[0], p.PID, err)
 	}
-	if _, err := io.WriteString(gateWrite, "\n"); err != nil {
+	if err = protect.Release(p.PID); err == nil {
+		_, err = io.WriteString(gateWrite, "\n")
+	}
+	if err != nil {
 		p.Kill()
 		<-p.Done()
 		return nil, fmt.Errorf("start %s: %w", c.Args[0], err)

@@ -10,11 +10,8 @@ import (
 	"linuxha/internal/driver/clock"
 )
 
-// Scheduling of the heartbeat thread, and of no other.
-const (
-	realtimePriority = 10  // SCHED_FIFO, of 1 to 99
-	niceness         = -15 // where real time is not allowed
-)
+// realtimePriority is that of the heartbeat thread alone: SCHED_FIFO, of 1 to 99.
+const realtimePriority = 10
 
 // rhythm is when heartbeats leave, and what they are sealed with. Only the heartbeat thread uses it.
 type rhythm struct {
@@ -149,11 +146,7 @@ func (l *Links) raisePriority() {
 		Size: unix.SizeofSchedAttr, Policy: unix.SCHED_FIFO, Priority: realtimePriority,
 		Flags: unix.SCHED_FLAG_RESET_ON_FORK,
 	}
-	err := unix.SchedSetAttr(0, attr, 0)
-	if err == nil {
-		return
-	}
-	if niceErr := unix.Setpriority(unix.PRIO_PROCESS, unix.Gettid(), niceness); niceErr != nil {
-		l.options.Log.Warn("heartbeats are sent without priority", "real_time", err, "nice", niceErr)
+	if err := unix.SchedSetAttr(0, attr, 0); err != nil {
+		l.options.Log.Info("heartbeats are sent without real-time priority", "reason", err)
 	}
 }
