@@ -64,7 +64,7 @@ func (o outcome) String() string {
 		o.fault, o.from, o.to, o.outage.Seconds(), o.agents.Seconds(), o.redundant.Seconds())
 }
 
-// table sums the outcomes up by fault, as docs/internals/RESULTS.md has them.
+// table sums the outcomes up by fault, as docs/internals/lab.md describes.
 func table(outcomes []outcome) string {
 	var b strings.Builder
 	b.WriteString("| fault | take-overs | outage, median | in agents | outage, longest | redundant after |\n|---|---|---|---|---|---|\n")
