@@ -12,21 +12,23 @@ import (
 // and in any order: whatever must wait for the disk is held back by the core
 // until Persisted. A Persist is handed out only after the one before is durable.
 type Ready struct {
-	Persist    *Persist
-	Messages   []Message
-	Operations []Operation
-	Cancels    []string // ids of operations to end: the answer still comes, as OperationDone
-	Fences     []FenceCall
-	Looks      []string // members that are not heard: what answers at their addresses? See Looked
-	Schedule   *ScheduleRequest
-	Replies    []Reply
-	Heartbeat  *Heartbeat // new content for the heartbeat thread; nil: unchanged
-	Watchdog   WatchdogAction
-	State      *cluster.State // applied state, if it changed; read-only from here on
-	Local      *Local         // this node's own view, if it changed
-	Trace      []string       // one line a decision, for logs and the simulator
-	Exit       *Exit          // the daemon must end
-	Deadline   time.Duration  // on Time.Mono: when to Step(Tick) at the latest; 0: no need
+	Persist      *Persist
+	Messages     []Message
+	Operations   []Operation
+	Cancels      []string // ids of operations to end: the answer still comes, as OperationDone
+	Fences       []FenceCall
+	CancelFences []FenceCall // calls to end: the answer still comes, as FenceCalled
+	Survey       *Survey
+	Looks        []string // members that are not heard: what answers at their addresses? See Looked
+	Schedule     *ScheduleRequest
+	Replies      []Reply
+	Heartbeat    *Heartbeat // new content for the heartbeat thread; nil: unchanged
+	Watchdog     WatchdogAction
+	State        *cluster.State // applied state, if it changed; read-only from here on
+	Local        *Local         // this node's own view, if it changed
+	Trace        []string       // one line a decision, for logs and the simulator
+	Exit         *Exit          // the daemon must end
+	Deadline     time.Duration  // on Time.Mono: when to Step(Tick) at the latest; 0: no need
 }
 
 // Persist is a batch that must be durable (fsync) before Persisted is stepped.

@@ -42,6 +42,18 @@ func TestPacketOfALargeCluster(t *testing.T) {
 	}
 }
 
+func TestPacketFlags(t *testing.T) {
+	for _, want := range []heartbeat.Packet{{Node: "alpha", Yielded: true}, {Node: "alpha", DiskFailed: true, Sought: []string{"beta"}}} {
+		data, err := appendPacket(nil, &want)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := decodePacket(data); err != nil || !cmp.Equal(want, got) {
+			t.Errorf("%v %s", err, cmp.Diff(want, got))
+		}
+	}
+}
+
 func TestPacketRoundTrip(t *testing.T) {
 	for _, want := range []heartbeat.Packet{{}, example()} {
 		data, err := appendPacket(nil, &want)

@@ -18,6 +18,12 @@ const (
 	maxPacket     = 32 << 10
 )
 
+// Bits of the flags that end a heartbeat.
+const (
+	yieldedBit = 1 << iota
+	diskFailedBit
+)
+
 // appendPacket appends the encoded form of p. Numbers are varints and texts
 // have their length before them; members added later go to the end, where older
 // receivers ignore them.
@@ -58,7 +64,8 @@ func appendPacket(b []byte, p *heartbeat.Packet) ([]byte, error) {
 		b = binary.AppendUvarint(appendText(b, a.Lineage), a.Branch)
 	}
 	b = binary.AppendUvarint(b, flag(p.Parted))
-	if p.Hears > 0 || p.Answer || len(p.Sought) > 0 {
+	flags := flag(p.Yielded)*yieldedBit | flag(p.DiskFailed)*diskFailedBit
+	if p.Hears > 0 || p.Answer || len(p.Sought) > 0 || flags != 0 {
 		for _, n := range []uint64{uint64(p.Hears), flag(p.Answer), uint64(len(p.Sought))} {
 			b = binary.AppendUvarint(b, n)
 		}
@@ -68,6 +75,9 @@ func appendPacket(b []byte, p *heartbeat.Packet) ([]byte, error) {
 			return nil, fmt.Errorf("encode heartbeat: %.20q... is longer than %d bytes", name, maxText)
 		}
 		b = appendText(b, name)
+	}
+	if flags != 0 {
+		b = binary.AppendUvarint(b, flags)
 	}
 	if len(b)-start > maxPacket {
 		return nil, fmt.Errorf("encode heartbeat: %d bytes, at most %d are allowed", len(b)-start, maxPacket)
@@ -138,6 +148,10 @@ func decodePacket(b []byte) (heartbeat.Packet, error) {
 		for range count {
 			p.Sought = append(p.Sought, r.text())
 		}
+	}
+	if len(r.b) > 0 {
+		flags := r.number()
+		p.Yielded, p.DiskFailed = flags&yieldedBit != 0, flags&diskFailedBit != 0
 	}
 	if !r.ok() {
 		return heartbeat.Packet{}, errPacket
