@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 )
@@ -54,6 +55,12 @@ func (s *server) check(ctx context.Context, state *cluster.State, cfg *cluster.C
 		}
 		take(p, slices.Contains(running, p))
 	}
+	for _, p := range config.CheckFenceDevices(cfg, state.Members) {
+		if restores(ctx) || !addsUnsafeDevice(state, cfg, strings.TrimPrefix(p.At, "fence_device ")) {
+			p.Text, p.Remark = "it is unsafe and is never used: "+p.Text, true
+		}
+		take(p, false)
+	}
 	uses := config.Uses(cfg)
 	changed := config.Changed(uses, config.Uses(&state.Config))
 	if !remarked {
@@ -67,6 +74,29 @@ func (s *server) check(ctx context.Context, state *cluster.State, cfg *cluster.C
 	}
 	return wrong, remarks
 }
+
+// addsUnsafeDevice tells whether a device that is unsafe in cfg is new, has another agent, or was safe before.
+func addsUnsafeDevice(state *cluster.State, cfg *cluster.Config, id string) bool {
+	if _, was := fencesafety.Check(&state.Config, state.Members)[id]; !was {
+		return true
+	}
+	before, _ := state.Config.FenceParams(state.Config.FindResource(id))
+	after, _ := cfg.FenceParams(cfg.FindResource(id))
+	return before != after
+}
+
+// restoreHeader marks a request whose configuration comes from a backup or an earlier revision.
+// That must work in an emergency even if it has a fence device that a new change may not add.
+const restoreHeader = "Ha-Restore"
+
+type restoreKey struct{}
+
+// Restoring marks the plans and requests made with the returned context as a restore or a rollback.
+func Restoring(ctx context.Context) context.Context {
+	return context.WithValue(ctx, restoreKey{}, true)
+}
+
+func restores(ctx context.Context) bool { return ctx.Value(restoreKey{}) != nil }
 
 // Problems are those of a configuration that can be seen without asking the nodes.
 func Problems(state *cluster.State, cfg *cluster.Config) []config.Problem {

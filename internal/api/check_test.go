@@ -77,7 +77,7 @@ func parse(t *testing.T, text string) *cluster.Config {
 	return cfg
 }
 
-const power = "fence_device \"power\" {\n agent = \"fence_ipmilan\"\n hosts = [\"alpha\", \"beta\"]\n}\n"
+const power = "fence_device \"power\" {\n agent = \"fence_apc\"\n hosts = [\"alpha\", \"beta\"]\n}\n"
 
 func services(n int) string {
 	var b strings.Builder

@@ -72,6 +72,9 @@ func (c *Client) do(ctx context.Context, method, path string, body any, read fun
 	if c.person != "" {
 		req.Header.Set(forHeader, c.person)
 	}
+	if restores(ctx) {
+		req.Header.Set(restoreHeader, "1")
+	}
 	resp, err := c.http.Do(req)
 	if err != nil {
 		return c.explain(err)

@@ -45,7 +45,7 @@ func (s *server) consequences(ctx context.Context, o *Order) (*Consequences, err
 	if err != nil {
 		return nil, err
 	}
-	warnings, err := s.review(ctx, state, doc)
+	warnings, err := s.review(o.context(ctx), state, doc)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 )
@@ -281,7 +282,7 @@ func warnings(s *cluster.State, v *Status) []Warning {
 	if s.Agreed().Fencing && len(s.Config.FenceDevices()) == 0 && len(s.Members) > 1 && s.Config.Watchdog == nil {
 		add("no-fence-device", "error", "there is no fence device: nothing will be recovered from a lost node", "add a fence_device block and apply it")
 	}
-	if s.Config.Watchdog != nil && len(s.Config.FenceDevices()) == 0 {
+	if s.Config.Watchdog != nil && !fencesafety.Usable(&s.Config, s.Members) {
 		watchdogWarnings(s, add)
 	}
 	if !s.Agreed().Fencing && len(s.Members) > 1 {

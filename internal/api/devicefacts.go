@@ -16,7 +16,8 @@ const DeviceTime = 20 * time.Second
 // unreachedDevices has nodes call the monitor of each fence device, and returns which could not.
 // The recurring monitor is up to a minute old, and may run on the very node that will be lost.
 func unreachedDevices(ctx context.Context, d Daemon, state *cluster.State, nodes []string) map[readiness.Place]string {
-	all, found := devices(state), make(chan map[readiness.Place]string)
+	all := slices.DeleteFunc(devices(state), func(d Device) bool { return d.State == "unsafe" })
+	found := make(chan map[readiness.Place]string)
 	for _, device := range all {
 		callers := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
 			onlyTarget := slices.Equal(slices.Concat(device.Fences, device.Maybe), []string{node})

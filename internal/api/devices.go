@@ -7,11 +7,13 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/fencesafety"
 )
 
 // devices describes the fence devices.
 func devices(s *cluster.State) []Device {
 	var out []Device
+	unsafe := fencesafety.Check(&s.Config, s.Members)
 	for _, r := range s.Config.FenceDevices() {
 		agent, params := s.Config.FenceParams(r)
 		settings, _ := cluster.ParseFenceDevice(params) // what is wrong was said when it was applied
@@ -54,6 +56,9 @@ func devices(s *cluster.State) []Device {
 				d.State, d.Error = "lies", fmt.Sprintf("at %s %s", e.Time.Format(time.DateTime), e.Text)
 			}
 		}
+		if f, found := unsafe[r.ID]; found {
+			d.State, d.Error, d.Fences, d.Maybe = "unsafe", f.Reason, nil, nil
+		}
 		for _, l := range s.Config.FencingLevels {
 			if slices.Contains(l.Devices, r.ID) {
 				d.Levels = append(d.Levels, fmt.Sprintf("%s:%d", l.Target+l.Pattern+strings.Trim(l.Attribute+"="+l.Value, "="), l.Index))
@@ -89,11 +94,16 @@ func fenceWarnings(s *cluster.State, v *Status) (out []Warning) {
 	if !s.Agreed().Fencing {
 		return nil
 	}
-	covered := map[string]bool{}
+	covered, unsafe := map[string]bool{}, fencesafety.Check(&s.Config, s.Members)
 	for i := range v.Devices {
 		d := &v.Devices[i]
 		for _, n := range append(slices.Clone(d.Fences), d.Maybe...) {
 			covered[n] = true
+		}
+		if f, found := unsafe[d.ID]; found {
+			out = append(out, Warning{
+				Code: "fence-device-unsafe", Object: d.ID, Severity: "error", Text: fmt.Sprintf("fence device %s is unsafe and is never used: %s", d.ID, f.Reason), Hint: f.Hint,
+			})
 		}
 		if d.State == "lies" {
 			out = append(out, Warning{

@@ -48,6 +48,9 @@ func (s *server) guard(route route) http.HandlerFunc {
 		}
 		ctx, cancel := context.WithCancel(context.WithValue(r.Context(), callerKey{}, c))
 		defer cancel()
+		if r.Header.Get(restoreHeader) == "1" {
+			ctx = Restoring(ctx)
+		}
 		if r.Method == http.MethodGet && !c.proof.root {
 			go func() { // an answer that goes on ends with the right to it
 				s.whileAllowed(ctx, route, c.proof)

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"time"
@@ -50,7 +51,15 @@ func (s *server) order(w http.ResponseWriter, r *http.Request) {
 		refuseOrder(w, err)
 		return
 	}
-	s.carryOut(w, r, asSentBy(callerOf(r), req))
+	s.carryOut(w, r.WithContext(o.context(r.Context())), asSentBy(callerOf(r), req))
+}
+
+// context marks a rollback as such for the checks of its configuration.
+func (o *Order) context(ctx context.Context) context.Context {
+	if o.Do == "rollback" {
+		return Restoring(ctx)
+	}
+	return ctx
 }
 
 // asSentBy returns a request as c could have made it, who may not know the secrets.

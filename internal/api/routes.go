@@ -29,6 +29,7 @@ type parameter struct{ name, meaning string }
 // routes returns every route.
 func routes() []route {
 	match := []parameter{{"If-Match", "the ETag of the configuration that is to be replaced, or *"}}
+	restore := parameter{restoreHeader, "1: the configuration is from a backup or an earlier revision, so an unsafe fence device in it is only a warning"}
 	fresh := parameter{"fresh", "1: ask all nodes anew, and wait for the result"}
 	return []route{
 		{pattern: "GET /v1/status", role: cluster.Viewer, serve: (*server).status, out: Status{}, early: true,
@@ -124,9 +125,9 @@ func routes() []route {
 			summary: "Close what was opened"},
 		{pattern: "POST /v1/keys/rotate", role: cluster.Admin, serve: (*server).rotateKeys, in: Rotation{}, out: Rotated{},
 			summary: "Replace the cluster key and the authority"},
-		{pattern: "POST /v1/plan", role: cluster.Viewer, serve: (*server).plan, in: cluster.Config{}, out: Plan{},
+		{pattern: "POST /v1/plan", role: cluster.Viewer, serve: (*server).plan, in: cluster.Config{}, out: Plan{}, headers: []parameter{restore},
 			summary: "What a configuration would change; below admin, only the running one with what an operator may set"},
-		{pattern: "POST /v1/request", role: cluster.Operator, serve: (*server).request, in: Request{}, out: Answer{}, headers: match,
+		{pattern: "POST /v1/request", role: cluster.Operator, serve: (*server).request, in: Request{}, out: Answer{}, headers: append(match, restore),
 			summary: "Have something done; most orders need an admin"},
 	}
 }

@@ -273,7 +273,7 @@ func mendOf(s *cluster.State, w Warning) *readiness.Mend {
 		return readiness.MendHold(cluster.Hold{Kind: cluster.HoldMaintenance})
 	case "blocked":
 		return &readiness.Mend{Command: "ha resource cleanup " + w.Object, Order: "cleanup", Resource: w.Object}
-	case "fence-device", "fence-device-lies", "unfenceable":
+	case "fence-device", "fence-device-lies", "fence-device-unsafe", "unfenceable":
 		return &readiness.Mend{Command: "ha fence devices"}
 	case "link-down", "few-links":
 		return &readiness.Mend{Command: "ha link list"}

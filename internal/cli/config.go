@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -152,7 +153,7 @@ func checkConfig(path string) (*config.Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	if wrong := append(config.CheckAddresses(doc.Config), config.CheckOrders(doc.Config)...); len(wrong) > 0 {
+	if wrong := slices.Concat(config.CheckAddresses(doc.Config), config.CheckOrders(doc.Config), config.CheckFenceDevices(doc.Config, nil)); len(wrong) > 0 {
 		return nil, unusable(path, located(doc, wrong))
 	}
 	return doc, nil

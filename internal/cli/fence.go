@@ -145,7 +145,8 @@ func newFenceDevices() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "devices", Short: "Show the fence devices: whom they can fence, and whether they work", Args: cobra.NoArgs,
 		Long: "Show the fence devices: whom they can fence, who watches them, and whether they work. A device says itself what its agent can and,\n" +
-			"where its hosts are not configured, whom it can fence; a node with ? has not been told yet, and is tried last.",
+			"where its hosts are not configured, whom it can fence; a node with ? has not been told yet, and is tried last.\n" +
+			"An unsafe device (fence_sbd, or one BMC for several hosts) is never used to fence.",
 		Example: "  ha fence devices",
 	}
 	asJSON := addJSON(cmd)
@@ -171,7 +172,7 @@ func newFenceDevices() *cobra.Command {
 			switch d.State {
 			case "works":
 				state = st.good(d.State)
-			case "fails", "lies":
+			case "fails", "lies", "unsafe":
 				state = st.bad(d.State)
 			}
 			fences := slices.Clone(d.Fences)

@@ -111,7 +111,7 @@ func newConfigRollback() *cobra.Command {
 		if o.note = "back to " + name; !*o.asJSON {
 			fmt.Fprintln(cmd.OutOrStdout(), o.note)
 		}
-		return o.apply(name, doc, running)
+		return o.restore(name, doc, running)
 	}
 	return cmd
 }

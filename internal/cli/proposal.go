@@ -74,6 +74,12 @@ func (o *proposal) apply(name string, doc *config.Document, running *api.ConfigV
 	return nil
 }
 
+// restore applies a configuration that was in force before: a backup or an earlier revision.
+func (o *proposal) restore(name string, doc *config.Document, running *api.ConfigView) error {
+	o.cmd.SetContext(api.Restoring(o.cmd.Context()))
+	return o.apply(name, doc, running)
+}
+
 func (o *proposal) checkBase(running *api.ConfigView) error {
 	if o.cmd.Flags().Changed("base") && *o.base != running.Revision {
 		return fmt.Errorf("nothing was changed: the running configuration has revision %d, not %d; see 'ha plan' and repeat", running.Revision, *o.base)

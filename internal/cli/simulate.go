@@ -15,6 +15,7 @@ import (
 
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/config"
 	"linuxha/internal/document"
 	"linuxha/internal/pacemaker"
@@ -262,7 +263,7 @@ func votersOf(cfg *cluster.Config) (voters []string) {
 // countVotes finds out whether there is quorum still when nodes are lost at once.
 func (s *simulation) countVotes(lost []string) {
 	left := slices.DeleteFunc(slices.Clone(s.voters), func(v string) bool { return slices.Contains(lost, v) })
-	shoots := cluster.Agree(s.config).Fencing && len(s.config.FenceDevices()) > 0
+	shoots := cluster.Agree(s.config).Fencing && fencesafety.Usable(s.config, nil)
 	switch {
 	case len(left) == len(s.voters), 2*len(left) > len(s.voters):
 	case len(s.voters) == 2 && len(left) == 1 && shoots: // fencing the other one is the vote of a pair

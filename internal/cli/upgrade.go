@@ -31,7 +31,8 @@ func newUpgradeCheck() *cobra.Command {
 		Short: "Say what stands in the way of an upgrade to this program's version",
 		Long: `Say which nodes run which version, and what stands in the way of an upgrade to this
 program's: no quorum, a node that is lost or on its way in or out, a service that is
-starting, or one that this version would stop, restart or move.
+starting, one that this version would stop, restart or move, or a fence device that this
+version would not use.
 
 Run the new program for it, as root on any node; it need not be installed. Nothing is changed.
 The exit code is 3 if something stands in the way.`,

@@ -101,7 +101,7 @@ func (a *adopter) config(name string) *cluster.Config {
 	for _, p := range Unacted(c) {
 		a.remark(Differs, p.At, "%s; %s", p.Text, p.Hint)
 	}
-	for _, p := range append(CheckAddresses(c), CheckOrders(c)...) {
+	for _, p := range slices.Concat(CheckAddresses(c), CheckOrders(c), CheckFenceDevices(c, nil)) {
 		a.remark(Differs, p.At, "%s: 'ha apply' refuses that; %s", p.Text, p.Hint)
 	}
 	for _, p := range WithoutEffect(c) {
@@ -126,7 +126,8 @@ func (a *adopter) options() []cluster.AttrSet {
 	}
 	out := a.sets("cluster", "cluster option", sets, settings.ClusterOptions)
 	if a.from.At(time.Time{}).Cluster().HaveWatchdog || settings.Says(out, settings.WatchdogTimeout.Name) {
-		a.remark(Differs, "cluster", `Pacemaker relied on watchdogs (sbd); here they count once the cluster block has watchdog = { device = "/dev/watchdog" }`)
+		a.remark(Differs, "cluster", `Pacemaker relied on watchdogs (sbd); here they count once the cluster block has watchdog = { device = "/dev/watchdog" }, `+
+			"and only with three or more voters: a two-node cluster needs a power fence device or a witness")
 	}
 	return out
 }

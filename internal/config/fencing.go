@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/hcl/v2"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/settings"
 )
 
@@ -54,6 +55,18 @@ func (r *reader) fenceDevice(b *hcl.Block) {
 		res.Operations = []cluster.Operation{{Name: "monitor", Interval: "60s"}}
 	}
 	r.add(res)
+}
+
+// CheckFenceDevices returns the devices that the cluster would never use. It is not part of
+// Validate, because stored configurations with such devices must still load.
+func CheckFenceDevices(cfg *cluster.Config, members []cluster.Member) (problems []Problem) {
+	unsafe := fencesafety.Check(cfg, members)
+	for _, d := range cfg.FenceDevices() {
+		if f, found := unsafe[d.ID]; found {
+			problems = append(problems, Problem{At: title(d), Member: "agent", Text: f.Reason, Hint: f.Hint})
+		}
+	}
+	return problems
 }
 
 // hosts reads node = plug pairs, or a list of nodes.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/fencesafety"
 )
 
 // fenceAgents are those of Linux-HA's old stonith plug-ins ("external/ipmi") that do
@@ -12,7 +13,7 @@ import (
 var fenceAgents = map[string]string{
 	"apcmaster": "fence_apc", "apcmastersnmp": "fence_apc_snmp", "external/drac5": "fence_drac5", "external/ec2": "fence_aws",
 	"external/hetzner": "fence_hetzner_cloud", "external/ibmrsa-telnet": "fence_rsa", "external/ipmi": "fence_ipmilan", "external/kdumpcheck": "fence_kdump",
-	"external/libvirt": "fence_virsh", "external/rackpdu": "fence_apc_snmp", "external/riloe": "fence_ilo", "external/sbd": "fence_sbd",
+	"external/libvirt": "fence_virsh", "external/rackpdu": "fence_apc_snmp", "external/riloe": "fence_ilo",
 	"external/vcenter": "fence_vmware_rest", "external/vmware": "fence_vmware_soap", "external/xen0": "fence_xenapi", "ipmilan": "fence_ipmilan", "wti_nps": "fence_wti",
 }
 
@@ -21,8 +22,7 @@ func agentError(s string) error {
 	if plugin, ok := strings.CutPrefix(s, "stonith:"); ok {
 		switch modern := fenceAgents[plugin]; {
 		case plugin == "external/sbd":
-			return fmt.Errorf(`%q is an old stonith plug-in; write agent = "fence_sbd" and params = { devices = "..." } with what sbd_device has, `+
-				`or rely on watchdogs: watchdog = { device = "/dev/watchdog" } in the cluster block, and no device`, s)
+			return fmt.Errorf("%q is not supported, because sbd runs only with Corosync; %s", s, fencesafety.WithoutSBD)
 		case modern != "":
 			return fmt.Errorf("%q is an old stonith plug-in; %s does the same, with parameters of its own ('%s -o metadata' lists them)", s, modern, modern)
 		case strings.Contains(plugin, "/"):

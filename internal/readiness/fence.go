@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/core/fencing"
 )
 
@@ -168,6 +169,8 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 		p.Why = "its watchdog is not armed"
 	case !m.agreed.Fencing:
 		p.Why = "fencing is switched off"
+	case len(fencesafety.Check(&m.State.Config, m.State.Members)) > 0:
+		p.Why = "it has no safe fence device"
 	default:
 		p.Why = "it has no fence device"
 	}

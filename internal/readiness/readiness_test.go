@@ -87,6 +87,7 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"replica behind", 2, power + db, attribute("master-pg", "10", "-INFINITY"), "node:n1", "stops|promoted"},
 		{"primary without its monitor", 2, power + db, attribute("master-pg", "10", "5"), "process:pg", "waits|no monitor"},
 		{"no device", 3, web, nil, "node:n1", "waits|no fence device"},
+		{"unsafe device", 3, `fence_device "d" { agent = "fence_sbd" };` + web, nil, "node:n1", "waits|no safe fence device"},
 		{"host and device", 3, power + web, nil, "node:n1 device:power", "waits|has failed"},
 		{"only the victim may call the device", 3, power + web + `node "n3" { witness = true }; location "l" {; resource = "power"; node = "n2"; score = -infinity; }`, nil, "node:n1", "waits|may call"},
 		{"storage is not power", 3, `fence_device "d" { agent = "fence_scsi" };` + web, nil, "node:n1", "waits|cuts only storage"},

@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/scheduler"
 )
 
@@ -59,6 +60,12 @@ func Check(version string, state *cluster.State, status *api.Status) *Report {
 	}
 	if len(r.Obstacles) == 0 { // else the plan is about those, and not about the version
 		r.checkPlan(state, status)
+	}
+	unsafe := fencesafety.Check(&state.Config, state.Members)
+	for _, d := range state.Config.FenceDevices() {
+		if f, found := unsafe[d.ID]; found {
+			r.obstacle("unsafe-fence-device", f.Hint, "version %s never uses fence device %s: %s", version, d.ID, f.Reason)
+		}
 	}
 	for _, p := range api.Problems(state, &state.Config) {
 		if !p.Remark {

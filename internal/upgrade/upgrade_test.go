@@ -18,17 +18,18 @@ func TestCheck(t *testing.T) {
 		return func(s *cluster.State, _ *api.Status) { s.Config = *cfg }
 	}
 	for want, change := range map[string]func(*cluster.State, *api.Status){ // obstacles/notes
-		"/":              func(*cluster.State, *api.Status) {},
-		"too-old/":       func(s *cluster.State, _ *api.Status) { s.Format = cluster.Format + 1 },
-		"no-quorum/":     func(_ *cluster.State, s *api.Status) { s.Quorate = false },
-		"stopping/":      func(_ *cluster.State, s *api.Status) { s.Stop = &api.Stop{} },
-		"node-unclean/":  func(_ *cluster.State, s *api.Status) { s.Nodes[1].State = "unclean" },
-		"node-changing/": func(_ *cluster.State, s *api.Status) { s.Nodes[1].Reachable = false },
-		"starting/":      func(_ *cluster.State, s *api.Status) { s.Nodes[1].Starting = []string{"db"} },
-		"would-act/":     configure(`resource "db" { agent = "systemd:db" }`),
-		"/node-off":      func(s *cluster.State, _ *api.Status) { s.Members[1].State = cluster.NodeOffline },
-		"/last-node":     func(s *cluster.State, _ *api.Status) { s.Members[1].Format = cluster.Format },
-		"/configuration": configure("fence_device \"power\" {\nagent = \"fence_lab\"\nhosts = [\"nobody\"]\nmeta = { target_role = \"stopped\" }\n}"),
+		"/":                    func(*cluster.State, *api.Status) {},
+		"too-old/":             func(s *cluster.State, _ *api.Status) { s.Format = cluster.Format + 1 },
+		"no-quorum/":           func(_ *cluster.State, s *api.Status) { s.Quorate = false },
+		"stopping/":            func(_ *cluster.State, s *api.Status) { s.Stop = &api.Stop{} },
+		"node-unclean/":        func(_ *cluster.State, s *api.Status) { s.Nodes[1].State = "unclean" },
+		"node-changing/":       func(_ *cluster.State, s *api.Status) { s.Nodes[1].Reachable = false },
+		"starting/":            func(_ *cluster.State, s *api.Status) { s.Nodes[1].Starting = []string{"db"} },
+		"would-act/":           configure(`resource "db" { agent = "systemd:db" }`),
+		"unsafe-fence-device/": configure("fence_device \"sbd\" {\nagent = \"fence_sbd\"\nmeta = { target_role = \"stopped\" }\n}"),
+		"/node-off":            func(s *cluster.State, _ *api.Status) { s.Members[1].State = cluster.NodeOffline },
+		"/last-node":           func(s *cluster.State, _ *api.Status) { s.Members[1].Format = cluster.Format },
+		"/configuration":       configure("fence_device \"power\" {\nagent = \"fence_lab\"\nhosts = [\"nobody\"]\nmeta = { target_role = \"stopped\" }\n}"),
 	} {
 		state, status := &cluster.State{}, &api.Status{Node: "a", Leader: "a", Quorate: true}
 		configure("")(state, status)

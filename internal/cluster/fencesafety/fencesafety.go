@@ -19,13 +19,9 @@ type Finding struct {
 	Hint   string
 }
 
-// SBD is the finding for fence_sbd. The agent reports success once it has written its
-// message, and the sbd daemon that would read it runs only together with Corosync.
-var SBD = Finding{
-	Reason: "fence_sbd only writes a message to a disk, and nothing shows that the target reads it (sbd runs only with Corosync)",
-	Hint: `replace it with a power fence device (BMC, PDU or hypervisor), or with three or more voters use watchdogs: ` +
-		`watchdog = { device = "/dev/watchdog" } in the cluster block`,
-}
+// WithoutSBD is the advice for a cluster that relied on sbd.
+const WithoutSBD = `replace it with a power fence device (BMC, PDU or hypervisor) or, with three or more voters, with watchdogs: ` +
+	`watchdog = { device = "/dev/watchdog" } in the cluster block`
 
 const onePerHost = `define one fence_device per host, each with the address of that host's BMC and hosts = ["NAME"]`
 
@@ -37,7 +33,7 @@ func Check(c *cluster.Config, members []cluster.Member) map[string]Finding {
 	for _, r := range c.FenceDevices() {
 		agent, params := c.FenceParams(r)
 		if agent.Type == "fence_sbd" {
-			unsafe[r.ID] = SBD
+			unsafe[r.ID] = Finding{"fence_sbd only writes a message to a disk, and nothing shows that the target reads it (sbd runs only with Corosync)", WithoutSBD}
 		} else if d, ok := asController(r.ID, agent.Type, params); ok {
 			controllers = append(controllers, d)
 		}
@@ -49,7 +45,7 @@ func Check(c *cluster.Config, members []cluster.Member) map[string]Finding {
 	t := newTargets(c, members)
 	uses := map[machine][]use{}
 	for _, d := range controllers {
-		if d.settings.Check != settings.HostStatic && len(t.byLevel[d.id]) == 0 && d.machine("a") == d.machine("b") {
+		if _, inLevel := t.byLevel[d.id]; !inLevel && d.settings.Check != settings.HostStatic && d.machine("a") == d.machine("b") {
 			unsafe[d.id] = Finding{fmt.Sprintf("%s controls a single machine, but the device has no hosts, so it would be used for every node", d.agent), onePerHost}
 		}
 		for _, node := range t.of(d) {
@@ -75,6 +71,11 @@ func Check(c *cluster.Config, members []cluster.Member) map[string]Finding {
 		}
 	}
 	return unsafe
+}
+
+// Usable tells whether a configuration has a fence device that the cluster may use.
+func Usable(c *cluster.Config, members []cluster.Member) bool {
+	return len(c.FenceDevices()) > len(Check(c, members))
 }
 
 // use is a device that is configured for a host.

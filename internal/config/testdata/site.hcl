@@ -40,7 +40,7 @@ fence_device "power" {
     beta  = 2
   }
   delay = "5s"
-  agent = "fence_ipmilan"
+  agent = "fence_apc"
   params = {
     ip       = "10.0.9.1"
     password = file("/etc/ha/ipmi")

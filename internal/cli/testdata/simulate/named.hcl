@@ -2,7 +2,7 @@
 cluster "shop" {}
 
 fence_device "power" {
-  agent = "fence_ipmilan"
+  agent = "fence_apc"
   hosts = ["alpha", "beta"]
 }
 
