@@ -129,6 +129,7 @@ func newLabUp(o *labOptions) *cobra.Command {
 	cmd.Flags().IntVar(&spec.Links, "links", 2, "how many links between them")
 	cmd.Flags().StringVar(&detection, "detection", detection, "failure detection: extreme, fast, normal or patient")
 	cmd.Flags().BoolVar(&spec.Systemd, "systemd", false, "systemd is process 1 of each host (needs root)")
+	cmd.Flags().BoolVar(&spec.HostFaults, "host-faults", false, "prepare the hosts for the disk, log, CPU and memory faults of 'ha lab fault'")
 	cmd.Flags().BoolVar(&bare, "bare", false, "only the hosts, no cluster")
 	return cmd
 }
@@ -209,6 +210,15 @@ func describeCables(links []lab.LinkStatus) string {
 		}
 		if link.LossIn > 0 || link.LossOut > 0 {
 			faults = append(faults, fmt.Sprintf("loses %g%% in, %g%% out", link.LossIn, link.LossOut))
+		}
+		if link.MTU > 0 {
+			faults = append(faults, fmt.Sprintf("drops packets above %d bytes", link.MTU))
+		}
+		if link.TCPIn > 0 {
+			faults = append(faults, fmt.Sprintf("blocks incoming TCP to port %d", link.TCPIn))
+		}
+		if link.TCPOut > 0 {
+			faults = append(faults, fmt.Sprintf("blocks outgoing TCP to port %d", link.TCPOut))
 		}
 		if len(link.DeafTo) > 0 {
 			faults = append(faults, "does not hear "+strings.Join(link.DeafTo, ", "))
@@ -400,9 +410,9 @@ func newLabHeal(o *labOptions) *cobra.Command {
 		Args:    cobra.MaximumNArgs(1),
 	}, func(l *lab.Lab, args []string) (string, error) {
 		if len(args) == 0 {
-			return "every cable is whole", l.Heal("")
+			return "every cable is whole, and every fault has ended", l.Heal("")
 		}
-		return "the cables of " + args[0] + " are whole", l.Heal(args[0])
+		return "the cables of " + args[0] + " are whole, and its faults have ended", l.Heal(args[0])
 	})
 }
 

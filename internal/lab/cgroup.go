@@ -68,6 +68,9 @@ func cgroupParent() string {
 // removeCgroup removes the lab's control group, whose processes have ended, and
 // waits until the kernel has let go of it.
 func removeCgroup(dir directory) error {
+	if err := removeControllers(dir); err != nil {
+		return err
+	}
 	text, err := os.ReadFile(dir.cgroupFile())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -75,7 +78,11 @@ func removeCgroup(dir directory) error {
 	if err != nil {
 		return fmt.Errorf("find the lab's control group: %w", err)
 	}
-	path := string(text)
+	return removeEndedGroup(string(text))
+}
+
+// removeEndedGroup is removeGroups that waits for the last processes to end.
+func removeEndedGroup(path string) error {
 	for deadline := time.Now().Add(5 * time.Second); ; time.Sleep(2 * time.Millisecond) {
 		err := removeGroups(path)
 		if err == nil || errors.Is(err, fs.ErrNotExist) {

@@ -40,6 +40,7 @@ type request struct {
 	Peer      string    `json:"peer,omitempty"`      // cut only between Host and Peer
 	Unplug    bool      `json:"unplug,omitempty"`    // cut takes the carrier away too
 	Percent   float64   `json:"percent,omitempty"`   // of loss, 0 to 100
+	Fault     Fault     `json:"fault,omitzero"`
 }
 
 // The operations. The power socket, which hosts see, takes only the first group.
@@ -61,6 +62,7 @@ const (
 
 	opFailFence = "fail-fence"
 	opBlackout  = "blackout"
+	opInject    = "inject"
 )
 
 var powerOps = []string{opPowerOn, opPowerOff, opReboot, opPowerStatus, opList, opLogin}
@@ -77,8 +79,9 @@ type reply struct {
 type Status struct {
 	Spec
 	Dir        string       `json:"dir"`
-	Filesystem string       `json:"filesystem"` // of Dir; fsync means little on tmpfs
-	Cgroups    bool         `json:"cgroups"`    // each host has a control group of its own
+	Filesystem string       `json:"filesystem"`         // of Dir; fsync means little on tmpfs
+	Cgroups    bool         `json:"cgroups"`            // each host has a control group of its own
+	Pressure   bool         `json:"pressure,omitempty"` // BusyCPU and MemoryLeak can be injected
 	Hosts      []HostStatus `json:"hosts"`
 }
 
@@ -106,6 +109,9 @@ type LinkStatus struct {
 	LossIn    float64  `json:"loss_in,omitempty"`  // percent
 	LossOut   float64  `json:"loss_out,omitempty"` // percent
 	DeafTo    []string `json:"deaf_to,omitempty"`  // hosts that it does not hear
+	MTU       int      `json:"mtu,omitempty"`      // larger packets are dropped
+	TCPIn     int      `json:"tcp_in,omitempty"`   // its port that takes no TCP
+	TCPOut    int      `json:"tcp_out,omitempty"`  // the port of others that its TCP does not reach
 }
 
 // errNotRunning: nothing answers on a lab's socket.

@@ -15,20 +15,13 @@ func callDevice(t *testing.T, l *lab.Lab, action, host string) string {
 	return strings.TrimSpace(stdout + stderr)
 }
 
-func statusOf(t *testing.T, l *lab.Lab, host string) lab.HostStatus {
-	t.Helper()
-	h, err := l.HostStatus(host)
-	must(t, err)
-	return h
-}
-
 func TestSlowFenceDeviceAndBoot(t *testing.T) {
 	t.Parallel()
 	spec := lab.Spec{Nodes: 1, Links: 1, FenceTime: time.Second, BootTime: 3 * time.Second}
 	l := labtest.Up(t, spec)
 	begin, ended := time.Now(), make(chan string)
 	go func() { ended <- callDevice(t, l, "reboot", "host1") }()
-	labtest.Eventually(t, patience, "host1 boots", func() bool { return statusOf(t, l, "host1").State == "booting" })
+	labtest.Eventually(t, patience, "host1 boots", func() bool { return hostStatus(t, l, "host1").State == "booting" })
 	if took := time.Since(begin); took < spec.FenceTime*9/10 {
 		t.Errorf("the reset took effect after %v", took)
 	}
@@ -39,7 +32,7 @@ func TestSlowFenceDeviceAndBoot(t *testing.T) {
 		t.Errorf("status of a host that boots: %q", said)
 	}
 	must(t, l.Start("host1"))
-	if h := statusOf(t, l, "host1"); h.State != "on" || h.Boots != 2 || h.Fenced != 1 || time.Since(begin) < spec.BootTime {
+	if h := hostStatus(t, l, "host1"); h.State != "on" || h.Boots != 2 || h.Fenced != 1 || time.Since(begin) < spec.BootTime {
 		t.Errorf("after %v: %+v", time.Since(begin), h)
 	}
 }

@@ -23,11 +23,14 @@ type cable struct {
 	cutIn, cutOut   bool
 	lossIn, lossOut float64 // percent
 	unplugged       bool
+	noCarrier       bool // for the time of a CarrierLoss
+	mtu             int  // see LinkStatus, as for the next
+	tcpIn, tcpOut   int
 	deafTo          map[string][6]byte // hosts that are not heard, with their hardware addresses
 }
 
 func (c *cable) status(link int) LinkStatus {
-	status := LinkStatus{Link: link, Unplugged: c.unplugged, LossIn: c.lossIn, LossOut: c.lossOut}
+	status := LinkStatus{Link: link, Unplugged: c.unplugged || c.noCarrier, LossIn: c.lossIn, LossOut: c.lossOut, MTU: c.mtu, TCPIn: c.tcpIn, TCPOut: c.tcpOut}
 	status.DeafTo = slices.Sorted(maps.Keys(c.deafTo))
 	switch {
 	case c.cutIn && c.cutOut:
@@ -43,15 +46,15 @@ func (c *cable) status(link int) LinkStatus {
 // apply makes the port of the link behave as the cable does; a silent port
 // passes nothing.
 func (w *wiring) apply(link int, c *cable, silent bool) error {
-	if err := w.setCarrier(link, !c.unplugged); err != nil {
+	if err := w.setCarrier(link, !c.unplugged && !c.noCarrier); err != nil {
 		return err
 	}
 	var deaf [][6]byte
 	for _, name := range slices.Sorted(maps.Keys(c.deafTo)) {
 		deaf = append(deaf, c.deafTo[name])
 	}
-	out := dropFilter(c.cutOut || silent, c.lossOut, nil)
-	in := dropFilter(c.cutIn || silent, c.lossIn, deaf)
+	out := slices.Concat(dropLarger(c.mtu), dropTCP(c.tcpOut), dropFilter(c.cutOut || silent, c.lossOut, nil))
+	in := slices.Concat(dropLarger(c.mtu), dropTCP(c.tcpIn), dropFilter(c.cutIn || silent, c.lossIn, deaf))
 	if err := setFilter(w.ports[link-1], netlink.HANDLE_MIN_INGRESS, out); err != nil {
 		return fmt.Errorf("filter what leaves %s by link %d: %w", w.host.Name, link, err)
 	}
@@ -91,6 +94,41 @@ func dropFilter(all bool, lossPercent float64, from [][6]byte) []bpf.Instruction
 		)
 	}
 	return append(program, bpf.RetConstant{Val: verdictPass})
+}
+
+// ethernetHeader is its length in bytes.
+const ethernetHeader = 14
+
+// dropLarger begins a filter: it drops packets of more than mtu bytes, unless that is 0.
+func dropLarger(mtu int) []bpf.Instruction {
+	if mtu == 0 {
+		return nil
+	}
+	return []bpf.Instruction{
+		bpf.LoadExtension{Num: bpf.ExtLen},
+		bpf.JumpIf{Cond: bpf.JumpGreaterThan, Val: uint32(ethernetHeader + mtu), SkipFalse: 1},
+		bpf.RetConstant{Val: verdictDrop},
+	}
+}
+
+// dropTCP begins a filter: it drops TCP segments to the port, unless that is 0. Hosts
+// send TCP without IP options or extension headers.
+func dropTCP(port int) (program []bpf.Instruction) {
+	if port == 0 {
+		return nil
+	}
+	for _, ip := range []struct{ etherType, protocolAt, header uint32 }{{unix.ETH_P_IP, 9, 20}, {unix.ETH_P_IPV6, 6, 40}} {
+		program = append(program,
+			bpf.LoadAbsolute{Off: ethernetHeader - 2, Size: 2},
+			bpf.JumpIf{Val: ip.etherType, SkipFalse: 5},
+			bpf.LoadAbsolute{Off: ethernetHeader + ip.protocolAt, Size: 1},
+			bpf.JumpIf{Val: unix.IPPROTO_TCP, SkipFalse: 3},
+			bpf.LoadAbsolute{Off: ethernetHeader + ip.header + 2, Size: 2},
+			bpf.JumpIf{Val: uint32(port), SkipFalse: 1},
+			bpf.RetConstant{Val: verdictDrop},
+		)
+	}
+	return program
 }
 
 // setFilter replaces the only filter of a port in one direction, in one step.

@@ -35,10 +35,12 @@ type host struct {
 	lastErr error       // of the last power-on
 	restart *time.Timer // powers it on again after a reboot; nil: none is due
 	resets  int         // by its watchdog
+	loads   []load
 
 	fenced       atomic.Int32 // how often the fence device has switched it off or reset it
 	deviceFailed atomic.Bool  // see Lab.FailFence
 	blackout     atomic.Bool  // see Lab.Blackout
+	io           ioFaults
 }
 
 // machine is a host that is on.
@@ -201,10 +203,26 @@ func (h *host) launch(m *machine) error {
 		m.init.SysProcAttr.UseCgroupFD = true
 		m.init.SysProcAttr.CgroupFD = int(fd.Fd())
 	}
-	if err := m.init.Start(); err != nil {
+	if err := h.startInit(m); err != nil {
 		return fmt.Errorf("start its init process: %w", err)
 	}
 	started = true
+	return nil
+}
+
+func (h *host) startInit(m *machine) error {
+	if !h.hasHostFaults() {
+		return m.init.Start()
+	}
+	listener, err := startIntercepted(m.init)
+	if err != nil {
+		return err
+	}
+	go func() {
+		if err := serveIntercepted(listener, func(c systemCall) unix.Errno { return h.io.delay(c, m.ended) }); err != nil {
+			h.lab.logf("intercept the system calls of %s: %v", h.Name, err)
+		}
+	}()
 	return nil
 }
 
@@ -221,10 +239,16 @@ func (h *host) bringUp(m *machine) error {
 	if err := m.control.SetDeadline(time.Now().Add(bootTimeout)); err != nil {
 		return err
 	}
+	if h.node() && h.lab.controllers != nil {
+		if err := h.lab.controllers.of(h.Name).admit(m.init.Process.Pid); err != nil {
+			return fmt.Errorf("put it into its cgroups: %w", err)
+		}
+	}
 	spec := initSpec{
 		Kernel: h.lab.spec.kernelOf(h.Name),
 		hostID: h.hostID, Dir: string(h.dir), Binary: h.lab.dir.binary(), Power: h.lab.dir.power(), Shared: h.lab.dir.shared(), BootID: m.bootID,
 		Everyone: h.lab.spec.hosts(), Unprivileged: h.lab.unprivileged, Cgroup: h.lab.cgroup != "", Systemd: h.hasSystemd(),
+		OwnProgram: h.hasSystemd() || h.hasHostFaults(),
 	}
 	text, err := json.Marshal(spec)
 	if err != nil {
@@ -332,6 +356,10 @@ func (h *host) silence() (step string, err error) {
 	}
 	if err := unix.PidfdSendSignal(m.pidfd, unix.SIGKILL, nil, 0); err != nil && !errors.Is(err, unix.ESRCH) {
 		return "kill its processes", err
+	}
+	// Starved processes would take long to end. A failure here must not keep the power on.
+	if err := h.endLoads(); err != nil {
+		h.lab.logf("end the load on %s: %v", h.Name, err)
 	}
 	select {
 	case <-m.ended:
@@ -484,12 +512,9 @@ func (h *host) isOn() bool {
 func (h *host) status() HostStatus {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	s := HostStatus{Name: h.Name, State: "off", Boots: h.boots, Resets: h.resets, Fenced: int(h.fenced.Load())}
+	s := HostStatus{Name: h.Name, State: "off", Boots: h.boots, Resets: h.resets, Fenced: int(h.fenced.Load()), Faults: h.faults()}
 	if h.booting() {
 		s.State = "booting"
-	}
-	if !h.deviceWorks() {
-		s.Faults = append(s.Faults, "dead fence device")
 	}
 	if h.lastErr != nil {
 		s.Error = h.lastErr.Error()

@@ -42,6 +42,9 @@ type initSpec struct {
 	Unprivileged bool     `json:"unprivileged"`
 	Cgroup       bool     `json:"cgroup"`
 	Systemd      bool     `json:"systemd"`
+	// OwnProgram: ha is a file on the host's disk, which a package can replace and whose
+	// pages no other host keeps in memory.
+	OwnProgram bool `json:"own_program"`
 }
 
 // initMain is process 1 of a host: it mounts the host's root, starts the daemon,

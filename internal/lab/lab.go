@@ -78,6 +78,9 @@ func Faces() map[string]func(args []string) int {
 		faceKernelInit:   kernelInitMain,
 		faceKernelReset:  kernelResetMain,
 		faceStandIn:      standInMain,
+		faceSpin:         spinMain,
+		faceLeak:         leakMain,
+		faceReaders:      readersMain,
 	}
 }
 
@@ -103,6 +106,9 @@ type Spec struct {
 	BootTime time.Duration `json:"boot_time,omitempty"`
 	// Gateway: the hosts have a default route to GatewayAddress, which answers ARP and ping.
 	Gateway bool `json:"gateway,omitempty"`
+	// HostFaults prepares the nodes for faults of their disk, log, CPU and memory. Each
+	// sync then takes a detour through the supervisor, and each node has its own copy of ha.
+	HostFaults bool `json:"host_faults,omitempty"`
 	// Temporary: it ends with the process that made it, however that ends, and
 	// leaves nothing.
 	Temporary bool `json:"temporary,omitempty"`
@@ -127,6 +133,8 @@ func (s Spec) Validate() error {
 		return fmt.Errorf("--boot-time %v: want 0 to %v", s.BootTime, MaxBootTime)
 	case s.Gateway && s.Kernel != "":
 		return errors.New("hosts with a kernel of their own get no default route: use --kernel or --gateway")
+	case s.HostFaults && s.Kernel != "":
+		return errors.New("host faults do not reach into a kernel of a host's own: use --kernel or --host-faults")
 	case s.Watchdog && s.Nodes < 3:
 		return fmt.Errorf("%d nodes with watchdogs alone: they need a majority that outlives one node, so three or more; of two, fencing is the vote", s.Nodes)
 	case s.Witness && s.Nodes < 3:
@@ -203,6 +211,9 @@ func (d directory) power() string      { return filepath.Join(string(d), "power"
 func (d directory) shared() string     { return filepath.Join(string(d), "shared") } // the disk that all hosts share
 func (d directory) log() string        { return filepath.Join(string(d), "log") }
 func (d directory) cgroupFile() string { return filepath.Join(string(d), "cgroup") } // holds the path of the lab's control group
+func (d directory) controllersFile() string {
+	return filepath.Join(string(d), "controllers") // see controllers.go
+}
 func (d directory) host(name string) hostDirectory {
 	return hostDirectory(filepath.Join(string(d), "hosts", name))
 }

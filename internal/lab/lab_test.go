@@ -39,7 +39,7 @@ func TestMain(m *testing.M) {
 // keeps them, "hold ADDRESS" makes such a connection, "udp" appends every
 // datagram to port 7000 to /tmp/got, "echo" answers them, "send ADDRESS COUNT
 // TEXT" sends some, "reboot" restarts the host, "tick" writes
-// to /tmp/ticks.
+// to /tmp/ticks, "crowd" is countClients.
 func runHelper(which string) error {
 	args := os.Args[1:]
 	switch which {
@@ -131,6 +131,8 @@ func runHelper(which string) error {
 				return err
 			}
 		}
+	case "crowd":
+		return countClients()
 	case "reboot":
 		return syscall.Reboot(syscall.LINUX_REBOOT_CMD_RESTART)
 	}

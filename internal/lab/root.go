@@ -282,13 +282,20 @@ func (m *mounter) install(spec initSpec, dir hostDirectory) {
 		m.replace("/etc/machine-id", id+"\n")
 		m.replace("/etc/hosts", hosts)
 		if spec.Systemd {
-			m.installSystemd(spec)
+			m.installSystemd()
+		}
+		if spec.OwnProgram {
+			m.removeMatching("/usr/sbin/ha")
+			if m.err == nil {
+				m.do("install the program", copyFile(spec.Binary, "/usr/sbin/ha"))
+			}
 		}
 		m.write(done, "", 0o644)
 	}
 	if spec.Systemd {
 		m.detachDisks(dir)
-	} else {
+	}
+	if !spec.OwnProgram {
 		m.bind(spec.Binary, "/usr/sbin/ha")
 	}
 }

@@ -22,8 +22,9 @@ import (
 type supervisor struct {
 	spec         Spec
 	dir          directory
-	unprivileged bool   // in a user namespace, with less allowed
-	cgroup       string // "" if hosts have none of their own
+	unprivileged bool         // in a user namespace, with less allowed
+	cgroup       string       // "" if hosts have none of their own
+	controllers  *controllers // nil without Spec.HostFaults, or if the machine allows none
 	hosts        []*host
 	namespaces   atomic.Int32 // numbers given to network namespaces
 	down         chan struct{}
@@ -109,6 +110,9 @@ func newSupervisor(dir directory) (*supervisor, []*net.UnixListener, error) {
 		if _, err := os.Stat(string(text)); err == nil {
 			s.cgroup = string(text)
 		}
+	}
+	if s.controllers, err = readControllers(dir); err != nil {
+		return nil, nil, err
 	}
 	// A private view of mounts, with the lab's own processes in /proc.
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
@@ -263,6 +267,8 @@ func (s *supervisor) handle(r request) (reply, error) {
 		return reply{}, h.pause()
 	case opResume:
 		return reply{}, h.resume()
+	case opInject:
+		return reply{}, h.inject(r.Fault)
 	case opCut:
 		return reply{}, s.cut(h, r)
 	case opLoss:
@@ -350,13 +356,12 @@ func (s *supervisor) heal(r request) error {
 		if r.Host != "" && r.Host != h.Name {
 			return h.rewire(0, func(_ int, c *cable) { delete(c.deafTo, r.Host) })
 		}
-		h.deviceFailed.Store(false)
-		return h.rewire(0, func(_ int, c *cable) { *c = cable{deafTo: map[string][6]byte{}} })
+		return h.heal()
 	})
 }
 
 func (s *supervisor) status() *Status {
-	status := &Status{Spec: s.spec, Dir: string(s.dir), Filesystem: filesystem(string(s.dir)), Cgroups: s.cgroup != ""}
+	status := &Status{Spec: s.spec, Dir: string(s.dir), Filesystem: filesystem(string(s.dir)), Cgroups: s.cgroup != "", Pressure: s.controllers != nil}
 	for _, h := range s.hosts {
 		status.Hosts = append(status.Hosts, h.status())
 	}

@@ -52,16 +52,11 @@ func CheckSystemd() error {
 	return nil
 }
 
-// installSystemd makes a fresh installation of the host's view of the machine. The
-// program is a file on the host's disk, so that a package can replace it.
-func (m *mounter) installSystemd(spec initSpec) {
+// installSystemd makes a fresh installation of the host's view of the machine.
+func (m *mounter) installSystemd() {
 	if units, _ := filepath.EvalSymlinks("/lib/systemd"); units != "/usr/lib/systemd" {
 		// No overlay covers them there: what follows would remove the machine's own files.
 		m.do("install systemd", errors.New("this machine keeps its units outside of /usr"))
-	}
-	m.removeMatching("/usr/sbin/ha")
-	if m.err == nil {
-		m.do("install the program", copyFile(spec.Binary, "/usr/sbin/ha"))
 	}
 	for _, pattern := range []string{
 		"/etc/systemd/system/*", "/lib/systemd/system/*.target.wants/*", "/lib/systemd/system-generators/systemd-*",

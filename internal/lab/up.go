@@ -68,7 +68,11 @@ func Up(ctx context.Context, spec Spec, binary string) (l *Lab, err error) {
 	if err := copyFile(binary, dir.binary()); err != nil {
 		return nil, fmt.Errorf("copy the program: %w", err)
 	}
-	if _, err := createCgroup(dir); err != nil {
+	group, err := createCgroup(dir)
+	if err == nil && spec.HostFaults {
+		err = createControllers(dir, group)
+	}
+	if err != nil {
 		return nil, err
 	}
 	l.lifeline, err = startSupervisor(ctx, dir, lock)
