@@ -28,20 +28,24 @@ file("PATH") as an agent's parameter stays a reference: the file is read on the 
 
 `)
 	b.WriteString("| block | what it says |\n|---|---|\n")
+	fields := map[string][]string{}
 	for _, t := range topLevel {
-		blockReference(&b, t.name, t.labels, t.read)
+		blockReference(&b, fields, t.name, t.labels, t.read)
 	}
 	b.WriteString(`
-A ` + "`colocation`, an `order` and a `ticket`" + ` hold ` + "`set`" + ` blocks as a location does, in place of single resources. A ` + "`colocation` without `score`" + ` has no effect. What is accepted and not acted on is
-[at the end](#accepted-and-not-acted-on).
+[Constraint fields](#constraint-fields) are explained below. Settings that are accepted but have no
+effect are listed [at the end](#accepted-and-not-acted-on).
 
 Every map of values (` + "`params`, `meta`, `attributes`, `utilization`, options, defaults" + `) has a block form with a condition:
 
 ` + "```hcl" + `
-meta_set "at-night" {
-  score  = 10
-  rule   = "date spec hours=22-23"
-  values = { resource_stickiness = 0 }
+resource "app" {
+  agent = "systemd:app"
+  meta_set "at-night" {
+    score  = 10
+    rule   = "date spec hours=22-23"
+    values = { resource_stickiness = 0 }
+  }
 }
 ` + "```" + `
 
@@ -50,6 +54,7 @@ Among the blocks of one parent the one with the highest score wins, name by name
 No condition can stand on ` + fixed() + `: all nodes must agree on them at any moment, also one that hears no other.
 
 `)
+	constraintReference(&b, fields)
 	options(&b, "Cluster options (block `cluster`)", settings.ClusterOptions)
 	b.WriteString("`detection` is extreme, fast, normal, patient or `{ interval = \"100ms\", dead_time = \"1s\" }`; `watchdog` is `{ device = \"/dev/watchdog\", timeout = \"5s\" }`.\n\n")
 	options(&b, "Resource meta-attributes (`meta`)", settings.MetaAttributes)
@@ -108,8 +113,8 @@ var inner = map[string][]string{
 }
 
 // blockReference writes a row for a block, and one for each that it holds, by
-// reading an empty one.
-func blockReference(b *strings.Builder, name string, labels []string, read func(*reader, *hcl.Block)) {
+// reading an empty one. It records their fields by header.
+func blockReference(b *strings.Builder, fields map[string][]string, name string, labels []string, read func(*reader, *hcl.Block)) {
 	header := name
 	for _, l := range labels {
 		header += " \"" + l + "\""
@@ -132,6 +137,7 @@ func blockReference(b *strings.Builder, name string, labels []string, read func(
 		if row == len(headers) {
 			panic("the reference does not know a block in " + header)
 		}
+		fields[headers[row]] = attrs
 		says := ""
 		if len(attrs) > 0 {
 			says = "`" + strings.Join(attrs, "`, `") + "`"
