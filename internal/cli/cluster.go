@@ -32,9 +32,10 @@ func newClusterStop() *cobra.Command {
 		Long: `Stop all services, and then the daemon of every node, as before all hosts are
 switched off.
 
-Afterwards any majority of the voters starts the cluster again: boot the hosts, or
-say 'systemctl start ha' on them. Nobody is fenced for it. (If daemons are stopped
-one after the other, only the last one knows the newest state, and has to be there.)
+To start the cluster again, boot a majority of the voters, or run 'systemctl start ha'
+on them. No node is fenced for it. If the set of voters has ever changed, rebooted hosts
+also need a majority of all members that have ever voted. (If you stop the daemons one
+after another instead, the cluster cannot start without the last one.)
 
 Until everything has stopped nothing else can be changed. The command says for what
 it waits: a node that is lost, or a service that does not stop. Stop that by hand,
@@ -82,7 +83,8 @@ func newClusterStart() *cobra.Command {
 		Long: `Take 'ha cluster stop' back while daemons still run: services start again.
 
 A cluster that has stopped starts by itself as soon as a majority of its voters is up:
-boot the hosts, or say 'systemctl start ha' on them.`,
+boot the hosts, or run 'systemctl start ha' on them. If the set of voters has ever
+changed, rebooted hosts also need a majority of all members that have ever voted.`,
 		Example: "  ha cluster start", Args: cobra.NoArgs,
 	}
 	asJSON := addJSON(cmd)
