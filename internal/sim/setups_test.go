@@ -13,7 +13,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-var update = flag.Bool("update", false, "write the table of docs/start/HOWTO.md anew")
+var update = flag.Bool("update", false, "write the table of docs/concepts/overview.md anew")
 
 // setup is what administrators build.
 type setup struct {
@@ -213,7 +213,7 @@ func (s *stage) forceOn() int {
 }
 
 // TestSetups plays every failure in every set-up, and compares what comes of it
-// with the table in docs/start/HOWTO.md.
+// with the table in docs/concepts/overview.md.
 func TestSetups(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes long")
@@ -259,7 +259,7 @@ func TestSetups(t *testing.T) {
 		}
 		b.WriteString("\n")
 	}
-	compareTable(t, filepath.Join("..", "..", "docs", "start", "HOWTO.md"), "### Which set-up survives what", b.String())
+	compareTable(t, filepath.Join("..", "..", "docs", "concepts", "overview.md"), "## Which cluster survives which failure", b.String())
 }
 
 // compareTable compares the first table below a heading of a document with what
