@@ -200,14 +200,16 @@ func defaults(option *string, value string) {
 // Run starts op and returns; its Result comes later. The record is on file
 // before anything starts.
 func (r *Runner) Run(op event.Operation) {
-	if op.Timeout <= 0 {
-		op.Timeout = defaultTimeout
+	op = r.asStarted(op)
+	least, byUnit := r.timeoutOf(op)
+	limit, perform := least, r.perform
+	if op.Timeout = least; byUnit {
+		limit, perform = max(least, cluster.MaxUnitTimeout), r.performByUnit
 	}
-	ctx, ok := r.begin(op.ID, op.Timeout)
+	ctx, ok := r.begin(op.ID, limit)
 	if !ok {
 		return
 	}
-	op = r.asStarted(op)
 	if op.Action == "reload" && op.Agent.Class == "ocf" {
 		op.Action = "reload-agent" // their "reload" is that of the service
 	}
@@ -217,7 +219,7 @@ func (r *Runner) Run(op event.Operation) {
 		r.end(op, started, notRun(fmt.Errorf("not started: %w", err)))
 		return
 	}
-	go func() { r.end(op, started, r.perform(ctx, op, record)) }()
+	go func() { r.end(op, started, perform(ctx, op, record)) }()
 }
 
 // begin returns the context of an operation, or false if it must not run.

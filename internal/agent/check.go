@@ -19,6 +19,7 @@ import (
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/settings"
 )
 
 // maxReading bounds how many agents are asked for their metadata at once: some need a
@@ -49,7 +50,8 @@ type asked struct {
 	err      error
 	missing  bool // it is not installed
 	program  string
-	enabled  bool // systemd starts the unit at boot
+	enabled  bool                       // systemd starts the unit at boot
+	timeouts map[string]systemd.Timeout // of a unit, by action
 }
 
 // read asks each agent once.
@@ -78,6 +80,9 @@ func (r *Runner) ask(ctx context.Context, agent cluster.Agent, t *asked) {
 	if agent.Class == "systemd" || agent.Class == "service" && r.agents.systemd.Has(ctx, agent.Type) {
 		t.missing = t.err != nil
 		t.enabled = t.err == nil && r.agents.systemd.Enabled(ctx, agent.Type)
+		if r.mayBeUnit(agent) {
+			t.timeouts, _ = r.agents.systemd.Timeouts(ctx, agent.Type) // t.err has the reason
+		}
 		return
 	}
 	if agent.Class == "ha" {
@@ -116,7 +121,11 @@ func (c *checker) use(ctx context.Context, use *cluster.AgentUse) {
 	if use.Promotable && t.metadata.Action("promote") == nil {
 		c.add(use, cluster.AgentProblem{Text: fmt.Sprintf("%s cannot be promoted", use.Agent), Hint: "leave promotable out"})
 	}
-	c.timeouts(use, t.metadata)
+	if use.Agent.MayBeUnit() {
+		c.unitTimeouts(use, t.timeouts)
+	} else {
+		c.timeouts(use, t.metadata)
+	}
 	readable := true
 	for _, p := range use.Params {
 		if p.File == "" {
@@ -150,6 +159,26 @@ func (c *checker) timeouts(use *cluster.AgentUse, m *cluster.AgentMetadata) {
 	if len(short) > 0 {
 		c.add(use, cluster.AgentProblem{Text: fmt.Sprintf("it gets less time than %s advises: %s", use.Agent, strings.Join(short, ", ")),
 			Hint: "if it can be slow, write" + hint, Remark: true})
+	}
+}
+
+// unitTimeouts warns of configured timeouts that end a start or stop while systemd still waits for it.
+func (c *checker) unitTimeouts(use *cluster.AgentUse, own map[string]systemd.Timeout) {
+	for _, action := range slices.Sorted(maps.Keys(use.Timeouts)) {
+		given, t := use.Timeouts[action], own[action]
+		if !t.Exceeds(given) {
+			continue
+		}
+		value, effect := "infinity", "counts as failed"
+		if t.Step > 0 {
+			value = settings.DurationText(t.Step)
+		}
+		if action == "stop" {
+			effect += ", and by default gets the node fenced"
+		}
+		c.add(use, cluster.AgentProblem{Remark: true,
+			Text: fmt.Sprintf("the %s timeout of %s is shorter than %s=%s of %s: a slower %[1]s %[6]s", action, settings.DurationText(given), t.Setting, value, systemd.Unit(use.Agent.Type), effect),
+			Hint: fmt.Sprintf(`remove the timeout to use the unit's own, or write op %q { timeout = %q }`, action, settings.DurationText(t.Default))})
 	}
 }
 

@@ -43,6 +43,8 @@ func (c *cachedMetadata) of(program os.FileInfo) bool {
 
 // Metadata returns what an agent says of itself; it is shared, and read-only.
 func (r *Runner) Metadata(ctx context.Context, agent cluster.Agent) (*cluster.AgentMetadata, error) {
+	ctx, cancel := context.WithTimeout(ctx, metadataTimeout)
+	defer cancel()
 	switch agent.Class {
 	case "ha":
 		if m := cluster.Builtin(agent.Type); m != nil {
@@ -70,8 +72,6 @@ func (r *Runner) Metadata(ctx context.Context, agent cluster.Agent) (*cluster.Ag
 	if ok && cached.of(info) {
 		return cached.metadata, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, metadataTimeout)
-	defer cancel()
 	m, err := read(ctx, path)
 	if err != nil {
 		return nil, fmt.Errorf("metadata of %s: %w", agent, err)
@@ -85,11 +85,9 @@ func (r *Runner) Metadata(ctx context.Context, agent cluster.Agent) (*cluster.Ag
 	return m, nil
 }
 
-// isUnit tells whether service:NAME is a systemd unit: an init script goes first, as in
-// Pacemaker.
+// isUnit tells whether service:NAME is a systemd unit.
 func (r *Runner) isUnit(ctx context.Context, agent cluster.Agent) bool {
-	_, err := lsb.Path(r.o.InitDir, agent)
-	return err != nil && r.agents.systemd.Has(ctx, agent.Type)
+	return r.mayBeUnit(agent) && r.agents.systemd.Has(ctx, agent.Type)
 }
 
 // Learn reads the metadata of a configuration's agents ahead of time. A fencing is not to

@@ -42,8 +42,9 @@ func (e *Evaluation) Resource(path []*Resource) *settings.Resource {
 	return settings.ReadResource(e.eval.Inherit(append(blocks, e.config.ResourceDefaults), &r.Agent, nil, true), sort)
 }
 
-// Timeout is how long an action of a primitive may take.
-func (e *Evaluation) Timeout(r *Resource, action string) time.Duration {
+// Timeout is how long an action of a primitive may take. With byUnit that is only the least:
+// the unit's own timeouts apply, which each node reads from systemd.
+func (e *Evaluation) Timeout(r *Resource, action string) (limit time.Duration, byUnit bool) {
 	values := settings.Values{}
 	c := settings.Context{Agent: &r.Agent, Operation: action}
 	for _, op := range e.references.OperationsOf(r) {
@@ -60,7 +61,8 @@ func (e *Evaluation) Timeout(r *Resource, action string) time.Duration {
 	}
 	e.eval.Merge(e.config.OperationDefaults, c, values)
 	if t := settings.ReadOperation(nil, values).Timeout; t >= 0 {
-		return t
+		return t, false
 	}
-	return settings.OperationTimeout
+	agent, _ := e.config.FenceParams(r)
+	return settings.OperationTimeout, e.config.DefaultsToUnitTimeout(agent, action)
 }

@@ -97,6 +97,7 @@ func (a *adopter) config(name string) *cluster.Config {
 	c.ResourceDefaults = a.sets("defaults", "meta-attribute", from.ResourceDefaults, settings.MetaAttributes)
 	c.OperationDefaults = a.sets("defaults", "property of operations", from.OperationDefaults, settings.OperationOptions)
 	a.spellOutStickiness(c)
+	a.unitTimeouts(c)
 	a.access(c)
 	for _, p := range Unacted(c) {
 		a.remark(Differs, p.At, "%s; %s", p.Text, p.Hint)
@@ -112,6 +113,23 @@ func (a *adopter) config(name string) *cluster.Config {
 			"lost node wait for 'ha fence confirm'")
 	}
 	return c
+}
+
+// unitTimeouts names the units whose default timeouts change. Pacemaker's default is not spelled
+// out: it gets a host fenced for a slow stop.
+func (a *adopter) unitTimeouts(c *cluster.Config) {
+	var units []string
+	now := c.At(time.Time{})
+	for at, r := range primitives(c) {
+		_, start := now.Timeout(r, "start")
+		_, stop := now.Timeout(r, "stop")
+		if (start || stop) && !strings.HasPrefix(at, "template ") {
+			units = append(units, r.ID)
+		}
+	}
+	if units != nil && a.from.Origin == cluster.OriginCIB {
+		a.remark(Differs, "defaults", "a systemd unit's own timeouts apply where its start or stop has none, instead of Pacemaker's %s: %s", settings.OperationTimeout, strings.Join(units, ", "))
+	}
 }
 
 func (a *adopter) options() []cluster.AttrSet {

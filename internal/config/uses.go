@@ -49,7 +49,7 @@ func Uses(cfg *cluster.Config) []Use {
 			if _, never := obsolete(r.Agent); r.Kind == cluster.Primitive && !never {
 				agent, params := cfg.FenceParams(r)
 				use := cluster.AgentUse{Resource: r.ID, Agent: agent, Params: params, Promotable: promotable}
-				if agent.Class == "ocf" {
+				if agent.Class == "ocf" || agent.MayBeUnit() {
 					use.Timeouts = timeouts(now, r, promotable)
 				}
 				out = append(out, Use{At: title(r), banned: banned, AgentUse: use})
@@ -61,12 +61,12 @@ func Uses(cfg *cluster.Config) []Use {
 	return out
 }
 
-// timeouts tells how long the actions of a resource may take.
+// timeouts tells how long the actions of a resource may take, except where a unit decides that.
 func timeouts(now *cluster.Evaluation, r *cluster.Resource, promotable bool) map[string]time.Duration {
 	out := map[string]time.Duration{}
 	for _, action := range []string{"start", "stop", "monitor", "promote", "demote"} {
-		if promotable || action != "promote" && action != "demote" {
-			out[action] = now.Timeout(r, action)
+		if limit, byUnit := now.Timeout(r, action); !byUnit && (promotable || action != "promote" && action != "demote") {
+			out[action] = limit
 		}
 	}
 	return out

@@ -35,6 +35,9 @@ func (d *Daemon) testAgent(ctx context.Context, by string, t *api.AgentTest) (*a
 	if err != nil {
 		return nil, err
 	}
+	if slices.Contains(op.Meta, cluster.UnitTimeout) {
+		op.Timeout = l.runner.UnitTimeout(ctx, *op)
+	}
 	if t.Action != "monitor" && t.Action != "validate-all" {
 		if reply := d.request(ctx, event.Request{Barrier: true}); reply.Err != nil {
 			return nil, reply.Err
@@ -99,11 +102,15 @@ func operationFor(s *cluster.State, node string, t *api.AgentTest, now time.Time
 			if a.Agent.Class != "ocf" && (t.Trace || t.Action == "validate-all") {
 				return nil, refusal(cluster.RefusedInvalid, "only OCF agents have validate-all and --trace, and that of %s is %s", r.ID, a.Agent)
 			}
-			return &event.Operation{
+			op := &event.Operation{
 				ID: "test-" + randomHex(), Name: cmp.Or(a.Name, a.Instance), Resource: r.ID, Instance: a.Instance, Agent: a.Agent, Action: t.Action, Params: a.Params,
-				Meta:    slices.DeleteFunc(slices.Clone(a.Meta), func(p cluster.NVPair) bool { return p.Name == "timeout" || p.Name == "name" }),
-				Timeout: s.Config.At(now).Timeout(r, t.Action),
-			}, nil
+				Meta: slices.DeleteFunc(slices.Clone(a.Meta), func(p cluster.NVPair) bool { return p.Name == "timeout" || p.Name == "name" }),
+			}
+			var byUnit bool
+			if op.Timeout, byUnit = s.Config.At(now).Timeout(r, t.Action); byUnit {
+				op.Meta = append(op.Meta, cluster.UnitTimeout)
+			}
+			return op, nil
 		}
 	}
 	return nil, fmt.Errorf("%s cannot run there now; see 'ha status'", r.ID)

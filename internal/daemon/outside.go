@@ -135,6 +135,7 @@ func (d *Daemon) stopServices(ctx context.Context) (left []string) {
 		var result event.Result
 		for _, action := range actions {
 			op.ID, op.Action, op.Interval, op.Timeout = "outside "+action+" "+op.Name, action, 0, max(op.Timeout, 20*time.Second)
+			op.TransitionKey = "" // no leader has planned it
 			runner.Run(op)
 			result = wait(op.ID)
 		}

@@ -78,7 +78,7 @@ func score(n int) float64 {
 
 func (s *scrape) operations() {
 	took := s.gauge("ha_operation_duration_seconds", "How long the last recorded run of an operation took. A recurring monitor is recorded when its result changes.", "resource", "node", "operation")
-	limit := s.gauge("ha_operation_timeout_seconds", "How long an operation may take.", "resource", "operation")
+	limit := s.gauge("ha_operation_timeout_seconds", "How long an operation may take. Absent where a systemd unit's own timeouts apply.", "resource", "operation")
 	for _, m := range s.state.Members {
 		for _, h := range m.History {
 			r := s.state.Config.FindResource(cluster.ConfiguredID(h.ID))
@@ -86,7 +86,9 @@ func (s *scrape) operations() {
 				probe := e.Operation == "monitor" && e.IntervalMS == 0
 				if ms, err := strconv.ParseFloat(e.ExecTime, 64); err == nil && r != nil && !probe {
 					took(ms/1000, r.ID, m.Name, e.Operation)
-					limit(s.options.Timeout(r, e.Operation).Seconds(), r.ID, e.Operation)
+					if timeout, byUnit := s.options.Timeout(r, e.Operation); !byUnit {
+						limit(timeout.Seconds(), r.ID, e.Operation)
+					}
 				}
 			}
 		}

@@ -28,3 +28,6 @@ func (a Agent) IsFence() bool { return a.Class == "stonith" }
 func (a Agent) IsConnection() bool {
 	return a == Agent{Class: "ocf", Provider: "pacemaker", Type: "remote"}
 }
+
+// MayBeUnit reports whether the agent is a systemd unit, on some hosts at least.
+func (a Agent) MayBeUnit() bool { return a.Class == "systemd" || a.Class == "service" }

@@ -37,7 +37,7 @@ func writeDropIn(unit, text string) error {
 }
 
 // completeDropIn adds the order to the drop-in of a unit that the cluster has started.
-func completeDropIn(ctx context.Context, conn *dbus.Conn, unit string) error {
+func (a *Agent) completeDropIn(ctx context.Context, unit string) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx) // the start may go on
 	}
@@ -47,19 +47,19 @@ func completeDropIn(ctx context.Context, conn *dbus.Conn, unit string) error {
 	if err := writeDropIn(unit, starting(unit)+order); err != nil {
 		return err
 	}
-	return reload(ctx, conn)
+	return a.reload(ctx)
 }
 
-func removeDropIn(ctx context.Context, conn *dbus.Conn, unit string) error {
+func (a *Agent) removeDropIn(ctx context.Context, unit string) error {
 	if os.Remove(dropInPath(unit)) != nil {
 		return nil
 	}
 	os.Remove(filepath.Dir(dropInPath(unit))) // if it was ours alone
-	return reload(ctx, conn)
+	return a.reload(ctx)
 }
 
-func reload(ctx context.Context, conn *dbus.Conn) error {
-	if err := conn.ReloadContext(ctx); err != nil {
+func (a *Agent) reload(ctx context.Context) error {
+	if _, err := call(ctx, a, func(conn *dbus.Conn) (any, error) { return nil, conn.ReloadContext(ctx) }); err != nil {
 		return fmt.Errorf("reload systemd: %w", err)
 	}
 	return nil

@@ -10,16 +10,16 @@ import (
 // unblockStop lets a unit stop out of turn if its stop waits for the end of the daemon,
 // which waits for the unit. At a shutdown that happens to mounts, sockets and whatever
 // else systemd orders before ordinary services. It watches until ctx ends.
-func unblockStop(ctx context.Context, conn *dbus.Conn, unit string) {
+func (a *Agent) unblockStop(ctx context.Context, unit string) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-time.After(250 * time.Millisecond):
 		}
-		if jobs, err := conn.ListJobsContext(ctx); err == nil && onlyDaemonStops(jobs, unit) {
+		if jobs, err := a.jobs(ctx); err == nil && onlyDaemonStops(jobs, unit) {
 			// It becomes one with the job that waits. If it fails, the next round tries again.
-			_, _ = conn.StopUnitContext(ctx, unit, "ignore-dependencies", nil)
+			_, _ = call(ctx, a, func(conn *dbus.Conn) (int, error) { return conn.StopUnitContext(ctx, unit, "ignore-dependencies", nil) })
 		}
 	}
 }

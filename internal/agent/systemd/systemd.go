@@ -6,8 +6,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
+	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -22,56 +23,25 @@ import (
 type Agent struct {
 	notices func(event.ResourceNotice)
 
+	life context.Context // of all connections
+	end  context.CancelFunc
+
+	connecting chan struct{} // a lock on conn that can be waited for with a timeout
+	conn       *dbus.Conn
+
 	mu      sync.Mutex
-	conn    *dbus.Conn
-	closed  bool
 	watched map[string]string // resource by unit
 }
 
 // New returns the agent.
 func New(notices func(event.ResourceNotice)) *Agent {
-	return &Agent{notices: notices, watched: make(map[string]string)}
+	a := &Agent{notices: notices, connecting: make(chan struct{}, 1), watched: make(map[string]string)}
+	a.life, a.end = context.WithCancel(context.Background())
+	return a
 }
 
 // Close ends watching.
-func (a *Agent) Close() {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.closed = true
-	if a.conn != nil {
-		a.conn.Close()
-		a.conn = nil
-	}
-}
-
-// connect returns the connection to systemd.
-func (a *Agent) connect(ctx context.Context) (*dbus.Conn, error) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.closed {
-		return nil, errors.New("connect to systemd: the daemon stops")
-	}
-	if a.conn != nil && a.conn.Connected() {
-		return a.conn, nil
-	}
-	if _, err := os.Stat("/run/systemd/system"); err != nil {
-		return nil, errors.New("connect to systemd: this host does not run systemd")
-	}
-	// The connection outlives the operation; dialling must not.
-	conn, err := dbus.NewWithContext(context.WithoutCancel(ctx))
-	if err != nil {
-		return nil, fmt.Errorf("connect to systemd: %w", err)
-	}
-	if err := conn.Subscribe(); err != nil {
-		conn.Close()
-		return nil, fmt.Errorf("connect to systemd: %w", err)
-	}
-	updates, problems := make(chan *dbus.PropertiesUpdate, 256), make(chan error, 16)
-	conn.SetPropertiesSubscriber(updates, problems)
-	go a.follow(conn, updates, problems)
-	a.conn = conn
-	return conn, nil
-}
+func (a *Agent) Close() { a.end() }
 
 // follow tells of units that went down by themselves.
 func (a *Agent) follow(conn *dbus.Conn, updates <-chan *dbus.PropertiesUpdate, problems <-chan error) {
@@ -93,9 +63,23 @@ func (a *Agent) follow(conn *dbus.Conn, updates <-chan *dbus.PropertiesUpdate, p
 		case <-problems:
 		case <-check.C:
 			if !conn.Connected() {
+				a.noticeAll()
 				return
 			}
+		case <-a.life.Done():
+			return
 		}
+	}
+}
+
+// noticeAll has every unit monitored after the connection was lost. That finds failures whose
+// signal was missed, and connects again.
+func (a *Agent) noticeAll() {
+	a.mu.Lock()
+	resources := slices.Collect(maps.Values(a.watched))
+	a.mu.Unlock()
+	for _, resource := range resources {
+		a.notices(event.ResourceNotice{Name: resource, Reason: "the connection to systemd was lost"})
 	}
 }
 
@@ -119,25 +103,21 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	if strings.ContainsAny(unit, "/\x00") || strings.HasPrefix(unit, ".") {
 		return notInstalled(fmt.Errorf("%q is no name of a unit", unit))
 	}
-	conn, err := a.connect(ctx)
-	if err != nil {
-		return notInstalled(err)
-	}
 	switch op.Action {
 	case "start":
-		return a.start(ctx, conn, op, unit)
+		return a.start(ctx, op, unit)
 	case "stop":
-		return a.stop(ctx, conn, unit)
+		return a.stop(ctx, unit)
 	case "monitor":
-		return a.monitor(ctx, conn, op, unit)
+		return a.monitor(ctx, op, unit)
 	case "reload", "reload-agent":
-		return job(ctx, "reload", unit, conn.ReloadUnitContext)
+		return a.job(ctx, "reload", unit, (*dbus.Conn).ReloadUnitContext)
 	}
 	return event.Result{Code: cluster.CodeUnimplemented, Reason: "systemd units have no action " + op.Action}
 }
 
-func (a *Agent) start(ctx context.Context, conn *dbus.Conn, op event.Operation, unit string) event.Result {
-	if state, err := loadState(ctx, conn, unit); err != nil {
+func (a *Agent) start(ctx context.Context, op event.Operation, unit string) event.Result {
+	if state, err := a.loadState(ctx, unit); err != nil {
 		return failed(err)
 	} else if state != "loaded" {
 		return notInstalled(fmt.Errorf("unit %s is %s", unit, state))
@@ -145,8 +125,8 @@ func (a *Agent) start(ctx context.Context, conn *dbus.Conn, op event.Operation, 
 	if err := writeDropIn(unit, starting(unit)); err != nil {
 		return failed(err)
 	}
-	result := job(ctx, "start", unit, conn.StartUnitContext)
-	if err := completeDropIn(ctx, conn, unit); err != nil && result.Code == cluster.CodeOK {
+	result := a.job(ctx, "start", unit, (*dbus.Conn).StartUnitContext)
+	if err := a.completeDropIn(ctx, unit); err != nil && result.Code == cluster.CodeOK {
 		return failed(err)
 	}
 	if result.Code == cluster.CodeOK {
@@ -155,52 +135,64 @@ func (a *Agent) start(ctx context.Context, conn *dbus.Conn, op event.Operation, 
 	return result
 }
 
-func (a *Agent) stop(ctx context.Context, conn *dbus.Conn, unit string) event.Result {
+func (a *Agent) stop(ctx context.Context, unit string) event.Result {
 	a.watch(unit, "")
-	if state, err := loadState(ctx, conn, unit); err != nil {
+	properties, err := a.properties(ctx, unit)
+	if err != nil {
 		return failed(err)
-	} else if state == "not-found" {
+	}
+	if properties["LoadState"] == "not-found" {
 		return event.Result{}
 	}
 	// The drop-in goes first: while ha.service itself stops, a unit that is ordered
 	// before it could not stop until the daemon has ended, which waits for the unit.
-	if err := removeDropIn(ctx, conn, unit); err != nil {
+	if err := a.removeDropIn(ctx, unit); err != nil {
 		return failed(err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	go unblockStop(ctx, conn, unit)
-	return job(ctx, "stop", unit, conn.StopUnitContext)
-}
-
-func (a *Agent) monitor(ctx context.Context, conn *dbus.Conn, op event.Operation, unit string) event.Result {
-	for {
-		state, err := property(ctx, conn, unit, "ActiveState")
-		if err != nil {
+	go a.unblockStop(ctx, unit)
+	if result := a.job(ctx, "stop", unit, (*dbus.Conn).StopUnitContext); result.Code != cluster.CodeOK {
+		return result
+	}
+	if group, _ := properties["ControlGroup"].(string); strings.HasSuffix(unit, ".service") { // a mount's cgroup may keep a helper that other mounts share
+		if err := a.awaitProcesses(ctx, unit, group); err != nil {
 			return failed(err)
 		}
-		switch state {
-		case "active", "reloading":
-			if err := completeDropIn(ctx, conn, unit); err != nil { // of a start that an earlier daemon began
-				return failed(err)
-			}
-			a.watch(unit, op.Name)
-			return event.Result{}
-		case "activating", "deactivating", "maintenance":
-			// Neither up nor down: wait for what it becomes.
-			select {
-			case <-time.After(100 * time.Millisecond):
-				continue
-			case <-ctx.Done():
-				return failed(fmt.Errorf("unit %s is still %s", unit, state))
-			}
+	}
+	return event.Result{}
+}
+
+func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) event.Result {
+	state, err := a.settledState(ctx, unit)
+	if err != nil {
+		return failed(err)
+	}
+	if state == "active" || state == "reloading" {
+		if err := a.completeDropIn(ctx, unit); err != nil { // of a start that an earlier daemon began
+			return failed(err)
 		}
-		a.watch(unit, "")
-		load, err := loadState(ctx, conn, unit)
-		if err == nil && load == "not-found" && op.Interval == 0 {
-			return notInstalled(fmt.Errorf("unit %s is %s", unit, load))
+		a.watch(unit, op.Name)
+		return event.Result{}
+	}
+	a.watch(unit, "")
+	load, err := a.loadState(ctx, unit)
+	if err == nil && load == "not-found" && op.Interval == 0 {
+		return notInstalled(fmt.Errorf("unit %s is %s", unit, load))
+	}
+	return event.Result{Code: cluster.CodeNotRunning, Reason: fmt.Sprintf("unit %s is %s", unit, state)}
+}
+
+// settledState returns the state of a unit once it is either up or down.
+func (a *Agent) settledState(ctx context.Context, unit string) (string, error) {
+	for {
+		state, err := a.property(ctx, unit, "ActiveState")
+		if state != "activating" && state != "deactivating" && state != "maintenance" {
+			return state, err
 		}
-		return event.Result{Code: cluster.CodeNotRunning, Reason: fmt.Sprintf("unit %s is %s", unit, state)}
+		if !pause(ctx) {
+			return state, fmt.Errorf("unit %s is still %s", unit, state)
+		}
 	}
 }
 
@@ -215,50 +207,23 @@ func (a *Agent) watch(unit, resource string) {
 	}
 }
 
-// job queues a job and waits for its end.
-func job(ctx context.Context, verb, unit string, queue func(context.Context, string, string, chan<- string) (int, error)) event.Result {
-	done := make(chan string, 1)
-	if _, err := queue(ctx, unit, "replace", done); err != nil {
-		return failed(fmt.Errorf("%s %s: %w", verb, unit, err))
-	}
-	select {
-	case result := <-done:
-		if result == "done" || result == "skipped" {
-			return event.Result{}
-		}
-		return event.Result{Code: cluster.CodeError, Reason: fmt.Sprintf("systemd could not %s %s: %s", verb, unit, result)}
-	case <-ctx.Done():
-		return failed(fmt.Errorf("%s %s: %w", verb, unit, context.Cause(ctx)))
-	}
-}
-
-// Has tells whether there is such a unit.
+// Has reports whether there may be such a unit: false only if systemd says so, or does not run.
 func (a *Agent) Has(ctx context.Context, name string) bool {
-	conn, err := a.connect(ctx)
-	if err != nil {
-		return false
-	}
-	state, err := loadState(ctx, conn, Unit(name))
-	return err == nil && state != "not-found"
+	state, err := a.loadState(ctx, Unit(name))
+	return err == nil && state != "not-found" || err != nil && ctx.Err() != nil
 }
 
 // Enabled tells whether systemd starts the unit at boot.
 func (a *Agent) Enabled(ctx context.Context, name string) bool {
-	conn, err := a.connect(ctx)
-	if err != nil {
-		return false
-	}
-	state, err := property(ctx, conn, Unit(name), "UnitFileState")
+	state, err := a.property(ctx, Unit(name), "UnitFileState")
 	return err == nil && state == "enabled"
 }
 
 // Units lists the names of the units that are installed; none where systemd does not run.
 func (a *Agent) Units(ctx context.Context) []string {
-	conn, err := a.connect(ctx)
-	if err != nil {
-		return nil
-	}
-	files, err := conn.ListUnitFilesContext(ctx)
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	files, err := call(ctx, a, func(conn *dbus.Conn) ([]dbus.UnitFile, error) { return conn.ListUnitFilesContext(ctx) })
 	if err != nil {
 		return nil
 	}
@@ -269,77 +234,35 @@ func (a *Agent) Units(ctx context.Context) []string {
 	return names
 }
 
-// Await returns when no job of the unit is queued: what a daemon that was killed
-// had asked for has ended then.
-func (a *Agent) Await(ctx context.Context, name string) error {
-	unit := Unit(name)
-	for {
-		conn, err := a.connect(ctx)
-		if err != nil {
-			return err
-		}
-		jobs, err := conn.ListJobsContext(ctx)
-		if err != nil {
-			return fmt.Errorf("list the jobs of systemd: %w", err)
-		}
-		queued := false
-		for _, j := range jobs {
-			queued = queued || j.Unit == unit
-		}
-		if !queued {
-			return nil
-		}
-		select {
-		case <-time.After(50 * time.Millisecond):
-		case <-ctx.Done():
-			return fmt.Errorf("wait for the job of %s: %w", unit, context.Cause(ctx))
-		}
-	}
-}
-
-// Metadata describes a unit.
+// Metadata describes a unit. The advice for monitor and reload is Pacemaker's.
 func (a *Agent) Metadata(ctx context.Context, agent cluster.Agent) (*cluster.AgentMetadata, error) {
-	conn, err := a.connect(ctx)
+	unit := Unit(agent.Type)
+	properties, err := a.properties(ctx, unit)
 	if err != nil {
 		return nil, fmt.Errorf("metadata of %s: %w", agent, err)
 	}
-	unit := Unit(agent.Type)
-	if state, err := loadState(ctx, conn, unit); err != nil || state != "loaded" {
+	if state := properties["LoadState"]; state != "loaded" {
 		return nil, fmt.Errorf("metadata of %s: unit %s is %s", agent, unit, state)
 	}
-	description, err := property(ctx, conn, unit, "Description")
-	if err != nil {
-		return nil, fmt.Errorf("metadata of %s: %w", agent, err)
-	}
-	return &cluster.AgentMetadata{Agent: agent, Version: "1.1", Short: description, Actions: actions}, nil
+	description, _ := properties["Description"].(string)
+	timeouts := timeoutsOf(properties)
+	return &cluster.AgentMetadata{Agent: agent, Version: "1.1", Short: description, Actions: []cluster.AdvisedAction{
+		{Name: "start", Timeout: timeouts["start"].Default},
+		{Name: "stop", Timeout: timeouts["stop"].Default},
+		{Name: "monitor", Timeout: 100 * time.Second, Interval: time.Minute},
+		{Name: "reload", Timeout: 100 * time.Second},
+		{Name: "meta-data", Timeout: 5 * time.Second},
+	}}, nil
 }
 
-// actions are the same for every unit; the times are Pacemaker's advice.
-var actions = []cluster.AdvisedAction{
-	{Name: "start", Timeout: 100 * time.Second},
-	{Name: "stop", Timeout: 100 * time.Second},
-	{Name: "monitor", Timeout: 100 * time.Second, Interval: time.Minute},
-	{Name: "reload", Timeout: 100 * time.Second},
-	{Name: "meta-data", Timeout: 5 * time.Second},
-}
-
-func loadState(ctx context.Context, conn *dbus.Conn, unit string) (string, error) {
-	return property(ctx, conn, unit, "LoadState")
-}
-
-func property(ctx context.Context, conn *dbus.Conn, unit, name string) (string, error) {
-	p, err := conn.GetUnitPropertyContext(ctx, unit, name)
-	if err != nil {
-		return "", fmt.Errorf("look at unit %s: %w", unit, err)
-	}
-	text, ok := p.Value.Value().(string)
-	if !ok {
-		return "", fmt.Errorf("look at unit %s: %s is no text", unit, name)
-	}
-	return text, nil
+func (a *Agent) loadState(ctx context.Context, unit string) (string, error) {
+	return a.property(ctx, unit, "LoadState")
 }
 
 func failed(err error) event.Result {
+	if errors.Is(err, errNoSystemd) {
+		return notInstalled(errNoSystemd)
+	}
 	return event.Result{Code: cluster.CodeError, Status: cluster.StatusError, Reason: err.Error()}
 }
 

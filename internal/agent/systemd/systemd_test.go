@@ -33,7 +33,7 @@ exec chroot $1/root /lib/systemd/systemd --system --unit=test.service --log-targ
 `
 
 const testUnit = `[Unit]
-Requires=dbus.service
+Wants=dbus.service
 After=dbus.service
 [Service]
 Type=oneshot
@@ -93,7 +93,7 @@ func TestUnits(t *testing.T) {
 		data, _ := os.ReadFile(filepath.Join(dir, name))
 		return string(data)
 	}
-	for deadline := time.Now().Add(90 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(5 * time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		if result := file("upper/opt/result"); result != "" {
 			if out := file("upper/opt/out"); strings.TrimSpace(result) != "success" || !strings.Contains(out, "PASS: TestUnits") {
 				t.Fatalf("result %s\n%s", result, out)
@@ -264,6 +264,11 @@ func testUnits(t *testing.T) {
 	if err != nil || strings.Contains(string(out), "activating") {
 		t.Errorf("after the wait: %s, %v", out, err)
 	}
+
+	t.Run("timeouts", testTimeouts)
+	t.Run("remaining processes", testRemainingProcesses)
+	t.Run("daemon-reexec", testReexec)
+	t.Run("D-Bus restart", testBusRestart)
 }
 
 func TestUnit(t *testing.T) {

@@ -68,6 +68,9 @@ func (rn *transition) executionOf(a *model.Action) *execution {
 	}
 	env["name"] = a.Task
 	env["timeout"] = strconv.FormatInt(x.timeout, 10)
+	if rn.TimedByUnit(r, a.Task, a.Interval, a.Node) {
+		env[cluster.UnitTimeout.Name] = cluster.UnitTimeout.Value
+	}
 	delete(env, "interval")
 	if a.Interval > 0 {
 		env["interval"] = strconv.FormatInt(a.Interval, 10)

@@ -155,10 +155,18 @@ func (rn *Run) timeLimit(r *Resource, task string, interval int64, n *Node) time
 			return m.own.Timeout
 		}
 	}
-	if op.Timeout < 0 {
+	switch {
+	case rn.TimedByUnit(r, task, interval, n):
+		return cluster.MaxUnitTimeout
+	case op.Timeout < 0:
 		return settings.OperationTimeout
 	}
 	return op.Timeout
+}
+
+// TimedByUnit reports whether the node derives the timeout of an operation from its systemd unit.
+func (rn *Run) TimedByUnit(r *Resource, task string, interval int64, n *Node) bool {
+	return rn.Config.DefaultsToUnitTimeout(r.Agent, task) && rn.Operation(r, task, interval, n).Timeout < 0
 }
 
 // ownTimeout tells whether the operation itself, not a default, sets a timeout.

@@ -62,6 +62,10 @@ func TestAdoptedConfigurationsDecideTheSame(t *testing.T) {
 		}) {
 			adopted.Origin = cluster.OriginCIB // that difference is meant
 		}
+		if slices.ContainsFunc(remarks, func(r config.Remark) bool { return strings.HasPrefix(r.Text, "a systemd unit's own timeouts") }) {
+			pacemakers := cluster.AttrSet{Score: -1, Pairs: []cluster.NVPair{{Name: "timeout", Value: "20s"}}} // that one too
+			adopted.OperationDefaults = append(adopted.OperationDefaults, pacemakers)
+		}
 		now, err := time.Parse(time.RFC3339, c.Time)
 		if err != nil {
 			t.Fatal(err)

@@ -1,0 +1,128 @@
+package systemd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/coreos/go-systemd/v22/dbus"
+	godbus "github.com/godbus/dbus/v5"
+)
+
+var (
+	errNoSystemd = errors.New("connect to systemd: this host does not run systemd")
+	errClosed    = errors.New("connect to systemd: the daemon stops")
+)
+
+// pollPause is the time between two questions to systemd.
+const pollPause = 100 * time.Millisecond
+
+// call puts a question to systemd, and repeats it until there is an answer or ctx ends. systemd
+// does not answer during daemon-reexec or a restart of D-Bus, and that says nothing about a unit.
+func call[T any](ctx context.Context, a *Agent, question func(*dbus.Conn) (T, error)) (answer T, err error) {
+	for {
+		var conn *dbus.Conn
+		if conn, err = a.connect(ctx); err == nil {
+			answer, err = question(conn)
+		}
+		if !unanswered(err) || !pause(ctx) {
+			return answer, err
+		}
+	}
+}
+
+// unanswered reports whether err is a failure of the connection, as opposed to a refusal.
+func unanswered(err error) bool {
+	reply, isReply := errors.AsType[godbus.Error](err)
+	if !isReply {
+		return err != nil && err != errNoSystemd && err != errClosed
+	}
+	switch name := strings.TrimPrefix(reply.Name, "org.freedesktop.DBus.Error."); name {
+	case "NoReply", "Disconnected", "ServiceUnknown", "NameHasNoOwner", "Timeout", "TimedOut", "NoMemory", "LimitsExceeded":
+		return true
+	default:
+		return strings.HasPrefix(name, "Spawn.") // the bus has tried to start the missing systemd
+	}
+}
+
+// pause waits before the next question. It returns false if ctx has ended.
+func pause(ctx context.Context) bool {
+	select {
+	case <-time.After(pollPause):
+		return ctx.Err() == nil
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// connect returns the connection to systemd.
+func (a *Agent) connect(ctx context.Context) (*dbus.Conn, error) {
+	select {
+	case a.connecting <- struct{}{}:
+		defer func() { <-a.connecting }()
+	case <-ctx.Done():
+		return nil, fmt.Errorf("connect to systemd: %w", context.Cause(ctx))
+	}
+	if a.life.Err() != nil {
+		return nil, errClosed
+	}
+	if a.conn != nil && a.conn.Connected() {
+		return a.conn, nil
+	}
+	if _, err := os.Stat("/run/systemd/system"); err != nil {
+		return nil, errNoSystemd
+	}
+	// The connection outlives the operation; dialling must not.
+	life, hangUp := context.WithCancel(a.life)
+	defer context.AfterFunc(ctx, hangUp)()
+	conn, err := dbus.NewWithContext(life)
+	if err == nil {
+		err = conn.Subscribe()
+	}
+	if err != nil {
+		hangUp()
+		return nil, fmt.Errorf("connect to systemd: %w", err)
+	}
+	updates, problems := make(chan *dbus.PropertiesUpdate, 256), make(chan error, 16)
+	conn.SetPropertiesSubscriber(updates, problems)
+	go func() {
+		defer hangUp()
+		a.follow(conn, updates, problems)
+	}()
+	a.conn = conn
+	return conn, nil
+}
+
+// property returns a property of a unit that is a text.
+func (a *Agent) property(ctx context.Context, unit, name string) (string, error) {
+	p, err := call(ctx, a, func(conn *dbus.Conn) (*dbus.Property, error) { return conn.GetUnitPropertyContext(ctx, unit, name) })
+	if err != nil {
+		return "", fmt.Errorf("look at unit %s: %w", unit, err)
+	}
+	text, ok := p.Value.Value().(string)
+	if !ok {
+		return "", fmt.Errorf("look at unit %s: %s is no text", unit, name)
+	}
+	return text, nil
+}
+
+// properties returns all properties of a unit, including those of its type.
+func (a *Agent) properties(ctx context.Context, unit string) (map[string]any, error) {
+	all, err := call(ctx, a, func(conn *dbus.Conn) (map[string]any, error) { return conn.GetAllPropertiesContext(ctx, unit) })
+	if err != nil {
+		return nil, fmt.Errorf("look at unit %s: %w", unit, err)
+	}
+	return all, nil
+}
+
+// jobs lists what systemd has queued.
+func (a *Agent) jobs(ctx context.Context) ([]dbus.JobStatus, error) {
+	jobs, err := call(ctx, a, func(conn *dbus.Conn) ([]dbus.JobStatus, error) { return conn.ListJobsContext(ctx) })
+	if err != nil {
+		return nil, fmt.Errorf("list the jobs of systemd: %w", err)
+	}
+	return jobs, nil
+}

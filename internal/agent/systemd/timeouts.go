@@ -1,0 +1,73 @@
+package systemd
+
+import (
+	"context"
+	"math"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+const (
+	// margin is added to systemd's own worst case: for the job's wait in the queue, and for
+	// the reload that activates the drop-in.
+	margin = 30 * time.Second
+	// unlimited is the timeout of a start or stop that systemd would wait for forever.
+	unlimited = time.Hour
+)
+
+// Timeout is how long a unit may take for one action.
+type Timeout struct {
+	Setting string        // the unit's setting, such as TimeoutStopSec; "" if its type has none
+	Step    time.Duration // its value, which systemd applies to each step; 0 is infinity
+	Default time.Duration // for all steps together, with a margin
+}
+
+// Exceeds reports whether systemd would still wait for a single step after limit.
+func (t Timeout) Exceeds(limit time.Duration) bool {
+	return t.Setting != "" && (t.Step > limit || t.Step == 0 && t.Default > limit)
+}
+
+// Timeouts returns those of a unit's start and stop, by action.
+func (a *Agent) Timeouts(ctx context.Context, name string) (map[string]Timeout, error) {
+	properties, err := a.properties(ctx, Unit(name))
+	if err != nil {
+		return nil, err
+	}
+	return timeoutsOf(properties), nil
+}
+
+// timeoutsOf counts the steps of a unit's start and stop. systemd restarts its timer for each
+// command, and for each signal that it sends.
+func timeoutsOf(properties map[string]any) map[string]Timeout {
+	commands := func(lists ...string) (n int) {
+		for _, name := range lists {
+			list, _ := properties[name].([][]any)
+			n += len(list)
+		}
+		return n
+	}
+	timeout := func(action string, steps int) Timeout {
+		for _, setting := range []string{"Timeout" + action, "Timeout"} { // mounts, swaps and sockets have one for both
+			if microseconds, ok := properties[setting+"USec"].(uint64); ok {
+				return sequence(setting+"Sec", microseconds, steps)
+			}
+		}
+		return Timeout{Default: unlimited} // a target, for example, waits for other units
+	}
+	const signals = 4 // SIGTERM and SIGKILL, before ExecStopPost and after it
+	return map[string]Timeout{
+		"start": timeout("Start", commands("ExecCondition", "ExecStartPre", "ExecStartPost")+max(1, commands("ExecStart"))),
+		"stop":  timeout("Stop", commands("ExecStop", "ExecStopPre", "ExecStopPost")+signals),
+	}
+}
+
+// sequence is the timeout of a number of steps, each of which may take that many microseconds.
+func sequence(setting string, microseconds uint64, steps int) Timeout {
+	if microseconds == 0 || microseconds > math.MaxInt64/uint64(time.Microsecond) {
+		return Timeout{Setting: setting, Default: unlimited}
+	}
+	step := time.Duration(microseconds) * time.Microsecond
+	all := time.Duration(steps)*min(step, cluster.MaxUnitTimeout) + margin
+	return Timeout{Setting: setting, Step: step, Default: min(all, cluster.MaxUnitTimeout)}
+}

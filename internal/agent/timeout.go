@@ -1,0 +1,59 @@
+package agent
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"linuxha/internal/agent/lsb"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// unitPatience is how long systemd may take to report the timeouts of a unit.
+const unitPatience = 90 * time.Second
+
+// timeoutOf returns the least time that op gets, and whether the unit's own timeouts extend it.
+func (r *Runner) timeoutOf(op event.Operation) (least time.Duration, byUnit bool) {
+	marked := slices.Contains(op.Meta, cluster.UnitTimeout)
+	if least = op.Timeout; least <= 0 || marked {
+		least = defaultTimeout
+	}
+	// A stop that no leader planned (without quorum, for example) has inherited the timeout
+	// of another action.
+	unplanned := op.TransitionKey == ""
+	return least, r.mayBeUnit(op.Agent) && (op.Action == "start" && marked || op.Action == "stop" && (marked || unplanned))
+}
+
+// mayBeUnit reports whether systemd is asked for an agent. For service:NAME an init script
+// comes first, as in Pacemaker.
+func (r *Runner) mayBeUnit(agent cluster.Agent) bool {
+	if agent.Class != "service" {
+		return agent.Class == "systemd"
+	}
+	_, err := lsb.Path(r.o.InitDir, agent)
+	return err != nil
+}
+
+// UnitTimeout returns op's timeout, extended to what systemd allows the unit for a start or stop.
+func (r *Runner) UnitTimeout(ctx context.Context, op event.Operation) time.Duration {
+	if !r.mayBeUnit(op.Agent) {
+		return op.Timeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, unitPatience)
+	defer cancel()
+	timeouts, _ := r.agents.systemd.Timeouts(ctx, op.Agent.Type) // the operation meets the same error, and reports it
+	return max(op.Timeout, timeouts[op.Action].Default)
+}
+
+// performByUnit is perform within the unit's own timeout.
+func (r *Runner) performByUnit(ctx context.Context, op event.Operation, rec *record) event.Result {
+	op.Timeout = r.UnitTimeout(ctx, op)
+	rec.Deadline = bootClock() + op.Timeout
+	if err := r.records.Put(op.ID, *rec); err != nil {
+		r.o.Log.Error("cannot record the timeout of an operation; a restarted daemon would not wait for it that long", "resource", op.Name, "error", err)
+	}
+	ctx, cancel := context.WithTimeoutCause(ctx, op.Timeout, errTimeout)
+	defer cancel()
+	return r.perform(ctx, op, rec)
+}
