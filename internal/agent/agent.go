@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -80,6 +81,7 @@ type Runner struct {
 	closed    bool
 	closing   chan struct{}                      // closed with closed
 	running   map[string]context.CancelCauseFunc // by operation id
+	fences    map[string]event.FenceCall         // the fence calls among them
 	announced map[string]time.Time               // when an address was last announced first, by resource
 }
 
@@ -98,7 +100,7 @@ func New(o Options) (*Runner, error) {
 	if err := o.complete(); err != nil {
 		return nil, fmt.Errorf("prepare to run agents: %w", err)
 	}
-	r := &Runner{o: o, running: make(map[string]context.CancelCauseFunc), announced: make(map[string]time.Time), closing: make(chan struct{})}
+	r := &Runner{o: o, running: make(map[string]context.CancelCauseFunc), fences: make(map[string]event.FenceCall), announced: make(map[string]time.Time), closing: make(chan struct{})}
 	gone := o.Restarted && Gone(o.Run)
 	if err := r.open(gone); err != nil {
 		r.Close()
@@ -279,6 +281,12 @@ func (r *Runner) noteAnnounced(a ip.Announcement) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.announced[a.Resource] = a.At
+}
+
+// InterfaceFor returns the name of the network interface that a virtual IP would use on this
+// host, or "" if there is none. configured is the interface that the resource names, if any.
+func (r *Runner) InterfaceFor(address netip.Addr, configured string) (string, error) {
+	return r.agents.ip.InterfaceFor(address, configured)
 }
 
 // closePatience bounds how long Close waits for what is just ending.

@@ -38,19 +38,25 @@ func (r *Runner) Fence(call event.FenceCall) {
 	if !ok {
 		return
 	}
+	r.mu.Lock()
+	r.fences[id] = call
+	r.mu.Unlock()
 	go func() {
 		defer r.working.Done()
 		answer := event.FenceCalled{Call: call}
-		started := time.Now()
 		if wait(ctx, call.Delay) {
-			started = time.Now()
+			started := time.Now()
 			r.callDevice(ctx, id, &answer)
+			answer.Took = time.Since(started)
 		}
-		answer.Took = time.Since(started)
+		if !answer.OK && context.Cause(ctx) == errCancelled {
+			answer.Error = errCancelled.Error()
+		}
 
 		r.mu.Lock()
 		cancel := r.running[id]
 		delete(r.running, id)
+		delete(r.fences, id)
 		closed := r.closed
 		r.mu.Unlock()
 		cancel(nil)
@@ -59,6 +65,19 @@ func (r *Runner) Fence(call event.FenceCall) {
 			r.forget(id)
 		}
 	}()
+}
+
+// CancelFence ends the call with this ID and Order, also during its delay, and kills its agent.
+// The answer still comes: the error "cancelled", unless the agent has already succeeded.
+// The device may have acted all the same.
+func (r *Runner) CancelFence(call event.FenceCall) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for id, running := range r.fences {
+		if running.ID == call.ID && running.Order == call.Order {
+			r.running[id](errCancelled)
+		}
+	}
 }
 
 // wait returns false if ctx is done before.
@@ -92,6 +111,10 @@ func (r *Runner) callDevice(ctx context.Context, id string, answer *event.FenceC
 		}
 		return
 	}
+	if ctx.Err() != nil { // while the metadata was read
+		answer.Error = "the fence agent " + context.Cause(ctx).Error()
+		return
+	}
 	rec := &record{Fence: call.Action + " " + call.Target.Node + " by " + call.Device, Boot: r.o.Boot}
 	e, err := r.runDeviceAgent(ctx, id, rec, d, call.Action, call.Target.Node)
 	if err != nil {
@@ -99,7 +122,7 @@ func (r *Runner) callDevice(ctx context.Context, id string, answer *event.FenceC
 		return
 	}
 	answer.Output, answer.OK, answer.Error = d.answer(call.Action, e)
-	if !answer.OK && !call.Asks() {
+	if !answer.OK && !call.Asks() && e.cause != errCancelled {
 		r.o.Log.Warn("a fence device failed", "device", call.Device, "action", call.Action, "target", call.Target.Node, "attempt", call.Attempt, "error", answer.Error)
 	}
 }

@@ -61,6 +61,12 @@ func (r *Runner) await(ctx context.Context, p *spawn.Process, out output) ending
 				out.Close()
 				return e
 			}
+			select {
+			case <-p.Done(): // it ended by itself first, so its exit status counts
+				e.cause, waiting = nil, false
+				continue
+			default:
+			}
 			if err := p.Kill(); err != nil {
 				r.o.Log.Error("an agent cannot be ended", "process", p.PID, "error", err)
 				e.output = out.text()

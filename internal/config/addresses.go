@@ -61,6 +61,24 @@ func heldAddresses(cfg *cluster.Config) []held {
 	return out
 }
 
+// VirtualIP is an address that a resource adds to a network interface.
+type VirtualIP struct {
+	Address   netip.Addr
+	Interface string // "": the one whose subnet contains the address
+}
+
+// VirtualIPs returns the valid addresses of cfg's resources, in the order of the configuration.
+func VirtualIPs(cfg *cluster.Config) []VirtualIP {
+	var out []VirtualIP
+	for _, h := range heldAddresses(cfg) {
+		if h.addr.IsValid() {
+			name, _, _ := strings.Cut(h.link, ":") // the OCF agents accept eth0:1
+			out = append(out, VirtualIP{h.addr, name})
+		}
+	}
+	return out
+}
+
 // apart tells whether two resources may have the same address: each on a link of its
 // own, or one of them on the loopback interface, as behind a load balancer.
 func (h held) apart(other held) bool {

@@ -22,6 +22,7 @@ import (
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/stream"
+	"linuxha/internal/driver/survey"
 	"linuxha/internal/driver/watchdog"
 )
 
@@ -39,6 +40,7 @@ type life struct {
 	work       chan func()           // what touches agents, in order
 
 	runner   *agent.Runner
+	surveyor *survey.Surveyor
 	watchdog atomic.Pointer[watchdog.Device] // nil: none is armed
 	links    *link.Links                     // nil until the incarnation is durable
 	beats    atomic.Pointer[link.Links]      // links, for readers outside the loop
@@ -103,6 +105,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	if err != nil {
 		return nil, err
 	}
+	l.surveyor = survey.New(d.linkAddresses(), l.virtualIPs, d.log)
 	d.view.forget()
 	d.vitals.LoopTurned()
 	d.vitals.SyncEnded()
@@ -235,13 +238,19 @@ func (l *life) context() (context.Context, context.CancelFunc) {
 	return ctx, cancel
 }
 
+// linkAddresses returns this node's address on each link.
+func (d *Daemon) linkAddresses() []netip.Addr {
+	addresses := make([]netip.Addr, len(d.local))
+	for i, a := range d.local {
+		addresses[i] = a.Addr()
+	}
+	return addresses
+}
+
 func (l *life) watchCarriers() {
 	ctx, cancel := l.context()
 	defer cancel()
-	addresses := make([]netip.Addr, len(l.d.local))
-	for i, a := range l.d.local {
-		addresses[i] = a.Addr()
-	}
+	addresses := l.d.linkAddresses()
 	for ctx.Err() == nil {
 		err := carrier.Watch(ctx, addresses, func(i int, up bool) {
 			if !up {

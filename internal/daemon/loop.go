@@ -177,6 +177,12 @@ func (l *life) act(r *event.Ready) {
 		}
 		l.do(func() { l.runner.Fence(call) })
 	}
+	for _, call := range r.CancelFences {
+		l.do(func() { l.runner.CancelFence(call) })
+	}
+	if r.Survey != nil {
+		l.survey(*r.Survey)
+	}
 	for _, name := range r.Looks {
 		l.look(name)
 	}

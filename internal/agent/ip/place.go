@@ -147,6 +147,19 @@ func choose(c config, isService func(netip.Addr) bool) (*place, error) {
 	return best, nil
 }
 
+// InterfaceFor returns the name of the interface that a start would put the address on, or "" if
+// there is none. configured is the interface that the resource names, if any.
+func (a *Agent) InterfaceFor(address netip.Addr, configured string) (string, error) {
+	if configured != "" {
+		return configured, nil
+	}
+	p, err := network(config{addr: address}, a.isService)
+	if p == nil {
+		return "", err
+	}
+	return p.name, nil
+}
+
 // network returns the place of the network that contains the address, or nil. Links
 // that are up go first; then networks of the host's own addresses, since those of
 // service addresses say nothing about the network; then narrow ones; then links with a

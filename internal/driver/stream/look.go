@@ -26,7 +26,7 @@ func Look(ctx context.Context, identity *keys.Identity, node string, addresses [
 	found := make([]event.Looked, len(addresses))
 	var tries sync.WaitGroup
 	for i, address := range addresses {
-		tries.Go(func() { found[i] = lookAt(ctx, identity, node, address) })
+		tries.Go(func() { found[i], _ = lookAt(ctx, identity, node, address) })
 	}
 	tries.Wait()
 	best := event.Looked{Node: node}
@@ -41,14 +41,42 @@ func Look(ctx context.Context, identity *keys.Identity, node string, addresses [
 // telling orders signs by how much they say.
 var telling = map[event.Sign]int{event.SignRefuses: 1, event.SignForeign: 2, event.SignOurs: 3}
 
-func lookAt(ctx context.Context, identity *keys.Identity, node string, address netip.AddrPort) event.Looked {
+// Stalled tells whether a node's kernel accepts a connection at one of its addresses while its
+// daemon answers at none before ctx ends. Such a daemon is frozen or starved; its host is up.
+func Stalled(ctx context.Context, identity *keys.Identity, node string, addresses []netip.AddrPort) bool {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	results := make(chan progress, len(addresses))
+	for _, address := range addresses {
+		go func() { // ends with ctx
+			_, reached := lookAt(ctx, identity, node, address)
+			results <- reached
+		}()
+	}
+	furthest := notConnected
+	for i := 0; i < len(addresses) && furthest != answered; i++ {
+		furthest = max(furthest, <-results)
+	}
+	return furthest == connected
+}
+
+// progress is how far a connection attempt got.
+type progress int
+
+const (
+	notConnected progress = iota
+	connected             // the kernel accepted it
+	answered              // a program responded to the TLS handshake, or closed the connection
+)
+
+func lookAt(ctx context.Context, identity *keys.Identity, node string, address netip.AddrPort) (event.Looked, progress) {
 	looked := event.Looked{Node: node}
 	raw, err := (&net.Dialer{}).DialContext(ctx, "tcp", address.String())
 	if err != nil {
 		if errors.Is(err, syscall.ECONNREFUSED) {
 			looked.Sign = event.SignRefuses
 		}
-		return looked
+		return looked, notConnected
 	}
 	defer raw.Close()
 	stop := context.AfterFunc(ctx, func() { raw.Close() })
@@ -65,10 +93,13 @@ func lookAt(ctx context.Context, identity *keys.Identity, node string, address n
 	})
 	// What the other side makes of our certificate does not matter. Something else than a
 	// daemon of ha may have the port; of one that stands still nothing is known.
-	if err := conn.HandshakeContext(ctx); err != nil && ctx.Err() == nil && !known {
+	if err := conn.HandshakeContext(ctx); err != nil && !known {
+		if ctx.Err() != nil {
+			return looked, connected
+		}
 		looked.Sign = event.SignRefuses
 	}
-	return looked
+	return looked, answered
 }
 
 // judge tells whose daemon shows these certificates.

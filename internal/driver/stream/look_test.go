@@ -1,10 +1,12 @@
 package stream
 
 import (
+	"context"
 	"crypto/tls"
 	"net"
 	"net/netip"
 	"testing"
+	"time"
 
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/keys"
@@ -56,5 +58,41 @@ func TestLook(t *testing.T) {
 		if got := Look(t.Context(), identity, x.node, addresses); got != x.want {
 			t.Errorf("%s: got %+v, want %+v", x.what, got, x.want)
 		}
+	}
+}
+
+func TestStalled(t *testing.T) {
+	const running, frozen, refusing = "127.0.0.2:17721", "127.0.0.3:17721", "127.0.0.4:17721"
+	authority := keystest.NewAuthority(t)
+	startNode(t, authority, "beta", 1, running).listener.Handle(ProtocolJoin, func(conn *tls.Conn, _ string) { conn.Close() })
+	socket, err := net.Listen("tcp", frozen) // nobody accepts
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer socket.Close()
+	identity := keystest.NewIdentity(t, authority, "alpha")
+	for _, x := range []struct {
+		addresses []string
+		want      bool
+	}{
+		{[]string{frozen}, true},
+		{[]string{refusing, frozen}, true},
+		{[]string{frozen, running}, false},
+		{[]string{refusing}, false},
+		{nil, false},
+	} {
+		var addresses []netip.AddrPort
+		for _, a := range x.addresses {
+			addresses = append(addresses, netip.MustParseAddrPort(a))
+		}
+		limit := time.Hour // a negative answer does not wait for the limit
+		if x.want {
+			limit = time.Second
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), limit)
+		if got := Stalled(ctx, identity, "beta", addresses); got != x.want {
+			t.Errorf("%v: stalled = %v", x.addresses, got)
+		}
+		cancel()
 	}
 }

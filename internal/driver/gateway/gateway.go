@@ -1,0 +1,71 @@
+// Package gateway finds the default gateways of this host, and tests with ICMP echo requests
+// whether one is reachable.
+package gateway
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+
+	"github.com/vishvananda/netlink"
+	"golang.org/x/sys/unix"
+)
+
+// Gateway is the next hop of a default route.
+type Gateway struct {
+	Address   netip.Addr
+	Interface int // index
+}
+
+// List returns the gateways of all routing tables: IPv4 before IPv6, then those of the main
+// table first, then by metric.
+func List() ([]Gateway, error) {
+	var routes []netlink.Route
+	for _, family := range []int{netlink.FAMILY_V4, netlink.FAMILY_V6} {
+		everyTable := &netlink.Route{Table: unix.RT_TABLE_UNSPEC}
+		err := netlink.RouteListFilteredIter(family, everyTable, netlink.RT_FILTER_TABLE, func(r netlink.Route) bool {
+			if isDefault(r) {
+				routes = append(routes, r)
+			}
+			return true
+		})
+		if err != nil {
+			return nil, fmt.Errorf("list routes: %w", err)
+		}
+	}
+	table := func(r netlink.Route) int {
+		if r.Table == unix.RT_TABLE_MAIN {
+			return 0
+		}
+		return r.Table
+	}
+	slices.SortStableFunc(routes, func(a, b netlink.Route) int {
+		return cmp.Or(cmp.Compare(a.Family, b.Family), cmp.Compare(table(a), table(b)), cmp.Compare(a.Priority, b.Priority))
+	})
+	var found []Gateway
+	add := func(ip net.IP, via netlink.Destination, index int) {
+		if v, ok := via.(*netlink.Via); ok { // an IPv4 route with an IPv6 next hop
+			ip = v.Addr
+		}
+		if address, ok := netip.AddrFromSlice(ip); ok {
+			found = append(found, Gateway{address.Unmap(), index})
+		}
+	}
+	for _, r := range routes {
+		add(r.Gw, r.Via, r.LinkIndex)
+		for _, hop := range r.MultiPath {
+			add(hop.Gw, hop.Via, hop.LinkIndex)
+		}
+	}
+	return found, nil
+}
+
+func isDefault(r netlink.Route) bool {
+	if r.Dst == nil {
+		return true
+	}
+	ones, _ := r.Dst.Mask.Size()
+	return ones == 0
+}
