@@ -6,7 +6,9 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"sort"
+	"strings"
 	"syscall"
 	"time"
 
@@ -17,18 +19,27 @@ import (
 
 func newLabChaos(l *labOptions) *cobra.Command {
 	o := lab.ChaosOptions{}
-	spec := lab.Spec{Links: 2}
+	spec := lab.Spec{Links: 2, HostFaults: true}
 	var minutes float64
 	cmd := &cobra.Command{
 		Use:   "chaos",
 		Short: "Break a cluster at random, and check that it keeps its promises",
 		Long: `Make a cluster on a lab of its own, let a client write through a service that it
 protects, have a guest migrate live, and break one thing after the other at
-random: crashes, cuts (one-way too), pauses, loss, killed daemons. Ownership is looked at 100 times a second on
+random: crashes, cuts (one-way too), pauses, loss, killed daemons, slow disks,
+load. Ownership is looked at 100 times a second on
 the hosts themselves. The exit code is 0 only if there never were two owners, no
-acknowledged write was lost, and all recovered.`,
+acknowledged write was lost, and all recovered.
+
+--ride-out injects only faults that the cluster must ride out, one at a time:
+an idle host paused for 20 s, the serving host for 3 s, the network down for
+25 s (not with two nodes), 300 busy tasks, a memory leak, 500 API readers, the
+log blocked for 60 s, one disk or all stalled for 15 s, no carrier for 0.3 s.
+Any fencing or stop of the service then fails the run. Each fault has come once
+after 4 minutes. The fence device takes 5 s by default.`,
 		Example: `  ha lab chaos --minutes 10 --seed 7
   ha lab chaos --nodes 2 --minutes 5 --json
+  ha lab chaos --ride-out --nodes 2
   ha lab chaos --nodes 5 --watchdog --witness
   ha lab chaos --minutes 0.5 --plant double-owner     the checks must see it`,
 		Args: cobra.NoArgs,
@@ -37,15 +48,26 @@ acknowledged write was lost, and all recovered.`,
 	cmd.Flags().Float64Var(&minutes, "minutes", 10, "for how long")
 	cmd.Flags().Uint64Var(&o.Seed, "seed", 1, "which faults, when, where")
 	cmd.Flags().StringVar(&o.Detection, "detection", "normal", "failure detection: extreme, fast, normal or patient")
-	cmd.Flags().StringVar(&o.Plant, "plant", "", "spoil the service, to show that the checks see it: double-owner or lost-write")
+	cmd.Flags().StringVar(&o.Plant, "plant", "", "spoil the service, to show that the checks see it: double-owner or lost-write; with --ride-out also restart or fencing")
+	cmd.Flags().BoolVar(&o.RideOut, "ride-out", false, "inject only faults that must cost no host and stop no service")
 	keep := cmd.Flags().Bool("keep", false, "leave the lab standing if something went wrong")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		spec.Name = l.name
 		if err := checkLab(spec, o.Detection); err != nil {
 			return err
 		}
-		if o.Plant != "" && o.Plant != "double-owner" && o.Plant != "lost-write" {
-			return usage("there is nothing called %q to plant; use double-owner or lost-write", o.Plant)
+		plants := []string{"double-owner", "lost-write"}
+		if o.RideOut {
+			if err := lab.CheckRideOut(spec, o.Detection); err != nil {
+				return &ExitError{ExitUsage, err}
+			}
+			if !cmd.Flag("fence-time").Changed {
+				spec.FenceTime = lab.RideOutFenceTime
+			}
+			plants = append(plants, "restart", "fencing")
+		}
+		if o.Plant != "" && !slices.Contains(plants, o.Plant) {
+			return usage("there is nothing called %q to plant; use %s", o.Plant, strings.Join(plants, " or "))
 		}
 		o.For = time.Duration(minutes * float64(time.Minute))
 		ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
@@ -114,13 +136,20 @@ func printChaos(out io.Writer, r *lab.ChaosReport) {
 	for _, name := range names {
 		fmt.Fprintf(out, " %s %d", name, r.Faults[name])
 	}
-	fmt.Fprintf(out, "\nmigrations    %d came to an end", r.Migrations)
+	if r.RideOut {
+		fmt.Fprintf(out, "\nharm          %d fencings and stops", len(r.Harm))
+	} else {
+		fmt.Fprintf(out, "\nmigrations    %d came to an end", r.Migrations)
+	}
 	fmt.Fprintf(out, "\nwrites        %d acknowledged, %.0f a second outside outages, %d lost\n", r.Acknowledged, r.Rate, len(r.Lost))
 	fmt.Fprintf(out, "ownership     %d violations in %d samples, at most %.0f ms apart\n", len(r.Violations), r.Samples, r.SlowestMS)
 	fmt.Fprintf(out, "availability  %.2f %%, %d outages, the longest %.0f ms (at %.0f s); longest recovery after a fault %.0f ms\n",
 		r.Availability*100, r.Outages, r.LongestMS, r.LongestAt, r.RecoveryMS)
 	for _, v := range r.Violations {
 		fmt.Fprintf(out, "VIOLATION     %s: %s owned by %v\n", v.At.Format(time.RFC3339Nano), v.What, v.Owners)
+	}
+	for _, harm := range r.Harm {
+		fmt.Fprintf(out, "HARM          %s\n", harm)
 	}
 	for i, line := range r.Lost {
 		if i == 20 {

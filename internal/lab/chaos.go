@@ -19,13 +19,16 @@ type ChaosOptions struct {
 	For       time.Duration // of throwing faults
 	Detection string
 	// Plant makes a fault in the service itself, to show that the checks see it:
-	// "double-owner" or "lost-write".
+	// "double-owner", "lost-write", or with RideOut "restart" or "fencing".
 	Plant string
 	// Calm: no faults are thrown.
 	Calm bool
+	// RideOut: only disturbances are thrown, which must cost no host and stop no service.
+	// There is no guest then, so that all hosts but one are idle.
+	RideOut bool
 }
 
-// ChaosReport is what came of a chaos run. It is clean if Lost and Violations are
+// ChaosReport is what came of a chaos run. It is clean if Lost, Violations and Harm are
 // empty and Unrecovered is "".
 type ChaosReport struct {
 	Nodes        int            `json:"nodes"`
@@ -42,6 +45,8 @@ type ChaosReport struct {
 	Samples      int            `json:"samples"`           // of ownership
 	SlowestMS    float64        `json:"slowest_sample_ms"` // longest time between two of them
 	Unrecovered  string         `json:"unrecovered,omitempty"`
+	RideOut      bool           `json:"ride_out,omitempty"`
+	Harm         []string       `json:"harm,omitempty"` // with RideOut: each fencing and stop, and its cause
 
 	Availability float64 `json:"availability"`     // part of the time without an outage, 0..1
 	Outages      int     `json:"outages"`          // gaps of more than outageGap between two acknowledgements
@@ -53,7 +58,7 @@ type ChaosReport struct {
 
 // Clean tells whether nothing went wrong.
 func (r *ChaosReport) Clean() bool {
-	return len(r.Lost) == 0 && len(r.Violations) == 0 && r.Unrecovered == ""
+	return len(r.Lost) == 0 && len(r.Violations) == 0 && len(r.Harm) == 0 && r.Unrecovered == ""
 }
 
 // outageGap is how long nothing is acknowledged before it counts as an outage.
@@ -75,11 +80,15 @@ func (l *Lab) Chaos(ctx context.Context, o ChaosOptions, tell func(string)) (*Ch
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	go l.watchHosts(ctx)
-	if err := l.Apply(ctx, l.chaosConfig(o.Detection)); err != nil {
+	config := l.chaosConfig(o.Detection)
+	if o.RideOut {
+		config = l.BaseConfig(o.Detection) + ServiceConfig(LedgerServer)
+	}
+	if err := l.Apply(ctx, config); err != nil {
 		return nil, err
 	}
 	well := func(s *api.Status) bool {
-		return l.AllOnline(s) && ServedBy(s) != "" && PlaceOf(s, guestResource) != ""
+		return l.AllOnline(s) && ServedBy(s) != "" && (o.RideOut || PlaceOf(s, guestResource) != "")
 	}
 	if _, err := l.Await(ctx, recoveryTime, "the service and the guest run", well); err != nil {
 		return nil, err
@@ -91,7 +100,10 @@ func (l *Lab) Chaos(ctx context.Context, o ChaosOptions, tell func(string)) (*Ch
 	}
 	c := &chaos{
 		lab: l, rand: rand.New(rand.NewPCG(o.Seed, 0xc4a05)), tell: tell, detection: o.Detection,
-		report: &ChaosReport{Nodes: l.Spec.Nodes, SetUp: l.Spec.setUp(), Detection: o.Detection, Seed: o.Seed, Faults: map[string]int{}, Lost: []string{}},
+		report: &ChaosReport{Nodes: l.Spec.Nodes, SetUp: l.Spec.setUp(), Detection: o.Detection, Seed: o.Seed, RideOut: o.RideOut, Faults: map[string]int{}, Lost: []string{}},
+	}
+	if err := c.chooseDisturbances(o.RideOut); err != nil {
+		return nil, err
 	}
 	begin := time.Now()
 	if o.Plant == "double-owner" {
@@ -100,10 +112,24 @@ func (l *Lab) Chaos(ctx context.Context, o ChaosOptions, tell func(string)) (*Ch
 		}
 	}
 	for time.Since(begin) < o.For && ctx.Err() == nil && c.report.Unrecovered == "" {
-		if o.Calm {
-			_ = pause(ctx, 100*time.Millisecond) // ctx is looked at by the loop
-		} else {
+		before, err := c.observe(owners)
+		if err != nil {
+			return nil, err
+		}
+		cause := "no fault"
+		switch {
+		case o.Plant == "restart" || o.Plant == "fencing":
+			cause, err = "a planted "+o.Plant, c.plantHarm(ctx, o.Plant)
+			o.Plant = ""
+		case o.Calm:
+			err = pause(ctx, 100*time.Millisecond)
+		case o.RideOut:
+			cause, err = c.rideOut(ctx)
+		default:
 			c.round(ctx)
+		}
+		if err != nil {
+			return nil, err
 		}
 		from := time.Now()
 		if err := c.lab.mend(); err != nil {
@@ -120,6 +146,11 @@ func (l *Lab) Chaos(ctx context.Context, o ChaosOptions, tell func(string)) (*Ch
 			c.report.Unrecovered = err.Error()
 		}
 		c.report.RecoveryMS = max(c.report.RecoveryMS, float64(time.Since(from).Microseconds())/1000)
+		if o.RideOut {
+			if err := c.noteHarm(before, owners, cause); err != nil {
+				return nil, err
+			}
+		}
 	}
 	took := time.Since(begin)
 	lines, times := writer.Stop()

@@ -21,6 +21,9 @@ type chaos struct {
 	tell   func(string)
 	report *ChaosReport
 
+	disturbances []Disturbance // that suit the lab
+	due          []int         // of those, the ones that rideOut has yet to run
+
 	detection string
 	extra     bool   // the configuration has another resource
 	migrating string // where the guest was when it was asked to migrate, until the next fault
@@ -35,9 +38,7 @@ type fault struct {
 
 var faults = []fault{
 	{"crash", 20, func(c *chaos, _ context.Context, host string) error { return c.lab.Crash(host) }},
-	{"cut all links", 12, func(c *chaos, _ context.Context, host string) error {
-		return c.lab.Cut(Cut{Host: host, Direction: Both})
-	}},
+	{"cut all links", 12, func(c *chaos, _ context.Context, host string) error { return cutOff(c.lab, host) }},
 	{"cut incoming", 8, func(c *chaos, _ context.Context, host string) error { return c.lab.Cut(Cut{Host: host, Direction: In}) }},
 	{"cut outgoing", 8, func(c *chaos, _ context.Context, host string) error {
 		return c.lab.Cut(Cut{Host: host, Direction: Out})
@@ -60,6 +61,19 @@ var faults = []fault{
 	}},
 	{"loss", 8, func(c *chaos, _ context.Context, host string) error {
 		return c.lab.Loss(host, 0, Both, float64(5+c.rand.IntN(40)))
+	}},
+	{"mtu hole", 2, func(c *chaos, _ context.Context, host string) error { return c.lab.Inject(host, Fault{Kind: MTUHole}) }},
+	{"block tcp", 2, func(c *chaos, _ context.Context, host string) error {
+		return c.lab.Inject(host, Fault{Kind: BlockedTCP, Direction: []Direction{In, Out, Both}[c.rand.IntN(3)]})
+	}},
+	{"slow disk", 2, func(c *chaos, _ context.Context, host string) error {
+		return c.lab.Inject(host, Fault{Kind: SlowDisk, Time: time.Duration(50+c.rand.IntN(2000)) * time.Millisecond})
+	}},
+	{"dead fence device", 2, func(c *chaos, _ context.Context, host string) error {
+		if err := c.lab.FailFence(host); err != nil {
+			return err
+		}
+		return cutOff(c.lab, host)
 	}},
 	{"kill daemon", 10, (*chaos).killDaemon},
 	{"kill daemon for good", 5, (*chaos).loseDaemon},
@@ -153,9 +167,12 @@ func (c *chaos) round(ctx context.Context) {
 }
 
 func (c *chaos) pick() fault {
-	possible := slices.Clone(faults)
-	if c.lab.Spec.Watchdog { // and so no fence device
-		possible = slices.DeleteFunc(possible, func(f fault) bool { return f.name == "fence" })
+	possible := slices.DeleteFunc(slices.Clone(faults), func(f fault) bool {
+		// With watchdogs there is no fence device.
+		return c.lab.Spec.Watchdog && strings.Contains(f.name, "fence") || !c.lab.Spec.HostFaults && f.name == "slow disk"
+	})
+	for _, d := range c.disturbances {
+		possible = append(possible, d.asFault())
 	}
 	sum := 0
 	for _, f := range possible {
