@@ -37,10 +37,14 @@ several minutes, and wants a machine that does nothing else.
 
 --peers does the same to keepalived and to Pacemaker, at their defaults and
 tuned, and compares. That needs root, and Debian's packages as
-scripts/lab-peers unpacks them; they run on the lab's hosts only.`,
+scripts/lab-peers unpacks them; they run on the lab's hosts only.
+It then gives ha and Pacemaker a fence device that takes 5 s, and compares a
+crash, and the hosts fenced and the downtime after pauses, CPU load, stalled
+disks, a network outage and a pulled cable.`,
 		Example: `  ha lab bench --runs 11 --json
   ha lab bench --peers
   ha lab bench --only extreme,keepalived-tuned
+  ha lab bench --only normal-bmc,pacemaker-bmc
   ha lab bench --hosts 16`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -65,6 +69,7 @@ scripts/lab-peers unpacks them; they run on the lab's hosts only.`,
 			}
 			printMeasurements(cmd.OutOrStdout(), bench)
 			printComparison(cmd.OutOrStdout(), bench.Results)
+			printOutcomes(cmd.OutOrStdout(), bench.Results)
 			return err
 		},
 	}
@@ -151,6 +156,7 @@ func printMeasurements(out io.Writer, bench *lab.Bench) {
 
 // printComparison prints the medians side by side, and then in words what figures would hide.
 func printComparison(out io.Writer, results []lab.Result) {
+	results = slices.DeleteFunc(slices.Clone(results), func(r lab.Result) bool { return len(r.Medians) == 0 && len(r.Outcomes) > 0 })
 	if len(results) == 0 {
 		return
 	}

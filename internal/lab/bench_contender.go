@@ -25,6 +25,10 @@ type Contender struct {
 	runs     int
 	period   time.Duration            // of its heartbeats and checks, over which the faults are spread
 	goals    map[string]time.Duration // by the key of a fault
+
+	fenceTime    time.Duration
+	disturbances []Disturbance
+	write        string // a shell command that makes it write its state
 }
 
 // system is how a bench handles a cluster manager.
@@ -50,8 +54,9 @@ type Result struct {
 	Medians map[string]float64 `json:"medians"`
 	Ratios  map[string]float64 `json:"ratios,omitempty"` // its medians, divided by those of Against
 	// Mistakes counts the fencings of hosts to which nothing was done. A stable setting has none.
-	Mistakes int    `json:"mistakes"`
-	Error    string `json:"error,omitempty"` // why it was not measured to the end
+	Mistakes int       `json:"mistakes"`
+	Outcomes []Outcome `json:"outcomes,omitempty"` // of disturbances
+	Error    string    `json:"error,omitempty"`    // why it was not measured to the end
 }
 
 // Measure measures contenders one after the other, each in a new lab. If one fails, its
@@ -100,9 +105,7 @@ func benchFaults() []benchFault {
 		{key: "crash", name: "host crash, fenced, served again", fatal: true,
 			act: func(_ context.Context, t *trial, host string) error { return t.lab.Crash(host) }},
 		{key: "cut", name: "all links of a host cut", fatal: true,
-			act: func(_ context.Context, t *trial, host string) error {
-				return t.lab.Cut(Cut{Host: host, Direction: Both})
-			}},
+			act: func(_ context.Context, t *trial, host string) error { return cutOff(t.lab, host) }},
 		{key: "kill", name: "server process killed", inPlace: true,
 			act: func(ctx context.Context, t *trial, host string) error { return t.lab.killServer(ctx, host) }},
 		{key: "move", name: "planned move",
@@ -127,7 +130,9 @@ func (t *trial) record(key, name, unit string, samples []float64) {
 }
 
 func (t *trial) run(ctx context.Context) (err error) {
-	t.lab, err = Up(ctx, Spec{Name: t.options.Name, Nodes: t.Hosts, Links: 2, Temporary: true}, t.options.Binary)
+	disturbed := len(t.disturbances) > 0
+	spec := Spec{Name: t.options.Name, Nodes: t.Hosts, Links: 2, FenceTime: t.fenceTime, HostFaults: disturbed, Temporary: true}
+	t.lab, err = Up(ctx, spec, t.options.Binary)
 	if err != nil {
 		return err
 	}
@@ -144,8 +149,10 @@ func (t *trial) run(ctx context.Context) (err error) {
 	if _, _, err := t.settle(ctx); err != nil {
 		return err
 	}
-	if err := t.measureCost(ctx); err != nil {
-		return err
+	if !disturbed { // Hosts that are prepared for faults share no memory.
+		if err := t.measureCost(ctx); err != nil {
+			return err
+		}
 	}
 	for _, f := range t.faults {
 		var samples []float64
@@ -161,7 +168,7 @@ func (t *trial) run(ctx context.Context) (err error) {
 		}
 		t.record(f.key, f.name, "ms", samples)
 	}
-	return nil
+	return t.measureDisturbances(ctx)
 }
 
 // round returns the client's longest gap around one fault, in milliseconds.

@@ -30,6 +30,7 @@ func (p pacemaker) contender(name, against string, runs int) Contender {
 	return Contender{
 		Name: name, Setting: fmt.Sprintf("%s, checks the server every %v", token, p.monitor), Hosts: 3, Fences: true, Against: against,
 		system: p, packages: []string{"pacemaker", "corosync"}, programs: "corosync*|*pacemaker*", faults: faults, runs: runs, period: p.monitor,
+		write: `crm_attribute --name bench --update "$(date +%s)"`,
 	}
 }
 
@@ -72,6 +73,10 @@ func (p pacemaker) corosyncConfig(l *Lab) string {
 	for i, host := range l.Nodes() {
 		nodes += fmt.Sprintf("  node {\n    name: %s\n    nodeid: %d\n    ring0_addr: %s\n    ring1_addr: %s\n  }\n", host, i+1, Address(i+1, 1), Address(i+1, 2))
 	}
+	twoNode := 0
+	if l.Spec.Nodes == 2 {
+		twoNode = 1
+	}
 	return fmt.Sprintf(`totem {
   version: 2
   cluster_name: bench
@@ -87,10 +92,11 @@ logging {
 }
 quorum {
   provider: corosync_votequorum
+  two_node: %d
 }
 nodelist {
 %s}
-`, times, nodes)
+`, times, twoNode, nodes)
 }
 
 // pacemakerCIB shortens dc-deadtime, the wait for others at a start, which is no part of a failover.

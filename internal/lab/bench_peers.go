@@ -16,14 +16,16 @@ const peersDirectory = "/opt/ha-lab-peers"
 // Field returns ha and its peers. A peer at its defaults is compared with ha at its
 // default, and at its fastest with ha at its fastest.
 func Field() []Contender {
-	return append(Presets(), preset("extreme", 0),
+	standard := pacemaker{monitor: time.Second}.contender("pacemaker", "normal", 4)
+	instant := append(Presets(), preset("extreme", 0),
 		keepalived{advert: time.Second}.contender("keepalived", "normal", 4),
 		keepalived{advert: 10 * time.Millisecond, told: true}.contender("keepalived-tuned", "extreme", MinRuns),
 		// Of an even number of runs, half hit Pacemaker's coordinator, which takes longer
 		// to replace, and the median is the lower of the two in the middle.
-		pacemaker{monitor: time.Second}.contender("pacemaker", "normal", 4),
+		standard,
 		pacemaker{monitor: 100 * time.Millisecond, token: 130 * time.Millisecond}.contender("pacemaker-tuned", "extreme", 4),
 	)
+	return slices.Concat(instant, withRealDevice(instant[0]), withRealDevice(standard))
 }
 
 // Check tells why the contender cannot run on this machine.

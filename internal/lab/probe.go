@@ -41,6 +41,7 @@ type ProbeResult struct {
 	Succeeded  int     `json:"succeeded"`
 	LongestGap float64 `json:"longest_gap"` // between two consecutive successes, or to the probe's end
 	GapBegan   float64 `json:"gap_began"`   // since the probe began
+	Downtime   float64 `json:"downtime"`    // the sum of all gaps of more than a quarter of a second
 	Duration   float64 `json:"duration"`
 	LastError  string  `json:"last_error,omitempty"`
 }
@@ -56,6 +57,7 @@ type gaps struct {
 	last    time.Duration // of the last success
 	longest time.Duration
 	began   time.Duration
+	down    time.Duration
 	err     error
 }
 
@@ -69,7 +71,16 @@ func (g *gaps) success(at time.Duration) {
 	if gap := at - g.last; gap > g.longest {
 		g.longest, g.began = gap, g.last
 	}
+	g.down += outage(at - g.last)
 	g.last = at
+}
+
+// outage is how much of a gap counts as downtime.
+func outage(gap time.Duration) time.Duration {
+	if gap <= outageGap {
+		return 0
+	}
+	return gap
 }
 
 func (g *gaps) failure(err error) {
@@ -87,6 +98,7 @@ func (g *gaps) result(now time.Duration) ProbeResult {
 		longest, began = tail, g.last
 	}
 	r := ProbeResult{Sent: g.sent, Succeeded: g.ok, LongestGap: longest.Seconds(), GapBegan: began.Seconds(), Duration: now.Seconds()}
+	r.Downtime = (g.down + outage(now-g.last)).Seconds()
 	if g.err != nil {
 		r.LastError = g.err.Error()
 	}

@@ -34,3 +34,13 @@ func TestGaps(t *testing.T) {
 		})
 	}
 }
+
+func TestDowntimeAddsLongGaps(t *testing.T) {
+	var g gaps
+	for _, ms := range []time.Duration{5, 200, 1200, 1205, 1705} {
+		g.success(ms * time.Millisecond)
+	}
+	if got := g.result(3705 * time.Millisecond).Downtime; got != 3.5 {
+		t.Errorf("downtime %v s, want 1 + 0.5 + 2", got)
+	}
+}
