@@ -39,7 +39,7 @@ func TestMain(m *testing.M) {
 // keeps them, "hold ADDRESS" makes such a connection, "udp" appends every
 // datagram to port 7000 to /tmp/got, "echo" answers them, "send ADDRESS COUNT
 // TEXT" sends some, "reboot" restarts the host, "tick" writes
-// to /tmp/ticks, "crowd" is countClients.
+// to /tmp/ticks, "crowd" is countClients, "beats ADDRESS" is watchHeartbeats.
 func runHelper(which string) error {
 	args := os.Args[1:]
 	switch which {
@@ -133,6 +133,8 @@ func runHelper(which string) error {
 		}
 	case "crowd":
 		return countClients()
+	case "beats":
+		return watchHeartbeats(args[0])
 	case "reboot":
 		return syscall.Reboot(syscall.LINUX_REBOOT_CMD_RESTART)
 	}
