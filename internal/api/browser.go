@@ -23,14 +23,16 @@ func forBrowsers(next http.Handler) http.Handler {
 			w.WriteHeader(http.StatusNoContent)
 		case strings.HasPrefix(bearer(r), sessionPrefix):
 			h.Set("Access-Control-Allow-Origin", "*")
-			if strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
-				w = slowLine{w}
-			}
 			next.ServeHTTP(w, r)
 		default:
 			protected.ServeHTTP(w, r)
 		}
 	})
+}
+
+// wantsGzip tells whether a request comes from the web UI, and accepts compressed answers.
+func wantsGzip(r *http.Request) bool {
+	return strings.HasPrefix(bearer(r), sessionPrefix) && strings.Contains(r.Header.Get("Accept-Encoding"), "gzip")
 }
 
 // slowLine is the way to a browser. Long answers are compressed for it.

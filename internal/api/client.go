@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/url"
@@ -15,6 +16,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"syscall"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -52,19 +54,47 @@ func NewClient(socket string) *Client {
 	return c
 }
 
+// busyTime is for how long a client repeats a request that the daemon is too busy to start.
+const busyTime = time.Minute
+
 // do sends a request and hands the body of a good answer to read.
-func (c *Client) do(ctx context.Context, method, path string, body any, read func(io.Reader) error) error {
-	var in io.Reader
+func (c *Client) do(ctx context.Context, method, path string, body any, read func(io.Reader) error) (err error) {
+	var data []byte
 	if body != nil {
-		data, err := json.Marshal(body)
-		if err != nil {
+		if data, err = json.Marshal(body); err != nil {
 			return fmt.Errorf("encode request: %w", err)
 		}
-		in = bytes.NewReader(data)
 	}
-	req, err := http.NewRequestWithContext(ctx, method, c.base+path, in)
+	var refused error // the last answer, if it was "busy"
+	for end := time.Now().Add(busyTime); ; {
+		resp, err := c.send(ctx, method, path, data)
+		switch {
+		case err != nil && ctx.Err() != nil && refused != nil && method == http.MethodGet:
+			return refused // a change, though, may have begun
+		case err != nil:
+			return err
+		case resp.StatusCode == http.StatusOK:
+			defer resp.Body.Close()
+			return read(resp.Body)
+		}
+		refused = refusalIn(resp)
+		seconds, _ := strconv.Atoi(resp.Header.Get("Retry-After"))
+		pause := time.Duration(max(seconds, 1))*time.Second + rand.N(time.Second/2) // so that clients do not return together
+		if resp.StatusCode != http.StatusTooManyRequests || time.Until(end) < pause {
+			return refused
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return refused
+		}
+	}
+}
+
+func (c *Client) send(ctx context.Context, method, path string, body []byte) (*http.Response, error) {
+	req, err := http.NewRequestWithContext(ctx, method, c.base+path, bytes.NewReader(body))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if c.token != "" {
 		req.Header.Set("Authorization", "Bearer "+c.token)
@@ -77,21 +107,23 @@ func (c *Client) do(ctx context.Context, method, path string, body any, read fun
 	}
 	resp, err := c.http.Do(req)
 	if err != nil {
-		return c.explain(err)
+		return nil, c.explain(err)
 	}
+	return resp, nil
+}
+
+// refusalIn reads and closes an answer that is not a success.
+func refusalIn(resp *http.Response) error {
 	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		var a Answer
-		data, _ := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
-		if json.Unmarshal(data, &a) == nil && a.Error != nil {
-			if len(a.Problems) > 0 {
-				return &Invalid{a.Error, a.Problems}
-			}
-			return a.Error
-		}
+	var a Answer
+	data, _ := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
+	switch {
+	case json.Unmarshal(data, &a) != nil || a.Error == nil:
 		return fmt.Errorf("the daemon answered %s", resp.Status)
+	case len(a.Problems) > 0:
+		return &Invalid{a.Error, a.Problems}
 	}
-	return read(resp.Body)
+	return a.Error
 }
 
 // answerTime is how long a daemon may take for what it only has to look up: longer
@@ -105,7 +137,7 @@ func (c *Client) get(ctx context.Context, path string, v any) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, answerTime, errSilent)
 	defer cancel()
 	err := c.do(ctx, "GET", path, nil, into(v))
-	if err != nil && context.Cause(ctx) == errSilent {
+	if _, refused := errors.AsType[*Refusal](err); err != nil && !refused && context.Cause(ctx) == errSilent {
 		return errSilent
 	}
 	return err

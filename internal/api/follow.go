@@ -40,14 +40,12 @@ func newFeed(w http.ResponseWriter, r *http.Request) feed {
 	return f
 }
 
-func (f feed) send(id uint64, v any) error {
-	data, err := encodeFor(f.w, v)
-	switch {
-	case err != nil:
-	case f.sse:
+// send writes one value, which is encoded already.
+func (f feed) send(id uint64, data []byte) (err error) {
+	if f.sse {
 		_, err = fmt.Fprintf(f.w, "id: %d\ndata: %s\n\n", id, data)
-	default:
-		_, err = f.w.Write(append(data, '\n'))
+	} else {
+		_, err = fmt.Fprintf(f.w, "%s\n", data)
 	}
 	return err
 }
@@ -70,8 +68,10 @@ func (s *server) follow(f feed, r *http.Request, write func() error) {
 		}
 		select {
 		case <-time.After(watchPause):
-			changed = s.Changed()
-			err = write()
+			if err = passOf(r).Resume(r.Context()); err == nil { // Flush has given up the slot
+				changed = s.Changed()
+				err = write()
+			}
 		case <-r.Context().Done():
 			return
 		}
@@ -86,8 +86,16 @@ func (s *server) status(w http.ResponseWriter, r *http.Request) {
 	}
 	f := newFeed(w, r)
 	s.follow(f, r, func() error {
-		v := s.view()
-		return f.send(v.Index, v)
+		shared := s.watched()
+		encode := shared.whole
+		if _, is := w.(discreet); is {
+			encode = shared.shown
+		}
+		data, err := encode()
+		if err != nil {
+			return err
+		}
+		return f.send(shared.status().Index, data)
 	})
 }
 
@@ -111,7 +119,11 @@ func (s *server) events(w http.ResponseWriter, r *http.Request) {
 	write := func() error {
 		state, _ := s.State()
 		for _, e := range eventsFrom(state.Events, next) {
-			if err := f.send(e.Number, e); err != nil {
+			data, err := encodeFor(w, e)
+			if err == nil {
+				err = f.send(e.Number, data)
+			}
+			if err != nil {
 				return err
 			}
 			next = e.Number + 1

@@ -17,6 +17,7 @@ const (
 	RefusedForbidden cluster.RefusalKind = "forbidden"
 	RefusedChanged   cluster.RefusalKind = "changed"     // If-Match names another revision
 	RefusedUnmatched cluster.RefusalKind = "no-if-match" // it is needed, and missing
+	RefusedBusy      cluster.RefusalKind = "busy"        // nothing was done; the request can be repeated
 )
 
 func refusal(kind cluster.RefusalKind, format string, args ...any) *Refusal {
@@ -25,7 +26,15 @@ func refusal(kind cluster.RefusalKind, format string, args ...any) *Refusal {
 
 // guard serves a route to those who may call it.
 func (s *server) guard(route route) http.HandlerFunc {
-	serve := func(w http.ResponseWriter, r *http.Request) { route.serve(s, w, r) }
+	serve := s.admitted(route.class, func(w http.ResponseWriter, r *http.Request) {
+		if wantsGzip(r) {
+			w = slowLine{w}
+		}
+		if callerOf(r).Role != cluster.Admin {
+			w = discreet{w}
+		}
+		route.serve(s, w, r)
+	})
 	if !route.early {
 		serve = s.settled(serve)
 	}
@@ -56,9 +65,6 @@ func (s *server) guard(route route) http.HandlerFunc {
 				s.whileAllowed(ctx, route, c.proof)
 				cancel()
 			}()
-		}
-		if c.Role != cluster.Admin {
-			w = discreet{w}
 		}
 		serve(w, r.WithContext(ctx))
 	}

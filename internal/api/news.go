@@ -36,21 +36,22 @@ func (s *server) news(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	for silence := time.After(newsTime); ; {
-		changed := s.Changed()
-		state, local := s.State()
-		warnings, now := s.Warnings(), time.Now().UTC()
-		if digest := digestOf(state, local, warnings, now); digest != seen.Status {
-			status := Derive(state, local, warnings, now)
+		shared := s.watched()
+		if state := shared.state; shared.digest() != seen.Status {
 			next := seen.Event + 1
 			if seen.Event == 0 {
 				next = 0
 			}
-			answer(w, http.StatusOK, News{status.Time, Seen{digest, max(state.NextEvent, 1) - 1}, status, eventsFrom(state.Events, next), new(callerOf(r)), s.origins(r)})
+			answer(w, http.StatusOK, News{time.Now().UTC(), Seen{shared.digest(), max(state.NextEvent, 1) - 1}, shared.status(), eventsFrom(state.Events, next), new(callerOf(r)), s.origins(r)})
 			return
 		}
+		passOf(r).Pause()
 		select {
-		case <-changed:
+		case <-shared.changed:
 			time.Sleep(watchPause)
+			if passOf(r).Resume(r.Context()) != nil {
+				return
+			}
 		case <-silence:
 			answer(w, http.StatusOK, News{Time: time.Now().UTC(), Seen: seen})
 			return

@@ -88,6 +88,9 @@ func (s *server) requestFor(c Caller, state *cluster.State, o *Order) (req Reque
 	default:
 		req.Commands, err = o.commands(state)
 	}
+	if no := checkTexts(state, &req); no != nil { // so that a preview refuses it, too
+		err = no
+	}
 	if err == nil && c.Role != cluster.Admin {
 		if no := limitToOperator(c, state, new(asSentBy(c, req))); no != nil {
 			err = no

@@ -1,14 +1,9 @@
 package api
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/tls"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -16,13 +11,11 @@ import (
 	"sync"
 	"time"
 
+	"linuxha/internal/api/admission"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/page"
 )
-
-// MaxBody bounds what a client may send, in bytes.
-const MaxBody = 16 << 20
 
 // Daemon is what the server needs of the daemon.
 type Daemon interface {
@@ -54,6 +47,11 @@ type server struct {
 	derived  derived
 	signIns  signIns
 	planning sync.Mutex // those who are no admins get one processor for all their plans
+
+	lanes      map[laneKey]*admission.Lane
+	configSize configSize
+	watching   sync.Mutex // guards shared
+	shared     *watched
 }
 
 // NewServer returns the server of d's API, for a Local listener and for TLS connections.
@@ -77,6 +75,7 @@ func NewHandler(d Daemon) http.Handler {
 }
 
 func (s *server) handler() http.Handler {
+	s.lanes = newLanes()
 	mux := http.NewServeMux()
 	for _, route := range routes() {
 		mux.HandleFunc(route.pattern, s.guard(route))
@@ -129,6 +128,7 @@ var httpStatus = map[cluster.RefusalKind]int{
 	cluster.RefusedInvalid: http.StatusBadRequest, cluster.RefusedNotFound: http.StatusNotFound, cluster.RefusedConflict: http.StatusConflict, cluster.RefusedUnsafe: http.StatusConflict,
 	cluster.RefusedNoLeader: http.StatusServiceUnavailable, cluster.RefusedNoQuorum: http.StatusServiceUnavailable, cluster.RefusedTimeout: http.StatusGatewayTimeout,
 	RefusedUnknown: http.StatusUnauthorized, RefusedForbidden: http.StatusForbidden, RefusedChanged: http.StatusPreconditionFailed, RefusedUnmatched: http.StatusPreconditionRequired,
+	RefusedBusy: http.StatusTooManyRequests,
 }
 
 func refuse(w http.ResponseWriter, r *event.Refusal) {
@@ -136,8 +136,11 @@ func refuse(w http.ResponseWriter, r *event.Refusal) {
 	if !ok {
 		code = http.StatusInternalServerError
 	}
-	if r.Kind == RefusedUnknown {
+	switch r.Kind {
+	case RefusedUnknown:
 		w.Header().Set("WWW-Authenticate", "Bearer")
+	case RefusedBusy:
+		w.Header().Set("Retry-After", "1")
 	}
 	answer(w, code, Answer{Error: r})
 }
@@ -161,25 +164,6 @@ func (s *server) state(w http.ResponseWriter, _ *http.Request) {
 	known := *asTheNodeKnows(s.State())
 	known.Trial = known.Trial.Shown()
 	answer(w, http.StatusOK, &known)
-}
-
-// decode reads a bounded JSON body; it answers and returns false if that fails.
-func decode(w http.ResponseWriter, r *http.Request, v any) bool {
-	data, err := io.ReadAll(http.MaxBytesReader(w, r.Body, MaxBody))
-	if err != nil {
-		if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-			err = fmt.Errorf("the request has more than %d bytes", MaxBody)
-		}
-		refuse(w, &event.Refusal{Kind: cluster.RefusedInvalid, Text: err.Error()})
-		return false
-	}
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
-	if err := d.Decode(v); err != nil {
-		refuse(w, &event.Refusal{Kind: cluster.RefusedInvalid, Text: "the request cannot be read: " + err.Error()})
-		return false
-	}
-	return true
 }
 
 // plan tells what a configuration would change. Nothing is changed.
@@ -244,6 +228,9 @@ func (s *server) carryOut(w http.ResponseWriter, r *http.Request, req Request) {
 			no = changedMeanwhile(RefusedChanged, state)
 		}
 		refuse(w, no)
+	}
+	if state, _ := s.State(); no == nil {
+		no = checkTexts(state, &req)
 	}
 	if c := callerOf(r); no == nil && c.Role != cluster.Admin {
 		state, local := s.State()

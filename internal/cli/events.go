@@ -181,7 +181,7 @@ func goOn(ctx context.Context, messages io.Writer, follow func(written func(erro
 }
 
 func printEvent(out io.Writer, st style, e *cluster.Event) {
-	text := st.severity(e.Severity)(e.Text)
+	text := st.severity(e.Severity)(oneLine(e.Text))
 	if e.Stage != "" {
 		text = fmt.Sprintf("  %-8s %7.1f ms  %s", e.Stage, float64(e.Took.Microseconds())/1000, text)
 	}

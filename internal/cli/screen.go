@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"io"
 	"os"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -20,13 +21,32 @@ type screen struct {
 	cut      []byte // the beginning of a character or sequence whose end is still to be written
 }
 
-// newPage is how status --watch begins.
+// newPage clears the terminal. It does not pass Write: see showPage.
 const newPage = "\x1b[H\x1b[2J"
 
 // sequences are those that pass.
-var sequences = []string{"\x1b[0m", "\x1b[1m", "\x1b[2m", "\x1b[31m", "\x1b[32m", "\x1b[33m", newPage}
+var sequences = []string{"\x1b[0m", "\x1b[1m", "\x1b[2m", "\x1b[31m", "\x1b[32m", "\x1b[33m"}
 
 func newScreen(f *os.File) *screen { return &screen{file: f, terminal: term.IsTerminal(int(f.Fd()))} }
+
+// showPage replaces what the terminal shows.
+func (s *screen) showPage(page []byte) error {
+	_, err := s.file.Write(append([]byte(newPage), s.clean(page)...))
+	return err
+}
+
+// oneLine makes the control characters in a text visible, so that it cannot pass for other lines.
+func oneLine(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		if unicode.IsControl(r) {
+			b.WriteString(strings.Trim(strconv.QuoteRune(r), "'"))
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
+}
 
 // Write writes what is text in p.
 func (s *screen) Write(p []byte) (int, error) {

@@ -2,7 +2,10 @@ package cli
 
 import (
 	"bytes"
+	"strings"
 	"testing"
+
+	"linuxha/internal/cluster"
 )
 
 // TestScreen: whatever the text is cut into, only what is text and our own colours arrive.
@@ -12,8 +15,8 @@ func TestScreen(t *testing.T) {
 		terminal bool
 		want     string
 	}{
-		{true, "\x1b[31mfäiled\x1b[0m\tby ]0;TITLE[2J[8mhiddenx2J txt.exe\n" + newPage + "\uFFFD\uFFFD"},
-		{false, "\x1b[31mfäiled\x1b[0m\tby ]0;TITLE[2J[8mhiddenx\u009b2J \u202etxt.exe\n" + newPage + "\xff\x9b"},
+		{true, "\x1b[31mfäiled\x1b[0m\tby ]0;TITLE[2J[8mhiddenx2J txt.exe\n[H[2J\uFFFD\uFFFD"},
+		{false, "\x1b[31mfäiled\x1b[0m\tby ]0;TITLE[2J[8mhiddenx\u009b2J \u202etxt.exe\n[H[2J\xff\x9b"},
 	} {
 		for size := 1; size <= len(text); size++ {
 			var got bytes.Buffer
@@ -28,5 +31,13 @@ func TestScreen(t *testing.T) {
 				t.Fatalf("terminal %v, %d bytes at once:\n%q, not\n%q", x.terminal, size, got.String(), x.want)
 			}
 		}
+	}
+}
+
+func TestAnEventIsOneLine(t *testing.T) {
+	var out strings.Builder
+	printEvent(&out, style{}, &cluster.Event{Text: "fäiled\n12:00 forged\x1b[32m"})
+	if want := `fäiled\n12:00 forged\x1b[32m` + "\n"; !strings.HasSuffix(out.String(), want) {
+		t.Errorf("got %q, want it to end in %q", &out, want)
 	}
 }

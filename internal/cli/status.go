@@ -50,13 +50,11 @@ func newStatus() *cobra.Command {
 				return json.NewEncoder(out).Encode(s)
 			}
 			var page bytes.Buffer
-			if st.colour {
-				page.WriteString(newPage)
-			}
 			printStatus(&page, st, s)
-			if !st.colour {
-				page.WriteString("\n")
+			if terminal, is := out.(*screen); is && st.colour {
+				return terminal.showPage(page.Bytes())
 			}
+			page.WriteString("\n")
 			_, err := out.Write(page.Bytes())
 			return err
 		}

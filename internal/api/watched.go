@@ -1,0 +1,41 @@
+package api
+
+import (
+	"encoding/json"
+	"sync"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// watchedTime is for how long an unchanged status is shared; it contains the time.
+const watchedTime = time.Second
+
+// watched is the status that all watchers share. Each part is computed when the first one needs it.
+type watched struct {
+	state   *cluster.State
+	changed <-chan struct{}
+	made    time.Time
+
+	digest       func() string
+	status       func() *Status
+	whole, shown func() ([]byte, error) // as JSON, with and without secrets
+}
+
+func (s *server) watched() *watched {
+	s.watching.Lock()
+	defer s.watching.Unlock()
+	changed := s.Changed()
+	state, local := s.State()
+	if w := s.shared; w != nil && w.changed == changed && w.state == state && time.Since(w.made) < watchedTime {
+		return w
+	}
+	w := &watched{state: state, changed: changed, made: time.Now()}
+	warnings, now := sync.OnceValue(s.Warnings), w.made.UTC()
+	w.digest = sync.OnceValue(func() string { return digestOf(state, local, warnings(), now) })
+	w.status = sync.OnceValue(func() *Status { return Derive(state, local, warnings(), now) })
+	w.whole = sync.OnceValues(func() ([]byte, error) { return json.Marshal(w.status()) })
+	w.shown = sync.OnceValues(func() ([]byte, error) { return json.Marshal(concealed(w.status())) })
+	s.shared = w
+	return w
+}
