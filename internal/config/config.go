@@ -59,8 +59,9 @@ func Read(sources ...Source) (*Document, error) {
 		if len(s.Text) > MaxSource {
 			return nil, fmt.Errorf("%s: %d bytes, at most %d are read", s.Name, len(s.Text), MaxSource)
 		}
-		if err := checkNesting(s); err != nil {
-			return nil, err
+		if over := r.budget.checkBounds(s); over != nil {
+			r.diags = append(r.diags, over)
+			break
 		}
 		f, diags := parse(parser, s)
 		r.diags = append(r.diags, diags...)
@@ -73,6 +74,9 @@ func Read(sources ...Source) (*Document, error) {
 			// A failed command leaves an empty file; to apply that would stop everything.
 			r.errorf(hcl.Range{Filename: sources[0].Name, Start: hcl.InitialPos}, `a cluster without resources is written: cluster "NAME" {}`,
 				"there is nothing in it")
+		}
+		if over := r.budget.exceeded; over != nil {
+			r.diags = hcl.Diagnostics{over} // the values that are missing after it are no errors
 		}
 	}
 	if !r.diags.HasErrors() {

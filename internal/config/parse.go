@@ -9,10 +9,12 @@ import (
 	"github.com/hashicorp/hcl/v2/hclparse"
 )
 
+func (s Source) isJSON() bool { return strings.HasSuffix(strings.ToLower(s.Name), ".json") }
+
 // parse reads the syntax of one source. Where it fails because of how the text was
 // saved or copied, that is the error, and not what the parser stumbled over.
 func parse(parser *hclparse.Parser, s Source) (*hcl.File, hcl.Diagnostics) {
-	if strings.HasSuffix(strings.ToLower(s.Name), ".json") {
+	if s.isJSON() {
 		if len(bytes.TrimSpace(s.Text)) == 0 {
 			return nil, nil
 		}

@@ -16,8 +16,9 @@ import (
 
 // reader turns HCL bodies into a Config, collecting what is wrong.
 type reader struct {
-	cfg   *cluster.Config
-	diags hcl.Diagnostics
+	cfg    *cluster.Config
+	diags  hcl.Diagnostics
+	budget budget
 	// where remembers the source of each object and member, by Problem.At.
 	where map[string]hcl.Range
 	// found holds each resource by id, without its children; order their ids as
@@ -74,11 +75,18 @@ func (r *reader) locate(p Problem) *Error {
 	return &Error{File: at.Filename, Line: at.Start.Line, Column: at.Start.Column, Summary: p.At + ": " + p.Text, Hint: p.Hint}
 }
 
+// maxErrors is how many errors are listed.
+const maxErrors = 100
+
 func (r *reader) errors() error {
 	var all []error
-	for _, d := range r.diags {
+	for i, d := range r.diags {
 		if d.Severity != hcl.DiagError {
 			continue
+		}
+		if len(all) == maxErrors {
+			all = append(all, &Error{Summary: fmt.Sprintf("and %d more errors", len(r.diags)-i)})
+			break
 		}
 		e := &Error{Summary: d.Summary, Hint: d.Detail}
 		if d.Subject != nil {
@@ -173,7 +181,7 @@ func (b *body) list(name string) []string {
 }
 
 func (r *reader) value(e hcl.Expression) (cty.Value, bool) {
-	v, diags := e.Value(evalContext)
+	v, diags := r.budget.evaluate(e)
 	r.diags = append(r.diags, diags...)
 	if diags.HasErrors() {
 		return v, false

@@ -24,11 +24,7 @@ func Read(in io.Reader, limit int64) (string, error) {
 	}
 	for _, p := range packings {
 		if bytes.HasPrefix(data, p.magic) {
-			unpacked, err := p.open(bytes.NewReader(data))
-			if err == nil {
-				data, err = readAll(unpacked, limit)
-			}
-			if err != nil {
+			if data, err = unpack(data, p.open, limit); err != nil {
 				return "", fmt.Errorf("unpack %s: %w", p.name, err)
 			}
 			break
@@ -48,6 +44,32 @@ var packings = []struct {
 	{"xz", []byte{0xfd, '7', 'z', 'X', 'Z', 0}, func(r io.Reader) (io.Reader, error) { return xz.NewReader(r) }},
 }
 
+// unpack reads the data twice, so that what is too large is refused before it takes any memory.
+func unpack(data []byte, open func(io.Reader) (io.Reader, error), limit int64) ([]byte, error) {
+	copyTo := func(out io.Writer) (int64, error) {
+		in, err := open(bytes.NewReader(data))
+		if err != nil {
+			return 0, err
+		}
+		return copyUpTo(out, in, limit)
+	}
+	size, err := copyTo(io.Discard)
+	if err != nil {
+		return nil, err
+	}
+	text := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
+	_, err = copyTo(text)
+	return text.Bytes(), err
+}
+
+func copyUpTo(out io.Writer, in io.Reader, limit int64) (int64, error) {
+	n, err := io.Copy(out, io.LimitReader(in, limit+1))
+	if err == nil && n > limit {
+		err = fmt.Errorf("more than %d bytes", limit)
+	}
+	return n, err
+}
+
 // readAll reads all of in, which may have up to limit bytes.
 func readAll(in io.Reader, limit int64) ([]byte, error) {
 	text := &bytes.Buffer{}
@@ -57,14 +79,8 @@ func readAll(in io.Reader, limit int64) ([]byte, error) {
 			text = bytes.NewBuffer(make([]byte, 0, min(info.Size(), limit)+bytes.MinRead))
 		}
 	}
-	n, err := text.ReadFrom(io.LimitReader(in, limit+1))
-	if err != nil {
-		return nil, err
-	}
-	if n > limit {
-		return nil, fmt.Errorf("more than %d bytes", limit)
-	}
-	return text.Bytes(), nil
+	_, err := copyUpTo(text, in, limit)
+	return text.Bytes(), err
 }
 
 // asString gives bytes that nobody else has as a string, without a copy.
