@@ -207,3 +207,25 @@ func TestNamesAndNotesAreChecked(t *testing.T) {
 	}
 	g.expect(200, "operator", "POST /v1/orders", Order{Do: "cleanup", Resource: "removed:0"})
 }
+
+// FuzzOperator: nothing that an operator sends crashes the node that applies it, or changes a parameter.
+func FuzzOperator(f *testing.F) {
+	for _, seed := range []string{
+		`{"do":"ban","resource":"db","node":"alpha","for":1000000000}`, `{"do":"cleanup","resource":"db:0"}`, `{"do":"maintenance"}`,
+		`{"Commands":[{"move":{"resource":"db","node":"alpha"}},{"forget":{"failcount":true}}],"Refresh":{}}`,
+		`{"Commands":[{"config":{"config":{"resources":[{"id":"db"}]},"deadline":{"kind":"ban"}}}]}`,
+	} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, body string) {
+		g := newGuarded(t)
+		for _, path := range []string{"/v1/orders", "/v1/request"} {
+			r := httptest.NewRequest("POST", path, strings.NewReader(body))
+			r.Header.Set("Authorization", "Bearer operator")
+			g.server.Config.Handler.ServeHTTP(httptest.NewRecorder(), r)
+		}
+		if db := g.now().Config.FindResource("db"); db == nil || cluster.Value(db.Params, "command") != "redis-server --requirepass s3cret" {
+			t.Errorf("db is now %+v", db)
+		}
+	})
+}

@@ -39,7 +39,8 @@ func NewToken(authority *x509.Certificate) Token {
 func ParseToken(text string) (Token, error) {
 	var t Token
 	rest, ok := strings.CutPrefix(strings.TrimSpace(text), tokenPrefix)
-	if !ok || len(rest) != tokenText.EncodedLen(secretSize+pinSize) {
+	// The decoder would skip line breaks, and return too little.
+	if !ok || len(rest) != tokenText.EncodedLen(secretSize+pinSize) || strings.ContainsAny(rest, "\r\n") {
 		return t, errors.New("this is not a whole join token: it begins with " + tokenPrefix + " and is printed by 'ha token' on a member")
 	}
 	raw, err := tokenText.DecodeString(rest)
