@@ -84,7 +84,7 @@ func planDrill(facts readiness.Facts, q DrillRequest) (*DrillPlan, error) {
 	plan := &DrillPlan{Drill: d, Effects: effects, Afterwards: afterwards, Consent: hashOf(fmt.Append(nil, d.From, d.Fence, consequences))[:16]}
 	if q.Fence {
 		plan.Risk = fmt.Sprintf("A fencing cannot be taken back. If the device fails, all this stays away until you have switched %s off by hand.", d.From)
-		if r := state.Chronicle.Node(d.From); r == nil || r.Fenced == nil {
+		if proof, _ := state.ProvenFencing(d.From); proof == nil {
 			plan.Risk += fmt.Sprintf("\nIt has never fenced %s. To try that while nothing runs there: ha node standby %[1]s; ha fence %[1]s", d.From)
 		}
 	}

@@ -45,6 +45,10 @@ address in the same network.`,
 				"  --link names a host's addresses at a join; once this one is connected, say 'ha link add %s=ADDRESS'\n",
 				m.Member, m.Number, strings.Join(joined.Links, ", "), joined.Node)
 		}
+		if joined.CheckFencing {
+			fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s was a node of this cluster before, and its fence device may still control the old host\n"+
+				"  check the device's address or plug ('ha config show'), then test it with 'ha fence %[1]s', which reboots this host\n", joined.Node)
+		}
 		started, err := flags.start(cmd)
 		if err != nil {
 			return err

@@ -152,6 +152,8 @@ func (p readyText) reserves(r *api.Readiness) {
 			proven = "proven " + ago(time.Now(), f.Proven)
 		} else if !f.Failed.IsZero() {
 			proven = p.warn("failed when it was last tried, " + ago(time.Now(), f.Failed))
+		} else if !f.Replaced.IsZero() {
+			proven = p.warn(fmt.Sprintf("never proven: the host was replaced %s; check the device, then test it with 'ha fence %s'", ago(time.Now(), f.Replaced), f.Node))
 		}
 		switch {
 		case !f.Works:

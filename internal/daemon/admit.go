@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -105,6 +106,9 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 		if err := d.newMember(request, addressesOf(links), state, admit, answer); err != nil {
 			return nil, err
 		}
+		if answer.CheckFencing, err = d.recordReplacement(state, request.Node); err != nil {
+			return nil, err
+		}
 	case peer == request.Node:
 		known := state.Member(peer)
 		if hash := keys.Hash(conn.ConnectionState().PeerCertificates[0]); known == nil || (known.CertHash != "" && known.CertHash != hash) {
@@ -132,6 +136,24 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 	}
 	d.log.Info("a node was admitted", "node", request.Node, "links", request.Links)
 	return answer, nil
+}
+
+// recordReplacement withdraws the proof of fencing from a name that a new host takes over, and
+// tells whether it did. It precedes the admission, so that a crash in between leaves no false proof.
+func (d *Daemon) recordReplacement(state *cluster.State, node string) (bool, error) {
+	known := slices.ContainsFunc(state.Removed, func(r cluster.Removed) bool { return r.Node == node })
+	if m := state.Member(node); m != nil {
+		known = m.Off() || m.State == cluster.NodeLost // otherwise the admission is rejected
+	}
+	if !known || len(state.Config.FenceDevices()) == 0 {
+		return false, nil
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), joinTime)
+	defer cancel()
+	if reply := d.request(ctx, event.Request{Commands: []cluster.Command{{Event: cluster.Replacement(node)}}, By: "join of " + node}); reply.Err != nil {
+		return false, reply.Err
+	}
+	return true, nil
 }
 
 // commitAdmit has a node admitted and returns the member as committed. A member

@@ -54,6 +54,7 @@ type joinAnswer struct {
 	Admitted     cluster.Member   `json:"admitted"`
 	Members      []cluster.Member `json:"members,omitempty"`
 	Links        []string         `json:"links,omitempty"` // of the member, for who asks without any
+	CheckFencing bool             `json:"check_fencing,omitempty"`
 }
 
 // identity is what the joining node's store begins with. Counters go on from
@@ -79,6 +80,8 @@ type JoinOptions struct {
 type Joined struct {
 	Settings
 	Missing *MissingLink // the first that was looked for in vain
+	// CheckFencing: the name was in use before, so fence devices may still point at another host.
+	CheckFencing bool
 }
 
 // Join makes this host a node of the cluster that the token is for. Nothing is started.
@@ -156,7 +159,7 @@ func Join(ctx context.Context, root Root, o JoinOptions) (*Joined, error) {
 		return nil, fmt.Errorf("join by %s: %w", member, err)
 	}
 	settings := Settings{Cluster: answer.Cluster, Node: o.Node, Links: formatLinks(links)}
-	return &Joined{settings, missing}, install(root, &bringUp{
+	return &Joined{settings, missing, answer.CheckFencing}, install(root, &bringUp{
 		settings: settings, node: node, authority: authority, ring: answer.Ring,
 		batch: &event.Persist{Reset: true, Identity: answer.identity(event.Identity{})}, members: answer.Members,
 	})

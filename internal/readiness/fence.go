@@ -136,6 +136,8 @@ type path struct {
 // call a device that cuts power, and by itself (SAFETY.md 6).
 func (m *Model) fencePath(node string, survivors, failed []string, pair bool) path {
 	p := path{FencePath: FencePath{Node: node, Failed: m.lastFailure(node)}}
+	proof, replaced := m.State.ProvenFencing(node)
+	p.Replaced = replaced
 	var wasted time.Duration
 	for i := range m.ways[node] {
 		w := &m.ways[node][i]
@@ -143,7 +145,7 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 			p.Why = cmp.Or(p.Why, "no fence device can cut its power")
 			continue
 		}
-		if proof := cmp.Or(m.State.Chronicle.Node(node), &cluster.Record{}).Fenced; proof != nil && w.Uses(proof.Device) && p.Failed.IsZero() {
+		if proof != nil && w.Uses(proof.Device) && p.Failed.IsZero() {
 			p.Proven = proof.Time
 		}
 		if why := m.obstacle(w, survivors, failed, pair); why != "" {

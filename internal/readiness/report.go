@@ -154,6 +154,8 @@ type FencePath struct {
 	Basis    Basis         `json:"basis,omitempty"`
 	// Proven is when these devices, set up as they are now, last really fenced it; absent: never.
 	Proven time.Time `json:"proven,omitzero"`
+	// Replaced is when another host joined under this name, if no fencing has been proven since.
+	Replaced time.Time `json:"replaced,omitzero"`
 	// Failed is when its last fencing failed, if it did. That undoes the proof.
 	Failed time.Time `json:"failed,omitzero"`
 }

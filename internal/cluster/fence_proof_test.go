@@ -1,0 +1,55 @@
+package cluster
+
+import (
+	"slices"
+	"testing"
+	"time"
+)
+
+func TestProvenFencing(t *testing.T) {
+	begin := func(w *world) {
+		b := w.s.Member("b").Incarnation
+		w.ok(change(b, NodeLost), Command{Fence: &FenceBegin{Target: b, Action: FenceOff}})
+	}
+	end := func(w *world) {
+		w.ok(Command{FenceDone: &FenceEnd{Target: w.s.Member("b").Incarnation, Result: FencingOK, Device: "power"}})
+	}
+	admit := func(w *world) {
+		w.ok(Command{Token: &Token{Hash: "t", Expires: start.Add(time.Hour)}})
+		w.ok(Command{Admit: &Admit{Member: Member{Name: "b", RaftID: 9, Format: Format}, TokenHash: "t"}})
+	}
+	replace := func(w *world) { w.ok(Command{Event: Replacement("b")}); admit(w) }
+	rejoin := func(w *world) { w.ok(Command{Admit: &Admit{Member: Member{Name: "b", RaftID: 9, Format: Format}}}) }
+	remove := func(w *world) { w.ok(Command{Remove: &Remove{Node: "b", RaftID: 2}}) }
+	boot := func(w *world) { w.online(inc("b", 2, "b2")) }
+	manyOrders := func(w *world) {
+		w.ok(slices.Repeat([]Command{{Event: &Event{Details: Ordered("anna")}}}, mostOrders)...)
+	}
+	for _, test := range []struct {
+		name             string
+		steps            []func(*world)
+		proven, replaced bool
+	}{
+		{"same host", []func(*world){begin, end, boot, manyOrders}, true, false},
+		{"rejoined with its own certificate", []func(*world){begin, end, rejoin, boot}, true, false},
+		{"replaced", []func(*world){begin, end, replace, boot}, false, true},
+		{"replaced while it was fenced", []func(*world){begin, replace, end, boot}, false, true},
+		{"replaced long ago", []func(*world){begin, end, replace, boot, manyOrders}, false, false},
+		{"removed and added by an older version", []func(*world){begin, end, remove, admit, boot}, false, false},
+		{"replaced and fenced again", []func(*world){begin, end, replace, boot, begin, end}, true, false},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			w := newWorld(t, "a", "b", "c")
+			w.s.Format = 5
+			for i := range w.s.Members {
+				w.s.Members[i].Format = Format
+			}
+			for _, step := range test.steps {
+				step(w)
+			}
+			if proof, replaced := w.s.ProvenFencing("b"); (proof != nil) != test.proven || !replaced.IsZero() != test.replaced {
+				t.Errorf("proof %v, replaced at %v", proof, replaced)
+			}
+		})
+	}
+}
