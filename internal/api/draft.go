@@ -106,6 +106,9 @@ func (s *server) replacement(state *cluster.State, o *Order) (req Request, doc *
 	if err != nil {
 		return req, nil, err
 	}
+	if o.Do == "rollback" { // revisions of earlier versions have them
+		doc.Config = config.WithoutAgentRecords(doc.Config)
+	}
 	running, cfg := config.Editable(&state.Config), doc.Config
 	config.KeepClusterBlock(running, cfg)
 	switch {
@@ -117,6 +120,11 @@ func (s *server) replacement(state *cluster.State, o *Order) (req Request, doc *
 		return req, nil, refusal(cluster.RefusedConflict, "what %s has applied is not confirmed yet: first confirm it or take it back", state.Trial.By)
 	}
 	cfg.Origin = running.Origin
+	for _, r := range config.KeepAgentRecords(running, cfg) {
+		if r.Outcome != config.RecordKept || r.Ignored != "" {
+			doc.Warnings = append(doc.Warnings, doc.Locate(r.Problem()))
+		}
+	}
 	config.KeepByHand(running, cfg)
 	change.Config = *cfg
 	return Request{AllowRemoval: o.AllowRemoval, Commands: []cluster.Command{{Config: change}}}, doc, nil

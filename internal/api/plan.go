@@ -11,7 +11,8 @@ import (
 // what p would then do.
 func NewPlan(state *cluster.State, cfg *cluster.Config, p *cluster.Plan) *Plan {
 	out := &Plan{Base: state.Revision, Plan: p.WithoutSecrets(), Config: []Change{}, Actions: []PlanAction{}, Moves: []PlanMove{}}
-	out.Config = append(out.Config, config.Diff(state.Config.WithoutSecrets(nil), cfg.WithoutSecrets(&state.Config))...)
+	old, cfg := config.WithoutAgentRecords(&state.Config), config.WithoutAgentRecords(cfg)
+	out.Config = append(out.Config, config.Diff(old.WithoutSecrets(nil), cfg.WithoutSecrets(old))...)
 	kinds := map[string]map[cluster.ActionKind]bool{}
 	actions := map[string][]*cluster.Action{}
 	for _, i := range p.InOrder() {

@@ -42,6 +42,7 @@ func newPlan() *cobra.Command {
 		}
 		printPlan(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), p.Plan)
 		printKept(cmd.OutOrStdout(), p.Kept)
+		printRecords(cmd.OutOrStdout(), p.Records)
 		printWarnings(cmd.ErrOrStderr(), p.Warnings)
 		if len(p.Removes) > 0 {
 			fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s; 'ha apply' refuses that without --allow-removal\n", removes(args[0], p))
@@ -60,7 +61,8 @@ func newApply() *cobra.Command {
 		Short: "Make a configuration the running one",
 		Long: "Show what the configuration would change, ask, and apply it. It replaces the running configuration as a whole; a file without a\n" +
 			"cluster block keeps the running cluster block. What was set by a command stays, unless the file sets the same: standby, maintenance,\n" +
-			"resources that were stopped or moved.\n\n" +
+			"resources that were stopped or moved. What an agent recorded about which replica is current always stays (promotion scores and\n" +
+			"other permanent node attributes, DRBD's fence constraint); a file supplies such records only together with a new resource.\n\n" +
 			"A file that removes the last fence device, everything that runs, or a third of it (three services at least) is refused unless\n" +
 			"--allow-removal says that this is meant.\n\n" +
 			"With --confirm-within the cluster goes back to the former configuration unless 'ha config confirm' comes in time, whatever\n" +
@@ -83,10 +85,11 @@ func newApply() *cobra.Command {
 // filePlan is what a file would change, and what one should be warned of in it.
 type filePlan struct {
 	*api.Plan
-	Kept     []config.Kept   `json:"kept,omitempty"` // set by hand, and left alone
-	Warnings []*config.Error `json:"warnings,omitempty"`
-	Applied  bool            `json:"applied"`
-	Trial    *cluster.Trial  `json:"trial,omitempty"` // the running configuration is yet to be confirmed
+	Kept     []config.Kept        `json:"kept,omitempty"` // set by hand, and left alone
+	Records  []config.AgentRecord `json:"agent_records,omitempty"`
+	Warnings []*config.Error      `json:"warnings,omitempty"`
+	Applied  bool                 `json:"applied"`
+	Trial    *cluster.Trial       `json:"trial,omitempty"` // the running configuration is yet to be confirmed
 }
 
 // removes says what a file takes away that one has to allow.
@@ -113,6 +116,7 @@ func planDocument(ctx context.Context, path string, doc *config.Document, runnin
 		return nil, usage("%s is for the cluster %q, but this is %q; nothing was changed", path, cfg.Name, running.Config.Name)
 	}
 	cfg.Origin = running.Config.Origin
+	records := config.KeepAgentRecords(&running.Config, cfg)
 	kept := config.KeepByHand(&running.Config, cfg)
 	status, err := client().Status(ctx)
 	if err != nil {
@@ -131,7 +135,7 @@ func planDocument(ctx context.Context, path string, doc *config.Document, runnin
 		return nil, fmt.Errorf("plan %s: %w", path, err)
 	}
 	p.Base = running.Revision // what was changed since is not in cfg
-	out := &filePlan{Plan: p, Kept: kept, Warnings: doc.Warnings, Trial: status.Trial}
+	out := &filePlan{Plan: p, Kept: kept, Records: records, Warnings: doc.Warnings, Trial: status.Trial}
 	for _, r := range p.Remarks {
 		out.Warnings = append(out.Warnings, doc.Locate(r))
 	}
@@ -260,6 +264,16 @@ func printKept(out io.Writer, kept []config.Kept) {
 		t.add("  "+k.Name, what, "'"+ends+"' ends that")
 	}
 	t.print(out)
+}
+
+// printRecords lists what a change does with the records of agents.
+func printRecords(out io.Writer, records []config.AgentRecord) {
+	if len(records) > 0 {
+		fmt.Fprintln(out, "\nrecorded by agents")
+	}
+	for _, r := range records {
+		fmt.Fprintf(out, "  %s\n", r.Problem())
+	}
 }
 
 // lineDiff lists the lines that only one of two texts has, in order. How they are

@@ -59,8 +59,8 @@ func newBackup() *cobra.Command {
 		Long: `Save the configuration with its secrets, what commands have set without a deadline (standby, bans, stopped services), and
 the nodes with their addresses. Only its owner may read the file; "-" is standard output. It works without quorum, too.
 
-Not in it are the data of services, the files that file("PATH") names, granted tickets, and the cluster's keys and tokens:
-a new cluster makes its own, so that no host of the old one gets in.`,
+Not in it are the data of services, the files that file("PATH") names, granted tickets, what agents recorded about which
+replica is current, and the cluster's keys and tokens: a new cluster makes its own, so that no host of the old one gets in.`,
 		Example: "  ha backup\n  ha backup - | gpg --encrypt --recipient admins > web.json.gpg",
 		Args:    cobra.MaximumNArgs(1),
 	}

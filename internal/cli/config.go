@@ -27,7 +27,8 @@ func newConfigShow() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "show",
 		Short: "Print the running configuration",
-		Long:  "Print the running configuration. The text leaves out what ends by itself (--for); 'ha status' shows that.",
+		Long: "Print the running configuration. The text leaves out what ends by itself (--for); 'ha status' shows that.\n" +
+			"It also leaves out what agents recorded about which replica is current; --json and 'ha plan' show that.",
 		Example: `  ha config show > cluster.hcl      keep it in version control
   ha apply cluster.hcl              applies back without a change`,
 		Args: cobra.NoArgs,
@@ -51,7 +52,7 @@ func newConfigShow() *cobra.Command {
 			return err
 		}
 		dropTimed(&v.Config, s)
-		_, err = cmd.OutOrStdout().Write(config.Format(&v.Config))
+		_, err = cmd.OutOrStdout().Write(config.Format(config.WithoutAgentRecords(&v.Config)))
 		return err
 	}
 	return cmd

@@ -171,7 +171,7 @@ func diffSides(ctx context.Context, args []string) (sides []*cluster.Config, nam
 		if err != nil {
 			return nil, nil, err
 		}
-		sides, names = append(sides, doc.Config), append(names, name)
+		sides, names = append(sides, config.WithoutAgentRecords(doc.Config)), append(names, name)
 	}
 	if len(sides) == 2 {
 		return sides, names, nil

@@ -25,6 +25,7 @@ func newImport() *cobra.Command {
 			"  differs       it is in the text, but does something else here, or nothing\n" +
 			"  no effect     it is in the text, and tunes a part of Pacemaker that does not exist here\n" +
 			"  spelled out   the text says what Pacemaker does without being told\n" +
+			"  handed over   an agent's record of which replica is current; only the first 'ha apply' uses it, so import just before that\n" +
 			"Status and history in the CIB are not taken over, nor what Pacemaker writes into its options itself (dc-version and the like).\n" +
 			"Nothing is changed, and no cluster is needed. The exit code is 1 if something is left out, to mend, or differs.\n" +
 			"The file may be compressed (.bz2, .gz, .xz), and have other text around the CIB.\n\n" +
@@ -65,7 +66,7 @@ type imported struct {
 
 func (x *imported) incomplete() bool {
 	for _, r := range x.Remarks {
-		if r.Kind != config.SpelledOut && r.Kind != config.NoEffect {
+		if r.Kind != config.SpelledOut && r.Kind != config.NoEffect && r.Kind != config.HandedOver {
 			return true
 		}
 	}
@@ -141,7 +142,7 @@ func readImported(file string) (string, error) {
 
 // printRemarks lists remarks by kind, those that need a person first.
 func printRemarks(out io.Writer, remarks []config.Remark) {
-	for _, kind := range []config.RemarkKind{config.ToMend, config.LeftOut, config.Differs, config.NoEffect, config.SpelledOut} {
+	for _, kind := range []config.RemarkKind{config.ToMend, config.LeftOut, config.Differs, config.HandedOver, config.NoEffect, config.SpelledOut} {
 		title := kind
 		for _, r := range remarks {
 			if r.Kind != kind {

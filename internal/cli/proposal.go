@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -48,6 +49,7 @@ func (o *proposal) apply(name string, doc *config.Document, running *api.ConfigV
 	if !*o.asJSON {
 		printPlan(out, styleOf(out), p.Plan)
 		printKept(out, p.Kept)
+		printRecords(out, p.Records)
 		printWarnings(o.cmd.ErrOrStderr(), p.Warnings)
 	}
 	prolongs := p.Trial != nil && *o.within > 0
@@ -77,6 +79,11 @@ func (o *proposal) apply(name string, doc *config.Document, running *api.ConfigV
 // restore applies a configuration that was in force before: a backup or an earlier revision.
 func (o *proposal) restore(name string, doc *config.Document, running *api.ConfigView) error {
 	o.cmd.SetContext(api.Restoring(o.cmd.Context()))
+	for _, r := range config.AgentRecords(doc.Config) { // earlier versions saved them
+		p := config.Problem{At: r.Problem().At, Text: cmp.Or(r.Attribute, "DRBD's fence constraint") + " is not restored: an agent's record may be out of date"}
+		doc.Warnings = append(doc.Warnings, doc.Locate(p))
+	}
+	doc.Config = config.WithoutAgentRecords(doc.Config)
 	return o.apply(name, doc, running)
 }
 

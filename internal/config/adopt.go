@@ -19,6 +19,7 @@ const (
 	Differs    RemarkKind = "differs"     // it is in the text, but this cluster does something else with it
 	NoEffect   RemarkKind = "no effect"   // it is in the text, and tunes a part of Pacemaker that does not exist here
 	SpelledOut RemarkKind = "spelled out" // the text says what Pacemaker does without being told
+	HandedOver RemarkKind = "handed over" // it is in the text, and only the first apply uses it: see AgentRecord
 )
 
 // Remark is something to know about an adopted configuration.
@@ -104,6 +105,10 @@ func (a *adopter) config(name string) *cluster.Config {
 	}
 	for _, p := range slices.Concat(CheckAddresses(c), CheckOrders(c), CheckFenceDevices(c, nil)) {
 		a.remark(Differs, p.At, "%s: 'ha apply' refuses that; %s", p.Text, p.Hint)
+	}
+	for _, r := range AgentRecords(c) {
+		p := r.Problem()
+		a.remark(HandedOver, p.At, "%s", p.Text)
 	}
 	for _, p := range WithoutEffect(c) {
 		a.remark(NoEffect, p.At, "%s", p.Text)

@@ -122,7 +122,7 @@ func setPair(sets []cluster.AttrSet, pair cluster.NVPair) (out []cluster.AttrSet
 
 // KeepByHand takes over into cfg what people have set by hand in the running
 // configuration, but where cfg sets that very attribute, and returns what it took. What
-// agents keep there is taken over without a word.
+// agents keep there is taken over without a word; KeepAgentRecords must run first.
 func KeepByHand(running, cfg *cluster.Config) []Kept {
 	var out []Kept
 	keep := func(kind, name string, p cluster.NVPair) {

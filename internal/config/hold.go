@@ -100,6 +100,7 @@ func TakeBack(running, before *cluster.Config) *cluster.Config {
 		return marked(before, l.ID) && (ended && !removed || marked(running, l.ID))
 	})
 	MarkLocations(out, func(*cluster.Location) bool { return false })
+	KeepAgentRecords(running, out)
 	KeepByHand(running, out)
 	return out
 }
@@ -107,6 +108,7 @@ func TakeBack(running, before *cluster.Config) *cluster.Config {
 // OfPeople returns cfg without what agents keep there, and with the marks of what commands
 // have set.
 func OfPeople(cfg *cluster.Config) *cluster.Config {
+	cfg = WithoutAgentRecords(cfg)
 	out := written(cfg)
 	out.Tags, out.Locations = slices.Clone(cfg.Tags), slices.Clone(cfg.Locations)
 	return out

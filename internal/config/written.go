@@ -13,6 +13,7 @@ func written(cfg *cluster.Config) *cluster.Config {
 
 // OfFiles returns cfg without what commands and agents have set: what its files say.
 func OfFiles(cfg *cluster.Config) *cluster.Config {
+	cfg = WithoutAgentRecords(cfg)
 	out := without(cfg, func(p cluster.NVPair) bool { return p.ID == cluster.ByAgent || p.ID == cluster.ByHand })
 	out.Locations = slices.DeleteFunc(slices.Clone(cfg.Locations), func(l cluster.Location) bool { return marked(cfg, l.ID) })
 	return out
@@ -20,20 +21,7 @@ func OfFiles(cfg *cluster.Config) *cluster.Config {
 
 // without returns cfg without the values that gone holds for, and what is empty then.
 func without(cfg *cluster.Config, gone func(cluster.NVPair) bool) *cluster.Config {
-	prune := func(sets []cluster.AttrSet) []cluster.AttrSet {
-		if !slices.ContainsFunc(sets, func(s cluster.AttrSet) bool { return slices.ContainsFunc(s.Pairs, gone) }) {
-			return sets
-		}
-		var out []cluster.AttrSet
-		for _, s := range sets {
-			had := len(s.Pairs)
-			s.Pairs = slices.DeleteFunc(slices.Clone(s.Pairs), gone)
-			if len(s.Pairs) > 0 || had == 0 {
-				out = append(out, s)
-			}
-		}
-		return out
-	}
+	prune := func(sets []cluster.AttrSet) []cluster.AttrSet { return pruned(sets, gone) }
 	var resources func(rs []cluster.Resource) []cluster.Resource
 	resources = func(rs []cluster.Resource) []cluster.Resource {
 		rs = slices.Clone(rs)
@@ -54,4 +42,20 @@ func without(cfg *cluster.Config, gone func(cluster.NVPair) bool) *cluster.Confi
 		}
 	}
 	return &out
+}
+
+// pruned returns sets without the values that gone holds for, and without the sets that this empties.
+func pruned(sets []cluster.AttrSet, gone func(cluster.NVPair) bool) []cluster.AttrSet {
+	if !slices.ContainsFunc(sets, func(s cluster.AttrSet) bool { return slices.ContainsFunc(s.Pairs, gone) }) {
+		return sets
+	}
+	var out []cluster.AttrSet
+	for _, s := range sets {
+		had := len(s.Pairs)
+		s.Pairs = slices.DeleteFunc(slices.Clone(s.Pairs), gone)
+		if len(s.Pairs) > 0 || had == 0 {
+			out = append(out, s)
+		}
+	}
+	return out
 }

@@ -110,7 +110,7 @@ func writeConfiguration(root Root, s *cluster.State) error {
 		return err
 	}
 	text := fmt.Sprintf("# The configuration of cluster %s at its revision %d. This node keeps it up to date.\n%s\n", s.Config.Name, s.Revision, mark)
-	return writeFile(path, append([]byte(text), config.Format(&s.Config)...), 0o600)
+	return writeFile(path, append([]byte(text), config.Format(config.WithoutAgentRecords(&s.Config))...), 0o600)
 }
 
 // readConfiguration reads the copy.
