@@ -34,7 +34,7 @@ type Daemon interface {
 	// CheckAgents asks each node what would keep it from running what it is asked about.
 	CheckAgents(ctx context.Context, questions map[string][]cluster.AgentUse) map[string]NodeAnswer
 	// RotateKeys replaces the secrets that all members share, without those who are away.
-	RotateKeys(ctx context.Context, by string, away []string) (*Rotated, error)
+	RotateKeys(ctx context.Context, by string, r Rotation) (*Rotated, error)
 	// Warnings are the troubles that only the daemon can see.
 	Warnings() []Warning
 }

@@ -2,11 +2,14 @@ package cli
 
 import (
 	"fmt"
+	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/api"
+	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
 )
 
@@ -19,18 +22,34 @@ func newKeys() *cobra.Command {
 func newRotate() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "rotate", Short: "Replace the cluster key and the authority, while everything goes on running",
-		Long: "Replace the key of heartbeats and the cluster's authority, while everything goes on running. A host that was removed\n" +
-			"before has no valid key afterwards. Join tokens end; tokens and certificates of 'ha access' stay valid.\n" +
-			"If it is interrupted, nothing is harmed: type it again.",
+		Long: `Replace the heartbeat key and the cluster's certificate authority (CA). Services are unaffected. A host that was removed
+before has no valid key afterwards. Join tokens end; tokens and certificates of 'ha access' stay valid. If the command is
+interrupted, run it again.
+
+The API keeps using the previous CA, without a deadline, so that load balancers and Prometheus keep working:
+
+    1. Run 'ha keys rotate'. On every node, /etc/ha/authority.crt now holds the new and the previous CA.
+    2. Copy that file to every API client, and reload the client.
+    3. Run 'ha keys rotate --finish'. The API switches to the new CA, and the file holds only that.
+    4. Copy the file again, so that the clients stop trusting the previous CA.
+
+Until step 4, a stolen host can impersonate a node to API clients. --revoke-ca replaces steps 1 to 3: the API switches at
+once, and its clients fail until they have the new file.`,
 		Example: `  ha keys rotate
-  ha keys rotate --away gamma                  gamma is off, and in safe hands
-  ha node remove gamma && ha keys rotate       gamma was stolen`,
+  ha keys rotate --finish                              the API clients have the new CA
+  ha keys rotate --away gamma                          gamma is off, and in safe hands
+  ha node remove gamma && ha keys rotate --revoke-ca   gamma was stolen`,
 		Args: cobra.NoArgs,
 	}
 	asJSON := addJSON(cmd)
 	away := cmd.Flags().StringSlice("away", nil, "members that are not online, and may fetch the new keys when they return")
 	cmd.RegisterFlagCompletionFunc("away", completeNodes)
+	finish := cmd.Flags().Bool("finish", false, "make no new keys; switch the API to the CA of the last rotation")
+	revoke := cmd.Flags().Bool("revoke-ca", false, "switch the API to the new CA at once; clients with the previous one fail")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if *finish && *revoke {
+			return usage("--finish makes no new keys and --revoke-ca does: use only one of them")
+		}
 		for _, node := range *away {
 			if err := knownNode(cmd.Context(), node); err != nil {
 				return err
@@ -39,7 +58,10 @@ func newRotate() *cobra.Command {
 		if len(*away) > 0 && !*asJSON {
 			fmt.Fprintln(cmd.ErrOrStderr(), "each step tries those who are away as well: this takes up to 20s")
 		}
-		done, err := client().RotateKeys(cmd.Context(), api.Rotation{Away: *away})
+		if !*finish && !*revoke {
+			warnOfOtherVersions(cmd)
+		}
+		done, err := client().RotateKeys(cmd.Context(), api.Rotation{Away: *away, Finish: *finish, RevokeCA: *revoke})
 		if err != nil {
 			return err
 		}
@@ -47,13 +69,46 @@ func newRotate() *cobra.Command {
 		if *asJSON {
 			return printJSON(out, done)
 		}
-		fmt.Fprintf(out, "new keys are in use on %s; the old ones are refused\n", strings.Join(done.Nodes, ", "))
-		for _, node := range done.Away {
-			fmt.Fprintf(out, "%s fetches them when it returns\n", node)
-		}
-		fmt.Fprintf(out, "clients of the API on other machines need a new copy of %s\n", daemon.Root(rootDir).Authority())
-		fmt.Fprintln(out, "if a host was stolen, change the passwords of fence devices and services as well: they were on its disk")
+		printRotated(out, done, *finish)
 		return nil
 	}
 	return cmd
+}
+
+// warnOfOtherVersions warns during an upgrade: up to 0.4, a node's API switches to the new CA at once.
+func warnOfOtherVersions(cmd *cobra.Command) {
+	state, err := client().State(cmd.Context())
+	if err != nil {
+		return // the rotation reports it
+	}
+	differs := func(m cluster.Member) bool {
+		return m.Version != state.Members[0].Version || m.Format != state.Members[0].Format
+	}
+	if slices.ContainsFunc(state.Members, differs) {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning: the nodes run different versions; the API of a node with 0.4 or older switches to the new CA at once")
+	}
+}
+
+func printRotated(out io.Writer, done *api.Rotated, finished bool) {
+	file, nodes := daemon.Root(rootDir).Authority(), strings.Join(done.Nodes, ", ")
+	if finished {
+		fmt.Fprintf(out, "the API uses the newest CA on %s\n", nodes)
+	} else {
+		fmt.Fprintf(out, "new keys are in use on %s; the nodes refuse the old ones\n", nodes)
+	}
+	for _, node := range done.Away {
+		fmt.Fprintf(out, "%s fetches the keys when it returns\n", node)
+	}
+	switch {
+	case finished:
+		fmt.Fprintf(out, "copy %s to the API clients again, so that they stop trusting the previous CA\n", file)
+		return
+	case done.PreviousCA:
+		fmt.Fprintf(out, "the API keeps using the previous CA, without a deadline; to complete the rotation:\n"+
+			"  1. copy %s from a node to load balancers, Prometheus and other API clients\n"+
+			"  2. run 'ha keys rotate --finish'\n", file)
+	default:
+		fmt.Fprintf(out, "load balancers, Prometheus and other API clients fail until they have a new copy of %s\n", file)
+	}
+	fmt.Fprintln(out, "if a host was stolen, change the passwords of fence devices and services as well: they were on its disk")
 }

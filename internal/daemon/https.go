@@ -10,16 +10,12 @@ import (
 	"linuxha/internal/driver/keys"
 )
 
-// Authority is the certificate by which clients of the API recognise the nodes. Everybody may read it.
+// Authority is the file with the CA certificates by which clients of the API recognise the nodes. Everybody may read it.
 func (r Root) Authority() string { return r.path("etc/ha", authorityCertificate) }
 
 // publishAuthority writes that file. The cluster works without it.
 func (d *Daemon) publishAuthority() {
-	text, _, err := d.credentials.authority.Load().PEM()
-	if err == nil {
-		err = writeFile(d.root.Authority(), text, 0o644)
-	}
-	if err != nil {
+	if err := writeFile(d.root.Authority(), d.credentials.shared.Load().Bundle(), 0o644); err != nil {
 		d.log.Warn("clients of the API find no certificate of the cluster's authority here", "error", err)
 	}
 }
@@ -29,7 +25,7 @@ type https struct {
 	d *Daemon
 
 	mu        sync.Mutex
-	authority *keys.Authority
+	issuedBy  *keys.Set
 	issued    *tls.Certificate
 	issuedAt  time.Time // by the wall clock, which is the one that clients go by
 	own       *tls.Certificate
@@ -65,8 +61,12 @@ func (h *https) certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error
 	if h.readOwn(); h.own != nil && h.own.Leaf.VerifyHostname(hello.ServerName) == nil {
 		return h.own, nil
 	}
-	authority, now := h.d.credentials.authority.Load(), time.Now().Round(0)
-	if h.authority != authority || now.Sub(h.issuedAt).Abs() > reissuePause {
+	set, now := h.d.credentials.shared.Load(), time.Now().Round(0)
+	if h.issuedBy != set || now.Sub(h.issuedAt).Abs() > reissuePause {
+		authority, err := set.ServerAuthority()
+		if err != nil {
+			return nil, err
+		}
 		names := []string{h.d.settings.Node}
 		if host := DefaultNode(); host != names[0] && keys.CheckName(host) == nil {
 			names = append(names, host)
@@ -75,7 +75,7 @@ func (h *https) certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error
 		if err != nil {
 			return nil, err
 		}
-		h.authority, h.issued, h.issuedAt = authority, issued, now
+		h.issuedBy, h.issued, h.issuedAt = set, issued, now
 	}
 	return h.issued, nil
 }

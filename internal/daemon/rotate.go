@@ -11,24 +11,35 @@ import (
 	"linuxha/internal/driver/keys"
 )
 
+// keyStep is a set of keys that all members are to adopt, and its description for the event.
+type keyStep struct {
+	set  keys.Set
+	text string
+}
+
 // RotateKeys replaces the cluster key and the authority. No step begins before every member
 // that takes part has the one before on its disk, so it may end anywhere without harm.
-func (d *Daemon) RotateKeys(ctx context.Context, by string, away []string) (*api.Rotated, error) {
+func (d *Daemon) RotateKeys(ctx context.Context, by string, r api.Rotation) (*api.Rotated, error) {
 	state, _ := d.State()
-	base := state.KeySerial
+	base, away := state.KeySerial, r.Away
+	if r.Finish { // it makes no new secret, so it does not matter who is offline
+		for _, m := range state.Members {
+			away = append(away, m.Name)
+		}
+	}
 	done, err := d.spreadKeys(ctx, away) // a former rotation may have ended half way
 	if err != nil {
 		return nil, err
 	}
-	fresh, err := d.credentials.shared.Load().WithFresh()
+	steps, err := keySteps(*d.credentials.shared.Load(), r)
 	if err != nil {
 		return nil, err
 	}
-	texts := []string{"new ones are accepted", "the new ones are used", "the old ones are refused"}
-	for i, set := range []keys.Set{fresh, fresh.UsingNewest(), fresh.UsingNewest().OnlyUsed()} {
+	for i, step := range steps {
+		set, number := step.set, fmt.Sprintf("step %d of %d", i+1, len(steps))
 		set.Serial = max(base, set.Serial) + 1 // a forced quorum may have lost steps of the log
-		step := &cluster.KeyStep{Base: base, Serial: set.Serial, Text: fmt.Sprintf("%s rotates the keys, step %d of 3: %s", by, i+1, texts[i])}
-		if reply := d.request(ctx, event.Request{By: by, Commands: []cluster.Command{{Keys: step}}}); reply.Err != nil {
+		command := &cluster.KeyStep{Base: base, Serial: set.Serial, Text: fmt.Sprintf("%s rotates the keys, %s: %s", by, number, step.text)}
+		if reply := d.request(ctx, event.Request{By: by, Commands: []cluster.Command{{Keys: command}}}); reply.Err != nil {
 			return nil, reply.Err
 		}
 		state, _ = d.State()
@@ -40,10 +51,32 @@ func (d *Daemon) RotateKeys(ctx context.Context, by string, away []string) (*api
 			done, err = d.spreadKeys(ctx, away)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("step %d of 3: %w\nthe cluster works on, but old keys may still count: repeat 'ha keys rotate'", i+1, err)
+			return nil, fmt.Errorf("%s: %w\nthe cluster keeps running, but old keys may still be valid: run the command again", number, err)
 		}
 	}
+	done.PreviousCA = d.credentials.shared.Load().Previous != nil
 	return done, nil
+}
+
+// keySteps returns the steps from the current keys to those that r asks for.
+func keySteps(current keys.Set, r api.Rotation) ([]keyStep, error) {
+	switch {
+	case r.Finish && len(current.Ring.Keys) > 1:
+		return nil, refusal(cluster.RefusedConflict, "the last rotation was interrupted or is still running: run 'ha keys rotate' first")
+	case r.Finish && current.Previous == nil:
+		return nil, nil
+	case r.Finish:
+		return []keyStep{{current.WithoutPrevious(), "the API uses the new CA"}}, nil
+	}
+	fresh, err := current.WithFresh()
+	if err != nil {
+		return nil, err
+	}
+	used := fresh.UsingNewest()
+	if r.RevokeCA {
+		used = used.WithoutPrevious()
+	}
+	return []keyStep{{fresh, "new ones are accepted"}, {used, "the new ones are used"}, {used.OnlyUsed(), "the old ones are refused"}}, nil
 }
 
 // spreadKeys brings this node's keys to every member. Only one that is not online and of
@@ -75,8 +108,14 @@ func (d *Daemon) spreadKeys(ctx context.Context, away []string) (*api.Rotated, e
 
 // keyWarnings tell of a rotation that has not come to its end here.
 func (d *Daemon) keyWarnings() []api.Warning {
-	if len(d.credentials.ring().Keys) == 1 {
-		return nil
+	switch set := d.credentials.shared.Load(); {
+	case len(set.Ring.Keys) > 1:
+		return []api.Warning{{Code: "keys-rotating", Severity: "warning", Text: "a rotation of the keys has not ended: the old ones still count", Hint: "if none is under way: ha keys rotate"}}
+	case set.Previous != nil:
+		return []api.Warning{{
+			Code: "previous-ca", Severity: "warning", Text: "the keys were rotated, and the API still uses the previous CA",
+			Hint: "copy " + d.root.Authority() + " to load balancers, Prometheus and other API clients, then run: ha keys rotate --finish",
+		}}
 	}
-	return []api.Warning{{Code: "keys-rotating", Severity: "warning", Text: "a rotation of the keys has not ended: the old ones still count", Hint: "if none is under way: ha keys rotate"}}
+	return nil
 }

@@ -1,6 +1,8 @@
 package keys
 
 import (
+	"bytes"
+	"cmp"
 	"crypto/rand"
 	"crypto/x509"
 	"errors"
@@ -16,6 +18,10 @@ type Set struct {
 	Ring        *Ring          `json:"ring"`
 	Authorities []AuthorityPEM `json:"authorities"` // all are believed, the first signs
 	Holders     []string       `json:"holders"`     // Hash of each member's key when the step was taken
+	// Previous signs the API's certificates after a rotation, until clients have been given the
+	// new authority. Members never trust it. Cross-signing is not possible: authorities have
+	// a path length of zero.
+	Previous *AuthorityPEM `json:"previous,omitempty"`
 }
 
 // AuthorityPEM is the stored form of an Authority.
@@ -46,6 +52,7 @@ func (s Set) WithFresh() (Set, error) {
 	rand.Read(key.Secret[:]) // never fails
 	s.Ring = &Ring{Active: s.Ring.Active, Keys: append(slices.Clone(s.Ring.Keys), key)}
 	s.Authorities = append(slices.Clone(s.Authorities), stored)
+	s.Previous = s.serverPEM()
 	return s, err
 }
 
@@ -62,6 +69,30 @@ func (s Set) OnlyUsed() Set {
 	key, _ := s.Ring.Find(s.Ring.Active)
 	s.Authorities, s.Ring = s.Authorities[:1], &Ring{Active: key.ID, Keys: []Key{key}}
 	return s
+}
+
+// WithoutPrevious returns s with the API's certificates signed by the authority in use.
+func (s Set) WithoutPrevious() Set {
+	s.Previous = nil
+	return s
+}
+
+func (s Set) serverPEM() *AuthorityPEM { return cmp.Or(s.Previous, &s.Authorities[0]) }
+
+// ServerAuthority returns the authority that signs the API's certificates.
+func (s Set) ServerAuthority() (*Authority, error) {
+	stored := s.serverPEM()
+	return ReadAuthority(stored.Certificate, stored.Key)
+}
+
+// Bundle returns the certificates that a client of the API needs, both now and once
+// Previous is retired. The authority in use comes first.
+func (s Set) Bundle() []byte {
+	bundle := s.Authorities[0].Certificate
+	if server := s.serverPEM().Certificate; !bytes.Equal(server, bundle) {
+		return slices.Concat(bundle, server)
+	}
+	return bundle
 }
 
 // Open returns the authority in use, and the identity that a node has under s. The node keeps
