@@ -141,10 +141,11 @@ func fenceWarnings(s *cluster.State, v *Status) (out []Warning) {
 				})
 			}
 		}
-		if len(v.Devices) > 0 && !covered[m.Name] && !s.IsWitness(m) && len(s.Members) > 1 && s.Config.Watchdog == nil {
+		// With an unsafe device, its own warning names the cause and the remedy.
+		if len(v.Devices) > 0 && len(unsafe) == 0 && !covered[m.Name] && !s.IsWitness(m) && len(s.Members) > 1 && s.Config.Watchdog == nil {
 			out = append(out, Warning{
 				Code: "unfenceable", Object: m.Name, Severity: "error", Text: fmt.Sprintf("no fence device is for %s: nothing will be recovered from it if it is lost", m.Name),
-				Hint: "add it to the hosts of a fence_device; see: ha fence devices",
+				Hint: "add a fence_device for its BMC, or add it to the hosts of a PDU or hypervisor device; see: ha fence devices",
 			})
 		}
 	}
