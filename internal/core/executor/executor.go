@@ -167,8 +167,9 @@ func (x *Executor) cancel(now event.Time, r *resource, match func(*recurring) bo
 	r.recurring = kept
 }
 
-// leaveRole ends the monitors of a role that is about to change: they would take the new one
-// for a failure. A plan cancels them too, but not one that holds the start to be under way.
+// leaveRole ends the monitors of a resource that is about to change its role or migrate away: they
+// would take that for a failure. A plan cancels those of a role too, but not one that holds the
+// start to be under way.
 func (x *Executor) leaveRole(now event.Time, r *resource) {
 	monitors := r.recurring
 	x.cancel(now, r, all)
@@ -303,7 +304,7 @@ func (x *Executor) next(now event.Time, r *resource) {
 				return
 			}
 		}
-		if j.op.Action == "promote" || j.op.Action == "demote" {
+		if j.op.Action == "promote" || j.op.Action == "demote" || j.op.Action == "migrate_to" {
 			x.leaveRole(now, r)
 		}
 		x.run(now, r, &running{op: j.op, kind: j.kind, order: j.order, grant: j.grant})
