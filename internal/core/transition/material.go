@@ -71,7 +71,7 @@ func (e *Engine) materialMember(o, n *cluster.Member, c *cluster.Config) bool {
 	if len(o.History) == len(n.History) && (len(n.History) == 0 || &o.History[0] == &n.History[0]) {
 		return false
 	}
-	if len(n.History) < len(o.History) && !e.forgetting(n.Name) {
+	if (len(n.History) < len(o.History) || failureErased(o, n)) && !e.forgetting(n.Name) {
 		return true
 	}
 	for i := range n.History {
@@ -80,6 +80,20 @@ func (e *Engine) materialMember(o, n *cluster.Member, c *cluster.Config) bool {
 			if entry.CallID > o.LastCall && !e.expected(entry) {
 				return true
 			}
+		}
+	}
+	return false
+}
+
+// failureErased reports whether a cleanup has removed a resource's failures from a member's
+// history. A failed probe has no fail count, so no attribute shows that.
+func failureErased(o, n *cluster.Member) bool {
+	failed := func(h *cluster.ResourceHistory) bool {
+		return h != nil && slices.ContainsFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.Failed() })
+	}
+	for i := range o.History {
+		if h := &o.History[i]; failed(h) && !failed(n.HistoryOf(h.ID)) {
+			return true
 		}
 	}
 	return false
