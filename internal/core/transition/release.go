@@ -100,9 +100,9 @@ func (e *Engine) settle(g *cluster.Grant, busy *inFlight) {
 	e.propose(cluster.Command{Release: &cluster.Release{IDs: []uint64{g.ID}, SourceDone: true}})
 }
 
-// Releasing tells whether the release of a grant is under way: what was blocked by it
-// may begin then.
-func (e *Engine) Releasing() bool { return len(e.giving) > 0 }
+// Releasing tells whether the release of a grant, or of its promoted role, is under way:
+// what was blocked by it may begin then.
+func (e *Engine) Releasing() bool { return len(e.giving)+len(e.lowering) > 0 }
 
 // hasAllOf tells whether the State has every result of m that is known to exist: those
 // of before its report to this leader (an earlier one may have ordered something there,

@@ -106,8 +106,8 @@ func (e *Engine) releaseStopped(m *cluster.Member, op *event.Operation, entry *c
 	case !isStopped || g == nil || e.inFlight().under(e, m.Name, g):
 	case !e.wanted(g, m.Incarnation):
 		e.release(g, m.Incarnation)
-	case g.Role == cluster.GrantPromoted && !probe && !m.MayBePromoted(g.Instance):
-		e.lower(g) // its role was not known, so no demotion has given that back
+	case g.Role == cluster.GrantPromoted && !probe:
+		e.lower(g) // no demotion has given that role back: it failed, or the role was not known
 	}
 }
 
