@@ -171,7 +171,7 @@ func TestErasedHistoryOfADeed(t *testing.T) {
 			known = append(known, fmt.Sprint(h.ID, " ", e.Operation, " ", e.UnderWay))
 		}
 	}
-	if want := []string{"db demote false", "db promote true"}; !slices.Equal(known, want) {
+	if want := []string{"db start false", "db promote true"}; !slices.Equal(known, want) {
 		t.Errorf("%q, want %q", known, want)
 	}
 }

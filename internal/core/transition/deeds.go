@@ -36,13 +36,22 @@ func (e *Engine) noteDeed(from cluster.Incarnation, r *event.OrderResult, o *ord
 	}
 }
 
-// toldOf drops what a notification tells of, unless the next plan has to tell more nodes.
+// toldOf drops what a post-notification reports, unless the next plan may have to notify more nodes.
 func (e *Engine) toldOf(s *step) {
 	about, after := strings.CutPrefix(s.Detail, "post-")
-	if !after || e.walk.partial {
+	if !after || !e.walk.allNotified(s) {
 		return
 	}
-	e.deeds = slices.DeleteFunc(e.deeds, func(d deed) bool { return d.action > 0 && d.op.Resource == s.Resource && d.op.Action == about })
+	e.forgetEnds(func(x end) bool { return x.planned && x.Resource() == s.Resource && x.Action == about })
+	if !e.walk.partial {
+		e.deeds = slices.DeleteFunc(e.deeds, func(d deed) bool { return d.action > 0 && d.op.Resource == s.Resource && d.op.Action == about })
+	}
+}
+
+// allNotified reports whether s was the last notification of its kind to be sent. Others may be
+// queued behind a node's action limit.
+func (w *walk) allNotified(s *step) bool {
+	return !slices.ContainsFunc(w.notifies[s.Resource], func(i int) bool { return w.steps[i].Detail == s.Detail && w.steps[i].state == waiting })
 }
 
 // leaveDeeds ends a walk's part in them: if all was done that could be, nobody waits to
@@ -70,9 +79,12 @@ func (e *Engine) rewind(st *cluster.Status, d *deed) {
 		h.Operations = append(h.Operations, cluster.HistoryEntry{ID: d.op.Name + "_last_0", OnNode: d.to.Node})
 	}
 	o := &h.Operations[i]
-	before := cluster.HistoryEntry{ID: o.ID, CallID: d.call, LastRun: o.LastRun, LastRCChange: o.LastRCChange, OnNode: o.OnNode, Operation: "demote"}
+	before := cluster.HistoryEntry{ID: o.ID, CallID: d.call, LastRun: o.LastRun, LastRCChange: o.LastRCChange, OnNode: o.OnNode}
 	if d.op.Action == "start" {
-		before.Operation, before.RC = "monitor", 7
+		before.Operation, before.RC = "monitor", cluster.CodeNotRunning
+	} else { // not a demotion, after which the scheduler would recover an earlier failure again
+		before.Operation = "start"
+		before.OpDigest, before.RestartDigest, before.ForceRestart = d.op.OpDigest, d.op.RestartDigest, d.op.ForceRestart
 	}
 	before.Key = d.op.Name + "_" + before.Operation + "_0"
 	*o = before

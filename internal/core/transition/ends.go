@@ -58,12 +58,12 @@ func (e *Engine) noteLoss(s *cluster.State, m *cluster.Member) {
 	}
 }
 
-// settleEnds drops what an order tells of. A start or promotion comes after all such news
-// in its plan; any later it would mislead.
+// settleEnds drops the ends of a resource when its start or promotion is ordered. That comes
+// after their notifications in its plan; any later they would mislead.
 func (e *Engine) settleEnds(op *event.Operation) {
-	e.forgetEnds(func(x end) bool {
-		return x.planned && x.Resource() == op.Resource && (op.Notifies() || op.TellsOf() == x.Action)
-	})
+	if op.Notifies() {
+		e.forgetEnds(func(x end) bool { return x.planned && x.Resource() == op.Resource })
+	}
 }
 
 // showEnds hands them to the next plan.

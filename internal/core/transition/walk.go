@@ -53,6 +53,7 @@ type walk struct {
 	// What the plan holds, by what it is looked for.
 	kinds    map[cluster.ActionKind]int
 	probes   map[string]int       // unfinished ones, by resource
+	notifies map[string][]int     // indices of the notifications, by resource
 	uses     map[string][]int     // indices of the steps that need a grant, by resource
 	ends     map[string][]int     // and of those that stop or demote it
 	journeys map[string][2]string // the two ends of migrations, by instance
@@ -86,8 +87,9 @@ func newWalk(number uint64, plan *cluster.Plan, s *cluster.State) *walk {
 	w := &walk{
 		number: number, steps: make([]step, len(plan.Actions)), moves: slices.Clone(s.Moves), looked: newLooks(s), keys: map[string]bool{},
 		kinds: map[cluster.ActionKind]int{}, probes: map[string]int{}, uses: map[string][]int{}, ends: map[string][]int{}, journeys: map[string][2]string{},
-		grants: wants{asked: map[int]proposal{}, look: true},
-		limits: limits{batch: s.Agreed().BatchLimit, node: s.Agreed().NodeActionLimit, migrations: s.Agreed().MigrationLimit},
+		notifies: map[string][]int{},
+		grants:   wants{asked: map[int]proposal{}, look: true},
+		limits:   limits{batch: s.Agreed().BatchLimit, node: s.Agreed().NodeActionLimit, migrations: s.Agreed().MigrationLimit},
 	}
 	w.states[waiting] = len(w.steps)
 	w.partial = someoneJoins(s)
@@ -129,6 +131,8 @@ func (w *walk) list(i int) {
 	switch both := w.journeys[s.Instance]; s.Kind {
 	case cluster.ActionProbe:
 		w.probes[s.Resource]++
+	case cluster.ActionNotify:
+		w.notifies[s.Resource] = append(w.notifies[s.Resource], i)
 	case cluster.ActionMigrateTo:
 		w.journeys[s.Instance] = [2]string{s.Node, both[1]}
 	case cluster.ActionMigrateFrom:
