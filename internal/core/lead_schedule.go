@@ -79,7 +79,7 @@ func (c *Core) leadTransition() {
 		c.engine.Abort(c.now, "the state has changed")
 		c.takeEngine()
 	}
-	if !c.engine.Active() && reported && now >= s.pause && !c.engine.Unseen() {
+	if !c.engine.Active() && reported && now >= s.pause && !c.engine.Unseen() && !c.prerequisiteInDoubt() {
 		c.askSchedule()
 	}
 }
@@ -113,6 +113,20 @@ func (c *Core) allReported() bool {
 		}
 	}
 	return all
+}
+
+// prerequisiteInDoubt reports whether a member that is unreachable, but not lost yet, holds a
+// resource that others are ordered after. It may have stopped that for lack of quorum, so planning
+// waits until the member is reachable or lost. A daemon that restarts stops nothing.
+func (c *Core) prerequisiteInDoubt() bool {
+	for i := range c.state.Members {
+		m := &c.state.Members[i]
+		active := m.State == cluster.NodeOnline || m.State == cluster.NodeLeaving
+		if active && m.Name != c.self.Node && !c.peer(m.Name).Reachable && !c.restarts(m.Name) && transition.HoldsPrerequisite(c.state, m) {
+			return true
+		}
+	}
+	return false
 }
 
 // scheduled takes a plan, unless the state has moved on.

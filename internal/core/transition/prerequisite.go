@@ -1,0 +1,30 @@
+package transition
+
+import (
+	"slices"
+
+	"linuxha/internal/cluster"
+)
+
+// HoldsPrerequisite reports whether a member holds a resource that an ordering constraint may
+// make others wait for. Resource sets, tags and templates are not resolved: with a constraint
+// that uses them, any resource counts.
+func HoldsPrerequisite(s *cluster.State, m *cluster.Member) bool {
+	holds := func(g *cluster.Grant) bool {
+		return slices.ContainsFunc(g.Holders, func(h cluster.Incarnation) bool { return h.Node == m.Name })
+	}
+	for i := range s.Config.Orders {
+		first := s.Config.FindResource(s.Config.Orders[i].First)
+		for k := range s.Grants {
+			if g := &s.Grants[k]; holds(g) && (first == nil || contains(first, g.Resource)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// contains reports whether r is the resource id, or a group or clone around it.
+func contains(r *cluster.Resource, id string) bool {
+	return r.ID == id || slices.ContainsFunc(r.Children, func(child cluster.Resource) bool { return contains(&child, id) })
+}
