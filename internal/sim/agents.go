@@ -31,7 +31,8 @@ type process struct {
 
 // agentRun is one run of an agent.
 type agentRun struct {
-	besideMaintenance bool // it began while a node was left alone, which is owed no word of it
+	besideMaintenance bool     // it began while a node was left alone, which is owed no word of it
+	blocked           []string // nodes whose instance was blocked when it began: likewise
 
 	op      event.Operation
 	peer    target // of a migration
@@ -101,6 +102,14 @@ func (s *Shape) slowest() time.Duration {
 	return 2 * time.Second
 }
 
+// meanStart is what a start takes on average.
+func (s *Shape) meanStart() time.Duration {
+	if s.Slow {
+		return s.slowest() / 2
+	}
+	return 200 * time.Millisecond
+}
+
 // durations are what the operations of a well-behaved agent take.
 func (w *World) duration(action string) time.Duration {
 	switch action {
@@ -123,7 +132,9 @@ func (w *World) duration(action string) time.Duration {
 func (a *agents) run(op event.Operation) {
 	h, w := a.h, a.h.w
 	r := &agentRun{op: op, peer: a.migratesTo(op), began: w.now}
-	r.besideMaintenance = h.daemon != nil && h.daemon.state != nil && inMaintenance(h.daemon.state)
+	if d := h.daemon; d != nil && d.state != nil {
+		r.besideMaintenance, r.blocked = inMaintenance(d.state), w.blocked(d.state)
+	}
 	a.runs = append(a.runs, r)
 	w.note("%s: %s of %s begins (order %d)", h.name, op.Action, op.Name, op.Order)
 	a.begun(op)
@@ -233,7 +244,7 @@ func (a *agents) effect(op event.Operation, fault agentFault, peer target) event
 	if op.Agent.Class == "stonith" {
 		return a.register(op)
 	}
-	if a.missing(op) {
+	if a.missing(op) || fault == agentNotInstalled {
 		return event.Result{Code: cluster.CodeNotInstalled, Reason: "there is no such agent"}
 	}
 	w, p := a.h.w, a.active[op.Name]
@@ -369,6 +380,9 @@ func (a *agents) end(r *agentRun) {
 	}
 	if r.op.Notifies() && !r.besideMaintenance && r.result.Status == cluster.StatusDone && r.result.Code == cluster.CodeOK && !a.lost { // else nobody can know that it was done just now
 		a.h.w.truth.Did(a.h.w.now, a.h.name, r.op.Resource, r.op.Action)
+		for _, node := range r.blocked {
+			a.h.w.truth.Told(node, r.op.Resource, r.op.Action)
+		}
 	}
 	a.step(r.op, "ends")
 	if !r.orphan {

@@ -33,6 +33,7 @@ const (
 	agentFails
 	agentSlow
 	agentHangs
+	agentNotInstalled
 )
 
 // agentTrouble makes the next matching operation go wrong.

@@ -267,7 +267,8 @@ func (w *World) undoLies() {
 }
 
 // chooseHistory is what people do when a device's lie has made two histories, and nobody
-// leads since all have booted: they give up the one that a node says it waits for.
+// leads since all have booted: they give up the one that a node says it waits for, on every
+// node that has it, as the hint in the status says.
 func (w *World) chooseHistory() {
 	if !w.healed || !w.shape.Lying {
 		return
@@ -277,10 +278,14 @@ func (w *World) chooseHistory() {
 			continue
 		}
 		for _, a := range h.daemon.local.Awaited {
-			other := w.byName[a.Node]
-			if a.OtherHistory && !w.truth.Descends(other.lineage(), h.lineage()) {
-				w.giveUp(other)
-				w.crash(other, 5*time.Second)
+			discarded := w.byName[a.Node].lineage()
+			if a.OtherHistory && !w.truth.Descends(discarded, h.lineage()) {
+				for _, other := range w.hosts {
+					if other.lineage() == discarded {
+						w.giveUp(other)
+						w.crash(other, 5*time.Second)
+					}
+				}
 				w.leaderless = w.now
 				return
 			}
@@ -291,7 +296,7 @@ func (w *World) chooseHistory() {
 func (w *World) giveUp(h *Host) {
 	w.note("people give up what %s has on its disk", h.name)
 	h.disk.wipe()
-	h.counter = 0
+	h.counter, h.history = 0, ""
 }
 
 // lastIndex is the end of the log on a host's disk.

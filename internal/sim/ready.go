@@ -111,14 +111,21 @@ func (h *Host) newBeat(b *event.Heartbeat) {
 	}
 }
 
+// blocked returns the nodes whose database instance did not stop, where no device can fence them.
+func (w *World) blocked(s *cluster.State) (nodes []string) {
+	for i := range s.Members {
+		if m := &s.Members[i]; !w.shape.Fencing && m.Attribute("fail-count-database#stop_0") != "" {
+			nodes = append(nodes, m.Name)
+		}
+	}
+	return nodes
+}
+
 // leavesAlone notes the services that nothing is done with: what could not be stopped,
 // and what a node that was only cut off may still run, and what is in maintenance.
 func (w *World) leavesAlone(s *cluster.State) {
-	for i := range s.Members { // Without a fence device, the instance that did not stop is blocked.
-		m := &s.Members[i]
-		if !w.shape.Fencing && m.Attribute("fail-count-database#stop_0") != "" {
-			w.truth.Excuse(m.Name, "database")
-		}
+	for _, name := range w.blocked(s) {
+		w.truth.Excuse(name, "database")
 	}
 	for _, c := range s.Culprits {
 		if c.Blocked != "" {

@@ -143,13 +143,11 @@ func (s *Shape) bound() time.Duration {
 	if s.Slow {
 		bound = 4 * s.slowest() // a stop, a start, a promotion, and the start of what waits for that
 	}
-	if s.Slow { // a node starts twenty at once
-		workers := s.Nodes
-		if s.Witness {
-			workers--
-		}
-		bound += time.Duration(s.Many/(20*workers)) * s.slowest() / 2
+	workers := s.Nodes
+	if s.Witness {
+		workers--
 	}
+	bound += time.Duration(s.Many/(20*workers)) * s.meanStart() // a node starts twenty at once
 	if s.Fencing {
 		bound = max(bound, 3*s.FenceTime)
 	}

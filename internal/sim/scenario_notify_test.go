@@ -1,0 +1,140 @@
+package sim
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// Notifications survive the end of the transition that should have sent them (safety rule 10).
+
+// withDatabase is a world of three nodes with a promotable clone and no other service.
+func withDatabase() Shape {
+	world := shape(3)
+	world.Resources, world.Group, world.Promotable = 0, 0, true
+	return world
+}
+
+// settledPrimary waits until all services run, and returns the host of the promoted instance.
+func (s *stage) settledPrimary() int {
+	s.t.Helper()
+	s.await(90, "all services run", func() bool { return s.serves() == "" })
+	s.pass(5)
+	return s.primary()
+}
+
+// holdNext makes the next such operation on each of the hosts hang, until release or its timeout.
+func (s *stage) holdNext(action string, hosts ...*Host) {
+	for _, h := range hosts {
+		s.agent = append(s.agent, agentTrouble{host: h.index, action: action, fault: agentHangs, until: s.now + time.Minute})
+	}
+}
+
+// running returns an operation that an agent on the host is carrying out, or nil.
+func (h *Host) running(action string) *agentRun {
+	for _, r := range h.agents.runs {
+		if r.op.Action == action && !r.ended {
+			return r
+		}
+	}
+	return nil
+}
+
+// release lets a hanging operation succeed.
+func (s *stage) release(h *Host, action string) {
+	s.t.Helper()
+	r := h.running(action)
+	if r == nil {
+		s.t.Fatalf("%v: no %s is in flight on %s", s, action, h.name)
+	}
+	r.result = h.agents.effect(r.op, agentWell, r.peer)
+	h.agents.end(r)
+}
+
+// heldPromotion lets the primary fail, and returns the host on which the next promotion hangs.
+func (s *stage) heldPromotion() *Host {
+	s.t.Helper()
+	s.holdNext("promote", s.hosts...)
+	s.host(s.primary()).agents.die("database")
+	at := 0
+	s.await(30, "a promotion begins", func() bool {
+		at = slices.IndexFunc(s.hosts, func(h *Host) bool { return h.running("promote") != nil })
+		return at >= 0
+	})
+	s.agent = nil
+	return s.hosts[max(at, 0)]
+}
+
+// TestNotificationQueuedAtAbort: one node is at its action limit when a promotion ends, so its
+// post-notification is still queued when the transition is aborted. The next one sends it.
+func TestNotificationQueuedAtAbort(t *testing.T) {
+	world := withDatabase()
+	world.Resources = 1
+	play(t, world, func(s *stage) {
+		c := s.shape.config()
+		c.Options = append(c.Options, attributes("limit", "node-action-limit", "1")...)
+		s.wish(s.leader(), apply(c))
+		s.settledPrimary()
+		promoted := s.heldPromotion()
+		busy := s.hosts[(promoted.index+1)%3]
+		s.holdNext("monitor", busy)
+		s.wish(s.leader(), event.Request{Refresh: &cluster.HistoryForget{Node: busy.name, Resource: "r1"}})
+		s.pass(1)
+		s.release(promoted, "promote")
+		s.pass(0.1)
+		c.Options = append(c.Options, attributes("other", "cluster-recheck-interval", "1h")...)
+		s.wish(s.leader(), apply(c))
+		s.pass(1)
+		s.release(busy, "monitor")
+		s.pass(5)
+		s.truth.Settled(s.now)
+	})
+}
+
+// TestBlockedInstanceIsOwedNoNotification: an instance that could not be stopped is blocked, and gets
+// no notifications. That holds for a promotion that began then, even if it ends after the cleanup.
+func TestBlockedInstanceIsOwedNoNotification(t *testing.T) {
+	play(t, noFencing(withDatabase()), func(s *stage) {
+		blocked := s.host(s.settledPrimary()%3 + 1)
+		for _, action := range []string{"monitor", "stop"} {
+			s.agent = append(s.agent, agentTrouble{host: blocked.index, action: action, fault: agentFails, until: s.now + time.Minute})
+		}
+		s.await(20, "its stop fails", func() bool { return len(s.agent) == 0 })
+		s.pass(2)
+		promoted := s.heldPromotion()
+		s.wish(s.leader(), event.Request{Refresh: &cluster.HistoryForget{Node: blocked.name}})
+		s.pass(0.1)
+		s.release(promoted, "promote")
+		s.pass(5)
+		s.truth.Settled(s.now)
+	})
+}
+
+// TestPromotionAfterAnEarlierFailure: a failed instance is restarted and promoted, and the promotion
+// has yet to be notified when the next plan is made. That plan must not recover the earlier
+// failure again, which would make it drop the notifications.
+func TestPromotionAfterAnEarlierFailure(t *testing.T) {
+	play(t, withDatabase(), func(s *stage) {
+		primary := s.settledPrimary()
+		other := s.host(primary%3 + 1)
+		if other.leads() {
+			other = s.host((primary+1)%3 + 1)
+		}
+		s.holdNext("monitor", other) // a restarted daemon is joining until its probes have ended
+		other.kill()
+		other.start()
+		s.await(5, "it is joining", func() bool { return s.member(other.index+1).State == cluster.NodeJoining })
+		s.host(6 - primary - (other.index + 1)).agents.die("database") // no intact replica is left
+		promoted := s.heldPromotion()
+		s.apply("")
+		s.pass(1)
+		s.release(promoted, "promote")
+		s.pass(1)
+		s.release(other, "monitor")
+		s.pass(5)
+		s.truth.Settled(s.now)
+	})
+}

@@ -1,0 +1,89 @@
+package sim
+
+import (
+	"slices"
+	"testing"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// The leader must not plan with a history that is out of date, nor keep a plan that is.
+
+// TestPrerequisiteOnASilentNode: all nodes lose quorum and stop their services. Quorum returns,
+// but the new leader cannot reach the former primary, which its log still shows as promoted. A
+// service that is ordered after the promotion must not start on the strength of that.
+func TestPrerequisiteOnASilentNode(t *testing.T) {
+	world := noFencing(withDatabase())
+	world.After = afterPromotion
+	perhaps(t, world, 4, func(s *stage) {
+		primary := s.settledPrimary()
+		a, b := primary%3+1, (primary+1)%3+1
+		s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Move: &cluster.Move{Resource: "after", Node: s.host(a).name}}}})
+		s.await(20, "it has moved", func() bool { return slices.Equal(s.truth.Owners("after"), []string{s.host(a).name}) })
+		s.wish(s.leader(), event.Request{Transfer: &s.host(a).name})
+		s.pass(3)
+		s.isolate(primary)
+		s.cut(a, b, 1)
+		s.pass(15)
+		s.cut(primary, b, -1)
+		s.oneWay(b, primary, 1)
+		s.cut(a, b, -1)
+		s.pass(10)
+	})
+}
+
+// TestMonitorDueDuringMigration: a monitor that falls due during migrate_to would find nothing on
+// the source afterwards, and turn a successful migration into a failure.
+func TestMonitorDueDuringMigration(t *testing.T) {
+	world := shape(3)
+	world.Resources, world.Group, world.Migrate = 1, 0, true
+	play(t, world, func(s *stage) {
+		source := s.host(s.runs("r1"))
+		target := s.hosts[(source.index+1)%3]
+		s.await(15, "a monitor runs", func() bool { return source.running("monitor") != nil })
+		s.pass(8)
+		s.holdNext("migrate_to", source)
+		s.onOperation = func(h *Host, op *event.Operation) {
+			if op.Name == "r1" && (op.Action == "start" || h == source && op.Action == "monitor") {
+				s.t.Errorf("%v: %s of r1 on %s", s, op.Action, h.name)
+			}
+		}
+		s.wish(s.leader(), moveTo(target.name))
+		s.pass(4)
+		s.release(source, "migrate_to")
+		s.pass(5)
+		s.onOperation = nil
+		if s.runs("r1") != target.index+1 {
+			s.t.Errorf("%v: r1 has not migrated", s)
+		}
+	})
+}
+
+// TestCleanupAfterNotInstalled: probes have reported "not installed" on every node, which leaves
+// no fail count. Once the software is installed, a cleanup starts the resource.
+func TestCleanupAfterNotInstalled(t *testing.T) {
+	world := shape(3)
+	world.Resources, world.Group = 1, 0
+	play(t, world, func(s *stage) {
+		s.crash(1, 2, 3)
+		for _, h := range s.hosts {
+			s.agent = append(s.agent, agentTrouble{host: h.index, action: "monitor", fault: agentNotInstalled, until: s.now + seconds(60)})
+		}
+		s.boot(1, 2, 3)
+		s.await(30, "every node has probed", func() bool { return len(s.agent) == 0 })
+		s.never(5, "r1 runs without its software", s.served)
+		cleanup := cluster.HistoryForget{Resource: "r1", Failcount: true, Requested: "admin"}
+		s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Forget: &cleanup}}})
+		s.await(5, "r1 runs", s.served)
+	})
+}
+
+// TestPromotionAfterAFailedDemotion: the primary dies, so its demotion fails. Its stop has to give
+// the promoted role back, although the instance is started again on the same node.
+func TestPromotionAfterAFailedDemotion(t *testing.T) {
+	play(t, withDatabase(), func(s *stage) {
+		s.host(s.settledPrimary()).agents.die("database")
+		s.await(8, "an instance is promoted", func() bool { return s.serves() == "" })
+	})
+}
