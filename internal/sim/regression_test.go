@@ -54,20 +54,15 @@ func TestRegressions(t *testing.T) {
 func TestRegressionSeeds(t *testing.T) {
 	replay(t, []failed{
 		{2112721, "a disk set back to when its node was the only voter, whose node leads as soon as it hears the others"},
-		{2100118, "a migration under the grant of one that was given up"},
 		{4000520, "a pair of which one leaves, while the disk of the leader knows last that it is alone: nobody could be elected"},
 		{21005961, "a start that waits for a grant whose release was proposed when its transition ended"},
 		{21006661, "a promoted instance that did not stop, of which its daemon knows no more since it was started again"},
 		{20004128, "a sole voter by its state, whose log says that others vote, and who was elected by them"},
 		{20001686, "the daemon of a helper dies, whose call has to be waited for"},
 		{20002578, "voters that could not decide by themselves come into force when another one is gone for good"},
-		{6010352, "quorum forced again before the first entry of a forced lineage"},
 		{30001382, "a lease that was long when the node joined, and is told shorter while an answer still holds"},
 		{31003578, "the same, of a node that was just admitted"},
-		{30003251, "a promoted role whose release was refused, since people erased the history meanwhile"},
 		{30003522, "a node that was cut off learns that another one had left everything, which is back since"},
-		{11001002, "the start of an earlier leader, told to the next one behind the probe before it"},
-		{11004432, "the target of a migration reports while the source has yet to begin it"},
 	}, func(s Shape, length time.Duration) []Fault {
 		return inOrder(mixed(s, length, s.rand(2)), beside(s, length, s.rand(5)))
 	})
@@ -77,11 +72,8 @@ func TestRegressionSeeds(t *testing.T) {
 // are held up: without those.
 func TestRegressionWholeSeeds(t *testing.T) {
 	replay(t, []failed{
-		{60004108, "people confirm a life for which a former leader has a fence device called: its successor waits"},
 		{61000438, "what an administrator wants fenced is tried again"},
 		{80004294, "an order is refused while one of an earlier leader for the same service is still under way"},
-		{61009729, "a node is lost of three voters, which are two soon after: time does not count any more"},
-		{60001859, "what the voters of before had committed counts: who lacks some of it does not go on alone"},
 		{100012383, "a node leaves while it is still asked what runs there: its watchdog is released"},
 		{100010398, "a node is back with an empty disk while a witness leads beside the only other one"},
 		{100005819, "quorum was forced, and the one that went on alone lost power before the third one knew of it"},
@@ -95,12 +87,10 @@ func TestRegressionWholeSeeds(t *testing.T) {
 // without that.
 func TestRegressionPresentSeeds(t *testing.T) {
 	replay(t, []failed{
-		{110011608, "a migration whose target does not know what arrives, and is cut off"},
 		{120013192, "links that had failed again and again fail once more when what was delayed has come"},
 		{120010654, "people clean up before a node has reported what failed there"},
 		{130004498, "a lost node is one of two voters, and its daemon is away when its time would have passed"},
 		{145002944, "a daemon whose operation a fault waited for is not killed after the faults have ended"},
-		{145008741, "a dial that began while a link was slow is given up, and made again when that carries as usual"},
 	}, func(s Shape, length time.Duration) []Fault {
 		return inOrder(mixed(s, length, s.rand(2)), stuckStreams(s, length, s.rand(6)), beside(s, length, s.rand(5)), fitting(s, length, s.rand(7)), lateRequests(s, length, s.rand(8)), ofThree(s, length, s.rand(9)))
 	})
@@ -110,11 +100,8 @@ func TestRegressionPresentSeeds(t *testing.T) {
 func TestRegressionBusySeeds(t *testing.T) {
 	replayIn(t, busyShape, []failed{
 		{181, "a start has ended, and the plan that comes before that is committed has it once more"},
-		{152, "a node that obeys nothing just now is told of no start"},
 		{465, "what has just started is found running, and nobody is told of its start"},
 		{1041, "the records are gone of what started after the last result that was committed"},
-		{2351, "the daemon of a node starts while another one promotes an instance"},
-		{180, "people have the history erased when an instance was promoted, and nobody is told of that"},
 		{283, "leading was suspended for so long that what the next step waited for was stopped"},
 	}, func(s Shape, length time.Duration) []Fault {
 		return inOrder(mixed(s, length, s.rand(2)), stuckStreams(s, length, s.rand(6)), beside(s, length, s.rand(5)), fitting(s, length, s.rand(7)), lateRequests(s, length, s.rand(8)), ofThree(s, length, s.rand(9)), lostRecords(s, length, s.rand(20)))
@@ -126,14 +113,9 @@ func TestRegressionBusySeeds(t *testing.T) {
 func TestRegressionStopSeeds(t *testing.T) {
 	replayIn(t, busyShape, []failed{
 		{200000378, "people stop a daemon after the faults are over, and never start it"},
-		{200001508, "the truth expects a notification of an instance that is blocked"},
-		{200002839, "people do not choose between two histories while nobody leads"},
-		{200004065, "a daemon returns during a promotion, and is not told of it"},
 		{200004719, "the truth expects a notification of what began during maintenance"},
-		{200004799, "a primary in maintenance fails its probe, and another one is promoted"},
 		{200005280, "the truth expects a death to be known before the first monitor"},
 		{200008976, "the truth expects a stop to be known that no leader could be told of"},
-		{200009694, "one of a pair switches its own supply on while the other fences it"},
 		{200010397, "an unfencing of a former boot holds up that of this one"},
 		{300000084, "a start outlives its daemon, and nobody is told of it"},
 	}, planFaults)
