@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -129,7 +130,9 @@ func children(pid int) (all []int) {
 	return all
 }
 
-// membersOf looks in a snapshot; sessions are more sessions to count.
+// membersOf looks in a snapshot; sessions are more sessions to count. Parents come before
+// their children: a shell whose child is signalled first goes on with its next command, or
+// exits with status 0.
 func (id ID) membersOf(all map[int]stat, group map[int]bool, sessions map[int]bool) []stat {
 	// The number is not given out again while a session bears it.
 	leader, ok := all[id.PID]
@@ -141,7 +144,17 @@ func (id ID) membersOf(all map[int]stat, group map[int]bool, sessions map[int]bo
 			found = append(found, s)
 		}
 	}
+	slices.SortFunc(found, func(a, b stat) int { return depth(all, a) - depth(all, b) })
 	return found
+}
+
+// depth counts the ancestors that s has in a snapshot.
+func depth(all map[int]stat, s stat) int {
+	n := 0
+	for s, ok := all[s.parent]; ok && n < len(all); s, ok = all[s.parent] { // bounded: see descends
+		n++
+	}
+	return n
 }
 
 // processes reads what /proc tells of the processes that are wanted.
@@ -209,14 +222,14 @@ func (id ID) Kill() error {
 		if len(killed) > 0 && elsewhere {
 			all = processes(func(int) bool { return true })
 		}
-		if len(group) > 0 {
-			id.Group.kill()
-		}
 		for _, s := range id.membersOf(all, group, sessions) {
 			syscall.Kill(s.pid, syscall.SIGKILL)
 			killed[s.pid] = s.start
 			sessions[s.session] = true
 			elsewhere = elsewhere || !group[s.pid]
+		}
+		if len(group) > 0 {
+			id.Group.kill() // last, because it does not signal parents first
 		}
 		left := 0
 		for pid, start := range killed {
