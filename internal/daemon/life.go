@@ -255,6 +255,8 @@ func (l *life) watchCarriers() {
 		err := carrier.Watch(ctx, addresses, func(i int, up bool) {
 			if !up {
 				l.d.log.Warn("a link has no carrier, or its address is gone", "link", i, "address", addresses[i].String())
+			} else {
+				l.links.SendNow()
 			}
 			l.post(event.LinkChanged{Link: i, Carrier: up})
 		})

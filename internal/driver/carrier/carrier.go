@@ -1,5 +1,6 @@
 // Package carrier tells whether this node's links can carry anything: whether
-// the interface that has a link's address is up and has a carrier.
+// the interface that has a link's address is up and has a carrier. When a carrier
+// returns, it has the kernel resolve the neighbours on that interface at once.
 package carrier
 
 import (
@@ -31,12 +32,20 @@ func Watch(ctx context.Context, local []netip.Addr, changed func(link int, up bo
 	}
 	ticker := time.NewTicker(recheck)
 	defer ticker.Stop()
-	var known []bool
+	var (
+		known   []bool
+		updated int // the interface of the last notice
+		retries resolver
+	)
 	for news := true; ; {
 		if news {
-			now, err := look(local)
+			now, running, err := look(local)
 			if err != nil {
 				return err
+			}
+			// By the notice, not by a change: a short loss may be over before it is seen.
+			if slices.Contains(running, updated) {
+				retries.start(running)
 			}
 			for i, up := range now {
 				if known == nil || known[i] != up {
@@ -45,14 +54,18 @@ func Watch(ctx context.Context, local []netip.Addr, changed func(link int, up bo
 			}
 			known = now
 		}
-		news = true
+		news, updated = true, 0
 		select {
 		case <-ctx.Done():
 			return nil
-		case _, ok := <-links:
+		case u, ok := <-links:
 			if !ok {
 				return fmt.Errorf("watch network interfaces: the kernel's notices ended")
 			}
+			updated = int(u.Index)
+		case <-retries.due:
+			retries.retry()
+			news = false
 		case u, ok := <-addresses:
 			if !ok {
 				return fmt.Errorf("watch network addresses: the kernel's notices ended")
@@ -65,16 +78,16 @@ func Watch(ctx context.Context, local []netip.Addr, changed func(link int, up bo
 	}
 }
 
-// look returns which of the addresses are on an interface with a carrier. Every
-// address of the loopback network counts as being there.
-func look(local []netip.Addr) ([]bool, error) {
-	up := make([]bool, len(local))
+// look returns which of the addresses are on an interface with a carrier, and the indexes of
+// those interfaces. Every address of the loopback network counts as being there.
+func look(local []netip.Addr) (up []bool, running []int, err error) {
+	up = make([]bool, len(local))
 	for i, address := range local {
 		up[i] = address.IsLoopback()
 	}
 	interfaces, err := netlink.LinkList()
 	if err != nil {
-		return nil, fmt.Errorf("list network interfaces: %w", err)
+		return nil, nil, fmt.Errorf("list network interfaces: %w", err)
 	}
 	for _, link := range interfaces {
 		attributes := link.Attrs()
@@ -88,9 +101,11 @@ func look(local []netip.Addr) ([]bool, error) {
 		for _, a := range has {
 			address, _ := netip.AddrFromSlice(a.IP)
 			for i := range local {
-				up[i] = up[i] || local[i].WithZone("") == address.Unmap()
+				if local[i].WithZone("") == address.Unmap() {
+					up[i], running = true, append(running, attributes.Index)
+				}
 			}
 		}
 	}
-	return up, nil
+	return up, running, nil
 }

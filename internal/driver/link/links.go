@@ -109,6 +109,9 @@ func (l *Links) Send(h *event.Heartbeat) {
 	}
 }
 
+// SendNow sends the next heartbeats at once, for example because a carrier has returned.
+func (l *Links) SendNow() { l.kick() }
+
 func urgent(old, new *heartbeat.Packet) bool {
 	return old.Term != new.Term || old.Leader != new.Leader || old.Leaving != new.Leaving || old.Parted != new.Parted || old.Lineage != new.Lineage || old.Voters != new.Voters ||
 		old.Interval != new.Interval
