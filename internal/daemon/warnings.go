@@ -13,6 +13,7 @@ import (
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/driver/link"
 )
 
 // Warnings are the troubles that only this daemon can see.
@@ -93,12 +94,31 @@ func (d *Daemon) hostTroubles() (out []api.Warning) {
 		if f := l.beats.Load().Foreign(); f != nil && time.Since(f.Last) < asksAnew && f.Last.Sub(f.Since) > asksAnew/2 {
 			d.strangers.beats(f.From.Unmap())
 		}
+		if holes := l.beats.Load().BlackHoles(); len(holes) > 0 {
+			out = append(out, blackHoleWarning(d.settings.Node, holes))
+		}
 	}
 	return append(out, d.strangers.warnings()...)
 }
 
-// tellPause is how often it is looked whether there is something new to tell.
-const tellPause = 5 * time.Second
+const mtuBlackHole = "mtu-black-hole"
+
+func blackHoleWarning(node string, holes []link.BlackHole) api.Warning {
+	var paths []string
+	for _, h := range holes {
+		paths = append(paths, fmt.Sprintf("%d bytes from %s on link %d", h.Size, h.Peer, h.Link+1))
+	}
+	return api.Warning{
+		Code: mtuBlackHole, Severity: "warning",
+		Text: fmt.Sprintf("MTU black hole: %s receives small packets, but none of %s", node, strings.Join(paths, ", nor of ")),
+		Hint: "set the same MTU on both hosts and on every switch port, VLAN and tunnel between them; until then, services' connections over this path can hang",
+	}
+}
+
+const (
+	tellPause = 2 * time.Second // between two looks for something new to tell
+	tellTime  = 5 * time.Second // for the cluster to record it
+)
 
 // tellTroubles has the troubles of this host logged when they begin and when they are over,
 // so that every node shows them.
@@ -124,7 +144,8 @@ func (l *life) tellTroubles() {
 			}})
 		}
 		for _, w := range now {
-			if !slices.ContainsFunc(told, func(t api.Warning) bool { return t.Code == w.Code }) {
+			// The text of a black hole lists its paths; other texts have figures that change all the time.
+			if !slices.ContainsFunc(told, func(t api.Warning) bool { return t.Code == w.Code && (w.Code != mtuBlackHole || t.Text == w.Text) }) {
 				say(w.Severity, w.Code, w.Text, w.Hint)
 			}
 		}
@@ -134,7 +155,7 @@ func (l *life) tellTroubles() {
 			}
 		}
 		if len(commands) > 0 {
-			limited, done := context.WithTimeout(ctx, tellPause)
+			limited, done := context.WithTimeout(ctx, tellTime)
 			l.d.Request(limited, event.Request{Commands: commands}) // else the next time
 			done()
 		}

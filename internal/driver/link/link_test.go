@@ -30,25 +30,25 @@ func example() heartbeat.Packet {
 
 func TestPacketOfALargeCluster(t *testing.T) {
 	want := heartbeat.Packet{Node: "alpha", Hears: 1006, Answer: true, Sought: []string{"beta", "gamma"}}
-	b, err := appendPacket(nil, &want)
+	b, err := appendPacket(nil, &want, mtuProbe{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, err := decodePacket(b); err != nil || !got.Equal(&want) {
+	if got, _, err := decodePacket(b); err != nil || !got.Equal(&want) {
 		t.Errorf("read %+v, %v", got, err)
 	}
-	if _, err := decodePacket(b[:len(b)-1]); err == nil {
+	if _, _, err := decodePacket(b[:len(b)-1]); err == nil {
 		t.Error("half a name was read")
 	}
 }
 
 func TestPacketFlags(t *testing.T) {
 	for _, want := range []heartbeat.Packet{{Node: "alpha", Yielded: true}, {Node: "alpha", DiskFailed: true, Sought: []string{"beta"}}} {
-		data, err := appendPacket(nil, &want)
+		data, err := appendPacket(nil, &want, mtuProbe{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, err := decodePacket(data); err != nil || !cmp.Equal(want, got) {
+		if got, _, err := decodePacket(data); err != nil || !cmp.Equal(want, got) {
 			t.Errorf("%v %s", err, cmp.Diff(want, got))
 		}
 	}
@@ -56,11 +56,11 @@ func TestPacketFlags(t *testing.T) {
 
 func TestPacketRoundTrip(t *testing.T) {
 	for _, want := range []heartbeat.Packet{{}, example()} {
-		data, err := appendPacket(nil, &want)
+		data, err := appendPacket(nil, &want, mtuProbe{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, err := decodePacket(data)
+		got, _, err := decodePacket(data)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -68,25 +68,25 @@ func TestPacketRoundTrip(t *testing.T) {
 			t.Error(diff)
 		}
 		for n := range len(data) - 1 {
-			if _, err := decodePacket(data[:n]); err == nil {
+			if _, _, err := decodePacket(data[:n]); err == nil {
 				t.Errorf("%d of %d bytes were read as a heartbeat", n, len(data))
 			}
 		}
 		want.Parted = false // an older sender does not say that
-		if got, err := decodePacket(data[:len(data)-1]); err != nil || !cmp.Equal(want, got) {
+		if got, _, err := decodePacket(data[:len(data)-1]); err != nil || !cmp.Equal(want, got) {
 			t.Errorf("what an older sender says: %v %s", err, cmp.Diff(want, got))
 		}
 	}
 	long := example()
 	long.Node = strings.Repeat("x", 256)
-	if _, err := appendPacket(nil, &long); err == nil {
+	if _, err := appendPacket(nil, &long, mtuProbe{}); err == nil {
 		t.Error("an overlong name was encoded")
 	}
 }
 
 func FuzzDecodePacket(f *testing.F) {
 	p := example()
-	data, err := appendPacket(nil, &p)
+	data, err := appendPacket(nil, &p, mtuProbe{})
 	if err != nil {
 		f.Fatal(err)
 	}
@@ -95,15 +95,15 @@ func FuzzDecodePacket(f *testing.F) {
 	f.Add([]byte{packetVersion})
 	f.Add([]byte{packetVersion, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, 0x7f})
 	f.Fuzz(func(t *testing.T, data []byte) {
-		p, err := decodePacket(data)
+		p, _, err := decodePacket(data)
 		if err != nil {
 			return
 		}
-		again, err := appendPacket(nil, &p)
+		again, err := appendPacket(nil, &p, mtuProbe{})
 		if err != nil {
 			t.Fatalf("%+v was decoded and cannot be encoded: %v", p, err)
 		}
-		back, err := decodePacket(again)
+		back, _, err := decodePacket(again)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -126,7 +126,7 @@ func newTestSealer(t testing.TB, ring *keys.Ring, node string, counter uint64, s
 func FuzzOpen(f *testing.F) {
 	ring := &keys.Ring{Active: 1, Keys: []keys.Key{{ID: 1}}}
 	p := example()
-	datagram, err := newTestSealer(f, ring, "alpha", 7, salt{1}).seal(0, &p)
+	datagram, err := newTestSealer(f, ring, "alpha", 7, salt{1}).seal(0, &p, mtuProbe{}, 0)
 	if err != nil {
 		f.Fatal(err)
 	}
@@ -136,7 +136,7 @@ func FuzzOpen(f *testing.F) {
 	f.Add([]byte("H\x01\x01\x00"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		o := opener{ring: ring, sessions: map[string]*session{}}
-		if _, err := o.open(0, data); err == nil && !bytes.Equal(data, genuine) {
+		if _, _, err := o.open(0, data); err == nil && !bytes.Equal(data, genuine) {
 			t.Fatal("a datagram was accepted that nobody sealed")
 		}
 	})
@@ -148,7 +148,7 @@ func TestSeal(t *testing.T) {
 	s := newTestSealer(t, ring, "alpha", 7, salt{1})
 	p := example()
 	seal := func(s *sealer, link int) []byte {
-		d, err := s.seal(link, &p)
+		d, err := s.seal(link, &p, mtuProbe{}, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -156,7 +156,7 @@ func TestSeal(t *testing.T) {
 	}
 	expect := func(what string, link int, datagram []byte, want error) {
 		t.Helper()
-		if _, err := o.open(link, datagram); !errors.Is(err, want) {
+		if _, _, err := o.open(link, datagram); !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", what, err, want)
 		}
 	}
@@ -168,7 +168,7 @@ func TestSeal(t *testing.T) {
 	for i := range first {
 		broken := bytes.Clone(seal(s, 0))
 		broken[i] ^= 0x10
-		if _, err := o.open(0, broken); err == nil {
+		if _, _, err := o.open(0, broken); err == nil {
 			t.Errorf("byte %d was changed, and the datagram accepted", i)
 		}
 	}
@@ -334,11 +334,11 @@ func BenchmarkSealOpen(b *testing.B) {
 	o := opener{ring: ring, sessions: map[string]*session{}}
 	p := example()
 	for b.Loop() {
-		d, err := s.seal(0, &p)
+		d, err := s.seal(0, &p, mtuProbe{}, 0)
 		if err != nil {
 			b.Fatal(err)
 		}
-		if _, err := o.open(0, d); err != nil {
+		if _, _, err := o.open(0, d); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -378,8 +378,8 @@ func TestNoHeartbeatIsLostWhenTheKeyChanges(t *testing.T) {
 			p := example()
 			p.Node = node
 			s = l.sealerFor(p.Counter, s)
-			datagram, _ := s.seal(0, &p)
-			_, err := o.open(0, datagram)
+			datagram, _ := s.seal(0, &p, mtuProbe{}, 0)
+			_, _, err := o.open(0, datagram)
 			return err
 		}
 	}

@@ -47,6 +47,7 @@ type Links struct {
 	late    atomic.Int64  // worst delay of the thread since it was last asked
 	refused atomic.Uint64 // datagrams that were not a peer's fresh heartbeat
 	foreign atomic.Pointer[Foreign]
+	holes   holeFinder
 
 	opener opener // used only by the receiving goroutine
 	done   sync.WaitGroup
@@ -125,6 +126,9 @@ func (l *Links) kick() {
 // Delay returns the most that the thread was late since Delay was last called.
 func (l *Links) Delay() time.Duration { return time.Duration(l.late.Swap(0)) }
 
+// BlackHoles returns the paths on which a peer's heartbeats arrive and its full-size packets do not.
+func (l *Links) BlackHoles() []BlackHole { return l.holes.list(time.Now()) }
+
 // Foreign is who sends heartbeats of another cluster to this node.
 type Foreign struct {
 	From        netip.Addr
@@ -160,7 +164,7 @@ func (l *Links) take(i int, datagram []byte, from func() netip.AddrPort) {
 		i = int(datagram[linkAt]) // the socket may be that of two numbers
 	}
 	l.opener.use(l.options.Ring())
-	p, err := l.opener.open(i, datagram)
+	p, m, err := l.opener.open(i, datagram)
 	if err != nil {
 		if errors.Is(err, errForeign) {
 			l.noteForeign(from)
@@ -171,7 +175,11 @@ func (l *Links) take(i int, datagram []byte, from func() netip.AddrPort) {
 		}
 		return
 	}
-	if p.Node != l.options.Node {
+	if p.Node == l.options.Node {
+		return
+	}
+	l.holes.note(i, &p, m, time.Now())
+	if !m.padded { // a probe must not count as a sign of life, nor in the loss statistics
 		l.options.Received(i, p)
 	}
 }

@@ -24,10 +24,10 @@ const (
 	diskFailedBit
 )
 
-// appendPacket appends the encoded form of p. Numbers are varints and texts
+// appendPacket appends the encoded form of p and m. Numbers are varints and texts
 // have their length before them; members added later go to the end, where older
 // receivers ignore them.
-func appendPacket(b []byte, p *heartbeat.Packet) ([]byte, error) {
+func appendPacket(b []byte, p *heartbeat.Packet, m mtuProbe) ([]byte, error) {
 	if len(p.Heard) > maxHeard {
 		return nil, fmt.Errorf("encode heartbeat: it names %d peers, at most %d are allowed", len(p.Heard), maxHeard)
 	}
@@ -65,7 +65,7 @@ func appendPacket(b []byte, p *heartbeat.Packet) ([]byte, error) {
 	}
 	b = binary.AppendUvarint(b, flag(p.Parted))
 	flags := flag(p.Yielded)*yieldedBit | flag(p.DiskFailed)*diskFailedBit
-	if p.Hears > 0 || p.Answer || len(p.Sought) > 0 || flags != 0 {
+	if p.Hears > 0 || p.Answer || len(p.Sought) > 0 || flags != 0 || m.size > 0 {
 		for _, n := range []uint64{uint64(p.Hears), flag(p.Answer), uint64(len(p.Sought))} {
 			b = binary.AppendUvarint(b, n)
 		}
@@ -76,8 +76,13 @@ func appendPacket(b []byte, p *heartbeat.Packet) ([]byte, error) {
 		}
 		b = appendText(b, name)
 	}
-	if flags != 0 {
+	if flags != 0 || m.size > 0 {
 		b = binary.AppendUvarint(b, flags)
+	}
+	if m.size > 0 {
+		for _, n := range []uint64{uint64(m.size), m.number, flag(m.padded)} {
+			b = binary.AppendUvarint(b, n)
+		}
 	}
 	if len(b)-start > maxPacket {
 		return nil, fmt.Errorf("encode heartbeat: %d bytes, at most %d are allowed", len(b)-start, maxPacket)
@@ -97,14 +102,13 @@ func appendText(b []byte, text string) []byte { return append(append(b, byte(len
 var errPacket = errors.New("decode heartbeat: it is cut short or out of bounds")
 
 // decodePacket reads what appendPacket wrote.
-func decodePacket(b []byte) (heartbeat.Packet, error) {
-	var p heartbeat.Packet
+func decodePacket(b []byte) (p heartbeat.Packet, m mtuProbe, err error) {
 	if len(b) > maxPacket {
-		return p, errPacket
+		return p, m, errPacket
 	}
 	r := reader{b: b}
 	if version := r.byte(); r.ok() && version != packetVersion {
-		return p, fmt.Errorf("decode heartbeat: version %d, this daemon knows %d", version, packetVersion)
+		return p, m, fmt.Errorf("decode heartbeat: version %d, this daemon knows %d", version, packetVersion)
 	}
 	p.Node, p.Boot, p.Lineage = r.text(), r.text(), r.text()
 	p.Counter, p.RaftID = r.number(), r.number()
@@ -117,23 +121,23 @@ func decodePacket(b []byte) (heartbeat.Packet, error) {
 	}
 	count := r.number()
 	if !r.ok() || count > maxHeard {
-		return heartbeat.Packet{}, errPacket
+		return heartbeat.Packet{}, mtuProbe{}, errPacket
 	}
 	for range count {
 		h := heartbeat.Heard{Node: r.text(), Counter: r.number(), Links: r.byte()}
 		if !r.ok() {
-			return heartbeat.Packet{}, errPacket
+			return heartbeat.Packet{}, mtuProbe{}, errPacket
 		}
 		p.Heard = append(p.Heard, h)
 	}
 	p.Voters, count = r.number(), r.number()
 	if !r.ok() || count > heartbeat.MaxAncestors {
-		return heartbeat.Packet{}, errPacket
+		return heartbeat.Packet{}, mtuProbe{}, errPacket
 	}
 	for range count {
 		a := heartbeat.Ancestor{Lineage: r.text(), Branch: r.number()}
 		if !r.ok() {
-			return heartbeat.Packet{}, errPacket
+			return heartbeat.Packet{}, mtuProbe{}, errPacket
 		}
 		p.Ancestors = append(p.Ancestors, a)
 	}
@@ -143,7 +147,7 @@ func decodePacket(b []byte) (heartbeat.Packet, error) {
 	if len(r.b) > 0 { // nor does one in a small cluster
 		p.Hears, p.Answer, count = int(min(r.number(), math.MaxInt32)), r.number() == 1, r.number()
 		if count > heartbeat.MaxSought {
-			return heartbeat.Packet{}, errPacket
+			return heartbeat.Packet{}, mtuProbe{}, errPacket
 		}
 		for range count {
 			p.Sought = append(p.Sought, r.text())
@@ -153,10 +157,13 @@ func decodePacket(b []byte) (heartbeat.Packet, error) {
 		flags := r.number()
 		p.Yielded, p.DiskFailed = flags&yieldedBit != 0, flags&diskFailedBit != 0
 	}
-	if !r.ok() {
-		return heartbeat.Packet{}, errPacket
+	if len(r.b) > 0 {
+		m = mtuProbe{size: int(min(r.number(), maxProbe)), number: r.number(), padded: r.number() == 1}
 	}
-	return p, nil
+	if !r.ok() {
+		return heartbeat.Packet{}, mtuProbe{}, errPacket
+	}
+	return p, m, nil
 }
 
 // reader takes values off the front of b; after the first that is not there,

@@ -66,12 +66,15 @@ type sealer struct {
 	out     []byte
 }
 
-// seal returns the datagram of p for a link; it is valid until the next call.
-func (s *sealer) seal(link int, p *heartbeat.Packet) ([]byte, error) {
+// seal returns the datagram of p and m for a link, padded with zeros to at least size bytes.
+// It is valid until the next call.
+func (s *sealer) seal(link int, p *heartbeat.Packet, m mtuProbe, size int) ([]byte, error) {
 	var err error
-	if s.plain, err = appendPacket(s.plain[:0], p); err != nil {
+	if s.plain, err = appendPacket(s.plain[:0], p, m); err != nil {
 		return nil, err
 	}
+	missing := size - (fixedHeader + len(s.node) + len(s.plain) + s.aead.Overhead())
+	s.plain = append(s.plain, make([]byte, max(missing, 0))...)
 	s.sent[link]++
 	b := append(s.out[:0], magic, headerVersion, s.key.ID, byte(link))
 	b = append(b, s.salt[:]...)
@@ -119,16 +122,15 @@ func (o *opener) use(ring *keys.Ring) {
 
 // open checks a datagram that came in on a link and returns its content.
 // Nothing is remembered of a datagram that does not check.
-func (o *opener) open(link int, datagram []byte) (heartbeat.Packet, error) {
-	var p heartbeat.Packet
+func (o *opener) open(link int, datagram []byte) (p heartbeat.Packet, m mtuProbe, err error) {
 	if len(datagram) > maxDatagram {
-		return p, errForeign
+		return p, m, errForeign
 	}
 	r := reader{b: datagram}
 	fixed := r.take(fixedHeader - 1)
 	name := r.text()
 	if !r.ok() || fixed[0] != magic || fixed[1] != headerVersion || int(fixed[linkAt]) != link {
-		return p, errForeign
+		return p, m, errForeign
 	}
 	header := datagram[:fixedHeader+len(name)]
 	keyID, number := fixed[2], binary.BigEndian.Uint64(fixed[4+saltSize+8:])
@@ -136,19 +138,19 @@ func (o *opener) open(link int, datagram []byte) (heartbeat.Packet, error) {
 	s := o.sessions[name]
 	switch {
 	case s != nil && counter < s.counter:
-		return p, errOld
+		return p, m, errOld
 	case s == nil || counter > s.counter || salt(fixed[4:4+saltSize]) != s.salt || keyID != s.keyID:
 		key, ok := o.ring.Find(keyID)
 		if !ok {
-			return p, errForeign
+			return p, m, errForeign
 		}
 		same := s != nil && counter == s.counter
 		if same && salt(fixed[4:4+saltSize]) != s.salt {
-			return p, errForeign // one incarnation draws one salt
+			return p, m, errForeign // one incarnation draws one salt
 		}
 		aead, err := newAEAD(key, name, counter, salt(fixed[4:4+saltSize]))
 		if err != nil {
-			return p, err
+			return p, m, err
 		}
 		fresh := &session{counter: counter, salt: salt(fixed[4 : 4+saltSize]), keyID: keyID, aead: aead}
 		if same {
@@ -158,17 +160,17 @@ func (o *opener) open(link int, datagram []byte) (heartbeat.Packet, error) {
 	}
 	plain, err := s.aead.Open(nil, nonce(byte(link), number), r.b, header)
 	if err != nil {
-		return p, errForeign
+		return p, m, errForeign
 	}
-	if p, err = decodePacket(plain); err != nil {
-		return p, err
+	if p, m, err = decodePacket(plain); err != nil {
+		return p, m, err
 	}
 	if p.Node != name || p.Counter != counter {
-		return p, errForeign
+		return p, m, errForeign
 	}
 	if !s.windows[link].accept(number) {
-		return p, errReplay
+		return p, m, errReplay
 	}
 	o.sessions[name] = s
-	return p, nil
+	return p, m, nil
 }

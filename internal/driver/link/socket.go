@@ -48,7 +48,9 @@ func listen(local netip.AddrPort) (socket, error) {
 				unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_PRIORITY, networkControl),
 			)
 			if local.Addr().Is4() {
-				failed = errors.Join(failed, unix.SetsockoptInt(int(fd), unix.SOL_IP, unix.IP_TOS, 0xc0))
+				failed = errors.Join(failed, unix.SetsockoptInt(int(fd), unix.SOL_IP, unix.IP_TOS, 0xc0),
+					// Whatever ip_no_pmtu_disc says, packets up to the path's MTU have DF set.
+					unix.SetsockoptInt(int(fd), unix.SOL_IP, unix.IP_MTU_DISCOVER, unix.IP_PMTUDISC_WANT))
 			} else {
 				failed = errors.Join(failed, unix.SetsockoptInt(int(fd), unix.SOL_IPV6, unix.IPV6_TCLASS, 0xc0))
 			}

@@ -7,6 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/internal/core/event"
+	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/driver/clock"
 )
 
@@ -19,6 +20,7 @@ type rhythm struct {
 	next   time.Duration // when heartbeats are due; 0: there is nothing to send
 	round  uint64
 	sealer *sealer
+	probes prober
 }
 
 // run is the heartbeat thread. It sleeps in the kernel, not on the runtime's
@@ -119,9 +121,18 @@ func (l *Links) beat(s *sealer, content *event.Heartbeat, round uint64) {
 		return // whoever stands still must not look alive
 	}
 	p.Sequence = round
+	l.sendToAll(s, content, &p, false)
+	if l.rhythm.probes.begin(p.SentAt, content) {
+		l.sendToAll(s, content, &p, true)
+	}
+}
+
+// sendToAll sends p to every peer on every link: as it is, or padded to probe the path's MTU.
+func (l *Links) sendToAll(s *sealer, content *event.Heartbeat, p *heartbeat.Packet, padded bool) {
+	probes := &l.rhythm.probes
 	addresses := *l.peers.Load()
 	for at, peer := range content.Peers {
-		content.Address(&p, at)
+		content.Address(p, at)
 		if l.options.Vitals.Stream != nil {
 			p.StreamAge = l.options.Vitals.Stream(peer)
 		}
@@ -129,7 +140,14 @@ func (l *Links) beat(s *sealer, content *event.Heartbeat, round uint64) {
 			if i >= len(l.sockets) || !to.IsValid() {
 				continue
 			}
-			datagram, err := s.seal(i, &p)
+			m, size := probes.latest(i, to), 0
+			if padded {
+				if m = probes.next(i, l.options.Local[i].Addr(), to); m.size == 0 {
+					continue
+				}
+				size = m.size - headers(to)
+			}
+			datagram, err := s.seal(i, p, m, size)
 			if err != nil {
 				l.options.Log.Error("heartbeat cannot be sent", "peer", peer, "error", err)
 				return

@@ -133,7 +133,7 @@ func linkOrder(n int, up uint8, avoid int) []int {
 
 func (p *peer) dialLink(ctx context.Context, i int, to netip.AddrPort) (*connection, error) {
 	s := p.streams
-	dialer := net.Dialer{KeepAlive: -1}
+	dialer := net.Dialer{KeepAlive: -1, Control: control(smallSegments)}
 	if i < len(s.options.Local) {
 		// From this node's own end of the link, so that the kernel takes no other way.
 		dialer.LocalAddr = net.TCPAddrFromAddrPort(netip.AddrPortFrom(s.options.Local[i].Addr(), 0))

@@ -15,10 +15,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"linuxha/internal/driver/keys"
 )
@@ -64,7 +61,8 @@ func Listen(identity *keys.Identity, local []netip.AddrPort, log *slog.Logger) (
 	l := &Listener{
 		identity: identity, log: log, handlers: map[string]Handler{}, open: map[net.Conn][]*x509.Certificate{},
 	}
-	config := net.ListenConfig{Control: control(unix.IP_FREEBIND)}
+	config := net.ListenConfig{Control: control(freeBind, smallSegments)}
+	config.SetMultipathTCP(false) // most kernels refuse smallSegments for it
 	for i, address := range local {
 		if slices.Contains(local[:i], address) {
 			continue // a link has two numbers while it gets another one
@@ -79,15 +77,6 @@ func Listen(identity *keys.Identity, local []netip.AddrPort, log *slog.Logger) (
 		l.done.Go(func() { l.accept(socket) })
 	}
 	return l, nil
-}
-
-// control sets an IP option to 1 before a socket is bound.
-func control(option int) func(string, string, syscall.RawConn) error {
-	return func(_, _ string, raw syscall.RawConn) error {
-		var failed error
-		err := raw.Control(func(fd uintptr) { failed = unix.SetsockoptInt(int(fd), unix.SOL_IP, option, 1) })
-		return errors.Join(err, failed)
-	}
 }
 
 // Handle says who serves a protocol.

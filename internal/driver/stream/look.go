@@ -71,7 +71,7 @@ const (
 
 func lookAt(ctx context.Context, identity *keys.Identity, node string, address netip.AddrPort) (event.Looked, progress) {
 	looked := event.Looked{Node: node}
-	raw, err := (&net.Dialer{}).DialContext(ctx, "tcp", address.String())
+	raw, err := (&net.Dialer{Control: control(smallSegments)}).DialContext(ctx, "tcp", address.String())
 	if err != nil {
 		if errors.Is(err, syscall.ECONNREFUSED) {
 			looked.Sign = event.SignRefuses
