@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -34,10 +35,13 @@ func (a *applier) fenceBegin(c *FenceBegin) *Rejection {
 	a.s.NextFence = max(a.s.NextFence, 1)
 	f := Fencing{
 		ID: a.s.NextFence, Target: c.Target, Action: c.Action, Reason: c.Reason, Requested: c.Requested,
-		Caller: c.Caller, Device: c.Device, Begun: a.time,
+		Caller: c.Caller, Device: c.Device, Begun: cmp.Or(c.Begun, a.time),
 	}
 	a.s.NextFence++
 	a.s.Fencings = append(a.fencings(), f)
+	if f.ends() && (m.State != NodeLost || c.Requested != "" || len(c.For) > 0) {
+		m.Silent = false
+	}
 	if f.ends() && !m.Off() && m.State != NodeLost {
 		a.enter(m, NodeLost, "to be fenced: "+c.Reason)
 	}
@@ -105,16 +109,10 @@ func (a *applier) fenceEnd(c *FenceEnd) *Rejection {
 	success := c.Result == FencingOK || c.Result == FencingConfirmed
 	e := Event{
 		Kind: "fencing", Node: c.Target.Node, Stage: "fence", Cause: c.Target.Cause(), Took: ended.Ended.Sub(ended.Begun),
-		Text: fmt.Sprintf("%s: %s", what, c.Result),
+		Text: what + ": " + ended.outcome(),
 	}
 	if !ended.ends() {
 		e.Stage, e.Cause = "", ""
-	}
-	if ended.Device != "" {
-		e.Text += " by " + ended.Device
-	}
-	if c.Error != "" {
-		e.Text += ": " + c.Error
 	}
 	if c.Result == FencingFailed {
 		e.Severity = "error"
@@ -172,7 +170,7 @@ func (a *applier) trimFencings() {
 		if ended <= HistoryLimit || f.Open() {
 			return false
 		}
-		if m := a.s.Member(f.Target.Node); m != nil && m.State == NodeLost && m.Incarnation.Boot == f.Target.Boot {
+		if m := a.s.Member(f.Target.Node); m != nil && m.State == NodeLost && m.Incarnation.Boot == f.Target.Boot && !f.Void {
 			return false
 		}
 		ended--

@@ -29,6 +29,11 @@ func (a *applier) node(c *NodeChange) *Rejection {
 		a.detach(m)
 		return nil
 	}
+	if c.Readmit {
+		if r := a.readmit(m, c); r != nil {
+			return r
+		}
+	}
 	if m.Incarnation != c.Incarnation {
 		if c.Incarnation.Counter <= m.Incarnation.Counter {
 			return reject(RefusedConflict, "%s: incarnation %d is not newer than %d", name, c.Incarnation.Counter, m.Incarnation.Counter)
@@ -51,6 +56,9 @@ func (a *applier) node(c *NodeChange) *Rejection {
 	if c.State == NodeJoining || c.State == NodeOnline && c.Lease > 0 {
 		m.WatchdogTimeout, m.Lease = c.WatchdogTimeout, c.Lease
 	}
+	if c.State == NodeLost && a.s.FormatInUse() >= FormatSuspects {
+		m.Silent = true
+	}
 	a.enter(m, c.State, c.Reason)
 	return nil
 }
@@ -71,7 +79,7 @@ func (a *applier) newLife(m *Member, c *NodeChange) *Rejection {
 	} else {
 		// Another boot id: nothing of the former boot is left.
 		a.releaseBoot(m.Name, m.Incarnation.Boot)
-		m.Attributes, m.History, m.Unsure, m.Cut = nil, nil, nil, false
+		m.Attributes, m.History, m.Unsure, m.Cut, m.Silent = nil, nil, nil, false, false
 	}
 	m.Incarnation = c.Incarnation
 	m.LastCall = 0
@@ -141,27 +149,20 @@ func (a *applier) timed(m *Member) *Rejection {
 	return nil
 }
 
-// lossFinal refuses what has been fenced, or may have been: once the fencing of a
-// lost incarnation began, only another boot brings the node back.
+// lossFinal refuses what has been fenced, or may have been.
 func (a *applier) lossFinal(m *Member) *Rejection {
-	if m.State == NodeFenced {
+	switch {
+	case m.State == NodeFenced:
 		return reject(RefusedUnsafe, "%s was fenced: it must boot before it joins again", m.Name)
-	}
-	if m.State != NodeLost {
-		return nil
-	}
-	for i := range a.s.Fencings {
-		f := &a.s.Fencings[i]
-		if f.Target.Node == m.Name && f.Target.Boot == m.Incarnation.Boot && f.ends() && f.Result != FencingAbandoned {
-			return reject(RefusedUnsafe, "%s: its fencing began after it was lost, so it must boot before it joins again", m.Name)
-		}
+	case a.s.LossIsFinal(m):
+		return reject(RefusedUnsafe, "%s: its fencing began after it was lost, so it must boot before it joins again", m.Name)
 	}
 	return nil
 }
 
 // enter sets m's state with what follows from it.
 func (a *applier) enter(m *Member, state NodeState, reason string) {
-	was := m.State
+	was, since := m.State, m.Since
 	m.State, m.Reason, m.Since, m.Detached = state, reason, a.time, false
 	if state == NodeLost && mutant.Is("lost means off") {
 		a.releaseBoot(m.Name, m.Incarnation.Boot)
@@ -177,18 +178,16 @@ func (a *applier) enter(m *Member, state NodeState, reason string) {
 		m.WatchdogTimeout, m.Lease = 0, 0
 	}
 	a.unblock(m)
-	if state != NodeOnline && slices.ContainsFunc(a.s.Moves, func(o Move) bool { return o.Node == m.Name }) {
-		a.s.Moves = slices.DeleteFunc(slices.Clone(a.s.Moves), func(o Move) bool { return o.Node == m.Name })
+	// A suspect that returns must not lose a service to the node from which that was moved.
+	mayReturn := m.Silent && (state == NodeLost || state == NodeJoining)
+	if ends := func(o Move) bool { return o.Node == m.Name && !(mayReturn && o.Stays()) }; state != NodeOnline && slices.ContainsFunc(a.s.Moves, ends) {
+		a.s.Moves = slices.DeleteFunc(slices.Clone(a.s.Moves), ends)
 	}
-	e := Event{Kind: "node", Node: m.Name, Text: fmt.Sprintf("%s is %s (was %s)", m.Name, state, was)}
-	if reason != "" {
-		e.Text += ": " + reason
+	if e := a.stateEvent(m, was, since); e.Text != "" {
+		a.event(e)
+		a.notifyOfNode(m, was, e)
 	}
-	if state == NodeLost {
-		e.Severity, e.Stage, e.Cause = "error", "lost", m.Incarnation.Cause()
-	}
-	a.event(e)
-	a.notifyOfNode(m, was, e)
+	m.Silent = mayReturn
 }
 
 // Cause ties the events of one failover together.

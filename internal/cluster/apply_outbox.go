@@ -123,8 +123,8 @@ func (a *applier) notifyOfNode(m *Member, was NodeState, e Event) {
 // notifyOfFencing tells of a fencing that has ended. One that fails is tried again and again,
 // and only the first failure is news.
 func (a *applier) notifyOfFencing(f *Fencing, e Event) {
-	again := f.Result == FencingFailed && slices.ContainsFunc(a.s.Fencings, func(o Fencing) bool {
-		return o.ID != f.ID && o.Target == f.Target && o.Action == f.Action && o.Result == f.Result
+	again := f.Result == FencingFailed && !f.Void && slices.ContainsFunc(a.s.Fencings, func(o Fencing) bool {
+		return o.ID != f.ID && o.Target == f.Target && o.Action == f.Action && o.Result == f.Result && !o.Void
 	})
 	if again || f.Result == FencingAbandoned {
 		return

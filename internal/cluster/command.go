@@ -17,7 +17,11 @@ import (
 // Format 1 is that of version 0.1.0. Whatever a daemon of 0.1.0 would not read, or
 // would apply in another way, has no effect before format 2 is in use:
 // State.FormatInUse() >= 2. docs/internals/PROTOCOL.md lists what each later format adds.
-const Format = 6
+const Format = 7
+
+// FormatSuspects is the format from which on a lost node may be readmitted after a failed
+// fencing, keeps its moves, and fencings without a commit are recorded.
+const FormatSuspects = 7
 
 // ErrFormat is what was written by a newer version in a format that this one does
 // not know.
@@ -70,8 +74,9 @@ type Command struct {
 	Outbox     *OutboxChange     `json:"outbox,omitempty"`     // what alerts have to tell, or have told (format 4)
 
 	TicketAttribute *TicketAttribute `json:"ticket_attribute,omitempty"`
-	Block           *Block           `json:"block,omitempty"` // in place of a fencing that nothing can carry out (format 4)
-	Drill           *Drill           `json:"drill,omitempty"` // one begins, or is given up (format 5)
+	Block           *Block           `json:"block,omitempty"`  // in place of a fencing that nothing can carry out (format 4)
+	Drill           *Drill           `json:"drill,omitempty"`  // one begins, or is given up (format 5)
+	Called          *Fencing         `json:"called,omitempty"` // a fencing without a commit has ended (format 7)
 }
 
 // Init begins a cluster.
@@ -106,6 +111,7 @@ type NodeChange struct {
 	WatchdogTimeout time.Duration `json:"watchdog_timeout,omitempty"`
 	Lease           time.Duration `json:"lease,omitempty"`
 	Detached        bool          `json:"detached,omitempty"` // it goes offline with what it holds (format 4)
+	Readmit         bool          `json:"readmit,omitempty"`  // it joins in the boot that a fencing has failed to end (format 7)
 }
 
 // Report is what a new incarnation found running, in flight or waiting. It
@@ -204,6 +210,8 @@ type FenceBegin struct {
 	Device    string        `json:"device,omitempty"`
 	// For are the resources whose failure there asks for it (format 2).
 	For []string `json:"for,omitempty"`
+	// Begun is when one of two voters began it, before it could commit that (format 7).
+	Begun time.Time `json:"begun,omitzero"`
 }
 
 // FenceEnd ends a fencing (ID 0: the open one that ends the life of Target). Only FencingOK

@@ -79,5 +79,17 @@ func (m *Member) WatchdogWait() time.Duration {
 
 // FencingFailed tells whether a member is lost, and an attempt to fence it has failed.
 func (s *State) FencingFailed(m *Member) bool {
-	return m.State == NodeLost && slices.ContainsFunc(s.Fencings, func(f Fencing) bool { return f.Target == m.Incarnation && f.Result == FencingFailed })
+	return m.State == NodeLost && slices.ContainsFunc(s.Fencings, func(f Fencing) bool { return f.Target == m.Incarnation && f.Result == FencingFailed && !f.Void })
+}
+
+// quorumGrace is how long services outlast a lease where no other node counts on its end.
+const quorumGrace = 30 * time.Second
+
+// QuorumGrace is how long a node keeps its services after its lease has ended, before the policy
+// "stop" applies (SAFETY.md 8). With a watchdog or a ticket, others count on the lease alone.
+func (c *Config) QuorumGrace() time.Duration {
+	if c.Watchdog != nil && !mutant.Is("keep services beyond a lease that others count") || len(c.TicketRules) > 0 {
+		return 0
+	}
+	return quorumGrace
 }

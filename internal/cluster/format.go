@@ -7,6 +7,8 @@ const NoChronicle = "some node has an older version of ha, which keeps no record
 // it before that is in use.
 func (c *Command) Needs() (format int, refusal string) {
 	switch {
+	case c.Called != nil, c.Node != nil && c.Node.Readmit, c.Fence != nil && !c.Fence.Begun.IsZero():
+		return FormatSuspects, "some node runs an older version of ha: upgrade it first"
 	case c.Drill != nil:
 		return 5, NoChronicle
 	case c.Access.OfSession():

@@ -83,3 +83,9 @@ func (c *Config) inMode(node, mode string) bool {
 	n := c.node(node)
 	return n != nil && settings.IsTrue(Value(n.Attributes, mode))
 }
+
+// Standby tells whether a node is in standby, by the configuration or until its next boot.
+func (s *State) Standby(node string) bool {
+	m := s.Member(node)
+	return s.Config.Standby(node) || m != nil && settings.IsTrue(m.Attribute("standby"))
+}

@@ -106,6 +106,8 @@ type Member struct {
 	// Detached: offline, but services that people had told the cluster to leave alone go on
 	// there. It keeps its grants and its history (format 4).
 	Detached bool `json:"detached,omitempty"`
+	// Silent: it was lost only because it became unreachable, and has not been online since (format 7).
+	Silent bool `json:"silent,omitempty"`
 
 	// What this incarnation reported of its watchdog: safety rule 8's arithmetic uses it.
 	WatchdogTimeout time.Duration `json:"watchdog_timeout,omitempty"` // 0: none armed
@@ -177,6 +179,9 @@ type Fencing struct {
 	// Cut: only storage or network was cut, the node may go on running: what does
 	// not require unfencing is still held by it (SAFETY.md 3).
 	Cut bool `json:"cut,omitempty"`
+	// Void: it says nothing about the target's present state. The target was readmitted after it
+	// had failed, or it was recorded afterwards (format 7).
+	Void bool `json:"void,omitempty"`
 }
 
 // Open tells whether f has not ended.

@@ -28,6 +28,9 @@ const (
 	FenceOff    FenceAction = "off"
 )
 
+// AutomaticWait is the FenceWait of a cluster that sets none.
+const AutomaticWait time.Duration = -1
+
 // Placement says whether and how utilization matters.
 type Placement string
 
@@ -68,6 +71,8 @@ var (
 		Choices: []Choice{{"reboot", "it is switched off and on again"}, {"off", "it stays off"}, {"poweroff", "the old name of off"}}})
 	fenceTimeout = newSpan(ClusterOptions, 60*time.Second, Option{Name: "fencing-timeout", Also: []string{"stonith-timeout"}, Fixed: true, By: Both,
 		Meaning: "How long a fence device may take, unless the device has a `pcmk_ACTION_timeout`."})
+	fenceWait = newSpan(ClusterOptions, AutomaticWait, Option{Name: "fencing-wait", Fixed: true, By: Core, Default: "automatic",
+		Meaning: "How long a lost node may return before its fencing begins; by default that depends on what it runs. With 0 it is fenced at once."})
 	fenceLimit = newNumber(ClusterOptions, 0, 1, Option{Name: "fencing-max-nodes", Fixed: true, By: Core, Default: "a minority, at least 1",
 		Meaning: "How many nodes may be fenced before the membership is smaller; beyond it the cluster waits and alarms."})
 	priorityDelay = newSpan(ClusterOptions, 0, Option{Name: "priority-fencing-delay", Fixed: true, By: Both,
@@ -196,7 +201,8 @@ type Agreed struct {
 	Fencing           bool
 	FenceAction       FenceAction
 	FenceTimeout      time.Duration
-	FenceLimit        int // 0: a minority
+	FenceWait         time.Duration // or AutomaticWait
+	FenceLimit        int           // 0: a minority
 	PriorityDelay     time.Duration
 	StartFailureFatal bool
 
@@ -250,7 +256,7 @@ func ReadCluster(v Values) Cluster {
 func readAgreed(v Values) Agreed {
 	a := Agreed{
 		NoQuorum: readQuorumPolicy(v), Fencing: fencing.of(v), FenceAction: fenceAction.of(v), FenceTimeout: fenceTimeout.of(v),
-		FenceLimit: fenceLimit.of(v), PriorityDelay: priorityDelay.of(v), StartFailureFatal: startFailureFatal.of(v),
+		FenceWait: fenceWait.of(v), FenceLimit: fenceLimit.of(v), PriorityDelay: priorityDelay.of(v), StartFailureFatal: startFailureFatal.of(v),
 		BatchLimit: batchLimit.of(v), NodeActionLimit: nodeActionLimit.of(v), MigrationLimit: migrationLimit.of(v),
 	}
 	if a.FenceAction == "poweroff" {

@@ -1,0 +1,108 @@
+package cluster
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// A lost node is a suspect until its fencing begins (SAFETY.md 4). This file says when a loss is
+// final, and how a node comes back in the same boot.
+
+// binds tells whether f may have ended, or may still end, the present boot of m.
+func (f *Fencing) binds(m *Member) bool {
+	return f.Target.Node == m.Name && f.Target.Boot == m.Incarnation.Boot && f.ends() && f.Result != FencingAbandoned && !f.Void
+}
+
+// LossIsFinal tells whether m was fenced, or is lost and its fencing has begun. A report alone
+// does not bring such a node back.
+func (s *State) LossIsFinal(m *Member) bool {
+	return m.State == NodeFenced || m.State == NodeLost && slices.ContainsFunc(s.Fencings, func(f Fencing) bool { return f.binds(m) })
+}
+
+// Suspect tells whether m is lost and its fencing has not begun: it keeps its services if it returns.
+func (s *State) Suspect(m *Member) bool { return m.State == NodeLost && !s.LossIsFinal(m) }
+
+// MayBeReadmitted tells whether m may come back in the same boot although its fencing has begun.
+// It may not if a failure or an administrator asked for the fencing: its return answers neither.
+func (s *State) MayBeReadmitted(m *Member) bool {
+	return m.State == NodeLost && m.Silent && s.LossIsFinal(m)
+}
+
+// readmit withdraws the failed fencings of a member, so that it can join in the same boot. Its
+// grants stand until it has reported.
+func (a *applier) readmit(m *Member, c *NodeChange) *Rejection {
+	switch {
+	case c.State != NodeJoining || c.Incarnation.Boot != m.Incarnation.Boot || c.Incarnation.Counter < m.Incarnation.Counter || !a.s.MayBeReadmitted(m):
+		return reject(RefusedConflict, "%s is %s: it cannot be readmitted", m.Name, m.State)
+	case a.s.OpenFencing(m.Name) != nil:
+		return reject(RefusedUnsafe, "%s: a fencing of it is open", m.Name)
+	}
+	fencings := a.fencings()
+	for i := range fencings {
+		fencings[i].Void = fencings[i].Void || fencings[i].binds(m)
+	}
+	// A call that failed may have cut its storage all the same.
+	m.Attributes = slices.DeleteFunc(slices.Clone(m.Attributes), func(p NVPair) bool { return p.Name == UnfencedAttribute })
+	return nil
+}
+
+// stateEvent returns the event of m's change from the state was, which it had entered at since.
+// The zero Event means that there is nothing to report.
+func (a *applier) stateEvent(m *Member, was NodeState, since time.Time) Event {
+	e := Event{Kind: "node", Node: m.Name, Text: fmt.Sprintf("%s is %s (was %s)", m.Name, m.State, was)}
+	if m.State == NodeLost {
+		e.Severity, e.Stage, e.Cause = "error", "lost", m.Incarnation.Cause()
+	}
+	switch {
+	case !m.Silent:
+	case m.State == NodeLost:
+		e.Severity = "warning" // it may well return
+	case m.State == NodeJoining && was == NodeLost:
+		e.Text = fmt.Sprintf("%s is back after %v", m.Name, max(a.time.Sub(since), 0).Round(100*time.Millisecond))
+	case m.State == NodeOnline:
+		return Event{} // its return was the event
+	}
+	if m.Reason != "" {
+		e.Text += ": " + m.Reason
+	}
+	return e
+}
+
+// called adds to the history a fencing that a node carried out without a commit (SAFETY.md 6).
+// It is a record only, and changes no member.
+func (a *applier) called(f Fencing) *Rejection {
+	switch {
+	case f.Open() || !f.ends() || f.Caller == "":
+		return reject(RefusedInvalid, "the record of a fencing needs a caller, an action and a result")
+	case a.s.HasRecord(&f):
+		return nil
+	}
+	a.s.NextFence = max(a.s.NextFence, 1)
+	f.ID, f.Void = a.s.NextFence, true
+	a.s.NextFence++
+	a.s.Fencings = append(a.fencings(), f)
+	a.trimFencings()
+	e := Event{Kind: "fencing", Severity: "warning", Node: f.Target.Node, Text: fmt.Sprintf(
+		"%s, begun by %s at %s without quorum: %s", f.What(), f.Caller, f.Begun.UTC().Format("2006-01-02 15:04:05 MST"), f.outcome())}
+	a.event(e)
+	a.notifyOfFencing(&f, e)
+	return nil
+}
+
+// HasRecord tells whether the history has a fencing that its caller has kept a record of.
+func (s *State) HasRecord(f *Fencing) bool {
+	return slices.ContainsFunc(s.Fencings, func(o Fencing) bool { return o.Caller == f.Caller && o.Target == f.Target && o.Begun.Equal(f.Begun) })
+}
+
+// outcome is the result of f with its device and error.
+func (f *Fencing) outcome() string {
+	text := string(f.Result)
+	if f.Device != "" {
+		text += " by " + f.Device
+	}
+	if f.Error != "" {
+		text += ": " + f.Error
+	}
+	return text
+}
