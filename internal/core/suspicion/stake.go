@@ -1,0 +1,86 @@
+package suspicion
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// Stake is what depends on a node.
+type Stake struct {
+	Exclusive bool          // it holds a service, or a role, that runs only once
+	Awaited   bool          // that, or anything else that waits for its fencing
+	Starts    time.Duration // the longest that one of those services took to start
+}
+
+// StakeOf returns what the grants of a node put at stake.
+func StakeOf(s *cluster.State, node string) (stake Stake) {
+	seen := map[*cluster.Service]bool{}
+	for i := range s.Grants {
+		g := &s.Grants[i]
+		if !slices.ContainsFunc(g.Holders, func(h cluster.Incarnation) bool { return h.Node == node }) {
+			continue
+		}
+		v := s.Agreed().ServiceOf(g.Resource)
+		if v == nil || seen[v] { // a fence device, or what was removed: the plan tells if that is waited for
+			continue
+		}
+		exclusive := s.Exclusive(g.Instance) || g.Role == cluster.GrantPromoted
+		if seen[v] = exclusive; exclusive {
+			stake.Exclusive, stake.Starts = true, max(stake.Starts, startTime(s, v))
+		}
+		stake.Awaited = stake.Awaited || exclusive || dependedOn(&s.Config, v)
+	}
+	return stake
+}
+
+// startTime is how long it last took to bring a service up on another node.
+func startTime(s *cluster.State, v *cluster.Service) (took time.Duration) {
+	r := s.Chronicle.Service(v)
+	if r == nil {
+		return 0
+	}
+	operation := " start"
+	if v.Promotable {
+		operation = " promote"
+	}
+	for _, part := range v.Parts {
+		took += r.Took[part+operation]
+	}
+	return took
+}
+
+// dependedOn tells whether a silent instance of a clone may block others: a primary waits for
+// its replica, and a cluster file system for its lock manager.
+func dependedOn(c *cluster.Config, v *cluster.Service) bool {
+	names := func(id string) bool { return id == v.ID || slices.Contains(v.Parts, id) }
+	inSets := func(sets []cluster.ResourceSet) bool {
+		return slices.ContainsFunc(sets, func(s cluster.ResourceSet) bool { return slices.ContainsFunc(s.Resources, names) })
+	}
+	return v.Promotable || len(v.Parts) > 1 ||
+		slices.ContainsFunc(c.Orders, func(o cluster.Order) bool { return names(o.First) || inSets(o.Sets) }) ||
+		slices.ContainsFunc(c.Colocations, func(k cluster.Colocation) bool { return names(k.With) || inSets(k.Sets) })
+}
+
+// Awaited returns the nodes for whose fencing a plan has work waiting. Moving the monitor of a
+// fence device is no such work: any node can call the device without it.
+func Awaited(p *cluster.Plan) (nodes []string) {
+	if !slices.ContainsFunc(p.Actions, func(a cluster.Action) bool { return a.Kind == cluster.ActionFence }) {
+		return nil
+	}
+	blocks := make([]bool, len(p.Actions))
+	for _, i := range slices.Backward(p.InOrder()) {
+		a := &p.Actions[i]
+		fence := a.Kind == cluster.ActionFence
+		if fence && blocks[i] {
+			nodes = append(nodes, a.Node)
+		}
+		if work := !fence && !a.Implied && !a.Internal && a.Kind != cluster.ActionPoint && !a.Agent.IsFence(); work || blocks[i] {
+			for _, id := range a.After {
+				blocks[id-1] = true
+			}
+		}
+	}
+	return nodes
+}

@@ -1,0 +1,64 @@
+package suspicion
+
+import (
+	"time"
+
+	"linuxha/internal/core/event"
+)
+
+// restInterval is how often the gateway is probed while the peer is heard.
+const restInterval = 10 * time.Second
+
+// Surveys schedules the surveys of one of two voters, and keeps what they have shown since the
+// peer fell silent. The zero value is ready for use.
+type Surveys struct {
+	out      *event.Survey // not answered yet
+	began    time.Duration // the newest one
+	silence  time.Duration // since when the peer is silent; 0: it is not
+	gateway  string        // that has answered at some time
+	answered bool          // it has done so during this silence
+	last     *event.Surveyed
+}
+
+// Next returns the survey to begin now, or nil. silent is the peer if it is silent, else "".
+func (s *Surveys) Next(now time.Duration, silent string, dead time.Duration) *event.Survey {
+	pause := restInterval
+	if silent == "" {
+		s.silence, s.answered, s.last = 0, false, nil
+	} else if pause = max(dead/2, 250*time.Millisecond); s.silence == 0 {
+		s.silence = now
+	}
+	if s.out != nil || s.began > 0 && s.began >= s.silence && now < s.began+pause {
+		return nil
+	}
+	s.began, s.out = now, &event.Survey{Peer: silent, Limit: max(dead/4, 50*time.Millisecond)}
+	return s.out
+}
+
+// Take notes the answer, and tells whether it ends an isolation.
+func (s *Surveys) Take(e event.Surveyed) (reconnected bool) {
+	if s.out == nil {
+		return false
+	}
+	current, was := s.out.Peer != "" && s.silence > 0 && s.began >= s.silence, s.Isolated()
+	s.out = nil
+	if e.Answered {
+		s.gateway = e.Gateway
+	}
+	if current {
+		s.last, s.answered = &e, s.answered || e.Answered
+	}
+	return was && !s.Isolated()
+}
+
+// Awaited tells whether the first survey of this silence is yet to be answered.
+func (s *Surveys) Awaited() bool { return s.last == nil }
+
+// Isolated tells whether this node does not reach the clients' network. A gateway that has never
+// answered counts against no node.
+func (s *Surveys) Isolated() bool {
+	return s.last != nil && (s.last.NoCarrier || s.last.Gateway != "" && s.last.Gateway == s.gateway && !s.answered)
+}
+
+// Stalled tells whether the peer's host is up and its daemon does not run.
+func (s *Surveys) Stalled() bool { return s.last != nil && s.last.Stalled }

@@ -1,0 +1,154 @@
+package suspicion
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/settings"
+)
+
+const (
+	ms = time.Millisecond
+	s  = time.Second
+)
+
+var (
+	normal  = Policy{Interval: 100 * ms, Dead: s, Fixed: settings.AutomaticWait}
+	fast    = Policy{Interval: 50 * ms, Dead: 200 * ms, Fixed: settings.AutomaticWait}
+	patient = Policy{Interval: s, Dead: 10 * s, Fixed: settings.AutomaticWait}
+	serving = Stake{Exclusive: true, Awaited: true}
+)
+
+func TestWait(t *testing.T) {
+	fixed := func(d time.Duration) Policy { p := normal; p.Fixed = d; return p }
+	for name, c := range map[string]struct {
+		policy   Policy
+		evidence Evidence
+		want     time.Duration
+	}{
+		"idle":                       {normal, Evidence{Device: 5 * s}, 30 * s},
+		"idle without power":         {normal, Evidence{NoPower: true, Disturbed: s}, 0},
+		"instant device":             {normal, Evidence{Stake: serving, Device: 10 * ms}, s},
+		"device and start":           {normal, Evidence{Stake: Stake{true, true, s}, Device: 2 * s}, 3 * s},
+		"very slow device":           {normal, Evidence{Stake: serving, Device: time.Minute}, 5 * s},
+		"observer was cut off":       {normal, Evidence{Stake: serving, Disturbed: 20 * s}, 25 * s},
+		"disturbed before":           {normal, Evidence{Stake: serving, Disturbed: -s}, s},
+		"hit by the last call":       {normal, Evidence{Stake: serving, Rebooting: true}, 30 * s},
+		"fast, serving":              {fast, Evidence{Stake: serving, Device: 5 * s}, 200 * ms},
+		"fast, a clone is waited on": {fast, Evidence{Stake: Stake{Awaited: true}, Device: 5 * s}, 5 * s},
+		"patient":                    {patient, Evidence{Stake: serving, Device: 5 * s}, 10 * s},
+		"no wait":                    {fixed(0), Evidence{Device: 5 * s, Disturbed: 20 * s}, s},
+		"fixed wait":                 {fixed(time.Minute), Evidence{Stake: serving}, 61 * s},
+	} {
+		if got := c.policy.Wait(c.evidence); got != c.want {
+			t.Errorf("%s: waits %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+// Whatever the two know, the worse one calls only after the better one's call has taken effect.
+func TestTurnsAreOrdered(t *testing.T) {
+	var contenders []Contender
+	for _, stake := range []Stake{{}, {Awaited: true}, serving, {true, true, 3 * s}} {
+		for _, delay := range []time.Duration{0, 4 * s} {
+			contenders = append(contenders, Contender{Stake: stake, Delay: delay}, Contender{Stake: stake, Delay: delay, Random: 2 * s, Standby: true})
+		}
+	}
+	for _, p := range []Policy{normal, fast, patient, {100 * ms, s, 0}, {100 * ms, s, time.Minute}} {
+		for _, device := range []time.Duration{10 * ms, 5 * s, 40 * s} {
+			for _, a := range contenders {
+				for _, b := range contenders {
+					for private := range 32 {
+						a.Name, b.Name = "a", "b"
+						has := func(bit int) bool { return private&(1<<bit) != 0 }
+						calls := func(self, peer Contender, isolated, needsCommit bool) time.Duration {
+							e := Evidence{Stake: peer.Stake, Device: device}
+							if e.Awaited = e.Awaited || needsCommit; has(4) {
+								e.Disturbed = 20 * s
+							}
+							return p.Turn(Race{Self: self, Peer: peer, Evidence: e, Isolated: isolated}) + self.Delay
+						}
+						first, second, random := calls(a, b, has(0), has(2)), calls(b, a, has(1), has(3)), a.Random
+						if has(0) != has(1) && has(0) || has(0) == has(1) && b.Outranks(a) {
+							first, second, random = second, first, b.Random
+						}
+						if first+random+device >= second {
+							t.Fatalf("%+v, device %v, %+v against %+v, case %05b: the better one calls at %v, the other at %v", p, device, a, b, private, first, second)
+						}
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestTurn(t *testing.T) {
+	server, spare := Contender{Name: "b", Stake: serving}, Contender{Name: "a"}
+	standby := Contender{Name: "a", Standby: true}
+	for name, c := range map[string]struct {
+		race Race
+		want time.Duration
+	}{
+		"the server goes first":         {Race{Self: server, Peer: spare}, s},
+		"unless the spare is frozen":    {Race{Self: server, Peer: spare, Stalled: true}, 30 * s},
+		"or in standby":                 {Race{Self: server, Peer: standby}, 30 * s},
+		"the spare follows":             {Race{Self: spare, Peer: server}, 1312 * ms},
+		"unless the server is frozen":   {Race{Self: spare, Peer: server, Stalled: true}, s},
+		"an isolated server waits long": {Race{Self: server, Peer: spare, Isolated: true}, 30 * s},
+	} {
+		c.race.Evidence = Evidence{Stake: c.race.Peer.Stake, Device: 10 * ms}
+		if got := normal.Turn(c.race); got != c.want {
+			t.Errorf("%s: at %v, want %v", name, got, c.want)
+		}
+		if c.race.NoPower = true; normal.Turn(c.race) != 0 {
+			t.Errorf("%s: it waits for a peer without power", name)
+		}
+	}
+}
+
+func TestSurveys(t *testing.T) {
+	var x Surveys
+	now := s
+	survey := func(silent string, e event.Surveyed) (reconnected bool) {
+		t.Helper()
+		now += 11 * s
+		if x.Next(now, silent, s) == nil || x.Next(now, silent, s) != nil {
+			t.Fatalf("at %v: want one survey at a time", now)
+		}
+		return x.Take(e)
+	}
+	dead, alive := event.Surveyed{Gateway: "g"}, event.Surveyed{Gateway: "g", Answered: true}
+	if survey("b", dead); x.Isolated() {
+		t.Error("a gateway that has never answered counts")
+	}
+	if survey("", alive); !x.Awaited() {
+		t.Error("a survey at rest counts for the next silence")
+	}
+	if survey("b", dead); !x.Isolated() {
+		t.Error("the gateway is gone, and the node is not isolated")
+	}
+	if !survey("b", alive) || x.Isolated() {
+		t.Error("the gateway is back, and the node is still isolated")
+	}
+	if survey("b", event.Surveyed{NoCarrier: true}); !x.Isolated() {
+		t.Error("the carrier is gone, and the node is not isolated")
+	}
+}
+
+func TestAwaited(t *testing.T) {
+	device := cluster.Agent{Class: "stonith", Type: "fence_x"}
+	plan := &cluster.Plan{Actions: []cluster.Action{
+		{ID: 1, Kind: cluster.ActionFence, Node: "serves"},
+		{ID: 2, Kind: cluster.ActionStop, Implied: true, After: []int{1}},
+		{ID: 3, Kind: cluster.ActionStart, After: []int{2}},
+		{ID: 4, Kind: cluster.ActionFence, Node: "idle"},
+		{ID: 5, Kind: cluster.ActionStop, Implied: true, After: []int{4}},
+		{ID: 6, Kind: cluster.ActionStart, Agent: device, After: []int{5}},
+	}}
+	if got := Awaited(plan); !slices.Equal(got, []string{"serves"}) {
+		t.Errorf("awaited: %v", got)
+	}
+}

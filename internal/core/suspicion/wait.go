@@ -1,0 +1,96 @@
+// Package suspicion decides when the fencing of a lost node begins. Until then the node is a
+// suspect: it keeps its grants, and its services if it returns. Nothing here decides what counts
+// as off, so wrong evidence costs time or a reboot, and never safety (SAFETY.md 4).
+package suspicion
+
+import (
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/settings"
+)
+
+const (
+	// IdleWait is how long a node may be silent when nothing waits for it.
+	IdleWait = 30 * time.Second
+	// LongestWait is the most when something does.
+	LongestWait = 5 * time.Second
+	// settleTime is how long others get to return after the observer itself was cut off or stalled.
+	settleTime = 5 * time.Second
+	// quickDetection is the dead time below which the administrator has chosen speed over patience.
+	quickDetection = time.Second
+)
+
+// Policy is what the configuration says.
+type Policy struct {
+	Interval, Dead time.Duration
+	Fixed          time.Duration // the wait after the dead time, or settings.AutomaticWait
+}
+
+// PolicyOf returns that of a cluster.
+func PolicyOf(s *cluster.State) Policy {
+	d := s.Config.Detection.Resolve()
+	return Policy{Interval: d.Interval, Dead: d.DeadTime, Fixed: s.Agreed().FenceWait}
+}
+
+// Evidence is what an observer knows about a suspect.
+type Evidence struct {
+	Stake
+	Device  time.Duration // how long fencing it takes
+	NoPower bool          // its fence device says so
+	// Rebooting: a call of the observer has just hit a boot that it was not meant for.
+	Rebooting bool
+	// Disturbed is how long after the silence began the observer was last without a majority or
+	// a network, or stalled. Not positive: it was not.
+	Disturbed time.Duration
+}
+
+// Wait returns for how long a suspect must be silent before its fencing begins.
+func (p Policy) Wait(e Evidence) time.Duration {
+	if e.NoPower {
+		return 0
+	}
+	return max(p.patience(e), p.settled(e))
+}
+
+// patience is the wait of an undisturbed observer. Waiting as long as a recovery would take at
+// most doubles the outage of a dead node, and spares a node that is only late.
+func (p Policy) patience(e Evidence) time.Duration {
+	switch {
+	case p.Fixed != settings.AutomaticWait:
+		return p.Dead + p.Fixed
+	case !e.Awaited || e.Rebooting:
+		return max(p.Dead, IdleWait)
+	case e.Exclusive && p.Dead < quickDetection:
+		return p.Dead
+	}
+	return max(p.Dead, min(max(e.Device+e.Starts, quickDetection), LongestWait))
+}
+
+// settled is when a disturbed observer trusts its own view again.
+func (p Policy) settled(e Evidence) time.Duration {
+	if e.Disturbed <= 0 || p.Fixed != settings.AutomaticWait {
+		return 0
+	}
+	return e.Disturbed + settleTime
+}
+
+// Guesses for a fence device that has never fenced.
+const (
+	usualDevice = 5 * time.Second // a BMC
+	// statusShare is about how many power queries take as long as a reboot, which switches and
+	// then polls until the state has changed.
+	statusShare = 20
+)
+
+// DeviceTime estimates how long a fence device takes. proven is what it took before, status how
+// long it took to report the power state; 0 is unknown.
+func DeviceTime(proven, status time.Duration) time.Duration {
+	switch {
+	case proven > 0:
+		return proven
+	case status > 0:
+		return min(statusShare*status, usualDevice)
+	}
+	return usualDevice
+}
