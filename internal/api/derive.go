@@ -51,6 +51,7 @@ func Derive(s *cluster.State, l *event.Local, extra []Warning, now time.Time) *S
 			v.Fencings = append(v.Fencings, f)
 		}
 	}
+	v.ownCalls(l)
 	if s.Stop != nil {
 		v.Stop = &Stop{Done: s.HasStopped()}
 		if !v.Stop.Done {
@@ -59,7 +60,7 @@ func Derive(s *cluster.State, l *event.Local, extra []Warning, now time.Time) *S
 	}
 	v.Failures = failures(s)
 	v.Devices = devices(s)
-	v.Warnings = slices.Concat(awaited(l), warnings(s, v), away(s, v, idle), unpromoted, detached(s, v), linksDown(v), extra)
+	v.Warnings = slices.Concat(awaited(l), warnings(s, v), impairments(s, l), away(s, v, idle), unpromoted, detached(s, v), linksDown(v), extra)
 	v.Warnings = append(v.Warnings, Told(s, func(node string) bool { return node != l.Node && s.Member(node) != nil })...)
 	v.Idle, v.Holds, v.Trial = idle, holds(s), s.Trial.Shown()
 	v.Warnings = append(v.Warnings, deadlineWarnings(v)...)
@@ -161,7 +162,7 @@ func nodeWord(st cluster.NodeState) string {
 func deriveNode(s *cluster.State, m *cluster.Member, l *event.Local) Node {
 	n := Node{
 		Name: m.Name, State: nodeWord(m.State), Since: m.Since, Reason: m.Reason, Leader: m.Name == l.Leader,
-		Voter: m.Voter, Witness: m.Witness, Version: m.Version, Addresses: m.Links, Reachable: m.Name == l.Node, Detached: m.Detached,
+		Voter: m.Voter, Witness: m.Witness, Version: m.Version, Addresses: m.Links, Reachable: m.Name == l.Node, Detached: m.Detached, Suspect: s.Suspect(m),
 	}
 	n.Standby = NodeAttribute(&s.Config, m.Name, "standby") == "true"
 	n.Maintenance = NodeAttribute(&s.Config, m.Name, "maintenance") == "true"
@@ -181,17 +182,20 @@ func deriveNode(s *cluster.State, m *cluster.Member, l *event.Local) Node {
 	if n.Unwatched = l.Unwatched(s, m); n.Unwatched {
 		n.Reachable = l.Quorate && !m.Off() && m.State != cluster.NodeLost
 	}
+	cause := ""
 	for _, p := range l.Peers {
 		if p.Node != m.Name || n.Unwatched {
 			continue
 		}
-		n.Reachable = p.Reachable
+		if n.Reachable = p.Reachable; p.Reason != "" {
+			cause = ": " + p.Reason
+		}
 		for _, k := range p.Links {
 			n.Links = append(n.Links, Link(k))
 		}
 	}
 	if !l.Quorate && !n.Reachable && (n.State == "online" || n.State == "pending") {
-		n.State, n.Reason = "unclean", fmt.Sprintf("%s has no quorum and does not hear it", l.Node)
+		n.State, n.Reason = "unclean", fmt.Sprintf("%s has no quorum and does not hear it%s", l.Node, cause)
 		if n.Unwatched {
 			n.Reason = fmt.Sprintf("%s has no quorum, and only voters watch it", l.Node)
 		}
@@ -275,7 +279,7 @@ func warnings(s *cluster.State, v *Status) []Warning {
 			hint = "all voters are heard: it should come back by itself in a moment"
 		}
 		if m := s.Member(v.Node); m != nil && m.State == cluster.NodeLost && (s.OpenFencing(m.Name) != nil || s.FencingFailed(m)) {
-			hint = "the others are fencing it: it takes part again when it has booted"
+			hint = "the others are fencing it: it takes part again when it has rebooted, or when that fails and it has stopped its services"
 		}
 		add("no-quorum", "error", text, hint)
 	}
@@ -296,8 +300,10 @@ func warnings(s *cluster.State, v *Status) []Warning {
 	}
 	for i := range s.Members {
 		m := &s.Members[i]
-		switch {
+		switch until := suspectUntil(s, m, v.Time); {
 		case m.State != cluster.NodeLost:
+		case !until.IsZero() && v.Quorate:
+			add("node-lost", "error", suspectText(m, until, v.Time), "")
 		case s.OpenFencing(m.Name) != nil:
 			add("node-lost", "error", fmt.Sprintf("%s is lost and being fenced", m.Name), "")
 		case m.WatchdogTimeout > 0 && v.Quorate && voters > 2: // time decides nothing between two
@@ -409,7 +415,7 @@ func lastFencing(s *cluster.State) *cluster.Fencing {
 	for i := len(s.Fencings) - 1; i >= 0; i-- {
 		f := &s.Fencings[i]
 		m := s.Member(f.Target.Node)
-		if f.Result == cluster.FencingFailed && m != nil && m.State == cluster.NodeLost && m.Incarnation == f.Target {
+		if f.Result == cluster.FencingFailed && m != nil && m.State == cluster.NodeLost && m.Incarnation == f.Target && !f.Void {
 			return f
 		}
 	}

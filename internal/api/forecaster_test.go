@@ -76,11 +76,15 @@ func TestAForecastIsKeptAndWaitsForAFailover(t *testing.T) {
 		lost.Members[0].State, lost.Members[0].Since = cluster.NodeLost, time.Now()
 		d.state.Store(&lost)
 		r := f.Readiness(t.Context(), false)
-		if synctest.Wait(); !r.Stale || d.asked.Load() != 3 || r.Verdict.Level != LevelFailing || r.Verdict.Mend.Command != "ha fence confirm alpha" {
+		if synctest.Wait(); !r.Stale || d.asked.Load() != 3 || r.Verdict.Level != LevelFailing || r.Verdict.Mend != nil {
 			t.Errorf("during the fail-over: stale %t, %d questions, %+v", r.Stale, d.asked.Load(), r.Verdict)
 		}
 		if time.Sleep(2 * failoverTime); f.Readiness(t.Context(), false).Stale {
 			t.Error("it stays stale")
+		}
+		time.Sleep(time.Minute) // no fencing has begun: it is a suspect no longer
+		if v := f.Readiness(t.Context(), false).Verdict; v.Mend == nil || v.Mend.Command != "ha fence confirm alpha" {
+			t.Errorf("long after the loss: %+v", v)
 		}
 	})
 }

@@ -221,6 +221,8 @@ func outages(s *cluster.State, v *Status, services []readiness.Service) []Troubl
 			return (f.Operation == "start" || f.Operation == "stop") && s.Agreed().ServiceOf(f.Resource) == service
 		})
 		switch node := held[service]; {
+		case node != "" && !suspectUntil(s, s.Member(node), v.Time).IsZero():
+			t.Text, t.Detail = "%s %s on "+node+", which is unreachable.", "it fails over unless "+node+" returns within a few seconds"
 		case node != "" && needsConfirmation(s, s.Member(node)):
 			t.Text, t.Mend = "%s %s away until you act.", confirmation(node)
 			t.Detail = node + " is lost and cannot be fenced: make sure that it is off, then say so"

@@ -33,12 +33,14 @@ type Status struct {
 	Resources []Resource        `json:"resources"`
 	Failures  []Failure         `json:"failures,omitempty"`
 	Fencings  []cluster.Fencing `json:"fencings,omitempty"` // open ones, newest last
-	Tickets   []cluster.Ticket  `json:"tickets,omitempty"`
-	Moves     []cluster.Move    `json:"moves,omitempty"` // asked for and not yet done
-	Moved     []cluster.Move    `json:"moved,omitempty"` // stay where they were moved to
-	Devices   []Device          `json:"devices,omitempty"`
-	Warnings  []Warning         `json:"warnings,omitempty"`
-	Stop      *Stop             `json:"stop,omitempty"` // the whole cluster stops
+	// Uncommitted are fencings that the answering node has begun without quorum, ended ones too.
+	Uncommitted []cluster.Fencing `json:"uncommitted_fencings,omitempty"`
+	Tickets     []cluster.Ticket  `json:"tickets,omitempty"`
+	Moves       []cluster.Move    `json:"moves,omitempty"` // asked for and not yet done
+	Moved       []cluster.Move    `json:"moved,omitempty"` // stay where they were moved to
+	Devices     []Device          `json:"devices,omitempty"`
+	Warnings    []Warning         `json:"warnings,omitempty"`
+	Stop        *Stop             `json:"stop,omitempty"` // the whole cluster stops
 
 	Idle  []string           `json:"idle,omitempty"`  // resources that should run, and are stopped
 	Holds []cluster.Deadline `json:"holds,omitempty"` // maintenance, standby and bans
@@ -61,6 +63,7 @@ type Node struct {
 	Standby     bool      `json:"standby,omitempty"`
 	Maintenance bool      `json:"maintenance,omitempty"`
 	Detached    bool      `json:"detached,omitempty"` // offline, and Running was left running there
+	Suspect     bool      `json:"suspect,omitempty"`  // unclean, and its fencing has not begun: it may return with its services
 	Leader      bool      `json:"leader,omitempty"`
 	Voter       bool      `json:"voter,omitempty"`
 	Witness     bool      `json:"witness,omitempty"`

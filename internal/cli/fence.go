@@ -205,19 +205,30 @@ func newFenceHistory() *cobra.Command {
 		if err != nil {
 			return err
 		}
+		status, err := client().Status(cmd.Context())
+		if err != nil {
+			return err
+		}
+		fencings := append([]cluster.Fencing{}, s.Fencings...)
+		for _, f := range status.Uncommitted {
+			if !s.HasRecord(&f) {
+				fencings = append(fencings, f)
+			}
+		}
+		slices.SortStableFunc(fencings, func(a, b cluster.Fencing) int { return a.Begun.Compare(b.Begun) })
 		out := cmd.OutOrStdout()
 		if *asJSON {
-			return printJSON(out, append([]cluster.Fencing{}, s.Fencings...))
+			return printJSON(out, fencings)
 		}
-		if len(s.Fencings) == 0 {
+		if len(fencings) == 0 {
 			fmt.Fprintln(out, "no node has been fenced")
 			return nil
 		}
 		st := styleOf(out)
 		t := &table{}
 		t.add(st.bold("WHEN"), st.bold("NODE"), st.bold("ACTION"), st.bold("RESULT"), st.bold("TOOK"), st.bold("BY"), st.bold("REASON"))
-		for i := range s.Fencings {
-			f := &s.Fencings[i]
+		for i := range fencings {
+			f := &fencings[i]
 			result, took := st.warn("running"), ""
 			if !f.Open() {
 				took = span(f.Ended.Sub(f.Begun))
@@ -233,8 +244,8 @@ func newFenceHistory() *cobra.Command {
 			if f.Cut {
 				action += " (storage or network only)"
 			}
-			if f.Caller != "" && f.Device != "" {
-				by += " from " + f.Caller
+			if f.Caller != "" {
+				by = strings.TrimSpace(by + " from " + f.Caller)
 			}
 			t.add(f.Begun.Local().Format("2006-01-02 15:04:05"), f.Target.Node, action, result, took, by, reason)
 		}

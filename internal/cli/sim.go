@@ -34,30 +34,31 @@ against what really happened in its world. The same seed makes the same run.`,
 	trace := cmd.Flags().Bool("trace", false, "with --seed: print what happens")
 	shrink := cmd.Flags().Bool("shrink", false, "make every failed run small, by leaving out faults as long as it still fails (one of each kind is always)")
 	limit := cmd.Flags().Duration("for", 0, "begin no further seed after this time (0: all seeds)")
+	rideOut := cmd.Flags().Bool("ride-out", false, "inject only faults that the cluster must ride out; any fencing or stop of a service fails the run")
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *minutes <= 0 || *seeds <= 0 {
 			return usage("--minutes and --seeds must be above 0")
 		}
-		o := simLength(*minutes)
+		o := sim.Options{Length: time.Duration(*minutes * float64(time.Minute)), RideOut: *rideOut}
 		out := bufio.NewWriter(cmd.OutOrStdout())
 		defer out.Flush()
 		if *seed == 0 {
-			return runSeeds(out, *first, *seeds, *minutes, *limit, *shrink, *asJSON)
+			return runSeeds(out, *first, *seeds, o, *limit, *shrink, *asJSON)
 		}
 		if *trace {
 			o.Trace = out
 		}
 		r := sim.Run(*seed, o)
 		if r.Failed() && *shrink {
-			r = sim.Shrink(r, sim.Options{Length: o.Length}, 2*tries)
+			r = sim.Shrink(r, sim.Options{Length: o.Length, RideOut: o.RideOut}, 2*tries)
 		}
 		if *asJSON {
 			if err := printJSON(out, r); err != nil {
 				return err
 			}
 		} else {
-			printRun(out, r, *minutes)
+			printRun(out, r, o)
 		}
 		if r.Failed() {
 			return &ExitError{Code: ExitFailure}
@@ -70,13 +71,8 @@ against what really happened in its world. The same seed makes the same run.`,
 // tries bounds how many runs the shrinking of one failed run may take.
 const tries = 200
 
-func simLength(minutes float64) sim.Options {
-	return sim.Options{Length: time.Duration(minutes * float64(time.Minute))}
-}
-
-func runSeeds(out *bufio.Writer, first uint64, count int, minutes float64, limit time.Duration, shrink, asJSON bool) error {
-	o := simLength(minutes)
-	progress := newSimProgress(count, minutes)
+func runSeeds(out *bufio.Writer, first uint64, count int, o sim.Options, limit time.Duration, shrink, asJSON bool) error {
+	progress := newSimProgress(count, o)
 	failed := 0
 	s := sim.Many(first, count, o, func(r *sim.Result) bool {
 		progress.add(r)
@@ -98,7 +94,7 @@ func runSeeds(out *bufio.Writer, first uint64, count int, minutes float64, limit
 			return err
 		}
 	} else {
-		printSummary(out, s, classes, minutes)
+		printSummary(out, s, classes, o)
 	}
 	if len(s.Failures) > 0 {
 		return &ExitError{Code: ExitFailure}
@@ -109,19 +105,19 @@ func runSeeds(out *bufio.Writer, first uint64, count int, minutes float64, limit
 // simProgress says on stderr how far a long run is.
 type simProgress struct {
 	count, done, failed int
-	minutes             float64 // of trouble in each run
+	options             sim.Options
 	began, told         time.Time
 }
 
-func newSimProgress(count int, minutes float64) *simProgress {
-	return &simProgress{count: count, minutes: minutes, began: time.Now(), told: time.Now()}
+func newSimProgress(count int, o sim.Options) *simProgress {
+	return &simProgress{count: count, options: o, began: time.Now(), told: time.Now()}
 }
 
 func (p *simProgress) add(r *sim.Result) {
 	p.done++
 	if r.Failed() {
 		p.failed++
-		fmt.Fprintf(os.Stderr, "ha: seed %d failed: %v; see it: %s\n", r.Shape.Seed, r.Breaches[0], repeat(r, p.minutes))
+		fmt.Fprintf(os.Stderr, "ha: seed %d failed: %v; see it: %s\n", r.Shape.Seed, r.Breaches[0], repeat(r, p.options))
 	}
 	if time.Since(p.told) < 10*time.Second && p.done < p.count {
 		return
@@ -143,11 +139,15 @@ func classesOf(s *sim.Summary) map[string][]*sim.Result {
 
 // repeat is the command that makes the same run again. Another length would draw
 // other faults.
-func repeat(r *sim.Result, minutes float64) string {
-	return fmt.Sprintf("ha sim --seed %d --minutes %v --trace", r.Shape.Seed, minutes)
+func repeat(r *sim.Result, o sim.Options) string {
+	command := fmt.Sprintf("ha sim --seed %d --minutes %v --trace", r.Shape.Seed, o.Length.Minutes())
+	if o.RideOut {
+		command += " --ride-out"
+	}
+	return command
 }
 
-func printRun(out *bufio.Writer, r *sim.Result, minutes float64) {
+func printRun(out *bufio.Writer, r *sim.Result, o sim.Options) {
 	fmt.Fprintf(out, "seed %d: %v; %d faults, %d events, %v simulated, recovered in %v (%v allowed)\n",
 		r.Shape.Seed, r.Shape.String(), len(r.Faults), r.Events, r.Simulated.Round(time.Millisecond), r.Recovery.Round(time.Millisecond), r.Bound)
 	if r.Failed() {
@@ -162,11 +162,11 @@ func printRun(out *bufio.Writer, r *sim.Result, minutes float64) {
 		}
 	}
 	if r.Failed() {
-		fmt.Fprintf(out, "  see it: %s\n", repeat(r, minutes))
+		fmt.Fprintf(out, "  see it: %s\n", repeat(r, o))
 	}
 }
 
-func printSummary(out *bufio.Writer, s *sim.Summary, classes map[string][]*sim.Result, minutes float64) {
+func printSummary(out *bufio.Writer, s *sim.Summary, classes map[string][]*sim.Result, o sim.Options) {
 	names := slices.SortedFunc(maps.Keys(s.Stats), func(a, b string) int {
 		return cmp.Or(cmp.Compare(s.Stats[b], s.Stats[a]), cmp.Compare(a, b))
 	})
@@ -176,7 +176,7 @@ func printSummary(out *bufio.Writer, s *sim.Summary, classes map[string][]*sim.R
 		t.add(name, fmt.Sprint(s.Stats[name]), fmt.Sprintf("%.2f", float64(s.Stats[name])/float64(s.Seeds)), fmt.Sprint(s.Seen[name]))
 	}
 	t.print(out)
-	if rare := s.Rare(); len(rare) > 0 {
+	if rare := s.Rare(); len(rare) > 0 && !o.RideOut {
 		fmt.Fprintf(out, "\nless than once in 20 seeds: %s\n", strings.Join(rare, ", "))
 	}
 	fmt.Fprintln(out)
@@ -197,6 +197,6 @@ func printSummary(out *bufio.Writer, s *sim.Summary, classes map[string][]*sim.R
 	t.print(out)
 	for _, rule := range slices.Sorted(maps.Keys(classes)) {
 		fmt.Fprintln(out)
-		printRun(out, classes[rule][0], minutes)
+		printRun(out, classes[rule][0], o)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/internal/sim"
 	"linuxha/internal/sim/truth"
@@ -14,7 +15,7 @@ import (
 func TestAFailedSeedSaysHowToSeeIt(t *testing.T) {
 	var said strings.Builder
 	out := bufio.NewWriter(&said)
-	printRun(out, &sim.Result{Shape: sim.Shape{Seed: 17}, Breaches: []truth.Breach{{Rule: "owner"}}}, 2.5)
+	printRun(out, &sim.Result{Shape: sim.Shape{Seed: 17}, Breaches: []truth.Breach{{Rule: "owner"}}}, sim.Options{Length: 150 * time.Second})
 	if err := out.Flush(); err != nil {
 		t.Fatal(err)
 	}

@@ -170,6 +170,9 @@ func nodeState(st style, n *api.Node) string {
 		paint = st.warn
 	}
 	var extra []string
+	if n.Suspect {
+		extra = append(extra, "suspect")
+	}
 	if n.Standby {
 		extra = append(extra, "standby")
 	}

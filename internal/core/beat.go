@@ -18,6 +18,7 @@ func (c *Core) beat() {
 		Leaving: c.leave.asked && !c.leave.restart, Lineage: c.identity.Lineage.ID, Term: c.raft.Term(), Leader: c.raft.Leader(),
 		LastIndex: index, LastTerm: term, Interval: t.Interval,
 		Heard: c.detector.AppendHeard(c.scratch.heard[:0], c.now.Mono), Parted: c.hearsParted(),
+		Yielded: c.hasYielded(), DiskFailed: c.disk.failed != nil,
 	}
 	p.Ancestors = c.ancestors()
 	p.Ancestors = p.Ancestors[:min(len(p.Ancestors), heartbeat.MaxAncestors)]
@@ -34,11 +35,11 @@ func (c *Core) beat() {
 	if c.large() {
 		notes = c.shorten(&p, peers)
 	}
-	if l := c.lastPacket; l != nil && l.Limit == t.Stall/2 && l.Packet.Equal(&p) && slices.Equal(l.Peers, peers) && slices.Equal(l.Notes, notes) {
+	if l := c.lastPacket; l != nil && l.Packet.Equal(&p) && slices.Equal(l.Peers, peers) && slices.Equal(l.Notes, notes) {
 		return
 	}
 	c.scratch.heard, c.scratch.peers = nil, nil // they are given away
-	c.lastPacket = &event.Heartbeat{Packet: p, Peers: peers, Notes: notes, Limit: t.Stall / 2}
+	c.lastPacket = &event.Heartbeat{Packet: p, Peers: peers, Notes: notes}
 	c.out.Heartbeat = c.lastPacket
 }
 

@@ -264,20 +264,26 @@ func (c *Core) look(silent []*cluster.Member) {
 	}
 }
 
-// lookAt has a member's addresses tried.
-func (c *Core) lookAt(name string) {
+// signAt returns what is known of a member that is not heard, for changing.
+func (c *Core) signAt(name string) *sign {
 	if c.boot.signs == nil {
 		c.boot.signs = map[string]*sign{}
 	}
 	if c.boot.signs[name] == nil {
 		c.boot.signs[name] = &sign{Looked: event.Looked{Node: name}}
 	}
+	return c.boot.signs[name]
+}
+
+// lookAt has a member's addresses tried.
+func (c *Core) lookAt(name string) {
+	c.signAt(name)
 	c.out.Looks = append(c.out.Looks, name)
 }
 
 // askPower asks the devices of a route, which together cut a member's power, for its state.
 func (c *Core) askPower(m *cluster.Member, r fencing.Route) {
-	s := c.boot.signs[m.Name]
+	s := c.signAt(m.Name)
 	s.asked, s.askedAt = map[string]string{}, c.now.Mono
 	for _, step := range r.Steps {
 		d := c.state.Config.FindResource(step.Call.Device)
@@ -324,14 +330,7 @@ func (c *Core) lookedAt(e event.Looked) {
 	if c.disk.first() || c.state.Member(e.Node) == nil {
 		return
 	}
-	s := c.boot.signs[e.Node]
-	if s == nil {
-		s = &sign{}
-		if c.boot.signs == nil {
-			c.boot.signs = map[string]*sign{}
-		}
-		c.boot.signs[e.Node] = s
-	}
+	s := c.signAt(e.Node)
 	if e.Sign == event.SignRemoved && !c.leaderHeard() {
 		c.boot.removed = e.Node
 	}

@@ -21,6 +21,7 @@ type contact struct {
 	nextAsk time.Duration // Mono
 	askedTo uint64        // leader that was last asked
 	gaveUp  bool          // the lease has run out, and the policy is carried out
+	policy  string        // that; "": none is
 	lost    time.Duration // Boot: the last contact before that; 0: it is told already
 	apart   time.Duration // by how much the leader's clock is ahead
 
@@ -140,7 +141,18 @@ func (c *Core) inContact() bool { return c.leased() || c.keepsAsPair() }
 // log says: those keep what they were granted. Nothing can be recovered against
 // them without safety rule 6, and time is no vote.
 func (c *Core) keepsAsPair() bool {
-	return c.other() != nil && (!c.raft.ConfPending() || mutant.Is("keep as a pair with a change of voters under way"))
+	m := c.other()
+	return m != nil && (!c.votersChange(m) || mutant.Is("keep as a pair with a change of voters under way"))
+}
+
+// votersChange tells whether the log of one of two voters holds a change of voters that is not
+// applied. The departure of the other one does not count: with or without it, no majority lacks
+// this node.
+func (c *Core) votersChange(other *cluster.Member) bool {
+	if mutant.Is("a departure is a change of voters like any other") {
+		return c.raft.ConfPending()
+	}
+	return c.raft.ConfPendingBesides(other.RaftID)
 }
 
 // judgeContact gives up what the policy says when the lease has run out.
@@ -148,27 +160,22 @@ func (c *Core) judgeContact() {
 	k := &c.contact
 	switch {
 	case c.inContact() && k.gaveUp:
-		k.gaveUp = false
+		k.gaveUp, k.policy = false, ""
 		if c.lead.active && c.lead.told && k.lost > 0 { // it has led all the time, without a majority
 			c.tellQuorum(c.self.Node+" leads again", fmt.Sprintf("after %v without quorum", (c.now.Boot-k.lost).Round(time.Second)))
 		}
-		c.resume()
 	case !c.inContact() && !k.gaveUp:
-		k.gaveUp, k.lost = true, k.since
-		policy := c.noQuorumPolicy()
+		k.gaveUp, k.lost, k.policy = true, k.since, c.noQuorumPolicy()
 		if c.detached() {
-			policy = "freeze"
+			k.policy = "freeze"
 		}
-		c.trace("no contact with a quorate leader for %v: %s", c.lease(), policy)
-		if c.leave.alone {
-			return // it stops everything anyway
-		}
-		if policy == "fence" && k.had && !c.nothingRuns() {
+		c.trace("no contact with a quorate leader for %v: %s", c.lease(), k.policy)
+		if k.policy == "fence" && k.had && !c.nothingRuns() && !c.leave.alone {
 			c.exit(event.Exit{Code: 1, Reset: true, Reason: "quorum is lost, and the policy is to fence"})
 			return
 		}
-		c.executor.StopAll(c.now, policy)
 	}
+	c.restrain()
 }
 
 // nothingRuns tells whether nothing is, or may be, active here or in flight. What a

@@ -19,6 +19,7 @@ import (
 	"linuxha/internal/core/executor"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/core/suspicion"
 	"linuxha/internal/core/transition"
 )
 
@@ -63,6 +64,7 @@ type Core struct {
 
 	detector  *heartbeat.Detector
 	watch     watching
+	suspects  suspicion.Cases
 	election  election
 	lead      leadership
 	fences    *fencing.Coordinator
@@ -124,6 +126,7 @@ func New(o Options) (*Core, error) {
 	c.identity.Peers = slices.SortedFunc(slices.Values(id.Peers), byRaftID)
 	c.self = cluster.Incarnation{Node: o.Node, Counter: c.identity.Counter, Boot: o.Boot}
 	c.disk.identity = true
+	c.closeRecords()
 	if err := c.restore(); errors.Is(err, cluster.ErrFormat) {
 		return nil, fmt.Errorf("start core: %w", err)
 	} else if err != nil {
@@ -228,6 +231,8 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 		c.stopping(e)
 	case event.Looked:
 		c.lookedAt(e)
+	case event.Surveyed:
+		c.surveyed(e)
 	}
 	if crowd && !routine {
 		routine, c.deadline = true, min(c.deadline, max(now.Mono, c.settledAt+gatherNews))
@@ -259,12 +264,14 @@ func (c *Core) settle() {
 	for range 50 { // a bound against a fault of ours, far above what happens
 		c.drain()
 		c.keepWatching()
+		c.keepSuspects()
 		c.keepPair()
 		if c.two.force != nil && c.two.force.out {
 			break // the history so far has ended
 		}
 		c.elect()
 		c.watchLeadership()
+		c.submitRecords()
 		c.keepRequests() // first, so that a leader carries out its own in this turn
 		if c.lead.active {
 			c.doLead()
@@ -279,6 +286,7 @@ func (c *Core) settle() {
 	}
 	c.keepLeaving()
 	c.keepStopped()
+	c.retryDisk()
 	if c.over {
 		return
 	}
@@ -339,6 +347,7 @@ func (c *Core) nextDeadline() time.Duration {
 	sooner(c.disk.lazyDue)
 	sooner(c.executor.Deadline())
 	sooner(c.two.vote.Deadline())
+	sooner(c.suspects.Deadline(now))
 	if c.guard.state.Armed {
 		sooner(c.guard.nextFeed)
 	}

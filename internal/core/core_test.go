@@ -218,7 +218,7 @@ func TestMinorityDoesNothing(t *testing.T) {
 		w.cut[[2]string{"a", other}], w.cut[[2]string{other, "a"}] = true, true
 	}
 	w.until(5*time.Second, "a lost", func() bool { return w.member("b", "a") == cluster.NodeLost })
-	w.until(10*time.Second, "a gives up", func() bool { return len(w.runningOn()) == 0 })
+	w.until(40*time.Second, "a gives up", func() bool { return len(w.runningOn()) == 0 })
 	w.run(10 * time.Second)
 	if on := w.runningOn(); len(on) != 0 {
 		t.Errorf("web runs on %v, though a was never confirmed off", on)

@@ -36,6 +36,10 @@ type disk struct {
 	forced   *consensus.Start // of a new lineage, for or with the disk
 	// remembered is when the memory of peers was last looked at.
 	remembered time.Duration
+	since      time.Duration // when the newest batch was handed out
+	recovered  time.Duration // when the last stall ended
+	failed     error         // of the batch that is out: it never becomes durable
+	failedAt   time.Duration
 	done       bool // the first batch, which begins this incarnation, is durable
 }
 
@@ -49,7 +53,7 @@ func (c *Core) maybePersist() {
 		return
 	}
 	if d.forced != nil {
-		d.seq++
+		d.seq, d.since = d.seq+1, c.now.Mono
 		id := c.identity
 		d.out, d.identity, d.snapshot, d.lazyDue = true, false, nil, 0
 		c.out.Persist = &event.Persist{Seq: d.seq, Reset: true, Identity: &id, Snapshot: d.forced.Snapshot, Entries: d.forced.Entries, HardState: d.forced.HardState}
@@ -58,10 +62,10 @@ func (c *Core) maybePersist() {
 	now, lazy := c.raft.Pending()
 	d.lazyDue = dueFrom(lazy, d.lazyDue, c.now.Mono+lazyCommit)
 	late := lazy && c.now.Mono >= d.lazyDue
-	if !now && !late && !d.identity && d.snapshot == nil {
+	if probe := c.now.Mono-d.since >= diskProbe; !now && !late && !probe && !d.identity && d.snapshot == nil {
 		return
 	}
-	d.seq++
+	d.seq, d.since = d.seq+1, c.now.Mono
 	p := &event.Persist{Seq: d.seq}
 	if c.remember() || d.identity {
 		id := c.identity
@@ -140,11 +144,14 @@ func dueFrom(wanted bool, due, otherwise time.Duration) time.Duration {
 func (c *Core) persisted(e event.Persisted) {
 	d := &c.disk
 	if e.Err != nil {
-		c.exit(event.Exit{Code: 1, Reason: fmt.Sprintf("the disk failed: %v", e.Err)})
+		c.diskFailed(e.Err)
 		return
 	}
 	if !d.out || e.Seq != d.seq {
 		return
+	}
+	if c.diskOf(c.self.Node).Stalled() {
+		d.recovered = c.now.Mono
 	}
 	d.out, d.done = false, true
 	if d.forced != nil {

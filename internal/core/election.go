@@ -127,15 +127,25 @@ func (c *Core) elect() {
 			e.due = max(e.due, e.termAt+step+wait)
 		}
 	}
+	if !c.votesCanBeWritten() {
+		e.due = max(e.due, now+time.Duration(1+c.rank())*step)
+	}
 	if now < e.due {
 		return
 	}
 	e.tries++
-	e.due = now + max(dead/4, step) + time.Duration(c.rank())*step + c.random.upTo(step)
+	e.due = now + max(dead/4, step)<<min(e.tries/3, 2) + time.Duration(c.rank())*step + c.random.upTo(step)
 	c.trace("campaigns, try %d", e.tries)
 	if err := c.raft.Campaign(); err != nil {
 		c.trace("campaign: %v", err)
 	}
+}
+
+// votesCanBeWritten tells whether this node and a majority are not in the middle of a slow write.
+// That may be a vote, and a new campaign would void it.
+func (c *Core) votesCanBeWritten() bool {
+	free := func(d event.Disk) bool { return !d.Failed && d.Writing <= c.detector.Times().Interval }
+	return free(c.diskOf(c.self.Node)) && c.majorityWrites(free) || mutant.Is("campaign while votes are being written")
 }
 
 // tellCommitted tells those who know less what is committed, while no leader does.
@@ -191,7 +201,7 @@ func (c *Core) hearsMajority() bool {
 type candidate struct {
 	name        string
 	self        bool
-	final       bool // its loss is final: it is to be fenced
+	final       bool // it is to be fenced, or its disk stalls
 	index, term uint64
 	heard       int
 	witness     bool
@@ -205,7 +215,7 @@ func (c *Core) rank() int {
 		name := c.nodeOf(id)
 		x := candidate{name: name, self: id == c.identity.RaftID}
 		if m := c.state.Member(name); m != nil {
-			x.witness, x.final = c.state.IsWitness(m), c.lossIsFinal(m)
+			x.witness, x.final = c.state.IsWitness(m), c.state.LossIsFinal(m) || c.diskOf(name).Stalled()
 		}
 		if x.self {
 			x.index, x.term = c.raft.Last()

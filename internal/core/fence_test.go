@@ -44,9 +44,15 @@ func (w *world) hasEvent(text string) bool {
 	return n != nil && n.state != nil && slices.ContainsFunc(n.state.Events, func(e cluster.Event) bool { return strings.Contains(e.Text, text) })
 }
 
+// withoutWait has a lost node fenced at once, whatever it runs.
+func withoutWait(c cluster.Config) cluster.Config {
+	c.Options = append(c.Options, cluster.AttrSet{ID: "wait", Pairs: []cluster.NVPair{{Name: "fencing-wait", Value: "0s"}}})
+	return c
+}
+
 // TestAnotherNodeCallsTheDevice: the leader cannot reach it, somebody else can.
 func TestAnotherNodeCallsTheDevice(t *testing.T) {
-	w := newWorldWith(t, served(), func(caller string, call event.FenceCall) event.FenceCalled {
+	w := newWorldWith(t, withoutWait(served()), func(caller string, call event.FenceCall) event.FenceCalled {
 		e := powerDevice(caller, call)
 		if caller != "c" {
 			e.OK, e.Error, e.Actions = false, "no route to host", nil
@@ -99,7 +105,7 @@ func TestWordsToAHelperMayBeLost(t *testing.T) {
 				w.cut[[2]string{from, to}] = true
 				w.after(500*time.Millisecond, func() { w.cut[[2]string{from, to}] = false })
 			}
-			w = newWorldWith(t, served(), func(caller string, call event.FenceCall) event.FenceCalled {
+			w = newWorldWith(t, withoutWait(served()), func(caller string, call event.FenceCall) event.FenceCalled {
 				e := powerDevice(caller, call)
 				switch {
 				case caller == "a":
@@ -145,7 +151,7 @@ func TestWordsToAHelperMayBeLost(t *testing.T) {
 // nothing at all.
 func TestAHelperNeedsTheWord(t *testing.T) {
 	called := map[string]int{}
-	w := newWorldWith(t, served(), func(caller string, call event.FenceCall) event.FenceCalled {
+	w := newWorldWith(t, withoutWait(served()), func(caller string, call event.FenceCall) event.FenceCalled {
 		e := powerDevice(caller, call)
 		if !call.Asks() {
 			called[caller]++

@@ -43,6 +43,8 @@ type leadership struct {
 	off        map[cluster.Incarnation]time.Duration // of those held for off: what their heartbeats can have said of their own clock until then
 	asks       map[cluster.Incarnation]time.Duration // Mono: when a member without a state last asked to be let in
 	alone      time.Duration                         // before which no stop of the whole cluster begins by itself: something is left alone
+	answers    map[string]uint64                     // by fenced member: the newest incarnation that has answered over TCP
+	avoidAt    time.Duration                         // when to review next which nodes are avoided
 	suspects   map[string]time.Duration              // members that are silent: since when the others are asked
 	handover   time.Duration                         // last attempt
 	without    string                                // for how long nobody had quorum before; "": it was never lost
@@ -143,7 +145,7 @@ func (c *Core) assume() {
 	c.lead = leadership{
 		term: c.raft.Term(), start: last, since: c.now.Mono,
 		wishes: map[string]wish{}, alarmed: map[string]bool{}, rounds: map[uint64]func(){}, suspects: map[string]time.Duration{}, departures: map[string]departure{}, lostSince: map[cluster.Incarnation]time.Duration{}, off: map[cluster.Incarnation]time.Duration{}, asks: map[cluster.Incarnation]time.Duration{},
-		unable: map[string]bool{}, without: c.withoutQuorum(),
+		answers: map[string]uint64{}, unable: map[string]bool{}, without: c.withoutQuorum(),
 	}
 	if e.lost.node != "" {
 		c.lead.elected = max(c.now.Mono-e.lost.at, 1)
@@ -167,6 +169,9 @@ func (c *Core) assume() {
 
 // ranLate notes that this node stood still for a while.
 func (c *Core) ranLate(now event.Time, late time.Duration) {
+	if late >= max(c.detector.Times().Dead, time.Second) {
+		c.suspects.Disturb(now.Mono) // the others may have been paused as well
+	}
 	if c.detector.InDoubt(now.Mono) && c.lead.active && late > c.detector.Times().Interval {
 		c.suspend()
 		c.trace("ran %v late: leading is suspended until a majority confirms it", late)
@@ -220,6 +225,9 @@ func (c *Core) settled() bool { return c.lead.active && c.raft.Applied() >= c.le
 
 // doLead is one turn of the leader's duties.
 func (c *Core) doLead() {
+	if c.writesLast() {
+		c.transferToAny()
+	}
 	if c.raft.Applied()+1 < c.lead.start {
 		return // former leaders' entries first
 	}
@@ -248,6 +256,7 @@ func (c *Core) doLead() {
 		if c.frozen() {
 			c.alarm("histories/"+c.partedWhy, "", c.partedWhy)
 		}
+		c.reviewAvoided()
 		c.leadFencing()
 		c.leadTransition()
 		c.leadRequests()
@@ -277,7 +286,7 @@ func (c *Core) shouldHandOver() bool {
 		return c.state.Stop == nil && !c.allLeave()
 	case m == nil:
 		return false
-	case c.lossIsFinal(m): // somebody else has to fence this node
+	case c.state.LossIsFinal(m): // somebody else has to fence this node
 		return true
 	case c.state.IsWitness(m): // a witness leads only until a node can
 		return c.nodeCanLead(nil)

@@ -63,7 +63,7 @@ func (c *Core) tooMany(node string) bool {
 // fencingTried tells whether a device has failed to fence a node that is lost: it may be
 // off, or be shot by the next attempt.
 func (c *Core) fencingTried(m *cluster.Member) bool {
-	return m.State == cluster.NodeLost && c.lossIsFinal(m)
+	return m.State == cluster.NodeLost && c.state.LossIsFinal(m)
 }
 
 // fencingsUnderWay counts the nodes that are being fenced, for which that has failed so
@@ -91,7 +91,10 @@ func (c *Core) leadFencing() {
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
 		if m.State == cluster.NodeLost && m.Name != c.self.Node && c.state.OpenFencing(m.Name) == nil {
-			if begin := c.beginFencing(m, m.Reason); begin != nil && c.mustFence(m) {
+			if !c.mustFence(m) {
+				continue
+			}
+			if begin := c.beginFencing(m, m.Reason); begin != nil {
 				c.want("fence/"+m.Name, cluster.Command{Fence: begin})
 			}
 			if m.WatchdogTimeout == 0 && (!c.state.Agreed().Fencing || len(fencing.Routes(c.state, m.Name, c.fenceAction())) == 0) {
@@ -226,11 +229,14 @@ func (c *Core) endPointless() {
 	}
 }
 
-// mustFence tells whether a lost member has to be fenced still: not if it is back
-// and can be adopted, or asks to be let in.
+// mustFence tells whether a lost member has to be fenced now: not while it is a suspect, is
+// back and can be adopted, or asks to be let in.
 func (c *Core) mustFence(m *cluster.Member) bool {
 	v := c.peer(m.Name)
-	return !v.Reachable && !c.asks(m) || c.lossIsFinal(m)
+	if c.state.LossIsFinal(m) {
+		return !c.returns(m, v)
+	}
+	return !v.Reachable && !c.asks(m) && c.fencingIsDue(m, v)
 }
 
 func (c *Core) fencingByID(id uint64) *cluster.Fencing {
@@ -287,12 +293,12 @@ func (c *Core) fenceCalled(e event.FenceCalled) {
 	}
 }
 
-// endOutlived ends the fencing of a life that is over by itself: its node has
-// booted anew. A call that may still be under way is waited for first, so that it
-// cannot hit the new life (SAFETY.md 3).
-func (c *Core) endOutlived(f *cluster.Fencing) {
+// endNeedless ends a fencing whose target has rebooted, or has returned. A call that may still
+// be under way is waited for first, so that it cannot hit the node once that is admitted
+// (SAFETY.md 3). A fencing that has its result ends with that.
+func (c *Core) endNeedless(f *cluster.Fencing, why string) {
 	busy, ever := c.fences.Busy(f.ID)
-	if busy || !c.settled() {
+	if busy || c.fences.HasEnded(f.ID) || !c.settled() {
 		return
 	}
 	result := cluster.FencingAbandoned
@@ -303,7 +309,7 @@ func (c *Core) endOutlived(f *cluster.Fencing) {
 		return
 	}
 	c.want(fencedKey(f.ID), cluster.Command{FenceDone: &cluster.FenceEnd{
-		ID: f.ID, Target: f.Target, Result: result, Error: "the node has booted anew",
+		ID: f.ID, Target: f.Target, Result: result, Error: c.fences.Outcome(f.ID, why).Error,
 	}})
 }
 

@@ -72,7 +72,7 @@ func (c *Core) offline(m *cluster.Member) {
 // detaches tells whether a leaving member goes with services running: people have told the
 // cluster to leave some alone, and all has stopped that can stop beside them.
 func (c *Core) detaches(m *cluster.Member) bool {
-	atRest := c.settled() && !c.schedule.dirty && !c.schedule.waits && !c.engine.Active() && !c.engine.Unseen() && !c.engine.Releasing()
+	atRest := c.settled() && !c.schedule.dirty && !c.schedule.waits && !c.schedule.deferred && !c.engine.Active() && !c.engine.Unseen() && !c.engine.Releasing()
 	return atRest && c.state.MayDetach(m) && len(c.state.LeftAlone(m.Name, c.now.Wall).Instances) > 0
 }
 

@@ -20,24 +20,6 @@ const (
 // firstGrace is that time under the detection in force.
 func (c *Core) firstGrace() time.Duration { return max(startGrace, 10*c.detector.Times().Dead) }
 
-// lossIsFinal tells whether m is lost for good: its fencing has begun, so only
-// another boot brings it back (SAFETY.md 4).
-func (c *Core) lossIsFinal(m *cluster.Member) bool {
-	if m.State == cluster.NodeFenced {
-		return true
-	}
-	if m.State != cluster.NodeLost {
-		return false
-	}
-	for i := range c.state.Fencings {
-		f := &c.state.Fencings[i]
-		if f.Target.Node == m.Name && f.Target.Boot == m.Incarnation.Boot && f.Action != cluster.FenceOn && f.Result != cluster.FencingAbandoned {
-			return true
-		}
-	}
-	return false
-}
-
 // reviewMembers turns what heartbeats say into committed states (SAFETY.md 1).
 func (c *Core) reviewMembers() {
 	for i := range c.state.Members {
@@ -54,14 +36,14 @@ func (c *Core) reviewMembers() {
 func (c *Core) reviewSelf(m *cluster.Member) {
 	switch {
 	case m.Incarnation != c.self:
-		if open := c.state.OpenFencing(m.Name); open == nil && !(m.Incarnation.Boot == c.self.Boot && c.lossIsFinal(m)) {
+		if open := c.state.OpenFencing(m.Name); open == nil && !(m.Incarnation.Boot == c.self.Boot && c.state.LossIsFinal(m)) {
 			c.join(c.self, "started")
 		}
 	case c.leave.asked && !c.leave.restart && m.State == cluster.NodeOnline:
 		c.want(lifeKey(c.self, cluster.NodeLeaving), cluster.Command{Node: &cluster.NodeChange{
 			Incarnation: c.self, State: cluster.NodeLeaving, Reason: "its daemon was asked to stop",
 		}})
-	case m.State == cluster.NodeLost && !c.lossIsFinal(m), m.State == cluster.NodeOffline && !c.leave.asked:
+	case m.State == cluster.NodeLost && !c.state.LossIsFinal(m), m.State == cluster.NodeOffline && !c.leave.asked:
 		c.join(c.self, "leads")
 	case m.State == cluster.NodeJoining:
 		c.askFor(m)
@@ -80,7 +62,9 @@ func (c *Core) join(i cluster.Incarnation, reason string) {
 		change.Version, change.Format, change.Links = c.options.Version, c.options.Format, c.options.Links
 	}
 	commands := []cluster.Command{{Node: change}}
-	if m := c.state.Member(i.Node); m != nil && m.Incarnation.Boot == i.Boot {
+	if m := c.state.Member(i.Node); m != nil && m.Incarnation.Boot != i.Boot {
+		commands = append(c.endedTickets(m), commands...)
+	} else if m != nil {
 		for _, move := range c.state.Moves { // which the new life of a daemon would end, though what runs goes on
 			if move.Stays() && move.Node == i.Node {
 				commands = append(commands, cluster.Command{Move: &move})
@@ -98,8 +82,10 @@ func (c *Core) reviewMember(m *cluster.Member, v heartbeat.View) {
 	c.reviewOff(m, v)
 	heard := cluster.Incarnation{Node: m.Name, Counter: v.Packet.Counter, Boot: v.Packet.Boot}
 	switch {
+	case c.returns(m, v):
+		c.readmit(m, heard)
 	case v.Reachable && heard.Counter > m.Incarnation.Counter:
-		c.reviewNewLife(m, heard)
+		c.reviewNewLife(m, heard, v)
 	case v.Reachable && heard == m.Incarnation:
 		delete(c.lead.suspects, m.Name)
 		c.reviewSameLife(m, v)
@@ -112,15 +98,15 @@ func (c *Core) reviewMember(m *cluster.Member, v heartbeat.View) {
 
 // reviewNewLife admits a newer incarnation, as soon as the old one is surely over
 // or in the same boot, and no call of a fence device can hit the new one.
-func (c *Core) reviewNewLife(m *cluster.Member, heard cluster.Incarnation) {
+func (c *Core) reviewNewLife(m *cluster.Member, heard cluster.Incarnation, v heartbeat.View) {
 	otherBoot := heard.Boot != m.Incarnation.Boot
 	if open := c.state.OpenFencing(m.Name); open != nil && !mutant.Is("admit while a fencing is open") {
 		if otherBoot {
-			c.endOutlived(open)
+			c.endNeedless(open, "the node has rebooted by itself")
 		}
 		return
 	}
-	if !otherBoot && c.lossIsFinal(m) || otherBoot && (c.fences.Late(m.Name) || c.formerMayCall(m)) {
+	if !otherBoot && c.state.LossIsFinal(m) || otherBoot && (c.fences.Late(m.Name) || c.formerMayCall(m) || !c.bootIsSound(m, v)) {
 		return
 	}
 	reason := "its daemon was started again"
@@ -130,12 +116,33 @@ func (c *Core) reviewNewLife(m *cluster.Member, heard cluster.Incarnation) {
 	c.join(heard, reason)
 }
 
+// bootIsSound tells whether a new boot would not be lost, and fenced, right after its admission.
+// The last call of a device may have hit it, and the fault that got the node fenced may still
+// block TCP.
+func (c *Core) bootIsSound(m *cluster.Member, v heartbeat.View) bool {
+	if mutant.Is("admit a boot by any heartbeat") {
+		return true
+	}
+	called := c.fences.Answered(m.Name)
+	return (called == 0 || v.HeardAt > called+c.detector.Times().Interval) &&
+		(m.State != cluster.NodeFenced || c.lead.answers[m.Name] == v.Packet.Counter)
+}
+
+// firstAnswer notes a Raft message, and tells whether it is the first from a fenced member's new boot.
+func (c *Core) firstAnswer(from cluster.Incarnation) bool {
+	if m := c.state.Member(from.Node); c.lead.term == 0 || m == nil || m.State != cluster.NodeFenced || c.lead.answers[from.Node] == from.Counter {
+		return false
+	}
+	c.lead.answers[from.Node] = from.Counter
+	return true
+}
+
 // reviewSameLife looks at a member whose newest incarnation is heard.
 func (c *Core) reviewSameLife(m *cluster.Member, v heartbeat.View) {
 	switch m.State {
 	case cluster.NodeLost:
-		if c.state.OpenFencing(m.Name) == nil && !c.lossIsFinal(m) {
-			c.join(m.Incarnation, "heard again before its fencing began")
+		if c.state.OpenFencing(m.Name) == nil && !c.state.LossIsFinal(m) {
+			c.join(m.Incarnation, "it was not fenced")
 		}
 	case cluster.NodeOffline:
 		if !v.Packet.Leaving {
@@ -171,9 +178,11 @@ func (c *Core) reviewSilent(m *cluster.Member, v heartbeat.View) {
 		Incarnation: m.Incarnation, State: cluster.NodeLost, Reason: reason,
 	}}}
 	commands = append(commands, c.stagesOfLoss(m, reason, v.Lasted)...)
-	// Lost and fencing begin in one commit.
-	if begin := c.beginFencing(m, reason); begin != nil && !c.asks(m) {
-		commands = append(commands, cluster.Command{Fence: begin})
+	// Where there is nothing to wait for, the fencing begins with the same commit.
+	if c.mustFence(m) {
+		if begin := c.beginFencing(m, reason); begin != nil {
+			commands = append(commands, cluster.Command{Fence: begin})
+		}
 	}
 	if c.want(lifeKey(m.Incarnation, cluster.NodeLost), commands...) {
 		c.trace("%s is lost: %s", m.Name, reason)

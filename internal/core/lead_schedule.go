@@ -8,21 +8,24 @@ import (
 	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
+	"linuxha/internal/core/suspicion"
 	"linuxha/internal/core/transition"
 )
 
 // scheduling is the leader's loop from State to Plan to transition.
 type scheduling struct {
-	dirty   bool                  // the State has changed in a way that may need a new plan
-	urgent  bool                  // ... and that the transition under way should not be finished before
-	since   time.Duration         // of dirty
-	id      uint64                // of the newest request
-	waits   bool                  // its answer is awaited
-	asked   time.Duration         // when
-	number  uint64                // of the newest transition
-	recheck time.Duration         // when time alone may change the decision (Mono)
-	blamed  []cluster.NodeOutcome // of the newest plan: for whose failure a node is to be fenced
-	pause   time.Duration         // before which nothing is planned: an order was refused (Mono)
+	dirty    bool                  // the State has changed in a way that may need a new plan
+	urgent   bool                  // ... and that the transition under way should not be finished before
+	since    time.Duration         // of dirty
+	id       uint64                // of the newest request
+	waits    bool                  // its answer is awaited
+	asked    time.Duration         // when
+	number   uint64                // of the newest transition
+	recheck  time.Duration         // when time alone may change the decision (Mono)
+	blamed   []cluster.NodeOutcome // of the newest plan: for whose failure a node is to be fenced
+	awaited  []string              // of the newest plan: the nodes for whose fencing other work waits
+	deferred bool                  // that plan was dropped, since a suspect may return
+	pause    time.Duration         // before which nothing is planned: an order was refused (Mono)
 }
 
 // patience is how long a transition goes on though the state has changed, if that
@@ -62,6 +65,9 @@ func (c *Core) leadTransition() {
 	now := c.now.Mono
 	if s.recheck > 0 && now >= s.recheck {
 		s.recheck, s.dirty = 0, true
+	}
+	if s.deferred && !c.suspectMayReturn() {
+		s.deferred, s.dirty = false, true
 	}
 	c.engine.Tick(c.now)
 	c.takeEngine()
@@ -115,14 +121,20 @@ func (c *Core) allReported() bool {
 	return all
 }
 
-// prerequisiteInDoubt reports whether a member that is unreachable, but not lost yet, holds a
-// resource that others are ordered after. It may have stopped that for lack of quorum, so planning
-// waits until the member is reachable or lost. A daemon that restarts stops nothing.
+// reportTime is how long planning waits for the report of a joining member that holds a prerequisite.
+const reportTime = 10 * time.Second
+
+// prerequisiteInDoubt reports whether the state of a resource that others are ordered after is
+// about to be known, so that planning waits. A member that is unreachable, but not lost yet, may
+// have stopped it for lack of quorum; a daemon that restarts stops nothing. On a joining member
+// the scheduler takes it for unavailable, and would stop what depends on it.
 func (c *Core) prerequisiteInDoubt() bool {
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
 		active := m.State == cluster.NodeOnline || m.State == cluster.NodeLeaving
-		if active && m.Name != c.self.Node && !c.peer(m.Name).Reachable && !c.restarts(m.Name) && transition.HoldsPrerequisite(c.state, m) {
+		unreachable := active && m.Name != c.self.Node && !c.peer(m.Name).Reachable && !c.restarts(m.Name)
+		joins := m.State == cluster.NodeJoining && c.now.Wall.Sub(m.Since).Abs() < reportTime
+		if (unreachable || joins) && transition.HoldsPrerequisite(c.state, m) {
 			return true
 		}
 	}
@@ -153,7 +165,10 @@ func (c *Core) scheduled(e event.Scheduled) {
 		s.recheck = c.now.Mono + max(e.Plan.Recheck.Sub(c.now.Wall), time.Millisecond)
 	}
 	c.stageDecided(c.now.Mono - s.asked)
-	s.blamed = e.Plan.Nodes
+	s.blamed, s.awaited = e.Plan.Nodes, suspicion.Awaited(e.Plan)
+	if s.deferred = c.suspectMayReturn(); s.deferred {
+		return
+	}
 	s.number = max(s.number, c.state.Transition) + 1
 	c.engine.Begin(c.now, s.number, e.Plan, c.state)
 	c.takeEngine()
@@ -199,7 +214,7 @@ func (c *Core) takeEngine() {
 // fenceWish begins a fencing that a plan asks for, unless one is open already.
 func (c *Core) fenceWish(f transition.Fence) {
 	m := c.state.Member(f.Node)
-	if m == nil || m.Off() || m.State == cluster.NodeLost && c.asks(m) || c.state.OpenFencing(f.Node) != nil || !c.fences.MayBegin(c.now.Mono, f.Node, f.Action) {
+	if m == nil || m.Off() || m.State == cluster.NodeLost && !c.mustFence(m) || c.state.OpenFencing(f.Node) != nil || !c.fences.MayBegin(c.now.Mono, f.Node, f.Action) {
 		return
 	}
 	if m.State == cluster.NodeJoining && f.Action != cluster.FenceOn {

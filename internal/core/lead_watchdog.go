@@ -48,7 +48,7 @@ func (c *Core) countdown(m *cluster.Member) {
 		return
 	}
 	state := cluster.NodeOffline // it may come back in the same boot: everything is stopped there
-	if c.lossIsFinal(m) {
+	if c.state.LossIsFinal(m) {
 		state = cluster.NodeFenced
 	}
 	commands := []cluster.Command{{Node: &cluster.NodeChange{

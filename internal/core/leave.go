@@ -78,14 +78,14 @@ func (c *Core) keepLeaving() {
 		l.led = c.now.Mono
 		if l.alone {
 			l.alone = false
-			c.resume()
+			c.restrain()
 		}
 		c.sayWhatStays()
 	case c.now.Mono-l.led < max(leaveAlone, 5*c.detector.Times().Dead):
 	case !l.alone:
 		l.alone = true
 		c.trace("no leader can let this node go: it stops everything by itself")
-		c.executor.StopAll(c.now, "stop")
+		c.restrain()
 		c.takeExecutor()
 	case c.nothingRuns():
 		c.exit(event.Exit{Reason: "stopped everything, but no leader could be told"})
@@ -108,13 +108,6 @@ func (c *Core) sayWhatStays() {
 		if why != "" {
 			c.trace("%s; %s", why, alone.Remedy())
 		}
-	}
-}
-
-// resume obeys orders again, unless something else forbids it still.
-func (c *Core) resume() {
-	if !c.contact.gaveUp && !c.leave.alone {
-		c.executor.Resume()
 	}
 }
 

@@ -46,6 +46,7 @@ func (c *Core) viewLocal() {
 	l := &event.Local{
 		Node: c.self.Node, Incarnation: c.self, Role: g.role, Term: g.term,
 		Leader: g.leader, Quorate: g.quorate, Committed: c.raft.Commit(), InFlight: c.executor.InFlight(), Forked: g.forked, Awaited: c.boot.awaited, Removed: g.removed, Large: c.large(),
+		Disk: c.diskOf(c.self.Node), Calls: c.identity.Calls, Isolated: c.raft.Pair() && c.two.surveys.Isolated(),
 	}
 	if !g.quorate && c.executor.Knows() {
 		l.Own = append([]cluster.ResourceHistory{}, c.executor.History()...) // not nil
@@ -58,7 +59,8 @@ func (c *Core) viewLocal() {
 		l.Contact = max(0, now.Boot-c.contact.since)
 	}
 	for _, v := range c.detector.Peers(now.Mono) {
-		p := event.PeerView{Node: v.Node, Counter: v.Packet.Counter, Reachable: c.peer(v.Node).Reachable}
+		judged := c.peer(v.Node)
+		p := event.PeerView{Node: v.Node, Counter: v.Packet.Counter, Reachable: judged.Reachable, Blocked: v.Blocked, Reason: judged.Reason, Disk: c.diskOf(v.Node)}
 		p.Ahead = v.Heard && v.Packet.Lineage != c.identity.Lineage.ID && v.Packet.Commit > 0 && c.knowsLineage() && !c.follows(&v.Packet)
 		for _, x := range c.detector.Links(now.Mono, v.Node) {
 			p.Links = append(p.Links, event.LinkView{Link: x.Link, Up: x.Up, Age: x.Age, Loss: x.Loss})

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/core/suspicion"
 )
 
 // pairing is what a node of two voters needs to go on alone: fencing is the vote
@@ -30,7 +32,13 @@ type pairing struct {
 	open   []cluster.Fencing // votes under way, by target
 	nextID uint64
 	began  time.Duration // of the newest vote
+	reason string        // why its target was not reachable
 	why    string        // what keeps this node from voting, as last traced
+
+	surveys  suspicion.Surveys
+	ownStake suspicion.Case // only its stake is used
+	hitAt    time.Duration  // when a call last ended that may have hit a newer boot than it was meant for
+	submitAt time.Duration  // before which no records of calls are submitted again
 
 	order *order
 	force *forcing
@@ -115,15 +123,13 @@ func (c *Core) keepPair() {
 		return
 	}
 	c.makeSure()
+	c.keepSurveys()
 	if c.keepOrder(); p.force != nil {
 		c.tryForce()
 		return
 	}
 	targets := c.voteTargets()
-	p.open = slices.DeleteFunc(p.open, func(f cluster.Fencing) bool {
-		busy, _ := p.vote.Busy(f.ID)
-		return !busy && !mutant.Is("vote though conditions have changed") && !slices.ContainsFunc(targets, func(t cluster.Incarnation) bool { return t == f.Target })
-	})
+	c.withdrawVotes(targets)
 	for _, end := range c.fences.Ended() {
 		// One that was committed while there still was a majority is as good a vote.
 		f := c.fencingByID(end.ID)
@@ -146,11 +152,14 @@ func (c *Core) keepPair() {
 		if slices.ContainsFunc(p.open, func(f cluster.Fencing) bool { return f.Target.Node == t.Node }) || !p.vote.MayBegin(c.now.Mono, t.Node, c.fenceAction()) {
 			continue
 		}
+		if m := c.other(); m != nil && p.order == nil && c.sure() && !c.hasTurn(m) {
+			continue
+		}
 		p.nextID++
-		p.began = c.now.Mono
-		p.open = append(p.open, cluster.Fencing{ID: localFence | p.nextID, Target: t, Action: c.voteAction(), Begun: c.now.Wall})
-		c.identity.Fencing = t
-		c.disk.identity = true // the intent is synced before the call
+		p.began, p.reason = c.now.Mono, c.peer(t.Node).Reason
+		f := cluster.Fencing{ID: localFence | p.nextID, Target: t, Action: c.voteAction(), Reason: p.reason, Caller: c.self.Node, Begun: c.now.Wall}
+		p.open = append(p.open, f)
+		c.recordIntent(f) // it is synced before the call
 		c.trace("goes for the vote: fences %s", t.Node)
 	}
 	for _, t := range p.vote.Review(c.now.Mono, &cluster.State{Fencings: p.open}, c.voteRoutes, c.pairHeadStart) {
@@ -170,12 +179,47 @@ func (c *Core) keepPair() {
 	}
 }
 
+// withdrawVotes ends the fencings whose target this node may not fence any more. A call that is
+// under way is waited for, and cancelled if its target is back.
+func (c *Core) withdrawVotes(targets []cluster.Incarnation) {
+	p := &c.two
+	p.open = slices.DeleteFunc(p.open, func(f cluster.Fencing) bool {
+		if slices.Contains(targets, f.Target) || mutant.Is("vote though conditions have changed") {
+			return false
+		}
+		v, why := c.peer(f.Target.Node), "given up"
+		if v.Reachable {
+			why = "the node is reachable again"
+		}
+		if busy, _ := p.vote.Busy(f.ID); busy {
+			if v.Reachable && !mutant.Is("let a call go on when the peer is back") {
+				if call := p.vote.Cancel(f.ID); call != nil {
+					c.out.CancelFences = append(c.out.CancelFences, *call)
+				}
+			}
+			return false
+		}
+		end := p.vote.Outcome(f.ID, why)
+		if end.Result != cluster.FencingAbandoned && v.Packet.Boot != f.Target.Boot {
+			p.hitAt = c.now.Mono
+		}
+		c.recordEnd(end)
+		return true
+	})
+}
+
 // voted takes the end of a vote.
 func (c *Core) voted(end cluster.FenceEnd, targets []cluster.Incarnation) {
 	p := &c.two
 	name := end.Target.Node
 	p.open = slices.DeleteFunc(p.open, func(f cluster.Fencing) bool { return f.ID == end.ID })
 	c.trace("vote: fencing of %s: %s %s", name, end.Result, end.Error)
+	counts := end.Result == cluster.FencingOK && c.sure() && (p.order == nil || !p.order.begun) && slices.Contains(targets, end.Target)
+	if counts {
+		c.forgetRecord(end.ID) // the first entry of the new lineage tells of it
+	} else {
+		c.recordEnd(end)
+	}
 	if p.order != nil && p.order.begun {
 		c.switchedOff(end)
 		return
@@ -193,7 +237,7 @@ func (c *Core) voted(end cluster.FenceEnd, targets []cluster.Incarnation) {
 		c.trace("%s is off, but the conditions have changed meanwhile: not going on alone", name)
 		return
 	}
-	c.two.force = &forcing{reason: event.Forced{Off: []string{name}, Result: cluster.FencingOK, Device: end.Device, Took: c.now.Mono - p.began}}
+	c.two.force = &forcing{reason: event.Forced{Off: []string{name}, Result: cluster.FencingOK, Device: end.Device, Took: c.now.Mono - p.began, Reason: p.reason}}
 	c.tryForce()
 }
 
@@ -257,13 +301,14 @@ func (c *Core) mayNotVote(m *cluster.Member) string {
 		return fmt.Sprintf("%s is heard, with another history", m.Name)
 	case c.restarts(m.Name):
 		return fmt.Sprintf("the daemon of %s restarts", m.Name)
-	case c.raft.ConfPending() && !mutant.Is("vote with a change of voters under way"):
+	// Only the leader knows that the other one has not applied its own departure either.
+	case (c.votersChange(m) || c.raft.ConfPending() && !c.raft.Leads()) && !mutant.Is("vote with a change of voters under way"):
 		return "a change of voters is under way"
 	case synced != c.raft.ConfIndex():
 		return "this node has not synced the voters"
 	case c.two.seen != c.raft.ConfIndex() && !mutant.Is("vote though the other may not know the voters"):
 		return fmt.Sprintf("%s has not confirmed, since this daemon began, who votes", m.Name)
-	case self == nil || c.lossIsFinal(self):
+	case self == nil || c.state.LossIsFinal(self):
 		return "this node is to be fenced itself"
 	case mutant.Is("without a device silence is the vote") && len(c.endingRoutes(m.Name, c.fenceAction())) == 0:
 		c.two.force = &forcing{reason: event.Forced{Off: []string{m.Name}, Result: cluster.FencingOK}}
@@ -327,7 +372,7 @@ func (c *Core) tryForce() {
 		ID: fmt.Sprintf("%016x%016x", c.random.next(), c.random.next()), Parent: c.identity.Lineage.ID, Branch: branch,
 	}
 	c.identity.Peers = nil // positions in the former history
-	c.identity.Forced, c.identity.Fencing, c.identity.Sure = &f.reason, cluster.Incarnation{}, c.self.Boot
+	c.identity.Forced, c.identity.Sure = &f.reason, c.self.Boot
 	start.ElectionTicks = c.electionTicks()
 	c.disk.forced = &start
 	c.trace("goes on alone: lineage %s from %d", c.identity.Lineage.ID[:8], branch)
@@ -364,7 +409,7 @@ func (c *Core) forkCommands() []cluster.Command {
 	if f == nil {
 		return commands
 	}
-	reason := "lost by the other of two voters"
+	reason := cmp.Or(f.Reason, "lost by the other of two voters")
 	if f.Result == cluster.FencingConfirmed {
 		reason = "quorum was forced"
 		commands = append(commands, cluster.Command{Event: &cluster.Event{Kind: "quorum", Severity: "error", Node: c.self.Node,
@@ -376,12 +421,15 @@ func (c *Core) forkCommands() []cluster.Command {
 			continue
 		}
 		if v, ok := c.detector.Peer(c.now.Mono, name); ok {
-			commands = append(commands, c.stagesOfLoss(m, v.Reason, v.Lasted-f.Took)...)
+			commands = append(commands, c.stagesOfLoss(m, cmp.Or(f.Reason, v.Reason), v.Lasted-f.Took)...)
 		}
 		if c.state.OpenFencing(name) == nil {
 			begin := cluster.FenceBegin{Target: m.Incarnation, Action: c.fenceAction(), Reason: reason, Requested: f.By}
 			if f.Result != cluster.FencingConfirmed { // else no device was called
 				begin.Caller = c.self.Node
+			}
+			if c.state.FormatInUse() >= cluster.FormatSuspects {
+				begin.Begun = c.now.Wall.Add(-f.Took)
 			}
 			commands = append(commands, cluster.Command{Fence: &begin})
 		}

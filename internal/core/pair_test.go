@@ -411,7 +411,7 @@ func TestOneOfTwoIsNoSoleVoter(t *testing.T) {
 // device that lies must not leave two owners for longer than can be helped.
 func TestWhoIsHeldForOffResetsItself(t *testing.T) {
 	for _, names := range [][]string{{"a", "b"}, {"a", "b", "c"}} {
-		c := served()
+		c := withoutWait(served())
 		c.Resources[0].Params = []cluster.AttrSet{{Pairs: []cluster.NVPair{{Name: "pcmk_delay_base", Value: "a:5s"}}}}
 		w := newWorld(t, c, names...)
 		w.until(10*time.Second, "formed", func() bool { return w.allOnline(len(names)) && w.runsOn("a") })

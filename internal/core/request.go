@@ -51,7 +51,7 @@ func (r *requests) outcome(from cluster.Incarnation, number uint64) *event.Reply
 }
 
 type request struct {
-	id       uint64 // the daemon's
+	id       uint64 // the daemon's; 0: the core asks for itself
 	number   uint64 // ours: names it in the log and to the leader
 	wish     event.Request
 	deadline time.Duration

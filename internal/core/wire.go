@@ -90,7 +90,8 @@ func (c *Core) received(e event.MessageReceived) (news bool) {
 	}
 	switch {
 	case m.Raft != nil:
-		return c.receivedRaft(m)
+		first := c.firstAnswer(m.From)
+		return c.receivedRaft(m) || first
 	case m.Contact != nil:
 		return c.contacted(m)
 	case m.Dispatch != nil:
@@ -273,7 +274,6 @@ func (c *Core) heard(e event.HeartbeatReceived) (news bool) {
 		return true
 	}
 	newer, changed := c.detector.Received(c.now.Mono, e.Link, p)
-	c.detector.Backdate(c.now.Mono, e.Link, p.Node, e.Age)
 	if newer {
 		c.trace("%s is heard, incarnation %d", p.Node, p.Counter)
 		c.heardAnew(p)
@@ -305,6 +305,9 @@ func (c *Core) peer(name string) heartbeat.View {
 	v, _ := c.detector.Peer(c.now.Mono, name)
 	if v.Reachable && v.Packet.Lineage != c.identity.Lineage.ID && !mutant.Is("hear other lineages") {
 		v.Reachable, v.Reason = false, "it belongs to another lineage"
+	}
+	if p := &v.Packet; v.Reachable && c.lostToItsDisk(name, event.Disk{Writing: p.SyncAge, Failed: p.DiskFailed}) {
+		v.Reachable, v.Stalled, v.Reason = false, true, "it cannot write its state to disk"
 	}
 	return v
 }

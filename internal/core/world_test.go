@@ -299,6 +299,9 @@ func (n *node) ready() {
 			n.step(e)
 		})
 	}
+	if r.Survey != nil {
+		later(5*time.Millisecond, func() { n.step(event.Surveyed{}) })
+	}
 	for _, name := range r.Looks {
 		later(5*time.Millisecond, func() { n.step(event.Looked{Node: name, Sign: w.nodes[name].sign(n.name)}) })
 	}
@@ -374,7 +377,7 @@ func (n *node) rejoin(life int, asked uint64) {
 		return
 	}
 	reply, ok := leader.reply[asked]
-	if ok && reply.Err == nil {
+	if ok && asked != 0 && reply.Err == nil {
 		m := reply.Admitted
 		n.store.Apply(&event.Persist{Reset: true, Identity: &event.Identity{
 			Node: n.name, RaftID: m.RaftID, Lineage: leader.state.Lineage, Counter: max(n.store.Identity.Counter, m.Incarnation.Counter),

@@ -70,7 +70,7 @@ type Daemon struct {
 	life        atomic.Pointer[life]    // the present one; nil between lives
 	outside     atomic.Pointer[outside] // nil unless the daemon asks to be let in
 	refused     atomic.Pointer[turnedAway]
-	counter     uint64 // of the newest incarnation
+	identity    event.Identity // the newest that was written
 }
 
 // New reads the node's files. Nothing is opened before Run.
@@ -164,7 +164,8 @@ func (d *Daemon) Run(ctx context.Context) error {
 		}
 		d.log.Warn("this node joins afresh", "reason", exit.Reason)
 		// A counter is never used twice: it is part of what heartbeats are sealed with.
-		stored.Identity.Counter = max(stored.Identity.Counter, d.counter)
+		stored.Identity.Counter = max(stored.Identity.Counter, d.identity.Counter)
+		stored.Identity.Calls = d.identity.Calls
 		d.isReady()
 		stored, err = d.rejoin(ctx, stored, exit)
 		if errors.Is(err, errStopped) {

@@ -62,7 +62,7 @@ type joinAnswer struct {
 func (a *joinAnswer) identity(old event.Identity) *event.Identity {
 	return &event.Identity{
 		Node: a.Admitted.Name, RaftID: a.Admitted.RaftID, Lineage: a.Lineage, Machine: machineID(),
-		Counter: max(old.Counter, a.Admitted.Incarnation.Counter), Boot: old.Boot,
+		Counter: max(old.Counter, a.Admitted.Incarnation.Counter), Boot: old.Boot, Calls: old.Calls,
 	}
 }
 

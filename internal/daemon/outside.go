@@ -96,7 +96,7 @@ func (d *Daemon) alone(members []cluster.Member) (policy string, lease time.Dura
 	case policy == settings.QuorumFence:
 		return string(settings.QuorumFence), lease
 	}
-	return string(settings.QuorumStop), lease
+	return string(settings.QuorumStop), lease + cfg.QuorumGrace()
 }
 
 // stopServices stops what is on file as active, the last started first, and returns what

@@ -113,17 +113,10 @@ func (m *Model) examine(step fencing.Step, barred map[Place]string) string {
 
 // fencingTime is what a route took for this node, or else for another one.
 func (m *Model) fencingTime(node string, r fencing.Route) (time.Duration, Basis) {
-	var like *cluster.Record
-	for _, n := range m.State.Chronicle.Nodes {
-		if n.Fenced != nil && r.Uses(n.Fenced.Device) && (like == nil || n.Name == node) {
-			like = n
-		}
+	if took, proven := fencing.Took(m.State, node, r); proven {
+		return took, Measured
 	}
-	if like == nil {
-		return usualFencing * time.Duration(len(r.Steps)), Guessed
-	}
-	delay, random := fencing.Delay(m.State, m.routes(like.Name), like.Name)
-	return max(0, like.Fenced.Took-delay-random/2), Measured
+	return usualFencing * time.Duration(len(r.Steps)), Guessed
 }
 
 // path is how a node would be made sure of, with the way that is taken.

@@ -95,10 +95,13 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"watchdogs in a pair", 2, web, watchdogs, "node:n1", "waits|two voters"},
 		{"two of three", 3, power + web, nil, "node:n2 node:n3", "stops|no quorum"},
 		{"two of five, one device", 5, power + web, nil, "node:n1 node:n2", "moves|fence 10s guessed"},
-		{"a pair is cut", 2, power + web, nil, "network:1 network:2", "stops|each other"},
+		{"a pair is cut", 2, power + web, nil, "network:1 network:2", "<nil>"},
+		{"the server of a pair is unplugged", 2, power + web, func(f *Facts) {
+			f.State.Grants = []cluster.Grant{{Resource: "web", Instance: "web", Holders: []cluster.Incarnation{{Node: "n1"}}}}
+		}, "cable:n1:1 cable:n1:2", "moves [n2]|detect 11.3s"},
 		{"a pair with a head start is cut", 2, delayed + web, nil, "network:1 network:2", "moves [n2]"},
 		{"one of two links", 3, power + web, nil, "cable:n1:1", "<nil>"},
-		{"the last link", 3, power + web, func(f *Facts) { f.Deaf = map[Path]bool{{"n1", "n2", 2}: true, {"n3", "n1", 2}: true} }, "cable:n1:1", "moves|detect 1s"},
+		{"the last link", 3, power + web, func(f *Facts) { f.Deaf = map[Path]bool{{"n1", "n2", 2}: true, {"n3", "n1", 2}: true} }, "cable:n1:1", "moves|detect 5s"},
 		{"the clients' cable", 2, address("ha:ip", `address = "10.0.1.100/24"`), nil, "cable:n1:1", "moves [n2]"},
 		{"the clients' network", 2, address("ha:ip", `address = "10.0.1.100/24"`), nil, "network:1", "stops|by link 1"},
 		{"a cable that nothing watches", 2, address("ocf:heartbeat:IPaddr2", `ip = "10.0.1.100"`), nil, "cable:n1:1", "waits|does not notice"},

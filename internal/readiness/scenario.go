@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/suspicion"
 	"linuxha/internal/settings"
 )
 
@@ -78,6 +79,9 @@ func (m *Model) goOn(s *Scenario, f *failure, survivors []string, winner string)
 	if len(s.Lost) > 0 {
 		d.detect = m.State.Config.Detection.Resolve().DeadTime
 		m.fence(d, s.Lost, f.devices, winner != "")
+		for _, node := range without(s.Lost, f.nodes...) { // Of a crashed node the device says that it has no power.
+			d.detect = max(d.detect, m.suspectWait(node, winner, f))
+		}
 		if winner != "" {
 			d.fence.Takes += m.State.PriorityDelay(winner, without(m.voters(), winner)[0])
 		}
@@ -101,48 +105,56 @@ func (m *Model) goOn(s *Scenario, f *failure, survivors []string, winner string)
 	s.Effects = m.known[key]
 }
 
-// pairParts is what two voters do that do not hear each other: fencing is the vote (SAFETY.md 6).
-func (m *Model) pairParts(s *Scenario, f *failure, alive []string) {
-	type shot struct {
-		by    string
-		after time.Duration
-		*way
+// suspectWait is how long a node that still has power is waited for before it is fenced: by the
+// winner if there are two voters, else by the leader.
+func (m *Model) suspectWait(node, winner string, f *failure) time.Duration {
+	ways := m.ways[node]
+	if len(ways) == 0 {
+		return 0
 	}
-	var shots []shot
-	why := ""
-	for _, node := range m.votersAmong(alive) {
-		other := without(m.voters(), node)[0]
-		if p := m.fencePath(other, []string{node}, f.devices, true); p.Works {
-			shots = append(shots, shot{node, p.way.delay + m.State.PriorityDelay(node, other), p.way})
-		} else {
-			why = fmt.Sprintf("%s cannot go on alone, since it cannot fence %s: %s", node, other, p.Why)
+	policy, e := suspicion.PolicyOf(m.State), suspicion.Evidence{Stake: suspicion.StakeOf(m.State, node), Device: ways[0].takes}
+	if winner == "" {
+		e.Awaited = true // the time matters only to services that wait
+		return policy.Wait(e)
+	}
+	return policy.Turn(suspicion.Race{Self: m.contender(winner, node), Peer: m.contender(node, winner), Evidence: e, Isolated: m.isolated(winner, f)})
+}
+
+func (m *Model) contender(node, target string) suspicion.Contender {
+	return suspicion.ContenderOf(m.State, node, suspicion.StakeOf(m.State, node), target)
+}
+
+// isolated tells whether a node loses the clients' network: all links that carry a virtual IP,
+// or without one all links.
+func (m *Model) isolated(node string, f *failure) bool {
+	for link := 1; link <= len(m.State.Member(node).Links); link++ {
+		carries := len(m.addresses) == 0 || slices.ContainsFunc(m.addresses, func(a address) bool { return a.link == link })
+		if carries && !f.unplugs(node, link) {
+			return false
 		}
 	}
-	if len(shots) == 0 {
+	return true
+}
+
+// pairParts is what two voters do that do not hear each other: fencing is the vote, and the
+// fitter one goes first (SAFETY.md 6).
+func (m *Model) pairParts(s *Scenario, f *failure, alive []string) {
+	winner, why := "", ""
+	for _, node := range m.votersAmong(alive) {
+		other := without(m.voters(), node)[0]
+		switch p := m.fencePath(other, []string{node}, f.devices, true); {
+		case !p.Works:
+			why = fmt.Sprintf("%s cannot go on alone, since it cannot fence %s: %s", node, other, p.Why)
+		case winner == "", m.isolated(other, f) && !m.isolated(node, f),
+			m.isolated(other, f) == m.isolated(node, f) && m.contender(node, other).Outranks(m.contender(other, node)):
+			winner = node
+		}
+	}
+	if winner == "" {
 		m.standStill(s, f, alive, settings.QuorumIgnore, Waits, why)
 		return
 	}
-	slices.SortStableFunc(shots, func(a, b shot) int { return cmp.Compare(a.after, b.after) })
-	first, last := shots[0], shots[len(shots)-1]
-	lead := last.after - first.after - first.random
-	switch {
-	case len(shots) == 1, lead > first.takes, lead > 0 && first.basis == Guessed:
-		m.goOn(s, f, m.reach(first.by, alive, f), first.by)
-	case first.random+last.random > 0: // chance decides, so each service gets the worse of both
-		var other Scenario
-		m.goOn(s, f, m.reach(first.by, alive, f), first.by)
-		m.goOn(&other, f, m.reach(last.by, alive, f), last.by)
-		s.Effects, s.Then = slices.Clone(s.Effects), "Chance decides which of the two is left."
-		for _, e := range other.Effects {
-			if have := s.On(e.Service); have == nil {
-				s.Effects = append(s.Effects, e)
-			} else if e.Worse(have) {
-				*have = e
-			}
-		}
-	default:
-		m.standStill(s, f, alive, settings.QuorumStop, Stops, List(m.voters())+" may fence each other at once: give one a head start by a delay of its fence device")
-	}
+	m.goOn(s, f, m.reach(winner, alive, f), winner)
 }
 
 // standStill is what becomes of services when nobody decides any more: nothing starts, and the

@@ -154,6 +154,9 @@ func (a *agents) run(op event.Operation) {
 	if op.Order == 0 && (op.Action == "stop" || op.Action == "demote") {
 		w.count("given up without quorum")
 	}
+	if !op.Agent.IsFence() && (op.Action == "stop" || op.Action == "demote" || op.Action == "migrate_to") {
+		w.harm("%s: %s of the healthy %s", h.name, op.Action, op.Name)
+	}
 	fault := h.w.faultFor(h, op)
 	switch fault {
 	case agentSlow:

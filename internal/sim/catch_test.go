@@ -85,6 +85,23 @@ func TestScenariosCatch(t *testing.T) {
 		{"TestAPlanInterrupted", "begin beside what is under way"},
 		{"TestStateLostServicesRun", "shoot who asks to be let in"},
 		{"TestNoBystanderIsShot", "shoot who asks to be let in"},
+		{"TestASuspectReturns", "fence a suspect at once"},
+		{"TestTheSwitchReboots", "stop as soon as the lease ends"},
+		{"TestWhatDependsOnASuspectKeepsRunning", "carry out a plan while a suspect may return"},
+		{"TestTheSwitchReboots", "count the time without a majority"},
+		{"TestWatchdogsGetNoGrace", "keep services beyond a lease that others count"},
+		{"TestBackWithoutAFenceDevice", "only another boot ends a failed fencing"},
+		{"TestNoReadmissionDuringACall", "readmit while a device is called"},
+		{"TestARebootDuringTheFencing", "admit a boot by any heartbeat"},
+		{"TestBlockedTCPCostsOneReboot", "admit a boot by any heartbeat"},
+		{"TestTheFitterOfTwoSurvives", "two voters race without a ranking"},
+		{"TestACallEndsWhenThePeerIsBack", "let a call go on when the peer is back"},
+		{"TestThePeerDiesWhileItLeaves", "a departure is a change of voters like any other"},
+		{"TestATicketEndsWithItsSite", "a ticket outlives its site"},
+		{"TestSlowDisksElect", "campaign while votes are being written"},
+		{"TestAStalledDisk", "a short disk stall is a loss"},
+		{"TestAStalledDisk", "lead with a stalled disk"},
+		{"TestAllDisksStall", "blame a disk that stalled with all others"},
 	} {
 		t.Run(x.scenario+" "+strings.ReplaceAll(x.broken, " ", "_"), func(t *testing.T) {
 			cmd := exec.Command(os.Args[0], "-test.run=^"+strings.ReplaceAll(x.scenario, "/", "$/^")+"$", "-test.count=1")

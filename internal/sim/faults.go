@@ -97,6 +97,7 @@ func (w *World) begin(f Fault) {
 	case "isolate":
 		f.Link = -1
 		w.cut(f, []int{f.Host}, w.others(f.Host), true)
+		w.loseGateway(h, f.For)
 	case "isolate one way":
 		f.Link = -1
 		if f.Peer > f.Host {
@@ -178,7 +179,7 @@ func (w *World) begin(f Fault) {
 		d := w.someDevice(f)
 		d.slow = max(d.slow, w.now+f.For)
 	default:
-		if !w.aimed(f) {
+		if !w.grey(f) && !w.aimed(f) {
 			w.administer(f, h)
 		}
 	}
@@ -452,6 +453,7 @@ func (w *World) ending(d time.Duration, do func()) {
 func (h *Host) carrier(link int, there bool) {
 	for l := range h.w.net.paths {
 		if link < 0 || link == l {
+			h.noCarrier[l] = !there
 			h.whenAwake(func() { h.daemonStep(event.LinkChanged{Link: l, Carrier: there}) }, false)
 		}
 	}

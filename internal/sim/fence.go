@@ -73,6 +73,9 @@ func (d *fenceDevice) away(host int, away bool) {
 	d.apart[host] = away
 }
 
+// callID tells the calls of one daemon apart.
+type callID struct{ id, order uint64 }
+
 // fence calls a fence device. It is honest: it says that it succeeded only if it
 // did what it was asked to. That may happen though nobody waits any more; but what
 // gives something back does not outlast its call, since a device does not keep "on"
@@ -92,6 +95,7 @@ func (h *Host) fence(call event.FenceCall) {
 				return // nobody is left to call it
 			}
 			w.count("fence device called")
+			w.harm("%s has %s fenced", h.name, call.Target.Node)
 			if call.Action != "on" && call.ID>>62 == 0 { // who makes sure for itself, or for a vote, may shoot whatever life there is
 				w.truth.Called(w.now, h.name, call.Target.Node, call.Target.Boot)
 			}
@@ -106,10 +110,13 @@ func (h *Host) fence(call event.FenceCall) {
 			}
 			fails := w.now < d.fails || d.apart[h.index] || target == nil
 			hit := time.Duration(w.rng.Int64N(int64(takes) + 1))
-			var cut bool
+			if w.shape.HitsLate {
+				hit = takes - time.Millisecond
+			}
+			var cut, cancelled, answered bool
 			if !fails {
 				w.after(hit, func() {
-					if (!h.power || h.boots != boot) && w.chance(0.5) {
+					if (!h.power || h.boots != boot || cancelled) && w.chance(0.5) {
 						return // the request died with its caller
 					}
 					if (call.Action == "on" || call.Device == deviceStorage) && hit > call.Timeout {
@@ -128,12 +135,22 @@ func (h *Host) fence(call event.FenceCall) {
 					w.count("fencing result after its daemon")
 				}
 			})
+			began, id := w.now, callID{call.ID, call.Order}
 			answer := func(ok bool, text string, took time.Duration) {
-				began := w.now
-				h.inLife(took, func() {
+				h.inLife(began+took-w.now, func() {
+					if answered {
+						return
+					}
+					answered = true
+					delete(h.cancels, id)
 					h.calls = slices.DeleteFunc(h.calls, func(at time.Duration) bool { return at == began })
 					h.daemonStep(event.FenceCalled{Call: call, OK: ok && cut, Error: text, Took: took})
 				})
+			}
+			h.cancels[id] = func() {
+				w.count("fence call cancelled")
+				cancelled = true
+				answer(false, "cancelled", w.now-began+time.Millisecond)
 			}
 			switch {
 			case takes > call.Timeout:
@@ -151,6 +168,9 @@ func (h *Host) fence(call event.FenceCall) {
 // askDevice answers a question that changes nothing: what the agent can.
 func (h *Host) askDevice(call event.FenceCall) {
 	takes, d := h.w.between(10*time.Millisecond, 300*time.Millisecond), h.w.device(call.Device)
+	if call.Action == "status" { // It goes to the device itself.
+		takes = h.w.between(h.w.shape.FenceTime/20, h.w.shape.FenceTime/5)
+	}
 	e := event.FenceCalled{Call: call, OK: h.w.now >= d.fails && !d.apart[h.index], Took: takes}
 	switch {
 	case !e.OK:

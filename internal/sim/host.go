@@ -31,24 +31,29 @@ type Host struct {
 	wallSkew  time.Duration
 
 	awake   time.Duration // it stands still until then
+	resumes time.Duration // and its kernel until then
 	waiting int           // datagrams that wait meanwhile
 
 	disk      disk
-	counter   uint64 // of its newest incarnation, when it dropped its state
-	joining   int    // the boot in which it asks to be admitted; 0: it does not
-	history   string // the lineage that it asks to take part in; "": any
-	life      int    // grows with every start and end of a daemon
+	counter   uint64            // of its newest incarnation, when it dropped its state
+	joining   int               // the boot in which it asks to be admitted; 0: it does not
+	records   []cluster.Fencing // of calls without a commit, when it dropped its state
+	history   string            // the lineage that it asks to take part in; "": any
+	life      int               // grows with every start and end of a daemon
 	daemon    *daemon
 	next      bool   // the next version of ha is installed
 	stopped   bool   // an administrator stopped the daemon
 	agents    agents // what agents left behind in this boot
 	dog       watchdog
-	owed      time.Duration   // until then a call of its former daemon may last
-	unplugged bool            // a fence device has cut its network
-	calls     []time.Duration // when the daemon called fence devices that have not answered
-	slow      time.Duration   // added to every sync
-	lag       time.Duration   // added to every turn of the loop
-	filtered  int             // how many faults drop its heartbeats
+	owed      time.Duration     // until then a call of its former daemon may last
+	unplugged bool              // a fence device has cut its network
+	calls     []time.Duration   // when the daemon called fence devices that have not answered
+	slow      time.Duration     // added to every sync
+	lag       time.Duration     // added to every turn of the loop
+	noCarrier []bool            // by link
+	noGateway int               // how many faults keep it from the gateway
+	cancels   map[callID]func() // end the calls of its daemon
+	filtered  int               // how many faults drop its heartbeats
 }
 
 // daemon is a running core with what surrounds it.
@@ -79,6 +84,7 @@ type daemon struct {
 func newHost(w *World, index int, name string) *Host {
 	h := &Host{w: w, index: index, name: name, rate: 1 + (w.rng.Float64()*2-1)*w.shape.Drift, wallSkew: w.between(-time.Second, time.Second)}
 	h.disk.stored.Fresh = true
+	h.noCarrier = make([]bool, w.shape.Links)
 	h.supplies = [2]bool{true, true}
 	h.next = w.shape.Versions == "next" || w.shape.Versions == "mixed" && index%2 == 1
 	return h
@@ -108,7 +114,7 @@ func (h *Host) switchOn() {
 	}
 	h.boots++
 	h.met, h.led = map[string]bool{}, false
-	h.power, h.asOf, h.suspended, h.awake, h.waiting = true, h.w.now, 0, 0, 0
+	h.power, h.asOf, h.suspended, h.awake, h.resumes, h.waiting = true, h.w.now, 0, 0, 0, 0
 	h.agents = newAgents(h)
 	h.dog = watchdog{}
 	h.w.truth.PowerOn(h.name, h.bootID())
@@ -147,7 +153,7 @@ func (h *Host) start() {
 	}
 	w := h.w
 	h.life++
-	h.calls, w.started = nil, w.now
+	h.calls, h.cancels, w.started = nil, map[callID]func(){}, w.now
 	var peers []cluster.Member
 	for _, o := range w.hosts {
 		if o.disk.stored.Identity.RaftID != 0 {
@@ -237,11 +243,11 @@ func (h *Host) pause(d time.Duration, suspend bool) {
 	}
 	h.awake = max(h.awake, h.w.now+d)
 	if suspend {
-		h.suspended += d
+		h.suspended, h.resumes = h.suspended+d, max(h.resumes, h.w.now+d)
 	}
 }
 
-// pulse is the heartbeat thread: every interval, while loop and disk are alive.
+// pulse is the heartbeat thread: it sends every interval.
 func (h *Host) pulse(life int) {
 	if h.life != life || h.daemon == nil {
 		return
@@ -267,9 +273,8 @@ func (h *Host) beats() bool {
 func (h *Host) round() {
 	d, w := h.daemon, h.w
 	loop, sync := w.now-d.turned, h.disk.age(w.now)
-	if loop > d.beat.Limit || sync > d.beat.Limit {
-		w.count("heartbeats held back")
-		return
+	if sync > event.DiskStall {
+		w.count("heartbeat of a stalled disk")
 	}
 	if h.filtered > 0 {
 		return

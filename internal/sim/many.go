@@ -34,7 +34,7 @@ var Wanted = []string{
 	"fault cut one way", "fault isolate one way", "fault mute", "fault former leader", "fault late request", "fault final loss", "fault left behind", "fault split", "fault link down", "fault carrier", "fault loss", "fault flap",
 	"datagram duplicated", "datagram out of order", "message late", "stream moved to another link", "dial too slow",
 	"order of an older term", "order overtaken by a report", "order for a former life",
-	"power lost in a sync", "store torn", "bit rot", "disk set back", "write failed", "heartbeats held back", "stream stands still",
+	"power lost in a sync", "store torn", "bit rot", "disk set back", "write failed", "heartbeat of a stalled disk", "stream stands still",
 	"fence device called", "fence device failed", "fence device slow", "fencing result after its daemon", "fencing hit a later life",
 	"storage cut", "node unfenced", "supply switched off", "supply switched on",
 	"went on alone by the vote", "quorum forced by people", "node dropped its state", "given up without quorum", "watchdog fired", "watchdog deadline",
@@ -117,7 +117,7 @@ func Shrink(r *Result, o Options, tries int) *Result {
 		if tries--; tries < 0 {
 			return false
 		}
-		try := RunFaults(best.Shape, faults, Options{Length: length})
+		try := RunFaults(best.Shape, faults, Options{Length: length, RideOut: o.RideOut})
 		if !try.Failed() || try.Breaches[0].Rule != rule {
 			return false
 		}

@@ -53,7 +53,7 @@ func (s *stage) drawFault(rng *rand.Rand) readiness.Fault {
 		}
 		return "process:r1"
 	case kind == 2: // simulated members tell of one link
-		s.isolate(n)
+		s.World.begin(Fault{Kind: "carrier", Host: n - 1, Link: -1, For: time.Hour})
 		return readiness.Fault("cable:" + s.host(n).name + ":1")
 	}
 	s.crash(n)
@@ -67,9 +67,6 @@ func TestForecastsComeTrue(t *testing.T) {
 	for seed := range *forecasts {
 		shape, rng := shapeOf(7000+seed), rand.New(rand.NewPCG(seed, 9))
 		shape.Lying, shape.Versions, shape.Format, shape.Many = false, "", 0, 0
-		if shape.Nodes == 2 { // without a head start chance decides
-			shape.Delay = "n1:20s"
-		}
 		s := newStage(t, shape)
 		if !s.form() {
 			t.Fatalf("%v: no cluster", s)

@@ -52,6 +52,14 @@ func (h *Host) ready() {
 	for _, call := range r.Fences {
 		h.fence(call)
 	}
+	for _, call := range r.CancelFences {
+		if cancel := h.cancels[callID{call.ID, call.Order}]; cancel != nil {
+			cancel()
+		}
+	}
+	if r.Survey != nil {
+		h.survey(r.Survey)
+	}
 	for _, name := range r.Looks {
 		h.look(w.byName[name])
 	}
@@ -162,6 +170,7 @@ func (h *Host) exited(e *event.Exit) {
 	w.note("%s: daemon exits: %s", h.name, e.Reason)
 	if e.Reset {
 		w.count("reset by the core")
+		w.harm("%s resets itself: %s", h.name, e.Reason)
 		w.crash(h, w.between(2*time.Second, 15*time.Second))
 		return
 	}
@@ -180,9 +189,9 @@ func (h *Host) exited(e *event.Exit) {
 	switch {
 	case e.Rejoin:
 		w.count("node dropped its state")
-		h.counter = 0
+		h.counter, h.records = 0, nil
 		if h.disk.stored.Torn == "" {
-			h.counter = h.disk.stored.Identity.Counter
+			h.counter, h.records = h.disk.stored.Identity.Counter, h.disk.stored.Identity.Calls
 		}
 		h.disk.wipe()
 		h.history = e.History
@@ -258,7 +267,7 @@ func (h *Host) join() {
 			retry()
 			return
 		}
-		id := event.Identity{Node: h.name, RaftID: member.RaftID, Lineage: via.daemon.state.Lineage, Machine: h.name}
+		id := event.Identity{Node: h.name, RaftID: member.RaftID, Lineage: via.daemon.state.Lineage, Machine: h.name, Calls: h.records}
 		if r.Admitted != nil {
 			id.Counter = max(h.counter, r.Admitted.Incarnation.Counter)
 		}

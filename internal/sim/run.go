@@ -31,12 +31,17 @@ func (r *Result) Failed() bool { return len(r.Breaches) > 0 }
 // Options tune a run.
 type Options struct {
 	Length  time.Duration // of the hostile part
+	RideOut bool          // inject only faults that must cost nothing
 	Trace   io.Writer
 	Readies func([]byte) // gets every Ready of every core, encoded
 }
 
 // Run makes the run of a seed.
 func Run(seed uint64, o Options) *Result {
+	if o.RideOut {
+		s := rideOutShape(seed)
+		return RunFaults(s, rideOutFaults(s, o.Length), o)
+	}
 	s := shapeOf(seed)
 	return RunFaults(s, planFaults(s, o.Length), o)
 }
@@ -53,7 +58,11 @@ func RunFaults(s Shape, faults []Fault, o Options) (r *Result) {
 		}
 	}()
 	if w.form() {
-		w.trouble(faults, o.Length)
+		if o.RideOut {
+			w.rideOut(faults, o.Length)
+		} else {
+			w.trouble(faults, o.Length)
+		}
 		r.Recovery = w.recover()
 	}
 	r.Breaches, r.Events, r.Simulated = w.truth.Breaches, w.events, w.now
@@ -118,9 +127,23 @@ func (w *World) stuck(what string) {
 
 // trouble lets the faults happen.
 func (w *World) trouble(faults []Fault, length time.Duration) {
-	began := w.now
 	startClients(w, 2, 4*time.Second)
 	w.lookAfter()
+	w.inject(faults, length)
+}
+
+// rideOut is trouble for faults that must cost nothing. No client writes all the time: two voters
+// can commit only together, so a change is a reason to fence a silent one.
+func (w *World) rideOut(faults []Fault, length time.Duration) {
+	startClients(w, 0, time.Second)
+	w.run(w.now + time.Minute) // nodes that have just joined may still take over services
+	w.ridesOut = true
+	w.inject(faults, length)
+	w.ridesOut = false
+}
+
+func (w *World) inject(faults []Fault, length time.Duration) {
+	began := w.now
 	for _, f := range faults {
 		w.after(f.At, func() { w.begin(f) })
 	}
@@ -186,7 +209,7 @@ func (w *World) recover() time.Duration {
 		if h.stopped {
 			h.kill() // if it still stops, people lose patience
 		}
-		h.unplugged = false
+		h.unplugged, h.noGateway = false, 0
 		h.filtered, h.slow, h.lag, h.disk.last, h.disk.fail, h.disk.tear, h.stopped = 0, 0, 0, 0, 0, false, false
 		for l := range w.net.paths {
 			h.carrier(l, true)
@@ -292,7 +315,7 @@ func (w *World) quiet(since time.Duration) bool {
 		if len(h.disk.writes) > 0 && h.disk.writes[0].since <= since {
 			return false
 		}
-		if h.power && w.now < h.owed {
+		if h.power && w.now < h.owed || h.daemon != nil && h.daemon.local != nil && h.daemon.local.Disk.Failed {
 			return false
 		}
 		for _, began := range h.calls {

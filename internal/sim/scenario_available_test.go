@@ -84,7 +84,7 @@ func TestPolicies(t *testing.T) {
 				}
 				had := len(s.host(n).agents.running())
 				s.isolate(n)
-				s.pass(15)
+				s.pass(40)
 				has := len(s.host(n).agents.running())
 				if !s.host(n).power {
 					has = 0
@@ -353,7 +353,7 @@ func TestAStuckStream(t *testing.T) {
 		for _, both := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%d nodes, both ways: %t", nodes, both), func(t *testing.T) {
 				t.Parallel()
-				play(t, shape(nodes), func(s *stage) {
+				play(t, hasty(shape(nodes)), func(s *stage) {
 					l := s.leader()
 					f := l%nodes + 1
 					boots := s.host(f).boots + s.host(l).boots

@@ -11,7 +11,7 @@ import (
 func TestQuorumReturnsWhileStopping(t *testing.T) {
 	play(t, noFencing(shape(3)), func(s *stage) {
 		n := s.runs("g1")
-		s.agent = append(s.agent, agentTrouble{host: n - 1, action: "stop", fault: agentSlow, until: s.now + seconds(10)})
+		s.agent = append(s.agent, agentTrouble{host: n - 1, action: "stop", fault: agentSlow, until: s.now + seconds(40)})
 		s.isolate(n)
 		s.begins("stop")
 		s.heal(n)

@@ -34,6 +34,9 @@ func TestDetectionChanges(t *testing.T) {
 				disturbed := func() bool { return s.runs("r1") != n }
 				s.pass(2.7)
 				s.wish(n, s.detect(x[1]))
+				if x[1] == "patient" {
+					s.shape.Preset = x[1] // recovery is judged by the slower one
+				}
 				s.never(15, "the change has disturbed r1", disturbed)
 				s.noShots(since, 1, 2, 3)
 				leader := s.leader()

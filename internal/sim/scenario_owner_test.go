@@ -116,7 +116,7 @@ func TestWatchdogs(t *testing.T) {
 			s.host(n).pause(4300*time.Millisecond, true)
 			s.isolate(n)
 		}},
-		{"its disk sticks under a live heartbeat", shape(3), func(s *stage, n int) { hangs(s, n); s.host(n).slow += time.Minute }},
+		{"its disk sticks under a live heartbeat", shape(3), func(s *stage, n int) { s.host(n).slow += time.Minute }},
 		{"its daemon is killed", shape(3), func(s *stage, n int) { s.host(n).kill() }},
 		{"its daemon restarts, and does not come back", shape(3), func(s *stage, n int) { // it must not release the watchdog
 			s.host(n).stopped = true
@@ -275,7 +275,7 @@ func TestPausedMachine(t *testing.T) {
 // ended when its leader is cut off. The others are together again; only the
 // deposed one reaches the device, and it must not use it.
 func TestADeposedLeaderDoesNotShoot(t *testing.T) {
-	late := shape(3)
+	late := hasty(shape(3))
 	late.Delay = "6s"
 	play(t, late, func(s *stage) {
 		l := s.leader()

@@ -106,7 +106,7 @@ func TestPartedBehindAFollower(t *testing.T) {
 // TestPartedHoldsFire: the fencing of n3 is open, in its head start, when people force
 // quorum on n3 and the sides hear each other again: n3 is not shot before they do not.
 func TestPartedHoldsFire(t *testing.T) {
-	late := shape(3)
+	late := hasty(shape(3))
 	late.Delay = "80s"
 	play(t, late, func(s *stage) {
 		s.isolate(3)

@@ -81,7 +81,7 @@ func TestConditionalQuorumPolicy(t *testing.T) {
 		})
 		cut := s.runs("r1")
 		s.isolate(cut)
-		s.await(10, "its services to stop", func() bool { return s.host(cut).agents.active["r1"] == nil })
+		s.await(40, "its services to stop", func() bool { return s.host(cut).agents.active["r1"] == nil })
 		s.heal(cut)
 	})
 }

@@ -25,6 +25,9 @@ func watchdogs(s Shape) Shape { s.Watchdog, s.Fencing = true, false; return s }
 func noFencing(s Shape) Shape { s.Fencing = false; return s }
 func fast(s Shape) Shape      { s.Preset = "fast"; return s }
 
+// hasty clusters fence a lost node at once, whatever it runs.
+func hasty(s Shape) Shape { s.FenceWait = "0s"; return s }
+
 // patient watchdogs take long to fire.
 func patient(s Shape) Shape { s.Timeout = 5 * time.Second; return s }
 
@@ -65,7 +68,7 @@ func TestScenarios(t *testing.T) {
 		}, "orphaned operation", 8},
 		{"one-way links", shape(3), []Fault{at(10, "isolate one way", 1, 8).with(2), at(40, "isolate one way", 3, 8).with(1)}, "", 0},
 		{"a leader that stands still", shape(3), []Fault{at(10, "pause", 1, 3), at(30, "suspend", 1, 6), at(50, "pause", 2, 0.9)}, "", 0},
-		{"a stuck disk under a live heartbeat", shape(3), []Fault{at(10, "stuck disk", 1, 12)}, "heartbeats held back", 0},
+		{"a stuck disk under a live heartbeat", shape(3), []Fault{at(10, "stuck disk", 1, 12)}, "heartbeat of a stalled disk", 0},
 		{"a whole site without power", shape(5), []Fault{at(10, "site", 1, 10), at(60, "site", 1, 5), at(61, "torn write", 2, 1)}, "", 0},
 		{"a torn store", shape(3), []Fault{at(20, "torn write", 2, 1)}, "store torn", 0},
 		{"a cut minority gives up, its watchdogs see to it", watchdogs(shape(5)), []Fault{

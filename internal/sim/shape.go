@@ -31,19 +31,22 @@ type Shape struct {
 	Beside     bool          `json:"beside,omitempty"`   // ... and if it fails, another one cuts the power
 	Supplies   bool          `json:"supplies,omitempty"` // two power supplies, a fence device for each, both of one level
 	Watchdog   bool          `json:"watchdog"`
-	Timeout    time.Duration `json:"timeout,omitempty"`   // of the watchdogs; 0: two seconds
-	Delay      string        `json:"delay,omitempty"`     // the head start that the device gives, as in "n1:5s"
-	FenceTime  time.Duration `json:"fence_time"`          // what a device usually takes
-	Versions   string        `json:"versions,omitempty"`  // of ha: "" the present one, "next", or "mixed": on every second host the next
-	Sync       time.Duration `json:"sync"`                // what a disk usually takes
-	Drift      float64       `json:"drift"`               // by how much clocks run fast or slow, at most
-	Slow       bool          `json:"slow,omitempty"`      // agents take seconds to start and to promote something
-	After      string        `json:"after,omitempty"`     // a service "after" waits for this: the start of the clone, the promotion of the promotable
-	Format     int           `json:"format,omitempty"`    // newest that the present version knows, if that is an older one
-	Many       int           `json:"many,omitempty"`      // services beside all others, which nothing happens to
-	FullMesh   int           `json:"full_mesh,omitempty"` // above so many members it counts as large; 0: as a real one
-	Batches    bool          `json:"batches,omitempty"`   // loops take in what comes within a millisecond before they act
-	Admitted   bool          `json:"admitted,omitempty"`  // all hosts are members from the first entry on
+	Timeout    time.Duration `json:"timeout,omitempty"`    // of the watchdogs; 0: two seconds
+	Delay      string        `json:"delay,omitempty"`      // the head start that the device gives, as in "n1:5s"
+	FenceTime  time.Duration `json:"fence_time"`           // what a device usually takes
+	Versions   string        `json:"versions,omitempty"`   // of ha: "" the present one, "next", or "mixed": on every second host the next
+	Sync       time.Duration `json:"sync"`                 // what a disk usually takes
+	Drift      float64       `json:"drift"`                // by how much clocks run fast or slow, at most
+	Slow       bool          `json:"slow,omitempty"`       // agents take seconds to start and to promote something
+	After      string        `json:"after,omitempty"`      // a service "after" waits for this: the start of the clone, the promotion of the promotable
+	Format     int           `json:"format,omitempty"`     // newest that the present version knows, if that is an older one
+	Many       int           `json:"many,omitempty"`       // services beside all others, which nothing happens to
+	FullMesh   int           `json:"full_mesh,omitempty"`  // above so many members it counts as large; 0: as a real one
+	Batches    bool          `json:"batches,omitempty"`    // loops take in what comes within a millisecond before they act
+	Gateway    bool          `json:"gateway,omitempty"`    // the hosts have one that answers
+	HitsLate   bool          `json:"hits_late,omitempty"`  // the fence device acts at the end of its call
+	FenceWait  string        `json:"fence_wait,omitempty"` // the option; "": automatic
+	Admitted   bool          `json:"admitted,omitempty"`   // all hosts are members from the first entry on
 }
 
 // shapeOf draws a world.
@@ -51,6 +54,10 @@ func shapeOf(seed uint64) Shape {
 	s := busyShape(seed)
 	s.drawMesh()
 	s.Batches = s.rand(23).IntN(4) == 0
+	rng := s.rand(24)
+	if s.Gateway = rng.IntN(2) == 0; rng.IntN(4) == 0 {
+		s.FenceWait = "0s" // so that short faults still lead to fencings
+	}
 	return s
 }
 
@@ -189,6 +196,7 @@ func (s *Shape) kinds() (list []string) {
 		{s.Versions == "mixed", "with two versions"}, {s.Versions == "next", "with the next version"}, {s.Watchdog && !s.Fencing, "with watchdogs alone"}, {s.Watchdog && s.Fencing, "with watchdogs"},
 		{s.NoQuorum != "", "with no_quorum " + s.NoQuorum}, {s.Clone, "with a clone"}, {s.Promotable, "with a promotable"}, {s.Migrate, "with migration"},
 		{s.Slow, "with slow agents"}, {s.Many > 0, "with hundreds of services"}, {s.FullMesh > 0, "with satellites that watch only voters"}, {s.Batches, "with busy loops"},
+		{s.Gateway, "with a gateway"}, {s.FenceWait != "", "with fencing_wait " + s.FenceWait},
 	} {
 		if x.is {
 			list = append(list, x.text)
@@ -259,6 +267,9 @@ func (s *Shape) config() cluster.Config {
 	}
 	if s.NoQuorum != "" {
 		c.Options = append(c.Options, attributes("quorum", "no-quorum-policy", s.NoQuorum)...)
+	}
+	if s.FenceWait != "" {
+		c.Options = append(c.Options, attributes("wait", "fencing-wait", s.FenceWait)...)
 	}
 	if s.Watchdog {
 		c.Watchdog = &cluster.Watchdog{Device: "/dev/watchdog", Timeout: s.watchdogTimeout()}

@@ -46,6 +46,7 @@ type World struct {
 
 	lineage    cluster.Lineage
 	nextRaft   uint64
+	ridesOut   bool            // any fencing, and any stop of a service, is a breach
 	healed     bool            // the faults are over
 	spoilt     *Host           // its disk's content was lost, and it has not been well since
 	format     int             // of entries and states, as far as anyone has shown

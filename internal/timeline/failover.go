@@ -65,11 +65,17 @@ func (f *Failover) stage(s *cluster.State, events []cluster.Event, now time.Time
 	if f.Open = !ended; f.Open {
 		over = now
 	}
+	// The beginning of a fencing is a warning; one that ends with it was an administrator's confirmation.
+	called := fence.Took > 0 || fence.Severity != "info"
+	if begun := slices.IndexFunc(events, func(e cluster.Event) bool { return e.Stage == "fence" }); begun >= 0 && events[begun].Time.After(committed) && called {
+		add("wait", noticed, events[begun].Time.Sub(noticed), f.Node+" was suspect, and could have returned")
+		noticed = events[begun].Time
+	}
 	switch failed := slices.IndexFunc(events, func(e cluster.Event) bool { return e.Stage == "fence" && e.Severity == "error" }); {
 	case failed >= 0:
 		add("fence", noticed, events[failed].Time.Sub(noticed), events[failed].Text)
 		add("wait", events[failed].Time, over.Sub(events[failed].Time), f.waitsFor(s))
-	case fence.Text == "" || fence.Time.After(committed) && fence.Took == 0: // no device was called
+	case fence.Text == "" || fence.Time.After(committed) && !called: // no device was called
 		add("wait", noticed, over.Sub(noticed), f.waitsFor(s))
 	default:
 		add("fence", noticed, over.Sub(noticed), fence.Text)
@@ -114,6 +120,8 @@ func (f *Failover) waitsFor(s *cluster.State) string {
 	switch m := s.Member(f.Node); {
 	case !f.Open:
 		return "nobody knew whether " + f.Node + " was off"
+	case m != nil && s.Suspect(m) && s.Agreed().Fencing && len(s.Config.FenceDevices()) > 0:
+		return f.Node + " is suspect: it is fenced unless it returns"
 	case m != nil && m.WatchdogTimeout > 0:
 		return "waits until the watchdog of " + f.Node + " must have reset it"
 	}

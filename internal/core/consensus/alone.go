@@ -15,7 +15,11 @@ import (
 func (n *Node) Idle() bool { return len(n.queue) == 0 && len(n.flight) == 0 && !n.raw.HasReady() }
 
 // ConfPending tells whether the log holds a change of voters that is not applied.
-func (n *Node) ConfPending() bool {
+func (n *Node) ConfPending() bool { return n.ConfPendingBesides(0) }
+
+// ConfPendingBesides is ConfPending, but passes over a change that only takes the vote from the
+// node with the id leaves.
+func (n *Node) ConfPendingBesides(leaves uint64) bool {
 	entries, err := n.tail()
 	if err != nil {
 		return true
@@ -25,8 +29,18 @@ func (n *Node) ConfPending() bool {
 			entries = slices.Concat(entries, w.entries)
 		}
 	}
-	changes := func(e *raftpb.Entry) bool { return e.GetType() != raftpb.EntryNormal }
+	changes := func(e *raftpb.Entry) bool { return e.GetType() != raftpb.EntryNormal && !demotes(e, leaves) }
 	return len(n.conf.GetVotersOutgoing()) > 0 || slices.ContainsFunc(entries, changes)
+}
+
+// demotes tells whether all that an entry does is to make a node a learner.
+func demotes(e *raftpb.Entry, id uint64) bool {
+	change := &raftpb.ConfChangeV2{}
+	if e.GetType() != raftpb.EntryConfChangeV2 || proto.Unmarshal(e.GetData(), change) != nil || len(change.GetChanges()) != 1 {
+		return false
+	}
+	only := change.GetChanges()[0]
+	return only.GetType() == raftpb.ConfChangeAddLearnerNode && only.GetNodeId() == id
 }
 
 // tail returns the log after what is applied.

@@ -35,7 +35,6 @@ type Recorded struct {
 type HeartbeatReceived struct {
 	Link   int // 0-based
 	Packet heartbeat.Packet
-	Age    time.Duration // how long it was left unread on purpose
 }
 
 // MessageReceived came over an authenticated stream; Peer is the node whose

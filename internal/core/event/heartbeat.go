@@ -12,8 +12,6 @@ type Heartbeat struct {
 	Packet heartbeat.Packet
 	Peers  []string // whom to send to
 	Notes  []Note   // in a large cluster: one for each of Peers
-	// The thread sends only while the loop turned and syncs ended within Limit.
-	Limit time.Duration
 }
 
 // Note is what a heartbeat tells one receiver only.

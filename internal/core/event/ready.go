@@ -55,8 +55,8 @@ type Identity struct {
 	// Sure is the boot in which this node has reached whom it needs for the right to
 	// decide (SAFETY.md 7), or has heard a leader that had.
 	Sure string `json:"sure,omitempty"`
-	// Fencing is whom this node, one of two voters, set out to fence by itself.
-	Fencing cluster.Incarnation `json:"fencing,omitzero"`
+	// Calls are the fencings that this node began without a commit, until the log has them.
+	Calls []cluster.Fencing `json:"calls,omitempty"`
 	// Forced is why Lineage began with this node as sole voter, until its log says so.
 	Forced *Forced `json:"forced,omitempty"`
 	// Peers is the newest incarnation and log position seen of each peer, as of not
@@ -72,7 +72,8 @@ type Forced struct {
 	By     string                `json:"by,omitempty"`     // the administrator
 	// Switched are those of Off that a device has switched off, on his order.
 	Switched []string      `json:"switched,omitempty"`
-	Took     time.Duration `json:"took,omitempty"` // from the decision to fence to its success
+	Took     time.Duration `json:"took,omitempty"`   // from the decision to fence to its success
+	Reason   string        `json:"reason,omitempty"` // why the other of two voters was not reachable
 }
 
 // PeerMemory is what a node remembers of a peer.
@@ -227,7 +228,22 @@ type Local struct {
 	Forked      string                    // why nothing is granted: a node is heard whose history and ours have parted; "" if not
 	Awaited     []Awaited                 // for whom this node waits since it booted, before it may lead
 	Removed     string                    // the member that says that this node was removed; "" if none does
+	Disk        Disk
+	Calls       []cluster.Fencing // that this node began without a commit, and that the log lacks
+	Isolated    bool              // it has lost the other of two voters, and does not reach the clients' network
 }
+
+// DiskStall is from how long on a write counts as stalled.
+const DiskStall = 2 * time.Second
+
+// Disk is how the disk with a node's state does.
+type Disk struct {
+	Writing time.Duration // age of the write under way; 0: none is
+	Failed  bool
+}
+
+// Stalled tells whether the disk holds up commits.
+func (d Disk) Stalled() bool { return d.Failed || d.Writing > DiskStall }
 
 // Awaited is a member that has to be heard, or to be surely off, before this node leads.
 type Awaited struct {
@@ -245,6 +261,9 @@ type PeerView struct {
 	Node      string
 	Counter   uint64 // of the incarnation last heard, 0: none
 	Reachable bool
+	Blocked   bool   // its heartbeats arrive, but TCP does not pass
+	Reason    string // why it is not reachable
+	Disk      Disk
 	Links     []LinkView
 	// Ahead: it is heard, and has committed what is not in this node's history.
 	Ahead bool

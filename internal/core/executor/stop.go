@@ -9,7 +9,8 @@ import (
 // stopping is what a node without quorum does to itself.
 type stopping struct {
 	policy string
-	action string // stop or demote; "": nothing but to obey no more
+	action string   // stop or demote; "": nothing but to obey no more
+	yields Yielding // in place of action; may be nil
 	failed map[string]bool
 }
 
@@ -29,6 +30,22 @@ func (x *Executor) StopAll(now event.Time, policy string) {
 		s.action = "stop"
 	}
 	x.trace("has lost quorum: %s", policy)
+	x.restrain(now, s)
+}
+
+// Yielding says how far an instance is brought down: "stop", "demote", or "" for not at all.
+type Yielding func(instance string) string
+
+// Yield is StopAll for a node whose fencing has begun: it gives up some instances only.
+func (x *Executor) Yield(now event.Time, yields Yielding) {
+	if x.stopping == nil || x.stopping.yields == nil {
+		x.trace("is being fenced: stops its exclusive resources")
+		x.restrain(now, &stopping{yields: yields, failed: map[string]bool{}})
+	}
+}
+
+// restrain drops what waits, and begins to give up what s says.
+func (x *Executor) restrain(now event.Time, s *stopping) {
 	x.stopping = s
 	for _, r := range x.resources {
 		for _, j := range r.queue {
@@ -65,11 +82,19 @@ func (x *Executor) Resume() {
 	x.stopping = nil
 }
 
+// last returns the last action by which r is given up; "": it is kept.
+func (s *stopping) last(r *resource) string {
+	if s.yields != nil {
+		return s.yields(r.last.Instance)
+	}
+	return s.action
+}
+
 // stopNext gives up the resource that was started last, once the one before is done.
 // One that cannot be stopped does not keep the others from it.
 func (x *Executor) stopNext(now event.Time) {
 	s := x.stopping
-	if s == nil || s.action == "" {
+	if s == nil {
 		return
 	}
 	var next *resource
@@ -82,10 +107,8 @@ func (x *Executor) stopNext(now event.Time) {
 		if r.last.Agent.Type == "" && r.last.Resource == "" || s.failed[r.name] {
 			continue
 		}
-		wanted := r.role != stopped
-		if s.action == "demote" {
-			wanted = r.role == promoted
-		}
+		last := s.last(r)
+		wanted := last == "stop" && r.role != stopped || last == "demote" && r.role == promoted
 		if wanted && (next == nil || r.startedAs > next.startedAs) {
 			next = r
 		}
@@ -96,11 +119,11 @@ func (x *Executor) stopNext(now event.Time) {
 	if len(next.running) > 0 {
 		return // its end comes back here
 	}
-	action := s.action
+	action := s.last(next)
 	if next.role == promoted {
 		action = "demote" // Agents may refuse to stop a primary. The stop follows, whatever comes of this.
 	}
-	s.failed[next.name] = action == s.action // once; a success makes it irrelevant
+	s.failed[next.name] = action == s.last(next) // once; a success makes it irrelevant
 	next.queue = append(next.queue, &job{kind: giving, op: next.derive(action, 0)})
 	x.next(now, next)
 }

@@ -17,6 +17,7 @@ type Coordinator struct {
 	order uint64 // of the newest call
 	// failures counts fencings that failed one after the other, by what is fenced how.
 	failures map[string]failure
+	answered map[string]time.Duration // by target: when the newest call that could reset it ended
 }
 
 type failure struct {
@@ -35,29 +36,32 @@ const (
 
 // job is one open fencing.
 type job struct {
-	id      uint64
-	target  cluster.Incarnation
-	action  cluster.FencingAction
-	routes  []Route
-	route   int
-	step    int
-	callers []string      // nodes that may call the device of the step, the next one first; "": this one
-	chosen  bool          // callers are of this step
-	attempt int           // of the caller, counted from 1
-	spent   time.Duration // by the caller's attempts
-	order   uint64        // of the call under way
-	calls   int
-	done    int // steps that succeeded
-	called  bool
-	helper  string // who made the last successful call
-	phase   phase
-	until   time.Duration // of delaying
-	errors  []string
-	result  *cluster.FenceEnd
+	id        uint64
+	target    cluster.Incarnation
+	action    cluster.FencingAction
+	routes    []Route
+	route     int
+	step      int
+	callers   []string      // nodes that may call the device of the step, the next one first; "": this one
+	chosen    bool          // callers are of this step
+	attempt   int           // of the caller, counted from 1
+	spent     time.Duration // by the caller's attempts
+	order     uint64        // of the call under way
+	calls     int
+	done      int // steps that succeeded
+	called    bool
+	cancelled bool   // the call under way
+	helper    string // who made the last successful call
+	phase     phase
+	until     time.Duration // of delaying
+	errors    []string
+	result    *cluster.FenceEnd
 }
 
 // New returns an empty Coordinator.
-func New() *Coordinator { return &Coordinator{failures: map[string]failure{}} }
+func New() *Coordinator {
+	return &Coordinator{failures: map[string]failure{}, answered: map[string]time.Duration{}}
+}
 
 // Lead forgets everything: a new leader knows nothing of calls under way.
 func (f *Coordinator) Lead() { f.jobs, f.late, f.failures = nil, nil, map[string]failure{} }
@@ -67,6 +71,9 @@ func (f *Coordinator) Lead() { f.jobs, f.late, f.failures = nil, nil, map[string
 func (f *Coordinator) Late(node string) bool {
 	return slices.ContainsFunc(f.late, func(j *job) bool { return j.target.Node == node })
 }
+
+// Answered returns when the newest call that could reset a node ended; 0: none has.
+func (f *Coordinator) Answered(node string) time.Duration { return f.answered[node] }
 
 func failureKey(node string, action cluster.FencingAction) string {
 	if action == cluster.FenceOn {
@@ -164,10 +171,14 @@ func (f *Coordinator) Call(id uint64) *event.FenceCall {
 		return nil
 	}
 	f.order++
-	j.phase, j.called, j.order = calling, true, f.order
+	j.phase, j.called, j.cancelled, j.order = calling, true, false, f.order
 	j.calls++
-	s := j.current()
-	call := s.Call
+	return j.call()
+}
+
+// call returns the newest call of j.
+func (j *job) call() *event.FenceCall {
+	call := j.current().Call
 	call.ID, call.Target, call.Attempt, call.Order, call.Caller = j.id, j.target, j.attempt, j.order, j.callers[0]
 	call.Timeout -= j.spent
 	return &call
@@ -175,6 +186,9 @@ func (f *Coordinator) Call(id uint64) *event.FenceCall {
 
 // Called takes a device's answer. What is not the answer that is waited for is ignored.
 func (f *Coordinator) Called(now time.Duration, e event.FenceCalled) {
+	if e.Call.Action != string(cluster.FenceOn) {
+		f.answered[e.Call.Target.Node] = now
+	}
 	f.late = slices.DeleteFunc(f.late, func(j *job) bool { return j.id == e.Call.ID && j.order == e.Call.Order })
 	j := f.job(e.Call.ID)
 	if j == nil || j.phase != calling || e.Call.Target != j.target || e.Call.Order != j.order {
@@ -284,6 +298,63 @@ func (f *Coordinator) Busy(id uint64) (now, ever bool) {
 		return false, false
 	}
 	return j.phase == calling, j.called
+}
+
+// HasEnded tells whether a fencing has its result.
+func (f *Coordinator) HasEnded(id uint64) bool {
+	j := f.job(id)
+	return j != nil && j.phase == ended
+}
+
+// Halfway tells whether some devices of a level have acted, and others have yet to.
+func (f *Coordinator) Halfway(id uint64) bool {
+	j := f.job(id)
+	return j != nil && j.phase != ended && j.done > 0
+}
+
+// Outcome returns the result of a fencing that is given up for a reason, unless it has one already.
+func (f *Coordinator) Outcome(id uint64, reason string) cluster.FenceEnd {
+	j := f.job(id)
+	switch {
+	case j == nil || !j.called:
+		return cluster.FenceEnd{ID: id, Result: cluster.FencingAbandoned, Error: reason}
+	case j.phase == ended && (j.result.Result == cluster.FencingOK || !j.cancelled):
+		return *j.result
+	}
+	return cluster.FenceEnd{ID: id, Target: j.target, Result: cluster.FencingFailed, Error: strings.Join(append([]string{reason}, j.errors...), "; ")}
+}
+
+// Cancel returns this node's own call that is under way for a fencing, once, for the caller to
+// end it; else nil. Its answer still comes.
+func (f *Coordinator) Cancel(id uint64) *event.FenceCall {
+	j := f.job(id)
+	if j == nil || j.phase != calling || j.cancelled || j.callers[0] != "" {
+		return nil
+	}
+	j.cancelled = true
+	return j.call()
+}
+
+// How long a call lasts at least before it counts as hanging.
+const (
+	overdueProven   = 5 * time.Second
+	overdueUnproven = 20 * time.Second
+)
+
+// Overdue is Cancel for a call that has lasted much longer than its device takes.
+func (f *Coordinator) Overdue(now time.Duration, id uint64, s *cluster.State) *event.FenceCall {
+	j := f.job(id)
+	if j == nil || j.phase != calling {
+		return nil
+	}
+	limit := overdueUnproven
+	if took, proven := Took(s, j.target.Node, j.routes[j.route]); proven {
+		limit = max(overdueProven, 3*took)
+	}
+	if now-j.until < limit {
+		return nil
+	}
+	return f.Cancel(id)
 }
 
 // Deadline returns when a delay is over; 0: none runs.

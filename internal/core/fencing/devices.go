@@ -129,6 +129,22 @@ func Delay(s *cluster.State, routes []Route, target string) (base, extra time.Du
 	return least, largest - least
 }
 
+// Took returns how long a route last took without its delay, for this node or else for another
+// one; proven is false if it has never fenced.
+func Took(s *cluster.State, node string, r Route) (took time.Duration, proven bool) {
+	var like *cluster.Record
+	for _, n := range s.Chronicle.Nodes {
+		if n.Fenced != nil && r.Uses(n.Fenced.Device) && (like == nil || n.Name == node) {
+			like = n
+		}
+	}
+	if like == nil {
+		return 0, false
+	}
+	delay, random := Delay(s, Routes(s, like.Name, cluster.FencingAction(s.Agreed().FenceAction)), like.Name)
+	return max(time.Millisecond, like.Fenced.Took-delay-random/2), true
+}
+
 // levelsOf returns the fencing levels that are meant for target, by index.
 func levelsOf(c *cluster.Config, target string) []cluster.FencingLevel {
 	var levels []cluster.FencingLevel

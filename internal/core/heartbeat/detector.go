@@ -15,8 +15,12 @@ const (
 type Times struct {
 	Interval time.Duration // between heartbeats
 	Dead     time.Duration // silence after which a peer is lost
-	Stall    time.Duration // standstill of core, disk or stream after which a peer is lost
+	Stall    time.Duration // standstill of a stream after which a peer is lost
 }
+
+// loopStall is the standstill of a peer's event loop after which it is lost. It leaves the
+// others time to elect a leader before their leases, which last Stall, have ended.
+func (t Times) loopStall() time.Duration { return t.Stall/2 + t.Dead }
 
 // Detector decides by heartbeats who is reachable. Times passed in are on the
 // monotonic clock and never go back.
@@ -70,6 +74,8 @@ type View struct {
 	Reachable bool          // some link counts and the peer has not stalled
 	New       bool          // it was heard first less than a dead time ago, and not yet both ways
 	Heard     bool          // something came within the dead time, one way is enough
+	Stalled   bool          // by its heartbeats, its event loop does not turn
+	Blocked   bool          // its heartbeats arrive, but TCP does not pass
 	Since     time.Duration // of Reachable
 	HeardAt   time.Duration // when the newest packet came
 	Reason    string        // why it is not reachable
@@ -205,7 +211,8 @@ func (l *link) loss() float64 {
 	return 1 - float64(came)/float64(l.counted)
 }
 
-// Carrier notes that our own link got or lost its carrier.
+// Carrier notes that our own link got or lost its carrier. That only explains a silence: if it
+// ended a link early, the node with the fault would always be the first to accuse.
 func (d *Detector) Carrier(now time.Duration, number int, carrier bool) {
 	if number < 0 || number >= MaxLinks {
 		return
@@ -274,21 +281,19 @@ func (d *Detector) judge(now time.Duration, x *peer) {
 		if !x.links[i].heard {
 			continue
 		}
-		d.judgeLink(now, i, &x.links[i])
+		d.judgeLink(now, &x.links[i])
 		any = any || x.links[i].up
 	}
 	reason := ""
 	switch {
-	case x.last.LoopAge > d.times.Stall:
+	case !any && !d.heard(now, x):
+		reason = d.whySilent(x)
+	case x.last.LoopAge > d.times.loopStall():
 		reason = coreStands
-	case x.last.SyncAge > d.times.Stall:
-		reason = diskStands
 	case x.last.StreamAge > d.times.Stall:
 		reason = streamStands
-	case !any && d.heard(now, x):
-		reason = d.whyNot(now, x)
 	case !any:
-		reason = notHeard
+		reason = d.whyNot(now, x)
 	}
 	if ok := reason == ""; ok != x.reachable {
 		x.reachable, x.since = ok, now
@@ -300,28 +305,34 @@ func (d *Detector) judge(now time.Duration, x *peer) {
 
 // Why a peer is not reachable.
 const (
-	coreStands   = "its core stands still"
-	diskStands   = "its disk does not answer"
-	streamStands = "its stream does not answer"
-	heardOneWay  = "heard, but it does not hear us"
-	notHeard     = "not heard on any link"
-	noCarrier    = "our links to it have no carrier"
-	flapping     = "heard, but its links fail again and again"
+	coreStands   = "its daemon is stalled (CPU or memory pressure)"
+	streamStands = "its heartbeats arrive, but TCP from it is blocked"
+	streamToIt   = "its heartbeats arrive, but TCP to it is blocked"
+	heardOneWay  = "its heartbeats arrive, but it receives none"
+	notHeard     = "no heartbeat on any link"
+	noCarrier    = "no heartbeat, and no carrier on the local links"
+	flapping     = "its links keep failing"
 )
+
+// whySilent says why nothing comes from a peer.
+func (d *Detector) whySilent(x *peer) string {
+	for i := range x.links {
+		if x.links[i].heard && d.down&(1<<i) == 0 {
+			return notHeard
+		}
+	}
+	return noCarrier
+}
 
 // whyNot says why no link counts over which a peer is heard.
 func (d *Detector) whyNot(now time.Duration, x *peer) string {
-	carrier, mutual := false, false
 	for i := range x.links {
-		if l := &x.links[i]; l.heard && now-l.heardAt < d.times.Dead && d.down&(1<<i) == 0 {
-			carrier, mutual = true, mutual || l.hearsUs
+		if l := &x.links[i]; l.heard && l.hearsUs && now-l.heardAt < d.times.Dead {
+			return flapping
 		}
 	}
-	switch {
-	case !carrier:
-		return noCarrier
-	case mutual:
-		return flapping
+	if slices.Contains(x.last.Heard, Heard{Node: d.self, Counter: d.counter}) { // on no link: see AppendHeard
+		return streamToIt
 	}
 	return heardOneWay
 }
@@ -335,11 +346,9 @@ func (d *Detector) lasted(now time.Duration, x *peer) time.Duration {
 	switch x.reason {
 	case coreStands:
 		return silence + x.last.LoopAge
-	case diskStands:
-		return silence + x.last.SyncAge
 	case streamStands:
 		return silence + x.last.StreamAge
-	case heardOneWay:
+	case heardOneWay, streamToIt:
 		// The peer names us for a dead time after it heard us last.
 		mutual := time.Duration(0)
 		for i := range x.links {
@@ -349,15 +358,14 @@ func (d *Detector) lasted(now time.Duration, x *peer) time.Duration {
 			return now - x.since // this life has never heard us
 		}
 		return now - mutual + d.times.Dead
-	case notHeard:
+	case notHeard, noCarrier:
 		return silence
 	}
 	return now - x.since
 }
 
-func (d *Detector) judgeLink(now time.Duration, number int, l *link) {
-	carrier := d.down&(1<<number) == 0
-	live := l.heard && carrier && l.hearsUs && now-l.heardAt < d.times.Dead
+func (d *Detector) judgeLink(now time.Duration, l *link) {
+	live := l.heard && l.hearsUs && now-l.heardAt < d.times.Dead
 	if l.up && !live {
 		l.failures = append(l.failures, now)
 		if len(l.failures) > flapFailures {
@@ -406,7 +414,7 @@ func (d *Detector) Peer(now time.Duration, name string) (v View, ok bool) {
 
 func (d *Detector) view(now time.Duration, x *peer) View {
 	return View{
-		Node: x.name, Reachable: x.reachable, New: !x.was && !x.retired && now-x.since < d.times.Dead, Heard: d.heard(now, x),
+		Node: x.name, Reachable: x.reachable, New: !x.was && !x.retired && now-x.since < d.times.Dead, Heard: d.heard(now, x), Stalled: x.reason == coreStands, Blocked: x.reason == streamStands || x.reason == streamToIt,
 		Since: x.since, HeardAt: x.heardAt, Reason: x.reason, Lasted: d.lasted(now, x), Packet: x.last,
 	}
 }

@@ -107,7 +107,7 @@ func TestOneOfTwoLinksIsEnough(t *testing.T) {
 		t.Errorf("links %+v", views)
 	}
 	s.d.Carrier(s.now, 1, false)
-	s.want(false, "our carrier of the second is gone")
+	s.want(true, "a lost carrier ends no link before the dead time")
 	s.d.Carrier(s.now, 1, true)
 	s.want(true, "and back")
 }
@@ -131,7 +131,13 @@ func TestWhyAndForHowLong(t *testing.T) {
 			s.d.Received(s.now, 0, &p)
 			s.silence(200 * ms)
 		}, coreStands, 5200 * ms},
-		"carrier": {func(s *script) { s.d.Carrier(s.now, 0, false); s.d.Carrier(s.now, 1, false); s.silence(200 * ms) }, noCarrier, 200 * ms},
+		"carrier": {func(s *script) { s.d.Carrier(s.now, 0, false); s.d.Carrier(s.now, 1, false); s.silence(1200 * ms) }, noCarrier, 1300 * ms},
+		"TCP to it": {func(s *script) {
+			p := s.packet(0)
+			p.Heard = []Heard{{Node: s.d.self, Counter: s.d.counter}}
+			s.d.Received(s.now, 0, &p)
+			s.d.Received(s.now, 1, &p)
+		}, streamToIt, 1100 * ms},
 	} {
 		s := newScript(t)
 		s.beats(2*time.Second, 0b11, 0b11)
@@ -146,7 +152,6 @@ func TestWhyAndForHowLong(t *testing.T) {
 func TestStandstillIsLoss(t *testing.T) {
 	for what, set := range map[string]func(*Packet){
 		"core":   func(p *Packet) { p.LoopAge = 5 * time.Second },
-		"disk":   func(p *Packet) { p.SyncAge = 5 * time.Second },
 		"stream": func(p *Packet) { p.StreamAge = 5 * time.Second },
 	} {
 		s := newScript(t)

@@ -290,7 +290,7 @@ func (e *Engine) promotedElsewhere(s *step, busy *inFlight) bool {
 		if g.Role != cluster.GrantPromoted || g.Holders[0].Node == s.Node {
 			continue
 		}
-		if h := g.Holders[0]; h != e.off && e.fencing(h.Node) && e.state.OpenFencing(h.Node) != nil {
+		if h := g.Holders[0]; h != e.off && e.fencing(h.Node) && e.state.Member(h.Node).State == cluster.NodeLost {
 			return true // Before that fencing ends the grant would be refused, and the next try comes a second later.
 		}
 		for _, i := range e.walk.ends[s.Resource] {

@@ -251,7 +251,7 @@ func TestLinks(t *testing.T) {
 	alpha.SetPeers(map[string][]netip.AddrPort{"beta": {netip.MustParseAddrPort("127.0.0.2:17694"), netip.MustParseAddrPort("127.0.1.2:17694")}})
 	p := example()
 	p.Interval = 5 * time.Millisecond
-	content := &event.Heartbeat{Packet: p, Peers: []string{"beta", "unknown"}, Limit: time.Hour}
+	content := &event.Heartbeat{Packet: p, Peers: []string{"beta", "unknown"}}
 	alpha.Send(content)
 
 	next := map[int]uint64{}
@@ -279,23 +279,12 @@ func TestLinks(t *testing.T) {
 	for receive(t, heard).p.Term != 13 {
 	}
 
-	// Nothing is sent while the loop stands still, and again when it turns.
-	still := urgent
-	still.Limit, still.Packet.Interval, still.Packet.Term = time.Nanosecond, time.Millisecond, 14
-	alpha.Send(&still)
-	turning := still
-	turning.Limit, turning.Packet.Term = time.Hour, 15
+	// Heartbeats go on while a write stalls, and say so.
+	stalled := urgent
+	stalled.Packet.Interval, stalled.Packet.Term = time.Millisecond, 14
 	vitals.SyncBegan()
-	vitals.SyncEnded()
-	alpha.Send(&turning)
-	for {
-		r := receive(t, heard)
-		if r.p.Term == 14 {
-			t.Fatal("a heartbeat left although the loop stood still")
-		}
-		if r.p.Term == 15 {
-			break
-		}
+	alpha.Send(&stalled)
+	for receive(t, heard).p.SyncAge < 10*time.Millisecond {
 	}
 }
 
@@ -353,7 +342,7 @@ func TestForeignHeartbeats(t *testing.T) {
 	alpha.SetPeers(map[string][]netip.AddrPort{"beta": {netip.MustParseAddrPort("127.0.0.4:17694")}})
 	p := example()
 	p.Interval = 5 * time.Millisecond
-	alpha.Send(&event.Heartbeat{Packet: p, Peers: []string{"beta"}, Limit: time.Hour})
+	alpha.Send(&event.Heartbeat{Packet: p, Peers: []string{"beta"}})
 	for end := time.Now().Add(20 * time.Second); beta.Foreign() == nil; time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("nobody is noted")

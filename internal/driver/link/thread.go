@@ -117,9 +117,6 @@ func (l *Links) beat(s *sealer, content *event.Heartbeat, round uint64) {
 	p := content.Packet
 	p.SentAt = clock.Boot()
 	p.LoopAge, p.SyncAge = l.options.Vitals.ages(p.SentAt)
-	if limit := content.Limit; limit > 0 && (p.LoopAge > limit || p.SyncAge > limit) {
-		return // whoever stands still must not look alive
-	}
 	p.Sequence = round
 	l.sendToAll(s, content, &p, false)
 	if l.rhythm.probes.begin(p.SentAt, content) {

@@ -70,7 +70,7 @@ type print struct {
 // Breach is a rule that did not hold.
 type Breach struct {
 	At   time.Duration `json:"at"`
-	Rule string        `json:"rule"` // owner, grant, confirm, acked, equal, term, twice, fork, sole, watchdog, removed, unfenced, format, shot, radius, votes, parted, order, told, live, panic
+	Rule string        `json:"rule"` // owner, grant, confirm, acked, equal, term, twice, fork, sole, watchdog, removed, unfenced, format, shot, radius, votes, parted, order, told, needless, live, panic
 	Text string        `json:"text"`
 	// Stack is where a core or the world panicked.
 	Stack string `json:"stack,omitempty"`
@@ -510,4 +510,9 @@ func (t *Truth) Shut(at time.Duration, by, name string, format int) {
 // Stuck: the cluster did not recover in time.
 func (t *Truth) Stuck(at time.Duration, format string, args ...any) {
 	t.breach(at, "live", format, args...)
+}
+
+// Needless: the cluster fenced a host, or stopped a service, for a fault that it has to ride out.
+func (t *Truth) Needless(at time.Duration, format string, args ...any) {
+	t.breach(at, "needless", format, args...)
 }

@@ -1,0 +1,104 @@
+package core
+
+import (
+	"fmt"
+	"slices"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/mutant"
+	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/core/suspicion"
+)
+
+// fencingIsDue tells whether the leader has waited long enough for an unreachable member.
+func (c *Core) fencingIsDue(m *cluster.Member, v heartbeat.View) bool {
+	x, e := c.suspect(m, v, c.awaited(m))
+	return c.waited(m, x, c.waitPolicy().Wait(e))
+}
+
+// awaited tells whether something waits for a member's fencing, whatever that holds. A node that
+// leaves may need the suspect's vote replaced first.
+func (c *Core) awaited(m *cluster.Member) bool {
+	leaves := func(o cluster.Member) bool { return o.State == cluster.NodeLeaving }
+	return c.state.Stop != nil || slices.Contains(c.schedule.awaited, m.Name) || slices.ContainsFunc(c.state.Members, leaves)
+}
+
+// suspectMayReturn tells whether a suspect that matters to other services still has time. A plan
+// takes it for dead, and would stop what depends on it, so none is carried out meanwhile.
+func (c *Core) suspectMayReturn() bool {
+	for i := range c.state.Members {
+		m := &c.state.Members[i]
+		if m.Name == c.self.Node || !c.state.Suspect(m) || c.asks(m) || mutant.Is("carry out a plan while a suspect may return") {
+			continue
+		}
+		if !c.mustFence(m) && (c.awaited(m) || suspicion.StakeOf(c.state, m.Name).Awaited) {
+			return true
+		}
+	}
+	return false
+}
+
+// returns tells whether a member whose fencing has begun is reachable in the same boot, and has
+// stopped its exclusive resources (SAFETY.md 4).
+func (c *Core) returns(m *cluster.Member, v heartbeat.View) bool {
+	return v.Reachable && v.Packet.Yielded && v.Packet.Boot == m.Incarnation.Boot && v.Packet.Counter >= m.Incarnation.Counter &&
+		c.state.MayBeReadmitted(m) && !mutant.Is("only another boot ends a failed fencing")
+}
+
+// readmit takes such a member back, as soon as no call of a fence device can be under way.
+func (c *Core) readmit(m *cluster.Member, heard cluster.Incarnation) {
+	if f := c.state.OpenFencing(m.Name); f != nil {
+		if mutant.Is("readmit while a device is called") {
+			c.want(fencedKey(f.ID), cluster.Command{FenceDone: &cluster.FenceEnd{ID: f.ID, Target: f.Target, Result: cluster.FencingFailed}})
+		}
+		if call := c.fences.Overdue(c.now.Mono, f.ID, c.state); call != nil {
+			c.out.CancelFences = append(c.out.CancelFences, *call)
+		}
+		if !c.fences.Halfway(f.ID) {
+			c.endNeedless(f, "the node is reachable again")
+		}
+		return
+	}
+	inherited := func(f cluster.Fencing) bool { return f.Target.Node == m.Name && c.fencingOlder(&f) && c.callLasts(&f) }
+	if !c.settled() || slices.ContainsFunc(c.state.Fencings, inherited) {
+		return
+	}
+	c.want(lifeKey(heard, cluster.NodeJoining), cluster.Command{Node: &cluster.NodeChange{
+		Incarnation: heard, State: cluster.NodeJoining, Readmit: true, Reason: "it could not be fenced, and has stopped its services itself",
+	}})
+	c.fences.Succeeded(m.Name, c.fenceAction()) // its next loss is not held up by these failures
+}
+
+// reviewAvoided keeps services away from nodes that are online but not to be relied on, while
+// another node can run them.
+func (c *Core) reviewAvoided() {
+	joins := func(m cluster.Member) bool { return m.State == cluster.NodeJoining } // before it gets services
+	if c.now.Mono < c.lead.avoidAt && !slices.ContainsFunc(c.state.Members, joins) {
+		return
+	}
+	c.lead.avoidAt = c.now.Mono + diskStall
+	if !c.disksWork() {
+		return // the entry would be committed when it is no longer true
+	}
+	quarantined, may := c.state.Quarantined(c.now.Wall), c.state.MayAvoid()
+	for i := range c.state.Members {
+		m, why := &c.state.Members[i], ""
+		switch {
+		case m.State != cluster.NodeOnline && m.State != cluster.NodeJoining:
+			continue
+		case !may:
+		case c.diskIsDown(c.diskOf(m.Name)):
+			why = "it cannot write its state to disk"
+		case slices.Contains(quarantined, m.Name):
+			why = "it was fenced three times within an hour"
+		}
+		if why == m.Attribute(cluster.AvoidAttribute) {
+			continue
+		}
+		e := cluster.Event{Kind: "node", Node: m.Name, Text: m.Name + " is no longer avoided"}
+		if why != "" {
+			e.Severity, e.Text = "warning", fmt.Sprintf("%s is avoided while another node can run its services: %s", m.Name, why)
+		}
+		c.want("avoid/"+m.Name, cluster.Command{Attribute: &cluster.AttributeChange{Node: m.Name, Name: cluster.AvoidAttribute, Value: why, Delete: why == ""}}, cluster.Command{Event: &e})
+	}
+}

@@ -1,0 +1,102 @@
+package core
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/mutant"
+	"linuxha/internal/core/event"
+)
+
+// A slow or stalled state disk delays decisions and costs the lead. Heartbeats and leases go on,
+// since they write nothing (SAFETY.md 9).
+
+const (
+	diskStall = event.DiskStall
+	// diskLimit is after how long a stalled disk counts as down.
+	diskLimit = 20 * time.Second
+	// diskProbe is how often an idle disk is written to, so that a stall shows before a failover needs it.
+	diskProbe = 10 * time.Second
+	// diskRetry is after how long a daemon whose disk has failed restarts to try it again.
+	diskRetry = 10 * time.Second
+)
+
+// diskOf returns how the state disk of a node does, by its heartbeats if it is another one.
+func (c *Core) diskOf(name string) event.Disk {
+	if d := &c.disk; name == c.self.Node {
+		if !d.out {
+			return event.Disk{}
+		}
+		return event.Disk{Writing: c.now.Mono - d.since, Failed: d.failed != nil}
+	}
+	if v, _ := c.detector.Peer(c.now.Mono, name); v.Heard {
+		return event.Disk{Writing: v.Packet.SyncAge, Failed: v.Packet.DiskFailed}
+	}
+	return event.Disk{}
+}
+
+// diskIsDown tells whether a disk has failed, or has stalled for too long. Time in which this
+// node's own disk stalled as well does not count: both may be on the same storage.
+func (c *Core) diskIsDown(d event.Disk) bool {
+	limit := max(diskLimit, c.detector.Times().Stall)
+	if mutant.Is("a short disk stall is a loss") {
+		limit = c.detector.Times().Stall
+	}
+	return d.Failed || d.Writing > limit && (c.now.Mono-c.disk.recovered > limit || mutant.Is("blame a disk that stalled with all others"))
+}
+
+// disksWork tells whether a majority of the voters could write an entry now.
+func (c *Core) disksWork() bool {
+	return c.majorityWrites(func(d event.Disk) bool { return !d.Stalled() })
+}
+
+// majorityWrites tells whether the reachable voters whose disks are ok are a majority.
+func (c *Core) majorityWrites(ok func(event.Disk) bool) bool {
+	return c.raft.HasQuorum(func(id uint64) bool {
+		name := c.nodeOf(id)
+		return (name == c.self.Node || c.peer(name).Reachable) && ok(c.diskOf(name))
+	})
+}
+
+// lostToItsDisk tells whether the other one of two voters counts as lost although it is heard.
+// Nothing can be committed without its disk, so its services cannot be moved gracefully.
+func (c *Core) lostToItsDisk(name string, d event.Disk) bool {
+	if !c.diskIsDown(d) || c.diskOf(c.self.Node).Stalled() {
+		return false
+	}
+	m := c.other()
+	return m != nil && m.Name == name && !c.state.Standby(c.self.Node) && c.canEnd(name)
+}
+
+// writesLast tells whether this leader's disk stalls while the others have committed without it.
+// It cannot apply those entries, so another voter has to lead.
+func (c *Core) writesLast() bool {
+	return c.diskOf(c.self.Node).Stalled() && c.raft.Commit() > c.raft.Applied() && !mutant.Is("lead with a stalled disk")
+}
+
+// diskFailed takes a write error. The batch stays unanswered, as if the disk had stalled, so that
+// the others can move the services away. A node that no other one could relieve ends at once.
+func (c *Core) diskFailed(err error) {
+	if c.disk.first() || c.soleVoter() || c.disk.forced != nil {
+		c.exit(event.Exit{Code: 1, Reason: fmt.Sprintf("the disk failed: %v", err)})
+		return
+	}
+	c.disk.failed, c.disk.failedAt = err, c.now.Mono
+	c.trace("ALARM: the disk failed: %v", err)
+}
+
+// retryDisk ends a daemon whose disk has failed, once no service is being moved: only a new
+// daemon can open the state again.
+func (c *Core) retryDisk() {
+	d := &c.disk
+	if d.failed == nil || c.over || c.now.Mono-d.failedAt < diskRetry ||
+		slices.ContainsFunc(c.executor.Active(), func(r cluster.Running) bool { return r.InFlight != "" }) {
+		return
+	}
+	for _, name := range c.appendPeers(nil) {
+		c.send(name, event.Message{Leave: &event.Leave{Restart: true}})
+	}
+	c.exit(event.Exit{Code: 1, Reason: fmt.Sprintf("the disk failed: %v", d.failed)})
+}

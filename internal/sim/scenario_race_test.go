@@ -1,0 +1,140 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// TestTheFitterOfTwoSurvives without any configured delay, whichever of them leads, and however
+// long the device takes.
+func TestTheFitterOfTwoSurvives(t *testing.T) {
+	unplug := func(s *stage, n int) { s.World.begin(Fault{Kind: "carrier", Host: n - 1, Link: -1, For: time.Hour}) }
+	cutOff := func(s *stage, n int) { s.World.begin(Fault{Kind: "isolate", Host: n - 1, For: time.Hour}) }
+	for _, x := range []struct {
+		name  string
+		fault func(s *stage, serving, idle int) (survivor int)
+	}{
+		{"the idle host's cable is pulled", func(s *stage, serving, idle int) int { unplug(s, idle); return serving }},
+		{"the serving host's cable is pulled", func(s *stage, serving, idle int) int { unplug(s, serving); return idle }},
+		{"the idle host loses the gateway", func(s *stage, serving, idle int) int { cutOff(s, idle); return serving }},
+		{"the serving host loses the gateway", func(s *stage, serving, idle int) int { cutOff(s, serving); return idle }},
+		{"a firewall parts them", func(s *stage, serving, _ int) int { s.cut(1, 2, 1); return serving }},
+		{"the idle host is deaf", func(s *stage, serving, idle int) int { s.oneWay(serving, idle, 1); return serving }},
+		{"the idle host is mute", func(s *stage, serving, idle int) int { s.oneWay(idle, serving, 1); return serving }},
+		{"both lose the carrier", func(s *stage, serving, idle int) int { unplug(s, idle); unplug(s, serving); return serving }},
+		{"the serving host hangs", func(s *stage, serving, idle int) int { s.host(serving).pause(time.Hour, true); return idle }},
+	} {
+		for _, takes := range []time.Duration{20 * time.Millisecond, 5 * time.Second} {
+			for serving := 1; serving <= 2; serving++ {
+				t.Run(fmt.Sprintf("%s, n%d serves, device %v", x.name, serving, takes), func(t *testing.T) {
+					t.Parallel()
+					world := oneService(2)
+					world.FenceTime, world.Gateway = takes, true
+					perhaps(t, world, 1, func(s *stage) {
+						s.wish(1, moveTo(s.host(serving).name))
+						s.await(20, "r1 is in its place", func() bool { return s.runs("r1") == serving })
+						s.pass(12)
+						survivor := x.fault(s, serving, 3-serving)
+						limit := 2 + 4*takes.Seconds()
+						if x.name == "both lose the carrier" {
+							limit += 40
+						}
+						s.await(limit, "the fitter one serves alone", func() bool { return s.alone(survivor) && s.owns(survivor) })
+						s.pass(20)
+						s.noShots([]int{1, 1}, survivor)
+					})
+				})
+			}
+		}
+	}
+}
+
+// TestAPairSitsOutASwitchReboot: a host without carrier gains nothing by fencing.
+func TestAPairSitsOutASwitchReboot(t *testing.T) {
+	world := oneService(2)
+	world.FenceTime = 20 * time.Millisecond
+	play(t, world, func(s *stage) {
+		s.harmless(func() {
+			s.World.begin(Fault{Kind: "carrier", Host: 0, Link: -1, For: 20 * time.Second})
+			s.World.begin(Fault{Kind: "carrier", Host: 1, Link: -1, For: 23 * time.Second})
+		})
+	})
+}
+
+// recorded returns the fencings in the history that a host has called for.
+func (s *stage) recorded(caller int) []cluster.Fencing {
+	return slices.DeleteFunc(slices.Clone(s.agreedState().Fencings), func(f cluster.Fencing) bool { return f.Caller != s.host(caller).name })
+}
+
+// TestACallEndsWhenThePeerIsBack: calls that hang with the network must not reset a host after it
+// has healed. They are shown while they are open, and are in the history afterwards.
+func TestACallEndsWhenThePeerIsBack(t *testing.T) {
+	play(t, oneService(2), func(s *stage) {
+		serving := s.runs("r1")
+		s.shape.FenceTime, s.devices[0].fails = time.Hour, s.now+time.Hour
+		s.cut(1, 2, 1)
+		s.await(15, "both call", func() bool { return len(s.host(1).calls) > 0 && len(s.host(2).calls) > 0 })
+		s.pass(1)
+		if calls := s.host(serving).daemon.local.Calls; len(calls) != 1 || !calls[0].Open() {
+			t.Errorf("%v: the open call is shown as %+v", s, calls)
+		}
+		s.cut(1, 2, -1)
+		s.await(1, "the calls end", func() bool { return len(s.host(1).calls)+len(s.host(2).calls) == 0 })
+		s.await(5, "both are recorded", func() bool { return s.leader() > 0 && len(s.recorded(1)) == 1 && len(s.recorded(2)) == 1 })
+		if f := s.recorded(serving)[0]; f.Result != cluster.FencingFailed || !strings.Contains(f.Error, "reachable again") {
+			t.Errorf("%v: recorded %+v", s, f)
+		}
+		s.shape.FenceTime = 5 * time.Second
+		s.harmless(func() {})
+	})
+}
+
+// TestCallsAreRecordedAfterBothHaveRebooted, and so is the call of the one that lost the race.
+func TestCallsAreRecordedAfterBothHaveRebooted(t *testing.T) {
+	for _, both := range []bool{true, false} {
+		t.Run(fmt.Sprint("both are reset: ", both), func(t *testing.T) {
+			play(t, oneService(2), func(s *stage) {
+				s.shape.FenceTime, s.devices[0].fails = time.Hour, s.now+time.Hour
+				s.cut(1, 2, 1)
+				s.await(15, "both call", func() bool { return len(s.host(1).calls) > 0 && len(s.host(2).calls) > 0 })
+				s.shape.FenceTime, s.devices[0].fails = time.Second, 0
+				if s.crash(2); both {
+					s.crash(1)
+				} else {
+					s.await(60, "n1 goes on alone", func() bool { return s.alone(1) })
+				}
+				s.cut(1, 2, -1)
+				s.boot(1, 2)
+				s.await(60, "both are recorded", func() bool { return s.well() == "" && len(s.recorded(1)) > 0 && len(s.recorded(2)) == 1 })
+				s.await(5, "the records are dropped", func() bool {
+					return len(s.host(1).disk.stored.Identity.Calls)+len(s.host(2).disk.stored.Identity.Calls) == 0
+				})
+			})
+		})
+	}
+}
+
+// TestThePeerDiesWhileItLeaves, at each step of the change that takes its vote. The other one keeps
+// its services, and goes on.
+func TestThePeerDiesWhileItLeaves(t *testing.T) {
+	for k, sprang := 0, true; sprang; k++ {
+		perhaps(t, oneService(2), 1, func(s *stage) {
+			stays := s.runs("r1")
+			stopped := false
+			s.onOperation = func(_ *Host, op *event.Operation) { stopped = stopped || op.Name == "r1" && op.Action == "stop" }
+			sprung := s.when("", 0, k, func(*Host) { s.crash(3 - stays) })
+			s.leave(3 - stays)
+			s.pass(60)
+			if sprang = sprung(); stopped || !s.alone(stays) {
+				t.Errorf("%v: after a death at step %d, r1 was stopped: %t; n%d goes on alone: %t", s, k, stopped, stays, s.alone(stays))
+			}
+			s.traps = nil
+		})
+	}
+}
