@@ -23,10 +23,15 @@ func (f *fixture) fenceAnswer() event.FenceCalled {
 
 func TestCancelFence(t *testing.T) {
 	f := newFixture(t)
-	agent := f.fenceAgent(`echo $$ >` + f.dir + `/pid; sleep 600; exit 0`)
+	agent := f.fenceAgent(`
+if [ $action = on ]; then until [ -e ` + f.dir + `/release ]; do sleep 0.05; done; exit 0; fi
+echo $$ >` + f.dir + `/pid; sleep 600; exit 0`)
 	running := event.FenceCall{ID: 7, Order: 1, Agent: agent, Action: "off", Target: cluster.Incarnation{Node: "beta"}, Timeout: time.Hour}
 	delayed := running
 	delayed.Order, delayed.Action, delayed.Delay = 2, "reboot", time.Hour
+	other := running
+	other.Order, other.Action = 3, "on"
+	f.runner.Fence(other)
 	f.runner.Fence(running)
 	f.runner.Fence(delayed)
 	f.until("the agent", func() bool { return strings.HasSuffix(f.file("pid"), "\n") })
@@ -35,13 +40,10 @@ func TestCancelFence(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	f.runner.CancelFence(event.FenceCall{ID: 8, Order: 1})
+	f.runner.CancelFence(event.FenceCall{ID: 8, Order: other.Order})
 	f.runner.CancelFence(delayed)
 	if a := f.fenceAnswer(); a.Call.Order != 2 || a.OK || a.Error != "cancelled" || a.Took != 0 {
 		t.Errorf("during the delay: %+v", a)
-	}
-	if !alive(pid) {
-		t.Error("the agent of another call was killed")
 	}
 	f.runner.CancelFence(running)
 	if a := f.fenceAnswer(); a.Call.Order != 1 || a.OK || a.Error != "cancelled" {
@@ -52,6 +54,10 @@ func TestCancelFence(t *testing.T) {
 	}
 	if strings.Contains(f.file("input"), "action=reboot") {
 		t.Error("the call that was cancelled during its delay reached the device")
+	}
+	f.program("release", "")
+	if a := f.fenceAnswer(); a.Call.Order != 3 || !a.OK {
+		t.Errorf("the call that was not cancelled: %+v", a)
 	}
 	f.runner.CancelFence(running) // it has ended
 	f.until("the records to go", func() bool { return len(f.left()) == 0 })
