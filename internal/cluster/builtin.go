@@ -2,6 +2,10 @@ package cluster
 
 import "time"
 
+// CarrierGrace is how long the monitor of ha:ip waits for a lost carrier before it fails. Moving
+// the address would cost more than a blip of the link.
+const CarrierGrace = 800 * time.Millisecond
+
 // Builtin returns the metadata of the built-in agent "ha:NAME", or nil.
 func Builtin(name string) *AgentMetadata {
 	for _, m := range builtins {

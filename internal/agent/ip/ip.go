@@ -45,6 +45,7 @@ type Agent struct {
 	done  chan struct{}
 	added *records.Store[added] // by resource
 	limit limiter
+	grace time.Duration // for a lost carrier
 
 	mu      sync.Mutex
 	closed  bool
@@ -69,7 +70,7 @@ func New(o Options) (*Agent, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read which addresses were added: %w", err)
 	}
-	a := &Agent{o: o, done: make(chan struct{}), added: added, held: make(map[string]*holding), waiting: make(map[string]config)}
+	a := &Agent{o: o, done: make(chan struct{}), added: added, grace: cluster.CarrierGrace, held: make(map[string]*holding), waiting: make(map[string]config)}
 	a.watch()
 	return a, nil
 }
@@ -102,7 +103,7 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	case "start":
 		return a.start(ctx, op, c)
 	case "monitor":
-		return a.monitor(op, c)
+		return a.monitor(ctx, op, c)
 	case "reload", "reload-agent":
 		return a.reload(op, c)
 	case "validate-all":
@@ -196,8 +197,8 @@ func (a *Agent) stop(op event.Operation) event.Result {
 	return event.Result{Withdrawn: alone && p != nil}
 }
 
-func (a *Agent) monitor(op event.Operation, c config) event.Result {
-	p, err := find(c, a.startOf(op.Name))
+func (a *Agent) monitor(ctx context.Context, op event.Operation, c config) event.Result {
+	p, err := findSettled(ctx, c, a.startOf(op.Name), a.grace)
 	if err != nil {
 		return failed(err)
 	}

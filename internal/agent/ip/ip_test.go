@@ -356,6 +356,14 @@ func TestNotices(t *testing.T) {
 	must(t, err)
 	must(t, w.far.LinkSetDown(far))
 	w.notice("no carrier")
+	w.agent.grace = time.Minute
+	back := time.AfterFunc(100*time.Millisecond, func() { w.far.LinkSetUp(far) })
+	defer back.Stop()
+	w.expect("monitor", address, cluster.CodeOK) // it waits for a carrier that returns
+	w.agent.grace = cluster.CarrierGrace
+
+	must(t, w.far.LinkSetDown(far))
+	w.notice("no carrier")
 	if r := w.expect("monitor", address, cluster.CodeError); !strings.Contains(r.Reason, "no carrier") {
 		t.Error(r.Reason)
 	}
