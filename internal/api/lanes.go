@@ -17,11 +17,12 @@ import (
 type class int
 
 const (
-	view       class = iota // computes an answer from the local state
-	inquiry                 // also waits for a forecast or for other nodes
-	command                 // waits for the cluster to do something
-	monitoring              // read by agents and by Prometheus
-	trivial                 // costs less than a refusal, and is not limited
+	view    class = iota // computes an answer from the local state
+	inquiry              // also waits for a forecast or for other nodes
+	command              // waits for the cluster to do something
+	lookup               // what the tools of agents read
+	scrape               // what Prometheus reads
+	trivial              // costs less than a refusal, and is not limited
 )
 
 const (
@@ -33,17 +34,17 @@ const (
 
 // limitsOf limits CPU time, too: the daemon's priority is above that of the services.
 func limitsOf(role cluster.AccessRole, c class) admission.Limits {
-	slots := map[class]int{view: 2, inquiry: 4, command: 4, monitoring: 4}
+	slots := map[class]int{view: 2, inquiry: 8, command: 4, lookup: 2, scrape: 4}
 	limits := admission.Limits{Slots: slots[c], Wait: admissionWait, Memory: laneMemory, CPU: 0.25}
 	if role != cluster.Admin {
 		return limits
 	}
 	switch limits.CPU = 0.5; c {
 	case inquiry:
-		limits.Slots = 8
+		limits.Slots = 16
 	case command:
 		limits.Slots, limits.CPU = 32, 0
-	case monitoring:
+	case lookup:
 		limits.CPU = 0
 	}
 	return limits

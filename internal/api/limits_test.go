@@ -229,3 +229,11 @@ func FuzzOperator(f *testing.F) {
 		}
 	})
 }
+
+func TestNoReaderSharesALaneWithAgents(t *testing.T) {
+	for _, r := range routes() {
+		if reads := strings.HasPrefix(r.pattern, "GET "); reads && r.class == command || (r.class == lookup) != (r.pattern == "GET /v1/situation") {
+			t.Errorf("%s has class %d", r.pattern, r.class)
+		}
+	}
+}

@@ -23,8 +23,9 @@ type Limits struct {
 const (
 	// burst is for how long a lane saves up CPU time that it does not use.
 	burst = 10 * time.Second
-	// sendCost estimates the CPU time to encrypt and send a byte, which happens outside a slot.
-	sendCost = 5 * time.Nanosecond
+	// These estimate the CPU time that HTTP and TLS take outside a slot.
+	answerCost = 200 * time.Microsecond
+	byteCost   = 5 * time.Nanosecond
 )
 
 // ErrBusy refuses a request that would exceed a limit.
@@ -135,7 +136,7 @@ func (p *Pass) Pause() {
 // Send calls write, which sends an answer of the given size, without a slot: a client that
 // reads slowly holds only memory.
 func (p *Pass) Send(bytes int, write func() error) error {
-	p.lane.charge(time.Duration(bytes) * sendCost)
+	p.lane.charge(answerCost + time.Duration(bytes)*byteCost)
 	p.lane.hold(bytes)
 	defer p.lane.hold(-bytes)
 	p.Pause()
