@@ -9,13 +9,8 @@ PACKAGES ?= ./...
 TESTFLAGS ?= -timeout 35m
 
 .PHONY: install package build test acceptance conformance web demo demo-web bench clean
-# What the linker wrote, the kernel keeps in single pages, a copy in larger pieces:
-# each start of a copy is half a millisecond faster.
 build: # one static binary, bin/ha
-	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/ha.linked ./cmd/ha
-	cp bin/ha.linked bin/ha.copied
-	mv bin/ha.copied bin/ha
-	rm bin/ha.linked
+	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/ha ./cmd/ha
 
 # 'make && sudo make install' needs no Go for root.
 bin/ha: go.mod $(shell find cmd internal -type f)

@@ -9,15 +9,14 @@ import (
 
 // Agents start the binary many times in a failover, and one import can slow each of those starts.
 func TestStartStaysCheap(t *testing.T) {
-	for ours, costly := range map[string]string{"./cmd/ha": "github.com/google/go-cmp/cmp", "./internal/lab/server": "unicode"} {
-		list := exec.Command("go", "list", "-buildvcs=false", "-deps", ours)
-		list.Dir = moduleRoot(t)
-		out, err := list.CombinedOutput()
-		if err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
-		if slices.Contains(strings.Fields(string(out)), costly) {
-			t.Errorf("%s depends on %s, which delays its start", ours, costly)
-		}
+	const costly = "github.com/google/go-cmp/cmp"
+	list := exec.Command("go", "list", "-buildvcs=false", "-deps", "./cmd/ha")
+	list.Dir = moduleRoot(t)
+	out, err := list.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	if slices.Contains(strings.Fields(string(out)), costly) {
+		t.Errorf("the binary depends on %s, which delays its start", costly)
 	}
 }

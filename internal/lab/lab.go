@@ -24,8 +24,6 @@ import (
 	"strings"
 	"sync"
 	"time"
-
-	"linuxha/internal/lab/server"
 )
 
 // Limits of a lab.
@@ -47,7 +45,7 @@ const (
 	faceConsole      = "ha-lab-console"
 	faceFence        = "fence_lab"
 	faceProbe        = "ha-lab-probe"
-	faceServer       = server.Name
+	faceServer       = "ha-lab-server"
 	faceKill         = "ha-lab-kill"
 	faceLedger       = "ha-lab-ledger"
 	faceWriter       = "ha-lab-writer"
@@ -68,6 +66,7 @@ func Faces() map[string]func(args []string) int {
 		faceConsole:      consoleMain,
 		faceFence:        fenceMain,
 		faceProbe:        probeMain,
+		faceServer:       serverMain,
 		faceDial:         dialMain,
 		faceKill:         killMain,
 		faceLedger:       ledgerMain,
