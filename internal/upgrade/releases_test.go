@@ -25,9 +25,13 @@ var releases = []release{
 	{"0.1.0", "d3dbbd3", 1},
 	{"0.2.0", "1cff03d", 4},
 	{"0.3.0", "4da76b5", 5},
+	{"0.4.0", "029015a", 6},
 }
 
 func TestFromEachRelease(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds every earlier release")
+	}
 	for _, r := range releases {
 		t.Run(r.version, func(t *testing.T) {
 			source := r.build(t)
