@@ -8,7 +8,7 @@ PACKAGES ?= ./...
 # Lab tests form whole clusters; a package may take minutes on a small machine.
 TESTFLAGS ?= -timeout 35m
 
-.PHONY: install package build test acceptance conformance web demo demo-web bench clean
+.PHONY: install package build check formatted test race release-check acceptance conformance web demo demo-web bench clean
 build: # one static binary, bin/ha
 	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/ha ./cmd/ha
 
@@ -22,9 +22,32 @@ install: bin/ha
 package: build # a .deb and an .rpm, in dist
 	packaging/build bin/ha dist
 
+# Fast feedback: everything that needs no lab. Much of it waits, hence four packages at once.
+check: build formatted
+	CGO_ENABLED=0 go vet ./...
+	CGO_ENABLED=0 HA_BINARY=$(CURDIR)/bin/ha go test -short -p 4 $(PACKAGES)
+
+formatted:
+	@files=$$(gofmt -l cmd internal) && [ -z "$$files" ] || { echo "run gofmt -w on: $$files"; exit 1; }
+
 test: build
 	scripts/test-deps
 	CGO_ENABLED=0 scripts/test $(TESTFLAGS) $(PACKAGES)
+
+CONCURRENT := agent alert api daemon driver logqueue
+race:
+	scripts/test-deps race
+	CGO_ENABLED=1 go test -race -short $(CONCURRENT:%=./internal/%/...)
+
+# What is too slow for CI. Each run takes new simulator seeds; a failure prints its seed.
+SEEDS ?= 5000
+release-check: export HA_RELEASE_CHECK = 1
+release-check: build
+	$(MAKE) test TESTFLAGS='-count 1 -timeout 0'
+	go test -tags mutants -count 1 -timeout 0 -run '^TestScenariosCatch$$' ./internal/sim
+	bin/ha sim --minutes 3 --seeds $(SEEDS) --first $$(date +%s)0000
+	$(MAKE) acceptance
+	$(MAKE) conformance
 
 # The recipes with real services, each fault ROUNDS times; SERVICES selects tests by name.
 ROUNDS   ?= 10

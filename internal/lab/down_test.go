@@ -130,9 +130,6 @@ func TestDownAfterTheSupervisorWasKilled(t *testing.T) {
 }
 
 func TestDownAfterTheSupervisorHung(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for a time-out")
-	}
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})
 	must(t, syscall.Kill(supervisorPID(t, l), syscall.SIGSTOP))
 }

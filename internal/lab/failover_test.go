@@ -22,9 +22,6 @@ const patience = 60 * time.Second
 // formCluster makes a lab of three nodes that run the service.
 func formCluster(t *testing.T, detection string) *lab.Lab {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("forms a cluster")
-	}
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 2})
 	must(t, l.Form(t.Context(), detection))
 	must(t, l.Apply(t.Context(), l.BaseConfig(detection)+lab.ServiceConfig(lab.ProcessServer)))
@@ -376,9 +373,6 @@ location "slow-there" {
 }
 
 func TestDemo(t *testing.T) {
-	if testing.Short() {
-		t.Skip("forms a cluster")
-	}
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 2})
 	var steps []lab.DemoStep
 	must(t, l.PrepareDemo(t.Context(), "normal", func(text string) { t.Log(text) }))

@@ -66,9 +66,6 @@ func warned(s *api.Status, code, text string) bool {
 // by that; a device that lists its hosts needs none configured; nodes are unfenced
 // before they get what needs it.
 func TestFencingInFull(t *testing.T) {
-	if testing.Short() {
-		t.Skip("forms a cluster")
-	}
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1})
 	must(t, l.Form(t.Context(), "normal"))
 

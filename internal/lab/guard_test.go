@@ -13,9 +13,6 @@ import (
 // reset them, and which run the service.
 func formWatched(t *testing.T, spec lab.Spec) *lab.Lab {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("forms a cluster")
-	}
 	t.Parallel() // they wait most of the time
 	spec.Watchdog = true
 	l := labtest.Up(t, spec)

@@ -13,9 +13,6 @@ import (
 // Among 17 nodes satellites do not hear each other. No command takes that for a fault, and
 // they still object when people call one of them off.
 func TestSeventeenNodes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("forms a cluster")
-	}
 	l := labtest.Up(t, lab.Spec{Nodes: 17, Links: 1})
 	must(t, l.Form(t.Context(), "patient"))
 	must(t, l.Apply(t.Context(), strings.Replace(clusterBlock(l, ""), "normal", "patient", 1)+lab.ServiceConfig(lab.ProcessServer)))

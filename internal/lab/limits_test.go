@@ -51,9 +51,6 @@ exit $code;;`)
 // action limit allows; and with fencing_max_nodes the second one is not fenced before
 // the membership is smaller, unless an administrator says so.
 func TestFencingLimits(t *testing.T) {
-	if testing.Short() {
-		t.Skip("forms a cluster")
-	}
 	t.Parallel() // it waits most of the time
 	l := labtest.Up(t, lab.Spec{Nodes: 5, Links: 1})
 	must(t, l.Form(t.Context(), "normal"))

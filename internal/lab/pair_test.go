@@ -29,9 +29,6 @@ func clusterBlock(l *lab.Lab, options string) string {
 // formWith makes a lab of a cluster with these options and blocks, and the service.
 func formWith(t *testing.T, nodes int, options, blocks string) *lab.Lab {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("forms a cluster")
-	}
 	t.Parallel() // they wait most of the time
 	l := labtest.Up(t, lab.Spec{Nodes: nodes, Links: 2})
 	must(t, l.Form(t.Context(), "normal"))

@@ -20,9 +20,6 @@ func awaitVoters(t *testing.T, l *lab.Lab, want ...string) *api.Status {
 // A witness votes while the nodes are even in number, runs nothing, and is in
 // nobody's way: with one node of two gone for good that one is enough.
 func TestWitness(t *testing.T) {
-	if testing.Short() {
-		t.Skip("forms a cluster")
-	}
 	t.Parallel() // it waits most of the time
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 2, Witness: true})
 	must(t, l.Form(t.Context(), "normal"))

@@ -98,9 +98,12 @@ func makeBuildDir() (err error) {
 	return os.Rename(buildLock.Name(), filepath.Join(buildDir, lock))
 }
 
-// Need skips the test where this user cannot make hosts on this machine.
+// Need skips the test under -short, and where this user cannot make hosts on this machine.
 func Need(t testing.TB) {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("needs a lab")
+	}
 	cmd := exec.Command("/proc/self/exe", "-test.run=^$")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWNET}
 	if uid := os.Getuid(); uid != 0 {

@@ -57,6 +57,9 @@ func Share(t testing.TB, l *lab.Lab, path string) string {
 // HA_DEB and HA_RPM name those that are made already.
 func Package(t testing.TB, kind string) string {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("builds a package")
+	}
 	if made := os.Getenv("HA_" + strings.ToUpper(kind)); made != "" {
 		return made
 	}
