@@ -2,6 +2,8 @@ package cibtest
 
 import (
 	"bytes"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -38,6 +40,10 @@ func TestAdoptedRandom(t *testing.T) {
 		}
 		if len(adopted.FenceDevices()) == 0 {
 			adopted.Origin = cluster.OriginCIB // what that means differs on purpose
+		}
+		if slices.ContainsFunc(remarks, func(r config.Remark) bool { return strings.HasPrefix(r.Text, "a systemd unit's own timeouts") }) {
+			pacemakers := cluster.AttrSet{Score: -1, Pairs: []cluster.NVPair{{Name: "timeout", Value: "20s"}}} // so do these
+			adopted.OperationDefaults = append(adopted.OperationDefaults, pacemakers)
 		}
 		var want, got bytes.Buffer
 		if err := rehearsal.WriteJudge(&want, &cib.Config, &cib.Status, moment); err != nil {
