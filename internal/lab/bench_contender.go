@@ -27,8 +27,9 @@ type Contender struct {
 	goals    map[string]time.Duration // by the key of a fault
 
 	fenceTime    time.Duration
+	bootTime     time.Duration
 	disturbances []Disturbance
-	write        string // a shell command that makes it write its state
+	write        string // a command that makes a peer write its state
 }
 
 // system is how a bench handles a cluster manager.
@@ -131,7 +132,7 @@ func (t *trial) record(key, name, unit string, samples []float64) {
 
 func (t *trial) run(ctx context.Context) (err error) {
 	disturbed := len(t.disturbances) > 0
-	spec := Spec{Name: t.options.Name, Nodes: t.Hosts, Links: 2, FenceTime: t.fenceTime, HostFaults: disturbed, Temporary: true}
+	spec := Spec{Name: t.options.Name, Nodes: t.Hosts, Links: 2, FenceTime: t.fenceTime, BootTime: t.bootTime, HostFaults: disturbed, Temporary: true}
 	t.lab, err = Up(ctx, spec, t.options.Binary)
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -14,12 +15,16 @@ type Outcome struct {
 	DowntimeMS float64  `json:"downtime_ms"` // see ProbeResult.Downtime
 }
 
+// realBootTime goes with the slow device. A host that is back within a second rejoins before
+// its fencing has been reported, which makes Pacemaker shut down there.
+const realBootTime = 10 * time.Second
+
 // withRealDevice returns a contender twice more, with a fence device as slow as a BMC: on
 // three hosts for a crash and for disturbances, and on two for a pulled cable.
 func withRealDevice(c Contender) []Contender {
 	const crashes = 4 // half of them on the leader
-	c.Setting += fmt.Sprintf(", a fence device that takes %v", RideOutFenceTime)
-	c.fenceTime, c.goals = RideOutFenceTime, nil
+	c.Setting += fmt.Sprintf(", a fence device that takes %v, a boot of %v", RideOutFenceTime, realBootTime)
+	c.fenceTime, c.bootTime, c.goals = RideOutFenceTime, realBootTime, nil
 	crash := benchFaults()[0]
 	crash.runs = crashes
 	three, two := c, c
@@ -74,7 +79,10 @@ func (t *trial) disturb(ctx context.Context, d Disturbance) (Outcome, error) {
 	if err := p.awaitAnswers(ctx, 10); err != nil {
 		return o, err
 	}
-	if err := d.run(ctx, t.lab, d.Hosts(t.lab, serving, serving), t.write); err != nil {
+	if d.provoke != "" {
+		d.provoke = cmp.Or(t.write, d.provoke)
+	}
+	if err := d.Run(ctx, t.lab, d.Hosts(t.lab, serving, serving)); err != nil {
 		return o, err
 	}
 	// A fencing that the disturbance has caused may still be under way.

@@ -24,7 +24,7 @@ func FewAndMany(hosts int) []Contender {
 func preset(detection string, crashGoal time.Duration) Contender {
 	return Contender{
 		Name: detection, Setting: "ha with detection " + detection, Hosts: 3, Fences: true,
-		system: product{detection}, programs: `*ha\ daemon*`, faults: benchFaults(), runs: MinRuns, period: 100 * time.Millisecond, write: productWrite,
+		system: product{detection}, programs: `*ha\ daemon*`, faults: benchFaults(), runs: MinRuns, period: 100 * time.Millisecond,
 		goals: map[string]time.Duration{"crash": crashGoal, "kill": 60 * time.Millisecond, "move": 100 * time.Millisecond},
 	}
 }

@@ -18,10 +18,10 @@ type Disturbance struct {
 	leastNodes int
 	leastFence time.Duration
 
-	fault  Fault                                                // injected, unless there is begin
-	begin  func(l *Lab, host string) error                      // for each host
-	end    func(ctx context.Context, l *Lab, on []string) error // before the hosts are healed
-	writes bool                                                 // it shows only once the cluster writes
+	fault   Fault                                                // injected, unless there is begin
+	begin   func(l *Lab, host string) error                      // for each host
+	end     func(ctx context.Context, l *Lab, on []string) error // before the hosts are healed
+	provoke string                                               // a command that makes the cluster use what is broken
 }
 
 // Target says which hosts a disturbance strikes.
@@ -42,9 +42,9 @@ var (
 	CPULoad      = Disturbance{Name: "300 busy tasks", Lasts: 15 * time.Second, fault: Fault{Kind: BusyCPU, Number: 300}}
 	Leak         = Disturbance{Name: "memory leak", Lasts: 20 * time.Second, fault: Fault{Kind: MemoryLeak}}
 	ReaderBurst  = Disturbance{Name: "500 API readers", Lasts: 15 * time.Second, fault: Fault{Kind: Readers, Number: 500}}
-	LogBlock     = Disturbance{Name: "log blocked", Lasts: time.Minute, fault: Fault{Kind: BlockedLog}, begin: blockLog}
-	DiskStall    = Disturbance{Name: "one disk stalled", Lasts: 15 * time.Second, fault: Fault{Kind: StalledDisk}, writes: true}
-	StorageStall = Disturbance{Name: "all disks stalled", Lasts: 15 * time.Second, On: AllHosts, fault: Fault{Kind: StalledDisk}, writes: true}
+	LogBlock     = Disturbance{Name: "log blocked", Lasts: time.Minute, fault: Fault{Kind: BlockedLog}, begin: blockLog, provoke: replan}
+	DiskStall    = Disturbance{Name: "one disk stalled", Lasts: 15 * time.Second, fault: Fault{Kind: StalledDisk}, provoke: commit}
+	StorageStall = Disturbance{Name: "all disks stalled", Lasts: 15 * time.Second, On: AllHosts, fault: Fault{Kind: StalledDisk}, provoke: commit}
 	CarrierFlap  = Disturbance{Name: "carrier lost", Lasts: 300 * time.Millisecond, begin: unplug}
 )
 
@@ -85,15 +85,14 @@ func (d Disturbance) Hosts(l *Lab, serving, preferred string) []string {
 	return []string{preferred}
 }
 
-// Run disturbs a cluster of ha, and returns when the hosts are healed.
-func (d Disturbance) Run(ctx context.Context, l *Lab, on []string) error {
-	return d.run(ctx, l, on, productWrite)
-}
+// Commands that change nothing.
+const (
+	commit = "ha access close health"              // Every node writes its state.
+	replan = "ha resource probe " + serviceAddress // The leader logs a transition.
+)
 
-// productWrite is a command that makes every node of ha write, and changes nothing.
-const productWrite = "ha access close health"
-
-func (d Disturbance) run(ctx context.Context, l *Lab, on []string, write string) (err error) {
+// Run disturbs the hosts, and returns when they are healed.
+func (d Disturbance) Run(ctx context.Context, l *Lab, on []string) (err error) {
 	for _, host := range on {
 		if d.begin != nil {
 			err = errors.Join(err, d.begin(l, host))
@@ -104,8 +103,8 @@ func (d Disturbance) run(ctx context.Context, l *Lab, on []string, write string)
 	if err == nil {
 		lasting, cancel := context.WithTimeout(ctx, d.Lasts)
 		defer cancel()
-		if d.writes {
-			_, _ = l.shell(lasting, on[0], write) // It may well wait for the disk.
+		if d.provoke != "" {
+			_, _ = l.shell(lasting, on[0], d.provoke) // It may well hang.
 		}
 		<-lasting.Done()
 	}
@@ -122,7 +121,7 @@ func cutOff(l *Lab, host string) error { return l.Cut(Cut{Host: host, Direction:
 
 func unplug(l *Lab, host string) error { return l.Cut(Cut{Host: host, Direction: Both, Unplug: true}) }
 
-// blockLog also gives the daemon something to log: the loss of its last link.
+// blockLog also gives a follower something to log: the loss of its last link.
 func blockLog(l *Lab, host string) error {
 	if err := l.Inject(host, Fault{Kind: BlockedLog}); err != nil || l.Spec.Links == 1 {
 		return err

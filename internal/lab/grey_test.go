@@ -81,7 +81,7 @@ var greyRows = []struct {
 			labtest.Shell(g.t, g.lab, g.serving, "for i in $(seq 2000); do ha access close health; done >/dev/null")
 			g.keepsBeating(lab.ReaderBurst)
 		}},
-		{name: "log", spec: threeNodes, run: func(g *grey) { g.keepsBeating(lab.LogBlock) }},
+		{name: "log", spec: threeNodes, serveOnLeader: true, run: func(g *grey) { g.keepsBeating(lab.LogBlock) }},
 	}},
 
 	{"slow disks", []greyCase{
