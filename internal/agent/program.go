@@ -26,19 +26,30 @@ type ending struct {
 // killed, except when the daemon stops: it goes on as an orphan. An error means
 // that nothing ran.
 func (r *Runner) program(ctx context.Context, id string, rec *record, c spawn.Command) (ending, error) {
-	out, writer, err := r.openOutput(id)
-	if err != nil {
-		return ending{}, err
-	}
-	c.Output = writer
 	c.Env = append(c.Env, spawn.RunVariable+"="+r.o.Run)
-	p, err := spawn.Start(c, r.o.Boot, func(process spawn.ID) error {
-		rec.Process = &process
-		return r.records.Put(id, *rec)
-	})
-	writer.Close()
+	var p *spawn.Process
+	var out output
+	start := func() (err error) {
+		if out, c.Output, err = r.openOutput(id); err != nil {
+			return err
+		}
+		p, err = spawn.Start(c, r.o.Boot, func(process spawn.ID) error {
+			rec.Process = &process
+			return r.records.Put(id, *rec)
+		})
+		c.Output.Close()
+		if err != nil {
+			out.finish()
+		}
+		return err
+	}
+	var err error
+	if rec.Fence != "" { // the caller of a fence device has its own retries, and other nodes to ask
+		err = start()
+	} else {
+		err = spawn.Retry(ctx, start)
+	}
 	if err != nil {
-		out.finish()
 		return ending{}, err
 	}
 	return r.await(ctx, p, out), nil
@@ -133,7 +144,7 @@ func (r *Runner) runOCF(ctx context.Context, op event.Operation, rec *record) ev
 	}
 	e, err := r.program(ctx, op.ID, rec, spawn.Command{Args: args, Env: env, Dir: "/"})
 	if err != nil {
-		return notRun(err)
+		return closedBy(ctx, notRun(err))
 	}
 	reason, rest := ocf.Output(e.output)
 	if reason != "" && !rec.watched { // it has said itself what people should know
@@ -159,7 +170,7 @@ func (r *Runner) runLSB(ctx context.Context, op event.Operation, rec *record) ev
 	}
 	e, err := r.program(ctx, op.ID, rec, spawn.Command{Args: []string{path, argument}, Env: r.environ(), Dir: "/"})
 	if err != nil {
-		return notRun(err)
+		return closedBy(ctx, notRun(err))
 	}
 	return e.result(lsb.Code(op.Action, e.exit.Code), "", e.output)
 }

@@ -56,11 +56,14 @@ func (c *config) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	cmd := protect.Command(ctx, program, c.readyCommand[1:]...)
-	cmd.Dir, cmd.Env = c.directory, c.env("")
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: c.credential}
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	if err := cmd.Run(); err != nil {
+	err = spawn.Retry(ctx, func() error {
+		cmd := protect.Command(ctx, program, c.readyCommand[1:]...)
+		cmd.Dir, cmd.Env = c.directory, c.env("")
+		cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: c.credential}
+		cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+		return cmd.Run()
+	})
+	if err != nil {
 		return fmt.Errorf("check %s: %w", c.readyCommand[0], err)
 	}
 	return nil

@@ -58,9 +58,12 @@ func (a *Agent) start(ctx context.Context, op event.Operation, c config) event.R
 	}
 	command := spawn.Command{Args: append([]string{program}, c.args[1:]...), Env: env, Dir: c.directory, Output: log, Credential: c.credential}
 	command.Group = a.newGroup(op.Name)
-	p, err = spawn.Start(command, a.o.Boot, func(id spawn.ID) error {
-		rec.Process = id
-		return a.records.Put(op.Name, rec)
+	err = spawn.Retry(ctx, func() (err error) {
+		p, err = spawn.Start(command, a.o.Boot, func(id spawn.ID) error {
+			rec.Process = id
+			return a.records.Put(op.Name, rec)
+		})
+		return err
 	})
 	if err != nil || p.Group != command.Group {
 		a.removeGroup(command.Group)
