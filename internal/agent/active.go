@@ -135,7 +135,10 @@ func (r *Runner) newIP() (*ip.Agent, error) {
 		}
 	}
 	return ip.New(ip.Options{
-		Run: filepath.Join(r.o.Run, "address"), Boot: r.o.Boot, Started: started, Lost: r.lost,
+		Run: filepath.Join(r.o.Run, "address"), Boot: r.o.Boot, Started: started, Lost: r.lost, Links: r.o.Links,
 		Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
 	})
 }
+
+// OwnAddresses returns the addresses that ha:ip never removes from this host, each with the reason.
+func (r *Runner) OwnAddresses() (map[netip.Addr]string, error) { return r.agents.ip.OwnAddresses() }

@@ -38,6 +38,8 @@ type Options struct {
 	Boot string // this boot's id; "" asks the kernel
 	// Restarted: another daemon ran in this boot, so its records have to be there.
 	Restarted bool
+	// Links are this node's addresses on the cluster links.
+	Links []string
 
 	OCFRoot string // "" is /usr/lib/ocf
 	InitDir string // of LSB scripts; "" is /etc/init.d

@@ -15,6 +15,7 @@ import (
 	"sync"
 
 	"linuxha/internal/agent/fence"
+	"linuxha/internal/agent/ip"
 	"linuxha/internal/agent/metadata"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
@@ -29,7 +30,7 @@ const maxReading = 4
 // Check tells what would keep this node from running what is asked about, and what is
 // worth knowing. Nothing is started but agents that tell about themselves.
 func (r *Runner) Check(ctx context.Context, uses []cluster.AgentUse) []cluster.AgentProblem {
-	c := &checker{runner: r, known: map[cluster.Agent]*asked{}}
+	c := &checker{runner: r, known: map[cluster.Agent]*asked{}, own: sync.OnceValues(r.OwnAddresses)}
 	c.read(ctx, uses)
 	for i := range uses {
 		c.use(ctx, &uses[i])
@@ -41,6 +42,7 @@ func (r *Runner) Check(ctx context.Context, uses []cluster.AgentUse) []cluster.A
 type checker struct {
 	runner   *Runner
 	known    map[cluster.Agent]*asked
+	own      func() (map[netip.Addr]string, error)
 	problems []cluster.AgentProblem
 }
 
@@ -207,9 +209,22 @@ func (c *checker) builtin(ctx context.Context, use *cluster.AgentUse) {
 		return
 	}
 	if use.Agent.Type == "ip" {
+		c.ownAddress(use, params)
 		c.link(use, params)
 	} else if result.Reason != "" {
 		c.add(use, cluster.AgentProblem{Parameter: "command", Text: result.Reason, Hint: "install it, unless something that starts before brings it", Remark: true})
+	}
+}
+
+// ownAddress refuses an address that belongs to this host: the cluster could never move it.
+func (c *checker) ownAddress(use *cluster.AgentUse, params []cluster.NVPair) {
+	address, _ := ip.AddressOf(params) // it was read just now
+	own, err := c.own()
+	if err != nil {
+		c.add(use, cluster.AgentProblem{Text: fmt.Sprintf("cannot check whether %v is the host's own address: %v", address.Addr(), err), Remark: true})
+	} else if why := own[address.Addr()]; why != "" {
+		c.add(use, cluster.AgentProblem{Parameter: "address", Unsafe: true, Text: fmt.Sprintf("%v is the host's own address (%s), which the cluster never removes", address.Addr(), why),
+			Hint: cluster.OwnAddressRemedy})
 	}
 }
 

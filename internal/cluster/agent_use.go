@@ -25,4 +25,8 @@ type AgentProblem struct {
 	Text      string `json:"text"`
 	Hint      string `json:"hint,omitempty"`
 	Remark    bool   `json:"remark,omitempty"` // it could run all the same
+	Unsafe    bool   `json:"unsafe,omitempty"` // it is refused even if other nodes could run it
 }
+
+// OwnAddressRemedy is the hint for a resource whose address belongs to a host.
+const OwnAddressRemedy = "give the resource an unused address; if this one is meant to move, remove it from the host and from its network configuration ('ip address del'), and the cluster will add it"

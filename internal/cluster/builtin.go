@@ -37,7 +37,8 @@ var builtins = []*AgentMetadata{
 			"answers for it, unless the interface is no Ethernet. It asks afterwards instead if the former owner has just given the address up or is confirmed off, " +
 			"or if arp_rate has no room for the question. The loss of the address, " +
 			"of its interface or of the carrier is noticed at once. A stop removes the address wherever it is by then, whatever the interface is called, " +
-			"but only if a start has added it: one that was there before, such as the host's own, stays. So that no other address of the network " +
+			"also if it was there before the cluster took it over. The host's own addresses are refused and never removed: those of cluster links, those assigned by DHCP or autoconfiguration, " +
+			"and the first address of an interface in each network (a /32 or /128 only if it is the first of all). So that no other address of the network " +
 			"goes with it, the kernel's promote_secondaries is switched on for the interface.",
 		Parameters: []AgentParameter{
 			{Name: "address", Type: "address", Required: true, Unique: true, Short: "The address, with or without prefix length",

@@ -23,6 +23,7 @@ type held struct {
 	value      string
 	addr       netip.Addr // the value's; invalid if that is none
 	link       string
+	builtin    bool     // the agent is ha:ip
 	nameless   *Problem // the link or the label has a name that the kernel does not take
 }
 
@@ -36,7 +37,7 @@ func heldAddresses(cfg *cluster.Config) []held {
 		if !ok || strings.HasPrefix(at, "template ") {
 			continue
 		}
-		h, label := held{at: at, member: ParamMember(names.address)}, ""
+		h, label := held{at: at, member: ParamMember(names.address), builtin: agent.Class == "ha"}, ""
 		for _, p := range params {
 			switch p.Name {
 			case names.address:
@@ -65,6 +66,8 @@ func heldAddresses(cfg *cluster.Config) []held {
 type VirtualIP struct {
 	Address   netip.Addr
 	Interface string // "": the one whose subnet contains the address
+	Resource  string // its title
+	Builtin   bool   // the agent is ha:ip
 }
 
 // VirtualIPs returns the valid addresses of cfg's resources, in the order of the configuration.
@@ -73,7 +76,7 @@ func VirtualIPs(cfg *cluster.Config) []VirtualIP {
 	for _, h := range heldAddresses(cfg) {
 		if h.addr.IsValid() {
 			name, _, _ := strings.Cut(h.link, ":") // the OCF agents accept eth0:1
-			out = append(out, VirtualIP{h.addr, name})
+			out = append(out, VirtualIP{h.addr, name, h.at, h.builtin})
 		}
 	}
 	return out

@@ -125,8 +125,8 @@ func Judge(uses []Use, said map[string][]cluster.AgentProblem) []Problem {
 				p.Member = ParamMember(s.Parameter)
 			}
 			if asked := slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return !u.MayRun(n) }); len(by[s]) < len(asked) {
-				p.Text, p.Remark = fmt.Sprintf("on %s: %s", strings.Join(by[s], ", "), s.Text), true
-				if !s.Remark {
+				p.Text, p.Remark = fmt.Sprintf("on %s: %s", strings.Join(by[s], ", "), s.Text), !s.Unsafe
+				if !s.Remark && !s.Unsafe {
 					p.Hint = "it runs on the others; mend that, or keep it away from there by a location with score = -infinity"
 				}
 			}

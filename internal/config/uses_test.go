@@ -107,3 +107,14 @@ defaults { operation = { timeout = "30s" } }
 		t.Errorf("changed: %+v", changed)
 	}
 }
+
+func TestUnsafeUseIsRefusedForOneNode(t *testing.T) {
+	uses := Uses(parseText(t, "t.hcl", `resource "vip" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.1" }
+}`))
+	got := Judge(uses, map[string][]cluster.AgentProblem{"alpha": {{Resource: "vip", Text: "own", Hint: "another", Unsafe: true}}, "beta": {}})
+	if want := []Problem{{At: "resource vip", Member: "agent", Text: "on alpha: own", Hint: "another"}}; !slices.Equal(got, want) {
+		t.Errorf("%+v, want %+v", got, want)
+	}
+}

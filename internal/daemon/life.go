@@ -94,7 +94,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 		return nil, err
 	}
 	l.runner, err = agent.New(agent.Options{
-		Node: d.settings.Node, Run: d.root.run(), Boot: d.boot, Restarted: stored.Identity.Boot == d.boot, Tools: d.root.tools(), Log: d.log,
+		Node: d.settings.Node, Run: d.root.run(), Boot: d.boot, Restarted: stored.Identity.Boot == d.boot, Links: d.settings.Links, Tools: d.root.tools(), Log: d.log,
 		Results: func(r event.Result) { l.post(event.OperationDone{Result: r}) },
 		Fenced:  func(f event.FenceCalled) { l.post(f) },
 		Notices: func(n event.ResourceNotice) { l.post(n) },

@@ -104,7 +104,7 @@ func (d *Daemon) alone(members []cluster.Member) (policy string, lease time.Dura
 func (d *Daemon) stopServices(ctx context.Context) (left []string) {
 	results := make(chan event.Result, workQueue)
 	runner, err := agent.New(agent.Options{
-		Node: d.settings.Node, Run: d.root.run(), Boot: d.boot, Tools: d.root.tools(), Log: d.log,
+		Node: d.settings.Node, Run: d.root.run(), Boot: d.boot, Links: d.settings.Links, Tools: d.root.tools(), Log: d.log,
 		Results: func(r event.Result) { results <- r }, Fenced: func(event.FenceCalled) {},
 	})
 	if err != nil {

@@ -98,6 +98,7 @@ func (d *Daemon) hostTroubles() (out []api.Warning) {
 			out = append(out, blackHoleWarning(d.settings.Node, holes))
 		}
 	}
+	out = append(out, d.ownAddressWarnings(&state.Config)...)
 	return append(out, d.strangers.warnings()...)
 }
 

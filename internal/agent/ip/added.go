@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/agent/records"
 )
 
-// added is what a start has put on a link: a stop removes that, and no other address.
+// added is an address that a start has put on a link, or that was adopted there.
 type added struct {
 	Address netip.Prefix `json:"address"`
 	Link    int          `json:"link,omitempty"` // its index, which stays when it gets another name; 0: not known
@@ -35,6 +35,11 @@ func openAdded(o Options) (*records.Store[added], error) {
 		}
 	}
 	return store, nil
+}
+
+// record notes that the address at p is the resource's.
+func (a *Agent) record(resource string, p *place) error {
+	return a.added.Put(resource, added{Address: p.prefix, Link: p.index, Boot: a.o.Boot})
 }
 
 // startOf returns what a start of resource has added; the zero value is nothing.

@@ -1,11 +1,13 @@
 package ip
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"net"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/mdlayher/packet"
@@ -116,12 +118,21 @@ func (a *Agent) duplicate(ctx context.Context, p *place, c config) (net.Hardware
 			if err != nil {
 				return nil, fmt.Errorf("ask who has %v: %w", addr, err)
 			}
-			if owner := answer(buffer[:n], p.mac, addr); owner != nil {
+			if owner := answer(buffer[:n], p.mac, addr); owner != nil && !isLocal(owner) {
 				return owner, nil
 			}
 		}
 	}
 	return nil, nil
+}
+
+// isLocal reports whether an interface of this host has that hardware address. Linux answers for
+// an address on every interface that the question reaches.
+func isLocal(mac net.HardwareAddr) bool {
+	interfaces, _ := net.Interfaces() // without the list, the answer counts as another host's
+	return slices.ContainsFunc(interfaces, func(i net.Interface) bool {
+		return i.Flags&net.FlagUp != 0 && bytes.Equal(i.HardwareAddr, mac)
+	})
 }
 
 // closeLater closes a packet socket in the background: the kernel waits for all

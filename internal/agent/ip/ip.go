@@ -25,6 +25,8 @@ type Options struct {
 	Started map[string]netip.Prefix
 	// Lost: the records of this boot were lost, so nobody knows what starts have added.
 	Lost bool
+	// Links are this node's addresses on the cluster links, with or without a port.
+	Links []string
 
 	Notices   func(event.ResourceNotice)
 	Announced func(Announcement)
@@ -136,6 +138,7 @@ func (a *Agent) start(ctx context.Context, op event.Operation, c config) event.R
 			return *result
 		}
 	}
+	a.adopt(op.Name, p)
 	a.hold(op.Name, c, p)
 	if !asked {
 		go a.checkLater(op.Name)
@@ -167,36 +170,6 @@ func (a *Agent) takeOver(ctx context.Context, op event.Operation, c config, p *p
 	return nil, asked
 }
 
-// stop removes what a start has added. An address that was there before it stays: it
-// is the host's own, or somebody else's.
-func (a *Agent) stop(op event.Operation) event.Result {
-	held := a.release(op.Name) // first, so that the removal is no news
-	mine := a.startOf(op.Name)
-	if !mine.Address.IsValid() && a.o.Lost {
-		mine.Address, _ = AddressOf(op.Params) // rather the host's own than one that two hosts have
-	}
-	if !mine.Address.IsValid() {
-		if held != nil {
-			a.o.Log.Warn("a stop leaves an address where it was before the cluster started it", "resource", op.Name, "address", held.place.prefix, "link", held.place.name)
-		}
-		return event.Result{}
-	}
-	c, _ := parseConfig(op.Params) // tells the link where the record does not
-	alone := held != nil && held.contested == "" && c.addr == mine.Address.Addr()
-	c.addr = mine.Address.Addr()
-	p, err := find(c, mine)
-	if err != nil {
-		return failed(err)
-	}
-	if p != nil {
-		if err := a.remove(p); err != nil {
-			return failed(fmt.Errorf("remove %v from %s: %w", p.prefix, p.name, err))
-		}
-	}
-	a.forget(op.Name)
-	return event.Result{Withdrawn: alone && p != nil}
-}
-
 func (a *Agent) monitor(ctx context.Context, op event.Operation, c config) event.Result {
 	p, err := findSettled(ctx, c, a.startOf(op.Name), a.grace)
 	if err != nil {
@@ -206,6 +179,7 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, c config) event
 		a.release(op.Name)
 		return event.Result{Code: cluster.CodeNotRunning, Reason: fmt.Sprintf("address %v is not here", c.addr)}
 	}
+	a.adopt(op.Name, p)
 	contested := a.hold(op.Name, c, p)
 	if problem := cmp.Or(p.problem(), contested); problem != "" {
 		return event.Result{Code: cluster.CodeError, Reason: problem}

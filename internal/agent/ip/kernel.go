@@ -13,16 +13,14 @@ import (
 // add puts the address on a link. That it does is on file before: a daemon that ends
 // in between leaves nothing that no stop removes.
 func (a *Agent) add(resource string, c config, p *place) error {
-	if err := a.added.Put(resource, added{Address: p.prefix, Link: p.index, Boot: a.o.Boot}); err != nil {
+	if err := a.record(resource, p); err != nil {
 		return err
 	}
 	err := netlink.AddrAdd(p.link(), p.address(c))
-	if err != nil {
-		a.forget(resource)
+	if err == nil || errors.Is(err, syscall.EEXIST) { // another program was faster: it is adopted
+		return nil
 	}
-	if errors.Is(err, syscall.EEXIST) {
-		return nil // somebody was faster; it is theirs
-	}
+	a.forget(resource)
 	return err
 }
 

@@ -73,7 +73,7 @@ func TestStopTakesNoOther(t *testing.T) {
 	}
 }
 
-// TestWhatWasThere: a stop removes what a start has added, no more.
+// TestWhatWasThere: a stop leaves the host its own address.
 func TestWhatWasThere(t *testing.T) {
 	for _, own := range []string{"10.9.0.1/24", "fd09::1/64"} {
 		t.Run(own, func(t *testing.T) {
@@ -112,13 +112,14 @@ func TestStopAfterRestart(t *testing.T) {
 		t.Error("what an older daemon has added is still there")
 	}
 
-	w.expect("start", address, cluster.CodeOK)
+	const alone, eth0 = "192.0.2.10/24", "eth0" // in its network, so that it can be the host's own
+	w.expect("start", alone, cluster.CodeOK, param("link", eth0))
 	w.agent.Close()
 	o = w.agent.o
 	o.Boot = "the next boot"
 	w.begin(o)
-	w.expect("stop", address, cluster.CodeOK)
-	if !w.has(address) {
+	w.expect("stop", alone, cluster.CodeOK, param("link", eth0))
+	if !w.has(alone) {
 		t.Error("an address was removed that the host has had since it booted")
 	}
 }
@@ -163,11 +164,6 @@ func TestPeer(t *testing.T) {
 	w := newWorld(t)
 	w.put("eth0", address, "10.99.1.6/32")
 	w.expect("monitor", address, cluster.CodeOK)
-	w.expect("stop", address, cluster.CodeOK)
-	if !w.has(address) {
-		t.Error("what was there before is gone")
-	}
-	must(t, w.agent.added.Put("vip", added{Address: netip.MustParsePrefix(address)}))
 	w.expect("stop", address, cluster.CodeOK)
 	if w.has(address) {
 		t.Error("the address is still there")
