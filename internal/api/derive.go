@@ -325,6 +325,7 @@ func warnings(s *cluster.State, v *Status) []Warning {
 			out = append(out, Warning{Code: "blocked", Object: c.Resource, Severity: "error", Text: c.Text(), Hint: c.Remedy()})
 		}
 	}
+	out = append(out, crashLoopWarnings(s, v.Time)...)
 	linkWarnings(s, add)
 	out = append(out, degraded(s)...)
 	out = append(out, fenceWarnings(s, v)...)

@@ -136,6 +136,11 @@ func known(s *api.Status, r *api.Resource) (out []string) {
 	if out != nil {
 		return out
 	}
+	for _, w := range s.Warnings {
+		if w.Code == api.CrashLoop && contains(r, w.Object) {
+			out = append(out, w.Text)
+		}
+	}
 	for _, f := range s.Failures {
 		if id := cluster.ConfiguredID(f.Resource); contains(r, id) {
 			out = append(out, fmt.Sprintf("%s of %s failed on %s: %s; to try again: ha resource cleanup %s", f.Operation, f.Resource, f.Node, f.Outcome, id))

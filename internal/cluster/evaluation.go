@@ -45,24 +45,28 @@ func (e *Evaluation) Resource(path []*Resource) *settings.Resource {
 // Timeout is how long an action of a primitive may take. With byUnit that is only the least:
 // the unit's own timeouts apply, which each node reads from systemd.
 func (e *Evaluation) Timeout(r *Resource, action string) (limit time.Duration, byUnit bool) {
-	values := settings.Values{}
-	c := settings.Context{Agent: &r.Agent, Operation: action}
+	said := &Operation{Name: action}
 	for _, op := range e.references.OperationsOf(r) {
-		said := e.references.Operation(&op)
-		if said == nil || said.Name != action {
-			continue
+		if op := e.references.Operation(&op); op != nil && op.Name == action {
+			said = op
+			break
 		}
-		c.Interval = settings.Milliseconds(said.Interval)
-		for _, p := range said.Attrs {
-			values[p.Name] = p.Value
-		}
-		e.eval.Merge(said.Meta, c, values)
-		break
 	}
-	e.eval.Merge(e.config.OperationDefaults, c, values)
-	if t := settings.ReadOperation(nil, values).Timeout; t >= 0 {
+	if t := e.operation(r, said).Timeout; t >= 0 {
 		return t, false
 	}
 	agent, _ := e.config.FenceParams(r)
 	return settings.OperationTimeout, e.config.DefaultsToUnitTimeout(agent, action)
+}
+
+// operation evaluates the properties of an operation of r, with the defaults.
+func (e *Evaluation) operation(r *Resource, op *Operation) settings.Operation {
+	values := settings.Values{}
+	for _, p := range op.Attrs {
+		values[p.Name] = p.Value
+	}
+	c := settings.Context{Agent: &r.Agent, Operation: op.Name, Interval: settings.Milliseconds(op.Interval)}
+	e.eval.Merge(op.Meta, c, values)
+	e.eval.Merge(e.config.OperationDefaults, c, values)
+	return settings.ReadOperation(nil, values)
 }

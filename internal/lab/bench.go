@@ -138,7 +138,8 @@ func (l *Lab) formWithService(ctx context.Context, detection string) error {
 	if err := l.Form(ctx, detection); err != nil {
 		return err
 	}
-	return l.Apply(ctx, l.BaseConfig(detection)+ServiceConfig(ProcessServer))
+	const inPlace = "  meta = { migration_threshold = infinity }\n" // repeated kills are no crash loop here
+	return l.Apply(ctx, l.BaseConfig(detection)+ServiceConfig(ProcessServer+inPlace))
 }
 
 // measureSync times small synced writes in a directory, in milliseconds.

@@ -30,11 +30,13 @@ func Schedule(config *cluster.Config, status *cluster.Status, now time.Time, opt
 
 // Decide is Schedule, and also returns an Observer of what comes of the plan.
 func Decide(config *cluster.Config, status *cluster.Status, now time.Time, opts Options) (*cluster.Plan, *Observer, error) {
-	plan, observer := decide(config, status, now, opts)
-	other := undermined(plan, status, func(s *cluster.Status) *cluster.Plan {
+	trial := func(s *cluster.Status) *cluster.Plan {
 		p, _ := decide(config, s, now, Options{})
 		return p
-	})
+	}
+	status = liftBans(status, trial)
+	plan, observer := decide(config, status, now, opts)
+	other := undermined(plan, status, trial)
 	if other != nil && !mutant.Is("stop what an operation under way rests on") {
 		plan, observer = decide(config, other, now, opts)
 	}

@@ -48,7 +48,7 @@ func TestDefaults(t *testing.T) {
 		"no_quorum = stop":            c.NoQuorum == QuorumStop && ClusterOptions.Find("no_quorum").Default == "stop",
 		"fencing = true":              c.Fencing && ClusterOptions.Find("fencing").Default == "true",
 		"node_health_red = -infinity": c.HealthRed == -Infinity && ClusterOptions.Find("node_health_red").Default == "-infinity",
-		"migration_threshold: never":  r.MigrationThreshold == Infinity && MetaAttributes.Find("migration_threshold").Default == "never",
+		"migration_threshold: never":  r.MigrationThreshold == Infinity && !r.ThresholdGiven,
 		"clone_max":                   r.CloneMax == -1,
 		"globally_unique":             !r.Unique && ReadResource(Values{"clone-node-max": "2"}, Plain).Unique,
 		"ordered":                     !r.Ordered && ReadResource(nil, Group).Ordered && !ReadResource(Values{"ordered": "no"}, Group).Ordered,

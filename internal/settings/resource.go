@@ -50,8 +50,9 @@ var (
 		Meaning: "The cluster starts, stops and moves it; if false, it is monitored only."})
 	maintenance = newFlag(MetaAttributes, false, Option{Name: "maintenance", By: Scheduler,
 		Meaning: "The cluster leaves it alone and does not monitor it either."})
-	MigrationThreshold = newScore(MetaAttributes, Infinity, Option{Name: "migration-threshold", By: Scheduler, Default: "never",
-		Meaning: "After how many failures on a node it moves to another; a failed start moves it at once, unless `start_failure_is_fatal` is false."})
+	MigrationThreshold = newScore(MetaAttributes, Infinity, Option{Name: "migration-threshold", By: Scheduler, Default: "only in a crash loop",
+		Meaning: "After how many failures on a node it moves to another; a failed start moves it at once, unless `start_failure_is_fatal` is false. " +
+			"If it is not set, three failures within a minute move it for ten minutes, or delay its restarts if no other node can run it; `infinity` always restarts it in place."})
 	FailureTimeout = newSpan(MetaAttributes, 0, Option{Name: "failure-timeout", By: Scheduler, Default: "never",
 		Meaning: "After how long without a new failure its failures are forgotten."})
 	critical = newFlag(MetaAttributes, true, Option{Name: "critical", By: Scheduler,
@@ -139,7 +140,8 @@ type Resource struct {
 	Target             Role // RoleUnknown: nothing is said
 	Managed            bool
 	Maintenance        bool
-	MigrationThreshold int           // Infinity: never; 0: never
+	MigrationThreshold int // Infinity: never; 0: never
+	ThresholdGiven     bool
 	FailureTimeout     time.Duration // whole seconds; 0: never
 	Critical           bool
 	MultipleActive     MultipleActive
@@ -196,6 +198,7 @@ func ReadResource(v Values, sort Sort) *Resource {
 
 		RemoteNode: v[RemoteNode.Name], Container: v[Container.Name], AttributeTarget: v[attributeTarget.Name],
 	}
+	_, r.ThresholdGiven = v[MigrationThreshold.Name]
 	_, r.CloneMinGiven = v[cloneMin.Name]
 	switch {
 	case sort == Group:

@@ -1,0 +1,42 @@
+package read
+
+import (
+	"slices"
+
+	"linuxha/internal/scheduler/model"
+)
+
+// applyCrashLoops keeps resources from starting where they are in a crash loop. What runs there
+// without a failure stays: a loop is no reason to interrupt a service that has recovered.
+func (rn *Input) applyCrashLoops() {
+	if len(rn.Status.CrashLoops) == 0 {
+		return
+	}
+	instances := map[string][]*model.Resource{} // by their name in histories
+	for _, r := range rn.All {
+		name := r.ID
+		if r.AnonymousInstance() {
+			name = r.ConfiguredID()
+		}
+		instances[name] = append(instances[name], r)
+	}
+	for _, loop := range rn.Status.CrashLoops {
+		n := rn.Node(loop.Node)
+		recovered := func(r *model.Resource) bool {
+			return r.ActiveOn(n) && !r.Failed || r.PendingNode == n && r.PendingTask == model.TaskStart
+		}
+		if n == nil || slices.ContainsFunc(instances[loop.Resource], recovered) {
+			continue
+		}
+		for _, r := range instances[loop.Resource] {
+			switch {
+			case rn.Now.Before(loop.BannedUntil) && !r.InClone(): // a clone's instance is better than none there
+				rn.Ban(r, n, -model.Infinity, "crash loop")
+				rn.Eval.RecheckAt(loop.BannedUntil)
+			case rn.Now.Before(loop.RestartAt):
+				rn.Ban(r, n, -model.Infinity, "restart backoff")
+			}
+			rn.Eval.RecheckAt(loop.RestartAt)
+		}
+	}
+}
