@@ -82,13 +82,14 @@ func impairments(s *cluster.State, l *event.Local) (out []Warning) {
 			Hint: "check the cable and the switch port of " + l.Node,
 		})
 	}
-	return append(out, failedCalls(l)...)
+	return append(out, failedCalls(s, l)...)
 }
 
 // failedCalls reports that a node without quorum has tried to fence another one, and could not.
-func failedCalls(l *event.Local) []Warning {
+func failedCalls(s *cluster.State, l *event.Local) []Warning {
 	for _, f := range slices.Backward(l.Calls) {
-		if f.Result == cluster.FencingFailed && f.Attempts > 0 && !l.Quorate {
+		m := s.Member(f.Target.Node)
+		if m != nil && m.Incarnation.Boot == f.Target.Boot && f.Result == cluster.FencingFailed && f.Attempts > 0 && !l.Quorate {
 			return []Warning{{
 				Code: "fencing-failed", Object: f.Target.Node, Severity: "error", Text: fmt.Sprintf("fencing %s failed: %s", f.Target.Node, f.Error),
 				Hint: "check the device; if you have made sure that " + f.Target.Node + " is off, run: ha quorum force",

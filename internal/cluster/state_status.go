@@ -120,7 +120,6 @@ func (s *State) SchedulerConfig() *Config {
 			c.Nodes = append(c.Nodes, Node{ID: m.Name, Name: m.Name})
 		}
 	}
-	s.avoid(c.Nodes)
 	if s.Stop != nil {
 		c.Options = append([]AttrSet{{ID: "the-cluster-stops", Score: maxScore, Pairs: []NVPair{settings.StopAll.As("true")}}}, c.Options...)
 	}

@@ -42,6 +42,7 @@ type sign struct {
 	powerAt time.Duration
 	asked   map[string]string // answers to the question that is open, by device; "": none yet
 	askedAt time.Duration
+	queries []event.FenceCall // of that question, not answered yet
 }
 
 // sure tells whether this node may decide, as far as its boot goes. A daemon that was
@@ -256,7 +257,7 @@ func (c *Core) look(silent []*cluster.Member) {
 		if s.asked != nil && now-s.askedAt < 3*signHolds {
 			continue // the devices have not answered yet
 		}
-		s.asked = nil
+		s.asked, s.queries = nil, nil
 		for _, r := range c.endingRoutes(m.Name, c.fenceAction()) {
 			c.askPower(m, r)
 			break // others cut the same power
@@ -284,7 +285,7 @@ func (c *Core) lookAt(name string) {
 // askPower asks the devices of a route, which together cut a member's power, for its state.
 func (c *Core) askPower(m *cluster.Member, r fencing.Route) {
 	s := c.signAt(m.Name)
-	s.asked, s.askedAt = map[string]string{}, c.now.Mono
+	s.asked, s.askedAt, s.queries = map[string]string{}, c.now.Mono, nil
 	for _, step := range r.Steps {
 		d := c.state.Config.FindResource(step.Call.Device)
 		if d == nil || !step.Power {
@@ -293,7 +294,7 @@ func (c *Core) askPower(m *cluster.Member, r fencing.Route) {
 		call := fencing.Question(c.state, d, "status")
 		c.number++
 		call.ID, call.Order, call.Target = looking, c.number, m.Incarnation
-		s.asked[d.ID] = ""
+		s.asked[d.ID], s.queries = "", append(s.queries, call)
 		c.out.Fences = append(c.out.Fences, call)
 	}
 }
@@ -301,9 +302,11 @@ func (c *Core) askPower(m *cluster.Member, r fencing.Route) {
 // toldPower takes a device's answer: a member has no power if each of them says so.
 func (c *Core) toldPower(e event.FenceCalled) {
 	s := c.boot.signs[e.Call.Target.Node]
-	if s == nil || s.asked == nil {
+	answers := func(q event.FenceCall) bool { return q.Order == e.Call.Order }
+	if s == nil || s.asked == nil || !slices.ContainsFunc(s.queries, answers) {
 		return
 	}
+	s.queries = slices.DeleteFunc(s.queries, answers)
 	power := "unknown"
 	if e.OK && (e.Output == "on" || e.Output == "off") {
 		power = e.Output

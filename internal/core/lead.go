@@ -45,7 +45,7 @@ type leadership struct {
 	alone      time.Duration                         // before which no stop of the whole cluster begins by itself: something is left alone
 	answers    map[string]uint64                     // by fenced member: the newest incarnation that has answered over TCP
 	avoidAt    time.Duration                         // when to review next which nodes are avoided
-	suspects   map[string]time.Duration              // members that are silent: since when the others are asked
+	disputed   map[string]time.Duration              // members that are silent: since when the others are asked
 	handover   time.Duration                         // last attempt
 	without    string                                // for how long nobody had quorum before; "": it was never lost
 	inherited  []uint64                              // fencings that were open when it began to lead
@@ -144,7 +144,7 @@ func (c *Core) assume() {
 	e := &c.election
 	c.lead = leadership{
 		term: c.raft.Term(), start: last, since: c.now.Mono,
-		wishes: map[string]wish{}, alarmed: map[string]bool{}, rounds: map[uint64]func(){}, suspects: map[string]time.Duration{}, departures: map[string]departure{}, lostSince: map[cluster.Incarnation]time.Duration{}, off: map[cluster.Incarnation]time.Duration{}, asks: map[cluster.Incarnation]time.Duration{},
+		wishes: map[string]wish{}, alarmed: map[string]bool{}, rounds: map[uint64]func(){}, disputed: map[string]time.Duration{}, departures: map[string]departure{}, lostSince: map[cluster.Incarnation]time.Duration{}, off: map[cluster.Incarnation]time.Duration{}, asks: map[cluster.Incarnation]time.Duration{},
 		answers: map[string]uint64{}, unable: map[string]bool{}, without: c.withoutQuorum(),
 	}
 	if e.lost.node != "" {

@@ -63,7 +63,11 @@ func (c *Core) join(i cluster.Incarnation, reason string) {
 	}
 	commands := []cluster.Command{{Node: change}}
 	if m := c.state.Member(i.Node); m != nil && m.Incarnation.Boot != i.Boot {
-		commands = append(c.endedTickets(m), commands...)
+		ended := c.endedTickets(m)
+		if restarts := func(o cluster.Member) bool { return c.restarts(o.Name) }; ended != nil && slices.ContainsFunc(c.state.Members, restarts) {
+			return // that daemon may yet show that its host has stayed up
+		}
+		commands = append(ended, commands...)
 	} else if m != nil {
 		for _, move := range c.state.Moves { // which the new life of a daemon would end, though what runs goes on
 			if move.Stays() && move.Node == i.Node {
@@ -87,7 +91,7 @@ func (c *Core) reviewMember(m *cluster.Member, v heartbeat.View) {
 	case v.Reachable && heard.Counter > m.Incarnation.Counter:
 		c.reviewNewLife(m, heard, v)
 	case v.Reachable && heard == m.Incarnation:
-		delete(c.lead.suspects, m.Name)
+		delete(c.lead.disputed, m.Name)
 		c.reviewSameLife(m, v)
 	case m.State == cluster.NodeOnline || m.State == cluster.NodeJoining || m.State == cluster.NodeLeaving:
 		c.reviewSilent(m, v)
@@ -214,12 +218,12 @@ func (c *Core) handOver(m *cluster.Member, v heartbeat.View) (wait bool) {
 		}
 	}
 	if heardBy == "" {
-		delete(c.lead.suspects, m.Name)
+		delete(c.lead.disputed, m.Name)
 		return false
 	}
-	since, known := c.lead.suspects[m.Name]
+	since, known := c.lead.disputed[m.Name]
 	if !known {
-		c.lead.suspects[m.Name] = now
+		c.lead.disputed[m.Name] = now
 		return true
 	}
 	if now-since < 3*t.Interval {

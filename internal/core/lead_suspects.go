@@ -7,31 +7,28 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/heartbeat"
-	"linuxha/internal/core/suspicion"
 )
 
 // fencingIsDue tells whether the leader has waited long enough for an unreachable member.
 func (c *Core) fencingIsDue(m *cluster.Member, v heartbeat.View) bool {
-	x, e := c.suspect(m, v, c.awaited(m))
+	x, e := c.suspect(m, v, slices.Contains(c.schedule.awaited, m.Name))
 	return c.waited(m, x, c.waitPolicy().Wait(e))
 }
 
-// awaited tells whether something waits for a member's fencing, whatever that holds. A node that
-// leaves may need the suspect's vote replaced first.
-func (c *Core) awaited(m *cluster.Member) bool {
-	leaves := func(o cluster.Member) bool { return o.State == cluster.NodeLeaving }
-	return c.state.Stop != nil || slices.Contains(c.schedule.awaited, m.Name) || slices.ContainsFunc(c.state.Members, leaves)
-}
-
 // suspectMayReturn tells whether a suspect that matters to other services still has time. A plan
-// takes it for dead, and would stop what depends on it, so none is carried out meanwhile.
+// takes it for dead, and would stop what depends on it, so none is carried out meanwhile. Only the
+// loss of a ticket cannot wait: another site counts on those stops.
 func (c *Core) suspectMayReturn() bool {
+	lost := func(t cluster.Ticket) bool { return !t.Granted || t.Standby }
+	if slices.ContainsFunc(c.state.Tickets, lost) || mutant.Is("carry out a plan while a suspect may return") {
+		return false
+	}
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
-		if m.Name == c.self.Node || !c.state.Suspect(m) || c.asks(m) || mutant.Is("carry out a plan while a suspect may return") {
+		if m.Name == c.self.Node || !c.state.Suspect(m) || c.asks(m) || c.mustFence(m) {
 			continue
 		}
-		if !c.mustFence(m) && (c.awaited(m) || suspicion.StakeOf(c.state, m.Name).Awaited) {
+		if _, e := c.suspect(m, c.peer(m.Name), slices.Contains(c.schedule.awaited, m.Name)); e.Awaited {
 			return true
 		}
 	}
@@ -80,13 +77,12 @@ func (c *Core) reviewAvoided() {
 	if !c.disksWork() {
 		return // the entry would be committed when it is no longer true
 	}
-	quarantined, may := c.state.Quarantined(c.now.Wall), c.state.MayAvoid()
+	quarantined := c.state.Quarantined(c.now.Wall)
 	for i := range c.state.Members {
 		m, why := &c.state.Members[i], ""
 		switch {
 		case m.State != cluster.NodeOnline && m.State != cluster.NodeJoining:
 			continue
-		case !may:
 		case c.diskIsDown(c.diskOf(m.Name)):
 			why = "it cannot write its state to disk"
 		case slices.Contains(quarantined, m.Name):

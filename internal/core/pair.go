@@ -31,14 +31,13 @@ type pairing struct {
 	vote   *fencing.Coordinator
 	open   []cluster.Fencing // votes under way, by target
 	nextID uint64
-	began  time.Duration // of the newest vote
+	began  time.Duration // of the newest vote, after its priority delay
 	reason string        // why its target was not reachable
 	why    string        // what keeps this node from voting, as last traced
 
 	surveys  suspicion.Surveys
-	ownStake suspicion.Case // only its stake is used
-	hitAt    time.Duration  // when a call last ended that may have hit a newer boot than it was meant for
-	submitAt time.Duration  // before which no records of calls are submitted again
+	hitAt    time.Duration // when a call last ended that may have hit a newer boot than it was meant for
+	submitAt time.Duration // before which no records of calls are submitted again
 
 	order *order
 	force *forcing
@@ -134,6 +133,7 @@ func (c *Core) keepPair() {
 		// One that was committed while there still was a majority is as good a vote.
 		f := c.fencingByID(end.ID)
 		if end.Result == cluster.FencingOK && (!end.Cut || mutant.Is("a device that leaves the boot alive is a vote")) && f != nil && f.Action != cluster.FenceOn && slices.Contains(targets, end.Target) {
+			p.began, p.reason = c.now.Mono-max(c.now.Wall.Sub(f.Begun), 0), f.Reason
 			c.voted(end, targets)
 			return
 		}
@@ -156,7 +156,7 @@ func (c *Core) keepPair() {
 			continue
 		}
 		p.nextID++
-		p.began, p.reason = c.now.Mono, c.peer(t.Node).Reason
+		p.began, p.reason = c.now.Mono+c.state.PriorityDelay(c.self.Node, t.Node), c.peer(t.Node).Reason
 		f := cluster.Fencing{ID: localFence | p.nextID, Target: t, Action: c.voteAction(), Reason: p.reason, Caller: c.self.Node, Begun: c.now.Wall}
 		p.open = append(p.open, f)
 		c.recordIntent(f) // it is synced before the call
@@ -389,6 +389,9 @@ func (c *Core) goOn() {
 	c.raft = raft
 	c.lead, c.schedule, c.reports, c.election = leadership{}, scheduling{}, reporting{}, election{}
 	c.contact.since, c.contact.had = c.now.Boot, true // the vote counts as contact
+	for _, f := range c.two.open {
+		c.recordEnd(c.two.vote.Outcome(f.ID, "given up: this node goes on alone"))
+	}
 	c.two.force, c.two.open, c.contact.round, c.contact.waiting = nil, nil, false, nil
 	clear(c.parted) // who is heard is compared with the new lineage
 	c.sayParted()

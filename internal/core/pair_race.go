@@ -38,14 +38,16 @@ func (c *Core) surveyed(e event.Surveyed) {
 // hasTurn tells whether this node has waited long enough for the other voter.
 func (c *Core) hasTurn(m *cluster.Member) bool {
 	p, v := &c.two, c.peer(m.Name)
-	if c.state.LossIsFinal(m) {
+	// An older peer knows no turns: it fences at once, after the configured delay.
+	if c.state.LossIsFinal(m) || m.Format < cluster.FormatSuspects {
 		return true
 	}
 	x, e := c.suspect(m, v, c.needsCommit())
 	e.Rebooting = p.hitAt > 0 && c.now.Mono-p.hitAt < suspicion.IdleWait
+	stake, _ := x.Facts(c.state, m.Name)
 	race := suspicion.Race{
-		Self:     suspicion.ContenderOf(c.state, c.self.Node, p.ownStake.Stake(c.state, c.self.Node), m.Name),
-		Peer:     suspicion.ContenderOf(c.state, m.Name, x.Stake(c.state, m.Name), c.self.Node),
+		Self:     suspicion.ContenderOf(c.state, c.self.Node, suspicion.StakeOf(c.state, c.self.Node), m.Name),
+		Peer:     suspicion.ContenderOf(c.state, m.Name, stake, c.self.Node),
 		Evidence: e, Isolated: p.surveys.Isolated(), Stalled: p.surveys.Stalled() || v.Heard && v.Stalled,
 	}
 	turn := c.waitPolicy().Turn(race)
@@ -62,7 +64,7 @@ func (c *Core) needsCommit() bool {
 			slices.ContainsFunc(q.wish.Commands, func(x cluster.Command) bool { return x.Event == nil && x.Outbox == nil && x.Called == nil })
 	}
 	unsettled := func(m cluster.Member) bool {
-		return m.State == cluster.NodeLeaving || m.State == cluster.NodeLost || m.State == cluster.NodeJoining && m.Name == c.self.Node
+		return m.State == cluster.NodeLost || m.State == cluster.NodeJoining && m.Name == c.self.Node
 	}
 	return len(c.executor.Results()) > 0 || slices.ContainsFunc(c.requests.list, changes) || slices.ContainsFunc(c.state.Members, unsettled) ||
 		c.lead.term != 0 && c.engine.Active() || c.servicesWait()

@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
+	"linuxha/internal/settings"
 )
 
 // requestTime is how long a request may wait for its answer.
@@ -74,8 +75,21 @@ func (c *Core) requested(e event.Requested) {
 		c.forceQuorum(e.ID, &e.Request)
 		return
 	}
+	if c.setsNewOption(&e.Request) {
+		c.out.Replies = append(c.out.Replies, event.Reply{ID: e.ID, Err: refuse(cluster.RefusedConflict,
+			"fencing_wait is ignored by nodes that run an older version of ha: upgrade all nodes first")})
+		return
+	}
 	c.number++
 	c.requests.list = append(c.requests.list, &request{id: e.ID, number: c.number, wish: e.Request, deadline: c.now.Mono + requestTime})
+}
+
+// setsNewOption tells whether a request introduces fencing_wait before every node knows it.
+func (c *Core) setsNewOption(r *event.Request) bool {
+	sets := func(x cluster.Command) bool {
+		return x.Config != nil && cluster.Agree(&x.Config.Config).FenceWait != c.state.Agreed().FenceWait
+	}
+	return c.state.FormatKnown() < cluster.FormatSuspects && c.state.Agreed().FenceWait == settings.AutomaticWait && slices.ContainsFunc(r.Commands, sets)
 }
 
 // keepRequests hands requests to the leader.

@@ -17,7 +17,7 @@ func (c *Core) restrain() {
 		policy = "freeze"
 	}
 	switch {
-	case policy != "stop" && policy != "fence" && policy != "demote" && c.mustYield():
+	case policy != "stop" && policy != "fence" && c.mustYield():
 		c.executor.Yield(c.now, c.yields())
 	case policy != "":
 		c.executor.StopAll(c.now, policy)

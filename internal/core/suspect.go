@@ -1,10 +1,12 @@
 package core
 
 import (
+	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/mutant"
+	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/core/suspicion"
@@ -36,32 +38,64 @@ func (c *Core) keepSuspects() {
 // says that something waits for its fencing, whatever it holds.
 func (c *Core) suspect(m *cluster.Member, v heartbeat.View, awaited bool) (*suspicion.Case, suspicion.Evidence) {
 	x := c.suspects.Open(m.Name, c.now.Mono-max(v.Lasted, c.detector.Times().Dead))
-	e := suspicion.Evidence{Stake: x.Stake(c.state, m.Name), Disturbed: c.suspects.Disturbed(x)}
+	stake, proven := x.Facts(c.state, m.Name)
+	e := suspicion.Evidence{Stake: stake, Disturbed: c.suspects.Disturbed(x)}
 	e.Awaited = e.Awaited || awaited
 	var status time.Duration
 	if s := c.boot.signs[m.Name]; x.Asked > 0 && s.powerAt >= x.Asked && s.power != "" {
 		status, e.NoPower = max(s.powerAt-x.Asked, 1), s.power == "off"
 	}
-	var proven time.Duration
-	if routes := fencing.Routes(c.state, m.Name, c.fenceAction()); len(routes) > 0 {
-		proven, _ = fencing.Took(c.state, m.Name, routes[0])
-	}
 	e.Device = suspicion.DeviceTime(proven, status)
+	if c.raft.Pair() { // Both must count on the same time, whichever device is the slower one.
+		e.Device = max(e.Device, suspicion.DeviceTime(suspicion.ProvenTime(c.state, c.self.Node), status))
+	}
 	return x, e
 }
 
-// waited tells whether a suspect has been silent for as long as wait. If not, its fence device is
-// asked, once, whether waiting is of any use.
+// waited tells whether a suspect has been silent for as long as wait. Until then its fence device
+// is asked, once, whether waiting is of any use. The question never competes with a fencing for
+// a device that takes one call at a time.
 func (c *Core) waited(m *cluster.Member, x *suspicion.Case, wait time.Duration) bool {
 	if x.Due = x.Began + wait; c.now.Mono >= x.Due {
+		if x.Asked > 0 {
+			c.cancelPowerQuery(m.Name)
+		}
 		return true
 	}
 	if x.Asked > 0 {
 		return false
 	}
-	if routes := c.endingRoutes(m.Name, c.fenceAction()); len(routes) > 0 {
+	if routes := c.endingRoutes(m.Name, c.fenceAction()); len(routes) > 0 && c.mayAsk(routes[0]) {
 		x.Asked = c.now.Mono
 		c.askPower(m, routes[0])
 	}
 	return false
+}
+
+// maxQueries bounds the power queries that are open at once.
+const maxQueries = 16
+
+// mayAsk tells whether this node can ask the devices of a route for the power state just now.
+func (c *Core) mayAsk(r fencing.Route) bool {
+	for _, step := range r.Steps {
+		device, open, all := step.Call.Device, 0, 0
+		for _, s := range c.boot.signs {
+			all += len(s.queries)
+			if slices.ContainsFunc(s.queries, func(q event.FenceCall) bool { return q.Device == device }) {
+				open++
+			}
+		}
+		busy := step.Limit >= 0 && open+c.fences.Calls(device) >= max(step.Limit, 1)
+		if busy || all >= maxQueries || !step.Status || c.state.Config.Bans(device, c.self.Node) && !c.raft.Pair() {
+			return false
+		}
+	}
+	return true
+}
+
+// cancelPowerQuery ends the open question about a node's power.
+func (c *Core) cancelPowerQuery(name string) {
+	s := c.boot.signs[name]
+	c.out.CancelFences = append(c.out.CancelFences, s.queries...)
+	s.queries, s.asked = nil, nil
 }

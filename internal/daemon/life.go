@@ -122,7 +122,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	}
 	d.life.Store(nil)
 	close(l.ended)
-	if exit != nil && exit.Code == 0 && l.streams != nil {
+	if exit != nil && !exit.Rejoin && l.streams != nil {
 		l.streams.Flush(lastWords)
 	}
 	l.close()

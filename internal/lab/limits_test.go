@@ -59,7 +59,7 @@ func TestFencingLimits(t *testing.T) {
 	}
 	config := func(options, params string) {
 		t.Helper()
-		must(t, l.Apply(t.Context(), clusterBlock(l, options)+fmt.Sprintf(`
+		must(t, l.Apply(t.Context(), clusterBlock(l, "  fencing_wait = \"0s\"\n"+options)+fmt.Sprintf(`
 fence_device "slow" {
   agent  = "fence_slow"
   hosts  = ["host1", "host2", "host3", "host4", "host5"]

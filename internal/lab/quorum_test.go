@@ -141,10 +141,9 @@ func TestForcedQuorum(t *testing.T) {
 	awaitPlace(t, l)
 }
 
-// A node that stands still for longer than its lease, or only its daemon does, gives
-// up what it ran before it joins again; nobody else has run it meanwhile, since nothing
-// fences here.
-func TestPausedNodeGivesUp(t *testing.T) {
+// A node that hangs for longer than its lease, or only its daemon does, keeps its service: no
+// other node counts on that time, and none has run the service meanwhile.
+func TestPausedNodeKeepsItsService(t *testing.T) {
 	l := formWith(t, 3, "", "")
 	signal := func(name string) func(string) error {
 		return func(host string) error {
@@ -152,11 +151,11 @@ func TestPausedNodeGivesUp(t *testing.T) {
 			return nil
 		}
 	}
-	t.Run("host", func(t *testing.T) { pausedGivesUp(t, l, l.Pause, l.Resume) })
-	t.Run("daemon", func(t *testing.T) { pausedGivesUp(t, l, signal("STOP"), signal("CONT")) })
+	t.Run("host", func(t *testing.T) { pausedKeeps(t, l, l.Pause, l.Resume) })
+	t.Run("daemon", func(t *testing.T) { pausedKeeps(t, l, signal("STOP"), signal("CONT")) })
 }
 
-func pausedGivesUp(t *testing.T, l *lab.Lab, pause, resume func(host string) error) {
+func pausedKeeps(t *testing.T, l *lab.Lab, pause, resume func(host string) error) {
 	active := lab.ServedBy(awaitWhole(t, l))
 	before, pid := boots(t, l), serverPID(t, l, active)
 	must(t, pause(active))
@@ -175,8 +174,8 @@ func pausedGivesUp(t *testing.T, l *lab.Lab, pause, resume func(host string) err
 	})
 	must(t, resume(active))
 	s := awaitPlace(t, l)
-	if lab.ServedBy(s) == active && serverPID(t, l, active) == pid {
-		t.Errorf("%s kept the service over its lease", active)
+	if lab.ServedBy(s) != active || serverPID(t, l, active) != pid {
+		t.Errorf("%s has restarted or lost the service", active)
 	}
 	if after := boots(t, l); fmt.Sprint(after) != fmt.Sprint(before) {
 		t.Errorf("somebody booted: %v, %v", before, after)

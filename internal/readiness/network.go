@@ -156,7 +156,7 @@ func (m *Model) unplug(d *damage, f *failure) {
 				d.dead = append(d.dead, death{Place: at, unnoticed: fmt.Sprintf("clients reach %s by link %d, and its agent does not notice that this is gone", a.resource, a.link)})
 			default:
 				x := m.death(at, a.watcher)
-				x.detect += cluster.CarrierGrace + m.State.Config.Detection.Resolve().DeadTime / 2 // the news may wait until its stream has changed links
+				x.detect += cluster.CarrierGrace + m.State.Config.Detection.Resolve().DeadTime/2 // the news may wait until its stream has changed links
 				d.unplugged, d.dead = append(d.unplugged, unplugged{at, a.link}), append(d.dead, x)
 			}
 		}

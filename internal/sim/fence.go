@@ -178,7 +178,7 @@ func (h *Host) askDevice(call event.FenceCall) {
 	case call.Device == devicePort || call.Device == deviceStorage:
 		e.Actions = []cluster.AdvisedAction{{Name: "on", Automatic: true}, {Name: "off"}, {Name: "monitor"}}
 	default:
-		for _, action := range []string{"on", "off", "reboot", "monitor"} {
+		for _, action := range []string{"on", "off", "reboot", "status", "monitor"} {
 			e.Actions = append(e.Actions, cluster.AdvisedAction{Name: action})
 		}
 	}

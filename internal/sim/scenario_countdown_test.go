@@ -15,7 +15,7 @@ import (
 // cut off before it hears more. Only now it has to stop, so only from now on may its
 // time count (SAFETY.md 8).
 func TestTimeCountsAnewAfterAPair(t *testing.T) {
-	both := watchdogs(shape(3))
+	both := hasty(watchdogs(shape(3)))
 	both.Fencing = true
 	play(t, both, func(s *stage) {
 		n := s.owner()

@@ -55,6 +55,7 @@ func TestAStalledDisk(t *testing.T) {
 							return false
 						})
 						if began := s.now; nodes > 2 {
+							s.await(3, "another one leads", func() bool { return s.leader() > 0 && s.leader() != n })
 							if r := s.wish(s.next(n), online("n1")); r.Err != nil || s.now-began > 3*time.Second {
 								t.Errorf("%v: a change took %v: %v", s, s.now-began, r.Err)
 							}

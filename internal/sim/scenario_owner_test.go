@@ -102,13 +102,13 @@ func TestWatchdogs(t *testing.T) {
 			hangs(s, n)
 			for o := range s.hosts { // answers to its requests are under way for a while
 				for l := range s.net.paths {
-					s.net.paths[l][o][n-1].delay += 200 * time.Millisecond
-					s.net.paths[l][n-1][o].delay += 200 * time.Millisecond
+					s.net.paths[l][o][n-1].delay += 100 * time.Millisecond
+					s.net.paths[l][n-1][o].delay += 100 * time.Millisecond
 				}
 			}
 			s.pass(3)
 			s.host(n).pause(4300*time.Millisecond, false)
-			s.pass(0.5)
+			s.pass(1) // the last answer arrives meanwhile
 			s.isolate(n)
 		}},
 		{"cut off while it is suspended", patient(shape(3)), func(s *stage, n int) {
@@ -116,6 +116,7 @@ func TestWatchdogs(t *testing.T) {
 			s.host(n).pause(4300*time.Millisecond, true)
 			s.isolate(n)
 		}},
+		{"its heartbeats are filtered, and its requests for a lease pass", shape(3), func(s *stage, n int) { hangs(s, n); s.host(n).filtered++ }},
 		{"its disk sticks under a live heartbeat", shape(3), func(s *stage, n int) { s.host(n).slow += time.Minute }},
 		{"its daemon is killed", shape(3), func(s *stage, n int) { s.host(n).kill() }},
 		{"its daemon restarts, and does not come back", shape(3), func(s *stage, n int) { // it must not release the watchdog

@@ -41,7 +41,7 @@ func TestTheFitterOfTwoSurvives(t *testing.T) {
 						s.await(20, "r1 is in its place", func() bool { return s.runs("r1") == serving })
 						s.pass(12)
 						survivor := x.fault(s, serving, 3-serving)
-						limit := 2 + 4*takes.Seconds()
+						limit := 3.5 + 4*takes.Seconds()
 						if x.name == "both lose the carrier" {
 							limit += 40
 						}
@@ -137,4 +137,18 @@ func TestThePeerDiesWhileItLeaves(t *testing.T) {
 			s.traps = nil
 		})
 	}
+}
+
+// TestARequestedFencingTeachesTheDeviceTime, also if the device answers only when the leader has
+// lost its majority. A wrong time would delay the next failover.
+func TestARequestedFencingTeachesTheDeviceTime(t *testing.T) {
+	perhaps(t, oneService(2), 4, func(s *stage) {
+		s.pass(40)
+		l := s.leader()
+		s.wish(l, event.Request{Fence: &event.FenceRequest{Node: s.host(3 - l).name}})
+		s.await(20, "it is fenced", func() bool { return s.leader() == l && s.member(3-l).State == cluster.NodeFenced })
+		if proof := s.agreedState().Chronicle.Node(s.host(3 - l).name).Fenced; proof == nil || proof.Took > 8*time.Second {
+			t.Errorf("%v: proven: %+v", s, proof)
+		}
+	})
 }

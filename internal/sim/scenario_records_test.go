@@ -73,7 +73,7 @@ func TestRecordsGoneAndCutOff(t *testing.T) {
 // TestStateLostServicesRun: a daemon finds its state damaged and asks to be let in. Its host
 // is up, and is not shot for that; what it runs goes on.
 func TestStateLostServicesRun(t *testing.T) {
-	play(t, shape(3), func(s *stage) {
+	play(t, hasty(shape(3)), func(s *stage) {
 		n := s.owner()
 		boots, ran := s.host(n).boots, len(s.host(n).agents.running())
 		s.host(n).kill()

@@ -110,7 +110,7 @@ func TestForceOnASatellite(t *testing.T) {
 // TestASatelliteLeadsAtOnce: it gets a vote and the lead before the other satellites have
 // answered its first heartbeat (SAFETY.md 1).
 func TestASatelliteLeadsAtOnce(t *testing.T) {
-	play(t, large(3), func(s *stage) {
+	play(t, hasty(large(3)), func(s *stage) {
 		voters, satellites := s.seats()
 		s.pass(12) // The time is over that a daemon gives others after its own start.
 		since, next, restarts := s.boots(), satellites[0], satellites[2]

@@ -182,7 +182,7 @@ func (s *stage) fencingOf() (n int) {
 // TestBackWithoutAFenceDevice: a host that could not be fenced stops its service and is taken back
 // in the same boot. Its next loss is a new one.
 func TestBackWithoutAFenceDevice(t *testing.T) {
-	for _, policy := range []string{"stop", "freeze"} {
+	for _, policy := range []string{"stop", "freeze", "demote"} {
 		t.Run(policy, func(t *testing.T) {
 			world := oneService(3)
 			world.NoQuorum, world.FenceTime, world.Clone = policy, 100*time.Millisecond, true

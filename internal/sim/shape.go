@@ -349,6 +349,7 @@ func (s *Shape) configDevices(c *cluster.Config) {
 		case s.Delay != "":
 			device.Params = attributes(id+"-params", "pcmk_delay_base", s.Delay)
 		}
+		device.Params = append(device.Params, attributes(id+"-hosts", "pcmk_host_check", "none")...)
 		c.Resources = append(c.Resources, device)
 	}
 	switch {

@@ -41,7 +41,10 @@ func (x *Executor) Yield(now event.Time, yields Yielding) {
 	if x.stopping == nil || x.stopping.yields == nil {
 		x.trace("is being fenced: stops its exclusive resources")
 		x.restrain(now, &stopping{yields: yields, failed: map[string]bool{}})
+		return
 	}
+	x.stopping.yields = yields // a resource may have become managed
+	x.stopNext(now)
 }
 
 // restrain drops what waits, and begins to give up what s says.

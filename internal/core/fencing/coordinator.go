@@ -141,19 +141,12 @@ func (f *Coordinator) Due(now time.Duration, callers func(target string, s Step)
 // target's boot at one stroke, none while the same node is unfenced or switched on.
 func (f *Coordinator) free(j *job) bool {
 	s := j.current()
-	same := 0
 	for _, o := range f.jobs {
-		if o == j || o.phase == ended {
-			continue
-		}
-		if busy := o.phase == calling || o.phase == confirming; busy && o.current().Call.Device == s.Call.Device {
-			same++
-		}
-		if o.action == cluster.FenceOn && j.action != cluster.FenceOn && o.target.Node == j.target.Node && !j.routes[j.route].Alone() {
+		if o != j && o.phase != ended && o.action == cluster.FenceOn && j.action != cluster.FenceOn && o.target.Node == j.target.Node && !j.routes[j.route].Alone() {
 			return false
 		}
 	}
-	return s.Limit < 0 || same < max(s.Limit, 1)
+	return s.Limit < 0 || f.Calls(s.Call.Device) < max(s.Limit, 1)
 }
 
 // Hold puts a fencing that was due off until a later time: its call may not be made now.
@@ -298,6 +291,16 @@ func (f *Coordinator) Busy(id uint64) (now, ever bool) {
 		return false, false
 	}
 	return j.phase == calling, j.called
+}
+
+// Calls counts the calls of a device that are under way, or about to be.
+func (f *Coordinator) Calls(device string) (n int) {
+	for _, j := range f.jobs {
+		if (j.phase == calling || j.phase == confirming) && j.current().Call.Device == device {
+			n++
+		}
+	}
+	return n
 }
 
 // HasEnded tells whether a fencing has its result.

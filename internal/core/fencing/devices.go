@@ -25,6 +25,7 @@ type Step struct {
 	Optional bool            // the other steps count though it fails: power back after off
 	Limit    int             // calls of the device at once; -1 unlimited
 	OnTarget bool            // the target itself has to call the device
+	Status   bool            // the device can report the power state
 	Power    bool            // its success ends the target's boot
 }
 
@@ -142,7 +143,15 @@ func Took(s *cluster.State, node string, r Route) (took time.Duration, proven bo
 		return 0, false
 	}
 	delay, random := Delay(s, Routes(s, like.Name, cluster.FencingAction(s.Agreed().FenceAction)), like.Name)
-	return max(time.Millisecond, like.Fenced.Took-delay-random/2), true
+	var limit time.Duration
+	for _, step := range r.Steps {
+		limit += step.Call.Timeout
+	}
+	// A longer time includes something else, such as a level that failed before.
+	if took = max(time.Millisecond, like.Fenced.Took-delay-random/2); took > limit {
+		return 0, false
+	}
+	return took, true
 }
 
 // levelsOf returns the fencing levels that are meant for target, by index.
@@ -258,6 +267,7 @@ func (d device) step(target string, action cluster.FencingAction) Step {
 		Attempts: d.settings.Tries(word),
 		Limit:    d.settings.ActionLimit,
 		OnTarget: d.learnt != nil && slices.Contains(d.learnt.OnTarget, word),
+		Status:   d.learnt.Has(d.settings.Alias("status")),
 		Power:    d.endsBoot(),
 	}
 }

@@ -12,16 +12,17 @@ type Case struct {
 	Asked time.Duration // when the fence device was asked for the power state; 0: not yet
 	Due   time.Duration // when the fencing begins, by the latest evidence
 
-	state *cluster.State // that stake is of
-	stake Stake
+	state  *cluster.State // that the following are of
+	stake  Stake
+	proven time.Duration
 }
 
-// Stake is StakeOf, worked out once for each state.
-func (c *Case) Stake(s *cluster.State, node string) Stake {
+// Facts returns StakeOf and ProvenTime, worked out once for each state.
+func (c *Case) Facts(s *cluster.State, node string) (stake Stake, proven time.Duration) {
 	if c.state != s {
-		c.state, c.stake = s, StakeOf(s, node)
+		c.state, c.stake, c.proven = s, StakeOf(s, node), ProvenTime(s, node)
 	}
-	return c.stake
+	return c.stake, c.proven
 }
 
 // Cases are the open suspicions of one observer. The zero value is ready for use.

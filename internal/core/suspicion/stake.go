@@ -14,8 +14,10 @@ type Stake struct {
 	Starts    time.Duration // the longest that one of those services took to start
 }
 
-// StakeOf returns what the grants of a node put at stake.
+// StakeOf returns what depends on a node by the committed state. A node that leaves waits for it
+// too, since it may need that vote replaced first.
 func StakeOf(s *cluster.State, node string) (stake Stake) {
+	stake.Awaited = s.Stop != nil || slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return m.State == cluster.NodeLeaving })
 	seen := map[*cluster.Service]bool{}
 	for i := range s.Grants {
 		g := &s.Grants[i]

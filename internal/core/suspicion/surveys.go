@@ -18,13 +18,14 @@ type Surveys struct {
 	gateway  string        // that has answered at some time
 	answered bool          // it has done so during this silence
 	last     *event.Surveyed
+	isolated int // surveys in a row that found it so
 }
 
 // Next returns the survey to begin now, or nil. silent is the peer if it is silent, else "".
 func (s *Surveys) Next(now time.Duration, silent string, dead time.Duration) *event.Survey {
 	pause := restInterval
 	if silent == "" {
-		s.silence, s.answered, s.last = 0, false, nil
+		s.silence, s.answered, s.last, s.isolated = 0, false, nil, 0
 	} else if pause = max(dead/2, 250*time.Millisecond); s.silence == 0 {
 		s.silence = now
 	}
@@ -35,20 +36,26 @@ func (s *Surveys) Next(now time.Duration, silent string, dead time.Duration) *ev
 	return s.out
 }
 
-// Take notes the answer, and tells whether it ends an isolation.
+// Take notes the answer, and tells whether it ends an isolation. A single survey without an
+// answer of the gateway was none.
 func (s *Surveys) Take(e event.Surveyed) (reconnected bool) {
 	if s.out == nil {
 		return false
 	}
-	current, was := s.out.Peer != "" && s.silence > 0 && s.began >= s.silence, s.Isolated()
+	current := s.out.Peer != "" && s.silence > 0 && s.began >= s.silence
 	s.out = nil
 	if e.Answered {
 		s.gateway = e.Gateway
 	}
-	if current {
-		s.last, s.answered = &e, s.answered || e.Answered
+	if !current {
+		return false
 	}
-	return was && !s.Isolated()
+	if s.last, s.answered = &e, s.answered || e.Answered; s.Isolated() {
+		s.isolated++
+		return false
+	}
+	reconnected, s.isolated = s.isolated > 1, 0
+	return reconnected
 }
 
 // Awaited tells whether the first survey of this silence is yet to be answered.

@@ -130,6 +130,7 @@ func TestSurveys(t *testing.T) {
 	if survey("b", dead); !x.Isolated() {
 		t.Error("the gateway is gone, and the node is not isolated")
 	}
+	survey("b", dead)
 	if !survey("b", alive) || x.Isolated() {
 		t.Error("the gateway is back, and the node is still isolated")
 	}

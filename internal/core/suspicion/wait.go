@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/fencing"
 	"linuxha/internal/settings"
 )
 
@@ -75,13 +76,23 @@ func (p Policy) settled(e Evidence) time.Duration {
 	return e.Disturbed + settleTime
 }
 
-// Guesses for a fence device that has never fenced.
+// Guesses for a fence device that has never fenced. There are only two, so that both of two
+// voters guess the same.
 const (
 	usualDevice = 5 * time.Second // a BMC
-	// statusShare is about how many power queries take as long as a reboot, which switches and
-	// then polls until the state has changed.
-	statusShare = 20
+	// A device that reports the power state within localStatus is not behind a network protocol,
+	// and is taken to switch within localDevice.
+	localStatus = 50 * time.Millisecond
+	localDevice = 100 * time.Millisecond
 )
+
+// ProvenTime returns how long the first fence device of a node took before; 0: it never fenced.
+func ProvenTime(s *cluster.State, node string) (took time.Duration) {
+	if routes := fencing.Routes(s, node, cluster.FencingAction(s.Agreed().FenceAction)); len(routes) > 0 {
+		took, _ = fencing.Took(s, node, routes[0])
+	}
+	return took
+}
 
 // DeviceTime estimates how long a fence device takes. proven is what it took before, status how
 // long it took to report the power state; 0 is unknown.
@@ -89,8 +100,8 @@ func DeviceTime(proven, status time.Duration) time.Duration {
 	switch {
 	case proven > 0:
 		return proven
-	case status > 0:
-		return min(statusShare*status, usualDevice)
+	case status > 0 && status <= localStatus:
+		return localDevice
 	}
 	return usualDevice
 }

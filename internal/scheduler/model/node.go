@@ -28,6 +28,7 @@ type Node struct {
 	Unseen      bool // no status at all, or history not to be trusted
 	Standby     bool
 	Maintenance bool
+	Avoided     bool // it gets a resource only if no other node may run that
 	Pending     bool // joining: nothing may run there yet, nor is it fenced
 	Shutdown    bool // leaving in an orderly way
 	ExpectedUp  bool

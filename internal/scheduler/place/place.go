@@ -234,10 +234,10 @@ func (rn *Placement) placeOnBest(r *model.Resource, prefer *model.Node, stopIfFa
 	}
 	bestScore := r.Allowed.At(best)
 	chosen := best
-	if s := r.Allowed.At(prefer); prefer != nil && s != model.Absent && s >= bestScore && s >= 0 && prefer.Available() {
+	if s := r.Allowed.At(prefer); prefer != nil && s != model.Absent && s >= bestScore && s >= 0 && prefer.Available() && (r.IsInstance() || !avoids(prefer, s)) {
 		chosen = prefer
 	} else if !(r.Unique && r.IsInstance()) && bestScore > 0 && best.Available() &&
-		current != nil && current.Available() && current.Score >= 0 && r.Allowed.At(current) == bestScore {
+		current != nil && current.Available() && current.Score >= 0 && r.Allowed.At(current) == bestScore && !avoids(current, bestScore) {
 		chosen = current // as good as any
 	}
 	rn.setPlace(r, chosen, false, stopIfFail)
@@ -309,6 +309,13 @@ func (rn *Placement) unplace(r *model.Resource) {
 	n.Release(r)
 }
 
+// insistence is the score from which on a resource runs even on an avoided node: that of a move,
+// or of an infinite preference or stickiness.
+const insistence = 100_000
+
+// avoids tells whether a node with a score comes after all others that may run a resource.
+func avoids(n *model.Node, score model.Score) bool { return n.Avoided && score < insistence }
+
 // nodeRanking holds what two nodes are compared by.
 type nodeRanking struct {
 	rn      *Placement
@@ -326,7 +333,11 @@ func (k nodeRanking) effective(n *model.Node) model.Score {
 
 // better tells whether a comes before b (SCHEDULER.md 12, "Sorting nodes").
 func (k nodeRanking) better(a, b *model.Node) bool {
-	if sa, sb := k.effective(a), k.effective(b); sa != sb {
+	sa, sb := k.effective(a), k.effective(b)
+	if avoidsA, avoidsB := avoids(a, sa), avoids(b, sb); avoidsA != avoidsB && sa >= 0 && sb >= 0 {
+		return avoidsB
+	}
+	if sa != sb {
 		return sa > sb
 	}
 	strategy := k.rn.Options.Placement

@@ -303,6 +303,9 @@ func (rn *Placement) tieBreak(r *model.Resource) string {
 		if !n.Available() || r.Allowed[i] == model.Absent || r.Allowed[i] < 0 {
 			continue
 		}
+		if n != r.Assigned && avoids(n, r.Allowed[i]) && r.Allowed[i] >= r.AssignedScore && !r.Assigned.Avoided {
+			return n.Name + " is avoided, since " + n.Attrs[cluster.AvoidAttribute]
+		}
 		possible++
 		if r.Allowed[i] == r.AssignedScore {
 			equal++

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/scheduler/model"
 	"linuxha/internal/settings"
 )
@@ -101,6 +102,7 @@ func (rn *Input) readNodeAttributes(n *model.Node) {
 	n.Shutdown = n.ShutdownRequested()
 	n.Standby = n.Standby || settings.IsTrue(n.Attrs["standby"])
 	n.Maintenance = n.Maintenance || n.Status.Detached || settings.IsTrue(n.Attrs["maintenance"])
+	n.Avoided = transient[cluster.AvoidAttribute] != ""
 	readFailures(n, transient)
 	for _, a := range rn.ReadAmounts(n.Status.Utilization) {
 		if n.Utilization.Find(a.Name) == nil { // the configuration's word on a capacity stands
