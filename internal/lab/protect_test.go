@@ -48,6 +48,6 @@ resource "web" {
 	labtest.Eventually(t, patience, "the daemon has restarted", func() bool { return sh("grep -c 'incarnation=2' /var/log/ha.log || true") != "0" })
 	await(t, l, "the node is online", l.AllOnline)
 	must(t, l.Inject("host1", lab.Fault{Kind: lab.BlockedLog}))
-	sh("timeout 60 ha resource restart web")
+	sh("timeout -k 1 30 ha resource restart web")
 	check("after a reload")
 }

@@ -12,6 +12,7 @@ func FuzzParseToken(f *testing.F) {
 	f.Add(" " + whole + "\n")
 	f.Add(whole[:len(whole)-1])
 	f.Add(tokenPrefix + "a" + strings.Repeat("\n", len(whole)-len(tokenPrefix)-2) + "a")
+	f.Add(whole[:len(whole)-5] + "\xff0000")
 	f.Fuzz(func(t *testing.T, text string) {
 		token, err := ParseToken(text)
 		if err != nil {

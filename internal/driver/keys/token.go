@@ -39,11 +39,13 @@ func NewToken(authority *x509.Certificate) Token {
 func ParseToken(text string) (Token, error) {
 	var t Token
 	rest, ok := strings.CutPrefix(strings.TrimSpace(text), tokenPrefix)
-	// The decoder would skip line breaks, and return too little.
-	if !ok || len(rest) != tokenText.EncodedLen(secretSize+pinSize) || strings.ContainsAny(rest, "\r\n") {
+	if !ok || len(rest) != tokenText.EncodedLen(secretSize+pinSize) {
 		return t, errors.New("this is not a whole join token: it begins with " + tokenPrefix + " and is printed by 'ha token' on a member")
 	}
 	raw, err := tokenText.DecodeString(rest)
+	if err == nil && len(raw) != secretSize+pinSize { // the decoder skips line breaks, and takes 0xff for padding
+		err = errors.New("it contains characters that are not part of a token; copy it again")
+	}
 	if err != nil {
 		return t, fmt.Errorf("read join token: %w", err)
 	}
