@@ -78,16 +78,17 @@ func (a *Agent) connect(ctx context.Context) (*dbus.Conn, error) {
 	// The connection outlives the operation; dialling must not.
 	life, hangUp := context.WithCancel(a.life)
 	defer context.AfterFunc(ctx, hangUp)()
+	updates, problems := make(chan *dbus.PropertiesUpdate, 256), make(chan error, 16)
 	conn, err := dbus.NewWithContext(life)
 	if err == nil {
+		// First, because the library reads the subscriber without a lock when a signal arrives.
+		conn.SetPropertiesSubscriber(updates, problems)
 		err = conn.Subscribe()
 	}
 	if err != nil {
 		hangUp()
 		return nil, fmt.Errorf("connect to systemd: %w", err)
 	}
-	updates, problems := make(chan *dbus.PropertiesUpdate, 256), make(chan error, 16)
-	conn.SetPropertiesSubscriber(updates, problems)
 	go func() {
 		defer hangUp()
 		a.follow(conn, updates, problems)
