@@ -19,6 +19,7 @@ import (
 	"linuxha/internal/core/executor"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/core/lapse"
 	"linuxha/internal/core/suspicion"
 	"linuxha/internal/core/transition"
 )
@@ -65,6 +66,7 @@ type Core struct {
 	detector  *heartbeat.Detector
 	watch     watching
 	suspects  suspicion.Cases
+	lapses    lapse.Log
 	election  election
 	lead      leadership
 	fences    *fencing.Coordinator
@@ -212,6 +214,7 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 		taken = led || e.Message.Results != nil || e.Message.Dispatch != nil
 	case event.LinkChanged:
 		c.detector.Carrier(now.Mono, e.Link, e.Carrier)
+		c.lapses.Carrier(now.Mono, e.Link, e.Carrier)
 	case event.Persisted:
 		c.persisted(e)
 	case event.OperationDone:
@@ -272,6 +275,7 @@ func (c *Core) settle() {
 		c.elect()
 		c.watchLeadership()
 		c.submitRecords()
+		c.reportLapses()
 		c.keepRequests() // first, so that a leader carries out its own in this turn
 		if c.lead.active {
 			c.doLead()

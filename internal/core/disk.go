@@ -152,6 +152,7 @@ func (c *Core) persisted(e event.Persisted) {
 	}
 	if c.diskOf(c.self.Node).Stalled() {
 		d.recovered = c.now.Mono
+		c.lapses.Stalled(c.now.Mono, c.now.Mono-d.since)
 	}
 	d.out, d.done = false, true
 	if d.forced != nil {

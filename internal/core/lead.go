@@ -171,6 +171,7 @@ func (c *Core) assume() {
 func (c *Core) ranLate(now event.Time, late time.Duration) {
 	if late >= max(c.detector.Times().Dead, time.Second) {
 		c.suspects.Disturb(now.Mono) // the others may have been paused as well
+		c.lapses.Paused(now.Mono, late)
 	}
 	if c.detector.InDoubt(now.Mono) && c.lead.active && late > c.detector.Times().Interval {
 		c.suspend()

@@ -1,6 +1,9 @@
 package core
 
-import "linuxha/internal/core/event"
+import (
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
 
 // asked answers the leader with a report of what runs here.
 func (c *Core) asked(m *event.Message) {
@@ -24,4 +27,15 @@ func (c *Core) report(ask event.Ask, term uint64) (*event.NodeReport, bool) {
 		Report: *report, Before: ask.Before, Version: c.options.Version, Format: c.options.Format, Links: c.options.Links,
 		WatchdogTimeout: c.guard.declared, Lease: c.tellLease(), Orders: c.executor.Orders(), Untold: c.executor.Untold(c.now),
 	}, true
+}
+
+// reportLapses has the short faults of this node logged, once it takes part again.
+func (c *Core) reportLapses() {
+	if !c.online() || !c.quorate() || !c.contact.had {
+		return
+	}
+	for _, text := range c.lapses.Take() {
+		e := &cluster.Event{Kind: "node", Node: c.self.Node, Severity: "warning", Text: c.self.Node + ": " + text}
+		c.requested(event.Requested{Request: event.Request{Commands: []cluster.Command{{Event: e}}}})
+	}
 }

@@ -74,7 +74,7 @@ func (d *Daemon) hostTroubles() (out []api.Warning) {
 		left, all := disk.Bavail*uint64(disk.Bsize), disk.Blocks*uint64(disk.Bsize)
 		if left < scarce && left < all/10 {
 			add("disk-full", fmt.Sprintf("the disk that holds %s on %s is full but for %d MiB of %d", d.root.path("var/lib/ha"), d.settings.Node, left>>20, all>>20),
-				"make room there: when the state cannot be written the daemon ends, and what runs on the host is recovered elsewhere")
+				"free space there: a node that cannot write its state loses its services, and is then fenced")
 		}
 	}
 	state, local := d.State()

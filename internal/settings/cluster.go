@@ -57,7 +57,7 @@ var (
 	NoQuorum = newChoice(ClusterOptions, QuorumStop, Option{Name: "no-quorum-policy", Also: []string{"no-quorum"}, Shown: "no_quorum", Fixed: true, Safest: "stop", By: Both,
 		Meaning: "What a node does with its resources when it is without quorum; it starts none until quorum is back.",
 		Choices: []Choice{
-			{"stop", "stops them all"},
+			{"stop", "stops them all, after 30 s unless a watchdog or a ticket is configured"},
 			{"freeze", "leaves them running"},
 			{"ignore", "the same as freeze"},
 			{"demote", "demotes promoted instances and leaves everything running"},

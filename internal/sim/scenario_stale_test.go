@@ -41,7 +41,9 @@ func TestMonitorDueDuringMigration(t *testing.T) {
 	play(t, world, func(s *stage) {
 		source := s.host(s.runs("r1"))
 		target := s.hosts[(source.index+1)%3]
-		s.await(15, "a monitor runs", func() bool { return source.running("monitor") != nil })
+		monitored := false
+		s.onOperation = func(_ *Host, op *event.Operation) { monitored = monitored || op.Name == "r1" && op.Action == "monitor" }
+		s.await(15, "a monitor runs", func() bool { return monitored })
 		s.pass(8)
 		s.holdNext("migrate_to", source)
 		s.onOperation = func(h *Host, op *event.Operation) {

@@ -76,8 +76,9 @@ func TestASuspectReturns(t *testing.T) {
 				s.pass(5)
 				from := s.agreedState().NextEvent
 				s.harmless(func() { s.host(n).pause(3500*time.Millisecond, false) })
-				if texts := s.eventsOf(n, from); nodes > 2 && (len(texts) == 0 || !strings.Contains(texts[len(texts)-1], "is back after")) {
-					t.Errorf("%v: the return is not one event: %q", s, texts)
+				texts := strings.Join(s.eventsOf(n, from), "|")
+				if !strings.Contains(texts, "did not run for 3.") || nodes > 2 && !strings.Contains(texts, "is back after") || strings.Contains(texts, "joining") {
+					t.Errorf("%v: the events name no cause, or no return: %s", s, texts)
 				}
 				s.harmless(func() { s.host(home).pause(20*time.Second, false) })
 			})

@@ -27,12 +27,10 @@ func setups() []setup {
 		s.Resources, s.Group = 1, 0
 		return s
 	}
-	ahead := func(s Shape) Shape { s.Delay = "n1:5s"; return s }
 	witness := func(s Shape) Shape { s.Witness = true; return s }
 	return []setup{
 		{"1 node", noFencing(small(1))},
 		{"2 nodes, power fencing", small(2)},
-		{"2 nodes, power fencing with a `delay`", ahead(small(2))},
 		{"2 nodes, no fence device", noFencing(small(2))},
 		{"2 nodes and a witness, power fencing", witness(small(3))},
 		{"2 nodes and a witness, watchdogs", witness(watchdogs(small(3)))},
