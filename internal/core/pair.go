@@ -149,11 +149,14 @@ func (c *Core) keepPair() {
 				continue // it could switch on again what the vote switches off
 			}
 		}
-		if slices.ContainsFunc(p.open, func(f cluster.Fencing) bool { return f.Target.Node == t.Node }) || !p.vote.MayBegin(c.now.Mono, t.Node, c.fenceAction()) {
+		if slices.ContainsFunc(p.open, func(f cluster.Fencing) bool { return f.Target.Node == t.Node }) {
 			continue
 		}
-		if m := c.other(); m != nil && p.order == nil && c.sure() && !c.hasTurn(m) {
-			continue
+		// An administrator who forces quorum waits neither for a back-off nor for this node's turn.
+		if ordered := p.order != nil && p.order.begun; !ordered {
+			if m := c.other(); !p.vote.MayBegin(c.now.Mono, t.Node, c.fenceAction()) || m != nil && c.sure() && !c.hasTurn(m) {
+				continue
+			}
 		}
 		p.nextID++
 		p.began, p.reason = c.now.Mono+c.state.PriorityDelay(c.self.Node, t.Node), c.peer(t.Node).Reason

@@ -127,7 +127,7 @@ var outcomes = []string{"runs on", "yes", "confirm", "force", "repair", "lost"}
 // of several times where chance decides: a pair may shoot one of its nodes or both.
 func outcome(t *testing.T, shape Shape, f failure, owner bool) (worst int) {
 	times := uint64(1)
-	if shape.Nodes == 2 && shape.Fencing && shape.Delay == "" {
+	if shape.Nodes == 2 && shape.Fencing {
 		times = 6
 	}
 	for seed := range times {
@@ -162,8 +162,8 @@ func outcomeOnce(t *testing.T, shape Shape, f failure, owner bool) (result int) 
 			result = s.people()
 			return
 		}
-		// It must stay so.
-		s.pass(25)
+		// It must stay so, also after the time for which a node runs services without quorum.
+		s.pass(45)
 		switch {
 		case !s.served():
 			result = s.people()
