@@ -28,9 +28,7 @@ func liftBans(status *cluster.Status, schedule func(*cluster.Status) *cluster.Pl
 			break
 		}
 		if !liftNewest(trial.CrashLoops, short) { // the bans hurt other resources than their own
-			for i := range trial.CrashLoops {
-				trial.CrashLoops[i].BannedUntil = time.Time{}
-			}
+			keepHarmless(trial.CrashLoops, func() bool { return len(shortfall(possible, placed(schedule(&trial)))) == 0 })
 			break
 		}
 	}
@@ -48,6 +46,19 @@ func liftNewest(loops []cluster.CrashLoop, resources map[string]bool) (lifted bo
 		}
 	}
 	return lifted
+}
+
+// keepHarmless lifts all bans, and restores each one, oldest first, with which harmless still holds.
+func keepHarmless(loops []cluster.CrashLoop, harmless func() bool) {
+	bans := make([]time.Time, len(loops))
+	for i := range loops {
+		bans[i], loops[i].BannedUntil = loops[i].BannedUntil, time.Time{}
+	}
+	for i, until := range bans {
+		if loops[i].BannedUntil = until; !until.IsZero() && !harmless() {
+			loops[i].BannedUntil = time.Time{}
+		}
+	}
 }
 
 // resourceInRole is a configured resource, started or promoted.

@@ -14,18 +14,21 @@ import (
 
 func TestCrashLoops(t *testing.T) {
 	const (
-		prefersN2 = `<rsc_location id="prefer" rsc="web" node="n2" score="INFINITY"/>`
-		notN3     = `<rsc_location id="not-n3" rsc="web" node="n3" score="-INFINITY"/>`
-		withDB    = `<rsc_colocation id="with" rsc="web" with-rsc="db" score="INFINITY"/>`
-		dbOnN2    = `<rsc_location id="db1" rsc="db" node="n1" score="-INFINITY"/><rsc_location id="db3" rsc="db" node="n3" score="-INFINITY"/>`
-		backoff   = 5 * time.Second
-		ban       = 10 * time.Minute
+		prefersN2  = `<rsc_location id="prefer" rsc="web" node="n2" score="INFINITY"/>`
+		notN3      = `<rsc_location id="not-n3" rsc="web" node="n3" score="-INFINITY"/>`
+		withDB     = `<rsc_colocation id="with" rsc="web" with-rsc="db" score="INFINITY"/>`
+		needsWeb   = `<rsc_colocation id="with" rsc="db" with-rsc="web" score="INFINITY"/>`
+		needsStore = `<rsc_colocation id="with" rsc="db" with-rsc="store" score="INFINITY"/>`
+		dbOnN2     = `<rsc_location id="db1" rsc="db" node="n1" score="-INFINITY"/><rsc_location id="db3" rsc="db" node="n3" score="-INFINITY"/>`
+		backoff    = 5 * time.Second
+		ban        = 10 * time.Minute
 	)
 	last := time.Date(2026, 7, 1, 0, 0, 0, 0, time.UTC)
 	for _, c := range []struct {
 		name, constraints string
 		loops             []string // nodes, oldest first
 		clone, recovered  bool
+		storeLoops        bool // a third resource, on n2
 		after             time.Duration
 		want, why         string
 		recheck           time.Duration
@@ -36,6 +39,9 @@ func TestCrashLoops(t *testing.T) {
 		{name: "takes its group along", constraints: prefersN2 + notN3 + withDB, loops: []string{"n2"}, want: "n1", recheck: backoff},
 		{name: "backs off on the last node", constraints: withDB + dbOnN2, loops: []string{"n2"}, why: "restart backoff", recheck: backoff},
 		{name: "restarts on the last node", constraints: withDB + dbOnN2, loops: []string{"n2"}, after: backoff, want: "n2"},
+		{name: "backs off where its dependent must stay", constraints: needsWeb + dbOnN2, loops: []string{"n2"}, why: "restart backoff", recheck: backoff},
+		{name: "restarts where its dependent must stay", constraints: needsWeb + dbOnN2, loops: []string{"n2"}, after: backoff, want: "n2"},
+		{name: "moves although another ban is lifted", constraints: prefersN2 + notN3 + needsStore + dbOnN2, loops: []string{"n2"}, storeLoops: true, after: backoff, want: "n1"},
 		{name: "loops everywhere", constraints: notN3, loops: []string{"n1", "n2"}, after: backoff, want: "n2", recheck: ban},
 		{name: "has recovered", loops: []string{"n2"}, recovered: true, want: "n2"},
 		{name: "an instance backs off", clone: true, loops: []string{"n2"}, want: "n1 n3", recheck: backoff},
@@ -45,6 +51,9 @@ func TestCrashLoops(t *testing.T) {
 			cib := situation(c.constraints, `<meta_attributes id="m"><nvpair id="s" name="resource-stickiness" value="1"/></meta_attributes>`, "", runningWeb)
 			if c.clone {
 				cib = strings.NewReplacer(`<primitive id="web"`, `<clone id="webs"><primitive id="web"`, "</resources>", "</clone></resources>").Replace(cib)
+			}
+			if c.storeLoops {
+				cib = strings.Replace(cib, "</resources>", `<primitive id="store" class="ocf" provider="pacemaker" type="Dummy"/></resources>`, 1)
 			}
 			in, err := pacemaker.Parse(cib, pacemaker.Options{})
 			if err != nil {
@@ -59,6 +68,9 @@ func TestCrashLoops(t *testing.T) {
 			}
 			for _, node := range c.loops {
 				status.CrashLoops = append(status.CrashLoops, cluster.CrashLoop{Resource: "web", Node: node, RestartAt: last.Add(backoff), BannedUntil: last.Add(ban)})
+			}
+			if c.storeLoops {
+				status.CrashLoops = append(status.CrashLoops, cluster.CrashLoop{Resource: "store", Node: "n2", BannedUntil: last.Add(ban)})
 			}
 			plan, err := scheduler.Schedule(&in.Config, status, last.Add(c.after), scheduler.Options{Reasons: true})
 			if err != nil {

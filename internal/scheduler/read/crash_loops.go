@@ -22,9 +22,7 @@ func (rn *Input) applyCrashLoops() {
 	}
 	for _, loop := range rn.Status.CrashLoops {
 		n := rn.Node(loop.Node)
-		recovered := func(r *model.Resource) bool {
-			return r.ActiveOn(n) && !r.Failed || r.PendingNode == n && r.PendingTask == model.TaskStart
-		}
+		recovered := func(r *model.Resource) bool { return runsOn(r, n) }
 		if n == nil || slices.ContainsFunc(instances[loop.Resource], recovered) {
 			continue
 		}
@@ -34,9 +32,25 @@ func (rn *Input) applyCrashLoops() {
 				rn.Ban(r, n, -model.Infinity, "crash loop")
 				rn.Eval.RecheckAt(loop.BannedUntil)
 			case rn.Now.Before(loop.RestartAt):
-				rn.Ban(r, n, -model.Infinity, "restart backoff")
+				for _, node := range rn.backoffNodes(r, n) {
+					rn.Ban(r, node, -model.Infinity, "restart backoff")
+				}
 			}
 			rn.Eval.RecheckAt(loop.RestartAt)
 		}
 	}
+}
+
+// backoffNodes returns the nodes on which r does not start while it backs off on n. Unless it is
+// in a clone, its ban was lifted because a move would stop another resource, so it waits everywhere.
+func (rn *Input) backoffNodes(r *model.Resource, n *model.Node) []*model.Node {
+	if r.InClone() || slices.ContainsFunc(rn.Nodes, func(other *model.Node) bool { return runsOn(r, other) }) {
+		return []*model.Node{n}
+	}
+	return rn.Nodes
+}
+
+// runsOn reports whether r runs on n without a failure, or is starting there.
+func runsOn(r *model.Resource, n *model.Node) bool {
+	return r.ActiveOn(n) && !r.Failed || r.PendingNode == n && r.PendingTask == model.TaskStart
 }
