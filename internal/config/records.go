@@ -30,6 +30,7 @@ const (
 	RecordKept     RecordOutcome = "kept"     // the cluster's record stays
 	RecordImported RecordOutcome = "imported" // the file's record comes in with its resource
 	RecordIgnored  RecordOutcome = "ignored"  // only the file has it, and the resource exists already
+	RecordRemoved  RecordOutcome = "removed"  // the cluster's constraint goes with its resource
 )
 
 // isDRBDFence tells whether DRBD's fence-peer handler made a constraint.
@@ -153,10 +154,11 @@ func KeepAgentRecords(running, cfg *cluster.Config) []AgentRecord {
 	}
 
 	for _, l := range fences {
+		outcome := RecordRemoved
 		if l.Resource == "" || next.FindResource(l.Resource) != nil {
-			next.Locations = append(next.Locations, l)
-			records = append(records, AgentRecord{Constraint: l.ID, Outcome: RecordKept})
+			next.Locations, outcome = append(next.Locations, l), RecordKept
 		}
+		records = append(records, AgentRecord{Constraint: l.ID, Outcome: outcome})
 	}
 	for _, l := range offeredFences {
 		switch {
@@ -189,6 +191,9 @@ func (r AgentRecord) Problem() Problem {
 		p.Text += " is imported once; from then on the agent maintains it"
 	case RecordIgnored:
 		p.Text += " is ignored: the agent maintains it, and the cluster has no such record now"
+	case RecordRemoved:
+		p.Text += " is removed with its resource"
+		p.Hint = "if the resource is only renamed, wait until the replicas are in sync: without the constraint, an outdated one can be promoted"
 	case RecordKept:
 		if p.Text += " is kept"; r.Ignored != "" {
 			p.Text += "; the file's value " + r.Ignored + " is ignored"

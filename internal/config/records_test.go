@@ -102,6 +102,15 @@ func TestAgentRecordsAreImportedOnce(t *testing.T) {
 	}
 }
 
+func TestRemovedFenceConstraintIsListed(t *testing.T) {
+	running := parseText(t, "site.hcl", replicated+drbdFence("a"))
+	cfg, records := applyText(t, running, strings.Replace(replicated, `clone "db"`, `clone "renamed"`, 1))
+	want := []AgentRecord{{Constraint: "drbd-fence-by-handler-r0-db", Outcome: RecordRemoved}}
+	if len(cfg.Locations) > 0 || !slices.Equal(records, want) {
+		t.Errorf("constraints %+v, records %+v", cfg.Locations, records)
+	}
+}
+
 func TestOtherAttributesFollowTheFile(t *testing.T) {
 	running := parseText(t, "site.hcl", replicated+`node "a" { attributes = { master-site = "x" } }`)
 	SetNode(running, "a", Standby, cluster.NVPair{ID: cluster.ByAgent, Value: "true"})
