@@ -45,20 +45,25 @@ func (a *Agent) OwnAddresses() (map[netip.Addr]string, error) {
 			}
 		}
 	}
-	for _, link := range a.o.Links {
-		if withPort, err := netip.ParseAddrPort(link); err == nil {
-			own[withPort.Addr().WithZone("")] = clusterLink
-		} else if addr, err := netip.ParseAddr(link); err == nil {
-			own[addr.WithZone("")] = clusterLink
-		}
+	for _, addr := range a.linkAddresses() {
+		own[addr] = "the address of a cluster link"
 	}
 	return own, nil
 }
 
-const (
-	clusterLink   = "the address of a cluster link"
-	loopbackIndex = 1 // in every network namespace
-)
+// linkAddresses returns this node's addresses on the cluster links.
+func (a *Agent) linkAddresses() (addrs []netip.Addr) {
+	for _, link := range a.o.Links {
+		if withPort, err := netip.ParseAddrPort(link); err == nil {
+			addrs = append(addrs, withPort.Addr().WithZone(""))
+		} else if addr, err := netip.ParseAddr(link); err == nil {
+			addrs = append(addrs, addr.WithZone(""))
+		}
+	}
+	return addrs
+}
+
+const loopbackIndex = 1 // in every network namespace
 
 // whyOwn returns why an address belongs to the host, "" if it does not. older are the host's
 // addresses that its interface had before.
@@ -82,10 +87,14 @@ func whyOwn(entry netlink.Addr, prefix netip.Prefix, older []netip.Prefix) strin
 
 // mayRemove reports whether an address that is on this host can be a virtual IP.
 func (a *Agent) mayRemove(addr netip.Addr) (bool, error) {
+	// A recorded address needs no listing, which concurrent changes can make fail, and the stop
+	// with it. If the records were lost, a start may have added what looks like the host's own.
+	// Leaving it could put it on two hosts.
+	if a.isService(addr) || a.o.Lost {
+		return !slices.Contains(a.linkAddresses(), addr), nil
+	}
 	own, err := a.OwnAddresses()
-	// If the records were lost, a start may have added what looks like the host's own. Leaving
-	// it could put it on two hosts.
-	return own[addr] == "" || a.o.Lost && own[addr] != clusterLink, err
+	return own[addr] == "", err
 }
 
 // adopt records an address that was on the host before any start, unless it is the host's own.

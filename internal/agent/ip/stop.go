@@ -47,9 +47,13 @@ func (a *Agent) withdraw(resource string, c config, mine added) (bool, error) {
 	if p == nil {
 		return false, err
 	}
-	if may, err := a.mayRemove(c.addr); err != nil || !may {
-		a.o.Log.Warn("the host's own address is not removed", "resource", resource, "address", p.prefix, "link", p.name, "error", err)
+	may, err := a.mayRemove(c.addr)
+	if err != nil {
 		return false, err
+	}
+	if !may {
+		a.o.Log.Warn("the host's own address is not removed", "resource", resource, "address", p.prefix, "link", p.name)
+		return false, nil
 	}
 	if err := a.remove(p); err != nil {
 		return false, fmt.Errorf("remove %v from %s: %w", p.prefix, p.name, err)
