@@ -28,19 +28,24 @@ func (c *Config) Bans(device, node string) bool {
 }
 
 // LevelApplies tells whether a fencing level is meant for a node.
-func (c *Config) LevelApplies(l FencingLevel, node string) bool {
+func (c *Config) LevelApplies(l FencingLevel, node string) bool { return c.LevelMatcher(l)(node) }
+
+// LevelMatcher is LevelApplies for many nodes: it compiles the level's pattern only once.
+func (c *Config) LevelMatcher(l FencingLevel) func(node string) bool {
 	switch {
 	case l.Attribute != "":
-		value := ""
-		if i := slices.IndexFunc(c.Nodes, func(n Node) bool { return strings.EqualFold(n.Name, node) }); i >= 0 {
-			value = Value(c.Nodes[i].Attributes, l.Attribute)
+		return func(node string) bool {
+			value := ""
+			if i := slices.IndexFunc(c.Nodes, func(n Node) bool { return strings.EqualFold(n.Name, node) }); i >= 0 {
+				value = Value(c.Nodes[i].Attributes, l.Attribute)
+			}
+			return value == l.Value
 		}
-		return value == l.Value
 	case l.Pattern != "":
 		p, err := settings.CompilePattern(l.Pattern)
-		return err == nil && p.MatchString(node)
+		return func(node string) bool { return err == nil && p.MatchString(node) }
 	}
-	return l.Target != "" && strings.EqualFold(l.Target, node)
+	return func(node string) bool { return l.Target != "" && strings.EqualFold(l.Target, node) }
 }
 
 // PriorityDelay is the head start that one of a pair gives a target that runs what matters

@@ -111,7 +111,8 @@ func newTargets(c *cluster.Config, members []cluster.Member) *targets {
 	for _, l := range c.FencingLevels {
 		matched := []string{l.Target}
 		if l.Target == "" {
-			matched = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !c.LevelApplies(l, name) })
+			applies := c.LevelMatcher(l)
+			matched = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !applies(name) })
 		}
 		for _, name := range matched {
 			leveled[strings.ToLower(name)] = true
