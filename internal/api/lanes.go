@@ -18,7 +18,7 @@ type class int
 
 const (
 	view    class = iota // computes an answer from the local state
-	inquiry              // also waits for a forecast or for other nodes
+	inquiry              // also waits for a forecast, the disk or other nodes
 	command              // waits for the cluster to do something
 	lookup               // what the tools of agents read
 	scrape               // what Prometheus reads

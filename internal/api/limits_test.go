@@ -84,6 +84,35 @@ func TestViewersDelayOnlyViewers(t *testing.T) {
 	})
 }
 
+// stalledDisk is a daemon whose configuration history cannot be read until resume is closed.
+type stalledDisk struct {
+	*guarded
+	resume chan struct{}
+}
+
+func (s stalledDisk) History() ([]Former, error) {
+	<-s.resume
+	return nil, nil
+}
+
+func TestAStalledDiskDoesNotDelayTheStatus(t *testing.T) {
+	g := newGuarded(t)
+	synctest.Test(t, func(t *testing.T) {
+		d := stalledDisk{g, make(chan struct{})}
+		defer close(d.resume)
+		admin := &Client{base: "http://ha", http: http.Client{Transport: inProcess{NewHandler(d)}}}
+		for _, path := range []string{"/v1/config/history", "/v1/config/history/1", "/v1/config/history/1/changes"} {
+			for range limitsOf(cluster.Admin, view).Slots {
+				go admin.send(t.Context(), "GET", path, nil)
+			}
+			synctest.Wait()
+			if _, err := admin.Status(t.Context()); err != nil {
+				t.Fatalf("while %s waits for the disk: %v", path, err)
+			}
+		}
+	})
+}
+
 func TestAClientGivesUpWithTheReason(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &Client{base: "http://ha", http: http.Client{Transport: inProcess{http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
