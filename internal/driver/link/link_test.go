@@ -6,6 +6,8 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"net/netip"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -241,7 +243,7 @@ func openLinks(t *testing.T, node string, ring *keys.Ring, v *Vitals, local ...s
 	return l, ch
 }
 
-// TestLinks sends over two real links, until the sender's loop stands still.
+// TestLinks sends over two real links.
 func TestLinks(t *testing.T) {
 	ring := keys.NewRing()
 	vitals := &Vitals{Stream: func(peer string) time.Duration { return 5 * time.Millisecond }}
@@ -296,6 +298,27 @@ func receive(t *testing.T, ch chan received) received {
 	case <-time.After(20 * time.Second):
 		t.Fatal("no heartbeat came")
 		return received{}
+	}
+}
+
+// The carrier watcher may outlive the links, and the next file that is opened gets their descriptor.
+func TestSendNowAfterCloseWritesNothing(t *testing.T) {
+	l, err := Open(Options{Local: []netip.AddrPort{netip.MustParseAddrPort("127.0.0.1:0")}, Log: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := l.Close(); err != nil {
+		t.Fatal(err)
+	}
+	file, err := os.Create(filepath.Join(t.TempDir(), "state"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	l.wake = int(file.Fd())
+	l.SendNow()
+	if written, err := os.ReadFile(file.Name()); err != nil || len(written) > 0 {
+		t.Errorf("an unrelated file now contains %q (%v)", written, err)
 	}
 }
 

@@ -43,6 +43,7 @@ type Links struct {
 
 	content atomic.Pointer[event.Heartbeat]
 	peers   atomic.Pointer[map[string][]netip.AddrPort]
+	closing sync.Mutex // keeps SendNow from writing to wake while or after it is closed
 	closed  atomic.Bool
 	late    atomic.Int64  // worst delay of the thread since it was last asked
 	refused atomic.Uint64 // datagrams that were not a peer's fresh heartbeat
@@ -111,7 +112,14 @@ func (l *Links) Send(h *event.Heartbeat) {
 }
 
 // SendNow sends the next heartbeats at once, for example because a carrier has returned.
-func (l *Links) SendNow() { l.kick() }
+// It does nothing after Close.
+func (l *Links) SendNow() {
+	l.closing.Lock()
+	defer l.closing.Unlock()
+	if !l.closed.Load() {
+		l.kick()
+	}
+}
 
 func urgent(old, new *heartbeat.Packet) bool {
 	return old.Term != new.Term || old.Leader != new.Leader || old.Leaving != new.Leaving || old.Parted != new.Parted || old.Lineage != new.Lineage || old.Voters != new.Voters ||
@@ -186,7 +194,9 @@ func (l *Links) take(i int, datagram []byte, from func() netip.AddrPort) {
 
 // Close ends sending and receiving, and waits until both have ended.
 func (l *Links) Close() error {
+	l.closing.Lock()
 	l.closed.Store(true)
+	l.closing.Unlock()
 	l.kick()
 	var errs []error
 	if l.poller.File != nil {

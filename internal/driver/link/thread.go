@@ -24,8 +24,8 @@ type rhythm struct {
 }
 
 // run is the heartbeat thread. It sleeps in the kernel, not on the runtime's
-// timers, and sends on time whatever the rest of the daemon does, as long as
-// the loop and the disk are alive. It must take no lock that another goroutine can hold.
+// timers, and sends on time whatever the rest of the daemon does. It must
+// take no lock that another goroutine can hold.
 func (l *Links) run() {
 	runtime.LockOSThread() // for good: the thread ends with this function
 	l.raisePriority()
