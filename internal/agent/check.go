@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -16,7 +17,6 @@ import (
 
 	"linuxha/internal/agent/fence"
 	"linuxha/internal/agent/ip"
-	"linuxha/internal/agent/metadata"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -302,12 +302,8 @@ func mentions(program, parameter string) bool {
 		return false
 	}
 	defer f.Close()
-	text := &bounded{limit: metadata.MaxSize}
-	if _, err := text.ReadFrom(f); err != nil {
-		return false
-	}
 	name := regexp.QuoteMeta(parameter)
-	found, err := regexp.Match(`OCF_RESKEY_`+name+`\b|["']`+name+`["']`, text.Bytes())
+	found, err := regexp.MatchReader(`OCF_RESKEY_`+name+`\b|["']`+name+`["']`, bufio.NewReader(f))
 	return err == nil && found
 }
 

@@ -1,7 +1,6 @@
 package agent
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -160,26 +159,27 @@ func (r *Runner) metadataSource(agent cluster.Agent) (path string, read func(con
 
 // told runs a program that prints metadata. What it prints counts, not how it exits.
 func told(c *exec.Cmd, agent cluster.Agent) (*cluster.AgentMetadata, error) {
-	out := &bounded{limit: metadata.MaxSize}
+	out := &bounded{limit: metadata.MaxSize + 1} // so that Parse reports the excess
 	c.Stdout = out
 	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
 	c.WaitDelay = time.Second
 	err := c.Run()
-	m, bad := metadata.Parse(agent, out.Bytes())
+	m, bad := metadata.Parse(agent, out.kept)
 	if bad != nil && err != nil {
 		return nil, err
 	}
 	return m, bad
 }
 
-// bounded keeps the first bytes written to it, and takes the rest.
+// bounded keeps the first bytes written to it, and discards the rest. It must not embed a
+// bytes.Buffer, whose ReadFrom io.Copy would call instead of Write.
 type bounded struct {
-	bytes.Buffer
+	kept  []byte
 	limit int
 }
 
 func (b *bounded) Write(p []byte) (int, error) {
-	b.Buffer.Write(p[:min(len(p), b.limit-b.Len())])
+	b.kept = append(b.kept, p[:min(len(p), b.limit-len(b.kept))]...)
 	return len(p), nil
 }
