@@ -34,10 +34,12 @@ test: build
 	scripts/test-deps
 	CGO_ENABLED=0 scripts/test $(TESTFLAGS) $(PACKAGES)
 
+# Tests run their own binary as daemons and commands: a race has to end those, and no exit may sleep.
+# TestDamage is sequential, and takes minutes under the race detector.
 CONCURRENT := agent alert api daemon driver logqueue
 race:
 	scripts/test-deps race
-	CGO_ENABLED=1 go test -race -short $(CONCURRENT:%=./internal/%/...)
+	CGO_ENABLED=1 GORACE='atexit_sleep_ms=0 halt_on_error=1' go test -race -short -p 4 -skip '^TestDamage$$' $(CONCURRENT:%=./internal/%/...)
 
 # What is too slow for CI. Each run takes new simulator seeds; a failure prints its seed.
 SEEDS ?= 5000
