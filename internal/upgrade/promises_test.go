@@ -42,6 +42,13 @@ func sameCommands(t *testing.T, old string, path ...string) {
 	}
 }
 
+// intended reports whether a command fails, where an earlier release did not, for a reason that the
+// upgrade page lists: an unsafe fence device is rejected, and an import reports a changed default.
+func intended(command string, output []byte) bool {
+	reason, known := map[string]string{"config": "controls a single machine", "import": "a systemd unit's own timeouts apply"}[command]
+	return known && strings.Contains(string(output), reason)
+}
+
 // sameFiles checks that this version reads each file of the old source that the old one reads.
 func sameFiles(t *testing.T, old, source string) {
 	readers := map[string][][]string{".hcl": {{"config", "check"}, {"simulate"}}, ".xml": {{"import"}, {"simulate"}}}
@@ -53,7 +60,7 @@ func sameFiles(t *testing.T, old, source string) {
 				continue
 			}
 			read++
-			if said, err := exec.Command(labtest.Binary(t), args...).CombinedOutput(); err != nil {
+			if said, err := exec.Command(labtest.Binary(t), args...).CombinedOutput(); err != nil && !intended(reader[0], said) {
 				t.Errorf("ha %v: %v\n%s", args, err, said)
 			}
 		}
