@@ -134,10 +134,10 @@ func targetTitle(t cluster.ACLTarget) string {
 	return "user " + t.ID
 }
 
-// warnings are what is accepted and does not do what it says, in the order of the text.
+// warnings are what is accepted and does not do what it says or is probably a mistake, in the order of the text.
 func (r *reader) warnings() []*Error {
 	var out []*Error
-	for _, p := range append(Unacted(r.cfg), WithoutEffect(r.cfg)...) {
+	for _, p := range slices.Concat(Unacted(r.cfg), WithoutEffect(r.cfg), longFencingWait(r.cfg)) {
 		out = append(out, r.locate(p))
 	}
 	slices.SortStableFunc(out, func(a, b *Error) int {
