@@ -62,7 +62,7 @@ func (s *server) consequences(ctx context.Context, o *Order) (*Consequences, err
 	}
 	// In next the node is off already, and nothing tells what its loss does to services and quorum.
 	return c, s.Forecaster().work(ctx, askOld, func(facts readiness.Facts) {
-		loss := readiness.New(facts).WhatIf(readiness.Fault(readiness.NodeFault + ":" + o.Node))
+		loss := readiness.New(facts).IfFenced(o.Node)
 		if c.Effects, c.Moves = append([]readiness.Effect{}, loss.Effects...), nil; !loss.Quorate {
 			c.Risks = []Trouble{{Level: LevelFailing, Code: "no-quorum", Text: loss.Then}}
 		}

@@ -25,15 +25,15 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 	case len(on) > 1:
 		return d, nil, nil, fmt.Errorf("it serves on %s at once, so nothing fails over", List(on))
 	}
-	s := m.WhatIf(Fault(NodeFault + ":" + on[0]))
+	s := m.IfFenced(on[0])
 	own := s.On(v.ID)
 	if own == nil || own.Outcome.Lasting() {
 		return d, nil, nil, hopeless("if "+s.Text, own)
 	}
 	d = cluster.Drill{Service: v.ID, Fence: fence, From: on[0], To: own.To[0]}
 	if fence {
-		if err := m.ordered(&s, d.From); err != nil {
-			return d, nil, nil, err
+		if p := m.fencePath(d.From, without(m.present, d.From), nil, false); p.way == nil {
+			return d, nil, nil, fmt.Errorf("no fence device works for %s, and a watchdog cannot be ordered to reset it", d.From)
 		}
 	} else {
 		moved := m.moving(v.ID, d.To)
@@ -83,18 +83,4 @@ func hopeless(when string, e *Effect) error {
 		text += "; try: " + e.Mend.Command
 	}
 	return errors.New(text)
-}
-
-// ordered turns the loss of a node into its fencing by order. Nobody has to miss it first, but in
-// a pair: there the other one cannot commit before it does.
-func (m *Model) ordered(s *Scenario, node string) error {
-	if p := m.fencePath(node, without(m.present, node), nil, false); p.way == nil {
-		return fmt.Errorf("no fence device works for %s, and a watchdog cannot be ordered to reset it", node)
-	}
-	for i := range s.Effects {
-		if e := &s.Effects[i]; len(m.voters()) > 2 {
-			e.setStages(slices.DeleteFunc(slices.Clone(e.Stages), func(x Stage) bool { return x.Name == "detect" }))
-		}
-	}
-	return nil
 }

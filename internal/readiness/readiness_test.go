@@ -16,6 +16,7 @@ const (
 	// web runs on n1 if it can.
 	prefers = `location "first" {; resource = "web"; node = "n1"; score = 100; };`
 	web     = `resource "web" { agent = "ocf:x:web" };` + prefers
+	patient = `cluster "c" { fencing_wait = 600 };`
 	db      = `resource "pg" { agent = "ocf:x:pg" }; clone "web" {; resource = "pg"; promotable = true; };`
 )
 
@@ -95,6 +96,13 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"watchdogs in a pair", 2, web, watchdogs, "node:n1", "waits|two voters"},
 		{"two of three", 3, power + web, nil, "node:n2 node:n3", "stops|no quorum"},
 		{"two of five, one device", 5, power + web, nil, "node:n1 node:n2", "moves|fence 10s guessed"},
+		{"a host without power is not waited for", 3, power + web, nil, "node:n1", "moves|detect 1s"},
+		{"fencing_wait", 3, patient + power + web, nil, "node:n1", "moves|detect 10m1s"},
+		{"fencing_wait in a pair", 2, patient + power + web, nil, "node:n1", "moves|detect 10m7.3s"},
+		{"a device that cannot report the power state", 3, power + web, func(f *Facts) {
+			digest := cluster.FenceDigest(f.State.Config.FenceParams(f.State.Config.FindResource("power")))
+			f.State.Devices = []cluster.DeviceState{{ID: "power", Digest: digest, Known: true, Actions: []string{"reboot", "off", "on"}}}
+		}, "node:n1", "moves|detect 5s"},
 		{"a pair is cut", 2, power + web, nil, "network:1 network:2", "<nil>"},
 		{"the server of a pair is unplugged", 2, power + web, func(f *Facts) {
 			f.State.Grants = []cluster.Grant{{Resource: "web", Instance: "web", Holders: []cluster.Incarnation{{Node: "n1"}}}}
@@ -132,6 +140,16 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestARequestedFencingDoesNotWait(t *testing.T) {
+	for nodes, want := range map[int]string{2: "[{detect 1s configured} {fence", 3: "[{fence"} {
+		m := New(started(factsOf(t, nodes, patient+power+web)))
+		_, effects, _, err := m.Drill(m.agreed.ServiceOf("web"), true)
+		if err != nil || !strings.HasPrefix(fmt.Sprint(effects[0].Stages), want) {
+			t.Errorf("%d nodes: %v, %v", nodes, effects, err)
+		}
 	}
 }
 

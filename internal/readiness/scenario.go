@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/suspicion"
 	"linuxha/internal/settings"
 )
@@ -32,6 +33,24 @@ func (m *Model) WhatIf(faults ...Fault) Scenario {
 		m.standStill(&s, f, alive, m.agreed.NoQuorum, Stops, "too few voters hear each other, so there is no quorum")
 	}
 	s.sum()
+	return s
+}
+
+// IfFenced returns what would follow if an administrator had a node fenced. It is no suspect then,
+// and only one of two voters has to miss it first, since it cannot commit before it does.
+func (m *Model) IfFenced(node string) Scenario {
+	s := m.WhatIf(Fault(NodeFault + ":" + node))
+	for i := range s.Effects {
+		e := &s.Effects[i]
+		if len(e.Stages) == 0 || e.Stages[0].Name != "detect" {
+			continue
+		}
+		stages := slices.Clone(e.Stages)
+		if stages[0].Takes = m.State.Config.Detection.Resolve().DeadTime; len(m.voters()) > 2 {
+			stages = stages[1:]
+		}
+		e.setStages(stages)
+	}
 	return s
 }
 
@@ -79,8 +98,10 @@ func (m *Model) goOn(s *Scenario, f *failure, survivors []string, winner string)
 	if len(s.Lost) > 0 {
 		d.detect = m.State.Config.Detection.Resolve().DeadTime
 		m.fence(d, s.Lost, f.devices, winner != "")
-		for _, node := range without(s.Lost, f.nodes...) { // Of a crashed node the device says that it has no power.
-			d.detect = max(d.detect, m.suspectWait(node, winner, f))
+		for _, node := range s.Lost {
+			if !m.seenOff(node, f) {
+				d.detect = max(d.detect, m.suspectWait(node, winner, f))
+			}
 		}
 		if winner != "" {
 			d.fence.Takes += m.State.PriorityDelay(winner, without(m.voters(), winner)[0])
@@ -105,7 +126,16 @@ func (m *Model) goOn(s *Scenario, f *failure, survivors []string, winner string)
 	s.Effects = m.known[key]
 }
 
-// suspectWait is how long a node that still has power is waited for before it is fenced: by the
+// seenOff tells whether the forecast counts on a fence device to report that a lost node has no
+// power, which ends the wait for it. A host that hangs keeps its power. That adds a few seconds at
+// most with the automatic wait, but fencing_wait has no bound, so then the hang is what is forecast.
+func (m *Model) seenOff(node string, f *failure) bool {
+	routes := fencing.EndingBoot(m.routes(node))
+	mute := func(step fencing.Step) bool { return !step.Status || slices.Contains(f.devices, step.Call.Device) }
+	return slices.Contains(f.nodes, node) && m.agreed.FenceWait <= 0 && len(routes) > 0 && !slices.ContainsFunc(routes[0].Steps, mute)
+}
+
+// suspectWait is how long a node that may still have power is waited for before it is fenced: by the
 // winner if there are two voters, else by the leader.
 func (m *Model) suspectWait(node, winner string, f *failure) time.Duration {
 	ways := m.ways[node]
