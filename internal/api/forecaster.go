@@ -218,8 +218,19 @@ func (f *Forecaster) present(c *forecast, pairs bool) *Readiness {
 		}
 	}
 	r.Services = services
+	if nodes := stalledDisks(state, local); nodes != nil && unforeseeable(state, local) == "" {
+		r.withdraw("the state disk is stalled on " + readiness.List(nodes))
+	}
 	r.Verdict = judge(known, Derive(state, local, f.daemon.Warnings(), now), &r.Report, holds)
 	return r
+}
+
+// withdraw takes back the scenarios, which assume that every node can commit at once.
+func (r *Readiness) withdraw(why string) {
+	r.Unknown, r.Singles, r.Pairs, r.Skipped, r.SkippedPairs = why, []readiness.Scenario{}, nil, 0, 0
+	for i := range r.Services {
+		r.Services[i].Ready = false
+	}
 }
 
 // adopt gives services what the forecast says of them, if they are as they were, and tells

@@ -23,6 +23,7 @@ type foreseen struct {
 	state    atomic.Pointer[cluster.State]
 	asked    atomic.Int32
 	problems map[string]NodeAnswer
+	disk     event.Disk // of alpha
 }
 
 func newForeseen(t *testing.T) *foreseen {
@@ -47,7 +48,7 @@ func newForeseen(t *testing.T) *foreseen {
 }
 
 func (d *foreseen) State() (*cluster.State, *event.Local) {
-	return d.state.Load(), &event.Local{Node: "beta", Leader: "beta", Quorate: true, Peers: []event.PeerView{{Node: "alpha", Reachable: true}}}
+	return d.state.Load(), &event.Local{Node: "beta", Leader: "beta", Quorate: true, Peers: []event.PeerView{{Node: "alpha", Reachable: true, Disk: d.disk}}}
 }
 func (d *foreseen) Warnings() []Warning { return nil }
 func (d *foreseen) AskHost(context.Context, string, HostQuestion) (*HostView, error) {

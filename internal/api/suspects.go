@@ -31,35 +31,23 @@ func suspectUntil(s *cluster.State, m *cluster.Member, now time.Time) time.Time 
 
 // suspectText says what happens next to a suspect.
 func suspectText(m *cluster.Member, until, now time.Time) string {
-	when := "shortly"
+	return fmt.Sprintf("%s is suspect (%s): it keeps its services if it returns, and is otherwise fenced %s", m.Name, m.Reason, within(until, now))
+}
+
+// within words the time that is left until a deadline.
+func within(until, now time.Time) string {
 	if left := until.Sub(now).Round(time.Second); left > 0 {
-		when = "within " + left.String()
+		return "within " + left.String()
 	}
-	return fmt.Sprintf("%s is suspect (%s): it keeps its services if it returns, and is otherwise fenced %s", m.Name, m.Reason, when)
+	return "shortly"
 }
 
 // impairments are the faults of nodes that are up, as the answering node sees them. They need no
 // commit, so they show even when they prevent one.
 func impairments(s *cluster.State, l *event.Local) (out []Warning) {
-	disk := func(node string, d event.Disk) {
-		w := Warning{Code: "disk-stalled", Object: node, Severity: "warning", Hint: "check the disk that holds " + stateDirectory + " there; services keep running, but decisions may be delayed"}
-		switch {
-		case d.Failed:
-			w.Severity, w.Text = "error", fmt.Sprintf("the state disk of %s has failed: a write returned an error", node)
-		case d.Stalled():
-			w.Text = fmt.Sprintf("the state disk of %s is stalled: a write has been waiting for more than %v", node, event.DiskStall)
-		default:
-			return
-		}
-		out = append(out, w)
-	}
-	disk(l.Node, l.Disk)
+	out = diskWarnings(s, l)
 	for _, p := range l.Peers {
-		if s.Member(p.Node) == nil {
-			continue
-		}
-		disk(p.Node, p.Disk)
-		if p.Blocked {
+		if p.Blocked && s.Member(p.Node) != nil {
 			out = append(out, Warning{
 				Code: "tcp-blocked", Object: p.Node, Severity: "error", Text: fmt.Sprintf("%s is unreachable from %s: %s", p.Node, l.Node, p.Reason),
 				Hint: "allow the cluster's port for TCP as well as UDP in the firewalls of both nodes, and check the MTU between them",

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -43,4 +44,19 @@ func TestStatusNamesTheCause(t *testing.T) {
 			t.Errorf("no %s with %q in %+v", c.code, c.text, Derive(s, l, nil, now).Warnings)
 		}
 	}
+}
+
+func TestTheVerdictNamesTheWaitForASuspect(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := newForeseen(t)
+		s := d.state.Load()
+		cfg := s.Config
+		cfg.Options = parse(t, `cluster "c" { fencing_wait = 600 }`).Options
+		s = s.WithConfig(cfg)
+		s.Members[0].State, s.Members[0].Since = cluster.NodeLost, time.Now()
+		d.state.Store(s)
+		if v := NewForecaster(d).present(nil, false).Verdict; v.Detail != "unless alpha returns, the failover begins within 10m0s" {
+			t.Errorf("%+v", v)
+		}
+	})
 }

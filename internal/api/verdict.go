@@ -222,7 +222,8 @@ func outages(s *cluster.State, v *Status, services []readiness.Service) []Troubl
 		})
 		switch node := held[service]; {
 		case node != "" && !suspectUntil(s, s.Member(node), v.Time).IsZero():
-			t.Text, t.Detail = "%s %s on "+node+", which is unreachable.", "it fails over unless "+node+" returns within a few seconds"
+			t.Text = "%s %s on " + node + ", which is unreachable."
+			t.Detail = "unless " + node + " returns, the failover begins " + within(suspectUntil(s, s.Member(node), v.Time), v.Time)
 		case node != "" && needsConfirmation(s, s.Member(node)):
 			t.Text, t.Mend = "%s %s away until you act.", confirmation(node)
 			t.Detail = node + " is lost and cannot be fenced: make sure that it is off, then say so"

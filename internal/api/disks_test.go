@@ -1,0 +1,49 @@
+package api
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+var slowWrite = event.Disk{Writing: 3 * time.Second}
+
+func TestNoServiceIsReadyWhileAStateDiskIsStalled(t *testing.T) {
+	d := newForeseen(t)
+	f := NewForecaster(d)
+	for _, disk := range []event.Disk{{}, slowWrite, {}, {Failed: true}} {
+		d.disk = disk
+		r, err := f.fresh(t.Context(), askNodes, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if well := !disk.Stalled(); r.Services[0].Ready != well || (r.Unknown == "") != well || (len(r.Singles) > 0) != well {
+			t.Errorf("%+v: ready %t, unknown %q, %d scenarios", disk, r.Services[0].Ready, r.Unknown, len(r.Singles))
+		}
+	}
+}
+
+func TestAStallWarningSaysWhatFollows(t *testing.T) {
+	pair := func(s *cluster.State, _ *event.Local) { s.Members = s.Members[:2] }
+	for _, c := range []struct {
+		name, want string
+		change     func(*cluster.State, *event.Local)
+	}{
+		{"three voters", "the services of alpha move", func(*cluster.State, *event.Local) {}},
+		{"two voters", "beta fences alpha", pair},
+		{"both of two disks", "can decide nothing", func(s *cluster.State, l *event.Local) { pair(s, l); l.Disk = slowWrite }},
+		{"two of three disks", "can decide nothing", func(_ *cluster.State, l *event.Local) { l.Disk = slowWrite }},
+		{"two voters without a device", "can decide nothing", func(s *cluster.State, l *event.Local) { pair(s, l); *s = *s.WithConfig(cluster.Config{}) }},
+	} {
+		d := newForeseen(t)
+		d.disk = slowWrite
+		s, l := d.State()
+		c.change(s, l)
+		if w := impairments(s, l); len(w) == 0 || !strings.Contains(w[0].Hint, c.want) {
+			t.Errorf("%s: %+v", c.name, w)
+		}
+	}
+}
