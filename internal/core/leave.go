@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 )
 
@@ -21,6 +22,8 @@ const (
 	allAsked = 2 * time.Second
 	// stopShown is for how long at least a daemon shows that the whole cluster has stopped.
 	stopShown = 500 * time.Millisecond
+	// restartDelay is the longest that a restart waits for the fencing of the other of two voters.
+	restartDelay = 2 * time.Minute
 )
 
 // leaving is this node's own orderly stop.
@@ -34,12 +37,16 @@ type leaving struct {
 	left    uint64        // index by which it is committed that this node has detached
 	look    time.Duration // when to look again what keeps it
 	told    string        // what the log was told of that
+	delayed time.Duration // since when a restart waits, before it counts as asked; 0: none does
 }
 
 // stopping begins an orderly stop. A restart tells the others and ends at once:
 // services go on. So people can turn a stop that does not come to its end into a restart.
 func (c *Core) stopping(e event.Stopping) {
 	if c.leave.asked && (c.leave.restart || !e.Restart) {
+		return
+	}
+	if e.Restart && c.delaysRestart() {
 		return
 	}
 	c.leave = leaving{asked: true, restart: e.Restart, at: c.now.Mono, led: c.now.Mono}
@@ -57,11 +64,28 @@ func (c *Core) stopping(e event.Stopping) {
 	}
 }
 
+// delaysRestart holds a restart back while this node is about to fence the other of two voters.
+// A new daemon may not do that before it has heard the peer, which would win the race meanwhile.
+func (c *Core) delaysRestart() bool {
+	l := &c.leave
+	if l.asked || !c.races() || mutant.Is("restart in the middle of a fencing race") {
+		return false
+	}
+	if l.delayed == 0 {
+		l.delayed = c.now.Mono
+		c.trace("the restart waits until the lost peer is fenced or back, for at most %v", restartDelay)
+	}
+	return c.now.Mono-l.delayed < restartDelay
+}
+
 // keepLeaving ends a restart: services go on, and another voter leads by then. A
 // node that leaves for good is told by the leader when it may go; if none is
 // heard for a while it stops what it runs by itself.
 func (c *Core) keepLeaving() {
 	l := &c.leave
+	if l.delayed > 0 {
+		c.stopping(event.Stopping{Restart: true})
+	}
 	switch {
 	case !l.asked, c.state.HasStopped(): // keepStopped ends it
 	case c.hasLeft() && c.detached():

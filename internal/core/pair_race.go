@@ -35,6 +35,15 @@ func (c *Core) surveyed(e event.Surveyed) {
 	}
 }
 
+// races tells whether this node has lost the other voter and may fence it, or has just done so.
+func (c *Core) races() bool {
+	if c.two.force != nil {
+		return true
+	}
+	m := c.other()
+	return m != nil && c.sure() && !c.frozen() && c.mayNotVote(m) == ""
+}
+
 // hasTurn tells whether this node has waited long enough for the other voter.
 func (c *Core) hasTurn(m *cluster.Member) bool {
 	p, v := &c.two, c.peer(m.Name)

@@ -96,6 +96,7 @@ func TestScenariosCatch(t *testing.T) {
 		{"TestBlockedTCPCostsOneReboot", "admit a boot by any heartbeat"},
 		{"TestTheFitterOfTwoSurvives", "two voters race without a ranking"},
 		{"TestACallEndsWhenThePeerIsBack", "let a call go on when the peer is back"},
+		{"TestAReloadWaitsForTheRace", "restart in the middle of a fencing race"},
 		{"TestThePeerDiesWhileItLeaves", "a departure is a change of voters like any other"},
 		{"TestATicketEndsWithItsSite", "a ticket outlives its site"},
 		{"TestSlowDisksElect", "campaign while votes are being written"},

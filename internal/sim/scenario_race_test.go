@@ -55,6 +55,28 @@ func TestTheFitterOfTwoSurvives(t *testing.T) {
 	}
 }
 
+// TestAReloadWaitsForTheRace: the serving node is told to restart its daemon before its call of
+// the fence device, or during it.
+func TestAReloadWaitsForTheRace(t *testing.T) {
+	for _, after := range []float64{2.5, 7.5} {
+		t.Run(fmt.Sprint(after, " s after the cut"), func(t *testing.T) {
+			world := oneService(2)
+			world.FenceTime = 5 * time.Second
+			perhaps(t, world, 2, func(s *stage) {
+				serving := s.owner()
+				before := s.host(serving).daemonSelf()
+				s.cut(1, 2, 1)
+				s.pass(after)
+				s.host(serving).daemonStep(event.Stopping{Restart: true})
+				s.await(30, "the new daemon serves alone", func() bool {
+					return s.alone(serving) && s.owns(serving) && s.host(serving).daemonSelf().Counter > before.Counter
+				})
+				s.noShots([]int{1, 1}, serving)
+			})
+		})
+	}
+}
+
 // TestAPairSitsOutASwitchReboot: a host without carrier gains nothing by fencing.
 func TestAPairSitsOutASwitchReboot(t *testing.T) {
 	world := oneService(2)
