@@ -36,7 +36,7 @@ const (
 
 // The disturbances that a cluster must ride out: it fences no host and stops no service.
 var (
-	IdlePause    = Disturbance{Name: "idle host paused", Lasts: 20 * time.Second, On: IdleHost, begin: (*Lab).Pause, end: resumeAll}
+	IdlePause    = Disturbance{Name: "idle host paused", Lasts: 20 * time.Second, On: IdleHost, begin: (*Lab).Pause, end: resumeAll, leastNodes: 3}
 	ServingPause = Disturbance{Name: "serving host paused", Lasts: 3 * time.Second, On: ServingHost, begin: (*Lab).Pause, end: resumeAll, leastFence: RideOutFenceTime}
 	NetworkAway  = Disturbance{Name: "network down", Lasts: 25 * time.Second, On: AllHosts, begin: cutOff, end: reconnectInTurn, leastNodes: 3}
 	CPULoad      = Disturbance{Name: "300 busy tasks", Lasts: 15 * time.Second, fault: Fault{Kind: BusyCPU, Number: 300}}

@@ -64,7 +64,8 @@ var greyRows = []struct {
 	}},
 
 	{"pause", slices.Concat(
-		onBoth("idle host", 0, func(g *grey) { g.ridesOut(lab.IdlePause, g.idle); g.downtime(0) }),
+		// One of two nodes cannot tell a paused peer from a partition, and has to win the race.
+		[]greyCase{{name: "idle host, 3 nodes", spec: threeNodes, run: func(g *grey) { g.ridesOut(lab.IdlePause, g.idle); g.downtime(0) }}},
 		onBoth("serving host", lab.RideOutFenceTime, func(g *grey) { g.ridesOut(lab.ServingPause, g.serving); g.downtime(noGoal) }),
 	)},
 
