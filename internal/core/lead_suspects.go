@@ -84,7 +84,7 @@ func (c *Core) reviewAvoided() {
 		case m.State != cluster.NodeOnline && m.State != cluster.NodeJoining:
 			continue
 		case c.diskIsDown(c.diskOf(m.Name)):
-			why = "it cannot write its state to disk"
+			why = cannotWrite
 		case slices.Contains(quarantined, m.Name):
 			why = "it was fenced three times within an hour"
 		}

@@ -21,6 +21,8 @@ const (
 	diskProbe = 10 * time.Second
 	// diskRetry is after how long a daemon whose disk has failed restarts to try it again.
 	diskRetry = 10 * time.Second
+
+	cannotWrite = "it cannot write its state to disk"
 )
 
 // diskOf returns how the state disk of a node does, by its heartbeats if it is another one.
@@ -31,10 +33,12 @@ func (c *Core) diskOf(name string) event.Disk {
 		}
 		return event.Disk{Writing: c.now.Mono - d.since, Failed: d.failed != nil}
 	}
-	if v, _ := c.detector.Peer(c.now.Mono, name); v.Heard {
+	v, _ := c.detector.Peer(c.now.Mono, name)
+	if v.Heard {
 		return event.Disk{Writing: v.Packet.SyncAge, Failed: v.Packet.DiskFailed}
 	}
-	return event.Disk{}
+	// A daemon cannot start on a failed disk, so silence is no sign of a repair.
+	return event.Disk{Failed: v.Packet.DiskFailed}
 }
 
 // diskIsDown tells whether a disk has failed, or has stalled for too long. Time in which this
@@ -80,7 +84,7 @@ func (c *Core) writesLast() bool {
 // the others can move the services away. A node that no other one could relieve ends at once.
 func (c *Core) diskFailed(err error) {
 	if c.disk.first() || c.soleVoter() || c.disk.forced != nil {
-		c.exit(event.Exit{Code: 1, Reason: fmt.Sprintf("the disk failed: %v", err)})
+		c.exit(diskExit(err))
 		return
 	}
 	c.disk.failed, c.disk.failedAt = err, c.now.Mono
@@ -98,5 +102,9 @@ func (c *Core) retryDisk() {
 	for _, name := range c.appendPeers(nil) {
 		c.send(name, event.Message{Leave: &event.Leave{Restart: true}})
 	}
-	c.exit(event.Exit{Code: 1, Reason: fmt.Sprintf("the disk failed: %v", d.failed)})
+	c.exit(diskExit(d.failed))
+}
+
+func diskExit(err error) event.Exit {
+	return event.Exit{Code: 1, DiskFailed: true, Reason: fmt.Sprintf("the disk failed: %v", err)}
 }

@@ -307,7 +307,10 @@ func (c *Core) peer(name string) heartbeat.View {
 		v.Reachable, v.Reason = false, "it belongs to another lineage"
 	}
 	if p := &v.Packet; v.Reachable && c.lostToItsDisk(name, event.Disk{Writing: p.SyncAge, Failed: p.DiskFailed}) {
-		v.Reachable, v.Stalled, v.Reason = false, true, "it cannot write its state to disk"
+		v.Reachable, v.Stalled, v.Reason = false, true, cannotWrite
+	}
+	if !v.Heard && v.Packet.DiskFailed {
+		v.Reason = cannotWrite
 	}
 	return v
 }

@@ -57,7 +57,7 @@ func (d *Daemon) watchSilence(ctx context.Context) {
 		for _, p := range local.Peers {
 			switch m := state.Member(p.Node); {
 			case m == nil || m.Incarnation.Counter != p.Counter || m.State != cluster.NodeOnline:
-			case p.Reachable || local.Unwatched(state, m):
+			case p.Heard || local.Unwatched(state, m):
 				delete(silent, m.Incarnation)
 			case silent[m.Incarnation].IsZero():
 				silent[m.Incarnation] = time.Now().Add(-state.Config.Detection.Resolve().DeadTime)
@@ -92,7 +92,7 @@ func (d *Daemon) tellOfDeath(ctx context.Context, node, cause string, dead time.
 	}
 	e := &cluster.Event{
 		Kind: "node", Node: node, Cause: cause, Details: map[string]string{cluster.DeadBy: dead.Format(time.RFC3339Nano)},
-		Text: fmt.Sprintf("%s had gone down by %s, when nobody could record that", node, dead.Format(time.RFC3339)),
+		Text: fmt.Sprintf("%s was silent from %s on, which could not be recorded without quorum", node, dead.Format(time.RFC3339)),
 	}
 	if reply := d.request(ctx, event.Request{Commands: []cluster.Command{{Event: e}}}); reply.Err != nil {
 		d.log.Warn("the last outage is recorded as shorter than it was", "error", reply.Err)

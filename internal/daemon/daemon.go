@@ -15,6 +15,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"linuxha/internal/agent"
@@ -109,6 +110,29 @@ func (d *Daemon) Stop(restart bool) {
 // Run lives until the node has left, ctx ends (at once, services go on), or
 // something fails.
 func (d *Daemon) Run(ctx context.Context) error {
+	err := d.run(ctx)
+	if isDiskFault(err) {
+		// systemd gives up on a unit that restarts once a second, and the disk may be repaired later.
+		select {
+		case <-ctx.Done():
+		case <-d.stopping:
+		case <-time.After(diskFaultPause):
+		}
+	}
+	return err
+}
+
+const diskFaultPause = 2 * time.Second
+
+// diskFault is the end of a core that could not write its state.
+type diskFault struct{ error }
+
+func isDiskFault(err error) bool {
+	is := func(target error) bool { return errors.Is(err, target) }
+	return errors.As(err, &diskFault{}) || is(syscall.EIO) || is(syscall.EROFS) || is(syscall.ENOSPC) || is(syscall.EDQUOT)
+}
+
+func (d *Daemon) run(ctx context.Context) error {
 	if err := makeDirectories(d.root); err != nil {
 		return err
 	}
@@ -156,6 +180,9 @@ func (d *Daemon) Run(ctx context.Context) error {
 			return err
 		}
 		if !exit.Rejoin {
+			if exit.DiskFailed {
+				return diskFault{errors.New(exit.Reason)}
+			}
 			if exit.Code != 0 {
 				return errors.New(exit.Reason)
 			}

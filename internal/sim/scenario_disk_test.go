@@ -2,9 +2,11 @@ package sim
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
 
@@ -112,4 +114,23 @@ func TestADiskThatIsDown(t *testing.T) {
 			}
 		}
 	}
+}
+
+// TestAFailedDiskIsRemembered while the daemon of that host is not running.
+func TestAFailedDiskIsRemembered(t *testing.T) {
+	play(t, oneService(3), func(s *stage) {
+		s.clock.stop = true
+		n := s.owner()
+		h, other := s.host(n), s.host(s.next(n))
+		member := func() *cluster.Member { return other.daemon.state.Member(h.name) }
+		avoided := func() bool { return member().Attribute(cluster.AvoidAttribute) != "" }
+		h.disk.fail++
+		s.await(15, "the host is avoided", avoided)
+		s.never(30, "the host is no longer avoided", func() bool { return !avoided() })
+		s.await(30, "the host is lost", func() bool { return member().State != cluster.NodeOnline })
+		if reason := member().Reason; !strings.Contains(reason, "disk") {
+			t.Errorf("lost because %s", reason)
+		}
+		h.disk.fail--
+	})
 }

@@ -261,6 +261,7 @@ type PeerView struct {
 	Node      string
 	Counter   uint64 // of the incarnation last heard, 0: none
 	Reachable bool
+	Heard     bool   // its heartbeats arrive, whether or not it is reachable
 	Blocked   bool   // its heartbeats arrive, but TCP does not pass
 	Reason    string // why it is not reachable
 	Disk      Disk
@@ -285,6 +286,8 @@ type Exit struct {
 	// History is the lineage that it joins; "": whichever a member has.
 	History string
 	Reset   bool // the host is to be reset at once, without a clean stop (no_quorum = fence, or held for off)
+	// DiskFailed: a write to the state disk returned an error.
+	DiskFailed bool
 }
 
 // Unwatched tells whether this node and m are two satellites of a large cluster. They exchange
