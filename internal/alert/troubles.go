@@ -46,7 +46,7 @@ func troubles(s *cluster.State, l *event.Local, now time.Time) (out []*cluster.N
 	}
 	for _, w := range v.Warnings {
 		switch w.Code {
-		case "node-lost", "not-running": // are told for each node and each service
+		case "node-lost", "peer-suspect", "not-running": // are told for each node and each service
 			continue
 		case "node-off": // fencing a lost node does not resolve anything
 			w.Code = "node-down"

@@ -12,8 +12,8 @@ import (
 // stalledDisks returns the members whose state disk is stalled or has failed, as the answering node sees them.
 func stalledDisks(s *cluster.State, l *event.Local) (nodes []string) {
 	for i := range s.Members {
-		if name := s.Members[i].Name; viewOf(l, name).Disk.Stalled() {
-			nodes = append(nodes, name)
+		if m := &s.Members[i]; !m.Off() && viewOf(l, m.Name).Disk.Stalled() {
+			nodes = append(nodes, m.Name)
 		}
 	}
 	return nodes

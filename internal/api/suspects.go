@@ -70,7 +70,15 @@ func impairments(s *cluster.State, l *event.Local) (out []Warning) {
 			Hint: "check the cable and the switch port of " + l.Node,
 		})
 	}
-	return append(out, failedCalls(s, l)...)
+	failed := failedCalls(s, l)
+	if l.Suspect != "" && len(failed) == 0 {
+		out = append(out, Warning{
+			Code: "peer-suspect", Object: l.Suspect, Severity: "error",
+			Text: fmt.Sprintf("%s is suspect: unless it returns first, %s fences it and continues alone", l.Suspect, l.Node),
+			Hint: "this needs no action unless the fencing fails",
+		})
+	}
+	return append(out, failed...)
 }
 
 // failedCalls reports that a node without quorum has tried to fence another one, and could not.

@@ -29,6 +29,7 @@ func TestStatusNamesTheCause(t *testing.T) {
 		{"disk-stalled", "disk of beta is stalled", func(_ *cluster.State, l *event.Local) { l.Disk.Writing = 3 * time.Second }},
 		{"disk-stalled", "disk of alpha has failed", func(_ *cluster.State, l *event.Local) { l.Peers[0].Disk.Failed = true }},
 		{"tcp-blocked", "alpha is unreachable from beta: TCP", func(_ *cluster.State, l *event.Local) { l.Peers[0].Blocked, l.Peers[0].Reason = true, "TCP" }},
+		{"peer-suspect", "beta fences it and continues alone", func(_ *cluster.State, l *event.Local) { l.Quorate, l.Suspect = false, "alpha" }},
 		{"isolated", "beta does not reach", func(_ *cluster.State, l *event.Local) { l.Isolated = true }},
 		{"fencing-failed", "no route", func(_ *cluster.State, l *event.Local) { l.Quorate, l.Calls = false, []cluster.Fencing{call} }},
 	} {

@@ -22,7 +22,10 @@ func (c *Core) stagesOfLoss(m *cluster.Member, reason string, lasted time.Durati
 	stage := func(name, text string, took time.Duration) cluster.Command {
 		return cluster.Command{Event: &cluster.Event{Kind: "node", Node: m.Name, Cause: cause, Stage: name, Took: took, Text: text}}
 	}
-	commands := []cluster.Command{stage("detect", fmt.Sprintf("%s for %v", reason, lasted.Round(time.Millisecond)), lasted)}
+	if lasted > 0 {
+		reason = fmt.Sprintf("%s for %v", reason, lasted.Round(time.Millisecond))
+	}
+	commands := []cluster.Command{stage("detect", reason, lasted)}
 	if c.lead.elected > 0 {
 		took := c.lead.elected
 		c.lead.elected = 0

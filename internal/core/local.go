@@ -48,6 +48,9 @@ func (c *Core) viewLocal() {
 		Leader: g.leader, Quorate: g.quorate, Committed: c.raft.Commit(), InFlight: c.executor.InFlight(), Forked: g.forked, Awaited: c.boot.awaited, Removed: g.removed, Large: c.large(),
 		Disk: c.diskOf(c.self.Node), Calls: c.identity.Calls, Isolated: c.raft.Pair() && c.two.surveys.Isolated(),
 	}
+	if m := c.other(); m != nil && c.races() {
+		l.Suspect = m.Name
+	}
 	if !g.quorate && c.executor.Knows() {
 		l.Own = append([]cluster.ResourceHistory{}, c.executor.History()...) // not nil
 	}

@@ -231,6 +231,7 @@ type Local struct {
 	Disk        Disk
 	Calls       []cluster.Fencing // that this node began without a commit, and that the log lacks
 	Isolated    bool              // it has lost the other of two voters, and does not reach the clients' network
+	Suspect     string            // the other of two voters, if this node is going to fence it
 }
 
 // DiskStall is from how long on a write counts as stalled.
