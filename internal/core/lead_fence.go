@@ -112,7 +112,7 @@ func (c *Core) leadFencing() {
 		if f != nil && f.Target.Node == c.self.Node && f.Action != cluster.FenceOn {
 			continue // doLead hands over
 		}
-		if f != nil && c.spares(f) {
+		if f != nil && (c.spares(f) || c.superseded(f)) {
 			c.fences.Hold(id, now+c.detector.Times().Interval)
 			continue
 		}
@@ -123,7 +123,7 @@ func (c *Core) leadFencing() {
 			if f == nil || !f.Open() || c.ending(id) {
 				return
 			}
-			if c.spares(f) {
+			if c.spares(f) || c.superseded(f) {
 				c.fences.Hold(id, c.now.Mono+c.detector.Times().Interval)
 				return
 			}
@@ -213,19 +213,40 @@ func (c *Core) pointless(f *cluster.Fencing) bool {
 	return m == nil || !m.Incarnation.Same(f.Target) || m.State != fitting || c.state.OpenFencing(m.Name) != nil
 }
 
-// endPointless ends those. A call under way is waited for.
+// superseded tells whether f would unfence an earlier incarnation of a node that is up. The new one
+// needs a call of its own, so this one would only delay it.
+func (c *Core) superseded(f *cluster.Fencing) bool {
+	m := c.state.Member(f.Target.Node)
+	if f.Action != cluster.FenceOn || f.Device != "" || m == nil || m.State != cluster.NodeOnline && m.State != cluster.NodeJoining {
+		return false
+	}
+	return c.pointless(f) || c.newestOf(m).Counter > f.Target.Counter || m.Name == c.self.Node && c.self != f.Target
+}
+
+// endPointless ends those. A call under way is waited for. While that of a former leader may be,
+// a superseded unfencing is replaced in one entry, so that one stays open for a cut to wait for.
 func (c *Core) endPointless() {
 	for i := range c.state.Fencings {
 		f := &c.state.Fencings[i]
 		if !f.Open() || !c.pointless(f) {
 			continue
 		}
-		if busy, _ := c.fences.Busy(f.ID); busy || c.mayBeCalled(f) {
-			continue
-		}
-		c.want(fencedKey(f.ID), cluster.Command{FenceDone: &cluster.FenceEnd{
+		end := cluster.Command{FenceDone: &cluster.FenceEnd{
 			ID: f.ID, Target: f.Target, Result: cluster.FencingFailed, Error: "the node is in another state now",
-		}})
+		}}
+		switch busy, _ := c.fences.Busy(f.ID); {
+		case busy:
+		case !c.mayBeCalled(f):
+			c.want(fencedKey(f.ID), end)
+		case c.superseded(f):
+			// With nothing proposed before it, the new one cannot be refused.
+			last, _ := c.raft.Last()
+			if m := c.state.Member(f.Target.Node); m.State == cluster.NodeOnline && c.raft.Applied() == last && len(c.lead.batch) == 0 {
+				c.want(fencedKey(f.ID), end, cluster.Command{Fence: &cluster.FenceBegin{
+					Target: m.Incarnation, Action: f.Action, Reason: f.Reason, Caller: c.self.Node,
+				}})
+			}
+		}
 	}
 }
 
@@ -338,10 +359,13 @@ func (c *Core) formerMayCall(m *cluster.Member) bool {
 	return false
 }
 
-// fencingOlder tells whether f began before this node led.
+// fencingOlder tells whether f began before this node led, or may replace an unfencing that did.
 func (c *Core) fencingOlder(f *cluster.Fencing) bool {
 	for _, id := range c.lead.inherited {
 		if id == f.ID {
+			return true
+		}
+		if old := c.fencingByID(id); old != nil && old.Action == cluster.FenceOn && f.Action == cluster.FenceOn && old.Target.Node == f.Target.Node {
 			return true
 		}
 	}

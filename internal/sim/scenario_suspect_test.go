@@ -349,3 +349,30 @@ func TestATicketEndsWithItsSite(t *testing.T) {
 		})
 	}
 }
+
+// TestAnInheritedUnfencingCostsOneCall: both hosts reboot while they are being unfenced.
+func TestAnInheritedUnfencingCostsOneCall(t *testing.T) {
+	world := oneService(2)
+	world.Port, world.FenceTime = true, 5*time.Second
+	play(t, world, func(s *stage) {
+		reboot := func() {
+			for _, h := range s.hosts {
+				h.switchOff()
+			}
+			s.pass(10) // a call that is under way ends
+			for _, h := range s.hosts {
+				h.switchOn()
+			}
+		}
+		reboot()
+		s.await(30, "an unfencing is open", func() bool { return s.leader() > 0 && s.agreedState().OpenOn(s.host(2).name) != nil })
+		s.pass(0.5)
+		reboot()
+		before := s.stats["fence device called"]
+		s.await(60, "the service runs", s.served)
+		s.pass(20)
+		if calls := s.stats["fence device called"] - before; calls != len(s.hosts) {
+			t.Errorf("%v: %d calls for %d hosts", s, calls, len(s.hosts))
+		}
+	})
+}
