@@ -47,7 +47,10 @@ func TestDeathAtEveryStep(t *testing.T) {
 			for _, fate := range []string{"crashes", "is cut off"} {
 				t.Run(fmt.Sprintf("%s, %s %s", c.name, who, fate), func(t *testing.T) {
 					t.Parallel()
-					stride := 1 // HA_SIM_EVERY=5 takes each fifth step, others for each of the twelve ways
+					stride := 3 // every third step, and other ones for each victim and fate
+					if releaseCheck {
+						stride = 1
+					}
 					if n, err := strconv.Atoi(os.Getenv("HA_SIM_EVERY")); err == nil {
 						stride = max(n, 1)
 					}

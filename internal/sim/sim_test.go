@@ -14,10 +14,16 @@ import (
 	"time"
 )
 
-// TestSeeds runs 200 seeds of ten minutes. HA_SIM_SEEDS, HA_SIM_FIRST and
-// HA_SIM_MINUTES change that.
+// releaseCheck asks for what takes too long for CI.
+var releaseCheck = os.Getenv("HA_RELEASE_CHECK") != ""
+
+// TestSeeds runs 120 seeds of ten minutes, and 200 in a release check. HA_SIM_SEEDS,
+// HA_SIM_FIRST and HA_SIM_MINUTES change that.
 func TestSeeds(t *testing.T) {
-	seeds, first, minutes := 200, uint64(1), 10.0
+	seeds, first, minutes := 120, uint64(1), 10.0
+	if releaseCheck {
+		seeds = 200
+	}
 	if testing.Short() {
 		seeds, minutes = 10, 2
 	}
