@@ -10,17 +10,6 @@ import (
 	"linuxha/internal/core/event"
 )
 
-func (f *fixture) fenceAnswer() event.FenceCalled {
-	f.t.Helper()
-	select {
-	case a := <-f.fenced:
-		return a
-	case <-time.After(30 * time.Second):
-		f.t.Fatal("the fence call is not answered")
-		panic("unreachable")
-	}
-}
-
 func TestCancelFence(t *testing.T) {
 	f := newFixture(t)
 	agent := f.fenceAgent(`

@@ -46,6 +46,11 @@ func (f *fixture) fence(call event.FenceCall) event.FenceCalled {
 	}
 	call.Device = "power"
 	f.runner.Fence(call)
+	return f.fenceAnswer()
+}
+
+func (f *fixture) fenceAnswer() event.FenceCalled {
+	f.t.Helper()
 	select {
 	case c := <-f.fenced:
 		return c
