@@ -46,7 +46,7 @@ SEEDS ?= 5000
 release-check: export HA_RELEASE_CHECK = 1
 release-check: build
 	$(MAKE) test TESTFLAGS='-count 1 -timeout 0'
-	go test -tags mutants -count 1 -timeout 0 -run '^TestScenariosCatch$$' ./internal/sim
+	go test -tags mutants -count 1 -timeout 0 -run '^TestScenariosCatch$$' ./internal/testbed/sim
 	bin/ha sim --minutes 3 --seeds $(SEEDS) --first $$(date +%s)0000
 	$(MAKE) acceptance
 	$(MAKE) conformance
@@ -57,8 +57,8 @@ SERVICES ?= .
 acceptance: build
 	scripts/test-deps acceptance
 	-scripts/lab-kernel
-	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -parallel 1 -timeout 0 -run '$(SERVICES)' ./internal/acceptance
-	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -timeout 0 -run '^TestKernel.*($(SERVICES))' ./internal/lab
+	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -parallel 1 -timeout 0 -run '$(SERVICES)' ./internal/testbed/acceptance
+	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -timeout 0 -run '^TestKernel.*($(SERVICES))' ./internal/testbed/lab
 
 conformance: build # prints the tables of docs/reference/ocf-agents.md
 	scripts/test-deps conformance

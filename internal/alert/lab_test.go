@@ -14,8 +14,8 @@ import (
 
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
-	"linuxha/internal/lab"
-	"linuxha/internal/lab/labtest"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }

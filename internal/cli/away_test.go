@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"linuxha/internal/api"
-	"linuxha/internal/lab"
-	"linuxha/internal/lab/labtest"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 )
 
 // Monitoring learns that nodes are away, whether people or a crash took them.

@@ -18,8 +18,8 @@ import (
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/crm"
-	"linuxha/internal/lab"
 	"linuxha/internal/protect"
+	"linuxha/internal/testbed/lab"
 )
 
 // Exit codes. Commands return an *ExitError to choose one.

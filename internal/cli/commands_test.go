@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"linuxha/internal/api"
-	"linuxha/internal/lab"
-	"linuxha/internal/lab/labtest"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }

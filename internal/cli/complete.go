@@ -15,7 +15,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/daemon"
-	"linuxha/internal/lab"
+	"linuxha/internal/testbed/lab"
 )
 
 // What a shell offers follows from the words in capitals of a command's usage line, and from the

@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/lab"
+	"linuxha/internal/testbed/lab"
 )
 
 func newDemo() *cobra.Command {

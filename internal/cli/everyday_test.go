@@ -9,8 +9,8 @@ import (
 
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
-	"linuxha/internal/lab"
-	"linuxha/internal/lab/labtest"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 )
 
 // say is screen for a command line whose words have no blanks.

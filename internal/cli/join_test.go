@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"linuxha/internal/api"
-	"linuxha/internal/lab"
-	"linuxha/internal/lab/labtest"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 )
 
 // The printed command gives a node all links of the member, numbered as there, and says

@@ -18,7 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/lab"
+	"linuxha/internal/testbed/lab"
 )
 
 // labOptions are the flags that every lab command has.

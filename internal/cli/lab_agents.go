@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/conformance"
-	"linuxha/internal/lab"
+	"linuxha/internal/testbed/conformance"
+	"linuxha/internal/testbed/lab"
 )
 
 func newLabAgents(l *labOptions) *cobra.Command {

@@ -15,7 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/lab"
+	"linuxha/internal/testbed/lab"
 )
 
 // benchFlags choose what 'ha lab bench' measures.

@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"linuxha/internal/lab"
+	"linuxha/internal/testbed/lab"
 )
 
 // printOutcomes prints what each disturbance has cost each contender, side by side.

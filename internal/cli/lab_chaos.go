@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/lab"
+	"linuxha/internal/testbed/lab"
 )
 
 func newLabChaos(l *labOptions) *cobra.Command {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/lab"
+	"linuxha/internal/testbed/lab"
 )
 
 func newLabFault(o *labOptions) *cobra.Command {

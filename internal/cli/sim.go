@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/sim"
+	"linuxha/internal/testbed/sim"
 )
 
 // newSim is for developers: the real core in simulated worlds.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/sim"
-	"linuxha/internal/sim/truth"
+	"linuxha/internal/testbed/sim"
+	"linuxha/internal/testbed/sim/truth"
 )
 
 // TestAFailedSeedSaysHowToSeeIt: the length belongs to it, since another one draws

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"linuxha/internal/api"
-	"linuxha/internal/lab"
-	"linuxha/internal/lab/labtest"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 )
 
 // pane is a shell in a real terminal, that of tmux, on a lab's host.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"linuxha/internal/api"
-	"linuxha/internal/lab"
-	"linuxha/internal/lab/labtest"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 )
 
 // screen returns what a command prints on either output, whatever its exit code, and

@@ -12,8 +12,8 @@ import (
 	"sync"
 
 	"linuxha/internal/api"
-	"linuxha/internal/lab"
 	"linuxha/internal/page"
+	"linuxha/internal/testbed/lab"
 )
 
 // relayPort is fixed, so that ssh can be told to forward it before the relay runs.

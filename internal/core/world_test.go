@@ -12,7 +12,7 @@ import (
 )
 
 // world is a few cores with a perfect disk and a network that can be cut: just
-// enough to see the core work. The real simulator is internal/sim.
+// enough to see the core work. The real simulator is internal/testbed/sim.
 type world struct {
 	t     *testing.T
 	now   time.Duration

@@ -16,7 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"linuxha/internal/recordedtest"
+	"linuxha/internal/testbed/recordedtest"
 )
 
 // questions are asked of the original tools and of ours, each about some of the CIBs.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/lab/labtest"
+	"linuxha/internal/testbed/lab/labtest"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }

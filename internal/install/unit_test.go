@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"linuxha/internal/api"
-	"linuxha/internal/lab"
-	"linuxha/internal/lab/labtest"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 )
 
 // services are one of each kind: a mount, a child of the daemon, a unit, and what an agent leaves running.

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/recordedtest"
+	"linuxha/internal/testbed/recordedtest"
 )
 
 func caseFiles(t testing.TB) []string {

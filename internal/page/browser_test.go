@@ -18,8 +18,8 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"linuxha/internal/lab"
-	"linuxha/internal/lab/labtest"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }

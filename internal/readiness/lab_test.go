@@ -11,9 +11,9 @@ import (
 
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
-	"linuxha/internal/lab"
-	"linuxha/internal/lab/labtest"
 	"linuxha/internal/readiness"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/timeline"
 )
 

@@ -14,11 +14,11 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/cibtest"
 	"linuxha/internal/cluster"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/scheduler/rehearsal"
+	"linuxha/internal/testbed/cibtest"
 )
 
 var (

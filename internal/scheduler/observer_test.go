@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/cibtest"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/scheduler/rehearsal"
+	"linuxha/internal/testbed/cibtest"
 )
 
 // TestObserverSharesWhatIsTheSame: what has placed resources, and so changed them, is

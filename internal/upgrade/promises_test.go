@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/lab/labtest"
+	"linuxha/internal/testbed/lab/labtest"
 )
 
 // offered is what a program's shell completion offers for the last of the words.

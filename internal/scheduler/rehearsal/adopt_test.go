@@ -15,8 +15,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/recordedtest"
 	"linuxha/internal/scheduler/rehearsal"
+	"linuxha/internal/testbed/recordedtest"
 )
 
 // mindsLeftOut are the recorded cases that turn on what is left out, and said to be.

@@ -13,10 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/cibtest"
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/recordedtest"
 	"linuxha/internal/scheduler/rehearsal"
+	"linuxha/internal/testbed/cibtest"
+	"linuxha/internal/testbed/recordedtest"
 )
 
 // mutations is how many of the recorded cases are changed and decided again.

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/recordedtest"
 	"linuxha/internal/scheduler"
+	"linuxha/internal/testbed/recordedtest"
 )
 
 var (

@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/recordedtest"
 	"linuxha/internal/scheduler/rehearsal"
+	"linuxha/internal/testbed/recordedtest"
 )
 
 var update = flag.Bool("update", false, "record the present agreement in testdata/agreement.json")

@@ -1,0 +1,38 @@
+package lab_test
+
+import (
+	"slices"
+	"testing"
+
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+)
+
+// TestContendersFailOver plays each fault once. A round ends well only if another host
+// serves, and if a contender that claims to fence has made the lost host boot.
+func TestContendersFailOver(t *testing.T) {
+	labtest.Need(t)
+	for _, c := range lab.Field() {
+		if !slices.Contains([]string{"normal", "keepalived", "pacemaker"}, c.Name) {
+			continue // The other settings need a quiet machine.
+		}
+		t.Run(c.Name, func(t *testing.T) {
+			if err := c.Check(); err != nil {
+				t.Skip(err)
+			}
+			t.Parallel()
+			o := lab.BenchOptions{Name: labtest.Name(), Binary: labtest.Binary(t), Runs: 1, Say: func(string) {}, Tell: func(m lab.Measurement) { t.Log(m.Name, m.Samples) }}
+			bench := lab.NewBench()
+			if err := bench.Measure(t.Context(), o, []lab.Contender{c}); err != nil {
+				t.Fatal(err)
+			}
+			labtest.NothingLeft(t, o.Name)
+			// None of them can notice a lost host in half a second: less means that the client missed the fault.
+			for key, least := range map[string]float64{"crash": 500, "cut": 500, "kill": 1, "move": 1, "memory": 0.5} {
+				if got := bench.Results[0].Medians[key]; got < least {
+					t.Errorf("%s: %g, want at least %g", key, got, least)
+				}
+			}
+		})
+	}
+}

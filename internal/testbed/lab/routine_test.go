@@ -1,0 +1,96 @@
+package lab_test
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/internal/api"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+)
+
+// TestRoutineWork: what happens to a healthy cluster of units in any month costs no host.
+func TestRoutineWork(t *testing.T) {
+	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})
+	for _, host := range l.Nodes() {
+		labtest.Shell(t, l, host, `cd /etc/systemd/system
+printf '[Service]\nExecStart=/bin/sh -c "test -e /etc/broken || exec sleep infinity; sleep 0.5; exit 1"\n' >app.service
+printf '[Service]\nExecStart=/bin/sleep infinity\nExecStop=/bin/sleep 22\n' >slow.service
+systemctl daemon-reload`)
+	}
+	must(t, l.Form(t.Context(), "patient"))
+	apply := func(resources string) error { return l.Apply(t.Context(), l.BaseConfig("patient")+resources) }
+	ha := func(t *testing.T, args string) string { return labtest.Shell(t, l, "host1", "ha "+args) }
+	await := func(t *testing.T, what string, condition func(*api.Status) bool) {
+		t.Helper()
+		_, err := l.Await(t.Context(), 2*time.Minute, what, condition)
+		must(t, err)
+	}
+	warns := func(code, text string) func(*api.Status) bool {
+		return func(s *api.Status) bool {
+			return slices.ContainsFunc(s.Warnings, func(w api.Warning) bool { return w.Code == code && strings.Contains(w.Text, text) })
+		}
+	}
+
+	t.Run("a short timeout is pointed out", func(t *testing.T) {
+		file := l.BaseConfig("patient") + "resource \"slow\" {\n  agent = \"systemd:slow\"\n  op \"stop\" { timeout = \"30s\" }\n}\n"
+		out := labtest.Shell(t, l, "host1", "cat >/tmp/short.hcl <<'END'\n"+file+"END\nha plan /tmp/short.hcl 2>&1 || true")
+		if !strings.Contains(out, "stop timeout of 30s is shorter than TimeoutStopSec=") || strings.Contains(out, "start timeout") {
+			t.Error(out)
+		}
+	})
+
+	const vip = "resource \"vip\" {\n  agent  = \"ha:ip\"\n  params = { address = \"192.0.2.1/24\", link = \"link1\" }\n}\n"
+	t.Run("a host's own address", func(t *testing.T) {
+		labtest.Shell(t, l, "host2", "ip address add 192.0.2.1/24 dev link1")
+		if err := apply(vip); err == nil || !strings.Contains(err.Error(), "on host2: 192.0.2.1 is the host's own address") {
+			t.Fatalf("a new resource: %v", err)
+		}
+		labtest.Shell(t, l, "host2", "ip address del 192.0.2.1/24 dev link1")
+		must(t, apply(strings.Replace(vip, "\n}", "\n  meta = { target_role = \"Stopped\" }\n}", 1)))
+		ha(t, "wait")
+		labtest.Shell(t, l, "host2", "ip address add 192.0.2.1/24 dev link1")
+		await(t, "a stored resource is reported", warns("own-address", "host2"))
+		ha(t, "resource probe vip; ha wait")
+		labtest.Shell(t, l, "host2", "ip address del 192.0.2.1/24 dev link1") // fails if the cluster has removed it
+		ha(t, "resource probe vip; ha wait")
+	})
+
+	const app = "resource \"app\" { agent = \"systemd:app\" }\nlocation \"home\" {\n  resource = \"app\"\n  node     = \"host2\"\n  score    = infinity\n}\n"
+	on := func(id, host string) func(*api.Status) bool {
+		return func(s *api.Status) bool { return lab.PlaceOf(s, id) == host }
+	}
+	t.Run("a crash loop", func(t *testing.T) {
+		labtest.Shell(t, l, "host2", "touch /etc/broken")
+		must(t, apply(vip+app))
+		await(t, "it is reported", warns(api.CrashLoop, "app has crashed repeatedly on host2 (3 times"))
+		await(t, "it moves", on("app", "host1"))
+		if out := ha(t, "explain app"); !strings.Contains(out, "because of crash loop") || !strings.Contains(out, "crashed repeatedly") {
+			t.Error(out)
+		}
+		ha(t, "node standby host1 --wait 0")
+		await(t, "it backs off on the last node", warns(api.CrashLoop, "restarts there back off"))
+		labtest.Shell(t, l, "host2", "rm /etc/broken")
+		await(t, "it runs on the last node", on("app", "host2"))
+		ha(t, "resource cleanup app; ha node online host1")
+		await(t, "a cleanup ends the warning", func(s *api.Status) bool { return !warns(api.CrashLoop, "")(s) })
+	})
+
+	t.Run("a slow stop", func(t *testing.T) {
+		if os.Getenv("HA_RELEASE_CHECK") == "" {
+			t.Skip("slow: set HA_RELEASE_CHECK=1")
+		}
+		must(t, apply(vip+app+`resource "slow" { agent = "systemd:slow" }`+"\n"))
+		ha(t, "wait slow started; ha resource stop slow; ha wait slow stopped")
+		if events := ha(t, "events"); strings.Contains(events, "stop of slow") {
+			t.Error(events)
+		}
+	})
+
+	if history := ha(t, "fence history --json"); strings.Contains(history, "host") {
+		t.Errorf("a host was fenced: %s", history)
+	}
+}
