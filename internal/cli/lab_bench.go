@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"linuxha/internal/testbed/bench"
 	"linuxha/internal/testbed/lab"
 )
 
@@ -57,19 +58,19 @@ disks, a network outage and a pulled cable.`,
 					return err
 				}
 			}
-			bench, err := f.measure(cmd, o.name, contenders)
+			b, err := f.measure(cmd, o.name, contenders)
 			if errors.Is(err, context.Canceled) {
 				err = errors.New("the measurement was interrupted")
 			}
 			switch {
-			case bench == nil || len(bench.Measurements) == 0:
+			case b == nil || len(b.Measurements) == 0:
 				return err
 			case o.json:
-				return errors.Join(err, printJSON(cmd.OutOrStdout(), bench))
+				return errors.Join(err, printJSON(cmd.OutOrStdout(), b))
 			}
-			printMeasurements(cmd.OutOrStdout(), bench)
-			printComparison(cmd.OutOrStdout(), bench.Results)
-			printOutcomes(cmd.OutOrStdout(), bench.Results)
+			printMeasurements(cmd.OutOrStdout(), b)
+			printComparison(cmd.OutOrStdout(), b.Results)
+			printOutcomes(cmd.OutOrStdout(), b.Results)
 			return err
 		},
 	}
@@ -85,13 +86,13 @@ disks, a network outage and a pulled cable.`,
 }
 
 func contenderNames() (names []string) {
-	for _, c := range lab.Field() {
+	for _, c := range bench.Field() {
 		names = append(names, c.Name)
 	}
 	return names
 }
 
-func (f *benchFlags) contenders(given func(flag string) bool) ([]lab.Contender, error) {
+func (f *benchFlags) contenders(given func(flag string) bool) ([]bench.Contender, error) {
 	for _, name := range f.only {
 		if !slices.Contains(contenderNames(), name) {
 			return nil, usage("--only %q: want some of %s", name, strings.Join(contenderNames(), ", "))
@@ -99,53 +100,53 @@ func (f *benchFlags) contenders(given func(flag string) bool) ([]lab.Contender, 
 	}
 	field, hosts := f.peers || len(f.only) > 0, given("hosts")
 	switch {
-	case given("runs") && f.runs < lab.MinRuns:
-		return nil, usage("--runs %d: want at least %d", f.runs, lab.MinRuns)
+	case given("runs") && f.runs < bench.MinRuns:
+		return nil, usage("--runs %d: want at least %d", f.runs, bench.MinRuns)
 	case f.sizes && hosts, field && (f.sizes || hosts):
 		return nil, usage("--sizes, --hosts and --peers (or --only) are different measurements: choose one")
 	case hosts && (f.hosts < 4 || f.hosts > lab.MaxNodes):
 		return nil, usage("--hosts %d: want 4 to %d", f.hosts, lab.MaxNodes)
 	case hosts:
-		return lab.FewAndMany(f.hosts), nil
+		return bench.FewAndMany(f.hosts), nil
 	case field:
-		return slices.DeleteFunc(lab.Field(), func(c lab.Contender) bool { return len(f.only) > 0 && !slices.Contains(f.only, c.Name) }), nil
+		return slices.DeleteFunc(bench.Field(), func(c bench.Contender) bool { return len(f.only) > 0 && !slices.Contains(f.only, c.Name) }), nil
 	}
-	return lab.Presets(), nil
+	return bench.Presets(), nil
 }
 
 // measure returns what was measured, also if it did not come to the end.
-func (f *benchFlags) measure(cmd *cobra.Command, name string, contenders []lab.Contender) (*lab.Bench, error) {
+func (f *benchFlags) measure(cmd *cobra.Command, name string, contenders []bench.Contender) (*bench.Bench, error) {
 	binary, err := os.Executable()
 	if err != nil {
 		return nil, fmt.Errorf("find this program's file: %w", err)
 	}
 	ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
-	bench, talk, begun := lab.NewBench(), cmd.ErrOrStderr(), time.Now()
-	o := lab.BenchOptions{
+	b, talk, begun := bench.New(), cmd.ErrOrStderr(), time.Now()
+	o := bench.Options{
 		Name: name, Binary: binary, Runs: f.runs,
 		Say: func(text string) { fmt.Fprintln(talk, "... "+text) },
-		Tell: func(m lab.Measurement) {
+		Tell: func(m bench.Measurement) {
 			fmt.Fprintf(talk, "%6s  %s: median %.1f %s\n", span(time.Since(begun)), m.Name, m.Median, m.Unit)
 		},
 	}
 	if f.sizes {
-		return bench, bench.MeasureSizes(ctx, o)
+		return b, b.MeasureSizes(ctx, o)
 	}
 	if f.hosts == 0 && len(f.only) == 0 {
-		if err := bench.MeasureForming(ctx, o); err != nil {
+		if err := b.MeasureForming(ctx, o); err != nil {
 			return nil, err
 		}
 	}
-	return bench, bench.Measure(ctx, o, contenders)
+	return b, b.Measure(ctx, o, contenders)
 }
 
-func printMeasurements(out io.Writer, bench *lab.Bench) {
-	fmt.Fprintf(out, "state on %s; load of the machine before: %s\n", bench.Filesystem, bench.Load)
+func printMeasurements(out io.Writer, b *bench.Bench) {
+	fmt.Fprintf(out, "state on %s; load of the machine before: %s\n", b.Filesystem, b.Load)
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	defer table.Flush()
 	fmt.Fprintln(table, "RUNS\tMEDIAN\tP90\tMAX\tGOAL\t  ")
-	for _, m := range bench.Measurements {
+	for _, m := range b.Measurements {
 		goal := "-"
 		if m.Goal > 0 {
 			goal = fmt.Sprintf("%.0f", m.Goal)
@@ -155,8 +156,8 @@ func printMeasurements(out io.Writer, bench *lab.Bench) {
 }
 
 // printComparison prints the medians side by side, and then in words what figures would hide.
-func printComparison(out io.Writer, results []lab.Result) {
-	results = slices.DeleteFunc(slices.Clone(results), func(r lab.Result) bool { return len(r.Medians) == 0 && len(r.Outcomes) > 0 })
+func printComparison(out io.Writer, results []bench.Result) {
+	results = slices.DeleteFunc(slices.Clone(results), func(r bench.Result) bool { return len(r.Medians) == 0 && len(r.Outcomes) > 0 })
 	if len(results) == 0 {
 		return
 	}

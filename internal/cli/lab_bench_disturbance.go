@@ -6,11 +6,12 @@ import (
 	"io"
 	"strings"
 
+	"linuxha/internal/testbed/bench"
 	"linuxha/internal/testbed/lab"
 )
 
 // printOutcomes prints what each disturbance has cost each contender, side by side.
-func printOutcomes(out io.Writer, results []lab.Result) {
+func printOutcomes(out io.Writer, results []bench.Result) {
 	var names []string
 	rows := map[string][][]string{}
 	for _, r := range results {

@@ -14,11 +14,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"linuxha/internal/testbed/chaos"
 	"linuxha/internal/testbed/lab"
 )
 
 func newLabChaos(l *labOptions) *cobra.Command {
-	o := lab.ChaosOptions{}
+	o := chaos.Options{}
 	spec := lab.Spec{Links: 2, HostFaults: true}
 	var minutes float64
 	cmd := &cobra.Command{
@@ -58,7 +59,7 @@ after 4 minutes. The fence device takes 5 s by default.`,
 		}
 		plants := []string{"double-owner", "lost-write"}
 		if o.RideOut {
-			if err := lab.CheckRideOut(spec, o.Detection); err != nil {
+			if err := chaos.CheckRideOut(spec, o.Detection); err != nil {
 				return &ExitError{ExitUsage, err}
 			}
 			if !cmd.Flag("fence-time").Changed {
@@ -96,7 +97,7 @@ after 4 minutes. The fence device takes 5 s by default.`,
 }
 
 // runChaos makes the lab, runs, and takes the lab down also after a failure.
-func runChaos(ctx context.Context, spec lab.Spec, o lab.ChaosOptions, keep bool, tell func(string)) (report *lab.ChaosReport, err error) {
+func runChaos(ctx context.Context, spec lab.Spec, o chaos.Options, keep bool, tell func(string)) (report *chaos.Report, err error) {
 	binary, err := os.Executable()
 	if err != nil {
 		return nil, fmt.Errorf("find this program's file: %w", err)
@@ -117,10 +118,10 @@ func runChaos(ctx context.Context, spec lab.Spec, o lab.ChaosOptions, keep bool,
 	if err := l.Form(ctx, o.Detection); err != nil {
 		return nil, err
 	}
-	return l.Chaos(ctx, o, tell)
+	return chaos.Run(ctx, l, o, tell)
 }
 
-func printChaos(out io.Writer, r *lab.ChaosReport) {
+func printChaos(out io.Writer, r *chaos.Report) {
 	fmt.Fprintf(out, "%d nodes (%s), detection %s, seed %d, %.1f minutes\n", r.Nodes, r.SetUp, r.Detection, r.Seed, r.Minutes)
 	fmt.Fprintf(out, "faults        %d, one every %.1f s:", r.FaultsTotal, r.Minutes*60/float64(max(r.FaultsTotal, 1)))
 	var names []string

@@ -54,7 +54,9 @@ var mayImport = map[string][]string{
 	"daemon": {"cadence", "agent", "alert", "metrics", "api", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect"},
 	"lab":    {"api"},                                     // a client of the clusters that it forms
 	"top":    {"api", "cluster", "readiness", "timeline"}, // shows what the API answers
-	// Plays agents on labs.
+	// These run on labs.
+	"bench":       {"api", "lab"},
+	"chaos":       {"api", "lab"},
 	"conformance": {"api", "cluster", "lab"},
 	// Monitoring tells others what the API shows.
 	"alert":   {"cadence", "api", "cluster", "core", "settings", "protect"},
@@ -63,7 +65,7 @@ var mayImport = map[string][]string{
 	"crm": {"api", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"page", "agent", "conformance", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "install", "lab", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect"},
+	"cli": {"page", "agent", "conformance", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader

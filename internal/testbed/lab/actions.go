@@ -88,6 +88,9 @@ func (l *Lab) Cut(c Cut) error {
 	return l.order(request{Op: opCut, Host: c.Host, Link: c.Link, Direction: c.Direction, Peer: c.Peer, Unplug: c.Unplug})
 }
 
+// Isolate cuts all links of a host in both directions.
+func (l *Lab) Isolate(host string) error { return l.Cut(Cut{Host: host, Direction: Both}) }
+
 // Heal ends all cuts, losses and other faults of a host, or of all hosts if host is "".
 func (l *Lab) Heal(host string) error { return l.order(request{Op: opHeal, Host: host}) }
 
@@ -95,4 +98,14 @@ func (l *Lab) Heal(host string) error { return l.order(request{Op: opHeal, Host:
 // random; 0 percent ends it.
 func (l *Lab) Loss(host string, link int, direction Direction, percent float64) error {
 	return l.order(request{Op: opLoss, Host: host, Link: link, Direction: direction, Percent: percent})
+}
+
+// Sleep waits for d, or until ctx ends.
+func Sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }

@@ -21,14 +21,14 @@ const formTimeout = 30 * time.Second
 // the first, join on the others, and apply BaseConfig.
 func (l *Lab) Form(ctx context.Context, detection string) error {
 	first := NodeName(1)
-	printed, err := l.ha(ctx, first, append([]string{"init", "--name", l.Spec.Name, "--detection", detection}, l.nodeFlags(1)...)...)
+	printed, err := l.HA(ctx, first, append([]string{"init", "--name", l.Spec.Name, "--detection", detection}, l.nodeFlags(1)...)...)
 	if err != nil {
 		return fmt.Errorf("make a cluster: %w", err)
 	}
 	join := joinCommand().FindStringSubmatch(printed)
 	for n := 2; n <= l.Spec.Nodes; n++ {
 		if n > 2 {
-			if printed, err = l.ha(ctx, first, "token"); err != nil {
+			if printed, err = l.HA(ctx, first, "token"); err != nil {
 				return fmt.Errorf("get a token: %w", err)
 			}
 			join = joinCommand().FindStringSubmatch(printed)
@@ -37,7 +37,7 @@ func (l *Lab) Form(ctx context.Context, detection string) error {
 			return fmt.Errorf("no join command in what ha printed: %q", printed)
 		}
 		args := append([]string{"join", join[1], "--token", join[2]}, l.nodeFlags(n)...)
-		if _, err := l.ha(ctx, NodeName(n), args...); err != nil {
+		if _, err := l.HA(ctx, NodeName(n), args...); err != nil {
 			return fmt.Errorf("join: %w", err)
 		}
 	}
@@ -64,8 +64,8 @@ func (l *Lab) nodeFlags(n int) []string {
 	return flags
 }
 
-// ha runs the product on a host.
-func (l *Lab) ha(ctx context.Context, host string, args ...string) (string, error) {
+// HA runs the product on a host.
+func (l *Lab) HA(ctx context.Context, host string, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, formTimeout)
 	defer cancel()
 	stdout, stderr, err := l.Output(ctx, host, append([]string{"ha"}, args...)...)
@@ -113,7 +113,7 @@ fence_device "power" {
   agent = %q
   hosts = [%s]
 }
-%s`, l.Spec.Name, detection, faceFence, strings.Join(hosts, ", "), witness)
+%s`, l.Spec.Name, detection, FenceProgram, strings.Join(hosts, ", "), witness)
 }
 
 // Apply makes the text the cluster's configuration.
@@ -123,7 +123,7 @@ func (l *Lab) Apply(ctx context.Context, text string) error {
 	for _, node := range l.Nodes() { // the first that answers
 		err := l.WriteFile(ctx, node, path, text)
 		if err == nil {
-			_, err = l.ha(ctx, node, "apply", "--yes", "--allow-removal", path)
+			_, err = l.HA(ctx, node, "apply", "--yes", "--allow-removal", path)
 		}
 		if err == nil {
 			return nil
@@ -160,15 +160,16 @@ func (l *Lab) statusOf(ctx context.Context, node string) (string, error) {
 	const patience = 5 * time.Second
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	return l.ha(ctx, node, "status", "--json")
+	return l.HA(ctx, node, "status", "--json")
 }
 
 // Await waits until the cluster's status is as wanted.
 func (l *Lab) Await(ctx context.Context, limit time.Duration, what string, wanted func(*api.Status) bool) (*api.Status, error) {
-	return l.await(ctx, limit, 20*time.Millisecond, what, wanted)
+	return l.AwaitEvery(ctx, limit, 20*time.Millisecond, what, wanted)
 }
 
-func (l *Lab) await(ctx context.Context, limit, interval time.Duration, what string, wanted func(*api.Status) bool) (*api.Status, error) {
+// AwaitEvery is Await with an interval of its own, for when asking would disturb a measurement.
+func (l *Lab) AwaitEvery(ctx context.Context, limit, interval time.Duration, what string, wanted func(*api.Status) bool) (*api.Status, error) {
 	for deadline := time.Now().Add(limit); ; time.Sleep(interval) {
 		status, err := l.ClusterStatus(ctx)
 		if err == nil && wanted(status) {
@@ -181,13 +182,13 @@ func (l *Lab) await(ctx context.Context, limit, interval time.Duration, what str
 			if err != nil {
 				return nil, fmt.Errorf("after %v still not: %s: %w", limit, what, err)
 			}
-			return nil, fmt.Errorf("after %v still not: %s (%s)", limit, what, describe(status))
+			return nil, fmt.Errorf("after %v still not: %s (%s)", limit, what, Describe(status))
 		}
 	}
 }
 
-// describe says in a line what a status shows.
-func describe(s *api.Status) string {
+// Describe says in a line what a status shows.
+func Describe(s *api.Status) string {
 	var parts []string
 	for _, n := range s.Nodes {
 		parts = append(parts, n.Name+" "+n.State)
@@ -248,4 +249,11 @@ func primitives(all []api.Resource) []string {
 		ids = append(ids, primitives(r.Members)...)
 	}
 	return ids
+}
+
+// SignalDaemon is a shell command that signals the daemon of a host and leaves
+// its services alone.
+func SignalDaemon(signal string) string {
+	return `for p in /proc/[0-9]*; do [ $p != /proc/$$ ] || continue; case "$(tr '\0' ' ' <$p/cmdline)" in "ha daemon "*|*"/ha daemon "*) kill -` + signal +
+		` ${p#/proc/}; found=1;; esac; done 2>/dev/null; [ $found ]`
 }

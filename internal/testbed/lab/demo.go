@@ -25,7 +25,7 @@ func (l *Lab) PrepareDemo(ctx context.Context, detection string, say func(string
 	if err := l.Apply(ctx, l.BaseConfig(detection)+ServiceConfig(WebServer)); err != nil {
 		return err
 	}
-	if _, err := l.Await(ctx, serviceTimeout, "the web site runs", func(s *api.Status) bool { return ServedBy(s) != "" }); err != nil {
+	if _, err := l.Await(ctx, ServiceTimeout, "the web site runs", func(s *api.Status) bool { return ServedBy(s) != "" }); err != nil {
 		return err
 	}
 	say(fmt.Sprintf("the web site answers at http://%s after %.1f s", ServiceTarget, time.Since(begun).Seconds()))
@@ -54,7 +54,7 @@ func (l *Lab) Demo(ctx context.Context, say func(string), tell func(DemoStep)) e
 		}
 	}
 	say("waiting until every node is back")
-	_, err := l.Await(ctx, serviceTimeout, "every node is online", l.AllOnline)
+	_, err := l.Await(ctx, ServiceTimeout, "every node is online", l.AllOnline)
 	return err
 }
 
@@ -83,7 +83,7 @@ func (l *Lab) demoSteps(ctx context.Context) []demoStep {
 	return []demoStep{
 		{
 			name: "server killed", announce: "killing the web server's process",
-			act:  func(active string) error { return l.killServer(ctx, active) },
+			act:  func(active string) error { return l.KillServer(ctx, active, ServiceTarget.Port()) },
 			done: func(s *api.Status, _ string) bool { return ServedBy(s) != "" },
 			tell: func(o Outage) string {
 				if o.To == o.From {
@@ -105,7 +105,7 @@ func (l *Lab) demoSteps(ctx context.Context) []demoStep {
 				if err := l.Cut(Cut{Host: active, Link: l.Spec.Links, Direction: Both}); err != nil {
 					return err
 				}
-				return pause(ctx, 3*time.Second)
+				return Sleep(ctx, 3*time.Second)
 			},
 			done: stayed,
 			tell: func(o Outage) string { return o.From + " lost a link; the other carries on, and the site stayed" },
@@ -123,34 +123,15 @@ func (l *Lab) demoSteps(ctx context.Context) []demoStep {
 		{
 			name: "host drained", announce: "draining the host that runs the site",
 			act: func(active string) error {
-				_, err := l.ha(ctx, active, "node", "standby", active)
+				_, err := l.HA(ctx, active, "node", "standby", active)
 				return err
 			},
 			done: moved,
 			tell: func(o Outage) string { return o.From + " was drained; the site moved to " + o.To },
 			undo: func(active string) error {
-				_, err := l.ha(ctx, active, "node", "online", active)
+				_, err := l.HA(ctx, active, "node", "online", active)
 				return err
 			},
 		},
-	}
-}
-
-// killServer kills the process that serves the service's port.
-func (l *Lab) killServer(ctx context.Context, host string) error {
-	port := fmt.Sprint(ServiceTarget.Port())
-	_, stderr, err := l.output(ctx, Command{Host: host, Path: "/usr/sbin/ha", Args: []string{faceKill, port}})
-	if err != nil {
-		return fmt.Errorf("kill the server on %s: %w: %s", host, err, stderr)
-	}
-	return nil
-}
-
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"syscall"
 )
 
-// filesystem names the file system that holds the path.
-func filesystem(path string) string {
+// Filesystem names the file system that holds the path.
+func Filesystem(path string) string {
 	mounts, err := os.ReadFile("/proc/self/mountinfo")
 	if err != nil {
 		return "unknown"

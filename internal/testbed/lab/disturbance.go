@@ -13,15 +13,16 @@ type Disturbance struct {
 	Name  string
 	Lasts time.Duration
 	On    Target
+	// Provoke is a command that makes the cluster use what is broken.
+	Provoke string
 
 	// What a lab must have for a cluster to ride it out.
 	leastNodes int
 	leastFence time.Duration
 
-	fault   Fault                                                // injected, unless there is begin
-	begin   func(l *Lab, host string) error                      // for each host
-	end     func(ctx context.Context, l *Lab, on []string) error // before the hosts are healed
-	provoke string                                               // a command that makes the cluster use what is broken
+	fault Fault                                                // injected, unless there is begin
+	begin func(l *Lab, host string) error                      // for each host
+	end   func(ctx context.Context, l *Lab, on []string) error // before the hosts are healed
 }
 
 // Target says which hosts a disturbance strikes.
@@ -38,20 +39,21 @@ const (
 var (
 	IdlePause    = Disturbance{Name: "idle host paused", Lasts: 20 * time.Second, On: IdleHost, begin: (*Lab).Pause, end: resumeAll, leastNodes: 3}
 	ServingPause = Disturbance{Name: "serving host paused", Lasts: 3 * time.Second, On: ServingHost, begin: (*Lab).Pause, end: resumeAll, leastFence: RideOutFenceTime}
-	NetworkAway  = Disturbance{Name: "network down", Lasts: 25 * time.Second, On: AllHosts, begin: cutOff, end: reconnectInTurn, leastNodes: 3}
+	NetworkAway  = Disturbance{Name: "network down", Lasts: 25 * time.Second, On: AllHosts, begin: (*Lab).Isolate, end: reconnectInTurn, leastNodes: 3}
 	CPULoad      = Disturbance{Name: "300 busy tasks", Lasts: 15 * time.Second, fault: Fault{Kind: BusyCPU, Number: 300}}
 	Leak         = Disturbance{Name: "memory leak", Lasts: 20 * time.Second, fault: Fault{Kind: MemoryLeak}}
 	ReaderBurst  = Disturbance{Name: "500 API readers", Lasts: 15 * time.Second, fault: Fault{Kind: Readers, Number: 500}}
-	LogBlock     = Disturbance{Name: "log blocked", Lasts: time.Minute, fault: Fault{Kind: BlockedLog}, begin: blockLog, provoke: replan}
-	DiskStall    = Disturbance{Name: "one disk stalled", Lasts: 15 * time.Second, fault: Fault{Kind: StalledDisk}, provoke: commit}
-	StorageStall = Disturbance{Name: "all disks stalled", Lasts: 15 * time.Second, On: AllHosts, fault: Fault{Kind: StalledDisk}, provoke: commit}
+	LogBlock     = Disturbance{Name: "log blocked", Lasts: time.Minute, fault: Fault{Kind: BlockedLog}, begin: blockLog, Provoke: replan}
+	DiskStall    = Disturbance{Name: "one disk stalled", Lasts: 15 * time.Second, fault: Fault{Kind: StalledDisk}, Provoke: commit}
+	StorageStall = Disturbance{Name: "all disks stalled", Lasts: 15 * time.Second, On: AllHosts, fault: Fault{Kind: StalledDisk}, Provoke: commit}
 	CarrierFlap  = Disturbance{Name: "carrier lost", Lasts: 300 * time.Millisecond, begin: unplug}
 )
 
 // RideOutFenceTime is the time of a fence device with which all of those are ridden out.
 const RideOutFenceTime = 5 * time.Second
 
-func rideOuts() []Disturbance {
+// RideOuts returns all of those disturbances.
+func RideOuts() []Disturbance {
 	return []Disturbance{IdlePause, ServingPause, NetworkAway, CPULoad, Leak, ReaderBurst, LogBlock, DiskStall, StorageStall, CarrierFlap}
 }
 
@@ -66,8 +68,8 @@ func (d Disturbance) Possible(lab *Status) bool {
 	return true
 }
 
-// harmless reports whether a cluster in the lab must ride the disturbance out.
-func (d Disturbance) harmless(lab Spec) bool {
+// Harmless reports whether a cluster in the lab must ride the disturbance out.
+func (d Disturbance) Harmless(lab Spec) bool {
 	return lab.Nodes >= d.leastNodes && lab.FenceTime >= d.leastFence
 }
 
@@ -88,7 +90,7 @@ func (d Disturbance) Hosts(l *Lab, serving, preferred string) []string {
 // Commands that change nothing.
 const (
 	commit = "ha access close health"              // Every node writes its state.
-	replan = "ha resource probe " + serviceAddress // The leader logs a transition.
+	replan = "ha resource probe " + ServiceAddress // The leader logs a transition.
 )
 
 // Run disturbs the hosts, and returns when they are healed.
@@ -103,8 +105,8 @@ func (d Disturbance) Run(ctx context.Context, l *Lab, on []string) (err error) {
 	if err == nil {
 		lasting, cancel := context.WithTimeout(ctx, d.Lasts)
 		defer cancel()
-		if d.provoke != "" {
-			_, _ = l.shell(lasting, on[0], d.provoke) // It may well hang.
+		if d.Provoke != "" {
+			_, _ = l.Shell(lasting, on[0], d.Provoke) // It may well hang.
 		}
 		<-lasting.Done()
 	}
@@ -116,8 +118,6 @@ func (d Disturbance) Run(ctx context.Context, l *Lab, on []string) (err error) {
 	}
 	return errors.Join(err, ctx.Err())
 }
-
-func cutOff(l *Lab, host string) error { return l.Cut(Cut{Host: host, Direction: Both}) }
 
 func unplug(l *Lab, host string) error { return l.Cut(Cut{Host: host, Direction: Both, Unplug: true}) }
 
@@ -148,5 +148,5 @@ func reconnectInTurn(ctx context.Context, l *Lab, on []string) error {
 			return err
 		}
 	}
-	return pause(ctx, 3*time.Second)
+	return Sleep(ctx, 3*time.Second)
 }

@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -343,4 +344,15 @@ func openTerminal() (master, slave *os.File, err error) {
 		return nil, nil, err
 	}
 	return master, slave, nil
+}
+
+// Shell runs a script on a host until a command fails, and returns what it wrote, trimmed.
+func (l *Lab) Shell(ctx context.Context, host, script string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, ServiceTimeout)
+	defer cancel()
+	stdout, stderr, err := l.Output(ctx, host, "sh", "-ec", script)
+	if err != nil {
+		return "", fmt.Errorf("%w: %s", err, strings.TrimSpace(stderr))
+	}
+	return strings.TrimSpace(stdout), nil
 }

@@ -39,7 +39,7 @@ func fenceMain(args []string) int {
 func fence(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	options, err := fenceOptions(args, stdin)
 	if err != nil {
-		fmt.Fprintln(stderr, faceFence+":", err)
+		fmt.Fprintln(stderr, FenceProgram+":", err)
 		return fenceBadArgs
 	}
 	action := options["action"]
@@ -53,7 +53,7 @@ func fence(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		}
 	}
 	if delay, err := fenceSeconds(options["delay"]); err != nil {
-		fmt.Fprintf(stderr, "%s: delay: %v\n", faceFence, err)
+		fmt.Fprintf(stderr, "%s: delay: %v\n", FenceProgram, err)
 		return fenceBadArgs
 	} else if action != "metadata" {
 		time.Sleep(delay)
@@ -69,7 +69,7 @@ func fence(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		if errors.Is(err, errNotRunning) {
 			err = fmt.Errorf("no power control at %s: is this a host of 'ha lab'?", socket)
 		}
-		fmt.Fprintf(stderr, "%s: %s %s: %v\n", faceFence, action, target, err)
+		fmt.Fprintf(stderr, "%s: %s %s: %v\n", FenceProgram, action, target, err)
 		return fenceFailed
 	}
 
@@ -92,11 +92,11 @@ func fence(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		return fenceOK
 	case "on", "off", "reboot", "status":
 		if target == "" {
-			fmt.Fprintf(stderr, "%s: %s needs plug=HOST\n", faceFence, action)
+			fmt.Fprintf(stderr, "%s: %s needs plug=HOST\n", FenceProgram, action)
 			return fenceBadArgs
 		}
 	default:
-		fmt.Fprintf(stderr, "%s: unknown action %q: want on, off, reboot, status, monitor, list or metadata\n", faceFence, action)
+		fmt.Fprintf(stderr, "%s: unknown action %q: want on, off, reboot, status, monitor, list or metadata\n", FenceProgram, action)
 		return fenceBadArgs
 	}
 	if action == "status" {
@@ -198,7 +198,7 @@ type fenceAction struct {
 
 func writeFenceMetadata(w io.Writer) error {
 	metadata := fenceMetadata{
-		Name: faceFence, ShortDesc: "Power control of the hosts of 'ha lab'",
+		Name: FenceProgram, ShortDesc: "Power control of the hosts of 'ha lab'",
 		LongDesc: "Switches a host of a lab off and on. It reports \"off\" only when the host's links are down " +
 			"and its processes have ended. A reboot succeeds when the host is off; it then boots by itself.",
 	}

@@ -23,27 +23,27 @@ import (
 // what they have by a claim (see ledger.go), so two claims are never rightful.
 
 const (
-	guestResource    = "guest"
+	GuestResource    = "guest"
 	guestAgent       = "ocf:lab:" + faceGuest
 	agentDirectory   = "/usr/lib/ocf/resource.d/lab"
 	hypervisorPort   = "7010"
 	hypervisorSocket = "/run/lab-hypervisor"
 	migrationsFile   = "migrations" // on the shared disk: a line for each that arrived
-	// copyTime is how long a guest's memory takes to copy, at most.
-	copyTime = 1500 * time.Millisecond
+	// CopyTime is how long a guest's memory takes to copy, at most.
+	CopyTime = 1500 * time.Millisecond
 	// arrivalTimeout is how long a hypervisor waits for the other one's next word.
 	arrivalTimeout = 10 * time.Second
 )
 
-// guestConfig describes the guest.
-func guestConfig() string {
+// GuestConfig describes the guest.
+func GuestConfig() string {
 	return fmt.Sprintf(`
 resource %q {
   agent = %q
   meta  = { allow_migrate = true }
   op "monitor" { interval = "1s" }
 }
-`, guestResource, guestAgent)
+`, GuestResource, guestAgent)
 }
 
 // hypervisor is that of one host.
@@ -124,7 +124,7 @@ func (h *hypervisor) start() error {
 	}
 	h.refuseArrival()
 	var err error
-	h.guest, err = claim(h.shared, guestResource)
+	h.guest, err = claim(h.shared, GuestResource)
 	return err
 }
 
@@ -201,7 +201,7 @@ func (h *hypervisor) migrate(target string) error {
 	if err := say("prepare", "prepared"); err != nil {
 		return fmt.Errorf("prepare %s: %w", target, err)
 	}
-	time.Sleep(rand.N(copyTime)) // its memory is being copied
+	time.Sleep(rand.N(CopyTime)) // its memory is being copied
 	h.mu.Lock()
 	still := h.guest == moving
 	if still {
@@ -268,7 +268,7 @@ func (h *hypervisor) arrive(conn net.Conn) {
 		return
 	}
 	var err error
-	if h.guest, err = claim(h.shared, guestResource); err != nil {
+	if h.guest, err = claim(h.shared, GuestResource); err != nil {
 		fmt.Fprintln(conn, err)
 		return
 	}
@@ -277,4 +277,16 @@ func (h *hypervisor) arrive(conn net.Conn) {
 		f.Close()
 	}
 	fmt.Fprintln(conn, "runs")
+}
+
+// Migrations counts the guest's migrations that came to an end.
+func (l *Lab) Migrations() (int, error) {
+	text, err := os.ReadFile(filepath.Join(l.SharedDir(), migrationsFile))
+	if errors.Is(err, os.ErrNotExist) {
+		return 0, nil
+	}
+	if err != nil {
+		return 0, fmt.Errorf("count migrations: %w", err)
+	}
+	return strings.Count(string(text), "\n"), nil
 }

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -62,4 +63,13 @@ func serverOf(port string) (pid int, err error) {
 		}
 	}
 	return 0, errors.New("no process listens there")
+}
+
+// KillServer kills the process that listens on a TCP port of the host.
+func (l *Lab) KillServer(ctx context.Context, host string, port uint16) error {
+	_, stderr, err := l.output(ctx, Command{Host: host, Path: "/usr/sbin/ha", Args: []string{faceKill, fmt.Sprint(port)}})
+	if err != nil {
+		return fmt.Errorf("kill the server on %s: %w: %s", host, err, stderr)
+	}
+	return nil
 }

@@ -38,16 +38,20 @@ const Client = "client"
 
 const clientNumber = 254
 
-// Names by which the binary is started inside a lab; see Faces.
+// Programs in /usr/sbin of every host.
+const (
+	FenceProgram  = "fence_lab"     // the fence agent of the lab's power control
+	ServerProgram = "ha-lab-server" // answers HTTP with the name of its host
+	LedgerProgram = "ha-lab-ledger" // see LedgerServer
+)
+
+// The other names by which the binary is started inside a lab; see Faces.
 const (
 	faceSupervisor   = "ha-lab-power"
 	faceInit         = "ha-lab-init"
 	faceConsole      = "ha-lab-console"
-	faceFence        = "fence_lab"
 	faceProbe        = "ha-lab-probe"
-	faceServer       = "ha-lab-server"
 	faceKill         = "ha-lab-kill"
-	faceLedger       = "ha-lab-ledger"
 	faceWriter       = "ha-lab-writer"
 	faceAddressWatch = "ha-lab-address"
 	faceHypervisor   = "ha-lab-hypervisor"
@@ -64,12 +68,12 @@ func Faces() map[string]func(args []string) int {
 		faceSupervisor:   superviseMain,
 		faceInit:         initMain,
 		faceConsole:      consoleMain,
-		faceFence:        fenceMain,
+		FenceProgram:     fenceMain,
 		faceProbe:        probeMain,
-		faceServer:       serverMain,
+		ServerProgram:    serverMain,
 		faceDial:         dialMain,
 		faceKill:         killMain,
-		faceLedger:       ledgerMain,
+		LedgerProgram:    ledgerMain,
 		faceWriter:       writerMain,
 		faceAddressWatch: addressWatchMain,
 		faceHypervisor:   hypervisorMain,
@@ -148,18 +152,6 @@ func (s Spec) Validate() error {
 		return CheckKernel(s.Kernel)
 	}
 	return nil
-}
-
-// setUp says in words what a cluster made here relies on.
-func (s Spec) setUp() string {
-	text := "power"
-	if s.Watchdog {
-		text = "watchdog"
-	}
-	if s.Witness {
-		text += ", witness"
-	}
-	return text
 }
 
 // hosts lists the lab's hosts, the nodes first.

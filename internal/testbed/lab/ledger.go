@@ -24,8 +24,10 @@ import (
 // SharedDisk is where hosts see the disk that they share.
 const SharedDisk = "/srv/shared"
 
+// LedgerPort is the TCP port of LedgerServer.
+const LedgerPort = 7000
+
 const (
-	ledgerPort = 7000
 	ledgerFile = "ledger"
 	ownersDir  = "owners"
 	// maxLine bounds a line of the ledger, in bytes.
@@ -36,11 +38,11 @@ const (
 // shared directory.
 func ledgerMain(args []string) int {
 	if len(args) != 3 {
-		fmt.Fprintf(os.Stderr, "usage: %s PORT DIRECTORY\n", faceLedger)
+		fmt.Fprintf(os.Stderr, "usage: %s PORT DIRECTORY\n", LedgerProgram)
 		return 2
 	}
 	err := serveLedger(args[1], args[2])
-	fmt.Fprintf(os.Stderr, "%s: %v\n", faceLedger, err)
+	fmt.Fprintf(os.Stderr, "%s: %v\n", LedgerProgram, err)
 	return 1
 }
 
@@ -216,7 +218,7 @@ func addressWatchMain(args []string) int {
 		return 2
 	}
 	var held *os.File
-	for range time.Tick(sampleInterval) {
+	for range time.Tick(ClaimInterval) {
 		has, err := hasAddress(args[1])
 		if err != nil {
 			fmt.Fprintf(os.Stderr, "%s: %v\n", faceAddressWatch, err)

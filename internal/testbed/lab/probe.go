@@ -24,6 +24,9 @@ const (
 	ProbeTimeout  = 50 * time.Millisecond
 )
 
+// OutageGap is how long a client must go without an answer before it counts as an outage.
+const OutageGap = 250 * time.Millisecond
+
 // ProbeKind says what counts as a success.
 type ProbeKind string
 
@@ -77,7 +80,7 @@ func (g *gaps) success(at time.Duration) {
 
 // outage is how much of a gap counts as downtime.
 func outage(gap time.Duration) time.Duration {
-	if gap <= outageGap {
+	if gap <= OutageGap {
 		return 0
 	}
 	return gap

@@ -268,9 +268,9 @@ func (m *mounter) install(spec initSpec, dir hostDirectory) {
 	if _, err := os.Stat(done); m.err == nil && errors.Is(err, fs.ErrNotExist) {
 		m.hideClusterTools()
 		m.replace("/usr/sbin/ha", "")
-		m.link("/usr/sbin/"+faceFence, "ha")
-		m.link("/usr/sbin/"+faceServer, "ha")
-		m.link("/usr/sbin/"+faceLedger, "ha")
+		m.link("/usr/sbin/"+FenceProgram, "ha")
+		m.link("/usr/sbin/"+ServerProgram, "ha")
+		m.link("/usr/sbin/"+LedgerProgram, "ha")
 		m.makeDirs(agentDirectory)
 		m.link(agentDirectory+"/"+faceGuest, "/usr/sbin/ha")
 		id := strings.ReplaceAll(spec.BootID, "-", "") // any random number does

@@ -12,10 +12,10 @@ import (
 // serverMain is the service that labs protect. It answers every HTTP request with the name of its host.
 func serverMain(args []string) int {
 	if len(args) != 2 {
-		fmt.Fprintln(os.Stderr, "usage:", faceServer, "PORT")
+		fmt.Fprintln(os.Stderr, "usage:", ServerProgram, "PORT")
 		return 2
 	}
-	fmt.Fprintf(os.Stderr, "%s: %v\n", faceServer, serveHostName(args[1]))
+	fmt.Fprintf(os.Stderr, "%s: %v\n", ServerProgram, serveHostName(args[1]))
 	return 1
 }
 

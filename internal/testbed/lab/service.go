@@ -12,9 +12,9 @@ import (
 // The service that demonstration and measurement protect: an address and a web
 // server, together on one node.
 const (
-	serviceGroup   = "site"
-	serviceAddress = "site-ip"
-	serviceServer  = "site-web"
+	ServiceGroup   = "site"
+	ServiceAddress = "site-ip"
+	ServiceServer  = "site-web"
 )
 
 // ServiceTarget is where a client reaches the service.
@@ -32,7 +32,7 @@ resource %q {
 %s}
 
 group %q { members = [%q, %q] }
-`, serviceAddress, ServiceTarget.Addr(), serviceServer, server, serviceGroup, serviceAddress, serviceServer)
+`, ServiceAddress, ServiceTarget.Addr(), ServiceServer, server, ServiceGroup, ServiceAddress, ServiceServer)
 }
 
 // WebServer is the built-in web server, in the body of a resource block.
@@ -43,12 +43,12 @@ const WebServer = `  agent  = "ha:web"
 // ProcessServer is a program like any other, under ha:process.
 var ProcessServer = fmt.Sprintf(`  agent  = "ha:process"
   params = { command = "/usr/sbin/%s %d", ready_tcp = "%d" }
-`, faceServer, ServiceTarget.Port(), ServiceTarget.Port())
+`, ServerProgram, ServiceTarget.Port(), ServiceTarget.Port())
 
 // ServedBy returns the node that runs the whole service, "" if none does.
 func ServedBy(s *api.Status) string {
-	node := PlaceOf(s, serviceServer)
-	if node != PlaceOf(s, serviceAddress) {
+	node := PlaceOf(s, ServiceServer)
+	if node != PlaceOf(s, ServiceAddress) {
 		return ""
 	}
 	return node
@@ -70,14 +70,14 @@ type Outage struct {
 // service is back.
 const settleTime = 500 * time.Millisecond
 
-// serviceTimeout bounds each wait for the service.
-const serviceTimeout = 60 * time.Second
+// ServiceTimeout bounds each wait for the service.
+const ServiceTimeout = 60 * time.Second
 
 // measure lets a client ask the service while act happens to the node that runs
 // it, until done holds of the status and the client is answered again.
 func (l *Lab) measure(ctx context.Context, act func(active string) error, done func(s *api.Status, active string) bool) (Outage, error) {
 	var o Outage
-	before, err := l.Await(ctx, serviceTimeout, "every node is online and the service runs", func(s *api.Status) bool {
+	before, err := l.Await(ctx, ServiceTimeout, "every node is online and the service runs", func(s *api.Status) bool {
 		return l.AllOnline(s) && ServedBy(s) != ""
 	})
 	if err != nil {
@@ -90,19 +90,19 @@ func (l *Lab) measure(ctx context.Context, act func(active string) error, done f
 		return o, err
 	}
 	defer p.Stop()
-	if err := p.awaitAnswers(ctx, 40); err != nil {
+	if err := p.AwaitAnswers(ctx, 40); err != nil {
 		return o, err
 	}
 	if err := act(o.From); err != nil {
 		return o, err
 	}
 	// Asking costs the machine time that the failover needs, so seldom.
-	after, err := l.await(ctx, serviceTimeout, 250*time.Millisecond, "the service is back", func(s *api.Status) bool { return done(s, o.From) })
+	after, err := l.AwaitEvery(ctx, ServiceTimeout, 250*time.Millisecond, "the service is back", func(s *api.Status) bool { return done(s, o.From) })
 	if err != nil {
 		return o, err
 	}
 	o.To = ServedBy(after)
-	if err := p.awaitAnswers(ctx, 40); err != nil {
+	if err := p.AwaitAnswers(ctx, 40); err != nil {
 		return o, err
 	}
 	select {
@@ -119,10 +119,10 @@ func (l *Lab) measure(ctx context.Context, act func(active string) error, done f
 	return o, nil
 }
 
-// awaitAnswers waits for so many further successes.
-func (p *Probe) awaitAnswers(ctx context.Context, n int) error {
+// AwaitAnswers waits for so many further successes.
+func (p *Probe) AwaitAnswers(ctx context.Context, n int) error {
 	want := p.Result().Succeeded + n
-	for deadline := time.Now().Add(serviceTimeout); ; time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(ServiceTimeout); ; time.Sleep(10 * time.Millisecond) {
 		result := p.Result()
 		switch {
 		case result.Succeeded >= want:
@@ -130,7 +130,7 @@ func (p *Probe) awaitAnswers(ctx context.Context, n int) error {
 		case ctx.Err() != nil:
 			return ctx.Err()
 		case time.Now().After(deadline):
-			return fmt.Errorf("the client got no answer from %s for %v: %s", ServiceTarget, serviceTimeout, result.LastError)
+			return fmt.Errorf("the client got no answer from %s for %v: %s", ServiceTarget, ServiceTimeout, result.LastError)
 		}
 	}
 }

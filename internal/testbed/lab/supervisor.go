@@ -361,7 +361,7 @@ func (s *supervisor) heal(r request) error {
 }
 
 func (s *supervisor) status() *Status {
-	status := &Status{Spec: s.spec, Dir: string(s.dir), Filesystem: filesystem(string(s.dir)), Cgroups: s.cgroup != "", Pressure: s.controllers != nil}
+	status := &Status{Spec: s.spec, Dir: string(s.dir), Filesystem: Filesystem(string(s.dir)), Cgroups: s.cgroup != "", Pressure: s.controllers != nil}
 	for _, h := range s.hosts {
 		status.Hosts = append(status.Hosts, h.status())
 	}

@@ -9,16 +9,21 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // LedgerServer is the service whose writes are checked, in the body of a resource
 // block.
 var LedgerServer = fmt.Sprintf(`  agent  = "ha:process"
   params = { command = "/usr/sbin/%s %d %s", ready_tcp = "%d" }
-`, faceLedger, ledgerPort, SharedDisk, ledgerPort)
+`, LedgerProgram, LedgerPort, SharedDisk, LedgerPort)
 
 // SharedDir is the machine's path of the hosts' shared disk.
 func (l *Lab) SharedDir() string { return l.dir.shared() }
+
+// LedgerPath is the machine's path of the file to which the ledger appends.
+func (l *Lab) LedgerPath() string { return filepath.Join(l.SharedDir(), ledgerFile) }
 
 // Writer writes through the ledger from the client host all the time, and collects
 // what was acknowledged.
@@ -49,7 +54,7 @@ func (l *Lab) StartWriter(ctx context.Context) (*Writer, error) {
 	}
 	defer stdout.Close()
 	w := &Writer{input: input, ended: make(chan struct{})}
-	target := fmt.Sprintf("%s:%d", ServiceTarget.Addr(), ledgerPort)
+	target := fmt.Sprintf("%s:%d", ServiceTarget.Addr(), LedgerPort)
 	command := Command{Host: Client, Path: "/usr/sbin/ha", Args: []string{faceWriter, target, fmt.Sprint(writerConnections), writerPause}}
 	// Run passes the descriptors on; ours are closed once the writer has them.
 	in, err := dup(stdin)
@@ -80,8 +85,8 @@ func (l *Lab) StartWriter(ctx context.Context) (*Writer, error) {
 	return w, nil
 }
 
-// acknowledged is how many lines were so far.
-func (w *Writer) acknowledged() int {
+// Acknowledged is how many lines were so far.
+func (w *Writer) Acknowledged() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return len(w.lines)
@@ -101,7 +106,7 @@ func (w *Writer) Stop() ([]string, []time.Time) {
 
 // Lost returns the acknowledged lines that the ledger does not have.
 func (l *Lab) Lost(acknowledged []string) ([]string, error) {
-	text, err := os.ReadFile(filepath.Join(l.SharedDir(), ledgerFile))
+	text, err := os.ReadFile(l.LedgerPath())
 	if err != nil {
 		return nil, fmt.Errorf("read the ledger: %w", err)
 	}
@@ -116,4 +121,12 @@ func (l *Lab) Lost(acknowledged []string) ([]string, error) {
 		}
 	}
 	return out, nil
+}
+
+func dup(f *os.File) (*os.File, error) {
+	fd, err := unix.FcntlInt(f.Fd(), unix.F_DUPFD_CLOEXEC, 0)
+	if err != nil {
+		return nil, fmt.Errorf("duplicate a descriptor: %w", err)
+	}
+	return os.NewFile(uintptr(fd), f.Name()), nil
 }

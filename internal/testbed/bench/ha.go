@@ -1,10 +1,12 @@
-package lab
+package bench
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"time"
+
+	"linuxha/internal/testbed/lab"
 )
 
 // Presets returns ha with the detections normal and fast.
@@ -24,7 +26,7 @@ func FewAndMany(hosts int) []Contender {
 func preset(detection string, crashGoal time.Duration) Contender {
 	return Contender{
 		Name: detection, Setting: "ha with detection " + detection, Hosts: 3, Fences: true,
-		system: product{detection}, programs: `*ha\ daemon*`, faults: benchFaults(), runs: MinRuns, period: 100 * time.Millisecond,
+		system: product{detection}, programs: `*ha\ daemon*`, faults: allFaults(), runs: MinRuns, period: 100 * time.Millisecond,
 		goals: map[string]time.Duration{"crash": crashGoal, "kill": 60 * time.Millisecond, "move": 100 * time.Millisecond},
 	}
 }
@@ -32,37 +34,37 @@ func preset(detection string, crashGoal time.Duration) Contender {
 // product is ha itself.
 type product struct{ detection string }
 
-func (p product) install(ctx context.Context, l *Lab) error {
-	return l.formWithService(ctx, p.detection)
+func (p product) install(ctx context.Context, l *lab.Lab) error {
+	return formWithService(ctx, l, p.detection)
 }
 
 // boot has nothing to do, since a lab's host starts the daemon by itself.
-func (product) boot(context.Context, *Lab, string) error { return nil }
+func (product) boot(context.Context, *lab.Lab, string) error { return nil }
 
-func (product) ready(ctx context.Context, l *Lab) (string, error) {
+func (product) ready(ctx context.Context, l *lab.Lab) (string, error) {
 	status, err := l.ClusterStatus(ctx)
 	if err != nil {
 		return "", err
 	}
-	if !l.AllOnline(status) || ServedBy(status) == "" {
-		return "", errors.New("the cluster does not recover: " + describe(status))
+	if !l.AllOnline(status) || lab.ServedBy(status) == "" {
+		return "", errors.New("the cluster does not recover: " + lab.Describe(status))
 	}
 	return status.Leader, nil
 }
 
-func (product) holder(ctx context.Context, l *Lab) string {
+func (product) holder(ctx context.Context, l *lab.Lab) string {
 	status, err := l.ClusterStatus(ctx)
 	if err != nil {
 		return ""
 	}
-	return ServedBy(status)
+	return lab.ServedBy(status)
 }
 
-func (product) move(ctx context.Context, l *Lab, from, to string) error {
-	args := []string{"resource", "move", serviceGroup}
+func (product) move(ctx context.Context, l *lab.Lab, from, to string) error {
+	args := []string{"resource", "move", lab.ServiceGroup}
 	if to != "" {
 		args = append(args, to)
 	}
-	_, err := l.ha(ctx, from, args...)
+	_, err := l.HA(ctx, from, args...)
 	return err
 }

@@ -1,4 +1,4 @@
-package lab
+package bench
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"linuxha/internal/api"
+	"linuxha/internal/testbed/lab"
 )
 
 // size is a number of resources, with the goals for their start and for their recovery after
@@ -22,14 +23,14 @@ var sizes = []size{{100, 3 * time.Second, 0}, {300, 6 * time.Second, 0}, {1000, 
 
 // MeasureSizes measures, once for each of several sizes, how long three nodes take to start many
 // new resources beside a service that must not be disturbed.
-func (b *Bench) MeasureSizes(ctx context.Context, o BenchOptions) error {
+func (b *Bench) MeasureSizes(ctx context.Context, o Options) error {
 	for _, s := range sizes {
 		o.Say(fmt.Sprintf("measuring with %d resources", s.resources))
-		l, err := Up(ctx, Spec{Name: o.Name, Nodes: 3, Links: 2, Temporary: true}, o.Binary)
+		l, err := lab.Up(ctx, lab.Spec{Name: o.Name, Nodes: 3, Links: 2, Temporary: true}, o.Binary)
 		if err != nil {
 			return err
 		}
-		err = l.measureSize(ctx, s, func(what string, goal, took time.Duration) {
+		err = measureSize(ctx, l, s, func(what string, goal, took time.Duration) {
 			b.record(o, newMeasurement(fmt.Sprintf("%d %s", s.resources, what), goal, []float64{float64(took.Milliseconds())}))
 		})
 		if err = errors.Join(err, l.Down(context.WithoutCancel(ctx))); err != nil {
@@ -39,11 +40,11 @@ func (b *Bench) MeasureSizes(ctx context.Context, o BenchOptions) error {
 	return nil
 }
 
-func (l *Lab) measureSize(ctx context.Context, s size, record func(what string, goal, took time.Duration)) error {
-	if err := l.formWithService(ctx, "normal"); err != nil {
+func measureSize(ctx context.Context, l *lab.Lab, s size, record func(what string, goal, took time.Duration)) error {
+	if err := formWithService(ctx, l, "normal"); err != nil {
 		return err
 	}
-	if _, err := l.Await(ctx, serviceTimeout, "the service runs", func(s *api.Status) bool { return l.AllOnline(s) && ServedBy(s) != "" }); err != nil {
+	if _, err := l.Await(ctx, lab.ServiceTimeout, "the service runs", func(s *api.Status) bool { return l.AllOnline(s) && lab.ServedBy(s) != "" }); err != nil {
 		return err
 	}
 	var many strings.Builder
@@ -56,16 +57,16 @@ func (l *Lab) measureSize(ctx context.Context, s size, record func(what string, 
 		return len(status.Resources) > s.resources && !slices.ContainsFunc(status.Resources, func(r api.Resource) bool { return r.State != "started" })
 	}
 	begun := time.Now()
-	if err := l.Apply(ctx, l.BaseConfig("normal")+ServiceConfig(ProcessServer)+many.String()); err != nil {
+	if err := l.Apply(ctx, l.BaseConfig("normal")+lab.ServiceConfig(lab.ProcessServer)+many.String()); err != nil {
 		return err
 	}
 	home := ""
 	var disturbed error
-	status, err := l.await(ctx, serviceTimeout+4*s.start, seldom, "all run", func(status *api.Status) bool {
+	status, err := l.AwaitEvery(ctx, lab.ServiceTimeout+4*s.start, seldom, "all run", func(status *api.Status) bool {
 		if home == "" {
-			home = ServedBy(status)
+			home = lab.ServedBy(status)
 		}
-		if !l.AllOnline(status) || home == "" || ServedBy(status) != home {
+		if !l.AllOnline(status) || home == "" || lab.ServedBy(status) != home {
 			disturbed = errors.New("a node was lost, or the service beside them was stopped")
 		}
 		return disturbed != nil || allRun(status)
@@ -82,7 +83,7 @@ func (l *Lab) measureSize(ctx context.Context, s size, record func(what string, 
 		return err
 	}
 	noticed := func(n api.Node) bool { return n.Name == status.Leader && n.Since.After(begun) }
-	if _, err := l.await(ctx, serviceTimeout, seldom, "all run again", func(now *api.Status) bool {
+	if _, err := l.AwaitEvery(ctx, lab.ServiceTimeout, seldom, "all run again", func(now *api.Status) bool {
 		return slices.ContainsFunc(now.Nodes, noticed) && allRun(now)
 	}); err != nil {
 		return err

@@ -1,4 +1,4 @@
-package lab
+package chaos
 
 import (
 	"context"
@@ -7,10 +7,12 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"linuxha/internal/testbed/lab"
 )
 
 // CheckRideOut tells why a cluster does not promise to ride disturbances out.
-func CheckRideOut(spec Spec, detection string) error {
+func CheckRideOut(spec lab.Spec, detection string) error {
 	switch {
 	case spec.Watchdog:
 		return errors.New("--ride-out needs a fence device, since a watchdog resets a host that is silent for too long: omit --watchdog")
@@ -28,11 +30,11 @@ func (c *chaos) chooseDisturbances(rideOut bool) error {
 	if err != nil {
 		return err
 	}
-	for _, d := range rideOuts() {
+	for _, d := range lab.RideOuts() {
 		switch {
 		case !d.Possible(status):
 			c.tell(d.Name + ": left out, since this lab cannot inject it (see 'ha lab fault --help')")
-		case rideOut && !d.harmless(status.Spec):
+		case rideOut && !d.Harmless(status.Spec):
 			c.tell(d.Name + ": left out, since this cluster need not ride it out")
 		default:
 			c.disturbances = append(c.disturbances, d)
@@ -42,12 +44,12 @@ func (c *chaos) chooseDisturbances(rideOut bool) error {
 }
 
 // disturb strikes the host, if that suits the disturbance, or those that do.
-func (c *chaos) disturb(ctx context.Context, d Disturbance, host string) (on []string, err error) {
+func (c *chaos) disturb(ctx context.Context, d lab.Disturbance, host string) (on []string, err error) {
 	s, err := c.lab.ClusterStatus(ctx)
 	if err != nil {
 		return nil, err
 	}
-	serving := ServedBy(s)
+	serving := lab.ServedBy(s)
 	if serving == "" {
 		return nil, errors.New("the service does not run")
 	}
@@ -60,7 +62,7 @@ func (c *chaos) disturb(ctx context.Context, d Disturbance, host string) (on []s
 }
 
 // asFault is the disturbance as a part of the default mix, where it lasts a random part of its time.
-func (d Disturbance) asFault() fault {
+func asFault(d lab.Disturbance) fault {
 	return fault{d.Name, 2, func(c *chaos, ctx context.Context, host string) error {
 		const longest = 25 * time.Second // so that a run is not spent waiting
 		shorter := d
@@ -86,28 +88,28 @@ func (c *chaos) rideOut(ctx context.Context) (string, error) {
 	}
 	// A fencing that has only just begun is to be blamed on this round.
 	const aftermath = 2 * time.Second
-	return fmt.Sprintf("%s on %v", d.Name, on), pause(ctx, aftermath)
+	return fmt.Sprintf("%s on %v", d.Name, on), lab.Sleep(ctx, aftermath)
 }
 
 // calm is what a disturbance must leave as it is. It is seen on the hosts themselves,
 // whatever the cluster reports.
 type calm struct {
-	hosts  []HostStatus
+	hosts  []lab.HostStatus
 	owners map[string][]string // every start of the ledger, and of the address, is a new claim
 }
 
-func (c *chaos) observe(owners *ownership) (calm, error) {
+func (c *chaos) observe() (calm, error) {
 	status, err := c.lab.Status()
 	if err != nil {
 		return calm{}, err
 	}
-	alive, err := owners.alive()
+	alive, err := c.lab.Owners()
 	return calm{status.Hosts, alive}, err
 }
 
 // noteHarm reports what has changed since an observation.
-func (c *chaos) noteHarm(before calm, owners *ownership, cause string) error {
-	after, err := c.observe(owners)
+func (c *chaos) noteHarm(before calm, cause string) error {
+	after, err := c.observe()
 	if err != nil {
 		return err
 	}
@@ -124,11 +126,11 @@ func (c *chaos) plantHarm(ctx context.Context, plant string) error {
 	if err != nil {
 		return err
 	}
-	args := []string{"resource", "restart", serviceServer}
+	args := []string{"resource", "restart", lab.ServiceServer}
 	if plant == "fencing" {
-		args = []string{"fence", c.other(ServedBy(s)), "--yes"}
+		args = []string{"fence", c.other(lab.ServedBy(s)), "--yes"}
 	}
-	_, err = c.lab.ha(ctx, ServedBy(s), args...)
+	_, err = c.lab.HA(ctx, lab.ServedBy(s), args...)
 	return err
 }
 

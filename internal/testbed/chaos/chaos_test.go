@@ -1,4 +1,4 @@
-package lab_test
+package chaos
 
 import (
 	"context"
@@ -14,18 +14,24 @@ import (
 func TestChaosGuestMigrates(t *testing.T) {
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 1})
 	ctx := context.Background()
-	must(t, l.Form(ctx, "normal"))
+	if err := l.Form(ctx, "normal"); err != nil {
+		t.Fatal(err)
+	}
 	moved := make(chan error, 1)
 	go func() {
-		_, err := l.Await(ctx, patience, "the guest runs", func(s *api.Status) bool { return lab.PlaceOf(s, "guest") != "" })
+		_, err := l.Await(ctx, recoveryTime, "the guest runs", func(s *api.Status) bool { return lab.PlaceOf(s, "guest") != "" })
 		if err == nil {
 			_, _, err = l.Output(ctx, "host1", "ha", "resource", "move", "guest")
 		}
 		moved <- err
 	}()
-	report, err := l.Chaos(ctx, lab.ChaosOptions{Seed: 1, For: 8 * time.Second, Detection: "normal", Calm: true}, func(string) {})
-	must(t, err)
-	must(t, <-moved)
+	report, err := Run(ctx, l, Options{Seed: 1, For: 8 * time.Second, Detection: "normal", Calm: true}, func(string) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := <-moved; err != nil {
+		t.Fatal(err)
+	}
 	if report.Migrations != 1 || !report.Clean() {
 		t.Errorf("after a move: %+v", report)
 	}
@@ -42,7 +48,7 @@ func TestChaosSeesWhatIsPlanted(t *testing.T) {
 				t.Fatal(err)
 			}
 			// No faults: this is about the checks.
-			report, err := l.Chaos(ctx, lab.ChaosOptions{Seed: 1, For: 2 * time.Second, Detection: "normal", Plant: plant, Calm: true}, func(string) {})
+			report, err := Run(ctx, l, Options{Seed: 1, For: 2 * time.Second, Detection: "normal", Plant: plant, Calm: true}, func(string) {})
 			if err != nil {
 				t.Fatal(err)
 			}

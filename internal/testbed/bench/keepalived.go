@@ -1,9 +1,11 @@
-package lab
+package bench
 
 import (
 	"context"
 	"fmt"
 	"time"
+
+	"linuxha/internal/testbed/lab"
 )
 
 // keepalived moves the address by VRRP. As is usual with it, the server runs on every
@@ -21,7 +23,7 @@ func (k keepalived) contender(name, against string, runs int) Contender {
 	if k.told {
 		check = "is told of the server's end"
 	}
-	faults := benchFaults()
+	faults := allFaults()
 	faults[0].name = "host crash, not fenced, served again"
 	return Contender{
 		Name: name, Setting: fmt.Sprintf("adverts every %v, %s", k.advert, check), Hosts: 3, Against: against,
@@ -29,7 +31,7 @@ func (k keepalived) contender(name, against string, runs int) Contender {
 	}
 }
 
-func (k keepalived) install(ctx context.Context, l *Lab) error {
+func (k keepalived) install(ctx context.Context, l *lab.Lab) error {
 	check, track := `vrrp_script server {
   script "/usr/bin/grep -q 0 /run/server-ended"
 }`, "track_script"
@@ -41,7 +43,7 @@ func (k keepalived) install(ctx context.Context, l *Lab) error {
 	}
 	for i, host := range l.Nodes() {
 		// The higher its priority, the less a backup waits before it takes over.
-		config := fmt.Sprintf(keepalivedConfig, check, 250-25*i, k.advert.Seconds(), ServiceTarget.Addr(), track)
+		config := fmt.Sprintf(keepalivedConfig, check, 250-25*i, k.advert.Seconds(), lab.ServiceTarget.Addr(), track)
 		if err := k.unpack(ctx, l, host, map[string]string{"/etc/keepalived/keepalived.conf": config}); err != nil {
 			return err
 		}
@@ -78,23 +80,23 @@ vrrp_instance site {
 }
 `
 
-func (keepalived) boot(ctx context.Context, l *Lab, host string) error {
-	_, err := l.shell(ctx, host, `echo 0 >/run/drained; echo 1 >/run/server-ended
+func (keepalived) boot(ctx context.Context, l *lab.Lab, host string) error {
+	_, err := l.Shell(ctx, host, `echo 0 >/run/drained; echo 1 >/run/server-ended
 		keepalived --vrrp --dont-fork --log-console --no-syslog >/var/log/keepalived.log 2>&1 &`)
 	return err
 }
 
 // ready also starts the servers that do not run, which keepalived leaves to others, and ends a move.
-func (keepalived) ready(ctx context.Context, l *Lab) (string, error) {
+func (keepalived) ready(ctx context.Context, l *lab.Lab) (string, error) {
 	count := map[string]int{}
 	for _, host := range l.Nodes() {
-		state, err := l.shell(ctx, host, fmt.Sprintf(`echo 0 >/run/drained
+		state, err := l.Shell(ctx, host, fmt.Sprintf(`echo 0 >/run/drained
 			if grep -q 1 /run/server-ended; then
 				echo 0 >/run/server-ended
 				{ %s %d || echo 1 >/run/server-ended; } &
 			else
 				sed -n 's/.*Entering \([A-Z]*\) STATE.*/\1/p' /var/log/keepalived.log | tail -n 1
-			fi`, faceServer, ServiceTarget.Port()))
+			fi`, lab.ServerProgram, lab.ServiceTarget.Port()))
 		if err != nil {
 			return "", err
 		}
@@ -107,6 +109,6 @@ func (keepalived) ready(ctx context.Context, l *Lab) (string, error) {
 }
 
 // move has the master resign, which it tells the others by an advert of priority 0.
-func (keepalived) move(ctx context.Context, l *Lab, from, _ string) error {
+func (keepalived) move(ctx context.Context, l *lab.Lab, from, _ string) error {
 	return l.WriteFile(ctx, from, "/run/drained", "1\n")
 }

@@ -1,4 +1,4 @@
-package lab_test
+package chaos
 
 import (
 	"strings"
@@ -12,15 +12,19 @@ import (
 // No disturbance is thrown here: this is about the checks of the mode.
 func TestRideOutSeesHarm(t *testing.T) {
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1})
-	must(t, l.Form(t.Context(), "patient"))
+	if err := l.Form(t.Context(), "patient"); err != nil {
+		t.Fatal(err)
+	}
 	for _, test := range []struct{ plant, want string }{
 		{"", ""},
 		{"restart", "the ledger was stopped after a planted restart"},
 		{"fencing", "was fenced after a planted fencing"},
 	} {
-		o := lab.ChaosOptions{For: time.Second, Detection: "patient", RideOut: true, Calm: true, Plant: test.plant}
-		report, err := l.Chaos(t.Context(), o, func(string) {})
-		must(t, err)
+		o := Options{For: time.Second, Detection: "patient", RideOut: true, Calm: true, Plant: test.plant}
+		report, err := Run(t.Context(), l, o, func(string) {})
+		if err != nil {
+			t.Fatal(err)
+		}
 		if report.Clean() != (test.want == "") || len(report.Harm) > 1 || !strings.HasSuffix(strings.Join(report.Harm, ""), test.want) {
 			t.Errorf("plant %q: %+v", test.plant, report)
 		}

@@ -1,4 +1,4 @@
-package lab
+package bench
 
 import (
 	"context"
@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"linuxha/internal/testbed/lab"
 )
 
 // pacemaker is Pacemaker on Corosync, with both links, encrypted as the traffic of ha
@@ -18,7 +20,7 @@ type pacemaker struct {
 }
 
 func (p pacemaker) contender(name, against string, runs int) Contender {
-	token, faults := "default token", benchFaults()
+	token, faults := "default token", allFaults()
 	if p.token > 0 {
 		token = fmt.Sprintf("token %v", p.token)
 	} else {
@@ -34,19 +36,19 @@ func (p pacemaker) contender(name, against string, runs int) Contender {
 	}
 }
 
-func (p pacemaker) install(ctx context.Context, l *Lab) error {
+func (p pacemaker) install(ctx context.Context, l *lab.Lab) error {
 	files := map[string]string{
 		"/etc/corosync/corosync.conf": p.corosyncConfig(l),
 		"/etc/corosync/authkey":       strings.Repeat(rand.Text(), 10),
-		agentDirectory + "/server":    fmt.Sprintf(serverAgent, faceServer, ServiceTarget.Port()),
-		"/tmp/cib.xml":                fmt.Sprintf(pacemakerCIB, faceFence, strings.Join(l.Nodes(), " "), ServiceTarget.Addr(), p.monitor.Milliseconds()),
+		agentDirectory + "/server":    fmt.Sprintf(serverAgent, lab.ServerProgram, lab.ServiceTarget.Port()),
+		"/tmp/cib.xml":                fmt.Sprintf(pacemakerCIB, lab.FenceProgram, strings.Join(l.Nodes(), " "), lab.ServiceTarget.Addr(), p.monitor.Milliseconds()),
 	}
 	for _, host := range l.Nodes() {
 		if err := p.unpack(ctx, l, host, files); err != nil {
 			return err
 		}
 		// The host must not inherit the state of a Pacemaker that the machine may have.
-		if _, err := l.shell(ctx, host, `getent group haclient || groupadd --system haclient
+		if _, err := l.Shell(ctx, host, `getent group haclient || groupadd --system haclient
 			getent passwd hacluster || useradd --system --gid haclient hacluster
 			rm -rf /var/lib/pacemaker /var/lib/corosync
 			install -d /var/lib/corosync
@@ -60,7 +62,7 @@ func (p pacemaker) install(ctx context.Context, l *Lab) error {
 	return nil
 }
 
-func (p pacemaker) corosyncConfig(l *Lab) string {
+func (p pacemaker) corosyncConfig(l *lab.Lab) string {
 	var times, nodes string
 	if p.token > 0 {
 		// Corosync refuses a timer below 30 ms, and would derive such a one for hold.
@@ -71,7 +73,7 @@ func (p pacemaker) corosyncConfig(l *Lab) string {
 		}
 	}
 	for i, host := range l.Nodes() {
-		nodes += fmt.Sprintf("  node {\n    name: %s\n    nodeid: %d\n    ring0_addr: %s\n    ring1_addr: %s\n  }\n", host, i+1, Address(i+1, 1), Address(i+1, 2))
+		nodes += fmt.Sprintf("  node {\n    name: %s\n    nodeid: %d\n    ring0_addr: %s\n    ring1_addr: %s\n  }\n", host, i+1, lab.Address(i+1, 1), lab.Address(i+1, 2))
 	}
 	twoNode := 0
 	if l.Spec.Nodes == 2 {
@@ -129,6 +131,9 @@ const pacemakerCIB = `<cib validate-with="pacemaker-3.0" admin_epoch="0" epoch="
 </cib>
 `
 
+// agentDirectory is that of the OCF provider "lab", which pacemakerCIB names.
+const agentDirectory = "/usr/lib/ocf/resource.d/lab"
+
 // serverAgent is as light as an OCF agent can be. The packaged one for any program,
 // "anything", would add a login to each start and up to a second to each stop.
 const serverAgent = `#!/bin/sh
@@ -142,8 +147,8 @@ meta-data) echo '<resource-agent name="server"><version>1.0</version><parameters
 esac
 `
 
-func (pacemaker) boot(ctx context.Context, l *Lab, host string) error {
-	_, err := l.shell(ctx, host, `mkdir -p /run/resource-agents
+func (pacemaker) boot(ctx context.Context, l *lab.Lab, host string) error {
+	_, err := l.Shell(ctx, host, `mkdir -p /run/resource-agents
 		corosync -f >>/var/log/corosync.log 2>&1 &
 		until corosync-cfgtool -s >/dev/null 2>&1; do
 			kill -0 $! 2>/dev/null || { tail -n 3 /var/log/corosync.log >&2; exit 1; }
@@ -154,8 +159,8 @@ func (pacemaker) boot(ctx context.Context, l *Lab, host string) error {
 }
 
 // ready also removes the constraint that a move has left.
-func (pacemaker) ready(ctx context.Context, l *Lab) (string, error) {
-	text, err := l.shell(ctx, NodeName(1), "cibadmin --query")
+func (pacemaker) ready(ctx context.Context, l *lab.Lab) (string, error) {
+	text, err := l.Shell(ctx, lab.NodeName(1), "cibadmin --query")
 	if err != nil {
 		return "", err
 	}
@@ -178,21 +183,21 @@ func (pacemaker) ready(ctx context.Context, l *Lab) (string, error) {
 	if members < l.Spec.Nodes || cib.Coordinator == 0 {
 		return "", fmt.Errorf("%d of %d hosts have joined a coordinator", members, l.Spec.Nodes)
 	}
-	leader := NodeName(cib.Coordinator)
+	leader := lab.NodeName(cib.Coordinator)
 	script := "crmadmin --timeout 2000 --status " + leader + " 2>&1 | grep S_IDLE"
 	if len(cib.Moves) > 0 {
 		script += "; crm_resource --clear --resource site; false"
 	}
-	if _, err := l.shell(ctx, leader, script); err != nil {
+	if _, err := l.Shell(ctx, leader, script); err != nil {
 		return "", fmt.Errorf("the coordinator does not come to rest: %w", err)
 	}
 	return leader, nil
 }
 
-func (pacemaker) move(ctx context.Context, l *Lab, from, to string) error {
+func (pacemaker) move(ctx context.Context, l *lab.Lab, from, to string) error {
 	if to != "" {
 		to = " --node " + to
 	}
-	_, err := l.shell(ctx, from, "crm_resource --move --resource site"+to)
+	_, err := l.Shell(ctx, from, "crm_resource --move --resource site"+to)
 	return err
 }

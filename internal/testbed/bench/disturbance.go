@@ -1,10 +1,12 @@
-package lab
+package bench
 
 import (
 	"cmp"
 	"context"
 	"fmt"
 	"time"
+
+	"linuxha/internal/testbed/lab"
 )
 
 // Outcome is what one disturbance has cost a contender.
@@ -12,7 +14,7 @@ type Outcome struct {
 	Disturbance string `json:"disturbance"`
 	// Fenced has "serving" or "idle" for each fencing, by the host's role before the disturbance.
 	Fenced     []string `json:"fenced"`
-	DowntimeMS float64  `json:"downtime_ms"` // see ProbeResult.Downtime
+	DowntimeMS float64  `json:"downtime_ms"` // see lab.ProbeResult.Downtime
 }
 
 // realBootTime goes with the slow device. A host that is back within a second rejoins before
@@ -23,15 +25,17 @@ const realBootTime = 10 * time.Second
 // three hosts for a crash and for disturbances, and on two for a pulled cable.
 func withRealDevice(c Contender) []Contender {
 	const crashes = 4 // half of them on the leader
-	c.Setting += fmt.Sprintf(", a fence device that takes %v, a boot of %v", RideOutFenceTime, realBootTime)
-	c.fenceTime, c.bootTime, c.goals = RideOutFenceTime, realBootTime, nil
-	crash := benchFaults()[0]
+	c.Setting += fmt.Sprintf(", a fence device that takes %v, a boot of %v", lab.RideOutFenceTime, realBootTime)
+	c.fenceTime, c.bootTime, c.goals = lab.RideOutFenceTime, realBootTime, nil
+	crash := allFaults()[0]
 	crash.runs = crashes
 	three, two := c, c
-	three.Name, three.faults = c.Name+"-bmc", []benchFault{crash}
-	three.disturbances = []Disturbance{CarrierFlap, ServingPause, IdlePause, CPULoad, StorageStall, NetworkAway}
+	three.Name, three.faults = c.Name+"-bmc", []fault{crash}
+	three.disturbances = []lab.Disturbance{lab.CarrierFlap, lab.ServingPause, lab.IdlePause, lab.CPULoad, lab.StorageStall, lab.NetworkAway}
 	two.Name, two.Hosts, two.faults, two.Against = c.Name+"-two-nodes", 2, nil, ""
-	two.disturbances = []Disturbance{{Name: "two nodes, idle host unplugged", Lasts: 20 * time.Second, On: IdleHost, begin: unplug}}
+	unplugged := lab.CarrierFlap
+	unplugged.Name, unplugged.Lasts, unplugged.On = "two nodes, idle host unplugged", 20*time.Second, lab.IdleHost
+	two.disturbances = []lab.Disturbance{unplugged}
 	if c.Against != "" {
 		three.Against += "-bmc"
 	}
@@ -61,7 +65,7 @@ func (t *trial) measureDisturbances(ctx context.Context) error {
 	return nil
 }
 
-func (t *trial) disturb(ctx context.Context, d Disturbance) (Outcome, error) {
+func (t *trial) disturb(ctx context.Context, d lab.Disturbance) (Outcome, error) {
 	o := Outcome{Fenced: []string{}}
 	serving, err := t.place(ctx, false)
 	if err != nil {
@@ -71,22 +75,22 @@ func (t *trial) disturb(ctx context.Context, d Disturbance) (Outcome, error) {
 	if err != nil {
 		return o, err
 	}
-	p, err := t.lab.StartProbe(ctx, Client, ServiceTarget, ProbeHTTP, 0)
+	p, err := t.lab.StartProbe(ctx, lab.Client, lab.ServiceTarget, lab.ProbeHTTP, 0)
 	if err != nil {
 		return o, err
 	}
 	defer p.Stop()
-	if err := p.awaitAnswers(ctx, 10); err != nil {
+	if err := p.AwaitAnswers(ctx, 10); err != nil {
 		return o, err
 	}
-	if d.provoke != "" {
-		d.provoke = cmp.Or(t.write, d.provoke)
+	if d.Provoke != "" {
+		d.Provoke = cmp.Or(t.write, d.Provoke)
 	}
 	if err := d.Run(ctx, t.lab, d.Hosts(t.lab, serving, serving)); err != nil {
 		return o, err
 	}
 	// A fencing that the disturbance has caused may still be under way.
-	if err := pause(ctx, t.fenceTime); err != nil {
+	if err := lab.Sleep(ctx, t.fenceTime); err != nil {
 		return o, err
 	}
 	mistakes := t.Mistakes // These fencings are counted in the outcome.
@@ -94,7 +98,7 @@ func (t *trial) disturb(ctx context.Context, d Disturbance) (Outcome, error) {
 		return o, err
 	}
 	t.Mistakes = mistakes
-	if err := p.awaitAnswers(ctx, 50); err != nil {
+	if err := p.AwaitAnswers(ctx, 50); err != nil {
 		return o, err
 	}
 	after, err := t.lab.Status()

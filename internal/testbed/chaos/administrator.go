@@ -1,9 +1,11 @@
-package lab
+package chaos
 
 import (
 	"context"
 	"fmt"
 	"time"
+
+	"linuxha/internal/testbed/lab"
 )
 
 // initScript is an LSB service "slip" whose start and stop do what they are told.
@@ -42,7 +44,7 @@ func (c *chaos) mistake(ctx context.Context, _ string) error {
 	if err := c.apply(ctx, slip); err != nil {
 		return err
 	}
-	if err := pause(ctx, time.Duration(c.rand.IntN(6000))*time.Millisecond); err != nil {
+	if err := lab.Sleep(ctx, time.Duration(c.rand.IntN(6000))*time.Millisecond); err != nil {
 		return err
 	}
 	c.installSlip(ctx, works)
@@ -56,7 +58,7 @@ func (c *chaos) hurry(ctx context.Context, _ string) error {
 		if err := c.apply(ctx, text); err != nil {
 			return err
 		}
-		if err := pause(ctx, time.Duration(c.rand.IntN(2500))*time.Millisecond); err != nil {
+		if err := lab.Sleep(ctx, time.Duration(c.rand.IntN(2500))*time.Millisecond); err != nil {
 			return err
 		}
 	}
@@ -69,7 +71,7 @@ func (c *chaos) apply(ctx context.Context, more string) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	c.extra = false
-	return c.lab.Apply(ctx, c.lab.chaosConfig(c.detection)+more)
+	return c.lab.Apply(ctx, fullConfig(c.lab, c.detection)+more)
 }
 
 // stopAll stops all daemons in an orderly way, at once or one after the other, and starts
@@ -80,10 +82,10 @@ func (c *chaos) stopAll(ctx context.Context, _ string) error {
 	c.rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 	between := time.Duration(c.rand.IntN(2)*c.rand.IntN(2000)) * time.Millisecond
 	for _, node := range nodes {
-		if _, _, err := c.lab.Output(ctx, node, "sh", "-c", SignalDaemon("TERM")); err != nil {
+		if _, _, err := c.lab.Output(ctx, node, "sh", "-c", lab.SignalDaemon("TERM")); err != nil {
 			return fmt.Errorf("stop the daemon of %s: %w", node, err)
 		}
-		if err := pause(ctx, between); err != nil {
+		if err := lab.Sleep(ctx, between); err != nil {
 			return err
 		}
 	}
@@ -94,7 +96,7 @@ func (c *chaos) stopAll(ctx context.Context, _ string) error {
 	}
 	for i, node := range nodes {
 		if i == len(nodes)/2+1 {
-			if err := pause(ctx, time.Duration(c.rand.IntN(5000))*time.Millisecond); err != nil {
+			if err := lab.Sleep(ctx, time.Duration(c.rand.IntN(5000))*time.Millisecond); err != nil {
 				return err
 			}
 		}
@@ -109,14 +111,14 @@ func (c *chaos) stopAll(ctx context.Context, _ string) error {
 // does in the end.
 func (c *chaos) awaitEnd(ctx context.Context, node string, patience time.Duration) error {
 	for begin := time.Now(); ; {
-		if _, _, err := c.lab.Output(ctx, node, "sh", "-c", SignalDaemon("0")); err != nil {
+		if _, _, err := c.lab.Output(ctx, node, "sh", "-c", lab.SignalDaemon("0")); err != nil {
 			return nil
 		}
 		if time.Since(begin) > patience {
-			_, _, _ = c.lab.Output(ctx, node, "sh", "-c", SignalDaemon("9")) // it may just have ended
+			_, _, _ = c.lab.Output(ctx, node, "sh", "-c", lab.SignalDaemon("9")) // it may just have ended
 			return nil
 		}
-		if err := pause(ctx, 100*time.Millisecond); err != nil {
+		if err := lab.Sleep(ctx, 100*time.Millisecond); err != nil {
 			return err
 		}
 	}

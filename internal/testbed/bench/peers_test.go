@@ -1,10 +1,9 @@
-package lab_test
+package bench
 
 import (
 	"slices"
 	"testing"
 
-	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
 
@@ -12,7 +11,7 @@ import (
 // serves, and if a contender that claims to fence has made the lost host boot.
 func TestContendersFailOver(t *testing.T) {
 	labtest.Need(t)
-	for _, c := range lab.Field() {
+	for _, c := range Field() {
 		if !slices.Contains([]string{"normal", "keepalived", "pacemaker"}, c.Name) {
 			continue // The other settings need a quiet machine.
 		}
@@ -21,9 +20,9 @@ func TestContendersFailOver(t *testing.T) {
 				t.Skip(err)
 			}
 			t.Parallel()
-			o := lab.BenchOptions{Name: labtest.Name(), Binary: labtest.Binary(t), Runs: 1, Say: func(string) {}, Tell: func(m lab.Measurement) { t.Log(m.Name, m.Samples) }}
-			bench := lab.NewBench()
-			if err := bench.Measure(t.Context(), o, []lab.Contender{c}); err != nil {
+			o := Options{Name: labtest.Name(), Binary: labtest.Binary(t), Runs: 1, Say: func(string) {}, Tell: func(m Measurement) { t.Log(m.Name, m.Samples) }}
+			bench := New()
+			if err := bench.Measure(t.Context(), o, []Contender{c}); err != nil {
 				t.Fatal(err)
 			}
 			labtest.NothingLeft(t, o.Name)

@@ -1,20 +1,18 @@
-package lab
+// Package chaos injects random faults into a lab's cluster while a client writes through it, and
+// checks on the hosts themselves that the cluster keeps its guarantees.
+package chaos
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
-	"strings"
 	"time"
 
 	"linuxha/internal/api"
+	"linuxha/internal/testbed/lab"
 )
 
-// ChaosOptions say how a chaos run goes.
-type ChaosOptions struct {
+// Options say how a chaos run goes.
+type Options struct {
 	Seed      uint64
 	For       time.Duration // of throwing faults
 	Detection string
@@ -28,9 +26,9 @@ type ChaosOptions struct {
 	RideOut bool
 }
 
-// ChaosReport is what came of a chaos run. It is clean if Lost, Violations and Harm are
+// Report is what came of a chaos run. It is clean if Lost, Violations and Harm are
 // empty and Unrecovered is "".
-type ChaosReport struct {
+type Report struct {
 	Nodes        int            `json:"nodes"`
 	SetUp        string         `json:"set_up"` // what fences, and whether there is a witness
 	Detection    string         `json:"detection"`
@@ -49,7 +47,7 @@ type ChaosReport struct {
 	Harm         []string       `json:"harm,omitempty"` // with RideOut: each fencing and stop, and its cause
 
 	Availability float64 `json:"availability"`     // part of the time without an outage, 0..1
-	Outages      int     `json:"outages"`          // gaps of more than outageGap between two acknowledgements
+	Outages      int     `json:"outages"`          // gaps of more than lab.OutageGap between two acknowledgements
 	LongestMS    float64 `json:"longest_ms"`       // outage
 	LongestAt    float64 `json:"longest_at"`       // seconds after the first fault, when it began
 	Rate         float64 `json:"rate"`             // acknowledged writes a second outside outages
@@ -57,50 +55,47 @@ type ChaosReport struct {
 }
 
 // Clean tells whether nothing went wrong.
-func (r *ChaosReport) Clean() bool {
+func (r *Report) Clean() bool {
 	return len(r.Lost) == 0 && len(r.Violations) == 0 && len(r.Harm) == 0 && r.Unrecovered == ""
 }
-
-// outageGap is how long nothing is acknowledged before it counts as an outage.
-const outageGap = 250 * time.Millisecond
 
 // recoveryTime bounds how long everything may take to be well after a fault.
 const recoveryTime = 90 * time.Second
 
-// chaosConfig is what the cluster runs meanwhile: the service, and a guest that
+// fullConfig is what the cluster runs meanwhile: the service, and a guest that
 // migrates.
-func (l *Lab) chaosConfig(detection string) string {
-	return l.BaseConfig(detection) + ServiceConfig(LedgerServer) + guestConfig()
+func fullConfig(l *lab.Lab, detection string) string {
+	return l.BaseConfig(detection) + lab.ServiceConfig(lab.LedgerServer) + lab.GuestConfig()
 }
 
-// Chaos throws faults at a formed cluster while a client writes through a service
+// Run throws faults at a formed cluster while a client writes through a service
 // that it protects and a guest migrates, and checks that there never are two owners, that no
 // acknowledged write is lost, and that all recovers. tell is told of each fault.
-func (l *Lab) Chaos(ctx context.Context, o ChaosOptions, tell func(string)) (*ChaosReport, error) {
+func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	go l.watchHosts(ctx)
-	config := l.chaosConfig(o.Detection)
+	go l.RunHostHelpers(ctx)
+	config := fullConfig(l, o.Detection)
 	if o.RideOut {
-		config = l.BaseConfig(o.Detection) + ServiceConfig(LedgerServer)
+		config = l.BaseConfig(o.Detection) + lab.ServiceConfig(lab.LedgerServer)
 	}
 	if err := l.Apply(ctx, config); err != nil {
 		return nil, err
 	}
 	well := func(s *api.Status) bool {
-		return l.AllOnline(s) && ServedBy(s) != "" && (o.RideOut || PlaceOf(s, guestResource) != "")
+		return l.AllOnline(s) && lab.ServedBy(s) != "" && (o.RideOut || lab.PlaceOf(s, lab.GuestResource) != "")
 	}
 	if _, err := l.Await(ctx, recoveryTime, "the service and the guest run", well); err != nil {
 		return nil, err
 	}
-	owners := watchOwnership(ctx, l.SharedDir())
+	owners := watchOwnership(ctx, l)
 	writer, err := l.StartWriter(ctx)
 	if err != nil {
 		return nil, err
 	}
 	c := &chaos{
 		lab: l, rand: rand.New(rand.NewPCG(o.Seed, 0xc4a05)), tell: tell, detection: o.Detection,
-		report: &ChaosReport{Nodes: l.Spec.Nodes, SetUp: l.Spec.setUp(), Detection: o.Detection, Seed: o.Seed, RideOut: o.RideOut, Faults: map[string]int{}, Lost: []string{}},
+		report: &Report{Nodes: l.Spec.Nodes, SetUp: setUp(l.Spec), Detection: o.Detection, Seed: o.Seed, RideOut: o.RideOut, Faults: map[string]int{}, Lost: []string{}},
 	}
 	if err := c.chooseDisturbances(o.RideOut); err != nil {
 		return nil, err
@@ -112,7 +107,7 @@ func (l *Lab) Chaos(ctx context.Context, o ChaosOptions, tell func(string)) (*Ch
 		}
 	}
 	for time.Since(begin) < o.For && ctx.Err() == nil && c.report.Unrecovered == "" {
-		before, err := c.observe(owners)
+		before, err := c.observe()
 		if err != nil {
 			return nil, err
 		}
@@ -122,7 +117,7 @@ func (l *Lab) Chaos(ctx context.Context, o ChaosOptions, tell func(string)) (*Ch
 			cause, err = "a planted "+o.Plant, c.plantHarm(ctx, o.Plant)
 			o.Plant = ""
 		case o.Calm:
-			err = pause(ctx, 100*time.Millisecond)
+			err = lab.Sleep(ctx, 100*time.Millisecond)
 		case o.RideOut:
 			cause, err = c.rideOut(ctx)
 		default:
@@ -132,14 +127,14 @@ func (l *Lab) Chaos(ctx context.Context, o ChaosOptions, tell func(string)) (*Ch
 			return nil, err
 		}
 		from := time.Now()
-		if err := c.lab.mend(); err != nil {
+		if err := mend(c.lab); err != nil {
 			return nil, err
 		}
 		// A node that has just been reached again may show for a moment what was before:
 		// the client has to be served, too.
-		served := writer.acknowledged()
-		wellAndServed := func(s *api.Status) bool { return well(s) && writer.acknowledged() > served }
-		if _, err := l.await(ctx, recoveryTime, 200*time.Millisecond, "all is well", wellAndServed); err != nil {
+		served := writer.Acknowledged()
+		wellAndServed := func(s *api.Status) bool { return well(s) && writer.Acknowledged() > served }
+		if _, err := l.AwaitEvery(ctx, recoveryTime, 200*time.Millisecond, "all is well", wellAndServed); err != nil {
 			if ctx.Err() != nil {
 				break
 			}
@@ -147,7 +142,7 @@ func (l *Lab) Chaos(ctx context.Context, o ChaosOptions, tell func(string)) (*Ch
 		}
 		c.report.RecoveryMS = max(c.report.RecoveryMS, float64(time.Since(from).Microseconds())/1000)
 		if o.RideOut {
-			if err := c.noteHarm(before, owners, cause); err != nil {
+			if err := c.noteHarm(before, cause); err != nil {
 				return nil, err
 			}
 		}
@@ -168,7 +163,7 @@ func (l *Lab) Chaos(ctx context.Context, o ChaosOptions, tell func(string)) (*Ch
 	if r.Lost, err = l.Lost(lines); err != nil {
 		return nil, err
 	}
-	if r.Migrations, err = l.migrations(); err != nil {
+	if r.Migrations, err = l.Migrations(); err != nil {
 		return nil, err
 	}
 	var slowest time.Duration
@@ -179,11 +174,11 @@ func (l *Lab) Chaos(ctx context.Context, o ChaosOptions, tell func(string)) (*Ch
 }
 
 // availability works out outages from the times of acknowledgements.
-func (r *ChaosReport) availability(begin time.Time, took time.Duration, times []time.Time) {
+func (r *Report) availability(begin time.Time, took time.Duration, times []time.Time) {
 	var out time.Duration
 	last := begin
 	for _, t := range append(times, begin.Add(took)) {
-		if gap := t.Sub(last); gap > outageGap {
+		if gap := t.Sub(last); gap > lab.OutageGap {
 			out += gap
 			r.Outages++
 			if ms := float64(gap.Microseconds()) / 1000; ms > r.LongestMS {
@@ -196,14 +191,14 @@ func (r *ChaosReport) availability(begin time.Time, took time.Duration, times []
 	r.Rate = float64(len(times)) / (took - out).Seconds()
 }
 
-// migrations counts the guest's migrations that came to an end.
-func (l *Lab) migrations() (int, error) {
-	text, err := os.ReadFile(filepath.Join(l.SharedDir(), migrationsFile))
-	if errors.Is(err, os.ErrNotExist) {
-		return 0, nil
+// setUp says in words what a cluster in such a lab relies on.
+func setUp(s lab.Spec) string {
+	text := "power"
+	if s.Watchdog {
+		text = "watchdog"
 	}
-	if err != nil {
-		return 0, fmt.Errorf("count migrations: %w", err)
+	if s.Witness {
+		text += ", witness"
 	}
-	return strings.Count(string(text), "\n"), nil
+	return text
 }

@@ -1,4 +1,6 @@
-package lab
+// Package bench measures failover in labs as a client sees it, for ha and for the cluster
+// managers that it is compared with. All get the same hosts, client, server and faults.
+package bench
 
 import (
 	"cmp"
@@ -11,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"linuxha/internal/testbed/lab"
 )
 
 // MinRuns is the least number of runs that a measurement of ha is made of.
@@ -47,25 +51,25 @@ type Bench struct {
 	Results      []Result      `json:"results,omitempty"` // the medians again, by contender
 }
 
-// BenchOptions say where and how often a bench measures.
-type BenchOptions struct {
+// Options say where and how often a bench measures.
+type Options struct {
 	Name, Binary string            // of its labs
 	Runs         int               // of each fault; 0: as many as suit each contender
 	Say          func(string)      // gets what is begun
 	Tell         func(Measurement) // gets each measurement when it is done
 }
 
-func (b *Bench) record(o BenchOptions, m Measurement) {
+func (b *Bench) record(o Options, m Measurement) {
 	b.Measurements = append(b.Measurements, m)
 	o.Tell(m)
 }
 
 // MeasureForming measures the disk, and the time from nothing to a running service.
-func (b *Bench) MeasureForming(ctx context.Context, o BenchOptions) error {
+func (b *Bench) MeasureForming(ctx context.Context, o Options) error {
 	o.Say("forming clusters")
 	var starts, syncs []float64
 	for range cmp.Or(o.Runs, MinRuns) {
-		took, err := timeToService(ctx, Spec{Name: o.Name, Nodes: 3, Links: 2, Temporary: true}, o.Binary, func(l *Lab) (err error) {
+		took, err := timeToService(ctx, lab.Spec{Name: o.Name, Nodes: 3, Links: 2, Temporary: true}, o.Binary, func(l *lab.Lab) (err error) {
 			if syncs == nil {
 				syncs, err = measureSync(l.Dir())
 			}
@@ -81,13 +85,13 @@ func (b *Bench) MeasureForming(ctx context.Context, o BenchOptions) error {
 	return nil
 }
 
-// NewBench notes the state of the machine before anything is measured.
-func NewBench() *Bench {
-	return &Bench{Load: machineLoad(), Filesystem: filesystem(filepath.Dir(Directory("")))}
+// New notes the state of the machine before anything is measured.
+func New() *Bench {
+	return &Bench{Load: machineLoad(), Filesystem: lab.Filesystem(filepath.Dir(lab.Directory("")))}
 }
 
 // withLogs saves the hosts' logs from the lab's end, and adds to a failure where they are.
-func (l *Lab) withLogs(failure error) error {
+func withLogs(l *lab.Lab, failure error) error {
 	dir, err := os.MkdirTemp("", "ha-bench-")
 	for _, node := range l.Nodes() {
 		if err == nil {
@@ -110,22 +114,22 @@ func machineLoad() string {
 }
 
 // timeToService measures from nothing to an answering service, in milliseconds.
-func timeToService(ctx context.Context, spec Spec, binary string, look func(*Lab) error) (ms float64, err error) {
+func timeToService(ctx context.Context, spec lab.Spec, binary string, look func(*lab.Lab) error) (ms float64, err error) {
 	begun := time.Now()
-	l, err := Up(ctx, spec, binary)
+	l, err := lab.Up(ctx, spec, binary)
 	if err != nil {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, l.Down(context.WithoutCancel(ctx))) }()
-	if err := l.formWithService(ctx, "normal"); err != nil {
+	if err := formWithService(ctx, l, "normal"); err != nil {
 		return 0, err
 	}
-	p, err := l.StartProbe(ctx, Client, ServiceTarget, ProbeHTTP, 0)
+	p, err := l.StartProbe(ctx, lab.Client, lab.ServiceTarget, lab.ProbeHTTP, 0)
 	if err != nil {
 		return 0, err
 	}
 	defer p.Stop()
-	if err := p.awaitAnswers(ctx, 1); err != nil {
+	if err := p.AwaitAnswers(ctx, 1); err != nil {
 		return 0, err
 	}
 	ms = float64(time.Since(begun).Microseconds()) / 1000
@@ -134,12 +138,12 @@ func timeToService(ctx context.Context, spec Spec, binary string, look func(*Lab
 
 // formWithService forms the cluster and has it start an address and a server
 // under ha:process.
-func (l *Lab) formWithService(ctx context.Context, detection string) error {
+func formWithService(ctx context.Context, l *lab.Lab, detection string) error {
 	if err := l.Form(ctx, detection); err != nil {
 		return err
 	}
 	const inPlace = "  meta = { migration_threshold = infinity }\n" // repeated kills are no crash loop here
-	return l.Apply(ctx, l.BaseConfig(detection)+ServiceConfig(ProcessServer+inPlace))
+	return l.Apply(ctx, l.BaseConfig(detection)+lab.ServiceConfig(lab.ProcessServer+inPlace))
 }
 
 // measureSync times small synced writes in a directory, in milliseconds.

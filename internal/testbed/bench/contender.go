@@ -1,4 +1,4 @@
-package lab
+package bench
 
 import (
 	"cmp"
@@ -8,6 +8,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"linuxha/internal/testbed/lab"
 )
 
 // Contender is a cluster manager at one setting. All meet the same hosts, client, server and faults.
@@ -21,29 +23,29 @@ type Contender struct {
 	system   system
 	packages []string // of a peer
 	programs string   // a shell pattern for the command lines of its daemons
-	faults   []benchFault
+	faults   []fault
 	runs     int
 	period   time.Duration            // of its heartbeats and checks, over which the faults are spread
 	goals    map[string]time.Duration // by the key of a fault
 
 	fenceTime    time.Duration
 	bootTime     time.Duration
-	disturbances []Disturbance
+	disturbances []lab.Disturbance
 	write        string // a command that makes a peer write its state
 }
 
 // system is how a bench handles a cluster manager.
 type system interface {
 	// install sets it up on bare hosts, with the service.
-	install(ctx context.Context, l *Lab) error
+	install(ctx context.Context, l *lab.Lab) error
 	// boot starts it on a host that was just powered on.
-	boot(ctx context.Context, l *Lab, host string) error
+	boot(ctx context.Context, l *lab.Lab, host string) error
 	// ready fails unless any host could take the service over now. It returns the leader, if there is such a thing.
-	ready(ctx context.Context, l *Lab) (leader string, err error)
+	ready(ctx context.Context, l *lab.Lab) (leader string, err error)
 	// holder returns the host that serves, "" if none does.
-	holder(ctx context.Context, l *Lab) string
+	holder(ctx context.Context, l *lab.Lab) string
 	// move orders the service away, to any host if to is "".
-	move(ctx context.Context, l *Lab, from, to string) error
+	move(ctx context.Context, l *lab.Lab, from, to string) error
 }
 
 // Result is what a contender has shown.
@@ -62,7 +64,7 @@ type Result struct {
 
 // Measure measures contenders one after the other, each in a new lab. If one fails, its
 // result says so and the others are still measured.
-func (b *Bench) Measure(ctx context.Context, o BenchOptions, contenders []Contender) error {
+func (b *Bench) Measure(ctx context.Context, o Options, contenders []Contender) error {
 	var errs []error
 	for i, c := range contenders {
 		o.Say(fmt.Sprintf("measuring %s, %d of %d (%s)", c.Name, i+1, len(contenders), c.Setting))
@@ -91,8 +93,8 @@ func (b *Bench) add(r Result) {
 	b.Results = append(b.Results, r)
 }
 
-// benchFault is what is done to the host that serves.
-type benchFault struct {
+// fault is what is done to the host that serves.
+type fault struct {
 	key, name string
 	fatal     bool          // the host is lost to the others
 	inPlace   bool          // the service may come back on the same host
@@ -101,14 +103,16 @@ type benchFault struct {
 	act       func(ctx context.Context, t *trial, host string) error
 }
 
-func benchFaults() []benchFault {
-	return []benchFault{
+func allFaults() []fault {
+	return []fault{
 		{key: "crash", name: "host crash, fenced, served again", fatal: true,
 			act: func(_ context.Context, t *trial, host string) error { return t.lab.Crash(host) }},
 		{key: "cut", name: "all links of a host cut", fatal: true,
-			act: func(_ context.Context, t *trial, host string) error { return cutOff(t.lab, host) }},
+			act: func(_ context.Context, t *trial, host string) error { return t.lab.Isolate(host) }},
 		{key: "kill", name: "server process killed", inPlace: true,
-			act: func(ctx context.Context, t *trial, host string) error { return t.lab.killServer(ctx, host) }},
+			act: func(ctx context.Context, t *trial, host string) error {
+				return t.lab.KillServer(ctx, host, lab.ServiceTarget.Port())
+			}},
 		{key: "move", name: "planned move",
 			act: func(ctx context.Context, t *trial, host string) error { return t.system.move(ctx, t.lab, host, "") }},
 	}
@@ -118,8 +122,8 @@ func benchFaults() []benchFault {
 type trial struct {
 	Result
 	bench   *Bench
-	options BenchOptions
-	lab     *Lab
+	options Options
+	lab     *lab.Lab
 	boots   map[string]int // in which boot of each host the system was last started
 }
 
@@ -132,14 +136,14 @@ func (t *trial) record(key, name, unit string, samples []float64) {
 
 func (t *trial) run(ctx context.Context) (err error) {
 	disturbed := len(t.disturbances) > 0
-	spec := Spec{Name: t.options.Name, Nodes: t.Hosts, Links: 2, FenceTime: t.fenceTime, BootTime: t.bootTime, HostFaults: disturbed, Temporary: true}
-	t.lab, err = Up(ctx, spec, t.options.Binary)
+	spec := lab.Spec{Name: t.options.Name, Nodes: t.Hosts, Links: 2, FenceTime: t.fenceTime, BootTime: t.bootTime, HostFaults: disturbed, Temporary: true}
+	t.lab, err = lab.Up(ctx, spec, t.options.Binary)
 	if err != nil {
 		return err
 	}
 	defer func() {
 		if err != nil && ctx.Err() == nil {
-			err = t.lab.withLogs(err)
+			err = withLogs(t.lab, err)
 		}
 		err = errors.Join(err, t.lab.Down(context.WithoutCancel(ctx)))
 	}()
@@ -173,20 +177,20 @@ func (t *trial) run(ctx context.Context) (err error) {
 }
 
 // round returns the client's longest gap around one fault, in milliseconds.
-func (t *trial) round(ctx context.Context, f benchFault, onLeader bool, delay time.Duration) (float64, error) {
+func (t *trial) round(ctx context.Context, f fault, onLeader bool, delay time.Duration) (float64, error) {
 	from, err := t.place(ctx, onLeader)
 	if err != nil {
 		return 0, err
 	}
-	if err := pause(ctx, delay); err != nil {
+	if err := lab.Sleep(ctx, delay); err != nil {
 		return 0, err
 	}
-	p, err := t.lab.StartProbe(ctx, Client, ServiceTarget, ProbeHTTP, 0)
+	p, err := t.lab.StartProbe(ctx, lab.Client, lab.ServiceTarget, lab.ProbeHTTP, 0)
 	if err != nil {
 		return 0, err
 	}
 	defer p.Stop()
-	if err := p.awaitAnswers(ctx, 10); err != nil {
+	if err := p.AwaitAnswers(ctx, 10); err != nil {
 		return 0, err
 	}
 	if err := f.act(ctx, t, from); err != nil {
@@ -195,13 +199,13 @@ func (t *trial) round(ctx context.Context, f benchFault, onLeader bool, delay ti
 	// Questions would take processor time from the failover, so they are asked only while
 	// the client is served. A probe reports up to 20 answers late.
 	if err := retry(ctx, func() error {
-		if err := p.awaitAnswers(ctx, 50); err != nil {
+		if err := p.AwaitAnswers(ctx, 50); err != nil {
 			return err
 		}
 		if to := t.system.holder(ctx, t.lab); to == "" || to == from && !f.inPlace {
 			return fmt.Errorf("no host has taken over from %s", from)
 		}
-		return p.awaitAnswers(ctx, 10)
+		return p.AwaitAnswers(ctx, 10)
 	}); err != nil {
 		return 0, err
 	}
@@ -224,7 +228,7 @@ func (t *trial) repair(ctx context.Context, host string) error {
 	}
 	return retry(ctx, func() error {
 		status, err := t.lab.Status()
-		if err == nil && !slices.ContainsFunc(status.Hosts, func(h HostStatus) bool { return h.Name == host && h.Boots > t.boots[host] }) {
+		if err == nil && !slices.ContainsFunc(status.Hosts, func(h lab.HostStatus) bool { return h.Name == host && h.Boots > t.boots[host] }) {
 			return fmt.Errorf("%s was not fenced", host)
 		}
 		return err
@@ -256,7 +260,7 @@ func (t *trial) startWhereBooted(ctx context.Context) error {
 	}
 	for _, h := range status.Hosts {
 		before, known := t.boots[h.Name]
-		if h.Name == Client || h.Boots == before {
+		if h.Name == lab.Client || h.Boots == before {
 			continue
 		}
 		if err := t.system.boot(ctx, t.lab, h.Name); err != nil {
@@ -285,13 +289,13 @@ func (t *trial) place(ctx context.Context, onLeader bool) (holder string, err er
 	return holder, err
 }
 
-// retry tries something until it succeeds, for serviceTimeout at most.
+// retry tries something until it succeeds, for ServiceTimeout at most.
 func retry(ctx context.Context, try func() error) error {
-	for deadline := time.Now().Add(serviceTimeout); ; {
+	for deadline := time.Now().Add(lab.ServiceTimeout); ; {
 		if err := try(); err == nil || time.Now().After(deadline) {
 			return err
 		}
-		if err := pause(ctx, 100*time.Millisecond); err != nil {
+		if err := lab.Sleep(ctx, 100*time.Millisecond); err != nil {
 			return err
 		}
 	}

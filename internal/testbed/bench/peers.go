@@ -1,4 +1,4 @@
-package lab
+package bench
 
 import (
 	"context"
@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"linuxha/internal/testbed/lab"
 )
 
 // peersDirectory is where scripts/lab-peers unpacks the packages of the peers.
@@ -58,8 +60,8 @@ type peer struct{}
 
 // unpack puts the packages on a host, and then the files. It makes links instead of
 // copies, so that the hosts share the programs' memory as they share that of ha.
-func (peer) unpack(ctx context.Context, l *Lab, host string, files map[string]string) error {
-	if _, err := l.shell(ctx, host, `cp -rs --remove-destination `+peersDirectory+`/usr /
+func (peer) unpack(ctx context.Context, l *lab.Lab, host string, files map[string]string) error {
+	if _, err := l.Shell(ctx, host, `cp -rs --remove-destination `+peersDirectory+`/usr /
 		ldconfig -X
 		mkdir -p /etc/keepalived /etc/corosync `+agentDirectory); err != nil {
 		return err
@@ -73,21 +75,10 @@ func (peer) unpack(ctx context.Context, l *Lab, host string, files map[string]st
 }
 
 // holder asks the service, which answers with the name of its host.
-func (peer) holder(ctx context.Context, l *Lab) string {
+func (peer) holder(ctx context.Context, l *lab.Lab) string {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	answer, _, _ := l.Output(ctx, Client, "bash", "-c", // A failure leaves no answer.
-		fmt.Sprintf(`exec 3<>/dev/tcp/%s/%d && printf 'GET / HTTP/1.0\r\n\r\n' >&3 && tail -n 1 <&3`, ServiceTarget.Addr(), ServiceTarget.Port()))
+	answer, _, _ := l.Output(ctx, lab.Client, "bash", "-c", // A failure leaves no answer.
+		fmt.Sprintf(`exec 3<>/dev/tcp/%s/%d && printf 'GET / HTTP/1.0\r\n\r\n' >&3 && tail -n 1 <&3`, lab.ServiceTarget.Addr(), lab.ServiceTarget.Port()))
 	return strings.TrimSpace(answer)
-}
-
-// shell runs a script on a host until a command fails, and returns what it wrote, trimmed.
-func (l *Lab) shell(ctx context.Context, host, script string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, serviceTimeout)
-	defer cancel()
-	stdout, stderr, err := l.Output(ctx, host, "sh", "-ec", script)
-	if err != nil {
-		return "", fmt.Errorf("%w: %s", err, strings.TrimSpace(stderr))
-	}
-	return strings.TrimSpace(stdout), nil
 }

@@ -1,4 +1,4 @@
-package lab
+package chaos
 
 import (
 	"context"
@@ -6,23 +6,22 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
-	"golang.org/x/sys/unix"
+	"linuxha/internal/testbed/lab"
 )
 
 // chaos is a run's state.
 type chaos struct {
-	lab    *Lab
+	lab    *lab.Lab
 	rand   *rand.Rand
 	tell   func(string)
-	report *ChaosReport
+	report *Report
 
-	disturbances []Disturbance // that suit the lab
-	due          []int         // of those, the ones that rideOut has yet to run
+	disturbances []lab.Disturbance // that suit the lab
+	due          []int             // of those, the ones that rideOut has yet to run
 
 	detection string
 	extra     bool   // the configuration has another resource
@@ -38,77 +37,80 @@ type fault struct {
 
 var faults = []fault{
 	{"crash", 20, func(c *chaos, _ context.Context, host string) error { return c.lab.Crash(host) }},
-	{"cut all links", 12, func(c *chaos, _ context.Context, host string) error { return cutOff(c.lab, host) }},
-	{"cut incoming", 8, func(c *chaos, _ context.Context, host string) error { return c.lab.Cut(Cut{Host: host, Direction: In}) }},
+	{"cut all links", 12, func(c *chaos, _ context.Context, host string) error { return c.lab.Isolate(host) }},
+	{"cut incoming", 8, func(c *chaos, _ context.Context, host string) error {
+		return c.lab.Cut(lab.Cut{Host: host, Direction: lab.In})
+	}},
 	{"cut outgoing", 8, func(c *chaos, _ context.Context, host string) error {
-		return c.lab.Cut(Cut{Host: host, Direction: Out})
+		return c.lab.Cut(lab.Cut{Host: host, Direction: lab.Out})
 	}},
 	{"cut one link", 8, func(c *chaos, _ context.Context, host string) error {
-		return c.lab.Cut(Cut{Host: host, Link: 2, Direction: Both})
+		return c.lab.Cut(lab.Cut{Host: host, Link: 2, Direction: lab.Both})
 	}},
 	{"unplug one link", 5, func(c *chaos, _ context.Context, host string) error {
-		return c.lab.Cut(Cut{Host: host, Link: 1 + c.rand.IntN(2), Direction: Both, Unplug: true})
+		return c.lab.Cut(lab.Cut{Host: host, Link: 1 + c.rand.IntN(2), Direction: lab.Both, Unplug: true})
 	}},
 	{"cut two apart", 6, func(c *chaos, _ context.Context, host string) error {
-		return c.lab.Cut(Cut{Host: host, Peer: c.other(host), Direction: Both})
+		return c.lab.Cut(lab.Cut{Host: host, Peer: c.other(host), Direction: lab.Both})
 	}},
 	{"pause", 10, func(c *chaos, ctx context.Context, host string) error {
 		if err := c.lab.Pause(host); err != nil {
 			return err
 		}
 		defer c.lab.Resume(host)
-		return pause(ctx, time.Duration(100+c.rand.IntN(3000))*time.Millisecond)
+		return lab.Sleep(ctx, time.Duration(100+c.rand.IntN(3000))*time.Millisecond)
 	}},
 	{"loss", 8, func(c *chaos, _ context.Context, host string) error {
-		return c.lab.Loss(host, 0, Both, float64(5+c.rand.IntN(40)))
+		return c.lab.Loss(host, 0, lab.Both, float64(5+c.rand.IntN(40)))
 	}},
-	{"mtu hole", 2, func(c *chaos, _ context.Context, host string) error { return c.lab.Inject(host, Fault{Kind: MTUHole}) }},
+	{"mtu hole", 2, func(c *chaos, _ context.Context, host string) error {
+		return c.lab.Inject(host, lab.Fault{Kind: lab.MTUHole})
+	}},
 	{"block tcp", 2, func(c *chaos, _ context.Context, host string) error {
-		return c.lab.Inject(host, Fault{Kind: BlockedTCP, Direction: []Direction{In, Out, Both}[c.rand.IntN(3)]})
+		return c.lab.Inject(host, lab.Fault{Kind: lab.BlockedTCP, Direction: []lab.Direction{lab.In, lab.Out, lab.Both}[c.rand.IntN(3)]})
 	}},
 	{"slow disk", 2, func(c *chaos, _ context.Context, host string) error {
-		return c.lab.Inject(host, Fault{Kind: SlowDisk, Time: time.Duration(50+c.rand.IntN(2000)) * time.Millisecond})
+		return c.lab.Inject(host, lab.Fault{Kind: lab.SlowDisk, Time: time.Duration(50+c.rand.IntN(2000)) * time.Millisecond})
 	}},
 	{"dead fence device", 2, func(c *chaos, _ context.Context, host string) error {
 		if err := c.lab.FailFence(host); err != nil {
 			return err
 		}
-		return cutOff(c.lab, host)
+		return c.lab.Isolate(host)
 	}},
 	{"kill daemon", 10, (*chaos).killDaemon},
 	{"kill daemon for good", 5, (*chaos).loseDaemon},
 	{"stop daemon", 5, (*chaos).stopDaemon},
 	{"kill service", 8, func(c *chaos, ctx context.Context, _ string) error {
 		s, err := c.lab.ClusterStatus(ctx)
-		if err != nil || ServedBy(s) == "" {
+		if err != nil || lab.ServedBy(s) == "" {
 			return err
 		}
-		_, _, err = c.lab.output(ctx, Command{Host: ServedBy(s), Path: "/usr/sbin/ha", Args: []string{faceKill, fmt.Sprint(ledgerPort)}})
-		return err
+		return c.lab.KillServer(ctx, lab.ServedBy(s), lab.LedgerPort)
 	}},
 	{"freeze daemon", 5, func(c *chaos, ctx context.Context, host string) error {
-		if _, _, err := c.lab.Output(ctx, host, "sh", "-c", SignalDaemon("STOP")); err != nil {
+		if _, _, err := c.lab.Output(ctx, host, "sh", "-c", lab.SignalDaemon("STOP")); err != nil {
 			return err
 		}
-		if err := pause(ctx, time.Duration(100+c.rand.IntN(7000))*time.Millisecond); err != nil {
+		if err := lab.Sleep(ctx, time.Duration(100+c.rand.IntN(7000))*time.Millisecond); err != nil {
 			return err
 		}
-		_, _, err := c.lab.Output(ctx, host, "sh", "-c", SignalDaemon("CONT"))
+		_, _, err := c.lab.Output(ctx, host, "sh", "-c", lab.SignalDaemon("CONT"))
 		return err
 	}},
 	{"restart daemon", 4, func(c *chaos, ctx context.Context, host string) error {
-		_, _, err := c.lab.Output(ctx, host, "sh", "-c", SignalDaemon("HUP"))
+		_, _, err := c.lab.Output(ctx, host, "sh", "-c", lab.SignalDaemon("HUP"))
 		return err
 	}},
 	{"drain", 6, func(c *chaos, ctx context.Context, host string) error {
-		if _, err := c.lab.ha(ctx, host, "node", "standby", host); err != nil {
+		if _, err := c.lab.HA(ctx, host, "node", "standby", host); err != nil {
 			return err
 		}
-		_, err := c.lab.ha(ctx, host, "node", "online", host)
+		_, err := c.lab.HA(ctx, host, "node", "online", host)
 		return err
 	}},
 	{"move", 4, func(c *chaos, ctx context.Context, host string) error {
-		_, err := c.lab.ha(ctx, host, "resource", "move", serviceGroup)
+		_, err := c.lab.HA(ctx, host, "resource", "move", lab.ServiceGroup)
 		return err
 	}},
 	{"migrate", 20, (*chaos).migrate},
@@ -118,13 +120,13 @@ var faults = []fault{
 	{"stop all", 3, (*chaos).stopAll},
 	{"lose records", 4, (*chaos).loseRecords},
 	{"fence", 4, func(c *chaos, ctx context.Context, host string) error {
-		_, err := c.lab.ha(ctx, host, "fence", c.host(), "--yes")
+		_, err := c.lab.HA(ctx, host, "fence", c.host(), "--yes")
 		return err
 	}},
 }
 
 // host picks a node.
-func (c *chaos) host() string { return NodeName(1 + c.rand.IntN(c.lab.Spec.Nodes)) }
+func (c *chaos) host() string { return lab.NodeName(1 + c.rand.IntN(c.lab.Spec.Nodes)) }
 
 // other picks another node than host.
 func (c *chaos) other(host string) string {
@@ -155,14 +157,14 @@ func (c *chaos) round(ctx context.Context) {
 		}
 		wait := 2500 * time.Millisecond
 		if c.migrating != "" {
-			strikes, wait = 2, copyTime
+			strikes, wait = 2, lab.CopyTime
 		}
-		if pause(ctx, time.Duration(c.rand.Int64N(int64(wait)))) != nil {
+		if lab.Sleep(ctx, time.Duration(c.rand.Int64N(int64(wait)))) != nil {
 			return
 		}
 	}
 	if c.rand.IntN(100) < 25 {
-		_ = pause(ctx, time.Duration(c.rand.IntN(12000))*time.Millisecond) // ctx is looked at by the caller
+		_ = lab.Sleep(ctx, time.Duration(c.rand.IntN(12000))*time.Millisecond) // ctx is looked at by the caller
 	}
 }
 
@@ -172,7 +174,7 @@ func (c *chaos) pick() fault {
 		return c.lab.Spec.Watchdog && strings.Contains(f.name, "fence") || !c.lab.Spec.HostFaults && f.name == "slow disk"
 	})
 	for _, d := range c.disturbances {
-		possible = append(possible, d.asFault())
+		possible = append(possible, asFault(d))
 	}
 	sum := 0
 	for _, f := range possible {
@@ -188,7 +190,7 @@ func (c *chaos) pick() fault {
 }
 
 // mend powers on what is off, lets go on what is paused, and joins what was cut.
-func (l *Lab) mend() error {
+func mend(l *lab.Lab) error {
 	status, err := l.Status()
 	if err != nil {
 		return err
@@ -214,8 +216,8 @@ func (c *chaos) migrate(ctx context.Context, host string) error {
 	if err != nil {
 		return err
 	}
-	c.migrating = PlaceOf(s, guestResource)
-	_, err = c.lab.ha(ctx, host, "resource", "move", guestResource, "--wait", "0")
+	c.migrating = lab.PlaceOf(s, lab.GuestResource)
+	_, err = c.lab.HA(ctx, host, "resource", "move", lab.GuestResource, "--wait", "0")
 	return err
 }
 
@@ -224,7 +226,7 @@ func (c *chaos) configure(ctx context.Context, _ string) error {
 	const patience = 10 * time.Second
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	text := c.lab.chaosConfig(c.detection)
+	text := fullConfig(c.lab, c.detection)
 	if !c.extra {
 		text += "\nresource \"extra\" {\n  agent  = \"ha:process\"\n  params = { command = \"sleep infinity\" }\n}\n"
 	}
@@ -239,8 +241,8 @@ func (c *chaos) plantOwner(ctx context.Context) error {
 		return err
 	}
 	for _, node := range c.lab.Nodes() {
-		if node != ServedBy(s) {
-			_, _, err := c.lab.Output(ctx, node, "sh", "-c", fmt.Sprintf("/usr/sbin/%s %d %s >/dev/null 2>&1 </dev/null &", faceLedger, ledgerPort+1, SharedDisk))
+		if node != lab.ServedBy(s) {
+			_, _, err := c.lab.Output(ctx, node, "sh", "-c", fmt.Sprintf("/usr/sbin/%s %d %s >/dev/null 2>&1 </dev/null &", lab.LedgerProgram, lab.LedgerPort+1, lab.SharedDisk))
 			return err
 		}
 	}
@@ -249,18 +251,10 @@ func (c *chaos) plantOwner(ctx context.Context) error {
 
 // plantLoss takes a line out of the ledger.
 func (c *chaos) plantLoss(line string) error {
-	path := filepath.Join(c.lab.SharedDir(), ledgerFile)
+	path := c.lab.LedgerPath()
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return err
 	}
 	return os.WriteFile(path, []byte(strings.Replace("\n"+string(text), "\n"+line+"\n", "\n", 1)), 0o644)
-}
-
-func dup(f *os.File) (*os.File, error) {
-	fd, err := unix.FcntlInt(f.Fd(), unix.F_DUPFD_CLOEXEC, 0)
-	if err != nil {
-		return nil, fmt.Errorf("duplicate a descriptor: %w", err)
-	}
-	return os.NewFile(uintptr(fd), f.Name()), nil
 }

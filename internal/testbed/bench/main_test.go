@@ -1,0 +1,10 @@
+package bench
+
+import (
+	"os"
+	"testing"
+
+	"linuxha/internal/testbed/lab/labtest"
+)
+
+func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
