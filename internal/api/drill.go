@@ -59,7 +59,7 @@ func planDrill(facts readiness.Facts, q DrillRequest) (*DrillPlan, error) {
 	switch open := state.Chronicle.OpenDrill(); {
 	case at < 0:
 		return nil, refusal(cluster.RefusedNotFound, "there is no service %.60q: 'ha ready' lists them", q.Service)
-	case state.FormatInUse() < 5:
+	case state.FormatInUse() < cluster.FormatChronicle:
 		return nil, refusal(cluster.RefusedConflict, cluster.NoChronicle)
 	case open != nil:
 		return nil, refusal(cluster.RefusedConflict, "a drill of %s is under way: wait for its end", open.Service)

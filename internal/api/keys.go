@@ -40,7 +40,7 @@ func (s *server) rotateKeys(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	state, local := s.State()
-	if state.FormatInUse() < 4 {
+	if state.FormatInUse() < cluster.FormatAccess {
 		refuse(w, refusal(cluster.RefusedConflict, cluster.AccessTooNew))
 		return
 	}

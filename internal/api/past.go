@@ -32,7 +32,7 @@ func period(w http.ResponseWriter, r *http.Request, state *cluster.State, now ti
 	case no != nil:
 	case from.After(to):
 		no = refusal(cluster.RefusedInvalid, "the time that is asked for begins at %s, after its end", from.Format(time.RFC3339))
-	case state.FormatInUse() < 5:
+	case state.FormatInUse() < cluster.FormatChronicle:
 		no = refusal(cluster.RefusedConflict, cluster.NoChronicle)
 	default:
 		return from, to, true

@@ -171,7 +171,7 @@ func (s *server) endSession(w http.ResponseWriter, r *http.Request) {
 func (s *server) changeSession(ctx context.Context, c Caller, change cluster.AccessChange) *Refusal {
 	state, local := s.State()
 	switch {
-	case state.FormatInUse() < 5:
+	case state.FormatInUse() < cluster.FormatSessions:
 		return refusal(cluster.RefusedConflict, cluster.SessionsTooNew)
 	case !local.Quorate:
 		return refusal(cluster.RefusedNoQuorum, "%s has no quorum", local.Node)

@@ -112,7 +112,7 @@ func (a *agreement) add(path []*Resource) {
 	if _, known := a.resources[r.ID]; !known {
 		says := a.Resource(path)
 		x := agreedResource{Ownership: says.Ownership, priority: says.Priority, unfences: says.ProvidesUnfencing, service: a.serve(path, says)}
-		if a.format < 2 {
+		if a.format < FormatOwnership {
 			x.Ownership = a.ownedByFormat1(path)
 		} else {
 			x.Unique, x.PromotedMax = a.instances(path[0])

@@ -153,11 +153,14 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.drill(c.Drill)
 	case c.Called != nil:
 		return a.called(*c.Called)
-	default:
+	case c.Event != nil:
 		a.event(*c.Event)
 		return nil
 	}
+	return reject(RefusedInvalid, noApplier)
 }
+
+const noApplier = "this kind of command is not implemented"
 
 // members counts the members of c that are set.
 func (c *Command) members() int {

@@ -19,7 +19,7 @@ type chronicler struct {
 
 // chronicle is the last step of applying an entry.
 func (a *applier) chronicle(before *State, e *Entry, rejections []*Rejection) {
-	if a.s.FormatInUse() < 5 {
+	if a.s.FormatInUse() < FormatChronicle {
 		return
 	}
 	c := &chronicler{applier: a, Chronicle: &a.s.Chronicle, before: before, events: a.eventsSince(before.NextEvent), places: map[*Service]place{}}
@@ -62,7 +62,7 @@ func (a *applier) eventsSince(number uint64) []Event {
 // of its first one.
 func (a *applier) ordered(c *Command, first uint64) {
 	by := c.orderedBy()
-	if by == "" || a.s.NextEvent == first || a.s.FormatInUse() < 5 {
+	if by == "" || a.s.NextEvent == first || a.s.FormatInUse() < FormatChronicle {
 		return
 	}
 	e := a.s.Events[len(a.s.Events)-1]

@@ -10,7 +10,7 @@ import (
 // An end of a migration cannot: the other end waits for its word.
 func (s *State) MayDetach(m *Member) bool {
 	migrates := func(g Grant) bool { return len(g.Holders) > 1 && g.heldBy(m.Name) }
-	return s.FormatInUse() >= 4 && m.State == NodeLeaving && len(m.Arriving) == 0 && !slices.ContainsFunc(s.Grants, migrates)
+	return s.FormatInUse() >= FormatDetach && m.State == NodeLeaving && len(m.Arriving) == 0 && !slices.ContainsFunc(s.Grants, migrates)
 }
 
 // detach makes a member offline without an end of what it holds. That ends as it does for a

@@ -59,7 +59,7 @@ func (a *applier) report(c *Report) *Rejection {
 	// What may run by the former history, and of which this daemon knows nothing (a
 	// probe had found it): it has to look first. If its records are gone, so it has for
 	// whatever it was allowed to start.
-	lost := c.Lost && a.s.FormatInUse() >= 2 // older versions must apply the same
+	lost := c.Lost && a.s.FormatInUse() >= FormatLostRecords // older versions must apply the same
 	var unsure []string
 	for i := range a.s.Grants {
 		g := &a.s.Grants[i]
@@ -478,7 +478,7 @@ func (a *applier) forgetHistories(m *Member, resource string) {
 		if h.Active() && !slices.Contains(m.Unsure, h.ID) {
 			m.Unsure = append(slices.Clone(m.Unsure), h.ID)
 		}
-		if slices.Contains(m.Unsure, h.ID) && a.s.Config.FindResource(ConfiguredID(h.ID)) == nil && a.s.FormatInUse() >= 4 {
+		if slices.Contains(m.Unsure, h.ID) && a.s.Config.FindResource(ConfiguredID(h.ID)) == nil && a.s.FormatInUse() >= FormatErasedHistory {
 			a.histories(m)[i].Operations = nil // nothing else says which agent stops what was removed
 			i++
 			continue

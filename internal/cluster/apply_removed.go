@@ -11,7 +11,7 @@ import (
 // of the resource, also where it does not run, since its start may be under way there, and
 // goes with them.
 func (a *applier) removed(old *Config) {
-	if a.s.FormatInUse() < 3 { // older versions would lose it
+	if a.s.FormatInUse() < FormatRemovedResources { // older versions would lose it
 		return
 	}
 	var references *References

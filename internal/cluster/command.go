@@ -15,13 +15,9 @@ import (
 // reader does not know, it passes over.)
 //
 // Format 1 is that of version 0.1.0. Whatever a daemon of 0.1.0 would not read, or
-// would apply in another way, has no effect before format 2 is in use:
-// State.FormatInUse() >= 2. docs/internals/PROTOCOL.md lists what each later format adds.
+// would apply in another way, has no effect before the format that introduced it
+// is in use; format.go has a constant for each such feature.
 const Format = 7
-
-// FormatSuspects is the format from which on a lost node may be readmitted after a failed
-// fencing, keeps its moves, and fencings without a commit are recorded.
-const FormatSuspects = 7
 
 // ErrFormat is what was written by a newer version in a format that this one does
 // not know.

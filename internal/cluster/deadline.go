@@ -64,7 +64,7 @@ func (s *State) CheckDeadlines(c *ConfigChange) *Rejection {
 	outside := func(span time.Duration) bool { return span < 0 || span > MaxDeadline }
 	switch {
 	case d == nil && t == nil:
-	case s.FormatInUse() < 4:
+	case s.FormatInUse() < FormatDeadlines:
 		return reject(RefusedConflict, noDeadlines)
 	case d != nil && outside(d.For), t != nil && outside(t.Within):
 		return reject(RefusedInvalid, "a deadline lies in the future, by at most %d days", MaxDeadline/(24*time.Hour))

@@ -1,5 +1,33 @@
 package cluster
 
+// The format that introduced each feature. A feature has no effect until its format is in use.
+// docs/internals/PROTOCOL.md describes the behaviour before that.
+const (
+	FormatOwnership      = 2 // ownership is derived from the whole configuration
+	FormatLostRecords    = 2 // grants are uncertain after operation records are lost
+	FormatCulprits       = 2 // a fencing names the resources that caused it
+	FormatRequester      = 2 // a cleanup names its user
+	FormatPartialResults = 2 // a node may send only the results that are new
+
+	FormatClusterStop      = 3
+	FormatRemovedResources = 3 // their stop settings are kept
+
+	FormatAlerts           = 4
+	FormatTicketAttributes = 4
+	FormatDeadlines        = 4
+	FormatAccess           = 4 // permissions and key rotation
+	FormatDetach           = 4
+	FormatBlock            = 4 // a resource is blocked when no device can fence its node
+	FormatErasedHistory    = 4 // a removed resource is still tracked after its history is erased
+
+	FormatSessions  = 5
+	FormatChronicle = 5 // the availability history, and drills
+
+	FormatSatellites = 6 // they watch only the voters
+
+	FormatSuspects = 7 // readmission, a suspect keeps its moves, two-node fence calls are recorded
+)
+
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
 const NoChronicle = "some node has an older version of ha, which keeps no record of outages and drills: update it first"
 
@@ -8,26 +36,31 @@ const NoChronicle = "some node has an older version of ha, which keeps no record
 func (c *Command) Needs() (format int, refusal string) {
 	switch {
 	case c.Called != nil, c.Node != nil && c.Node.Readmit, c.Fence != nil && !c.Fence.Begun.IsZero():
-		return FormatSuspects, "some node runs an older version of ha: upgrade it first"
+		return FormatSuspects, upgradeFirst
+	case c.Block != nil:
+		return FormatBlock, upgradeFirst
 	case c.Drill != nil:
-		return 5, NoChronicle
+		return FormatChronicle, NoChronicle
 	case c.Access.OfSession():
-		return 5, SessionsTooNew
+		return FormatSessions, SessionsTooNew
 	case c.Access != nil, c.Keys != nil:
-		return 4, AccessTooNew
+		return FormatAccess, AccessTooNew
 	case c.TicketAttribute != nil:
-		return 4, "some node has an older version of ha, which keeps no attributes of tickets: update it"
+		return FormatTicketAttributes, "some node has an older version of ha, which keeps no attributes of tickets: update it"
 	case c.Outbox != nil:
-		return 4, "alerts are not sent before every node runs a version of ha that knows them: upgrade the others"
+		return FormatAlerts, "alerts are not sent before every node runs a version of ha that knows them: upgrade the others"
 	case c.Config != nil && (c.Config.Deadline != nil || c.Config.Trial != nil):
-		return 4, noDeadlines
+		return FormatDeadlines, noDeadlines
 	case c.Stop != nil:
-		return 3, "some node has an older version of ha, which cannot stop the whole cluster: update it, or stop the daemons one after the other"
+		return FormatClusterStop, "some node has an older version of ha, which cannot stop the whole cluster: update it, or stop the daemons one after the other"
 	}
 	return 1, ""
 }
 
-const noDeadlines = "some node has an older version of ha, which would not keep a deadline: update it first"
+const (
+	upgradeFirst = "some node runs an older version of ha: upgrade it first"
+	noDeadlines  = "some node has an older version of ha, which would not keep a deadline: update it first"
+)
 
 // TooNew refuses a command that not every member can read. It must not get into the log: an
 // older member stops at such an entry.

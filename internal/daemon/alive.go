@@ -22,7 +22,7 @@ const alivePause = 10 * time.Second
 func (d *Daemon) markAlive(ctx context.Context) {
 	online := func(s *cluster.State, l *event.Local) bool {
 		m := s.Member(l.Node)
-		return l.Quorate && s.FormatInUse() >= 5 && m != nil && m.State == cluster.NodeOnline && m.Incarnation == l.Incarnation
+		return l.Quorate && s.FormatInUse() >= cluster.FormatChronicle && m != nil && m.State == cluster.NodeOnline && m.Incarnation == l.Incarnation
 	}
 	if !api.Await(ctx, d, online) {
 		return
