@@ -13,7 +13,7 @@ build: # one static binary, bin/ha
 	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/ha ./cmd/ha
 
 # 'make && sudo make install' needs no Go for root.
-bin/ha: go.mod $(shell find cmd internal -type f)
+bin/ha: go.mod $(shell find client cmd internal -type f)
 	$(MAKE) build
 
 install: bin/ha
@@ -28,7 +28,7 @@ check: build formatted
 	CGO_ENABLED=0 HA_BINARY=$(CURDIR)/bin/ha go test -short -p 4 $(PACKAGES)
 
 formatted:
-	@files=$$(gofmt -l cmd internal) && [ -z "$$files" ] || { echo "run gofmt -w on: $$files"; exit 1; }
+	@files=$$(gofmt -l client cmd internal) && [ -z "$$files" ] || { echo "run gofmt -w on: $$files"; exit 1; }
 
 test: build
 	scripts/test-deps

@@ -2,41 +2,17 @@ package api
 
 import (
 	"cmp"
-	"context"
 	"crypto/x509"
 	"encoding/pem"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"linuxha/internal/cluster"
 )
 
 // tokenPrefix lets people and scanners for leaked secrets recognise a token.
 const tokenPrefix = "hat_"
-
-// Grant asks for a right.
-type Grant struct {
-	Kind        cluster.RightKind  `json:"kind"`
-	Name        string             `json:"name"`
-	Role        cluster.AccessRole `json:"role,omitempty"` // viewer, unless said
-	Expires     time.Time          `json:"expires,omitzero"`
-	Certificate string             `json:"certificate,omitempty"` // PEM, for that kind
-}
-
-// Granted is a new right. The token is told this once; the cluster keeps only its hash.
-type Granted struct {
-	cluster.Right
-	Token string `json:"token,omitempty"`
-}
-
-// AccessView is who has which role, and what is open to everybody.
-type AccessView struct {
-	Rights []cluster.Right `json:"rights"`
-	Open   []string        `json:"open"`
-}
 
 // Openable returns the parts of the API that can be opened to everybody.
 func Openable() (parts []string) {
@@ -49,12 +25,12 @@ func Openable() (parts []string) {
 }
 
 func (s *server) whoami(w http.ResponseWriter, r *http.Request) {
-	answer(w, http.StatusOK, callerOf(r))
+	answer(w, http.StatusOK, callerOf(r).Caller)
 }
 
 func (s *server) access(w http.ResponseWriter, _ *http.Request) {
 	state, _ := s.State()
-	answer(w, http.StatusOK, AccessView{append([]cluster.Right{}, state.Rights()...), append([]string{}, state.Access.Open...)})
+	answer(w, http.StatusOK, AccessView{Rights: append([]cluster.Right{}, state.Rights()...), Open: append([]string{}, state.Access.Open...)})
 }
 
 func (s *server) grant(w http.ResponseWriter, r *http.Request) {
@@ -111,36 +87,4 @@ func (s *server) setOpen(w http.ResponseWriter, r *http.Request) {
 		change = &cluster.AccessChange{Close: part}
 	}
 	s.carryOut(w, r, Request{Commands: []cluster.Command{{Access: change}}})
-}
-
-// Whoami returns as whom the daemon knows this client.
-func (c *Client) Whoami(ctx context.Context) (*Caller, error) {
-	var v Caller
-	return &v, c.get(ctx, "/v1/whoami", &v)
-}
-
-// Access returns who has which role.
-func (c *Client) Access(ctx context.Context) (*AccessView, error) {
-	var v AccessView
-	return &v, c.get(ctx, "/v1/access", &v)
-}
-
-// Grant gives a right.
-func (c *Client) Grant(ctx context.Context, g Grant) (*Granted, error) {
-	var v Granted
-	return &v, c.do(ctx, "POST", "/v1/access/rights", g, into(&v))
-}
-
-// Revoke ends a right.
-func (c *Client) Revoke(ctx context.Context, kind cluster.RightKind, name string) error {
-	return c.do(ctx, "DELETE", "/v1/access/rights/"+string(kind)+"/"+url.PathEscape(name), nil, into(&Answer{}))
-}
-
-// SetOpen opens one of Openable to everybody, or closes it.
-func (c *Client) SetOpen(ctx context.Context, part string, open bool) error {
-	method := "DELETE"
-	if open {
-		method = "PUT"
-	}
-	return c.do(ctx, method, "/v1/access/open/"+url.PathEscape(part), nil, into(&Answer{}))
 }

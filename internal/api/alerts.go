@@ -3,9 +3,7 @@ package api
 import (
 	"context"
 	"fmt"
-	"io"
 	"net/http"
-	"net/url"
 	"slices"
 	"time"
 
@@ -20,26 +18,6 @@ type Monitored interface {
 	Forecaster() *Forecaster
 	// TestAlert sends a message from this node to one destination.
 	TestAlert(context.Context, cluster.Destination) error
-}
-
-// Alerts says who is told of what, and whether that works.
-type Alerts struct {
-	Recipients []AlertRecipient  `json:"recipients"`
-	Troubles   []*cluster.Notice `json:"troubles"` // that were told of and are not resolved
-}
-
-// AlertRecipient is one recipient of one alert.
-type AlertRecipient struct {
-	ID        string    `json:"id"`
-	Alert     string    `json:"alert"`
-	Agent     string    `json:"agent"`
-	Recipient string    `json:"recipient"` // without secrets
-	Select    []string  `json:"select"`
-	Enabled   bool      `json:"enabled"`
-	Waiting   int       `json:"waiting"` // messages
-	Dropped   uint64    `json:"dropped"`
-	Sent      time.Time `json:"sent,omitzero"`   // of the last success
-	Error     string    `json:"error,omitempty"` // of the last attempt
 }
 
 // AlertRecipients describes the destinations of s, in their order.
@@ -78,7 +56,7 @@ func (s *server) metrics(w http.ResponseWriter, r *http.Request) { s.ServeMetric
 
 func (s *server) alerts(w http.ResponseWriter, _ *http.Request) {
 	state, _ := s.State()
-	answer(w, http.StatusOK, Alerts{AlertRecipients(state, time.Now()), append([]*cluster.Notice{}, state.Outbox.Open...)})
+	answer(w, http.StatusOK, Alerts{Recipients: AlertRecipients(state, time.Now()), Troubles: append([]*cluster.Notice{}, state.Outbox.Open...)})
 }
 
 func (s *server) testAlert(w http.ResponseWriter, r *http.Request) {
@@ -94,27 +72,4 @@ func (s *server) testAlert(w http.ResponseWriter, r *http.Request) {
 		all[i].Error = err.Error()
 	}
 	answer(w, http.StatusOK, all[i])
-}
-
-// Alerts returns the recipients of alerts and the open troubles.
-func (c *Client) Alerts(ctx context.Context) (*Alerts, error) {
-	var v Alerts
-	return &v, c.get(ctx, "/v1/alerts", &v)
-}
-
-// TestAlert has a message sent to the recipient of that id. Whether it arrived is in the answer's Error.
-func (c *Client) TestAlert(ctx context.Context, id string) (*AlertRecipient, error) {
-	var v AlertRecipient
-	return &v, c.do(ctx, "POST", "/v1/alerts/test?id="+url.QueryEscape(id), nil, into(&v))
-}
-
-// Metrics returns the metrics in Prometheus's text format.
-func (c *Client) Metrics(ctx context.Context) (text []byte, err error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, answerTime, errSilent)
-	defer cancel()
-	err = c.do(ctx, "GET", "/metrics", nil, func(r io.Reader) (err error) {
-		text, err = io.ReadAll(r)
-		return err
-	})
-	return text, err
 }

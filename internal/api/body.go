@@ -10,9 +10,6 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// MaxBody bounds what a client may send, in bytes.
-const MaxBody = 16 << 20
-
 const (
 	maxItems = 250_000
 	maxDepth = 500

@@ -58,12 +58,6 @@ func send(w http.ResponseWriter, code int, body []byte) {
 	packed.Close()
 }
 
-// Origin is where a browser may reach a node.
-type Origin struct {
-	Node string `json:"node"`
-	URL  string `json:"url"`
-}
-
 // origins lists them for all members. Who has reached alpha as alpha.example.org is offered
 // beta.example.org first: an administrator's own certificates are for such names.
 func (s *server) origins(r *http.Request) (out []Origin) {
@@ -75,9 +69,9 @@ func (s *server) origins(r *http.Request) (out []Origin) {
 		m := &state.Members[i]
 		for k, link := range m.Links {
 			if _, port, _ := net.SplitHostPort(WithPort(link)); byName && k == 0 {
-				out = append(out, Origin{m.Name, "https://" + strings.ToLower(m.Name) + domain + ":" + port})
+				out = append(out, Origin{Node: m.Name, URL: "https://" + strings.ToLower(m.Name) + domain + ":" + port})
 			}
-			out = append(out, Origin{m.Name, "https://" + WithPort(link)})
+			out = append(out, Origin{Node: m.Name, URL: "https://" + WithPort(link)})
 		}
 	}
 	return out

@@ -12,17 +12,13 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
-// Caller is who has sent a request.
+// Caller is who has sent a request, with the evidence for it.
 type Caller struct {
-	Name    string             `json:"name"`
-	Kind    cluster.RightKind  `json:"kind"`
-	Role    cluster.AccessRole `json:"role"`
-	From    string             `json:"from,omitempty"` // the address, of one who comes over the network
-	Expires time.Time          `json:"expires,omitzero"`
-
+	client.Caller
 	proof proof
 	right cluster.Right // that gives the role
 }
@@ -41,7 +37,7 @@ type proof struct {
 // proofOf collects what the request and its connection show. A token counts before a certificate.
 func proofOf(r *http.Request) proof {
 	if local, ok := r.Context().Value(connKey{}).(*localConn); ok {
-		return proof{root: local.root(), account: local.account, claimed: r.Header.Get(forHeader)}
+		return proof{root: local.root(), account: local.account, claimed: r.Header.Get(client.ForHeader)}
 	}
 	var p proof
 	p.from, _, _ = net.SplitHostPort(r.RemoteAddr)
@@ -73,9 +69,9 @@ func hashOf(data []byte) string {
 // caller returns who has shown p, with the highest role that a right gives them now.
 func (p proof) caller(state *cluster.State) Caller {
 	if p.root {
-		return Caller{Name: "root", Kind: cluster.UserRight, Role: cluster.Admin, proof: p}
+		return Caller{Caller: client.Caller{Name: "root", Kind: cluster.UserRight, Role: cluster.Admin}, proof: p}
 	}
-	c := Caller{Kind: p.kind, From: p.from, proof: p}
+	c := Caller{Caller: client.Caller{Kind: p.kind, From: p.from}, proof: p}
 	holds := func(r cluster.Right) bool { return r.Kind == p.kind && r.Hash == p.hash }
 	if p.account != nil {
 		a := p.account()

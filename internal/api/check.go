@@ -6,19 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 )
-
-// Invalid refuses a configuration, with each thing that is wrong with it.
-type Invalid struct {
-	*Refusal
-	Problems []config.Problem
-}
-
-func (i *Invalid) Unwrap() error { return i.Refusal }
 
 // invalid is the refusal for what is wrong with a configuration, nil if nothing is.
 func invalid(wrong []config.Problem) *Invalid {
@@ -29,7 +22,7 @@ func invalid(wrong []config.Problem) *Invalid {
 	for i, p := range wrong {
 		lines[i] = p.String()
 	}
-	return &Invalid{&event.Refusal{Kind: cluster.RefusedInvalid, Text: strings.Join(lines, "\n")}, wrong}
+	return &Invalid{Refusal: &event.Refusal{Kind: cluster.RefusedInvalid, Text: strings.Join(lines, "\n")}, Problems: wrong}
 }
 
 // check returns what is wrong with a configuration, and what is worth knowing of it.
@@ -56,7 +49,7 @@ func (s *server) check(ctx context.Context, state *cluster.State, cfg *cluster.C
 		take(p, slices.Contains(running, p))
 	}
 	for _, p := range config.CheckFenceDevices(cfg, state.Members) {
-		if restores(ctx) || !addsUnsafeDevice(state, cfg, strings.TrimPrefix(p.At, "fence_device ")) {
+		if client.IsRestoring(ctx) || !addsUnsafeDevice(state, cfg, strings.TrimPrefix(p.At, "fence_device ")) {
 			p.Text, p.Remark = "it is unsafe and is never used: "+p.Text, true
 		}
 		take(p, false)
@@ -84,19 +77,6 @@ func addsUnsafeDevice(state *cluster.State, cfg *cluster.Config, id string) bool
 	after, _ := cfg.FenceParams(cfg.FindResource(id))
 	return before != after
 }
-
-// restoreHeader marks a request whose configuration comes from a backup or an earlier revision.
-// That must work in an emergency even if it has a fence device that a new change may not add.
-const restoreHeader = "Ha-Restore"
-
-type restoreKey struct{}
-
-// Restoring marks the plans and requests made with the returned context as a restore or a rollback.
-func Restoring(ctx context.Context) context.Context {
-	return context.WithValue(ctx, restoreKey{}, true)
-}
-
-func restores(ctx context.Context) bool { return ctx.Value(restoreKey{}) != nil }
 
 // Problems are those of a configuration that can be seen without asking the nodes.
 func Problems(state *cluster.State, cfg *cluster.Config) []config.Problem {

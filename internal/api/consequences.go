@@ -14,18 +14,6 @@ import (
 	"linuxha/internal/readiness"
 )
 
-// Consequences are what an order would do.
-type Consequences struct {
-	Preview
-	Config   []Change        `json:"config,omitzero"` // of an order that replaces the configuration
-	Warnings []*config.Error `json:"warnings,omitempty"`
-	Removes  []string        `json:"removes,omitempty"` // what needs allow_removal
-	Fences   []string        `json:"fences,omitempty"`  // nodes that the cluster would fence
-	Moves    []PlanMove      `json:"moves,omitempty"`
-	// Consent stands for all of that but the times, risks and warnings.
-	Consent string `json:"consent"`
-}
-
 func (s *server) preview(w http.ResponseWriter, r *http.Request) {
 	var o Order
 	if !decode(w, r, &o) {
@@ -45,7 +33,7 @@ func (s *server) consequences(ctx context.Context, o *Order) (*Consequences, err
 	if err != nil {
 		return nil, err
 	}
-	warnings, err := s.review(o.context(ctx), state, doc)
+	warnings, err := s.review(orderContext(ctx, o), state, doc)
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +76,7 @@ func (s *server) review(ctx context.Context, state *cluster.State, doc *config.D
 
 // foresee returns the state after an order, and what the scheduler makes of that.
 func (s *server) foresee(state *cluster.State, o *Order, req Request) (*Consequences, *cluster.State, error) {
-	next, err := o.suppose(state, req.Commands)
+	next, err := suppose(o, state, req.Commands)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -120,7 +108,7 @@ func (s *server) foresee(state *cluster.State, o *Order, req Request) (*Conseque
 }
 
 // suppose adds to the commands of an order what the leader does upon it.
-func (o *Order) suppose(state *cluster.State, commands []cluster.Command) (*cluster.State, error) {
+func suppose(o *Order, state *cluster.State, commands []cluster.Command) (*cluster.State, error) {
 	if strings.HasPrefix(o.Do, "fence") {
 		m := state.Member(o.Node)
 		switch {

@@ -1,7 +1,8 @@
 package api
 
 import (
-	"encoding/json"
+	"io"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -17,9 +18,9 @@ func TestDeadlinesAreGuarded(t *testing.T) {
 		t.Errorf("a deadline goes to a leader that may not know it: %v", err)
 	}
 	for _, path := range []string{"/v1/state", "/v1/situation"} {
-		var text json.RawMessage
-		if err := c.get(t.Context(), path, &text); err != nil || strings.Contains(string(text), "with secrets") {
-			t.Errorf("%s: %v: %s", path, err, text)
+		answer := get(NewHandler(&running{state: state}), "", path)
+		if text, _ := io.ReadAll(answer.Body); answer.StatusCode != http.StatusOK || strings.Contains(string(text), "with secrets") {
+			t.Errorf("%s: %v: %s", path, answer.Status, text)
 		}
 	}
 }

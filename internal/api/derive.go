@@ -51,7 +51,7 @@ func Derive(s *cluster.State, l *event.Local, extra []Warning, now time.Time) *S
 			v.Fencings = append(v.Fencings, f)
 		}
 	}
-	v.ownCalls(l)
+	ownCalls(v, l)
 	if s.Stop != nil {
 		v.Stop = &Stop{Done: s.HasStopped()}
 		if !v.Stop.Done {

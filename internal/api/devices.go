@@ -36,7 +36,7 @@ func devices(s *cluster.State) []Device {
 			case can:
 				d.Maybe = append(d.Maybe, m.Name)
 			}
-			if text := d.watch(m); text != "" {
+			if text := watch(&d, m); text != "" {
 				failed = text
 			}
 		}
@@ -70,7 +70,7 @@ func devices(s *cluster.State) []Device {
 }
 
 // watch notes whether a node watches the device, and returns what failed there.
-func (d *Device) watch(m *cluster.Member) (failed string) {
+func watch(d *Device, m *cluster.Member) (failed string) {
 	h := m.HistoryOf(d.ID)
 	if h == nil {
 		return ""

@@ -10,13 +10,6 @@ import (
 	"linuxha/internal/config"
 )
 
-// Draft is a configuration as text. Numbered marks stand for its secrets.
-type Draft struct {
-	Text string `json:"text"`
-	// Of identifies the configuration that the text began as. Only admins get it.
-	Of string `json:"of,omitempty"`
-}
-
 // editable returns the running configuration for an editor, and what identifies it. What
 // commands and agents set is no part of either.
 func editable(state *cluster.State) (*config.Masked, string) {
@@ -31,10 +24,10 @@ func (s *server) draft(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	masked, of := editable(state)
-	answer(w, http.StatusOK, Draft{masked.Text, of})
+	answer(w, http.StatusOK, Draft{Text: masked.Text, Of: of})
 }
 
-func (d *Draft) read(state *cluster.State) (*config.Document, error) {
+func readDraft(d *Draft, state *cluster.State) (*config.Document, error) {
 	if d == nil {
 		return nil, refusal(cluster.RefusedInvalid, "apply needs a draft")
 	}
@@ -98,7 +91,7 @@ func differenceFor(c Caller, old, cfg *cluster.Config) []Change {
 func (s *server) replacement(state *cluster.State, o *Order) (req Request, doc *config.Document, err error) {
 	change := &cluster.ConfigChange{Base: state.Revision}
 	if o.Do == "apply" {
-		doc, err = o.Draft.read(state)
+		doc, err = readDraft(o.Draft, state)
 	} else {
 		doc, err = s.readFormer(fmt.Sprint(o.Revision), 0)
 		change.Note = fmt.Sprint("back to revision ", o.Revision)

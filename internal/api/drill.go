@@ -11,24 +11,6 @@ import (
 	"linuxha/internal/readiness"
 )
 
-// DrillRequest asks for a drill, or for what one would do.
-type DrillRequest struct {
-	Service string `json:"service"`
-	Fence   bool   `json:"fence,omitempty"`   // have its node fenced, with all that runs there; needs an admin
-	DryRun  bool   `json:"dry_run,omitempty"` // only tell the consequences
-	// Consent is that of a dry run. With it the drill is refused if its consequences are others by now.
-	Consent string `json:"consent,omitempty"`
-}
-
-// DrillPlan is what a drill does. One that would not succeed is refused instead.
-type DrillPlan struct {
-	Drill      cluster.Drill      `json:"drill"`                // has an ID once it has begun
-	Effects    []readiness.Effect `json:"effects"`              // on every service that notices it
-	Afterwards []readiness.Effect `json:"afterwards,omitempty"` // what goes back by itself when it is over
-	Risk       string             `json:"risk,omitempty"`       // what happens if it goes wrong, where that is more than a fail-over
-	Consent    string             `json:"consent"`
-}
-
 func (s *server) drills(w http.ResponseWriter, _ *http.Request) {
 	state, _ := s.State()
 	answer(w, http.StatusOK, append([]cluster.Drill{}, state.Chronicle.Drills...))
@@ -113,16 +95,4 @@ func (s *server) beginDrill(ctx context.Context, d *cluster.Drill) error {
 	}
 	s.Daemon.Request(ctx, Request{Commands: []cluster.Command{{Drill: &cluster.Drill{ID: d.ID, Error: no.Text}}}})
 	return no
-}
-
-// Drill begins a drill, or tells what it would do.
-func (c *Client) Drill(ctx context.Context, q DrillRequest) (*DrillPlan, error) {
-	var p DrillPlan
-	return &p, c.do(ctx, "POST", "/v1/drills", q, into(&p))
-}
-
-// Drills returns the drills that are kept, oldest first.
-func (c *Client) Drills(ctx context.Context) (out []cluster.Drill, err error) {
-	err = c.get(ctx, "/v1/drills", &out)
-	return out, err
 }

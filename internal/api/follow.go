@@ -99,9 +99,6 @@ func (s *server) status(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// Gap is the kind of the event that stands for those which were asked for and are not kept any more.
-const Gap = "gap"
-
 // events answers with the events from a number on. Numbers are part of the replicated state,
 // so a client can resume at any node, and after any restart.
 func (s *server) events(w http.ResponseWriter, r *http.Request) {

@@ -219,14 +219,14 @@ func (f *Forecaster) present(c *forecast, pairs bool) *Readiness {
 	}
 	r.Services = services
 	if nodes := stalledDisks(state, local); nodes != nil && unforeseeable(state, local) == "" {
-		r.withdraw("the state disk is stalled on " + readiness.List(nodes))
+		withdraw(r, "the state disk is stalled on "+readiness.List(nodes))
 	}
 	r.Verdict = judge(known, Derive(state, local, f.daemon.Warnings(), now), &r.Report, holds)
 	return r
 }
 
 // withdraw takes back the scenarios, which assume that every node can commit at once.
-func (r *Readiness) withdraw(why string) {
+func withdraw(r *Readiness, why string) {
 	r.Unknown, r.Singles, r.Pairs, r.Skipped, r.SkippedPairs = why, []readiness.Scenario{}, nil, 0, 0
 	for i := range r.Services {
 		r.Services[i].Ready = false
@@ -246,12 +246,6 @@ func (c *forecast) adopt(state *cluster.State, services []readiness.Service) (al
 		}
 	}
 	return all
-}
-
-// Preview is what a change would do to services, and to their readiness.
-type Preview struct {
-	Effects []readiness.Effect `json:"effects"`         // of the change itself, with its outages
-	Risks   []Trouble          `json:"risks,omitempty"` // what is away afterwards, or worse than now
 }
 
 // Preview foresees what the cluster would do if next were its state.

@@ -8,16 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
-)
-
-// Refusals that come from the API itself.
-const (
-	RefusedUnknown   cluster.RefusalKind = "unauthenticated"
-	RefusedForbidden cluster.RefusalKind = "forbidden"
-	RefusedChanged   cluster.RefusalKind = "changed"     // If-Match names another revision
-	RefusedUnmatched cluster.RefusalKind = "no-if-match" // it is needed, and missing
-	RefusedBusy      cluster.RefusalKind = "busy"        // nothing was done; the request can be repeated
 )
 
 func refusal(kind cluster.RefusalKind, format string, args ...any) *Refusal {
@@ -57,7 +49,7 @@ func (s *server) guard(route route) http.HandlerFunc {
 		}
 		ctx, cancel := context.WithCancel(context.WithValue(r.Context(), callerKey{}, c))
 		defer cancel()
-		if r.Header.Get(restoreHeader) == "1" {
+		if r.Header.Get(client.RestoreHeader) == "1" {
 			ctx = Restoring(ctx)
 		}
 		if r.Method == http.MethodGet && !c.proof.root {

@@ -10,18 +10,12 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// Health is the body of an answer whose status code says it all: 200 yes, 503 no.
-type Health struct {
-	OK   bool   `json:"ok"`
-	Text string `json:"text"`
-}
-
 func answerHealth(w http.ResponseWriter, ok bool, yes, no string) {
 	if ok {
-		answer(w, http.StatusOK, Health{true, yes})
+		answer(w, http.StatusOK, Health{OK: true, Text: yes})
 		return
 	}
-	answer(w, http.StatusServiceUnavailable, Health{false, no})
+	answer(w, http.StatusServiceUnavailable, Health{Text: no})
 }
 
 // derived keeps the status of one state: load balancers ask far more often than that changes.
@@ -64,9 +58,9 @@ func (s *server) here(w http.ResponseWriter, r *http.Request) {
 	case found == nil:
 		refuse(w, refusal(cluster.RefusedNotFound, "there is no resource %.80q", id))
 	case role == "":
-		answerHealth(w, found.serves(status.Node, ""), id+" runs here", id+" does not run here")
+		answerHealth(w, serves(found, status.Node, ""), id+" runs here", id+" does not run here")
 	default:
-		answerHealth(w, found.serves(status.Node, role), id+" runs "+role+" here", id+" does not run "+role+" here")
+		answerHealth(w, serves(found, status.Node, role), id+" runs "+role+" here", id+" does not run "+role+" here")
 	}
 }
 
@@ -83,9 +77,9 @@ func resourceIn(resources []Resource, id string) *Resource {
 }
 
 // serves tells whether all of r runs on a node without a failure, in a role or in any ("").
-func (r *Resource) serves(node, role string) bool {
+func serves(r *Resource, node, role string) bool {
 	if len(r.Members) > 0 {
-		return !slices.ContainsFunc(r.Members, func(m Resource) bool { return !m.serves(node, role) })
+		return !slices.ContainsFunc(r.Members, func(m Resource) bool { return !serves(&m, node, role) })
 	}
 	return slices.ContainsFunc(r.On, func(i Instance) bool {
 		return i.Node == node && !i.Unknown && i.Failed == "" && (role == "" || (role == "promoted") == (i.Role == "promoted"))

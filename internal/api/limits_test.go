@@ -14,6 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -39,6 +40,13 @@ func (p inProcess) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), nil
 }
 
+func get(h http.Handler, token, path string) *http.Response {
+	r := httptest.NewRequest("GET", path, nil)
+	r.Header.Set("Authorization", "Bearer "+token)
+	answer, _ := inProcess{h}.RoundTrip(r)
+	return answer
+}
+
 func TestViewersDelayOnlyViewers(t *testing.T) {
 	g := newGuarded(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -46,7 +54,7 @@ func TestViewersDelayOnlyViewers(t *testing.T) {
 		d := &slow{guarded: g, resume: make(chan struct{})}
 		handler := NewServer(d, slog.New(slog.DiscardHandler), nil).Handler
 		as := func(role string) *Client {
-			return &Client{base: "http://ha", token: role, http: http.Client{Transport: inProcess{handler}}}
+			return client.NewRemoteClient(client.Remote{Token: role, Transport: inProcess{handler}})
 		}
 		const readers = 50
 		done := make(chan error, readers)
@@ -67,10 +75,10 @@ func TestViewersDelayOnlyViewers(t *testing.T) {
 		if err := errors.Join(read, agent, order); err != nil {
 			t.Error(err)
 		}
-		if r, _ := as("viewer").send(t.Context(), "GET", "/v1/health/leader", nil); r.StatusCode == http.StatusTooManyRequests || time.Since(began) != 0 {
+		if r := get(handler, "viewer", "/v1/health/leader"); r.StatusCode == http.StatusTooManyRequests || time.Since(began) != 0 {
 			t.Errorf("a health check got %s; the others waited for %v", r.Status, time.Since(began))
 		}
-		r, _ := as("viewer").send(t.Context(), "GET", "/v1/state", nil)
+		r := get(handler, "viewer", "/v1/state")
 		if r.StatusCode != http.StatusTooManyRequests || r.Header.Get("Retry-After") != "1" || time.Since(began) != admissionWait {
 			t.Errorf("one more viewer got %s, %v after %v", r.Status, r.Header, time.Since(began))
 		}
@@ -100,10 +108,11 @@ func TestAStalledDiskDoesNotDelayTheStatus(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := stalledDisk{g, make(chan struct{})}
 		defer close(d.resume)
-		admin := &Client{base: "http://ha", http: http.Client{Transport: inProcess{NewHandler(d)}}}
+		handler := NewHandler(d)
+		admin := client.NewRemoteClient(client.Remote{Transport: inProcess{handler}})
 		for _, path := range []string{"/v1/config/history", "/v1/config/history/1", "/v1/config/history/1/changes"} {
 			for range limitsOf(cluster.Admin, view).Slots {
-				go admin.send(t.Context(), "GET", path, nil)
+				go get(handler, "", path)
 			}
 			synctest.Wait()
 			if _, err := admin.Status(t.Context()); err != nil {
@@ -115,9 +124,9 @@ func TestAStalledDiskDoesNotDelayTheStatus(t *testing.T) {
 
 func TestAClientGivesUpWithTheReason(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &Client{base: "http://ha", http: http.Client{Transport: inProcess{http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		c := client.NewRemoteClient(client.Remote{Transport: inProcess{http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			refuse(w, refusal(RefusedBusy, "busy"))
-		})}}}
+		})}})
 		_, read := c.Status(t.Context())
 		_, change := c.Request(t.Context(), Request{})
 		for _, err := range []error{read, change} {

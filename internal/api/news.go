@@ -13,23 +13,6 @@ import (
 // the node lives. Unlike a stream, such answers cannot queue up on a slow line and arrive stale.
 const newsTime = 2 * time.Second
 
-// Seen is what a client knows already.
-type Seen struct {
-	Status string `json:"status,omitempty"` // a digest
-	Event  uint64 `json:"event,omitempty"`  // the number of the last one
-}
-
-// News is what it does not know yet.
-type News struct {
-	Time time.Time `json:"time"`
-	Seen Seen      `json:"seen"` // for the next question
-	// The rest is left out while the status is the same.
-	Status  *Status         `json:"status,omitempty"`
-	Events  []cluster.Event `json:"events,omitempty"`
-	Caller  *Caller         `json:"caller,omitempty"`
-	Origins []Origin        `json:"origins,omitempty"`
-}
-
 func (s *server) news(w http.ResponseWriter, r *http.Request) {
 	var seen Seen
 	if !decode(w, r, &seen) {
@@ -42,7 +25,10 @@ func (s *server) news(w http.ResponseWriter, r *http.Request) {
 			if seen.Event == 0 {
 				next = 0
 			}
-			answer(w, http.StatusOK, News{time.Now().UTC(), Seen{shared.digest(), max(state.NextEvent, 1) - 1}, shared.status(), eventsFrom(state.Events, next), new(callerOf(r)), s.origins(r)})
+			answer(w, http.StatusOK, News{
+				Time: time.Now().UTC(), Seen: Seen{Status: shared.digest(), Event: max(state.NextEvent, 1) - 1},
+				Status: shared.status(), Events: eventsFrom(state.Events, next), Caller: new(callerOf(r).Caller), Origins: s.origins(r),
+			})
 			return
 		}
 		passOf(r).Pause()

@@ -89,7 +89,15 @@ func (route *route) operation(types schemas) object {
 	return op
 }
 
-// schemas are the JSON schemas of named structs, by their names in Go.
+// schemaName is a type's name in Go, with the package that it had when the API was released:
+// generated clients name their types after it.
+func schemaName(t reflect.Type) string {
+	released := map[string]string{"client": "api", "report": "readiness", "finding": "config"}
+	pkg, name, _ := strings.Cut(t.String(), ".")
+	return cmp.Or(released[pkg], pkg) + "." + name
+}
+
+// schemas are the JSON schemas of named structs, by schemaName.
 type schemas map[string]object
 
 // of returns the schema of what encoding/json makes of a type.
@@ -123,11 +131,11 @@ func (s schemas) of(t reflect.Type) object {
 		if t.Name() == "" {
 			return object{"type": "object", "properties": s.properties(t)}
 		}
-		if name := t.String(); s[name] == nil {
+		if name := schemaName(t); s[name] == nil {
 			s[name] = object{"type": "object"} // before its members, which may be of this type
 			s[name]["properties"] = s.properties(t)
 		}
-		return object{"$ref": "#/components/schemas/" + t.String()}
+		return object{"$ref": "#/components/schemas/" + schemaName(t)}
 	}
 	return object{"type": "integer", "format": "int64"}
 }

@@ -4,30 +4,10 @@ import (
 	"context"
 	"net/http"
 	"slices"
-	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 )
-
-// Order is what a person wants done, in the words of the command line. The node works out the
-// commands, so that the same Order can be previewed and given.
-type Order struct {
-	// Do is, for a resource: move, ban, clear, start, stop, manage, cleanup; for a node: standby, online,
-	// fence, fence-confirm; for either or the cluster: maintenance, maintenance-off; for the
-	// configuration: apply, rollback, confirm, take-back.
-	Do       string        `json:"do"`
-	Resource string        `json:"resource,omitempty"`
-	Node     string        `json:"node,omitempty"`
-	For      time.Duration `json:"for,omitempty"` // a hold ends then; a configuration is taken back unless confirmed
-
-	Draft        *Draft `json:"draft,omitempty"`    // to apply
-	Revision     uint64 `json:"revision,omitempty"` // to roll back to
-	AllowRemoval bool   `json:"allow_removal,omitempty"`
-
-	// Consent is that of a preview. With it the order is refused if its consequences are others by now.
-	Consent string `json:"consent,omitempty"`
-}
 
 // adminOrders are refused to others before anything is read for them. What else an operator
 // may not do is for limitToOperator to say.
@@ -51,11 +31,11 @@ func (s *server) order(w http.ResponseWriter, r *http.Request) {
 		refuseOrder(w, err)
 		return
 	}
-	s.carryOut(w, r.WithContext(o.context(r.Context())), asSentBy(callerOf(r), req))
+	s.carryOut(w, r.WithContext(orderContext(r.Context(), &o)), asSentBy(callerOf(r), req))
 }
 
-// context marks a rollback as such for the checks of its configuration.
-func (o *Order) context(ctx context.Context) context.Context {
+// orderContext marks a rollback as such for the checks of its configuration.
+func orderContext(ctx context.Context, o *Order) context.Context {
 	if o.Do == "rollback" {
 		return Restoring(ctx)
 	}
@@ -75,7 +55,7 @@ func (s *server) requestFor(c Caller, state *cluster.State, o *Order) (req Reque
 	if c.Role != cluster.Admin && slices.Contains(adminOrders, o.Do) {
 		return req, nil, c.lacks(cluster.Admin, "this order")
 	}
-	if no := o.checkNames(state); no != nil {
+	if no := checkNames(o, state); no != nil {
 		return req, nil, no
 	}
 	switch o.Do {
@@ -86,7 +66,7 @@ func (s *server) requestFor(c Caller, state *cluster.State, o *Order) (req Reque
 	case "apply", "rollback":
 		return s.replacement(state, o)
 	default:
-		req.Commands, err = o.commands(state)
+		req.Commands, err = commandsOf(o, state)
 	}
 	if no := checkTexts(state, &req); no != nil { // so that a preview refuses it, too
 		err = no
@@ -99,7 +79,7 @@ func (s *server) requestFor(c Caller, state *cluster.State, o *Order) (req Reque
 	return req, nil, err
 }
 
-func (o *Order) checkNames(state *cluster.State) *Refusal {
+func checkNames(o *Order, state *cluster.State) *Refusal {
 	is := func(orders ...string) bool { return slices.Contains(orders, o.Do) }
 	switch {
 	case o.Resource == "" && is("move", "ban", "clear", "start", "stop", "manage"):
@@ -118,7 +98,7 @@ func (o *Order) checkNames(state *cluster.State) *Refusal {
 	return nil
 }
 
-func (o *Order) commands(state *cluster.State) ([]cluster.Command, error) {
+func commandsOf(o *Order, state *cluster.State) ([]cluster.Command, error) {
 	change := &cluster.ConfigChange{Base: state.Revision, Config: *config.Editable(&state.Config)}
 	resource := change.Config.FindResource(o.Resource)
 	switch o.Do {
@@ -127,13 +107,13 @@ func (o *Order) commands(state *cluster.State) ([]cluster.Command, error) {
 	case "cleanup":
 		return []cluster.Command{{Forget: &cluster.HistoryForget{Resource: o.Resource, Node: o.Node, Failcount: true}}}, nil
 	case "clear":
-		return o.clear(state, change)
+		return clearCommands(o, state, change)
 	case "ban", "standby", "maintenance":
-		return o.hold(state, change, cluster.HoldKind(o.Do), true)
+		return holdCommands(o, state, change, cluster.HoldKind(o.Do), true)
 	case "online":
-		return o.hold(state, change, cluster.HoldStandby, false)
+		return holdCommands(o, state, change, cluster.HoldStandby, false)
 	case "maintenance-off":
-		return o.hold(state, change, cluster.HoldMaintenance, false)
+		return holdCommands(o, state, change, cluster.HoldMaintenance, false)
 	case "start":
 		config.SetMeta(resource, config.TargetRole, config.ByHand(""))
 	case "stop":
@@ -150,7 +130,7 @@ func (o *Order) commands(state *cluster.State) ([]cluster.Command, error) {
 	return []cluster.Command{{Config: change}}, nil
 }
 
-func (o *Order) hold(state *cluster.State, change *cluster.ConfigChange, kind cluster.HoldKind, on bool) ([]cluster.Command, error) {
+func holdCommands(o *Order, state *cluster.State, change *cluster.ConfigChange, kind cluster.HoldKind, on bool) ([]cluster.Command, error) {
 	h := cluster.Hold{Kind: kind, Resource: o.Resource, Node: o.Node}
 	if on && (o.For != 0 || !state.Until(h).IsZero()) {
 		change.Deadline = &cluster.DeadlineChange{Hold: h, For: o.For}
@@ -161,7 +141,7 @@ func (o *Order) hold(state *cluster.State, change *cluster.ConfigChange, kind cl
 	return []cluster.Command{{Config: change}}, nil
 }
 
-func (o *Order) clear(state *cluster.State, change *cluster.ConfigChange) (out []cluster.Command, err error) {
+func clearCommands(o *Order, state *cluster.State, change *cluster.ConfigChange) (out []cluster.Command, err error) {
 	for _, m := range state.Moves {
 		if m.Resource == o.Resource && slices.Contains([]string{"", m.Node, m.Away}, o.Node) {
 			out = append(out, cluster.Command{MoveDone: &m})

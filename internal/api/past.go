@@ -1,9 +1,7 @@
 package api
 
 import (
-	"context"
 	"net/http"
-	"net/url"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -55,17 +53,4 @@ func (s *server) availability(w http.ResponseWriter, r *http.Request) {
 	if from, _, ok := period(w, r, state, now, AvailabilityWindow); ok {
 		answer(w, http.StatusOK, timeline.Availabilities(state, from, now))
 	}
-}
-
-// Timeline returns what happened between two moments. With the same one twice it tells where everything was then.
-func (c *Client) Timeline(ctx context.Context, from, to time.Time) (*timeline.Timeline, error) {
-	query := url.Values{"from": {from.Format(time.RFC3339Nano)}, "to": {to.Format(time.RFC3339Nano)}}
-	var t timeline.Timeline
-	return &t, c.get(ctx, "/v1/timeline?"+query.Encode(), &t)
-}
-
-// Availability returns how much each service has served since a moment.
-func (c *Client) Availability(ctx context.Context, from time.Time) (out []timeline.Availability, err error) {
-	err = c.get(ctx, "/v1/availability?from="+url.QueryEscape(from.Format(time.RFC3339Nano)), &out)
-	return out, err
 }

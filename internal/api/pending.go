@@ -10,13 +10,8 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// Pending is what the cluster still has to do.
-type Pending struct {
-	Waits []string `json:"waits"` // for people; none: the cluster is at rest
-}
-
 func (s *server) pending(w http.ResponseWriter, r *http.Request) {
-	answer(w, http.StatusOK, Pending{append([]string{}, s.waits(r.Context())...)})
+	answer(w, http.StatusOK, Pending{Waits: append([]string{}, s.waits(r.Context())...)})
 }
 
 func (s *server) waits(ctx context.Context) (out []string) {
@@ -62,10 +57,4 @@ func (s *server) waits(ctx context.Context) (out []string) {
 		}
 	}
 	return out
-}
-
-// Pending returns what the cluster still has to do.
-func (c *Client) Pending(ctx context.Context) (*Pending, error) {
-	var p Pending
-	return &p, c.get(ctx, "/v1/pending", &p)
 }

@@ -10,20 +10,6 @@ import (
 	"linuxha/internal/settings"
 )
 
-// PromotedOn lists the nodes where r, or a member of it, is promoted.
-func (r *Resource) PromotedOn() (nodes []string) {
-	for _, i := range r.On {
-		if i.Role == "promoted" {
-			nodes = append(nodes, i.Node)
-		}
-	}
-	for i := range r.Members {
-		nodes = append(nodes, r.Members[i].PromotedOn()...)
-	}
-	slices.Sort(nodes)
-	return slices.Compact(nodes)
-}
-
 // checkPromotion warns of the primitive at the end of a path if it runs, should have a
 // primary, and has none.
 func (d *deriver) checkPromotion(path []*cluster.Resource, r *Resource, target settings.Role) {

@@ -3,6 +3,7 @@ package api
 import (
 	"net/http"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
 	"linuxha/internal/timeline"
@@ -30,7 +31,7 @@ type parameter struct{ name, meaning string }
 // routes returns every route.
 func routes() []route {
 	match := []parameter{{"If-Match", "the ETag of the configuration that is to be replaced, or *"}}
-	restore := parameter{restoreHeader, "1: the configuration is from a backup or an earlier revision, so an unsafe fence device in it is only a warning"}
+	restore := parameter{client.RestoreHeader, "1: the configuration is from a backup or an earlier revision, so an unsafe fence device in it is only a warning"}
 	fresh := parameter{"fresh", "1: ask all nodes anew, and wait for the result"}
 	return []route{
 		{pattern: "GET /v1/status", role: cluster.Viewer, serve: (*server).status, out: Status{}, early: true,
@@ -94,7 +95,7 @@ func routes() []route {
 			query:   []parameter{{"role", "promoted or unpromoted: only in this role"}}},
 		{pattern: "GET /v1/openapi.json", role: cluster.Viewer, serve: (*server).openAPI, early: true,
 			summary: "This API as an OpenAPI document"},
-		{pattern: "GET /v1/whoami", role: cluster.Viewer, class: trivial, serve: (*server).whoami, out: Caller{}, early: true,
+		{pattern: "GET /v1/whoami", role: cluster.Viewer, class: trivial, serve: (*server).whoami, out: client.Caller{}, early: true,
 			summary: "The caller's name and role"},
 		{pattern: "POST /v1/session/code", role: cluster.Viewer, class: command, serve: (*server).makeCode, in: SignIn{}, out: Code{},
 			summary: "Make a code that signs one browser in as the caller"},

@@ -1,3 +1,5 @@
+// Package api serves a daemon's HTTP and JSON API, over a Unix socket or TLS. Package client has
+// the types that it sends and receives.
 package api
 
 import (

@@ -28,28 +28,6 @@ const (
 	commitTime = 5 * time.Second
 )
 
-// SignIn asks for a code.
-type SignIn struct {
-	Role cluster.AccessRole `json:"role,omitempty"` // the caller's, unless a lower one is said
-	For  time.Duration      `json:"for,omitempty"`
-}
-
-// Code signs one browser in, at the node that has made it.
-type Code struct {
-	Code    string             `json:"code"`
-	Node    string             `json:"node"`
-	Person  string             `json:"person"`
-	Role    cluster.AccessRole `json:"role"`
-	Expires time.Time          `json:"expires"` // the session
-}
-
-// Session is what a browser gets for a code.
-type Session struct {
-	Token string `json:"token"`
-	// Limited says why the cluster could not keep the session. It is a viewer's then, and counts at this node only.
-	Limited string `json:"limited,omitempty"`
-}
-
 // signIns are the rights that only this daemon knows: unused codes, and limited sessions.
 type signIns struct {
 	mu     sync.Mutex
@@ -180,10 +158,4 @@ func (s *server) changeSession(ctx context.Context, c Caller, change cluster.Acc
 	defer cancel()
 	change.By = c.signature("", local.Node)
 	return s.Daemon.Request(ctx, Request{By: change.By, Commands: []cluster.Command{{Access: &change}}}).Err
-}
-
-// SignIn returns a code by which a browser acts as this client.
-func (c *Client) SignIn(ctx context.Context, asked SignIn) (*Code, error) {
-	var code Code
-	return &code, c.do(ctx, "POST", "/v1/session/code", asked, into(&code))
 }

@@ -96,7 +96,7 @@ func failedCalls(s *cluster.State, l *event.Local) []Warning {
 }
 
 // ownCalls adds the fencings that the answering node has begun without a commit.
-func (v *Status) ownCalls(l *event.Local) {
+func ownCalls(v *Status, l *event.Local) {
 	for _, f := range l.Calls {
 		f.ID = 0 // it gets one when it is committed
 		if v.Uncommitted = append(v.Uncommitted, f); f.Open() {

@@ -11,31 +11,6 @@ import (
 	"linuxha/internal/readiness"
 )
 
-// Verdict answers "must I do something now?". It is the most urgent trouble, or says that there is none.
-type Verdict struct {
-	Trouble
-	Others []Trouble `json:"others,omitempty"` // the more urgent first; the warnings of the status are among them
-}
-
-// Trouble is one line of a verdict.
-type Trouble struct {
-	Level  Level           `json:"level"`
-	Code   string          `json:"code"`             // stable: ready, unknown, away, cut-off, at-risk, unmanaged, or that of a Warning
-	Object string          `json:"object,omitempty"` // the node, service or device
-	Text   string          `json:"text"`             // "If beta fails now, orders stays away until you act."
-	Detail string          `json:"detail,omitempty"` // why, and what to do
-	Mend   *readiness.Mend `json:"mend,omitempty"`
-}
-
-// Level is how urgent a trouble is.
-type Level string
-
-const (
-	LevelOK       Level = "ok"       // nothing to do
-	LevelDegraded Level = "degraded" // all serves, but one more failure would hurt, or something needs a look
-	LevelFailing  Level = "failing"  // a service is away now, or this node has no quorum
-)
-
 // judge gives the verdict. What the services say of failures counts only if it is foreseen for this state.
 func judge(s *cluster.State, v *Status, r *readiness.Report, foreseen bool) Verdict {
 	services := r.Services
@@ -66,9 +41,9 @@ func judge(s *cluster.State, v *Status, r *readiness.Report, foreseen bool) Verd
 		errors = append(errors, leftAlone(s, services)...)
 	}
 	if all := slices.Concat(grave, errors, others); len(all) > 0 {
-		return Verdict{all[0], append(all[1:], notes...)}
+		return Verdict{Trouble: all[0], Others: append(all[1:], notes...)}
 	}
-	return Verdict{allWell(r, foreseen), notes}
+	return Verdict{Trouble: allWell(r, foreseen), Others: notes}
 }
 
 // givenUp returns the services that a node served when it last had quorum, and serves no more.

@@ -76,7 +76,7 @@ func newGrant() *cobra.Command {
 			}
 			g.Expires = time.Now().Add(*valid)
 		}
-		made, err := client().Grant(cmd.Context(), g)
+		made, err := connect().Grant(cmd.Context(), g)
 		if err != nil {
 			return err
 		}
@@ -132,7 +132,7 @@ func newRevoke() *cobra.Command {
 	asJSON := addJSON(cmd)
 	kind := cmd.Flags().String("kind", "", "only that of the user, group, token, certificate or session")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		access, err := client().Access(cmd.Context())
+		access, err := connect().Access(cmd.Context())
 		if err != nil {
 			return err
 		}
@@ -144,7 +144,7 @@ func newRevoke() *cobra.Command {
 			if r.By == "" {
 				return fmt.Errorf("%s %s is still %s by the configuration: remove its block there, and apply that", r.Kind, r.Name, r.Role)
 			}
-			if err := client().Revoke(cmd.Context(), r.Kind, r.Name); err != nil {
+			if err := connect().Revoke(cmd.Context(), r.Kind, r.Name); err != nil {
 				return err
 			}
 			if !*asJSON {
@@ -160,7 +160,7 @@ func newRevoke() *cobra.Command {
 }
 
 func completeRights(cmd *cobra.Command, _ []string, _ string) (names []string, _ cobra.ShellCompDirective) {
-	if access, err := client().Access(cmd.Context()); err == nil {
+	if access, err := connect().Access(cmd.Context()); err == nil {
 		for _, r := range access.Rights {
 			names = append(names, r.Name)
 		}
@@ -172,7 +172,7 @@ func newAccessList() *cobra.Command {
 	cmd := &cobra.Command{Use: "list", Short: "Show who has which role, and what is open to everybody", Example: "  ha access list", Args: cobra.NoArgs}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		access, err := client().Access(cmd.Context())
+		access, err := connect().Access(cmd.Context())
 		if err != nil {
 			return err
 		}
@@ -203,7 +203,7 @@ func newWhoami() *cobra.Command {
 	cmd := &cobra.Command{Use: "whoami", Short: "Show as whom the cluster knows you", Example: "  ha access whoami", Args: cobra.NoArgs}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		c, err := client().Whoami(cmd.Context())
+		c, err := connect().Whoami(cmd.Context())
 		if err != nil {
 			return err
 		}
@@ -221,7 +221,7 @@ func accessSwitch(use, short, done string) *cobra.Command {
 	cmd := &cobra.Command{Use: use + " " + strings.Join(parts, "|"), Short: short, Example: "  ha access " + use + " health", Args: cobra.ExactArgs(1), ValidArgs: parts}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := client().SetOpen(cmd.Context(), args[0], use == "open"); err != nil {
+		if err := connect().SetOpen(cmd.Context(), args[0], use == "open"); err != nil {
 			return err
 		}
 		if *asJSON {

@@ -32,7 +32,7 @@ func newAlertList() *cobra.Command {
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		alerts, err := client().Alerts(cmd.Context())
+		alerts, err := connect().Alerts(cmd.Context())
 		switch {
 		case err != nil:
 			return err
@@ -85,7 +85,7 @@ func newAlertTest() *cobra.Command {
 		Long:    "Any node may have to send alerts, so try it on each. The exit code is 1 if a recipient was not reached.",
 		Example: "  ha alert test\n  ha alert test ops", Args: cobra.MaximumNArgs(1),
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, _ string) (names []string, _ cobra.ShellCompDirective) {
-			if alerts, err := client().Alerts(cmd.Context()); err == nil && len(args) == 0 {
+			if alerts, err := connect().Alerts(cmd.Context()); err == nil && len(args) == 0 {
 				names = alertNames(alerts)
 			}
 			return names, cobra.ShellCompDirectiveNoFileComp
@@ -93,7 +93,7 @@ func newAlertTest() *cobra.Command {
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		alerts, err := client().Alerts(cmd.Context())
+		alerts, err := connect().Alerts(cmd.Context())
 		if err != nil {
 			return err
 		}
@@ -107,7 +107,7 @@ func newAlertTest() *cobra.Command {
 			if len(args) > 0 && args[0] != r.Alert && args[0] != r.ID {
 				continue
 			}
-			result, err := client().TestAlert(cmd.Context(), r.ID)
+			result, err := connect().TestAlert(cmd.Context(), r.ID)
 			if err != nil {
 				return err
 			}

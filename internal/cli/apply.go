@@ -103,7 +103,7 @@ func readBeside(ctx context.Context, path string) (*config.Document, *api.Config
 	if err != nil {
 		return nil, nil, err
 	}
-	running, err := client().Config(ctx)
+	running, err := connect().Config(ctx)
 	return doc, running, err
 }
 
@@ -118,7 +118,7 @@ func planDocument(ctx context.Context, path string, doc *config.Document, runnin
 	cfg.Origin = running.Config.Origin
 	records := config.KeepAgentRecords(&running.Config, cfg)
 	kept := config.KeepByHand(&running.Config, cfg)
-	status, err := client().Status(ctx)
+	status, err := connect().Status(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -127,7 +127,7 @@ func planDocument(ctx context.Context, path string, doc *config.Document, runnin
 			kept = append(kept, config.Kept{Kind: "resource", Name: m.Resource, Set: config.Moved, Value: m.Node})
 		}
 	}
-	p, err := client().Plan(ctx, cfg)
+	p, err := connect().Plan(ctx, cfg)
 	if bad, ok := errors.AsType[*api.Invalid](err); ok {
 		return nil, unusable(path, located(doc, bad.Problems))
 	}

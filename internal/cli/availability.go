@@ -36,7 +36,7 @@ a failure caused it. With SERVICE, also list its outages.`,
 		if err != nil {
 			return err
 		}
-		status, err := client().Status(ctx)
+		status, err := connect().Status(ctx)
 		if err != nil {
 			return err
 		}
@@ -47,11 +47,11 @@ a failure caused it. With SERVICE, also list its outages.`,
 			Services []timeline.Availability `json:"services"`
 			Outages  []timeline.Outage       `json:"outages,omitempty"`
 		}
-		if v.Services, err = client().Availability(ctx, since); err != nil {
+		if v.Services, err = connect().Availability(ctx, since); err != nil {
 			return err
 		}
 		if service != "" {
-			past, err := client().Timeline(ctx, since, status.Time)
+			past, err := connect().Timeline(ctx, since, status.Time)
 			if err != nil {
 				return err
 			}

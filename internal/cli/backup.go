@@ -70,7 +70,7 @@ replica is current, and the cluster's keys and tokens: a new cluster makes its o
 		if err != nil {
 			return withCopy(err)
 		}
-		s, err := client().Status(cmd.Context())
+		s, err := connect().Status(cmd.Context())
 		if err != nil {
 			return err
 		}
@@ -124,7 +124,7 @@ One lost host needs no backup: 'ha token' and 'ha join' bring it back.`,
 		if err != nil {
 			return usage("nothing was changed: %s: %w", args[0], err)
 		}
-		running, err := client().Config(cmd.Context())
+		running, err := connect().Config(cmd.Context())
 		if _, none := daemon.ReadSettings(daemon.Root(rootDir)); err != nil && errors.Is(none, daemon.ErrNoCluster) {
 			return fmt.Errorf("this host belongs to no cluster. Make sure that ha runs on no host of the former one, form it anew, and restore then:\n%s", b.bringUp())
 		}

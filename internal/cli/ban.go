@@ -31,7 +31,7 @@ func newBan() *cobra.Command {
 	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait until it has left the node; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
-		s, err := client().Status(ctx)
+		s, err := connect().Status(ctx)
 		if err != nil {
 			return err
 		}
@@ -95,7 +95,7 @@ func newBan() *cobra.Command {
 
 // checkOtherPlace refuses a configuration in which a resource has no node in a role ("": any).
 func checkOtherPlace(ctx context.Context, cfg *cluster.Config, r *api.Resource, role string) error {
-	p, err := client().Plan(ctx, cfg)
+	p, err := connect().Plan(ctx, cfg)
 	if err != nil {
 		return err
 	}

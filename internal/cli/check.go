@@ -75,7 +75,7 @@ Each problem comes with its code in brackets, which --ignore takes.`,
 		}
 		ctx, cancel := context.WithTimeout(cmd.Context(), *timeout)
 		defer cancel()
-		s, err := client().Status(ctx)
+		s, err := connect().Status(ctx)
 		switch {
 		case err == nil:
 			return end(examine(s, *ignore))

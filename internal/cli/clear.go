@@ -25,7 +25,7 @@ func newClear() *cobra.Command {
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out, only := cmd.Context(), cmd.OutOrStdout(), strings.Join(args[1:], "")
-		s, err := client().Status(ctx)
+		s, err := connect().Status(ctx)
 		if err != nil {
 			return err
 		}
@@ -97,7 +97,7 @@ func clearLocations(ctx context.Context, node string, resources ...string) (ids 
 // is none, or if only names a node that it has nothing to do with.
 func clearMove(ctx context.Context, id, only string) (node string, err error) {
 	for {
-		s, err := client().Status(ctx)
+		s, err := connect().Status(ctx)
 		if err != nil {
 			return "", err
 		}
@@ -107,7 +107,7 @@ func clearMove(ctx context.Context, id, only string) (node string, err error) {
 			return "", nil
 		}
 		m := moves[i]
-		_, err = client().Request(ctx, api.Request{By: whoami(), Commands: []cluster.Command{{MoveDone: &m}}})
+		_, err = connect().Request(ctx, api.Request{By: whoami(), Commands: []cluster.Command{{MoveDone: &m}}})
 		if r, ok := errors.AsType[*api.Refusal](err); ok && r.Kind == cluster.RefusedNotFound {
 			continue // it has come true, or ended, meanwhile
 		}

@@ -102,7 +102,7 @@ changed, rebooted hosts also need a majority of all members that have ever voted
 }
 
 func clusterStep(ctx context.Context, step string) error {
-	_, err := client().Request(ctx, api.Request{By: whoami(), Commands: []cluster.Command{{Stop: &cluster.StopStep{Step: step, By: whoami()}}}})
+	_, err := connect().Request(ctx, api.Request{By: whoami(), Commands: []cluster.Command{{Stop: &cluster.StopStep{Step: step, By: whoami()}}}})
 	return err
 }
 

@@ -72,7 +72,7 @@ func candidates(cmd *cobra.Command, args []string, word string) (out []string) {
 	defer cancel()
 	switch word {
 	case "NODE", "RESOURCE", "SERVICE", "NAME", "LINK", "STATE":
-		if s, err := client().Status(ctx); err == nil {
+		if s, err := connect().Status(ctx); err == nil {
 			return namesIn(s, args, word)
 		}
 	case "ACTION":
@@ -86,12 +86,12 @@ func candidates(cmd *cobra.Command, args []string, word string) (out []string) {
 			out = append(out, agentName(a))
 		}
 	case "REVISION":
-		kept, _ := client().History(ctx)
+		kept, _ := connect().History(ctx)
 		for _, f := range kept {
 			out = append(out, fmt.Sprintf("%d\t%s", f.Revision, f.Change))
 		}
 	case "PATH":
-		if v, err := client().Config(ctx); err == nil && cmd.Parent().Name() == "config" {
+		if v, err := connect().Config(ctx); err == nil && cmd.Parent().Name() == "config" {
 			return config.Paths(filesText(&v.Config))
 		}
 	case "HOST":

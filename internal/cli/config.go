@@ -35,7 +35,7 @@ func newConfigShow() *cobra.Command {
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		v, err := client().Config(cmd.Context())
+		v, err := connect().Config(cmd.Context())
 		if err != nil {
 			return withCopy(err)
 		}
@@ -47,7 +47,7 @@ func newConfigShow() *cobra.Command {
 		if *asJSON {
 			return printJSON(cmd.OutOrStdout(), v)
 		}
-		s, err := client().Status(cmd.Context())
+		s, err := connect().Status(cmd.Context())
 		if err != nil {
 			return err
 		}

@@ -154,7 +154,7 @@ func (o *proposal) applyEdited(path string, masked *config.Masked, began *api.Co
 	if err != nil {
 		return err
 	}
-	running, err := client().Config(o.cmd.Context()) // commands and agents may have set something meanwhile
+	running, err := connect().Config(o.cmd.Context()) // commands and agents may have set something meanwhile
 	if err != nil {
 		return err
 	}

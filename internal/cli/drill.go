@@ -50,7 +50,7 @@ The exit code is 1 if the drill is refused, or fails.`,
 		case service == "":
 			return listDrills(cmd, *asJSON)
 		}
-		plan, err := client().Drill(ctx, api.DrillRequest{Service: service, Fence: *fence, DryRun: true})
+		plan, err := connect().Drill(ctx, api.DrillRequest{Service: service, Fence: *fence, DryRun: true})
 		if err != nil {
 			return err
 		}
@@ -69,7 +69,7 @@ The exit code is 1 if the drill is refused, or fails.`,
 				return err
 			}
 		}
-		if plan, err = client().Drill(ctx, api.DrillRequest{Service: service, Fence: *fence, Consent: plan.Consent}); err != nil {
+		if plan, err = connect().Drill(ctx, api.DrillRequest{Service: service, Fence: *fence, Consent: plan.Consent}); err != nil {
 			return err
 		}
 		d, err := awaitDrill(cmd, plan.Drill)
@@ -102,7 +102,7 @@ func (p readyText) drillPlan(ctx context.Context, plan *api.DrillPlan) {
 	p.effects(plan.Effects)
 	fmt.Fprintf(p.out, "What prefers %s goes back when that has joined again.\n", d.From)
 	fmt.Fprintln(p.out, p.warn(plan.Risk))
-	if s, err := client().Status(ctx); err == nil && s.Node == d.From && os.Getenv("HA_SERVER") == "" {
+	if s, err := connect().Status(ctx); err == nil && s.Node == d.From && os.Getenv("HA_SERVER") == "" {
 		fmt.Fprintln(p.out, p.warn("That is this host, so this session ends with it.")+" 'ha drill' on any node shows the result.")
 	}
 }
@@ -114,13 +114,13 @@ func awaitDrill(cmd *cobra.Command, d cluster.Drill) (cluster.Drill, error) {
 	cmd.SetContext(ctx)
 	began := time.Now()
 	_, err := waitFor(cmd, d.Deadline().Sub(d.Begun)+time.Minute, func(ctx context.Context) ([]string, error) {
-		all, err := client().Drills(ctx)
+		all, err := connect().Drills(ctx)
 		if i := slices.IndexFunc(all, func(x cluster.Drill) bool { return x.ID == d.ID && x.Result != "" }); i >= 0 {
 			d = all[i]
 			return nil, nil
 		}
 		if time.Since(began) > d.Expected+progressPause {
-			if v, err := client().Verdict(ctx); err == nil && v.Code == "away" && v.Mend != nil {
+			if v, err := connect().Verdict(ctx); err == nil && v.Code == "away" && v.Mend != nil {
 				return []string{fmt.Sprintf("%s. %s\n  %s: %s", d.Service, v.Text, v.Detail, v.Mend.Command)}, nil
 			}
 		}
@@ -134,7 +134,7 @@ func awaitDrill(cmd *cobra.Command, d cluster.Drill) (cluster.Drill, error) {
 
 func listDrills(cmd *cobra.Command, asJSON bool) error {
 	out := cmd.OutOrStdout()
-	all, err := client().Drills(cmd.Context())
+	all, err := connect().Drills(cmd.Context())
 	switch {
 	case err != nil:
 		return err

@@ -53,7 +53,7 @@ func newEvents() *cobra.Command {
 		defer stop()
 		out := cmd.OutOrStdout()
 		st := styleOf(out)
-		now, err := client().Status(ctx)
+		now, err := connect().Status(ctx)
 		if err != nil {
 			return err
 		}
@@ -76,7 +76,7 @@ func newEvents() *cobra.Command {
 			return e.Kind == api.Gap || !e.Time.Before(since) && ofNode(e) && ofResource(e)
 		}
 		var past []*cluster.Event
-		err = client().Events(ctx, next, false, func(e *cluster.Event) error {
+		err = connect().Events(ctx, next, false, func(e *cluster.Event) error {
 			if next == 0 && e.Number > 1 && !since.IsZero() && e.Time.After(since) {
 				fmt.Fprintf(cmd.ErrOrStderr(), "events before %s are not kept any more\n", e.Time.Local().Format(time.DateTime))
 			}
@@ -112,7 +112,7 @@ func newEvents() *cobra.Command {
 			return nil
 		}
 		return goOn(ctx, cmd.ErrOrStderr(), func(written func(error) error) error {
-			return client().Events(ctx, next, true, func(e *cluster.Event) error {
+			return connect().Events(ctx, next, true, func(e *cluster.Event) error {
 				if next = e.Number + 1; !wanted(e) {
 					return nil
 				}

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/api"
-	"linuxha/internal/cluster"
 )
 
 func newExplain() *cobra.Command {
@@ -22,7 +21,7 @@ func newExplain() *cobra.Command {
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		now, err := client().Status(cmd.Context())
+		now, err := connect().Status(cmd.Context())
 		if err != nil {
 			return err
 		}
@@ -30,11 +29,11 @@ func newExplain() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		v, err := client().Config(cmd.Context())
+		v, err := connect().Config(cmd.Context())
 		if err != nil {
 			return err
 		}
-		p, err := client().Plan(cmd.Context(), &v.Config)
+		p, err := connect().Plan(cmd.Context(), &v.Config)
 		if err != nil {
 			return fmt.Errorf("explain %s: %w", r.ID, err)
 		}

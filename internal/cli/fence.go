@@ -44,12 +44,12 @@ func newFence() *cobra.Command {
 		if *off {
 			action = cluster.FenceOff
 		}
-		before, err := client().Situation(cmd.Context(), false)
+		before, err := connect().Situation(cmd.Context(), false)
 		if err != nil {
 			return err
 		}
 		begin := time.Now()
-		if _, err := client().Request(cmd.Context(), api.Request{By: by, Fence: &api.FenceRequest{Node: node, Action: action}}); err != nil {
+		if _, err := connect().Request(cmd.Context(), api.Request{By: by, Fence: &api.FenceRequest{Node: node, Action: action}}); err != nil {
 			return fmt.Errorf("fence %s: %w", node, err)
 		}
 		out := cmd.OutOrStdout()
@@ -96,7 +96,7 @@ func endOfFencing(ctx context.Context, limit time.Duration, meant func(*cluster.
 			return false
 		}
 		var now *api.Situation
-		if now, failed = client().Situation(ctx, false); failed != nil {
+		if now, failed = connect().Situation(ctx, false); failed != nil {
 			return true
 		}
 		i := slices.IndexFunc(now.State.Fencings, func(f cluster.Fencing) bool { return meant(&f) })
@@ -129,7 +129,7 @@ func newFenceConfirm() *cobra.Command {
 				return err
 			}
 		}
-		if _, err := client().Request(cmd.Context(), api.Request{By: whoami(), Confirm: args[0]}); err != nil {
+		if _, err := connect().Request(cmd.Context(), api.Request{By: whoami(), Confirm: args[0]}); err != nil {
 			return fmt.Errorf("confirm %s: %w", args[0], err)
 		}
 		if *asJSON {
@@ -151,7 +151,7 @@ func newFenceDevices() *cobra.Command {
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		s, err := client().Status(cmd.Context())
+		s, err := connect().Status(cmd.Context())
 		if err != nil {
 			return err
 		}
@@ -201,11 +201,11 @@ func newFenceHistory() *cobra.Command {
 	cmd := &cobra.Command{Use: "history", Short: "Show past and present fencings", Example: "  ha fence history", Args: cobra.NoArgs}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		s, err := client().State(cmd.Context())
+		s, err := connect().State(cmd.Context())
 		if err != nil {
 			return err
 		}
-		status, err := client().Status(cmd.Context())
+		status, err := connect().Status(cmd.Context())
 		if err != nil {
 			return err
 		}

@@ -28,7 +28,7 @@ func newConfigHistory() *cobra.Command {
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		kept, err := client().History(cmd.Context())
+		kept, err := connect().History(cmd.Context())
 		byFiles := err != nil
 		if byFiles { // root needs no daemon for this
 			if kept, _ = daemon.FormerConfigurations(daemon.Root(rootDir)); len(kept) == 0 {
@@ -58,7 +58,7 @@ func newConfigHistory() *cobra.Command {
 func readRevision(ctx context.Context, number string) (doc *config.Document, name string, err error) {
 	revision, err := strconv.ParseUint(number, 10, 64)
 	if number == "" {
-		kept, err := client().History(ctx)
+		kept, err := connect().History(ctx)
 		if err != nil {
 			return nil, "", err
 		}
@@ -69,7 +69,7 @@ func readRevision(ctx context.Context, number string) (doc *config.Document, nam
 	} else if err != nil {
 		return nil, "", usage("%q is no revision; 'ha config history' lists them", number)
 	}
-	f, err := client().Former(ctx, revision)
+	f, err := connect().Former(ctx, revision)
 	if r, ok := errors.AsType[*api.Refusal](err); ok && r.Kind == cluster.RefusedNotFound {
 		err = usage("%w", err)
 	}
@@ -93,11 +93,11 @@ func newConfigRollback() *cobra.Command {
 	}
 	o := addProposal(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		running, err := client().Config(cmd.Context())
+		running, err := connect().Config(cmd.Context())
 		if err != nil {
 			return err
 		}
-		s, err := client().Status(cmd.Context())
+		s, err := connect().Status(cmd.Context())
 		if err != nil {
 			return err
 		}

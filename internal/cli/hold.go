@@ -88,7 +88,7 @@ func setHold(ctx context.Context, h cluster.Hold, on bool, lasts time.Duration, 
 }
 
 func deadlineOf(ctx context.Context, h cluster.Hold) (*time.Time, error) {
-	s, err := client().Status(ctx)
+	s, err := connect().Status(ctx)
 	if err != nil {
 		return nil, err
 	}

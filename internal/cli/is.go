@@ -79,7 +79,7 @@ func verdictOn(ctx context.Context, name, state, node string) (verdict, error) {
 	if !slices.Contains(resourceStates, state) && !slices.Contains(nodeStates, state) {
 		return verdict{}, usage("there is no state %q; a resource may be %s; a node may be %s", state, strings.Join(resourceStates, ", "), strings.Join(nodeStates, ", "))
 	}
-	s, err := client().Status(ctx)
+	s, err := connect().Status(ctx)
 	if err != nil {
 		return verdict{}, err
 	}

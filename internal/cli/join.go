@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/api"
-	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
 )
 
@@ -79,7 +78,7 @@ func newToken() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if _, err := client().Request(cmd.Context(), api.Request{By: whoami(), Commands: []cluster.Command{invitation.Command}}); err != nil {
+		if _, err := connect().Request(cmd.Context(), api.Request{By: whoami(), Commands: []cluster.Command{invitation.Command}}); err != nil {
 			return fmt.Errorf("make a join token: %w", err)
 		}
 		if *asJSON {

@@ -61,7 +61,7 @@ once, and its clients fail until they have the new file.`,
 		if !*finish && !*revoke {
 			warnOfOtherVersions(cmd)
 		}
-		done, err := client().RotateKeys(cmd.Context(), api.Rotation{Away: *away, Finish: *finish, RevokeCA: *revoke})
+		done, err := connect().RotateKeys(cmd.Context(), api.Rotation{Away: *away, Finish: *finish, RevokeCA: *revoke})
 		if err != nil {
 			return err
 		}
@@ -77,7 +77,7 @@ once, and its clients fail until they have the new file.`,
 
 // warnOfOtherVersions warns during an upgrade: up to 0.4, a node's API switches to the new CA at once.
 func warnOfOtherVersions(cmd *cobra.Command) {
-	state, err := client().State(cmd.Context())
+	state, err := connect().State(cmd.Context())
 	if err != nil {
 		return // the rotation reports it
 	}

@@ -70,7 +70,7 @@ func newLinkList() *cobra.Command {
 }
 
 func showLinks(cmd *cobra.Command, asJSON bool) error {
-	hosts, err := client().Hosts(cmd.Context())
+	hosts, err := connect().Hosts(cmd.Context())
 	if err != nil {
 		return err
 	}

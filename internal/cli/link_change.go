@@ -41,7 +41,7 @@ func relinkCommand(cmd *cobra.Command, plan func(context.Context, []api.HostView
 	asJSON := addJSON(cmd)
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		hosts, err := client().Hosts(cmd.Context())
+		hosts, err := connect().Hosts(cmd.Context())
 		if err != nil {
 			return err
 		}
@@ -97,7 +97,7 @@ func readdress(ctx context.Context, hosts []api.HostView, k int, given map[strin
 			return nil, usage("%s lacks link %d: first give it that one with 'ha link add'", h.Node, len(h.Addresses)+1)
 		}
 		to := slices.Replace(slices.Clone(h.Addresses), k, min(k+1, len(h.Addresses)), given[h.Node])
-		v, err := client().AskHost(ctx, h.Node, api.HostQuestion{Links: &api.LinkChange{From: h.Addresses, To: to, DryRun: true}})
+		v, err := connect().AskHost(ctx, h.Node, api.HostQuestion{Links: &api.LinkChange{From: h.Addresses, To: to, DryRun: true}})
 		switch {
 		case err != nil:
 			return nil, err
@@ -145,7 +145,7 @@ func (r *relinking) print(out io.Writer, hosts []api.HostView) {
 
 // unheard lists the nodes that miss another one on the link.
 func (r *relinking) unheard(ctx context.Context) (out []string, err error) {
-	hosts, err := client().Hosts(ctx)
+	hosts, err := connect().Hosts(ctx)
 	for _, e := range linkEnds(hosts) {
 		if e.Link == r.link+1 && e.State != "up" {
 			out = append(out, fmt.Sprintf("link %d of %s", e.Link, e.Node))
@@ -156,7 +156,7 @@ func (r *relinking) unheard(ctx context.Context) (out []string, err error) {
 
 // take carries the step out, and waits until the cluster can bear the next one.
 func (s linkStep) take(cmd *cobra.Command) error {
-	_, err := client().AskHost(cmd.Context(), s.node, api.HostQuestion{Links: &api.LinkChange{From: s.from, To: s.to}})
+	_, err := connect().AskHost(cmd.Context(), s.node, api.HostQuestion{Links: &api.LinkChange{From: s.from, To: s.to}})
 	if r, ok := errors.AsType[*api.Refusal](err); ok && r.Kind != cluster.RefusedTimeout { // a daemon may end before its answer is out
 		return err
 	}
@@ -169,7 +169,7 @@ func (s linkStep) take(cmd *cobra.Command) error {
 
 // unsettled says what is missing until all nodes know and hear the node as it is now.
 func (s linkStep) unsettled(ctx context.Context) ([]string, error) {
-	status, err := client().Status(ctx)
+	status, err := connect().Status(ctx)
 	if err != nil || !status.Quorate {
 		return []string{"quorum"}, err
 	}
@@ -178,7 +178,7 @@ func (s linkStep) unsettled(ctx context.Context) ([]string, error) {
 			return []string{n.Name + " to be back"}, nil
 		}
 	}
-	hosts, err := client().Hosts(ctx)
+	hosts, err := connect().Hosts(ctx)
 	for _, h := range hosts {
 		if h.Index < status.Index {
 			return []string{h.Node + " to learn of the change"}, nil

@@ -55,7 +55,7 @@ func maintenanceSwitch(parent, use string, on bool) *cobra.Command {
 			fmt.Fprintln(out, subject, "left alone", lasting(h, until))
 			return nil
 		}
-		s, err := client().Status(ctx)
+		s, err := connect().Status(ctx)
 		if err != nil {
 			return err
 		}

@@ -24,7 +24,7 @@ func newMetrics() *cobra.Command {
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		text, down := client().Metrics(cmd.Context())
+		text, down := connect().Metrics(cmd.Context())
 		if down != nil {
 			text = []byte(metrics.Down)
 		}

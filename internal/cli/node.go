@@ -44,7 +44,7 @@ func nodeSwitch(use, attribute, value, short, done string, drains bool) *cobra.C
 		if err := knownNode(cmd.Context(), node); err != nil {
 			return err
 		}
-		before, err := client().Status(cmd.Context())
+		before, err := connect().Status(cmd.Context())
 		if err != nil {
 			return err
 		}
@@ -100,7 +100,7 @@ func empty(s *api.Status, node string) bool {
 }
 
 func knownNode(ctx context.Context, node string) error {
-	s, err := client().Status(ctx)
+	s, err := connect().Status(ctx)
 	if err != nil {
 		return err
 	}
@@ -124,7 +124,7 @@ func findNode(s *api.Status, node string) error {
 
 func completeNodes(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
 	var names []string
-	if s, err := client().Status(cmd.Context()); err == nil {
+	if s, err := connect().Status(cmd.Context()); err == nil {
 		for _, n := range s.Nodes {
 			names = append(names, n.Name)
 		}
@@ -141,7 +141,7 @@ func editConfig(ctx context.Context, change func(*cluster.Config) error) error {
 // changeConfig is editConfig for who also sets a deadline.
 func changeConfig(ctx context.Context, change func(*cluster.ConfigChange) error) error {
 	for attempt := 0; ; attempt++ {
-		v, err := client().Config(ctx)
+		v, err := connect().Config(ctx)
 		if err != nil {
 			return err
 		}
@@ -149,7 +149,7 @@ func changeConfig(ctx context.Context, change func(*cluster.ConfigChange) error)
 		if err := change(c); err != nil {
 			return err
 		}
-		_, err = client().Request(ctx, api.Request{By: whoami(), Commands: []cluster.Command{{Config: c}}})
+		_, err = connect().Request(ctx, api.Request{By: whoami(), Commands: []cluster.Command{{Config: c}}})
 		if r, ok := errors.AsType[*api.Refusal](err); ok && r.Kind == cluster.RefusedConflict && attempt < 5 {
 			continue
 		}
@@ -162,7 +162,7 @@ func waitStatus(ctx context.Context, limit time.Duration, done func(*api.Status)
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("not done after %s; the cluster goes on with it, as 'ha status' shows", limit))
 	defer cancel()
 	errDone := errors.New("done")
-	err := client().WatchStatus(ctx, func(s *api.Status) error {
+	err := connect().WatchStatus(ctx, func(s *api.Status) error {
 		if done(s) {
 			return errDone
 		}
@@ -188,7 +188,7 @@ func newNodeRemove() *cobra.Command {
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		s, err := client().State(cmd.Context())
+		s, err := connect().State(cmd.Context())
 		if err != nil {
 			return err
 		}
@@ -196,7 +196,7 @@ func newNodeRemove() *cobra.Command {
 		if m == nil {
 			return knownNode(cmd.Context(), args[0])
 		}
-		if _, err := client().Request(cmd.Context(), api.Request{By: whoami(), Commands: []cluster.Command{
+		if _, err := connect().Request(cmd.Context(), api.Request{By: whoami(), Commands: []cluster.Command{
 			{Remove: &cluster.Remove{Node: m.Name, RaftID: m.RaftID}}}}); err != nil {
 			return fmt.Errorf("remove %s: %w", m.Name, err)
 		}

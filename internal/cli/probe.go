@@ -29,7 +29,7 @@ func newResourceProbe() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
 		meant := func() ([]*api.Resource, error) {
-			s, err := client().Status(ctx)
+			s, err := connect().Status(ctx)
 			if err == nil && *node != "" {
 				err = findNode(s, *node)
 			}
@@ -53,7 +53,7 @@ func newResourceProbe() *cobra.Command {
 		for _, r := range resources {
 			request.Commands = append(request.Commands, cluster.Command{Forget: &cluster.HistoryForget{Node: *node, Resource: r.ID}})
 		}
-		if _, err := client().Request(ctx, request); err != nil {
+		if _, err := connect().Request(ctx, request); err != nil {
 			return fmt.Errorf("probe: %w", err)
 		}
 		var found []*api.Resource
@@ -101,7 +101,7 @@ The exit code is 0 if the action succeeds, which for monitor means that the reso
 	trace := cmd.Flags().Bool("trace", false, "show each command of an OCF agent that is a shell script")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
-		s, err := client().Status(ctx)
+		s, err := connect().Status(ctx)
 		if err != nil {
 			return err
 		}
@@ -119,7 +119,7 @@ The exit code is 0 if the action succeeds, which for monitor means that the reso
 		}
 		test := &api.AgentTest{Resource: r.ID, Action: append(args, "monitor")[1], Trace: *trace}
 		slow := time.AfterFunc(progressPause, func() { fmt.Fprintf(cmd.ErrOrStderr(), "waiting for %s of %s on %s\n", test.Action, r.ID, where) })
-		v, err := client().AskHost(ctx, where, api.HostQuestion{Test: test})
+		v, err := connect().AskHost(ctx, where, api.HostQuestion{Test: test})
 		slow.Stop()
 		if err != nil {
 			return err

@@ -110,7 +110,7 @@ func (o *proposal) commit(cfg *cluster.Config, p *filePlan) error {
 		change.Trial = &cluster.TrialChange{Within: *o.within}
 		p.Trial = &cluster.Trial{Until: time.Now().Add(*o.within).UTC(), By: whoami()}
 	}
-	if _, err := client().Request(o.cmd.Context(), api.Request{By: whoami(), AllowRemoval: *o.allowRemoval, Commands: []cluster.Command{{Config: change}}}); err != nil {
+	if _, err := connect().Request(o.cmd.Context(), api.Request{By: whoami(), AllowRemoval: *o.allowRemoval, Commands: []cluster.Command{{Config: change}}}); err != nil {
 		return fmt.Errorf("apply: %w", err)
 	}
 	p.Applied = true
@@ -161,7 +161,7 @@ func (o *proposal) abandon(t *cluster.Trial, running *api.ConfigView) error {
 			return err
 		}
 		_, err := waitFor(o.cmd, time.Minute, func(ctx context.Context) ([]string, error) {
-			s, err := client().Status(ctx)
+			s, err := connect().Status(ctx)
 			if err == nil && (s.Trial != nil || !s.Quorate) {
 				return []string{"the leader to take it back"}, nil
 			}
@@ -185,12 +185,12 @@ func wholeConfig(ctx context.Context) (*api.ConfigView, error) {
 	if err := needAdmin(ctx); err != nil {
 		return nil, err
 	}
-	return client().Config(ctx)
+	return connect().Config(ctx)
 }
 
 // needAdmin refuses whom the daemon knows as less. If it does not answer, the next question tells.
 func needAdmin(ctx context.Context) error {
-	if me, err := client().Whoami(ctx); err == nil && me.Role != cluster.Admin {
+	if me, err := connect().Whoami(ctx); err == nil && me.Role != cluster.Admin {
 		return fmt.Errorf("this needs the role admin, and %s has the role %s", me.Name, me.Role)
 	}
 	return nil

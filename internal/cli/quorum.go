@@ -54,12 +54,12 @@ nothing, and says so. Start them only where they reach this node.`,
 	asJSON := addJSON(cmd)
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		before, err := client().Status(cmd.Context())
+		before, err := connect().Status(cmd.Context())
 		if err != nil {
 			return err
 		}
 		if !*yes {
-			off, lost, err := client().ForceQuorum(cmd.Context(), whoami(), true)
+			off, lost, err := connect().ForceQuorum(cmd.Context(), whoami(), true)
 			if err != nil {
 				return fmt.Errorf("force quorum: %w", err)
 			}
@@ -70,7 +70,7 @@ nothing, and says so. Start them only where they reach this node.`,
 				}
 			}
 		}
-		off, lost, err := client().ForceQuorum(cmd.Context(), whoami(), false)
+		off, lost, err := connect().ForceQuorum(cmd.Context(), whoami(), false)
 		if err != nil {
 			return fmt.Errorf("force quorum: %w", err)
 		}
@@ -97,7 +97,7 @@ nothing, and says so. Start them only where they reach this node.`,
 // before.
 func awaitQuorum(ctx context.Context, lineage string) (*api.Status, error) {
 	for deadline := time.Now().Add(forceTime); ; {
-		s, err := client().Status(ctx)
+		s, err := connect().Status(ctx)
 		if err == nil && s.Quorate && s.Lineage != lineage {
 			return s, nil
 		}

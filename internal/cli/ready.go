@@ -64,7 +64,7 @@ The exit code is 3 if a service is away or left alone, or would stay away after 
 			for _, name := range *gone {
 				faults = append(faults, readiness.Fault(name))
 			}
-			s, err := client().WhatIf(ctx, faults...)
+			s, err := connect().WhatIf(ctx, faults...)
 			if err != nil {
 				return err
 			}
@@ -73,7 +73,7 @@ The exit code is 3 if a service is away or left alone, or would stay away after 
 			}
 			return end(s, func() { text.scenario(s, service) }, s.Outcome.Lasting())
 		}
-		r, err := client().FreshReadiness(ctx, *pairs || service != "")
+		r, err := connect().FreshReadiness(ctx, *pairs || service != "")
 		if err != nil {
 			return err
 		}
@@ -95,7 +95,7 @@ func serviceNamed(ctx context.Context, args []string) (string, error) {
 	if len(args) == 0 {
 		return "", nil
 	}
-	s, err := client().Status(ctx)
+	s, err := connect().Status(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -122,7 +122,7 @@ func narrow(ctx context.Context, r *api.Readiness, service string) error {
 		if r.Skipped == 0 || slices.ContainsFunc(r.Singles, func(s readiness.Scenario) bool { return s.Faults[0] == death }) {
 			continue
 		}
-		s, err := client().WhatIf(ctx, death)
+		s, err := connect().WhatIf(ctx, death)
 		if err != nil {
 			return err
 		}

@@ -9,8 +9,8 @@ import (
 	"linuxha/internal/api"
 )
 
-// client talks to the daemon of this host, or to the nodes that HA_SERVER names.
-func client() *api.Client {
+// connect returns a client of the daemon of this host, or of the nodes that HA_SERVER names.
+func connect() *api.Client {
 	if nodes := os.Getenv("HA_SERVER"); nodes != "" {
 		return api.NewRemoteClient(api.Remote{
 			Nodes: strings.Split(nodes, ","), Authority: os.Getenv("HA_AUTHORITY"),

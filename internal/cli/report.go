@@ -107,7 +107,7 @@ func (r *supportReport) addHost(node string, files map[string]string) {
 }
 
 func (r *supportReport) collect(ctx context.Context, progress io.Writer) {
-	s, err := client().Status(ctx)
+	s, err := connect().Status(ctx)
 	if !r.got("all that the daemon knows", err) || len(s.Nodes) == 0 && !r.got("the other nodes", errors.New("this one has no state")) {
 		root := daemon.Root(rootDir)
 		r.addHost(daemon.DefaultNode(), daemon.HostFiles(ctx, root, Version, r.since))
@@ -120,15 +120,15 @@ func (r *supportReport) collect(ctx context.Context, progress io.Writer) {
 	var text strings.Builder
 	printStatus(&text, style{}, s)
 	r.files["status.txt"] = text.String()
-	if state, err := client().State(ctx); r.got("the configuration and the events", err) {
+	if state, err := connect().State(ctx); r.got("the configuration and the events", err) {
 		r.addConfig("cluster.hcl", &state.Config)
 		r.addJSON("fencings.json", append([]cluster.Fencing{}, state.Fencings...), nil)
 		r.addJSON("events.json", slices.DeleteFunc(state.Events, func(e cluster.Event) bool { return e.Time.Before(r.since) }), nil)
-		if p, err := client().Plan(ctx, &state.Config); r.got("the plan", err) {
+		if p, err := connect().Plan(ctx, &state.Config); r.got("the plan", err) {
 			r.addJSON("plan.json", map[string]any{"actions": p.Actions, "reasons": p.Plan.Reasons, "remarks": p.Remarks}, nil)
 		}
 	}
-	kept, err := client().History(ctx)
+	kept, err := connect().History(ctx)
 	r.addJSON("history.json", kept, err)
 	for _, f := range kept { // all of them: an old secret may stand in an old line of a log
 		if doc, _, err := readRevision(ctx, fmt.Sprint(f.Revision)); r.got(fmt.Sprint("revision ", f.Revision), err) {
@@ -141,7 +141,7 @@ func (r *supportReport) collect(ctx context.Context, progress io.Writer) {
 	var asking sync.WaitGroup
 	for i, n := range s.Nodes {
 		asking.Go(func() {
-			v, err := client().AskHost(ctx, n.Name, api.HostQuestion{Since: r.since})
+			v, err := connect().AskHost(ctx, n.Name, api.HostQuestion{Since: r.since})
 			r.mu.Lock()
 			defer r.mu.Unlock()
 			if !r.got("the files of "+n.Name, err) {

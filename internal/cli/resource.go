@@ -68,7 +68,7 @@ func newMove() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if _, err := client().Request(cmd.Context(), api.Request{By: whoami(), Commands: []cluster.Command{{Move: &move}}}); err != nil {
+		if _, err := connect().Request(cmd.Context(), api.Request{By: whoami(), Commands: []cluster.Command{{Move: &move}}}); err != nil {
 			return fmt.Errorf("move %s: %w", r.ID, err)
 		}
 		out, st := cmd.OutOrStdout(), styleOf(cmd.OutOrStdout())
@@ -114,11 +114,11 @@ var errRemoved = errors.New("it is not configured any more")
 
 // whyNot names what forbids a resource to run on a node, if anything does.
 func whyNot(ctx context.Context, r *api.Resource, node string) string {
-	v, err := client().Config(ctx)
+	v, err := connect().Config(ctx)
 	if err != nil {
 		return ""
 	}
-	p, err := client().Plan(ctx, &v.Config)
+	p, err := connect().Plan(ctx, &v.Config)
 	if err != nil || p.Plan == nil {
 		return ""
 	}
@@ -146,7 +146,7 @@ func orNone(list []string) string {
 
 // resourceNamed asks the daemon for a resource, at any depth.
 func resourceNamed(ctx context.Context, id string) (*api.Resource, error) {
-	s, err := client().Status(ctx)
+	s, err := connect().Status(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -218,7 +218,7 @@ func completeResources(cmd *cobra.Command, args []string, _ string) ([]string, c
 			walk(rs[i].Members)
 		}
 	}
-	if s, err := client().Status(cmd.Context()); err == nil {
+	if s, err := connect().Status(cmd.Context()); err == nil {
 		walk(s.Resources)
 	}
 	return names, cobra.ShellCompDirectiveNoFileComp
@@ -256,7 +256,7 @@ func untouched(r *api.Resource) string {
 // keepInPlace has a resource that runs on one node start there again, until free is called:
 // what is stopped has no stickiness.
 func keepInPlace(ctx context.Context, r *api.Resource) (free func(), err error) {
-	s, err := client().Status(ctx)
+	s, err := connect().Status(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -266,7 +266,7 @@ func keepInPlace(ctx context.Context, r *api.Resource) (free func(), err error) 
 	}
 	stay := cluster.Move{Resource: r.ID, Node: nodes[0], Away: nodes[0]}
 	ask := func(c cluster.Command) error {
-		_, err := client().Request(context.WithoutCancel(ctx), api.Request{By: whoami(), Commands: []cluster.Command{c}})
+		_, err := connect().Request(context.WithoutCancel(ctx), api.Request{By: whoami(), Commands: []cluster.Command{c}})
 		return err
 	}
 	// Where it could not start there, the cluster has freed it already.
@@ -369,7 +369,7 @@ func newCleanup() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		forget := cluster.HistoryForget{Node: *node, Failcount: true}
 		if len(args) == 1 {
-			s, err := client().Status(cmd.Context())
+			s, err := connect().Status(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -383,7 +383,7 @@ func newCleanup() *cobra.Command {
 				return err
 			}
 		}
-		if _, err := client().Request(cmd.Context(), api.Request{By: whoami(), Commands: []cluster.Command{{Forget: &forget}}}); err != nil {
+		if _, err := connect().Request(cmd.Context(), api.Request{By: whoami(), Commands: []cluster.Command{{Forget: &forget}}}); err != nil {
 			return fmt.Errorf("clean up: %w", err)
 		}
 		if *asJSON {

@@ -70,11 +70,11 @@ func settleForGood(ctx context.Context, limit time.Duration, id string, done fun
 
 // nothingToDo tells whether the cluster would leave a resource as it is.
 func nothingToDo(ctx context.Context, r *api.Resource) bool {
-	v, err := client().Config(ctx)
+	v, err := connect().Config(ctx)
 	if err != nil {
 		return false
 	}
-	p, err := client().Plan(ctx, &v.Config)
+	p, err := connect().Plan(ctx, &v.Config)
 	return err == nil && !slices.ContainsFunc(p.Moves, func(m api.PlanMove) bool { return contains(r, cluster.ConfiguredID(m.Instance)) })
 }
 
@@ -99,7 +99,7 @@ type diary struct {
 
 func beginDiary(ctx context.Context, about func(*cluster.Event) bool) (*diary, error) {
 	d := &diary{about: about}
-	err := client().Events(ctx, 0, false, func(e *cluster.Event) error {
+	err := connect().Events(ctx, 0, false, func(e *cluster.Event) error {
 		d.from = e.Number + 1
 		return nil
 	})
@@ -109,7 +109,7 @@ func beginDiary(ctx context.Context, about func(*cluster.Event) bool) (*diary, e
 // read returns what has gone wrong so far, oldest first.
 func (d *diary) read(ctx context.Context) []string {
 	troubles := []string{}
-	_ = client().Events(ctx, d.from, false, func(e *cluster.Event) error { // what is missing then is in 'ha events'
+	_ = connect().Events(ctx, d.from, false, func(e *cluster.Event) error { // what is missing then is in 'ha events'
 		if e.Severity != "" && e.Severity != "info" && d.about(e) && !slices.Contains(troubles, e.Text) {
 			troubles = append(troubles, e.Text)
 		}
@@ -151,11 +151,11 @@ func known(s *api.Status, r *api.Resource) (out []string) {
 
 // homeless names the resources that ran on a node and have no other place, and why.
 func homeless(ctx context.Context, ran []string) (out []string) {
-	v, err := client().Config(ctx)
+	v, err := connect().Config(ctx)
 	if err != nil {
 		return nil
 	}
-	p, err := client().Plan(ctx, &v.Config)
+	p, err := connect().Plan(ctx, &v.Config)
 	if err != nil || p.Plan == nil {
 		return nil
 	}

@@ -161,11 +161,11 @@ func (o *simulateOptions) situation(ctx context.Context, file string) (*simulati
 
 func (o *simulateOptions) read(ctx context.Context, s *simulation, file string) error {
 	if file == "" {
-		state, err := client().State(ctx)
+		state, err := connect().State(ctx)
 		if err != nil {
 			return err
 		}
-		now, err := client().Status(ctx)
+		now, err := connect().Status(ctx)
 		if err != nil {
 			return err
 		}
@@ -274,7 +274,7 @@ func (s *simulation) countVotes(lost []string) {
 }
 
 func saveSituation(ctx context.Context, file string) error {
-	state, err := client().State(ctx)
+	state, err := connect().State(ctx)
 	if err != nil {
 		return err
 	}

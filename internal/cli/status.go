@@ -31,7 +31,7 @@ func newStatus() *cobra.Command {
 		out := cmd.OutOrStdout()
 		st := styleOf(out)
 		if !*watch {
-			s, err := client().Status(cmd.Context())
+			s, err := connect().Status(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -58,11 +58,11 @@ func newStatus() *cobra.Command {
 			_, err := out.Write(page.Bytes())
 			return err
 		}
-		if _, err := client().Status(cmd.Context()); err != nil {
+		if _, err := connect().Status(cmd.Context()); err != nil {
 			return err
 		}
 		return goOn(cmd.Context(), cmd.ErrOrStderr(), func(written func(error) error) error {
-			return client().WatchStatus(cmd.Context(), func(s *api.Status) error { return written(show(s)) })
+			return connect().WatchStatus(cmd.Context(), func(s *api.Status) error { return written(show(s)) })
 		})
 	}
 	return cmd

@@ -40,11 +40,11 @@ type ticket struct {
 
 // tickets are those that constraints name or that have been granted before.
 func tickets(ctx context.Context) ([]ticket, error) {
-	v, err := client().Config(ctx)
+	v, err := connect().Config(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s, err := client().Status(ctx)
+	s, err := connect().Status(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -138,7 +138,7 @@ func ticketSwitch(use, short, done, question string, change func(*cluster.Ticket
 			}
 		}
 		change(found)
-		if _, err := client().Request(cmd.Context(), api.Request{By: whoami(), Commands: []cluster.Command{{Ticket: found}}}); err != nil {
+		if _, err := connect().Request(cmd.Context(), api.Request{By: whoami(), Commands: []cluster.Command{{Ticket: found}}}); err != nil {
 			return fmt.Errorf("%s ticket %s: %w", use, args[0], err)
 		}
 		if *asJSON {

@@ -26,7 +26,7 @@ No key changes the cluster.`,
 			if !term.IsTerminal(int(os.Stdin.Fd())) || !term.IsTerminal(int(os.Stdout.Fd())) || os.Getenv("TERM") == "dumb" {
 				return usage("'ha top' needs a terminal that can move its cursor (over ssh: -t); for files and programs there is 'ha status --watch', also with --json")
 			}
-			return top.Run(cmd.Context(), client(), os.Stdin, os.Stdout, strings.Join(words, " "))
+			return top.Run(cmd.Context(), connect(), os.Stdin, os.Stdout, strings.Join(words, " "))
 		},
 	}
 }

@@ -82,7 +82,7 @@ func newUpgradeWait() *cobra.Command {
 }
 
 func checkUpgrade(ctx context.Context) (*upgrade.Report, error) {
-	c := client()
+	c := connect()
 	state, err := c.State(ctx)
 	if err != nil {
 		return nil, err

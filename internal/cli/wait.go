@@ -117,7 +117,7 @@ func waitFor(cmd *cobra.Command, limit time.Duration, look outstanding) ([]strin
 func pendingWork() outstanding {
 	quiet := false
 	return func(ctx context.Context) ([]string, error) {
-		p, err := client().Pending(ctx)
+		p, err := connect().Pending(ctx)
 		before := quiet
 		if quiet = err == nil && len(p.Waits) == 0; quiet && !before {
 			return []string{"the last results"}, nil

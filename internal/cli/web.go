@@ -86,7 +86,7 @@ type entrance struct {
 }
 
 func clusterEntrance(ctx context.Context, asked api.SignIn) (*entrance, error) {
-	status, err := client().Status(ctx)
+	status, err := connect().Status(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -94,7 +94,7 @@ func clusterEntrance(ctx context.Context, asked api.SignIn) (*entrance, error) {
 	if servers := os.Getenv("HA_SERVER"); servers != "" {
 		e.remote = api.Remote{Nodes: strings.Split(servers, ","), Authority: os.Getenv("HA_AUTHORITY")}
 	}
-	e.Code, err = client().SignIn(ctx, asked)
+	e.Code, err = connect().SignIn(ctx, asked)
 	return e, err
 }
 

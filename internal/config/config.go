@@ -9,12 +9,12 @@ package config
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclparse"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/config/finding"
 )
 
 // MaxSource bounds the text of one configuration file, in bytes.
@@ -90,26 +90,12 @@ func Read(sources ...Source) (*Document, error) {
 	return &Document{Config: r.cfg, Warnings: r.warnings(), reader: r}, nil
 }
 
-// Error is one thing wrong with a configuration, or to be warned of.
-type Error struct {
-	File    string `json:"file,omitempty"`
-	Line    int    `json:"line,omitempty"` // 1-based; 0 unknown
-	Column  int    `json:"column,omitempty"`
-	Summary string `json:"summary"`
-	Hint    string `json:"hint,omitempty"` // what to do
-}
-
-func (e *Error) Error() string {
-	var b strings.Builder
-	if e.File != "" {
-		fmt.Fprintf(&b, "%s:%d:%d: ", e.File, e.Line, e.Column)
-	}
-	b.WriteString(e.Summary)
-	if e.Hint != "" {
-		b.WriteString("; " + e.Hint)
-	}
-	return b.String()
-}
+// The results of checking and comparing configurations.
+type (
+	Error   = finding.Error
+	Problem = finding.Problem
+	Change  = finding.Change
+)
 
 // Errors returns the single errors that err joins.
 func Errors(err error) []*Error {

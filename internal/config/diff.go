@@ -2,15 +2,6 @@ package config
 
 import "linuxha/internal/cluster"
 
-// Change is one block that differs between two configurations.
-type Change struct {
-	Kind string `json:"kind"`
-	Name string `json:"name"`
-	What string `json:"what"` // added, removed, changed; reordered: only the order of blocks differs
-	Old  string `json:"old,omitempty"`
-	New  string `json:"new,omitempty"`
-}
-
 // Diff compares two configurations by their canonical text: what prints the
 // same is the same. Changed and added blocks come in the order of the new one,
 // then what was removed.

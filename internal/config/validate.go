@@ -9,24 +9,6 @@ import (
 	"linuxha/internal/settings"
 )
 
-// Problem is something in a Config that cannot be meant.
-type Problem struct {
-	At     string `json:"at"`               // the object: "resource vip"
-	Member string `json:"member,omitempty"` // its attribute, where one is to blame
-	Text   string `json:"text"`
-	Hint   string `json:"hint,omitempty"`
-	// Remark: it can be meant, but is worth knowing, and refuses nothing.
-	Remark bool `json:"remark,omitempty"`
-}
-
-func (p Problem) String() string {
-	s := p.At + ": " + p.Text
-	if p.Hint != "" {
-		s += "; " + p.Hint
-	}
-	return s
-}
-
 // validator collects problems and what references may name.
 type validator struct {
 	cfg      *cluster.Config

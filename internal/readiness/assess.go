@@ -73,10 +73,10 @@ func (m *Model) pairs(r *Report, faults, limit int) {
 func worseThanEach(both, a, b *Scenario) bool {
 	alone := map[string]int{}
 	for _, e := range slices.Concat(a.Effects, b.Effects) {
-		alone[e.Service] = max(alone[e.Service], e.Outcome.rank())
+		alone[e.Service] = max(alone[e.Service], e.Outcome.Rank())
 	}
 	return len(without(without(both.Lost, a.Lost...), b.Lost...)) > 0 ||
-		slices.ContainsFunc(both.Effects, func(e Effect) bool { return e.Outcome.rank() > alone[e.Service] && alone[e.Service] < Waits.rank() })
+		slices.ContainsFunc(both.Effects, func(e Effect) bool { return e.Outcome.Rank() > alone[e.Service] && alone[e.Service] < Waits.Rank() })
 }
 
 // judge finds the worst single failure of each service.

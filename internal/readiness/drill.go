@@ -39,7 +39,7 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 		moved := m.moving(v.ID, d.To)
 		moved.swapScores(v, d.From, d.To)
 		s, afterwards = Scenario{Effects: moved.Pending}, moved.withMoves(m.State.Moves).Pending
-		s.sum()
+		sum(&s)
 	}
 	if s.Outcome.Lasting() {
 		return d, nil, nil, hopeless("after it", &s.Effects[0])

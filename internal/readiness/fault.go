@@ -3,56 +3,10 @@ package readiness
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"linuxha/internal/cluster"
 )
-
-// The kinds of faults.
-const (
-	NodeFault    = "node"
-	NetworkFault = "network"
-	CableFault   = "cable"
-	DeviceFault  = "device"
-	ProcessFault = "process"
-)
-
-// Split returns the parts of a fault; those that its kind lacks are empty.
-func (f Fault) Split() (kind, name string, link int) {
-	kind, name, _ = strings.Cut(string(f), ":")
-	number := ""
-	switch kind {
-	case NetworkFault:
-		name, number = "", name
-	case CableFault:
-		name, number, _ = strings.Cut(name, ":")
-	}
-	link, _ = strconv.Atoi(number)
-	return kind, name, link
-}
-
-// Kind returns the first of those parts.
-func (f Fault) Kind() string {
-	kind, _, _ := f.Split()
-	return kind
-}
-
-// Text says the fault as a clause: "beta fails".
-func (f Fault) Text() string {
-	switch kind, name, link := f.Split(); kind {
-	case NetworkFault:
-		return fmt.Sprintf("link %d fails everywhere", link)
-	case CableFault:
-		return fmt.Sprintf("%s loses link %d", name, link)
-	case DeviceFault:
-		return "fence device " + name + " fails"
-	case ProcessFault:
-		return name + " dies"
-	default:
-		return name + " fails"
-	}
-}
 
 // Faults lists all that can fail in a cluster.
 func Faults(s *cluster.State) []Fault {

@@ -145,7 +145,7 @@ func (m *Model) shield(s *Service, paths []FencePath) {
 			continue
 		}
 		moved := Scenario{Effects: m.moving(s.ID, p.Node).Pending}
-		if moved.sum(); moved.On(s.ID) != nil && moved.Outcome == Moves {
+		if sum(&moved); moved.On(s.ID) != nil && moved.Outcome == Moves {
 			worst := *s.Worst
 			worst.Mend = mendByMove(s.ID, p.Node)
 			s.Worst = &worst

@@ -213,7 +213,7 @@ func (r *recovery) effects() (out []Effect) {
 			if slices.Equal(on, to) {
 				e.Outcome = Restarts
 			}
-			e.setStages(r.stages(f))
+			setStages(&e, r.stages(f))
 		case len(to)+len(copiesLeft) < len(on)+len(copies):
 			e.Outcome = Fewer
 		case len(without(on, to...)) == 0:
@@ -239,7 +239,7 @@ func (r *recovery) stages(f *fate) (stages []Stage) {
 }
 
 // setStages gives an effect its stages, and what follows from them.
-func (e *Effect) setStages(stages []Stage) {
+func setStages(e *Effect, stages []Stage) {
 	e.Stages, e.Outage, e.Guess = stages, 0, false
 	for _, s := range stages {
 		e.Outage, e.Guess = e.Outage+s.Takes, e.Guess || s.Basis == Guessed

@@ -32,7 +32,7 @@ func (m *Model) WhatIf(faults ...Fault) Scenario {
 	default:
 		m.standStill(&s, f, alive, m.agreed.NoQuorum, Stops, "too few voters hear each other, so there is no quorum")
 	}
-	s.sum()
+	sum(&s)
 	return s
 }
 
@@ -49,14 +49,14 @@ func (m *Model) IfFenced(node string) Scenario {
 		if stages[0].Takes = m.State.Config.Detection.Resolve().DeadTime; len(m.voters()) > 2 {
 			stages = stages[1:]
 		}
-		e.setStages(stages)
+		setStages(e, stages)
 	}
 	return s
 }
 
-func (s *Scenario) sum() {
+func sum(s *Scenario) {
 	s.Effects = slices.SortedStableFunc(slices.Values(s.Effects), func(a, b Effect) int {
-		return cmp.Or(b.Outcome.rank()-a.Outcome.rank(), cmp.Compare(b.Outage, a.Outage))
+		return cmp.Or(b.Outcome.Rank()-a.Outcome.Rank(), cmp.Compare(b.Outage, a.Outage))
 	})
 	if s.Outcome = Stays; len(s.Effects) > 0 {
 		s.Outcome = s.Effects[0].Outcome

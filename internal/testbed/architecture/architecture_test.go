@@ -44,28 +44,30 @@ var mayImport = map[string][]string{
 	"agent":        {"cadence", "cluster", "core", "settings", "protect"},
 	"driver":       {"cluster", "core"},
 	"install":      {"crm", "daemon"},
-	"upgrade":      {"api", "cluster", "scheduler"},
+	"upgrade":      {"api", "client", "cluster", "scheduler"},
 	"sim":          {"cluster", "core", "scheduler"},
 	// What would happen, and what has happened.
 	"readiness": {"cluster", "core", "scheduler", "settings"},
 	"timeline":  {"cluster"},
+	// The public package. TestDependencies there checks what it links.
+	"client": {"cluster", "config", "core", "readiness", "timeline"},
 	// The API derives views from State, and checks and compares configurations.
-	"api":    {"page", "cluster", "config", "core", "readiness", "settings", "timeline", "protect"},
-	"daemon": {"cadence", "agent", "alert", "metrics", "api", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect"},
-	"lab":    {"api"},                                     // a client of the clusters that it forms
-	"top":    {"api", "cluster", "readiness", "timeline"}, // shows what the API answers
+	"api":    {"page", "client", "cluster", "config", "core", "readiness", "settings", "timeline", "protect"},
+	"daemon": {"cadence", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect"},
+	"lab":    {"api", "client"},                                     // a client of the clusters that it forms
+	"top":    {"api", "client", "cluster", "readiness", "timeline"}, // shows what the API answers
 	// These run on labs.
-	"bench":       {"api", "lab"},
-	"chaos":       {"api", "lab"},
-	"conformance": {"api", "cluster", "lab"},
+	"bench":       {"api", "client", "lab"},
+	"chaos":       {"api", "client", "lab"},
+	"conformance": {"api", "client", "cluster", "lab"},
 	// Monitoring tells others what the API shows.
-	"alert":   {"cadence", "api", "cluster", "core", "settings", "protect"},
-	"metrics": {"api", "cluster", "core", "readiness", "settings", "timeline"},
+	"alert":   {"cadence", "api", "client", "cluster", "core", "settings", "protect"},
+	"metrics": {"api", "client", "cluster", "core", "readiness", "settings", "timeline"},
 	// Pacemaker's tools: clients of the API that read and write CIBs.
-	"crm": {"api", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
+	"crm": {"api", "client", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"page", "agent", "conformance", "metrics", "api", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect"},
+	"cli": {"page", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader
@@ -96,7 +98,7 @@ var forbiddenUses = map[string][]string{
 func TestRulesOfTheHouse(t *testing.T) {
 	root := moduleRoot(t)
 	files := 0
-	for _, dir := range []string{"cmd", "internal"} {
+	for _, dir := range []string{"client", "cmd", "internal"} {
 		err := filepath.WalkDir(filepath.Join(root, dir), func(path string, entry fs.DirEntry, err error) error {
 			if err != nil {
 				return err
@@ -229,8 +231,11 @@ func check(path string, source []byte) ([]string, error) {
 	return breaches, nil
 }
 
-// topLevel returns the package directly below internal or internal/testbed that a path belongs to.
+// topLevel returns the package that a path belongs to: client, or one directly below internal or internal/testbed.
 func topLevel(path string) (name string, ok bool) {
+	if within(path, "client") {
+		return "client", true
+	}
 	inner, ok := strings.CutPrefix(path, "internal/")
 	name, _, _ = strings.Cut(strings.TrimPrefix(inner, "testbed/"), "/")
 	return name, ok

@@ -1,9 +1,11 @@
-// Package readiness says what would become of each service if something failed now, and for
-// how long it would be away. It asks the scheduler that the cluster itself asks, and adds what
-// that does not know: who keeps quorum, who can be fenced, and how long things have taken.
-package readiness
+// Package report has the results of package readiness. It is separate so that API clients do not
+// link the scheduler and the core.
+package report
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Report is the readiness of a cluster at one moment.
 type Report struct {
@@ -59,15 +61,6 @@ const (
 	Stopped   State = "stopped"   // as people want it, or a ticket
 	Unmanaged State = "unmanaged" // or in maintenance: the cluster leaves it alone
 )
-
-// Fault names one thing that fails. Links count from 1, as in 'ha link list'.
-//
-//	node:beta        the host dies
-//	network:2        link 2 fails between all nodes, as with its switch
-//	cable:beta:2     beta alone loses link 2
-//	device:ipmi-b    the fence device stops answering
-//	process:db       the primitive dies where it serves
-type Fault string
 
 // Scenario is what follows from failures that happen at once.
 type Scenario struct {
@@ -181,4 +174,42 @@ type Capacity struct {
 	Name  string `json:"name"`
 	Total int    `json:"total"`
 	Used  int    `json:"used"`
+}
+
+// Rank orders the outcomes: a worse one has a higher rank.
+func (o Outcome) Rank() int {
+	return slices.Index([]Outcome{Stays, Fewer, Restarts, Moves, Waits, Stops}, o)
+}
+
+// Lasting tells whether the service does not come back by itself.
+func (o Outcome) Lasting() bool { return o == Waits || o == Stops }
+
+// Worse tells whether e harms its service more than other, which may be nil.
+func (e *Effect) Worse(other *Effect) bool {
+	switch {
+	case other == nil:
+		return true
+	case e.Outcome.Lasting() || other.Outcome.Lasting():
+		return !other.Outcome.Lasting()
+	case e.Outage != other.Outage:
+		return e.Outage > other.Outage
+	}
+	return e.Outcome.Rank() > other.Outcome.Rank()
+}
+
+// On returns what the scenario does to a service, nil if nothing.
+func (s *Scenario) On(service string) *Effect {
+	if i := slices.IndexFunc(s.Effects, func(e Effect) bool { return e.Service == service }); i >= 0 {
+		return &s.Effects[i]
+	}
+	return nil
+}
+
+// Only returns the scenario without its effects on other services.
+func (s Scenario) Only(service string) Scenario {
+	e := s.On(service)
+	if s.Effects, s.Outcome = nil, Stays; e != nil {
+		s.Effects, s.Outcome = []Effect{*e}, e.Outcome
+	}
+	return s
 }

@@ -1,4 +1,4 @@
-package api
+package client
 
 import (
 	"bufio"
@@ -17,9 +17,6 @@ import (
 	"strconv"
 	"syscall"
 	"time"
-
-	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 )
 
 // SocketPath is where the daemon of the host listens; root is "" for the real
@@ -35,8 +32,8 @@ type Client struct {
 	person string
 }
 
-// forHeader names the person for whom root acts.
-const forHeader = "Ha-For"
+// ForHeader names the person for whom root acts.
+const ForHeader = "Ha-For"
 
 // For has the changes of a client that runs as root logged under a person's name.
 func (c *Client) For(person string) *Client {
@@ -53,6 +50,9 @@ func NewClient(socket string) *Client {
 	}}
 	return c
 }
+
+// MaxBody bounds what a client may send, in bytes.
+const MaxBody = 16 << 20
 
 // busyTime is for how long a client repeats a request that the daemon is too busy to start.
 const busyTime = time.Minute
@@ -100,10 +100,10 @@ func (c *Client) send(ctx context.Context, method, path string, body []byte) (*h
 		req.Header.Set("Authorization", "Bearer "+c.token)
 	}
 	if c.person != "" {
-		req.Header.Set(forHeader, c.person)
+		req.Header.Set(ForHeader, c.person)
 	}
-	if restores(ctx) {
-		req.Header.Set(restoreHeader, "1")
+	if IsRestoring(ctx) {
+		req.Header.Set(RestoreHeader, "1")
 	}
 	resp, err := c.http.Do(req)
 	if err != nil {
@@ -128,7 +128,7 @@ func refusalIn(resp *http.Response) error {
 
 // answerTime is how long a daemon may take for what it only has to look up: longer
 // than one that has just started waits for its first state.
-var answerTime = 2 * stateTime
+var answerTime = 20 * time.Second
 
 var errSilent = errors.New("the daemon here does not answer: it stands still, or its host has no time for it; look at its process and its log, and at the cluster from another node")
 
@@ -176,58 +176,4 @@ func lines[T any](take func(*T) error) func(io.Reader) error {
 		}
 		return in.Err()
 	}
-}
-
-// Status returns the cluster as the daemon sees it.
-func (c *Client) Status(ctx context.Context) (*Status, error) {
-	var s Status
-	return &s, c.get(ctx, "/v1/status", &s)
-}
-
-// WatchStatus calls take now and whenever something changed, until take fails
-// or ctx ends.
-func (c *Client) WatchStatus(ctx context.Context, take func(*Status) error) error {
-	return c.do(ctx, "GET", "/v1/status?watch=1", nil, lines(take))
-}
-
-// Events calls take for each event numbered from on; with follow it goes on.
-func (c *Client) Events(ctx context.Context, from uint64, follow bool, take func(*cluster.Event) error) error {
-	path := "/v1/events?from=" + strconv.FormatUint(from, 10)
-	if follow {
-		path += "&follow=1"
-	}
-	return c.do(ctx, "GET", path, nil, lines(take))
-}
-
-// State returns the whole replicated state.
-func (c *Client) State(ctx context.Context) (*cluster.State, error) {
-	var s cluster.State
-	return &s, c.get(ctx, "/v1/state", &s)
-}
-
-// Config returns the running configuration.
-func (c *Client) Config(ctx context.Context) (*ConfigView, error) {
-	var v ConfigView
-	return &v, c.get(ctx, "/v1/config", &v)
-}
-
-// Plan asks what cfg would change.
-func (c *Client) Plan(ctx context.Context, cfg *cluster.Config) (*Plan, error) {
-	var p Plan
-	return &p, c.do(ctx, "POST", "/v1/plan", cfg, into(&p))
-}
-
-// Request has something done, and returns the log index at which it was.
-func (c *Client) Request(ctx context.Context, r event.Request) (uint64, error) {
-	var a Answer
-	err := c.do(ctx, "POST", "/v1/request", r, into(&a))
-	return a.Index, err
-}
-
-// ForceQuorum makes the answering node the only voter, and tells who is left out and what
-// may be lost with them. With ask it only tells.
-func (c *Client) ForceQuorum(ctx context.Context, by string, ask bool) (off []string, lost string, err error) {
-	var a Answer
-	err = c.do(ctx, "POST", "/v1/request", event.Request{By: by, ForceQuorum: true, Ask: ask}, into(&a))
-	return a.Off, a.Lost, err
 }

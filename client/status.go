@@ -1,20 +1,9 @@
-// Package api is how people and programs talk to a daemon: HTTP and JSON over a
-// unix socket or TLS. The server needs a Daemon; the client is what the command line uses.
-package api
+package client
 
 import (
+	"context"
+	"slices"
 	"time"
-
-	"linuxha/internal/cluster"
-	"linuxha/internal/config"
-	"linuxha/internal/core/event"
-)
-
-// What requests are made of; see package event.
-type (
-	Request      = event.Request
-	FenceRequest = event.FenceRequest
-	Refusal      = event.Refusal
 )
 
 // Status is the cluster as one node sees it.
@@ -29,22 +18,22 @@ type Status struct {
 	Leader   string    `json:"leader,omitempty"`
 	Lineage  string    `json:"lineage"`
 
-	Nodes     []Node            `json:"nodes"`
-	Resources []Resource        `json:"resources"`
-	Failures  []Failure         `json:"failures,omitempty"`
-	Fencings  []cluster.Fencing `json:"fencings,omitempty"` // open ones, newest last
+	Nodes     []Node     `json:"nodes"`
+	Resources []Resource `json:"resources"`
+	Failures  []Failure  `json:"failures,omitempty"`
+	Fencings  []Fencing  `json:"fencings,omitempty"` // open ones, newest last
 	// Uncommitted are fencings that the answering node has begun without quorum, ended ones too.
-	Uncommitted []cluster.Fencing `json:"uncommitted_fencings,omitempty"`
-	Tickets     []cluster.Ticket  `json:"tickets,omitempty"`
-	Moves       []cluster.Move    `json:"moves,omitempty"` // asked for and not yet done
-	Moved       []cluster.Move    `json:"moved,omitempty"` // stay where they were moved to
-	Devices     []Device          `json:"devices,omitempty"`
-	Warnings    []Warning         `json:"warnings,omitempty"`
-	Stop        *Stop             `json:"stop,omitempty"` // the whole cluster stops
+	Uncommitted []Fencing `json:"uncommitted_fencings,omitempty"`
+	Tickets     []Ticket  `json:"tickets,omitempty"`
+	Moves       []Move    `json:"moves,omitempty"` // asked for and not yet done
+	Moved       []Move    `json:"moved,omitempty"` // stay where they were moved to
+	Devices     []Device  `json:"devices,omitempty"`
+	Warnings    []Warning `json:"warnings,omitempty"`
+	Stop        *Stop     `json:"stop,omitempty"` // the whole cluster stops
 
-	Idle  []string           `json:"idle,omitempty"`  // resources that should run, and are stopped
-	Holds []cluster.Deadline `json:"holds,omitempty"` // maintenance, standby and bans
-	Trial *cluster.Trial     `json:"trial,omitempty"` // the configuration is yet to be confirmed
+	Idle  []string   `json:"idle,omitempty"`  // resources that should run, and are stopped
+	Holds []Deadline `json:"holds,omitempty"` // maintenance, standby and bans
+	Trial *Trial     `json:"trial,omitempty"` // the configuration is yet to be confirmed
 }
 
 // Stop is how far the stop of the whole cluster has come.
@@ -149,55 +138,67 @@ type Warning struct {
 // NoState is the code of the warning of a daemon that has no usable state.
 const NoState = "no-state"
 
-// Plan is what a configuration would change.
-type Plan struct {
-	Base    uint64        `json:"base"` // revision that it was compared with
-	Config  []Change      `json:"config"`
-	Actions []PlanAction  `json:"actions"`
-	Moves   []PlanMove    `json:"moves"`
-	Plan    *cluster.Plan `json:"plan,omitempty"`
-	// Removes says what is taken away that a person has to allow in words.
-	Removes []string `json:"removes,omitempty"`
-	// Remarks are what is accepted, and worth knowing.
-	Remarks []config.Problem `json:"remarks,omitempty"`
+// PromotedOn lists the nodes where r, or a member of it, is promoted.
+func (r *Resource) PromotedOn() (nodes []string) {
+	for _, i := range r.On {
+		if i.Role == "promoted" {
+			nodes = append(nodes, i.Node)
+		}
+	}
+	for i := range r.Members {
+		nodes = append(nodes, r.Members[i].PromotedOn()...)
+	}
+	slices.Sort(nodes)
+	return slices.Compact(nodes)
 }
 
-// Change is one block of the configuration that differs.
-type Change = config.Change
-
-// PlanMove is what happens to one primitive instance.
-type PlanMove struct {
-	Instance string   `json:"instance"`
-	From     []string `json:"from,omitempty"`
-	To       string   `json:"to,omitempty"`
-	Role     string   `json:"role"`
-	What     string   `json:"what"` // start, stop, move, restart, promote, demote, reload, keep
-	Reason   string   `json:"reason,omitempty"`
+// Status returns the cluster as the daemon sees it.
+func (c *Client) Status(ctx context.Context) (*Status, error) {
+	var s Status
+	return &s, c.get(ctx, "/v1/status", &s)
 }
 
-// PlanAction is one step, in an order in which they can happen.
-type PlanAction struct {
-	Kind     string `json:"kind"`
-	Resource string `json:"resource,omitempty"`
-	Node     string `json:"node,omitempty"`
-	Detail   string `json:"detail,omitempty"` // of a fence: reboot, off, or on, which lets it run services
-	Reason   string `json:"reason,omitempty"`
+// WatchStatus calls take now and whenever something changed, until take fails
+// or ctx ends.
+func (c *Client) WatchStatus(ctx context.Context, take func(*Status) error) error {
+	return c.do(ctx, "GET", "/v1/status?watch=1", nil, lines(take))
 }
 
-// ConfigView is the running configuration.
-type ConfigView struct {
-	Revision uint64         `json:"revision"`
-	Config   cluster.Config `json:"config"`
+// Pending is what the cluster still has to do.
+type Pending struct {
+	Waits []string `json:"waits"` // for people; none: the cluster is at rest
 }
 
-// Answer is what a request led to.
-type Answer struct {
-	Index uint64         `json:"index,omitempty"`
-	Error *event.Refusal `json:"error,omitempty"`
-	// Problems are those of a configuration that was refused for them.
-	Problems []config.Problem `json:"problems,omitempty"`
-	Off      []string         `json:"off,omitempty"`         // who is left out when quorum is forced
-	Lost     string           `json:"may_be_lost,omitempty"` // with them
-	// Mistakes are those of a text that was refused for them, with their lines.
-	Mistakes []*config.Error `json:"mistakes,omitempty"`
+// Pending returns what the cluster still has to do.
+func (c *Client) Pending(ctx context.Context) (*Pending, error) {
+	var p Pending
+	return &p, c.get(ctx, "/v1/pending", &p)
+}
+
+// Situation is what a node knows, whole but for what grows with time and what is
+// secret: Pacemaker's tools answer from it.
+type Situation struct {
+	Node    string `json:"node"` // who answers
+	Leader  string `json:"leader,omitempty"`
+	Quorate bool   `json:"quorate"`
+	State   *State `json:"state"` // without events and tokens
+	// When the configuration was last changed, and by whom, as far back as events go.
+	Changed   time.Time `json:"changed,omitzero"`
+	ChangedBy string    `json:"changed_by,omitempty"`
+}
+
+// Situation returns what the daemon's node knows, with or without what ran where.
+func (c *Client) Situation(ctx context.Context, history bool) (*Situation, error) {
+	path := "/v1/situation"
+	if !history {
+		path += "?history=0"
+	}
+	var v Situation
+	return &v, c.get(ctx, path, &v)
+}
+
+// State returns the whole replicated state.
+func (c *Client) State(ctx context.Context) (*State, error) {
+	var s State
+	return &s, c.get(ctx, "/v1/state", &s)
 }

@@ -1,4 +1,4 @@
-package api
+package client
 
 import (
 	"cmp"
@@ -24,6 +24,8 @@ type Remote struct {
 	Key         string // file, unless the key is in that of the certificate
 	// Dial, if set, takes the place of this machine's own network.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
+	// Transport, if set, carries the requests instead; only Token is then used.
+	Transport http.RoundTripper
 }
 
 // connectTime is how long one node gets to accept a connection before the next is tried.
@@ -32,6 +34,9 @@ const connectTime = 3 * time.Second
 // NewRemoteClient returns a client that talks TLS to one of a cluster's nodes.
 func NewRemoteClient(r Remote) *Client {
 	c := &Client{base: "https://ha", token: r.Token}
+	if c.http.Transport = r.Transport; r.Transport != nil {
+		return c
+	}
 	var last atomic.Int64
 	dial := func(ctx context.Context, _, _ string) (net.Conn, error) { return r.dial(ctx, &last) }
 	c.http.Transport = &http.Transport{DialTLSContext: dial, DisableKeepAlives: true}
