@@ -292,12 +292,12 @@ func TestWhereAResourceServes(t *testing.T) {
 	clone := Resource{Members: []Resource{{On: []Instance{{Node: "a", Role: "promoted"}, {Node: "b", Role: "started"}, {Node: "c", Role: "promoted", Failed: "monitor"}}}}}
 	for role, want := range map[string]string{"": "ab", "promoted": "a", "unpromoted": "b"} {
 		for node := range strings.SplitSeq("abcd", "") {
-			if got := clone.serves(node, role); got != strings.Contains(want, node) {
+			if got := serves(&clone, node, role); got != strings.Contains(want, node) {
 				t.Errorf("role %q on %s: %v", role, node, got)
 			}
 		}
 	}
-	if half := (Resource{Members: []Resource{clone.Members[0], {}}}); half.serves("a", "") {
+	if half := (Resource{Members: []Resource{clone.Members[0], {}}}); serves(&half, "a", "") {
 		t.Error("half of a group serves")
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/api"
+	"linuxha/internal/cluster"
 )
 
 func newExplain() *cobra.Command {

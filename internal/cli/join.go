@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/api"
+	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
 )
 

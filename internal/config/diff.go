@@ -26,14 +26,14 @@ func Diff(old, new *cluster.Config) []Change {
 		seen[k] = true
 		switch b, ok := before[k]; {
 		case !ok:
-			out = append(out, Change{o.Kind, o.Name, "added", "", o.Text})
+			out = append(out, Change{Kind: o.Kind, Name: o.Name, What: "added", New: o.Text})
 		case b.Text != o.Text:
-			out = append(out, Change{o.Kind, o.Name, "changed", b.Text, o.Text})
+			out = append(out, Change{Kind: o.Kind, Name: o.Name, What: "changed", Old: b.Text, New: o.Text})
 		}
 	}
 	for _, o := range oldObjects {
 		if !seen[unique(o)] {
-			out = append(out, Change{o.Kind, o.Name, "removed", o.Text, ""})
+			out = append(out, Change{Kind: o.Kind, Name: o.Name, What: "removed", Old: o.Text})
 		}
 	}
 	if len(out) == 0 && string(Format(old)) != string(Format(new)) {

@@ -148,7 +148,7 @@ func (m *Model) spare(r *Report) Spare {
 	}
 	for _, n := range m.survey.Nodes {
 		for _, name := range slices.Sorted(maps.Keys(n.Capacity)) {
-			s.Capacity = append(s.Capacity, Capacity{n.Name, name, n.Capacity[name], n.Used[name]})
+			s.Capacity = append(s.Capacity, Capacity{Node: n.Name, Name: name, Total: n.Capacity[name], Used: n.Used[name]})
 		}
 	}
 	return s

@@ -217,7 +217,7 @@ func (m *Model) fence(d *damage, lost []string, failed []string, pair bool) {
 			}
 		}
 		if p.Works && p.Takes >= d.fence.Takes {
-			d.fence = Stage{"fence", p.Takes, p.Basis}
+			d.fence = Stage{Name: "fence", Takes: p.Takes, Basis: p.Basis}
 		}
 		d.lost = append(d.lost, l)
 	}

@@ -226,12 +226,12 @@ func (r *recovery) effects() (out []Effect) {
 
 func (r *recovery) stages(f *fate) (stages []Stage) {
 	if f.detect > 0 {
-		stages = append(stages, Stage{"detect", f.detect, Configured})
+		stages = append(stages, Stage{Name: "detect", Takes: f.detect, Basis: Configured})
 	}
 	if r.fence.Name != "" { // what depends on a lost node's services stops before that is fenced
 		stages = append(stages, r.fence)
 	}
-	start := Stage{"start", f.back.after - f.since.after, Measured}
+	start := Stage{Name: "start", Takes: f.back.after - f.since.after, Basis: Measured}
 	if f.back.guessed > start.Takes/10 && f.back.guessed > 2*builtinTime {
 		start.Basis = Guessed
 	}
