@@ -18,10 +18,11 @@ type Status struct {
 	Leader   string    `json:"leader,omitempty"`
 	Lineage  string    `json:"lineage"`
 
-	Nodes     []Node     `json:"nodes"`
-	Resources []Resource `json:"resources"`
-	Failures  []Failure  `json:"failures,omitempty"`
-	Fencings  []Fencing  `json:"fencings,omitempty"` // open ones, newest last
+	Nodes     []Node          `json:"nodes"`
+	Resources []Resource      `json:"resources"`
+	Services  []ServiceStatus `json:"services,omitempty"` // absent from daemons up to 0.5
+	Failures  []Failure       `json:"failures,omitempty"`
+	Fencings  []Fencing       `json:"fencings,omitempty"` // open ones, newest last
 	// Uncommitted are fencings that the answering node has begun without quorum, ended ones too.
 	Uncommitted []Fencing `json:"uncommitted_fencings,omitempty"`
 	Tickets     []Ticket  `json:"tickets,omitempty"`
@@ -51,8 +52,10 @@ type Node struct {
 	Reason      string    `json:"reason,omitempty"`
 	Standby     bool      `json:"standby,omitempty"`
 	Maintenance bool      `json:"maintenance,omitempty"`
-	Detached    bool      `json:"detached,omitempty"` // offline, and Running was left running there
-	Suspect     bool      `json:"suspect,omitempty"`  // unclean, and its fencing has not begun: it may return with its services
+	Detached    bool      `json:"detached,omitempty"`   // offline, and Running was left running there
+	Suspect     bool      `json:"suspect,omitempty"`    // unclean, and its fencing has not begun: it may return with its services
+	Restarting  bool      `json:"restarting,omitempty"` // pending, because its daemon restarts; its services keep running
+	Stale       bool      `json:"stale,omitempty"`      // offline is only its last known state: the node that answers has no quorum
 	Leader      bool      `json:"leader,omitempty"`
 	Voter       bool      `json:"voter,omitempty"`
 	Witness     bool      `json:"witness,omitempty"`
@@ -67,10 +70,11 @@ type Node struct {
 
 // Link is one link from the answering node to another.
 type Link struct {
-	Link int           `json:"link"`
-	Up   bool          `json:"up"`
-	Age  time.Duration `json:"age"` // since last heard
-	Loss float64       `json:"loss"`
+	Link    int           `json:"link"`
+	Up      bool          `json:"up"`
+	Age     time.Duration `json:"age"` // since last heard
+	Loss    float64       `json:"loss"`
+	Blocked bool          `json:"blocked,omitempty"` // heartbeats arrive, but TCP between the two nodes does not pass
 }
 
 // Resource is one configured resource; collectives have Members.
@@ -79,7 +83,8 @@ type Resource struct {
 	Kind  string `json:"kind"`
 	Agent string `json:"agent,omitempty"`
 	// State is stopped, starting, started, unpromoted, promoted; failed, blocked (it could not be
-	// stopped), unknown (its node is unclean); partial: not the same everywhere.
+	// stopped), unknown (it may run on an unclean node, or the node that answers has no quorum);
+	// partial: not the same everywhere.
 	State       string     `json:"state"`
 	On          []Instance `json:"on,omitempty"`
 	Starting    []string   `json:"starting_on,omitempty"` // nodes
@@ -91,23 +96,54 @@ type Resource struct {
 
 // Instance is where a primitive is active.
 type Instance struct {
-	Node    string `json:"node"`
-	Role    string `json:"role"`
-	Unknown bool   `json:"unknown,omitempty"` // the node is unclean or detached: it may run there
-	Failed  string `json:"failed,omitempty"`  // the operation that failed there last, if none has succeeded since
+	Node     string `json:"node"`
+	Role     string `json:"role"`
+	Unknown  bool   `json:"unknown,omitempty"`  // it may run there: the node is unclean or detached, or the one that answers has no quorum
+	Failed   string `json:"failed,omitempty"`   // the operation that failed there last, if none has succeeded since
+	Degraded bool   `json:"degraded,omitempty"` // its agent reports OCF_DEGRADED
 }
 
-// Failure is an operation whose last result was not the expected one.
+// ServiceStatus is a top-level resource as a whole, as its clients see it. Fence devices are not services.
+type ServiceStatus struct {
+	ID        string       `json:"id"`
+	Kind      string       `json:"kind"`    // primitive, group, clone, promotable
+	Members   []string     `json:"members"` // the primitives that it needs
+	State     ServiceState `json:"state"`
+	Wanted    bool         `json:"wanted"`              // it should run
+	Unmanaged bool         `json:"unmanaged,omitempty"` // or in maintenance: it is not recovered, and State may be outdated
+
+	On             []string `json:"on,omitempty"`              // nodes where it runs; of a promotable clone, the primaries
+	Replicas       []string `json:"replicas,omitempty"`        // nodes with an unpromoted instance
+	MaybeOn        []string `json:"maybe_on,omitempty"`        // nodes where it may still run
+	StoppedMembers []string `json:"stopped_members,omitempty"` // at the end of a group, stopped by an administrator
+}
+
+// ServiceState is whether a service runs.
+type ServiceState string
+
+const (
+	ServiceUp       ServiceState = "up"
+	ServiceDegraded ServiceState = "degraded" // it runs, but an instance is degraded, unknown, failed or missing after failures
+	ServiceDown     ServiceState = "down"     // it should run, and does not
+	ServiceStopped  ServiceState = "stopped"  // on purpose: by a target role, a ticket or a stop of the cluster
+	ServiceUnknown  ServiceState = "unknown"  // it may run where the node that answers cannot see it
+)
+
+// Failure is a failed operation that has not been cleaned up. Every fail count has one.
 type Failure struct {
 	Resource  string    `json:"resource"`
 	Node      string    `json:"node"`
 	Operation string    `json:"operation"`
-	RC        int       `json:"rc"`
+	RC        int       `json:"rc"`               // or UnknownRC
 	Reason    string    `json:"reason,omitempty"` // what the agent said
 	Outcome   string    `json:"outcome"`          // that, or what its exit code means
 	Time      time.Time `json:"time"`
 	Count     string    `json:"count,omitempty"` // fail count
+	Bars      bool      `json:"bars,omitempty"`  // the resource's fail counts keep it off the node
 }
+
+// UnknownRC is the exit code of a failure of which only the fail count is left.
+const UnknownRC = -1
 
 // Device is one fence device: whom it can fence, and whether it works.
 type Device struct {

@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/status"
 )
 
 // How long a trouble has to last, or to be gone, before that is told. Services are down and
@@ -24,7 +25,8 @@ type subject struct{ code, object string }
 
 // troubles returns what is wrong now: the warnings of the status, and what that shows in
 // its tables only.
-func troubles(s *cluster.State, l *event.Local, now time.Time) (out []*cluster.Notice) {
+func troubles(view *status.View) (out []*cluster.Notice) {
+	s, l := view.State, view.Local
 	add := func(w api.Warning) {
 		n := &cluster.Notice{Kind: cluster.NoticeTrouble, Code: w.Code, Object: w.Object, Severity: w.Severity, Summary: w.Text, Hint: w.Hint}
 		if s.Member(w.Object) != nil {
@@ -38,7 +40,7 @@ func troubles(s *cluster.State, l *event.Local, now time.Time) (out []*cluster.N
 	}
 	// Of its own host the leader takes only what it has told the others, or troubles would
 	// come and go with the leader.
-	v := api.Derive(s, l, api.Told(s, func(node string) bool { return node == l.Node }), now)
+	v := api.StatusOf(view, api.Told(s, func(node string) bool { return node == l.Node }))
 	for _, n := range v.Nodes {
 		if n.State == "unclean" {
 			add(api.Warning{Code: "node-down", Object: n.Name, Severity: "error", Text: fmt.Sprintf("%s is lost and not fenced yet: %s", n.Name, n.Reason), Hint: "see: ha status"})
@@ -57,7 +59,7 @@ func troubles(s *cluster.State, l *event.Local, now time.Time) (out []*cluster.N
 		}
 		add(w)
 	}
-	for _, x := range api.Services(s, v) {
+	for _, x := range view.Primitives {
 		told := func(n *cluster.Notice) bool { return n.Code == serviceDown && n.Object == x.ID }
 		if !x.Up() && (x.Wanted || (!x.Managed || x.Maintenance) && slices.ContainsFunc(s.Outbox.Open, told)) { // maintenance mends nothing
 			text := fmt.Sprintf("%s should run and is %s", x.ID, x.State)
@@ -74,6 +76,7 @@ func troubles(s *cluster.State, l *event.Local, now time.Time) (out []*cluster.N
 type tracker struct {
 	differs map[subject]time.Time // since when
 	looked  time.Time
+	views   status.Cache
 }
 
 // look returns what has differed for long enough.
@@ -97,7 +100,7 @@ func (t *tracker) look(s *cluster.State, l *event.Local, now time.Time) (changes
 	}
 	var present []*cluster.Notice
 	if wanted {
-		present = troubles(s, l, now)
+		present = troubles(t.views.Of(s, l, now))
 	}
 	for _, n := range present {
 		if slices.ContainsFunc(s.Outbox.Open, n.Same) {

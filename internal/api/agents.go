@@ -7,13 +7,12 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/forecast"
+	"linuxha/internal/status"
 )
 
 // NodeAnswer is what a node says of uses of agents, or why it does not answer.
-type NodeAnswer struct {
-	cluster.HostAnswer
-	Err error
-}
+type NodeAnswer = forecast.NodeAnswer
 
 // ask has the nodes look at what they may have to run, and returns what is wrong with
 // that, or worth knowing. What a node that does not answer has, is not known.
@@ -32,7 +31,7 @@ func (s *server) ask(ctx context.Context, state *cluster.State, cfg *cluster.Con
 		case state.IsWitness(m):
 			continue
 		case m.State != cluster.NodeOnline:
-			silent(m.Name, "it is "+nodeWord(m.State))
+			silent(m.Name, "it is "+status.NodeState(m.State))
 			continue
 		}
 		for j := range uses {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/forecast"
 )
 
 // Monitored is what the server needs of the daemon for metrics and alerts.
@@ -15,7 +16,7 @@ type Monitored interface {
 	// ServeMetrics answers a scrape.
 	ServeMetrics(http.ResponseWriter, *http.Request)
 	// Forecaster works out readiness, for the API and the metrics alike.
-	Forecaster() *Forecaster
+	Forecaster() *forecast.Forecaster
 	// TestAlert sends a message from this node to one destination.
 	TestAlert(context.Context, cluster.Destination) error
 }

@@ -2,10 +2,10 @@ package api
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/status"
 )
 
 // away warns of nodes that are off though nobody wanted that, and of what is left undone,
@@ -26,7 +26,7 @@ func away(s *cluster.State, v *Status, idle []string) (out []Warning) {
 		switch {
 		case s.IsWitness(m):
 		case m.State != cluster.NodeOnline:
-			missing, back = append(missing, m.Name+" is "+nodeWord(m.State)), append(back, "start "+m.Name)
+			missing, back = append(missing, m.Name+" is "+status.NodeState(m.State)), append(back, "start "+m.Name)
 		case v.Nodes[i].Standby:
 			missing, back = append(missing, m.Name+" is in standby"), append(back, "ha node online "+m.Name)
 		default:
@@ -76,16 +76,4 @@ func unwantedOff(s *cluster.State, m *cluster.Member) string {
 		}
 	}
 	return why
-}
-
-// ticketed tells whether a resource, or what it is in, waits for a ticket.
-func ticketed(s *cluster.State, path []*cluster.Resource) bool {
-	return slices.ContainsFunc(s.Config.TicketRules, func(rule cluster.TicketRule) bool {
-		if slices.ContainsFunc(s.Tickets, func(t cluster.Ticket) bool { return t.ID == rule.Ticket && t.Granted && !t.Standby }) {
-			return false
-		}
-		return slices.ContainsFunc(path, func(r *cluster.Resource) bool {
-			return rule.Resource == r.ID || slices.ContainsFunc(rule.Sets, func(set cluster.ResourceSet) bool { return slices.Contains(set.Resources, r.ID) })
-		})
-	})
 }

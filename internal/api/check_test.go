@@ -10,10 +10,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
+	"linuxha/internal/status"
 )
 
 // running is a daemon with a state; it takes every request.
@@ -24,9 +26,15 @@ type running struct {
 	asked []string // resources that nodes were asked about, by node
 }
 
+func viewOf(d Daemon) *status.View {
+	state, local := d.State()
+	return status.Of(state, local, time.Now())
+}
+
 func (d *running) State() (*cluster.State, *event.Local) {
 	return d.state, &event.Local{Node: "alpha", Quorate: true}
 }
+func (d *running) View() *status.View       { return viewOf(d) }
 func (d *running) Changed() <-chan struct{} { return make(chan struct{}) }
 func (d *running) Warnings() []Warning      { return nil }
 func (d *running) Plan(context.Context, *cluster.Config) (*cluster.Plan, error) {

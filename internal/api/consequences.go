@@ -11,6 +11,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/forecast"
 	"linuxha/internal/readiness"
 )
 
@@ -45,11 +46,11 @@ func (s *server) consequences(ctx context.Context, o *Order) (*Consequences, err
 	if err != nil {
 		return nil, err
 	}
-	if c.Preview, c.Warnings = *p, warnings; req.Fence == nil {
+	if c.Preview, c.Warnings = previewOf(p), warnings; req.Fence == nil {
 		return c, nil
 	}
 	// In next the node is off already, and nothing tells what its loss does to services and quorum.
-	return c, s.Forecaster().work(ctx, askOld, func(facts readiness.Facts) {
+	return c, s.Forecaster().With(ctx, forecast.AskOld, func(facts readiness.Facts) {
 		loss := readiness.New(facts).IfFenced(o.Node)
 		if c.Effects, c.Moves = append([]readiness.Effect{}, loss.Effects...), nil; !loss.Quorate {
 			c.Risks = []Trouble{{Level: LevelFailing, Code: "no-quorum", Text: loss.Then}}

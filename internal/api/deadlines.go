@@ -7,14 +7,6 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// holds lists the holds in force, each with its deadline if it has one.
-func holds(s *cluster.State) (out []cluster.Deadline) {
-	for _, h := range s.Config.Holds() {
-		out = append(out, cluster.Deadline{Hold: h, Until: s.Until(h)})
-	}
-	return out
-}
-
 // deadlineWarnings tell what will change by itself, and of bans, which are soon forgotten.
 func deadlineWarnings(v *Status) (out []Warning) {
 	when := func(until time.Time) string {

@@ -3,7 +3,6 @@ package api
 import (
 	"fmt"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
@@ -11,58 +10,26 @@ import (
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
+	"linuxha/internal/status"
 )
 
 // stateDirectory is where a node keeps its state.
 const stateDirectory = "/var/lib/ha"
 
-// Derive makes the view from the replicated state and the answering node's own.
+// Derive returns the status of a state, with its warnings.
 func Derive(s *cluster.State, l *event.Local, extra []Warning, now time.Time) *Status {
-	v := &Status{
-		Cluster: s.Config.Name, Node: l.Node, Time: now, Index: s.Index, Revision: s.Revision,
-		Quorate: l.Quorate, Leader: l.Leader, Lineage: s.Lineage.ID, Tickets: s.Tickets,
-	}
-	for _, m := range s.Moves {
-		if m.Stays() {
-			v.Moved = append(v.Moved, m)
-		} else {
-			v.Moves = append(v.Moves, m)
-		}
-	}
-	if len(s.Members) == 0 { // no word of what is not there
+	return StatusOf(status.Of(s, l, now), extra)
+}
+
+// StatusOf adds the warnings to a view. extra are those that only the daemon can see.
+func StatusOf(view *status.View, extra []Warning) *Status {
+	v, s, l := new(view.Status), view.State, view.Local
+	if len(s.Members) == 0 {
 		v.Warnings = extra
 		return v
 	}
-	if !l.Quorate {
-		v.AsOf = asOf(s, l, now)
-	}
-	s = asTheNodeKnows(s, l)
-	for i := range s.Members {
-		v.Nodes = append(v.Nodes, deriveNode(s, &s.Members[i], l))
-	}
-	var idle []string
-	var unpromoted []Warning
-	v.Resources, idle, unpromoted = resources(s, v.Nodes, now)
-	if !v.Quorate || s.Stop != nil { // that explains it
-		unpromoted = nil
-	}
-	for _, f := range s.Fencings {
-		if f.Open() {
-			v.Fencings = append(v.Fencings, f)
-		}
-	}
-	ownCalls(v, l)
-	if s.Stop != nil {
-		v.Stop = &Stop{Done: s.HasStopped()}
-		if !v.Stop.Done {
-			v.Stop.Waits = s.Unstopped()
-		}
-	}
-	v.Failures = failures(s)
-	v.Devices = devices(s)
-	v.Warnings = slices.Concat(awaited(l), warnings(s, v), impairments(s, l), away(s, v, idle), unpromoted, detached(s, v), linksDown(v), extra)
+	v.Warnings = slices.Concat(awaited(l), warnings(s, v), impairments(view), away(s, v, v.Idle), unpromoted(view), detached(s, v), linksDown(v), extra)
 	v.Warnings = append(v.Warnings, Told(s, func(node string) bool { return node != l.Node && s.Member(node) != nil })...)
-	v.Idle, v.Holds, v.Trial = idle, holds(s), s.Trial.Shown()
 	v.Warnings = append(v.Warnings, deadlineWarnings(v)...)
 	v.Warnings = leftBehind(l, v.Warnings)
 	if l.Removed != "" {
@@ -107,139 +74,6 @@ func awaited(l *event.Local) (out []Warning) {
 		}
 		out = append(out, w)
 	}
-	return out
-}
-
-// asTheNodeKnows replaces what the state says of the answering node where that knows
-// better: what its former boot ran has ended with that, and without quorum nobody can
-// commit what it has stopped since.
-func asTheNodeKnows(s *cluster.State, l *event.Local) *cluster.State {
-	i := slices.IndexFunc(s.Members, func(m cluster.Member) bool { return m.Name == l.Node })
-	if i < 0 {
-		return s
-	}
-	now := *s
-	now.Members = slices.Clone(s.Members)
-	m := &now.Members[i]
-	switch {
-	case l.Incarnation.Boot != "" && m.Incarnation.Boot != "" && m.Incarnation.Boot != l.Incarnation.Boot:
-		m.History, m.State, m.Detached = nil, cluster.NodeJoining, false
-		m.Reason = "it has booted, and the cluster has not taken it back yet"
-	case l.Own != nil:
-		m.History = l.Own
-	default:
-		return s
-	}
-	return &now
-}
-
-// asOf returns when a node without quorum was last in contact with the cluster, or
-// when the newest thing that its disk knows of happened.
-func asOf(s *cluster.State, l *event.Local, now time.Time) time.Time {
-	if l.Contact >= 0 {
-		return now.Add(-l.Contact)
-	}
-	if len(s.Events) > 0 {
-		return s.Events[len(s.Events)-1].Time
-	}
-	return time.Time{}
-}
-
-// nodeWord is a node's state in the words of Pacemaker's users.
-func nodeWord(st cluster.NodeState) string {
-	switch st {
-	case cluster.NodeOnline, cluster.NodeLeaving:
-		return "online"
-	case cluster.NodeJoining:
-		return "pending"
-	case cluster.NodeLost:
-		return "unclean"
-	default:
-		return "offline"
-	}
-}
-
-func deriveNode(s *cluster.State, m *cluster.Member, l *event.Local) Node {
-	n := Node{
-		Name: m.Name, State: nodeWord(m.State), Since: m.Since, Reason: m.Reason, Leader: m.Name == l.Leader,
-		Voter: m.Voter, Witness: m.Witness, Version: m.Version, Addresses: m.Links, Reachable: m.Name == l.Node, Detached: m.Detached, Suspect: s.Suspect(m),
-	}
-	n.Standby = NodeAttribute(&s.Config, m.Name, "standby") == "true"
-	n.Maintenance = NodeAttribute(&s.Config, m.Name, "maintenance") == "true"
-	for _, h := range m.History {
-		if h.Active() {
-			n.Running = append(n.Running, h.ID)
-		}
-	}
-	for i := range s.Grants {
-		if m.Name == l.Node && l.Own != nil { // it starts nothing now
-			break
-		}
-		if g := &s.Grants[i]; slices.Contains(g.Holders, m.Incarnation) && (!m.MayRun(g.Instance) || slices.Contains(m.Unsure, g.Instance)) {
-			n.Starting = append(n.Starting, g.Instance)
-		}
-	}
-	if n.Unwatched = l.Unwatched(s, m); n.Unwatched {
-		n.Reachable = l.Quorate && !m.Off() && m.State != cluster.NodeLost
-	}
-	cause := ""
-	for _, p := range l.Peers {
-		if p.Node != m.Name || n.Unwatched {
-			continue
-		}
-		if n.Reachable = p.Reachable; p.Reason != "" {
-			cause = ": " + p.Reason
-		}
-		for _, k := range p.Links {
-			n.Links = append(n.Links, Link(k))
-		}
-	}
-	if !l.Quorate && !n.Reachable && (n.State == "online" || n.State == "pending") {
-		n.State, n.Reason = "unclean", fmt.Sprintf("%s has no quorum and does not hear it%s", l.Node, cause)
-		if n.Unwatched {
-			n.Reason = fmt.Sprintf("%s has no quorum, and only voters watch it", l.Node)
-		}
-	}
-	return n
-}
-
-// NodeAttribute returns a permanent attribute of a node, "" if unset.
-func NodeAttribute(cfg *cluster.Config, node, name string) string {
-	for i := range cfg.Nodes {
-		if strings.EqualFold(cfg.Nodes[i].Name, node) {
-			return cluster.Value(cfg.Nodes[i].Attributes, name)
-		}
-	}
-	return ""
-}
-
-// failures lists failed operations, newest first.
-func failures(s *cluster.State) []Failure {
-	var out []Failure
-	for i := range s.Members {
-		m := &s.Members[i]
-		seen := map[string]bool{} // the newest entry and the last failure may be the same operation
-		for j := range m.History {
-			h := &m.History[j]
-			for k := range h.Operations {
-				e := &h.Operations[k]
-				key := fmt.Sprintf("%s %s %d %d", h.ID, e.Operation, e.IntervalMS, e.CallID)
-				if !e.Failed() || seen[key] {
-					continue
-				}
-				seen[key] = true
-				op := e.Operation
-				if e.IntervalMS > 0 {
-					op = fmt.Sprintf("%s every %s", op, time.Duration(e.IntervalMS)*time.Millisecond)
-				}
-				out = append(out, Failure{
-					Resource: h.ID, Node: m.Name, Operation: op, RC: e.RC, Reason: e.ExitReason, Outcome: e.Outcome(), Time: time.Unix(e.LastRCChange, 0).UTC(),
-					Count: m.Attribute(fmt.Sprintf("fail-count-%s#%s_%d", h.ID, e.Operation, e.IntervalMS)),
-				})
-			}
-		}
-	}
-	sort.SliceStable(out, func(i, j int) bool { return out[i].Time.After(out[j].Time) })
 	return out
 }
 
@@ -385,7 +219,7 @@ func linkWarnings(s *cluster.State, add func(code, severity, text, hint string))
 		}
 	}
 	for i := range s.Members {
-		if m := &s.Members[i]; len(m.Links) > 0 && len(m.Links) < most && !m.Witness {
+		if m := &s.Members[i]; len(m.Links) > 0 && len(m.Links) < most && !s.IsWitness(m) {
 			add("few-links", "warning", fmt.Sprintf("%s uses %d of %d links: it may be lost, and fenced, by a failure that other nodes survive", m.Name, len(m.Links), most),
 				"connect it to the other networks, then say for each: ha link add "+m.Name+"=ADDRESS")
 		}
@@ -421,4 +255,17 @@ func lastFencing(s *cluster.State) *cluster.Fencing {
 		}
 	}
 	return nil
+}
+
+// degraded warns of what runs, but not as it should, by the word of its agent.
+func degraded(s *cluster.State) (out []Warning) {
+	for i := range s.Members {
+		m := &s.Members[i]
+		for j := range m.History {
+			if e := m.History[j].Newest(); e != nil && e.Degraded() {
+				out = append(out, Warning{Code: "degraded", Severity: "warning", Text: fmt.Sprintf("%s on %s runs, but not as it should: %s", m.History[j].ID, m.Name, e.Outcome())})
+			}
+		}
+	}
+	return out
 }

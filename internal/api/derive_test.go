@@ -76,23 +76,14 @@ func TestUnactedWarnings(t *testing.T) {
 	}
 }
 
-// What is granted to a node may start there at any moment: it is not empty.
-func TestStarting(t *testing.T) {
-	a := cluster.Incarnation{Node: "a", Counter: 1, Boot: "b1"}
-	grant := func(name string) cluster.Grant {
-		return cluster.Grant{Resource: name, Instance: name, Holders: []cluster.Incarnation{a}}
-	}
+// An agent may say that its service runs, but not as it should.
+func TestDegraded(t *testing.T) {
 	s := &cluster.State{
-		Grants: []cluster.Grant{grant("db"), grant("fs"), grant("web")},
-		Members: []cluster.Member{{Name: "a", Incarnation: a, State: cluster.NodeOnline, Unsure: []string{"fs"}, History: []cluster.ResourceHistory{
-			{ID: "web", Operations: []cluster.HistoryEntry{{Operation: "start", CallID: 1}}},
-		}}, {Name: "b", State: cluster.NodeOnline}},
+		Config:  cluster.Config{Resources: []cluster.Resource{{ID: "r", Kind: cluster.Primitive}}},
+		Members: []cluster.Member{{Name: "a", State: cluster.NodeOnline, History: []cluster.ResourceHistory{{ID: "r", Operations: []cluster.HistoryEntry{{Operation: "monitor", RC: cluster.CodeDegraded}}}}}},
 	}
-	status := Derive(s, &event.Local{Node: "b"}, nil, time.Time{})
-	if n := status.Nodes[0]; !slices.Equal(n.Running, []string{"web"}) || !slices.Equal(n.Starting, []string{"db", "fs"}) {
-		t.Errorf("a runs %v, and %v may start", n.Running, n.Starting)
-	}
-	if n := status.Nodes[1]; len(n.Starting) > 0 {
-		t.Errorf("%v may start on b", n.Starting)
+	v := Derive(s, &event.Local{Node: "a", Quorate: true}, nil, time.Now())
+	if v.Resources[0].State != "started" || !slices.ContainsFunc(v.Warnings, func(w Warning) bool { return w.Code == "degraded" }) {
+		t.Errorf("%s, warnings %+v", v.Resources[0].State, v.Warnings)
 	}
 }

@@ -4,90 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 )
-
-// devices describes the fence devices.
-func devices(s *cluster.State) []Device {
-	var out []Device
-	unsafe := fencesafety.Check(&s.Config, s.Members)
-	for _, r := range s.Config.FenceDevices() {
-		agent, params := s.Config.FenceParams(r)
-		settings, _ := cluster.ParseFenceDevice(params) // what is wrong was said when it was applied
-		learnt := s.Device(r.ID, cluster.FenceDigest(agent, params))
-		d := Device{ID: r.ID, Agent: agent.Type, State: "unknown", Check: string(settings.HostCheck(learnt)), Limit: settings.ActionLimit}
-		d.Unfences = s.Agreed().Unfences(r.ID)
-		if learnt != nil {
-			d.Asked, d.By = learnt.Learned, learnt.By
-			d.Unfences = d.Unfences || learnt.Unfences
-		}
-		failed := ""
-		for i := range s.Members {
-			m := &s.Members[i]
-			if s.IsWitness(m) {
-				continue
-			}
-			switch can, sure := settings.CanFence(learnt, m.Name); {
-			case can && sure:
-				d.Fences = append(d.Fences, m.Name)
-			case can:
-				d.Maybe = append(d.Maybe, m.Name)
-			}
-			if text := watch(&d, m); text != "" {
-				failed = text
-			}
-		}
-		switch {
-		case learnt != nil && learnt.Error != "":
-			d.State, d.Error = "fails", learnt.Error
-		case failed != "":
-			d.State, d.Error = "fails", failed
-			if len(d.Watched) > 0 {
-				d.State = "works" // from elsewhere
-			}
-		case learnt != nil || len(d.Watched) > 0:
-			d.State = "works"
-		}
-		for i := range s.Events {
-			if e := &s.Events[i]; e.Resource == r.ID && e.Details[cluster.Belied] == cluster.FenceDigest(agent, params) {
-				d.State, d.Error = "lies", fmt.Sprintf("at %s %s", e.Time.Format(time.DateTime), e.Text)
-			}
-		}
-		if f, found := unsafe[r.ID]; found {
-			d.State, d.Error, d.Fences, d.Maybe = "unsafe", f.Reason, nil, nil
-		}
-		for _, l := range s.Config.FencingLevels {
-			if slices.Contains(l.Devices, r.ID) {
-				d.Levels = append(d.Levels, fmt.Sprintf("%s:%d", l.Target+l.Pattern+strings.Trim(l.Attribute+"="+l.Value, "="), l.Index))
-			}
-		}
-		out = append(out, d)
-	}
-	return out
-}
-
-// watch notes whether a node watches the device, and returns what failed there.
-func watch(d *Device, m *cluster.Member) (failed string) {
-	h := m.HistoryOf(d.ID)
-	if h == nil {
-		return ""
-	}
-	watches := false
-	for i := range h.Operations {
-		e := &h.Operations[i]
-		watches = watches || e.Operation == "monitor" && e.IntervalMS > 0
-		if e.Failed() {
-			failed = fmt.Sprintf("%s on %s: %s", e.Operation, m.Name, e.Outcome())
-		}
-	}
-	if watches && failed == "" && h.Active() {
-		d.Watched = append(d.Watched, m.Name)
-	}
-	return failed
-}
 
 // fenceWarnings are the troubles with fencing that show before it is needed.
 func fenceWarnings(s *cluster.State, v *Status) (out []Warning) {

@@ -7,16 +7,18 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/forecast"
+	"linuxha/internal/status"
 )
 
 var slowWrite = event.Disk{Writing: 3 * time.Second}
 
 func TestNoServiceIsReadyWhileAStateDiskIsStalled(t *testing.T) {
 	d := newForeseen(t)
-	f := NewForecaster(d)
+	f := forecast.New(d)
 	for _, disk := range []event.Disk{{}, slowWrite, {}, {Failed: true}} {
 		d.disk = disk
-		r, err := f.fresh(t.Context(), askNodes, false)
+		r, err := f.Fresh(t.Context(), forecast.AskNodes, false)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -42,7 +44,7 @@ func TestAStallWarningSaysWhatFollows(t *testing.T) {
 		d.disk = slowWrite
 		s, l := d.State()
 		c.change(s, l)
-		if w := impairments(s, l); len(w) == 0 || !strings.Contains(w[0].Hint, c.want) {
+		if w := impairments(status.Of(s, l, time.Now())); len(w) == 0 || !strings.Contains(w[0].Hint, c.want) {
 			t.Errorf("%s: %+v", c.name, w)
 		}
 	}

@@ -8,7 +8,10 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/forecast"
 	"linuxha/internal/readiness"
+	"linuxha/internal/status"
 )
 
 func (s *server) drills(w http.ResponseWriter, _ *http.Request) {
@@ -27,7 +30,7 @@ func (s *server) drill(w http.ResponseWriter, r *http.Request) {
 	}
 	var plan *DrillPlan
 	var no error
-	err := s.Forecaster().work(r.Context(), askDevices, func(facts readiness.Facts) { plan, no = planDrill(facts, q) })
+	err := s.Forecaster().With(r.Context(), forecast.AskDevices, func(facts readiness.Facts) { plan, no = planDrill(facts, q) })
 	if err = cmp.Or(err, no, r.Context().Err()); err == nil && !q.DryRun {
 		err = s.beginDrill(context.WithoutCancel(r.Context()), &plan.Drill) // a client that goes must not leave half of it
 	}
@@ -46,7 +49,7 @@ func planDrill(facts readiness.Facts, q DrillRequest) (*DrillPlan, error) {
 	case open != nil:
 		return nil, refusal(cluster.RefusedConflict, "a drill of %s is under way: wait for its end", open.Service)
 	}
-	if is := servicesOf(state, facts.Now, state.Serving)[at].State; is != readiness.Serving {
+	if is := forecast.Services(status.Of(state, &event.Local{Quorate: true}, facts.Now))[at].State; is != readiness.Serving {
 		return nil, refusal(cluster.RefusedConflict, "no drill of %s: it is %s", v.ID, is)
 	}
 	for _, m := range state.Members {

@@ -13,8 +13,10 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
+	"linuxha/internal/forecast"
 	"linuxha/internal/readiness"
 	"linuxha/internal/scheduler"
+	"linuxha/internal/status"
 )
 
 // foreseen is a daemon of three nodes, of which alpha runs web.
@@ -37,9 +39,9 @@ func newForeseen(t *testing.T) *foreseen {
 	}
 	s.Members[0].History = []cluster.ResourceHistory{{ID: "web", Agent: cfg.FindResource("web").Agent}}
 	s = s.WithConfig(*cfg)
-	status := s.Status(time.Now())
-	status.Quorate = true
-	plan, _ := scheduler.Schedule(s.SchedulerConfig(), status, time.Now(), scheduler.Options{})
+	input := s.Status(time.Now())
+	input.Quorate = true
+	plan, _ := scheduler.Schedule(s.SchedulerConfig(), input, time.Now(), scheduler.Options{})
 	start := slices.IndexFunc(plan.Actions, func(a cluster.Action) bool { return a.Resource == "web" && a.Kind == cluster.ActionStart })
 	s.Members[0].History[0].Record(cluster.HistoryEntry{Operation: "start", CallID: 1, OpDigest: plan.Actions[start].OpDigest})
 	s.Grants = []cluster.Grant{{Resource: "web", Instance: "web", Holders: []cluster.Incarnation{{Node: "alpha"}}}}
@@ -50,6 +52,7 @@ func newForeseen(t *testing.T) *foreseen {
 func (d *foreseen) State() (*cluster.State, *event.Local) {
 	return d.state.Load(), &event.Local{Node: "beta", Leader: "beta", Quorate: true, Peers: []event.PeerView{{Node: "alpha", Reachable: true, Disk: d.disk}}}
 }
+func (d *foreseen) View() *status.View  { return viewOf(d) }
 func (d *foreseen) Warnings() []Warning { return nil }
 func (d *foreseen) AskHost(context.Context, string, HostQuestion) (*HostView, error) {
 	d.asked.Add(1)
@@ -59,10 +62,26 @@ func (d *foreseen) CheckAgents(context.Context, map[string][]cluster.AgentUse) m
 	return d.problems
 }
 
+// forecaster adds the verdict to each forecast.
+type forecaster struct{ *forecast.Forecaster }
+
+func (f forecaster) Readiness(ctx context.Context, pairs bool) *Readiness {
+	return ReadinessOf(f.Current(ctx, pairs), nil)
+}
+
+func freshReadiness(t *testing.T, d *foreseen) *Readiness {
+	t.Helper()
+	r, err := forecast.New(d).Fresh(t.Context(), forecast.AskNodes, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return ReadinessOf(r, nil)
+}
+
 func TestAForecastIsKeptAndWaitsForAFailover(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newForeseen(t)
-		f := NewForecaster(d)
+		f := forecaster{forecast.New(d)}
 		if time.Sleep(time.Hour); d.asked.Load() > 0 {
 			t.Fatal("it works unasked")
 		}
@@ -80,7 +99,7 @@ func TestAForecastIsKeptAndWaitsForAFailover(t *testing.T) {
 		if synctest.Wait(); !r.Stale || d.asked.Load() != 3 || r.Verdict.Level != LevelFailing || r.Verdict.Mend != nil {
 			t.Errorf("during the fail-over: stale %t, %d questions, %+v", r.Stale, d.asked.Load(), r.Verdict)
 		}
-		if time.Sleep(2 * failoverTime); f.Readiness(t.Context(), false).Stale {
+		if time.Sleep(6 * time.Second); f.Readiness(t.Context(), false).Stale {
 			t.Error("it stays stale")
 		}
 		time.Sleep(time.Minute) // no fencing has begun: it is a suspect no longer
@@ -97,7 +116,7 @@ func TestAFencingThatHangsIsCalledOverdue(t *testing.T) {
 			s := d.state.Load()
 			s.Members[0].State = cluster.NodeLost
 			s.Fencings = []cluster.Fencing{{Target: s.Members[0].Incarnation, Action: cluster.FenceReboot, Begun: time.Now().Add(-age)}}
-			if r, _ := NewForecaster(d).fresh(t.Context(), askNodes, false); r.Verdict.Text != want || r.Fencing[0].Works != (age < time.Minute) {
+			if r := freshReadiness(t, d); r.Verdict.Text != want || r.Fencing[0].Works != (age < time.Minute) {
 				t.Errorf("after %s: %+v, %+v", age, r.Verdict.Trouble, r.Fencing[0])
 			}
 		})
@@ -111,7 +130,7 @@ func TestWhatNodesLackMakesTheVerdict(t *testing.T) {
 	} {
 		d, lacks := newForeseen(t), NodeAnswer{HostAnswer: cluster.HostAnswer{Problems: []cluster.AgentProblem{p}}}
 		d.problems = map[string]NodeAnswer{"beta": lacks, "gamma": lacks}
-		r, _ := NewForecaster(d).fresh(t.Context(), askNodes, false)
+		r := freshReadiness(t, d)
 		if v := r.Verdict; v.Text != "If alpha fails now, web stays away." || !strings.Contains(v.Detail, want) || strings.Contains(v.Detail, "hunter2") {
 			t.Errorf("%+v", v)
 		}

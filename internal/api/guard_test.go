@@ -17,6 +17,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
+	"linuxha/internal/status"
 )
 
 // guarded is a cluster of one node behind the real server: requests are applied to its state.
@@ -65,6 +66,8 @@ func (g *guarded) State() (*cluster.State, *event.Local) {
 	defer g.mu.Unlock()
 	return g.running.State()
 }
+
+func (g *guarded) View() *status.View { return viewOf(g) }
 
 func (g *guarded) now() *cluster.State {
 	state, _ := g.State()
@@ -286,18 +289,4 @@ func TestEventsThatAreGoneAreNamed(t *testing.T) {
 		}
 	}
 	g.expect(400, "viewer", "GET /v1/events?after=-1", nil)
-}
-
-func TestWhereAResourceServes(t *testing.T) {
-	clone := Resource{Members: []Resource{{On: []Instance{{Node: "a", Role: "promoted"}, {Node: "b", Role: "started"}, {Node: "c", Role: "promoted", Failed: "monitor"}}}}}
-	for role, want := range map[string]string{"": "ab", "promoted": "a", "unpromoted": "b"} {
-		for node := range strings.SplitSeq("abcd", "") {
-			if got := serves(&clone, node, role); got != strings.Contains(want, node) {
-				t.Errorf("role %q on %s: %v", role, node, got)
-			}
-		}
-	}
-	if half := (Resource{Members: []Resource{clone.Members[0], {}}}); serves(&half, "a", "") {
-		t.Error("half of a group serves")
-	}
 }

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"net/http"
 	"sync"
-	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/forecast"
 )
 
 // Hosts is what the server needs of a daemon beyond the replicated state.
@@ -27,12 +27,9 @@ func refusalOf(node string, err error) *Refusal {
 	return &Refusal{Kind: cluster.RefusedTimeout, Text: fmt.Sprintf("%s does not answer: %v", node, err)}
 }
 
-// hostTime is how long a daemon may take to tell what it hears and does.
-const hostTime = 5 * time.Second
-
 // views asks all members at once that are not known to be off.
 func (s *server) views(ctx context.Context) []HostView {
-	ctx, cancel := context.WithTimeout(ctx, hostTime)
+	ctx, cancel := context.WithTimeout(ctx, forecast.HostTime)
 	defer cancel()
 	state, local := s.State()
 	out := make([]HostView, len(state.Members))

@@ -61,7 +61,8 @@ func noteHolds(old, new *cluster.Config) (rest *cluster.Config, out []string) {
 func noteNode(old, new *cluster.Config, c Change) string {
 	var out []string
 	for _, mode := range []string{"standby", "maintenance"} {
-		was, is := NodeAttribute(old, c.Name, mode) == "true", NodeAttribute(new, c.Name, mode) == "true"
+		hold := cluster.Hold{Kind: cluster.HoldKind(mode), Node: c.Name}
+		was, is := old.Has(hold), new.Has(hold)
 		switch {
 		case is && !was:
 			out = append(out, c.Name+" in "+mode)

@@ -4,17 +4,18 @@ import (
 	"net/http"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/status"
 )
 
 // reasons tells why a resource, and all that it is made of, belongs where it does.
 func (s *server) reasons(w http.ResponseWriter, r *http.Request) {
-	state, local := s.State()
-	found := resourceIn(s.derived.of(state, local).Resources, r.PathValue("resource"))
+	view := s.View()
+	found := view.Resource(r.PathValue("resource"))
 	if found == nil {
 		refuse(w, refusal(cluster.RefusedNotFound, "there is no resource %.80q", r.PathValue("resource")))
 		return
 	}
-	p, err := s.planFor(r.Context(), callerOf(r), &state.Config)
+	p, err := s.planFor(r.Context(), callerOf(r), &view.State.Config)
 	if err != nil {
 		refuse(w, &Refusal{Text: err.Error()})
 		return
@@ -26,7 +27,7 @@ func (s *server) reasons(w http.ResponseWriter, r *http.Request) {
 func ReasonsOf(r *Resource, p *cluster.Plan) []cluster.Reason {
 	out, tree := []cluster.Reason{}, []Resource{*r}
 	for _, reason := range p.Reasons {
-		if resourceIn(tree, reason.Instance) != nil || resourceIn(tree, cluster.ConfiguredID(reason.Instance)) != nil {
+		if status.Find(tree, reason.Instance) != nil || status.Find(tree, cluster.ConfiguredID(reason.Instance)) != nil {
 			out = append(out, reason)
 		}
 	}

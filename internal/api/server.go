@@ -17,6 +17,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/page"
+	"linuxha/internal/status"
 )
 
 // Daemon is what the server needs of the daemon.
@@ -25,6 +26,8 @@ type Daemon interface {
 	Hosts
 	// State returns the applied state and this node's own view, never nil; read-only.
 	State() (*cluster.State, *event.Local)
+	// View returns the status that is derived from State; read-only.
+	View() *status.View
 	// Changed is closed when State next changes.
 	Changed() <-chan struct{}
 	// Request hands a request to the core and waits for its answer.
@@ -46,7 +49,6 @@ type server struct {
 	log      *slog.Logger
 	proofOf  func(*http.Request) proof
 	known    func(*tls.Conn)
-	derived  derived
 	signIns  signIns
 	planning sync.Mutex // those who are no admins get one processor for all their plans
 
@@ -158,12 +160,11 @@ func answer(w http.ResponseWriter, code int, v any) {
 }
 
 func (s *server) view() *Status {
-	state, local := s.State()
-	return Derive(state, local, s.Warnings(), time.Now().UTC())
+	return StatusOf(s.View(), s.Warnings())
 }
 
 func (s *server) state(w http.ResponseWriter, _ *http.Request) {
-	known := *asTheNodeKnows(s.State())
+	known := *status.Known(s.State())
 	known.Trial = known.Trial.Shown()
 	answer(w, http.StatusOK, &known)
 }

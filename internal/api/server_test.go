@@ -7,10 +7,13 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/status"
 )
 
 // starting is a daemon that knows nothing yet; only what a status needs is there.
 type starting struct{ Daemon }
+
+func (d starting) View() *status.View { return viewOf(d) }
 
 func (starting) State() (*cluster.State, *event.Local) {
 	return &cluster.State{}, &event.Local{Node: "alpha"}

@@ -6,13 +6,14 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/status"
 )
 
 // situation answers with the state, or with ?history=0 without what ran where: agents
 // ask for attributes all the time, and have no use for the rest.
 func (s *server) situation(w http.ResponseWriter, r *http.Request) {
 	state, local := s.State()
-	known := *state
+	known := *status.Partition(state, local)
 	known.Outbox, known.Chronicle = cluster.Outbox{}, cluster.Chronicle{}
 	known.Events, known.Tokens, known.Trial = nil, nil, state.Trial.Shown()
 	if r.FormValue("history") == "0" {

@@ -9,6 +9,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/suspicion"
+	"linuxha/internal/status"
 )
 
 // fencingDelay is how long after a suspect's deadline its fencing may still be expected: a new
@@ -44,8 +45,9 @@ func within(until, now time.Time) string {
 
 // impairments are the faults of nodes that are up, as the answering node sees them. They need no
 // commit, so they show even when they prevent one.
-func impairments(s *cluster.State, l *event.Local) (out []Warning) {
-	out = diskWarnings(s, l)
+func impairments(view *status.View) (out []Warning) {
+	s, l := view.State, view.Local
+	out = diskWarnings(view)
 	for _, p := range l.Peers {
 		if p.Blocked && s.Member(p.Node) != nil {
 			out = append(out, Warning{
@@ -93,14 +95,4 @@ func failedCalls(s *cluster.State, l *event.Local) []Warning {
 		}
 	}
 	return nil
-}
-
-// ownCalls adds the fencings that the answering node has begun without a commit.
-func ownCalls(v *Status, l *event.Local) {
-	for _, f := range l.Calls {
-		f.ID = 0 // it gets one when it is committed
-		if v.Uncommitted = append(v.Uncommitted, f); f.Open() {
-			v.Fencings = append(v.Fencings, f)
-		}
-	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/forecast"
 )
 
 func TestStatusNamesTheCause(t *testing.T) {
@@ -56,8 +57,9 @@ func TestTheVerdictNamesTheWaitForASuspect(t *testing.T) {
 		s = s.WithConfig(cfg)
 		s.Members[0].State, s.Members[0].Since = cluster.NodeLost, time.Now()
 		d.state.Store(s)
-		if v := NewForecaster(d).present(nil, false).Verdict; v.Detail != "unless alpha returns, the failover begins within 10m0s" {
+		if v := ReadinessOf(forecast.New(d).Current(t.Context(), false), nil).Verdict; v.Detail != "unless alpha returns, the failover begins within 10m0s" {
 			t.Errorf("%+v", v)
 		}
+		time.Sleep(time.Minute) // lets the forecast that was begun end
 	})
 }

@@ -60,9 +60,9 @@ func printReasons(out io.Writer, st style, r *api.Resource, reasons []cluster.Re
 	case "failed":
 		fmt.Fprintf(out, "%s has failed%s\n", st.bold(r.ID), on(where))
 	case "unknown":
-		fmt.Fprintf(out, "nobody knows whether %s runs on %s\n", st.bold(r.ID), where)
+		fmt.Fprintf(out, "nobody knows whether %s runs on %s\n", st.bold(r.ID), cmp.Or(where, "another node"))
 	default:
-		fmt.Fprintf(out, "%s is %s%s\n", st.bold(r.ID), r.State, on(where))
+		fmt.Fprintf(out, "%s is %s\n", st.bold(r.ID), stateAndNodes(r))
 	}
 	for _, reason := range reasons {
 		if reason.Node == "" {

@@ -26,3 +26,14 @@ func TestExplain(t *testing.T) {
 	}
 	golden(t, "explain.txt", out.String())
 }
+
+func TestExplainNamesOnlyThePrimaryAsPromoted(t *testing.T) {
+	db := api.Resource{ID: "db", Kind: "primitive", State: "promoted", On: []api.Instance{{Node: "a", Role: "unpromoted"}, {Node: "b", Role: "promoted"}, {Node: "c", Role: "unpromoted"}}}
+	for _, r := range []api.Resource{db, {ID: "dbs", Kind: "clone", State: "promoted", Members: []api.Resource{db}}} {
+		var out bytes.Buffer
+		printReasons(&out, style{}, &r, nil)
+		if want := r.ID + " is promoted on b and unpromoted on a, c\n"; out.String() != want {
+			t.Errorf("got %q, want %q", &out, want)
+		}
+	}
+}

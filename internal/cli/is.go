@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/status"
 )
 
 // What can be asked of a resource, and of a node.
@@ -106,12 +107,13 @@ func judgeState(s *api.Status, name, state, node string) (verdict, error) {
 	meant := func(n string) bool { return node == "" || n == node }
 	var active, lost, failed bool
 	for _, p := range primitivesOf(r) {
-		active = active || slices.ContainsFunc(p.Starting, meant)
+		active = active || p.State != "unknown" && slices.ContainsFunc(p.Starting, meant)
 		for _, i := range p.On {
 			if meant(i.Node) {
 				active, lost, failed = active || !i.Unknown, lost || i.Unknown, failed || i.Failed != ""
 			}
 		}
+		lost = lost || p.State == "unknown" && slices.ContainsFunc(p.Starting, meant)
 		failed = failed || (p.State == "failed" || p.State == "blocked") && (node == "" || slices.ContainsFunc(s.Failures, func(f api.Failure) bool {
 			return f.Node == node && cluster.ConfiguredID(f.Resource) == p.ID
 		}))
@@ -163,28 +165,26 @@ func primitivesOf(r *api.Resource) (out []*api.Resource) {
 // nodesIn lists the nodes where all of a resource is known to run well: promoted, unpromoted,
 // or with "started" in either role.
 func nodesIn(r *api.Resource, role string) []string {
-	nodes := runsOn(r)
-	for _, p := range primitivesOf(r) {
-		nodes = slices.DeleteFunc(nodes, func(node string) bool {
-			return !slices.ContainsFunc(p.On, func(i api.Instance) bool {
-				return i.Node == node && !i.Unknown && i.Failed == "" && (role == "started" || (role == "promoted") == (i.Role == "promoted"))
-			})
-		})
-	}
-	return nodes
+	return slices.DeleteFunc(runsOn(r), func(node string) bool { return !status.RunsOn(r, node, role) })
 }
 
 // whereabouts says how a resource is, and where.
 func whereabouts(r *api.Resource) string {
-	text := r.ID + " is " + r.State + on(strings.Join(runsOn(r), ", "))
-	if r.State == "promoted" {
-		text = r.ID + " is promoted" + on(strings.Join(nodesIn(r, "promoted"), ", "))
-		if others := nodesIn(r, "unpromoted"); len(others) > 0 {
-			text += " and unpromoted" + on(strings.Join(others, ", "))
-		}
-	}
+	text := r.ID + " is " + stateAndNodes(r)
 	if r.Maintenance {
 		text += " (in maintenance)"
+	}
+	return text
+}
+
+// stateAndNodes returns the state of a resource with its nodes, by role if it has a primary.
+func stateAndNodes(r *api.Resource) string {
+	if r.State != "promoted" {
+		return r.State + on(strings.Join(runsOn(r), ", "))
+	}
+	text := "promoted" + on(strings.Join(nodesIn(r, "promoted"), ", "))
+	if others := nodesIn(r, "unpromoted"); len(others) > 0 {
+		text += " and unpromoted" + on(strings.Join(others, ", "))
 	}
 	return text
 }

@@ -107,15 +107,18 @@ func printStatus(out io.Writer, st style, s *api.Status) {
 	fmt.Fprintf(out, "cluster %s: %d of %d nodes online, %s, leader %s\n", st.bold(s.Cluster), online, len(s.Nodes), quorum, leader)
 	printWarningsOf(out, st, s)
 
-	t := &table{}
+	t, unknownOn := &table{}, uncertainNodes(s)
 	t.add(st.bold("NODE"), st.bold("STATE"), st.bold("SINCE"), st.bold("LINKS"), st.bold("ROLE"), st.bold("RUNNING"))
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		state, since := nodeState(st, n), span(s.Time.Sub(n.Since))
 		if unseen(s, n) {
-			state, since = st.warn("unknown"), ""
+			state = st.warn("unknown")
 		}
-		t.add(n.Name, state, since, links(st, n, s.Node), nodeRole(n), running(n))
+		if unseen(s, n) || n.Since.IsZero() {
+			since = ""
+		}
+		t.add(n.Name, state, since, links(st, n, s.Node), nodeRole(n), running(n, unknownOn[n.Name]))
 	}
 	fmt.Fprintln(out)
 	t.print(out)
@@ -139,7 +142,14 @@ func printStatus(out io.Writer, st style, s *api.Status) {
 		t = &table{}
 		t.add(st.bold("FAILED"), st.bold("NODE"), st.bold("OPERATION"), st.bold("COUNT"), st.bold("WHEN"), st.bold("REASON"))
 		for _, f := range s.Failures {
-			t.add(st.bad(f.Resource), f.Node, f.Operation, f.Count, ago(s.Time, f.Time), f.Outcome)
+			count, when := f.Count, ""
+			if f.Bars {
+				count += st.bad(" (bans the node)")
+			}
+			if !f.Time.IsZero() {
+				when = ago(s.Time, f.Time)
+			}
+			t.add(st.bad(f.Resource), f.Node, f.Operation, count, when, f.Outcome)
 		}
 		fmt.Fprintln(out)
 		t.print(out)
@@ -173,6 +183,12 @@ func nodeState(st style, n *api.Node) string {
 	if n.Suspect {
 		extra = append(extra, "suspect")
 	}
+	if n.Restarting {
+		extra = append(extra, "daemon restarting")
+	}
+	if n.Stale {
+		extra = append(extra, "at last contact")
+	}
 	if n.Standby {
 		extra = append(extra, "standby")
 	}
@@ -188,7 +204,7 @@ func nodeState(st style, n *api.Node) string {
 	return paint(word)
 }
 
-// links shows each link of a peer: up, or how long it has been silent.
+// links shows the state of each link to a peer.
 func links(st style, n *api.Node, self string) string {
 	if n.Name == self {
 		return st.faint("this node")
@@ -198,9 +214,12 @@ func links(st style, n *api.Node, self string) string {
 	}
 	var parts []string
 	for _, l := range n.Links {
-		if l.Up {
+		switch {
+		case l.Blocked:
+			parts = append(parts, st.bad("no-tcp"))
+		case l.Up:
 			parts = append(parts, st.good("up"))
-		} else {
+		default:
 			parts = append(parts, st.bad("down"))
 		}
 	}
@@ -210,11 +229,27 @@ func links(st style, n *api.Node, self string) string {
 // mostRunning is how many resources a node's row names; their own table has all.
 const mostRunning = 12
 
+// uncertainNodes returns the nodes whose resources may or may not still run.
+func uncertainNodes(s *api.Status) map[string]bool {
+	nodes := map[string]bool{}
+	for _, n := range s.Nodes {
+		nodes[n.Name] = n.State == "unclean" || n.Detached
+	}
+	for i := range s.Resources {
+		for _, p := range primitivesOf(&s.Resources[i]) {
+			for _, instance := range p.On {
+				nodes[instance.Node] = nodes[instance.Node] || instance.Unknown
+			}
+		}
+	}
+	return nodes
+}
+
 // running lists what runs on a node, as far as that is known.
-func running(n *api.Node) string {
+func running(n *api.Node, uncertain bool) string {
 	var out []string
 	for _, r := range n.Running[:min(len(n.Running), mostRunning)] {
-		if n.State == "unclean" || n.Detached {
+		if uncertain {
 			r += "?"
 		}
 		out = append(out, r)
@@ -253,6 +288,8 @@ func resourceRows(t *table, st style, r *api.Resource, moved []cluster.Move, dep
 	switch {
 	case r.Maintenance && r.State == "unknown":
 		state += st.warn(" (not watched)")
+	case r.State == "unknown" && len(runsOn(r)) == 0:
+		state += st.faint(" (not running here)")
 	case r.Maintenance:
 		state = st.warn(r.State + " when last seen (maintenance: not watched)")
 	case !r.Managed:
@@ -275,6 +312,9 @@ func resourceRows(t *table, st style, r *api.Resource, moved []cluster.Move, dep
 		}
 		if i.Failed != "" && len(r.On) > 1 {
 			name += " (failed)"
+		}
+		if i.Degraded {
+			name += " (degraded)"
 		}
 		on = append(on, name)
 	}

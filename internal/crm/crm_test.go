@@ -20,6 +20,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
+	"linuxha/internal/status"
 )
 
 // host is a daemon on alpha, the leader of alpha, beta and the lost gamma: real states
@@ -30,12 +31,20 @@ type host struct {
 
 	mu    sync.Mutex
 	state *cluster.State
+	local *event.Local // nil: alpha leads
 }
 
 func (h *host) State() (*cluster.State, *event.Local) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if h.local != nil {
+		return h.state, h.local
+	}
 	return h.state, &event.Local{Node: "alpha", Leader: "alpha", Quorate: true}
+}
+func (h *host) View() *status.View {
+	state, local := h.State()
+	return status.Of(state, local, time.Now())
 }
 func (h *host) Changed() <-chan struct{} { return make(chan struct{}) }
 func (h *host) Warnings() []api.Warning  { return nil }
@@ -134,6 +143,33 @@ func TestNodes(t *testing.T) {
 		{"crm_node -N 3", "", exitNone},
 		{"crm_node", "", exitUsage},
 	})
+}
+
+// Nothing is committed without quorum, so the replicated state alone would show the past.
+func TestToolsWithoutQuorum(t *testing.T) {
+	agent := cluster.Agent{Class: "ocf", Provider: "test", Type: "x"}
+	h := newHost(t, cluster.Config{Resources: []cluster.Resource{{ID: "svc", Kind: cluster.Primitive, Agent: agent}}})
+	last := func(operation string) []cluster.ResourceHistory {
+		history := cluster.ResourceHistory{ID: "svc", Agent: agent}
+		history.Record(cluster.HistoryEntry{Operation: operation, CallID: 1})
+		return []cluster.ResourceHistory{history}
+	}
+	h.mu.Lock()
+	h.state.Members[0].History = last("start")
+	h.local = &event.Local{Node: "alpha", Contact: time.Minute, Own: last("stop"), Peers: []event.PeerView{{Node: "beta"}}}
+	h.mu.Unlock()
+	h.play(t, []step{
+		{"crm_node -p", "alpha\n", 0},
+		{"crmadmin -S beta", "", exitDisconnected},
+	})
+	for line, wrong := range map[string]string{"crm_mon -1": "Started", "crm_resource -r svc -W": "is running on", "corosync-quorumtool -l": "beta"} {
+		if out, _ := h.tool(t, line); strings.Contains(out, wrong) {
+			t.Errorf("%s:\n%s", line, out)
+		}
+	}
+	if out, _ := h.tool(t, "crm_mon -1"); !strings.Contains(out, "Online: [ alpha ]") || !strings.Contains(out, "beta: UNCLEAN") {
+		t.Errorf("crm_mon -1:\n%s", out)
+	}
 }
 
 // Attributes that last until the next boot change no configuration.

@@ -32,6 +32,7 @@ What a tool makes permanent, an attribute of a node say, outlives ` + "`ha apply
 |---|---|---|
 | a change | is on its way when the tool ends | is committed. Only an attribute that lasts until the next boot may still be on its way, when nobody leads the cluster |
 | a new value that waits (` + "`--delay`" + `) | counts when the delay of its attribute is over | counts when no newer one has come for its own delay, on all nodes at once |
+| without quorum | the partition still records what its nodes stop | this node's resources are current, and nodes that it does not reach are unclean; the resources of other nodes are as last committed |
 | a node's id | a number from corosync.conf | a number that follows from the node's name, and never changes |
 | granting or revoking a ticket | needs ` + "`--force`" + ` | needs it only to grant one that the cluster has never heard of |
 | a patch | has format 1 or 2, and is refused after any change of the CIB | has format 2, and is refused after a change of the configuration |

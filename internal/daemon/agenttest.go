@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/forecast"
 	"linuxha/internal/scheduler"
 )
 
@@ -66,7 +67,7 @@ func (d *Daemon) tryDevice(id string) (*api.AgentResult, error) {
 		return nil, stopped()
 	}
 	// Only a monitor with an interval calls the device; a probe does not.
-	op := &event.Operation{ID: "test-" + randomHex(), Name: id, Resource: id, Instance: id, Action: "monitor", Interval: time.Minute, Timeout: api.DeviceTime}
+	op := &event.Operation{ID: "test-" + randomHex(), Name: id, Resource: id, Instance: id, Action: "monitor", Interval: time.Minute, Timeout: forecast.DeviceTime}
 	op.Agent, op.Params = state.Config.FenceParams(r)
 	return l.try(op, false), nil
 }

@@ -19,12 +19,12 @@ import (
 	"time"
 
 	"linuxha/internal/agent"
-	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/store"
 	"linuxha/internal/driver/stream"
+	"linuxha/internal/forecast"
 	"linuxha/internal/metrics"
 )
 
@@ -57,7 +57,7 @@ type Daemon struct {
 	listener    *stream.Listener
 	vitals      link.Vitals
 	measures    measures
-	forecaster  *api.Forecaster
+	forecaster  *forecast.Forecaster
 	metrics     http.Handler
 	strangers   strangers
 	view        view
@@ -94,7 +94,7 @@ func New(o Options) (*Daemon, error) {
 		return nil, err
 	}
 	d.view.init(settings)
-	d.metrics, d.forecaster = metrics.Handler(d), api.NewForecaster(d)
+	d.metrics, d.forecaster = metrics.Handler(d), forecast.New(d)
 	return d, nil
 }
 

@@ -92,7 +92,7 @@ func (d *Daemon) hostView() *api.HostView {
 	v.OnlyVoters = local.OnlyVoters(state.Member(v.Node))
 	for _, p := range local.Peers {
 		for _, l := range p.Links {
-			v.Hears[p.Node] = append(v.Hears[p.Node], api.Link(l))
+			v.Hears[p.Node] = append(v.Hears[p.Node], api.Link{Link: l.Link, Up: l.Up, Age: l.Age, Loss: l.Loss})
 		}
 	}
 	return v

@@ -7,8 +7,8 @@ import (
 
 	"linuxha/internal/agent"
 	"linuxha/internal/alert"
-	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/forecast"
 	"linuxha/internal/metrics"
 )
 
@@ -16,7 +16,7 @@ import (
 func (d *Daemon) ServeMetrics(w http.ResponseWriter, r *http.Request) { d.metrics.ServeHTTP(w, r) }
 
 // Forecaster works out readiness.
-func (d *Daemon) Forecaster() *api.Forecaster { return d.forecaster }
+func (d *Daemon) Forecaster() *forecast.Forecaster { return d.forecaster }
 
 // Vitals are the metrics of this daemon itself.
 func (d *Daemon) Vitals() metrics.Vitals {

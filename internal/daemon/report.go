@@ -20,8 +20,7 @@ const maxReportLog = 4 << 20
 // reportFiles are those of the host, and the cluster as this daemon sees it.
 func (d *Daemon) reportFiles(ctx context.Context, since time.Time) map[string]string {
 	files := HostFiles(ctx, d.root, d.options.Version, since)
-	state, local := d.State()
-	if status, err := json.MarshalIndent(api.Derive(state, local, d.Warnings(), time.Now().UTC()), "", "  "); err == nil {
+	if status, err := json.MarshalIndent(api.StatusOf(d.View(), d.Warnings()), "", "  "); err == nil {
 		files["status.json"] = string(status)
 	}
 	return files

@@ -2,9 +2,11 @@ package daemon
 
 import (
 	"sync"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/status"
 )
 
 // view is what readers see: the newest applied state and the node's own view of
@@ -16,6 +18,9 @@ type view struct {
 	state   *cluster.State
 	local   *event.Local
 	changed chan struct{}
+
+	deriving sync.Mutex // guards derived; the loop never takes it
+	derived  status.Cache
 }
 
 func (v *view) init(s *Settings) {
@@ -47,6 +52,14 @@ func (d *Daemon) State() (*cluster.State, *event.Local) {
 	d.view.mu.Lock()
 	defer d.view.mu.Unlock()
 	return d.view.state, d.view.local
+}
+
+// View returns the status of State. The caller's goroutine derives it, so the loop must not call it.
+func (d *Daemon) View() *status.View {
+	d.view.deriving.Lock()
+	defer d.view.deriving.Unlock()
+	state, local := d.State()
+	return d.view.derived.Of(state, local, time.Now())
 }
 
 // Changed is closed when what State returns next changes.

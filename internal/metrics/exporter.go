@@ -88,17 +88,16 @@ func (s *scrape) pacemakerResources() {
 			for status, is := range map[string]bool{
 				"active": i.Node != "", "failed": i.Failed != "" || x.State == "failed", "blocked": x.State == "blocked", "orphaned": false, "failure_ignored": false,
 			} {
-				resources(truth(is), i.Node, x.ID, role(x, i), strconv.FormatBool(x.Managed), status, strings.Replace(x.Agent, "ocf:", "ocf::", 1), x.Group, x.Clone)
+				resources(truth(is), i.Node, x.ID, i.Role, strconv.FormatBool(x.Managed), status, strings.Replace(x.Agent, "ocf:", "ocf::", 1), x.Group, x.Clone)
 			}
 		}
 	}
 	count := s.gauge("ha_cluster_pacemaker_fail_count", "The fail count of a resource on a node.", "node", "resource")
 	threshold := s.gauge("ha_cluster_pacemaker_migration_threshold", "The fail count at which a resource leaves a node.", "node", "resource")
 	for _, m := range s.state.Members {
-		counts := failCounts(&m)
 		for _, x := range s.services {
-			if counts[x.ID] > 0 || slices.ContainsFunc(x.On, func(i api.Instance) bool { return i.Node == m.Name }) {
-				count(score(counts[x.ID]), m.Name, x.ID)
+			if x.FailCounts[m.Name] > 0 || slices.ContainsFunc(x.On, func(i api.Instance) bool { return i.Node == m.Name }) {
+				count(score(x.FailCounts[m.Name]), m.Name, x.ID)
 				threshold(float64(x.Options.MigrationThreshold), m.Name, x.ID)
 			}
 		}

@@ -15,14 +15,16 @@ import (
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/forecast"
+	"linuxha/internal/status"
 )
 
 // Source is what metrics need of the daemon.
 type Source interface {
-	State() (*cluster.State, *event.Local)
+	View() *status.View
 	Warnings() []api.Warning
 	Vitals() Vitals
-	Forecaster() *api.Forecaster
+	Forecaster() *forecast.Forecaster
 }
 
 // Vitals are what a daemon knows of itself.
@@ -53,16 +55,17 @@ type collector struct {
 func (*collector) Describe(chan<- *prometheus.Desc) {}
 
 func (c *collector) Collect(out chan<- prometheus.Metric) {
-	state, local := c.source.State()
-	status := api.Derive(state, local, c.source.Warnings(), time.Now())
-	s := &scrape{out: out, state: state, local: local, status: status, services: api.Services(state, status), options: state.Config.At(status.Time)}
+	view := c.source.View()
+	state, local := view.State, view.Local
+	status := api.StatusOf(view, c.source.Warnings())
+	s := &scrape{out: out, state: state, local: local, status: status, services: view.Primitives, options: state.Config.At(status.Time)}
 	s.daemon(c.source.Vitals())
 	s.cluster()
 	s.nodes()
 	s.resources()
 	s.operations()
 	s.alerts()
-	s.readiness(c.source.Forecaster().Readiness(context.Background(), false))
+	s.readiness(api.ReadinessOf(c.source.Forecaster().Current(context.Background(), false), c.source.Warnings()))
 	s.availability()
 	s.exporter()
 	c.totals.collect(state, out)
@@ -74,7 +77,7 @@ type scrape struct {
 	state    *cluster.State
 	local    *event.Local
 	status   *api.Status
-	services []api.Service
+	services []status.Primitive
 	options  *cluster.Evaluation
 }
 

@@ -4,9 +4,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 
-	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/settings"
 )
@@ -22,6 +20,9 @@ func (s *scrape) resources() {
 		pinned   = s.gauge("ha_resource_moved", "1 while a resource stays where it was moved by hand.", "resource", "node")
 	)
 	for _, x := range s.services {
+		for node, count := range x.FailCounts {
+			failures(score(count), x.ID, node)
+		}
 		if x.Configured.Agent.IsFence() {
 			continue
 		}
@@ -36,37 +37,13 @@ func (s *scrape) resources() {
 			case i.Failed != "":
 				state(1, x.ID, i.Node, "failed")
 			default:
-				state(1, x.ID, i.Node, role(x, i))
+				state(1, x.ID, i.Node, i.Role)
 			}
-		}
-	}
-	for _, m := range s.state.Members {
-		for resource, count := range failCounts(&m) {
-			failures(score(count), resource, m.Name)
 		}
 	}
 	for _, m := range s.status.Moved {
 		pinned(1, m.Resource, m.Node)
 	}
-}
-
-func role(x api.Service, i api.Instance) string {
-	if x.Options.Promotable && i.Role == "started" {
-		return "unpromoted"
-	}
-	return i.Role
-}
-
-// failCounts sums up those of all operations, by resource.
-func failCounts(m *cluster.Member) map[string]int {
-	counts := map[string]int{}
-	for _, a := range m.Attributes {
-		if rest, ok := strings.CutPrefix(a.Name, "fail-count-"); ok {
-			instance, _, _ := strings.Cut(rest, "#")
-			counts[cluster.ConfiguredID(instance)] += settings.ScoreOr(a.Value, 0)
-		}
-	}
-	return counts
 }
 
 func score(n int) float64 {

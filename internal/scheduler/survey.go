@@ -18,6 +18,7 @@ type Survey struct {
 	Nodes     []SurveyedNode      // by name
 	Resources []*SurveyedResource // top level; what is not configured any more comes last
 	Bans      []Ban
+	Recheck   time.Time // when time alone may change the survey; zero: never
 }
 
 // Ban keeps a resource away from a node, in a role or at all, by a location constraint.
@@ -42,6 +43,7 @@ type SurveyedNode struct {
 	Coordinator    bool
 	Attributes     map[string]string
 	Running        []*SurveyedResource // primitive instances, in the order found
+	Barred         []*SurveyedResource // primitive instances whose fail count here has reached their threshold
 	Capacity, Used map[string]int      // by utilization attribute
 }
 
@@ -107,6 +109,14 @@ func Look(config *cluster.Config, status *cluster.Status, now time.Time) *Survey
 				v.Nodes[i].Running = append(v.Nodes[i].Running, s)
 			}
 		}
+		if len(n.Failures) == 0 {
+			continue
+		}
+		for _, r := range input.All {
+			if s := seen[r]; s != nil && r.IsPrimitive() && input.ThresholdReached(r, n) != nil {
+				v.Nodes[i].Barred = append(v.Nodes[i].Barred, s)
+			}
+		}
 	}
 	for _, l := range slices.Backward(input.Locations) { // the newest first, as Pacemaker lists them
 		for _, s := range slices.Backward(l.Scores) {
@@ -119,6 +129,7 @@ func Look(config *cluster.Config, status *cluster.Status, now time.Time) *Survey
 			}
 		}
 	}
+	v.Recheck = input.Eval.Recheck
 	return v
 }
 

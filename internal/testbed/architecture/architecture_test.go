@@ -51,9 +51,12 @@ var mayImport = map[string][]string{
 	"timeline":  {"cluster"},
 	// The public package. TestDependencies there checks what it links.
 	"client": {"cluster", "config", "core", "readiness", "timeline"},
-	// The API derives views from State, and checks and compares configurations.
-	"api":    {"page", "client", "cluster", "config", "core", "readiness", "settings", "timeline", "protect"},
-	"daemon": {"cadence", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect"},
+	// What is, and the cached forecast of what would be.
+	"status":   {"client", "cluster", "core", "scheduler", "settings"},
+	"forecast": {"client", "cluster", "config", "core", "readiness", "status"},
+	// The API checks and compares configurations.
+	"api":    {"page", "forecast", "status", "client", "cluster", "config", "core", "readiness", "settings", "timeline", "protect"},
+	"daemon": {"cadence", "forecast", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect"},
 	"lab":    {"api", "client"},                                     // a client of the clusters that it forms
 	"top":    {"api", "client", "cluster", "readiness", "timeline"}, // shows what the API answers
 	// These run on labs.
@@ -61,13 +64,13 @@ var mayImport = map[string][]string{
 	"chaos":       {"api", "client", "lab"},
 	"conformance": {"api", "client", "cluster", "lab"},
 	// Monitoring tells others what the API shows.
-	"alert":   {"cadence", "api", "client", "cluster", "core", "settings", "protect"},
-	"metrics": {"api", "client", "cluster", "core", "readiness", "settings", "timeline"},
+	"alert":   {"cadence", "status", "api", "client", "cluster", "core", "settings", "protect"},
+	"metrics": {"api", "forecast", "status", "client", "cluster", "core", "readiness", "settings", "timeline"},
 	// Pacemaker's tools: clients of the API that read and write CIBs.
 	"crm": {"api", "client", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"page", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect"},
+	"cli": {"page", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader
@@ -78,7 +81,7 @@ var rooms = map[string][]string{
 
 // deterministic packages get time and seeds with their events: no goroutine,
 // clock, randomness or I/O of their own.
-var deterministic = []string{"settings", "cluster", "config", "scheduler", "core"}
+var deterministic = []string{"settings", "cluster", "config", "scheduler", "core", "status"}
 
 // forbidden imports of deterministic packages, with everything below them.
 var forbidden = []string{

@@ -1,4 +1,4 @@
-package api
+package forecast
 
 import (
 	"context"
@@ -6,8 +6,10 @@ import (
 	"slices"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
+	"linuxha/internal/status"
 )
 
 // DeviceTime is how long a fence device may take to answer when a forecast tries it.
@@ -15,8 +17,8 @@ const DeviceTime = 20 * time.Second
 
 // unreachedDevices has nodes call the monitor of each fence device, and returns which could not.
 // The recurring monitor is up to a minute old, and may run on the very node that will be lost.
-func unreachedDevices(ctx context.Context, d Daemon, state *cluster.State, nodes []string) map[readiness.Place]string {
-	all := slices.DeleteFunc(devices(state), func(d Device) bool { return d.State == "unsafe" })
+func unreachedDevices(ctx context.Context, d Source, state *cluster.State, nodes []string) map[readiness.Place]string {
+	all := slices.DeleteFunc(status.Devices(state), func(d client.Device) bool { return d.State == "unsafe" })
 	found := make(chan map[readiness.Place]string)
 	for _, device := range all {
 		callers := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
@@ -34,15 +36,15 @@ func unreachedDevices(ctx context.Context, d Daemon, state *cluster.State, nodes
 
 // tryDevice asks one caller after the other, since many devices bear only one session. Two that
 // reach it are enough, as one of them survives; three that do not speak for the rest.
-func tryDevice(ctx context.Context, d Daemon, id string, callers []string) map[readiness.Place]string {
+func tryDevice(ctx context.Context, d Source, id string, callers []string) map[readiness.Place]string {
 	unreached, reached, why := map[readiness.Place]string{}, 0, ""
 	for _, node := range callers {
 		if reached == 2 || failingOver(d.State()) {
 			break
 		}
 		if len(unreached) < 3 {
-			ctx, cancel := context.WithTimeout(ctx, DeviceTime+hostTime)
-			v, err := d.AskHost(ctx, node, HostQuestion{Device: id})
+			ctx, cancel := context.WithTimeout(ctx, DeviceTime+HostTime)
+			v, err := d.AskHost(ctx, node, client.HostQuestion{Device: id})
 			if cancel(); err != nil || v.Tested == nil { // an older daemon does not know the question
 				continue
 			}

@@ -1,4 +1,6 @@
-package api
+// Package forecast computes the readiness of a running cluster on demand, and caches it. It asks
+// the nodes for the facts that only they know, and stays out of the way of a failover.
+package forecast
 
 import (
 	"context"
@@ -7,9 +9,11 @@ import (
 	"sync"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/readiness"
+	"linuxha/internal/status"
 )
 
 const (
@@ -26,10 +30,18 @@ const (
 	restFactor = 3
 )
 
+// Source is what a Forecaster needs of the daemon.
+type Source interface {
+	State() (*cluster.State, *event.Local)
+	View() *status.View
+	AskHost(ctx context.Context, node string, q client.HostQuestion) (*client.HostView, error)
+	CheckAgents(ctx context.Context, questions map[string][]cluster.AgentUse) map[string]NodeAnswer
+}
+
 // Forecaster works out readiness when somebody asks, one piece of work at a time, and keeps the
 // result. It reads published states only, so the core never waits for it.
 type Forecaster struct {
-	daemon Daemon
+	daemon Source
 	turn   chan struct{} // who works holds it
 	hosts  hostFacts     // belongs to who works
 
@@ -48,13 +60,13 @@ type forecast struct {
 	rest   time.Time // until when no other one is begun unasked
 }
 
-// NewForecaster returns the forecaster of a daemon. It does nothing until it is asked.
-func NewForecaster(d Daemon) *Forecaster {
+// New returns the forecaster of a daemon. It does nothing until it is asked.
+func New(d Source) *Forecaster {
 	return &Forecaster{daemon: d, turn: make(chan struct{}, 1)}
 }
 
-// Readiness answers within about a second, if need be by a forecast that is stale.
-func (f *Forecaster) Readiness(ctx context.Context, pairs bool) *Readiness {
+// Current answers within about a second, if need be by a forecast that is stale.
+func (f *Forecaster) Current(ctx context.Context, pairs bool) *Result {
 	state, local := f.daemon.State()
 	if done := f.refresh(state, local, pairs); done != nil && !failingOver(state, local) {
 		select {
@@ -66,12 +78,12 @@ func (f *Forecaster) Readiness(ctx context.Context, pairs bool) *Readiness {
 	return f.present(f.kept(), pairs)
 }
 
-// fresh asks all nodes anew, and waits for the forecast.
-func (f *Forecaster) fresh(ctx context.Context, how depth, pairs bool) (r *Readiness, err error) {
+// Fresh asks all nodes anew, and waits for the forecast.
+func (f *Forecaster) Fresh(ctx context.Context, how Depth, pairs bool) (r *Result, err error) {
 	if state, local := f.daemon.State(); unforeseeable(state, local) != "" {
 		return f.present(nil, pairs), nil
 	}
-	err = f.work(ctx, how, func(facts readiness.Facts) { r = f.present(f.assess(facts, pairs), pairs) })
+	err = f.work(ctx, how, func(view *status.View, facts readiness.Facts) { r = f.present(f.assess(view, facts, pairs), pairs) })
 	return r, err
 }
 
@@ -97,7 +109,7 @@ func (f *Forecaster) refresh(state *cluster.State, local *event.Local, pairs boo
 		f.doing = make(chan struct{})
 		go func() {
 			f.rest(old)
-			_ = f.work(context.Background(), askOld, func(facts readiness.Facts) { f.assess(facts, pairs) }) // present says why there is none
+			_ = f.work(context.Background(), AskOld, func(view *status.View, facts readiness.Facts) { f.assess(view, facts, pairs) }) // present says why there is none
 			f.mu.Lock()
 			defer f.mu.Unlock()
 			close(f.doing)
@@ -113,14 +125,19 @@ func (f *Forecaster) rest(old *forecast) {
 	for old != nil && time.Now().Before(old.rest) {
 		before, _ := f.daemon.State()
 		time.Sleep(min(time.Until(old.rest), forecastPatience))
-		if state, _ := f.daemon.State(); state == before && !old.adopt(state, servicesOf(state, time.Now(), state.Serving)) {
+		if state, _ := f.daemon.State(); state == before && !old.adopt(state, Services(f.daemon.View())) {
 			return
 		}
 	}
 }
 
+// With hands do the facts for a forecast of its own. It fails if none can be made.
+func (f *Forecaster) With(ctx context.Context, how Depth, do func(readiness.Facts)) error {
+	return f.work(ctx, how, func(_ *status.View, facts readiness.Facts) { do(facts) })
+}
+
 // work waits for its turn, gathers the facts, and hands them to do.
-func (f *Forecaster) work(ctx context.Context, how depth, do func(readiness.Facts)) error {
+func (f *Forecaster) work(ctx context.Context, how Depth, do func(*status.View, readiness.Facts)) error {
 	select {
 	case f.turn <- struct{}{}:
 		defer func() { <-f.turn }()
@@ -130,16 +147,17 @@ func (f *Forecaster) work(ctx context.Context, how depth, do func(readiness.Fact
 	pause := f.yielding()
 	pause()
 	f.hosts.gather(context.WithoutCancel(ctx), f.daemon, how) // others go by the answers, too
-	state, local := f.daemon.State()
+	view := f.daemon.View()
+	state, local := view.State, view.Local
 	if why := unforeseeable(state, local); why != "" {
-		return refusal(cluster.RefusedNoQuorum, "nothing can be foreseen: %s", why)
+		return &event.Refusal{Kind: cluster.RefusedNoQuorum, Text: "nothing can be foreseen: " + why}
 	}
-	do(readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Pause: pause})
+	do(view, readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Pause: pause})
 	return nil
 }
 
 // assess makes a forecast and keeps it. The same facts give the same report.
-func (f *Forecaster) assess(facts readiness.Facts, pairs bool) *forecast {
+func (f *Forecaster) assess(view *status.View, facts readiness.Facts, pairs bool) *forecast {
 	c := &forecast{facts: facts, pairs: pairs, own: f.hosts.own}
 	if old := f.kept(); old != nil && old.facts.State == facts.State && (old.pairs || !pairs) && time.Since(old.Time) < checkAgain &&
 		!slices.ContainsFunc(facts.State.Fencings, func(x cluster.Fencing) bool { return x.Open() }) && // it may be overdue by now
@@ -152,7 +170,7 @@ func (f *Forecaster) assess(facts readiness.Facts, pairs bool) *forecast {
 			c.facts.Pause()
 			paused += time.Since(began)
 		}
-		c.Report = readiness.New(facts).Assess(servicesOf(facts.State, facts.Now, facts.State.Serving), pairs)
+		c.Report = readiness.New(facts).Assess(Services(view), pairs)
 		c.rest = time.Now().Add(restFactor * (time.Since(facts.Now) - paused))
 	}
 	c.looked = time.Now()
@@ -196,75 +214,4 @@ func unforeseeable(state *cluster.State, local *event.Local) string {
 		return state.Stop.String()
 	}
 	return ""
-}
-
-// present puts a forecast, which may be nil, together with how the cluster does now.
-func (f *Forecaster) present(c *forecast, pairs bool) *Readiness {
-	state, local := f.daemon.State()
-	now, known := time.Now().UTC(), asTheNodeKnows(state, local)
-	r := &Readiness{Report: readiness.Report{
-		Time: now, Index: state.Index, Unknown: unforeseeable(state, local),
-		Singles: []readiness.Scenario{}, Fencing: []readiness.FencePath{}, Links: []readiness.Network{},
-	}}
-	services, holds := servicesOf(known, now, known.Serving), false
-	switch {
-	case r.Unknown != "":
-	case c == nil:
-		r.Unknown, r.Stale = "it is being worked out", true
-	default:
-		r.Report, r.Stale = *c.Report, !c.fits(state, local, pairs)
-		if holds = c.adopt(state, services); !pairs {
-			r.Pairs, r.SkippedPairs = nil, 0
-		}
-	}
-	r.Services = services
-	if nodes := stalledDisks(state, local); nodes != nil && unforeseeable(state, local) == "" {
-		withdraw(r, "the state disk is stalled on "+readiness.List(nodes))
-	}
-	r.Verdict = judge(known, Derive(state, local, f.daemon.Warnings(), now), &r.Report, holds)
-	return r
-}
-
-// withdraw takes back the scenarios, which assume that every node can commit at once.
-func withdraw(r *Readiness, why string) {
-	r.Unknown, r.Singles, r.Pairs, r.Skipped, r.SkippedPairs = why, []readiness.Scenario{}, nil, 0, 0
-	for i := range r.Services {
-		r.Services[i].Ready = false
-	}
-}
-
-// adopt gives services what the forecast says of them, if they are as they were, and tells
-// whether all of them, the nodes and the configuration are.
-func (c *forecast) adopt(state *cluster.State, services []readiness.Service) (all bool) {
-	all = len(services) == len(c.Services) && c.facts.State.Revision == state.Revision &&
-		slices.EqualFunc(c.facts.State.Members, state.Members, func(a, b cluster.Member) bool { return a.State == b.State })
-	for i := range min(len(services), len(c.Services)) {
-		if is, was := &services[i], &c.Services[i]; is.ID == was.ID && is.State == was.State && slices.Equal(is.On, was.On) {
-			is.Next, is.Ready, is.Worst, is.WorstIf, is.Stuck = was.Next, was.Ready, was.Worst, was.WorstIf, was.Stuck
-		} else {
-			all = false
-		}
-	}
-	return all
-}
-
-// Preview foresees what the cluster would do if next were its state.
-func (f *Forecaster) Preview(ctx context.Context, next *cluster.State) (*Preview, error) {
-	p := &Preview{Effects: []readiness.Effect{}}
-	return p, f.work(ctx, askOld, func(facts readiness.Facts) {
-		atRisk := map[string]bool{}
-		for _, s := range f.assess(facts, false).Services {
-			atRisk[s.ID] = s.Worst != nil && s.Worst.Outcome.Lasting()
-		}
-		m := readiness.New(factsAfter(ctx, f.daemon, facts, next))
-		after := m.Assess(servicesOf(next, facts.Now, m.Serving), false).Services
-		p.Effects = append(p.Effects, m.Pending...)
-		p.Risks = alike(after, "is", "are", func(s *readiness.Service) *Trouble {
-			if s.State != readiness.Away {
-				return nil
-			}
-			return &Trouble{Level: LevelFailing, Code: "away", Text: "%s %s away afterwards."}
-		})
-		p.Risks = append(p.Risks, risks(slices.DeleteFunc(after, func(s readiness.Service) bool { return atRisk[s.ID] }), "afterwards")...)
-	})
 }

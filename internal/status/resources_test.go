@@ -1,10 +1,12 @@
-package api
+package status
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -50,37 +52,43 @@ func TestStatesOfResources(t *testing.T) {
 			}
 			s.Members = append(s.Members, m)
 		}
-		if r := Derive(s, &event.Local{Node: "a", Quorate: true}, nil, time.Now()).Resources[0]; r.State != tt.want || r.Maintenance == tt.watched {
+		if r := Of(s, &event.Local{Node: "a", Quorate: true}, time.Now()).Resources[0]; r.State != tt.want || r.Maintenance == tt.watched {
 			t.Errorf("%s: %s, watched %v", tt.name, r.State, !r.Maintenance)
 		}
 	}
 }
 
-// An agent may say that its service runs, but not as it should.
-func TestDegraded(t *testing.T) {
-	s := &cluster.State{
-		Config:  cluster.Config{Resources: []cluster.Resource{{ID: "r", Kind: cluster.Primitive}}},
-		Members: []cluster.Member{{Name: "a", State: cluster.NodeOnline, History: []cluster.ResourceHistory{done("r", "start", 0, "monitor", 190)}}},
+// What is granted to a node may start there at any moment: it is not empty.
+func TestStarting(t *testing.T) {
+	a := cluster.Incarnation{Node: "a", Counter: 1, Boot: "b1"}
+	grant := func(name string) cluster.Grant {
+		return cluster.Grant{Resource: name, Instance: name, Holders: []cluster.Incarnation{a}}
 	}
-	v := Derive(s, &event.Local{Node: "a", Quorate: true}, nil, time.Now())
-	if v.Resources[0].State != "started" || !slices.ContainsFunc(v.Warnings, func(w Warning) bool { return w.Code == "degraded" }) {
-		t.Errorf("%s, warnings %+v", v.Resources[0].State, v.Warnings)
+	s := &cluster.State{
+		Grants: []cluster.Grant{grant("db"), grant("fs"), grant("web")},
+		Members: []cluster.Member{{Name: "a", Incarnation: a, State: cluster.NodeOnline, Unsure: []string{"fs"}, History: []cluster.ResourceHistory{
+			{ID: "web", Operations: []cluster.HistoryEntry{{Operation: "start", CallID: 1}}},
+		}}, {Name: "b", State: cluster.NodeOnline}},
+	}
+	v := Of(s, &event.Local{Node: "b"}, time.Time{})
+	if n := v.Nodes[0]; !slices.Equal(n.Running, []string{"web"}) || !slices.Equal(n.Starting, []string{"db", "fs"}) {
+		t.Errorf("a runs %v, and %v may start", n.Running, n.Starting)
+	}
+	if n := v.Nodes[1]; len(n.Starting) > 0 {
+		t.Errorf("%v may start on b", n.Starting)
 	}
 }
 
-// Without quorum nobody can commit what a node has stopped: it knows that itself, and of
-// others it knows nothing.
-func TestWithoutQuorumANodeKnowsItself(t *testing.T) {
-	s := &cluster.State{
-		Config: cluster.Config{Resources: []cluster.Resource{{ID: "here", Kind: cluster.Primitive}, {ID: "there", Kind: cluster.Primitive}}},
-		Members: []cluster.Member{
-			{Name: "a", State: cluster.NodeOnline, History: []cluster.ResourceHistory{done("here", "start", 0)}},
-			{Name: "b", State: cluster.NodeOnline, History: []cluster.ResourceHistory{done("there", "start", 0)}},
-		},
+func TestRunsOn(t *testing.T) {
+	clone := client.Resource{Members: []client.Resource{{On: []client.Instance{{Node: "a", Role: "promoted"}, {Node: "b", Role: "started"}, {Node: "c", Role: "promoted", Failed: "monitor"}}}}}
+	for role, want := range map[string]string{"": "ab", "promoted": "a", "unpromoted": "b"} {
+		for node := range strings.SplitSeq("abcd", "") {
+			if got := RunsOn(&clone, node, role); got != strings.Contains(want, node) {
+				t.Errorf("role %q on %s: %v", role, node, got)
+			}
+		}
 	}
-	v := Derive(s, &event.Local{Node: "a", Contact: time.Minute, Own: []cluster.ResourceHistory{done("here", "start", 0, "stop", 0)}}, nil, time.Now())
-	got := []string{v.Resources[0].State, v.Resources[1].State, v.Nodes[1].State}
-	if want := []string{"stopped", "unknown", "unclean"}; !slices.Equal(got, want) || len(v.Nodes[0].Running) > 0 {
-		t.Errorf("%v, and a runs %v; want %v", got, v.Nodes[0].Running, want)
+	if half := (client.Resource{Members: []client.Resource{clone.Members[0], {}}}); RunsOn(&half, "a", "") {
+		t.Error("half of a group serves")
 	}
 }

@@ -1,4 +1,4 @@
-package api
+package forecast
 
 import (
 	"context"
@@ -7,11 +7,21 @@ import (
 	"slices"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 	"linuxha/internal/readiness"
 )
+
+// HostTime is how long a daemon may take to tell what it hears and does.
+const HostTime = 5 * time.Second
+
+// NodeAnswer is what a node says of uses of agents, or why it does not answer.
+type NodeAnswer struct {
+	cluster.HostAnswer
+	Err error
+}
 
 // hostFacts are what a forecast needs and only each node knows. The maps are replaced, never changed.
 type hostFacts struct {
@@ -22,17 +32,17 @@ type hostFacts struct {
 	unreached       bool // a fence device was tried in vain
 }
 
-// depth is how much is asked anew for a forecast.
-type depth int
+// Depth is how much is asked anew for a forecast.
+type Depth int
 
 const (
-	askOld     depth = iota // what is too old
-	askNodes                // all that nodes know
-	askDevices              // that, and whether they reach the fence devices
+	AskOld     Depth = iota // what is too old
+	AskNodes                // all that nodes know
+	AskDevices              // that, and whether they reach the fence devices
 )
 
 // gather asks the nodes what is not known, or too old. Who does not answer is taken to be well.
-func (h *hostFacts) gather(ctx context.Context, d Daemon, how depth) {
+func (h *hostFacts) gather(ctx context.Context, d Source, how Depth) {
 	state, local := d.State()
 	of, own := fmt.Sprint(state.Revision), ownDeafness(state, local)
 	var online []string
@@ -41,14 +51,14 @@ func (h *hostFacts) gather(ctx context.Context, d Daemon, how depth) {
 			online, of = append(online, m.Name), of+fmt.Sprint(m.Incarnation)
 		}
 	}
-	fresh := how > askOld || of != h.of
+	fresh := how > AskOld || of != h.of
 	h.of = of
 	if fresh || time.Since(h.looked) >= lookAgain || !maps.Equal(own, h.own) {
 		h.own, h.deaf, h.looked = own, deafness(ctx, d, state, local, online), time.Now()
 	}
 	if fresh || time.Since(h.checked) >= checkAgain {
 		h.unable, h.checked = inability(ctx, d, state, config.Uses(&state.Config), online), time.Now()
-		if how == askDevices || h.unreached {
+		if how == AskDevices || h.unreached {
 			unreached := unreachedDevices(ctx, d, state, online)
 			h.unreached = len(unreached) > 0
 			maps.Copy(h.unable, unreached)
@@ -71,14 +81,14 @@ func ownDeafness(state *cluster.State, local *event.Local) map[readiness.Path]bo
 
 // deafness returns the links on which nodes do not hear each other. In a large cluster a voter
 // is at one end of each, and only they are asked.
-func deafness(ctx context.Context, d Daemon, state *cluster.State, local *event.Local, nodes []string) map[readiness.Path]bool {
+func deafness(ctx context.Context, d Source, state *cluster.State, local *event.Local, nodes []string) map[readiness.Path]bool {
 	asked := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return local.OnlyVoters(state.Member(node)) })
-	ctx, cancel := context.WithTimeout(ctx, hostTime)
+	ctx, cancel := context.WithTimeout(ctx, HostTime)
 	defer cancel()
-	views := make(chan *HostView)
+	views := make(chan *client.HostView)
 	for _, node := range asked {
 		go func() {
-			v, _ := d.AskHost(ctx, node, HostQuestion{})
+			v, _ := d.AskHost(ctx, node, client.HostQuestion{})
 			views <- v
 		}()
 	}
@@ -97,7 +107,7 @@ func deafness(ctx context.Context, d Daemon, state *cluster.State, local *event.
 }
 
 // inability returns what nodes could not run, and why.
-func inability(ctx context.Context, d Daemon, state *cluster.State, uses []config.Use, nodes []string) map[readiness.Place]string {
+func inability(ctx context.Context, d Source, state *cluster.State, uses []config.Use, nodes []string) map[readiness.Place]string {
 	questions := map[string][]cluster.AgentUse{}
 	for _, use := range uses {
 		for _, node := range nodes {
@@ -126,7 +136,7 @@ func inability(ctx context.Context, d Daemon, state *cluster.State, uses []confi
 }
 
 // factsAfter returns the facts of a state that is not there yet. Nodes are asked about what it defines anew.
-func factsAfter(ctx context.Context, d Daemon, facts readiness.Facts, next *cluster.State) readiness.Facts {
+func factsAfter(ctx context.Context, d Source, facts readiness.Facts, next *cluster.State) readiness.Facts {
 	changed := config.Changed(config.Uses(&next.Config), config.Uses(&facts.State.Config))
 	if facts.State = next; len(changed) == 0 {
 		return facts

@@ -1,4 +1,4 @@
-package api
+package status
 
 import (
 	"testing"
@@ -18,7 +18,7 @@ func TestNothingOfAFormerBoot(t *testing.T) {
 		Members: []cluster.Member{{Name: "a", State: cluster.NodeOnline, Incarnation: before, History: ran}, {Name: "b", State: cluster.NodeOnline}},
 	}
 	for _, now := range []cluster.Incarnation{before, {Node: "a", Counter: 2, Boot: "one"}, {Node: "a", Counter: 2, Boot: "two"}} {
-		v := Derive(s, &event.Local{Node: "a", Incarnation: now, Contact: -1}, nil, time.Now())
+		v := Of(s, &event.Local{Node: "a", Incarnation: now, Contact: -1}, time.Now())
 		same := now.Boot == before.Boot
 		if got := v.Resources[0].State == "started" && len(v.Nodes[0].Running) == 1; got != same {
 			t.Errorf("incarnation %d of boot %s: runs %v, resource %s", now.Counter, now.Boot, v.Nodes[0].Running, v.Resources[0].State)

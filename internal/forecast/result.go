@@ -1,0 +1,110 @@
+package forecast
+
+import (
+	"context"
+	"slices"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/readiness"
+	"linuxha/internal/status"
+)
+
+// Result is a forecast, with the services as they are now.
+type Result struct {
+	readiness.Report
+	View     *status.View // of now
+	Stale    bool         // the scenarios are those of an earlier state
+	Foreseen bool         // they still apply: nodes, services and configuration are as they were
+}
+
+// present puts a forecast, which may be nil, together with how the cluster does now.
+func (f *Forecaster) present(c *forecast, pairs bool) *Result {
+	view := f.daemon.View()
+	state, local := view.State, view.Local
+	r := &Result{View: view, Report: readiness.Report{
+		Time: view.Time, Index: state.Index, Unknown: unforeseeable(state, local),
+		Singles: []readiness.Scenario{}, Fencing: []readiness.FencePath{}, Links: []readiness.Network{},
+	}}
+	services := Services(view)
+	switch {
+	case r.Unknown != "":
+	case c == nil:
+		r.Unknown, r.Stale = "it is being worked out", true
+	default:
+		r.Report, r.Stale = *c.Report, !c.fits(state, local, pairs)
+		if r.Foreseen = c.adopt(state, services); !pairs {
+			r.Pairs, r.SkippedPairs = nil, 0
+		}
+	}
+	r.Services = services
+	if nodes := view.StalledDisks(); nodes != nil && unforeseeable(state, local) == "" {
+		r.withdraw("the state disk is stalled on " + readiness.List(nodes))
+	}
+	return r
+}
+
+// withdraw takes back the scenarios, which assume that every node can commit at once.
+func (r *Result) withdraw(why string) {
+	r.Unknown, r.Singles, r.Pairs, r.Skipped, r.SkippedPairs = why, []readiness.Scenario{}, nil, 0, 0
+	for i := range r.Services {
+		r.Services[i].Ready = false
+	}
+}
+
+// adopt gives services what the forecast says of them, if they are as they were, and tells
+// whether all of them, the nodes and the configuration are.
+func (c *forecast) adopt(state *cluster.State, services []readiness.Service) (all bool) {
+	all = len(services) == len(c.Services) && c.facts.State.Revision == state.Revision &&
+		slices.EqualFunc(c.facts.State.Members, state.Members, func(a, b cluster.Member) bool { return a.State == b.State })
+	for i := range min(len(services), len(c.Services)) {
+		if is, was := &services[i], &c.Services[i]; is.ID == was.ID && is.State == was.State && slices.Equal(is.On, was.On) {
+			is.Next, is.Ready, is.Worst, is.WorstIf, is.Stuck = was.Next, was.Ready, was.Worst, was.WorstIf, was.Stuck
+		} else {
+			all = false
+		}
+	}
+	return all
+}
+
+// Services returns the services of a view in the form that forecasts start from.
+func Services(v *status.View) []readiness.Service { return convert(v.State, v.Services) }
+
+func convert(s *cluster.State, services []client.ServiceStatus) []readiness.Service {
+	out := []readiness.Service{}
+	for _, x := range services {
+		y := readiness.Service{ID: x.ID, Kind: x.Kind, Members: x.Members, On: slices.Clip(x.On), Copies: x.Replicas, State: readiness.Away}
+		for _, node := range x.MaybeOn { // the cluster counts on what it has not given up
+			if m := s.Member(node); m.State != cluster.NodeLost && !m.Cut {
+				y.On = append(y.On, node)
+			}
+		}
+		switch {
+		case !x.Wanted && len(y.On) == 0:
+			y.State = readiness.Stopped
+		case x.Unmanaged:
+			y.State = readiness.Unmanaged
+		case len(y.On) > 0:
+			y.State = readiness.Serving
+		}
+		out = append(out, y)
+	}
+	return out
+}
+
+// Change is what a change would do to services, and to their readiness.
+type Change struct {
+	Effects       []readiness.Effect // of the change itself, with its outages
+	Before, After []readiness.Service
+}
+
+// Preview forecasts what the cluster would do if next were its state.
+func (f *Forecaster) Preview(ctx context.Context, next *cluster.State) (*Change, error) {
+	c := &Change{}
+	return c, f.work(ctx, AskOld, func(view *status.View, facts readiness.Facts) {
+		c.Before = f.assess(view, facts, false).Services
+		m := readiness.New(factsAfter(ctx, f.daemon, facts, next))
+		c.After = m.Assess(convert(next, status.Of(next, view.Local, facts.Now).ServicesIf(m.Serving)), false).Services
+		c.Effects = append([]readiness.Effect{}, m.Pending...)
+	})
+}

@@ -1,0 +1,102 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/settings"
+)
+
+// failures lists failed operations and fail counts, newest first.
+func (v *View) failures() (out []client.Failure) {
+	for i := range v.State.Members {
+		out = append(out, v.failuresOn(&v.State.Members[i])...)
+	}
+	slices.SortStableFunc(out, func(a, b client.Failure) int { return b.Time.Compare(a.Time) })
+	return out
+}
+
+func (v *View) failuresOn(m *cluster.Member) (out []client.Failure) {
+	listed := map[counter]int{} // the call that failed
+	for i := range m.History {
+		h := &m.History[i]
+		for j := range h.Operations {
+			e := &h.Operations[j]
+			c := counter{h.ID, e.Operation, e.IntervalMS}
+			if call, has := listed[c]; !e.Failed() || has && call == e.CallID { // the last operation may also be the last failure
+				continue
+			}
+			listed[c] = e.CallID
+			f := v.failure(m, c)
+			f.RC, f.Reason, f.Outcome, f.Time = e.RC, e.ExitReason, e.Outcome(), time.Unix(e.LastRCChange, 0).UTC()
+			out = append(out, f)
+		}
+	}
+	// A history keeps only the last failure, and a restarted daemon reports none. The counts stay in force.
+	for _, a := range m.Attributes {
+		c, ok := parseCounter(a.Name)
+		if _, has := listed[c]; ok && !has && settings.ScoreOr(a.Value, 0) > 0 && v.State.Config.FindResource(cluster.ConfiguredID(c.instance)) != nil {
+			out = append(out, v.failure(m, c))
+		}
+	}
+	return out
+}
+
+// failure describes a failure by its node attributes alone.
+func (v *View) failure(m *cluster.Member, c counter) client.Failure {
+	f := client.Failure{
+		Resource: c.instance, Node: m.Name, Operation: c.operation, RC: client.UnknownRC, Outcome: "see 'ha events'",
+		Count: m.Attribute("fail-count-" + c.String()), Bars: marked(v.survey.barred, c.instance, m.Name),
+	}
+	if c.intervalMS > 0 {
+		f.Operation += fmt.Sprintf(" every %s", time.Duration(c.intervalMS)*time.Millisecond)
+	}
+	if last, err := strconv.ParseInt(m.Attribute("last-failure-"+c.String()), 10, 64); err == nil {
+		f.Time = time.Unix(last, 0).UTC()
+	}
+	return f
+}
+
+// failCounts sums the fail counts of all operations and instances, by primitive and node.
+func failCounts(s *cluster.State) map[string]map[string]int {
+	counts := map[string]map[string]int{}
+	for i := range s.Members {
+		m := &s.Members[i]
+		for _, a := range m.Attributes {
+			if c, ok := parseCounter(a.Name); ok {
+				id := cluster.ConfiguredID(c.instance)
+				if counts[id] == nil {
+					counts[id] = map[string]int{}
+				}
+				counts[id][m.Name] = min(counts[id][m.Name]+settings.ScoreOr(a.Value, 0), settings.Infinity)
+			}
+		}
+	}
+	return counts
+}
+
+// counter is an operation whose failures are counted.
+type counter struct {
+	instance, operation string
+	intervalMS          int64
+}
+
+func (c counter) String() string {
+	return fmt.Sprintf("%s#%s_%d", c.instance, c.operation, c.intervalMS)
+}
+
+// parseCounter reads the name of an attribute: fail-count-INSTANCE#OPERATION_INTERVAL.
+func parseCounter(attribute string) (c counter, ok bool) {
+	name, ok := strings.CutPrefix(attribute, "fail-count-")
+	hash, underscore := strings.LastIndexByte(name, '#'), strings.LastIndexByte(name, '_')
+	if !ok || hash < 0 || underscore < hash {
+		return c, false
+	}
+	interval, err := strconv.ParseInt(name[underscore+1:], 10, 64)
+	return counter{name[:hash], name[hash+1 : underscore], interval}, err == nil
+}

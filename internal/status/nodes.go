@@ -1,0 +1,146 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// NodeState returns Pacemaker's term for the state of a member.
+func NodeState(st cluster.NodeState) string {
+	switch st {
+	case cluster.NodeOnline, cluster.NodeLeaving:
+		return "online"
+	case cluster.NodeJoining:
+		return "pending"
+	case cluster.NodeLost:
+		return "unclean"
+	default:
+		return "offline"
+	}
+}
+
+// Member returns the node called name, or nil.
+func (v *View) Member(name string) *client.Node {
+	if i := slices.IndexFunc(v.Nodes, func(n client.Node) bool { return n.Name == name }); i >= 0 {
+		return &v.Nodes[i]
+	}
+	return nil
+}
+
+// Peer returns how the answering node sees a member. One that it does not watch counts as healthy.
+func (v *View) Peer(node string) event.PeerView {
+	if node == v.Node {
+		return event.PeerView{Reachable: true, Disk: v.Local.Disk}
+	}
+	if p := peer(v.Local, node); p != nil {
+		return *p
+	}
+	return event.PeerView{Reachable: true}
+}
+
+// StalledDisks returns the members whose state disk is stalled or has failed.
+func (v *View) StalledDisks() (nodes []string) {
+	for i := range v.State.Members {
+		if m := &v.State.Members[i]; !m.Off() && v.Peer(m.Name).Disk.Stalled() {
+			nodes = append(nodes, m.Name)
+		}
+	}
+	return nodes
+}
+
+// peer returns nil if the answering node has never heard the other.
+func peer(l *event.Local, node string) *event.PeerView {
+	if i := slices.IndexFunc(l.Peers, func(p event.PeerView) bool { return p.Node == node }); i >= 0 {
+		return &l.Peers[i]
+	}
+	return nil
+}
+
+func (v *View) node(m *cluster.Member) client.Node {
+	s, l := v.State, v.Local
+	n := client.Node{
+		Name: m.Name, State: NodeState(m.State), Since: m.Since, Reason: m.Reason, Leader: m.Name == l.Leader,
+		Voter: m.Voter, Witness: s.IsWitness(m), Version: m.Version, Addresses: m.Links, Detached: m.Detached, Suspect: s.Suspect(m),
+		Standby: v.survey.standby[m.Name], Maintenance: v.survey.maintenance[m.Name],
+		Reachable: m.Name == l.Node, Unwatched: l.Unwatched(s, m), Starting: v.starting(m),
+	}
+	for _, h := range m.History {
+		if h.Active() {
+			n.Running = append(n.Running, h.ID)
+		}
+	}
+	p := peer(l, m.Name)
+	if n.Unwatched {
+		n.Reachable, p = l.Quorate && !m.Off() && m.State != cluster.NodeLost, nil
+	} else if p != nil {
+		n.Reachable, n.Links = p.Reachable, v.links(p)
+	}
+	switch unreached := outOfReach(s, m, l); {
+	case m.State == cluster.NodeLost:
+	case unreached && m.Off():
+		n.Stale = v.outdated()
+	case unreached:
+		v.markUnclean(&n, p)
+	case m.Off() && n.Reachable && !l.Quorate:
+		n.State, n.Reason = "pending", "it is up, and cannot join without quorum"
+	}
+	return n
+}
+
+// markUnclean describes a member that a node without quorum does not reach. p may be nil.
+func (v *View) markUnclean(n *client.Node, p *event.PeerView) {
+	n.State, n.Since, n.Reason = "unclean", v.AsOf, fmt.Sprintf("%s has no quorum and does not hear it", v.Node)
+	if n.Unwatched {
+		n.Reason = fmt.Sprintf("%s has no quorum, and only voters watch it", v.Node)
+	}
+	if p != nil && p.Reason != "" {
+		n.Reason += ": " + p.Reason
+	}
+	if p != nil && !p.Heard && len(p.Links) > 0 {
+		n.Since = v.Time.Add(-slices.MinFunc(p.Links, func(a, b event.LinkView) int { return cmp.Compare(a.Age, b.Age) }).Age)
+	}
+}
+
+// starting returns the instances that a member was granted and is not known to run.
+func (v *View) starting(m *cluster.Member) (instances []string) {
+	if m.Name == v.Node && (v.Local.Own != nil || v.Local.Incarnation.Boot != "" && v.Local.Incarnation.Boot != m.Incarnation.Boot) {
+		return nil // it starts nothing without quorum, or by the grants of its previous boot
+	}
+	for i := range v.State.Grants {
+		if g := &v.State.Grants[i]; slices.Contains(g.Holders, m.Incarnation) && (!m.MayRun(g.Instance) || slices.Contains(m.Unsure, g.Instance)) {
+			instances = append(instances, g.Instance)
+		}
+	}
+	return instances
+}
+
+func (v *View) links(p *event.PeerView) (links []client.Link) {
+	for _, k := range p.Links {
+		// A node that misses our TCP stream stops confirming our heartbeats, though they arrive.
+		blocked := p.Blocked && k.Age < v.State.Config.Detection.Resolve().DeadTime
+		links = append(links, client.Link{Link: k.Link, Up: k.Up || blocked, Blocked: blocked, Age: k.Age, Loss: k.Loss})
+	}
+	return links
+}
+
+// uncertain returns the nodes of which the answering node cannot know what they run.
+func (v *View) uncertain() map[string]bool {
+	nodes := map[string]bool{}
+	for i := range v.Nodes {
+		n := &v.Nodes[i]
+		if n.State == "unclean" || n.Detached || v.State.Members[i].Cut || v.outdated() && n.Name != v.Node {
+			nodes[n.Name] = true
+		}
+	}
+	return nodes
+}
+
+// mayRunElsewhere reports whether other nodes may have started resources without the answering node's knowledge.
+func (v *View) mayRunElsewhere() bool {
+	return v.outdated() && slices.ContainsFunc(v.Nodes, func(n client.Node) bool { return n.Name != v.Node && !n.Witness })
+}

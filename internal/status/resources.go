@@ -1,0 +1,246 @@
+package status
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/settings"
+)
+
+// Primitive is a resource with an agent: its state, and what is wanted of it.
+type Primitive struct {
+	*client.Resource
+	Configured   *cluster.Resource
+	Options      *settings.Resource
+	Group, Clone string // that it is in
+	Service      string // that it belongs to; "" for a fence device
+
+	// Stopped: it is not to run, because of a target role, a ticket or a stop of the whole
+	// cluster. That includes the members of a group after such a one.
+	Stopped      bool
+	Wanted       bool           // the cluster is to keep it running
+	WantsPrimary bool           // it is to have a promoted instance
+	FailCounts   map[string]int // by node
+}
+
+// Up reports whether an instance is known to work; of a promotable resource, a promoted one.
+func (p Primitive) Up() bool {
+	promote := p.Options.Promotable && p.Options.Target != settings.RoleUnpromoted
+	return slices.ContainsFunc(p.On, func(i client.Instance) bool { return works(i) && (!promote || i.Role == "promoted") })
+}
+
+func works(i client.Instance) bool { return !i.Unknown && i.Failed == "" }
+
+// Resource returns the resource, group or clone called id, or nil.
+func (v *View) Resource(id string) *client.Resource { return Find(v.Resources, id) }
+
+// Find returns the resource called id among resources and their members, or nil.
+func Find(resources []client.Resource, id string) *client.Resource {
+	for i := range resources {
+		if resources[i].ID == id {
+			return &resources[i]
+		}
+		if r := Find(resources[i].Members, id); r != nil {
+			return r
+		}
+	}
+	return nil
+}
+
+// RunsOn reports whether all of r is known to work on a node: promoted, unpromoted, or with any
+// other value of role in either.
+func RunsOn(r *client.Resource, node, role string) bool {
+	if len(r.Members) > 0 {
+		return !slices.ContainsFunc(r.Members, func(m client.Resource) bool { return !RunsOn(&m, node, role) })
+	}
+	return slices.ContainsFunc(r.On, func(i client.Instance) bool {
+		promoted := i.Role == "promoted"
+		return i.Node == node && works(i) && (role != "promoted" || promoted) && (role != "unpromoted" || !promoted)
+	})
+}
+
+// AwaitsTicket reports whether a resource of path depends on a ticket that is not granted.
+func AwaitsTicket(s *cluster.State, path []*cluster.Resource) bool {
+	return slices.ContainsFunc(s.Config.TicketRules, func(rule cluster.TicketRule) bool {
+		if slices.ContainsFunc(s.Tickets, func(t cluster.Ticket) bool { return t.ID == rule.Ticket && t.Granted && !t.Standby }) {
+			return false
+		}
+		return slices.ContainsFunc(path, func(r *cluster.Resource) bool {
+			return rule.Resource == r.ID || slices.ContainsFunc(rule.Sets, func(set cluster.ResourceSet) bool { return slices.Contains(set.Resources, r.ID) })
+		})
+	})
+}
+
+// resourceReader holds what is looked up for each resource, so that the work stays linear.
+type resourceReader struct {
+	*View
+	agreed      *cluster.Agreed
+	options     *cluster.Evaluation
+	maintenance bool // of the whole cluster
+	elsewhere   bool // see mayRunElsewhere
+	uncertain   map[string]bool
+	unmonitored map[string]bool
+
+	// By primitive.
+	on       map[string][]client.Instance
+	starting map[string][]string
+	failed   map[string]bool
+	counts   map[string]map[string]int
+
+	stopped bool // the primitives from here to the end of the top-level resource are not to run
+}
+
+func (v *View) addResources(now time.Time) {
+	s := v.State
+	d := &resourceReader{
+		View: v, agreed: s.Agreed(), options: s.Config.At(now), elsewhere: v.mayRunElsewhere(), uncertain: v.uncertain(), unmonitored: v.unmonitored(),
+		on: map[string][]client.Instance{}, starting: map[string][]string{}, failed: map[string]bool{}, counts: failCounts(s),
+	}
+	for i := range s.Members {
+		d.readNode(&s.Members[i], &v.Nodes[i])
+	}
+	for _, f := range v.Failures {
+		d.failed[cluster.ConfiguredID(f.Resource)] = true
+	}
+	all := d.options.Cluster()
+	d.maintenance = all.Maintenance
+	v.Resources = slices.Grow(v.Resources, len(s.Config.Resources))[:len(s.Config.Resources)]
+	for i := range v.Resources {
+		d.stopped = all.StopAll || s.Stop != nil
+		d.describe(&v.Resources[i], []*cluster.Resource{&s.Config.Resources[i]})
+	}
+}
+
+// unmonitored returns the nodes on which no monitor runs.
+func (v *View) unmonitored() map[string]bool {
+	nodes := map[string]bool{}
+	for _, n := range v.Nodes {
+		nodes[n.Name] = n.Maintenance || n.Detached
+	}
+	return nodes
+}
+
+func (d *resourceReader) readNode(m *cluster.Member, n *client.Node) {
+	for _, instance := range n.Starting {
+		id := cluster.ConfiguredID(instance)
+		d.starting[id] = append(d.starting[id], n.Name)
+	}
+	for j := range m.History {
+		h := &m.History[j]
+		if !h.Active() {
+			continue
+		}
+		i, last := client.Instance{Node: m.Name, Role: "started", Unknown: d.uncertain[m.Name]}, h.Newest()
+		if marked(d.survey.promoted, h.ID, m.Name) {
+			i.Role = "promoted"
+		}
+		if last.Failed() {
+			i.Failed = last.Operation
+		} else {
+			i.Degraded = last.Degraded()
+		}
+		id := cluster.ConfiguredID(h.ID)
+		d.on[id] = append(d.on[id], i)
+	}
+}
+
+// describe fills in out for the last resource of a path, which begins at the top.
+func (d *resourceReader) describe(out *client.Resource, path []*cluster.Resource) {
+	r, options := path[len(path)-1], d.options.Resource(path)
+	maintenance := options.Maintenance || d.maintenance
+	*out = client.Resource{
+		ID: r.ID, Kind: string(r.Kind), Agent: r.Agent.String(), Managed: options.Managed && !maintenance, Maintenance: maintenance,
+		Target: cluster.Value(r.Meta, settings.TargetRole.Name), // as written: an old client's restart writes it again
+	}
+	if r.Kind == cluster.Primitive {
+		d.describePrimitive(Primitive{Resource: out, Configured: r, Options: options, FailCounts: d.counts[r.ID]}, path)
+		return
+	}
+	out.Members = slices.Grow(out.Members, len(r.Children))[:len(r.Children)]
+	for i := range r.Children {
+		d.describe(&out.Members[i], append(slices.Clip(path), &r.Children[i]))
+	}
+	out.State = commonState(out.Members)
+	out.Maintenance = out.Maintenance || len(out.Members) > 0 && !slices.ContainsFunc(out.Members, func(m client.Resource) bool { return !m.Maintenance })
+}
+
+func (d *resourceReader) describePrimitive(p Primitive, path []*cluster.Resource) {
+	top := path[0]
+	for _, parent := range path {
+		switch parent.Kind {
+		case cluster.Group:
+			p.Group = parent.ID
+		case cluster.Clone:
+			p.Clone = parent.ID
+		}
+	}
+	p.On, p.Starting = d.on[p.ID], d.starting[p.ID]
+	for i := range p.On {
+		if p.On[i].Role == "started" && top.Kind == cluster.Clone && (p.Options.Promotable || top.LegacyPromotable) {
+			p.On[i].Role = "unpromoted"
+		}
+	}
+	p.Maintenance = p.Maintenance || len(p.On) > 0 && !slices.ContainsFunc(p.On, func(i client.Instance) bool { return !d.unmonitored[i.Node] })
+	d.stopped = d.stopped || p.Options.Target == settings.RoleStopped || AwaitsTicket(d.State, path)
+	p.Stopped = d.stopped
+	if service := d.agreed.ServiceOf(p.ID); service != nil {
+		p.Service, p.Wanted = service.ID, !p.Stopped && p.Managed && !p.Maintenance
+		p.WantsPrimary = service.Promotable && !p.Stopped && p.Options.Target != settings.RoleUnpromoted
+	}
+	if p.State = d.stateOf(&p); p.State == "stopped" && p.Wanted {
+		d.Idle = append(d.Idle, p.ID)
+	}
+	if top.Kind != cluster.Bundle { // bundles are never started
+		d.Primitives = append(d.Primitives, p)
+	}
+}
+
+// stateOf sums up the instances of a primitive.
+func (d *resourceReader) stateOf(p *Primitive) string {
+	if c := d.State.Culprit(p.ID); c != nil && c.Blocked != "" {
+		return "blocked"
+	}
+	state := ""
+	for _, i := range p.On {
+		one := i.Role
+		switch {
+		case i.Unknown:
+			one = "unknown"
+		case i.Failed == "stop":
+			return "blocked"
+		case i.Failed != "":
+			one = "failed"
+		}
+		troubled := func(s string) bool { return s == "unknown" || s == "failed" || s == "partial" }
+		switch {
+		case state == "", one == "promoted" && !troubled(state):
+			state = one
+		case state != one && (troubled(state) || troubled(one)):
+			state = "partial"
+		}
+	}
+	switch {
+	case state != "":
+		return state
+	case d.elsewhere, slices.ContainsFunc(p.Starting, func(node string) bool { return d.uncertain[node] }):
+		return "unknown"
+	case len(p.Starting) > 0:
+		return "starting"
+	case !p.Stopped && d.failed[p.ID]:
+		return "failed"
+	}
+	return "stopped"
+}
+
+// commonState is the state of a group or clone: that of its members, if they agree.
+func commonState(members []client.Resource) string {
+	if len(members) == 0 {
+		return "stopped"
+	}
+	if slices.ContainsFunc(members, func(m client.Resource) bool { return m.State != members[0].State }) {
+		return "partial"
+	}
+	return members[0].State
+}

@@ -1,0 +1,141 @@
+package status
+
+import (
+	"slices"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+)
+
+// Service returns the service called id, or the one that the resource id is in. It is nil for
+// fence devices and unknown names.
+func (v *View) Service(id string) *client.ServiceStatus {
+	if service := v.State.Agreed().ServiceOf(id); service != nil {
+		if i := slices.IndexFunc(v.Services, func(x client.ServiceStatus) bool { return x.ID == service.ID }); i >= 0 {
+			return &v.Services[i]
+		}
+	}
+	return nil
+}
+
+// ServicesIf returns the services as they would be if each ran, without a failure, on the nodes
+// that where returns. Forecasts use it.
+func (v *View) ServicesIf(where func(*cluster.Service) (on, replicas []string)) (out []client.ServiceStatus) {
+	unmonitored, members := v.unmonitored(), v.primitivesByService()
+	for _, service := range v.State.Agreed().Services() {
+		on, replicas := where(service)
+		out = append(out, describeService(service, members[service.ID], client.ServiceStatus{On: on, Replicas: replicas}, unmonitored))
+	}
+	return out
+}
+
+func (v *View) services() (out []client.ServiceStatus) {
+	s, uncertain, unmonitored, members := v.State, v.uncertain(), v.unmonitored(), v.primitivesByService()
+	known := func(m *cluster.Member, part string) cluster.Presence {
+		if uncertain[m.Name] {
+			return cluster.Absent
+		}
+		return s.Presence(m, part)
+	}
+	assumed := v.assumedPresence(uncertain)
+	possible := func(m *cluster.Member, part string) cluster.Presence {
+		return max(known(m, part), assumed[place{part, m.Name}])
+	}
+	elsewhere := v.mayRunElsewhere()
+	for _, service := range s.Agreed().Services() {
+		var x client.ServiceStatus
+		if x.On, x.Replicas = service.Where(s.Members, known); len(assumed) > 0 {
+			on, _ := service.Where(s.Members, possible)
+			x.MaybeOn = slices.DeleteFunc(on, func(node string) bool { return slices.Contains(x.On, node) })
+		}
+		switch x = describeService(service, members[service.ID], x, unmonitored); {
+		case len(x.On) == 0 && elsewhere:
+			x.State = client.ServiceUnknown
+		case len(x.On) > 0 && v.impaired(&x, members[service.ID]):
+			x.State = client.ServiceDegraded
+		}
+		out = append(out, x)
+	}
+	return out
+}
+
+// describeService completes x, which has the nodes of a service.
+func describeService(service *cluster.Service, members []Primitive, x client.ServiceStatus, unmonitored map[string]bool) client.ServiceStatus {
+	x.ID, x.Kind, x.Members, x.Wanted = service.ID, string(service.Kind), service.Parts, true
+	if service.Promotable {
+		x.Kind = "promotable"
+	}
+	nodes := slices.Concat(x.On, x.MaybeOn)
+	x.Unmanaged = len(nodes) > 0 && !slices.ContainsFunc(nodes, func(node string) bool { return !unmonitored[node] })
+	for i, p := range members {
+		if i < len(service.Parts) { // they come first
+			x.Wanted, x.Unmanaged = x.Wanted && !p.Stopped, x.Unmanaged || !p.Managed
+		} else {
+			x.StoppedMembers = append(x.StoppedMembers, p.ID)
+		}
+	}
+	switch {
+	case len(x.On) > 0:
+		x.State = client.ServiceUp
+	case len(x.MaybeOn) > 0:
+		x.State = client.ServiceUnknown
+	case x.Wanted:
+		x.State = client.ServiceDown
+	default:
+		x.State = client.ServiceStopped
+	}
+	return x
+}
+
+// impaired reports whether a running service has an instance that does not work, or lacks one
+// because of failures.
+func (v *View) impaired(x *client.ServiceStatus, members []Primitive) bool {
+	missing := len(x.On)+len(x.Replicas) < v.survey.cloneMax[x.ID]
+	for _, p := range members {
+		if slices.ContainsFunc(p.On, func(i client.Instance) bool { return !works(i) || i.Degraded }) {
+			return true
+		}
+		for node := range p.FailCounts {
+			if n := v.Member(node); missing && !p.Stopped && v.survey.barred[place{p.ID, node}] && n.State == "online" && !n.Standby {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// assumedPresence returns what the uncertain nodes last ran, or were allowed to start.
+func (v *View) assumedPresence(uncertain map[string]bool) map[place]cluster.Presence {
+	assumed := map[place]cluster.Presence{}
+	if len(uncertain) == 0 {
+		return assumed
+	}
+	note := func(resource, node string, promoted bool) {
+		switch at := (place{resource, node}); {
+		case !uncertain[node]:
+		case promoted:
+			assumed[at] = cluster.Primary
+		default:
+			assumed[at] = max(assumed[at], cluster.Present)
+		}
+	}
+	for _, p := range v.Primitives {
+		for _, i := range p.On {
+			note(p.ID, i.Node, i.Role == "promoted")
+		}
+	}
+	for _, g := range v.State.Grants {
+		for _, h := range g.Holders {
+			note(g.Resource, h.Node, g.Role == cluster.GrantPromoted)
+		}
+	}
+	return assumed
+}
+
+func (v *View) primitivesByService() map[string][]Primitive {
+	members := map[string][]Primitive{}
+	for _, p := range v.Primitives {
+		members[p.Service] = append(members[p.Service], p)
+	}
+	return members
+}

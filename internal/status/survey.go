@@ -1,0 +1,66 @@
+package status
+
+import (
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/scheduler"
+	"linuxha/internal/settings"
+)
+
+// survey is what the scheduler reads from attributes and operation histories. Status does not
+// interpret those itself, or it could disagree with the cluster's decisions and with crm_mon.
+type survey struct {
+	standby, maintenance map[string]bool // by node
+	promoted             map[place]bool  // by the instance's name in histories
+	barred               map[place]bool  // likewise: the fail count has reached the threshold
+	cloneMax             map[string]int
+
+	from, until time.Time // until is zero if no time rule is due
+}
+
+// place is a resource or an instance on a node.
+type place struct{ resource, node string }
+
+func newSurvey(s *cluster.State, now time.Time) *survey {
+	// The scheduler skips the history of some lost nodes, and treats a joining node as in standby and
+	// a detached one as in maintenance. Node states come from the members, so all are online here.
+	input := s.Status(now)
+	input.Quorate = true
+	for i := range input.Nodes {
+		n := &input.Nodes[i]
+		n.InCCM, n.Crmd, n.Join, n.Expected, n.Detached = "true", "online", "member", "member", false
+	}
+	seen := scheduler.Look(s.SchedulerConfig(), input, now)
+	v := &survey{
+		standby: map[string]bool{}, maintenance: map[string]bool{}, promoted: map[place]bool{}, barred: map[place]bool{}, cloneMax: map[string]int{},
+		from: now, until: seen.Recheck,
+	}
+	for _, n := range seen.Nodes {
+		v.standby[n.Name], v.maintenance[n.Name] = n.Standby, n.Maintenance
+		for _, r := range n.Running {
+			if r.Role == settings.RolePromoted.String() {
+				v.promoted[place{r.Name, n.Name}] = true
+			}
+		}
+		for _, r := range n.Barred {
+			v.barred[place{r.Name, n.Name}] = true
+		}
+	}
+	for _, r := range seen.Resources {
+		if r.Kind == cluster.Clone {
+			v.cloneMax[r.ID] = r.Instances
+		}
+	}
+	return v
+}
+
+func (v *survey) validAt(now time.Time) bool {
+	now = now.Round(0) // rules follow the wall clock, which can be set
+	return !now.Before(v.from) && (v.until.IsZero() || now.Before(v.until))
+}
+
+// marked looks an instance up by its own name, and by that which all instances of an anonymous clone share.
+func marked(set map[place]bool, instance, node string) bool {
+	return set[place{instance, node}] || set[place{cluster.ConfiguredID(instance), node}]
+}
