@@ -1,10 +1,6 @@
 package api
 
-import (
-	"strings"
-
-	"linuxha/internal/cluster"
-)
+import "linuxha/internal/cluster"
 
 // passive says what happens to a resource that others depend on.
 var passive = map[string]string{"start": "starts", "stop": "stops", "promote": "is promoted", "demote": "is demoted", "reload": "is reloaded"}
@@ -14,18 +10,13 @@ var passive = map[string]string{"start": "starts", "stop": "stops", "promote": "
 func cause(instance string, actions []*cluster.Action) string {
 	others := ""
 	for _, a := range actions {
-		switch a.Reason {
-		case "":
-			continue
-		case "resource definition change":
+		switch c := a.Cause; {
+		case c.Redefined:
 			return "its parameters or its agent have changed"
-		case "failure":
+		case c.Failed:
 			return "it has failed"
-		}
-		_, what, _ := strings.Cut(a.Reason, " ") // "required db stop", "unrunnable db start"
-		other, task, _ := strings.Cut(what, " ")
-		if other != cluster.ConfiguredID(instance) && other != instance && passive[task] != "" && others == "" {
-			others = "it depends on " + other + ", which " + passive[task]
+		case c.Instance != cluster.ConfiguredID(instance) && c.Instance != instance && passive[c.Task] != "" && others == "":
+			others = "it depends on " + c.Instance + ", which " + passive[c.Task]
 		}
 	}
 	return others

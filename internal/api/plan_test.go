@@ -32,21 +32,22 @@ func TestHappens(t *testing.T) {
 }
 
 func TestCause(t *testing.T) {
+	own := cluster.Cause{Instance: "web", Task: "start"}
 	for _, tt := range []struct {
-		reasons []string
-		want    string
+		causes []cluster.Cause
+		want   string
 	}{
-		{[]string{"", "resource definition change"}, "its parameters or its agent have changed"},
-		{[]string{"failure", "resource definition change"}, "it has failed"},
-		{[]string{"required web start", "required vip stop"}, "it depends on vip, which stops"},
-		{[]string{"required web start", "power on of n1"}, ""},
+		{[]cluster.Cause{{}, {Redefined: true}}, "its parameters or its agent have changed"},
+		{[]cluster.Cause{{Failed: true}, {Redefined: true}}, "it has failed"},
+		{[]cluster.Cause{own, {Instance: "vip", Task: "stop"}}, "it depends on vip, which stops"},
+		{[]cluster.Cause{own, {}}, ""},
 	} {
 		var actions []*cluster.Action
-		for _, r := range tt.reasons {
-			actions = append(actions, &cluster.Action{Reason: r})
+		for _, c := range tt.causes {
+			actions = append(actions, &cluster.Action{Cause: c})
 		}
 		if got := cause("web", actions); got != tt.want {
-			t.Errorf("%q: %q, want %q", tt.reasons, got, tt.want)
+			t.Errorf("%+v: %q, want %q", tt.causes, got, tt.want)
 		}
 	}
 }

@@ -24,8 +24,8 @@ func (s *server) situation(w http.ResponseWriter, r *http.Request) {
 	}
 	v := Situation{Node: local.Node, Leader: local.Leader, Quorate: local.Quorate, State: &known}
 	for _, e := range slices.Backward(state.Events) {
-		if by, is := strings.CutPrefix(e.Text, "configuration changed"); is && e.Kind == "config" {
-			by, _, _ = strings.Cut(strings.TrimPrefix(by, " by "), ": ")
+		if e.ChangesConfig() {
+			by, _, _ := strings.Cut(cluster.ChangeAuthor(e.Text), ": ")
 			v.Changed, v.ChangedBy = e.Time, by
 			break
 		}

@@ -63,7 +63,7 @@ func brokenByLastChange(s *cluster.State, service *cluster.Service) bool {
 		return false
 	}
 	for _, e := range slices.Backward(s.Chronicle.Orders) {
-		if strings.HasPrefix(e.Text, cluster.ConfigChanged) {
+		if e.ChangesConfig() {
 			return e.Time.Before(r.Now().From) && r.Spans[len(r.Spans)-2].From.Sub(e.Time) < time.Minute
 		}
 	}

@@ -42,7 +42,7 @@ func newConfigHistory() *cobra.Command {
 		t := &table{}
 		t.add("TIME", "REVISION", "CHANGED BY")
 		for _, f := range kept {
-			who := strings.TrimPrefix(strings.TrimPrefix(f.Change, cluster.ConfigChanged), " by ")
+			who := cluster.ChangeAuthor(f.Change)
 			if byFiles {
 				who += " (" + f.File + ")"
 			}

@@ -265,8 +265,19 @@ func (a *applier) event(e Event) {
 	}
 }
 
-// ConfigChanged begins the text of the event of each change.
-const ConfigChanged = "configuration changed"
+// configChanged begins the text of the event of each change. It is stored, so it must not be reworded.
+const configChanged = "configuration changed"
+
+// ChangesConfig reports whether e records a change of the configuration. Stored events have no
+// field for that.
+func (e *Event) ChangesConfig() bool {
+	return e.Kind == "config" && strings.HasPrefix(e.Text, configChanged)
+}
+
+// ChangeAuthor returns the rest of such an event's text: "AUTHOR: NOTE".
+func ChangeAuthor(text string) string {
+	return strings.TrimPrefix(strings.TrimPrefix(text, configChanged), " by ")
+}
 
 func (a *applier) config(c *ConfigChange) *Rejection {
 	if c.Base != 0 && c.Base != a.s.Revision {
@@ -281,7 +292,7 @@ func (a *applier) config(c *ConfigChange) *Rejection {
 	a.redefined(&old)
 	a.removed(&old)
 	a.trimOutbox()
-	text := ConfigChanged
+	text := configChanged
 	if c.By != "" {
 		text += " by " + c.By
 	}

@@ -89,6 +89,14 @@ type Action struct {
 	ForceRestart  string `json:"force_restart,omitempty"`
 
 	Reason string `json:"reason,omitempty"` // why, in one clause
+	Cause  Cause  `json:"-"`                // the same for programs
+}
+
+// Cause is why an instance has to be stopped, started or reloaded. It is zero for other reasons.
+type Cause struct {
+	Failed, Redefined bool
+	// The action follows from this task of this instance.
+	Instance, Task string
 }
 
 // Reason explains one placement: the constraints and scores that decided it.
@@ -99,7 +107,21 @@ type Reason struct {
 	Because  []Factor `json:"because,omitempty"`
 	// Promotion says why an instance of a promotable clone is promoted, or is not.
 	Promotion string `json:"promotion,omitempty"`
+
+	// Decision and Why are Summary for programs. Why is set if it is left alone or stopped.
+	Decision Decision `json:"-"`
+	Why      string   `json:"-"`
 }
+
+// Decision is the kind of a placement.
+type Decision int
+
+const (
+	DecisionPlaced    Decision = iota
+	DecisionLeftAlone          // it is unmanaged or blocked
+	DecisionStopped            // the configuration stops it
+	DecisionUnplaced           // no node can run it
+)
 
 // Factor is one contribution to a decision.
 type Factor struct {

@@ -59,7 +59,7 @@ func keepFormer(root Root, s *cluster.State) error {
 	at, change := time.Now(), ""
 	for _, e := range slices.Backward(s.Events) {
 		at = e.Time // without a change among the events, it is as old as the oldest
-		if strings.HasPrefix(e.Text, cluster.ConfigChanged) {
+		if e.ChangesConfig() {
 			change = e.Text
 			break
 		}

@@ -33,7 +33,7 @@ func (s *scrape) pacemaker() {
 	s.gauge("ha_cluster_pacemaker_maintenance_mode_enabled", "Whether the whole cluster is in maintenance.")(truth(s.options.Cluster().Maintenance))
 	changed := s.family(prometheus.CounterValue, "ha_cluster_pacemaker_config_last_change", "When the configuration was last changed, as far back as events go.")
 	for _, e := range slices.Backward(s.state.Events) {
-		if e.Kind == "config" && strings.HasPrefix(e.Text, cluster.ConfigChanged) {
+		if e.ChangesConfig() {
 			changed(float64(e.Time.Unix()))
 			break
 		}

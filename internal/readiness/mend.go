@@ -24,19 +24,20 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 	}
 	part, reason := r.obstacle(v)
 	cut := slices.DeleteFunc(slices.Clone(r.unplugged), func(u unplugged) bool { return u.Resource != part })
-	alone, leftAlone := strings.CutPrefix(reason, "left as it is: ")
 	switch {
-	case leftAlone:
-		e.Why, e.Mend = alone, maintained
+	case reason != nil && reason.Decision == cluster.DecisionLeftAlone:
+		e.Why, e.Mend = reason.Why, maintained
 		return e
-	case reason == "" && r.stuck != "":
+	case reason == nil && r.stuck != "":
 		e.Why, e.Mend = r.stuck, mendFencing
 		return e
 	case len(cut) > 0 && len(cut) == len(r.survivors):
 		e.Outcome, e.Why = Stops, fmt.Sprintf("clients reach %s by link %d, which no node has then", part, cut[0].link)
 		return e
-	case reason != "":
-		e.Why = part + " " + strings.Replace(reason, "stopped:", "is stopped:", 1)
+	case reason != nil && reason.Decision == cluster.DecisionStopped:
+		e.Why = part + " is stopped: " + reason.Why
+	case reason != nil:
+		e.Why = part + " " + reason.Summary
 	case v.Promotable:
 		e.Why = "no instance is left that may be promoted, by its agent's word or by a constraint"
 	case slices.ContainsFunc(r.dead, func(x death) bool { return slices.Contains(v.Parts, x.Resource) }):
@@ -76,21 +77,21 @@ func (m *Model) explainAway(services []Service) {
 
 // obstacle returns the first part of a service that the last plan leaves alone or finds no
 // place for, with the scheduler's reason.
-func (r *recovery) obstacle(v *cluster.Service) (part, reason string) {
+func (r *recovery) obstacle(v *cluster.Service) (part string, reason *cluster.Reason) {
 	reasons := cmp.Or(r.plan, &cluster.Plan{}).Reasons
 	for _, part := range v.Parts {
-		placed, reason := false, ""
+		placed, reason := false, (*cluster.Reason)(nil)
 		i, _ := slices.BinarySearchFunc(reasons, part, func(x cluster.Reason, id string) int { return strings.Compare(x.Instance, id) })
 		for ; i < len(reasons) && strings.HasPrefix(reasons[i].Instance, part); i++ {
 			if x := &reasons[i]; cluster.ConfiguredID(x.Instance) == part {
-				placed, reason = placed || strings.HasPrefix(x.Summary, "on "), cmp.Or(reason, x.Summary)
+				placed, reason = placed || x.Decision == cluster.DecisionPlaced, cmp.Or(reason, x)
 			}
 		}
-		if !placed && reason != "" {
+		if !placed && reason != nil {
 			return part, reason
 		}
 	}
-	return "", ""
+	return "", nil
 }
 
 // mendPlace returns what may give a service a place on one of nodes.

@@ -1,6 +1,7 @@
 package act
 
 import (
+	"linuxha/internal/cluster"
 	"linuxha/internal/scheduler/model"
 	"linuxha/internal/settings"
 )
@@ -163,16 +164,25 @@ func (rn *transition) updatePair(first, then *model.Action, e effect) changes {
 	var changed changes
 	if then.ActionFlags != thenWas {
 		changed.then = true
-		because(then, first, describe(first))
+		follows(then, first)
 		if then.Resource != nil && then.Resource.Parent != nil {
 			rn.propagate(then)
 		}
 	}
 	if first.ActionFlags != firstWas {
 		changed.first = true
-		because(first, then, describe(then))
+		follows(first, then)
 	}
 	return changed
+}
+
+// follows notes that a became what it is because of other.
+func follows(a, other *model.Action) {
+	var cause cluster.Cause
+	if other.Resource != nil {
+		cause.Instance, cause.Task = other.Resource.ID, other.Task
+	}
+	because(a, cause, describe(other))
 }
 
 // describe says in a few words that an action follows from another.

@@ -168,7 +168,7 @@ func (rn *transition) reaches(start *model.Action, o *model.Relation) bool {
 // describeAction gives the outside view of an action.
 func (rn *transition) describeAction(a *model.Action, out *cluster.Action) {
 	out.Kind, out.Detail, out.Interval = planKind(a), a.Detail, milliseconds(a.Interval)
-	out.ExpectRC, out.Reason = a.ExpectRC, a.Reason
+	out.ExpectRC, out.Reason, out.Cause = a.ExpectRC, a.Reason, a.Cause
 	if a.Node != nil && !(a.Pseudo && a.Task != model.TaskFence) {
 		out.Node = a.Node.Name
 	}

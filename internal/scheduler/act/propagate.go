@@ -1,6 +1,7 @@
 package act
 
 import (
+	"linuxha/internal/cluster"
 	"linuxha/internal/scheduler/model"
 	"linuxha/internal/settings"
 )
@@ -117,7 +118,7 @@ func (rn *transition) blockTask(r *model.Resource, task string, why *model.Actio
 	for _, a := range r.Actions {
 		if a.Task == task && a.Runnable {
 			a.Runnable = false
-			because(a, why, "blocked by "+why.Resource.ID+" "+why.Task)
+			because(a, cluster.Cause{}, "blocked by "+why.Resource.ID+" "+why.Task)
 			rn.blockDependents(a)
 			rn.propagate(a)
 			for i := len(a.After) - 1; i >= 0; i-- {
@@ -131,9 +132,9 @@ func (rn *transition) blockTask(r *model.Resource, task string, why *model.Actio
 }
 
 // because notes the first reason why an action became what it is.
-func because(a *model.Action, first *model.Action, reason string) {
+func because(a *model.Action, cause cluster.Cause, reason string) {
 	if a.Reason == "" {
-		a.Reason = reason
+		a.Reason, a.Cause = reason, cause
 	}
 }
 

@@ -3,6 +3,7 @@ package act
 import (
 	"slices"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/scheduler/model"
 	"linuxha/internal/settings"
 )
@@ -106,7 +107,7 @@ func (rn *transition) primitiveActions(r *model.Resource) {
 	for _, n := range r.Dangling {
 		stop := rn.StopAction(r, n, false)
 		stop.Dangling = true
-		because(stop, nil, "dangling migration")
+		because(stop, cluster.Cause{}, "dangling migration")
 	}
 
 	mustStop, mustPromote, mayMigrate := false, false, false
@@ -229,9 +230,9 @@ func (rn *transition) stop(r *model.Resource, optional bool) {
 		case r.Assigned == nil:
 			stop.Reason = "node availability"
 		case r.Restarting && r.StopUnexpected:
-			because(stop, nil, "being multiply active")
+			because(stop, cluster.Cause{}, "being multiply active")
 		case r.Restarting && r.Failed && !optional:
-			because(stop, nil, "failure")
+			because(stop, cluster.Cause{Failed: true}, "failure")
 		}
 		if !r.Managed {
 			stop.Runnable = false

@@ -62,6 +62,7 @@ type Action struct {
 	ExpectRC int
 	Detail   string // fence kind, notify type-task, cancelled task
 	Reason   string
+	Cause    cluster.Cause
 	Minimum  int // of a point with NeedsAny: how many of its firsts must be runnable
 	Ready    int // of a point with NeedsAny: how many are
 	Op       *Operation

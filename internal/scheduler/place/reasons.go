@@ -57,11 +57,13 @@ func (rn *Placement) reasonFor(r *model.Resource) cluster.Reason {
 		out.Node = r.Assigned.Name
 	}
 	if !r.Managed || r.Blocked {
-		out.Summary = "left as it is: " + unmanagedWhy(rn, r)
+		out.Decision, out.Why = cluster.DecisionLeftAlone, unmanagedWhy(rn, r)
+		out.Summary = "left as it is: " + out.Why
 		return out
 	}
+	stopped := func(why string) { out.Decision, out.Why, out.Summary = cluster.DecisionStopped, why, "stopped: "+why }
 	if rn.Options.StopAll {
-		out.Summary = "stopped: stop-all-resources is set"
+		stopped("stop-all-resources is set")
 		return out
 	}
 	out.Promotion = rn.promotionReason(r)
@@ -74,11 +76,11 @@ func (rn *Placement) reasonFor(r *model.Resource) cluster.Reason {
 	out.Because = append(out.Because, rn.otherFactors(r, causes)...)
 	switch {
 	case r.Assigned == nil && r.Removed && !r.RemovedInstance:
-		out.Summary = "stopped: it is not configured any more"
+		stopped("it is not configured any more")
 	case r.Assigned == nil && r.Target == settings.RoleStopped:
-		out.Summary = "stopped: its target role is Stopped"
+		stopped("its target role is Stopped")
 	case r.Assigned == nil:
-		out.Summary = "cannot run anywhere" + rn.obstacles(r)
+		out.Decision, out.Summary = cluster.DecisionUnplaced, "cannot run anywhere"+rn.obstacles(r)
 	case decided > 0:
 		out.Summary = "on " + r.Assigned.Name + " because of " + strings.Join(causes, ", ")
 	default:

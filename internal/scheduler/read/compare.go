@@ -149,8 +149,12 @@ func (rn *Input) forceAgain(r *model.Resource, n *model.Node, e *cluster.History
 	if e.IntervalMS == 0 {
 		task = model.TaskStart
 	}
-	rn.NewAction(r, task, e.IntervalMS, nil, false).Reason = "resource definition change"
+	redefined(rn.NewAction(r, task, e.IntervalMS, nil, false))
 	rn.TriggerUnfencing(r, n, "device parameters changed", nil)
+}
+
+func redefined(a *model.Action) {
+	a.Reason, a.Cause = "resource definition change", cluster.Cause{Redefined: true}
 }
 
 // reload makes r's agent take over new parameters without a restart.
@@ -163,7 +167,7 @@ func (rn *Input) reload(r *model.Resource, n *model.Node) {
 		return
 	}
 	a := rn.NewAction(r, model.TaskReload, 0, n, false)
-	a.Reason = "resource definition change"
+	redefined(a)
 	rn.Order(model.Exactly(a), model.Of(r, model.TaskStop), model.RelSeq|model.RelCancel)
 	rn.Order(model.Exactly(a), model.Of(r, model.TaskDemote), model.RelSeq|model.RelCancel)
 }
