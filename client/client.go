@@ -23,6 +23,9 @@ import (
 // one, else the directory that all fixed paths are moved below.
 func SocketPath(root string) string { return filepath.Join("/", root, "run/ha/ha.sock") }
 
+// ExitNote is the file in which the daemon of a socket explains that a disk fault has ended it.
+func ExitNote(socket string) string { return filepath.Join(filepath.Dir(socket), "exit-reason") }
+
 // Client talks to one daemon.
 type Client struct {
 	http   http.Client
@@ -149,6 +152,9 @@ func (c *Client) explain(err error) error {
 	case c.socket == "":
 		return errors.Unwrap(err) // the URL around it names no real host
 	case errors.Is(err, os.ErrNotExist), errors.Is(err, syscall.ECONNREFUSED):
+		if note, _ := os.ReadFile(ExitNote(c.socket)); len(note) > 0 {
+			return fmt.Errorf("no daemon is running here: %s; repair that disk, and run 'ha status' on another node", bytes.TrimSpace(note))
+		}
 		return fmt.Errorf("no daemon is running here (%s); start it with 'systemctl start ha' or 'ha daemon', or make a cluster with 'ha init'", c.socket)
 	case errors.Is(err, os.ErrPermission):
 		return fmt.Errorf("you may not talk to the daemon (%s); become root", c.socket)

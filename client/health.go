@@ -14,17 +14,19 @@ type Health struct {
 // Verdict answers "must I do something now?". It is the most urgent trouble, or says that there is none.
 type Verdict struct {
 	Trouble
-	Others []Trouble `json:"others,omitempty"` // the more urgent first; the warnings of the status are among them
+	Others []Trouble `json:"others,omitempty"` // the more urgent first; the problems of the status are among them
 }
 
 // Trouble is one line of a verdict.
 type Trouble struct {
 	Level  Level  `json:"level"`
-	Code   string `json:"code"`             // stable: ready, unknown, away, cut-off, at-risk, unmanaged, or that of a Warning
+	Code   string `json:"code"`             // stable: ready, unknown, or that of a problem
 	Object string `json:"object,omitempty"` // the node, service or device
 	Text   string `json:"text"`             // "If beta fails now, orders stays away until you act."
 	Detail string `json:"detail,omitempty"` // why, and what to do
 	Mend   *Mend  `json:"mend,omitempty"`
+	// Forecast: it is what a failure would do, or is inferred from that, and not an observed fact.
+	Forecast bool `json:"forecast,omitempty"`
 }
 
 // Level is how urgent a trouble is.
@@ -34,6 +36,7 @@ const (
 	LevelOK       Level = "ok"       // nothing to do
 	LevelDegraded Level = "degraded" // all serves, but one more failure would hurt, or something needs a look
 	LevelFailing  Level = "failing"  // a service is away now, or this node has no quorum
+	LevelUnknown  Level = "unknown"  // only of a service, on a node without quorum
 )
 
 // Verdict returns the verdict alone.

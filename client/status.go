@@ -18,6 +18,11 @@ type Status struct {
 	Leader   string    `json:"leader,omitempty"`
 	Lineage  string    `json:"lineage"`
 
+	// Level is the cluster's health, and Problems are the reasons, the most urgent first. Daemons
+	// up to version 0.5 send neither.
+	Level    Level     `json:"level,omitempty"`
+	Problems []Warning `json:"problems,omitempty"`
+
 	Nodes     []Node          `json:"nodes"`
 	Resources []Resource      `json:"resources"`
 	Services  []ServiceStatus `json:"services,omitempty"` // absent from daemons up to 0.5
@@ -29,8 +34,8 @@ type Status struct {
 	Moves       []Move    `json:"moves,omitempty"` // asked for and not yet done
 	Moved       []Move    `json:"moved,omitempty"` // stay where they were moved to
 	Devices     []Device  `json:"devices,omitempty"`
-	Warnings    []Warning `json:"warnings,omitempty"`
-	Stop        *Stop     `json:"stop,omitempty"` // the whole cluster stops
+	Warnings    []Warning `json:"warnings,omitempty"` // the problems that the other fields do not show
+	Stop        *Stop     `json:"stop,omitempty"`     // the whole cluster stops
 
 	Idle  []string   `json:"idle,omitempty"`  // resources that should run, and are stopped
 	Holds []Deadline `json:"holds,omitempty"` // maintenance, standby and bans
@@ -109,6 +114,7 @@ type ServiceStatus struct {
 	Kind      string       `json:"kind"`    // primitive, group, clone, promotable
 	Members   []string     `json:"members"` // the primitives that it needs
 	State     ServiceState `json:"state"`
+	Level     Level        `json:"level,omitempty"`     // by its worst problem
 	Wanted    bool         `json:"wanted"`              // it should run
 	Unmanaged bool         `json:"unmanaged,omitempty"` // or in maintenance: it is not recovered, and State may be outdated
 
@@ -162,17 +168,24 @@ type Device struct {
 	Limit    int       `json:"action_limit,omitzero"` // calls at once; -1: no limit
 }
 
-// Warning is a trouble that a person should know, with what to do about it.
+// Warning is a problem, with what to do about it. docs/reference/problems.md lists them.
 type Warning struct {
-	Code     string `json:"code"`             // stable
-	Object   string `json:"object,omitempty"` // the node or resource in trouble, if it is one
-	Severity string `json:"severity"`         // warning, error
+	Code     string `json:"code"`              // stable
+	Alias    string `json:"alias,omitempty"`   // the code that 'ha check' shows, if it differs
+	Object   string `json:"object,omitempty"`  // the node, resource, device or link, if it concerns one
+	Service  string `json:"service,omitempty"` // that it concerns
+	Severity string `json:"severity"`
+	Level    Level  `json:"level,omitempty"`
 	Text     string `json:"text"`
 	Hint     string `json:"hint,omitempty"`
+	Fix      *Mend  `json:"fix,omitempty"`
 }
 
-// NoState is the code of the warning of a daemon that has no usable state.
-const NoState = "no-state"
+// The severities of problems.
+const (
+	SeverityWarning = "warning"
+	SeverityError   = "error" // needs action now
+)
 
 // PromotedOn lists the nodes where r, or a member of it, is promoted.
 func (r *Resource) PromotedOn() (nodes []string) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -221,5 +222,62 @@ func TestScriptThatFailsOrHangs(t *testing.T) {
 		if err := w.courier("a").Test(t.Context(), w.state.Config.Destinations()[0]); !strings.HasSuffix(fmt.Sprint(err), c.want) {
 			t.Errorf("%s: %v", c.script, err)
 		}
+	}
+}
+
+func TestOpenAlertsAreRepeatedWithoutQuorum(t *testing.T) {
+	var body []byte
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { body, _ = io.ReadAll(r.Body) }))
+	defer server.Close()
+	w := newWorld(t)
+	w.state.Config.Alerts[0].Path, w.state.Config.Alerts[0].Recipients[0].Value = cluster.Alertmanager, server.URL
+	w.raise("service-down")
+	w.leader = ""
+	a, lost := w.courier("a"), &cluster.Notice{Kind: cluster.NoticeTrouble, Code: "no-quorum"}
+	for range 2 {
+		a.step(t.Context(), lost, w.now)
+	}
+	if server.Close(); !bytes.Contains(body, []byte("ha-no-quorum")) || !bytes.Contains(body, []byte("ha-service-down")) {
+		t.Errorf("Alertmanager gets %s", body)
+	}
+}
+
+func TestACrashLoopIsOneProblem(t *testing.T) {
+	w := newWorld(t)
+	cfg := w.state.Config
+	cfg.Resources = []cluster.Resource{{ID: "app", Kind: cluster.Primitive}}
+	w.state = w.state.WithConfig(cfg)
+	w.state.Members = w.state.Members[:1]
+	w.state.Members[0].Reported = true
+	var tracked tracker
+	a := w.courier("a")
+	// result records one, and lets time pass.
+	result := func(operation string, interval int64, rc, seconds int) {
+		entry := cluster.HistoryEntry{Operation: operation, IntervalMS: interval, RC: rc, CallID: w.state.Members[0].LastCall + 1}
+		change := &cluster.HistoryChange{Incarnation: w.state.Members[0].Incarnation, Resource: "app", Entry: entry, FailCount: rc != 0}
+		if reply := w.Request(t.Context(), event.Request{Commands: []cluster.Command{{History: change}}}); reply.Err != nil {
+			t.Fatal(reply.Err)
+		}
+		for range seconds {
+			w.now = w.now.Add(time.Second)
+			state, local := a.Node.State()
+			if changes := tracked.look(state, local, w.now); len(changes) > 0 {
+				a.commit(t.Context(), changes...)
+			}
+			for a.step(t.Context(), nil, w.now) {
+			}
+		}
+	}
+	for _, backoff := range []int{0, 0, 5, 12, 20, 40} {
+		result("start", 0, 0, 6)
+		result("monitor", 1000, cluster.CodeNotRunning, 0)
+		result("stop", 0, 0, backoff)
+	}
+	result("start", 0, 0, 6)
+	const failed = "operation-failed"
+	w.run(t, a, failed, failed, failed, "crash-loop", "service-down")
+	result("monitor", 1000, 0, 120)
+	if w.run(t, a, failed, failed, failed, "crash-loop", "service-down", "service-down"); w.got[5].Kind != cluster.NoticeResolved {
+		t.Errorf("when it stays up: %+v", w.got[5])
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/health"
 )
 
 const (
@@ -65,8 +66,8 @@ func (c *courier) step(ctx context.Context, lost *cluster.Notice, now time.Time)
 		return c.deliver(ctx, state, to, local.Incarnation, now)
 	case to.Alert.Path == cluster.Alertmanager && now.Sub(c.repeated) >= repeatPause:
 		open := state.Outbox.Open
-		if c.quorum != nil {
-			open = []*cluster.Notice{c.quorum}
+		if c.quorum != nil { // nothing shows that the others have ended, and Alertmanager would report them as resolved
+			open = append([]*cluster.Notice{c.quorum}, open...)
 		} else if !leads(local) {
 			return false
 		}
@@ -94,12 +95,16 @@ func (c *courier) deliver(ctx context.Context, state *cluster.State, to cluster.
 	}
 	c.awaited = cluster.Delivery{}
 	notices := state.Outbox.Waiting(to)
+	c.outcome = &cluster.DeliveryEnd{ID: c.id, Sender: self}
+	if covered(state, to, notices[0]) {
+		c.outcome.Through, c.outcome.Error = notices[0].Number, delivery.Error
+		return true
+	}
 	if len(notices) > flood && to.Alert.BuiltIn() {
 		notices = notices[:min(len(notices), maxDigest)]
 	} else {
 		notices = notices[:1]
 	}
-	c.outcome = &cluster.DeliveryEnd{ID: c.id, Sender: self}
 	over, err := c.try(ctx, state, to, now, notices...)
 	if over {
 		c.outcome.Through = notices[len(notices)-1].Number
@@ -111,6 +116,13 @@ func (c *courier) deliver(ctx context.Context, state *cluster.State, to cluster.
 		c.outcome.Error = err.Error()
 	}
 	return true
+}
+
+// covered reports whether a destination already has an open problem that stands for a notice. One
+// that selects all results of resources gets each of them anyway.
+func covered(state *cluster.State, to cluster.Destination, n *cluster.Notice) bool {
+	topics := to.Alert.Topics()
+	return slices.Contains(topics, "troubles") && !slices.Contains(topics, "resources") && health.Repeats(n, state.Outbox.Open)
 }
 
 var errDisabled = errors.New("the alert is not enabled")

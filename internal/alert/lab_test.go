@@ -14,6 +14,7 @@ import (
 
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/health"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -92,12 +93,12 @@ func TestOneMessageAnEvent(t *testing.T) {
 	labtest.Output(t, l, leader, "ha", "node", "standby", leader)
 	pages(true)
 	await("the status says that mail fails", func(s *api.Status) bool {
-		return slices.ContainsFunc(s.Warnings, func(w api.Warning) bool { return w.Code == api.AlertFails && w.Object == "ops/1" })
+		return slices.ContainsFunc(s.Warnings, func(w api.Warning) bool { return w.Code == health.AlertFails && w.Object == "ops/1" })
 	})
 	t.Log("\n" + labtest.Output(t, l, others[0], "ha", "alert", "list"))
 	must(t, l.Crash(leader))
 	labtest.Serve(t, l, lab.Client, "aiosmtpd", "-n", "-l", "10.77.1.254:2525", "-c", "aiosmtpd.handlers.Mailbox", "/tmp/mail")
-	began := expect("ERROR: only " + others[1] + " may run services")
+	began := expect("WARNING: only " + others[1] + " may run services")
 	expect("WARNING: fencing of " + leader)
 	labtest.Output(t, l, others[0], "ha", "node", "online", others[0])
 	if ended := expect("RESOLVED: only " + others[1]); ended.Get("In-Reply-To") != began.Get("Message-ID") {

@@ -9,6 +9,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
+	"linuxha/internal/health"
+	"linuxha/internal/status"
 )
 
 // TestStoredCondition: a condition on what all nodes must agree on is refused, unless an
@@ -31,10 +33,10 @@ func TestStoredCondition(t *testing.T) {
 		t.Errorf("another change: refused for %v, with remarks %v", bad, remarks)
 	}
 	s := (&cluster.State{Members: []cluster.Member{{Name: "alpha", State: cluster.NodeOnline}}}).WithConfig(stored)
-	status := Derive(s, &event.Local{Quorate: true}, nil, time.Unix(1_700_000_000, 0))
-	if !slices.ContainsFunc(status.Warnings, func(w Warning) bool {
+	v := health.Of(status.Of(s, &event.Local{Quorate: true}, time.Unix(1_700_000_000, 0)), nil).Status()
+	if !slices.ContainsFunc(v.Warnings, func(w Warning) bool {
 		return w.Code == "condition" && strings.Contains(w.Text, "the safest value holds")
 	}) {
-		t.Errorf("no warning of it: %+v", status.Warnings)
+		t.Errorf("no warning of it: %+v", v.Warnings)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/forecast"
+	"linuxha/internal/health"
 	"linuxha/internal/readiness"
 )
 
@@ -46,14 +47,15 @@ func (s *server) consequences(ctx context.Context, o *Order) (*Consequences, err
 	if err != nil {
 		return nil, err
 	}
-	if c.Preview, c.Warnings = previewOf(p), warnings; req.Fence == nil {
+	c.Preview = Preview{Effects: p.Effects, Risks: health.Risks(p.Before, p.After)}
+	if c.Warnings = warnings; req.Fence == nil {
 		return c, nil
 	}
 	// In next the node is off already, and nothing tells what its loss does to services and quorum.
 	return c, s.Forecaster().With(ctx, forecast.AskOld, func(facts readiness.Facts) {
 		loss := readiness.New(facts).IfFenced(o.Node)
 		if c.Effects, c.Moves = append([]readiness.Effect{}, loss.Effects...), nil; !loss.Quorate {
-			c.Risks = []Trouble{{Level: LevelFailing, Code: "no-quorum", Text: loss.Then}}
+			c.Risks = health.QuorumRisk(&loss)
 		}
 	})
 }

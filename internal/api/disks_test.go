@@ -1,6 +1,7 @@
 package api
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -8,6 +9,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
+	"linuxha/internal/health"
+	"linuxha/internal/readiness"
 	"linuxha/internal/status"
 )
 
@@ -25,6 +28,9 @@ func TestNoServiceIsReadyWhileAStateDiskIsStalled(t *testing.T) {
 		if well := !disk.Stalled(); r.Services[0].Ready != well || (r.Unknown == "") != well || (len(r.Singles) > 0) != well {
 			t.Errorf("%+v: ready %t, unknown %q, %d scenarios", disk, r.Services[0].Ready, r.Unknown, len(r.Singles))
 		}
+		if _, err := f.WhatIf(t.Context(), forecast.AskNodes, []readiness.Fault{"node:gamma"}); (err != nil) != disk.Stalled() {
+			t.Errorf("%+v: a single scenario: %v", disk, err)
+		}
 	}
 }
 
@@ -35,6 +41,7 @@ func TestAStallWarningSaysWhatFollows(t *testing.T) {
 		change     func(*cluster.State, *event.Local)
 	}{
 		{"three voters", "the services of alpha move", func(*cluster.State, *event.Local) {}},
+		{"a witness", "it runs no services", func(s *cluster.State, _ *event.Local) { s.Members[0].Witness = true }},
 		{"two voters", "beta fences alpha", pair},
 		{"both of two disks", "can decide nothing", func(s *cluster.State, l *event.Local) { pair(s, l); l.Disk = slowWrite }},
 		{"two of three disks", "can decide nothing", func(_ *cluster.State, l *event.Local) { l.Disk = slowWrite }},
@@ -44,7 +51,8 @@ func TestAStallWarningSaysWhatFollows(t *testing.T) {
 		d.disk = slowWrite
 		s, l := d.State()
 		c.change(s, l)
-		if w := impairments(status.Of(s, l, time.Now())); len(w) == 0 || !strings.Contains(w[0].Hint, c.want) {
+		w := health.Of(status.Of(s, l, time.Now()), nil).Problems
+		if !slices.ContainsFunc(w, func(w Warning) bool { return w.Code == "disk-stalled" && strings.Contains(w.Hint, c.want) }) {
 			t.Errorf("%s: %+v", c.name, w)
 		}
 	}

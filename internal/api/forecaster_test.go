@@ -66,7 +66,7 @@ func (d *foreseen) CheckAgents(context.Context, map[string][]cluster.AgentUse) m
 type forecaster struct{ *forecast.Forecaster }
 
 func (f forecaster) Readiness(ctx context.Context, pairs bool) *Readiness {
-	return ReadinessOf(f.Current(ctx, pairs), nil)
+	return withVerdict(f.Current(ctx, pairs), nil)
 }
 
 func freshReadiness(t *testing.T, d *foreseen) *Readiness {
@@ -75,7 +75,7 @@ func freshReadiness(t *testing.T, d *foreseen) *Readiness {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return ReadinessOf(r, nil)
+	return withVerdict(r, nil)
 }
 
 func TestAForecastIsKeptAndWaitsForAFailover(t *testing.T) {

@@ -60,7 +60,6 @@ type (
 )
 
 const (
-	NoState          = client.NoState
 	Gap              = client.Gap
 	MaxBody          = client.MaxBody
 	LevelOK          = client.LevelOK

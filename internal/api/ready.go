@@ -6,13 +6,14 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/forecast"
+	"linuxha/internal/health"
 	"linuxha/internal/readiness"
 )
 
 func (s *server) readiness(w http.ResponseWriter, r *http.Request) {
 	pairs := r.FormValue("pairs") == "1"
 	if depthOf(r) == forecast.AskOld {
-		answer(w, http.StatusOK, ReadinessOf(s.Forecaster().Current(r.Context(), pairs), s.Warnings()))
+		answer(w, http.StatusOK, withVerdict(s.Forecaster().Current(r.Context(), pairs), s.Warnings()))
 		return
 	}
 	result, err := s.Forecaster().Fresh(r.Context(), depthOf(r), pairs)
@@ -20,28 +21,13 @@ func (s *server) readiness(w http.ResponseWriter, r *http.Request) {
 		refuse(w, refusalOf("this node", err))
 		return
 	}
-	answer(w, http.StatusOK, ReadinessOf(result, s.Warnings()))
+	answer(w, http.StatusOK, withVerdict(result, s.Warnings()))
 }
 
-// ReadinessOf adds the verdict to a forecast. extra are the warnings that only the daemon can see.
-func ReadinessOf(r *forecast.Result, extra []Warning) *Readiness {
-	return &Readiness{Report: r.Report, Stale: r.Stale, Verdict: judge(r.View.State, StatusOf(r.View, extra), &r.Report, r.Foreseen)}
-}
-
-// previewOf names the services that a change would leave down, or put at risk.
-func previewOf(c *forecast.Change) Preview {
-	atRisk := map[string]bool{}
-	for _, s := range c.Before {
-		atRisk[s.ID] = s.Worst != nil && s.Worst.Outcome.Lasting()
-	}
-	down := alike(c.After, "is", "are", func(s *readiness.Service) *Trouble {
-		if s.State != readiness.Away {
-			return nil
-		}
-		return &Trouble{Level: LevelFailing, Code: "away", Text: "%s %s away afterwards."}
-	})
-	newly := slices.DeleteFunc(slices.Clone(c.After), func(s readiness.Service) bool { return atRisk[s.ID] })
-	return Preview{Effects: c.Effects, Risks: append(down, risks(newly, "afterwards")...)}
+// withVerdict adds the verdict to a forecast. host are the problems of the daemon's own host.
+func withVerdict(r *forecast.Result, host []Warning) *Readiness {
+	verdict := health.Of(r.View, host).Verdict(&health.Forecast{Report: &r.Report, Applies: r.Foreseen})
+	return &Readiness{Report: r.Report, Stale: r.Stale, Verdict: verdict}
 }
 
 // depthOf says how much a request has asked anew. A viewer has no fence device called.
@@ -65,7 +51,7 @@ func answerUnless(w http.ResponseWriter, v any, err error) {
 }
 
 func (s *server) verdict(w http.ResponseWriter, r *http.Request) {
-	answer(w, http.StatusOK, ReadinessOf(s.Forecaster().Current(r.Context(), false), s.Warnings()).Verdict)
+	answer(w, http.StatusOK, withVerdict(s.Forecaster().Current(r.Context(), false), s.Warnings()).Verdict)
 }
 
 // mostFaults is how many things can be made to fail at once.
@@ -89,7 +75,6 @@ func (s *server) whatIf(w http.ResponseWriter, r *http.Request) {
 			faults = append(faults, f)
 		}
 	}
-	var v readiness.Scenario
-	err := s.Forecaster().With(r.Context(), depthOf(r), func(facts readiness.Facts) { v = readiness.New(facts).WhatIf(faults...) })
+	v, err := s.Forecaster().WhatIf(r.Context(), depthOf(r), faults)
 	answerUnless(w, v, err)
 }

@@ -16,6 +16,7 @@ import (
 	"linuxha/internal/api/admission"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/health"
 	"linuxha/internal/page"
 	"linuxha/internal/status"
 )
@@ -40,7 +41,7 @@ type Daemon interface {
 	CheckAgents(ctx context.Context, questions map[string][]cluster.AgentUse) map[string]NodeAnswer
 	// RotateKeys replaces the secrets that all members share, without those who are away.
 	RotateKeys(ctx context.Context, by string, r Rotation) (*Rotated, error)
-	// Warnings are the troubles that only the daemon can see.
+	// Warnings are the problems of the daemon's own host (health.OfHost).
 	Warnings() []Warning
 }
 
@@ -103,7 +104,7 @@ func (s *server) settled(h http.HandlerFunc) http.HandlerFunc {
 		case r.Context().Err() == nil:
 			text := "this daemon has no state yet: no member that has one is reached; look at its log, or try again"
 			for _, x := range s.Warnings() {
-				if x.Code == NoState {
+				if x.Code == health.NoState {
 					text = x.Text + "\n" + x.Hint
 				}
 			}
@@ -160,7 +161,7 @@ func answer(w http.ResponseWriter, code int, v any) {
 }
 
 func (s *server) view() *Status {
-	return StatusOf(s.View(), s.Warnings())
+	return health.Of(s.View(), s.Warnings()).Status()
 }
 
 func (s *server) state(w http.ResponseWriter, _ *http.Request) {

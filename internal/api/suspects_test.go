@@ -10,6 +10,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
+	"linuxha/internal/health"
+	"linuxha/internal/status"
 )
 
 func TestStatusNamesTheCause(t *testing.T) {
@@ -31,19 +33,23 @@ func TestStatusNamesTheCause(t *testing.T) {
 		{"disk-stalled", "disk of alpha has failed", func(_ *cluster.State, l *event.Local) { l.Peers[0].Disk.Failed = true }},
 		{"tcp-blocked", "alpha is unreachable from beta: TCP", func(_ *cluster.State, l *event.Local) { l.Peers[0].Blocked, l.Peers[0].Reason = true, "TCP" }},
 		{"peer-suspect", "beta fences it and continues alone", func(_ *cluster.State, l *event.Local) { l.Quorate, l.Suspect = false, "alpha" }},
+		{"no-quorum", "quorum returns automatically", func(_ *cluster.State, l *event.Local) { l.Quorate, l.Suspect = false, "alpha" }},
+		{"disk-stalled", "disk of beta has failed", func(s *cluster.State, l *event.Local) {
+			s.Member("beta").State, l.Disk.Failed = cluster.NodeOffline, true
+		}},
 		{"isolated", "beta does not reach", func(_ *cluster.State, l *event.Local) { l.Isolated = true }},
 		{"fencing-failed", "no route", func(_ *cluster.State, l *event.Local) { l.Quorate, l.Calls = false, []cluster.Fencing{call} }},
 	} {
 		s := newForeseen(t).state.Load()
 		l := &event.Local{Node: "beta", Quorate: true, Peers: []event.PeerView{{Node: "alpha", Reachable: true}}}
 		has := func() bool {
-			return slices.ContainsFunc(Derive(s, l, nil, now).Warnings, func(w Warning) bool { return w.Code == c.code && strings.Contains(w.Text, c.text) })
+			return slices.ContainsFunc(health.Of(status.Of(s, l, now), nil).Problems, func(w Warning) bool { return w.Code == c.code && strings.Contains(w.Text+w.Hint, c.text) })
 		}
 		if has() {
 			t.Errorf("%s without a fault", c.code)
 		}
 		if c.fault(s, l); !has() {
-			t.Errorf("no %s with %q in %+v", c.code, c.text, Derive(s, l, nil, now).Warnings)
+			t.Errorf("no %s with %q in %+v", c.code, c.text, health.Of(status.Of(s, l, now), nil).Problems)
 		}
 	}
 }
@@ -57,7 +63,7 @@ func TestTheVerdictNamesTheWaitForASuspect(t *testing.T) {
 		s = s.WithConfig(cfg)
 		s.Members[0].State, s.Members[0].Since = cluster.NodeLost, time.Now()
 		d.state.Store(s)
-		if v := ReadinessOf(forecast.New(d).Current(t.Context(), false), nil).Verdict; v.Detail != "unless alpha returns, the failover begins within 10m0s" {
+		if v := withVerdict(forecast.New(d).Current(t.Context(), false), nil).Verdict; v.Detail != "unless alpha returns, the failover begins within 10m0s" {
 			t.Errorf("%+v", v)
 		}
 		time.Sleep(time.Minute) // lets the forecast that was begun end

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/health"
 )
 
 // watchedTime is for how long an unchanged status is shared; it contains the time.
@@ -33,7 +34,7 @@ func (s *server) watched() *watched {
 	w := &watched{state: state, changed: changed, made: time.Now()}
 	warnings, now := sync.OnceValue(s.Warnings), w.made.UTC()
 	w.digest = sync.OnceValue(func() string { return digestOf(state, local, warnings(), now) })
-	w.status = sync.OnceValue(func() *Status { return StatusOf(s.View(), warnings()) })
+	w.status = sync.OnceValue(func() *Status { return health.Of(s.View(), warnings()).Status() })
 	w.whole = sync.OnceValues(func() ([]byte, error) { return json.Marshal(w.status()) })
 	w.shown = sync.OnceValues(func() ([]byte, error) { return json.Marshal(concealed(w.status())) })
 	s.shared = w

@@ -13,6 +13,7 @@ import (
 
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/health"
 )
 
 // The exit codes of a monitoring plug-in. They are not those of the other commands.
@@ -41,13 +42,14 @@ func newCheck() *cobra.Command {
 		Long: `Print one line with performance data, and exit as a monitoring plug-in does:
 
     0 OK
-    1 WARNING    a link is down, a node is offline or in standby, something is in maintenance
-                 or unmanaged, a failure is not cleaned up, or 'ha status' has a warning
-    2 CRITICAL   a resource has failed or should run and does not, or 'ha status' has an error:
-                 no quorum, a lost node, no node left to take over, a fence device that fails
+    1 WARNING    for example: a link is down, a node was shut down or is in standby, something is
+                 in maintenance, a failure is not cleaned up, a spare could not start a service
+    2 CRITICAL   for example: a resource should run and does not, no quorum, a node is lost or
+                 unexpectedly off, a fence device fails
     3 UNKNOWN    no daemon answers in time, or the command line is wrong
 
-Each problem comes with its code in brackets, which --ignore takes.`,
+Each problem comes with its code in brackets, which --ignore takes. All are listed in
+docs/reference/problems.md. For what a further failure would do, run 'ha ready'.`,
 		Example: "  ha check\n  ha check --ignore standby,maintenance",
 	}
 	asJSON := addJSON(cmd)
@@ -75,7 +77,7 @@ Each problem comes with its code in brackets, which --ignore takes.`,
 		}
 		ctx, cancel := context.WithTimeout(cmd.Context(), *timeout)
 		defer cancel()
-		s, err := connect().Status(ctx)
+		s, err := statusWithHealth(ctx)
 		switch {
 		case err == nil:
 			return end(examine(s, *ignore))
@@ -114,13 +116,18 @@ func examine(s *api.Status, ignore []string) checkup {
 			counts["resources_running"]++
 		}
 	}
-	c := checkup{Counts: counts, Problems: slices.DeleteFunc(problemsOf(s), func(w api.Warning) bool { return slices.Contains(ignore, w.Code) })}
+	c := checkup{Counts: counts, Problems: []api.Warning{}}
+	for _, p := range s.Problems {
+		if !slices.Contains(ignore, p.Code) && !slices.Contains(ignore, cmp.Or(p.Alias, p.Code)) {
+			p.Code, p.Alias = cmp.Or(p.Alias, p.Code), ""
+			c.Problems = append(c.Problems, p)
+		}
+	}
 	if len(c.Problems) == 0 {
 		c.Summary = fmt.Sprintf("%s: %d of %d nodes online, %d of %d resources running", s.Cluster, counts["nodes_online"], counts["nodes"], counts["resources_running"], counts["resources"])
 		return c
 	}
-	slices.SortStableFunc(c.Problems, func(a, b api.Warning) int { return strings.Compare(a.Severity, b.Severity) })
-	if c.Code = checkWarning; c.Problems[0].Severity == "error" {
+	if c.Code = checkWarning; health.Critical(c.Problems) {
 		c.Code = checkCritical
 	}
 	var texts []string
@@ -134,50 +141,19 @@ func examine(s *api.Status, ignore []string) checkup {
 	return c
 }
 
-// problemsOf adds to the warnings of a status what its tables show.
-func problemsOf(s *api.Status) []api.Warning {
-	out := slices.DeleteFunc(append([]api.Warning{}, s.Warnings...), func(w api.Warning) bool { return w.Code == "deadline" }) // its hold is named
-	add := func(severity, code, object, format string, args ...any) {
-		if !slices.ContainsFunc(s.Warnings, func(w api.Warning) bool { return w.Code == code && (w.Object == "" || w.Object == object) }) {
-			out = append(out, api.Warning{Code: code, Severity: severity, Object: object, Text: fmt.Sprintf(format, args...)})
+// statusWithHealth returns the status with its level and problems, also from a daemon that is too
+// old to send them.
+func statusWithHealth(ctx context.Context) (*api.Status, error) {
+	s, err := connect().Status(ctx)
+	if err != nil || s.Level != "" {
+		return s, err
+	}
+	state := &cluster.State{}
+	if len(s.Nodes) > 0 {
+		if state, err = connect().State(ctx); err != nil {
+			return nil, err
 		}
 	}
-	if !s.Quorate {
-		add("error", "no-quorum", "", "%s has no quorum", s.Node)
-		return out // the rest is out of date
-	}
-	for _, r := range primitivesOf(&api.Resource{Members: s.Resources}) {
-		switch {
-		case slices.Contains([]string{"failed", "blocked", "unknown", "partial"}, r.State):
-			add("error", "resource", r.ID, "%s", whereabouts(r))
-		case slices.Contains(s.Idle, r.ID):
-			add("error", "not-running", r.ID, "%s should run and does not", r.ID)
-		case !r.Managed && !r.Maintenance:
-			add("warning", "unmanaged", r.ID, "%s is unmanaged", r.ID)
-		}
-	}
-	for _, h := range s.Holds {
-		if h.Kind != cluster.HoldBan {
-			add("warning", string(h.Kind), h.Resource+h.Node, "%s is in %s", cmp.Or(h.Resource, h.Node, "the cluster"), h.Kind)
-		}
-	}
-	for _, n := range s.Nodes {
-		if n.State != "online" {
-			add("warning", "offline", n.Name, "%s is %s", n.Name, n.State)
-			continue
-		}
-		for k := range n.Addresses {
-			shared := slices.ContainsFunc(s.Nodes, func(own api.Node) bool { return own.Name == s.Node && own.Name != n.Name && k < len(own.Addresses) })
-			told := slices.ContainsFunc(s.Warnings, func(w api.Warning) bool {
-				return w.Code == "link-down" && strings.Contains(w.Text, "("+n.Addresses[k]+")")
-			})
-			if shared && !told && !n.Unwatched && !slices.ContainsFunc(n.Links, func(l api.Link) bool { return l.Link == k && l.Up }) {
-				add("warning", "link-down", n.Name, "link %d between %s and %s is down", k+1, s.Node, n.Name)
-			}
-		}
-	}
-	for _, f := range s.Failures {
-		add("warning", "failure", f.Resource, "%s of %s failed on %s", f.Operation, f.Resource, f.Node)
-	}
-	return out
+	health.Complete(s, state)
+	return s, nil
 }

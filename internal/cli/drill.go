@@ -14,6 +14,7 @@ import (
 
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/health"
 	"linuxha/internal/readiness"
 )
 
@@ -120,7 +121,7 @@ func awaitDrill(cmd *cobra.Command, d cluster.Drill) (cluster.Drill, error) {
 			return nil, nil
 		}
 		if time.Since(began) > d.Expected+progressPause {
-			if v, err := connect().Verdict(ctx); err == nil && v.Code == "away" && v.Mend != nil {
+			if v, err := connect().Verdict(ctx); err == nil && v.Code == health.Away && v.Mend != nil {
 				return []string{fmt.Sprintf("%s. %s\n  %s: %s", d.Service, v.Text, v.Detail, v.Mend.Command)}, nil
 			}
 		}

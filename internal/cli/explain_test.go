@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"linuxha/internal/api"
+	"linuxha/internal/health"
 	"linuxha/internal/scheduler"
+	"linuxha/internal/status"
 )
 
 // TestExplain: what runs, and what is stopped because somebody said so.
@@ -17,7 +19,7 @@ func TestExplain(t *testing.T) {
 	}
 	var out bytes.Buffer
 	for _, id := range []string{"site", "spare"} {
-		r, err := findResource(api.Derive(s, local, nil, now), id)
+		r, err := findResource(health.Of(status.Of(s, local, now), nil).Status(), id)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/health"
 )
 
 func newMaintenance() *cobra.Command {
@@ -60,7 +61,7 @@ func maintenanceSwitch(parent, use string, on bool) *cobra.Command {
 			return err
 		}
 		for _, w := range s.Warnings {
-			if w.Code == "detached" {
+			if w.Code == health.Detached {
 				defer printTroubles(out, styleOf(out), []string{"but " + w.Text + "; " + w.Hint})
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/api"
+	"linuxha/internal/health"
 	"linuxha/internal/readiness"
 )
 
@@ -84,8 +85,7 @@ The exit code is 3 if a service is away or left alone, or would stay away after 
 			}
 			show = func() { text.service(r) }
 		}
-		unready := func(s readiness.Service) bool { return !s.Ready && s.State != readiness.Stopped }
-		return end(r, show, r.Unknown != "" || slices.ContainsFunc(r.Services, unready))
+		return end(r, show, !health.Ready(&r.Report))
 	}
 	return cmd
 }

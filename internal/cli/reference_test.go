@@ -13,6 +13,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/crm"
+	"linuxha/internal/health"
 )
 
 // The reference pages are made from the code: a page that differs fails, and
@@ -22,6 +23,7 @@ func TestReference(t *testing.T) {
 		"commands.md":      commandReference(),
 		"configuration.md": config.Reference(),
 		"agents.md":        agentReference(),
+		"problems.md":      health.Reference(),
 		"routes.md":        api.Reference(),
 		"tools.md":         crm.Reference(),
 	} {

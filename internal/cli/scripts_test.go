@@ -40,7 +40,7 @@ func TestVerdicts(t *testing.T) {
 }
 
 func TestCheckIsOneLine(t *testing.T) {
-	c := examine(&api.Status{Quorate: true, Warnings: []api.Warning{{Severity: "warning", Text: "a|b\nc"}, {Severity: "error", Text: "worst"}}}, nil)
+	c := examine(&api.Status{Quorate: true, Problems: []api.Warning{{Severity: "error", Text: "worst"}, {Severity: "warning", Text: "a|b\nc"}}}, nil)
 	if line := c.line(); c.Code != checkCritical || !strings.Contains(line, "worst []; a/b c") || strings.Count(line, "|") != 1 {
 		t.Errorf("%d: %s", c.Code, line)
 	}

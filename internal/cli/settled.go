@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/health"
 )
 
 // Commands that change what runs where say what came of it, not what was ordered.
@@ -129,7 +130,7 @@ func printTroubles(out io.Writer, st style, troubles []string) {
 // it then.
 func known(s *api.Status, r *api.Resource) (out []string) {
 	for _, w := range s.Warnings {
-		if w.Code == "blocked" && contains(r, w.Object) {
+		if w.Code == health.Blocked && contains(r, w.Object) {
 			out = append(out, w.Text+"; "+w.Hint)
 		}
 	}
@@ -137,7 +138,7 @@ func known(s *api.Status, r *api.Resource) (out []string) {
 		return out
 	}
 	for _, w := range s.Warnings {
-		if w.Code == api.CrashLoop && contains(r, w.Object) {
+		if w.Code == health.CrashLoop && contains(r, w.Object) {
 			out = append(out, w.Text)
 		}
 	}

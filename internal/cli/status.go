@@ -12,6 +12,7 @@ import (
 
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/health"
 )
 
 func newStatus() *cobra.Command {
@@ -26,12 +27,12 @@ func newStatus() *cobra.Command {
 	}
 	asJSON := addJSON(cmd)
 	watch := cmd.Flags().BoolP("watch", "w", false, "go on, and show every change")
-	check := cmd.Flags().Bool("exit-code", false, "exit with 3 if there is trouble: an error among the warnings, or a resource that is not as it should be")
+	check := cmd.Flags().Bool("exit-code", false, "exit with 3 if there is a problem for which 'ha check' is CRITICAL")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		out := cmd.OutOrStdout()
 		st := styleOf(out)
 		if !*watch {
-			s, err := connect().Status(cmd.Context())
+			s, err := statusWithHealth(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -40,7 +41,7 @@ func newStatus() *cobra.Command {
 			} else {
 				printStatus(out, st, s)
 			}
-			if err == nil && *check && troubled(s) {
+			if err == nil && *check && health.Critical(s.Problems) {
 				err = &ExitError{Code: ExitTrouble}
 			}
 			return err
@@ -66,14 +67,6 @@ func newStatus() *cobra.Command {
 		})
 	}
 	return cmd
-}
-
-// troubled tells whether a person has to look.
-func troubled(s *api.Status) bool {
-	wrong := func(r api.Resource) bool {
-		return slices.Contains([]string{"failed", "blocked", "unknown", "partial"}, r.State)
-	}
-	return slices.ContainsFunc(s.Warnings, func(w api.Warning) bool { return w.Severity == "error" }) || slices.ContainsFunc(s.Resources, wrong)
 }
 
 func printStatus(out io.Writer, st style, s *api.Status) {
@@ -161,11 +154,24 @@ func unseen(s *api.Status, n *api.Node) bool {
 	return n.Unwatched && !s.Quorate && n.State == "unclean"
 }
 
+// mostAlike is how many warnings with the same code are printed.
+const mostAlike = 8
+
 func printWarningsOf(out io.Writer, st style, s *api.Status) {
+	total, printed := map[string]int{}, map[string]int{}
 	for _, w := range s.Warnings {
-		fmt.Fprintf(out, "%s %s\n", st.severity(w.Severity)("!"), st.severity(w.Severity)(w.Text))
-		if w.Hint != "" {
-			fmt.Fprintf(out, "  %s\n", st.faint(w.Hint))
+		total[w.Code]++
+	}
+	for _, w := range s.Warnings {
+		paint := st.severity(w.Severity)
+		switch printed[w.Code]++; {
+		case printed[w.Code] <= mostAlike:
+			fmt.Fprintf(out, "%s %s\n", paint("!"), paint(w.Text))
+			if w.Hint != "" {
+				fmt.Fprintf(out, "  %s\n", st.faint(w.Hint))
+			}
+		case printed[w.Code] == total[w.Code]:
+			fmt.Fprintf(out, "%s %s\n", paint("!"), paint(fmt.Sprintf("and %d more of the kind %s: see 'ha status --json'", total[w.Code]-mostAlike, w.Code)))
 		}
 	}
 }

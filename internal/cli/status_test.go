@@ -14,6 +14,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
+	"linuxha/internal/health"
+	"linuxha/internal/status"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -115,14 +117,14 @@ resource "spare" {
 func TestStatusText(t *testing.T) {
 	s, local, now := exampleState(t)
 	var out bytes.Buffer
-	printStatus(&out, style{}, api.Derive(s, local, []api.Warning{{Code: "slow-disk", Severity: "warning", Text: "a sync takes 80 ms"}}, now))
+	printStatus(&out, style{}, health.Of(status.Of(s, local, now), []api.Warning{{Code: "slow-disk", Severity: "warning", Text: "a sync takes 80 ms"}}).Status())
 	golden(t, "status.txt", out.String())
 }
 
 func TestStatusJSON(t *testing.T) {
 	s, local, now := exampleState(t)
 	var out bytes.Buffer
-	if err := printJSON(&out, api.Derive(s, local, nil, now)); err != nil {
+	if err := printJSON(&out, health.Of(status.Of(s, local, now), nil).Status()); err != nil {
 		t.Fatal(err)
 	}
 	golden(t, "status.json", out.String())
@@ -133,6 +135,6 @@ func TestStatusWithoutQuorum(t *testing.T) {
 	s, local, now := exampleState(t)
 	local.Quorate, local.Leader, local.Peers, local.Contact = false, "", nil, 90*time.Second
 	var out bytes.Buffer
-	printStatus(&out, style{}, api.Derive(s, local, nil, now))
+	printStatus(&out, style{}, health.Of(status.Of(s, local, now), nil).Status())
 	golden(t, "status-no-quorum.txt", out.String())
 }

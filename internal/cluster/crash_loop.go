@@ -32,6 +32,9 @@ type CrashLoop struct {
 	BannedUntil time.Time `json:"banned_until,omitzero"` // till then it starts there only if no other node can run it
 }
 
+// Ongoing reports whether a failure at the moment now would continue the loop.
+func (l CrashLoop) Ongoing(now time.Time) bool { return now.Sub(l.RestartAt) <= loopWindow }
+
 // CrashLoops returns those that have an effect at the moment now, oldest first.
 func (s *State) CrashLoops(now time.Time) (loops []CrashLoop) {
 	for at, failures := range s.crashes() {

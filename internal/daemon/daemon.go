@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"os"
 	"strconv"
 	"strings"
 	"sync"
@@ -18,6 +19,7 @@ import (
 	"syscall"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/agent"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -72,6 +74,8 @@ type Daemon struct {
 	outside     atomic.Pointer[outside] // nil unless the daemon asks to be let in
 	refused     atomic.Pointer[turnedAway]
 	identity    event.Identity // the newest that was written
+
+	ownCertificate ownCertificate
 }
 
 // New reads the node's files. Nothing is opened before Run.
@@ -112,6 +116,7 @@ func (d *Daemon) Stop(restart bool) {
 func (d *Daemon) Run(ctx context.Context) error {
 	err := d.run(ctx)
 	if isDiskFault(err) {
+		d.noteDiskFault(err)
 		// systemd gives up on a unit that restarts once a second, and the disk may be repaired later.
 		select {
 		case <-ctx.Done():
@@ -126,6 +131,14 @@ const diskFaultPause = 2 * time.Second
 
 // diskFault is the end of a core that could not write its state.
 type diskFault struct{ error }
+
+// noteDiskFault leaves the reason beside the socket, where clients look if no daemon answers.
+func (d *Daemon) noteDiskFault(cause error) {
+	text := fmt.Sprintf("it ended at %s because it cannot use the disk that holds %s: %v\n", time.Now().Format(time.DateTime), d.root.path("var/lib/ha"), cause)
+	if err := errors.Join(os.MkdirAll(d.root.run(), 0o755), writeFile(client.ExitNote(d.root.Socket()), []byte(text), 0o644)); err != nil {
+		d.log.Warn("clients cannot learn why this daemon ends", "error", err)
+	}
+}
 
 func isDiskFault(err error) bool {
 	is := func(target error) bool { return errors.Is(err, target) }
@@ -166,6 +179,7 @@ func (d *Daemon) run(ctx context.Context) error {
 		return err
 	}
 	defer d.closing("API", closeAPI)
+	_ = os.Remove(client.ExitNote(d.root.Socket())) // there is seldom one
 	defer close(d.ended)
 	defer d.sendAlerts()()
 	running, stop := context.WithCancel(ctx)

@@ -2,12 +2,14 @@ package daemon
 
 import (
 	"crypto/tls"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/keys"
+	"linuxha/internal/health"
 )
 
 // Authority is the file with the CA certificates by which clients of the API recognise the nodes. Everybody may read it.
@@ -24,13 +26,10 @@ func (d *Daemon) publishAuthority() {
 type https struct {
 	d *Daemon
 
-	mu        sync.Mutex
-	issuedBy  *keys.Set
-	issued    *tls.Certificate
-	issuedAt  time.Time // by the wall clock, which is the one that clients go by
-	own       *tls.Certificate
-	ownReadAt time.Time
-	ownError  string
+	mu       sync.Mutex
+	issuedBy *keys.Set
+	issued   *tls.Certificate
+	issuedAt time.Time // by the wall clock, which is the one that clients go by
 }
 
 const (
@@ -56,11 +55,11 @@ func (h *https) config(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 // certificate is the administrator's own for who asks for one of its names, else one of the
 // cluster's authority.
 func (h *https) certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+	if own, _ := h.d.ownCertificate.load(h.d.root, h.d.log); own != nil && own.Leaf.VerifyHostname(hello.ServerName) == nil {
+		return own, nil
+	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.readOwn(); h.own != nil && h.own.Leaf.VerifyHostname(hello.ServerName) == nil {
-		return h.own, nil
-	}
 	set, now := h.d.credentials.shared.Load(), time.Now().Round(0)
 	if h.issuedBy != set || now.Sub(h.issuedAt).Abs() > reissuePause {
 		authority, err := set.ServerAuthority()
@@ -80,20 +79,41 @@ func (h *https) certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error
 	return h.issued, nil
 }
 
-// readOwn notices a renewed certificate. While its two files do not fit, the former one stays.
-func (h *https) readOwn() {
-	if time.Since(h.ownReadAt) < rereadPause {
-		return
+// ownCertificate is the administrator's own certificate for the API, if there is one.
+type ownCertificate struct {
+	mu      sync.Mutex
+	pair    *tls.Certificate
+	readAt  time.Time
+	failure string
+}
+
+func (r Root) apiCertificate() string { return r.path("etc/ha/api.crt") }
+
+// load notices a renewed certificate. While its two files do not fit, the former one stays.
+func (c *ownCertificate) load(root Root, log *slog.Logger) (pair *tls.Certificate, failure string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if time.Since(c.readAt) < rereadPause {
+		return c.pair, c.failure
 	}
-	h.ownReadAt = time.Now()
-	file := h.d.root.path("etc/ha/api.crt")
-	switch pair, err := tls.LoadX509KeyPair(file, h.d.root.path("etc/ha/api.key")); {
+	c.readAt = time.Now()
+	switch pair, err := tls.LoadX509KeyPair(root.apiCertificate(), root.path("etc/ha/api.key")); {
 	case err == nil:
-		h.own, h.ownError = &pair, ""
-	case !exists(file):
-		h.own = nil
-	case err.Error() != h.ownError:
-		h.ownError = err.Error()
-		h.d.log.Error("the API's own certificate cannot be used", "file", file, "error", err)
+		c.pair, c.failure = &pair, ""
+	case !exists(root.apiCertificate()):
+		c.pair, c.failure = nil, ""
+	case err.Error() != c.failure:
+		c.failure = err.Error()
+		log.Error("the API's own certificate cannot be used", "file", root.apiCertificate(), "error", err)
 	}
+	return c.pair, c.failure
+}
+
+func (c *ownCertificate) describe(root Root, log *slog.Logger) health.Certificate {
+	pair, failure := c.load(root, log)
+	out := health.Certificate{File: root.apiCertificate(), Error: failure}
+	if pair != nil {
+		out.NotBefore, out.NotAfter = pair.Leaf.NotBefore, pair.Leaf.NotAfter
+	}
+	return out
 }

@@ -6,13 +6,15 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 
-	"linuxha/internal/api"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/stream"
+	"linuxha/internal/health"
 )
 
 // membershipAnswer tells a node how things stand. Only who has quorum knows who is a member.
@@ -117,28 +119,12 @@ func (s *strangers) note(from netip.Addr, what func(*stranger)) {
 	}
 }
 
-func (s *strangers) warnings() (out []api.Warning) {
+func (s *strangers) recent() (out []health.Stranger) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for from, x := range s.seen {
-		if time.Since(x.at) > strangerTime {
-			delete(s.seen, from)
-			continue
-		}
-		w := api.Warning{
-			Code: "former-cluster", Severity: "warning",
-			Text: fmt.Sprintf("the host at %s takes this node for a member of another cluster", from),
-			Hint: "if that cluster is no more: stop ha there, empty /var/lib/ha and /etc/ha, and let the host join this one",
-		}
-		if x.cluster != "" {
-			w.Text += fmt.Sprintf(", called %q", x.cluster)
-		}
-		if x.beats {
-			w.Severity = "error"
-			w.Text += ": both may run the same services"
-			w.Hint += "; if 'ha init' was typed here instead of 'ha join': do that here, and let this host join that cluster"
-		}
-		out = append(out, w)
+	maps.DeleteFunc(s.seen, func(_ netip.Addr, x stranger) bool { return time.Since(x.at) > strangerTime })
+	for _, from := range slices.SortedFunc(maps.Keys(s.seen), netip.Addr.Compare) {
+		out = append(out, health.Stranger{Address: from.String(), Cluster: s.seen[from].cluster, Heartbeats: s.seen[from].beats})
 	}
 	return out
 }

@@ -21,11 +21,15 @@ func (d *Daemon) Forecaster() *forecast.Forecaster { return d.forecaster }
 // Vitals are the metrics of this daemon itself.
 func (d *Daemon) Vitals() metrics.Vitals {
 	identity := d.credentials.identity
-	return metrics.Vitals{
+	v := metrics.Vitals{
 		Version:      d.options.Version,
 		Certificates: map[string]time.Time{"node": identity.Certificate().Leaf.NotAfter, "authority": d.credentials.authority.Load().Certificate.NotAfter},
 		Delays:       map[string]time.Duration{"sync": d.measures.sync.get(), "loop": d.measures.loop.get(), "heartbeat": d.measures.beat.get()},
 	}
+	if own, _ := d.ownCertificate.load(d.root, d.log); own != nil {
+		v.Certificates["api"] = own.Leaf.NotAfter
+	}
+	return v
 }
 
 // TestAlert sends a message from this node to one destination.

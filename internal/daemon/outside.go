@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"linuxha/internal/agent"
-	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/health"
 	"linuxha/internal/settings"
 )
 
@@ -178,18 +178,10 @@ func sameAnswers(refusal string) string {
 	return strings.Join(texts, "; ")
 }
 
-// warning tells people of it.
-func (o *outside) warning(root Root) api.Warning {
-	w := api.Warning{Code: api.NoState, Severity: "error", Text: "this node takes no part, and asks to be let in again: " + o.reason}
-	if o.refusal != "" {
-		w.Text += "; so far: " + sameAnswers(o.refusal)
-	}
-	if len(o.running) > 0 {
-		w.Text += "; it goes on running " + strings.Join(o.running, ", ")
-	}
-	w.Hint = "start ha on members that have their state. If none has: stop ha on all nodes, empty /var/lib/ha and /etc/ha there, form the cluster anew (ha init, ha join), and apply the last configuration"
+func (o *outside) describe(root Root) *health.Outside {
+	out := &health.Outside{Reason: o.reason, Refusal: sameAnswers(o.refusal), Running: o.running}
 	if exists(root.Configuration()) {
-		w.Hint += ", of which this node has a copy: save " + root.Configuration() + " first"
+		out.ConfigCopy = root.Configuration()
 	}
-	return w
+	return out
 }

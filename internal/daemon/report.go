@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/internal/health"
 	"linuxha/internal/protect"
 )
 
@@ -20,7 +20,7 @@ const maxReportLog = 4 << 20
 // reportFiles are those of the host, and the cluster as this daemon sees it.
 func (d *Daemon) reportFiles(ctx context.Context, since time.Time) map[string]string {
 	files := HostFiles(ctx, d.root, d.options.Version, since)
-	if status, err := json.MarshalIndent(api.StatusOf(d.View(), d.Warnings()), "", "  "); err == nil {
+	if status, err := json.MarshalIndent(health.Of(d.View(), d.Warnings()).Status(), "", "  "); err == nil {
 		files["status.json"] = string(status)
 	}
 	return files

@@ -105,17 +105,3 @@ func (d *Daemon) spreadKeys(ctx context.Context, away []string) (*api.Rotated, e
 	slices.Sort(done.Nodes)
 	return done, nil
 }
-
-// keyWarnings tell of a rotation that has not come to its end here.
-func (d *Daemon) keyWarnings() []api.Warning {
-	switch set := d.credentials.shared.Load(); {
-	case len(set.Ring.Keys) > 1:
-		return []api.Warning{{Code: "keys-rotating", Severity: "warning", Text: "a rotation of the keys has not ended: the old ones still count", Hint: "if none is under way: ha keys rotate"}}
-	case set.Previous != nil:
-		return []api.Warning{{
-			Code: "previous-ca", Severity: "warning", Text: "the keys were rotated, and the API still uses the previous CA",
-			Hint: "copy " + d.root.Authority() + " to load balancers, Prometheus and other API clients, then run: ha keys rotate --finish",
-		}}
-	}
-	return nil
-}

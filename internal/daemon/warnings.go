@@ -2,118 +2,69 @@ package daemon
 
 import (
 	"context"
-	"fmt"
 	"net"
-	"slices"
-	"strings"
 	"syscall"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/driver/link"
+	"linuxha/internal/health"
 )
 
-// Warnings are the troubles that only this daemon can see.
-func (d *Daemon) Warnings() []api.Warning {
+// Warnings are the problems that only this daemon can see.
+func (d *Daemon) Warnings() []client.Warning { return health.OfHost(d.hostFacts()) }
+
+// hostFacts measures this host.
+func (d *Daemon) hostFacts() *health.Host {
+	state, local := d.State()
+	h := &health.Host{Node: d.settings.Node, Now: time.Now(), State: state, Local: local, Links: d.settings.Links}
 	if o := d.outside.Load(); o != nil {
-		return []api.Warning{o.warning(d.root)}
+		h.Outside = o.describe(d.root)
+		return h
 	}
-	out := d.keyWarnings()
-	state, _ := d.State()
-	times := state.Config.Detection.Resolve()
-	name := times.Preset
-	if name == "" {
-		name = fmt.Sprintf("%s / %s", times.Interval, times.DeadTime)
-	}
-	slow := func(code, what string, took, limit time.Duration) {
-		if took > limit {
-			out = append(out, api.Warning{
-				Code: code, Severity: "warning",
-				Text: fmt.Sprintf("detection %q is too tight for %s: %s took %s, and %s is the most that it leaves room for", name, d.settings.Node, what, took.Round(time.Millisecond), limit),
-				Hint: "choose slower detection times, or find out what slows the machine",
-			})
-		}
-	}
-	if l := d.life.Load(); l != nil && l.beats.Load() != nil {
-		d.measures.beat.add(l.beats.Load().Delay())
-	}
-	slow("slow-disk", "a sync of the state", d.measures.sync.get(), times.DeadTime/4)
-	slow("slow-loop", "waking up", d.measures.loop.get(), times.DeadTime/4)
-	slow("slow-heartbeat", "sending a heartbeat", d.measures.beat.get(), max(times.Interval, times.DeadTime/4))
 	if l := d.life.Load(); l != nil {
-		device, wanted := l.watchdog.Load(), state.Config.Watchdog
-		if device != nil && wanted != nil && device.Timeout() >= wanted.Timeout+time.Second {
-			out = append(out, api.Warning{
-				Code: "watchdog-timeout", Severity: "warning",
-				Text: fmt.Sprintf("the watchdog %s does not take the time-out %s: it has %s, and the recovery of what runs here may wait that long", wanted.Device, wanted.Timeout, device.Timeout()),
-				Hint: "configure the time-out that it has, or use another watchdog",
-			})
-		}
-	}
-	if n := d.measures.dropped.Load(); n > 0 {
-		out = append(out, api.Warning{Code: "heartbeats-dropped", Severity: "warning", Text: fmt.Sprintf("%d heartbeats came while this daemon stood still, and were dropped", n)})
-	}
-	return append(out, d.hostTroubles()...)
-}
-
-const (
-	scarce   = 64 << 20        // bytes left of the state's disk that are too few, if they are a tenth of it as well
-	maxApart = 5 * time.Second // of two clocks
-)
-
-// hostTroubles are those of this host that people elsewhere have to know as well.
-func (d *Daemon) hostTroubles() (out []api.Warning) {
-	add := func(code, text, hint string) {
-		out = append(out, api.Warning{Code: code, Severity: "error", Text: text, Hint: hint})
+		l.addHostFacts(h)
 	}
 	var disk syscall.Statfs_t
 	if err := syscall.Statfs(d.root.path("var/lib/ha"), &disk); err == nil {
-		left, all := disk.Bavail*uint64(disk.Bsize), disk.Blocks*uint64(disk.Bsize)
-		if left < scarce && left < all/10 {
-			add("disk-full", fmt.Sprintf("the disk that holds %s on %s is full but for %d MiB of %d", d.root.path("var/lib/ha"), d.settings.Node, left>>20, all>>20),
-				"free space there: a node that cannot write its state loses its services, and is then fenced")
-		}
+		h.DiskFree, h.DiskSize = disk.Bavail*uint64(disk.Bsize), disk.Blocks*uint64(disk.Bsize)
 	}
-	state, local := d.State()
-	if apart := local.Apart.Abs(); apart > maxApart {
-		add("clocks-apart", fmt.Sprintf("the clocks of %s and %s are %s apart", d.settings.Node, local.Leader, apart.Round(time.Second)),
-			"let all hosts follow one source of time (chrony, systemd-timesyncd): events and failures have wrong times until then, and join tokens and rules with dates end early or late")
-	}
-	if m := state.Member(d.settings.Node); m != nil && !local.Quorate && len(m.Links) > 0 && !slices.Equal(m.Links, d.settings.Links) {
-		add("other-address", fmt.Sprintf("%s uses %s, but the other nodes look for it at %s", d.settings.Node, strings.Join(d.settings.Links, ", "), strings.Join(m.Links, ", ")),
-			"let at least one of these addresses work again until the node is back: others learn new ones from it")
-	}
-	if r := d.refused.Load(); r != nil && time.Since(r.last) < asksAnew && r.last.Sub(r.since) > asksAnew/2 {
+	if r := d.refused.Load(); r != nil && persists(r.since, r.last) {
 		host, _, _ := net.SplitHostPort(r.from)
-		add("cannot-join", fmt.Sprintf("%s at %s asks to be let in and is refused: %s", r.node, host, r.why), "'ha status' on that host says what it goes on running")
+		h.Refused = &health.Refused{Node: r.node, Address: host, Why: r.why}
 	}
-	if l := d.life.Load(); l != nil && l.beats.Load() != nil {
-		if f := l.beats.Load().Foreign(); f != nil && time.Since(f.Last) < asksAnew && f.Last.Sub(f.Since) > asksAnew/2 {
-			d.strangers.beats(f.From.Unmap())
-		}
-		if holes := l.beats.Load().BlackHoles(); len(holes) > 0 {
-			out = append(out, blackHoleWarning(d.settings.Node, holes))
-		}
+	keys := d.credentials.shared.Load()
+	if h.RotatingKeys = len(keys.Ring.Keys) > 1; keys.Previous != nil {
+		h.PreviousCA = d.root.Authority()
 	}
-	out = append(out, d.ownAddressWarnings(&state.Config)...)
-	return append(out, d.strangers.warnings()...)
+	m := &d.measures
+	m.drops.add(m.dropped.Swap(0))
+	h.SyncDelay, h.LoopDelay, h.HeartbeatDelay, h.DropsHeartbeats = m.sync.recurring(), m.loop.recurring(), m.beat.recurring(), m.drops.recurring() > 0
+	h.Certificate, h.Strangers = d.ownCertificate.describe(d.root, d.log), d.strangers.recent()
+	return h
 }
 
-const mtuBlackHole = "mtu-black-hole"
+// persists reports whether something that repeats has gone on for a while, and has not ended.
+func persists(since, last time.Time) bool {
+	return time.Since(last) < asksAnew && last.Sub(since) > asksAnew/2
+}
 
-func blackHoleWarning(node string, holes []link.BlackHole) api.Warning {
-	var paths []string
-	for _, h := range holes {
-		paths = append(paths, fmt.Sprintf("%d bytes from %s on link %d", h.Size, h.Peer, h.Link+1))
+func (l *life) addHostFacts(h *health.Host) {
+	if beats := l.beats.Load(); beats != nil {
+		l.d.measures.beat.add(beats.Delay())
+		if f := beats.Foreign(); f != nil && persists(f.Since, f.Last) {
+			l.d.strangers.beats(f.From.Unmap())
+		}
+		for _, x := range beats.BlackHoles() {
+			h.BlackHoles = append(h.BlackHoles, health.BlackHole{Peer: x.Peer, Link: x.Link, Size: x.Size})
+		}
 	}
-	return api.Warning{
-		Code: mtuBlackHole, Severity: "warning",
-		Text: fmt.Sprintf("MTU black hole: %s receives small packets, but none of %s", node, strings.Join(paths, ", nor of ")),
-		Hint: "set the same MTU on both hosts and on every switch port, VLAN and tunnel between them; until then, services' connections over this path can hang",
+	if device := l.watchdog.Load(); device != nil {
+		h.WatchdogTimeout = device.Timeout()
 	}
+	h.OwnAddresses = l.ownAddresses(&h.State.Config)
 }
 
 const (
@@ -132,28 +83,13 @@ func (l *life) tellTroubles() {
 			return
 		case <-cadence.Next(tellPause):
 		}
-		state, local := l.d.State()
-		if !local.Quorate {
+		h := l.d.hostFacts()
+		if !h.Local.Quorate {
 			continue
 		}
-		told := api.Told(state, func(node string) bool { return node == l.d.settings.Node })
-		now := l.d.hostTroubles()
 		var commands []cluster.Command
-		say := func(severity, code, text, hint string) {
-			commands = append(commands, cluster.Command{Event: &cluster.Event{
-				Kind: "node", Node: l.d.settings.Node, Severity: severity, Text: text, Details: map[string]string{cluster.Trouble: code, cluster.Remedy: hint},
-			}})
-		}
-		for _, w := range now {
-			// The text of a black hole lists its paths; other texts have figures that change all the time.
-			if !slices.ContainsFunc(told, func(t api.Warning) bool { return t.Code == w.Code && (w.Code != mtuBlackHole || t.Text == w.Text) }) {
-				say(w.Severity, w.Code, w.Text, w.Hint)
-			}
-		}
-		for _, t := range told {
-			if !slices.ContainsFunc(now, func(w api.Warning) bool { return t.Code == w.Code }) {
-				say("info", t.Code, "over: "+t.Text, "")
-			}
+		for _, e := range health.Unreported(h) {
+			commands = append(commands, cluster.Command{Event: e})
 		}
 		if len(commands) > 0 {
 			limited, done := context.WithTimeout(ctx, tellTime)

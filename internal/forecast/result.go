@@ -38,13 +38,31 @@ func (f *Forecaster) present(c *forecast, pairs bool) *Result {
 		}
 	}
 	r.Services = services
-	if nodes := view.StalledDisks(); nodes != nil && unforeseeable(state, local) == "" {
-		r.withdraw("the state disk is stalled on " + readiness.List(nodes))
+	if why := stalled(view); why != "" && unforeseeable(state, local) == "" {
+		r.withdraw(why)
 	}
 	return r
 }
 
-// withdraw takes back the scenarios, which assume that every node can commit at once.
+// stalled names the stalled state disks, "" if there are none. Scenarios assume that every node
+// can commit at once.
+func stalled(v *status.View) string {
+	if nodes := v.StalledDisks(); nodes != nil {
+		return "the state disk is stalled on " + readiness.List(nodes)
+	}
+	return ""
+}
+
+// WhatIf forecasts what would follow if all of faults happened at once.
+func (f *Forecaster) WhatIf(ctx context.Context, how Depth, faults []readiness.Fault) (s readiness.Scenario, err error) {
+	if why := stalled(f.daemon.View()); why != "" {
+		return s, &client.Refusal{Kind: cluster.RefusedConflict, Text: "nothing can be foreseen: " + why + "; see 'ha status'"}
+	}
+	err = f.With(ctx, how, func(facts readiness.Facts) { s = readiness.New(facts).WhatIf(faults...) })
+	return s, err
+}
+
+// withdraw takes back the scenarios.
 func (r *Result) withdraw(why string) {
 	r.Unknown, r.Singles, r.Pairs, r.Skipped, r.SkippedPairs = why, []readiness.Scenario{}, nil, 0, 0
 	for i := range r.Services {

@@ -5,7 +5,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"linuxha/internal/api"
+	"linuxha/client"
+	"linuxha/internal/status"
 )
 
 func (s *scrape) daemon(v Vitals) {
@@ -13,7 +14,7 @@ func (s *scrape) daemon(v Vitals) {
 	s.gauge("ha_build_info", "The version of this daemon.", "version")(1, v.Version)
 	s.gauge("ha_info", "The names of the cluster and of the node that answers.", "name", "node")(1, s.status.Cluster, s.status.Node)
 	s.gauge("ha_clock_offset_seconds", "By how much the leader's clock is ahead of this node's.")(s.local.Apart.Seconds())
-	expiry := s.gauge("ha_certificate_expiry_timestamp_seconds", "When the certificate of this node, or of the cluster's authority, expires.", "certificate")
+	expiry := s.gauge("ha_certificate_expiry_timestamp_seconds", "When the certificate of this node, of the cluster's authority, or /etc/ha/api.crt (api) expires.", "certificate")
 	for name, t := range v.Certificates {
 		expiry(float64(t.Unix()), name)
 	}
@@ -31,10 +32,6 @@ func (s *scrape) cluster() {
 	s.gauge("ha_config_revision", "The revision of the configuration.")(float64(v.Revision))
 	s.gauge("ha_maintenance", "Whether the whole cluster is in maintenance.")(truth(s.options.Cluster().Maintenance))
 	s.gauge("ha_dead_time_seconds", "After how much silence a node is lost.")(s.state.Config.Detection.Resolve().DeadTime.Seconds())
-	warning := s.gauge("ha_warning", "1 for each warning of 'ha status'.", "code", "object", "level")
-	for _, w := range v.Warnings {
-		warning(1, w.Code, w.Object, w.Severity)
-	}
 	device := s.gauge("ha_fence_device_up", "Whether a fence device works; absent until it was asked.", "device")
 	for _, d := range v.Devices {
 		if d.State != "unknown" {
@@ -44,6 +41,23 @@ func (s *scrape) cluster() {
 	ticket := s.gauge("ha_ticket_granted", "Whether a ticket is granted to this site and not in standby.", "ticket")
 	for _, t := range v.Tickets {
 		ticket(truth(t.Granted && !t.Standby), t.ID)
+	}
+}
+
+func (s *scrape) health() {
+	var (
+		level   = s.gauge("ha_health", "1 for the health of the cluster: ok, degraded or failing.", "level")
+		problem = s.gauge("ha_problem", "1 for each problem of 'ha check'; severity is warning or error.", "code", "object", "severity")
+		warning = s.gauge("ha_warning", "1 for each warning of 'ha status'.", "code", "object", "level")
+	)
+	for _, l := range []client.Level{client.LevelOK, client.LevelDegraded, client.LevelFailing} {
+		level(truth(s.status.Level == l), string(l))
+	}
+	for _, p := range s.status.Problems {
+		problem(1, p.Code, p.Object, p.Severity)
+	}
+	for _, w := range s.status.Warnings {
+		warning(1, w.Code, w.Object, w.Severity)
 	}
 }
 
@@ -93,7 +107,7 @@ func (s *scrape) voters() (all, heard int) {
 func (s *scrape) alerts() {
 	waiting := s.gauge("ha_alert_waiting_messages", "How many messages a recipient of an alert has yet to get.", "recipient")
 	dropped := s.family(prometheus.CounterValue, "ha_alert_dropped_messages_total", "Messages that a recipient of an alert will never get.", "recipient")
-	for _, r := range api.AlertRecipients(s.state, s.status.Time) {
+	for _, r := range status.Recipients(s.state, s.status.Time) {
 		waiting(float64(r.Waiting), r.ID)
 		dropped(float64(r.Dropped), r.ID)
 	}

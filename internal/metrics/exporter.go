@@ -9,7 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/settings"
 )
@@ -82,7 +82,7 @@ func (s *scrape) pacemakerResources() {
 	for _, x := range s.services {
 		instances := x.On
 		if len(instances) == 0 {
-			instances = []api.Instance{{Role: "stopped"}}
+			instances = []client.Instance{{Role: "stopped"}}
 		}
 		for _, i := range instances {
 			for status, is := range map[string]bool{
@@ -96,7 +96,7 @@ func (s *scrape) pacemakerResources() {
 	threshold := s.gauge("ha_cluster_pacemaker_migration_threshold", "The fail count at which a resource leaves a node.", "node", "resource")
 	for _, m := range s.state.Members {
 		for _, x := range s.services {
-			if x.FailCounts[m.Name] > 0 || slices.ContainsFunc(x.On, func(i api.Instance) bool { return i.Node == m.Name }) {
+			if x.FailCounts[m.Name] > 0 || slices.ContainsFunc(x.On, func(i client.Instance) bool { return i.Node == m.Name }) {
 				count(score(x.FailCounts[m.Name]), m.Name, x.ID)
 				threshold(float64(x.Options.MigrationThreshold), m.Name, x.ID)
 			}

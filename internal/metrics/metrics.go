@@ -12,17 +12,18 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
+	"linuxha/internal/health"
 	"linuxha/internal/status"
 )
 
 // Source is what metrics need of the daemon.
 type Source interface {
 	View() *status.View
-	Warnings() []api.Warning
+	Warnings() []client.Warning
 	Vitals() Vitals
 	Forecaster() *forecast.Forecaster
 }
@@ -30,7 +31,7 @@ type Source interface {
 // Vitals are what a daemon knows of itself.
 type Vitals struct {
 	Version      string
-	Certificates map[string]time.Time     // when they expire: node, authority
+	Certificates map[string]time.Time     // when they expire: node, authority, api
 	Delays       map[string]time.Duration // the longest of late: sync, loop, heartbeat
 }
 
@@ -57,15 +58,16 @@ func (*collector) Describe(chan<- *prometheus.Desc) {}
 func (c *collector) Collect(out chan<- prometheus.Metric) {
 	view := c.source.View()
 	state, local := view.State, view.Local
-	status := api.StatusOf(view, c.source.Warnings())
+	status := health.Of(view, c.source.Warnings()).Status()
 	s := &scrape{out: out, state: state, local: local, status: status, services: view.Primitives, options: state.Config.At(status.Time)}
 	s.daemon(c.source.Vitals())
 	s.cluster()
+	s.health()
 	s.nodes()
 	s.resources()
 	s.operations()
 	s.alerts()
-	s.readiness(api.ReadinessOf(c.source.Forecaster().Current(context.Background(), false), c.source.Warnings()))
+	s.readiness(&c.source.Forecaster().Current(context.Background(), false).Report)
 	s.availability()
 	s.exporter()
 	c.totals.collect(state, out)
@@ -76,7 +78,7 @@ type scrape struct {
 	out      chan<- prometheus.Metric
 	state    *cluster.State
 	local    *event.Local
-	status   *api.Status
+	status   *client.Status
 	services []status.Primitive
 	options  *cluster.Evaluation
 }

@@ -5,13 +5,12 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
 	"linuxha/internal/timeline"
 )
 
-func (s *scrape) readiness(r *api.Readiness) {
+func (s *scrape) readiness(r *readiness.Report) {
 	var (
 		ready     = s.gauge("ha_service_ready", "Whether a service comes back by itself after any single failure; absent unless it serves, is managed, and this node has quorum.", "service")
 		outage    = s.gauge("ha_service_expected_outage_seconds", "The longest outage of a service that is ready, after a single failure.", "service")

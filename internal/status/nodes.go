@@ -46,7 +46,9 @@ func (v *View) Peer(node string) event.PeerView {
 // StalledDisks returns the members whose state disk is stalled or has failed.
 func (v *View) StalledDisks() (nodes []string) {
 	for i := range v.State.Members {
-		if m := &v.State.Members[i]; !m.Off() && v.Peer(m.Name).Disk.Stalled() {
+		// A stalled disk can be what keeps a node that is up from rejoining.
+		m := &v.State.Members[i]
+		if p := v.Peer(m.Name); p.Disk.Stalled() && (!m.Off() || p.Heard || p.Reachable) {
 			nodes = append(nodes, m.Name)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/internal/health"
 )
 
 const (
@@ -85,7 +85,7 @@ func (m *model) banner() []line {
 	}
 	all := m.troubles()
 	lines := wrap(m.columns, troubleLines(all[0])...)
-	if first := all[0]; len(lines) > bannerRows && first.Level != api.LevelOK {
+	if first := all[0]; len(lines) > bannerRows && health.IsProblem(first) {
 		// The command is shown whole or not at all.
 		var mend []line
 		if first.Mend != nil && command(first.Mend.Command).width() <= m.columns {

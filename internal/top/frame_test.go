@@ -76,7 +76,7 @@ func TestFramesFitAndTextStaysText(t *testing.T) {
 func TestAThousandResources(t *testing.T) {
 	m := example("a", 1000)
 	expect(t, m, "\x1b[F", "> r999", "r0")
-	m.status.Resources[500].State = "failed"
+	m.status.Level, m.status.Problems = api.LevelFailing, []api.Warning{{Object: "r500", Severity: "error"}}
 	expect(t, m, "", "> r999", "r500")
 	expect(t, m, "g", "> r500", "r999")
 	expect(t, m, "/R77 started\rj", "2 of 11", "r500")
@@ -101,7 +101,7 @@ func TestAWarningEndsAGoodVerdict(t *testing.T) {
 	m := example("a", 1)
 	m.verdict.set(&api.Verdict{Trouble: api.Trouble{Level: api.LevelOK, Text: "all is well"}}, 1, nil)
 	expect(t, m, "", "all is well", "is lost")
-	m.status.Warnings = []api.Warning{{Text: "b is lost"}}
+	m.status.Warnings = []api.Warning{{Code: "node-lost", Text: "b is lost"}}
 	expect(t, m, "", "b is lost", "all is well")
 }
 

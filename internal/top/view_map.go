@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
@@ -89,14 +90,10 @@ func (m *model) rank(r *api.Resource) int {
 	return 1
 }
 
+// troubled reports whether a critical problem names a resource or one of its members.
 func (m *model) troubled(r *api.Resource) bool {
-	switch r.State {
-	case "failed", "partial", "blocked", "unknown":
-		return true
-	case "stopped":
-		return slices.Contains(m.status.Idle, r.ID) || slices.ContainsFunc(r.Members, func(member api.Resource) bool { return m.troubled(&member) })
-	}
-	return false
+	return slices.ContainsFunc(m.problems(), func(p api.Warning) bool { return p.Object == r.ID && p.Severity == client.SeverityError }) ||
+		slices.ContainsFunc(r.Members, func(member api.Resource) bool { return m.troubled(&member) })
 }
 
 // markWidth is that of the usual marks, which every node's column has room for, so that a move shifts none.

@@ -4,25 +4,16 @@ import (
 	"fmt"
 
 	"linuxha/internal/api"
+	"linuxha/internal/health"
 )
 
 // troubles returns the verdict and then the lesser troubles. A daemon that is busy or of
-// an older version gives no verdict: its warnings stand in, and nothing says that all is well.
+// an older version gives no verdict: its problems stand in, and nothing says that all is well.
 func (m *model) troubles() (all []api.Trouble) {
 	if v := m.verdict.value; v != nil && m.now.Sub(m.verdict.came) < 2*liveTime && !m.belies(v) {
 		return append([]api.Trouble{v.Trouble}, v.Others...)
 	}
-	var lesser []api.Trouble
-	for _, w := range m.status.Warnings {
-		t := api.Trouble{Level: api.LevelDegraded, Code: w.Code, Object: w.Object, Text: w.Text, Detail: w.Hint}
-		if w.Severity == "error" {
-			t.Level = api.LevelFailing
-			all = append(all, t)
-		} else {
-			lesser = append(lesser, t)
-		}
-	}
-	if all = append(all, lesser...); len(all) == 0 {
+	if all = health.Lines(m.problems()); len(all) == 0 {
 		return []api.Trouble{{Text: "The daemon has given no verdict yet."}}
 	}
 	return all
@@ -30,14 +21,22 @@ func (m *model) troubles() (all []api.Trouble) {
 
 // belies tells whether the status, which may be newer, shows trouble where the verdict sees none.
 func (m *model) belies(v *api.Verdict) bool {
-	return v.Level == api.LevelOK && len(m.status.Warnings) > len(v.Others)
+	return !health.IsProblem(v.Trouble) && len(m.problems()) > len(v.Others)
+}
+
+// problems returns those of the status. An older daemon sends only warnings.
+func (m *model) problems() []api.Warning {
+	if m.status.Level == "" {
+		return m.status.Warnings
+	}
+	return m.status.Problems
 }
 
 func (m *model) troubleList() list {
 	l := list{empty: soft.say("No trouble is known.")}
 	seen := map[string]int{}
 	for _, t := range m.troubles() {
-		if t.Level != api.LevelDegraded && t.Level != api.LevelFailing {
+		if !health.IsProblem(t) {
 			continue
 		}
 		kind := t.Code + " " + t.Object // The text may hold a time that runs.

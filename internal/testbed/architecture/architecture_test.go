@@ -53,24 +53,25 @@ var mayImport = map[string][]string{
 	"client": {"cluster", "config", "core", "readiness", "timeline"},
 	// What is, and the cached forecast of what would be.
 	"status":   {"client", "cluster", "core", "scheduler", "settings"},
+	"health":   {"client", "cluster", "config", "core", "readiness", "status"},
 	"forecast": {"client", "cluster", "config", "core", "readiness", "status"},
 	// The API checks and compares configurations.
-	"api":    {"page", "forecast", "status", "client", "cluster", "config", "core", "readiness", "settings", "timeline", "protect"},
-	"daemon": {"cadence", "forecast", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect"},
-	"lab":    {"api", "client"},                                     // a client of the clusters that it forms
-	"top":    {"api", "client", "cluster", "readiness", "timeline"}, // shows what the API answers
+	"api":    {"page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "settings", "timeline", "protect"},
+	"daemon": {"cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect"},
+	"lab":    {"api", "client"},                                               // a client of the clusters that it forms
+	"top":    {"api", "client", "cluster", "health", "readiness", "timeline"}, // shows what the API answers
 	// These run on labs.
 	"bench":       {"api", "client", "lab"},
 	"chaos":       {"api", "client", "lab"},
 	"conformance": {"api", "client", "cluster", "lab"},
-	// Monitoring tells others what the API shows.
-	"alert":   {"cadence", "status", "api", "client", "cluster", "core", "settings", "protect"},
-	"metrics": {"api", "forecast", "status", "client", "cluster", "core", "readiness", "settings", "timeline"},
+	// Monitoring displays status and health. It does not depend on the API.
+	"alert":   {"cadence", "health", "status", "cluster", "core", "settings", "protect"},
+	"metrics": {"forecast", "health", "status", "client", "cluster", "core", "readiness", "settings", "timeline"},
 	// Pacemaker's tools: clients of the API that read and write CIBs.
 	"crm": {"api", "client", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"page", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect"},
+	"cli": {"page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader
@@ -81,7 +82,7 @@ var rooms = map[string][]string{
 
 // deterministic packages get time and seeds with their events: no goroutine,
 // clock, randomness or I/O of their own.
-var deterministic = []string{"settings", "cluster", "config", "scheduler", "core", "status"}
+var deterministic = []string{"settings", "cluster", "config", "scheduler", "core", "status", "health"}
 
 // forbidden imports of deterministic packages, with everything below them.
 var forbidden = []string{

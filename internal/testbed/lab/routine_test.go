@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/api"
+	"linuxha/internal/health"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -66,17 +67,17 @@ systemctl daemon-reload`)
 	t.Run("a crash loop", func(t *testing.T) {
 		labtest.Shell(t, l, "host2", "touch /etc/broken")
 		must(t, apply(vip+app))
-		await(t, "it is reported", warns(api.CrashLoop, "app has crashed repeatedly on host2 (3 times"))
+		await(t, "it is reported", warns(health.CrashLoop, "app has crashed repeatedly on host2 (3 times"))
 		await(t, "it moves", on("app", "host1"))
 		if out := ha(t, "explain app"); !strings.Contains(out, "because of crash loop") || !strings.Contains(out, "crashed repeatedly") {
 			t.Error(out)
 		}
 		ha(t, "node standby host1 --wait 0")
-		await(t, "it backs off on the last node", warns(api.CrashLoop, "restarts there back off"))
+		await(t, "it backs off on the last node", warns(health.CrashLoop, "restarts there back off"))
 		labtest.Shell(t, l, "host2", "rm /etc/broken")
 		await(t, "it runs on the last node", on("app", "host2"))
 		ha(t, "resource cleanup app; ha node online host1")
-		await(t, "a cleanup ends the warning", func(s *api.Status) bool { return !warns(api.CrashLoop, "")(s) })
+		await(t, "a cleanup ends the warning", func(s *api.Status) bool { return !warns(health.CrashLoop, "")(s) })
 	})
 
 	t.Run("a slow stop", func(t *testing.T) {

@@ -1,11 +1,9 @@
-package api
+package health
 
 import (
 	"testing"
-	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 )
 
 // A trouble that one node sees is shown by all, until that one says that it is over.
@@ -15,7 +13,7 @@ func TestTroublesOfOthers(t *testing.T) {
 	}
 	s := &cluster.State{Members: []cluster.Member{{Name: "a"}, {Name: "b"}, {Name: "c"}}}
 	shown := func() (texts string) {
-		for _, w := range Derive(s, &event.Local{Node: "a", Quorate: true}, nil, time.Now()).Warnings {
+		for _, w := range warningsOf(s, quorate) {
 			if w.Code == "disk-full" {
 				texts += w.Text + "; " + w.Hint + "\n"
 			}

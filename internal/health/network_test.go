@@ -1,9 +1,8 @@
-package api
+package health
 
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -23,12 +22,12 @@ func TestTroublesOfPeers(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := &cluster.State{Members: []cluster.Member{
-				{Name: "a", State: cluster.NodeOnline},
+				{Name: "a", State: cluster.NodeOnline, Links: []string{"10.0.1.1", "10.0.2.1"}},
 				{Name: "b", State: tt.state, Links: []string{"10.0.1.2", "10.0.2.2"}, Incarnation: cluster.Incarnation{Node: "b", Counter: 1}},
 			}}
 			tt.peer.Node = "b"
 			var said string
-			for _, w := range Derive(s, &event.Local{Node: "a", Quorate: true, Peers: []event.PeerView{tt.peer}}, nil, time.Now()).Warnings {
+			for _, w := range warningsOf(s, &event.Local{Node: "a", Quorate: true, Peers: []event.PeerView{tt.peer}}) {
 				said += w.Text + "\n"
 			}
 			if !strings.Contains(said, tt.says) || strings.Contains(said, tt.not) {

@@ -1,13 +1,11 @@
-package api
+package health
 
 import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 )
 
 // Who is off without anybody's wish is told, and so is what the cluster lacks for want of
@@ -57,7 +55,7 @@ func TestNodesAway(t *testing.T) {
 				s.Config.Resources = []cluster.Resource{tt.resource}
 			}
 			var got []string
-			for _, w := range Derive(s, &event.Local{Node: "a", Quorate: true}, nil, time.Now()).Warnings {
+			for _, w := range warningsOf(s, quorate) {
 				if slices.Contains([]string{"node-off", "last-node", "no-place", "not-running"}, w.Code) {
 					got = append(got, w.Code)
 				}

@@ -1,14 +1,29 @@
-package api
+package health
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/status"
 )
+
+var quorate = &event.Local{Node: "a", Quorate: true}
+
+func warningsOf(s *cluster.State, l *event.Local) []client.Warning {
+	return Of(status.Of(s, l, time.Now()), nil).Status().Warnings
+}
+
+func TestEachRowIsComplete(t *testing.T) {
+	for i, k := range table {
+		if kindOf(k.code) != &table[i] || k.severity == 0 || k.meaning == "" || k.action == "" || k.find == nil && k.onHost == nil && k.foresee == nil {
+			t.Errorf("%q is incomplete, or not the only row with its code", k.code)
+		}
+	}
+}
 
 // A cluster that relies on watchdogs says when that is in vain.
 func TestWatchdogWarnings(t *testing.T) {
@@ -26,7 +41,7 @@ func TestWatchdogWarnings(t *testing.T) {
 	} {
 		s := &cluster.State{Config: cluster.Config{Watchdog: &cluster.Watchdog{Device: "/dev/watchdog", Timeout: time.Second}}, Members: tt.members}
 		var codes []string
-		for _, w := range warnings(s, &Status{Quorate: true}) {
+		for _, w := range warningsOf(s, quorate) {
 			codes = append(codes, w.Code)
 		}
 		if got := strings.Join(codes, " "); got != tt.want {
@@ -48,7 +63,7 @@ func TestLinkWarnings(t *testing.T) {
 		{"the witness has fewer", []cluster.Member{{Name: "a", Links: two}, {Name: "b", Links: one, Witness: true}}, ""},
 	} {
 		var got []string
-		for _, w := range warnings(&cluster.State{Members: tt.members}, &Status{Quorate: true}) {
+		for _, w := range warningsOf(&cluster.State{Members: tt.members}, quorate) {
 			if w.Code == "few-links" {
 				text, _, _ := strings.Cut(w.Text, ":")
 				got = append(got, text)
@@ -62,28 +77,16 @@ func TestLinkWarnings(t *testing.T) {
 
 // Nobody must believe that a bundle will be started, or that access is limited.
 func TestUnactedWarnings(t *testing.T) {
-	s := &cluster.State{Config: cluster.Config{
+	s := &cluster.State{Members: []cluster.Member{{Name: "a"}}, Config: cluster.Config{
 		Resources: []cluster.Resource{{ID: "a", Kind: cluster.Bundle}, {ID: "b", Kind: cluster.Bundle}}, ACLRoles: []cluster.ACLRole{{ID: "reader"}},
 	}}
 	var got []string
-	for _, w := range warnings(s, &Status{Quorate: true}) {
+	for _, w := range warningsOf(s, quorate) {
 		if w.Code == "not-acted-on" && w.Severity == "warning" && w.Hint != "" {
 			got = append(got, w.Text)
 		}
 	}
 	if len(got) != 2 || !strings.HasPrefix(got[0], "bundle a, bundle b: nothing of this bundle will be started") || !strings.HasPrefix(got[1], "role reader: this gives nobody access: ") {
 		t.Errorf("warned of %q", got)
-	}
-}
-
-// An agent may say that its service runs, but not as it should.
-func TestDegraded(t *testing.T) {
-	s := &cluster.State{
-		Config:  cluster.Config{Resources: []cluster.Resource{{ID: "r", Kind: cluster.Primitive}}},
-		Members: []cluster.Member{{Name: "a", State: cluster.NodeOnline, History: []cluster.ResourceHistory{{ID: "r", Operations: []cluster.HistoryEntry{{Operation: "monitor", RC: cluster.CodeDegraded}}}}}},
-	}
-	v := Derive(s, &event.Local{Node: "a", Quorate: true}, nil, time.Now())
-	if v.Resources[0].State != "started" || !slices.ContainsFunc(v.Warnings, func(w Warning) bool { return w.Code == "degraded" }) {
-		t.Errorf("%s, warnings %+v", v.Resources[0].State, v.Warnings)
 	}
 }

@@ -1,0 +1,407 @@
+package cli
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"linuxha/client"
+	"linuxha/internal/alert"
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/health"
+	"linuxha/internal/top"
+)
+
+// grade is how each output has to show a situation.
+type grade struct {
+	level      client.Level
+	check      int
+	statusExit int
+}
+
+var (
+	healthy  = grade{client.LevelOK, checkOK, 0}
+	warning  = grade{client.LevelDegraded, checkWarning, 0}
+	critical = grade{client.LevelDegraded, checkCritical, ExitTrouble}
+	outage   = grade{client.LevelFailing, checkCritical, ExitTrouble}
+)
+
+// situation is a state of the world, and what has to be reported of it.
+type situation struct {
+	name  string
+	pair  bool // two nodes instead of three
+	cause func(*world)
+	grade
+	problems string // their codes
+	alerts   string // the codes of the open ones
+	site     string // its level, and "here" if it runs on alpha
+	primary  bool   // of db is on alpha
+	unready  bool   // 'ha ready' exits with 3
+}
+
+func ban(resource, node string) string {
+	return fmt.Sprintf("location \"not-%s\" {\n resource = %q\n node = %q\n score = \"-infinity\"\n}", node, resource, node)
+}
+
+func crash(w *world, times int) {
+	for range times {
+		w.monitor("c", cluster.CodeOK, cluster.CodeNotRunning)
+		for _, operation := range []string{"stop", "start"} {
+			w.result(&cluster.Action{Name: "c", Instance: "c", Node: "alpha", Agent: w.state.Config.FindResource("c").Agent}, operation, cluster.CodeOK)
+		}
+	}
+}
+
+var situations = []situation{
+	{name: "all is well", cause: func(*world) {}, grade: healthy, site: "ok here", primary: true},
+	{name: "two nodes are well", pair: true, cause: func(*world) {}, grade: healthy, site: "ok here", primary: true},
+	{name: "a service is stopped on request", cause: func(w *world) { w.extend(`members = ["a", "b", "c"]`, `meta = { target_role = "stopped" }`) },
+		grade: healthy, site: "ok", primary: true},
+	{name: "a service has one possible node", cause: func(w *world) { w.add(ban("site", "beta") + "\n" + ban("site", "gamma")) },
+		grade: healthy, site: "ok here", primary: true, unready: true},
+
+	{name: "a constraint excludes all nodes", cause: func(w *world) {
+		w.add("location \"connected\" {\n resource = \"site\"\n score = \"-infinity\"\n rule = \"not_defined attr.pingd\"\n}")
+	}, grade: outage, problems: "service-down", alerts: "service-down", site: "failing", primary: true, unready: true},
+	{name: "a group member is stopped", cause: func(w *world) { w.extend(`agent = "systemd:b"`, `meta = { target_role = "stopped" }`) },
+		grade: warning, problems: "partly-stopped", alerts: "partly-stopped", site: "degraded", primary: true},
+	{name: "a monitor has just failed", cause: func(w *world) { w.monitor("b", cluster.CodeOK, 1) },
+		grade: outage, problems: "failure service-down", alerts: "service-down", site: "failing", primary: true, unready: true},
+	{name: "a failure is recovered", cause: func(w *world) { w.monitor("b", cluster.CodeOK, cluster.CodeNotRunning); w.settle() },
+		grade: warning, problems: "failure", site: "degraded here", primary: true},
+	{name: "a start fails everywhere", cause: func(w *world) {
+		w.failsOn = map[string]bool{"start b alpha": true, "start b beta": true, "start b gamma": true}
+		w.monitor("b", cluster.CodeOK, cluster.CodeNotRunning)
+		w.settle()
+	}, grade: outage, problems: "failure service-down", alerts: "service-down", site: "failing", primary: true, unready: true},
+	{name: "a fail count outlives its history", cause: func(w *world) { w.attribute("beta", "fail-count-b#start_0", "INFINITY") },
+		grade: warning, problems: "failure", site: "degraded here", primary: true},
+	{name: "a service is up between two crashes", cause: func(w *world) { crash(w, 3) },
+		grade: critical, problems: "crash-loop failure", alerts: "crash-loop", site: "degraded here", primary: true},
+	{name: "the primary is degraded", cause: func(w *world) { w.monitor("pg", cluster.CodePromoted, cluster.CodeDegradedPromoted) },
+		grade: warning, problems: "degraded", alerts: "degraded", site: "ok here", primary: true},
+	{name: "no instance may be promoted", cause: func(w *world) {
+		for _, m := range w.state.Members {
+			w.attribute(m.Name, "master-pg", "-1")
+		}
+		w.settle()
+	}, grade: outage, problems: "not-promoted service-down", alerts: "not-promoted service-down", site: "ok here", unready: true},
+	{name: "a service is unmanaged", cause: func(w *world) { w.extend(`members = ["a", "b", "c"]`, `meta = { is_managed = false }`) },
+		grade: warning, problems: "unmanaged", site: "degraded here", primary: true, unready: true},
+	{name: "the cluster is in maintenance", cause: func(w *world) { w.extend(`cluster "web" {`, `maintenance_mode = true`) },
+		grade: warning, problems: "maintenance unmanaged", alerts: "maintenance", site: "degraded here", primary: true, unready: true},
+
+	{name: "a node is in standby", cause: func(w *world) { w.add(`node "gamma" { standby = true }`) },
+		grade: warning, problems: "standby", site: "ok here", primary: true},
+	{name: "two nodes are in standby by attributes", cause: func(w *world) {
+		w.attribute("gamma", "standby", "on")
+		w.add(`node "beta" { attributes = { standby = "on" } }`)
+	}, grade: warning, problems: "last-node standby", alerts: "last-node", site: "ok here", primary: true, unready: true},
+	{name: "all nodes are in standby", pair: true, cause: func(w *world) { w.add("node \"alpha\" { standby = true }\nnode \"beta\" { standby = true }") },
+		grade: outage, problems: "no-place service-down standby", alerts: "no-place service-down", site: "failing", unready: true},
+	{name: "one of two nodes was shut down", pair: true, cause: func(w *world) { w.silence("beta", cluster.NodeOffline, cluster.HasLeft) },
+		grade: warning, problems: "last-node offline", alerts: "last-node", site: "ok here", primary: true, unready: true},
+	{name: "one of two nodes was fenced", pair: true, cause: func(w *world) { w.silence("beta", cluster.NodeFenced, "no heartbeat") },
+		grade: critical, problems: "last-node node-off", alerts: "last-node node-down", site: "ok here", primary: true, unready: true},
+	{name: "a spare is lost and not fenced", cause: func(w *world) { w.silence("gamma", cluster.NodeLost, "no heartbeat") },
+		grade: critical, problems: "node-lost resource", alerts: "node-down resource", site: "ok here", primary: true, unready: true},
+	{name: "the active node is lost and not fenced", cause: func(w *world) {
+		w.add(ban("site", "alpha") + "\n" + ban("site", "beta"))
+		w.silence("gamma", cluster.NodeLost, "no heartbeat")
+	}, grade: outage, problems: "node-lost resource service-down", alerts: "node-down resource service-down", site: "failing", primary: true, unready: true},
+	{name: "quorum is lost", cause: func(w *world) {
+		w.local.Quorate, w.local.Leader, w.local.Contact, w.local.Peers, w.local.Own = false, "", time.Hour, nil, []cluster.ResourceHistory{}
+	}, grade: outage, problems: "no-quorum", site: "unknown", unready: true},
+
+	{name: "fencing is disabled", cause: func(w *world) { w.extend(`cluster "web" {`, `fencing = false`) },
+		grade: critical, problems: "fencing-disabled", alerts: "fencing-disabled", site: "ok here", primary: true, unready: true},
+	{name: "a link is down", cause: func(w *world) { w.peer("beta").Links[1].Up = false },
+		grade: warning, problems: "link-down", alerts: "link-down", site: "ok here", primary: true},
+	{name: "a state disk is stalled", cause: func(w *world) { w.peer("beta").Disk.Writing = time.Minute },
+		grade: warning, problems: "disk-stalled", alerts: "disk-stalled", site: "ok here", primary: true, unready: true},
+	{name: "a spare's unit is masked", cause: func(w *world) {
+		w.report(&health.Host{Node: "gamma", State: w.state, Local: &event.Local{Quorate: true}, CannotStart: []health.Obstacle{{Resource: "b", Why: "b.service is masked"}}})
+	}, grade: warning, problems: "cannot-start", alerts: "cannot-start", site: "ok here", primary: true},
+	{name: "the API certificate has expired", cause: func(w *world) {
+		w.host.Certificate.NotAfter = time.Now().Add(-time.Hour)
+		w.report(w.hostFacts())
+	}, grade: critical, problems: "api-certificate", alerts: "api-certificate", site: "ok here", primary: true},
+	{name: "the disk is repeatedly slow", cause: func(w *world) { w.host.SyncDelay = time.Minute },
+		grade: warning, problems: "slow-disk", site: "ok here", primary: true},
+}
+
+func (s *situation) build(t *testing.T) *world {
+	nodes := []string{"alpha", "beta", "gamma"}
+	if s.pair {
+		nodes = nodes[:2]
+	}
+	w := newWorld(t, nodes...)
+	s.cause(w)
+	return w
+}
+
+func TestAllOutputsAgree(t *testing.T) {
+	for _, s := range situations {
+		t.Run(s.name, func(t *testing.T) {
+			o := serveWorld(t, api.NewHandler(s.build(t)))
+			problems := o.status(&s)
+			o.check(&s, problems)
+			o.top(o.ready(&s, problems))
+			o.webUI(&s)
+			o.metrics(&s)
+			o.here(&s)
+			synctest.Test(t, func(t *testing.T) { expectCodes(t, "alerts", openAlerts(t, s.build(t)), s.alerts) })
+		})
+	}
+}
+
+// A daemon of version 0.5 sends no level, no problems, and no warning of a service that is down.
+func TestCheckAgreesWithAnOlderDaemon(t *testing.T) {
+	for _, s := range situations {
+		t.Run(s.name, func(t *testing.T) {
+			w := s.build(t)
+			mux := http.NewServeMux()
+			mux.Handle("/", api.NewHandler(w))
+			mux.HandleFunc("/v1/status", func(out http.ResponseWriter, _ *http.Request) {
+				old := health.Of(w.View(), w.Warnings()).Status()
+				old.Level, old.Problems, old.Services = "", nil, nil
+				old.Warnings = slices.DeleteFunc(old.Warnings, func(w client.Warning) bool { return w.Code == "not-running" || w.Code == "partly-stopped" })
+				_ = json.NewEncoder(out).Encode(old)
+			})
+			o := serveWorld(t, mux)
+			o.check(&s, o.status(&s))
+		})
+	}
+}
+
+// outputs asks a daemon's API in all the ways that users do.
+type outputs struct {
+	*testing.T
+	root    string
+	handler http.Handler
+}
+
+func serveWorld(t *testing.T, handler http.Handler) outputs {
+	root, err := os.MkdirTemp("", "ha") // the name of a test is too long for a socket
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { os.RemoveAll(root) })
+	socket := client.SocketPath(root)
+	if err := os.MkdirAll(filepath.Dir(socket), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	listener, err := net.Listen("unix", socket)
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := &http.Server{Handler: handler}
+	go server.Serve(listener)
+	t.Cleanup(func() { server.Close() })
+	return outputs{t, root, handler}
+}
+
+// run runs a command with --json, decodes its output, and returns its exit code.
+func (o outputs) run(result any, args ...string) int {
+	o.Helper()
+	var out bytes.Buffer
+	cmd := newRoot(args...)
+	cmd.SetArgs(append(args, "--json", "--root", o.root))
+	cmd.SetOut(&out)
+	err := cmd.Execute()
+	if bad := json.Unmarshal(out.Bytes(), result); bad != nil {
+		o.Fatalf("ha %s: %v, %v", args[0], err, bad)
+	}
+	if exit, ok := errors.AsType[*ExitError](err); ok {
+		return exit.Code
+	}
+	return 0
+}
+
+func (o outputs) request(method, path, body string) *httptest.ResponseRecorder {
+	answer, request := httptest.NewRecorder(), httptest.NewRequest(method, path, strings.NewReader(body))
+	request.Header.Set("Content-Type", "application/json")
+	o.handler.ServeHTTP(answer, request)
+	return answer
+}
+
+func expectCodes(t *testing.T, output string, codes []string, want string) {
+	t.Helper()
+	slices.Sort(codes)
+	if got := strings.Join(slices.Compact(codes), " "); got != want {
+		t.Errorf("%s: %q, want %q", output, got, want)
+	}
+}
+
+func codesOf(problems []client.Warning) (codes []string) {
+	for _, p := range problems {
+		codes = append(codes, p.Code)
+	}
+	return codes
+}
+
+func (o outputs) status(s *situation) []client.Warning {
+	var v client.Status
+	if exit := o.run(&v, "status", "--exit-code"); exit != s.statusExit || v.Level != s.level {
+		o.Errorf("ha status: %s with exit code %d, want %+v: %+v", v.Level, exit, s.grade, v.Problems)
+	}
+	expectCodes(o.T, "ha status", codesOf(v.Problems), s.problems)
+	if s.grade == outage && len(v.Warnings) == 0 && v.Services != nil {
+		o.Error("ha status prints no warning")
+	}
+	return v.Problems
+}
+
+func (o outputs) check(s *situation, problems []client.Warning) {
+	var c, ignoring checkup
+	if exit := o.run(&c, "check"); exit != s.check || len(c.Problems) != len(problems) {
+		o.Errorf("ha check: exit code %d, want %d: %+v", exit, s.check, c)
+	}
+	if exit := o.run(&ignoring, "check", "--ignore", strings.Join(codesOf(c.Problems), ",")); exit != checkOK {
+		o.Errorf("ha check does not ignore the codes that it prints: %+v", ignoring)
+	}
+}
+
+// ready checks that the verdict differs from the status by its forecast alone.
+func (o outputs) ready(s *situation, problems []client.Warning) client.Verdict {
+	var r client.Readiness
+	if exit := o.run(&r, "ready"); (exit == ExitTrouble) != s.unready {
+		o.Errorf("ha ready: exit code %d: %+v", exit, r.Verdict)
+	}
+	var facts []string
+	level := s.level
+	for _, line := range append(r.Verdict.Others, r.Verdict.Trouble) {
+		switch {
+		case !health.IsProblem(line):
+		case !line.Forecast:
+			facts = append(facts, strings.Replace(line.Code, health.Away, health.ServiceDown, 1))
+		case level == client.LevelOK:
+			level = line.Level
+		}
+	}
+	expectCodes(o.T, "ha ready", facts, s.problems)
+	if r.Verdict.Level != level || s.unready && !health.IsProblem(r.Verdict.Trouble) {
+		o.Errorf("ha ready: %+v, want the level %s; the status has %+v", r.Verdict, level, problems)
+	}
+	return r.Verdict
+}
+
+// top waits until 'ha top' shows the verdict with the mark of its level.
+func (o outputs) top(verdict client.Verdict) {
+	o.Setenv("NO_COLOR", "1")
+	o.Setenv("LC_ALL", "C")
+	terminal, tty := openTerminal(o.T)
+	ctx, cancel := context.WithCancel(o.Context())
+	ended := make(chan error)
+	go func() { ended <- top.Run(ctx, client.NewClient(client.SocketPath(o.root)), tty, tty, "") }()
+	mark := map[client.Level]string{client.LevelOK: "* ", client.LevelDegraded: "! ", client.LevelFailing: "X "}[verdict.Level]
+	want, styles := mark+verdict.Text[:min(len(verdict.Text), 25)], regexp.MustCompile(`\x1b\[[0-9;]*m`)
+	var screen []byte
+	for buffer := make([]byte, 1<<16); !bytes.Contains(styles.ReplaceAll(screen, nil), []byte(want)); {
+		n, err := terminal.Read(buffer)
+		if screen = append(screen, buffer[:n]...); err != nil {
+			o.Errorf("ha top does not show %q (%v): %q", want, err, screen)
+			break
+		}
+	}
+	cancel()
+	terminal.Close() // or a full buffer would block top
+	<-ended
+}
+
+func openTerminal(t *testing.T) (terminal, tty *os.File) {
+	fd, err := unix.Open("/dev/ptmx", unix.O_RDWR|unix.O_NOCTTY|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	terminal = os.NewFile(uintptr(fd), "ptmx")
+	number, err := unix.IoctlGetInt(fd, unix.TIOCGPTN)
+	if err = errors.Join(err, unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0), terminal.SetReadDeadline(time.Now().Add(time.Minute))); err == nil {
+		tty, err = os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { tty.Close() })
+	return terminal, tty
+}
+
+func (o outputs) webUI(s *situation) {
+	var news client.News
+	if answer := o.request("POST", "/v1/news", "{}"); json.Unmarshal(answer.Body.Bytes(), &news) != nil || news.Status == nil {
+		o.Fatalf("/v1/news: %s", answer.Body)
+	}
+	expectCodes(o.T, "/v1/news", codesOf(news.Status.Problems), s.problems)
+	if site := news.Status.Services[0]; news.Status.Level != s.level || string(site.Level) != strings.Fields(s.site)[0] {
+		o.Errorf("/v1/news: %s and %+v, want %s and %q", news.Status.Level, site, s.level, s.site)
+	}
+}
+
+func (o outputs) metrics(s *situation) {
+	text := o.request("GET", "/metrics", "").Body.String()
+	labels := func(pattern string) (values []string) {
+		for _, match := range regexp.MustCompile("(?m)^"+pattern+"$").FindAllStringSubmatch(text, -1) {
+			values = append(values, match[1])
+		}
+		return values
+	}
+	expectCodes(o.T, "ha_health", labels(`ha_health{level="(\w+)"} 1`), string(s.level))
+	expectCodes(o.T, "ha_problem", labels(`ha_problem{code="([\w-]+)".*} 1`), s.problems)
+	up := labels(`ha_resource_up{resource="(\w+)"} 1`)
+	missing := slices.DeleteFunc(labels(`ha_resource_wanted{resource="(\w+)"} 1`), func(id string) bool { return slices.Contains(up, id) })
+	if slices.Contains(labels(`ha_quorate (\d)`), "1") { // the alerting rules ignore other nodes
+		expectCodes(o.T, "service-down", labels(`ha_problem{code="service-down",object="(\w+)".*} 1`), strings.Join(missing, " "))
+	}
+	if strings.Contains(s.problems, "last-node") {
+		expectCodes(o.T, "ha_spare_nodes", labels(`ha_spare_nodes (\d+)`), "0")
+	}
+}
+
+func (o outputs) here(s *situation) {
+	for path, want := range map[string]bool{"site/here": strings.HasSuffix(s.site, " here"), "db/here?role=promoted": s.primary} {
+		if code := o.request("GET", "/v1/resources/"+path, "").Code; code != cmp.Or(map[bool]int{true: http.StatusOK}[want], http.StatusServiceUnavailable) {
+			o.Errorf("%s answers %d", path, code)
+		}
+	}
+}
+
+// openAlerts runs the dispatcher for longer than any delay. It needs a fake clock.
+func openAlerts(t *testing.T, w *world) (codes []string) {
+	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
+	defer cancel()
+	(&alert.Dispatcher{Node: w, Log: slog.New(slog.DiscardHandler)}).Run(ctx)
+	time.Sleep(time.Minute) // for the timers that it leaves
+	for _, n := range w.state.Outbox.Open {
+		codes = append(codes, n.Code)
+	}
+	return codes
+}
+
+func TestADaemonWithoutStateIsNotCalledEmpty(t *testing.T) {
+	w := newWorld(t, "alpha")
+	w.state, w.local = &cluster.State{}, event.Local{Node: "alpha", Contact: -1, Disk: event.Disk{Failed: true}}
+	r := w.forecaster.Current(t.Context(), false)
+	v := health.Of(r.View, w.Warnings()).Verdict(&health.Forecast{Report: &r.Report})
+	if v.Code != health.NoState || v.Level != client.LevelFailing || len(v.Others) != 1 || !strings.Contains(v.Others[0].Text, "disk of alpha has failed") {
+		t.Errorf("%+v", v)
+	}
+}

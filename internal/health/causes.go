@@ -1,0 +1,100 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/readiness"
+)
+
+// causes explains why services are down. It reads grants and failures once for all of them.
+type causes struct {
+	*facts
+	missingNodes string // ", while b is in standby"
+
+	// By service.
+	held, starting map[string]string // the node
+	failed         map[string]*client.Failure
+	explained      map[string]*headline
+}
+
+func (f *facts) causes() *causes {
+	c := &causes{facts: f, held: map[string]string{}, starting: map[string]string{}, failed: map[string]*client.Failure{}, explained: map[string]*headline{}}
+	if missing := f.places().missing; missing != nil {
+		c.missingNodes = ", while " + strings.Join(missing, ", ")
+	}
+	for _, g := range f.State.Grants {
+		switch service, m := f.serviceOf(g.Resource), f.State.Member(g.Holders[0].Node); {
+		case m == nil:
+		case m.State == cluster.NodeLost || m.Cut:
+			c.held[service] = m.Name
+		case !m.MayRun(g.Instance), g.Role == cluster.GrantPromoted && !m.MayBePromoted(g.Instance):
+			c.starting[service] = m.Name
+		}
+	}
+	for i, x := range slices.Backward(f.Failures) { // the newest stays
+		if x.Operation == "start" || x.Operation == "stop" {
+			c.failed[f.serviceOf(x.Resource)] = &f.Failures[i]
+		}
+	}
+	return c
+}
+
+func (c *causes) of(service string) *headline {
+	if c.explained[service] == nil {
+		c.explained[service] = c.explain(service)
+	}
+	return c.explained[service]
+}
+
+func (c *causes) explain(service string) *headline {
+	h := &headline{one: "is", many: "are", after: " away."}
+	record := c.State.Chronicle.Service(c.State.Agreed().ServiceOf(service))
+	switch failed := c.failed[service]; {
+	case c.held[service] != "":
+		c.awaitsFencing(h, c.State.Member(c.held[service]))
+	case c.starting[service] != "":
+		h.after, h.detail = " starting on "+c.starting[service]+".", record.Now().Why
+	case failed != nil:
+		h.detail, h.fix = fmt.Sprintf("%s of %s failed on %s: %s", failed.Operation, failed.Resource, failed.Node, failed.Outcome), cleanup(service)
+		if c.stoppedByLastChange(record) {
+			h.after, h.fix = " away since the last change of the configuration.", &client.Mend{Command: "ha config rollback", Order: "rollback"}
+		}
+	default:
+		h.detail, h.unexplained = record.Now().Why, true
+	}
+	return h
+}
+
+func (c *causes) awaitsFencing(h *headline, m *cluster.Member) {
+	switch node, until := m.Name, c.suspectUntil(m); {
+	case !until.IsZero():
+		h.after, h.detail = " on "+node+", which is unreachable.", "unless "+node+" returns, the failover begins "+c.within(until)
+	case c.confirmation(m) != nil:
+		h.after, h.detail, h.fix = " away until you act.", node+" is lost and cannot be fenced: make sure that it is off, then say so", confirmOff(node)
+	case readiness.Overdue(c.State, node, c.Time):
+		h.after, h.detail, h.fix = " away: the fencing of "+node+" is overdue.", "look at its fence device; or switch "+node+" off by hand, then say so", confirmOff(node)
+	default:
+		h.after, h.detail = " failing over.", node+" is lost: the others make sure that it is off"
+	}
+}
+
+// stoppedByLastChange reports whether the last change of the configuration has stopped a service,
+// which has not run since.
+func (c *causes) stoppedByLastChange(r *cluster.Record) bool {
+	if r == nil || len(r.Spans) < 2 || r.Spans[len(r.Spans)-2].Why != cluster.Reconfigured {
+		return false
+	}
+	for _, e := range slices.Backward(c.State.Chronicle.Orders) {
+		if e.ChangesConfig() {
+			// The span's start is computed from a duration in milliseconds, on another node's clock.
+			delay := r.Spans[len(r.Spans)-2].From.Sub(e.Time)
+			return e.Time.Before(r.Now().From) && delay > -time.Second && delay < time.Minute
+		}
+	}
+	return false
+}

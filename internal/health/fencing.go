@@ -1,0 +1,112 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/fencesafety"
+)
+
+var listDevices = command("ha fence devices")
+
+func findNoFenceDevice(f *facts) []problem {
+	s := f.State
+	return when(s.Agreed().Fencing && len(f.Devices) == 0 && len(s.Members) > 1 && s.Config.Watchdog == nil, problem{
+		text: "there is no fence device: nothing will be recovered from a lost node", hint: "add a fence_device block and apply it",
+	})
+}
+
+func findFencingDisabled(f *facts) []problem {
+	return when(!f.State.Agreed().Fencing && len(f.State.Members) > 1, problem{
+		text: "fencing is disabled: a lost node's resources are recovered only after 'ha fence confirm'", hint: "set fencing = true and add a fence_device",
+	})
+}
+
+func findUnfenceable(f *facts) []problem {
+	s := f.State
+	// The problem of an unsafe device names the cause and the remedy.
+	if !s.Agreed().Fencing || len(f.Devices) == 0 || len(s.Members) < 2 || s.Config.Watchdog != nil || len(f.devices("unsafe")) > 0 {
+		return nil
+	}
+	return f.eachNode(func(_ *cluster.Member, n *client.Node) []problem {
+		covers := func(d client.Device) bool {
+			return slices.Contains(d.Fences, n.Name) || slices.Contains(d.Maybe, n.Name)
+		}
+		return when(!n.Witness && !slices.ContainsFunc(f.Devices, covers), problem{
+			text: fmt.Sprintf("no fence device is for %s: nothing will be recovered from it if it is lost", n.Name),
+			hint: "add a fence_device for its BMC, or add it to the hosts of a PDU or hypervisor device; see: ha fence devices", fix: listDevices,
+		})
+	})
+}
+
+// devices returns the fence devices in a state, unless fencing is disabled.
+func (f *facts) devices(state string) []client.Device {
+	return slices.DeleteFunc(slices.Clone(f.Devices), func(d client.Device) bool { return d.State != state || !f.State.Agreed().Fencing })
+}
+
+func findUnsafeDevices(f *facts) (out []problem) {
+	for _, d := range f.devices("unsafe") {
+		out = append(out, problem{
+			object: d.ID, text: fmt.Sprintf("fence device %s is unsafe and is never used: %s", d.ID, d.Error),
+			hint: fencesafety.Check(&f.State.Config, f.State.Members)[d.ID].Hint, fix: listDevices,
+		})
+	}
+	return out
+}
+
+func findLyingDevices(f *facts) (out []problem) {
+	for _, d := range f.devices("lies") {
+		out = append(out, problem{
+			object: d.ID, text: fmt.Sprintf("fence device %s is not to be trusted: %s", d.ID, d.Error), fix: listDevices,
+			hint: "services may run twice when a node is lost: find out what it really switches, and mend its settings; this message goes when they have changed",
+		})
+	}
+	return out
+}
+
+func findFailingDevices(f *facts) (out []problem) {
+	for _, d := range f.devices("fails") {
+		out = append(out, problem{
+			object: d.ID, text: fmt.Sprintf("fence device %s does not work: %s", d.ID, d.Error), fix: listDevices,
+			hint: "what it is for cannot be fenced if that is needed now; see: ha fence devices",
+		})
+	}
+	return out
+}
+
+func findFailedUnfencings(f *facts) []problem {
+	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
+		for _, x := range slices.Backward(f.State.Fencings) {
+			if x.Action == cluster.FenceOn && x.Target == m.Incarnation && !x.Open() {
+				return when(x.Result == cluster.FencingFailed && m.State == cluster.NodeOnline && f.State.Agreed().Fencing, problem{
+					text: fmt.Sprintf("%s could not be unfenced: %s", m.Name, x.Error), hint: "what requires that does not start there; it is tried again by itself",
+				})
+			}
+		}
+		return nil
+	})
+}
+
+func (f *facts) reliesOnWatchdogs() bool {
+	return f.State.Config.Watchdog != nil && !fencesafety.Usable(&f.State.Config, f.State.Members)
+}
+
+func findUnarmedWatchdogs(f *facts) []problem {
+	if !f.reliesOnWatchdogs() {
+		return nil
+	}
+	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
+		return when(m.State == cluster.NodeOnline && m.WatchdogTimeout == 0, problem{
+			text: fmt.Sprintf("the watchdog of %s is not armed: nothing will be recovered from it if it is lost", m.Name),
+			hint: fmt.Sprintf("see the daemon's log on %s: is there %s, and does nothing else hold it? Policies other than stop and fence do not use it", m.Name, f.State.Config.Watchdog.Device),
+		})
+	})
+}
+
+func findWatchdogPair(f *facts) []problem {
+	return when(f.reliesOnWatchdogs() && f.voters() == 2, problem{
+		text: "watchdogs do not help two voters: neither knows whether the other gives up first", hint: "add a fence_device, a third node or a witness",
+	})
+}

@@ -1,0 +1,128 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+
+	"linuxha/client"
+	"linuxha/internal/readiness"
+)
+
+// Forecast is what failures would do. Its problems appear only in the verdict, because it is
+// computed on demand.
+type Forecast struct {
+	*readiness.Report
+	Applies bool // nodes, services and configuration are as the scenarios assume
+}
+
+// The codes of a verdict without problems.
+const (
+	ready   = "ready"
+	unknown = "unknown"
+)
+
+func (f *Forecast) allWell() client.Trouble {
+	t, serving := client.Trouble{Code: ready}, 0
+	var longest readiness.Service
+	for _, x := range f.Services {
+		if x.State == readiness.Serving {
+			serving++
+		}
+		if x.Worst != nil && x.Worst.Outage > 0 && x.Worst.Worse(longest.Worst) {
+			longest = x
+		}
+	}
+	switch {
+	case len(f.Services) == 0:
+		t.Text, t.Detail = "No service is configured.", "'ha apply FILE' says what is to run."
+	case serving == 0:
+		t.Text = "All services are stopped, as was asked for."
+	case !f.Applies:
+		t.Code, t.Text, t.Detail = unknown, "Everything runs.", "What a failure would do is being worked out."
+	default:
+		t.Text, t.Forecast = "Everything runs, and any one node may fail.", true
+		if e := longest.Worst; e != nil {
+			t.Detail = fmt.Sprintf("The longest outage would be that of %s if %s: about %s", longest.ID, longest.WorstIf.Text(), readiness.Length(e.Outage))
+			if e.Guess {
+				t.Detail += ", partly a guess"
+			}
+			t.Detail += "."
+		}
+		if i := slices.IndexFunc(f.Singles, func(s readiness.Scenario) bool { return s.Outcome.Lasting() }); i >= 0 {
+			t.Detail += fmt.Sprintf(" No fail-over helps %s if %s.", f.Singles[i].Effects[0].Service, f.Singles[i].Text)
+		}
+	}
+	return t
+}
+
+// explained adds the forecast's reason to the problem of a service that is down for no known one.
+func (f *Forecast) explained(p problem) problem {
+	if p.headline == nil || !p.headline.unexplained {
+		return p
+	}
+	if i := slices.IndexFunc(f.Services, func(x readiness.Service) bool { return x.ID == p.resource }); i >= 0 && f.Services[i].Stuck != nil {
+		h, stuck := *p.headline, f.Services[i].Stuck
+		h.detail, h.fix = stuck.Why, stuck.Mend
+		p.headline = &h
+	}
+	return p
+}
+
+func foreseeCutOff(f *Forecast) (out []problem) {
+	for _, x := range f.Services {
+		if x.Stuck != nil && len(x.On) > 0 {
+			out = append(out, problem{resource: x.ID, headline: &headline{
+				one: "is", many: "are", after: " probably out of the clients' reach on " + x.On[0] + ".", detail: x.Stuck.Why, fix: x.Stuck.Mend,
+			}})
+		}
+	}
+	return out
+}
+
+func foreseeRisks(f *Forecast) (out []problem) {
+	for _, x := range f.Services {
+		if f.Applies && x.State == readiness.Serving && x.Stuck == nil && atRisk(x) {
+			out = append(out, risk(x, "now"))
+		}
+	}
+	return out
+}
+
+func atRisk(x readiness.Service) bool { return x.Worst != nil && x.Worst.Outcome.Lasting() }
+
+func risk(x readiness.Service, when string) problem {
+	h := &headline{before: "If " + x.WorstIf.Text() + " " + when + ", ", one: "stays", many: "stay", after: " away.", detail: x.Worst.Why, fix: x.Worst.Mend}
+	if x.Worst.Outcome == readiness.Waits {
+		h.after = " away until you act."
+	}
+	return problem{resource: x.ID, headline: h}
+}
+
+// Risks lists the services that a change would leave down, or newly put at risk.
+func Risks(before, after []readiness.Service) []client.Trouble {
+	known := map[string]bool{}
+	for _, x := range before {
+		known[x.ID] = atRisk(x)
+	}
+	var down, risks []problem
+	for _, x := range after {
+		if x.State == readiness.Away {
+			down = append(down, problem{resource: x.ID, headline: &headline{one: "is", many: "are", after: " away afterwards."}})
+		}
+		if atRisk(x) && !known[x.ID] {
+			risks = append(risks, risk(x, "afterwards"))
+		}
+	}
+	return troubles(append(kindOf(ServiceDown).own(down), kindOf(singleFailure).own(risks)...))
+}
+
+// QuorumRisk is the risk of a scenario that loses quorum.
+func QuorumRisk(s *readiness.Scenario) []client.Trouble {
+	return troubles(kindOf(NoQuorum).own([]problem{{text: s.Then}}))
+}
+
+// Ready reports whether every service that is not stopped on request runs, is managed, and would
+// recover from any single failure. Otherwise 'ha ready' exits with 3.
+func Ready(r *readiness.Report) bool {
+	return r.Unknown == "" && !slices.ContainsFunc(r.Services, func(x readiness.Service) bool { return !x.Ready && x.State != readiness.Stopped })
+}

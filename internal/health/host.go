@@ -1,0 +1,288 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// Host is what only a daemon can measure of its own host.
+type Host struct {
+	Node  string
+	Now   time.Time
+	State *cluster.State
+	Local *event.Local
+	Links []string // the addresses that the daemon uses
+
+	Outside *Outside // it has no state and asks to be admitted; nothing else is set then
+
+	// Delays that have recurred recently, and whether dropped heartbeats have.
+	SyncDelay, LoopDelay, HeartbeatDelay time.Duration
+	DropsHeartbeats                      bool
+
+	DiskFree, DiskSize uint64        // bytes, of the state's file system; 0: unknown
+	WatchdogTimeout    time.Duration // that the device has accepted
+	Certificate        Certificate
+	RotatingKeys       bool
+	PreviousCA         string // the file of CA certificates, while the API uses the previous one
+
+	Refused      *Refused
+	Strangers    []Stranger
+	BlackHoles   []BlackHole
+	OwnAddresses []OwnAddress
+	Strays       []Stray
+	CannotStart  []Obstacle
+}
+
+// Outside describes a daemon without state.
+type Outside struct {
+	Reason, Refusal string
+	Running         []string
+	ConfigCopy      string // the file, if it exists
+}
+
+// Certificate describes the administrator's own certificate for the API. It is zero without one.
+type Certificate struct {
+	File                string
+	NotBefore, NotAfter time.Time // of the one in use
+	Error               string    // why the file cannot be loaded
+}
+
+// Refused is a node that keeps asking to join.
+type Refused struct{ Node, Address, Why string }
+
+// Stranger is a host that takes this node for a member of another cluster.
+type Stranger struct {
+	Address, Cluster string
+	Heartbeats       bool
+}
+
+// BlackHole is a path on which packets of a size are lost. Links count from 0.
+type BlackHole struct {
+	Peer       string
+	Link, Size int
+}
+
+// OwnAddress is a virtual IP that belongs to the host.
+type OwnAddress struct{ Resource, Address, Why string }
+
+// Stray is a resource that is active although the cluster has not started it.
+type Stray struct {
+	Resource string
+	Stop     string   // the command that stops it
+	Others   []string // the nodes on which the cluster runs it
+}
+
+// Obstacle is why a resource would fail to start on the host.
+type Obstacle struct{ Resource, Why string }
+
+// OfHost returns the problems of a daemon's host, for Of.
+func OfHost(h *Host) (out []client.Warning) {
+	for _, p := range h.problems() {
+		out = append(out, p.wire())
+	}
+	return out
+}
+
+func (h *Host) problems() (found []problem) {
+	for i := range table {
+		if k := &table[i]; k.onHost != nil && (h.Outside == nil || k.code == NoState) {
+			found = append(found, k.own(k.onHost(h))...)
+		}
+	}
+	for i := range found {
+		found[i].object = h.Node
+	}
+	slices.SortStableFunc(found, moreUrgent)
+	return found
+}
+
+func findOutside(h *Host) []problem {
+	o := h.Outside
+	if o == nil {
+		return nil
+	}
+	p := problem{
+		text: "this node takes no part, and asks to be let in again: " + o.Reason,
+		hint: "start ha on members that have their state. If none has: stop ha on all nodes, empty /var/lib/ha and /etc/ha there, form the cluster anew (ha init, ha join), and apply the last configuration",
+	}
+	if o.Refusal != "" {
+		p.text += "; so far: " + o.Refusal
+	}
+	if len(o.Running) > 0 {
+		p.text += "; it goes on running " + strings.Join(o.Running, ", ")
+	}
+	if o.ConfigCopy != "" {
+		p.hint += ", of which this node has a copy: save " + o.ConfigCopy + " first"
+	}
+	return []problem{p}
+}
+
+func findSlowDisk(h *Host) []problem { return h.slow("a sync of the state", h.SyncDelay, 0) }
+
+func findSlowLoop(h *Host) []problem { return h.slow("waking up", h.LoopDelay, 0) }
+
+func findSlowHeartbeats(h *Host) []problem {
+	return h.slow("sending a heartbeat", h.HeartbeatDelay, h.State.Config.Detection.Resolve().Interval)
+}
+
+// slow reports a delay above a quarter of the dead time, and above the harmless one.
+func (h *Host) slow(what string, took, harmless time.Duration) []problem {
+	times := h.State.Config.Detection.Resolve()
+	name, limit := cmp.Or(times.Preset, fmt.Sprintf("%s / %s", times.Interval, times.DeadTime)), max(harmless, times.DeadTime/4)
+	return when(took > limit, problem{
+		text: fmt.Sprintf("detection %q is too tight for %s: %s repeatedly took %s or more (limit %s)", name, h.Node, what, took.Round(time.Millisecond), limit),
+		hint: "choose slower detection times, or find out what slows the machine",
+	})
+}
+
+func findDroppedHeartbeats(h *Host) []problem {
+	return when(h.DropsHeartbeats, problem{text: "the daemon on " + h.Node + " has repeatedly stalled and dropped heartbeats", hint: "find out what slows the machine"})
+}
+
+func findWatchdogTimeout(h *Host) []problem {
+	wanted := h.State.Config.Watchdog
+	if wanted == nil || h.WatchdogTimeout < wanted.Timeout+time.Second {
+		return nil
+	}
+	return []problem{{
+		text: fmt.Sprintf("the watchdog %s does not take the time-out %s: it has %s, and the recovery of what runs here may wait that long", wanted.Device, wanted.Timeout, h.WatchdogTimeout),
+		hint: "configure the time-out that it has, or use another watchdog",
+	}}
+}
+
+func findFullDisk(h *Host) []problem {
+	return when(h.DiskFree < min(64<<20, h.DiskSize/10), problem{
+		text: fmt.Sprintf("the disk that holds %s on %s is full but for %d MiB of %d", stateDirectory, h.Node, h.DiskFree>>20, h.DiskSize>>20),
+		hint: "free space there: a node that cannot write its state loses its services, and is then fenced",
+	})
+}
+
+func findClockOffset(h *Host) []problem {
+	apart := h.Local.Apart.Abs()
+	return when(apart > 5*time.Second, problem{
+		text: fmt.Sprintf("the clocks of %s and %s are %s apart", h.Node, h.Local.Leader, apart.Round(time.Second)),
+		hint: "let all hosts follow one source of time (chrony, systemd-timesyncd): events and failures have wrong times until then, and join tokens and rules with dates end early or late",
+	})
+}
+
+func findOtherAddress(h *Host) []problem {
+	m := h.State.Member(h.Node)
+	if m == nil || h.Local.Quorate || len(m.Links) == 0 || slices.Equal(m.Links, h.Links) {
+		return nil
+	}
+	return []problem{{
+		text: fmt.Sprintf("%s uses %s, but the other nodes look for it at %s", h.Node, strings.Join(h.Links, ", "), strings.Join(m.Links, ", ")),
+		hint: "let at least one of these addresses work again until the node is back: others learn new ones from it",
+	}}
+}
+
+func findRefusedNode(h *Host) []problem {
+	r := h.Refused
+	if r == nil {
+		return nil
+	}
+	return []problem{{text: fmt.Sprintf("%s at %s asks to be let in and is refused: %s", r.Node, r.Address, r.Why), hint: "'ha status' on that host says what it goes on running"}}
+}
+
+func findStrangers(h *Host) (out []problem) {
+	for _, x := range h.Strangers {
+		p := problem{
+			text: fmt.Sprintf("the host at %s takes this node for a member of another cluster", x.Address),
+			hint: "if that cluster is no more: stop ha there, empty /var/lib/ha and /etc/ha, and let the host join this one",
+		}
+		if x.Cluster != "" {
+			p.text += fmt.Sprintf(", called %q", x.Cluster)
+		}
+		if x.Heartbeats {
+			p.severity = critical
+			p.text += ": both may run the same services"
+			p.hint += "; if 'ha init' was typed here instead of 'ha join': do that here, and let this host join that cluster"
+		}
+		out = append(out, p)
+	}
+	return out
+}
+
+func findBlackHoles(h *Host) []problem {
+	var paths []string
+	for _, x := range h.BlackHoles {
+		paths = append(paths, fmt.Sprintf("%d bytes from %s on link %d", x.Size, x.Peer, x.Link+1))
+	}
+	return when(paths != nil, problem{
+		text: fmt.Sprintf("MTU black hole: %s receives small packets, but none of %s", h.Node, strings.Join(paths, ", nor of ")),
+		hint: "set the same MTU on both hosts and on every switch port, VLAN and tunnel between them; until then, services' connections over this path can hang",
+	})
+}
+
+func findOwnAddresses(h *Host) []problem {
+	var found []string
+	for _, x := range h.OwnAddresses {
+		found = append(found, fmt.Sprintf("%s has %s (%s)", x.Resource, x.Address, x.Why))
+	}
+	return when(found != nil, problem{
+		text: fmt.Sprintf("an address of %s itself is configured as a virtual IP, is never removed there, and cannot move: %s", h.Node, strings.Join(found, ", ")),
+		hint: cluster.OwnAddressRemedy,
+	})
+}
+
+func findStrays(h *Host) []problem {
+	var found, stops []string
+	for _, s := range h.Strays {
+		text := fmt.Sprintf("%s is running on %s outside the cluster's control", s.Resource, h.Node)
+		if len(s.Others) > 0 {
+			text += ", and also on " + strings.Join(s.Others, ", ")
+		}
+		found, stops = append(found, text), append(stops, s.Stop)
+	}
+	return when(found != nil, problem{text: firstFew(found), hint: "on " + h.Node + " run: " + firstFew(stops)})
+}
+
+func findUnstartable(h *Host) []problem {
+	var found []string
+	for _, o := range h.CannotStart {
+		found = append(found, fmt.Sprintf("%s could not start %s: %s", h.Node, o.Resource, o.Why))
+	}
+	return when(found != nil, problem{text: firstFew(found), hint: "fix that on " + h.Node + ", or keep the resource away with 'ha resource ban'"})
+}
+
+// firstFew keeps a list short enough for the event log.
+func firstFew(items []string) string {
+	const most = 5
+	if len(items) > most {
+		return fmt.Sprintf("%s; and %d more", strings.Join(items[:most], "; "), len(items)-most)
+	}
+	return strings.Join(items, "; ")
+}
+
+// findCertificateFault warns later than ACME clients renew, which is with a third of the lifetime left.
+func findCertificateFault(h *Host) (out []problem) {
+	c := h.Certificate
+	name, hint := fmt.Sprintf("the API certificate %s on %s", c.File, h.Node), "replace it and its key; the daemon reloads them"
+	date := c.NotAfter.UTC().Format("2006-01-02 15:04 MST")
+	switch left := c.NotAfter.Sub(h.Now); {
+	case c.NotAfter.IsZero():
+	case left < 0:
+		out = append(out, problem{severity: critical, text: name + " expired on " + date, hint: hint})
+	case left < min(14*24*time.Hour, c.NotAfter.Sub(c.NotBefore)/5):
+		out = append(out, problem{text: name + " expires on " + date, hint: hint})
+	}
+	return append(out, when(c.Error != "", problem{text: name + " cannot be loaded: " + c.Error, hint: hint})...)
+}
+
+func findUnfinishedRotation(h *Host) []problem {
+	return when(h.RotatingKeys, problem{text: "a rotation of the keys has not ended: the old ones still count", hint: "if none is under way: ha keys rotate"})
+}
+
+func findPreviousCA(h *Host) []problem {
+	return when(!h.RotatingKeys && h.PreviousCA != "", problem{
+		text: "the keys were rotated, and the API still uses the previous CA",
+		hint: "copy " + h.PreviousCA + " to load balancers, Prometheus and other API clients, then run: ha keys rotate --finish",
+	})
+}

@@ -1,0 +1,224 @@
+package health
+
+import (
+	"fmt"
+	"strings"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/core/fencing"
+	"linuxha/internal/readiness"
+)
+
+// eachNode collects the problems of the members, and makes the member their object.
+func (f *facts) eachNode(find func(*cluster.Member, *client.Node) []problem) (out []problem) {
+	for i := range f.State.Members {
+		for _, p := range find(&f.State.Members[i], &f.Nodes[i]) {
+			p.object = f.Nodes[i].Name
+			out = append(out, p)
+		}
+	}
+	return out
+}
+
+func findNodesOff(f *facts) []problem {
+	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
+		why := f.unplannedOff(m)
+		return when(why != "" && f.active() && !f.leftBehind(m.Name), problem{
+			text: fmt.Sprintf("%s is off and has not come back: %s", m.Name, why),
+			hint: "look what is wrong with it, and start it; if it is on, look at its cables; if it is gone for good: ha node remove " + m.Name,
+		})
+	})
+}
+
+// unplannedOff returns why a node is off, "" if it is not or if an administrator wanted that.
+// A fencing with a reboot is meant to bring the node back.
+func (f *facts) unplannedOff(m *cluster.Member) string {
+	if !m.Off() || m.Detached || m.Incarnation.Counter == 0 || m.State == cluster.NodeOffline && m.Reason == cluster.HasLeft { // 0: it has just joined
+		return ""
+	}
+	why := m.Reason
+	if why == cluster.StoppedWithAll {
+		why = "it was stopped with the others, which have started again"
+	}
+	for i := range f.State.Fencings {
+		x := &f.State.Fencings[i]
+		switch {
+		case m.State != cluster.NodeFenced || x.Target.Node != m.Name || x.Target.Boot != m.Incarnation.Boot || x.Action == cluster.FenceOn:
+		case x.Action == cluster.FenceOff && x.Requested != "" && x.Result != cluster.FencingConfirmed: // a confirmation reports a loss
+			return ""
+		case x.Result == cluster.FencingOK && !m.Cut:
+			why = "it was fenced: " + x.Reason
+		}
+	}
+	return why
+}
+
+// leftBehind reports whether quorum was forced without a node that has a newer log. That node is
+// up, and never rejoins by itself.
+func (f *facts) leftBehind(node string) bool {
+	return f.Quorate && f.Local.Forked == "" && f.Peer(node).Ahead
+}
+
+func findLeftBehind(f *facts) []problem {
+	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
+		return when(f.leftBehind(m.Name), problem{
+			text: m.Name + " is up and cannot join: quorum was forced without it, and it knows of changes that this cluster lacks",
+			hint: fmt.Sprintf("on %s: save what you need of 'ha config show', systemctl stop ha, empty %s and /etc/ha, then ha join with a new token (ha token here)", m.Name, stateDirectory),
+		})
+	})
+}
+
+func findCannotLeave(f *facts) []problem {
+	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
+		if m.State != cluster.NodeLeaving || f.State.MayDetach(m) {
+			return nil
+		}
+		alone := f.State.LeftAlone(m.Name, f.Time)
+		if alone.Why() == "" {
+			return nil
+		}
+		return []problem{{text: alone.Why(), hint: alone.Remedy()}}
+	})
+}
+
+// places are the nodes that could run services.
+type places struct {
+	usable    []string
+	missing   []string // "b is in standby"
+	remedies  []string
+	fix       *client.Mend
+	unplanned bool // a node is missing because of a failure
+}
+
+func (f *facts) places() (p places) {
+	for i := range f.State.Members {
+		switch m, n := &f.State.Members[i], &f.Nodes[i]; {
+		case n.Witness:
+		case n.State != "online":
+			p.missing, p.remedies = append(p.missing, n.Name+" is "+n.State), append(p.remedies, "start "+n.Name)
+			p.unplanned = p.unplanned || m.State == cluster.NodeLost || f.unplannedOff(m) != ""
+		case n.Standby:
+			fix := endStandby(n.Name)
+			p.missing, p.remedies = append(p.missing, n.Name+" is in standby"), append(p.remedies, fix.Command)
+			if p.fix == nil {
+				p.fix = fix
+			}
+		default:
+			p.usable = append(p.usable, n.Name)
+		}
+	}
+	return p
+}
+
+func (p places) problem(text string) problem {
+	return problem{text: text + ": " + strings.Join(p.missing, ", "), hint: "to change that: " + strings.Join(p.remedies, ", or "), fix: p.fix}
+}
+
+func findNoPlace(f *facts) []problem {
+	p := f.places()
+	return when(f.active() && len(p.missing) > 0 && len(p.usable) == 0, p.problem("no node may run services"))
+}
+
+func findLastNode(f *facts) []problem {
+	p := f.places()
+	if !f.active() || len(p.missing) == 0 || len(p.usable) != 1 {
+		return nil
+	}
+	last := p.problem(fmt.Sprintf("only %s may run services, and nothing takes over if it is lost", p.usable[0]))
+	if !p.unplanned { // routine maintenance of two nodes must not page anybody
+		last.severity = warning
+	}
+	return []problem{last}
+}
+
+func findStalledDisks(f *facts) (out []problem) {
+	nodes := f.StalledDisks()
+	if len(f.State.Members) == 0 && f.Local.Disk.Stalled() {
+		nodes = []string{f.Node}
+	}
+	for _, node := range nodes {
+		p := problem{object: node, hint: "check the disk that holds " + stateDirectory + " there; "}
+		if f.Peer(node).Disk.Failed {
+			p.severity, p.text = critical, fmt.Sprintf("the state disk of %s has failed: a write returned an error", node)
+			p.hint += "its daemon restarts to try again, and the node is lost if the disk still fails"
+		} else {
+			p.text = fmt.Sprintf("the state disk of %s is stalled: a write has been waiting for more than %v", node, event.DiskStall)
+			p.hint += f.ifStallLasts(node)
+		}
+		out = append(out, p)
+	}
+	return out
+}
+
+// ifStallLasts describes what the cluster does about a state disk that stays stalled (SAFETY.md 9).
+func (f *facts) ifStallLasts(node string) string {
+	voters, writing := 0, []string(nil)
+	for _, n := range f.Nodes {
+		if n.Voter {
+			voters++
+			if peer := f.Peer(n.Name); peer.Reachable && !peer.Disk.Stalled() {
+				writing = append(writing, n.Name)
+			}
+		}
+	}
+	switch {
+	case 2*len(writing) > voters && f.Member(node).Witness:
+		return "it runs no services, but its vote is missing while the stall lasts"
+	case 2*len(writing) > voters:
+		return "if the stall lasts, the services of " + node + " move to other nodes that can run them"
+	case voters == 2 && len(writing) == 1 && f.Member(node).Voter && !f.State.Standby(writing[0]) && f.State.Agreed().Fencing &&
+		len(fencing.EndingBoot(fencing.Routes(f.State, node, cluster.FencingAction(f.State.Agreed().FenceAction)))) > 0:
+		return fmt.Sprintf("if the stall lasts, %s fences %s and takes over its services", writing[0], node)
+	}
+	return "while the stall lasts, the cluster can decide nothing, so no failure is recovered"
+}
+
+func findAvoidedNodes(f *facts) []problem {
+	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
+		why := m.Attribute(cluster.AvoidAttribute)
+		return when(m.State == cluster.NodeOnline && why != "", problem{
+			text: fmt.Sprintf("%s gets no services while another node can run them: %s", m.Name, why),
+			hint: "this ends by itself when the disk works again, or an hour after the first of the fencings; 'ha resource move' overrides it",
+		})
+	})
+}
+
+func findDetached(f *facts) []problem {
+	return f.eachNode(func(_ *cluster.Member, n *client.Node) []problem {
+		if !n.Detached || n.Name == f.Node {
+			return nil
+		}
+		p := problem{
+			text: fmt.Sprintf("ha was stopped on %s and has left %s running there: nothing watches that, or starts it elsewhere", n.Name, strings.Join(n.Running, ", ")),
+			hint: fmt.Sprintf("start it there: systemctl start ha; to go on without that host: ha fence %[1]s, or if it is off: ha fence confirm %[1]s", n.Name),
+		}
+		if len(f.State.LeftAlone(n.Name, f.Time).Instances) == 0 { // the cluster is expected to manage them again
+			p.severity = critical
+		}
+		return []problem{p}
+	})
+}
+
+func findOffline(f *facts) []problem {
+	return f.eachNode(func(m *cluster.Member, n *client.Node) []problem {
+		return when(n.State != "online" && m.State != cluster.NodeLost && f.unplannedOff(m) == "", problem{text: n.Name + " is " + n.State})
+	})
+}
+
+func findStandby(f *facts) []problem {
+	return f.eachNode(func(_ *cluster.Member, n *client.Node) []problem {
+		return when(n.Standby && !n.Witness, problem{text: n.Name + " is in standby", fix: endStandby(n.Name)})
+	})
+}
+
+func endStandby(node string) *client.Mend {
+	return readiness.MendHold(cluster.Hold{Kind: cluster.HoldStandby, Node: node})
+}
+
+func findNodeMaintenance(f *facts) []problem {
+	return f.eachNode(func(_ *cluster.Member, n *client.Node) []problem {
+		return when(n.Maintenance, problem{text: n.Name + " is in maintenance", fix: readiness.MendHold(cluster.Hold{Kind: cluster.HoldMaintenance, Node: n.Name})})
+	})
+}

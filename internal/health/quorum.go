@@ -1,0 +1,126 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/readiness"
+)
+
+const stateDirectory = "/var/lib/ha"
+
+func findTwoHistories(f *facts) []problem {
+	return when(f.Local.Forked != "", problem{
+		text: f.Local.Forked,
+		hint: "decide which side counts; on every node of the other one: systemctl stop ha (its services stop with it), empty " + stateDirectory +
+			" and /etc/ha, then ha join with a token of the side that stays (ha token there)",
+	})
+}
+
+func findRemoved(f *facts) []problem {
+	return when(f.Local.Removed != "", problem{
+		object: f.Node, text: fmt.Sprintf("%s was removed from the cluster, says %s", f.Node, f.Local.Removed),
+		hint: "to take part again: systemctl stop ha, empty " + stateDirectory + " and /etc/ha, then ha join with a new token (ha token on a member)",
+	})
+}
+
+func findNoState(f *facts) []problem {
+	explained := slices.ContainsFunc(f.host, func(w client.Warning) bool { return w.Code == NoState })
+	return when(len(f.State.Members) == 0 && !explained, problem{
+		object: f.Node, checkCode: NoQuorum, text: f.Node + " has not loaded the cluster's state yet, so the state of the services is unknown",
+		hint: "if this lasts, check 'journalctl -u ha' here, and run 'ha status' on another node",
+	})
+}
+
+func findNoQuorum(f *facts) []problem {
+	if f.Quorate {
+		return nil
+	}
+	text := f.Node + " has no quorum"
+	if stopped := f.givenUp(); stopped != nil {
+		text += ", and has stopped " + readiness.List(stopped)
+	}
+	text += ": nothing new is started here"
+	if !f.AsOf.IsZero() && len(f.Nodes) > 1 {
+		text += ", and what other nodes do is shown as of " + f.AsOf.Format(time.DateTime)
+	}
+	return []problem{{text: text, hint: f.quorumHint()}}
+}
+
+// givenUp returns the services that this node ran when it last had quorum, and runs no more.
+func (f *facts) givenUp() (names []string) {
+	for _, x := range f.Services {
+		if slices.Contains(f.State.Chronicle.Service(f.State.Agreed().ServiceOf(x.ID)).Now().On, f.Node) && !slices.Contains(x.On, f.Node) {
+			names = append(names, x.ID)
+		}
+	}
+	return names
+}
+
+func (f *facts) quorumHint() string {
+	var missing []string
+	voters := 0
+	for _, n := range f.Nodes {
+		if n.Voter {
+			voters++
+		}
+		if n.Voter && !n.Reachable {
+			missing = append(missing, n.Name)
+		}
+	}
+	s, self := f.State, f.State.Member(f.Node)
+	switch {
+	case f.Local.Forked != "":
+		return "it does not come back by itself while there are two histories"
+	case self != nil && self.State == cluster.NodeLost && (s.OpenFencing(self.Name) != nil || s.FencingFailed(self)):
+		return "the others are fencing it: it takes part again when it has rebooted, or when that fails and it has stopped its services"
+	case f.Local.Suspect != "" && f.failedCall() == nil:
+		return "quorum returns automatically when " + f.Local.Suspect + " is back or has been fenced"
+	case len(missing) == 0:
+		return "all voters are heard: it should come back by itself in a moment"
+	}
+	whom := strings.Join(missing, " or ")
+	if needed := voters/2 + 1 - (voters - len(missing)); needed > 1 {
+		whom = fmt.Sprintf("%d of the voters %s", needed, strings.Join(missing, ", "))
+	}
+	return "bring back " + whom + "; if that is impossible, see 'ha quorum force --help'"
+}
+
+func findAwaited(f *facts) (out []problem) {
+	if f.Quorate {
+		return nil
+	}
+	for _, a := range f.Local.Awaited {
+		p := problem{object: a.Node, text: fmt.Sprintf("since it booted %s waits for others before it decides anything: %s", f.Node, a.Why)}
+		switch {
+		case a.OtherHistory:
+			p.hint = "decide which history counts; on every node of the other one: systemctl stop ha, empty " + stateDirectory + ", systemctl start ha"
+		case a.Sign == event.SignRefuses:
+			p.hint = "start it there: systemctl start ha"
+		case a.Sign == event.SignForeign:
+			p.hint = "if that cluster has taken the place of this one, empty " + stateDirectory + " and /etc/ha here, and let this host join"
+		case a.Sign == event.SignNone && a.Power == "on":
+			p.hint = fmt.Sprintf("look at the cables and switches between the two, and at 'ha status' on %s: it may be serving", a.Node)
+		case a.Sign == event.SignNone:
+			p.hint = fmt.Sprintf("switch %s on; if it is gone for good, see 'ha quorum force --help'", a.Node)
+		}
+		out = append(out, p)
+	}
+	return out
+}
+
+func findClusterStop(f *facts) []problem {
+	if f.State.Stop == nil {
+		return nil
+	}
+	hint := "a majority of its voters starts it again: systemctl start ha"
+	if f.Stop.Waits != "" {
+		hint = "it waits: " + f.Stop.Waits
+	}
+	return []problem{{text: f.State.Stop.String(), hint: hint}}
+}

@@ -1,0 +1,226 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/readiness"
+	"linuxha/internal/status"
+)
+
+func explain(resource string) *client.Mend { return command("ha explain " + resource) }
+
+func cleanup(resource string) *client.Mend {
+	return &client.Mend{Command: "ha resource cleanup " + resource, Order: "cleanup", Resource: resource}
+}
+
+func (f *facts) down(p status.Primitive) bool { return f.active() && p.Wanted && !p.Up() }
+
+// findServicesDown reports each primitive, because alerts and 'ha check' have always named those.
+// The verdict has one line for their service.
+func findServicesDown(f *facts) (out []problem) {
+	var causes *causes
+	for _, p := range f.Primitives {
+		if !f.down(p) {
+			continue
+		}
+		if causes == nil {
+			causes = f.causes()
+		}
+		why := causes.of(p.Service)
+		x := problem{object: p.ID, resource: p.ID, headline: why, hint: "to see why: ha explain " + p.ID, fix: cmp.Or(why.fix, explain(p.ID))}
+		if why.detail != "" {
+			x.hint = why.detail + "; " + x.hint
+		}
+		switch p.State {
+		case "stopped":
+			x.text = p.ID + " should run and does not" + causes.missingNodes
+		case "starting":
+			x.text = p.ID + " is starting on " + strings.Join(p.Starting, ", ")
+		case "failed", "blocked", "unknown":
+			x.text, x.checkCode = p.ID+" should run and is "+p.State+onNodes(p.On), instanceFails
+		case "partial":
+			x.checkCode = instanceFails
+			fallthrough
+		default:
+			if x.text = p.ID + " has no instance that works"; p.WantsPrimary {
+				x.text = p.ID + " has no promoted instance that works"
+			}
+		}
+		out = append(out, x)
+	}
+	return out
+}
+
+func onNodes(instances []client.Instance) string {
+	var nodes []string
+	for _, i := range instances {
+		nodes = append(nodes, i.Node)
+	}
+	if nodes == nil {
+		return ""
+	}
+	return " on " + readiness.List(nodes)
+}
+
+func findBlocked(f *facts) (out []problem) {
+	for i := range f.State.Culprits {
+		if c := &f.State.Culprits[i]; c.Blocked != "" {
+			out = append(out, problem{object: c.Resource, resource: c.Resource, text: c.Text(), hint: c.Remedy(), fix: cleanup(c.Resource)})
+		}
+	}
+	return out
+}
+
+func findFailedInstances(f *facts) (out []problem) {
+	for _, p := range f.Primitives {
+		if p.Service == "" || f.down(p) {
+			continue
+		}
+		var faults []string
+		for _, i := range p.On {
+			if i.Failed != "" {
+				faults = append(faults, fmt.Sprintf("has failed on %s (%s)", i.Node, i.Failed))
+			} else if i.Unknown && !f.Member(i.Node).Detached {
+				faults = append(faults, "is unknown on "+i.Node)
+			}
+		}
+		if faults != nil {
+			out = append(out, problem{object: p.ID, resource: p.ID, text: p.ID + " " + readiness.List(faults), fix: explain(p.ID)})
+		}
+	}
+	return out
+}
+
+func findUnpromoted(f *facts) (out []problem) {
+	for _, p := range f.Primitives {
+		if !f.active() || !p.WantsPrimary || !p.Managed || len(p.On) == 0 || slices.ContainsFunc(p.On, func(i client.Instance) bool { return i.Role == "promoted" }) ||
+			slices.ContainsFunc(f.State.Grants, func(g cluster.Grant) bool { return g.Resource == p.ID && g.Role == cluster.GrantPromoted }) {
+			continue
+		}
+		why := "its agent finds none fit"
+		var scores []string
+		for _, i := range p.On {
+			score := f.State.PromotionScore(p.ID, i.Node)
+			if score != "" && !strings.HasPrefix(score, "-") {
+				why = "its agent finds one fit, but a constraint or another operation holds it back"
+			}
+			scores = append(scores, cmp.Or(score, "none")+" on "+i.Node)
+		}
+		out = append(out, problem{
+			object: p.Service, resource: p.ID, fix: explain(p.Service),
+			text: fmt.Sprintf("no instance of %s is promoted: %s (promotion scores: %s)", p.ID, why, strings.Join(scores, ", ")),
+			hint: "agents may take some monitors to choose; if it lasts: ha explain " + p.Service +
+				"; the agent's own reasons are in its node attributes (/run/ha/sbin/crm_mon -1A) and in the system log of each node",
+		})
+	}
+	return out
+}
+
+func findCrashLoops(f *facts) (out []problem) {
+	clock := func(t time.Time) string { return t.UTC().Format("15:04:05 MST") }
+	loops := f.State.CrashLoops(f.Time)
+	for _, l := range loops {
+		id := cluster.ConfiguredID(l.Resource)
+		p := problem{
+			object: id, resource: id, text: fmt.Sprintf("%s has crashed repeatedly on %s (%d times, last at %s)", l.Resource, l.Node, l.Failures, clock(l.Last)),
+			hint: "fix the cause (see 'ha events'), then run: ha resource cleanup " + id, fix: cleanup(id),
+		}
+		if v := f.State.Agreed().ServiceOf(id); v != nil && v.Kind != cluster.Clone {
+			p.text += fmt.Sprintf("; until %s it is started there only if no other node can run it", clock(l.BannedUntil))
+		}
+		if f.Time.Before(l.RestartAt) {
+			p.text += fmt.Sprintf("; restarts there back off until %s", clock(l.RestartAt))
+		}
+		if f.stillCrashing(id, loops) {
+			p.severity = critical
+		}
+		out = append(out, p)
+	}
+	return out
+}
+
+// stillCrashing reports whether a wanted primitive is in a crash loop that has not ended, and has
+// no instance outside such a loop. It may be up at this moment.
+func (f *facts) stillCrashing(id string, loops []cluster.CrashLoop) bool {
+	crashing := map[string]bool{} // by node
+	for _, l := range loops {
+		if cluster.ConfiguredID(l.Resource) == id && l.Ongoing(f.Time) {
+			crashing[l.Node] = true
+		}
+	}
+	return len(crashing) > 0 && slices.ContainsFunc(f.Primitives, func(p status.Primitive) bool {
+		return p.ID == id && p.Wanted && !slices.ContainsFunc(p.On, func(i client.Instance) bool { return !crashing[i.Node] })
+	})
+}
+
+func findUnmanaged(f *facts) (out []problem) {
+	var walk func(r *client.Resource)
+	walk = func(r *client.Resource) {
+		if !r.Maintenance && (r.Managed || len(r.Members) > 0) {
+			for i := range r.Members {
+				walk(&r.Members[i])
+			}
+			return
+		}
+		p := problem{object: r.ID, resource: r.ID, text: r.ID + " is unmanaged", fix: &client.Mend{Command: "ha resource manage " + r.ID, Order: "manage", Resource: r.ID}}
+		service := f.State.Agreed().ServiceOf(r.ID)
+		if r.Maintenance {
+			if service == nil { // a fence device works in maintenance, too
+				return
+			}
+			on, _ := f.State.Serving(service)
+			p.text, p.checkCode, p.fix = r.ID+" is in maintenance", maintenance, readiness.MendLeftAlone(f.State, service, on)
+		}
+		if service != nil {
+			p.headline = &headline{one: "is", many: "are", after: " left alone: no failure is mended.", detail: "that is so in maintenance, and for what is unmanaged", fix: p.fix}
+		}
+		out = append(out, p)
+	}
+	for i := range f.Resources {
+		walk(&f.Resources[i])
+	}
+	return out
+}
+
+func findPartlyStopped(f *facts) (out []problem) {
+	for _, x := range f.Services {
+		if f.active() && len(x.On) > 0 && len(x.StoppedMembers) > 0 {
+			first := x.StoppedMembers[0]
+			out = append(out, problem{
+				object: x.ID, resource: x.ID, text: fmt.Sprintf("%s runs only in part: %s stopped on request", x.ID, subject(x.StoppedMembers, "is", "are")),
+				hint: "a stopped member stops those after it; to start it: ha resource start " + first, fix: command("ha resource start " + first),
+			})
+		}
+	}
+	return out
+}
+
+func findDegraded(f *facts) (out []problem) {
+	for _, m := range f.State.Members {
+		for i := range m.History {
+			if h := &m.History[i]; h.Newest() != nil && h.Newest().Degraded() {
+				id := cluster.ConfiguredID(h.ID)
+				out = append(out, problem{object: id, resource: id, text: fmt.Sprintf("%s on %s runs, but not as it should: %s", h.ID, m.Name, h.Newest().Outcome())})
+			}
+		}
+	}
+	return out
+}
+
+func findFailures(f *facts) (out []problem) {
+	for _, x := range f.Failures {
+		id := cluster.ConfiguredID(x.Resource)
+		p := problem{object: x.Resource, resource: id, text: fmt.Sprintf("%s of %s failed on %s", x.Operation, x.Resource, x.Node), fix: cleanup(id)}
+		if x.Bars {
+			p.text += ", so it may not run there"
+		}
+		out = append(out, p)
+	}
+	return out
+}

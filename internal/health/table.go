@@ -1,0 +1,222 @@
+package health
+
+import (
+	"slices"
+	"time"
+)
+
+// The codes that other code refers to. All others appear only in the table.
+const (
+	NoState     = "no-state"
+	NoQuorum    = "no-quorum"
+	ServiceDown = "service-down"
+	Away        = "away" // ServiceDown in the verdict
+	Blocked     = "blocked"
+	CrashLoop   = "crash-loop"
+	Detached    = "detached"
+	AlertFails  = "alert-fails"
+
+	removed       = "removed"
+	diskStalled   = "disk-stalled"
+	partlyStopped = "partly-stopped"
+	lastNode      = "last-node"
+	noPlace       = "no-place"
+	maintenance   = "maintenance"
+	instanceFails = "resource"
+	singleFailure = "at-risk"
+)
+
+const (
+	// Settle is how long a problem has to last, or to be gone, before an alert reports that.
+	Settle = 3 * time.Second
+	// failover is the delay of problems that every failover causes for a moment.
+	failover = 10 * time.Second
+)
+
+// kindOf returns the row of a code, nil if there is none.
+func kindOf(code string) *kind {
+	if i := slices.IndexFunc(table, func(k kind) bool { return k.code == code }); i >= 0 {
+		return &table[i]
+	}
+	return nil
+}
+
+// table has every problem. Problems of the same severity are shown in this order. The links in
+// meaning and action are relative to docs/reference.
+var table = []kind{
+	// This node and its quorum.
+	{code: "two-histories", severity: outage, find: findTwoHistories,
+		meaning: "The logs of the nodes have diverged.", action: "[Recover from split brain](../operate/recovery.md#recovering-from-split-brain)."},
+	{code: removed, severity: outage, find: findRemoved,
+		meaning: "This node was removed from the cluster.", action: rejoin},
+	{code: NoState, severity: outage, find: findNoState, onHost: findOutside,
+		meaning: "This daemon has no usable state.", action: rejoin},
+	{code: NoQuorum, severity: outage, delay: failover, find: findNoQuorum,
+		meaning: "Too few voters are reachable.", action: restoreQuorum},
+	{code: "awaits", severity: warning, find: findAwaited,
+		meaning: "This node has booted and waits for others.", action: restoreQuorum},
+	{code: "cluster-stops", severity: warning, find: findClusterStop,
+		meaning: "The whole cluster is being shut down.", action: "Start `ha` on the voters again."},
+
+	// Services.
+	{code: ServiceDown, severity: outage, delay: failover, find: findServicesDown,
+		aliases: aliases{warnings: "not-running", check: "not-running", verdict: Away},
+		meaning: "A resource should run and no instance works, or a promotable clone has no primary. If it has failed, `ha check` reports `resource`.", action: diagnose},
+	{code: "cut-off", severity: outage, foresee: foreseeCutOff,
+		meaning: "A service runs on a node whose link to the clients is down.", action: "Repair the link, or move the service."},
+	{code: singleFailure, severity: warning, foresee: foreseeRisks,
+		meaning: "A service would not recover from a single failure.", action: "Run [`ha ready`](../operate/readiness.md)."},
+	{code: Blocked, severity: critical, find: findBlocked,
+		meaning: "A stop failed.", action: "[Stop it by hand](../operate/troubleshooting.md#a-service-is-blocked)."},
+	{code: instanceFails, severity: critical, delay: failover, flags: tabled, find: findFailedInstances,
+		meaning: "An instance has failed or is on a lost node, while another one works or none is required.", action: diagnose},
+	{code: "not-promoted", severity: critical, find: findUnpromoted,
+		meaning: "No instance of a promotable clone is being promoted.", action: "[Check the scores](../operate/troubleshooting.md#a-database-has-no-primary)."},
+	{code: "stray-instance", severity: critical, flags: shared | stableText, onHost: findStrays,
+		meaning: "A resource runs on a node where the cluster has not started it.", action: "[Stop that copy](../operate/troubleshooting.md#a-service-runs-on-two-nodes)."},
+	{code: "own-address", severity: critical, flags: shared, onHost: findOwnAddresses,
+		meaning: "A host's own address is configured as a virtual IP, so it cannot move.", action: "Use another address, or remove it from the host and its network settings."},
+	{code: CrashLoop, severity: warning, find: findCrashLoops,
+		meaning: "A resource [keeps failing](../concepts/resources.md#crash-loops) on a node. Critical while it does so and runs nowhere else.", action: "Fix the cause, then run `ha resource cleanup`."},
+	{code: "unmanaged", severity: warning, flags: tabled, find: findUnmanaged,
+		meaning: "A resource is unmanaged or in maintenance, and will not be recovered. For maintenance, `ha check` reports `maintenance`.", action: endOverride},
+	{code: partlyStopped, severity: warning, find: findPartlyStopped,
+		meaning: "Members of a group were stopped on request, and the others run.", action: "Start them, or stop the whole group."},
+	{code: "degraded", severity: warning, find: findDegraded,
+		meaning: "An agent reports that its resource runs with a problem.", action: "Check the service's log."},
+	{code: "cannot-start", severity: warning, flags: shared | stableText, onHost: findUnstartable,
+		meaning: "A spare node could not start a resource, for example because its unit is masked.", action: "Repair that node."},
+	{code: "failure", severity: warning, flags: tabled | minor, find: findFailures,
+		meaning: "An operation has failed, and its fail count is in force.", action: "Fix the cause, then run `ha resource cleanup`."},
+
+	// Nodes.
+	{code: "node-lost", severity: critical, aliases: aliases{alert: "node-down"}, find: findLostNodes,
+		meaning: "A node is unreachable and not yet fenced.", action: checkFencing},
+	{code: "peer-suspect", severity: critical, flags: silent, find: findSuspectPeer,
+		meaning: "One of two nodes has lost its peer, and [fences it](../concepts/two-node.md#the-fencing-race) unless it returns.", action: "None, unless the fencing fails."},
+	{code: "fencing-failed", severity: critical, find: findFailedFencings,
+		meaning: "A lost node could not be fenced.", action: checkFencing},
+	{code: "node-cut", severity: critical, find: findCutNodes,
+		meaning: "A node is fenced from storage or network, but may be running.", action: "Power it off, then run `ha fence confirm`."},
+	{code: "node-off", severity: critical, aliases: aliases{alert: "node-down"}, find: findNodesOff,
+		meaning: "A node is unexpectedly off.", action: "Start it, or remove it."},
+	{code: "left-behind", severity: critical, find: findLeftBehind,
+		meaning: "Quorum was forced without a node that has a newer log.", action: rejoin},
+	{code: "cannot-leave", severity: critical, find: findCannotLeave,
+		meaning: "A node cannot shut down because of an unmanaged resource.", action: "Follow the hint in `ha status`."},
+	{code: noPlace, severity: critical, find: findNoPlace,
+		meaning: "No node can run services.", action: "Start nodes, or end their standby."},
+	{code: lastNode, severity: critical, find: findLastNode,
+		meaning: "Only one node can run services. A warning if the others are in standby or were shut down.", action: "Start nodes, or end their standby."},
+	{code: diskStalled, severity: warning, find: findStalledDisks,
+		meaning: "A write to `/var/lib/ha` has waited for 2 s. Critical if it has failed.", action: "[Check the disk](../concepts/fencing.md#a-stalled-state-disk)."},
+	{code: "node-avoided", severity: warning, find: findAvoidedNodes,
+		meaning: "A node [gets no services](../concepts/fencing.md#avoided-nodes) while another can run them.", action: "Fix its disk, or the cause of its fencings."},
+	{code: Detached, severity: warning, find: findDetached,
+		meaning: "A daemon was stopped and has left services running. Critical once they are managed again.", action: "Start `ha` there."},
+	{code: "offline", severity: warning, flags: tabled | minor, find: findOffline,
+		meaning: "A node was shut down, or is joining.", action: "Start it, or remove it."},
+	{code: "standby", severity: warning, flags: tabled | minor, find: findStandby,
+		meaning: "A node is in standby.", action: endOverride},
+	{code: "node-maintenance", severity: warning, flags: tabled | minor, aliases: aliases{check: maintenance}, find: findNodeMaintenance,
+		meaning: "A node is in maintenance.", action: endOverride},
+
+	// Fencing.
+	{code: "no-fence-device", severity: critical, find: findNoFenceDevice,
+		meaning: "There is neither a fence device nor a watchdog.", action: configureFencing},
+	{code: "fencing-disabled", severity: critical, find: findFencingDisabled,
+		meaning: "Fencing is disabled.", action: configureFencing},
+	{code: "unfenceable", severity: critical, find: findUnfenceable,
+		meaning: "No fence device covers a node.", action: configureFencing},
+	{code: "fence-device-unsafe", severity: critical, find: findUnsafeDevices,
+		meaning: "A device's success would prove nothing, so it is not used.", action: "[Replace it](../concepts/fencing.md#unsafe-devices)."},
+	{code: "fence-device-lies", severity: critical, find: findLyingDevices,
+		meaning: "A node kept running after a successful fencing.", action: "Correct the device, and check the services' data."},
+	{code: "fence-device", severity: critical, find: findFailingDevices,
+		meaning: "A fence device fails its monitor.", action: checkDevice},
+	{code: "unfencing", severity: critical, find: findFailedUnfencings,
+		meaning: "A node could not be unfenced.", action: checkDevice},
+	{code: "no-watchdog", severity: critical, find: findUnarmedWatchdogs,
+		meaning: "A node's watchdog is not armed, and no fence device replaces it.", action: checkWatchdogs},
+	{code: "watchdog-pair", severity: critical, find: findWatchdogPair,
+		meaning: "Two voters rely on watchdogs alone.", action: checkWatchdogs},
+	{code: "watchdog-timeout", severity: warning, onHost: findWatchdogTimeout,
+		meaning: "The watchdog has a longer timeout than configured.", action: checkWatchdogs},
+
+	// The network.
+	{code: "tcp-blocked", severity: critical, find: findBlockedTCP,
+		meaning: "A node's heartbeats arrive, but TCP does not pass.", action: "Open TCP port 694 in both directions."},
+	{code: "isolated", severity: critical, find: findIsolation,
+		meaning: "One of two nodes does not reach the [clients' network](../concepts/two-node.md#the-clients-network).", action: "Check its cable, switch port and gateway."},
+	{code: "other-address", severity: critical, flags: shared, onHost: findOtherAddress,
+		meaning: "A node uses other addresses than the others expect.", action: changeLinks},
+	{code: "link-down", severity: warning, find: findLinksDown,
+		meaning: "A link between the answering node and another is down.", action: "Run `ha link list`, and check cable, switch and firewall."},
+	{code: "few-links", severity: warning, find: findFewLinks,
+		meaning: "A node has fewer links than the others.", action: changeLinks},
+	{code: "double-link", severity: warning, find: findDoubleLinks,
+		meaning: "The removal of a link is unfinished.", action: changeLinks},
+	{code: "mtu-black-hole", severity: warning, flags: shared | stableText, onHost: findBlackHoles,
+		meaning: "A peer's small packets arrive on a link, but full-size ones do not.", action: "Set the same MTU on both hosts, and on every switch port, VLAN and tunnel between them."},
+
+	// The configuration.
+	{code: "circular-order", severity: critical, find: findCircularOrders,
+		meaning: "Ordering constraints form a cycle. A warning if they are optional.", action: followHint},
+	{code: maintenance, severity: warning, find: findMaintenance,
+		meaning: "The whole cluster is in maintenance.", action: endOverride},
+	{code: "stop-all", severity: warning, find: findStopAll,
+		meaning: "`stop_all_resources` is set.", action: "Unset it."},
+	{code: "unconfirmed", severity: warning, find: findUnconfirmed,
+		meaning: "A change will be rolled back.", action: "Run `ha config confirm` to keep it."},
+	{code: "ban", severity: warning, find: findBans,
+		meaning: "A resource is banned from a node.", action: endOverride},
+	{code: "deadline", severity: warning, find: findDeadlines,
+		meaning: "A standby or maintenance will end automatically. `ha check` reports `standby` or `maintenance`.", action: "None."},
+	{code: "condition", severity: warning, find: findConditions,
+		meaning: "A safety option depends on a condition, so its safest value applies.", action: followHint},
+	{code: "not-acted-on", severity: warning, find: findUnsupported,
+		meaning: "Part of the configuration is not supported and has no effect.", action: followHint},
+	{code: AlertFails, severity: warning, find: findFailingAlerts,
+		meaning: "A recipient of an alert is unreachable.", action: "Run `ha alert list` and `ha alert test`."},
+	{code: "alerts-wait", severity: warning, find: findWaitingAlerts,
+		meaning: "A node's version does not support alerts.", action: "Finish the [upgrade](../operate/upgrade.md)."},
+
+	// The daemon's host.
+	{code: "disk-full", severity: critical, flags: shared, onHost: findFullDisk,
+		meaning: "The disk of `/var/lib/ha` is almost full.", action: "Free space before a write fails."},
+	{code: "clocks-apart", severity: critical, flags: shared, onHost: findClockOffset,
+		meaning: "Clocks differ by more than 5 s.", action: "Synchronise them."},
+	{code: "cannot-join", severity: critical, flags: shared, onHost: findRefusedNode,
+		meaning: "A host keeps asking to join and is refused.", action: rejoin},
+	{code: "former-cluster", severity: warning, flags: shared, onHost: findStrangers,
+		meaning: "A host takes this node for a member of another cluster. Critical if it sends heartbeats.", action: rejoin},
+	{code: "api-certificate", severity: warning, flags: shared | stableText, onHost: findCertificateFault,
+		meaning: "`/etc/ha/api.crt` cannot be loaded, or expires within 14 days (or a fifth of its lifetime, if that is shorter). Critical once it has expired.", action: "Renew it; the daemon reloads it."},
+	{code: "keys-rotating", severity: warning, onHost: findUnfinishedRotation,
+		meaning: "A key rotation is unfinished.", action: "Run `ha keys rotate` again."},
+	{code: "previous-ca", severity: warning, onHost: findPreviousCA,
+		meaning: "The API still uses the CA from before a rotation.", action: "[Finish the rotation](../operate/security.md#key-rotation)."},
+	{code: "slow-disk", severity: warning, flags: minor, onHost: findSlowDisk,
+		meaning: "Syncs of the state were repeatedly too slow for the `detection` setting.", action: reduceLoad},
+	{code: "slow-loop", severity: warning, flags: minor, onHost: findSlowLoop,
+		meaning: "The daemon repeatedly woke up too late.", action: reduceLoad},
+	{code: "slow-heartbeat", severity: warning, flags: minor, onHost: findSlowHeartbeats,
+		meaning: "The daemon repeatedly sent heartbeats too late.", action: reduceLoad},
+	{code: "heartbeats-dropped", severity: warning, flags: minor, onHost: findDroppedHeartbeats,
+		meaning: "The daemon repeatedly had no room for incoming heartbeats.", action: reduceLoad},
+}
+
+// Actions that several rows share.
+const (
+	rejoin           = "[Rejoin it](../operate/recovery.md#when-a-node-returns)."
+	restoreQuorum    = "[Restore quorum](../operate/troubleshooting.md#there-is-no-quorum-or-a-node-waits-after-booting)."
+	diagnose         = "[Diagnose it](../operate/troubleshooting.md#a-service-does-not-start)."
+	endOverride      = "[End it](../operate/maintenance.md) when the work is done."
+	checkFencing     = "[Check fencing](../operate/troubleshooting.md#a-node-is-down-and-its-services-do-not-fail-over)."
+	configureFencing = "[Configure fencing](../concepts/fencing.md)."
+	checkDevice      = "[Check the device](../operate/troubleshooting.md#a-fence-device-does-not-work)."
+	checkWatchdogs   = "Check the [requirements](../concepts/fencing.md#watchdogs)."
+	changeLinks      = "See [changing links](../operate/maintenance.md#changing-links)."
+	followHint       = "Follow the hint in `ha status`."
+	reduceLoad       = "Reduce the load, or choose a longer dead time."
+)

@@ -1,0 +1,101 @@
+package health
+
+import (
+	"cmp"
+	"slices"
+
+	"linuxha/client"
+	"linuxha/internal/readiness"
+)
+
+// headline is a sentence about a service that other services can share.
+type headline struct {
+	before, one, many, after string // around the names; one and many are the verb
+	detail                   string
+	fix                      *client.Mend
+	unexplained              bool // the forecast may know the reason
+}
+
+// subject joins names with the verb that fits their number.
+func subject(names []string, one, many string) string {
+	if len(names) > 1 {
+		return readiness.List(names) + " " + many
+	}
+	return readiness.List(names) + " " + one
+}
+
+// Verdict lists the problems of the report and of a forecast, the most urgent first. Unless one of
+// them is more than minor, the first line is what a failure would do.
+func (r *Report) Verdict(forecast *Forecast) client.Verdict {
+	var urgent, foreseen, others, minors []problem
+	for _, p := range r.problems {
+		p.resource = r.facts.serviceOf(p.resource)
+		switch {
+		case p.severity == outage:
+			urgent = append(urgent, forecast.explained(p))
+		case p.has(minor):
+			minors = append(minors, p)
+		default:
+			others = append(others, p)
+		}
+	}
+	for i := range table {
+		if k := &table[i]; k.foresee != nil && r.facts.Quorate {
+			foreseen = append(foreseen, k.own(k.foresee(forecast))...)
+		}
+	}
+	lines := troubles(slices.Concat(urgent, foreseen, others))
+	if len(lines) == 0 {
+		first := forecast.allWell()
+		first.Level = r.Level
+		lines = append(lines, first)
+	}
+	return client.Verdict{Trouble: lines[0], Others: append(lines[1:], troubles(minors)...)}
+}
+
+// mostReasons is how many lines have a reason of their own. Further services share a line.
+const mostReasons = 5
+
+// troubles makes a line of each problem, and one line of those with the same headline.
+func troubles(problems []problem) (lines []client.Trouble) {
+	type group struct {
+		line     int
+		services []string
+	}
+	groups := map[headline]*group{}
+	for _, p := range problems {
+		line := client.Trouble{
+			Level: p.severity.level(), Code: cmp.Or(p.aliases.verdict, p.code), Forecast: p.foresee != nil,
+			Object: p.object, Text: p.text, Detail: p.hint, Mend: p.fix,
+		}
+		h := p.headline
+		if h == nil {
+			lines = append(lines, line)
+			continue
+		}
+		key := headline{before: h.before, after: h.after, detail: h.detail}
+		if groups[key] == nil && len(groups) >= mostReasons {
+			key.detail = ""
+		}
+		if groups[key] == nil {
+			line.Object, line.Detail, line.Mend = p.resource, h.detail, h.fix
+			groups[key], lines = &group{line: len(lines)}, append(lines, line)
+		}
+		g := groups[key]
+		if n := len(g.services); n == 0 || g.services[n-1] != p.resource { // the parts of a service follow each other
+			g.services = append(g.services, p.resource)
+		}
+		lines[g.line].Text = h.before + subject(g.services, h.one, h.many) + h.after
+	}
+	return lines
+}
+
+// IsProblem reports whether a line of a verdict is a problem, and not its all-clear.
+func IsProblem(t client.Trouble) bool {
+	return t.Code != ready && t.Code != unknown && t.Level != "" && t.Level != client.LevelOK
+}
+
+// Lines returns the problems of a status as the lines of a verdict, for a display that has none.
+func Lines(problems []client.Warning) (lines []client.Trouble) {
+	return troubles(fromWire(problems))
+}
