@@ -23,6 +23,7 @@ func forBrowsers(next http.Handler) http.Handler {
 			w.WriteHeader(http.StatusNoContent)
 		case strings.HasPrefix(bearer(r), sessionPrefix):
 			h.Set("Access-Control-Allow-Origin", "*")
+			h.Set("Access-Control-Expose-Headers", "Retry-After")
 			next.ServeHTTP(w, r)
 		default:
 			protected.ServeHTTP(w, r)

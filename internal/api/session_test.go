@@ -87,6 +87,9 @@ func TestOnlyASessionCrossesOrigins(t *testing.T) {
 		if readable := r.Header.Get("Access-Control-Allow-Origin") != ""; r.StatusCode != code || readable != strings.HasPrefix(token, sessionPrefix) {
 			t.Errorf("%q: %d, %v", token, r.StatusCode, r.Header)
 		}
+		if code == 200 && r.Header.Get("Access-Control-Expose-Headers") != "Retry-After" {
+			t.Errorf("the web UI of another node cannot read Retry-After: %v", r.Header)
+		}
 	}
 }
 

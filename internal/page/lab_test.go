@@ -20,7 +20,11 @@ import (
 const services = `
 resource "mail" {
   agent  = "ha:process"
-  params = { command = "env PW=s3cret sleep infinity" }
+  params = {
+    command       = "test ! -e /run/mail-is-broken && echo $$ >/run/mail.pid && PW=s3cret exec sleep infinity"
+    shell         = true
+    ready_command = "test ! -e /run/mail-is-broken"
+  }
 }
 order "mail-after-site" {
   first = "site"
@@ -30,7 +34,7 @@ order "mail-after-site" {
 `
 
 // screens has each screen and each kind of panel.
-var screens = []string{"now", "now?about=service:site", "map?without=node:host2&about=network:1", "time", "changes?about=session", "safety?about=device:power", "maintenance?about=node:host1"}
+var screens = []string{"now", "now?about=service:site", "whatif", "map?without=node:host2&about=network:1", "time", "changes?about=session", "safety?about=device:power", "maintenance?about=node:host1"}
 
 // visit is a browser beside a real cluster.
 type visit struct {
@@ -52,11 +56,14 @@ func TestInABrowser(t *testing.T) {
 		})
 	}
 	run("sign in and out", visit.signInAndOut)
+	run("facts and forecasts", visit.factsAndForecasts)
+	run("a rollback only for the change at fault", visit.rollbackOffer)
 	run("move a service", visit.move)
 	run("apply and roll back", visit.applyAndRollBack)
 	run("watch a fail-over", visit.failOver)
 	run("go on from another node", visit.goOn)
 	run("through the relay", visit.relay)
+	run("a busy node", visit.busyNode)
 	run("without quorum", visit.withoutQuorum)
 	run("roles", visit.roles)
 	run("names stay text", visit.markup)
@@ -96,7 +103,6 @@ func (v visit) signIn(node string, flags ...string) (address string) {
 
 func (v visit) signInAndOut() {
 	address := v.signIn("host1")
-	v.sees("tbody tr", `site.*\d (ms|s)`)
 	history, err := chromedp.Run(v.ctx, chromedp.NavigationEntries())
 	must(v.t, err)
 	for _, entry := range history.Entries {
@@ -122,6 +128,62 @@ func (v visit) signInAndOut() {
 	v.sees("[role=alert]", "was ended")
 }
 
+const servicesRow = "[aria-label=Services] tbody tr"
+
+func (v visit) killMail() {
+	v.t.Helper()
+	s, err := v.lab.ClusterStatus(v.t.Context())
+	must(v.t, err)
+	labtest.Output(v.t, v.lab, lab.PlaceOf(s, "mail"), "sh", "-c", "kill $(cat /run/mail.pid)")
+}
+
+func (v visit) factsAndForecasts() {
+	active, _ := v.atRest()
+	v.signIn("host1")
+	v.sees(servicesRow, "^site site-ip, site-web healthy "+active+" 0$")
+	v.press("What if something fails?")
+	v.sees(".forecast tbody tr", `^site .*\d (ms|s) moves to host`)
+	v.lacks(".forecast svg.ok") // the mark of what is running
+
+	v.press("Now")
+	v.killMail()
+	v.sees(servicesRow, `^mail ha:process degraded host\d 1 on host\d mail: `)
+	v.sees("h1", "^Degraded$")
+	v.press("mail")
+	v.press("Reset fail counts…")
+	v.give("Reset the fail counts of mail")
+	v.sees(servicesRow, `^mail ha:process healthy host\d 0$`)
+}
+
+func (v visit) rollbackOffer() {
+	v.signIn("host1")
+	for _, node := range v.lab.Nodes() {
+		must(v.t, v.lab.WriteFile(v.t.Context(), node, "/run/mail-is-broken", ""))
+	}
+	v.ha("host1", "config", "set", "--yes", "resource.site-web.meta.priority=5")
+	v.killMail()
+	v.sees(servicesRow, "^mail ha:process down .*INFINITY.*INFINITY.*INFINITY")
+	v.sees(".failing button", "^Reset the fail counts of mail")
+	if text := v.eval("() => document.body.innerText"); strings.Contains(text, "Roll") || strings.Contains(text, "rollback") {
+		v.t.Errorf("a rollback of an unrelated change is offered:\n%s", text)
+	}
+	for _, node := range v.lab.Nodes() {
+		labtest.Output(v.t, v.lab, node, "rm", "/run/mail-is-broken")
+	}
+	v.press("Reset the fail counts of mail…")
+	v.give("Reset the fail counts of mail")
+	v.sees(servicesRow, "^mail ha:process healthy")
+
+	v.ha("host1", "config", "set", "--yes", "resource.mail.params.directory=/run/missing")
+	v.sees(".failing button", "^Roll back to revision")
+	rollback := v.eval("() => document.querySelector('.failing button').textContent.trim()")
+	v.press(rollback)
+	v.sees("dialog del", "/run/missing")
+	v.give(strings.TrimSuffix(rollback, "…"))
+	v.ha("host1", "resource", "cleanup", "mail")
+	v.sees(servicesRow, "^mail ha:process healthy")
+}
+
 func (v visit) move() {
 	active, other := v.atRest()
 	v.signIn("host3", "--role", "operator")
@@ -140,8 +202,8 @@ func (v visit) move() {
 	v.sees("aside > p", "on "+other)
 	v.sees("aside :focus", "site") // the button has gone
 	v.ha(other, "is", "site", "started", "--on", other)
-	v.press("Time-line")
-	v.sees("section", `^Who ordered what.*root \(web\) from 10.77.1.254.* moves site to `+other)
+	v.press("Timeline")
+	v.sees("section", `^Requests.*root \(web\) from 10.77.1.254.* moves site to `+other)
 }
 
 func (v visit) applyAndRollBack() {
@@ -196,7 +258,7 @@ func (v visit) failOver() {
 	v.ha(other, "config", "unset", "--yes", "--allow-removal", "fence_device.power")
 	v.sees(".degraded", "fence")
 	must(v.t, v.lab.Crash(active))
-	v.sees(".failing h1", "site")
+	v.sees(".failing", "site")
 	v.press("Confirm that " + active + " is off…")
 	v.sees("dialog", `start \S+ on host`)
 	v.sees("dialog button:disabled", "Confirm")
@@ -204,14 +266,14 @@ func (v visit) failOver() {
 	v.types(" ")
 	v.give("Confirm that " + active + " is off")
 	v.lacks(".failing")
-	v.press("Time-line")
+	v.press("Timeline")
 	v.sees("details", active+" was lost.*site.*back after.*detect.*start")
 
 	const lane = `[aria-label="Where everything was"] li`
 	v.tabTo("Previous change")
-	labtest.Eventually(v.t, patience, "a past moment has the site away", func() bool {
+	labtest.Eventually(v.t, patience, "a past moment has the site down", func() bool {
 		v.types(kb.Enter)
-		return v.eval(`(s) => [...document.querySelectorAll(s)].some((e) => /^site[^]*\naway$/.test(e.innerText))`, lane) == "true"
+		return v.eval(`(s) => [...document.querySelectorAll(s)].some((e) => /^site[^]*\ndown$/.test(e.innerText))`, lane) == "true"
 	})
 	v.ha(other, "config", "rollback", "--yes")
 	must(v.t, v.lab.Start(active))
@@ -267,14 +329,16 @@ func (v visit) withoutQuorum() {
 	v.signIn("host1")
 	v.sees("header", "root, viewer")
 	v.sees("[role=alert]", "host1 has no quorum")
-	for _, screen := range []string{"map?without=node:host2", "safety?about=service:site", "maintenance", "time"} {
+	v.sees(servicesRow, "^site .* unknown ")
+	v.sees(".forecast", "No forecast is available")
+	for _, screen := range []string{"whatif", "map?without=node:host2", "safety?about=service:site", "maintenance", "time"} {
 		v.show(screen)
 	}
 	v.ha("host2", "config", "rollback", "--yes")
 }
 
 func (v visit) roles() {
-	for role, want := range map[string]string{"viewer": "", "operator": "Drain… Stop…", "admin": "Drain… Stop… Fence… back… s3cret"} {
+	for role, want := range map[string]string{"viewer": "", "operator": "Standby… Stop…", "admin": "Standby… Stop… Fence… back… s3cret"} {
 		v.signIn("host1", "--role", role)
 		shown := ""
 		for _, screen := range screens {
@@ -284,7 +348,7 @@ func (v visit) roles() {
 				v.lacks("[aria-haspopup], textarea:read-write")
 			}
 		}
-		for _, word := range []string{"Drain…", "Stop…", "Fence…", "back…", "s3cret"} {
+		for _, word := range []string{"Standby…", "Stop…", "Fence…", "back…", "s3cret"} {
 			if got := strings.Contains(shown, word); got != strings.Contains(want, word) {
 				v.t.Errorf("%s sees %q: %v", role, word, got)
 			}
@@ -332,7 +396,7 @@ func (v visit) accessibility() {
 			v.show(screen)
 			check(fmt.Sprint(screen, ", ", scheme, ", ", width))
 		}
-		v.press("Drain…")
+		v.press("Standby…")
 		v.sees("dialog", "Afterwards")
 		check("a dialog, " + scheme)
 		v.types(kb.Escape)
@@ -352,8 +416,8 @@ func TestAThousandResourcesOnASlowLine(t *testing.T) {
 	v.atRest()
 	v.slow.Store(true)
 	v.signIn("host1")
-	v.sees("main", "1001 of 1001 serve")
-	for _, screen := range []string{"map", "time", "now"} {
+	v.sees("main", "1001 of 1001 healthy")
+	for _, screen := range []string{"whatif", "map", "time", "now"} {
 		v.show(screen)
 		v.until("() => document.querySelectorAll('*').length < 3000")
 	}
@@ -361,5 +425,5 @@ func TestAThousandResourcesOnASlowLine(t *testing.T) {
 	v.press("job-777")
 	v.press("Stop…")
 	v.give("Stop job-777")
-	v.sees("tbody", "^job-777 stopped")
+	v.sees("tbody", "^job-777 ha:process stopped")
 }

@@ -77,7 +77,7 @@
       <span class="note warn" role="alert">Somebody has applied another change since you began.</span>
       <button class="primary" onclick={catchUp}>Merge it into my draft</button>
     {:else if live.status.trial}
-      First keep or take back the last change.
+      First confirm or roll back the last change.
     {:else}
       <Order do="apply" label="Preview" primary {draft} {onmistakes} ongiven={discard} />{/if}
     <button onclick={discard}>Discard</button>

@@ -1,6 +1,6 @@
 <script>
   import Changes from '../changes/Changes.svelte';
-  import { Cluster, shareCluster } from '../lib/cluster.svelte.js';
+  import { Cluster, shareCluster } from '../lib/cluster.svelte.ts';
   import { live } from '../lib/live.svelte.js';
   import { route } from '../lib/route.svelte.js';
   import ClusterMap from '../map/ClusterMap.svelte';
@@ -11,13 +11,15 @@
   import Maintenance from '../safety/Maintenance.svelte';
   import Safety from '../safety/Safety.svelte';
   import Timeline from '../time/Timeline.svelte';
+  import WhatIf from '../whatif/WhatIf.svelte';
   import Header from './Header.svelte';
   import Notices from './Notices.svelte';
 
   const screens = [
     { id: 'now', title: 'Now', View: Now },
+    { id: 'whatif', title: 'What if', View: WhatIf },
     { id: 'map', title: 'Map', View: ClusterMap },
-    { id: 'time', title: 'Time-line', View: Timeline },
+    { id: 'time', title: 'Timeline', View: Timeline },
     { id: 'changes', title: 'Changes', View: Changes },
     { id: 'safety', title: 'Safety', View: Safety },
     { id: 'maintenance', title: 'Maintenance', View: Maintenance },

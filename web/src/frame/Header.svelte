@@ -3,7 +3,7 @@
   import ok from '../icons/ok.svg';
   import unknown from '../icons/unknown.svg';
   import warn from '../icons/warn.svg';
-  import { useCluster } from '../lib/cluster.svelte.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { clock } from '../lib/format.js';
   import { live } from '../lib/live.svelte.js';
   import { adjust, href, route } from '../lib/route.svelte.js';
@@ -12,8 +12,8 @@
 
   let { screens, screen } = $props();
   const cluster = useCluster();
-  const verdict = $derived(live.stale || cluster.verdict.behind ? undefined : cluster.verdict.data);
-  const mark = $derived(levelMark[verdict?.level] ?? 'off');
+  const health = $derived(live.stale ? undefined : cluster.health);
+  const mark = $derived(levelMark[health?.level] ?? 'off');
   let search = $state();
 
   $effect(() => {
@@ -32,16 +32,16 @@
 </script>
 
 <svelte:window {onkeydown} />
-<svelte:head><title>{live.status.cluster}: {verdict?.level ?? 'not live'} · {screen.title}</title></svelte:head>
+<svelte:head><title>{live.status.cluster}: {health?.level ?? 'not live'} · {screen.title}</title></svelte:head>
 
 <header>
-  <b class="cluster clip"><Mark is={mark} size={12} label={verdict?.level} /> {live.status.cluster}</b>
+  <b class="cluster clip"><Mark is={mark} size={12} label={health?.level} /> {live.status.cluster}</b>
   <nav aria-label="Screens">
     {#each screens as { id, title }}
       <a href={href({}, id)} aria-current={id === screen.id && 'page'}>{title}</a>
     {/each}
   </nav>
-  {#if ['now', 'map', 'time'].includes(screen.id)}
+  {#if ['now', 'whatif', 'map', 'time'].includes(screen.id)}
     <input
       type="search"
       class:few={cluster.services.length <= 6 && !route.params.find}
@@ -56,7 +56,7 @@
     {live.stale ? 'not live' : `live from ${live.status.node}`}
   </span>
   <a class="clip person" href={href({ about: 'session' })}>{live.caller.name}, {live.caller.role}</a>
-  <p class="spoken" role="status">{verdict?.text}</p>
+  <p class="spoken" role="status">{health?.problems[0]?.text ?? health?.level}</p>
 </header>
 
 <style>
@@ -98,7 +98,7 @@
     color: var(--ink);
     font-weight: 600;
   }
-  @media (width < 1150px) {
+  @media (width < 1200px) {
     header {
       gap: 0 12px;
       font-size: 13px;
@@ -113,12 +113,11 @@
     nav {
       order: 1;
       flex-basis: 100%;
-      gap: 8px;
-      justify-content: space-between;
-      overflow-x: auto;
+      flex-wrap: wrap;
+      gap: 0 20px;
     }
     nav a {
-      padding-top: 8px;
+      padding: 6px 0;
     }
     input {
       order: 2;

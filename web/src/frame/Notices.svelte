@@ -1,6 +1,6 @@
 <!-- What has to be known on every screen. -->
 <script>
-  import { useCluster } from '../lib/cluster.svelte.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { distance, list, moment } from '../lib/format.js';
   import { live, relayed } from '../lib/live.svelte.js';
   import { href, route } from '../lib/route.svelte.js';
@@ -9,7 +9,6 @@
   import { desk } from '../orders/orders.svelte.js';
 
   const cluster = useCluster();
-  const { verdict } = cluster;
   const { node, quorate, as_of, trial } = $derived(live.status);
   const runsHere = $derived(cluster.services.filter((s) => s.places.get(node)).map((s) => s.id));
 
@@ -30,28 +29,28 @@
   {:else if !quorate}
     <p class="note bad" role="alert">
       <b>{node} has no quorum, and runs {list(runsHere) || 'no service'}.</b>
-      It records no events and takes no orders from here. What it shows of other nodes is
+      It records no events and accepts no requests. Its data about other nodes is
       <span aria-live="off">{as_of ? distance(as_of) : ''}</span> old.
     </p>
-  {:else if verdict.data?.level === 'failing' && route.screen !== 'now'}
-    <p class="note bad"><b>{verdict.data.text}</b> <a href={href({}, 'now')}>See what to do</a></p>
+  {:else if cluster.health.level === 'failing' && route.screen !== 'now'}
+    <p class="note bad"><b>{cluster.health.problems[0]?.text}</b> <a href={href({}, 'now')}>See what to do</a></p>
   {/if}
   {#if session.limited}
     <p class="note">
-      This session can only look, and only at this node. When it began: {session.limited}. Type <code>ha web</code> again
+      This session is read-only, and valid only on this node. When it began: {session.limited}. Run <code>ha web</code> again
       when that is over.
     </p>
   {/if}
   {#if trial}
     <p class="note warn bar">
       <span class="grow">
-        The change by {trial.by} is taken back at <b>{moment(trial.until)}</b>, unless it is confirmed.
+        The change by {trial.by} will be rolled back at <b>{moment(trial.until)}</b>, unless it is confirmed.
       </span>
       <Order do="confirm" primary /><Order do="take-back" />
     </p>
   {/if}
   <div role="status">
-    {#if desk.given}<span class="given">Ordered: {desk.given}</span>{/if}
+    {#if desk.given}<span class="given">Requested: {desk.given}</span>{/if}
   </div>
 </section>
 

@@ -21,7 +21,7 @@
   {:else}
     <h1>Sign in</h1>
     {#if session.notice}<p class="note" role="alert">{session.notice}</p>{/if}
-    <p>Type <Command text="ha web" /> on a node, and open the address that it prints.</p>
+    <p>Run <Command text="ha web" /> on a node, and open the address that it prints.</p>
     <form onsubmit={submit}>
       <label for="secret">Or paste that address, or a token</label>
       <input id="secret" type="password" autocomplete="off" bind:value={secret} />

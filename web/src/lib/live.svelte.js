@@ -1,6 +1,6 @@
 // Follows the cluster through one node, and goes on with another when that one falls silent or
 // loses quorum.
-import { Refusal, send, sleep } from './http.js';
+import { Refusal, send, sleep } from './http.ts';
 import { forget, session } from './session.svelte.js';
 
 const SILENCE = 5000; // a node that lives answers after 2 s
@@ -10,7 +10,9 @@ const KEPT_EVENTS = 2000;
 export const relayed = location.protocol === 'http:';
 
 class Live {
+  /** @type {import('./api.ts').Status} It is set before any screen is drawn. */
   status = $state.raw();
+  /** @type {import('./api.ts').Event[]} */
   events = $state.raw([]);
   caller = $state.raw();
   /** The ways to all nodes, as {node, url}. */

@@ -1,19 +1,24 @@
 import { untrack } from 'svelte';
-import { Refusal, sleep } from './http.js';
+import { Busy, Refusal, sleep } from './http.ts';
 import { ask, live } from './live.svelte.js';
 
-/** An answer of the API that is kept up to date while the component that has made it is shown. */
+/**
+ * An answer of the API that is kept up to date while the component that has made it is shown.
+ * @template T
+ */
 export class Query {
+  /** @type {T | undefined} */
   data = $state.raw();
   error = $state('');
   /** The cluster has changed a while ago, and data is still of the time before. */
   behind = $state(false);
 
   /**
-   * @param path returns what to ask, or nothing
-   * @param on returns what the answer depends on
-   * @param every ms after which it is asked again in any case
-   * @param pause the least ms between two questions
+   * @param {() => unknown} path returns what to ask, or nothing
+   * @param {object} [options]
+   * @param {() => unknown} [options.on] returns what the answer depends on
+   * @param {number} [options.every] ms after which it is asked again in any case
+   * @param {number} [options.pause] the least ms between two questions
    */
   constructor(path, { on = () => live.status, every = 30_000, pause = 700 } = {}) {
     const wanted = $derived(path());
@@ -54,8 +59,9 @@ export class Query {
       job.due ||= data?.stale || data?.code === 'unknown'; // a forecast is still being worked out
       tell({ data, error: '', behind: Boolean(data?.stale) });
     } catch (error) {
-      job.due ||= !(error instanceof Refusal);
-      tell(error instanceof Refusal ? { data: undefined, error: error.message, behind: false } : { behind: true });
+      const final = error instanceof Refusal && !(error instanceof Busy);
+      job.due ||= !final;
+      tell(final ? { data: undefined, error: error.message, behind: false } : { behind: true });
     }
     clearTimeout(late);
   }

@@ -1,6 +1,7 @@
 // All that the page shows is named by its address, as in #/map?about=node:beta.
 import { signIn } from './session.svelte.js';
 
+/** @type {{screen: string, params: Record<string, string | undefined>}} */
 export const route = $state({ screen: 'now', params: {} });
 
 function read() {

@@ -1,6 +1,6 @@
 // The token is kept for this origin alone. A cookie would go to every port of the host, and so
 // to the very services that the cluster runs there.
-import { Refusal, send } from './http.js';
+import { Refusal, send } from './http.ts';
 
 const stored = () => JSON.parse(localStorage.getItem('session')) ?? { token: '', limited: '' };
 

@@ -1,22 +1,24 @@
 // How the API's terms are shown: by a mark, and in words.
 import { list, span } from './format.js';
+import { live } from './live.svelte.js';
 
+/** @type {Record<string, string>} */
 export const levelMark = { ok: 'ok', degraded: 'warn', failing: 'bad' };
 
 export function nodeState(node) {
-  if (node.state === 'unclean') return { mark: 'bad', text: 'lost' };
+  if (node.stale || (node.state === 'unclean' && !live.status.quorate)) return { mark: 'unknown', text: 'unreachable' };
+  if (node.state === 'unclean') return { mark: 'bad', text: node.suspect ? 'suspect' : 'lost' };
   if (node.state === 'offline') return { mark: 'off', text: node.detached ? 'detached' : 'offline' };
-  if (node.state === 'pending') return { mark: 'busy', text: 'joining' };
+  if (node.state === 'pending') return { mark: 'busy', text: node.restarting ? 'daemon restarting' : 'joining' };
   if (node.maintenance) return { mark: 'warn', text: 'maintenance' };
   if (node.standby) return { mark: 'off', text: 'standby' };
   return { mark: 'ok', text: node.witness ? 'witness' : node.leader ? 'leader' : 'online' };
 }
 
 export const placeWords = {
-  ok: 'runs',
-  copy: 'copy',
+  copy: 'replica',
   busy: 'starting',
-  off: 'in part',
+  off: 'partly running',
   bad: 'failed',
   unknown: 'may still run',
 };
@@ -28,13 +30,13 @@ const harm = (effect) => (lasting(effect) ? Number.MAX_VALUE : (effect.outage ??
 export const worstFirst = (a, b) => harm(b) - harm(a);
 
 export function outage(effect) {
-  if (lasting(effect)) return effect.outcome === 'waits' ? 'until you act' : 'stays away';
+  if (lasting(effect)) return effect.outcome === 'waits' ? 'manual recovery' : 'no recovery';
   return effect?.outage ? (effect.guess ? '≈ ' : '') + span(effect.outage) : '0 s';
 }
 
 export function outcome(effect) {
   const to = list(effect.to);
-  const words = { fewer: 'serves on, with fewer instances', restarts: `restarts on ${to}`, moves: `moves to ${to}` };
+  const words = { fewer: 'continues with fewer instances', restarts: `restarts on ${to}`, moves: `moves to ${to}` };
   return words[effect.outcome] ?? effect.outcome;
 }
 

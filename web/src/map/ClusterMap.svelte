@@ -1,11 +1,12 @@
 <script>
-  import { useCluster } from '../lib/cluster.svelte.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { live } from '../lib/live.svelte.js';
   import { Query } from '../lib/query.svelte.js';
   import { adjust, route } from '../lib/route.svelte.js';
   import { faultName, whatIf } from '../lib/words.js';
   import Answer from '../parts/Answer.svelte';
   import Effects from '../parts/Effects.svelte';
+  import Forecast from '../parts/Forecast.svelte';
   import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
   import Some from '../parts/Some.svelte';
@@ -38,7 +39,20 @@
   {/each}
   <span class="soft">This only simulates.</span>
 </div>
-<Wiring scenario={scenario.data} />
+{#if without.length}
+  <Forecast>
+    <Wiring scenario={scenario.data} />
+    <section aria-live="polite">
+      <h2>What would happen</h2>
+      <Answer to={scenario}>
+        {#snippet children({ effects, then })}<p class="soft">{then}</p>
+          <Effects {effects} />{/snippet}
+      </Answer>
+    </section>
+  </Forecast>
+{:else}
+  <Wiring />
+{/if}
 {#if nowhere.length}
   <section>
     <h2>On no node</h2>
@@ -50,15 +64,6 @@
             </li>{/each}
         </ul>{/snippet}
     </Some>
-  </section>
-{/if}
-{#if without.length}
-  <section aria-live="polite">
-    <h2>What would happen</h2>
-    <Answer to={scenario}>
-      {#snippet children({ effects, then })}<p class="soft">{then}</p>
-        <Effects {effects} />{/snippet}
-    </Answer>
   </section>
 {/if}
 <Rules />

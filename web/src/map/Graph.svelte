@@ -1,6 +1,6 @@
 <script>
   import dagre from '@dagrejs/dagre';
-  import { useCluster } from '../lib/cluster.svelte.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
 

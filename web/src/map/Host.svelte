@@ -1,6 +1,6 @@
 <!-- A node with what it runs. Each of a few services keeps its line on all nodes, so a move is a step sideways. -->
 <script>
-  import { useCluster } from '../lib/cluster.svelte.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { count } from '../lib/format.js';
   import { lasting, nodeState, outage, placeWords } from '../lib/words.js';
   import Mark from '../parts/Mark.svelte';

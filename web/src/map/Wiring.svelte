@@ -1,6 +1,6 @@
 <!-- A wiring diagram: links above the nodes, fence devices below. -->
 <script>
-  import { useCluster } from '../lib/cluster.svelte.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { live } from '../lib/live.svelte.js';
   import { href } from '../lib/route.svelte.js';
   import Mark from '../parts/Mark.svelte';

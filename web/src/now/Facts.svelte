@@ -1,115 +1,49 @@
-<!-- What every fail-over relies on. -->
-<script>
-  import { useCluster } from '../lib/cluster.svelte.js';
+<script lang="ts">
+  import type { Network } from '../lib/api.ts';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { count, list } from '../lib/format.js';
-  import { href } from '../lib/route.svelte.js';
-  import Mark from '../parts/Mark.svelte';
+  import { live } from '../lib/live.svelte.js';
+  import Tiles, { type Tile } from '../parts/Tiles.svelte';
 
   const cluster = useCluster();
 
-  function services() {
-    const serving = cluster.services.filter((s) => s.on.length && s.mark !== 'bad');
-    const away = cluster.services.filter((s) => s.mark === 'bad').map((s) => s.id);
-    const note = away.length ? `away: ${list(away, 2)}` : 'none is away';
-    return {
-      name: 'Services',
-      screen: 'map',
-      mark: away.length && 'bad',
-      value: `${serving.length} of ${cluster.services.length} serve`,
-      note,
-    };
+  /** Summarises states, as "2 of 3 healthy" and "1 down". */
+  function tally(states: string[], good: string, word = good) {
+    const others = Map.groupBy(states, (state) => state);
+    const value = states.length ? `${others.get(good)?.length ?? 0} of ${states.length} ${word}` : 'none';
+    others.delete(good);
+    return { value, note: [...others].map(([state, { length }]) => `${length} ${state}`).join(', ') };
   }
 
-  function quorum({ present, voters, may_fail, text }) {
-    return { name: 'Quorum', mark: !may_fail && 'warn', value: `${present} of ${count(voters, 'vote')}`, note: text };
+  function services(): Tile {
+    const good = live.status.level ? 'healthy' : 'started'; // a node of 0.4 reports no health
+    const states = cluster.services.map((service) => service.health);
+    return { name: 'Services', screen: 'map', ...tally(states, good) };
   }
 
-  function fencing(paths) {
-    const broken = paths.filter((p) => !p.works).map((p) => p.node);
-    const note = broken.length
-      ? `not ${list(broken)}`
-      : `${paths.filter((p) => p.proven).length || 'none'} proven for real`;
-    return {
-      name: 'Fencing',
-      mark: broken.length && 'warn',
-      value: `${paths.length - broken.length} of ${count(paths.length, 'node')}`,
-      note,
-    };
+  function quorum(): Tile {
+    const { quorate, nodes } = live.status;
+    const voters = nodes.filter((node) => node.voter);
+    const note = `${voters.filter((node) => node.reachable).length} of ${count(voters.length, 'voter')} reachable`;
+    return { name: 'Quorum', screen: 'safety', value: quorate ? 'yes' : 'no', note };
   }
 
-  function links(networks) {
-    const down = networks.filter((n) => n.down).map((n) => `link ${n.link} down at ${list(n.down)}`);
-    return {
-      name: 'Links',
-      screen: 'map',
-      mark: down.length && 'warn',
-      value: `${networks.length - down.length} of ${networks.length} whole`,
-      note: down[0] ?? 'among the nodes that are online',
-    };
+  function links(networks: Network[] = []): Tile {
+    const down = networks.filter((network) => network.down);
+    const value = networks.length ? `${networks.length - down.length} of ${networks.length} up` : 'unknown';
+    return { name: 'Links', screen: 'map', value, note: down.map((n) => `link ${n.link} down on ${list(n.down)}`)[0] };
   }
 
-  const spare = ({ fits, text }) => ({
-    name: 'Spare room',
-    mark: !fits && 'warn',
-    value: fits ? 'enough' : 'too little',
-    note: text,
-  });
-
-  const report = $derived(cluster.report);
+  const tiles = $derived([
+    services(),
+    quorum(),
+    links(cluster.report?.links),
+    {
+      name: 'Fence devices',
+      screen: 'safety',
+      ...tally(live.status.devices?.map((d) => d.state) ?? [], 'works', 'working'),
+    },
+  ]);
 </script>
 
-{#if report}
-  <ul>
-    {#each [services(), quorum(report.quorum), fencing(report.fencing ?? []), links(report.links ?? []), spare(report.spare)] as fact}
-      <li>
-        <a href={href({}, fact.screen ?? 'safety')}>
-          <small>{fact.name}</small>
-          <b>
-            {#if fact.mark}<Mark is={fact.mark} size={12} label="trouble" />{/if}
-            {fact.value}
-          </b>
-          <small class="remark">{fact.note}</small>
-        </a>
-      </li>
-    {/each}
-  </ul>
-{/if}
-
-<style>
-  ul {
-    display: grid;
-    grid-template-columns: repeat(5, minmax(0, 1fr));
-    gap: 12px 0;
-    margin-top: 24px;
-  }
-  a {
-    display: block;
-    height: 100%;
-    padding: 0 16px;
-    border-left: 1px solid var(--line);
-    color: inherit;
-    text-decoration: none;
-  }
-  a:hover b {
-    color: var(--accent);
-  }
-  b {
-    font-size: 17px;
-    line-height: 28px;
-  }
-  @container (width < 760px) {
-    ul {
-      grid-template-columns: repeat(3, minmax(0, 1fr));
-    }
-    a {
-      padding: 0 0 0 8px;
-    }
-    b {
-      font-size: 14px;
-      line-height: 20px;
-    }
-    .remark {
-      display: none;
-    }
-  }
-</style>
+<Tiles {tiles} />

@@ -1,5 +1,5 @@
 <script>
-  import { useCluster } from '../lib/cluster.svelte.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { count, list } from '../lib/format.js';
   import Diff from '../parts/Diff.svelte';
   import Effects from '../parts/Effects.svelte';
@@ -46,7 +46,7 @@
 {/snippet}
 
 <section>
-  <h3>What happens, and the outage</h3>
+  <h3>Effects and expected downtime</h3>
   {#if plan.fences}<p class="note bad">This fences {list(plan.fences)}.</p>{/if}
   <Effects effects={plan.effects} none={plan.moves ? '' : 'Nothing starts, stops or moves.'} />
   <Some items={untold} first={6} children={steps} />
@@ -66,7 +66,7 @@
   {:else if plan.risks}
     <Some items={plan.risks} first={3} children={warnings} />
   {:else}
-    <p><Mark is="ok" /> No new risk for what runs then.</p>
+    <p><Mark is="ok" /> No new risks.</p>
   {/if}
 </section>
 

@@ -1,7 +1,7 @@
 <!-- Shows what an order would do, and gives it if that is still so. -->
 <script>
   import { MINUTE, span } from '../lib/format.js';
-  import { Refusal } from '../lib/http.js';
+  import { Refusal } from '../lib/http.ts';
   import { lasting } from '../lib/words.js';
   import Command from '../parts/Command.svelte';
   import Consequences from './Consequences.svelte';
@@ -47,7 +47,7 @@
       trouble =
         error instanceof Refusal
           ? error.message
-          : 'No answer has come. It may have been done: look at the time-line before you repeat it.';
+          : 'No answer has come. It may have been done: look at the timeline before you repeat it.';
       [plan, busy] = [undefined, false];
       cancel?.focus();
       if (error.status === 412) look(trouble);

@@ -2,7 +2,7 @@
 <script>
   import { allowed, describe, desk } from './orders.svelte.js';
 
-  let { label, primary = false, ...order } = $props();
+  let { label = undefined, primary = false, ...order } = $props();
 </script>
 
 {#if allowed(order)}

@@ -13,7 +13,7 @@ export const desk = new Desk();
 
 const hold = { label: 'Ends by itself', flag: '--for', times: [30 * MINUTE, 2 * HOUR, 8 * HOUR, 24 * HOUR] };
 const trial = {
-  label: 'Take it back unless confirmed',
+  label: 'Roll back unless confirmed',
   flag: '--confirm-within',
   times: [2 * MINUTE, 5 * MINUTE, 30 * MINUTE],
 };
@@ -26,16 +26,16 @@ export function describe(order) {
     move: {
       title: `Move ${resource} to ${node}`,
       command: `resource move ${resource} ${node}`,
-      means: 'It stays there until it has to leave, or you free it.',
+      means: 'It stays there until it has to leave, or you clear the move.',
     },
     ban: {
       title: `Ban ${resource} from ${node}`,
       command: `resource ban ${resource} ${node}`,
-      means: 'A ban holds even when no other node is left.',
+      means: 'A ban applies even if no other node can run the resource.',
       deadline: hold,
     },
     clear: {
-      title: `Free ${resource}`,
+      title: `Clear the overrides of ${resource}`,
       command: `resource clear ${resource} ${node}`,
       means: `This ends its ${node ? `ban from, or move to, ${node}` : 'bans and its move'}.`,
     },
@@ -43,31 +43,31 @@ export function describe(order) {
     stop: {
       title: `Stop ${resource}`,
       command: `resource stop ${resource}`,
-      means: 'It stays stopped until somebody starts it.',
+      means: 'It stays stopped until an administrator starts it.',
       danger: true,
     },
     manage: { title: `Manage ${resource} again`, command: `resource manage ${resource}` },
     cleanup: {
-      title: `Forget the failures of ${whom}`,
+      title: `Reset the fail counts of ${whom}`,
       command: `resource cleanup ${resource} ${node && `--node ${node}`}`,
-      means: 'What has failed may run there again. Mend the cause first.',
+      means: 'The resource may then run where it has failed. Fix the cause first.',
     },
     drill: {
       title: `Drill ${resource}`,
       command: `drill ${resource}`,
-      means: 'This is a real fail-over. Its outage is measured and kept.',
+      means: 'This is a real failover. Its downtime is measured and recorded.',
     },
     standby: {
-      title: `Drain ${node}`,
+      title: `Put ${node} in standby`,
       command: `node standby ${node}`,
-      means: 'It goes into standby: it runs nothing, and keeps its vote.',
+      means: 'Its services move to other nodes. It keeps its vote.',
       deadline: hold,
     },
     online: { title: `End the standby of ${node}`, command: `node online ${node}` },
     maintenance: {
       title: `Begin maintenance of ${whom}`,
       command: scope ? `${scope} maintenance ${whom}` : 'maintenance on',
-      means: 'What runs goes on running, but is neither watched nor recovered.',
+      means: 'Services keep running, but are neither monitored nor recovered.',
       deadline: hold,
     },
     'maintenance-off': {
@@ -78,7 +78,7 @@ export function describe(order) {
     fence: {
       title: `Fence ${node}`,
       command: `fence ${node}`,
-      means: `${node} loses power at once, and boots again. This cannot be taken back: if its device fails, its services stay away until you act.`,
+      means: `${node} loses power at once, and boots again. This cannot be undone. If its device fails, its services stay down until you recover them manually.`,
       admin: true,
       danger: true,
     },
@@ -97,8 +97,8 @@ export function describe(order) {
       admin: true,
       deadline: trial,
     },
-    confirm: { title: 'Keep the change', command: 'config confirm', admin: true },
-    'take-back': { title: 'Take the change back', command: 'config rollback', admin: true },
+    confirm: { title: 'Confirm the change', command: 'config confirm', admin: true },
+    'take-back': { title: 'Roll back the change', command: 'config rollback', admin: true },
   }[order.do];
 }
 

@@ -6,7 +6,7 @@
   const all = new Query(() => '/v1/availability', { pause: 2000 });
   const record = $derived(all.data?.find((a) => a.service === service.id));
   const drill = $derived(record?.last_drill);
-  const sum = (downtime) => (downtime.count ? `${count(downtime.count, 'time')}, ${span(downtime.total)}` : 'never');
+  const sum = (downtime) => (downtime.count ? `${count(downtime.count, 'time')}, ${span(downtime.total)}` : 'none');
 </script>
 
 {#if record}
@@ -14,8 +14,8 @@
     <h2>Since {moment(record.from)}</h2>
     <ul class="rows">
       <li><span class="grow">Available</span><b>{percent(record.ratio)}</b></li>
-      <li><span class="grow">Away by a failure</span>{sum(record.unplanned)}</li>
-      <li><span class="grow">Away as planned</span>{sum(record.planned)}</li>
+      <li><span class="grow">Unplanned downtime</span>{sum(record.unplanned)}</li>
+      <li><span class="grow">Planned downtime</span>{sum(record.planned)}</li>
       <li>
         <span class="grow">
           Last drill{#if drill}<small>{moment(drill.begun)} {drill.error}</small>{/if}

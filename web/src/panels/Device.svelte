@@ -1,6 +1,8 @@
 <script>
   import { list } from '../lib/format.js';
+  import { live } from '../lib/live.svelte.js';
   import { href } from '../lib/route.svelte.js';
+  import { failuresOf } from '../lib/services.ts';
   import Mark from '../parts/Mark.svelte';
   import Failures from './Failures.svelte';
   import Without from './Without.svelte';
@@ -13,7 +15,7 @@
   {device.state}{device.error ? `: ${device.error}` : ''}
   <small>{device.agent}{device.watched_on ? `, watched on ${list(device.watched_on)}` : ''}</small>
 </p>
-<Failures resource={device.id} names={[device.id]} />
+<Failures resource={device.id} failures={failuresOf(live.status, [device.id])} />
 <Without fault="device:{device.id}" />
 <section>
   <h2>And if a node fails then?</h2>

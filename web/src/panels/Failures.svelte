@@ -1,14 +1,12 @@
 <script>
-  import { live } from '../lib/live.svelte.js';
   import Order from '../orders/Order.svelte';
   import Events from '../parts/Events.svelte';
 
-  let { resource, names } = $props();
-  const failures = $derived(live.status.failures?.filter((f) => names.includes(f.resource.split(':')[0])) ?? []);
+  let { resource, failures } = $props();
   const asEvent = (f) => ({
     time: f.time,
     severity: 'warning',
-    text: `${f.operation} of ${f.resource} on ${f.node}: ${f.outcome}`,
+    text: `${f.operation} of ${f.resource} on ${f.node}: ${f.outcome}${f.count ? ` (fail count ${f.count})` : ''}`,
   });
 </script>
 
@@ -16,6 +14,6 @@
   <section>
     <h2>Failures</h2>
     <Events events={failures.map(asEvent).reverse()} first={4} />
-    <Order do="cleanup" {resource} label="Forget them" />
+    <Order do="cleanup" {resource} label="Reset fail counts" />
   </section>
 {/if}

@@ -23,7 +23,7 @@
 </script>
 
 <section>
-  <h2>Who hears {nodes.length > 1 ? 'whom' : 'it'}?</h2>
+  <h2>Heartbeats</h2>
   <Answer to={hosts}>
     {#snippet children(views)}
       <ul class="rows">
@@ -33,8 +33,8 @@
             <li>
               <Mark is={deaf ? 'warn' : heard ? 'ok' : 'off'} />
               <span class="grow">
-                <b>{nodes.length > 1 ? node : `link ${link}`}</b> heard by {heard || 'nobody'}{heard && deaf
-                  ? `, not by ${deaf}`
+                <b>{nodes.length > 1 ? node : `link ${link}`}</b> reachable from {heard || 'no node'}{heard && deaf
+                  ? `, not from ${deaf}`
                   : ''}
                 <small>{views.find((v) => v.node === node)?.addresses?.[link - 1]}</small>
               </span>

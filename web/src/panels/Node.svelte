@@ -1,5 +1,5 @@
 <script>
-  import { useCluster } from '../lib/cluster.svelte.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { distance, list } from '../lib/format.js';
   import { live } from '../lib/live.svelte.js';
   import { nodeState } from '../lib/words.js';
@@ -40,6 +40,6 @@
   </section>{/if}
 <Hearing nodes={[node.name]} links={cluster.links.slice(0, node.addresses?.length)} />
 <section>
-  <h2>Lately</h2>
+  <h2>Recent events</h2>
   <Events events={live.events.filter((e) => e.node === node.name)} first={4} />
 </section>

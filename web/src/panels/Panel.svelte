@@ -2,7 +2,7 @@
 <script>
   import { tick } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
-  import { useCluster } from '../lib/cluster.svelte.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { live } from '../lib/live.svelte.js';
   import { adjust } from '../lib/route.svelte.js';
   import { faultName } from '../lib/words.js';

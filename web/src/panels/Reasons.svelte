@@ -26,7 +26,7 @@
 </script>
 
 <section>
-  <h2>{service.on.length ? 'Why is it there?' : 'Why does it not serve?'}</h2>
+  <h2>{service.on.length ? 'Why is it there?' : 'Why is it not running?'}</h2>
   {#if !live.status.quorate}
     <p class="note bad">{live.status.node} has no quorum, so nothing is started.</p>
   {:else if unsure && !service.on.length}

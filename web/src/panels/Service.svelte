@@ -1,8 +1,9 @@
 <script>
-  import { useCluster } from '../lib/cluster.svelte.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { live } from '../lib/live.svelte.js';
   import { lasting, outage, outcome } from '../lib/words.js';
   import Events from '../parts/Events.svelte';
+  import Forecast from '../parts/Forecast.svelte';
   import Mark from '../parts/Mark.svelte';
   import Some from '../parts/Some.svelte';
   import Availability from './Availability.svelte';
@@ -19,19 +20,20 @@
   );
 </script>
 
-<p><Mark is={service.mark} /> {service.text}<small>{service.ready?.kind ?? service.kind}: {service.madeOf}</small></p>
+<p><Mark is={service.mark} /> {service.text}<small>{service.kind}: {service.madeOf}</small></p>
 <ServiceOrders {service} />
-<Failures resource={service.id} names={service.names} />
+<Failures resource={service.id} failures={service.failures} />
 <Reasons {service} />
+<Availability {service} />
 {#if threats?.length}
-  <section>
-    <h2>What may fail?</h2>
+  <Forecast>
+    <h2>What if something fails?</h2>
     <Some items={threats} first={5}>
       {#snippet children(threats)}
         <ul class="rows">
           {#each threats as { text, effect }}
             <li>
-              <span class="grow">If {text}<small>{effect.why ?? `it ${outcome(effect)}`}</small></span><b
+              <span class="grow">If {text}<small>{effect.why ?? outcome(effect)}</small></span><b
                 class="figure"
                 class:warn={lasting(effect)}
               >
@@ -42,10 +44,9 @@
         </ul>
       {/snippet}
     </Some>
-  </section>
+  </Forecast>
 {/if}
-<Availability {service} />
 <section>
-  <h2>Lately</h2>
+  <h2>Recent events</h2>
   <Events events={live.events.filter((e) => service.names.includes(e.resource?.split(':')[0]))} first={4} />
 </section>

@@ -1,9 +1,11 @@
 <script>
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { live } from '../lib/live.svelte.js';
   import Order from '../orders/Order.svelte';
   import { allowed } from '../orders/orders.svelte.js';
 
   let { service } = $props();
+  const cluster = useCluster();
   const resource = $derived(service.id);
   const { nodes, holds = [], moves = [], moved = [] } = $derived(live.status);
   const held = (kind, node) =>
@@ -23,7 +25,7 @@
     {#if held('maintenance')}
       <Order do="maintenance-off" {resource} label="End maintenance" />
     {:else if service.maintenance}
-      <span class="soft">It is left alone until the maintenance ends.</span>
+      <span class="soft">It is unmanaged until the maintenance ends.</span>
     {:else if !service.managed}
       <Order do="manage" {resource} label="Manage" />
     {:else if stopped}
@@ -36,8 +38,8 @@
             node={name}
             label="Move to {name}"
           />{/each}
-        {#if service.kind !== 'clone'}<Order do="ban" {resource} node={service.on[0]} label="Ban" />{/if}
-        {#if service.ready?.next}<Order do="drill" {resource} label="Drill" />{/if}
+        {#if service.kind !== 'promotable'}<Order do="ban" {resource} node={service.on[0]} label="Ban" />{/if}
+        {#if cluster.forecast(service)?.next}<Order do="drill" {resource} label="Drill" />{/if}
       {/if}
       <Order do="stop" {resource} label="Stop" />
       <Order do="maintenance" {resource} label="Maintenance" />
@@ -45,7 +47,7 @@
     {#if held('ban') || [...moves, ...moved].some((m) => m.resource === resource)}<Order
         do="clear"
         {resource}
-        label="Free"
+        label="Clear"
       />{/if}
   </section>
 {/if}

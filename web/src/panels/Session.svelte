@@ -33,7 +33,7 @@
 <p>{live.caller?.name} is {live.caller?.role} until {moment(live.caller?.expires)}.</p>
 <section><button onclick={leave}>Sign out</button></section>
 <section>
-  <h2>Where this page can go on</h2>
+  <h2>Nodes that this browser can switch to</h2>
   <ul class="rows">
     {#each live.status.nodes as { name }}
       <li>
@@ -67,7 +67,7 @@
 <section>
   <small>
     Times are in {Intl.DateTimeFormat().resolvedOptions().timeZone}.
-    <a href="/licences.txt">Licences of the page's libraries</a>
+    <a href="/licences.txt">Licences of the web UI's libraries</a>
   </small>
 </section>
 

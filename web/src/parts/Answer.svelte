@@ -6,8 +6,8 @@
 </script>
 
 {#if to.data !== undefined}
-  {#if to.behind && !live.stale}<small>Of a moment ago; being worked out again…</small>{/if}
+  {#if to.behind && !live.stale}<small>Updating…</small>{/if}
   {@render children(to.data)}
 {:else}
-  <p class="soft" aria-busy={!to.error}>{to.error || 'Asking…'}</p>
+  <p class="soft" aria-busy={!to.error}>{to.error || 'Loading…'}</p>
 {/if}

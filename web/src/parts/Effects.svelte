@@ -5,7 +5,7 @@
   import Mark from './Mark.svelte';
   import Some from './Some.svelte';
 
-  let { effects, none = 'No service would notice.' } = $props();
+  let { effects, none = 'No service would be affected.' } = $props();
   const stages = (effect) =>
     effect.stages?.map((s) => `${s.name} ${span(s.takes)}${s.basis === 'guessed' ? ' (a guess)' : ''}`).join(' + ');
 </script>

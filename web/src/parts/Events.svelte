@@ -4,7 +4,7 @@
   import Mark from './Mark.svelte';
   import Some from './Some.svelte';
 
-  let { events, first, none = 'Nothing has happened.' } = $props();
+  let { events, first = 10, none = 'No events.' } = $props();
   const marks = { warning: 'warn', error: 'bad' };
 </script>
 

@@ -1,6 +1,6 @@
 <!-- A state, told by shape as well as by colour. It needs a label unless the text beside it says the same. -->
 <script>
-  let { is, label, size = 10 } = $props();
+  let { is, label = undefined, size = 10 } = $props();
 
   const disc = 'M6 1a5 5 0 1 0 0 10A5 5 0 1 0 6 1';
   const square = 'M1.5 1.5h9v9h-9z';

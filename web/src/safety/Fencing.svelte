@@ -1,5 +1,5 @@
 <script>
-  import { useCluster } from '../lib/cluster.svelte.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { list } from '../lib/format.js';
   import { live } from '../lib/live.svelte.js';
   import Events from '../parts/Events.svelte';

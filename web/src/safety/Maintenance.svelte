@@ -1,5 +1,5 @@
 <script>
-  import { useCluster } from '../lib/cluster.svelte.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { distance, list, moment } from '../lib/format.js';
   import { live } from '../lib/live.svelte.js';
   import { lasting, nodeState } from '../lib/words.js';
@@ -24,7 +24,7 @@
         `Not yet: ${list(stuck.map((e) => e.service))} ${stuck[0].outcome === 'stops' ? 'would stop' : 'would not be recovered'}.`,
         stuck[0].why,
       ];
-    if (runs.length) return ['next', 'Drain it first.', `It runs ${list(runs)}.`];
+    if (runs.length) return ['next', 'Put it in standby first.', `It runs ${list(runs)}.`];
     return ['ok', 'Yes: it runs no service.', scenario.then];
   }
 
@@ -45,7 +45,7 @@
 <div class="bar">
   <div class="grow">
     <h1>Maintenance</h1>
-    <p class="soft">Draining moves services away. Maintenance leaves them where they are, unwatched.</p>
+    <p class="soft">Standby moves services to other nodes. Maintenance leaves them running, unmonitored.</p>
   </div>
   {#if holds.every((h) => h.node || h.resource)}<Order do="maintenance" />{/if}
 </div>
@@ -67,7 +67,7 @@
   </ul>
 </section>
 <section>
-  <h2>In force</h2>
+  <h2>Active overrides</h2>
   <Some items={holds} none="No standby, maintenance, ban, move or stop is in force.">
     {#snippet children(holds)}
       <ul class="rows">
@@ -75,7 +75,7 @@
           <li>
             <span class="grow">
               {text}<small>
-                {until ? `for another ${distance(until)}, until ${moment(until)}` : 'until somebody ends that'}
+                {until ? `for another ${distance(until)}, until ${moment(until)}` : 'until an administrator ends it'}
               </small>
             </span>
             <Order do={end} {node} {resource} label="End" />

@@ -5,7 +5,7 @@
 </script>
 
 {#if !node.witness}
-  <Order do={node.standby ? 'online' : 'standby'} node={node.name} label={node.standby ? 'End standby' : 'Drain'} />
+  <Order do={node.standby ? 'online' : 'standby'} node={node.name} label={node.standby ? 'End standby' : 'Standby'} />
   <Order
     do={node.maintenance ? 'maintenance-off' : 'maintenance'}
     node={node.name}

@@ -1,13 +1,11 @@
 <script>
   import Fencing from './Fencing.svelte';
-  import Pairs from './Pairs.svelte';
   import Quorum from './Quorum.svelte';
-  import Spare from './Spare.svelte';
 </script>
 
 <h1>Fencing and quorum</h1>
 <p class="soft">A service is recovered when a majority agrees, and its former node is known to be off.</p>
 <div class="columns">
   <div><Fencing /></div>
-  <div><Quorum /><Spare /><Pairs /></div>
+  <div><Quorum /></div>
 </div>

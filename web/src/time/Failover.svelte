@@ -11,7 +11,7 @@
   <summary>
     <b>{failover.node} was lost at {moment(failover.began)}:</b>
     <span class:bad={failover.open}>
-      {failover.open ? 'not over after' : services ? `${services} back after` : 'no service was away; over after'}
+      {failover.open ? 'not over after' : services ? `${services} back after` : 'no service was down; over after'}
       {span(failover.took)}
     </span>
   </summary>

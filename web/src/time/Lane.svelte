@@ -6,7 +6,7 @@
   let { kind, lane, share, at } = $props();
 
   const words = (span) =>
-    ({ serving: list(span.on, 3), planned: 'away, as planned', unplanned: 'away' })[span.state] ?? span.state;
+    ({ serving: list(span.on, 3), planned: 'down, as planned', unplanned: 'down' })[span.state] ?? span.state;
   const tones = {
     serving: 'well',
     online: 'well',

@@ -16,7 +16,7 @@
         The node that has the plot does not answer.
       </p>{/await}
   {/if}
-  <Some items={outages.toReversed()} first={6} none="No service was away in this time.">
+  <Some items={outages.toReversed()} first={6} none="No service was down in this period.">
     {#snippet children(outages)}
       <ol class="rows">
         {#each outages as outage}

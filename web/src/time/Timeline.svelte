@@ -45,7 +45,7 @@
   <h1 class="grow">
     {past.data
       ? `${count(past.data.outages?.filter((o) => !o.planned).length ?? 0, 'unplanned outage')} since ${moment(from)}`
-      : 'Time-line'}
+      : 'Timeline'}
   </h1>
   <div class="bar" role="group" aria-label="Show the last">
     {#each ranges.keys() as last}<button aria-pressed={last === range} onclick={() => adjust({ last, at: '' })}>
@@ -59,7 +59,7 @@
     <div class="columns">
       <div>
         <section>
-          <h2>Fail-overs from lost nodes</h2>
+          <h2>Failovers from lost nodes</h2>
           <Some items={failovers?.toReversed()} first={5} none="No node was lost in this time.">
             {#snippet children(failovers)}
               {#each failovers as failover, i (failover.cause + failover.began)}<Failover
@@ -73,8 +73,8 @@
       </div>
       <div>
         <section>
-          <h2>Who ordered what{suffix}</h2>
-          <Events events={upToMoment(orders)} first={5} none="Nobody has given an order." />
+          <h2>Requests{suffix}</h2>
+          <Events events={upToMoment(orders)} first={5} none="No requests in this period." />
         </section>
         <section>
           <h2>Events{suffix}</h2>

@@ -11,23 +11,23 @@
 
   function summary({ effects = [] }) {
     const away = effects.filter(lasting);
-    if (away.length) return `Away: ${list(away.map((e) => e.service))}. Why: ${away[0].why}`;
+    if (away.length) return `${list(away.map((e) => e.service))} would be down: ${away[0].why}`;
     return effects.length
-      ? `All is back within ${span(Math.max(...effects.map((e) => e.outage ?? 0)))}`
-      : 'No service would notice';
+      ? `All services would be back within ${span(Math.max(...effects.map((e) => e.outage ?? 0)))}`
+      : 'No service would be affected';
   }
 </script>
 
 <section>
-  <h2>Two failures at once</h2>
+  <h2>Double failures</h2>
   <Answer to={report}>
     {#snippet children({ pairs, unknown, skipped_pairs: skipped })}
-      <Some items={pairs} first={8} none={unknown ?? 'No pair is worse than its single failures.'}>
+      <Some items={pairs} first={8} none={unknown ?? 'No double failure is worse than its single failures.'}>
         {#snippet children(pairs)}
           <ul class="rows">
             {#each pairs as pair}
               <li>
-                <Mark is={lasting(pair) ? 'warn' : 'ok'} /><span class="grow">
+                <Mark is={lasting(pair) ? 'warn' : 'dot'} /><span class="grow">
                   <a href={href({ without: String(pair.faults) }, 'map')}>{pair.text}</a><small>{summary(pair)}</small>
                 </span>
               </li>
@@ -36,7 +36,7 @@
         {/snippet}
       </Some>
       {#if skipped}<small>
-          {skipped} cases are left out in a cluster of this size. The map works out any that you choose.
+          {skipped} cases are left out in a cluster of this size. The map simulates any that you choose.
         </small>{/if}
     {/snippet}
   </Answer>

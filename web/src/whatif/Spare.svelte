@@ -1,5 +1,5 @@
 <script>
-  import { useCluster } from '../lib/cluster.svelte.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import Mark from '../parts/Mark.svelte';
 
   const cluster = useCluster();
@@ -8,8 +8,8 @@
 
 {#if spare}
   <section>
-    <h2>Spare room</h2>
-    <p><Mark is={spare.fits ? 'ok' : 'warn'} /> {spare.fits ? 'Enough' : 'Too little'}: {spare.text}.</p>
+    <h2>Spare capacity</h2>
+    <p><Mark is={spare.fits ? 'dot' : 'warn'} /> {spare.fits ? 'Enough' : 'Too little'}: {spare.text}.</p>
     <ul class="rows">
       {#each spare.capacity as { node, name, used, total }}
         <li>

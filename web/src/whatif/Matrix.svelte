@@ -1,11 +1,8 @@
-<!-- Rows are services, columns are what may fail. The mark says what is; the figure, for how long it would be away. -->
+<!-- Rows are services, columns are failures, and each cell is the expected downtime. -->
 <script>
-  import { useCluster } from '../lib/cluster.svelte.js';
-  import { list } from '../lib/format.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { live } from '../lib/live.svelte.js';
   import { route } from '../lib/route.svelte.js';
-  import { nodeState } from '../lib/words.js';
-  import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
   import Cell from './Cell.svelte';
 
@@ -18,12 +15,7 @@
     services.map((service) => ({
       service,
       cells: [
-        ...nodes.map(({ name }) => ({
-          effect: cluster.effect(`node:${name}`, service),
-          place: service.places.get(name),
-          next: service.ready?.next === name,
-          ofNode: true,
-        })),
+        ...nodes.map(({ name }) => ({ effect: cluster.effect(`node:${name}`, service) })),
         {
           effect: cluster.worst(
             service.primitives.map((p) => `process:${p.id}`),
@@ -34,10 +26,9 @@
       ],
     })),
   );
-  const longest = $derived(Math.max(...rows.flatMap((row) => row.cells.map((cell) => cell.effect?.outage ?? 0))));
 </script>
 
-<table>
+<table aria-label="Expected downtime">
   <colgroup><col class="names" /></colgroup>
   <colgroup>
     {#each nodes as node}<col class:picked={picked(`node:${node.name}`)} />{/each}
@@ -48,26 +39,13 @@
   <thead>
     <tr>
       <th rowspan="2" scope="col">Service</th>
-      <th colspan={nodes.length} scope="colgroup">Outage if this node fails</th>
-      <th colspan={cluster.links.length + 1} scope="colgroup">Outage if this fails</th>
+      <th colspan={nodes.length} scope="colgroup">If this node fails</th>
+      <th colspan={cluster.links.length + 1} scope="colgroup">If this fails</th>
     </tr>
     <tr class="faults">
-      {#each nodes as node}
-        {@const { mark, text } = nodeState(node)}
-        <th scope="col">
-          <Name kind="node" name={node.name} /><small>
-            {#if mark !== 'ok'}<Mark is={mark} size={9} />{/if}
-            {text}
-          </small>
-        </th>
-      {/each}
-      <th scope="col"><b>process</b><small>its own</small></th>
-      {#each cluster.links as link}
-        {@const deaf = list(cluster.deafOn(link), 2)}
-        <th scope="col">
-          <Name kind="network" name={link} /><small class:warn={deaf}>{deaf ? `not at ${deaf}` : 'as a whole'}</small>
-        </th>
-      {/each}
+      {#each nodes as node}<th scope="col"><Name kind="node" name={node.name} /></th>{/each}
+      <th scope="col"><b>its process</b></th>
+      {#each cluster.links as link}<th scope="col"><Name kind="network" name={link} /></th>{/each}
     </tr>
   </thead>
   <tbody>
@@ -75,12 +53,9 @@
       <tr class:picked={picked(`service:${service.id}`)}>
         <th scope="row">
           <Name kind="service" name={service.id} />
-          {#if service.odd}<small class={service.mark}>
-              <Mark is={service.mark} size={9} />
-              {service.text}
-            </small>{:else}<small class="clip">{service.madeOf}</small>{/if}
+          <small class="clip">now {service.text}</small>
         </th>
-        {#each cells as cell}<Cell {...cell} {longest} />{/each}
+        {#each cells as cell}<Cell {...cell} />{/each}
       </tr>
     {/each}
   </tbody>
@@ -91,13 +66,13 @@
     table-layout: fixed;
   }
   .names {
-    width: 21%;
+    width: 17%;
   }
   .others {
     border-left: 1px solid var(--line);
   }
   .others col {
-    width: 11%;
+    width: 13%;
   }
   th[scope='colgroup'] {
     padding-bottom: 0;

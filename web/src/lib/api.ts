@@ -1,0 +1,156 @@
+// The parts of the API's responses that typed source uses. A Go test compares each interface with
+// the server's type of the same name. Times are RFC 3339 strings, and durations are nanoseconds.
+
+export interface Answer {
+  error?: { Text: string };
+  mistakes?: unknown[];
+}
+
+export interface Status {
+  node: string;
+  quorate: boolean;
+  revision: number;
+  level?: string;
+  problems?: Warning[];
+  nodes: Node[];
+  resources: Resource[];
+  services?: ServiceStatus[];
+  failures?: Failure[];
+  devices?: Device[];
+}
+
+export interface Node {
+  name: string;
+  state: string;
+  voter?: boolean;
+  reachable: boolean;
+  addresses?: string[];
+}
+
+export interface Resource {
+  id: string;
+  kind: string;
+  agent?: string;
+  state: string;
+  on?: Instance[];
+  starting_on?: string[];
+  maintenance?: boolean;
+  members?: Resource[];
+}
+
+export interface Instance {
+  node: string;
+  unknown?: boolean;
+  failed?: string;
+}
+
+export interface ServiceStatus {
+  id: string;
+  kind: string;
+  state: string;
+  level?: string;
+  unmanaged?: boolean;
+  on?: string[];
+  replicas?: string[];
+  maybe_on?: string[];
+  stopped_members?: string[];
+}
+
+export interface Failure {
+  resource: string;
+  node: string;
+  operation: string;
+  count?: string;
+  bars?: boolean;
+}
+
+export interface Device {
+  id: string;
+  state: string;
+}
+
+export interface Event {
+  time: string;
+  severity: string;
+  text: string;
+}
+
+export interface Warning {
+  level: string;
+  text: string;
+  hint?: string;
+  fix?: Mend;
+}
+
+export interface Mend {
+  command: string;
+  order?: string;
+  resource?: string;
+  node?: string;
+}
+
+export interface Trouble {
+  level: string;
+  text: string;
+  detail?: string;
+  mend?: Mend;
+  forecast?: boolean;
+}
+
+export interface Verdict extends Trouble {
+  others?: Trouble[];
+}
+
+export interface Former {
+  revision: number;
+}
+
+export interface Report {
+  unknown?: string;
+  services?: Service[];
+  singles?: Scenario[];
+  quorum: Quorum;
+  fencing?: FencePath[];
+  links?: Network[];
+  spare: Spare;
+}
+
+export interface Service {
+  id: string;
+  on?: string[];
+  next?: string;
+}
+
+export interface Scenario {
+  faults: string[];
+  effects?: Effect[];
+}
+
+export interface Effect {
+  service: string;
+  outcome: string;
+  outage?: number;
+  why?: string;
+}
+
+export interface Quorum {
+  voters: number;
+  present: number;
+  text: string;
+}
+
+export interface FencePath {
+  node: string;
+  works: boolean;
+  proven?: string;
+}
+
+export interface Network {
+  link: number;
+  down?: string[];
+}
+
+export interface Spare {
+  fits: boolean;
+  text: string;
+}

@@ -1,0 +1,22 @@
+// Sorts the daemon's problems into facts and forecasts. The daemon decides every level.
+import type { Warning, Status, Verdict } from './api.ts';
+
+export interface Health {
+  level?: string;
+  problems: Warning[];
+}
+
+function problemsOf(verdict: Verdict | undefined, forecast: boolean): Warning[] {
+  return (verdict ? [verdict, ...(verdict.others ?? [])] : [])
+    .filter((entry) => entry.level !== 'ok' && Boolean(entry.forecast) === forecast)
+    .map(({ level, text, detail, mend }) => ({ level, text, hint: detail, fix: mend }));
+}
+
+/** Returns what is wrong now. A node of 0.4, which the web UI may use during an upgrade, has only the verdict. */
+export function healthOf(status: Status, verdict?: Verdict): Health {
+  if (status.level) return { level: status.level, problems: status.problems ?? [] };
+  return { level: verdict?.level, problems: problemsOf(verdict, false) };
+}
+
+/** Returns what would go wrong after a failure. */
+export const risksOf = (verdict?: Verdict) => problemsOf(verdict, true);

@@ -1,0 +1,94 @@
+// Joins what the status reports about each service. The daemon decides its health; this only arranges it.
+import type { Failure, Resource, ServiceStatus, Status } from './api.ts';
+import { list } from './format.js';
+import { levelMark } from './words.js';
+
+export interface ServiceView extends Omit<Resource, 'on'> {
+  health: string;
+  /** The shape and colour of the health: a name that Mark.svelte knows. */
+  mark: string;
+  /** What the health does not tell, such as "in maintenance". */
+  remarks: string[];
+  /** The health and the nodes in one phrase. */
+  text: string;
+  on: string[];
+  /** The mark on each node that has a part of the service. */
+  places: Map<string, string>;
+  failures: Failure[];
+  /** The IDs of the service and of everything in it. */
+  names: string[];
+  primitives: Resource[];
+  madeOf: string;
+  movable: boolean;
+}
+
+/** Returns the word and the mark for a service's state and level. */
+function healthOf({ state, level }: ServiceStatus) {
+  const health = state === 'up' && level ? (level === 'ok' ? 'healthy' : level) : state;
+  if (state === 'unknown' || level === 'unknown') return { health, mark: 'unknown' };
+  if (level === 'ok') return { health, mark: { stopped: 'off', degraded: 'warn', down: 'bad' }[state] ?? 'ok' };
+  return { health, mark: level ? levelMark[level] : 'dot' };
+}
+
+const partsOf = (resource: Resource): Resource[] => [resource, ...(resource.members ?? []).flatMap(partsOf)];
+
+/** Returns the failures of some resources, including those of instances such as "db:1". */
+export const failuresOf = (status: Status, ids: string[]) =>
+  status.failures?.filter((failure) => ids.includes(failure.resource.split(':')[0])) ?? [];
+
+function placeOn(node: string, service: ServiceStatus, primitives: Resource[]): string | undefined {
+  const here = primitives.flatMap((p) => p.on?.filter((i) => i.node === node) ?? []);
+  if (service.on?.includes(node)) return 'ok';
+  if (service.maybe_on?.includes(node) || here.some((i) => i.unknown)) return 'unknown';
+  if (here.some((i) => i.failed)) return 'bad';
+  if (service.replicas?.includes(node)) return 'copy';
+  if (primitives.some((p) => p.starting_on?.includes(node))) return 'busy';
+  if (here.length) return 'off';
+}
+
+/** During an upgrade the web UI may switch to a node of 0.4, which reports only resources. */
+function servicesFromResources({ resources, devices }: Status): ServiceStatus[] {
+  return resources
+    .filter((resource) => !devices?.some((device) => device.id === resource.id))
+    .map((resource) => {
+      const active = partsOf(resource).flatMap((part) => part.on?.filter((i) => !i.unknown && !i.failed) ?? []);
+      return { ...resource, on: [...new Set(active.map((i) => i.node))] };
+    });
+}
+
+export function servicesOf(status: Status): ServiceView[] {
+  const resources = new Map(status.resources.flatMap(partsOf).map((resource) => [resource.id, resource]));
+  return (status.services ?? servicesFromResources(status)).map((service) => {
+    const resource = resources.get(service.id)!;
+    const parts = partsOf(resource);
+    const names = parts.map((part) => part.id);
+    const primitives = parts.filter((part) => part.kind === 'primitive');
+    const { kind, on = [], stopped_members: stopped } = service;
+    const { health, mark } = healthOf(service);
+
+    const places = new Map<string, string>();
+    for (const { name } of status.nodes) {
+      const place = placeOn(name, service, primitives);
+      if (place) places.set(name, place);
+    }
+    const remarks = [];
+    if (service.unmanaged) remarks.push(resource.maintenance ? 'in maintenance' : 'unmanaged');
+    if (stopped && on.length) remarks.push(`${list(stopped)} stopped`);
+
+    return {
+      ...resource,
+      kind,
+      health,
+      mark,
+      remarks,
+      text: [on.length ? `${health} on ${list(on)}` : health, ...remarks].join(', '),
+      on,
+      places,
+      failures: failuresOf(status, names),
+      names,
+      primitives,
+      madeOf: resource.members ? list(primitives.map((p) => p.id)) : (resource.agent ?? ''),
+      movable: kind !== 'clone',
+    };
+  });
+}

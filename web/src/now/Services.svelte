@@ -1,0 +1,112 @@
+<!-- Where each service runs, its health, and its fail counts. -->
+<script lang="ts">
+  import { list } from '../lib/format.js';
+  import { route } from '../lib/route.svelte.js';
+  import type { ServiceView } from '../lib/services.ts';
+  import Mark from '../parts/Mark.svelte';
+  import Name from '../parts/Name.svelte';
+
+  let { services }: { services: ServiceView[] } = $props();
+
+  const MOST_FAILURES = 3;
+  const otherPlaces = {
+    copy: 'replica on',
+    busy: 'starting on',
+    off: 'partly on',
+    bad: 'failed on',
+    unknown: 'may run on',
+  };
+  const nodesWith = ({ places }: ServiceView, mark: string) => [...places.keys()].filter((n) => places.get(n) === mark);
+</script>
+
+<table aria-label="Services">
+  <thead>
+    <tr>
+      <th scope="col">Service</th>
+      <th scope="col">Health</th>
+      <th scope="col">Runs on</th>
+      <th scope="col">Fail counts</th>
+    </tr>
+  </thead>
+  <tbody>
+    {#each services as service (service.id)}
+      {@const { id, kind, mark, health, on, remarks, failures } = service}
+      <tr class:picked={route.params.about === `service:${id}`}>
+        <th scope="row"><Name kind="service" name={id} /><small class="clip">{service.madeOf}</small></th>
+        <td>
+          <Mark is={mark} />
+          <b class={mark}>{health}</b><small>{remarks.join(', ')}</small>
+        </td>
+        <td>
+          {#if on.length}
+            {list(on)}{#if kind === 'promotable'}<span class="soft">&nbsp;(primary)</span>{/if}
+          {:else if !service.places.size}<span class="soft">–</span>{/if}
+          {#each Object.entries(otherPlaces) as [place, words]}
+            {@const nodes = list(nodesWith(service, place))}
+            {#if nodes}<span class="line" class:other={on.length}>{words} {nodes}</span>{/if}
+          {/each}
+        </td>
+        <td class="failures" class:none={!failures.length}>
+          {#each failures.slice(0, MOST_FAILURES) as { resource, node, operation, count, bars }}
+            <span class="line">
+              <b class="warn">{count ?? 'failed'}</b> on {node}
+              <small>{resource}: {operation} failed{bars ? '; blocked on this node' : ''}</small>
+            </span>
+          {:else}
+            <span class="soft">0</span>
+          {/each}
+          {#if failures.length > MOST_FAILURES}<small>and {failures.length - MOST_FAILURES} more</small>{/if}
+        </td>
+      </tr>
+    {/each}
+  </tbody>
+</table>
+
+<style>
+  table {
+    table-layout: fixed;
+  }
+  thead th:nth-child(2) {
+    width: 18%;
+  }
+  thead th:last-child {
+    width: 32%;
+  }
+  .line {
+    display: block;
+  }
+  .other {
+    color: var(--soft);
+    font-size: 12px;
+    line-height: 16px;
+  }
+  .picked {
+    background: var(--picked);
+  }
+  /* The fail counts move to a line of their own. */
+  @container (width < 600px) {
+    tr {
+      display: grid;
+      grid-template-columns: repeat(3, minmax(0, 1fr));
+      gap: 4px 8px;
+      padding: 8px 0;
+      border-bottom: 1px solid var(--line);
+    }
+    tr > *,
+    thead th:nth-child(2) {
+      width: auto;
+      padding: 0;
+      border: 0;
+    }
+    .failures {
+      grid-column: 1 / -1;
+    }
+    .failures > .line::before {
+      content: 'Fail count ';
+    }
+    thead th:last-child,
+    .none {
+      display: none;
+    }
+  }
+</style>
