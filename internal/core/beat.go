@@ -18,7 +18,7 @@ func (c *Core) beat() {
 		Leaving: c.leave.asked && !c.leave.restart, Lineage: c.identity.Lineage.ID, Term: c.raft.Term(), Leader: c.raft.Leader(),
 		LastIndex: index, LastTerm: term, Interval: t.Interval,
 		Heard: c.detector.AppendHeard(c.scratch.heard[:0], c.now.Mono), Parted: c.hearsParted(),
-		Yielded: c.hasYielded(), DiskFailed: c.disk.failed != nil,
+		Yielded: c.hasYielded(), DiskFailed: c.disk.failed != nil, Watchful: c.raft.Pair() && c.two.surveys.Watchful(),
 	}
 	p.Ancestors = c.ancestors()
 	p.Ancestors = p.Ancestors[:min(len(p.Ancestors), heartbeat.MaxAncestors)]

@@ -58,6 +58,7 @@ func (c *Core) hasTurn(m *cluster.Member) bool {
 		Self:     suspicion.ContenderOf(c.state, c.self.Node, suspicion.StakeOf(c.state, c.self.Node), m.Name),
 		Peer:     suspicion.ContenderOf(c.state, m.Name, stake, c.self.Node),
 		Evidence: e, Isolated: p.surveys.Isolated(), Stalled: p.surveys.Stalled() || v.Heard && v.Stalled,
+		Absent: p.surveys.Absent() && v.Packet.Watchful && !mutant.Is("race an absent peer"),
 	}
 	turn := c.waitPolicy().Turn(race)
 	if mutant.Is("two voters race without a ranking") {

@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"net/netip"
 
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
@@ -19,7 +20,11 @@ func (l *life) survey(s event.Survey) {
 		defer expire()
 		stalled := make(chan bool, 1)
 		go func() { stalled <- stream.Stalled(ctx, l.d.credentials.identity, s.Peer, peer) }()
-		answer := l.surveyor.Survey(ctx)
+		var addresses []netip.Addr
+		for _, a := range peer {
+			addresses = append(addresses, a.Addr())
+		}
+		answer := l.surveyor.Survey(ctx, addresses)
 		answer.Stalled = <-stalled
 		l.post(answer)
 	})

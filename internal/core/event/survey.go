@@ -19,6 +19,8 @@ type Surveyed struct {
 	NoCarrier bool
 	Gateway   string // address of the gateway on that network; "": there is none
 	Answered  bool   // the gateway has answered this survey
+	// Absent: the peer has a link on the gateway's network, and its kernel does not answer there.
+	Absent bool
 }
 
 func (Surveyed) isEvent() {}

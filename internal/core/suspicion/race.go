@@ -55,6 +55,19 @@ type Race struct {
 	Evidence        // about the peer; its Stake may be awaited for reasons that only Self knows
 	Isolated   bool // Self does not reach the clients' network
 	Stalled    bool // the peer is known not to take part in the race
+	// Absent: the peer is gone from a network on which Self reaches the gateway. So it is paused,
+	// down, or knows that it is isolated; only on a split network does it race, and finds the same.
+	Absent bool
+}
+
+// selfFirst tells whether Self has the first turn. A serving node hurries only to get ahead of an
+// idle peer. If that is absent there is no race to win, so the idle one of the two goes first.
+func (r Race) selfFirst() bool {
+	equals := !r.Self.Standby && !r.Peer.Standby && r.Self.Delay == r.Peer.Delay
+	if r.Absent && !r.Isolated && equals && r.Self.Stake.Awaited != r.Peer.Stake.Awaited {
+		return r.Peer.Stake.Awaited
+	}
+	return r.Self.Outranks(r.Peer)
 }
 
 // Turn returns for how long the peer must be silent before Self begins to fence it.
@@ -66,7 +79,7 @@ func (p Policy) Turn(r Race) time.Duration {
 	if r.Stalled && !r.Isolated {
 		return max(own, p.settled(r.Evidence))
 	}
-	wins := r.Self.Outranks(r.Peer)
+	wins := r.selfFirst()
 	winner, loser := r.Self, r.Peer
 	if !wins {
 		winner, loser = loser, winner

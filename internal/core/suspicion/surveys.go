@@ -18,14 +18,16 @@ type Surveys struct {
 	gateway  string        // that has answered at some time
 	answered bool          // it has done so during this silence
 	last     *event.Surveyed
-	isolated int // surveys in a row that found it so
+	isolated int  // surveys in a row that found it so
+	watchful bool // see Watchful
+	seen     bool // a survey of this silence reached the gateway, and did not find the peer absent
 }
 
 // Next returns the survey to begin now, or nil. silent is the peer if it is silent, else "".
 func (s *Surveys) Next(now time.Duration, silent string, dead time.Duration) *event.Survey {
 	pause := restInterval
 	if silent == "" {
-		s.silence, s.answered, s.last, s.isolated = 0, false, nil, 0
+		s.silence, s.answered, s.last, s.isolated, s.seen = 0, false, nil, 0, false
 	} else if pause = max(dead/2, 250*time.Millisecond); s.silence == 0 {
 		s.silence = now
 	}
@@ -47,9 +49,13 @@ func (s *Surveys) Take(e event.Surveyed) (reconnected bool) {
 	if e.Answered {
 		s.gateway = e.Gateway
 	}
+	if s.silence == 0 {
+		s.watchful = e.Gateway != "" && e.Gateway == s.gateway
+	}
 	if !current {
 		return false
 	}
+	s.seen = s.seen || e.Answered && !e.Absent
 	if s.last, s.answered = &e, s.answered || e.Answered; s.Isolated() {
 		s.isolated++
 		return false
@@ -69,3 +75,11 @@ func (s *Surveys) Isolated() bool {
 
 // Stalled tells whether the peer's host is up and its daemon does not run.
 func (s *Surveys) Stalled() bool { return s.last != nil && s.last.Stalled }
+
+// Watchful tells whether this node would notice that it is cut off even if it kept its carrier.
+// It does not change during a silence, so the peer knows it from the last heartbeat.
+func (s *Surveys) Watchful() bool { return s.watchful }
+
+// Absent tells whether the peer has not been on the clients' network since it fell silent, while
+// this node is. It stays so if one ping is lost, since the order of the turns depends on it.
+func (s *Surveys) Absent() bool { return s.watchful && s.answered && !s.seen }

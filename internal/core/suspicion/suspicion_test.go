@@ -61,7 +61,7 @@ func TestTurnsAreOrdered(t *testing.T) {
 		for _, device := range []time.Duration{10 * ms, 5 * s, 40 * s} {
 			for _, a := range contenders {
 				for _, b := range contenders {
-					for private := range 32 {
+					for private := range 64 {
 						a.Name, b.Name = "a", "b"
 						has := func(bit int) bool { return private&(1<<bit) != 0 }
 						calls := func(self, peer Contender, isolated, needsCommit bool) time.Duration {
@@ -69,14 +69,14 @@ func TestTurnsAreOrdered(t *testing.T) {
 							if e.Awaited = e.Awaited || needsCommit; has(4) {
 								e.Disturbed = 20 * s
 							}
-							return p.Turn(Race{Self: self, Peer: peer, Evidence: e, Isolated: isolated}) + self.Delay
+							return p.Turn(Race{Self: self, Peer: peer, Evidence: e, Isolated: isolated, Absent: has(5)}) + self.Delay
 						}
 						first, second, random := calls(a, b, has(0), has(2)), calls(b, a, has(1), has(3)), a.Random
-						if has(0) != has(1) && has(0) || has(0) == has(1) && b.Outranks(a) {
+						if has(0) != has(1) && has(0) || has(0) == has(1) && (Race{Self: b, Peer: a, Isolated: has(0), Absent: has(5)}).selfFirst() {
 							first, second, random = second, first, b.Random
 						}
 						if first+random+device >= second {
-							t.Fatalf("%+v, device %v, %+v against %+v, case %05b: the better one calls at %v, the other at %v", p, device, a, b, private, first, second)
+							t.Fatalf("%+v, device %v, %+v against %+v, case %06b: the better one calls at %v, the other at %v", p, device, a, b, private, first, second)
 						}
 					}
 				}
@@ -94,6 +94,8 @@ func TestTurn(t *testing.T) {
 	}{
 		"the server goes first":         {Race{Self: server, Peer: spare}, s},
 		"unless the spare is frozen":    {Race{Self: server, Peer: spare, Stalled: true}, 30 * s},
+		"or absent": {Race{Self: server, Peer: spare, Absent: true}, 30 * s},
+		"an absent server has no turn": {Race{Self: spare, Peer: server, Absent: true}, s},
 		"or in standby":                 {Race{Self: server, Peer: standby}, 30 * s},
 		"the spare follows":             {Race{Self: spare, Peer: server}, 1312 * ms},
 		"unless the server is frozen":   {Race{Self: spare, Peer: server, Stalled: true}, s},
@@ -136,6 +138,21 @@ func TestSurveys(t *testing.T) {
 	}
 	if survey("b", event.Surveyed{NoCarrier: true}); !x.Isolated() {
 		t.Error("the carrier is gone, and the node is not isolated")
+	}
+
+	away := event.Surveyed{Gateway: "g", Answered: true, Absent: true}
+	survey("", alive)
+	survey("b", away)
+	if survey("b", dead); !x.Absent() {
+		t.Error("one lost ping brings an absent peer back")
+	}
+	survey("b", alive)
+	if survey("b", away); x.Absent() {
+		t.Error("a peer that has answered during this silence is absent")
+	}
+	x = Surveys{}
+	if survey("b", away); x.Absent() {
+		t.Error("the peer is absent, though it cannot know that this node has a gateway")
 	}
 }
 

@@ -123,7 +123,7 @@ func (l *Links) SendNow() {
 
 func urgent(old, new *heartbeat.Packet) bool {
 	return old.Term != new.Term || old.Leader != new.Leader || old.Leaving != new.Leaving || old.Parted != new.Parted || old.Lineage != new.Lineage || old.Voters != new.Voters ||
-		old.Interval != new.Interval
+		old.Interval != new.Interval || old.Yielded != new.Yielded || old.DiskFailed != new.DiskFailed
 }
 
 func (l *Links) kick() {

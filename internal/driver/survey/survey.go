@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"linuxha/internal/core/event"
+	"linuxha/internal/driver/neighbor"
 )
 
 // Address is an IP address with the interface that it uses on this host.
@@ -37,8 +38,9 @@ func New(links []netip.Addr, virtualIPs func() ([]Address, error), log *slog.Log
 	return &Surveyor{links: links, virtualIPs: virtualIPs, log: log}
 }
 
-// Survey fills in everything but Stalled. It returns when the answer is known, or ctx ends.
-func (s *Surveyor) Survey(ctx context.Context) event.Surveyed {
+// Survey fills in everything but Stalled. peer has the link addresses of a silent peer, if there is
+// one. It returns when the answer is known, or ctx ends.
+func (s *Surveyor) Survey(ctx context.Context, peer []netip.Addr) event.Surveyed {
 	if !slices.ContainsFunc(s.links, func(a netip.Addr) bool { return !a.IsLoopback() }) {
 		return event.Surveyed{} // all nodes are on this host, so the network favours none
 	}
@@ -53,11 +55,28 @@ func (s *Surveyor) Survey(ctx context.Context) event.Surveyed {
 		answer.Gateway = best.gateway.Address.String()
 	}
 	if best.hasGateway() && best.carrier {
+		absent := make(chan bool, 1)
+		go func() { absent <- s.absent(ctx, best.gateway.Interface, peer) }()
 		var err error
 		answer.Answered, err = best.gateway.Ping(ctx)
 		s.report(err)
+		select {
+		case answer.Absent = <-absent:
+		case <-ctx.Done():
+		}
 	}
 	return answer
+}
+
+// absent looks for the peer on an interface, for most of the time that ctx has left.
+func (s *Surveyor) absent(ctx context.Context, index int, peer []netip.Addr) bool {
+	deadline, limited := ctx.Deadline()
+	if len(peer) == 0 || !limited {
+		return false
+	}
+	absent, err := neighbor.Absent(ctx, index, peer, time.Until(deadline)*3/4)
+	s.report(err)
+	return absent
 }
 
 // refresh updates latest. It leaves half of ctx's time for the gateway: netlink can block for

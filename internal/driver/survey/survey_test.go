@@ -26,11 +26,12 @@ func TestSurvey(t *testing.T) {
 	configure := func(ip, device string) { virtual.Store([]Address{{netip.MustParseAddr(ip), device}}) }
 	list := func() ([]Address, error) { return virtual.Load().([]Address), nil }
 	s := New([]netip.Addr{netip.MustParseAddr("10.2.0.10"), netip.MustParseAddr("10.1.0.10")}, list, slog.Default())
+	var peer []netip.Addr
 	expect := func(what string, want event.Surveyed) {
 		t.Helper()
 		for start := time.Now(); ; {
 			ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
-			got := s.Survey(ctx)
+			got := s.Survey(ctx, peer)
 			cancel()
 			if got == want {
 				return
@@ -66,6 +67,10 @@ func TestSurvey(t *testing.T) {
 	router.Run("ip address add 10.1.0.1/24 dev front")
 	nettest.Run(t, "ip route add default via "+gateway)
 	expect("the route is back", healthy)
+	peer = []netip.Addr{netip.MustParseAddr("10.2.0.11"), netip.MustParseAddr("10.1.0.11")}
+	expect("the peer is not on the network", event.Surveyed{Gateway: gateway, Answered: true, Absent: true})
+	router.Run("ip address add 10.1.0.11/24 dev front")
+	expect("the peer's kernel answers", healthy)
 
 	links := s
 	s = New([]netip.Addr{netip.MustParseAddr("127.0.0.2")}, list, slog.Default())
@@ -84,7 +89,7 @@ func TestSurveyDoesNotWaitForTheKernel(t *testing.T) {
 	s := New([]netip.Addr{netip.MustParseAddr("10.1.0.10")}, blocked, slog.Default())
 	for range 2 {
 		ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-		if got := s.Survey(ctx); got != (event.Surveyed{}) {
+		if got := s.Survey(ctx, nil); got != (event.Surveyed{}) {
 			t.Errorf("nothing is known, yet the answer is %+v", got)
 		}
 		cancel()

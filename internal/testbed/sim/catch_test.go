@@ -94,6 +94,7 @@ func TestScenariosCatch(t *testing.T) {
 		{"TestNoReadmissionDuringACall", "readmit while a device is called"},
 		{"TestARebootDuringTheFencing", "admit a boot by any heartbeat"},
 		{"TestBlockedTCPCostsOneReboot", "admit a boot by any heartbeat"},
+		{"TestAPairWaitsForAnIdleHostThatIsAway", "race an absent peer"},
 		{"TestTheFitterOfTwoSurvives", "two voters race without a ranking"},
 		{"TestACallEndsWhenThePeerIsBack", "let a call go on when the peer is back"},
 		{"TestAReloadWaitsForTheRace", "restart in the middle of a fencing race"},

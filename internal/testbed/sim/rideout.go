@@ -77,7 +77,7 @@ func (w *World) grey(f Fault) bool {
 	switch f.Kind {
 	case "pause idle":
 		if idle := w.idleHost(f.Host); idle != nil {
-			idle.pause(f.For, false)
+			idle.pause(f.For, w.shape.Gateway) // without a gateway, one of two waits only for a kernel that answers
 		}
 	case "pause busy":
 		h.pause(f.For, false)

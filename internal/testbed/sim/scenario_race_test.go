@@ -25,6 +25,7 @@ func TestTheFitterOfTwoSurvives(t *testing.T) {
 		{"the idle host loses the gateway", func(s *stage, serving, idle int) int { cutOff(s, idle); return serving }},
 		{"the serving host loses the gateway", func(s *stage, serving, idle int) int { cutOff(s, serving); return idle }},
 		{"a firewall parts them", func(s *stage, serving, _ int) int { s.cut(1, 2, 1); return serving }},
+		{"the network splits, with a gateway on each side", func(s *stage, _, idle int) int { s.shape.SplitLAN = true; s.cut(1, 2, 1); return idle }},
 		{"the idle host is deaf", func(s *stage, serving, idle int) int { s.oneWay(serving, idle, 1); return serving }},
 		{"the idle host is mute", func(s *stage, serving, idle int) int { s.oneWay(idle, serving, 1); return serving }},
 		{"both lose the carrier", func(s *stage, serving, idle int) int { unplug(s, idle); unplug(s, serving); return serving }},
@@ -72,6 +73,23 @@ func TestAReloadWaitsForTheRace(t *testing.T) {
 					return s.alone(serving) && s.owns(serving) && s.host(serving).daemonSelf().Counter > before.Counter
 				})
 				s.noShots([]int{1, 1}, serving)
+			})
+		})
+	}
+}
+
+// TestAPairWaitsForAnIdleHostThatIsAway: such a host does not race, so there is no hurry to fence it.
+func TestAPairWaitsForAnIdleHostThatIsAway(t *testing.T) {
+	for name, fault := range map[string]Fault{
+		"paused with its kernel": {Kind: "suspend"}, "unplugged": {Kind: "carrier"}, "cut off": {Kind: "isolate"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			world := oneService(2)
+			world.FenceTime, world.Gateway = 20*time.Millisecond, true
+			perhaps(t, world, 4, func(s *stage) {
+				s.pass(12)
+				fault.Host, fault.Link, fault.For = 2-s.owner(), -1, 20*time.Second
+				s.harmless(func() { s.World.begin(fault) })
 			})
 		})
 	}

@@ -44,6 +44,7 @@ type Shape struct {
 	FullMesh   int           `json:"full_mesh,omitempty"`  // above so many members it counts as large; 0: as a real one
 	Batches    bool          `json:"batches,omitempty"`    // loops take in what comes within a millisecond before they act
 	Gateway    bool          `json:"gateway,omitempty"`    // the hosts have one that answers
+	SplitLAN bool `json:"split_lan,omitempty"` // a cut between hosts stops ARP too; otherwise it is a firewall
 	HitsLate   bool          `json:"hits_late,omitempty"`  // the fence device acts at the end of its call
 	FenceWait  string        `json:"fence_wait,omitempty"` // the option; "": automatic
 	Admitted   bool          `json:"admitted,omitempty"`   // all hosts are members from the first entry on
@@ -196,7 +197,7 @@ func (s *Shape) kinds() (list []string) {
 		{s.Versions == "mixed", "with two versions"}, {s.Versions == "next", "with the next version"}, {s.Watchdog && !s.Fencing, "with watchdogs alone"}, {s.Watchdog && s.Fencing, "with watchdogs"},
 		{s.NoQuorum != "", "with no_quorum " + s.NoQuorum}, {s.Clone, "with a clone"}, {s.Promotable, "with a promotable"}, {s.Migrate, "with migration"},
 		{s.Slow, "with slow agents"}, {s.Many > 0, "with hundreds of services"}, {s.FullMesh > 0, "with satellites that watch only voters"}, {s.Batches, "with busy loops"},
-		{s.Gateway, "with a gateway"}, {s.FenceWait != "", "with fencing_wait " + s.FenceWait},
+		{s.Gateway, "with a gateway"}, {s.SplitLAN, "whose network splits"}, {s.FenceWait != "", "with fencing_wait " + s.FenceWait},
 	} {
 		if x.is {
 			list = append(list, x.text)
