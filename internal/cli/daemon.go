@@ -138,6 +138,8 @@ func (e *ending) stop(ctx context.Context) {
 	case !e.reloading:
 		notify(e.log, sd.SdNotifyStopping)
 		e.daemon.Stop(e.comesBack(ctx))
+	default:
+		e.daemon.Stop(false) // a reload that still waits for a fencing must not go on to fence
 	}
 	e.stopping = true
 }

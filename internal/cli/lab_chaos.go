@@ -37,7 +37,7 @@ an idle host paused for 20 s, the serving host for 3 s, the network down for
 25 s (not with two nodes), 300 busy tasks, a memory leak, 500 API readers, the
 log blocked for 60 s, one disk or all stalled for 15 s, no carrier for 0.3 s.
 Any fencing or stop of the service then fails the run. Each fault has come once
-after 4 minutes. The fence device takes 5 s by default.`,
+after 4 minutes. By default the fence device takes 5 s, and there is a gateway.`,
 		Example: `  ha lab chaos --minutes 10 --seed 7
   ha lab chaos --nodes 2 --minutes 5 --json
   ha lab chaos --ride-out --nodes 2
@@ -65,6 +65,7 @@ after 4 minutes. The fence device takes 5 s by default.`,
 			if !cmd.Flag("fence-time").Changed {
 				spec.FenceTime = lab.RideOutFenceTime
 			}
+			spec.Gateway = spec.Gateway || !cmd.Flag("gateway").Changed
 			plants = append(plants, "restart", "fencing")
 		}
 		if o.Plant != "" && !slices.Contains(plants, o.Plant) {

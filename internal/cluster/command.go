@@ -212,7 +212,7 @@ type FenceBegin struct {
 
 // FenceEnd ends a fencing (ID 0: the open one that ends the life of Target). Only FencingOK
 // and FencingConfirmed make the target off, and only if Target is still the member's
-// incarnation; FencingAbandoned says that its device was surely never called.
+// incarnation; FencingAbandoned says that no call can have ended it.
 type FenceEnd struct {
 	ID       uint64        `json:"id"`
 	Target   Incarnation   `json:"target"`

@@ -159,7 +159,7 @@ const (
 	FencingOK        FencingResult = "ok"
 	FencingFailed    FencingResult = "failed"
 	FencingConfirmed FencingResult = "confirmed" // by an administrator
-	FencingAbandoned FencingResult = "abandoned" // no device was called
+	FencingAbandoned FencingResult = "abandoned" // no device was called, or another entry stands for the call
 )
 
 // Fencing is one request to cut a node off, from its commit to its end.

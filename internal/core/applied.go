@@ -1,6 +1,10 @@
 package core
 
-import "linuxha/internal/cluster"
+import (
+	"slices"
+
+	"linuxha/internal/cluster"
+)
 
 // changed follows the applied state from old to the present one; entry is nil
 // when a snapshot replaced it.
@@ -25,6 +29,9 @@ func (c *Core) changed(old *cluster.State, entry *cluster.Entry, rejections []*c
 	c.engine.Observe(old, c.state, entry, c.lead.term != 0)
 	if c.lead.term != 0 {
 		c.noteStages(old)
+		if !slices.Equal(old.Fencings, c.state.Fencings) {
+			c.doubtDevices(old)
+		}
 		if c.material(old) {
 			c.stateChanged(old)
 		}

@@ -37,6 +37,24 @@ type study struct {
 	draft   cluster.DeviceState
 	failed  int // status questions, of which
 	last    string
+	doubted bool // a fencing by it has failed since it last answered
+}
+
+// doubtDevices has the devices of a fencing that has just failed tested, so that the status
+// does not call them working until their next monitor.
+func (c *Core) doubtDevices(old *cluster.State) {
+	for i := range c.state.Fencings {
+		f := &c.state.Fencings[i]
+		if f.Result != cluster.FencingFailed || slices.ContainsFunc(old.Fencings, func(o cluster.Fencing) bool { return o.ID == f.ID && !o.Open() }) {
+			continue
+		}
+		routes := c.routes(f)
+		for _, s := range c.lead.studies {
+			if slices.ContainsFunc(routes, func(r fencing.Route) bool { return r.Uses(s.device) }) {
+				s.doubted, s.due = true, c.now.Mono
+			}
+		}
+	}
 }
 
 // learnDevices asks devices about themselves, and again when the answers are old.
@@ -142,7 +160,7 @@ func (c *Core) learnt(e event.FenceCalled) {
 		return
 	}
 	if e.OK && s.action != "metadata" {
-		s.reached, s.via = true, e.Call.Caller
+		s.reached, s.via, s.doubted = true, e.Call.Caller, false
 		c.lead.unable[s.device] = s.via != ""
 	}
 	switch s.action {
@@ -162,6 +180,13 @@ func (c *Core) learnt(e event.FenceCalled) {
 			c.askStatus(s)
 			return
 		}
+		// Metadata comes from the agent alone, and says nothing about the device.
+		if (s.doubted || s.draft.Error != "") && slices.Contains(s.draft.Actions, "monitor") {
+			c.ask(s, "monitor", "")
+			return
+		}
+		fallthrough
+	case "monitor":
 		s.draft.Error = ""
 		c.conclude(s, agentHolds)
 	case "list":

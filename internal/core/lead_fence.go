@@ -82,7 +82,7 @@ func (c *Core) fencingsUnderWay() int {
 
 // fenceAction is what a lost node is fenced with.
 func (c *Core) fenceAction() cluster.FencingAction {
-	return cluster.FencingAction(c.state.Agreed().FenceAction)
+	return fencing.Action(c.state)
 }
 
 // leadFencing begins what fencings there have to be, and carries out the open ones.
@@ -112,7 +112,7 @@ func (c *Core) leadFencing() {
 		if f != nil && f.Target.Node == c.self.Node && f.Action != cluster.FenceOn {
 			continue // doLead hands over
 		}
-		if f != nil && (c.spares(f) || c.superseded(f)) {
+		if f != nil && c.spares(f) {
 			c.fences.Hold(id, now+c.detector.Times().Interval)
 			continue
 		}
@@ -123,7 +123,7 @@ func (c *Core) leadFencing() {
 			if f == nil || !f.Open() || c.ending(id) {
 				return
 			}
-			if c.spares(f) || c.superseded(f) {
+			if c.spares(f) {
 				c.fences.Hold(id, c.now.Mono+c.detector.Times().Interval)
 				return
 			}
@@ -161,7 +161,7 @@ func (c *Core) leadFencing() {
 // heard, people decide first, and may fence for that. And the power supply of a node that is up
 // again is not switched on: somebody may be switching its supplies off, one after the other.
 func (c *Core) spares(f *cluster.Fencing) bool {
-	return c.frozen() && f.Requested == "" || f.Device != "" && c.pointless(f) && !mutant.Is("switch on who is up again")
+	return c.frozen() && f.Requested == "" || c.superseded(f) || f.Device != "" && c.pointless(f) && !mutant.Is("switch on who is up again")
 }
 
 // fencedKey names the wish that ends a fencing.
@@ -242,6 +242,7 @@ func (c *Core) endPointless() {
 			// With nothing proposed before it, the new one cannot be refused.
 			last, _ := c.raft.Last()
 			if m := c.state.Member(f.Target.Node); m.State == cluster.NodeOnline && c.raft.Applied() == last && len(c.lead.batch) == 0 {
+				end.FenceDone.Result, end.FenceDone.Error = cluster.FencingAbandoned, "replaced by the unfencing of the new incarnation"
 				c.want(fencedKey(f.ID), end, cluster.Command{Fence: &cluster.FenceBegin{
 					Target: m.Incarnation, Action: f.Action, Reason: f.Reason, Caller: c.self.Node,
 				}})
@@ -280,8 +281,16 @@ func (c *Core) headStart(f *cluster.Fencing) time.Duration {
 	routes := c.routes(f)
 	base, extra := fencing.Delay(c.state, routes, f.Target.Node)
 	wait := base + c.random.upTo(extra)
-	if open := c.state.OpenOn(f.Target.Node); open != nil && len(routes) > 0 && !routes[0].Alone() && c.mayBeCalled(open) {
-		wait = max(wait, c.lead.since+c.longestCall(open)-c.now.Mono)
+	if len(routes) == 0 || routes[0].Alone() {
+		return wait
+	}
+	for i := range c.state.Fencings {
+		// One that this leader has repeated and ended counts too: the earlier call may still be out.
+		on := &c.state.Fencings[i]
+		inherited := c.fencingOlder(on) && !mutant.Is("an unfencing that has ended has no call under way")
+		if on.Action == cluster.FenceOn && on.Target.Node == f.Target.Node && (on.Open() || inherited) && c.mayBeCalled(on) {
+			wait = max(wait, c.lead.since+c.longestCall(on)-c.now.Mono)
+		}
 	}
 	return wait
 }

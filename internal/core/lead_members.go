@@ -181,7 +181,7 @@ func (c *Core) reviewSilent(m *cluster.Member, v heartbeat.View) {
 	commands := []cluster.Command{{Node: &cluster.NodeChange{
 		Incarnation: m.Incarnation, State: cluster.NodeLost, Reason: reason,
 	}}}
-	commands = append(commands, c.stagesOfLoss(m, reason, v.Lasted)...)
+	commands = append(commands, c.stagesOfLoss(m, reason, v.Lasted, 0)...)
 	// Where there is nothing to wait for, the fencing begins with the same commit.
 	if c.mustFence(m) {
 		if begin := c.beginFencing(m, reason); begin != nil {

@@ -263,7 +263,7 @@ func (c *Core) blamedOn(node string) []string {
 }
 
 func (c *Core) transitionDone(d *transition.Outcome) {
-	c.stageStarted(d)
+	c.stageSettled(d)
 	if d.Refused { // the same order at once would be refused once more
 		c.schedule.pause = c.now.Mono + max(c.detector.Times().Interval, 50*time.Millisecond)
 	}

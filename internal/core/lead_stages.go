@@ -15,9 +15,9 @@ import (
 // "fence"; the rest is noted here under the same cause.
 
 // stagesOfLoss are the events that belong to the commit of a loss, for a reason that
-// has lasted so long.
-func (c *Core) stagesOfLoss(m *cluster.Member, reason string, lasted time.Duration) []cluster.Command {
-	lasted = max(lasted, 0)
+// has lasted so long. One of two voters has spent some of that time on the fencing.
+func (c *Core) stagesOfLoss(m *cluster.Member, reason string, lasted, fencing time.Duration) []cluster.Command {
+	lasted = max(lasted-fencing, 0)
 	cause := m.Incarnation.Cause()
 	stage := func(name, text string, took time.Duration) cluster.Command {
 		return cluster.Command{Event: &cluster.Event{Kind: "node", Node: m.Name, Cause: cause, Stage: name, Took: took, Text: text}}
@@ -32,9 +32,14 @@ func (c *Core) stagesOfLoss(m *cluster.Member, reason string, lasted time.Durati
 		commands = append(commands, stage("elect", fmt.Sprintf("%s leads now", c.self.Node), took))
 	}
 	// Nodes that die together have one recovery. It is named after one that took a service with it.
-	began := c.now.Mono - lasted
+	began := c.now.Mono - fencing - lasted
 	if c.failover.cause == "" || began-c.failover.began > c.detector.Times().Dead || c.servesAlone(m) {
 		c.failover = failover{cause: cause, node: m.Name, began: began}
+		for _, g := range c.state.Grants {
+			if slices.Contains(g.Holders, m.Incarnation) {
+				c.failover.held = append(c.failover.held, g.Resource)
+			}
+		}
 	}
 	return commands
 }
@@ -51,11 +56,13 @@ func (c *Core) servesAlone(m *cluster.Member) bool {
 type failover struct {
 	cause   string
 	node    string
+	held    []string // the resources that it had grants for
 	began   time.Duration
 	decided time.Duration // how long the plan took
 	planned time.Duration // when it was made
 	fenced  time.Duration // when the node was known to be off
 	started time.Duration // when the last start or promotion of a service ended
+	settled bool          // a transition without the node is complete
 
 	address   string        // the last resource that announced one
 	announced time.Duration // how long its start took until then
@@ -73,7 +80,8 @@ func (c *Core) stageResult(r *event.OrderResult) {
 	if f.cause == "" {
 		return
 	}
-	if m := c.state.Member(f.node); m != nil && m.State != cluster.NodeLost && f.planned > 0 && (op.Action == "start" || op.Action == "promote") && !op.Agent.IsFence() {
+	serves := (op.Action == "start" || op.Action == "promote") && !op.Agent.IsFence() && r.Result.Code == cluster.CodeOK
+	if m := c.state.Member(f.node); m != nil && m.State != cluster.NodeLost && f.planned > 0 && serves {
 		f.started = c.now.Mono
 	}
 	if r.Result.Announced > 0 {
@@ -81,12 +89,27 @@ func (c *Core) stageResult(r *event.OrderResult) {
 	}
 }
 
-// stageStarted notes the end of the transition that recovered a lost node's services.
-func (c *Core) stageStarted(d *transition.Outcome) {
-	f := c.failover
+// stageSettled notes the end of a transition that was planned without the lost node.
+func (c *Core) stageSettled(d *transition.Outcome) {
+	f := &c.failover
 	m := c.state.Member(f.node)
 	if f.cause == "" || max(f.planned, f.fenced) == 0 || d.Result != "complete" || m != nil && m.Incarnation.Cause() == f.cause && !m.Off() {
 		return // its loss may not even be committed, or what it runs is not known
+	}
+	f.settled = true
+	c.stageRecovered()
+}
+
+// stageRecovered ends the failover once none of the node's services is down. A complete transition
+// does not show that: its plan may have had no place for a service.
+func (c *Core) stageRecovered() {
+	f := c.failover
+	down := func(resource string) bool {
+		v := c.state.Agreed().ServiceOf(resource)
+		return v != nil && !v.Stopped && c.state.Chronicle.Service(v).Now().Away()
+	}
+	if !f.settled || slices.ContainsFunc(f.held, down) {
+		return
 	}
 	c.failover = failover{}
 	started := cmp.Or(f.started, c.now.Mono) // first monitors and fence devices keep no client waiting
@@ -95,14 +118,18 @@ func (c *Core) stageStarted(d *transition.Outcome) {
 			Time: c.now.Wall.Add(ended - c.now.Mono), Kind: "transition", Node: f.node, Cause: f.cause, Stage: name, Took: took, Text: text,
 		}}
 	}
-	text := fmt.Sprintf("recovered from the loss of %s, %v after the first sign of it", f.node, (started - f.began).Round(time.Millisecond))
+	start := "its services are running again"
+	end := fmt.Sprintf("recovered from the loss of %s, %v after the first sign of it", f.node, (started - f.began).Round(time.Millisecond))
+	if f.started == 0 {
+		start, end = "no service was started", fmt.Sprintf("the loss of %s needs no further action", f.node)
+	}
 	if f.address != "" {
-		text = fmt.Sprintf("%s was announced %v into its start; %s", f.address, f.announced.Round(10*time.Microsecond), text)
+		end = fmt.Sprintf("%s was announced %v into its start; %s", f.address, f.announced.Round(10*time.Microsecond), end)
 	}
 	c.lead.batch = append(c.lead.batch,
 		stage("decide", "what to recover was decided", f.decided, cmp.Or(f.planned, f.fenced)),
-		stage("start", "what it ran was started elsewhere", max(started-max(f.planned, f.fenced), 0), started),
-		stage("announce", text, f.announced, started))
+		stage("start", start, max(started-max(f.planned, f.fenced), 0), started),
+		stage("announce", end, f.announced, started))
 }
 
 // noteStages follows the stages of a failover in the applied state.
@@ -117,6 +144,7 @@ func (c *Core) noteStages(old *cluster.State) {
 	if was != nil && is != nil && was.State == cluster.NodeJoining && is.State == cluster.NodeOnline && is.Incarnation.Cause() == c.failover.cause {
 		c.failover = failover{} // it is back, with what it runs
 	}
+	c.stageRecovered()
 }
 
 // startsFirst is how long the starts after a fencing have disks and processors to themselves.

@@ -23,7 +23,8 @@ const (
 	// stopShown is for how long at least a daemon shows that the whole cluster has stopped.
 	stopShown = 500 * time.Millisecond
 	// restartDelay is the longest that a restart waits for the fencing of the other of two voters.
-	restartDelay = 2 * time.Minute
+	// It is below the 90 s that systemd gives a reload.
+	restartDelay = 80 * time.Second
 )
 
 // leaving is this node's own orderly stop.

@@ -48,7 +48,7 @@ func (c *Core) viewLocal() {
 		Leader: g.leader, Quorate: g.quorate, Committed: c.raft.Commit(), InFlight: c.executor.InFlight(), Forked: g.forked, Awaited: c.boot.awaited, Removed: g.removed, Large: c.large(),
 		Disk: c.diskOf(c.self.Node), Calls: c.identity.Calls, Isolated: c.raft.Pair() && c.two.surveys.Isolated(),
 	}
-	if m := c.other(); m != nil && c.races() {
+	if m := c.other(); m != nil && c.races() && !l.Disk.Stalled() { // the record of a call is synced first
 		l.Suspect = m.Name
 	}
 	if !g.quorate && c.executor.Knows() {

@@ -244,10 +244,12 @@ func (c *Core) voted(end cluster.FenceEnd, targets []cluster.Incarnation) {
 	c.tryForce()
 }
 
+// mayFenceAlone tells whether this node is in a state to fence without a majority.
+func (c *Core) mayFenceAlone() bool { return !c.leave.asked && !c.frozen() && c.boot.removed == "" }
+
 // voteTargets returns whom this node may fence by itself now.
 func (c *Core) voteTargets() []cluster.Incarnation {
-	now := c.now.Mono
-	if c.lead.active || c.detector.InDoubt(now) || c.leave.asked || c.frozen() || c.boot.removed != "" {
+	if c.lead.active || c.detector.InDoubt(c.now.Mono) || !c.mayFenceAlone() {
 		return nil
 	}
 	if o := c.two.order; o != nil && o.begun {
@@ -427,7 +429,7 @@ func (c *Core) forkCommands() []cluster.Command {
 			continue
 		}
 		if v, ok := c.detector.Peer(c.now.Mono, name); ok {
-			commands = append(commands, c.stagesOfLoss(m, cmp.Or(f.Reason, v.Reason), v.Lasted-f.Took)...)
+			commands = append(commands, c.stagesOfLoss(m, cmp.Or(f.Reason, v.Reason), v.Lasted, f.Took)...)
 		}
 		if c.state.OpenFencing(name) == nil {
 			begin := cluster.FenceBegin{Target: m.Incarnation, Action: c.fenceAction(), Reason: reason, Requested: f.By}

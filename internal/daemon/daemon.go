@@ -114,6 +114,7 @@ func (d *Daemon) Stop(restart bool) {
 // Run lives until the node has left, ctx ends (at once, services go on), or
 // something fails.
 func (d *Daemon) Run(ctx context.Context) error {
+	began := time.Now()
 	err := d.run(ctx)
 	if isDiskFault(err) {
 		d.noteDiskFault(err)
@@ -121,7 +122,7 @@ func (d *Daemon) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 		case <-d.stopping:
-		case <-time.After(diskFaultPause):
+		case <-time.After(diskFaultPause - time.Since(began)): // none after a long run: a watchdog may be armed
 		}
 	}
 	return err

@@ -142,7 +142,7 @@ func Took(s *cluster.State, node string, r Route) (took time.Duration, proven bo
 	if like == nil {
 		return 0, false
 	}
-	delay, random := Delay(s, Routes(s, like.Name, cluster.FencingAction(s.Agreed().FenceAction)), like.Name)
+	delay, random := Delay(s, Configured(s, like.Name), like.Name)
 	var limit time.Duration
 	for _, step := range r.Steps {
 		limit += step.Call.Timeout
@@ -294,6 +294,14 @@ func (d device) endsBoot() bool {
 	}
 	return d.learnt.Has("reboot")
 }
+
+// Action is what a lost node is fenced with.
+func Action(s *cluster.State) cluster.FencingAction {
+	return cluster.FencingAction(s.Agreed().FenceAction)
+}
+
+// Configured returns the ways of fencing a lost node.
+func Configured(s *cluster.State, node string) []Route { return Routes(s, node, Action(s)) }
 
 // EndingBoot returns those routes whose success surely ends the target's boot.
 func EndingBoot(routes []Route) []Route {

@@ -20,7 +20,7 @@ type Contender struct {
 
 // ContenderOf describes a node with a stake that would fence target.
 func ContenderOf(s *cluster.State, node string, stake Stake, target string) Contender {
-	routes := fencing.EndingBoot(fencing.Routes(s, target, cluster.FencingAction(s.Agreed().FenceAction)))
+	routes := fencing.EndingBoot(fencing.Configured(s, target))
 	delay, random := fencing.Delay(s, routes, target)
 	return Contender{Name: node, Standby: s.Standby(node), Stake: stake, Delay: delay + s.PriorityDelay(node, target), Random: random}
 }

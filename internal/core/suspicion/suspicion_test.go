@@ -94,8 +94,8 @@ func TestTurn(t *testing.T) {
 	}{
 		"the server goes first":         {Race{Self: server, Peer: spare}, s},
 		"unless the spare is frozen":    {Race{Self: server, Peer: spare, Stalled: true}, 30 * s},
-		"or absent": {Race{Self: server, Peer: spare, Absent: true}, 30 * s},
-		"an absent server has no turn": {Race{Self: spare, Peer: server, Absent: true}, s},
+		"or absent":                     {Race{Self: server, Peer: spare, Absent: true}, 30 * s},
+		"an absent server has no turn":  {Race{Self: spare, Peer: server, Absent: true}, s},
 		"or in standby":                 {Race{Self: server, Peer: standby}, 30 * s},
 		"the spare follows":             {Race{Self: spare, Peer: server}, 1312 * ms},
 		"unless the server is frozen":   {Race{Self: spare, Peer: server, Stalled: true}, s},

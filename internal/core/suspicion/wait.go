@@ -88,7 +88,7 @@ const (
 
 // ProvenTime returns how long the first fence device of a node took before; 0: it never fenced.
 func ProvenTime(s *cluster.State, node string) (took time.Duration) {
-	if routes := fencing.Routes(s, node, cluster.FencingAction(s.Agreed().FenceAction)); len(routes) > 0 {
+	if routes := fencing.Configured(s, node); len(routes) > 0 {
 		took, _ = fencing.Took(s, node, routes[0])
 	}
 	return took

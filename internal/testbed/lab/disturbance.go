@@ -17,8 +17,9 @@ type Disturbance struct {
 	Provoke string
 
 	// What a lab must have for a cluster to ride it out.
-	leastNodes int
-	leastFence time.Duration
+	leastNodes       int
+	leastFence       time.Duration
+	pairNeedsGateway bool
 
 	fault Fault                                                // injected, unless there is begin
 	begin func(l *Lab, host string) error                      // for each host
@@ -37,7 +38,7 @@ const (
 
 // The disturbances that a cluster must ride out: it fences no host and stops no service.
 var (
-	IdlePause    = Disturbance{Name: "idle host paused", Lasts: 20 * time.Second, On: IdleHost, begin: (*Lab).Pause, end: resumeAll, leastNodes: 3}
+	IdlePause    = Disturbance{Name: "idle host paused", Lasts: 20 * time.Second, On: IdleHost, begin: (*Lab).Pause, end: resumeAll, pairNeedsGateway: true}
 	ServingPause = Disturbance{Name: "serving host paused", Lasts: 3 * time.Second, On: ServingHost, begin: (*Lab).Pause, end: resumeAll, leastFence: RideOutFenceTime}
 	NetworkAway  = Disturbance{Name: "network down", Lasts: 25 * time.Second, On: AllHosts, begin: (*Lab).Isolate, end: reconnectInTurn, leastNodes: 3}
 	CPULoad      = Disturbance{Name: "300 busy tasks", Lasts: 15 * time.Second, fault: Fault{Kind: BusyCPU, Number: 300}}
@@ -70,7 +71,7 @@ func (d Disturbance) Possible(lab *Status) bool {
 
 // Harmless reports whether a cluster in the lab must ride the disturbance out.
 func (d Disturbance) Harmless(lab Spec) bool {
-	return lab.Nodes >= d.leastNodes && lab.FenceTime >= d.leastFence
+	return lab.Nodes >= d.leastNodes && lab.FenceTime >= d.leastFence && (!d.pairNeedsGateway || lab.Nodes > 2 || lab.Gateway)
 }
 
 // Hosts returns the hosts to strike, given the serving one and the one to prefer.

@@ -24,7 +24,7 @@ type greyCase struct {
 }
 
 var (
-	twoNodes   = lab.Spec{Nodes: 2, Links: 2, HostFaults: true}
+	twoNodes   = lab.Spec{Nodes: 2, Links: 2, HostFaults: true, Gateway: true}
 	threeNodes = lab.Spec{Nodes: 3, Links: 2, HostFaults: true}
 )
 
@@ -57,15 +57,12 @@ var greyRows = []struct {
 			g.stays(g.idle)
 			g.downtime(0)
 		}},
-		{name: "serving host", spec: lab.Spec{Nodes: 2, Links: 1}, run: func(g *grey) {
-			g.unplug(g.serving)
-			g.failsOver(1500 * time.Millisecond)
-		}},
+		{name: "serving host", spec: lab.Spec{Nodes: 2, Links: 1, Gateway: true}, run: pullServingCable},
+		{name: "serving host, no gateway", spec: lab.Spec{Nodes: 2, Links: 1}, run: pullServingCable},
 	}},
 
 	{"pause", slices.Concat(
-		// One of two nodes cannot tell a paused peer from a partition, and has to win the race.
-		[]greyCase{{name: "idle host, 3 nodes", spec: threeNodes, run: func(g *grey) { g.ridesOut(lab.IdlePause, g.idle); g.downtime(0) }}},
+		onBoth("idle host", 0, func(g *grey) { g.ridesOut(lab.IdlePause, g.idle); g.downtime(0) }),
 		onBoth("serving host", lab.RideOutFenceTime, func(g *grey) { g.ridesOut(lab.ServingPause, g.serving); g.downtime(noGoal) }),
 	)},
 
@@ -122,6 +119,11 @@ var greyRows = []struct {
 			g.brokenPath(g.leader, lab.Fault{Kind: lab.BlockedTCP, Direction: lab.In}, `\bTCP\b`)
 		}},
 	}},
+}
+
+func pullServingCable(g *grey) {
+	g.unplug(g.serving)
+	g.failsOver(1500 * time.Millisecond)
 }
 
 func crashOnSlowDisks(sync, goal time.Duration) func(*grey) {

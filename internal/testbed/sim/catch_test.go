@@ -95,6 +95,7 @@ func TestScenariosCatch(t *testing.T) {
 		{"TestARebootDuringTheFencing", "admit a boot by any heartbeat"},
 		{"TestBlockedTCPCostsOneReboot", "admit a boot by any heartbeat"},
 		{"TestAPairWaitsForAnIdleHostThatIsAway", "race an absent peer"},
+		{"TestACutWaitsForAnInheritedUnfencing", "an unfencing that has ended has no call under way"},
 		{"TestTheFitterOfTwoSurvives", "two voters race without a ranking"},
 		{"TestACallEndsWhenThePeerIsBack", "let a call go on when the peer is back"},
 		{"TestAReloadWaitsForTheRace", "restart in the middle of a fencing race"},

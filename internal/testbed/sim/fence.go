@@ -171,7 +171,7 @@ func (h *Host) askDevice(call event.FenceCall) {
 	if call.Action == "status" { // It goes to the device itself.
 		takes = h.w.between(h.w.shape.FenceTime/20, h.w.shape.FenceTime/5)
 	}
-	e := event.FenceCalled{Call: call, OK: h.w.now >= d.fails && !d.apart[h.index], Took: takes}
+	e := event.FenceCalled{Call: call, OK: call.Action == "metadata" || h.w.now >= d.fails && !d.apart[h.index], Took: takes}
 	switch {
 	case !e.OK:
 		e.Error = "the device does not answer"

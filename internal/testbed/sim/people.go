@@ -16,7 +16,7 @@ func (w *World) administer(f Fault, h *Host) {
 	peer := w.hosts[f.Peer].name
 	switch f.Kind {
 	case "standby":
-		ask(event.Request{Commands: []cluster.Command{{Attribute: &cluster.AttributeChange{Node: peer, Name: "standby", Value: "on"}}}})
+		ask(standby(peer))
 		end(func() { w.ask(h, online(peer)) })
 	case "move":
 		r := w.shape.config().Resources
@@ -110,6 +110,10 @@ func (w *World) whenLost(f Fault, do func(*cluster.Member)) {
 
 func online(node string) event.Request {
 	return event.Request{Commands: []cluster.Command{{Attribute: &cluster.AttributeChange{Node: node, Name: "standby", Delete: true}}}}
+}
+
+func standby(node string) event.Request {
+	return event.Request{Commands: []cluster.Command{{Attribute: &cluster.AttributeChange{Node: node, Name: "standby", Value: "on"}}}}
 }
 
 // ask hands a wish to a host, or to any other that is up.

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -50,5 +51,70 @@ func TestNoSupplyIsSwitchedOnLate(t *testing.T) {
 		s.await(30, "n2 is back", func() bool { return s.leader() > 0 && s.member(2).State == cluster.NodeOnline })
 		s.host(2).supplies[1] = false
 		s.never(30, "a supply of n2 is switched on", func() bool { return s.host(2).supplies[1] })
+	})
+}
+
+// TestACutWaitsForAnInheritedUnfencing: a former leader's call hangs, the new leader repeats it with
+// success, and the node is lost. The old call must not give it the storage back after the cut.
+func TestACutWaitsForAnInheritedUnfencing(t *testing.T) {
+	world := shape(3)
+	world.Storage, world.FenceTime, world.HitsLate = true, 100*time.Millisecond, true
+	play(t, world, func(s *stage) {
+		former := s.leader()
+		victim, heir := s.next(former), s.next(s.next(former))
+		s.crash(victim)
+		s.await(40, "it is fenced", func() bool { return s.member(victim).Off() })
+		s.pass(5)
+		s.shape.FenceTime = 12 * time.Second
+		s.boot(victim)
+		s.await(30, "its unfencing is called", func() bool { return len(s.host(former).calls) > 0 })
+		s.shape.FenceTime = 100 * time.Millisecond
+		s.wish(former, event.Request{Transfer: &s.host(heir).name})
+		s.await(5, "the new leader has unfenced it", func() bool {
+			return s.leader() == heir && s.agreedState().OpenOn(s.host(victim).name) == nil
+		})
+		s.wish(heir, moveTo(s.host(victim).name))
+		s.await(5, "r1 has moved", func() bool { return s.runs("r1") == victim })
+		if len(s.host(former).calls) == 0 {
+			t.Fatalf("%v: the first call has ended too early", s)
+		}
+		s.host(victim).pause(time.Minute, false)
+		s.pass(50)
+	})
+}
+
+// TestAFailedFencingShowsTheDeviceAsFailed, until the device itself answers again.
+func TestAFailedFencingShowsTheDeviceAsFailed(t *testing.T) {
+	play(t, oneService(3), func(s *stage) {
+		failed := func() bool {
+			return slices.ContainsFunc(s.agreedState().Devices, func(d cluster.DeviceState) bool { return d.Error != "" })
+		}
+		victim := s.ownerFollows()
+		s.devices[0].fails = s.now + time.Hour
+		s.World.begin(Fault{Kind: "isolate", Host: victim - 1, For: 10 * time.Second})
+		s.await(60, "the device is known to fail", failed)
+		s.never(120, "it counts as working", func() bool { return !failed() })
+		s.devices[0].fails = 0
+		s.await(40, "it works again", func() bool { return !failed() })
+	})
+}
+
+// TestRecoveredMeansRunning: no other node may run the service of a node that has crashed.
+func TestRecoveredMeansRunning(t *testing.T) {
+	play(t, oneService(3), func(s *stage) {
+		recovered := func() bool {
+			return s.leader() > 0 && slices.ContainsFunc(s.agreedState().Events, func(e cluster.Event) bool { return e.Stage == "announce" })
+		}
+		victim := s.ownerFollows()
+		spare := s.next(victim)
+		s.wish(spare, standby(s.host(spare).name))
+		s.wish(spare, standby(s.host(s.next(spare)).name))
+		s.crash(victim)
+		s.never(20, "the failover counts as complete", recovered)
+		s.wish(spare, online(s.host(spare).name))
+		s.await(10, "the failover is complete", recovered)
+		if !s.owns(spare) {
+			t.Errorf("%v: r1 does not run", s)
+		}
 	})
 }

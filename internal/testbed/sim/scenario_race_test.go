@@ -88,6 +88,7 @@ func TestAPairWaitsForAnIdleHostThatIsAway(t *testing.T) {
 			world.FenceTime, world.Gateway = 20*time.Millisecond, true
 			perhaps(t, world, 4, func(s *stage) {
 				s.pass(12)
+				s.clock.stop = true // two voters would need the silent one for each write
 				fault.Host, fault.Link, fault.For = 2-s.owner(), -1, 20*time.Second
 				s.harmless(func() { s.World.begin(fault) })
 			})

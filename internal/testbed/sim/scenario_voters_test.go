@@ -44,7 +44,7 @@ func TestDeathAtEveryStep(t *testing.T) {
 	}
 	for _, c := range changes {
 		for who, victim := range victims {
-			for _, fate := range []string{"crashes", "is cut off"} {
+			for turn, fate := range []string{"crashes", "is cut off"} {
 				t.Run(fmt.Sprintf("%s, %s %s", c.name, who, fate), func(t *testing.T) {
 					t.Parallel()
 					stride := 3 // every third step, and other ones for each victim and fate
@@ -54,7 +54,7 @@ func TestDeathAtEveryStep(t *testing.T) {
 					if n, err := strconv.Atoi(os.Getenv("HA_SIM_EVERY")); err == nil {
 						stride = max(n, 1)
 					}
-					first := (len(who) + len(fate)) % stride
+					first := (len(who) + turn) % stride
 					for k := first; k < 200; k += stride {
 						if testing.Short() && k > first {
 							return

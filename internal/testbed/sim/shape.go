@@ -44,7 +44,7 @@ type Shape struct {
 	FullMesh   int           `json:"full_mesh,omitempty"`  // above so many members it counts as large; 0: as a real one
 	Batches    bool          `json:"batches,omitempty"`    // loops take in what comes within a millisecond before they act
 	Gateway    bool          `json:"gateway,omitempty"`    // the hosts have one that answers
-	SplitLAN bool `json:"split_lan,omitempty"` // a cut between hosts stops ARP too; otherwise it is a firewall
+	SplitLAN   bool          `json:"split_lan,omitempty"`  // a cut between hosts stops ARP too; otherwise it is a firewall
 	HitsLate   bool          `json:"hits_late,omitempty"`  // the fence device acts at the end of its call
 	FenceWait  string        `json:"fence_wait,omitempty"` // the option; "": automatic
 	Admitted   bool          `json:"admitted,omitempty"`   // all hosts are members from the first entry on
@@ -59,6 +59,7 @@ func shapeOf(seed uint64) Shape {
 	if s.Gateway = rng.IntN(2) == 0; rng.IntN(4) == 0 {
 		s.FenceWait = "0s" // so that short faults still lead to fencings
 	}
+	s.SplitLAN = s.Gateway && rng.IntN(2) == 0
 	return s
 }
 
