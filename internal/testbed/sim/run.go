@@ -151,7 +151,7 @@ func (w *World) inject(faults []Fault, length time.Duration) {
 }
 
 // recoveryLimit is how long a cluster may take until all is well once the faults
-// are over and its hosts are switched on.
+// are over and its hosts are switched on, unless its agents alone need longer (see bound).
 const recoveryLimit = 90 * time.Second
 
 // tidyEvery is how often people clean up what failed while a cluster recovers.
@@ -226,7 +226,7 @@ func (w *World) recover() time.Duration {
 	w.until(2*time.Minute, 100*time.Millisecond, func() bool { return w.quiet(healed) })
 	w.note("=== nothing of them is left")
 	began, tidy, early := w.now, -tidyEvery, false
-	ok := w.until(recoveryLimit, 100*time.Millisecond, func() bool {
+	ok := w.until(max(recoveryLimit, w.shape.bound()), 100*time.Millisecond, func() bool {
 		// People look after what failed, and once more when nodes have reported what failed there.
 		if l := w.leader(); l != nil && (w.now-tidy > tidyEvery || early && !l.seesJoining()) {
 			tidy, early = w.now, l.seesJoining()
