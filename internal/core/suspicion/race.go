@@ -72,7 +72,7 @@ func (r Race) selfFirst() bool {
 
 // Turn returns for how long the peer must be silent before Self begins to fence it.
 func (p Policy) Turn(r Race) time.Duration {
-	if r.NoPower {
+	if r.NoPower && !r.Rebooting { // in the middle of a power cycle, another call would hit the next boot
 		return 0
 	}
 	own := p.patience(r.Evidence)
