@@ -22,6 +22,7 @@ import (
 	"linuxha/internal/scheduler"
 	"linuxha/internal/scheduler/drawing"
 	"linuxha/internal/scheduler/rehearsal"
+	"linuxha/internal/settings"
 )
 
 func newSimulate() *cobra.Command {
@@ -81,7 +82,9 @@ type simulation struct {
 
 	config *cluster.Config
 	status *cluster.Status
-	voters []string // nodes; nil: a CIB says itself whether there is quorum
+	voters []string
+	absent []string // nodes that are known to be off
+	lost   []string // nodes whose state is unknown
 }
 
 func (o *simulateOptions) run(ctx context.Context, stdout, stderr io.Writer, file string) error {
@@ -140,13 +143,13 @@ func (o *simulateOptions) situation(ctx context.Context, file string) (*simulati
 		s.At = at.Local()
 	}
 	for _, name := range o.fail {
-		status, err := rehearsal.FailNode(s.status, name)
-		if err != nil {
+		if err := s.lose(name); err != nil {
 			return nil, usage("--fail: %w", err)
 		}
-		s.status = status
 	}
-	s.countVotes(o.fail)
+	if o.format != "judge" { // that compares schedulers
+		s.applySafetyRules()
+	}
 	for _, text := range o.ops {
 		r, err := rehearsal.ParseResult(text)
 		if err != nil {
@@ -173,8 +176,8 @@ func (o *simulateOptions) read(ctx context.Context, s *simulation, file string) 
 		if s.status.Quorate = now.Quorate; !now.Quorate {
 			s.Warnings = append(s.Warnings, fmt.Sprintf("%s has no quorum: what other nodes do is as of %s", now.Node, now.AsOf.Format(time.DateTime)))
 			for _, n := range now.Nodes {
-				if failed, err := rehearsal.FailNode(s.status, n.Name); err == nil && n.State == "unclean" {
-					s.status = failed
+				if n.State == "unclean" {
+					_ = s.lose(n.Name) // it is a member
 				}
 			}
 		}
@@ -232,7 +235,12 @@ func (o *simulateOptions) readCluster(s *simulation, file, text string) error {
 	if err != nil {
 		return usage("read %s: %w", file, err)
 	}
-	s.config, s.status = &cib.Config, &cib.Status
+	s.config, s.status, s.voters = &cib.Config, &cib.Status, nil
+	for _, n := range s.status.Nodes {
+		if !n.Remote && !slices.Contains([]string{"", "offline", "0"}, n.Crmd) {
+			s.voters = append(s.voters, n.Name)
+		}
+	}
 	for _, w := range cib.Warnings {
 		s.Warnings = append(s.Warnings, file+":"+w.String())
 	}
@@ -247,6 +255,11 @@ func (s *simulation) of(state *cluster.State) {
 		if m.Voter {
 			s.voters = append(s.voters, m.Name)
 		}
+		if m.State == cluster.NodeLost {
+			s.lost = append(s.lost, m.Name)
+		} else if m.Off() {
+			s.absent = append(s.absent, m.Name)
+		}
 	}
 }
 
@@ -260,17 +273,53 @@ func votersOf(cfg *cluster.Config) (voters []string) {
 	return voters
 }
 
-// countVotes finds out whether there is quorum still when nodes are lost at once.
-func (s *simulation) countVotes(lost []string) {
-	left := slices.DeleteFunc(slices.Clone(s.voters), func(v string) bool { return slices.Contains(lost, v) })
-	shoots := cluster.Agree(s.config).Fencing && fencesafety.Usable(s.config, nil)
+// lose lets a node fail. A witness has only a vote to lose.
+func (s *simulation) lose(name string) error {
+	status, err := rehearsal.FailNode(s.status, name)
+	if err == nil {
+		s.status = status
+	} else if !slices.Contains(s.voters, name) {
+		return err
+	}
+	s.lost = append(s.lost, name)
+	return nil
+}
+
+// applySafetyRules adds what the cluster does differently from Pacemaker after a node is lost:
+// without quorum it starts and fences nothing, whatever no_quorum says, and it never takes a
+// node to be off that it has not fenced.
+func (s *simulation) applySafetyRules() {
+	if len(s.lost) == 0 {
+		return
+	}
+	agreed := cluster.Agree(s.config)
+	device := agreed.Fencing && fencesafety.Usable(s.config, nil)
+	left := slices.DeleteFunc(slices.Clone(s.voters), func(v string) bool { return slices.Contains(s.lost, v) || slices.Contains(s.absent, v) })
 	switch {
-	case len(left) == len(s.voters), 2*len(left) > len(s.voters):
-	case len(s.voters) == 2 && len(left) == 1 && shoots: // fencing the other one is the vote of a pair
+	case !s.status.Quorate, 2*len(left) > len(s.voters):
+	case len(s.voters) == 2 && len(left) == 1 && device: // fencing the other one is the vote of a pair
 	default:
 		s.status.Quorate = false
 		s.Warnings = append(s.Warnings, fmt.Sprintf("%d of %d voters are lost at once: there is no quorum, and nothing is recovered", len(s.voters)-len(left), len(s.voters)))
 	}
+	var options []cluster.NVPair
+	if !s.status.Quorate && (agreed.NoQuorum == settings.QuorumIgnore || len(s.voters) == 2) {
+		options = append(options, settings.NoQuorum.As(string(settings.QuorumFreeze)))
+	}
+	onlyUnsafe := !device && len(s.config.FenceDevices()) > 0 && s.config.Watchdog == nil && !s.status.HaveWatchdog
+	if !agreed.Fencing || onlyUnsafe {
+		options = append(options, settings.Fencing.As("false"))
+		for i := range s.status.Nodes {
+			if n := &s.status.Nodes[i]; slices.Contains(s.lost, n.Name) && !slices.Contains(s.absent, n.Name) {
+				// Without fencing the scheduler forgets what ran there. In a cluster, the node's grants keep it from starting elsewhere.
+				n.InCCM, n.Detached = "true", true
+				s.Warnings = append(s.Warnings, n.Name+" cannot be fenced: its services stay down until an administrator confirms that it is off")
+			}
+		}
+	}
+	cfg := *s.config
+	cfg.Options = append([]cluster.AttrSet{{ID: "simulated", Score: 1_000_000, Pairs: options}}, cfg.Options...)
+	s.config = &cfg
 }
 
 func saveSituation(ctx context.Context, file string) error {

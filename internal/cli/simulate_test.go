@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"encoding/xml"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -144,6 +145,43 @@ func TestSimulateRefusesBadInput(t *testing.T) {
 		}
 		if e, ok := errors.AsType[*ExitError](err); !ok || e.Code != ExitUsage {
 			t.Errorf("%v: exit code of %v is not %d", tt.args, err, ExitUsage)
+		}
+	}
+}
+
+func TestSimulateRecoversOnlyWhatTheClusterWould(t *testing.T) {
+	cib := func(nodes int, fencing bool, policy string) string {
+		var members, states, device string
+		for i := 1; i <= nodes; i++ {
+			members += fmt.Sprintf(`<node id="%d" uname="n%[1]d"/>`, i)
+			states += fmt.Sprintf(`<node_state id="%d" uname="n%[1]d" in_ccm="true" crmd="online" join="member" expected="member"/>`, i)
+		}
+		if fencing {
+			device = `<primitive id="power" class="stonith" type="fence_xvm"/>`
+		}
+		file := filepath.Join(t.TempDir(), "cib.xml")
+		text := fmt.Sprintf(`<cib validate-with="pacemaker-3.0" have-quorum="1"><configuration><crm_config><cluster_property_set id="o">
+<nvpair id="f" name="stonith-enabled" value="%t"/><nvpair id="q" name="no-quorum-policy" value="%s"/></cluster_property_set></crm_config>
+<nodes>%s</nodes><resources>%s<primitive id="app" class="ocf" provider="heartbeat" type="Dummy"/></resources><constraints/></configuration>
+<status>%s</status></cib>`, fencing, policy, members, device, states)
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return file
+	}
+	for name, tt := range map[string]struct {
+		args     []string
+		recovers bool
+	}{
+		"two nodes without fencing":   {[]string{cib(2, false, "ignore")}, false},
+		"three nodes without fencing": {[]string{cib(3, false, "stop")}, false},
+		"no quorum, which is ignored": {[]string{"--fail", "n2", cib(3, true, "ignore")}, false},
+		"two nodes with fencing":      {[]string{cib(2, true, "ignore")}, true},
+		"three nodes with fencing":    {[]string{cib(3, true, "stop")}, true},
+	} {
+		got, err := simulate(t, append([]string{"--op", "app_start_0@n1=0", "--fail", "n1"}, tt.args...)...)
+		if moves, waits := strings.Contains(got, "n1 -> "), strings.Contains(got, "it was on n1"); err != nil || moves != tt.recovers || waits == tt.recovers {
+			t.Errorf("%s: %v\n%s", name, err, got)
 		}
 	}
 }

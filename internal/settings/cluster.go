@@ -64,7 +64,7 @@ var (
 			{"fence", "resets its own host if anything runs there"},
 			{"suicide", "the old name of fence"},
 		}})
-	fencing = newFlag(ClusterOptions, true, Option{Name: "fencing-enabled", Also: []string{"fencing", "stonith-enabled"}, Shown: "fencing", Fixed: true, Safest: "true", By: Both,
+	Fencing = newFlag(ClusterOptions, true, Option{Name: "fencing-enabled", Also: []string{"fencing", "stonith-enabled"}, Shown: "fencing", Fixed: true, Safest: "true", By: Both,
 		Meaning: "Lost nodes are fenced, and then their resources are recovered; if false, recovery waits for `ha fence confirm`."})
 	fenceAction = newChoice(ClusterOptions, FenceReboot, Option{Name: "fencing-action", Also: []string{"stonith-action"}, Fixed: true, By: Both,
 		Meaning: "What is done to a lost node.",
@@ -255,7 +255,7 @@ func ReadCluster(v Values) Cluster {
 
 func readAgreed(v Values) Agreed {
 	a := Agreed{
-		NoQuorum: readQuorumPolicy(v), Fencing: fencing.of(v), FenceAction: fenceAction.of(v), FenceTimeout: fenceTimeout.of(v),
+		NoQuorum: readQuorumPolicy(v), Fencing: Fencing.of(v), FenceAction: fenceAction.of(v), FenceTimeout: fenceTimeout.of(v),
 		FenceWait: fenceWait.of(v), FenceLimit: fenceLimit.of(v), PriorityDelay: priorityDelay.of(v), StartFailureFatal: startFailureFatal.of(v),
 		BatchLimit: batchLimit.of(v), NodeActionLimit: nodeActionLimit.of(v), MigrationLimit: migrationLimit.of(v),
 	}
