@@ -77,7 +77,7 @@ type Node struct {
 type Link struct {
 	Link    int           `json:"link"`
 	Up      bool          `json:"up"`
-	Age     time.Duration `json:"age"` // since last heard
+	Age     time.Duration `json:"age"` // since last heard; 0 if it never was
 	Loss    float64       `json:"loss"`
 	Blocked bool          `json:"blocked,omitempty"` // heartbeats arrive, but TCP between the two nodes does not pass
 }

@@ -80,7 +80,7 @@ func (v *View) node(m *cluster.Member) client.Node {
 	if n.Unwatched {
 		n.Reachable, p = l.Quorate && !m.Off() && m.State != cluster.NodeLost, nil
 	} else if p != nil {
-		n.Reachable, n.Links = p.Reachable, v.links(p)
+		n.Reachable, n.Links = p.Reachable, v.links(m, p)
 	}
 	switch unreached := outOfReach(s, m, l); {
 	case m.State == cluster.NodeLost:
@@ -121,11 +121,21 @@ func (v *View) starting(m *cluster.Member) (instances []string) {
 	return instances
 }
 
-func (v *View) links(p *event.PeerView) (links []client.Link) {
+func (v *View) links(m *cluster.Member, p *event.PeerView) (links []client.Link) {
 	for _, k := range p.Links {
 		// A node that misses our TCP stream stops confirming our heartbeats, though they arrive.
 		blocked := p.Blocked && k.Age < v.State.Config.Detection.Resolve().DeadTime
 		links = append(links, client.Link{Link: k.Link, Up: k.Up || blocked, Blocked: blocked, Age: k.Age, Loss: k.Loss})
+	}
+	self := v.State.Member(v.Node)
+	if self == nil || len(links) == 0 {
+		return links
+	}
+	// The failure detector lists only the links on which it has ever heard the peer.
+	for k := range min(len(self.Links), len(m.Links)) {
+		if k >= len(links) || links[k].Link != k {
+			links = slices.Insert(links, k, client.Link{Link: k, Loss: 1})
+		}
 	}
 	return links
 }

@@ -280,3 +280,20 @@ func TestCache(t *testing.T) {
 	step("a time rule is due", noon.Add(11*time.Hour), false, true)
 	step("the clock was set back", noon, false, false)
 }
+
+func TestALinkThatNeverWorkedIsDown(t *testing.T) {
+	x := newExample(t, exampleConfig)
+	for i, links := range [][]string{{"a1", "a2", "a3"}, {"b1", "b2", "b3"}, {"c1"}} {
+		x.state.Members[i].Links = links
+	}
+	x.local.Peers[0].Links = []event.LinkView{{Link: 1, Up: true}}
+	for node, want := range map[string][]bool{"b": {false, true, false}, "c": {true}} {
+		var up []bool
+		for _, l := range x.view().Member(node).Links {
+			up = append(up, l.Up)
+		}
+		if !slices.Equal(up, want) {
+			t.Errorf("the links to %s are up: %v, want %v", node, up, want)
+		}
+	}
+}
