@@ -1,6 +1,7 @@
 package place
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sort"
@@ -147,9 +148,9 @@ func (rn *Placement) obstacles(r *model.Resource) string {
 		case forbidden && f.Cause == instancesPerNode:
 			add(n.Name + " has an instance already")
 		case forbidden && f.Node == nil:
-			add(f.Cause + " forbids it")
+			add(forbids(f.Cause))
 		case forbidden:
-			add(f.Cause + " forbids it on " + n.Name)
+			add(forbids(f.Cause) + " on " + n.Name)
 		}
 	}
 	if len(out) == 0 {
@@ -160,6 +161,16 @@ func (rn *Placement) obstacles(r *model.Resource) string {
 	}
 	return ": " + strings.Join(out, ", ")
 }
+
+// subjects put the causes that are no constraint into a sentence.
+var subjects = map[string]string{
+	"failures": "its fail count", "failed": "a failure", "failed here": "a failure", "stop failed": "a failed stop", "probe failed": "a failed probe",
+	"hard error": "a hard error", "fatal error": "a fatal error", "agent not installed": "a missing agent", "crash loop": "a crash loop",
+	"restart backoff": "the restart backoff", "active on several nodes": "being active on several nodes", "removed": "its removal",
+	"utilization": "a lack of capacity", instancesPerNode: "the limit of instances per node",
+}
+
+func forbids(cause string) string { return cmp.Or(subjects[cause], cause) + " forbids it" }
 
 // forbiddenBy finds the first contribution that forbids r on n.
 func (rn *Placement) forbiddenBy(r *model.Resource, n *model.Node) (model.Factor, bool) {
@@ -267,7 +278,7 @@ func (rn *Placement) describe(r *model.Resource, cause string) []cluster.Factor 
 func factorOf(f model.Factor) cluster.Factor {
 	out := cluster.Factor{Constraint: f.Cause, Score: f.Score.String(), Text: f.Cause + " gives " + f.Score.String()}
 	if f.Score <= -model.Infinity {
-		out.Text = f.Cause + " forbids it"
+		out.Text = forbids(f.Cause)
 	}
 	if f.Node != nil {
 		out.Node = f.Node.Name
