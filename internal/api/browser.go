@@ -4,6 +4,7 @@ import (
 	"compress/gzip"
 	"net"
 	"net/http"
+	"path"
 	"strings"
 )
 
@@ -15,7 +16,7 @@ func forBrowsers(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
 		switch {
-		case r.Method == http.MethodOptions:
+		case r.Method == http.MethodOptions && r.Header.Get("Access-Control-Request-Method") != "": // a preflight
 			h.Set("Access-Control-Allow-Origin", "*") // which browsers never accept for requests with a certificate
 			h.Set("Access-Control-Allow-Headers", "Authorization, Content-Type")
 			h.Set("Access-Control-Allow-Methods", "GET, POST, DELETE")
@@ -28,6 +29,22 @@ func forBrowsers(next http.Handler) http.Handler {
 		default:
 			protected.ServeHTTP(w, r)
 		}
+	})
+}
+
+// forLoadBalancers keeps a health check from passing by accident: HAProxy asks with OPTIONS by
+// default, and counts every 2xx and 3xx as healthy.
+func forLoadBalancers(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if p := r.URL.EscapedPath(); strings.Contains(p, "/v1/") && p != path.Clean(p) { // ServeMux would redirect it
+			http.NotFound(w, r)
+			return
+		}
+		if r.Method == http.MethodOptions {
+			r = r.Clone(r.Context())
+			r.Method = http.MethodGet
+		}
+		next.ServeHTTP(w, r)
 	})
 }
 

@@ -86,7 +86,7 @@ func (s *server) handler() http.Handler {
 		mux.HandleFunc(route.pattern, s.guard(route))
 	}
 	page.Mount(mux, s.originURLs)
-	return forBrowsers(mux)
+	return forBrowsers(forLoadBalancers(mux))
 }
 
 // stateTime is how long a client of a daemon that has just started waits for the

@@ -103,3 +103,17 @@ func TestNewsHaveOnlyWhatIsNew(t *testing.T) {
 		t.Errorf("%+v\n%+v\n%+v", first, second, third)
 	}
 }
+
+func TestHealthChecksPassOnlyIfTrue(t *testing.T) {
+	g := newGuarded(t)
+	g.apply(cluster.Command{Access: &cluster.AccessChange{Open: "health"}})
+	for path, code := range map[string]int{
+		"/v1/health": 200, "/v1/health/leader": 503, "/v1/resources/db/here": 503, "/v1/resources/typo/here": 404,
+		"//v1/health": 404, "/v1/resources//here": 404, "/v1/status": 401,
+	} {
+		for _, method := range []string{"GET ", "HEAD ", "OPTIONS "} {
+			g.expect(code, "", method+path, nil)
+		}
+	}
+	g.expect(204, "", "OPTIONS /v1/news", nil, "Access-Control-Request-Method", "POST")
+}
