@@ -33,6 +33,7 @@ type Client struct {
 	base   string
 	token  string
 	person string
+	agent  bool
 }
 
 // ForHeader names the person for whom root acts.
@@ -41,6 +42,16 @@ const ForHeader = "Ha-For"
 // For has the changes of a client that runs as root logged under a person's name.
 func (c *Client) For(person string) *Client {
 	c.person = url.PathEscape(person)
+	return c
+}
+
+// AgentHeader marks the requests of a resource agent.
+const AgentHeader = "Ha-Agent"
+
+// AsAgent has the client's changes limited together with those of resource agents, and apart
+// from those of administrators.
+func (c *Client) AsAgent() *Client {
+	c.agent = true
 	return c
 }
 
@@ -104,6 +115,9 @@ func (c *Client) send(ctx context.Context, method, path string, body []byte) (*h
 	}
 	if c.person != "" {
 		req.Header.Set(ForHeader, c.person)
+	}
+	if c.agent {
+		req.Header.Set(AgentHeader, "1")
 	}
 	if IsRestoring(ctx) {
 		req.Header.Set(RestoreHeader, "1")

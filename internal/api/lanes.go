@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/api/admission"
 	"linuxha/internal/cluster"
 )
@@ -21,6 +22,7 @@ const (
 	inquiry              // also waits for a forecast, the disk or other nodes
 	command              // waits for the cluster to do something
 	lookup               // what the tools of agents read
+	update               // a command from those tools: agents and administrators must not starve each other
 	scrape               // what Prometheus reads
 	trivial              // costs less than a refusal, and is not limited
 )
@@ -34,7 +36,7 @@ const (
 
 // limitsOf limits CPU time, too: the daemon's priority is above that of the services.
 func limitsOf(role cluster.AccessRole, c class) admission.Limits {
-	slots := map[class]int{view: 2, inquiry: 8, command: 4, lookup: 2, scrape: 4}
+	slots := map[class]int{view: 2, inquiry: 8, command: 4, lookup: 2, update: 4, scrape: 4}
 	limits := admission.Limits{Slots: slots[c], Wait: admissionWait, Memory: laneMemory, CPU: 0.25}
 	if role != cluster.Admin {
 		return limits
@@ -42,7 +44,7 @@ func limitsOf(role cluster.AccessRole, c class) admission.Limits {
 	switch limits.CPU = 0.5; c {
 	case inquiry:
 		limits.Slots = 16
-	case command:
+	case command, update:
 		limits.Slots, limits.CPU = 32, 0
 	case lookup:
 		limits.CPU = 0
@@ -77,7 +79,11 @@ func (s *server) admitted(c class, serve http.HandlerFunc) http.HandlerFunc {
 		return serve
 	}
 	return func(w http.ResponseWriter, r *http.Request) {
-		pass := s.lanes[laneKey{callerOf(r).Role, c}].Pass()
+		lane := laneKey{callerOf(r).Role, c}
+		if c == command && r.Header.Get(client.AgentHeader) != "" {
+			lane.class = update
+		}
+		pass := s.lanes[lane].Pass()
 		defer pass.Close()
 		body, err := s.readBody(r, pass)
 		if err == nil {

@@ -2,6 +2,7 @@ package api
 
 import (
 	"bufio"
+	"context"
 	"encoding/json"
 	"errors"
 	"io"
@@ -16,6 +17,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 // slow is a daemon whose statuses are counted, and held up until it is told.
@@ -120,6 +122,41 @@ func TestAStalledDiskDoesNotDelayTheStatus(t *testing.T) {
 			}
 		}
 	})
+}
+
+// stalledChanges is a daemon that answers only barriers until resume is closed.
+type stalledChanges struct {
+	*guarded
+	resume chan struct{}
+}
+
+func (s stalledChanges) Request(_ context.Context, r client.Request) event.Reply {
+	if !r.Barrier {
+		<-s.resume
+	}
+	return event.Reply{}
+}
+
+func TestAgentsAndAdministratorsDoNotStarveEachOther(t *testing.T) {
+	g := newGuarded(t)
+	for _, agentsFlood := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			d := stalledChanges{g, make(chan struct{})}
+			defer close(d.resume)
+			remote := client.Remote{Transport: inProcess{NewHandler(d)}}
+			many, one := client.NewRemoteClient(remote), client.NewRemoteClient(remote).AsAgent()
+			if agentsFlood {
+				many, one = one, many
+			}
+			for range limitsOf(cluster.Admin, command).Slots {
+				go many.Request(t.Context(), client.Request{})
+			}
+			synctest.Wait()
+			if _, err := one.Request(t.Context(), client.Request{Barrier: true}); err != nil {
+				t.Errorf("agents flood: %t: %v", agentsFlood, err)
+			}
+		})
+	}
 }
 
 func TestAClientGivesUpWithTheReason(t *testing.T) {

@@ -197,7 +197,9 @@ func (c *call) connected(f func(context.Context, *api.Client) error) error {
 	return explained(f(ctx, c.daemon()))
 }
 
-func (c *call) daemon() *api.Client { return api.NewClient(api.SocketPath(c.getenv("HA_ROOT"))) }
+func (c *call) daemon() *api.Client {
+	return api.NewClient(api.SocketPath(c.getenv("HA_ROOT"))).AsAgent()
+}
 
 // explained gives what came of a request to the daemon its exit code.
 func explained(err error) error {
