@@ -84,6 +84,18 @@ func (r *Runner) Metadata(ctx context.Context, agent cluster.Agent) (*cluster.Ag
 	return m, nil
 }
 
+// KnownMetadata returns the metadata that was last read from an agent's program, or nil. It runs nothing.
+func (r *Runner) KnownMetadata(agent cluster.Agent) *cluster.AgentMetadata {
+	r.metadata.mu.Lock()
+	defer r.metadata.mu.Unlock()
+	for _, cached := range r.metadata.known {
+		if cached.metadata.Agent == agent {
+			return cached.metadata
+		}
+	}
+	return nil
+}
+
 // isUnit tells whether service:NAME is a systemd unit.
 func (r *Runner) isUnit(ctx context.Context, agent cluster.Agent) bool {
 	return r.mayBeUnit(agent) && r.agents.systemd.Has(ctx, agent.Type)

@@ -106,7 +106,7 @@ func submit(c *smtp.Client, from, to string, m message) error {
 		return fmt.Errorf("sender %s: %w", from, err)
 	}
 	if err := c.Rcpt(to); err != nil {
-		return fmt.Errorf("recipient %s: %w", to, err)
+		return fmt.Errorf("recipient <%s>: %w", to, err)
 	}
 	data, err := c.Data()
 	if err != nil {

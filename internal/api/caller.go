@@ -14,13 +14,15 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/redact"
 )
 
 // Caller is who has sent a request, with the evidence for it.
 type Caller struct {
 	client.Caller
-	proof proof
-	right cluster.Right // that gives the role
+	proof  proof
+	right  cluster.Right         // that gives the role
+	filter func() *redact.Filter // see visible
 }
 
 // proof is what a caller has shown. What it is worth depends on the state and the time.

@@ -37,6 +37,10 @@ func (d *running) State() (*cluster.State, *event.Local) {
 func (d *running) View() *status.View       { return viewOf(d) }
 func (d *running) Changed() <-chan struct{} { return make(chan struct{}) }
 func (d *running) Warnings() []Warning      { return nil }
+func (d *running) Excluded() bool           { return false }
+func (d *running) AgentMetadata(cluster.Agent) *cluster.AgentMetadata {
+	return &cluster.AgentMetadata{}
+}
 func (d *running) Plan(context.Context, *cluster.Config) (*cluster.Plan, error) {
 	return &cluster.Plan{}, nil
 }

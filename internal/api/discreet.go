@@ -3,117 +3,63 @@ package api
 import (
 	"encoding/json"
 	"net/http"
-	"reflect"
+	"sync"
+	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/redact"
 )
 
-// discreet is the way to a caller who is no admin. Whatever is answered by it loses its
-// secrets, so that no route has to think of that.
-type discreet struct{ http.ResponseWriter }
+// discreet is the response writer of a caller who is not an admin. Every answer written to it
+// is redacted, so that no route has to think of that.
+type discreet struct {
+	http.ResponseWriter
+	filter func() *redact.Filter // for the state at the time of writing: a stream outlasts many
+}
 
 func (d discreet) Unwrap() http.ResponseWriter { return d.ResponseWriter }
 
+// writerFor returns the writer of the answers to c on a route.
+func (s *server) writerFor(w http.ResponseWriter, c Caller, route *route) http.ResponseWriter {
+	if c.Role == cluster.Admin || route.class == trivial { // those only say yes or no, or who asks, and must stay cheap
+		return w
+	}
+	return discreet{w, s.filter}
+}
+
 // encodeFor returns the JSON of what the caller behind w may see of v.
 func encodeFor(w http.ResponseWriter, v any) ([]byte, error) {
-	if _, is := w.(discreet); is {
-		v = concealed(v)
+	if d, is := w.(discreet); is {
+		v = redact.Copy(d.filter(), v)
 	}
 	return json.Marshal(v)
 }
 
-// concealed returns a copy of v without secrets, and without the digests against which
-// guesses of them could be tried. It is fit for showing only.
-func concealed[T any](v T) T {
-	lent := map[string]bool{} // ids of pairs whose value is used under another name
-	v = copyOf(v, func(part any) {
-		if p, is := part.(*cluster.NVPair); is && p.Ref != "" && cluster.MayBeSecret(*p) {
-			lent[p.Ref] = true
-		}
-		conceal(part)
-	})
-	if len(lent) == 0 {
+// visible returns what c may see of v. A route needs it only before it turns v into text, or
+// compares it with what c has sent.
+func visible[T any](c Caller, v T) T {
+	if c.Role == cluster.Admin {
 		return v
 	}
-	return copyOf(v, func(part any) {
-		if p, is := part.(*cluster.NVPair); is && lent[p.ID] {
-			hide(&p.Value)
-		}
-	})
+	return redact.Copy(c.filter(), v)
 }
 
-// conceal takes the secrets out of one part of an answer.
-func conceal(part any) {
-	switch x := part.(type) {
-	case *cluster.NVPair:
-		if cluster.MayBeSecret(*x) {
-			hide(&x.Value)
-		}
-	case *cluster.Recipient:
-		hide(&x.Value)
-	case *AlertRecipient:
-		hide(&x.Recipient)
-	case *cluster.BundleSpec:
-		hide(&x.RunCommand, x.Options)
-	case *cluster.Action:
-		x.Params, x.Meta, x.OpDigest, x.RestartDigest = nil, nil, "", ""
-	case *cluster.HistoryEntry:
-		x.OpDigest, x.RestartDigest, x.SecureDigest = "", "", ""
-	case *cluster.DeviceState:
-		x.Digest = ""
-	case *cluster.Event:
-		delete(x.Details, cluster.Belied)
-	case *cluster.State:
-		x.Tokens, x.Access = nil, cluster.Access{}
-	}
+// lastFilter keeps the filter of one state, for filterTime: an agent's metadata may arrive later.
+type lastFilter struct {
+	mu     sync.Mutex
+	state  *cluster.State
+	made   time.Time
+	filter *redact.Filter
 }
 
-func hide(texts ...*string) {
-	for _, text := range texts {
-		if text != nil && *text != "" {
-			*text = cluster.HiddenValue
-		}
-	}
-}
+const filterTime = time.Second
 
-// copyOf copies all that JSON would show of v, and hands a pointer to each struct in the
-// copy to change, the innermost first.
-func copyOf[T any](v T, change func(part any)) T {
-	detach(reflect.ValueOf(&v).Elem(), change)
-	return v
-}
-
-// detach replaces all that v refers to by copies.
-func detach(v reflect.Value, change func(any)) {
-	copied := func(old reflect.Value) reflect.Value {
-		fresh := reflect.New(old.Type()).Elem()
-		fresh.Set(old)
-		detach(fresh, change)
-		return fresh
+func (s *server) filter() *redact.Filter {
+	last := &s.lastFilter
+	last.mu.Lock()
+	defer last.mu.Unlock()
+	if state, _ := s.State(); state != last.state || time.Since(last.made) > filterTime {
+		last.state, last.filter, last.made = state, redact.New(s.AgentMetadata, state), time.Now()
 	}
-	if !v.CanSet() || v.IsZero() {
-		return
-	}
-	switch v.Kind() {
-	case reflect.Pointer:
-		v.Set(copied(v.Elem()).Addr())
-	case reflect.Interface:
-		v.Set(copied(v.Elem()))
-	case reflect.Slice:
-		v.Set(reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, v.Len()), v))
-		for i := range v.Len() {
-			detach(v.Index(i), change)
-		}
-	case reflect.Map:
-		fresh := reflect.MakeMap(v.Type())
-		for key, value := range v.Seq2() {
-			fresh.SetMapIndex(key, copied(value))
-		}
-		v.Set(fresh)
-	case reflect.Struct:
-		for i := range v.NumField() {
-			detach(v.Field(i), change)
-		}
-		change(v.Addr().Interface())
-	}
+	return last.filter
 }

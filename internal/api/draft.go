@@ -20,7 +20,7 @@ func editable(state *cluster.State) (*config.Masked, string) {
 func (s *server) draft(w http.ResponseWriter, r *http.Request) {
 	state, _ := s.State()
 	if callerOf(r).Role != cluster.Admin {
-		answer(w, http.StatusOK, Draft{Text: string(config.Format(concealed(config.OfFiles(&state.Config))))})
+		answer(w, http.StatusOK, Draft{Text: string(config.Format(visible(callerOf(r), config.OfFiles(&state.Config))))})
 		return
 	}
 	masked, of := editable(state)
@@ -81,9 +81,7 @@ func (s *server) changes(w http.ResponseWriter, r *http.Request) {
 
 // differenceFor compares two configurations, without the values that c may not see.
 func differenceFor(c Caller, old, cfg *cluster.Config) []Change {
-	if c.Role != cluster.Admin {
-		old, cfg = concealed(old), concealed(cfg)
-	}
+	old, cfg = visible(c, old), visible(c, cfg)
 	return append([]Change{}, config.Diff(old.WithoutSecrets(nil), cfg.WithoutSecrets(old))...)
 }
 

@@ -22,10 +22,7 @@ func (s *server) guard(route route) http.HandlerFunc {
 		if wantsGzip(r) {
 			w = slowLine{w}
 		}
-		if callerOf(r).Role != cluster.Admin {
-			w = discreet{w}
-		}
-		route.serve(s, w, r)
+		route.serve(s, s.writerFor(w, callerOf(r), &route), r)
 	})
 	if !route.early {
 		serve = s.settled(serve)
@@ -37,7 +34,8 @@ func (s *server) guard(route route) http.HandlerFunc {
 		shown := s.proofOf(r)
 		shown.signIns = &s.signIns
 		c := shown.caller(state)
-		if no := route.refuses(c, state); no != nil {
+		c.filter = s.filter
+		if no := s.refuses(&route, c, state); no != nil {
 			if c.Role != "" { // strangers must not fill the disk
 				s.log.Warn("a request is refused", "by", c.signature("", local.Node), "route", route.pattern)
 			}
@@ -63,9 +61,13 @@ func (s *server) guard(route route) http.HandlerFunc {
 }
 
 // refuses says why c may not call the route; nil if it may.
-func (route *route) refuses(c Caller, state *cluster.State) *Refusal {
+func (s *server) refuses(route *route, c Caller, state *cluster.State) *Refusal {
 	switch {
-	case c.Role != "" && c.Role.Includes(route.role), slices.Contains(state.Access.Open, route.open):
+	case slices.Contains(state.Access.Open, route.open):
+		return nil
+	case c.Role != "" && !c.proof.root && s.Excluded():
+		return refusal(cluster.RefusedNoQuorum, "this node was removed from the cluster or has missed a key rotation, so it cannot know whether this %s still has access: ask another node, or become root on this one", c.Kind)
+	case c.Role != "" && c.Role.Includes(route.role):
 		return nil
 	case c.Role != "":
 		return c.lacks(route.role, "this")
@@ -91,7 +93,7 @@ func (s *server) whileAllowed(ctx context.Context, route route, p proof) {
 		changed := s.Changed()
 		state, _ := s.State()
 		c := p.caller(state)
-		if route.refuses(c, state) != nil {
+		if s.refuses(&route, c, state) != nil {
 			return
 		}
 		var expired <-chan time.Time

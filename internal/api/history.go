@@ -36,6 +36,3 @@ func (s *server) history(w http.ResponseWriter, r *http.Request) {
 	}
 	refuse(w, &Refusal{Kind: cluster.RefusedNotFound, Text: fmt.Sprintf("this node has kept no revision %.20s; 'ha config history' lists those that it has", revision)})
 }
-
-// Concealed returns a configuration as a viewer sees it: without any value that might hold a secret.
-func Concealed(cfg *cluster.Config) *cluster.Config { return concealed(cfg) }

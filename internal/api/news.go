@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/redact"
 )
 
 // newsTime is how long a question for news waits for some. Its answer is also the sign that
@@ -50,7 +51,7 @@ func (s *server) news(w http.ResponseWriter, r *http.Request) {
 // digestOf stands for all that a status is derived from, so that a page of a cluster at rest costs
 // next to nothing. It leaves out what changes with each heartbeat. Rules may depend on the minute.
 func digestOf(state *cluster.State, local *event.Local, warnings []Warning, now time.Time) string {
-	steady := copyOf(*local, func(part any) {
+	steady := redact.Clone(*local, func(part any) {
 		if l, is := part.(*event.LinkView); is {
 			l.Age, l.Loss = 0, 0
 		}

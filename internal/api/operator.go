@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/redact"
 )
 
 // limitToOperator refuses a request that is more than an operator may give. It names what is
@@ -27,7 +28,7 @@ func limitToOperator(c Caller, state *cluster.State, r *Request) *Refusal {
 		if x.Config.Base != 0 && x.Config.Base != state.Revision {
 			return changedMeanwhile(cluster.RefusedConflict, state)
 		}
-		cfg, ok := switched(state, &x.Config.Config)
+		cfg, ok := switched(c, state, &x.Config.Config)
 		if !ok || !reflect.DeepEqual(*x.Config, cluster.ConfigChange{Base: x.Config.Base, Config: x.Config.Config, By: x.Config.By, Note: x.Config.Note, Deadline: x.Config.Deadline}) {
 			return c.lacks(cluster.Admin, "this change of the configuration")
 		}
@@ -42,9 +43,9 @@ var switchValues = []string{"", "true", "false", "started", "stopped", "promoted
 // switched returns the running configuration with its switches and bans as in wanted, which comes
 // from somebody who does not see secrets, and whether wanted differs in nothing else. No
 // other part of wanted gets into the result: an agent's parameters would run as root.
-func switched(state *cluster.State, wanted *cluster.Config) (*cluster.Config, bool) {
+func switched(c Caller, state *cluster.State, wanted *cluster.Config) (*cluster.Config, bool) {
 	referred := map[string]bool{} // a switch must not take an id by which parameters get their value
-	cfg := copyOf(&state.Config, func(part any) {
+	cfg := redact.Clone(&state.Config, func(part any) {
 		if p, is := part.(*cluster.NVPair); is && p.Ref != "" {
 			referred[p.Ref] = true
 		}
@@ -72,7 +73,7 @@ func switched(state *cluster.State, wanted *cluster.Config) (*cluster.Config, bo
 	}
 	walk(cfg.Resources, wanted.Resources)
 	takeBans(state, cfg, wanted)
-	made, _ := json.Marshal(concealed(cfg)) // both have come as JSON
+	made, _ := json.Marshal(visible(c, cfg)) // both have come as JSON
 	asked, _ := json.Marshal(wanted)
 	return cfg, bytes.Equal(made, asked)
 }

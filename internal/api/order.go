@@ -31,7 +31,7 @@ func (s *server) order(w http.ResponseWriter, r *http.Request) {
 		refuseOrder(w, err)
 		return
 	}
-	s.carryOut(w, r.WithContext(orderContext(r.Context(), &o)), asSentBy(callerOf(r), req))
+	s.carryOut(w, r.WithContext(orderContext(r.Context(), &o)), visible(callerOf(r), req))
 }
 
 // orderContext marks a rollback as such for the checks of its configuration.
@@ -40,14 +40,6 @@ func orderContext(ctx context.Context, o *Order) context.Context {
 		return Restoring(ctx)
 	}
 	return ctx
-}
-
-// asSentBy returns a request as c could have made it, who may not know the secrets.
-func asSentBy(c Caller, req Request) Request {
-	if c.Role == cluster.Admin {
-		return req
-	}
-	return concealed(req)
 }
 
 // requestFor works out an order that c may give. There is a document if it brings a new configuration.
@@ -72,7 +64,7 @@ func (s *server) requestFor(c Caller, state *cluster.State, o *Order) (req Reque
 		err = no
 	}
 	if err == nil && c.Role != cluster.Admin {
-		if no := limitToOperator(c, state, new(asSentBy(c, req))); no != nil {
+		if no := limitToOperator(c, state, new(visible(c, req))); no != nil {
 			err = no
 		}
 	}

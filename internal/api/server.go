@@ -41,6 +41,10 @@ type Daemon interface {
 	CheckAgents(ctx context.Context, questions map[string][]cluster.AgentUse) map[string]NodeAnswer
 	// RotateKeys replaces the secrets that all members share, without those who are away.
 	RotateKeys(ctx context.Context, by string, r Rotation) (*Rotated, error)
+	// AgentMetadata returns an agent's metadata if this node has read it, else nil. It does not wait.
+	AgentMetadata(cluster.Agent) *cluster.AgentMetadata
+	// Excluded reports whether this node has evidence that the cluster goes on without it.
+	Excluded() bool
 	// Warnings are the problems of the daemon's own host (health.OfHost).
 	Warnings() []Warning
 }
@@ -55,6 +59,7 @@ type server struct {
 
 	lanes      map[laneKey]*admission.Lane
 	configSize configSize
+	lastFilter lastFilter
 	watching   sync.Mutex // guards shared
 	shared     *watched
 }
@@ -179,7 +184,7 @@ func (s *server) plan(w http.ResponseWriter, r *http.Request) {
 	state, _ := s.State()
 	c := callerOf(r)
 	if c.Role != cluster.Admin { // to check another configuration, nodes run the agents that it names
-		whole, ok := switched(state, &cfg)
+		whole, ok := switched(c, state, &cfg)
 		if !ok {
 			refuse(w, c.lacks(cluster.Admin, "the plan of another configuration than the running one"))
 			return

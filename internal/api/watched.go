@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/health"
+	"linuxha/internal/redact"
 )
 
 // watchedTime is for how long an unchanged status is shared; it contains the time.
@@ -36,7 +37,7 @@ func (s *server) watched() *watched {
 	w.digest = sync.OnceValue(func() string { return digestOf(state, local, warnings(), now) })
 	w.status = sync.OnceValue(func() *Status { return health.Of(s.View(), warnings()).Status() })
 	w.whole = sync.OnceValues(func() ([]byte, error) { return json.Marshal(w.status()) })
-	w.shown = sync.OnceValues(func() ([]byte, error) { return json.Marshal(concealed(w.status())) })
+	w.shown = sync.OnceValues(func() ([]byte, error) { return json.Marshal(redact.Copy(s.filter(), w.status())) })
 	s.shared = w
 	return w
 }

@@ -6,26 +6,24 @@ import (
 	"cmp"
 	"compress/gzip"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/agent/said"
+	"linuxha/internal/agent"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/daemon"
+	"linuxha/internal/redact"
 )
 
 // reportTime is how long each part of a report may take.
@@ -38,8 +36,8 @@ func newReport() *cobra.Command {
 		Long: `Write a tar.gz with the status, the events, the configuration and its history, the links, the fencings, and of each node its
 own view, its system and the last 4 MiB of its log. It needs no ssh and no quorum. Without a daemon it has what is on this host.
 
-Keys are never read. Parameters that might hold a secret (by their name, or as command lines and URLs do) are hidden wherever
-their values appear, and so are join tokens and what follows words like "password=". Names and addresses stay, and so does a
+Keys are never read. Whatever is hidden from viewers is hidden here, also in the logs: parameters and attributes that might hold
+a secret, alert recipients, join tokens, and what follows words like "password=". Names and addresses stay, and so does a
 secret that nothing marks as one: look through the files before you pass them on.
 
 The exit code is 3 if the report is written and something is missing from it.`,
@@ -52,10 +50,10 @@ The exit code is 3 if the report is written and something is missing from it.`,
 		if err := needAdmin(cmd.Context()); err != nil {
 			return err
 		}
-		r := &supportReport{files: map[string]string{}, since: time.Now().Add(-cmp.Or(*last, 7*24*time.Hour))}
+		r := &supportReport{files: map[string]string{}, configs: map[string]*cluster.Config{}, since: time.Now().Add(-cmp.Or(*last, 7*24*time.Hour))}
 		r.collect(cmd.Context(), cmd.ErrOrStderr())
 		name := stamped("ha-report")
-		data, err := r.archive(name)
+		data, err := r.archive(cmd.Context(), name)
 		if err == nil {
 			err = o.write(args, name+".tar.gz", data, fmt.Sprintf("%d files, %d KiB; look through them before you pass them on", len(r.files), len(data)>>10+1), r.missing)
 		}
@@ -69,11 +67,12 @@ The exit code is 3 if the report is written and something is missing from it.`,
 
 // supportReport gathers what it can: it is wanted most when the cluster answers least.
 type supportReport struct {
-	since time.Time
+	since   time.Time
+	state   *cluster.State             // nil if the daemon does not answer
+	configs map[string]*cluster.Config // by file name
 
 	mu      sync.Mutex // guards what follows while nodes are asked
 	files   map[string]string
-	secrets []string
 	missing []string
 }
 
@@ -93,11 +92,19 @@ func (r *supportReport) addJSON(name string, v any, err error) {
 	}
 }
 
-// addConfig notes the secrets of a configuration, and adds it without them.
-func (r *supportReport) addConfig(name string, cfg *cluster.Config) {
-	shown := api.Concealed(cfg.WithoutSecrets(nil))
-	r.files[name] = string(config.Format(shown))
-	r.secrets = append(r.secrets, config.Mask(cfg, shown).Secrets()...)
+// filter returns the filter for the secrets of all that was collected.
+func (r *supportReport) filter(ctx context.Context, catalog *agent.Catalog) *redact.Filter {
+	known := map[cluster.Agent]*cluster.AgentMetadata{}
+	sources := []any{r.state}
+	for _, cfg := range r.configs {
+		sources = append(sources, cfg)
+	}
+	return redact.New(func(a cluster.Agent) *cluster.AgentMetadata {
+		if _, asked := known[a]; !asked {
+			known[a], _ = catalog.Metadata(ctx, a) // without it, all of the agent's parameters are hidden
+		}
+		return known[a]
+	}, sources...)
 }
 
 func (r *supportReport) addHost(node string, files map[string]string) {
@@ -112,7 +119,7 @@ func (r *supportReport) collect(ctx context.Context, progress io.Writer) {
 		root := daemon.Root(rootDir)
 		r.addHost(daemon.DefaultNode(), daemon.HostFiles(ctx, root, Version, r.since))
 		if doc, err := readConfig(root.Configuration()); r.got("the configuration", err) {
-			r.addConfig("cluster.hcl", doc.Config)
+			r.configs["cluster.hcl"] = doc.Config
 		}
 		return
 	}
@@ -121,7 +128,7 @@ func (r *supportReport) collect(ctx context.Context, progress io.Writer) {
 	printStatus(&text, style{}, s)
 	r.files["status.txt"] = text.String()
 	if state, err := connect().State(ctx); r.got("the configuration and the events", err) {
-		r.addConfig("cluster.hcl", &state.Config)
+		r.state, r.configs["cluster.hcl"] = state, &state.Config
 		r.addJSON("fencings.json", append([]cluster.Fencing{}, state.Fencings...), nil)
 		r.addJSON("events.json", slices.DeleteFunc(state.Events, func(e cluster.Event) bool { return e.Time.Before(r.since) }), nil)
 		if p, err := connect().Plan(ctx, &state.Config); r.got("the plan", err) {
@@ -132,7 +139,7 @@ func (r *supportReport) collect(ctx context.Context, progress io.Writer) {
 	r.addJSON("history.json", kept, err)
 	for _, f := range kept { // all of them: an old secret may stand in an old line of a log
 		if doc, _, err := readRevision(ctx, fmt.Sprint(f.Revision)); r.got(fmt.Sprint("revision ", f.Revision), err) {
-			r.addConfig(fmt.Sprintf("history/%d.hcl", f.Revision), doc.Config)
+			r.configs[fmt.Sprintf("history/%d.hcl", f.Revision)] = doc.Config
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, reportTime)
@@ -156,13 +163,18 @@ func (r *supportReport) collect(ctx context.Context, progress io.Writer) {
 }
 
 // archive packs the files into a directory, and hides the secrets in each.
-func (r *supportReport) archive(dir string) ([]byte, error) {
+func (r *supportReport) archive(ctx context.Context, dir string) ([]byte, error) {
 	var data bytes.Buffer
 	packed := gzip.NewWriter(&data)
 	files := tar.NewWriter(packed)
-	hide := hider(r.secrets)
+	catalog := agent.OpenCatalog()
+	defer catalog.Close()
+	filter := r.filter(ctx, catalog)
+	for name, cfg := range r.configs {
+		r.files[name] = string(config.Format(redact.Copy(filter, cfg)))
+	}
 	for _, name := range slices.Sorted(maps.Keys(r.files)) {
-		text := hide(r.files[name])
+		text := filter.Text(r.files[name])
 		if err := files.WriteHeader(&tar.Header{Name: dir + "/" + name, Mode: 0o600, Size: int64(len(text)), ModTime: time.Now().Truncate(time.Second)}); err != nil {
 			return nil, err
 		}
@@ -172,30 +184,4 @@ func (r *supportReport) archive(dir string) ([]byte, error) {
 	}
 	err := errors.Join(files.Close(), packed.Close())
 	return data.Bytes(), err
-}
-
-// hider returns what takes out of a text the given secrets, in each way that they may be
-// quoted there, and what looks like another one.
-func hider(secrets []string) func(string) string {
-	var forms []string
-	for _, s := range secrets {
-		if s == "true" || s == "false" { // as of use_auth: to hide it would spoil all JSON
-			continue
-		}
-		plain, err := strconv.Unquote(`"` + strings.NewReplacer("$${", "${", "%%{", "%{").Replace(s) + `"`)
-		if err != nil {
-			plain = s
-		}
-		inJSON, _ := json.Marshal(plain) // a string always can be
-		forms = append(forms, s, plain, string(inJSON[1:len(inJSON)-1]))
-	}
-	slices.SortFunc(forms, func(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(a, b)) }) // one may be part of another
-	forms = slices.Compact(forms)
-	const word = `(?:pass(?:w[a-z]*|phrase)?|pwd|secret|token|key)`
-	named := regexp.MustCompile(`(?i)(` + word + `=|--[a-z-]*` + word + ` +|\bbearer +|\bha1-)(?:'[^'"\n]*'|\\"[^"\n]*\\"|"[^"\s,][^"\n]*"|[^\s"'\\]+)`)
-	inURL := regexp.MustCompile(`(://[^\s/:@"]*:)[^\s/"]+@`)
-	return func(text string) string {
-		text = named.ReplaceAllString(said.Without(forms, text), "${1}"+cluster.HiddenValue)
-		return inURL.ReplaceAllString(text, "${1}"+cluster.HiddenValue+"@")
-	}
 }

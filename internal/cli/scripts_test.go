@@ -45,12 +45,3 @@ func TestCheckIsOneLine(t *testing.T) {
 		t.Errorf("%d: %s", c.Code, line)
 	}
 }
-
-func TestReportHidesSecrets(t *testing.T) {
-	hide := hider([]string{`hunter<\"2`})
-	for _, text := range []string{`hunter<"2`, `hunter\u003c\"2`, "PGPASSWORD=hunter3 x", `password="a hunter"`, `"x password=\"a hunter\""`, "--password hunter3", "redis://:hunter3@h/", "ha1-hunter3"} {
-		if got := hide(text); strings.Contains(got, "hunter") {
-			t.Errorf("%s becomes %s", text, got)
-		}
-	}
-}

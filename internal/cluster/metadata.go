@@ -34,6 +34,7 @@ type AgentParameter struct {
 	// Reloadable: a change needs a reload, not a restart. Agents of interface 1.0 say it with
 	// unique="0" and a reload action; those of 1.1 with reloadable="1" and reload-agent.
 	Reloadable bool   `json:"reloadable,omitempty"`
+	Private    bool   `json:"private,omitempty"` // its value is a secret
 	Deprecated bool   `json:"deprecated,omitempty"`
 	ReplacedBy string `json:"replaced_by,omitempty"`
 	Short      string `json:"short,omitempty"`

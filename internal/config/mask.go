@@ -39,14 +39,6 @@ func Mask(cfg, shown *cluster.Config) *Masked {
 	return m
 }
 
-// Secrets returns the values that the marks stand for, as the language spells them.
-func (m *Masked) Secrets() (out []string) {
-	for _, s := range m.secrets {
-		out = append(out, strings.TrimSuffix(strings.TrimPrefix(s, `"`), `"`))
-	}
-	return out
-}
-
 // Unmask puts the secrets back into what people have made of Text.
 func (m *Masked) Unmask(edited string) string {
 	var pairs []string

@@ -56,6 +56,14 @@ func (d *Daemon) checkHere(ctx context.Context, uses []cluster.AgentUse) (a clus
 	return cluster.HostAnswer{Problems: l.runner.Check(ctx, uses), Zone: time.Now().Format("-07:00")}, nil
 }
 
+// AgentMetadata returns an agent's metadata if this node has read it, else nil.
+func (d *Daemon) AgentMetadata(agent cluster.Agent) *cluster.AgentMetadata {
+	if l := d.life.Load(); l != nil {
+		return l.runner.KnownMetadata(agent)
+	}
+	return nil
+}
+
 // call asks another member, over whichever link connects first.
 func (d *Daemon) call(ctx context.Context, m *cluster.Member, protocol string, question, answer any) error {
 	if m == nil {

@@ -20,12 +20,16 @@ import (
 	"linuxha/internal/cli"
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
+	"linuxha/internal/protect"
 )
 
 // asCommand in the environment makes the test binary the command line tool.
 const asCommand = "HA_TEST_COMMAND"
 
 func TestMain(m *testing.M) {
+	if os.Args[0] == protect.Launcher {
+		os.Exit(protect.Launch(os.Args))
+	}
 	if os.Getenv(asCommand) != "" {
 		os.Exit(cli.Main(append([]string{"ha"}, os.Args[1:]...)))
 	}

@@ -66,6 +66,7 @@ type Daemon struct {
 	attributes  attributes
 	copies      copies
 	testing     sync.Mutex  // held while people test an agent
+	otherKeys   atomic.Bool // since the last quorum, a member has answered with keys that this node lacks
 	relinking   atomic.Bool // the settings have other links than those in use
 	stopping    chan event.Stopping
 	ended       chan struct{} // closed when Run returns

@@ -150,6 +150,9 @@ func (l *life) handle(r event.Ready) {
 		l.runner.Learn(r.State.Revision, &r.State.Config)
 	}
 	if r.Local != nil {
+		if r.Local.Quorate {
+			l.d.otherKeys.Store(false)
+		}
 		l.d.view.setLocal(r.Local)
 		l.updateLinks(r.Local)
 	}

@@ -53,8 +53,18 @@ func (l *life) look(name string) {
 				found.Sign = event.SignIdle
 			}
 		}
+		if state, local := l.d.State(); found.Sign == event.SignForeign && found.Cluster == state.Config.Name && !local.Quorate {
+			l.d.otherKeys.Store(true)
+		}
 		l.post(found)
 	})
+}
+
+// Excluded reports whether this node has evidence that the cluster goes on without it. After a
+// key rotation no member can tell it that it was removed, but their new keys show.
+func (d *Daemon) Excluded() bool {
+	_, local := d.State()
+	return local.Removed != "" || !local.Quorate && d.otherKeys.Load()
 }
 
 // askMember asks a member how things stand; an older one cannot tell.

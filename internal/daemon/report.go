@@ -12,6 +12,7 @@ import (
 
 	"linuxha/internal/health"
 	"linuxha/internal/protect"
+	"linuxha/internal/redact"
 )
 
 // maxReportLog is how many bytes from the end of a log go into a report.
@@ -20,7 +21,9 @@ const maxReportLog = 4 << 20
 // reportFiles are those of the host, and the cluster as this daemon sees it.
 func (d *Daemon) reportFiles(ctx context.Context, since time.Time) map[string]string {
 	files := HostFiles(ctx, d.root, d.options.Version, since)
-	if status, err := json.MarshalIndent(health.Of(d.View(), d.Warnings()).Status(), "", "  "); err == nil {
+	state, _ := d.State()
+	shown := redact.Copy(redact.New(d.AgentMetadata, state), health.Of(d.View(), d.Warnings()).Status())
+	if status, err := json.MarshalIndent(shown, "", "  "); err == nil {
 		files["status.json"] = string(status)
 	}
 	return files

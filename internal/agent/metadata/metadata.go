@@ -31,6 +31,7 @@ type document struct {
 		UniqueGroup string `xml:"unique-group,attr"`
 		Required    string `xml:"required,attr"`
 		Reloadable  string `xml:"reloadable,attr"`
+		Private     string `xml:"private,attr"`
 		Deprecated  string `xml:"deprecated,attr"`
 		Obsoletes   string `xml:"obsoletes,attr"` // fence agents: the old name of the same
 		Long        []text `xml:"longdesc"`
@@ -123,6 +124,7 @@ func (doc *document) convert(agent cluster.Agent) *cluster.AgentMetadata {
 			Unique:      yes(p.Unique),
 			UniqueGroup: clean(p.UniqueGroup),
 			Reloadable:  yes(p.Reloadable) || legacyReload && !yes(p.Unique),
+			Private:     yes(p.Private),
 			Deprecated:  yes(p.Deprecated) || p.Old != nil,
 			Short:       english(p.Short),
 			Long:        english(p.Long),

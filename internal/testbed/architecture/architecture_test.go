@@ -51,13 +51,14 @@ var mayImport = map[string][]string{
 	"timeline":  {"cluster"},
 	// The public package. TestDependencies there checks what it links.
 	"client": {"cluster", "config", "core", "readiness", "timeline"},
+	"redact": {"client", "cluster"},
 	// What is, and the cached forecast of what would be.
 	"status":   {"client", "cluster", "core", "scheduler", "settings"},
 	"health":   {"client", "cluster", "config", "core", "readiness", "status"},
 	"forecast": {"client", "cluster", "config", "core", "readiness", "status"},
 	// The API checks and compares configurations.
-	"api":    {"page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "settings", "timeline", "protect"},
-	"daemon": {"cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect"},
+	"api":    {"page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "settings", "timeline", "protect", "redact"},
+	"daemon": {"cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact"},
 	"lab":    {"api", "client"},                                               // a client of the clusters that it forms
 	"top":    {"api", "client", "cluster", "health", "readiness", "timeline"}, // shows what the API answers
 	// These run on labs.
@@ -71,7 +72,7 @@ var mayImport = map[string][]string{
 	"crm": {"api", "client", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect"},
+	"cli": {"page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect", "redact"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader

@@ -1,0 +1,72 @@
+package redact
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"linuxha/internal/cluster"
+)
+
+func nothingPrivate(cluster.Agent) *cluster.AgentMetadata { return &cluster.AgentMetadata{} }
+
+func resource(id, agent string, params ...cluster.NVPair) cluster.Resource {
+	return cluster.Resource{ID: id, Agent: cluster.Agent{Class: "ocf", Provider: "test", Type: agent}, Params: []cluster.AttrSet{{Pairs: params}}}
+}
+
+func TestText(t *testing.T) {
+	f := New(nothingPrivate, &cluster.Config{Resources: []cluster.Resource{resource("postgres-db", "A",
+		cluster.NVPair{Name: "password", Value: `hunter<"2`},
+		cluster.NVPair{Name: "token", Value: "it's  hunter"},
+		cluster.NVPair{Name: "dsn", Value: "db://u:hunter4@db/x"},
+		cluster.NVPair{Name: "secret", Value: "postgres"},
+		cluster.NVPair{Name: "use_auth", Value: "true"},
+		cluster.NVPair{Name: "ip", Value: "10.0.0.1"},
+	)}})
+	for _, text := range []string{
+		`hunter<"2`, `hunter\u003c\"2`, `hunter<\"2`, "it's hunter", `it'\''s  hunter`, "login with hunter4 failed",
+		"PGPASSWORD=hunter3 x", `password="a hunter"`, `"x password=\"a hunter\""`, "--password hunter3", "Bearer hunter3",
+		"redis://:hunter3@h/", "ha1-hunter3", "550 <hunter@example.org>: unknown", `550 \u003chunter@example.org\u003e`,
+	} {
+		if got := f.Text(text); strings.Contains(got, "hunter") {
+			t.Errorf("%s becomes %s", text, got)
+		}
+	}
+	for _, text := range []string{"postgres-db has failed", `"ok": true`, "10.0.0.1 is in use", "getty@tty1.service is enabled"} {
+		if got := f.Text(text); got != text {
+			t.Errorf("%s becomes %s", text, got)
+		}
+	}
+}
+
+func TestCopy(t *testing.T) {
+	metadata := func(a cluster.Agent) *cluster.AgentMetadata {
+		if a.Type == "Missing" {
+			return nil
+		}
+		return &cluster.AgentMetadata{Parameters: []cluster.AgentParameter{{Name: "pin", Private: true}, {Name: "port"}}}
+	}
+	// The secrets are too short to be found in texts, so each is hidden by its place.
+	state := &cluster.State{
+		Config: cluster.Config{
+			Templates: []cluster.Resource{resource("base", "Missing")},
+			Resources: []cluster.Resource{
+				resource("a", "Known", cluster.NVPair{Name: "pin", Value: "§1"}, cluster.NVPair{Name: "port", Value: "5432"}),
+				resource("b", "Known", cluster.NVPair{ID: "lent", Name: "word", Value: "§2"}, cluster.NVPair{Name: "pin", Ref: "lent"}),
+				{ID: "c", Template: "base", Params: []cluster.AttrSet{{Pairs: []cluster.NVPair{{Name: "any", Value: "§3"}}}}},
+			},
+		},
+		Tickets: []cluster.Ticket{{Attributes: map[string]string{"password": "§4", "owner": "site1"}}},
+		Outbox: cluster.Outbox{Notices: []*cluster.Notice{{
+			Summary: `attribute community of n is now "§5"`, Details: map[string]string{"attribute_name": "community", "attribute_value": "§5"},
+		}}},
+	}
+	before, _ := json.Marshal(state)
+	shown, _ := json.Marshal(Copy(New(metadata, state), state))
+	if text := string(shown); strings.Contains(text, "§") || !strings.Contains(text, "5432") || !strings.Contains(text, "site1") {
+		t.Errorf("shown: %s", text)
+	}
+	if after, _ := json.Marshal(state); string(after) != string(before) {
+		t.Errorf("the original was changed: %s", after)
+	}
+}
