@@ -202,8 +202,8 @@ func (r *Report) Status() *client.Status {
 	s.Services = slices.Clone(s.Services)
 	for i := range s.Services {
 		x := &s.Services[i]
-		if x.Level = cmp.Or(worst[x.ID], client.LevelOK); !s.Quorate && x.State == client.ServiceUnknown {
-			x.Level = client.LevelUnknown
+		if x.Level = cmp.Or(worst[x.ID], client.LevelOK); !s.Quorate && x.Level == client.LevelOK {
+			x.Level = client.LevelUnknown // most of its problems are not looked for
 		}
 	}
 	return &s
