@@ -26,6 +26,8 @@ func (s *server) Request(ctx context.Context, r Request) event.Reply {
 			x.Config.By = r.By
 		case x.Stop != nil:
 			x.Stop.By = r.By
+		case x.Restart != nil:
+			x.Restart.By = r.By
 		case x.Access != nil:
 			x.Access.By = r.By
 		}

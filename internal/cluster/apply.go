@@ -60,6 +60,7 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 		}
 	}
 	a.chronicle(s, e, rejections)
+	a.followRestarts(e, rejections) // after the chronicle, which names a restart as the reason of a stop
 	return a.s, rejections
 }
 
@@ -151,6 +152,8 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.stop(c.Stop)
 	case c.Drill != nil:
 		return a.drill(c.Drill)
+	case c.Restart != nil:
+		return a.restart(c.Restart)
 	case c.Called != nil:
 		return a.called(*c.Called)
 	case c.Event != nil:
@@ -167,7 +170,7 @@ func (c *Command) members() int {
 	n := 0
 	for _, set := range []bool{
 		c.Init != nil, c.Fork != nil, c.Admit != nil, c.Remove != nil, c.Node != nil, c.Report != nil, c.Voters != nil,
-		c.Access != nil, c.Keys != nil, c.Outbox != nil, c.Drill != nil, c.Called != nil,
+		c.Access != nil, c.Keys != nil, c.Outbox != nil, c.Drill != nil, c.Called != nil, c.Restart != nil,
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
 		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.TicketAttribute != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
 		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Block != nil, c.Stop != nil,

@@ -17,7 +17,7 @@ type chronicler struct {
 	places      map[*Service]place
 }
 
-// chronicle is the last step of applying an entry.
+// chronicle records an entry after its commands.
 func (a *applier) chronicle(before *State, e *Entry, rejections []*Rejection) {
 	if a.s.FormatInUse() < FormatChronicle {
 		return
@@ -84,6 +84,8 @@ func (c *Command) orderedBy() string {
 		return c.Fence.Requested
 	case c.Drill != nil:
 		return c.Drill.By
+	case c.Restart != nil:
+		return c.Restart.By
 	}
 	return ""
 }

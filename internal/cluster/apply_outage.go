@@ -119,6 +119,8 @@ func (c *chronicler) stopped(v *Service, node string, e *HistoryEntry) *Span {
 		return c.gaveUp(node, e)
 	case d != nil && d.concerns(v.ID):
 		s.Why = "a drill by " + d.By
+	case c.s.restartOf(v) != nil:
+		s.Why = "a restart by " + c.s.restartOf(v).By
 	case v.Stopped:
 		s.Why = "it was told to stop"
 	case c.s.Stop != nil:

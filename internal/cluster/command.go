@@ -17,7 +17,7 @@ import (
 // Format 1 is that of version 0.1.0. Whatever a daemon of 0.1.0 would not read, or
 // would apply in another way, has no effect before the format that introduced it
 // is in use; format.go has a constant for each such feature.
-const Format = 7
+const Format = 8
 
 // ErrFormat is what was written by a newer version in a format that this one does
 // not know.
@@ -70,9 +70,10 @@ type Command struct {
 	Outbox     *OutboxChange     `json:"outbox,omitempty"`     // what alerts have to tell, or have told (format 4)
 
 	TicketAttribute *TicketAttribute `json:"ticket_attribute,omitempty"`
-	Block           *Block           `json:"block,omitempty"`  // in place of a fencing that nothing can carry out (format 4)
-	Drill           *Drill           `json:"drill,omitempty"`  // one begins, or is given up (format 5)
-	Called          *Fencing         `json:"called,omitempty"` // a fencing without a commit has ended (format 7)
+	Block           *Block           `json:"block,omitempty"`   // in place of a fencing that nothing can carry out (format 4)
+	Drill           *Drill           `json:"drill,omitempty"`   // one begins, or ends (format 5)
+	Called          *Fencing         `json:"called,omitempty"`  // a fencing without a commit has ended (format 7)
+	Restart         *Restart         `json:"restart,omitempty"` // one begins, or times out (format 8)
 }
 
 // Init begins a cluster.

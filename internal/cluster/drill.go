@@ -21,6 +21,10 @@ type Drill struct {
 	With []string `json:"with,omitempty"`
 	// Kept: people had moved the service to From, so it is moved back there (SAFETY.md 12).
 	Kept bool `json:"kept,omitempty"`
+	// Watch is how long the services must run after the takeover for the drill to pass, and
+	// Recovered is when that time began (format 8).
+	Watch     time.Duration `json:"watch,omitempty"`
+	Recovered time.Time     `json:"recovered,omitzero"`
 
 	Ended  time.Time     `json:"ended,omitzero"`
 	Result DrillResult   `json:"result,omitempty"`
@@ -36,8 +40,21 @@ const (
 	DrillFailed DrillResult = "failed"
 )
 
-// Deadline is when a drill that has not passed has failed.
-func (d *Drill) Deadline() time.Time { return d.Begun.Add(5*time.Minute + 3*d.Expected) }
+// Deadline is when the leader ends the drill: it has passed if it has recovered, and otherwise failed.
+func (d *Drill) Deadline() time.Time {
+	if !d.Recovered.IsZero() {
+		return d.Recovered.Add(d.Watch)
+	}
+	return d.Begun.Add(5*time.Minute + 3*d.Expected)
+}
+
+// AtDeadline returns the command that ends the drill at its deadline.
+func (d *Drill) AtDeadline() Command {
+	if !d.Recovered.IsZero() {
+		return Command{Drill: &Drill{ID: d.ID, Recovered: d.Recovered}}
+	}
+	return Command{Drill: &Drill{ID: d.ID, Error: "not all that it interrupted was back in time"}}
+}
 
 func (d *Drill) concerns(service string) bool {
 	return d.Service == service || slices.Contains(d.With, service)
@@ -54,13 +71,16 @@ func (c *Chronicle) OpenDrill() *Drill {
 	return nil
 }
 
-// drill begins a drill, or with an ID gives up the one that is under way. All that follows its
+// drill begins a drill, or with an ID ends the one that is under way. All that follows its
 // beginning is done by applying the log, so it needs neither its client nor its leader to end.
 func (a *applier) drill(c *Drill) *Rejection {
 	open := a.s.Chronicle.OpenDrill()
 	switch {
 	case c.ID != 0 && (open == nil || open.ID != c.ID):
 		return reject(RefusedNotFound, "drill %d is not under way", c.ID)
+	case c.ID != 0 && !c.Recovered.IsZero() && !open.Recovered.IsZero():
+		a.endDrill("")
+		return nil
 	case c.ID != 0:
 		a.endDrill(cmp.Or(c.Error, "it was given up"))
 		return nil
@@ -69,7 +89,7 @@ func (a *applier) drill(c *Drill) *Rejection {
 	case !slices.Equal(recordIn(a.s.Chronicle.Services, c.Service).Now().On, []string{c.From}):
 		return reject(RefusedConflict, "%s does not serve on %s any more: look again", c.Service, c.From)
 	}
-	d := Drill{ID: a.s.Index, Service: c.Service, Fence: c.Fence, By: c.By, From: c.From, To: c.To, Expected: c.Expected, With: c.With, Begun: a.time}
+	d := Drill{ID: a.s.Index, Service: c.Service, Fence: c.Fence, By: c.By, From: c.From, To: c.To, Expected: c.Expected, With: c.With, Watch: c.Watch, Begun: a.time}
 	if !d.Fence {
 		d.Kept = slices.ContainsFunc(a.s.Moves, func(m Move) bool { return m.Resource == d.Service })
 		if r := a.move(&Move{Resource: d.Service, Node: d.To}); r != nil {
@@ -88,7 +108,8 @@ func (c *chronicler) drillLoses(node string) {
 	}
 }
 
-// followDrill ends the drill when its service and all that went with it serve again, or will not.
+// followDrill notes when the drill's service and all that went with it serve again, and ends the
+// drill if they will not.
 func (c *chronicler) followDrill() {
 	d := c.OpenDrill()
 	if d == nil {
@@ -106,22 +127,35 @@ func (c *chronicler) followDrill() {
 	switch {
 	case c.s.Config.Standby(d.To) && !d.Fence:
 		c.endDrill(d.To + " was put into standby meanwhile")
-	case !back, slices.ContainsFunc(c.s.Moves, func(m Move) bool { return d.owns(m) && !m.Stays() }):
+	case !back, !d.Recovered.IsZero(), slices.ContainsFunc(c.s.Moves, func(m Move) bool { return d.owns(m) && !m.Stays() }):
 	case !slices.Contains(recordIn(c.Services, d.Service).Now().On, d.From):
-		c.endDrill("")
+		c.drillRecovered()
 	case !d.Fence || recordIn(c.Services, d.Service).Now().From.After(d.Begun) && c.Node(d.From).Now().From.After(d.Begun):
 		c.endDrill(fmt.Sprintf("no other node has taken over: %s serves on %s", d.Service, d.From))
 	}
 }
 
-// endDrill ends the drill that is under way, if there is one, and takes its move back. Without a failure it has passed.
-func (a *applier) endDrill(failure string) {
-	chronicle := &a.s.Chronicle
-	if chronicle.OpenDrill() == nil {
+// drillRecovered records the takeover. What follows, such as a failback, is not part of the outage.
+func (a *applier) drillRecovered() {
+	d := a.measureDrill()
+	d.To = recordIn(a.s.Chronicle.Services, d.Service).Now().On[0]
+	if d.Watch == 0 {
+		a.endDrill("")
 		return
 	}
+	d.Recovered = a.time
+	a.event(Event{Kind: "resource", Resource: d.Service, Node: d.To, Text: fmt.Sprintf("%s has taken %s over; the drill watches it for %v", d.To, d.Service, d.Watch)})
+}
+
+// measureDrill returns the open drill for changing, with its outage so far.
+func (a *applier) measureDrill() *Drill {
+	chronicle := &a.s.Chronicle
 	chronicle.Drills = slices.Clone(chronicle.Drills)
 	d := chronicle.OpenDrill()
+	if !d.Recovered.IsZero() {
+		return d
+	}
+	d.Outage = 0
 	r, end := cmp.Or(recordIn(chronicle.Services, d.Service), &Record{}), a.time
 	for _, s := range slices.Backward(r.Spans) {
 		if s.Away() && end.After(d.Begun) {
@@ -129,10 +163,22 @@ func (a *applier) endDrill(failure string) {
 		}
 		end = s.From
 	}
+	return d
+}
+
+// endDrill ends the drill that is under way, if there is one, and takes its move back. Without a failure it has passed.
+func (a *applier) endDrill(failure string) {
+	if a.s.Chronicle.OpenDrill() == nil {
+		return
+	}
+	d := a.measureDrill()
+	if failure != "" && !d.Recovered.IsZero() {
+		failure = fmt.Sprintf("%v after the takeover, %s", a.time.Sub(d.Recovered).Round(time.Second), failure)
+	}
 	d.Ended, d.With, d.Result, d.Error = a.time, nil, DrillFailed, shortened(failure)
 	e := Event{Kind: "resource", Severity: "warning", Resource: d.Service, Text: fmt.Sprintf("the drill of %s has failed: %s", d.Service, d.Error)}
 	if failure == "" {
-		d.Result, d.To = DrillPassed, r.Now().On[0]
+		d.Result = DrillPassed
 		e.Severity, e.Text = "", fmt.Sprintf("the drill of %s has passed: it was away for %v", d.Service, d.Outage.Round(time.Millisecond))
 	}
 	a.event(e)

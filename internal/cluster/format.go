@@ -26,6 +26,9 @@ const (
 	FormatSatellites = 6 // they watch only the voters
 
 	FormatSuspects = 7 // readmission, a suspect keeps its moves, two-node fence calls are recorded
+
+	FormatRestarts   = 8 // the cluster completes a restart by itself
+	FormatDrillWatch = 8 // a drill watches its service before it passes
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
@@ -35,6 +38,10 @@ const NoChronicle = "some node has an older version of ha, which keeps no record
 // it before that is in use.
 func (c *Command) Needs() (format int, refusal string) {
 	switch {
+	case c.Restart != nil:
+		return FormatRestarts, "some node runs an older version of ha, so the cluster cannot complete a restart by itself: upgrade it, or use 'ha resource restart'"
+	case c.Drill != nil && (c.Drill.Watch != 0 || !c.Drill.Recovered.IsZero()):
+		return FormatDrillWatch, "some node runs an older version of ha, whose drills do not watch the service: upgrade it first"
 	case c.Called != nil, c.Node != nil && c.Node.Readmit, c.Fence != nil && !c.Fence.Begun.IsZero():
 		return FormatSuspects, upgradeFirst
 	case c.Block != nil:

@@ -19,6 +19,20 @@ func (c *Config) FindResource(id string) *Resource {
 	return nil
 }
 
+// Contains reports whether id is r, or a member of it at any depth.
+func (r *Resource) Contains(id string) bool { return r.find(id) != nil }
+
+// Primitives returns the resources without members that r consists of.
+func (r *Resource) Primitives() (out []*Resource) {
+	if len(r.Children) == 0 {
+		return []*Resource{r}
+	}
+	for i := range r.Children {
+		out = append(out, r.Children[i].Primitives()...)
+	}
+	return out
+}
+
 func (r *Resource) find(id string) *Resource {
 	if r.ID == id {
 		return r

@@ -30,9 +30,9 @@ func (m Move) Next(s *State) *Move {
 	if r == nil {
 		return nil
 	}
-	on := s.nodesWhere(r, (*ResourceHistory).promoted) // of a promotable clone the primary moves
+	on := s.PromotedOn(r) // of a promotable clone the primary moves
 	if len(on) == 0 {
-		on = s.nodesWhere(r, (*ResourceHistory).Active)
+		on = s.ActiveOn(r)
 	}
 	switch {
 	case m.Stays():
@@ -50,12 +50,18 @@ func (m Move) Next(s *State) *Move {
 	return &m
 }
 
+// ActiveOn lists the nodes where any part of a resource is, or may be, active by their history.
+func (s *State) ActiveOn(r *Resource) []string { return s.nodesWhere(r, (*ResourceHistory).Active) }
+
+// PromotedOn lists the nodes where an instance of a resource is, or may be, promoted.
+func (s *State) PromotedOn(r *Resource) []string { return s.nodesWhere(r, (*ResourceHistory).promoted) }
+
 // nodesWhere lists the nodes where something is true of a resource, or of any part of it.
 func (s *State) nodesWhere(r *Resource, is func(*ResourceHistory) bool) []string {
 	var out []string
 	for i := range s.Members {
 		m := &s.Members[i]
-		if slices.ContainsFunc(m.History, func(h ResourceHistory) bool { return is(&h) && r.find(ConfiguredID(h.ID)) != nil }) {
+		if slices.ContainsFunc(m.History, func(h ResourceHistory) bool { return r.Contains(ConfiguredID(h.ID)) && is(&h) }) {
 			out = append(out, m.Name)
 		}
 	}

@@ -27,6 +27,7 @@ type State struct {
 	Tokens   []Token       `json:"tokens,omitempty"`   // join tokens not yet used
 	Removed  []Removed     `json:"removed,omitempty"`  // Raft ids that must never be heard again
 	Moves    []Move        `json:"moves,omitempty"`    // where people want resources to be
+	Restarts []Restart     `json:"restarts,omitempty"` // under way, oldest first (format 8)
 
 	Stop *ClusterStop `json:"stop,omitempty"` // the whole cluster stops, or has stopped (format 3)
 

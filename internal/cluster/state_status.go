@@ -107,7 +107,7 @@ const moveScore = "500000"
 
 // SchedulerConfig returns the configuration that the scheduler gets: the stored
 // one, with an entry for every member that may run resources, and a location for
-// every move that is not yet fulfilled, which are never stored, and without what the
+// every move and restart, which are never stored, and without what the
 // cluster does not act on.
 func (s *State) SchedulerConfig() *Config {
 	c := *s.Config.ActedOn()
@@ -125,6 +125,7 @@ func (s *State) SchedulerConfig() *Config {
 	}
 	c.Resources = s.adaptResources(c.Resources)
 	c.Locations = slices.Clone(c.Locations)
+	s.withRestarts(&c)
 	for _, m := range s.Moves {
 		for i := range s.Members {
 			node := &s.Members[i]

@@ -1,0 +1,215 @@
+package cluster
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"linuxha/internal/settings"
+)
+
+// Restart is the restart of a resource that is under way (FormatRestarts). Applying the log
+// advances it, so it needs neither its client nor its leader to end. It never changes the
+// configuration: however it ends, the resource may run again.
+type Restart struct {
+	ID       uint64        `json:"id,omitempty"` // index of the entry that began it
+	Resource string        `json:"resource"`
+	By       string        `json:"by,omitempty"`
+	Limit    time.Duration `json:"limit,omitempty"` // of each step
+
+	Step     RestartStep `json:"step,omitempty"`
+	Until    time.Time   `json:"until,omitzero"`     // when the step times out
+	Node     string      `json:"node,omitempty"`     // where it ran, if that was one node
+	Parts    []string    `json:"parts,omitempty"`    // the primitives that ran
+	Promoted bool        `json:"promoted,omitempty"` // an instance was promoted
+}
+
+// RestartStep is what a restart waits for.
+type RestartStep string
+
+const (
+	RestartStopping RestartStep = "stopping"
+	RestartStarting RestartStep = "starting"
+)
+
+// Details of the event that ends a restart.
+const (
+	RestartEnded    = "restart"     // its ID
+	RestartFailedIn = "failed_step" // absent if it has succeeded
+)
+
+// Restarting reports whether a restart is under way in the service that a resource belongs to.
+func (s *State) Restarting(id string) bool { return s.restartOf(s.Agreed().ServiceOf(id)) != nil }
+
+func (s *State) restartOf(v *Service) *Restart {
+	for i := range s.Restarts {
+		if v != nil && s.Agreed().ServiceOf(s.Restarts[i].Resource) == v {
+			return &s.Restarts[i]
+		}
+	}
+	return nil
+}
+
+// restart begins a restart. With an ID it ends one whose step has timed out.
+func (a *applier) restart(c *Restart) *Rejection {
+	if c.ID != 0 {
+		i := slices.IndexFunc(a.s.Restarts, func(x Restart) bool { return x.ID == c.ID && x.Step == c.Step })
+		if i < 0 {
+			return reject(RefusedNotFound, "restart %d is not %s any more", c.ID, c.Step)
+		}
+		a.endRestart(a.s.Restarts[i], fmt.Sprintf("it was still %s after %v", c.Step, a.s.Restarts[i].Limit))
+		return nil
+	}
+	x, no := a.s.NewRestart(c.Resource)
+	if no != nil {
+		return no
+	}
+	if c.Limit <= 0 || c.Limit > MaxDeadline {
+		return reject(RefusedInvalid, "the time limit of a restart must be positive and at most %d days", MaxDeadline/(24*time.Hour))
+	}
+	x.ID, x.By, x.Limit, x.Until = a.s.Index, c.By, c.Limit, a.time.Add(c.Limit)
+	a.s.Restarts = append(slices.Clip(a.s.Restarts), x)
+	a.event(Event{Kind: "resource", Resource: x.Resource, Node: x.Node, Text: x.By + " restarts " + x.Resource})
+	return nil
+}
+
+// NewRestart returns what a restart of a resource would have to stop and start now.
+func (s *State) NewRestart(id string) (Restart, *Rejection) {
+	x, r := Restart{Resource: id, Step: RestartStopping}, s.Config.FindResource(id)
+	if r == nil {
+		return x, reject(RefusedNotFound, "there is no resource %s", id)
+	}
+	for _, open := range s.Restarts {
+		if other := s.Config.FindResource(open.Resource); r.Contains(open.Resource) || other != nil && other.Contains(id) {
+			return x, reject(RefusedConflict, "a restart of %s is under way: wait for its end with 'ha wait'", open.Resource)
+		}
+	}
+	for _, part := range r.Primitives() {
+		if len(s.ActiveOn(part)) > 0 {
+			x.Parts = append(x.Parts, part.ID)
+		}
+	}
+	if x.Parts == nil {
+		return x, reject(RefusedConflict, "%s does not run; see 'ha status'", id)
+	}
+	if on := s.ActiveOn(r); len(on) == 1 {
+		x.Node = on[0]
+	}
+	x.Promoted = len(s.PromotedOn(r)) > 0
+	return x, nil
+}
+
+// followRestarts advances the restarts by what an entry has done.
+func (a *applier) followRestarts(e *Entry, rejections []*Rejection) {
+	for _, x := range a.s.Restarts {
+		r := a.s.Config.FindResource(x.Resource)
+		switch failure := x.failureIn(e, rejections); {
+		case r == nil:
+			a.endRestart(x, "it was removed meanwhile")
+		case a.s.Stop != nil:
+			a.endRestart(x, "the whole cluster was stopped meanwhile")
+		case failure != "":
+			a.endRestart(x, failure)
+		case x.Step == RestartStopping && !a.s.mayRunAnywhere(r):
+			x.Step, x.Until = RestartStarting, a.time.Add(x.Limit)
+			a.s.Restarts = slices.Clone(a.s.Restarts)
+			a.s.Restarts[slices.IndexFunc(a.s.Restarts, x.is)] = x
+		case x.Step == RestartStarting:
+			a.followStart(x)
+		}
+	}
+}
+
+// followStart ends a restart when every part runs again that is still meant to.
+func (a *applier) followStart(x Restart) {
+	wanted := slices.DeleteFunc(slices.Clone(x.Parts), func(id string) bool {
+		v := a.s.Agreed().ServiceOf(id)
+		return a.s.Config.FindResource(id) == nil || v != nil && (v.Stopped || !slices.Contains(v.Parts, id))
+	})
+	if len(wanted) == 0 {
+		a.endRestart(x, "it was told to stop meanwhile")
+		return
+	}
+	least := Present
+	if x.Promoted {
+		least = Primary
+	}
+	for _, id := range wanted {
+		if !slices.ContainsFunc(a.s.Members, func(m Member) bool { return a.s.Presence(&m, id) >= least }) {
+			return
+		}
+	}
+	a.endRestart(x, "")
+}
+
+func (x Restart) is(other Restart) bool { return x.ID == other.ID && x.Resource == other.Resource }
+
+// failureIn describes an operation of the present step that has failed in an entry. The
+// resource's on_fail decides what follows, so the restart has nothing left to do.
+func (x Restart) failureIn(e *Entry, rejections []*Rejection) string {
+	operations := []string{"start", "promote"}
+	if x.Step == RestartStopping {
+		operations = []string{"stop"}
+	}
+	for i := range e.Commands {
+		h := e.Commands[i].History
+		if h != nil && rejections[i] == nil && h.Entry.Failed() && slices.Contains(operations, h.Entry.Operation) && slices.Contains(x.Parts, ConfiguredID(h.Resource)) {
+			return fmt.Sprintf("%s of %s failed on %s", h.Entry.Operation, h.Resource, h.Incarnation.Node)
+		}
+	}
+	return ""
+}
+
+func (a *applier) endRestart(x Restart, failure string) {
+	a.s.Restarts = slices.DeleteFunc(slices.Clone(a.s.Restarts), x.is)
+	e := Event{Kind: "resource", Resource: x.Resource, Text: "the restart of " + x.Resource + " is complete", Details: map[string]string{RestartEnded: strconv.FormatUint(x.ID, 10)}}
+	if failure != "" {
+		e.Severity, e.Text = "warning", fmt.Sprintf("the restart of %s has failed: %s", x.Resource, failure)
+		e.Details[RestartFailedIn] = string(x.Step)
+	}
+	a.event(e)
+}
+
+// mayRunAnywhere also counts a node that is lost, and one whose history was erased.
+func (s *State) mayRunAnywhere(r *Resource) bool {
+	unsure := func(m Member) bool {
+		return slices.ContainsFunc(m.Unsure, func(name string) bool { return r.Contains(ConfiguredID(name)) }) ||
+			slices.ContainsFunc(m.Arriving, func(x Arrival) bool { return r.Contains(ConfiguredID(x.Resource)) })
+	}
+	return len(s.ActiveOn(r)) > 0 || slices.ContainsFunc(s.Members, unsure)
+}
+
+// withRestarts makes the scheduler stop what is in its first step, and start it where it ran:
+// a stopped resource has no stickiness. An administrator's move takes precedence.
+func (s *State) withRestarts(c *Config) {
+	for _, x := range s.Restarts {
+		if x.Step == RestartStopping {
+			c.Resources = withStopped(c.Resources, x.Resource, false)
+		}
+		v := s.Agreed().ServiceOf(x.Resource)
+		moved := slices.ContainsFunc(s.Moves, func(m Move) bool { return s.Agreed().ServiceOf(m.Resource) == v })
+		if s.Member(x.Node) != nil && !moved {
+			c.Locations = append(c.Locations, Location{ID: "restart-" + x.Resource + "-" + x.Node, Resource: x.Resource, Node: x.Node, Score: moveScore})
+		}
+	}
+}
+
+// withStopped sets the target role of a resource and of its members, whose own would override it.
+func withStopped(resources []Resource, id string, inside bool) []Resource {
+	resources = slices.Clone(resources)
+	for i := range resources {
+		r := &resources[i]
+		stops := inside || r.ID == id
+		if stops {
+			r.Meta = append([]AttrSet{{Score: maxScore, Pairs: []NVPair{settings.TargetRole.As(settings.RoleStopped.String())}}}, r.Meta...)
+		}
+		r.Children = withStopped(r.Children, id, stops)
+	}
+	return resources
+}
+
+// SameRestarts reports whether two states ask the same of the scheduler by their restarts.
+func SameRestarts(a, b *State) bool {
+	return slices.EqualFunc(a.Restarts, b.Restarts, func(x, y Restart) bool { return x.is(y) && x.Step == y.Step })
+}
