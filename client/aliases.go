@@ -23,6 +23,7 @@ type (
 	Trial    = cluster.Trial
 	Notice   = cluster.Notice
 	Drill    = cluster.Drill
+	Restart  = cluster.Restart
 	// Schedule is the scheduler's complete result, which a Plan summarises.
 	Schedule = cluster.Plan
 )

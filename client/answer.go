@@ -2,8 +2,9 @@ package client
 
 // Answer is what a request led to.
 type Answer struct {
-	Index uint64   `json:"index,omitempty"`
-	Error *Refusal `json:"error,omitempty"`
+	Index  uint64   `json:"index,omitempty"`
+	Error  *Refusal `json:"error,omitempty"`
+	Result Result   `json:"result,omitzero"` // of an order
 	// Problems are those of a configuration that was refused for them.
 	Problems []ConfigProblem `json:"problems,omitempty"`
 	Off      []string        `json:"off,omitempty"`         // who is left out when quorum is forced

@@ -129,13 +129,18 @@ func (c *Client) send(ctx context.Context, method, path string, body []byte) (*h
 	return resp, nil
 }
 
+// ErrNoRoute is the error for a request that the daemon's version does not know.
+var ErrNoRoute = errors.New("the daemon answered 404 Not Found: it may run an older version of ha")
+
 // refusalIn reads and closes an answer that is not a success.
 func refusalIn(resp *http.Response) error {
 	defer resp.Body.Close()
 	var a Answer
 	data, _ := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
-	switch {
-	case json.Unmarshal(data, &a) != nil || a.Error == nil:
+	switch refused := json.Unmarshal(data, &a) == nil && a.Error != nil; {
+	case !refused && resp.StatusCode == http.StatusNotFound:
+		return ErrNoRoute
+	case !refused:
 		return fmt.Errorf("the daemon answered %s", resp.Status)
 	case len(a.Problems) > 0:
 		return &Invalid{a.Error, a.Problems}

@@ -1,12 +1,17 @@
 package client
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
 // DrillRequest asks for a drill, or for what one would do.
 type DrillRequest struct {
 	Service string `json:"service"`
 	Fence   bool   `json:"fence,omitempty"`   // have its node fenced, with all that runs there; needs an admin
 	DryRun  bool   `json:"dry_run,omitempty"` // only tell the consequences
+	// Watch is how long the service must run on its new node for the drill to pass; by default 30 s.
+	Watch time.Duration `json:"watch,omitempty"`
 	// Consent is that of a dry run. With it the drill is refused if its consequences are others by now.
 	Consent string `json:"consent,omitempty"`
 }

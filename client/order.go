@@ -8,20 +8,60 @@ import (
 // Order is what a person wants done, in the words of the command line. The node works out the
 // commands, so that the same Order can be previewed and given.
 type Order struct {
-	// Do is, for a resource: move, ban, clear, start, stop, manage, cleanup; for a node: standby, online,
-	// fence, fence-confirm; for either or the cluster: maintenance, maintenance-off; for the
-	// configuration: apply, rollback, confirm, take-back.
+	// Do names the operation. Operations lists them, with the fields that each needs and takes.
 	Do       string        `json:"do"`
 	Resource string        `json:"resource,omitempty"`
 	Node     string        `json:"node,omitempty"`
+	Ticket   string        `json:"ticket,omitempty"`
 	For      time.Duration `json:"for,omitempty"` // a hold ends then; a configuration is taken back unless confirmed
 
-	Draft        *Draft `json:"draft,omitempty"`    // to apply
-	Revision     uint64 `json:"revision,omitempty"` // to roll back to
-	AllowRemoval bool   `json:"allow_removal,omitempty"`
+	Promoted  bool   `json:"promoted,omitempty"`   // ban only the promoted role
+	Force     bool   `json:"force,omitempty"`      // ban a resource even if it then stops
+	IfSafe    bool   `json:"if_safe,omitempty"`    // refuse a standby that would leave a service down
+	Off       bool   `json:"off,omitempty"`        // fence without a reboot
+	TokenHash string `json:"token_hash,omitempty"` // of a join token
+
+	Draft        *Draft  `json:"draft,omitempty"`    // to apply
+	Config       *Config `json:"config,omitempty"`   // to apply, in place of a draft
+	Revision     uint64  `json:"revision,omitempty"` // to roll back to
+	Base         uint64  `json:"base,omitempty"`     // the revision that is to be replaced
+	Note         string  `json:"note,omitempty"`     // for the event log
+	AllowRemoval bool    `json:"allow_removal,omitempty"`
 
 	// Consent is that of a preview. With it the order is refused if its consequences are others by now.
 	Consent string `json:"consent,omitempty"`
+}
+
+// Operation describes one kind of order.
+type Operation struct {
+	Name    string     `json:"name"`
+	Summary string     `json:"summary"`
+	Role    AccessRole `json:"role"`  // the least that may give it
+	Needs   []string   `json:"needs"` // fields of the order
+	Takes   []string   `json:"takes"` // optional fields
+	// Unavailable says why the cluster cannot carry it out yet.
+	Unavailable string `json:"unavailable,omitempty"`
+}
+
+// Operations lists the orders that the daemon knows. Up to version 0.4 it returns ErrNoRoute.
+func (c *Client) Operations(ctx context.Context) (all []Operation, err error) {
+	err = c.get(ctx, "/v1/operations", &all)
+	return all, err
+}
+
+// Result is what an order came to when it was worked out.
+type Result struct {
+	// Resource and Node are those that it acts on: a ban is for the clone, and by default for the node that it runs on.
+	Resource  string   `json:"resource,omitempty"`
+	Node      string   `json:"node,omitempty"`
+	Unchanged bool     `json:"unchanged,omitempty"` // there was nothing to do
+	From      []string `json:"from,omitempty"`      // where the resource of a move, ban or restart was
+	Down      []string `json:"down,omitempty"`      // services that a standby leaves without a node
+	// Problem says why the order does not have the effect that its name suggests.
+	Problem     string   `json:"problem,omitempty"`
+	Constraints []string `json:"constraints,omitempty"` // that clear has removed
+	Move        *Move    `json:"move,omitempty"`        // that clear has ended
+	Ticket      *Ticket  `json:"ticket,omitempty"`      // as it is afterwards
 }
 
 // Preview is what a change would do to services, and to their readiness.
@@ -38,6 +78,7 @@ type Consequences struct {
 	Removes  []string   `json:"removes,omitempty"` // what needs allow_removal
 	Fences   []string   `json:"fences,omitempty"`  // nodes that the cluster would fence
 	Moves    []PlanMove `json:"moves,omitempty"`
+	Result   Result     `json:"result,omitzero"`
 	// Consent stands for all of that but the times, risks and warnings.
 	Consent string `json:"consent"`
 }

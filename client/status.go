@@ -31,8 +31,9 @@ type Status struct {
 	// Uncommitted are fencings that the answering node has begun without quorum, ended ones too.
 	Uncommitted []Fencing `json:"uncommitted_fencings,omitempty"`
 	Tickets     []Ticket  `json:"tickets,omitempty"`
-	Moves       []Move    `json:"moves,omitempty"` // asked for and not yet done
-	Moved       []Move    `json:"moved,omitempty"` // stay where they were moved to
+	Moves       []Move    `json:"moves,omitempty"`    // asked for and not yet done
+	Moved       []Move    `json:"moved,omitempty"`    // stay where they were moved to
+	Restarts    []Restart `json:"restarts,omitempty"` // under way
 	Devices     []Device  `json:"devices,omitempty"`
 	Warnings    []Warning `json:"warnings,omitempty"` // the problems that the other fields do not show
 	Stop        *Stop     `json:"stop,omitempty"`     // the whole cluster stops

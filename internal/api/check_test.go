@@ -216,11 +216,3 @@ func TestNodesAreAsked(t *testing.T) {
 		t.Errorf("a bad request: %v", err)
 	}
 }
-
-func TestUnmeasuredSize(t *testing.T) {
-	for instances, want := range map[int]int{3003: 0, 5000: 1} {
-		if got := unmeasured(&cluster.Plan{Reasons: make([]cluster.Reason, instances)}); len(got) != want {
-			t.Errorf("%d instances: %v, want %d remarks", instances, got, want)
-		}
-	}
-}

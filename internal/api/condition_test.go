@@ -22,7 +22,7 @@ func TestStoredCondition(t *testing.T) {
 	}}}
 	checked := func(inForce cluster.Config, wanted *cluster.Config) (wrong, remarks []config.Problem) {
 		state := &cluster.State{Config: inForce}
-		return (&server{Daemon: &running{state: state}}).check(t.Context(), state, wanted, false)
+		return (&server{Daemon: &running{state: state}}).checker(t.Context(), state).Check(wanted, false)
 	}
 	if bad, _ := checked(cluster.Config{Name: "web"}, &stored); len(bad) != 1 || !strings.Contains(bad[0].Text, "no_quorum cannot depend on a condition") {
 		t.Errorf("a new condition: %v", bad)

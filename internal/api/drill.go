@@ -6,12 +6,19 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
 	"linuxha/internal/readiness"
 	"linuxha/internal/status"
+)
+
+// How long a drill watches its service after the takeover: by default, and at most.
+const (
+	drillWatch   = 30 * time.Second
+	longestWatch = time.Hour
 )
 
 func (s *server) drills(w http.ResponseWriter, _ *http.Request) {
@@ -26,6 +33,10 @@ func (s *server) drill(w http.ResponseWriter, r *http.Request) {
 	}
 	if c := callerOf(r); q.Fence && c.Role != cluster.Admin {
 		refuse(w, c.lacks(cluster.Admin, "a drill that fences"))
+		return
+	}
+	if stalled := s.View().StalledDisks(); len(stalled) > 0 {
+		refuse(w, refusal(cluster.RefusedConflict, "no drill while the state disk of %s is stalled or has failed; see 'ha status'", stalled[0]))
 		return
 	}
 	var plan *DrillPlan
@@ -46,6 +57,8 @@ func planDrill(facts readiness.Facts, q DrillRequest) (*DrillPlan, error) {
 		return nil, refusal(cluster.RefusedNotFound, "there is no service %.60q: 'ha ready' lists them", q.Service)
 	case state.FormatInUse() < cluster.FormatChronicle:
 		return nil, refusal(cluster.RefusedConflict, cluster.NoChronicle)
+	case q.Watch < 0 || q.Watch > longestWatch:
+		return nil, refusal(cluster.RefusedInvalid, "a drill can watch its service for up to %v, not for %v", longestWatch, q.Watch)
 	case open != nil:
 		return nil, refusal(cluster.RefusedConflict, "a drill of %s is under way: wait for its end", open.Service)
 	}
@@ -60,6 +73,12 @@ func planDrill(facts readiness.Facts, q DrillRequest) (*DrillPlan, error) {
 	d, effects, afterwards, err := readiness.New(facts).Drill(v, q.Fence)
 	if err != nil {
 		return nil, refusal(cluster.RefusedUnsafe, "no drill of %s: %v", v.ID, err)
+	}
+	if d.Watch = q.Watch; q.Watch == 0 && state.FormatInUse() >= cluster.FormatDrillWatch {
+		d.Watch = drillWatch
+	}
+	if no := state.TooNew(&cluster.Command{Drill: &d}); no != nil {
+		return nil, refusal(no.Kind, "%s", no.Text)
 	}
 	var consequences []string
 	for _, e := range slices.Concat(effects, afterwards) {

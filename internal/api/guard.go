@@ -10,6 +10,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/ops"
 )
 
 func refusal(kind cluster.RefusalKind, format string, args ...any) *Refusal {
@@ -84,7 +85,11 @@ func (s *server) refuses(route *route, c Caller, state *cluster.State) *Refusal 
 }
 
 func (c Caller) lacks(role cluster.AccessRole, what string) *Refusal {
-	return refusal(RefusedForbidden, "%s needs the role %s, and %s %s is %s", what, role, c.Kind, c.Name, c.Role)
+	return c.forOps().Lacks(role, what)
+}
+
+func (c Caller) forOps() ops.Caller {
+	return ops.Caller{Name: string(c.Kind) + " " + c.Name, Role: c.Role}
 }
 
 // whileAllowed returns when p does not open the route any more, or ctx ends.

@@ -259,7 +259,7 @@ func FuzzMeasure(f *testing.F) {
 func TestNamesAndNotesAreChecked(t *testing.T) {
 	g := newGuarded(t)
 	events := len(g.now().Events)
-	for text, want := range map[string]string{strings.Repeat("x", maxNote+1): "the limit is", "a\nb": "control character", "\x1b[2J": "control character"} {
+	for text, want := range map[string]string{strings.Repeat("x", 5000): "the limit is", "a\nb": "control character", "\x1b[2J": "control character"} {
 		for _, x := range []struct {
 			role, line string
 			body       any
@@ -280,7 +280,7 @@ func TestNamesAndNotesAreChecked(t *testing.T) {
 	if len(g.now().Events) != events {
 		t.Errorf("a refused request has left events: %v", g.now().Events[events:])
 	}
-	g.expect(200, "operator", "POST /v1/orders", Order{Do: "cleanup", Resource: "removed:0"})
+	g.expect(200, "operator", "POST /v1/orders", Order{Do: "cleanup", Resource: "db"})
 }
 
 // FuzzOperator: nothing that an operator sends crashes the node that applies it, or changes a parameter.

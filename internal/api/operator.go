@@ -9,11 +9,14 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/ops"
 	"linuxha/internal/redact"
+	"linuxha/internal/settings"
 )
 
-// limitToOperator refuses a request that is more than an operator may give. It names what is
-// allowed, so that whatever is added to requests later is for admins.
+// limitToOperator refuses a request of log commands that is more than an operator may send. It
+// names what is allowed, so that whatever is added to requests later is for admins. Only older
+// clients need it: the role of an order is in the table of package ops.
 func limitToOperator(c Caller, state *cluster.State, r *Request) *Refusal {
 	if !reflect.DeepEqual(*r, Request{By: r.By, Commands: r.Commands, Barrier: r.Barrier, Refresh: r.Refresh}) {
 		return c.lacks(cluster.Admin, "this order")
@@ -34,7 +37,7 @@ func limitToOperator(c Caller, state *cluster.State, r *Request) *Refusal {
 		}
 		*x.Config = cluster.ConfigChange{Base: state.Revision, Config: *cfg, Deadline: x.Config.Deadline}
 	}
-	return nil
+	return ops.LimitRequest(c.forOps(), state, r)
 }
 
 // switchValues are what standby, maintenance and their like can be set to.
@@ -65,7 +68,7 @@ func switched(c Caller, state *cluster.State, wanted *cluster.Config) (*cluster.
 	var walk func(is, want []cluster.Resource)
 	walk = func(is, want []cluster.Resource) {
 		for i := range min(len(is), len(want)) {
-			if r := &is[i]; !isFenceDevice(cfg, r) { // to stop one takes protection away
+			if r := &is[i]; !ops.IsFenceDevice(cfg, r) { // to stop one takes protection away
 				take(r.Meta, want[i].Meta, func(name string, p cluster.NVPair) { config.SetMeta(r, name, p) }, config.TargetRole, config.Managed, config.Maintenance)
 			}
 			walk(is[i].Children, want[i].Children)
@@ -83,7 +86,7 @@ func switched(c Caller, state *cluster.State, wanted *cluster.Config) (*cluster.
 func takeBans(state *cluster.State, cfg, wanted *cluster.Config) {
 	byCommand := func(l cluster.Location) bool {
 		r := cfg.FindResource(l.Resource)
-		return (strings.HasPrefix(l.ID, "cli-ban-") || strings.HasPrefix(l.ID, "cli-prefer-")) && r != nil && !isFenceDevice(cfg, r)
+		return (strings.HasPrefix(l.ID, "cli-ban-") || strings.HasPrefix(l.ID, "cli-prefer-")) && r != nil && !ops.IsFenceDevice(cfg, r)
 	}
 	same := func(a, b cluster.Location) bool { return reflect.DeepEqual(a, b) }
 	others := func(c *cluster.Config) []cluster.Location {
@@ -94,7 +97,8 @@ func takeBans(state *cluster.State, cfg, wanted *cluster.Config) {
 	}
 	for _, l := range wanted.Locations {
 		hold, _ := l.Ban()
-		plain := state.Member(l.Node) != nil && same(l, cluster.Location{ID: hold.Constraint(), Resource: l.Resource, Node: l.Node, Score: "-INFINITY"})
+		plain := state.Member(l.Node) != nil && (l.Role == "" || l.Role == settings.RolePromoted.String()) &&
+			same(l, cluster.Location{ID: hold.Constraint(), Resource: l.Resource, Node: l.Node, Score: "-INFINITY", Role: l.Role})
 		if byCommand(l) && !plain && !slices.ContainsFunc(cfg.Locations, func(old cluster.Location) bool { return same(l, old) }) {
 			return
 		}
@@ -105,13 +109,6 @@ func takeBans(state *cluster.State, cfg, wanted *cluster.Config) {
 			return byCommand(*l) && slices.ContainsFunc(wanted.Tags, func(t cluster.Tag) bool { return t.ID == cluster.ByHandTag && slices.Contains(t.References, l.ID) })
 		})
 	}
-}
-
-// isFenceDevice tells whether r is a fence device, or contains one.
-func isFenceDevice(cfg *cluster.Config, r *cluster.Resource) bool {
-	return r.Agent.IsFence() ||
-		slices.ContainsFunc(cfg.Templates, func(t cluster.Resource) bool { return t.ID == r.Template && t.Agent.IsFence() }) ||
-		slices.ContainsFunc(r.Children, func(child cluster.Resource) bool { return isFenceDevice(cfg, &child) })
 }
 
 // pairOf returns the first pair of a name that counts without a condition.

@@ -37,6 +37,9 @@ func (s *server) waits(ctx context.Context) (out []string) {
 			add("the fencing of %s", m.Name)
 		}
 	}
+	for _, x := range state.Restarts {
+		add("the restart of %s", x.Resource)
+	}
 	plan, err := s.Plan(ctx, &state.Config)
 	if err != nil {
 		return append(out, "a plan: "+err.Error())

@@ -111,10 +111,12 @@ func routes() []route {
 			summary: "The running configuration as text, without secrets"},
 		{pattern: "GET /v1/config/history/{revision}/changes", role: cluster.Viewer, class: inquiry, serve: (*server).changes, out: []Change{},
 			summary: "How a kept configuration differs from the one before"},
+		{pattern: "GET /v1/operations", role: cluster.Viewer, class: trivial, serve: (*server).operations, out: []client.Operation{},
+			summary: "The orders that this node takes, with their fields and roles"},
 		{pattern: "POST /v1/orders/preview", role: cluster.Operator, class: inquiry, serve: (*server).preview, in: Order{}, out: Consequences{},
 			summary: "What an order would do"},
 		{pattern: "POST /v1/orders", role: cluster.Operator, class: command, serve: (*server).order, in: Order{}, out: Answer{},
-			summary: "Give an order; those that fence or replace the configuration need an admin"},
+			summary: "Give an order; some need an admin"},
 		{pattern: "GET /v1/access", role: cluster.Admin, serve: (*server).access, out: AccessView{},
 			summary: "Who has which role, and what is open to everybody"},
 		{pattern: "POST /v1/access/rights", role: cluster.Admin, class: command, serve: (*server).grant, in: Grant{}, out: Granted{},
@@ -130,6 +132,6 @@ func routes() []route {
 		{pattern: "POST /v1/plan", role: cluster.Viewer, class: inquiry, serve: (*server).plan, in: cluster.Config{}, out: Plan{}, headers: []parameter{restore},
 			summary: "What a configuration would change; below admin, only the running one with what an operator may set"},
 		{pattern: "POST /v1/request", role: cluster.Operator, class: command, serve: (*server).request, in: Request{}, out: Answer{}, headers: append(match, restore),
-			summary: "Have something done; most orders need an admin"},
+			summary: "Send log commands, as older clients do; most need an admin"},
 	}
 }

@@ -3,13 +3,11 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"log/slog"
 	"net"
 	"net/http"
-	"strings"
 	"sync"
 	"time"
 
@@ -17,6 +15,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/health"
+	"linuxha/internal/ops"
 	"linuxha/internal/page"
 	"linuxha/internal/status"
 )
@@ -191,9 +190,9 @@ func (s *server) plan(w http.ResponseWriter, r *http.Request) {
 		}
 		cfg = *whole
 	}
-	wrong, remarks := s.check(r.Context(), state, &cfg, c.Role == cluster.Admin)
-	if bad := invalid(wrong); bad != nil {
-		refuseInvalid(w, bad)
+	wrong, remarks := s.checker(r.Context(), state).Check(&cfg, c.Role == cluster.Admin)
+	if bad := ops.Invalid(wrong); bad != nil {
+		refuseOrder(w, bad)
 		return
 	}
 	p, err := s.planFor(r.Context(), c, &cfg)
@@ -201,8 +200,8 @@ func (s *server) plan(w http.ResponseWriter, r *http.Request) {
 		refuse(w, &event.Refusal{Kind: cluster.RefusedInvalid, Text: err.Error()})
 		return
 	}
-	plan := NewPlan(state, &cfg, p)
-	plan.Removes, plan.Remarks = removals(state, &cfg), append(remarks, unmeasured(p)...)
+	plan := ops.NewPlan(state, &cfg, p)
+	plan.Removes, plan.Remarks = ops.Removals(state, &cfg), append(remarks, ops.Unmeasured(p)...)
 	if c.Role != cluster.Admin { // these are texts, which quote parameters
 		plan.Config, plan.Remarks = differenceFor(c, &state.Config, &cfg), nil
 	}
@@ -215,11 +214,6 @@ func (s *server) planFor(ctx context.Context, c Caller, cfg *cluster.Config) (*c
 		defer s.planning.Unlock()
 	}
 	return s.Plan(ctx, cfg)
-}
-
-// refuseInvalid refuses a configuration with all that is wrong with it.
-func refuseInvalid(w http.ResponseWriter, bad *Invalid) {
-	answer(w, httpStatus[bad.Kind], Answer{Error: bad.Refusal, Problems: bad.Problems})
 }
 
 func (s *server) request(w http.ResponseWriter, r *http.Request) {
@@ -239,7 +233,7 @@ func (s *server) carryOut(w http.ResponseWriter, r *http.Request, req Request) {
 		refuse(w, no)
 	}
 	if state, _ := s.State(); no == nil {
-		no = checkTexts(state, &req)
+		no = ops.CheckTexts(state, &req)
 	}
 	if c := callerOf(r); no == nil && c.Role != cluster.Admin {
 		state, local := s.State()
@@ -251,25 +245,10 @@ func (s *server) carryOut(w http.ResponseWriter, r *http.Request, req Request) {
 		fail(no)
 		return
 	}
-	for _, c := range req.Commands {
-		if c.Config == nil {
-			continue
-		}
-		state, _ := s.State()
-		if bad := state.CheckDeadlines(c.Config); bad != nil { // an older leader would pass over a deadline in silence
-			refuse(w, &Refusal{Kind: bad.Kind, Text: bad.Text})
-			return
-		}
-		wrong, _ := s.check(r.Context(), state, &c.Config.Config, false)
-		if bad := invalid(wrong); bad != nil {
-			refuseInvalid(w, bad)
-			return
-		}
-		if gone := removals(state, &c.Config.Config); len(gone) > 0 && !req.AllowRemoval {
-			refuse(w, &event.Refusal{Kind: cluster.RefusedUnsafe, Text: "this removes " + strings.Join(gone, " and ") + "; set AllowRemoval if that is meant"})
-			return
-		}
-		c.Config.Note = cmp.Or(c.Config.Note, note(&state.Config, &c.Config.Config))
+	state, _ := s.State()
+	if err := s.checker(r.Context(), state).Admit(&req); err != nil {
+		refuseOrder(w, err)
+		return
 	}
 	reply := s.Request(r.Context(), req)
 	if reply.Err != nil {

@@ -6,11 +6,20 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/ops"
 )
 
-// Request is the way of every change from a route to the daemon. It signs the request with
-// who has asked and from where, and adds events for what would leave no trace of that.
+// Request sends log commands, with events for those that would not record who sent them.
 func (s *server) Request(ctx context.Context, r Request) event.Reply {
+	return s.submit(ctx, r, func(by string) []cluster.Command {
+		r.By = by
+		return ops.AuditCommands(&r, callerIn(ctx).proof.root)
+	})
+}
+
+// submit is the way of every change from a route to the daemon. It signs the request with who
+// has asked and from where, and adds the events that audit returns for that signature.
+func (s *server) submit(ctx context.Context, r Request, audit func(by string) []cluster.Command) event.Reply {
 	c := callerIn(ctx)
 	if r.ForceQuorum && !c.proof.root {
 		return event.Reply{Err: refusal(RefusedForbidden, "only root on the node itself can force quorum: without quorum nobody knows whether a right still holds")}
@@ -19,18 +28,8 @@ func (s *server) Request(ctx context.Context, r Request) event.Reply {
 		return event.Reply{Err: no}
 	}
 	state, local := s.State()
-	r.By = c.signature(r.By, local.Node)
+	ops.Sign(&r, c.signature(r.By, local.Node))
 	for _, x := range r.Commands {
-		switch {
-		case x.Config != nil:
-			x.Config.By = r.By
-		case x.Stop != nil:
-			x.Stop.By = r.By
-		case x.Restart != nil:
-			x.Restart.By = r.By
-		case x.Access != nil:
-			x.Access.By = r.By
-		}
 		// An older leader would not even see what is asked of it.
 		if no := state.TooNew(&x); no != nil {
 			return event.Reply{Err: refusal(no.Kind, "%s", no.Text)}
@@ -39,9 +38,9 @@ func (s *server) Request(ctx context.Context, r Request) event.Reply {
 	if r.Fence != nil && r.Fence.Reason != "" {
 		r.Fence.Reason += " (" + r.By + ")"
 	}
-	r.Commands = slices.Concat(r.Commands, asked(&r, c.proof.root))
+	r.Commands = slices.Concat(r.Commands, audit(r.By))
 	reply := s.Daemon.Request(ctx, r)
-	if e := askedWithoutCommand(&r); e != nil && reply.Err == nil {
+	if e := ops.AuditWithoutCommand(&r); e != nil && reply.Err == nil {
 		if told := s.Daemon.Request(ctx, Request{By: r.By, Commands: []cluster.Command{{Event: e}}}); told.Err != nil {
 			s.log.Warn("an order is missing from the events", "order", e.Text, "error", told.Err)
 		}

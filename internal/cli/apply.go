@@ -162,22 +162,26 @@ func printPlan(out io.Writer, st style, p *api.Plan) {
 		fmt.Fprintln(out, "no service is touched")
 	}
 	if len(p.Moves) > 0 {
-		fmt.Fprintln(out, "\nthis will")
-		t := &table{}
-		for _, m := range p.Moves {
-			where := ""
-			switch {
-			case m.What == "move":
-				where = strings.Join(m.From, ",") + " -> " + m.To
-			case m.What == "stop":
-				where = "on " + strings.Join(m.From, ",")
-			case m.To != "":
-				where = "on " + m.To
-			}
-			t.add("  "+st.bold(m.What), m.Instance, where, st.faint(strings.TrimPrefix(m.Reason, "on "+m.To+": ")))
-		}
-		t.print(out)
+		printPlanMoves(out, st, p.Moves)
 	}
+}
+
+func printPlanMoves(out io.Writer, st style, moves []api.PlanMove) {
+	fmt.Fprintln(out, "\nthis will")
+	t := &table{}
+	for _, m := range moves {
+		where := ""
+		switch {
+		case m.What == "move":
+			where = strings.Join(m.From, ",") + " -> " + m.To
+		case m.What == "stop":
+			where = "on " + strings.Join(m.From, ",")
+		case m.To != "":
+			where = "on " + m.To
+		}
+		t.add("  "+st.bold(m.What), m.Instance, where, st.faint(strings.TrimPrefix(m.Reason, "on "+m.To+": ")))
+	}
+	t.print(out)
 }
 
 // printChanges lists the blocks that differ, with the lines of those that have changed, or
@@ -305,9 +309,11 @@ func lineDiff(old, new string) []string {
 	return append(out, added...)
 }
 
+func onTerminal() bool { return term.IsTerminal(int(os.Stdin.Fd())) }
+
 // confirm asks a person; without a terminal it says how to go on.
 func confirm(cmd *cobra.Command, question string) error {
-	if !term.IsTerminal(int(os.Stdin.Fd())) {
+	if !onTerminal() {
 		return usage("nobody to ask (no terminal); nothing was changed; use --yes")
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "%s [y/N] ", question)

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/ops"
 )
 
 // TestPlanSaysWhoIsFenced: a plan that touches no service may still reset a host.
@@ -16,7 +16,7 @@ func TestPlanSaysWhoIsFenced(t *testing.T) {
 		{ID: 2, Kind: cluster.ActionFence, Node: "host2", Detail: "on", Reason: "required by storage"},
 	}}
 	var out strings.Builder
-	printPlan(&out, style{}, api.NewPlan(state, &cluster.Config{Name: "changed"}, plan))
+	printPlan(&out, style{}, ops.NewPlan(state, &cluster.Config{Name: "changed"}, plan))
 	lines := strings.Split(out.String(), "\n")
 	if !strings.Contains(out.String(), "\nthis will fence host1 (power-cycle it): stuck failed there\n") {
 		t.Errorf("not said, or not on a line of its own: %q", lines)

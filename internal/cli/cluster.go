@@ -1,15 +1,13 @@
 package cli
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
-	"linuxha/internal/cluster"
+	"linuxha/client"
 )
 
 func newCluster() *cobra.Command {
@@ -44,26 +42,30 @@ then say 'ha resource cleanup'. 'ha cluster start' takes the order back.
 It is refused while a service runs that is unmanaged or in maintenance.`,
 		Example: "  ha cluster stop", Args: cobra.NoArgs,
 	}
-	asJSON := addJSON(cmd)
+	f := addOrderFlags(cmd)
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
 	wait := cmd.Flags().Duration("wait", 10*time.Minute, "how long to wait until everything has stopped; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		order := client.Order{Do: "cluster-stop"}
+		if *f.dryRun {
+			return f.show(order)
+		}
 		if !*yes {
 			if err := confirm(cmd, "Stop all services, and the daemons of all nodes?"); err != nil {
 				return err
 			}
 		}
-		if err := clusterStep(cmd.Context(), cluster.StopAsked); err != nil {
+		if _, err := give(cmd.Context(), order); err != nil {
 			return fmt.Errorf("stop the cluster: %w", err)
 		}
-		var stopped *api.Status
+		var stopped *client.Status
 		if *wait > 0 {
 			var err error
 			if stopped, err = awaitStop(cmd, *wait); err != nil {
 				return fmt.Errorf("stop the cluster: %w", err)
 			}
 		}
-		if *asJSON {
+		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]bool{"stopped": *wait > 0})
 		}
 		if *wait > 0 {
@@ -87,12 +89,16 @@ boot the hosts, or run 'systemctl start ha' on them. If the set of voters has ev
 changed, rebooted hosts also need a majority of all members that have ever voted.`,
 		Example: "  ha cluster start", Args: cobra.NoArgs,
 	}
-	asJSON := addJSON(cmd)
+	f := addOrderFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if err := clusterStep(cmd.Context(), cluster.StopOver); err != nil {
+		order := client.Order{Do: "cluster-start"}
+		if *f.dryRun {
+			return f.show(order)
+		}
+		if _, err := give(cmd.Context(), order); err != nil {
 			return fmt.Errorf("start the cluster: %w", err)
 		}
-		if *asJSON {
+		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]bool{"started": true})
 		}
 		fmt.Fprintln(cmd.OutOrStdout(), "the cluster goes on")
@@ -101,13 +107,8 @@ changed, rebooted hosts also need a majority of all members that have ever voted
 	return cmd
 }
 
-func clusterStep(ctx context.Context, step string) error {
-	_, err := connect().Request(ctx, api.Request{By: whoami(), Commands: []cluster.Command{{Stop: &cluster.StopStep{Step: step, By: whoami()}}}})
-	return err
-}
-
 // whoVotes names the voters, unless all nodes are.
-func whoVotes(s *api.Status) string {
+func whoVotes(s *client.Status) string {
 	var voters []string
 	for _, n := range s.Nodes {
 		if n.Voter {
@@ -121,9 +122,9 @@ func whoVotes(s *api.Status) string {
 }
 
 // awaitStop waits until everything has stopped, and says now and then for what.
-func awaitStop(cmd *cobra.Command, limit time.Duration) (last *api.Status, err error) {
+func awaitStop(cmd *cobra.Command, limit time.Duration) (last *client.Status, err error) {
 	done, said, since := false, "", time.Now()
-	err = waitStatus(cmd.Context(), limit, func(s *api.Status) bool {
+	err = waitStatus(cmd.Context(), limit, func(s *client.Status) bool {
 		if s.Stop == nil {
 			return true // somebody has taken it back
 		}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/health"
 	"linuxha/internal/readiness"
@@ -30,6 +30,9 @@ A drill shows what it will do and asks first. It is refused if a service would n
 cluster carries it out by itself, so it ends also if this command does not. It leaves no constraint:
 the service stays on the new node unless the configuration prefers another one.
 
+After the takeover it watches the service for the time of --watch, and fails if the service does.
+Choose a time that is longer than the service's monitor interval.
+
 The exit code is 1 if the drill is refused, or fails.`,
 		Example: `  ha drill site
   ha drill site --fence --dry-run
@@ -39,6 +42,7 @@ The exit code is 1 if the drill is refused, or fails.`,
 	asJSON := addJSON(cmd)
 	fence := cmd.Flags().Bool("fence", false, "have the service's node fenced")
 	dryRun := cmd.Flags().Bool("dry-run", false, "only show what it would do")
+	watch := addPeriod(cmd, "watch", "how long the service must run on its new node (default 30s)")
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
@@ -46,12 +50,12 @@ The exit code is 1 if the drill is refused, or fails.`,
 		switch {
 		case err != nil:
 			return err
-		case service == "" && (*fence || *dryRun || *yes):
+		case service == "" && (*fence || *dryRun || *yes || *watch != 0):
 			return usage("something is missing: type 'ha drill SERVICE'")
 		case service == "":
 			return listDrills(cmd, *asJSON)
 		}
-		plan, err := connect().Drill(ctx, api.DrillRequest{Service: service, Fence: *fence, DryRun: true})
+		plan, err := connect().Drill(ctx, client.DrillRequest{Service: service, Fence: *fence, Watch: *watch, DryRun: true})
 		if err != nil {
 			return err
 		}
@@ -70,7 +74,7 @@ The exit code is 1 if the drill is refused, or fails.`,
 				return err
 			}
 		}
-		if plan, err = connect().Drill(ctx, api.DrillRequest{Service: service, Fence: *fence, Consent: plan.Consent}); err != nil {
+		if plan, err = connect().Drill(ctx, client.DrillRequest{Service: service, Fence: *fence, Watch: *watch, Consent: plan.Consent}); err != nil {
 			return err
 		}
 		d, err := awaitDrill(cmd, plan.Drill)
@@ -84,12 +88,15 @@ The exit code is 1 if the drill is refused, or fails.`,
 			return fmt.Errorf("the drill has failed: %s\n'ha ready' says what to do now", d.Error)
 		}
 		fmt.Fprintf(text.out, "%s %s took %s over. It was away for %s; %s was expected.\n", text.good("Passed:"), d.To, d.Service, readiness.Length(d.Outage), readiness.Length(d.Expected))
+		if d.Watch == 0 {
+			fmt.Fprintf(text.out, "A node runs an older version of ha, so the drill did not watch whether %s keeps running.\n", d.Service)
+		}
 		return nil
 	}
 	return cmd
 }
 
-func (p readyText) drillPlan(ctx context.Context, plan *api.DrillPlan) {
+func (p readyText) drillPlan(ctx context.Context, plan *client.DrillPlan) {
 	d := &plan.Drill
 	if !d.Fence {
 		fmt.Fprintf(p.out, "The drill takes %s away from %s:\n", d.Service, d.From)
@@ -114,11 +121,16 @@ func awaitDrill(cmd *cobra.Command, d cluster.Drill) (cluster.Drill, error) {
 	defer stop()
 	cmd.SetContext(ctx)
 	began := time.Now()
-	_, err := waitFor(cmd, d.Deadline().Sub(d.Begun)+time.Minute, func(ctx context.Context) ([]string, error) {
+	_, err := waitFor(cmd, d.Deadline().Sub(d.Begun)+d.Watch+time.Minute, func(ctx context.Context) ([]string, error) {
 		all, err := connect().Drills(ctx)
-		if i := slices.IndexFunc(all, func(x cluster.Drill) bool { return x.ID == d.ID && x.Result != "" }); i >= 0 {
+		if i := slices.IndexFunc(all, func(x cluster.Drill) bool { return x.ID == d.ID }); i >= 0 {
 			d = all[i]
+		}
+		if d.Result != "" {
 			return nil, nil
+		}
+		if !d.Recovered.IsZero() {
+			return []string{fmt.Sprintf("%s to run on %s for %v", d.Service, d.To, d.Watch)}, err
 		}
 		if time.Since(began) > d.Expected+progressPause {
 			if v, err := connect().Verdict(ctx); err == nil && v.Code == health.Away && v.Mend != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 )
@@ -26,14 +27,18 @@ func newFence() *cobra.Command {
   ha fence history`,
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeNodes,
 	}
-	asJSON := addJSON(cmd)
+	flags := addOrderFlags(cmd)
 	off := cmd.Flags().Bool("off", false, "leave it off")
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
 	wait := cmd.Flags().Duration("wait", 5*time.Minute, "how long to wait for the end of the fencing; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		node, by := args[0], whoami()
+		node := args[0]
+		order := client.Order{Do: "fence", Node: node, Off: *off}
 		if err := knownNode(cmd.Context(), node); err != nil {
 			return err
+		}
+		if *flags.dryRun {
+			return flags.show(order)
 		}
 		if !*yes {
 			if err := confirm(cmd, fmt.Sprintf("%s loses power at once. Go on?", node)); err != nil {
@@ -49,12 +54,12 @@ func newFence() *cobra.Command {
 			return err
 		}
 		begin := time.Now()
-		if _, err := connect().Request(cmd.Context(), api.Request{By: by, Fence: &api.FenceRequest{Node: node, Action: action}}); err != nil {
+		if _, err := give(cmd.Context(), order); err != nil {
 			return fmt.Errorf("fence %s: %w", node, err)
 		}
 		out := cmd.OutOrStdout()
 		if *wait <= 0 {
-			if *asJSON {
+			if *flags.asJSON {
 				return printJSON(out, map[string]any{"node": node, "action": action, "took_ms": time.Since(begin).Milliseconds()})
 			}
 			fmt.Fprintf(out, "%s is being fenced (%s); 'ha fence history' shows how that ends\n", node, action)
@@ -66,7 +71,7 @@ func newFence() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("the fencing of %s has begun, and how it ends is not known yet: %w; see 'ha fence history'", node, err)
 		}
-		if *asJSON {
+		if *flags.asJSON {
 			err = printJSON(out, map[string]any{"node": node, "action": action, "took_ms": time.Since(begin).Milliseconds(), "result": f.Result, "device": f.Device, "error": f.Error})
 			if err != nil {
 				return err
@@ -76,7 +81,7 @@ func newFence() *cobra.Command {
 			return fmt.Errorf("%s is not fenced: %s\n"+
 				"'ha fence devices' shows what is wrong with a device; if you have made sure that %s is off: ha fence confirm %s", node, cmp.Or(f.Error, string(f.Result)), node, node)
 		}
-		if !*asJSON {
+		if !*flags.asJSON {
 			if f.Error != "" { // of the devices that were tried first
 				printTroubles(out, styleOf(out), []string{f.Error})
 			}
@@ -118,21 +123,25 @@ func newFenceConfirm() *cobra.Command {
 		Example: "  ha fence confirm beta",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeNodes,
 	}
-	asJSON := addJSON(cmd)
+	f := addOrderFlags(cmd)
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := knownNode(cmd.Context(), args[0]); err != nil {
 			return err
+		}
+		order := client.Order{Do: "fence-confirm", Node: args[0]}
+		if *f.dryRun {
+			return f.show(order)
 		}
 		if !*yes {
 			if err := confirm(cmd, fmt.Sprintf("have you made sure that %s is off? Data may be lost if it is not.", args[0])); err != nil {
 				return err
 			}
 		}
-		if _, err := connect().Request(cmd.Context(), api.Request{By: whoami(), Confirm: args[0]}); err != nil {
+		if _, err := give(cmd.Context(), order); err != nil {
 			return fmt.Errorf("confirm %s: %w", args[0], err)
 		}
-		if *asJSON {
+		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]string{"confirmed": args[0]})
 		}
 		fmt.Fprintf(cmd.OutOrStdout(), "%s counts as off; its resources are being recovered\n", args[0])

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/settings"
@@ -61,33 +61,11 @@ func addFor(cmd *cobra.Command, begins bool) *time.Duration {
 	return addPeriod(cmd, "for", "end it after this time, such as 30m, 2h or 7d")
 }
 
-// setHold begins a hold, for a while or (0) for good, or ends it. It returns the deadline, nil
-// if there is none. Adjust, if given, changes the configuration further.
-func setHold(ctx context.Context, h cluster.Hold, on bool, lasts time.Duration, adjust func(*cluster.Config) error) (*time.Time, error) {
-	err := changeConfig(ctx, func(c *cluster.ConfigChange) error {
-		until, err := deadlineOf(ctx, h)
-		if err != nil {
-			return err
-		}
-		if on && (lasts > 0 || until != nil) {
-			c.Deadline = &cluster.DeadlineChange{Hold: h, For: lasts}
-		}
-		config.SetHold(&c.Config, h, on)
-		if c.Config.Has(h) != on {
-			return fmt.Errorf("another block of the configuration decides on %s: change that with 'ha config edit'", h)
-		}
-		if adjust != nil {
-			return adjust(&c.Config)
-		}
-		return nil
-	})
-	if err != nil || lasts == 0 {
-		return nil, err
+// deadlineOf returns when a hold ends that was just given a duration; nil if that was 0.
+func deadlineOf(ctx context.Context, h cluster.Hold, lasts time.Duration) (*time.Time, error) {
+	if lasts == 0 {
+		return nil, nil
 	}
-	return deadlineOf(ctx, h)
-}
-
-func deadlineOf(ctx context.Context, h cluster.Hold) (*time.Time, error) {
 	s, err := connect().Status(ctx)
 	if err != nil {
 		return nil, err
@@ -108,9 +86,17 @@ func lasting(h cluster.Hold, until *time.Time) string {
 	return fmt.Sprintf("until %s, or '%s'", until.Local().Format(time.DateTime), h.Undo())
 }
 
+// deadlineText is lasting for a message that mentions only a deadline.
+func deadlineText(h cluster.Hold, until *time.Time) string {
+	if until == nil {
+		return ""
+	}
+	return " " + lasting(h, until)
+}
+
 // dropTimed takes the holds that have a deadline out of a configuration that is to be kept:
 // applied another day, it would bring them back for good.
-func dropTimed(cfg *cluster.Config, s *api.Status) {
+func dropTimed(cfg *cluster.Config, s *client.Status) {
 	for _, h := range s.Holds {
 		if !h.Until.IsZero() {
 			config.SetHold(cfg, h.Hold, false)

@@ -3,13 +3,12 @@ package cli
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
-	"linuxha/internal/cluster"
+	"linuxha/client"
 	"linuxha/internal/daemon"
+	"linuxha/internal/ops"
 )
 
 func newJoin() *cobra.Command {
@@ -70,20 +69,24 @@ func newToken() *cobra.Command {
 		Args:    cobra.NoArgs,
 	}
 	valid := cmd.Flags().Duration("valid", daemon.TokenValid, "how long the token is good for")
-	asJSON := addJSON(cmd)
+	f := addOrderFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if *valid <= 0 || *valid > 7*24*time.Hour {
+		if *valid <= 0 || *valid > ops.MaxTokenValid {
 			return usage("--valid %s: a token is good for up to 7 days (168h)", *valid)
 		}
 		invitation, err := daemon.Invite(daemon.Root(rootDir), *valid)
 		if err != nil {
 			return err
 		}
-		if _, err := connect().Request(cmd.Context(), api.Request{By: whoami(), Commands: []cluster.Command{invitation.Command}}); err != nil {
+		order := client.Order{Do: "token", TokenHash: invitation.Known.Hash, For: *valid}
+		if *f.dryRun {
+			return f.show(order)
+		}
+		if _, err := give(cmd.Context(), order); err != nil {
 			return fmt.Errorf("make a join token: %w", err)
 		}
-		if *asJSON {
-			return printJSON(cmd.OutOrStdout(), map[string]any{"token": invitation.Token, "join": invitation.Join, "expires": invitation.Expires})
+		if *f.asJSON {
+			return printJSON(cmd.OutOrStdout(), map[string]any{"token": invitation.Token, "join": invitation.Join, "expires": invitation.Known.Expires})
 		}
 		fmt.Fprintln(cmd.OutOrStdout(), invitation.Join)
 		return nil

@@ -40,6 +40,7 @@ func relinkCommand(cmd *cobra.Command, plan func(context.Context, []api.HostView
 		"hear each other on another link. If the command is interrupted, the cluster works on; repeat it to do the rest."
 	asJSON := addJSON(cmd)
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
+	dryRun := cmd.Flags().Bool("dry-run", false, "show what it would do, and change nothing")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		hosts, err := connect().Hosts(cmd.Context())
 		if err != nil {
@@ -58,6 +59,9 @@ func relinkCommand(cmd *cobra.Command, plan func(context.Context, []api.HostView
 			return fmt.Errorf("nothing was changed: %w", err)
 		}
 		r.print(cmd.ErrOrStderr(), hosts)
+		if *dryRun {
+			return showLinks(cmd, *asJSON)
+		}
 		if len(r.steps) > 0 && !*yes {
 			if err := confirm(cmd, "change the links?"); err != nil {
 				return err

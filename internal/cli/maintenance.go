@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/health"
 )
@@ -32,25 +33,31 @@ func maintenanceSwitch(parent, use string, on bool) *cobra.Command {
 		cmd.Short = "Leave " + whom + " alone: no monitor, no start, no stop"
 		cmd.Example += "\n" + cmd.Example + " --for 30m"
 	}
-	asJSON, lasts := addJSON(cmd), addFor(cmd, on)
+	f, lasts := addOrderFlags(cmd), addFor(cmd, on)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
 		h, subject := cluster.Hold{Kind: cluster.HoldMaintenance}, "all resources are"
 		result := map[string]any{"maintenance": on}
 		if len(args) > 0 {
-			r, err := resourceNamed(ctx, args[0])
-			if err != nil {
-				return err
-			}
-			h.Resource, result["resource"], subject = r.ID, r.ID, r.ID+" is"
+			h.Resource, result["resource"], subject = args[0], args[0], args[0]+" is"
 		}
-		until, err := setHold(ctx, h, on, *lasts, nil)
+		order := client.Order{Do: "maintenance-off", Resource: h.Resource, For: *lasts}
+		if on {
+			order.Do = "maintenance"
+		}
+		if *f.dryRun {
+			return f.show(order)
+		}
+		if _, err := give(ctx, order); err != nil {
+			return err
+		}
+		until, err := deadlineOf(ctx, h, *lasts)
 		if err != nil {
 			return err
 		}
 		result["until"] = until
 		switch {
-		case *asJSON:
+		case *f.asJSON:
 			return printJSON(out, result)
 		case on:
 			fmt.Fprintln(out, subject, "left alone", lasting(h, until))

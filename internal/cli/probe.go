@@ -9,8 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
-	"linuxha/internal/cluster"
+	"linuxha/client"
 )
 
 func newResourceProbe() *cobra.Command {
@@ -23,50 +22,35 @@ func newResourceProbe() *cobra.Command {
 		Example: "  ha resource probe nginx\n  ha resource probe --node beta",
 		Args:    cobra.MaximumNArgs(1),
 	}
-	asJSON := addJSON(cmd)
+	f := addOrderFlags(cmd)
 	node := cmd.Flags().String("node", "", "only on this node")
 	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait for the answers; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
-		meant := func() ([]*api.Resource, error) {
-			s, err := connect().Status(ctx)
-			if err == nil && *node != "" {
-				err = findNode(s, *node)
-			}
-			r := &api.Resource{Members: s.Resources}
-			if err == nil && len(args) > 0 {
-				r, err = findResource(s, args[0])
-			}
-			if err != nil {
-				return nil, err
-			}
-			return primitivesOf(r), nil
+		order := client.Order{Do: "probe", Resource: strings.Join(args, ""), Node: *node}
+		if *f.dryRun {
+			return f.show(order)
 		}
-		resources, err := meant()
-		if err != nil {
+		if _, err := give(ctx, order); err != nil {
 			return err
 		}
-		request := api.Request{By: whoami()}
-		if len(args) == 0 {
-			resources = []*api.Resource{{}} // no name stands for all
-		}
-		for _, r := range resources {
-			request.Commands = append(request.Commands, cluster.Command{Forget: &cluster.HistoryForget{Node: *node, Resource: r.ID}})
-		}
-		if _, err := connect().Request(ctx, request); err != nil {
-			return fmt.Errorf("probe: %w", err)
-		}
-		var found []*api.Resource
+		var found []*client.Resource
 		if *wait > 0 {
 			if _, err := waitFor(cmd, *wait, pendingWork()); err != nil {
 				return err
 			}
-			if found, err = meant(); err != nil {
+			s, err := connect().Status(ctx)
+			r := &client.Resource{Members: s.Resources}
+			if err == nil && len(args) > 0 {
+				r, err = findResource(s, args[0])
+			}
+			if err != nil {
 				return err
 			}
+			found = primitivesOf(r)
 		}
-		if *asJSON {
-			return printJSON(out, map[string]any{"resources": append([]*api.Resource{}, found...)})
+		if *f.asJSON {
+			return printJSON(out, map[string]any{"resources": append([]*client.Resource{}, found...)})
 		}
 		if *wait <= 0 {
 			fmt.Fprintln(out, "the agents are asked; see 'ha status'")
@@ -117,9 +101,9 @@ The exit code is 0 if the action succeeds, which for monitor means that the reso
 		if err := findNode(s, where); err != nil {
 			return err
 		}
-		test := &api.AgentTest{Resource: r.ID, Action: append(args, "monitor")[1], Trace: *trace}
+		test := &client.AgentTest{Resource: r.ID, Action: append(args, "monitor")[1], Trace: *trace}
 		slow := time.AfterFunc(progressPause, func() { fmt.Fprintf(cmd.ErrOrStderr(), "waiting for %s of %s on %s\n", test.Action, r.ID, where) })
-		v, err := connect().AskHost(ctx, where, api.HostQuestion{Test: test})
+		v, err := connect().AskHost(ctx, where, client.HostQuestion{Test: test})
 		slow.Stop()
 		if err != nil {
 			return err

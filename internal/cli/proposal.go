@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 )
@@ -37,7 +37,7 @@ func addProposal(cmd *cobra.Command) *proposal {
 }
 
 // apply makes a document, which is called name, the configuration in place of running.
-func (o *proposal) apply(name string, doc *config.Document, running *api.ConfigView) error {
+func (o *proposal) apply(name string, doc *config.Document, running *client.ConfigView) error {
 	ctx, out := o.cmd.Context(), o.cmd.OutOrStdout()
 	p, err := planDocument(ctx, name, doc, running)
 	if err != nil {
@@ -77,8 +77,8 @@ func (o *proposal) apply(name string, doc *config.Document, running *api.ConfigV
 }
 
 // restore applies a configuration that was in force before: a backup or an earlier revision.
-func (o *proposal) restore(name string, doc *config.Document, running *api.ConfigView) error {
-	o.cmd.SetContext(api.Restoring(o.cmd.Context()))
+func (o *proposal) restore(name string, doc *config.Document, running *client.ConfigView) error {
+	o.cmd.SetContext(client.Restoring(o.cmd.Context()))
 	for _, r := range config.AgentRecords(doc.Config) { // earlier versions saved them
 		p := config.Problem{At: r.Problem().At, Text: cmp.Or(r.Attribute, "DRBD's fence constraint") + " is not restored: an agent's record may be out of date"}
 		doc.Warnings = append(doc.Warnings, doc.Locate(p))
@@ -87,7 +87,7 @@ func (o *proposal) restore(name string, doc *config.Document, running *api.Confi
 	return o.apply(name, doc, running)
 }
 
-func (o *proposal) checkBase(running *api.ConfigView) error {
+func (o *proposal) checkBase(running *client.ConfigView) error {
 	if o.cmd.Flags().Changed("base") && *o.base != running.Revision {
 		return fmt.Errorf("nothing was changed: the running configuration has revision %d, not %d; see 'ha plan' and repeat", running.Revision, *o.base)
 	}
@@ -105,12 +105,11 @@ func (o *proposal) commit(cfg *cluster.Config, p *filePlan) error {
 	if err := o.ask("apply this?"); err != nil {
 		return err
 	}
-	change := &cluster.ConfigChange{Base: p.Base, Config: *cfg, By: whoami(), Note: o.note}
+	order := client.Order{Do: "apply", Config: cfg, Base: p.Base, Note: o.note, For: *o.within, AllowRemoval: *o.allowRemoval}
 	if *o.within > 0 {
-		change.Trial = &cluster.TrialChange{Within: *o.within}
 		p.Trial = &cluster.Trial{Until: time.Now().Add(*o.within).UTC(), By: whoami()}
 	}
-	if _, err := connect().Request(o.cmd.Context(), api.Request{By: whoami(), AllowRemoval: *o.allowRemoval, Commands: []cluster.Command{{Config: change}}}); err != nil {
+	if _, err := give(o.cmd.Context(), order); err != nil {
 		return fmt.Errorf("apply: %w", err)
 	}
 	p.Applied = true
@@ -125,12 +124,16 @@ func newConfigConfirm() *cobra.Command {
 		Example: "  ha apply --yes --confirm-within 5m cluster.hcl && ha wait && ha check && ha config confirm",
 		Args:    cobra.NoArgs,
 	}
-	asJSON := addJSON(cmd)
+	f := addOrderFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if err := changeTrial(cmd.Context(), cluster.TrialChange{End: true}, "it is confirmed"); err != nil {
+		order := client.Order{Do: "confirm"}
+		if *f.dryRun {
+			return f.show(order)
+		}
+		if _, err := give(cmd.Context(), order); err != nil {
 			return err
 		}
-		if *asJSON {
+		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]bool{"confirmed": true})
 		}
 		fmt.Fprintln(cmd.OutOrStdout(), "confirmed: the configuration stays")
@@ -139,15 +142,8 @@ func newConfigConfirm() *cobra.Command {
 	return cmd
 }
 
-func changeTrial(ctx context.Context, t cluster.TrialChange, note string) error {
-	return changeConfig(ctx, func(c *cluster.ConfigChange) error {
-		c.Trial, c.Note = &t, note
-		return nil
-	})
-}
-
 // abandon has the cluster take back now what it would at the end of a trial.
-func (o *proposal) abandon(t *cluster.Trial, running *api.ConfigView) error {
+func (o *proposal) abandon(t *cluster.Trial, running *client.ConfigView) error {
 	if err := o.checkBase(running); err != nil {
 		return err
 	}
@@ -157,7 +153,7 @@ func (o *proposal) abandon(t *cluster.Trial, running *api.ConfigView) error {
 		if err := o.ask("take back " + what + "?"); err != nil {
 			return err
 		}
-		if err := changeTrial(o.cmd.Context(), cluster.TrialChange{}, "it will not be confirmed"); err != nil {
+		if _, err := give(o.cmd.Context(), client.Order{Do: "take-back"}); err != nil {
 			return err
 		}
 		_, err := waitFor(o.cmd, time.Minute, func(ctx context.Context) ([]string, error) {
@@ -173,7 +169,7 @@ func (o *proposal) abandon(t *cluster.Trial, running *api.ConfigView) error {
 		said = "taken back: " + what
 	}
 	if *o.asJSON {
-		return printJSON(o.cmd.OutOrStdout(), filePlan{Applied: !*o.dryRun, Plan: &api.Plan{Base: running.Revision, Config: []api.Change{}, Actions: []api.PlanAction{}, Moves: []api.PlanMove{}}})
+		return printJSON(o.cmd.OutOrStdout(), filePlan{Applied: !*o.dryRun, Plan: &client.Plan{Base: running.Revision, Config: []client.Change{}, Actions: []client.PlanAction{}, Moves: []client.PlanMove{}}})
 	}
 	fmt.Fprintln(o.cmd.OutOrStdout(), said)
 	return nil
@@ -181,7 +177,7 @@ func (o *proposal) abandon(t *cluster.Trial, running *api.ConfigView) error {
 
 // wholeConfig returns the running configuration with its secrets, or an error: what others than
 // admins get cannot be edited, compared or saved.
-func wholeConfig(ctx context.Context) (*api.ConfigView, error) {
+func wholeConfig(ctx context.Context) (*client.ConfigView, error) {
 	if err := needAdmin(ctx); err != nil {
 		return nil, err
 	}

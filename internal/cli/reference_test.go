@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/config"
 	"linuxha/internal/crm"
 	"linuxha/internal/health"
+	"linuxha/internal/ops"
 )
 
 // The reference pages are made from the code: a page that differs fails, and
@@ -25,6 +26,7 @@ func TestReference(t *testing.T) {
 		"agents.md":        agentReference(),
 		"problems.md":      health.Reference(),
 		"routes.md":        api.Reference(),
+		"operations.md":    ops.Reference(),
 		"tools.md":         crm.Reference(),
 	} {
 		golden(t, filepath.Join("..", "..", "..", "docs", "reference", name), text)

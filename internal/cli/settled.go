@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/health"
 )
@@ -17,16 +17,26 @@ import (
 // quietPause is the time between two questions whether the cluster has done all it would.
 const quietPause = 300 * time.Millisecond
 
+// picker finds what a command waits for in a status; nil if it is gone.
+type picker func(*client.Status) *client.Resource
+
+func named(id string) picker {
+	return func(s *client.Status) *client.Resource {
+		r, _ := findResource(s, id)
+		return r
+	}
+}
+
 // settle waits until done holds of a resource, or the cluster would do no more with it. It
 // returns the last status and the resource in it (nil: it is gone).
-func settle(ctx context.Context, limit time.Duration, id string, done func(*api.Resource) bool) (*api.Status, *api.Resource, error) {
-	var last *api.Status
-	var r *api.Resource
+func settle(ctx context.Context, limit time.Duration, pick picker, done func(*client.Resource) bool) (*client.Status, *client.Resource, error) {
+	var last *client.Status
+	var r *client.Resource
 	asked := time.Now() // A plan keeps every node busy, and would lengthen the outage of a quick move.
 	quiet := 0
-	err := waitStatus(ctx, limit, func(s *api.Status) bool {
+	err := waitStatus(ctx, limit, func(s *client.Status) bool {
 		last = s
-		if r, _ = findResource(s, id); r == nil || done(r) {
+		if r = pick(s); r == nil || done(r) {
 			return true
 		}
 		if time.Since(asked) < quietPause {
@@ -49,13 +59,13 @@ const steadyTime = time.Second
 
 // settleForGood is settle for what has to last. Where a service ends at once again and
 // again, it returns the resource as it was then.
-func settleForGood(ctx context.Context, limit time.Duration, id string, done func(*api.Resource) bool) (r *api.Resource, err error) {
+func settleForGood(ctx context.Context, limit time.Duration, pick picker, done func(*client.Resource) bool) (r *client.Resource, err error) {
 	for range 3 {
-		if _, r, err = settle(ctx, limit, id, done); err != nil || r == nil || !done(r) {
+		if _, r, err = settle(ctx, limit, pick, done); err != nil || r == nil || !done(r) {
 			return r, err
 		}
-		ended := waitStatus(ctx, steadyTime, func(s *api.Status) bool {
-			now, _ := findResource(s, id)
+		ended := waitStatus(ctx, steadyTime, func(s *client.Status) bool {
+			now := pick(s)
 			if now != nil && done(now) {
 				return false
 			}
@@ -70,24 +80,24 @@ func settleForGood(ctx context.Context, limit time.Duration, id string, done fun
 }
 
 // nothingToDo tells whether the cluster would leave a resource as it is.
-func nothingToDo(ctx context.Context, r *api.Resource) bool {
+func nothingToDo(ctx context.Context, r *client.Resource) bool {
 	v, err := connect().Config(ctx)
 	if err != nil {
 		return false
 	}
 	p, err := connect().Plan(ctx, &v.Config)
-	return err == nil && !slices.ContainsFunc(p.Moves, func(m api.PlanMove) bool { return contains(r, cluster.ConfiguredID(m.Instance)) })
+	return err == nil && !slices.ContainsFunc(p.Moves, func(m client.PlanMove) bool { return contains(r, cluster.ConfiguredID(m.Instance)) })
 }
 
 // contains tells whether id is r, or in it.
-func contains(r *api.Resource, id string) bool {
-	return r.ID == id || slices.ContainsFunc(r.Members, func(m api.Resource) bool { return contains(&m, id) })
+func contains(r *client.Resource, id string) bool {
+	return r.ID == id || slices.ContainsFunc(r.Members, func(m client.Resource) bool { return contains(&m, id) })
 }
 
 // well tells whether all of a resource runs.
-func well(r *api.Resource) bool {
+func well(r *client.Resource) bool {
 	if len(r.Members) > 0 {
-		return !slices.ContainsFunc(r.Members, func(m api.Resource) bool { return !well(&m) })
+		return !slices.ContainsFunc(r.Members, func(m client.Resource) bool { return !well(&m) })
 	}
 	return r.State == "started" || r.State == "promoted" || r.State == "unpromoted"
 }
@@ -128,7 +138,7 @@ func printTroubles(out io.Writer, st style, troubles []string) {
 
 // known lists what stands in a resource's way since before a command: there is no event of
 // it then.
-func known(s *api.Status, r *api.Resource) (out []string) {
+func known(s *client.Status, r *client.Resource) (out []string) {
 	for _, w := range s.Warnings {
 		if w.Code == health.Blocked && contains(r, w.Object) {
 			out = append(out, w.Text+"; "+w.Hint)
@@ -169,7 +179,7 @@ func homeless(ctx context.Context, ran []string) (out []string) {
 }
 
 // concerns selects the events of a resource, and of the nodes that it ran on.
-func concerns(r *api.Resource) func(*cluster.Event) bool {
+func concerns(r *client.Resource) func(*cluster.Event) bool {
 	nodes := runsOn(r)
 	return func(e *cluster.Event) bool {
 		return e.Resource != "" && contains(r, cluster.ConfiguredID(e.Resource)) || e.Resource == "" && slices.Contains(nodes, e.Node)

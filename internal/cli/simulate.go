@@ -18,6 +18,7 @@ import (
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/config"
 	"linuxha/internal/document"
+	"linuxha/internal/ops"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/scheduler/drawing"
@@ -405,7 +406,7 @@ func (o *simulateOptions) simulate(s *simulation) error {
 	}
 	s.Plan = plan
 	s.Warnings = append(s.Warnings, plan.Warnings...)
-	s.Moves = api.NewPlan(&cluster.State{Config: *s.config}, s.config, plan).Moves
+	s.Moves = ops.NewPlan(&cluster.State{Config: *s.config}, s.config, plan).Moves
 	after := rehearsal.Run(s.status, plan, s.At, results)
 	s.Failed, s.Left = after.Failed, after.Left
 	s.After = observer.Observe(after.Status)

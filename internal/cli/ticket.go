@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -21,14 +21,10 @@ func newTicket() *cobra.Command {
 	}
 	cmd.AddCommand(newTicketList(),
 		ticketSwitch("grant", "Let the resources that depend on a ticket run on this site", "is granted",
-			"is TICKET revoked on every other site, and has what depends on it stopped there? Data may be lost if not.",
-			func(t *cluster.Ticket) { t.Granted, t.Standby = true, false }),
-		ticketSwitch("revoke", "Take a ticket away: what depends on it follows its loss_policy", "is revoked", "",
-			func(t *cluster.Ticket) { t.Granted, t.Standby = false, false }),
-		ticketSwitch("standby", "Stop what depends on a ticket in good order, and keep the ticket", "is in standby", "",
-			func(t *cluster.Ticket) { t.Standby = true }),
-		ticketSwitch("activate", "End a ticket's standby", "is not in standby any more", "",
-			func(t *cluster.Ticket) { t.Standby = false }))
+			"is TICKET revoked on every other site, and has what depends on it stopped there? Data may be lost if not."),
+		ticketSwitch("revoke", "Take a ticket away: what depends on it follows its loss_policy", "is revoked", ""),
+		ticketSwitch("standby", "Stop what depends on a ticket in good order, and keep the ticket", "is in standby", ""),
+		ticketSwitch("activate", "End a ticket's standby", "is not in standby any more", ""))
 	return cmd
 }
 
@@ -109,40 +105,35 @@ func newTicketList() *cobra.Command {
 
 // ticketSwitch makes a command that changes a ticket's state; with a question a
 // person has to confirm it.
-func ticketSwitch(use, short, done, question string, change func(*cluster.Ticket)) *cobra.Command {
+func ticketSwitch(use, short, done, question string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: use + " TICKET", Short: short, Example: "  ha ticket " + use + " site-a", Args: cobra.ExactArgs(1),
 		ValidArgsFunction: completeTickets,
 	}
-	asJSON := addJSON(cmd)
+	f := addOrderFlags(cmd)
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
 	if question == "" {
 		cmd.Flags().Lookup("yes").Hidden = true
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		all, err := tickets(cmd.Context())
-		if err != nil {
-			return err
+		order := client.Order{Do: "ticket-" + use, Ticket: args[0]}
+		if *f.dryRun {
+			return f.show(order)
 		}
-		at := slices.IndexFunc(all, func(t ticket) bool { return t.ID == args[0] })
-		switch {
-		case len(all) == 0:
-			return usage("there is no ticket %q, nor any other: a ticket block in the configuration makes resources depend on one", args[0])
-		case at < 0:
-			return usage("there is no ticket %q; there are %s", args[0], strings.Join(ticketNames(all), ", "))
-		}
-		found := &all[at].Ticket
 		if question != "" && !*yes {
+			if _, err := preview(cmd.Context(), order); err != nil { // do not ask about a ticket that does not exist
+				return err
+			}
 			if err := confirm(cmd, strings.ReplaceAll(question, "TICKET", args[0])); err != nil {
 				return err
 			}
 		}
-		change(found)
-		if _, err := connect().Request(cmd.Context(), api.Request{By: whoami(), Commands: []cluster.Command{{Ticket: found}}}); err != nil {
-			return fmt.Errorf("%s ticket %s: %w", use, args[0], err)
+		a, err := give(cmd.Context(), order)
+		if err != nil {
+			return err
 		}
-		if *asJSON {
-			return printJSON(cmd.OutOrStdout(), found)
+		if *f.asJSON {
+			return printJSON(cmd.OutOrStdout(), a.Result.Ticket)
 		}
 		fmt.Fprintf(cmd.OutOrStdout(), "ticket %s %s\n", args[0], done)
 		return nil

@@ -87,7 +87,7 @@ location "home" {
 	everywhere("touch /run/start-db")
 	h.screen(1, "no login with ********|does not run again", "resource", "restart", "db")
 	h.screen(3, "failed|no login with ********", "status", "--exit-code")
-	h.screen(0, "db is to be stopped|no login with ********", "events", "-n", "20")
+	h.screen(0, "restarts db|no login with ********", "events", "-n", "20")
 	h.screen(0, "db", "explain", "db")
 	everywhere("rm /run/start-db")
 	h.run("resource", "cleanup", "db")

@@ -125,11 +125,3 @@ func pendingWork() outstanding {
 		return p.Waits, err
 	}
 }
-
-// atRest returns a resource as it is once the cluster has nothing left to do.
-func atRest(cmd *cobra.Command, limit time.Duration, id string) (*api.Resource, error) {
-	if _, err := waitFor(cmd, limit, pendingWork()); err != nil {
-		return nil, err
-	}
-	return resourceNamed(cmd.Context(), id)
-}

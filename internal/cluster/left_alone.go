@@ -75,3 +75,18 @@ func (l *LeftAlone) Remedy() string {
 	return fmt.Sprintf("to have it stopped or moved: %s; to let it run on: send the daemon SIGHUP (see 'ha daemon --help'). Do not kill the daemon: %s would be fenced",
 		strings.Join(l.Undo, ", "), l.Node)
 }
+
+// CannotStop refuses a stop of the whole cluster while something runs that it would not stop.
+func (s *State) CannotStop(now time.Time) *Rejection {
+	for i := range s.Members {
+		m := &s.Members[i]
+		if m.Detached {
+			return reject(RefusedConflict, "services were left running on %s, and nothing can stop them: start ha there first", m.Name)
+		}
+		if alone := s.LeftAlone(m.Name, now); !m.Off() && len(alone.Instances) > 0 {
+			return reject(RefusedConflict, "the cluster was told to leave alone what runs on %s (%s); to have it stopped, first say: %s; to let it run on, stop the daemons instead: systemctl stop ha",
+				m.Name, strings.Join(alone.Instances, ", "), strings.Join(alone.Undo, ", "))
+		}
+	}
+	return nil
+}

@@ -2,7 +2,6 @@ package core
 
 import (
 	"slices"
-	"strings"
 
 	"go.etcd.io/raft/v3/raftpb"
 
@@ -64,15 +63,8 @@ func (c *Core) allLeave() bool {
 
 // leftAlone refuses to stop all services while some node runs what nobody stops.
 func (c *Core) leftAlone() *event.Refusal {
-	for i := range c.state.Members {
-		m := &c.state.Members[i]
-		if m.Detached {
-			return refuse(cluster.RefusedConflict, "services were left running on %s, and nothing can stop them: start ha there first", m.Name)
-		}
-		if alone := c.state.LeftAlone(m.Name, c.now.Wall); !m.Off() && len(alone.Instances) > 0 {
-			return refuse(cluster.RefusedConflict, "the cluster was told to leave alone what runs on %s (%s); to have it stopped, first say: %s; to let it run on, stop the daemons instead: systemctl stop ha",
-				m.Name, strings.Join(alone.Instances, ", "), strings.Join(alone.Undo, ", "))
-		}
+	if r := c.state.CannotStop(c.now.Wall); r != nil {
+		return refuse(r.Kind, "%s", r.Text)
 	}
 	return nil
 }

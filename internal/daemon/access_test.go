@@ -112,7 +112,7 @@ var leastRoles = map[cluster.AccessRole][]string{
 		"POST /v1/session/code", "POST /v1/session", "DELETE /v1/session", "POST /v1/news",
 		"GET /v1/resources/{resource}/reasons", "GET /v1/config/text", "GET /v1/config/history/{revision}/changes",
 		"GET /v1/status", "GET /v1/events", "GET /metrics", "GET /v1/alerts", "GET /v1/state",
-		"GET /v1/verdict", "GET /v1/readiness", "GET /v1/whatif", "GET /v1/timeline", "GET /v1/availability", "GET /v1/drills",
+		"GET /v1/verdict", "GET /v1/readiness", "GET /v1/whatif", "GET /v1/timeline", "GET /v1/availability", "GET /v1/drills", "GET /v1/operations",
 		"GET /v1/situation", "GET /v1/config", "GET /v1/config/history", "GET /v1/pending", "GET /v1/hosts",
 		"GET /v1/health", "GET /v1/health/leader", "GET /v1/resources/{resource}/here", "GET /v1/openapi.json", "GET /v1/whoami",
 		"POST /v1/plan",

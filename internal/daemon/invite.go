@@ -15,23 +15,22 @@ const TokenValid = time.Hour
 
 // Invitation lets one node join.
 type Invitation struct {
-	Token   string
-	Join    string // the command to type on the new node
-	Expires time.Time
-	Command cluster.Command // makes the cluster know the token
+	Token string
+	Join  string        // the command to type on the new node
+	Known cluster.Token // what the cluster must know of the token
 }
 
 func invite(authority *keys.Authority, member netip.AddrPort, valid time.Duration) *Invitation {
 	token := keys.NewToken(authority.Certificate)
 	expires := time.Now().Add(valid).UTC()
 	return &Invitation{
-		Token: token.String(), Expires: expires,
-		Join:    fmt.Sprintf("ha join %s --token %s", link.FormatAddress(member), token),
-		Command: cluster.Command{Token: &cluster.Token{Hash: token.Hash(), Expires: expires}},
+		Token: token.String(),
+		Join:  fmt.Sprintf("ha join %s --token %s", link.FormatAddress(member), token),
+		Known: cluster.Token{Hash: token.Hash(), Expires: expires},
 	}
 }
 
-// Invite makes a token that is good once the cluster has committed its Command.
+// Invite makes a token that is good once the cluster knows it.
 func Invite(root Root, valid time.Duration) (*Invitation, error) {
 	settings, err := ReadSettings(root)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 // post sends an order, or asks for its preview.
 func (n *node) post(token, path string, o api.Order) (code int, c struct {
 	api.Consequences
-	api.Answer
+	Error *api.Refusal
 }) {
 	n.t.Helper()
 	body, _ := json.Marshal(o)
@@ -59,8 +59,9 @@ func TestOrdersDoWhatTheirPreviewsSay(t *testing.T) {
 	give(operator, api.Order{Do: "start", Resource: "job"}, "start", "started")
 	give(operator, api.Order{Do: "standby", Node: n.name, For: time.Hour}, "stop", "stopped")
 	give(operator, api.Order{Do: "online", Node: n.name}, "start", "started")
-	give(operator, api.Order{Do: "ban", Resource: "job", Node: n.name}, "stop", "stopped")
+	give(operator, api.Order{Do: "ban", Resource: "job", Node: n.name, Force: true}, "stop", "stopped")
 	give(operator, api.Order{Do: "clear", Resource: "job"}, "start", "started")
+	give(operator, api.Order{Do: "restart", Resource: "job"}, "restart", "started")
 	for _, do := range []string{"maintenance", "maintenance-off", "cleanup"} {
 		give(operator, api.Order{Do: do}, "", "started")
 	}
@@ -85,9 +86,11 @@ func TestOrdersDoWhatTheirPreviewsSay(t *testing.T) {
 		{admin, api.Order{Do: "apply"}, "400 apply needs a draft"},
 		{admin, api.Order{Do: "rollback", Revision: 9999}, "404"},
 		{admin, api.Order{Do: "fence-confirm", Node: n.name}, "409"},
-		{admin, api.Order{Do: "stop"}, "400 stop needs a resource"},
+		{admin, api.Order{Do: "stop"}, "400 stop needs the field"},
 		{admin, api.Order{Do: "standby", Node: "nobody"}, "404"},
 		{admin, api.Order{Do: "dance"}, "400 there is no order"},
+		{operator, api.Order{Do: "ban", Resource: "job"}, "409 nothing was changed"},
+		{operator, api.Order{Do: "standby", Node: n.name, IfSafe: true}, "409 nothing was changed"},
 		{operator, api.Order{Do: "apply", Draft: &draft}, "403"},
 		{operator, api.Order{Do: "fence", Node: n.name}, "403"},
 	} {

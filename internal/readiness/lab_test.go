@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
@@ -108,7 +109,7 @@ func (s site) play() {
 	s.fails("drill site", "--yes")
 	for _, how := range []string{"", " --fence"} {
 		owner, next := s.atRest()
-		d := ask[cluster.Drill](s, next, "drill site --yes"+how)
+		d := ask[cluster.Drill](s, next, "drill site --yes --watch 1s"+how)
 		if status := ask[api.Status](s, next, "status"); d.From != owner || d.To != next || d.Outage <= 0 || len(status.Moves)+len(status.Moved) > 0 {
 			s.Errorf("from %s to %s: %+v, moves %v %v", owner, next, d, status.Moves, status.Moved)
 		}

@@ -103,6 +103,13 @@ func (s site) form() {
 	s.sh("host1", "ha config show >shown.hcl; ha simulate --save saved.json")
 }
 
+// newClient gives orders with the new program to the old daemons.
+func (s site) newClient() {
+	s.sh("host1", "./ha resource restart worker", "this command carries out the restart", "worker restarted")
+	s.sh("host1", "./ha resource stop worker --dry-run", "stop  worker")
+	s.sh("host1", "./ha node maintenance host2; ./ha node ready host2; ./ha resource cleanup; ./ha apply --yes shown.hcl; ha config show | cmp - shown.hcl")
+}
+
 // running tells each start of a service from any other, and each boot of a host.
 func (s site) running() (all string) {
 	for _, node := range s.lab.Nodes() {
@@ -125,6 +132,7 @@ func (r release) nodeByNode(t *testing.T, old string) {
 	deb := labtest.Share(t, s.lab, labtest.Package(t, "deb"))
 	s.sh("host1", "dpkg-deb -x "+deb+" new; cp new/usr/sbin/ha .")
 	s.form()
+	s.newClient()
 	answers, before := s.answers(), s.running()
 	if strings.Count(before, "infinity") != 2 || !strings.Contains(before, "agent-web") || !strings.Contains(before, "script.state") {
 		t.Fatalf("not all services run:\n%s", before)
@@ -140,6 +148,7 @@ func (r release) nodeByNode(t *testing.T, old string) {
 	s.sh("host1", forward, "one at a time: host2, host3")
 	s.sh("host2", forward, "one at a time: host3")
 	s.sh("host2", "ha ticket grant mixed --yes")
+	s.sh("host2", "ha resource restart worker --dry-run", "restart  worker")
 	for _, node := range []string{"host2", "host1"} {
 		s.sh(node, put("old")+"systemctl reload ha")
 		s.until(node, "./ha upgrade check >said && grep '"+node+" *online *"+r.version+"' said")

@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
+	"linuxha/internal/ops"
 	"linuxha/internal/scheduler"
 )
 
@@ -67,7 +68,7 @@ func Check(version string, state *cluster.State, status *api.Status) *Report {
 			r.obstacle("unsafe-fence-device", f.Hint, "version %s never uses fence device %s: %s", version, d.ID, f.Reason)
 		}
 	}
-	for _, p := range api.Problems(state, &state.Config) {
+	for _, p := range ops.Problems(state, &state.Config) {
 		if !p.Remark {
 			r.note("configuration", "it stays in force, but a new cluster would refuse it", "%s: %s", p.At, p.Text)
 		}
@@ -117,7 +118,7 @@ func (r *Report) checkPlan(state *cluster.State, status *api.Status) {
 		r.obstacle("no-plan", "correct the configuration first", "version %s cannot plan for this cluster: %v", r.Version, err)
 		return
 	}
-	for _, m := range api.NewPlan(state, &state.Config, plan).Moves {
+	for _, m := range ops.NewPlan(state, &state.Config, plan).Moves {
 		r.obstacle("would-act", "if that is under way, wait; else this version's 'ha simulate' says why", "version %s would %s %s", r.Version, m.What, m.Instance)
 	}
 }

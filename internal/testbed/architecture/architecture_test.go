@@ -44,7 +44,7 @@ var mayImport = map[string][]string{
 	"agent":        {"cadence", "cluster", "core", "settings", "protect"},
 	"driver":       {"cluster", "core"},
 	"install":      {"crm", "daemon"},
-	"upgrade":      {"api", "client", "cluster", "scheduler"},
+	"upgrade":      {"api", "client", "cluster", "ops", "scheduler"},
 	"sim":          {"cluster", "core", "scheduler"},
 	// What would happen, and what has happened.
 	"readiness": {"cluster", "core", "scheduler", "settings"},
@@ -56,9 +56,11 @@ var mayImport = map[string][]string{
 	"status":   {"client", "cluster", "core", "scheduler", "settings"},
 	"health":   {"client", "cluster", "config", "core", "readiness", "status"},
 	"forecast": {"client", "cluster", "config", "core", "readiness", "status"},
-	// The API checks and compares configurations.
-	"api":    {"page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "settings", "timeline", "protect", "redact"},
-	"daemon": {"cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact"},
+	// What a request comes to in a state.
+	"ops": {"client", "cluster", "config", "core", "settings"},
+	// The API serves these.
+	"api":    {"ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "settings", "timeline", "protect", "redact"},
+	"daemon": {"ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact"},
 	"lab":    {"api", "client"},                                               // a client of the clusters that it forms
 	"top":    {"api", "client", "cluster", "health", "readiness", "timeline"}, // shows what the API answers
 	// These run on labs.
@@ -72,7 +74,7 @@ var mayImport = map[string][]string{
 	"crm": {"api", "client", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect", "redact"},
+	"cli": {"ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect", "redact"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader
@@ -83,7 +85,7 @@ var rooms = map[string][]string{
 
 // deterministic packages get time and seeds with their events: no goroutine,
 // clock, randomness or I/O of their own.
-var deterministic = []string{"settings", "cluster", "config", "scheduler", "core", "status", "health"}
+var deterministic = []string{"settings", "cluster", "config", "scheduler", "core", "status", "health", "ops"}
 
 // forbidden imports of deterministic packages, with everything below them.
 var forbidden = []string{

@@ -1,16 +1,17 @@
-package api
+package ops
 
 import (
 	"cmp"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 )
 
 // NewPlan describes, for people and programs, what cfg would change in state and
 // what p would then do.
-func NewPlan(state *cluster.State, cfg *cluster.Config, p *cluster.Plan) *Plan {
-	out := &Plan{Base: state.Revision, Plan: p.WithoutSecrets(), Config: []Change{}, Actions: []PlanAction{}, Moves: []PlanMove{}}
+func NewPlan(state *cluster.State, cfg *cluster.Config, p *cluster.Plan) *client.Plan {
+	out := &client.Plan{Base: state.Revision, Plan: p.WithoutSecrets(), Config: []client.Change{}, Actions: []client.PlanAction{}, Moves: []client.PlanMove{}}
 	old, cfg := config.WithoutAgentRecords(&state.Config), config.WithoutAgentRecords(cfg)
 	out.Config = append(out.Config, config.Diff(old.WithoutSecrets(nil), cfg.WithoutSecrets(old))...)
 	kinds := map[string]map[cluster.ActionKind]bool{}
@@ -32,7 +33,7 @@ func NewPlan(state *cluster.State, cfg *cluster.Config, p *cluster.Plan) *Plan {
 		if a.Kind == cluster.ActionProbe || a.Kind == cluster.ActionMonitor || a.Kind == cluster.ActionCancel || a.Implied {
 			continue
 		}
-		step := PlanAction{Kind: string(a.Kind), Resource: name, Node: a.Node, Reason: a.Reason}
+		step := client.PlanAction{Kind: string(a.Kind), Resource: name, Node: a.Node, Reason: a.Reason}
 		if a.Kind == cluster.ActionFence {
 			step.Detail = a.Detail
 		}
@@ -43,7 +44,7 @@ func NewPlan(state *cluster.State, cfg *cluster.Config, p *cluster.Plan) *Plan {
 		reasons[r.Instance] = r.Summary
 	}
 	for _, pl := range p.Placements {
-		m := PlanMove{Instance: pl.Instance, From: pl.Current, To: pl.Node, Role: pl.Role, What: happens(&pl, kinds[pl.Instance]), Reason: reasons[pl.Instance]}
+		m := client.PlanMove{Instance: pl.Instance, From: pl.Current, To: pl.Node, Role: pl.Role, What: happens(&pl, kinds[pl.Instance]), Reason: reasons[pl.Instance]}
 		if m.What == "restart" || m.What == "reload" || m.What == "promote" || m.What == "demote" {
 			m.Reason = cmp.Or(cause(pl.Instance, actions[pl.Instance]), m.Reason)
 		}

@@ -1,4 +1,4 @@
-package api
+package ops
 
 import (
 	"testing"
@@ -48,6 +48,14 @@ func TestCause(t *testing.T) {
 		}
 		if got := cause("web", actions); got != tt.want {
 			t.Errorf("%+v: %q, want %q", tt.causes, got, tt.want)
+		}
+	}
+}
+
+func TestUnmeasuredSize(t *testing.T) {
+	for instances, want := range map[int]int{3003: 0, 5000: 1} {
+		if got := Unmeasured(&cluster.Plan{Reasons: make([]cluster.Reason, instances)}); len(got) != want {
+			t.Errorf("%d instances: %v, want %d remarks", instances, got, want)
 		}
 	}
 }

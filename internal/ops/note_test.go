@@ -1,4 +1,4 @@
-package api
+package ops
 
 import (
 	"testing"
@@ -22,7 +22,7 @@ func TestNote(t *testing.T) {
 		{"resource \"web\" {\n agent = \"systemd:nginx\"\n}\nnode \"a\" { maintenance = true }\n", "a out of standby, a in maintenance"},
 		{"resource \"db\" {\n agent = \"systemd:nginx\"\n}\n", "resource db added, a out of standby, resource web removed"},
 	} {
-		if got := note(before, parse(tt.after)); got != tt.want {
+		if got := summarise(before, parse(tt.after)); got != tt.want {
 			t.Errorf("%q, want %q", got, tt.want)
 		}
 	}

@@ -1,10 +1,11 @@
-package api
+package ops
 
 import (
 	"cmp"
 	"strings"
 	"unicode"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -14,8 +15,8 @@ const (
 	maxNote = 4096
 )
 
-// checkTexts refuses a request whose names or notes are too long, or are not one line of text.
-func checkTexts(state *cluster.State, r *Request) (no *Refusal) {
+// CheckTexts refuses a request whose names or notes are too long, or are not one line of text.
+func CheckTexts(state *cluster.State, r *client.Request) (no *client.Refusal) {
 	check := func(what string, limit int, texts ...string) {
 		for _, text := range texts {
 			no = cmp.Or(no, checkText(what, limit, text))
@@ -52,6 +53,9 @@ func checkTexts(state *cluster.State, r *Request) (no *Refusal) {
 				node(m.Node, m.Away)
 			}
 		}
+		if c.Restart != nil {
+			resource(c.Restart.Resource)
+		}
 		if c.Attribute != nil {
 			check("attribute name", maxNote, c.Attribute.Name)
 		}
@@ -68,7 +72,7 @@ func checkTexts(state *cluster.State, r *Request) (no *Refusal) {
 	return no
 }
 
-func checkText(what string, limit int, text string) *Refusal {
+func checkText(what string, limit int, text string) *client.Refusal {
 	switch {
 	case len(text) > limit:
 		return refusal(cluster.RefusedInvalid, "the %s %.40q... has %d bytes; the limit is %d", what, text, len(text), limit)

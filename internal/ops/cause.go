@@ -1,4 +1,4 @@
-package api
+package ops
 
 import "linuxha/internal/cluster"
 

@@ -1,4 +1,4 @@
-package api
+package ops
 
 import (
 	"fmt"
@@ -12,10 +12,10 @@ import (
 // are all that run.
 const fewServices = 2
 
-// removals says, in plain words, what cfg takes away that may be meant by nobody: a
+// Removals says, in plain words, what cfg takes away that may be meant by nobody: a
 // file that was cut off, or one of another cluster, looks the same as one that is
 // meant (SAFETY.md 12).
-func removals(state *cluster.State, cfg *cluster.Config) []string {
+func Removals(state *cluster.State, cfg *cluster.Config) []string {
 	var out []string
 	if devices := state.Config.FenceDevices(); len(devices) > 0 && len(cfg.FenceDevices()) == 0 {
 		what := "the last fence device, " + devices[0].ID

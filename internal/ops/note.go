@@ -1,4 +1,4 @@
-package api
+package ops
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/settings"
@@ -14,8 +15,8 @@ import (
 // mostNoted is how many changes of one configuration the event log names.
 const mostNoted = 6
 
-// note sums up in a few words what a new configuration changes, for the event log.
-func note(old, new *cluster.Config) string {
+// summarise sums up in a few words what a new configuration changes, for the event log.
+func summarise(old, new *cluster.Config) string {
 	var out []string
 	old, out = noteHolds(old, new)
 	for _, c := range config.Diff(old, new) {
@@ -58,11 +59,11 @@ func noteHolds(old, new *cluster.Config) (rest *cluster.Config, out []string) {
 }
 
 // noteNode tells of standby and maintenance in their own words.
-func noteNode(old, new *cluster.Config, c Change) string {
+func noteNode(old, new *cluster.Config, c config.Change) string {
 	var out []string
-	for _, mode := range []string{"standby", "maintenance"} {
-		hold := cluster.Hold{Kind: cluster.HoldKind(mode), Node: c.Name}
-		was, is := old.Has(hold), new.Has(hold)
+	for _, mode := range []string{config.Standby, config.Maintenance} {
+		h := cluster.Hold{Kind: cluster.HoldKind(mode), Node: c.Name}
+		was, is := old.Has(h), new.Has(h)
 		switch {
 		case is && !was:
 			out = append(out, c.Name+" in "+mode)
@@ -105,9 +106,9 @@ func without(pairs []cluster.NVPair, name string) (out []cluster.NVPair) {
 	return out
 }
 
-// asked tells of orders that leave no trace in the configuration who gave them. Transient
+// AuditCommands returns events that record who sent log commands, rather than an order. Transient
 // attributes that root sets are left out: agents set them all the time.
-func asked(r *Request, root bool) (out []cluster.Command) {
+func AuditCommands(r *client.Request, root bool) (out []cluster.Command) {
 	say := func(kind, resource, node, format string, args ...any) {
 		out = append(out, cluster.Command{Event: &cluster.Event{Kind: kind, Resource: resource, Node: node, Text: r.By + " " + fmt.Sprintf(format, args...), Details: cluster.Ordered(r.By)}})
 	}
@@ -142,8 +143,8 @@ func asked(r *Request, root bool) (out []cluster.Command) {
 	return out
 }
 
-// askedWithoutCommand tells who gave an order that no event can travel with; nil for all others.
-func askedWithoutCommand(r *Request) *cluster.Event {
+// AuditWithoutCommand tells who gave an order that no event can travel with; nil for all others.
+func AuditWithoutCommand(r *client.Request) *cluster.Event {
 	switch {
 	case r.Refresh != nil:
 		return &cluster.Event{Kind: "resource", Resource: r.Refresh.Resource, Node: r.Refresh.Node, Details: cluster.Ordered(r.By),
@@ -154,4 +155,21 @@ func askedWithoutCommand(r *Request) *cluster.Event {
 		return &cluster.Event{Kind: "fencing", Node: r.Confirm, Text: r.By + " says that " + r.Confirm + " is off", Details: cluster.Ordered(r.By)}
 	}
 	return nil
+}
+
+// Sign names the sender of a request, also in the commands that record one.
+func Sign(r *client.Request, by string) {
+	r.By = by
+	for _, x := range r.Commands {
+		switch {
+		case x.Config != nil:
+			x.Config.By = by
+		case x.Stop != nil:
+			x.Stop.By = by
+		case x.Restart != nil:
+			x.Restart.By = by
+		case x.Access != nil:
+			x.Access.By = by
+		}
+	}
 }

@@ -1,7 +1,8 @@
-package api
+package ops
 
 import (
-	"context"
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,11 +11,10 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/config"
-	"linuxha/internal/core/event"
 )
 
-// invalid is the refusal for what is wrong with a configuration, nil if nothing is.
-func invalid(wrong []config.Problem) *Invalid {
+// Invalid is the refusal for what is wrong with a configuration, nil if nothing is.
+func Invalid(wrong []config.Problem) *client.Invalid {
 	if len(wrong) == 0 {
 		return nil
 	}
@@ -22,14 +22,60 @@ func invalid(wrong []config.Problem) *Invalid {
 	for i, p := range wrong {
 		lines[i] = p.String()
 	}
-	return &Invalid{Refusal: &event.Refusal{Kind: cluster.RefusedInvalid, Text: strings.Join(lines, "\n")}, Problems: wrong}
+	return &client.Invalid{Refusal: &client.Refusal{Kind: cluster.RefusedInvalid, Text: strings.Join(lines, "\n")}, Problems: wrong}
 }
 
-// check returns what is wrong with a configuration, and what is worth knowing of it.
+// Checker checks configurations against a state.
+type Checker struct {
+	State *cluster.State
+	// Restores: the configuration was in force before, so an unsafe fence device in it is only a remark.
+	Restores bool
+	// Ask has the nodes check the agents that they would run.
+	Ask func(*cluster.Config, []config.Use) []config.Problem
+}
+
+// Admit refuses a request with a configuration that is invalid, or that removes too much. It
+// gives the others a note for the event log.
+func (k Checker) Admit(r *client.Request) error {
+	for _, c := range r.Commands {
+		if c.Config == nil {
+			continue
+		}
+		if no := k.State.CheckDeadlines(c.Config); no != nil { // an older leader would ignore a deadline
+			return rejected(no)
+		}
+		cfg := &c.Config.Config
+		if wrong, _ := k.Check(cfg, false); len(wrong) > 0 {
+			return Invalid(wrong)
+		}
+		if gone := Removals(k.State, cfg); len(gone) > 0 && !r.AllowRemoval {
+			return refusal(cluster.RefusedUnsafe, "this removes %s; set AllowRemoval if that is meant", strings.Join(gone, " and "))
+		}
+		c.Config.Note = cmp.Or(c.Config.Note, summarise(&k.State.Config, cfg))
+	}
+	return nil
+}
+
+// Review checks a document, and puts what it finds to its lines. Remarks on what does not change
+// are left out: they would hide those that matter.
+func (k Checker) Review(doc *config.Document) (warnings []*config.Error, err error) {
+	wrong, remarks := k.Check(doc.Config, false)
+	for _, p := range wrong {
+		err = errors.Join(err, doc.Locate(p))
+	}
+	known := Problems(k.State, &k.State.Config)
+	for _, p := range slices.DeleteFunc(remarks, func(p config.Problem) bool { return slices.Contains(known, p) }) {
+		warnings = append(warnings, doc.Locate(p))
+	}
+	return slices.Concat(doc.Warnings, warnings), err
+}
+
+// Check returns what is wrong with a configuration, and what is worth knowing of it.
 // What is wrong with the running one as well is only worth knowing: it must not stand
 // in the way of another change. So nodes are asked about everything only where somebody
 // wants to read the remarks.
-func (s *server) check(ctx context.Context, state *cluster.State, cfg *cluster.Config, remarked bool) (wrong, remarks []config.Problem) {
+func (k Checker) Check(cfg *cluster.Config, remarked bool) (wrong, remarks []config.Problem) {
+	state := k.State
 	take := func(p config.Problem, old bool) {
 		if old {
 			p.Remark = true
@@ -49,7 +95,7 @@ func (s *server) check(ctx context.Context, state *cluster.State, cfg *cluster.C
 		take(p, slices.Contains(running, p))
 	}
 	for _, p := range config.CheckFenceDevices(cfg, state.Members) {
-		if client.IsRestoring(ctx) || !addsUnsafeDevice(state, cfg, strings.TrimPrefix(p.At, "fence_device ")) {
+		if k.Restores || !addsUnsafeDevice(state, cfg, strings.TrimPrefix(p.At, "fence_device ")) {
 			p.Text, p.Remark = "it is unsafe and is never used: "+p.Text, true
 		}
 		take(p, false)
@@ -59,7 +105,7 @@ func (s *server) check(ctx context.Context, state *cluster.State, cfg *cluster.C
 	if !remarked {
 		uses = changed
 	}
-	for _, p := range s.ask(ctx, state, cfg, uses) {
+	for _, p := range k.Ask(cfg, uses) {
 		if slices.ContainsFunc(wrong, func(w config.Problem) bool { return w.At == p.At && w.Member == p.Member }) {
 			continue // nodes say again what was seen without them
 		}
@@ -87,8 +133,8 @@ func Problems(state *cluster.State, cfg *cluster.Config) []config.Problem {
 // some room for fence devices and the like.
 const measuredSize = 3100
 
-// unmeasured remarks on a plan that is larger than that.
-func unmeasured(p *cluster.Plan) []config.Problem {
+// Unmeasured remarks on a plan that is larger than that.
+func Unmeasured(p *cluster.Plan) []config.Problem {
 	if len(p.Reasons) <= measuredSize { // there is one for each instance
 		return nil
 	}

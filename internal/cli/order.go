@@ -1,0 +1,124 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/client"
+	"linuxha/internal/ops"
+)
+
+// orderFlags are the flags of every command that gives an order.
+type orderFlags struct {
+	cmd            *cobra.Command
+	asJSON, dryRun *bool
+}
+
+func addOrderFlags(cmd *cobra.Command) orderFlags {
+	return orderFlags{cmd, addJSON(cmd), cmd.Flags().Bool("dry-run", false, "show what it would do, and change nothing")}
+}
+
+// show prints what an order would do.
+func (f orderFlags) show(o client.Order) error {
+	v, err := preview(f.cmd.Context(), o)
+	switch out := f.cmd.OutOrStdout(); {
+	case err != nil:
+		return err
+	case *f.asJSON:
+		return printJSON(out, v)
+	default:
+		printConsequences(out, styleOf(out), v)
+		return nil
+	}
+}
+
+func printConsequences(out io.Writer, st style, v *client.Consequences) {
+	fmt.Fprintln(out, "dry run: nothing was changed")
+	printChanges(out, st, v.Config, false)
+	for _, node := range v.Fences {
+		fmt.Fprintln(out, st.bad("this will fence "+node))
+	}
+	switch {
+	case len(v.Moves) > 0:
+		printPlanMoves(out, st, v.Moves)
+	case len(v.Effects) > 0:
+		fmt.Fprintln(out)
+		readyText{out, st}.effects(v.Effects)
+	case len(v.Fences) == 0:
+		fmt.Fprintln(out, "no service is touched")
+	}
+	var problems []string
+	if len(v.Result.Down) > 0 {
+		problems = append(problems, "no other node can run "+strings.Join(v.Result.Down, ", "))
+	}
+	if v.Result.Problem != "" {
+		problems = append(problems, v.Result.Problem)
+	}
+	for _, r := range v.Risks {
+		problems = append(problems, r.Text)
+	}
+	printTroubles(out, st, problems)
+}
+
+// give has an order carried out.
+func give(ctx context.Context, o client.Order) (*client.Answer, error) {
+	if known, err := daemonTakes(ctx, o); err != nil {
+		return nil, err
+	} else if known {
+		a, err := connect().Order(ctx, o)
+		return a, badName(o, err)
+	}
+	a := &client.Answer{}
+	c, err := ops.Run(func() (ops.Env, error) { return clientEnv(ctx) }, o, func(c *ops.Change) (err error) {
+		a.Index, err = send(ctx, c.Request)
+		return err
+	})
+	if err == nil {
+		a.Result = c.Result
+	}
+	return a, badName(o, err)
+}
+
+// preview returns what an order would do.
+func preview(ctx context.Context, o client.Order) (*client.Consequences, error) {
+	if known, err := daemonTakes(ctx, o); err != nil {
+		return nil, err
+	} else if known {
+		v, err := connect().Preview(ctx, o)
+		return v, badName(o, err)
+	}
+	c, err := prepareInClient(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	v, _, err := c.Consequences()
+	if err == nil {
+		v.Effects = []client.Effect{} // only a daemon can forecast
+	}
+	return v, err
+}
+
+// daemonTakes reports whether the daemon can carry the order out. If not, it or another node
+// runs an older version, and this process works the order out.
+func daemonTakes(ctx context.Context, o client.Order) (bool, error) {
+	all, err := connect().Operations(ctx)
+	if errors.Is(err, client.ErrNoRoute) {
+		return false, nil
+	}
+	return slices.ContainsFunc(all, func(op client.Operation) bool { return op.Name == o.Do && op.Unavailable == "" }), err
+}
+
+// badName gives the refusal of an unknown name the exit code of wrong input. That a node has no
+// fence device is no such mistake.
+func badName(o client.Order, err error) error {
+	if no, is := errors.AsType[*client.Refusal](err); is && no.Kind == client.RefusedNotFound && o.Resource+o.Node+o.Ticket != "" && o.Do != "fence" {
+		return usage("%w", err)
+	}
+	return err
+}

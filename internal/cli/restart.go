@@ -1,0 +1,143 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os/signal"
+	"slices"
+	"strconv"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/ops"
+)
+
+func newRestart() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "restart RESOURCE",
+		Short: "Stop a resource and what depends on it, and start it again",
+		Long: "Stop a resource and what depends on it, and start it again on the same node. The cluster completes the restart by itself,\n" +
+			"even if this command, this host or the leader dies. If the stop takes longer than --wait, the resource may start again.",
+		Example: "  ha resource restart nginx",
+		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeResources,
+	}
+	f := addOrderFlags(cmd)
+	wait := cmd.Flags().Duration("wait", ops.RestartLimit, "how long each half may take; 0: do not wait")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		ctx, out := cmd.Context(), cmd.OutOrStdout()
+		order := client.Order{Do: "restart", Resource: args[0], For: max(*wait, 0)}
+		if *f.dryRun {
+			return f.show(order)
+		}
+		r, err := resourceNamed(ctx, args[0])
+		if err != nil {
+			return err
+		}
+		d, err := beginDiary(ctx, concerns(r))
+		if err != nil {
+			return err
+		}
+		inCluster, err := daemonTakes(ctx, order)
+		if err != nil {
+			return err
+		}
+		limit, stopped := cmp.Or(order.For, ops.RestartLimit), false
+		if inCluster {
+			a, err := give(ctx, order)
+			switch {
+			case err != nil:
+				return err
+			case *wait <= 0 && *f.asJSON:
+				return printJSON(out, map[string]any{"resource": r.ID})
+			case *wait <= 0:
+				fmt.Fprintf(out, "%s is restarting; 'ha wait' waits for the end of that\n", r.ID)
+				return nil
+			}
+			if stopped, err = awaitRestartStop(ctx, limit, a.Index, d); err != nil {
+				return fmt.Errorf("the cluster completes the restart of %s by itself, but its outcome is not known here: %w", r.ID, err)
+			}
+		} else {
+			var stop, release func()
+			ctx, stop = signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP) // the terminal may depend on the service
+			defer stop()
+			stopped, release, err = restartByScript(ctx, cmd, order, limit)
+			defer release()
+			if err != nil {
+				return err
+			}
+		}
+		again := func(now *client.Resource) bool { // it need not be better than it was
+			return len(runsOn(now)) > 0 && (now.State == r.State || well(now) && r.State != "promoted")
+		}
+		now, err := settleForGood(ctx, limit, named(r.ID), again)
+		if err != nil || now == nil {
+			return fmt.Errorf("restart %s: waiting for its start: %w", r.ID, cmp.Or(err, errRemoved))
+		}
+		on, troubles := runsOn(now), d.read(ctx)
+		if *f.asJSON {
+			err = printJSON(out, map[string]any{"resource": r.ID, "on": on, "state": now.State, "restarted": stopped && again(now), "troubles": troubles})
+		} else {
+			printTroubles(out, styleOf(out), troubles)
+		}
+		switch {
+		case err != nil:
+			return err
+		case !stopped:
+			return fmt.Errorf("%s could not be stopped; it is %s", r.ID, now.State)
+		case !again(now):
+			return fmt.Errorf("%s was stopped, and does not run again: it is %s; see 'ha status'", r.ID, now.State)
+		case !*f.asJSON:
+			fmt.Fprintf(out, "%s restarted on %s\n", r.ID, orNone(on))
+		}
+		return nil
+	}
+	return cmd
+}
+
+// awaitRestartStop waits for the end of a restart's first step, and reports whether it has succeeded.
+func awaitRestartStop(ctx context.Context, limit time.Duration, id uint64, d *diary) (stopped bool, err error) {
+	const margin = 15 * time.Second // for the leader to end a step that has timed out
+	err = waitStatus(ctx, limit+margin, func(s *client.Status) bool {
+		return s.Index >= id && !slices.ContainsFunc(s.Restarts, func(x client.Restart) bool { return x.ID == id && x.Step == cluster.RestartStopping })
+	})
+	if err != nil {
+		return false, err
+	}
+	stopped = true
+	err = connect().Events(ctx, d.from, false, func(e *client.Event) error {
+		if e.Details[cluster.RestartEnded] == strconv.FormatUint(id, 10) && e.Details[cluster.RestartFailedIn] == string(cluster.RestartStopping) {
+			stopped = false
+		}
+		return nil
+	})
+	return stopped, err
+}
+
+// restartByScript stops a resource and lets it start again, in a cluster that cannot do so by
+// itself. The caller calls release when the resource runs.
+func restartByScript(ctx context.Context, cmd *cobra.Command, o client.Order, limit time.Duration) (stopped bool, release func(), err error) {
+	c, err := prepareInClient(ctx, o)
+	if err != nil {
+		return false, func() {}, err
+	}
+	fmt.Fprintf(cmd.ErrOrStderr(), "warning: a node runs an older version of ha, so this command carries out the restart; if it is killed, run 'ha resource start %s'\n", o.Resource)
+	script, always := c.Script(), context.WithoutCancel(ctx)
+	release = func() { _ = sendStep(always, script.Release) } // 'ha status' shows what is left
+	if err := sendStep(always, script.Stop); err != nil {
+		return false, release, fmt.Errorf("restart %s: %w", o.Resource, err)
+	}
+	down := func(r *client.Resource) bool { return len(runsOn(r)) == 0 }
+	_, now, waiting := settle(ctx, limit, named(o.Resource), down)
+	if err := sendStep(always, script.Start); err != nil {
+		return false, release, fmt.Errorf("restart %s: it is stopped and could not be started again; use 'ha resource start %[1]s': %w", o.Resource, err)
+	}
+	if waiting != nil {
+		return false, release, fmt.Errorf("restart %s: waiting for its stop: %w", o.Resource, waiting)
+	}
+	return now == nil || down(now), release, nil
+}

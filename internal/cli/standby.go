@@ -1,0 +1,151 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+)
+
+func newStandby() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "standby NODE",
+		Short: "Move everything off a node and keep it empty",
+		Long: "Move everything off a node, keep it empty, and wait until its services run elsewhere. A service that no other node can run\n" +
+			"stops: on a terminal the command asks first, and with --if-safe it refuses. Use --if-safe for rolling updates.\n\n" +
+			"The exit code is 3 if the node is in standby and a service has failed to start on its new node.",
+		Example: "  ha node standby alpha\n  ha node standby alpha --if-safe && ssh alpha reboot",
+		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeNodes,
+	}
+	f, lasts := addOrderFlags(cmd), addFor(cmd, true)
+	ifSafe := cmd.Flags().Bool("if-safe", false, "refuse if a service would be left down, and fail unless all have started in time")
+	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
+	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait for the stops, and then for the starts; 0: do not wait")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		ctx, out, node := cmd.Context(), cmd.OutOrStdout(), args[0]
+		order := client.Order{Do: "standby", Node: node, For: *lasts, IfSafe: *ifSafe}
+		if *f.dryRun {
+			return f.show(order)
+		}
+		if !*yes && !*ifSafe && onTerminal() {
+			if err := confirmOutage(cmd, order); err != nil {
+				return err
+			}
+		}
+		before, err := connect().Status(ctx)
+		if err != nil {
+			return err
+		}
+		var ran []string
+		if i := slices.IndexFunc(before.Nodes, func(n client.Node) bool { return n.Name == node }); i >= 0 {
+			ran = slices.Concat(before.Nodes[i].Running, before.Nodes[i].Starting)
+		}
+		d, err := beginDiary(ctx, func(e *client.Event) bool { return e.Node == node || slices.Contains(ran, e.Resource) })
+		if err != nil {
+			return err
+		}
+		a, err := give(ctx, order)
+		if err != nil {
+			return err
+		}
+		h := cluster.Hold{Kind: cluster.HoldStandby, Node: node}
+		until, err := deadlineOf(ctx, h, *lasts)
+		if err != nil {
+			return err
+		}
+		result := map[string]any{"node": node, "standby": "true", "until": until}
+		var troubles, failed []string
+		if *wait > 0 {
+			if err := waitStatus(ctx, *wait, func(s *client.Status) bool { return empty(s, node) }); err != nil {
+				return fmt.Errorf("%s is in standby, but resources still run there: %w", node, err)
+			}
+			var late error
+			if failed, late = awaitTakeover(ctx, *wait, before, ran, a.Result.Down); late != nil && *ifSafe {
+				return fmt.Errorf("%s is in standby, but its services have not started elsewhere yet: %w", node, late)
+			}
+			if troubles = append(d.read(ctx), homeless(ctx, ran)...); late != nil {
+				troubles = append(troubles, "its services have not started elsewhere yet: "+late.Error())
+			}
+			result["troubles"], result["down"] = troubles, slices.Concat([]string{}, a.Result.Down, failed)
+		}
+		if *f.asJSON {
+			err = printJSON(out, result)
+		} else {
+			printTroubles(out, styleOf(out), troubles)
+			fmt.Fprintln(out, node, "is in standby"+deadlineText(h, until))
+		}
+		if err == nil && len(failed) > 0 {
+			return &ExitError{ExitTrouble, fmt.Errorf("%s did not start on another node; see 'ha status', or undo the standby with '%s'", strings.Join(failed, ", "), h.Undo())}
+		}
+		return err
+	}
+	return cmd
+}
+
+// confirmOutage asks before a standby that leaves a service down.
+func confirmOutage(cmd *cobra.Command, o client.Order) error {
+	v, err := preview(cmd.Context(), o)
+	if err != nil || len(v.Result.Down) == 0 {
+		return err
+	}
+	return confirm(cmd, fmt.Sprintf("No other node can run %s, so the standby of %s causes an outage. Continue?", strings.Join(v.Result.Down, ", "), o.Node))
+}
+
+// awaitTakeover waits until the instances that ran on a node run elsewhere, and returns the
+// services for which the cluster has given that up. Those in down are not expected to run.
+func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Status, ran, down []string) (failed []string, err error) {
+	type need struct {
+		service  string
+		promoted bool
+	}
+	needs, moved := map[string]need{}, map[string]bool{} // by primitive
+	for _, instance := range ran {
+		moved[cluster.ConfiguredID(instance)] = true
+	}
+	for i := range before.Resources {
+		top := &before.Resources[i]
+		for _, p := range primitivesOf(top) {
+			isDevice := slices.ContainsFunc(before.Devices, func(d client.Device) bool { return d.ID == p.ID })
+			if moved[p.ID] && !isDevice && !slices.Contains(down, top.ID) {
+				needs[p.ID] = need{top.ID, len(p.PromotedOn()) > 0}
+			}
+		}
+	}
+	if len(needs) == 0 {
+		return nil, nil
+	}
+	awaited := func(s *client.Status) *client.Resource {
+		all := &client.Resource{}
+		for i := range s.Resources {
+			stopped := strings.EqualFold(s.Resources[i].Target, "stopped")
+			for _, p := range primitivesOf(&s.Resources[i]) {
+				if stopped = stopped || strings.EqualFold(p.Target, "stopped"); needs[p.ID].service != "" && !stopped {
+					all.Members = append(all.Members, *p)
+				}
+			}
+		}
+		return all
+	}
+	missing := func(all *client.Resource) (services []string) {
+		for _, p := range all.Members {
+			serves := func(i client.Instance) bool {
+				return !i.Unknown && i.Failed == "" && (!needs[p.ID].promoted || i.Role == "promoted")
+			}
+			if !slices.ContainsFunc(p.On, serves) {
+				services = append(services, needs[p.ID].service)
+			}
+		}
+		return slices.Compact(services)
+	}
+	last, err := settleForGood(ctx, limit, awaited, func(all *client.Resource) bool { return len(missing(all)) == 0 })
+	if err != nil {
+		return nil, err
+	}
+	return missing(last), nil
+}

@@ -1,0 +1,165 @@
+package ops
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+)
+
+// argument is a field of an order, by its name in JSON.
+type argument string
+
+const (
+	resource      argument = "resource"
+	node          argument = "node"
+	ticket        argument = "ticket"
+	lasts         argument = "for"
+	promoted      argument = "promoted"
+	force         argument = "force"
+	ifSafe        argument = "if_safe"
+	off           argument = "off"
+	tokenHash     argument = "token_hash"
+	draft         argument = "draft"
+	configuration argument = "config"
+	revision      argument = "revision"
+	base          argument = "base"
+	note          argument = "note"
+	allowRemoval  argument = "allow_removal"
+)
+
+// given is an argument, and whether an order has it.
+type given struct {
+	argument
+	set     bool
+	meaning string
+}
+
+func argumentsOf(o *client.Order) []given {
+	return []given{
+		{resource, o.Resource != "", "The name of a resource"},
+		{node, o.Node != "", "The name of a node"},
+		{ticket, o.Ticket != "", "The name of a ticket"},
+		{lasts, o.For != 0, "Nanoseconds after which a ban, standby, maintenance or token ends, or an unconfirmed configuration is rolled back. " +
+			"Of a restart, the time limit of the stop and of the start (2 minutes by default)."},
+		{promoted, o.Promoted, "Ban only the promoted role"},
+		{force, o.Force, "Ban the resource even if it then stops"},
+		{ifSafe, o.IfSafe, "Refuse if a service would be left down"},
+		{off, o.Off, "Power the node off instead of rebooting it"},
+		{tokenHash, o.TokenHash != "", "The hash of a join token, which `ha token` makes on a node"},
+		{draft, o.Draft != nil, "A configuration as text, as returned by `GET /v1/config/text`"},
+		{configuration, o.Config != nil, "A configuration as JSON, as in `GET /v1/config`"},
+		{revision, o.Revision != 0, "A revision from `GET /v1/config/history`"},
+		{base, o.Base != 0, "Refuse unless the running configuration has this revision"},
+		{note, o.Note != "", "Text for the event log, in place of a summary of the changes"},
+		{allowRemoval, false, "Let the change remove the last fence device, or many running services"}, // released clients send it with any order
+	}
+}
+
+func names(arguments []argument) []string {
+	out := []string{}
+	for _, a := range arguments {
+		out = append(out, string(a))
+	}
+	return out
+}
+
+// says makes an audit text from a template.
+func says(template string) func(*client.Order) string {
+	return func(o *client.Order) string {
+		return strings.NewReplacer("RESOURCE", o.Resource, "NODE", o.Node, "TICKET", o.Ticket, "REVISION", strconv.FormatUint(o.Revision, 10)).Replace(template)
+	}
+}
+
+func (op *operation) checkArguments(s *cluster.State, o *client.Order) *client.Refusal {
+	for _, a := range argumentsOf(o) {
+		switch needed := slices.Contains(op.needs, a.argument); {
+		case needed && !a.set:
+			return refusal(cluster.RefusedInvalid, "%s needs the field %q", op.name, a.argument)
+		case a.set && !needed && !slices.Contains(op.takes, a.argument):
+			return refusal(cluster.RefusedInvalid, "%s does not take the field %q", op.name, a.argument)
+		}
+	}
+	switch {
+	case op.either && o.Resource != "" && o.Node != "":
+		return refusal(cluster.RefusedInvalid, "%s is for a resource or a node, not for both", op.name)
+	case o.For < 0 || o.For > cluster.MaxDeadline:
+		return refusal(cluster.RefusedInvalid, "%q must be positive and at most 366 days", lasts)
+	}
+	return cmp.Or(
+		checkText("note", maxNote, o.Note), checkText("token hash", maxName, o.TokenHash),
+		op.checkResource(s, o.Resource), op.checkNode(s, o), checkTicket(s, o.Ticket),
+	)
+}
+
+func (op *operation) checkResource(s *cluster.State, id string) *client.Refusal {
+	if id == "" || s.Config.FindResource(id) != nil || op.mayBeGone == resource && isLeft(s, id) {
+		return nil
+	}
+	var known []string
+	var walk func(rs []cluster.Resource)
+	walk = func(rs []cluster.Resource) {
+		for i := range rs {
+			known = append(known, rs[i].ID)
+			walk(rs[i].Children)
+		}
+	}
+	walk(s.Config.Resources)
+	if len(known) == 0 {
+		return unknown("resource", id, nil, "'ha apply FILE' configures the first")
+	}
+	return unknown("resource", id, known, "'ha status' lists them")
+}
+
+// isLeft reports whether the state knows a name that is not configured: an instance, or a resource that was removed.
+func isLeft(s *cluster.State, id string) bool {
+	is := func(name string) bool { return name == id || cluster.ConfiguredID(name) == id }
+	return s.Culprit(id) != nil || slices.ContainsFunc(failing(s), is) || slices.ContainsFunc(s.Members, func(m cluster.Member) bool {
+		return slices.ContainsFunc(m.History, func(h cluster.ResourceHistory) bool { return is(h.ID) })
+	})
+}
+
+func (op *operation) checkNode(s *cluster.State, o *client.Order) *client.Refusal {
+	if o.Node == "" || s.Member(o.Node) != nil {
+		return nil
+	}
+	if op.mayBeGone == node && slices.ContainsFunc(s.Config.Locations, func(l cluster.Location) bool { return l.Node == o.Node }) {
+		return nil
+	}
+	var known []string
+	for i := range s.Members {
+		known = append(known, s.Members[i].Name)
+	}
+	return unknown("node", o.Node, known, "there are "+someOf(known))
+}
+
+func checkTicket(s *cluster.State, id string) *client.Refusal {
+	var known []string
+	for _, t := range s.Tickets {
+		known = append(known, t.ID)
+	}
+	for _, r := range s.Config.TicketRules {
+		known = append(known, r.Ticket)
+	}
+	switch slices.Sort(known); {
+	case id == "" || slices.Contains(known, id):
+		return nil
+	case known == nil:
+		return unknown("ticket", id, nil, "a ticket block in the configuration makes resources depend on one")
+	}
+	return unknown("ticket", id, nil, "there are "+someOf(slices.Compact(known)))
+}
+
+// unknown refuses a name, with the nearest known one or else a hint.
+func unknown(kind, name string, known []string, hint string) *client.Refusal {
+	if no := checkText(kind+" name", maxName, name); no != nil {
+		return no
+	}
+	if near := cluster.Nearest(name, known); near != "" {
+		hint = "did you mean " + strconv.Quote(near) + "?"
+	}
+	return refusal(cluster.RefusedNotFound, "there is no %s %q; %s", kind, name, hint)
+}

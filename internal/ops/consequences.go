@@ -1,0 +1,82 @@
+package ops
+
+import (
+	"fmt"
+	"slices"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+)
+
+// applied returns the state after commands.
+func (c *Change) applied(commands ...cluster.Command) (*cluster.State, error) {
+	next, no := c.env.State.Suppose(c.env.Now, commands...)
+	if no != nil {
+		return nil, rejected(no)
+	}
+	return next, nil
+}
+
+// outcome returns the state after the order, and what the scheduler would do in it.
+func (c *Change) outcome() (next *cluster.State, plan *cluster.Plan, err error) {
+	if c.plan != nil {
+		return c.next, c.plan, nil
+	}
+	if suppose := c.operation.suppose; suppose != nil {
+		next, err = suppose(c)
+	} else {
+		next, err = c.applied(c.Request.Commands...)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	if plan, err = c.env.Schedule(next); err != nil {
+		return nil, nil, refusal(cluster.RefusedInvalid, "%v", err)
+	}
+	c.next, c.plan = next, plan
+	return next, plan, nil
+}
+
+// Restarts reports whether the order is a restart, whose next state is only its first step.
+func (c *Change) Restarts() bool {
+	return len(c.Request.Commands) > 0 && c.Request.Commands[0].Restart != nil
+}
+
+// Consequences returns what the scheduler would do after the order, and in which state.
+func (c *Change) Consequences() (*client.Consequences, *cluster.State, error) {
+	s := c.env.State
+	next, scheduled, err := c.outcome()
+	if err != nil {
+		return nil, nil, err
+	}
+	plan := NewPlan(s, &next.Config, scheduled)
+	v := &client.Consequences{Moves: plan.Moves, Removes: Removals(s, &next.Config), Result: c.Result}
+	if change := c.configChange(); c.Document != nil || change != nil && change.Trial != nil {
+		v.Config = plan.Config
+	}
+	if c.Restarts() {
+		asRestarts(v.Moves, c.order.Resource)
+	}
+	turn := map[string]int{} // of each instance's last action
+	for i, a := range plan.Actions {
+		turn[a.Resource] = i
+		if a.Kind == string(cluster.ActionFence) && a.Detail != string(cluster.FenceOn) {
+			v.Fences = append(v.Fences, a.Node)
+		}
+	}
+	agreed := fmt.Append(nil, v.Config, v.Removes, v.Fences)
+	for _, m := range v.Moves {
+		agreed = fmt.Appendln(agreed, m.What, m.Instance, m.From, m.To)
+	}
+	v.Consent = hashOf(agreed)[:16]
+	slices.SortStableFunc(v.Moves, func(a, b client.PlanMove) int { return turn[a.Instance] - turn[b.Instance] })
+	return v, next, nil
+}
+
+func (c *Change) checkConsent() error {
+	v, _, err := c.Consequences()
+	if err == nil && v.Consent != c.order.Consent {
+		return refusal(client.RefusedChanged, "nothing was done: the cluster has changed since the preview, and this would now do something else")
+	}
+	return err
+}

@@ -1,0 +1,36 @@
+package ops
+
+import (
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+)
+
+// Due returns the commands for one deadline that has passed, nil if none has. A trial goes
+// first: the end of a maintenance must not let a configuration act that nobody has confirmed.
+func Due(s *cluster.State, now time.Time) []cluster.Command {
+	change := &cluster.ConfigChange{Base: s.Revision, By: "the cluster"}
+	if t := s.Trial; t != nil && !now.Before(t.Until) {
+		change.Config, change.Trial = *config.TakeBack(&s.Config, t.Before), &cluster.TrialChange{End: true}
+		change.Note = "what was not confirmed is taken back"
+		return []cluster.Command{{Config: change}}
+	}
+	for _, d := range s.Deadlines {
+		if !now.Before(d.Until) && s.Config.Has(d.Hold) {
+			change.Config, change.Deadline = *config.Editable(&s.Config), &cluster.DeadlineChange{Hold: d.Hold}
+			change.Note = d.Hold.String() + " has run out"
+			config.SetHold(&change.Config, d.Hold, false)
+			return []cluster.Command{{Config: change}}
+		}
+	}
+	if d := s.Chronicle.OpenDrill(); d != nil && now.After(d.Deadline()) {
+		return []cluster.Command{d.AtDeadline()}
+	}
+	for _, x := range s.Restarts {
+		if now.After(x.Until) {
+			return []cluster.Command{{Restart: &cluster.Restart{ID: x.ID, Step: x.Step}}}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,137 @@
+package ops
+
+import (
+	"fmt"
+	"slices"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+	"linuxha/internal/core/fencing"
+	"linuxha/internal/settings"
+)
+
+// setHold begins or ends an override. One that begins again without a deadline loses the old one.
+func (c *Change) setHold(h cluster.Hold, on bool) (*cluster.ConfigChange, error) {
+	change := c.edit()
+	if on && (c.order.For != 0 || !c.env.State.Until(h).IsZero()) {
+		change.Deadline = &cluster.DeadlineChange{Hold: h, For: c.order.For}
+	}
+	if config.SetHold(&change.Config, h, on); change.Config.Has(h) != on {
+		return nil, refusal(cluster.RefusedConflict, "another block of the configuration decides on %s: change that with 'ha config edit'", h)
+	}
+	return change, nil
+}
+
+// setMode begins or ends a standby or a maintenance.
+func setMode(kind cluster.HoldKind, on bool) func(*Change) error {
+	return func(c *Change) error {
+		o := &c.order
+		// A transient attribute, as from crm_standby -l reboot, would override the configuration.
+		if m := c.env.State.Member(o.Node); m != nil {
+			if value := m.Attribute(string(kind)); value != "" && settings.IsTrue(value) != on {
+				c.add(cluster.Command{Attribute: &cluster.AttributeChange{Node: o.Node, Name: string(kind), Delete: true}})
+			}
+		}
+		_, err := c.setHold(cluster.Hold{Kind: kind, Resource: o.Resource, Node: o.Node}, on)
+		return err
+	}
+}
+
+// keepsServices notes the services that a standby leaves down, and with IfSafe refuses it for them.
+func keepsServices(c *Change) error {
+	next, plan, err := c.outcome()
+	if err != nil {
+		if c.order.IfSafe {
+			return err
+		}
+		return nil // a node can be drained even if no plan can be made
+	}
+	down := leftDown(c.env.State, plan)
+	if c.order.IfSafe && c.env.Unable != nil {
+		unable, err := c.env.Unable(next)
+		if err != nil {
+			return err
+		}
+		down = append(down, slices.DeleteFunc(unable, func(id string) bool {
+			return slices.Contains(down, id) || !slices.Contains(runsOn(c.env.State, next.Config.FindResource(id)), c.order.Node)
+		})...)
+	}
+	if c.Result.Down = down; c.order.IfSafe && len(down) > 0 {
+		return refusal(cluster.RefusedUnsafe, "nothing was changed: with %s in standby, no node could run %s; 'ha ready' shows why", c.order.Node, someOf(down))
+	}
+	return nil
+}
+
+// leftDown lists the services of which a plan stops a part, or the primary, without a replacement.
+func leftDown(s *cluster.State, plan *cluster.Plan) (down []string) {
+	ran, runs := map[string]bool{}, map[string]bool{}
+	for _, g := range s.Grants { // also of what is still starting
+		v := s.Agreed().ServiceOf(g.Resource)
+		ran[g.Resource] = ran[g.Resource] || v != nil && (!v.Promotable || g.Role == cluster.GrantPromoted)
+	}
+	for _, p := range plan.Placements {
+		v := s.Agreed().ServiceOf(p.Resource)
+		runs[p.Resource] = runs[p.Resource] || v != nil && placed(p, v.Promotable)
+	}
+	for _, v := range s.Agreed().Services() {
+		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool { return ran[id] && !runs[id] }) {
+			down = append(down, v.ID)
+		}
+	}
+	return down
+}
+
+// leavesStandby notes that a node stays in standby for a reason that no command sets.
+func leavesStandby(c *Change) error {
+	_, plan, err := c.outcome()
+	if err == nil && slices.ContainsFunc(plan.Nodes, func(n cluster.NodeOutcome) bool {
+		return n.Name == c.order.Node && n.State == string(cluster.HoldStandby)
+	}) {
+		c.Result.Problem = fmt.Sprintf(`%s is still in standby, because of a failure with on_fail = "standby" or a rule in the configuration; `+
+			"after a failure, run 'ha resource cleanup --node %[1]s'", c.order.Node)
+	}
+	return nil
+}
+
+func fence(c *Change) error {
+	c.Request.Fence = &client.FenceRequest{Node: c.order.Node, Action: cluster.FenceReboot}
+	if c.order.Off {
+		c.Request.Fence.Action = cluster.FenceOff
+	}
+	return nil
+}
+
+func confirmOff(c *Change) error {
+	c.Request.Confirm = c.order.Node
+	return nil
+}
+
+// supposeFenced returns the state once the leader has the node for off.
+func supposeFenced(c *Change) (*cluster.State, error) {
+	s := c.env.State
+	m := s.Member(c.order.Node)
+	var commands []cluster.Command
+	switch f := c.Request.Fence; {
+	case f != nil && !s.Agreed().Fencing:
+		return nil, refusal(cluster.RefusedUnsafe, "fencing is switched off in the configuration")
+	case f != nil && len(fencing.Routes(s, m.Name, f.Action)) == 0:
+		return nil, refusal(cluster.RefusedNotFound, "no fence device can %s %s", f.Action, m.Name)
+	case f == nil && m.State != cluster.NodeLost && !m.Cut && !m.Detached:
+		return nil, refusal(cluster.RefusedConflict, "%s is %s, not lost: there is nothing to confirm", m.Name, m.State)
+	case s.OpenFencing(m.Name) == nil:
+		commands = append(commands, cluster.Command{Fence: &cluster.FenceBegin{Target: m.Incarnation, Action: cluster.FenceOff}})
+	}
+	return c.applied(append(commands, cluster.Command{FenceDone: &cluster.FenceEnd{Target: m.Incarnation, Result: cluster.FencingConfirmed}})...)
+}
+
+// removeNode also ends the node's overrides: no command could afterwards, and the next node of
+// that name would inherit them.
+func removeNode(c *Change) error {
+	m := c.env.State.Member(c.order.Node)
+	c.add(cluster.Command{Remove: &cluster.Remove{Node: m.Name, RaftID: m.RaftID}})
+	if change := editing(c.env.State); config.ForgetNode(&change.Config, m.Name) {
+		c.add(cluster.Command{Config: change})
+	}
+	return nil
+}

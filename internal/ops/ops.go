@@ -1,0 +1,171 @@
+// Package ops turns an administrator's request into log commands, or refuses it. The table in
+// table.go has one row for each operation. The API runs this code; so does the command line when
+// its daemon is too old to. It is pure: the state, the time and the scheduler are passed in.
+package ops
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+)
+
+// Env is what an order is worked out against.
+type Env struct {
+	State  *cluster.State
+	Now    time.Time
+	Caller Caller
+	// Schedule returns what the scheduler would do in a state.
+	Schedule func(*cluster.State) (*cluster.Plan, error)
+	// Unable lists the services that would be down in a state although the scheduler has a node
+	// for them, because that node could not start them. It may be nil.
+	Unable func(*cluster.State) ([]string, error)
+	// Former reads an earlier revision of the configuration. Only a rollback needs it.
+	Former func(revision uint64) (*config.Document, error)
+	// InClient is set where the client carries out what the cluster is too old for.
+	InClient bool
+}
+
+// Caller is who gives an order.
+type Caller struct {
+	Name string // as refusals name it: "token deploy"
+	Role cluster.AccessRole
+}
+
+// Lacks refuses what needs a higher role.
+func (c Caller) Lacks(role cluster.AccessRole, what string) *client.Refusal {
+	return refusal(client.RefusedForbidden, "%s needs the role %s, and %s is %s", what, role, c.Name, c.Role)
+}
+
+// Change is an order that has passed its guard, with the request that carries it out.
+type Change struct {
+	Request client.Request
+	Result  client.Result
+	// Document is the new configuration of an order that replaces it. Check has yet to see it.
+	Document *config.Document
+	// Restores: that configuration was in force before.
+	Restores bool
+
+	env       Env
+	order     client.Order // with its defaults filled in
+	operation *operation
+	audit     func(*client.Order) string
+
+	next *cluster.State // computed once, by outcome
+	plan *cluster.Plan
+}
+
+// Prepare checks an order and works out its commands. It changes nothing.
+func Prepare(env Env, o client.Order) (*Change, error) {
+	op := find(o.Do)
+	if op == nil {
+		return nil, refusal(cluster.RefusedInvalid, "there is no order %.40q: GET /v1/operations lists them", o.Do)
+	}
+	if !env.Caller.Role.Includes(op.role) {
+		return nil, env.Caller.Lacks(op.role, "'"+op.command+"'")
+	}
+	if no := op.checkArguments(env.State, &o); no != nil {
+		return nil, no
+	}
+	if no := limitToServices(env.Caller, env.State, o.Resource); no != nil {
+		return nil, no
+	}
+	if why := op.unavailable(env.State); why != "" && !env.InClient {
+		return nil, refusal(cluster.RefusedConflict, "%s", why)
+	}
+	c := &Change{env: env, order: o, operation: op, audit: op.audit}
+	err := op.build(c)
+	if err == nil && op.guard != nil {
+		err = op.guard(c)
+	}
+	if err == nil && o.Consent != "" {
+		err = c.checkConsent()
+	}
+	if err != nil {
+		return nil, err
+	}
+	c.Result.Resource, c.Result.Node = c.order.Resource, c.order.Node
+	if change := c.configChange(); change != nil && op.note != nil {
+		change.Note = op.note(&c.order)
+	}
+	return c, nil
+}
+
+// attempts is how often Run works an order out.
+const attempts = 6
+
+// Run prepares an order and has it committed. If another change comes between the two, it starts
+// over from the new state: an entry that is rejected has no effect.
+func Run(look func() (Env, error), o client.Order, commit func(*Change) error) (*Change, error) {
+	var lost error // the refusal of the last attempt
+	var from uint64
+	for range attempts {
+		env, err := look()
+		if err != nil {
+			return nil, err
+		}
+		if lost != nil && env.State.Index == from {
+			break
+		}
+		c, err := Prepare(env, o)
+		if err != nil || c.Result.Unchanged {
+			return c, err
+		}
+		lost, from = commit(c), env.State.Index
+		no, refused := errors.AsType[*client.Refusal](lost)
+		if !refused || o.Base != 0 || no.Kind != cluster.RefusedConflict && no.Kind != cluster.RefusedNotFound {
+			return c, lost
+		}
+	}
+	return nil, lost
+}
+
+// Audit returns the event that records who gave the order. There is none where applying the
+// commands records that.
+func (c *Change) Audit(by string) []cluster.Command {
+	if c.audit == nil {
+		return nil
+	}
+	o := &c.order
+	kind := cmp.Or(c.operation.eventKind, "resource")
+	return []cluster.Command{{Event: &cluster.Event{Kind: kind, Resource: o.Resource, Node: o.Node, Text: by + " " + c.audit(o), Details: cluster.Ordered(by)}}}
+}
+
+func (c *Change) add(commands ...cluster.Command) {
+	c.Request.Commands = append(c.Request.Commands, commands...)
+}
+
+// configChange returns the request's change of the configuration, nil if it has none.
+func (c *Change) configChange() *cluster.ConfigChange {
+	if i := slices.IndexFunc(c.Request.Commands, func(x cluster.Command) bool { return x.Config != nil }); i >= 0 {
+		return c.Request.Commands[i].Config
+	}
+	return nil
+}
+
+// edit adds a change of the running configuration to the request, and returns it for editing.
+func (c *Change) edit() *cluster.ConfigChange {
+	change := editing(c.env.State)
+	c.add(cluster.Command{Config: change})
+	return change
+}
+
+func editing(s *cluster.State) *cluster.ConfigChange {
+	return &cluster.ConfigChange{Base: s.Revision, Config: *config.Editable(&s.Config)}
+}
+
+// resource returns the resource that the order names, as it is configured now.
+func (c *Change) resource() *cluster.Resource {
+	return c.env.State.Config.FindResource(c.order.Resource)
+}
+
+func refusal(kind cluster.RefusalKind, format string, args ...any) *client.Refusal {
+	return &client.Refusal{Kind: kind, Text: fmt.Sprintf(format, args...)}
+}
+
+func rejected(r *cluster.Rejection) *client.Refusal { return refusal(r.Kind, "%s", r.Text) }

@@ -1,0 +1,164 @@
+package ops
+
+import (
+	"slices"
+	"strings"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+	"linuxha/internal/settings"
+)
+
+func move(c *Change) error {
+	s, r, o := c.env.State, c.resource(), &c.order
+	if s.Restarting(r.ID) {
+		return refusal(cluster.RefusedConflict, "a restart is under way in the service of %s: wait for its end with 'ha wait'", r.ID)
+	}
+	from := s.PromotedOn(r) // of a promotable clone the primary moves
+	if len(from) == 0 {
+		from = runsOn(s, r)
+	}
+	m := &cluster.Move{Resource: r.ID, Node: o.Node}
+	switch c.Result.From = from; {
+	case slices.Contains(from, o.Node):
+		c.audit = says("keeps RESOURCE on NODE")
+	case o.Node != "":
+	case len(from) == 1:
+		m.Away, c.audit = from[0], func(o *client.Order) string { return "moves " + o.Resource + " away from " + from[0] }
+	default:
+		return refusal(cluster.RefusedInvalid, "%s runs on %d nodes; specify where it should go: ha resource move %[1]s NODE", r.ID, len(from))
+	}
+	c.add(cluster.Command{Move: m})
+	return nil
+}
+
+// runsOn lists the nodes where a resource is active, or else those where it is starting.
+func runsOn(s *cluster.State, r *cluster.Resource) []string {
+	on := s.ActiveOn(r)
+	if len(on) > 0 {
+		return on
+	}
+	for _, g := range s.Grants {
+		if node := g.Holders[0].Node; r.Contains(g.Resource) && !slices.Contains(on, node) {
+			on = append(on, node)
+		}
+	}
+	return on
+}
+
+// placedAs returns the clone that a resource is in, which places its instances, or else the resource.
+func placedAs(cfg *cluster.Config, id string) *cluster.Resource {
+	for i := range cfg.Resources {
+		if top := &cfg.Resources[i]; top.Kind == cluster.Clone && top.Contains(id) {
+			return top
+		}
+	}
+	return cfg.FindResource(id)
+}
+
+func ban(c *Change) error {
+	s, o := c.env.State, &c.order
+	r := placedAs(&s.Config, o.Resource)
+	o.Resource, c.Result.From = r.ID, runsOn(s, r)
+	is := "runs"
+	if o.Promoted {
+		if !r.LegacyPromotable && !s.Config.At(c.env.Now).Resource([]*cluster.Resource{r}).Promotable {
+			return refusal(cluster.RefusedInvalid, "%s is no promotable clone: leave out --promoted", r.ID)
+		}
+		is, c.Result.From = "is promoted", s.PromotedOn(r)
+	}
+	if o.Node == "" {
+		if len(c.Result.From) != 1 {
+			return refusal(cluster.RefusedInvalid, "%s %s on %d nodes; specify the node: ha resource ban %[1]s NODE", r.ID, is, len(c.Result.From))
+		}
+		o.Node = c.Result.From[0]
+	}
+	change, err := c.setHold(cluster.Hold{Kind: cluster.HoldBan, Resource: r.ID, Node: o.Node}, true)
+	if err == nil && o.Promoted {
+		change.Config.Locations[len(change.Config.Locations)-1].Role = settings.RolePromoted.String()
+	}
+	return err
+}
+
+// keepsANode refuses a ban that takes a resource, or its promoted role, off its last node.
+func keepsANode(c *Change) error {
+	o, r := &c.order, c.resource()
+	if o.Force || !slices.Contains(c.Result.From, o.Node) {
+		return nil
+	}
+	_, plan, err := c.outcome()
+	if err != nil || slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool { return r.Contains(p.Resource) && placed(p, o.Promoted) }) {
+		return err
+	}
+	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node would take %s ('ha explain %[1]s' shows why); if that is meant, add --force", r.ID)
+}
+
+// placed reports whether an instance will run, in the promoted role if that is asked for.
+func placed(p cluster.Placement, promoted bool) bool {
+	return p.Blocked && len(p.Current) > 0 || p.Node != "" && (!promoted || p.Role == settings.RolePromoted.String())
+}
+
+func clearResource(c *Change) error {
+	s, o := c.env.State, &c.order
+	for _, m := range s.Moves {
+		if m.Resource == o.Resource && slices.Contains([]string{"", m.Node, m.Away}, o.Node) {
+			c.add(cluster.Command{MoveDone: &m})
+			c.Result.Move = &m
+		}
+	}
+	change := editing(s)
+	for _, id := range []string{o.Resource, placedAs(&s.Config, o.Resource).ID} {
+		c.Result.Constraints = append(c.Result.Constraints, config.ClearLocations(&change.Config, id, o.Node)...)
+	}
+	if len(c.Result.Constraints) > 0 {
+		c.add(cluster.Command{Config: change})
+	}
+	c.Result.Unchanged = len(c.Request.Commands) == 0
+	return nil
+}
+
+// setMeta sets a meta-attribute of the resource, or with "" removes it.
+func setMeta(name, value string) func(*Change) error {
+	return func(c *Change) error {
+		config.SetMeta(c.edit().Config.FindResource(c.order.Resource), name, config.ByHand(value))
+		return nil
+	}
+}
+
+// forget erases the history of resources, or only their failures.
+func forget(onlyFailures bool) func(*Change) error {
+	return func(c *Change) error {
+		f := cluster.HistoryForget{Resource: c.order.Resource, Node: c.order.Node, Failcount: onlyFailures}
+		commands, no := forgetAs(c.env.Caller, c.env.State, f)
+		if no != nil {
+			return no
+		}
+		c.add(commands...)
+		c.Result.Unchanged = len(commands) == 0
+		return nil
+	}
+}
+
+// failing lists the resources and instances that have a failure or a fail count on record.
+func failing(s *cluster.State) (names []string) {
+	for i := range s.Members {
+		m := &s.Members[i]
+		for _, h := range m.History {
+			if slices.ContainsFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.Failed() }) {
+				names = append(names, h.ID)
+			}
+		}
+		for _, p := range m.Attributes {
+			if rest, is := strings.CutPrefix(p.Name, "fail-count-"); is {
+				name, _, _ := strings.Cut(rest, "#")
+				names = append(names, name)
+			}
+		}
+	}
+	for _, known := range s.Culprits {
+		names = append(names, known.Resource)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}

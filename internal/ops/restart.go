@@ -1,0 +1,116 @@
+package ops
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+)
+
+// RestartLimit is how long each step of a restart may take, unless the order specifies a limit.
+const RestartLimit = 2 * time.Minute
+
+func restart(c *Change) error {
+	c.Result.From = c.env.State.ActiveOn(c.resource())
+	c.add(cluster.Command{Restart: &cluster.Restart{Resource: c.order.Resource, Limit: cmp.Or(c.order.For, RestartLimit)}})
+	return nil
+}
+
+// supposeRestart returns the state in the first step, whatever format is in use.
+func supposeRestart(c *Change) (*cluster.State, error) {
+	next := *c.env.State
+	x, no := next.NewRestart(c.order.Resource)
+	if no != nil {
+		return nil, rejected(no)
+	}
+	next.Restarts = append(slices.Clip(next.Restarts), x)
+	return &next, nil
+}
+
+// canStop refuses a restart that would stop some resources and then wait in vain for others.
+func canStop(c *Change) error {
+	next, plan, err := c.outcome()
+	if err != nil {
+		return err
+	}
+	stops := map[string]bool{}
+	for i := range plan.Actions {
+		if a := &plan.Actions[i]; a.Kind == cluster.ActionStop {
+			stops[cluster.ConfiguredID(a.Resource)] = true
+		}
+	}
+	x, r := next.Restarts[len(next.Restarts)-1], c.resource()
+	for _, node := range c.Result.From {
+		alone := next.LeftAlone(node, c.env.Now)
+		if i := slices.IndexFunc(alone.Instances, func(id string) bool { return r.Contains(cluster.ConfiguredID(id)) }); i >= 0 {
+			return refusal(cluster.RefusedConflict, "%s is unmanaged or in maintenance on %s, so the cluster does not restart it; first run: %s",
+				alone.Instances[i], node, strings.Join(alone.Undo, ", "))
+		}
+	}
+	if i := slices.IndexFunc(x.Parts, func(id string) bool { return !stops[id] }); i >= 0 {
+		return refusal(cluster.RefusedConflict, "the cluster cannot stop %s now: it or a resource that depends on it is blocked, or on a lost node; see 'ha status'", x.Parts[i])
+	}
+	return nil
+}
+
+// asRestarts rewrites the stops of a restart's first step as what the whole restart does.
+func asRestarts(moves []client.PlanMove, id string) {
+	for i := range moves {
+		if m := &moves[i]; m.What == "stop" {
+			m.What, m.To, m.Role, m.Reason = "restart", strings.Join(m.From, ","), "Started", "the restart of "+id
+		}
+	}
+}
+
+// RestartScript is a restart as a client carries it out in a cluster that cannot: it sends Stop,
+// waits, sends Start, waits, and sends Release. The resource stays stopped if the client dies
+// between the first two.
+type RestartScript struct {
+	resource string
+	role     cluster.NVPair // the target role before
+	stay     *cluster.Move  // a stopped resource has no stickiness
+}
+
+// Script returns the steps of a restart that has passed its guard.
+func (c *Change) Script() *RestartScript {
+	x := &RestartScript{resource: c.order.Resource}
+	moved := slices.ContainsFunc(c.env.State.Moves, func(m cluster.Move) bool { return m.Resource == x.resource })
+	if on := c.Result.From; len(on) == 1 && !moved {
+		x.stay = &cluster.Move{Resource: x.resource, Node: on[0], Away: on[0]}
+	}
+	return x
+}
+
+// Stop returns the request that stops the resource.
+func (x *RestartScript) Stop(s *cluster.State) (r client.Request) {
+	change := editing(s)
+	if configured := change.Config.FindResource(x.resource); configured != nil {
+		x.role = config.SetMeta(configured, config.TargetRole, config.ByHand("Stopped"))
+	}
+	if r.Commands = []cluster.Command{{Config: change}}; x.stay != nil {
+		r.Commands = append(r.Commands, cluster.Command{Move: x.stay})
+	}
+	return r
+}
+
+// Start returns the request that gives the resource its target role back.
+func (x *RestartScript) Start(s *cluster.State) client.Request {
+	change := editing(s)
+	if configured := change.Config.FindResource(x.resource); configured != nil {
+		config.SetMeta(configured, config.TargetRole, x.role)
+	}
+	return client.Request{Commands: []cluster.Command{{Config: change}}}
+}
+
+// Release returns the request that frees the resource from its node. It has no command if
+// there is nothing to free.
+func (x *RestartScript) Release(s *cluster.State) (r client.Request) {
+	if x.stay != nil && slices.ContainsFunc(s.Moves, func(m cluster.Move) bool { return m.Resource == x.resource && m.Stays() && m.Node == x.stay.Node }) {
+		r.Commands = []cluster.Command{{MoveDone: x.stay}}
+	}
+	return r
+}

@@ -1,0 +1,178 @@
+package ops
+
+import (
+	"cmp"
+	"slices"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+)
+
+// operation is one thing that an administrator can ask of the cluster.
+type operation struct {
+	name    string // Order.Do
+	command string // on the command line
+	summary string
+	role    cluster.AccessRole // the least; fence devices always need an admin
+
+	needs, takes []argument // required, and optional
+	either       bool       // it is for a resource or a node, not for both
+	mayBeGone    argument   // it may name something that was removed, if the state still refers to that
+	// newCommand is an example of its log command, if that needs a newer format.
+	newCommand *cluster.Command
+
+	build func(*Change) error
+	// guard looks at the outcome of what build has added. It may refuse, or add to the result.
+	guard   func(*Change) error
+	refuses string // what build and guard refuse, for the reference
+	// suppose returns the state that the order leads to. By default its commands are applied.
+	suppose func(*Change) (*cluster.State, error)
+
+	// The audit text. note follows "configuration changed by NAME:", and audit follows NAME in an
+	// event of eventKind. With neither, the log command names the caller itself.
+	note, audit func(*client.Order) string
+	eventKind   string
+}
+
+// operations returns the table. It is a function, since most runs of ha do not need it.
+func operations() []operation {
+	type list = []argument
+	const admin, operator = cluster.Admin, cluster.Operator
+	return []operation{
+		{name: "move", command: "ha resource move", role: operator, needs: list{resource}, takes: list{node},
+			summary: "Move a resource to a node, or away from its node",
+			build:   move, refuses: "during its restart; without `node`, unless it runs on one node",
+			audit: says("moves RESOURCE to NODE")},
+		{name: "ban", command: "ha resource ban", role: operator, needs: list{resource}, takes: list{node, lasts, promoted, force},
+			summary: "Keep a resource, or its promoted role, off a node",
+			build:   ban, guard: keepsANode, refuses: "if no other node would take it, unless `force` is set",
+			note: says("the ban of RESOURCE from NODE begins")},
+		{name: "clear", command: "ha resource clear", role: operator, needs: list{resource}, takes: list{node}, mayBeGone: node,
+			summary: "End the bans and the move of a resource",
+			build:   clearResource, audit: says("clears the bans and the move of RESOURCE")},
+		{name: "restart", command: "ha resource restart", role: operator, needs: list{resource}, takes: list{lasts},
+			summary: "Stop a resource and its dependents, and start them again", newCommand: &cluster.Command{Restart: &cluster.Restart{}},
+			build: restart, suppose: supposeRestart, guard: canStop, refuses: "unless it runs and the cluster can stop it"},
+		{name: "stop", command: "ha resource stop", role: operator, needs: list{resource},
+			summary: "Stop a resource and keep it stopped",
+			build:   setMeta(config.TargetRole, "Stopped"), note: says("RESOURCE is to be stopped")},
+		{name: "start", command: "ha resource start", role: operator, needs: list{resource},
+			summary: "Let a stopped resource run again",
+			build:   setMeta(config.TargetRole, ""), note: says("RESOURCE is to be started")},
+		{name: "unmanage", command: "ha resource unmanage", role: operator, needs: list{resource},
+			summary: "Neither start, stop nor recover a resource",
+			build:   setMeta(config.Managed, "false"), note: says("RESOURCE is unmanaged")},
+		{name: "manage", command: "ha resource manage", role: operator, needs: list{resource},
+			summary: "Manage a resource again",
+			build:   setMeta(config.Managed, ""), note: says("RESOURCE is managed again")},
+		{name: "cleanup", command: "ha resource cleanup", role: operator, takes: list{resource, node}, mayBeGone: resource,
+			summary: "Clear failures and fail counts",
+			build:   forget(true), audit: forgetText("cleans up")},
+		{name: "probe", command: "ha resource probe", role: operator, takes: list{resource, node},
+			summary: "Erase the operation history, so that the agents are asked again",
+			build:   forget(false), audit: forgetText("probes")},
+
+		{name: "standby", command: "ha node standby", role: operator, needs: list{node}, takes: list{lasts, ifSafe},
+			summary: "Move all resources off a node and keep it empty",
+			build:   setMode(cluster.HoldStandby, true), guard: keepsServices, refuses: "with `if_safe`, if a service would be left down",
+			note: says("NODE in standby")},
+		{name: "online", command: "ha node online", role: operator, needs: list{node},
+			summary: "End the standby of a node, also one that was set until its next boot",
+			build:   setMode(cluster.HoldStandby, false), guard: leavesStandby, note: says("NODE out of standby")},
+		{name: "maintenance", command: "ha maintenance on", role: operator, takes: list{resource, node, lasts}, either: true,
+			summary: "Begin the maintenance of a resource, a node, or with neither the cluster",
+			build:   setMode(cluster.HoldMaintenance, true), note: maintenanceText("in", "begins")},
+		{name: "maintenance-off", command: "ha maintenance off", role: operator, takes: list{resource, node}, either: true,
+			summary: "End such a maintenance",
+			build:   setMode(cluster.HoldMaintenance, false), note: maintenanceText("out of", "ends")},
+
+		{name: "fence", command: "ha fence", role: admin, needs: list{node}, takes: list{off},
+			summary: "Fence a node",
+			build:   fence, suppose: supposeFenced, refuses: "if fencing is disabled, or no device can fence it"},
+		{name: "fence-confirm", command: "ha fence confirm", role: admin, needs: list{node},
+			summary: "Confirm that a lost node is off",
+			build:   confirmOff, suppose: supposeFenced, refuses: "unless the node is lost and unreachable"},
+		{name: "remove", command: "ha node remove", role: admin, needs: list{node},
+			summary: "Remove a node from the cluster, with its standby, maintenance and bans",
+			build:   removeNode, refuses: "unless the node is off", audit: says("removes NODE"), eventKind: "node"},
+		{name: "token", command: "ha token", role: admin, needs: list{tokenHash, lasts},
+			summary: "Register a join token",
+			build:   token, audit: says("makes a token for a node to join"), eventKind: "access"},
+		{name: "cluster-stop", command: "ha cluster stop", role: admin,
+			summary: "Stop all services, and then all daemons",
+			build:   stopStep(cluster.StopAsked), guard: canStopAll, refuses: "while a running service is unmanaged or in maintenance"},
+		{name: "cluster-start", command: "ha cluster start", role: admin,
+			summary: "Cancel a stop of the cluster",
+			build:   stopStep(cluster.StopOver)},
+
+		{name: "ticket-grant", command: "ha ticket grant", role: admin, needs: list{ticket},
+			summary: "Grant a ticket to this site",
+			build:   setTicket(func(t *cluster.Ticket) { t.Granted, t.Standby = true, false }), audit: says("grants ticket TICKET"), eventKind: "config"},
+		{name: "ticket-revoke", command: "ha ticket revoke", role: admin, needs: list{ticket},
+			summary: "Revoke a ticket",
+			build:   setTicket(func(t *cluster.Ticket) { t.Granted, t.Standby = false, false }), audit: says("revokes ticket TICKET"), eventKind: "config"},
+		{name: "ticket-standby", command: "ha ticket standby", role: admin, needs: list{ticket},
+			summary: "Stop the resources of a ticket gracefully, and keep the ticket",
+			build:   setTicket(func(t *cluster.Ticket) { t.Standby = true }), audit: says("puts ticket TICKET in standby"), eventKind: "config"},
+		{name: "ticket-activate", command: "ha ticket activate", role: admin, needs: list{ticket},
+			summary: "End the standby of a ticket",
+			build:   setTicket(func(t *cluster.Ticket) { t.Standby = false }), audit: says("activates ticket TICKET"), eventKind: "config"},
+
+		{name: "apply", command: "ha apply", role: admin, takes: list{draft, configuration, base, note, lasts, allowRemoval},
+			summary: "Replace the configuration by `draft` or `config`",
+			build:   apply, refuses: "if it is invalid; without `for`, while a change is unconfirmed; without `allow_removal`, if it removes the last fence device or many services"},
+		{name: "rollback", command: "ha config rollback", role: admin, needs: list{revision}, takes: list{base, lasts, allowRemoval},
+			summary: "Go back to an earlier revision of the configuration",
+			build:   rollback, refuses: "like `apply`", note: says("back to revision REVISION")},
+		{name: "confirm", command: "ha config confirm", role: admin,
+			summary: "Keep an unconfirmed change",
+			build:   endTrial(cluster.TrialChange{End: true}), note: says("it is confirmed")},
+		{name: "take-back", command: "ha config rollback", role: admin,
+			summary: "Roll back an unconfirmed change now",
+			build:   endTrial(cluster.TrialChange{}), suppose: supposeTakenBack, note: says("it will not be confirmed")},
+	}
+}
+
+func find(name string) *operation {
+	all := operations()
+	if i := slices.IndexFunc(all, func(op operation) bool { return op.name == name }); i >= 0 {
+		return &all[i]
+	}
+	return nil
+}
+
+// unavailable says why the cluster cannot carry the operation out yet, "" if it can.
+func (op *operation) unavailable(s *cluster.State) string {
+	if op.newCommand != nil {
+		if no := s.TooNew(op.newCommand); no != nil {
+			return no.Text
+		}
+	}
+	return ""
+}
+
+// List describes the operations as they are in a state.
+func List(s *cluster.State) (out []client.Operation) {
+	for _, op := range operations() {
+		out = append(out, client.Operation{
+			Name: op.name, Summary: op.summary, Role: op.role, Needs: names(op.needs), Takes: names(op.takes), Unavailable: op.unavailable(s),
+		})
+	}
+	return out
+}
+
+func forgetText(verb string) func(*client.Order) string {
+	return func(o *client.Order) string {
+		return verb + " " + cmp.Or(o.Resource, "all resources") + " on " + cmp.Or(o.Node, "all nodes")
+	}
+}
+
+func maintenanceText(ofNode, ofOthers string) func(*client.Order) string {
+	return func(o *client.Order) string {
+		if o.Resource == "" && o.Node != "" {
+			return o.Node + " " + ofNode + " maintenance"
+		}
+		return cluster.Hold{Kind: cluster.HoldMaintenance, Resource: o.Resource}.String() + " " + ofOthers
+	}
+}
