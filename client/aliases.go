@@ -3,7 +3,7 @@ package client
 import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config/finding"
-	"linuxha/internal/core/event"
+	"linuxha/internal/core/request"
 	"linuxha/internal/readiness/report"
 	"linuxha/internal/timeline"
 )
@@ -30,10 +30,10 @@ type (
 
 // Requests, and the error for one that the daemon refuses.
 type (
-	Request      = event.Request
-	FenceRequest = event.FenceRequest
+	Request      = request.Request
+	FenceRequest = request.FenceRequest
 	Command      = cluster.Command
-	Refusal      = event.Refusal
+	Refusal      = request.Refusal
 	RefusalKind  = cluster.RefusalKind
 )
 

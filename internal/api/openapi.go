@@ -92,7 +92,7 @@ func (route *route) operation(types schemas) object {
 // schemaName is a type's name in Go, with the package that it had when the API was released:
 // generated clients name their types after it.
 func schemaName(t reflect.Type) string {
-	released := map[string]string{"client": "api", "report": "readiness", "finding": "config"}
+	released := map[string]string{"client": "api", "report": "readiness", "finding": "config", "request": "event"}
 	pkg, name, _ := strings.Cut(t.String(), ".")
 	return cmp.Or(released[pkg], pkg) + "." + name
 }

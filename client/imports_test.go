@@ -1,0 +1,40 @@
+package client
+
+import (
+	"go/parser"
+	"go/token"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestOnlyAliasesImportInternalPackages(t *testing.T) {
+	files, _ := filepath.Glob("*.go")
+	for _, name := range slices.DeleteFunc(files, func(name string) bool { return name == "aliases.go" }) {
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ImportsOnly)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, spec := range file.Imports {
+			if strings.Contains(spec.Path.Value, "linuxha/internal/") && !strings.HasSuffix(name, "_test.go") {
+				t.Errorf("%s imports %s, whose types another module cannot name: use an alias from aliases.go", name, spec.Path.Value)
+			}
+		}
+	}
+}
+
+// A program that uses the client links plain data and the standard library: no server, Raft or HCL.
+func TestDependencies(t *testing.T) {
+	allowed := []string{"client", "internal/cluster", "internal/cluster/mutant", "internal/settings", "internal/config/finding", "internal/readiness/report", "internal/timeline", "internal/core/request"}
+	out, err := exec.Command("go", "list", "-deps", "-f", "{{if not .Standard}}{{.ImportPath}}{{end}}", ".").Output()
+	if err != nil || len(out) == 0 {
+		t.Fatalf("go list: %v", err)
+	}
+	for path := range strings.FieldsSeq(string(out)) {
+		if !slices.Contains(allowed, strings.TrimPrefix(path, "linuxha/")) {
+			t.Errorf("the client depends on %s", path)
+		}
+	}
+}
