@@ -30,7 +30,8 @@ protects, have a guest migrate live, and break one thing after the other at
 random: crashes, cuts (one-way too), pauses, loss, killed daemons, slow disks,
 load. Ownership is looked at 100 times a second on
 the hosts themselves. The exit code is 0 only if there never were two owners, no
-acknowledged write was lost, and all recovered.
+acknowledged write was lost, all recovered, and the status on every node then
+matched the hosts and the client.
 
 --ride-out injects only faults that the cluster must ride out, one at a time:
 an idle host paused for 20 s, the serving host for 3 s, the network down for
@@ -145,10 +146,14 @@ func printChaos(out io.Writer, r *chaos.Report) {
 	}
 	fmt.Fprintf(out, "\nwrites        %d acknowledged, %.0f a second outside outages, %d lost\n", r.Acknowledged, r.Rate, len(r.Lost))
 	fmt.Fprintf(out, "ownership     %d violations in %d samples, at most %.0f ms apart\n", len(r.Violations), r.Samples, r.SlowestMS)
+	fmt.Fprintf(out, "status        %d false statements in %d answers\n", len(r.FalseStatus), r.StatusChecks)
 	fmt.Fprintf(out, "availability  %.2f %%, %d outages, the longest %.0f ms (at %.0f s); longest recovery after a fault %.0f ms\n",
 		r.Availability*100, r.Outages, r.LongestMS, r.LongestAt, r.RecoveryMS)
 	for _, v := range r.Violations {
 		fmt.Fprintf(out, "VIOLATION     %s: %s owned by %v\n", v.At.Format(time.RFC3339Nano), v.What, v.Owners)
+	}
+	for _, wrong := range r.FalseStatus {
+		fmt.Fprintf(out, "FALSE STATUS  %s\n", wrong)
 	}
 	for _, harm := range r.Harm {
 		fmt.Fprintf(out, "HARM          %s\n", harm)

@@ -45,7 +45,7 @@ var mayImport = map[string][]string{
 	"driver":       {"cluster", "core"},
 	"install":      {"crm", "daemon"},
 	"upgrade":      {"api", "client", "cluster", "ops", "scheduler"},
-	"sim":          {"cluster", "core", "scheduler"},
+	"sim":          {"cluster", "core", "scheduler", "client", "health", "status"},
 	// What would happen, and what has happened.
 	"readiness": {"cluster", "core", "scheduler", "settings"},
 	"timeline":  {"cluster"},

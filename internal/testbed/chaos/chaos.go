@@ -26,7 +26,7 @@ type Options struct {
 	RideOut bool
 }
 
-// Report is what came of a chaos run. It is clean if Lost, Violations and Harm are
+// Report is what came of a chaos run. It is clean if Lost, Violations, FalseStatus and Harm are
 // empty and Unrecovered is "".
 type Report struct {
 	Nodes        int            `json:"nodes"`
@@ -42,6 +42,8 @@ type Report struct {
 	Violations   []Violation    `json:"violations"`
 	Samples      int            `json:"samples"`           // of ownership
 	SlowestMS    float64        `json:"slowest_sample_ms"` // longest time between two of them
+	StatusChecks int            `json:"status_checks"`     // answers of nodes that were compared with the hosts
+	FalseStatus  []string       `json:"false_status,omitempty"`
 	Unrecovered  string         `json:"unrecovered,omitempty"`
 	RideOut      bool           `json:"ride_out,omitempty"`
 	Harm         []string       `json:"harm,omitempty"` // with RideOut: each fencing and stop, and its cause
@@ -56,7 +58,7 @@ type Report struct {
 
 // Clean tells whether nothing went wrong.
 func (r *Report) Clean() bool {
-	return len(r.Lost) == 0 && len(r.Violations) == 0 && len(r.Harm) == 0 && r.Unrecovered == ""
+	return len(r.Lost) == 0 && len(r.Violations) == 0 && len(r.FalseStatus) == 0 && len(r.Harm) == 0 && r.Unrecovered == ""
 }
 
 // recoveryTime bounds how long everything may take to be well after a fault.
@@ -70,7 +72,7 @@ func fullConfig(l *lab.Lab, detection string) string {
 
 // Run throws faults at a formed cluster while a client writes through a service
 // that it protects and a guest migrates, and checks that there never are two owners, that no
-// acknowledged write is lost, and that all recovers. tell is told of each fault.
+// acknowledged write is lost, that all recovers, and that every node's status is true then. tell is told of each fault.
 func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -141,6 +143,9 @@ func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report
 			c.report.Unrecovered = err.Error()
 		}
 		c.report.RecoveryMS = max(c.report.RecoveryMS, float64(time.Since(from).Microseconds())/1000)
+		if err := c.checkStatus(ctx, writer); err != nil {
+			return nil, err
+		}
 		if o.RideOut {
 			if err := c.noteHarm(before, cause); err != nil {
 				return nil, err

@@ -61,6 +61,9 @@ func TestChaosSeesWhatIsPlanted(t *testing.T) {
 			if saw := len(report.Lost) > 0; saw != (plant == "lost-write") {
 				t.Errorf("lost: %v", report.Lost)
 			}
+			if report.StatusChecks == 0 || len(report.FalseStatus) > 0 {
+				t.Errorf("%d statuses were checked; false: %q", report.StatusChecks, report.FalseStatus)
+			}
 			if report.Unrecovered != "" {
 				t.Errorf("unrecovered: %s", report.Unrecovered)
 			}

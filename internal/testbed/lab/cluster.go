@@ -137,14 +137,10 @@ func (l *Lab) Apply(ctx context.Context, text string) error {
 func (l *Lab) ClusterStatus(ctx context.Context) (*api.Status, error) {
 	var errs []error
 	for _, node := range l.Nodes() {
-		text, err := l.statusOf(ctx, node)
+		status, err := l.StatusOn(ctx, node)
 		if err != nil {
 			errs = append(errs, err)
 			continue
-		}
-		status := &api.Status{}
-		if err := json.Unmarshal([]byte(text), status); err != nil {
-			return nil, fmt.Errorf("read the status from %s: %w", node, err)
 		}
 		if status.Quorate && status.Leader != "" {
 			return status, nil
@@ -154,13 +150,21 @@ func (l *Lab) ClusterStatus(ctx context.Context) (*api.Status, error) {
 	return nil, errors.Join(errs...)
 }
 
-// statusOf asks one node. One whose daemon stands still does not answer: then another
+// StatusOn asks one node. One whose daemon stands still does not answer: then another
 // is to be asked before long.
-func (l *Lab) statusOf(ctx context.Context, node string) (string, error) {
+func (l *Lab) StatusOn(ctx context.Context, node string) (*api.Status, error) {
 	const patience = 5 * time.Second
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	return l.HA(ctx, node, "status", "--json")
+	text, err := l.HA(ctx, node, "status", "--json")
+	if err != nil {
+		return nil, err
+	}
+	status := &api.Status{}
+	if err := json.Unmarshal([]byte(text), status); err != nil {
+		return nil, fmt.Errorf("read the status from %s: %w", node, err)
+	}
+	return status, nil
 }
 
 // Await waits until the cluster's status is as wanted.

@@ -269,6 +269,7 @@ func (w *World) recover() time.Duration {
 			w.stuck("agents never come to rest")
 		}
 		w.truth.Settled(w.now)
+		w.checkStatus()
 	}
 	for _, h := range w.hosts {
 		if h.daemon != nil && h.daemon.state != nil {

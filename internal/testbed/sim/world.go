@@ -35,6 +35,7 @@ type World struct {
 	devices []*fenceDevice
 	agent   []agentTrouble
 	seen    fences
+	watch   statusWatch
 	stats   map[string]int
 	traps   []*trap
 	change  uint64           // index of the newest change of voters
@@ -117,6 +118,7 @@ func (w *World) next() bool {
 	w.now = max(w.now, h.at)
 	w.events++
 	h.do()
+	w.watchStatus()
 	return true
 }
 

@@ -512,6 +512,11 @@ func (t *Truth) Stuck(at time.Duration, format string, args ...any) {
 	t.breach(at, "live", format, args...)
 }
 
+// Misreported: the status on a node contradicts the world, though that has settled.
+func (t *Truth) Misreported(at time.Duration, node, what string) {
+	t.breach(at, "status", "%s reports that %s", node, what)
+}
+
 // Needless: the cluster fenced a host, or stopped a service, for a fault that it has to ride out.
 func (t *Truth) Needless(at time.Duration, format string, args ...any) {
 	t.breach(at, "needless", format, args...)

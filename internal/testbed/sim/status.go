@@ -1,0 +1,220 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/health"
+	"linuxha/internal/status"
+)
+
+// This file compares what each node reports with the simulated world. It only reads: it plans no
+// event and draws no random number, so a seed runs the same with and without it.
+
+// settleTime is how long nothing must have changed before status has to be right. It exceeds the
+// interval of the monitors, which find what no notice reports.
+const settleTime = 15 * time.Second
+
+// statusWatch notices when the world has settled.
+type statusWatch struct {
+	next    time.Duration // when to look again
+	since   time.Duration // of summary
+	summary digest
+	checked bool
+}
+
+// watchStatus checks status once in each period in which nothing changes, healthy or not.
+func (w *World) watchStatus() {
+	s := &w.watch
+	if w.now < s.next {
+		return
+	}
+	s.next = w.now + time.Second
+	if summary := w.summary(); summary != s.summary || w.changing() || w.lagging() {
+		s.summary, s.since, s.checked = summary, w.now, false
+	} else if !s.checked && w.now-s.since >= settleTime {
+		s.checked = true
+		w.checkStatus()
+	}
+}
+
+// summary changes whenever a host, a daemon or a service starts or ends, or a node's view of the others changes.
+func (w *World) summary() (d digest) {
+	for _, what := range []string{"operation start", "operation stop", "operation promote", "operation demote", "migrated", "service died"} {
+		d.numbers(uint64(w.stats[what]))
+	}
+	for _, h := range w.hosts {
+		d.numbers(uint64(h.life), uint64(h.boots), uint64(h.awake))
+		if !h.answers() {
+			continue
+		}
+		l := h.daemon.local
+		d.numbers(l.Term, flag01(l.Quorate))
+		for _, p := range l.Peers {
+			d.numbers(flag01(p.Reachable))
+		}
+		for i := range h.daemon.state.Members {
+			d.text(string(h.daemon.state.Members[i].State))
+		}
+	}
+	return d
+}
+
+func flag01(b bool) uint64 {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+// lagging reports whether a stalled disk holds up commits. Status reports that as a problem of its own.
+func (w *World) lagging() bool {
+	return slices.ContainsFunc(w.hosts, func(h *Host) bool { return h.answers() && h.daemon.local.Disk.Stalled() })
+}
+
+// answers reports whether h's daemon would answer a request for the status.
+func (h *Host) answers() bool {
+	return h.daemon != nil && h.daemon.state != nil && h.daemon.local != nil && h.awake <= h.w.now
+}
+
+// checkStatus reports a breach for each false statement in the status of any node.
+func (w *World) checkStatus() {
+	if slices.Contains(w.truth.Excused, "owner") { // a fence device or an administrator has lied to the cluster
+		return
+	}
+	for _, h := range w.hosts {
+		if !h.answers() {
+			continue
+		}
+		v := status.Of(h.daemon.state, h.daemon.local, h.clocks().Wall)
+		if w.awaitsRestart(v) {
+			continue
+		}
+		if w.count("status checked"); !v.Quorate {
+			w.count("status checked without quorum")
+		}
+		for _, wrong := range slices.Concat(w.falseNodes(v), w.falseResources(v), w.falseServices(v), w.falseLevel(v)) {
+			w.truth.Misreported(w.now, h.name, wrong)
+		}
+	}
+}
+
+// awaitsRestart reports whether the cluster still waits for a daemon that has announced a restart,
+// and the answering node does not know of that. It then shows the node as online, with its links down.
+func (w *World) awaitsRestart(v *status.View) bool {
+	return v.Quorate && slices.ContainsFunc(v.Nodes, func(n client.Node) bool {
+		h := w.byName[n.Name]
+		return n.State == "online" && h.daemon == nil && (!n.Reachable || n.Unwatched)
+	})
+}
+
+func (w *World) falseNodes(v *status.View) (wrong []string) {
+	for _, n := range v.Nodes {
+		h := w.byName[n.Name]
+		takesPart := h.answers() && h.daemon.local.Quorate
+		switch {
+		case n.State == "online" && h.daemon == nil:
+			wrong = append(wrong, n.Name+" is online, but its daemon does not run")
+		case n.State == "offline" && !n.Stale && takesPart:
+			wrong = append(wrong, n.Name+" is offline, but it has quorum")
+		case n.State == "unclean" && v.Quorate && takesPart:
+			wrong = append(wrong, n.Name+" is unclean, but it has quorum")
+		case n.Leader && v.Quorate && !h.leads():
+			wrong = append(wrong, n.Name+" leads, but it does not")
+		case n.Witness != (w.shape.Witness && h.index == len(w.hosts)-1):
+			wrong = append(wrong, fmt.Sprintf("%s is a witness: %t", n.Name, n.Witness))
+		}
+	}
+	return wrong
+}
+
+// roles returns the hosts on which a primitive runs, and whether it is promoted there.
+func (w *World) roles(id string) map[string]bool {
+	promoted := map[string]bool{}
+	for _, a := range w.truth.Active(id) {
+		if !a.Cut {
+			promoted[a.Host] = a.Promoted
+		}
+	}
+	return promoted
+}
+
+func (w *World) falseResources(v *status.View) (wrong []string) {
+	for _, p := range v.Primitives {
+		if p.Service == "" {
+			continue
+		}
+		actual := w.roles(p.ID)
+		for _, h := range w.hosts {
+			promoted, runs := actual[h.name]
+			i := slices.IndexFunc(p.On, func(i client.Instance) bool { return i.Node == h.name })
+			switch n := v.Member(h.name); {
+			case n == nil, n.Maintenance: // status states that it is not monitored
+			case i < 0:
+				if runs && !slices.Contains(p.Starting, h.name) && (v.Quorate || h.name == v.Node || len(p.On) == 0 && p.State != "unknown") {
+					wrong = append(wrong, fmt.Sprintf("%s is %s and not on %s, but it runs there", p.ID, p.State, h.name))
+				}
+			case p.On[i].Unknown:
+				if v.Quorate && n.State == "online" {
+					wrong = append(wrong, fmt.Sprintf("%s is unknown on %s, which is online", p.ID, h.name))
+				}
+			case p.On[i].Failed != "": // it may or may not run
+			case !runs || promoted != (p.On[i].Role == "promoted"):
+				wrong = append(wrong, fmt.Sprintf("%s is %s on %s, but runs there: %t, promoted: %t", p.ID, p.On[i].Role, h.name, runs, promoted))
+			}
+		}
+	}
+	return wrong
+}
+
+// serving reports whether clients are served: all members run, and of a database a primary.
+func (w *World) serving(x *client.ServiceStatus) bool {
+	return !slices.ContainsFunc(x.Members, func(id string) bool {
+		for _, promoted := range w.roles(id) {
+			if promoted || id != "database" {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// unverifiable reports whether the processes of a service do not show whether it works.
+func unverifiable(v *status.View, x *client.ServiceStatus) bool {
+	return x.Unmanaged || slices.ContainsFunc(x.Members, func(id string) bool {
+		return slices.ContainsFunc(v.Resource(id).On, func(i client.Instance) bool { return i.Failed != "" })
+	})
+}
+
+func (w *World) falseServices(v *status.View) (wrong []string) {
+	for i := range v.Services {
+		x := &v.Services[i]
+		up := x.State == client.ServiceUp || x.State == client.ServiceDegraded
+		switch {
+		case x.State == client.ServiceUnknown:
+			if v.Quorate && len(x.MaybeOn) == 0 {
+				wrong = append(wrong, x.ID+" is unknown without a reason")
+			}
+		case up != w.serving(x) && !unverifiable(v, x):
+			wrong = append(wrong, fmt.Sprintf("service %s is %s, but serves: %t", x.ID, x.State, !up))
+		}
+	}
+	return wrong
+}
+
+// falseLevel compares the health level with what clients get.
+func (w *World) falseLevel(v *status.View) []string {
+	level := health.Of(v, nil).Level
+	down := slices.IndexFunc(v.Services, func(x client.ServiceStatus) bool { return x.Wanted && !x.Unmanaged && !w.serving(&x) })
+	switch {
+	case level == client.LevelOK && !v.Quorate:
+		return []string{"its health is ok without quorum"}
+	case level != client.LevelFailing && v.Quorate && down >= 0:
+		return []string{fmt.Sprintf("its health is %s, but %s does not serve", level, v.Services[down].ID)}
+	case level == client.LevelFailing && w.healed && w.well() == "":
+		return []string{"its health is failing, but all nodes are online and all services run"}
+	}
+	return nil
+}
