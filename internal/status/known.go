@@ -51,7 +51,7 @@ func Partition(s *cluster.State, l *event.Local) *cluster.State {
 // committed, so the replicated state does not show that.
 func outOfReach(s *cluster.State, m *cluster.Member, l *event.Local) bool {
 	p := peer(l, m.Name)
-	return !l.Quorate && m.Name != l.Node && (p == nil || l.Unwatched(s, m) || !p.Reachable)
+	return !l.Quorate && m.Name != l.Node && (p == nil || l.Unwatched(s, m) || !p.Reachable && !p.Restarting)
 }
 
 // outdated reports whether the answering node has been without quorum for longer than a lease, so

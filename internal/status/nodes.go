@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -90,6 +91,11 @@ func (v *View) node(m *cluster.Member) client.Node {
 		v.markUnclean(&n, p)
 	case m.Off() && n.Reachable && !l.Quorate:
 		n.State, n.Reason = "pending", "it is up, and cannot join without quorum"
+	case !m.Off() && p != nil && p.Restarting:
+		n.State, n.Restarting, n.Reason = "pending", true, "its daemon is restarting"
+		if m.State != cluster.NodeJoining {
+			n.Since = v.Time.Add(-silence(n.Links))
+		}
 	}
 	return n
 }
@@ -103,9 +109,17 @@ func (v *View) markUnclean(n *client.Node, p *event.PeerView) {
 	if p != nil && p.Reason != "" {
 		n.Reason += ": " + p.Reason
 	}
-	if p != nil && !p.Heard && len(p.Links) > 0 {
-		n.Since = v.Time.Add(-slices.MinFunc(p.Links, func(a, b event.LinkView) int { return cmp.Compare(a.Age, b.Age) }).Age)
+	if p != nil && !p.Heard && len(n.Links) > 0 {
+		n.Since = v.Time.Add(-silence(n.Links))
 	}
+}
+
+// silence returns the time since the last heartbeat on any link.
+func silence(links []client.Link) time.Duration {
+	if len(links) == 0 {
+		return 0
+	}
+	return slices.MinFunc(links, func(a, b client.Link) int { return cmp.Compare(a.Age, b.Age) }).Age
 }
 
 // starting returns the instances that a member was granted and is not known to run.
@@ -140,12 +154,17 @@ func (v *View) links(m *cluster.Member, p *event.PeerView) (links []client.Link)
 	return links
 }
 
+// usualRestart is how long a restarting daemon's services count as running. Nothing monitors them
+// meanwhile, and a watchdog may reset the host.
+const usualRestart = 5 * time.Second
+
 // uncertain returns the nodes of which the answering node cannot know what they run.
 func (v *View) uncertain() map[string]bool {
 	nodes := map[string]bool{}
 	for i := range v.Nodes {
 		n := &v.Nodes[i]
-		if n.State == "unclean" || n.Detached || v.State.Members[i].Cut || v.outdated() && n.Name != v.Node {
+		overdue := n.Restarting && silence(n.Links) > usualRestart
+		if n.State == "unclean" || n.Detached || overdue || v.State.Members[i].Cut || v.outdated() && n.Name != v.Node {
 			nodes[n.Name] = true
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
@@ -243,6 +244,17 @@ func TestWithoutQuorum(t *testing.T) {
 	x.local.Peers[1].Reachable = true
 	if c := x.view().Member("c"); c.State != "pending" {
 		t.Errorf("c is up, and shown as %s", c.State)
+	}
+}
+
+func TestARestartingDaemon(t *testing.T) {
+	for silent, want := range map[time.Duration]client.ServiceState{time.Second: client.ServiceUp, 20 * time.Second: client.ServiceUnknown} {
+		x := newExample(t, exampleConfig)
+		x.local.Peers[0] = event.PeerView{Node: "b", Restarting: true, Links: []event.LinkView{{Age: silent}}}
+		v := x.view()
+		if b := v.Member("b"); b.State != "pending" || !b.Restarting || noon.Sub(b.Since) != silent || v.Service("db").State != want {
+			t.Errorf("after %v: db is %s, and its node %+v", silent, v.Service("db").State, b)
+		}
 	}
 }
 

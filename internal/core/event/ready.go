@@ -269,6 +269,8 @@ type PeerView struct {
 	Links     []LinkView
 	// Ahead: it is heard, and has committed what is not in this node's history.
 	Ahead bool
+	// Restarting: it has announced a restart of its daemon, so its silence is not a loss yet.
+	Restarting bool
 }
 
 // LinkView is one link to a peer. A link counts only when both ends hear each other.
