@@ -1,11 +1,8 @@
 package agent
 
 import (
-	"net/netip"
-	"path/filepath"
 	"slices"
 
-	"linuxha/internal/agent/ip"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -122,23 +119,3 @@ func (r *Runner) Recorded() event.Recorded {
 	}
 	return recorded
 }
-
-// newIP returns the agent ha:ip. Daemons before it kept its own file of what it added
-// tell by theirs of what is active.
-func (r *Runner) newIP() (*ip.Agent, error) {
-	started := make(map[string]netip.Prefix)
-	for _, op := range r.Recorded().Active {
-		if op.Agent.Class == "ha" && op.Agent.Type == "ip" && op.Action == "start" {
-			if address, ok := ip.AddressOf(op.Params); ok {
-				started[op.Name] = address
-			}
-		}
-	}
-	return ip.New(ip.Options{
-		Run: filepath.Join(r.o.Run, "address"), Boot: r.o.Boot, Started: started, Lost: r.lost, Links: r.o.Links,
-		Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
-	})
-}
-
-// OwnAddresses returns the addresses that ha:ip never removes from this host, each with the reason.
-func (r *Runner) OwnAddresses() (map[netip.Addr]string, error) { return r.agents.ip.OwnAddresses() }

@@ -11,7 +11,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,8 +18,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"linuxha/internal/agent/ip"
-	"linuxha/internal/agent/process"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/records"
 	"linuxha/internal/agent/said"
 	"linuxha/internal/agent/spawn"
@@ -65,16 +63,13 @@ type Options struct {
 // Runner runs operations and fence calls. Its methods may be called from any
 // goroutine.
 type Runner struct {
-	o       Options
-	records *records.Store[record] // of what is in flight
-	active  *records.Store[record] // of what is active, by resource
-	lost    bool                   // what a former daemon of this boot had recorded is gone
-	orphans []event.Operation
-	agents  struct {
-		ip      *ip.Agent
-		process *process.Agent
-		systemd *systemd.Agent
-	}
+	o        Options
+	records  *records.Store[record] // of what is in flight
+	active   *records.Store[record] // of what is active, by resource
+	lost     bool                   // what a former daemon of this boot had recorded is gone
+	orphans  []event.Operation
+	builtins map[cluster.Agent]plugin.Agent
+	systemd  *systemd.Agent
 	metadata metadataCache
 	learnt   atomic.Uint64 // revision of the configuration whose agents are known
 
@@ -93,7 +88,7 @@ const defaultTimeout = 20 * time.Second
 var (
 	errCancelled = errors.New("cancelled")
 	errTimeout   = errors.New("timed out")
-	errClosed    = process.ErrDaemonStops
+	errClosed    = plugin.ErrDaemonStops
 )
 
 // New returns a Runner that has taken over what a previous daemon of this boot
@@ -137,12 +132,8 @@ func (r *Runner) open(gone bool) (err error) {
 	if r.active, err = openRecords(filepath.Join(o.Run, "active"), o.Boot); err != nil {
 		return err
 	}
-	r.agents.systemd = systemd.New(o.Notices)
-	if r.agents.ip, err = r.newIP(); err != nil {
-		return err
-	}
-	r.agents.process, err = process.New(process.Options{Run: filepath.Join(o.Run, "process"), Boot: o.Boot, Program: o.Program, Notices: o.Notices, Log: o.Log})
-	return err
+	r.systemd = systemd.New(o.Notices)
+	return r.openBuiltins()
 }
 
 // forget removes the record of an operation that was reported.
@@ -279,16 +270,10 @@ func (r *Runner) end(op event.Operation, started time.Time, result event.Result)
 }
 
 // noteAnnounced keeps when an address was announced until its start has ended.
-func (r *Runner) noteAnnounced(a ip.Announcement) {
+func (r *Runner) noteAnnounced(resource string, at time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.announced[a.Resource] = a.At
-}
-
-// InterfaceFor returns the name of the network interface that a virtual IP would use on this
-// host, or "" if there is none. configured is the interface that the resource names, if any.
-func (r *Runner) InterfaceFor(address netip.Addr, configured string) (string, error) {
-	return r.agents.ip.InterfaceFor(address, configured)
+	r.announced[resource] = at
 }
 
 // closePatience bounds how long Close waits for what is just ending.
@@ -331,14 +316,11 @@ func (r *Runner) Close() {
 	case <-time.After(closePatience):
 		r.o.Log.Error("agents do not let go; what they do is left to the next daemon")
 	}
-	if r.agents.ip != nil {
-		r.agents.ip.Close()
+	for _, a := range r.builtins {
+		a.Close()
 	}
-	if r.agents.process != nil {
-		r.agents.process.Close()
-	}
-	if r.agents.systemd != nil {
-		r.agents.systemd.Close()
+	if r.systemd != nil {
+		r.systemd.Close()
 	}
 }
 
@@ -384,21 +366,17 @@ func (r *Runner) carryOut(ctx context.Context, op event.Operation, record *recor
 	case "lsb":
 		return r.runLSB(ctx, op, record)
 	case "systemd":
-		return closedBy(ctx, r.agents.systemd.Run(ctx, op))
+		return closedBy(ctx, r.systemd.Run(ctx, op))
 	case "service":
 		if r.isUnit(ctx, op.Agent) {
-			return closedBy(ctx, r.agents.systemd.Run(ctx, op))
+			return closedBy(ctx, r.systemd.Run(ctx, op))
 		}
 		return r.runLSB(ctx, op, record)
 	case "stonith":
 		return r.runDevice(ctx, op, record)
-	case "ha":
-		switch op.Agent.Type {
-		case "ip":
-			return closedBy(ctx, r.agents.ip.Run(ctx, op))
-		case "process", "web":
-			return closedBy(ctx, r.agents.process.Run(ctx, op))
-		}
+	}
+	if a := r.builtins[op.Agent]; a != nil {
+		return closedBy(ctx, a.Run(ctx, op))
 	}
 	return notInstalled(fmt.Errorf("there is no agent %s", op.Agent))
 }

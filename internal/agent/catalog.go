@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 )
 
@@ -20,18 +21,18 @@ type Catalog struct{ runner *Runner }
 func OpenCatalog() *Catalog {
 	r := &Runner{}
 	r.o.places()
-	r.agents.systemd = systemd.New(func(event.ResourceNotice) {})
+	r.systemd = systemd.New(func(event.ResourceNotice) {})
 	return &Catalog{r}
 }
 
 // Close ends the connection to systemd.
-func (c *Catalog) Close() { c.runner.agents.systemd.Close() }
+func (c *Catalog) Close() { c.runner.systemd.Close() }
 
 // List returns the agents that are installed, by class and name. None of them is run.
 func (c *Catalog) List(ctx context.Context) (out []cluster.Agent) {
 	o := &c.runner.o
-	for _, name := range cluster.BuiltinTypes() {
-		out = append(out, cluster.Agent{Class: "ha", Type: name})
+	for _, d := range builtin.All() {
+		out = append(out, d.Agent)
 	}
 	programs := func(agent cluster.Agent, dir, prefix string) {
 		for _, agent.Type = range filesOf(dir, prefix) {
@@ -48,7 +49,7 @@ func (c *Catalog) List(ctx context.Context) (out []cluster.Agent) {
 	for _, dir := range o.FencePath {
 		programs(cluster.Agent{Class: "stonith"}, dir, "fence_")
 	}
-	for _, unit := range slices.Sorted(slices.Values(c.runner.agents.systemd.Units(ctx))) {
+	for _, unit := range slices.Sorted(slices.Values(c.runner.systemd.Units(ctx))) {
 		if name, ok := strings.CutSuffix(unit, ".service"); ok {
 			out = append(out, cluster.Agent{Class: "systemd", Type: name})
 		}

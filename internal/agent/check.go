@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"net"
-	"net/netip"
 	"os"
 	"regexp"
 	"slices"
@@ -16,10 +14,9 @@ import (
 	"sync"
 
 	"linuxha/internal/agent/fence"
-	"linuxha/internal/agent/ip"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/settings"
 )
 
@@ -30,7 +27,7 @@ const maxReading = 4
 // Check tells what would keep this node from running what is asked about, and what is
 // worth knowing. Nothing is started but agents that tell about themselves.
 func (r *Runner) Check(ctx context.Context, uses []cluster.AgentUse) []cluster.AgentProblem {
-	c := &checker{runner: r, known: map[cluster.Agent]*asked{}, own: sync.OnceValues(r.OwnAddresses)}
+	c := &checker{runner: r, known: map[cluster.Agent]*asked{}}
 	c.read(ctx, uses)
 	for i := range uses {
 		c.use(ctx, &uses[i])
@@ -42,7 +39,6 @@ func (r *Runner) Check(ctx context.Context, uses []cluster.AgentUse) []cluster.A
 type checker struct {
 	runner   *Runner
 	known    map[cluster.Agent]*asked
-	own      func() (map[netip.Addr]string, error)
 	problems []cluster.AgentProblem
 }
 
@@ -79,15 +75,15 @@ func (c *checker) read(ctx context.Context, uses []cluster.AgentUse) {
 // ask fills in what an agent says of itself.
 func (r *Runner) ask(ctx context.Context, agent cluster.Agent, t *asked) {
 	t.metadata, t.err = r.Metadata(ctx, agent)
-	if agent.Class == "systemd" || agent.Class == "service" && r.agents.systemd.Has(ctx, agent.Type) {
+	if agent.Class == "systemd" || agent.Class == "service" && r.systemd.Has(ctx, agent.Type) {
 		t.missing = t.err != nil
-		t.enabled = t.err == nil && r.agents.systemd.Enabled(ctx, agent.Type)
+		t.enabled = t.err == nil && r.systemd.Enabled(ctx, agent.Type)
 		if r.mayBeUnit(agent) {
-			t.timeouts, _ = r.agents.systemd.Timeouts(ctx, agent.Type) // t.err has the reason
+			t.timeouts, _ = r.systemd.Timeouts(ctx, agent.Type) // t.err has the reason
 		}
 		return
 	}
-	if agent.Class == "ha" {
+	if agent.IsBuiltin() {
 		t.missing = t.err != nil
 		return
 	}
@@ -138,10 +134,10 @@ func (c *checker) use(ctx context.Context, use *cluster.AgentUse) {
 			c.add(use, cluster.AgentProblem{Parameter: p.Name, Text: err.Error()})
 		}
 	}
-	switch {
-	case use.Agent.Class == "ha" && readable:
-		c.builtin(ctx, use)
-	case use.Agent.Class == "ocf", use.Agent.IsFence():
+	if readable {
+		c.problems = append(c.problems, c.runner.Prepare(ctx, *use)...)
+	}
+	if use.Agent.Class == "ocf" || use.Agent.IsFence() {
 		c.parameters(use, t)
 	}
 }
@@ -181,76 +177,6 @@ func (c *checker) unitTimeouts(use *cluster.AgentUse, own map[string]systemd.Tim
 		c.add(use, cluster.AgentProblem{Remark: true,
 			Text: fmt.Sprintf("the %s timeout of %s is shorter than %s=%s of %s: a slower %[1]s %[6]s", action, settings.DurationText(given), t.Setting, value, systemd.Unit(use.Agent.Type), effect),
 			Hint: fmt.Sprintf(`remove the timeout to use the unit's own, or write op %q { timeout = %q }`, action, settings.DurationText(t.Default))})
-	}
-}
-
-// builtin has a built-in agent read its parameters, as it would for a start.
-func (c *checker) builtin(ctx context.Context, use *cluster.AgentUse) {
-	op := event.Operation{Name: use.Resource, Resource: use.Resource, Instance: use.Resource, Action: "validate-all", Agent: use.Agent, Params: use.Params}
-	params, err := resolve(op)
-	if err != nil {
-		c.add(use, cluster.AgentProblem{Text: err.Error()})
-		return
-	}
-	op.Params = params
-	result := event.Result{}
-	switch use.Agent.Type {
-	case "ip":
-		result = c.runner.agents.ip.Run(ctx, op)
-	case "process", "web":
-		result = c.runner.agents.process.Run(ctx, op)
-	}
-	if result.Code != cluster.CodeOK {
-		p := cluster.AgentProblem{Text: result.Reason}
-		if rest, ok := strings.CutPrefix(result.Reason, "parameter "); ok {
-			p.Parameter, _, _ = strings.Cut(strings.ReplaceAll(rest, ":", " "), " ")
-		}
-		c.add(use, p)
-		return
-	}
-	if use.Agent.Type == "ip" {
-		c.ownAddress(use, params)
-		c.link(use, params)
-	} else if result.Reason != "" {
-		c.add(use, cluster.AgentProblem{Parameter: "command", Text: result.Reason, Hint: "install it, unless something that starts before brings it", Remark: true})
-	}
-}
-
-// ownAddress refuses an address that belongs to this host: the cluster could never move it.
-func (c *checker) ownAddress(use *cluster.AgentUse, params []cluster.NVPair) {
-	address, _ := ip.AddressOf(params) // it was read just now
-	own, err := c.own()
-	if err != nil {
-		c.add(use, cluster.AgentProblem{Text: fmt.Sprintf("cannot check whether %v is the host's own address: %v", address.Addr(), err), Remark: true})
-	} else if why := own[address.Addr()]; why != "" {
-		c.add(use, cluster.AgentProblem{Parameter: "address", Unsafe: true, Text: fmt.Sprintf("%v is the host's own address (%s), which the cluster never removes", address.Addr(), why),
-			Hint: cluster.OwnAddressRemedy})
-	}
-}
-
-// link tells where this host has no place for an address. Something else may make one
-// before the address comes, so that is only worth knowing.
-func (c *checker) link(use *cluster.AgentUse, params []cluster.NVPair) {
-	var address netip.Prefix
-	for _, p := range params {
-		switch p.Name {
-		case "address":
-			address, _ = cluster.ParseAddress(p.Value) // it was read just now
-		case "link":
-			if _, err := net.InterfaceByName(p.Value); err != nil {
-				c.add(use, cluster.AgentProblem{Parameter: p.Name, Text: fmt.Sprintf("there is no interface %s", p.Value), Remark: true})
-			}
-			return
-		}
-	}
-	own, err := net.InterfaceAddrs()
-	contains := func(a net.Addr) bool {
-		network, err := netip.ParsePrefix(a.String())
-		return err == nil && network.Masked().Contains(address.Addr())
-	}
-	if err == nil && !slices.ContainsFunc(own, contains) {
-		c.add(use, cluster.AgentProblem{Parameter: "address", Text: fmt.Sprintf("no interface has a network that contains %s", address.Addr()),
-			Hint: "name the interface: link = \"eth0\"", Remark: true})
 	}
 }
 
@@ -324,11 +250,11 @@ func (r *Runner) meant(ctx context.Context, agent cluster.Agent) string {
 			near = "lsb:" + name
 		}
 	case "systemd", "service":
-		if name := cluster.Nearest(systemd.Unit(agent.Type), r.agents.systemd.Units(ctx)); name != "" {
+		if name := cluster.Nearest(systemd.Unit(agent.Type), r.systemd.Units(ctx)); name != "" {
 			near = "systemd:" + strings.TrimSuffix(name, ".service")
 		}
 	case "ha":
-		if name := cluster.Nearest(agent.Type, cluster.BuiltinTypes()); name != "" {
+		if name := cluster.Nearest(agent.Type, builtin.Types()); name != "" {
 			near = "ha:" + name
 		}
 	}

@@ -3,6 +3,7 @@ package agent
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/ocf"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
@@ -84,7 +86,7 @@ func (r *Runner) findLeft() error {
 		switch {
 		case l.Service != "":
 			r.o.Log.Warn("found a service that is not on file", "resource", l.Service, "process", l.PID)
-			err = errors.Join(r.agents.process.Adopt(l.Service, l.ID), r.active.Put(l.Service, record{Operation: foundService(l), Boot: r.o.Boot}))
+			err = r.adoptService(l)
 		case isOCF:
 			r.o.Log.Warn("found an agent that is not on file", "resource", op.Name, "action", op.Action, "process", l.PID)
 			op.ID, op.Timeout = "found "+op.Name+" "+op.Action, cmp.Or(op.Timeout, defaultTimeout)
@@ -100,17 +102,23 @@ func (r *Runner) findLeft() error {
 	return nil
 }
 
-// foundService is the operation that stands for a service which its process gave away:
-// the probe that found it. Its parameters are not known.
-func foundService(l spawn.Left) *event.Operation {
-	kind := "process"
-	if len(l.Args) > 1 && l.Args[1] == "agent-web" {
-		kind = "web"
+// adoptService hands a process to its agent, and records the resource as found by a probe: its
+// parameters are not known. An agent is asked before those that it builds on.
+func (r *Runner) adoptService(l spawn.Left) error {
+	for _, entry := range slices.Backward(registry) {
+		adopter, ok := r.builtins[entry.Agent].(plugin.Adopter)
+		if !ok {
+			continue
+		}
+		if adopted, err := adopter.Adopt(l); err != nil {
+			return err
+		} else if adopted {
+			return r.active.Put(l.Service, record{Boot: r.o.Boot, Operation: &event.Operation{
+				Name: l.Service, Resource: cluster.ConfiguredID(l.Service), Instance: l.Service, Agent: entry.Agent, Action: "monitor", Timeout: defaultTimeout,
+			}})
+		}
 	}
-	return &event.Operation{
-		Name: l.Service, Resource: cluster.ConfiguredID(l.Service), Instance: l.Service,
-		Agent: cluster.Agent{Class: "ha", Type: kind}, Action: "monitor", Timeout: defaultTimeout,
-	}
+	return fmt.Errorf("no agent adopts process %d of %s", l.PID, l.Service)
 }
 
 // repairPause is how often the run directory is looked at.
@@ -129,7 +137,11 @@ func (r *Runner) watchRecords() {
 }
 
 func (r *Runner) repair() {
-	for _, repair := range []func() (int, error){r.records.Repair, r.active.Repair, r.agents.ip.Repair, r.agents.process.Repair} {
+	repairs := []func() (int, error){r.records.Repair, r.active.Repair}
+	for _, a := range r.builtins {
+		repairs = append(repairs, a.Repair)
+	}
+	for _, repair := range repairs {
 		n, err := repair()
 		if n > 0 {
 			r.o.Log.Warn("records had vanished from the run directory; they are written anew", "directory", r.o.Run, "records", n)

@@ -17,6 +17,7 @@ import (
 	"linuxha/internal/agent/metadata"
 	"linuxha/internal/agent/ocf"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/protect"
 )
 
@@ -46,15 +47,15 @@ func (r *Runner) Metadata(ctx context.Context, agent cluster.Agent) (*cluster.Ag
 	defer cancel()
 	switch agent.Class {
 	case "ha":
-		if m := cluster.Builtin(agent.Type); m != nil {
-			return m, nil
+		if d := builtin.Describe(agent); d != nil {
+			return &d.AgentMetadata, nil
 		}
-		return nil, fmt.Errorf("there is no built-in agent %s; there are ha:%s", agent, strings.Join(cluster.BuiltinTypes(), ", ha:"))
+		return nil, fmt.Errorf("there is no built-in agent %s; there are ha:%s", agent, strings.Join(builtin.Types(), ", ha:"))
 	case "systemd":
-		return r.agents.systemd.Metadata(ctx, agent)
+		return r.systemd.Metadata(ctx, agent)
 	case "service":
 		if r.isUnit(ctx, agent) {
-			return r.agents.systemd.Metadata(ctx, agent)
+			return r.systemd.Metadata(ctx, agent)
 		}
 	}
 	path, read, err := r.metadataSource(agent)
@@ -98,7 +99,7 @@ func (r *Runner) KnownMetadata(agent cluster.Agent) *cluster.AgentMetadata {
 
 // isUnit tells whether service:NAME is a systemd unit.
 func (r *Runner) isUnit(ctx context.Context, agent cluster.Agent) bool {
-	return r.mayBeUnit(agent) && r.agents.systemd.Has(ctx, agent.Type)
+	return r.mayBeUnit(agent) && r.systemd.Has(ctx, agent.Type)
 }
 
 // Learn reads the metadata of a configuration's agents ahead of time. A fencing is not to

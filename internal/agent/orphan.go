@@ -76,7 +76,7 @@ func (r *Runner) awaitOrphan(op event.Operation, rec *record, p *spawn.Process) 
 			}
 			result.Output = cut(e.output, maxOutput)
 		case op.Agent.Class == "systemd" || op.Agent.Class == "service":
-			r.agents.systemd.Await(ctx, op.Agent.Type)
+			r.systemd.Await(ctx, op.Agent.Type)
 		}
 		if context.Cause(ctx) == errCancelled {
 			result.Status = cluster.StatusCancelled

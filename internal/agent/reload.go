@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 )
 
@@ -47,8 +48,8 @@ func (r *Runner) restarts(op event.Operation) (names, digest string) {
 
 // known returns what an agent has said of itself already: a start does not wait for it.
 func (r *Runner) known(agent cluster.Agent) *cluster.AgentMetadata {
-	if agent.Class == "ha" {
-		return cluster.Builtin(agent.Type)
+	if d := builtin.Describe(agent); d != nil {
+		return &d.AgentMetadata
 	}
 	if agent.Class != "ocf" {
 		return nil

@@ -42,7 +42,7 @@ func (r *Runner) UnitTimeout(ctx context.Context, op event.Operation) time.Durat
 	}
 	ctx, cancel := context.WithTimeout(ctx, unitPatience)
 	defer cancel()
-	timeouts, _ := r.agents.systemd.Timeouts(ctx, op.Agent.Type) // the operation meets the same error, and reports it
+	timeouts, _ := r.systemd.Timeouts(ctx, op.Agent.Type) // the operation meets the same error, and reports it
 	return max(op.Timeout, timeouts[op.Action].Default)
 }
 

@@ -65,7 +65,7 @@ func newAgentList() *cobra.Command {
 		places := make(chan struct{}, runtime.NumCPU())
 		for i, a := range agents {
 			rows[i] = listedAgent{Name: agentName(a), Class: a.Class}
-			if *describe || len(agents) <= fewAgents || a.Class == "ha" {
+			if *describe || len(agents) <= fewAgents || a.IsBuiltin() {
 				places <- struct{}{}
 				asking.Go(func() {
 					defer func() { <-places }()
@@ -165,7 +165,7 @@ func printAgent(out io.Writer, st style, m *cluster.AgentMetadata) {
 			facts = append(facts, "changes without a restart")
 		}
 		meaning := cmp.Or(p.Long, p.Short)
-		if m.Agent.Class == "ha" { // its long text goes on from the short one
+		if m.Agent.IsBuiltin() { // its long text goes on from the short one
 			meaning = p.Short + ". " + p.Long
 		}
 		fmt.Fprintf(out, "  %s (%s)\n%s", st.bold(p.Name), strings.Join(facts, ", "), wrapped("      ", meaning))

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/api"
-	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/config"
 	"linuxha/internal/crm"
 	"linuxha/internal/health"
@@ -98,8 +98,7 @@ func outdent(s string) string {
 func agentReference() string {
 	var b strings.Builder
 	b.WriteString("# Built-in agents\n\nMade from the agents' own tables by `go test ./internal/cli -run Reference -update`.\n")
-	for _, name := range cluster.BuiltinTypes() {
-		m := cluster.Builtin(name)
+	for _, m := range builtin.All() {
 		fmt.Fprintf(&b, "\n## %s\n\n%s. %s\n\n| parameter | type | default | meaning |\n|---|---|---|---|\n", m.Agent, m.Short, m.Long)
 		for _, p := range m.Parameters {
 			def := p.Default

@@ -1,6 +1,9 @@
 package cluster
 
-import "time"
+import (
+	"fmt"
+	"time"
+)
 
 // AgentUse is a use of an agent that a node is asked about: could it run this here?
 type AgentUse struct {
@@ -26,6 +29,26 @@ type AgentProblem struct {
 	Hint      string `json:"hint,omitempty"`
 	Remark    bool   `json:"remark,omitempty"` // it could run all the same
 	Unsafe    bool   `json:"unsafe,omitempty"` // it is refused even if other nodes could run it
+	// Lacks marks a remark about a prerequisite without which a start would fail now.
+	Lacks Prerequisite `json:"lacks,omitempty"`
+}
+
+// Prerequisite tells who could supply what a node lacks.
+type Prerequisite string
+
+const (
+	// FromAdministrator: no resource would supply it, like a program in /usr/sbin.
+	FromAdministrator Prerequisite = "administrator"
+	// FromResource: a resource that starts earlier might, like a file on a shared disk.
+	FromResource Prerequisite = "resource"
+)
+
+// Public words the problem for every role. An error in a parameter may quote a secret.
+func (p AgentProblem) Public() string {
+	if p.Parameter == "" || p.Remark {
+		return p.Text
+	}
+	return fmt.Sprintf("its parameter %s does not work there ('ha plan' says why)", p.Parameter)
 }
 
 // OwnAddressRemedy is the hint for a resource whose address belongs to a host.

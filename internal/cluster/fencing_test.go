@@ -109,25 +109,3 @@ func TestFenceList(t *testing.T) {
 		}
 	}
 }
-
-func TestCheckParameters(t *testing.T) {
-	ip := Builtin("ip")
-	if err := ip.Check(NVPair{Name: "adress", Value: "x"}); err == nil || !strings.Contains(err.Error(), `"address"`) {
-		t.Errorf("misspelt name: %v", err)
-	}
-	if err := ip.Check(NVPair{Name: "announce_interval", Value: "often"}); err == nil {
-		t.Error("bad duration passes")
-	}
-	if err := ip.Check(NVPair{Name: "announce_interval", Value: "500ms"}); err != nil {
-		t.Error(err)
-	}
-	if err := Builtin("web").Check(NVPair{Name: "port", Value: "http"}); err == nil {
-		t.Error("bad port passes")
-	}
-	if missing := ip.Missing([]NVPair{{Name: "link", Value: "eth0"}}); !slices.Equal(missing, []string{"address"}) {
-		t.Errorf("missing %v", missing)
-	}
-	if Builtin("nonsense") != nil || !slices.Equal(BuiltinTypes(), []string{"ip", "process", "web"}) {
-		t.Error("the table of built-in agents is wrong")
-	}
-}

@@ -99,7 +99,7 @@ func (x *References) CanDiffer(r *Resource) bool {
 	if t := x.Resources[r.Template]; r.Template != "" && t != nil {
 		agent = t.Agent
 	}
-	return agent.Class == "ocf" || agent.Class == "stonith" || agent.Class == "ha"
+	return agent.Class == "ocf" || agent.Class == "stonith" || agent.IsBuiltin()
 }
 
 func (x *References) addResources(resources []Resource) {

@@ -6,12 +6,15 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 )
 
-// holders are the agents that put an address on a link, with the parameters that name
-// the address, the link, and what an OCF agent makes a label of together with that.
-var holders = map[cluster.Agent]struct{ address, link, label string }{
-	{Class: "ha", Type: "ip"}:                               {"address", "link", ""},
+// addressParams are the parameters that name an address, its link, and what an OCF agent
+// makes a label of together with that.
+type addressParams struct{ address, link, label string }
+
+// ocfHolders are the OCF agents that put an address on a link.
+var ocfHolders = map[cluster.Agent]addressParams{
 	{Class: "ocf", Provider: "heartbeat", Type: "IPaddr2"}:  {"ip", "nic", "iflabel"},
 	{Class: "ocf", Provider: "heartbeat", Type: "IPaddr"}:   {"ip", "nic", "iflabel"},
 	{Class: "ocf", Provider: "heartbeat", Type: "IPv6addr"}: {"ipv6addr", "nic", ""},
@@ -23,7 +26,7 @@ type held struct {
 	value      string
 	addr       netip.Addr // the value's; invalid if that is none
 	link       string
-	builtin    bool     // the agent is ha:ip
+	builtin    bool     // the agent is built in
 	nameless   *Problem // the link or the label has a name that the kernel does not take
 }
 
@@ -33,16 +36,19 @@ func heldAddresses(cfg *cluster.Config) []held {
 	var out []held
 	for at, r := range primitives(cfg) {
 		agent, params := cfg.FenceParams(r)
-		names, ok := holders[agent]
+		names, ok := ocfHolders[agent]
+		if builtin.CapabilitiesOf(agent).VirtualIP {
+			names, ok = addressParams{address: "address", link: "link"}, true
+		}
 		if !ok || strings.HasPrefix(at, "template ") {
 			continue
 		}
-		h, label := held{at: at, member: ParamMember(names.address), builtin: agent.Class == "ha"}, ""
+		h, label := held{at: at, member: ParamMember(names.address), builtin: agent.IsBuiltin()}, ""
 		for _, p := range params {
 			switch p.Name {
 			case names.address:
 				h.value = p.Value
-				if prefix, err := cluster.ParseAddress(p.Value); err == nil && (agent.Class == "ha" || prefix.Bits() < 0) {
+				if prefix, err := cluster.ParseAddress(p.Value); err == nil && (h.builtin || prefix.Bits() < 0) {
 					h.addr = prefix.Addr()
 				}
 			case names.link:
@@ -51,11 +57,11 @@ func heldAddresses(cfg *cluster.Config) []held {
 				label = p.Value
 			}
 		}
-		if agent.Class != "ha" { // a built-in agent's own check says that
+		if !h.builtin { // a built-in agent's own check says that
 			h.nameless = badName(at, h.link, label)
 		}
 		// That an address is missing, or none, a built-in agent's own check says.
-		if h.value != "" && (h.addr.IsValid() || agent.Class != "ha") {
+		if h.value != "" && (h.addr.IsValid() || !h.builtin) {
 			out = append(out, h)
 		}
 	}
@@ -67,7 +73,7 @@ type VirtualIP struct {
 	Address   netip.Addr
 	Interface string // "": the one whose subnet contains the address
 	Resource  string // its title
-	Builtin   bool   // the agent is ha:ip
+	Builtin   bool   // the agent is built in
 }
 
 // VirtualIPs returns the valid addresses of cfg's resources, in the order of the configuration.

@@ -2,6 +2,7 @@ package config
 
 import (
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 )
 
 // ParamMember is the Member of a Problem that is about one parameter.
@@ -15,7 +16,7 @@ func CheckAgents(cfg *cluster.Config) []Problem {
 		for i := range r.Children {
 			walk(&r.Children[i])
 		}
-		if r.Agent.Class == "ha" {
+		if r.Agent.IsBuiltin() {
 			out = append(out, checkBuiltin(r)...)
 		}
 	}
@@ -27,9 +28,9 @@ func CheckAgents(cfg *cluster.Config) []Problem {
 
 func checkBuiltin(r *cluster.Resource) []Problem {
 	at := title(r)
-	m := cluster.Builtin(r.Agent.Type)
+	m := builtin.Describe(r.Agent)
 	if m == nil {
-		return []Problem{{At: at, Member: "agent", Text: "there is no built-in agent ha:" + r.Agent.Type, Hint: nearest(r.Agent.Type, cluster.BuiltinTypes())}}
+		return []Problem{{At: at, Member: "agent", Text: "there is no built-in agent ha:" + r.Agent.Type, Hint: nearest(r.Agent.Type, builtin.Types())}}
 	}
 	var out []Problem
 	var all []cluster.NVPair

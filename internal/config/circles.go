@@ -48,7 +48,7 @@ func circles(cfg *cluster.Config, w *waits, text string) []Problem {
 			}
 		}
 		blamed := w.all[circle[last]].order
-		if blamed == builtin {
+		if blamed == implicitOrder {
 			break // a group that holds a resource twice, which is refused elsewhere
 		}
 		circle = slices.Concat(circle[last:], circle[:last])
@@ -135,7 +135,7 @@ func (w *waits) remedy(cfg *cluster.Config, circle []int) string {
 	var orders, groups []string
 	for _, at := range circle {
 		switch k := &w.all[at]; {
-		case k.order != builtin:
+		case k.order != implicitOrder:
 			if id := cfg.Orders[k.order].ID; !slices.Contains(orders, id) {
 				orders = append(orders, id)
 			}

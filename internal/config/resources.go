@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/hcl/v2"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/settings"
 )
 
@@ -42,7 +43,7 @@ func (r *reader) resource(b *hcl.Block) {
 // advisedInterval is how often a resource is looked at unless something else
 // is said: as its built-in agent advises, else every 10 s.
 func advisedInterval(a cluster.Agent) string {
-	if m := cluster.Builtin(a.Type); a.Class == "ha" && m != nil {
+	if m := builtin.Describe(a); m != nil {
 		if monitor := m.Action("monitor"); monitor != nil && monitor.Interval > 0 {
 			return settings.DurationText(monitor.Interval)
 		}

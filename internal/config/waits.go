@@ -10,8 +10,8 @@ import (
 	"linuxha/internal/settings"
 )
 
-// builtin is in place of an order where a resource's own kind makes it wait.
-const builtin = -1
+// implicitOrder is in place of an order where a resource's own kind makes it wait.
+const implicitOrder = -1
 
 // undo is what takes an action back: a symmetrical order holds for these, too, the other
 // way round.
@@ -34,7 +34,7 @@ func (m moment) String() string {
 // wait makes one moment come after another.
 type wait struct {
 	first, then int    // moments
-	order       int    // which of the configured ones says so, or builtin
+	order       int    // which of the configured ones says so, or implicitOrder
 	group       string // which says so
 	over        bool
 }
@@ -116,7 +116,7 @@ func (w *waits) group(g *cluster.Resource, ordered bool) {
 	for i := range g.Children {
 		m := moment{resource: g.Children[i].ID, action: "start"}
 		w.parent[m.resource] = g.ID
-		own := wait{order: builtin, group: g.ID}
+		own := wait{order: implicitOrder, group: g.ID}
 		w.both(moment{resource: g.ID, action: "start"}, m, own)
 		w.both(m, moment{resource: g.ID, action: "start", done: true}, own)
 		if i > 0 && ordered {
@@ -163,9 +163,9 @@ func (w *waits) moment(m moment) int {
 	w.moments = append(w.moments, due{moment: m})
 	switch m.action {
 	case "promote":
-		w.add(moment{m.resource, "start", w.groups[m.resource]}, m, wait{order: builtin})
+		w.add(moment{m.resource, "start", w.groups[m.resource]}, m, wait{order: implicitOrder})
 	case "demote":
-		w.add(m, moment{resource: m.resource, action: "stop"}, wait{order: builtin})
+		w.add(m, moment{resource: m.resource, action: "stop"}, wait{order: implicitOrder})
 	}
 	return at
 }

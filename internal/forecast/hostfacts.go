@@ -127,8 +127,8 @@ func inability(ctx context.Context, d Source, state *cluster.State, uses []confi
 	unable := map[readiness.Place]string{}
 	for node, a := range answers {
 		for _, p := range slices.Backward(a.Problems) {
-			if !harmless[p] && (!p.Remark || missedForGood(state, p)) {
-				unable[readiness.Place{Resource: p.Resource, Node: node}] = lack(p)
+			if !harmless[p] && config.PreventsStart(&state.Config, p) {
+				unable[readiness.Place{Resource: p.Resource, Node: node}] = p.Public()
 			}
 		}
 	}
@@ -159,23 +159,4 @@ func factsAfter(ctx context.Context, d Source, facts readiness.Facts, next *clus
 	}
 	facts.Unable = unable
 	return facts
-}
-
-// missedForGood tells whether a remark says that a built-in agent misses its interface or its
-// program, and nothing starts before it that could bring that.
-func missedForGood(state *cluster.State, p cluster.AgentProblem) bool {
-	v := state.Agreed().ServiceOf(p.Resource)
-	if v == nil || p.Parameter == "" || slices.ContainsFunc(state.Config.Orders, func(o cluster.Order) bool { return o.Sets != nil || state.Agreed().ServiceOf(o.Then) == v }) {
-		return false
-	}
-	upToIt := v.Parts[:slices.Index(v.Parts, p.Resource)+1]
-	return len(upToIt) > 0 && !slices.ContainsFunc(upToIt, func(id string) bool { return state.Config.FindResource(id).Agent.Class != "ha" })
-}
-
-// lack words a problem for every role: a node's own text may quote a parameter, and that may be a secret.
-func lack(p cluster.AgentProblem) string {
-	if p.Parameter == "" || p.Remark {
-		return p.Text
-	}
-	return fmt.Sprintf("its parameter %s does not work there ('ha plan' says why)", p.Parameter)
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 )
 
 // hears tells whether two nodes hear each other on a link now.
@@ -63,7 +64,7 @@ func (m *Model) findAddresses() {
 			param := func(name string) string { return cluster.Value([]cluster.AttrSet{{Pairs: params}}, name) }
 			a := address{resource: part}
 			switch {
-			case agent.Class == "ha" && agent.Type == "ip" && param("link") != "lo":
+			case builtin.CapabilitiesOf(agent).VirtualIP && param("link") != "lo":
 				ip, bits, _ := strings.Cut(param("address"), "/")
 				a.link, a.watcher = m.linkOf(ip, bits), part
 			case strings.HasPrefix(agent.Type, "IPaddr"):
@@ -156,7 +157,7 @@ func (m *Model) unplug(d *damage, f *failure) {
 				d.dead = append(d.dead, death{Place: at, unnoticed: fmt.Sprintf("clients reach %s by link %d, and its agent does not notice that this is gone", a.resource, a.link)})
 			default:
 				x := m.death(at, a.watcher)
-				x.detect += cluster.CarrierGrace + m.State.Config.Detection.Resolve().DeadTime/2 // the news may wait until its stream has changed links
+				x.detect += builtin.CarrierGrace + m.State.Config.Detection.Resolve().DeadTime/2 // the news may wait until its stream has changed links
 				d.unplugged, d.dead = append(d.unplugged, unplugged{at, a.link}), append(d.dead, x)
 			}
 		}

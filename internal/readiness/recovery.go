@@ -232,7 +232,7 @@ func (r *recovery) stages(f *fate) (stages []Stage) {
 		stages = append(stages, r.fence)
 	}
 	start := Stage{Name: "start", Takes: f.back.after - f.since.after, Basis: Measured}
-	if f.back.guessed > start.Takes/10 && f.back.guessed > 2*builtinTime {
+	if f.back.guessed > start.Takes/10 && f.back.guessed > smallGuess {
 		start.Basis = Guessed
 	}
 	return append(stages, start)

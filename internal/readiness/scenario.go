@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/suspicion"
 	"linuxha/internal/settings"
@@ -241,7 +242,7 @@ func (m *Model) kill(d *damage, f *failure) {
 func (m *Model) death(at Place, watcher string) death {
 	x, watch := death{Place: at}, cluster.Agent{}
 	x.name, _, x.interval = m.monitor(at)
-	if _, watch, x.detect = m.monitor(Place{watcher, at.Node}); watch.Class == "ha" || watch.Class == "systemd" {
+	if _, watch, x.detect = m.monitor(Place{watcher, at.Node}); builtin.CapabilitiesOf(watch).ReportsFailure || watch.Class == "systemd" {
 		x.detect = 0
 	}
 	if x.interval == 0 {

@@ -6,14 +6,16 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 )
 
 const (
 	// orderTime is about what an order and its result take on their ways, with their commits.
 	orderTime = 3 * time.Millisecond
-	// What is taken for an operation that has never run: of a built-in agent, and of any other.
-	builtinTime = 10 * time.Millisecond
-	agentTime   = time.Second
+	// agentTime is taken for an operation that has never run, unless its agent declares a time.
+	agentTime = time.Second
+	// smallGuess is how much of an estimate may be guessed without marking it so.
+	smallGuess = 20 * time.Millisecond
 )
 
 // moment is a time in a recovery, with how much of it was guessed.
@@ -130,8 +132,8 @@ func (m *Model) operationTime(a *cluster.Action) moment {
 		return moment{after: took}
 	}
 	guess, ok := m.measured(a.Resource, cluster.ActionStart)
-	if a.Agent.Class == "ha" {
-		guess = builtinTime
+	if takes := builtin.CapabilitiesOf(a.Agent).Takes; takes > 0 {
+		guess = takes
 	} else if !ok {
 		guess = agentTime
 	}

@@ -23,6 +23,10 @@ func (a Agent) String() string {
 // IsFence tells whether the agent is a fence device.
 func (a Agent) IsFence() bool { return a.Class == "stonith" }
 
+// IsBuiltin reports whether the agent has the class of the built-in ones. That implies nothing
+// about its behaviour: see builtin.Capabilities.
+func (a Agent) IsBuiltin() bool { return a.Class == "ha" }
+
 // IsConnection tells whether the agent manages the connection to a remote node,
 // which runs no daemon of the cluster.
 func (a Agent) IsConnection() bool {

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/settings"
 )
@@ -46,23 +47,23 @@ func parseConfig(params []cluster.NVPair) (config, error) {
 			}
 		}
 		if err != nil {
-			return config{}, fmt.Errorf("parameter %s: %w", p.Name, err)
+			return config{}, plugin.BadParam(p.Name, "%w", err)
 		}
 	}
 	switch {
 	case !c.addr.IsValid():
-		return config{}, fmt.Errorf("parameter address is missing")
+		return config{}, plugin.MissingParam("address")
 	case c.label != "" && c.addr.Is6():
-		return config{}, fmt.Errorf("parameter label: only IPv4 addresses have labels")
+		return config{}, plugin.BadParam("label", "only IPv4 addresses have labels")
 	case len(c.label) > 15 || len(c.link) > 15:
 		return config{}, fmt.Errorf("parameters link and label: names of interfaces have at most 15 characters")
 	}
 	return c, nil
 }
 
-// AddressOf returns the address that parameters of ha:ip name; without a length it has
+// addressOf returns the address that parameters of ha:ip name; without a length it has
 // its own.
-func AddressOf(params []cluster.NVPair) (netip.Prefix, bool) {
+func addressOf(params []cluster.NVPair) (netip.Prefix, bool) {
 	c, err := parseConfig(params)
 	if err != nil {
 		return netip.Prefix{}, false

@@ -14,6 +14,7 @@ import (
 
 	"linuxha/internal/agent/records"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 )
 
@@ -72,7 +73,7 @@ func New(o Options) (*Agent, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read which addresses were added: %w", err)
 	}
-	a := &Agent{o: o, done: make(chan struct{}), added: added, grace: cluster.CarrierGrace, held: make(map[string]*holding), waiting: make(map[string]config)}
+	a := &Agent{o: o, done: make(chan struct{}), added: added, grace: builtin.CarrierGrace, held: make(map[string]*holding), waiting: make(map[string]config)}
 	a.watch()
 	return a, nil
 }

@@ -23,6 +23,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 )
 
@@ -360,7 +361,7 @@ func TestNotices(t *testing.T) {
 	back := time.AfterFunc(100*time.Millisecond, func() { w.far.LinkSetUp(far) })
 	defer back.Stop()
 	w.expect("monitor", address, cluster.CodeOK) // it waits for a carrier that returns
-	w.agent.grace = cluster.CarrierGrace
+	w.agent.grace = builtin.CarrierGrace
 
 	must(t, w.far.LinkSetDown(far))
 	w.notice("no carrier")

@@ -13,11 +13,12 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/settings"
 )
 
-// config is what the parameters of ha:process and ha:web say.
+// config is what the parameters of ha:process say.
 type config struct {
 	args        []string
 	directory   string
@@ -33,8 +34,7 @@ type config struct {
 	readyNotify  bool
 }
 
-// parseConfig reads parameters; program is the binary that serves ha:web.
-func parseConfig(kind string, params []cluster.NVPair, program string) (config, error) {
+func parseConfig(params []cluster.NVPair) (config, error) {
 	c := config{directory: "/", stopSignal: syscall.SIGTERM, stopTimeout: 10 * time.Second}
 	values := make(map[string]string, len(params))
 	for _, p := range params {
@@ -43,35 +43,32 @@ func parseConfig(kind string, params []cluster.NVPair, program string) (config, 
 	if err := c.parseCommon(values); err != nil {
 		return config{}, err
 	}
-	if kind == "web" {
-		return c, c.parseWeb(values, program)
-	}
 	return c, c.parseProcess(values)
 }
 
 func (c *config) parseCommon(values map[string]string) (err error) {
 	if text, ok := values["environment"]; ok {
 		if c.environment, err = Words(text); err != nil {
-			return fmt.Errorf("parameter environment: %w", err)
+			return plugin.BadParam("environment", "%w", err)
 		}
 		for _, pair := range c.environment {
 			if name, _, ok := strings.Cut(pair, "="); !ok || name == "" {
-				return fmt.Errorf("parameter environment: %q is not of the form NAME=value", pair)
+				return plugin.BadParam("environment", "%q is not of the form NAME=value", pair)
 			}
 		}
 	}
 	if text, ok := values["stop_signal"]; ok {
 		if c.stopSignal, err = signalNamed(text); err != nil {
-			return fmt.Errorf("parameter stop_signal: %w", err)
+			return plugin.BadParam("stop_signal", "%w", err)
 		}
 	}
 	if text, ok := values["stop_timeout"]; ok {
 		if c.stopTimeout, err = settings.ParseSeconds(text); err != nil {
-			return fmt.Errorf("parameter stop_timeout: %w", err)
+			return plugin.BadParam("stop_timeout", "%w", err)
 		}
 	}
 	if c.log = values["log"]; c.log != "" && !filepath.IsAbs(c.log) {
-		return fmt.Errorf("parameter log: %q is not an absolute path", c.log)
+		return plugin.BadParam("log", "%q is not an absolute path", c.log)
 	}
 	return c.setUser(values["user"], values["group"])
 }
@@ -85,25 +82,25 @@ func (c *config) setUser(name, group string) error {
 	}
 	u, err := user.Lookup(name)
 	if err != nil {
-		return fmt.Errorf("parameter user: %w", err)
+		return plugin.BadParam("user", "%w", err)
 	}
 	gid := u.Gid
 	if group != "" {
 		g, err := user.LookupGroup(group)
 		if err != nil {
-			return fmt.Errorf("parameter group: %w", err)
+			return plugin.BadParam("group", "%w", err)
 		}
 		gid = g.Gid
 	}
 	all, err := u.GroupIds()
 	if err != nil {
-		return fmt.Errorf("parameter user: groups of %s: %w", name, err)
+		return plugin.BadParam("user", "groups of %s: %w", name, err)
 	}
 	ids := make([]uint32, 0, len(all)+2)
 	for _, text := range append([]string{u.Uid, gid}, all...) {
 		id, err := strconv.ParseUint(text, 10, 32)
 		if err != nil {
-			return fmt.Errorf("parameter user: id of %s: %w", name, err)
+			return plugin.BadParam("user", "id of %s: %w", name, err)
 		}
 		ids = append(ids, uint32(id))
 	}
@@ -116,70 +113,40 @@ func (c *config) parseProcess(values map[string]string) (err error) {
 	shell := false
 	if text, ok := values["shell"]; ok {
 		if shell, ok = settings.AgentBool(text); !ok {
-			return fmt.Errorf("parameter shell: %q is neither true nor false", text)
+			return plugin.BadParam("shell", "%q is neither true nor false", text)
 		}
 	}
 	if shell {
 		c.args = []string{"/bin/sh", "-c", values["command"]}
 	} else if c.args, err = Words(values["command"]); err != nil {
-		return fmt.Errorf("parameter command: %w", err)
+		return plugin.BadParam("command", "%w", err)
 	}
 	if strings.TrimSpace(values["command"]) == "" || len(c.args) == 0 {
-		return errors.New("parameter command is missing")
+		return plugin.MissingParam("command")
 	}
 	if text, ok := values["directory"]; ok {
 		if c.directory = text; !filepath.IsAbs(text) {
-			return fmt.Errorf("parameter directory: %q is not an absolute path", text)
+			return plugin.BadParam("directory", "%q is not an absolute path", text)
 		}
 	}
 	if text, ok := values["ready_tcp"]; ok {
 		if c.readyTCP, err = tcpAddress(text); err != nil {
-			return fmt.Errorf("parameter ready_tcp: %w", err)
+			return plugin.BadParam("ready_tcp", "%w", err)
 		}
 	}
 	if text, ok := values["ready_command"]; ok {
 		if c.readyCommand, err = Words(text); err != nil {
-			return fmt.Errorf("parameter ready_command: %w", err)
+			return plugin.BadParam("ready_command", "%w", err)
 		}
 		if len(c.readyCommand) == 0 {
-			return errors.New("parameter ready_command is empty")
+			return plugin.BadParam("ready_command", "it is empty")
 		}
 	}
 	if text, ok := values["ready_notify"]; ok {
 		if c.readyNotify, ok = settings.AgentBool(text); !ok {
-			return fmt.Errorf("parameter ready_notify: %q is neither true nor false", text)
+			return plugin.BadParam("ready_notify", "%q is neither true nor false", text)
 		}
 	}
-	return nil
-}
-
-// parseWeb makes the command that serves ha:web: this binary under another face.
-func (c *config) parseWeb(values map[string]string, program string) error {
-	directory, hasDirectory := values["directory"]
-	content, hasContent := values["content"]
-	if hasDirectory == hasContent {
-		return errors.New("exactly one of the parameters directory and content is needed")
-	}
-	if hasDirectory && !filepath.IsAbs(directory) {
-		return fmt.Errorf("parameter directory: %q is not an absolute path", directory)
-	}
-	port := "80"
-	if text, ok := values["port"]; ok {
-		port = text
-	}
-	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
-		return fmt.Errorf("parameter port: %q is not a port from 1 to 65535", port)
-	}
-	if address := values["address"]; address != "" && net.ParseIP(address) == nil {
-		return fmt.Errorf("parameter address: %q is not an address", address)
-	}
-	c.args = []string{program, "agent-web", "--listen", net.JoinHostPort(values["address"], port)}
-	if hasDirectory {
-		c.args = append(c.args, "--directory="+directory)
-	} else {
-		c.args = append(c.args, "--content="+content)
-	}
-	c.readyNotify = true
 	return nil
 }
 
@@ -263,4 +230,13 @@ func Words(line string) ([]string, error) {
 		words = append(words, word.String())
 	}
 	return words, nil
+}
+
+// Quote returns the command line that Words splits into the given words.
+func Quote(words ...string) string {
+	quoted := make([]string, len(words))
+	for i, word := range words {
+		quoted[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	}
+	return strings.Join(quoted, " ")
 }

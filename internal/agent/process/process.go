@@ -1,6 +1,5 @@
 // Package process is the built-in agent ha:process: a command in the foreground,
-// watched by the kernel's own notice of its end. It also runs ha:web, which is
-// this binary as a small web server.
+// watched by the kernel's own notice of its end.
 //
 // The process outlives the daemon. What is on file in the run directory before
 // the command begins (see package spawn) lets the next daemon find it: the same
@@ -9,13 +8,14 @@ package process
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
+	"path/filepath"
 	"sync"
 	"syscall"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/records"
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cadence"
@@ -23,20 +23,15 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// ErrDaemonStops is the cause of an operation's context being done when the
-// daemon ends: what the operation started goes on.
-var ErrDaemonStops = errors.New("the daemon stops")
-
 // Options configure the agent.
 type Options struct {
 	Run     string // directory of records and logs
 	Boot    string // this boot's id
-	Program string // this binary, which serves ha:web
 	Notices func(event.ResourceNotice)
 	Log     *slog.Logger
 }
 
-// Agent runs the operations of ha:process and ha:web.
+// Agent runs the operations of ha:process.
 type Agent struct {
 	o       Options
 	records *records.Store[record] // by resource
@@ -66,6 +61,11 @@ type record struct {
 	Notify  string   `json:"notify,omitempty"` // the socket that the service tells how it does
 }
 
+// Open returns the agent of a daemon.
+func Open(host plugin.Host) (plugin.Agent, error) {
+	return New(Options{Run: filepath.Join(host.Run, "process"), Boot: host.Boot, Notices: host.Notices, Log: host.Log})
+}
+
 // New returns the agent. Records of other boots are dropped.
 func New(o Options) (*Agent, error) {
 	a := &Agent{o: o, services: make(map[string]*service), groups: spawn.GroupParent()}
@@ -84,11 +84,11 @@ func New(o Options) (*Agent, error) {
 }
 
 // Adopt makes a process that was found the one of a resource that has no record.
-func (a *Agent) Adopt(resource string, id spawn.ID) error {
-	if _, known := a.records.Get(resource); known {
-		return nil
+func (a *Agent) Adopt(l spawn.Left) (bool, error) {
+	if _, known := a.records.Get(l.Service); known {
+		return true, nil
 	}
-	return a.records.Put(resource, record{Process: id})
+	return true, a.records.Put(l.Service, record{Process: l.ID})
 }
 
 // Repair writes records anew that have vanished, and says how many.
@@ -109,7 +109,7 @@ func (a *Agent) Close() {
 
 // Run performs one operation. Of its Result, the identity and times are the caller's.
 func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
-	c, err := parseConfig(op.Agent.Type, op.Params, a.o.Program)
+	c, err := parseConfig(op.Params)
 	if op.Action == "monitor" && op.Interval == 0 && len(op.Params) == 0 {
 		err = nil // what was found by its process has no parameters, and a probe needs none
 	}
@@ -127,12 +127,7 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 		return a.start(ctx, op, c)
 	case "monitor":
 		return a.monitor(ctx, op, c)
-	case "validate-all":
-		if _, err := findProgram(c.args[0], c.directory); err != nil {
-			return event.Result{Reason: err.Error()} // no failure: it may be on a file system that is mounted first
-		}
-		return event.Result{}
-	case "reload", "reload-agent":
+	case "validate-all", "reload", "reload-agent":
 		return event.Result{}
 	}
 	return event.Result{Code: cluster.CodeUnimplemented, Reason: fmt.Sprintf("%s has no action %s", op.Agent, op.Action)}

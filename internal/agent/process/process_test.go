@@ -16,22 +16,15 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/spawn"
-	"linuxha/internal/agent/web"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 )
 
-// TestMain is also the web server, as cmd/ha is.
+// TestMain is also a service for TestNotify.
 func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && os.Args[1] == "agent-web" {
-		o := web.Options{Listen: os.Args[3]}
-		if text, ok := strings.CutPrefix(os.Args[4], "--content="); ok {
-			o.Content = text
-		}
-		fmt.Println(web.Serve(context.Background(), o))
-		os.Exit(1)
-	}
 	if len(os.Args) > 1 && os.Args[1] == "tell" {
 		tell(os.Args[2])
 	}
@@ -60,7 +53,7 @@ func tell(path string) {
 func TestNotify(t *testing.T) {
 	f := newFixture(t)
 	answer := filepath.Join(f.dir, "answer")
-	params := map[string]string{"command": f.agent.o.Program + " tell " + answer, "ready_notify": "true"}
+	params := map[string]string{"command": self(t) + " tell " + answer, "ready_notify": "true"}
 	if r := f.run("start", 0, params); r.Code != cluster.CodeOK {
 		t.Fatalf("start: %+v", r)
 	}
@@ -97,12 +90,9 @@ func newFixture(t testing.TB) *fixture {
 	}
 	f := &fixture{t: t, notices: make(chan event.ResourceNotice, 100), dir: t.TempDir()}
 	f.open(Options{
-		Run: filepath.Join(f.dir, "run"), Boot: boot, Program: "/proc/self/exe",
+		Run: filepath.Join(f.dir, "run"), Boot: boot,
 		Notices: func(n event.ResourceNotice) { f.notices <- n }, Log: slog.New(slog.DiscardHandler),
 	})
-	if f.agent.o.Program, err = os.Executable(); err != nil {
-		t.Fatal(err)
-	}
 	return f
 }
 
@@ -134,10 +124,7 @@ func (f *fixture) run(action string, interval time.Duration, params map[string]s
 }
 
 func (f *fixture) runContext(ctx context.Context, action string, interval time.Duration, params map[string]string) event.Result {
-	op := event.Operation{Name: "srv", Agent: cluster.Agent{Class: "ha", Type: "process"}, Action: action, Interval: interval}
-	if _, ok := params["content"]; ok {
-		op.Agent.Type = "web"
-	}
+	op := event.Operation{Name: "srv", Agent: builtin.Process.Agent, Action: action, Interval: interval}
 	for name, value := range params {
 		op.Params = append(op.Params, cluster.NVPair{Name: name, Value: value})
 	}
@@ -398,7 +385,7 @@ func TestDaemonStopsDuringStart(t *testing.T) {
 			t.Fatal("nothing starts")
 		}
 	}
-	cancel(ErrDaemonStops)
+	cancel(plugin.ErrDaemonStops)
 	<-done
 	f.restart()
 	if r := f.run("monitor", 0, params); r.Code != cluster.CodeOK {
@@ -459,55 +446,13 @@ func freePort(t testing.TB) string {
 	return port
 }
 
-// TestWeb: the web server answers as soon as start returns, even on an address
-// that is not here, and survives the agent.
-func TestWeb(t *testing.T) {
-	f := newFixture(t)
-	params := map[string]string{"content": "hello", "port": freePort(t), "address": "127.0.0.1"}
-	f.expect("start", cluster.CodeOK, params)
-	pid := f.pid()
-	get := func() string {
-		conn, err := net.Dial("tcp", "127.0.0.1:"+params["port"])
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer conn.Close()
-		fmt.Fprint(conn, "GET / HTTP/1.0\r\n\r\n")
-		var all strings.Builder
-		buffer := make([]byte, 4096)
-		for {
-			n, err := conn.Read(buffer)
-			all.Write(buffer[:n])
-			if err != nil {
-				return all.String()
-			}
-		}
+func self(t *testing.T) string {
+	t.Helper()
+	path, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
 	}
-	if got := get(); !strings.HasSuffix(got, "hello") {
-		t.Errorf("got %q", got)
-	}
-	f.restart()
-	f.expect("monitor", cluster.CodeOK, params)
-	if got := get(); !strings.HasSuffix(got, "hello") || f.pid() != pid {
-		t.Errorf("after the restart: %q", got)
-	}
-	f.expect("stop", cluster.CodeOK, params)
-
-	params["address"] = "192.0.2.77"
-	f.expect("start", cluster.CodeOK, params)
-	f.expect("stop", cluster.CodeOK, params)
-}
-
-func TestWebParameters(t *testing.T) {
-	f := newFixture(t)
-	for _, params := range []map[string]string{
-		{"content": "x", "directory": "/srv"},
-		{"content": "x", "port": "0"},
-		{"content": "x", "port": "http"},
-		{"content": "x", "address": "web"},
-	} {
-		f.expect("start", cluster.CodeNotConfigured, params)
-	}
+	return path
 }
 
 func TestWords(t *testing.T) {

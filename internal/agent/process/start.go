@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -82,7 +83,7 @@ func (a *Agent) start(ctx context.Context, op event.Operation, c config) event.R
 
 // startFailed ends what did not become ready, unless it is the daemon that ends.
 func (a *Agent) startFailed(ctx context.Context, op event.Operation, p *spawn.Process, log string, err error) event.Result {
-	if context.Cause(ctx) == ErrDaemonStops {
+	if context.Cause(ctx) == plugin.ErrDaemonStops {
 		p.Forget()
 		return failed(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"syscall"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/core/event"
 )
@@ -35,8 +36,8 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, c config) event.Re
 		case <-patience.Done():
 		}
 	}
-	if context.Cause(ctx) == ErrDaemonStops {
-		return failed(ErrDaemonStops)
+	if context.Cause(ctx) == plugin.ErrDaemonStops {
+		return failed(plugin.ErrDaemonStops)
 	}
 	if err := endRest(patience, rec.Process, c.stopSignal); err != nil {
 		return failed(err)

@@ -265,6 +265,7 @@ func testUnits(t *testing.T) {
 		t.Errorf("after the wait: %s, %v", out, err)
 	}
 
+	t.Run("prepare", testPrepare)
 	t.Run("timeouts", testTimeouts)
 	t.Run("remaining processes", testRemainingProcesses)
 	t.Run("daemon-reexec", testReexec)

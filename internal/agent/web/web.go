@@ -1,5 +1,5 @@
-// Package web is the small web server behind ha:web. It runs in a process of its
-// own, so that it outlives the daemon.
+// Package web is the built-in agent ha:web and its small web server. The server runs
+// under ha:process, so that it outlives the daemon.
 package web
 
 import (

@@ -9,6 +9,7 @@ import (
 	"regexp"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/config"
 )
 
@@ -102,7 +103,7 @@ func primitive(id string, agent cluster.Agent, params ...cluster.NVPair) cluster
 
 // address returns an ha:ip resource.
 func address(id, address, link, label string) cluster.Resource {
-	return primitive(id, cluster.Agent{Class: "ha", Type: "ip"},
+	return primitive(id, builtin.IP.Agent,
 		cluster.NVPair{Name: "address", Value: address}, cluster.NVPair{Name: "link", Value: link}, cluster.NVPair{Name: "label", Value: label})
 }
 

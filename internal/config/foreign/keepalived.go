@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/config"
 	"linuxha/internal/settings"
 )
@@ -138,7 +139,7 @@ func (t *takeover) check(instance string, s *statement) cluster.Resource {
 			}
 		}
 	}
-	r := primitive(id, cluster.Agent{Class: "ha", Type: "process"},
+	r := primitive(id, builtin.Process.Agent,
 		cluster.NVPair{Name: "command", Value: "sleep infinity"}, cluster.NVPair{Name: "ready_command", Value: s.value("script")})
 	r.Meta = []cluster.AttrSet{{Pairs: []cluster.NVPair{settings.MigrationThreshold.As("1"), settings.FailureTimeout.As("60s")}}}
 	every := s.value("interval")

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 )
 
@@ -143,14 +144,14 @@ const largeWalk = 300
 func (e *Engine) Large() bool { return e.walk != nil && len(e.walk.steps) > largeWalk }
 
 // Brisk tells whether the transition under way needs no commit to go on, and waits only for
-// built-in agents and fence devices, which do not look at the State.
+// agents and fence devices that do not look at the State.
 func (e *Engine) Brisk() bool {
 	w := e.walk
 	if w == nil || w.aborted != "" || len(e.orders) == 0 || len(w.looked.steps) > 0 {
 		return false
 	}
 	for _, o := range e.orders {
-		if agent := o.sent.Operation.Agent; agent.Class != "ha" && !agent.IsFence() {
+		if agent := o.sent.Operation.Agent; !builtin.CapabilitiesOf(agent).IgnoresState && !agent.IsFence() {
 			return false
 		}
 	}

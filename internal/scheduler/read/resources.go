@@ -201,7 +201,7 @@ func (rn *Input) readClone(r *model.Resource) bool {
 // be promoted, is ignored.
 func (rn *Input) canHaveItsRoles(r *model.Resource) bool {
 	clone, class := r.CloneOf(), r.Config.Agent.Class
-	if clone == nil || !clone.Promotable || class == "ocf" || class == "ha" {
+	if clone == nil || !clone.Promotable || class == "ocf" || r.Config.Agent.IsBuiltin() {
 		return true
 	}
 	if clone.Clone.Total == 0 { // once for all instances

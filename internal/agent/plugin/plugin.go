@@ -1,0 +1,68 @@
+// Package plugin is the interface between the agent runner and the built-in agents.
+// CONTRIBUTING.md has the checklist for adding one.
+package plugin
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// Agent manages all resources of one built-in type on this node. Its methods are called
+// concurrently. Parameters arrive with their files read.
+type Agent interface {
+	// Run performs one of the actions of the agent's description, with the result codes of OCF.
+	// It returns when ctx ends. A stop must work whatever the parameters are.
+	Run(ctx context.Context, op event.Operation) event.Result
+	// Prepare reports what would keep a start from succeeding on this node. It needs no grant:
+	// it is also called for proposed configurations, and while the resource runs here or
+	// elsewhere. So it must start nothing, and return within seconds.
+	Prepare(ctx context.Context, op event.Operation) []cluster.AgentProblem
+	// Repair rewrites the agent's records that have vanished from the run directory, and
+	// returns their number.
+	Repair() (int, error)
+	// Close ends all watching. The resources keep running.
+	Close()
+}
+
+// Adopter is an Agent whose resources are processes.
+type Adopter interface {
+	// Adopt takes over a process that an earlier daemon started, after the records were lost.
+	// It returns false if the process is not one of this agent.
+	Adopt(spawn.Left) (bool, error)
+}
+
+// Finder is an Agent whose resources can also be started without the cluster.
+type Finder interface {
+	// Find returns the command that stops the resource if it is active here, and otherwise "".
+	// Unlike a probe it adopts nothing.
+	Find(ctx context.Context, op event.Operation) (stop string, err error)
+}
+
+// Host is what an agent gets from the daemon when it is opened.
+type Host struct {
+	Run     string   // the run directory; an agent keeps its records in a subdirectory
+	Boot    string   // this boot's id
+	Program string   // this binary
+	Links   []string // this node's addresses on the cluster links, with or without a port
+
+	Active []event.Operation // by which an earlier daemon of this boot made resources active
+	Lost   bool              // that daemon's records are gone, so more may be active
+
+	// Agent returns another built-in agent to build on. It must come earlier in the registry.
+	Agent func(cluster.Agent) Agent
+	// Notices has a resource monitored at once.
+	Notices func(event.ResourceNotice)
+	// Announced reports when a start first told the network of the resource.
+	Announced func(resource string, at time.Time)
+	Log       *slog.Logger
+}
+
+// ErrDaemonStops is the cause that ends an operation's context when the daemon exits.
+// What the operation has started keeps running.
+var ErrDaemonStops = errors.New("the daemon stops")

@@ -1,0 +1,53 @@
+package agent
+
+import (
+	"fmt"
+	"net/netip"
+
+	"linuxha/internal/agent/ip"
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/process"
+	"linuxha/internal/agent/web"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+)
+
+// registry connects each built-in agent's description to its implementation. An agent comes
+// after those that it builds on.
+var registry = []struct {
+	*builtin.Description
+	open func(plugin.Host) (plugin.Agent, error)
+}{
+	{builtin.IP, ip.Open},
+	{builtin.Process, process.Open},
+	{builtin.Web, web.Open},
+}
+
+func (r *Runner) openBuiltins() error {
+	r.builtins = map[cluster.Agent]plugin.Agent{}
+	host := plugin.Host{
+		Run: r.o.Run, Boot: r.o.Boot, Program: r.o.Program, Links: r.o.Links, Active: r.Recorded().Active, Lost: r.lost,
+		Agent:   func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
+		Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
+	}
+	for _, entry := range registry {
+		a, err := entry.open(host)
+		if err != nil {
+			return fmt.Errorf("%s: %w", entry.Agent, err)
+		}
+		r.builtins[entry.Agent] = a
+	}
+	return nil
+}
+
+// InterfaceFor returns the name of the network interface that a virtual IP would use on this
+// host, or "" if there is none. configured is the interface that the resource names, if any.
+func (r *Runner) InterfaceFor(address netip.Addr, configured string) (string, error) {
+	return r.addresses().InterfaceFor(address, configured)
+}
+
+// OwnAddresses returns the addresses that ha:ip never removes from this host, each with the reason.
+func (r *Runner) OwnAddresses() (map[netip.Addr]string, error) { return r.addresses().OwnAddresses() }
+
+// addresses returns ha:ip, which alone knows this host's addresses from the cluster's.
+func (r *Runner) addresses() *ip.Agent { return r.builtins[builtin.IP.Agent].(*ip.Agent) }

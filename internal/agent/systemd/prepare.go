@@ -1,0 +1,146 @@
+package systemd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+var _ plugin.Finder = (*Agent)(nil)
+
+// Prepare checks that systemd can load the unit and those that it requires, and that its programs,
+// environment files and working directory exist. It runs none of the unit's commands.
+func (a *Agent) Prepare(ctx context.Context, op event.Operation) (problems []cluster.AgentProblem) {
+	unit := Unit(op.Agent.Type)
+	properties, err := a.properties(ctx, unit)
+	if err != nil {
+		return []cluster.AgentProblem{{Text: err.Error(), Remark: !errors.Is(err, errNoSystemd)}}
+	}
+	if state := properties["LoadState"]; state != "loaded" {
+		return []cluster.AgentProblem{{Text: fmt.Sprintf("unit %s is %s", unit, state)}}
+	}
+	for _, other := range names(properties, "Requires", "BindsTo") {
+		if state, err := a.loadState(ctx, other); err == nil && state != "loaded" {
+			problems = append(problems, cluster.AgentProblem{Text: fmt.Sprintf("%s requires %s, which is %s", unit, other, state), Remark: true, Lacks: cluster.FromAdministrator})
+		}
+	}
+	missing := missingFiles(properties)
+	// A unit that systemd starts first may mount or write files.
+	mayProvide := len(missing) > 0 && slices.ContainsFunc(names(properties, "Requires", "BindsTo", "Wants"), func(other string) bool {
+		state, _ := a.property(ctx, other, "ActiveState")
+		return state != "active" && other != "network-online.target"
+	})
+	for _, m := range missing {
+		if source := plugin.SourceOf(m.path); source == cluster.FromAdministrator || !mayProvide && !m.late {
+			problems = append(problems, cluster.AgentProblem{Text: fmt.Sprintf("%s of %s: %v", m.setting, unit, m.err), Remark: true, Lacks: source})
+		}
+	}
+	return problems
+}
+
+// missingFile is a file that a unit's start needs.
+type missingFile struct {
+	setting, path string
+	err           error
+	late          bool // one of the unit's own commands runs first, and may create it
+}
+
+// missingFiles returns the files that a unit names and that cannot be used, except optional ones.
+func missingFiles(properties map[string]any) (missing []missingFile) {
+	for _, setting := range []string{"RootDirectory", "RootImage", "BindPaths", "BindReadOnlyPaths", "MountImages", "ExtensionImages", "ExtensionDirectories", "ExecSearchPath"} {
+		if value := fmt.Sprint(properties[setting]); properties[setting] != nil && value != "" && value != "[]" {
+			return nil // the unit sees other files than the daemon
+		}
+	}
+	commands := 0
+	add := func(setting, path string, err error) {
+		if err != nil && !slices.ContainsFunc(missing, func(m missingFile) bool { return m.path == path }) {
+			missing = append(missing, missingFile{setting, path, err, commands > 0})
+		}
+	}
+	// An optional directory begins with "!", and systemd itself creates those of StateDirectory and the like.
+	if dir, _ := properties["WorkingDirectory"].(string); filepath.IsAbs(dir) && len(names(properties, "RuntimeDirectory", "StateDirectory", "CacheDirectory", "LogsDirectory", "ConfigurationDirectory")) == 0 {
+		add("WorkingDirectory", dir, checkExists(dir))
+	}
+	for _, setting := range []string{"ExecCondition", "ExecStartPre", "ExecStart", "ExecStartPost"} {
+		for path, optional := range entries(properties[setting], 2) {
+			if !optional {
+				add(setting, path, checkProgram(path))
+			}
+			commands++
+		}
+	}
+	commands = 0 // every command needs the environment files
+	for path, optional := range entries(properties["EnvironmentFiles"], 1) {
+		if !optional && !strings.ContainsAny(path, "*?[") {
+			add("EnvironmentFile", path, checkExists(path))
+		}
+	}
+	return missing
+}
+
+// entries iterates over a list of D-Bus structures that begin with a path, and have the flag
+// "ignore errors" at the given position.
+func entries(property any, flag int) func(yield func(path string, optional bool) bool) {
+	list, _ := property.([][]any)
+	return func(yield func(string, bool) bool) {
+		for _, entry := range list {
+			if len(entry) <= flag {
+				continue
+			}
+			path, _ := entry[0].(string)
+			if optional, _ := entry[flag].(bool); !yield(path, optional) {
+				return
+			}
+		}
+	}
+}
+
+// names joins properties that are lists of names, in a stable order.
+func names(properties map[string]any, settings ...string) (all []string) {
+	for _, setting := range settings {
+		list, _ := properties[setting].([]string)
+		all = append(all, list...)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+func checkExists(path string) error {
+	if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
+		return fmt.Errorf("there is no %s", path)
+	}
+	return nil
+}
+
+// checkProgram looks a bare name up in systemd's fixed search path.
+func checkProgram(path string) error {
+	if filepath.IsAbs(path) {
+		return spawn.CheckProgram(path)
+	}
+	for _, dir := range []string{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"} {
+		if spawn.CheckProgram(filepath.Join(dir, path)) == nil {
+			return nil
+		}
+	}
+	return fmt.Errorf("there is no program %s", path)
+}
+
+// Find reports whether the unit is active.
+func (a *Agent) Find(ctx context.Context, op event.Operation) (string, error) {
+	unit := Unit(op.Agent.Type)
+	state, err := a.property(ctx, unit, "ActiveState")
+	if state != "active" && state != "reloading" {
+		return "", err
+	}
+	return "systemctl stop " + unit, nil
+}

@@ -1,0 +1,39 @@
+package builtin
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"linuxha/internal/cluster"
+)
+
+func TestCheckParameters(t *testing.T) {
+	ip := IP
+	if err := ip.Check(cluster.NVPair{Name: "adress", Value: "x"}); err == nil || !strings.Contains(err.Error(), `"address"`) {
+		t.Errorf("misspelt name: %v", err)
+	}
+	if err := ip.Check(cluster.NVPair{Name: "announce_interval", Value: "often"}); err == nil {
+		t.Error("bad duration passes")
+	}
+	if err := ip.Check(cluster.NVPair{Name: "announce_interval", Value: "500ms"}); err != nil {
+		t.Error(err)
+	}
+	if err := Web.Check(cluster.NVPair{Name: "port", Value: "http"}); err == nil {
+		t.Error("bad port passes")
+	}
+	if missing := ip.Missing([]cluster.NVPair{{Name: "link", Value: "eth0"}}); !slices.Equal(missing, []string{"address"}) {
+		t.Errorf("missing %v", missing)
+	}
+}
+
+func TestOnlyBuiltInAgentsHaveCapabilities(t *testing.T) {
+	if !CapabilitiesOf(IP.Agent).VirtualIP {
+		t.Error("ha:ip is no virtual IP")
+	}
+	for _, agent := range []cluster.Agent{{Class: "ha", Type: "nonsense"}, {Class: "systemd", Type: "ip"}, {}} {
+		if Describe(agent) != nil || CapabilitiesOf(agent) != (Capabilities{}) {
+			t.Errorf("%q is taken for a built-in agent", agent)
+		}
+	}
+}
