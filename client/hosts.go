@@ -8,11 +8,12 @@ import (
 
 // HostQuestion is what one daemon asks another. An empty one asks only what it hears and does.
 type HostQuestion struct {
-	By     string      `json:"by,omitempty"` // who asks, for the event log; the server fills it in
-	Links  *LinkChange `json:"links,omitempty"`
-	Test   *AgentTest  `json:"test,omitempty"`
-	Device string      `json:"device,omitempty"` // a fence device whose monitor the node is to call
-	Since  time.Time   `json:"since,omitzero"`   // asks for the files of a report, with the log from then on
+	By      string      `json:"by,omitempty"` // who asks, for the event log; the server fills it in
+	Links   *LinkChange `json:"links,omitempty"`
+	Test    *AgentTest  `json:"test,omitempty"`
+	Device  string      `json:"device,omitempty"`  // a fence device whose monitor the node is to call
+	Since   time.Time   `json:"since,omitzero"`    // asks for the files of a report, with the log from then on
+	Journal string      `json:"journal,omitempty"` // a resource whose unit's journal is wanted, up to its last failure there
 }
 
 // HostView is what only a node's own daemon knows.
@@ -24,6 +25,7 @@ type HostView struct {
 	OnlyVoters bool              `json:"only_voters,omitempty"` // it is a satellite of a large cluster, and hears no other satellite
 	InFlight   []string          `json:"in_flight,omitempty"`   // operations, as RESOURCE_ACTION_INTERVAL
 	Tested     *AgentResult      `json:"tested,omitempty"`
+	Journal    *Journal          `json:"journal,omitempty"`
 	Files      map[string]string `json:"files,omitempty"` // of a report, by name
 	Error      *Refusal          `json:"error,omitempty"` // why it does not answer
 }
@@ -67,6 +69,12 @@ type AgentResult struct {
 	Outcome  string        `json:"outcome"`
 	Output   string        `json:"output"`
 	Took     time.Duration `json:"took"`
+}
+
+// Journal is the end of the journal of a resource's systemd unit on one node.
+type Journal struct {
+	Unit  string   `json:"unit,omitempty"` // "": the resource is no unit there
+	Lines []string `json:"lines,omitempty"`
 }
 
 // Hosts returns what each member hears and does.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/lsb"
+	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -33,6 +34,14 @@ func (r *Runner) mayBeUnit(agent cluster.Agent) bool {
 	}
 	_, err := lsb.Path(r.o.InitDir, agent)
 	return err != nil
+}
+
+// Unit returns the systemd unit that an agent stands for on this node, or "".
+func (r *Runner) Unit(agent cluster.Agent) string {
+	if !r.mayBeUnit(agent) {
+		return ""
+	}
+	return systemd.Unit(agent.Type)
 }
 
 // UnitTimeout returns op's timeout, extended to what systemd allows the unit for a start or stop.

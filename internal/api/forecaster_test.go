@@ -125,7 +125,7 @@ func TestAFencingThatHangsIsCalledOverdue(t *testing.T) {
 
 func TestWhatNodesLackMakesTheVerdict(t *testing.T) {
 	for want, p := range map[string]cluster.AgentProblem{
-		"no such program":    {Resource: "web", Parameter: "command", Text: "no such program", Remark: true},
+		"no such program":    {Resource: "web", Parameter: "command", Text: "no such program", Remark: true, Lacks: cluster.FromResource},
 		"parameter password": {Resource: "web", Parameter: "password", Text: "hunter2 is wrong"},
 	} {
 		d, lacks := newForeseen(t), NodeAnswer{HostAnswer: cluster.HostAnswer{Problems: []cluster.AgentProblem{p}}}

@@ -16,7 +16,7 @@ func newExplain() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "explain RESOURCE",
 		Short:   "Say why a resource is where it is",
-		Long:    "Say where a resource belongs as things are now, and which constraints and scores decide it.",
+		Long:    "Say where a resource belongs as things are now, and which constraints and scores decide it.\nFor a failed systemd unit, an admin also sees its last journal lines (not with --json).",
 		Example: "  ha explain site",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeResources,
 	}
@@ -49,6 +49,7 @@ func newExplain() *cobra.Command {
 		}
 		printReasons(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), r, reasons)
 		printTroubles(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), known(now, r))
+		printJournals(cmd.Context(), cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), now, r)
 		return nil
 	}
 	return cmd

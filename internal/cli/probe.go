@@ -68,7 +68,8 @@ func newResourceTest() *cobra.Command {
 		Use:   "test RESOURCE [ACTION]",
 		Short: "Run one action of a resource's agent, and show all that it prints",
 		Long: `Run one action of a resource's agent with the parameters and the time-out that the cluster would give it, and show the last
-64 KiB of what it prints, without secrets. It runs where the resource does, or else on this node.
+64 KiB of what it prints, without secrets. It runs where the resource does, or else on this node. If the action fails
+for a systemd unit, it shows the unit's last journal lines.
 
 monitor (the default) and validate-all only look. start, stop, promote and demote act as if you called the agent by hand,
 without regard to constraints or to what depends on the resource. They need the resource or the cluster in maintenance, and

@@ -34,7 +34,8 @@ func newReport() *cobra.Command {
 		Use:   "report [FILE]",
 		Short: "Collect what somebody needs to help you, without secrets",
 		Long: `Write a tar.gz with the status, the events, the configuration and its history, the links, the fencings, and of each node its
-own view, its system and the last 4 MiB of its log. It needs no ssh and no quorum. Without a daemon it has what is on this host.
+own view, its system, the last 4 MiB of its log and the last 200 journal lines of up to 20 units, failed ones first.
+It needs no ssh and no quorum. Without a daemon it has what is on this host.
 
 Keys are never read. Whatever is hidden from viewers is hidden here, also in the logs: parameters and attributes that might hold
 a secret, alert recipients, join tokens, and what follows words like "password=". Names and addresses stay, and so does a

@@ -146,6 +146,7 @@ func printStatus(out io.Writer, st style, s *api.Status) {
 		}
 		fmt.Fprintln(out)
 		t.print(out)
+		printJournalHint(out, st, s)
 	}
 }
 

@@ -53,7 +53,11 @@ func (d *Daemon) testAgent(ctx context.Context, by string, t *api.AgentTest) (*a
 		// The cluster learns by a probe what came of it, also when whoever asked has gone.
 		defer d.request(context.WithoutCancel(ctx), event.Request{By: by, Refresh: &cluster.HistoryForget{Node: local.Node, Resource: t.Resource}})
 	}
-	return l.try(op, t.Trace), nil
+	result := l.try(op, t.Trace)
+	if !result.OK {
+		result.Output += d.testJournal(ctx, state, t.Resource)
+	}
+	return result, nil
 }
 
 // tryDevice finds out whether this host reaches a fence device.

@@ -77,6 +77,8 @@ func (d *Daemon) answerHost(ctx context.Context, q api.HostQuestion) *api.HostVi
 		v.Tested, err = d.testAgent(ctx, q.By, q.Test)
 	case q.Device != "":
 		v.Tested, err = d.tryDevice(q.Device)
+	case q.Journal != "":
+		v.Journal, err = d.failureJournal(ctx, q.Journal)
 	case !q.Since.IsZero():
 		v.Files = d.reportFiles(ctx, q.Since)
 	}

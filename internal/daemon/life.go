@@ -24,6 +24,7 @@ import (
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/driver/survey"
 	"linuxha/internal/driver/watchdog"
+	"linuxha/internal/spare"
 )
 
 // life is one run of one core with its drivers.
@@ -41,6 +42,7 @@ type life struct {
 
 	runner   *agent.Runner
 	surveyor *survey.Surveyor
+	spare    atomic.Pointer[spare.Findings]  // nil until the first inspection
 	watchdog atomic.Pointer[watchdog.Device] // nil: none is armed
 	links    *link.Links                     // nil until the incarnation is durable
 	beats    atomic.Pointer[link.Links]      // links, for readers outside the loop
@@ -116,6 +118,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	l.working.Go(l.keepDeadlines)
 	l.working.Go(l.copyConfiguration)
 	l.working.Go(l.tellTroubles)
+	go l.watchSpare()
 	exit := l.loop(ctx)
 	if exit != nil && exit.Reset {
 		d.reset(exit.Reason)

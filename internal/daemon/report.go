@@ -26,6 +26,7 @@ func (d *Daemon) reportFiles(ctx context.Context, since time.Time) map[string]st
 	if status, err := json.MarshalIndent(shown, "", "  "); err == nil {
 		files["status.json"] = string(status)
 	}
+	d.addJournals(ctx, files, since)
 	return files
 }
 

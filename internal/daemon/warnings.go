@@ -65,6 +65,7 @@ func (l *life) addHostFacts(h *health.Host) {
 		h.WatchdogTimeout = device.Timeout()
 	}
 	h.OwnAddresses = l.ownAddresses(&h.State.Config)
+	l.addSpareFacts(h)
 }
 
 const (
@@ -77,19 +78,24 @@ const (
 func (l *life) tellTroubles() {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
+	began := time.Now()
 	for {
 		select {
 		case <-l.ended:
 			return
 		case <-cadence.Next(tellPause):
 		}
+		// A restarted daemon cannot report a problem as resolved before it has looked.
+		premature := l.spare.Load() == nil && time.Since(began) < time.Minute
 		h := l.d.hostFacts()
 		if !h.Local.Quorate {
 			continue
 		}
 		var commands []cluster.Command
 		for _, e := range health.Unreported(h) {
-			commands = append(commands, cluster.Command{Event: e})
+			if !premature || e.Severity != "info" {
+				commands = append(commands, cluster.Command{Event: e})
+			}
 		}
 		if len(commands) > 0 {
 			limited, done := context.WithTimeout(ctx, tellTime)

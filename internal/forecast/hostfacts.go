@@ -25,7 +25,7 @@ type NodeAnswer struct {
 
 // hostFacts are what a forecast needs and only each node knows. The maps are replaced, never changed.
 type hostFacts struct {
-	of              string // the configuration and the lives of the nodes that were asked
+	of              string // the configuration, the lives of the nodes that were asked, and their last report
 	looked, checked time.Time
 	own, deaf       map[readiness.Path]bool
 	unable          map[readiness.Place]string
@@ -49,6 +49,12 @@ func (h *hostFacts) gather(ctx context.Context, d Source, how Depth) {
 	for _, m := range state.Members {
 		if m.State == cluster.NodeOnline {
 			online, of = append(online, m.Name), of+fmt.Sprint(m.Incarnation)
+		}
+	}
+	for _, e := range slices.Backward(state.Events) {
+		if e.Details[cluster.Trouble] != "" { // a host has changed, so its last answer may be wrong
+			of += e.Time.String()
+			break
 		}
 	}
 	fresh := how > AskOld || of != h.of

@@ -266,6 +266,7 @@ func testUnits(t *testing.T) {
 	}
 
 	t.Run("prepare", testPrepare)
+	t.Run("journal", testJournal)
 	t.Run("timeouts", testTimeouts)
 	t.Run("remaining processes", testRemainingProcesses)
 	t.Run("daemon-reexec", testReexec)

@@ -48,6 +48,7 @@ var mayImport = map[string][]string{
 	"sim":          {"cluster", "core", "scheduler", "client", "health", "status"},
 	// What would happen, and what has happened.
 	"readiness": {"cluster", "core", "scheduler", "settings"},
+	"spare":     {"cluster", "config", "scheduler"},
 	"timeline":  {"cluster"},
 	// The public package. TestDependencies there checks what it links.
 	"client": {"cluster", "config", "core", "readiness", "timeline"},
@@ -60,9 +61,10 @@ var mayImport = map[string][]string{
 	"ops": {"client", "cluster", "config", "core", "settings"},
 	// The API serves these.
 	"api":    {"ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "settings", "timeline", "protect", "redact"},
-	"daemon": {"ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact"},
-	"lab":    {"api", "client"},                                               // a client of the clusters that it forms
-	"top":    {"api", "client", "cluster", "health", "readiness", "timeline"}, // shows what the API answers
+	"daemon": {"ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare"},
+	// The API checks and compares configurations.
+	"lab": {"api", "client"},                                               // a client of the clusters that it forms
+	"top": {"api", "client", "cluster", "health", "readiness", "timeline"}, // shows what the API answers
 	// These run on labs.
 	"bench":       {"api", "client", "lab"},
 	"chaos":       {"api", "client", "lab"},

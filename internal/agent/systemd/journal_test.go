@@ -1,0 +1,58 @@
+package systemd
+
+import (
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestJournalLinesAreBoundedText(t *testing.T) {
+	reversed := "long " + strings.Repeat("x", maxJournalLine) + "\n\x1b[2J\x1b]0;title\x07\x1b[31mred\x1b[0m \xff\u202e\n  continued\ndropped\n"
+	if got, want := lastLines(reversed, 3), []string{"red \uFFFD", "  continued", "long …"}; !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+// testJournal runs under the systemd of TestUnits.
+func testJournal(t *testing.T) {
+	// The unit stays active: journald cannot attribute the lines of a process that has ended.
+	unit := "[Service]\nType=notify\nNotifyAccess=all\nExecStart=/bin/sh -c 'seq -f \"$$(cat /run/word)-%%g\" 20; journalctl --sync; systemd-notify --ready; exec sleep 600'\n"
+	if err := os.WriteFile("/etc/systemd/system/talker.service", []byte(unit), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	read := func(since, until time.Time, n int) string {
+		t.Helper()
+		lines, err := Journal(t.Context(), "talker", since, until, n)
+		if err != nil || len(lines) > n {
+			t.Fatal(lines, err)
+		}
+		return strings.Join(lines, "\n") + "\n"
+	}
+	talk := func(word string) time.Time {
+		t.Helper()
+		if out, err := exec.Command("sh", "-ec", "echo "+word+" >/run/word; systemctl daemon-reload; systemctl restart talker").CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+		return time.Now()
+	}
+	began := time.Now()
+	between := talk("early")
+	talk("late")
+	for _, tt := range []struct {
+		since, until time.Time
+		n            int
+		has, lacks   string
+	}{
+		{time.Time{}, time.Time{}, 5, "late-20\n", "late-1\n"},
+		{began, time.Time{}, 5, "late-20\n", "early"},
+		{time.Time{}, between, 5, "early-20\n", "late"},
+		{between, time.Time{}, 100, "late-1\n", "early"},
+	} {
+		if got := read(tt.since, tt.until, tt.n); !strings.Contains(got, tt.has) || strings.Contains(got, tt.lacks) {
+			t.Errorf("%+v:\n%s", tt, got)
+		}
+	}
+}

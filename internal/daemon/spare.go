@@ -1,0 +1,65 @@
+package daemon
+
+import (
+	"context"
+	"time"
+
+	"linuxha/internal/cadence"
+	"linuxha/internal/cluster"
+	"linuxha/internal/health"
+	"linuxha/internal/spare"
+)
+
+const (
+	// sparePause is the least time between two routine inspections. A long inspection stretches
+	// it to spareRest times its duration, up to maxSparePause.
+	sparePause    = 10 * time.Second
+	maxSparePause = 5 * time.Minute
+	spareRest     = 100
+)
+
+// watchSpare repeatedly inspects the resources that this node does not run. A dead network file
+// system can block it for good, so the daemon does not wait for its end.
+func (l *life) watchSpare() {
+	ctx, cancel := l.context()
+	defer cancel()
+	var due time.Time
+	var inspected *cluster.State
+	for {
+		select {
+		case <-l.ended:
+			return
+		case <-cadence.Next(tellPause):
+		}
+		state, _ := l.d.State()
+		last, began := l.spare.Load(), time.Now()
+		outdated := last != nil && len(last.Strays)+len(last.CannotStart) > 0 && state != inspected
+		if state.Member(l.d.settings.Node) == nil || began.Before(due) && !outdated {
+			continue
+		}
+		limited, done := context.WithTimeout(ctx, time.Minute)
+		found, err := spare.Inspect(limited, l.runner, state, l.d.settings.Node, began)
+		done()
+		if err == nil {
+			l.spare.Store(&found)
+		} else if ctx.Err() == nil {
+			l.d.log.Warn("cannot inspect the resources that this node does not run", "error", err)
+		}
+		// Half a tick early, or the next inspection would just miss its tick.
+		inspected, due = state, began.Add(min(max(sparePause, spareRest*time.Since(began)), maxSparePause)-tellPause/2)
+	}
+}
+
+// addSpareFacts adds the findings of the last inspection.
+func (l *life) addSpareFacts(h *health.Host) {
+	found := l.spare.Load()
+	if found == nil {
+		return
+	}
+	for _, s := range found.Strays {
+		h.Strays = append(h.Strays, health.Stray(s))
+	}
+	for _, o := range found.CannotStart {
+		h.CannotStart = append(h.CannotStart, health.Obstacle(o))
+	}
+}

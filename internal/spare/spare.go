@@ -1,0 +1,139 @@
+// Package spare inspects the resources that a node does not run, and which therefore no monitor
+// watches there: could the node start them, and has anything else started them?
+package spare
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+	"linuxha/internal/scheduler"
+)
+
+// Agents is the node's agent runner.
+type Agents interface {
+	Prepare(context.Context, cluster.AgentUse) []cluster.AgentProblem
+	Stray(context.Context, cluster.AgentUse) (stop string, err error)
+}
+
+// Findings are the faults of one node, in the order of the configuration. They contain no secrets.
+type Findings struct {
+	Strays      []Stray
+	CannotStart []Obstacle
+}
+
+// Stray is a resource that is active although the cluster has not started it.
+type Stray struct {
+	Resource string
+	Stop     string   // the command that stops it
+	Others   []string // the nodes on which the cluster runs it
+}
+
+// Obstacle is why a resource would fail to start if it failed over to the node.
+type Obstacle struct {
+	Resource string
+	Why      string
+}
+
+// Inspect asks a node's agents about the resources that it does not run. It changes nothing.
+func Inspect(ctx context.Context, agents Agents, s *cluster.State, node string, now time.Time) (Findings, error) {
+	var f Findings
+	m := s.Member(node)
+	if m == nil || s.IsWitness(m) {
+		return f, nil
+	}
+	probed, active := history(m)
+	var suspects []cluster.AgentUse
+	for _, use := range config.Uses(&s.Config) {
+		if active[use.Resource] {
+			continue
+		}
+		if use.MayRun(node) && obstacle(ctx, agents, s, use.AgentUse) != "" {
+			suspects = append(suspects, use.AgentUse)
+		}
+		if !probed[use.Resource] { // the probe will find it, or the node is not meant to look
+			continue
+		}
+		// An agent that cannot look cannot start the resource either, which Prepare reports.
+		if stop, _ := agents.Stray(ctx, use.AgentUse); stop != "" {
+			f.Strays = append(f.Strays, Stray{Resource: use.Resource, Stop: stop, Others: runsOn(s, use.Resource)})
+		}
+	}
+	if suspects == nil && f.Strays == nil {
+		return f, ctx.Err()
+	}
+
+	// Only the scheduler knows whether a resource could ever come here, and with which parameters.
+	plan, err := planAlone(s, m, now)
+	if err != nil {
+		return Findings{}, fmt.Errorf("plan a failover to %s: %w", node, err)
+	}
+	f.Strays = slices.DeleteFunc(f.Strays, func(x Stray) bool { return unmanaged(plan, x.Resource, node) })
+	for _, use := range suspects {
+		i := slices.IndexFunc(plan.Actions, func(a cluster.Action) bool {
+			return a.Kind == cluster.ActionStart && a.Resource == use.Resource && a.Node == node
+		})
+		if i < 0 {
+			continue
+		}
+		use.Params = plan.Actions[i].Params
+		if why := obstacle(ctx, agents, s, use); why != "" {
+			f.CannotStart = append(f.CannotStart, Obstacle{use.Resource, why})
+		}
+	}
+	return f, ctx.Err()
+}
+
+// history returns the resources that a node has probed, and those that may be active there.
+func history(m *cluster.Member) (probed, active map[string]bool) {
+	probed, active = map[string]bool{}, map[string]bool{}
+	for i := range m.History {
+		id := cluster.ConfiguredID(m.History[i].ID)
+		probed[id], active[id] = true, active[id] || m.MayRun(m.History[i].ID)
+	}
+	return probed, active
+}
+
+// obstacle returns the first reason why a start would fail, or "".
+func obstacle(ctx context.Context, agents Agents, s *cluster.State, use cluster.AgentUse) string {
+	for _, p := range agents.Prepare(ctx, use) {
+		if !p.Unsafe && config.PreventsStart(&s.Config, p) { // an unsafe address is a problem of its own
+			return p.Public()
+		}
+	}
+	return ""
+}
+
+func runsOn(s *cluster.State, resource string) (nodes []string) {
+	for i := range s.Members {
+		if m := &s.Members[i]; s.Presence(m, resource) != cluster.Absent {
+			nodes = append(nodes, m.Name)
+		}
+	}
+	return nodes
+}
+
+// planAlone returns what the cluster would start on a node that is the last one, and has had no failure.
+func planAlone(s *cluster.State, m *cluster.Member, now time.Time) (*cluster.Plan, error) {
+	status := s.Status(now)
+	status.Quorate, status.CrashLoops = true, nil
+	for i := range status.Nodes {
+		bare := cluster.Member{Name: status.Nodes[i].Name, State: cluster.NodeOffline}
+		if bare.Name == m.Name {
+			bare.State = cluster.NodeOnline
+			bare.Attributes = slices.DeleteFunc(slices.Clone(m.Attributes), func(a cluster.NVPair) bool { return strings.HasPrefix(a.Name, "fail-count-") })
+		}
+		status.Nodes[i] = s.NodeStatus(&bare)
+	}
+	return scheduler.Schedule(s.SchedulerConfig(), status, now, scheduler.Options{})
+}
+
+// unmanaged reports whether an administrator has taken over a resource or the whole node.
+func unmanaged(plan *cluster.Plan, resource, node string) bool {
+	return slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool { return p.Resource == resource && p.Blocked }) ||
+		slices.ContainsFunc(plan.Nodes, func(n cluster.NodeOutcome) bool { return n.Name == node && n.State == "maintenance" })
+}
