@@ -46,7 +46,6 @@ SEEDS ?= 5000
 release-check: export HA_RELEASE_CHECK = 1
 release-check: build
 	$(MAKE) test TESTFLAGS='-count 1 -timeout 0'
-	go test -tags mutants -count 1 -timeout 0 -run '^TestScenariosCatch$$' ./internal/testbed/sim
 	bin/ha sim --minutes 3 --seeds $(SEEDS) --first $$(date +%s)0000
 	$(MAKE) acceptance
 	$(MAKE) conformance

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"time"
 
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/settings"
 )
 
@@ -52,9 +51,6 @@ func (s *State) setConfig(c Config) {
 // Exclusive tells whether an instance may be active on one node only. It is so for
 // everything but the instances of anonymous clones, which may be on one each.
 func (s *State) Exclusive(instance string) bool {
-	if mutant.Is("grant what another holds") {
-		return false
-	}
 	r, configured := s.Agreed().resources[ConfiguredID(instance)]
 	return !configured || r.Unique
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/settings"
 )
 
@@ -38,7 +37,7 @@ func (s *State) Culprit(resource string) *Culprit {
 // blame notes for whose failure a node is fenced. It is refused where all of them have
 // cost another one already.
 func (a *applier) blame(c *FenceBegin) *Rejection {
-	if len(c.For) == 0 || a.s.Member(c.Target.Node).State == NodeLost || mutant.Is("one cause costs any number of nodes") { // lost is reason enough
+	if len(c.For) == 0 || a.s.Member(c.Target.Node).State == NodeLost { // lost is reason enough
 		return nil
 	}
 	var news []Culprit

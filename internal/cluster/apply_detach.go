@@ -1,10 +1,6 @@
 package cluster
 
-import (
-	"slices"
-
-	"linuxha/internal/cluster/mutant"
-)
+import "slices"
 
 // MayDetach tells whether a member can go offline while its services run on (SAFETY.md 5).
 // An end of a migration cannot: the other end waits for its word.
@@ -18,9 +14,5 @@ func (s *State) MayDetach(m *Member) bool {
 func (a *applier) detach(m *Member) {
 	history, unsure := m.History, m.Unsure
 	a.enter(m, NodeOffline, "left, and what is in maintenance or unmanaged runs on")
-	if mutant.Is("who detaches holds nothing") {
-		a.releaseBoot(m.Name, m.Incarnation.Boot)
-		return
-	}
 	m.History, m.Unsure, m.Detached = history, unsure, true
 }

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-
-	"linuxha/internal/cluster/mutant"
 )
 
 // fenceBegin commits a fencing. A target that was not lost yet is from now on:
@@ -44,9 +42,6 @@ func (a *applier) fenceBegin(c *FenceBegin) *Rejection {
 	}
 	if f.ends() && !m.Off() && m.State != NodeLost {
 		a.enter(m, NodeLost, "to be fenced: "+c.Reason)
-	}
-	if mutant.Is("a fencing counts when it begins") {
-		a.releaseBoot(m.Name, m.Incarnation.Boot)
 	}
 	e := Event{
 		Kind: "fencing", Severity: "warning", Node: m.Name, Stage: "fence", Cause: c.Target.Cause(),
@@ -120,14 +115,14 @@ func (a *applier) fenceEnd(c *FenceEnd) *Rejection {
 	a.event(e)
 	a.notifyOfFencing(&ended, e)
 	m := a.member(c.Target.Node)
-	if !success || m == nil || !m.Incarnation.Same(c.Target) && !(ended.ends() && mutant.Is("admit while a fencing is open")) {
+	if !success || m == nil || !m.Incarnation.Same(c.Target) {
 		return nil
 	}
 	switch {
 	case unfenced && m.State == NodeOnline:
 		m.setAttribute(UnfencedAttribute, strconv.FormatInt(a.time.Unix(), 10))
 	case ended.ends():
-		a.fenced(m, c.Cut && !mutant.Is("cutting storage ends everything"))
+		a.fenced(m, c.Cut)
 	}
 	return nil
 }

@@ -6,8 +6,6 @@ import (
 	"iter"
 	"slices"
 	"strings"
-
-	"linuxha/internal/cluster/mutant"
 )
 
 // heldBy tells whether node holds a part of g, in whichever incarnation.
@@ -222,7 +220,7 @@ func (a *applier) release(c *Release) *Rejection {
 				}
 				continue
 			}
-			if m.MayRun(a.s.Grants[i].Instance) && !mutant.Is("release when the stop is ordered") {
+			if m.MayRun(a.s.Grants[i].Instance) {
 				return reject(RefusedUnsafe, "release of %s: %s has not reported it stopped", a.s.Grants[i].Instance, h.Node)
 			}
 		}

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"linuxha/internal/cluster/mutant"
 )
 
 // Infinity is the text form of the largest score and fail count.
@@ -358,7 +356,7 @@ func (m *Member) MayBePromoted(instance string) bool {
 func (m *Member) ShownUnpromoted(instance string) bool {
 	return !m.MayBePromoted(instance) && m.byHistory(instance, func(h *ResourceHistory) bool {
 		_, known := h.promotion()
-		return known || mutant.Is("a failed probe shows no primary")
+		return known
 	})
 }
 

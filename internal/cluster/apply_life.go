@@ -3,8 +3,6 @@ package cluster
 import (
 	"fmt"
 	"slices"
-
-	"linuxha/internal/cluster/mutant"
 )
 
 // node moves an incarnation through its life (safety rules 3, 4 and 8).
@@ -69,10 +67,10 @@ func (a *applier) newLife(m *Member, c *NodeChange) *Rejection {
 	if c.State != NodeJoining {
 		return reject(RefusedConflict, "%s: a new incarnation must join before it can be %s", m.Name, c.State)
 	}
-	if a.s.OpenFencing(m.Name) != nil && !mutant.Is("admit while a fencing is open") {
+	if a.s.OpenFencing(m.Name) != nil {
 		return reject(RefusedUnsafe, "%s: a fencing of its former life is open", m.Name)
 	}
-	if m.Incarnation.Boot == c.Incarnation.Boot && !mutant.Is("a restarted daemon is a new boot") {
+	if m.Incarnation.Boot == c.Incarnation.Boot {
 		if r := a.lossFinal(m); r != nil {
 			return r
 		}
@@ -164,9 +162,6 @@ func (a *applier) lossFinal(m *Member) *Rejection {
 func (a *applier) enter(m *Member, state NodeState, reason string) {
 	was, since := m.State, m.Since
 	m.State, m.Reason, m.Since, m.Detached = state, reason, a.time, false
-	if state == NodeLost && mutant.Is("lost means off") {
-		a.releaseBoot(m.Name, m.Incarnation.Boot)
-	}
 	switch state {
 	case NodeJoining:
 		m.Reported = false

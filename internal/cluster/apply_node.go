@@ -3,8 +3,6 @@ package cluster
 import (
 	"fmt"
 	"slices"
-
-	"linuxha/internal/cluster/mutant"
 )
 
 // Same tells whether i names the same daemon start as other; a member that was
@@ -126,8 +124,6 @@ func (a *applier) remove(c *Remove) *Rejection {
 	switch {
 	case m == nil || m.RaftID != c.RaftID:
 		return reject(RefusedNotFound, "there is no node %s", c.Node)
-	case !m.Off() && mutant.Is("remove a node that is not confirmed off"):
-		a.releaseBoot(m.Name, m.Incarnation.Boot)
 	case !m.Off():
 		return reject(RefusedUnsafe, "%s is %s: only a node that is confirmed off can be removed; stop it, or fence it first", c.Node, m.State)
 	case m.Cut:
@@ -237,7 +233,7 @@ func (a *applier) format(c *FormatChange) *Rejection {
 	switch {
 	case c.Format <= a.s.FormatInUse():
 		return reject(RefusedConflict, "format %d is in use", a.s.FormatInUse())
-	case c.Format > a.s.FormatKnown() && !mutant.Is("use a format that not all know"):
+	case c.Format > a.s.FormatKnown():
 		return reject(RefusedConflict, "not every member is known to read format %d", c.Format)
 	}
 	a.s.Format = c.Format

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/settings"
 )
 
@@ -76,9 +75,6 @@ func (s *State) priorityOf(node string) int {
 // WatchdogWait is how long after the commit of its loss a member's watchdog must have reset it (SAFETY.md 8).
 func (m *Member) WatchdogWait() time.Duration {
 	span := m.Lease + m.WatchdogTimeout
-	if mutant.Is("count the watchdog without the lease") {
-		span = m.WatchdogTimeout / 2
-	}
 	return span + span/50 + time.Second // drift of both clocks, and the device's granularity
 }
 
@@ -93,7 +89,7 @@ const quorumGrace = 30 * time.Second
 // QuorumGrace is how long a node keeps its services after its lease has ended, before the policy
 // "stop" applies (SAFETY.md 8). With a watchdog or a ticket, others count on the lease alone.
 func (c *Config) QuorumGrace() time.Duration {
-	if c.Watchdog != nil && !mutant.Is("keep services beyond a lease that others count") || len(c.TicketRules) > 0 {
+	if c.Watchdog != nil || len(c.TicketRules) > 0 {
 		return 0
 	}
 	return quorumGrace

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/settings"
 )
 
@@ -88,9 +87,6 @@ func (s *State) NodeStatus(m *Member) NodeStatus {
 		st.InCCM, st.Crmd, st.Join, st.Expected = "false", "offline", "down", "member"
 		if !s.Agreed().Fencing {
 			st.InCCM = "true"
-		}
-		if mutant.Is("lost means off") {
-			st.InCCM, st.Expected, st.History = "false", "down", nil
 		}
 	default:
 		st.InCCM, st.Crmd, st.Join, st.Expected = "false", "offline", "down", "down"

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 )
@@ -23,9 +22,6 @@ func (c *Core) beat() {
 	p.Ancestors = c.ancestors()
 	p.Ancestors = p.Ancestors[:min(len(p.Ancestors), heartbeat.MaxAncestors)]
 	p.Commit, p.Voters = c.raft.Synced()
-	if mutant.Is("say that voters are synced when they are applied") {
-		p.Voters = c.raft.ConfIndex()
-	}
 	if c.raft.Leads() && !c.mayLead() || c.state.Lineage.ID != c.identity.Lineage.ID {
 		p.Leader = 0
 	}
@@ -56,7 +52,7 @@ func (c *Core) shorten(p *heartbeat.Packet, peers []string) []event.Note {
 			notes[i].Heard = p.Heard[at]
 		}
 	}
-	p.Hears, p.Sought = len(p.Heard), c.sought()
+	p.Hears, p.Sought = len(p.Heard), c.watch.seeks
 	p.Heard = slices.DeleteFunc(p.Heard, func(h heartbeat.Heard) bool { return !c.watch.names(h.Node) })
 	return notes
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/heartbeat"
@@ -48,7 +47,7 @@ type sign struct {
 // sure tells whether this node may decide, as far as its boot goes. A daemon that was
 // started again in the same boot knows what it knew.
 func (c *Core) sure() bool {
-	return c.identity.Sure == c.self.Boot || mutant.Is("a boot keeps the right to decide")
+	return c.identity.Sure == c.self.Boot
 }
 
 func (c *Core) becomeSure() {
@@ -71,7 +70,7 @@ func (c *Core) makeSure() {
 			c.becomeSure() // who leads was sure
 		}
 	}
-	if c.sure() || c.watch.narrow && !mutant.Is("make sure of whom one does not watch") { // Who hears only a few waits for a leader.
+	if c.sure() || c.watch.narrow { // Who hears only a few waits for a leader.
 		b.many, b.awaited = false, nil
 		if !c.leaderHeard() {
 			c.lookAround()
@@ -151,7 +150,7 @@ func (c *Core) follows(p *heartbeat.Packet) bool {
 	}
 	if p.Lineage == c.identity.Lineage.ID {
 		last, _ := c.raft.Last()
-		return p.Commit <= last || mutant.Is("use what is torn or set back")
+		return p.Commit <= last
 	}
 	i := slices.IndexFunc(c.ancestors(), func(a heartbeat.Ancestor) bool { return a.Lineage == p.Lineage })
 	return i >= 0 && p.Commit <= c.ancestors()[i].Branch

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 )
 
@@ -39,11 +38,7 @@ type waitingContact struct {
 // lease is how long contact lasts: the stall time, so that the election after a
 // leader's crash does not make anyone stop; but no longer than others count (SAFETY.md 8).
 func (c *Core) lease() time.Duration {
-	stall := c.detector.Times().Stall
-	if mutant.Is("lengthen the lease before others count it") {
-		return max(c.contact.counted, stall)
-	}
-	return cmp.Or(c.contact.counted, stall)
+	return cmp.Or(c.contact.counted, c.detector.Times().Stall)
 }
 
 // tellLease returns the lease for a message to others. It never gets shorter, so whichever
@@ -111,11 +106,7 @@ func (c *Core) contacted(m *event.Message) (news bool) {
 	if m.Contact.Answer {
 		news = !k.had || k.gaveUp || !c.leased()
 		if m.For == c.self && m.Term >= c.raft.Term() {
-			from := m.Contact.SentAt
-			if mutant.Is("count the lease from receipt") {
-				from = c.now.Boot
-			}
-			k.since, k.had = max(k.since, from), true
+			k.since, k.had = max(k.since, m.Contact.SentAt), true
 			if k.apart = 0; !m.Contact.Wall.IsZero() {
 				k.apart = m.Contact.Wall.Sub(c.now.Wall)
 			}
@@ -142,16 +133,13 @@ func (c *Core) inContact() bool { return c.leased() || c.keepsAsPair() }
 // them without safety rule 6, and time is no vote.
 func (c *Core) keepsAsPair() bool {
 	m := c.other()
-	return m != nil && (!c.votersChange(m) || mutant.Is("keep as a pair with a change of voters under way"))
+	return m != nil && !c.votersChange(m)
 }
 
 // votersChange tells whether the log of one of two voters holds a change of voters that is not
 // applied. The departure of the other one does not count: with or without it, no majority lacks
 // this node.
 func (c *Core) votersChange(other *cluster.Member) bool {
-	if mutant.Is("a departure is a change of voters like any other") {
-		return c.raft.ConfPending()
-	}
 	return c.raft.ConfPendingBesides(other.RaftID)
 }
 

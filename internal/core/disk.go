@@ -11,7 +11,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/consensus"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
@@ -49,7 +48,7 @@ func (d *disk) first() bool { return !d.done }
 // maybePersist hands out the next batch if the last one is durable.
 func (c *Core) maybePersist() {
 	d := &c.disk
-	if d.out || c.over || c.out.Persist != nil && mutant.Is("answer before the sync") {
+	if d.out || c.over {
 		return
 	}
 	if d.forced != nil {
@@ -84,9 +83,6 @@ func (c *Core) maybePersist() {
 	d.identity, d.snapshot, d.lazyDue = false, nil, 0
 	d.out = true
 	c.out.Persist = p
-	if mutant.Is("answer before the sync") {
-		c.persisted(event.Persisted{Seq: p.Seq})
-	}
 }
 
 // rememberEvery is how old the memory of peers on the disk may be; it goes there

@@ -8,7 +8,6 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 )
@@ -105,9 +104,6 @@ func (c *Core) elect() {
 			return
 		}
 	}
-	if m := c.state.Member(c.self.Node); m != nil && c.state.IsWitness(m) && mutant.Is("a witness never campaigns") {
-		return
-	}
 	if !c.raft.IsVoter(c.identity.RaftID) || !c.hearsMajority() || c.leave.asked && !c.allLeave() || !c.sure() || c.boot.removed != "" {
 		e.due = 0
 		return
@@ -145,7 +141,7 @@ func (c *Core) elect() {
 // That may be a vote, and a new campaign would void it.
 func (c *Core) votesCanBeWritten() bool {
 	free := func(d event.Disk) bool { return !d.Failed && d.Writing <= c.detector.Times().Interval }
-	return free(c.diskOf(c.self.Node)) && c.majorityWrites(free) || mutant.Is("campaign while votes are being written")
+	return free(c.diskOf(c.self.Node)) && c.majorityWrites(free)
 }
 
 // tellCommitted tells those who know less what is committed, while no leader does.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 )
@@ -89,9 +88,6 @@ func (c *Core) mayNotForce() *event.Refusal {
 // knowsMore returns who is heard and has a newer log than this node, "" if nobody has.
 func (c *Core) knowsMore() string {
 	index, term := c.raft.Last()
-	if mutant.Is("force quorum where less is known") {
-		return ""
-	}
 	for _, v := range c.detector.Peers(c.now.Mono) {
 		p := &v.Packet
 		if !v.Heard {
@@ -189,9 +185,6 @@ func (c *Core) leftOut(o *order) (done bool, refusal *event.Refusal) {
 				continue
 			}
 			s = &sign{} // it was tried for long enough
-		}
-		if mutant.Is("leave out who gives a sign of life") {
-			s = &sign{}
 		}
 		switch s.Sign {
 		case event.SignAsks:

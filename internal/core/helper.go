@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 )
 
@@ -27,11 +26,6 @@ func (c *Core) orderedCall(m *event.Message) {
 		refuse("nobody cuts himself off")
 	case call.Asks() && i < 0:
 		c.helping = append(c.helping, &help{call: call, from: m.From, term: m.Term, begun: true})
-		c.out.Fences = append(c.out.Fences, call)
-	case mutant.Is("a helper calls without the leader's word") && i < 0:
-		c.helping = append(c.helping, &help{call: call, from: m.From, term: m.Term, begun: true})
-		answer.Ready = true
-		c.send(m.From.Node, event.Message{For: m.From, Fenced: &answer})
 		c.out.Fences = append(c.out.Fences, call)
 	case i >= 0 && c.helping[i].answer != nil:
 		c.send(m.From.Node, event.Message{For: m.From, Fenced: c.helping[i].answer}) // the first one may be lost

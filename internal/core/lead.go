@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 )
 
@@ -135,7 +134,7 @@ func (c *Core) watchLeadership() {
 // mayLead tells whether the node that Raft calls the leader still counts as one,
 // though a delay of its own may keep it from acting for a moment.
 func (c *Core) mayLead() bool {
-	return c.hearsMajority() || mutant.Is("renew leases without a majority")
+	return c.hearsMajority()
 }
 
 // assume begins to lead in a new term. The election was a majority's word.
@@ -267,11 +266,7 @@ func (c *Core) doLead() {
 
 // reviewFormat takes a newer format into use when every member knows it.
 func (c *Core) reviewFormat() {
-	known := c.state.FormatKnown()
-	if mutant.Is("use a format that not all know") {
-		known = c.options.Format
-	}
-	if known = min(known, c.options.Format); known > c.state.FormatInUse() {
+	if known := min(c.state.FormatKnown(), c.options.Format); known > c.state.FormatInUse() {
 		c.want("format", cluster.Command{Format: &cluster.FormatChange{Format: known}})
 	}
 }

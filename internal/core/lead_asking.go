@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 )
@@ -40,8 +39,7 @@ func (c *Core) asks(m *cluster.Member) bool {
 		at, asked = max(at, s.at), true
 	}
 	limit := max(askHolds, 3*c.detector.Times().Dead)
-	asks := asked && c.now.Mono-at < limit || c.comesOver(m) && c.now.Mono-c.lead.since < limit
-	return asks && !mutant.Is("shoot who asks to be let in")
+	return asked && c.now.Mono-at < limit || c.comesOver(m) && c.now.Mono-c.lead.since < limit
 }
 
 // comesOver tells whether a member is up, in the boot that the cluster knows, with the

@@ -2,7 +2,6 @@ package core
 
 import (
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 )
 
@@ -21,11 +20,7 @@ func (c *Core) answerContacts() {
 	k.round, k.nextAsk = true, c.now.Mono+c.contactInterval()
 	list, term, asked := k.waiting, c.lead.term, c.now.Boot
 	k.waiting = nil
-	confirm := c.confirmThen
-	if mutant.Is("renew leases without a majority") {
-		confirm = func(then func()) { then() }
-	}
-	confirm(func() {
+	c.confirmThen(func() {
 		k.round = false
 		if c.lead.term != term {
 			return
@@ -35,7 +30,7 @@ func (c *Core) answerContacts() {
 			k.since, k.had = max(k.since, asked), true
 		}
 		for _, w := range list {
-			if m := c.state.Member(w.from.Node); m != nil && m.Incarnation == w.from && (m.State != cluster.NodeLost && !m.Off() || mutant.Is("give lost nodes contact")) {
+			if m := c.state.Member(w.from.Node); m != nil && m.Incarnation == w.from && m.State != cluster.NodeLost && !m.Off() {
 				k.served[w.from.Node] = w.from.Counter
 				c.send(w.from.Node, event.Message{For: w.from, Contact: &event.Contact{SentAt: w.sentAt, Answer: true, Wall: c.now.Wall}})
 			}

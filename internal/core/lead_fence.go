@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
 )
@@ -37,9 +36,6 @@ func (c *Core) routes(f *cluster.Fencing) []fencing.Route {
 // fencing_max_nodes says otherwise. A fault of our own must not shoot a whole
 // cluster: beyond the limit it stands still and says so.
 func (c *Core) tooMany(node string) bool {
-	if mutant.Is("fence any number of nodes") {
-		return false
-	}
 	if m := c.state.Member(node); m != nil && c.fencingTried(m) {
 		return false // it is one of those already
 	}
@@ -161,7 +157,7 @@ func (c *Core) leadFencing() {
 // heard, people decide first, and may fence for that. And the power supply of a node that is up
 // again is not switched on: somebody may be switching its supplies off, one after the other.
 func (c *Core) spares(f *cluster.Fencing) bool {
-	return c.frozen() && f.Requested == "" || c.superseded(f) || f.Device != "" && c.pointless(f) && !mutant.Is("switch on who is up again")
+	return c.frozen() && f.Requested == "" || c.superseded(f) || f.Device != "" && c.pointless(f)
 }
 
 // fencedKey names the wish that ends a fencing.
@@ -287,7 +283,7 @@ func (c *Core) headStart(f *cluster.Fencing) time.Duration {
 	for i := range c.state.Fencings {
 		// One that this leader has repeated and ended counts too: the earlier call may still be out.
 		on := &c.state.Fencings[i]
-		inherited := c.fencingOlder(on) && !mutant.Is("an unfencing that has ended has no call under way")
+		inherited := c.fencingOlder(on)
 		if on.Action == cluster.FenceOn && on.Target.Node == f.Target.Node && (on.Open() || inherited) && c.mayBeCalled(on) {
 			wait = max(wait, c.lead.since+c.longestCall(on)-c.now.Mono)
 		}
@@ -318,7 +314,6 @@ func (c *Core) fenceCalled(e event.FenceCalled) {
 		c.learnt(e)
 	default:
 		c.lead.unable[e.Call.Device] = !e.OK
-		e.OK = e.OK || mutant.Is("a failed fencing counts")
 		c.fences.Called(c.now.Mono, e)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 )
@@ -80,7 +79,7 @@ func (c *Core) join(i cluster.Incarnation, reason string) {
 
 // reviewMember looks at another member.
 func (c *Core) reviewMember(m *cluster.Member, v heartbeat.View) {
-	if m.State != cluster.NodeLost || !c.timeCounts() && !mutant.Is("count the watchdog from before a pair") {
+	if m.State != cluster.NodeLost || !c.timeCounts() {
 		delete(c.lead.lostSince, m.Incarnation)
 	}
 	c.reviewOff(m, v)
@@ -104,7 +103,7 @@ func (c *Core) reviewMember(m *cluster.Member, v heartbeat.View) {
 // or in the same boot, and no call of a fence device can hit the new one.
 func (c *Core) reviewNewLife(m *cluster.Member, heard cluster.Incarnation, v heartbeat.View) {
 	otherBoot := heard.Boot != m.Incarnation.Boot
-	if open := c.state.OpenFencing(m.Name); open != nil && !mutant.Is("admit while a fencing is open") {
+	if open := c.state.OpenFencing(m.Name); open != nil {
 		if otherBoot {
 			c.endNeedless(open, "the node has rebooted by itself")
 		}
@@ -124,9 +123,6 @@ func (c *Core) reviewNewLife(m *cluster.Member, heard cluster.Incarnation, v hea
 // The last call of a device may have hit it, and the fault that got the node fenced may still
 // block TCP.
 func (c *Core) bootIsSound(m *cluster.Member, v heartbeat.View) bool {
-	if mutant.Is("admit a boot by any heartbeat") {
-		return true
-	}
 	called := c.fences.Answered(m.Name)
 	return (called == 0 || v.HeardAt > called+c.detector.Times().Interval) &&
 		(m.State != cluster.NodeFenced || c.lead.answers[m.Name] == v.Packet.Counter)
@@ -210,7 +206,7 @@ func (c *Core) handOver(m *cluster.Member, v heartbeat.View) (wait bool) {
 		named := slices.ContainsFunc(p.Packet.Heard, func(h heartbeat.Heard) bool {
 			return h.Node == m.Name && h.Counter == m.Incarnation.Counter && h.Links != 0
 		})
-		if named || more && c.fromCrowd(m.RaftID) && !mutant.Is("go by the satellites that heartbeats name") {
+		if named || more && c.fromCrowd(m.RaftID) {
 			heardBy = p.Node
 			if more && c.canLead(id) {
 				better = id

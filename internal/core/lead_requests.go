@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
 )
@@ -16,7 +15,7 @@ import (
 func (c *Core) proposed(m *event.Message) {
 	v, _ := c.detector.Peer(c.now.Mono, m.From.Node)
 	late := m.Term != c.lead.term || v.Packet.Counter == m.From.Counter && v.Packet.SentAt > m.Propose.Until
-	if c.lead.term != 0 && (!late || mutant.Is("carry out a request twice")) && len(c.requests.asked) < 1000 {
+	if c.lead.term != 0 && !late && len(c.requests.asked) < 1000 {
 		c.requests.asked = append(c.requests.asked, proposal{from: m.From, number: m.Propose.ID, wish: m.Propose.Request})
 	}
 }
@@ -26,7 +25,7 @@ func (c *Core) leadRequests() {
 	asked := c.requests.asked
 	c.requests.asked = nil
 	for _, p := range asked {
-		if done := c.requests.outcome(p.from, p.number); done != nil && !mutant.Is("carry out a request twice") {
+		if done := c.requests.outcome(p.from, p.number); done != nil {
 			c.answer(p, *done)
 			continue
 		}
@@ -97,9 +96,6 @@ func (c *Core) proposeFor(p proposal, asked ...cluster.Command) *event.Refusal {
 	if err == nil {
 		err = c.raft.Propose(data)
 	}
-	if err == nil && mutant.Is("acknowledge before the commit") {
-		c.answer(p, event.Reply{Index: c.state.Index + 1})
-	}
 	if err != nil {
 		return refuse(cluster.RefusedNoLeader, "the change was not taken: %v; repeat it", err)
 	}
@@ -159,7 +155,7 @@ func (c *Core) mayGrow(name string) *event.Refusal {
 			}
 		}
 	}
-	if 2*len(away) <= voted || mutant.Is("admit new members while most are away") {
+	if 2*len(away) <= voted {
 		return nil
 	}
 	return refuse(cluster.RefusedUnsafe, "most nodes are away (%s) and would not know of %s: bring them back first, or say that they are gone for good: ha node remove %s",
@@ -216,7 +212,7 @@ func (c *Core) carryOutConfirm(p proposal) *event.Refusal {
 	case name == c.self.Node:
 		return refuse(cluster.RefusedUnsafe, "%s is up: it answers this", name)
 	}
-	if who := c.hearer(name); who != "" && !mutant.Is("confirm what is heard") {
+	if who := c.hearer(name); who != "" {
 		return stillHeard(who, name)
 	}
 	if m.State != cluster.NodeLost && !m.Off() {

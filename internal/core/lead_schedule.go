@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/suspicion"
@@ -269,7 +268,7 @@ func (c *Core) transitionDone(d *transition.Outcome) {
 	}
 	switch {
 	case d.Result == "aborted", d.Result == "failed" && d.Backoff <= 0, d.Pinned && d.Result != "failed",
-		d.Forgot && d.Result != "failed" && !mutant.Is("nothing follows what was forgotten"):
+		d.Forgot && d.Result != "failed":
 		c.schedule.dirty = true
 	case d.Backoff > 0:
 		c.schedule.recheck = earlier(c.schedule.recheck, c.now.Mono+d.Backoff)

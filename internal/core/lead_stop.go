@@ -6,7 +6,6 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/membership"
 )
@@ -44,7 +43,7 @@ func (c *Core) leadStop() {
 
 // allLeave tells whether everyone who is up was asked to stop, and that is more than one.
 func (c *Core) allLeave() bool {
-	if c.state.FormatInUse() < 3 || !c.leave.asked || c.leave.restart || mutant.Is("who is asked to stop leaves alone") {
+	if c.state.FormatInUse() < 3 || !c.leave.asked || c.leave.restart {
 		return false
 	}
 	up := 1
@@ -124,7 +123,7 @@ func (c *Core) leadAgain() {
 		v := c.peer(m.Name)
 		return v.Reachable && v.Packet.Counter > m.Incarnation.Counter
 	})
-	if c.settled() && (anew || mutant.Is("start again though daemons are about to end")) {
+	if c.settled() && anew {
 		c.want("start", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopOver}})
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/heartbeat"
 )
 
@@ -20,7 +19,7 @@ func (c *Core) fencingIsDue(m *cluster.Member, v heartbeat.View) bool {
 // loss of a ticket cannot wait: another site counts on those stops.
 func (c *Core) suspectMayReturn() bool {
 	lost := func(t cluster.Ticket) bool { return !t.Granted || t.Standby }
-	if slices.ContainsFunc(c.state.Tickets, lost) || mutant.Is("carry out a plan while a suspect may return") {
+	if slices.ContainsFunc(c.state.Tickets, lost) {
 		return false
 	}
 	for i := range c.state.Members {
@@ -39,15 +38,12 @@ func (c *Core) suspectMayReturn() bool {
 // stopped its exclusive resources (SAFETY.md 4).
 func (c *Core) returns(m *cluster.Member, v heartbeat.View) bool {
 	return v.Reachable && v.Packet.Yielded && v.Packet.Boot == m.Incarnation.Boot && v.Packet.Counter >= m.Incarnation.Counter &&
-		c.state.MayBeReadmitted(m) && !mutant.Is("only another boot ends a failed fencing")
+		c.state.MayBeReadmitted(m)
 }
 
 // readmit takes such a member back, as soon as no call of a fence device can be under way.
 func (c *Core) readmit(m *cluster.Member, heard cluster.Incarnation) {
 	if f := c.state.OpenFencing(m.Name); f != nil {
-		if mutant.Is("readmit while a device is called") {
-			c.want(fencedKey(f.ID), cluster.Command{FenceDone: &cluster.FenceEnd{ID: f.ID, Target: f.Target, Result: cluster.FencingFailed}})
-		}
 		if call := c.fences.Overdue(c.now.Mono, f.ID, c.state); call != nil {
 			c.out.CancelFences = append(c.out.CancelFences, *call)
 		}

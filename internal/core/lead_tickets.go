@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 )
 
 // endedTickets returns the commands that revoke all tickets, if no node has stayed up while the
@@ -26,7 +25,7 @@ func (c *Core) endedTickets(joins *cluster.Member) (commands []cluster.Command) 
 		}
 		return boot == m.Incarnation.Boot && !c.state.IsWitness(&m)
 	}
-	if len(c.state.Tickets) == 0 || c.state.IsWitness(joins) || slices.ContainsFunc(c.state.Members, stayedUp) || mutant.Is("a ticket outlives its site") {
+	if len(c.state.Tickets) == 0 || c.state.IsWitness(joins) || slices.ContainsFunc(c.state.Members, stayedUp) {
 		return nil
 	}
 	for _, t := range c.state.Tickets {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 )
 
@@ -69,7 +68,7 @@ func (c *Core) stopping(e event.Stopping) {
 // A new daemon may not do that before it has heard the peer, which would win the race meanwhile.
 func (c *Core) delaysRestart() bool {
 	l := &c.leave
-	if l.asked || !c.races() || mutant.Is("restart in the middle of a fencing race") {
+	if l.asked || !c.races() {
 		return false
 	}
 	if l.delayed == 0 {

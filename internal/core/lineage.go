@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 )
@@ -134,7 +133,7 @@ func (c *Core) together(node string) {
 // frozen tells whether nothing may be granted and nobody fenced, since a history of
 // this cluster is heard, here or by one of ours, that has parted from ours.
 func (c *Core) frozen() bool {
-	return len(c.parted) > 0 && !mutant.Is("grant beside another history")
+	return len(c.parted) > 0
 }
 
 // hearsParted tells whether this very node hears such a history.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/consensus"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
@@ -78,12 +77,11 @@ func (c *Core) followVoters() {
 		}
 		p.conf, p.sole, p.held = at, c.soleVoter(), position{}
 	}
-	careless := mutant.Is("vote without what the voters of before had committed")
 	if m := c.other(); m != nil && p.held == (position{}) {
 		v := c.peer(m.Name)
 		same := v.Packet.Lineage == c.identity.Lineage.ID && v.Packet.RaftID == m.RaftID
 		led := v.Packet.Leader != 0 && (v.Packet.Leader == m.RaftID || v.Packet.Leader == c.identity.RaftID)
-		if v.Heard && same && (led || careless) && v.Packet.Voters >= p.conf && c.namesUs(&v.Packet) {
+		if v.Heard && same && led && v.Packet.Voters >= p.conf && c.namesUs(&v.Packet) {
 			p.held = position{v.Packet.LastTerm, v.Packet.LastIndex}
 		}
 	}
@@ -91,7 +89,7 @@ func (c *Core) followVoters() {
 	// (Raft paper, 5.4); what is committed after the report needs this node.
 	index, term := c.raft.Last()
 	newer := term > p.held.term || term == p.held.term && index >= p.held.index
-	if p.held != (position{}) && (newer || careless) {
+	if p.held != (position{}) && newer {
 		p.seen = p.conf
 	}
 }
@@ -107,16 +105,6 @@ func (c *Core) namesUs(p *heartbeat.Packet) bool {
 func (c *Core) keepPair() {
 	p := &c.two
 	c.followVoters()
-	if m := c.other(); m != nil && mutant.Is("time is the vote of a pair") && p.force == nil && !c.lead.active && c.now.Mono-c.started > 10*time.Second {
-		if v := c.peer(m.Name); !v.Reachable && c.now.Mono-v.HeardAt > 8*time.Second {
-			p.force = &forcing{reason: event.Forced{Off: []string{m.Name}, Result: cluster.FencingOK}}
-		}
-	}
-	if m := c.other(); m != nil && mutant.Is("a departure is a vote") && p.force == nil && !c.lead.active {
-		if v := c.peer(m.Name); !v.Reachable && v.Packet.Leaving {
-			p.force = &forcing{reason: event.Forced{Off: []string{m.Name}, Result: cluster.FencingOK}}
-		}
-	}
 	if p.force != nil {
 		c.tryForce()
 		return
@@ -132,7 +120,7 @@ func (c *Core) keepPair() {
 	for _, end := range c.fences.Ended() {
 		// One that was committed while there still was a majority is as good a vote.
 		f := c.fencingByID(end.ID)
-		if end.Result == cluster.FencingOK && (!end.Cut || mutant.Is("a device that leaves the boot alive is a vote")) && f != nil && f.Action != cluster.FenceOn && slices.Contains(targets, end.Target) {
+		if end.Result == cluster.FencingOK && !end.Cut && f != nil && f.Action != cluster.FenceOn && slices.Contains(targets, end.Target) {
 			p.began, p.reason = c.now.Mono-max(c.now.Wall.Sub(f.Begun), 0), f.Reason
 			c.voted(end, targets)
 			return
@@ -187,7 +175,7 @@ func (c *Core) keepPair() {
 func (c *Core) withdrawVotes(targets []cluster.Incarnation) {
 	p := &c.two
 	p.open = slices.DeleteFunc(p.open, func(f cluster.Fencing) bool {
-		if slices.Contains(targets, f.Target) || mutant.Is("vote though conditions have changed") {
+		if slices.Contains(targets, f.Target) {
 			return false
 		}
 		v, why := c.peer(f.Target.Node), "given up"
@@ -195,7 +183,7 @@ func (c *Core) withdrawVotes(targets []cluster.Incarnation) {
 			why = "the node is reachable again"
 		}
 		if busy, _ := p.vote.Busy(f.ID); busy {
-			if v.Reachable && !mutant.Is("let a call go on when the peer is back") {
+			if v.Reachable {
 				if call := p.vote.Cancel(f.ID); call != nil {
 					c.out.CancelFences = append(c.out.CancelFences, *call)
 				}
@@ -227,7 +215,7 @@ func (c *Core) voted(end cluster.FenceEnd, targets []cluster.Incarnation) {
 		c.switchedOff(end)
 		return
 	}
-	if end.Result != cluster.FencingOK && !mutant.Is("a failed fencing is a vote") {
+	if end.Result != cluster.FencingOK {
 		p.vote.Failed(c.now.Mono, name, c.fenceAction())
 		return
 	}
@@ -236,7 +224,7 @@ func (c *Core) voted(end cluster.FenceEnd, targets []cluster.Incarnation) {
 		c.formerFenced(name)
 		return
 	}
-	if !slices.Contains(targets, end.Target) && !mutant.Is("vote though conditions have changed") {
+	if !slices.Contains(targets, end.Target) {
 		c.trace("%s is off, but the conditions have changed meanwhile: not going on alone", name)
 		return
 	}
@@ -307,16 +295,14 @@ func (c *Core) mayNotVote(m *cluster.Member) string {
 	case c.restarts(m.Name):
 		return fmt.Sprintf("the daemon of %s restarts", m.Name)
 	// Only the leader knows that the other one has not applied its own departure either.
-	case (c.votersChange(m) || c.raft.ConfPending() && !c.raft.Leads()) && !mutant.Is("vote with a change of voters under way"):
+	case c.votersChange(m) || c.raft.ConfPending() && !c.raft.Leads():
 		return "a change of voters is under way"
 	case synced != c.raft.ConfIndex():
 		return "this node has not synced the voters"
-	case c.two.seen != c.raft.ConfIndex() && !mutant.Is("vote though the other may not know the voters"):
+	case c.two.seen != c.raft.ConfIndex():
 		return fmt.Sprintf("%s has not confirmed, since this daemon began, who votes", m.Name)
 	case self == nil || c.state.LossIsFinal(self):
 		return "this node is to be fenced itself"
-	case mutant.Is("without a device silence is the vote") && len(c.endingRoutes(m.Name, c.fenceAction())) == 0:
-		c.two.force = &forcing{reason: event.Forced{Off: []string{m.Name}, Result: cluster.FencingOK}}
 	case !c.state.Agreed().Fencing:
 		return "fencing is switched off"
 	case len(c.endingRoutes(m.Name, c.fenceAction())) == 0:
@@ -327,9 +313,6 @@ func (c *Core) mayNotVote(m *cluster.Member) string {
 
 // endingRoutes returns the ways of fencing that end a node's boot.
 func (c *Core) endingRoutes(name string, action cluster.FencingAction) []fencing.Route {
-	if mutant.Is("a device that leaves the boot alive is a vote") {
-		return fencing.Routes(c.state, name, action)
-	}
 	return fencing.EndingBoot(fencing.Routes(c.state, name, action))
 }
 

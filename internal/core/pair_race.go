@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/suspicion"
 )
@@ -58,12 +57,9 @@ func (c *Core) hasTurn(m *cluster.Member) bool {
 		Self:     suspicion.ContenderOf(c.state, c.self.Node, suspicion.StakeOf(c.state, c.self.Node), m.Name),
 		Peer:     suspicion.ContenderOf(c.state, m.Name, stake, c.self.Node),
 		Evidence: e, Isolated: p.surveys.Isolated(), Stalled: p.surveys.Stalled() || v.Heard && v.Stalled,
-		Absent: p.surveys.Absent() && v.Packet.Watchful && !mutant.Is("race an absent peer"),
+		Absent: p.surveys.Absent() && v.Packet.Watchful,
 	}
 	turn := c.waitPolicy().Turn(race)
-	if mutant.Is("two voters race without a ranking") {
-		turn = 0
-	}
 	return c.waited(m, x, turn) && (e.NoPower || !p.surveys.Awaited())
 }
 

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/settings"
 )
@@ -124,7 +123,7 @@ func (c *Core) refuseHeard() {
 			return false
 		}
 		who := c.hearer(q.wish.Confirm)
-		if who == "" || mutant.Is("confirm what is heard") {
+		if who == "" {
 			return false
 		}
 		refusal := stillHeard(who, q.wish.Confirm)

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/executor"
 )
 
@@ -30,11 +29,11 @@ func (c *Core) restrain() {
 // start elsewhere only after it was fenced, so stopping them sooner would only add an outage.
 func (c *Core) inGrace() bool {
 	m := c.state.Member(c.self.Node)
-	if m != nil && m.Incarnation.Boot == c.self.Boot && c.state.LossIsFinal(m) || mutant.Is("stop as soon as the lease ends") {
+	if m != nil && m.Incarnation.Boot == c.self.Boot && c.state.LossIsFinal(m) {
 		return false
 	}
 	watched := c.guard.state.Armed || m != nil && m.WatchdogTimeout > 0 // the configuration may be ahead of that
-	if watched && !mutant.Is("keep services beyond a lease that others count") {
+	if watched {
 		return false
 	}
 	return c.now.Boot < c.contact.since+c.lease()+c.state.Config.QuorumGrace()

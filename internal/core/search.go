@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/heartbeat"
 )
 
@@ -60,14 +59,6 @@ func (c *Core) searchedAll(o *order) bool {
 		o.sought, o.soughtAt = o.sought[min(len(o.sought), heartbeat.MaxSought):], c.now.Mono
 	}
 	return len(o.sought) == 0
-}
-
-// sought is what heartbeats say of the search.
-func (c *Core) sought() []string {
-	if mutant.Is("call off whom nobody has sought") {
-		return nil
-	}
-	return c.watch.seeks
 }
 
 // hearer returns who hears a node, "" if nobody does as far as is known here.

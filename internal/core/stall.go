@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 )
 
@@ -45,10 +44,7 @@ func (c *Core) diskOf(name string) event.Disk {
 // node's own disk stalled as well does not count: both may be on the same storage.
 func (c *Core) diskIsDown(d event.Disk) bool {
 	limit := max(diskLimit, c.detector.Times().Stall)
-	if mutant.Is("a short disk stall is a loss") {
-		limit = c.detector.Times().Stall
-	}
-	return d.Failed || d.Writing > limit && (c.now.Mono-c.disk.recovered > limit || mutant.Is("blame a disk that stalled with all others"))
+	return d.Failed || d.Writing > limit && c.now.Mono-c.disk.recovered > limit
 }
 
 // disksWork tells whether a majority of the voters could write an entry now.
@@ -77,7 +73,7 @@ func (c *Core) lostToItsDisk(name string, d event.Disk) bool {
 // writesLast tells whether this leader's disk stalls while the others have committed without it.
 // It cannot apply those entries, so another voter has to lead.
 func (c *Core) writesLast() bool {
-	return c.diskOf(c.self.Node).Stalled() && c.raft.Commit() > c.raft.Applied() && !mutant.Is("lead with a stalled disk")
+	return c.diskOf(c.self.Node).Stalled() && c.raft.Commit() > c.raft.Applied()
 }
 
 // diskFailed takes a write error. The batch stays unanswered, as if the disk had stalled, so that

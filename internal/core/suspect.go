@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/heartbeat"
@@ -15,11 +14,7 @@ import (
 // This file gathers the evidence by which package suspicion decides when a fencing begins.
 
 func (c *Core) waitPolicy() suspicion.Policy {
-	p := suspicion.PolicyOf(c.state)
-	if mutant.Is("fence a suspect at once") {
-		p.Fixed = 0
-	}
-	return p
+	return suspicion.PolicyOf(c.state)
 }
 
 // keepSuspects closes the cases of nodes that are back or off, and notes when this node is in no
@@ -29,7 +24,7 @@ func (c *Core) keepSuspects() {
 		m := c.state.Member(node)
 		return m != nil && !m.Off() && !c.peer(node).Reachable
 	})
-	if !c.raft.Pair() && !c.hearsMajority() && !mutant.Is("count the time without a majority") {
+	if !c.raft.Pair() && !c.hearsMajority() {
 		c.suspects.Disturb(c.now.Mono)
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/heartbeat"
 )
 
@@ -97,10 +96,7 @@ func (w *watching) watches(node string) bool { return !w.narrow || w.names(node)
 // appendPeers appends the members that this node sends heartbeats to.
 func (c *Core) appendPeers(names []string) []string {
 	if c.watch.narrow {
-		few := slices.Clone(c.watch.named)
-		if !mutant.Is("answer only whom one watches") {
-			few = c.detector.AppendNames(few)
-		}
+		few := c.detector.AppendNames(slices.Clone(c.watch.named))
 		slices.Sort(few)
 		return append(names, slices.DeleteFunc(slices.Compact(few), func(name string) bool { return !c.isPeer(name) })...)
 	}
@@ -119,7 +115,7 @@ func (c *Core) watchedFor() time.Duration { return c.now.Mono - max(c.started, c
 // tooSoon tells whether a member's silence may only mean that this node, a satellite until a
 // moment ago, has not watched it. Nor was it told then if that member's daemon restarts.
 func (c *Core) tooSoon(v *heartbeat.View) bool {
-	if c.watch.widened == 0 || mutant.Is("accuse whom one has not watched") {
+	if c.watch.widened == 0 {
 		return false
 	}
 	return c.watchedFor() < c.detector.Times().Dead || v.HeardAt < c.watch.widened && c.watchedFor() < c.firstGrace()

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 )
 
@@ -52,7 +51,7 @@ func (c *Core) keepWatchdog() {
 	if c.lead.active && c.settled() {
 		c.countOn(c.self, c.tellWatchdog(), c.tellLease())
 	}
-	earned := c.contact.had && c.leased() || c.keepsAsPair() || mutant.Is("feed the watchdog without contact") || mutant.Is("without quorum keep everything")
+	earned := c.contact.had && c.leased() || c.keepsAsPair()
 	switch {
 	case stale && g.declared == 0 && c.declaredAgreed():
 		g.state = event.WatchdogState{}

@@ -8,7 +8,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 )
@@ -76,13 +75,13 @@ func (c *Core) received(e event.MessageReceived) (news bool) {
 	if c.disk.first() || e.Peer != m.From.Node || m.To != c.self.Node || m.From.Node == c.self.Node {
 		return false
 	}
-	if !m.For.IsZero() && m.For != c.self && !mutant.Is("obey what is meant for a former life") {
+	if !m.For.IsZero() && m.For != c.self {
 		return false
 	}
 	if c.outlived(m.From) {
 		return false
 	}
-	if (m.Lineage != c.identity.Lineage.ID || c.removed(m.RaftID)) && !mutant.Is("hear other lineages") {
+	if m.Lineage != c.identity.Lineage.ID || c.removed(m.RaftID) {
 		return false
 	}
 	if c.names[m.RaftID] != m.From.Node {
@@ -95,7 +94,7 @@ func (c *Core) received(e event.MessageReceived) (news bool) {
 	case m.Contact != nil:
 		return c.contacted(m)
 	case m.Dispatch != nil:
-		if (m.For == c.self || mutant.Is("obey what is meant for a former life")) && (m.Term >= c.raft.Term() || mutant.Is("obey an older term")) {
+		if m.For == c.self && m.Term >= c.raft.Term() {
 			c.executor.Dispatch(c.now, m.Term, m.Dispatch)
 		}
 	case m.Results != nil:
@@ -142,7 +141,7 @@ func (c *Core) stale(p *heartbeat.Packet) bool {
 		c.tellStale(p, "has a Raft id that has left the cluster", event.Stale{Counter: m.Incarnation.Counter})
 		return true
 	}
-	if c.nodeOf(p.RaftID) != p.Node || mutant.Is("use what is torn or set back") {
+	if c.nodeOf(p.RaftID) != p.Node {
 		return false
 	}
 	remembered := event.Stale{}
@@ -219,7 +218,7 @@ func (c *Core) receivedRaft(m *event.Message) (news bool) {
 		c.election.hold(c.now.Mono, r)
 		return true
 	}
-	if last, _ := c.raft.Last(); r.GetType() == raftpb.MsgHeartbeat && r.GetTerm() >= c.raft.Term() && r.GetCommit() > last && !mutant.Is("use what is torn or set back") {
+	if last, _ := c.raft.Last(); r.GetType() == raftpb.MsgHeartbeat && r.GetTerm() >= c.raft.Term() && r.GetCommit() > last {
 		// The leader has had our word for more than this disk holds.
 		c.exit(event.Exit{Code: 1, Rejoin: true, Reason: fmt.Sprintf("the stored log ends at %d, but this node once had what it has no more (%d is known to %s)", last, r.GetCommit(), m.From.Node)})
 		return true
@@ -267,9 +266,7 @@ func (c *Core) heard(e event.HeartbeatReceived) (news bool) {
 			c.detector.Forget(p.Node) // it joined afresh, and its counter began anew with its disk
 		}
 	}
-	if !mutant.Is("hear other lineages") {
-		c.meet(p)
-	}
+	c.meet(p)
 	if c.over {
 		return true
 	}
@@ -303,7 +300,7 @@ func (c *Core) knownTo(node cluster.Incarnation) uint64 {
 // with a removed Raft id, does not count as reachable.
 func (c *Core) peer(name string) heartbeat.View {
 	v, _ := c.detector.Peer(c.now.Mono, name)
-	if v.Reachable && v.Packet.Lineage != c.identity.Lineage.ID && !mutant.Is("hear other lineages") {
+	if v.Reachable && v.Packet.Lineage != c.identity.Lineage.ID {
 		v.Reachable, v.Reason = false, "it belongs to another lineage"
 	}
 	if p := &v.Packet; v.Reachable && c.lostToItsDisk(name, event.Disk{Writing: p.SyncAge, Failed: p.DiskFailed}) {

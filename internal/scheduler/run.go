@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/scheduler/act"
 	"linuxha/internal/scheduler/model"
 	"linuxha/internal/scheduler/place"
@@ -36,8 +35,7 @@ func Decide(config *cluster.Config, status *cluster.Status, now time.Time, opts 
 	}
 	status = liftBans(status, trial)
 	plan, observer := decide(config, status, now, opts)
-	other := undermined(plan, status, trial)
-	if other != nil && !mutant.Is("stop what an operation under way rests on") {
+	if other := undermined(plan, status, trial); other != nil {
 		plan, observer = decide(config, other, now, opts)
 	}
 	return plan, observer, nil

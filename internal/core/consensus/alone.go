@@ -7,8 +7,6 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
-
-	"linuxha/internal/cluster/mutant"
 )
 
 // Idle tells whether nothing waits for the disk or for Take.
@@ -69,9 +67,6 @@ func (n *Node) Alone() (start Start, branch uint64, err error) {
 	entries, err := n.tail()
 	if err != nil {
 		return start, 0, fmt.Errorf("go on alone: %w", err)
-	}
-	if mutant.Is("the vote forgets what is not applied") {
-		entries = nil
 	}
 	branch = n.applied
 	kept := make([]*raftpb.Entry, 0, len(entries))

@@ -13,8 +13,6 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
 	"google.golang.org/protobuf/proto"
-
-	"linuxha/internal/cluster/mutant"
 )
 
 const (
@@ -157,7 +155,7 @@ func (n *Node) Learn(index, term uint64) (bool, error) {
 	if n.Leads() || index <= n.Commit() || !n.Idle() {
 		return false, nil
 	}
-	if own, err := n.log.Term(index); err != nil || own != term && !mutant.Is("learn without the term") {
+	if own, err := n.log.Term(index); err != nil || own != term {
 		return false, nil // not our log
 	}
 	n.hard = &raftpb.HardState{Term: proto.Uint64(n.hard.GetTerm()), Vote: proto.Uint64(n.hard.GetVote()), Commit: proto.Uint64(index)}

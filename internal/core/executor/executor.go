@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 )
 
@@ -75,10 +74,7 @@ func (x *Executor) Begin(now event.Time, rec event.Recorded) {
 		return
 	}
 	x.begun = true
-	if mutant.Is("forget the records of operations") {
-		return
-	}
-	x.lost = rec.Lost && !mutant.Is("without records nothing runs")
+	x.lost = rec.Lost
 	for _, op := range rec.Active {
 		r := x.resource(op.Name, true)
 		r.adopt(op)
@@ -110,7 +106,7 @@ func (x *Executor) Refuse(term uint64) { x.term = max(x.term, term) }
 // Dispatch takes orders. The caller has checked that they are addressed to this
 // incarnation, in this lineage, by the leader of term.
 func (x *Executor) Dispatch(now event.Time, term uint64, d *event.Dispatch) {
-	if !x.begun || term < x.term && !mutant.Is("obey an older term") {
+	if !x.begun || term < x.term {
 		x.trace("refuses %d orders of term %d, has seen %d", len(d.Orders), term, x.term)
 		return
 	}
@@ -122,7 +118,7 @@ func (x *Executor) Dispatch(now event.Time, term uint64, d *event.Dispatch) {
 }
 
 func (x *Executor) order(now event.Time, o event.Order) {
-	if (o.Number <= x.before && !mutant.Is("a report does not overtake orders") || x.obeyed[o.Number]) && !mutant.Is("obey an order twice") {
+	if o.Number <= x.before || x.obeyed[o.Number] {
 		if !x.obeyed[o.Number] { // the leader repeats what takes long: that is not worth a line
 			x.trace("refuses order %d: obeyed or overtaken already", o.Number)
 		}
@@ -130,7 +126,7 @@ func (x *Executor) order(now event.Time, o event.Order) {
 	}
 	x.obeyed[o.Number] = true
 	op := o.Operation
-	if x.stopping != nil && !mutant.Is("obey without contact") {
+	if x.stopping != nil {
 		x.trace("does not obey order %d (%s of %s): it has lost quorum", o.Number, op.Action, op.Name)
 		x.report(now, o.Number, op, event.Result{Status: 1, Reason: "the node has lost quorum"})
 		return

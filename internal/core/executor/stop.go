@@ -1,10 +1,6 @@
 package executor
 
-import (
-	"linuxha/internal/core/event"
-
-	"linuxha/internal/cluster/mutant"
-)
+import "linuxha/internal/core/event"
 
 // stopping is what a node without quorum does to itself.
 type stopping struct {
@@ -18,7 +14,7 @@ type stopping struct {
 // fence stop everything, the last started first; demote demotes; freeze and ignore
 // only keep what there is. Until Resume no order is obeyed.
 func (x *Executor) StopAll(now event.Time, policy string) {
-	if x.stopping != nil && x.stopping.policy == policy || mutant.Is("without quorum keep everything") {
+	if x.stopping != nil && x.stopping.policy == policy {
 		return
 	}
 	s := &stopping{policy: policy, failed: map[string]bool{}}

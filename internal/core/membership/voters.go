@@ -5,8 +5,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-
-	"linuxha/internal/cluster/mutant"
 )
 
 // MaxVoters is the largest number of voters.
@@ -76,7 +74,7 @@ func Voters(candidates []Candidate) []uint64 {
 	}
 	chosen = append(slices.Clone(chosen), spare[:max(0, min(want-len(chosen), len(spare)))]...)
 	seat := func(nodes []Candidate) []Candidate {
-		if len(witnesses) > 0 && (len(nodes)%2 == 0 || mutant.Is("a witness votes beside any number of nodes")) {
+		if len(witnesses) > 0 && len(nodes)%2 == 0 {
 			return append(slices.Clone(nodes), witnesses[0])
 		}
 		return nodes

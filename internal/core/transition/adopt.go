@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 )
 
@@ -140,7 +139,7 @@ func (w *walk) announced(begun, fresh map[place]bool) {
 // engaged tells whether something else that may change a step's resource is under way
 // there: its result makes another plan.
 func (e *Engine) engaged(s *step) bool {
-	if s.Kind == cluster.ActionNotify || mutant.Is("begin beside what is under way") {
+	if s.Kind == cluster.ActionNotify {
 		return false
 	}
 	switch e.busy[e.at(s.Node, s.Instance)] {

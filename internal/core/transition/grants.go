@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 )
 
@@ -70,9 +69,6 @@ func (e *Engine) ends(s *step) (ends []cluster.Incarnation, ok bool) {
 // usable returns the committed grant under which a step may begin, or nil.
 func (e *Engine) usable(s *step, m *cluster.Member) *cluster.Grant {
 	g := e.state.GrantFor(s.Instance, m.Name)
-	if g == nil && s.before == 0 && mutant.Is("start before the grant is committed") {
-		return &cluster.Grant{}
-	}
 	if g == nil || s.role() == cluster.GrantPromoted && g.Role != cluster.GrantPromoted {
 		return nil
 	}
@@ -120,7 +116,7 @@ func (e *Engine) targetKnows(g *cluster.Grant) bool {
 	if e.arriving[g.ID] == 0 {
 		e.arriving[g.ID] = e.state.Index
 	}
-	return e.knows(g.Holders[1]) >= e.arriving[g.ID] || mutant.Is("migrate to who does not expect it")
+	return e.knows(g.Holders[1]) >= e.arriving[g.ID]
 }
 
 // grant proposes, together, grants that the walk will need and that nobody else holds. It

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 )
 
@@ -162,9 +161,6 @@ func (e *Engine) order(now event.Time, s *step, m *cluster.Member, grant uint64)
 	w.keys[op.TransitionKey] = true
 	e.send(o)
 	w.set(s, ordered)
-	if g := e.state.GrantFor(s.Instance, s.Node); g != nil && s.Kind == cluster.ActionStop && mutant.Is("release when the stop is ordered") {
-		e.release(g, m.Incarnation)
-	}
 }
 
 // operation is what the agent is called with.
@@ -222,7 +218,7 @@ func pend(st *cluster.Status, node string, op *event.Operation) {
 	h.Operations = append(h.Operations, cluster.HistoryEntry{
 		ID: op.Name + "_pending_0", Key: op.Name + "_" + op.Action + "_0", Operation: op.Action, CallID: -1, RC: cluster.CodePending, Status: cluster.StatusPending,
 		LastRCChange: -1, TransitionKey: op.TransitionKey, OnNode: node, OpDigest: op.OpDigest, RestartDigest: op.RestartDigest, ForceRestart: op.ForceRestart,
-		UnderWay: (op.Action == "start" || op.Action == "promote") && !mutant.Is("what is under way counts as done"),
+		UnderWay: op.Action == "start" || op.Action == "promote",
 	})
 }
 

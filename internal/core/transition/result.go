@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 )
 
@@ -33,7 +32,7 @@ func (e *Engine) Unseen() bool {
 			delete(e.proposed, p)
 		}
 	}
-	return len(e.proposed) > 0 && !mutant.Is("plan without what is not committed")
+	return len(e.proposed) > 0
 }
 
 // result takes one result, again if it was proposed and not committed: it becomes history,

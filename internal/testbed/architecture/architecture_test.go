@@ -31,6 +31,7 @@ var mayImport = map[string][]string{
 	"settings":     {},      // what can be set, and what it means: below the data that carries it
 	"cluster":      {"settings"},
 	"recordedtest": {}, // finds what conformance tests compare with
+	"mutation":     {}, // only tests may import it
 	"config":       {"cluster", "settings"},
 	"document":     {}, // reads files, knows nothing of what is in them
 	"cadence":      {},

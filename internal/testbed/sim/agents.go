@@ -300,7 +300,7 @@ func (a *agents) effect(op event.Operation, fault agentFault, peer target) event
 		switch {
 		case fault == agentFails:
 			return failed("does not answer")
-		case p == nil, a.overlooked(op):
+		case p == nil:
 			return event.Result{Code: 7}
 		case p.promoted:
 			return event.Result{Code: 8}

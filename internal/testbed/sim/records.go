@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"linuxha/internal/cluster/mutant"
 	"linuxha/internal/core/event"
 )
 
@@ -25,11 +24,6 @@ func (h *Host) loseRecords(found bool) {
 			a.record[name] = event.Operation{Name: op.Name, Resource: op.Resource, Instance: op.Instance, Agent: op.Agent, Action: "monitor", Timeout: op.Timeout}
 		}
 	}
-}
-
-// overlooked tells whether a probe that goes by records alone finds nothing.
-func (a *agents) overlooked(op event.Operation) bool {
-	return a.lost && a.record[op.Name].Name == "" && mutant.Is("a probe without a record finds nothing")
 }
 
 // lostRecords gives every fourth run daemons that are killed, and whose records are gone
