@@ -86,7 +86,7 @@ func (c *Core) proposeFor(p proposal, asked ...cluster.Command) *event.Refusal {
 			continue
 		}
 		forget := *x.Forget
-		if forget.Requested = ""; c.state.FormatInUse() >= 2 {
+		if forget.Requested = ""; c.state.FormatInUse() >= cluster.FormatRequester {
 			forget.Requested = requester(p)
 		}
 		commands = append(commands, forget.OfParts(c.state.Config.FindResource(forget.Resource))...)

@@ -232,7 +232,7 @@ func (c *Core) fenceWish(f transition.Fence) {
 	}
 	if len(fencing.Routes(c.state, f.Node, f.Action)) == 0 {
 		c.trace("a plan wants %s fenced, but no device can", f.Node)
-		if blamed := c.blamedOn(f.Node); len(blamed) > 0 && m.State != cluster.NodeLost && c.state.FormatInUse() >= 4 {
+		if blamed := c.blamedOn(f.Node); len(blamed) > 0 && m.State != cluster.NodeLost && c.state.FormatInUse() >= cluster.FormatBlock {
 			c.want("block/"+f.Node, cluster.Command{Block: &cluster.Block{Target: m.Incarnation, For: blamed}})
 		}
 		return
@@ -255,7 +255,7 @@ func (c *Core) fenceWish(f transition.Fence) {
 // blamedOn returns the resources for whose failure the plan under way wants a node fenced.
 func (c *Core) blamedOn(node string) []string {
 	i := slices.IndexFunc(c.schedule.blamed, func(n cluster.NodeOutcome) bool { return n.Name == node })
-	if i < 0 || c.state.FormatInUse() < 2 {
+	if i < 0 || c.state.FormatInUse() < cluster.FormatCulprits {
 		return nil // an older version would fence for them again and again
 	}
 	return c.schedule.blamed[i].For

@@ -23,7 +23,7 @@ func (c *Core) leadStop() {
 		if c.now.Mono < c.lead.alone || !c.allLeave() {
 			return
 		}
-		if c.state.FormatInUse() < 4 && c.leftAlone() != nil {
+		if c.state.FormatInUse() < cluster.FormatDetach && c.leftAlone() != nil {
 			c.lead.alone = c.now.Mono + c.detector.Times().Interval
 		} else {
 			c.want("stop", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopAsked, By: "all nodes, whose daemons were told to end"}})
@@ -43,7 +43,7 @@ func (c *Core) leadStop() {
 
 // allLeave tells whether everyone who is up was asked to stop, and that is more than one.
 func (c *Core) allLeave() bool {
-	if c.state.FormatInUse() < 3 || !c.leave.asked || c.leave.restart {
+	if c.state.FormatInUse() < cluster.FormatClusterStop || !c.leave.asked || c.leave.restart {
 		return false
 	}
 	up := 1

@@ -122,7 +122,7 @@ func (c *Core) keepLeaving() {
 // detach.
 func (c *Core) sayWhatStays() {
 	l := &c.leave
-	if c.state.FormatInUse() >= 4 || c.now.Mono-l.at < leavePatience || c.now.Mono < l.look {
+	if c.state.FormatInUse() >= cluster.FormatDetach || c.now.Mono-l.at < leavePatience || c.now.Mono < l.look {
 		return
 	}
 	l.look = c.now.Mono + leavePatience

@@ -3,6 +3,7 @@ package core
 import (
 	"time"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
 
@@ -34,7 +35,7 @@ func (c *Core) takeExecutor() {
 		return
 	}
 	after := 0
-	if c.state.FormatInUse() >= 2 && s.leader == leader && s.term == c.raft.Term() && c.now.Mono-s.at < repeatResults {
+	if c.state.FormatInUse() >= cluster.FormatPartialResults && s.leader == leader && s.term == c.raft.Term() && c.now.Mono-s.at < repeatResults {
 		for len(results) > 0 && results[0].Entry.CallID <= s.newest {
 			results = results[1:]
 		}

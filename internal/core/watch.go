@@ -49,7 +49,7 @@ func (c *Core) isPeer(name string) bool {
 // large tells whether satellites do without each other's heartbeats. Before format 6 some
 // member may have a version that takes no part in a search.
 func (c *Core) large() bool {
-	return len(c.members()) > cmp.Or(c.options.FullMesh, fullMesh) && (len(c.state.Members) == 0 || c.state.FormatInUse() >= 6)
+	return len(c.members()) > cmp.Or(c.options.FullMesh, fullMesh) && (len(c.state.Members) == 0 || c.state.FormatInUse() >= cluster.FormatSatellites)
 }
 
 // keepWatching follows the voters and the searches. Whoever may decide something watches everybody.
