@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/health"
 	"linuxha/internal/testbed/lab"
@@ -53,7 +53,7 @@ func TestOneMessageAnEvent(t *testing.T) {
 		labtest.Output(t, l, node, "sh", "-c", "install "+sample+" /srv/alert_file.sh && install -m 666 /dev/null "+lab.SharedDisk+"/alerts")
 	}
 	must(t, l.Apply(t.Context(), l.BaseConfig("normal")+lab.ServiceConfig(lab.WebServer)+labAlerts))
-	await := func(what string, wanted func(*api.Status) bool) *api.Status {
+	await := func(what string, wanted func(*client.Status) bool) *client.Status {
 		t.Helper()
 		s, err := l.Await(t.Context(), patience, what, wanted)
 		must(t, err)
@@ -84,7 +84,7 @@ func TestOneMessageAnEvent(t *testing.T) {
 		})
 	}
 
-	leader := await("the site runs", func(s *api.Status) bool { return lab.ServedBy(s) != "" }).Leader
+	leader := await("the site runs", func(s *client.Status) bool { return lab.ServedBy(s) != "" }).Leader
 	others := slices.DeleteFunc(l.Nodes(), func(n string) bool { return n == leader })
 	if out, _, err := l.Output(t.Context(), leader, "ha", "alert", "test", "ops"); err == nil || !strings.Contains(out, "connection refused") {
 		t.Errorf("a test without a mail server: %v, %s", err, out)
@@ -92,8 +92,8 @@ func TestOneMessageAnEvent(t *testing.T) {
 	labtest.Output(t, l, leader, "ha", "node", "standby", others[0])
 	labtest.Output(t, l, leader, "ha", "node", "standby", leader)
 	pages(true)
-	await("the status says that mail fails", func(s *api.Status) bool {
-		return slices.ContainsFunc(s.Warnings, func(w api.Warning) bool { return w.Code == health.AlertFails && w.Object == "ops/1" })
+	await("the status says that mail fails", func(s *client.Status) bool {
+		return slices.ContainsFunc(s.Warnings, func(w client.Warning) bool { return w.Code == health.AlertFails && w.Object == "ops/1" })
 	})
 	t.Log("\n" + labtest.Output(t, l, others[0], "ha", "alert", "list"))
 	must(t, l.Crash(leader))
@@ -115,8 +115,8 @@ func TestOneMessageAnEvent(t *testing.T) {
 		}
 	}
 
-	await("three vote again", func(s *api.Status) bool {
-		return !slices.ContainsFunc(s.Nodes, func(n api.Node) bool { return !n.Voter || n.State != "online" })
+	await("three vote again", func(s *client.Status) bool {
+		return !slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return !n.Voter || n.State != "online" })
 	})
 	must(t, l.Pause(leader))
 	must(t, l.Pause(others[0]))

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -30,15 +31,15 @@ func (s *server) whoami(w http.ResponseWriter, r *http.Request) {
 
 func (s *server) access(w http.ResponseWriter, _ *http.Request) {
 	state, _ := s.State()
-	answer(w, http.StatusOK, AccessView{Rights: append([]cluster.Right{}, state.Rights()...), Open: append([]string{}, state.Access.Open...)})
+	answer(w, http.StatusOK, client.AccessView{Rights: append([]cluster.Right{}, state.Rights()...), Open: append([]string{}, state.Access.Open...)})
 }
 
 func (s *server) grant(w http.ResponseWriter, r *http.Request) {
-	var g Grant
+	var g client.Grant
 	if !decode(w, r, &g) {
 		return
 	}
-	made := Granted{Right: cluster.Right{Kind: g.Kind, Name: g.Name, Role: cmp.Or(g.Role, cluster.Viewer), Expires: g.Expires.UTC()}}
+	made := client.Granted{Right: cluster.Right{Kind: g.Kind, Name: g.Name, Role: cmp.Or(g.Role, cluster.Viewer), Expires: g.Expires.UTC()}}
 	switch g.Kind {
 	case cluster.TokenRight:
 		made.Token, made.Hash = newSecret(tokenPrefix)
@@ -53,7 +54,7 @@ func (s *server) grant(w http.ResponseWriter, r *http.Request) {
 			made.Expires = certificate.NotAfter
 		}
 	}
-	if reply := s.Request(r.Context(), Request{Commands: []cluster.Command{{Access: &cluster.AccessChange{Grant: &made.Right}}}}); reply.Err != nil {
+	if reply := s.Request(r.Context(), client.Request{Commands: []cluster.Command{{Access: &cluster.AccessChange{Grant: &made.Right}}}}); reply.Err != nil {
 		refuse(w, reply.Err)
 		return
 	}
@@ -73,7 +74,7 @@ func FirstCertificate(text []byte) *pem.Block {
 
 func (s *server) revoke(w http.ResponseWriter, r *http.Request) {
 	right := &cluster.Right{Kind: cluster.RightKind(r.PathValue("kind")), Name: r.PathValue("name")}
-	s.carryOut(w, r, Request{Commands: []cluster.Command{{Access: &cluster.AccessChange{Revoke: right}}}})
+	s.carryOut(w, r, client.Request{Commands: []cluster.Command{{Access: &cluster.AccessChange{Revoke: right}}}})
 }
 
 func (s *server) setOpen(w http.ResponseWriter, r *http.Request) {
@@ -86,5 +87,5 @@ func (s *server) setOpen(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodDelete {
 		change = &cluster.AccessChange{Close: part}
 	}
-	s.carryOut(w, r, Request{Commands: []cluster.Command{{Access: change}}})
+	s.carryOut(w, r, client.Request{Commands: []cluster.Command{{Access: change}}})
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/forecast"
 	"linuxha/internal/status"
@@ -26,15 +27,15 @@ func (s *server) metrics(w http.ResponseWriter, r *http.Request) { s.ServeMetric
 
 func (s *server) alerts(w http.ResponseWriter, _ *http.Request) {
 	state, _ := s.State()
-	answer(w, http.StatusOK, Alerts{Recipients: status.Recipients(state, time.Now()), Troubles: append([]*cluster.Notice{}, state.Outbox.Open...)})
+	answer(w, http.StatusOK, client.Alerts{Recipients: status.Recipients(state, time.Now()), Troubles: append([]*cluster.Notice{}, state.Outbox.Open...)})
 }
 
 func (s *server) testAlert(w http.ResponseWriter, r *http.Request) {
 	state, _ := s.State()
 	all, id := status.Recipients(state, time.Now()), r.FormValue("id")
-	i := slices.IndexFunc(all, func(r AlertRecipient) bool { return r.ID == id })
+	i := slices.IndexFunc(all, func(r client.AlertRecipient) bool { return r.ID == id })
 	if i < 0 {
-		refuse(w, &Refusal{Kind: cluster.RefusedNotFound, Text: fmt.Sprintf("there is no recipient %q; see: ha alert list", id)})
+		refuse(w, &client.Refusal{Kind: cluster.RefusedNotFound, Text: fmt.Sprintf("there is no recipient %q; see: ha alert list", id)})
 		return
 	}
 	all[i].Error = ""

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"sync"
 
+	"linuxha/client"
 	"linuxha/internal/api/admission"
 	"linuxha/internal/cluster"
 )
@@ -75,11 +76,11 @@ func (c *configSize) of(state *cluster.State) size {
 // the running configuration with success; the factor leaves room for indented JSON.
 func (s *server) bodyLimit(role cluster.AccessRole) size {
 	if role == cluster.Admin {
-		return size{MaxBody, maxItems, maxDepth}
+		return size{client.MaxBody, maxItems, maxDepth}
 	}
 	state, _ := s.State()
 	running := s.configSize.of(state)
-	return size{min(64<<10+4*running.bytes, MaxBody), min(1000+2*running.items, maxItems), maxDepth}
+	return size{min(64<<10+4*running.bytes, client.MaxBody), min(1000+2*running.items, maxItems), maxDepth}
 }
 
 // readBody reads a request's body, and reserves the memory that it and the request will need.

@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"path"
 	"strings"
+
+	"linuxha/client"
 )
 
 // forBrowsers lets the page of one node go on with another, and refuses changes that any other
@@ -78,7 +80,7 @@ func send(w http.ResponseWriter, code int, body []byte) {
 
 // origins lists them for all members. Who has reached alpha as alpha.example.org is offered
 // beta.example.org first: an administrator's own certificates are for such names.
-func (s *server) origins(r *http.Request) (out []Origin) {
+func (s *server) origins(r *http.Request) (out []client.Origin) {
 	state, local := s.State()
 	asked, _, _ := net.SplitHostPort(r.Host)
 	domain, byName := strings.CutPrefix(asked, strings.ToLower(local.Node))
@@ -86,10 +88,10 @@ func (s *server) origins(r *http.Request) (out []Origin) {
 	for i := range state.Members {
 		m := &state.Members[i]
 		for k, link := range m.Links {
-			if _, port, _ := net.SplitHostPort(WithPort(link)); byName && k == 0 {
-				out = append(out, Origin{Node: m.Name, URL: "https://" + strings.ToLower(m.Name) + domain + ":" + port})
+			if _, port, _ := net.SplitHostPort(client.WithPort(link)); byName && k == 0 {
+				out = append(out, client.Origin{Node: m.Name, URL: "https://" + strings.ToLower(m.Name) + domain + ":" + port})
 			}
-			out = append(out, Origin{Node: m.Name, URL: "https://" + WithPort(link)})
+			out = append(out, client.Origin{Node: m.Name, URL: "https://" + client.WithPort(link)})
 		}
 	}
 	return out

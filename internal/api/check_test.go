@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
@@ -34,10 +35,10 @@ func viewOf(d Daemon) *status.View {
 func (d *running) State() (*cluster.State, *event.Local) {
 	return d.state, &event.Local{Node: "alpha", Quorate: true}
 }
-func (d *running) View() *status.View       { return viewOf(d) }
-func (d *running) Changed() <-chan struct{} { return make(chan struct{}) }
-func (d *running) Warnings() []Warning      { return nil }
-func (d *running) Excluded() bool           { return false }
+func (d *running) View() *status.View         { return viewOf(d) }
+func (d *running) Changed() <-chan struct{}   { return make(chan struct{}) }
+func (d *running) Warnings() []client.Warning { return nil }
+func (d *running) Excluded() bool             { return false }
 func (d *running) AgentMetadata(cluster.Agent) *cluster.AgentMetadata {
 	return &cluster.AgentMetadata{}
 }
@@ -65,7 +66,7 @@ func (d *running) Request(_ context.Context, r event.Request) event.Reply {
 }
 
 // serve returns a client of d.
-func serve(t *testing.T, d Daemon) *Client {
+func serve(t *testing.T, d Daemon) *client.Client {
 	t.Helper()
 	socket := filepath.Join(t.TempDir(), "s")
 	l, err := net.Listen("unix", socket)
@@ -77,7 +78,7 @@ func serve(t *testing.T, d Daemon) *Client {
 	server.Listener = l
 	server.Start()
 	t.Cleanup(server.Close)
-	return NewClient(socket)
+	return client.NewClient(socket)
 }
 
 func parse(t *testing.T, text string) *cluster.Config {
@@ -133,9 +134,9 @@ func TestRemovals(t *testing.T) {
 			if got := strings.Join(plan.Removes, " and "); !strings.HasPrefix(got, tt.want) || (got == "") != (tt.want == "") {
 				t.Errorf("the plan says %q, want %q", got, tt.want)
 			}
-			request := Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: *cfg}}}}
+			request := client.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: *cfg}}}}
 			_, err = c.Request(t.Context(), request)
-			refused, _ := errors.AsType[*Refusal](err)
+			refused, _ := errors.AsType[*client.Refusal](err)
 			if (err != nil) != (tt.want != "") || err != nil && (refused == nil || refused.Kind != cluster.RefusedUnsafe || !strings.Contains(refused.Text, tt.want)) {
 				t.Errorf("the request: %v", err)
 			}
@@ -162,12 +163,12 @@ func TestProblemsOfAConfiguration(t *testing.T) {
 	worse := state.Config
 	worse.Locations = append(worse.Locations[:1:1], cluster.Location{ID: "new", Resource: "r1", Node: "bta", Score: "5"})
 	_, err = c.Plan(t.Context(), &worse)
-	bad, ok := errors.AsType[*Invalid](err)
+	bad, ok := errors.AsType[*client.Invalid](err)
 	if !ok || len(bad.Problems) != 1 || bad.Problems[0] != (config.Problem{At: "location new", Member: "node", Text: `there is no node "bta"`, Hint: `did you mean "beta"?`}) {
 		t.Errorf("the plan: %v", err)
 	}
-	_, err = c.Request(t.Context(), Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: worse}}}})
-	if bad, ok := errors.AsType[*Invalid](err); !ok || bad.Kind != cluster.RefusedInvalid || len(d.taken) != 0 {
+	_, err = c.Request(t.Context(), client.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: worse}}}})
+	if bad, ok := errors.AsType[*client.Invalid](err); !ok || bad.Kind != cluster.RefusedInvalid || len(d.taken) != 0 {
 		t.Errorf("the request: %v, %d taken", err, len(d.taken))
 	}
 }
@@ -186,11 +187,13 @@ func TestCircularOrders(t *testing.T) {
 		t.Errorf("beside a circle that runs: %+v, %v", plan, err)
 	}
 	_, err = c.Plan(t.Context(), parse(t, power+services(4)+circle("r1", "r2")+circle("r3", "r4")))
-	if bad, ok := errors.AsType[*Invalid](err); !ok || len(bad.Problems) != 1 || bad.Problems[0].At != "order r4-r3" {
+	if bad, ok := errors.AsType[*client.Invalid](err); !ok || len(bad.Problems) != 1 || bad.Problems[0].At != "order r4-r3" {
 		t.Errorf("a new circle: %v", err)
 	}
 	status, err := c.Status(t.Context())
-	if err != nil || !slices.ContainsFunc(status.Warnings, func(w Warning) bool { return w.Code == "circular-order" && strings.HasPrefix(w.Text, "order r2-r1: ") }) {
+	if err != nil || !slices.ContainsFunc(status.Warnings, func(w client.Warning) bool {
+		return w.Code == "circular-order" && strings.HasPrefix(w.Text, "order r2-r1: ")
+	}) {
 		t.Errorf("the status: %+v, %v", status.Warnings, err)
 	}
 }
@@ -202,7 +205,7 @@ func TestNodesAreAsked(t *testing.T) {
 	d := &running{state: situation(t, power+services(2)+bad("bad1"))}
 	c := serve(t, d)
 	request := func(text string) error {
-		_, err := c.Request(t.Context(), Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: *parse(t, text)}}}})
+		_, err := c.Request(t.Context(), client.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: *parse(t, text)}}}})
 		return err
 	}
 	plan, err := c.Plan(t.Context(), parse(t, power+services(3)+bad("bad1")))

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -13,13 +14,13 @@ func etag(revision uint64) string { return `"` + strconv.FormatUint(revision, 10
 func (s *server) config(w http.ResponseWriter, _ *http.Request) {
 	state, _ := s.State()
 	w.Header().Set("ETag", etag(state.Revision))
-	answer(w, http.StatusOK, ConfigView{Revision: state.Revision, Config: state.Config})
+	answer(w, http.StatusOK, client.ConfigView{Revision: state.Revision, Config: state.Config})
 }
 
 // putConfig replaces the configuration, if it is still the one that the caller has read.
 func (s *server) putConfig(w http.ResponseWriter, r *http.Request) {
 	if r.Header.Get("If-Match") == "" {
-		refuse(w, refusal(RefusedUnmatched, "say which configuration this replaces: send If-Match with the ETag of GET /v1/config, or with * for any"))
+		refuse(w, refusal(client.RefusedUnmatched, "say which configuration this replaces: send If-Match with the ETag of GET /v1/config, or with * for any"))
 		return
 	}
 	var body struct {
@@ -31,13 +32,13 @@ func (s *server) putConfig(w http.ResponseWriter, r *http.Request) {
 	case body.Config == nil:
 		refuse(w, refusal(cluster.RefusedInvalid, `the request has no "config": send what GET /v1/config answers, with your changes`))
 	default:
-		s.carryOut(w, r, Request{AllowRemoval: r.FormValue("allow_removal") == "1", Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: *body.Config}}}})
+		s.carryOut(w, r, client.Request{AllowRemoval: r.FormValue("allow_removal") == "1", Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: *body.Config}}}})
 	}
 }
 
 // ifMatch makes the configurations of req depend on the revision in the header If-Match, and
 // returns that; 0 if there is none. The comparison is made when the log entry is applied.
-func ifMatch(r *http.Request, req *Request) (uint64, *Refusal) {
+func ifMatch(r *http.Request, req *client.Request) (uint64, *client.Refusal) {
 	text := r.Header.Get("If-Match")
 	if text == "" || text == "*" {
 		return 0, nil
@@ -55,6 +56,6 @@ func ifMatch(r *http.Request, req *Request) (uint64, *Refusal) {
 	return 0, refusal(cluster.RefusedInvalid, "If-Match goes with a change of the configuration only")
 }
 
-func changedMeanwhile(kind cluster.RefusalKind, state *cluster.State) *Refusal {
+func changedMeanwhile(kind cluster.RefusalKind, state *cluster.State) *client.Refusal {
 	return refusal(kind, "the configuration was changed meanwhile, and is at revision %d: look at it again and repeat", state.Revision)
 }

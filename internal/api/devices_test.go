@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 )
@@ -31,16 +32,16 @@ func TestOnlyANewUnsafeDeviceIsRejected(t *testing.T) {
 			d := &running{state: situation(t, test.old)}
 			c, cfg, ctx := serve(t, d), parse(t, test.new), t.Context()
 			if test.restore {
-				ctx = Restoring(ctx)
+				ctx = client.Restoring(ctx)
 			}
 			plan, err := c.Plan(ctx, cfg)
-			if _, invalid := errors.AsType[*Invalid](err); invalid != test.rejected {
+			if _, invalid := errors.AsType[*client.Invalid](err); invalid != test.rejected {
 				t.Fatalf("plan: %v", err)
 			}
 			if !test.rejected && !slices.ContainsFunc(plan.Remarks, func(p config.Problem) bool { return strings.Contains(p.Text, "never used") }) {
 				t.Errorf("the plan does not warn: %+v", plan.Remarks)
 			}
-			_, err = c.Request(ctx, Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: *cfg}}}})
+			_, err = c.Request(ctx, client.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: *cfg}}}})
 			if (err != nil) != test.rejected || (len(d.taken) == 0) != test.rejected {
 				t.Errorf("request: %v, %d taken", err, len(d.taken))
 			}
@@ -59,7 +60,7 @@ func TestStoredUnsafeDeviceIsCritical(t *testing.T) {
 		t.Errorf("the device is shown as %+v", d)
 	}
 	for _, code := range []string{"fence-device-unsafe", "watchdog-pair"} {
-		if !slices.ContainsFunc(status.Warnings, func(w Warning) bool { return w.Code == code && w.Severity == "error" }) {
+		if !slices.ContainsFunc(status.Warnings, func(w client.Warning) bool { return w.Code == code && w.Severity == "error" }) {
 			t.Errorf("no error %s in %+v", code, status.Warnings)
 		}
 	}

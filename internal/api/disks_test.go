@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
@@ -52,7 +53,7 @@ func TestAStallWarningSaysWhatFollows(t *testing.T) {
 		s, l := d.State()
 		c.change(s, l)
 		w := health.Of(status.Of(s, l, time.Now()), nil).Problems
-		if !slices.ContainsFunc(w, func(w Warning) bool { return w.Code == "disk-stalled" && strings.Contains(w.Hint, c.want) }) {
+		if !slices.ContainsFunc(w, func(w client.Warning) bool { return w.Code == "disk-stalled" && strings.Contains(w.Hint, c.want) }) {
 			t.Errorf("%s: %+v", c.name, w)
 		}
 	}

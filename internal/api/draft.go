@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/ops"
@@ -14,18 +15,18 @@ import (
 func (s *server) draft(w http.ResponseWriter, r *http.Request) {
 	state, _ := s.State()
 	if callerOf(r).Role != cluster.Admin {
-		answer(w, http.StatusOK, Draft{Text: string(config.Format(visible(callerOf(r), config.OfFiles(&state.Config))))})
+		answer(w, http.StatusOK, client.Draft{Text: string(config.Format(visible(callerOf(r), config.OfFiles(&state.Config))))})
 		return
 	}
 	masked, of := ops.Editable(state)
-	answer(w, http.StatusOK, Draft{Text: masked.Text, Of: of})
+	answer(w, http.StatusOK, client.Draft{Text: masked.Text, Of: of})
 }
 
 // readFormer reads a revision that this node has kept, or with back 1 the one before it.
 func (s *server) readFormer(revision string, back int) (*config.Document, error) {
 	kept, err := s.History()
 	if err != nil {
-		return nil, &Refusal{Text: err.Error()}
+		return nil, &client.Refusal{Text: err.Error()}
 	}
 	for i, f := range slices.Backward(kept) {
 		if fmt.Sprint(f.Revision) != revision {
@@ -36,7 +37,7 @@ func (s *server) readFormer(revision string, back int) (*config.Document, error)
 		}
 		text, err := os.ReadFile(kept[i-back].File)
 		if err != nil {
-			return nil, &Refusal{Text: err.Error()}
+			return nil, &client.Refusal{Text: err.Error()}
 		}
 		return config.Read(config.Source{Name: "revision " + revision, Text: text})
 	}
@@ -58,7 +59,7 @@ func (s *server) changes(w http.ResponseWriter, r *http.Request) {
 }
 
 // differenceFor compares two configurations, without the values that c may not see.
-func differenceFor(c Caller, old, cfg *cluster.Config) []Change {
+func differenceFor(c Caller, old, cfg *cluster.Config) []client.Change {
 	old, cfg = visible(c, old), visible(c, cfg)
-	return append([]Change{}, config.Diff(old.WithoutSecrets(nil), cfg.WithoutSecrets(old))...)
+	return append([]client.Change{}, config.Diff(old.WithoutSecrets(nil), cfg.WithoutSecrets(old))...)
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
@@ -27,7 +28,7 @@ func (s *server) drills(w http.ResponseWriter, _ *http.Request) {
 }
 
 func (s *server) drill(w http.ResponseWriter, r *http.Request) {
-	var q DrillRequest
+	var q client.DrillRequest
 	if !decode(w, r, &q) {
 		return
 	}
@@ -39,7 +40,7 @@ func (s *server) drill(w http.ResponseWriter, r *http.Request) {
 		refuse(w, refusal(cluster.RefusedConflict, "no drill while the state disk of %s is stalled or has failed; see 'ha status'", stalled[0]))
 		return
 	}
-	var plan *DrillPlan
+	var plan *client.DrillPlan
 	var no error
 	err := s.Forecaster().With(r.Context(), forecast.AskDevices, func(facts readiness.Facts) { plan, no = planDrill(facts, q) })
 	if err = cmp.Or(err, no, r.Context().Err()); err == nil && !q.DryRun {
@@ -48,7 +49,7 @@ func (s *server) drill(w http.ResponseWriter, r *http.Request) {
 	answerUnless(w, plan, err)
 }
 
-func planDrill(facts readiness.Facts, q DrillRequest) (*DrillPlan, error) {
+func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan, error) {
 	state := facts.State
 	v := state.Agreed().ServiceOf(q.Service)
 	at := slices.Index(state.Agreed().Services(), v)
@@ -85,7 +86,7 @@ func planDrill(facts readiness.Facts, q DrillRequest) (*DrillPlan, error) {
 		consequences = append(consequences, fmt.Sprint(e.Service, e.Outcome, e.To))
 	}
 	slices.Sort(consequences)
-	plan := &DrillPlan{Drill: d, Effects: effects, Afterwards: afterwards, Consent: hashOf(fmt.Append(nil, d.From, d.Fence, consequences))[:16]}
+	plan := &client.DrillPlan{Drill: d, Effects: effects, Afterwards: afterwards, Consent: hashOf(fmt.Append(nil, d.From, d.Fence, consequences))[:16]}
 	if q.Fence {
 		plan.Risk = fmt.Sprintf("A fencing cannot be taken back. If the device fails, all this stays away until you have switched %s off by hand.", d.From)
 		if proof, _ := state.ProvenFencing(d.From); proof == nil {
@@ -103,7 +104,7 @@ func (s *server) beginDrill(ctx context.Context, d *cluster.Drill) error {
 	_, local := s.State()
 	d.By = callerIn(ctx).signature("", local.Node)
 	asked := *d
-	reply := s.Request(ctx, Request{Commands: []cluster.Command{{Drill: &asked}}})
+	reply := s.Request(ctx, client.Request{Commands: []cluster.Command{{Drill: &asked}}})
 	if reply.Err != nil {
 		return reply.Err
 	}
@@ -111,10 +112,10 @@ func (s *server) beginDrill(ctx context.Context, d *cluster.Drill) error {
 		return nil
 	}
 	state, _ := s.State()
-	no := s.Request(ctx, Request{Fence: &FenceRequest{Node: d.From, Action: cluster.FencingAction(state.Agreed().FenceAction), Reason: "a drill of " + d.Service}}).Err
+	no := s.Request(ctx, client.Request{Fence: &client.FenceRequest{Node: d.From, Action: cluster.FencingAction(state.Agreed().FenceAction), Reason: "a drill of " + d.Service}}).Err
 	if no == nil || no.Kind == cluster.RefusedTimeout { // it may be under way; if not, the drill's deadline ends it
 		return nil
 	}
-	s.Daemon.Request(ctx, Request{Commands: []cluster.Command{{Drill: &cluster.Drill{ID: d.ID, Error: no.Text}}}})
+	s.Daemon.Request(ctx, client.Request{Commands: []cluster.Command{{Drill: &cluster.Drill{ID: d.ID, Error: no.Text}}}})
 	return no
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -143,7 +144,7 @@ func eventsFrom(kept []cluster.Event, next uint64) []cluster.Event {
 	if next >= oldest.Number {
 		return kept[min(next-oldest.Number, uint64(len(kept))):]
 	}
-	gap := cluster.Event{Number: oldest.Number - 1, Time: oldest.Time, Kind: Gap, Severity: "warning",
+	gap := cluster.Event{Number: oldest.Number - 1, Time: oldest.Time, Kind: client.Gap, Severity: "warning",
 		Text: fmt.Sprintf("events %d to %d are not kept any more", next, oldest.Number-1)}
 	return append([]cluster.Event{gap}, kept...)
 }

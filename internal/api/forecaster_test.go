@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
@@ -52,9 +53,9 @@ func newForeseen(t *testing.T) *foreseen {
 func (d *foreseen) State() (*cluster.State, *event.Local) {
 	return d.state.Load(), &event.Local{Node: "beta", Leader: "beta", Quorate: true, Peers: []event.PeerView{{Node: "alpha", Reachable: true, Disk: d.disk}}}
 }
-func (d *foreseen) View() *status.View  { return viewOf(d) }
-func (d *foreseen) Warnings() []Warning { return nil }
-func (d *foreseen) AskHost(context.Context, string, HostQuestion) (*HostView, error) {
+func (d *foreseen) View() *status.View         { return viewOf(d) }
+func (d *foreseen) Warnings() []client.Warning { return nil }
+func (d *foreseen) AskHost(context.Context, string, client.HostQuestion) (*client.HostView, error) {
 	d.asked.Add(1)
 	return nil, errors.New("silent")
 }
@@ -65,11 +66,11 @@ func (d *foreseen) CheckAgents(context.Context, map[string][]cluster.AgentUse) m
 // forecaster adds the verdict to each forecast.
 type forecaster struct{ *forecast.Forecaster }
 
-func (f forecaster) Readiness(ctx context.Context, pairs bool) *Readiness {
+func (f forecaster) Readiness(ctx context.Context, pairs bool) *client.Readiness {
 	return withVerdict(f.Current(ctx, pairs), nil)
 }
 
-func freshReadiness(t *testing.T, d *foreseen) *Readiness {
+func freshReadiness(t *testing.T, d *foreseen) *client.Readiness {
 	t.Helper()
 	r, err := forecast.New(d).Fresh(t.Context(), forecast.AskNodes, false)
 	if err != nil {
@@ -96,7 +97,7 @@ func TestAForecastIsKeptAndWaitsForAFailover(t *testing.T) {
 		lost.Members[0].State, lost.Members[0].Since = cluster.NodeLost, time.Now()
 		d.state.Store(&lost)
 		r := f.Readiness(t.Context(), false)
-		if synctest.Wait(); !r.Stale || d.asked.Load() != 3 || r.Verdict.Level != LevelFailing || r.Verdict.Mend != nil {
+		if synctest.Wait(); !r.Stale || d.asked.Load() != 3 || r.Verdict.Level != client.LevelFailing || r.Verdict.Mend != nil {
 			t.Errorf("during the fail-over: stale %t, %d questions, %+v", r.Stale, d.asked.Load(), r.Verdict)
 		}
 		if time.Sleep(6 * time.Second); f.Readiness(t.Context(), false).Stale {
@@ -139,11 +140,11 @@ func TestWhatNodesLackMakesTheVerdict(t *testing.T) {
 
 func TestConsentIsForWhatWasShown(t *testing.T) {
 	facts := readiness.Facts{State: newForeseen(t).state.Load(), Now: time.Now()}
-	shown, err := planDrill(facts, DrillRequest{Service: "web"})
+	shown, err := planDrill(facts, client.DrillRequest{Service: "web"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	consent := DrillRequest{Service: "web", Consent: shown.Consent}
+	consent := client.DrillRequest{Service: "web", Consent: shown.Consent}
 	if _, err := planDrill(facts, consent); err != nil {
 		t.Error(err)
 	}

@@ -13,8 +13,8 @@ import (
 	"linuxha/internal/ops"
 )
 
-func refusal(kind cluster.RefusalKind, format string, args ...any) *Refusal {
-	return &Refusal{Kind: kind, Text: fmt.Sprintf(format, args...)}
+func refusal(kind cluster.RefusalKind, format string, args ...any) *client.Refusal {
+	return &client.Refusal{Kind: kind, Text: fmt.Sprintf(format, args...)}
 }
 
 // guard serves a route to those who may call it.
@@ -49,7 +49,7 @@ func (s *server) guard(route route) http.HandlerFunc {
 		ctx, cancel := context.WithCancel(context.WithValue(r.Context(), callerKey{}, c))
 		defer cancel()
 		if r.Header.Get(client.RestoreHeader) == "1" {
-			ctx = Restoring(ctx)
+			ctx = client.Restoring(ctx)
 		}
 		if r.Method == http.MethodGet && !c.proof.root {
 			go func() { // an answer that goes on ends with the right to it
@@ -62,7 +62,7 @@ func (s *server) guard(route route) http.HandlerFunc {
 }
 
 // refuses says why c may not call the route; nil if it may.
-func (s *server) refuses(route *route, c Caller, state *cluster.State) *Refusal {
+func (s *server) refuses(route *route, c Caller, state *cluster.State) *client.Refusal {
 	switch {
 	case slices.Contains(state.Access.Open, route.open):
 		return nil
@@ -75,16 +75,16 @@ func (s *server) refuses(route *route, c Caller, state *cluster.State) *Refusal 
 	case state.Lineage.ID == "":
 		return refusal(cluster.RefusedNoLeader, "this node has no state yet, and so knows nobody's rights: try again, or ask another node")
 	case c.Kind == cluster.UserRight:
-		return refusal(RefusedForbidden, "user %s has no access to this cluster: become root, or ask an administrator for 'ha access grant %[1]s'", c.Name)
+		return refusal(client.RefusedForbidden, "user %s has no access to this cluster: become root, or ask an administrator for 'ha access grant %[1]s'", c.Name)
 	case c.Kind == cluster.SessionRight:
-		return refusal(RefusedUnknown, "this session has ended, or its address was used or is too old: 'ha web' prints a new one")
+		return refusal(client.RefusedUnknown, "this session has ended, or its address was used or is too old: 'ha web' prints a new one")
 	case c.Kind != "":
-		return refusal(RefusedUnknown, "this %s is unknown, revoked or expired: an administrator gives access with 'ha access grant'", c.Kind)
+		return refusal(client.RefusedUnknown, "this %s is unknown, revoked or expired: an administrator gives access with 'ha access grant'", c.Kind)
 	}
-	return refusal(RefusedUnknown, "send 'Authorization: Bearer TOKEN' or a certificate: an administrator makes a token with 'ha access grant NAME --token'")
+	return refusal(client.RefusedUnknown, "send 'Authorization: Bearer TOKEN' or a certificate: an administrator makes a token with 'ha access grant NAME --token'")
 }
 
-func (c Caller) lacks(role cluster.AccessRole, what string) *Refusal {
+func (c Caller) lacks(role cluster.AccessRole, what string) *client.Refusal {
 	return c.forOps().Lacks(role, what)
 }
 

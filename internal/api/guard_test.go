@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
@@ -80,7 +81,9 @@ func (g *guarded) Changed() <-chan struct{} {
 	return g.changed
 }
 
-func (g *guarded) Request(_ context.Context, r Request) event.Reply { return g.apply(r.Commands...) }
+func (g *guarded) Request(_ context.Context, r client.Request) event.Reply {
+	return g.apply(r.Commands...)
+}
 
 func (g *guarded) apply(commands ...cluster.Command) event.Reply {
 	g.mu.Lock()
@@ -126,7 +129,7 @@ func (g *guarded) expect(code int, token, line string, body any, header ...strin
 
 // edited returns the configuration as a token sees it, after a change.
 func (g *guarded) edited(token string, change func(*cluster.Config)) *cluster.ConfigChange {
-	var v ConfigView
+	var v client.ConfigView
 	if err := json.Unmarshal([]byte(g.expect(200, token, "GET /v1/config", nil)), &v); err != nil {
 		g.t.Fatal(err)
 	}
@@ -134,8 +137,8 @@ func (g *guarded) edited(token string, change func(*cluster.Config)) *cluster.Co
 	return &cluster.ConfigChange{Base: v.Revision, Config: v.Config, By: "somebody else"}
 }
 
-func order(commands ...cluster.Command) Request {
-	return Request{By: "somebody else", Commands: commands}
+func order(commands ...cluster.Command) client.Request {
+	return client.Request{By: "somebody else", Commands: commands}
 }
 
 func stopDB(c *cluster.Config) {
@@ -190,14 +193,14 @@ func TestAnOperatorDoesNotBecomeAdmin(t *testing.T) {
 		g.expect(403, "operator", "POST /v1/plan", edited.Config)
 	}
 	grant := &cluster.AccessChange{Grant: &cluster.Right{Kind: cluster.UserRight, Name: "me", Role: cluster.Admin}}
-	for _, r := range []Request{
+	for _, r := range []client.Request{
 		order(cluster.Command{Access: grant}),
 		order(cluster.Command{Forget: &cluster.HistoryForget{}}, cluster.Command{Access: grant}),
 		order(cluster.Command{Token: &cluster.Token{Hash: "x"}}),
 		order(cluster.Command{Admit: &cluster.Admit{}}),
 		order(cluster.Command{Event: &cluster.Event{Text: "forged"}}),
 		order(cluster.Command{Attribute: &cluster.AttributeChange{Node: "alpha", Name: "x"}}),
-		{Fence: &FenceRequest{Node: "alpha"}}, {Confirm: "alpha"}, {ForceQuorum: true},
+		{Fence: &client.FenceRequest{Node: "alpha"}}, {Confirm: "alpha"}, {ForceQuorum: true},
 	} {
 		g.expect(403, "operator", "POST /v1/request", r)
 	}
@@ -224,12 +227,12 @@ func TestARightEnds(t *testing.T) {
 
 	// A node that lags behind does not carry out the order of a token that is revoked.
 	g.unheard = []cluster.Command{{Access: &cluster.AccessChange{Revoke: tokenOf(cluster.Admin)}}}
-	g.expect(403, "admin", "POST /v1/access/rights", Grant{Kind: cluster.TokenRight, Name: "next"})
+	g.expect(403, "admin", "POST /v1/access/rights", client.Grant{Kind: cluster.TokenRight, Name: "next"})
 }
 
 func TestBadGrants(t *testing.T) {
 	g := newGuarded(t)
-	for _, bad := range []Grant{
+	for _, bad := range []client.Grant{
 		{Kind: "user"}, {Kind: "robot", Name: "x"}, {Kind: "user", Name: "a\nb"}, {Kind: "user", Name: "x", Role: "king"},
 		{Kind: "token", Name: "x", Expires: time.Unix(1, 0)}, {Kind: "certificate", Name: "x", Certificate: "none"},
 	} {
@@ -269,7 +272,7 @@ user_group "oncall" { roles = ["operator"] }
 func TestIfMatch(t *testing.T) {
 	g := newGuarded(t)
 	tag := g.send("admin", "GET /v1/config", nil).Header.Get("ETag")
-	body := ConfigView{Config: g.edited("admin", stopDB).Config}
+	body := client.ConfigView{Config: g.edited("admin", stopDB).Config}
 	g.expect(428, "admin", "PUT /v1/config", body)
 	g.expect(400, "admin", "PUT /v1/config", body, "If-Match", `"0"`)
 	g.expect(400, "admin", "PUT /v1/config", struct{}{}, "If-Match", tag)

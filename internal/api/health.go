@@ -3,16 +3,17 @@ package api
 import (
 	"net/http"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/status"
 )
 
 func answerHealth(w http.ResponseWriter, ok bool, yes, no string) {
 	if ok {
-		answer(w, http.StatusOK, Health{OK: true, Text: yes})
+		answer(w, http.StatusOK, client.Health{OK: true, Text: yes})
 		return
 	}
-	answer(w, http.StatusServiceUnavailable, Health{Text: no})
+	answer(w, http.StatusServiceUnavailable, client.Health{Text: no})
 }
 
 func (s *server) health(w http.ResponseWriter, _ *http.Request) {

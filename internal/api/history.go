@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -13,12 +14,12 @@ import (
 func (s *server) history(w http.ResponseWriter, r *http.Request) {
 	kept, err := s.History()
 	if err != nil {
-		refuse(w, &Refusal{Text: err.Error()})
+		refuse(w, &client.Refusal{Text: err.Error()})
 		return
 	}
 	revision := r.PathValue("revision")
 	if revision == "" {
-		answer(w, http.StatusOK, append([]Former{}, kept...))
+		answer(w, http.StatusOK, append([]client.Former{}, kept...))
 		return
 	}
 	for _, f := range slices.Backward(kept) {
@@ -27,12 +28,12 @@ func (s *server) history(w http.ResponseWriter, r *http.Request) {
 		}
 		text, err := os.ReadFile(f.File)
 		if err != nil {
-			refuse(w, &Refusal{Text: err.Error()})
+			refuse(w, &client.Refusal{Text: err.Error()})
 			return
 		}
 		f.Text = string(text)
 		answer(w, http.StatusOK, f)
 		return
 	}
-	refuse(w, &Refusal{Kind: cluster.RefusedNotFound, Text: fmt.Sprintf("this node has kept no revision %.20s; 'ha config history' lists those that it has", revision)})
+	refuse(w, &client.Refusal{Kind: cluster.RefusedNotFound, Text: fmt.Sprintf("this node has kept no revision %.20s; 'ha config history' lists those that it has", revision)})
 }

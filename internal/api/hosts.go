@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"sync"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/forecast"
 )
@@ -14,34 +15,34 @@ import (
 // Hosts is what the server needs of a daemon beyond the replicated state.
 type Hosts interface {
 	// AskHost has the daemon of a member answer.
-	AskHost(ctx context.Context, node string, q HostQuestion) (*HostView, error)
+	AskHost(ctx context.Context, node string, q client.HostQuestion) (*client.HostView, error)
 	// History lists the configurations that this node has kept, oldest first.
-	History() ([]Former, error)
+	History() ([]client.Former, error)
 }
 
 // refusalOf returns the refusal that err is, or else one that says that a node is silent.
-func refusalOf(node string, err error) *Refusal {
-	if r, ok := errors.AsType[*Refusal](err); ok {
+func refusalOf(node string, err error) *client.Refusal {
+	if r, ok := errors.AsType[*client.Refusal](err); ok {
 		return r
 	}
-	return &Refusal{Kind: cluster.RefusedTimeout, Text: fmt.Sprintf("%s does not answer: %v", node, err)}
+	return &client.Refusal{Kind: cluster.RefusedTimeout, Text: fmt.Sprintf("%s does not answer: %v", node, err)}
 }
 
 // views asks all members at once that are not known to be off.
-func (s *server) views(ctx context.Context) []HostView {
+func (s *server) views(ctx context.Context) []client.HostView {
 	ctx, cancel := context.WithTimeout(ctx, forecast.HostTime)
 	defer cancel()
 	state, local := s.State()
-	out := make([]HostView, len(state.Members))
+	out := make([]client.HostView, len(state.Members))
 	var asking sync.WaitGroup
 	for i := range state.Members {
 		m := &state.Members[i]
-		out[i] = HostView{Node: m.Name, Addresses: m.Links, OnlyVoters: local.OnlyVoters(m), Error: &Refusal{Kind: cluster.RefusedConflict, Text: m.Name + " is offline"}}
+		out[i] = client.HostView{Node: m.Name, Addresses: m.Links, OnlyVoters: local.OnlyVoters(m), Error: &client.Refusal{Kind: cluster.RefusedConflict, Text: m.Name + " is offline"}}
 		if m.Off() && local.Quorate {
 			continue
 		}
 		asking.Go(func() {
-			if v, err := s.AskHost(ctx, m.Name, HostQuestion{}); err != nil {
+			if v, err := s.AskHost(ctx, m.Name, client.HostQuestion{}); err != nil {
 				out[i].Error = refusalOf(m.Name, err)
 			} else {
 				out[i] = *v
@@ -58,7 +59,7 @@ func (s *server) hosts(w http.ResponseWriter, r *http.Request) {
 
 // host passes a question on to a node.
 func (s *server) host(w http.ResponseWriter, r *http.Request) {
-	var q HostQuestion
+	var q client.HostQuestion
 	if !decode(w, r, &q) {
 		return
 	}

@@ -5,11 +5,12 @@ import (
 	"errors"
 	"net/http"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
 func (s *server) rotateKeys(w http.ResponseWriter, r *http.Request) {
-	var asked Rotation
+	var asked client.Rotation
 	if !decode(w, r, &asked) {
 		return
 	}
@@ -17,7 +18,7 @@ func (s *server) rotateKeys(w http.ResponseWriter, r *http.Request) {
 		refuse(w, refusal(cluster.RefusedInvalid, "finish makes no new keys and revoke_ca does: set only one of them"))
 		return
 	}
-	if reply := s.Request(r.Context(), Request{Barrier: true}); reply.Err != nil { // it has to be known who is a member
+	if reply := s.Request(r.Context(), client.Request{Barrier: true}); reply.Err != nil { // it has to be known who is a member
 		refuse(w, reply.Err)
 		return
 	}
@@ -30,7 +31,7 @@ func (s *server) rotateKeys(w http.ResponseWriter, r *http.Request) {
 	done, err := s.RotateKeys(context.WithoutCancel(r.Context()), callerOf(r).signature("", local.Node), asked)
 	if err != nil {
 		kind := cluster.RefusedConflict
-		if no, is := errors.AsType[*Refusal](err); is {
+		if no, is := errors.AsType[*client.Refusal](err); is {
 			kind = no.Kind
 		}
 		refuse(w, refusal(kind, "%v", err))

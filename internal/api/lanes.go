@@ -90,7 +90,7 @@ func (s *server) admitted(c class, serve http.HandlerFunc) http.HandlerFunc {
 			err = pass.Start(r.Context())
 		}
 		if err != nil {
-			io.CopyN(io.Discard, r.Body, MaxBody) // a client that is still sending would miss the answer
+			io.CopyN(io.Discard, r.Body, client.MaxBody) // a client that is still sending would miss the answer
 			refuse(w, notAdmitted(err))
 			return
 		}
@@ -102,12 +102,12 @@ func (s *server) admitted(c class, serve http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-func notAdmitted(err error) *Refusal {
-	if no, is := errors.AsType[*Refusal](err); is {
+func notAdmitted(err error) *client.Refusal {
+	if no, is := errors.AsType[*client.Refusal](err); is {
 		return no
 	}
 	if errors.Is(err, admission.ErrBusy) {
-		return refusal(RefusedBusy, "this node is busy with other requests of the same role, and did not start this one; try again, or ask another node")
+		return refusal(client.RefusedBusy, "this node is busy with other requests of the same role, and did not start this one; try again, or ask another node")
 	}
 	return refusal(cluster.RefusedInvalid, "the request cannot be read: %v", err)
 }

@@ -27,7 +27,7 @@ type slow struct {
 	resume  chan struct{}
 }
 
-func (s *slow) Warnings() []Warning {
+func (s *slow) Warnings() []client.Warning {
 	s.derived.Add(1)
 	<-s.resume
 	return nil
@@ -55,7 +55,7 @@ func TestViewersDelayOnlyViewers(t *testing.T) {
 		g.changed = make(chan struct{}) // of this bubble
 		d := &slow{guarded: g, resume: make(chan struct{})}
 		handler := NewServer(d, slog.New(slog.DiscardHandler), nil).Handler
-		as := func(role string) *Client {
+		as := func(role string) *client.Client {
 			return client.NewRemoteClient(client.Remote{Token: role, Transport: inProcess{handler}})
 		}
 		const readers = 50
@@ -73,7 +73,7 @@ func TestViewersDelayOnlyViewers(t *testing.T) {
 		began := time.Now()
 		_, read := as("admin").State(t.Context())
 		_, agent := as("admin").Situation(t.Context(), false)
-		_, order := as("operator").Request(t.Context(), Request{Barrier: true})
+		_, order := as("operator").Request(t.Context(), client.Request{Barrier: true})
 		if err := errors.Join(read, agent, order); err != nil {
 			t.Error(err)
 		}
@@ -100,7 +100,7 @@ type stalledDisk struct {
 	resume chan struct{}
 }
 
-func (s stalledDisk) History() ([]Former, error) {
+func (s stalledDisk) History() ([]client.Former, error) {
 	<-s.resume
 	return nil, nil
 }
@@ -162,12 +162,12 @@ func TestAgentsAndAdministratorsDoNotStarveEachOther(t *testing.T) {
 func TestAClientGivesUpWithTheReason(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := client.NewRemoteClient(client.Remote{Transport: inProcess{http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			refuse(w, refusal(RefusedBusy, "busy"))
+			refuse(w, refusal(client.RefusedBusy, "busy"))
 		})}})
 		_, read := c.Status(t.Context())
-		_, change := c.Request(t.Context(), Request{})
+		_, change := c.Request(t.Context(), client.Request{})
 		for _, err := range []error{read, change} {
-			if no, is := errors.AsType[*Refusal](err); !is || no.Kind != RefusedBusy {
+			if no, is := errors.AsType[*client.Refusal](err); !is || no.Kind != client.RefusedBusy {
 				t.Errorf("got %v", err)
 			}
 		}
@@ -187,7 +187,7 @@ func TestWatchersShareAStatusAndHoldNoSlot(t *testing.T) {
 	}
 	index := g.apply().Index
 	for _, w := range watchers {
-		for s := new(Status); s.Index != index; {
+		for s := new(client.Status); s.Index != index; {
 			if line, err := w.ReadBytes('\n'); err != nil || json.Unmarshal(line, s) != nil {
 				t.Fatalf("%s (%v)", line, err)
 			}
@@ -206,7 +206,7 @@ func TestBodiesAreBoundedByRole(t *testing.T) {
 		{"viewer", wide(2000), "array items, the limit below the role admin"},
 		{"viewer", long(1 << 20), "bytes, the limit below the role admin"},
 		{"admin", wide(maxItems + 1), "more than 250000 array items"},
-		{"admin", long(MaxBody), "more than 16777216 bytes"},
+		{"admin", long(client.MaxBody), "more than 16777216 bytes"},
 		{"admin", strings.Repeat(`{"resources":[`, maxDepth), "deeper than 500 levels"},
 	} {
 		for _, body := range []io.Reader{strings.NewReader(x.body), io.MultiReader(strings.NewReader(x.body))} { // with and without a length
@@ -264,12 +264,12 @@ func TestNamesAndNotesAreChecked(t *testing.T) {
 			role, line string
 			body       any
 		}{
-			{"operator", "POST /v1/orders", Order{Do: "cleanup", Resource: text}},
-			{"operator", "POST /v1/orders/preview", Order{Do: "cleanup", Resource: text}},
-			{"operator", "POST /v1/request", Request{Refresh: &cluster.HistoryForget{Resource: text}}},
+			{"operator", "POST /v1/orders", client.Order{Do: "cleanup", Resource: text}},
+			{"operator", "POST /v1/orders/preview", client.Order{Do: "cleanup", Resource: text}},
+			{"operator", "POST /v1/request", client.Request{Refresh: &cluster.HistoryForget{Resource: text}}},
 			{"operator", "POST /v1/request", order(cluster.Command{Forget: &cluster.HistoryForget{Requested: text}})},
 			{"operator", "POST /v1/request", order(cluster.Command{MoveDone: &cluster.Move{Resource: text}})},
-			{"admin", "POST /v1/request", Request{Fence: &FenceRequest{Node: "alpha", Reason: text}}},
+			{"admin", "POST /v1/request", client.Request{Fence: &client.FenceRequest{Node: "alpha", Reason: text}}},
 			{"admin", "POST /v1/request", order(cluster.Command{Config: &cluster.ConfigChange{Config: g.now().Config, Note: text}})},
 		} {
 			if got := g.expect(400, x.role, x.line, x.body); !strings.Contains(got, want) {
@@ -280,7 +280,7 @@ func TestNamesAndNotesAreChecked(t *testing.T) {
 	if len(g.now().Events) != events {
 		t.Errorf("a refused request has left events: %v", g.now().Events[events:])
 	}
-	g.expect(200, "operator", "POST /v1/orders", Order{Do: "cleanup", Resource: "db"})
+	g.expect(200, "operator", "POST /v1/orders", client.Order{Do: "cleanup", Resource: "db"})
 }
 
 // FuzzOperator: nothing that an operator sends crashes the node that applies it, or changes a parameter.

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/redact"
@@ -15,7 +16,7 @@ import (
 const newsTime = 2 * time.Second
 
 func (s *server) news(w http.ResponseWriter, r *http.Request) {
-	var seen Seen
+	var seen client.Seen
 	if !decode(w, r, &seen) {
 		return
 	}
@@ -26,8 +27,8 @@ func (s *server) news(w http.ResponseWriter, r *http.Request) {
 			if seen.Event == 0 {
 				next = 0
 			}
-			answer(w, http.StatusOK, News{
-				Time: time.Now().UTC(), Seen: Seen{Status: shared.digest(), Event: max(state.NextEvent, 1) - 1},
+			answer(w, http.StatusOK, client.News{
+				Time: time.Now().UTC(), Seen: client.Seen{Status: shared.digest(), Event: max(state.NextEvent, 1) - 1},
 				Status: shared.status(), Events: eventsFrom(state.Events, next), Caller: new(callerOf(r).Caller), Origins: s.origins(r),
 			})
 			return
@@ -40,7 +41,7 @@ func (s *server) news(w http.ResponseWriter, r *http.Request) {
 				return
 			}
 		case <-silence:
-			answer(w, http.StatusOK, News{Time: time.Now().UTC(), Seen: seen})
+			answer(w, http.StatusOK, client.News{Time: time.Now().UTC(), Seen: seen})
 			return
 		case <-r.Context().Done():
 			return
@@ -50,7 +51,7 @@ func (s *server) news(w http.ResponseWriter, r *http.Request) {
 
 // digestOf stands for all that a status is derived from, so that a page of a cluster at rest costs
 // next to nothing. It leaves out what changes with each heartbeat. Rules may depend on the minute.
-func digestOf(state *cluster.State, local *event.Local, warnings []Warning, now time.Time) string {
+func digestOf(state *cluster.State, local *event.Local, warnings []client.Warning, now time.Time) string {
 	steady := redact.Clone(*local, func(part any) {
 		if l, is := part.(*event.LinkView); is {
 			l.Age, l.Loss = 0, 0

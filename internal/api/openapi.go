@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"linuxha/client"
 )
 
 type object = map[string]any
@@ -59,9 +61,9 @@ func (route *route) operation(types schemas) object {
 	}
 	responses := object{
 		"200":     object{"description": "The answer", "content": content(route.media, route.out)},
-		"default": object{"description": "Why it is refused", "content": content("", Answer{})},
+		"default": object{"description": "Why it is refused", "content": content("", client.Answer{})},
 	}
-	if _, is := route.out.(Health); is {
+	if _, is := route.out.(client.Health); is {
 		responses["503"] = object{"description": "The answer is no", "content": content("", route.out)}
 	}
 	parameters := []object{}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/ops"
@@ -17,8 +18,8 @@ import (
 // limitToOperator refuses a request of log commands that is more than an operator may send. It
 // names what is allowed, so that whatever is added to requests later is for admins. Only older
 // clients need it: the role of an order is in the table of package ops.
-func limitToOperator(c Caller, state *cluster.State, r *Request) *Refusal {
-	if !reflect.DeepEqual(*r, Request{By: r.By, Commands: r.Commands, Barrier: r.Barrier, Refresh: r.Refresh}) {
+func limitToOperator(c Caller, state *cluster.State, r *client.Request) *client.Refusal {
+	if !reflect.DeepEqual(*r, client.Request{By: r.By, Commands: r.Commands, Barrier: r.Barrier, Refresh: r.Refresh}) {
 		return c.lacks(cluster.Admin, "this order")
 	}
 	for _, x := range r.Commands {

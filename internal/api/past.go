@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/timeline"
 )
@@ -14,7 +15,7 @@ const AvailabilityWindow = 30 * 24 * time.Hour
 // period reads the moments that a request for the past names; it answers and returns false if
 // that fails. Without them it is the given time until now.
 func period(w http.ResponseWriter, r *http.Request, state *cluster.State, now time.Time, length time.Duration) (from, to time.Time, ok bool) {
-	var no *Refusal
+	var no *client.Refusal
 	moment := func(name string, otherwise time.Time) time.Time {
 		text := r.FormValue(name)
 		t, err := time.Parse(time.RFC3339, text)

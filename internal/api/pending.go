@@ -7,11 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
 func (s *server) pending(w http.ResponseWriter, r *http.Request) {
-	answer(w, http.StatusOK, Pending{Waits: append([]string{}, s.waits(r.Context())...)})
+	answer(w, http.StatusOK, client.Pending{Waits: append([]string{}, s.waits(r.Context())...)})
 }
 
 func (s *server) waits(ctx context.Context) (out []string) {
@@ -21,7 +22,7 @@ func (s *server) waits(ctx context.Context) (out []string) {
 	// The nodes are asked first: what ends meanwhile is then in the state that is planned from.
 	// A plan does not show an operation that a former plan has begun.
 	views := s.views(ctx)
-	if reply := s.Request(ctx, Request{Barrier: true}); reply.Err != nil {
+	if reply := s.Request(ctx, client.Request{Barrier: true}); reply.Err != nil {
 		return []string{"an answer of the leader"}
 	}
 	add := func(format string, args ...any) {

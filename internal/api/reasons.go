@@ -3,6 +3,7 @@ package api
 import (
 	"net/http"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/status"
 )
@@ -17,15 +18,15 @@ func (s *server) reasons(w http.ResponseWriter, r *http.Request) {
 	}
 	p, err := s.planFor(r.Context(), callerOf(r), &view.State.Config)
 	if err != nil {
-		refuse(w, &Refusal{Text: err.Error()})
+		refuse(w, &client.Refusal{Text: err.Error()})
 		return
 	}
 	answer(w, http.StatusOK, ReasonsOf(found, p))
 }
 
 // ReasonsOf picks the reasons of a resource and of all that it is made of.
-func ReasonsOf(r *Resource, p *cluster.Plan) []cluster.Reason {
-	out, tree := []cluster.Reason{}, []Resource{*r}
+func ReasonsOf(r *client.Resource, p *cluster.Plan) []cluster.Reason {
+	out, tree := []cluster.Reason{}, []client.Resource{*r}
 	for _, reason := range p.Reasons {
 		if status.Find(tree, reason.Instance) != nil || status.Find(tree, cluster.ConfiguredID(reason.Instance)) != nil {
 			out = append(out, reason)

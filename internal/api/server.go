@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/api/admission"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -39,13 +40,13 @@ type Daemon interface {
 	// CheckAgents asks each node what would keep it from running what it is asked about.
 	CheckAgents(ctx context.Context, questions map[string][]cluster.AgentUse) map[string]NodeAnswer
 	// RotateKeys replaces the secrets that all members share, without those who are away.
-	RotateKeys(ctx context.Context, by string, r Rotation) (*Rotated, error)
+	RotateKeys(ctx context.Context, by string, r client.Rotation) (*client.Rotated, error)
 	// AgentMetadata returns an agent's metadata if this node has read it, else nil. It does not wait.
 	AgentMetadata(cluster.Agent) *cluster.AgentMetadata
 	// Excluded reports whether this node has evidence that the cluster goes on without it.
 	Excluded() bool
 	// Warnings are the problems of the daemon's own host (health.OfHost).
-	Warnings() []Warning
+	Warnings() []client.Warning
 }
 
 type server struct {
@@ -136,8 +137,8 @@ func Await(ctx context.Context, d Daemon, ok func(*cluster.State, *event.Local) 
 var httpStatus = map[cluster.RefusalKind]int{
 	cluster.RefusedInvalid: http.StatusBadRequest, cluster.RefusedNotFound: http.StatusNotFound, cluster.RefusedConflict: http.StatusConflict, cluster.RefusedUnsafe: http.StatusConflict,
 	cluster.RefusedNoLeader: http.StatusServiceUnavailable, cluster.RefusedNoQuorum: http.StatusServiceUnavailable, cluster.RefusedTimeout: http.StatusGatewayTimeout,
-	RefusedUnknown: http.StatusUnauthorized, RefusedForbidden: http.StatusForbidden, RefusedChanged: http.StatusPreconditionFailed, RefusedUnmatched: http.StatusPreconditionRequired,
-	RefusedBusy: http.StatusTooManyRequests,
+	client.RefusedUnknown: http.StatusUnauthorized, client.RefusedForbidden: http.StatusForbidden, client.RefusedChanged: http.StatusPreconditionFailed, client.RefusedUnmatched: http.StatusPreconditionRequired,
+	client.RefusedBusy: http.StatusTooManyRequests,
 }
 
 func refuse(w http.ResponseWriter, r *event.Refusal) {
@@ -146,12 +147,12 @@ func refuse(w http.ResponseWriter, r *event.Refusal) {
 		code = http.StatusInternalServerError
 	}
 	switch r.Kind {
-	case RefusedUnknown:
+	case client.RefusedUnknown:
 		w.Header().Set("WWW-Authenticate", "Bearer")
-	case RefusedBusy:
+	case client.RefusedBusy:
 		w.Header().Set("Retry-After", "1")
 	}
-	answer(w, code, Answer{Error: r})
+	answer(w, code, client.Answer{Error: r})
 }
 
 func answer(w http.ResponseWriter, code int, v any) {
@@ -164,7 +165,7 @@ func answer(w http.ResponseWriter, code int, v any) {
 	send(w, code, append(data, '\n'))
 }
 
-func (s *server) view() *Status {
+func (s *server) view() *client.Status {
 	return health.Of(s.View(), s.Warnings()).Status()
 }
 
@@ -224,11 +225,11 @@ func (s *server) request(w http.ResponseWriter, r *http.Request) {
 }
 
 // carryOut checks a request as a client has made it, has it done, and answers.
-func (s *server) carryOut(w http.ResponseWriter, r *http.Request, req Request) {
+func (s *server) carryOut(w http.ResponseWriter, r *http.Request, req client.Request) {
 	matched, no := ifMatch(r, &req)
-	fail := func(no *Refusal) {
+	fail := func(no *client.Refusal) {
 		if state, _ := s.State(); no.Kind == cluster.RefusedConflict && matched != 0 && matched != state.Revision {
-			no = changedMeanwhile(RefusedChanged, state)
+			no = changedMeanwhile(client.RefusedChanged, state)
 		}
 		refuse(w, no)
 	}
@@ -255,5 +256,5 @@ func (s *server) carryOut(w http.ResponseWriter, r *http.Request, req Request) {
 		fail(reply.Err)
 		return
 	}
-	answer(w, http.StatusOK, Answer{Index: reply.Index, Off: reply.Off, Lost: reply.Text})
+	answer(w, http.StatusOK, client.Answer{Index: reply.Index, Off: reply.Off, Lost: reply.Text})
 }

@@ -5,6 +5,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/status"
@@ -18,12 +19,12 @@ func (d starting) View() *status.View { return viewOf(d) }
 func (starting) State() (*cluster.State, *event.Local) {
 	return &cluster.State{}, &event.Local{Node: "alpha"}
 }
-func (starting) Warnings() []Warning { return nil }
+func (starting) Warnings() []client.Warning { return nil }
 
 func TestStatusOfADaemonThatHasJustStarted(t *testing.T) {
 	answer := httptest.NewRecorder()
 	NewHandler(starting{}).ServeHTTP(answer, httptest.NewRequest("GET", "/v1/status", nil))
-	var status Status
+	var status client.Status
 	if err := json.Unmarshal(answer.Body.Bytes(), &status); answer.Code != 200 || err != nil || status.Quorate {
 		t.Errorf("%d %s (%v)", answer.Code, answer.Body, err)
 	}

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -69,7 +70,7 @@ func newSecret(prefix string) (token, hash string) {
 }
 
 func (s *server) makeCode(w http.ResponseWriter, r *http.Request) {
-	var asked SignIn
+	var asked client.SignIn
 	if !decode(w, r, &asked) {
 		return
 	}
@@ -77,7 +78,7 @@ func (s *server) makeCode(w http.ResponseWriter, r *http.Request) {
 	role := cmp.Or(asked.Role, c.Role)
 	switch {
 	case c.Kind == cluster.SessionRight:
-		refuse(w, refusal(RefusedForbidden, "a session cannot begin another one: type 'ha web' on a node"))
+		refuse(w, refusal(client.RefusedForbidden, "a session cannot begin another one: type 'ha web' on a node"))
 	case !slices.Contains(cluster.AccessRoles, role):
 		refuse(w, refusal(cluster.RefusedInvalid, "there is no role %.40q: take viewer, operator or admin", role))
 	case !c.Role.Includes(role):
@@ -89,7 +90,7 @@ func (s *server) makeCode(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (s *server) codeFor(c Caller, role cluster.AccessRole, lasts time.Duration) Code {
+func (s *server) codeFor(c Caller, role cluster.AccessRole, lasts time.Duration) client.Code {
 	now := time.Now().UTC()
 	if !c.Expires.IsZero() {
 		lasts = min(lasts, c.Expires.Sub(now))
@@ -106,7 +107,7 @@ func (s *server) codeFor(c Caller, role cluster.AccessRole, lasts time.Duration)
 		Session: cluster.Session{Person: person, Kind: c.right.Kind, Name: c.right.Name, Hash: c.right.Hash},
 	}, now.Add(lasts))
 	_, local := s.State()
-	return Code{Code: code, Node: local.Node, Person: person, Role: role, Expires: now.Add(lasts)}
+	return client.Code{Code: code, Node: local.Node, Person: person, Role: role, Expires: now.Add(lasts)}
 }
 
 // beginSession works without quorum, too: that is when people want to look most.
@@ -120,7 +121,7 @@ func (s *server) beginSession(w http.ResponseWriter, r *http.Request) {
 		refuse(w, refusal(cluster.RefusedInvalid, "a session begins with an unused code of 'ha web' as the bearer token"))
 		return
 	}
-	var session Session
+	var session client.Session
 	session.Token, right.Hash = newSecret(sessionPrefix)
 	if no := s.changeSession(r.Context(), c, cluster.AccessChange{Grant: new(right)}); no != nil {
 		session.Token, right.Hash = newSecret(sessionPrefix) // the first may still be committed
@@ -132,7 +133,7 @@ func (s *server) beginSession(w http.ResponseWriter, r *http.Request) {
 
 func (s *server) endSession(w http.ResponseWriter, r *http.Request) {
 	c := callerOf(r)
-	var no *Refusal
+	var no *client.Refusal
 	if c.Kind != cluster.SessionRight {
 		no = refusal(cluster.RefusedInvalid, "this is no session: 'ha access revoke' ends other rights")
 	} else if _, limited := s.signIns.take(c.right); !limited {
@@ -142,11 +143,11 @@ func (s *server) endSession(w http.ResponseWriter, r *http.Request) {
 		refuse(w, no)
 		return
 	}
-	answer(w, http.StatusOK, Answer{})
+	answer(w, http.StatusOK, client.Answer{})
 }
 
 // changeSession needs no fresh check of the caller's right: a session counts only while that does.
-func (s *server) changeSession(ctx context.Context, c Caller, change cluster.AccessChange) *Refusal {
+func (s *server) changeSession(ctx context.Context, c Caller, change cluster.AccessChange) *client.Refusal {
 	state, local := s.State()
 	switch {
 	case state.FormatInUse() < cluster.FormatSessions:
@@ -157,5 +158,5 @@ func (s *server) changeSession(ctx context.Context, c Caller, change cluster.Acc
 	ctx, cancel := context.WithTimeout(ctx, commitTime)
 	defer cancel()
 	change.By = c.signature("", local.Node)
-	return s.Daemon.Request(ctx, Request{By: change.By, Commands: []cluster.Command{{Access: &change}}}).Err
+	return s.Daemon.Request(ctx, client.Request{By: change.By, Commands: []cluster.Command{{Access: &change}}}).Err
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -24,24 +25,24 @@ func withSessions(t *testing.T) *guarded {
 	return g
 }
 
-func (g *guarded) signIn(token string, asked SignIn) Session {
+func (g *guarded) signIn(token string, asked client.SignIn) client.Session {
 	g.t.Helper()
-	return answerOf[Session](g, answerOf[Code](g, token, "POST /v1/session/code", asked).Code, "POST /v1/session", nil)
+	return answerOf[client.Session](g, answerOf[client.Code](g, token, "POST /v1/session/code", asked).Code, "POST /v1/session", nil)
 }
 
 func TestACodeBeginsOneSessionAndNothingElse(t *testing.T) {
 	g := withSessions(t)
-	g.expect(403, "operator", "POST /v1/session/code", SignIn{Role: cluster.Admin})
-	g.expect(400, "operator", "POST /v1/session/code", SignIn{Role: "king"})
-	g.expect(400, "operator", "POST /v1/session/code", SignIn{For: MaxSessionTime + 1})
-	code := answerOf[Code](g, "operator", "POST /v1/session/code", SignIn{}).Code
+	g.expect(403, "operator", "POST /v1/session/code", client.SignIn{Role: cluster.Admin})
+	g.expect(400, "operator", "POST /v1/session/code", client.SignIn{Role: "king"})
+	g.expect(400, "operator", "POST /v1/session/code", client.SignIn{For: MaxSessionTime + 1})
+	code := answerOf[client.Code](g, "operator", "POST /v1/session/code", client.SignIn{}).Code
 	g.expect(401, code, "GET /v1/status", nil)
-	token := answerOf[Session](g, code, "POST /v1/session", nil).Token
+	token := answerOf[client.Session](g, code, "POST /v1/session", nil).Token
 	g.expect(401, code, "POST /v1/session", nil)
 	if me := answerOf[Caller](g, token, "GET /v1/whoami", nil); me.Role != cluster.Operator || time.Until(me.Expires).Round(time.Hour) != SessionTime {
 		t.Errorf("signed in as %+v", me)
 	}
-	g.expect(403, token, "POST /v1/session/code", SignIn{})
+	g.expect(403, token, "POST /v1/session/code", client.SignIn{})
 	g.expect(400, token, "POST /v1/session", nil)
 	g.expect(200, token, "DELETE /v1/session", nil)
 	g.expect(401, token, "GET /v1/status", nil)
@@ -49,13 +50,13 @@ func TestACodeBeginsOneSessionAndNothingElse(t *testing.T) {
 
 func TestHowASessionEnds(t *testing.T) {
 	g := withSessions(t)
-	oldest, other := g.signIn("viewer", SignIn{}).Token, g.signIn("operator", SignIn{}).Token
+	oldest, other := g.signIn("viewer", client.SignIn{}).Token, g.signIn("operator", client.SignIn{}).Token
 	if all := g.now().Rights(); all[len(all)-1].Holds(all, time.Now().Add(SessionTime)) {
 		t.Error("it does not expire")
 	}
 	for range cluster.MaxSessions {
 		g.expect(200, oldest, "GET /v1/whoami", nil)
-		g.signIn("viewer", SignIn{})
+		g.signIn("viewer", client.SignIn{})
 	}
 	g.expect(401, oldest, "GET /v1/whoami", nil)
 	g.expect(200, other, "GET /v1/whoami", nil)
@@ -67,12 +68,12 @@ func TestHowASessionEnds(t *testing.T) {
 func TestBesideOlderNodesASessionOnlyLooks(t *testing.T) {
 	g := newGuarded(t)
 	before := g.now()
-	session := g.signIn("admin", SignIn{})
+	session := g.signIn("admin", client.SignIn{})
 	if session.Limited != cluster.SessionsTooNew || g.now() != before {
 		t.Errorf("limited by %q; or the log was written", session.Limited)
 	}
 	g.expect(200, session.Token, "GET /v1/status", nil)
-	g.expect(403, session.Token, "POST /v1/orders", Order{Do: "stop", Resource: "db"})
+	g.expect(403, session.Token, "POST /v1/orders", client.Order{Do: "stop", Resource: "db"})
 	g.expect(200, session.Token, "DELETE /v1/session", nil)
 	g.expect(401, session.Token, "GET /v1/status", nil)
 	if reply := g.apply(cluster.Command{Access: &cluster.AccessChange{Grant: &cluster.Right{Kind: cluster.SessionRight}}}); reply.Err.Text != cluster.SessionsTooNew {
@@ -82,8 +83,8 @@ func TestBesideOlderNodesASessionOnlyLooks(t *testing.T) {
 
 func TestOnlyASessionCrossesOrigins(t *testing.T) {
 	g := withSessions(t)
-	for token, code := range map[string]int{g.signIn("admin", SignIn{}).Token: 200, "admin": 403, "": 403, sessionPrefix + "wrong": 401} {
-		r := g.send(token, "POST /v1/news", Seen{}, "Sec-Fetch-Site", "cross-site")
+	for token, code := range map[string]int{g.signIn("admin", client.SignIn{}).Token: 200, "admin": 403, "": 403, sessionPrefix + "wrong": 401} {
+		r := g.send(token, "POST /v1/news", client.Seen{}, "Sec-Fetch-Site", "cross-site")
 		if readable := r.Header.Get("Access-Control-Allow-Origin") != ""; r.StatusCode != code || readable != strings.HasPrefix(token, sessionPrefix) {
 			t.Errorf("%q: %d, %v", token, r.StatusCode, r.Header)
 		}
@@ -95,10 +96,10 @@ func TestOnlyASessionCrossesOrigins(t *testing.T) {
 
 func TestNewsHaveOnlyWhatIsNew(t *testing.T) {
 	g := newGuarded(t)
-	first := answerOf[News](g, "viewer", "POST /v1/news", Seen{})
+	first := answerOf[client.News](g, "viewer", "POST /v1/news", client.Seen{})
 	g.apply(cluster.Command{Event: &cluster.Event{Text: "new"}})
-	second := answerOf[News](g, "viewer", "POST /v1/news", first.Seen)
-	third := answerOf[News](g, "viewer", "POST /v1/news", second.Seen)
+	second := answerOf[client.News](g, "viewer", "POST /v1/news", first.Seen)
+	third := answerOf[client.News](g, "viewer", "POST /v1/news", second.Seen)
 	if len(first.Events) < 4 || len(second.Events) != 1 || second.Status == nil || third.Events != nil || third.Status != nil && third.Time.Minute() == second.Time.Minute() {
 		t.Errorf("%+v\n%+v\n%+v", first, second, third)
 	}

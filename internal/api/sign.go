@@ -4,13 +4,14 @@ import (
 	"context"
 	"slices"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/ops"
 )
 
 // Request sends log commands, with events for those that would not record who sent them.
-func (s *server) Request(ctx context.Context, r Request) event.Reply {
+func (s *server) Request(ctx context.Context, r client.Request) event.Reply {
 	return s.submit(ctx, r, func(by string) []cluster.Command {
 		r.By = by
 		return ops.AuditCommands(&r, callerIn(ctx).proof.root)
@@ -19,10 +20,10 @@ func (s *server) Request(ctx context.Context, r Request) event.Reply {
 
 // submit is the way of every change from a route to the daemon. It signs the request with who
 // has asked and from where, and adds the events that audit returns for that signature.
-func (s *server) submit(ctx context.Context, r Request, audit func(by string) []cluster.Command) event.Reply {
+func (s *server) submit(ctx context.Context, r client.Request, audit func(by string) []cluster.Command) event.Reply {
 	c := callerIn(ctx)
 	if r.ForceQuorum && !c.proof.root {
-		return event.Reply{Err: refusal(RefusedForbidden, "only root on the node itself can force quorum: without quorum nobody knows whether a right still holds")}
+		return event.Reply{Err: refusal(client.RefusedForbidden, "only root on the node itself can force quorum: without quorum nobody knows whether a right still holds")}
 	}
 	if no := s.stillEntitled(ctx, c); no != nil {
 		return event.Reply{Err: no}
@@ -41,7 +42,7 @@ func (s *server) submit(ctx context.Context, r Request, audit func(by string) []
 	r.Commands = slices.Concat(r.Commands, audit(r.By))
 	reply := s.Daemon.Request(ctx, r)
 	if e := ops.AuditWithoutCommand(&r); e != nil && reply.Err == nil {
-		if told := s.Daemon.Request(ctx, Request{By: r.By, Commands: []cluster.Command{{Event: e}}}); told.Err != nil {
+		if told := s.Daemon.Request(ctx, client.Request{By: r.By, Commands: []cluster.Command{{Event: e}}}); told.Err != nil {
 			s.log.Warn("an order is missing from the events", "order", e.Text, "error", told.Err)
 		}
 	}
@@ -50,15 +51,15 @@ func (s *server) submit(ctx context.Context, r Request, audit func(by string) []
 
 // stillEntitled checks the caller's right against a state that a majority vouches for: a node
 // that was cut off may not have heard yet that it was revoked.
-func (s *server) stillEntitled(ctx context.Context, c Caller) *Refusal {
+func (s *server) stillEntitled(ctx context.Context, c Caller) *client.Refusal {
 	if c.proof.root {
 		return nil
 	}
-	if reply := s.Daemon.Request(ctx, Request{Barrier: true}); reply.Err != nil {
+	if reply := s.Daemon.Request(ctx, client.Request{Barrier: true}); reply.Err != nil {
 		return reply.Err
 	}
 	if state, _ := s.State(); !c.proof.caller(state).Role.Includes(c.Role) {
-		return refusal(RefusedForbidden, "%s %s is no %s any more", c.Kind, c.Name, c.Role)
+		return refusal(client.RefusedForbidden, "%s %s is no %s any more", c.Kind, c.Name, c.Role)
 	}
 	return nil
 }

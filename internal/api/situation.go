@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/status"
 )
@@ -22,7 +23,7 @@ func (s *server) situation(w http.ResponseWriter, r *http.Request) {
 			known.Members[i].History = nil
 		}
 	}
-	v := Situation{Node: local.Node, Leader: local.Leader, Quorate: local.Quorate, State: &known}
+	v := client.Situation{Node: local.Node, Leader: local.Leader, Quorate: local.Quorate, State: &known}
 	for _, e := range slices.Backward(state.Events) {
 		if e.ChangesConfig() {
 			by, _, _ := strings.Cut(cluster.ChangeAuthor(e.Text), ": ")

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
@@ -43,7 +44,7 @@ func TestStatusNamesTheCause(t *testing.T) {
 		s := newForeseen(t).state.Load()
 		l := &event.Local{Node: "beta", Quorate: true, Peers: []event.PeerView{{Node: "alpha", Reachable: true}}}
 		has := func() bool {
-			return slices.ContainsFunc(health.Of(status.Of(s, l, now), nil).Problems, func(w Warning) bool { return w.Code == c.code && strings.Contains(w.Text+w.Hint, c.text) })
+			return slices.ContainsFunc(health.Of(status.Of(s, l, now), nil).Problems, func(w client.Warning) bool { return w.Code == c.code && strings.Contains(w.Text+w.Hint, c.text) })
 		}
 		if has() {
 			t.Errorf("%s without a fault", c.code)

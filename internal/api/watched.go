@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/health"
 	"linuxha/internal/redact"
@@ -20,7 +21,7 @@ type watched struct {
 	made    time.Time
 
 	digest       func() string
-	status       func() *Status
+	status       func() *client.Status
 	whole, shown func() ([]byte, error) // as JSON, with and without secrets
 }
 
@@ -35,7 +36,7 @@ func (s *server) watched() *watched {
 	w := &watched{state: state, changed: changed, made: time.Now()}
 	warnings, now := sync.OnceValue(s.Warnings), w.made.UTC()
 	w.digest = sync.OnceValue(func() string { return digestOf(state, local, warnings(), now) })
-	w.status = sync.OnceValue(func() *Status { return health.Of(s.View(), warnings()).Status() })
+	w.status = sync.OnceValue(func() *client.Status { return health.Of(s.View(), warnings()).Status() })
 	w.whole = sync.OnceValues(func() ([]byte, error) { return json.Marshal(w.status()) })
 	w.shown = sync.OnceValues(func() ([]byte, error) { return json.Marshal(redact.Copy(s.filter(), w.status())) })
 	s.shared = w

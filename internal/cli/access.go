@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
@@ -52,7 +53,7 @@ func newGrant() *cobra.Command {
 	valid := cmd.Flags().Duration("for", 0, "end the right after this time")
 	cmd.RegisterFlagCompletionFunc("role", cobra.FixedCompletions([]string{"viewer", "operator", "admin"}, cobra.ShellCompDirectiveNoFileComp))
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		g := api.Grant{Kind: cluster.UserRight, Name: args[0], Role: cluster.AccessRole(*role)}
+		g := client.Grant{Kind: cluster.UserRight, Name: args[0], Role: cluster.AccessRole(*role)}
 		switch certified := cmd.Flags().Changed("certificate"); {
 		case *group && *token, certified && (*group || *token):
 			return usage("take one of --group, --token and --certificate")
@@ -101,7 +102,7 @@ func readCertificate(path string) (string, error) {
 }
 
 // printGranted leaves a token alone on standard output, for a file or a variable to take it.
-func printGranted(cmd *cobra.Command, made *api.Granted) {
+func printGranted(cmd *cobra.Command, made *client.Granted) {
 	out, notes := cmd.OutOrStdout(), cmd.ErrOrStderr()
 	said := holder(made.Kind, made.Name, made.Role, made.Expires)
 	if made.Token == "" {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 )
 
 const noAlerts = `there is no alert; add a block such as this to the configuration:
@@ -48,7 +48,7 @@ func newAlertList() *cobra.Command {
 	return cmd
 }
 
-func printAlerts(out io.Writer, alerts *api.Alerts, now time.Time) {
+func printAlerts(out io.Writer, alerts *client.Alerts, now time.Time) {
 	st, t := styleOf(out), &table{}
 	t.add(st.bold("ALERT"), st.bold("AGENT"), st.bold("RECIPIENT"), st.bold("SELECT"), st.bold("WAITING"), st.bold("STATE"))
 	for _, r := range alerts.Recipients {
@@ -101,7 +101,7 @@ func newAlertTest() *cobra.Command {
 			return usage(noAlerts)
 		}
 		out, st := cmd.OutOrStdout(), styleOf(cmd.OutOrStdout())
-		var tested []*api.AlertRecipient
+		var tested []*client.AlertRecipient
 		var failed error
 		for _, r := range alerts.Recipients {
 			if len(args) > 0 && args[0] != r.Alert && args[0] != r.ID {
@@ -131,7 +131,7 @@ func newAlertTest() *cobra.Command {
 	return cmd
 }
 
-func alertNames(alerts *api.Alerts) (names []string) {
+func alertNames(alerts *client.Alerts) (names []string) {
 	for _, r := range alerts.Recipients {
 		names = append(names, r.Alert)
 	}

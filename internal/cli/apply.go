@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 )
@@ -84,7 +84,7 @@ func newApply() *cobra.Command {
 
 // filePlan is what a file would change, and what one should be warned of in it.
 type filePlan struct {
-	*api.Plan
+	*client.Plan
 	Kept     []config.Kept        `json:"kept,omitempty"` // set by hand, and left alone
 	Records  []config.AgentRecord `json:"agent_records,omitempty"`
 	Warnings []*config.Error      `json:"warnings,omitempty"`
@@ -98,7 +98,7 @@ func removes(path string, p *filePlan) string {
 }
 
 // readBeside reads a file, and the running configuration that it is to replace.
-func readBeside(ctx context.Context, path string) (*config.Document, *api.ConfigView, error) {
+func readBeside(ctx context.Context, path string) (*config.Document, *client.ConfigView, error) {
 	doc, err := readConfig(path) // the daemon checks the rest, and knows what runs already
 	if err != nil {
 		return nil, nil, err
@@ -109,7 +109,7 @@ func readBeside(ctx context.Context, path string) (*config.Document, *api.Config
 
 // planDocument adds to a configuration what stays of the running one, and asks the daemon what
 // it would change.
-func planDocument(ctx context.Context, path string, doc *config.Document, running *api.ConfigView) (*filePlan, error) {
+func planDocument(ctx context.Context, path string, doc *config.Document, running *client.ConfigView) (*filePlan, error) {
 	cfg := doc.Config
 	config.KeepClusterBlock(&running.Config, cfg)
 	if cfg.Name != running.Config.Name {
@@ -128,7 +128,7 @@ func planDocument(ctx context.Context, path string, doc *config.Document, runnin
 		}
 	}
 	p, err := connect().Plan(ctx, cfg)
-	if bad, ok := errors.AsType[*api.Invalid](err); ok {
+	if bad, ok := errors.AsType[*client.Invalid](err); ok {
 		return nil, unusable(path, located(doc, bad.Problems))
 	}
 	if err != nil {
@@ -152,7 +152,7 @@ func located(doc *config.Document, problems []config.Problem) error {
 	return errors.Join(errs...)
 }
 
-func printPlan(out io.Writer, st style, p *api.Plan) {
+func printPlan(out io.Writer, st style, p *client.Plan) {
 	if len(p.Config) == 0 {
 		fmt.Fprintln(out, "no change of the configuration")
 	}
@@ -166,7 +166,7 @@ func printPlan(out io.Writer, st style, p *api.Plan) {
 	}
 }
 
-func printPlanMoves(out io.Writer, st style, moves []api.PlanMove) {
+func printPlanMoves(out io.Writer, st style, moves []client.PlanMove) {
 	fmt.Fprintln(out, "\nthis will")
 	t := &table{}
 	for _, m := range moves {
@@ -209,7 +209,7 @@ func printChanges(out io.Writer, st style, changes []config.Change, whole bool) 
 
 // printFences says which hosts are cut off, before anything else that a plan does, and tells
 // whether there are any.
-func printFences(out io.Writer, st style, p *api.Plan) bool {
+func printFences(out io.Writer, st style, p *client.Plan) bool {
 	any := false
 	for _, a := range p.Actions {
 		if a.Kind != string(cluster.ActionFence) || a.Detail == "on" {

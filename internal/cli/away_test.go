@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -28,14 +28,14 @@ func TestMonitoringOfNodesAway(t *testing.T) {
 		h.run("node", "online", on)
 	}
 	for _, x := range []struct{ on, words string }{{"host3", "host3 is off"}, {"host2", "host2 is off|host3 is off|only host1 may run services"}} {
-		h.await("all who are up vote", func(s *api.Status) bool {
-			return !slices.ContainsFunc(s.Nodes, func(n api.Node) bool { return n.State == "online" && !n.Voter })
+		h.await("all who are up vote", func(s *client.Status) bool {
+			return !slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.State == "online" && !n.Voter })
 		})
 		if err := l.Crash(x.on); err != nil {
 			t.Fatal(err)
 		}
-		h.await(x.on+" is off", func(s *api.Status) bool {
-			return slices.ContainsFunc(s.Nodes, func(n api.Node) bool { return n.Name == x.on && n.State == "offline" && !n.Voter })
+		h.await(x.on+" is off", func(s *client.Status) bool {
+			return slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.Name == x.on && n.State == "offline" && !n.Voter })
 		})
 		h.screen(3, x.words, "status", "--exit-code")
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/health"
 )
@@ -28,11 +28,11 @@ var checkWords = [...]string{"OK", "WARNING", "CRITICAL", "UNKNOWN"}
 
 // checkup is what 'ha check' finds.
 type checkup struct {
-	State    string         `json:"state"`
-	Code     int            `json:"code"`
-	Summary  string         `json:"summary"`
-	Problems []api.Warning  `json:"problems"` // errors first
-	Counts   map[string]int `json:"counts"`
+	State    string           `json:"state"`
+	Code     int              `json:"code"`
+	Summary  string           `json:"summary"`
+	Problems []client.Warning `json:"problems"` // errors first
+	Counts   map[string]int   `json:"counts"`
 }
 
 func newCheck() *cobra.Command {
@@ -68,7 +68,7 @@ docs/reference/problems.md. For what a further failure would do, run 'ha ready'.
 		return &ExitError{Code: c.Code}
 	}
 	unknown := func(why string) error {
-		return end(checkup{Code: checkUnknown, Summary: why, Problems: []api.Warning{}, Counts: map[string]int{}})
+		return end(checkup{Code: checkUnknown, Summary: why, Problems: []client.Warning{}, Counts: map[string]int{}})
 	}
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return unknown(flagError(cmd, err)) })
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -104,19 +104,19 @@ func (c *checkup) line() string {
 // mostNamed is how many problems the one line has room for.
 const mostNamed = 3
 
-func examine(s *api.Status, ignore []string) checkup {
+func examine(s *client.Status, ignore []string) checkup {
 	counts := map[string]int{"nodes": len(s.Nodes), "nodes_online": 0, "resources": 0, "resources_running": 0, "failures": len(s.Failures)}
 	for _, n := range s.Nodes {
 		if n.State == "online" {
 			counts["nodes_online"]++
 		}
 	}
-	for _, r := range primitivesOf(&api.Resource{Members: s.Resources}) {
+	for _, r := range primitivesOf(&client.Resource{Members: s.Resources}) {
 		if counts["resources"]++; len(nodesIn(r, "started")) > 0 {
 			counts["resources_running"]++
 		}
 	}
-	c := checkup{Counts: counts, Problems: []api.Warning{}}
+	c := checkup{Counts: counts, Problems: []client.Warning{}}
 	for _, p := range s.Problems {
 		if !slices.Contains(ignore, p.Code) && !slices.Contains(ignore, cmp.Or(p.Alias, p.Code)) {
 			p.Code, p.Alias = cmp.Or(p.Alias, p.Code), ""
@@ -143,7 +143,7 @@ func examine(s *api.Status, ignore []string) checkup {
 
 // statusWithHealth returns the status with its level and problems, also from a daemon that is too
 // old to send them.
-func statusWithHealth(ctx context.Context) (*api.Status, error) {
+func statusWithHealth(ctx context.Context) (*client.Status, error) {
 	s, err := connect().Status(ctx)
 	if err != nil || s.Level != "" {
 		return s, err

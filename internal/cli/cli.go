@@ -15,7 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/crm"
 	"linuxha/internal/protect"
@@ -75,7 +75,7 @@ func Main(args []string) int {
 	if !ok {
 		e = &ExitError{ExitFailure, err}
 	}
-	if r, refused := errors.AsType[*api.Refusal](err); refused && r.Kind == cluster.RefusedInvalid && !ok {
+	if r, refused := errors.AsType[*client.Refusal](err); refused && r.Kind == cluster.RefusedInvalid && !ok {
 		e.Code = ExitUsage
 	}
 	if e.Err != nil {

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -78,7 +78,7 @@ func (h *host) write(path, text string) {
 	}
 }
 
-func (h *host) status() *api.Status {
+func (h *host) status() *client.Status {
 	h.t.Helper()
 	s, err := h.lab.ClusterStatus(context.Background())
 	if err != nil {
@@ -87,7 +87,7 @@ func (h *host) status() *api.Status {
 	return s
 }
 
-func (h *host) await(what string, done func(*api.Status) bool) {
+func (h *host) await(what string, done func(*client.Status) bool) {
 	h.t.Helper()
 	if _, err := h.lab.Await(context.Background(), 2*time.Minute, what, done); err != nil {
 		h.t.Fatal(err)
@@ -112,7 +112,7 @@ func TestCommandsOnACluster(t *testing.T) {
 		t.Errorf("apply without a terminal: exit code %d, %s", code, stderr)
 	}
 	h.run("apply", "--yes", "/tmp/site.hcl")
-	h.await("the site runs", func(s *api.Status) bool { return l.AllOnline(s) && lab.ServedBy(s) != "" })
+	h.await("the site runs", func(s *client.Status) bool { return l.AllOnline(s) && lab.ServedBy(s) != "" })
 
 	// What is printed applies back without a change.
 	shown := h.run("config", "show")
@@ -157,7 +157,7 @@ func TestCommandsOnACluster(t *testing.T) {
 	// A site runs where its ticket is granted, and only there.
 	h.write("/tmp/ticket.hcl", config+"ticket \"here\" {\n ticket = \"west\"\n resource = \"site\"\n loss_policy = \"stop\"\n}\n")
 	h.run("apply", "--yes", "/tmp/ticket.hcl")
-	h.await("the site is stopped for want of its ticket", func(s *api.Status) bool { return lab.ServedBy(s) == "" })
+	h.await("the site is stopped for want of its ticket", func(s *client.Status) bool { return lab.ServedBy(s) == "" })
 	if code, _, stderr := h.try("ticket", "grant", "west"); code != 2 || !strings.Contains(stderr, "--yes") {
 		t.Errorf("a ticket granted without a question: exit code %d, %s", code, stderr)
 	}
@@ -165,12 +165,12 @@ func TestCommandsOnACluster(t *testing.T) {
 		t.Errorf("an unknown ticket: exit code %d, %s", code, stderr)
 	}
 	h.run("ticket", "grant", "--yes", "west")
-	h.await("the site runs with its ticket", func(s *api.Status) bool { return lab.ServedBy(s) != "" })
+	h.await("the site runs with its ticket", func(s *client.Status) bool { return lab.ServedBy(s) != "" })
 	h.json("ticket", "list")
 	h.run("ticket", "standby", "west")
-	h.await("the site is stopped by its ticket's standby", func(s *api.Status) bool { return lab.ServedBy(s) == "" })
+	h.await("the site is stopped by its ticket's standby", func(s *client.Status) bool { return lab.ServedBy(s) == "" })
 	h.run("ticket", "activate", "west")
-	h.await("the site runs again", func(s *api.Status) bool { return lab.ServedBy(s) != "" })
+	h.await("the site runs again", func(s *client.Status) bool { return lab.ServedBy(s) != "" })
 	h.run("apply", "--yes", "/tmp/site.hcl")
 
 	// What was moved stays there against a preference, and leaves no constraint behind.
@@ -191,7 +191,7 @@ func TestCommandsOnACluster(t *testing.T) {
 	if out := h.run("apply", "--yes", "/tmp/prefers.hcl"); !strings.Contains(out, "no service is touched") || !strings.Contains(out, "'ha resource clear site'") {
 		t.Errorf("apply does not say that a moved resource stays:\n%s", out)
 	}
-	h.await("the move has become a stay", func(s *api.Status) bool { return len(s.Moved) == 1 && len(s.Moves) == 0 })
+	h.await("the move has become a stay", func(s *client.Status) bool { return len(s.Moved) == 1 && len(s.Moves) == 0 })
 	if out := h.run("status"); !strings.Contains(out, "(moved, stays)") {
 		t.Errorf("the status does not say that site stays where it was moved to:\n%s", out)
 	}
@@ -200,7 +200,7 @@ func TestCommandsOnACluster(t *testing.T) {
 		t.Errorf("the site was moved to host1, and is on %q after its restart", to)
 	}
 	h.run("resource", "clear", "site")
-	h.await("the site is where it prefers to be", func(s *api.Status) bool { return lab.ServedBy(s) == "host2" })
+	h.await("the site is where it prefers to be", func(s *client.Status) bool { return lab.ServedBy(s) == "host2" })
 	h.run("apply", "--yes", "/tmp/site.hcl")
 
 	h.run("resource", "restart", "site")
@@ -221,7 +221,7 @@ func TestCommandsOnACluster(t *testing.T) {
 	}
 	h.run("resource", "manage", "site")
 	h.run("resource", "stop", "site")
-	h.await("the site is stopped by hand", func(s *api.Status) bool { return lab.ServedBy(s) == "" })
+	h.await("the site is stopped by hand", func(s *client.Status) bool { return lab.ServedBy(s) == "" })
 	h.write("/tmp/more.hcl", config+"resource \"more\" {\n agent = \"ha:process\"\n params = { command = \"test ! -e /tmp/broken && exec sleep 1000\", shell = \"true\" }\n}\n")
 	if out := h.run("plan", "/tmp/more.hcl"); !strings.Contains(out, "host3") || !strings.Contains(out, "'ha node online host3'") || !strings.Contains(out, "'ha resource start site'") {
 		t.Errorf("the plan does not say what it leaves alone:\n%s", out)
@@ -231,10 +231,10 @@ func TestCommandsOnACluster(t *testing.T) {
 	if code, _, stderr := h.try("apply", "--yes", "--base", fmt.Sprint(revision), "/tmp/site.hcl"); code != 1 || !strings.Contains(stderr, fmt.Sprintf("not %d", revision)) {
 		t.Errorf("apply over somebody else's change: exit code %d, %s", code, stderr)
 	}
-	h.await("the new resource runs", func(s *api.Status) bool {
-		return slices.ContainsFunc(s.Resources, func(r api.Resource) bool { return r.ID == "more" && r.State == "started" })
+	h.await("the new resource runs", func(s *client.Status) bool {
+		return slices.ContainsFunc(s.Resources, func(r client.Resource) bool { return r.ID == "more" && r.State == "started" })
 	})
-	if s := h.status(); lab.ServedBy(s) != "" || !slices.ContainsFunc(s.Nodes, func(n api.Node) bool { return n.Name == "host3" && n.Standby }) {
+	if s := h.status(); lab.ServedBy(s) != "" || !slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.Name == "host3" && n.Standby }) {
 		t.Errorf("a file ended what was set by hand: %+v", s)
 	}
 	for _, host := range []string{"host1", "host2", "host3"} {
@@ -247,11 +247,11 @@ func TestCommandsOnACluster(t *testing.T) {
 	}
 	h.run("node", "online", "host3")
 	h.run("resource", "start", "site")
-	h.await("the site runs again", func(s *api.Status) bool { return lab.ServedBy(s) != "" })
+	h.await("the site runs again", func(s *client.Status) bool { return lab.ServedBy(s) != "" })
 	h.run("apply", "--yes", "/tmp/site.hcl") // sooner, it would remove all that runs
 
 	h.run("node", "standby", "host1")
-	h.await("host1 is empty and the site runs", func(s *api.Status) bool { return lab.ServedBy(s) != "" && lab.ServedBy(s) != "host1" })
+	h.await("host1 is empty and the site runs", func(s *client.Status) bool { return lab.ServedBy(s) != "" && lab.ServedBy(s) != "host1" })
 	h.run("node", "online", "host1")
 	h.run("resource", "cleanup")
 	if again := h.run("config", "show"); again != shown {
@@ -286,7 +286,7 @@ func TestCommandsOnACluster(t *testing.T) {
 	if out := h.run("fence", "history"); !strings.Contains(out, "host3") || !strings.Contains(out, "ok") || strings.Contains(out, "running") {
 		t.Errorf("fence history when the command has ended:\n%s", out)
 	}
-	h.await("host3 is back", func(s *api.Status) bool { return l.AllOnline(s) && lab.ServedBy(s) != "" })
+	h.await("host3 is back", func(s *client.Status) bool { return l.AllOnline(s) && lab.ServedBy(s) != "" })
 
 	// A device that has no such port.
 	h.write("/tmp/port.hcl", strings.Replace(config, `hosts = ["host1", "host2", "host3"]`, `hosts = { host1 = "host1", host2 = "host2", host3 = "port9" }`, 1))
@@ -295,7 +295,7 @@ func TestCommandsOnACluster(t *testing.T) {
 		t.Errorf("a fencing that fails: exit code %d, %s%s", code, out, stderr)
 	}
 	h.run("apply", "--yes", "/tmp/site.hcl")
-	h.await("host3 is back after the device is right", func(s *api.Status) bool { return l.AllOnline(s) && lab.ServedBy(s) != "" })
+	h.await("host3 is back after the device is right", func(s *client.Status) bool { return l.AllOnline(s) && lab.ServedBy(s) != "" })
 
 	t.Run("import", func(t *testing.T) { importOnACluster(t, h) })
 }
@@ -320,7 +320,7 @@ func importOnACluster(t *testing.T, h *host) {
 		t.Errorf("a file without anything that runs: exit code %d, %s", code, stderr)
 	}
 	h.run("apply", "--yes", "--allow-removal", "/tmp/imported.hcl")
-	h.await("the group runs where it likes to, the clone everywhere", func(s *api.Status) bool {
+	h.await("the group runs where it likes to, the clone everywhere", func(s *client.Status) bool {
 		on := map[string][]string{}
 		for _, top := range s.Resources {
 			for _, r := range top.Members {
@@ -338,7 +338,7 @@ func importOnACluster(t *testing.T, h *host) {
 	// Another address in place of a running one: the old one goes.
 	h.write("/tmp/imported.hcl", strings.Replace(text, "10.77.1.100", "10.77.1.101", 1))
 	h.run("apply", "--yes", "/tmp/imported.hcl")
-	h.await("only the new address is there", func(*api.Status) bool {
+	h.await("only the new address is there", func(*client.Status) bool {
 		out, _, err := h.lab.Output(context.Background(), "host2", "ip", "-o", "address")
 		return err == nil && strings.Contains(out, "10.77.1.101/") && !strings.Contains(out, "10.77.1.100/")
 	})

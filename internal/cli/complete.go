@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"linuxha/client"
 	"linuxha/internal/agent"
-	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/daemon"
@@ -103,7 +103,7 @@ func candidates(cmd *cobra.Command, args []string, word string) (out []string) {
 	return out
 }
 
-func namesIn(s *api.Status, args []string, word string) []string {
+func namesIn(s *client.Status, args []string, word string) []string {
 	var nodes, resources, services, links []string
 	for _, n := range s.Nodes {
 		nodes = append(nodes, n.Name)
@@ -115,7 +115,7 @@ func namesIn(s *api.Status, args []string, word string) []string {
 		resources = append(resources, rest[0].ID)
 	}
 	for _, r := range s.Resources {
-		if !slices.ContainsFunc(s.Devices, func(d api.Device) bool { return d.ID == r.ID }) {
+		if !slices.ContainsFunc(s.Devices, func(d client.Device) bool { return d.ID == r.ID }) {
 			services = append(services, r.ID)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 )
@@ -144,7 +144,7 @@ func runEditor(editor, path string) error {
 	return nil
 }
 
-func (o *proposal) applyEdited(path string, masked *config.Masked, began *api.ConfigView) error {
+func (o *proposal) applyEdited(path string, masked *config.Masked, began *client.ConfigView) error {
 	sources, err := loadConfig(path)
 	if err != nil {
 		return usage("%w", err)

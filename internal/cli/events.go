@@ -15,7 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -58,12 +58,12 @@ func newEvents() *cobra.Command {
 			return err
 		}
 		var noNode, noResource error
-		of := &api.Resource{ID: *resource}
+		of := &client.Resource{ID: *resource}
 		if *node != "" {
 			noNode = findNode(now, *node)
 		}
 		if *resource != "" {
-			var found *api.Resource
+			var found *client.Resource
 			if found, noResource = findResource(now, *resource); found != nil {
 				of = found
 			}
@@ -73,7 +73,7 @@ func newEvents() *cobra.Command {
 			return *resource == "" || e.Resource != "" && contains(of, cluster.ConfiguredID(e.Resource))
 		}
 		wanted := func(e *cluster.Event) bool {
-			return e.Kind == api.Gap || !e.Time.Before(since) && ofNode(e) && ofResource(e)
+			return e.Kind == client.Gap || !e.Time.Before(since) && ofNode(e) && ofResource(e)
 		}
 		var past []*cluster.Event
 		err = connect().Events(ctx, next, false, func(e *cluster.Event) error {
@@ -165,7 +165,7 @@ func goOn(ctx context.Context, messages io.Writer, follow func(written func(erro
 		if failed != nil || ctx.Err() != nil {
 			return failed
 		}
-		if r, is := errors.AsType[*api.Refusal](err); is && (r.Kind == api.RefusedUnknown || r.Kind == api.RefusedForbidden) {
+		if r, is := errors.AsType[*client.Refusal](err); is && (r.Kind == client.RefusedUnknown || r.Kind == client.RefusedForbidden) {
 			return err
 		}
 		if !told {

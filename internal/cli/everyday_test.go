@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
@@ -69,7 +69,7 @@ func agentsAndWaiting(h *host) {
 	h.shell("touch /run/switch.hold")
 	h.shell("ha config set -y resource.door.agent=ocf:test:switch resource.door.params.password=hunter2 " +
 		"location.here.resource=door location.here.node=host1 location.here.score=100")
-	h.await("it is starting", func(s *api.Status) bool { return slices.Contains(s.Nodes[0].Starting, "door") })
+	h.await("it is starting", func(s *client.Status) bool { return slices.Contains(s.Nodes[0].Starting, "door") })
 	h.say(1, "still waiting for", "wait --timeout 1s")
 	h.say(1, "no: door is starting", "is door stopped")
 	h.shell("rm /run/switch.hold")
@@ -214,7 +214,7 @@ func TestDeadlinesOutliveTheLeader(t *testing.T) {
 		h = h.at("host2")
 	}
 	forGood := []cluster.Deadline{{Hold: cluster.Hold{Kind: cluster.HoldBan, Resource: "site", Node: "host3"}}}
-	h.await("only what has no deadline is left", func(s *api.Status) bool { return s.Trial == nil && slices.Equal(s.Holds, forGood) })
+	h.await("only what has no deadline is left", func(s *client.Status) bool { return s.Trial == nil && slices.Equal(s.Holds, forGood) })
 	h.say(0, "", "wait site started")
 	h.say(0, "batch_limit = 7", "config show")
 	h.say(0, "the maintenance of the cluster has run out|what was not confirmed is taken back", "events --last 200")

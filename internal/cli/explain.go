@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 )
@@ -55,7 +56,7 @@ func newExplain() *cobra.Command {
 	return cmd
 }
 
-func printReasons(out io.Writer, st style, r *api.Resource, reasons []cluster.Reason) {
+func printReasons(out io.Writer, st style, r *client.Resource, reasons []cluster.Reason) {
 	where := strings.Join(runsOn(r), ", ")
 	switch r.State {
 	case "failed":

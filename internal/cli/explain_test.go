@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"testing"
 
+	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/health"
 	"linuxha/internal/scheduler"
@@ -30,8 +31,8 @@ func TestExplain(t *testing.T) {
 }
 
 func TestExplainNamesOnlyThePrimaryAsPromoted(t *testing.T) {
-	db := api.Resource{ID: "db", Kind: "primitive", State: "promoted", On: []api.Instance{{Node: "a", Role: "unpromoted"}, {Node: "b", Role: "promoted"}, {Node: "c", Role: "unpromoted"}}}
-	for _, r := range []api.Resource{db, {ID: "dbs", Kind: "clone", State: "promoted", Members: []api.Resource{db}}} {
+	db := client.Resource{ID: "db", Kind: "primitive", State: "promoted", On: []client.Instance{{Node: "a", Role: "unpromoted"}, {Node: "b", Role: "promoted"}, {Node: "c", Role: "unpromoted"}}}
+	for _, r := range []client.Resource{db, {ID: "dbs", Kind: "clone", State: "promoted", Members: []client.Resource{db}}} {
 		var out bytes.Buffer
 		printReasons(&out, style{}, &r, nil)
 		if want := r.ID + " is promoted on b and unpromoted on a, c\n"; out.String() != want {

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
-	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 )
 
@@ -96,11 +95,11 @@ func newFence() *cobra.Command {
 // endOfFencing waits until the first fencing that is meant has ended.
 func endOfFencing(ctx context.Context, limit time.Duration, meant func(*cluster.Fencing) bool) (f *cluster.Fencing, err error) {
 	var failed error
-	err = waitStatus(ctx, limit, func(s *api.Status) bool {
+	err = waitStatus(ctx, limit, func(s *client.Status) bool {
 		if slices.ContainsFunc(s.Fencings, func(f cluster.Fencing) bool { return meant(&f) }) {
 			return false
 		}
-		var now *api.Situation
+		var now *client.Situation
 		if now, failed = connect().Situation(ctx, false); failed != nil {
 			return true
 		}
@@ -166,7 +165,7 @@ func newFenceDevices() *cobra.Command {
 		}
 		out := cmd.OutOrStdout()
 		if *asJSON {
-			return printJSON(out, append([]api.Device{}, s.Devices...))
+			return printJSON(out, append([]client.Device{}, s.Devices...))
 		}
 		if len(s.Devices) == 0 {
 			fmt.Fprintln(out, "there is no fence device; add a fence_device block to the configuration and apply it")

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/daemon"
@@ -70,7 +70,7 @@ func readRevision(ctx context.Context, number string) (doc *config.Document, nam
 		return nil, "", usage("%q is no revision; 'ha config history' lists them", number)
 	}
 	f, err := connect().Former(ctx, revision)
-	if r, ok := errors.AsType[*api.Refusal](err); ok && r.Kind == cluster.RefusedNotFound {
+	if r, ok := errors.AsType[*client.Refusal](err); ok && r.Kind == cluster.RefusedNotFound {
 		err = usage("%w", err)
 	}
 	if err != nil {

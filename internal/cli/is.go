@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/status"
 )
@@ -87,7 +87,7 @@ func verdictOn(ctx context.Context, name, state, node string) (verdict, error) {
 	return judgeState(s, name, state, node)
 }
 
-func judgeState(s *api.Status, name, state, node string) (verdict, error) {
+func judgeState(s *client.Status, name, state, node string) (verdict, error) {
 	if !s.Quorate {
 		return verdict{answerUnknown, s.Node + " has no quorum"}, nil
 	}
@@ -114,7 +114,7 @@ func judgeState(s *api.Status, name, state, node string) (verdict, error) {
 			}
 		}
 		lost = lost || p.State == "unknown" && slices.ContainsFunc(p.Starting, meant)
-		failed = failed || (p.State == "failed" || p.State == "blocked") && (node == "" || slices.ContainsFunc(s.Failures, func(f api.Failure) bool {
+		failed = failed || (p.State == "failed" || p.State == "blocked") && (node == "" || slices.ContainsFunc(s.Failures, func(f client.Failure) bool {
 			return f.Node == node && cluster.ConfiguredID(f.Resource) == p.ID
 		}))
 	}
@@ -130,7 +130,7 @@ func judgeState(s *api.Status, name, state, node string) (verdict, error) {
 	return decide(slices.ContainsFunc(nodesIn(r, state), meant), lost, text), nil
 }
 
-func judgeNode(s *api.Status, name, state string) (verdict, error) {
+func judgeNode(s *client.Status, name, state string) (verdict, error) {
 	for i := range s.Nodes {
 		if n := &s.Nodes[i]; n.Name == name {
 			is := map[string]bool{n.State: true, "standby": n.Standby, "maintenance": n.Maintenance, "leader": n.Leader}
@@ -152,9 +152,9 @@ func decide(surely, maybe bool, text string) verdict {
 }
 
 // primitivesOf lists the resources with an agent that r is made of.
-func primitivesOf(r *api.Resource) (out []*api.Resource) {
+func primitivesOf(r *client.Resource) (out []*client.Resource) {
 	if r.Kind == string(cluster.Primitive) {
-		return []*api.Resource{r}
+		return []*client.Resource{r}
 	}
 	for i := range r.Members {
 		out = append(out, primitivesOf(&r.Members[i])...)
@@ -164,12 +164,12 @@ func primitivesOf(r *api.Resource) (out []*api.Resource) {
 
 // nodesIn lists the nodes where all of a resource is known to run well: promoted, unpromoted,
 // or with "started" in either role.
-func nodesIn(r *api.Resource, role string) []string {
+func nodesIn(r *client.Resource, role string) []string {
 	return slices.DeleteFunc(runsOn(r), func(node string) bool { return !status.RunsOn(r, node, role) })
 }
 
 // whereabouts says how a resource is, and where.
-func whereabouts(r *api.Resource) string {
+func whereabouts(r *client.Resource) string {
 	text := r.ID + " is " + stateAndNodes(r)
 	if r.Maintenance {
 		text += " (in maintenance)"
@@ -178,7 +178,7 @@ func whereabouts(r *api.Resource) string {
 }
 
 // stateAndNodes returns the state of a resource with its nodes, by role if it has a primary.
-func stateAndNodes(r *api.Resource) string {
+func stateAndNodes(r *client.Resource) string {
 	if r.State != "promoted" {
 		return r.State + on(strings.Join(runsOn(r), ", "))
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -32,9 +32,9 @@ func TestJoinWithoutLinks(t *testing.T) {
 	join("host4", 1, "no address in the network of fd00:77:0:2::1, which is link 1|--link")
 	labtest.Output(t, l, "host4", "test", "!", "-e", "/etc/ha/node.json")
 
-	first.await("three nodes hear each other on the links that they have", func(s *api.Status) bool {
+	first.await("three nodes hear each other on the links that they have", func(s *client.Status) bool {
 		up := func(name string) (n int) {
-			i := slices.IndexFunc(s.Nodes, func(n api.Node) bool { return n.Name == name })
+			i := slices.IndexFunc(s.Nodes, func(n client.Node) bool { return n.Name == name })
 			if i < 0 || s.Nodes[i].State != "online" {
 				return 0
 			}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
 )
@@ -61,7 +61,7 @@ once, and its clients fail until they have the new file.`,
 		if !*finish && !*revoke {
 			warnOfOtherVersions(cmd)
 		}
-		done, err := connect().RotateKeys(cmd.Context(), api.Rotation{Away: *away, Finish: *finish, RevokeCA: *revoke})
+		done, err := connect().RotateKeys(cmd.Context(), client.Rotation{Away: *away, Finish: *finish, RevokeCA: *revoke})
 		if err != nil {
 			return err
 		}
@@ -89,7 +89,7 @@ func warnOfOtherVersions(cmd *cobra.Command) {
 	}
 }
 
-func printRotated(out io.Writer, done *api.Rotated, finished bool) {
+func printRotated(out io.Writer, done *client.Rotated, finished bool) {
 	file, nodes := daemon.Root(rootDir).Authority(), strings.Join(done.Nodes, ", ")
 	if finished {
 		fmt.Fprintf(out, "the API uses the newest CA on %s\n", nodes)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 )
 
 func newLink() *cobra.Command {
@@ -32,7 +32,7 @@ type linkEnd struct {
 	Loss    float64  `json:"loss"` // of heartbeats, from the worst peer that is up: 0 to 1
 }
 
-func linkEnds(hosts []api.HostView) []linkEnd {
+func linkEnds(hosts []client.HostView) []linkEnd {
 	ends := []linkEnd{}
 	for _, h := range hosts {
 		for k, address := range h.Addresses {
@@ -42,7 +42,7 @@ func linkEnds(hosts []api.HostView) []linkEnd {
 				case h.Error != nil || !h.Watches(&peer) || k >= len(peer.Addresses):
 				case h.Up(peer.Node, k):
 					links := h.Hears[peer.Node]
-					e.Up, e.Loss = append(e.Up, peer.Node), max(e.Loss, links[slices.IndexFunc(links, func(l api.Link) bool { return l.Link == k })].Loss)
+					e.Up, e.Loss = append(e.Up, peer.Node), max(e.Loss, links[slices.IndexFunc(links, func(l client.Link) bool { return l.Link == k })].Loss)
 				default:
 					e.Down = append(e.Down, peer.Node)
 				}
@@ -107,7 +107,7 @@ func newLinkAdd() *cobra.Command {
 		Use: "add NETWORK | NODE=ADDRESS...", Short: "Add a link to the running cluster", Args: cobra.MinimumNArgs(1),
 		Long:    "Add a link, or give nodes one that only the others have.\n" + addressesHelp,
 		Example: "  ha link add 10.0.2.0/24\n  ha link add alpha=10.0.2.1 beta=10.0.2.2 gamma=10.8.2.3",
-	}, func(ctx context.Context, hosts []api.HostView, args []string) (*relinking, error) {
+	}, func(ctx context.Context, hosts []client.HostView, args []string) (*relinking, error) {
 		given, err := addressesByNode(hosts, args)
 		if err != nil {
 			return nil, err
@@ -127,7 +127,7 @@ func newLinkChange() *cobra.Command {
 		Use: "change LINK NETWORK | NODE=ADDRESS...", Short: "Give nodes other addresses on a link", Args: cobra.MinimumNArgs(2),
 		Long:    "Give some or all nodes other addresses on a link. To change the only link, add the new one and remove the old one.\n" + addressesHelp,
 		Example: "  ha link change 2 10.0.3.0/24\n  ha link change 1 beta=10.0.1.22",
-	}, func(ctx context.Context, hosts []api.HostView, args []string) (*relinking, error) {
+	}, func(ctx context.Context, hosts []client.HostView, args []string) (*relinking, error) {
 		k, _, err := linkNumbered(hosts, args[0])
 		if err != nil {
 			return nil, err
@@ -145,7 +145,7 @@ func newLinkRemove() *cobra.Command {
 		Use: "remove LINK", Short: "Take a link out of the running cluster", Args: cobra.ExactArgs(1),
 		Long:    "Take a link out of the running cluster. The last link gets its number.",
 		Example: "  ha link remove 2",
-	}, func(_ context.Context, hosts []api.HostView, args []string) (*relinking, error) {
+	}, func(_ context.Context, hosts []client.HostView, args []string) (*relinking, error) {
 		k, last, err := linkNumbered(hosts, args[0])
 		if err != nil {
 			return nil, err
@@ -166,7 +166,7 @@ func newLinkRemove() *cobra.Command {
 			}
 			drop = append(drop, linkStep{h.Node, both, both[:last]})
 		}
-		if len(double) > 0 && slices.ContainsFunc(hosts, func(h api.HostView) bool { return k < len(h.Addresses) && len(h.Addresses) <= last }) {
+		if len(double) > 0 && slices.ContainsFunc(hosts, func(h client.HostView) bool { return k < len(h.Addresses) && len(h.Addresses) <= last }) {
 			return nil, fmt.Errorf("some node lacks link %d, which is to take the place of link %d: first give it that one with 'ha link add'", last+1, k+1)
 		}
 		if len(double) == 0 {
@@ -177,7 +177,7 @@ func newLinkRemove() *cobra.Command {
 }
 
 // linkNumbered returns the link that people mean by a number, and the last one, counted from 0.
-func linkNumbered(hosts []api.HostView, number string) (k, last int, err error) {
+func linkNumbered(hosts []client.HostView, number string) (k, last int, err error) {
 	for _, h := range hosts {
 		last = max(last, len(h.Addresses)-1)
 	}
@@ -188,10 +188,10 @@ func linkNumbered(hosts []api.HostView, number string) (k, last int, err error) 
 }
 
 // addressesByNode reads NODE=ADDRESS, and a network for the nodes that are not named.
-func addressesByNode(hosts []api.HostView, args []string) (map[string]string, error) {
-	given, known := map[string]string{}, &api.Status{}
+func addressesByNode(hosts []client.HostView, args []string) (map[string]string, error) {
+	given, known := map[string]string{}, &client.Status{}
 	for _, h := range hosts {
-		known.Nodes = append(known.Nodes, api.Node{Name: h.Node})
+		known.Nodes = append(known.Nodes, client.Node{Name: h.Node})
 	}
 	for _, arg := range args {
 		node, address, _ := strings.Cut(arg, "=")

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -35,7 +35,7 @@ const (
 )
 
 // relinkCommand completes a command that changes links as plan says.
-func relinkCommand(cmd *cobra.Command, plan func(context.Context, []api.HostView, []string) (*relinking, error)) *cobra.Command {
+func relinkCommand(cmd *cobra.Command, plan func(context.Context, []client.HostView, []string) (*relinking, error)) *cobra.Command {
 	cmd.Long += "\n\nOne daemon after the other starts anew, as by 'systemctl reload ha'; services go on. All nodes have to be online, and to\n" +
 		"hear each other on another link. If the command is interrupted, the cluster works on; repeat it to do the rest."
 	asJSON := addJSON(cmd)
@@ -85,7 +85,7 @@ func relinkCommand(cmd *cobra.Command, plan func(context.Context, []api.HostView
 }
 
 // readdress plans the given addresses for link k. Each node checks its own before any changes.
-func readdress(ctx context.Context, hosts []api.HostView, k int, given map[string]string, add bool) (*relinking, error) {
+func readdress(ctx context.Context, hosts []client.HostView, k int, given map[string]string, add bool) (*relinking, error) {
 	r := &relinking{link: k}
 	owners := map[string]string{}
 	for _, h := range hosts {
@@ -101,7 +101,7 @@ func readdress(ctx context.Context, hosts []api.HostView, k int, given map[strin
 			return nil, usage("%s lacks link %d: first give it that one with 'ha link add'", h.Node, len(h.Addresses)+1)
 		}
 		to := slices.Replace(slices.Clone(h.Addresses), k, min(k+1, len(h.Addresses)), given[h.Node])
-		v, err := connect().AskHost(ctx, h.Node, api.HostQuestion{Links: &api.LinkChange{From: h.Addresses, To: to, DryRun: true}})
+		v, err := connect().AskHost(ctx, h.Node, client.HostQuestion{Links: &client.LinkChange{From: h.Addresses, To: to, DryRun: true}})
 		switch {
 		case err != nil:
 			return nil, err
@@ -119,13 +119,13 @@ func readdress(ctx context.Context, hosts []api.HostView, k int, given map[strin
 }
 
 // check refuses before the first step what some node would refuse at its own.
-func (r *relinking) check(hosts []api.HostView) error {
+func (r *relinking) check(hosts []client.HostView) error {
 	for _, h := range hosts {
 		if !slices.ContainsFunc(r.steps, func(s linkStep) bool { return s.node == h.Node }) {
 			continue
 		}
 		for _, peer := range hosts {
-			if h.Watches(&peer) && !slices.ContainsFunc(h.Hears[peer.Node], func(l api.Link) bool { return l.Up && l.Link != r.link }) {
+			if h.Watches(&peer) && !slices.ContainsFunc(h.Hears[peer.Node], func(l client.Link) bool { return l.Up && l.Link != r.link }) {
 				return fmt.Errorf("no other link works between %s and %s, so one of them would be fenced; see 'ha link list'", h.Node, peer.Node)
 			}
 		}
@@ -133,7 +133,7 @@ func (r *relinking) check(hosts []api.HostView) error {
 	return nil
 }
 
-func (r *relinking) print(out io.Writer, hosts []api.HostView) {
+func (r *relinking) print(out io.Writer, hosts []client.HostView) {
 	t := &table{}
 	for _, h := range hosts {
 		to := "no change"
@@ -160,8 +160,8 @@ func (r *relinking) unheard(ctx context.Context) (out []string, err error) {
 
 // take carries the step out, and waits until the cluster can bear the next one.
 func (s linkStep) take(cmd *cobra.Command) error {
-	_, err := connect().AskHost(cmd.Context(), s.node, api.HostQuestion{Links: &api.LinkChange{From: s.from, To: s.to}})
-	if r, ok := errors.AsType[*api.Refusal](err); ok && r.Kind != cluster.RefusedTimeout { // a daemon may end before its answer is out
+	_, err := connect().AskHost(cmd.Context(), s.node, client.HostQuestion{Links: &client.LinkChange{From: s.from, To: s.to}})
+	if r, ok := errors.AsType[*client.Refusal](err); ok && r.Kind != cluster.RefusedTimeout { // a daemon may end before its answer is out
 		return err
 	}
 	_, late := waitFor(cmd, relinkTime, s.unsettled)
@@ -191,7 +191,7 @@ func (s linkStep) unsettled(ctx context.Context) ([]string, error) {
 			// A link with two numbers has to work under the new one before it loses the old one.
 			k, last := slices.Index(h.Addresses, h.Addresses[len(h.Addresses)-1]), len(h.Addresses)-1
 			renumbered := len(peer.Addresses) > last && peer.Addresses[k] == peer.Addresses[last] && h.Up(peer.Node, last)
-			if h.Watches(&peer) && (renumbered && !h.Up(peer.Node, k) || !slices.ContainsFunc(h.Hears[peer.Node], func(l api.Link) bool { return l.Up })) {
+			if h.Watches(&peer) && (renumbered && !h.Up(peer.Node, k) || !slices.ContainsFunc(h.Hears[peer.Node], func(l client.Link) bool { return l.Up })) {
 				return []string{h.Node + " to hear " + peer.Node}, nil
 			}
 		}

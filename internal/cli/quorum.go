@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 )
 
 func newQuorum() *cobra.Command {
@@ -95,7 +95,7 @@ nothing, and says so. Start them only where they reach this node.`,
 
 // awaitQuorum waits until this node has quorum in another lineage than the one
 // before.
-func awaitQuorum(ctx context.Context, lineage string) (*api.Status, error) {
+func awaitQuorum(ctx context.Context, lineage string) (*client.Status, error) {
 	for deadline := time.Now().Add(forceTime); ; {
 		s, err := connect().Status(ctx)
 		if err == nil && s.Quorate && s.Lineage != lineage {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/health"
 	"linuxha/internal/readiness"
 )
@@ -103,15 +103,15 @@ func serviceNamed(ctx context.Context, args []string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if slices.ContainsFunc(s.Devices, func(d api.Device) bool { return d.ID == r.ID }) {
+	if slices.ContainsFunc(s.Devices, func(d client.Device) bool { return d.ID == r.ID }) {
 		return "", usage("%s is a fence device, not a service; what depends on it: ha ready --without %[1]s,NODE", r.ID)
 	}
-	top := slices.IndexFunc(s.Resources, func(top api.Resource) bool { return contains(&top, r.ID) })
+	top := slices.IndexFunc(s.Resources, func(top client.Resource) bool { return contains(&top, r.ID) })
 	return s.Resources[top].ID, nil
 }
 
 // narrow leaves in r what concerns one service, and asks for the deaths of its processes if they were skipped.
-func narrow(ctx context.Context, r *api.Readiness, service string) error {
+func narrow(ctx context.Context, r *client.Readiness, service string) error {
 	r.Services = slices.DeleteFunc(r.Services, func(s readiness.Service) bool { return s.ID != service })
 	if len(r.Services) == 0 {
 		return usage("the cluster does not run %s as a service", service)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/readiness"
 )
 
@@ -28,9 +28,9 @@ func (p readyText) heading(t *table, titles ...string) {
 	t.add(titles...)
 }
 
-func (p readyText) verdict(v *api.Verdict) {
-	colours := map[api.Level]func(string) string{api.LevelOK: p.good, api.LevelDegraded: p.warn, api.LevelFailing: p.bad}
-	for _, t := range append([]api.Trouble{v.Trouble}, v.Others...) {
+func (p readyText) verdict(v *client.Verdict) {
+	colours := map[client.Level]func(string) string{client.LevelOK: p.good, client.LevelDegraded: p.warn, client.LevelFailing: p.bad}
+	for _, t := range append([]client.Trouble{v.Trouble}, v.Others...) {
 		fmt.Fprintln(p.out, colours[t.Level](t.Text))
 		if t.Detail != "" {
 			fmt.Fprintln(p.out, "  "+strings.ReplaceAll(t.Detail, ". ", ".\n  "))
@@ -64,7 +64,7 @@ func (p readyText) cell(e *readiness.Effect) string {
 	return expected(e)
 }
 
-func (p readyText) overview(r *api.Readiness) {
+func (p readyText) overview(r *client.Readiness) {
 	p.verdict(&r.Verdict)
 	if r.Unknown != "" {
 		fmt.Fprintf(p.out, "\nNothing can be foreseen: %s.\n", r.Unknown)
@@ -85,7 +85,7 @@ func (p readyText) overview(r *api.Readiness) {
 }
 
 // matrix has for each service the worst that each kind of failure does to it.
-func (p readyText) matrix(r *api.Readiness) {
+func (p readyText) matrix(r *client.Readiness) {
 	if len(r.Services) == 0 {
 		return
 	}
@@ -132,7 +132,7 @@ func (p readyText) matrix(r *api.Readiness) {
 }
 
 // reserves tells of quorum, fencing, links and room.
-func (p readyText) reserves(r *api.Readiness) {
+func (p readyText) reserves(r *client.Readiness) {
 	t, last := &table{}, ""
 	add := func(topic, format string, args ...any) {
 		if topic == last {
@@ -199,7 +199,7 @@ func (p readyText) summary(s *readiness.Scenario) string {
 	return "away for up to " + expected(longest) + ": " + readiness.List(names)
 }
 
-func (p readyText) notes(r *api.Readiness) {
+func (p readyText) notes(r *client.Readiness) {
 	if slices.ContainsFunc(r.Singles, func(s readiness.Scenario) bool { return s.Then == readiness.NeedsCarrier }) {
 		fmt.Fprintln(p.out, "\n"+p.faint(strings.Replace(readiness.NeedsCarrier, ". ", ".\n", 1)))
 	}
@@ -257,7 +257,7 @@ func (p readyText) scenario(s *readiness.Scenario, service string) {
 }
 
 // service shows a readiness that was narrowed to one service.
-func (p readyText) service(r *api.Readiness) {
+func (p readyText) service(r *client.Readiness) {
 	s := &r.Services[0]
 	switch {
 	case r.Unknown != "":

@@ -6,18 +6,18 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 )
 
 // connect returns a client of the daemon of this host, or of the nodes that HA_SERVER names.
-func connect() *api.Client {
+func connect() *client.Client {
 	if nodes := os.Getenv("HA_SERVER"); nodes != "" {
-		return api.NewRemoteClient(api.Remote{
+		return client.NewRemoteClient(client.Remote{
 			Nodes: strings.Split(nodes, ","), Authority: os.Getenv("HA_AUTHORITY"),
 			Token: strings.TrimSpace(os.Getenv("HA_TOKEN")), Certificate: os.Getenv("HA_CERTIFICATE"), Key: os.Getenv("HA_KEY"),
 		})
 	}
-	return api.NewClient(api.SocketPath(rootDir)).For(whoami())
+	return client.NewClient(client.SocketPath(rootDir)).For(whoami())
 }
 
 // refuseRemote keeps commands that work on this host's files from mixing those up with another cluster.

@@ -18,8 +18,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"linuxha/client"
 	"linuxha/internal/agent"
-	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/daemon"
@@ -145,15 +145,15 @@ func (r *supportReport) collect(ctx context.Context, progress io.Writer) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, reportTime)
 	defer cancel()
-	hosts := make([]api.HostView, len(s.Nodes))
+	hosts := make([]client.HostView, len(s.Nodes))
 	var asking sync.WaitGroup
 	for i, n := range s.Nodes {
 		asking.Go(func() {
-			v, err := connect().AskHost(ctx, n.Name, api.HostQuestion{Since: r.since})
+			v, err := connect().AskHost(ctx, n.Name, client.HostQuestion{Since: r.since})
 			r.mu.Lock()
 			defer r.mu.Unlock()
 			if !r.got("the files of "+n.Name, err) {
-				v = &api.HostView{Node: n.Name, Addresses: n.Addresses, Error: &api.Refusal{}}
+				v = &client.HostView{Node: n.Name, Addresses: n.Addresses, Error: &client.Refusal{}}
 			}
 			hosts[i] = *v
 			r.addHost(n.Name, v.Files)

@@ -4,21 +4,21 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 )
 
 // Scripts act on a "yes, it is stopped": it is never said of what may run.
 func TestVerdicts(t *testing.T) {
-	one := func(id string, on ...api.Instance) api.Resource {
-		return api.Resource{ID: id, Kind: "primitive", On: on}
+	one := func(id string, on ...client.Instance) client.Resource {
+		return client.Resource{ID: id, Kind: "primitive", On: on}
 	}
-	s := &api.Status{Quorate: true, Nodes: []api.Node{{Name: "a", State: "online"}, {Name: "b", State: "online", Standby: true}, {Name: "c", State: "unclean"}}}
-	s.Resources = []api.Resource{
-		one("lost", api.Instance{Node: "c", Unknown: true}),
-		one("db", api.Instance{Node: "a", Role: "promoted"}, api.Instance{Node: "b", Role: "started"}),
-		one("stuck", api.Instance{Node: "a", Failed: "stop"}),
+	s := &client.Status{Quorate: true, Nodes: []client.Node{{Name: "a", State: "online"}, {Name: "b", State: "online", Standby: true}, {Name: "c", State: "unclean"}}}
+	s.Resources = []client.Resource{
+		one("lost", client.Instance{Node: "c", Unknown: true}),
+		one("db", client.Instance{Node: "a", Role: "promoted"}, client.Instance{Node: "b", Role: "started"}),
+		one("stuck", client.Instance{Node: "a", Failed: "stop"}),
 		{ID: "coming", Kind: "primitive", Starting: []string{"a"}},
-		{ID: "half", Kind: "group", Members: []api.Resource{one("up", api.Instance{Node: "a"}), one("down")}},
+		{ID: "half", Kind: "group", Members: []client.Resource{one("up", client.Instance{Node: "a"}), one("down")}},
 	}
 	for want, questions := range map[string]string{
 		answerYes:     "lost stopped a, db promoted a, db unpromoted b, db started, down stopped, stuck failed, b standby",
@@ -40,7 +40,7 @@ func TestVerdicts(t *testing.T) {
 }
 
 func TestCheckIsOneLine(t *testing.T) {
-	c := examine(&api.Status{Quorate: true, Problems: []api.Warning{{Severity: "error", Text: "worst"}, {Severity: "warning", Text: "a|b\nc"}}}, nil)
+	c := examine(&client.Status{Quorate: true, Problems: []client.Warning{{Severity: "error", Text: "worst"}, {Severity: "warning", Text: "a|b\nc"}}}, nil)
 	if line := c.line(); c.Code != checkCritical || !strings.Contains(line, "worst []; a/b c") || strings.Count(line, "|") != 1 {
 		t.Errorf("%d: %s", c.Code, line)
 	}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/config"
@@ -76,7 +76,7 @@ type simulation struct {
 	At       time.Time              `json:"at"`
 	Warnings []string               `json:"warnings,omitempty"`
 	Plan     *cluster.Plan          `json:"plan"`
-	Moves    []api.PlanMove         `json:"moves"`
+	Moves    []client.PlanMove      `json:"moves"`
 	Failed   []int                  `json:"failed,omitempty"` // ids of actions that --op-fail let fail
 	Left     []int                  `json:"left,omitempty"`   // ids of actions that wait for those
 	After    *scheduler.Observation `json:"after"`

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/health"
 )
@@ -46,7 +46,7 @@ func newStatus() *cobra.Command {
 			}
 			return err
 		}
-		show := func(s *api.Status) error {
+		show := func(s *client.Status) error {
 			if *asJSON {
 				return json.NewEncoder(out).Encode(s)
 			}
@@ -63,13 +63,13 @@ func newStatus() *cobra.Command {
 			return err
 		}
 		return goOn(cmd.Context(), cmd.ErrOrStderr(), func(written func(error) error) error {
-			return connect().WatchStatus(cmd.Context(), func(s *api.Status) error { return written(show(s)) })
+			return connect().WatchStatus(cmd.Context(), func(s *client.Status) error { return written(show(s)) })
 		})
 	}
 	return cmd
 }
 
-func printStatus(out io.Writer, st style, s *api.Status) {
+func printStatus(out io.Writer, st style, s *client.Status) {
 	if len(s.Nodes) == 0 {
 		fmt.Fprintf(out, "cluster %s: this node (%s) has no state yet\n", st.bold(s.Cluster), s.Node)
 		printWarningsOf(out, st, s)
@@ -151,14 +151,14 @@ func printStatus(out io.Writer, st style, s *api.Status) {
 }
 
 // unseen tells whether a node counts as unclean only because the one that answers cannot know better.
-func unseen(s *api.Status, n *api.Node) bool {
+func unseen(s *client.Status, n *client.Node) bool {
 	return n.Unwatched && !s.Quorate && n.State == "unclean"
 }
 
 // mostAlike is how many warnings with the same code are printed.
 const mostAlike = 8
 
-func printWarningsOf(out io.Writer, st style, s *api.Status) {
+func printWarningsOf(out io.Writer, st style, s *client.Status) {
 	total, printed := map[string]int{}, map[string]int{}
 	for _, w := range s.Warnings {
 		total[w.Code]++
@@ -177,7 +177,7 @@ func printWarningsOf(out io.Writer, st style, s *api.Status) {
 	}
 }
 
-func nodeState(st style, n *api.Node) string {
+func nodeState(st style, n *client.Node) string {
 	word := n.State
 	paint := st.good
 	switch n.State {
@@ -212,7 +212,7 @@ func nodeState(st style, n *api.Node) string {
 }
 
 // links shows the state of each link to a peer.
-func links(st style, n *api.Node, self string) string {
+func links(st style, n *client.Node, self string) string {
 	if n.Name == self {
 		return st.faint("this node")
 	}
@@ -237,7 +237,7 @@ func links(st style, n *api.Node, self string) string {
 const mostRunning = 12
 
 // uncertainNodes returns the nodes whose resources may or may not still run.
-func uncertainNodes(s *api.Status) map[string]bool {
+func uncertainNodes(s *client.Status) map[string]bool {
 	nodes := map[string]bool{}
 	for _, n := range s.Nodes {
 		nodes[n.Name] = n.State == "unclean" || n.Detached
@@ -253,7 +253,7 @@ func uncertainNodes(s *api.Status) map[string]bool {
 }
 
 // running lists what runs on a node, as far as that is known.
-func running(n *api.Node, uncertain bool) string {
+func running(n *client.Node, uncertain bool) string {
 	var out []string
 	for _, r := range n.Running[:min(len(n.Running), mostRunning)] {
 		if uncertain {
@@ -267,7 +267,7 @@ func running(n *api.Node, uncertain bool) string {
 	return strings.Join(out, " ")
 }
 
-func nodeRole(n *api.Node) string {
+func nodeRole(n *client.Node) string {
 	switch {
 	case n.Leader:
 		return "leader"
@@ -282,7 +282,7 @@ func nodeRole(n *api.Node) string {
 	}
 }
 
-func resourceRows(t *table, st style, r *api.Resource, moved []cluster.Move, depth int) {
+func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, depth int) {
 	state := r.State
 	switch r.State {
 	case "started", "promoted", "unpromoted":

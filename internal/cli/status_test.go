@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
@@ -117,7 +117,7 @@ resource "spare" {
 func TestStatusText(t *testing.T) {
 	s, local, now := exampleState(t)
 	var out bytes.Buffer
-	printStatus(&out, style{}, health.Of(status.Of(s, local, now), []api.Warning{{Code: "slow-disk", Severity: "warning", Text: "a sync takes 80 ms"}}).Status())
+	printStatus(&out, style{}, health.Of(status.Of(s, local, now), []client.Warning{{Code: "slow-disk", Severity: "warning", Text: "a sync takes 80 ms"}}).Status())
 	golden(t, "status.txt", out.String())
 }
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -53,7 +53,7 @@ func TestTopThroughAFailover(t *testing.T) {
 	p := newPane(t, 3)
 	p.write("/tmp/site.hcl", p.lab.BaseConfig("normal")+lab.ServiceConfig(lab.WebServer))
 	p.run("apply", "--yes", "/tmp/site.hcl")
-	p.await("the site runs", func(s *api.Status) bool { return lab.ServedBy(s) != "" })
+	p.await("the site runs", func(s *client.Status) bool { return lab.ServedBy(s) != "" })
 	from := lab.ServedBy(p.status())
 	token := strings.TrimSpace(p.run("access", "grant", "watcher", "--token"))
 	authority := labtest.Output(t, p.lab, p.on, "cat", "/etc/ha/authority.crt")

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -57,7 +57,7 @@ func TestTroublesOnACluster(t *testing.T) {
 		(&host{t, l, on}).write("/tmp/trouble", string(agent))
 	}
 	everywhere("mkdir -p /usr/lib/ocf/resource.d/test && install -m 755 /tmp/trouble /usr/lib/ocf/resource.d/test/")
-	state := func(s *api.Status, id string) string {
+	state := func(s *client.Status, id string) string {
 		for _, r := range s.Resources {
 			if r.ID == id {
 				return r.State
@@ -78,7 +78,7 @@ location "home" {
 `
 	h.write("/tmp/db.hcl", config)
 	h.run("apply", "--yes", "/tmp/db.hcl")
-	h.await("db runs", func(s *api.Status) bool { return state(s, "db") == "started" })
+	h.await("db runs", func(s *client.Status) bool { return state(s, "db") == "started" })
 	h.screen(0, "started", "status", "--exit-code")
 	h.write("/tmp/other.hcl", strings.Replace(config, "hunter22", "hunter33", 1))
 	h.screen(0, "(new)|restart|its parameters or its agent have changed", "plan", "/tmp/other.hcl")
@@ -91,7 +91,7 @@ location "home" {
 	h.screen(0, "db", "explain", "db")
 	everywhere("rm /run/start-db")
 	h.run("resource", "cleanup", "db")
-	h.await("db runs again", func(s *api.Status) bool { return state(s, "db") == "started" })
+	h.await("db runs again", func(s *client.Status) bool { return state(s, "db") == "started" })
 
 	everywhere("touch /run/stop-db")
 	h.screen(0, "the disk is busy|db moved from host2 to host1", "resource", "move", "db", "host1")
@@ -103,9 +103,9 @@ location "home" {
 	h.run("apply", "--yes", "--allow-removal", "/tmp/none.hcl")
 	everywhere("rm -f /run/stop-db")
 	h.run("resource", "cleanup", "db") // also when it is not configured any more
-	h.await("db is gone", func(s *api.Status) bool { return len(s.Failures)+len(s.Warnings) == 0 })
+	h.await("db is gone", func(s *client.Status) bool { return len(s.Failures)+len(s.Warnings) == 0 })
 	h.run("apply", "--yes", "/tmp/db.hcl")
-	h.await("db goes on", func(s *api.Status) bool { return state(s, "db") == "started" })
+	h.await("db goes on", func(s *client.Status) bool { return state(s, "db") == "started" })
 	h.screen(0, "host1 is in standby", "node", "standby", "host1")
 	h.run("node", "online", "host1")
 	h.screen(0, "maintenance", "node", "maintenance", "host2")
@@ -119,7 +119,7 @@ location "home" {
 		}
 	}
 	labtest.Eventually(t, time.Minute, "host1 gives up for want of quorum", func() bool {
-		var s api.Status
+		var s client.Status
 		_, out, _ := h.try("status", "--json")
 		return json.Unmarshal([]byte(out), &s) == nil && !s.Quorate && len(s.Nodes[0].Running) == 0
 	})
@@ -131,6 +131,6 @@ location "home" {
 			t.Fatal(err)
 		}
 	}
-	h.await("all is well", func(s *api.Status) bool { return l.AllOnline(s) && state(s, "db") == "started" })
+	h.await("all is well", func(s *client.Status) bool { return l.AllOnline(s) && state(s, "db") == "started" })
 	h.screen(0, "without quorum", "events", "-n", "20")
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -84,7 +84,7 @@ func waitFor(cmd *cobra.Command, limit time.Duration, look outstanding) ([]strin
 	for {
 		began := time.Now()
 		now, err := look(ctx)
-		refusal, refused := errors.AsType[*api.Refusal](err)
+		refusal, refused := errors.AsType[*client.Refusal](err)
 		switch {
 		case err == nil && len(now) == 0:
 			return nil, nil

@@ -17,6 +17,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
@@ -46,7 +47,7 @@ func newWeb() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
 		ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 		defer stop()
-		asked := api.SignIn{Role: cluster.AccessRole(*role), For: *lasts}
+		asked := client.SignIn{Role: cluster.AccessRole(*role), For: *lasts}
 		if asked.Role != "" && !slices.Contains(cluster.AccessRoles, asked.Role) {
 			return usage("there is no role %q: take viewer, operator or admin", *role)
 		}
@@ -79,20 +80,20 @@ func newWeb() *cobra.Command {
 type entrance struct {
 	URL         string `json:"url"`
 	Fingerprint string `json:"fingerprint,omitempty"` // SHA-256 of the certificate that the browser will see
-	*api.Code
+	*client.Code
 
-	nodes  []api.Node
-	remote api.Remote // how they are reached; without any right
+	nodes  []client.Node
+	remote client.Remote // how they are reached; without any right
 }
 
-func clusterEntrance(ctx context.Context, asked api.SignIn) (*entrance, error) {
+func clusterEntrance(ctx context.Context, asked client.SignIn) (*entrance, error) {
 	status, err := connect().Status(ctx)
 	if err != nil {
 		return nil, err
 	}
-	e := &entrance{nodes: status.Nodes, remote: api.Remote{Authority: daemon.Root(rootDir).Authority()}}
+	e := &entrance{nodes: status.Nodes, remote: client.Remote{Authority: daemon.Root(rootDir).Authority()}}
 	if servers := os.Getenv("HA_SERVER"); servers != "" {
-		e.remote = api.Remote{Nodes: strings.Split(servers, ","), Authority: os.Getenv("HA_AUTHORITY")}
+		e.remote = client.Remote{Nodes: strings.Split(servers, ","), Authority: os.Getenv("HA_AUTHORITY")}
 	}
 	e.Code, err = connect().SignIn(ctx, asked)
 	return e, err
@@ -125,14 +126,14 @@ func (e *entrance) setOrigin(origin string) { e.URL = origin + "/#code=" + e.Cod
 func (e *entrance) findNode(ctx context.Context) {
 	addresses := slices.Clone(e.addresses(e.Node))
 	if ssh := strings.Fields(os.Getenv("SSH_CONNECTION")); len(ssh) == 4 {
-		if i := slices.IndexFunc(addresses, func(a string) bool { return strings.HasPrefix(api.WithPort(a), net.JoinHostPort(ssh[2], "")) }); i > 0 {
+		if i := slices.IndexFunc(addresses, func(a string) bool { return strings.HasPrefix(client.WithPort(a), net.JoinHostPort(ssh[2], "")) }); i > 0 {
 			addresses[0], addresses[i] = addresses[i], addresses[0]
 		}
 	}
-	e.setOrigin("https://" + api.WithPort(cmp.Or(append(addresses, e.Node)...)))
+	e.setOrigin("https://" + client.WithPort(cmp.Or(append(addresses, e.Node)...)))
 	for _, address := range addresses {
 		if conn, err := e.connect(ctx, address); err == nil {
-			e.setOrigin("https://" + api.WithPort(address))
+			e.setOrigin("https://" + client.WithPort(address))
 			e.Fingerprint = fmt.Sprintf("%x", sha256.Sum256(conn.(*tls.Conn).ConnectionState().PeerCertificates[0].Raw))
 			conn.Close()
 			return

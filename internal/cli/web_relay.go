@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 
+	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/page"
 	"linuxha/internal/testbed/lab"
@@ -20,21 +21,21 @@ import (
 const relayPort = 6940
 
 // labEntrance has a node of a lab make the code.
-func labEntrance(ctx context.Context, name string, asked api.SignIn) (*entrance, error) {
+func labEntrance(ctx context.Context, name string, asked client.SignIn) (*entrance, error) {
 	l, err := lab.Open(name)
 	if err != nil {
 		return nil, err
 	}
 	said := ""
 	for _, node := range l.Nodes() {
-		e := &entrance{remote: api.Remote{Authority: l.HostDir(node, "etc-ha", "authority.crt"), Dial: l.Dial}}
+		e := &entrance{remote: client.Remote{Authority: l.HostDir(node, "etc-ha", "authority.crt"), Dial: l.Dial}}
 		stdout, stderr, err := l.Output(ctx, node, "ha", "web", "--json", "--role", string(asked.Role), "--for", cmp.Or(asked.For, api.SessionTime).String())
 		if err != nil {
 			said = cmp.Or(strings.TrimSpace(strings.TrimPrefix(stderr, "ha: ")), err.Error())
 			continue
 		}
 		for i, name := range l.Nodes() {
-			e.nodes = append(e.nodes, api.Node{Name: name, Addresses: []string{lab.Address(i+1, 1).String()}})
+			e.nodes = append(e.nodes, client.Node{Name: name, Addresses: []string{lab.Address(i+1, 1).String()}})
 		}
 		return e, json.Unmarshal([]byte(stdout), &e.Code)
 	}
@@ -71,7 +72,7 @@ func explainRelay(w io.Writer, l net.Listener) {
 
 // showLab relays the page of a lab until ctx ends, and returns when somebody has opened it.
 func showLab(ctx context.Context, name string, w io.Writer) error {
-	e, err := labEntrance(ctx, name, api.SignIn{})
+	e, err := labEntrance(ctx, name, client.SignIn{})
 	if err != nil {
 		return err
 	}

@@ -16,7 +16,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -191,19 +191,19 @@ func (c *call) given(flag string) (is bool) {
 const patience = 15 * time.Second
 
 // connected runs f with a client of this host's daemon.
-func (c *call) connected(f func(context.Context, *api.Client) error) error {
+func (c *call) connected(f func(context.Context, *client.Client) error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	return explained(f(ctx, c.daemon()))
 }
 
-func (c *call) daemon() *api.Client {
-	return api.NewClient(api.SocketPath(c.getenv("HA_ROOT"))).AsAgent()
+func (c *call) daemon() *client.Client {
+	return client.NewClient(client.SocketPath(c.getenv("HA_ROOT"))).AsAgent()
 }
 
 // explained gives what came of a request to the daemon its exit code.
 func explained(err error) error {
-	if r, refused := errors.AsType[*api.Refusal](err); refused {
+	if r, refused := errors.AsType[*client.Refusal](err); refused {
 		return fail(refusalCode(r.Kind), "%s", r.Text)
 	}
 	if _, known := errors.AsType[*failure](err); err == nil || known {

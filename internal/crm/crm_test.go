@@ -16,6 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
@@ -46,8 +47,8 @@ func (h *host) View() *status.View {
 	state, local := h.State()
 	return status.Of(state, local, time.Now())
 }
-func (h *host) Changed() <-chan struct{} { return make(chan struct{}) }
-func (h *host) Warnings() []api.Warning  { return nil }
+func (h *host) Changed() <-chan struct{}   { return make(chan struct{}) }
+func (h *host) Warnings() []client.Warning { return nil }
 func (h *host) CheckAgents(context.Context, map[string][]cluster.AgentUse) map[string]api.NodeAnswer {
 	return nil
 }
@@ -73,7 +74,7 @@ func newHost(t *testing.T, cfg cluster.Config) *host {
 		h.state.Members = append(h.state.Members, cluster.Member{Name: name, RaftID: uint64(i + 1), State: state, Voter: true, Reported: true,
 			Incarnation: cluster.Incarnation{Node: name, Counter: 1, Boot: "b-" + name}})
 	}
-	socket := api.SocketPath(h.root)
+	socket := client.SocketPath(h.root)
 	if err := os.MkdirAll(filepath.Dir(socket), 0o755); err != nil {
 		t.Fatal(err)
 	}

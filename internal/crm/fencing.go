@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/pacemaker"
 )
@@ -28,20 +28,20 @@ func stonithAdmin(c *call) error {
 	if _, err := c.parse(); err != nil {
 		return err
 	}
-	request := func(r api.Request) error {
+	request := func(r client.Request) error {
 		r.By = c.requester()
-		return c.connected(func(ctx context.Context, daemon *api.Client) error {
+		return c.connected(func(ctx context.Context, daemon *client.Client) error {
 			_, err := daemon.Request(ctx, r)
 			return err
 		})
 	}
 	switch {
 	case *reboot != "":
-		return c.fence(&api.FenceRequest{Node: *reboot, Action: cluster.FenceReboot}, request)
+		return c.fence(&client.FenceRequest{Node: *reboot, Action: cluster.FenceReboot}, request)
 	case *off != "":
-		return c.fence(&api.FenceRequest{Node: *off, Action: cluster.FenceOff}, request)
+		return c.fence(&client.FenceRequest{Node: *off, Action: cluster.FenceOff}, request)
 	case *confirm != "":
-		return request(api.Request{Confirm: *confirm})
+		return request(client.Request{Confirm: *confirm})
 	case *registered, *list != "":
 		status, err := c.status()
 		if err != nil {
@@ -90,13 +90,13 @@ func stonithAdmin(c *call) error {
 const fencePatience = 2 * time.Minute
 
 // fence has a node fenced, and waits for the end, as callers rely on it.
-func (c *call) fence(f *api.FenceRequest, request func(api.Request) error) error {
+func (c *call) fence(f *client.FenceRequest, request func(client.Request) error) error {
 	s, err := c.openLive(false)
 	if err != nil {
 		return err
 	}
 	first := s.seen.State.NextFence
-	if err := request(api.Request{Fence: f}); err != nil {
+	if err := request(client.Request{Fence: f}); err != nil {
 		return err
 	}
 	for deadline := now().Add(fencePatience); now().Before(deadline); time.Sleep(200 * time.Millisecond) {

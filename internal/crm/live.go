@@ -7,20 +7,20 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/pacemaker"
 )
 
 // liveCIB writes what a node knows as a CIB.
-func liveCIB(seen *api.Situation) []byte {
+func liveCIB(seen *client.Situation) []byte {
 	config, status := model(seen, &seen.State.Config)
 	return pacemaker.Format(config, status)
 }
 
 // model returns configuration and status as a CIB has them: with an entry and a number
 // for each node. The configuration is the stored one, or as the scheduler gets it.
-func model(seen *api.Situation, stored *cluster.Config) (*cluster.Config, *cluster.Status) {
+func model(seen *client.Situation, stored *cluster.Config) (*cluster.Config, *cluster.Status) {
 	s := seen.State
 	config, status := *stored, s.Status(time.Now())
 	config.Nodes = slices.Clone(config.Nodes)
@@ -68,7 +68,7 @@ func (c *call) edit(s *source, change func(*source) error) error {
 			return s.save(cib.At("configuration").String() != configuration)
 		}
 		err = c.commit(s)
-		if r, refused := errors.AsType[*api.Refusal](err); attempt == 10 || !refused || r.Kind != cluster.RefusedConflict {
+		if r, refused := errors.AsType[*client.Refusal](err); attempt == 10 || !refused || r.Kind != cluster.RefusedConflict {
 			return explained(err)
 		}
 		if s, err = c.open(false); err != nil {
@@ -94,7 +94,7 @@ func (c *call) commit(s *source) error {
 	c.adopt(&config, &read[0].Config, &read[1].Config)
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	_, err := c.daemon().Request(ctx, api.Request{By: c.requester(), Commands: []cluster.Command{
+	_, err := c.daemon().Request(ctx, client.Request{By: c.requester(), Commands: []cluster.Command{
 		{Config: &cluster.ConfigChange{Base: s.seen.State.Revision, Config: config, By: c.requester()}},
 	}})
 	return err

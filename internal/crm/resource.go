@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/scheduler"
@@ -134,8 +134,8 @@ func (w *resourceWish) notFound() error {
 
 // forget erases failures of resources, or all their history.
 func (c *call) forget(w *resourceWish, failures bool) error {
-	return c.connected(func(ctx context.Context, daemon *api.Client) error {
-		_, err := daemon.Request(ctx, api.Request{By: c.requester(), Commands: []cluster.Command{
+	return c.connected(func(ctx context.Context, daemon *client.Client) error {
+		_, err := daemon.Request(ctx, client.Request{By: c.requester(), Commands: []cluster.Command{
 			{Forget: &cluster.HistoryForget{Node: w.node, Resource: w.resource, Failcount: failures}},
 		}})
 		return err

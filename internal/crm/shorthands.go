@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/settings"
 )
@@ -15,8 +15,8 @@ import (
 func now() time.Time { return time.Now() }
 
 // status asks the daemon for what only its node sees, such as links.
-func (c *call) status() (status *api.Status, err error) {
-	err = c.connected(func(ctx context.Context, daemon *api.Client) (err error) {
+func (c *call) status() (status *client.Status, err error) {
+	err = c.connected(func(ctx context.Context, daemon *client.Client) (err error) {
 		status, err = daemon.Status(ctx)
 		return err
 	})

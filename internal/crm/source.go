@@ -8,15 +8,15 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/document"
 	"linuxha/internal/pacemaker"
 )
 
 // source is what a tool works on: the running cluster, or a file.
 type source struct {
-	file string         // that CIB_file names; "": the running cluster
-	seen *api.Situation // of the running cluster
+	file string            // that CIB_file names; "": the running cluster
+	seen *client.Situation // of the running cluster
 	cib  *pacemaker.Tree
 	text string // that cib was read from
 }
@@ -32,7 +32,7 @@ func (c *call) open(history bool) (*source, error) {
 // openLive asks the daemon, whatever CIB_file says.
 func (c *call) openLive(history bool) (*source, error) {
 	s := &source{}
-	err := c.connected(func(ctx context.Context, daemon *api.Client) (err error) {
+	err := c.connected(func(ctx context.Context, daemon *client.Client) (err error) {
 		s.seen, err = daemon.Situation(ctx, history)
 		return err
 	})

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/settings"
@@ -82,8 +82,8 @@ func crmTicket(c *call) error {
 		if switched {
 			commands = append(commands, cluster.Command{Ticket: &known})
 		}
-		return c.connected(func(ctx context.Context, daemon *api.Client) error {
-			_, err := daemon.Request(ctx, api.Request{By: c.requester(), Commands: commands})
+		return c.connected(func(ctx context.Context, daemon *client.Client) error {
+			_, err := daemon.Request(ctx, client.Request{By: c.requester(), Commands: commands})
 			return err
 		})
 	case *text:

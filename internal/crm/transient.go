@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -40,8 +40,8 @@ func (c *call) setTransient(s *source, w *attributeWish, x transientChange) erro
 	if len(commands) == 0 {
 		return nil
 	}
-	return c.connected(func(ctx context.Context, daemon *api.Client) error {
-		_, err := daemon.Request(ctx, api.Request{Commands: commands, By: c.requester()})
+	return c.connected(func(ctx context.Context, daemon *client.Client) error {
+		_, err := daemon.Request(ctx, client.Request{Commands: commands, By: c.requester()})
 		return err
 	})
 }

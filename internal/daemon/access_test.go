@@ -19,7 +19,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
 )
@@ -269,7 +269,7 @@ func TestAFollowerMissesNoEventAndSeesNoneTwice(t *testing.T) {
 	go follow(t.Context(), nodes, nodes[0].grant("follower", "--token"), got)
 	happen := func(n *node) {
 		until(t, "something happens", func() error {
-			_, err := n.client().Request(t.Context(), api.Request{Commands: []cluster.Command{{Event: &cluster.Event{Text: time.Now().String()}}}})
+			_, err := n.client().Request(t.Context(), client.Request{Commands: []cluster.Command{{Event: &cluster.Event{Text: time.Now().String()}}}})
 			return err
 		})
 	}

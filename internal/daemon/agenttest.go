@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
@@ -20,7 +20,7 @@ import (
 var TestActions = []string{"monitor", "validate-all", "start", "stop", "promote", "demote"}
 
 // testAgent runs one action of a resource's agent on this host, outside of any plan.
-func (d *Daemon) testAgent(ctx context.Context, by string, t *api.AgentTest) (*api.AgentResult, error) {
+func (d *Daemon) testAgent(ctx context.Context, by string, t *client.AgentTest) (*client.AgentResult, error) {
 	l := d.life.Load()
 	switch {
 	case !slices.Contains(TestActions, t.Action):
@@ -61,7 +61,7 @@ func (d *Daemon) testAgent(ctx context.Context, by string, t *api.AgentTest) (*a
 }
 
 // tryDevice finds out whether this host reaches a fence device.
-func (d *Daemon) tryDevice(id string) (*api.AgentResult, error) {
+func (d *Daemon) tryDevice(id string) (*client.AgentResult, error) {
 	state, _ := d.State()
 	l, r := d.life.Load(), state.Config.FindResource(id)
 	switch {
@@ -76,10 +76,10 @@ func (d *Daemon) tryDevice(id string) (*api.AgentResult, error) {
 	return l.try(op, false), nil
 }
 
-func (l *life) try(op *event.Operation, trace bool) *api.AgentResult {
+func (l *life) try(op *event.Operation, trace bool) *client.AgentResult {
 	r := l.runner.Try(*op, trace)
 	entry := cluster.HistoryEntry{RC: r.Code, Status: r.Status, ExitReason: r.Reason}
-	return &api.AgentResult{
+	return &client.AgentResult{
 		Resource: op.Resource, Node: l.d.settings.Node, Action: op.Action, Code: r.Code, Outcome: entry.Outcome(), Output: r.Output, Took: r.Duration,
 		OK: r.Status == cluster.StatusDone && (r.Code == cluster.CodeOK || r.Code == cluster.CodePromoted && op.Action == "monitor"),
 	}
@@ -87,7 +87,7 @@ func (l *life) try(op *event.Operation, trace bool) *api.AgentResult {
 
 // operationFor gives an action the parameters that the cluster would. They are those of the
 // probe that the scheduler plans where it knows nothing of the resource.
-func operationFor(s *cluster.State, node string, t *api.AgentTest, now time.Time) (*event.Operation, error) {
+func operationFor(s *cluster.State, node string, t *client.AgentTest, now time.Time) (*event.Operation, error) {
 	r := s.Config.FindResource(t.Resource)
 	switch {
 	case r == nil:

@@ -6,14 +6,14 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
 // setAttribute sets a transient attribute of the node, as its agents do.
 func (n *node) setAttribute(name, value string) {
 	n.t.Helper()
-	_, err := n.client().Request(context.Background(), api.Request{Commands: []cluster.Command{{Attribute: &cluster.AttributeChange{Node: n.name, Name: name, Value: value}}}})
+	_, err := n.client().Request(context.Background(), client.Request{Commands: []cluster.Command{{Attribute: &cluster.AttributeChange{Node: n.name, Name: name, Value: value}}}})
 	if err != nil {
 		n.t.Fatalf("%s=%s on %s: %v", name, value, n.name, err)
 	}

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cli"
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
@@ -141,7 +141,7 @@ func (n *node) wait() error {
 	}
 }
 
-func (n *node) client() *api.Client { return api.NewClient(api.SocketPath(n.root)) }
+func (n *node) client() *client.Client { return client.NewClient(client.SocketPath(n.root)) }
 
 // makeCluster brings up count nodes.
 func makeCluster(t *testing.T, port, count int) []*node {
@@ -186,7 +186,7 @@ func online(nodes ...*node) error {
 		}
 		leader = s.Leader
 		for _, other := range nodes {
-			i := slices.IndexFunc(s.Nodes, func(m api.Node) bool { return m.Name == other.name })
+			i := slices.IndexFunc(s.Nodes, func(m client.Node) bool { return m.Name == other.name })
 			if i < 0 || s.Nodes[i].State != "online" {
 				return fmt.Errorf("%s: %s is not online", n.name, other.name)
 			}
@@ -232,7 +232,7 @@ func TestCluster(t *testing.T) {
 	}
 	cfg := state.Config
 	cfg.Options = []cluster.AttrSet{{ID: "o", Pairs: []cluster.NVPair{{Name: "maintenance-mode", Value: "true"}}}}
-	if _, err := nodes[1].client().Request(context.Background(), api.Request{By: "test", Commands: []cluster.Command{{Config: &cluster.ConfigChange{Base: state.Revision, Config: cfg}}}}); err != nil {
+	if _, err := nodes[1].client().Request(context.Background(), client.Request{By: "test", Commands: []cluster.Command{{Config: &cluster.ConfigChange{Base: state.Revision, Config: cfg}}}}); err != nil {
 		t.Fatal(err)
 	}
 	configured := func() error {
@@ -390,7 +390,7 @@ func goBack(t *testing.T, n *node, file string) {
 	n.must("resource", "start", "svc")
 	until(t, "svc runs again", func() error {
 		s, err := n.client().Status(context.Background())
-		if err == nil && !slices.ContainsFunc(s.Resources, func(r api.Resource) bool { return r.ID == "svc" && r.State == "started" }) {
+		if err == nil && !slices.ContainsFunc(s.Resources, func(r client.Resource) bool { return r.ID == "svc" && r.State == "started" }) {
 			err = fmt.Errorf("%+v", s.Resources)
 		}
 		return err

@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/link"
@@ -23,7 +23,7 @@ func (r Root) path(parts ...string) string {
 }
 
 // Socket is where the daemon serves its API.
-func (r Root) Socket() string { return api.SocketPath(string(r)) }
+func (r Root) Socket() string { return client.SocketPath(string(r)) }
 
 func (r Root) run() string            { return r.path("run/ha") }
 func (r Root) tools() string          { return r.path("run/ha/sbin") }

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 )
@@ -25,7 +25,7 @@ import (
 const maxFormer = 50
 
 // Former is one of those configurations.
-type Former = api.Former
+type Former = client.Former
 
 // History lists them, with the one that was applied a moment ago.
 func (d *Daemon) History() ([]Former, error) {

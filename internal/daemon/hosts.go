@@ -9,16 +9,16 @@ import (
 	"io"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/stream"
 )
 
 // AskHost has the daemon of a member answer.
-func (d *Daemon) AskHost(ctx context.Context, node string, q api.HostQuestion) (*api.HostView, error) {
+func (d *Daemon) AskHost(ctx context.Context, node string, q client.HostQuestion) (*client.HostView, error) {
 	state, _ := d.State()
-	v := &api.HostView{}
+	v := &client.HostView{}
 	switch m := state.Member(node); {
 	case node == d.settings.Node:
 		v = d.answerHost(ctx, q)
@@ -42,7 +42,7 @@ func refusal(kind cluster.RefusalKind, format string, args ...any) *event.Refusa
 // serveHost answers a member.
 func (d *Daemon) serveHost(conn *tls.Conn, peer string) {
 	defer conn.Close()
-	var q api.HostQuestion
+	var q client.HostQuestion
 	if !d.readQuestion(conn, peer, &q) {
 		return
 	}
@@ -67,7 +67,7 @@ func (d *Daemon) readQuestion(conn *tls.Conn, peer string, question any) bool {
 	return err == nil
 }
 
-func (d *Daemon) answerHost(ctx context.Context, q api.HostQuestion) *api.HostView {
+func (d *Daemon) answerHost(ctx context.Context, q client.HostQuestion) *client.HostView {
 	v := d.hostView()
 	var err error
 	switch {
@@ -88,13 +88,13 @@ func (d *Daemon) answerHost(ctx context.Context, q api.HostQuestion) *api.HostVi
 	return v
 }
 
-func (d *Daemon) hostView() *api.HostView {
+func (d *Daemon) hostView() *client.HostView {
 	state, local := d.State()
-	v := &api.HostView{Index: state.Index, Node: d.settings.Node, Addresses: d.settings.Links, InFlight: local.InFlight, Hears: map[string][]api.Link{}}
+	v := &client.HostView{Index: state.Index, Node: d.settings.Node, Addresses: d.settings.Links, InFlight: local.InFlight, Hears: map[string][]client.Link{}}
 	v.OnlyVoters = local.OnlyVoters(state.Member(v.Node))
 	for _, p := range local.Peers {
 		for _, l := range p.Links {
-			v.Hears[p.Node] = append(v.Hears[p.Node], api.Link{Link: l.Link, Up: l.Up, Age: l.Age, Loss: l.Loss})
+			v.Hears[p.Node] = append(v.Hears[p.Node], client.Link{Link: l.Link, Up: l.Up, Age: l.Age, Loss: l.Loss})
 		}
 	}
 	return v

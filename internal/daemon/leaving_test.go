@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 )
 
 // warns checks that a node's status has a warning, and returns its text.
@@ -20,7 +20,7 @@ func warns(n *node, code string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	i := slices.IndexFunc(s.Warnings, func(w api.Warning) bool { return w.Code == code })
+	i := slices.IndexFunc(s.Warnings, func(w client.Warning) bool { return w.Code == code })
 	if i < 0 {
 		return "", fmt.Errorf("%s does not warn of %s: %+v", n.name, code, s.Warnings)
 	}

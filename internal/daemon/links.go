@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/heartbeat"
@@ -17,7 +17,7 @@ import (
 
 // changeLinks gives this node other addresses, and starts the daemon anew with them. The
 // others learn them from its report, which needs a link that stays as it is.
-func (d *Daemon) changeLinks(ctx context.Context, by string, c *api.LinkChange) ([]string, error) {
+func (d *Daemon) changeLinks(ctx context.Context, by string, c *client.LinkChange) ([]string, error) {
 	links, err := d.resolveLinks(c.To)
 	if err != nil {
 		return nil, refusal(cluster.RefusedInvalid, "%s: %v", d.settings.Node, err)

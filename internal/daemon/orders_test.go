@@ -8,13 +8,13 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 )
 
 // post sends an order, or asks for its preview.
-func (n *node) post(token, path string, o api.Order) (code int, c struct {
-	api.Consequences
-	Error *api.Refusal
+func (n *node) post(token, path string, o client.Order) (code int, c struct {
+	client.Consequences
+	Error *client.Refusal
 }) {
 	n.t.Helper()
 	body, _ := json.Marshal(o)
@@ -33,7 +33,7 @@ func TestOrdersDoWhatTheirPreviewsSay(t *testing.T) {
 	n := makeCluster(t, 17871, 1)[0]
 	n.startService()
 	operator, admin := n.grant("op", "--token", "--role", "operator"), n.grant("boss", "--token", "--role", "admin")
-	give := func(token string, o api.Order, moves, state string) {
+	give := func(token string, o client.Order, moves, state string) {
 		t.Helper()
 		n.must("wait")
 		before := n.must("config", "show")
@@ -51,48 +51,48 @@ func TestOrdersDoWhatTheirPreviewsSay(t *testing.T) {
 		}
 		n.awaitService(state)
 	}
-	_, harmless := n.post(operator, "/preview", api.Order{Do: "start", Resource: "job"})
-	give(operator, api.Order{Do: "stop", Resource: "job"}, "stop", "stopped")
-	if code, _ := n.post(operator, "", api.Order{Do: "start", Resource: "job", Consent: harmless.Consent}); code != 412 {
+	_, harmless := n.post(operator, "/preview", client.Order{Do: "start", Resource: "job"})
+	give(operator, client.Order{Do: "stop", Resource: "job"}, "stop", "stopped")
+	if code, _ := n.post(operator, "", client.Order{Do: "start", Resource: "job", Consent: harmless.Consent}); code != 412 {
 		t.Errorf("with the consent to something else: %d", code)
 	}
-	give(operator, api.Order{Do: "start", Resource: "job"}, "start", "started")
-	give(operator, api.Order{Do: "standby", Node: n.name, For: time.Hour}, "stop", "stopped")
-	give(operator, api.Order{Do: "online", Node: n.name}, "start", "started")
-	give(operator, api.Order{Do: "ban", Resource: "job", Node: n.name, Force: true}, "stop", "stopped")
-	give(operator, api.Order{Do: "clear", Resource: "job"}, "start", "started")
-	give(operator, api.Order{Do: "restart", Resource: "job"}, "restart", "started")
+	give(operator, client.Order{Do: "start", Resource: "job"}, "start", "started")
+	give(operator, client.Order{Do: "standby", Node: n.name, For: time.Hour}, "stop", "stopped")
+	give(operator, client.Order{Do: "online", Node: n.name}, "start", "started")
+	give(operator, client.Order{Do: "ban", Resource: "job", Node: n.name, Force: true}, "stop", "stopped")
+	give(operator, client.Order{Do: "clear", Resource: "job"}, "start", "started")
+	give(operator, client.Order{Do: "restart", Resource: "job"}, "restart", "started")
 	for _, do := range []string{"maintenance", "maintenance-off", "cleanup"} {
-		give(operator, api.Order{Do: do}, "", "started")
+		give(operator, client.Order{Do: do}, "", "started")
 	}
 
 	n.must("config", "set", "--yes", "template.t.agent=ocf:heartbeat:Dummy", "template.t.params.password=hidden-word")
-	var draft api.Draft
+	var draft client.Draft
 	if _, text := n.ask(admin, "GET /v1/config/text"); json.Unmarshal([]byte(text), &draft) != nil || strings.Contains(text, "hidden-word") {
 		t.Fatal(text)
 	}
 	draft.Text = strings.Replace(draft.Text, "600", "601", 1)
-	give(admin, api.Order{Do: "apply", Draft: &draft, For: time.Hour}, "restart", "started")
+	give(admin, client.Order{Do: "apply", Draft: &draft, For: time.Hour}, "restart", "started")
 	if text := n.must("config", "show"); !strings.Contains(text, "hidden-word") || !strings.Contains(text, "s3cret sleep 601") {
 		t.Errorf("a secret is lost:\n%s", text)
 	}
 	for _, bad := range []struct {
 		token string
-		order api.Order
+		order client.Order
 		want  string
 	}{
-		{admin, api.Order{Do: "apply", Draft: &draft}, "409 somebody has applied"},
-		{admin, api.Order{Do: "apply", Draft: &api.Draft{Text: "\nresource {"}}, "400 cluster.hcl:2"},
-		{admin, api.Order{Do: "apply"}, "400 apply needs a draft"},
-		{admin, api.Order{Do: "rollback", Revision: 9999}, "404"},
-		{admin, api.Order{Do: "fence-confirm", Node: n.name}, "409"},
-		{admin, api.Order{Do: "stop"}, "400 stop needs the field"},
-		{admin, api.Order{Do: "standby", Node: "nobody"}, "404"},
-		{admin, api.Order{Do: "dance"}, "400 there is no order"},
-		{operator, api.Order{Do: "ban", Resource: "job"}, "409 nothing was changed"},
-		{operator, api.Order{Do: "standby", Node: n.name, IfSafe: true}, "409 nothing was changed"},
-		{operator, api.Order{Do: "apply", Draft: &draft}, "403"},
-		{operator, api.Order{Do: "fence", Node: n.name}, "403"},
+		{admin, client.Order{Do: "apply", Draft: &draft}, "409 somebody has applied"},
+		{admin, client.Order{Do: "apply", Draft: &client.Draft{Text: "\nresource {"}}, "400 cluster.hcl:2"},
+		{admin, client.Order{Do: "apply"}, "400 apply needs a draft"},
+		{admin, client.Order{Do: "rollback", Revision: 9999}, "404"},
+		{admin, client.Order{Do: "fence-confirm", Node: n.name}, "409"},
+		{admin, client.Order{Do: "stop"}, "400 stop needs the field"},
+		{admin, client.Order{Do: "standby", Node: "nobody"}, "404"},
+		{admin, client.Order{Do: "dance"}, "400 there is no order"},
+		{operator, client.Order{Do: "ban", Resource: "job"}, "409 nothing was changed"},
+		{operator, client.Order{Do: "standby", Node: n.name, IfSafe: true}, "409 nothing was changed"},
+		{operator, client.Order{Do: "apply", Draft: &draft}, "403"},
+		{operator, client.Order{Do: "fence", Node: n.name}, "403"},
 	} {
 		for _, path := range []string{"/preview", ""} {
 			if code, c := n.post(bad.token, path, bad.order); !strings.HasPrefix(fmt.Sprint(code, c.Error), bad.want) {
@@ -100,5 +100,5 @@ func TestOrdersDoWhatTheirPreviewsSay(t *testing.T) {
 			}
 		}
 	}
-	give(admin, api.Order{Do: "take-back"}, "restart", "started")
+	give(admin, client.Order{Do: "take-back"}, "restart", "started")
 }

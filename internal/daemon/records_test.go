@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 )
@@ -58,7 +58,7 @@ func TestCommandsKeepAgentRecords(t *testing.T) {
 
 	config.SetNode(cfg, "node1", "master-pg", cluster.NVPair{ID: cluster.ByAgent, Value: "-1000"})
 	cfg.Locations, cfg.Tags = nil, nil
-	if _, err := n.client().Request(t.Context(), api.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: *cfg}}}}); err != nil {
+	if _, err := n.client().Request(t.Context(), client.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: *cfg}}}}); err != nil {
 		t.Fatal(err)
 	}
 	for _, args := range [][]string{

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/keys"
@@ -19,7 +19,7 @@ type keyStep struct {
 
 // RotateKeys replaces the cluster key and the authority. No step begins before every member
 // that takes part has the one before on its disk, so it may end anywhere without harm.
-func (d *Daemon) RotateKeys(ctx context.Context, by string, r api.Rotation) (*api.Rotated, error) {
+func (d *Daemon) RotateKeys(ctx context.Context, by string, r client.Rotation) (*client.Rotated, error) {
 	state, _ := d.State()
 	base, away := state.KeySerial, r.Away
 	if r.Finish { // it makes no new secret, so it does not matter who is offline
@@ -59,7 +59,7 @@ func (d *Daemon) RotateKeys(ctx context.Context, by string, r api.Rotation) (*ap
 }
 
 // keySteps returns the steps from the current keys to those that r asks for.
-func keySteps(current keys.Set, r api.Rotation) ([]keyStep, error) {
+func keySteps(current keys.Set, r client.Rotation) ([]keyStep, error) {
 	switch {
 	case r.Finish && len(current.Ring.Keys) > 1:
 		return nil, refusal(cluster.RefusedConflict, "the last rotation was interrupted or is still running: run 'ha keys rotate' first")
@@ -81,7 +81,7 @@ func keySteps(current keys.Set, r api.Rotation) ([]keyStep, error) {
 
 // spreadKeys brings this node's keys to every member. Only one that is not online and of
 // which people have said that it is merely away may stay without them.
-func (d *Daemon) spreadKeys(ctx context.Context, away []string) (*api.Rotated, error) {
+func (d *Daemon) spreadKeys(ctx context.Context, away []string) (*client.Rotated, error) {
 	state, _ := d.State()
 	members := slices.DeleteFunc(slices.Clone(state.Members), func(m cluster.Member) bool { return m.Name == d.settings.Node })
 	absent := func(m cluster.Member) bool { return m.Off() || m.State == cluster.NodeLost }
@@ -91,7 +91,7 @@ func (d *Daemon) spreadKeys(ctx context.Context, away []string) (*api.Rotated, e
 				"if it is in safe hands: ha keys rotate --away %[1]s\nif it was stolen or is gone for good, first: ha node remove %[1]s", m.Name, m.State)
 		}
 	}
-	done := &api.Rotated{Nodes: []string{d.settings.Node}, Away: []string{}}
+	done := &client.Rotated{Nodes: []string{d.settings.Node}, Away: []string{}}
 	for i, err := range d.shareKeys(ctx, d.credentials.shared.Load(), members) {
 		switch m := members[i]; {
 		case err == nil:

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -89,7 +89,7 @@ func (h *hosts) until(condition string) {
 // have been fenced, and no operation may have failed.
 func (h *hosts) awaitServices(not string) {
 	h.Helper()
-	status, err := h.lab.Await(h.Context(), limit, "the services run", func(s *api.Status) bool {
+	status, err := h.lab.Await(h.Context(), limit, "the services run", func(s *client.Status) bool {
 		h.active = lab.PlaceOf(s, "guest")
 		return h.active != "" && h.active != not
 	})

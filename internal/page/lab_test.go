@@ -12,7 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -78,7 +78,7 @@ func (v visit) ha(node string, args ...string) string {
 // atRest returns the node that serves the site, and another one.
 func (v visit) atRest() (active, other string) {
 	v.t.Helper()
-	well := func(s *api.Status) bool {
+	well := func(s *client.Status) bool {
 		active = lab.ServedBy(s)
 		return v.lab.AllOnline(s) && active != ""
 	}
@@ -359,7 +359,7 @@ func (v visit) roles() {
 func (v visit) markup() {
 	const name = `<img src=x id=made onerror=document.title=1>`
 	v.ha("host1", "config", "set", "--yes", "resource.site-web.params.content="+name)
-	v.open("https://" + api.WithPort(lab.Address(1, 1).String()))
+	v.open("https://" + client.WithPort(lab.Address(1, 1).String()))
 	v.tabTo("Or paste that address, or a token")
 	v.types(v.ha("host1", "access", "grant", name, "--token", "--role", "admin") + kb.Enter)
 	for screen, where := range map[string]string{"now": "header", "time": "main", "changes": "ins", "map?about=node:" + name: "aside"} {

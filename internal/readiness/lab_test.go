@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"linuxha/client"
-	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
 	"linuxha/internal/testbed/lab"
@@ -55,10 +54,10 @@ func ask[T any](s site, host, command string) (v T) {
 // atRest returns the node that serves, and another one, once the service is ready.
 func (s site) atRest() (owner, other string) {
 	s.Helper()
-	var r api.Readiness
+	var r client.Readiness
 	labtest.Eventually(s.T, 2*time.Minute, "all is ready", func() bool {
 		out, _, err := s.Lab.Output(s.Context(), "host1", "sh", "-c", "ha wait >&2 && ha ready --json")
-		r = api.Readiness{}
+		r = client.Readiness{}
 		return err == nil && json.Unmarshal([]byte(out), &r) == nil && r.Quorum.Present == len(s.Nodes()) &&
 			!slices.ContainsFunc(r.Links, func(n readiness.Network) bool { return n.Down != nil })
 	})
@@ -110,7 +109,7 @@ func (s site) play() {
 	for _, how := range []string{"", " --fence"} {
 		owner, next := s.atRest()
 		d := ask[cluster.Drill](s, next, "drill site --yes --watch 1s"+how)
-		if status := ask[api.Status](s, next, "status"); d.From != owner || d.To != next || d.Outage <= 0 || len(status.Moves)+len(status.Moved) > 0 {
+		if status := ask[client.Status](s, next, "status"); d.From != owner || d.To != next || d.Outage <= 0 || len(status.Moves)+len(status.Moved) > 0 {
 			s.Errorf("from %s to %s: %+v, moves %v %v", owner, next, d, status.Moves, status.Moved)
 		}
 		s.Logf("drill%s: forecast %v, recorded %v", how, d.Expected, d.Outage)

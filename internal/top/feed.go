@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/timeline"
 )
@@ -28,7 +28,7 @@ const (
 
 // present is what is cheap to ask for.
 type present struct {
-	status *api.Status
+	status *client.Status
 	heard  time.Time // when the status came
 	events []cluster.Event
 }
@@ -43,9 +43,9 @@ type answer[T any] struct {
 
 // outlook is all such answers.
 type outlook struct {
-	verdict answer[api.Verdict]
-	ready   answer[api.Readiness]
-	plan    answer[api.Plan]
+	verdict answer[client.Verdict]
+	ready   answer[client.Readiness]
+	plan    answer[client.Plan]
 	past    answer[timeline.Timeline]
 }
 
@@ -75,12 +75,12 @@ func (q *question) want(shown bool, n need) {
 
 // feed asks the daemon, and hands the answers over as changes of the model.
 type feed struct {
-	client                     *api.Client
+	client                     *client.Client
 	updates                    chan func(*model)
 	verdict, ready, plan, past question
 }
 
-func newFeed(client *api.Client) *feed {
+func newFeed(client *client.Client) *feed {
 	f := &feed{client: client, updates: make(chan func(*model))}
 	for _, q := range []*question{&f.verdict, &f.ready, &f.plan, &f.past} {
 		q.wake = make(chan struct{}, 1)
@@ -176,7 +176,7 @@ func (f *feed) followReady(ctx context.Context) {
 
 func (f *feed) followPlan(ctx context.Context) {
 	f.follow(ctx, &f.plan, func(ctx context.Context, index uint64) (func(*model), time.Duration) {
-		var plan *api.Plan
+		var plan *client.Plan
 		running, err := f.client.Config(ctx)
 		if err == nil {
 			plan, err = f.client.Plan(ctx, &running.Config)

@@ -10,7 +10,7 @@ import (
 	"time"
 	"unicode"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
 	"linuxha/internal/timeline"
@@ -20,20 +20,20 @@ import (
 func example(text string, resources int) *model {
 	m := &model{now: time.Now(), columns: 80, rows: 24}
 	mend := &readiness.Mend{Command: text}
-	trouble := api.Trouble{Level: api.LevelDegraded, Text: "verdict " + text, Detail: text, Mend: mend}
+	trouble := client.Trouble{Level: client.LevelDegraded, Text: "verdict " + text, Detail: text, Mend: mend}
 	m.present = present{
 		heard: m.now,
-		status: &api.Status{Cluster: text, Node: text, Quorate: true, Index: 1,
-			Nodes: []api.Node{{Name: text, State: "online", Reason: text}}, Failures: []api.Failure{{Resource: "r0", Outcome: text}}},
+		status: &client.Status{Cluster: text, Node: text, Quorate: true, Index: 1,
+			Nodes: []client.Node{{Name: text, State: "online", Reason: text}}, Failures: []client.Failure{{Resource: "r0", Outcome: text}}},
 		events: []cluster.Event{{Text: text, Resource: "r0", Details: map[string]string{text: text}}},
 	}
 	for i := range resources {
-		m.status.Resources = append(m.status.Resources, api.Resource{ID: fmt.Sprint("r", i), Agent: text, State: "started", Managed: true, On: []api.Instance{{Node: text}}})
+		m.status.Resources = append(m.status.Resources, client.Resource{ID: fmt.Sprint("r", i), Agent: text, State: "started", Managed: true, On: []client.Instance{{Node: text}}})
 	}
-	m.ready.set(&api.Readiness{Report: readiness.Report{Singles: []readiness.Scenario{{Faults: []readiness.Fault{"node:a"}, Text: text,
+	m.ready.set(&client.Readiness{Report: readiness.Report{Singles: []readiness.Scenario{{Faults: []readiness.Fault{"node:a"}, Text: text,
 		Effects: []readiness.Effect{{Service: "r0", Outcome: readiness.Moves, Outage: time.Second, Why: text, Mend: mend}}}}}}, 1, nil)
-	m.verdict.set(&api.Verdict{Trouble: trouble, Others: []api.Trouble{trouble}}, 1, nil)
-	m.plan.set(&api.Plan{Plan: &cluster.Plan{Reasons: []cluster.Reason{{Instance: "r0", Summary: text}}}}, 1, nil)
+	m.verdict.set(&client.Verdict{Trouble: trouble, Others: []client.Trouble{trouble}}, 1, nil)
+	m.plan.set(&client.Plan{Plan: &cluster.Plan{Reasons: []cluster.Reason{{Instance: "r0", Summary: text}}}}, 1, nil)
 	m.past.set(&timeline.Timeline{Outages: []timeline.Outage{{Service: text, Why: text}}, Failovers: []timeline.Failover{{Stages: []timeline.Stage{{Text: text, Took: time.Hour}}}}}, 1, nil)
 	return m
 }
@@ -53,7 +53,7 @@ func TestFramesFitAndTextStaysText(t *testing.T) {
 	const hostile = "\x1b]0;x\a\x1b[31m\u009b2J\x9b\r\n\u202e日本e\u0301"
 	keys := []key{"1", "2", "3", "4", "5", "6", "\r", "\r", "/", "?", "日", "\x7f", keyEscape, keyEscape, keyDown, keyEnd, keyPageUp}
 	rng := rand.New(rand.NewPCG(1, 1))
-	for _, m := range []*model{example(hostile, 3), example(strings.Repeat(hostile, 30), 40), {present: present{status: &api.Status{}}}} {
+	for _, m := range []*model{example(hostile, 3), example(strings.Repeat(hostile, 30), 40), {present: present{status: &client.Status{}}}} {
 		for range 600 {
 			m.columns, m.rows = 1+rng.IntN(200), 1+rng.IntN(50)
 			if m.lost = nil; rng.IntN(10) == 0 {
@@ -76,7 +76,7 @@ func TestFramesFitAndTextStaysText(t *testing.T) {
 func TestAThousandResources(t *testing.T) {
 	m := example("a", 1000)
 	expect(t, m, "\x1b[F", "> r999", "r0")
-	m.status.Level, m.status.Problems = api.LevelFailing, []api.Warning{{Object: "r500", Severity: "error"}}
+	m.status.Level, m.status.Problems = client.LevelFailing, []client.Warning{{Object: "r500", Severity: "error"}}
 	expect(t, m, "", "> r999", "r500")
 	expect(t, m, "g", "> r500", "r999")
 	expect(t, m, "/R77 started\rj", "2 of 11", "r500")
@@ -99,9 +99,9 @@ func TestThePastIsNotShownAsThePresent(t *testing.T) {
 
 func TestAWarningEndsAGoodVerdict(t *testing.T) {
 	m := example("a", 1)
-	m.verdict.set(&api.Verdict{Trouble: api.Trouble{Level: api.LevelOK, Text: "all is well"}}, 1, nil)
+	m.verdict.set(&client.Verdict{Trouble: client.Trouble{Level: client.LevelOK, Text: "all is well"}}, 1, nil)
 	expect(t, m, "", "all is well", "is lost")
-	m.status.Warnings = []api.Warning{{Code: "node-lost", Text: "b is lost"}}
+	m.status.Warnings = []client.Warning{{Code: "node-lost", Text: "b is lost"}}
 	expect(t, m, "", "b is lost", "all is well")
 }
 

@@ -15,14 +15,14 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 )
 
 // escapeTime is how long the rest of a key's sequence may take. After that, Escape itself was pressed.
 const escapeTime = 80 * time.Millisecond
 
 // Run shows the cluster until the user or a signal ends it, and then restores the terminal.
-func Run(ctx context.Context, client *api.Client, in, out *os.File, filter string) error {
+func Run(ctx context.Context, client *client.Client, in, out *os.File, filter string) error {
 	status, err := client.Status(ctx)
 	if err != nil {
 		return err

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"linuxha/client"
-	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
 )
@@ -35,8 +34,8 @@ func (m *model) resourceList() list {
 			nexts[s.ID] = s.Next
 		}
 	}
-	var add func(r, service *api.Resource, depth int)
-	add = func(r, service *api.Resource, depth int) {
+	var add func(r, service *client.Resource, depth int)
+	add = func(r, service *client.Resource, depth int) {
 		on, risk, next := instances(r), risks[r.ID], nexts[r.ID]
 		cells := []line{blanks(2 * depth).and(plain.say(r.ID)), m.resourceState(r)}
 		if nodes == nil {
@@ -56,7 +55,7 @@ func (m *model) resourceList() list {
 		}
 	}
 	all := slices.Clone(m.status.Resources)
-	slices.SortStableFunc(all, func(a, b api.Resource) int { return m.rank(&a) - m.rank(&b) })
+	slices.SortStableFunc(all, func(a, b client.Resource) int { return m.rank(&a) - m.rank(&b) })
 	for i := range all {
 		add(&all[i], &all[i], 0)
 	}
@@ -80,7 +79,7 @@ func (m *model) nodeRisks() map[string]readiness.Effect {
 }
 
 // rank puts fence devices last, and trouble first in a list so long that it could hide there.
-func (m *model) rank(r *api.Resource) int {
+func (m *model) rank(r *client.Resource) int {
 	switch {
 	case len(m.status.Resources) > 5 && m.troubled(r):
 		return 0
@@ -91,16 +90,16 @@ func (m *model) rank(r *api.Resource) int {
 }
 
 // troubled reports whether a critical problem names a resource or one of its members.
-func (m *model) troubled(r *api.Resource) bool {
-	return slices.ContainsFunc(m.problems(), func(p api.Warning) bool { return p.Object == r.ID && p.Severity == client.SeverityError }) ||
-		slices.ContainsFunc(r.Members, func(member api.Resource) bool { return m.troubled(&member) })
+func (m *model) troubled(r *client.Resource) bool {
+	return slices.ContainsFunc(m.problems(), func(p client.Warning) bool { return p.Object == r.ID && p.Severity == client.SeverityError }) ||
+		slices.ContainsFunc(r.Members, func(member client.Resource) bool { return m.troubled(&member) })
 }
 
 // markWidth is that of the usual marks, which every node's column has room for, so that a move shifts none.
 const markWidth = 10
 
 // mapColumns returns the nodes, or nil if they leave the other columns too little room.
-func (m *model) mapColumns() []api.Node {
+func (m *model) mapColumns() []client.Node {
 	room := m.columns - m.sideWidth() - 40
 	for _, n := range m.status.Nodes {
 		room -= max(len(n.Name), markWidth) + 2
@@ -111,7 +110,7 @@ func (m *model) mapColumns() []api.Node {
 	return m.status.Nodes
 }
 
-func (m *model) resourceState(r *api.Resource) line {
+func (m *model) resourceState(r *client.Resource) line {
 	switch {
 	case r.Maintenance:
 		return warn.say("maintenance")
@@ -124,13 +123,13 @@ func (m *model) resourceState(r *api.Resource) line {
 }
 
 // instances lists where a resource or a member of it is active or starts.
-func instances(r *api.Resource) []api.Instance {
+func instances(r *client.Resource) []client.Instance {
 	all := slices.Clone(r.On)
 	for i := range all {
 		all[i].Unknown = all[i].Unknown || r.Maintenance
 	}
 	for _, node := range r.Starting {
-		all = append(all, api.Instance{Node: node, Role: "starting"})
+		all = append(all, client.Instance{Node: node, Role: "starting"})
 	}
 	for i := range r.Members {
 		all = append(all, instances(&r.Members[i])...)
@@ -138,7 +137,7 @@ func instances(r *api.Resource) []api.Instance {
 	return all
 }
 
-func hosts(on []api.Instance) (names []string) {
+func hosts(on []client.Instance) (names []string) {
 	for _, i := range on {
 		if i.Role == "promoted" {
 			i.Node += " (promoted)"
@@ -154,7 +153,7 @@ func hosts(on []api.Instance) (names []string) {
 }
 
 // placeMark says the gravest thing that holds of the instances on a node.
-func placeMark(on []api.Instance, node, next string) line {
+func placeMark(on []client.Instance, node, next string) line {
 	var roles []string
 	for _, i := range on {
 		switch {
@@ -168,7 +167,7 @@ func placeMark(on []api.Instance, node, next string) line {
 		}
 	}
 	// The status calls a copy "started" until it has been demoted once.
-	isCopy := slices.Contains(roles, "unpromoted") || len(roles) > 0 && slices.ContainsFunc(on, func(i api.Instance) bool { return i.Role == "promoted" })
+	isCopy := slices.Contains(roles, "unpromoted") || len(roles) > 0 && slices.ContainsFunc(on, func(i client.Instance) bool { return i.Role == "promoted" })
 	switch {
 	case slices.Contains(roles, "starting"):
 		return warn.say("… starts")
@@ -187,12 +186,12 @@ func placeMark(on []api.Instance, node, next string) line {
 }
 
 // holds tells whether an instance is of a resource or of one of its members.
-func holds(r *api.Resource, instance string) bool {
-	return r.ID == cluster.ConfiguredID(instance) || slices.ContainsFunc(r.Members, func(member api.Resource) bool { return holds(&member, instance) })
+func holds(r *client.Resource, instance string) bool {
+	return r.ID == cluster.ConfiguredID(instance) || slices.ContainsFunc(r.Members, func(member client.Resource) bool { return holds(&member, instance) })
 }
 
 // why says why a resource is where it is, and what failures would do to its service.
-func (m *model) why(r *api.Resource, service string) []line {
+func (m *model) why(r *client.Resource, service string) []line {
 	title := strong.say(r.ID).and(soft.sayf(" (%s) ", cmp.Or(r.Agent, r.Kind)), m.resourceState(r))
 	if on := hosts(instances(r)); on != nil {
 		title = title.and(plain.say(" on " + listed(on)))
@@ -215,7 +214,7 @@ func (m *model) why(r *api.Resource, service string) []line {
 		section("What may happen"+m.datedForecast(), risks), m.eventsOf(func(e *cluster.Event) bool { return holds(r, e.Resource) }))
 }
 
-func (m *model) reasons(r *api.Resource) (lines []line) {
+func (m *model) reasons(r *client.Resource) (lines []line) {
 	switch {
 	case !m.status.Quorate:
 		return []line{plain.sayf("%s has no quorum, so it starts nothing, and does not know what the others do.", m.status.Node)}

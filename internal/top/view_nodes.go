@@ -3,7 +3,7 @@ package top
 import (
 	"slices"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
 )
@@ -24,7 +24,7 @@ func (m *model) nodeList() list {
 }
 
 // nodeState is the one word that matters most.
-func nodeState(n api.Node) line {
+func nodeState(n client.Node) line {
 	switch {
 	case n.State == "unclean":
 		return bad.say("lost")
@@ -45,10 +45,10 @@ func nodeState(n api.Node) line {
 }
 
 // linkMarks shows on which links a node is heard from here. This node's own work where it hears any other.
-func (m *model) linkMarks(n api.Node) (marks line) {
+func (m *model) linkMarks(n client.Node) (marks line) {
 	for link, address := range n.Addresses {
-		up := func(peer api.Node) bool {
-			return slices.ContainsFunc(peer.Links, func(l api.Link) bool { return l.Link == link && l.Up })
+		up := func(peer client.Node) bool {
+			return slices.ContainsFunc(peer.Links, func(l client.Link) bool { return l.Link == link && l.Up })
 		}
 		switch {
 		case address == "" || len(m.status.Nodes) == 1:
@@ -80,7 +80,7 @@ func (m *model) fencePath(node string) line {
 	return soft.say("not known")
 }
 
-func (m *model) nodeDetail(n api.Node) []line {
+func (m *model) nodeDetail(n client.Node) []line {
 	lines := []line{strong.say(n.Name+" ").and(nodeState(n), soft.sayf("  %s since %s, version %s", n.State, moment(n.Since, m.now), n.Version))}
 	if n.Reason != "" {
 		lines = append(lines, plain.say(n.Reason))

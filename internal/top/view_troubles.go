@@ -3,29 +3,29 @@ package top
 import (
 	"fmt"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/health"
 )
 
 // troubles returns the verdict and then the lesser troubles. A daemon that is busy or of
 // an older version gives no verdict: its problems stand in, and nothing says that all is well.
-func (m *model) troubles() (all []api.Trouble) {
+func (m *model) troubles() (all []client.Trouble) {
 	if v := m.verdict.value; v != nil && m.now.Sub(m.verdict.came) < 2*liveTime && !m.belies(v) {
-		return append([]api.Trouble{v.Trouble}, v.Others...)
+		return append([]client.Trouble{v.Trouble}, v.Others...)
 	}
 	if all = health.Lines(m.problems()); len(all) == 0 {
-		return []api.Trouble{{Text: "The daemon has given no verdict yet."}}
+		return []client.Trouble{{Text: "The daemon has given no verdict yet."}}
 	}
 	return all
 }
 
 // belies tells whether the status, which may be newer, shows trouble where the verdict sees none.
-func (m *model) belies(v *api.Verdict) bool {
+func (m *model) belies(v *client.Verdict) bool {
 	return !health.IsProblem(v.Trouble) && len(m.problems()) > len(v.Others)
 }
 
 // problems returns those of the status. An older daemon sends only warnings.
-func (m *model) problems() []api.Warning {
+func (m *model) problems() []client.Warning {
 	if m.status.Level == "" {
 		return m.status.Warnings
 	}
@@ -46,21 +46,21 @@ func (m *model) troubleList() list {
 	return l
 }
 
-func levelMark(level api.Level) line {
+func levelMark(level client.Level) line {
 	switch level {
-	case api.LevelOK:
+	case client.LevelOK:
 		return good.say("● ")
-	case api.LevelDegraded:
+	case client.LevelDegraded:
 		return warn.say("▲ ")
-	case api.LevelFailing:
+	case client.LevelFailing:
 		return bad.say("■ ")
 	}
 	return blanks(2)
 }
 
-func troubleLines(t api.Trouble) []line {
+func troubleLines(t client.Trouble) []line {
 	text := strong
-	if t.Level == api.LevelFailing {
+	if t.Level == client.LevelFailing {
 		text = bad
 	}
 	lines := []line{levelMark(t.Level).and(text.say(t.Text))}

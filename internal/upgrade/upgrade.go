@@ -5,7 +5,7 @@ package upgrade
 import (
 	"fmt"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/ops"
@@ -40,7 +40,7 @@ type Finding struct {
 }
 
 // Check judges a cluster for this program, which is of the given version.
-func Check(version string, state *cluster.State, status *api.Status) *Report {
+func Check(version string, state *cluster.State, status *client.Status) *Report {
 	r := &Report{
 		Version: version, Format: cluster.Format, FormatInUse: state.FormatInUse(), Node: status.Node,
 		Nodes: []Node{}, Obstacles: []Finding{}, Notes: []Finding{},
@@ -88,7 +88,7 @@ func (r *Report) Left() []string {
 	return left
 }
 
-func (r *Report) checkNode(n api.Node, m *cluster.Member) {
+func (r *Report) checkNode(n client.Node, m *cluster.Member) {
 	upgraded := m.Version == r.Version && m.Format == r.Format
 	r.Nodes = append(r.Nodes, Node{Name: n.Name, State: n.State, Version: m.Version, Format: max(m.Format, 1), Upgraded: upgraded})
 	switch {
@@ -107,7 +107,7 @@ func (r *Report) checkNode(n api.Node, m *cluster.Member) {
 
 // checkPlan asks this version's scheduler what it would do as the leader. In a cluster
 // at rest, all that it would do is the upgrade's doing.
-func (r *Report) checkPlan(state *cluster.State, status *api.Status) {
+func (r *Report) checkPlan(state *cluster.State, status *client.Status) {
 	upgraded := *state
 	upgraded.Format = r.Format
 	state = upgraded.WithConfig(state.Config) // a format may change what the configuration means

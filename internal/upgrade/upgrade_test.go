@@ -4,38 +4,38 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 )
 
 func TestCheck(t *testing.T) {
-	configure := func(text string) func(*cluster.State, *api.Status) {
+	configure := func(text string) func(*cluster.State, *client.Status) {
 		cfg, err := config.Parse(config.Source{Name: "t.hcl", Text: []byte("cluster \"c\" { fencing = false }\n" + text)})
 		if err != nil {
 			t.Fatal(err)
 		}
-		return func(s *cluster.State, _ *api.Status) { s.Config = *cfg }
+		return func(s *cluster.State, _ *client.Status) { s.Config = *cfg }
 	}
-	for want, change := range map[string]func(*cluster.State, *api.Status){ // obstacles/notes
-		"/":                    func(*cluster.State, *api.Status) {},
-		"too-old/":             func(s *cluster.State, _ *api.Status) { s.Format = cluster.Format + 1 },
-		"no-quorum/":           func(_ *cluster.State, s *api.Status) { s.Quorate = false },
-		"stopping/":            func(_ *cluster.State, s *api.Status) { s.Stop = &api.Stop{} },
-		"node-unclean/":        func(_ *cluster.State, s *api.Status) { s.Nodes[1].State = "unclean" },
-		"node-changing/":       func(_ *cluster.State, s *api.Status) { s.Nodes[1].Reachable = false },
-		"starting/":            func(_ *cluster.State, s *api.Status) { s.Nodes[1].Starting = []string{"db"} },
+	for want, change := range map[string]func(*cluster.State, *client.Status){ // obstacles/notes
+		"/":                    func(*cluster.State, *client.Status) {},
+		"too-old/":             func(s *cluster.State, _ *client.Status) { s.Format = cluster.Format + 1 },
+		"no-quorum/":           func(_ *cluster.State, s *client.Status) { s.Quorate = false },
+		"stopping/":            func(_ *cluster.State, s *client.Status) { s.Stop = &client.Stop{} },
+		"node-unclean/":        func(_ *cluster.State, s *client.Status) { s.Nodes[1].State = "unclean" },
+		"node-changing/":       func(_ *cluster.State, s *client.Status) { s.Nodes[1].Reachable = false },
+		"starting/":            func(_ *cluster.State, s *client.Status) { s.Nodes[1].Starting = []string{"db"} },
 		"would-act/":           configure(`resource "db" { agent = "systemd:db" }`),
 		"unsafe-fence-device/": configure("fence_device \"sbd\" {\nagent = \"fence_sbd\"\nmeta = { target_role = \"stopped\" }\n}"),
-		"/node-off":            func(s *cluster.State, _ *api.Status) { s.Members[1].State = cluster.NodeOffline },
-		"/last-node":           func(s *cluster.State, _ *api.Status) { s.Members[1].Format = cluster.Format },
+		"/node-off":            func(s *cluster.State, _ *client.Status) { s.Members[1].State = cluster.NodeOffline },
+		"/last-node":           func(s *cluster.State, _ *client.Status) { s.Members[1].Format = cluster.Format },
 		"/configuration":       configure("fence_device \"power\" {\nagent = \"fence_lab\"\nhosts = [\"nobody\"]\nmeta = { target_role = \"stopped\" }\n}"),
 	} {
-		state, status := &cluster.State{}, &api.Status{Node: "a", Leader: "a", Quorate: true}
+		state, status := &cluster.State{}, &client.Status{Node: "a", Leader: "a", Quorate: true}
 		configure("")(state, status)
 		for _, name := range []string{"a", "b"} {
 			state.Members = append(state.Members, cluster.Member{Name: name, State: cluster.NodeOnline, Reported: true, Version: "1"})
-			status.Nodes = append(status.Nodes, api.Node{Name: name, State: "online", Reachable: true})
+			status.Nodes = append(status.Nodes, client.Node{Name: name, State: "online", Reachable: true})
 		}
 		change(state, status)
 		if r := Check("2", state, status); codes(r.Obstacles)+"/"+codes(r.Notes) != want {

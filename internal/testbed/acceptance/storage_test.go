@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -86,7 +86,7 @@ func TestDRBDStaleCopy(t *testing.T) {
 	on("host1", `echo newest >/srv/data/file; sync -f /srv/data; ha apply --yes /root/cluster.d`)
 	must(l.Cut(lab.Cut{Host: "host1", Direction: lab.Both})) // It boots when it is fenced, and is to stay away.
 	must(l.Crash("host1"))
-	_, err := l.Await(t.Context(), patience, "host1 is fenced", func(s *api.Status) bool { return s.Nodes[0].State == "offline" })
+	_, err := l.Await(t.Context(), patience, "host1 is fenced", func(s *client.Status) bool { return s.Nodes[0].State == "offline" })
 	must(err)
 	labtest.Holds(t, 30*time.Second, "the stale copy is not promoted", func() bool { return !r.isPrimary(t.Context(), "host2") })
 	said := on("host2", `ha status; ha explain mirror; ha explain data`)
@@ -97,7 +97,7 @@ func TestDRBDStaleCopy(t *testing.T) {
 	must(l.Heal(""))
 	must(l.Start("host1"))
 	r.awaitRedundancy()
-	_, err = l.Await(t.Context(), patience, "host1 serves its copy", func(s *api.Status) bool { return lab.PlaceOf(s, "data") == "host1" })
+	_, err = l.Await(t.Context(), patience, "host1 serves its copy", func(s *client.Status) bool { return lab.PlaceOf(s, "data") == "host1" })
 	must(err)
 	if got := on("host2", `ha resource move --wait 4m data host2 >&2; cat /srv/data/file`); got != "newest\n" {
 		t.Errorf("host2 has %q", got)

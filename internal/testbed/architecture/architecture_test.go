@@ -45,7 +45,7 @@ var mayImport = map[string][]string{
 	"agent":        {"cadence", "cluster", "core", "settings", "protect"},
 	"driver":       {"cluster", "core"},
 	"install":      {"crm", "daemon"},
-	"upgrade":      {"api", "client", "cluster", "ops", "scheduler"},
+	"upgrade":      {"client", "cluster", "ops", "scheduler"},
 	"sim":          {"cluster", "core", "scheduler", "client", "health", "status"},
 	// What would happen, and what has happened.
 	"readiness": {"cluster", "core", "scheduler", "settings"},
@@ -64,17 +64,17 @@ var mayImport = map[string][]string{
 	"api":    {"ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "settings", "timeline", "protect", "redact"},
 	"daemon": {"ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare"},
 	// The API checks and compares configurations.
-	"lab": {"api", "client"},                                               // a client of the clusters that it forms
-	"top": {"api", "client", "cluster", "health", "readiness", "timeline"}, // shows what the API answers
+	"lab": {"client"},                                               // a client of the clusters that it forms
+	"top": {"client", "cluster", "health", "readiness", "timeline"}, // shows what the API answers
 	// These run on labs.
-	"bench":       {"api", "client", "lab"},
-	"chaos":       {"api", "client", "lab"},
-	"conformance": {"api", "client", "cluster", "lab"},
+	"bench":       {"client", "lab"},
+	"chaos":       {"client", "lab"},
+	"conformance": {"client", "cluster", "lab"},
 	// Monitoring displays status and health. It does not depend on the API.
 	"alert":   {"cadence", "health", "status", "cluster", "core", "settings", "protect"},
 	"metrics": {"forecast", "health", "status", "client", "cluster", "core", "readiness", "settings", "timeline"},
 	// Pacemaker's tools: clients of the API that read and write CIBs.
-	"crm": {"api", "client", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
+	"crm": {"client", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
 	"cli": {"ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect", "redact"},

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 )
 
@@ -44,7 +44,7 @@ func measureSize(ctx context.Context, l *lab.Lab, s size, record func(what strin
 	if err := formWithService(ctx, l, "normal"); err != nil {
 		return err
 	}
-	if _, err := l.Await(ctx, lab.ServiceTimeout, "the service runs", func(s *api.Status) bool { return l.AllOnline(s) && lab.ServedBy(s) != "" }); err != nil {
+	if _, err := l.Await(ctx, lab.ServiceTimeout, "the service runs", func(s *client.Status) bool { return l.AllOnline(s) && lab.ServedBy(s) != "" }); err != nil {
 		return err
 	}
 	var many strings.Builder
@@ -53,8 +53,8 @@ func measureSize(ctx context.Context, l *lab.Lab, s size, record func(what strin
 	}
 	// A large status costs the machine time that the starts need, so it is seldom asked for.
 	seldom := max(100*time.Millisecond, time.Duration(s.resources)*time.Millisecond/3)
-	allRun := func(status *api.Status) bool {
-		return len(status.Resources) > s.resources && !slices.ContainsFunc(status.Resources, func(r api.Resource) bool { return r.State != "started" })
+	allRun := func(status *client.Status) bool {
+		return len(status.Resources) > s.resources && !slices.ContainsFunc(status.Resources, func(r client.Resource) bool { return r.State != "started" })
 	}
 	begun := time.Now()
 	if err := l.Apply(ctx, l.BaseConfig("normal")+lab.ServiceConfig(lab.ProcessServer)+many.String()); err != nil {
@@ -62,7 +62,7 @@ func measureSize(ctx context.Context, l *lab.Lab, s size, record func(what strin
 	}
 	home := ""
 	var disturbed error
-	status, err := l.AwaitEvery(ctx, lab.ServiceTimeout+4*s.start, seldom, "all run", func(status *api.Status) bool {
+	status, err := l.AwaitEvery(ctx, lab.ServiceTimeout+4*s.start, seldom, "all run", func(status *client.Status) bool {
 		if home == "" {
 			home = lab.ServedBy(status)
 		}
@@ -82,8 +82,8 @@ func measureSize(ctx context.Context, l *lab.Lab, s size, record func(what strin
 	if err := l.Crash(status.Leader); err != nil {
 		return err
 	}
-	noticed := func(n api.Node) bool { return n.Name == status.Leader && n.Since.After(begun) }
-	if _, err := l.AwaitEvery(ctx, lab.ServiceTimeout, seldom, "all run again", func(now *api.Status) bool {
+	noticed := func(n client.Node) bool { return n.Name == status.Leader && n.Since.After(begun) }
+	if _, err := l.AwaitEvery(ctx, lab.ServiceTimeout, seldom, "all run again", func(now *client.Status) bool {
 		return slices.ContainsFunc(now.Nodes, noticed) && allRun(now)
 	}); err != nil {
 		return err

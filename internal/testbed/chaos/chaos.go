@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 )
 
@@ -84,7 +84,7 @@ func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report
 	if err := l.Apply(ctx, config); err != nil {
 		return nil, err
 	}
-	well := func(s *api.Status) bool {
+	well := func(s *client.Status) bool {
 		return l.AllOnline(s) && lab.ServedBy(s) != "" && (o.RideOut || lab.PlaceOf(s, lab.GuestResource) != "")
 	}
 	if _, err := l.Await(ctx, recoveryTime, "the service and the guest run", well); err != nil {
@@ -135,7 +135,7 @@ func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report
 		// A node that has just been reached again may show for a moment what was before:
 		// the client has to be served, too.
 		served := writer.Acknowledged()
-		wellAndServed := func(s *api.Status) bool { return well(s) && writer.Acknowledged() > served }
+		wellAndServed := func(s *client.Status) bool { return well(s) && writer.Acknowledged() > served }
 		if _, err := l.AwaitEvery(ctx, recoveryTime, 200*time.Millisecond, "all is well", wellAndServed); err != nil {
 			if ctx.Err() != nil {
 				break

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -19,7 +19,7 @@ func TestChaosGuestMigrates(t *testing.T) {
 	}
 	moved := make(chan error, 1)
 	go func() {
-		_, err := l.Await(ctx, recoveryTime, "the guest runs", func(s *api.Status) bool { return lab.PlaceOf(s, "guest") != "" })
+		_, err := l.Await(ctx, recoveryTime, "the guest runs", func(s *client.Status) bool { return lab.PlaceOf(s, "guest") != "" })
 		if err == nil {
 			_, _, err = l.Output(ctx, "host1", "ha", "resource", "move", "guest")
 		}

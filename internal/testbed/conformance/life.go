@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/testbed/lab"
 )
@@ -102,16 +102,16 @@ func (l *life) start(ctx context.Context) error {
 	if l.Promoted == "" {
 		return l.settle(ctx)
 	}
-	return l.await(ctx, func(*api.Status) error { return l.onlyOn(ctx, l.Runs, l.hosts.Nodes()...) })
+	return l.await(ctx, func(*client.Status) error { return l.onlyOn(ctx, l.Runs, l.hosts.Nodes()...) })
 }
 
 // settle waits until cluster and hosts agree that it serves on one node, and notes which.
 func (l *life) settle(ctx context.Context) error { return l.settleOn(ctx, l.hosts.Nodes()...) }
 
 func (l *life) settleOn(ctx context.Context, nodes ...string) error {
-	return l.await(ctx, func(s *api.Status) error {
+	return l.await(ctx, func(s *client.Status) error {
 		r := primitive(s)
-		i := slices.IndexFunc(r.On, func(i api.Instance) bool {
+		i := slices.IndexFunc(r.On, func(i client.Instance) bool {
 			return i.Failed == "" && (l.Promoted == "" || i.Role == "promoted") && slices.Contains(nodes, i.Node)
 		})
 		if i < 0 || len(r.Starting) > 0 {
@@ -130,7 +130,7 @@ func (l *life) settleOn(ctx context.Context, nodes ...string) error {
 // monitor waits for the first result of the recurring monitor, which the metrics show.
 func (l *life) monitor(ctx context.Context) error {
 	sample := fmt.Sprintf(`ha_operation_duration_seconds{node=%q,operation="monitor",resource=%q}`, l.active, resource)
-	if err := l.await(ctx, func(*api.Status) error { return l.shell(ctx, l.active, "ha metrics | grep -F '"+sample+"'") }); err != nil {
+	if err := l.await(ctx, func(*client.Status) error { return l.shell(ctx, l.active, "ha metrics | grep -F '"+sample+"'") }); err != nil {
 		return err
 	}
 	return l.settle(ctx) // and that result was no failure
@@ -141,7 +141,7 @@ func (l *life) sabotage(ctx context.Context) error {
 	if err := l.shell(ctx, l.active, l.Break); err != nil {
 		return err
 	}
-	return l.await(ctx, func(s *api.Status) error {
+	return l.await(ctx, func(s *client.Status) error {
 		if !slices.ContainsFunc(s.Failures, l.provoked) {
 			return errors.New("the monitor notices nothing")
 		}
@@ -151,7 +151,7 @@ func (l *life) sabotage(ctx context.Context) error {
 
 // provoked tells whether a failure follows from the break: the monitor's, once, and that of the
 // demotion of a primary that is dead.
-func (l *life) provoked(f api.Failure) bool {
+func (l *life) provoked(f client.Failure) bool {
 	monitor := strings.HasPrefix(f.Operation, "monitor every") && f.Count == "1"
 	return f.Node == l.broken && (monitor || f.Operation == "demote" && f.RC == cluster.CodeNotRunning)
 }
@@ -168,7 +168,7 @@ func (l *life) stop(ctx context.Context) error {
 	if err := l.shell(ctx, l.active, "ha resource stop "+l.target()); err != nil {
 		return err
 	}
-	return l.await(ctx, func(s *api.Status) error {
+	return l.await(ctx, func(s *client.Status) error {
 		if r := primitive(s); len(r.On) > 0 {
 			return fmt.Errorf("it is %s on %s", r.State, r.On[0].Node)
 		}
@@ -177,11 +177,11 @@ func (l *life) stop(ctx context.Context) error {
 }
 
 // await repeats a check until it passes. Any failure that was not provoked ends the wait.
-func (l *life) await(ctx context.Context, check func(*api.Status) error) (last error) {
+func (l *life) await(ctx context.Context, check func(*client.Status) error) (last error) {
 	for ; ; time.Sleep(pause) {
 		s, err := l.hosts.ClusterStatus(ctx)
 		if err == nil {
-			if i := slices.IndexFunc(s.Failures, func(f api.Failure) bool { return !l.provoked(f) }); i >= 0 {
+			if i := slices.IndexFunc(s.Failures, func(f client.Failure) bool { return !l.provoked(f) }); i >= 0 {
 				return fmt.Errorf("%s failed on %s: %s", s.Failures[i].Operation, s.Failures[i].Node, s.Failures[i].Outcome)
 			}
 			err = check(s)
@@ -225,7 +225,7 @@ func (l *life) shell(ctx context.Context, node, script string) error {
 	return nil
 }
 
-func primitive(s *api.Status) api.Resource {
+func primitive(s *client.Status) client.Resource {
 	for _, r := range s.Resources {
 		if len(r.Members) > 0 {
 			r = r.Members[0]
@@ -234,5 +234,5 @@ func primitive(s *api.Status) api.Resource {
 			return r
 		}
 	}
-	return api.Resource{State: "not configured"}
+	return client.Resource{State: "not configured"}
 }

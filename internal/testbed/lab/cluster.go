@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 )
 
 // formTimeout bounds each step of the forming of a cluster.
@@ -44,7 +44,7 @@ func (l *Lab) Form(ctx context.Context, detection string) error {
 	if err := l.Apply(ctx, l.BaseConfig(detection)); err != nil {
 		return err
 	}
-	_, err = l.Await(ctx, formTimeout, "every node is online", func(s *api.Status) bool { return l.AllOnline(s) })
+	_, err = l.Await(ctx, formTimeout, "every node is online", func(s *client.Status) bool { return l.AllOnline(s) })
 	return err
 }
 
@@ -134,7 +134,7 @@ func (l *Lab) Apply(ctx context.Context, text string) error {
 }
 
 // ClusterStatus is the cluster's status as a node with quorum sees it.
-func (l *Lab) ClusterStatus(ctx context.Context) (*api.Status, error) {
+func (l *Lab) ClusterStatus(ctx context.Context) (*client.Status, error) {
 	var errs []error
 	for _, node := range l.Nodes() {
 		status, err := l.StatusOn(ctx, node)
@@ -152,7 +152,7 @@ func (l *Lab) ClusterStatus(ctx context.Context) (*api.Status, error) {
 
 // StatusOn asks one node. One whose daemon stands still does not answer: then another
 // is to be asked before long.
-func (l *Lab) StatusOn(ctx context.Context, node string) (*api.Status, error) {
+func (l *Lab) StatusOn(ctx context.Context, node string) (*client.Status, error) {
 	const patience = 5 * time.Second
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -160,7 +160,7 @@ func (l *Lab) StatusOn(ctx context.Context, node string) (*api.Status, error) {
 	if err != nil {
 		return nil, err
 	}
-	status := &api.Status{}
+	status := &client.Status{}
 	if err := json.Unmarshal([]byte(text), status); err != nil {
 		return nil, fmt.Errorf("read the status from %s: %w", node, err)
 	}
@@ -168,12 +168,12 @@ func (l *Lab) StatusOn(ctx context.Context, node string) (*api.Status, error) {
 }
 
 // Await waits until the cluster's status is as wanted.
-func (l *Lab) Await(ctx context.Context, limit time.Duration, what string, wanted func(*api.Status) bool) (*api.Status, error) {
+func (l *Lab) Await(ctx context.Context, limit time.Duration, what string, wanted func(*client.Status) bool) (*client.Status, error) {
 	return l.AwaitEvery(ctx, limit, 20*time.Millisecond, what, wanted)
 }
 
 // AwaitEvery is Await with an interval of its own, for when asking would disturb a measurement.
-func (l *Lab) AwaitEvery(ctx context.Context, limit, interval time.Duration, what string, wanted func(*api.Status) bool) (*api.Status, error) {
+func (l *Lab) AwaitEvery(ctx context.Context, limit, interval time.Duration, what string, wanted func(*client.Status) bool) (*client.Status, error) {
 	for deadline := time.Now().Add(limit); ; time.Sleep(interval) {
 		status, err := l.ClusterStatus(ctx)
 		if err == nil && wanted(status) {
@@ -192,7 +192,7 @@ func (l *Lab) AwaitEvery(ctx context.Context, limit, interval time.Duration, wha
 }
 
 // Describe says in a line what a status shows.
-func Describe(s *api.Status) string {
+func Describe(s *client.Status) string {
 	var parts []string
 	for _, n := range s.Nodes {
 		parts = append(parts, n.Name+" "+n.State)
@@ -209,7 +209,7 @@ func Describe(s *api.Status) string {
 // AllOnline reports whether every node of the lab is online and not in standby,
 // and nothing is being fenced.
 // Of three or more, three have to vote again: only then may any of them fail.
-func (l *Lab) AllOnline(s *api.Status) bool {
+func (l *Lab) AllOnline(s *client.Status) bool {
 	online, voters := 0, 0
 	for _, n := range s.Nodes {
 		if n.State == "online" && !n.Standby {
@@ -224,9 +224,9 @@ func (l *Lab) AllOnline(s *api.Status) bool {
 
 // PlaceOf returns the node on which a primitive is started, "" if there is none
 // or more than one.
-func PlaceOf(s *api.Status, id string) string {
-	var find func([]api.Resource) *api.Resource
-	find = func(all []api.Resource) *api.Resource {
+func PlaceOf(s *client.Status, id string) string {
+	var find func([]client.Resource) *client.Resource
+	find = func(all []client.Resource) *client.Resource {
 		for i := range all {
 			if all[i].ID == id {
 				return &all[i]
@@ -244,7 +244,7 @@ func PlaceOf(s *api.Status, id string) string {
 	return r.On[0].Node
 }
 
-func primitives(all []api.Resource) []string {
+func primitives(all []client.Resource) []string {
 	var ids []string
 	for _, r := range all {
 		if len(r.Members) == 0 {

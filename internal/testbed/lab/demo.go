@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 )
 
 // DemoStep is one thing that happened in a demonstration.
@@ -25,7 +25,7 @@ func (l *Lab) PrepareDemo(ctx context.Context, detection string, say func(string
 	if err := l.Apply(ctx, l.BaseConfig(detection)+ServiceConfig(WebServer)); err != nil {
 		return err
 	}
-	if _, err := l.Await(ctx, ServiceTimeout, "the web site runs", func(s *api.Status) bool { return ServedBy(s) != "" }); err != nil {
+	if _, err := l.Await(ctx, ServiceTimeout, "the web site runs", func(s *client.Status) bool { return ServedBy(s) != "" }); err != nil {
 		return err
 	}
 	say(fmt.Sprintf("the web site answers at http://%s after %.1f s", ServiceTarget, time.Since(begun).Seconds()))
@@ -64,19 +64,19 @@ type demoStep struct {
 	announce string
 	majority bool // it needs nodes that outvote the one that it happens to
 	act      func(active string) error
-	done     func(s *api.Status, active string) bool
+	done     func(s *client.Status, active string) bool
 	tell     func(o Outage) string
 	undo     func(active string) error
 }
 
 // moved: the service runs on another node than before.
-func moved(s *api.Status, active string) bool {
+func moved(s *client.Status, active string) bool {
 	node := ServedBy(s)
 	return node != "" && node != active
 }
 
 // stayed: the service runs where it was.
-func stayed(s *api.Status, active string) bool { return ServedBy(s) == active }
+func stayed(s *client.Status, active string) bool { return ServedBy(s) == active }
 
 func (l *Lab) demoSteps(ctx context.Context) []demoStep {
 	heal := func(string) error { return l.Heal("") }
@@ -84,7 +84,7 @@ func (l *Lab) demoSteps(ctx context.Context) []demoStep {
 		{
 			name: "server killed", announce: "killing the web server's process",
 			act:  func(active string) error { return l.KillServer(ctx, active, ServiceTarget.Port()) },
-			done: func(s *api.Status, _ string) bool { return ServedBy(s) != "" },
+			done: func(s *client.Status, _ string) bool { return ServedBy(s) != "" },
 			tell: func(o Outage) string {
 				if o.To == o.From {
 					return "the web server on " + o.From + " was killed; it was started again there"

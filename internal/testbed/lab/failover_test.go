@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -29,7 +29,7 @@ func formCluster(t *testing.T, detection string) *lab.Lab {
 	return l
 }
 
-func await(t *testing.T, l *lab.Lab, what string, wanted func(*api.Status) bool) *api.Status {
+func await(t *testing.T, l *lab.Lab, what string, wanted func(*client.Status) bool) *client.Status {
 	t.Helper()
 	status, err := l.Await(t.Context(), patience, what, wanted)
 	must(t, err)
@@ -37,17 +37,17 @@ func await(t *testing.T, l *lab.Lab, what string, wanted func(*api.Status) bool)
 }
 
 // awaitWhole waits until every node is online and the service runs.
-func awaitWhole(t *testing.T, l *lab.Lab) *api.Status {
+func awaitWhole(t *testing.T, l *lab.Lab) *client.Status {
 	t.Helper()
-	return await(t, l, "every node is online and the service runs", func(s *api.Status) bool {
+	return await(t, l, "every node is online and the service runs", func(s *client.Status) bool {
 		return l.AllOnline(s) && lab.ServedBy(s) != ""
 	})
 }
 
 // awaitElsewhere waits until the service runs on another node than this one.
-func awaitElsewhere(t *testing.T, l *lab.Lab, than string) *api.Status {
+func awaitElsewhere(t *testing.T, l *lab.Lab, than string) *client.Status {
 	t.Helper()
-	return await(t, l, "the service runs elsewhere than on "+than, func(s *api.Status) bool {
+	return await(t, l, "the service runs elsewhere than on "+than, func(s *client.Status) bool {
 		node := lab.ServedBy(s)
 		return node != "" && node != than
 	})
@@ -105,9 +105,9 @@ func servers(t *testing.T, l *lab.Lab) []string {
 // awaitPlace waits until the service runs where the cluster says, and checks that it
 // runs nowhere else. A node that has just been reached again may show for a moment
 // what was before, and what it gave up by itself the others learn from its report.
-func awaitPlace(t *testing.T, l *lab.Lab) *api.Status {
+func awaitPlace(t *testing.T, l *lab.Lab) *client.Status {
 	t.Helper()
-	var s *api.Status
+	var s *client.Status
 	labtest.Eventually(t, patience, "the service is where the cluster says", func() bool {
 		s = awaitWhole(t, l)
 		found := servers(t, l)
@@ -126,7 +126,7 @@ func moveTo(t *testing.T, l *lab.Lab, node string) {
 		return
 	}
 	labtest.Output(t, l, node, "ha", "resource", "move", "site", node)
-	await(t, l, "the service runs on "+node, func(s *api.Status) bool { return lab.ServedBy(s) == node })
+	await(t, l, "the service runs on "+node, func(s *client.Status) bool { return lab.ServedBy(s) == node })
 }
 
 func otherThan(l *lab.Lab, nodes ...string) string {
@@ -358,9 +358,9 @@ location "slow-there" {
 	}
 	labtest.Eventually(t, patience, "the start runs", func() bool { return runs(runner) > 0 })
 	must(t, l.Crash(s.Leader))
-	await(t, l, "another node leads", func(now *api.Status) bool { return now.Leader != s.Leader })
+	await(t, l, "another node leads", func(now *client.Status) bool { return now.Leader != s.Leader })
 	must(t, os.WriteFile(l.HostDir(runner, "tmp", "go"), nil, 0o644))
-	await(t, l, "the slow resource is started", func(s *api.Status) bool { return lab.PlaceOf(s, "slow") == runner })
+	await(t, l, "the slow resource is started", func(s *client.Status) bool { return lab.PlaceOf(s, "slow") == runner })
 	for _, node := range l.Nodes() {
 		want := 0
 		if node == runner {

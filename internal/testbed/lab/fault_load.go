@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"syscall"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 )
 
 // load is a program of load.go that burdens a host. It is a child of the supervisor, so
@@ -38,7 +38,7 @@ func (h *host) startLoad(f Fault) error {
 	var err error
 	switch groups := h.lab.controllers.of(h.Name); f.Kind {
 	case Readers:
-		socket := fmt.Sprintf("/proc/%d/root%s", h.running.init.Process.Pid, api.SocketPath("/"))
+		socket := fmt.Sprintf("/proc/%d/root%s", h.running.init.Process.Pid, client.SocketPath("/"))
 		l.stop, err = h.runLoad(nil, faceReaders, strconv.Itoa(f.Number), socket)
 	case BusyCPU:
 		init := h.running.init.Process.Pid

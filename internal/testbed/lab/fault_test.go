@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -124,10 +124,10 @@ func TestMemoryLeak(t *testing.T) {
 
 // countClients stands in for the API: it notes each request in /tmp/requests, and answers none.
 func countClients() error {
-	if err := os.MkdirAll(filepath.Dir(api.SocketPath("/")), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Dir(client.SocketPath("/")), 0o755); err != nil {
 		return err
 	}
-	listener, err := net.Listen("unix", api.SocketPath("/"))
+	listener, err := net.Listen("unix", client.SocketPath("/"))
 	if err != nil {
 		return err
 	}

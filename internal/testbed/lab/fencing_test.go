@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
@@ -48,17 +48,17 @@ func fencings(t *testing.T, l *lab.Lab, host string) (list []cluster.Fencing) {
 	return list
 }
 
-func deviceOf(s *api.Status, id string) api.Device {
+func deviceOf(s *client.Status, id string) client.Device {
 	for _, d := range s.Devices {
 		if d.ID == id {
 			return d
 		}
 	}
-	return api.Device{}
+	return client.Device{}
 }
 
-func warned(s *api.Status, code, text string) bool {
-	return slices.ContainsFunc(s.Warnings, func(w api.Warning) bool { return w.Code == code && strings.Contains(w.Text, text) })
+func warned(s *client.Status, code, text string) bool {
+	return slices.ContainsFunc(s.Warnings, func(w client.Warning) bool { return w.Code == code && strings.Contains(w.Text, text) })
 }
 
 // Fencing with more than one power switch, on real hosts: a device that stops
@@ -93,7 +93,7 @@ fence_device "far" {
 	must(t, l.Apply(t.Context(), clusterBlock(l, "")+far+service))
 	awaitWhole(t, l)
 
-	s := await(t, l, "the device is watched and has listed its hosts", func(s *api.Status) bool {
+	s := await(t, l, "the device is watched and has listed its hosts", func(s *client.Status) bool {
 		d := deviceOf(s, "far")
 		return d.State == "works" && len(d.Fences) == 3 && slices.Equal(d.Watched, []string{"host3"})
 	})
@@ -117,7 +117,7 @@ fence_device "far" {
 
 	// It stops working while nobody needs it.
 	labtest.Output(t, l, "host3", "touch", "/run/lab-broken")
-	await(t, l, "the status tells that the device does not work", func(s *api.Status) bool {
+	await(t, l, "the status tells that the device does not work", func(s *client.Status) bool {
 		return deviceOf(s, "far").State == "fails" && warned(s, "fence-device", "login")
 	})
 	if events := labtest.Output(t, l, "host1", "ha", "events"); !strings.Contains(events, "fence device far does not work") {
@@ -125,7 +125,7 @@ fence_device "far" {
 	}
 	labtest.Output(t, l, "host3", "rm", "/run/lab-broken")
 	labtest.Output(t, l, "host1", "ha", "resource", "cleanup", "far")
-	await(t, l, "the device works again", func(s *api.Status) bool {
+	await(t, l, "the device works again", func(s *client.Status) bool {
 		return deviceOf(s, "far").State == "works" && !warned(s, "fence-device", "")
 	})
 
@@ -135,13 +135,13 @@ fence_device "far" {
 	}
 	stuck := "\nresource \"stuck\" {\n  agent = \"ocf:test:stuck\"\n}\n"
 	must(t, l.Apply(t.Context(), clusterBlock(l, "")+far+service+stuck))
-	s = await(t, l, "it runs", func(s *api.Status) bool { return lab.PlaceOf(s, "stuck") != "" })
+	s = await(t, l, "it runs", func(s *client.Status) bool { return lab.PlaceOf(s, "stuck") != "" })
 	victim = lab.PlaceOf(s, "stuck")
 	before = boots(t, l)[victim]
 	labtest.Output(t, l, victim, "touch", "/run/stuck")
 	labtest.Output(t, l, s.Leader, "ha", "node", "standby", victim)
 	labtest.Eventually(t, patience, victim+" is fenced, since the stop failed", func() bool { return boots(t, l)[victim] > before })
-	s = await(t, l, "it runs elsewhere", func(s *api.Status) bool {
+	s = await(t, l, "it runs elsewhere", func(s *client.Status) bool {
 		node := lab.PlaceOf(s, "stuck")
 		return node != "" && node != victim
 	})
@@ -151,7 +151,7 @@ fence_device "far" {
 	// What needs unfencing waits for it.
 	disk := fmt.Sprintf("\nfence_device \"disk\" {\n  agent = \"fence_disk\"\n  hosts = [%q, %q, %q]\n}\n", "host1", "host2", "host3")
 	must(t, l.Apply(t.Context(), clusterBlock(l, "")+far+disk+service))
-	await(t, l, "the status tells whose unfencing failed", func(s *api.Status) bool {
+	await(t, l, "the status tells whose unfencing failed", func(s *client.Status) bool {
 		return lab.ServedBy(s) == "" && deviceOf(s, "disk").Unfences && warned(s, "unfencing", "no reservation")
 	})
 	if found := servers(t, l); len(found) != 0 {

@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -69,7 +69,7 @@ func (g *grey) unplug(host string) {
 // watch lets a fault last, or gives the cluster time to do what it must not.
 func (g *grey) watch(long time.Duration) { time.Sleep(long) }
 
-func fencingUnderWay(s *api.Status) bool { return len(s.Fencings) > 0 }
+func fencingUnderWay(s *client.Status) bool { return len(s.Fencings) > 0 }
 
 // served waits until the client gets answers.
 func (g *grey) served() {
@@ -200,7 +200,7 @@ func (g *grey) lookFor(pattern string, long time.Duration) func(goal time.Durati
 
 // problems returns the warnings and the nodes' reasons in a node's status, if it answers.
 func problems(ctx context.Context, l *lab.Lab, node string) (texts []string) {
-	var s api.Status
+	var s client.Status
 	if text, _, _ := l.Output(ctx, node, "ha", "status", "--json"); json.Unmarshal([]byte(text), &s) != nil {
 		return nil
 	}

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -161,7 +161,7 @@ func TestWatchdogPaused(t *testing.T) {
 func TestWatchdogWithWitness(t *testing.T) {
 	l := formWatched(t, lab.Spec{Nodes: 3, Links: 2, Witness: true})
 	for range 2 {
-		s := await(t, l, "two nodes and the witness vote", func(s *api.Status) bool {
+		s := await(t, l, "two nodes and the witness vote", func(s *client.Status) bool {
 			return l.AllOnline(s) && len(voters(s)) == 3 && lab.ServedBy(s) != ""
 		})
 		active := lab.ServedBy(s)

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/acceptance"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
@@ -106,7 +106,7 @@ func TestKernelResets(t *testing.T) {
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1, Witness: true, Watchdog: true, Kernel: labtest.Kernel(t)})
 	must(t, l.Form(t.Context(), "patient"))
 	awaitServed := func(t *testing.T) string {
-		s, err := l.Await(t.Context(), kernelPatience, "all are online, and the service runs", func(s *api.Status) bool {
+		s, err := l.Await(t.Context(), kernelPatience, "all are online, and the service runs", func(s *client.Status) bool {
 			return l.AllOnline(s) && lab.ServedBy(s) != ""
 		})
 		must(t, err)

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -16,7 +16,7 @@ func TestSeventeenNodes(t *testing.T) {
 	l := labtest.Up(t, lab.Spec{Nodes: 17, Links: 1})
 	must(t, l.Form(t.Context(), "patient"))
 	must(t, l.Apply(t.Context(), strings.Replace(clusterBlock(l, ""), "normal", "patient", 1)+lab.ServiceConfig(lab.ProcessServer)))
-	s := await(t, l, "seven vote", func(s *api.Status) bool { return l.AllOnline(s) && len(voters(s)) == 7 && lab.ServedBy(s) != "" })
+	s := await(t, l, "seven vote", func(s *client.Status) bool { return l.AllOnline(s) && len(voters(s)) == 7 && lab.ServedBy(s) != "" })
 	lost := otherThan(l, voters(s)...)
 	asked := otherThan(l, append(voters(s), lost)...)
 	ha := func(args ...string) string {
@@ -30,8 +30,8 @@ func TestSeventeenNodes(t *testing.T) {
 	for _, voter := range voters(s) {
 		must(t, l.Cut(lab.Cut{Host: lost, Peer: voter, Direction: lab.Both}))
 	}
-	await(t, l, "it is lost", func(s *api.Status) bool {
-		return slices.ContainsFunc(s.Nodes, func(n api.Node) bool { return n.Name == lost && n.State == "unclean" })
+	await(t, l, "it is lost", func(s *client.Status) bool {
+		return slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.Name == lost && n.State == "unclean" })
 	})
 	labtest.Eventually(t, patience, "a satellite objects", func() bool {
 		said := ha("fence", "confirm", "--yes", lost)

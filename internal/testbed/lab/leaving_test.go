@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -65,7 +65,7 @@ func TestLastHostOfAStoppedCluster(t *testing.T) {
 	if !strings.Contains(out, "left out: host3") || !strings.Contains(out, "what host3 agreed to") {
 		t.Errorf("ha quorum force says %q", out)
 	}
-	await(t, l, "the service runs on one of them", func(s *api.Status) bool { return slices.Contains([]string{"host1", "host2"}, lab.ServedBy(s)) })
+	await(t, l, "the service runs on one of them", func(s *client.Status) bool { return slices.Contains([]string{"host1", "host2"}, lab.ServedBy(s)) })
 }
 
 // One command stops all, and any two hosts start the cluster again, without a shot.
@@ -83,7 +83,7 @@ func TestStopTheCluster(t *testing.T) {
 	}
 	must(t, l.Start("host1"))
 	must(t, l.Start("host3"))
-	await(t, l, "two of them serve", func(s *api.Status) bool { return lab.ServedBy(s) != "" })
+	await(t, l, "two of them serve", func(s *client.Status) bool { return lab.ServedBy(s) != "" })
 	must(t, l.Start("host2"))
 	before := boots(t, l)
 	awaitWhole(t, l)
@@ -112,7 +112,7 @@ func TestHostOfAFormerCluster(t *testing.T) {
 	join := token[slices.Index(token, "join"):]
 	labtest.Output(t, l, "host2", append([]string{"ha", "join", join[1], "--token", join[3], "--daemon"}, links(2)...)...)
 	must(t, l.Apply(t.Context(), "cluster \"successor\" {\n}\n"+powerOfEach([]string{"host1", "host2"}, nil)+lab.ServiceConfig(lab.ProcessServer)))
-	await(t, l, "the new cluster serves", func(s *api.Status) bool { return lab.ServedBy(s) != "" })
+	await(t, l, "the new cluster serves", func(s *client.Status) bool { return lab.ServedBy(s) != "" })
 	before := boots(t, l)
 	must(t, l.Start("host3"))
 	labtest.Eventually(t, patience, "both sides say what is wrong", func() bool {

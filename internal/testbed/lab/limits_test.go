@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
@@ -96,7 +96,7 @@ fence_device "slow" {
 	}
 	two := crashTwo()
 	var held string // the one that waits
-	s := await(t, l, "an alarm tells that only one is fenced at a time", func(s *api.Status) bool {
+	s := await(t, l, "an alarm tells that only one is fenced at a time", func(s *client.Status) bool {
 		events := labtest.Output(t, l, s.Leader, "ha", "events", "--last", "100")
 		for _, node := range two {
 			if strings.Contains(events, node+" is not fenced: at most 1 nodes") {
@@ -133,7 +133,7 @@ fence_device "power" {
   params = { pcmk_host_check = "status" }
 }
 `)
-	await(t, l, "the device has told whom it knows", func(s *api.Status) bool {
+	await(t, l, "the device has told whom it knows", func(s *client.Status) bool {
 		d := deviceOf(s, "power")
 		return d.Check == "status" && len(d.Fences) == 3
 	})
@@ -187,7 +187,7 @@ printf 'action=on\nplug=%s\n' $plug | fence_lab;;`))
 		devices += fmt.Sprintf("\nfencing_level %q {\n  level   = 1\n  devices = [\"strip-a\", \"strip-b\"]\n}\n", node)
 	}
 	must(t, l.Apply(t.Context(), clusterBlock(l, "")+devices+lab.ServiceConfig(lab.ProcessServer)))
-	await(t, l, "it is known what the devices can do", func(s *api.Status) bool {
+	await(t, l, "it is known what the devices can do", func(s *client.Status) bool {
 		return lab.ServedBy(s) != "" && len(deviceOf(s, "strip-a").Fences) == 3 && len(deviceOf(s, "strip-b").Fences) == 3
 	})
 	shared(t, l, "flaky-b", true)

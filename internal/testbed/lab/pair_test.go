@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -63,7 +63,7 @@ func cutPair(t *testing.T, l *lab.Lab) (fenced string) {
 }
 
 // voters lists the nodes that vote.
-func voters(s *api.Status) []string {
+func voters(s *client.Status) []string {
 	var names []string
 	for _, n := range s.Nodes {
 		if n.Voter {
@@ -84,7 +84,7 @@ func TestPairCrash(t *testing.T) {
 		t.Logf("crash of %s, leader %s", victim, s.Leader)
 		must(t, l.Crash(victim))
 		movedFrom(t, l, victim, before)
-		after := await(t, l, "both vote again", func(s *api.Status) bool { return l.AllOnline(s) && len(voters(s)) == 2 })
+		after := await(t, l, "both vote again", func(s *client.Status) bool { return l.AllOnline(s) && len(voters(s)) == 2 })
 		if after.Lineage == s.Lineage {
 			t.Errorf("the survivor of %s went on in the same history", victim)
 		}
@@ -146,7 +146,7 @@ func TestPairWithoutWorkingFenceDevice(t *testing.T) {
 		t.Fatalf("the service is on %v though %s is not known to be off", found, active)
 	}
 	labtest.Output(t, l, other, "ha", "quorum", "force", "--yes")
-	await(t, l, "the service runs on "+other, func(s *api.Status) bool { return lab.ServedBy(s) == other })
+	await(t, l, "the service runs on "+other, func(s *client.Status) bool { return lab.ServedBy(s) == other })
 	if _, stderr, err := l.Output(t.Context(), other, "ha", "quorum", "force", "--yes"); err == nil || !strings.Contains(stderr, "there is quorum") {
 		t.Errorf("quorum was forced where there is: %s", stderr)
 	}
@@ -161,7 +161,7 @@ func TestPairWithoutWorkingFenceDevice(t *testing.T) {
 func TestPairBootsAlone(t *testing.T) {
 	l := formWith(t, 2, "", powerOfEach([]string{"host1", "host2"}, nil))
 	must(t, l.Crash("host1"))
-	await(t, l, "the service runs on host2", func(s *api.Status) bool { return lab.ServedBy(s) == "host2" })
+	await(t, l, "the service runs on host2", func(s *client.Status) bool { return lab.ServedBy(s) == "host2" })
 	// The survivor goes too, and the first to boot is the one with the old history.
 	must(t, l.Crash("host2"))
 	must(t, l.Start("host1"))
@@ -179,14 +179,14 @@ func TestPairBootsAlone(t *testing.T) {
 func TestPairTwoHistories(t *testing.T) {
 	l := formWith(t, 2, "  fencing_action = \"off\"\n", powerOfEach([]string{"host1", "host2"}, nil))
 	must(t, l.Crash("host1"))
-	await(t, l, "the service runs on host2", func(s *api.Status) bool { return lab.ServedBy(s) == "host2" })
+	await(t, l, "the service runs on host2", func(s *client.Status) bool { return lab.ServedBy(s) == "host2" })
 	must(t, l.Crash("host2"))
 	must(t, l.Start("host1"))
 	labtest.Eventually(t, patience, "host1 is forced", func() bool {
 		_, _, err := l.Output(t.Context(), "host1", "ha", "quorum", "force", "--yes")
 		return err == nil
 	})
-	await(t, l, "the service runs on host1", func(s *api.Status) bool { return lab.ServedBy(s) == "host1" })
+	await(t, l, "the service runs on host1", func(s *client.Status) bool { return lab.ServedBy(s) == "host1" })
 	must(t, l.Start("host2"))
 	labtest.Eventually(t, patience, "host2 says that there are two histories", func() bool {
 		stdout, _, err := l.Output(t.Context(), "host2", "ha", "status")
@@ -202,6 +202,6 @@ func TestPairTwoHistories(t *testing.T) {
 	_, join, _ := strings.Cut(strings.TrimSpace(token), "ha join ")
 	args := append([]string{"ha", "join"}, strings.Fields(join)...)
 	labtest.Output(t, l, "host2", append(args, "--link", lab.Address(2, 1).String(), "--link", lab.Address(2, 2).String(), "--daemon")...)
-	await(t, l, "both vote again", func(s *api.Status) bool { return l.AllOnline(s) && len(voters(s)) == 2 && lab.ServedBy(s) != "" })
+	await(t, l, "both vote again", func(s *client.Status) bool { return l.AllOnline(s) && len(voters(s)) == 2 && lab.ServedBy(s) != "" })
 	awaitPlace(t, l)
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab/labtest"
 )
 
@@ -28,8 +28,8 @@ clone "states" {
 }
 `))
 	var promoted string
-	leads := func(other string) func(*api.Status) bool {
-		return func(s *api.Status) bool {
+	leads := func(other string) func(*client.Status) bool {
+		return func(s *client.Status) bool {
 			for _, r := range s.Resources {
 				for _, m := range r.Members {
 					for _, i := range m.On {

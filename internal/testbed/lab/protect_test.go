@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -31,7 +31,7 @@ resource "web" {
 }`))
 	const daemon = `$(pgrep -ofx '(/usr/sbin/)?ha daemon')`
 	check := func(when string) {
-		await(t, l, "the service runs", func(s *api.Status) bool { return len(s.Resources) == 1 && s.Resources[0].State == "started" })
+		await(t, l, "the service runs", func(s *client.Status) bool { return len(s.Resources) == 1 && s.Resources[0].State == "started" })
 		niceness := func(pid string) string { // of all threads
 			return sh(`cut -d' ' -f19 /proc/` + pid + `/task/*/stat 2>/dev/null | sort -u`)
 		}

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -126,13 +126,13 @@ func TestForcedQuorum(t *testing.T) {
 	if !strings.Contains(out, "host2") || !strings.Contains(out, "host3") {
 		t.Errorf("it does not say who counts as off: %s", out)
 	}
-	after := await(t, l, "host1 serves alone", func(s *api.Status) bool { return lab.ServedBy(s) == "host1" })
+	after := await(t, l, "host1 serves alone", func(s *client.Status) bool { return lab.ServedBy(s) == "host1" })
 	if after.Lineage == before.Lineage {
 		t.Error("it goes on in the same history")
 	}
 	must(t, l.Start("host2"))
 	must(t, l.Start("host3"))
-	s := await(t, l, "three vote again", func(s *api.Status) bool { return l.AllOnline(s) && len(voters(s)) == 3 })
+	s := await(t, l, "three vote again", func(s *client.Status) bool { return l.AllOnline(s) && len(voters(s)) == 3 })
 	for _, node := range l.Nodes() {
 		if text := labtest.Output(t, l, node, "ha", "status", "--json"); !strings.Contains(text, s.Lineage) {
 			t.Errorf("%s has another history than %s:\n%s", node, s.Lineage, text)
@@ -159,7 +159,7 @@ func pausedKeeps(t *testing.T, l *lab.Lab, pause, resume func(host string) error
 	active := lab.ServedBy(awaitWhole(t, l))
 	before, pid := boots(t, l), serverPID(t, l, active)
 	must(t, pause(active))
-	await(t, l, active+" is lost", func(s *api.Status) bool {
+	await(t, l, active+" is lost", func(s *client.Status) bool {
 		for _, n := range s.Nodes {
 			if n.Name == active {
 				return n.State == "unclean"

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/health"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
@@ -25,14 +25,14 @@ systemctl daemon-reload`)
 	must(t, l.Form(t.Context(), "patient"))
 	apply := func(resources string) error { return l.Apply(t.Context(), l.BaseConfig("patient")+resources) }
 	ha := func(t *testing.T, args string) string { return labtest.Shell(t, l, "host1", "ha "+args) }
-	await := func(t *testing.T, what string, condition func(*api.Status) bool) {
+	await := func(t *testing.T, what string, condition func(*client.Status) bool) {
 		t.Helper()
 		_, err := l.Await(t.Context(), 2*time.Minute, what, condition)
 		must(t, err)
 	}
-	warns := func(code, text string) func(*api.Status) bool {
-		return func(s *api.Status) bool {
-			return slices.ContainsFunc(s.Warnings, func(w api.Warning) bool { return w.Code == code && strings.Contains(w.Text, text) })
+	warns := func(code, text string) func(*client.Status) bool {
+		return func(s *client.Status) bool {
+			return slices.ContainsFunc(s.Warnings, func(w client.Warning) bool { return w.Code == code && strings.Contains(w.Text, text) })
 		}
 	}
 
@@ -61,8 +61,8 @@ systemctl daemon-reload`)
 	})
 
 	const app = "resource \"app\" { agent = \"systemd:app\" }\nlocation \"home\" {\n  resource = \"app\"\n  node     = \"host2\"\n  score    = infinity\n}\n"
-	on := func(id, host string) func(*api.Status) bool {
-		return func(s *api.Status) bool { return lab.PlaceOf(s, id) == host }
+	on := func(id, host string) func(*client.Status) bool {
+		return func(s *client.Status) bool { return lab.PlaceOf(s, id) == host }
 	}
 	t.Run("a crash loop", func(t *testing.T) {
 		labtest.Shell(t, l, "host2", "touch /etc/broken")
@@ -77,7 +77,7 @@ systemctl daemon-reload`)
 		labtest.Shell(t, l, "host2", "rm /etc/broken")
 		await(t, "it runs on the last node", on("app", "host2"))
 		ha(t, "resource cleanup app; ha node online host1")
-		await(t, "a cleanup ends the warning", func(s *api.Status) bool { return !warns(health.CrashLoop, "")(s) })
+		await(t, "a cleanup ends the warning", func(s *client.Status) bool { return !warns(health.CrashLoop, "")(s) })
 	})
 
 	t.Run("a slow stop", func(t *testing.T) {

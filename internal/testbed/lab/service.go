@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 )
 
 // The service that demonstration and measurement protect: an address and a web
@@ -46,7 +46,7 @@ var ProcessServer = fmt.Sprintf(`  agent  = "ha:process"
 `, ServerProgram, ServiceTarget.Port(), ServiceTarget.Port())
 
 // ServedBy returns the node that runs the whole service, "" if none does.
-func ServedBy(s *api.Status) string {
+func ServedBy(s *client.Status) string {
 	node := PlaceOf(s, ServiceServer)
 	if node != PlaceOf(s, ServiceAddress) {
 		return ""
@@ -75,9 +75,9 @@ const ServiceTimeout = 60 * time.Second
 
 // measure lets a client ask the service while act happens to the node that runs
 // it, until done holds of the status and the client is answered again.
-func (l *Lab) measure(ctx context.Context, act func(active string) error, done func(s *api.Status, active string) bool) (Outage, error) {
+func (l *Lab) measure(ctx context.Context, act func(active string) error, done func(s *client.Status, active string) bool) (Outage, error) {
 	var o Outage
-	before, err := l.Await(ctx, ServiceTimeout, "every node is online and the service runs", func(s *api.Status) bool {
+	before, err := l.Await(ctx, ServiceTimeout, "every node is online and the service runs", func(s *client.Status) bool {
 		return l.AllOnline(s) && ServedBy(s) != ""
 	})
 	if err != nil {
@@ -97,7 +97,7 @@ func (l *Lab) measure(ctx context.Context, act func(active string) error, done f
 		return o, err
 	}
 	// Asking costs the machine time that the failover needs, so seldom.
-	after, err := l.AwaitEvery(ctx, ServiceTimeout, 250*time.Millisecond, "the service is back", func(s *api.Status) bool { return done(s, o.From) })
+	after, err := l.AwaitEvery(ctx, ServiceTimeout, 250*time.Millisecond, "the service is back", func(s *client.Status) bool { return done(s, o.From) })
 	if err != nil {
 		return o, err
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -63,7 +63,7 @@ func TestShrinkToOneAndGrowBack(t *testing.T) {
 		gone = slices.DeleteFunc(slices.Clone(gone), func(n string) bool { return n == node })
 		awaitLeft(t, l, gone)
 	}
-	s := await(t, l, "five nodes vote again", func(s *api.Status) bool { return l.AllOnline(s) && len(voters(s)) == 5 })
+	s := await(t, l, "five nodes vote again", func(s *client.Status) bool { return l.AllOnline(s) && len(voters(s)) == 5 })
 	if got := lab.ServedBy(s); got != last {
 		t.Errorf("the service is on %q, not on %s", got, last)
 	}
@@ -84,9 +84,9 @@ func TestShrinkToOneAndGrowBack(t *testing.T) {
 
 // awaitLeft waits until all but the nodes that are gone are online, those count as
 // off, and no more than the others vote.
-func awaitLeft(t *testing.T, l *lab.Lab, gone []string) *api.Status {
+func awaitLeft(t *testing.T, l *lab.Lab, gone []string) *client.Status {
 	t.Helper()
-	return await(t, l, "the others go on", func(s *api.Status) bool {
+	return await(t, l, "the others go on", func(s *client.Status) bool {
 		for _, n := range s.Nodes {
 			if left := !slices.Contains(gone, n.Name); left != (n.State == "online") || !left && (n.State != "offline" || n.Voter) {
 				return false

@@ -4,15 +4,15 @@ import (
 	"slices"
 	"testing"
 
-	"linuxha/internal/api"
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
 
 // awaitVoters waits until just these nodes vote and the service runs.
-func awaitVoters(t *testing.T, l *lab.Lab, want ...string) *api.Status {
+func awaitVoters(t *testing.T, l *lab.Lab, want ...string) *client.Status {
 	t.Helper()
-	return await(t, l, "the voters are as they should be", func(s *api.Status) bool {
+	return await(t, l, "the voters are as they should be", func(s *client.Status) bool {
 		return slices.Equal(voters(s), want) && len(s.Fencings) == 0 && lab.ServedBy(s) != ""
 	})
 }
@@ -42,8 +42,8 @@ func TestWitness(t *testing.T) {
 			must(t, l.Crash(active))
 			awaitVoters(t, l, other)
 			must(t, l.Crash("host3"))
-			await(t, l, "the witness is off", func(s *api.Status) bool {
-				return slices.ContainsFunc(s.Nodes, func(n api.Node) bool { return n.Name == "host3" && n.State == "offline" })
+			await(t, l, "the witness is off", func(s *client.Status) bool {
+				return slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.Name == "host3" && n.State == "offline" })
 			})
 		}
 		if s := awaitVoters(t, l, other); lab.ServedBy(s) != other {
@@ -72,8 +72,10 @@ fence_device "power" {
   agent = "fence_lab"
 }
 `)
-	seven := func(s *api.Status) bool { return len(voters(s)) == 7 && len(s.Fencings) == 0 && lab.ServedBy(s) != "" }
-	s := await(t, l, "seven of nine vote", func(s *api.Status) bool { return l.AllOnline(s) && seven(s) })
+	seven := func(s *client.Status) bool {
+		return len(voters(s)) == 7 && len(s.Fencings) == 0 && lab.ServedBy(s) != ""
+	}
+	s := await(t, l, "seven of nine vote", func(s *client.Status) bool { return l.AllOnline(s) && seven(s) })
 	gone := voters(s)[:2]
 	if !slices.Contains(gone, s.Leader) {
 		gone[1] = s.Leader
@@ -81,31 +83,31 @@ fence_device "power" {
 	for _, node := range gone {
 		must(t, l.Crash(node))
 	}
-	await(t, l, "seven others vote", func(s *api.Status) bool {
+	await(t, l, "seven others vote", func(s *client.Status) bool {
 		return seven(s) && !slices.ContainsFunc(voters(s), func(n string) bool { return slices.Contains(gone, n) })
 	})
 	for _, node := range gone {
 		must(t, l.Start(node))
 	}
-	await(t, l, "all are back", func(s *api.Status) bool { return l.AllOnline(s) && seven(s) })
+	await(t, l, "all are back", func(s *client.Status) bool { return l.AllOnline(s) && seven(s) })
 }
 
 // Of four nodes three vote. The fourth runs services like any other, and votes in
 // place of one that is lost.
 func TestSatellite(t *testing.T) {
 	l := formWith(t, 4, "  fencing_action = \"off\"\n", powerOfEach([]string{"host1", "host2", "host3", "host4"}, nil))
-	s := await(t, l, "three of four vote", func(s *api.Status) bool { return l.AllOnline(s) && len(voters(s)) == 3 })
+	s := await(t, l, "three of four vote", func(s *client.Status) bool { return l.AllOnline(s) && len(voters(s)) == 3 })
 	satellite := otherThan(l, voters(s)...)
 	moveTo(t, l, satellite)
 	must(t, l.Crash(satellite))
 	awaitElsewhere(t, l, satellite)
 	must(t, l.Start(satellite))
-	s = await(t, l, "three of four vote", func(s *api.Status) bool { return l.AllOnline(s) && len(voters(s)) == 3 })
+	s = await(t, l, "three of four vote", func(s *client.Status) bool { return l.AllOnline(s) && len(voters(s)) == 3 })
 	satellite = otherThan(l, voters(s)...)
 	moveTo(t, l, satellite)
 	lost := s.Leader
 	must(t, l.Crash(lost))
-	s = await(t, l, "the satellite votes instead", func(s *api.Status) bool {
+	s = await(t, l, "the satellite votes instead", func(s *client.Status) bool {
 		return len(voters(s)) == 3 && slices.Contains(voters(s), satellite) && !slices.Contains(voters(s), lost)
 	})
 	if got := lab.ServedBy(s); got != satellite {
