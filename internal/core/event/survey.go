@@ -19,8 +19,9 @@ type Surveyed struct {
 	NoCarrier bool
 	Gateway   string // address of the gateway on that network; "": there is none
 	Answered  bool   // the gateway has answered this survey
-	// Absent: the peer has a link on the gateway's network, and its kernel does not answer there.
-	Absent bool
+	// Whether the peer's kernel answers on the gateway's network. Neither: it has no link there, or
+	// this host was too busy to ask.
+	Present, Absent bool
 }
 
 func (Surveyed) isEvent() {}

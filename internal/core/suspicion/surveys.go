@@ -20,14 +20,15 @@ type Surveys struct {
 	last     *event.Surveyed
 	isolated int  // surveys in a row that found it so
 	watchful bool // see Watchful
-	seen     bool // a survey of this silence reached the gateway, and did not find the peer absent
+	seen     bool // a survey of this silence has found the peer
+	missed   bool // one has reached the gateway, and not the peer
 }
 
 // Next returns the survey to begin now, or nil. silent is the peer if it is silent, else "".
 func (s *Surveys) Next(now time.Duration, silent string, dead time.Duration) *event.Survey {
 	pause := restInterval
 	if silent == "" {
-		s.silence, s.answered, s.last, s.isolated, s.seen = 0, false, nil, 0, false
+		s.silence, s.answered, s.last, s.isolated, s.seen, s.missed = 0, false, nil, 0, false, false
 	} else if pause = max(dead/2, 250*time.Millisecond); s.silence == 0 {
 		s.silence = now
 	}
@@ -55,7 +56,7 @@ func (s *Surveys) Take(e event.Surveyed) (reconnected bool) {
 	if !current {
 		return false
 	}
-	s.seen = s.seen || e.Answered && !e.Absent
+	s.seen, s.missed = s.seen || e.Present, s.missed || e.Answered && e.Absent
 	if s.last, s.answered = &e, s.answered || e.Answered; s.Isolated() {
 		s.isolated++
 		return false
@@ -82,4 +83,4 @@ func (s *Surveys) Watchful() bool { return s.watchful }
 
 // Absent tells whether the peer has not been on the clients' network since it fell silent, while
 // this node is. It stays so if one ping is lost, since the order of the turns depends on it.
-func (s *Surveys) Absent() bool { return s.watchful && s.answered && !s.seen }
+func (s *Surveys) Absent() bool { return s.watchful && s.missed && !s.seen }

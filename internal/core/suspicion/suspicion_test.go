@@ -146,7 +146,10 @@ func TestSurveys(t *testing.T) {
 	if survey("b", dead); !x.Absent() {
 		t.Error("one lost ping brings an absent peer back")
 	}
-	survey("b", alive)
+	if survey("b", alive); !x.Absent() {
+		t.Error("a survey that could not look for the peer brings it back")
+	}
+	survey("b", event.Surveyed{Gateway: "g", Answered: true, Present: true})
 	if survey("b", away); x.Absent() {
 		t.Error("a peer that has answered during this silence is absent")
 	}

@@ -19,33 +19,42 @@ import (
 // requests is how often a host is asked, so that a lost packet does not count.
 const requests = 3
 
-// Absent reports whether one of the addresses is on the Ethernet of an interface, and does not
-// answer there within the limit.
-func Absent(ctx context.Context, index int, addresses []netip.Addr, limit time.Duration) (bool, error) {
+// Presence is the result of looking for a host.
+type Presence int
+
+const (
+	Unknown Presence = iota // it has no address on that network, or could not be asked
+	Present
+	Absent
+)
+
+// Find looks for the first of a host's addresses that is on the Ethernet of an interface, and waits
+// at most limit for an answer.
+func Find(ctx context.Context, index int, addresses []netip.Addr, limit time.Duration) (Presence, error) {
 	device, err := net.InterfaceByIndex(index)
 	if err != nil {
-		return false, fmt.Errorf("find interface %d: %w", index, err)
+		return Unknown, fmt.Errorf("find interface %d: %w", index, err)
 	}
 	address, err := onLink(device, addresses)
 	if err != nil || !address.IsValid() {
-		return false, err
+		return Unknown, err
 	}
 	q, err := open(device, address)
 	if err != nil {
-		return false, fmt.Errorf("look for %s on %s: %w", address, device.Name, err)
+		return Unknown, fmt.Errorf("look for %s on %s: %w", address, device.Name, err)
 	}
 	defer func() { go q.close() }() // closing a packet socket takes 10 ms and more
 	for range requests {
 		if ctx.Err() != nil {
-			return false, nil
+			return Unknown, nil
 		}
 		if err := q.ask(time.Now().Add(limit / requests)); err == nil {
-			return false, nil
+			return Present, nil
 		} else if !errors.Is(err, os.ErrDeadlineExceeded) {
-			return false, fmt.Errorf("look for %s on %s: %w", address, device.Name, err)
+			return Unknown, fmt.Errorf("look for %s on %s: %w", address, device.Name, err)
 		}
 	}
-	return true, nil
+	return Absent, nil
 }
 
 // onLink returns the first of the addresses that is in a subnet of an Ethernet interface, if any.

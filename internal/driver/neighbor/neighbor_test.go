@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/driver/nettest"
 )
 
-func TestAbsent(t *testing.T) {
+func TestFind(t *testing.T) {
 	if !nettest.Isolated(t) {
 		return
 	}
@@ -23,14 +23,14 @@ func TestAbsent(t *testing.T) {
 	}
 	for _, c := range []struct {
 		addresses []string
-		want      bool
+		want      Presence
 	}{
-		{[]string{"10.1.0.2"}, false},
-		{[]string{"10.1.0.3"}, true},
-		{[]string{"fd01::3"}, true},
-		{[]string{"fd01::2"}, false},
-		{[]string{"10.2.0.3"}, false}, // on another network, so nothing is known
-		{[]string{"10.2.0.3", "10.1.0.3"}, true},
+		{[]string{"10.1.0.2"}, Present},
+		{[]string{"10.1.0.3"}, Absent},
+		{[]string{"fd01::3"}, Absent},
+		{[]string{"fd01::2"}, Present},
+		{[]string{"10.2.0.3"}, Unknown}, // on another network, so nothing is known
+		{[]string{"10.2.0.3", "10.1.0.3"}, Absent},
 	} {
 		var addresses []netip.Addr
 		for _, a := range c.addresses {
@@ -38,12 +38,12 @@ func TestAbsent(t *testing.T) {
 		}
 		// The link-local address cannot be used while the kernel checks it for duplicates.
 		for start := time.Now(); ; time.Sleep(50 * time.Millisecond) {
-			got, err := Absent(t.Context(), front.Index, addresses, 150*time.Millisecond)
+			got, err := Find(t.Context(), front.Index, addresses, 150*time.Millisecond)
 			if err == nil && got == c.want {
 				break
 			}
 			if time.Since(start) > 20*time.Second {
-				t.Fatalf("%v: absent = %t, %v; want %t", c.addresses, got, err, c.want)
+				t.Fatalf("%v: got %d, %v; want %d", c.addresses, got, err, c.want)
 			}
 		}
 	}

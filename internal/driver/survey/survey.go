@@ -55,28 +55,29 @@ func (s *Surveyor) Survey(ctx context.Context, peer []netip.Addr) event.Surveyed
 		answer.Gateway = best.gateway.Address.String()
 	}
 	if best.hasGateway() && best.carrier {
-		absent := make(chan bool, 1)
-		go func() { absent <- s.absent(ctx, best.gateway.Interface, peer) }()
+		found := make(chan neighbor.Presence, 1)
+		go func() { found <- s.find(ctx, best.gateway.Interface, peer) }()
 		var err error
 		answer.Answered, err = best.gateway.Ping(ctx)
 		s.report(err)
 		select {
-		case answer.Absent = <-absent:
+		case p := <-found:
+			answer.Present, answer.Absent = p == neighbor.Present, p == neighbor.Absent
 		case <-ctx.Done():
 		}
 	}
 	return answer
 }
 
-// absent looks for the peer on an interface, for most of the time that ctx has left.
-func (s *Surveyor) absent(ctx context.Context, index int, peer []netip.Addr) bool {
+// find looks for the peer on an interface, for most of the time that ctx has left.
+func (s *Surveyor) find(ctx context.Context, index int, peer []netip.Addr) neighbor.Presence {
 	deadline, limited := ctx.Deadline()
 	if len(peer) == 0 || !limited {
-		return false
+		return neighbor.Unknown
 	}
-	absent, err := neighbor.Absent(ctx, index, peer, time.Until(deadline)*3/4)
+	presence, err := neighbor.Find(ctx, index, peer, time.Until(deadline)*3/4)
 	s.report(err)
-	return absent
+	return presence
 }
 
 // refresh updates latest. It leaves half of ctx's time for the gateway: netlink can block for

@@ -70,7 +70,7 @@ func TestSurvey(t *testing.T) {
 	peer = []netip.Addr{netip.MustParseAddr("10.2.0.11"), netip.MustParseAddr("10.1.0.11")}
 	expect("the peer is not on the network", event.Surveyed{Gateway: gateway, Answered: true, Absent: true})
 	router.Run("ip address add 10.1.0.11/24 dev front")
-	expect("the peer's kernel answers", healthy)
+	expect("the peer's kernel answers", event.Surveyed{Gateway: gateway, Answered: true, Present: true})
 
 	links := s
 	s = New([]netip.Addr{netip.MustParseAddr("127.0.0.2")}, list, slog.Default())

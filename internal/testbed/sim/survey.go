@@ -23,6 +23,7 @@ func (h *Host) survey(s *event.Survey) {
 		e.Stalled = peer.daemon != nil && peer.awake > w.now+s.Limit && peer.resumes <= w.now && w.net.reaches(h, peer)
 		parted := w.shape.SplitLAN && !(w.net.reaches(h, peer) && w.net.reaches(peer, h))
 		e.Absent = e.Answered && (parted || !peer.power || peer.resumes > w.now || peer.noGateway > 0 || peer.withoutCarrier())
+		e.Present = e.Answered && !e.Absent
 	}
 	if s.Peer != "" || e.Gateway != "" && !e.Answered {
 		takes += s.Limit
