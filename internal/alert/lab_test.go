@@ -99,7 +99,7 @@ func TestOneMessageAnEvent(t *testing.T) {
 	must(t, l.Crash(leader))
 	labtest.Serve(t, l, lab.Client, "aiosmtpd", "-n", "-l", "10.77.1.254:2525", "-c", "aiosmtpd.handlers.Mailbox", "/tmp/mail")
 	began := expect("WARNING: only " + others[1] + " may run services")
-	expect("WARNING: fencing of " + leader)
+	expect("ERROR: fencing of " + leader)
 	labtest.Output(t, l, others[0], "ha", "node", "online", others[0])
 	if ended := expect("RESOLVED: only " + others[1]); ended.Get("In-Reply-To") != began.Get("Message-ID") {
 		t.Errorf("%v does not answer %v", ended, began)

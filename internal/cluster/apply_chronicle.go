@@ -150,6 +150,8 @@ func (c *chronicler) nodeChanged(was, m *Member) {
 				c.left(v, m.Name, &gone)
 			case slices.Contains(now.Copies, m.Name): // that is no reason for an outage
 				c.look(v, nil)
+			case now.State == SpanPlanned && gone.State == SpanUnplanned && c.wasStarting(v, m.Name):
+				c.begin(v.ID, gone)
 			}
 		}
 	}
@@ -165,6 +167,12 @@ func (c *chronicler) nodeChanged(was, m *Member) {
 	if c.Node(m.Name).Now().State != state {
 		c.editNode(m.Name).begin(Span{From: c.time, State: state}, mostSpans)
 	}
+}
+
+// wasStarting tells whether a service that is down had been granted to a node, as during a move.
+func (c *chronicler) wasStarting(v *Service, node string) bool {
+	granted := func(g Grant) bool { return g.heldBy(node) && c.s.Agreed().ServiceOf(g.Resource) == v }
+	return c.s.FormatInUse() >= FormatLossReports && v != nil && !v.Stopped && slices.ContainsFunc(c.before.Grants, granted)
 }
 
 // fencingEnded notes that a device has proven itself, or has failed.

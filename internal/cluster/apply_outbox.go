@@ -135,6 +135,8 @@ func (a *applier) notifyOfFencing(f *Fencing, e Event) {
 		severity, rc = "error", "1"
 	case !f.ends():
 		severity = "info"
+	case f.Result == FencingOK && f.Requested == "" && a.s.FormatInUse() >= FormatLossReports:
+		severity = "error"
 	}
 	summary := fmt.Sprintf("%s (%s)", e.Text, f.Reason)
 	a.notify(Notice{

@@ -27,8 +27,9 @@ const (
 
 	FormatSuspects = 7 // readmission, a suspect keeps its moves, two-node fence calls are recorded
 
-	FormatRestarts   = 8 // the cluster completes a restart by itself
-	FormatDrillWatch = 8 // a drill watches its service before it passes
+	FormatRestarts    = 8 // the cluster completes a restart by itself
+	FormatDrillWatch  = 8 // a drill watches its service before it passes
+	FormatLossReports = 8 // a fencing that nobody asked for is an error, and a loss ends a planned outage
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.

@@ -64,6 +64,8 @@ func (c *causes) explain(service string) *headline {
 		if c.stoppedByLastChange(record) {
 			h.after, h.fix = " away since the last change of the configuration.", &client.Mend{Command: "ha config rollback", Order: "rollback"}
 		}
+	case c.State.Restarting(service):
+		h.after = " being restarted."
 	default:
 		h.detail, h.unexplained = record.Now().Why, true
 	}

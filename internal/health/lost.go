@@ -52,7 +52,7 @@ const fencingDelay = 10 * time.Second
 // member is no suspect, or if no fencing is to be expected.
 func (f *facts) suspectUntil(m *cluster.Member) time.Time {
 	s := f.State
-	if !s.Suspect(m) || !s.Agreed().Fencing || len(fencing.Routes(s, m.Name, cluster.FencingAction(s.Agreed().FenceAction))) == 0 {
+	if !s.Suspect(m) || !s.Agreed().Fencing || len(fencing.Configured(s, m.Name)) == 0 {
 		return time.Time{}
 	}
 	policy := suspicion.PolicyOf(s)

@@ -169,7 +169,7 @@ func (f *facts) ifStallLasts(node string) string {
 	case 2*len(writing) > voters:
 		return "if the stall lasts, the services of " + node + " move to other nodes that can run them"
 	case voters == 2 && len(writing) == 1 && f.Member(node).Voter && !f.State.Standby(writing[0]) && f.State.Agreed().Fencing &&
-		len(fencing.EndingBoot(fencing.Routes(f.State, node, cluster.FencingAction(f.State.Agreed().FenceAction)))) > 0:
+		len(fencing.EndingBoot(fencing.Configured(f.State, node))) > 0:
 		return fmt.Sprintf("if the stall lasts, %s fences %s and takes over its services", writing[0], node)
 	}
 	return "while the stall lasts, the cluster can decide nothing, so no failure is recovered"

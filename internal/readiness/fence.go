@@ -28,7 +28,7 @@ type way struct {
 }
 
 func (m *Model) routes(node string) []fencing.Route {
-	return fencing.Routes(m.State, node, cluster.FencingAction(m.agreed.FenceAction))
+	return fencing.Configured(m.State, node)
 }
 
 func (m *Model) waysTo(node string) (ways []way) {

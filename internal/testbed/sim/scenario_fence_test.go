@@ -99,7 +99,7 @@ func TestAFailedFencingShowsTheDeviceAsFailed(t *testing.T) {
 	})
 }
 
-// TestRecoveredMeansRunning: no other node may run the service of a node that has crashed.
+// TestRecoveredMeansRunning: the target of a move crashes, and no other node may run the service.
 func TestRecoveredMeansRunning(t *testing.T) {
 	play(t, oneService(3), func(s *stage) {
 		recovered := func() bool {
@@ -111,6 +111,9 @@ func TestRecoveredMeansRunning(t *testing.T) {
 		s.wish(spare, standby(s.host(s.next(spare)).name))
 		s.crash(victim)
 		s.never(20, "the failover counts as complete", recovered)
+		if now := s.agreedState().Chronicle.Services[0].Now(); now.State != cluster.SpanUnplanned {
+			t.Errorf("%v: the outage is %s: %s", s, now.State, now.Why)
+		}
 		s.wish(spare, online(s.host(spare).name))
 		s.await(10, "the failover is complete", recovered)
 		if !s.owns(spare) {
