@@ -157,6 +157,9 @@ func (c *Core) assume() {
 	c.engine.Applied(c.now, c.state)
 	c.fences.Lead()
 	c.reports = reporting{}
+	if c.failover.settled { // another leader may have seen its end
+		c.failover = failover{}
+	}
 	c.schedule = scheduling{dirty: true}
 	c.lead.fences = c.state.NextFence
 	for i := range c.state.Fencings {

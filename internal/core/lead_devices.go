@@ -66,7 +66,7 @@ func (c *Core) learnDevices() {
 		c.reviewStudies()
 	}
 	for _, s := range l.studies {
-		if s.order != 0 || c.now.Mono < s.due {
+		if s.order != 0 || c.now.Mono < s.due || s.doubted && c.fences.Calls(s.device) > 0 {
 			continue
 		}
 		s.draft = cluster.DeviceState{ID: s.device, Digest: s.digest}

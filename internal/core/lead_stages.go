@@ -120,8 +120,9 @@ func (c *Core) stageRecovered() {
 	}
 	start := "its services are running again"
 	end := fmt.Sprintf("recovered from the loss of %s, %v after the first sign of it", f.node, (started - f.began).Round(time.Millisecond))
-	if f.started == 0 {
-		start, end = "no service was started", fmt.Sprintf("the loss of %s needs no further action", f.node)
+	givenUp := func(resource string) bool { v := c.state.Agreed().ServiceOf(resource); return v != nil && v.Stopped }
+	if f.started == 0 || slices.ContainsFunc(f.held, givenUp) {
+		start, end = "no service is left to start", fmt.Sprintf("the loss of %s needs no further action", f.node)
 	}
 	if f.address != "" {
 		end = fmt.Sprintf("%s was announced %v into its start; %s", f.address, f.announced.Round(10*time.Microsecond), end)

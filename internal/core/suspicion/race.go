@@ -6,6 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/fencing"
+	"linuxha/internal/settings"
 )
 
 // Contender is one of two voters, as both of them know it from the committed state.
@@ -56,18 +57,15 @@ type Race struct {
 	Isolated   bool // Self does not reach the clients' network
 	Stalled    bool // the peer is known not to take part in the race
 	// Absent: the peer is gone from a network on which Self reaches the gateway. So it is paused,
-	// down, or knows that it is isolated; only on a split network does it race, and finds the same.
+	// down, or knows that it is isolated; only on a split network does it race.
 	Absent bool
 }
 
-// selfFirst tells whether Self has the first turn. A serving node hurries only to get ahead of an
-// idle peer. If that is absent there is no race to win, so the idle one of the two goes first.
-func (r Race) selfFirst() bool {
-	equals := !r.Self.Standby && !r.Peer.Standby && r.Self.Delay == r.Peer.Delay
-	if r.Absent && !r.Isolated && equals && r.Self.Stake.Awaited != r.Peer.Stake.Awaited {
-		return r.Peer.Stake.Awaited
-	}
-	return r.Self.Outranks(r.Peer)
+// yields tells whether a serving node lets its turn pass. It hurries only to get ahead of an idle
+// peer, and an absent one does not race. A configured wait or delay is the administrator's choice.
+func (p Policy) yields(r Race) bool {
+	equals := !r.Self.Standby && !r.Peer.Standby && r.Self.Delay == r.Peer.Delay && p.Fixed == settings.AutomaticWait
+	return r.Absent && !r.Isolated && equals && r.Self.Stake.Exclusive && !r.Peer.Stake.Awaited
 }
 
 // Turn returns for how long the peer must be silent before Self begins to fence it.
@@ -79,7 +77,7 @@ func (p Policy) Turn(r Race) time.Duration {
 	if r.Stalled && !r.Isolated {
 		return max(own, p.settled(r.Evidence))
 	}
-	wins := r.selfFirst()
+	wins := r.Self.Outranks(r.Peer)
 	winner, loser := r.Self, r.Peer
 	if !wins {
 		winner, loser = loser, winner
@@ -94,6 +92,10 @@ func (p Policy) Turn(r Race) time.Duration {
 	if !wins || r.Isolated {
 		turn = after(turn, winner, loser)
 	}
+	if p.yields(r) { // The peer keeps its turn, so the calls cannot overlap even if it does race.
+		peer := max(after(turn, winner, loser), p.patience(Evidence{Stake: winner.Stake, Device: r.Device}))
+		turn = after(peer, loser, winner)
+	}
 	if r.Isolated { // It gains nothing by winning, so it can sit out a reboot of the switch.
 		turn = max(turn, p.patience(Evidence{Stake: winner.Stake, Device: r.Device}))
 		if turn = max(after(turn, loser, winner)+settleTime, p.patience(Evidence{})); !wins {
@@ -103,7 +105,7 @@ func (p Policy) Turn(r Race) time.Duration {
 	if settled := p.settled(r.Evidence); settled > first {
 		turn += settled - first // a network that returns does so for both: keep the order
 	}
-	if wins && !r.Isolated && !r.Rebooting {
+	if wins && !r.Isolated && !r.Rebooting && !p.yields(r) {
 		return min(turn, max(own, p.settled(r.Evidence)))
 	}
 	return max(turn, own)

@@ -82,5 +82,5 @@ func (s *Surveys) Stalled() bool { return s.last != nil && s.last.Stalled }
 func (s *Surveys) Watchful() bool { return s.watchful }
 
 // Absent tells whether the peer has not been on the clients' network since it fell silent, while
-// this node is. It stays so if one ping is lost, since the order of the turns depends on it.
+// this node is. One lost ping does not change that.
 func (s *Surveys) Absent() bool { return s.watchful && s.missed && !s.seen }

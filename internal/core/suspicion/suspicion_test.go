@@ -61,22 +61,25 @@ func TestTurnsAreOrdered(t *testing.T) {
 		for _, device := range []time.Duration{10 * ms, 5 * s, 40 * s} {
 			for _, a := range contenders {
 				for _, b := range contenders {
-					for private := range 64 {
+					for private := range 128 {
 						a.Name, b.Name = "a", "b"
 						has := func(bit int) bool { return private&(1<<bit) != 0 }
-						calls := func(self, peer Contender, isolated, needsCommit bool) time.Duration {
+						calls := func(self, peer Contender, isolated, needsCommit, absent bool) (at time.Duration, yields bool) {
 							e := Evidence{Stake: peer.Stake, Device: device}
 							if e.Awaited = e.Awaited || needsCommit; has(4) {
 								e.Disturbed = 20 * s
 							}
-							return p.Turn(Race{Self: self, Peer: peer, Evidence: e, Isolated: isolated, Absent: has(5)}) + self.Delay
+							r := Race{Self: self, Peer: peer, Evidence: e, Isolated: isolated, Absent: absent}
+							return p.Turn(r) + self.Delay, p.yields(r)
 						}
-						first, second, random := calls(a, b, has(0), has(2)), calls(b, a, has(1), has(3)), a.Random
-						if has(0) != has(1) && has(0) || has(0) == has(1) && (Race{Self: b, Peer: a, Isolated: has(0), Absent: has(5)}).selfFirst() {
+						first, aYields := calls(a, b, has(0), has(2), has(5))
+						second, bYields := calls(b, a, has(1), has(3), has(6))
+						random := a.Random
+						if has(0) != has(1) && has(0) || has(0) == has(1) && (aYields || !bYields && b.Outranks(a)) {
 							first, second, random = second, first, b.Random
 						}
 						if first+random+device >= second {
-							t.Fatalf("%+v, device %v, %+v against %+v, case %06b: the better one calls at %v, the other at %v", p, device, a, b, private, first, second)
+							t.Fatalf("%+v, device %v, %+v against %+v, case %07b: the better one calls at %v, the other at %v", p, device, a, b, private, first, second)
 						}
 					}
 				}
@@ -95,9 +98,9 @@ func TestTurn(t *testing.T) {
 		"the server goes first":         {Race{Self: server, Peer: spare}, s},
 		"unless the spare is frozen":    {Race{Self: server, Peer: spare, Stalled: true}, 30 * s},
 		"or absent":                     {Race{Self: server, Peer: spare, Absent: true}, 30 * s},
-		"an absent server has no turn":  {Race{Self: spare, Peer: server, Absent: true}, s},
 		"or in standby":                 {Race{Self: server, Peer: standby}, 30 * s},
 		"the spare follows":             {Race{Self: spare, Peer: server}, 1312 * ms},
+		"also if the server is absent":  {Race{Self: spare, Peer: server, Absent: true}, 1312 * ms},
 		"unless the server is frozen":   {Race{Self: spare, Peer: server, Stalled: true}, s},
 		"an isolated server waits long": {Race{Self: server, Peer: spare, Isolated: true}, 30 * s},
 	} {

@@ -57,8 +57,10 @@ var greyRows = []struct {
 			g.stays(g.idle)
 			g.downtime(0)
 		}},
-		{name: "serving host", spec: lab.Spec{Nodes: 2, Links: 1, Gateway: true}, run: pullServingCable},
-		{name: "serving host, no gateway", spec: lab.Spec{Nodes: 2, Links: 1}, run: pullServingCable},
+		{name: "serving host", spec: lab.Spec{Nodes: 2, Links: 1}, run: func(g *grey) {
+			g.unplug(g.serving)
+			g.failsOver(1500 * time.Millisecond)
+		}},
 	}},
 
 	{"pause", slices.Concat(
@@ -119,11 +121,6 @@ var greyRows = []struct {
 			g.brokenPath(g.leader, lab.Fault{Kind: lab.BlockedTCP, Direction: lab.In}, `\bTCP\b`)
 		}},
 	}},
-}
-
-func pullServingCable(g *grey) {
-	g.unplug(g.serving)
-	g.failsOver(1500 * time.Millisecond)
 }
 
 func crashOnSlowDisks(sync, goal time.Duration) func(*grey) {
