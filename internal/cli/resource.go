@@ -85,7 +85,7 @@ func newMove() *cobra.Command {
 			troubles = known(last, now)
 		}
 		if *f.asJSON {
-			err = printJSON(out, map[string]any{"resource": r.ID, "from": from, "to": to, "state": now.State, "moved": moved(now) && !already, "already_there": already, "troubles": troubles})
+			err = printJSON(out, map[string]any{"resource": r.ID, "from": from, "to": to, "state": now.State, "moved": moved(now), "already_there": already, "troubles": troubles})
 		} else {
 			printTroubles(out, st, troubles)
 		}

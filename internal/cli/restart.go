@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os/signal"
 	"slices"
@@ -128,7 +129,11 @@ func restartByScript(ctx context.Context, cmd *cobra.Command, o client.Order, li
 	fmt.Fprintf(cmd.ErrOrStderr(), "warning: a node runs an older version of ha, so this command carries out the restart; if it is killed, run 'ha resource start %s'\n", o.Resource)
 	script, always := c.Script(), context.WithoutCancel(ctx)
 	release = func() { _ = sendStep(always, script.Release) } // 'ha status' shows what is left
-	if err := sendStep(always, script.Stop); err != nil {
+	sent := false
+	if err := sendStep(always, func(s *cluster.State) client.Request { sent = true; return script.Stop(s) }); err != nil {
+		if sent { // it may have been committed all the same
+			err = errors.Join(err, sendStep(always, script.Start))
+		}
 		return false, release, fmt.Errorf("restart %s: %w", o.Resource, err)
 	}
 	down := func(r *client.Resource) bool { return len(runsOn(r)) == 0 }

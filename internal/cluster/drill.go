@@ -79,7 +79,11 @@ func (a *applier) drill(c *Drill) *Rejection {
 	case c.ID != 0 && (open == nil || open.ID != c.ID):
 		return reject(RefusedNotFound, "drill %d is not under way", c.ID)
 	case c.ID != 0 && !c.Recovered.IsZero() && !open.Recovered.IsZero():
-		a.endDrill("")
+		failure := ""
+		if now := recordIn(a.s.Chronicle.Services, open.Service).Now(); now.State != SpanServing {
+			failure = open.Service + " was down at the end of the watch: " + now.Why
+		}
+		a.endDrill(failure)
 		return nil
 	case c.ID != 0:
 		a.endDrill(cmp.Or(c.Error, "it was given up"))

@@ -51,14 +51,18 @@ func (s *State) restartOf(v *Service) *Restart {
 	return nil
 }
 
-// restart begins a restart. With an ID it ends one whose step has timed out.
+// restart begins a restart. With an ID it ends one that has timed out, or that somebody cancels.
 func (a *applier) restart(c *Restart) *Rejection {
 	if c.ID != 0 {
 		i := slices.IndexFunc(a.s.Restarts, func(x Restart) bool { return x.ID == c.ID && x.Step == c.Step })
 		if i < 0 {
 			return reject(RefusedNotFound, "restart %d is not %s any more", c.ID, c.Step)
 		}
-		a.endRestart(a.s.Restarts[i], fmt.Sprintf("it was still %s after %v", c.Step, a.s.Restarts[i].Limit))
+		failure := fmt.Sprintf("it was still %s after %v", c.Step, a.s.Restarts[i].Limit)
+		if c.By != "" {
+			failure = c.By + " has cancelled it"
+		}
+		a.endRestart(a.s.Restarts[i], failure)
 		return nil
 	}
 	x, no := a.s.NewRestart(c.Resource)

@@ -39,7 +39,7 @@ func (c *Change) outcome() (next *cluster.State, plan *cluster.Plan, err error) 
 
 // Restarts reports whether the order is a restart, whose next state is only its first step.
 func (c *Change) Restarts() bool {
-	return len(c.Request.Commands) > 0 && c.Request.Commands[0].Restart != nil
+	return len(c.Request.Commands) > 0 && c.Request.Commands[0].Restart != nil && c.Request.Commands[0].Restart.ID == 0
 }
 
 // Consequences returns what the scheduler would do after the order, and in which state.

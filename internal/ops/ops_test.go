@@ -348,12 +348,30 @@ order "o" {
 	w.refused(restart, cluster.RefusedConflict, "under way")
 	w.refused(client.Order{Do: "move", Resource: "web"}, cluster.RefusedConflict, "under way")
 
+	open := w.s
+	if w.give(client.Order{Do: "start", Resource: "web"}); len(w.s.Restarts) > 0 {
+		t.Error("a start does not cancel it")
+	}
+	w.s = open
 	if Due(w.s, w.now.Add(RestartLimit)) != nil {
 		t.Error("it times out early")
 	}
 	if w.must(Due(w.s, w.now.Add(RestartLimit+1))...); len(w.s.Restarts) > 0 {
 		t.Error("it does not time out")
 	}
+}
+
+// The other instances would stay stopped until the restart times out.
+func TestRestartOfACloneWithABlockedInstance(t *testing.T) {
+	w := newWorld(t, cluster.Format, `resource "copy" {
+  agent = "ocf:test:web"
+  op "stop" { on_fail = "block" }
+}
+clone "copies" { resource = "copy" }`)
+	w.result("a", "copy", "monitor", cluster.CodeOK)
+	w.result("b", "copy", "monitor", cluster.CodeOK)
+	w.result("b", "copy", "stop", 1)
+	w.refused(client.Order{Do: "restart", Resource: "copies"}, cluster.RefusedConflict, "cannot stop copy on b")
 }
 
 func TestRestartBesideOlderNodes(t *testing.T) {

@@ -37,10 +37,11 @@ func canStop(c *Change) error {
 	if err != nil {
 		return err
 	}
-	stops := map[string]bool{}
+	type place struct{ resource, node string }
+	stops := map[place]bool{}
 	for i := range plan.Actions {
-		if a := &plan.Actions[i]; a.Kind == cluster.ActionStop {
-			stops[cluster.ConfiguredID(a.Resource)] = true
+		if a := &plan.Actions[i]; a.Kind == cluster.ActionStop && !a.Implied { // an implied one waits for a fencing
+			stops[place{cluster.ConfiguredID(a.Resource), a.Node}] = true
 		}
 	}
 	x, r := next.Restarts[len(next.Restarts)-1], c.resource()
@@ -51,10 +52,31 @@ func canStop(c *Change) error {
 				alone.Instances[i], node, strings.Join(alone.Undo, ", "))
 		}
 	}
-	if i := slices.IndexFunc(x.Parts, func(id string) bool { return !stops[id] }); i >= 0 {
-		return refusal(cluster.RefusedConflict, "the cluster cannot stop %s now: it or a resource that depends on it is blocked, or on a lost node; see 'ha status'", x.Parts[i])
+	for _, id := range x.Parts {
+		for _, node := range next.ActiveOn(next.Config.FindResource(id)) {
+			if !stops[place{id, node}] {
+				return refusal(cluster.RefusedConflict, "the cluster cannot stop %s on %s now: it or a resource that depends on it is blocked, or the node is lost; see 'ha status'", id, node)
+			}
+		}
 	}
 	return nil
+}
+
+// cancelRestart ends a restart that keeps the resource stopped.
+func cancelRestart(c *Change) {
+	for _, x := range c.env.State.Restarts {
+		r := c.env.State.Config.FindResource(x.Resource)
+		if x.Step == cluster.RestartStopping && r != nil && r.Contains(c.order.Resource) {
+			c.add(cluster.Command{Restart: &cluster.Restart{ID: x.ID, Step: x.Step}})
+		}
+	}
+}
+
+// start lets a resource run that an administrator or a restart has stopped.
+func start(c *Change) error {
+	err := setMeta(config.TargetRole, "")(c)
+	cancelRestart(c)
+	return err
 }
 
 // asRestarts rewrites the stops of a restart's first step as what the whole restart does.
