@@ -17,7 +17,6 @@ export interface Status {
   services?: ServiceStatus[];
   failures?: Failure[];
   devices?: Device[];
-  restarts?: Restart[];
 }
 
 export interface Node {
@@ -63,10 +62,6 @@ export interface Failure {
   operation: string;
   count?: string;
   bars?: boolean;
-}
-
-export interface Restart {
-  resource: string;
 }
 
 export interface Device {

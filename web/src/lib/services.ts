@@ -20,7 +20,6 @@ export interface ServiceView extends Omit<Resource, 'on'> {
   primitives: Resource[];
   madeOf: string;
   movable: boolean;
-  restarting: boolean;
 }
 
 /** Returns the word and the mark for a service's state and level. */
@@ -72,8 +71,7 @@ export function servicesOf(status: Status): ServiceView[] {
       const place = placeOn(name, service, primitives);
       if (place) places.set(name, place);
     }
-    const restarting = Boolean(status.restarts?.some((restart) => names.includes(restart.resource)));
-    const remarks = restarting ? ['restarting'] : [];
+    const remarks = [];
     if (service.unmanaged) remarks.push(resource.maintenance ? 'in maintenance' : 'unmanaged');
     if (stopped && on.length) remarks.push(`${list(stopped)} stopped`);
 
@@ -91,7 +89,6 @@ export function servicesOf(status: Status): ServiceView[] {
       primitives,
       madeOf: resource.members ? list(primitives.map((p) => p.id)) : (resource.agent ?? ''),
       movable: kind !== 'clone',
-      restarting,
     };
   });
 }

@@ -48,7 +48,6 @@
     <p class="soft">Standby moves services to other nodes. Maintenance leaves them running, unmonitored.</p>
   </div>
   {#if holds.every((h) => h.node || h.resource)}<Order do="maintenance" />{/if}
-  <Order do={live.status.stop ? 'cluster-start' : 'cluster-stop'} />
 </div>
 <section>
   <h2>May I reboot this node?</h2>

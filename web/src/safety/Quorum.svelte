@@ -1,9 +1,8 @@
 <script>
-  import { useCluster } from '../lib/cluster.svelte.ts';
+  import { useCluster } from '../lib/cluster.svelte.js';
   import { count } from '../lib/format.js';
   import { live } from '../lib/live.svelte.js';
   import { nodeState } from '../lib/words.js';
-  import Order from '../orders/Order.svelte';
   import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
 
@@ -32,14 +31,6 @@
           <Mark is={granted && !standby ? 'ok' : 'off'} /><b class="grow">{id}</b>{granted
             ? 'granted to this site'
             : 'not granted'}{standby ? ', in standby' : ''}
-          {#if granted}
-            <Order
-              do={standby ? 'ticket-activate' : 'ticket-standby'}
-              ticket={id}
-              label={standby ? 'Activate' : 'Standby'}
-            />
-            <Order do="ticket-revoke" ticket={id} label="Revoke" />
-          {:else}<Order do="ticket-grant" ticket={id} label="Grant" />{/if}
         </li>
       {/each}
     </ul>
@@ -47,9 +38,6 @@
 {/if}
 
 <style>
-  .rows > li {
-    flex-wrap: wrap;
-  }
   .bar li {
     flex-basis: 100px;
     align-self: start;
