@@ -127,8 +127,10 @@ func (v *View) starting(m *cluster.Member) (instances []string) {
 	if m.Name == v.Node && (v.Local.Own != nil || v.Local.Incarnation.Boot != "" && v.Local.Incarnation.Boot != m.Incarnation.Boot) {
 		return nil // it starts nothing without quorum, or by the grants of its previous boot
 	}
+	// A restarted daemon takes over the grants of its predecessor only when it has reported.
+	sameBoot := func(h cluster.Incarnation) bool { return h.Node == m.Name && h.Boot == m.Incarnation.Boot }
 	for i := range v.State.Grants {
-		if g := &v.State.Grants[i]; slices.Contains(g.Holders, m.Incarnation) && (!m.MayRun(g.Instance) || slices.Contains(m.Unsure, g.Instance)) {
+		if g := &v.State.Grants[i]; slices.ContainsFunc(g.Holders, sameBoot) && (!m.MayRun(g.Instance) || slices.Contains(m.Unsure, g.Instance)) {
 			instances = append(instances, g.Instance)
 		}
 	}

@@ -45,6 +45,8 @@ func TestTheFitterOfTwoSurvives(t *testing.T) {
 						limit := 3.5 + 4*takes.Seconds()
 						if x.name == "both lose the carrier" {
 							limit += 40
+						} else if survivor == serving {
+							limit += 3 * takes.Seconds() // it keeps serving, and lets the turn of an absent peer pass
 						}
 						s.await(limit, "the fitter one serves alone", func() bool { return s.alone(survivor) && s.owns(survivor) })
 						s.pass(20)
