@@ -166,7 +166,8 @@ func (v *View) uncertain() map[string]bool {
 	for i := range v.Nodes {
 		n := &v.Nodes[i]
 		overdue := n.Restarting && silence(n.Links) > usualRestart
-		if n.State == "unclean" || n.Detached || overdue || v.State.Members[i].Cut || v.outdated() && n.Name != v.Node {
+		unreported := v.State.Members[i].State == cluster.NodeJoining && len(n.Starting) > 0 // its previous daemon may have started those
+		if n.State == "unclean" || n.Detached || overdue || unreported || v.State.Members[i].Cut || v.outdated() && n.Name != v.Node {
 			nodes[n.Name] = true
 		}
 	}
