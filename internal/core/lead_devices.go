@@ -180,8 +180,9 @@ func (c *Core) learnt(e event.FenceCalled) {
 			c.askStatus(s)
 			return
 		}
-		// Metadata comes from the agent alone, and says nothing about the device.
-		if (s.doubted || s.draft.Error != "") && slices.Contains(s.draft.Actions, "monitor") {
+		// Metadata comes from the agent alone, and says nothing about the device. An agent has to
+		// answer "monitor" whatever its metadata lists, or the device would never have started.
+		if s.doubted || s.draft.Error != "" {
 			c.ask(s, "monitor", "")
 			return
 		}

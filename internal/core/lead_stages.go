@@ -3,11 +3,13 @@ package core
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/core/suspicion"
 	"linuxha/internal/core/transition"
 )
 
@@ -33,30 +35,25 @@ func (c *Core) stagesOfLoss(m *cluster.Member, reason string, lasted, fencing ti
 	}
 	// Nodes that die together have one recovery. It is named after one that took a service with it.
 	began := c.now.Mono - fencing - lasted
-	if c.failover.cause == "" || began-c.failover.began > c.detector.Times().Dead || c.servesAlone(m) {
-		c.failover = failover{cause: cause, node: m.Name, began: began}
-		for _, g := range c.state.Grants {
-			if slices.Contains(g.Holders, m.Incarnation) {
-				c.failover.held = append(c.failover.held, g.Resource)
-			}
+	if c.failover.cause == "" || began-c.failover.began > c.detector.Times().Dead {
+		c.failover = failover{held: map[string]bool{}}
+	}
+	if c.failover.cause == "" || suspicion.StakeOf(c.state, m.Name).Exclusive {
+		c.failover = failover{cause: cause, node: m.Name, began: began, held: c.failover.held}
+	}
+	for _, g := range c.state.Grants {
+		if slices.Contains(g.Holders, m.Incarnation) {
+			c.failover.held[g.Resource] = true
 		}
 	}
 	return commands
-}
-
-// servesAlone tells whether a member has a part of a service, or a role, that runs only once.
-func (c *Core) servesAlone(m *cluster.Member) bool {
-	return slices.ContainsFunc(c.state.Grants, func(g cluster.Grant) bool {
-		v := c.state.Agreed().ServiceOf(g.Resource)
-		return slices.Contains(g.Holders, m.Incarnation) && v != nil && (v.Kind != cluster.Clone || g.Role == cluster.GrantPromoted)
-	})
 }
 
 // failover is the recovery whose stages are being noted.
 type failover struct {
 	cause   string
 	node    string
-	held    []string // the resources that it had grants for
+	held    map[string]bool // the resources of this node, and of those that died with it
 	began   time.Duration
 	decided time.Duration // how long the plan took
 	planned time.Duration // when it was made
@@ -108,7 +105,11 @@ func (c *Core) stageRecovered() {
 		v := c.state.Agreed().ServiceOf(resource)
 		return v != nil && !v.Stopped && c.state.Chronicle.Service(v).Now().Away()
 	}
-	if !f.settled || slices.ContainsFunc(f.held, down) {
+	if !f.settled {
+		return
+	}
+	held := slices.Sorted(maps.Keys(f.held))
+	if slices.ContainsFunc(held, down) {
 		return
 	}
 	c.failover = failover{}
@@ -121,7 +122,7 @@ func (c *Core) stageRecovered() {
 	start := "its services are running again"
 	end := fmt.Sprintf("recovered from the loss of %s, %v after the first sign of it", f.node, (started - f.began).Round(time.Millisecond))
 	givenUp := func(resource string) bool { v := c.state.Agreed().ServiceOf(resource); return v != nil && v.Stopped }
-	if f.started == 0 || slices.ContainsFunc(f.held, givenUp) {
+	if f.started == 0 || slices.ContainsFunc(held, givenUp) {
 		start, end = "no service is left to start", fmt.Sprintf("the loss of %s needs no further action", f.node)
 	}
 	if f.address != "" {

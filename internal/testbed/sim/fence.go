@@ -11,6 +11,7 @@ import (
 // fenceDevice is the condition of a fence device.
 type fenceDevice struct {
 	lies  bool // whenever it can, in a world where they do
+	bare  bool // its agent has no metadata
 	id    string
 	apart map[int]bool  // hosts that do not reach it
 	fails time.Duration // until then it fails
@@ -175,6 +176,7 @@ func (h *Host) askDevice(call event.FenceCall) {
 	switch {
 	case !e.OK:
 		e.Error = "the device does not answer"
+	case d.bare:
 	case call.Device == devicePort || call.Device == deviceStorage:
 		e.Actions = []cluster.AdvisedAction{{Name: "on", Automatic: true}, {Name: "off"}, {Name: "monitor"}}
 	default:

@@ -85,37 +85,72 @@ func TestACutWaitsForAnInheritedUnfencing(t *testing.T) {
 
 // TestAFailedFencingShowsTheDeviceAsFailed, until the device itself answers again.
 func TestAFailedFencingShowsTheDeviceAsFailed(t *testing.T) {
-	play(t, oneService(3), func(s *stage) {
-		failed := func() bool {
-			return slices.ContainsFunc(s.agreedState().Devices, func(d cluster.DeviceState) bool { return d.Error != "" })
-		}
-		victim := s.ownerFollows()
-		s.devices[0].fails = s.now + time.Hour
-		s.World.begin(Fault{Kind: "isolate", Host: victim - 1, For: 10 * time.Second})
-		s.await(60, "the device is known to fail", failed)
-		s.never(120, "it counts as working", func() bool { return !failed() })
-		s.devices[0].fails = 0
-		s.await(40, "it works again", func() bool { return !failed() })
-	})
+	for name, bare := range map[string]bool{"metadata": false, "no metadata": true} {
+		t.Run(name, func(t *testing.T) {
+			play(t, oneService(3), func(s *stage) {
+				failed := func() bool {
+					return slices.ContainsFunc(s.agreedState().Devices, func(d cluster.DeviceState) bool { return d.Error != "" })
+				}
+				victim := s.ownerFollows()
+				s.devices[0].fails, s.devices[0].bare = s.now+time.Hour, bare
+				s.World.begin(Fault{Kind: "isolate", Host: victim - 1, For: 10 * time.Second})
+				s.await(60, "the device is known to fail", failed)
+				s.never(120, "it counts as working", func() bool { return !failed() })
+				s.devices[0].fails = 0
+				s.await(40, "it works again", func() bool { return !failed() })
+			})
+		})
+	}
+}
+
+// recovered tells whether the events call a failover complete.
+func (s *stage) recovered() bool {
+	return s.leader() > 0 && slices.ContainsFunc(s.agreedState().Events, func(e cluster.Event) bool { return e.Stage == "announce" })
+}
+
+// TestRecoveredCoversNodesThatDieTogether: one of their two services has nowhere to go.
+func TestRecoveredCoversNodesThatDieTogether(t *testing.T) {
+	for _, stuck := range []string{"r1", "r2"} {
+		t.Run(stuck, func(t *testing.T) {
+			world := oneService(5)
+			world.Resources = 2
+			play(t, world, func(s *stage) {
+				homes := map[string]int{"r1": s.next(s.leader()), "r2": s.next(s.next(s.leader()))}
+				s.configure(func(c *cluster.Config) {
+					for _, r := range []string{"r1", "r2"} {
+						c.Locations = append(c.Locations, cluster.Location{ID: r + "-home", Resource: r, Node: s.host(homes[r]).name, Score: "INFINITY"})
+					}
+					for n, h := range s.hosts {
+						if n+1 != homes[stuck] {
+							c.Locations = append(c.Locations, cluster.Location{ID: "not-" + h.name, Resource: stuck, Node: h.name, Score: "-INFINITY"})
+						}
+					}
+				})
+				s.await(20, "both are at home", func() bool { return s.runs("r1") == homes["r1"] && s.runs("r2") == homes["r2"] })
+				s.pass(5)
+				s.crash(homes["r1"], homes["r2"])
+				s.never(30, "the failover counts as complete", s.recovered)
+				s.boot(homes["r1"], homes["r2"])
+				s.await(30, "the failover is complete", s.recovered)
+			})
+		})
+	}
 }
 
 // TestRecoveredMeansRunning: the target of a move crashes, and no other node may run the service.
 func TestRecoveredMeansRunning(t *testing.T) {
 	play(t, oneService(3), func(s *stage) {
-		recovered := func() bool {
-			return s.leader() > 0 && slices.ContainsFunc(s.agreedState().Events, func(e cluster.Event) bool { return e.Stage == "announce" })
-		}
 		victim := s.ownerFollows()
 		spare := s.next(victim)
 		s.wish(spare, standby(s.host(spare).name))
 		s.wish(spare, standby(s.host(s.next(spare)).name))
 		s.crash(victim)
-		s.never(20, "the failover counts as complete", recovered)
+		s.never(20, "the failover counts as complete", s.recovered)
 		if now := s.agreedState().Chronicle.Services[0].Now(); now.State != cluster.SpanUnplanned {
 			t.Errorf("%v: the outage is %s: %s", s, now.State, now.Why)
 		}
 		s.wish(spare, online(s.host(spare).name))
-		s.await(10, "the failover is complete", recovered)
+		s.await(10, "the failover is complete", s.recovered)
 		if !s.owns(spare) {
 			t.Errorf("%v: r1 does not run", s)
 		}
