@@ -134,6 +134,9 @@ func (c *Core) leadFencing() {
 		if f == nil {
 			continue
 		}
+		if f.Action == cluster.FenceOn && c.mayBeCalled(f) {
+			end.Attempts++ // the former leader's, which tells the next leader to wait too
+		}
 		commands := []cluster.Command{{FenceDone: &end}}
 		if back := c.powerBack(f, &end); back != nil {
 			commands = append(commands, cluster.Command{Fence: back})
@@ -284,11 +287,21 @@ func (c *Core) headStart(f *cluster.Fencing) time.Duration {
 		// One that this leader has repeated and ended counts too: the earlier call may still be out.
 		on := &c.state.Fencings[i]
 		inherited := c.fencingOlder(on)
-		if on.Action == cluster.FenceOn && on.Target.Node == f.Target.Node && (on.Open() || inherited) && c.mayBeCalled(on) {
+		if on.Action == cluster.FenceOn && on.Target.Node == f.Target.Node && ((on.Open() || inherited) && c.mayBeCalled(on) || c.wasRepeated(on)) {
 			wait = max(wait, c.lead.since+c.longestCall(on)-c.now.Mono)
 		}
 	}
 	return wait
+}
+
+// repeatedCounts is for how long the wall clock keeps a repeated call relevant: far longer than a
+// call lasts, so that it does not matter if the clocks of two leaders differ.
+const repeatedCounts = time.Hour
+
+// wasRepeated tells whether a former leader ended f while an earlier call for it may have been
+// under way, and that call may last until now.
+func (c *Core) wasRepeated(f *cluster.Fencing) bool {
+	return f.Attempts > 1 && f.ID < c.lead.fences && c.now.Wall.Sub(f.Ended) < c.longestCall(f)+repeatedCounts && c.callLasts(f)
 }
 
 // fenceCalled takes a device's answer.

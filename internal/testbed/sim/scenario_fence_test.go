@@ -56,8 +56,13 @@ func TestNoSupplyIsSwitchedOnLate(t *testing.T) {
 
 // TestACutWaitsForAnInheritedUnfencing: a former leader's call hangs, the new leader repeats it with
 // success, and the node is lost. The old call must not give it the storage back after the cut.
-func TestACutWaitsForAnInheritedUnfencing(t *testing.T) {
-	world := shape(3)
+func TestACutWaitsForAnInheritedUnfencing(t *testing.T) { cutAfterAHangingUnfencing(t, false) }
+
+// TestACutWaitsAfterASecondLeaderChange: the third leader finds the unfencing ended.
+func TestACutWaitsAfterASecondLeaderChange(t *testing.T) { cutAfterAHangingUnfencing(t, true) }
+
+func cutAfterAHangingUnfencing(t *testing.T, changeAgain bool) {
+	world := shape(5)
 	world.Storage, world.FenceTime, world.HitsLate = true, 100*time.Millisecond, true
 	play(t, world, func(s *stage) {
 		former := s.leader()
@@ -73,6 +78,10 @@ func TestACutWaitsForAnInheritedUnfencing(t *testing.T) {
 		s.await(5, "the new leader has unfenced it", func() bool {
 			return s.leader() == heir && s.agreedState().OpenOn(s.host(victim).name) == nil
 		})
+		if third := s.next(heir); changeAgain {
+			s.wish(heir, event.Request{Transfer: &s.host(third).name})
+			s.await(5, "a third node leads", func() bool { return s.leader() == third })
+		}
 		s.wish(heir, moveTo(s.host(victim).name))
 		s.await(5, "r1 has moved", func() bool { return s.runs("r1") == victim })
 		if len(s.host(former).calls) == 0 {

@@ -80,6 +80,24 @@ func TestAReloadWaitsForTheRace(t *testing.T) {
 	}
 }
 
+// TestAStopReplacesADelayedReload: the daemon stops its services, and does not restart.
+func TestAStopReplacesADelayedReload(t *testing.T) {
+	perhaps(t, oneService(2), 2, func(s *stage) {
+		serving := s.owner()
+		s.devices[0].fails = s.now + 60*time.Second
+		s.cut(1, 2, 1)
+		s.pass(2.5)
+		s.host(serving).daemonStep(event.Stopping{Restart: true})
+		s.pass(1)
+		s.leave(serving)
+		s.await(30, "the daemon has ended", s.ended(serving))
+		if s.owns(serving) {
+			s.t.Errorf("%v: the daemon has left its service running", s)
+		}
+		s.cut(1, 2, -1)
+	})
+}
+
 // TestAPairWaitsForAnIdleHostThatIsAway: such a host does not race, so there is no hurry to fence it.
 func TestAPairWaitsForAnIdleHostThatIsAway(t *testing.T) {
 	for name, fault := range map[string]Fault{
