@@ -53,7 +53,7 @@ func (s *scrape) pacemakerNodes() {
 	for _, n := range s.status.Nodes {
 		m := s.state.Member(n.Name)
 		for status, is := range map[string]bool{
-			"online": n.State == "online", "pending": n.State == "pending", "unclean": n.State == "unclean", "standby": n.Standby, "standby_onfail": false,
+			"online": n.State == "online", "pending": n.State == "pending", "unclean": n.State == "unclean", "standby": n.Standby, "standby_onfail": s.view.StandbyByFailure(n.Name),
 			"maintenance": n.Maintenance, "shutdown": m.State == cluster.NodeLeaving, "expected_up": !m.Off(), "dc": n.Leader,
 		} {
 			nodes(truth(is), n.Name, "member", status)
@@ -79,7 +79,7 @@ func (s *scrape) pacemakerNodes() {
 
 func (s *scrape) pacemakerResources() {
 	resources := s.gauge("ha_cluster_pacemaker_resources", "Whether an instance of a resource has a status.", "node", "resource", "role", "managed", "status", "agent", "group", "clone")
-	for _, x := range s.services {
+	for _, x := range s.view.Primitives {
 		instances := x.On
 		if len(instances) == 0 {
 			instances = []client.Instance{{Role: "stopped"}}
@@ -95,7 +95,7 @@ func (s *scrape) pacemakerResources() {
 	count := s.gauge("ha_cluster_pacemaker_fail_count", "The fail count of a resource on a node.", "node", "resource")
 	threshold := s.gauge("ha_cluster_pacemaker_migration_threshold", "The fail count at which a resource leaves a node.", "node", "resource")
 	for _, m := range s.state.Members {
-		for _, x := range s.services {
+		for _, x := range s.view.Primitives {
 			if x.FailCounts[m.Name] > 0 || slices.ContainsFunc(x.On, func(i client.Instance) bool { return i.Node == m.Name }) {
 				count(score(x.FailCounts[m.Name]), m.Name, x.ID)
 				threshold(float64(x.Options.MigrationThreshold), m.Name, x.ID)

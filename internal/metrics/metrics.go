@@ -59,7 +59,7 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	view := c.source.View()
 	state, local := view.State, view.Local
 	status := health.Of(view, c.source.Warnings()).Status()
-	s := &scrape{out: out, state: state, local: local, status: status, services: view.Primitives, options: state.Config.At(status.Time)}
+	s := &scrape{out: out, state: state, local: local, status: status, view: view, options: state.Config.At(status.Time)}
 	s.daemon(c.source.Vitals())
 	s.cluster()
 	s.health()
@@ -75,12 +75,12 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 
 // scrape is one look at the cluster.
 type scrape struct {
-	out      chan<- prometheus.Metric
-	state    *cluster.State
-	local    *event.Local
-	status   *client.Status
-	services []status.Primitive
-	options  *cluster.Evaluation
+	out     chan<- prometheus.Metric
+	state   *cluster.State
+	local   *event.Local
+	status  *client.Status
+	view    *status.View
+	options *cluster.Evaluation
 }
 
 // family declares a metric and returns what adds a sample to it. Of samples with the same

@@ -19,7 +19,7 @@ func (s *scrape) resources() {
 		failures = s.gauge("ha_resource_failures", "The fail count of a resource on a node, if it has one; +Inf bars it from there.", "resource", "node")
 		pinned   = s.gauge("ha_resource_moved", "1 while a resource stays where it was moved by hand.", "resource", "node")
 	)
-	for _, x := range s.services {
+	for _, x := range s.view.Primitives {
 		for node, count := range x.FailCounts {
 			failures(score(count), x.ID, node)
 		}

@@ -51,7 +51,7 @@ func (v *View) failuresOn(m *cluster.Member) (out []client.Failure) {
 func (v *View) failure(m *cluster.Member, c counter) client.Failure {
 	f := client.Failure{
 		Resource: c.instance, Node: m.Name, Operation: c.operation, RC: client.UnknownRC, Outcome: "see 'ha events'",
-		Count: m.Attribute("fail-count-" + c.String()), Bars: marked(v.survey.barred, c.instance, m.Name),
+		Count: m.Attribute("fail-count-" + c.String()), Bars: v.bars(m, c),
 	}
 	if c.intervalMS > 0 {
 		f.Operation += fmt.Sprintf(" every %s", time.Duration(c.intervalMS)*time.Millisecond)
@@ -60,6 +60,19 @@ func (v *View) failure(m *cluster.Member, c counter) client.Failure {
 		f.Time = time.Unix(last, 0).UTC()
 	}
 	return f
+}
+
+// bars reports whether a fail count keeps its instance off a node. The counts of all operations add
+// up to the threshold, but beside an infinite one the others make no difference.
+func (v *View) bars(m *cluster.Member, c counter) bool {
+	if !marked(v.survey.barred, c.instance, m.Name) {
+		return false
+	}
+	infinite := func(count string) bool { return settings.ScoreOr(count, 0) >= settings.Infinity }
+	return infinite(m.Attribute("fail-count-"+c.String())) || !slices.ContainsFunc(m.Attributes, func(a cluster.NVPair) bool {
+		other, ok := parseCounter(a.Name)
+		return ok && other.instance == c.instance && infinite(a.Value)
+	})
 }
 
 // failCounts sums the fail counts of all operations and instances, by primitive and node.

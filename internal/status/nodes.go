@@ -44,6 +44,10 @@ func (v *View) Peer(node string) event.PeerView {
 	return event.PeerView{Reachable: true}
 }
 
+// StandbyByFailure reports whether a node is in standby only because an operation with
+// on_fail = "standby" has failed there.
+func (v *View) StandbyByFailure(node string) bool { return v.survey.standbyByFailure[node] }
+
 // StalledDisks returns the members whose state disk is stalled or has failed.
 func (v *View) StalledDisks() (nodes []string) {
 	for i := range v.State.Members {
@@ -130,11 +134,18 @@ func (v *View) starting(m *cluster.Member) (instances []string) {
 	// A restarted daemon takes over the grants of its predecessor only when it has reported.
 	sameBoot := func(h cluster.Incarnation) bool { return h.Node == m.Name && h.Boot == m.Incarnation.Boot }
 	for i := range v.State.Grants {
-		if g := &v.State.Grants[i]; slices.ContainsFunc(g.Holders, sameBoot) && (!m.MayRun(g.Instance) || slices.Contains(m.Unsure, g.Instance)) {
+		g := &v.State.Grants[i]
+		if slices.ContainsFunc(g.Holders, sameBoot) && (!m.MayRun(g.Instance) || awaitsProbe(m, g.Instance)) {
 			instances = append(instances, g.Instance)
 		}
 	}
 	return instances
+}
+
+// awaitsProbe reports whether the history of an instance was erased while it may have been active.
+// The instances of an anonymous clone share one history.
+func awaitsProbe(m *cluster.Member, instance string) bool {
+	return slices.Contains(m.Unsure, instance) || slices.Contains(m.Unsure, cluster.ConfiguredID(instance))
 }
 
 func (v *View) links(m *cluster.Member, p *event.PeerView) (links []client.Link) {

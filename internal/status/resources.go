@@ -25,10 +25,9 @@ type Primitive struct {
 	FailCounts   map[string]int // by node
 }
 
-// Up reports whether an instance is known to work; of a promotable resource, a promoted one.
+// Up reports whether an instance is known to work; a promoted one, if one is wanted.
 func (p Primitive) Up() bool {
-	promote := p.Options.Promotable && p.Options.Target != settings.RoleUnpromoted
-	return slices.ContainsFunc(p.On, func(i client.Instance) bool { return works(i) && (!promote || i.Role == "promoted") })
+	return slices.ContainsFunc(p.On, func(i client.Instance) bool { return works(i) && (!p.WantsPrimary || i.Role == "promoted") })
 }
 
 func works(i client.Instance) bool { return !i.Unknown && i.Failed == "" }
@@ -58,18 +57,6 @@ func RunsOn(r *client.Resource, node, role string) bool {
 	return slices.ContainsFunc(r.On, func(i client.Instance) bool {
 		promoted := i.Role == "promoted"
 		return i.Node == node && works(i) && (role != "promoted" || promoted) && (role != "unpromoted" || !promoted)
-	})
-}
-
-// AwaitsTicket reports whether a resource of path depends on a ticket that is not granted.
-func AwaitsTicket(s *cluster.State, path []*cluster.Resource) bool {
-	return slices.ContainsFunc(s.Config.TicketRules, func(rule cluster.TicketRule) bool {
-		if slices.ContainsFunc(s.Tickets, func(t cluster.Ticket) bool { return t.ID == rule.Ticket && t.Granted && !t.Standby }) {
-			return false
-		}
-		return slices.ContainsFunc(path, func(r *cluster.Resource) bool {
-			return rule.Resource == r.ID || slices.ContainsFunc(rule.Sets, func(set cluster.ResourceSet) bool { return slices.Contains(set.Resources, r.ID) })
-		})
 	})
 }
 
@@ -123,9 +110,11 @@ func (v *View) unmonitored() map[string]bool {
 }
 
 func (d *resourceReader) readNode(m *cluster.Member, n *client.Node) {
+	presumed := d.readErased(m)
 	for _, instance := range n.Starting {
-		id := cluster.ConfiguredID(instance)
-		d.starting[id] = append(d.starting[id], n.Name)
+		if id := cluster.ConfiguredID(instance); !presumed[id] {
+			d.starting[id] = append(d.starting[id], n.Name)
+		}
 	}
 	for j := range m.History {
 		h := &m.History[j]
@@ -144,6 +133,25 @@ func (d *resourceReader) readNode(m *cluster.Member, n *client.Node) {
 		id := cluster.ConfiguredID(h.ID)
 		d.on[id] = append(d.on[id], i)
 	}
+}
+
+// readErased adds the instances whose history was erased, as by 'ha resource probe'. Like their
+// service, they count as running until the probe answers. It returns their primitives.
+func (d *resourceReader) readErased(m *cluster.Member) map[string]bool {
+	presumed := map[string]bool{}
+	for _, name := range m.Unsure {
+		id, h := cluster.ConfiguredID(name), m.HistoryOf(name)
+		presence := d.State.Presence(m, id)
+		if presence == cluster.Absent || d.agreed.ServiceOf(id) == nil || h != nil && h.Active() {
+			continue
+		}
+		i := client.Instance{Node: m.Name, Role: "started", Unknown: d.uncertain[m.Name]}
+		if presence == cluster.Primary {
+			i.Role = "promoted"
+		}
+		presumed[id], d.on[id] = true, append(d.on[id], i)
+	}
+	return presumed
 }
 
 // describe fills in out for the last resource of a path, which begins at the top.
@@ -183,11 +191,12 @@ func (d *resourceReader) describePrimitive(p Primitive, path []*cluster.Resource
 		}
 	}
 	p.Maintenance = p.Maintenance || len(p.On) > 0 && !slices.ContainsFunc(p.On, func(i client.Instance) bool { return !d.unmonitored[i.Node] })
-	d.stopped = d.stopped || p.Options.Target == settings.RoleStopped || AwaitsTicket(d.State, path)
+	mayRun, mayPromote := allowedByTickets(d.State, path)
+	d.stopped = d.stopped || p.Options.Target == settings.RoleStopped || !mayRun
 	p.Stopped = d.stopped
 	if service := d.agreed.ServiceOf(p.ID); service != nil {
 		p.Service, p.Wanted = service.ID, !p.Stopped && p.Managed && !p.Maintenance
-		p.WantsPrimary = service.Promotable && !p.Stopped && p.Options.Target != settings.RoleUnpromoted
+		p.WantsPrimary = service.Promotable && mayPromote && !p.Stopped && p.Options.Target != settings.RoleUnpromoted
 	}
 	if p.State = d.stateOf(&p); p.State == "stopped" && p.Wanted {
 		d.Idle = append(d.Idle, p.ID)
@@ -226,7 +235,7 @@ func (d *resourceReader) stateOf(p *Primitive) string {
 		return state
 	case d.elsewhere, slices.ContainsFunc(p.Starting, func(node string) bool { return d.uncertain[node] }):
 		return "unknown"
-	case len(p.Starting) > 0:
+	case len(p.Starting) > 0 && (p.Managed || !d.failed[p.ID]): // an unmanaged one keeps its grant when it dies
 		return "starting"
 	case !p.Stopped && d.failed[p.ID]:
 		return "failed"

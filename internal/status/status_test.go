@@ -176,6 +176,12 @@ func TestServices(t *testing.T) {
 			x.configure(with("ip", `meta = { target_role = "stopped" }`))
 			x.stop("a", "log", "web", "ip")
 		}, "stopped [] [] [] []"},
+		{"a promotion awaits a ticket", "dbs", func(x *example) {
+			cfg := x.state.Config
+			cfg.TicketRules = []cluster.TicketRule{{Ticket: "west", Resource: "dbs", Role: "Promoted"}}
+			x.state = x.state.WithConfig(cfg)
+			x.result("b", "db", "demote", 0, 0)
+		}, "stopped [] [a b c] [] []"},
 		{"no primary", "dbs", func(x *example) { x.result("b", "db", "demote", 0, 0) }, "down [] [a b c] [] []"},
 		{"a replica cannot start", "dbs", func(x *example) { x.result("c", "db", "start", 1, 0); x.stop("c", "db") }, "degraded [b] [a] [] []"},
 		{"a replica has recovered", "dbs", func(x *example) { x.result("c", "db", "monitor", 7, 0); x.result("c", "db", "start", 0, 0) }, "up [b] [a c] [] []"},
@@ -213,7 +219,7 @@ func TestEveryFailCountIsShown(t *testing.T) {
 			got = append(got, fmt.Sprint(f.Node, " ", f.Operation, " ", f.Count, " ", f.Bars, " ", f.Time.Equal(noon)))
 		}
 		slices.Sort(got)
-		if want := []string{"b monitor every 10s 1 false true", "c monitor every 10s 1 true true", "c start INFINITY true true"}; !slices.Equal(got, want) {
+		if want := []string{"b monitor every 10s 1 false true", "c monitor every 10s 1 false true", "c start INFINITY true true"}; !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", when, got, want)
 		}
 	}
