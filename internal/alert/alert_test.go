@@ -281,3 +281,29 @@ func TestACrashLoopIsOneProblem(t *testing.T) {
 		t.Errorf("when it stays up: %+v", w.got[5])
 	}
 }
+
+func TestAWarningEscalatesToAnError(t *testing.T) {
+	w := newWorld(t)
+	var troubles tracker
+	for _, severity := range []string{"warning", "error", "warning"} {
+		w.Request(t.Context(), event.Request{Commands: []cluster.Command{{Event: &cluster.Event{
+			Kind: "node", Node: "b", Severity: severity, Text: "expiry", Details: map[string]string{cluster.Trouble: "api-certificate"},
+		}}}})
+		for range 10 {
+			w.now = w.now.Add(time.Second)
+			state, local := node{w, "a"}.State()
+			if changes := troubles.look(state, local, w.now); changes != nil {
+				w.courier("a").commit(t.Context(), changes...)
+			}
+		}
+	}
+	var got []string
+	for _, n := range w.state.Outbox.Notices {
+		if n.Code == "api-certificate" {
+			got = append(got, fmt.Sprint(n.Kind, " ", n.Severity))
+		}
+	}
+	if len(got) != 3 || got[0] != "trouble warning" || !strings.HasPrefix(got[1], "resolved") || got[2] != "trouble error" {
+		t.Errorf("sent %q", got)
+	}
+}

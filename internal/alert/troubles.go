@@ -43,18 +43,24 @@ func (t *tracker) look(s *cluster.State, l *event.Local, now time.Time) (changes
 	if wanted {
 		alerts = health.Alerts(t.views.Of(s, l, now))
 	}
-	open, present := map[subject]bool{}, map[subject]bool{}
+	open, present := map[subject]*cluster.Notice{}, map[subject]bool{}
 	for _, n := range s.Outbox.Open {
-		open[subject{n.Code, n.Object}] = true
+		open[subject{n.Code, n.Object}] = n
 	}
 	for _, a := range alerts {
 		key := subject{a.Code, a.Object}
-		if present[key] = true; open[key] {
+		present[key] = true
+		escalates := open[key] != nil && a.Escalates(open[key])
+		if open[key] != nil && !escalates {
 			continue
 		}
-		if a.Time = since(a.Notice); now.Sub(a.Time) >= a.Delay {
-			changes = append(changes, cluster.OutboxChange{Trouble: a.Notice})
+		if a.Time = since(a.Notice); now.Sub(a.Time) < a.Delay {
+			continue
 		}
+		if escalates { // the outbox holds one alert for each subject, so the error replaces the warning
+			changes = append(changes, cluster.OutboxChange{Resolved: &cluster.Notice{Code: a.Code, Object: a.Object, Time: a.Time}})
+		}
+		changes = append(changes, cluster.OutboxChange{Trouble: a.Notice})
 	}
 	for _, n := range s.Outbox.Open {
 		if !present[subject{n.Code, n.Object}] && now.Sub(since(n)) >= health.Settle {

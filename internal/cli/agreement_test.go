@@ -62,12 +62,32 @@ func ban(resource, node string) string {
 	return fmt.Sprintf("location \"not-%s\" {\n resource = %q\n node = %q\n score = \"-infinity\"\n}", node, resource, node)
 }
 
+const primaryNeedsTicket = "ticket \"west\" {\n ticket = \"west\"\n resource = \"db\"\n role = \"promoted\"\n}"
+
+// operate records successful operations on alpha, and does not settle.
+func (w *world) operate(operation string, resources ...string) {
+	for _, id := range resources {
+		w.result(&cluster.Action{Name: id, Instance: id, Node: "alpha", Agent: w.state.Config.FindResource(id).Agent}, operation, cluster.CodeOK)
+	}
+}
+
+// startElsewhere leaves of the grants of site only that of one member, which passes to beta.
+func (w *world) startElsewhere(id string) {
+	w.change(func(s *cluster.State) {
+		s.Grants = slices.DeleteFunc(slices.Clone(s.Grants), func(g cluster.Grant) bool { return s.Config.FindResource("site").Contains(g.Resource) })
+		s.Grants = slices.Insert(s.Grants, 0, cluster.Grant{Resource: id, Instance: id, Role: cluster.GrantStarted, Holders: []cluster.Incarnation{life("beta")}})
+	})
+}
+
+func stray(w *world) {
+	w.report(&health.Host{Node: "gamma", State: w.state, Local: &event.Local{Quorate: true}, Strays: []health.Stray{{Resource: "b", Stop: "systemctl stop b"}}})
+}
+
 func crash(w *world, times int) {
 	for range times {
 		w.monitor("c", cluster.CodeOK, cluster.CodeNotRunning)
-		for _, operation := range []string{"stop", "start"} {
-			w.result(&cluster.Action{Name: "c", Instance: "c", Node: "alpha", Agent: w.state.Config.FindResource("c").Agent}, operation, cluster.CodeOK)
-		}
+		w.operate("stop", "c")
+		w.operate("start", "c")
 	}
 }
 
@@ -105,6 +125,37 @@ var situations = []situation{
 		}
 		w.settle()
 	}, grade: outage, problems: "not-promoted service-down", alerts: "not-promoted service-down", site: "ok here", unready: true},
+	{name: "all resources are being probed", cause: func(w *world) { w.apply(cluster.Command{Forget: &cluster.HistoryForget{}}) },
+		grade: healthy, site: "ok here", primary: true},
+	{name: "a clone has only replicas", cause: func(w *world) {
+		w.text = strings.Replace(w.text, "promotable = true", "promotable = true, promoted_max = 0", 1)
+		w.add("")
+	}, grade: healthy, site: "ok here"},
+	{name: "a promotion awaits a ticket", cause: func(w *world) { w.add(primaryNeedsTicket) }, grade: healthy, site: "ok here"},
+	{name: "no replica runs while a promotion awaits a ticket", cause: func(w *world) {
+		w.add(primaryNeedsTicket + "\n" + ban("db", "alpha") + "\n" + strings.ReplaceAll(ban("db", "beta")+"\n"+ban("db", "gamma"), "not-", "nor-"))
+	}, grade: outage, problems: "service-down", alerts: "service-down", site: "ok here"},
+	{name: "a service is starting after a move", cause: func(w *world) { w.operate("stop", "c", "b", "a"); w.startElsewhere("a") },
+		grade: warning, problems: "service-down", site: "degraded", primary: true, unready: true},
+	{name: "a service is stopping for a standby", cause: func(w *world) { w.operate("stop", "c"); w.attribute("alpha", "standby", "on") },
+		grade: warning, problems: "service-down standby", site: "degraded", primary: true, unready: true},
+	{name: "a service waits for one that is starting", cause: func(w *world) {
+		w.add("order \"db-first\" {\n first = \"db\"\n then = \"site\"\n}")
+		w.operate("stop", "c", "b", "a")
+		w.operate("demote", "pg")
+		w.change(func(s *cluster.State) {
+			s.Grants = slices.DeleteFunc(slices.Clone(s.Grants), func(g cluster.Grant) bool { return g.Resource != "pg" })
+		})
+	}, grade: warning, problems: "service-down", site: "degraded", unready: true},
+	{name: "a service is starting after a failure", cause: func(w *world) {
+		w.monitor("a", cluster.CodeOK, cluster.CodeNotRunning)
+		w.operate("stop", "c", "b", "a")
+		w.startElsewhere("a")
+	}, grade: outage, problems: "failure service-down", alerts: "service-down", site: "failing", primary: true, unready: true},
+	{name: "an unmanaged service has died", cause: func(w *world) {
+		w.extend(`members = ["a", "b", "c"]`, `meta = { is_managed = false }`)
+		w.monitor("c", cluster.CodeOK, cluster.CodeNotRunning)
+	}, grade: critical, problems: "failure resource unmanaged", alerts: "resource", site: "degraded", primary: true, unready: true},
 	{name: "a service is unmanaged", cause: func(w *world) { w.extend(`members = ["a", "b", "c"]`, `meta = { is_managed = false }`) },
 		grade: warning, problems: "unmanaged", site: "degraded here", primary: true, unready: true},
 	{name: "the cluster is in maintenance", cause: func(w *world) { w.extend(`cluster "web" {`, `maintenance_mode = true`) },
@@ -140,7 +191,10 @@ var situations = []situation{
 		grade: warning, problems: "disk-stalled", alerts: "disk-stalled", site: "ok here", primary: true, unready: true},
 	{name: "a spare's unit is masked", cause: func(w *world) {
 		w.report(&health.Host{Node: "gamma", State: w.state, Local: &event.Local{Quorate: true}, CannotStart: []health.Obstacle{{Resource: "b", Why: "b.service is masked"}}})
-	}, grade: warning, problems: "cannot-start", alerts: "cannot-start", site: "ok here", primary: true},
+	}, grade: warning, problems: "cannot-start", alerts: "cannot-start", site: "degraded here", primary: true},
+	{name: "a spare runs a second copy", cause: stray, grade: critical, problems: "stray-instance", alerts: "stray-instance", site: "degraded here", primary: true},
+	{name: "a spare with a second copy was shut down", cause: func(w *world) { stray(w); w.silence("gamma", cluster.NodeOffline, cluster.HasLeft) },
+		grade: warning, problems: "offline", site: "ok here", primary: true, unready: true},
 	{name: "the API certificate has expired", cause: func(w *world) {
 		w.host.Certificate.NotAfter = time.Now().Add(-time.Hour)
 		w.report(w.hostFacts())

@@ -15,6 +15,11 @@ type Alert struct {
 	Delay time.Duration // for which it has to last before it is sent
 }
 
+// Escalates reports whether the alert is an error, and the open one of its subject only a warning.
+func (a Alert) Escalates(open *cluster.Notice) bool {
+	return a.Severity == critical.word() && open.Severity == warning.word()
+}
+
 // Alerts returns the problems that are to be open in the outbox, one for each code and object.
 func Alerts(v *status.View) (out []Alert) {
 	// Of its own host a node takes only what it has reported, or alerts would change with the leader.
@@ -60,7 +65,7 @@ func QuorumAlert(v *status.View) (a Alert, lost bool) {
 // alerts reports whether a problem of this kind and of a severity causes an alert.
 func (k *kind) alerts(s severity) bool {
 	local := k.onHost != nil && !k.has(shared)
-	return !k.has(silent) && k.foresee == nil && !local && (!k.has(tabled) || s >= critical)
+	return !k.has(silent) && k.foresee == nil && !local && (!k.has(tabled|quietWarning) || s >= critical)
 }
 
 // unresolved reports whether an open alert stays open although its problem is not found now.
@@ -68,9 +73,11 @@ func (r *Report) unresolved(n *cluster.Notice) bool {
 	switch n.Code {
 	case lastNode: // the loss of that node is no improvement
 		return slices.ContainsFunc(r.problems, func(p problem) bool { return p.code == noPlace })
-	case ServiceDown: // nor is maintenance, or the moment between two crashes
+	case ServiceDown: // nor is a start that has only begun, maintenance, or the moment between two crashes
 		service := r.facts.serviceOf(n.Object)
-		return slices.ContainsFunc(r.facts.Primitives, func(p status.Primitive) bool { return p.ID == n.Object && !p.Up() && (!p.Managed || p.Maintenance) }) ||
+		return slices.ContainsFunc(r.facts.Primitives, func(p status.Primitive) bool {
+			return p.ID == n.Object && !p.Up() && (p.Wanted || !p.Managed || p.Maintenance)
+		}) ||
 			slices.ContainsFunc(r.problems, func(p problem) bool {
 				return p.code == CrashLoop && p.severity == critical && r.facts.serviceOf(p.resource) == service
 			})

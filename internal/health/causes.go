@@ -20,6 +20,7 @@ type causes struct {
 	held, starting map[string]string // the node
 	failed         map[string]*client.Failure
 	explained      map[string]*headline
+	underWay       map[string]bool // nil until planned needs it
 }
 
 func (f *facts) causes() *causes {

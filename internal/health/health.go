@@ -71,6 +71,8 @@ const (
 	stableText
 	// silent: it causes no alert, because another problem covers it.
 	silent
+	// quietWarning: it causes an alert only if it is critical.
+	quietWarning
 )
 
 func (k *kind) has(f flags) bool { return k.flags&f != 0 }
@@ -80,7 +82,8 @@ type problem struct {
 	*kind
 	severity   severity // 0: that of the kind
 	object     string
-	resource   string // any part of the service that it concerns
+	resource   string   // any part of the service that it concerns
+	resources  []string // in place of resource, for a problem of a host
 	text, hint string
 	fix        *client.Mend
 	checkCode  string    // replaces the kind's alias in 'ha check'
@@ -127,7 +130,8 @@ func Of(v *status.View, host []client.Warning) *Report {
 		}
 	}
 	if v.Local.Removed == "" {
-		others := reported(v.State, func(node string) bool { return node != v.Node && v.State.Member(node) != nil })
+		// A node that is off cannot withdraw its report, and checks again when it returns.
+		others := reported(v.State, func(node string) bool { m := v.State.Member(node); return node != v.Node && m != nil && !m.Off() })
 		found = append(found, fromWire(slices.Concat(host, others))...)
 	}
 	return newReport(f, found)
@@ -194,6 +198,12 @@ func (r *Report) Status() *client.Status {
 	worst := map[string]client.Level{}
 	for i, w := range r.Problems {
 		worst[w.Service] = cmp.Or(worst[w.Service], w.Level)
+		if r.problems[i].has(shared) {
+			for _, id := range reportedResources(r.facts.State, w) {
+				service := r.facts.serviceOf(id)
+				worst[service] = cmp.Or(worst[service], w.Level)
+			}
+		}
 		if k := r.problems[i].kind; !k.has(tabled) {
 			w.Code, w.Alias = cmp.Or(k.aliases.warnings, k.code), ""
 			s.Warnings = append(s.Warnings, w)

@@ -233,30 +233,32 @@ func findOwnAddresses(h *Host) []problem {
 }
 
 func findStrays(h *Host) []problem {
-	var found, stops []string
+	var found, stops, ids []string
 	for _, s := range h.Strays {
 		text := fmt.Sprintf("%s is running on %s outside the cluster's control", s.Resource, h.Node)
 		if len(s.Others) > 0 {
 			text += ", and also on " + strings.Join(s.Others, ", ")
 		}
-		found, stops = append(found, text), append(stops, s.Stop)
+		found, stops, ids = append(found, text), append(stops, s.Stop), append(ids, s.Resource)
 	}
-	return when(found != nil, problem{text: firstFew(found), hint: "on " + h.Node + " run: " + firstFew(stops)})
+	return when(found != nil, problem{resources: ids, text: firstFew(found), hint: "on " + h.Node + " run: " + firstFew(stops)})
 }
 
 func findUnstartable(h *Host) []problem {
-	var found []string
+	var found, ids []string
 	for _, o := range h.CannotStart {
+		ids = append(ids, o.Resource)
 		found = append(found, fmt.Sprintf("%s could not start %s: %s", h.Node, o.Resource, o.Why))
 	}
-	return when(found != nil, problem{text: firstFew(found), hint: "fix that on " + h.Node + ", or keep the resource away with 'ha resource ban'"})
+	return when(found != nil, problem{resources: ids, text: firstFew(found), hint: "fix that on " + h.Node + ", or keep the resource away with 'ha resource ban'"})
 }
 
-// firstFew keeps a list short enough for the event log.
+// mostListed keeps a list short enough for the event log.
+const mostListed = 5
+
 func firstFew(items []string) string {
-	const most = 5
-	if len(items) > most {
-		return fmt.Sprintf("%s; and %d more", strings.Join(items[:most], "; "), len(items)-most)
+	if len(items) > mostListed {
+		return fmt.Sprintf("%s; and %d more", strings.Join(items[:mostListed], "; "), len(items)-mostListed)
 	}
 	return strings.Join(items, "; ")
 }

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -100,11 +101,9 @@ func (f *facts) places() (p places) {
 			p.missing, p.remedies = append(p.missing, n.Name+" is "+n.State), append(p.remedies, "start "+n.Name)
 			p.unplanned = p.unplanned || m.State == cluster.NodeLost || f.unplannedOff(m) != ""
 		case n.Standby:
-			fix := endStandby(n.Name)
-			p.missing, p.remedies = append(p.missing, n.Name+" is in standby"), append(p.remedies, fix.Command)
-			if p.fix == nil {
-				p.fix = fix
-			}
+			standby := f.standby(n.Name)
+			p.missing, p.remedies = append(p.missing, standby.text), append(p.remedies, standby.fix.Command)
+			p.fix, p.unplanned = cmp.Or(p.fix, standby.fix), p.unplanned || f.StandbyByFailure(n.Name)
 		default:
 			p.usable = append(p.usable, n.Name)
 		}
@@ -168,8 +167,7 @@ func (f *facts) ifStallLasts(node string) string {
 		return "it runs no services, but its vote is missing while the stall lasts"
 	case 2*len(writing) > voters:
 		return "if the stall lasts, the services of " + node + " move to other nodes that can run them"
-	case voters == 2 && len(writing) == 1 && f.Member(node).Voter && !f.State.Standby(writing[0]) && f.State.Agreed().Fencing &&
-		len(fencing.EndingBoot(fencing.Configured(f.State, node))) > 0:
+	case voters == 2 && len(writing) == 1 && f.Member(node).Voter && fencing.TakesOverFromStalled(f.State, writing[0], node):
 		return fmt.Sprintf("if the stall lasts, %s fences %s and takes over its services", writing[0], node)
 	}
 	return "while the stall lasts, the cluster can decide nothing, so no failure is recovered"
@@ -209,12 +207,19 @@ func findOffline(f *facts) []problem {
 
 func findStandby(f *facts) []problem {
 	return f.eachNode(func(_ *cluster.Member, n *client.Node) []problem {
-		return when(n.Standby && !n.Witness, problem{text: n.Name + " is in standby", fix: endStandby(n.Name)})
+		return when(n.Standby && !n.Witness, f.standby(n.Name))
 	})
 }
 
-func endStandby(node string) *client.Mend {
-	return readiness.MendHold(cluster.Hold{Kind: cluster.HoldStandby, Node: node})
+// standby says why a node is in standby, and what ends that.
+func (f *facts) standby(node string) problem {
+	if !f.StandbyByFailure(node) {
+		return problem{text: node + " is in standby", fix: readiness.MendHold(cluster.Hold{Kind: cluster.HoldStandby, Node: node})}
+	}
+	return problem{
+		text: node + ` is in standby because a resource with on_fail = "standby" has failed there`,
+		fix:  &client.Mend{Command: "ha resource cleanup --node " + node, Order: "cleanup", Node: node},
+	}
 }
 
 func findNodeMaintenance(f *facts) []problem {

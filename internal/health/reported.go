@@ -2,6 +2,7 @@ package health
 
 import (
 	"slices"
+	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -26,13 +27,28 @@ func reported(s *cluster.State, by func(node string) bool) (out []client.Warning
 	return out
 }
 
+// resourcesDetail lists, in the event of a host's problem, the resources that it concerns.
+const resourcesDetail = "resources"
+
+// reportedResources returns the resources that a host has named with a problem.
+func reportedResources(s *cluster.State, w client.Warning) []string {
+	for i := len(s.Events) - 1; i >= 0; i-- {
+		if e := &s.Events[i]; e.Node == w.Object && e.Details[cluster.Trouble] == w.Code {
+			return strings.Fields(e.Details[resourcesDetail])
+		}
+	}
+	return nil
+}
+
 // Unreported returns the events that bring the log up to date with a host's problems, so that
 // every node shows them.
 func Unreported(h *Host) (events []*cluster.Event) {
-	record := func(w client.Warning) {
-		events = append(events, &cluster.Event{
-			Kind: "node", Node: h.Node, Severity: w.Severity, Text: w.Text, Details: map[string]string{cluster.Trouble: w.Code, cluster.Remedy: w.Hint},
-		})
+	record := func(w client.Warning, resources ...string) {
+		details := map[string]string{cluster.Trouble: w.Code, cluster.Remedy: w.Hint}
+		if resources != nil {
+			details[resourcesDetail] = strings.Join(resources[:min(len(resources), mostListed)], " ")
+		}
+		events = append(events, &cluster.Event{Kind: "node", Node: h.Node, Severity: w.Severity, Text: w.Text, Details: details})
 	}
 	known := reported(h.State, func(node string) bool { return node == h.Node })
 	present := map[string]bool{}
@@ -45,7 +61,7 @@ func Unreported(h *Host) (events []*cluster.Event) {
 		if !slices.ContainsFunc(known, func(k client.Warning) bool {
 			return k.Code == w.Code && k.Severity == w.Severity && (k.Text == w.Text || !p.has(stableText))
 		}) {
-			record(w)
+			record(w, p.resources...)
 		}
 	}
 	for _, w := range known {

@@ -34,10 +34,17 @@ func findServicesDown(f *facts) (out []problem) {
 		}
 		why := causes.of(p.Service)
 		x := problem{object: p.ID, resource: p.ID, headline: why, hint: "to see why: ha explain " + p.ID, fix: cmp.Or(why.fix, explain(p.ID))}
+		if causes.planned(p) {
+			x.severity = warning
+		}
 		if why.detail != "" {
 			x.hint = why.detail + "; " + x.hint
 		}
-		switch p.State {
+		state := p.State
+		if x.severity == warning && state == "failed" { // an earlier failure, which it has recovered from
+			state = "stopped"
+		}
+		switch state {
 		case "stopped":
 			x.text = p.ID + " should run and does not" + causes.missingNodes
 		case "starting":
@@ -89,6 +96,9 @@ func findFailedInstances(f *facts) (out []problem) {
 			} else if i.Unknown && !f.Member(i.Node).Detached {
 				faults = append(faults, "is unknown on "+i.Node)
 			}
+		}
+		if len(p.On) == 0 && p.State == "failed" && !p.Wanted { // unmanaged, so nothing will start it
+			faults = append(faults, "has failed and does not run")
 		}
 		if faults != nil {
 			out = append(out, problem{object: p.ID, resource: p.ID, text: p.ID + " " + readiness.List(faults), fix: explain(p.ID)})

@@ -59,9 +59,9 @@ var table = []kind{
 		meaning: "The whole cluster is being shut down.", action: "Start `ha` on the voters again."},
 
 	// Services.
-	{code: ServiceDown, severity: outage, delay: failover, find: findServicesDown,
+	{code: ServiceDown, severity: outage, delay: failover, flags: quietWarning, find: findServicesDown,
 		aliases: aliases{warnings: "not-running", check: "not-running", verdict: Away},
-		meaning: "A resource should run and no instance works, or a promotable clone has no primary. If it has failed, `ha check` reports `resource`.", action: diagnose},
+		meaning: "A resource should run and no instance works, or a promotable clone has no primary. A warning without an alert during a planned start, move or restart. If it has failed, `ha check` reports `resource`.", action: diagnose},
 	{code: "cut-off", severity: outage, foresee: foreseeCutOff,
 		meaning: "A service runs on a node whose link to the clients is down.", action: "Repair the link, or move the service."},
 	{code: singleFailure, severity: warning, foresee: foreseeRisks,
@@ -69,7 +69,7 @@ var table = []kind{
 	{code: Blocked, severity: critical, find: findBlocked,
 		meaning: "A stop failed.", action: "[Stop it by hand](../operate/troubleshooting.md#a-service-is-blocked)."},
 	{code: instanceFails, severity: critical, delay: failover, flags: tabled, find: findFailedInstances,
-		meaning: "An instance has failed or is on a lost node, while another one works or none is required.", action: diagnose},
+		meaning: "An instance has failed or is on a lost node, while another one works, none is required, or the resource is unmanaged.", action: diagnose},
 	{code: "not-promoted", severity: critical, find: findUnpromoted,
 		meaning: "No instance of a promotable clone is being promoted.", action: "[Check the scores](../operate/troubleshooting.md#a-database-has-no-primary)."},
 	{code: "stray-instance", severity: critical, flags: shared | stableText, onHost: findStrays,

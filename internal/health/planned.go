@@ -1,0 +1,88 @@
+package health
+
+import (
+	"slices"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/status"
+)
+
+// planned reports whether a primitive is down only for a start, move or restart that is under way
+// and that no failure has caused. The timeouts of the operations bound how long that lasts.
+func (c *causes) planned(p status.Primitive) bool {
+	broken := slices.ContainsFunc(p.On, func(i client.Instance) bool { return i.Unknown || i.Failed != "" })
+	if broken || p.State == "blocked" || p.State == "unknown" || c.held[p.Service] != "" || c.State.FormatInUse() < cluster.FormatChronicle {
+		return false
+	}
+	switch c.State.Chronicle.Service(c.State.Agreed().ServiceOf(p.ID)).Now().State {
+	case cluster.SpanUnplanned:
+		return false
+	case "": // it has never served, so the chronicle has no outage of it
+		if c.failed[p.Service] != nil {
+			return false
+		}
+	}
+	if c.underWay == nil {
+		c.underWay = c.servicesUnderWay()
+	}
+	return c.underWay[p.Service]
+}
+
+// servicesUnderWay returns the services that are being started, moved or restarted, and those
+// that are ordered after one of them.
+func (c *causes) servicesUnderWay() map[string]bool {
+	found := map[string]bool{}
+	var add func(service string)
+	successors := c.successors()
+	add = func(service string) {
+		if service != "" && !found[service] {
+			found[service] = true
+			for _, next := range successors[service] {
+				add(next)
+			}
+		}
+	}
+	for service := range c.starting {
+		add(service)
+	}
+	for _, m := range c.Moves {
+		add(c.serviceOf(m.Resource))
+	}
+	for _, r := range c.Restarts {
+		add(c.serviceOf(r.Resource))
+	}
+	for _, p := range c.Primitives {
+		if p.Wanted && slices.ContainsFunc(p.On, c.beingDrained) {
+			add(p.Service)
+		}
+	}
+	return found
+}
+
+// beingDrained reports whether an instance is about to be stopped because its node is in standby or shuts down.
+func (c *causes) beingDrained(i client.Instance) bool {
+	n := c.Member(i.Node)
+	return !i.Unknown && i.Failed == "" && !n.Maintenance && (n.Standby || c.State.Member(i.Node).State == cluster.NodeLeaving)
+}
+
+// successors returns, by service, the services that an ordering constraint starts after it.
+func (c *causes) successors() map[string][]string {
+	after := map[string][]string{}
+	link := func(first, then string) {
+		after[c.serviceOf(first)] = append(after[c.serviceOf(first)], c.serviceOf(then))
+	}
+	for _, o := range c.State.Config.Orders {
+		link(o.First, o.Then)
+		var earlier []string
+		for _, set := range o.Sets {
+			for _, id := range set.Resources {
+				for _, first := range earlier {
+					link(first, id)
+				}
+				earlier = append(earlier, id)
+			}
+		}
+	}
+	return after
+}
