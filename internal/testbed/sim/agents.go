@@ -20,6 +20,8 @@ type agents struct {
 
 	lost    bool            // records of this boot are gone
 	ordered map[string]bool // what was run by order in this boot
+
+	unnoticed map[string]bool // services without a monitor that have died, and that no operation has looked at since
 }
 
 // process is a service that runs.
@@ -45,7 +47,7 @@ type agentRun struct {
 }
 
 func newAgents(h *Host) agents {
-	return agents{h: h, boot: h.boots, active: map[string]*process{}, record: map[string]event.Operation{}, ordered: map[string]bool{}}
+	return agents{h: h, boot: h.boots, active: map[string]*process{}, record: map[string]event.Operation{}, ordered: map[string]bool{}, unnoticed: map[string]bool{}}
 }
 
 // recorded is what a starting daemon finds.
@@ -250,6 +252,7 @@ func (a *agents) effect(op event.Operation, fault agentFault, peer target) event
 	if a.missing(op) || fault == agentNotInstalled {
 		return event.Result{Code: cluster.CodeNotInstalled, Reason: "there is no such agent"}
 	}
+	delete(a.unnoticed, op.Name)
 	w, p := a.h.w, a.active[op.Name]
 	failed := func(why string) event.Result { return event.Result{Code: 1, Reason: why} }
 	switch op.Action {
@@ -429,6 +432,9 @@ func (a *agents) die(name string) {
 	w.count("service died")
 	w.note("%s: %s dies", a.h.name, name)
 	w.truth.Unseen(a.h.name, a.active[name].service, true)
+	if !w.shape.monitors(a.active[name].service) {
+		a.unnoticed[name] = true
+	}
 	a.deactivate(name)
 	a.plan(w.between(time.Millisecond, 5*time.Millisecond), func() {
 		a.h.daemonStep(event.ResourceNotice{Name: name, Reason: "process ended"})

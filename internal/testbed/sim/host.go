@@ -54,6 +54,8 @@ type Host struct {
 	noGateway int               // how many faults keep it from the gateway
 	cancels   map[callID]func() // end the calls of its daemon
 	filtered  int               // how many faults drop its heartbeats
+
+	announced time.Duration // when its daemon was last told to restart; 0: never
 }
 
 // daemon is a running core with what surrounds it.
@@ -343,6 +345,9 @@ func (h *Host) received(from string, m event.Message) {
 func (h *Host) daemonStep(ev event.Event) {
 	if h.daemon == nil {
 		return
+	}
+	if stop, is := ev.(event.Stopping); is && stop.Restart {
+		h.announced = h.w.now
 	}
 	h.daemon.turned = h.w.now
 	h.daemon.core.Step(h.clocks(), ev)

@@ -269,7 +269,9 @@ func (w *World) recover() time.Duration {
 			w.stuck("agents never come to rest")
 		}
 		w.truth.Settled(w.now)
-		w.checkStatus()
+		if w.well() == "" { // else a shutdown that was requested earlier has just taken effect
+			w.checkStatus()
+		}
 	}
 	for _, h := range w.hosts {
 		if h.daemon != nil && h.daemon.state != nil {

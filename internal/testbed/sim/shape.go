@@ -235,6 +235,13 @@ func (s *Shape) services() []truth.Service {
 	return list
 }
 
+// monitors reports whether a service has a recurring monitor.
+func (s *Shape) monitors(service string) bool {
+	c := s.config()
+	r := c.FindResource(service)
+	return r == nil || slices.ContainsFunc(r.Operations, func(o cluster.Operation) bool { return o.Name == "monitor" })
+}
+
 func attributes(id string, pairs ...string) []cluster.AttrSet {
 	var list []cluster.NVPair
 	for i := 0; i < len(pairs); i += 2 {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/cluster"
 	"linuxha/internal/health"
 	"linuxha/internal/status"
 )
@@ -40,23 +41,26 @@ func (w *World) watchStatus() {
 	}
 }
 
-// summary changes whenever a host, a daemon or a service starts or ends, or a node's view of the others changes.
+// summary changes whenever a host, a daemon or a service starts or ends, a node's view of the others
+// changes, or an operation history is erased.
 func (w *World) summary() (d digest) {
-	for _, what := range []string{"operation start", "operation stop", "operation promote", "operation demote", "migrated", "service died"} {
+	for _, what := range []string{"operation start", "operation stop", "operation promote", "operation demote", "migrated", "service died", "storage cut"} {
 		d.numbers(uint64(w.stats[what]))
 	}
 	for _, h := range w.hosts {
-		d.numbers(uint64(h.life), uint64(h.boots), uint64(h.awake))
+		d.numbers(uint64(h.life), uint64(h.boots), uint64(h.awake), uint64(len(h.agents.unnoticed)))
 		if !h.answers() {
 			continue
 		}
 		l := h.daemon.local
-		d.numbers(l.Term, flag01(l.Quorate))
+		d.numbers(l.Term, flag01(l.Quorate), flag01(h.leads()))
 		for _, p := range l.Peers {
 			d.numbers(flag01(p.Reachable))
 		}
 		for i := range h.daemon.state.Members {
-			d.text(string(h.daemon.state.Members[i].State))
+			m := &h.daemon.state.Members[i]
+			d.text(string(m.State))
+			d.numbers(uint64(len(m.History)), uint64(len(m.Unsure)))
 		}
 	}
 	return d
@@ -101,12 +105,16 @@ func (w *World) checkStatus() {
 	}
 }
 
+// restartTime is how long after its announcement a daemon's restart may be awaited: the core's
+// grace, and then the time to notice the loss.
+const restartTime = 45 * time.Second
+
 // awaitsRestart reports whether the cluster still waits for a daemon that has announced a restart,
-// and the answering node does not know of that. It then shows the node as online, with its links down.
+// and the answering node has missed that. It then shows the node as online, with its links down.
 func (w *World) awaitsRestart(v *status.View) bool {
 	return v.Quorate && slices.ContainsFunc(v.Nodes, func(n client.Node) bool {
 		h := w.byName[n.Name]
-		return n.State == "online" && h.daemon == nil && (!n.Reachable || n.Unwatched)
+		return n.State == "online" && h.daemon == nil && (!n.Reachable || n.Unwatched) && h.announced > 0 && w.now-h.announced < restartTime
 	})
 }
 
@@ -130,11 +138,18 @@ func (w *World) falseNodes(v *status.View) (wrong []string) {
 	return wrong
 }
 
-// roles returns the hosts on which a primitive runs, and whether it is promoted there.
-func (w *World) roles(id string) map[string]bool {
+// roles returns the hosts on which a primitive runs, and whether it is promoted there. One without
+// a monitor counts as running until an operation finds that it has died. So does one whose storage
+// a late call of a fence device has cut: the simulated monitors do not notice that.
+func (w *World) roles(v *status.View, id string) map[string]bool {
 	promoted := map[string]bool{}
+	for _, h := range w.hosts {
+		if h.power && h.agents.unnoticed[id] {
+			promoted[h.name] = false
+		}
+	}
 	for _, a := range w.truth.Active(id) {
-		if !a.Cut {
+		if m := v.State.Member(a.Host); !a.Cut || m != nil && !m.Cut {
 			promoted[a.Host] = a.Promoted
 		}
 	}
@@ -146,14 +161,17 @@ func (w *World) falseResources(v *status.View) (wrong []string) {
 		if p.Service == "" {
 			continue
 		}
-		actual := w.roles(p.ID)
+		actual := w.roles(v, p.ID)
 		for _, h := range w.hosts {
 			promoted, runs := actual[h.name]
 			i := slices.IndexFunc(p.On, func(i client.Instance) bool { return i.Node == h.name })
 			switch n := v.Member(h.name); {
 			case n == nil, n.Maintenance: // status states that it is not monitored
 			case i < 0:
-				if runs && !slices.Contains(p.Starting, h.name) && (v.Quorate || h.name == v.Node || len(p.On) == 0 && p.State != "unknown") {
+				// A node without quorum may not even know what it runs itself: a migration has brought
+				// it, or the records of the boot are lost. It must then say "unknown".
+				denied := v.Quorate || p.State != "unknown" && (h.name == v.Node || len(p.On) == 0)
+				if runs && denied && !slices.Contains(p.Starting, h.name) {
 					wrong = append(wrong, fmt.Sprintf("%s is %s and not on %s, but it runs there", p.ID, p.State, h.name))
 				}
 			case p.On[i].Unknown:
@@ -170,9 +188,9 @@ func (w *World) falseResources(v *status.View) (wrong []string) {
 }
 
 // serving reports whether clients are served: all members run, and of a database a primary.
-func (w *World) serving(x *client.ServiceStatus) bool {
+func (w *World) serving(v *status.View, x *client.ServiceStatus) bool {
 	return !slices.ContainsFunc(x.Members, func(id string) bool {
-		for _, promoted := range w.roles(id) {
+		for _, promoted := range w.roles(v, id) {
 			if promoted || id != "database" {
 				return false
 			}
@@ -193,11 +211,15 @@ func (w *World) falseServices(v *status.View) (wrong []string) {
 		x := &v.Services[i]
 		up := x.State == client.ServiceUp || x.State == client.ServiceDegraded
 		switch {
+		case x.Wanted != (v.State.Stop == nil): // nothing else stops a service in these worlds
+			wrong = append(wrong, fmt.Sprintf("service %s is wanted: %t", x.ID, x.Wanted))
+		case x.Unmanaged && !inMaintenance(v.State) && !slices.ContainsFunc(v.State.Members, func(m cluster.Member) bool { return m.Detached }):
+			wrong = append(wrong, "service "+x.ID+" is unmanaged without any maintenance")
 		case x.State == client.ServiceUnknown:
 			if v.Quorate && len(x.MaybeOn) == 0 {
 				wrong = append(wrong, x.ID+" is unknown without a reason")
 			}
-		case up != w.serving(x) && !unverifiable(v, x):
+		case up != w.serving(v, x) && !unverifiable(v, x):
 			wrong = append(wrong, fmt.Sprintf("service %s is %s, but serves: %t", x.ID, x.State, !up))
 		}
 	}
@@ -207,7 +229,7 @@ func (w *World) falseServices(v *status.View) (wrong []string) {
 // falseLevel compares the health level with what clients get.
 func (w *World) falseLevel(v *status.View) []string {
 	level := health.Of(v, nil).Level
-	down := slices.IndexFunc(v.Services, func(x client.ServiceStatus) bool { return x.Wanted && !x.Unmanaged && !w.serving(&x) })
+	down := slices.IndexFunc(v.Services, func(x client.ServiceStatus) bool { return x.Wanted && !x.Unmanaged && !w.serving(v, &x) })
 	switch {
 	case level == client.LevelOK && !v.Quorate:
 		return []string{"its health is ok without quorum"}
