@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"linuxha/client"
@@ -131,7 +132,8 @@ func (s *server) consequences(ctx context.Context, o client.Order) (*client.Cons
 	case c.Restarts(): // next is only its first step
 		v.Risks = nil
 		for i, e := range v.Effects {
-			v.Effects[i] = client.Effect{Service: e.Service, Outcome: readiness.Restarts}
+			at := slices.IndexFunc(p.Before, func(x readiness.Service) bool { return x.ID == e.Service })
+			v.Effects[i] = client.Effect{Service: e.Service, Outcome: readiness.Restarts, To: p.Before[at].On}
 		}
 	case c.Request.Fence != nil: // in next the node is off already, which hides what its loss does to services and quorum
 		err = s.Forecaster().With(ctx, forecast.AskOld, func(facts readiness.Facts) {

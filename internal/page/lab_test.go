@@ -59,6 +59,7 @@ func TestInABrowser(t *testing.T) {
 	run("facts and forecasts", visit.factsAndForecasts)
 	run("a rollback only for the change at fault", visit.rollbackOffer)
 	run("move a service", visit.move)
+	run("restart a service", visit.restart)
 	run("apply and roll back", visit.applyAndRollBack)
 	run("watch a fail-over", visit.failOver)
 	run("go on from another node", visit.goOn)
@@ -204,6 +205,32 @@ func (v visit) move() {
 	v.ha(other, "is", "site", "started", "--on", other)
 	v.press("Timeline")
 	v.sees("section", `^Requests.*root \(web\) from 10.77.1.254.* moves site to `+other)
+}
+
+func (v visit) restart() {
+	pids := func() (all string) {
+		for _, node := range v.lab.Nodes() {
+			pid, _, _ := v.lab.Output(v.t.Context(), node, "cat", "/run/mail.pid") // absent where it never ran
+			all += pid
+		}
+		return all
+	}
+	v.signIn("host1", "--role", "operator")
+	before := pids()
+	v.press("mail")
+	v.press("Restart…")
+	v.sees("dialog", `mail restarts on host.*ha resource restart mail`)
+	if pids() != before {
+		v.t.Fatal("the preview has restarted it")
+	}
+	v.give("Restart mail")
+	labtest.Eventually(v.t, patience, "mail has a new process", func() bool { return pids() != before })
+	v.press("Unmanage…")
+	v.give("Unmanage mail")
+	v.sees(servicesRow, "^mail .* unmanaged")
+	v.press("Manage…")
+	v.give("Manage mail again")
+	v.sees(servicesRow, "^mail .* healthy")
 }
 
 func (v visit) applyAndRollBack() {

@@ -17,6 +17,7 @@ export interface Status {
   services?: ServiceStatus[];
   failures?: Failure[];
   devices?: Device[];
+  restarts?: Restart[];
 }
 
 export interface Node {
@@ -62,6 +63,10 @@ export interface Failure {
   operation: string;
   count?: string;
   bars?: boolean;
+}
+
+export interface Restart {
+  resource: string;
 }
 
 export interface Device {

@@ -20,6 +20,7 @@ export interface ServiceView extends Omit<Resource, 'on'> {
   primitives: Resource[];
   madeOf: string;
   movable: boolean;
+  restarting: boolean;
 }
 
 /** Returns the word and the mark for a service's state and level. */
@@ -71,7 +72,8 @@ export function servicesOf(status: Status): ServiceView[] {
       const place = placeOn(name, service, primitives);
       if (place) places.set(name, place);
     }
-    const remarks = [];
+    const restarting = Boolean(status.restarts?.some((restart) => names.includes(restart.resource)));
+    const remarks = restarting ? ['restarting'] : [];
     if (service.unmanaged) remarks.push(resource.maintenance ? 'in maintenance' : 'unmanaged');
     if (stopped && on.length) remarks.push(`${list(stopped)} stopped`);
 
@@ -89,6 +91,7 @@ export function servicesOf(status: Status): ServiceView[] {
       primitives,
       madeOf: resource.members ? list(primitives.map((p) => p.id)) : (resource.agent ?? ''),
       movable: kind !== 'clone',
+      restarting,
     };
   });
 }

@@ -19,7 +19,7 @@ const trial = {
 };
 
 export function describe(order) {
-  const { resource = '', node = '', revision } = order;
+  const { resource = '', node = '', ticket, revision } = order;
   const whom = resource || node || 'the cluster';
   const scope = resource ? 'resource' : node && 'node';
   return {
@@ -45,6 +45,21 @@ export function describe(order) {
       command: `resource stop ${resource}`,
       means: 'It stays stopped until an administrator starts it.',
       danger: true,
+    },
+    restart: {
+      title: `Restart ${resource}`,
+      command: `resource restart ${resource}`,
+      means: 'Its dependents restart too. The cluster completes the restart even if you close this page.',
+    },
+    unmanage: {
+      title: `Unmanage ${resource}`,
+      command: `resource unmanage ${resource}`,
+      means: 'It is still monitored, but neither started, stopped nor recovered.',
+    },
+    probe: {
+      title: `Probe ${resource}`,
+      command: `resource probe ${resource}`,
+      means: 'Every node checks again whether it runs there. The preview cannot know what they will find.',
     },
     manage: { title: `Manage ${resource} again`, command: `resource manage ${resource}` },
     cleanup: {
@@ -90,6 +105,39 @@ export function describe(order) {
       admin: true,
       danger: true,
     },
+    remove: {
+      title: `Remove ${node}`,
+      command: `node remove ${node}`,
+      means: 'It leaves the cluster permanently, and needs a new join token to return.',
+      oath: `I mean to remove ${node}`,
+      admin: true,
+      danger: true,
+    },
+    'cluster-stop': {
+      title: 'Stop the cluster',
+      command: 'cluster stop',
+      means:
+        "All services stop, then all daemons and this web UI. To start again, run 'systemctl start ha' on each node.",
+      oath: 'I mean to stop every service',
+      admin: true,
+      danger: true,
+    },
+    'cluster-start': { title: 'Cancel the stop of the cluster', command: 'cluster start', admin: true },
+    'ticket-grant': {
+      title: `Grant ${ticket} to this site`,
+      command: `ticket grant ${ticket}`,
+      means: 'If another site holds the ticket too, its resources run at both sites.',
+      oath: `I have made sure that no other site holds ${ticket}`,
+      admin: true,
+    },
+    'ticket-revoke': { title: `Revoke ${ticket}`, command: `ticket revoke ${ticket}`, admin: true, danger: true },
+    'ticket-standby': {
+      title: `Put ${ticket} in standby`,
+      command: `ticket standby ${ticket}`,
+      means: 'Its resources stop gracefully, and this site keeps the ticket.',
+      admin: true,
+    },
+    'ticket-activate': { title: `Activate ${ticket}`, command: `ticket activate ${ticket}`, admin: true },
     apply: { title: 'Apply the change', command: 'config edit', admin: true, deadline: trial },
     rollback: {
       title: `Roll back to revision ${revision}`,
@@ -106,8 +154,8 @@ export function describe(order) {
 export function allowed(order) {
   const kind = describe(order);
   const { quorate, stop, devices } = live.status;
-  if (!kind || live.stale || !quorate || stop) return false;
-  const ofDevice = order.do !== 'cleanup' && devices?.some((d) => d.id === order.resource);
+  if (!kind || live.stale || !quorate || (stop && order.do !== 'cluster-start')) return false;
+  const ofDevice = devices?.some((d) => d.id === order.resource);
   return live.caller?.role === 'admin' || (live.caller?.role === 'operator' && !kind.admin && !ofDevice);
 }
 

@@ -41,9 +41,12 @@
         {#if service.kind !== 'promotable'}<Order do="ban" {resource} node={service.on[0]} label="Ban" />{/if}
         {#if cluster.forecast(service)?.next}<Order do="drill" {resource} label="Drill" />{/if}
       {/if}
+      {#if service.on.length && !service.restarting}<Order do="restart" {resource} label="Restart" />{/if}
       <Order do="stop" {resource} label="Stop" />
       <Order do="maintenance" {resource} label="Maintenance" />
+      <Order do="unmanage" {resource} label="Unmanage" />
     {/if}
+    <Order do="probe" {resource} label="Probe" />
     {#if held('ban') || [...moves, ...moved].some((m) => m.resource === resource)}<Order
         do="clear"
         {resource}

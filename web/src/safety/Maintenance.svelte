@@ -4,6 +4,7 @@
   import { live } from '../lib/live.svelte.js';
   import { lasting, nodeState } from '../lib/words.js';
   import Order from '../orders/Order.svelte';
+  import Forecast from '../parts/Forecast.svelte';
   import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
   import Some from '../parts/Some.svelte';
@@ -48,8 +49,9 @@
     <p class="soft">Standby moves services to other nodes. Maintenance leaves them running, unmonitored.</p>
   </div>
   {#if holds.every((h) => h.node || h.resource)}<Order do="maintenance" />{/if}
+  <Order do={live.status.stop ? 'cluster-start' : 'cluster-stop'} />
 </div>
-<section>
+<Forecast>
   <h2>May I reboot this node?</h2>
   <ul class="nodes">
     {#each live.status.nodes as node (node.name)}
@@ -65,7 +67,7 @@
       </li>
     {/each}
   </ul>
-</section>
+</Forecast>
 <section>
   <h2>Active overrides</h2>
   <Some items={holds} none="No standby, maintenance, ban, move or stop is in force.">
@@ -91,6 +93,7 @@
     display: grid;
     grid-template-columns: repeat(auto-fit, minmax(280px, 1fr));
     gap: 16px;
+    margin-bottom: 12px;
   }
   .nodes li {
     display: flex;

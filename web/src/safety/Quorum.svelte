@@ -1,8 +1,9 @@
 <script>
-  import { useCluster } from '../lib/cluster.svelte.js';
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { count } from '../lib/format.js';
   import { live } from '../lib/live.svelte.js';
   import { nodeState } from '../lib/words.js';
+  import Order from '../orders/Order.svelte';
   import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
 
@@ -31,6 +32,14 @@
           <Mark is={granted && !standby ? 'ok' : 'off'} /><b class="grow">{id}</b>{granted
             ? 'granted to this site'
             : 'not granted'}{standby ? ', in standby' : ''}
+          {#if granted}
+            <Order
+              do={standby ? 'ticket-activate' : 'ticket-standby'}
+              ticket={id}
+              label={standby ? 'Activate' : 'Standby'}
+            />
+            <Order do="ticket-revoke" ticket={id} label="Revoke" />
+          {:else}<Order do="ticket-grant" ticket={id} label="Grant" />{/if}
         </li>
       {/each}
     </ul>
@@ -38,6 +47,9 @@
 {/if}
 
 <style>
+  .rows > li {
+    flex-wrap: wrap;
+  }
   .bar li {
     flex-basis: 100px;
     align-self: start;
