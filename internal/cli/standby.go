@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -34,7 +35,11 @@ func newStandby() *cobra.Command {
 			return f.show(order)
 		}
 		if !*yes && !*ifSafe && onTerminal() {
-			if err := confirmOutage(cmd, order); err != nil {
+			question, err := standbyQuestion(ctx, order)
+			if err == nil && question != "" {
+				err = confirm(cmd, question)
+			}
+			if err != nil {
 				return err
 			}
 		}
@@ -53,6 +58,9 @@ func newStandby() *cobra.Command {
 		a, err := give(ctx, order)
 		if err != nil {
 			return err
+		}
+		if a.Result.Problem != "" {
+			return &ExitError{ExitTrouble, errors.New(a.Result.Problem)}
 		}
 		h := cluster.Hold{Kind: cluster.HoldStandby, Node: node}
 		until, err := deadlineOf(ctx, h, *lasts)
@@ -88,13 +96,21 @@ func newStandby() *cobra.Command {
 	return cmd
 }
 
-// confirmOutage asks before a standby that leaves a service down.
-func confirmOutage(cmd *cobra.Command, o client.Order) error {
-	v, err := preview(cmd.Context(), o)
-	if err != nil || len(v.Result.Down) == 0 {
-		return err
+// standbyQuestion returns what to ask before a standby, "" if it is known to leave no service down.
+func standbyQuestion(ctx context.Context, o client.Order) (string, error) {
+	if err := knownNode(ctx, o.Node); err != nil {
+		return "", err
 	}
-	return confirm(cmd, fmt.Sprintf("No other node can run %s, so the standby of %s causes an outage. Continue?", strings.Join(v.Result.Down, ", "), o.Node))
+	v, err := preview(ctx, o)
+	switch no, refused := errors.AsType[*client.Refusal](err); {
+	case refused && no.Kind == client.RefusedForbidden:
+		return "", err
+	case err != nil:
+		return fmt.Sprintf("The preview has failed: %v\nIt is unknown whether the standby of %s causes an outage. Continue?", err, o.Node), nil
+	case len(v.Result.Down) > 0:
+		return fmt.Sprintf("No other node can run %s, so the standby of %s causes an outage. Continue?", strings.Join(v.Result.Down, ", "), o.Node), nil
+	}
+	return "", nil
 }
 
 // awaitTakeover waits until the instances that ran on a node run elsewhere, and returns the

@@ -30,6 +30,7 @@ const (
 	FormatRestarts    = 8 // the cluster completes a restart by itself
 	FormatDrillWatch  = 8 // a drill watches its service before it passes
 	FormatLossReports = 8 // a fencing that nobody asked for is an error, and a loss ends a planned outage
+	FormatPrepare     = 8 // a node can tell whether it could start a service that runs elsewhere
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.

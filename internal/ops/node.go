@@ -29,7 +29,12 @@ func setMode(kind cluster.HoldKind, on bool) func(*Change) error {
 		o := &c.order
 		// A transient attribute, as from crm_standby -l reboot, would override the configuration.
 		if m := c.env.State.Member(o.Node); m != nil {
-			if value := m.Attribute(string(kind)); value != "" && settings.IsTrue(value) != on {
+			switch value := m.Attribute(string(kind)); {
+			case value == "" || settings.IsTrue(value) == on:
+			case c.env.InClient && c.env.Caller.Role != cluster.Admin: // the daemon would refuse the whole request
+				c.Result.Problem = fmt.Sprintf("the transient attribute %s = %q still applies to %s, and this older daemon lets only an admin remove it: "+
+					"repeat the command as root", kind, value, o.Node)
+			default:
 				c.add(cluster.Command{Attribute: &cluster.AttributeChange{Node: o.Node, Name: string(kind), Delete: true}})
 			}
 		}
@@ -41,26 +46,42 @@ func setMode(kind cluster.HoldKind, on bool) func(*Change) error {
 // keepsServices notes the services that a standby leaves down, and with IfSafe refuses it for them.
 func keepsServices(c *Change) error {
 	next, plan, err := c.outcome()
-	if err != nil {
-		if c.order.IfSafe {
-			return err
-		}
+	if err == nil {
+		c.Result.Down = leftDown(c.env.State, plan)
+	}
+	if !c.order.IfSafe {
 		return nil // a node can be drained even if no plan can be made
 	}
-	down := leftDown(c.env.State, plan)
-	if c.order.IfSafe && c.env.Unable != nil {
-		unable, err := c.env.Unable(next)
-		if err != nil {
-			return err
+	if err == nil && len(c.Result.Down) == 0 {
+		c.Result.Down, err = c.unableToStart(next, plan)
+	}
+	if err == nil && len(c.Result.Down) > 0 {
+		return refusal(cluster.RefusedUnsafe, "nothing was changed: with %s in standby, no node could run %s; 'ha ready' shows why", c.order.Node, someOf(c.Result.Down))
+	}
+	return err
+}
+
+// unableToStart lists the services of the order's node that their next node could not start. It
+// refuses if an older version cannot tell.
+func (c *Change) unableToStart(next *cluster.State, plan *cluster.Plan) ([]string, error) {
+	s := c.env.State
+	unchecked := func(who string) error {
+		return refusal(cluster.RefusedConflict, "nothing was changed: %s runs an older version of ha, which cannot check that the services of %s would start elsewhere; "+
+			"upgrade it first, or review 'ha ready' and leave out --if-safe", who, c.order.Node)
+	}
+	if c.env.Unable == nil {
+		return nil, unchecked("this daemon")
+	}
+	for _, p := range plan.Placements {
+		moves := s.Agreed().ServiceOf(p.Resource) != nil && slices.Contains(p.Current, c.order.Node)
+		if m := s.Member(p.Node); moves && m != nil && max(m.Format, s.FormatInUse()) < cluster.FormatPrepare {
+			return nil, unchecked(m.Name)
 		}
-		down = append(down, slices.DeleteFunc(unable, func(id string) bool {
-			return slices.Contains(down, id) || !slices.Contains(runsOn(c.env.State, next.Config.FindResource(id)), c.order.Node)
-		})...)
 	}
-	if c.Result.Down = down; c.order.IfSafe && len(down) > 0 {
-		return refusal(cluster.RefusedUnsafe, "nothing was changed: with %s in standby, no node could run %s; 'ha ready' shows why", c.order.Node, someOf(down))
-	}
-	return nil
+	unable, err := c.env.Unable(next)
+	return slices.DeleteFunc(unable, func(id string) bool {
+		return !slices.Contains(runsOn(s, next.Config.FindResource(id)), c.order.Node)
+	}), err
 }
 
 // leftDown lists the services of which a plan stops a part, or the primary, without a replacement.
@@ -85,7 +106,7 @@ func leftDown(s *cluster.State, plan *cluster.Plan) (down []string) {
 // leavesStandby notes that a node stays in standby for a reason that no command sets.
 func leavesStandby(c *Change) error {
 	_, plan, err := c.outcome()
-	if err == nil && slices.ContainsFunc(plan.Nodes, func(n cluster.NodeOutcome) bool {
+	if err == nil && c.Result.Problem == "" && slices.ContainsFunc(plan.Nodes, func(n cluster.NodeOutcome) bool {
 		return n.Name == c.order.Node && n.State == string(cluster.HoldStandby)
 	}) {
 		c.Result.Problem = fmt.Sprintf(`%s is still in standby, because of a failure with on_fail = "standby" or a rule in the configuration; `+

@@ -23,7 +23,7 @@ type Env struct {
 	// Schedule returns what the scheduler would do in a state.
 	Schedule func(*cluster.State) (*cluster.Plan, error)
 	// Unable lists the services that would be down in a state although the scheduler has a node
-	// for them, because that node could not start them. It may be nil.
+	// for them, because that node could not start them. It is nil in a client.
 	Unable func(*cluster.State) ([]string, error)
 	// Former reads an earlier revision of the configuration. Only a rollback needs it.
 	Former func(revision uint64) (*config.Document, error)

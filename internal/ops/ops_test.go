@@ -40,6 +40,9 @@ type world struct {
 	s    *cluster.State
 	now  time.Time
 	role cluster.AccessRole
+
+	inClient bool
+	unable   []string // services that their next node could not start
 }
 
 func newWorld(t *testing.T, format int, more string) *world {
@@ -98,7 +101,11 @@ func (w *world) result(node, id, operation string, rc int) {
 }
 
 func (w *world) env() (Env, error) {
-	return Env{State: w.s, Now: w.now, Caller: Caller{"user anna", w.role}, Schedule: func(s *cluster.State) (*cluster.Plan, error) {
+	unable := func(*cluster.State) ([]string, error) { return slices.Clone(w.unable), nil }
+	if w.inClient {
+		unable = nil
+	}
+	return Env{State: w.s, Now: w.now, Caller: Caller{"user anna", w.role}, InClient: w.inClient, Unable: unable, Schedule: func(s *cluster.State) (*cluster.Plan, error) {
 		status := s.Status(w.now)
 		status.Quorate = true
 		return scheduler.Schedule(s.SchedulerConfig(), status, w.now, scheduler.Options{Reasons: true})
@@ -277,6 +284,36 @@ func TestAStandbyThatLeavesAServiceDown(t *testing.T) {
 	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "web, dbs")
 	if r := w.give(client.Order{Do: "standby", Node: "a"}); !slices.Equal(r.Down, []string{"web", "dbs"}) {
 		t.Errorf("%+v", r)
+	}
+}
+
+func TestASafeStandbyNeedsTheCheckOfTheNextNode(t *testing.T) {
+	w, standby := newWorld(t, cluster.FormatPrepare-1, ""), client.Order{Do: "standby", Node: "a", IfSafe: true}
+	w.refused(standby, cluster.RefusedConflict, "b runs an older version")
+	w.s.Member("b").Format, w.inClient = cluster.FormatPrepare, true
+	w.refused(standby, cluster.RefusedConflict, "this daemon runs an older version")
+	w.inClient, w.unable = false, []string{"web"}
+	w.refused(standby, cluster.RefusedUnsafe, "no node could run web;")
+	w.unable = []string{"far"} // it is down anyway
+	w.give(standby)
+}
+
+// An older daemon refuses an operator's whole request if it touches a transient attribute.
+func TestAnOperatorsOnlineBesideAnOlderDaemon(t *testing.T) {
+	w := newWorld(t, cluster.FormatSatellites, "")
+	w.role, w.inClient = cluster.Operator, true
+	w.give(client.Order{Do: "standby", Node: "b"})
+	w.attribute("b", "standby", "on")
+	c, err := w.try(client.Order{Do: "online", Node: "b"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(c.Request.Commands) != 1 || w.s.Config.Standby("b") || !strings.Contains(c.Result.Problem, "transient attribute") {
+		t.Errorf("%d commands, %+v", len(c.Request.Commands), c.Result)
+	}
+	w.role = cluster.Admin
+	if r := w.give(client.Order{Do: "online", Node: "b"}); w.s.Standby("b") || r.Problem != "" {
+		t.Errorf("an admin leaves the transient standby: %+v", r)
 	}
 }
 
