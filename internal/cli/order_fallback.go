@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"linuxha/client"
@@ -45,21 +44,9 @@ func send(ctx context.Context, r client.Request) (uint64, error) {
 	return connect().Request(ctx, r)
 }
 
-// sendStep sends one step of a script. If another change comes first, it starts over from the new state.
-func sendStep(ctx context.Context, step func(*cluster.State) client.Request) (err error) {
-	for range 6 {
-		state, failed := connect().State(ctx)
-		if failed != nil {
-			return failed
-		}
-		r := step(state)
-		if len(r.Commands) == 0 {
-			return nil
-		}
-		_, err = send(ctx, r)
-		if no, refused := errors.AsType[*client.Refusal](err); !refused || no.Kind != client.RefusedConflict {
-			break
-		}
-	}
-	return err
+func sendStep(ctx context.Context, step func(*cluster.State) client.Request) error {
+	return ops.RunStep(func() (ops.Env, error) { return clientEnv(ctx) }, step, func(r client.Request) error {
+		_, err := send(ctx, r)
+		return err
+	})
 }

@@ -143,6 +143,13 @@ func TestADrillWatchesItsService(t *testing.T) {
 	if got := w.s.Chronicle.Drills[0]; got.Result != DrillFailed || !strings.HasPrefix(got.Error, "1s after the takeover, monitor of web failed on b") {
 		t.Errorf("after a crash: %+v", got)
 	}
+
+	w.s = watching
+	w.ok(result(inc("b", 1, "b1"), 2, "web", "stop", 0)) // no failure, so the drill goes on
+	w.ok(d.AtDeadline())
+	if got := w.s.Chronicle.Drills[0]; got.Result != DrillFailed || !strings.Contains(got.Error, "web was down at the end of the watch") {
+		t.Errorf("after a stop: %+v", got)
+	}
 }
 
 // A state of the previous format, with a drill under way, is stored and read as before, and

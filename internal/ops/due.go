@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -27,10 +28,26 @@ func Due(s *cluster.State, now time.Time) []cluster.Command {
 	if d := s.Chronicle.OpenDrill(); d != nil && now.After(d.Deadline()) {
 		return []cluster.Command{d.AtDeadline()}
 	}
+	if d := s.Chronicle.OpenDrill(); d != nil && neverFenced(s, d, now) {
+		why := "the daemon that began it did not request the fencing of " + d.From + ", so nothing was interrupted; repeat the drill"
+		return []cluster.Command{{Drill: &cluster.Drill{ID: d.ID, Error: why}}}
+	}
 	for _, x := range s.Restarts {
 		if now.After(x.Until) {
 			return []cluster.Command{{Restart: &cluster.Restart{ID: x.ID, Step: x.Step}}}
 		}
 	}
 	return nil
+}
+
+// drillFenceTime is well above the time for which a request can wait for a leader.
+const drillFenceTime = 30 * time.Second
+
+// neverFenced reports whether a drill still lacks its fencing. That is a second request, so the
+// daemon that began the drill can end between the two.
+func neverFenced(s *cluster.State, d *cluster.Drill, now time.Time) bool {
+	return d.Fence && d.Recovered.IsZero() && now.After(d.Begun.Add(drillFenceTime)) &&
+		!slices.ContainsFunc(s.Fencings, func(f cluster.Fencing) bool {
+			return f.Target.Node == d.From && (f.Open() || !f.Ended.Before(d.Begun))
+		})
 }

@@ -5,7 +5,6 @@ package ops
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -94,35 +93,6 @@ func Prepare(env Env, o client.Order) (*Change, error) {
 		change.Note = op.note(&c.order)
 	}
 	return c, nil
-}
-
-// attempts is how often Run works an order out.
-const attempts = 6
-
-// Run prepares an order and has it committed. If another change comes between the two, it starts
-// over from the new state: an entry that is rejected has no effect.
-func Run(look func() (Env, error), o client.Order, commit func(*Change) error) (*Change, error) {
-	var lost error // the refusal of the last attempt
-	var from uint64
-	for range attempts {
-		env, err := look()
-		if err != nil {
-			return nil, err
-		}
-		if lost != nil && env.State.Index == from {
-			break
-		}
-		c, err := Prepare(env, o)
-		if err != nil || c.Result.Unchanged {
-			return c, err
-		}
-		lost, from = commit(c), env.State.Index
-		no, refused := errors.AsType[*client.Refusal](lost)
-		if !refused || o.Base != 0 || no.Kind != cluster.RefusedConflict && no.Kind != cluster.RefusedNotFound {
-			return c, lost
-		}
-	}
-	return nil, lost
 }
 
 // Audit returns the event that records who gave the order. There is none where applying the

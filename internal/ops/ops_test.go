@@ -430,6 +430,23 @@ func TestRestartBesideOlderNodes(t *testing.T) {
 	}
 }
 
+func TestADrillEndsIfItsFencingIsNeverRequested(t *testing.T) {
+	w := newWorld(t, cluster.Format, "")
+	w.must(cluster.Command{Drill: &cluster.Drill{Service: "web", From: "a", To: "b", Fence: true}})
+	begun, late := w.s, w.now.Add(drillFenceTime+1)
+	if Due(w.s, w.now.Add(drillFenceTime)) != nil {
+		t.Error("it ends early")
+	}
+	if w.must(Due(w.s, late)...); !strings.Contains(w.s.Chronicle.Drills[0].Error, "nothing was interrupted") {
+		t.Errorf("%+v", w.s.Chronicle.Drills)
+	}
+	w.s = begun
+	w.must(cluster.Command{Fence: &cluster.FenceBegin{Target: w.s.Member("a").Incarnation, Action: cluster.FenceReboot, Requested: "anna", Caller: "b"}})
+	if w.s.Chronicle.OpenDrill() == nil || Due(w.s, late) != nil {
+		t.Error("it ends while a slow device fences")
+	}
+}
+
 func TestAnOrderStartsOverAfterAnotherChange(t *testing.T) {
 	w, first := newWorld(t, cluster.Format, ""), true
 	_, err := Run(w.env, client.Order{Do: "standby", Node: "a"}, func(c *Change) error {

@@ -1,0 +1,86 @@
+package cli
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+	"linuxha/internal/core/event"
+	"linuxha/internal/scheduler"
+)
+
+// stuck is a world that commits requests and never carries them out.
+type stuck struct {
+	*world
+	losesAnswer bool // of the request that stops the site
+	stopped     atomic.Bool
+}
+
+func (w *stuck) Foresee(s *cluster.State) (*cluster.Plan, error) {
+	input := s.Status(time.Now())
+	input.Quorate = true
+	return scheduler.Schedule(s.SchedulerConfig(), input, time.Now(), scheduler.Options{})
+}
+
+func (w *stuck) Request(ctx context.Context, r event.Request) event.Reply {
+	reply := w.world.Request(ctx, r)
+	if s, _ := w.State(); s.Agreed().ServiceOf("site").Stopped && !w.stopped.Swap(true) && w.losesAnswer {
+		reply.Err = &event.Refusal{Kind: cluster.RefusedTimeout, Text: "the leader does not answer"}
+	}
+	return reply
+}
+
+func TestARestartByTheClientStartsAfterAFailedStop(t *testing.T) {
+	for want, losesAnswer := range map[string]bool{"waiting for its stop": false, "the leader does not answer": true} {
+		t.Run(want, func(t *testing.T) {
+			w := &stuck{world: newWorld(t, "alpha", "beta", "gamma"), losesAnswer: losesAnswer}
+			w.change(func(s *cluster.State) {
+				s.Format, s.Members[2].Format = cluster.FormatRestarts-1, cluster.FormatRestarts-1
+			})
+			before := string(config.Format(&w.state.Config))
+
+			args := []string{"resource", "restart", "site", "--wait", "10ms", "--root", serveWorld(t, api.NewHandler(w)).root}
+			cmd := newRoot(args...)
+			cmd.SetArgs(args)
+			cmd.SetErr(io.Discard)
+			if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), want) || !w.stopped.Load() {
+				t.Fatalf("%v; the stop was committed: %t", err, w.stopped.Load())
+			}
+			if s, _ := w.State(); string(config.Format(&s.Config)) != before || len(s.Moves) > 0 {
+				t.Errorf("moves %v are left, or the configuration has changed:\n%s", s.Moves, config.Format(&s.Config))
+			}
+		})
+	}
+}
+
+func TestStandbyAsksIfItsPreviewFails(t *testing.T) {
+	daemon := api.NewHandler(&stuck{world: newWorld(t, "alpha", "beta", "gamma")})
+	mux := http.NewServeMux()
+	mux.Handle("/", daemon)
+	mux.HandleFunc("/v1/orders/preview", func(out http.ResponseWriter, _ *http.Request) {
+		out.WriteHeader(http.StatusServiceUnavailable)
+		io.WriteString(out, `{"error": {"kind": "no-quorum", "text": "nothing can be foreseen"}}`)
+	})
+	ask := func(handler http.Handler, node string) (string, error) {
+		defer func(was string) { rootDir = was }(rootDir)
+		rootDir = serveWorld(t, handler).root
+		return standbyQuestion(t.Context(), client.Order{Do: "standby", Node: node})
+	}
+	if question, err := ask(mux, "alpha"); err != nil || !strings.Contains(question, "nothing can be foreseen") {
+		t.Errorf("after a failed preview: %q, %v", question, err)
+	}
+	if question, err := ask(mux, "delta"); err == nil {
+		t.Errorf("for an unknown node: %q", question)
+	}
+	if question, err := ask(daemon, "alpha"); err != nil || question != "" {
+		t.Errorf("without an outage: %q, %v", question, err)
+	}
+}
