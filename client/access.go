@@ -59,6 +59,9 @@ func (c *Client) Revoke(ctx context.Context, kind RightKind, name string) error 
 	return c.do(ctx, "DELETE", "/v1/access/rights/"+string(kind)+"/"+url.PathEscape(name), nil, into(&Answer{}))
 }
 
+// Openable returns the parts of the API that can be opened to everybody.
+func Openable() []string { return []string{"metrics", "health"} }
+
 // SetOpen opens one of Openable to everybody, or closes it.
 func (c *Client) SetOpen(ctx context.Context, part string, open bool) error {
 	method := "DELETE"
@@ -104,6 +107,8 @@ type Rotation struct {
 	RevokeCA bool `json:"revoke_ca,omitempty"`
 	// Finish makes no new keys, and switches the API to the CA of the last rotation.
 	Finish bool `json:"finish,omitempty"`
+	// DryRun changes nothing. The answer is that of a rotation in which every online member answers.
+	DryRun bool `json:"dry_run,omitempty"`
 }
 
 // Rotated tells which members have the new keys, and which have yet to fetch them.

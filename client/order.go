@@ -19,7 +19,10 @@ type Order struct {
 	Force     bool   `json:"force,omitempty"`      // ban a resource even if it then stops
 	IfSafe    bool   `json:"if_safe,omitempty"`    // refuse a standby that would leave a service down
 	Off       bool   `json:"off,omitempty"`        // fence without a reboot
-	TokenHash string `json:"token_hash,omitempty"` // of a join token
+	TokenHash string `json:"token_hash,omitempty"` // of a join token, or of a token that gets a role
+
+	Right *Grant `json:"right,omitempty"` // to grant; or its name and optionally its kind, to revoke
+	Part  string `json:"part,omitempty"`  // one of Openable
 
 	Draft        *Draft  `json:"draft,omitempty"`    // to apply
 	Config       *Config `json:"config,omitempty"`   // to apply, in place of a draft
@@ -62,6 +65,7 @@ type Result struct {
 	Constraints []string `json:"constraints,omitempty"` // that clear has removed
 	Move        *Move    `json:"move,omitempty"`        // that clear has ended
 	Ticket      *Ticket  `json:"ticket,omitempty"`      // as it is afterwards
+	Rights      []Right  `json:"rights,omitempty"`      // that are granted or revoked
 }
 
 // Preview is what a change would do to services, and to their readiness.

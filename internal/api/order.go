@@ -22,13 +22,19 @@ func (s *server) operations(w http.ResponseWriter, _ *http.Request) {
 	answer(w, http.StatusOK, ops.List(state))
 }
 
-// order carries an order out.
-func (s *server) order(w http.ResponseWriter, r *http.Request) {
-	var o client.Order
-	if !decode(w, r, &o) {
-		return
+// ordering serves a route that takes an order, and answers with what do makes of it.
+func ordering[T any](do func(*server, context.Context, client.Order) (T, error)) func(*server, http.ResponseWriter, *http.Request) {
+	return func(s *server, w http.ResponseWriter, r *http.Request) {
+		var o client.Order
+		if decode(w, r, &o) {
+			v, err := do(s, r.Context(), o)
+			answerUnless(w, v, err)
+		}
 	}
-	ctx := r.Context()
+}
+
+// give carries an order out.
+func (s *server) give(ctx context.Context, o client.Order) (*client.Answer, error) {
 	var index uint64
 	c, err := ops.Run(func() (ops.Env, error) { return s.env(ctx), nil }, o, func(c *ops.Change) error {
 		if err := s.checkerOf(ctx, c).Admit(&c.Request); err != nil {
@@ -45,10 +51,9 @@ func (s *server) order(w http.ResponseWriter, r *http.Request) {
 		s.log.Warn("a request is refused", "by", callerIn(ctx).signature("", local.Node), "reason", no.Text)
 	}
 	if err != nil {
-		refuseOrder(w, err)
-		return
+		return nil, err
 	}
-	answer(w, http.StatusOK, client.Answer{Index: index, Result: c.Result})
+	return &client.Answer{Index: index, Result: c.Result}, nil
 }
 
 // env is what the caller's order is worked out against now.
@@ -91,19 +96,6 @@ func (s *server) checkerOf(ctx context.Context, c *ops.Change) ops.Checker {
 	k := s.checker(ctx, state)
 	k.Restores = k.Restores || c.Restores
 	return k
-}
-
-func (s *server) preview(w http.ResponseWriter, r *http.Request) {
-	var o client.Order
-	if !decode(w, r, &o) {
-		return
-	}
-	v, err := s.consequences(r.Context(), o)
-	if err != nil {
-		refuseOrder(w, err)
-		return
-	}
-	answer(w, http.StatusOK, v)
 }
 
 // consequences adds the nodes' checks and the forecast to what the scheduler would do.

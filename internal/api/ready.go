@@ -45,7 +45,7 @@ func depthOf(r *http.Request) forecast.Depth {
 // answerUnless answers with v, unless there is an error.
 func answerUnless(w http.ResponseWriter, v any, err error) {
 	if err != nil {
-		refuse(w, refusalOf("this node", err))
+		refuseOrder(w, err)
 		return
 	}
 	answer(w, http.StatusOK, v)

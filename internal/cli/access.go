@@ -3,10 +3,11 @@ package cli
 import (
 	"cmp"
 	"encoding/pem"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/user"
-	"slices"
 	"strings"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
 	"linuxha/internal/document"
+	"linuxha/internal/ops"
 )
 
 func newAccess() *cobra.Command {
@@ -45,7 +47,7 @@ func newGrant() *cobra.Command {
   ha access grant laptop --certificate laptop.crt`,
 		Args: cobra.ExactArgs(1), ValidArgsFunction: cobra.NoFileCompletions,
 	}
-	asJSON := addJSON(cmd)
+	f := addOrderFlags(cmd)
 	role := cmd.Flags().String("role", string(cluster.Viewer), "viewer, operator or admin")
 	group := cmd.Flags().Bool("group", false, "NAME is a group of users")
 	token := cmd.Flags().Bool("token", false, "make a token called NAME, for use over the network")
@@ -61,6 +63,9 @@ func newGrant() *cobra.Command {
 			g.Kind = cluster.GroupRight
 		case *token:
 			g.Kind = cluster.TokenRight
+			if *f.dryRun {
+				break
+			}
 			if _, err := keepPrivate(cmd); err != nil {
 				return err
 			}
@@ -77,17 +82,31 @@ func newGrant() *cobra.Command {
 			}
 			g.Expires = time.Now().Add(*valid)
 		}
+		if *f.dryRun {
+			return showGrant(f, g)
+		}
 		made, err := connect().Grant(cmd.Context(), g)
 		if err != nil {
 			return err
 		}
-		if *asJSON {
+		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), made)
 		}
 		printGranted(cmd, made)
 		return nil
 	}
 	return cmd
+}
+
+func showGrant(f orderFlags, g client.Grant) error {
+	o := client.Order{Do: "access-grant", Right: &g}
+	if g.Kind == cluster.TokenRight {
+		_, o.TokenHash = api.NewToken()
+	}
+	return f.showAs(o, func(out io.Writer, v *client.Consequences) {
+		r := v.Result.Rights[0]
+		fmt.Fprintln(out, "afterwards", holder(r.Kind, r.Name, r.Role, r.Expires))
+	})
 }
 
 // readCertificate returns the certificate in a file of at most 1 MiB, without any key beside it.
@@ -98,7 +117,7 @@ func readCertificate(path string) (string, error) {
 	}
 	defer file.Close()
 	text, err := document.Read(file, 1<<20)
-	return string(pem.EncodeToMemory(api.FirstCertificate([]byte(text)))), err
+	return string(pem.EncodeToMemory(ops.FirstCertificate([]byte(text)))), err
 }
 
 // printGranted leaves a token alone on standard output, for a file or a variable to take it.
@@ -130,30 +149,37 @@ func newRevoke() *cobra.Command {
 		Use: "revoke NAME", Short: "End every right that was granted under a name",
 		Example: "  ha access revoke anna\n  ha access revoke anna --kind token", Args: cobra.ExactArgs(1), ValidArgsFunction: completeRights,
 	}
-	asJSON := addJSON(cmd)
+	f := addOrderFlags(cmd)
 	kind := cmd.Flags().String("kind", "", "only that of the user, group, token, certificate or session")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		access, err := connect().Access(cmd.Context())
+		if err := needAdmin(cmd.Context()); err != nil {
+			return err
+		}
+		order := client.Order{Do: "access-revoke", Right: &client.Grant{Kind: cluster.RightKind(*kind), Name: args[0]}}
+		list := func(out io.Writer, rights []client.Right, is string) {
+			for _, r := range rights {
+				fmt.Fprintf(out, "the right of %s %s %s revoked\n", r.Kind, r.Name, is)
+			}
+		}
+		if *f.dryRun {
+			return f.showAs(order, func(out io.Writer, v *client.Consequences) {
+				if list(out, v.Result.Rights, "would be"); v.Result.Problem != "" {
+					fmt.Fprintln(out, v.Result.Problem)
+				}
+			})
+		}
+		a, err := give(cmd.Context(), order)
 		if err != nil {
 			return err
 		}
-		rights := slices.DeleteFunc(access.Rights, func(r cluster.Right) bool { return r.Name != args[0] || *kind != "" && string(r.Kind) != *kind })
-		if len(rights) == 0 {
-			return usage("there is no %s called %q; 'ha access list' shows those that there are", cmp.Or(*kind, "right"), args[0])
+		if !*f.asJSON {
+			list(cmd.OutOrStdout(), a.Result.Rights, "is")
 		}
-		for _, r := range rights { // those of the configuration come last
-			if r.By == "" {
-				return fmt.Errorf("%s %s is still %s by the configuration: remove its block there, and apply that", r.Kind, r.Name, r.Role)
-			}
-			if err := connect().Revoke(cmd.Context(), r.Kind, r.Name); err != nil {
-				return err
-			}
-			if !*asJSON {
-				fmt.Fprintf(cmd.OutOrStdout(), "the right of %s %s is revoked\n", r.Kind, r.Name)
-			}
-		}
-		if *asJSON {
-			return printJSON(cmd.OutOrStdout(), map[string]any{"revoked": rights})
+		switch {
+		case a.Result.Problem != "":
+			return errors.New(a.Result.Problem)
+		case *f.asJSON:
+			return printJSON(cmd.OutOrStdout(), map[string]any{"revoked": a.Result.Rights})
 		}
 		return nil
 	}
@@ -218,14 +244,19 @@ func newWhoami() *cobra.Command {
 }
 
 func accessSwitch(use, short, done string) *cobra.Command {
-	parts := api.Openable()
+	parts := client.Openable()
 	cmd := &cobra.Command{Use: use + " " + strings.Join(parts, "|"), Short: short, Example: "  ha access " + use + " health", Args: cobra.ExactArgs(1), ValidArgs: parts}
-	asJSON := addJSON(cmd)
+	f := addOrderFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if *f.dryRun {
+			return f.showAs(client.Order{Do: "access-" + use, Part: args[0]}, func(out io.Writer, _ *client.Consequences) {
+				fmt.Fprintf(out, "afterwards "+done, args[0])
+			})
+		}
 		if err := connect().SetOpen(cmd.Context(), args[0], use == "open"); err != nil {
 			return err
 		}
-		if *asJSON {
+		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]any{"part": args[0], "open": use == "open"})
 		}
 		fmt.Fprintf(cmd.OutOrStdout(), done, args[0])

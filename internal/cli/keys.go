@@ -41,7 +41,7 @@ once, and its clients fail until they have the new file.`,
   ha node remove gamma && ha keys rotate --revoke-ca   gamma was stolen`,
 		Args: cobra.NoArgs,
 	}
-	asJSON := addJSON(cmd)
+	f := addOrderFlags(cmd)
 	away := cmd.Flags().StringSlice("away", nil, "members that are not online, and may fetch the new keys when they return")
 	cmd.RegisterFlagCompletionFunc("away", completeNodes)
 	finish := cmd.Flags().Bool("finish", false, "make no new keys; switch the API to the CA of the last rotation")
@@ -55,21 +55,25 @@ once, and its clients fail until they have the new file.`,
 				return err
 			}
 		}
-		if len(*away) > 0 && !*asJSON {
+		if len(*away) > 0 && !*f.asJSON && !*f.dryRun {
 			fmt.Fprintln(cmd.ErrOrStderr(), "each step tries those who are away as well: this takes up to 20s")
 		}
 		if !*finish && !*revoke {
 			warnOfOtherVersions(cmd)
 		}
-		done, err := connect().RotateKeys(cmd.Context(), client.Rotation{Away: *away, Finish: *finish, RevokeCA: *revoke})
-		if err != nil {
+		done, err := connect().RotateKeys(cmd.Context(), client.Rotation{Away: *away, Finish: *finish, RevokeCA: *revoke, DryRun: *f.dryRun})
+		switch out := cmd.OutOrStdout(); {
+		case err != nil && *f.dryRun && isOlderDaemon(cmd.Context()):
+			return fmt.Errorf("nothing was changed: this daemon runs an older version of ha, which has no dry run of a rotation (%w)", err)
+		case err != nil:
 			return err
-		}
-		out := cmd.OutOrStdout()
-		if *asJSON {
+		case *f.asJSON:
 			return printJSON(out, done)
+		case *f.dryRun:
+			printRotationPlan(out, done, *finish)
+		default:
+			printRotated(out, done, *finish)
 		}
-		printRotated(out, done, *finish)
 		return nil
 	}
 	return cmd
@@ -86,6 +90,21 @@ func warnOfOtherVersions(cmd *cobra.Command) {
 	}
 	if slices.ContainsFunc(state.Members, differs) {
 		fmt.Fprintln(cmd.ErrOrStderr(), "warning: the nodes run different versions; the API of a node with 0.4 or older switches to the new CA at once")
+	}
+}
+
+func printRotationPlan(out io.Writer, plan *client.Rotated, finish bool) {
+	fmt.Fprintln(out, dryRunHeading)
+	if !finish {
+		fmt.Fprintf(out, "%s would get new keys, and join tokens would end\n", strings.Join(plan.Nodes, ", "))
+	}
+	for _, node := range plan.Away {
+		fmt.Fprintf(out, "%s would fetch the keys when it returns\n", node)
+	}
+	if plan.PreviousCA {
+		fmt.Fprintln(out, "the API would keep using the previous CA until 'ha keys rotate --finish'")
+	} else {
+		fmt.Fprintf(out, "the API would use the newest CA; its clients fail unless their copy of %s has it\n", daemon.Root(rootDir).Authority())
 	}
 }
 

@@ -24,8 +24,15 @@ func addOrderFlags(cmd *cobra.Command) orderFlags {
 	return orderFlags{cmd, addJSON(cmd), cmd.Flags().Bool("dry-run", false, "show what it would do, and change nothing")}
 }
 
+const dryRunHeading = "dry run: nothing was changed"
+
 // show prints what an order would do.
 func (f orderFlags) show(o client.Order) error {
+	return f.showAs(o, func(out io.Writer, v *client.Consequences) { printConsequences(out, styleOf(out), v) })
+}
+
+// showAs is show for an order whose effect is not on services.
+func (f orderFlags) showAs(o client.Order, describe func(io.Writer, *client.Consequences)) error {
 	v, err := preview(f.cmd.Context(), o)
 	switch out := f.cmd.OutOrStdout(); {
 	case err != nil:
@@ -33,13 +40,13 @@ func (f orderFlags) show(o client.Order) error {
 	case *f.asJSON:
 		return printJSON(out, v)
 	default:
-		printConsequences(out, styleOf(out), v)
+		fmt.Fprintln(out, dryRunHeading)
+		describe(out, v)
 		return nil
 	}
 }
 
 func printConsequences(out io.Writer, st style, v *client.Consequences) {
-	fmt.Fprintln(out, "dry run: nothing was changed")
 	printChanges(out, st, v.Config, false)
 	for _, node := range v.Fences {
 		fmt.Fprintln(out, st.bad("this will fence "+node))
@@ -117,7 +124,7 @@ func daemonTakes(ctx context.Context, o client.Order) (bool, error) {
 // badName gives the refusal of an unknown name the exit code of wrong input. That a node has no
 // fence device is no such mistake.
 func badName(o client.Order, err error) error {
-	if no, is := errors.AsType[*client.Refusal](err); is && no.Kind == client.RefusedNotFound && o.Resource+o.Node+o.Ticket != "" && o.Do != "fence" {
+	if no, is := errors.AsType[*client.Refusal](err); is && no.Kind == client.RefusedNotFound && (o.Resource+o.Node+o.Ticket != "" || o.Right != nil) && o.Do != "fence" {
 		return usage("%w", err)
 	}
 	return err

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"linuxha/client"
@@ -49,4 +50,10 @@ func sendStep(ctx context.Context, step func(*cluster.State) client.Request) err
 		_, err := send(ctx, r)
 		return err
 	})
+}
+
+// isOlderDaemon reports whether the daemon is of version 0.4 or older.
+func isOlderDaemon(ctx context.Context) bool {
+	_, err := connect().Operations(ctx)
+	return errors.Is(err, client.ErrNoRoute)
 }

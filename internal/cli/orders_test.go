@@ -58,15 +58,17 @@ func TestOrdersOnACluster(t *testing.T) {
 }
 
 func dryRuns(h *host) {
-	revision := h.status().Revision
+	h.run("access", "grant", "anna")
+	revision, access := h.status().Revision, h.run("access", "list")
 	for line, words := range map[string]string{
 		"resource restart app": "restart  app  on host2", "resource move app": "host2 -> host1", "resource ban app": "host2 -> host1",
 		"resource stop app": "stop  app", "node standby host2": "host2 -> host1", "fence host2": "app", "cluster stop": "stop  app",
 		"resource cleanup": "no service is touched", "maintenance on": "no service is touched", "token": "no service is touched",
+		"access grant bob --token": "token bob is viewer", "access revoke anna": "user anna would be revoked", "access open health": "health is open",
 	} {
 		h.say(0, "nothing was changed|"+words, line+" --dry-run")
 	}
-	if s := h.status(); s.Revision != revision || len(s.Moves)+len(s.Restarts) > 0 || s.Stop != nil {
+	if s := h.status(); s.Revision != revision || len(s.Moves)+len(s.Restarts) > 0 || s.Stop != nil || h.run("access", "list") != access {
 		h.t.Errorf("a dry run has changed something: %+v", s)
 	}
 	h.say(0, "app already runs on host2", "resource move app host2")

@@ -51,12 +51,15 @@ nothing, and says so. Start them only where they reach this node.`,
 		Example: "  ha quorum force",
 		Args:    cobra.NoArgs,
 	}
-	asJSON := addJSON(cmd)
+	f := addOrderFlags(cmd)
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		before, err := connect().Status(cmd.Context())
 		if err != nil {
 			return err
+		}
+		if *f.dryRun {
+			return showForce(f, before.Node)
 		}
 		if !*yes {
 			off, lost, err := connect().ForceQuorum(cmd.Context(), whoami(), true)
@@ -78,7 +81,7 @@ nothing, and says so. Start them only where they reach this node.`,
 		if err != nil {
 			return err
 		}
-		if *asJSON {
+		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]any{"node": after.Node, "off": append([]string{}, off...), "lineage": after.Lineage, "may_be_lost": lost})
 		}
 		fmt.Fprintf(cmd.OutOrStdout(), "%s goes on alone\n", after.Node)
@@ -91,6 +94,23 @@ nothing, and says so. Start them only where they reach this node.`,
 		return nil
 	}
 	return cmd
+}
+
+// showForce prints what forcing quorum on this node would do.
+func showForce(f orderFlags, node string) error {
+	out := f.cmd.OutOrStdout()
+	off, lost, err := connect().ForceQuorum(f.cmd.Context(), whoami(), true)
+	if err != nil {
+		return fmt.Errorf("force quorum: %w", err)
+	}
+	if *f.asJSON {
+		return printJSON(out, map[string]any{"node": node, "off": append([]string{}, off...), "may_be_lost": lost})
+	}
+	fmt.Fprintf(out, "%s\n%s would become the only voter\n", dryRunHeading, node)
+	if len(off) > 0 {
+		fmt.Fprintf(out, "left out, and taken to be off: %s\nlost with them: %s\n", strings.Join(off, ", "), lost)
+	}
+	return nil
 }
 
 // awaitQuorum waits until this node has quorum in another lineage than the one

@@ -27,6 +27,9 @@ func (d *Daemon) RotateKeys(ctx context.Context, by string, r client.Rotation) (
 			away = append(away, m.Name)
 		}
 	}
+	if r.DryRun {
+		return d.previewRotation(state, r, away)
+	}
 	done, err := d.spreadKeys(ctx, away) // a former rotation may have ended half way
 	if err != nil {
 		return nil, err
@@ -84,12 +87,8 @@ func keySteps(current keys.Set, r client.Rotation) ([]keyStep, error) {
 func (d *Daemon) spreadKeys(ctx context.Context, away []string) (*client.Rotated, error) {
 	state, _ := d.State()
 	members := slices.DeleteFunc(slices.Clone(state.Members), func(m cluster.Member) bool { return m.Name == d.settings.Node })
-	absent := func(m cluster.Member) bool { return m.Off() || m.State == cluster.NodeLost }
-	for _, m := range members {
-		if absent(m) && !slices.Contains(away, m.Name) {
-			return nil, refusal(cluster.RefusedUnsafe, "%s is %s, and as a member it would get the new keys when it returns\n"+
-				"if it is in safe hands: ha keys rotate --away %[1]s\nif it was stolen or is gone for good, first: ha node remove %[1]s", m.Name, m.State)
-		}
+	if err := checkAbsent(members, away); err != nil {
+		return nil, err
 	}
 	done := &client.Rotated{Nodes: []string{d.settings.Node}, Away: []string{}}
 	for i, err := range d.shareKeys(ctx, d.credentials.shared.Load(), members) {
@@ -100,6 +99,40 @@ func (d *Daemon) spreadKeys(ctx context.Context, away []string) (*client.Rotated
 			done.Away = append(done.Away, m.Name)
 		default:
 			return nil, fmt.Errorf("%s does not take keys: %w", m.Name, err)
+		}
+	}
+	slices.Sort(done.Nodes)
+	return done, nil
+}
+
+func absent(m cluster.Member) bool { return m.Off() || m.State == cluster.NodeLost }
+
+// checkAbsent refuses a rotation while a member is absent that is not listed in away.
+func checkAbsent(members []cluster.Member, away []string) error {
+	for _, m := range members {
+		if absent(m) && !slices.Contains(away, m.Name) {
+			return refusal(cluster.RefusedUnsafe, "%s is %s, and as a member it would get the new keys when it returns\n"+
+				"if it is in safe hands: ha keys rotate --away %[1]s\nif it was stolen or is gone for good, first: ha node remove %[1]s", m.Name, m.State)
+		}
+	}
+	return nil
+}
+
+// previewRotation returns what RotateKeys would return if every online member took the keys.
+func (d *Daemon) previewRotation(state *cluster.State, r client.Rotation, away []string) (*client.Rotated, error) {
+	if err := checkAbsent(state.Members, away); err != nil {
+		return nil, err
+	}
+	steps, err := keySteps(*d.credentials.shared.Load(), r)
+	if err != nil {
+		return nil, err
+	}
+	done := &client.Rotated{Away: []string{}, PreviousCA: len(steps) > 0 && steps[len(steps)-1].set.Previous != nil}
+	for _, m := range state.Members {
+		if absent(m) {
+			done.Away = append(done.Away, m.Name)
+		} else {
+			done.Nodes = append(done.Nodes, m.Name)
 		}
 	}
 	slices.Sort(done.Nodes)

@@ -68,6 +68,12 @@ func TestRotationKeepsAPIClients(t *testing.T) {
 	nodes := makeCluster(t, 17841, 2)
 	first := nodes[0]
 	old := copyCA(first)
+	if out := first.eventually("keys", "rotate", "--dry-run"); !strings.Contains(out, "node1, node2 would get new keys") || !strings.Contains(out, "--finish") {
+		t.Errorf("the dry run prints:\n%s", out)
+	}
+	if events := first.must("events"); strings.Contains(events, "rotates") {
+		t.Fatalf("the dry run has rotated the keys:\n%s", events)
+	}
 	if out := first.eventually("keys", "rotate"); !strings.Contains(out, "--finish") {
 		t.Errorf("the next step is not named:\n%s", out)
 	}

@@ -82,8 +82,10 @@ func TestRotationAfterATheft(t *testing.T) {
 	first, away, stolen := nodes[0], nodes[1], nodes[2]
 	first.grant("anna")
 	stolen.leave()
-	if _, err := first.run("keys", "rotate"); err == nil || !strings.Contains(err.Error(), "node3") {
-		t.Fatalf("with a member that is off: %v", err)
+	for _, flag := range []string{"--dry-run", "--dry-run=false"} {
+		if _, err := first.run("keys", "rotate", flag); err == nil || !strings.Contains(err.Error(), "node3") {
+			t.Fatalf("%s, with a member that is off: %v", flag, err)
+		}
 	}
 	away.leave()
 	first.eventually("node", "remove", stolen.name)

@@ -23,6 +23,8 @@ const (
 	ifSafe        argument = "if_safe"
 	off           argument = "off"
 	tokenHash     argument = "token_hash"
+	right         argument = "right"
+	part          argument = "part"
 	draft         argument = "draft"
 	configuration argument = "config"
 	revision      argument = "revision"
@@ -49,7 +51,9 @@ func argumentsOf(o *client.Order) []given {
 		{force, o.Force, "Ban the resource even if it then stops"},
 		{ifSafe, o.IfSafe, "Refuse if a service would be left down"},
 		{off, o.Off, "Power the node off instead of rebooting it"},
-		{tokenHash, o.TokenHash != "", "The hash of a join token, which `ha token` makes on a node"},
+		{tokenHash, o.TokenHash != "", "The hash of a join token, which `ha token` makes on a node; or the SHA-256, in hex, of a token that gets a role"},
+		{right, o.Right != nil, "A permission, as for `POST /v1/access/rights`. To revoke, only its `name` and optionally its `kind`."},
+		{part, o.Part != "", "A part of the API: `health` or `metrics`"},
 		{draft, o.Draft != nil, "A configuration as text, as returned by `GET /v1/config/text`"},
 		{configuration, o.Config != nil, "A configuration as JSON, as in `GET /v1/config`"},
 		{revision, o.Revision != 0, "A revision from `GET /v1/config/history`"},

@@ -171,6 +171,10 @@ var examples = []struct {
 	{client.Order{Do: "ticket-revoke", Ticket: "west"}, "anna revokes ticket west"},
 	{client.Order{Do: "ticket-standby", Ticket: "west"}, "anna puts ticket west in standby"},
 	{client.Order{Do: "ticket-activate", Ticket: "west"}, "anna activates ticket west"},
+	{client.Order{Do: "access-grant", Right: &client.Grant{Kind: cluster.UserRight, Name: "bob"}}, "anna gives the role viewer to user bob"},
+	{client.Order{Do: "access-revoke", Right: &client.Grant{Name: "bob"}}, "anna revokes the right of user bob"},
+	{client.Order{Do: "access-open", Part: "health"}, "anna opens health"},
+	{client.Order{Do: "access-close", Part: "health"}, "anna closes health"},
 	{client.Order{Do: "apply", Draft: &client.Draft{Text: site}, Note: "again"}, "by anna: again"},
 	{client.Order{Do: "rollback", Revision: 1}, "by anna: back to revision 1"},
 	{client.Order{Do: "confirm"}, "by anna: it is confirmed"},
@@ -189,6 +193,8 @@ func TestEveryOperation(t *testing.T) {
 				w.s.Members = append(w.s.Members, cluster.Member{Name: "lost", State: cluster.NodeLost, Incarnation: cluster.Incarnation{Node: "lost", Counter: 1}})
 			case "remove":
 				w.s.Members = append(w.s.Members, cluster.Member{Name: "off", State: cluster.NodeOffline})
+			case "access-revoke":
+				w.give(client.Order{Do: "access-grant", Right: &client.Grant{Kind: cluster.UserRight, Name: "bob"}})
 			case "cluster-start":
 				w.give(client.Order{Do: "cluster-stop"})
 			case "confirm", "take-back":
@@ -247,6 +253,10 @@ func TestBadOrders(t *testing.T) {
 		"no promotable clone":   {Do: "ban", Resource: "web", Promoted: true},
 		"runs on 2 nodes":       {Do: "ban", Resource: "db"},
 		"runs on 0 nodes":       {Do: "move", Resource: "far"},
+		"only a token has":      {Do: "access-grant", Right: &client.Grant{Kind: cluster.TokenRight, Name: "bob"}},
+		"there is no role":      {Do: "access-grant", Right: &client.Grant{Kind: cluster.UserRight, Name: "bob", Role: "king"}},
+		"only its name":         {Do: "access-revoke", Right: &client.Grant{Name: "bob", Role: cluster.Admin}},
+		"metrics or health":     {Do: "access-open", Part: "state"},
 		"and not both":          {Do: "apply"},
 	} {
 		w.refused(o, cluster.RefusedInvalid, text)
@@ -472,4 +482,15 @@ func TestRemovalOfANodeIsOneEntry(t *testing.T) {
 	if w.give(client.Order{Do: "remove", Node: "off"}); w.s.Member("off") != nil || w.s.Standby("off") {
 		t.Error("the node or its standby is left")
 	}
+}
+
+func TestRevokingANameIsOneEntry(t *testing.T) {
+	w := newWorld(t, cluster.Format, "")
+	w.give(client.Order{Do: "access-grant", Right: &client.Grant{Kind: cluster.UserRight, Name: "bob"}})
+	w.give(client.Order{Do: "access-grant", Right: &client.Grant{Kind: cluster.TokenRight, Name: "bob"}, TokenHash: hashOf([]byte("token"))})
+	index, revoke := w.s.Index, client.Order{Do: "access-revoke", Right: &client.Grant{Name: "bob"}}
+	if r := w.give(revoke); len(r.Rights) != 2 || len(w.s.Rights()) > 0 || w.s.Index != index+1 {
+		t.Errorf("%+v, and %v are left", r, w.s.Rights())
+	}
+	w.refused(revoke, cluster.RefusedNotFound, `no right called "bob"`)
 }

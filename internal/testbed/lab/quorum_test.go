@@ -122,7 +122,10 @@ func TestForcedQuorum(t *testing.T) {
 		stdout, _, err := l.Output(t.Context(), "host1", "ha", "status")
 		return err == nil && strings.Contains(stdout, "no quorum") && len(servers(t, l)) == 0
 	})
-	out := labtest.Output(t, l, "host1", "ha", "quorum", "force", "--yes")
+	if out := labtest.Output(t, l, "host1", "ha", "quorum", "force", "--yes", "--dry-run"); !strings.Contains(out, "off: host2, host3") {
+		t.Errorf("the dry run prints: %s", out)
+	}
+	out := labtest.Output(t, l, "host1", "ha", "quorum", "force", "--yes") // refused if the dry run has forced it
 	if !strings.Contains(out, "host2") || !strings.Contains(out, "host3") {
 		t.Errorf("it does not say who counts as off: %s", out)
 	}
