@@ -55,7 +55,3 @@ func ifMatch(r *http.Request, req *client.Request) (uint64, *client.Refusal) {
 	}
 	return 0, refusal(cluster.RefusedInvalid, "If-Match goes with a change of the configuration only")
 }
-
-func changedMeanwhile(kind cluster.RefusalKind, state *cluster.State) *client.Refusal {
-	return refusal(kind, "the configuration was changed meanwhile, and is at revision %d: look at it again and repeat", state.Revision)
-}

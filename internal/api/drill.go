@@ -1,25 +1,12 @@
 package api
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"net/http"
-	"slices"
-	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
-	"linuxha/internal/forecast"
-	"linuxha/internal/readiness"
-	"linuxha/internal/status"
-)
-
-// How long a drill watches its service after the takeover: by default, and at most.
-const (
-	drillWatch   = 30 * time.Second
-	longestWatch = time.Hour
+	"linuxha/internal/core/fencing"
 )
 
 func (s *server) drills(w http.ResponseWriter, _ *http.Request) {
@@ -36,67 +23,11 @@ func (s *server) drill(w http.ResponseWriter, r *http.Request) {
 		refuse(w, c.lacks(cluster.Admin, "a drill that fences"))
 		return
 	}
-	if stalled := s.View().StalledDisks(); len(stalled) > 0 {
-		refuse(w, refusal(cluster.RefusedConflict, "no drill while the state disk of %s is stalled or has failed; see 'ha status'", stalled[0]))
-		return
-	}
-	var plan *client.DrillPlan
-	var no error
-	err := s.Forecaster().With(r.Context(), forecast.AskDevices, func(facts readiness.Facts) { plan, no = planDrill(facts, q) })
-	if err = cmp.Or(err, no, r.Context().Err()); err == nil && !q.DryRun {
+	plan, err := s.Forecaster().Drill(r.Context(), q)
+	if err == nil && !q.DryRun {
 		err = s.beginDrill(context.WithoutCancel(r.Context()), &plan.Drill) // a client that goes must not leave half of it
 	}
 	answerUnless(w, plan, err)
-}
-
-func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan, error) {
-	state := facts.State
-	v := state.Agreed().ServiceOf(q.Service)
-	at := slices.Index(state.Agreed().Services(), v)
-	switch open := state.Chronicle.OpenDrill(); {
-	case at < 0:
-		return nil, refusal(cluster.RefusedNotFound, "there is no service %.60q: 'ha ready' lists them", q.Service)
-	case state.FormatInUse() < cluster.FormatChronicle:
-		return nil, refusal(cluster.RefusedConflict, cluster.NoChronicle)
-	case q.Watch < 0 || q.Watch > longestWatch:
-		return nil, refusal(cluster.RefusedInvalid, "a drill can watch its service for up to %v, not for %v", longestWatch, q.Watch)
-	case open != nil:
-		return nil, refusal(cluster.RefusedConflict, "a drill of %s is under way: wait for its end", open.Service)
-	}
-	if is := forecast.Services(status.Of(state, &event.Local{Quorate: true}, facts.Now))[at].State; is != readiness.Serving {
-		return nil, refusal(cluster.RefusedConflict, "no drill of %s: it is %s", v.ID, is)
-	}
-	for _, m := range state.Members {
-		if m.State != cluster.NodeOnline && !m.Off() {
-			return nil, refusal(cluster.RefusedConflict, "no drill while %s is %s", m.Name, m.State)
-		}
-	}
-	d, effects, afterwards, err := readiness.New(facts).Drill(v, q.Fence)
-	if err != nil {
-		return nil, refusal(cluster.RefusedUnsafe, "no drill of %s: %v", v.ID, err)
-	}
-	if d.Watch = q.Watch; q.Watch == 0 && state.FormatInUse() >= cluster.FormatDrillWatch {
-		d.Watch = drillWatch
-	}
-	if no := state.TooNew(&cluster.Command{Drill: &d}); no != nil {
-		return nil, refusal(no.Kind, "%s", no.Text)
-	}
-	var consequences []string
-	for _, e := range slices.Concat(effects, afterwards) {
-		consequences = append(consequences, fmt.Sprint(e.Service, e.Outcome, e.To))
-	}
-	slices.Sort(consequences)
-	plan := &client.DrillPlan{Drill: d, Effects: effects, Afterwards: afterwards, Consent: hashOf(fmt.Append(nil, d.From, d.Fence, consequences))[:16]}
-	if q.Fence {
-		plan.Risk = fmt.Sprintf("A fencing cannot be taken back. If the device fails, all this stays away until you have switched %s off by hand.", d.From)
-		if proof, _ := state.ProvenFencing(d.From); proof == nil {
-			plan.Risk += fmt.Sprintf("\nIt has never fenced %s. To try that while nothing runs there: ha node standby %[1]s; ha fence %[1]s", d.From)
-		}
-	}
-	if q.Consent != "" && q.Consent != plan.Consent {
-		return nil, refusal(cluster.RefusedConflict, "the cluster has changed, and the drill would do something else than was shown: look again")
-	}
-	return plan, nil
 }
 
 // beginDrill commits a drill, and gives it its ID.
@@ -112,8 +43,8 @@ func (s *server) beginDrill(ctx context.Context, d *cluster.Drill) error {
 		return nil
 	}
 	state, _ := s.State()
-	no := s.Request(ctx, client.Request{Fence: &client.FenceRequest{Node: d.From, Action: cluster.FencingAction(state.Agreed().FenceAction), Reason: "a drill of " + d.Service}}).Err
-	if no == nil || no.Kind == cluster.RefusedTimeout { // it may be under way; if not, the drill's deadline ends it
+	no := s.Request(ctx, client.Request{Fence: &client.FenceRequest{Node: d.From, Action: fencing.Action(state), Reason: "a drill of " + d.Service}}).Err
+	if no == nil || no.Kind == cluster.RefusedTimeout { // it may be under way; if not, the leader ends the drill
 		return nil
 	}
 	s.Daemon.Request(ctx, client.Request{Commands: []cluster.Command{{Drill: &cluster.Drill{ID: d.ID, Error: no.Text}}}})

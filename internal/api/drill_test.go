@@ -7,6 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/core/event"
+	"linuxha/internal/forecast"
 	"linuxha/internal/status"
 )
 
@@ -16,6 +17,8 @@ func (d stalledPeer) View() *status.View {
 	local := &event.Local{Node: "alpha", Quorate: true, Peers: []event.PeerView{{Node: "beta", Reachable: true, Disk: event.Disk{Writing: time.Minute}}}}
 	return status.Of(d.state, local, time.Now())
 }
+
+func (d stalledPeer) Forecaster() *forecast.Forecaster { return forecast.New(d) }
 
 func TestNoDrillWhileAStateDiskIsStalled(t *testing.T) {
 	d := stalledPeer{&running{state: situation(t, power+services(1))}}

@@ -15,7 +15,6 @@ import (
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
-	"linuxha/internal/readiness"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/status"
 )
@@ -139,17 +138,19 @@ func TestWhatNodesLackMakesTheVerdict(t *testing.T) {
 }
 
 func TestConsentIsForWhatWasShown(t *testing.T) {
-	facts := readiness.Facts{State: newForeseen(t).state.Load(), Now: time.Now()}
-	shown, err := planDrill(facts, client.DrillRequest{Service: "web"})
+	d := newForeseen(t)
+	f := forecast.New(d)
+	shown, err := f.Drill(t.Context(), client.DrillRequest{Service: "web"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	consent := client.DrillRequest{Service: "web", Consent: shown.Consent}
-	if _, err := planDrill(facts, consent); err != nil {
+	if _, err := f.Drill(t.Context(), consent); err != nil {
 		t.Error(err)
 	}
-	facts.Unable = map[readiness.Place]string{{Resource: "web", Node: shown.Drill.To}: "no agent"}
-	if _, err := planDrill(facts, consent); err == nil || !strings.Contains(err.Error(), "something else") {
+	missing := cluster.AgentProblem{Resource: "web", Text: "no such program", Remark: true, Lacks: cluster.FromResource}
+	d.problems = map[string]NodeAnswer{shown.Drill.To: {HostAnswer: cluster.HostAnswer{Problems: []cluster.AgentProblem{missing}}}}
+	if _, err := f.Drill(t.Context(), consent); err == nil || !strings.Contains(err.Error(), "something else") {
 		t.Errorf("it goes elsewhere now: %v", err)
 	}
 }

@@ -89,7 +89,7 @@ func (c Caller) lacks(role cluster.AccessRole, what string) *client.Refusal {
 }
 
 func (c Caller) forOps() ops.Caller {
-	return ops.Caller{Name: string(c.Kind) + " " + c.Name, Role: c.Role}
+	return ops.Caller{Name: string(c.Kind) + " " + c.Name, Role: c.Role, Sees: func(cfg *cluster.Config) *cluster.Config { return visible(c, cfg) }}
 }
 
 // whileAllowed returns when p does not open the route any more, or ctx ends.

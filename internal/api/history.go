@@ -8,32 +8,67 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/config"
 )
 
-// history lists the configurations that this node has kept, or answers with one of them.
-func (s *server) history(w http.ResponseWriter, r *http.Request) {
+// history lists the configurations that this node has kept.
+func (s *server) history(w http.ResponseWriter, _ *http.Request) {
 	kept, err := s.History()
 	if err != nil {
 		refuse(w, &client.Refusal{Text: err.Error()})
 		return
 	}
-	revision := r.PathValue("revision")
-	if revision == "" {
-		answer(w, http.StatusOK, append([]client.Former{}, kept...))
-		return
+	answer(w, http.StatusOK, append([]client.Former{}, kept...))
+}
+
+func (s *server) revision(w http.ResponseWriter, r *http.Request) {
+	f, err := s.former(r.PathValue("revision"), 0)
+	answerUnless(w, f, err)
+}
+
+// former returns a kept revision with its text, or with back 1 the one before it. Before the
+// oldest there is none.
+func (s *server) former(revision string, back int) (*client.Former, error) {
+	kept, err := s.History()
+	if err != nil {
+		return nil, &client.Refusal{Text: err.Error()}
 	}
-	for _, f := range slices.Backward(kept) {
+	for i, f := range slices.Backward(kept) {
 		if fmt.Sprint(f.Revision) != revision {
 			continue
 		}
+		if i < back {
+			return nil, nil
+		}
+		f = kept[i-back]
 		text, err := os.ReadFile(f.File)
 		if err != nil {
-			refuse(w, &client.Refusal{Text: err.Error()})
-			return
+			return nil, &client.Refusal{Text: err.Error()}
 		}
 		f.Text = string(text)
-		answer(w, http.StatusOK, f)
-		return
+		return &f, nil
 	}
-	refuse(w, &client.Refusal{Kind: cluster.RefusedNotFound, Text: fmt.Sprintf("this node has kept no revision %.20s; 'ha config history' lists those that it has", revision)})
+	return nil, refusal(cluster.RefusedNotFound, "this node has kept no revision %.20s; 'ha config history' lists those that it has", revision)
+}
+
+func (s *server) readFormer(revision string, back int) (*config.Document, error) {
+	f, err := s.former(revision, back)
+	if f == nil {
+		return config.NewDocument(&cluster.Config{}), err
+	}
+	return config.Read(config.Source{Name: "revision " + revision, Text: []byte(f.Text)})
+}
+
+// changes tells how a revision differs from the one before.
+func (s *server) changes(w http.ResponseWriter, r *http.Request) {
+	var sides [2]*cluster.Config
+	for back := range sides {
+		doc, err := s.readFormer(r.PathValue("revision"), back)
+		if err != nil {
+			refuseOrder(w, err)
+			return
+		}
+		sides[back] = doc.Config
+	}
+	answer(w, http.StatusOK, differenceFor(callerOf(r), sides[1], sides[0]))
 }

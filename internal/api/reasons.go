@@ -21,16 +21,5 @@ func (s *server) reasons(w http.ResponseWriter, r *http.Request) {
 		refuse(w, &client.Refusal{Text: err.Error()})
 		return
 	}
-	answer(w, http.StatusOK, ReasonsOf(found, p))
-}
-
-// ReasonsOf picks the reasons of a resource and of all that it is made of.
-func ReasonsOf(r *client.Resource, p *cluster.Plan) []cluster.Reason {
-	out, tree := []cluster.Reason{}, []client.Resource{*r}
-	for _, reason := range p.Reasons {
-		if status.Find(tree, reason.Instance) != nil || status.Find(tree, cluster.ConfiguredID(reason.Instance)) != nil {
-			out = append(out, reason)
-		}
-	}
-	return out
+	answer(w, http.StatusOK, status.ReasonsOf(found, p))
 }

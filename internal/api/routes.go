@@ -75,7 +75,7 @@ func routes() []route {
 			summary: "The running configuration"},
 		{pattern: "GET /v1/config/history", role: cluster.Viewer, class: inquiry, serve: (*server).history, out: []client.Former{}, early: true,
 			summary: "The configurations that this node has kept, oldest first"},
-		{pattern: "GET /v1/config/history/{revision}", role: cluster.Admin, class: inquiry, serve: (*server).history, out: client.Former{},
+		{pattern: "GET /v1/config/history/{revision}", role: cluster.Admin, class: inquiry, serve: (*server).revision, out: client.Former{},
 			summary: "One of those configurations, with its text"},
 		{pattern: "GET /v1/pending", role: cluster.Viewer, class: inquiry, serve: (*server).pending, out: client.Pending{},
 			summary: "What the cluster still has to do"},

@@ -184,7 +184,7 @@ func (s *server) plan(w http.ResponseWriter, r *http.Request) {
 	state, _ := s.State()
 	c := callerOf(r)
 	if c.Role != cluster.Admin { // to check another configuration, nodes run the agents that it names
-		whole, ok := switched(c, state, &cfg)
+		whole, ok := ops.Switched(c.forOps(), state, &cfg)
 		if !ok {
 			refuse(w, c.lacks(cluster.Admin, "the plan of another configuration than the running one"))
 			return
@@ -229,7 +229,7 @@ func (s *server) carryOut(w http.ResponseWriter, r *http.Request, req client.Req
 	matched, no := ifMatch(r, &req)
 	fail := func(no *client.Refusal) {
 		if state, _ := s.State(); no.Kind == cluster.RefusedConflict && matched != 0 && matched != state.Revision {
-			no = changedMeanwhile(client.RefusedChanged, state)
+			no = ops.ChangedMeanwhile(client.RefusedChanged, state)
 		}
 		refuse(w, no)
 	}
@@ -238,7 +238,7 @@ func (s *server) carryOut(w http.ResponseWriter, r *http.Request, req client.Req
 	}
 	if c := callerOf(r); no == nil && c.Role != cluster.Admin {
 		state, local := s.State()
-		if no = limitToOperator(c, state, &req); no != nil {
+		if no = ops.LimitToOperator(c.forOps(), state, &req); no != nil {
 			s.log.Warn("a request is refused", "by", c.signature("", local.Node), "reason", no.Text)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/ops"
 )
 
 func newPlan() *cobra.Command {
@@ -111,13 +112,10 @@ func readBeside(ctx context.Context, path string) (*config.Document, *client.Con
 // it would change.
 func planDocument(ctx context.Context, path string, doc *config.Document, running *client.ConfigView) (*filePlan, error) {
 	cfg := doc.Config
-	config.KeepClusterBlock(&running.Config, cfg)
-	if cfg.Name != running.Config.Name {
-		return nil, usage("%s is for the cluster %q, but this is %q; nothing was changed", path, cfg.Name, running.Config.Name)
+	records, kept, no := ops.Merge(path, &running.Config, cfg)
+	if no != nil {
+		return nil, usage("%w", no)
 	}
-	cfg.Origin = running.Config.Origin
-	records := config.KeepAgentRecords(&running.Config, cfg)
-	kept := config.KeepByHand(&running.Config, cfg)
 	status, err := connect().Status(ctx)
 	if err != nil {
 		return nil, err

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"linuxha/client"
-	"linuxha/internal/api"
 	"linuxha/internal/health"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/status"
@@ -24,7 +23,7 @@ func TestExplain(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		printReasons(&out, style{}, r, api.ReasonsOf(r, plan))
+		printReasons(&out, style{}, r, status.ReasonsOf(r, plan))
 		out.WriteString("\n")
 	}
 	golden(t, "explain.txt", out.String())

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
-	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/status"
 )
 
 func newResource() *cobra.Command {
@@ -117,12 +117,12 @@ func whyNot(ctx context.Context, r *client.Resource, node string) string {
 	if err != nil || p.Plan == nil {
 		return ""
 	}
-	for _, reason := range api.ReasonsOf(r, p.Plan) {
+	for _, reason := range status.ReasonsOf(r, p.Plan) {
 		if strings.HasPrefix(reason.Promotion, "not ") && (node == "" || node == reason.Node) {
 			return fmt.Sprintf("; on %s it is %s", reason.Node, reason.Promotion)
 		}
 	}
-	for _, reason := range api.ReasonsOf(r, p.Plan) {
+	for _, reason := range status.ReasonsOf(r, p.Plan) {
 		for _, f := range reason.Because {
 			if f.Score == "-INFINITY" && (f.Node == node || f.Node == "") {
 				return fmt.Sprintf("; %s: %s", reason.Instance, f.Text)

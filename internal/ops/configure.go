@@ -37,26 +37,34 @@ func rollback(c *Change) (err error) {
 func (c *Change) replace() error {
 	s, o, doc := c.env.State, &c.order, c.Document
 	change := &cluster.ConfigChange{Base: cmp.Or(o.Base, s.Revision), Note: o.Note}
-	running, cfg := config.Editable(&s.Config), doc.Config
-	config.KeepClusterBlock(running, cfg)
+	records, _, no := Merge("this configuration", config.Editable(&s.Config), doc.Config)
 	switch {
-	case cfg.Name != running.Name:
-		return refusal(cluster.RefusedInvalid, "this is for the cluster %q, but here is %q", cfg.Name, running.Name)
+	case no != nil:
+		return no
 	case o.For != 0:
 		change.Trial = &cluster.TrialChange{Within: o.For}
 	case s.Trial != nil:
 		return refusal(cluster.RefusedConflict, "what %s has applied is not confirmed yet: first confirm it or take it back", s.Trial.By)
 	}
-	cfg.Origin = running.Origin
-	for _, r := range config.KeepAgentRecords(running, cfg) {
+	for _, r := range records {
 		if r.Outcome != config.RecordKept || r.Ignored != "" {
 			doc.Warnings = append(doc.Warnings, doc.Locate(r.Problem()))
 		}
 	}
-	config.KeepByHand(running, cfg)
-	change.Config, c.Request.AllowRemoval = *cfg, o.AllowRemoval
+	change.Config, c.Request.AllowRemoval = *doc.Config, o.AllowRemoval
 	c.add(cluster.Command{Config: change})
 	return nil
+}
+
+// Merge adds to cfg, which is called name, what stays of the running configuration: the records
+// of agents, and what commands have set.
+func Merge(name string, running, cfg *cluster.Config) ([]config.AgentRecord, []config.Kept, *client.Refusal) {
+	if config.KeepClusterBlock(running, cfg); cfg.Name != running.Name {
+		return nil, nil, refusal(cluster.RefusedInvalid, "%s is for the cluster %q, but this is %q; nothing was changed", name, cfg.Name, running.Name)
+	}
+	cfg.Origin = running.Origin
+	records := config.KeepAgentRecords(running, cfg)
+	return records, config.KeepByHand(running, cfg), nil
 }
 
 // Editable returns the running configuration for an editor, and what identifies it. What

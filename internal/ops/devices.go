@@ -7,16 +7,16 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// IsFenceDevice reports whether r is a fence device, or contains one.
-func IsFenceDevice(cfg *cluster.Config, r *cluster.Resource) bool {
+// isFenceDevice reports whether r is a fence device, or contains one.
+func isFenceDevice(cfg *cluster.Config, r *cluster.Resource) bool {
 	return r.Agent.IsFence() ||
 		slices.ContainsFunc(cfg.Templates, func(t cluster.Resource) bool { return t.ID == r.Template && t.Agent.IsFence() }) ||
-		slices.ContainsFunc(r.Children, func(child cluster.Resource) bool { return IsFenceDevice(cfg, &child) })
+		slices.ContainsFunc(r.Children, func(child cluster.Resource) bool { return isFenceDevice(cfg, &child) })
 }
 
 func namesDevice(s *cluster.State, name string) bool {
 	r := s.Config.FindResource(cluster.ConfiguredID(name))
-	return r != nil && IsFenceDevice(&s.Config, r)
+	return r != nil && isFenceDevice(&s.Config, r)
 }
 
 // limitToServices keeps operators away from fence devices: they protect everyone's data.
@@ -47,9 +47,9 @@ func forgetAs(c Caller, s *cluster.State, f cluster.HistoryForget) (commands []c
 	return commands, nil
 }
 
-// LimitRequest applies the same rule to a request of log commands. It is not rewritten, so a
+// limitRequest applies the same rule to a request of log commands. It is not rewritten, so a
 // cleanup of all resources is refused while a device has a failure.
-func LimitRequest(c Caller, s *cluster.State, r *client.Request) *client.Refusal {
+func limitRequest(c Caller, s *cluster.State, r *client.Request) *client.Refusal {
 	var named []string
 	for _, x := range append(slices.Clip(r.Commands), cluster.Command{Forget: r.Refresh}) {
 		for _, m := range []*cluster.Move{x.Move, x.MoveDone} {

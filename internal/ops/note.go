@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/settings"
@@ -104,72 +103,4 @@ func without(pairs []cluster.NVPair, name string) (out []cluster.NVPair) {
 		}
 	}
 	return out
-}
-
-// AuditCommands returns events that record who sent log commands, rather than an order. Transient
-// attributes that root sets are left out: agents set them all the time.
-func AuditCommands(r *client.Request, root bool) (out []cluster.Command) {
-	say := func(kind, resource, node, format string, args ...any) {
-		out = append(out, cluster.Command{Event: &cluster.Event{Kind: kind, Resource: resource, Node: node, Text: r.By + " " + fmt.Sprintf(format, args...), Details: cluster.Ordered(r.By)}})
-	}
-	for _, c := range r.Commands {
-		switch {
-		case c.Move != nil && c.Move.Stays():
-			say("resource", c.Move.Resource, c.Move.Node, "keeps %s on %s", c.Move.Resource, c.Move.Node)
-		case c.Move != nil && c.Move.Node != "":
-			say("resource", c.Move.Resource, c.Move.Node, "moves %s to %s", c.Move.Resource, c.Move.Node)
-		case c.Move != nil:
-			say("resource", c.Move.Resource, c.Move.Away, "moves %s away from %s", c.Move.Resource, c.Move.Away)
-		case c.MoveDone != nil && c.MoveDone.Stays():
-			say("resource", c.MoveDone.Resource, "", "no longer keeps %s on %s", c.MoveDone.Resource, c.MoveDone.Node)
-		case c.MoveDone != nil:
-			say("resource", c.MoveDone.Resource, "", "ends the move of %s", c.MoveDone.Resource)
-		case c.Ticket != nil:
-			say("config", "", "", "changes ticket %s", c.Ticket.ID)
-		case c.Token != nil:
-			say("access", "", "", "makes a token for a node to join")
-		case c.Admit != nil:
-			say("node", "", c.Admit.Member.Name, "admits %s", c.Admit.Member.Name)
-		case c.Remove != nil:
-			say("node", "", c.Remove.Node, "removes %s", c.Remove.Node)
-		case c.Attribute != nil && !root:
-			say("node", "", c.Attribute.Node, "changes attribute %s of %s", c.Attribute.Name, c.Attribute.Node)
-		case c.Forget != nil && !c.Forget.Failcount:
-			say("resource", c.Forget.Resource, c.Forget.Node, "has %s probed on %s", cmp.Or(c.Forget.Resource, "all resources"), cmp.Or(c.Forget.Node, "all nodes"))
-		case c.Forget != nil:
-			say("resource", c.Forget.Resource, c.Forget.Node, "has failures forgotten: %s on %s", cmp.Or(c.Forget.Resource, "all resources"), cmp.Or(c.Forget.Node, "all nodes"))
-		}
-	}
-	return out
-}
-
-// AuditWithoutCommand tells who gave an order that no event can travel with; nil for all others.
-func AuditWithoutCommand(r *client.Request) *cluster.Event {
-	switch {
-	case r.Refresh != nil:
-		return &cluster.Event{Kind: "resource", Resource: r.Refresh.Resource, Node: r.Refresh.Node, Details: cluster.Ordered(r.By),
-			Text: fmt.Sprintf("%s has %s probed on %s", r.By, cmp.Or(r.Refresh.Resource, "all resources"), cmp.Or(r.Refresh.Node, "all nodes"))}
-	case r.Transfer != nil:
-		return &cluster.Event{Kind: "quorum", Node: *r.Transfer, Text: r.By + " hands the lead to " + cmp.Or(*r.Transfer, "another node"), Details: cluster.Ordered(r.By)}
-	case r.Confirm != "":
-		return &cluster.Event{Kind: "fencing", Node: r.Confirm, Text: r.By + " says that " + r.Confirm + " is off", Details: cluster.Ordered(r.By)}
-	}
-	return nil
-}
-
-// Sign names the sender of a request, also in the commands that record one.
-func Sign(r *client.Request, by string) {
-	r.By = by
-	for _, x := range r.Commands {
-		switch {
-		case x.Config != nil:
-			x.Config.By = by
-		case x.Stop != nil:
-			x.Stop.By = by
-		case x.Restart != nil:
-			x.Restart.By = by
-		case x.Access != nil:
-			x.Access.By = by
-		}
-	}
 }

@@ -4,7 +4,6 @@
 package ops
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -34,6 +33,8 @@ type Env struct {
 type Caller struct {
 	Name string // as refusals name it: "token deploy"
 	Role cluster.AccessRole
+	// Sees returns a configuration as it is shown to the caller. Only requests of log commands need it.
+	Sees func(*cluster.Config) *cluster.Config
 }
 
 // Lacks refuses what needs a higher role.
@@ -93,17 +94,6 @@ func Prepare(env Env, o client.Order) (*Change, error) {
 		change.Note = op.note(&c.order)
 	}
 	return c, nil
-}
-
-// Audit returns the event that records who gave the order. There is none where applying the
-// commands records that.
-func (c *Change) Audit(by string) []cluster.Command {
-	if c.audit == nil {
-		return nil
-	}
-	o := &c.order
-	kind := cmp.Or(c.operation.eventKind, "resource")
-	return []cluster.Command{{Event: &cluster.Event{Kind: kind, Resource: o.Resource, Node: o.Node, Text: by + " " + c.audit(o), Details: cluster.Ordered(by)}}}
 }
 
 func (c *Change) add(commands ...cluster.Command) {

@@ -105,7 +105,7 @@ func (w *world) env() (Env, error) {
 	if w.inClient {
 		unable = nil
 	}
-	return Env{State: w.s, Now: w.now, Caller: Caller{"user anna", w.role}, InClient: w.inClient, Unable: unable, Schedule: func(s *cluster.State) (*cluster.Plan, error) {
+	return Env{State: w.s, Now: w.now, Caller: Caller{Name: "user anna", Role: w.role}, InClient: w.inClient, Unable: unable, Schedule: func(s *cluster.State) (*cluster.Plan, error) {
 		status := s.Status(w.now)
 		status.Quorate = true
 		return scheduler.Schedule(s.SchedulerConfig(), status, w.now, scheduler.Options{Reasons: true})
@@ -362,7 +362,7 @@ func TestOperatorsKeepOffFenceDevices(t *testing.T) {
 		{Commands: []cluster.Command{{Forget: &cluster.HistoryForget{Failcount: true}}}},
 		{Refresh: &cluster.HistoryForget{Resource: "power"}},
 	} {
-		if LimitRequest(Caller{Role: cluster.Operator}, w.s, &r) == nil {
+		if limitRequest(Caller{Role: cluster.Operator}, w.s, &r) == nil {
 			t.Errorf("%+v is allowed", r)
 		}
 	}

@@ -20,15 +20,17 @@ func move(c *Change) error {
 		from = runsOn(s, r)
 	}
 	m := &cluster.Move{Resource: r.ID, Node: o.Node}
+	told := m
 	switch c.Result.From = from; {
 	case slices.Contains(from, o.Node):
-		c.audit = says("keeps RESOURCE on NODE")
+		told = &cluster.Move{Resource: r.ID, Node: o.Node, Away: o.Node} // what applying m makes of it
 	case o.Node != "":
 	case len(from) == 1:
-		m.Away, c.audit = from[0], func(o *client.Order) string { return "moves " + o.Resource + " away from " + from[0] }
+		m.Away = from[0]
 	default:
 		return refusal(cluster.RefusedInvalid, "%s runs on %d nodes; specify where it should go: ha resource move %[1]s NODE", r.ID, len(from))
 	}
+	c.audit = func(*client.Order) string { return moveText(told) }
 	c.add(cluster.Command{Move: m})
 	return nil
 }

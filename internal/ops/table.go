@@ -43,7 +43,7 @@ func operations() []operation {
 		{name: "move", command: "ha resource move", role: operator, needs: list{resource}, takes: list{node},
 			summary: "Move a resource to a node, or away from its node",
 			build:   move, refuses: "during its restart; without `node`, unless it runs on one node",
-			audit: says("moves RESOURCE to NODE")},
+			audit: func(o *client.Order) string { return moveText(&cluster.Move{Resource: o.Resource, Node: o.Node}) }},
 		{name: "ban", command: "ha resource ban", role: operator, needs: list{resource}, takes: list{node, lasts, promoted, force},
 			summary: "Keep a resource, or its promoted role, off a node",
 			build:   ban, guard: keepsANode, refuses: "if no other node would take it, unless `force` is set",

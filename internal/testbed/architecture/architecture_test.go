@@ -59,9 +59,9 @@ var mayImport = map[string][]string{
 	"health":   {"client", "cluster", "config", "core", "readiness", "status"},
 	"forecast": {"client", "cluster", "config", "core", "readiness", "status"},
 	// What a request comes to in a state.
-	"ops": {"client", "cluster", "config", "core", "settings"},
+	"ops": {"client", "cluster", "config", "core", "redact", "settings"},
 	// The API serves these.
-	"api":    {"ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "settings", "timeline", "protect", "redact"},
+	"api":    {"ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "timeline", "protect", "redact"},
 	"daemon": {"ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare"},
 	// The API checks and compares configurations.
 	"lab": {"client"},                                               // a client of the clusters that it forms

@@ -1,4 +1,4 @@
-package api
+package ops
 
 import (
 	"bytes"
@@ -10,44 +10,43 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/ops"
 	"linuxha/internal/redact"
 	"linuxha/internal/settings"
 )
 
-// limitToOperator refuses a request of log commands that is more than an operator may send. It
+// LimitToOperator refuses a request of log commands that is more than an operator may send. It
 // names what is allowed, so that whatever is added to requests later is for admins. Only older
-// clients need it: the role of an order is in the table of package ops.
-func limitToOperator(c Caller, state *cluster.State, r *client.Request) *client.Refusal {
+// clients need it: the role of an order is in the table.
+func LimitToOperator(c Caller, state *cluster.State, r *client.Request) *client.Refusal {
 	if !reflect.DeepEqual(*r, client.Request{By: r.By, Commands: r.Commands, Barrier: r.Barrier, Refresh: r.Refresh}) {
-		return c.lacks(cluster.Admin, "this order")
+		return c.Lacks(cluster.Admin, "this order")
 	}
 	for _, x := range r.Commands {
 		if x != (cluster.Command{Move: x.Move, MoveDone: x.MoveDone, Forget: x.Forget, Config: x.Config}) {
-			return c.lacks(cluster.Admin, "this order")
+			return c.Lacks(cluster.Admin, "this order")
 		}
 		if x.Config == nil {
 			continue
 		}
 		if x.Config.Base != 0 && x.Config.Base != state.Revision {
-			return changedMeanwhile(cluster.RefusedConflict, state)
+			return ChangedMeanwhile(cluster.RefusedConflict, state)
 		}
-		cfg, ok := switched(c, state, &x.Config.Config)
+		cfg, ok := Switched(c, state, &x.Config.Config)
 		if !ok || !reflect.DeepEqual(*x.Config, cluster.ConfigChange{Base: x.Config.Base, Config: x.Config.Config, By: x.Config.By, Note: x.Config.Note, Deadline: x.Config.Deadline}) {
-			return c.lacks(cluster.Admin, "this change of the configuration")
+			return c.Lacks(cluster.Admin, "this change of the configuration")
 		}
 		*x.Config = cluster.ConfigChange{Base: state.Revision, Config: *cfg, Deadline: x.Config.Deadline}
 	}
-	return ops.LimitRequest(c.forOps(), state, r)
+	return limitRequest(c, state, r)
 }
 
 // switchValues are what standby, maintenance and their like can be set to.
 var switchValues = []string{"", "true", "false", "started", "stopped", "promoted", "unpromoted", "master", "slave"}
 
-// switched returns the running configuration with its switches and bans as in wanted, which comes
+// Switched returns the running configuration with its switches and bans as in wanted, which comes
 // from somebody who does not see secrets, and whether wanted differs in nothing else. No
 // other part of wanted gets into the result: an agent's parameters would run as root.
-func switched(c Caller, state *cluster.State, wanted *cluster.Config) (*cluster.Config, bool) {
+func Switched(c Caller, state *cluster.State, wanted *cluster.Config) (*cluster.Config, bool) {
 	referred := map[string]bool{} // a switch must not take an id by which parameters get their value
 	cfg := redact.Clone(&state.Config, func(part any) {
 		if p, is := part.(*cluster.NVPair); is && p.Ref != "" {
@@ -69,7 +68,7 @@ func switched(c Caller, state *cluster.State, wanted *cluster.Config) (*cluster.
 	var walk func(is, want []cluster.Resource)
 	walk = func(is, want []cluster.Resource) {
 		for i := range min(len(is), len(want)) {
-			if r := &is[i]; !ops.IsFenceDevice(cfg, r) { // to stop one takes protection away
+			if r := &is[i]; !isFenceDevice(cfg, r) { // to stop one takes protection away
 				take(r.Meta, want[i].Meta, func(name string, p cluster.NVPair) { config.SetMeta(r, name, p) }, config.TargetRole, config.Managed, config.Maintenance)
 			}
 			walk(is[i].Children, want[i].Children)
@@ -77,7 +76,7 @@ func switched(c Caller, state *cluster.State, wanted *cluster.Config) (*cluster.
 	}
 	walk(cfg.Resources, wanted.Resources)
 	takeBans(state, cfg, wanted)
-	made, _ := json.Marshal(visible(c, cfg)) // both have come as JSON
+	made, _ := json.Marshal(c.Sees(cfg)) // both have come as JSON
 	asked, _ := json.Marshal(wanted)
 	return cfg, bytes.Equal(made, asked)
 }
@@ -87,7 +86,7 @@ func switched(c Caller, state *cluster.State, wanted *cluster.Config) (*cluster.
 func takeBans(state *cluster.State, cfg, wanted *cluster.Config) {
 	byCommand := func(l cluster.Location) bool {
 		r := cfg.FindResource(l.Resource)
-		return (strings.HasPrefix(l.ID, "cli-ban-") || strings.HasPrefix(l.ID, "cli-prefer-")) && r != nil && !ops.IsFenceDevice(cfg, r)
+		return (strings.HasPrefix(l.ID, "cli-ban-") || strings.HasPrefix(l.ID, "cli-prefer-")) && r != nil && !isFenceDevice(cfg, r)
 	}
 	same := func(a, b cluster.Location) bool { return reflect.DeepEqual(a, b) }
 	others := func(c *cluster.Config) []cluster.Location {
@@ -127,4 +126,9 @@ func attributesOf(cfg *cluster.Config, node string) []cluster.AttrSet {
 		return cfg.Nodes[at].Attributes
 	}
 	return nil
+}
+
+// ChangedMeanwhile refuses a change that is based on an earlier revision.
+func ChangedMeanwhile(kind cluster.RefusalKind, state *cluster.State) *client.Refusal {
+	return refusal(kind, "the configuration was changed meanwhile, and is at revision %d: look at it again and repeat", state.Revision)
 }
