@@ -51,7 +51,7 @@ The exit code is 3 if the report is written and something is missing from it.`,
 		if err := needAdmin(cmd.Context()); err != nil {
 			return err
 		}
-		r := &supportReport{files: map[string]string{}, configs: map[string]*cluster.Config{}, since: time.Now().Add(-cmp.Or(*last, 7*24*time.Hour))}
+		r := &supportReport{files: map[string]string{}, values: map[string]any{}, configs: map[string]*cluster.Config{}, since: time.Now().Add(-cmp.Or(*last, 7*24*time.Hour))}
 		r.collect(cmd.Context(), cmd.ErrOrStderr())
 		name := stamped("ha-report")
 		data, err := r.archive(cmd.Context(), name)
@@ -71,6 +71,7 @@ type supportReport struct {
 	since   time.Time
 	state   *cluster.State             // nil if the daemon does not answer
 	configs map[string]*cluster.Config // by file name
+	values  map[string]any             // by the name of their JSON file
 
 	mu      sync.Mutex // guards what follows while nodes are asked
 	files   map[string]string
@@ -87,9 +88,8 @@ func (r *supportReport) got(what string, err error) bool {
 }
 
 func (r *supportReport) addJSON(name string, v any, err error) {
-	var text strings.Builder
-	if r.got(name, err) && r.got(name, printJSON(&text, v)) {
-		r.files[name] = text.String()
+	if r.got(name, err) {
+		r.values[name] = v
 	}
 }
 
@@ -173,6 +173,12 @@ func (r *supportReport) archive(ctx context.Context, dir string) ([]byte, error)
 	filter := r.filter(ctx, catalog)
 	for name, cfg := range r.configs {
 		r.files[name] = string(config.Format(redact.Copy(filter, cfg)))
+	}
+	for name, v := range r.values {
+		var text strings.Builder
+		if r.got(name, printJSON(&text, redact.Copy(filter, v))) {
+			r.files[name] = text.String()
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.files)) {
 		text := filter.Text(r.files[name])

@@ -26,13 +26,18 @@ func TestText(t *testing.T) {
 	for _, text := range []string{
 		`hunter<"2`, `hunter\u003c\"2`, `hunter<\"2`, "it's hunter", `it'\''s  hunter`, "login with hunter4 failed",
 		"PGPASSWORD=hunter3 x", `password="a hunter"`, `"x password=\"a hunter\""`, "--password hunter3", "Bearer hunter3",
+		"STATEMENT: ALTER ROLE app PASSWORD 'it''s a hunter'", "password: hunter3", `{"password":"a hunter"}`, `"{\"db_password\": \"hunter3\"}"`,
+		"password = hunter3", `password = "a hunter"`, "password = 'a hunter'", "Authorization: Basic hunter3==",
 		"redis://:hunter3@h/", "ha1-hunter3", "550 <hunter@example.org>: unknown", `550 \u003chunter@example.org\u003e`,
 	} {
 		if got := f.Text(text); strings.Contains(got, "hunter") {
 			t.Errorf("%s becomes %s", text, got)
 		}
 	}
-	for _, text := range []string{"postgres-db has failed", `"ok": true`, "10.0.0.1 is in use", "getty@tty1.service is enabled"} {
+	for _, text := range []string{
+		"postgres-db has failed", `"ok": true`, "10.0.0.1 is in use", "getty@tty1.service is enabled",
+		`password = "********"`, `{"text": "bad password: ", "password": null}`, "open /etc/passwd: no such file", "password authentication failed",
+	} {
 		if got := f.Text(text); got != text {
 			t.Errorf("%s becomes %s", text, got)
 		}

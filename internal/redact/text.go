@@ -27,6 +27,10 @@ var patterns = sync.OnceValue(func() []pattern {
 	const value = `('[^'"\n]*'|\\"[^"\n]*\\"|"[^"\s,][^"\n]*"|[^\s"'\\]+)`
 	return []pattern{
 		{regexp.MustCompile(`(?i)(` + word + `=|--[a-z-]*` + word + ` +|\bbearer +|\bha1-)` + value + `()`), []string{"=", "--", "earer ", "EARER ", "ha1-"}},
+		// The quotes stay, so that JSON and HCL remain valid.
+		{regexp.MustCompile(`(?i)((?:pass(?:w[a-z]*|phrase)|pwd|secret|token)\\?"? *[:=] *\\?")([^"\\\s,](?:[^"\\\n]|\\[^"\n])*)()`), []string{"ass", "ASS", "wd", "WD", "ecret", "ECRET", "oken", "OKEN"}},
+		{regexp.MustCompile(`(?i)(pass(?:word|phrase)(?: *[:=])? +E?')((?:[^'\n]|'')+)(')`), []string{"ass", "ASS"}},
+		{regexp.MustCompile(`(?i)(pass(?:word|phrase)(?::| +=) +|authorization: *basic +)([^\s"'\\]+)()`), []string{"ass", "ASS", "asic", "ASIC"}},
 		{regexp.MustCompile(`(://[^\s/:@"]*:)([^\s/"]+)(@)`), []string{"://"}},
 		// A mail server quotes a recipient that it rejects, which may have been corrected since.
 		{regexp.MustCompile(`(<|\\u003c)([\w.+-]+@[\w.-]+)(>|\\u003e)`), []string{"@"}},
