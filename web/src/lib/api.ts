@@ -95,6 +95,7 @@ export interface Mend {
 }
 
 export interface Trouble {
+  code: string;
   level: string;
   text: string;
   detail?: string;

@@ -1,14 +1,17 @@
 // Sorts the daemon's problems into facts and forecasts. The daemon decides every level.
-import type { Warning, Status, Verdict } from './api.ts';
+import type { Warning, Status, Trouble, Verdict } from './api.ts';
 
 export interface Health {
   level?: string;
   problems: Warning[];
 }
 
+// The all-clear has the level of any minor problems beside it.
+const isProblem = ({ code, level }: Trouble) => level !== 'ok' && code !== 'ready' && code !== 'unknown';
+
 function problemsOf(verdict: Verdict | undefined, forecast: boolean): Warning[] {
   return (verdict ? [verdict, ...(verdict.others ?? [])] : [])
-    .filter((entry) => entry.level !== 'ok' && Boolean(entry.forecast) === forecast)
+    .filter((entry) => isProblem(entry) && Boolean(entry.forecast) === forecast)
     .map(({ level, text, detail, mend }) => ({ level, text, hint: detail, fix: mend }));
 }
 

@@ -17,7 +17,7 @@
     <p class="soft">The forecast is being updated…</p>
   {:else if cluster.risks.length}
     <Problems problems={cluster.risks} label="Risks" />
-  {:else if verdict?.level === 'ok'}
+  {:else if verdict && (verdict.level === 'ok' || verdict.code === 'ready')}
     <p>{verdict.text} <span class="soft">{verdict.detail}</span></p>
   {:else}
     <p class="soft">See each service's expected downtime.</p>

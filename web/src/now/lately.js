@@ -1,5 +1,8 @@
 const notable = (e) => e.severity !== 'info' || !(['transition', 'access'].includes(e.kind) || e.stage === 'detect');
-const routine = (e) => e?.severity === 'info' && /^\S+ (started|stopped) on \S+$/.test(e.text);
+// Events from before format 9 name their operation only in the text.
+const startOrStop = ({ details, text }) =>
+  details?.operation ? ['start', 'stop'].includes(details.operation) : /^\S+ (started|stopped) on \S+$/.test(text);
+const routine = (e) => e?.severity === 'info' && startOrStop(e);
 
 /** The last events worth a look. Many starts and stops in a row become one line, so that their cause stays in sight. */
 export function lately(events) {
