@@ -154,3 +154,23 @@ func TestConsentIsForWhatWasShown(t *testing.T) {
 		t.Errorf("it goes elsewhere now: %v", err)
 	}
 }
+
+func TestADrillWithoutAFenceDevice(t *testing.T) {
+	d := newForeseen(t)
+	s := d.state.Load()
+	cfg := s.Config
+	cfg.Resources = []cluster.Resource{*cfg.FindResource("web")}
+	d.state.Store(s.WithConfig(cfg))
+	f := forecast.New(d)
+	if plan, err := f.Drill(t.Context(), client.DrillRequest{Service: "web"}); err != nil || !strings.Contains(plan.Risk, "only a switchover") {
+		t.Errorf("%+v, %v", plan, err)
+	}
+	if _, err := f.Drill(t.Context(), client.DrillRequest{Service: "web", Fence: true}); err == nil {
+		t.Error("it would fence without a device")
+	}
+	lacks := NodeAnswer{HostAnswer: cluster.HostAnswer{Problems: []cluster.AgentProblem{{Resource: "web", Text: "no such program", Remark: true, Lacks: cluster.FromResource}}}}
+	d.problems = map[string]NodeAnswer{"beta": lacks, "gamma": lacks}
+	if _, err := f.Drill(t.Context(), client.DrillRequest{Service: "web"}); err == nil {
+		t.Error("it would move to a node that cannot start it")
+	}
+}

@@ -88,6 +88,9 @@ The exit code is 1 if the drill is refused, or fails.`,
 			return fmt.Errorf("the drill has failed: %s\n'ha ready' says what to do now", d.Error)
 		}
 		fmt.Fprintf(text.out, "%s %s took %s over. It was away for %s; %s was expected.\n", text.good("Passed:"), d.To, d.Service, readiness.Length(d.Outage), readiness.Length(d.Expected))
+		if len(plan.Afterwards) > 0 {
+			fmt.Fprintln(text.out, "The move back has begun, and causes a second outage; 'ha wait' waits for its end.")
+		}
 		if d.Watch == 0 {
 			fmt.Fprintf(text.out, "A node runs an older version of ha, so the drill did not watch whether %s keeps running.\n", d.Service)
 		}
@@ -101,8 +104,11 @@ func (p readyText) drillPlan(ctx context.Context, plan *client.DrillPlan) {
 	if !d.Fence {
 		fmt.Fprintf(p.out, "The drill takes %s away from %s:\n", d.Service, d.From)
 		if p.effects(plan.Effects); len(plan.Afterwards) > 0 {
-			fmt.Fprintln(p.out, "Afterwards, since a constraint or an earlier move wants it so:")
+			fmt.Fprintln(p.out, "Afterwards, since another node is preferred ('ha explain' shows why):")
 			p.effects(plan.Afterwards)
+		}
+		if plan.Risk != "" {
+			fmt.Fprintln(p.out, p.warn(plan.Risk))
 		}
 		return
 	}

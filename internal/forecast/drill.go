@@ -52,7 +52,8 @@ func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 			return nil, refusal(cluster.RefusedConflict, "no drill while %s is %s", m.Name, m.State)
 		}
 	}
-	d, effects, afterwards, err := readiness.New(facts).Drill(v, q.Fence)
+	model := readiness.New(facts)
+	d, effects, afterwards, err := model.Drill(v, q.Fence)
 	if err != nil {
 		return nil, refusal(cluster.RefusedUnsafe, "no drill of %s: %v", v.ID, err)
 	}
@@ -73,6 +74,9 @@ func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 		if proof, _ := state.ProvenFencing(d.From); proof == nil {
 			plan.Risk += fmt.Sprintf("\nIt has never fenced %s. To try that while nothing runs there: ha node standby %[1]s; ha fence %[1]s", d.From)
 		}
+	}
+	if loss := model.IfFenced(d.From); loss.On(v.ID) != nil && loss.On(v.ID).Outcome.Lasting() {
+		plan.Risk = fmt.Sprintf("This tests only a switchover. If %s fails, %s is not recovered: %s.", d.From, v.ID, loss.On(v.ID).Why)
 	}
 	if q.Consent != "" && q.Consent != plan.Consent {
 		return nil, refusal(cluster.RefusedConflict, "the cluster has changed, and the drill would do something else than was shown: look again")

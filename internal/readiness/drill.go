@@ -9,10 +9,15 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// moving returns the model after a service was moved to a node.
-func (m *Model) moving(service, node string) *Model {
-	others := slices.DeleteFunc(slices.Clone(m.State.Moves), func(x cluster.Move) bool { return x.Resource == service })
-	return m.withMoves(append(others, cluster.Move{Resource: service, Node: node}))
+// moving returns the model after a move.
+func (m *Model) moving(move cluster.Move) *Model {
+	others := slices.DeleteFunc(slices.Clone(m.State.Moves), func(x cluster.Move) bool { return x.Resource == move.Resource })
+	return m.withMoves(append(others, move))
+}
+
+// canFence reports whether a fence device works for a node.
+func (m *Model) canFence(node string) bool {
+	return m.fencePath(node, without(m.present, node), nil, false).way != nil
 }
 
 // Drill plans a drill of a service that serves: what it does, and what goes back by itself
@@ -27,16 +32,22 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 	}
 	s := m.IfFenced(on[0])
 	own := s.On(v.ID)
+	if !fence && !m.canFence(on[0]) { // a switchover needs no fencing
+		away := Scenario{Effects: m.moving(cluster.Move{Resource: v.ID, Away: on[0]}).Pending}
+		if e := away.On(v.ID); e != nil && e.Outcome == Moves {
+			own = e
+		}
+	}
 	if own == nil || own.Outcome.Lasting() {
 		return d, nil, nil, hopeless("if "+s.Text, own)
 	}
 	d = cluster.Drill{Service: v.ID, Fence: fence, From: on[0], To: own.To[0]}
 	if fence {
-		if p := m.fencePath(d.From, without(m.present, d.From), nil, false); p.way == nil {
+		if !m.canFence(d.From) {
 			return d, nil, nil, fmt.Errorf("no fence device works for %s, and a watchdog cannot be ordered to reset it", d.From)
 		}
 	} else {
-		moved := m.moving(v.ID, d.To)
+		moved := m.moving(cluster.Move{Resource: v.ID, Node: d.To})
 		moved.swapScores(v, d.From, d.To)
 		s, afterwards = Scenario{Effects: moved.Pending}, moved.withMoves(m.State.Moves).Pending
 		sum(&s)

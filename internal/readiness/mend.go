@@ -145,7 +145,7 @@ func (m *Model) shield(s *Service, paths []FencePath) {
 		if !p.Works || len(s.On) != 1 || p.Node == s.On[0] || m.State.IsWitness(m.State.Member(p.Node)) {
 			continue
 		}
-		moved := Scenario{Effects: m.moving(s.ID, p.Node).Pending}
+		moved := Scenario{Effects: m.moving(cluster.Move{Resource: s.ID, Node: p.Node}).Pending}
 		if sum(&moved); moved.On(s.ID) != nil && moved.Outcome == Moves {
 			worst := *s.Worst
 			worst.Mend = mendByMove(s.ID, p.Node)
