@@ -48,7 +48,7 @@ func findLinksDown(f *facts) (out []problem) {
 			out = append(out, problem{
 				object: fmt.Sprint("link ", link+1), fix: listLinks,
 				text: fmt.Sprintf("link %d does not work between %s and %s: clients on that network may not reach services, and nothing moves for that", link+1, f.Node, strings.Join(silent, ", ")),
-				hint: "look at cable, switch and firewall; 'ha node standby NODE' moves services away, and a clone of ocf:pacemaker:ping with a location rule does that by itself",
+				hint: "look at cable, switch and firewall, or repeat an interrupted 'ha link change'; 'ha node standby NODE' moves services away, and a clone of ocf:pacemaker:ping with a location rule does that by itself",
 			})
 		}
 	}
@@ -65,7 +65,7 @@ func findFewLinks(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, n *client.Node) []problem {
 		return when(len(m.Links) > 0 && len(m.Links) < most && !n.Witness, problem{
 			text: fmt.Sprintf("%s uses %d of %d links: it may be lost, and fenced, by a failure that other nodes survive", m.Name, len(m.Links), most),
-			hint: "connect it to the other networks, then say for each: ha link add " + m.Name + "=ADDRESS", fix: listLinks,
+			hint: "connect it to the other networks, then say for each: ha link add " + m.Name + "=ADDRESS; if 'ha link add' or 'ha link remove' was interrupted, repeat it", fix: listLinks,
 		})
 	})
 }
