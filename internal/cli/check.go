@@ -81,6 +81,9 @@ docs/reference/problems.md. For what a further failure would do, run 'ha ready'.
 		s, err := statusWithHealth(ctx)
 		switch {
 		case err == nil:
+			if code := unknownCode(s, *ignore); code != "" {
+				return unknown(fmt.Sprintf("--ignore: there is no problem code %q; docs/reference/problems.md lists them", code))
+			}
 			return end(examine(s, *ignore))
 		case ctx.Err() != nil:
 			return unknown(fmt.Sprintf("the daemon has not answered in %s", *timeout))
@@ -88,6 +91,16 @@ docs/reference/problems.md. For what a further failure would do, run 'ha ready'.
 		return unknown(err.Error())
 	}
 	return cmd
+}
+
+// unknownCode returns a code that neither this version nor the daemon's status has.
+func unknownCode(s *client.Status, codes []string) string {
+	for _, code := range codes {
+		if !slices.Contains(health.Codes(), code) && !slices.ContainsFunc(s.Problems, func(p client.Warning) bool { return p.Code == code }) {
+			return code
+		}
+	}
+	return ""
 }
 
 // line is the output of a plug-in, in which "|" begins the figures.

@@ -73,6 +73,13 @@ func printConsequences(out io.Writer, st style, v *client.Consequences) {
 	printTroubles(out, st, problems)
 }
 
+// warnOf reports an order that was accepted and has no effect.
+func warnOf(cmd *cobra.Command, r client.Result) {
+	if r.Problem != "" {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", r.Problem)
+	}
+}
+
 // give has an order carried out.
 func give(ctx context.Context, o client.Order) (*client.Answer, error) {
 	if known, err := daemonTakes(ctx, o); err != nil {

@@ -84,3 +84,19 @@ func TestStandbyAsksIfItsPreviewFails(t *testing.T) {
 		t.Errorf("without an outage: %q, %v", question, err)
 	}
 }
+
+func TestADryRunWithoutQuorumSaysSo(t *testing.T) {
+	w := &stuck{world: newWorld(t, "alpha", "beta")}
+	w.local.Quorate = false
+	answer := serveWorld(t, api.NewHandler(w)).request("POST", "/v1/orders/preview", `{"do": "fence-confirm", "node": "beta"}`)
+	if text := answer.Body.String(); !strings.Contains(text, "alpha has no quorum") {
+		t.Error(text)
+	}
+}
+
+func TestCheckRefusesAnUnknownCode(t *testing.T) {
+	var c checkup
+	if exit := serveWorld(t, api.NewHandler(newWorld(t, "alpha", "beta"))).run(&c, "check", "--ignore", "stanby"); exit != checkUnknown {
+		t.Errorf("exit code %d: %+v", exit, c)
+	}
+}

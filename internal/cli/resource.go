@@ -13,7 +13,6 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/status"
 )
 
 func newResource() *cobra.Command {
@@ -50,7 +49,7 @@ func newMove() *cobra.Command {
 			return err
 		}
 		begin := time.Now()
-		d, err := beginDiary(cmd.Context(), concerns(r))
+		d, err := beginDiary(cmd.Context(), concerns(r, args[1:]...))
 		if err != nil {
 			return err
 		}
@@ -69,12 +68,13 @@ func newMove() *cobra.Command {
 				fmt.Fprintf(out, "%s already runs on %s\n", r.ID, order.Node)
 			} else {
 				fmt.Fprintf(out, "%s is to move\n", r.ID)
+				warnOf(cmd, a.Result)
 			}
 			return nil
 		}
 		moved := func(r *client.Resource) bool {
 			to := where(r)
-			return well(r) && len(to) > 0 && (slices.Contains(to, order.Node) || order.Node == "" && !slices.Contains(to, from[0]))
+			return allRunning(r) && len(to) > 0 && (slices.Contains(to, order.Node) || order.Node == "" && !slices.Contains(to, from[0]))
 		}
 		last, now, err := settle(cmd.Context(), *wait, named(r.ID), moved)
 		if err != nil || now == nil {
@@ -93,7 +93,7 @@ func newMove() *cobra.Command {
 		case err != nil:
 			return err
 		case !moved(now):
-			return &ExitError{Code: ExitFailure, Err: fmt.Errorf("%s has not moved: it is %s%s%s", r.ID, now.State, on(strings.Join(to, ", ")), whyNot(cmd.Context(), now, order.Node))}
+			return &ExitError{Code: ExitFailure, Err: fmt.Errorf("%s has not moved: it is %s%s%s", r.ID, now.State, on(strings.Join(to, ", ")), whyNot(cmd.Context(), order))}
 		case !*f.asJSON && already:
 			fmt.Fprintf(out, "%s already runs on %s; it stays there until it has to leave, or 'ha resource clear %[1]s'\n", r.ID, order.Node)
 		case !*f.asJSON:
@@ -107,27 +107,10 @@ func newMove() *cobra.Command {
 // errRemoved says that somebody else has removed what a command waits for.
 var errRemoved = errors.New("it is not configured any more")
 
-// whyNot names what forbids a resource to run on a node, if anything does.
-func whyNot(ctx context.Context, r *client.Resource, node string) string {
-	v, err := connect().Config(ctx)
-	if err != nil {
-		return ""
-	}
-	p, err := connect().Plan(ctx, &v.Config)
-	if err != nil || p.Plan == nil {
-		return ""
-	}
-	for _, reason := range status.ReasonsOf(r, p.Plan) {
-		if strings.HasPrefix(reason.Promotion, "not ") && (node == "" || node == reason.Node) {
-			return fmt.Sprintf("; on %s it is %s", reason.Node, reason.Promotion)
-		}
-	}
-	for _, reason := range status.ReasonsOf(r, p.Plan) {
-		for _, f := range reason.Because {
-			if f.Score == "-INFINITY" && (f.Node == node || f.Node == "") {
-				return fmt.Sprintf("; %s: %s", reason.Instance, f.Text)
-			}
-		}
+// whyNot returns a line on what keeps a move from taking effect now, if anything does.
+func whyNot(ctx context.Context, o client.Order) string {
+	if v, err := preview(ctx, o); err == nil && v.Result.Problem != "" {
+		return "\n" + v.Result.Problem
 	}
 	return ""
 }
@@ -276,9 +259,11 @@ func resourceSwitch(use, role, short string) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if _, err := give(cmd.Context(), order); err != nil {
+		a, err := give(cmd.Context(), order)
+		if err != nil {
 			return err
 		}
+		warnOf(cmd, a.Result)
 		if why := untouched(r); why != "" {
 			fmt.Fprintf(cmd.ErrOrStderr(), "%s: this takes effect only when that ends\n", why)
 		}

@@ -31,7 +31,10 @@ func newRestart() *cobra.Command {
 	wait := cmd.Flags().Duration("wait", ops.RestartLimit, "how long each half may take; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
-		order := client.Order{Do: "restart", Resource: args[0], For: max(*wait, 0)}
+		if *wait < 0 {
+			return usage("--wait wants a time such as 2m, or 0, not %s", *wait)
+		}
+		order := client.Order{Do: "restart", Resource: args[0], For: *wait}
 		if *f.dryRun {
 			return f.show(order)
 		}
@@ -53,9 +56,9 @@ func newRestart() *cobra.Command {
 			switch {
 			case err != nil:
 				return err
-			case *wait <= 0 && *f.asJSON:
+			case *wait == 0 && *f.asJSON:
 				return printJSON(out, map[string]any{"resource": r.ID})
-			case *wait <= 0:
+			case *wait == 0:
 				fmt.Fprintf(out, "%s is restarting; 'ha wait' waits for the end of that\n", r.ID)
 				return nil
 			}
@@ -73,7 +76,7 @@ func newRestart() *cobra.Command {
 			}
 		}
 		again := func(now *client.Resource) bool { // it need not be better than it was
-			return len(runsOn(now)) > 0 && (now.State == r.State || well(now) && r.State != "promoted")
+			return len(runsOn(now)) > 0 && (now.State == r.State || allRunning(now) && r.State != "promoted")
 		}
 		now, err := settleForGood(ctx, limit, named(r.ID), again)
 		if err != nil || now == nil {
@@ -89,7 +92,8 @@ func newRestart() *cobra.Command {
 		case err != nil:
 			return err
 		case !stopped:
-			return fmt.Errorf("%s could not be stopped; it is %s", r.ID, now.State)
+			return fmt.Errorf("%s could not be stopped: the stop has failed, timed out or was cancelled; it is %s\n"+
+				"a stop that is still running completes first, so more downtime may follow: see 'ha wait'", r.ID, now.State)
 		case !again(now):
 			return fmt.Errorf("%s was stopped, and does not run again: it is %s; see 'ha status'", r.ID, now.State)
 		case !*f.asJSON:

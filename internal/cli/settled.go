@@ -94,10 +94,10 @@ func contains(r *client.Resource, id string) bool {
 	return r.ID == id || slices.ContainsFunc(r.Members, func(m client.Resource) bool { return contains(&m, id) })
 }
 
-// well tells whether all of a resource runs.
-func well(r *client.Resource) bool {
+// allRunning reports whether every primitive of a resource runs, in whichever role.
+func allRunning(r *client.Resource) bool {
 	if len(r.Members) > 0 {
-		return !slices.ContainsFunc(r.Members, func(m client.Resource) bool { return !well(&m) })
+		return !slices.ContainsFunc(r.Members, func(m client.Resource) bool { return !allRunning(&m) })
 	}
 	return r.State == "started" || r.State == "promoted" || r.State == "unpromoted"
 }
@@ -178,9 +178,9 @@ func homeless(ctx context.Context, ran []string) (out []string) {
 	return out
 }
 
-// concerns selects the events of a resource, and of the nodes that it ran on.
-func concerns(r *client.Resource) func(*cluster.Event) bool {
-	nodes := runsOn(r)
+// concerns selects the events of a resource, of the nodes that it ran on, and of those that it is to go to.
+func concerns(r *client.Resource, targets ...string) func(*cluster.Event) bool {
+	nodes := append(runsOn(r), targets...)
 	return func(e *cluster.Event) bool {
 		return e.Resource != "" && contains(r, cluster.ConfiguredID(e.Resource)) || e.Resource == "" && slices.Contains(nodes, e.Node)
 	}

@@ -59,9 +59,10 @@ func newStandby() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if a.Result.Problem != "" {
-			return &ExitError{ExitTrouble, errors.New(a.Result.Problem)}
+		if a.Result.Problem != "" && *wait > 0 { // it would wait in vain
+			return fmt.Errorf("the standby is set, but %s", a.Result.Problem)
 		}
+		warnOf(cmd, a.Result)
 		h := cluster.Hold{Kind: cluster.HoldStandby, Node: node}
 		until, err := deadlineOf(ctx, h, *lasts)
 		if err != nil {

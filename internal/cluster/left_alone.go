@@ -50,7 +50,13 @@ func (s *State) LeftAlone(node string, now time.Time) *LeftAlone {
 			l.Undo = append(l.Undo, "ha resource manage "+r.ID)
 		}
 		if says.Maintenance {
-			l.Undo = append(l.Undo, "ha resource ready "+r.ID)
+			set := 0 // members inherit it
+			for !options.Resource(path[:set+1]).Maintenance {
+				set++
+			}
+			if undo := "ha resource ready " + path[set].ID; !slices.Contains(l.Undo, undo) {
+				l.Undo = append(l.Undo, undo)
+			}
 		}
 		if everywhere || here || !says.Managed || says.Maintenance {
 			l.Instances = append(l.Instances, held[r.ID]...)

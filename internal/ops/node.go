@@ -48,9 +48,15 @@ func keepsServices(c *Change) error {
 	next, plan, err := c.outcome()
 	if err == nil {
 		c.Result.Down = leftDown(c.env.State, plan)
+		if why := c.stuckOn(c.order.Node, nil, next, plan); why != "" {
+			c.Result.Problem = c.order.Node + " cannot be drained: " + why
+		}
 	}
 	if !c.order.IfSafe {
 		return nil // a node can be drained even if no plan can be made
+	}
+	if c.Result.Problem != "" {
+		return refusal(cluster.RefusedUnsafe, "nothing was changed: %s", c.Result.Problem)
 	}
 	if err == nil && len(c.Result.Down) == 0 {
 		c.Result.Down, err = c.unableToStart(next, plan)
@@ -105,12 +111,17 @@ func leftDown(s *cluster.State, plan *cluster.Plan) (down []string) {
 
 // leavesStandby notes that a node stays in standby for a reason that no command sets.
 func leavesStandby(c *Change) error {
-	_, plan, err := c.outcome()
-	if err == nil && c.Result.Problem == "" && slices.ContainsFunc(plan.Nodes, func(n cluster.NodeOutcome) bool {
-		return n.Name == c.order.Node && n.State == string(cluster.HoldStandby)
-	}) {
-		c.Result.Problem = fmt.Sprintf(`%s is still in standby, because of a failure with on_fail = "standby" or a rule in the configuration; `+
-			"after a failure, run 'ha resource cleanup --node %[1]s'", c.order.Node)
+	node := c.order.Node
+	inStandby := func(plan *cluster.Plan, err error) bool {
+		return err == nil && outcomeOf(plan, node).State == string(cluster.HoldStandby)
+	}
+	next, plan, err := c.outcome()
+	if c.Result.Problem != "" || !inStandby(plan, err) {
+		return nil
+	}
+	c.Result.Problem = fmt.Sprintf(`%s is still in standby, because of a failure with on_fail = "standby"; run 'ha resource cleanup --node %[1]s'`, node)
+	if cleaned, no := next.Suppose(c.env.Now, cluster.Command{Forget: &cluster.HistoryForget{Node: node, Failcount: true}}); no == nil && inStandby(c.env.Schedule(cleaned)) {
+		c.Result.Problem = node + " is still in standby, because of a rule in the configuration; change that with 'ha config edit'"
 	}
 	return nil
 }

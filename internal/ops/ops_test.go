@@ -494,3 +494,72 @@ func TestRevokingANameIsOneEntry(t *testing.T) {
 	}
 	w.refused(revoke, cluster.RefusedNotFound, `no right called "bob"`)
 }
+
+const shop = `
+resource "vip" { agent = "ocf:test:web" }
+resource "nginx" { agent = "ocf:test:web" }
+group "shop" { members = ["vip", "nginx"] }`
+
+// newShop returns a world in which the group shop runs on a.
+func newShop(t *testing.T) *world {
+	w := newWorld(t, cluster.Format, shop)
+	for _, id := range []string{"vip", "nginx"} {
+		w.result("a", id, "monitor", cluster.CodeOK)
+		w.s.Grants = append(w.s.Grants, cluster.Grant{Resource: id, Instance: id, Role: cluster.GrantStarted, Holders: []cluster.Incarnation{w.s.Member("a").Incarnation}})
+	}
+	return w
+}
+
+func (w *world) failToStart(node, id string) {
+	w.result(node, id, "start", 1)
+	w.attribute(node, "fail-count-"+id+"#start_0", "INFINITY")
+	w.result(node, id, "stop", 0)
+}
+
+func TestOrdersWithoutEffectSayWhy(t *testing.T) {
+	move, start := client.Order{Do: "move", Resource: "shop", Node: "b"}, client.Order{Do: "start", Resource: "shop"}
+	first := func(do, resource, node string) func(*world) {
+		return func(w *world) { w.give(client.Order{Do: do, Resource: resource, Node: node}) }
+	}
+	failed := func(w *world) { w.failToStart("a", "nginx"); w.failToStart("b", "nginx") }
+	for _, tt := range []struct {
+		cause func(*world)
+		order client.Order
+		want  string
+	}{
+		{func(*world) {}, move, ""},
+		{func(*world) {}, client.Order{Do: "move", Resource: "shop"}, ""},
+		{func(*world) {}, client.Order{Do: "move", Resource: "dbs", Node: "b"}, ""},
+		{func(w *world) { w.failToStart("b", "nginx") }, move, "shop cannot move: "},
+		{first("standby", "", "b"), move, "the state of b is standby"},
+		{first("maintenance", "shop", ""), move, "first run: ha resource ready shop"},
+		{first("maintenance", "shop", ""), client.Order{Do: "standby", Node: "a"}, "a cannot be drained: vip is unmanaged or in maintenance"},
+		{first("stop", "shop", ""), start, ""},
+		{first("stop", "nginx", ""), start, "'ha resource start nginx'"},
+		{first("stop", "vip", ""), client.Order{Do: "start", Resource: "nginx"}, "'ha resource start vip'"},
+		{first("stop", "shop", ""), client.Order{Do: "start", Resource: "nginx"}, "'ha resource start shop'"},
+		{failed, start, "'ha resource cleanup nginx'"},
+	} {
+		w := newShop(t)
+		tt.cause(w)
+		if got := w.give(tt.order).Problem; !strings.Contains(got, tt.want) || tt.want == "" && got != "" {
+			t.Errorf("%s %s: %q, want %q", tt.order.Do, tt.order.Resource, got, tt.want)
+		}
+	}
+}
+
+func TestASafeStandbyRefusesWhatCannotLeave(t *testing.T) {
+	w := newShop(t)
+	w.give(client.Order{Do: "maintenance", Resource: "shop"})
+	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "ha resource ready shop")
+}
+
+func TestNoRestartOfAGroupWhoseMemberCannotStart(t *testing.T) {
+	w, restart := newShop(t), client.Order{Do: "restart", Resource: "shop"}
+	w.failToStart("b", "nginx")
+	spareFailed := w.s
+	w.failToStart("a", "nginx")
+	w.refused(restart, cluster.RefusedConflict, "ha resource cleanup nginx")
+	w.s = spareFailed
+	w.give(restart)
+}

@@ -31,6 +31,32 @@ func supposeRestart(c *Change) (*cluster.State, error) {
 	return &next, nil
 }
 
+func canRestart(c *Change) error {
+	if err := canStop(c); err != nil {
+		return err
+	}
+	return canStart(c)
+}
+
+// canStart refuses a restart after which the service would still be down, because failures keep
+// one of its parts from starting.
+func canStart(c *Change) error {
+	s := c.env.State
+	if !slices.ContainsFunc(c.resource().Primitives(), func(part *cluster.Resource) bool { return hasFailed(s, part.ID) }) {
+		return nil
+	}
+	plan, err := c.env.Schedule(s)
+	if err != nil {
+		return refusal(cluster.RefusedInvalid, "%v", err)
+	}
+	for _, reason := range nowhere(plan, c.resource()) {
+		if id := cluster.ConfiguredID(reason.Instance); reason.Decision == cluster.DecisionUnplaced && hasFailed(s, id) {
+			return refusal(cluster.RefusedConflict, "nothing was changed: %s has failed, and a restart would not start it; repair it, and run 'ha resource cleanup %[1]s'", id)
+		}
+	}
+	return nil
+}
+
 // canStop refuses a restart that would stop some resources and then wait in vain for others.
 func canStop(c *Change) error {
 	next, plan, err := c.outcome()
@@ -46,10 +72,8 @@ func canStop(c *Change) error {
 	}
 	x, r := next.Restarts[len(next.Restarts)-1], c.resource()
 	for _, node := range c.Result.From {
-		alone := next.LeftAlone(node, c.env.Now)
-		if i := slices.IndexFunc(alone.Instances, func(id string) bool { return r.Contains(cluster.ConfiguredID(id)) }); i >= 0 {
-			return refusal(cluster.RefusedConflict, "%s is unmanaged or in maintenance on %s, so the cluster does not restart it; first run: %s",
-				alone.Instances[i], node, strings.Join(alone.Undo, ", "))
+		if why := c.stuckOn(node, r, next, plan); why != "" {
+			return refusal(cluster.RefusedConflict, "the cluster does not restart %s: %s", r.ID, why)
 		}
 	}
 	for _, id := range x.Parts {

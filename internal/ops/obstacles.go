@@ -1,0 +1,156 @@
+package ops
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+)
+
+// An order can be valid and still have no effect. These functions say why, so that the dry run
+// and the command give the same reason.
+
+// stuckOn says why the cluster would not move r, or with nil everything, off a node; "" if it would.
+func (c *Change) stuckOn(node string, r *cluster.Resource, next *cluster.State, plan *cluster.Plan) string {
+	if why := c.leftAlone(next, node, r); why != "" {
+		return why
+	}
+	m := next.Member(node)
+	if n := outcomeOf(plan, node); m.State == cluster.NodeOnline && n.State == "unclean" &&
+		!slices.ContainsFunc(plan.Actions, func(a cluster.Action) bool { return a.Kind == cluster.ActionFence && a.Node == node }) {
+		return fmt.Sprintf("a failure on %s calls for a fencing that is not possible; see 'ha status', and then run 'ha resource cleanup --node %[1]s'", node)
+	}
+	return ""
+}
+
+// leftAlone names an instance on a node that is unmanaged or in maintenance, and how to end that.
+func (c *Change) leftAlone(s *cluster.State, node string, r *cluster.Resource) string {
+	alone := s.LeftAlone(node, c.env.Now)
+	i := slices.IndexFunc(alone.Instances, func(id string) bool { return r == nil || r.Contains(cluster.ConfiguredID(id)) })
+	if i < 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s is unmanaged or in maintenance on %s; first run: %s", alone.Instances[i], node, strings.Join(alone.Undo, ", "))
+}
+
+func outcomeOf(plan *cluster.Plan, node string) cluster.NodeOutcome {
+	if i := slices.IndexFunc(plan.Nodes, func(n cluster.NodeOutcome) bool { return n.Name == node }); i >= 0 {
+		return plan.Nodes[i]
+	}
+	return cluster.NodeOutcome{}
+}
+
+// wouldMove notes why a move has no effect.
+func wouldMove(c *Change) error {
+	r, to, from := c.resource(), c.order.Node, c.Result.From
+	if slices.Contains(from, to) {
+		return nil
+	}
+	next, plan, err := c.outcome()
+	if err != nil { // the log decides
+		return nil
+	}
+	arrives := func(a cluster.Action) bool {
+		return slices.Contains([]cluster.ActionKind{cluster.ActionStart, cluster.ActionPromote, cluster.ActionMigrateFrom}, a.Kind) &&
+			r.Contains(cluster.ConfiguredID(a.Resource)) && (a.Node == to || to == "" && !slices.Contains(from, a.Node))
+	}
+	if slices.ContainsFunc(plan.Actions, arrives) {
+		return nil
+	}
+	why := ""
+	for _, node := range from {
+		why = cmp.Or(why, c.stuckOn(node, r, next, plan))
+	}
+	if state := outcomeOf(plan, to).State; state != "" && state != "online" {
+		why = cmp.Or(why, fmt.Sprintf("the state of %s is %s", to, state))
+	}
+	c.Result.Problem = fmt.Sprintf("%s cannot move: %s", r.ID, cmp.Or(why, forbids(plan, r, to), "see 'ha explain "+r.ID+"'"))
+	return nil
+}
+
+// forbids names what keeps a resource, or its promoted role, off a node.
+func forbids(plan *cluster.Plan, r *cluster.Resource, node string) string {
+	reasons := reasonsOf(plan, r)
+	for _, reason := range reasons {
+		if strings.HasPrefix(reason.Promotion, "not ") && (node == "" || node == reason.Node) {
+			return fmt.Sprintf("on %s it is %s", reason.Node, reason.Promotion)
+		}
+	}
+	for _, reason := range reasons {
+		for _, f := range reason.Because {
+			if f.Score == "-INFINITY" && (f.Node == node || f.Node == "") {
+				return reason.Instance + ": " + f.Text
+			}
+		}
+	}
+	return ""
+}
+
+func reasonsOf(plan *cluster.Plan, r *cluster.Resource) []cluster.Reason {
+	return slices.DeleteFunc(slices.Clone(plan.Reasons), func(x cluster.Reason) bool { return !r.Contains(cluster.ConfiguredID(x.Instance)) })
+}
+
+// nowhere returns the reasons of the primitives of r of which the plan runs no instance.
+func nowhere(plan *cluster.Plan, r *cluster.Resource) (out []cluster.Reason) {
+	for _, part := range r.Primitives() {
+		reasons := reasonsOf(plan, part)
+		if len(reasons) > 0 && !slices.ContainsFunc(reasons, func(x cluster.Reason) bool {
+			return x.Decision != cluster.DecisionStopped && x.Decision != cluster.DecisionUnplaced
+		}) {
+			out = append(out, reasons[0])
+		}
+	}
+	return out
+}
+
+// hasFailed reports whether a primitive has a failure on record.
+func hasFailed(s *cluster.State, instance string) bool {
+	return slices.ContainsFunc(failing(s), func(name string) bool { return cluster.ConfiguredID(name) == cluster.ConfiguredID(instance) })
+}
+
+// wouldStart notes why a part of the resource stays stopped.
+func wouldStart(c *Change) error {
+	next, plan, err := c.outcome()
+	if err != nil { // the log decides
+		return nil
+	}
+	idle := nowhere(plan, c.resource())
+	if len(idle) == 0 {
+		return nil
+	}
+	id := cluster.ConfiguredID(idle[0].Instance)
+	fix := "ha explain " + id
+	if hasFailed(next, id) {
+		fix = "ha resource cleanup " + id
+	}
+	if stopped := stoppedBefore(next.Config.Resources, id); stopped != "" {
+		fix = "ha resource start " + stopped
+	}
+	c.Result.Problem = fmt.Sprintf("%s will not start (%s); run '%s'", id, idle[0].Summary, fix)
+	return nil
+}
+
+// stoppedBefore returns a resource with the target role Stopped that contains a primitive, or
+// precedes it in its group.
+func stoppedBefore(siblings []cluster.Resource, id string) string {
+	stopped := func(r cluster.Resource) bool {
+		return strings.EqualFold(cluster.Value(r.Meta, config.TargetRole), "stopped")
+	}
+	for _, r := range siblings {
+		if !r.Contains(id) {
+			continue
+		}
+		if stopped(r) {
+			return r.ID
+		}
+		own := slices.IndexFunc(r.Children, func(x cluster.Resource) bool { return x.Contains(id) })
+		if i := slices.IndexFunc(r.Children[:own+1], stopped); i >= 0 {
+			return r.Children[i].ID
+		}
+		return stoppedBefore(r.Children, id)
+	}
+	return ""
+}
