@@ -39,6 +39,8 @@ type PlanMove struct {
 	Role     string   `json:"role"`
 	What     string   `json:"what"` // start, stop, move, restart, promote, demote, reload, keep
 	Reason   string   `json:"reason,omitempty"`
+	// Pending is set in a preview if the cluster would do this without the order too.
+	Pending bool `json:"pending,omitempty"`
 }
 
 // PlanAction is one step, in an order in which they can happen.

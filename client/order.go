@@ -81,8 +81,10 @@ type Consequences struct {
 	Warnings []*Mistake `json:"warnings,omitempty"`
 	Removes  []string   `json:"removes,omitempty"` // what needs allow_removal
 	Fences   []string   `json:"fences,omitempty"`  // nodes that the cluster would fence
-	Moves    []PlanMove `json:"moves,omitempty"`
-	Result   Result     `json:"result,omitzero"`
+	// PendingFences are those of them that it would fence without the order too.
+	PendingFences []string   `json:"pending_fences,omitempty"`
+	Moves         []PlanMove `json:"moves,omitempty"`
+	Result        Result     `json:"result,omitzero"`
 	// Consent stands for all of that but the times, risks and warnings.
 	Consent string `json:"consent"`
 }

@@ -48,19 +48,27 @@ func (f orderFlags) showAs(o client.Order, describe func(io.Writer, *client.Cons
 
 func printConsequences(out io.Writer, st style, v *client.Consequences) {
 	printChanges(out, st, v.Config, false)
+	var problems []string
 	for _, node := range v.Fences {
-		fmt.Fprintln(out, st.bad("this will fence "+node))
+		if slices.Contains(v.PendingFences, node) {
+			problems = append(problems, node+" has yet to be fenced or confirmed off, with or without this command; what may run there starts nowhere else until then")
+		} else {
+			fmt.Fprintln(out, st.bad("this will fence "+node))
+		}
 	}
+	own := slices.DeleteFunc(slices.Clone(v.Moves), func(m client.PlanMove) bool { return m.Pending })
 	switch {
-	case len(v.Moves) > 0:
-		printPlanMoves(out, st, v.Moves)
-	case len(v.Effects) > 0:
+	case len(own) > 0:
+		printPlanMoves(out, st, own)
+	case len(v.Moves) == 0 && len(v.Effects) > 0:
 		fmt.Fprintln(out)
 		readyText{out, st}.effects(v.Effects)
-	case len(v.Fences) == 0:
+	case len(v.Fences) == len(v.PendingFences):
 		fmt.Fprintln(out, "no service is touched")
 	}
-	var problems []string
+	if len(own) < len(v.Moves) {
+		problems = append(problems, "the cluster has other starts or stops pending, with or without this command; 'ha wait' lists them")
+	}
 	if len(v.Result.Down) > 0 {
 		problems = append(problems, "no other node can run "+strings.Join(v.Result.Down, ", "))
 	}

@@ -57,12 +57,11 @@ func (c *Change) Consequences() (*client.Consequences, *cluster.State, error) {
 	if c.Restarts() {
 		asRestarts(v.Moves, c.order.Resource)
 	}
+	v.Fences = fenced(plan)
+	c.markPending(v)
 	turn := map[string]int{} // of each instance's last action
 	for i, a := range plan.Actions {
 		turn[a.Resource] = i
-		if a.Kind == string(cluster.ActionFence) && a.Detail != string(cluster.FenceOn) {
-			v.Fences = append(v.Fences, a.Node)
-		}
 	}
 	agreed := fmt.Append(nil, v.Config, v.Removes, v.Fences)
 	for _, m := range v.Moves {
@@ -71,6 +70,36 @@ func (c *Change) Consequences() (*client.Consequences, *cluster.State, error) {
 	v.Consent = hashOf(agreed)[:16]
 	slices.SortStableFunc(v.Moves, func(a, b client.PlanMove) int { return turn[a.Instance] - turn[b.Instance] })
 	return v, next, nil
+}
+
+func fenced(plan *client.Plan) (nodes []string) {
+	for _, a := range plan.Actions {
+		if a.Kind == string(cluster.ActionFence) && a.Detail != string(cluster.FenceOn) {
+			nodes = append(nodes, a.Node)
+		}
+	}
+	return nodes
+}
+
+// markPending marks what the cluster would do without the order too.
+func (c *Change) markPending(v *client.Consequences) {
+	if len(v.Moves)+len(v.Fences) == 0 {
+		return
+	}
+	s := c.env.State
+	scheduled, err := c.env.Schedule(s)
+	if err != nil { // then nothing is pending; the order may be the repair
+		return
+	}
+	without := NewPlan(s, &s.Config, scheduled)
+	pending := map[[3]string]bool{}
+	for _, m := range without.Moves {
+		pending[[3]string{m.Instance, m.What, m.To}] = true
+	}
+	for i, m := range v.Moves {
+		v.Moves[i].Pending = pending[[3]string{m.Instance, m.What, m.To}]
+	}
+	v.PendingFences = slices.DeleteFunc(fenced(without), func(node string) bool { return !slices.Contains(v.Fences, node) })
 }
 
 func (c *Change) checkConsent() error {

@@ -563,3 +563,22 @@ func TestNoRestartOfAGroupWhoseMemberCannotStart(t *testing.T) {
 	w.s = spareFailed
 	w.give(restart)
 }
+
+func TestAPreviewTellsPendingWorkApart(t *testing.T) {
+	w := newWorld(t, cluster.Format, `resource "app" { agent = "ocf:test:web" }`) // it has yet to start
+	w.s.Member("b").State = cluster.NodeLost
+	env, _ := w.env()
+	c, err := Prepare(env, client.Order{Do: "stop", Resource: "web"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, _, err := c.Consequences()
+	if err != nil || len(v.Moves) < 2 || !slices.Equal(v.PendingFences, []string{"b"}) {
+		t.Fatalf("%+v, %v", v, err)
+	}
+	for _, m := range v.Moves {
+		if m.Instance == "web" && m.Pending || m.Instance == "app" && !m.Pending {
+			t.Errorf("%+v", m)
+		}
+	}
+}
