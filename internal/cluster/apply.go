@@ -264,6 +264,7 @@ func (a *applier) event(e Event) {
 	s.Events = append(s.Events, e)
 	s.eventTail.next = s.NextEvent
 	if extra := len(s.Events) - EventLimit; extra > 0 {
+		s.keepFalseReports(s.Events[:extra])
 		s.Events = s.Events[extra:]
 	}
 }

@@ -291,13 +291,17 @@ func (a *applier) historyEvent(m *Member, c *HistoryChange) {
 	if name == "" {
 		name = c.Resource
 	}
+	var details map[string]string
+	if a.s.FormatInUse() >= FormatEventOperations {
+		details = map[string]string{OfOperation: e.Operation}
+	}
 	if e.Failed() {
 		verb := "failed"
 		if e.Status == StatusTimeout {
 			verb = "timed out"
 		}
 		failed := Event{
-			Kind: "resource", Severity: "warning", Node: m.Name, Resource: name,
+			Kind: "resource", Severity: "warning", Node: m.Name, Resource: name, Details: details,
 			Text: fmt.Sprintf("%s of %s %s on %s: %s", e.Operation, name, verb, m.Name, e.Outcome()),
 		}
 		if c.Agent.IsFence() { // told long before the device is needed
@@ -314,7 +318,7 @@ func (a *applier) historyEvent(m *Member, c *HistoryChange) {
 		"migrate_from": "migrated to", "reload": "reloaded on", "reload-agent": "reloaded on",
 	}[e.Operation]
 	if ok && e.Status == StatusDone {
-		a.event(Event{Kind: "resource", Node: m.Name, Resource: name, Text: fmt.Sprintf("%s %s %s", name, done, m.Name)})
+		a.event(Event{Kind: "resource", Node: m.Name, Resource: name, Details: details, Text: fmt.Sprintf("%s %s %s", name, done, m.Name)})
 	}
 }
 

@@ -23,13 +23,13 @@ const (
 // CrashLoop is a resource that keeps failing on one node soon after its start. It is derived from
 // events and fail counts, so it needs no state of its own, and a cleanup ends it.
 type CrashLoop struct {
-	Resource string    `json:"resource"` // by its name in histories
-	Node     string    `json:"node"`
-	Failures int       `json:"failures"`
-	Last     time.Time `json:"last"` // failure
+	Resource string // by its name in histories
+	Node     string
+	Failures int
+	Last     time.Time // failure
 
-	RestartAt   time.Time `json:"restart_at,omitzero"`   // it does not start there earlier
-	BannedUntil time.Time `json:"banned_until,omitzero"` // till then it starts there only if no other node can run it
+	RestartAt   time.Time // it does not start there earlier
+	BannedUntil time.Time // till then it starts there only if no other node can run it
 }
 
 // Ongoing reports whether a failure at the moment now would continue the loop.
@@ -110,7 +110,7 @@ func (s *State) crashes() map[resourceOnNode][]time.Time {
 
 // isMonitorFailure recognizes what historyEvent writes for a failed monitor.
 func (e *Event) isMonitorFailure() bool {
-	return e.Severity == "warning" && strings.HasPrefix(e.Text, "monitor of "+e.Resource+" ")
+	return e.Severity == "warning" && e.Details[OfOperation] == "monitor"
 }
 
 // monitorFailCounts sums up what countFailure has counted for monitors.

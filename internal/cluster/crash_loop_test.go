@@ -31,6 +31,7 @@ func TestLastLoop(t *testing.T) {
 
 // crash has a resource start on node a, and then fail by a number of monitors.
 func (w *world) crash(instance string, monitors int) {
+	w.s.Format = Format
 	a := inc("a", 1, "b1")
 	report := func(operation string, rc int, interval int64) {
 		c := result(a, w.s.Member("a").LastCall+1, w.s.historyName(instance), operation, rc)
@@ -45,7 +46,7 @@ func (w *world) crash(instance string, monitors int) {
 }
 
 func (w *world) loops(after time.Duration) []CrashLoop {
-	return w.s.Status(w.s.Events[len(w.s.Events)-1].Time.Add(after)).CrashLoops
+	return w.s.CrashLoops(w.s.Events[len(w.s.Events)-1].Time.Add(after))
 }
 
 func TestCrashLoops(t *testing.T) {

@@ -2,17 +2,17 @@ package cluster
 
 import (
 	"slices"
-	"strings"
 	"time"
 )
 
-// replacedText ends the text of a Replacement event. It is stored, so it must not change.
-const replacedText = "with a token: check that its fence device controls the new host"
+// joinOf is who has ordered a Replacement. It is stored, so it must not change.
+func joinOf(node string) string { return "join of " + node }
 
 // Replacement returns the event that records a join by token under a name that the cluster
 // has known before. It is an order, so the chronicle keeps it longer than other events.
 func Replacement(node string) *Event {
-	return &Event{Kind: "node", Severity: "warning", Node: node, Text: node + " joins again " + replacedText, Details: Ordered("join of " + node)}
+	text := node + " joins again with a token: check that its fence device controls the new host"
+	return &Event{Kind: "node", Severity: "warning", Node: node, Text: text, Details: Ordered(joinOf(node))}
 }
 
 // ProvenFencing returns the last fencing of a node if it says something about the host that
@@ -20,7 +20,7 @@ func Replacement(node string) *Event {
 func (s *State) ProvenFencing(node string) (proof *FenceProof, replaced time.Time) {
 	r, orders := s.Chronicle.Node(node), s.Chronicle.Orders
 	for _, e := range orders {
-		if e.Node == node && strings.HasSuffix(e.Text, replacedText) {
+		if e.Node == node && e.Details[OrderedBy] == shortened(joinOf(node)) {
 			replaced = e.Time
 		}
 	}

@@ -31,6 +31,9 @@ const (
 	FormatDrillWatch  = 8 // a drill watches its service before it passes
 	FormatLossReports = 8 // a fencing that nobody asked for is an error, and a loss ends a planned outage
 	FormatPrepare     = 8 // a node can tell whether it could start a service that runs elsewhere
+
+	FormatFalseReports    = 9 // the alarm about a fence device's false report outlasts the event log
+	FormatEventOperations = 9 // the event of a result names its operation
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.

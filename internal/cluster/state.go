@@ -40,6 +40,8 @@ type State struct {
 	NextGrant  uint64  `json:"next_grant"`
 	NextFence  uint64  `json:"next_fence"`
 
+	FalseReports []Event `json:"false_reports,omitempty"` // alarms about fence devices that have left Events (format 9)
+
 	Outbox Outbox `json:"outbox,omitzero"` // of alerts (format 4)
 
 	Chronicle Chronicle `json:"chronicle,omitzero"` // format 5
@@ -233,9 +235,11 @@ const (
 	Remedy  = "remedy"
 )
 
-// Belied is the detail of an alarm about a fence device that has called a node off which
-// was not. Its value is the device's FenceDigest of then.
-const Belied = "belied"
+// OfOperation is the detail that names the operation whose result an event reports (format 9).
+const OfOperation = "operation"
+
+// Announced is the detail of a failover's last stage that says which address was announced, and when.
+const Announced = "announced"
 
 // Member returns the member called name, or nil.
 func (s *State) Member(name string) *Member {

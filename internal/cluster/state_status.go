@@ -19,7 +19,7 @@ func (s *State) Status(now time.Time) *Status {
 		FencingUsable: s.Agreed().Fencing && (len(s.Config.FenceDevices()) > 0 || s.Config.Watchdog != nil),
 
 		DemotionsKeepDigests: true,
-		CrashLoops:           s.CrashLoops(now),
+		SoftBans:             s.softBans(now),
 	}
 	for i := range s.Members {
 		if m := &s.Members[i]; !s.IsWitness(m) {

@@ -19,7 +19,7 @@ type Status struct {
 	Tickets []TicketStatus `json:"tickets,omitempty"`
 	Untold  []End          `json:"untold,omitempty"` // of which the other instances have yet to be notified
 
-	CrashLoops []CrashLoop `json:"crash_loops,omitempty"` // native clusters only; oldest first
+	SoftBans []SoftBan `json:"soft_bans,omitempty"` // native clusters only; the last is lifted first
 
 	// ExecutionDate is the moment stored with a recorded status; zero if none.
 	ExecutionDate time.Time `json:"execution_date,omitzero"`

@@ -125,13 +125,15 @@ func (c *Core) stageRecovered() {
 	if f.started == 0 || slices.ContainsFunc(held, givenUp) {
 		start, end = "no service is left to start", fmt.Sprintf("the loss of %s needs no further action", f.node)
 	}
+	last := stage("announce", end, f.announced, started)
 	if f.address != "" {
-		end = fmt.Sprintf("%s was announced %v into its start; %s", f.address, f.announced.Round(10*time.Microsecond), end)
+		announced := fmt.Sprintf("%s was announced %v into its start", f.address, f.announced.Round(10*time.Microsecond))
+		last.Event.Text, last.Event.Details = announced+"; "+end, map[string]string{cluster.Announced: announced}
 	}
 	c.lead.batch = append(c.lead.batch,
 		stage("decide", "what to recover was decided", f.decided, cmp.Or(f.planned, f.fenced)),
 		stage("start", start, max(started-max(f.planned, f.fenced), 0), started),
-		stage("announce", end, f.announced, started))
+		last)
 }
 
 // noteStages follows the stages of a failover in the applied state.

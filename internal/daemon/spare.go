@@ -50,6 +50,19 @@ func (l *life) watchSpare() {
 	}
 }
 
+// unpreparedChanges returns the commands that tell the scheduler what this node could not start.
+func (l *life) unpreparedChanges(s *cluster.State) []cluster.Command {
+	m, found := s.Member(l.d.settings.Node), l.spare.Load()
+	if m == nil || m.State != cluster.NodeOnline || found == nil {
+		return nil
+	}
+	var resources []string
+	for _, o := range found.CannotStart {
+		resources = append(resources, o.Resource)
+	}
+	return m.SetUnprepared(resources)
+}
+
 // addSpareFacts adds the findings of the last inspection.
 func (l *life) addSpareFacts(h *health.Host) {
 	found := l.spare.Load()

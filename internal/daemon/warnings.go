@@ -91,7 +91,7 @@ func (l *life) tellTroubles() {
 		if !h.Local.Quorate {
 			continue
 		}
-		var commands []cluster.Command
+		commands := l.unpreparedChanges(h.State)
 		for _, e := range health.Unreported(h) {
 			if !premature || e.Severity != "info" {
 				commands = append(commands, cluster.Command{Event: e})

@@ -102,7 +102,7 @@ func (m *Model) examine(step fencing.Step, barred map[Place]string) string {
 	if learnt := m.State.Device(id, digest); learnt != nil && learnt.Error != "" {
 		failure, watched = learnt.Error, false
 	}
-	if slices.ContainsFunc(m.State.Events, func(e cluster.Event) bool { return e.Resource == id && e.Details[cluster.Belied] == digest }) {
+	if m.State.FalseReport(id, digest) != nil {
 		failure, watched = "it has called a node off that was not", false
 	}
 	if failure == "" || watched {

@@ -52,10 +52,8 @@ func Devices(s *cluster.State) []client.Device {
 		case learnt != nil || len(d.Watched) > 0:
 			d.State = "works"
 		}
-		for i := range s.Events {
-			if e := &s.Events[i]; e.Resource == r.ID && e.Details[cluster.Belied] == cluster.FenceDigest(agent, params) {
-				d.State, d.Error = "lies", fmt.Sprintf("at %s %s", e.Time.Format(time.DateTime), e.Text)
-			}
+		if e := s.FalseReport(r.ID, cluster.FenceDigest(agent, params)); e != nil {
+			d.State, d.Error = "lies", fmt.Sprintf("at %s %s", e.Time.Format(time.DateTime), e.Text)
 		}
 		if f, found := unsafe[r.ID]; found {
 			d.State, d.Error, d.Fences, d.Maybe = "unsafe", f.Reason, nil, nil

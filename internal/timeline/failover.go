@@ -1,8 +1,8 @@
 package timeline
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -98,8 +98,8 @@ func (f *Failover) stage(s *cluster.State, events []cluster.Event, now time.Time
 		add("start", over, back.Sub(over), text)
 	}
 	if announce := said["announce"]; announce.Took > 0 && !f.Open {
-		text, _, _ := strings.Cut(announce.Text, "; ") // the rest is about the whole transition, with what no service waits for
-		add("announce", over, announce.Took, text)
+		// The text is also about the whole transition, with what no service waits for.
+		add("announce", over, announce.Took, cmp.Or(announce.Details[cluster.Announced], announce.Text))
 	}
 }
 

@@ -33,7 +33,7 @@ func (rn *Input) applyNodeCriteria() {
 		rn.applyThresholds(r)
 		rn.applyExclusiveDiscovery(r)
 	}
-	rn.applyCrashLoops()
+	rn.applySoftBans()
 }
 
 // applyShutdownLock keeps a resource on the node that it was on when that node

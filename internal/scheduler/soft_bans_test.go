@@ -12,7 +12,7 @@ import (
 	"linuxha/internal/scheduler/rehearsal"
 )
 
-func TestCrashLoops(t *testing.T) {
+func TestSoftBans(t *testing.T) {
 	const (
 		prefersN2  = `<rsc_location id="prefer" rsc="web" node="n2" score="INFINITY"/>`
 		notN3      = `<rsc_location id="not-n3" rsc="web" node="n3" score="-INFINITY"/>`
@@ -27,6 +27,7 @@ func TestCrashLoops(t *testing.T) {
 	for _, c := range []struct {
 		name, constraints string
 		loops             []string // nodes, oldest first
+		unprepared        []string
 		clone, recovered  bool
 		storeLoops        bool // a third resource, on n2
 		after             time.Duration
@@ -44,6 +45,10 @@ func TestCrashLoops(t *testing.T) {
 		{name: "moves although another ban is lifted", constraints: prefersN2 + notN3 + needsStore + dbOnN2, loops: []string{"n2"}, storeLoops: true, after: backoff, want: "n1"},
 		{name: "loops everywhere", constraints: notN3, loops: []string{"n1", "n2"}, after: backoff, want: "n2", recheck: ban},
 		{name: "has recovered", loops: []string{"n2"}, recovered: true, want: "n2"},
+		{name: "passes an unprepared node", loops: []string{"n2"}, unprepared: []string{"n1"}, want: "n3"},
+		{name: "prefers a loop to an unprepared node", constraints: notN3, loops: []string{"n2"}, unprepared: []string{"n1"}, after: backoff, want: "n2"},
+		{name: "tries the last node although unprepared", constraints: withDB + dbOnN2, unprepared: []string{"n2"}, want: "n2"},
+		{name: "is not stopped where it runs", unprepared: []string{"n2"}, recovered: true, want: "n2"},
 		{name: "an instance backs off", clone: true, loops: []string{"n2"}, want: "n1 n3", recheck: backoff},
 		{name: "an instance returns", clone: true, loops: []string{"n2"}, after: backoff, want: "n1 n2 n3"},
 	} {
@@ -66,11 +71,14 @@ func TestCrashLoops(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
+			for _, node := range c.unprepared {
+				status.SoftBans = append(status.SoftBans, cluster.SoftBan{Cause: cluster.BanUnprepared, Resource: "web", Node: node})
+			}
 			for _, node := range c.loops {
-				status.CrashLoops = append(status.CrashLoops, cluster.CrashLoop{Resource: "web", Node: node, RestartAt: last.Add(backoff), BannedUntil: last.Add(ban)})
+				status.SoftBans = append(status.SoftBans, cluster.SoftBan{Cause: cluster.BanCrashLoop, Resource: "web", Node: node, RestartAt: last.Add(backoff), Until: last.Add(ban)})
 			}
 			if c.storeLoops {
-				status.CrashLoops = append(status.CrashLoops, cluster.CrashLoop{Resource: "store", Node: "n2", BannedUntil: last.Add(ban)})
+				status.SoftBans = append(status.SoftBans, cluster.SoftBan{Cause: cluster.BanCrashLoop, Resource: "store", Node: "n2", Until: last.Add(ban)})
 			}
 			plan, err := scheduler.Schedule(&in.Config, status, last.Add(c.after), scheduler.Options{Reasons: true})
 			if err != nil {

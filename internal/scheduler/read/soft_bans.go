@@ -6,10 +6,10 @@ import (
 	"linuxha/internal/scheduler/model"
 )
 
-// applyCrashLoops keeps resources from starting where they are in a crash loop. What runs there
-// without a failure stays: a loop is no reason to interrupt a service that has recovered.
-func (rn *Input) applyCrashLoops() {
-	if len(rn.Status.CrashLoops) == 0 {
+// applySoftBans keeps resources from starting where they are banned. What runs there
+// without a failure stays: a soft ban is no reason to interrupt a service that has recovered.
+func (rn *Input) applySoftBans() {
+	if len(rn.Status.SoftBans) == 0 {
 		return
 	}
 	instances := map[string][]*model.Resource{} // by their name in histories
@@ -20,23 +20,24 @@ func (rn *Input) applyCrashLoops() {
 		}
 		instances[name] = append(instances[name], r)
 	}
-	for _, loop := range rn.Status.CrashLoops {
-		n := rn.Node(loop.Node)
+	for _, ban := range rn.Status.SoftBans {
+		n := rn.Node(ban.Node)
 		recovered := func(r *model.Resource) bool { return runsOn(r, n) }
-		if n == nil || slices.ContainsFunc(instances[loop.Resource], recovered) {
+		if n == nil || slices.ContainsFunc(instances[ban.Resource], recovered) {
 			continue
 		}
-		for _, r := range instances[loop.Resource] {
+		holds := ban.Cause != "" && (ban.Until.IsZero() || rn.Now.Before(ban.Until))
+		for _, r := range instances[ban.Resource] {
 			switch {
-			case rn.Now.Before(loop.BannedUntil) && !r.InClone(): // a clone's instance is better than none there
-				rn.Ban(r, n, -model.Infinity, "crash loop")
-				rn.Eval.RecheckAt(loop.BannedUntil)
-			case rn.Now.Before(loop.RestartAt):
+			case holds && !r.InClone(): // a clone's instance is better than none there
+				rn.Ban(r, n, -model.Infinity, ban.Cause)
+				rn.Eval.RecheckAt(ban.Until)
+			case rn.Now.Before(ban.RestartAt):
 				for _, node := range rn.backoffNodes(r, n) {
 					rn.Ban(r, node, -model.Infinity, "restart backoff")
 				}
 			}
-			rn.Eval.RecheckAt(loop.RestartAt)
+			rn.Eval.RecheckAt(ban.RestartAt)
 		}
 	}
 }

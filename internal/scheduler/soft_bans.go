@@ -7,56 +7,56 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// liftBans returns the status without those bans of crash loops that would leave a resource with no
+// liftBans returns the status without those soft bans that would leave a resource with no
 // node. Only placement can tell: constraints on other resources count too. A resource keeps its
 // older bans, so it backs off where it failed last instead of going back and forth.
 func liftBans(status *cluster.Status, schedule func(*cluster.Status) *cluster.Plan) *cluster.Status {
-	if len(status.CrashLoops) == 0 {
+	if len(status.SoftBans) == 0 {
 		return status
 	}
 	trial := *status
-	trial.CrashLoops = nil
+	trial.SoftBans = nil
 	possible := placed(schedule(&trial))
 
-	trial.CrashLoops = slices.Clone(status.CrashLoops)
-	for i := range trial.CrashLoops {
-		trial.CrashLoops[i].RestartAt = time.Time{} // a backoff is meant to leave it stopped
+	trial.SoftBans = slices.Clone(status.SoftBans)
+	for i := range trial.SoftBans {
+		trial.SoftBans[i].RestartAt = time.Time{} // a backoff is meant to leave it stopped
 	}
 	for {
 		short := shortfall(possible, placed(schedule(&trial)))
 		if len(short) == 0 {
 			break
 		}
-		if !liftNewest(trial.CrashLoops, short) { // the bans hurt other resources than their own
-			keepHarmless(trial.CrashLoops, func() bool { return len(shortfall(possible, placed(schedule(&trial)))) == 0 })
+		if !liftNewest(trial.SoftBans, short) { // the bans hurt other resources than their own
+			keepHarmless(trial.SoftBans, func() bool { return len(shortfall(possible, placed(schedule(&trial)))) == 0 })
 			break
 		}
 	}
-	for i := range trial.CrashLoops {
-		trial.CrashLoops[i].RestartAt = status.CrashLoops[i].RestartAt
+	for i := range trial.SoftBans {
+		trial.SoftBans[i].RestartAt = status.SoftBans[i].RestartAt
 	}
 	return &trial
 }
 
 // liftNewest lifts the newest ban of each of the resources, and reports whether there was any.
-func liftNewest(loops []cluster.CrashLoop, resources map[string]bool) (lifted bool) {
-	for i := len(loops) - 1; i >= 0; i-- {
-		if l := &loops[i]; resources[l.Resource] && !l.BannedUntil.IsZero() {
-			l.BannedUntil, resources[l.Resource], lifted = time.Time{}, false, true
+func liftNewest(bans []cluster.SoftBan, resources map[string]bool) (lifted bool) {
+	for i := len(bans) - 1; i >= 0; i-- {
+		if b := &bans[i]; resources[cluster.ConfiguredID(b.Resource)] && b.Cause != "" {
+			b.Cause, resources[cluster.ConfiguredID(b.Resource)], lifted = "", false, true
 		}
 	}
 	return lifted
 }
 
 // keepHarmless lifts all bans, and restores each one, oldest first, with which harmless still holds.
-func keepHarmless(loops []cluster.CrashLoop, harmless func() bool) {
-	bans := make([]time.Time, len(loops))
-	for i := range loops {
-		bans[i], loops[i].BannedUntil = loops[i].BannedUntil, time.Time{}
+func keepHarmless(bans []cluster.SoftBan, harmless func() bool) {
+	causes := make([]string, len(bans))
+	for i := range bans {
+		causes[i], bans[i].Cause = bans[i].Cause, ""
 	}
-	for i, until := range bans {
-		if loops[i].BannedUntil = until; !until.IsZero() && !harmless() {
-			loops[i].BannedUntil = time.Time{}
+	for i, cause := range causes {
+		if bans[i].Cause = cause; cause != "" && !harmless() {
+			bans[i].Cause = ""
 		}
 	}
 }

@@ -1,0 +1,33 @@
+package cluster
+
+import "time"
+
+// Causes of a SoftBan.
+const (
+	BanUnprepared = "unprepared"
+	BanCrashLoop  = "crash loop"
+)
+
+// SoftBan keeps a resource from starting on a node while another node can run it.
+type SoftBan struct {
+	Resource string `json:"resource"` // by its name in histories
+	Node     string `json:"node"`
+	Cause    string `json:"cause,omitempty"` // "": lifted
+
+	Until     time.Time `json:"until,omitzero"`      // zero: as long as its cause lasts
+	RestartAt time.Time `json:"restart_at,omitzero"` // even if lifted, it does not start there earlier
+}
+
+// softBans returns them in the reverse of the order in which they are lifted: a node where a resource
+// keeps crashing is a better last resort than one where it would not start.
+func (s *State) softBans(now time.Time) (bans []SoftBan) {
+	for i := range s.Members {
+		for _, id := range s.Members[i].Unprepared() {
+			bans = append(bans, SoftBan{Resource: id, Node: s.Members[i].Name, Cause: BanUnprepared})
+		}
+	}
+	for _, l := range s.CrashLoops(now) {
+		bans = append(bans, SoftBan{Resource: l.Resource, Node: l.Node, Cause: BanCrashLoop, Until: l.BannedUntil, RestartAt: l.RestartAt})
+	}
+	return bans
+}

@@ -1,0 +1,22 @@
+package cluster
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestAnUnpreparedNodeIsBanned(t *testing.T) {
+	w := newWorld(t, "a", "b")
+	for _, resources := range [][]string{{"db", "web"}, {"web"}, nil} {
+		for _, c := range w.s.Member("a").SetUnprepared(resources) {
+			w.ok(c)
+		}
+		var want []SoftBan
+		for _, id := range resources {
+			want = append(want, SoftBan{Resource: id, Node: "a", Cause: BanUnprepared})
+		}
+		if got := w.s.Status(start).SoftBans; !slices.Equal(got, want) || w.s.Member("a").SetUnprepared(resources) != nil {
+			t.Errorf("unprepared for %v: %+v", resources, got)
+		}
+	}
+}
