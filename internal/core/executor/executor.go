@@ -176,6 +176,16 @@ func (x *Executor) leaveRole(now event.Time, r *resource) {
 	}
 }
 
+// withdrawMonitors takes the monitors that a failed stop has ended out of the history. Once that
+// failure is cleaned up, they would make the resource look running and monitored.
+func (x *Executor) withdrawMonitors(now event.Time, r *resource) {
+	for _, e := range r.history.Operations {
+		if e.IntervalMS > 0 && !e.Failed() {
+			x.report(now, 0, r.derive("cancel", time.Duration(e.IntervalMS)*time.Millisecond), event.Result{Status: cluster.StatusCancelled})
+		}
+	}
+}
+
 func all(*recurring) bool { return true }
 
 // forgetOldest bounds the memory of obeyed orders.
@@ -220,6 +230,9 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 		x.repeated(now, run, result)
 	default:
 		x.report(now, run.order, run.op, result)
+	}
+	if run.op.Action == "stop" && r.role != stopped {
+		x.withdrawMonitors(now, r)
 	}
 	x.next(now, r)
 	x.stopNext(now)
