@@ -56,6 +56,11 @@ type NodeStatus struct {
 
 	// Detached: the node is offline, and what its history shows goes on there as in maintenance.
 	Detached bool `json:"detached,omitempty"`
+
+	// Confined: of the resources whose state is known on this lost node, only those in Involved
+	// wait for its fencing. Native clusters only, since that follows from the grants.
+	Confined bool     `json:"confined,omitempty"`
+	Involved []string `json:"involved,omitempty"` // top-level resources
 }
 
 // ResourceHistory is what one node knows of one resource (lrm_resource).
@@ -98,7 +103,7 @@ type HistoryEntry struct {
 	MigrateSource string   `json:"migrate_source,omitempty"`
 	MigrateTarget string   `json:"migrate_target,omitempty"`
 	FeatureSet    string   `json:"feature_set,omitempty"` // crm_feature_set
-	UnderWay      bool     `json:"under_way,omitempty"`   // pending: a start or promotion that the leader awaits, and plans as still to be done
+	UnderWay      bool     `json:"under_way,omitempty"`   // pending: a start, stop or change of role that the leader awaits, and plans as still to be done
 	Extra         []NVPair `json:"extra,omitempty"`
 }
 

@@ -97,12 +97,27 @@ func (rn *transition) fenceGuest(n *model.Node) {
 // orderAroundFencing relates a fencing to the starts that must wait for it and
 // to the stops and demotes that it brings about.
 func (rn *transition) orderAroundFencing(fence *model.Action) {
+	spared := sparedBy(fence.Node)
 	for _, r := range rn.All {
 		if r.IsPrimitive() && r.Managed {
-			rn.startsAfterFencing(r, fence)
+			if !spared(r) {
+				rn.startsAfterFencing(r, fence)
+			}
 			rn.stopsByFencing(r, fence)
 		}
 	}
+}
+
+// sparedBy returns the test of whether a resource has nothing to do with a node that is fenced.
+func sparedBy(n *model.Node) func(*model.Resource) bool {
+	if n.Status == nil || !n.Status.Confined {
+		return func(*model.Resource) bool { return false }
+	}
+	involved := map[string]bool{}
+	for _, id := range n.Status.Involved {
+		involved[id] = true
+	}
+	return func(r *model.Resource) bool { return !involved[r.Top().ID] && knownThere(r, n) }
 }
 
 func (rn *transition) startsAfterFencing(r *model.Resource, fence *model.Action) {

@@ -160,6 +160,15 @@ func (rn *transition) primitiveActions(r *model.Resource) {
 		}
 	}
 
+	switch {
+	case !r.ActiveOn(r.EndingNode):
+	case r.EndingTask == model.TaskStop:
+		mustStop, mayMigrate = true, false
+	case r.Role == settings.RolePromoted && r.NextRole == settings.RolePromoted:
+		rn.demote(r, false)
+		mustPromote = true
+	}
+
 	rn.restartActions(r, mustStop, mustPromote)
 	for at := r.Role; at != r.NextRole; {
 		next := nextStep(at, r.NextRole)

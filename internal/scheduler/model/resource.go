@@ -88,7 +88,9 @@ type Resource struct {
 	PartialTarget *Node
 	PendingTask   string // operation in flight, "" if none
 	PendingNode   *Node
-	UnderWay      bool           // it is a start or promotion of the leader that plans, and as if still to be done
+	UnderWay      bool   // it is a start or promotion of the leader that plans, and as if still to be done
+	EndingTask    string // a stop or demotion that this leader awaits: it cannot be called off
+	EndingNode    *Node
 	History       []*NodeHistory // per node where it has any, in the order read
 
 	// Constraints.

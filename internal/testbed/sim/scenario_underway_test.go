@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -111,4 +112,45 @@ func TestTheGroundFailsDuringAStart(t *testing.T) {
 			t.Errorf("%v: stopped were %v", s, stops)
 		}
 	})
+}
+
+// TestNothingStartsOnWhatIsStopping: a stop is called off while the prerequisite of a service is
+// still being stopped, or demoted.
+func TestNothingStartsOnWhatIsStopping(t *testing.T) {
+	group := shape(3)
+	group.Slow = true
+	for action, c := range map[string]struct {
+		world                Shape
+		first, role, service string
+	}{
+		"stop":   {group, "g", "Stopped", "g2"},
+		"demote": {slowAgents(afterPromotion), "p", "Unpromoted", "after"},
+	} {
+		t.Run(action, func(t *testing.T) {
+			play(t, c.world, func(s *stage) {
+				s.runs(c.service)
+				ending := func() bool {
+					return slices.ContainsFunc(s.hosts, func(h *Host) bool {
+						return slices.ContainsFunc(h.agents.runs, func(r *agentRun) bool { return r.op.Action == action && r.op.Name != c.service && !r.ended })
+					})
+				}
+				for _, h := range s.hosts {
+					s.agent = append(s.agent, agentTrouble{host: h.index, action: action, fault: agentSlow, until: s.now + time.Minute})
+				}
+				config := s.shape.config()
+				first := config.FindResource(c.first)
+				first.Meta = append(first.Meta, attributes("role", "target-role", c.role)...)
+				s.wish(s.leader(), apply(config))
+				s.await(60, "the prerequisite is ending", ending)
+				s.onOperation = func(_ *Host, op *event.Operation) {
+					if op.Action == "start" && op.Name == c.service && ending() {
+						t.Errorf("%v: %s starts during that", s, c.service)
+					}
+				}
+				s.wish(s.leader(), apply(s.shape.config()))
+				s.pass(40)
+				s.runs(c.service)
+			})
+		})
+	}
 }
