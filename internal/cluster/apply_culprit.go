@@ -162,7 +162,7 @@ func (a *applier) redefined(old *Config) {
 // spare gives the scheduler a definition of r, which has cost a node, that costs no
 // other: what cannot be stopped is blocked, and other failures are recovered from by a
 // stop, on which a fencing was to follow.
-func (c *Culprit) spare(r *Resource) {
+func (s *State) spare(c *Culprit, r *Resource) {
 	block := settings.OnFailure.As(string(settings.FailBlock))
 	operations := slices.Clone(r.Operations)
 	stops := false
@@ -182,9 +182,16 @@ func (c *Culprit) spare(r *Resource) {
 		operations = append(operations, Operation{ID: r.ID + "-stop-0s", Name: "stop", Interval: "0s", Attrs: []NVPair{block}})
 	}
 	r.Operations = operations
-	if c.Blocked != "" {
+	if c.Blocked != "" && !s.blocksOneInstance(c) {
 		r.Meta = append([]AttrSet{{Score: maxScore, Pairs: []NVPair{settings.Managed.As("false")}}}, r.Meta...)
 	}
+}
+
+// blocksOneInstance tells whether the failed stop is block enough: the other instances of a clone
+// go on, since no node has been fenced for it.
+func (s *State) blocksOneInstance(c *Culprit) bool {
+	m, path := s.Member(c.Blocked), pathTo(s.Config.Resources, c.Resource)
+	return c.Fenced == "" && m != nil && m.cannotStop(c.Resource) && len(path) > 0 && path[0].Kind == Clone
 }
 
 // blockedHistory leaves out what is blocked and not configured any more: for the

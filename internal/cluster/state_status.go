@@ -88,6 +88,7 @@ func (s *State) NodeStatus(m *Member) NodeStatus {
 		if !s.Agreed().Fencing {
 			st.InCCM = "true"
 		}
+		st.Involved, st.Confined = s.involved(m)
 	default:
 		st.InCCM, st.Crmd, st.Join, st.Expected = "false", "offline", "down", "down"
 	}
@@ -162,7 +163,7 @@ func (s *State) adaptResources(resources []Resource) []Resource {
 				r.Meta = append([]AttrSet{{Score: maxScore, Pairs: []NVPair{pair}}}, r.Meta...)
 			}
 			if known := s.Culprit(r.ID); known != nil {
-				known.spare(r)
+				s.spare(known, r)
 			}
 			r.Children = adapt(r.Children)
 		}

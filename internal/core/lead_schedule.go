@@ -165,6 +165,7 @@ func (c *Core) scheduled(e event.Scheduled) {
 	}
 	c.stageDecided(c.now.Mono - s.asked)
 	s.blamed, s.awaited = e.Plan.Nodes, suspicion.Awaited(e.Plan)
+	c.blockCulprits()
 	if s.deferred = c.suspectMayReturn(); s.deferred {
 		return
 	}
@@ -232,9 +233,6 @@ func (c *Core) fenceWish(f transition.Fence) {
 	}
 	if len(fencing.Routes(c.state, f.Node, f.Action)) == 0 {
 		c.trace("a plan wants %s fenced, but no device can", f.Node)
-		if blamed := c.blamedOn(f.Node); len(blamed) > 0 && m.State != cluster.NodeLost && c.state.FormatInUse() >= cluster.FormatBlock {
-			c.want("block/"+f.Node, cluster.Command{Block: &cluster.Block{Target: m.Incarnation, For: blamed}})
-		}
 		return
 	}
 	if f.Node == c.self.Node {
@@ -250,6 +248,20 @@ func (c *Core) fenceWish(f transition.Fence) {
 	c.want("fence/"+f.Node, cluster.Command{Fence: &cluster.FenceBegin{
 		Target: m.Incarnation, Action: f.Action, Reason: f.Reason, Caller: c.self.Node, For: c.blamedOn(f.Node),
 	}})
+}
+
+// blockCulprits gives up the resources for whose failure a node would be fenced, if no device can do
+// that. Otherwise the node would stay unclean, and nothing on it would be managed (SAFETY.md 11).
+func (c *Core) blockCulprits() {
+	for _, n := range c.schedule.blamed {
+		m := c.state.Member(n.Name)
+		if len(n.For) == 0 || m == nil || m.Off() || m.State == cluster.NodeLost || c.state.FormatInUse() < cluster.FormatBlock {
+			continue
+		}
+		if len(fencing.Routes(c.state, n.Name, c.fenceAction())) == 0 {
+			c.want("block/"+n.Name, cluster.Command{Block: &cluster.Block{Target: m.Incarnation, For: n.For}})
+		}
+	}
 }
 
 // blamedOn returns the resources for whose failure the plan under way wants a node fenced.

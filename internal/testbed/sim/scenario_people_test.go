@@ -6,6 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/settings"
 )
 
 // People's word stands until they end it (SAFETY.md 12).
@@ -138,5 +139,39 @@ func TestAFailedStopWithoutADevice(t *testing.T) {
 		s.await(5, "another service starts", func() bool { return len(s.truth.Owners("new")) == 1 })
 		s.crash(n)
 		s.await(30, "r1 runs again", func() bool { return len(s.truth.Owners("r1")) == 1 })
+	})
+}
+
+// TestAFailedStopWithoutAnyFencing: the node's other services are still recovered.
+func TestAFailedStopWithoutAnyFencing(t *testing.T) {
+	play(t, noFencing(shape(2)), func(s *stage) {
+		s.configure(func(c *cluster.Config) {
+			c.Options = append([]cluster.AttrSet{{ID: "fencing", Score: 1000, Pairs: []cluster.NVPair{settings.Fencing.As("true")}}}, c.Options...)
+		})
+		n := s.runs("g1")
+		s.wish(n, moveTo(s.host(n).name))
+		s.await(10, "r1 runs beside the group", func() bool { return s.runs("r1") == n })
+		s.agent = append(s.agent, agentTrouble{host: n - 1, action: "stop", fault: agentFails, until: s.now + time.Minute})
+		s.wish(n, moveTo(s.host(s.next(n)).name))
+		s.await(5, "r1 is blocked", func() bool { return s.agreedState().Culprit("r1") != nil })
+		s.host(n).agents.die("g2")
+		s.runs("g2")
+		s.wish(n, event.Request{Commands: []cluster.Command{{Forget: &cluster.HistoryForget{Resource: "r1", Failcount: true, Requested: "root"}}}})
+	})
+}
+
+// TestMonitoredAfterAFailedStop: the failure is cleaned up, and the service dies afterwards.
+func TestMonitoredAfterAFailedStop(t *testing.T) {
+	play(t, noFencing(shape(3)), func(s *stage) {
+		n := s.runs("r1")
+		s.pass(5)
+		s.agent = append(s.agent, agentTrouble{host: n - 1, action: "stop", fault: agentFails, until: s.now + time.Minute})
+		s.wish(n, moveTo(s.host(s.next(n)).name))
+		s.pass(5)
+		s.wish(n, moveTo(s.host(n).name))
+		s.wish(n, event.Request{Commands: []cluster.Command{{Forget: &cluster.HistoryForget{Resource: "r1", Failcount: true, Requested: "root"}}}})
+		s.pass(5)
+		s.host(s.runs("r1")).agents.die("r1")
+		s.runs("r1")
 	})
 }
