@@ -157,7 +157,8 @@ func (c *Core) assume() {
 	c.engine.Applied(c.now, c.state)
 	c.fences.Lead()
 	c.reports = reporting{}
-	if c.failover.settled { // another leader may have seen its end
+	ended := func(e cluster.Event) bool { return e.Stage == "announce" && e.Cause == c.failover.cause }
+	if c.failover.settled || slices.ContainsFunc(c.state.Chronicle.Stages, ended) { // another leader may have seen its end
 		c.failover = failover{}
 	}
 	c.schedule = scheduling{dirty: true}

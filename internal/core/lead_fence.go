@@ -135,7 +135,7 @@ func (c *Core) leadFencing() {
 			continue
 		}
 		if f.Action == cluster.FenceOn && c.mayBeCalled(f) {
-			end.Attempts++ // the former leader's, which tells the next leader to wait too
+			end.Attempts = max(end.Attempts, c.steps(f)) + 1 // the former leader's call, which tells the next leader to wait too
 		}
 		commands := []cluster.Command{{FenceDone: &end}}
 		if back := c.powerBack(f, &end); back != nil {
@@ -301,7 +301,15 @@ const repeatedCounts = time.Hour
 // wasRepeated tells whether a former leader ended f while an earlier call for it may have been
 // under way, and that call may last until now.
 func (c *Core) wasRepeated(f *cluster.Fencing) bool {
-	return f.Attempts > 1 && f.ID < c.lead.fences && c.now.Wall.Sub(f.Ended) < c.longestCall(f)+repeatedCounts && c.callLasts(f)
+	return f.Attempts > c.steps(f) && f.ID < c.lead.fences && c.now.Wall.Sub(f.Ended) < c.longestCall(f)+repeatedCounts && c.callLasts(f)
+}
+
+// steps is how many calls f takes if none fails.
+func (c *Core) steps(f *cluster.Fencing) int {
+	if routes := c.routes(f); len(routes) > 0 {
+		return len(routes[0].Steps)
+	}
+	return 1
 }
 
 // fenceCalled takes a device's answer.

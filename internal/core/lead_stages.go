@@ -74,7 +74,7 @@ func (c *Core) stageDecided(took time.Duration) {
 // stageResult notes when a service had started, and when the agent of an address had told the neighbours.
 func (c *Core) stageResult(r *event.OrderResult) {
 	f, op := &c.failover, &r.Operation
-	if f.cause == "" {
+	if !f.held[cluster.ConfiguredID(op.Name)] {
 		return
 	}
 	serves := (op.Action == "start" || op.Action == "promote") && !op.Agent.IsFence() && r.Result.Code == cluster.CodeOK
