@@ -65,7 +65,7 @@ func (c *Core) stopping(e event.Stopping) {
 }
 
 // delaysRestart holds a restart back while this node is about to fence the other of two voters.
-// A new daemon may not do that before it has heard the peer, which would win the race meanwhile.
+// A new daemon goes last, so the peer would win the race meanwhile.
 func (c *Core) delaysRestart() bool {
 	l := &c.leave
 	if l.asked || !c.races() {

@@ -18,7 +18,7 @@ import (
 // (SAFETY.md 6). Who has booted fences by it, too, whom it has to be sure of (SAFETY.md 7).
 type pairing struct {
 	// seen is the newest change of voters that the other one has reported applied
-	// and synced since this daemon began, or that this node made as sole voter.
+	// and synced since this host booted, or that this node made as sole voter.
 	seen uint64
 	conf uint64 // index of the configuration last looked at
 	// held is how long the other one's log was when it first reported conf, while one
@@ -72,10 +72,14 @@ func (c *Core) other() *cluster.Member {
 func (c *Core) followVoters() {
 	p := &c.two
 	if at := c.raft.ConfIndex(); at != p.conf {
-		if p.sole && c.raft.Leads() {
-			p.seen = at
-		}
+		made := p.sole && c.raft.Leads()
 		p.conf, p.sole, p.held = at, c.soleVoter(), position{}
+		if kept := c.identity.Pair; kept.Boot == c.self.Boot && kept.Lineage == c.identity.Lineage.ID && kept.Voters == at {
+			p.held = position{kept.Term, kept.Index}
+		}
+		if made {
+			p.held = position{c.raft.Term(), at}
+		}
 	}
 	if m := c.other(); m != nil && p.held == (position{}) {
 		v := c.peer(m.Name)
@@ -89,8 +93,13 @@ func (c *Core) followVoters() {
 	// (Raft paper, 5.4); what is committed after the report needs this node.
 	index, term := c.raft.Last()
 	newer := term > p.held.term || term == p.held.term && index >= p.held.index
-	if p.held != (position{}) && newer {
-		p.seen = p.conf
+	if p.held == (position{}) || !newer || p.seen == p.conf {
+		return
+	}
+	p.seen = p.conf
+	if c.raft.Pair() {
+		c.identity.Pair = event.PairConfirmed{Boot: c.self.Boot, Lineage: c.identity.Lineage.ID, Voters: p.conf, Term: p.held.term, Index: p.held.index}
+		c.disk.identity = true
 	}
 }
 
@@ -300,7 +309,7 @@ func (c *Core) mayNotVote(m *cluster.Member) string {
 	case synced != c.raft.ConfIndex():
 		return "this node has not synced the voters"
 	case c.two.seen != c.raft.ConfIndex():
-		return fmt.Sprintf("%s has not confirmed, since this daemon began, who votes", m.Name)
+		return fmt.Sprintf("%s has not confirmed, since this host booted, who votes", m.Name)
 	case self == nil || c.state.LossIsFinal(self):
 		return "this node is to be fenced itself"
 	case !c.state.Agreed().Fencing:

@@ -46,21 +46,32 @@ func (c *Core) races() bool {
 // hasTurn tells whether this node has waited long enough for the other voter.
 func (c *Core) hasTurn(m *cluster.Member) bool {
 	p, v := &c.two, c.peer(m.Name)
+	// A daemon that has never heard its peer does not know when the silence began, so it goes last.
+	unheard := v.HeardAt == 0
+	if unheard && c.watchedFor() < c.detector.Times().Dead {
+		return false
+	}
 	// An older peer knows no turns: it fences at once, after the configured delay.
-	if c.state.LossIsFinal(m) || m.Format < cluster.FormatSuspects {
+	if !unheard && (c.state.LossIsFinal(m) || m.Format < cluster.FormatSuspects) {
 		return true
 	}
 	x, e := c.suspect(m, v, c.needsCommit())
 	e.Rebooting = p.hitAt > 0 && c.now.Mono-p.hitAt < suspicion.IdleWait
-	stake, _ := x.Facts(c.state, m.Name)
 	race := suspicion.Race{
-		Self:     suspicion.ContenderOf(c.state, c.self.Node, suspicion.StakeOf(c.state, c.self.Node), m.Name),
-		Peer:     suspicion.ContenderOf(c.state, m.Name, stake, c.self.Node),
-		Evidence: e, Isolated: p.surveys.Isolated(), Stalled: p.surveys.Stalled() || v.Heard && v.Stalled,
+		Self:     c.contender(c.self.Node, m.Name),
+		Peer:     c.contender(m.Name, c.self.Node),
+		Evidence: e, Isolated: p.surveys.Isolated() || unheard, Stalled: p.surveys.Stalled() || v.Heard && v.Stalled,
 		Absent: p.surveys.Absent() && v.Packet.Watchful,
+	}
+	if x.Due > c.now.Mono {
+		race.Waited = c.now.Mono - x.Began
 	}
 	turn := c.waitPolicy().Turn(race)
 	return c.waited(m, x, turn) && (e.NoPower || !p.surveys.Awaited())
+}
+
+func (c *Core) contender(node, target string) suspicion.Contender {
+	return suspicion.ContenderOf(c.state, node, suspicion.StakeOf(c.state, node), target)
 }
 
 // needsCommit tells whether something waits that two voters can only commit together.

@@ -41,6 +41,26 @@ func (c *Core) heardAnew(p *heartbeat.Packet) {
 	}
 }
 
+// reviewGraces ends the grace of a daemon whose host has lost power meanwhile. Whoever would fence
+// it asks the device, once it has been silent for the dead time.
+func (c *Core) reviewGraces() {
+	if len(c.graces) == 0 || !c.lead.active && !c.raft.Pair() {
+		return
+	}
+	for i := range c.state.Members {
+		m := &c.state.Members[i]
+		v := c.peer(m.Name)
+		if !c.restarts(m.Name) || v.Reachable || c.now.Mono-v.HeardAt < c.detector.Times().Dead {
+			continue
+		}
+		if x, e := c.suspect(m, v, false); e.NoPower {
+			delete(c.graces, m.Name)
+		} else {
+			c.waited(m, x, c.graces[m.Name].until-x.Began)
+		}
+	}
+}
+
 // restarts tells whether a node announced that its daemon restarts, still has time, and has
 // not reported back.
 func (c *Core) restarts(name string) bool {

@@ -27,6 +27,7 @@ func (c *Core) keepSuspects() {
 	if !c.raft.Pair() && !c.hearsMajority() {
 		c.suspects.Disturb(c.now.Mono)
 	}
+	c.reviewGraces()
 }
 
 // suspect returns the case of a member that is not reachable, and the evidence on it. awaited
@@ -39,6 +40,9 @@ func (c *Core) suspect(m *cluster.Member, v heartbeat.View, awaited bool) (*susp
 	var status time.Duration
 	if s := c.boot.signs[m.Name]; x.Asked > 0 && s.powerAt >= x.Asked && s.power != "" {
 		status, e.NoPower = max(s.powerAt-x.Asked, 1), s.power == "off"
+	}
+	if status > 0 && c.raft.Pair() && c.contender(c.self.Node, m.Name).Outranks(c.contender(m.Name, c.self.Node)) {
+		status = suspicion.Favoured(status)
 	}
 	e.Device = suspicion.DeviceTime(proven, status)
 	if c.raft.Pair() { // Both must count on the same time, whichever device is the slower one.

@@ -55,6 +55,8 @@ type Identity struct {
 	// Sure is the boot in which this node has reached whom it needs for the right to
 	// decide (SAFETY.md 7), or has heard a leader that had.
 	Sure string `json:"sure,omitempty"`
+	// Pair is what the other of two voters has confirmed, for the next daemon of this boot (SAFETY.md 6).
+	Pair PairConfirmed `json:"pair,omitzero"`
 	// Calls are the fencings that this node began without a commit, until the log has them.
 	Calls []cluster.Fencing `json:"calls,omitempty"`
 	// Forced is why Lineage began with this node as sole voter, until its log says so.
@@ -62,6 +64,15 @@ type Identity struct {
 	// Peers is the newest incarnation and log position seen of each peer, as of not
 	// long ago: what peers remember, so that rolled-back state is noticed (SAFETY.md 9).
 	Peers []PeerMemory `json:"peers,omitempty"`
+}
+
+// PairConfirmed says that the other voter had the voters of the entry Voters, and no log beyond Term and Index.
+type PairConfirmed struct {
+	Boot    string `json:"boot"`
+	Lineage string `json:"lineage"`
+	Voters  uint64 `json:"voters"`
+	Term    uint64 `json:"term"`
+	Index   uint64 `json:"index"`
 }
 
 // Forced is the reason of a forced configuration.

@@ -59,7 +59,12 @@ type Race struct {
 	// Absent: the peer is gone from a network on which Self reaches the gateway. So it is paused,
 	// down, or knows that it is isolated; only on a split network does it race.
 	Absent bool
+	// Waited is for how long Self has let its turns pass. New evidence does not bring those back.
+	Waited time.Duration
 }
+
+// lateness is by how much a node may miss its turn. The gap between two turns allows for it.
+const lateness = 250 * time.Millisecond
 
 // yields tells whether a serving node lets its turn pass. It hurries only to get ahead of an idle
 // peer, and an absent one does not race. A configured wait or delay is the administrator's choice.
@@ -68,47 +73,60 @@ func (p Policy) yields(r Race) bool {
 	return r.Absent && !r.Isolated && equals && r.Self.Stake.Exclusive && !r.Peer.Stake.Awaited
 }
 
+// turns are the moments at which the two may begin: alternately, and each only when a call of the
+// other has taken effect. They follow from the committed state alone, so two calls do not overlap
+// however differently the nodes see the network.
+type turns struct {
+	first    time.Duration // the winner's
+	toLoser  time.Duration // from a turn of the winner to the next of the loser
+	toWinner time.Duration // and back
+}
+
+func (p Policy) turns(winner, loser Contender, device time.Duration) turns {
+	lead := device + device/5 + max(300*time.Millisecond, 2*p.Interval)
+	gap := func(first, next Contender) time.Duration { return max(0, first.Delay+first.Random+lead-next.Delay) }
+	return turns{first: p.opening(winner, loser, device), toLoser: gap(winner, loser), toWinner: gap(loser, winner)}
+}
+
+// next returns the winner's or the loser's first turn that is not before earliest.
+func (t turns) next(wins bool, earliest time.Duration) time.Duration {
+	turn, round := t.first, t.toLoser+t.toWinner
+	if !wins {
+		turn += t.toLoser
+	}
+	return turn + (max(earliest-turn, 0)+round-1)/round*round
+}
+
 // Turn returns for how long the peer must be silent before Self begins to fence it.
 func (p Policy) Turn(r Race) time.Duration {
 	if r.NoPower && !r.Rebooting { // in the middle of a power cycle, another call would hit the next boot
 		return 0
 	}
-	own := p.patience(r.Evidence)
+	own, settled := p.patience(r.Evidence), p.settled(r.Evidence)
 	if r.Stalled && !r.Isolated {
-		return max(own, p.settled(r.Evidence))
+		return max(own, settled)
 	}
 	wins := r.Self.Outranks(r.Peer)
 	winner, loser := r.Self, r.Peer
 	if !wins {
 		winner, loser = loser, winner
 	}
-	// after is when next may begin, so that it calls only when a call of first has taken effect.
-	after := func(begins time.Duration, first, next Contender) time.Duration {
-		lead := r.Device + r.Device/5 + max(300*time.Millisecond, 2*p.Interval)
-		return begins + max(0, first.Delay+first.Random+lead-next.Delay)
-	}
-	first := p.opening(winner, loser, r.Device)
-	turn := first
-	if !wins || r.Isolated {
-		turn = after(turn, winner, loser)
-	}
-	if p.yields(r) { // The peer keeps its turn, so the calls cannot overlap even if it does race.
-		peer := max(after(turn, winner, loser), p.patience(Evidence{Stake: winner.Stake, Device: r.Device}))
-		turn = after(peer, loser, winner)
-	}
-	if r.Isolated { // It gains nothing by winning, so it can sit out a reboot of the switch.
-		turn = max(turn, p.patience(Evidence{Stake: winner.Stake, Device: r.Device}))
-		if turn = max(after(turn, loser, winner)+settleTime, p.patience(Evidence{})); !wins {
-			turn = after(turn, winner, loser)
+	t := p.turns(winner, loser, r.Device)
+	if wins && !r.Isolated && !r.Rebooting && !p.yields(r) {
+		if own = min(own, t.first); max(settled, r.Waited-lateness) <= t.first {
+			return max(own, settled) // before every turn of the loser
 		}
 	}
-	if settled := p.settled(r.Evidence); settled > first {
-		turn += settled - first // a network that returns does so for both: keep the order
+	round := max(settled, t.first) // a network that returns does so for both: keep the order
+	if r.Isolated {
+		// It goes after a peer that is not, and gains nothing by winning: so it sits out a reboot of the switch.
+		peer := max(t.next(false, round+t.toLoser), p.patience(Evidence{Stake: winner.Stake, Device: r.Device}))
+		round = max(peer+t.toWinner+settleTime, p.patience(Evidence{}))
 	}
-	if wins && !r.Isolated && !r.Rebooting && !p.yields(r) {
-		return min(turn, max(own, p.settled(r.Evidence)))
+	if !wins {
+		round += t.toLoser
 	}
-	return max(turn, own)
+	return t.next(wins, max(round, own, r.Waited-lateness))
 }
 
 // opening is when the winner begins at the latest. It would wait long for an idle peer, but

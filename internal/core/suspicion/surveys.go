@@ -21,14 +21,15 @@ type Surveys struct {
 	isolated int  // surveys in a row that found it so
 	watchful bool // see Watchful
 	seen     bool // a survey of this silence has found the peer
-	missed   bool // one has reached the gateway, and not the peer
+	missed   bool // before that, one has reached the gateway and not the peer
+	stalled  int  // surveys of this silence that found the peer stalled, less those that did not
 }
 
 // Next returns the survey to begin now, or nil. silent is the peer if it is silent, else "".
 func (s *Surveys) Next(now time.Duration, silent string, dead time.Duration) *event.Survey {
 	pause := restInterval
 	if silent == "" {
-		s.silence, s.answered, s.last, s.isolated, s.seen, s.missed = 0, false, nil, 0, false, false
+		s.silence, s.answered, s.last, s.isolated, s.seen, s.missed, s.stalled = 0, false, nil, 0, false, false, 0
 	} else if pause = max(dead/2, 250*time.Millisecond); s.silence == 0 {
 		s.silence = now
 	}
@@ -56,7 +57,12 @@ func (s *Surveys) Take(e event.Surveyed) (reconnected bool) {
 	if !current {
 		return false
 	}
-	s.seen, s.missed = s.seen || e.Present, s.missed || e.Answered && e.Absent
+	s.seen, s.missed = s.seen || e.Present, s.missed || !s.seen && e.Answered && e.Absent
+	if e.Stalled {
+		s.stalled++
+	} else {
+		s.stalled--
+	}
 	if s.last, s.answered = &e, s.answered || e.Answered; s.Isolated() {
 		s.isolated++
 		return false
@@ -74,13 +80,14 @@ func (s *Surveys) Isolated() bool {
 	return s.last != nil && (s.last.NoCarrier || s.last.Gateway != "" && s.last.Gateway == s.gateway && !s.answered)
 }
 
-// Stalled tells whether the peer's host is up and its daemon does not run.
-func (s *Surveys) Stalled() bool { return s.last != nil && s.last.Stalled }
+// Stalled tells whether the peer's host is up and its daemon does not run. Most surveys must
+// have found that, since a busy daemon can miss one.
+func (s *Surveys) Stalled() bool { return s.stalled > 0 }
 
 // Watchful tells whether this node would notice that it is cut off even if it kept its carrier.
 // It does not change during a silence, so the peer knows it from the last heartbeat.
 func (s *Surveys) Watchful() bool { return s.watchful }
 
-// Absent tells whether the peer has not been on the clients' network since it fell silent, while
-// this node is. One lost ping does not change that.
-func (s *Surveys) Absent() bool { return s.watchful && s.missed && !s.seen }
+// Absent tells whether the peer left the clients' network when it fell silent, while this node is
+// on it. That holds for the whole silence: a peer that returns is seen before it is heard.
+func (s *Surveys) Absent() bool { return s.watchful && s.missed }

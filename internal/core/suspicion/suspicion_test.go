@@ -61,25 +61,31 @@ func TestTurnsAreOrdered(t *testing.T) {
 		for _, device := range []time.Duration{10 * ms, 5 * s, 40 * s} {
 			for _, a := range contenders {
 				for _, b := range contenders {
-					for private := range 128 {
+					for private := range 256 {
 						a.Name, b.Name = "a", "b"
 						has := func(bit int) bool { return private&(1<<bit) != 0 }
-						calls := func(self, peer Contender, isolated, needsCommit, absent bool) (at time.Duration, yields bool) {
+						calls := func(self, peer Contender, isolated, needsCommit, absent, disturbed bool) (at time.Duration, yields bool) {
 							e := Evidence{Stake: peer.Stake, Device: device}
-							if e.Awaited = e.Awaited || needsCommit; has(4) {
+							if e.Awaited = e.Awaited || needsCommit; disturbed {
 								e.Disturbed = 20 * s
 							}
 							r := Race{Self: self, Peer: peer, Evidence: e, Isolated: isolated, Absent: absent}
 							return p.Turn(r) + self.Delay, p.yields(r)
 						}
-						first, aYields := calls(a, b, has(0), has(2), has(5))
-						second, bYields := calls(b, a, has(1), has(3), has(6))
+						first, aYields := calls(a, b, has(0), has(2), has(5), has(4))
+						second, bYields := calls(b, a, has(1), has(3), has(6), has(7))
+						if first+a.Random+device >= second && second+b.Random+device >= first {
+							t.Fatalf("%+v, device %v, %+v against %+v, case %08b: the calls at %v and %v overlap", p, device, a, b, private, first, second)
+						}
+						if has(4) != has(7) || has(4) && (aYields || bYields) {
+							continue // who goes first depends on when the network has returned
+						}
 						random := a.Random
 						if has(0) != has(1) && has(0) || has(0) == has(1) && (aYields || !bYields && b.Outranks(a)) {
 							first, second, random = second, first, b.Random
 						}
-						if first+random+device >= second {
-							t.Fatalf("%+v, device %v, %+v against %+v, case %07b: the better one calls at %v, the other at %v", p, device, a, b, private, first, second)
+						if first+random+device >= second && !(has(0) == has(1) && (aYields || bYields)) {
+							t.Fatalf("%+v, device %v, %+v against %+v, case %08b: the better one calls at %v, the other at %v", p, device, a, b, private, first, second)
 						}
 					}
 				}
@@ -95,14 +101,15 @@ func TestTurn(t *testing.T) {
 		race Race
 		want time.Duration
 	}{
-		"the server goes first":         {Race{Self: server, Peer: spare}, s},
-		"unless the spare is frozen":    {Race{Self: server, Peer: spare, Stalled: true}, 30 * s},
-		"or absent":                     {Race{Self: server, Peer: spare, Absent: true}, 30 * s},
-		"or in standby":                 {Race{Self: server, Peer: standby}, 30 * s},
-		"the spare follows":             {Race{Self: spare, Peer: server}, 1312 * ms},
-		"also if the server is absent":  {Race{Self: spare, Peer: server, Absent: true}, 1312 * ms},
-		"unless the server is frozen":   {Race{Self: spare, Peer: server, Stalled: true}, s},
-		"an isolated server waits long": {Race{Self: server, Peer: spare, Isolated: true}, 30 * s},
+		"the server goes first":          {Race{Self: server, Peer: spare}, s},
+		"unless the spare is frozen":     {Race{Self: server, Peer: spare, Stalled: true}, 30 * s},
+		"or absent":                      {Race{Self: server, Peer: spare, Absent: true}, 30328 * ms},
+		"a turn that has passed is gone": {Race{Self: server, Peer: spare, Waited: 1300 * ms}, 1624 * ms},
+		"or in standby":                  {Race{Self: server, Peer: standby}, 30 * s},
+		"the spare follows":              {Race{Self: spare, Peer: server}, 1312 * ms},
+		"also if the server is absent":   {Race{Self: spare, Peer: server, Absent: true}, 1312 * ms},
+		"unless the server is frozen":    {Race{Self: spare, Peer: server, Stalled: true}, s},
+		"an isolated server waits long":  {Race{Self: server, Peer: spare, Isolated: true}, 30328 * ms},
 	} {
 		c.race.Evidence = Evidence{Stake: c.race.Peer.Stake, Device: 10 * ms}
 		if got := normal.Turn(c.race); got != c.want {
@@ -152,9 +159,21 @@ func TestSurveys(t *testing.T) {
 	if survey("b", alive); !x.Absent() {
 		t.Error("a survey that could not look for the peer brings it back")
 	}
-	survey("b", event.Surveyed{Gateway: "g", Answered: true, Present: true})
+	present := event.Surveyed{Gateway: "g", Answered: true, Present: true}
+	if survey("b", present); !x.Absent() {
+		t.Error("a peer that returns loses its time before it can be heard")
+	}
+	survey("", alive)
+	survey("b", present)
 	if survey("b", away); x.Absent() {
 		t.Error("a peer that has answered during this silence is absent")
+	}
+	if survey("b", event.Surveyed{Stalled: true}); x.Stalled() {
+		t.Error("one slow answer of three makes a peer stalled")
+	}
+	survey("", alive)
+	if survey("b", event.Surveyed{Stalled: true}); !x.Stalled() {
+		t.Error("a peer whose daemon has never answered is not stalled")
 	}
 	x = Surveys{}
 	if survey("b", away); x.Absent() {

@@ -105,3 +105,7 @@ func DeviceTime(proven, status time.Duration) time.Duration {
 	}
 	return usualDevice
 }
+
+// Favoured returns the time of a power query as the better of two voters counts it. Each measures
+// its own, and only the worse one may take a device for slow that the other takes for fast.
+func Favoured(status time.Duration) time.Duration { return max(status/4, 1) }

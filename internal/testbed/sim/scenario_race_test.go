@@ -16,6 +16,7 @@ import (
 func TestTheFitterOfTwoSurvives(t *testing.T) {
 	unplug := func(s *stage, n int) { s.World.begin(Fault{Kind: "carrier", Host: n - 1, Link: -1, For: time.Hour}) }
 	cutOff := func(s *stage, n int) { s.World.begin(Fault{Kind: "isolate", Host: n - 1, For: time.Hour}) }
+	split := func(s *stage) { s.shape.SplitLAN = true; s.cut(1, 2, 1) }
 	for _, x := range []struct {
 		name  string
 		fault func(s *stage, serving, idle int) (survivor int)
@@ -25,7 +26,13 @@ func TestTheFitterOfTwoSurvives(t *testing.T) {
 		{"the idle host loses the gateway", func(s *stage, serving, idle int) int { cutOff(s, idle); return serving }},
 		{"the serving host loses the gateway", func(s *stage, serving, idle int) int { cutOff(s, serving); return idle }},
 		{"a firewall parts them", func(s *stage, serving, _ int) int { s.cut(1, 2, 1); return serving }},
-		{"the network splits, with a gateway on each side", func(s *stage, _, idle int) int { s.shape.SplitLAN = true; s.cut(1, 2, 1); return idle }},
+		{"the network splits while a change waits", func(s *stage, serving, _ int) int { split(s); return serving }},
+		{"the network splits, with a gateway on each side", func(s *stage, _, idle int) int {
+			s.clock.stop = true
+			s.pass(3)
+			split(s)
+			return idle
+		}},
 		{"the idle host is deaf", func(s *stage, serving, idle int) int { s.oneWay(serving, idle, 1); return serving }},
 		{"the idle host is mute", func(s *stage, serving, idle int) int { s.oneWay(idle, serving, 1); return serving }},
 		{"both lose the carrier", func(s *stage, serving, idle int) int { unplug(s, idle); unplug(s, serving); return serving }},
@@ -45,8 +52,6 @@ func TestTheFitterOfTwoSurvives(t *testing.T) {
 						limit := 3.5 + 4*takes.Seconds()
 						if x.name == "both lose the carrier" {
 							limit += 40
-						} else if survivor == serving {
-							limit += 3 * takes.Seconds() // it keeps serving, and lets the turn of an absent peer pass
 						}
 						s.await(limit, "the fitter one serves alone", func() bool { return s.alone(survivor) && s.owns(survivor) })
 						s.pass(20)
@@ -78,6 +83,34 @@ func TestAReloadWaitsForTheRace(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestARestartedDaemonFencesItsPeer: the serving host fails while the idle one restarts its daemon.
+func TestARestartedDaemonFencesItsPeer(t *testing.T) {
+	for fault, limit := range map[string]float64{"crash": 15, "suspend": 60} {
+		t.Run(fault, func(t *testing.T) {
+			perhaps(t, oneService(2), 2, func(s *stage) {
+				serving := s.owner()
+				idle := s.next(serving)
+				s.host(idle).daemonStep(event.Stopping{Restart: true})
+				s.await(5, "the daemon has ended", s.ended(idle))
+				s.World.begin(Fault{Kind: fault, Host: serving - 1, For: 90 * time.Second})
+				s.await(limit, "the new daemon serves alone", func() bool { return s.alone(idle) && s.owns(idle) })
+			})
+		})
+	}
+}
+
+// TestABootedNodeOfTwoWaits: its peer has continued alone, acknowledged writes, and lost power.
+func TestABootedNodeOfTwoWaits(t *testing.T) {
+	perhaps(t, oneService(2), 2, func(s *stage) {
+		s.crash(1)
+		s.await(30, "the other continues alone", func() bool { return s.alone(2) && s.owns(2) })
+		s.pass(5)
+		s.crash(2)
+		s.boot(1)
+		s.never(90, "the stale node leads", func() bool { return s.leader() == 1 })
+	})
 }
 
 // TestAStopReplacesADelayedReload: the daemon stops its services, and does not restart.

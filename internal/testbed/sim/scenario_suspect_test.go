@@ -107,7 +107,7 @@ func TestWhatDependsOnASuspectKeepsRunning(t *testing.T) {
 func TestAnIdleSuspectIsFencedWhenSomethingWaits(t *testing.T) {
 	for _, nodes := range []int{2, 3} {
 		for _, waits := range []bool{false, true} {
-			t.Run(fmt.Sprint(nodes, " nodes, a restart waits: ", waits), func(t *testing.T) {
+			t.Run(fmt.Sprint(nodes, " nodes, a start waits: ", waits), func(t *testing.T) {
 				play(t, oneService(nodes), func(s *stage) {
 					s.clock.stop = true
 					s.pass(3)
@@ -121,6 +121,13 @@ func TestAnIdleSuspectIsFencedWhenSomethingWaits(t *testing.T) {
 						return
 					}
 					s.host(owner).agents.die("r1")
+					if nodes > 2 { // The restart needs nothing of it, but a service that it has not probed does.
+						s.await(12, "r1 runs again", s.served)
+						s.never(0.1, "it is fenced for that", called)
+						config := s.shape.config()
+						config.Resources = append(config.Resources, primitive("new"))
+						s.wish(owner, apply(config))
+					}
 					s.await(12, "it is fenced", called) // the monitor's interval, and no more
 					s.await(10, "r1 runs again", s.served)
 				})
@@ -375,4 +382,20 @@ func TestAnInheritedUnfencingCostsOneCall(t *testing.T) {
 			t.Errorf("%v: %d calls for %d hosts", s, calls, len(s.hosts))
 		}
 	})
+}
+
+// TestACrashDuringARestart: the others do not wait for a daemon whose host has no power.
+func TestACrashDuringARestart(t *testing.T) {
+	for _, nodes := range []int{2, 3} {
+		t.Run(fmt.Sprint(nodes, " nodes"), func(t *testing.T) {
+			play(t, oneService(nodes), func(s *stage) {
+				n := s.runs("r1")
+				s.host(n).daemonStep(event.Stopping{Restart: true})
+				s.await(5, "the daemon has ended", s.ended(n))
+				s.pass(0.02)
+				s.crash(n)
+				s.await(15, "r1 runs elsewhere", func() bool { return len(s.truth.Owners("r1")) == 1 })
+			})
+		})
+	}
 }
