@@ -49,7 +49,7 @@ func Run(seed uint64, o Options) *Result {
 // RunFaults makes the run of a world with the faults given.
 func RunFaults(s Shape, faults []Fault, o Options) (r *Result) {
 	w := newWorld(s, o.Trace)
-	w.readies = o.Readies
+	w.readies, w.watch.seeded = o.Readies, true
 	r = &Result{Shape: s, Faults: faults, Stats: w.stats, Bound: s.bound()}
 	defer func() {
 		if fault := recover(); fault != nil {

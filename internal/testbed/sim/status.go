@@ -24,6 +24,10 @@ type statusWatch struct {
 	since   time.Duration // of summary
 	summary digest
 	checked bool
+
+	// seeded: the faults come from a seed, not from a scenario. Only a cluster shutdown then stops
+	// a service, and only a node's maintenance leaves it unmanaged.
+	seeded bool
 }
 
 // watchStatus checks status once in each period in which nothing changes, healthy or not.
@@ -211,9 +215,9 @@ func (w *World) falseServices(v *status.View) (wrong []string) {
 		x := &v.Services[i]
 		up := x.State == client.ServiceUp || x.State == client.ServiceDegraded
 		switch {
-		case x.Wanted != (v.State.Stop == nil): // nothing else stops a service in these worlds
+		case w.watch.seeded && x.Wanted != (v.State.Stop == nil):
 			wrong = append(wrong, fmt.Sprintf("service %s is wanted: %t", x.ID, x.Wanted))
-		case x.Unmanaged && !inMaintenance(v.State) && !slices.ContainsFunc(v.State.Members, func(m cluster.Member) bool { return m.Detached }):
+		case w.watch.seeded && x.Unmanaged && !inMaintenance(v.State) && !slices.ContainsFunc(v.State.Members, func(m cluster.Member) bool { return m.Detached }):
 			wrong = append(wrong, "service "+x.ID+" is unmanaged without any maintenance")
 		case x.State == client.ServiceUnknown:
 			if v.Quorate && len(x.MaybeOn) == 0 {
