@@ -21,6 +21,7 @@ import (
 type Node interface {
 	State() (*cluster.State, *event.Local)
 	Request(context.Context, event.Request) event.Reply
+	AgentMetadata(cluster.Agent) *cluster.AgentMetadata // nil if it is not known
 }
 
 // Dispatcher is one node's part in sending alerts.

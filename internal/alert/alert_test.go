@@ -74,6 +74,10 @@ func (n node) State() (*cluster.State, *event.Local) {
 	return n.state, &event.Local{Node: n.name, Incarnation: n.state.Member(n.name).Incarnation, Leader: n.leader, Quorate: true}
 }
 
+func (*world) AgentMetadata(cluster.Agent) *cluster.AgentMetadata {
+	return &cluster.AgentMetadata{Parameters: []cluster.AgentParameter{{Name: "login", Private: true}}}
+}
+
 func (w *world) Request(_ context.Context, r event.Request) (reply event.Reply) {
 	var rejections []*cluster.Rejection
 	if w.state, rejections = w.state.Apply(w.state.Index+1, &cluster.Entry{Time: w.now, Atomic: true, Commands: r.Commands}); rejections[0] != nil {
@@ -305,5 +309,20 @@ func TestAWarningEscalatesToAnError(t *testing.T) {
 	}
 	if len(got) != 3 || got[0] != "trouble warning" || !strings.HasPrefix(got[1], "resolved") || got[2] != "trouble error" {
 		t.Errorf("sent %q", got)
+	}
+}
+
+func TestMessagesHoldNoSecrets(t *testing.T) {
+	w := newWorld(t)
+	w.state.Config.Resources = []cluster.Resource{{ID: "db", Kind: cluster.Primitive, Agent: cluster.Agent{Class: "ocf", Provider: "test", Type: "db"},
+		Params: []cluster.AttrSet{{Pairs: []cluster.NVPair{{Name: "login", Value: "hunter2"}, {Name: "dsn", Value: "pg://u:hunter3@h/db"}}}}}}
+	const reason = "db cannot log in to pg://u:hunter3@h/db as hunter2"
+	c := w.courier("a")
+	c.commit(t.Context(), cluster.OutboxChange{Trouble: &cluster.Notice{
+		Kind: cluster.NoticeTrouble, Code: "down", Summary: reason, Hint: reason, Details: map[string]string{"desc": reason},
+	}})
+	w.run(t, c, "down")
+	if sent, _ := json.Marshal(w.got); bytes.Contains(sent, []byte("hunter")) || !bytes.Contains(sent, []byte("db cannot log in")) {
+		t.Errorf("sent %s", sent)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"unicode"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/redact"
 	"linuxha/internal/settings"
 )
 
@@ -91,6 +92,8 @@ func (d *Dispatcher) send(ctx context.Context, state *cluster.State, to cluster.
 	}
 	ctx, cancel := context.WithTimeout(ctx, options.Timeout)
 	defer cancel()
+	// A mailbox or a chat is trusted no more than a viewer.
+	notices = redact.Copy(redact.New(d.Node.AgentMetadata, &state.Config, state.Members), notices)
 	m, recipient := compose(state.Config.Name, notices...), to.Recipient.Value
 	switch to.Alert.Path {
 	case cluster.AlertMail:

@@ -71,7 +71,7 @@ var mayImport = map[string][]string{
 	"chaos":       {"client", "lab"},
 	"conformance": {"client", "cluster", "lab"},
 	// Monitoring displays status and health. It does not depend on the API.
-	"alert":   {"cadence", "health", "status", "cluster", "core", "settings", "protect"},
+	"alert":   {"cadence", "redact", "health", "status", "cluster", "core", "settings", "protect"},
 	"metrics": {"forecast", "health", "status", "client", "cluster", "core", "readiness", "settings", "timeline"},
 	// Pacemaker's tools: clients of the API that read and write CIBs.
 	"crm": {"client", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
