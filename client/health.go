@@ -22,7 +22,7 @@ type Trouble struct {
 	Level  Level  `json:"level"`
 	Code   string `json:"code"`             // stable: ready, unknown, or that of a problem
 	Object string `json:"object,omitempty"` // the node, service or device
-	Text   string `json:"text"`             // "If beta fails now, orders stays away until you act."
+	Text   string `json:"text"`             // "If beta fails now, orders stays down until you act."
 	Detail string `json:"detail,omitempty"` // why, and what to do
 	Mend   *Mend  `json:"mend,omitempty"`
 	// Forecast: it is what a failure would do, or is inferred from that, and not an observed fact.

@@ -57,7 +57,7 @@ groups:
         expr: max by (job, service) (ha_service_ready) == 0
         for: 10m
         labels: {severity: warning}
-        annotations: {summary: "One failure would take {{ $labels.service }} away until somebody acts: see ha ready"}
+        annotations: {summary: "One failure would take {{ $labels.service }} down until an administrator acts: see ha ready"}
       - alert: HANoSpare
         expr: max by (job) (ha_warning{code="last-node"} and on (job, instance) ha_quorate == 1)
         for: 2m

@@ -110,7 +110,7 @@ func TestAForecastIsKeptAndWaitsForAFailover(t *testing.T) {
 }
 
 func TestAFencingThatHangsIsCalledOverdue(t *testing.T) {
-	for age, want := range map[time.Duration]string{time.Second: "web is failing over.", time.Minute: "web is away: the fencing of alpha is overdue."} {
+	for age, want := range map[time.Duration]string{time.Second: "web is failing over.", time.Minute: "web is down: the fencing of alpha is overdue."} {
 		synctest.Test(t, func(t *testing.T) {
 			d := newForeseen(t)
 			s := d.state.Load()
@@ -131,7 +131,7 @@ func TestWhatNodesLackMakesTheVerdict(t *testing.T) {
 		d, lacks := newForeseen(t), NodeAnswer{HostAnswer: cluster.HostAnswer{Problems: []cluster.AgentProblem{p}}}
 		d.problems = map[string]NodeAnswer{"beta": lacks, "gamma": lacks}
 		r := freshReadiness(t, d)
-		if v := r.Verdict; v.Text != "If alpha fails now, web stays away." || !strings.Contains(v.Detail, want) || strings.Contains(v.Detail, "hunter2") {
+		if v := r.Verdict; v.Text != "If alpha fails now, web stays down." || !strings.Contains(v.Detail, want) || strings.Contains(v.Detail, "hunter2") {
 			t.Errorf("%+v", v)
 		}
 	}

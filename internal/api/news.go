@@ -57,7 +57,7 @@ func digestOf(state *cluster.State, local *event.Local, warnings []client.Warnin
 			l.Age, l.Loss = 0, 0
 		}
 	})
-	steady.Apart, steady.Contact, steady.InFlight = 0, 0, nil
+	steady.Apart, steady.Contact, steady.Age, steady.InFlight = 0, 0, 0, nil
 	data, _ := json.Marshal([]any{state.Lineage.ID, state.Index, steady, warnings, now.Truncate(time.Minute)}) // JSON can say all of that
 	return hashOf(data)[:16]
 }

@@ -53,7 +53,7 @@ func routes() []route {
 			summary: "Where everything ran, with outages, fail-overs and orders",
 			query:   []parameter{{"from", "a time as in RFC 3339; by default a day before the end"}, {"to", "the end; by default now"}}},
 		{pattern: "GET /v1/availability", role: cluster.Viewer, serve: (*server).availability, out: []timeline.Availability{},
-			summary: "How long each service was away, planned and unplanned",
+			summary: "How long each service was down, planned and unplanned",
 			query:   []parameter{{"from", "a time as in RFC 3339; by default 30 days ago"}}},
 		{pattern: "GET /v1/drills", role: cluster.Viewer, serve: (*server).drills, out: []cluster.Drill{},
 			summary: "The drills and their results, oldest first"},

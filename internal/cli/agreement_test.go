@@ -28,6 +28,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/health"
+	"linuxha/internal/ops"
 	"linuxha/internal/top"
 )
 
@@ -156,6 +157,14 @@ var situations = []situation{
 		w.extend(`members = ["a", "b", "c"]`, `meta = { is_managed = false }`)
 		w.monitor("c", cluster.CodeOK, cluster.CodeNotRunning)
 	}, grade: critical, problems: "failure resource unmanaged", alerts: "resource", site: "degraded", primary: true, unready: true},
+	{name: "a stop has failed", cause: func(w *world) {
+		w.result(&cluster.Action{Name: "c", Instance: "c", Node: "alpha", Agent: w.state.Config.FindResource("c").Agent}, "stop", 1)
+	}, grade: outage, problems: "blocked failure service-down", alerts: "blocked service-down", site: "failing", primary: true, unready: true},
+	{name: "a planned start may wait for a fencing", cause: func(w *world) {
+		w.operate("stop", "c", "b", "a")
+		w.startElsewhere("a")
+		w.silence("gamma", cluster.NodeLost, "no heartbeat")
+	}, grade: outage, problems: "node-lost resource service-down", alerts: "node-down resource service-down", site: "failing", primary: true, unready: true},
 	{name: "a service is unmanaged", cause: func(w *world) { w.extend(`members = ["a", "b", "c"]`, `meta = { is_managed = false }`) },
 		grade: warning, problems: "unmanaged", site: "degraded here", primary: true, unready: true},
 	{name: "the cluster is in maintenance", cause: func(w *world) { w.extend(`cluster "web" {`, `maintenance_mode = true`) },
@@ -458,4 +467,21 @@ func TestADaemonWithoutStateIsNotCalledEmpty(t *testing.T) {
 	if v.Code != health.NoState || v.Level != client.LevelFailing || len(v.Others) != 1 || !strings.Contains(v.Others[0].Text, "disk of alpha has failed") {
 		t.Errorf("%+v", v)
 	}
+}
+
+func TestAPlanWithoutFencingNamesWhatItWaitsFor(t *testing.T) {
+	w := newWorld(t, "alpha", "beta", "gamma")
+	w.extend(`cluster "web" {`, `fencing = false`)
+	w.change(func(s *cluster.State) { s.Member("alpha").State = cluster.NodeLost })
+	schedule, err := w.Plan(t.Context(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var waiting []string
+	for _, m := range ops.NewPlan(w.state, &w.state.Config, schedule).Moves {
+		if strings.Contains(m.Reason, "ha fence confirm alpha") && m.Instance != "power" {
+			waiting = append(waiting, m.What+"-"+cluster.ConfiguredID(m.Instance))
+		}
+	}
+	expectCodes(t, "ha plan", waiting, "promote-pg start-a start-b start-c")
 }

@@ -17,7 +17,7 @@ import (
 func newAvailability() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "availability [SERVICE]",
-		Short: "Show how long each service was away, planned and unplanned",
+		Short: "Show how long each service was down, planned and unplanned",
 		Long: `Show for how much of the time each service has served, since it first did. An outage is planned if
 people or their rules asked for it: a move, a stop, a standby, a change, a drill. It is unplanned if
 a failure caused it. With SERVICE, also list its outages.`,

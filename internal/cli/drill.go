@@ -87,7 +87,7 @@ The exit code is 1 if the drill is refused, or fails.`,
 		if d.Result == cluster.DrillFailed {
 			return fmt.Errorf("the drill has failed: %s\n'ha ready' says what to do now", d.Error)
 		}
-		fmt.Fprintf(text.out, "%s %s took %s over. It was away for %s; %s was expected.\n", text.good("Passed:"), d.To, d.Service, readiness.Length(d.Outage), readiness.Length(d.Expected))
+		fmt.Fprintf(text.out, "%s %s took %s over. It was down for %s; %s was expected.\n", text.good("Passed:"), d.To, d.Service, readiness.Length(d.Outage), readiness.Length(d.Expected))
 		if len(plan.Afterwards) > 0 {
 			fmt.Fprintln(text.out, "The move back has begun, and causes a second outage; 'ha wait' waits for its end.")
 		}

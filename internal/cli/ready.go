@@ -16,7 +16,7 @@ import (
 func newReady() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ready [SERVICE]",
-		Short: "Say whether a fail-over would succeed now, and how long it would take",
+		Short: "Say whether a failover would succeed now, and how long it would take",
 		Long: `Work out what would become of each service if a node, a cable, a network, a fence device or a
 process failed now. Nothing is changed. With SERVICE, list every failure and every pair of failures
 that it would notice.
@@ -24,7 +24,7 @@ that it would notice.
 Times come from the configuration and from what fencing, stopping and starting took the last time.
 One with "~" is partly a guess; 'ha drill' measures it.
 
-The exit code is 3 if a service is away or left alone, or would stay away after one failure.`,
+The exit code is 3 if a service is down or unmanaged, or would stay down after one failure.`,
 		Example: `  ha ready
   ha ready site
   ha ready --pairs

@@ -194,9 +194,9 @@ func (p readyText) summary(s *readiness.Scenario) string {
 	case names == nil:
 		return "all serves on"
 	case s.Outcome.Lasting():
-		return p.warn("away until mended: ") + readiness.List(names)
+		return p.warn("down until fixed: ") + readiness.List(names)
 	}
-	return "away for up to " + expected(longest) + ": " + readiness.List(names)
+	return "down for up to " + expected(longest) + ": " + readiness.List(names)
 }
 
 func (p readyText) notes(r *client.Readiness) {
@@ -221,7 +221,7 @@ func (p readyText) columns(first string, e *readiness.Effect) []string {
 	for _, s := range e.Stages {
 		stages = append(stages, s.Name+" "+expected(&readiness.Effect{Outage: s.Takes, Guess: s.Basis == readiness.Guessed}))
 	}
-	away := "away for " + expected(e)
+	away := "down for " + expected(e)
 	if len(stages) > 1 {
 		away += p.faint(" (" + strings.Join(stages, ", ") + ")")
 	}

@@ -88,7 +88,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 		quorum = st.bad("no quorum")
 	}
 	if !s.AsOf.IsZero() {
-		quorum += st.bad(" (last contact " + ago(s.Time, s.AsOf) + ")")
+		quorum += st.bad(" (other nodes as of " + ago(s.Time, s.AsOf) + ")")
 	}
 	if unknown > 0 {
 		quorum = fmt.Sprintf("%d unknown to a satellite, %s", unknown, quorum)

@@ -57,7 +57,7 @@ func (c *Core) viewLocal() {
 	if !c.lead.active {
 		l.Apart = c.contact.apart
 	}
-	l.Contact = -1
+	l.Age, l.Contact = now.Mono-c.started, -1
 	if c.contact.had {
 		l.Contact = max(0, now.Boot-c.contact.since)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/core/fencing"
 )
 
 // A slow or stalled state disk delays decisions and costs the lead. Heartbeats and leases go on,
@@ -67,7 +68,7 @@ func (c *Core) lostToItsDisk(name string, d event.Disk) bool {
 		return false
 	}
 	m := c.other()
-	return m != nil && m.Name == name && !c.state.Standby(c.self.Node) && c.canEnd(name)
+	return m != nil && m.Name == name && fencing.TakesOverFromStalled(c.state, c.self.Node, name)
 }
 
 // writesLast tells whether this leader's disk stalls while the others have committed without it.

@@ -93,7 +93,7 @@ func convert(s *cluster.State, services []client.ServiceStatus) []readiness.Serv
 	for _, x := range services {
 		y := readiness.Service{ID: x.ID, Kind: x.Kind, Members: x.Members, On: slices.Clip(x.On), Copies: x.Replicas, State: readiness.Away}
 		for _, node := range x.MaybeOn { // the cluster counts on what it has not given up
-			if m := s.Member(node); m.State != cluster.NodeLost && !m.Cut {
+			if m := s.Member(node); m.State != cluster.NodeLost && !m.Cut && !failedOn(m, x.Members) {
 				y.On = append(y.On, node)
 			}
 		}
@@ -108,6 +108,13 @@ func convert(s *cluster.State, services []client.ServiceStatus) []readiness.Serv
 		out = append(out, y)
 	}
 	return out
+}
+
+// failedOn reports whether the last operation of one of some primitives has failed on a member.
+func failedOn(m *cluster.Member, primitives []string) bool {
+	return slices.ContainsFunc(m.History, func(h cluster.ResourceHistory) bool {
+		return slices.Contains(primitives, cluster.ConfiguredID(h.ID)) && h.Newest() != nil && h.Newest().Failed()
+	})
 }
 
 // Change is what a change would do to services, and to their readiness.

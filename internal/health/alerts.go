@@ -58,7 +58,7 @@ func QuorumAlert(v *status.View) (a Alert, lost bool) {
 		return a, false
 	}
 	return Alert{&cluster.Notice{
-		Kind: cluster.NoticeTrouble, Code: k.code, Object: v.Node, Node: v.Node, Severity: k.severity.word(), Summary: v.Node + " has no quorum", Hint: f.quorumHint(),
+		Kind: cluster.NoticeTrouble, Code: k.code, Object: v.Node, Node: v.Node, Severity: k.severity.word(), Summary: v.Node + " has no quorum" + f.impendingStop(), Hint: f.quorumHint(),
 	}, k.delay}, true
 }
 

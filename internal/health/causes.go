@@ -14,7 +14,8 @@ import (
 // causes explains why services are down. It reads grants and failures once for all of them.
 type causes struct {
 	*facts
-	missingNodes string // ", while b is in standby"
+	missingNodes string          // ", while b is in standby"
+	lost         *cluster.Member // one that is not fenced yet, or nil
 
 	// By service.
 	held, starting map[string]string // the node
@@ -27,6 +28,9 @@ func (f *facts) causes() *causes {
 	c := &causes{facts: f, held: map[string]string{}, starting: map[string]string{}, failed: map[string]*client.Failure{}, explained: map[string]*headline{}}
 	if missing := f.places().missing; missing != nil {
 		c.missingNodes = ", while " + strings.Join(missing, ", ")
+	}
+	if i := slices.IndexFunc(f.State.Members, func(m cluster.Member) bool { return m.State == cluster.NodeLost }); i >= 0 {
+		c.lost = &f.State.Members[i]
 	}
 	for _, g := range f.State.Grants {
 		switch service, m := f.serviceOf(g.Resource), f.State.Member(g.Holders[0].Node); {
@@ -53,17 +57,20 @@ func (c *causes) of(service string) *headline {
 }
 
 func (c *causes) explain(service string) *headline {
-	h := &headline{one: "is", many: "are", after: " away."}
+	h := &headline{one: "is", many: "are", after: " down."}
 	record := c.State.Chronicle.Service(c.State.Agreed().ServiceOf(service))
 	switch failed := c.failed[service]; {
 	case c.held[service] != "":
 		c.awaitsFencing(h, c.State.Member(c.held[service]))
+	case c.starting[service] != "" && c.lost != nil: // the state does not show whether the start has been issued
+		h.after, h.fix = " down, and due to start on "+c.starting[service]+".", c.confirmation(c.lost)
+		h.detail = "the start may have to wait until " + c.lost.Name + " is fenced"
 	case c.starting[service] != "":
 		h.after, h.detail = " starting on "+c.starting[service]+".", record.Now().Why
 	case failed != nil:
 		h.detail, h.fix = fmt.Sprintf("%s of %s failed on %s: %s", failed.Operation, failed.Resource, failed.Node, failed.Outcome), cleanup(service)
 		if c.stoppedByLastChange(record) {
-			h.after, h.fix = " away since the last change of the configuration.", &client.Mend{Command: "ha config rollback", Order: "rollback"}
+			h.after, h.fix = " down since the last change of the configuration.", &client.Mend{Command: "ha config rollback", Order: "rollback"}
 		}
 	case c.State.Restarting(service):
 		h.after = " being restarted."
@@ -73,14 +80,25 @@ func (c *causes) explain(service string) *headline {
 	return h
 }
 
+// startingText joins a primitive and the nodes that have its grant.
+func (c *causes) startingText(planned bool) string {
+	switch {
+	case planned:
+		return " is starting on "
+	case c.lost != nil:
+		return " is down, and due to start on "
+	}
+	return " is down, and starting on "
+}
+
 func (c *causes) awaitsFencing(h *headline, m *cluster.Member) {
 	switch node, until := m.Name, c.suspectUntil(m); {
 	case !until.IsZero():
 		h.after, h.detail = " on "+node+", which is unreachable.", "unless "+node+" returns, the failover begins "+c.within(until)
 	case c.confirmation(m) != nil:
-		h.after, h.detail, h.fix = " away until you act.", node+" is lost and cannot be fenced: make sure that it is off, then say so", confirmOff(node)
+		h.after, h.detail, h.fix = " down until you act.", node+" is lost and cannot be fenced: make sure that it is off, then confirm that", confirmOff(node)
 	case readiness.Overdue(c.State, node, c.Time):
-		h.after, h.detail, h.fix = " away: the fencing of "+node+" is overdue.", "look at its fence device; or switch "+node+" off by hand, then say so", confirmOff(node)
+		h.after, h.detail, h.fix = " down: the fencing of "+node+" is overdue.", "look at its fence device; or switch "+node+" off by hand, then confirm that", confirmOff(node)
 	default:
 		h.after, h.detail = " failing over.", node+" is lost: the others make sure that it is off"
 	}

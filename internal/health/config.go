@@ -108,7 +108,7 @@ func findUnsupported(f *facts) (out []problem) {
 func findFailingAlerts(f *facts) (out []problem) {
 	for _, d := range f.State.Config.Destinations() {
 		if why := f.State.Outbox.Delivery(d.ID).Error; why != "" {
-			out = append(out, problem{object: d.ID, text: fmt.Sprintf("alert %s is not delivered: %s", d.ID, why), hint: "mend that, then: ha alert test " + d.Alert.ID})
+			out = append(out, problem{object: d.ID, text: fmt.Sprintf("alert %s is not delivered: %s", d.ID, why), hint: "fix that, then run: ha alert test " + d.Alert.ID})
 		}
 	}
 	return out

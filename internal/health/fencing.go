@@ -60,7 +60,7 @@ func findLyingDevices(f *facts) (out []problem) {
 	for _, d := range f.devices("lies") {
 		out = append(out, problem{
 			object: d.ID, text: fmt.Sprintf("fence device %s is not to be trusted: %s", d.ID, d.Error), fix: listDevices,
-			hint: "services may run twice when a node is lost: find out what it really switches, and mend its settings; this message goes when they have changed",
+			hint: "services may run twice when a node is lost: find out what it really switches, and correct its settings; this message goes when they have changed",
 		})
 	}
 	return out

@@ -49,7 +49,7 @@ func (f *Forecast) allWell() client.Trouble {
 			t.Detail += "."
 		}
 		if i := slices.IndexFunc(f.Singles, func(s readiness.Scenario) bool { return s.Outcome.Lasting() }); i >= 0 {
-			t.Detail += fmt.Sprintf(" No fail-over helps %s if %s.", f.Singles[i].Effects[0].Service, f.Singles[i].Text)
+			t.Detail += fmt.Sprintf(" No failover helps %s if %s.", f.Singles[i].Effects[0].Service, f.Singles[i].Text)
 		}
 	}
 	return t
@@ -91,9 +91,9 @@ func foreseeRisks(f *Forecast) (out []problem) {
 func atRisk(x readiness.Service) bool { return x.Worst != nil && x.Worst.Outcome.Lasting() }
 
 func risk(x readiness.Service, when string) problem {
-	h := &headline{before: "If " + x.WorstIf.Text() + " " + when + ", ", one: "stays", many: "stay", after: " away.", detail: x.Worst.Why, fix: x.Worst.Mend}
+	h := &headline{before: "If " + x.WorstIf.Text() + " " + when + ", ", one: "stays", many: "stay", after: " down.", detail: x.Worst.Why, fix: x.Worst.Mend}
 	if x.Worst.Outcome == readiness.Waits {
-		h.after = " away until you act."
+		h.after = " down until you act."
 	}
 	return problem{resource: x.ID, headline: h}
 }
@@ -107,7 +107,7 @@ func Risks(before, after []readiness.Service) []client.Trouble {
 	var down, risks []problem
 	for _, x := range after {
 		if x.State == readiness.Away {
-			down = append(down, problem{resource: x.ID, headline: &headline{one: "is", many: "are", after: " away afterwards."}})
+			down = append(down, problem{resource: x.ID, headline: &headline{one: "is", many: "are", after: " down afterwards."}})
 		}
 		if atRisk(x) && !known[x.ID] {
 			risks = append(risks, risk(x, "afterwards"))

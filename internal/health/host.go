@@ -152,8 +152,8 @@ func findWatchdogTimeout(h *Host) []problem {
 		return nil
 	}
 	return []problem{{
-		text: fmt.Sprintf("the watchdog %s does not take the time-out %s: it has %s, and the recovery of what runs here may wait that long", wanted.Device, wanted.Timeout, h.WatchdogTimeout),
-		hint: "configure the time-out that it has, or use another watchdog",
+		text: fmt.Sprintf("the watchdog %s does not take the timeout %s: it has %s, and the recovery of what runs here may wait that long", wanted.Device, wanted.Timeout, h.WatchdogTimeout),
+		hint: "configure the timeout that it has, or use another watchdog",
 	}}
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/suspicion"
 )
 
@@ -52,7 +51,7 @@ const fencingDelay = 10 * time.Second
 // member is no suspect, or if no fencing is to be expected.
 func (f *facts) suspectUntil(m *cluster.Member) time.Time {
 	s := f.State
-	if !s.Suspect(m) || !s.Agreed().Fencing || len(fencing.Configured(s, m.Name)) == 0 {
+	if !f.Member(m.Name).Suspect {
 		return time.Time{}
 	}
 	policy := suspicion.PolicyOf(s)
@@ -84,10 +83,17 @@ func confirmOff(node string) *client.Mend {
 }
 
 func findSuspectPeer(f *facts) []problem {
-	return when(f.Local.Suspect != "" && f.failedCall() == nil, problem{
+	if f.Local.Suspect == "" || f.failedCall() != nil {
+		return nil
+	}
+	hint := "this needs no action unless the fencing fails"
+	if down := f.givenUp(); down != nil {
+		hint = subject(down, "stays", "stay") + " down until then; if the fencing does not succeed, see 'ha quorum force --help'"
+	}
+	return []problem{{
 		object: f.Local.Suspect, text: fmt.Sprintf("%s is suspect: unless it returns first, %s fences it and continues alone", f.Local.Suspect, f.Node),
-		hint: "this needs no action unless the fencing fails",
-	})
+		hint: hint,
+	}}
 }
 
 // failedCall returns the last fencing that this node has attempted without quorum, if it failed.
@@ -110,7 +116,7 @@ func findFailedFencings(f *facts) []problem {
 		}
 		for _, x := range slices.Backward(f.State.Fencings) {
 			if x.Result == cluster.FencingFailed && m.State == cluster.NodeLost && m.Incarnation == x.Target && !x.Void {
-				return []problem{{text: failed(&x), hint: "check the device, or make sure that it is off and say so: ha fence confirm " + m.Name, fix: f.confirmation(m)}}
+				return []problem{{text: failed(&x), hint: "check the device, or make sure that it is off, then run: ha fence confirm " + m.Name, fix: f.confirmation(m)}}
 			}
 		}
 		return nil
@@ -130,7 +136,7 @@ func findCutNodes(f *facts) []problem {
 		}
 		return when(len(held) > 0, problem{
 			text: fmt.Sprintf("%s was cut off from its storage or network only; it may still run %s, which is not recovered", m.Name, strings.Join(held, ", ")),
-			hint: fmt.Sprintf("power it off, then say: ha fence confirm %s; what only needs its storage says so with requires = \"unfencing\"", m.Name),
+			hint: fmt.Sprintf("power it off, then run: ha fence confirm %s; for a resource that needs only its storage, set requires = \"unfencing\"", m.Name),
 			fix:  confirmOff(m.Name),
 		})
 	})

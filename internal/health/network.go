@@ -65,7 +65,7 @@ func findFewLinks(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, n *client.Node) []problem {
 		return when(len(m.Links) > 0 && len(m.Links) < most && !n.Witness, problem{
 			text: fmt.Sprintf("%s uses %d of %d links: it may be lost, and fenced, by a failure that other nodes survive", m.Name, len(m.Links), most),
-			hint: "connect it to the other networks, then say for each: ha link add " + m.Name + "=ADDRESS; if 'ha link add' or 'ha link remove' was interrupted, repeat it", fix: listLinks,
+			hint: "connect it to the other networks, then run for each: ha link add " + m.Name + "=ADDRESS; if 'ha link add' or 'ha link remove' was interrupted, repeat it", fix: listLinks,
 		})
 	})
 }

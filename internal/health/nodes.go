@@ -3,13 +3,16 @@ package health
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/readiness"
+	"linuxha/internal/status"
 )
 
 // eachNode collects the problems of the members, and makes the member their object.
@@ -26,10 +29,24 @@ func (f *facts) eachNode(find func(*cluster.Member, *client.Node) []problem) (ou
 func findNodesOff(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
 		why := f.unplannedOff(m)
-		return when(why != "" && f.active() && !f.leftBehind(m.Name), problem{
+		p := problem{
 			text: fmt.Sprintf("%s is off and has not come back: %s", m.Name, why),
-			hint: "look what is wrong with it, and start it; if it is on, look at its cables; if it is gone for good: ha node remove " + m.Name,
-		})
+			hint: "check it and start it; if it is on, check its cables; if it is gone permanently: ha node remove " + m.Name,
+		}
+		if f.rebooting(m) {
+			p.text, p.hint = fmt.Sprintf("%s should be rebooting: %s", m.Name, why), "it rejoins by itself; check it if it is not back within a few minutes"
+		}
+		return when(why != "" && f.active() && !f.leftBehind(m.Name), p)
+	})
+}
+
+// usualBoot is how long a server may take to come back after a fencing.
+const usualBoot = 5 * time.Minute
+
+// rebooting reports whether a fence device has power-cycled a node a short time ago.
+func (f *facts) rebooting(m *cluster.Member) bool {
+	return m.State == cluster.NodeFenced && !m.Cut && f.Time.Sub(m.Since) < usualBoot && slices.ContainsFunc(f.State.Fencings, func(x cluster.Fencing) bool {
+		return x.Target == m.Incarnation && x.Action == cluster.FenceReboot && x.Result == cluster.FencingOK
 	})
 }
 
@@ -97,7 +114,7 @@ func (f *facts) places() (p places) {
 	for i := range f.State.Members {
 		switch m, n := &f.State.Members[i], &f.Nodes[i]; {
 		case n.Witness:
-		case n.State != "online":
+		case n.State != "online" && !status.RestartsAsUsual(n):
 			p.missing, p.remedies = append(p.missing, n.Name+" is "+n.State), append(p.remedies, "start "+n.Name)
 			p.unplanned = p.unplanned || m.State == cluster.NodeLost || f.unplannedOff(m) != ""
 		case n.Standby:
@@ -201,7 +218,11 @@ func findDetached(f *facts) []problem {
 
 func findOffline(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, n *client.Node) []problem {
-		return when(n.State != "online" && m.State != cluster.NodeLost && f.unplannedOff(m) == "", problem{text: n.Name + " is " + n.State})
+		text := n.Name + " is " + n.State
+		if n.Restarting {
+			text += ": its daemon is restarting"
+		}
+		return when(n.State != "online" && m.State != cluster.NodeLost && f.unplannedOff(m) == "", problem{text: text})
 	})
 }
 

@@ -12,7 +12,7 @@ import (
 // and that no failure has caused. The timeouts of the operations bound how long that lasts.
 func (c *causes) planned(p status.Primitive) bool {
 	broken := slices.ContainsFunc(p.On, func(i client.Instance) bool { return i.Unknown || i.Failed != "" })
-	if broken || p.State == "blocked" || p.State == "unknown" || c.held[p.Service] != "" || c.State.FormatInUse() < cluster.FormatChronicle {
+	if broken || p.State == "unknown" || c.State.FormatInUse() < cluster.FormatChronicle {
 		return false
 	}
 	switch c.State.Chronicle.Service(c.State.Agreed().ServiceOf(p.ID)).Now().State {
@@ -33,6 +33,9 @@ func (c *causes) planned(p status.Primitive) bool {
 // that are ordered after one of them.
 func (c *causes) servicesUnderWay() map[string]bool {
 	found := map[string]bool{}
+	if c.mayHoldUp() {
+		return found
+	}
 	var add func(service string)
 	successors := c.successors()
 	add = func(service string) {
@@ -58,6 +61,17 @@ func (c *causes) servicesUnderWay() map[string]bool {
 		}
 	}
 	return found
+}
+
+// mayHoldUp reports whether a start may have to wait for something that no timeout bounds.
+func (c *causes) mayHoldUp() bool {
+	for i := range c.State.Members {
+		m := &c.State.Members[i]
+		if m.State == cluster.NodeLost || m.State == cluster.NodeJoining || m.Cut || m.Detached || c.Nodes[i].Maintenance || c.NeedsFencing(m.Name) {
+			return true
+		}
+	}
+	return len(c.Fencings) > 0 || c.StalledDisks() != nil || slices.ContainsFunc(c.Primitives, func(p status.Primitive) bool { return p.State == "blocked" })
 }
 
 // beingDrained reports whether an instance is about to be stopped because its node is in standby or shuts down.

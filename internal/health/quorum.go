@@ -9,7 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/readiness"
+	"linuxha/internal/status"
 )
 
 const stateDirectory = "/var/lib/ha"
@@ -41,15 +41,50 @@ func findNoQuorum(f *facts) []problem {
 	if f.Quorate {
 		return nil
 	}
-	text := f.Node + " has no quorum"
-	if stopped := f.givenUp(); stopped != nil {
-		text += ", and has stopped " + readiness.List(stopped)
+	if node := f.awaitedRestart(); node != "" {
+		return []problem{{severity: warning, text: f.Node + " has no quorum while the daemon of " + node + " restarts", hint: "services keep running; this needs no action"}}
 	}
-	text += ": nothing new is started here"
+	text := f.Node + " has no quorum"
+	if down := f.givenUp(); down != nil {
+		text += ", and " + subject(down, "no longer runs", "no longer run") + " here"
+	}
+	text += f.impendingStop() + ": nothing new is started here"
 	if !f.AsOf.IsZero() && len(f.Nodes) > 1 {
 		text += ", and what other nodes do is shown as of " + f.AsOf.Format(time.DateTime)
 	}
 	return []problem{{text: text, hint: f.quorumHint()}}
+}
+
+// awaitedRestart returns the node whose restarting daemon explains the lack of quorum: this one, or
+// another voter if no third one is missing and no service was lost.
+func (f *facts) awaitedRestart() (node string) {
+	if f.JustRestarted() {
+		return f.Node
+	}
+	for i := range f.Nodes {
+		switch n := &f.Nodes[i]; {
+		case !n.Voter:
+		case status.RestartsAsUsual(n):
+			node = n.Name
+		case !n.Reachable:
+			return ""
+		}
+	}
+	if f.givenUp() != nil {
+		return ""
+	}
+	return node
+}
+
+// impendingStop announces when this node will stop its services for lack of quorum. One of two voters keeps them.
+func (f *facts) impendingStop() string {
+	self, config := f.Member(f.Node), &f.State.Config
+	left := config.Detection.StallTime() + config.QuorumGrace() - f.Local.Contact
+	if self == nil || self.Voter && f.voters() == 2 || f.State.Agreed().NoQuorum != "stop" || f.Local.Contact < 0 || left <= 0 ||
+		!slices.ContainsFunc(f.Services, func(x client.ServiceStatus) bool { return !x.Unmanaged && slices.Contains(x.On, f.Node) }) {
+		return ""
+	}
+	return ", and stops its services " + f.within(f.Time.Add(left)) + " unless quorum returns"
 }
 
 // givenUp returns the services that this node ran when it last had quorum, and runs no more.
@@ -84,6 +119,9 @@ func (f *facts) quorumHint() string {
 	case len(missing) == 0:
 		return "all voters are heard: it should come back by itself in a moment"
 	}
+	if self != nil && !self.Voter && voters == 1 {
+		return "bring back " + missing[0] + ": it is the only voter, and may have a newer state than this node, even if it has no power now; if that is impossible, see 'ha quorum force --help'"
+	}
 	whom := strings.Join(missing, " or ")
 	if needed := voters/2 + 1 - (voters - len(missing)); needed > 1 {
 		whom = fmt.Sprintf("%d of the voters %s", needed, strings.Join(missing, ", "))
@@ -107,7 +145,7 @@ func findAwaited(f *facts) (out []problem) {
 		case a.Sign == event.SignNone && a.Power == "on":
 			p.hint = fmt.Sprintf("look at the cables and switches between the two, and at 'ha status' on %s: it may be serving", a.Node)
 		case a.Sign == event.SignNone:
-			p.hint = fmt.Sprintf("switch %s on; if it is gone for good, see 'ha quorum force --help'", a.Node)
+			p.hint = fmt.Sprintf("switch %s on; if it is gone permanently, see 'ha quorum force --help'", a.Node)
 		}
 		out = append(out, p)
 	}

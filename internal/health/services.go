@@ -48,7 +48,7 @@ func findServicesDown(f *facts) (out []problem) {
 		case "stopped":
 			x.text = p.ID + " should run and does not" + causes.missingNodes
 		case "starting":
-			x.text = p.ID + " is starting on " + strings.Join(p.Starting, ", ")
+			x.text = p.ID + causes.startingText(x.severity == warning) + strings.Join(p.Starting, ", ")
 		case "failed", "blocked", "unknown":
 			x.text, x.checkCode = p.ID+" should run and is "+p.State+onNodes(p.On), instanceFails
 		case "partial":
@@ -79,6 +79,21 @@ func findBlocked(f *facts) (out []problem) {
 	for i := range f.State.Culprits {
 		if c := &f.State.Culprits[i]; c.Blocked != "" {
 			out = append(out, problem{object: c.Resource, resource: c.Resource, text: c.Text(), hint: c.Remedy(), fix: cleanup(c.Resource)})
+		}
+	}
+	for _, p := range f.Primitives {
+		if c := f.State.Culprit(p.ID); c != nil && c.Blocked != "" {
+			continue
+		}
+		for _, i := range p.On {
+			if i.Failed != "stop" || i.Unknown {
+				continue
+			}
+			text := fmt.Sprintf("%s is blocked: its stop has failed on %s, so it may still run there", p.ID, i.Node)
+			if f.NeedsFencing(i.Node) {
+				text += fmt.Sprintf("; no resource on %s is managed until it is fenced, or %s is cleaned up", i.Node, p.ID)
+			}
+			out = append(out, problem{object: p.ID, resource: p.ID, text: text, hint: "stop it by hand, then run: ha resource cleanup " + p.ID, fix: cleanup(p.ID)})
 		}
 	}
 	return out
@@ -188,7 +203,7 @@ func findUnmanaged(f *facts) (out []problem) {
 			p.text, p.checkCode, p.fix = r.ID+" is in maintenance", maintenance, readiness.MendLeftAlone(f.State, service, on)
 		}
 		if service != nil {
-			p.headline = &headline{one: "is", many: "are", after: " left alone: no failure is mended.", detail: "that is so in maintenance, and for what is unmanaged", fix: p.fix}
+			p.headline = &headline{one: "is", many: "are", after: " unmanaged, and will not be recovered after a failure.", detail: "the cluster does not manage resources in maintenance either", fix: p.fix}
 		}
 		out = append(out, p)
 	}

@@ -19,6 +19,7 @@ const (
 	removed       = "removed"
 	diskStalled   = "disk-stalled"
 	partlyStopped = "partly-stopped"
+	cannotStart   = "cannot-start"
 	lastNode      = "last-node"
 	noPlace       = "no-place"
 	maintenance   = "maintenance"
@@ -52,7 +53,7 @@ var table = []kind{
 	{code: NoState, severity: outage, find: findNoState, onHost: findOutside,
 		meaning: "This daemon has no usable state.", action: rejoin},
 	{code: NoQuorum, severity: outage, delay: failover, find: findNoQuorum,
-		meaning: "Too few voters are reachable.", action: restoreQuorum},
+		meaning: "Too few voters are reachable. A warning for the first 5 s of a daemon restart.", action: restoreQuorum},
 	{code: "awaits", severity: warning, find: findAwaited,
 		meaning: "This node has booted and waits for others.", action: restoreQuorum},
 	{code: "cluster-stops", severity: warning, find: findClusterStop,
@@ -84,7 +85,7 @@ var table = []kind{
 		meaning: "Members of a group were stopped on request, and the others run.", action: "Start them, or stop the whole group."},
 	{code: "degraded", severity: warning, find: findDegraded,
 		meaning: "An agent reports that its resource runs with a problem.", action: "Check the service's log."},
-	{code: "cannot-start", severity: warning, flags: shared | stableText, onHost: findUnstartable,
+	{code: cannotStart, severity: warning, flags: shared | stableText, onHost: findUnstartable,
 		meaning: "A spare node could not start a resource, for example because its unit is masked.", action: "Repair that node."},
 	{code: "failure", severity: warning, flags: tabled | minor, find: findFailures,
 		meaning: "An operation has failed, and its fail count is in force.", action: "Fix the cause, then run `ha resource cleanup`."},

@@ -3,6 +3,7 @@ package health
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/readiness"
@@ -14,6 +15,14 @@ type headline struct {
 	detail                   string
 	fix                      *client.Mend
 	unexplained              bool // the forecast may know the reason
+}
+
+// omitCause shortens a detail of the form "effect: cause" if another line prints the same cause.
+func (h *headline) omitCause(others []problem) {
+	effect, cause, _ := strings.Cut(h.detail, ": ")
+	if cause != "" && slices.ContainsFunc(others, func(p problem) bool { return p.code == cannotStart && strings.Contains(p.text, cause) }) {
+		h.detail = effect
+	}
 }
 
 // subject joins names with the verb that fits their number.
@@ -43,6 +52,9 @@ func (r *Report) Verdict(forecast *Forecast) client.Verdict {
 		if k := &table[i]; k.foresee != nil && r.facts.Quorate {
 			foreseen = append(foreseen, k.own(k.foresee(forecast))...)
 		}
+	}
+	for _, p := range foreseen {
+		p.headline.omitCause(others)
 	}
 	lines := troubles(slices.Concat(urgent, foreseen, others))
 	if len(lines) == 0 {

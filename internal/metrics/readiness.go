@@ -34,8 +34,8 @@ func (s *scrape) readiness(r *readiness.Report) {
 func (s *scrape) availability() {
 	var (
 		// It is no counter: an outage that is open when it is scraped may turn out to be of the other kind.
-		away    = s.gauge("ha_service_away_seconds", "For how long a service was away since it first served: planned, or unplanned.", "service", "kind")
-		outages = s.family(prometheus.CounterValue, "ha_service_outages_total", "How often a service was away: planned, or unplanned.", "service", "kind")
+		away    = s.gauge("ha_service_away_seconds", "For how long a service was down since it first served: planned, or unplanned.", "service", "kind")
+		outages = s.family(prometheus.CounterValue, "ha_service_outages_total", "How often a service was down: planned, or unplanned.", "service", "kind")
 		drilled = s.gauge("ha_drill_timestamp_seconds", "When the last drill of a service ended: passed, or failed.", "service", "result")
 	)
 	for _, a := range timeline.Availabilities(s.state, time.Time{}, s.status.Time) {

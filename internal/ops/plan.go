@@ -48,11 +48,30 @@ func NewPlan(state *cluster.State, cfg *cluster.Config, p *cluster.Plan) *client
 		if m.What == "restart" || m.What == "reload" || m.What == "promote" || m.What == "demote" {
 			m.Reason = cmp.Or(cause(pl.Instance, actions[pl.Instance]), m.Reason)
 		}
+		if node := unconfirmedHolder(state, &pl); node != "" {
+			m.Reason = "only after 'ha fence confirm " + node + "': that node is lost, and fencing is disabled"
+		}
 		if m.What != "keep" {
 			out.Moves = append(out.Moves, m)
 		}
 	}
 	return out
+}
+
+// unconfirmedHolder returns the lost node whose grant holds up a placement, or "". Without fencing
+// the scheduler takes a lost node for off, but the cluster waits for an administrator's word.
+func unconfirmedHolder(s *cluster.State, p *cluster.Placement) string {
+	if s.Agreed().Fencing || p.Node == "" {
+		return ""
+	}
+	for _, g := range s.Grants {
+		conflicts := g.Instance == p.Instance && s.Exclusive(g.Instance) ||
+			g.Resource == p.Resource && g.Role == cluster.GrantPromoted && p.Role == string(cluster.GrantPromoted)
+		if m := s.Member(g.Holders[0].Node); conflicts && m != nil && m.State == cluster.NodeLost {
+			return m.Name
+		}
+	}
+	return ""
 }
 
 // happens sums an instance's actions up in one word.

@@ -87,9 +87,9 @@ func (m *Model) swapScores(v *cluster.Service, a, b string) {
 
 func hopeless(when string, e *Effect) error {
 	if e == nil {
-		return errors.New("the daemon of its node is away")
+		return errors.New("the daemon of its node does not run")
 	}
-	text := fmt.Sprintf("%s, %s stays away: %s", when, e.Service, e.Why)
+	text := fmt.Sprintf("%s, %s stays down: %s", when, e.Service, e.Why)
 	if e.Mend != nil {
 		text += "; try: " + e.Mend.Command
 	}

@@ -143,7 +143,7 @@ func (s site) play() {
 			s.ha(node, "node standby "+node)
 		}
 	}
-	s.fails("ready", "If "+owner+" fails now, site stays away.")
+	s.fails("ready", "If "+owner+" fails now, site stays down.")
 	s.fails("drill site --yes", "ha node online")
 
 	// The recurring monitor of the fence device runs on the owner, and finds nothing wrong.
@@ -153,6 +153,6 @@ func (s site) play() {
 			labtest.Shell(s.T, s.Lab, node, `f=$(which fence_lab); rm $f; printf '#!/bin/sh\nexit 1\n' >$f; chmod +x $f`)
 		}
 	}
-	s.fails("ready", "If "+owner+" fails now, site stays away until you act.")
+	s.fails("ready", "If "+owner+" fails now, site stays down until you act.")
 	s.fails("drill site --fence --yes", "cannot call fence device power")
 }

@@ -68,6 +68,21 @@ func Devices(s *cluster.State) []client.Device {
 	return out
 }
 
+// noteFailedFencings adds to the devices of a lost node that its fencing has failed. Their monitors may still pass.
+func (v *View) noteFailedFencings() {
+	for _, f := range slices.Concat(v.State.Fencings, v.Local.Calls) {
+		m := v.State.Member(f.Target.Node)
+		if m == nil || m.Incarnation != f.Target || v.Member(m.Name).State != "unclean" || f.Result != cluster.FencingFailed || f.Attempts == 0 || f.Void {
+			continue
+		}
+		for i := range v.Devices {
+			if d := &v.Devices[i]; d.Error == "" && slices.Contains(d.Fences, m.Name) {
+				d.Error = "the fencing of " + m.Name + " has failed; see 'ha status'"
+			}
+		}
+	}
+}
+
 // watch notes whether a node watches the device, and returns what failed there.
 func watch(d *client.Device, m *cluster.Member) (failed string) {
 	h := m.HistoryOf(d.ID)

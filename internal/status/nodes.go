@@ -9,6 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/core/fencing"
 )
 
 // NodeState returns Pacemaker's term for the state of a member.
@@ -48,6 +49,10 @@ func (v *View) Peer(node string) event.PeerView {
 // on_fail = "standby" has failed there.
 func (v *View) StandbyByFailure(node string) bool { return v.survey.standbyByFailure[node] }
 
+// NeedsFencing reports whether a failed operation calls for the fencing of a node. The scheduler
+// manages nothing there meanwhile.
+func (v *View) NeedsFencing(node string) bool { return v.survey.unclean[node] }
+
 // StalledDisks returns the members whose state disk is stalled or has failed.
 func (v *View) StalledDisks() (nodes []string) {
 	for i := range v.State.Members {
@@ -72,7 +77,8 @@ func (v *View) node(m *cluster.Member) client.Node {
 	s, l := v.State, v.Local
 	n := client.Node{
 		Name: m.Name, State: NodeState(m.State), Since: m.Since, Reason: m.Reason, Leader: m.Name == l.Leader,
-		Voter: m.Voter, Witness: s.IsWitness(m), Version: m.Version, Addresses: m.Links, Detached: m.Detached, Suspect: s.Suspect(m),
+		Voter: m.Voter, Witness: s.IsWitness(m), Version: m.Version, Addresses: m.Links, Detached: m.Detached,
+		Suspect: s.Suspect(m) && s.Agreed().Fencing && len(fencing.Configured(s, m.Name)) > 0,
 		Standby: v.survey.standby[m.Name], Maintenance: v.survey.maintenance[m.Name],
 		Reachable: m.Name == l.Node, Unwatched: l.Unwatched(s, m), Starting: v.starting(m),
 	}
@@ -107,6 +113,9 @@ func (v *View) node(m *cluster.Member) client.Node {
 // markUnclean describes a member that a node without quorum does not reach. p may be nil.
 func (v *View) markUnclean(n *client.Node, p *event.PeerView) {
 	n.State, n.Since, n.Reason = "unclean", v.AsOf, fmt.Sprintf("%s has no quorum and does not hear it", v.Node)
+	if l := v.Local; l.Contact < 0 && l.Age > 0 { // AsOf is then only the time of the last event
+		n.Since = v.Time.Add(-l.Age)
+	}
 	if n.Unwatched {
 		n.Reason = fmt.Sprintf("%s has no quorum, and only voters watch it", v.Node)
 	}
@@ -171,12 +180,23 @@ func (v *View) links(m *cluster.Member, p *event.PeerView) (links []client.Link)
 // meanwhile, and a watchdog may reset the host.
 const usualRestart = 5 * time.Second
 
+// RestartsAsUsual reports whether a node's daemon is restarting, and has not yet taken longer than usual.
+func RestartsAsUsual(n *client.Node) bool { return n.Restarting && silence(n.Links) <= usualRestart }
+
+// JustRestarted reports whether the answering daemon has replaced another one of the same boot a
+// moment ago, and has yet to make contact with the cluster.
+func (v *View) JustRestarted() bool {
+	l, m := v.Local, v.State.Member(v.Node)
+	return m != nil && m.State == cluster.NodeOnline && l.Contact < 0 && l.Age <= usualRestart &&
+		l.Incarnation.Boot == m.Incarnation.Boot && l.Incarnation.Counter > m.Incarnation.Counter
+}
+
 // uncertain returns the nodes of which the answering node cannot know what they run.
 func (v *View) uncertain() map[string]bool {
 	nodes := map[string]bool{}
 	for i := range v.Nodes {
 		n := &v.Nodes[i]
-		overdue := n.Restarting && silence(n.Links) > usualRestart
+		overdue := n.Restarting && !RestartsAsUsual(n)
 		unreported := v.State.Members[i].State == cluster.NodeJoining && len(n.Starting) > 0 // its previous daemon may have started those
 		if n.State == "unclean" || n.Detached || overdue || unreported || v.State.Members[i].Cut || v.outdated() && n.Name != v.Node {
 			nodes[n.Name] = true

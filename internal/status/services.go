@@ -105,29 +105,28 @@ func (v *View) impaired(x *client.ServiceStatus, members []Primitive) bool {
 	return false
 }
 
-// assumedPresence returns what the uncertain nodes last ran, or were allowed to start.
+// assumedPresence returns what the uncertain nodes last ran or were allowed to start, and what could not be stopped.
 func (v *View) assumedPresence(uncertain map[string]bool) map[place]cluster.Presence {
 	assumed := map[place]cluster.Presence{}
-	if len(uncertain) == 0 {
-		return assumed
-	}
 	note := func(resource, node string, promoted bool) {
-		switch at := (place{resource, node}); {
-		case !uncertain[node]:
-		case promoted:
+		if at := (place{resource, node}); promoted {
 			assumed[at] = cluster.Primary
-		default:
+		} else {
 			assumed[at] = max(assumed[at], cluster.Present)
 		}
 	}
 	for _, p := range v.Primitives {
 		for _, i := range p.On {
-			note(p.ID, i.Node, i.Role == "promoted")
+			if uncertain[i.Node] || i.Failed == "stop" {
+				note(p.ID, i.Node, i.Role == "promoted")
+			}
 		}
 	}
 	for _, g := range v.State.Grants {
 		for _, h := range g.Holders {
-			note(g.Resource, h.Node, g.Role == cluster.GrantPromoted)
+			if uncertain[h.Node] {
+				note(g.Resource, h.Node, g.Role == cluster.GrantPromoted)
+			}
 		}
 	}
 	return assumed

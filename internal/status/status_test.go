@@ -182,6 +182,7 @@ func TestServices(t *testing.T) {
 			x.state = x.state.WithConfig(cfg)
 			x.result("b", "db", "demote", 0, 0)
 		}, "stopped [] [a b c] [] []"},
+		{"a stop has failed", "site", func(x *example) { x.result("a", "log", "stop", 1, 0) }, "unknown [] [] [a] []"},
 		{"no primary", "dbs", func(x *example) { x.result("b", "db", "demote", 0, 0) }, "down [] [a b c] [] []"},
 		{"a replica cannot start", "dbs", func(x *example) { x.result("c", "db", "start", 1, 0); x.stop("c", "db") }, "degraded [b] [a] [] []"},
 		{"a replica has recovered", "dbs", func(x *example) { x.result("c", "db", "monitor", 7, 0); x.result("c", "db", "start", 0, 0) }, "up [b] [a c] [] []"},

@@ -13,6 +13,7 @@ import (
 type survey struct {
 	standby, maintenance map[string]bool // by node
 	standbyByFailure     map[string]bool // by node: only on_fail keeps it in standby
+	unclean              map[string]bool // by node: a failure there calls for its fencing
 	promoted             map[place]bool  // by the instance's name in histories
 	barred               map[place]bool  // likewise: the fail count has reached the threshold
 	cloneMax             map[string]int
@@ -35,10 +36,11 @@ func newSurvey(s *cluster.State, now time.Time) *survey {
 	seen := scheduler.Look(s.SchedulerConfig(), input, now)
 	v := &survey{
 		standby: map[string]bool{}, maintenance: map[string]bool{}, promoted: map[place]bool{}, barred: map[place]bool{}, cloneMax: map[string]int{},
-		standbyByFailure: map[string]bool{}, from: now, until: seen.Recheck,
+		standbyByFailure: map[string]bool{}, unclean: map[string]bool{}, from: now, until: seen.Recheck,
 	}
 	for _, n := range seen.Nodes {
 		v.standby[n.Name], v.maintenance[n.Name] = n.Standby, n.Maintenance
+		v.unclean[n.Name] = n.Unclean
 		v.standbyByFailure[n.Name] = n.Standby && !settings.IsTrue(n.Attributes["standby"])
 		for _, r := range n.Running {
 			if r.Role == settings.RolePromoted.String() {

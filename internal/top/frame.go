@@ -238,7 +238,7 @@ func helpLines() (lines []line) {
 	for text := range strings.SplitSeq(`1 Map       what runs where; Enter says why, and what a failure would do
 2 Nodes     links and fencing; Enter says what stops without the node
 3 Ready     each single failure, with the outage to expect
-4 Outages   what was away in 30 days; Enter shows the stages of a failover
+4 Outages   what was down in 30 days; Enter shows the stages of a failover
 5 Events    what happened, the newest first
 6 Troubles  all that needs a look, and what to do
 
@@ -249,7 +249,7 @@ q, Ctrl-C            quit; Ctrl-Z suspends, Ctrl-L draws anew
 
 ● runs here, or works      ○ a copy that is not promoted
 → would go here next       ? may still run here
-▲ needs a look             ■ is away, or has failed
+▲ needs a look             ■ is down, or has failed
 ~ partly a guess           ( ) foreseen before the last change
 
 No key changes the cluster.`, "\n") {

@@ -87,11 +87,11 @@ func TestAThousandResources(t *testing.T) {
 
 func TestThePastIsNotShownAsThePresent(t *testing.T) {
 	m := example("a", 1)
-	expect(t, m, "", " away 1.0 s", "NOT LIVE")
+	expect(t, m, "", " down 1.0 s", "NOT LIVE")
 	m.status.Index++
-	expect(t, m, "", "(away 1.0 s)", "NOT LIVE")
+	expect(t, m, "", "(down 1.0 s)", "NOT LIVE")
 	m.status.Quorate = false
-	expect(t, m, "", "no quorum", "away")
+	expect(t, m, "", "no quorum", "down ")
 	expect(t, m, "5", "nothing is recorded", "NOT LIVE")
 	m.now = m.now.Add(liveTime)
 	expect(t, m, "", "NOT LIVE", "verdict")

@@ -99,7 +99,7 @@ func (m *model) outageList() list {
 		}
 		began := moment(o.Began, m.now)
 		l.rows = append(l.rows, row{fmt.Sprint(o.Service, o.Began), []line{soft.say(began), plain.say(o.Service), away, why}, listed(slices.Concat(o.From, o.To)), func() []line {
-			lines := []line{strong.say(o.Service).and(plain.sayf(" away from %s for ", began), away), why}
+			lines := []line{strong.say(o.Service).and(plain.sayf(" down from %s for ", began), away), why}
 			if len(o.From) > 0 && len(o.To) > 0 {
 				lines = append(lines, plain.sayf("%s → %s", listed(o.From), listed(o.To)))
 			}

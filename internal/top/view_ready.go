@@ -36,7 +36,7 @@ func (m *model) datedForecast() string {
 	return earlier
 }
 
-// readyList has each single failure; first those after which a service stays away.
+// readyList has each single failure; first those after which a service stays down.
 func (m *model) readyList() list {
 	r := m.report()
 	switch {
@@ -82,19 +82,19 @@ func (m *model) readyList() list {
 func outage(e readiness.Effect) line {
 	switch {
 	case e.Outcome.Lasting():
-		return warn.say("▲ stays away")
+		return warn.say("▲ stays down")
 	case e.Outage == 0:
 		return plain.say("serves on")
 	case e.Guess:
-		return plain.say("away ~" + lasting(e.Outage))
+		return plain.say("down ~" + lasting(e.Outage))
 	}
-	return plain.say("away " + lasting(e.Outage))
+	return plain.say("down " + lasting(e.Outage))
 }
 
 func effect(e readiness.Effect) line {
 	switch e.Outcome {
 	case readiness.Waits:
-		return warn.sayf("▲ %s stays away until you act", e.Service)
+		return warn.sayf("▲ %s stays down until you act", e.Service)
 	case readiness.Stops:
 		return warn.sayf("▲ %s stops", e.Service)
 	case readiness.Fewer:

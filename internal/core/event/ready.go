@@ -231,6 +231,7 @@ type Local struct {
 	Quorate     bool
 	Apart       time.Duration // by how much the leader's clock is ahead, as far as it is known
 	Contact     time.Duration // age of the last contact lease, on the boot clock; negative: this daemon never had one
+	Age         time.Duration // of this daemon
 	Committed   uint64
 	Peers       []PeerView
 	Large       bool                      // satellites exchange heartbeats with voters only

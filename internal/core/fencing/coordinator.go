@@ -228,8 +228,8 @@ func (j *job) note(s Step, text string) {
 	if len(j.callers) > 0 && j.callers[0] != "" {
 		by = " called by " + j.callers[0]
 	}
-	if len(j.errors) < 8 {
-		j.errors = append(j.errors, s.String()+by+": "+text)
+	if text = s.String() + by + ": " + text; len(j.errors) < 8 && !slices.Contains(j.errors, text) {
+		j.errors = append(j.errors, text)
 	}
 }
 

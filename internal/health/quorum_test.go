@@ -1,0 +1,62 @@
+package health
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+func TestNoQuorum(t *testing.T) {
+	restarting := func(silent time.Duration) []event.PeerView {
+		return []event.PeerView{{Node: "b", Restarting: true, Links: []event.LinkView{{Age: silent}}}}
+	}
+	for _, tt := range []struct {
+		name, voters   string
+		peers          []event.PeerView
+		severity, text string
+	}{
+		{"one of three is left", "abc", nil, "error", "a has no quorum, and stops its services within 24s unless"},
+		{"one of two is left", "ab", nil, "error", "a has no quorum: "},
+		{"the other daemon restarts", "ab", restarting(time.Second), "warning", "a has no quorum while the daemon of b restarts"},
+		{"the other daemon is overdue", "ab", restarting(10 * time.Second), "error", "a has no quorum: "},
+		{"another voter is missing too", "abc", restarting(time.Second), "error", "a has no quorum, and stops"},
+	} {
+		s := &cluster.State{Config: cluster.Config{Resources: []cluster.Resource{{ID: "web", Kind: cluster.Primitive}}}}
+		for name := range strings.SplitSeq(tt.voters, "") {
+			s.Members = append(s.Members, cluster.Member{Name: name, Voter: true, State: cluster.NodeOnline})
+		}
+		s.Members[0].History = []cluster.ResourceHistory{{ID: "web", Operations: []cluster.HistoryEntry{{Operation: "start", CallID: 1}}}}
+		found := false
+		for _, w := range warningsOf(s, &event.Local{Node: "a", Contact: 10 * time.Second, Peers: tt.peers}) {
+			found = found || w.Code == NoQuorum
+			if w.Code == NoQuorum && (w.Severity != tt.severity || !strings.HasPrefix(w.Text, tt.text)) {
+				t.Errorf("%s: %s: %s", tt.name, w.Severity, w.Text)
+			}
+		}
+		if !found {
+			t.Errorf("%s: no problem", tt.name)
+		}
+	}
+}
+
+func TestNoQuorumRightAfterARestart(t *testing.T) {
+	s := &cluster.State{Members: []cluster.Member{
+		{Name: "a", Voter: true, State: cluster.NodeOnline, Incarnation: cluster.Incarnation{Node: "a", Counter: 1, Boot: "one"}}, {Name: "b", Voter: true, State: cluster.NodeOnline},
+	}}
+	for _, tt := range []struct {
+		boot     string
+		age      time.Duration
+		critical bool
+	}{{"one", time.Second, false}, {"one", 10 * time.Second, true}, {"two", time.Second, true}} {
+		found := warningsOf(s, &event.Local{Node: "a", Contact: -1, Age: tt.age, Incarnation: cluster.Incarnation{Node: "a", Counter: 2, Boot: tt.boot}})
+		i := slices.IndexFunc(found, func(w client.Warning) bool { return w.Code == NoQuorum })
+		if i < 0 || Critical(found[i:i+1]) != tt.critical {
+			t.Errorf("%+v: %+v", tt, found)
+		}
+	}
+}

@@ -1,0 +1,24 @@
+package health
+
+import (
+	"testing"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/readiness"
+	"linuxha/internal/status"
+)
+
+func TestAVerdictPrintsACauseOnce(t *testing.T) {
+	view := status.Of(&cluster.State{Members: []cluster.Member{{Name: "a", State: cluster.NodeOnline}}}, quorate, time.Now())
+	forecast := &Forecast{Applies: true, Report: &readiness.Report{Services: []readiness.Service{{
+		ID: "web", State: readiness.Serving, WorstIf: "node:b", Worst: &readiness.Effect{Outcome: readiness.Stops, Why: "a cannot run web: unit web is masked"},
+	}}}}
+	for reported, want := range map[string]string{"unit web is masked": "a cannot run web", "another cause": "a cannot run web: unit web is masked"} {
+		host := []client.Warning{{Code: cannotStart, Text: "a could not start web: " + reported}}
+		if got := Of(view, host).Verdict(forecast).Detail; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
