@@ -248,6 +248,7 @@ func TestOpenAlertsAreRepeatedWithoutQuorum(t *testing.T) {
 
 func TestACrashLoopIsOneProblem(t *testing.T) {
 	w := newWorld(t)
+	w.state.Format = cluster.Format
 	cfg := w.state.Config
 	cfg.Resources = []cluster.Resource{{ID: "app", Kind: cluster.Primitive}}
 	w.state = w.state.WithConfig(cfg)
