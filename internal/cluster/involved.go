@@ -53,9 +53,16 @@ func (s *State) involved(m *Member) (ids []string, ok bool) {
 	return ids, m.Reported && !seen[""] && ties[""] == nil
 }
 
+// TestedAttribute is the transient attribute that names the resource which an administrator tests
+// on a node. Such a start has no grant, and is in no history until the probe that follows.
+const TestedAttribute = "#tested"
+
 // mayRunOn returns the resources that a member has a grant for, or may run by its history.
 func (s *State) mayRunOn(m *Member) []string {
 	names := slices.Clone(m.Unsure)
+	if tested := m.Attribute(TestedAttribute); tested != "" {
+		names = append(names, tested)
+	}
 	for _, g := range s.Grants {
 		if slices.ContainsFunc(g.Holders, func(h Incarnation) bool { return h.Node == m.Name }) {
 			names = append(names, g.Resource)

@@ -57,6 +57,9 @@ type NodeStatus struct {
 	// Detached: the node is offline, and what its history shows goes on there as in maintenance.
 	Detached bool `json:"detached,omitempty"`
 
+	// Ending are the stops and demotions that the leader awaits here, by the names in History.
+	Ending []NVPair `json:"ending,omitempty"`
+
 	// Confined: of the resources whose state is known on this lost node, only those in Involved
 	// wait for its fencing. Native clusters only, since that follows from the grants.
 	Confined bool     `json:"confined,omitempty"`
@@ -103,7 +106,7 @@ type HistoryEntry struct {
 	MigrateSource string   `json:"migrate_source,omitempty"`
 	MigrateTarget string   `json:"migrate_target,omitempty"`
 	FeatureSet    string   `json:"feature_set,omitempty"` // crm_feature_set
-	UnderWay      bool     `json:"under_way,omitempty"`   // pending: a start, stop or change of role that the leader awaits, and plans as still to be done
+	UnderWay      bool     `json:"under_way,omitempty"`   // pending: a start or promotion that the leader awaits, and plans as still to be done
 	Extra         []NVPair `json:"extra,omitempty"`
 }
 

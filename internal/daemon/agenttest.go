@@ -50,8 +50,19 @@ func (d *Daemon) testAgent(ctx context.Context, by string, t *client.AgentTest) 
 		if err := d.announce(ctx, cluster.Event{Kind: "resource", Resource: t.Resource, Details: cluster.Ordered(by), Text: fmt.Sprintf("%s tests %s of %s on %s", by, t.Action, t.Resource, local.Node)}); err != nil {
 			return nil, err
 		}
+		mark := func(ctx context.Context, on bool) event.Reply {
+			change := &cluster.AttributeChange{Node: local.Node, Name: cluster.TestedAttribute, Value: t.Resource, Delete: !on}
+			return d.request(ctx, event.Request{Commands: []cluster.Command{{Attribute: change}}})
+		}
+		if reply := mark(ctx, true); reply.Err != nil {
+			return nil, reply.Err
+		}
 		// The cluster learns by a probe what came of it, also when whoever asked has gone.
-		defer d.request(context.WithoutCancel(ctx), event.Request{By: by, Refresh: &cluster.HistoryForget{Node: local.Node, Resource: t.Resource}})
+		defer func(ctx context.Context) {
+			if d.request(ctx, event.Request{By: by, Refresh: &cluster.HistoryForget{Node: local.Node, Resource: t.Resource}}).Err == nil {
+				mark(ctx, false)
+			}
+		}(context.WithoutCancel(ctx))
 	}
 	result := l.try(op, t.Trace)
 	if !result.OK {

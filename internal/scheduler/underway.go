@@ -79,7 +79,7 @@ func asDone(status *cluster.Status, chosen func(undoing) bool) *cluster.Status {
 				if e.Operation == "promote" {
 					undo.kind = cluster.ActionDemote
 				}
-				if begins := e.Operation == "start" || e.Operation == "promote"; begins && e.UnderWay && chosen(undo) {
+				if e.UnderWay && chosen(undo) {
 					h.Operations = slices.Clone(h.Operations)
 					h.Operations[k].UnderWay, changed = false, true
 				}

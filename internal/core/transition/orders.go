@@ -207,7 +207,12 @@ func (e *Engine) Decorate(st *cluster.Status) {
 // pend adds a pending operation to one node's history.
 func pend(st *cluster.Status, node string, op *event.Operation) {
 	switch op.Action {
-	case "start", "promote", "stop", "demote", "migrate_to", "migrate_from":
+	case "start", "promote", "migrate_to", "migrate_from":
+	case "stop", "demote":
+		if n := slices.IndexFunc(st.Nodes, func(n cluster.NodeStatus) bool { return n.Name == node }); n >= 0 {
+			st.Nodes[n].Ending = append(st.Nodes[n].Ending, cluster.NVPair{Name: op.Name, Value: op.Action})
+		}
+		return
 	default:
 		return
 	}
@@ -218,7 +223,7 @@ func pend(st *cluster.Status, node string, op *event.Operation) {
 	h.Operations = append(h.Operations, cluster.HistoryEntry{
 		ID: op.Name + "_pending_0", Key: op.Name + "_" + op.Action + "_0", Operation: op.Action, CallID: -1, RC: cluster.CodePending, Status: cluster.StatusPending,
 		LastRCChange: -1, TransitionKey: op.TransitionKey, OnNode: node, OpDigest: op.OpDigest, RestartDigest: op.RestartDigest, ForceRestart: op.ForceRestart,
-		UnderWay: op.Action != "migrate_to" && op.Action != "migrate_from",
+		UnderWay: op.Action == "start" || op.Action == "promote",
 	})
 }
 

@@ -171,10 +171,6 @@ func (u *historyReader) hardError(e *event, expired bool) {
 // pending takes in an operation in flight.
 func (u *historyReader) pending(e *event) {
 	r := u.resource
-	if e.UnderWay && (e.Operation == model.TaskStop || e.Operation == model.TaskDemote) {
-		r.EndingTask, r.EndingNode = e.Operation, u.node
-		return
-	}
 	if e.UnderWay {
 		// It is planned as if it were still to be done, in the same place: so what has to
 		// come after it waits, and whoever is to be told of it is told.

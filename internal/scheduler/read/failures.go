@@ -96,6 +96,7 @@ func (u *historyReader) conclude() {
 	if active && !n.Online && !n.Maintenance && r.Managed {
 		u.activeOnDeadNode()
 	}
+	u.noteEnding()
 	policy := u.policy
 	if n.Unclean { // fencing takes care of it
 		policy = model.FailIgnore
@@ -148,6 +149,18 @@ func (u *historyReader) activeOnDeadNode() {
 			n.Unseen = true
 		}
 		rn.FenceNode(n, r.ID+" is thought to be active there", false)
+	}
+}
+
+// noteEnding takes in a stop or demotion in progress.
+func (u *historyReader) noteEnding() {
+	if u.node.Status == nil {
+		return
+	}
+	for _, p := range u.node.Status.Ending {
+		if p.Name == u.history.Name {
+			u.resource.EndingTask, u.resource.EndingNode = p.Value, u.node
+		}
 	}
 }
 

@@ -167,9 +167,9 @@ func TestRecoveredMeansRunning(t *testing.T) {
 }
 
 // TestAnUnfencedNodeBlocksOnlyItsOwnServices: the device is dead, and a service fails elsewhere.
-// It is restarted unless a constraint ties it to what the lost node runs.
+// It is restarted unless a constraint ties it to what the lost node runs, or it was being tested there.
 func TestAnUnfencedNodeBlocksOnlyItsOwnServices(t *testing.T) {
-	for name, tied := range map[string]bool{"independent": false, "tied": true} {
+	for _, name := range []string{"independent", "tied", "tested"} {
 		t.Run(name, func(t *testing.T) {
 			world := oneService(3)
 			world.Resources = 2
@@ -179,18 +179,22 @@ func TestAnUnfencedNodeBlocksOnlyItsOwnServices(t *testing.T) {
 				s.configure(func(c *cluster.Config) {
 					c.Locations = append(c.Locations, cluster.Location{ID: "home", Resource: "r2", Node: s.host(other).name, Score: "INFINITY"},
 						cluster.Location{ID: "stay", Resource: "r1", Node: s.host(lost).name, Score: "INFINITY"})
-					if tied {
+					if name == "tied" {
 						c.Colocations = append(c.Colocations, cluster.Colocation{ID: "apart", Resource: "r1", With: "r2", Score: "-1"})
 					}
 				})
 				s.await(10, "r2 is at home", func() bool { return s.runs("r2") == other })
+				if name == "tested" {
+					mark := &cluster.AttributeChange{Node: s.host(lost).name, Name: cluster.TestedAttribute, Value: "r2"}
+					s.wish(lost, event.Request{Commands: []cluster.Command{{Attribute: mark}}})
+				}
 				s.pass(2)
 				s.devices[0].fails = s.now + time.Minute
 				s.crash(lost)
 				s.pass(15)
 				s.host(other).agents.die("r2")
 				s.pass(20)
-				if runs := len(s.truth.Owners("r2")) == 1; runs == tied || len(s.truth.Owners("r1")) > 0 {
+				if runs := len(s.truth.Owners("r2")) == 1; runs != (name == "independent") || len(s.truth.Owners("r1")) > 0 {
 					t.Errorf("%v: r1 runs on %v, r2 on %v", s, s.truth.Owners("r1"), s.truth.Owners("r2"))
 				}
 			})

@@ -154,3 +154,24 @@ func TestNothingStartsOnWhatIsStopping(t *testing.T) {
 		})
 	}
 }
+
+// TestAPlanDuringTheEndOfAMigration leaves the guest alone, while its source is being stopped.
+func TestAPlanDuringTheEndOfAMigration(t *testing.T) {
+	world := oneService(3)
+	world.Migrate = true
+	play(t, world, func(s *stage) {
+		source := s.runs("r1")
+		target := s.host(s.next(source))
+		s.agent = append(s.agent, agentTrouble{host: source - 1, action: "stop", fault: agentSlow, until: s.now + time.Minute})
+		s.wish(source, moveTo(target.name))
+		s.begins("stop")
+		s.onOperation = func(h *Host, op *event.Operation) {
+			if h == target && op.Name == "r1" && op.Action == "stop" {
+				t.Errorf("%v: the guest is stopped", s)
+			}
+		}
+		s.apply("")
+		s.pass(30)
+		s.onOperation = nil
+	})
+}
