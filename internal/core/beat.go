@@ -21,7 +21,8 @@ func (c *Core) beat() {
 	}
 	p.Ancestors = c.ancestors()
 	p.Ancestors = p.Ancestors[:min(len(p.Ancestors), heartbeat.MaxAncestors)]
-	p.Commit, p.Voters = c.raft.Synced()
+	p.Commit, _ = c.raft.Synced()
+	p.Voters = c.raft.Settled()
 	if c.raft.Leads() && !c.mayLead() || c.state.Lineage.ID != c.identity.Lineage.ID {
 		p.Leader = 0
 	}

@@ -259,6 +259,7 @@ func (c *Core) compact() {
 		return
 	}
 	d.snapshot = s
+	c.keepConfirmation()
 }
 
 // Bootstrap returns what makes a new cluster of one voter: the state after its

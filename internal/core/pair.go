@@ -24,8 +24,9 @@ type pairing struct {
 	// held is how long the other one's log was when it first reported conf, while one
 	// of the two led: so much may have been committed by the voters of before, without
 	// this node. Zero: no such report yet.
-	held position
-	sole bool // it had this node as the only voter
+	held  position
+	unmet bool // held is what an earlier daemon has stored, and this one has not reached the other yet
+	sole  bool // it had this node as the only voter
 
 	vote   *fencing.Coordinator
 	open   []cluster.Fencing // votes under way, by target
@@ -73,13 +74,16 @@ func (c *Core) followVoters() {
 	p := &c.two
 	if at := c.raft.ConfIndex(); at != p.conf {
 		made := p.sole && c.raft.Leads()
-		p.conf, p.sole, p.held = at, c.soleVoter(), position{}
-		if kept := c.identity.Pair; kept.Boot == c.self.Boot && kept.Lineage == c.identity.Lineage.ID && kept.Voters == at {
-			p.held = position{kept.Term, kept.Index}
+		p.conf, p.sole, p.held, p.unmet = at, c.soleVoter(), position{}, false
+		if kept := c.identity.Pair; kept.Boot == c.self.Boot && kept.Lineage == c.identity.Lineage.ID && kept.Voters <= at && at <= kept.Through {
+			p.held, p.unmet = position{kept.Term, kept.Index}, true
 		}
 		if made {
 			p.held = position{c.raft.Term(), at}
 		}
+	}
+	if m := c.other(); p.unmet && m != nil && c.peer(m.Name).Reachable {
+		p.unmet = false
 	}
 	if m := c.other(); m != nil && p.held == (position{}) {
 		v := c.peer(m.Name)
@@ -97,10 +101,20 @@ func (c *Core) followVoters() {
 		return
 	}
 	p.seen = p.conf
-	if c.raft.Pair() {
-		c.identity.Pair = event.PairConfirmed{Boot: c.self.Boot, Lineage: c.identity.Lineage.ID, Voters: p.conf, Term: p.held.term, Index: p.held.index}
-		c.disk.identity = true
+	c.keepConfirmation()
+}
+
+// keepConfirmation stores what the other voter has confirmed, for the next daemon of this boot. It
+// is repeated with each snapshot, whose index that daemon takes for the index of the voters.
+func (c *Core) keepConfirmation() {
+	p := &c.two
+	if !c.raft.Pair() || p.seen != c.raft.ConfIndex() {
+		return
 	}
+	c.identity.Pair = event.PairConfirmed{
+		Boot: c.self.Boot, Lineage: c.identity.Lineage.ID, Voters: p.conf, Through: max(p.conf, c.raft.Applied()), Term: p.held.term, Index: p.held.index,
+	}
+	c.disk.identity = true
 }
 
 // namesUs tells whether a packet says that its sender hears this very incarnation:

@@ -46,13 +46,11 @@ func (c *Core) races() bool {
 // hasTurn tells whether this node has waited long enough for the other voter.
 func (c *Core) hasTurn(m *cluster.Member) bool {
 	p, v := &c.two, c.peer(m.Name)
-	// A daemon that has never heard its peer does not know when the silence began, so it goes last.
-	unheard := v.HeardAt == 0
-	if unheard && c.watchedFor() < c.detector.Times().Dead {
+	if p.unmet && c.watchedFor() < c.detector.Times().Dead {
 		return false
 	}
 	// An older peer knows no turns: it fences at once, after the configured delay.
-	if !unheard && (c.state.LossIsFinal(m) || m.Format < cluster.FormatSuspects) {
+	if !p.unmet && (c.state.LossIsFinal(m) || m.Format < cluster.FormatSuspects) {
 		return true
 	}
 	x, e := c.suspect(m, v, c.needsCommit())
@@ -60,8 +58,11 @@ func (c *Core) hasTurn(m *cluster.Member) bool {
 	race := suspicion.Race{
 		Self:     c.contender(c.self.Node, m.Name),
 		Peer:     c.contender(m.Name, c.self.Node),
-		Evidence: e, Isolated: p.surveys.Isolated() || unheard, Stalled: p.surveys.Stalled() || v.Heard && v.Stalled,
+		Evidence: e, Isolated: p.surveys.Isolated() || p.unmet, Stalled: p.surveys.Stalled() || v.Heard && v.Stalled,
 		Absent: p.surveys.Absent() && v.Packet.Watchful,
+	}
+	if p.unmet { // It does not know when the silence began, and the peer may be waiting for its restart.
+		race.PeerWaits = restartGrace
 	}
 	if x.Due > c.now.Mono {
 		race.Waited = c.now.Mono - x.Began

@@ -50,7 +50,7 @@ func (c *Core) reviewGraces() {
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
 		v := c.peer(m.Name)
-		if !c.restarts(m.Name) || v.Reachable || c.now.Mono-v.HeardAt < c.detector.Times().Dead {
+		if m.Off() || !c.restarts(m.Name) || v.Reachable || c.now.Mono-v.HeardAt < c.detector.Times().Dead {
 			continue
 		}
 		if x, e := c.suspect(m, v, false); e.NoPower {

@@ -46,7 +46,9 @@ func (c *Core) suspect(m *cluster.Member, v heartbeat.View, awaited bool) (*susp
 	}
 	e.Device = suspicion.DeviceTime(proven, status)
 	if c.raft.Pair() { // Both must count on the same time, whichever device is the slower one.
-		e.Device = max(e.Device, suspicion.DeviceTime(suspicion.ProvenTime(c.state, c.self.Node), status))
+		own := suspicion.ProvenTime(c.state, c.self.Node)
+		e.Device = max(e.Device, suspicion.DeviceTime(own, status))
+		e.Agreed = max(suspicion.DeviceTime(proven, 0), suspicion.DeviceTime(own, 0))
 	}
 	return x, e
 }

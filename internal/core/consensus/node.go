@@ -226,7 +226,12 @@ func (n *Node) Last() (index, term uint64) {
 // Conf returns the applied configuration.
 func (n *Node) Conf() *raftpb.ConfState { return n.conf }
 
-// ConfIndex returns the index that the applied configuration dates from.
+// Settled returns the newest index that is both applied and synced: a crash cannot bring back an
+// earlier configuration than the one at that index.
+func (n *Node) Settled() uint64 { return min(n.applied, n.synced.commit) }
+
+// ConfIndex returns the index that the applied configuration dates from. After a snapshot that is
+// the snapshot's index, so it differs between nodes.
 func (n *Node) ConfIndex() uint64 { return n.confAt }
 
 // IsVoter tells whether id votes in the applied configuration (either half of a joint one).

@@ -66,11 +66,13 @@ type Identity struct {
 	Peers []PeerMemory `json:"peers,omitempty"`
 }
 
-// PairConfirmed says that the other voter had the voters of the entry Voters, and no log beyond Term and Index.
+// PairConfirmed says that the other voter had the voters that held from the entry Voters to the
+// entry Through, and no log beyond Term and Index.
 type PairConfirmed struct {
 	Boot    string `json:"boot"`
 	Lineage string `json:"lineage"`
 	Voters  uint64 `json:"voters"`
+	Through uint64 `json:"through"`
 	Term    uint64 `json:"term"`
 	Index   uint64 `json:"index"`
 }

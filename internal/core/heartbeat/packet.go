@@ -25,7 +25,7 @@ type Packet struct {
 	LastIndex uint64 // last log position
 	LastTerm  uint64
 	Commit    uint64 // newest index that is committed and on the disk, with all before it
-	Voters    uint64 // index of the newest change of voters that is applied here and on the disk
+	Voters    uint64 // every change of voters up to this index is applied here and on the disk
 
 	// Ancestors are the lineages that Lineage came from, newest first, with the
 	// last index that each shares with it.

@@ -61,6 +61,8 @@ type Race struct {
 	Absent bool
 	// Waited is for how long Self has let its turns pass. New evidence does not bring those back.
 	Waited time.Duration
+	// PeerWaits is until when the peer may put its turn off, and then call at any moment.
+	PeerWaits time.Duration
 }
 
 // lateness is by how much a node may miss its turn. The gap between two turns allows for it.
@@ -102,9 +104,20 @@ func (p Policy) Turn(r Race) time.Duration {
 	if r.NoPower && !r.Rebooting { // in the middle of a power cycle, another call would hit the next boot
 		return 0
 	}
+	turn, opening := p.turn(r)
+	if opening || r.Agreed <= r.Device {
+		return turn
+	}
+	r.Device = r.Agreed // Only the opening turns may rest on a time that each node has measured itself.
+	turn, _ = p.turn(r)
+	return turn
+}
+
+// turn also tells whether that is the node's first turn, or none is needed.
+func (p Policy) turn(r Race) (turn time.Duration, opening bool) {
 	own, settled := p.patience(r.Evidence), p.settled(r.Evidence)
 	if r.Stalled && !r.Isolated {
-		return max(own, settled)
+		return max(own, settled), true
 	}
 	wins := r.Self.Outranks(r.Peer)
 	winner, loser := r.Self, r.Peer
@@ -114,7 +127,7 @@ func (p Policy) Turn(r Race) time.Duration {
 	t := p.turns(winner, loser, r.Device)
 	if wins && !r.Isolated && !r.Rebooting && !p.yields(r) {
 		if own = min(own, t.first); max(settled, r.Waited-lateness) <= t.first {
-			return max(own, settled) // before every turn of the loser
+			return max(own, settled), true // before every turn of the loser
 		}
 	}
 	round := max(settled, t.first) // a network that returns does so for both: keep the order
@@ -126,7 +139,11 @@ func (p Policy) Turn(r Race) time.Duration {
 	if !wins {
 		round += t.toLoser
 	}
-	return t.next(wins, max(round, own, r.Waited-lateness))
+	if r.PeerWaits > 0 {
+		round = max(round, r.PeerWaits+t.toLoser+t.toWinner)
+	}
+	turn = t.next(wins, max(round, own, r.Waited-lateness))
+	return turn, turn == t.next(wins, 0)
 }
 
 // opening is when the winner begins at the latest. It would wait long for an idle peer, but

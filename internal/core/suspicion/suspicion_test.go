@@ -94,6 +94,18 @@ func TestTurnsAreOrdered(t *testing.T) {
 	}
 }
 
+// TestLaterTurnsDoNotRestOnAGuess: only the winner takes an unused device for fast.
+func TestLaterTurnsDoNotRestOnAGuess(t *testing.T) {
+	server, spare := Contender{Name: "b", Stake: serving}, Contender{Name: "a"}
+	isolated := normal.Turn(Race{Self: spare, Peer: server, Isolated: true, Evidence: Evidence{Stake: serving, Device: usualDevice, Agreed: usualDevice}})
+	for back := s; back < time.Minute; back += s {
+		at := normal.Turn(Race{Self: server, Peer: spare, Evidence: Evidence{Device: localDevice, Agreed: usualDevice, Disturbed: back}})
+		if (at - isolated).Abs() <= usualDevice {
+			t.Errorf("its network is back after %v: it calls at %v, the other at %v", back, at, isolated)
+		}
+	}
+}
+
 func TestTurn(t *testing.T) {
 	server, spare := Contender{Name: "b", Stake: serving}, Contender{Name: "a"}
 	standby := Contender{Name: "a", Standby: true}

@@ -38,6 +38,7 @@ func PolicyOf(s *cluster.State) Policy {
 type Evidence struct {
 	Stake
 	Device  time.Duration // how long fencing it takes
+	Agreed  time.Duration // the same by the committed state alone, which both of two voters have
 	NoPower bool          // its fence device says so
 	// Rebooting: a call of the observer has just hit a boot that it was not meant for.
 	Rebooting bool

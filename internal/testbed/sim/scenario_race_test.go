@@ -87,7 +87,7 @@ func TestAReloadWaitsForTheRace(t *testing.T) {
 
 // TestARestartedDaemonFencesItsPeer: the serving host fails while the idle one restarts its daemon.
 func TestARestartedDaemonFencesItsPeer(t *testing.T) {
-	for fault, limit := range map[string]float64{"crash": 15, "suspend": 60} {
+	for fault, limit := range map[string]float64{"crash": 15, "suspend": 70} {
 		t.Run(fault, func(t *testing.T) {
 			perhaps(t, oneService(2), 2, func(s *stage) {
 				serving := s.owner()
@@ -99,6 +99,49 @@ func TestARestartedDaemonFencesItsPeer(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestAPairFailsOverAfterASnapshot: a daemon that restarts from a snapshot does not know at which
+// entry the voters changed. Its peer dies at once, or later.
+func TestAPairFailsOverAfterASnapshot(t *testing.T) {
+	for name, reboots := range map[string]bool{"restart": false, "boot": true} {
+		t.Run(name, func(t *testing.T) {
+			perhaps(t, oneService(2), 1, func(s *stage) {
+				for s.agreedState().Index < 2100 {
+					s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Event: &cluster.Event{Kind: "node"}}}})
+				}
+				s.pass(2)
+				serving := s.owner()
+				idle := s.next(serving)
+				if reboots { // too quickly to be fenced, and with nothing stored that still counts
+					s.crash(idle)
+					s.boot(idle)
+					s.pass(30)
+				} else {
+					s.host(idle).daemonStep(event.Stopping{Restart: true})
+					s.await(5, "the daemon has ended", s.ended(idle))
+				}
+				s.crash(serving)
+				s.await(15, "the other serves alone", func() bool { return s.alone(idle) && s.owns(idle) })
+			})
+		})
+	}
+}
+
+// TestAPartitionDuringAReload: the peer waits for the daemon, and then fences at once.
+func TestAPartitionDuringAReload(t *testing.T) {
+	perhaps(t, oneService(2), 4, func(s *stage) {
+		serving := s.owner()
+		idle := s.next(serving)
+		s.host(serving).daemonStep(event.Stopping{Restart: true})
+		s.await(5, "the daemon has ended", s.ended(serving))
+		s.pass(0.01)
+		s.cut(1, 2, 1)
+		s.await(60, "the peer serves alone", func() bool { return s.alone(idle) && s.owns(idle) })
+		s.pass(20)
+		s.noShots([]int{1, 1}, idle)
+		s.cut(1, 2, -1)
+	})
 }
 
 // TestABootedNodeOfTwoWaits: its peer has continued alone, acknowledged writes, and lost power.
