@@ -28,7 +28,7 @@ func (c *chaos) checkStatus(ctx context.Context, writer *lab.Writer) error {
 		acknowledged := writer.Acknowledged()
 		var answers []*client.Status
 		for _, node := range c.lab.Nodes() {
-			if s, err := c.lab.StatusOn(ctx, node); err == nil { // no answer is not a false one
+			if s, err := c.lab.StatusOn(ctx, node); err == nil { // one node may still be booting
 				answers = append(answers, s)
 			}
 		}
@@ -38,6 +38,9 @@ func (c *chaos) checkStatus(ctx context.Context, writer *lab.Writer) error {
 		}
 		seen.served = writer.Acknowledged() > acknowledged
 		var wrong []string
+		if len(answers) == 0 {
+			wrong = append(wrong, "no node answers a request for its status")
+		}
 		for _, s := range answers {
 			wrong = append(wrong, falseStatements(s, seen)...)
 		}
@@ -88,6 +91,9 @@ func falseStatements(s *client.Status, seen observation) (wrong []string) {
 			continue
 		}
 		owners := seen.owners[x.ID]
+		if x.ID == lab.ServiceGroup && s.Quorate && (x.Level == client.LevelFailing && seen.served || s.Level == client.LevelOK && !seen.served) {
+			add("its health as %s and that of %s as %s, but the client is served: %t", s.Level, x.ID, x.Level, seen.served)
+		}
 		switch runs := len(x.On) > 0; {
 		case x.State == client.ServiceUnknown && !s.Quorate:
 		case runs && !slices.Contains(owners, x.On[0]), !runs && len(owners) > 0:
