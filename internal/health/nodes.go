@@ -116,7 +116,8 @@ func (f *facts) places() (p places) {
 		case n.Witness:
 		case n.State != "online" && !status.RestartsAsUsual(n):
 			p.missing, p.remedies = append(p.missing, n.Name+" is "+n.State), append(p.remedies, "start "+n.Name)
-			p.unplanned = p.unplanned || m.State == cluster.NodeLost || f.unplannedOff(m) != ""
+			failed := m.State == cluster.NodeLost || f.unplannedOff(m) != ""
+			p.unplanned = p.unplanned || failed && !f.State.Config.Standby(n.Name) // else it was no spare anyway
 		case n.Standby:
 			standby := f.standby(n.Name)
 			p.missing, p.remedies = append(p.missing, standby.text), append(p.remedies, standby.fix.Command)
