@@ -18,6 +18,11 @@ func (c *Change) stuckOn(node string, r *cluster.Resource, next *cluster.State, 
 	if why := c.leftAlone(next, node, r); why != "" {
 		return why
 	}
+	for _, p := range plan.Placements {
+		if p.Blocked && slices.Contains(p.Current, node) && (r == nil || r.Contains(p.Resource)) && hasFailed(next, p.Resource) {
+			return fmt.Sprintf("%s is blocked on %s; stop it by hand, and run 'ha resource cleanup %[1]s'", p.Resource, node)
+		}
+	}
 	m := next.Member(node)
 	if n := outcomeOf(plan, node); m.State == cluster.NodeOnline && n.State == "unclean" &&
 		!slices.ContainsFunc(plan.Actions, func(a cluster.Action) bool { return a.Kind == cluster.ActionFence && a.Node == node }) {
@@ -79,14 +84,19 @@ func forbids(plan *cluster.Plan, r *cluster.Resource, node string) string {
 			return fmt.Sprintf("on %s it is %s", reason.Node, reason.Promotion)
 		}
 	}
+	inherited := "" // a group passes one member's ban on to the others
 	for _, reason := range reasons {
 		for _, f := range reason.Because {
-			if f.Score == "-INFINITY" && (f.Node == node || f.Node == "") {
-				return reason.Instance + ": " + f.Text
+			switch text := reason.Instance + ": " + f.Text; {
+			case f.Score != "-INFINITY" || f.Node != node && f.Node != "":
+			case strings.HasPrefix(f.Constraint, "group "):
+				inherited = cmp.Or(inherited, text)
+			default:
+				return text
 			}
 		}
 	}
-	return ""
+	return inherited
 }
 
 func reasonsOf(plan *cluster.Plan, r *cluster.Resource) []cluster.Reason {

@@ -418,7 +418,8 @@ clone "copies" { resource = "copy" }`)
 	w.result("a", "copy", "monitor", cluster.CodeOK)
 	w.result("b", "copy", "monitor", cluster.CodeOK)
 	w.result("b", "copy", "stop", 1)
-	w.refused(client.Order{Do: "restart", Resource: "copies"}, cluster.RefusedConflict, "cannot stop copy on b")
+	w.refused(client.Order{Do: "restart", Resource: "copies"}, cluster.RefusedConflict, "copy is blocked on b")
+	w.refused(client.Order{Do: "standby", Node: "b", IfSafe: true}, cluster.RefusedUnsafe, "copy is blocked on b")
 }
 
 func TestRestartBesideOlderNodes(t *testing.T) {
@@ -530,7 +531,7 @@ func TestOrdersWithoutEffectSayWhy(t *testing.T) {
 		{func(*world) {}, move, ""},
 		{func(*world) {}, client.Order{Do: "move", Resource: "shop"}, ""},
 		{func(*world) {}, client.Order{Do: "move", Resource: "dbs", Node: "b"}, ""},
-		{func(w *world) { w.failToStart("b", "nginx") }, move, "shop cannot move: "},
+		{func(w *world) { w.failToStart("b", "nginx") }, move, "shop cannot move: nginx: its fail count forbids it on b"},
 		{first("standby", "", "b"), move, "the state of b is standby"},
 		{first("maintenance", "shop", ""), move, "first run: ha resource ready shop"},
 		{first("maintenance", "shop", ""), client.Order{Do: "standby", Node: "a"}, "a cannot be drained: vip is unmanaged or in maintenance"},
