@@ -209,7 +209,7 @@ func (r *Runner) Run(op event.Operation) {
 		op.Action = "reload-agent" // their "reload" is that of the service
 	}
 	started := time.Now()
-	record := &record{Operation: &op, Boot: r.o.Boot, Deadline: bootClock() + op.Timeout}
+	record := r.inFlight(op)
 	if err := errors.Join(r.noteActive(op), r.records.Put(op.ID, *record)); err != nil {
 		r.end(op, started, notRun(fmt.Errorf("not started: %w", err)))
 		return
@@ -290,8 +290,7 @@ func (r *Runner) Cancel(id string) {
 }
 
 // Orphans are the operations that were in flight when the previous daemon ended.
-// Those that are programs go on; their Results come when they end, with
-// StatusError, since nobody may know what came of them.
+// This one completes them, and reports their Results.
 func (r *Runner) Orphans() []event.Operation { return slices.Clone(r.orphans) }
 
 // Close ends all watching. Services, processes and addresses stay as they are;

@@ -310,16 +310,17 @@ func TestOrphan(t *testing.T) {
 			if len(orphans) != 1 || orphans[0].ID != "orphan" || orphans[0].Action != "start" {
 				t.Fatalf("orphans %+v", orphans)
 			}
-			status := cluster.StatusError
+			status, code := cluster.StatusTimeout, cluster.CodeError
 			switch end {
 			case "ends":
 				f.program("go", "")
+				status, code = cluster.StatusDone, cluster.CodeOK
 			case "cancelled":
 				f.runner.Cancel("orphan")
 				status = cluster.StatusCancelled
 			}
 			r := f.result("orphan")
-			if r.Status != status || r.Code != cluster.CodeError || !strings.Contains(r.Reason, "restarted") {
+			if r.Status != status || r.Code != code {
 				t.Errorf("result %+v", r)
 			}
 			if _, err := os.Stat(filepath.Join(f.dir, "done")); (err == nil) != (end == "ends") {
@@ -373,24 +374,6 @@ func TestRecordsOfOtherBoots(t *testing.T) {
 		t.Errorf("orphans %+v", o)
 	}
 	f.until("the directory to be empty", func() bool { return len(f.left()) == 0 })
-}
-
-func TestCloseLeavesAgentsRunning(t *testing.T) {
-	f := newFixture(t)
-	agent := f.ocf(`echo $$ >` + f.dir + `/pid; while [ ! -e ` + f.dir + `/go ]; do sleep 0.01; done; touch ` + f.dir + `/done`)
-	op := f.operation(agent, "start")
-	f.runner.Run(op)
-	f.until("the agent", func() bool { return f.file("pid") != "" })
-	f.runner.Close()
-	f.open()
-	if o := f.runner.Orphans(); len(o) != 1 || o[0].ID != op.ID {
-		t.Fatalf("orphans %+v", o)
-	}
-	f.program("go", "")
-	if r := f.result(op.ID); r.Status != cluster.StatusError {
-		t.Errorf("result %+v", r)
-	}
-	f.until("the agent's end", func() bool { _, err := os.Stat(filepath.Join(f.dir, "done")); return err == nil })
 }
 
 func TestLSB(t *testing.T) {

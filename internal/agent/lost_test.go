@@ -44,7 +44,7 @@ func TestRecordsLost(t *testing.T) {
 		t.Errorf("in flight is %+v, not %+v", o, op)
 	}
 	f.program("go", "")
-	if result := f.result(r.InFlight[0].ID); result.Status != cluster.StatusError {
+	if result := f.result(r.InFlight[0].ID); result.Status != cluster.StatusDone || result.Code != cluster.CodeOK {
 		t.Errorf("the agent that was found ended with %+v", result)
 	}
 	for _, o := range r.Active {

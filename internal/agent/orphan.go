@@ -2,12 +2,11 @@ package agent
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"time"
 
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 )
 
 // adopt takes over what the previous daemon of this boot had in flight (SAFETY.md 4:
@@ -27,7 +26,7 @@ func (r *Runner) adopt() error {
 			continue
 		}
 		r.orphans = append(r.orphans, *rec.Operation)
-		if err := r.awaitOrphan(*rec.Operation, &rec, p); err != nil {
+		if err := r.resume(&rec, p); err != nil {
 			return err
 		}
 	}
@@ -42,6 +41,7 @@ func (r *Runner) endFencing(id string, rec *record, p *spawn.Process) {
 		if err := rec.Process.Kill(); err != nil {
 			r.o.Log.Error("a fence agent cannot be ended", "error", err)
 		}
+		rec.Process.Collect()
 	}
 	if p != nil {
 		p.Forget()
@@ -52,39 +52,65 @@ func (r *Runner) endFencing(id string, rec *record, p *spawn.Process) {
 	r.forget(id)
 }
 
-// awaitOrphan reports an orphan's end when it has come, within its time-out.
-func (r *Runner) awaitOrphan(op event.Operation, rec *record, p *spawn.Process) error {
+// resume completes an orphan within its original timeout, and reports its result.
+func (r *Runner) resume(rec *record, p *spawn.Process) error {
+	op := *rec.Operation
 	out, err := r.reopenOutput(op.ID)
 	if err != nil {
 		return err
 	}
-	left := max(rec.Deadline-bootClock(), time.Millisecond)
-	ctx, ok := r.begin(op.ID, left)
+	if rec.Begun == 0 { // older versions did not record it
+		rec.Begun = bootClock()
+	}
+	limit, perform := max(rec.Deadline-bootClock(), time.Millisecond), r.perform
+	if _, byUnit := r.timeoutOf(op); byUnit && rec.Process == nil {
+		limit, perform = max(limit, cluster.MaxUnitTimeout), r.performByUnit
+	}
+	ctx, ok := r.begin(op.ID, limit)
 	if !ok {
 		out.Close()
 		return nil
 	}
-	started := time.Now()
+	if op.Action == "start" { // a repetition that cannot begin does not show that nothing is active
+		r.amend(op, func(active *record) { active.Before = true })
+	}
+	op.SkipDuplicateCheck = false // the reason for it may be out of date
+	started := time.Now().Add(rec.Begun - bootClock())
 	go func() {
-		result := event.Result{Code: cluster.CodeError, Status: cluster.StatusError}
-		result.Reason = "the daemon was restarted while this ran; what came of it is not known"
-		switch {
-		case p != nil:
-			e := r.await(ctx, p, out)
-			if e.cause == errTimeout || e.cause == errCancelled {
-				result.Reason = fmt.Sprintf("the daemon was restarted while this ran; then it %v", e.cause)
-			}
-			result.Output = cut(e.output, maxOutput)
-		case op.Agent.Class == "systemd" || op.Agent.Class == "service":
-			r.systemd.Await(ctx, op.Agent.Type)
+		e := r.awaitOrphan(ctx, rec, p, out)
+		// The result of a fence device's operation is more than that of its last program.
+		if e.cause != nil || e.exit.Known && op.Agent.Class != "stonith" {
+			rec.ended = &e
+		} else if !rec.repeatable() {
+			r.end(op, started, failed(errOutcomeUnknown))
+			return
 		}
-		if context.Cause(ctx) == errCancelled {
-			result.Status = cluster.StatusCancelled
-		}
-		if p == nil {
-			r.linger(out)
-		}
-		r.end(op, started, result)
+		r.end(op, started, perform(ctx, op, rec))
 	}()
 	return nil
+}
+
+var errOutcomeUnknown = errors.New("the daemon was restarted during this operation, and its result is unknown")
+
+// awaitOrphan returns how the program of an orphan has ended, if it had one. p is nil if it
+// does not run any more.
+func (r *Runner) awaitOrphan(ctx context.Context, rec *record, p *spawn.Process, out output) (e ending) {
+	if p != nil {
+		return r.await(ctx, p, out)
+	}
+	if rec.Process != nil {
+		e = ending{exit: rec.Process.Collect(), output: out.text()}
+	}
+	r.linger(out)
+	return e
+}
+
+// repeatable reports whether an orphan without a result may be run again. Within its timeout,
+// the cluster cannot tell the repetition of an idempotent action from a slow agent.
+func (rec *record) repeatable() bool {
+	switch op := rec.Operation; op.Action {
+	case "start", "stop", "promote", "demote", "reload", "reload-agent", "monitor":
+		return op.Interval == 0 && bootClock() < rec.Deadline // the leader orders a recurring monitor again
+	}
+	return false
 }

@@ -26,6 +26,9 @@ type ending struct {
 // killed, except when the daemon stops: it goes on as an orphan. An error means
 // that nothing ran.
 func (r *Runner) program(ctx context.Context, id string, rec *record, c spawn.Command) (ending, error) {
+	if rec.ended != nil {
+		return *rec.ended, nil
+	}
 	c.Env = append(c.Env, spawn.RunVariable+"="+r.o.Run)
 	var p *spawn.Process
 	var out output

@@ -24,8 +24,16 @@ type record struct {
 	Boot      string           `json:"boot"`
 	Process   *spawn.ID        `json:"process,omitempty"`  // nil: nothing outside the daemon
 	Deadline  time.Duration    `json:"deadline,omitempty"` // on the boot-time clock; that of the operation's time-out
+	Begun     time.Duration    `json:"begun,omitempty"`    // on the same clock
 
-	watched, traced bool // a person reads its output, and wants each command in it
+	watched, traced bool    // a person reads its output, and wants each command in it
+	ended           *ending // of the program that the previous daemon started for it
+}
+
+// inFlight returns the record of an operation that begins now.
+func (r *Runner) inFlight(op event.Operation) *record {
+	now := bootClock()
+	return &record{Operation: &op, Boot: r.o.Boot, Begun: now, Deadline: now + op.Timeout}
 }
 
 // check refuses what belongs to another boot, and what makes no sense.

@@ -58,11 +58,11 @@ func (r *Runner) UnitTimeout(ctx context.Context, op event.Operation) time.Durat
 // performByUnit is perform within the unit's own timeout.
 func (r *Runner) performByUnit(ctx context.Context, op event.Operation, rec *record) event.Result {
 	op.Timeout = r.UnitTimeout(ctx, op)
-	rec.Deadline = bootClock() + op.Timeout
+	rec.Deadline = rec.Begun + op.Timeout
 	if err := r.records.Put(op.ID, *rec); err != nil {
 		r.o.Log.Error("cannot record the timeout of an operation; a restarted daemon would not wait for it that long", "resource", op.Name, "error", err)
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, op.Timeout, errTimeout)
+	ctx, cancel := context.WithTimeoutCause(ctx, rec.Deadline-bootClock(), errTimeout)
 	defer cancel()
 	return r.perform(ctx, op, rec)
 }

@@ -21,7 +21,8 @@ func (r *Runner) Try(op event.Operation, trace bool) event.Result {
 	defer r.working.Done()
 	op = r.asStarted(op)
 	started := time.Now()
-	rec := &record{Operation: &op, Boot: r.o.Boot, Deadline: bootClock() + op.Timeout, watched: true, traced: trace}
+	rec := r.inFlight(op)
+	rec.watched, rec.traced = true, trace
 	var result event.Result
 	if err := errors.Join(r.noteActive(op), r.records.Put(op.ID, *rec)); err != nil {
 		result = notRun(err)

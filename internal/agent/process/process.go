@@ -59,6 +59,9 @@ type record struct {
 	Process spawn.ID `json:"process"`
 	Log     string   `json:"log,omitempty"`    // the bounded log, "" if the user named one
 	Notify  string   `json:"notify,omitempty"` // the socket that the service tells how it does
+
+	Starting bool `json:"starting,omitempty"`  // it has not been ready yet
+	NotifyFD int  `json:"notify_fd,omitempty"` // Notify, kept open across a reload because READY=1 is yet to come
 }
 
 // Open returns the agent of a daemon.
@@ -80,6 +83,9 @@ func New(o Options) (*Agent, error) {
 		return nil, err
 	}
 	a.groups.Tidy()
+	for _, resource := range a.records.Names() {
+		a.inherit(resource)
+	}
 	return a, nil
 }
 
@@ -168,6 +174,7 @@ func (a *Agent) running(resource string, s *service) (*spawn.Process, error) {
 	}
 	p, err := spawn.Find(rec.Process, a.o.Boot)
 	if p == nil || err != nil {
+		rec.Process.Collect()
 		return nil, err
 	}
 	var notify *notifySocket

@@ -95,6 +95,9 @@ func poll(ctx context.Context, p *spawn.Process, pause time.Duration, ok func() 
 type notifySocket struct {
 	*net.UnixConn
 	ready chan struct{} // closed when READY=1 has come
+	done  chan struct{} // closed when nothing more is read
+
+	inherited bool // from the previous daemon, with no message lost
 }
 
 func listenNotify(name string) (*notifySocket, error) {
@@ -102,8 +105,13 @@ func listenNotify(name string) (*notifySocket, error) {
 	if err != nil {
 		return nil, fmt.Errorf("listen for readiness: %w", err)
 	}
-	s := &notifySocket{UnixConn: conn, ready: make(chan struct{})}
+	return readNotify(conn), nil
+}
+
+func readNotify(conn *net.UnixConn) *notifySocket {
+	s := &notifySocket{UnixConn: conn, ready: make(chan struct{}), done: make(chan struct{})}
 	go func() {
+		defer close(s.done)
 		buffer := make([]byte, 4096)
 		for once := new(sync.Once); ; {
 			n, err := conn.Read(buffer)
@@ -117,7 +125,7 @@ func listenNotify(name string) (*notifySocket, error) {
 			}
 		}
 	}()
-	return s, nil
+	return s
 }
 
 // end closes the socket, if there is one.

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -27,7 +28,7 @@ func (a *Agent) start(ctx context.Context, op event.Operation, c config) event.R
 		return failed(err)
 	}
 	if p != nil {
-		return event.Result{}
+		return a.resumeStart(ctx, op, c, s, p)
 	}
 	// What an earlier process left behind would stand in the way of the next.
 	if rec, known := a.records.Get(op.Name); known {
@@ -44,7 +45,7 @@ func (a *Agent) start(ctx context.Context, op event.Operation, c config) event.R
 		return failed(err)
 	}
 	defer log.Close()
-	rec := record{}
+	rec := record{Starting: true}
 	var notify *notifySocket
 	env := append(c.env(op.Name), spawn.RunVariable+"="+filepath.Dir(a.o.Run))
 	if c.readyNotify {
@@ -73,20 +74,34 @@ func (a *Agent) start(ctx context.Context, op event.Operation, c config) event.R
 		notify.end()
 		return failed(err)
 	}
-	if err := c.awaitReady(ctx, p, notify); err != nil {
-		notify.end()
-		return a.startFailed(ctx, op, p, log.Name(), err)
+	result := a.completeStart(ctx, op, c, p, notify)
+	if result.Code == cluster.CodeOK {
+		a.supervise(op.Name, s, p, rec.Log, notify)
 	}
-	a.supervise(op.Name, s, p, rec.Log, notify)
-	return event.Result{}
+	return result
 }
 
-// startFailed ends what did not become ready, unless it is the daemon that ends.
-func (a *Agent) startFailed(ctx context.Context, op event.Operation, p *spawn.Process, log string, err error) event.Result {
-	if context.Cause(ctx) == plugin.ErrDaemonStops {
-		p.Forget()
-		return failed(err)
+// completeStart waits until the process of a start is ready.
+func (a *Agent) completeStart(ctx context.Context, op event.Operation, c config, p *spawn.Process, notify *notifySocket) event.Result {
+	rec, _ := a.records.Get(op.Name)
+	err := c.awaitReady(ctx, p, notify)
+	if err != nil && context.Cause(ctx) != plugin.ErrDaemonStops {
+		notify.end()
+		return a.startFailed(ctx, op, p, cmp.Or(rec.Log, c.log), err)
 	}
+	var result event.Result
+	if rec.Starting, rec.NotifyFD = err != nil, 0; rec.Starting {
+		p.Forget()
+		rec.NotifyFD, result = notify.handOver(), failed(err)
+	}
+	if err := a.records.Put(op.Name, rec); err != nil {
+		a.o.Log.Error("cannot record whether a service is ready", "resource", op.Name, "error", err)
+	}
+	return result
+}
+
+// startFailed ends what did not become ready.
+func (a *Agent) startFailed(ctx context.Context, op event.Operation, p *spawn.Process, log string, err error) event.Result {
 	result := event.Result{Code: cluster.CodeError, Reason: err.Error(), Output: tail(log)}
 	if ctx.Err() != nil {
 		result.Status = cluster.StatusError

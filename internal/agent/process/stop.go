@@ -36,9 +36,6 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, c config) event.Re
 		case <-patience.Done():
 		}
 	}
-	if context.Cause(ctx) == plugin.ErrDaemonStops {
-		return failed(plugin.ErrDaemonStops)
-	}
 	if err := endRest(patience, rec.Process, c.stopSignal); err != nil {
 		return failed(err)
 	}
@@ -69,6 +66,9 @@ func endRest(patience context.Context, id spawn.ID, sig syscall.Signal) error {
 		}
 		id.SignalAll(sig)
 		asked = true
+	}
+	if context.Cause(patience) == plugin.ErrDaemonStops { // the next daemon goes on with the stop
+		return plugin.ErrDaemonStops
 	}
 	return id.Kill()
 }

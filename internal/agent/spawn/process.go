@@ -25,7 +25,7 @@ type Process struct {
 
 // Exit is how a process ended.
 type Exit struct {
-	Known  bool // false: the kernel did not say (a predecessor's child, on kernels before 6.15)
+	Known  bool // false: another process has reaped it, and the kernel did not say
 	Code   int
 	Signal syscall.Signal // 0: it exited by itself, with Code
 }
@@ -85,7 +85,7 @@ func watch(id ID, pidfd int, child *os.Process) (*Process, error) {
 		})
 		if err != nil && !ended { // Forget
 			if child != nil {
-				child.Wait() // a daemon that goes on must not collect dead children
+				child.Release() // its exit status is left for the next daemon
 			}
 			return
 		}
@@ -98,22 +98,40 @@ func watch(id ID, pidfd int, child *os.Process) (*Process, error) {
 
 // reap collects the exit status.
 func (p *Process) reap() Exit {
-	status, known := syscall.WaitStatus(0), false
 	if p.child != nil {
-		if state, err := p.child.Wait(); err == nil {
-			status, known = state.Sys().(syscall.WaitStatus)
+		state, err := p.child.Wait()
+		if err != nil {
+			return Exit{}
 		}
-	} else {
-		status, known = p.exitInfo()
+		return exitOf(state.Sys().(syscall.WaitStatus))
 	}
-	switch {
-	case !known:
+	if exit := p.Collect(); exit.Known {
+		return exit
+	}
+	if status, known := p.exitInfo(); known {
+		return exitOf(status)
+	}
+	return Exit{}
+}
+
+// Collect reaps the process if it is a child that has ended. A reload replaces the daemon's
+// program but not its process, so the children of the previous daemon are this one's.
+func (id ID) Collect() Exit {
+	if stat, err := readStat(id.PID); err != nil || stat.start != id.Start {
 		return Exit{}
-	case status.Signaled():
-		return Exit{Known: true, Code: 128 + int(status.Signal()), Signal: status.Signal()}
-	default:
-		return Exit{Known: true, Code: status.ExitStatus()}
 	}
+	var status syscall.WaitStatus
+	if pid, err := syscall.Wait4(id.PID, &status, syscall.WNOHANG, nil); err != nil || pid != id.PID {
+		return Exit{}
+	}
+	return exitOf(status)
+}
+
+func exitOf(status syscall.WaitStatus) Exit {
+	if status.Signaled() {
+		return Exit{Known: true, Code: 128 + int(status.Signal()), Signal: status.Signal()}
+	}
+	return Exit{Known: true, Code: status.ExitStatus()}
 }
 
 // pidfdInfo is struct pidfd_info of linux/pidfd.h, version 0.

@@ -65,18 +65,3 @@ func (a *Agent) awaitJob(ctx context.Context, verb, unit string, id int, done <-
 	}
 	return "done", nil
 }
-
-// Await returns when no job of the unit is queued: what a daemon that was killed
-// had asked for has ended then.
-func (a *Agent) Await(ctx context.Context, name string) error {
-	unit := Unit(name)
-	for {
-		jobs, err := a.jobs(ctx)
-		if err != nil || !slices.ContainsFunc(jobs, func(j dbus.JobStatus) bool { return j.Unit == unit }) {
-			return err
-		}
-		if !pause(ctx) {
-			return fmt.Errorf("wait for the job of %s: %w", unit, context.Cause(ctx))
-		}
-	}
-}

@@ -250,15 +250,15 @@ func testUnits(t *testing.T) {
 		t.Errorf("metadata %+v, %v", m, err)
 	}
 
-	// A job that a killed daemon had queued is awaited.
+	// A repeated start waits for the job that a killed daemon had queued.
 	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
 	defer cancel()
 	r := agent.Run(ctx, event.Operation{Name: "slow", Agent: cluster.Agent{Class: "systemd", Type: "slow"}, Action: "start"})
 	if r.Code != cluster.CodeError || r.Status != cluster.StatusError {
 		t.Errorf("slow: %+v", r)
 	}
-	if err := agent.Await(context.Background(), "slow"); err != nil {
-		t.Error(err)
+	if r := agent.Run(t.Context(), event.Operation{Name: "slow", Agent: cluster.Agent{Class: "systemd", Type: "slow"}, Action: "start"}); r.Code != cluster.CodeOK {
+		t.Errorf("slow, repeated: %+v", r)
 	}
 	out, err := exec.Command("systemctl", "show", "-p", "ActiveState", "slow").Output()
 	if err != nil || strings.Contains(string(out), "activating") {
