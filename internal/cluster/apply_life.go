@@ -32,6 +32,7 @@ func (a *applier) node(c *NodeChange) *Rejection {
 			return r
 		}
 	}
+	reloaded := (m.State == NodeOnline || m.State == NodeJoining) && m.Incarnation != c.Incarnation && m.Incarnation.Boot == c.Incarnation.Boot
 	if m.Incarnation != c.Incarnation {
 		if c.Incarnation.Counter <= m.Incarnation.Counter {
 			return reject(RefusedConflict, "%s: incarnation %d is not newer than %d", name, c.Incarnation.Counter, m.Incarnation.Counter)
@@ -57,7 +58,11 @@ func (a *applier) node(c *NodeChange) *Rejection {
 	if c.State == NodeLost && a.s.FormatInUse() >= FormatSuspects {
 		m.Silent = true
 	}
+	moves := a.s.Moves
 	a.enter(m, c.State, c.Reason)
+	if reloaded && a.s.FormatInUse() >= FormatInterruptions { // the node is about to be online again
+		a.s.Moves = moves
+	}
 	return nil
 }
 

@@ -100,11 +100,45 @@ func (c *chronicler) result(h *HistoryChange) {
 		}
 	case e.Operation == "stop", e.Operation == "demote":
 		c.left(v, node, c.stopped(v, node, e))
+		if loss := c.unfencedLoss(); loss != nil && c.Service(v).Now().State == SpanPlanned && c.inTransit(v) {
+			c.begin(v.ID, *loss)
+		}
 	case probe && e.RC == CodeNotRunning:
 		c.look(v, &Span{From: c.time, State: SpanUnplanned, Why: fmt.Sprintf("%s was found stopped on %s", id, node)})
 	default:
 		c.look(v, nil)
 	}
+}
+
+// inTransit reports whether a service is being restarted, moved or evacuated. No start precedes
+// a fencing, so the loss of any node prolongs its outage, which is unplanned from then on.
+func (c *chronicler) inTransit(v *Service) bool {
+	if c.s.FormatInUse() < FormatInterruptions || v == nil || v.Stopped || c.s.Stop != nil {
+		return false
+	}
+	spans := c.Service(v).Spans
+	evacuated := len(spans) > 1 && slices.ContainsFunc(spans[len(spans)-2].On, func(node string) bool {
+		m := c.s.Member(node)
+		return m != nil && (m.State == NodeLeaving || c.s.Config.Standby(node))
+	})
+	return c.s.restartOf(v) != nil ||
+		slices.ContainsFunc(c.before.Moves, func(m Move) bool { return c.s.isMoving(m, v) }) ||
+		evacuated && slices.ContainsFunc(c.before.Grants, func(g Grant) bool { return c.s.Agreed().ServiceOf(g.Resource) == v })
+}
+
+// unfencedLoss returns the outage caused by waiting for a lost node, or nil if there is no such
+// node. A fencing on request is no loss.
+func (c *chronicler) unfencedLoss() *Span {
+	for i := range c.s.Members {
+		m := &c.s.Members[i]
+		if m.State != NodeLost {
+			continue
+		}
+		if f := c.s.OpenFencing(m.Name); f == nil || f.Requested == "" {
+			return &Span{From: c.time, State: SpanUnplanned, Why: m.Name + " was lost", Cause: m.Incarnation.Cause()}
+		}
+	}
+	return nil
 }
 
 // Reconfigured is why a service is away that was stopped for no other known reason.
@@ -113,11 +147,11 @@ const Reconfigured = "the configuration asked for it"
 // stopped says why a part of a service was stopped or demoted, and since when it has not served.
 func (c *chronicler) stopped(v *Service, node string, e *HistoryEntry) *Span {
 	s := &Span{From: c.time.Add(-e.Took()), State: SpanPlanned}
-	moves := func(m Move) bool { return !m.Stays() && c.s.Agreed().ServiceOf(m.Resource) == v }
+	moves := func(m Move) bool { return c.s.isMoving(m, v) }
 	switch d, m := c.OpenDrill(), c.s.Member(node); {
 	case e.unordered():
 		return c.gaveUp(node, e)
-	case d != nil && d.concerns(v.ID):
+	case d != nil && d.concerns(v.ID) && (d.Recovered.IsZero() || c.s.FormatInUse() < FormatInterruptions): // a watch stops nothing
 		s.Why = "a drill by " + d.By
 	case c.s.restartOf(v) != nil:
 		s.Why = "a restart by " + c.s.restartOf(v).By

@@ -126,6 +126,10 @@ func (c *chronicler) followDrill() {
 			c.endDrill(id + " was stopped meanwhile")
 			return
 		}
+		if request := c.overridden(v); request != "" {
+			c.endDrill(fmt.Sprintf("%s was %s meanwhile", id, request))
+			return
+		}
 		back = back && c.Service(v).Now().State == SpanServing
 	}
 	switch {
@@ -137,6 +141,21 @@ func (c *chronicler) followDrill() {
 	case !d.Fence || recordIn(c.Services, d.Service).Now().From.After(d.Begun) && c.Node(d.From).Now().From.After(d.Begun):
 		c.endDrill(fmt.Sprintf("no other node has taken over: %s serves on %s", d.Service, d.From))
 	}
+}
+
+// overridden names what an administrator has just asked of a service of the open drill, or is "".
+func (c *chronicler) overridden(v *Service) string {
+	requested := func(m Move) bool {
+		return c.s.isMoving(m, v) && !c.OpenDrill().owns(m) && !slices.ContainsFunc(c.before.Moves, m.Same)
+	}
+	switch {
+	case c.s.FormatInUse() < FormatInterruptions:
+	case slices.ContainsFunc(c.s.Moves, requested):
+		return "moved"
+	case c.s.restartOf(v) != nil && c.before.restartOf(c.before.Agreed().ServiceOf(v.ID)) == nil:
+		return "restarted"
+	}
+	return ""
 }
 
 // drillRecovered records the takeover. What follows, such as a failback, is not part of the outage.

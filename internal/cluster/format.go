@@ -34,6 +34,7 @@ const (
 
 	FormatFalseReports    = 9 // the alarm about a fence device's false report outlasts the event log
 	FormatEventOperations = 9 // the event of a result names its operation
+	FormatInterruptions   = 9 // what a daemon restart, another request or a loss does to a planned action
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.

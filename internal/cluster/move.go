@@ -18,6 +18,11 @@ type Move struct {
 // Stays tells whether the move has come true.
 func (m Move) Stays() bool { return m.Node != "" && m.Node == m.Away }
 
+// isMoving reports whether m is a move of a part of v that is not complete.
+func (s *State) isMoving(m Move, v *Service) bool {
+	return !m.Stays() && s.Agreed().ServiceOf(m.Resource) == v
+}
+
 // Same tells whether two are one wish.
 func (m Move) Same(o Move) bool {
 	return m.Resource == o.Resource && m.Node == o.Node && m.Away == o.Away && m.Begun.Equal(o.Begun)
@@ -34,6 +39,9 @@ func (m Move) Next(s *State) *Move {
 	if len(on) == 0 {
 		on = s.ActiveOn(r)
 	}
+	joins := func(n Member) bool {
+		return n.State == NodeJoining && (n.Name == m.Node || slices.Contains(on, n.Name))
+	}
 	switch {
 	case m.Stays():
 		if len(on) == 0 || slices.Contains(on, m.Node) { // who is stopped comes back to the same place
@@ -43,6 +51,8 @@ func (m Move) Next(s *State) *Move {
 	case m.Node != "" && slices.Contains(on, m.Node):
 	case m.Node == "" && len(on) == 1 && on[0] != m.Away:
 		m.Node = on[0]
+	case slices.ContainsFunc(s.Members, joins): // nothing can be planned there until it has reported
+		return &m
 	default:
 		return nil
 	}

@@ -154,6 +154,26 @@ func TestADrillLeavesNothingBehind(t *testing.T) {
 	}
 }
 
+func TestADrillSurvivesAReload(t *testing.T) {
+	for reloaded := 1; reloaded <= 3; reloaded++ {
+		t.Run(fmt.Sprint(reloaded), func(t *testing.T) {
+			play(t, shape(3), func(s *stage) {
+				source := s.host(s.owner())
+				s.holdNext("stop", source)
+				planned := s.beginDrill("r1")
+				s.await(10, "the stop begins", func() bool { return source.running("stop") != nil })
+				s.host(reloaded).daemonStep(event.Stopping{Restart: true})
+				s.pass(3)
+				s.agent = nil
+				s.release(source, "stop")
+				if d := s.drillEnds(); d.Result != cluster.DrillPassed || d.To != planned.To {
+					t.Errorf("planned %+v, done %+v", planned, d)
+				}
+			})
+		})
+	}
+}
+
 // SAFETY.md 12: where people have put a service, it is again after a drill.
 func TestADrillKeepsPeoplesMove(t *testing.T) {
 	play(t, shape(3), func(s *stage) {

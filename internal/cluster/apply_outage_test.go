@@ -1,0 +1,83 @@
+package cluster
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+func orderedStop(i Incarnation, call int) Command {
+	stop := result(i, call, "web", "stop", 0)
+	stop.History.Entry.TransitionKey = TransitionKey(1, 1, 0, "l1")
+	return stop
+}
+
+func (w *world) webNow() string {
+	now := w.s.Chronicle.Service(w.s.Agreed().ServiceOf("web")).Now()
+	return now.State + ": " + now.Why
+}
+
+func TestAnyLossMakesAPlannedOutageUnplanned(t *testing.T) {
+	a, c := inc("a", 1, "b1"), inc("c", 1, "b1")
+	standby := func(w *world) {
+		config := w.s.Config
+		config.Nodes = []Node{{ID: "a", Name: "a", Attributes: []AttrSet{{Pairs: []NVPair{{Name: "standby", Value: "true"}}}}}}
+		w.ok(Command{Config: &ConfigChange{Config: config, Base: w.s.Revision}})
+	}
+	for name, x := range map[string]struct {
+		format int
+		begin  func(*world)
+		want   string
+	}{
+		"restart":      {FormatInterruptions, func(w *world) { w.ok(restartOf("web")) }, "unplanned: c was lost"},
+		"move":         {FormatInterruptions, func(w *world) { w.ok(Command{Move: &Move{Resource: "web", Node: "b"}}) }, "unplanned: c was lost"},
+		"standby":      {FormatInterruptions, standby, "unplanned: c was lost"},
+		"no start due": {FormatInterruptions, func(*world) {}, "planned: " + Reconfigured},
+		"older format": {FormatInterruptions - 1, func(w *world) { w.ok(restartOf("web")) }, "planned: a restart by anna"},
+	} {
+		for order, commands := range map[string][]Command{"stop first": {orderedStop(a, 2), change(c, NodeLost)}, "loss first": {change(c, NodeLost), orderedStop(a, 2)}} {
+			t.Run(name+", "+order, func(t *testing.T) {
+				w := newWorld(t, "a", "b", "c")
+				w.inFormat(x.format)
+				w.ok(grant("web", GrantStarted, a))
+				w.ok(result(a, 1, "web", "start", 0))
+				x.begin(w)
+				for _, command := range commands {
+					w.ok(command)
+				}
+				if got := w.webNow(); got != x.want && !(name == "no start due" && order == "loss first") { // then it is the aftermath of the loss
+					t.Errorf("%s, want %s", got, x.want)
+				}
+			})
+		}
+	}
+}
+
+func TestARequestEndsADrill(t *testing.T) {
+	for want, request := range map[string]Command{
+		"web was moved meanwhile; planned: it was moved":          {Move: &Move{Resource: "web", Node: "a"}},
+		"web was restarted meanwhile; planned: a restart by anna": restartOf("web"),
+	} {
+		w, takeOver := drilled(t, FormatInterruptions, time.Minute)
+		takeOver()
+		w.ok(request)
+		w.ok(orderedStop(inc("b", 1, "b1"), 2))
+		if got := w.s.Chronicle.Drills[0].Error + "; " + w.webNow(); !strings.HasSuffix(got, want) {
+			t.Errorf("%s, want %s", got, want)
+		}
+	}
+}
+
+func TestAMoveSurvivesAReloadOfItsTarget(t *testing.T) {
+	for _, x := range []struct {
+		format int
+		boot   string
+		kept   bool
+	}{{FormatInterruptions, "b1", true}, {FormatInterruptions, "b2", false}, {FormatInterruptions - 1, "b1", false}} {
+		w, _ := drilled(t, x.format, time.Minute)
+		w.ok(change(inc("b", 2, x.boot), NodeJoining))
+		if kept := len(w.s.Moves) == 1 && w.s.Moves[0].Next(w.s) != nil && w.s.Chronicle.OpenDrill() != nil; kept != x.kept {
+			t.Errorf("%+v: moves %v, drills %+v", x, w.s.Moves, w.s.Chronicle.Drills)
+		}
+	}
+}
