@@ -77,6 +77,7 @@ func (a *applier) report(c *Report) *Rejection {
 		}
 	}
 	slices.SortStableFunc(m.History, func(x, y ResourceHistory) int { return compareText(x.ID, y.ID) })
+	a.reportedFailures(&before, m)
 	m.Reported, m.Unsure = true, unsure
 	m.LastCall = max(m.LastCall, c.LastCall)
 	for _, r := range c.Running {
@@ -114,6 +115,27 @@ func (a *applier) report(c *Report) *Rejection {
 		a.adopt(m, r.Instance, r.Role)
 	}
 	return nil
+}
+
+// reportedFailures adds an event for each failure that is first known from a report, such as
+// that of an operation which spanned a restart of the daemon.
+func (a *applier) reportedFailures(before, m *Member) {
+	if a.s.FormatInUse() < FormatInterruptions {
+		return
+	}
+	for _, h := range m.History {
+		var seen []HistoryEntry
+		if old := before.HistoryOf(h.ID); old != nil {
+			seen = slices.Clone(old.Operations)
+		}
+		for _, e := range h.Operations {
+			same := func(o HistoryEntry) bool { return o.CallID == e.CallID && o.LastRun == e.LastRun }
+			if e.Failed() && !slices.ContainsFunc(seen, same) {
+				a.historyEvent(m, &HistoryChange{Resource: h.ID, Agent: h.Agent, Entry: e})
+				seen = append(seen, e)
+			}
+		}
+	}
 }
 
 // historyName is the name that histories keep an instance under: those of an

@@ -81,3 +81,18 @@ func TestAMoveSurvivesAReloadOfItsTarget(t *testing.T) {
 		}
 	}
 }
+
+func TestAReportedFailureHasOneEvent(t *testing.T) {
+	w, a := newWorld(t, "a", "b"), inc("a", 2, "b1")
+	w.inFormat(FormatInterruptions)
+	h := ResourceHistory{ID: "web"}
+	h.Record(result(a, 1, "web", "stop", CodeError).History.Entry)
+	for range 2 {
+		w.ok(change(a, NodeJoining))
+		w.ok(Command{Report: &Report{Incarnation: a, History: []ResourceHistory{h}, LastCall: 1}})
+		w.ok(change(a, NodeOnline))
+	}
+	if n := strings.Count(encode(t, w.s.Events), "stop of web failed on a"); n != 1 {
+		t.Errorf("%d events", n)
+	}
+}
