@@ -39,10 +39,13 @@ func TestDatabasesStopAndReturn(t *testing.T) {
 			Follow(t, a.lab, a.Page)
 			a.awaitRedundancy()
 			client(a.Prepare)
-			for number, before := range []string{"ha cluster stop --yes", "ha apply --yes /root/cluster.hcl"} {
+			for number, orderly := range []bool{true, false} {
+				// The blackout follows the write at once, before a background flush can save it.
 				client(fmt.Sprintf("set -- %d; %s", number, a.Write))
 				a.writes.answered(number, time.Now(), true)
-				a.types("host1", before)
+				if orderly {
+					a.types("host1", "ha cluster stop --yes")
+				}
 				if err := errors.Join(a.lab.Crash("host1"), a.lab.Crash("host2"), a.lab.Start("host1"), a.lab.Start("host2")); err != nil {
 					t.Fatal(err)
 				}
