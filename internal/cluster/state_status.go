@@ -20,6 +20,7 @@ func (s *State) Status(now time.Time) *Status {
 
 		DemotionsKeepDigests: true,
 		SoftBans:             s.softBans(now),
+		PlansDuringProbes:    true,
 	}
 	for i := range s.Members {
 		if m := &s.Members[i]; !s.IsWitness(m) {

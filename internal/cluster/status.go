@@ -14,6 +14,8 @@ type Status struct {
 	// DemotionsKeepDigests: in native clusters the entry of a demotion has the digests of
 	// the parameters that the instance runs with, not of those that it was demoted with.
 	DemotionsKeepDigests bool `json:"demotions_keep_digests,omitempty"`
+	// PlansDuringProbes: a native leader plans again without waiting for the probes in flight.
+	PlansDuringProbes bool `json:"plans_during_probes,omitempty"`
 
 	Nodes   []NodeStatus   `json:"nodes,omitempty"`
 	Tickets []TicketStatus `json:"tickets,omitempty"`

@@ -19,6 +19,7 @@ type orderCase struct {
 	attributes                   map[string]string // by node: transient ones, nvpairs
 	before, after                string
 	ordered                      bool
+	native                       bool // planned by this project's leader, so crm_simulate may differ
 }
 
 // entry is a result in a history, as XML.
@@ -106,6 +107,7 @@ func testOrders(t *testing.T, cases []orderCase) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			doc.Status.PlansDuringProbes = c.native
 			plan, err := Schedule(&doc.Config, &doc.Status, time.Unix(1_782_864_000, 0), Options{})
 			if err != nil {
 				t.Fatal(err)
@@ -174,4 +176,32 @@ func waits(plan *cluster.Plan, a *cluster.Action, id int) bool {
 		return false
 	}
 	return from(a)
+}
+
+// The probe of a file system has found it mounted while that of the disk below it is still running.
+func TestAdoptedResourceWaitsForTheProbesOfItsDependencies(t *testing.T) {
+	const (
+		resources = `<clone id="mirror"><meta_attributes id="m"><nvpair id="m-p" name="promotable" value="true"/></meta_attributes>` +
+			`<primitive id="disk" class="ocf" provider="pacemaker" type="Stateful"/></clone>` +
+			`<primitive id="data" class="ocf" provider="pacemaker" type="Dummy"/><primitive id="db" class="ocf" provider="pacemaker" type="Dummy"/>`
+		colocation = `<rsc_colocation id="c" rsc="data" with-rsc="mirror" with-rsc-role="Promoted" score="INFINITY"/>`
+		order      = `<rsc_order id="o" first="mirror" first-action="promote" then="data" then-action="start"/>`
+		dbOnData   = `<rsc_colocation id="c2" rsc="db" with-rsc="data" score="INFINITY"/>`
+	)
+	probed := func(id string, rc int) string {
+		return lrm(id, "ocf", "pacemaker:Dummy", entry(id, "monitor", 0, 1, rc, 7, `op-digest="`+emptyDigest+`"`))
+	}
+	cases := []orderCase{
+		{name: "colocation", constraints: colocation, after: "stop data n1", ordered: true},
+		{name: "order", constraints: order, after: "stop data n1", ordered: true},
+		{name: "indirect", constraints: colocation + order + dbOnData, after: "stop db n1", ordered: true},
+		{name: "unrelated", constraints: colocation + `<rsc_location id="l" rsc="db" node="n1" score="-INFINITY"/>`, after: "stop db n1"},
+	}
+	for i := range cases {
+		c := &cases[i]
+		c.native = true
+		c.resources, c.before, c.options = resources, "probe disk:0 n1", `<nvpair id="o1" name="stonith-enabled" value="false"/>`
+		c.history = map[string]string{"n1": probed("data", 0) + probed("db", 0), "n2": probed("data", 7) + probed("db", 7)}
+	}
+	testOrders(t, cases)
 }

@@ -238,6 +238,7 @@ func (rn *transition) orderProbes() {
 		walk.resource(r)
 	}
 	rn.probesBeforeStopFollowers()
+	rn.probesBeforeDependentStops()
 }
 
 // probesBeforeStopFollowers: what is ordered after a stop is also ordered after
