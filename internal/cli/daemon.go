@@ -42,8 +42,16 @@ fence this host if the daemon is not back within moments.`,
 		Args:    cobra.NoArgs,
 	}
 	verbose := cmd.Flags().Bool("verbose", false, "log details")
+	finishStop := cmd.Flags().Bool("finish-stop", false, "for the unit: leave the cluster if a stop has interrupted a restart")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		return runDaemon(cmd.ErrOrStderr(), *verbose)
+		if *finishStop {
+			if interrupted, err := daemon.StopInterruptedRestart(cmd.Context(), daemon.Root(rootDir)); err != nil {
+				return fmt.Errorf("ask systemd whether the unit is being stopped: %w", err)
+			} else if !interrupted {
+				return nil
+			}
+		}
+		return runDaemon(cmd.ErrOrStderr(), *verbose, *finishStop || os.Getenv(leaveAgain) != "")
 	}
 	return cmd
 }
@@ -52,14 +60,14 @@ fence this host if the daemon is not back within moments.`,
 // told to stop after it had announced a restart. Only the new one can still leave.
 const leaveAgain = "HA_LEAVE_AFTER_RESTART"
 
-func runDaemon(out io.Writer, verbose bool) error {
+// runDaemon runs the node; with leave, only for as long as it takes to leave the cluster.
+func runDaemon(out io.Writer, verbose, leave bool) error {
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP)
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // a log reader that exits must not end the daemon
 	log, flushLog := newLog(out, verbose)
 	defer flushLog()
 	unprotected := protect.Self()
-	leave := os.Getenv(leaveAgain) != ""
 	// HA_ROOT is for the tools that agents call.
 	if err := errors.Join(os.Setenv("HA_ROOT", rootDir), os.Unsetenv(leaveAgain)); err != nil {
 		return err
@@ -99,6 +107,9 @@ func runDaemon(out io.Writer, verbose bool) error {
 				e.stop(ctx)
 			}
 		case err := <-ended:
+			if err == nil && (e.reloading || e.restarting) {
+				d.NoteRestart()
+			}
 			if err != nil || !e.reloading {
 				return err
 			}
@@ -115,7 +126,7 @@ type ending struct {
 	program string
 	abort   func()
 
-	reloading, stopping bool
+	reloading, restarting, stopping bool
 }
 
 func (e *ending) reload(ctx context.Context) {
@@ -133,11 +144,12 @@ func (e *ending) stop(ctx context.Context) {
 	switch {
 	case e.stopping:
 		e.log.Warn("asked again: the daemon ends at once, services go on")
-		e.reloading = false
+		e.reloading, e.restarting = false, false
 		e.abort()
 	case !e.reloading:
 		notify(e.log, sd.SdNotifyStopping)
-		e.daemon.Stop(e.comesBack(ctx))
+		e.restarting = e.comesBack(ctx)
+		e.daemon.Stop(e.restarting)
 	default:
 		e.daemon.Stop(false) // a reload that still waits for a fencing must not go on to fence
 	}

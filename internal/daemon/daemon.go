@@ -263,6 +263,7 @@ func (d *Daemon) awaitInterfaces(ctx context.Context) error {
 }
 
 func (d *Daemon) isReady() {
+	_ = os.Remove(d.root.restartNote()) // only a restart leaves one
 	if d.options.Ready != nil {
 		d.ready.Do(d.options.Ready)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -23,6 +24,11 @@ func SystemdRestarts(ctx context.Context) (bool, error) {
 	if os.Getenv("NOTIFY_SOCKET") == "" || os.Getppid() != 1 {
 		return false, nil
 	}
+	return hasJob(ctx, "restart")
+}
+
+// hasJob tells whether systemd has a job of that type for the unit of this process.
+func hasJob(ctx context.Context, jobType string) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTime)
 	defer cancel()
 	conn, err := dbus.NewWithContext(ctx)
@@ -35,7 +41,26 @@ func SystemdRestarts(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	jobs, err := conn.ListJobsContext(ctx)
-	return slices.ContainsFunc(jobs, func(j dbus.JobStatus) bool { return j.UnitPath == unit && j.JobType == "restart" }), err
+	return slices.ContainsFunc(jobs, func(j dbus.JobStatus) bool { return j.UnitPath == unit && j.JobType == jobType }), err
+}
+
+// restartNote exists from the end of a daemon that expects a successor until that one is ready.
+func (r Root) restartNote() string { return filepath.Join(r.run(), "restarting") }
+
+// NoteRestart records that this daemon has left its services to a successor.
+func (d *Daemon) NoteRestart() {
+	if err := os.WriteFile(d.root.restartNote(), nil, 0o644); err != nil {
+		d.log.Warn("a stop during this restart would leave the services running", "error", err)
+	}
+}
+
+// StopInterruptedRestart tells whether systemd is stopping the unit although the last daemon
+// ended for a restart. Its services are still running then, and the node has not left.
+func StopInterruptedRestart(ctx context.Context, root Root) (bool, error) {
+	if !exists(root.restartNote()) {
+		return false, nil
+	}
+	return hasJob(ctx, "stop")
 }
 
 // untoldFormat is the newest format known to any program whose 'ha version' names none.

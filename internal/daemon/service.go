@@ -23,7 +23,7 @@ func Unit(program string) string {
 	if strings.ContainsAny(program, " \t\"'\\") {
 		program = strconv.Quote(program)
 	}
-	return strings.Replace(unit, "/usr/sbin/ha", strings.ReplaceAll(program, "%", "%%"), 1)
+	return strings.ReplaceAll(unit, "/usr/sbin/ha", strings.ReplaceAll(program, "%", "%%"))
 }
 
 // unitName is what administrators type after systemctl.

@@ -58,6 +58,7 @@ func TestPackageUnderSystemd(t *testing.T) {
 		{"restart while a unit starts", h.restartWhileStarting},
 		{"damaged program", h.damagedProgram},
 		{"stop during a reload", h.stopDuringReload},
+		{"stop during a restart", h.stopDuringRestart},
 		{"reboot", h.reboot},
 		{"removal", h.removal},
 		{"power off", h.powerOff},
@@ -165,6 +166,31 @@ func (h *hosts) stopDuringReload() {
 	h.awaitServices(node)
 	labtest.Shell(h.T, h.lab, node, "systemctl start ha")
 	h.awaitAllOnline()
+}
+
+func (h *hosts) stopDuringRestart() {
+	// The program holds the restart up: in the old daemon, which has seen the restart job and
+	// asks for the version, or as the new daemon, before that handles signals.
+	for _, held := range []string{"version --json", "daemon"} {
+		node := h.active
+		h.sh(`mv /usr/sbin/ha /usr/sbin/whole; install /dev/stdin /usr/sbin/ha <<-'END'
+			#!/bin/sh
+			if [ "$*" = "` + held + `" ]; then
+				mv /usr/sbin/whole /usr/sbin/ha
+				until systemctl list-jobs | grep -q 'ha.service *stop'; do sleep 0.1; done
+				exec /usr/sbin/ha "$@"
+			fi
+			exec /usr/sbin/whole "$@"
+			END
+			systemctl --no-block restart ha`)
+		h.until("[ ! -e /usr/sbin/whole ]")
+		if left := h.sh("systemctl stop ha; find /run -maxdepth 1 -name guest.pid; systemctl is-active shop srv-data.mount | grep -x active || true"); left != "" {
+			h.Fatalf("held at %q: still running after the stop:\n%s", held, left)
+		}
+		h.awaitServices(node)
+		labtest.Shell(h.T, h.lab, node, "systemctl start ha")
+		h.awaitAllOnline()
+	}
 }
 
 // shutDown checks that the cluster stops its services in its own order, and before what they need.
