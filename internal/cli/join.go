@@ -48,6 +48,9 @@ address in the same network.`,
 			fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s was a node of this cluster before, and its fence device may still control the old host\n"+
 				"  check the device's address or plug ('ha config show'), then test it with 'ha fence %[1]s', which reboots this host\n", joined.Node)
 		}
+		for _, device := range joined.UnsafeDevices {
+			fmt.Fprintln(cmd.ErrOrStderr(), "warning: the cluster cannot use unsafe", device)
+		}
 		started, err := flags.start(cmd)
 		if err != nil {
 			return err
@@ -82,8 +85,12 @@ func newToken() *cobra.Command {
 		if *f.dryRun {
 			return f.show(order)
 		}
-		if _, err := give(cmd.Context(), order); err != nil {
+		answer, err := give(cmd.Context(), order)
+		if err != nil {
 			return fmt.Errorf("make a join token: %w", err)
+		}
+		if problem := answer.Result.Problem; problem != "" {
+			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", problem)
 		}
 		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]any{"token": invitation.Token, "join": invitation.Join, "expires": invitation.Known.Expires})

@@ -69,6 +69,17 @@ func CheckFenceDevices(cfg *cluster.Config, members []cluster.Member) (problems 
 	return problems
 }
 
+// CheckJoins remarks on the fence devices that the join of another node can make unsafe.
+func CheckJoins(cfg *cluster.Config, members []cluster.Member) (remarks []Problem) {
+	risks := fencesafety.AtRisk(cfg, members)
+	for _, d := range cfg.FenceDevices() {
+		if f, found := risks[d.ID]; found {
+			remarks = append(remarks, Problem{At: title(d), Member: "agent", Text: f.Reason, Hint: f.Hint, Remark: true})
+		}
+	}
+	return remarks
+}
+
 // hosts reads node = plug pairs, or a list of nodes.
 func (c *body) hosts() (cluster.NVPair, bool) {
 	a := c.content.Attributes["hosts"]

@@ -14,6 +14,7 @@ import (
 
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/driver/keys"
@@ -124,6 +125,7 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 	answer.Admitted = *admitted
 	state, local := d.State()
 	answer.Lineage = state.Lineage
+	answer.Unsafe = fencesafety.Describe(fencesafety.Check(&state.Config, withMember(state, admitted)))
 	// Its next incarnation must be newer than any that was heard, one of another
 	// history too.
 	for _, p := range local.Peers {
@@ -136,6 +138,14 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 	}
 	d.log.Info("a node was admitted", "node", request.Node, "links", request.Links)
 	return answer, nil
+}
+
+// withMember returns the members including m, whose admission this node may not have applied yet.
+func withMember(state *cluster.State, m *cluster.Member) []cluster.Member {
+	if state.Member(m.Name) != nil {
+		return state.Members
+	}
+	return append(slices.Clip(state.Members), *m)
 }
 
 // recordReplacement withdraws the proof of fencing from a name that a new host takes over, and

@@ -55,6 +55,7 @@ type joinAnswer struct {
 	Members      []cluster.Member `json:"members,omitempty"`
 	Links        []string         `json:"links,omitempty"` // of the member, for who asks without any
 	CheckFencing bool             `json:"check_fencing,omitempty"`
+	Unsafe       []string         `json:"unsafe_devices,omitempty"`
 }
 
 // identity is what the joining node's store begins with. Counters go on from
@@ -82,6 +83,8 @@ type Joined struct {
 	Missing *MissingLink // the first that was looked for in vain
 	// CheckFencing: the name was in use before, so fence devices may still point at another host.
 	CheckFencing bool
+	// UnsafeDevices describes the fence devices that the cluster cannot use after the join.
+	UnsafeDevices []string
 }
 
 // Join makes this host a node of the cluster that the token is for. Nothing is started.
@@ -159,7 +162,7 @@ func Join(ctx context.Context, root Root, o JoinOptions) (*Joined, error) {
 		return nil, fmt.Errorf("join by %s: %w", member, err)
 	}
 	settings := Settings{Cluster: answer.Cluster, Node: o.Node, Links: formatLinks(links)}
-	return &Joined{settings, missing, answer.CheckFencing}, install(root, &bringUp{
+	return &Joined{settings, missing, answer.CheckFencing, answer.Unsafe}, install(root, &bringUp{
 		settings: settings, node: node, authority: authority, ring: answer.Ring,
 		batch: &event.Persist{Reset: true, Identity: answer.identity(event.Identity{})}, members: answer.Members,
 	})

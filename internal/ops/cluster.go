@@ -2,9 +2,11 @@ package ops
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/fencesafety"
 )
 
 // MaxTokenValid is the longest that a join token can be valid.
@@ -15,6 +17,7 @@ func token(c *Change) error {
 		return refusal(cluster.RefusedInvalid, "a join token is valid for up to 7 days (168h), not %v", c.order.For)
 	}
 	c.add(cluster.Command{Token: &cluster.Token{Hash: c.order.TokenHash, Expires: c.env.Now.Add(c.order.For).UTC()}})
+	c.Result.Problem = strings.Join(fencesafety.Describe(fencesafety.AtRisk(&c.env.State.Config, c.env.State.Members)), "\n")
 	return nil
 }
 

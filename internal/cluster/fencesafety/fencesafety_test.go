@@ -81,6 +81,26 @@ func TestCheck(t *testing.T) {
 	}
 }
 
+func TestAtRisk(t *testing.T) {
+	const bmc = "x fence_ipmilan ip=10.0.0.1"
+	for _, test := range []struct {
+		name   string
+		config []string
+		risky  bool
+	}{
+		{"hosts", []string{bmc + " pcmk_host_list=a", "level a x"}, false},
+		{"level instead of hosts", []string{bmc, "level a x"}, true},
+		{"pattern", []string{bmc + " pcmk_host_list=a", "level /^a/ x"}, true},
+		{"pattern for one name", []string{bmc + " pcmk_host_list=a", "level /^a$/ x"}, false},
+		{"PDU", []string{"x fence_apc ip=pdu", "level /.*/ x"}, false},
+		{"unsafe already", []string{bmc}, false},
+	} {
+		if risks := AtRisk(config(test.config...), []cluster.Member{{Name: "a"}}); (len(risks) > 0) != test.risky {
+			t.Errorf("%s: at risk: %v", test.name, risks)
+		}
+	}
+}
+
 // A device without hosts must be rejected before the second node joins.
 func TestNoHostsWithOneMember(t *testing.T) {
 	if found := Check(config("x fence_ipmilan ip=10.0.0.1"), []cluster.Member{{Name: "a"}}); !strings.Contains(found["x"].Reason, "has no hosts") {
