@@ -32,6 +32,7 @@ func Devices(s *cluster.State) []client.Device {
 				continue
 			}
 			switch can, sure := settings.CanFence(learnt, m.Name); {
+			case fencesafety.Excludes(&s.Config, r, m.Name):
 			case can && sure:
 				d.Fences = append(d.Fences, m.Name)
 			case can:

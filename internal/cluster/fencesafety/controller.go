@@ -43,6 +43,12 @@ func asController(id, agent string, params []cluster.NVPair) (controller, bool) 
 	return d, true
 }
 
+// needsLevel tells whether only a fencing level can say whose machine d controls: it has no
+// host list, and switches the same machine for every node.
+func (d controller) needsLevel() bool {
+	return d.settings.Check != settings.HostStatic && d.machine("a") == d.machine("b")
+}
+
 // machine identifies what a call switches.
 type machine struct {
 	address, port string

@@ -45,7 +45,7 @@ func Check(c *cluster.Config, members []cluster.Member) map[string]Finding {
 	t := newTargets(c, members)
 	uses := map[machine][]use{}
 	for _, d := range controllers {
-		if _, inLevel := t.byLevel[d.id]; !inLevel && d.settings.Check != settings.HostStatic && d.machine("a") == d.machine("b") {
+		if _, inLevel := t.byLevel[d.id]; !inLevel && d.needsLevel() {
 			unsafe[d.id] = Finding{fmt.Sprintf("%s controls a single machine, but the device has no hosts, so it would be used for every node", d.agent), onePerHost}
 		}
 		for _, node := range t.of(d) {
@@ -76,6 +76,25 @@ func Check(c *cluster.Config, members []cluster.Member) map[string]Finding {
 // Usable tells whether a configuration has a fence device that the cluster may use.
 func Usable(c *cluster.Config, members []cluster.Member) bool {
 	return len(c.FenceDevices()) > len(Check(c, members))
+}
+
+// Excludes tells whether a device must not be used for node although it has no host list:
+// it controls a single machine, and fencing levels tie it to other nodes only.
+func Excludes(c *cluster.Config, r *cluster.Resource, node string) bool {
+	agent, params := c.FenceParams(r)
+	if d, ok := asController(r.ID, agent.Type, params); !ok || !d.needsLevel() {
+		return false
+	}
+	inLevel := false
+	for _, l := range c.FencingLevels {
+		if slices.Contains(l.Devices, r.ID) {
+			if c.LevelApplies(l, node) {
+				return false
+			}
+			inLevel = true
+		}
+	}
+	return inLevel
 }
 
 // use is a device that is configured for a host.
@@ -128,6 +147,9 @@ func newTargets(c *cluster.Config, members []cluster.Member) *targets {
 // of returns the nodes that d is configured for. A fencing level uses its devices
 // regardless of their host lists.
 func (t *targets) of(d controller) []string {
+	if levels, inLevel := t.byLevel[d.id]; inLevel && d.needsLevel() {
+		return levels // Excludes keeps it from the other nodes
+	}
 	if d.settings.Check != settings.HostStatic {
 		return slices.Concat(t.byLevel[d.id], t.unleveled)
 	}

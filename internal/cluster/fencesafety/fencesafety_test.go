@@ -66,7 +66,8 @@ func TestCheck(t *testing.T) {
 		{"address as host argument", []string{"x fence_ipmilan pcmk_host_argument=ip pcmk_host_map=a:10.0.0.1;b:10.0.0.2"}, ""},
 		{"fixed address wins over the host argument", []string{"x fence_ipmilan ip=10.0.0.1 pcmk_host_argument=ip pcmk_host_map=a:10.0.0.1;b:10.0.0.2"}, "x"},
 		{"levels instead of hosts", []string{"x fence_ipmilan ip=10.0.0.1", "y fence_ipmilan ip=10.0.0.2", "level a x", "level b y"}, ""},
-		{"node without a level", []string{"x fence_ipmilan ip=10.0.0.1", "level a x"}, "x"},
+		{"node without a level", []string{"x fence_ipmilan ip=10.0.0.1", "level a x"}, ""},
+		{"levels of two nodes", []string{"x fence_ipmilan ip=10.0.0.1", "level a x", "level b x"}, "x"},
 		{"level of another host", []string{"x fence_ipmilan ip=10.0.0.1" + forA, "level b x"}, "x"},
 		{"level for every host", []string{"x fence_ipmilan ip=10.0.0.1" + forA, "level /.*/ x"}, "x"},
 		{"DRAC 5", []string{"x fence_drac5 ip=drac pcmk_host_map=a:1;b:2"}, "x"},
@@ -89,7 +90,7 @@ func TestAtRisk(t *testing.T) {
 		risky  bool
 	}{
 		{"hosts", []string{bmc + " pcmk_host_list=a", "level a x"}, false},
-		{"level instead of hosts", []string{bmc, "level a x"}, true},
+		{"level instead of hosts", []string{bmc, "level a x"}, false},
 		{"pattern", []string{bmc + " pcmk_host_list=a", "level /^a/ x"}, true},
 		{"pattern for one name", []string{bmc + " pcmk_host_list=a", "level /^a$/ x"}, false},
 		{"PDU", []string{"x fence_apc ip=pdu", "level /.*/ x"}, false},

@@ -17,9 +17,6 @@ const newcomer = "a new node"
 // can make unsafe.
 func AtRisk(c *cluster.Config, members []cluster.Member) map[string]Finding {
 	risks := map[string]Finding{}
-	for id := range Check(c, append(slices.Clip(members), cluster.Member{Name: newcomer})) {
-		risks[id] = Finding{"it has no hosts, so it becomes unsafe and is no longer used when a node without a fencing level joins", onePerHost}
-	}
 	for _, l := range c.FencingLevels {
 		if !matchesManyNames(l.Pattern) {
 			continue

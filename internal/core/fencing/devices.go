@@ -86,7 +86,7 @@ func allRoutes(s *cluster.State, target string, action cluster.FencingAction) []
 	var sure, unsure []device
 	for _, d := range c.FenceDevices() {
 		dev := open(s, d)
-		switch can, known := dev.settings.CanFence(dev.learnt, target); {
+		switch can, known := dev.canFence(target); {
 		case can && known:
 			sure = append(sure, dev)
 		case can:
@@ -109,7 +109,7 @@ func unfencing(s *cluster.State, target string) Route {
 	var r Route
 	for _, d := range s.Config.FenceDevices() {
 		dev := open(s, d)
-		if can, _ := dev.settings.CanFence(dev.learnt, target); can && dev.unfences() {
+		if can, _ := dev.canFence(target); can && dev.unfences() {
 			r.Steps = append(r.Steps, dev.step(target, cluster.FenceOn))
 		}
 	}
@@ -229,6 +229,13 @@ func open(s *cluster.State, r *cluster.Resource) device {
 	d.settings, _ = cluster.ParseFenceDevice(d.params)
 	d.learnt = s.Device(r.ID, cluster.FenceDigest(d.agent, d.params))
 	return d
+}
+
+func (d device) canFence(target string) (can, sure bool) {
+	if fencesafety.Excludes(&d.state.Config, d.resource, target) {
+		return false, true
+	}
+	return d.settings.CanFence(d.learnt, target)
 }
 
 func (d device) param(name string) string {

@@ -62,6 +62,8 @@ func describe(routes []Route) string {
 }
 
 func TestRoutes(t *testing.T) {
+	bmcsByLevel := config("p fence_ipmilan ip=10.0.0.1", "q fence_ipmilan ip=10.0.0.2", "level a 1 p", "level b 1 q")
+	bmcsByLevel.Members = []cluster.Member{{Name: "a"}, {Name: "b"}, {Name: "c"}}
 	for _, test := range []struct {
 		name   string
 		config *cluster.State
@@ -89,6 +91,8 @@ func TestRoutes(t *testing.T) {
 		{"power and storage", learn(config("p fence_x", "s fence_y", "level a 1 s,p"), cluster.DeviceState{ID: "s", Actions: []string{"on", "off"}, Unfences: true}), "a", cluster.FenceReboot, "s:off p:off +p"},
 		{"levels", config("p fence_x", "q fence_y", "level a 2 p", "level a 1 q"), "a", cluster.FenceReboot, "q:reboot | p:reboot"},
 		{"levels of another", config("p fence_x", "q fence_y", "level b 1 q"), "a", cluster.FenceReboot, "p:reboot | q:reboot"},
+		{"BMC of its level", bmcsByLevel, "a", cluster.FenceOff, "p:off"},
+		{"no BMC of another node", bmcsByLevel, "c", cluster.FenceOff, ""},
 		{"two supplies", config("p fence_x", "q fence_x", "level a 1 p,q"), "a", cluster.FenceReboot, "p:off q:off +p,q"},
 		{"two supplies off", config("p fence_x", "q fence_x", "level a 1 p,q"), "a", cluster.FenceOff, "p:off q:off"},
 		{"a missing device", config("p fence_x", "level a 1 p,gone", "level a 2 p"), "a", cluster.FenceOff, "p:off"},
