@@ -34,7 +34,7 @@ func (x *Executor) Untold(now event.Time) []event.OrderResult {
 	var results []event.OrderResult
 	for _, r := range x.resources {
 		if r.untold != nil && (r.toldAt == 0 || now.Mono < r.toldAt+repeatNews) {
-			results = append(results, *r.untold)
+			results, r.toldAt = append(results, *r.untold), 0 // this leader may end before it has told them
 		}
 	}
 	return results

@@ -296,15 +296,17 @@ func (e *Engine) alarm() string {
 		if e.state.Member(s.Node) == nil {
 			text = fmt.Sprintf("%s cannot start on %s: no such node takes part in the cluster", s.Instance, s.Node)
 		}
+		joins := false
 		for _, h := range e.state.GrantHolders(s.Instance) {
 			if m := e.state.Member(h.Node); m != nil && h.Node != s.Node {
+				joins = m.State == cluster.NodeJoining
 				text = fmt.Sprintf("%s cannot start on %s: %s, which is %s, may still run it", s.Instance, s.Node, h.Node, m.State)
 			}
 		}
 		if first == "" {
 			first = text
 		}
-		if !e.alarmed[text] {
+		if !e.alarmed[text] && !joins { // its report is about to settle that
 			e.alarmed[text] = true
 			e.propose(cluster.Command{Event: &cluster.Event{Kind: "alarm", Severity: "error", Resource: s.Instance, Node: s.Node, Text: text}})
 		}
