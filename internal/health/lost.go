@@ -115,7 +115,7 @@ func findFailedFencings(f *facts) []problem {
 			return []problem{{text: failed(call), hint: "check the device; if you have made sure that " + m.Name + " is off, run: ha quorum force"}}
 		}
 		for _, x := range slices.Backward(f.State.Fencings) {
-			if x.Result == cluster.FencingFailed && m.State == cluster.NodeLost && m.Incarnation == x.Target && !x.Void {
+			if x.Result == cluster.FencingFailed && x.Action != cluster.FenceOn && m.State == cluster.NodeLost && m.Incarnation == x.Target && !x.Void {
 				return []problem{{text: failed(&x), hint: "check the device, or make sure that it is off, then run: ha fence confirm " + m.Name, fix: f.confirmation(m)}}
 			}
 		}

@@ -190,7 +190,9 @@ func (d *resourceReader) describePrimitive(p Primitive, path []*cluster.Resource
 			p.On[i].Role = "unpromoted"
 		}
 	}
-	p.Maintenance = p.Maintenance || len(p.On) > 0 && !slices.ContainsFunc(p.On, func(i client.Instance) bool { return !d.unmonitored[i.Node] })
+	// Replicas on nodes in maintenance do not keep the cluster from promoting another instance.
+	serves := slices.ContainsFunc(p.On, func(i client.Instance) bool { return i.Role != "unpromoted" })
+	p.Maintenance = p.Maintenance || serves && !slices.ContainsFunc(p.On, func(i client.Instance) bool { return !d.unmonitored[i.Node] })
 	mayRun, mayPromote := allowedByTickets(d.State, path)
 	d.stopped = d.stopped || p.Options.Target == settings.RoleStopped || !mayRun
 	p.Stopped = d.stopped
