@@ -46,7 +46,7 @@ func asController(id, agent string, params []cluster.NVPair) (controller, bool) 
 // needsLevel tells whether only a fencing level can say whose machine d controls: it has no
 // host list, and switches the same machine for every node.
 func (d controller) needsLevel() bool {
-	return d.settings.Check != settings.HostStatic && d.machine("a") == d.machine("b")
+	return d.settings.Check != settings.HostStatic && d.machine("a") == d.machine("b") && d.machine("a").maxHosts() == 1
 }
 
 // machine identifies what a call switches.
