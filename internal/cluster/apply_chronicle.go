@@ -150,7 +150,7 @@ func (c *chronicler) nodeChanged(was, m *Member) {
 				c.left(v, m.Name, &gone)
 			case slices.Contains(now.Copies, m.Name): // that is no reason for an outage
 				c.look(v, nil)
-			case now.State == SpanPlanned && gone.State == SpanUnplanned && (c.wasStarting(v, m.Name) || m.State != NodeJoining && c.inTransit(v)):
+			case now.State == SpanPlanned && gone.State == SpanUnplanned && (c.wasStarting(v, m.Name) || m.State != NodeJoining && c.inTransit(v) && c.before.holdsUp(was, v)):
 				c.begin(v.ID, gone)
 			}
 		}

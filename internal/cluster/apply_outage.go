@@ -100,7 +100,7 @@ func (c *chronicler) result(h *HistoryChange) {
 		}
 	case e.Operation == "stop", e.Operation == "demote":
 		c.left(v, node, c.stopped(v, node, e))
-		if loss := c.unfencedLoss(); loss != nil && c.Service(v).Now().State == SpanPlanned && c.inTransit(v) {
+		if loss := c.unfencedLoss(v); loss != nil {
 			c.begin(v.ID, *loss)
 		}
 	case probe && e.RC == CodeNotRunning:
@@ -110,8 +110,8 @@ func (c *chronicler) result(h *HistoryChange) {
 	}
 }
 
-// inTransit reports whether a service is being restarted, moved or evacuated. No start precedes
-// a fencing, so the loss of any node prolongs its outage, which is unplanned from then on.
+// inTransit reports whether a service is being restarted, moved or evacuated. If its start has
+// to wait for the fencing of a lost node, the outage is unplanned from then on.
 func (c *chronicler) inTransit(v *Service) bool {
 	if c.s.FormatInUse() < FormatInterruptions || v == nil || v.Stopped || c.s.Stop != nil {
 		return false
@@ -126,12 +126,12 @@ func (c *chronicler) inTransit(v *Service) bool {
 		evacuated && slices.ContainsFunc(c.before.Grants, func(g Grant) bool { return c.s.Agreed().ServiceOf(g.Resource) == v })
 }
 
-// unfencedLoss returns the outage caused by waiting for a lost node, or nil if there is no such
-// node. A fencing on request is no loss.
-func (c *chronicler) unfencedLoss() *Span {
+// unfencedLoss returns the outage of a service in transit that has to wait for a lost node, or nil
+// if there is no such node. A fencing on request is no loss.
+func (c *chronicler) unfencedLoss(v *Service) *Span {
 	for i := range c.s.Members {
 		m := &c.s.Members[i]
-		if m.State != NodeLost {
+		if m.State != NodeLost || c.Service(v).Now().State != SpanPlanned || !c.inTransit(v) || !c.s.holdsUp(m, v) {
 			continue
 		}
 		if f := c.s.OpenFencing(m.Name); f == nil || f.Requested == "" {

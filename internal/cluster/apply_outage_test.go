@@ -17,7 +17,7 @@ func (w *world) webNow() string {
 	return now.State + ": " + now.Why
 }
 
-func TestAnyLossMakesAPlannedOutageUnplanned(t *testing.T) {
+func TestALossMakesAPlannedOutageUnplanned(t *testing.T) {
 	a, c := inc("a", 1, "b1"), inc("c", 1, "b1")
 	standby := func(w *world) {
 		config := w.s.Config
@@ -32,6 +32,7 @@ func TestAnyLossMakesAPlannedOutageUnplanned(t *testing.T) {
 		"restart":      {FormatInterruptions, func(w *world) { w.ok(restartOf("web")) }, "unplanned: c was lost"},
 		"move":         {FormatInterruptions, func(w *world) { w.ok(Command{Move: &Move{Resource: "web", Node: "b"}}) }, "unplanned: c was lost"},
 		"standby":      {FormatInterruptions, standby, "unplanned: c was lost"},
+		"uninvolved":   {FormatInterruptions, func(w *world) { w.ok(result(c, 1, "web", "monitor", CodeNotRunning)); w.ok(restartOf("web")) }, "planned: a restart by anna"},
 		"no start due": {FormatInterruptions, func(*world) {}, "planned: " + Reconfigured},
 		"older format": {FormatInterruptions - 1, func(w *world) { w.ok(restartOf("web")) }, "planned: a restart by anna"},
 	} {

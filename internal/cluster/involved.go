@@ -53,6 +53,12 @@ func (s *State) involved(m *Member) (ids []string, ok bool) {
 	return ids, m.Reported && !seen[""] && ties[""] == nil
 }
 
+// holdsUp tells whether the start of a service waits for the fencing of a member, if that is lost.
+func (s *State) holdsUp(m *Member, v *Service) bool {
+	ids, ok := s.involved(m)
+	return !ok || slices.Contains(ids, v.ID) || slices.ContainsFunc(v.Parts, func(id string) bool { return m.HistoryOf(id) == nil })
+}
+
 // TestedAttribute is the transient attribute that names the resource which an administrator tests
 // on a node. Such a start has no grant, and is in no history until the probe that follows.
 const TestedAttribute = "#tested"
