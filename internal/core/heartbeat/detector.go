@@ -409,7 +409,7 @@ func (d *Detector) Peer(now time.Duration, name string) (v View, ok bool) {
 	if x := d.byName[name]; x != nil {
 		return d.view(now, x), true
 	}
-	return View{Node: name, Reason: "never heard"}, false
+	return View{Node: name, Reason: "no heartbeat since this daemon started"}, false
 }
 
 func (d *Detector) view(now time.Duration, x *peer) View {
