@@ -334,10 +334,10 @@ func (r *Runner) perform(ctx context.Context, op event.Operation, record *record
 	result := r.carryOut(ctx, op, record)
 	// Secrets go first: what is cut out of a text could hold a half of one.
 	reason, output := said.Without(secrets, said.Plain(result.Reason)), said.Without(secrets, said.Plain(result.Output))
-	if result.Reason = said.Why(reason, ""); explains(op, result) && !record.watched {
+	if result.Reason = said.Why(reason, ""); explains(op, result) && !record.Test {
 		result.Reason = said.Why(reason, output)
 	}
-	if result.Output = output; !record.watched {
+	if result.Output = output; !record.Test {
 		result.Output = cut(output, maxOutput)
 	}
 	return result

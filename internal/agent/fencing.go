@@ -203,7 +203,7 @@ func (r *Runner) runDevice(ctx context.Context, op event.Operation, rec *record)
 		}
 		return event.Result{}
 	case "monitor":
-		if tried := rec.watched && op.Interval > 0; !started && !tried { // any node may try whether it reaches the device
+		if tried := rec.Test && op.Interval > 0; !started && !tried { // any node may try whether it reaches the device
 			return event.Result{Code: cluster.CodeNotRunning}
 		}
 		if op.Interval == 0 {

@@ -110,7 +110,7 @@ func (r *Runner) awaitOrphan(ctx context.Context, rec *record, p *spawn.Process,
 func (rec *record) repeatable() bool {
 	switch op := rec.Operation; op.Action {
 	case "start", "stop", "promote", "demote", "reload", "reload-agent", "monitor":
-		return op.Interval == 0 && bootClock() < rec.Deadline // the leader orders a recurring monitor again
+		return op.Interval == 0 && !rec.Test && bootClock() < rec.Deadline // the leader orders a recurring monitor again
 	}
 	return false
 }

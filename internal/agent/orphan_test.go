@@ -5,6 +5,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -121,5 +122,14 @@ func TestAReloadCompletesABuiltInOperation(t *testing.T) {
 				t.Errorf("result %+v after the starts %q", r, f.file("starts"))
 			}
 		})
+	}
+}
+
+func TestATestIsNotRepeated(t *testing.T) {
+	for _, test := range []bool{false, true} {
+		rec := record{Operation: &event.Operation{Action: "start"}, Deadline: bootClock() + time.Hour, Test: test}
+		if rec.repeatable() == test {
+			t.Errorf("a test: %t, repeated: %t", test, !test)
+		}
 	}
 }

@@ -133,7 +133,7 @@ func (r *Runner) runOCF(ctx context.Context, op event.Operation, rec *record) ev
 		return notInstalled(err)
 	}
 	host, args := r.ocfHost(), []string{path, op.Action}
-	host.Syslog = host.Syslog && !rec.watched
+	host.Syslog = host.Syslog && !rec.Test
 	if rec.traced {
 		args = traceCommand(args)
 	}
@@ -150,7 +150,7 @@ func (r *Runner) runOCF(ctx context.Context, op event.Operation, rec *record) ev
 		return closedBy(ctx, notRun(err))
 	}
 	reason, rest := ocf.Output(e.output)
-	if reason != "" && !rec.watched { // it has said itself what people should know
+	if reason != "" && !rec.Test { // it has said itself what people should know
 		rest = ""
 	}
 	return e.result(e.exit.Code, reason, rest)

@@ -25,9 +25,10 @@ type record struct {
 	Process   *spawn.ID        `json:"process,omitempty"`  // nil: nothing outside the daemon
 	Deadline  time.Duration    `json:"deadline,omitempty"` // on the boot-time clock; that of the operation's time-out
 	Begun     time.Duration    `json:"begun,omitempty"`    // on the same clock
+	Test      bool             `json:"test,omitempty"`     // an administrator has asked for it, without a grant, and reads its output
 
-	watched, traced bool    // a person reads its output, and wants each command in it
-	ended           *ending // of the program that the previous daemon started for it
+	traced bool    // with each command in it
+	ended  *ending // of the program that the previous daemon started for it
 }
 
 // inFlight returns the record of an operation that begins now.

@@ -22,7 +22,7 @@ func (r *Runner) Try(op event.Operation, trace bool) event.Result {
 	op = r.asStarted(op)
 	started := time.Now()
 	rec := r.inFlight(op)
-	rec.watched, rec.traced = true, trace
+	rec.Test, rec.traced = true, trace
 	var result event.Result
 	if err := errors.Join(r.noteActive(op), r.records.Put(op.ID, *rec)); err != nil {
 		result = notRun(err)

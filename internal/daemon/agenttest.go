@@ -50,25 +50,42 @@ func (d *Daemon) testAgent(ctx context.Context, by string, t *client.AgentTest) 
 		if err := d.announce(ctx, cluster.Event{Kind: "resource", Resource: t.Resource, Details: cluster.Ordered(by), Text: fmt.Sprintf("%s tests %s of %s on %s", by, t.Action, t.Resource, local.Node)}); err != nil {
 			return nil, err
 		}
-		mark := func(ctx context.Context, on bool) event.Reply {
-			change := &cluster.AttributeChange{Node: local.Node, Name: cluster.TestedAttribute, Value: t.Resource, Delete: !on}
-			return d.request(ctx, event.Request{Commands: []cluster.Command{{Attribute: change}}})
-		}
-		if reply := mark(ctx, true); reply.Err != nil {
+		if reply := d.markTested(ctx, t.Resource); reply.Err != nil {
 			return nil, reply.Err
 		}
-		// The cluster learns by a probe what came of it, also when whoever asked has gone.
-		defer func(ctx context.Context) {
-			if d.request(ctx, event.Request{By: by, Refresh: &cluster.HistoryForget{Node: local.Node, Resource: t.Resource}}).Err == nil {
-				mark(ctx, false)
-			}
-		}(context.WithoutCancel(ctx))
+		defer d.endTest(context.WithoutCancel(ctx), by, t.Resource) // also when whoever asked has gone
 	}
 	result := l.try(op, t.Trace)
 	if !result.OK {
 		result.Output += d.testJournal(ctx, state, t.Resource)
 	}
 	return result, nil
+}
+
+// markTested tells the cluster which resource is tested on this node; "": none.
+func (d *Daemon) markTested(ctx context.Context, resource string) event.Reply {
+	change := &cluster.AttributeChange{Node: d.settings.Node, Name: cluster.TestedAttribute, Value: resource, Delete: resource == ""}
+	return d.request(ctx, event.Request{Commands: []cluster.Command{{Attribute: change}}})
+}
+
+// endTest has the cluster learn by a probe what has come of a test.
+func (d *Daemon) endTest(ctx context.Context, by, resource string) {
+	reply := d.request(ctx, event.Request{By: by, Refresh: &cluster.HistoryForget{Node: d.settings.Node, Resource: resource}})
+	if reply.Err == nil || reply.Err.Kind == cluster.RefusedNotFound {
+		d.markTested(ctx, "")
+	}
+}
+
+// endInterruptedTest does that for a test which a restart of the daemon or a loss of quorum cut short.
+func (d *Daemon) endInterruptedTest(ctx context.Context) {
+	if !d.testing.TryLock() {
+		return
+	}
+	defer d.testing.Unlock()
+	state, _ := d.State()
+	if m := state.Member(d.settings.Node); m != nil && m.State == cluster.NodeOnline && m.Attribute(cluster.TestedAttribute) != "" {
+		d.endTest(ctx, "", m.Attribute(cluster.TestedAttribute))
+	}
 }
 
 // tryDevice finds out whether this host reaches a fence device.

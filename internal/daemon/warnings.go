@@ -97,10 +97,13 @@ func (l *life) tellTroubles() {
 				commands = append(commands, cluster.Command{Event: e})
 			}
 		}
+		limited, done := context.WithTimeout(ctx, tellTime)
 		if len(commands) > 0 {
-			limited, done := context.WithTimeout(ctx, tellTime)
 			l.d.Request(limited, event.Request{Commands: commands}) // else the next time
-			done()
 		}
+		if m := h.State.Member(h.Node); m != nil && m.Attribute(cluster.TestedAttribute) != "" {
+			l.d.endInterruptedTest(limited)
+		}
+		done()
 	}
 }

@@ -60,7 +60,7 @@ type record struct {
 	Log     string   `json:"log,omitempty"`    // the bounded log, "" if the user named one
 	Notify  string   `json:"notify,omitempty"` // the socket that the service tells how it does
 
-	Starting bool `json:"starting,omitempty"`  // it has not been ready yet
+	Ready    bool `json:"ready,omitempty"`     // it has been; older versions did not record that
 	NotifyFD int  `json:"notify_fd,omitempty"` // Notify, kept open across a reload because READY=1 is yet to come
 }
 

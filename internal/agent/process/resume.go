@@ -15,7 +15,7 @@ import (
 
 // resumeStart is the start of a process that runs already, but may not be ready yet.
 func (a *Agent) resumeStart(ctx context.Context, op event.Operation, c config, s *service, p *spawn.Process) event.Result {
-	if rec, _ := a.records.Get(op.Name); !rec.Starting {
+	if rec, _ := a.records.Get(op.Name); rec.Ready {
 		return event.Result{}
 	}
 	a.mu.Lock()

@@ -45,7 +45,7 @@ func (a *Agent) start(ctx context.Context, op event.Operation, c config) event.R
 		return failed(err)
 	}
 	defer log.Close()
-	rec := record{Starting: true}
+	var rec record
 	var notify *notifySocket
 	env := append(c.env(op.Name), spawn.RunVariable+"="+filepath.Dir(a.o.Run))
 	if c.readyNotify {
@@ -90,7 +90,7 @@ func (a *Agent) completeStart(ctx context.Context, op event.Operation, c config,
 		return a.startFailed(ctx, op, p, cmp.Or(rec.Log, c.log), err)
 	}
 	var result event.Result
-	if rec.Starting, rec.NotifyFD = err != nil, 0; rec.Starting {
+	if rec.Ready, rec.NotifyFD = err == nil, 0; !rec.Ready {
 		p.Forget()
 		rec.NotifyFD, result = notify.handOver(), failed(err)
 	}
