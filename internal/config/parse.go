@@ -2,7 +2,9 @@ package config
 
 import (
 	"bytes"
+	"fmt"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/hashicorp/hcl/v2"
@@ -33,8 +35,28 @@ func parse(parser *hclparse.Parser, s Source) (*hcl.File, hcl.Diagnostics) {
 		if d := unreadable(s); d != nil {
 			return nil, hcl.Diagnostics{d}
 		}
+		if d := unusualSpace(s, diags); d != nil {
+			return nil, hcl.Diagnostics{d}
+		}
 	}
 	return f, diags
+}
+
+// unusualSpace explains an error at a character that only looks like a space. Strings and comments
+// may contain such characters, so only the places of errors count.
+func unusualSpace(s Source, diags hcl.Diagnostics) *hcl.Diagnostic {
+	for _, d := range diags {
+		if d.Subject == nil {
+			continue
+		}
+		if r, _ := utf8.DecodeRune(d.Subject.SliceBytes(s.Text)); r != ' ' && unicode.Is(unicode.Zs, r) {
+			return &hcl.Diagnostic{
+				Severity: hcl.DiagError, Subject: d.Subject,
+				Summary: fmt.Sprintf("this is a special space (%U), as in text copied from a web page", r), Detail: "replace each with a normal space",
+			}
+		}
+	}
+	return nil
 }
 
 // unreadable says where a text is not UTF-8, or has a terminal's control codes.
