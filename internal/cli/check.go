@@ -81,8 +81,10 @@ docs/reference/problems.md. For what a further failure would do, run 'ha ready'.
 		s, err := statusWithHealth(ctx)
 		switch {
 		case err == nil:
-			if code := unknownCode(s, *ignore); code != "" {
-				return unknown(fmt.Sprintf("--ignore: there is no problem code %q; docs/reference/problems.md lists them", code))
+			for _, code := range *ignore {
+				if !isProblemCode(s, code) { // no error: 0.4 accepted any code
+					fmt.Fprintf(cmd.ErrOrStderr(), "warning: --ignore: there is no problem code %q; docs/reference/problems.md lists them\n", code)
+				}
 			}
 			return end(examine(s, *ignore))
 		case ctx.Err() != nil:
@@ -93,14 +95,9 @@ docs/reference/problems.md. For what a further failure would do, run 'ha ready'.
 	return cmd
 }
 
-// unknownCode returns a code that neither this version nor the daemon's status has.
-func unknownCode(s *client.Status, codes []string) string {
-	for _, code := range codes {
-		if !slices.Contains(health.Codes(), code) && !slices.ContainsFunc(s.Problems, func(p client.Warning) bool { return p.Code == code }) {
-			return code
-		}
-	}
-	return ""
+// isProblemCode reports whether this version or the daemon's status has a code.
+func isProblemCode(s *client.Status, code string) bool {
+	return slices.Contains(health.Codes(), code) || slices.ContainsFunc(s.Problems, func(p client.Warning) bool { return p.Code == code })
 }
 
 // line is the output of a plug-in, in which "|" begins the figures.

@@ -94,9 +94,21 @@ func TestADryRunWithoutQuorumSaysSo(t *testing.T) {
 	}
 }
 
-func TestCheckRefusesAnUnknownCode(t *testing.T) {
+func TestCheckAcceptsAnUnknownCode(t *testing.T) {
 	var c checkup
-	if exit := serveWorld(t, api.NewHandler(newWorld(t, "alpha", "beta"))).run(&c, "check", "--ignore", "stanby"); exit != checkUnknown {
+	if exit := serveWorld(t, api.NewHandler(newWorld(t, "alpha", "beta"))).run(&c, "check", "--ignore", "stanby"); exit != checkOK {
 		t.Errorf("exit code %d: %+v", exit, c)
+	}
+}
+
+func TestCommandsKeepWaitingWhileANodeJoins(t *testing.T) {
+	for state, want := range map[cluster.NodeState]bool{cluster.NodeOnline: true, cluster.NodeJoining: false} {
+		w := newWorld(t, "alpha", "beta", "gamma")
+		w.change(func(s *cluster.State) { s.Member("alpha").State = state })
+		var s client.Status
+		serveWorld(t, api.NewHandler(w)).run(&s, "status")
+		if got := nothingToDo(t.Context(), &s, named("site")(&s)); got != want {
+			t.Errorf("alpha is %v: nothing to do: %v", state, got)
+		}
 	}
 }

@@ -42,7 +42,7 @@ func settle(ctx context.Context, limit time.Duration, pick picker, done func(*cl
 		if time.Since(asked) < quietPause {
 			return false
 		}
-		if nothingToDo(ctx, r) {
+		if nothingToDo(ctx, s, r) {
 			quiet++
 		} else {
 			quiet = 0
@@ -80,7 +80,11 @@ func settleForGood(ctx context.Context, limit time.Duration, pick picker, done f
 }
 
 // nothingToDo tells whether the cluster would leave a resource as it is.
-func nothingToDo(ctx context.Context, r *client.Resource) bool {
+func nothingToDo(ctx context.Context, s *client.Status, r *client.Resource) bool {
+	// A plan leaves out what waits for a node that is joining, or whose daemon is restarting.
+	if slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.State == "pending" }) {
+		return false
+	}
 	v, err := connect().Config(ctx)
 	if err != nil {
 		return false
