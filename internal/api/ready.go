@@ -27,8 +27,9 @@ func (s *server) readiness(w http.ResponseWriter, r *http.Request) {
 
 // withVerdict adds the verdict to a forecast. host are the problems of the daemon's own host.
 func withVerdict(r *forecast.Result, host []client.Warning) *client.Readiness {
-	verdict := health.Of(r.View, host).Verdict(&health.Forecast{Report: &r.Report, Applies: r.Foreseen})
-	return &client.Readiness{Report: r.Report, Stale: r.Stale, Verdict: verdict}
+	judged := health.Of(r.View, host)
+	verdict := judged.Verdict(&health.Forecast{Report: &r.Report, Applies: r.Foreseen})
+	return &client.Readiness{Report: judged.Readiness(r.Report), Stale: r.Stale, Verdict: verdict}
 }
 
 // depthOf says how much a request has asked anew. A viewer has no fence device called.

@@ -84,6 +84,13 @@ func stray(w *world) {
 	w.report(&health.Host{Node: "gamma", State: w.state, Local: &event.Local{Quorate: true}, Strays: []health.Stray{{Resource: "b", Stop: "systemctl stop b"}}})
 }
 
+// fencing records a fencing that has ended after one call.
+func (w *world) fencing(node string, action cluster.FencingAction, result cluster.FencingResult) {
+	w.change(func(s *cluster.State) {
+		s.Fencings = append(slices.Clip(s.Fencings), cluster.Fencing{ID: 1, Target: life(node), Action: action, Result: result, Attempts: 1})
+	})
+}
+
 func crash(w *world, times int) {
 	for range times {
 		w.monitor("c", cluster.CodeOK, cluster.CodeNotRunning)
@@ -117,7 +124,7 @@ var situations = []situation{
 	{name: "a fail count outlives its history", cause: func(w *world) { w.attribute("beta", "fail-count-b#start_0", "INFINITY") },
 		grade: warning, problems: "failure", site: "degraded here", primary: true},
 	{name: "a service is up between two crashes", cause: func(w *world) { crash(w, 3) },
-		grade: critical, problems: "crash-loop failure", alerts: "crash-loop", site: "degraded here", primary: true},
+		grade: critical, problems: "crash-loop failure", alerts: "crash-loop", site: "degraded here", primary: true, unready: true},
 	{name: "the primary is degraded", cause: func(w *world) { w.monitor("pg", cluster.CodePromoted, cluster.CodeDegradedPromoted) },
 		grade: warning, problems: "degraded", alerts: "degraded", site: "ok here", primary: true},
 	{name: "no instance may be promoted", cause: func(w *world) {
@@ -126,6 +133,10 @@ var situations = []situation{
 		}
 		w.settle()
 	}, grade: outage, problems: "not-promoted service-down", alerts: "not-promoted service-down", site: "ok here", unready: true},
+	{name: "the only replica is on a node in maintenance", cause: func(w *world) {
+		w.add(`node "gamma" { maintenance = true }`)
+		w.add(ban("db", "alpha") + "\n" + ban("db", "beta"))
+	}, grade: outage, problems: "node-maintenance not-promoted service-down", alerts: "not-promoted service-down", site: "ok here", unready: true},
 	{name: "all resources are being probed", cause: func(w *world) { w.apply(cluster.Command{Forget: &cluster.HistoryForget{}}) },
 		grade: healthy, site: "ok here", primary: true},
 	{name: "a clone has only replicas", cause: func(w *world) {
@@ -178,19 +189,25 @@ var situations = []situation{
 	}, grade: warning, problems: "last-node standby", alerts: "last-node", site: "ok here", primary: true, unready: true},
 	{name: "all nodes are in standby", pair: true, cause: func(w *world) { w.add("node \"alpha\" { standby = true }\nnode \"beta\" { standby = true }") },
 		grade: outage, problems: "no-place service-down standby", alerts: "no-place service-down", site: "failing", unready: true},
+	{name: "the spare of two nodes is in maintenance", pair: true, cause: func(w *world) { w.add(`node "beta" { maintenance = true }`) },
+		grade: warning, problems: "last-node node-maintenance", alerts: "last-node", site: "ok here", primary: true, unready: true},
+	{name: "both nodes are in maintenance", pair: true, cause: func(w *world) { w.add("node \"alpha\" { maintenance = true }\nnode \"beta\" { maintenance = true }") },
+		grade: warning, problems: "node-maintenance unmanaged", site: "degraded here", primary: true, unready: true},
 	{name: "one of two nodes was shut down", pair: true, cause: func(w *world) { w.silence("beta", cluster.NodeOffline, cluster.HasLeft) },
 		grade: warning, problems: "last-node offline", alerts: "last-node", site: "ok here", primary: true, unready: true},
 	{name: "one of two nodes was fenced", pair: true, cause: func(w *world) { w.silence("beta", cluster.NodeFenced, "no heartbeat") },
 		grade: critical, problems: "last-node node-off", alerts: "last-node node-down", site: "ok here", primary: true, unready: true},
 	{name: "a spare is lost and not fenced", cause: func(w *world) { w.silence("gamma", cluster.NodeLost, "no heartbeat") },
 		grade: critical, problems: "node-lost resource", alerts: "node-down resource", site: "ok here", primary: true, unready: true},
+	{name: "a lost spare had failed to be unfenced", cause: func(w *world) {
+		w.silence("gamma", cluster.NodeLost, "no heartbeat")
+		w.fencing("gamma", cluster.FenceOn, cluster.FencingFailed)
+	}, grade: critical, problems: "node-lost resource", alerts: "node-down resource", site: "ok here", primary: true, unready: true},
 	{name: "the active node is lost and not fenced", cause: func(w *world) {
 		w.add(ban("site", "alpha") + "\n" + ban("site", "beta"))
 		w.silence("gamma", cluster.NodeLost, "no heartbeat")
 	}, grade: outage, problems: "node-lost resource service-down", alerts: "node-down resource service-down", site: "failing", primary: true, unready: true},
-	{name: "quorum is lost", cause: func(w *world) {
-		w.local.Quorate, w.local.Leader, w.local.Contact, w.local.Peers, w.local.Own = false, "", time.Hour, nil, []cluster.ResourceHistory{}
-	}, grade: outage, problems: "no-quorum", site: "unknown", unready: true},
+	{name: "quorum is lost", cause: (*world).loseQuorum, grade: outage, problems: "no-quorum", site: "unknown", unready: true},
 
 	{name: "fencing is disabled", cause: func(w *world) { w.extend(`cluster "web" {`, `fencing = false`) },
 		grade: critical, problems: "fencing-disabled", alerts: "fencing-disabled", site: "ok here", primary: true, unready: true},
@@ -201,7 +218,11 @@ var situations = []situation{
 	{name: "a spare's unit is masked", cause: func(w *world) {
 		w.report(&health.Host{Node: "gamma", State: w.state, Local: &event.Local{Quorate: true}, CannotStart: []health.Obstacle{{Resource: "b", Why: "b.service is masked"}}})
 	}, grade: warning, problems: "cannot-start", alerts: "cannot-start", site: "degraded here", primary: true},
-	{name: "a spare runs a second copy", cause: stray, grade: critical, problems: "stray-instance", alerts: "stray-instance", site: "degraded here", primary: true},
+	{name: "a spare runs a second copy", cause: stray, grade: critical, problems: "stray-instance", alerts: "stray-instance", site: "degraded here", primary: true, unready: true},
+	{name: "a spare runs a service that is stopped on request", cause: func(w *world) {
+		w.extend(`members = ["a", "b", "c"]`, `meta = { target_role = "stopped" }`)
+		stray(w)
+	}, grade: critical, problems: "stray-instance", alerts: "stray-instance", site: "degraded", primary: true, unready: true},
 	{name: "a spare with a second copy was shut down", cause: func(w *world) { stray(w); w.silence("gamma", cluster.NodeOffline, cluster.HasLeft) },
 		grade: warning, problems: "offline", site: "ok here", primary: true, unready: true},
 	{name: "the API certificate has expired", cause: func(w *world) {
@@ -433,6 +454,9 @@ func (o outputs) metrics(s *situation) {
 	missing := slices.DeleteFunc(labels(`ha_resource_wanted{resource="(\w+)"} 1`), func(id string) bool { return slices.Contains(up, id) })
 	if slices.Contains(labels(`ha_quorate (\d)`), "1") { // the alerting rules ignore other nodes
 		expectCodes(o.T, "service-down", labels(`ha_problem{code="service-down",object="(\w+)".*} 1`), strings.Join(missing, " "))
+	}
+	if strings.Contains(s.problems, "crash-loop") || strings.Contains(s.problems, "stray-instance") {
+		expectCodes(o.T, "ha_service_ready", labels(`ha_service_ready{service="(\w+)"} 1`), "db")
 	}
 	if strings.Contains(s.problems, "last-node") {
 		expectCodes(o.T, "ha_spare_nodes", labels(`ha_spare_nodes (\d+)`), "0")

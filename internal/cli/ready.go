@@ -24,7 +24,8 @@ that it would notice.
 Times come from the configuration and from what fencing, stopping and starting took the last time.
 One with "~" is partly a guess; 'ha drill' measures it.
 
-The exit code is 3 if a service is down or unmanaged, or would stay down after one failure.`,
+The exit code is 3 if a service is down, unmanaged or in a crash loop, has a stray instance, or
+would stay down after one failure.`,
 		Example: `  ha ready
   ha ready site
   ha ready --pairs

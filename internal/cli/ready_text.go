@@ -259,6 +259,9 @@ func (p readyText) scenario(s *readiness.Scenario, service string) {
 // service shows a readiness that was narrowed to one service.
 func (p readyText) service(r *client.Readiness) {
 	s := &r.Services[0]
+	if s.Problem != "" && r.Unknown == "" {
+		fmt.Fprintln(p.out, p.warn(s.Problem))
+	}
 	switch {
 	case r.Unknown != "":
 		p.overview(r)

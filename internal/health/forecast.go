@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -121,8 +122,29 @@ func QuorumRisk(s *readiness.Scenario) []client.Trouble {
 	return troubles(kindOf(NoQuorum).own([]problem{{text: s.Then}}))
 }
 
-// Ready reports whether every service that is not stopped on request runs, is managed, and would
-// recover from any single failure. Otherwise 'ha ready' exits with 3.
+// Readiness returns a forecast in which no service is ready that has a problem which rules that out.
+func (r *Report) Readiness(forecast readiness.Report) readiness.Report {
+	worst := map[string]string{}
+	for i, p := range r.problems {
+		if p.has(unready) {
+			for _, service := range r.servicesOf(i) {
+				worst[service] = cmp.Or(worst[service], p.text)
+			}
+		}
+	}
+	forecast.Services = slices.Clone(forecast.Services)
+	for i := range forecast.Services {
+		x := &forecast.Services[i]
+		x.Problem = worst[x.ID]
+		x.Ready = x.Ready && x.Problem == ""
+	}
+	return forecast
+}
+
+// Ready reports whether every service is either ready, or stopped on request and without a stray
+// instance. Otherwise 'ha ready' exits with 3.
 func Ready(r *readiness.Report) bool {
-	return r.Unknown == "" && !slices.ContainsFunc(r.Services, func(x readiness.Service) bool { return !x.Ready && x.State != readiness.Stopped })
+	return r.Unknown == "" && !slices.ContainsFunc(r.Services, func(x readiness.Service) bool {
+		return x.Problem != "" || !x.Ready && x.State != readiness.Stopped
+	})
 }

@@ -73,6 +73,8 @@ const (
 	silent
 	// quietWarning: it causes an alert only if it is critical.
 	quietWarning
+	// unready: the service is not ready, because forecasts assume that it runs once and stays up.
+	unready
 )
 
 func (k *kind) has(f flags) bool { return k.flags&f != 0 }
@@ -197,12 +199,8 @@ func (r *Report) Status() *client.Status {
 	s.Level, s.Problems, s.Warnings = r.Level, r.Problems, nil
 	worst := map[string]client.Level{}
 	for i, w := range r.Problems {
-		worst[w.Service] = cmp.Or(worst[w.Service], w.Level)
-		if r.problems[i].has(shared) {
-			for _, id := range reportedResources(r.facts.State, w) {
-				service := r.facts.serviceOf(id)
-				worst[service] = cmp.Or(worst[service], w.Level)
-			}
+		for _, service := range r.servicesOf(i) {
+			worst[service] = cmp.Or(worst[service], w.Level)
 		}
 		if k := r.problems[i].kind; !k.has(tabled) {
 			w.Code, w.Alias = cmp.Or(k.aliases.warnings, k.code), ""
@@ -217,6 +215,20 @@ func (r *Report) Status() *client.Status {
 		}
 	}
 	return &s
+}
+
+// servicesOf returns the services that the i-th problem concerns.
+func (r *Report) servicesOf(i int) (services []string) {
+	w := r.Problems[i]
+	if w.Service != "" {
+		services = append(services, w.Service)
+	}
+	if r.problems[i].has(shared) {
+		for _, id := range reportedResources(r.facts.State, w) {
+			services = append(services, r.facts.serviceOf(id))
+		}
+	}
+	return services
 }
 
 // Critical reports whether one of the problems needs action now. That is CRITICAL for 'ha check',

@@ -34,13 +34,9 @@ func findLostNodes(f *facts) []problem {
 	})
 }
 
-func (f *facts) voters() (n int) {
-	for i := range f.State.Members {
-		if f.State.Members[i].Voter {
-			n++
-		}
-	}
-	return n
+func (f *facts) voters() int {
+	all, _ := f.Voters()
+	return len(all)
 }
 
 // fencingDelay is how long after a suspect's deadline its fencing may still be expected: a new

@@ -111,8 +111,11 @@ type places struct {
 }
 
 func (f *facts) places() (p places) {
+	var inMaintenance []string
 	for i := range f.State.Members {
 		switch m, n := &f.State.Members[i], &f.Nodes[i]; {
+		case status.Usable(n):
+			p.usable = append(p.usable, n.Name)
 		case n.Witness:
 		case n.State != "online" && !status.RestartsAsUsual(n):
 			p.missing, p.remedies = append(p.missing, n.Name+" is "+n.State), append(p.remedies, "start "+n.Name)
@@ -123,8 +126,16 @@ func (f *facts) places() (p places) {
 			p.missing, p.remedies = append(p.missing, standby.text), append(p.remedies, standby.fix.Command)
 			p.fix, p.unplanned = cmp.Or(p.fix, standby.fix), p.unplanned || f.StandbyByFailure(n.Name)
 		default:
-			p.usable = append(p.usable, n.Name)
+			inMaintenance = append(inMaintenance, n.Name)
 		}
+	}
+	if p.usable == nil { // services keep running on nodes in maintenance, so that is no outage
+		p.usable = inMaintenance
+		return p
+	}
+	for _, node := range inMaintenance {
+		fix := readiness.MendHold(cluster.Hold{Kind: cluster.HoldMaintenance, Node: node})
+		p.missing, p.remedies, p.fix = append(p.missing, node+" is in maintenance"), append(p.remedies, fix.Command), cmp.Or(p.fix, fix)
 	}
 	return p
 }
@@ -171,15 +182,9 @@ func findStalledDisks(f *facts) (out []problem) {
 
 // ifStallLasts describes what the cluster does about a state disk that stays stalled (SAFETY.md 9).
 func (f *facts) ifStallLasts(node string) string {
-	voters, writing := 0, []string(nil)
-	for _, n := range f.Nodes {
-		if n.Voter {
-			voters++
-			if peer := f.Peer(n.Name); peer.Reachable && !peer.Disk.Stalled() {
-				writing = append(writing, n.Name)
-			}
-		}
-	}
+	all, _ := f.Voters()
+	voters := len(all)
+	writing := slices.DeleteFunc(all, func(name string) bool { peer := f.Peer(name); return !peer.Reachable || peer.Disk.Stalled() })
 	switch {
 	case 2*len(writing) > voters && f.Member(node).Witness:
 		return "it runs no services, but its vote is missing while the stall lasts"

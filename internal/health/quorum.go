@@ -98,16 +98,8 @@ func (f *facts) givenUp() (names []string) {
 }
 
 func (f *facts) quorumHint() string {
-	var missing []string
-	voters := 0
-	for _, n := range f.Nodes {
-		if n.Voter {
-			voters++
-		}
-		if n.Voter && !n.Reachable {
-			missing = append(missing, n.Name)
-		}
-	}
+	all, missing := f.Voters()
+	voters := len(all)
 	s, self := f.State, f.State.Member(f.Node)
 	switch {
 	case f.Local.Forked != "":

@@ -81,27 +81,15 @@ func (s *scrape) nodes() {
 			up(truth(k.Up), s.status.Node, n.Name, strconv.Itoa(k.Link+1))
 			loss(k.Loss, s.status.Node, n.Name, strconv.Itoa(k.Link+1))
 		}
-		if n.State == "online" && !n.Standby && !n.Maintenance && !s.state.IsWitness(s.state.Member(n.Name)) {
+		if status.Usable(&n) {
 			places++
 		}
 	}
 	s.gauge("ha_spare_nodes", "How many nodes that may run services can be lost before none is left.")(float64(max(places-1, 0)))
-	all, heard := s.voters()
+	all, silent := s.view.Voters()
 	voters := s.gauge("ha_voters", "How many voters this node hears (heard), itself included, and does not hear (silent).", "state")
-	voters(float64(heard), "heard")
-	voters(float64(all-heard), "silent")
-}
-
-func (s *scrape) voters() (all, heard int) {
-	for _, n := range s.status.Nodes {
-		if n.Voter {
-			all++
-		}
-		if n.Voter && n.Reachable {
-			heard++
-		}
-	}
-	return all, heard
+	voters(float64(len(all)-len(silent)), "heard")
+	voters(float64(len(silent)), "silent")
 }
 
 func (s *scrape) alerts() {

@@ -106,7 +106,8 @@ func (s *scrape) pacemakerResources() {
 
 func (s *scrape) corosync() {
 	s.gauge("ha_cluster_corosync_quorate", "Whether this node has quorum.")(truth(s.status.Quorate))
-	all, heard := s.voters()
+	voters, silent := s.view.Voters()
+	all, heard := len(voters), len(voters)-len(silent)
 	votes := s.gauge("ha_cluster_corosync_quorum_votes", "The votes that there are, that are heard, and that quorum takes.", "type")
 	for name, n := range map[string]int{"expected_votes": all, "highest_expected": all, "total_votes": heard, "quorum": all/2 + 1} {
 		votes(float64(n), name)

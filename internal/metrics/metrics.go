@@ -58,7 +58,8 @@ func (*collector) Describe(chan<- *prometheus.Desc) {}
 func (c *collector) Collect(out chan<- prometheus.Metric) {
 	view := c.source.View()
 	state, local := view.State, view.Local
-	status := health.Of(view, c.source.Warnings()).Status()
+	judged := health.Of(view, c.source.Warnings())
+	status := judged.Status()
 	s := &scrape{out: out, state: state, local: local, status: status, view: view, options: state.Config.At(status.Time)}
 	s.daemon(c.source.Vitals())
 	s.cluster()
@@ -67,7 +68,7 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	s.resources()
 	s.operations()
 	s.alerts()
-	s.readiness(&c.source.Forecaster().Current(context.Background(), false).Report)
+	s.readiness(judged.Readiness(c.source.Forecaster().Current(context.Background(), false).Report))
 	s.availability()
 	s.exporter()
 	c.totals.collect(state, out)

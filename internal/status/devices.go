@@ -73,7 +73,8 @@ func Devices(s *cluster.State) []client.Device {
 func (v *View) noteFailedFencings() {
 	for _, f := range slices.Concat(v.State.Fencings, v.Local.Calls) {
 		m := v.State.Member(f.Target.Node)
-		if m == nil || m.Incarnation != f.Target || v.Member(m.Name).State != "unclean" || f.Result != cluster.FencingFailed || f.Attempts == 0 || f.Void {
+		if m == nil || m.Incarnation != f.Target || v.Member(m.Name).State != "unclean" || f.Result != cluster.FencingFailed ||
+			f.Action == cluster.FenceOn || f.Attempts == 0 || f.Void {
 			continue
 		}
 		for i := range v.Devices {

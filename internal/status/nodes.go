@@ -53,6 +53,23 @@ func (v *View) StandbyByFailure(node string) bool { return v.survey.standbyByFai
 // manages nothing there meanwhile.
 func (v *View) NeedsFencing(node string) bool { return v.survey.unclean[node] }
 
+// Usable reports whether the cluster can start services on a node, if need be after a daemon restart.
+func Usable(n *client.Node) bool {
+	return (n.State == "online" || RestartsAsUsual(n)) && !n.Standby && !n.Maintenance && !n.Witness
+}
+
+// Voters returns the voters, and those of them that the answering node does not reach.
+func (v *View) Voters() (all, silent []string) {
+	for i := range v.Nodes {
+		if n := &v.Nodes[i]; n.Voter {
+			if all = append(all, n.Name); !n.Reachable {
+				silent = append(silent, n.Name)
+			}
+		}
+	}
+	return all, silent
+}
+
 // StalledDisks returns the members whose state disk is stalled or has failed.
 func (v *View) StalledDisks() (nodes []string) {
 	for i := range v.State.Members {

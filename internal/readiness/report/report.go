@@ -44,6 +44,8 @@ type Service struct {
 	// Ready: it serves, and comes back by itself after any single failure but that of a whole
 	// network, from which no fail-over helps.
 	Ready bool `json:"ready"`
+	// Problem is a present problem, such as a crash loop, that keeps it from being ready.
+	Problem string `json:"problem,omitempty"`
 	// Stuck says why a service that is away does not come back by itself, or why clients may
 	// not reach one that serves.
 	Stuck *Effect `json:"stuck,omitempty"`

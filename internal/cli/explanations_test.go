@@ -1,0 +1,65 @@
+package cli
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+)
+
+// loseQuorum leaves alpha alone, and running nothing.
+func (w *world) loseQuorum() {
+	w.local.Quorate, w.local.Leader, w.local.Contact, w.local.Peers, w.local.Own = false, "", time.Hour, nil, []cluster.ResourceHistory{}
+}
+
+func TestExplanations(t *testing.T) {
+	rebooted := func(ago time.Duration) func(*world) {
+		return func(w *world) {
+			w.silence("beta", cluster.NodeFenced, "no heartbeat")
+			w.change(func(s *cluster.State) { s.Member("beta").Since = time.Now().Add(-ago) })
+			w.fencing("beta", cluster.FenceReboot, cluster.FencingOK)
+		}
+	}
+	failed := func(action cluster.FencingAction) func(*world) {
+		return func(w *world) {
+			w.silence("beta", cluster.NodeLost, "no heartbeat")
+			w.fencing("beta", action, cluster.FencingFailed)
+		}
+	}
+	for _, tt := range []struct {
+		name, command string
+		cause         func(*world)
+		want, not     string
+	}{
+		{"services ended without quorum", "status", (*world).loseQuorum, "no longer run here", "has stopped"},
+		{"services are down while the peer is suspect", "status", func(w *world) { w.loseQuorum(); w.local.Suspect = "beta" }, "stay down until then", "needs no action"},
+		{"the peer went on alone", "status", func(w *world) {
+			w.loseQuorum()
+			w.change(func(s *cluster.State) { s.Member("alpha").Voter = false })
+		}, "may have a newer state than this node, even if it has no power", "all voters are heard"},
+		{"a node was just rebooted", "status", rebooted(time.Second), "beta should be rebooting", "has not come back"},
+		{"a reboot is overdue", "status", rebooted(time.Hour), "beta is off and has not come back", "rebooting"},
+		{"a fencing has failed", "fence devices", failed(cluster.FenceReboot), "the fencing of beta has failed", "unsafe"},
+		{"an unfencing has failed", "fence devices", failed(cluster.FenceOn), "power", "the fencing of beta"},
+		{"a service is in a crash loop", "ready site", func(w *world) { crash(w, 3) }, "c has crashed repeatedly on alpha", "is ready"},
+		{"a code is misspelled", "check --ignore stanby", func(*world) {}, `no problem code "stanby"`, "UNKNOWN"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			w := newWorld(t, "alpha", "beta")
+			tt.cause(w)
+			var out bytes.Buffer
+			args := append(strings.Fields(tt.command), "--root", serveWorld(t, api.NewHandler(w)).root)
+			cmd := newRoot(args...)
+			cmd.SetArgs(args)
+			cmd.SetOut(&out)
+			cmd.SetErr(&out)
+			err := cmd.Execute()
+			if text := strings.Join(strings.Fields(out.String()), " "); !strings.Contains(text, tt.want) || strings.Contains(text, tt.not) {
+				t.Errorf("want %q and not %q (%v):\n%s", tt.want, tt.not, err, &out)
+			}
+		})
+	}
+}
