@@ -114,6 +114,9 @@ func (f *facts) quorumHint() string {
 	if self != nil && !self.Voter && voters == 1 {
 		return "bring back " + missing[0] + ": it is the only voter, and may have a newer state than this node, even if it has no power now; if that is impossible, see 'ha quorum force --help'"
 	}
+	if self != nil && voters == 2 && self.Incarnation.Boot != f.Local.Incarnation.Boot {
+		return "bring back " + missing[0] + ": it may have continued alone while this node was down, so this node does not fence it; if that is impossible, see 'ha quorum force --help'"
+	}
 	whom := strings.Join(missing, " or ")
 	if needed := voters/2 + 1 - (voters - len(missing)); needed > 1 {
 		whom = fmt.Sprintf("%d of the voters %s", needed, strings.Join(missing, ", "))
