@@ -5,6 +5,9 @@ import (
 	"slices"
 )
 
+// StopByDaemons is who has asked for a stop that no command began. It is stored, so it must not change.
+const StopByDaemons = "all nodes, whose daemons were told to end"
+
 // ClusterStop is the stop of the whole cluster in good order: all resources stop, who votes
 // stays as it is, and then every daemon ends. It lasts until a majority has begun anew.
 type ClusterStop struct {

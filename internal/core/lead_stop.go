@@ -26,8 +26,11 @@ func (c *Core) leadStop() {
 		if c.state.FormatInUse() < cluster.FormatDetach && c.leftAlone() != nil {
 			c.lead.alone = c.now.Mono + c.detector.Times().Interval
 		} else {
-			c.want("stop", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopAsked, By: "all nodes, whose daemons were told to end"}})
+			c.want("stop", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopAsked, By: cluster.StopByDaemons}})
 		}
+	case c.state.Stop.By == cluster.StopByDaemons && c.raft.HasQuorum(c.stays):
+		// It did not end before those daemons were killed. The new ones were started to run services.
+		c.want("start", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopOver}})
 	case c.votesAreBack():
 		var detached []string
 		for i := range c.state.Members {
@@ -39,6 +42,15 @@ func (c *Core) leadStop() {
 			c.want("stopped", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopDone, Detached: detached}})
 		}
 	}
+}
+
+// stays tells whether a voter's daemon runs, and was not asked to stop.
+func (c *Core) stays(id uint64) bool {
+	if id == c.identity.RaftID {
+		return !c.leave.asked
+	}
+	v := c.peer(c.nodeOf(id))
+	return v.Reachable && !v.Packet.Leaving
 }
 
 // allLeave tells whether everyone who is up was asked to stop, and that is more than one.

@@ -235,3 +235,24 @@ func TestJoinsWhileItStops(t *testing.T) {
 		s.await(20, "they serve", s.goesOn)
 	})
 }
+
+// TestAllRebootBeforeTheyHaveStopped: a service hangs in its stop, so the init systems give up.
+// After the boot the cluster starts, instead of completing that stop.
+func TestAllRebootBeforeTheyHaveStopped(t *testing.T) {
+	for _, nodes := range []int{2, 3} {
+		play(t, oneService(nodes), func(s *stage) {
+			all := []int{1, 2, 3}[:nodes]
+			for _, n := range all {
+				s.agent = append(s.agent, agentTrouble{host: n - 1, action: "stop", fault: agentHangs, until: s.now + time.Minute})
+				s.leave(n)
+			}
+			s.await(5, "the cluster stops", func() bool { return s.leader() > 0 && s.agreedState().Stop != nil })
+			s.pass(1)
+			s.crash(all...)
+			s.agent = nil
+			s.boot(all...)
+			s.begin(all...)
+			s.await(30, "it serves again", func() bool { return s.goesOn() && s.agreedState().Stop == nil })
+		})
+	}
+}
