@@ -332,7 +332,8 @@ func (w *World) quiet(since time.Duration) bool {
 
 // awaitsFormerCall tells whether people have said that a lost life is over while a fence
 // device was being called for it, and its successor waits: a leader that was not the
-// one then admits it only when a call of the former one can last no longer.
+// one then admits it only when a call of the former one can last no longer. It
+// waits as long before it readmits a node whose fencing a former leader began (SAFETY.md 4).
 func (w *World) awaitsFormerCall() bool {
 	return slices.ContainsFunc(w.hosts, func(h *Host) bool {
 		if h.daemon == nil || h.daemon.state == nil {
@@ -341,6 +342,9 @@ func (w *World) awaitsFormerCall() bool {
 		s := h.daemon.state
 		return slices.ContainsFunc(s.Fencings, func(f cluster.Fencing) bool {
 			m := s.Member(f.Target.Node)
+			if h.leads() && f.Caller != h.name && f.Result == cluster.FencingFailed && !f.Void && m != nil && m.Incarnation == f.Target {
+				return m.State == cluster.NodeLost && f.Action != cluster.FenceOn
+			}
 			return f.Result == cluster.FencingConfirmed && f.Action != cluster.FenceOn && f.Caller != "" && m != nil && m.State == cluster.NodeFenced && m.Incarnation.Boot == f.Target.Boot
 		})
 	})

@@ -46,8 +46,9 @@ func (w *World) watchStatus() {
 }
 
 // summary changes whenever a host, a daemon or a service starts or ends, a node's view of the others
-// changes, or an operation history is erased.
+// changes, an operation history is erased, or the faults end.
 func (w *World) summary() (d digest) {
+	d.numbers(flag01(w.healed))
 	for _, what := range []string{"operation start", "operation stop", "operation promote", "operation demote", "migrated", "service died", "storage cut"} {
 		d.numbers(uint64(w.stats[what]))
 	}
@@ -239,7 +240,7 @@ func (w *World) falseLevel(v *status.View) []string {
 		return []string{"its health is ok without quorum"}
 	case level != client.LevelFailing && v.Quorate && down >= 0:
 		return []string{fmt.Sprintf("its health is %s, but %s does not serve", level, v.Services[down].ID)}
-	case level == client.LevelFailing && w.healed && w.well() == "":
+	case level == client.LevelFailing && w.healed && w.well() == "" && (v.Quorate || w.byName[v.Node].linked()):
 		return []string{"its health is failing, but all nodes are online and all services run"}
 	}
 	return nil
