@@ -2,8 +2,8 @@ package sim
 
 import (
 	"fmt"
-	"strings"
 	"slices"
+	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
