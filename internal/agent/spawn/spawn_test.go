@@ -93,6 +93,7 @@ func TestFind(t *testing.T) {
 	}
 	defer p.Kill()
 	wait(t, "sleep to begin", p.Begun)
+	p.Forget() // as before a reload: only one watcher can collect the exit status
 	found, err := Find(p.ID, p.Boot)
 	if err != nil || found == nil {
 		t.Fatalf("found %v, %v", found, err)
@@ -109,11 +110,7 @@ func TestFind(t *testing.T) {
 	if err := found.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	if e := p.Exit(); e.Signal != syscall.SIGTERM {
-		t.Errorf("child ended with %+v", e)
-	}
-	// Newer kernels tell even of a process that was not our child.
-	if e := found.Exit(); e.Known && e.Signal != syscall.SIGTERM {
+	if e := found.Exit(); e.Signal != syscall.SIGTERM {
 		t.Errorf("found process ended with %+v", e)
 	}
 	if gone, err := Find(p.ID, p.Boot); gone != nil || err != nil {
