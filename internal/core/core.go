@@ -221,6 +221,9 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 		taken = true
 	case event.ResourceNotice:
 		c.executor.Notice(now, e.Name, e.Reason)
+		if !c.quorate() { // no leader can order its monitor, and the status would show it as running
+			c.executor.ProbeUnmonitored(now, e.Name)
+		}
 	case event.FenceCalled:
 		c.fenceCalled(e)
 	case event.Scheduled:

@@ -273,6 +273,15 @@ func (x *Executor) Notice(now event.Time, name, reason string) {
 	x.next(now, r)
 }
 
+// ProbeUnmonitored checks an active resource that has no monitor here, and reports the result.
+func (x *Executor) ProbeUnmonitored(now event.Time, name string) {
+	r := x.resource(name, false)
+	if r != nil && (r.role == started || r.role == promoted) && len(r.recurring)+len(r.running)+len(r.queue) == 0 {
+		r.queue = append(r.queue, &job{kind: noticed, op: r.derive("monitor", 0)})
+		x.next(now, r)
+	}
+}
+
 // Tick runs what is due.
 func (x *Executor) Tick(now event.Time) {
 	for _, r := range x.resources {

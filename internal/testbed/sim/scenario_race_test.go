@@ -144,6 +144,24 @@ func TestAPartitionDuringAReload(t *testing.T) {
 	})
 }
 
+// TestADeathIsSeenBeforeTheFirstMonitor: contact ends during a start, so no monitor is ordered.
+func TestADeathIsSeenBeforeTheFirstMonitor(t *testing.T) {
+	play(t, noFencing(oneService(2)), func(s *stage) {
+		target := s.next(s.runs("r1"))
+		h := s.host(target)
+		s.holdNext("start", h)
+		s.wish(target, moveTo(h.name))
+		s.await(10, "the start begins", func() bool { return h.running("start") != nil })
+		s.cut(1, 2, 1)
+		s.pass(3)
+		s.release(h, "start")
+		s.pass(3)
+		h.agents.die("r1")
+		s.pass(30) // status is compared with the world
+		s.cut(1, 2, -1)
+	})
+}
+
 // TestABootedNodeOfTwoWaits: its peer has continued alone, acknowledged writes, and lost power.
 func TestABootedNodeOfTwoWaits(t *testing.T) {
 	perhaps(t, oneService(2), 2, func(s *stage) {

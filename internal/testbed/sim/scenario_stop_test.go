@@ -252,6 +252,7 @@ func TestAllRebootBeforeTheyHaveStopped(t *testing.T) {
 			s.agent = nil
 			s.boot(all...)
 			s.begin(all...)
+			s.never(5, "a new daemon ends", func() bool { return s.host(1).daemon == nil })
 			s.await(30, "it serves again", func() bool { return s.goesOn() && s.agreedState().Stop == nil })
 		})
 	}
