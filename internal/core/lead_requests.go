@@ -32,7 +32,8 @@ func (c *Core) leadRequests() {
 		if p.since == 0 {
 			p.since, p.sought = c.now.Mono, c.now.Mono
 		}
-		if p.wish.Confirm != "" && c.hearer(p.wish.Confirm) == "" && !c.searched(p.wish.Confirm, &p.sought) {
+		// Nothing can be proposed during a handover. If that succeeds, the next leader is asked.
+		if c.raft.Transferring() || p.wish.Confirm != "" && c.hearer(p.wish.Confirm) == "" && !c.searched(p.wish.Confirm, &p.sought) {
 			if c.now.Mono-p.since < requestTime {
 				c.requests.asked = append(c.requests.asked, p)
 			}

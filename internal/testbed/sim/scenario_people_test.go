@@ -175,3 +175,14 @@ func TestMonitoredAfterAFailedStop(t *testing.T) {
 		s.runs("r1")
 	})
 }
+
+// TestARequestDuringAHandover is carried out by the next leader.
+func TestARequestDuringAHandover(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		former := s.leader()
+		s.ask(s.host(former), event.Request{Transfer: &s.host(s.next(former)).name})
+		if r := s.wish(former, standby(s.host(former).name)); r.Err != nil {
+			t.Errorf("%v: %v", s, r.Err)
+		}
+	})
+}
