@@ -42,6 +42,7 @@ type sign struct {
 	asked   map[string]string // answers to the question that is open, by device; "": none yet
 	askedAt time.Duration
 	queries []event.FenceCall // of that question, not answered yet
+	rival   bool              // it had another history when it was last heard
 }
 
 // sure tells whether this node may decide, as far as its boot goes. A daemon that was
@@ -184,8 +185,12 @@ func (c *Core) powerOf(name string) string {
 func (c *Core) awaits(m *cluster.Member) string {
 	s, power := c.signOf(m.Name), c.powerOf(m.Name)
 	v, _ := c.detector.Peer(c.now.Mono, m.Name)
+	if v.Heard {
+		c.signAt(m.Name).rival = c.rivals(&v.Packet)
+	}
 	switch {
 	case v.Heard && !c.follows(&v.Packet): // it may lead, or people decide
+	case s.Sign == event.SignIdle && c.signAt(m.Name).rival: // it may take this node for idle, too
 	case c.boot.many && (v.Heard || !m.Off() || c.boot.off[m.Name]):
 		return "" // the leader will see to it
 	case c.boot.many && (power == "off" || s.Sign == event.SignRefuses || s.Sign == event.SignIdle || s.Sign == event.SignForeign && s.Cluster != c.state.Config.Name):
