@@ -113,7 +113,7 @@ func (p Policy) Turn(r Race) time.Duration {
 	return turn
 }
 
-// turn also tells whether that is the node's first turn, or none is needed.
+// turn also tells whether that is one of the opening turns, or none is needed.
 func (p Policy) turn(r Race) (turn time.Duration, opening bool) {
 	own, settled := p.patience(r.Evidence), p.settled(r.Evidence)
 	if r.Stalled && !r.Isolated {
@@ -143,7 +143,7 @@ func (p Policy) turn(r Race) (turn time.Duration, opening bool) {
 		round = max(round, r.PeerWaits+t.toLoser+t.toWinner)
 	}
 	turn = t.next(wins, max(round, own, r.Waited-lateness))
-	return turn, turn == t.next(wins, 0)
+	return turn, turn == t.next(wins, 0) || turn < LongestWait
 }
 
 // opening is when the winner begins at the latest. It would wait long for an idle peer, but
