@@ -42,7 +42,6 @@ type sign struct {
 	asked   map[string]string // answers to the question that is open, by device; "": none yet
 	askedAt time.Duration
 	queries []event.FenceCall // of that question, not answered yet
-	rival   bool              // it had another history when it was last heard
 }
 
 // sure tells whether this node may decide, as far as its boot goes. A daemon that was
@@ -185,15 +184,14 @@ func (c *Core) powerOf(name string) string {
 func (c *Core) awaits(m *cluster.Member) string {
 	s, power := c.signOf(m.Name), c.powerOf(m.Name)
 	v, _ := c.detector.Peer(c.now.Mono, m.Name)
-	if v.Heard {
-		c.signAt(m.Name).rival = c.rivals(&v.Packet)
-	}
+	idle := s.Sign == event.SignIdle && s.Lineage == c.identity.Lineage.ID // Raft keeps it from leading beside this node
+	apart := s.Sign == event.SignIdle && s.Lineage != "" && !idle
 	switch {
 	case v.Heard && !c.follows(&v.Packet): // it may lead, or people decide
-	case s.Sign == event.SignIdle && c.signAt(m.Name).rival: // it may take this node for idle, too
+	case !v.Heard && apart: // it may be about to lead, with the same members behind it
 	case c.boot.many && (v.Heard || !m.Off() || c.boot.off[m.Name]):
 		return "" // the leader will see to it
-	case c.boot.many && (power == "off" || s.Sign == event.SignRefuses || s.Sign == event.SignIdle || s.Sign == event.SignForeign && s.Cluster != c.state.Config.Name):
+	case c.boot.many && (power == "off" || s.Sign == event.SignRefuses || idle || s.Sign == event.SignForeign && s.Cluster != c.state.Config.Name):
 		return ""
 	case c.boot.many && s.Sign == event.SignNone && !c.canEnd(m.Name) && c.boot.signs[m.Name] != nil && c.boot.signs[m.Name].at > 0:
 		return "" // it was looked for: the log has to do
@@ -207,6 +205,8 @@ func (c *Core) awaits(m *cluster.Member) string {
 		return m.Name + " knows more than this node"
 	case v.Heard:
 		return m.Name + " does not hear this node"
+	case apart:
+		return m.Name + " is up with another history of this cluster, and its heartbeats do not arrive"
 	case s.Sign == event.SignOurs, s.Sign == event.SignIdle:
 		return m.Name + " is up, and its heartbeats do not arrive"
 	case s.Sign == event.SignRemoved:

@@ -44,7 +44,7 @@ func (c *Core) viewLocal() {
 		}
 	}
 	l := &event.Local{
-		Node: c.self.Node, Incarnation: c.self, Role: g.role, Term: g.term,
+		Node: c.self.Node, Incarnation: c.self, Role: g.role, Term: g.term, Lineage: c.identity.Lineage.ID,
 		Leader: g.leader, Quorate: g.quorate, Committed: c.raft.Commit(), InFlight: c.executor.InFlight(), Forked: g.forked, Awaited: c.boot.awaited, Removed: g.removed, Large: c.large(),
 		Disk: c.diskOf(c.self.Node), Calls: c.identity.Calls, Isolated: c.raft.Pair() && c.two.surveys.Isolated(),
 	}

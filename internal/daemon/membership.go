@@ -19,8 +19,9 @@ import (
 
 // membershipAnswer tells a node how things stand. Only who has quorum knows who is a member.
 type membershipAnswer struct {
-	Quorate bool `json:"quorate,omitempty"`
-	Removed bool `json:"removed,omitempty"` // who asks is no member any more
+	Quorate bool   `json:"quorate,omitempty"`
+	Removed bool   `json:"removed,omitempty"` // who asks is no member any more
+	Lineage string `json:"lineage,omitempty"` // a daemon of 0.4 does not say
 }
 
 // serveMembership answers a node that has lost sight of the cluster.
@@ -33,7 +34,7 @@ func (d *Daemon) serveMembership(conn *tls.Conn, peer string) {
 	state, local := d.State()
 	m := state.Member(peer)
 	gone := m == nil || d.allowed(peer, conn.ConnectionState().PeerCertificates[0]) != nil
-	if err := json.NewEncoder(conn).Encode(membershipAnswer{Quorate: local.Quorate, Removed: local.Quorate && gone}); err != nil {
+	if err := json.NewEncoder(conn).Encode(membershipAnswer{Quorate: local.Quorate, Removed: local.Quorate && gone, Lineage: local.Lineage}); err != nil {
 		d.log.Debug("a node was not told whether it is a member", "node", peer, "error", err)
 	}
 }
@@ -50,7 +51,7 @@ func (l *life) look(name string) {
 			if answer, ok := l.d.askMember(ctx, name, addresses); ok && answer.Removed {
 				found.Sign = event.SignRemoved
 			} else if ok && !answer.Quorate {
-				found.Sign = event.SignIdle
+				found.Sign, found.Lineage = event.SignIdle, answer.Lineage
 			}
 		}
 		if state, local := l.d.State(); found.Sign == event.SignForeign && found.Cluster == state.Config.Name && !local.Quorate {

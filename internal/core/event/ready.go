@@ -230,6 +230,7 @@ type Local struct {
 	Role        string // leader, follower, candidate, none
 	Leader      string // node name, "" none
 	Term        uint64
+	Lineage     string
 	Quorate     bool
 	Apart       time.Duration // by how much the leader's clock is ahead, as far as it is known
 	Contact     time.Duration // age of the last contact lease, on the boot clock; negative: this daemon never had one

@@ -26,7 +26,7 @@ type Looked struct {
 	Node    string
 	Sign    Sign
 	Cluster string // SignForeign: the name of that cluster
-	Lineage string // SignAsks: the history that it wants to take part in; "": any
+	Lineage string // SignAsks: the history that it wants to take part in, "": any; SignIdle: its own, "": unknown
 	Boot    string // SignAsks: in which it asks
 }
 

@@ -305,3 +305,35 @@ func TestWhoIsNotHeardHasNoQuorum(t *testing.T) {
 		s.host(3).filtered--
 	})
 }
+
+// TestTwoHistoriesReachTheSameThird: n1 and n2 have each gone on without the other, and boot. They
+// exchange no heartbeats, and each has just found the other without quorum when both reach n3.
+func TestTwoHistoriesReachTheSameThird(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		s.crash(3)
+		s.await(30, "two voters", func() bool { return s.voters() == 2 && s.served() })
+		s.pass(3)
+		s.crash(2)
+		s.await(30, "n1 goes on alone", func() bool { return s.alone(1) && s.owns(1) })
+		s.crash(1, 2, 3)
+		s.boot(2)
+		s.pass(12)
+		s.force(2)
+		s.await(40, "n2 goes on", s.goesOn)
+		s.crash(2)
+
+		s.host(1).filtered++
+		s.host(2).filtered++
+		s.boot(1, 2, 3)
+		s.pass(20)
+		s.cut(1, 2, 1)
+		s.host(1).filtered--
+		s.host(2).filtered--
+		s.never(2, "one of them leads", func() bool { return s.leader() > 0 })
+
+		s.crash(1)
+		s.cut(1, 2, -1)
+		s.await(60, "n2 serves", s.goesOn)
+		s.startAfresh(1)
+	})
+}

@@ -18,8 +18,10 @@ func (h *Host) look(at *Host) {
 		switch d := at.daemon; {
 		case d != nil && d.local != nil && d.local.Quorate && d.state != nil && d.state.Member(h.name) == nil:
 			e.Sign = event.SignRemoved
-		case d != nil && (d.local == nil || !d.local.Quorate):
+		case d != nil && d.local == nil:
 			e.Sign = event.SignIdle
+		case d != nil && !d.local.Quorate:
+			e.Sign, e.Lineage = event.SignIdle, d.local.Lineage
 		case d != nil || at.asks():
 			e.Sign = event.SignOurs
 		default:
