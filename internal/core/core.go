@@ -177,6 +177,10 @@ func (c *Core) restore() error {
 
 func (c *Core) encodeState() ([]byte, error) { return cluster.EncodeState(c.state) }
 
+func (c *Core) monitorIntervals() map[string]time.Duration {
+	return c.state.Config.At(c.now.Wall).MonitorIntervals(c.self.Node)
+}
+
 // times returns the detection times in force.
 func (c *Core) times() heartbeat.Times {
 	d := c.state.Config.Detection.Resolve()
@@ -221,9 +225,6 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 		taken = true
 	case event.ResourceNotice:
 		c.executor.Notice(now, e.Name, e.Reason)
-		if !c.quorate() { // no leader can order its monitor, and the status would show it as running
-			c.executor.ProbeUnmonitored(now, e.Name)
-		}
 	case event.FenceCalled:
 		c.fenceCalled(e)
 	case event.Scheduled:
@@ -284,6 +285,9 @@ func (c *Core) settle() {
 		}
 		c.keepContact()
 		c.executor.Tick(c.now)
+		if !c.quorate() {
+			c.executor.CheckUnmonitored(c.now, c.monitorIntervals)
+		}
 		c.takeExecutor()
 		c.keepWatchdog()
 		if !c.more() {

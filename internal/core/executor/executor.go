@@ -221,6 +221,7 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 	delete(x.inflight, result.ID)
 	r := run.resource
 	r.running = slices.DeleteFunc(r.running, func(o *running) bool { return o == run })
+	before := r.role
 	r.seen(x, run, result)
 	switch run.kind {
 	case orphaned, probing:
@@ -228,6 +229,10 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 		x.reportFound(now, run, result)
 	case repeating:
 		x.repeated(now, run, result)
+	case checking:
+		if r.role != before && !run.givenUp {
+			x.report(now, 0, run.op, result)
+		}
 	default:
 		x.report(now, run.order, run.op, result)
 	}
@@ -263,6 +268,7 @@ func (x *Executor) Notice(now event.Time, name, reason string) {
 		return
 	}
 	x.trace("looks at %s: %s", name, reason)
+	r.checkAt = max(now.Mono, 1)
 	for _, m := range r.recurring {
 		m.due = now.Mono
 		m.again = len(r.running) > 0
@@ -271,15 +277,6 @@ func (x *Executor) Notice(now event.Time, name, reason string) {
 		r.queue = append(r.queue, &job{kind: noticed, op: r.derive("monitor", 0)})
 	}
 	x.next(now, r)
-}
-
-// ProbeUnmonitored checks an active resource that has no monitor here, and reports the result.
-func (x *Executor) ProbeUnmonitored(now event.Time, name string) {
-	r := x.resource(name, false)
-	if r != nil && (r.role == started || r.role == promoted) && len(r.recurring)+len(r.running)+len(r.queue) == 0 {
-		r.queue = append(r.queue, &job{kind: noticed, op: r.derive("monitor", 0)})
-		x.next(now, r)
-	}
 }
 
 // Tick runs what is due.

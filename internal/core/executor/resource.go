@@ -38,6 +38,7 @@ type resource struct {
 	history   cluster.ResourceHistory
 	untold    *event.OrderResult // what others of its clone have to be told of, see Untold
 	toldAt    time.Duration      // when it was told of that itself; 0: not yet
+	checkAt   time.Duration      // when CheckUnmonitored looks at it next; 0: not planned
 }
 
 // kind is why an operation runs.
@@ -50,6 +51,7 @@ const (
 	orphaned       // begun by an earlier daemon
 	giving         // stopping because quorum was lost
 	noticed        // a look since what kept a start from beginning is over
+	checking       // in place of a monitor that no leader has ordered
 )
 
 // job is an operation that waits.

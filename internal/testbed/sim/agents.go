@@ -428,6 +428,14 @@ func (a *agents) die(name string) {
 	if a.active[name] == nil {
 		return
 	}
+	a.dieSilently(name)
+	a.plan(a.h.w.between(time.Millisecond, 5*time.Millisecond), func() {
+		a.h.daemonStep(event.ResourceNotice{Name: name, Reason: "process ended"})
+	})
+}
+
+// dieSilently ends a service of which only a monitor can tell, as with an OCF agent.
+func (a *agents) dieSilently(name string) {
 	w := a.h.w
 	w.count("service died")
 	w.note("%s: %s dies", a.h.name, name)
@@ -436,7 +444,4 @@ func (a *agents) die(name string) {
 		a.unnoticed[name] = true
 	}
 	a.deactivate(name)
-	a.plan(w.between(time.Millisecond, 5*time.Millisecond), func() {
-		a.h.daemonStep(event.ResourceNotice{Name: name, Reason: "process ended"})
-	})
 }

@@ -156,7 +156,21 @@ func TestADeathIsSeenBeforeTheFirstMonitor(t *testing.T) {
 		s.pass(3)
 		s.release(h, "start")
 		s.pass(3)
-		h.agents.die("r1")
+		h.agents.dieSilently("r1")
+		s.pass(30) // status is compared with the world
+		s.cut(1, 2, -1)
+	})
+}
+
+// TestADeathIsSeenAfterARestartWithoutQuorum: the monitors have ended with the former daemon.
+func TestADeathIsSeenAfterARestartWithoutQuorum(t *testing.T) {
+	play(t, noFencing(oneService(2)), func(s *stage) {
+		n := s.runs("r1")
+		s.cut(1, 2, 1)
+		s.pass(3)
+		s.restart(n, time.Second)
+		s.pass(25)
+		s.host(n).agents.dieSilently("r1")
 		s.pass(30) // status is compared with the world
 		s.cut(1, 2, -1)
 	})
