@@ -150,6 +150,9 @@ func (t *targets) of(d controller) []string {
 	if levels, inLevel := t.byLevel[d.id]; inLevel && d.needsLevel() {
 		return levels // Excludes keeps it from the other nodes
 	}
+	if d.settings.Check != settings.HostStatic && cableAgents[d.agent] != "" && len(t.unleveled) > 0 {
+		return slices.Collect(maps.Keys(t.nodes)) // nothing says which two of them the cable connects
+	}
 	if d.settings.Check != settings.HostStatic {
 		return slices.Concat(t.byLevel[d.id], t.unleveled)
 	}

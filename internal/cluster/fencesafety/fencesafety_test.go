@@ -128,3 +128,16 @@ func TestInstalledAgentsAreKnown(t *testing.T) {
 		}
 	}
 }
+
+// A cable without a host list is used for every node that has no fencing level.
+func TestACableWithoutHosts(t *testing.T) {
+	c := config("x fence_rcd_serial serial_port=/dev/ttyS0", "bmc fence_ipmilan ip=10.0.0.1 pcmk_host_list=b", "level a x")
+	members := []cluster.Member{{Name: "a"}, {Name: "b"}, {Name: "c"}}
+	if found := Check(c, members[:2]); len(found) > 0 || Excludes(c, &c.Resources[0], "b") {
+		t.Errorf("it does not fence both of two hosts: %v", found)
+	}
+	c.FencingLevels = append(c.FencingLevels, config("level b bmc").FencingLevels...)
+	if _, unsafe := Check(c, members)["x"]; !unsafe {
+		t.Error("it would be used for the third host")
+	}
+}
