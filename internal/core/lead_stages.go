@@ -108,7 +108,7 @@ func (c *Core) stageRecovered() {
 	if !f.settled {
 		return
 	}
-	held := slices.Sorted(maps.Keys(f.held))
+	held := slices.Collect(maps.Keys(f.held))
 	if slices.ContainsFunc(held, down) {
 		return
 	}
