@@ -76,8 +76,8 @@ func (p Policy) yields(r Race) bool {
 }
 
 // turns are the moments at which the two may begin: alternately, and each only when a call of the
-// other has taken effect. They follow from the committed state alone, so two calls do not overlap
-// however differently the nodes see the network.
+// other has taken effect. Given the same device time, both nodes compute the same turns however
+// differently they see the network.
 type turns struct {
 	first    time.Duration // the winner's
 	toLoser  time.Duration // from a turn of the winner to the next of the loser
@@ -143,7 +143,8 @@ func (p Policy) turn(r Race) (turn time.Duration, opening bool) {
 		round = max(round, r.PeerWaits+t.toLoser+t.toWinner)
 	}
 	turn = t.next(wins, max(round, own, r.Waited-lateness))
-	return turn, turn == t.next(wins, 0) || turn < LongestWait
+	// A peer that takes the device for slow calls at LongestWait: an opening turn is over by then.
+	return turn, turn == t.next(wins, 0) || turn+max(t.toLoser, t.toWinner) <= LongestWait
 }
 
 // opening is when the winner begins at the latest. It would wait long for an idle peer, but

@@ -106,6 +106,18 @@ func TestLaterTurnsDoNotRestOnAGuess(t *testing.T) {
 	}
 }
 
+// TestAnOpeningTurnEndsInTime: only the loser takes an unused device for fast, and misses its first turns.
+func TestAnOpeningTurnEndsInTime(t *testing.T) {
+	server, spare := Contender{Name: "b", Stake: serving}, Contender{Name: "a"}
+	slow := normal.Turn(Race{Self: server, Peer: spare, Evidence: Evidence{Device: usualDevice, Agreed: usualDevice}})
+	for waited := time.Duration(0); waited < 10*s; waited += 50 * ms {
+		at := normal.Turn(Race{Self: spare, Peer: server, Waited: waited, Evidence: Evidence{Stake: serving, Device: localDevice, Agreed: usualDevice}})
+		if (at - slow).Abs() <= localDevice+lateness {
+			t.Errorf("after %v it calls at %v, the other at %v", waited, at, slow)
+		}
+	}
+}
+
 func TestTurn(t *testing.T) {
 	server, spare := Contender{Name: "b", Stake: serving}, Contender{Name: "a"}
 	standby := Contender{Name: "a", Standby: true}
