@@ -50,8 +50,9 @@ func (c *Core) sure() bool {
 	return c.identity.Sure == c.self.Boot
 }
 
-func (c *Core) becomeSure() {
-	c.identity.Sure, c.disk.identity = c.self.Boot, true
+// becomeSure takes the right to decide. unheard is the peer whose lack of power had to do for that.
+func (c *Core) becomeSure(unheard string) {
+	c.identity.Sure, c.identity.Unheard, c.disk.identity = c.self.Boot, unheard, true
 	c.boot.awaited = nil
 }
 
@@ -64,10 +65,13 @@ func (c *Core) makeSure() {
 	if len(c.state.Members) == 0 {
 		return
 	}
+	if name := c.identity.Unheard; name != "" && c.peer(name).Reachable {
+		c.identity.Unheard, c.disk.identity = "", true
+	}
 	if c.leaderHeard() {
 		b.removed = ""
 		if !c.sure() && !c.raft.Leads() {
-			c.becomeSure() // who leads was sure
+			c.becomeSure("") // who leads was sure
 		}
 	}
 	if c.sure() || c.watch.narrow { // Who hears only a few waits for a leader.
@@ -95,10 +99,11 @@ func (c *Core) makeSure() {
 			silent = append(silent, m)
 		}
 	}
+	unheard := ""
 	if voted == 2 && met == 1 {
 		for _, m := range silent {
 			if m.Voted && c.powerOf(m.Name) == "off" {
-				met++
+				met, unheard = 2, m.Name
 			}
 		}
 	}
@@ -115,7 +120,7 @@ func (c *Core) makeSure() {
 		}
 	}
 	if b.many && len(b.awaited) == 0 {
-		c.becomeSure()
+		c.becomeSure(unheard)
 		return
 	}
 	c.look(silent)

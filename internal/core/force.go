@@ -140,7 +140,7 @@ func (c *Core) keepOrder() {
 			}
 		}
 		c.identity.Forced = &reason
-		c.becomeSure()
+		c.becomeSure("")
 		return
 	}
 	c.two.force = &forcing{reason: reason}

@@ -383,7 +383,8 @@ func (c *Core) tryForce() {
 		ID: fmt.Sprintf("%016x%016x", c.random.next(), c.random.next()), Parent: c.identity.Lineage.ID, Branch: branch,
 	}
 	c.identity.Peers = nil // positions in the former history
-	c.identity.Forced, c.identity.Sure = &f.reason, c.self.Boot
+	c.identity.Forced = &f.reason
+	c.becomeSure("")
 	start.ElectionTicks = c.electionTicks()
 	c.disk.forced = &start
 	c.trace("goes on alone: lineage %s from %d", c.identity.Lineage.ID[:8], branch)

@@ -147,6 +147,15 @@ func findAwaited(f *facts) (out []problem) {
 	return out
 }
 
+func findMayBeStale(f *facts) []problem {
+	peer := f.Local.Unheard
+	return when(f.Quorate && f.State.Member(peer) != nil, problem{
+		object: peer,
+		text:   fmt.Sprintf("%s has not reached %s since it booted: if quorum was forced on %s while %s was down, the configuration and data here are out of date", f.Node, peer, peer, f.Node),
+		hint:   fmt.Sprintf("switch %s on; if it is gone permanently: ha node remove %s", peer, peer),
+	})
+}
+
 func findClusterStop(f *facts) []problem {
 	if f.State.Stop == nil {
 		return nil

@@ -60,3 +60,20 @@ func TestNoQuorumRightAfterARestart(t *testing.T) {
 		}
 	}
 }
+
+func TestMayBeStale(t *testing.T) {
+	warns := func(members string, l event.Local) bool {
+		s := &cluster.State{}
+		for name := range strings.SplitSeq(members, "") {
+			s.Members = append(s.Members, cluster.Member{Name: name, State: cluster.NodeOnline})
+		}
+		return slices.ContainsFunc(warningsOf(s, &l), func(w client.Warning) bool { return w.Code == "may-be-stale" })
+	}
+	alone := event.Local{Node: "a", Quorate: true, Unheard: "b"}
+	if !warns("ab", alone) {
+		t.Error("no warning")
+	}
+	if warns("a", alone) || warns("ab", event.Local{Node: "a", Quorate: true}) {
+		t.Error("a warning about a node that was removed or heard")
+	}
+}

@@ -56,6 +56,8 @@ var table = []kind{
 		meaning: "Too few voters are reachable. A warning for the first 5 s of a daemon restart.", action: restoreQuorum},
 	{code: "awaits", severity: warning, find: findAwaited,
 		meaning: "This node has booted and waits for others.", action: restoreQuorum},
+	{code: "may-be-stale", severity: warning, find: findMayBeStale,
+		meaning: "One of two nodes has booted and serves without having reached the other, which has no power.", action: "Start the other node, or remove it."},
 	{code: "cluster-stops", severity: warning, find: findClusterStop,
 		meaning: "The whole cluster is being shut down.", action: "Start `ha` on the voters again."},
 

@@ -55,6 +55,9 @@ type Identity struct {
 	// Sure is the boot in which this node has reached whom it needs for the right to
 	// decide (SAFETY.md 7), or has heard a leader that had.
 	Sure string `json:"sure,omitempty"`
+	// Unheard is the only other member that has voted, if this node took that right because the
+	// member had no power, and has not heard it since. It may have a newer state.
+	Unheard string `json:"unheard,omitempty"`
 	// Pair is what the other of two voters has confirmed, for the next daemon of this boot (SAFETY.md 6).
 	Pair PairConfirmed `json:"pair,omitzero"`
 	// Calls are the fencings that this node began without a commit, until the log has them.
@@ -243,6 +246,7 @@ type Local struct {
 	Forked      string                    // why nothing is granted: a node is heard whose history and ours have parted; "" if not
 	Awaited     []Awaited                 // for whom this node waits since it booted, before it may lead
 	Removed     string                    // the member that says that this node was removed; "" if none does
+	Unheard     string                    // see Identity
 	Disk        Disk
 	Calls       []cluster.Fencing // that this node began without a commit, and that the log lacks
 	Isolated    bool              // it has lost the other of two voters, and does not reach the clients' network

@@ -337,3 +337,22 @@ func TestTwoHistoriesReachTheSameThird(t *testing.T) {
 		s.startAfresh(1)
 	})
 }
+
+// TestALoneBootMayBeStale: that n2 has no power does not show that it never went on without n1.
+func TestALoneBootMayBeStale(t *testing.T) {
+	play(t, shape(2), func(s *stage) {
+		unheard := func(want string) func() bool {
+			return func() bool { return s.alone(1) == (want != "") && s.goesOn() && s.host(1).daemon.local.Unheard == want }
+		}
+		s.crash(2)
+		s.await(30, "n1 goes on alone", func() bool { return s.alone(1) && s.owns(1) })
+		s.crash(1)
+		s.boot(1)
+		s.await(40, "n1 serves, and knows the doubt", unheard("n2"))
+		s.restart(1, time.Second)
+		s.pass(5)
+		s.await(20, "so does its next daemon", unheard("n2"))
+		s.boot(2)
+		s.await(40, "n2 ends the doubt", unheard(""))
+	})
+}
