@@ -8,6 +8,7 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 )
@@ -111,6 +112,9 @@ func (c *Core) elect() {
 	step := max(2*c.detector.Times().Interval, 20*time.Millisecond)
 	if e.due == 0 {
 		wait := time.Duration(c.rank()) * step
+		if c.wouldWait() {
+			wait += time.Duration(len(c.raft.Conf().GetVoters())) * step
+		}
 		if e.tries > 0 {
 			wait += step + c.random.upTo(step)
 		}
@@ -135,6 +139,14 @@ func (c *Core) elect() {
 	if err := c.raft.Campaign(); err != nil {
 		c.trace("campaign: %v", err)
 	}
+}
+
+// wouldWait tells whether this daemon, as the leader, would have to wait for a voter that an older
+// daemon knows to be lost. It then campaigns last.
+func (c *Core) wouldWait() bool {
+	return slices.ContainsFunc(c.state.Members, func(m cluster.Member) bool {
+		return m.Voter && m.Name != c.self.Node && !m.Off() && c.inFirstGrace(&m)
+	})
 }
 
 // votesCanBeWritten tells whether this node and a majority are not in the middle of a slow write.

@@ -19,6 +19,11 @@ const (
 // firstGrace is that time under the detection in force.
 func (c *Core) firstGrace() time.Duration { return max(startGrace, 10*c.detector.Times().Dead) }
 
+// inFirstGrace tells whether this daemon is too new to take a member for lost that it has never heard.
+func (c *Core) inFirstGrace(m *cluster.Member) bool {
+	return c.now.Mono-c.started < c.firstGrace() && c.peer(m.Name).Packet.Counter < m.Incarnation.Counter
+}
+
 // reviewMembers turns what heartbeats say into committed states (SAFETY.md 1).
 func (c *Core) reviewMembers() {
 	for i := range c.state.Members {
@@ -167,7 +172,7 @@ func (c *Core) reviewSilent(m *cluster.Member, v heartbeat.View) {
 	if c.detector.InDoubt(now) || c.restarts(m.Name) || v.New || c.tooSoon(&v) {
 		return
 	}
-	if v.Packet.Counter < m.Incarnation.Counter && now-c.started < c.firstGrace() {
+	if c.inFirstGrace(m) {
 		return
 	}
 	if c.handOver(m, v) {

@@ -321,3 +321,18 @@ func TestARequestedFencingTeachesTheDeviceTime(t *testing.T) {
 		}
 	})
 }
+
+// TestALeaderDiesDuringARestart: the new daemon never hears the old leader, and as the next leader
+// it would give that one the time for a restart.
+func TestALeaderDiesDuringARestart(t *testing.T) {
+	for _, offset := range []int{0, 1} {
+		play(t, shape(3), func(s *stage) {
+			leader := s.leader()
+			restarting := (leader+offset)%3 + 1
+			s.restart(restarting, time.Second)
+			s.crash(leader)
+			s.await(8, "the old leader is off", func() bool { return s.leader() > 0 && s.member(leader).Off() })
+			s.boot(leader)
+		})
+	}
+}
