@@ -36,12 +36,8 @@ func (s *State) LeftAlone(node string, now time.Time) *LeftAlone {
 	if here {
 		l.Undo = append(l.Undo, "ha node ready "+node)
 	}
-	var look func(path []*Resource)
-	look = func(path []*Resource) {
+	s.Config.eachPath(func(path []*Resource) {
 		r := path[len(path)-1]
-		for i := range r.Children {
-			look(append(slices.Clip(path), &r.Children[i]))
-		}
 		if held[r.ID] == nil {
 			return
 		}
@@ -61,10 +57,7 @@ func (s *State) LeftAlone(node string, now time.Time) *LeftAlone {
 		if everywhere || here || !says.Managed || says.Maintenance {
 			l.Instances = append(l.Instances, held[r.ID]...)
 		}
-	}
-	for i := range s.Config.Resources {
-		look([]*Resource{&s.Config.Resources[i]})
-	}
+	})
 	return l
 }
 

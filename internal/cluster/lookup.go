@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"slices"
 	"strings"
 
 	"linuxha/internal/settings"
@@ -102,4 +103,17 @@ func (c *Config) inMode(node, mode string) bool {
 func (s *State) Standby(node string) bool {
 	m := s.Member(node)
 	return s.Config.Standby(node) || m != nil && settings.IsTrue(m.Attribute("standby"))
+}
+
+// eachPath visits every resource after its members, with the path that leads to it from the top.
+func (c *Config) eachPath(visit func(path []*Resource)) {
+	var walk func(path []*Resource, resources []Resource)
+	walk = func(path []*Resource, resources []Resource) {
+		for i := range resources {
+			path := append(slices.Clip(path), &resources[i])
+			walk(path, resources[i].Children)
+			visit(path)
+		}
+	}
+	walk(nil, c.Resources)
 }

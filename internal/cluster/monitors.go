@@ -1,45 +1,43 @@
 package cluster
 
 import (
-	"slices"
 	"time"
 
 	"linuxha/internal/settings"
 )
 
-// MonitorIntervals returns the shortest interval of the enabled monitors of each primitive that
-// is monitored on a node. Maintenance suspends monitors.
-func (e *Evaluation) MonitorIntervals(node string) map[string]time.Duration {
-	intervals := map[string]time.Duration{}
+// Monitor is a recurring monitor operation.
+type Monitor struct{ Interval, Timeout time.Duration }
+
+// Monitors returns the most frequent enabled monitor of each primitive that is monitored on a
+// node. Maintenance suspends monitors.
+func (e *Evaluation) Monitors(node string) map[string]Monitor {
+	monitors := map[string]Monitor{}
 	if e.Cluster().Maintenance || e.config.inMode(node, "maintenance") {
-		return intervals
+		return monitors
 	}
-	var look func(path []*Resource)
-	look = func(path []*Resource) {
+	e.config.eachPath(func(path []*Resource) {
 		r := path[len(path)-1]
-		for i := range r.Children {
-			look(append(slices.Clip(path), &r.Children[i]))
+		if m := e.monitor(r); m.Interval > 0 && !e.Resource(path).Maintenance {
+			monitors[r.ID] = m
 		}
-		if every := e.monitorInterval(r); every > 0 && !e.Resource(path).Maintenance {
-			intervals[r.ID] = every
-		}
-	}
-	for i := range e.config.Resources {
-		look([]*Resource{&e.config.Resources[i]})
-	}
-	return intervals
+	})
+	return monitors
 }
 
-func (e *Evaluation) monitorInterval(r *Resource) (shortest time.Duration) {
+func (e *Evaluation) monitor(r *Resource) (m Monitor) {
 	for _, op := range e.references.OperationsOf(r) {
 		said := e.references.Operation(&op)
 		if said == nil || said.Name != "monitor" || !settings.ReadOperation(said.Attrs, nil).Enabled {
 			continue
 		}
 		every := time.Duration(settings.Milliseconds(said.Interval)) * time.Millisecond
-		if every > 0 && (shortest == 0 || every < shortest) {
-			shortest = every
+		if every > 0 && (m.Interval == 0 || every < m.Interval) {
+			m = Monitor{every, e.operation(r, said).Timeout}
 		}
 	}
-	return shortest
+	if m.Timeout <= 0 {
+		m.Timeout = settings.OperationTimeout
+	}
+	return m
 }

@@ -6,23 +6,23 @@ import (
 	"time"
 )
 
-func TestMonitorIntervals(t *testing.T) {
+func TestMonitors(t *testing.T) {
 	monitor := func(every string, attrs ...NVPair) Operation {
 		return Operation{Name: "monitor", Interval: every, Attrs: attrs}
 	}
 	maintenance := []AttrSet{{Pairs: []NVPair{{Name: "maintenance", Value: "true"}}}}
 	c := &Config{Resources: []Resource{
-		{ID: "db", Kind: Primitive, Operations: []Operation{monitor("0"), monitor("20s"), monitor("5s"), {Name: "start"}}},
+		{ID: "db", Kind: Primitive, Operations: []Operation{monitor("0"), monitor("20s"), monitor("5s", NVPair{Name: "timeout", Value: "2m"}), {Name: "start"}}},
 		{ID: "disabled", Kind: Primitive, Operations: []Operation{monitor("5s", NVPair{Name: "enabled", Value: "false"})}},
 		{ID: "site", Kind: Group, Children: []Resource{{ID: "web", Kind: Primitive, Operations: []Operation{monitor("1m")}}}},
 		{ID: "held", Kind: Group, Meta: maintenance, Children: []Resource{{ID: "mail", Kind: Primitive, Operations: []Operation{monitor("1s")}}}},
 	}}
-	want := map[string]time.Duration{"db": 5 * time.Second, "web": time.Minute}
-	if got := c.At(time.Time{}).MonitorIntervals("a"); !maps.Equal(got, want) {
+	want := map[string]Monitor{"db": {5 * time.Second, 2 * time.Minute}, "web": {time.Minute, 20 * time.Second}}
+	if got := c.At(time.Time{}).Monitors("a"); !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	c.Options = []AttrSet{{Pairs: []NVPair{{Name: "maintenance-mode", Value: "true"}}}}
-	if got := c.At(time.Time{}).MonitorIntervals("a"); len(got) > 0 {
+	if got := c.At(time.Time{}).Monitors("a"); len(got) > 0 {
 		t.Errorf("in maintenance: %v", got)
 	}
 }

@@ -177,8 +177,8 @@ func (c *Core) restore() error {
 
 func (c *Core) encodeState() ([]byte, error) { return cluster.EncodeState(c.state) }
 
-func (c *Core) monitorIntervals() map[string]time.Duration {
-	return c.state.Config.At(c.now.Wall).MonitorIntervals(c.self.Node)
+func (c *Core) monitors() map[string]cluster.Monitor {
+	return c.state.Config.At(c.now.Wall).Monitors(c.self.Node)
 }
 
 // times returns the detection times in force.
@@ -285,8 +285,10 @@ func (c *Core) settle() {
 		}
 		c.keepContact()
 		c.executor.Tick(c.now)
-		if !c.quorate() {
-			c.executor.CheckUnmonitored(c.now, c.monitorIntervals)
+		if c.quorate() {
+			c.executor.EndChecks()
+		} else {
+			c.executor.CheckUnmonitored(c.now, c.monitors)
 		}
 		c.takeExecutor()
 		c.keepWatchdog()

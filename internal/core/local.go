@@ -52,7 +52,7 @@ func (c *Core) viewLocal() {
 		l.Suspect = m.Name
 	}
 	if !g.quorate && c.executor.Knows() {
-		l.Own = append([]cluster.ResourceHistory{}, c.executor.History()...) // not nil
+		l.Own = append([]cluster.ResourceHistory{}, c.executor.Observed()...) // not nil
 	}
 	if !c.lead.active {
 		l.Apart = c.contact.apart

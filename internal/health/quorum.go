@@ -135,6 +135,8 @@ func findAwaited(f *facts) (out []problem) {
 			p.hint = "decide which history counts; on every node of the other one: systemctl stop ha, empty " + stateDirectory + ", systemctl start ha"
 		case a.Sign == event.SignRefuses:
 			p.hint = "start it there: systemctl start ha"
+		case a.Sign == event.SignIdle:
+			p.hint = fmt.Sprintf("let the heartbeats of %s pass the firewall, or stop ha there", a.Node)
 		case a.Sign == event.SignForeign:
 			p.hint = "if that cluster has taken the place of this one, empty " + stateDirectory + " and /etc/ha here, and let this host join"
 		case a.Sign == event.SignNone && a.Power == "on":

@@ -1,35 +1,86 @@
 package executor
 
 import (
-	"cmp"
 	"time"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
 
-// recheck is how often the configuration is read again for a resource that it does not monitor.
-const recheck = time.Minute
+// checks stand in for the monitors that only a leader can order. A node without quorum would
+// otherwise show a resource as running for ever if contact ended during its start, or if the
+// daemon has restarted since. What they find is for the status alone: the monitor that the next
+// leader orders finds it again, and its failure policy applies.
+type checks struct {
+	monitors map[string]cluster.Monitor      // by configured resource
+	due      map[string]time.Duration        // by name
+	found    map[string]cluster.HistoryEntry // by name, where it contradicts the history
+}
 
-// CheckUnmonitored stands in for the monitors that only a leader can order. A node without quorum
-// would otherwise report a resource as running for ever if contact ended during its start, or
-// if the daemon has restarted since. intervals returns those of the configuration, by resource.
-func (x *Executor) CheckUnmonitored(now event.Time, intervals func() map[string]time.Duration) {
+// CheckUnmonitored runs the checks that are due, until EndChecks. monitors is called once.
+func (x *Executor) CheckUnmonitored(now event.Time, monitors func() map[string]cluster.Monitor) {
 	if x.monitorsRest() {
 		return
 	}
-	var configured map[string]time.Duration
 	for _, r := range x.resources {
 		active := r.role >= started && r.last.Action != "migrate_to"
-		if !active || len(r.recurring)+len(r.running)+len(r.queue) > 0 || now.Mono < r.checkAt {
+		if !active || len(r.recurring)+len(r.running)+len(r.queue) > 0 {
 			continue
 		}
-		if configured == nil {
-			configured = intervals()
+		if x.checks == nil {
+			x.checks = &checks{monitors: monitors(), due: map[string]time.Duration{}, found: map[string]cluster.HistoryEntry{}}
 		}
-		every, due := configured[r.last.Resource], r.checkAt > 0
-		r.checkAt = now.Mono + cmp.Or(every, recheck)
-		if due && every > 0 {
-			x.run(now, r, &running{op: r.derive("monitor", 0), kind: checking})
+		m, configured := x.checks.monitors[r.last.Resource]
+		due, planned := x.checks.due[r.name]
+		if !configured || now.Mono < due {
+			continue
+		}
+		x.checks.due[r.name] = now.Mono + m.Interval
+		if planned { // not at once: a change of leader is over sooner
+			op := r.derive("monitor", 0)
+			op.Timeout, op.Params = m.Timeout, r.params
+			x.run(now, r, &running{op: op, kind: checking})
 		}
 	}
+}
+
+// EndChecks forgets them: there is a leader again.
+func (x *Executor) EndChecks() { x.checks = nil }
+
+// checkNow brings the check of a resource forward.
+func (x *Executor) checkNow(r *resource) {
+	if x.checks != nil {
+		x.checks.due[r.name] = 0
+	}
+}
+
+// noteCheck keeps the result of a check. That of any other operation is newer than the last check.
+func (x *Executor) noteCheck(now event.Time, run *running, result event.Result) {
+	if x.checks == nil || run.givenUp {
+		return
+	}
+	r := run.resource
+	delete(x.checks.found, r.name)
+	if run.kind != checking {
+		return
+	}
+	after := *r
+	if after.seen(x, run, result); after.role != r.role {
+		x.checks.found[r.name] = x.entry(now, run.op, result)
+	}
+}
+
+// Observed returns History with what the checks have found.
+func (x *Executor) Observed() []cluster.ResourceHistory {
+	all := x.History()
+	if x.checks == nil {
+		return all
+	}
+	for i := range all {
+		if e, ok := x.checks.found[all[i].ID]; ok {
+			e.CallID = x.lastCall + 1
+			all[i].Record(e)
+		}
+	}
+	return all
 }

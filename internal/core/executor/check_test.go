@@ -9,6 +9,10 @@ import (
 	"linuxha/internal/core/event"
 )
 
+func webMonitor() map[string]cluster.Monitor {
+	return map[string]cluster.Monitor{"web": {Interval: 10 * time.Second, Timeout: time.Minute}}
+}
+
 func TestCheckUnmonitored(t *testing.T) {
 	h := newHost(t, event.Recorded{})
 	for i, name := range []string{"web", "unwatched"} {
@@ -19,34 +23,41 @@ func TestCheckUnmonitored(t *testing.T) {
 		t.Helper()
 		h.log = nil
 		h.now.Mono += after
-		h.x.CheckUnmonitored(h.now, func() map[string]time.Duration { return map[string]time.Duration{"web": 10 * time.Second} })
+		h.x.CheckUnmonitored(h.now, webMonitor)
 		if h.take(); !slices.Equal(h.log, want) {
 			t.Fatalf("begun: %v, want %v", h.log, want)
 		}
 	}
-	expect(0) // an election is no reason
-	expect(10*time.Second, "web.monitor")
-	if h.done("web.monitor", cluster.CodeOK); len(h.x.Results()) != 2 {
-		t.Errorf("an unchanged state is reported: %v", h.x.Results())
+	answer := func(code int, shown bool) {
+		t.Helper()
+		h.done("web.monitor", code)
+		if web := h.x.Observed()[1]; web.Active() != shown {
+			t.Errorf("after %d it is shown as %+v", code, web)
+		}
+		if len(h.x.Results()) != 2 || len(h.x.Active()) != 2 {
+			t.Errorf("a check counts for decisions: %v, %v", h.x.Results(), h.x.Active())
+		}
 	}
+	expect(0)
+	expect(10*time.Second, "web.monitor")
+	answer(cluster.CodeOK, true)
 	expect(9 * time.Second)
 	h.x.Notice(h.now, "web", "process ended")
 	expect(0, "web.monitor")
-	h.done("web.monitor", cluster.CodeOK)
-	expect(2*recheck, "web.monitor")
-	h.done("web.monitor", cluster.CodeNotRunning)
-	if results := h.x.Results(); len(results) != 3 || results[2].Entry.RC != cluster.CodeNotRunning {
-		t.Errorf("the end of the service is not reported: %v", results)
-	}
-	expect(2 * recheck)
+	answer(cluster.CodeNotRunning, false)
+	expect(time.Minute, "web.monitor")
+	answer(cluster.CodeOK, true)
+	h.x.EndChecks()
+	expect(time.Minute) // the next election is no reason either
 }
 
 func TestACheckDelaysNoStop(t *testing.T) {
 	h := newHost(t, event.Recorded{})
 	h.order(1, 1, op("web", "start", 0))
 	h.done("web.start", cluster.CodeOK)
-	h.x.Notice(h.now, "web", "changed")
-	h.x.CheckUnmonitored(h.now, func() map[string]time.Duration { return map[string]time.Duration{"web": time.Second} })
+	h.x.CheckUnmonitored(h.now, webMonitor)
+	h.now.Mono += time.Minute
+	h.x.CheckUnmonitored(h.now, webMonitor)
 	h.x.StopAll(h.now, "stop")
 	if h.take(); !slices.Contains(h.log, "cancel "+h.ids["web.monitor"]) {
 		t.Errorf("the check goes on: %v", h.log)

@@ -36,6 +36,7 @@ type Executor struct {
 	results  []event.OrderResult
 	version  uint64
 	stopping *stopping
+	checks   *checks // nil with quorum
 
 	out Output
 }
@@ -221,8 +222,10 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 	delete(x.inflight, result.ID)
 	r := run.resource
 	r.running = slices.DeleteFunc(r.running, func(o *running) bool { return o == run })
-	before := r.role
-	r.seen(x, run, result)
+	x.noteCheck(now, run, result)
+	if run.kind != checking {
+		r.seen(x, run, result)
+	}
 	switch run.kind {
 	case orphaned, probing:
 		x.opening--
@@ -230,9 +233,6 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 	case repeating:
 		x.repeated(now, run, result)
 	case checking:
-		if r.role != before && !run.givenUp {
-			x.report(now, 0, run.op, result)
-		}
 	default:
 		x.report(now, run.order, run.op, result)
 	}
@@ -268,7 +268,7 @@ func (x *Executor) Notice(now event.Time, name, reason string) {
 		return
 	}
 	x.trace("looks at %s: %s", name, reason)
-	r.checkAt = max(now.Mono, 1)
+	x.checkNow(r)
 	for _, m := range r.recurring {
 		m.due = now.Mono
 		m.again = len(r.running) > 0

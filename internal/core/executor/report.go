@@ -15,6 +15,23 @@ import (
 // results to be taken.
 func (x *Executor) report(now event.Time, order uint64, op event.Operation, result event.Result) {
 	x.lastCall++
+	entry := x.entry(now, op, result)
+	x.resource(op.Name, true).carryOver(&entry)
+	h := &x.resource(op.Name, true).history
+	h.Operations = slices.Clone(h.Operations) // may be shared with a State
+	if op.Action == "cancel" {
+		h.Operations = slices.DeleteFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.IntervalMS > 0 && e.IntervalMS == entry.IntervalMS })
+	} else {
+		h.Record(entry)
+	}
+	r := event.OrderResult{Number: order, Operation: op, Result: result, Entry: entry}
+	x.resource(op.Name, true).tell(now, &op, &r)
+	x.results = append(x.results, r)
+	x.version++
+}
+
+// entry returns a result as a history keeps it.
+func (x *Executor) entry(now event.Time, op event.Operation, result event.Result) cluster.HistoryEntry {
 	entry := cluster.HistoryEntry{
 		Operation: op.Action, IntervalMS: op.Interval.Milliseconds(), CallID: x.lastCall, RC: result.Code, Status: result.Status,
 		TransitionKey: op.TransitionKey, ExitReason: result.Reason, OnNode: x.self.Node,
@@ -34,18 +51,7 @@ func (x *Executor) report(now event.Time, order uint64, op event.Operation, resu
 	case op.Action == "migrate_from":
 		entry.MigrateSource, entry.MigrateTarget = meta(op, "migrate_source"), x.self.Node
 	}
-	x.resource(op.Name, true).carryOver(&entry)
-	h := &x.resource(op.Name, true).history
-	h.Operations = slices.Clone(h.Operations) // may be shared with a State
-	if op.Action == "cancel" {
-		h.Operations = slices.DeleteFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.IntervalMS > 0 && e.IntervalMS == entry.IntervalMS })
-	} else {
-		h.Record(entry)
-	}
-	r := event.OrderResult{Number: order, Operation: op, Result: result, Entry: entry}
-	x.resource(op.Name, true).tell(now, &op, &r)
-	x.results = append(x.results, r)
-	x.version++
+	return entry
 }
 
 func meta(op event.Operation, name string) string {

@@ -28,7 +28,8 @@ func (r role) needs() cluster.GrantRole {
 // resource is what the executor knows of one resource, by the name that agents use.
 type resource struct {
 	name      string
-	last      event.Operation // the newest that carried the agent's parameters
+	last      event.Operation  // the newest that carried the agent's parameters
+	params    []cluster.NVPair // that it runs with: a demotion or notification may have edited ones
 	role      role
 	unable    bool   // nothing runs: its agent has said that it cannot even begin
 	startedAs uint64 // which start on this node it was, 0: not started here
@@ -38,7 +39,6 @@ type resource struct {
 	history   cluster.ResourceHistory
 	untold    *event.OrderResult // what others of its clone have to be told of, see Untold
 	toldAt    time.Duration      // when it was told of that itself; 0: not yet
-	checkAt   time.Duration      // when CheckUnmonitored looks at it next; 0: not planned
 }
 
 // kind is why an operation runs.
@@ -91,6 +91,9 @@ func (r *resource) learn(op event.Operation) {
 		return
 	}
 	r.last = op
+	if op.Action != "demote" && op.Action != "notify" {
+		r.params = op.Params
+	}
 	r.history.Agent = op.Agent
 }
 
