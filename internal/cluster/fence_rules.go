@@ -80,7 +80,9 @@ func (m *Member) WatchdogWait() time.Duration {
 
 // FencingFailed tells whether a member is lost, and an attempt to fence it has failed.
 func (s *State) FencingFailed(m *Member) bool {
-	return m.State == NodeLost && slices.ContainsFunc(s.Fencings, func(f Fencing) bool { return f.Target == m.Incarnation && f.Result == FencingFailed && !f.Void })
+	return m.State == NodeLost && slices.ContainsFunc(s.Fencings, func(f Fencing) bool {
+		return f.Target == m.Incarnation && f.ends() && f.Result == FencingFailed && !f.Void
+	})
 }
 
 // quorumGrace is how long services outlast a lease where no other node counts on its end.

@@ -8,7 +8,6 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/readiness"
 )
 
 // causes explains why services are down. It reads grants and failures once for all of them.
@@ -92,15 +91,16 @@ func (c *causes) startingText(planned bool) string {
 }
 
 func (c *causes) awaitsFencing(h *headline, m *cluster.Member) {
-	switch node, until := m.Name, c.suspectUntil(m); {
-	case !until.IsZero():
-		h.after, h.detail = " on "+node+", which is unreachable.", "unless "+node+" returns, the failover begins "+c.within(until)
-	case c.confirmation(m) != nil:
-		h.after, h.detail, h.fix = " down until you act.", node+" is lost and cannot be fenced: make sure that it is off, then confirm that", confirmOff(node)
-	case readiness.Overdue(c.State, node, c.Time):
-		h.after, h.detail, h.fix = " down: the fencing of "+node+" is overdue.", "look at its fence device; or switch "+node+" off by hand, then confirm that", confirmOff(node)
-	default:
+	node, stage := m.Name, c.stageOf(m)
+	switch h.fix = c.confirmation(m); stage {
+	case suspected:
+		h.after, h.detail = " on "+node+", which is unreachable.", "unless "+node+" returns, the failover begins "+c.within(c.suspectUntil(m))
+	case beingFenced, awaitsWatchdog:
 		h.after, h.detail = " failing over.", node+" is lost: the others make sure that it is off"
+	case fencingOverdue:
+		h.after, h.detail = " down: the fencing of "+node+" is overdue.", "look at its fence device; or switch "+node+" off by hand, then confirm that"
+	default:
+		h.after, h.detail = " down until you act.", node+stageTexts[stage]+": make sure that it is off, then confirm that"
 	}
 }
 

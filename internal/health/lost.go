@@ -8,27 +8,77 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/suspicion"
+	"linuxha/internal/readiness"
 )
+
+// lossStage is how far the cluster is with a node that may still run services. The problem of the
+// node, the cause of a service that waits for it and their fixes all follow from it.
+type lossStage int
+
+const (
+	suspected       lossStage = iota // it may return before its fencing begins
+	beingFenced                      // the first attempt is under way
+	awaitsWatchdog                   // time alone will settle it
+	fencingOverdue                   // from here on, it may take an administrator
+	fencingFailed                    // whether or not another attempt is under way
+	fencingNotBegun                  // although there is a device for it
+	unfenceable
+	cutOnly // fenced from storage or network
+)
+
+// stageOf is defined for a member that is lost or cut off.
+func (f *facts) stageOf(m *cluster.Member) lossStage {
+	s := f.State
+	open, failed := s.OpenFencing(m.Name) != nil, s.FencingFailed(m)
+	switch {
+	case m.Cut:
+		return cutOnly
+	case f.Quorate && !f.suspectUntil(m).IsZero():
+		return suspected
+	case open && !failed && !(f.Quorate && readiness.Overdue(s, m.Name, f.Time)): // without quorum its end may be unknown
+		return beingFenced
+	case m.WatchdogTimeout > 0 && f.Quorate && f.voters() > 2: // time decides nothing between two
+		return awaitsWatchdog
+	case failed:
+		return fencingFailed
+	case open:
+		return fencingOverdue
+	case s.Agreed().Fencing && len(fencing.Configured(s, m.Name)) > 0:
+		return fencingNotBegun
+	}
+	return unfenceable
+}
+
+// stageTexts follow the name of the node. The text of a suspect has a deadline.
+var stageTexts = map[lossStage]string{
+	beingFenced:     " is lost and being fenced",
+	awaitsWatchdog:  " is lost",
+	fencingOverdue:  " is lost, and its fencing is overdue",
+	fencingFailed:   " is lost, and every attempt to fence it has failed so far",
+	fencingNotBegun: " is lost and not fenced yet",
+	unfenceable:     " is lost and cannot be fenced",
+	cutOnly:         " was cut off from its storage or network only",
+}
 
 func findLostNodes(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
 		if m.State != cluster.NodeLost {
 			return nil
 		}
-		p, lost := problem{fix: f.confirmation(m)}, m.Name+" is lost"
+		stage := f.stageOf(m)
+		p := problem{text: m.Name + stageTexts[stage], fix: f.confirmation(m)}
 		if m.Reason != "" {
 			p.hint = "cause: " + m.Reason
 		}
-		switch until := f.suspectUntil(m); {
-		case !until.IsZero() && f.Quorate:
-			return []problem{{text: fmt.Sprintf("%s is suspect (%s): it keeps its services if it returns, and is otherwise fenced %s", m.Name, m.Reason, f.within(until))}}
-		case f.State.OpenFencing(m.Name) != nil:
-			p.text = lost + " and being fenced"
-		case m.WatchdogTimeout > 0 && f.Quorate && f.voters() > 2: // time decides nothing between two
-			p.text = fmt.Sprintf("%s: its watchdog resets it within %s of its last contact, and then what it ran is recovered", lost, m.Lease+m.WatchdogTimeout)
-		default:
-			p.text, p.hint = lost+": what it runs is unknown", "once you made sure that it is off: ha fence confirm "+m.Name
+		switch {
+		case stage == suspected:
+			return []problem{{text: fmt.Sprintf("%s is suspect (%s): it keeps its services if it returns, and is otherwise fenced %s", m.Name, m.Reason, f.within(f.suspectUntil(m)))}}
+		case stage == awaitsWatchdog:
+			p.text += fmt.Sprintf(": its watchdog resets it within %s of its last contact, and then what it ran is recovered", m.Lease+m.WatchdogTimeout)
+		case p.fix != nil:
+			p.text, p.hint = p.text+": what it runs is unknown", "once you made sure that it is off: "+p.fix.Command
 		}
 		return []problem{p}
 	})
@@ -66,9 +116,9 @@ func (f *facts) within(until time.Time) string {
 	return "shortly"
 }
 
-// confirmation returns the fix for a node whose state only an administrator can establish, else nil.
+// confirmation returns the fix for a lost node whose state only an administrator can establish, else nil.
 func (f *facts) confirmation(m *cluster.Member) *client.Mend {
-	if m.Cut || m.State == cluster.NodeLost && m.WatchdogTimeout == 0 && (f.State.FencingFailed(m) || f.State.OpenFencing(m.Name) == nil) {
+	if f.stageOf(m) >= fencingOverdue {
 		return confirmOff(m.Name)
 	}
 	return nil
@@ -131,7 +181,7 @@ func findCutNodes(f *facts) []problem {
 			}
 		}
 		return when(len(held) > 0, problem{
-			text: fmt.Sprintf("%s was cut off from its storage or network only; it may still run %s, which is not recovered", m.Name, strings.Join(held, ", ")),
+			text: fmt.Sprintf("%s; it may still run %s, which is not recovered", m.Name+stageTexts[cutOnly], strings.Join(held, ", ")),
 			hint: fmt.Sprintf("power it off, then run: ha fence confirm %s; for a resource that needs only its storage, set requires = \"unfencing\"", m.Name),
 			fix:  confirmOff(m.Name),
 		})

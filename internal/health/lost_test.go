@@ -1,0 +1,67 @@
+package health
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+)
+
+// The problem of a lost node and that of its service tell the same story, and offer the same fix.
+func TestALostNodeHasOneStory(t *testing.T) {
+	const device = "fence_device \"power\" {\n agent = \"fence_x\"\n hosts = [\"a\", \"b\", \"c\"]\n}"
+	life := cluster.Incarnation{Node: "b", Counter: 1, Boot: "b"}
+	open := cluster.Fencing{Target: life, Action: cluster.FenceReboot, Begun: time.Now()}
+	failed, overdue := open, open
+	failed.Result, failed.Attempts, overdue.Begun = cluster.FencingFailed, 1, time.Now().Add(-time.Hour)
+	unfencing := failed
+	unfencing.Action = cluster.FenceOn
+	for _, tt := range []struct {
+		name, nodes, config string
+		watchdog            time.Duration
+		fencings            []cluster.Fencing
+		node, service       string // the service's is the same if it is empty
+		confirm             bool
+	}{
+		{"first attempt", "abc", device, 0, []cluster.Fencing{open}, "and being fenced", "the others make sure", false},
+		{"after a failed unfencing", "abc", device, 0, []cluster.Fencing{unfencing, open}, "and being fenced", "the others make sure", false},
+		{"overdue", "abc", device, 0, []cluster.Fencing{overdue}, "is overdue", "look at its fence device", true},
+		{"between attempts", "abc", device, 0, []cluster.Fencing{failed}, "has failed so far", "", true},
+		{"second attempt", "abc", device, 0, []cluster.Fencing{failed, open}, "has failed so far", "", true},
+		{"not begun", "abc", device, 0, nil, "not fenced yet", "", true},
+		{"no device", "abc", "", 0, nil, "cannot be fenced", "", true},
+		{"a watchdog", "abc", device, time.Second, []cluster.Fencing{failed, open}, "its watchdog resets it", "the others make sure", false},
+		{"a watchdog and two voters", "ab", "", time.Second, nil, "cannot be fenced", "", true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			cfg, err := config.Parse(config.Source{Text: []byte("resource \"web\" { agent = \"systemd:web\" }\n" + tt.config)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			s := &cluster.State{Config: *cfg, Fencings: tt.fencings, Grants: []cluster.Grant{{Resource: "web", Instance: "web", Holders: []cluster.Incarnation{life}}}}
+			for _, name := range tt.nodes {
+				s.Members = append(s.Members, cluster.Member{Name: string(name), Voter: true, State: cluster.NodeOnline})
+			}
+			b := s.Member("b")
+			b.State, b.Incarnation, b.WatchdogTimeout = cluster.NodeLost, life, tt.watchdog
+			warnings := warningsOf(s, quorate)
+			find := func(code string) client.Warning {
+				return warnings[slices.IndexFunc(warnings, func(w client.Warning) bool { return w.Code == code })]
+			}
+			node, service := find("node-lost"), find("not-running")
+			if !strings.Contains(node.Text, tt.node) || !strings.Contains(service.Hint, cmp.Or(tt.service, tt.node)) {
+				t.Errorf("of the node: %q; of its service: %q", node.Text, service.Hint)
+			}
+			for _, w := range []client.Warning{node, service} {
+				if confirm := w.Fix != nil && w.Fix.Order == "fence-confirm"; confirm != tt.confirm {
+					t.Errorf("the fix of %s is %+v", w.Code, w.Fix)
+				}
+			}
+		})
+	}
+}
