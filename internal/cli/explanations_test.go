@@ -42,7 +42,7 @@ func TestExplanations(t *testing.T) {
 		}, "may have a newer state than this node, even if it has no power", "all voters are heard"},
 		{"a node was just rebooted", "status", rebooted(time.Second), "beta should be rebooting", "has not come back"},
 		{"a reboot is overdue", "status", rebooted(time.Hour), "beta is off and has not come back", "rebooting"},
-		{"a fencing has failed", "fence devices", failed(cluster.FenceReboot), "the fencing of beta has failed", "unsafe"},
+		{"a fencing has failed", "fence devices", failed(cluster.FenceReboot), "it has failed to fence beta", "unsafe"},
 		{"an unfencing has failed", "fence devices", failed(cluster.FenceOn), "power", "the fencing of beta"},
 		{"a service is in a crash loop", "ready site", func(w *world) { crash(w, 3) }, "c has crashed repeatedly on alpha", "is ready"},
 		{"a code is misspelled", "check --ignore stanby", func(*world) {}, `no problem code "stanby"`, "UNKNOWN"},

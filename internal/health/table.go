@@ -136,7 +136,7 @@ var table = []kind{
 	{code: "fence-device-lies", severity: critical, find: findLyingDevices,
 		meaning: "A node kept running after a successful fencing.", action: "Correct the device, and check the services' data."},
 	{code: "fence-device", severity: critical, find: findFailingDevices,
-		meaning: "A fence device fails its monitor.", action: checkDevice},
+		meaning: "A fence device fails its monitor, or has failed to fence a node that is still lost.", action: checkDevice},
 	{code: "unfencing", severity: critical, find: findFailedUnfencings,
 		meaning: "A node could not be unfenced.", action: checkDevice},
 	{code: "no-watchdog", severity: critical, find: findUnarmedWatchdogs,

@@ -9,6 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
+	"linuxha/internal/core/fencing"
 )
 
 // Devices describes the fence devices.
@@ -69,7 +70,8 @@ func Devices(s *cluster.State) []client.Device {
 	return out
 }
 
-// noteFailedFencings adds to the devices of a lost node that its fencing has failed. Their monitors may still pass.
+// noteFailedFencings marks the devices that have failed to fence a node, while that is lost. Their
+// monitors may still pass.
 func (v *View) noteFailedFencings() {
 	for _, f := range slices.Concat(v.State.Fencings, v.Local.Calls) {
 		m := v.State.Member(f.Target.Node)
@@ -77,9 +79,15 @@ func (v *View) noteFailedFencings() {
 			f.Action == cluster.FenceOn || f.Attempts == 0 || f.Void {
 			continue
 		}
-		for i := range v.Devices {
-			if d := &v.Devices[i]; d.Error == "" && slices.Contains(d.Fences, m.Name) {
-				d.Error = "the fencing of " + m.Name + " has failed; see 'ha status'"
+		for _, route := range fencing.Routes(v.State, m.Name, f.Action) { // all of them have failed
+			for i := range v.Devices {
+				switch d := &v.Devices[i]; {
+				case !route.Uses(d.ID), d.State != "works" && d.State != "unknown":
+				case slices.ContainsFunc(route.Steps, func(s fencing.Step) bool { return s.Call.Device != d.ID }):
+					d.Error = "it or another device of its level has failed to fence " + m.Name // the record has no field for which
+				default:
+					d.State, d.Error = "fails", "it has failed to fence "+m.Name
+				}
 			}
 		}
 	}

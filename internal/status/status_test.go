@@ -316,3 +316,31 @@ func TestALinkThatNeverWorkedIsDown(t *testing.T) {
 		}
 	}
 }
+
+func TestADeviceThatHasFailedToFence(t *testing.T) {
+	const second = `fence_device "spare" { agent = "fence_x" }`
+	level := func(devices string) string {
+		return second + "\nfencing_level \"b\" {\n level = 1\n devices = [" + devices + "]\n}"
+	}
+	for _, tt := range []struct {
+		name, config string
+		node         cluster.NodeState
+		want         string // power, spare
+	}{
+		{"both were tried", second, cluster.NodeLost, "fails fails"},
+		{"one is in no level", level(`"power"`), cluster.NodeLost, "fails unknown"},
+		{"either may have failed", level(`"power", "spare"`), cluster.NodeLost, "works unknown"},
+		{"the node is off", second, cluster.NodeFenced, "works unknown"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			x := newExample(t, exampleConfig+tt.config)
+			x.result("a", "power", "monitor", 0, 0)
+			b := x.state.Member("b")
+			b.State = tt.node
+			x.state.Fencings = []cluster.Fencing{{Target: b.Incarnation, Action: cluster.FenceReboot, Result: cluster.FencingFailed, Attempts: 1}}
+			if d := x.view().Devices; d[0].State+" "+d[1].State != tt.want {
+				t.Errorf("got %+v, want %s", d, tt.want)
+			}
+		})
+	}
+}
