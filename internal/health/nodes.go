@@ -199,11 +199,27 @@ func (f *facts) ifStallLasts(node string) string {
 func findAvoidedNodes(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
 		why := m.Attribute(cluster.AvoidAttribute)
-		return when(m.State == cluster.NodeOnline && why != "", problem{
+		if m.State != cluster.NodeOnline || why == "" {
+			return nil
+		}
+		return []problem{{
 			text: fmt.Sprintf("%s gets no services while another node can run them: %s", m.Name, why),
-			hint: "this ends by itself when the disk works again, or an hour after the first of the fencings; 'ha resource move' overrides it",
-		})
+			hint: f.endOfAvoidance(m.Name) + "; 'ha resource move' overrides it",
+		}}
 	})
+}
+
+// endOfAvoidance words the causes that hold now. There is none if this node does not watch the
+// other's disk, or if the leader has yet to notice the end.
+func (f *facts) endOfAvoidance(node string) string {
+	var ends []string
+	if f.Peer(node).Disk.Stalled() {
+		ends = append(ends, "when its state disk works again")
+	}
+	if slices.Contains(f.State.Quarantined(f.Time), node) {
+		ends = append(ends, "when the first of its last three fencings is an hour old (see 'ha fence history')")
+	}
+	return "this ends by itself " + cmp.Or(strings.Join(ends, ", and "), "when the cause has passed")
 }
 
 func findDetached(f *facts) []problem {

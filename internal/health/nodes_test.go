@@ -4,8 +4,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 // Who is off without anybody's wish is told, and so is what the cluster lacks for want of
@@ -64,5 +67,23 @@ func TestNodesAway(t *testing.T) {
 				t.Errorf("warned of %q, want %q", got, tt.want)
 			}
 		})
+	}
+}
+
+func TestTheHintOfAnAvoidedNodeNamesItsCause(t *testing.T) {
+	fencing := cluster.Fencing{Target: cluster.Incarnation{Node: "b"}, Action: cluster.FenceReboot, Result: cluster.FencingOK, Ended: time.Now()}
+	for _, tt := range []struct {
+		disk     bool
+		fencings int
+	}{{true, 2}, {false, 3}, {true, 3}, {false, 0}} {
+		s := &cluster.State{Fencings: slices.Repeat([]cluster.Fencing{fencing}, tt.fencings), Members: []cluster.Member{
+			{Name: "a", State: cluster.NodeOnline},
+			{Name: "b", State: cluster.NodeOnline, Attributes: []cluster.NVPair{{Name: cluster.AvoidAttribute, Value: "why"}}},
+		}}
+		warnings := warningsOf(s, &event.Local{Node: "a", Quorate: true, Peers: []event.PeerView{{Node: "b", Reachable: true, Disk: event.Disk{Failed: tt.disk}}}})
+		hint := warnings[slices.IndexFunc(warnings, func(w client.Warning) bool { return w.Code == "node-avoided" })].Hint
+		if strings.Contains(hint, "disk") != tt.disk || strings.Contains(hint, "fencings") != (tt.fencings == 3) {
+			t.Errorf("%+v: %s", tt, hint)
+		}
 	}
 }
