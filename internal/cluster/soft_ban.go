@@ -2,9 +2,9 @@ package cluster
 
 import "time"
 
-// Causes of a SoftBan.
+// Causes of a SoftBan. 'ha explain' shows them, so they are terms of the manual.
 const (
-	BanUnprepared = "unprepared"
+	BanUnprepared = "cannot-start"
 	BanCrashLoop  = "crash loop"
 )
 
