@@ -54,7 +54,7 @@ type Stop struct {
 type Node struct {
 	Name        string    `json:"name"`
 	State       string    `json:"state"`
-	Since       time.Time `json:"since"`
+	Since       time.Time `json:"since"` // zero if the node that answers does not know
 	Reason      string    `json:"reason,omitempty"`
 	Standby     bool      `json:"standby,omitempty"`
 	Maintenance bool      `json:"maintenance,omitempty"`

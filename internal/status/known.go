@@ -24,7 +24,7 @@ func Known(s *cluster.State, l *event.Local) *cluster.State {
 	self = known.Member(l.Node)
 	if rebooted {
 		self.History, self.Unsure, self.State, self.Detached = nil, nil, cluster.NodeJoining, false
-		self.Reason = "it has booted, and the cluster has not taken it back yet"
+		self.Since, self.Reason = time.Time{}, "it has booted, and the cluster has not taken it back yet"
 	} else {
 		self.History, self.Unsure = l.Own, nil
 	}
@@ -60,6 +60,9 @@ func (v *View) outdated() bool {
 	l := v.Local
 	return !l.Quorate && (l.Contact < 0 || l.Contact > v.State.Config.Detection.StallTime())
 }
+
+// neverInContact reports whether the answering daemon has been without quorum since it started.
+func (v *View) neverInContact() bool { return !v.Local.Quorate && v.Local.Contact < 0 }
 
 // lastContact returns when a node without quorum was last in contact with the cluster, or else
 // the time of the newest event on its disk.

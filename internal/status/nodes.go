@@ -99,6 +99,9 @@ func (v *View) node(m *cluster.Member) client.Node {
 		Standby: v.survey.standby[m.Name], Maintenance: v.survey.maintenance[m.Name],
 		Reachable: m.Name == l.Node, Unwatched: l.Unwatched(s, m), Starting: v.starting(m),
 	}
+	if v.neverInContact() && m.Name != l.Node { // the log may be of any age
+		n.Since = time.Time{}
+	}
 	for _, h := range m.History {
 		if h.Active() {
 			n.Running = append(n.Running, h.ID)
@@ -117,7 +120,7 @@ func (v *View) node(m *cluster.Member) client.Node {
 	case unreached:
 		v.markUnclean(&n, p)
 	case m.Off() && n.Reachable && !l.Quorate:
-		n.State, n.Reason = "pending", "it is up, and cannot join without quorum"
+		n.State, n.Since, n.Reason = "pending", time.Time{}, "it is up, and cannot join without quorum"
 	case !m.Off() && p != nil && p.Restarting:
 		n.State, n.Restarting, n.Reason = "pending", true, "its daemon is restarting"
 		if m.State != cluster.NodeJoining {
@@ -129,9 +132,9 @@ func (v *View) node(m *cluster.Member) client.Node {
 
 // markUnclean describes a member that a node without quorum does not reach. p may be nil.
 func (v *View) markUnclean(n *client.Node, p *event.PeerView) {
-	n.State, n.Since, n.Reason = "unclean", v.AsOf, fmt.Sprintf("%s has no quorum and does not hear it", v.Node)
-	if l := v.Local; l.Contact < 0 && l.Age > 0 { // AsOf is then only the time of the last event
-		n.Since = v.Time.Add(-l.Age)
+	n.State, n.Reason = "unclean", fmt.Sprintf("%s has no quorum and does not hear it", v.Node)
+	if !v.neverInContact() {
+		n.Since = v.AsOf
 	}
 	if n.Unwatched {
 		n.Reason = fmt.Sprintf("%s has no quorum, and only voters watch it", v.Node)

@@ -344,3 +344,20 @@ func TestADeviceThatHasFailedToFence(t *testing.T) {
 		})
 	}
 }
+
+// A node that has booted alone has only its old log, which does not say since when anything is so.
+func TestNoTimesFromAnOldLog(t *testing.T) {
+	for _, state := range []cluster.NodeState{cluster.NodeOnline, cluster.NodeLost, cluster.NodeOffline} {
+		x := newExample(t, exampleConfig)
+		x.state.Member("b").State, x.state.Member("c").State = state, state
+		x.local = &event.Local{
+			Node: "a", Incarnation: cluster.Incarnation{Node: "a", Counter: 2, Boot: "new"}, Contact: -1, Age: time.Minute,
+			Peers: []event.PeerView{{Node: "b", Reachable: true, Heard: true}},
+		}
+		for _, n := range x.view().Nodes {
+			if !n.Since.IsZero() {
+				t.Errorf("the others were %s: %s is %s since %v", state, n.Name, n.State, n.Since)
+			}
+		}
+	}
+}

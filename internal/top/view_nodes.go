@@ -15,8 +15,12 @@ func (m *model) nodeList() list {
 		if n.Voter {
 			vote = "yes"
 		}
+		age := ""
+		if !n.Since.IsZero() {
+			age = lasting(m.status.Time.Sub(n.Since))
+		}
 		l.rows = append(l.rows, row{n.Name, []line{
-			plain.say(n.Name), nodeState(n), plain.say(lasting(m.status.Time.Sub(n.Since))), plain.say(vote),
+			plain.say(n.Name), nodeState(n), plain.say(age), plain.say(vote),
 			m.linkMarks(n), plain.sayf("%d", len(n.Running)), m.fencePath(n.Name),
 		}, n.State + " " + listed(n.Running), func() []line { return m.nodeDetail(n) }})
 	}
@@ -81,7 +85,11 @@ func (m *model) fencePath(node string) line {
 }
 
 func (m *model) nodeDetail(n client.Node) []line {
-	lines := []line{strong.say(n.Name+" ").and(nodeState(n), soft.sayf("  %s since %s, version %s", n.State, moment(n.Since, m.now), n.Version))}
+	state := n.State
+	if !n.Since.IsZero() {
+		state += " since " + moment(n.Since, m.now)
+	}
+	lines := []line{strong.say(n.Name+" ").and(nodeState(n), soft.sayf("  %s, version %s", state, n.Version))}
 	if n.Reason != "" {
 		lines = append(lines, plain.say(n.Reason))
 	}

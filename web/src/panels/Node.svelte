@@ -14,6 +14,8 @@
   let { node } = $props();
   const cluster = useCluster();
   const { mark, text } = $derived(nodeState(node));
+  // The daemon sends Go's zero time if it does not know.
+  const lasting = $derived(Date.parse(node.since) > 0 ? ` for ${distance(node.since)}` : '');
   const unknown = $derived(cluster.services.filter((s) => s.places.get(node.name) === 'unknown').map((s) => s.id));
 </script>
 
@@ -21,7 +23,7 @@
   <Mark is={mark} />
   {text}{node.state !== 'online' && node.reason ? `: ${node.reason}` : ''}
   <small>
-    {node.state === 'online' ? 'online' : text} for {distance(node.since)}, {node.voter ? 'voter' : 'no voter'}, version {node.version}
+    {node.state === 'online' ? 'online' : text}{lasting}, {node.voter ? 'voter' : 'no voter'}, version {node.version}
   </small>
 </p>
 <section class="bar"><NodeOrders {node} /><FenceOrders {node} /></section>
