@@ -509,3 +509,15 @@ func TestAPlanWithoutFencingNamesWhatItWaitsFor(t *testing.T) {
 	}
 	expectCodes(t, "ha plan", waiting, "promote-pg start-a start-b start-c")
 }
+
+// Without its agent's metadata, the name of a parameter is private in the whole configuration.
+func TestMetricsHideWhatAViewerMayNotSee(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.extend(`agent = "ocf:test:pg"`, `params = { pin = "1" }`)
+	w.add(`node "beta" { attributes = { pin = "sesame", rack = "r7" } }`)
+	w.attribute("beta", "password", "sesame")
+	text := serveWorld(t, api.NewHandler(w)).request("GET", "/metrics", "").Body.String()
+	if strings.Contains(text, "sesame") || !strings.Contains(text, `value="r7"`) || w.state.Member("beta").Attribute("password") != "sesame" {
+		t.Error(regexp.MustCompile(`.*node_attributes.*`).FindAllString(text, -1))
+	}
+}

@@ -283,3 +283,5 @@ func (w *world) report(h *health.Host) {
 		w.apply(cluster.Command{Event: e})
 	}
 }
+
+func (w *world) AgentMetadata(cluster.Agent) *cluster.AgentMetadata { return nil }

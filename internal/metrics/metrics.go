@@ -17,6 +17,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
 	"linuxha/internal/health"
+	"linuxha/internal/redact"
 	"linuxha/internal/status"
 )
 
@@ -26,6 +27,7 @@ type Source interface {
 	Warnings() []client.Warning
 	Vitals() Vitals
 	Forecaster() *forecast.Forecaster
+	AgentMetadata(cluster.Agent) *cluster.AgentMetadata // nil if it is not known
 }
 
 // Vitals are what a daemon knows of itself.
@@ -60,7 +62,7 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	state, local := view.State, view.Local
 	judged := health.Of(view, c.source.Warnings())
 	status := judged.Status()
-	s := &scrape{out: out, state: state, local: local, status: status, view: view, options: state.Config.At(status.Time)}
+	s := &scrape{out: out, state: state, local: local, status: status, view: view, options: state.Config.At(status.Time), metadata: c.source.AgentMetadata}
 	s.daemon(c.source.Vitals())
 	s.cluster()
 	s.health()
@@ -76,12 +78,13 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 
 // scrape is one look at the cluster.
 type scrape struct {
-	out     chan<- prometheus.Metric
-	state   *cluster.State
-	local   *event.Local
-	status  *client.Status
-	view    *status.View
-	options *cluster.Evaluation
+	out      chan<- prometheus.Metric
+	state    *cluster.State
+	local    *event.Local
+	status   *client.Status
+	view     *status.View
+	options  *cluster.Evaluation
+	metadata redact.Metadata
 }
 
 // family declares a metric and returns what adds a sample to it. Of samples with the same

@@ -72,7 +72,7 @@ var mayImport = map[string][]string{
 	"conformance": {"client", "cluster", "lab"},
 	// Monitoring displays status and health. It does not depend on the API.
 	"alert":   {"cadence", "redact", "health", "status", "cluster", "core", "settings", "protect"},
-	"metrics": {"forecast", "health", "status", "client", "cluster", "core", "readiness", "settings", "timeline"},
+	"metrics": {"forecast", "health", "status", "client", "cluster", "core", "readiness", "redact", "settings", "timeline"},
 	// Pacemaker's tools: clients of the API that read and write CIBs.
 	"crm": {"client", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
