@@ -123,3 +123,9 @@ func TestKeysThatArriveInPieces(t *testing.T) {
 		t.Errorf("%q and %q, want %q", all, rest, want)
 	}
 }
+
+func TestAnUnknownTimeIsLeftOut(t *testing.T) {
+	m := example("a", 1)
+	expect(t, m, "2", "FOR", "days")
+	expect(t, m, "\r", "online, version", "since")
+}
