@@ -69,7 +69,9 @@ type Draft struct {
 type Former struct {
 	Time     time.Time `json:"time"`
 	Revision uint64    `json:"revision"`
-	Change   string    `json:"change"` // who made it, and why
+	Change   string    `json:"change"`       // who made it, and why
+	By       string    `json:"by,omitempty"` // the same in two fields; only from History
+	Note     string    `json:"note,omitempty"`
 	File     string    `json:"file"`
 	Text     string    `json:"text,omitempty"` // only where this one was asked for
 }

@@ -12,13 +12,17 @@ import (
 )
 
 // history lists the configurations that this node has kept.
-func (s *server) history(w http.ResponseWriter, _ *http.Request) {
+func (s *server) history(w http.ResponseWriter, r *http.Request) {
 	kept, err := s.History()
 	if err != nil {
 		refuse(w, &client.Refusal{Text: err.Error()})
 		return
 	}
-	answer(w, http.StatusOK, append([]client.Former{}, kept...))
+	kept = visible(callerOf(r), append([]client.Former{}, kept...)) // first, as a note of one word would not be redacted
+	for i := range kept {
+		kept[i].By, kept[i].Note, _ = cluster.DecodeConfigEvent(kept[i].Change)
+	}
+	answer(w, http.StatusOK, kept)
 }
 
 func (s *server) revision(w http.ResponseWriter, r *http.Request) {

@@ -3,7 +3,6 @@ package api
 import (
 	"net/http"
 	"slices"
-	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -26,7 +25,7 @@ func (s *server) situation(w http.ResponseWriter, r *http.Request) {
 	v := client.Situation{Node: local.Node, Leader: local.Leader, Quorate: local.Quorate, State: &known}
 	for _, e := range slices.Backward(state.Events) {
 		if e.ChangesConfig() {
-			by, _, _ := strings.Cut(cluster.ChangeAuthor(e.Text), ": ")
+			by, _, _ := cluster.DecodeConfigEvent(e.Text)
 			v.Changed, v.ChangedBy = e.Time, by
 			break
 		}

@@ -42,7 +42,11 @@ func newConfigHistory() *cobra.Command {
 		t := &table{}
 		t.add("TIME", "REVISION", "CHANGED BY")
 		for _, f := range kept {
-			who := cluster.ChangeAuthor(f.Change)
+			who, note, _ := cluster.DecodeConfigEvent(f.Change) // an older daemon sends only this field
+			if who != "" && note != "" {
+				who += ": "
+			}
+			who += note
 			if byFiles {
 				who += " (" + f.File + ")"
 			}

@@ -272,15 +272,24 @@ func (a *applier) event(e Event) {
 // configChanged begins the text of the event of each change. It is stored, so it must not be reworded.
 const configChanged = "configuration changed"
 
-// ChangesConfig reports whether e records a change of the configuration. Stored events have no
-// field for that.
-func (e *Event) ChangesConfig() bool {
-	return e.Kind == "config" && strings.HasPrefix(e.Text, configChanged)
+// DecodeConfigEvent reads the author and the note from the text of such an event. Released formats
+// store them nowhere else, and have no field that marks a change. No other code may parse this text.
+func DecodeConfigEvent(text string) (by, note string, ok bool) {
+	rest, ok := strings.CutPrefix(text, configChanged)
+	if !ok {
+		return "", "", false
+	}
+	if rest, named := strings.CutPrefix(rest, " by "); named {
+		by, note, _ = strings.Cut(rest, ": ")
+		return by, note, true
+	}
+	return "", strings.TrimLeft(rest, ": "), true
 }
 
-// ChangeAuthor returns the rest of such an event's text: "AUTHOR: NOTE".
-func ChangeAuthor(text string) string {
-	return strings.TrimPrefix(strings.TrimPrefix(text, configChanged), " by ")
+// ChangesConfig reports whether e records a change of the configuration.
+func (e *Event) ChangesConfig() bool {
+	_, _, ok := DecodeConfigEvent(e.Text)
+	return ok && e.Kind == "config"
 }
 
 func (a *applier) config(c *ConfigChange) *Rejection {

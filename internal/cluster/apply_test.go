@@ -613,3 +613,18 @@ func TestApplyIsTotal(t *testing.T) {
 		t.Fatal("members are not sorted")
 	}
 }
+
+func TestAConfigEventIsDecodedAsItWasWritten(t *testing.T) {
+	w := newWorld(t, "a")
+	for _, c := range []ConfigChange{{}, {By: "anna via a"}, {Note: "b: in standby"}, {By: "anna", Note: "b: in standby"}} {
+		c.Config = w.s.Config
+		w.ok(Command{Config: &c})
+		e := w.s.Events[len(w.s.Events)-1]
+		if by, note, _ := DecodeConfigEvent(e.Text); !e.ChangesConfig() || by != c.By || note != c.Note {
+			t.Errorf("%q is by %q, with the note %q", e.Text, by, note)
+		}
+	}
+	if e := (Event{Kind: "config", Text: new(ClusterStop).String()}); e.ChangesConfig() {
+		t.Errorf("%q is no change", e.Text)
+	}
+}

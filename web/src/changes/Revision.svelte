@@ -8,7 +8,6 @@
 
   let { former, running } = $props();
   let open = $derived(running);
-  const [, by, what] = $derived(former.change.match(/^configuration changed by (.*?)(?:: (.*))?$/) ?? []);
   const changes = new Query(() => open && `/v1/config/history/${former.revision}/changes`, {
     on: () => {},
     every: 600_000,
@@ -19,8 +18,8 @@
   <details bind:open>
     <summary>
       <b>{former.revision}</b>
-      {what ?? (former.change || 'the oldest that is kept')}
-      <small>{moment(former.time)}{by ? `, by ${by}` : ''}</small>
+      {former.note || former.change || 'the oldest that is kept'}
+      <small>{moment(former.time)}{former.by ? `, by ${former.by}` : ''}</small>
     </summary>
     {#if open}<Answer to={changes}>{#snippet children(changes)}<Diff {changes} first={2} />{/snippet}</Answer>{/if}
   </details>

@@ -109,6 +109,8 @@ export interface Verdict extends Trouble {
 
 export interface Former {
   revision: number;
+  by?: string;
+  note?: string;
 }
 
 export interface Report {
