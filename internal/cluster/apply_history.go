@@ -95,7 +95,7 @@ func (a *applier) report(c *Report) *Rejection {
 	}
 	// Grants of this boot pass on to what is active; the others end.
 	active := func(g *Grant) bool {
-		return m.arriving(g.Instance) || slices.Contains(unsure, a.s.historyName(g.Instance)) || slices.ContainsFunc(c.Running, func(r Running) bool {
+		return m.MayReceive(g.Instance) || slices.Contains(unsure, a.s.historyName(g.Instance)) || slices.ContainsFunc(c.Running, func(r Running) bool {
 			return r.Instance == g.Instance || !a.s.Exclusive(g.Instance) && ConfiguredID(r.Instance) == g.Resource
 		})
 	}
@@ -346,7 +346,7 @@ func (a *applier) historyEvent(m *Member, c *HistoryChange) {
 
 // MayRun tells whether by its history an instance is, or may be, active on m.
 func (m *Member) MayRun(instance string) bool {
-	if m.arriving(instance) {
+	if m.MayReceive(instance) {
 		return true
 	}
 	if slices.Contains(m.Unsure, instance) || slices.Contains(m.Unsure, ConfiguredID(instance)) {

@@ -71,8 +71,8 @@ func (e *HistoryEntry) transition() uint64 {
 	return n
 }
 
-// arriving tells whether a migration may have brought an instance to m.
-func (m *Member) arriving(instance string) bool {
+// MayReceive tells whether a migration may have brought an instance to m.
+func (m *Member) MayReceive(instance string) bool {
 	return slices.ContainsFunc(m.Arriving, func(x Arrival) bool { return x.Resource == instance || x.Resource == ConfiguredID(instance) })
 }
 

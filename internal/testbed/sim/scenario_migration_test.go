@@ -50,3 +50,19 @@ func TestMigrationLosesAnEnd(t *testing.T) {
 		}
 	}
 }
+
+// TestAMigrationFromALostNodeIsShown: the guest has arrived, but the source cannot report that.
+func TestAMigrationFromALostNodeIsShown(t *testing.T) {
+	x := noFencing(oneService(3))
+	x.Migrate = true
+	play(t, x, func(s *stage) {
+		source := s.ownerFollows()
+		target := s.host(s.next(source))
+		s.pass(3)
+		s.when(stepMigrate, 0, 1, func(*Host) { s.isolate(source) })
+		s.host(s.leader()).request(moveTo(target.name), func(event.Reply) {})
+		s.await(10, "it has arrived", func() bool { return target.agents.active["r1"] != nil })
+		s.pass(40) // status is compared with the world
+		s.heal(source)
+	})
+}
