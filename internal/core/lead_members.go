@@ -21,7 +21,7 @@ func (c *Core) firstGrace() time.Duration { return max(startGrace, 10*c.detector
 
 // inFirstGrace tells whether this daemon is too new to take a member for lost that it has never heard.
 func (c *Core) inFirstGrace(m *cluster.Member) bool {
-	return c.now.Mono-c.started < c.firstGrace() && c.peer(m.Name).Packet.Counter < m.Incarnation.Counter
+	return c.now.Mono-c.started < c.firstGrace() && m.Name != c.self.Node && !m.Off() && c.peer(m.Name).Packet.Counter < m.Incarnation.Counter
 }
 
 // reviewMembers turns what heartbeats say into committed states (SAFETY.md 1).

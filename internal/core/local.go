@@ -54,6 +54,11 @@ func (c *Core) viewLocal() {
 	if !g.quorate && c.executor.Knows() {
 		l.Own = append([]cluster.ResourceHistory{}, c.executor.Observed()...) // not nil
 	}
+	for i := range c.state.Members {
+		if m := &c.state.Members[i]; c.inFirstGrace(m) && !l.Unwatched(c.state, m) {
+			l.Expected = append(l.Expected, m.Name)
+		}
+	}
 	if !c.lead.active {
 		l.Apart = c.contact.apart
 	}

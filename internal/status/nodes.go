@@ -119,6 +119,8 @@ func (v *View) node(m *cluster.Member) client.Node {
 		n.Stale = v.outdated()
 	case unreached:
 		v.markUnclean(&n, p)
+	case v.expected(m.Name):
+		n.State, n.Since, n.Reason = "pending", time.Time{}, "it has not been heard since the daemon of "+l.Node+" started"
 	case m.Off() && n.Reachable && !l.Quorate:
 		n.State, n.Since, n.Reason = "pending", time.Time{}, "it is up, and cannot join without quorum"
 	case !m.Off() && p != nil && p.Restarting:
@@ -129,6 +131,9 @@ func (v *View) node(m *cluster.Member) client.Node {
 	}
 	return n
 }
+
+// expected reports whether only the log, which may be from before a power loss, says that a node is up.
+func (v *View) expected(node string) bool { return slices.Contains(v.Local.Expected, node) }
 
 // markUnclean describes a member that a node without quorum does not reach. p may be nil.
 func (v *View) markUnclean(n *client.Node, p *event.PeerView) {
@@ -218,7 +223,7 @@ func (v *View) uncertain() map[string]bool {
 		n := &v.Nodes[i]
 		overdue := n.Restarting && !RestartsAsUsual(n)
 		unreported := v.State.Members[i].State == cluster.NodeJoining && len(n.Starting) > 0 // its previous daemon may have started those
-		if n.State == "unclean" || n.Detached || overdue || unreported || v.State.Members[i].Cut || v.outdated() && n.Name != v.Node {
+		if n.State == "unclean" || v.expected(n.Name) || n.Detached || overdue || unreported || v.State.Members[i].Cut || v.outdated() && n.Name != v.Node {
 			nodes[n.Name] = true
 		}
 	}

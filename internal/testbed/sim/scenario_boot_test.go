@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/core/event"
+	"linuxha/internal/status"
 )
 
 // A boot ends every right to decide alone (SAFETY.md 7): scenarios in which people have made
@@ -354,5 +355,22 @@ func TestALoneBootMayBeStale(t *testing.T) {
 		s.await(20, "so does its next daemon", unheard("n2"))
 		s.boot(2)
 		s.await(40, "n2 ends the doubt", unheard(""))
+	})
+}
+
+// TestWhoDidNotBootIsNotOnline: all lose power, and the log of the two that return holds the third for up.
+func TestWhoDidNotBootIsNotOnline(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		gone := s.runs("r1")
+		s.crash(1, 2, 3)
+		s.boot(s.next(gone), s.next(s.next(gone)))
+		s.await(8, "two have quorum", func() bool { return s.leader() > 0 && s.host(s.leader()).daemon.local.Quorate })
+		d := s.host(s.leader()).daemon
+		v := status.Of(d.state, d.local, s.host(s.leader()).clocks().Wall)
+		if node, r := v.Member(s.host(gone).name), v.Resource("r1"); node.State != "pending" || r.State != "unknown" {
+			t.Errorf("%v: the node is %s, its service %s", s, node.State, r.State)
+		}
+		s.await(40, "they serve", s.goesOn)
+		s.boot(gone)
 	})
 }
