@@ -40,7 +40,7 @@ func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit)
 	}
 	now := outside{reason: exit.Reason, running: agent.OnFile(d.root.run(), d.boot), since: time.Now()}
 	defer d.outside.Store(nil)
-	d.outside.Store(&now)
+	d.outside.Store(new(now))
 	if exists(d.root.Configuration()) {
 		d.log.Warn("the last configuration that this node knew is kept", "file", d.root.Configuration())
 	}
