@@ -144,7 +144,7 @@ func (c *Core) elect() {
 // wouldWait tells whether this daemon, as the leader, would have to wait for a voter that an older
 // daemon knows to be lost. It then campaigns last.
 func (c *Core) wouldWait() bool {
-	return slices.ContainsFunc(c.state.Members, func(m cluster.Member) bool { return m.Voter && c.inFirstGrace(&m) })
+	return slices.ContainsFunc(c.state.Members, func(m cluster.Member) bool { return c.raft.IsVoter(m.RaftID) && c.inFirstGrace(&m) })
 }
 
 // votesCanBeWritten tells whether this node and a majority are not in the middle of a slow write.
