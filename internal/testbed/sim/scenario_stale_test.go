@@ -33,6 +33,26 @@ func TestPrerequisiteOnASilentNode(t *testing.T) {
 	})
 }
 
+// TestPrerequisiteAfterASuspension: the same leader goes on when the network returns. The former
+// primary is heard, but what it has stopped is still on its way over TCP.
+func TestPrerequisiteAfterASuspension(t *testing.T) {
+	world := noFencing(withDatabase())
+	world.After = afterPromotion
+	perhaps(t, world, 6, func(s *stage) {
+		a := s.next(s.settledPrimary())
+		s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Move: &cluster.Move{Resource: "after", Node: s.host(a).name}}}})
+		s.await(20, "it has moved", func() bool { return slices.Equal(s.truth.Owners("after"), []string{s.host(a).name}) })
+		s.wish(s.leader(), event.Request{Transfer: &s.host(a).name})
+		s.pass(3)
+		s.isolate(1)
+		s.cut(2, 3, 1)
+		s.pass(45)
+		s.heal(1)
+		s.cut(2, 3, -1)
+		s.pass(10)
+	})
+}
+
 // TestMonitorDueDuringMigration: a monitor that falls due during migrate_to would find nothing on
 // the source afterwards, and turn a successful migration into a failure.
 func TestMonitorDueDuringMigration(t *testing.T) {
