@@ -366,6 +366,16 @@ func goBack(t *testing.T, n *node, file string) {
 		})
 		return former
 	}
+	becomes := func(state string) {
+		t.Helper()
+		until(t, "svc is "+state, func() error {
+			s, err := n.client().Status(context.Background())
+			if err == nil && !slices.ContainsFunc(s.Resources, func(r client.Resource) bool { return r.ID == "svc" && r.State == state }) {
+				err = fmt.Errorf("%+v", s.Resources)
+			}
+			return err
+		})
+	}
 	before := history(1)
 	last := before[len(before)-1]
 	text, err := os.ReadFile(file)
@@ -380,6 +390,7 @@ func goBack(t *testing.T, n *node, file string) {
 	history(len(before) + 1)
 	n.must("resource", "stop", "more")
 	n.must("resource", "stop", "svc")
+	becomes("stopped")
 	if said := n.must("apply", "--yes", last.File); !strings.Contains(said, "- resource more") || !strings.Contains(said, "'ha resource start svc'") {
 		t.Errorf("going back says\n%s", said)
 	}
@@ -388,13 +399,7 @@ func goBack(t *testing.T, n *node, file string) {
 		t.Errorf("the history is %+v", after)
 	}
 	n.must("resource", "start", "svc")
-	until(t, "svc runs again", func() error {
-		s, err := n.client().Status(context.Background())
-		if err == nil && !slices.ContainsFunc(s.Resources, func(r client.Resource) bool { return r.ID == "svc" && r.State == "started" }) {
-			err = fmt.Errorf("%+v", s.Resources)
-		}
-		return err
-	})
+	becomes("started")
 }
 
 // TestStopWhileAlone stops a node that has lost its state and waits for a member to let it
