@@ -50,7 +50,7 @@ func Run(seed uint64, o Options) *Result {
 func RunFaults(s Shape, faults []Fault, o Options) (r *Result) {
 	w := newWorld(s, o.Trace)
 	w.readies, w.watch.seeded = o.Readies, true
-	r = &Result{Shape: s, Faults: faults, Stats: w.stats, Bound: s.bound()}
+	r = &Result{Shape: s, Faults: faults, Stats: w.stats, Bound: s.bound(0)}
 	defer func() {
 		if fault := recover(); fault != nil {
 			r.Breaches = append(w.truth.Breaches, truth.Breach{At: w.now, Rule: "panic", Text: fmt.Sprint(fault), Stack: string(debug.Stack())})
@@ -64,6 +64,7 @@ func RunFaults(s Shape, faults []Fault, o Options) (r *Result) {
 			w.trouble(faults, o.Length)
 		}
 		r.Recovery = w.recover()
+		r.Bound = s.bound(w.avoided())
 	}
 	r.Breaches, r.Events, r.Simulated = w.truth.Breaches, w.events, w.now
 	return r
@@ -157,10 +158,20 @@ const recoveryLimit = 90 * time.Second
 // tidyEvery is how often people clean up what failed while a cluster recovers.
 const tidyEvery = 10 * time.Second
 
+// avoided counts the nodes that were fenced too often to be given services.
+func (w *World) avoided() int {
+	l := w.leader()
+	if l == nil {
+		return 0
+	}
+	return len(l.daemon.state.Quarantined(l.clocks().Wall))
+}
+
 // bound is how long recovery may take from when all hosts are up and nothing of
 // the faults is left: ten dead times, or twice what fencing takes at most. Where
 // watchdogs do that, it takes a lease, their time-out and the margin.
-func (s *Shape) bound() time.Duration {
+// Avoided nodes start nothing while there are others.
+func (s *Shape) bound(avoided int) time.Duration {
 	d := cluster.Detection{Preset: s.Preset}
 	bound := max(10*d.Resolve().DeadTime, 2*s.slowest()) // what agents take is not the cluster's time
 	if s.Slow {
@@ -170,7 +181,7 @@ func (s *Shape) bound() time.Duration {
 	if s.Witness {
 		workers--
 	}
-	bound += time.Duration(s.Many/(20*workers)) * s.meanStart() // a node starts twenty at once
+	bound += time.Duration(s.Many/(20*max(workers-avoided, 1))) * s.meanStart() // a node starts twenty at once
 	if s.Fencing {
 		bound = max(bound, 3*s.FenceTime)
 	}
@@ -226,7 +237,7 @@ func (w *World) recover() time.Duration {
 	w.until(2*time.Minute, 100*time.Millisecond, func() bool { return w.quiet(healed) })
 	w.note("=== nothing of them is left")
 	began, tidy, early := w.now, -tidyEvery, false
-	ok := w.until(max(recoveryLimit, w.shape.bound()), 100*time.Millisecond, func() bool {
+	ok := w.until(max(recoveryLimit, w.shape.bound(len(w.hosts))), 100*time.Millisecond, func() bool {
 		// People look after what failed, and once more when nodes have reported what failed there.
 		if l := w.leader(); l != nil && (w.now-tidy > tidyEvery || early && !l.seesJoining()) {
 			tidy, early = w.now, l.seesJoining()
@@ -253,8 +264,8 @@ func (w *World) recover() time.Duration {
 	})
 	if !ok {
 		w.stuck("not well after the faults were over")
-	} else if w.now-began > w.shape.bound() {
-		w.truth.Stuck(w.now, "well only %v after the faults were over and all were up, %v are allowed", w.now-began, w.shape.bound())
+	} else if bound := w.shape.bound(w.avoided()); w.now-began > bound {
+		w.truth.Stuck(w.now, "well only %v after the faults were over and all were up, %v are allowed", w.now-began, bound)
 	}
 	recovery := w.now - began
 	if ok {

@@ -49,8 +49,8 @@ func TestBoundCoversManyStarts(t *testing.T) {
 			for range world.Many / world.Nodes {
 				busy[slices.Index(busy, slices.Min(busy))] += w.duration("start")
 			}
-			if took := slices.Max(busy); took > world.bound() {
-				t.Fatalf("slow agents: %v: the starts take %v, and %v are allowed", slow, took, world.bound())
+			if took := slices.Max(busy); took > world.bound(0) {
+				t.Fatalf("slow agents: %v: the starts take %v, and %v are allowed", slow, took, world.bound(0))
 			}
 		}
 	}
