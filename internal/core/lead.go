@@ -199,11 +199,11 @@ func (c *Core) confirmed(round uint64) {
 		c.trace("leads again")
 		c.engine.Hold(false)
 		if c.now.Mono-l.suspended >= c.detector.Times().Dead {
-			// Nodes may have stopped for want of quorum what the next steps rest on: they report anew.
+			// Nodes may have stopped for want of quorum what the next steps rest on.
 			c.engine.Abort(c.now, "leading was suspended")
 			c.takeEngine()
 			c.schedule.dirty, c.schedule.urgent = true, true
-			c.reports = reporting{}
+			c.beginRecounts()
 		}
 	}
 	for _, r := range slices.Sorted(maps.Keys(l.rounds)) {

@@ -241,7 +241,8 @@ func (c *Core) handOver(m *cluster.Member, v heartbeat.View) (wait bool) {
 
 // reporting is the leader's asking of joining members what they run.
 type reporting struct {
-	asked map[string]asking
+	asked    map[string]asking
+	recounts map[cluster.Incarnation]*recount
 }
 
 type asking struct {
@@ -282,6 +283,7 @@ func (c *Core) reported(from cluster.Incarnation, r *event.NodeReport) {
 	if !c.settled() || !ok || m == nil || m.Incarnation != from || a.of != from || a.before != r.Before || r.Report.Incarnation != from {
 		return
 	}
+	c.takeRecount(&r.Report)
 	if a.answered != from {
 		a.answered = from
 		c.reports.asked[from.Node] = a

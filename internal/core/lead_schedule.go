@@ -109,12 +109,13 @@ func (c *Core) allReported() bool {
 		if m.State == cluster.NodeJoining && c.lead.wishes[lifeKey(m.Incarnation, cluster.NodeOnline)].entry != 0 {
 			all = false // its report is on its way into the log
 		}
-		if m.State != cluster.NodeOnline && m.State != cluster.NodeLeaving || c.reports.asked[m.Name].answered == m.Incarnation {
-			continue
-		}
-		if m.Name == c.self.Node || c.peer(m.Name).Reachable {
+		switch {
+		case m.State != cluster.NodeOnline && m.State != cluster.NodeLeaving, m.Name != c.self.Node && !c.peer(m.Name).Reachable:
+		case c.reports.asked[m.Name].answered != m.Incarnation:
 			all = false
 			c.askFor(m)
+		case !c.recounted(m):
+			all = false
 		}
 	}
 	return all
