@@ -87,7 +87,7 @@ func stray(w *world) {
 // fencing records a fencing that has ended after one call.
 func (w *world) fencing(node string, action cluster.FencingAction, result cluster.FencingResult) {
 	w.change(func(s *cluster.State) {
-		s.Fencings = append(slices.Clip(s.Fencings), cluster.Fencing{ID: 1, Target: life(node), Action: action, Result: result, Attempts: 1})
+		s.Fencings = append(slices.Clip(s.Fencings), cluster.Fencing{ID: 1, Target: life(node), Action: action, Result: result, Attempts: 1, Begun: time.Now()})
 	})
 }
 

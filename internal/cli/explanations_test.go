@@ -43,6 +43,12 @@ func TestExplanations(t *testing.T) {
 		{"a node was just rebooted", "status", rebooted(time.Second), "beta should be rebooting", "has not come back"},
 		{"a reboot is overdue", "status", rebooted(time.Hour), "beta is off and has not come back", "rebooting"},
 		{"a fencing has failed", "fence devices", failed(cluster.FenceReboot), "it has failed to fence beta", "unsafe"},
+		{"the devices were changed since", "fence devices", func(w *world) {
+			failed(cluster.FenceReboot)(w)
+			w.change(func(s *cluster.State) {
+				s.Events = append(s.Events, cluster.Event{Kind: "config", Text: "configuration changed", Time: time.Now().Add(time.Minute)})
+			})
+		}, "power", "failed to fence"},
 		{"an unfencing has failed", "fence devices", failed(cluster.FenceOn), "power", "the fencing of beta"},
 		{"a service is in a crash loop", "ready site", func(w *world) { crash(w, 3) }, "c has crashed repeatedly on alpha", "is ready"},
 		{"a code is misspelled", "check --ignore stanby", func(*world) {}, `no problem code "stanby"`, "UNKNOWN"},

@@ -71,12 +71,16 @@ func Devices(s *cluster.State) []client.Device {
 }
 
 // noteFailedFencings marks the devices that have failed to fence a node, while that is lost. Their
-// monitors may still pass.
+// monitors may still pass. A fencing from before the last change of the configuration may have
+// used other devices.
 func (v *View) noteFailedFencings() {
 	for _, f := range slices.Concat(v.State.Fencings, v.Local.Calls) {
 		m := v.State.Member(f.Target.Node)
 		if m == nil || m.Incarnation != f.Target || v.Member(m.Name).State != "unclean" || f.Result != cluster.FencingFailed ||
 			f.Action == cluster.FenceOn || f.Attempts == 0 || f.Void {
+			continue
+		}
+		if slices.ContainsFunc(v.State.Events, func(e cluster.Event) bool { return e.Time.After(f.Begun) && e.ChangesConfig() }) {
 			continue
 		}
 		for _, route := range fencing.Routes(v.State, m.Name, f.Action) { // all of them have failed
