@@ -36,11 +36,16 @@ func (c *Core) reviewMembers() {
 	}
 }
 
+const rebootedByItself = "the node has rebooted by itself"
+
 // reviewSelf looks at the leader's own member.
 func (c *Core) reviewSelf(m *cluster.Member) {
 	switch {
 	case m.Incarnation != c.self:
-		if open := c.state.OpenFencing(m.Name); open == nil && !(m.Incarnation.Boot == c.self.Boot && c.state.LossIsFinal(m)) {
+		switch open, sameBoot := c.state.OpenFencing(m.Name), m.Incarnation.Boot == c.self.Boot; {
+		case open != nil && !sameBoot: // there may be no other voter to hand this over to
+			c.endNeedless(open, rebootedByItself)
+		case open == nil && !(sameBoot && c.state.LossIsFinal(m)):
 			c.join(c.self, "started")
 		}
 	case c.leave.asked && !c.leave.restart && m.State == cluster.NodeOnline:
@@ -110,7 +115,7 @@ func (c *Core) reviewNewLife(m *cluster.Member, heard cluster.Incarnation, v hea
 	otherBoot := heard.Boot != m.Incarnation.Boot
 	if open := c.state.OpenFencing(m.Name); open != nil {
 		if otherBoot {
-			c.endNeedless(open, "the node has rebooted by itself")
+			c.endNeedless(open, rebootedByItself)
 		}
 		return
 	}

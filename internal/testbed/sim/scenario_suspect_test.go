@@ -399,3 +399,29 @@ func TestACrashDuringARestart(t *testing.T) {
 		})
 	}
 }
+
+// TestTheSoleVoterInheritsItsOwnFencing: n2 reboots by itself while it is being fenced, n1 leaves
+// and the witness fails. No other node is left to end that fencing.
+func TestTheSoleVoterInheritsItsOwnFencing(t *testing.T) {
+	world := oneService(3)
+	world.Witness, world.Storage, world.FenceTime = true, true, time.Second // a late call does not reset n2
+	play(t, world, func(s *stage) {
+		s.wish(s.leader(), event.Request{Transfer: &s.host(1).name})
+		s.pass(3)
+		s.wish(1, moveTo("n2"))
+		s.pass(3)
+		s.devices[0].slow = s.now + 15*time.Second
+		s.crash(2)
+		s.await(40, "the fencing begins", func() bool { return s.agreedState().OpenFencing("n2") != nil })
+		s.boot(2)
+		s.pass(3)
+		s.leave(1)
+		s.await(5, "the witness leads", func() bool { return s.leader() == 3 })
+		s.pass(2)
+		s.crash(3)
+		s.await(10, "n2 is the only voter", func() bool { return s.alone(2) })
+		s.boot(3)
+		s.await(40, "n2 serves", s.goesOn)
+		s.begin(1)
+	})
+}
