@@ -17,6 +17,7 @@ type Coordinator struct {
 	order uint64 // of the newest call
 	// failures counts fencings that failed one after the other, by what is fenced how.
 	failures map[string]failure
+	revision uint64                   // of the configuration under which they failed
 	answered map[string]time.Duration // by target: when the newest call that could reset it ended
 }
 
@@ -90,6 +91,10 @@ func (f *Coordinator) MayBegin(now time.Duration, node string, action cluster.Fe
 // Review takes up the open fencings of s, and drops those that have ended.
 // routes gives the ways to carry one out, headStart the delay before its first call.
 func (f *Coordinator) Review(now time.Duration, s *cluster.State, routes func(*cluster.Fencing) []Route, headStart func(*cluster.Fencing) time.Duration) (trace []string) {
+	if f.revision != s.Revision { // the change may have repaired the device
+		f.revision = s.Revision
+		clear(f.failures)
+	}
 	f.jobs = slices.DeleteFunc(f.jobs, func(j *job) bool {
 		over := !slices.ContainsFunc(s.Fencings, func(x cluster.Fencing) bool { return x.ID == j.id && x.Open() })
 		if over && j.phase == calling {

@@ -448,3 +448,18 @@ func TestWhoCountsAsOffLeads(t *testing.T) {
 		t.Error("n1 was never elected")
 	}
 }
+
+// TestARepairedDeviceIsTriedAtOnce: the pause after many failures ends with a change of the configuration.
+func TestARepairedDeviceIsTriedAtOnce(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		n := s.ownerFollows()
+		s.devices[0].fails = s.now + time.Hour
+		s.crash(n)
+		s.pass(140)
+		s.await(70, "an attempt begins", func() bool { return s.agreedState().OpenFencing(s.host(n).name) != nil })
+		s.await(30, "it fails", func() bool { return s.agreedState().OpenFencing(s.host(n).name) == nil })
+		s.devices[0].fails = 0
+		s.configure(func(c *cluster.Config) { c.ResourceDefaults = attributes("defaults", "resource-stickiness", "7") })
+		s.await(10, "all runs", s.served)
+	})
+}
