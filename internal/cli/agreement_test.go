@@ -199,6 +199,8 @@ var situations = []situation{
 		grade: critical, problems: "last-node node-off", alerts: "last-node node-down", site: "ok here", primary: true, unready: true},
 	{name: "a spare is lost and not fenced", cause: func(w *world) { w.silence("gamma", cluster.NodeLost, "no heartbeat") },
 		grade: critical, problems: "node-lost resource", alerts: "node-down resource", site: "ok here", primary: true, unready: true},
+	{name: "the active node has returned after its fencing failed", cause: func(w *world) { w.fencing("alpha", cluster.FenceReboot, cluster.FencingFailed) },
+		grade: warning, problems: "last-fencing-failed", alerts: "last-fencing-failed", site: "ok here", primary: true, unready: true},
 	{name: "a lost spare had failed to be unfenced", cause: func(w *world) {
 		w.silence("gamma", cluster.NodeLost, "no heartbeat")
 		w.fencing("gamma", cluster.FenceOn, cluster.FencingFailed)

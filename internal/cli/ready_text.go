@@ -150,8 +150,6 @@ func (p readyText) reserves(r *client.Readiness) {
 		takes, proven := expected(&readiness.Effect{Outage: f.Takes, Guess: f.Basis == readiness.Guessed}), "never proven"
 		if !f.Proven.IsZero() {
 			proven = "proven " + ago(time.Now(), f.Proven)
-		} else if !f.Failed.IsZero() {
-			proven = p.warn("failed when it was last tried, " + ago(time.Now(), f.Failed))
 		} else if !f.Replaced.IsZero() {
 			proven = p.warn(fmt.Sprintf("never proven: the host was replaced %s; check the device, then test it with 'ha fence %s'", ago(time.Now(), f.Replaced), f.Node))
 		}

@@ -3,6 +3,7 @@ package health
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -71,6 +72,20 @@ func findFailingDevices(f *facts) (out []problem) {
 		out = append(out, problem{
 			object: d.ID, text: fmt.Sprintf("fence device %s does not work: %s", d.ID, d.Error), fix: listDevices,
 			hint: "what it is for cannot be fenced if that is needed now; see: ha fence devices",
+		})
+	}
+	return out
+}
+
+func findDoubtfulFencings(f *facts) (out []problem) {
+	if !f.State.Agreed().Fencing {
+		return nil
+	}
+	for _, x := range f.FailedFencings {
+		out = append(out, problem{
+			object: x.Node, text: fmt.Sprintf("%s may not be fenceable: fencing it by %s failed when it was last tried", x.Node, strings.Join(x.Devices, " and ")),
+			hint: fmt.Sprintf("see the error in 'ha fence history', and correct the device's settings; after any other repair, run 'ha resource cleanup %s'", x.Devices[0]),
+			fix:  command("ha fence history"),
 		})
 	}
 	return out

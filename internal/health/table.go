@@ -137,6 +137,8 @@ var table = []kind{
 		meaning: "A node kept running after a successful fencing.", action: "Correct the device, and check the services' data."},
 	{code: "fence-device", severity: critical, find: findFailingDevices,
 		meaning: "A fence device fails its monitor, or has failed to fence a node that is still lost.", action: checkDevice},
+	{code: "last-fencing-failed", severity: warning, find: findDoubtfulFencings,
+		meaning: "The last attempt to fence a node failed, and nothing shows a repair since.", action: checkDevice},
 	{code: "unfencing", severity: critical, find: findFailedUnfencings,
 		meaning: "A node could not be unfenced.", action: checkDevice},
 	{code: "no-watchdog", severity: critical, find: findUnarmedWatchdogs,

@@ -20,6 +20,7 @@ type way struct {
 	fencing.Route
 	devices []string
 	broken  string           // why it does not work, whoever calls
+	failed  time.Time        // when it failed to fence the node, unless it was repaired since
 	barred  map[Place]string // why a node cannot call a device
 	// delay is the head start of the target, and random the most that chance adds to it.
 	delay, random time.Duration
@@ -48,6 +49,9 @@ func (m *Model) waysTo(node string) (ways []way) {
 		} else if Overdue(m.State, node, m.Now) {
 			w.broken = cmp.Or(w.broken, "its fencing is overdue")
 		}
+		if f := m.State.LastFailedFencing(node); m.State.Unrepaired(f, w.devices) {
+			w.broken, w.failed = cmp.Or(w.broken, "its fencing failed when it was last tried"), f.Ended
+		}
 		w.takes, w.basis = m.fencingTime(node, r)
 		ways = append(ways, w)
 	}
@@ -66,20 +70,6 @@ func Overdue(s *cluster.State, node string, now time.Time) bool {
 		usual = max(usual, r.Fenced.Took)
 	}
 	return now.Sub(f.Begun) > usual+4*usualFencing
-}
-
-// lastFailure returns when devices last failed to fence a node, if they have not succeeded since.
-func (m *Model) lastFailure(node string) (at time.Time) {
-	for _, f := range m.State.Fencings {
-		switch {
-		case f.Target.Node != node || f.Action == cluster.FenceOn:
-		case f.Result == cluster.FencingOK:
-			at = time.Time{}
-		case f.Result == cluster.FencingFailed && f.Attempts > 0:
-			at = f.Ended
-		}
-	}
-	return at
 }
 
 // examine says why a device does not work, "" if it does, and notes the nodes that cannot call it.
@@ -128,7 +118,7 @@ type path struct {
 // fencePath finds how survivors would make sure that a node is off. The last of a pair has to
 // call a device that cuts power, and by itself (SAFETY.md 6).
 func (m *Model) fencePath(node string, survivors, failed []string, pair bool) path {
-	p := path{FencePath: FencePath{Node: node, Failed: m.lastFailure(node)}}
+	p := path{FencePath: FencePath{Node: node}}
 	proof, replaced := m.State.ProvenFencing(node)
 	p.Replaced = replaced
 	var wasted time.Duration
@@ -138,7 +128,10 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 			p.Why = cmp.Or(p.Why, "no fence device can cut its power")
 			continue
 		}
-		if proof != nil && w.Uses(proof.Device) && p.Failed.IsZero() {
+		if !w.failed.IsZero() {
+			p.Failed = w.failed
+		}
+		if proof != nil && w.Uses(proof.Device) && m.State.LastFailedFencing(node) == nil { // a failure undoes the proof
 			p.Proven = proof.Time
 		}
 		if why := m.obstacle(w, survivors, failed, pair); why != "" {
@@ -146,6 +139,7 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 			continue
 		}
 		p.Works, p.Why, p.Devices, p.way = true, "", w.devices, w
+		p.Failed = time.Time{} // that was another way
 		p.Takes, p.Basis = w.delay+w.random/2+wasted+w.takes, w.basis
 		if wasted > 0 { // a device may as well fail at once
 			p.Basis = Guessed

@@ -70,27 +70,43 @@ func Devices(s *cluster.State) []client.Device {
 	return out
 }
 
-// noteFailedFencings marks the devices that have failed to fence a node, while that is lost. Their
-// monitors may still pass. A fencing from before the last change of the configuration may have
-// used other devices.
+// FailedFencing says that devices, which form one way to fence a node, failed when they were last tried.
+type FailedFencing struct {
+	Node    string
+	Devices []string
+}
+
+// noteFailedFencings marks the devices that have failed to fence a node: their monitors may still
+// pass. They fail while that node waits to be fenced, and are doubtful afterwards.
 func (v *View) noteFailedFencings() {
-	for _, f := range slices.Concat(v.State.Fencings, v.Local.Calls) {
-		m := v.State.Member(f.Target.Node)
-		if m == nil || m.Incarnation != f.Target || v.Member(m.Name).State != "unclean" || f.Result != cluster.FencingFailed ||
-			f.Action == cluster.FenceOn || f.Attempts == 0 || f.Void {
+	for _, n := range v.Nodes {
+		f := v.State.LastFailedFencing(n.Name, v.Local.Calls...)
+		if f == nil {
 			continue
 		}
-		if slices.ContainsFunc(v.State.Events, func(e cluster.Event) bool { return e.Time.After(f.Begun) && e.ChangesConfig() }) {
-			continue
-		}
-		for _, route := range fencing.Routes(v.State, m.Name, f.Action) { // all of them have failed
+		waits := n.State == "unclean" && v.State.Member(n.Name).Incarnation == f.Target && !f.Void
+		for _, route := range fencing.Routes(v.State, n.Name, f.Action) { // all of them have failed
+			var devices []string
+			for _, step := range route.Steps {
+				if !slices.Contains(devices, step.Call.Device) {
+					devices = append(devices, step.Call.Device)
+				}
+			}
+			if !v.State.Unrepaired(f, devices) {
+				continue
+			}
+			if !waits {
+				v.FailedFencings = append(v.FailedFencings, FailedFencing{n.Name, devices})
+			}
 			for i := range v.Devices {
 				switch d := &v.Devices[i]; {
-				case !route.Uses(d.ID), d.State != "works" && d.State != "unknown":
-				case slices.ContainsFunc(route.Steps, func(s fencing.Step) bool { return s.Call.Device != d.ID }):
-					d.Error = "it or another device of its level has failed to fence " + m.Name // the record has no field for which
+				case !route.Uses(d.ID), !slices.Contains([]string{"works", "unknown", "doubtful"}, d.State):
+				case len(devices) > 1: // the record has no field for which
+					d.State, d.Error = "doubtful", "it or another device of its level has failed to fence "+n.Name
+				case waits:
+					d.State, d.Error = "fails", "it has failed to fence "+n.Name
 				default:
-					d.State, d.Error = "fails", "it has failed to fence "+m.Name
+					d.State, d.Error = "doubtful", "it failed to fence "+n.Name+" when it was last tried"
 				}
 			}
 		}

@@ -19,6 +19,8 @@ type View struct {
 	State      *cluster.State // as Known returns it; Nodes[i] describes State.Members[i]
 	Local      *event.Local
 	Primitives []Primitive // in the order of the configuration, without those in bundles
+	// FailedFencings concern the nodes that do not wait to be fenced any more.
+	FailedFencings []FailedFencing
 
 	survey *survey
 }

@@ -329,8 +329,8 @@ func TestADeviceThatHasFailedToFence(t *testing.T) {
 	}{
 		{"both were tried", second, cluster.NodeLost, "fails fails"},
 		{"one is in no level", level(`"power"`), cluster.NodeLost, "fails unknown"},
-		{"either may have failed", level(`"power", "spare"`), cluster.NodeLost, "works unknown"},
-		{"the node is off", second, cluster.NodeFenced, "works unknown"},
+		{"either may have failed", level(`"power", "spare"`), cluster.NodeLost, "doubtful doubtful"},
+		{"the node is off", second, cluster.NodeFenced, "doubtful doubtful"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			x := newExample(t, exampleConfig+tt.config)

@@ -151,7 +151,7 @@ type FencePath struct {
 	Proven time.Time `json:"proven,omitzero"`
 	// Replaced is when another host joined under this name, if no fencing has been proven since.
 	Replaced time.Time `json:"replaced,omitzero"`
-	// Failed is when its last fencing failed, if it did. That undoes the proof.
+	// Failed is when its last fencing failed, if nothing shows a repair since.
 	Failed time.Time `json:"failed,omitzero"`
 }
 
