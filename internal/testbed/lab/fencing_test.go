@@ -181,3 +181,41 @@ fence_device "far" {
 		t.Errorf("ha fence devices says\n%s", out)
 	}
 }
+
+// A device with a wrong plug passes its monitor. Its failure stays in view after the node is back.
+func TestAFailedFencingIsRemembered(t *testing.T) {
+	device := func(prefix string) string {
+		return fmt.Sprintf("\nfence_device \"power\" {\n agent = \"fence_lab\"\n hosts = { host1 = \"%[1]s1\", host2 = \"%[1]s2\", host3 = \"%[1]s3\" }\n}\n", prefix)
+	}
+	l := formWith(t, 3, "", device("nosuch"))
+	fail := func() (node string) {
+		node = lab.ServedBy(awaitWhole(t, l))
+		must(t, l.Crash(node))
+		await(t, l, "the device fails", func(s *client.Status) bool { return deviceOf(s, "power").State == "fails" })
+		labtest.Output(t, l, otherThan(l, node), "ha", "fence", "confirm", node, "--yes")
+		must(t, l.Start(node))
+		awaitWhole(t, l)
+		return node
+	}
+	expect := func(node string, doubted bool) {
+		t.Helper()
+		await(t, l, fmt.Sprint("the device is doubted: ", doubted), func(s *client.Status) bool {
+			return (deviceOf(s, "power").State == "doubtful") == doubted && warned(s, "last-fencing-failed", node) == doubted
+		})
+		labtest.Eventually(t, patience, "ha ready agrees", func() bool {
+			stdout, _, err := l.Output(t.Context(), node, "ha", "ready")
+			return (err != nil) == doubted && strings.Contains(stdout, "any one node may fail") != doubted
+		})
+	}
+	node := fail()
+	labtest.Output(t, l, node, "ha", "resource", "move", lab.ServiceGroup, node)
+	must(t, l.Apply(t.Context(), clusterBlock(l, "")+device("nosuch")+lab.ServiceConfig(lab.ProcessServer)+`resource "idle" { agent = "ocf:heartbeat:Dummy" }`))
+	expect(node, true)
+	labtest.Output(t, l, node, "ha", "resource", "cleanup", "power")
+	expect(node, false)
+
+	node = fail()
+	await(t, l, "the warning is back", func(s *client.Status) bool { return warned(s, "last-fencing-failed", node) })
+	must(t, l.Apply(t.Context(), clusterBlock(l, "")+device("host")+lab.ServiceConfig(lab.ProcessServer)))
+	expect(node, false)
+}
