@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -116,6 +117,24 @@ func (s *server) settled(h http.HandlerFunc) http.HandlerFunc {
 			refuse(w, &event.Refusal{Kind: cluster.RefusedNoLeader, Text: text})
 		}
 	}
+}
+
+// loadTime is how long a status request waits for a new daemon to read its state from the disk.
+const loadTime = 2 * time.Second
+
+// awaitLoaded keeps the first moment of a daemon from being reported as an outage. A daemon that
+// is known to have no state is not waited for.
+func (s *server) awaitLoaded(ctx context.Context) {
+	loaded := func(state *cluster.State, l *event.Local) bool {
+		hasLocal := l.Contact >= 0 || l.Incarnation.Counter > 0 // the state is published first
+		return len(state.Members) > 0 && hasLocal || l.Age > loadTime
+	}
+	if loaded(s.State()) || slices.ContainsFunc(s.Warnings(), func(w client.Warning) bool { return w.Code == health.NoState }) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, loadTime)
+	defer cancel()
+	Await(ctx, s, loaded)
 }
 
 // Await waits until ok holds of what d sees, at most until ctx ends.
