@@ -9,6 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/readiness"
 	"linuxha/internal/status"
 )
 
@@ -42,7 +43,7 @@ func findNoQuorum(f *facts) []problem {
 		return nil
 	}
 	if node := f.awaitedRestart(); node != "" {
-		return []problem{{severity: warning, text: f.Node + " has no quorum while the daemon of " + node + " restarts", hint: "services keep running; this needs no action"}}
+		return []problem{{severity: warning, text: f.Node + " has no quorum while the daemon of " + node + " restarts", hint: f.restartHint()}}
 	}
 	text := f.Node + " has no quorum"
 	if down := f.givenUp(); down != nil {
@@ -74,6 +75,15 @@ func (f *facts) awaitedRestart() (node string) {
 		return ""
 	}
 	return node
+}
+
+// restartHint does not reassure once a restarted daemon has had the time to hear the other voters.
+func (f *facts) restartHint() string {
+	if f.JustRestarted() && !f.HearsMajority() && f.Local.Age > f.State.Config.Detection.Resolve().DeadTime {
+		_, missing := f.Voters()
+		return "it has not reached " + readiness.List(missing) + " since it restarted: if this lasts, check the links and 'ha status' there"
+	}
+	return "services keep running; this needs no action"
 }
 
 // impendingStop announces when this node will stop its services for lack of quorum. One of two voters keeps them.
@@ -108,6 +118,8 @@ func (f *facts) quorumHint() string {
 		return "the others are fencing it: it takes part again when it has rebooted, or when that fails and it has stopped its services"
 	case f.Local.Suspect != "" && f.failedCall() == nil:
 		return "quorum returns automatically when " + f.Local.Suspect + " is back or has been fenced"
+	case len(missing) == 0 && len(f.Local.Awaited) > 0:
+		return f.awaitedHint()
 	case len(missing) == 0:
 		return "all voters are heard: it should come back by itself in a moment"
 	}
@@ -122,6 +134,22 @@ func (f *facts) quorumHint() string {
 		whom = fmt.Sprintf("%d of the voters %s", needed, strings.Join(missing, ", "))
 	}
 	return "bring back " + whom + "; if that is impossible, see 'ha quorum force --help'"
+}
+
+// awaitedHint is for a booted node that lacks no voter, and waits for members that may have continued without it.
+func (f *facts) awaitedHint() string {
+	var awaited, unconfirmed []string
+	for _, a := range f.Local.Awaited {
+		awaited = append(awaited, a.Node)
+		if a.Sign == event.SignNone && a.Power == "" && !f.Peer(a.Node).Heard {
+			unconfirmed = append(unconfirmed, a.Node)
+		}
+	}
+	hint := "it waits for " + readiness.List(awaited) + ", which may have continued while this node was down"
+	if unconfirmed != nil {
+		hint += "; no fence device confirms that " + subject(unconfirmed, "has", "have") + " no power"
+	}
+	return hint
 }
 
 func findAwaited(f *facts) (out []problem) {

@@ -77,3 +77,60 @@ func TestMayBeStale(t *testing.T) {
 		t.Error("a warning about a node that was removed or heard")
 	}
 }
+
+func noQuorumOf(t *testing.T, s *cluster.State, l *event.Local) client.Warning {
+	t.Helper()
+	found := warningsOf(s, l)
+	i := slices.IndexFunc(found, func(w client.Warning) bool { return w.Code == NoQuorum })
+	if i < 0 {
+		t.Fatalf("no such problem: %+v", found)
+	}
+	return found[i]
+}
+
+func TestStagesOfARestart(t *testing.T) {
+	const calm, unreached, lost = "needs no action", "has not reached b", "bring back b"
+	dead := cluster.Detection{}.Resolve().DeadTime
+	for _, tt := range []struct {
+		name         string
+		state        cluster.NodeState
+		logged       uint64
+		age, contact time.Duration
+		reachable    bool
+		severity     string
+		hint         string
+	}{
+		{"nobody is heard yet", cluster.NodeOnline, 1, dead / 2, -1, false, "warning", calm},
+		{"nobody is heard after the dead time", cluster.NodeOnline, 1, dead + 1, -1, false, "warning", unreached},
+		{"the peer is heard after the dead time", cluster.NodeOnline, 1, dead + 1, -1, true, "warning", calm},
+		{"joining without a lease", cluster.NodeJoining, 2, dead / 2, -1, true, "warning", calm},
+		{"online without a lease", cluster.NodeOnline, 2, dead / 2, -1, true, "warning", calm},
+		{"a lease without a leader", cluster.NodeOnline, 1, dead / 2, 0, true, "warning", calm},
+		{"the peer is lost after the restart", cluster.NodeOnline, 2, dead + 1, dead, false, "error", lost},
+		{"no leader for long", cluster.NodeOnline, 2, time.Minute, -1, true, "error", "all voters are heard"},
+	} {
+		s := &cluster.State{Members: []cluster.Member{
+			{Name: "a", Voter: true, State: tt.state, Incarnation: cluster.Incarnation{Node: "a", Counter: tt.logged, Boot: "one"}}, {Name: "b", Voter: true, State: cluster.NodeOnline},
+		}}
+		w := noQuorumOf(t, s, &event.Local{
+			Node: "a", Age: tt.age, Contact: tt.contact, Incarnation: cluster.Incarnation{Node: "a", Counter: 2, Boot: "one"},
+			Peers: []event.PeerView{{Node: "b", Reachable: tt.reachable}},
+		})
+		if w.Severity != tt.severity || !strings.Contains(w.Hint, tt.hint) {
+			t.Errorf("%s: %s: %s", tt.name, w.Severity, w.Hint)
+		}
+	}
+}
+
+func TestOnlyVoterAwaitsItsPeer(t *testing.T) {
+	s := &cluster.State{Members: []cluster.Member{{Name: "a", Voter: true, State: cluster.NodeOnline}, {Name: "b", State: cluster.NodeFenced}}}
+	for _, tt := range []struct {
+		awaited     event.Awaited
+		unconfirmed bool
+	}{{event.Awaited{Node: "b"}, true}, {event.Awaited{Node: "b", Power: "on"}, false}, {event.Awaited{Node: "b", Sign: event.SignRefuses}, false}} {
+		hint := noQuorumOf(t, s, &event.Local{Node: "a", Contact: -1, Awaited: []event.Awaited{tt.awaited}}).Hint
+		if !strings.HasPrefix(hint, "it waits for b") || strings.Contains(hint, "no fence device confirms that b has no power") != tt.unconfirmed {
+			t.Errorf("%+v: %s", tt.awaited, hint)
+		}
+	}
+}

@@ -70,6 +70,12 @@ func (v *View) Voters() (all, silent []string) {
 	return all, silent
 }
 
+// HearsMajority reports whether the answering node reaches enough voters for a quorum.
+func (v *View) HearsMajority() bool {
+	all, silent := v.Voters()
+	return 2*len(silent) < len(all)
+}
+
 // StalledDisks returns the members whose state disk is stalled or has failed.
 func (v *View) StalledDisks() (nodes []string) {
 	for i := range v.State.Members {
@@ -209,11 +215,15 @@ const usualRestart = 5 * time.Second
 func RestartsAsUsual(n *client.Node) bool { return n.Restarting && silence(n.Links) <= usualRestart }
 
 // JustRestarted reports whether the answering daemon has replaced another one of the same boot a
-// moment ago, and has yet to make contact with the cluster.
+// moment ago, and is still on its way back into the cluster.
 func (v *View) JustRestarted() bool {
 	l, m := v.Local, v.State.Member(v.Node)
-	return m != nil && m.State == cluster.NodeOnline && l.Contact < 0 && l.Age <= usualRestart &&
-		l.Incarnation.Boot == m.Incarnation.Boot && l.Incarnation.Counter > m.Incarnation.Counter
+	if m == nil || m.State != cluster.NodeOnline && m.State != cluster.NodeJoining ||
+		l.Age > usualRestart || l.Incarnation.Boot != m.Incarnation.Boot || l.Incarnation.Counter < 2 {
+		return false
+	}
+	// The log entry of the new daemon, its first lease and the leader's heartbeat arrive in any order.
+	return l.Contact < 0 && l.Incarnation.Counter > m.Incarnation.Counter || v.HearsMajority()
 }
 
 // uncertain returns the nodes of which the answering node cannot know what they run.
