@@ -129,7 +129,7 @@ func confirmOff(node string) *client.Mend {
 }
 
 func findSuspectPeer(f *facts) []problem {
-	if f.Local.Suspect == "" || f.failedCall() != nil {
+	if f.Local.Suspect == "" || f.failedCall() != nil || f.tooNewToHear() {
 		return nil
 	}
 	hint := "this needs no action unless the fencing fails"

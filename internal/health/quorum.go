@@ -77,9 +77,14 @@ func (f *facts) awaitedRestart() (node string) {
 	return node
 }
 
+// tooNewToHear reports whether the daemon has restarted too recently for a peer's silence to mean anything.
+func (f *facts) tooNewToHear() bool {
+	return f.JustRestarted() && f.Local.Age <= f.State.Config.Detection.Resolve().DeadTime
+}
+
 // restartHint does not reassure once a restarted daemon has had the time to hear the other voters.
 func (f *facts) restartHint() string {
-	if f.JustRestarted() && !f.HearsMajority() && f.Local.Age > f.State.Config.Detection.Resolve().DeadTime {
+	if f.JustRestarted() && !f.HearsMajority() && !f.tooNewToHear() {
 		_, missing := f.Voters()
 		return "it has not reached " + readiness.List(missing) + " since it restarted: if this lasts, check the links and 'ha status' there"
 	}

@@ -134,3 +134,16 @@ func TestOnlyVoterAwaitsItsPeer(t *testing.T) {
 		}
 	}
 }
+
+func TestPeerIsNoSuspectBeforeARestartedDaemonCanHearIt(t *testing.T) {
+	s := &cluster.State{Members: []cluster.Member{
+		{Name: "a", Voter: true, State: cluster.NodeOnline, Incarnation: cluster.Incarnation{Node: "a", Counter: 1, Boot: "one"}}, {Name: "b", Voter: true, State: cluster.NodeOnline},
+	}}
+	dead := s.Config.Detection.Resolve().DeadTime
+	for age, suspect := range map[time.Duration]bool{dead / 2: false, dead + 1: true} {
+		found := warningsOf(s, &event.Local{Node: "a", Contact: -1, Age: age, Suspect: "b", Incarnation: cluster.Incarnation{Node: "a", Counter: 2, Boot: "one"}})
+		if slices.ContainsFunc(found, func(w client.Warning) bool { return w.Code == "peer-suspect" }) != suspect {
+			t.Errorf("after %v: %+v", age, found)
+		}
+	}
+}
