@@ -45,9 +45,11 @@ func (c *Core) recounted(m *cluster.Member) bool {
 	return false
 }
 
-// takeRecount takes an answer, unless the member is still stopping something.
+// takeRecount takes an answer, unless the member is still stopping something by its own decision.
 func (c *Core) takeRecount(report *cluster.Report) {
-	ending := func(r cluster.Running) bool { return r.InFlight == "stop" || r.InFlight == "demote" }
+	ending := func(r cluster.Running) bool {
+		return (r.InFlight == "stop" || r.InFlight == "demote") && !c.engine.Outstanding(report.Incarnation.Node, r.Instance)
+	}
 	if r := c.reports.recounts[report.Incarnation]; r != nil && !slices.ContainsFunc(report.Running, ending) {
 		r.answered, r.lastCall = true, report.LastCall
 	}

@@ -84,7 +84,7 @@ func (e *Engine) Reported(now event.Time, from cluster.Incarnation, report *even
 		}
 	}
 	for instance, action := range inflight {
-		if !e.outstanding(from.Node, instance) {
+		if !e.Outstanding(from.Node, instance) {
 			e.busy[e.at(from.Node, instance)] = action
 		}
 	}
@@ -94,8 +94,8 @@ func (e *Engine) Reported(now event.Time, from cluster.Incarnation, report *even
 	e.advance(now)
 }
 
-// outstanding tells whether an operation of instance may be under way on node.
-func (e *Engine) outstanding(node, instance string) bool {
+// Outstanding tells whether an operation of instance may be under way on node.
+func (e *Engine) Outstanding(node, instance string) bool {
 	at := e.at(node, instance)
 	if e.busy[at] != "" {
 		return true
