@@ -1,6 +1,9 @@
 package cluster
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // LastFailedFencing returns the last fencing of a node that its devices have answered, if they
 // all failed; else nil. One that was given up for another reason has no attempts, and neither that
@@ -17,10 +20,18 @@ func (s *State) LastFailedFencing(node string, uncommitted ...Fencing) (last *Fe
 			}
 		}
 	}
-	if last == nil || last.Result == FencingOK {
+	if last == nil || last.Result == FencingOK || s.lostRace(last) {
 		return nil
 	}
 	return last
+}
+
+// lostRace tells whether the caller of f was itself fenced at that time. It was probably cut off
+// from the device too.
+func (s *State) lostRace(f *Fencing) bool {
+	return slices.ContainsFunc(s.Fencings, func(g Fencing) bool {
+		return g.Target.Node == f.Caller && g.Result == FencingOK && g.Ended.After(f.Begun) && g.Begun.Before(f.Ended.Add(time.Minute))
+	})
 }
 
 // Unrepaired tells whether the failure f, from LastFailedFencing, still speaks against the devices

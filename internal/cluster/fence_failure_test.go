@@ -13,6 +13,11 @@ func TestWhatEndsAFailedFencing(t *testing.T) {
 			s.Fencings = append(s.Fencings, Fencing{Target: Incarnation{Node: "b"}, Action: action, Result: result, Ended: ended})
 		}
 	}
+	fenced := func(node string, when time.Time) func(*State) {
+		return func(s *State) {
+			s.Fencings = append(s.Fencings, Fencing{Target: Incarnation{Node: node}, Action: FenceReboot, Result: FencingOK, Begun: when, Ended: when})
+		}
+	}
 	order := func(resource string, when time.Time) func(*State) {
 		return func(s *State) {
 			s.Chronicle.Orders = []Event{{Time: when, Resource: resource, Details: Ordered("anna")}}
@@ -28,6 +33,8 @@ func TestWhatEndsAFailedFencing(t *testing.T) {
 		{"no device had answered", func(s *State) { s.Fencings[0].Attempts = 0 }, false},
 		{"a confirmation", then(FenceReboot, FencingConfirmed, after), true},
 		{"an attempt that was given up", then(FenceReboot, FencingFailed, after), true},
+		{"its caller was fenced then", fenced("a", at.Add(time.Second)), false},
+		{"its caller was fenced later", fenced("a", after), true},
 		{"an unfencing", then(FenceOn, FencingOK, after), true},
 		{"a success", then(FenceOff, FencingOK, after), false},
 		{"an earlier success is recorded", then(FenceOff, FencingOK, before), true},
@@ -41,7 +48,7 @@ func TestWhatEndsAFailedFencing(t *testing.T) {
 	} {
 		s := &State{Config: Config{Resources: []Resource{{ID: "power"}}}}
 		s.Devices = []DeviceState{{ID: "power", Digest: FenceDigest(s.Config.FenceParams(s.Config.FindResource("power"))), Learned: before}}
-		s.Fencings = []Fencing{{Target: Incarnation{Node: "b"}, Action: FenceReboot, Result: FencingFailed, Attempts: 1, Begun: at, Ended: at}}
+		s.Fencings = []Fencing{{Target: Incarnation{Node: "b"}, Action: FenceReboot, Result: FencingFailed, Caller: "a", Attempts: 1, Begun: at, Ended: at}}
 		tt.since(s)
 		if got := s.Unrepaired(s.LastFailedFencing("b"), []string{"power"}); got != tt.want {
 			t.Errorf("%s: unrepaired is %t", tt.name, got)
