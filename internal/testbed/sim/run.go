@@ -257,7 +257,7 @@ func (w *World) recover() time.Duration {
 			}
 		}
 		began = max(began, w.started, w.forced) // before, it was for a host to boot, or for people to act
-		if w.spares() || w.holdsLinks(healed) {
+		if w.spares() || w.holdsLinks(healed) || w.awaitsAdministrator() {
 			began = w.now
 		}
 		return w.well() == ""
@@ -380,6 +380,12 @@ func (w *World) spares() bool {
 		}
 		return waits
 	})
+}
+
+// awaitsAdministrator tells whether maintenance has yet to be ended. It may have been committed late.
+func (w *World) awaitsAdministrator() bool {
+	l := w.leader()
+	return l != nil && l.daemon.state != nil && inMaintenance(l.daemon.state)
 }
 
 // holdsLinks tells whether a link failed again and again until faults ended at a moment,
