@@ -207,7 +207,7 @@ func (w *World) serving(v *status.View, x *client.ServiceStatus) bool {
 // unverifiable reports whether the processes of a service do not show whether it works.
 func unverifiable(v *status.View, x *client.ServiceStatus) bool {
 	return x.Unmanaged || slices.ContainsFunc(x.Members, func(id string) bool {
-		return slices.ContainsFunc(v.Resource(id).On, func(i client.Instance) bool { return i.Failed != "" })
+		return slices.ContainsFunc(v.Resource(id).On, func(i client.Instance) bool { return i.Failed != "" || v.Member(i.Node).Maintenance })
 	})
 }
 
