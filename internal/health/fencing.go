@@ -83,7 +83,7 @@ func findDoubtfulFencings(f *facts) (out []problem) {
 	}
 	for _, x := range f.FailedFencings {
 		out = append(out, problem{
-			object: x.Node, text: fmt.Sprintf("%s may not be fenceable: fencing it by %s failed when it was last tried", x.Node, strings.Join(x.Devices, " and ")),
+			object: x.Node, text: fmt.Sprintf("%s may not be fenceable: its last fencing failed, and nothing since shows that it works with %s", x.Node, strings.Join(x.Devices, " and ")),
 			hint: fmt.Sprintf("see the error in 'ha fence history', and correct the device's settings; after any other repair, run 'ha resource cleanup %s'", x.Devices[0]),
 			fix:  command("ha fence history"),
 		})

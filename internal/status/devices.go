@@ -70,7 +70,7 @@ func Devices(s *cluster.State) []client.Device {
 	return out
 }
 
-// FailedFencing says that devices, which form one way to fence a node, failed when they were last tried.
+// FailedFencing says that the last fencing of a node failed, and names the devices of one way to fence it.
 type FailedFencing struct {
 	Node    string
 	Devices []string
@@ -106,7 +106,7 @@ func (v *View) noteFailedFencings() {
 				case waits:
 					d.State, d.Error = "fails", "it has failed to fence "+n.Name
 				default:
-					d.State, d.Error = "doubtful", "it failed to fence "+n.Name+" when it was last tried"
+					d.State, d.Error = "doubtful", "the last fencing of "+n.Name+" failed"
 				}
 			}
 		}
