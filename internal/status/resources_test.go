@@ -92,3 +92,15 @@ func TestRunsOn(t *testing.T) {
 		t.Error("half of a group serves")
 	}
 }
+
+func TestAMigratedGuestHasLeftItsSource(t *testing.T) {
+	source := done("r", "start", 0)
+	source.Record(cluster.HistoryEntry{Operation: "migrate_to", CallID: 9, MigrateSource: "a", MigrateTarget: "b"})
+	s := &cluster.State{Config: cluster.Config{Resources: []cluster.Resource{{ID: "r", Kind: cluster.Primitive}}}, Members: []cluster.Member{
+		{Name: "a", State: cluster.NodeOnline, History: []cluster.ResourceHistory{source}},
+		{Name: "b", State: cluster.NodeOnline, History: []cluster.ResourceHistory{done("r", "migrate_from", 0)}},
+	}}
+	if on := Of(s, &event.Local{Node: "a", Quorate: true}, time.Time{}).Resource("r").On; len(on) != 1 || on[0].Node != "b" {
+		t.Errorf("it runs on %+v", on)
+	}
+}
