@@ -143,6 +143,10 @@ func (s site) play() {
 			s.ha(node, "node standby "+node)
 		}
 	}
+	labtest.Eventually(s.T, time.Minute, "the nodes in standby have handed over", func() bool {
+		status := ask[client.Status](s, "host1", "status")
+		return status.Quorate && status.Leader == owner
+	})
 	s.fails("ready", "If "+owner+" fails now, site stays down.")
 	s.fails("drill site --yes", "ha node online")
 
