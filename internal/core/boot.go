@@ -24,13 +24,14 @@ const (
 // ends every right to decide alone (SAFETY.md 7). Others may have gone on without it, by
 // people's word as well, and hold it for off.
 type certainty struct {
-	met     map[string]bool  // members whose daemons have compared this life with what they remember, and have no other history
-	off     map[string]bool  // members that were fenced since, to be sure
-	signs   map[string]*sign // of members that are not heard
-	looked  time.Duration    // when they were last looked for
-	many    bool             // a majority of the members that have ever voted is met
-	awaited []event.Awaited
-	removed string // the member that says that this node was removed
+	restarted bool             // another daemon has run in this boot
+	met       map[string]bool  // members whose daemons have compared this life with what they remember, and have no other history
+	off       map[string]bool  // members that were fenced since, to be sure
+	signs     map[string]*sign // of members that are not heard
+	looked    time.Duration    // when they were last looked for
+	many      bool             // a majority of the members that have ever voted is met
+	awaited   []event.Awaited
+	removed   string // the member that says that this node was removed
 }
 
 // sign is the newest that is known of a member which is not heard.

@@ -122,6 +122,7 @@ func New(o Options) (*Core, error) {
 		c.exit(event.Exit{Code: 1, Rejoin: true, Reason: reason})
 		return c, nil
 	}
+	c.boot.restarted = c.identity.Boot == o.Boot
 	c.identity.Node, c.identity.Boot, c.identity.Machine = o.Node, o.Boot, o.Machine
 	c.identity.Counter++
 	c.identity.Peers = slices.SortedFunc(slices.Values(id.Peers), byRaftID)

@@ -53,7 +53,7 @@ func TestNoQuorumRightAfterARestart(t *testing.T) {
 		age      time.Duration
 		critical bool
 	}{{"one", time.Second, false}, {"one", 10 * time.Second, true}, {"two", time.Second, true}} {
-		found := warningsOf(s, &event.Local{Node: "a", Contact: -1, Age: tt.age, Incarnation: cluster.Incarnation{Node: "a", Counter: 2, Boot: tt.boot}})
+		found := warningsOf(s, &event.Local{Node: "a", Contact: -1, Age: tt.age, Restarted: true, Incarnation: cluster.Incarnation{Node: "a", Counter: 2, Boot: tt.boot}})
 		i := slices.IndexFunc(found, func(w client.Warning) bool { return w.Code == NoQuorum })
 		if i < 0 || Critical(found[i:i+1]) != tt.critical {
 			t.Errorf("%+v: %+v", tt, found)
@@ -113,7 +113,7 @@ func TestStagesOfARestart(t *testing.T) {
 			{Name: "a", Voter: true, State: tt.state, Incarnation: cluster.Incarnation{Node: "a", Counter: tt.logged, Boot: "one"}}, {Name: "b", Voter: true, State: cluster.NodeOnline},
 		}}
 		w := noQuorumOf(t, s, &event.Local{
-			Node: "a", Age: tt.age, Contact: tt.contact, Incarnation: cluster.Incarnation{Node: "a", Counter: 2, Boot: "one"},
+			Node: "a", Age: tt.age, Contact: tt.contact, Restarted: true, Incarnation: cluster.Incarnation{Node: "a", Counter: 2, Boot: "one"},
 			Peers: []event.PeerView{{Node: "b", Reachable: tt.reachable}},
 		})
 		if w.Severity != tt.severity || !strings.Contains(w.Hint, tt.hint) {
@@ -141,7 +141,7 @@ func TestPeerIsNoSuspectBeforeARestartedDaemonCanHearIt(t *testing.T) {
 	}}
 	dead := s.Config.Detection.Resolve().DeadTime
 	for age, suspect := range map[time.Duration]bool{dead / 2: false, dead + 1: true} {
-		found := warningsOf(s, &event.Local{Node: "a", Contact: -1, Age: age, Suspect: "b", Incarnation: cluster.Incarnation{Node: "a", Counter: 2, Boot: "one"}})
+		found := warningsOf(s, &event.Local{Node: "a", Contact: -1, Age: age, Suspect: "b", Restarted: true, Incarnation: cluster.Incarnation{Node: "a", Counter: 2, Boot: "one"}})
 		if slices.ContainsFunc(found, func(w client.Warning) bool { return w.Code == "peer-suspect" }) != suspect {
 			t.Errorf("after %v: %+v", age, found)
 		}

@@ -219,7 +219,7 @@ func RestartsAsUsual(n *client.Node) bool { return n.Restarting && silence(n.Lin
 func (v *View) JustRestarted() bool {
 	l, m := v.Local, v.State.Member(v.Node)
 	if m == nil || m.State != cluster.NodeOnline && m.State != cluster.NodeJoining ||
-		l.Age > usualRestart || l.Incarnation.Boot != m.Incarnation.Boot || l.Incarnation.Counter < 2 {
+		l.Age > usualRestart || l.Incarnation.Boot != m.Incarnation.Boot || !l.Restarted {
 		return false
 	}
 	// The log entry of the new daemon, its first lease and the leader's heartbeat arrive in any order.

@@ -238,6 +238,7 @@ type Local struct {
 	Apart       time.Duration // by how much the leader's clock is ahead, as far as it is known
 	Contact     time.Duration // age of the last contact lease, on the boot clock; negative: this daemon never had one
 	Age         time.Duration // of this daemon
+	Restarted   bool          // another daemon has run in this boot
 	Committed   uint64
 	Peers       []PeerView
 	Large       bool                      // satellites exchange heartbeats with voters only
