@@ -156,7 +156,7 @@ const UnknownRC = -1
 type Device struct {
 	ID       string    `json:"id"`
 	Agent    string    `json:"agent"`
-	State    string    `json:"state"`                 // works, fails, doubtful (its last fencing of a node failed), lies (called a node off that was not), unsafe (never used), unknown (not asked yet)
+	State    string    `json:"state"`                 // works, fails, doubtful (its last fencing of a node failed), lies (called a node off that was not), unsafe (never used), unknown (not asked yet, or no quorum)
 	Error    string    `json:"error,omitempty"`       // why it fails
 	Watched  []string  `json:"watched_on,omitempty"`  // nodes that run its recurring monitor
 	Fences   []string  `json:"fences,omitempty"`      // nodes that it can fence

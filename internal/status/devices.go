@@ -70,6 +70,18 @@ func Devices(s *cluster.State) []client.Device {
 	return out
 }
 
+// forgetWorkingDevices withdraws what only an outdated log says: the device may be why quorum does not return.
+func (v *View) forgetWorkingDevices() {
+	if !v.outdated() || v.JustRestarted() {
+		return
+	}
+	for i := range v.Devices {
+		if d := &v.Devices[i]; d.State == "works" {
+			d.State = "unknown"
+		}
+	}
+}
+
 // FailedFencing says that the last fencing of a node failed, and names the devices of one way to fence it.
 type FailedFencing struct {
 	Node    string

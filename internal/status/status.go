@@ -79,6 +79,7 @@ func derive(s *cluster.State, l *event.Local, survey *survey, now time.Time) *Vi
 	v.Services = v.services()
 	v.addFencings()
 	v.Devices, v.Trial = Devices(s), s.Trial.Shown()
+	v.forgetWorkingDevices()
 	v.noteFailedFencings()
 	for _, h := range s.Config.Holds() {
 		v.Holds = append(v.Holds, cluster.Deadline{Hold: h, Until: s.Until(h)})
