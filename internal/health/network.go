@@ -32,7 +32,7 @@ func findIsolation(f *facts) []problem {
 // Nothing moves for that, though clients may use the same cable.
 func findLinksDown(f *facts) (out []problem) {
 	self := f.Member(f.Node)
-	if self == nil {
+	if self == nil || f.tooNewToHear() {
 		return nil
 	}
 	for link := range self.Addresses {

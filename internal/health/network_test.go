@@ -1,9 +1,12 @@
 package health
 
 import (
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -34,5 +37,20 @@ func TestTroublesOfPeers(t *testing.T) {
 				t.Errorf("the status says:\n%s", said)
 			}
 		})
+	}
+}
+
+func TestANewDaemonHasNotHeardEveryLink(t *testing.T) {
+	self := cluster.Incarnation{Node: "a", Counter: 2, Boot: "one"}
+	s := &cluster.State{Members: []cluster.Member{
+		{Name: "a", Voter: true, State: cluster.NodeOnline, Links: []string{"10.0.1.1", "10.0.2.1"}, Incarnation: self},
+		{Name: "b", Voter: true, State: cluster.NodeOnline, Links: []string{"10.0.1.2", "10.0.2.2"}},
+	}}
+	peers := []event.PeerView{{Node: "b", Reachable: true, Links: []event.LinkView{{Up: true}}}}
+	for age, want := range map[time.Duration]bool{50 * time.Millisecond: false, 2 * time.Second: true} {
+		found := warningsOf(s, &event.Local{Node: "a", Quorate: true, Restarted: true, Incarnation: self, Age: age, Peers: peers})
+		if got := slices.ContainsFunc(found, func(w client.Warning) bool { return w.Code == "link-down" }); got != want {
+			t.Errorf("after %v a link is reported down: %t", age, got)
+		}
 	}
 }
