@@ -82,7 +82,6 @@ func (s *server) follow(f feed, r *http.Request, write func() error) {
 // status answers once, or with ?watch=1 whenever something changed.
 func (s *server) status(w http.ResponseWriter, r *http.Request) {
 	if r.FormValue("watch") == "" && !wantsEventStream(r) {
-		s.awaitLoaded(r.Context())
 		answer(w, http.StatusOK, s.view())
 		return
 	}

@@ -31,6 +31,9 @@ func (s *server) guard(route route) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("X-Content-Type-Options", "nosniff")
+		// Permissions are part of the state, so this comes first. Agents must not wait for the
+		// node to rejoin, because that waits for their probes.
+		s.awaitStart(r.Context(), route.class != lookup && r.Header.Get(client.AgentHeader) == "")
 		state, local := s.State()
 		shown := s.proofOf(r)
 		shown.signIns = &s.signIns

@@ -119,22 +119,23 @@ func (s *server) settled(h http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-// loadTime is how long a status request waits for a new daemon to read its state from the disk.
+// loadTime is the age up to which a daemon makes requests wait for its start, and the longest wait.
 const loadTime = 2 * time.Second
 
-// awaitLoaded keeps the first moment of a daemon from being reported as an outage. A daemon that
-// is known to have no state is not waited for.
-func (s *server) awaitLoaded(ctx context.Context) {
-	loaded := func(state *cluster.State, l *event.Local) bool {
+// awaitStart keeps the first moment of a daemon from being reported as an outage. It waits until
+// the state is loaded and, with rejoined, until a restarted daemon is back in the cluster. A daemon
+// that is known to have no state is not waited for.
+func (s *server) awaitStart(ctx context.Context, rejoined bool) {
+	started := func(state *cluster.State, l *event.Local) bool {
 		hasLocal := l.Contact >= 0 || l.Incarnation.Counter > 0 // the state is published first
-		return len(state.Members) > 0 && hasLocal || l.Age > loadTime
+		return l.Age > loadTime || len(state.Members) > 0 && hasLocal && !(rejoined && l.Restarted && s.View().Rejoining())
 	}
-	if loaded(s.State()) || slices.ContainsFunc(s.Warnings(), func(w client.Warning) bool { return w.Code == health.NoState }) {
+	if started(s.State()) || slices.ContainsFunc(s.Warnings(), func(w client.Warning) bool { return w.Code == health.NoState }) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, loadTime)
 	defer cancel()
-	Await(ctx, s, loaded)
+	Await(ctx, s, started)
 }
 
 // Await waits until ok holds of what d sees, at most until ctx ends.

@@ -2,6 +2,7 @@ package api
 
 import (
 	"encoding/json"
+	"net/http"
 	"net/http/httptest"
 	"testing"
 
@@ -62,5 +63,56 @@ func TestStatusWaitsForTheStateToLoad(t *testing.T) {
 	var status client.Status
 	if err := json.Unmarshal(answer.Body.Bytes(), &status); err != nil || len(status.Nodes) != 1 || !status.Quorate {
 		t.Errorf("%d %s (%v)", answer.Code, answer.Body, err)
+	}
+}
+
+// rejoining is a restarted daemon that loads its state, gets quorum and comes online, one step
+// whenever somebody waits for it.
+type rejoining struct{ loading }
+
+func (d *rejoining) View() *status.View { return viewOf(d) }
+
+func (d *rejoining) State() (*cluster.State, *event.Local) {
+	self := cluster.Incarnation{Node: "alpha", Boot: "one", Counter: 2}
+	state, local := &cluster.State{}, &event.Local{Node: "alpha", Contact: -1}
+	if d.steps > 1 {
+		state.Lineage.ID = "first"
+		state.Members = []cluster.Member{{Name: "alpha", Voter: true, State: cluster.NodeOnline, Incarnation: cluster.Incarnation{Node: "alpha", Boot: "one", Counter: 1}}}
+		local.Incarnation, local.Restarted = self, true
+	}
+	if d.steps > 5 {
+		local.Quorate, local.Contact = true, 0
+	}
+	if d.steps > 6 {
+		state.Members[0].Incarnation, state.Members[0].State = self, cluster.NodeJoining
+	}
+	if d.steps > 7 {
+		state.Members[0].State = cluster.NodeOnline
+	}
+	return state, local
+}
+
+func TestRoutesWaitForARestartedDaemonToRejoin(t *testing.T) {
+	for _, route := range routes() {
+		for _, agent := range []bool{false, true} {
+			d := &rejoining{}
+			var state *cluster.State
+			var local *event.Local
+			route.serve = func(*server, http.ResponseWriter, *http.Request) { state, local = d.State() }
+			request := httptest.NewRequest("GET", "/", nil)
+			if agent {
+				request.Header.Set(client.AgentHeader, "1")
+			}
+			s := &server{Daemon: d, lanes: newLanes(), proofOf: func(*http.Request) proof { return proof{root: true} }}
+			s.guard(route)(httptest.NewRecorder(), request)
+			if state == nil || len(state.Members) == 0 {
+				t.Errorf("%s is not served from the loaded state", route.pattern)
+				continue
+			}
+			rejoined := local.Quorate && state.Members[0].State == cluster.NodeOnline && state.Members[0].Incarnation == local.Incarnation
+			if want := !agent && route.class != lookup; rejoined != want {
+				t.Errorf("%s, agent %v: rejoined is %v", route.pattern, agent, rejoined)
+			}
+		}
 	}
 }

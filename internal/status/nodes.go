@@ -226,6 +226,13 @@ func (v *View) JustRestarted() bool {
 	return l.Contact < 0 && l.Incarnation.Counter > m.Incarnation.Counter || v.HearsMajority()
 }
 
+// Rejoining reports whether a daemon that has just restarted still lacks quorum, or is not yet online
+// in the log. Until then its status describes its own start, and not the cluster.
+func (v *View) Rejoining() bool {
+	m := v.State.Member(v.Node)
+	return v.JustRestarted() && !(v.Local.Quorate && m.State == cluster.NodeOnline && m.Incarnation == v.Local.Incarnation)
+}
+
 // uncertain returns the nodes of which the answering node cannot know what they run.
 func (v *View) uncertain() map[string]bool {
 	nodes := map[string]bool{}
