@@ -26,6 +26,10 @@ func SocketPath(root string) string { return filepath.Join("/", root, "run/ha/ha
 // ExitNote is the file in which the daemon of a socket explains that a disk fault has ended it.
 func ExitNote(socket string) string { return filepath.Join(filepath.Dir(socket), "exit-reason") }
 
+// RestartNote is the file that exists from just before a restarting daemon closes its socket until
+// its successor is ready.
+func RestartNote(socket string) string { return filepath.Join(filepath.Dir(socket), "restarting") }
+
 // Client talks to one daemon.
 type Client struct {
 	http   http.Client
@@ -81,7 +85,7 @@ func (c *Client) do(ctx context.Context, method, path string, body any, read fun
 	}
 	var refused error // the last answer, if it was "busy"
 	for end := time.Now().Add(busyTime); ; {
-		resp, err := c.send(ctx, method, path, data)
+		resp, err := c.sendAcrossRestart(ctx, method, path, data)
 		switch {
 		case err != nil && ctx.Err() != nil && refused != nil && method == http.MethodGet:
 			return refused // a change, though, may have begun
@@ -101,6 +105,38 @@ func (c *Client) do(ctx context.Context, method, path string, body any, read fun
 		case <-time.After(pause):
 		case <-ctx.Done():
 			return refused
+		}
+	}
+}
+
+const (
+	// restartTime is for how long after the end of a restarting daemon its successor is expected.
+	restartTime  = 3 * time.Second
+	restartPause = 20 * time.Millisecond
+)
+
+// restarting reports whether the local daemon has just announced a successor.
+func (c *Client) restarting() bool {
+	if c.socket == "" {
+		return false
+	}
+	note, err := os.Stat(RestartNote(c.socket))
+	return err == nil && time.Since(note.ModTime()).Abs() < restartTime
+}
+
+// sendAcrossRestart repeats a read that fails while the local daemon restarts. A change is not
+// repeated, because it may have begun.
+func (c *Client) sendAcrossRestart(ctx context.Context, method, path string, body []byte) (*http.Response, error) {
+	for {
+		announced := c.restarting() // the successor may remove the note right after the attempt has failed
+		resp, err := c.send(ctx, method, path, body)
+		if err == nil || method != http.MethodGet || !announced && !c.restarting() {
+			return resp, err
+		}
+		select {
+		case <-time.After(restartPause):
+		case <-ctx.Done():
+			return nil, err
 		}
 	}
 }

@@ -107,9 +107,6 @@ func runDaemon(out io.Writer, verbose, leave bool) error {
 				e.stop(ctx)
 			}
 		case err := <-ended:
-			if err == nil && (e.reloading || e.restarting) {
-				d.NoteRestart()
-			}
 			if err != nil || !e.reloading {
 				return err
 			}
@@ -126,7 +123,7 @@ type ending struct {
 	program string
 	abort   func()
 
-	reloading, restarting, stopping bool
+	reloading, stopping bool
 }
 
 func (e *ending) reload(ctx context.Context) {
@@ -144,12 +141,11 @@ func (e *ending) stop(ctx context.Context) {
 	switch {
 	case e.stopping:
 		e.log.Warn("asked again: the daemon ends at once, services go on")
-		e.reloading, e.restarting = false, false
+		e.reloading = false
 		e.abort()
 	case !e.reloading:
 		notify(e.log, sd.SdNotifyStopping)
-		e.restarting = e.comesBack(ctx)
-		e.daemon.Stop(e.restarting)
+		e.daemon.Stop(e.comesBack(ctx))
 	default:
 		e.daemon.Stop(false) // a reload that still waits for a fencing must not go on to fence
 	}

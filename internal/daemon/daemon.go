@@ -68,6 +68,7 @@ type Daemon struct {
 	testing     sync.Mutex  // held while people test an agent
 	otherKeys   atomic.Bool // since the last quorum, a member has answered with keys that this node lacks
 	relinking   atomic.Bool // the settings have other links than those in use
+	restarts    atomic.Bool // a successor follows this daemon
 	stopping    chan event.Stopping
 	ended       chan struct{} // closed when Run returns
 	ready       sync.Once
@@ -106,6 +107,9 @@ func New(o Options) (*Daemon, error) {
 // Stop asks the node to leave in an orderly way, or, with restart, to end while
 // its services go on. It returns at once; Run returns when it is done.
 func (d *Daemon) Stop(restart bool) {
+	if restart {
+		d.restarts.Store(true)
+	}
 	select {
 	case d.stopping <- event.Stopping{Restart: restart}:
 	default: // it was asked before
@@ -147,12 +151,11 @@ func isDiskFault(err error) bool {
 	return errors.As(err, &diskFault{}) || is(syscall.EIO) || is(syscall.EROFS) || is(syscall.ENOSPC) || is(syscall.EDQUOT)
 }
 
-func (d *Daemon) run(ctx context.Context) error {
+func (d *Daemon) run(ctx context.Context) (err error) {
 	if err := makeDirectories(d.root); err != nil {
 		return err
 	}
 	var stored event.Stored
-	var err error
 	if d.store, stored, err = store.Open(d.root.state()); err != nil {
 		return err
 	}
@@ -181,6 +184,11 @@ func (d *Daemon) run(ctx context.Context) error {
 		return err
 	}
 	defer d.closing("API", closeAPI)
+	defer func() { // before the socket closes, so that clients wait for the successor
+		if err == nil && ctx.Err() == nil && d.restarts.Load() {
+			d.noteRestart()
+		}
+	}()
 	_ = os.Remove(client.ExitNote(d.root.Socket())) // there is seldom one
 	defer close(d.ended)
 	defer d.sendAlerts()()

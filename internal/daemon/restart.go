@@ -6,11 +6,12 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/coreos/go-systemd/v22/dbus"
+
+	"linuxha/client"
 )
 
 // askTime bounds each question that a daemon asks before it ends.
@@ -45,10 +46,10 @@ func hasJob(ctx context.Context, jobType string) (bool, error) {
 }
 
 // restartNote exists from the end of a daemon that expects a successor until that one is ready.
-func (r Root) restartNote() string { return filepath.Join(r.run(), "restarting") }
+func (r Root) restartNote() string { return client.RestartNote(r.Socket()) }
 
-// NoteRestart records that this daemon has left its services to a successor.
-func (d *Daemon) NoteRestart() {
+// noteRestart records that this daemon has left its services to a successor.
+func (d *Daemon) noteRestart() {
 	if err := os.WriteFile(d.root.restartNote(), nil, 0o644); err != nil {
 		d.log.Warn("a stop during this restart would leave the services running", "error", err)
 	}
