@@ -127,6 +127,9 @@ func examine(s *client.Status, ignore []string) checkup {
 			counts["resources_running"]++
 		}
 	}
+	if slices.ContainsFunc(s.Problems, func(p client.Warning) bool { return p.Code == health.NoState }) {
+		clear(counts) // a daemon without a state knows none of these numbers
+	}
 	c := checkup{Counts: counts, Problems: []client.Warning{}}
 	for _, p := range s.Problems {
 		if !slices.Contains(ignore, p.Code) && !slices.Contains(ignore, cmp.Or(p.Alias, p.Code)) {
