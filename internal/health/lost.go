@@ -132,14 +132,19 @@ func findSuspectPeer(f *facts) []problem {
 	if f.Local.Suspect == "" || f.failedCall() != nil || f.tooNewToHear() {
 		return nil
 	}
-	hint := "this needs no action unless the fencing fails"
-	if down := f.givenUp(); down != nil {
-		hint = subject(down, "stays", "stay") + " down until then; if the fencing does not succeed, see 'ha quorum force --help'"
+	peer := f.Local.Suspect
+	p := problem{
+		object: peer, text: fmt.Sprintf("%s is suspect: unless it returns first, %s fences it and continues alone", peer, f.Node),
+		hint: "this needs no action unless the fencing fails",
 	}
-	return []problem{{
-		object: f.Local.Suspect, text: fmt.Sprintf("%s is suspect: unless it returns first, %s fences it and continues alone", f.Local.Suspect, f.Node),
-		hint: hint,
-	}}
+	if f.Local.Restarted && f.Local.Contact < 0 { // such a daemon lets its peer go first in the fencing race
+		p.text = fmt.Sprintf("%s is suspect: %s has not reached it since the daemon restarted, and fences it only after a wait; if %[1]s is running, it may fence %[2]s first", peer, f.Node)
+		p.hint = "check the links and 'ha status' on " + peer
+	}
+	if down := f.givenUp(); down != nil {
+		p.hint = subject(down, "stays", "stay") + " down until then; if the fencing does not succeed, see 'ha quorum force --help'"
+	}
+	return []problem{p}
 }
 
 // failedCall returns the last fencing that this node has attempted without quorum, if it failed.

@@ -96,7 +96,7 @@ var table = []kind{
 	{code: "node-lost", severity: critical, aliases: aliases{alert: "node-down"}, find: findLostNodes,
 		meaning: "A node is unreachable and not yet fenced.", action: checkFencing},
 	{code: "peer-suspect", severity: critical, flags: silent, find: findSuspectPeer,
-		meaning: "One of two nodes has lost its peer, and [fences it](../concepts/two-node.md#the-fencing-race) unless it returns.", action: "None, unless the fencing fails."},
+		meaning: "One of two nodes has lost its peer, and [fences it](../concepts/two-node.md#the-fencing-race) unless it returns.", action: "None, unless the fencing fails. If the daemon has not reached the peer since a restart, check the links: a running peer fences this node first."},
 	{code: "fencing-failed", severity: critical, find: findFailedFencings,
 		meaning: "A lost node could not be fenced.", action: checkFencing},
 	{code: "node-cut", severity: critical, find: findCutNodes,
