@@ -52,7 +52,7 @@ func (s *scrape) pacemakerNodes() {
 	nodes := s.gauge("ha_cluster_pacemaker_nodes", "Whether a node has a status.", "node", "type", "status")
 	attributes := s.gauge("ha_cluster_pacemaker_node_attributes", "1 for each attribute of a node.", "node", "name", "value")
 	filter := redact.New(s.metadata) // a scrape is read by viewers
-	config := redact.Copy(filter, s.state.Config)
+	configured := redact.NodeAttributes(filter, &s.state.Config)
 	for _, n := range s.status.Nodes {
 		m := s.state.Member(n.Name)
 		for status, is := range map[string]bool{
@@ -61,15 +61,7 @@ func (s *scrape) pacemakerNodes() {
 		} {
 			nodes(truth(is), n.Name, "member", status)
 		}
-		pairs := redact.Copy(filter, m.Attributes)
-		for _, configured := range config.Nodes {
-			for _, set := range configured.Attributes {
-				if configured.Name == n.Name {
-					pairs = append(pairs, set.Pairs...)
-				}
-			}
-		}
-		for _, p := range pairs {
+		for _, p := range append(redact.Copy(filter, m.Attributes), configured[n.Name]...) {
 			// The exporter leaves out internal attributes, and has fail counts in a metric of their own.
 			if !strings.HasPrefix(p.Name, "#") && !strings.HasPrefix(p.Name, "fail-count-") && !strings.HasPrefix(p.Name, "last-failure-") {
 				attributes(1, n.Name, p.Name, p.Value)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -51,6 +52,28 @@ func Copy[T any](f *Filter, v T) T {
 		secretsIn(part, f.metadata, hide)
 		drop(part)
 	})
+}
+
+// NodeAttributes returns the configured attributes of each node as a Copy of cfg would have them,
+// without copying the rest of cfg.
+func NodeAttributes(f *Filter, cfg *cluster.Config) map[string][]cluster.NVPair {
+	secret := sync.OnceValue(func() map[*string]bool {
+		values := map[*string]bool{}
+		secretsIn(cfg, f.metadata, func(value *string) { values[value] = true })
+		return values
+	})
+	attributes := map[string][]cluster.NVPair{}
+	for _, n := range cfg.Nodes {
+		for _, set := range n.Attributes {
+			for i, p := range set.Pairs {
+				if secret()[&set.Pairs[i].Value] {
+					hide(&p.Value)
+				}
+				attributes[n.Name] = append(attributes[n.Name], Copy(f, p))
+			}
+		}
+	}
+	return attributes
 }
 
 func hide(value *string) {

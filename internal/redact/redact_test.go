@@ -2,6 +2,8 @@ package redact
 
 import (
 	"encoding/json"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -73,5 +75,27 @@ func TestCopy(t *testing.T) {
 	}
 	if after, _ := json.Marshal(state); string(after) != string(before) {
 		t.Errorf("the original was changed: %s", after)
+	}
+}
+
+func TestNodeAttributes(t *testing.T) {
+	pairs := []cluster.NVPair{{Name: "rack", Value: "r1"}, {Name: "password", Value: "by-name"}, {ID: "lent", Name: "word", Value: "by-reference"}}
+	cfg := &cluster.Config{
+		Nodes:     []cluster.Node{{Name: "a", Attributes: []cluster.AttrSet{{Pairs: slices.Clone(pairs)}}}},
+		Resources: []cluster.Resource{resource("db", "ocf:heartbeat:db", cluster.NVPair{Name: "password", Ref: "lent"})},
+	}
+	f := New(nothingPrivate)
+	got, want := NodeAttributes(f, cfg)["a"], Copy(f, cfg).Nodes[0].Attributes[0].Pairs
+	if !reflect.DeepEqual(got, want) || got[0].Value != "r1" || got[1].Value != cluster.HiddenValue || got[2].Value != cluster.HiddenValue {
+		t.Errorf("%+v, want %+v", got, want)
+	}
+	if !reflect.DeepEqual(cfg.Nodes[0].Attributes[0].Pairs, pairs) {
+		t.Errorf("the configuration was changed: %+v", cfg.Nodes)
+	}
+	for range 1000 {
+		cfg.Resources = append(cfg.Resources, resource("x", "ocf:heartbeat:db", pairs[0]))
+	}
+	if n := testing.AllocsPerRun(1, func() { NodeAttributes(f, cfg) }); n >= float64(len(cfg.Resources)) {
+		t.Errorf("%v allocations for %d resources", n, len(cfg.Resources))
 	}
 }
