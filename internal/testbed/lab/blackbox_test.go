@@ -116,13 +116,16 @@ func locationOf(resource, rule, fields string) string {
 func prints(t *testing.T, l *lab.Lab, limit time.Duration, host, script, pattern string) {
 	t.Helper()
 	wanted := regexp.MustCompile(pattern)
-	for deadline := time.Now().Add(limit); ; time.Sleep(100 * time.Millisecond) {
-		out, _, err := l.Output(t.Context(), host, "sh", "-c", "exec 2>&1; "+script)
-		if out = strings.Join(strings.Fields(out), " "); wanted.MatchString(out) {
-			return
+	var out string
+	var err error
+	defer func() {
+		if !wanted.MatchString(out) {
+			t.Logf("got %q (error: %v)", out, err)
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s: %s\ngot %q (error: %v), want %q", host, script, out, err, pattern)
-		}
-	}
+	}()
+	labtest.Eventually(t, limit, fmt.Sprintf("%s: %s prints %q", host, script, pattern), func() bool {
+		out, _, err = l.Output(t.Context(), host, "sh", "-c", "exec 2>&1; "+script)
+		out = strings.Join(strings.Fields(out), " ")
+		return wanted.MatchString(out)
+	})
 }
