@@ -302,7 +302,10 @@ func (c *Core) shouldHandOver() bool {
 func (c *Core) nodeCanLead(not func(name string) bool) bool {
 	for _, id := range c.raft.Conf().GetVoters() {
 		m := c.state.Member(c.nodeOf(id))
-		if m != nil && !c.state.IsWitness(m) && (not == nil || !not(m.Name)) && m.State == cluster.NodeOnline && c.canLead(id) {
+		if m == nil || c.peer(m.Name).Packet.Leaving { // it would hand back before its state is committed
+			continue
+		}
+		if !c.state.IsWitness(m) && (not == nil || !not(m.Name)) && m.State == cluster.NodeOnline && c.canLead(id) {
 			return true
 		}
 	}

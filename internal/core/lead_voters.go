@@ -109,23 +109,19 @@ func (c *Core) confChanges(conf *raftpb.ConfState) []*raftpb.ConfChangeSingle {
 			candidates = append(candidates, membership.Candidate{ID: id, Voter: true, Off: true})
 		}
 	}
-	wanted := membership.Voters(candidates)
-	for _, id := range wanted {
+	next := membership.Next(candidates)
+	for _, id := range next {
 		if !slices.Contains(conf.GetVoters(), id) {
 			change(raftpb.ConfChangeAddNode, id)
 		}
 	}
-	// A leader that has to go hands over first: one who goes later than the others could
-	// be left as one of two, and a witness never may.
-	if slices.Contains(wanted, c.identity.RaftID) {
-		for _, id := range conf.GetVoters() {
-			switch {
-			case slices.Contains(wanted, id):
-			case members[id]:
-				change(raftpb.ConfChangeAddLearnerNode, id)
-			default:
-				change(raftpb.ConfChangeRemoveNode, id)
-			}
+	for _, id := range conf.GetVoters() {
+		switch {
+		case slices.Contains(next, id):
+		case members[id]:
+			change(raftpb.ConfChangeAddLearnerNode, id)
+		default:
+			change(raftpb.ConfChangeRemoveNode, id)
 		}
 	}
 	for _, id := range conf.GetLearners() {

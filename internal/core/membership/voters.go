@@ -94,6 +94,37 @@ func Voters(candidates []Candidate) []uint64 {
 	return ids
 }
 
+// Next returns the voters of the leader's next configuration, ascending. A leader that is not among
+// Voters hands over before anyone is removed: if it went later than the others, it could be left as
+// one of two, which a witness never may. Until then it only adds voters. If that would seat a
+// witness beside an odd number of nodes, a voter that is on its way out goes at once.
+func Next(candidates []Candidate) []uint64 {
+	wanted := Voters(candidates)
+	isWanted := func(x Candidate) bool { return slices.Contains(wanted, x.ID) }
+	var next []uint64
+	var outgoing []Candidate
+	adds, witness := false, false
+	for _, x := range candidates {
+		switch {
+		case x.Leader && isWanted(x):
+			return wanted
+		case !x.Voter && !isWanted(x):
+			continue
+		case !x.Leader && (!isWanted(x) || x.Heard && !x.Online): // the latter still stops its services
+			outgoing = append(outgoing, x)
+		}
+		next, adds, witness = append(next, x.ID), adds || !x.Voter, witness || x.Witness
+	}
+	if adds && witness && len(next)%2 == 0 && len(outgoing) > 0 {
+		gone := slices.MinFunc(outgoing, func(a, b Candidate) int {
+			return cmp.Or(first(!isWanted(a), !isWanted(b)), first(!a.Heard, !b.Heard), strings.Compare(a.Name, b.Name))
+		})
+		next = slices.DeleteFunc(next, func(id uint64) bool { return id == gone.ID })
+	}
+	slices.Sort(next)
+	return next
+}
+
 func heardOf(list []Candidate) (n int) {
 	for _, x := range list {
 		if x.Heard {

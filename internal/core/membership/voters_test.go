@@ -88,6 +88,30 @@ func TestVoters(t *testing.T) {
 	}
 }
 
+func TestNext(t *testing.T) {
+	for _, test := range []struct{ have, want string }{
+		{"a+l b>v c+v", "ac"},       // the leader stays, so the change is made at once
+		{"a>l b+v c>v", "abc"},      // it hands over first
+		{"a>l b>v c+", "abc"},       // to a node that needs a vote for that
+		{"w+l* a+", "aw"},           //
+		{"a+ b>v w+l*", "abw"},      //
+		{"a+ b>v c>v w+l*", "acw"},  // not four, with a witness among them
+		{"a+ bv cv w+l*", "acw"},    // b and c are leaving, and still run services
+		{"a+ b-v cv w+l*", "abw"},   // a silent voter keeps its vote
+		{"a+ b>v c>l w+v*", "acw"},  //
+		{"a+ b>v c>l w+?v*", "abc"}, // who is not heard goes first
+		{"a+v b>l c+ w+v*", "abcw"}, // only the leader has to go
+	} {
+		var got string
+		for _, id := range Next(candidates(test.have)) {
+			got += string(rune(id))
+		}
+		if got != test.want {
+			t.Errorf("%s: voters %q, want %q", test.have, got, test.want)
+		}
+	}
+}
+
 // Voting nodes are odd in number but for two, and never fewer than they could be.
 func TestVotersOfAllSizes(t *testing.T) {
 	for n := 1; n <= 12; n++ {

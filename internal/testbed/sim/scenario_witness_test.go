@@ -68,3 +68,28 @@ func TestTheLastNodeLeavesTheWitness(t *testing.T) {
 		s.await(30, "n1 is back and runs everything", func() bool { return s.leader() == 1 && s.owns(1) })
 	})
 }
+
+// TestANodeReturnsWhileTheOthersLeave: the witness leads, because both other voters are leaving. It
+// has to give the node a vote before it can hand over, and must not make four voters by that.
+func TestANodeReturnsWhileTheOthersLeave(t *testing.T) {
+	world := witnessed(shape(4))
+	world.Resources, world.Group = 1, 0
+	perhaps(t, world, 10, func(s *stage) {
+		s.leave(1)
+		s.await(30, "n1 has left", s.ended(1))
+		s.pass(3)
+		s.holdNext("stop", s.host(2), s.host(3))
+		s.host(1).stopped = false
+		s.host(1).start()
+		s.leave(2)
+		s.leave(3)
+		s.pass(10)
+		s.agent = nil
+		for _, h := range s.hosts {
+			for h.running("stop") != nil {
+				s.release(h, "stop")
+			}
+		}
+		s.await(60, "n1 runs everything", func() bool { return s.leader() == 1 && s.owns(1) })
+	})
+}
