@@ -87,7 +87,11 @@ func stray(w *world) {
 // fencing records a fencing that has ended after one call.
 func (w *world) fencing(node string, action cluster.FencingAction, result cluster.FencingResult) {
 	w.change(func(s *cluster.State) {
-		s.Fencings = append(slices.Clip(s.Fencings), cluster.Fencing{ID: 1, Target: life(node), Action: action, Result: result, Attempts: 1, Begun: time.Now()})
+		f := cluster.Fencing{ID: 1, Target: life(node), Action: action, Result: result, Attempts: 1, Begun: time.Now()}
+		if d := s.Config.FenceDevices()[0]; result == cluster.FencingFailed {
+			f.Failed = []cluster.FailedDevice{{Device: d.ID, Digest: cluster.FenceDigest(s.Config.FenceParams(d))}}
+		}
+		s.Fencings = append(slices.Clip(s.Fencings), f)
 	})
 }
 

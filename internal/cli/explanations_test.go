@@ -46,7 +46,7 @@ func TestExplanations(t *testing.T) {
 		{"the devices were changed since", "fence devices", func(w *world) {
 			failed(cluster.FenceReboot)(w)
 			w.change(func(s *cluster.State) {
-				s.Events = append(s.Events, cluster.Event{Kind: "config", Text: "configuration changed", Time: time.Now().Add(time.Minute)})
+				s.Config.FindResource("power").Agent.Type = "fence_other"
 			})
 		}, "power", "failed to fence"},
 		{"an unfencing has failed", "fence devices", failed(cluster.FenceOn), "power", "the fencing of beta"},

@@ -86,7 +86,7 @@ func (a *applier) fenceEnd(c *FenceEnd) *Rejection {
 		return reject(RefusedInvalid, "result of a fencing %q: must be ok, failed, confirmed or abandoned", c.Result)
 	}
 	f := &fencings[i]
-	f.Result, f.Error, f.Ended, f.Cut = c.Result, c.Error, a.time, c.Cut
+	f.Result, f.Error, f.Ended, f.Cut, f.Failed = c.Result, c.Error, a.time, c.Cut, c.Failed
 	what := f.What()
 	unfenced := f.Action == FenceOn && f.Device == ""
 	if c.Caller != "" {

@@ -17,7 +17,7 @@ import (
 // Format 1 is that of version 0.1.0. Whatever a daemon of 0.1.0 would not read, or
 // would apply in another way, has no effect before the format that introduced it
 // is in use; format.go has a constant for each such feature.
-const Format = 9
+const Format = 10
 
 // ErrFormat is what was written by a newer version in a format that this one does
 // not know.
@@ -223,6 +223,8 @@ type FenceEnd struct {
 	Error    string        `json:"error,omitempty"`
 	Caller   string        `json:"caller,omitempty"` // node whose call succeeded, if it is another than the leader
 	Cut      bool          `json:"cut,omitempty"`    // only storage or network was cut
+
+	Failed []FailedDevice `json:"failed_devices,omitempty"` // format 10
 }
 
 // TransitionChange records the begin and end of a transition.

@@ -5,6 +5,13 @@ import (
 	"time"
 )
 
+// FailedDevice is a fence device that was called in vain, in a fencing that has failed.
+type FailedDevice struct {
+	Device    string `json:"device"`
+	Digest    string `json:"digest,omitempty"` // of the definition that was called
+	CleanedUp bool   `json:"cleaned_up,omitempty"`
+}
+
 // LastFailedFencing returns the last fencing of a node that its devices have answered, if they
 // all failed; else nil. One that was given up for another reason has no attempts, and neither that
 // nor an administrator's confirmation says anything about the devices. uncommitted are the records
@@ -34,30 +41,30 @@ func (s *State) lostRace(f *Fencing) bool {
 	})
 }
 
-// Unrepaired tells whether the failure f, from LastFailedFencing, still speaks against the devices
-// of one way to fence its target. A monitor that passes shows no repair: it switches nothing.
-func (s *State) Unrepaired(f *Fencing, devices []string) bool {
+// Unrepaired returns the devices against which the failure f, from LastFailedFencing, still speaks.
+// A monitor that passes shows no repair: it switches nothing.
+func (s *State) Unrepaired(f *Fencing) (devices []string) {
 	if f == nil {
-		return false
+		return nil
 	}
-	since := func(match func(*Event) bool) bool {
-		later := func(e Event) bool { return e.Time.After(f.Begun) && match(&e) }
-		orders := s.Chronicle.Orders
-		forgotten := len(orders) == mostOrders && orders[0].Time.After(f.Begun) // else an old warning would return
-		return forgotten || slices.ContainsFunc(orders, later) || slices.ContainsFunc(s.Events, later)
+	for _, d := range f.Failed {
+		if !d.CleanedUp && d.Digest == s.Config.fenceDigest(d.Device) {
+			devices = append(devices, d.Device)
+		}
 	}
-	m := s.Member(f.Target.Node)
-	retried := m != nil && s.FencingFailed(m) // the next attempt shows whether it is repaired
-	return !slices.ContainsFunc(devices, func(id string) bool {
-		r := s.Config.FindResource(id)
-		if r == nil {
-			return true
+	return devices
+}
+
+// cleanUpDevice takes an administrator's word that a device was repaired. For a node that still
+// waits to be fenced, the next attempt shows that.
+func (a *applier) cleanUpDevice(device string) {
+	for i, f := range a.s.Fencings {
+		k := slices.IndexFunc(f.Failed, func(d FailedDevice) bool { return d.Device == device })
+		if m := a.s.Member(f.Target.Node); k < 0 || m != nil && a.s.FencingFailed(m) {
+			continue
 		}
-		// Most changes of the configuration leave the device alone. A new definition is asked anew.
-		if learnt := s.Device(id, FenceDigest(s.Config.FenceParams(r))); (learnt == nil || learnt.Learned.After(f.Begun)) && since((*Event).ChangesConfig) {
-			return true
-		}
-		// Only administrators give orders about a device, such as a cleanup.
-		return !retried && since(func(e *Event) bool { return e.Resource == id && e.Details[OrderedBy] != "" })
-	})
+		f.Failed = slices.Clone(f.Failed)
+		f.Failed[k].CleanedUp = true
+		a.fencings()[i] = f
+	}
 }

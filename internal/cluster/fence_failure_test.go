@@ -18,12 +18,21 @@ func TestWhatEndsAFailedFencing(t *testing.T) {
 			s.Fencings = append(s.Fencings, Fencing{Target: Incarnation{Node: node}, Action: FenceReboot, Result: FencingOK, Begun: when, Ended: when})
 		}
 	}
-	order := func(resource string, when time.Time) func(*State) {
+	apply := func(c Command) func(*State) {
 		return func(s *State) {
-			s.Chronicle.Orders = []Event{{Time: when, Resource: resource, Details: Ordered("anna")}}
+			next, no := s.Suppose(after, c)
+			if no != nil {
+				t.Fatal(no)
+			}
+			if s.Unrepaired(&s.Fencings[0]) == nil {
+				t.Error("the command has changed the former state")
+			}
+			*s = *next
 		}
 	}
-	changed := func(s *State) { s.Events = []Event{{Time: after, Kind: "config", Text: configChanged}} }
+	cleanup := func(resource, by string) func(*State) {
+		return apply(Command{Forget: &HistoryForget{Resource: resource, Failcount: true, Requested: by}})
+	}
 	for _, tt := range []struct {
 		name  string
 		since func(*State)
@@ -38,20 +47,33 @@ func TestWhatEndsAFailedFencing(t *testing.T) {
 		{"an unfencing", then(FenceOn, FencingOK, after), true},
 		{"a success", then(FenceOff, FencingOK, after), false},
 		{"an earlier success is recorded", then(FenceOff, FencingOK, before), true},
-		{"a cleanup", order("power", after), false},
-		{"an earlier cleanup", order("power", before), true},
-		{"a cleanup of something else", order("web", after), true},
-		{"a change of something else", changed, true},
-		{"another list of plugs", func(s *State) { s.Devices[0].Learned = after }, true},
-		{"a new definition", func(s *State) { changed(s); s.Devices[0].Digest = "old" }, false},
-		{"a new definition that was asked", func(s *State) { changed(s); s.Devices[0].Learned = after }, false},
+		{"a cleanup", cleanup("power", "anna"), false},
+		{"a cleanup while the node waits", func(s *State) { s.Members[0].State = NodeLost; cleanup("power", "anna")(s) }, true},
+		{"its failures expire", cleanup("power", ""), true},
+		{"a cleanup of something else", cleanup("web", "anna"), true},
+		{"a cleanup of everything", cleanup("", "anna"), true},
+		{"a change of something else", func(s *State) { s.Config.Resources[1].Agent.Type = "other" }, true},
+		{"a new definition", func(s *State) { s.Config.Resources[0].Agent.Type = "other" }, false},
 	} {
-		s := &State{Config: Config{Resources: []Resource{{ID: "power"}}}}
-		s.Devices = []DeviceState{{ID: "power", Digest: FenceDigest(s.Config.FenceParams(s.Config.FindResource("power"))), Learned: before}}
-		s.Fencings = []Fencing{{Target: Incarnation{Node: "b"}, Action: FenceReboot, Result: FencingFailed, Caller: "a", Attempts: 1, Begun: at, Ended: at}}
+		b := Incarnation{Node: "b"}
+		s := &State{Format: Format, Lineage: Lineage{ID: "l"}, Config: Config{Resources: []Resource{{ID: "power"}, {ID: "web"}}}, Members: []Member{{Name: "b", Incarnation: b, State: NodeOnline}}}
+		s.Fencings = []Fencing{{
+			Target: b, Action: FenceReboot, Result: FencingFailed, Caller: "a", Attempts: 1, Begun: at, Ended: at,
+			Failed: []FailedDevice{{Device: "power", Digest: s.Config.fenceDigest("power")}},
+		}}
 		tt.since(s)
-		if got := s.Unrepaired(s.LastFailedFencing("b"), []string{"power"}); got != tt.want {
-			t.Errorf("%s: unrepaired is %t", tt.name, got)
+		if got := s.Unrepaired(s.LastFailedFencing("b")); (got != nil) != tt.want {
+			t.Errorf("%s: unrepaired are %v", tt.name, got)
+		}
+	}
+}
+
+// An older daemon would not store the devices, and its state would differ from the others'.
+func TestFailedDevicesNeedTheirFormat(t *testing.T) {
+	failed := []FailedDevice{{Device: "power"}}
+	for _, c := range []Command{{FenceDone: &FenceEnd{Failed: failed}}, {Called: &Fencing{Failed: failed}}} {
+		if s := (State{Format: FormatFailedDevices - 1}); s.TooNew(&c) == nil {
+			t.Errorf("%+v is accepted", c)
 		}
 	}
 }

@@ -35,6 +35,9 @@ const (
 	FormatFalseReports    = 9 // the alarm about a fence device's false report outlasts the event log
 	FormatEventOperations = 9 // the event of a result names its operation
 	FormatInterruptions   = 9 // what a daemon restart, another request or a loss does to a planned action
+
+	FormatFailedDevices = 10 // a failed fencing names the devices that were called in vain
+	FormatUniqueProbes  = 10 // the availability history knows the probes of a unique clone's instances
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
@@ -44,6 +47,8 @@ const NoChronicle = "some node has an older version of ha, which keeps no record
 // it before that is in use.
 func (c *Command) Needs() (format int, refusal string) {
 	switch {
+	case c.FenceDone != nil && c.FenceDone.Failed != nil, c.Called != nil && c.Called.Failed != nil:
+		return FormatFailedDevices, upgradeFirst
 	case c.Restart != nil:
 		return FormatRestarts, "some node runs an older version of ha, so the cluster cannot complete a restart by itself: upgrade it, or use 'ha resource restart'"
 	case c.Drill != nil && (c.Drill.Watch != 0 || !c.Drill.Recovered.IsZero()):

@@ -57,7 +57,11 @@ func (s *State) involved(m *Member) (ids []string, ok bool) {
 // It restates the scheduler's sparedBy. Apply stores its result, so a change needs a new format.
 func (s *State) holdsUp(m *Member, v *Service) bool {
 	ids, ok := s.involved(m)
-	return !ok || slices.Contains(ids, v.ID) || slices.ContainsFunc(v.Parts, func(id string) bool { return m.HistoryOf(id) == nil })
+	unprobed := func(id string) bool {
+		instance := func(h ResourceHistory) bool { return ConfiguredID(h.ID) == id }
+		return m.HistoryOf(id) == nil && (s.FormatInUse() < FormatUniqueProbes || !slices.ContainsFunc(m.History, instance))
+	}
+	return !ok || slices.Contains(ids, v.ID) || slices.ContainsFunc(v.Parts, unprobed)
 }
 
 // TestedAttribute is the transient attribute that names the resource which an administrator tests

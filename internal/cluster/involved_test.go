@@ -31,7 +31,6 @@ func TestHoldsUpAgreesWithTheScheduler(t *testing.T) {
 		probed       []string // found stopped on the lost node, which runs "other"
 		unreported   bool
 		waits        bool
-		overstated   bool // known: the history counts a planned outage as unplanned
 	}{
 		{name: "probed", probed: []string{"x"}},
 		{name: "not probed", waits: true},
@@ -42,7 +41,7 @@ func TestHoldsUpAgreesWithTheScheduler(t *testing.T) {
 		{name: "a clone", config: clone, probed: []string{"x"}},
 		{name: "a clone not probed", config: clone, waits: true},
 		{name: "a unique clone not probed", config: unique, waits: true},
-		{name: "a unique clone", config: unique, probed: []string{"x:0"}, overstated: true}, // its histories go by instance
+		{name: "a unique clone", config: unique, probed: []string{"x:0"}}, // its histories go by instance
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			cfg, err := config.Parse(config.Source{Text: []byte(involvedConfig + tt.config)})
@@ -63,7 +62,7 @@ func TestHoldsUpAgreesWithTheScheduler(t *testing.T) {
 				probe(id, cluster.CodeNotRunning)
 			}
 			service := s.Agreed().ServiceOf("x")
-			if waits, held := startWaits(t, s, service), cluster.HoldsUp(s, lost, service); waits != tt.waits || held != (waits || tt.overstated) {
+			if waits, held := startWaits(t, s, service), cluster.HoldsUp(s, lost, service); waits != tt.waits || held != waits {
 				t.Errorf("waits by the scheduler: %t, by holdsUp: %t, want %t", waits, held, tt.waits)
 			}
 		})

@@ -29,7 +29,7 @@ func (c *Core) changed(old *cluster.State, entry *cluster.Entry, rejections []*c
 	c.engine.Observe(old, c.state, entry, c.lead.term != 0)
 	if c.lead.term != 0 {
 		c.noteStages(old)
-		if !slices.Equal(old.Fencings, c.state.Fencings) {
+		if !slices.EqualFunc(old.Fencings, c.state.Fencings, func(a, b cluster.Fencing) bool { return a.ID == b.ID && a.Result == b.Result }) {
 			c.doubtDevices(old)
 		}
 		if c.material(old) {

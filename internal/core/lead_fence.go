@@ -137,6 +137,9 @@ func (c *Core) leadFencing() {
 		if f.Action == cluster.FenceOn && c.mayBeCalled(f) {
 			end.Attempts = max(end.Attempts, c.steps(f)) + 1 // the former leader's call, which tells the next leader to wait too
 		}
+		if c.state.FormatInUse() < cluster.FormatFailedDevices {
+			end.Failed = nil
+		}
 		commands := []cluster.Command{{FenceDone: &end}}
 		if back := c.powerBack(f, &end); back != nil {
 			commands = append(commands, cluster.Command{Fence: back})

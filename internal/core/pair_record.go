@@ -46,11 +46,14 @@ func (c *Core) recordEnd(end cluster.FenceEnd) {
 		}
 		f := &records[i]
 		f.Result, f.Device, f.Attempts, f.Error, f.Ended = end.Result, end.Device, end.Attempts, end.Error, c.now.Wall
+		if c.state.FormatInUse() >= cluster.FormatFailedDevices {
+			f.Failed = end.Failed
+		}
 		if i == 0 {
 			return records
 		}
 		if before := &records[i-1]; f.Result == cluster.FencingFailed && before.Result == f.Result && before.Target == f.Target && before.Error == f.Error {
-			before.Attempts, before.Ended = before.Attempts+f.Attempts, f.Ended
+			before.Attempts, before.Ended, before.Failed = before.Attempts+f.Attempts, f.Ended, f.Failed
 			return slices.Delete(records, i, i+1)
 		}
 		return records

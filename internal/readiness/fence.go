@@ -36,7 +36,8 @@ func (m *Model) waysTo(node string) (ways []way) {
 	if !m.agreed.Fencing {
 		return nil
 	}
-	routes := m.routes(node)
+	routes, failure := m.routes(node), m.State.LastFailedFencing(node)
+	unrepaired := m.State.Unrepaired(failure)
 	for _, r := range routes {
 		w := way{Route: r, barred: map[Place]string{}}
 		w.delay, w.random = fencing.Delay(m.State, routes, node)
@@ -49,8 +50,8 @@ func (m *Model) waysTo(node string) (ways []way) {
 		} else if Overdue(m.State, node, m.Now) {
 			w.broken = cmp.Or(w.broken, "its fencing is overdue")
 		}
-		if f := m.State.LastFailedFencing(node); m.State.Unrepaired(f, w.devices) {
-			w.broken, w.failed = cmp.Or(w.broken, "its fencing failed when it was last tried"), f.Ended
+		if slices.ContainsFunc(unrepaired, r.Uses) {
+			w.broken, w.failed = cmp.Or(w.broken, "its fencing failed when it was last tried"), failure.Ended
 		}
 		w.takes, w.basis = m.fencingTime(node, r)
 		ways = append(ways, w)
@@ -121,6 +122,9 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 	p := path{FencePath: FencePath{Node: node}}
 	proof, replaced := m.State.ProvenFencing(node)
 	p.Replaced = replaced
+	if proof != nil && m.State.LastFailedFencing(node) != nil { // a failure undoes the proof
+		proof = nil
+	}
 	var wasted time.Duration
 	for i := range m.ways[node] {
 		w := &m.ways[node][i]
@@ -131,7 +135,7 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 		if !w.failed.IsZero() {
 			p.Failed = w.failed
 		}
-		if proof != nil && w.Uses(proof.Device) && m.State.LastFailedFencing(node) == nil { // a failure undoes the proof
+		if proof != nil && w.Uses(proof.Device) {
 			p.Proven = proof.Time
 		}
 		if why := m.obstacle(w, survivors, failed, pair); why != "" {

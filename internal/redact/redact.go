@@ -183,6 +183,8 @@ func drop(part any) {
 		x.OpDigest, x.RestartDigest, x.SecureDigest = "", "", ""
 	case *cluster.DeviceState:
 		x.Digest = ""
+	case *cluster.FailedDevice:
+		x.Digest = ""
 	case *cluster.Event:
 		delete(x.Details, cluster.Belied)
 	case *cluster.State:

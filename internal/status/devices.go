@@ -82,7 +82,7 @@ func (v *View) forgetWorkingDevices() {
 	}
 }
 
-// FailedFencing says that the last fencing of a node failed, and names the devices of one way to fence it.
+// FailedFencing says that the last fencing of a node failed, and names the devices that it is due to.
 type FailedFencing struct {
 	Node    string
 	Devices []string
@@ -96,30 +96,19 @@ func (v *View) noteFailedFencings() {
 		if f == nil {
 			continue
 		}
-		waits := n.State == "unclean" && v.State.Member(n.Name).Incarnation == f.Target && !f.Void
-		for _, route := range fencing.Routes(v.State, n.Name, f.Action) { // all of them have failed
-			var devices []string
-			for _, step := range route.Steps {
-				if !slices.Contains(devices, step.Call.Device) {
-					devices = append(devices, step.Call.Device)
-				}
-			}
-			if !v.State.Unrepaired(f, devices) {
-				continue
-			}
-			if !waits {
-				v.FailedFencings = append(v.FailedFencings, FailedFencing{n.Name, devices})
-			}
-			for i := range v.Devices {
-				switch d := &v.Devices[i]; {
-				case !route.Uses(d.ID), !slices.Contains([]string{"works", "unknown", "doubtful"}, d.State):
-				case len(devices) > 1: // the record has no field for which
-					d.State, d.Error = "doubtful", "it or another device of its level has failed to fence "+n.Name
-				case waits:
-					d.State, d.Error = "fails", "it has failed to fence "+n.Name
-				default:
-					d.State, d.Error = "doubtful", "the last fencing of "+n.Name+" failed"
-				}
+		routes := fencing.Routes(v.State, n.Name, f.Action)
+		devices := slices.DeleteFunc(v.State.Unrepaired(f), func(id string) bool {
+			return !slices.ContainsFunc(routes, func(r fencing.Route) bool { return r.Uses(id) })
+		})
+		state, text := "doubtful", "the last fencing of "+n.Name+" failed"
+		if n.State == "unclean" && v.State.Member(n.Name).Incarnation == f.Target && !f.Void {
+			state, text = "fails", "it has failed to fence "+n.Name
+		} else if len(devices) > 0 {
+			v.FailedFencings = append(v.FailedFencings, FailedFencing{n.Name, devices})
+		}
+		for i := range v.Devices {
+			if d := &v.Devices[i]; slices.Contains(devices, d.ID) && slices.Contains([]string{"works", "unknown", "doubtful"}, d.State) {
+				d.State, d.Error = state, text
 			}
 		}
 	}

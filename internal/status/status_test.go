@@ -325,19 +325,26 @@ func TestADeviceThatHasFailedToFence(t *testing.T) {
 	for _, tt := range []struct {
 		name, config string
 		node         cluster.NodeState
+		failed       string
 		want         string // power, spare
 	}{
-		{"both were tried", second, cluster.NodeLost, "fails fails"},
-		{"one is in no level", level(`"power"`), cluster.NodeLost, "fails unknown"},
-		{"either may have failed", level(`"power", "spare"`), cluster.NodeLost, "doubtful doubtful"},
-		{"the node is off", second, cluster.NodeFenced, "doubtful doubtful"},
+		{"both were tried", second, cluster.NodeLost, "power spare", "fails fails"},
+		{"one is in no level any more", level(`"power"`), cluster.NodeLost, "power spare", "fails unknown"},
+		{"the first of a level", level(`"power", "spare"`), cluster.NodeLost, "power", "fails unknown"},
+		{"the node is off", second, cluster.NodeFenced, "power spare", "doubtful doubtful"},
+		{"one was added since", second, cluster.NodeFenced, "power", "doubtful unknown"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			x := newExample(t, exampleConfig+tt.config)
 			x.result("a", "power", "monitor", 0, 0)
 			b := x.state.Member("b")
 			b.State = tt.node
-			x.state.Fencings = []cluster.Fencing{{Target: b.Incarnation, Action: cluster.FenceReboot, Result: cluster.FencingFailed, Attempts: 1}}
+			f := cluster.Fencing{Target: b.Incarnation, Action: cluster.FenceReboot, Result: cluster.FencingFailed, Attempts: 1}
+			for id := range strings.FieldsSeq(tt.failed) {
+				c := &x.state.Config
+				f.Failed = append(f.Failed, cluster.FailedDevice{Device: id, Digest: cluster.FenceDigest(c.FenceParams(c.FindResource(id)))})
+			}
+			x.state.Fencings = []cluster.Fencing{f}
 			if d := x.view().Devices; d[0].State+" "+d[1].State != tt.want {
 				t.Errorf("got %+v, want %s", d, tt.want)
 			}

@@ -56,6 +56,7 @@ type job struct {
 	phase     phase
 	until     time.Duration // of delaying
 	errors    []string
+	failed    []cluster.FailedDevice
 	result    *cluster.FenceEnd
 }
 
@@ -208,7 +209,15 @@ func (f *Coordinator) Called(now time.Duration, e event.FenceCalled) {
 		j.callers, j.attempt, j.spent = j.callers[1:], 1, 0
 		j.note(s, e.Error)
 	default:
+		j.blame(s.Call)
 		j.failStep(s, e.Error)
+	}
+}
+
+// blame notes that the last call of a device has failed.
+func (j *job) blame(call event.FenceCall) {
+	if d := (cluster.FailedDevice{Device: call.Device, Digest: cluster.FenceDigest(call.Agent, call.Params)}); !slices.Contains(j.failed, d) {
+		j.failed = append(j.failed, d)
 	}
 }
 
@@ -261,7 +270,7 @@ func (j *job) next() {
 func (j *job) fail(text string) {
 	j.phase = ended
 	j.errors = append(j.errors, text)
-	j.result = &cluster.FenceEnd{ID: j.id, Target: j.target, Result: cluster.FencingFailed, Attempts: j.calls, Error: strings.Join(j.errors, "; ")}
+	j.result = &cluster.FenceEnd{ID: j.id, Target: j.target, Result: cluster.FencingFailed, Attempts: j.calls, Error: strings.Join(j.errors, "; "), Failed: j.failed}
 }
 
 // Ended returns the results that are to be committed.
