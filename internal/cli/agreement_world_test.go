@@ -72,7 +72,7 @@ type world struct {
 
 func newWorld(t *testing.T, nodes ...string) *world {
 	w := &world{t: t, state: &cluster.State{}, failsOn: map[string]bool{}, text: worldConfig}
-	w.forecaster, w.local = forecast.New(w), event.Local{Node: "alpha", Leader: "alpha", Quorate: true, Incarnation: life("alpha")}
+	w.forecaster, w.local = forecast.New(w), event.Local{Node: "alpha", Leader: "alpha", Quorate: true, Incarnation: life("alpha"), Age: time.Hour}
 	s := &cluster.State{Format: cluster.Format, Lineage: cluster.Lineage{ID: "00112233445566778899aabbccddeeff"}}
 	for i, name := range nodes {
 		s.Members = append(s.Members, cluster.Member{

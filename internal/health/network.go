@@ -32,7 +32,7 @@ func findIsolation(f *facts) []problem {
 // Nothing moves for that, though clients may use the same cable.
 func findLinksDown(f *facts) (out []problem) {
 	self := f.Member(f.Node)
-	if self == nil || f.tooNewToHear() {
+	if self == nil || f.Local.Age <= f.State.Config.Detection.Resolve().DeadTime { // a new daemon hears its links one by one
 		return nil
 	}
 	for link := range self.Addresses {

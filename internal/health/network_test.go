@@ -30,7 +30,7 @@ func TestTroublesOfPeers(t *testing.T) {
 			}}
 			tt.peer.Node = "b"
 			var said string
-			for _, w := range warningsOf(s, &event.Local{Node: "a", Quorate: true, Peers: []event.PeerView{tt.peer}}) {
+			for _, w := range warningsOf(s, &event.Local{Node: "a", Quorate: true, Age: time.Minute, Peers: []event.PeerView{tt.peer}}) {
 				said += w.Text + "\n"
 			}
 			if !strings.Contains(said, tt.says) || strings.Contains(said, tt.not) {
@@ -48,7 +48,7 @@ func TestANewDaemonHasNotHeardEveryLink(t *testing.T) {
 	}}
 	peers := []event.PeerView{{Node: "b", Reachable: true, Links: []event.LinkView{{Up: true}}}}
 	for age, want := range map[time.Duration]bool{50 * time.Millisecond: false, 2 * time.Second: true} {
-		found := warningsOf(s, &event.Local{Node: "a", Quorate: true, Restarted: true, Incarnation: self, Age: age, Peers: peers})
+		found := warningsOf(s, &event.Local{Node: "a", Quorate: true, Incarnation: self, Age: age, Peers: peers})
 		if got := slices.ContainsFunc(found, func(w client.Warning) bool { return w.Code == "link-down" }); got != want {
 			t.Errorf("after %v a link is reported down: %t", age, got)
 		}
