@@ -44,6 +44,7 @@ type SurveyedNode struct {
 	Attributes     map[string]string
 	Running        []*SurveyedResource // primitive instances, in the order found
 	Barred         []*SurveyedResource // primitive instances whose fail count here has reached their threshold
+	Migrated       []*SurveyedResource // primitive instances that have migrated away, and lack only their stop here
 	Capacity, Used map[string]int      // by utilization attribute
 }
 
@@ -158,6 +159,9 @@ func (v *Survey) survey(r *model.Resource, seen map[*model.Resource]*SurveyedRes
 	for _, n := range r.Active {
 		s.Nodes = append(s.Nodes, &v.Nodes[n.Index])
 		s.Active = s.Active || n.Unclean || n.Online || !r.Managed
+	}
+	for _, n := range r.Dangling {
+		v.Nodes[n.Index].Migrated = append(v.Nodes[n.Index].Migrated, s)
 	}
 	if r.Bundle == nil {
 		for _, c := range r.Children {

@@ -118,7 +118,7 @@ func (d *resourceReader) readNode(m *cluster.Member, n *client.Node) {
 	}
 	for j := range m.History {
 		h := &m.History[j]
-		if !h.Active() || d.hasMigrated(h) {
+		if !d.survey.runs(h, m.Name) {
 			continue
 		}
 		i, last := client.Instance{Node: m.Name, Role: "started", Unknown: d.uncertain[m.Name]}, h.Newest()
@@ -134,21 +134,6 @@ func (d *resourceReader) readNode(m *cluster.Member, n *client.Node) {
 		id := cluster.ConfiguredID(h.ID)
 		d.on[id] = append(d.on[id], i)
 	}
-}
-
-// hasMigrated reports whether the target of a migration has the resource, and only the final stop
-// on the source is missing. Maintenance can defer that.
-func (d *resourceReader) hasMigrated(source *cluster.ResourceHistory) bool {
-	last := source.Newest()
-	if last.Operation != "migrate_to" || last.Failed() {
-		return false
-	}
-	target := d.State.Member(last.MigrateTarget)
-	if target == nil {
-		return false
-	}
-	h := target.HistoryOf(source.ID)
-	return h != nil && h.Active() && !h.Newest().Failed()
 }
 
 // readErased adds the instances whose history was erased, as by 'ha resource probe'. Like their

@@ -94,13 +94,27 @@ func TestRunsOn(t *testing.T) {
 }
 
 func TestAMigratedGuestHasLeftItsSource(t *testing.T) {
-	source := done("r", "start", 0)
-	source.Record(cluster.HistoryEntry{Operation: "migrate_to", CallID: 9, MigrateSource: "a", MigrateTarget: "b"})
-	s := &cluster.State{Config: cluster.Config{Resources: []cluster.Resource{{ID: "r", Kind: cluster.Primitive}}}, Members: []cluster.Member{
-		{Name: "a", State: cluster.NodeOnline, History: []cluster.ResourceHistory{source}},
-		{Name: "b", State: cluster.NodeOnline, History: []cluster.ResourceHistory{done("r", "migrate_from", 0)}},
-	}}
-	if on := Of(s, &event.Local{Node: "a", Quorate: true}, time.Time{}).Resource("r").On; len(on) != 1 || on[0].Node != "b" {
-		t.Errorf("it runs on %+v", on)
+	for _, failed := range []bool{false, true} {
+		x := newExample(t, exampleConfig+`resource "vm" { agent = "ocf:heartbeat:Dummy" }`)
+		migrate := func(node, operation string) {
+			x.result(node, "vm", operation, 0, 0)
+			e := x.state.Member(node).HistoryOf("vm").Newest()
+			e.MigrateSource, e.MigrateTarget = "a", "b"
+		}
+		x.result("a", "vm", "start", 0, 0)
+		migrate("a", "migrate_to")
+		migrate("b", "migrate_from")
+		want := []string{"b"}
+		if failed {
+			x.result("b", "vm", "monitor", cluster.CodeNotRunning, 0)
+			want = nil
+		}
+		v := x.view()
+		if slices.ContainsFunc(v.Resource("vm").On, func(i client.Instance) bool { return i.Node == "a" }) || slices.Contains(v.Member("a").Running, "vm") {
+			t.Errorf("it runs on %+v, and a runs %v", v.Resource("vm").On, v.Member("a").Running)
+		}
+		if i := slices.IndexFunc(v.Services, func(s client.ServiceStatus) bool { return s.ID == "vm" }); !slices.Equal(v.Services[i].On, want) {
+			t.Errorf("the service is on %v, want %v", v.Services[i].On, want)
+		}
 	}
 }
