@@ -181,7 +181,10 @@ func (s *Shape) bound(avoided int) time.Duration {
 	if s.Witness {
 		workers--
 	}
-	bound += time.Duration(s.Many/(20*max(workers-avoided, 1))) * s.meanStart() // a node starts twenty at once
+	if avoided < workers {
+		workers -= avoided
+	}
+	bound += time.Duration(s.Many/(20*workers)) * s.meanStart() // a node starts twenty at once
 	if s.Fencing {
 		bound = max(bound, 3*s.FenceTime)
 	}
@@ -236,8 +239,8 @@ func (w *World) recover() time.Duration {
 	healed := w.now
 	w.until(2*time.Minute, 100*time.Millisecond, func() bool { return w.quiet(healed) })
 	w.note("=== nothing of them is left")
-	began, tidy, early := w.now, -tidyEvery, false
-	ok := w.until(max(recoveryLimit, w.shape.bound(len(w.hosts))), 100*time.Millisecond, func() bool {
+	began, tidy, resumed, early := w.now, -tidyEvery, time.Duration(0), false
+	ok := w.until(max(recoveryLimit, w.shape.bound(len(w.hosts)-1), w.shape.bound(len(w.hosts)-2)), 100*time.Millisecond, func() bool {
 		// People look after what failed, and once more when nodes have reported what failed there.
 		if l := w.leader(); l != nil && (w.now-tidy > tidyEvery || early && !l.seesJoining()) {
 			tidy, early = w.now, l.seesJoining()
@@ -252,12 +255,14 @@ func (w *World) recover() time.Duration {
 			if s := l.daemon.state; s != nil && s.Stop != nil { // they see that it does not come to an end
 				w.ask(l, event.Request{Commands: []cluster.Command{{Stop: &cluster.StopStep{Step: cluster.StopOver}}}})
 			}
-			if s := l.daemon.state; s != nil && inMaintenance(s) {
-				w.ask(l, apply(w.shape.config()))
-			}
+		}
+		// Maintenance may be committed late. People end it as soon as they see it.
+		if l := w.leader(); l != nil && w.now-resumed >= time.Second && l.daemon.state != nil && inMaintenance(l.daemon.state) {
+			resumed = w.now
+			w.ask(l, apply(w.shape.config()))
 		}
 		began = max(began, w.started, w.forced) // before, it was for a host to boot, or for people to act
-		if w.spares() || w.holdsLinks(healed) || w.awaitsAdministrator() {
+		if w.spares() || w.holdsLinks(healed) {
 			began = w.now
 		}
 		return w.well() == ""
@@ -380,12 +385,6 @@ func (w *World) spares() bool {
 		}
 		return waits
 	})
-}
-
-// awaitsAdministrator tells whether maintenance has yet to be ended. It may have been committed late.
-func (w *World) awaitsAdministrator() bool {
-	l := w.leader()
-	return l != nil && l.daemon.state != nil && inMaintenance(l.daemon.state)
 }
 
 // holdsLinks tells whether a link failed again and again until faults ended at a moment,

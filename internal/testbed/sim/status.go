@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -193,9 +194,17 @@ func (w *World) falseResources(v *status.View) (wrong []string) {
 }
 
 // serving reports whether clients are served: all members run, and of a database a primary.
+// Nothing monitors a node in maintenance, so there the status counts as true.
 func (w *World) serving(v *status.View, x *client.ServiceStatus) bool {
 	return !slices.ContainsFunc(x.Members, func(id string) bool {
-		for _, promoted := range w.roles(v, id) {
+		roles := w.roles(v, id)
+		maps.DeleteFunc(roles, func(host string, _ bool) bool { n := v.Member(host); return n != nil && n.Maintenance })
+		for _, i := range v.Resource(id).On {
+			if v.Member(i.Node).Maintenance && i.Failed == "" {
+				roles[i.Node] = i.Role == "promoted"
+			}
+		}
+		for _, promoted := range roles {
 			if promoted || id != "database" {
 				return false
 			}
@@ -207,7 +216,7 @@ func (w *World) serving(v *status.View, x *client.ServiceStatus) bool {
 // unverifiable reports whether the processes of a service do not show whether it works.
 func unverifiable(v *status.View, x *client.ServiceStatus) bool {
 	return x.Unmanaged || slices.ContainsFunc(x.Members, func(id string) bool {
-		return slices.ContainsFunc(v.Resource(id).On, func(i client.Instance) bool { return i.Failed != "" || v.Member(i.Node).Maintenance })
+		return slices.ContainsFunc(v.Resource(id).On, func(i client.Instance) bool { return i.Failed != "" })
 	})
 }
 
