@@ -48,7 +48,7 @@ func (c *Core) recounted(m *cluster.Member) bool {
 // takeRecount takes an answer, unless the member is still stopping something by its own decision.
 func (c *Core) takeRecount(report *cluster.Report) {
 	ending := func(r cluster.Running) bool {
-		return (r.InFlight == "stop" || r.InFlight == "demote") && !c.engine.Outstanding(report.Incarnation.Node, r.Instance)
+		return (r.InFlight == "stop" || r.InFlight == "demote") && !c.engine.Ordered(report.Incarnation.Node, r.Instance, r.InFlight)
 	}
 	if r := c.reports.recounts[report.Incarnation]; r != nil && !slices.ContainsFunc(report.Running, ending) {
 		r.answered, r.lastCall = true, report.LastCall

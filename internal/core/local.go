@@ -66,7 +66,13 @@ func (c *Core) viewLocal() {
 	if c.contact.had {
 		l.Contact = max(0, now.Boot-c.contact.since)
 	}
+	if c.executor.Unreported() {
+		l.Unreported = append(l.Unreported, c.self.Node)
+	}
 	for _, v := range c.detector.Peers(now.Mono) {
+		if v.Packet.Unreported {
+			l.Unreported = append(l.Unreported, v.Node)
+		}
 		judged := c.peer(v.Node)
 		p := event.PeerView{Node: v.Node, Counter: v.Packet.Counter, Reachable: judged.Reachable, Heard: v.Heard, Blocked: v.Blocked, Reason: judged.Reason, Disk: c.diskOf(v.Node)}
 		p.Restarting = c.restarts(v.Node)

@@ -109,7 +109,7 @@ func (v *View) node(m *cluster.Member) client.Node {
 		n.Since = time.Time{}
 	}
 	for _, h := range m.History {
-		if h.Active() {
+		if v.survey.runs(&h, m.Name) {
 			n.Running = append(n.Running, h.ID)
 		}
 	}
@@ -240,6 +240,7 @@ func (v *View) uncertain() map[string]bool {
 		n := &v.Nodes[i]
 		overdue := n.Restarting && !RestartsAsUsual(n)
 		unreported := v.State.Members[i].State == cluster.NodeJoining && len(n.Starting) > 0 // its previous daemon may have started those
+		unreported = unreported || !v.State.Members[i].Off() && slices.Contains(v.Local.Unreported, n.Name)
 		if n.State == "unclean" || v.expected(n.Name) || n.Detached || overdue || unreported || v.State.Members[i].Cut || v.outdated() && n.Name != v.Node {
 			nodes[n.Name] = true
 		}

@@ -22,6 +22,7 @@ type Executor struct {
 
 	begun   bool
 	opening int  // operations to end before the first report: orphans and probes
+	ended   bool // one of those shows that a resource has ended
 	lost    bool // records of an earlier daemon are gone: more may be active than is known here
 
 	committed *cluster.ResourceHistory // first of the committed histories that ours were last taken from
@@ -229,6 +230,7 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 	switch run.kind {
 	case orphaned, probing:
 		x.opening--
+		x.ended = x.ended || r.role == stopped || run.op.Action == "stop" || run.op.Action == "demote"
 		x.reportFound(now, run, result)
 	case repeating:
 		x.repeated(now, run, result)

@@ -178,6 +178,10 @@ func (x *Executor) History() []cluster.ResourceHistory {
 // Knows tells whether it is known what an earlier daemon of this boot left behind.
 func (x *Executor) Knows() bool { return x.begun && x.opening == 0 }
 
+// Unreported tells whether a resource of the former daemon has ended, while another operation
+// still holds up the first report.
+func (x *Executor) Unreported() bool { return x.ended && !x.Knows() }
+
 // Active lists what is, or may be, active on this node.
 func (x *Executor) Active() []cluster.Running {
 	var active []cluster.Running

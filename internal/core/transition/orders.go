@@ -1,7 +1,9 @@
 package transition
 
 import (
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -84,7 +86,7 @@ func (e *Engine) Reported(now event.Time, from cluster.Incarnation, report *even
 		}
 	}
 	for instance, action := range inflight {
-		if !e.Outstanding(from.Node, instance) {
+		if !e.outstanding(from.Node, instance) {
 			e.busy[e.at(from.Node, instance)] = action
 		}
 	}
@@ -94,8 +96,18 @@ func (e *Engine) Reported(now event.Time, from cluster.Incarnation, report *even
 	e.advance(now)
 }
 
-// Outstanding tells whether an operation of instance may be under way on node.
-func (e *Engine) Outstanding(node, instance string) bool {
+// Ordered tells whether an order for this action on instance awaits node's answer.
+func (e *Engine) Ordered(node, instance, action string) bool {
+	for _, o := range e.orders {
+		if op := &o.sent.Operation; o.to.Node == node && op.Action == action && e.at(node, op.Instance) == e.at(node, instance) {
+			return true
+		}
+	}
+	return false
+}
+
+// outstanding tells whether an operation of instance may be under way on node.
+func (e *Engine) outstanding(node, instance string) bool {
 	at := e.at(node, instance)
 	if e.busy[at] != "" {
 		return true
@@ -197,6 +209,12 @@ func (e *Engine) sendAgain(o *order) {
 func (e *Engine) Decorate(st *cluster.Status) {
 	for _, o := range e.under(func(*order) bool { return true }) {
 		pend(st, o.to.Node, &o.sent.Operation)
+	}
+	// A node may still be stopping what it gave up without quorum.
+	for _, at := range slices.SortedFunc(maps.Keys(e.busy), func(a, b place) int { return strings.Compare(a.instance, b.instance) }) {
+		if action := e.busy[at]; action == "stop" || action == "demote" {
+			pend(st, at.node, &event.Operation{Name: at.instance, Action: action})
+		}
 	}
 	for i := range e.deeds {
 		e.rewind(st, &e.deeds[i])

@@ -53,6 +53,38 @@ func TestPrerequisiteAfterASuspension(t *testing.T) {
 	})
 }
 
+// TestPrerequisiteIsStillEnding: quorum returns while the primary is still being demoted, by its
+// node's own decision. Either the same leader goes on, or a new one.
+func TestPrerequisiteIsStillEnding(t *testing.T) {
+	world := noFencing(withDatabase())
+	world.After = afterPromotion
+	perhaps(t, world, 6, func(s *stage) {
+		primary := s.settledPrimary()
+		a := s.next(primary)
+		s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Move: &cluster.Move{Resource: "after", Node: s.host(a).name}}}})
+		s.await(20, "it has moved", func() bool { return slices.Equal(s.truth.Owners("after"), []string{s.host(a).name}) })
+		s.wish(s.leader(), event.Request{Transfer: &s.host(a).name})
+		s.pass(3)
+		demoting := false
+		s.holdNext("demote", s.host(primary))
+		s.onOperation = func(h *Host, op *event.Operation) {
+			demoting = demoting || op.Action == "demote"
+			if demoting && op.Name == "after" && op.Action == "start" {
+				s.t.Errorf("%v: %s starts it during the demotion", s, h.name)
+			}
+		}
+		s.isolate(1)
+		s.cut(2, 3, 1)
+		s.await(45, "the demotion begins", func() bool { return demoting })
+		s.pass(3)
+		s.heal(1)
+		s.cut(2, 3, -1)
+		s.pass(10)
+		s.onOperation = nil
+		s.release(s.host(primary), "demote")
+	})
+}
+
 // TestMonitorDueDuringMigration: a monitor that falls due during migrate_to would find nothing on
 // the source afterwards, and turn a successful migration into a failure.
 func TestMonitorDueDuringMigration(t *testing.T) {
@@ -107,5 +139,30 @@ func TestPromotionAfterAFailedDemotion(t *testing.T) {
 	play(t, withDatabase(), func(s *stage) {
 		s.host(s.settledPrimary()).agents.die("database")
 		s.await(8, "an instance is promoted", func() bool { return s.serves() == "" })
+	})
+}
+
+// TestAStopThatCannotBeReportedYet: a daemon dies during a stop, and a probe that hangs keeps its
+// successor from reporting. The log still has the resource as started.
+func TestAStopThatCannotBeReportedYet(t *testing.T) {
+	world := shape(3)
+	world.Resources, world.Group = 1, 0
+	play(t, world, func(s *stage) {
+		h := s.host(s.runs("r1"))
+		s.holdNext("stop", h)
+		s.wish(s.leader(), moveTo(s.hosts[(h.index+1)%3].name))
+		s.await(5, "the stop begins", func() bool { return h.running("stop") != nil })
+		h.kill()
+		s.agent = nil
+		s.release(h, "stop")
+		s.holdNext("monitor", h)
+		h.start()
+		s.pass(5)
+		if m := s.member(h.index + 1); m.State != cluster.NodeJoining || h.running("monitor") == nil {
+			s.t.Fatalf("%v: %s is %s", s, h.name, m.State)
+		}
+		s.checkStatus()
+		s.agent = nil
+		s.release(h, "monitor")
 	})
 }
