@@ -78,6 +78,7 @@ func (a *applier) report(c *Report) *Rejection {
 	}
 	slices.SortStableFunc(m.History, func(x, y ResourceHistory) int { return compareText(x.ID, y.ID) })
 	a.reportedFailures(&before, m)
+	a.reportedRoles(&before, m)
 	m.Reported, m.Unsure = true, unsure
 	m.LastCall = max(m.LastCall, c.LastCall)
 	for _, r := range c.Running {
@@ -135,6 +136,21 @@ func (a *applier) reportedFailures(before, m *Member) {
 				seen = append(seen, e)
 			}
 		}
+	}
+}
+
+// reportedRoles likewise adds an event for each resource that was found in another role.
+func (a *applier) reportedRoles(before, m *Member) {
+	if a.s.FormatInUse() < FormatReportedRoles {
+		return
+	}
+	for _, h := range m.History {
+		old := before.HistoryOf(h.ID)
+		if old == nil || old.presence() == h.presence() || h.Newest() == nil || h.Newest().Failed() {
+			continue
+		}
+		role := map[Presence]string{Absent: "stopped", Present: "running", Primary: "promoted"}[h.presence()]
+		a.event(Event{Kind: "resource", Node: m.Name, Resource: h.ID, Text: fmt.Sprintf("%s was found %s on %s", h.ID, role, m.Name)})
 	}
 }
 

@@ -97,3 +97,20 @@ func TestAReportedFailureHasOneEvent(t *testing.T) {
 		t.Errorf("%d events", n)
 	}
 }
+
+func TestAStopAcrossARestartHasOneEvent(t *testing.T) {
+	for format, want := range map[int]int{FormatReportedRoles - 1: 0, FormatReportedRoles: 1} {
+		w, a := newWorld(t, "a", "b"), inc("a", 2, "b1")
+		w.inFormat(format)
+		for i, operation := range []string{"start", "stop", "stop"} {
+			h := ResourceHistory{ID: "web"}
+			h.Record(result(a, i+1, "web", operation, CodeOK).History.Entry)
+			w.ok(change(a, NodeJoining))
+			w.ok(Command{Report: &Report{Incarnation: a, History: []ResourceHistory{h}, LastCall: i + 1}})
+			w.ok(change(a, NodeOnline))
+		}
+		if n := strings.Count(encode(t, w.s.Events), "web was found stopped on a"); n != want {
+			t.Errorf("format %d: %d events", format, n)
+		}
+	}
+}
