@@ -124,21 +124,28 @@ func (c *Client) restarting() bool {
 	return err == nil && time.Since(note.ModTime()).Abs() < restartTime
 }
 
-// sendAcrossRestart repeats a read that fails while the local daemon restarts. A change is not
-// repeated, because it may have begun.
+// sendAcrossRestart repeats a request that fails while the local daemon restarts, except a change
+// that may have reached the daemon.
 func (c *Client) sendAcrossRestart(ctx context.Context, method, path string, body []byte) (*http.Response, error) {
 	for {
 		announced := c.restarting() // the successor may remove the note right after the attempt has failed
 		resp, err := c.send(ctx, method, path, body)
-		if err == nil || method != http.MethodGet || !announced && !c.restarting() {
-			return resp, err
+		if err == nil {
+			return resp, nil
+		}
+		if method != http.MethodGet && !nobodyListens(err) || !announced && !c.restarting() {
+			return nil, c.explain(err)
 		}
 		select {
 		case <-time.After(restartPause):
 		case <-ctx.Done():
-			return nil, err
+			return nil, c.explain(err)
 		}
 	}
+}
+
+func nobodyListens(err error) bool {
+	return errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ECONNREFUSED)
 }
 
 func (c *Client) send(ctx context.Context, method, path string, body []byte) (*http.Response, error) {
@@ -158,11 +165,7 @@ func (c *Client) send(ctx context.Context, method, path string, body []byte) (*h
 	if IsRestoring(ctx) {
 		req.Header.Set(RestoreHeader, "1")
 	}
-	resp, err := c.http.Do(req)
-	if err != nil {
-		return nil, c.explain(err)
-	}
-	return resp, nil
+	return c.http.Do(req)
 }
 
 // ErrNoRoute is the error for a request that the daemon's version does not know.
@@ -206,7 +209,7 @@ func (c *Client) explain(err error) error {
 	switch {
 	case c.socket == "":
 		return errors.Unwrap(err) // the URL around it names no real host
-	case errors.Is(err, os.ErrNotExist), errors.Is(err, syscall.ECONNREFUSED):
+	case nobodyListens(err):
 		if note, _ := os.ReadFile(ExitNote(c.socket)); len(note) > 0 {
 			return fmt.Errorf("no daemon is running here: %s; repair that disk, and run 'ha status' on another node", bytes.TrimSpace(note))
 		}

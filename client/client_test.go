@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -26,35 +27,39 @@ func TestADaemonThatDoesNotAnswer(t *testing.T) {
 	}
 }
 
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
 func TestRequestsDuringARestart(t *testing.T) {
-	const gap = 200 * time.Millisecond
 	for _, tt := range []struct {
 		name, method string
 		noteAge      time.Duration // negative: there is none
-		answered     bool
+		first        error
+		repeated     bool
 	}{
-		{"a read waits for the successor", "GET", 0, true},
-		{"a change is not repeated", "POST", 0, false},
-		{"no restart was announced", "GET", -1, false},
-		{"the successor is overdue", "GET", restartTime - gap/4, false},
+		{"a read waits for the successor", "GET", 0, io.EOF, true},
+		{"so does a change that was not sent", "POST", 0, syscall.ECONNREFUSED, true},
+		{"a change may have begun", "POST", 0, io.EOF, false},
+		{"no restart was announced", "GET", -1, syscall.ECONNREFUSED, false},
+		{"the successor is overdue", "GET", restartTime, syscall.ECONNREFUSED, false},
 	} {
-		socket := filepath.Join(t.TempDir(), "s")
-		if note, written := RestartNote(socket), time.Now().Add(-tt.noteAge); tt.noteAge >= 0 {
-			if err := errors.Join(os.WriteFile(note, nil, 0o644), os.Chtimes(note, written, written)); err != nil {
-				t.Fatal(err)
+		socket, tried := filepath.Join(t.TempDir(), "s"), false
+		c := NewClient(socket)
+		c.http.Transport = roundTripper(func(*http.Request) (*http.Response, error) {
+			if tried {
+				return &http.Response{StatusCode: http.StatusOK, Body: http.NoBody}, nil
 			}
-		}
-		server := &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}
-		successor := time.AfterFunc(gap, func() {
-			if l, err := net.Listen("unix", socket); err == nil {
-				server.Serve(l)
+			tried = true
+			if note, written := RestartNote(socket), time.Now().Add(-tt.noteAge); tt.noteAge >= 0 {
+				if err := errors.Join(os.WriteFile(note, nil, 0o644), os.Chtimes(note, written, written)); err != nil {
+					t.Fatal(err)
+				}
 			}
+			return nil, tt.first
 		})
-		err := NewClient(socket).do(t.Context(), tt.method, "/", nil, func(io.Reader) error { return nil })
-		if (err == nil) != tt.answered {
+		if err := c.do(t.Context(), tt.method, "/", nil, func(io.Reader) error { return nil }); (err == nil) != tt.repeated {
 			t.Errorf("%s: error %v", tt.name, err)
 		}
-		successor.Stop()
-		server.Close()
 	}
 }
