@@ -240,7 +240,7 @@ func (n *Node) Unavailable() string {
 	case n.Available():
 		return ""
 	case n.Unclean:
-		return "must be fenced"
+		return "awaiting fencing"
 	case !n.Online:
 		return "offline"
 	case n.Shutdown:
