@@ -94,6 +94,31 @@ func TestNotificationQueuedAtAbort(t *testing.T) {
 	})
 }
 
+// TestNotificationRefusedAtAbort: a promotion ends while its leader is suspended. The transition is
+// aborted when that goes on, and the nodes refuse the post-notification until they have quorum again.
+func TestNotificationRefusedAtAbort(t *testing.T) {
+	world := noFencing(withDatabase())
+	world.Resources, world.NoQuorum = 1, "freeze"
+	for leader := 1; leader <= 3; leader++ { // one of them is promoted
+		perhaps(t, world, 2, func(s *stage) {
+			s.settledPrimary()
+			s.wish(s.leader(), event.Request{Transfer: &s.host(leader).name})
+			s.pass(3)
+			promoted, a := s.heldPromotion(), s.next(leader)
+			s.isolate(leader)
+			s.cut(a, s.next(a), 1)
+			s.pass(2)
+			s.release(promoted, "promote")
+			s.pass(8)
+			s.heal(leader) // the others do not hear each other, so that it stays the leader
+			s.pass(1)
+			s.cut(a, s.next(a), -1)
+			s.pass(10)
+			s.truth.Settled(s.now)
+		})
+	}
+}
+
 // TestBlockedInstanceIsOwedNoNotification: an instance that could not be stopped is blocked, and gets
 // no notifications. That holds for a promotion that began then, even if it ends after the cleanup.
 func TestBlockedInstanceIsOwedNoNotification(t *testing.T) {
