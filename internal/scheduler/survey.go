@@ -44,7 +44,7 @@ type SurveyedNode struct {
 	Attributes     map[string]string
 	Running        []*SurveyedResource // primitive instances, in the order found
 	Barred         []*SurveyedResource // primitive instances whose fail count here has reached their threshold
-	Migrated       []*SurveyedResource // primitive instances that have migrated away, and lack only their stop here
+	Dangling       []*SurveyedResource // primitive instances whose migration from here, successful or not, lacks only their stop
 	Capacity, Used map[string]int      // by utilization attribute
 }
 
@@ -161,7 +161,7 @@ func (v *Survey) survey(r *model.Resource, seen map[*model.Resource]*SurveyedRes
 		s.Active = s.Active || n.Unclean || n.Online || !r.Managed
 	}
 	for _, n := range r.Dangling {
-		v.Nodes[n.Index].Migrated = append(v.Nodes[n.Index].Migrated, s)
+		v.Nodes[n.Index].Dangling = append(v.Nodes[n.Index].Dangling, s)
 	}
 	if r.Bundle == nil {
 		for _, c := range r.Children {

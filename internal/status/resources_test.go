@@ -118,3 +118,16 @@ func TestAMigratedGuestHasLeftItsSource(t *testing.T) {
 		}
 	}
 }
+
+func TestAGuestStaysAfterAFailedMigration(t *testing.T) {
+	x := newExample(t, exampleConfig+`resource "vm" { agent = "ocf:heartbeat:Dummy" }`)
+	x.result("a", "vm", "start", 0, 0)
+	x.result("a", "vm", "migrate_to", cluster.CodeError, 0)
+	h := x.state.Member("a").HistoryOf("vm")
+	for i := range h.Operations {
+		h.Operations[i].MigrateSource, h.Operations[i].MigrateTarget = "a", "b"
+	}
+	if v := x.view(); len(v.Resource("vm").On) != 1 || !slices.Contains(v.Member("a").Running, "vm") {
+		t.Errorf("it runs on %+v, and a runs %v", v.Resource("vm").On, v.Member("a").Running)
+	}
+}

@@ -32,7 +32,7 @@ func (v *View) ServicesIf(where func(*cluster.Service) (on, replicas []string)) 
 func (v *View) services() (out []client.ServiceStatus) {
 	s, uncertain, unmonitored, members := v.State, v.uncertain(), v.unmonitored(), v.primitivesByService()
 	known := func(m *cluster.Member, part string) cluster.Presence {
-		if uncertain[m.Name] || v.survey.migrated[place{part, m.Name}] {
+		if uncertain[m.Name] || v.survey.dangling[place{part, m.Name}] {
 			return cluster.Absent
 		}
 		return s.Presence(m, part)

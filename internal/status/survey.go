@@ -16,7 +16,7 @@ type survey struct {
 	unclean              map[string]bool // by node: a failure there calls for its fencing
 	promoted             map[place]bool  // by the instance's name in histories
 	barred               map[place]bool  // likewise: the fail count has reached the threshold
-	migrated             map[place]bool  // likewise: only the final stop is missing, which maintenance can defer
+	dangling             map[place]bool  // likewise: a migration lacks only its final stop, which maintenance can defer
 	cloneMax             map[string]int
 
 	from, until time.Time // until is zero if no time rule is due
@@ -37,7 +37,7 @@ func newSurvey(s *cluster.State, now time.Time) *survey {
 	seen := scheduler.Look(s.SchedulerConfig(), input, now)
 	v := &survey{
 		standby: map[string]bool{}, maintenance: map[string]bool{}, promoted: map[place]bool{}, barred: map[place]bool{}, cloneMax: map[string]int{},
-		standbyByFailure: map[string]bool{}, unclean: map[string]bool{}, migrated: map[place]bool{}, from: now, until: seen.Recheck,
+		standbyByFailure: map[string]bool{}, unclean: map[string]bool{}, dangling: map[place]bool{}, from: now, until: seen.Recheck,
 	}
 	for _, n := range seen.Nodes {
 		v.standby[n.Name], v.maintenance[n.Name] = n.Standby, n.Maintenance
@@ -48,8 +48,8 @@ func newSurvey(s *cluster.State, now time.Time) *survey {
 				v.promoted[place{r.Name, n.Name}] = true
 			}
 		}
-		for _, r := range n.Migrated {
-			v.migrated[place{r.Name, n.Name}] = true
+		for _, r := range n.Dangling {
+			v.dangling[place{r.Name, n.Name}] = true
 		}
 		for _, r := range n.Barred {
 			v.barred[place{r.Name, n.Name}] = true
@@ -68,9 +68,10 @@ func (v *survey) validAt(now time.Time) bool {
 	return !now.Before(v.from) && (v.until.IsZero() || now.Before(v.until))
 }
 
-// runs reports whether a history shows its instance as active on a node.
+// runs reports whether a history shows its instance as active on a node. The source of a
+// migration that has failed may still have it.
 func (v *survey) runs(h *cluster.ResourceHistory, node string) bool {
-	return h.Active() && !marked(v.migrated, h.ID, node)
+	return h.Active() && (h.Newest().Failed() || !marked(v.dangling, h.ID, node))
 }
 
 // marked looks an instance up by its own name, and by that which all instances of an anonymous clone share.
