@@ -273,16 +273,22 @@ func (c *Core) transferToAny() bool {
 	if c.lead.handover > 0 && c.now.Mono-c.lead.handover < 2*c.detector.Times().Dead {
 		return true // under way
 	}
-	best, bestMatch, bestWitness := uint64(0), uint64(0), true
+	best, bestMatch, bestRank := uint64(0), uint64(0), 0
 	for _, id := range c.raft.Conf().GetVoters() {
 		m := c.state.Member(c.nodeOf(id))
 		if m == nil || !c.canLead(id) || m.State != cluster.NodeOnline && m.State != cluster.NodeJoining {
 			continue
 		}
 		match, _ := c.raft.Match(id)
-		witness := c.state.IsWitness(m)
-		if best == 0 || bestWitness && !witness || bestWitness == witness && match > bestMatch {
-			best, bestMatch, bestWitness = id, match, witness
+		rank := 3
+		switch {
+		case c.state.IsWitness(m):
+			rank = 1
+		case c.peer(m.Name).Packet.Leaving: // it would hand over again
+			rank = 2
+		}
+		if rank > bestRank || rank == bestRank && match > bestMatch {
+			best, bestMatch, bestRank = id, match, rank
 		}
 	}
 	if best == 0 {

@@ -21,7 +21,8 @@ type Candidate struct {
 	Heard    bool // it is reachable now
 	CaughtUp bool // has nearly all of the log
 	Off      bool // confirmed off, or left with everything stopped
-	Leaving  bool // it is up, stops everything, and then goes
+	Stopping bool // it was asked to leave
+	Leaving  bool // it is up, has stopped everything, and is about to go
 }
 
 // Target returns how many of n nodes vote: 1, 3, 5 or 7 where possible.
@@ -110,7 +111,7 @@ func Next(candidates []Candidate) []uint64 {
 			return wanted
 		case !x.Voter && !isWanted(x):
 			continue
-		case !x.Leader && (!isWanted(x) || x.Heard && !x.Online): // the latter still stops its services
+		case !x.Leader && (!isWanted(x) || x.Heard && x.Stopping):
 			outgoing = append(outgoing, x)
 		}
 		next, adds, witness = append(next, x.ID), adds || !x.Voter, witness || x.Witness

@@ -7,7 +7,7 @@ import (
 )
 
 // candidates reads "a+v b+ c-v w*": + online and caught up, - silent, . off, ~ online
-// but behind; v votes, l leads (and votes), * is a witness, > is leaving, ? unheard.
+// but behind; v votes, l leads (and votes), * is a witness, < stops its services, > is leaving, ? unheard.
 func candidates(text string) []Candidate {
 	var list []Candidate
 	for _, word := range strings.Fields(text) {
@@ -20,6 +20,8 @@ func candidates(text string) []Candidate {
 				c.Online = true
 			case '.':
 				c.Off = true
+			case '<':
+				c.Stopping = true
 			case '>':
 				c.Leaving = true
 			case 'v':
@@ -96,10 +98,11 @@ func TestNext(t *testing.T) {
 		{"w+l* a+", "aw"},           //
 		{"a+ b>v w+l*", "abw"},      //
 		{"a+ b>v c>v w+l*", "acw"},  // not four, with a witness among them
-		{"a+ bv cv w+l*", "acw"},    // b and c are leaving, and still run services
-		{"a+ b-v cv w+l*", "abw"},   // a silent voter keeps its vote
+		{"a+ b<v c<v w+l*", "acw"},  // b and c are leaving, and still run services
+		{"a+ b-v c<v w+l*", "abw"},  // a silent voter keeps its vote
 		{"a+ b>v c>l w+v*", "acw"},  //
 		{"a+ b>v c>l w+?v*", "abc"}, // who is not heard goes first
+		{"a+v bv c>l w+*", "abcw"},  // b is joining, and stays
 		{"a+v b>l c+ w+v*", "abcw"}, // only the leader has to go
 	} {
 		var got string
