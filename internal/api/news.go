@@ -53,6 +53,7 @@ func (s *server) news(w http.ResponseWriter, r *http.Request) {
 // next to nothing. It leaves out what changes with each heartbeat. Rules may depend on the minute.
 func digestOf(state *cluster.State, local *event.Local, warnings []client.Warning, now time.Time) string {
 	steady := redact.Clone(*local, func(part any) {
+		redact.Drop(part) // viewers get the digest
 		if l, is := part.(*event.LinkView); is {
 			l.Age, l.Loss = 0, 0
 		}

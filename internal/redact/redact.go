@@ -50,7 +50,7 @@ func Copy[T any](f *Filter, v T) T {
 			*text = f.Text(*text)
 		}
 		secretsIn(part, f.metadata, hide)
-		drop(part)
+		Drop(part)
 	})
 }
 
@@ -174,8 +174,8 @@ func secretByContext(cfg *cluster.Config, metadata Metadata, found func(*string)
 	}
 }
 
-// drop empties the fields that are derived from secrets, or that grant access.
-func drop(part any) {
+// Drop empties the fields that are derived from secrets, or that grant access.
+func Drop(part any) {
 	switch x := part.(type) {
 	case *cluster.Action:
 		x.Params, x.Meta, x.OpDigest, x.RestartDigest = nil, nil, "", ""
