@@ -33,7 +33,7 @@ func (s *server) guard(route route) http.HandlerFunc {
 		w.Header().Set("X-Content-Type-Options", "nosniff")
 		// Permissions are part of the state, so this comes first. Agents must not wait for the
 		// node to rejoin, because that waits for their probes.
-		s.awaitStart(r.Context(), route.class != lookup && r.Header.Get(client.AgentHeader) == "")
+		s.awaitStart(r.Context(), route.class != lookup && !route.local && r.Header.Get(client.AgentHeader) == "")
 		state, local := s.State()
 		shown := s.proofOf(r)
 		shown.signIns = &s.signIns

@@ -21,6 +21,7 @@ type route struct {
 	in, out any    // values of the types of the bodies; nil: there is none, or it is no JSON
 	media   string // of the answer, where it is not one JSON value
 	early   bool   // it is answered by a daemon that has no state yet, too
+	local   bool   // its answer does not depend on quorum
 	class   class  // of its work; by default a view
 	serve   func(*server, http.ResponseWriter, *http.Request)
 }
@@ -90,7 +91,7 @@ func routes() []route {
 			summary: "Whether this node is online and has quorum"},
 		{pattern: "GET /v1/health/leader", role: cluster.Viewer, class: trivial, open: "health", serve: (*server).leads, out: client.Health{}, early: true,
 			summary: "Whether this node leads"},
-		{pattern: "GET /v1/resources/{resource}/here", role: cluster.Viewer, class: trivial, open: "health", serve: (*server).here, out: client.Health{},
+		{pattern: "GET /v1/resources/{resource}/here", role: cluster.Viewer, class: trivial, open: "health", serve: (*server).here, out: client.Health{}, local: true,
 			summary: "Whether a resource runs on this node",
 			query:   []parameter{{"role", "promoted or unpromoted: only in this role"}}},
 		{pattern: "GET /v1/openapi.json", role: cluster.Viewer, serve: (*server).openAPI, early: true,

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"linuxha/client"
@@ -110,7 +111,7 @@ func TestRoutesWaitForARestartedDaemonToRejoin(t *testing.T) {
 				continue
 			}
 			rejoined := local.Quorate && state.Members[0].State == cluster.NodeOnline && state.Members[0].Incarnation == local.Incarnation
-			if want := !agent && route.class != lookup; rejoined != want {
+			if want := !agent && route.class != lookup && !strings.HasSuffix(route.pattern, "/here"); rejoined != want {
 				t.Errorf("%s, agent %v: rejoined is %v", route.pattern, agent, rejoined)
 			}
 		}

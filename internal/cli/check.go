@@ -33,6 +33,8 @@ type checkup struct {
 	Summary  string           `json:"summary"`
 	Problems []client.Warning `json:"problems"` // errors first
 	Counts   map[string]int   `json:"counts"`
+
+	stateless bool // the daemon knows none of the counts; programs still get their keys
 }
 
 func newCheck() *cobra.Command {
@@ -103,9 +105,10 @@ func isProblemCode(s *client.Status, code string) bool {
 // line is the output of a plug-in, in which "|" begins the figures.
 func (c *checkup) line() string {
 	line := "HA " + c.State + " - " + strings.Join(strings.Fields(strings.ReplaceAll(c.Summary, "|", "/")), " ")
-	if len(c.Counts) > 0 {
-		line += " |"
+	if len(c.Counts) == 0 || c.stateless {
+		return line
 	}
+	line += " |"
 	for _, name := range slices.Sorted(maps.Keys(c.Counts)) {
 		line += fmt.Sprintf(" %s=%d", name, c.Counts[name])
 	}
@@ -127,15 +130,17 @@ func examine(s *client.Status, ignore []string) checkup {
 			counts["resources_running"]++
 		}
 	}
-	if slices.ContainsFunc(s.Problems, func(p client.Warning) bool { return p.Code == health.NoState }) {
-		clear(counts) // a daemon without a state knows none of these numbers
-	}
 	c := checkup{Counts: counts, Problems: []client.Warning{}}
+	c.stateless = slices.ContainsFunc(s.Problems, func(p client.Warning) bool { return p.Code == health.NoState })
 	for _, p := range s.Problems {
 		if !slices.Contains(ignore, p.Code) && !slices.Contains(ignore, cmp.Or(p.Alias, p.Code)) {
 			p.Code, p.Alias = cmp.Or(p.Alias, p.Code), ""
 			c.Problems = append(c.Problems, p)
 		}
+	}
+	if len(c.Problems) == 0 && c.stateless {
+		c.Summary = "this daemon has no state"
+		return c
 	}
 	if len(c.Problems) == 0 {
 		c.Summary = fmt.Sprintf("%s: %d of %d nodes online, %d of %d resources running", s.Cluster, counts["nodes_online"], counts["nodes"], counts["resources_running"], counts["resources"])

@@ -9,8 +9,10 @@ import (
 )
 
 func TestCheckCountsNothingWithoutAState(t *testing.T) {
-	c := examine(&client.Status{Problems: []client.Warning{{Code: health.NoState, Text: "no state"}}}, nil)
-	if line := c.line(); strings.Contains(line, "|") {
-		t.Error(line)
+	for _, ignore := range [][]string{nil, {health.NoState}} {
+		c := examine(&client.Status{Problems: []client.Warning{{Code: health.NoState, Text: "no state"}}}, ignore)
+		if _, kept := c.Counts["nodes_online"]; strings.ContainsAny(c.line(), "|0") || !kept {
+			t.Errorf("%s, %v", c.line(), c.Counts)
+		}
 	}
 }

@@ -49,7 +49,7 @@ func (c *Core) viewLocal() {
 		Disk: c.diskOf(c.self.Node), Calls: c.identity.Calls, Isolated: c.raft.Pair() && c.two.surveys.Isolated(),
 	}
 	if m := c.other(); m != nil && c.races() && !l.Disk.Stalled() { // the record of a call is synced first
-		l.Suspect = m.Name
+		l.Suspect, l.Unmet = m.Name, c.two.unmet
 	}
 	if !g.quorate && c.executor.Knows() {
 		l.Own = append([]cluster.ResourceHistory{}, c.executor.Observed()...) // not nil
@@ -70,7 +70,7 @@ func (c *Core) viewLocal() {
 		l.Unreported = append(l.Unreported, c.self.Node)
 	}
 	for _, v := range c.detector.Peers(now.Mono) {
-		if v.Packet.Unreported {
+		if v.Heard && v.Packet.Unreported {
 			l.Unreported = append(l.Unreported, v.Node)
 		}
 		judged := c.peer(v.Node)

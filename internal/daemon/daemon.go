@@ -151,11 +151,12 @@ func isDiskFault(err error) bool {
 	return errors.As(err, &diskFault{}) || is(syscall.EIO) || is(syscall.EROFS) || is(syscall.ENOSPC) || is(syscall.EDQUOT)
 }
 
-func (d *Daemon) run(ctx context.Context) (err error) {
+func (d *Daemon) run(ctx context.Context) error {
 	if err := makeDirectories(d.root); err != nil {
 		return err
 	}
 	var stored event.Stored
+	var err error
 	if d.store, stored, err = store.Open(d.root.state()); err != nil {
 		return err
 	}
@@ -184,8 +185,9 @@ func (d *Daemon) run(ctx context.Context) (err error) {
 		return err
 	}
 	defer d.closing("API", closeAPI)
+	orderly := false
 	defer func() { // before the socket closes, so that clients wait for the successor
-		if err == nil && ctx.Err() == nil && d.restarts.Load() {
+		if orderly && ctx.Err() == nil && d.restarts.Load() {
 			d.noteRestart()
 		}
 	}()
@@ -211,6 +213,7 @@ func (d *Daemon) run(ctx context.Context) (err error) {
 				return errors.New(exit.Reason)
 			}
 			d.log.Info("this daemon ends", "reason", exit.Reason)
+			orderly = true
 			return nil
 		}
 		d.log.Warn("this node joins afresh", "reason", exit.Reason)
@@ -221,6 +224,7 @@ func (d *Daemon) run(ctx context.Context) (err error) {
 		stored, err = d.rejoin(ctx, stored, exit)
 		if errors.Is(err, errStopped) {
 			d.log.Info("this daemon ends", "reason", err)
+			orderly = true
 			return nil
 		}
 		if err != nil || ctx.Err() != nil {

@@ -46,7 +46,9 @@ func (h *https) config(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 	// The probes of some load balancers know nothing newer than TLS 1.2.
 	config := &tls.Config{MinVersion: tls.VersionTLS12, NextProtos: []string{"h2", "http/1.1", "http/1.0"}, Certificates: []tls.Certificate{*certificate}, SessionTicketsDisabled: true}
 	// A browser may put the request for a certificate before its user, so it is made only if one could count.
-	if state, _ := h.d.State(); slices.ContainsFunc(state.Access.Rights, func(r cluster.Right) bool { return r.Kind == cluster.CertificateRight }) {
+	// That is not known before the state is loaded.
+	state, _ := h.d.State()
+	if state.Lineage.ID == "" || slices.ContainsFunc(state.Access.Rights, func(r cluster.Right) bool { return r.Kind == cluster.CertificateRight }) {
 		config.ClientAuth = tls.RequestClientCert
 	}
 	return config, nil

@@ -137,7 +137,7 @@ func findSuspectPeer(f *facts) []problem {
 		object: peer, text: fmt.Sprintf("%s is suspect: unless it returns first, %s fences it and continues alone", peer, f.Node),
 		hint: "this needs no action unless the fencing fails",
 	}
-	if f.Local.Restarted && f.Local.Contact < 0 { // such a daemon lets its peer go first in the fencing race
+	if f.Local.Unmet {
 		p.text = fmt.Sprintf("%s is suspect: %s has not reached it since the daemon restarted, and fences it only after a wait; if %[1]s is running, it may fence %[2]s first", peer, f.Node)
 		p.hint = "check the links and 'ha status' on " + peer
 	}

@@ -152,11 +152,11 @@ func TestRestartedDaemonDoesNotPromiseToWinTheRace(t *testing.T) {
 	s := &cluster.State{Members: []cluster.Member{
 		{Name: "a", Voter: true, State: cluster.NodeOnline, Incarnation: cluster.Incarnation{Node: "a", Counter: 1, Boot: "one"}}, {Name: "b", Voter: true, State: cluster.NodeOnline},
 	}}
-	for contact, unreached := range map[time.Duration]bool{-1: true, time.Second: false} {
-		found := warningsOf(s, &event.Local{Node: "a", Contact: contact, Age: 10 * time.Second, Suspect: "b", Restarted: true, Incarnation: cluster.Incarnation{Node: "a", Counter: 2, Boot: "one"}})
+	for _, unreached := range []bool{true, false} {
+		found := warningsOf(s, &event.Local{Node: "a", Contact: -1, Unmet: unreached, Age: 10 * time.Second, Suspect: "b", Restarted: true, Incarnation: cluster.Incarnation{Node: "a", Counter: 2, Boot: "one"}})
 		w := found[slices.IndexFunc(found, func(w client.Warning) bool { return w.Code == "peer-suspect" })]
 		if strings.Contains(w.Text, "may fence a first") != unreached || strings.Contains(w.Hint, "needs no action") == unreached {
-			t.Errorf("contact %v: %s: %s", contact, w.Text, w.Hint)
+			t.Errorf("unreached %v: %s: %s", unreached, w.Text, w.Hint)
 		}
 	}
 }

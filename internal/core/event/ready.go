@@ -239,6 +239,7 @@ type Local struct {
 	Contact     time.Duration // age of the last contact lease, on the boot clock; negative: this daemon never had one
 	Age         time.Duration // of this daemon
 	Restarted   bool          // another daemon has run in this boot
+	Unmet       bool          // it has not reached Suspect since it restarted, and so lets that go first
 	Unreported  []string      // restarted nodes that run less than the log says, and cannot report that yet
 	Committed   uint64
 	Peers       []PeerView
