@@ -28,8 +28,8 @@ func (c *Core) leadStop() {
 		} else {
 			c.want("stop", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopAsked, By: cluster.StopByDaemons}})
 		}
-	case c.state.Stop.By == cluster.StopByDaemons && c.raft.HasQuorum(c.stays):
-		// It did not end before those daemons were killed. The new ones were started to run services.
+	case c.state.Stop.By == cluster.StopByDaemons && (c.raft.HasQuorum(c.stays) || slices.ContainsFunc(c.state.Members, c.canTakeOver)):
+		// Those daemons were killed before it ended, or another node has come. New daemons are started to run services.
 		c.want("start", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopOver}})
 	case c.votesAreBack():
 		var detached []string
@@ -44,13 +44,18 @@ func (c *Core) leadStop() {
 	}
 }
 
-// stays tells whether a voter's daemon runs, and was not asked to stop.
+// stays tells whether a member's daemon runs, and was not asked to stop.
 func (c *Core) stays(id uint64) bool {
 	if id == c.identity.RaftID {
 		return !c.leave.asked
 	}
 	v := c.peer(c.nodeOf(id))
 	return v.Reachable && !v.Packet.Leaving
+}
+
+// canTakeOver tells whether a node has joined that was not asked to stop.
+func (c *Core) canTakeOver(m cluster.Member) bool {
+	return m.State == cluster.NodeOnline && !c.state.IsWitness(&m) && c.stays(m.RaftID)
 }
 
 // allLeave tells whether everyone who is up was asked to stop, and that is more than one.

@@ -257,3 +257,28 @@ func TestAllRebootBeforeTheyHaveStopped(t *testing.T) {
 		})
 	}
 }
+
+// TestANodeComesWhileAllStop: the two nodes that are up are shut down, which counts as a stop of the
+// whole cluster. The third one returns before that is done. Nobody has asked it to stop.
+func TestANodeComesWhileAllStop(t *testing.T) {
+	world := shape(3)
+	world.Resources, world.Group = 1, 0
+	play(t, world, func(s *stage) {
+		s.leave(3)
+		s.await(30, "n3 has left", s.ended(3))
+		s.pass(3)
+		h := s.host(s.runs("r1"))
+		s.holdNext("stop", h)
+		s.leave(1)
+		s.leave(2)
+		s.await(5, "all stop", func() bool { return h.running("stop") != nil && h.daemon.state.Stop != nil })
+		s.host(3).stopped = false
+		s.host(3).start()
+		s.pass(3)
+		s.agent = nil
+		for h.running("stop") != nil {
+			s.release(h, "stop")
+		}
+		s.await(30, "n3 runs everything", func() bool { return s.ended(1, 2)() && s.owns(3) })
+	})
+}
