@@ -254,11 +254,12 @@ func (c *Core) endPointless() {
 }
 
 // mustFence tells whether a lost member has to be fenced now: not while it is a suspect, is
-// back and can be adopted, or asks to be let in.
+// back and can be adopted, has rebooted, or asks to be let in.
 func (c *Core) mustFence(m *cluster.Member) bool {
 	v := c.peer(m.Name)
 	if c.state.LossIsFinal(m) {
-		return !c.returns(m, v)
+		rebooted := v.Reachable && v.Packet.Counter > m.Incarnation.Counter && v.Packet.Boot != m.Incarnation.Boot
+		return !rebooted && !c.returns(m, v)
 	}
 	return !v.Reachable && !c.asks(m) && c.fencingIsDue(m, v)
 }

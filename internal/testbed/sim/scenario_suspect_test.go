@@ -280,6 +280,23 @@ func TestARebootDuringTheFencing(t *testing.T) {
 	}
 }
 
+// TestARebootDuringAFencingThatFails: no further fencing begins while the new boot waits to be admitted.
+func TestARebootDuringAFencingThatFails(t *testing.T) {
+	world := oneService(3)
+	world.FenceTime = 10 * time.Second
+	perhaps(t, world, 4, func(s *stage) {
+		n := s.ownerFollows()
+		s.devices[0].fails = s.now + time.Hour
+		s.crash(n)
+		s.await(5, "the device is called", func() bool { return s.stats["fence device called"] > 0 })
+		s.boot(n)
+		s.await(60, "it is back", func() bool { return s.member(n).State == cluster.NodeOnline })
+		if fencings := s.agreedState().Fencings; len(fencings) != 1 {
+			t.Errorf("%v: %d fencings", s, len(fencings))
+		}
+	})
+}
+
 // TestBlockedTCPCostsOneReboot: a firewall that outlasts the reboot does not get the host fenced again.
 func TestBlockedTCPCostsOneReboot(t *testing.T) {
 	play(t, oneService(3), func(s *stage) {
