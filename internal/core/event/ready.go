@@ -240,7 +240,7 @@ type Local struct {
 	Age         time.Duration // of this daemon
 	Restarted   bool          // another daemon has run in this boot
 	Unmet       bool          // it has not reached Suspect since it restarted, and so lets that go first
-	Unreported  []string      // restarted nodes that run less than the log says, and cannot report that yet
+	Unreported  []string      // nodes that run less than the log says, and cannot report that yet
 	Committed   uint64
 	Peers       []PeerView
 	Large       bool                      // satellites exchange heartbeats with voters only

@@ -23,6 +23,7 @@ type Executor struct {
 	begun   bool
 	opening int  // operations to end before the first report: orphans and probes
 	ended   bool // one of those shows that a resource has ended
+	givesUp bool // an operation of StopAll or Yield is under way
 	lost    bool // records of an earlier daemon are gone: more may be active than is known here
 
 	committed *cluster.ResourceHistory // first of the committed histories that ours were last taken from
@@ -221,6 +222,7 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 		return
 	}
 	delete(x.inflight, result.ID)
+	x.givesUp = x.givesUp && run.kind != giving
 	r := run.resource
 	r.running = slices.DeleteFunc(r.running, func(o *running) bool { return o == run })
 	x.noteCheck(now, run, result)
@@ -344,6 +346,7 @@ func (x *Executor) run(now event.Time, r *resource, run *running) {
 	run.op.ID = fmt.Sprintf("%d.%d", x.self.Counter, x.nextID)
 	run.op.Order = run.order
 	run.resource = r
+	x.givesUp = x.givesUp || run.kind == giving
 	x.inflight[run.op.ID] = run
 	r.running = append(r.running, run)
 	run.idle = r.role == stopped && !x.lost

@@ -178,9 +178,12 @@ func (x *Executor) History() []cluster.ResourceHistory {
 // Knows tells whether it is known what an earlier daemon of this boot left behind.
 func (x *Executor) Knows() bool { return x.begun && x.opening == 0 }
 
-// Unreported tells whether a resource of the former daemon has ended, while another operation
-// still holds up the first report.
-func (x *Executor) Unreported() bool { return x.ended && !x.Knows() }
+// Unreported tells whether this node runs less than the log says, and cannot report that yet. Either
+// a resource of the former daemon has ended while another operation holds up the first report, or
+// quorum has returned during a stop or demotion that was begun for lack of it.
+func (x *Executor) Unreported() bool {
+	return x.ended && !x.Knows() || x.stopping == nil && x.givesUp
+}
 
 // Active lists what is, or may be, active on this node.
 func (x *Executor) Active() []cluster.Running {

@@ -38,7 +38,7 @@ type Packet struct {
 	DiskFailed bool
 	// Watchful: the sender is one of two voters, and has a gateway by which it notices that it is cut off.
 	Watchful bool
-	// Unreported: the sender has restarted, and runs less than the log says, but cannot report that yet.
+	// Unreported: the sender runs less than the log says, and cannot report that yet.
 	Unreported bool
 
 	Interval time.Duration // the sender's; a receiver knows by it what to expect

@@ -6,6 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/status"
 )
 
 // The leader must not plan with a history that is out of date, nor keep a plan that is.
@@ -80,6 +81,12 @@ func TestPrerequisiteIsStillEnding(t *testing.T) {
 		s.heal(1)
 		s.cut(2, 3, -1)
 		s.pass(10)
+		for _, h := range s.hosts {
+			v := status.Of(h.daemon.state, h.daemon.local, h.clocks().Wall)
+			if status.RunsOn(v.Resource("database"), s.host(primary).name, "promoted") {
+				s.t.Errorf("%v: %s shows the primary as working", s, h.name)
+			}
+		}
 		s.onOperation = nil
 		s.release(s.host(primary), "demote")
 	})
