@@ -236,6 +236,9 @@ func (a *applier) format(c *FormatChange) *Rejection {
 	case c.Format > a.s.FormatKnown():
 		return reject(RefusedConflict, "not every member is known to read format %d", c.Format)
 	}
+	if a.s.FormatInUse() < FormatFailedDevices && c.Format >= FormatFailedDevices {
+		a.nameFailedDevices()
+	}
 	a.s.Format = c.Format
 	a.s.setConfig(a.s.Config) // is read anew
 	a.event(Event{Kind: "config", Text: fmt.Sprintf("every node knows format %d: it is used from now on, older versions of ha cannot take part any more", c.Format)})

@@ -5,32 +5,35 @@ import (
 	"time"
 )
 
-// FailedDevice is a fence device that was called in vain, in a fencing that has failed.
+// FailedDevice is a fence device that a fencing has called in vain.
 type FailedDevice struct {
 	Device    string `json:"device"`
 	Digest    string `json:"digest,omitempty"` // of the definition that was called
 	CleanedUp bool   `json:"cleaned_up,omitempty"`
 }
 
-// LastFailedFencing returns the last fencing of a node that its devices have answered, if they
-// all failed; else nil. One that was given up for another reason has no attempts, and neither that
-// nor an administrator's confirmation says anything about the devices. uncommitted are the records
-// that a node has kept without quorum.
-func (s *State) LastFailedFencing(node string, uncommitted ...Fencing) (last *Fencing) {
+// LastFencing returns the last fencing of a node that says something about its devices, or nil. One
+// that was given up for another reason has no attempts, and neither that nor an administrator's
+// confirmation does. uncommitted are the records that a node has kept without quorum.
+func (s *State) LastFencing(node string, uncommitted ...Fencing) (last *Fencing) {
 	for _, records := range [][]Fencing{s.Fencings, uncommitted} {
 		for i := range records {
 			f := &records[i]
-			answered := f.Result == FencingOK || f.Result == FencingFailed && f.Attempts > 0
+			answered := f.ends() && f.Result == FencingOK || f.failedByDevices()
 			// Those made without quorum enter the history late, so its order does not tell.
-			if f.Target.Node == node && f.ends() && answered && (last == nil || !f.Ended.Before(last.Ended)) {
+			if f.Target.Node == node && answered && (last == nil || !f.Ended.Before(last.Ended)) {
 				last = f
 			}
 		}
 	}
-	if last == nil || last.Result == FencingOK || s.lostRace(last) {
+	if last != nil && last.Result == FencingFailed && s.lostRace(last) {
 		return nil
 	}
 	return last
+}
+
+func (f *Fencing) failedByDevices() bool {
+	return f.ends() && f.Result == FencingFailed && f.Attempts > 0
 }
 
 // lostRace tells whether the caller of f was itself fenced at that time. It was probably cut off
@@ -41,18 +44,44 @@ func (s *State) lostRace(f *Fencing) bool {
 	})
 }
 
-// Unrepaired returns the devices against which the failure f, from LastFailedFencing, still speaks.
-// A monitor that passes shows no repair: it switches nothing.
+// Unrepaired returns the devices against which f, from LastFencing, still speaks. A monitor that
+// passes shows no repair: it switches nothing.
 func (s *State) Unrepaired(f *Fencing) (devices []string) {
 	if f == nil {
 		return nil
 	}
-	for _, d := range f.Failed {
+	failed := f.Failed
+	if s.FormatInUse() < FormatFailedDevices {
+		failed = s.presumedFailed(f)
+	}
+	for _, d := range failed {
 		if !d.CleanedUp && d.Digest == s.Config.fenceDigest(d.Device) {
 			devices = append(devices, d.Device)
 		}
 	}
 	return devices
+}
+
+// presumedFailed completes the record of an older format. A fencing fails only if every way to fence
+// its target does, so all devices are in doubt. Those who show it leave out the devices of other nodes.
+func (s *State) presumedFailed(f *Fencing) (failed []FailedDevice) {
+	if !f.failedByDevices() {
+		return nil
+	}
+	for _, r := range s.Config.FenceDevices() {
+		failed = append(failed, FailedDevice{Device: r.ID, Digest: s.Config.fenceDigest(r.ID)})
+	}
+	return failed
+}
+
+// nameFailedDevices stores that for the last fencing of each node, when format 10 begins.
+func (a *applier) nameFailedDevices() {
+	a.fencings()
+	for i := range a.s.Members {
+		if f := a.s.LastFencing(a.s.Members[i].Name); f != nil {
+			f.Failed = a.s.presumedFailed(f)
+		}
+	}
 }
 
 // cleanUpDevice takes an administrator's word that a device was repaired. For a node that still

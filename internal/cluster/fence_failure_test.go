@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"slices"
 	"testing"
 	"time"
 )
@@ -62,7 +63,7 @@ func TestWhatEndsAFailedFencing(t *testing.T) {
 			Failed: []FailedDevice{{Device: "power", Digest: s.Config.fenceDigest("power")}},
 		}}
 		tt.since(s)
-		if got := s.Unrepaired(s.LastFailedFencing("b")); (got != nil) != tt.want {
+		if got := s.Unrepaired(s.LastFencing("b")); (got != nil) != tt.want {
 			t.Errorf("%s: unrepaired are %v", tt.name, got)
 		}
 	}
@@ -76,4 +77,24 @@ func TestFailedDevicesNeedTheirFormat(t *testing.T) {
 			t.Errorf("%+v is accepted", c)
 		}
 	}
+}
+
+func TestAFailedFencingOutlastsTheUpgrade(t *testing.T) {
+	w := newWorld(t, "a", "b")
+	w.inFormat(FormatFailedDevices - 1)
+	w.s.Config.Resources = append(w.s.Config.Resources, Resource{ID: "switch", Kind: Primitive, Agent: Agent{Class: "stonith", Type: "fence_x"}})
+	w.s.Fencings = []Fencing{{Target: w.s.Member("b").Incarnation, Action: FenceReboot, Result: FencingFailed, Attempts: 1}}
+	expect := func(when string, doubted bool) {
+		if got := slices.Contains(w.s.Unrepaired(w.s.LastFencing("b")), "switch"); got != doubted {
+			t.Errorf("%s: the device is in doubt: %t", when, got)
+		}
+	}
+	expect("before", true)
+	for i := range w.s.Members {
+		w.s.Members[i].Format = Format
+	}
+	w.ok(Command{Format: &FormatChange{Format: Format}})
+	expect("after", true)
+	w.ok(Command{Forget: &HistoryForget{Resource: "switch", Failcount: true, Requested: "anna"}})
+	expect("after a cleanup", false)
 }

@@ -36,7 +36,7 @@ const (
 	FormatEventOperations = 9 // the event of a result names its operation
 	FormatInterruptions   = 9 // what a daemon restart, another request or a loss does to a planned action
 
-	FormatFailedDevices = 10 // a failed fencing names the devices that were called in vain
+	FormatFailedDevices = 10 // a fencing names the devices that were called in vain
 	FormatReportedRoles = 10 // a start, stop or promotion that is first known from a report has an event
 	FormatUniqueProbes  = 10 // the availability history knows the probes of a unique clone's instances
 )

@@ -185,7 +185,7 @@ type Fencing struct {
 	// Void: it says nothing about the target's present state. The target was readmitted after it
 	// had failed, or it was recorded afterwards (format 7).
 	Void bool `json:"void,omitempty"`
-	// Failed says which devices a failure is due to (format 10).
+	// Failed are the devices that were called in vain, also if another one then succeeded (format 10).
 	Failed []FailedDevice `json:"failed_devices,omitempty"`
 }
 

@@ -36,7 +36,7 @@ func (m *Model) waysTo(node string) (ways []way) {
 	if !m.agreed.Fencing {
 		return nil
 	}
-	routes, failure := m.routes(node), m.State.LastFailedFencing(node)
+	routes, failure := m.routes(node), m.State.LastFencing(node)
 	unrepaired := m.State.Unrepaired(failure)
 	for _, r := range routes {
 		w := way{Route: r, barred: map[Place]string{}}
@@ -122,7 +122,7 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 	p := path{FencePath: FencePath{Node: node}}
 	proof, replaced := m.State.ProvenFencing(node)
 	p.Replaced = replaced
-	if proof != nil && m.State.LastFailedFencing(node) != nil { // a failure undoes the proof
+	if f := m.State.LastFencing(node); f != nil && f.Result == cluster.FencingFailed { // a failure undoes the proof
 		proof = nil
 	}
 	var wasted time.Duration

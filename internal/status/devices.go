@@ -92,7 +92,7 @@ type FailedFencing struct {
 // pass. They fail while that node waits to be fenced, and are doubtful afterwards.
 func (v *View) noteFailedFencings() {
 	for _, n := range v.Nodes {
-		f := v.State.LastFailedFencing(n.Name, v.Local.Calls...)
+		f := v.State.LastFencing(n.Name, v.Local.Calls...)
 		if f == nil {
 			continue
 		}
@@ -101,9 +101,12 @@ func (v *View) noteFailedFencings() {
 			return !slices.ContainsFunc(routes, func(r fencing.Route) bool { return r.Uses(id) })
 		})
 		state, text := "doubtful", "the last fencing of "+n.Name+" failed"
-		if n.State == "unclean" && v.State.Member(n.Name).Incarnation == f.Target && !f.Void {
+		switch {
+		case f.Result == cluster.FencingOK: // the node can be fenced, so this is no warning
+			text = "it failed to fence " + n.Name + ", which " + f.Device + " then did"
+		case n.State == "unclean" && v.State.Member(n.Name).Incarnation == f.Target && !f.Void:
 			state, text = "fails", "it has failed to fence "+n.Name
-		} else if len(devices) > 0 {
+		case len(devices) > 0:
 			v.FailedFencings = append(v.FailedFencings, FailedFencing{n.Name, devices})
 		}
 		for i := range v.Devices {

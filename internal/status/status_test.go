@@ -352,6 +352,18 @@ func TestADeviceThatHasFailedToFence(t *testing.T) {
 	}
 }
 
+func TestADeviceThatAnotherHasReplaced(t *testing.T) {
+	x := newExample(t, exampleConfig+`fence_device "spare" { agent = "fence_x" }`)
+	c := &x.state.Config
+	x.state.Fencings = []cluster.Fencing{{
+		Target: x.state.Member("b").Incarnation, Action: cluster.FenceReboot, Result: cluster.FencingOK, Device: "spare",
+		Failed: []cluster.FailedDevice{{Device: "power", Digest: cluster.FenceDigest(c.FenceParams(c.FindResource("power")))}},
+	}}
+	if v := x.view(); v.Devices[0].State != "doubtful" || v.Devices[1].State == "doubtful" || v.FailedFencings != nil {
+		t.Errorf("%+v, %+v", v.Devices, v.FailedFencings)
+	}
+}
+
 // A node that has booted alone has only its old log, which does not say since when anything is so.
 func TestNoTimesFromAnOldLog(t *testing.T) {
 	for _, state := range []cluster.NodeState{cluster.NodeOnline, cluster.NodeLost, cluster.NodeOffline} {

@@ -201,6 +201,7 @@ func (f *Coordinator) Called(now time.Duration, e event.FenceCalled) {
 	case e.OK:
 		j.helper = j.callers[0]
 		j.done++
+		j.acquit(s.Call.Device)
 		j.next()
 	case again:
 		j.attempt++
@@ -219,6 +220,11 @@ func (j *job) blame(call event.FenceCall) {
 	if d := (cluster.FailedDevice{Device: call.Device, Digest: cluster.FenceDigest(call.Agent, call.Params)}); !slices.Contains(j.failed, d) {
 		j.failed = append(j.failed, d)
 	}
+}
+
+// acquit takes that back: a device may be part of several levels.
+func (j *job) acquit(device string) {
+	j.failed = slices.DeleteFunc(j.failed, func(d cluster.FailedDevice) bool { return d.Device == device })
 }
 
 // failStep gives the present way up, and goes to the next.
@@ -263,7 +269,7 @@ func (j *job) next() {
 	j.phase = ended
 	j.result = &cluster.FenceEnd{
 		ID: j.id, Target: j.target, Result: cluster.FencingOK, Device: device, Attempts: j.calls, Error: strings.Join(j.errors, "; "), Caller: j.helper,
-		Cut: j.action != cluster.FenceOn && !r.EndsBoot(),
+		Cut: j.action != cluster.FenceOn && !r.EndsBoot(), Failed: j.failed,
 	}
 }
 

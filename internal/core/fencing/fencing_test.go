@@ -227,6 +227,26 @@ func TestCoordinator(t *testing.T) {
 	}
 }
 
+func TestTheDevicesThatFailedAreNamed(t *testing.T) {
+	for _, test := range []struct {
+		state   *cluster.State
+		answers []bool
+		want    string
+	}{
+		{config("p fence_x"), []bool{false, true}, ""},
+		{config("p fence_x", "q fence_x"), []bool{false, false, true}, "p"},
+		{config("p fence_x", "q fence_x"), []bool{false, false, false, false}, "pq"},
+		{config("p fence_x", "q fence_x", "level a 1 p,q"), []bool{true, false, false}, "q"},
+		{config("p fence_x", "q fence_x", "level a 1 p", "level a 2 p,q"), []bool{false, false, true, true}, ""},
+	} {
+		test.state.Format = cluster.Format
+		log, f := walk(t, test.state, here, test.answers...)
+		if got := strings.Join(test.state.Unrepaired(&cluster.Fencing{Failed: f.Ended()[0].Failed}), ""); got != test.want {
+			t.Errorf("%s: %q, want %q", log, got, test.want)
+		}
+	}
+}
+
 // TestActionLimit: a device gets no more calls at once than it bears, and nothing
 // cuts storage while the node's unfencing may be under way.
 func TestActionLimit(t *testing.T) {
