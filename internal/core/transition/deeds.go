@@ -16,7 +16,6 @@ type deed struct {
 	op     event.Operation
 	call   int // number of its result
 	action int // of the walk, 0: of none
-	told   bool
 }
 
 // noteDeed keeps in mind what others have to be told of, when the order o is done. What
@@ -37,43 +36,29 @@ func (e *Engine) noteDeed(from cluster.Incarnation, r *event.OrderResult, o *ord
 	}
 }
 
-// toldOf settles what a post-notification reports, unless the next plan may have to notify more nodes.
+// toldOf drops what a post-notification reports, unless the next plan may have to notify more nodes.
 func (e *Engine) toldOf(s *step) {
-	if e.walk.allNotified(s) {
-		e.markTold(s, true)
-	}
-}
-
-// markTold notes whether all were told what a post-notification reports. That is kept until the walk
-// ends, because a node may still refuse its notification.
-func (e *Engine) markTold(s *step, told bool) {
 	about, after := strings.CutPrefix(s.Detail, "post-")
-	if !after {
+	if !after || !e.walk.allNotified(s) {
 		return
 	}
-	for i, x := range e.untold {
-		if x.planned && x.Resource() == s.Resource && x.Action == about {
-			e.untold[i].told = told
-		}
-	}
-	for i, d := range e.deeds {
-		if d.action > 0 && d.op.Resource == s.Resource && d.op.Action == about {
-			e.deeds[i].told = told && !e.walk.partial
-		}
+	e.forgetEnds(func(x end) bool { return x.planned && x.Resource() == s.Resource && x.Action == about })
+	if !e.walk.partial {
+		e.deeds = slices.DeleteFunc(e.deeds, func(d deed) bool { return d.action > 0 && d.op.Resource == s.Resource && d.op.Action == about })
 	}
 }
 
-// allNotified reports whether s was the last notification of its kind to be sent. Others may be
-// queued behind a node's action limit.
+// allNotified reports whether s was the last notification of its kind to be answered. Others may
+// be queued behind a node's action limit, or may yet be refused.
 func (w *walk) allNotified(s *step) bool {
-	return !slices.ContainsFunc(w.notifies[s.Resource], func(i int) bool { return w.steps[i].Detail == s.Detail && w.steps[i].state == waiting })
+	return !slices.ContainsFunc(w.notifies[s.Resource], func(i int) bool { return w.steps[i].Detail == s.Detail && w.steps[i].state != finished })
 }
 
 // leaveDeeds ends a walk's part in them: if all was done that could be, nobody waits to
 // be told.
 func (e *Engine) leaveDeeds(done bool) {
-	e.forgetEnds(func(x end) bool { return x.told || done && x.planned })
-	e.deeds = slices.DeleteFunc(e.deeds, func(d deed) bool { return d.told || done && d.action > 0 || e.gone(d.to) })
+	e.forgetEnds(func(x end) bool { return done && x.planned })
+	e.deeds = slices.DeleteFunc(e.deeds, func(d deed) bool { return done && d.action > 0 || e.gone(d.to) })
 	for i := range e.deeds {
 		e.deeds[i].action = 0
 	}

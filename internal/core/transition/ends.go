@@ -13,12 +13,11 @@ import (
 type end struct {
 	cluster.End
 	planned bool // the newest plan knows of it
-	told    bool
 }
 
 func (e *Engine) noteEnd(x cluster.End, planned bool) {
 	e.forgetEnds(func(old end) bool { return old.End == x })
-	e.untold = append(e.untold, end{End: x, planned: planned})
+	e.untold = append(e.untold, end{x, planned})
 }
 
 func (e *Engine) forgetEnds(match func(end) bool) { e.untold = slices.DeleteFunc(e.untold, match) }

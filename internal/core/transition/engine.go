@@ -121,7 +121,6 @@ func New(knows func(cluster.Incarnation) uint64) *Engine {
 // Lead begins a term as leader: nothing is known of what nodes do before they
 // have reported.
 func (e *Engine) Lead(term uint64) {
-	e.forgetEnds(func(x end) bool { return x.told })
 	*e = Engine{
 		knows: e.knows, untold: e.untold, term: term, next: term<<28 + 1, state: &cluster.State{}, orders: map[uint64]*order{}, busy: map[place]string{}, fresh: map[place]bool{},
 		proposed: map[cluster.Incarnation]proposal{}, giving: map[part]time.Duration{}, lowering: map[uint64]time.Duration{},

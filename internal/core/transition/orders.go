@@ -81,9 +81,7 @@ func (e *Engine) Reported(now event.Time, from cluster.Incarnation, report *even
 	}
 	for i := range report.Untold {
 		r := &report.Untold[i]
-		same := func(d deed) bool { return d.to == from && d.call == r.Entry.CallID }
-		e.deeds = slices.DeleteFunc(e.deeds, func(d deed) bool { return d.told && same(d) })
-		if !slices.ContainsFunc(e.deeds, same) {
+		if !slices.ContainsFunc(e.deeds, func(d deed) bool { return d.to == from && d.call == r.Entry.CallID }) {
 			e.deeds = append(e.deeds, deed{to: from, op: r.Operation, call: r.Entry.CallID})
 		}
 	}

@@ -123,11 +123,13 @@ func (e *Engine) answered(s *step, r *event.OrderResult) {
 	switch {
 	case s.Kind == cluster.ActionNotify && r.Result.Status == cluster.StatusCancelled: // its node obeys nothing just now, and has to be told all the same
 		w.set(s, waiting)
-		e.markTold(s, false) // the walk may end before it is tried again
 		w.queue.later = append(w.queue.later, s.ID-1)
 		s.rests = e.now.Mono + notifyWait
-	case s.Kind == cluster.ActionCancel, s.Kind == cluster.ActionNotify:
-		w.complete(s) // failures of notifications are only logged
+	case s.Kind == cluster.ActionNotify:
+		w.complete(s) // its failure is only logged
+		e.toldOf(s)
+	case s.Kind == cluster.ActionCancel:
+		w.complete(s)
 	case r.Result.Status == cluster.StatusDone && code == s.ExpectRC:
 		w.complete(s)
 	case r.Result.Status == cluster.StatusCancelled:

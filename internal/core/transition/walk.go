@@ -220,9 +220,6 @@ func (e *Engine) step(now event.Time, s *step) {
 		grant = g.ID
 	}
 	e.order(now, s, m, grant)
-	if s.Kind == cluster.ActionNotify {
-		e.toldOf(s)
-	}
 }
 
 // again makes sure that Tick comes back at t.
