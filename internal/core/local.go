@@ -66,9 +66,7 @@ func (c *Core) viewLocal() {
 	if c.contact.had {
 		l.Contact = max(0, now.Boot-c.contact.since)
 	}
-	if c.executor.Unreported() {
-		l.Unreported = append(l.Unreported, c.self.Node)
-	}
+	l.Ending = c.executor.Unreported()
 	for _, v := range c.detector.Peers(now.Mono) {
 		if v.Heard && v.Packet.Unreported {
 			l.Unreported = append(l.Unreported, v.Node)

@@ -82,9 +82,13 @@ func findDoubtfulFencings(f *facts) (out []problem) {
 		return nil
 	}
 	for _, x := range f.FailedFencings {
+		hint := "see the error in 'ha fence history', and correct the device's settings; after any other repair, run 'ha resource cleanup %s'"
+		if f.State.FormatInUse() < cluster.FormatFailedDevices {
+			hint = "see the error in 'ha fence history', repair the device, upgrade all nodes, and then run 'ha resource cleanup %s'"
+		}
 		out = append(out, problem{
 			object: x.Node, text: fmt.Sprintf("%s may not be fenceable: its last fencing failed, and nothing since shows that it works with %s", x.Node, strings.Join(x.Devices, " and ")),
-			hint: fmt.Sprintf("see the error in 'ha fence history', and correct the device's settings; after any other repair, run 'ha resource cleanup %s'", x.Devices[0]),
+			hint: fmt.Sprintf(hint, x.Devices[0]),
 			fix:  command("ha fence history"),
 		})
 	}

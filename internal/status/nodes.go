@@ -248,6 +248,12 @@ func (v *View) uncertain() map[string]bool {
 	return nodes
 }
 
+// ending reports whether the answering node knows that the log is behind on one of its own
+// primitives. Its other ones stay known, because load balancers ask for them.
+func (v *View) ending(node, primitive string) bool {
+	return node == v.Node && slices.Contains(v.Local.Ending, primitive)
+}
+
 // mayRunElsewhere reports whether other nodes may have started resources without the answering node's knowledge.
 func (v *View) mayRunElsewhere() bool {
 	return v.outdated() && slices.ContainsFunc(v.Nodes, func(n client.Node) bool { return n.Name != v.Node && !n.Witness })

@@ -122,6 +122,7 @@ func (d *resourceReader) readNode(m *cluster.Member, n *client.Node) {
 			continue
 		}
 		i, last := client.Instance{Node: m.Name, Role: "started", Unknown: d.uncertain[m.Name]}, h.Newest()
+		i.Unknown = i.Unknown || d.ending(m.Name, cluster.ConfiguredID(h.ID))
 		i.Unknown = i.Unknown || !d.Quorate && last.Operation == "migrate_to" // only the target can tell whether it has arrived
 		if marked(d.survey.promoted, h.ID, m.Name) {
 			i.Role = "promoted"

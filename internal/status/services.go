@@ -32,7 +32,7 @@ func (v *View) ServicesIf(where func(*cluster.Service) (on, replicas []string)) 
 func (v *View) services() (out []client.ServiceStatus) {
 	s, uncertain, unmonitored, members := v.State, v.uncertain(), v.unmonitored(), v.primitivesByService()
 	known := func(m *cluster.Member, part string) cluster.Presence {
-		if uncertain[m.Name] || v.survey.dangling[place{part, m.Name}] {
+		if uncertain[m.Name] || v.ending(m.Name, part) || v.survey.dangling[place{part, m.Name}] {
 			return cluster.Absent
 		}
 		return s.Presence(m, part)
@@ -117,7 +117,7 @@ func (v *View) assumedPresence(uncertain map[string]bool) map[place]cluster.Pres
 	}
 	for _, p := range v.Primitives {
 		for _, i := range p.On {
-			if uncertain[i.Node] || i.Failed == "stop" {
+			if uncertain[i.Node] || v.ending(i.Node, p.ID) || i.Failed == "stop" {
 				note(p.ID, i.Node, i.Role == "promoted")
 			}
 		}

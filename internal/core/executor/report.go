@@ -178,11 +178,17 @@ func (x *Executor) History() []cluster.ResourceHistory {
 // Knows tells whether it is known what an earlier daemon of this boot left behind.
 func (x *Executor) Knows() bool { return x.begun && x.opening == 0 }
 
-// Unreported tells whether this node runs less than the log says, and cannot report that yet. Either
-// a resource of the former daemon has ended while another operation holds up the first report, or
-// quorum has returned during a stop or demotion that was begun for lack of it.
-func (x *Executor) Unreported() bool {
-	return x.ended && !x.Knows() || x.stopping == nil && x.givesUp
+// Unreported returns the resources that this node no longer runs as the log says, though it cannot
+// report that yet. Either they have ended with the former daemon, and another operation holds up the
+// first report; or quorum has returned during a stop or demotion that was begun for lack of it.
+func (x *Executor) Unreported() []string {
+	switch {
+	case !x.Knows():
+		return slices.Clip(x.ended)
+	case x.stopping == nil && x.givesUp != "":
+		return []string{x.givesUp}
+	}
+	return nil
 }
 
 // Active lists what is, or may be, active on this node.
