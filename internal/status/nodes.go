@@ -109,7 +109,7 @@ func (v *View) node(m *cluster.Member) client.Node {
 		n.Since = time.Time{}
 	}
 	for _, h := range m.History {
-		if v.survey.runs(&h, m.Name) {
+		if v.whereIs(&h, m.Name) == m.Name {
 			n.Running = append(n.Running, h.ID)
 		}
 	}

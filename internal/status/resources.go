@@ -118,10 +118,11 @@ func (d *resourceReader) readNode(m *cluster.Member, n *client.Node) {
 	}
 	for j := range m.History {
 		h := &m.History[j]
-		if !d.survey.runs(h, m.Name) {
+		node := d.whereIs(h, m.Name)
+		if node == "" {
 			continue
 		}
-		i, last := client.Instance{Node: m.Name, Role: "started", Unknown: d.uncertain[m.Name]}, h.Newest()
+		i, last := client.Instance{Node: node, Role: "started", Unknown: d.uncertain[node]}, h.Newest()
 		i.Unknown = i.Unknown || d.ending(m.Name, cluster.ConfiguredID(h.ID))
 		i.Unknown = i.Unknown || !d.Quorate && last.Operation == "migrate_to" // only the target can tell whether it has arrived
 		if marked(d.survey.promoted, h.ID, m.Name) {

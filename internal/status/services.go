@@ -32,10 +32,10 @@ func (v *View) ServicesIf(where func(*cluster.Service) (on, replicas []string)) 
 func (v *View) services() (out []client.ServiceStatus) {
 	s, uncertain, unmonitored, members := v.State, v.uncertain(), v.unmonitored(), v.primitivesByService()
 	known := func(m *cluster.Member, part string) cluster.Presence {
-		if uncertain[m.Name] || v.ending(m.Name, part) || v.survey.dangling[place{part, m.Name}] {
+		if uncertain[m.Name] || v.ending(m.Name, part) {
 			return cluster.Absent
 		}
-		return s.Presence(m, part)
+		return v.presence(m, part)
 	}
 	assumed := v.assumedPresence(uncertain)
 	possible := func(m *cluster.Member, part string) cluster.Presence {

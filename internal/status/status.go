@@ -22,7 +22,8 @@ type View struct {
 	// FailedFencings concern the nodes that do not wait to be fenced any more.
 	FailedFencings []FailedFencing
 
-	survey *survey
+	survey  *survey
+	targets map[place]string // see handedOver
 }
 
 // Of derives the view of the node whose local view is l.
@@ -71,6 +72,7 @@ func derive(s *cluster.State, l *event.Local, survey *survey, now time.Time) *Vi
 	if !l.Quorate {
 		v.AsOf = lastContact(s, l, v.Time)
 	}
+	v.targets = v.handedOver()
 	for i := range s.Members {
 		v.Nodes = append(v.Nodes, v.node(&s.Members[i]))
 	}

@@ -68,12 +68,6 @@ func (v *survey) validAt(now time.Time) bool {
 	return !now.Before(v.from) && (v.until.IsZero() || now.Before(v.until))
 }
 
-// runs reports whether a history shows its instance as active on a node. The source of a
-// migration that has failed may still have it.
-func (v *survey) runs(h *cluster.ResourceHistory, node string) bool {
-	return h.Active() && (h.Newest().Failed() || !marked(v.dangling, h.ID, node))
-}
-
 // marked looks an instance up by its own name, and by that which all instances of an anonymous clone share.
 func marked(set map[place]bool, instance, node string) bool {
 	return set[place{instance, node}] || set[place{cluster.ConfiguredID(instance), node}]

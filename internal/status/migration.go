@@ -1,0 +1,52 @@
+package status
+
+import "linuxha/internal/cluster"
+
+// handedOver returns, by resource and source, the targets of the migrations whose migrate_to has
+// succeeded and whose migrate_from has not ended. The resource is on the target by then, and the second
+// half can wait long, as for a fencing. A node without quorum cannot know how such a migration went on.
+func (v *View) handedOver() map[place]string {
+	targets := map[place]string{}
+	for _, g := range v.State.Grants {
+		if !v.Quorate || len(g.Holders) < 2 {
+			continue
+		}
+		source, target := v.State.Member(g.Holders[0].Node), v.State.Member(g.Holders[1].Node)
+		if source == nil || target == nil {
+			continue
+		}
+		if left, arrived := source.HistoryOf(g.Instance), target.HistoryOf(g.Instance); hasLeft(left) && (arrived == nil || !arrived.Active()) && target.MayReceive(g.Instance) {
+			targets[place{g.Instance, source.Name}] = target.Name
+		}
+	}
+	return targets
+}
+
+func hasLeft(h *cluster.ResourceHistory) bool {
+	return h != nil && h.Active() && h.Newest().Operation == "migrate_to" && !h.Newest().Failed()
+}
+
+// whereIs returns the node that runs what a node's history shows as active, or "" if none does.
+// The source of a migration that has failed may still have it.
+func (v *View) whereIs(h *cluster.ResourceHistory, node string) string {
+	if target := v.targets[place{h.ID, node}]; target != "" {
+		return target
+	}
+	if !h.Active() || !h.Newest().Failed() && marked(v.survey.dangling, h.ID, node) {
+		return ""
+	}
+	return node
+}
+
+// presence is State.Presence, with migrations taken into account.
+func (v *View) presence(m *cluster.Member, part string) cluster.Presence {
+	for from, target := range v.targets {
+		if from.resource == part && target == m.Name && m.State != cluster.NodeLost {
+			return cluster.Present
+		}
+	}
+	if at := (place{part, m.Name}); v.targets[at] != "" || v.survey.dangling[at] {
+		return cluster.Absent
+	}
+	return v.State.Presence(m, part)
+}
