@@ -166,6 +166,8 @@ func findAwaited(f *facts) (out []problem) {
 		switch {
 		case a.OtherHistory:
 			p.hint = "decide which history counts; on every node of the other one: systemctl stop ha, empty " + stateDirectory + ", systemctl start ha"
+		case f.Peer(a.Node).Ahead:
+			p.hint = fmt.Sprintf("%s has the newer state, so look at 'ha status' there; if it needs this node's vote, as after a restore from a backup, switch this node off and see 'ha quorum force --help' there", a.Node)
 		case a.Sign == event.SignRefuses:
 			p.hint = "start it there: systemctl start ha"
 		case a.Sign == event.SignIdle:

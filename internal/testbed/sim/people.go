@@ -162,7 +162,11 @@ func (w *World) lookAfter() {
 // has everything that any node has ever shown, while every other one either is up,
 // or has lost its disk's content for good. Those are switched off first.
 func (w *World) forceQuorum() {
-	if w.spoilt == nil || w.spoilt.disk.stored.Identity.RaftID != 0 && w.spoilt.disk.stored.Torn == "" {
+	if w.spoilt == nil {
+		return
+	}
+	// An image from before the cluster's present history is as useless for a vote as an empty disk.
+	if stored := &w.spoilt.disk.stored; stored.Identity.RaftID != 0 && stored.Torn == "" && !w.truth.HasBranch(stored.Identity.Lineage.ID) {
 		return // nobody has lost anything: they will find each other
 	}
 	var able []*Host

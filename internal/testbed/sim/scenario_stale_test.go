@@ -2,10 +2,13 @@ package sim
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/health"
 	"linuxha/internal/status"
 )
 
@@ -171,5 +174,50 @@ func TestAStopThatCannotBeReportedYet(t *testing.T) {
 		s.checkStatus()
 		s.agent = nil
 		s.release(h, "monitor")
+	})
+}
+
+// TestBetweenTheHalvesOfAMigration: status shows the guest where it is, however long the second half takes.
+func TestBetweenTheHalvesOfAMigration(t *testing.T) {
+	world := shape(3)
+	world.Resources, world.Group, world.Migrate = 1, 0, true
+	play(t, world, func(s *stage) {
+		target := s.host(s.next(s.runs("r1")))
+		s.holdNext("migrate_from", target)
+		s.wish(s.leader(), moveTo(target.name))
+		s.await(20, "the second half begins", func() bool { return target.running("migrate_from") != nil })
+		s.pass(1)
+		s.checkStatus()
+		v := status.Of(target.daemon.state, target.daemon.local, target.clocks().Wall)
+		if on := v.Services[0].On; !slices.Equal(on, []string{target.name}) {
+			s.t.Errorf("%v: the service is on %v", s, on)
+		}
+		s.release(target, "migrate_from")
+	})
+}
+
+// TestOneOfTwoIsRestoredFromBeforeAFork: its vote is lost, so the other one has no quorum until that is forced.
+func TestOneOfTwoIsRestoredFromBeforeAFork(t *testing.T) {
+	play(t, noFencing(shape(2)), func(s *stage) {
+		image := s.host(1).disk.stored
+		s.crash(2)
+		s.pass(5)
+		s.force(1)
+		s.boot(2)
+		s.await(30, "both vote", func() bool { return s.voters() == 2 && s.well() == "" })
+		s.pass(3)
+		s.crash(1)
+		s.host(1).restore(&image)
+		s.boot(1)
+		s.pass(15)
+		h := s.host(1)
+		problems := health.Of(status.Of(h.daemon.state, h.daemon.local, h.clocks().Wall), nil).Problems
+		if !slices.ContainsFunc(problems, func(w client.Warning) bool { return strings.Contains(w.Hint, "n2 has the newer state") }) {
+			s.t.Errorf("%v: n1 advises %+v", s, problems)
+		}
+		s.crash(1)
+		s.pass(5)
+		s.force(2)
+		s.boot(1)
 	})
 }
