@@ -204,6 +204,9 @@ func (e *Engine) step(now event.Time, s *step) {
 		w.queue.later = append(w.queue.later, s.ID-1)
 		return
 	}
+	if s.Kind == cluster.ActionNotify && e.adoptNotification(s, m) {
+		return
+	}
 	var grant uint64
 	if s.needsGrant() {
 		g := e.usable(s, m)

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -161,5 +162,37 @@ func TestPromotionAfterAnEarlierFailure(t *testing.T) {
 		s.release(other, "monitor")
 		s.pass(5)
 		s.truth.Settled(s.now)
+	})
+}
+
+// TestASlowNotificationIsNotRepeated, however often the transition is aborted meanwhile.
+func TestASlowNotificationIsNotRepeated(t *testing.T) {
+	world := withDatabase()
+	world.Resources = 1
+	play(t, world, func(s *stage) {
+		s.settledPrimary()
+		promoted := s.heldPromotion()
+		s.pass(1)
+		told := 0
+		s.onOperation = func(h *Host, op *event.Operation) {
+			if h == promoted && op.TellsOf() == "promote" {
+				told++
+			}
+		}
+		s.holdNext("notify", promoted)
+		s.release(promoted, "promote")
+		for i := range 4 {
+			s.pass(1)
+			c := s.shape.config()
+			c.Options = append(c.Options, attributes("other", "cluster-recheck-interval", fmt.Sprint(i+1, "h"))...)
+			s.wish(s.leader(), apply(c))
+		}
+		s.pass(1)
+		s.agent = nil
+		s.release(promoted, "notify")
+		s.pass(5)
+		if s.onOperation = nil; told < 1 || told > 2 {
+			s.t.Errorf("%v: it was told %d times", s, told)
+		}
 	})
 }
