@@ -18,6 +18,8 @@ type disk struct {
 
 	tear    bool // some sync to come is torn by a loss of power
 	tearing bool // this one is
+
+	outdated string // the lineage of a restored image, if the cluster had left it by then
 }
 
 type write struct {
@@ -120,6 +122,9 @@ func (h *Host) restore(image *event.Stored) {
 	h.w.count("disk set back")
 	h.w.note("%s: its disk is set back to an older image (incarnation %d)", h.name, image.Identity.Counter)
 	h.disk.stored = *image
+	if lineage := image.Identity.Lineage.ID; h.w.truth.HasBranch(lineage) {
+		h.disk.outdated = lineage
+	}
 }
 
 // maySpoil tells whether a disk's content may be lost now. A store that was the

@@ -166,7 +166,7 @@ func (w *World) forceQuorum() {
 		return
 	}
 	// An image from before the cluster's present history is as useless for a vote as an empty disk.
-	if stored := &w.spoilt.disk.stored; stored.Identity.RaftID != 0 && stored.Torn == "" && !w.truth.HasBranch(stored.Identity.Lineage.ID) {
+	if stored := &w.spoilt.disk.stored; stored.Identity.RaftID != 0 && stored.Torn == "" && (w.spoilt.disk.outdated == "" || w.spoilt.disk.outdated != stored.Identity.Lineage.ID) {
 		return // nobody has lost anything: they will find each other
 	}
 	var able []*Host
