@@ -103,7 +103,12 @@ func allRunning(r *client.Resource) bool {
 	if len(r.Members) > 0 {
 		return !slices.ContainsFunc(r.Members, func(m client.Resource) bool { return !allRunning(&m) })
 	}
-	return r.State == "started" || r.State == "promoted" || r.State == "unpromoted"
+	return (r.State == "started" || r.State == "promoted" || r.State == "unpromoted") && !arriving(r)
+}
+
+// arriving tells whether the second half of a primitive's migration has yet to succeed.
+func arriving(r *client.Resource) bool {
+	return slices.ContainsFunc(r.On, func(i client.Instance) bool { return slices.Contains(r.Starting, i.Node) })
 }
 
 // diary collects what went wrong while a command waits.

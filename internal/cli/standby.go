@@ -154,7 +154,7 @@ func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Stat
 			serves := func(i client.Instance) bool {
 				return !i.Unknown && i.Failed == "" && (!needs[p.ID].promoted || i.Role == "promoted")
 			}
-			if !slices.ContainsFunc(p.On, serves) {
+			if !slices.ContainsFunc(p.On, serves) || arriving(&p) {
 				services = append(services, needs[p.ID].service)
 			}
 		}

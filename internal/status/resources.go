@@ -123,7 +123,7 @@ func (d *resourceReader) readNode(m *cluster.Member, n *client.Node) {
 			continue
 		}
 		i, last := client.Instance{Node: node, Role: "started", Unknown: d.uncertain[node]}, h.Newest()
-		i.Unknown = i.Unknown || d.ending(m.Name, cluster.ConfiguredID(h.ID))
+		i.Unknown = i.Unknown || d.ending(node, cluster.ConfiguredID(h.ID))
 		i.Unknown = i.Unknown || !d.Quorate && last.Operation == "migrate_to" // only the target can tell whether it has arrived
 		if marked(d.survey.promoted, h.ID, m.Name) {
 			i.Role = "promoted"
@@ -148,7 +148,7 @@ func (d *resourceReader) readErased(m *cluster.Member) map[string]bool {
 		if presence == cluster.Absent || d.agreed.ServiceOf(id) == nil || h != nil && h.Active() {
 			continue
 		}
-		i := client.Instance{Node: m.Name, Role: "started", Unknown: d.uncertain[m.Name]}
+		i := client.Instance{Node: m.Name, Role: "started", Unknown: d.uncertain[m.Name] || d.ending(m.Name, id)}
 		if presence == cluster.Primary {
 			i.Role = "promoted"
 		}

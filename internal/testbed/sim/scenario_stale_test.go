@@ -192,7 +192,14 @@ func TestBetweenTheHalvesOfAMigration(t *testing.T) {
 		if on := v.Services[0].On; !slices.Equal(on, []string{target.name}) {
 			s.t.Errorf("%v: the service is on %v", s, on)
 		}
+		if r := v.Resource("r1"); !slices.Contains(r.Starting, target.name) { // commands wait for that to end
+			s.t.Errorf("%v: it counts as arrived: %+v", s, r)
+		}
 		s.release(target, "migrate_from")
+		s.pass(1)
+		if r := status.Of(target.daemon.state, target.daemon.local, target.clocks().Wall).Resource("r1"); r.Starting != nil {
+			s.t.Errorf("%v: it does not count as arrived: %+v", s, r)
+		}
 	})
 }
 
