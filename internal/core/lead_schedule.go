@@ -134,7 +134,8 @@ func (c *Core) prerequisiteInDoubt() bool {
 		active := m.State == cluster.NodeOnline || m.State == cluster.NodeLeaving
 		unreachable := active && m.Name != c.self.Node && !c.peer(m.Name).Reachable && !c.restarts(m.Name)
 		joins := m.State == cluster.NodeJoining && c.now.Wall.Sub(m.Since).Abs() < reportTime
-		if (unreachable || joins) && transition.HoldsPrerequisite(c.state, m) {
+		ends := m.Name == c.self.Node && c.executor.GivesUp() // the others are asked, see recounted
+		if (unreachable || joins || ends) && transition.HoldsPrerequisite(c.state, m) {
 			return true
 		}
 	}

@@ -178,6 +178,9 @@ func (x *Executor) History() []cluster.ResourceHistory {
 // Knows tells whether it is known what an earlier daemon of this boot left behind.
 func (x *Executor) Knows() bool { return x.begun && x.opening == 0 }
 
+// GivesUp tells whether a stop or demotion is under way that this node has begun by itself.
+func (x *Executor) GivesUp() bool { return x.givesUp != "" }
+
 // Unreported returns the resources that this node no longer runs as the log says, though it cannot
 // report that yet. Either they have ended with the former daemon, and another operation holds up the
 // first report; or quorum has returned during a stop or demotion that was begun for lack of it.

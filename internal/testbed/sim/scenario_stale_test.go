@@ -58,16 +58,26 @@ func TestPrerequisiteAfterASuspension(t *testing.T) {
 }
 
 // TestPrerequisiteIsStillEnding: quorum returns while the primary is still being demoted, by its
-// node's own decision. Either the same leader goes on, or a new one.
+// node's own decision. Either the same leader goes on, or a new one; and that may be the primary's node.
 func TestPrerequisiteIsStillEnding(t *testing.T) {
+	prerequisiteIsStillEnding(t, false, true)
+	prerequisiteIsStillEnding(t, true, true)
+	prerequisiteIsStillEnding(t, false, false)
+}
+
+func prerequisiteIsStillEnding(t *testing.T, primaryLeads, sameLeader bool) {
 	world := noFencing(withDatabase())
 	world.After = afterPromotion
-	perhaps(t, world, 6, func(s *stage) {
+	perhaps(t, world, 4, func(s *stage) {
 		primary := s.settledPrimary()
 		a := s.next(primary)
 		s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Move: &cluster.Move{Resource: "after", Node: s.host(a).name}}}})
 		s.await(20, "it has moved", func() bool { return slices.Equal(s.truth.Owners("after"), []string{s.host(a).name}) })
-		s.wish(s.leader(), event.Request{Transfer: &s.host(a).name})
+		leader := a
+		if primaryLeads {
+			leader = primary
+		}
+		s.wish(s.leader(), event.Request{Transfer: &s.host(leader).name})
 		s.pass(3)
 		demoting := false
 		s.holdNext("demote", s.host(primary))
@@ -77,12 +87,18 @@ func TestPrerequisiteIsStillEnding(t *testing.T) {
 				s.t.Errorf("%v: %s starts it during the demotion", s, h.name)
 			}
 		}
-		s.isolate(1)
-		s.cut(2, 3, 1)
+		b := s.next(leader)
+		s.isolate(leader)
+		s.cut(b, s.next(b), 1)
 		s.await(45, "the demotion begins", func() bool { return demoting })
 		s.pass(3)
-		s.heal(1)
-		s.cut(2, 3, -1)
+		first, second := func() { s.heal(leader) }, func() { s.cut(b, s.next(b), -1) }
+		if !sameLeader {
+			first, second = second, first
+		}
+		first()
+		s.pass(0.8)
+		second()
 		s.pass(10)
 		for _, h := range s.hosts {
 			v := status.Of(h.daemon.state, h.daemon.local, h.clocks().Wall)
