@@ -13,8 +13,8 @@ type FailedDevice struct {
 }
 
 // LastFencing returns the last fencing of a node that says something about its devices, or nil. One
-// that was given up for another reason has no attempts, and neither that nor an administrator's
-// confirmation does. uncommitted are the records that a node has kept without quorum.
+// that was given up before any call had failed does not, nor does an administrator's
+// confirmation. uncommitted are the records that a node has kept without quorum.
 func (s *State) LastFencing(node string, uncommitted ...Fencing) (last *Fencing) {
 	for _, records := range [][]Fencing{s.Fencings, uncommitted} {
 		for i := range records {
@@ -33,7 +33,7 @@ func (s *State) LastFencing(node string, uncommitted ...Fencing) (last *Fencing)
 }
 
 func (f *Fencing) failedByDevices() bool {
-	return f.ends() && f.Result == FencingFailed && f.Attempts > 0
+	return f.ends() && f.Result == FencingFailed && (f.Attempts > 0 || len(f.Failed) > 0)
 }
 
 // lostRace tells whether the caller of f was itself fenced at that time. It was probably cut off

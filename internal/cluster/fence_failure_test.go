@@ -40,7 +40,8 @@ func TestWhatEndsAFailedFencing(t *testing.T) {
 		want  bool
 	}{
 		{"nothing", func(*State) {}, true},
-		{"no device had answered", func(s *State) { s.Fencings[0].Attempts = 0 }, false},
+		{"no device had answered", func(s *State) { s.Fencings[0].Attempts, s.Fencings[0].Failed = 0, nil }, false},
+		{"it was given up after a call had failed", func(s *State) { s.Fencings[0].Attempts = 0 }, true},
 		{"a confirmation", then(FenceReboot, FencingConfirmed, after), true},
 		{"an attempt that was given up", then(FenceReboot, FencingFailed, after), true},
 		{"its caller was fenced then", fenced("a", at.Add(time.Second)), false},

@@ -137,9 +137,7 @@ func (c *Core) leadFencing() {
 		if f.Action == cluster.FenceOn && c.mayBeCalled(f) {
 			end.Attempts = max(end.Attempts, c.steps(f)) + 1 // the former leader's call, which tells the next leader to wait too
 		}
-		if c.state.FormatInUse() < cluster.FormatFailedDevices {
-			end.Failed = nil
-		}
+		end.Failed = c.storable(end.Failed)
 		commands := []cluster.Command{{FenceDone: &end}}
 		if back := c.powerBack(f, &end); back != nil {
 			commands = append(commands, cluster.Command{Fence: back})
@@ -157,6 +155,14 @@ func (c *Core) leadFencing() {
 		}
 	}
 	c.learnDevices()
+}
+
+// storable returns the failed devices of a fencing, if the format in use has a place for them.
+func (c *Core) storable(failed []cluster.FailedDevice) []cluster.FailedDevice {
+	if c.state.FormatInUse() < cluster.FormatFailedDevices || len(failed) == 0 {
+		return nil
+	}
+	return failed
 }
 
 // spares tells whether no device is called for f. While another history of this cluster is
@@ -358,8 +364,9 @@ func (c *Core) endNeedless(f *cluster.Fencing, why string) {
 	if !ever && result == cluster.FencingFailed && c.mayBeCalled(f) {
 		return
 	}
+	outcome := c.fences.Outcome(f.ID, why)
 	c.want(fencedKey(f.ID), cluster.Command{FenceDone: &cluster.FenceEnd{
-		ID: f.ID, Target: f.Target, Result: result, Error: c.fences.Outcome(f.ID, why).Error,
+		ID: f.ID, Target: f.Target, Result: result, Error: outcome.Error, Failed: c.storable(outcome.Failed),
 	}})
 }
 

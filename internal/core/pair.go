@@ -251,7 +251,10 @@ func (c *Core) voted(end cluster.FenceEnd, targets []cluster.Incarnation) {
 		c.trace("%s is off, but the conditions have changed meanwhile: not going on alone", name)
 		return
 	}
-	c.two.force = &forcing{reason: event.Forced{Off: []string{name}, Result: cluster.FencingOK, Device: end.Device, Took: c.now.Mono - p.began, Reason: p.reason}}
+	c.two.force = &forcing{reason: event.Forced{
+		Off: []string{name}, Result: cluster.FencingOK, Device: end.Device, Took: c.now.Mono - p.began, Reason: p.reason,
+		Error: end.Error, Failed: end.Failed,
+	}}
 	c.tryForce()
 }
 
@@ -448,7 +451,9 @@ func (c *Core) forkCommands() []cluster.Command {
 			}
 			commands = append(commands, cluster.Command{Fence: &begin})
 		}
-		commands = append(commands, cluster.Command{FenceDone: &cluster.FenceEnd{Target: m.Incarnation, Result: f.Result, Device: f.Device}})
+		commands = append(commands, cluster.Command{FenceDone: &cluster.FenceEnd{
+			Target: m.Incarnation, Result: f.Result, Device: f.Device, Error: f.Error, Failed: c.storable(f.Failed),
+		}})
 		if back := c.powerBack(&cluster.Fencing{Target: m.Incarnation, Action: c.fenceAction()}, &cluster.FenceEnd{Result: f.Result, Device: f.Device}); back != nil {
 			commands = append(commands, cluster.Command{Fence: back})
 		}

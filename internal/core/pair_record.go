@@ -46,9 +46,7 @@ func (c *Core) recordEnd(end cluster.FenceEnd) {
 		}
 		f := &records[i]
 		f.Result, f.Device, f.Attempts, f.Error, f.Ended = end.Result, end.Device, end.Attempts, end.Error, c.now.Wall
-		if c.state.FormatInUse() >= cluster.FormatFailedDevices {
-			f.Failed = end.Failed
-		}
+		f.Failed = c.storable(end.Failed)
 		if i == 0 {
 			return records
 		}

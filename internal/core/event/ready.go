@@ -90,6 +90,9 @@ type Forced struct {
 	Switched []string      `json:"switched,omitempty"`
 	Took     time.Duration `json:"took,omitempty"`   // from the decision to fence to its success
 	Reason   string        `json:"reason,omitempty"` // why the other of two voters was not reachable
+	// Error and Failed tell of the calls that failed before the success.
+	Error  string                 `json:"error,omitempty"`
+	Failed []cluster.FailedDevice `json:"failed_devices,omitempty"`
 }
 
 // PeerMemory is what a node remembers of a peer.

@@ -196,6 +196,9 @@ func (f *Coordinator) Called(now time.Duration, e event.FenceCalled) {
 	s := j.current()
 	j.phase, j.until = delaying, now
 	j.spent += e.Took
+	if !e.OK && !j.cancelled {
+		j.blame(s.Call)
+	}
 	again := j.attempt < s.Attempts && s.Call.Timeout-j.spent >= s.Call.Timeout/10
 	switch {
 	case e.OK:
@@ -210,19 +213,18 @@ func (f *Coordinator) Called(now time.Duration, e event.FenceCalled) {
 		j.callers, j.attempt, j.spent = j.callers[1:], 1, 0
 		j.note(s, e.Error)
 	default:
-		j.blame(s.Call)
 		j.failStep(s, e.Error)
 	}
 }
 
-// blame notes that the last call of a device has failed.
+// blame notes that a call of a device has failed.
 func (j *job) blame(call event.FenceCall) {
 	if d := (cluster.FailedDevice{Device: call.Device, Digest: cluster.FenceDigest(call.Agent, call.Params)}); !slices.Contains(j.failed, d) {
 		j.failed = append(j.failed, d)
 	}
 }
 
-// acquit takes that back: a device may be part of several levels.
+// acquit takes that back, when another attempt, caller or level has succeeded with the device.
 func (j *job) acquit(device string) {
 	j.failed = slices.DeleteFunc(j.failed, func(d cluster.FailedDevice) bool { return d.Device == device })
 }
@@ -344,7 +346,7 @@ func (f *Coordinator) Outcome(id uint64, reason string) cluster.FenceEnd {
 	case j.phase == ended && (j.result.Result == cluster.FencingOK || !j.cancelled):
 		return *j.result
 	}
-	return cluster.FenceEnd{ID: id, Target: j.target, Result: cluster.FencingFailed, Error: strings.Join(append([]string{reason}, j.errors...), "; ")}
+	return cluster.FenceEnd{ID: id, Target: j.target, Result: cluster.FencingFailed, Error: strings.Join(append([]string{reason}, j.errors...), "; "), Failed: slices.Clone(j.failed)}
 }
 
 // Cancel returns this node's own call that is under way for a fencing, once, for the caller to

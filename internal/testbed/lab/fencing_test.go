@@ -219,3 +219,19 @@ func TestAFailedFencingIsRemembered(t *testing.T) {
 	must(t, l.Apply(t.Context(), clusterBlock(l, "")+device("host")+lab.ServiceConfig(lab.ProcessServer)))
 	expect(node, false)
 }
+
+// In a pair, the fencing is committed only afterwards.
+func TestAPairRemembersTheLevelThatFailed(t *testing.T) {
+	config := ""
+	for level, plug := range []string{"nosuch", "host"} {
+		config += fmt.Sprintf("\nfence_device %q {\n agent = \"fence_lab\"\n hosts = { host1 = \"%[1]s1\", host2 = \"%[1]s2\" }\n}\n", plug)
+		for _, node := range []string{"host1", "host2"} {
+			config += fmt.Sprintf("fencing_level %q {\n level = %d\n devices = [%q]\n}\n", node, level+1, plug)
+		}
+	}
+	l := formWith(t, 2, "", config)
+	must(t, l.Crash(lab.ServedBy(awaitWhole(t, l))))
+	await(t, l, "only the first device is in doubt", func(s *client.Status) bool {
+		return s.Quorate && deviceOf(s, "nosuch").State == "doubtful" && deviceOf(s, "host").State == "works"
+	})
+}

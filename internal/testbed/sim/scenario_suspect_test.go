@@ -294,6 +294,9 @@ func TestARebootDuringAFencingThatFails(t *testing.T) {
 		if fencings := s.agreedState().Fencings; len(fencings) != 1 {
 			t.Errorf("%v: %d fencings", s, len(fencings))
 		}
+		if state := s.agreedState(); state.Unrepaired(state.LastFencing(s.host(n).name)) == nil {
+			t.Errorf("%v: the device is not in doubt: %+v", s, state.Fencings)
+		}
 	})
 }
 
