@@ -1,10 +1,12 @@
 package core
 
 import (
+	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/core/heartbeat"
 )
 
 // refreshAges is how often this node's view is handed out though only ages have changed.
@@ -55,7 +57,7 @@ func (c *Core) viewLocal() {
 		l.Own = append([]cluster.ResourceHistory{}, c.executor.Observed()...) // not nil
 	}
 	for i := range c.state.Members {
-		if m := &c.state.Members[i]; c.inFirstGrace(m) && !l.Unwatched(c.state, m) {
+		if m := &c.state.Members[i]; (c.inFirstGrace(m) || c.silentToLeader(m)) && !l.Unwatched(c.state, m) {
 			l.Expected = append(l.Expected, m.Name)
 		}
 	}
@@ -82,6 +84,16 @@ func (c *Core) viewLocal() {
 	}
 	c.lastLocal, c.lastLocalAt, c.lastGlance = l, now.Mono, g
 	c.out.Local = l
+}
+
+// silentToLeader tells whether neither this follower nor its leader hears a member that the log holds
+// for up. The leader may await a restart whose announcement this node has missed.
+func (c *Core) silentToLeader(m *cluster.Member) bool {
+	if m.Name == c.self.Node || m.Off() || c.peer(m.Name).Heard || c.restarts(m.Name) || c.large() && !m.Voter {
+		return false
+	}
+	leader := c.peer(c.leaderName())
+	return leader.Heard && !slices.ContainsFunc(leader.Packet.Heard, func(h heartbeat.Heard) bool { return h.Node == m.Name })
 }
 
 // leaderName returns the leader as far as one is heard, "" if none is.

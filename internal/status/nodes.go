@@ -126,7 +126,7 @@ func (v *View) node(m *cluster.Member) client.Node {
 	case unreached:
 		v.markUnclean(&n, p)
 	case v.expected(m.Name):
-		n.State, n.Since, n.Reason = "pending", time.Time{}, "it has not been heard since the daemon of "+l.Node+" started"
+		n.State, n.Since, n.Reason = "pending", time.Time{}, l.Node+" does not hear it, and it is not taken for lost yet"
 	case m.Off() && n.Reachable && !l.Quorate:
 		n.State, n.Since, n.Reason = "pending", time.Time{}, "it is up, and cannot join without quorum"
 	case !m.Off() && p != nil && p.Restarting:

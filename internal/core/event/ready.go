@@ -253,7 +253,7 @@ type Local struct {
 	Forked      string                    // why nothing is granted: a node is heard whose history and ours have parted; "" if not
 	Awaited     []Awaited                 // for whom this node waits since it booted, before it may lead
 	Removed     string                    // the member that says that this node was removed; "" if none does
-	Expected    []string                  // members that the log holds for up, and that this daemon is too new to take for lost
+	Expected    []string                  // members that only the log holds for up: this daemon is too new to tell, or the leader does not hear them either
 	Unheard     string                    // see Identity
 	Disk        Disk
 	Calls       []cluster.Fencing // that this node began without a commit, and that the log lacks

@@ -244,3 +244,23 @@ func TestOneOfTwoIsRestoredFromBeforeAFork(t *testing.T) {
 		s.boot(1)
 	})
 }
+
+// TestAMissedRestartIsNotOnline: the leader waits for a daemon that has announced a restart. A node
+// that was cut off from it knows only that nobody hears it.
+func TestAMissedRestartIsNotOnline(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		restarts := s.next(s.leader())
+		asked := s.host(s.next(restarts))
+		s.cut(restarts, asked.index+1, 1)
+		state := func() string {
+			return status.Of(asked.daemon.state, asked.daemon.local, asked.clocks().Wall).Member(s.host(restarts).name).State
+		}
+		s.never(15, "a node that the leader hears is not online", func() bool { return state() != "online" })
+		s.host(restarts).stopped = true // no successor starts
+		s.host(restarts).daemonStep(event.Stopping{Restart: true})
+		s.await(5, "it is pending", func() bool { return state() == "pending" })
+		s.host(restarts).stopped = false
+		s.host(restarts).start()
+		s.cut(restarts, asked.index+1, -1)
+	})
+}

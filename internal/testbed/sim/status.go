@@ -116,11 +116,11 @@ func (w *World) checkStatus() {
 const restartTime = 45 * time.Second
 
 // awaitsRestart reports whether the cluster still waits for a daemon that has announced a restart,
-// and the answering node has missed that. It then shows the node as online, with its links down.
+// and the answering satellite, which does not watch it, shows it as online.
 func (w *World) awaitsRestart(v *status.View) bool {
 	return v.Quorate && slices.ContainsFunc(v.Nodes, func(n client.Node) bool {
 		h := w.byName[n.Name]
-		return n.State == "online" && h.daemon == nil && (!n.Reachable || n.Unwatched) && h.announced > 0 && w.now-h.announced < restartTime
+		return n.State == "online" && h.daemon == nil && n.Unwatched && h.announced > 0 && w.now-h.announced < restartTime
 	})
 }
 
