@@ -66,19 +66,6 @@ func (e *Engine) adopt() {
 	e.deeds = slices.DeleteFunc(e.deeds, func(d deed) bool { return d.action == 0 })
 }
 
-// adoptNotification lets a step await the same post-notification of an earlier walk. Else one that
-// is slow, and whose agent aborts each walk by setting a score, would be repeated for ever.
-func (e *Engine) adoptNotification(s *step, m *cluster.Member) bool {
-	for _, o := range e.under(func(o *order) bool { return o.action == 0 && o.to == m.Incarnation }) {
-		if op := &o.sent.Operation; op.TellsOf() != "" && op.Name == s.Name && slices.Equal(op.Meta, s.Meta) {
-			o.action, e.walk.keys[op.TransitionKey] = s.ID, true
-			e.walk.set(s, ordered)
-			return true
-		}
-	}
-	return false
-}
-
 // rank puts what is done with one resource in one place in order; 0: it is no operation
 // of the resource's own.
 func rank(kind cluster.ActionKind) int {

@@ -132,6 +132,20 @@ func TestEveryoneIsTold(t *testing.T) {
 	}
 }
 
+// TestAnAnswerBetweenWalksCounts: the next plan does not notify that node again.
+func TestAnAnswerBetweenWalksCounts(t *testing.T) {
+	l := newLeader(t, "a", "b")
+	plan := func() { l.begin(notified("start", "a"), notify("post-start", "b", 1)) }
+	plan()
+	l.answer("a:db.start", 0)
+	l.abortFor("a score has changed")
+	l.answer("b:db.notify", 0)
+	plan()
+	if slices.Contains(l.log, "b:db.notify") || l.e.Active() || len(l.e.deeds) > 0 {
+		t.Errorf("%v; deeds: %v", l.log, l.e.deeds)
+	}
+}
+
 // TestWhoObeysNothingIsToldLater: a node that has no contact just now refuses to be told
 // of a start. It is told again, and not at once.
 func TestWhoObeysNothingIsToldLater(t *testing.T) {

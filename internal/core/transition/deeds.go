@@ -57,6 +57,9 @@ func (w *walk) allNotified(s *step) bool {
 // leaveDeeds ends a walk's part in them: if all was done that could be, nobody waits to
 // be told.
 func (e *Engine) leaveDeeds(done bool) {
+	if done {
+		e.notified = nil
+	}
 	e.forgetEnds(func(x end) bool { return done && x.planned })
 	e.deeds = slices.DeleteFunc(e.deeds, func(d deed) bool { return done && d.action > 0 || e.gone(d.to) })
 	for i := range e.deeds {

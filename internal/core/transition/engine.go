@@ -19,6 +19,7 @@ type Engine struct {
 	next     uint64            // number of the next order
 	orders   map[uint64]*order // sent, not answered
 	busy     map[place]string  // operations in flight of which nothing but their name is known
+	notified []*order          // post-notifications that were carried out, since the last complete walk
 	deeds    []deed            // that others have to be told of
 	untold   []end             // likewise
 	fresh    map[place]bool    // instances, by resource, that were told of no coming promotion since their start

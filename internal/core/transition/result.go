@@ -71,6 +71,7 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 		delete(e.orders, r.Number)
 	}
 	e.releaseStopped(m, op, &r.Entry, probe)
+	e.noteNotified(o, r)
 	switch {
 	case o == nil || e.walk == nil:
 	case o.action > 0:
