@@ -15,21 +15,40 @@ type FailedDevice struct {
 // LastFencing returns the last fencing of a node that says something about its devices, or nil. One
 // that was given up before any call had failed does not, nor does an administrator's
 // confirmation. uncommitted are the records that a node has kept without quorum.
-func (s *State) LastFencing(node string, uncommitted ...Fencing) (last *Fencing) {
+func (s *State) LastFencing(node string, uncommitted ...Fencing) *Fencing {
+	var answered []*Fencing
 	for _, records := range [][]Fencing{s.Fencings, uncommitted} {
 		for i := range records {
-			f := &records[i]
-			answered := f.ends() && f.Result == FencingOK || f.failedByDevices()
-			// Those made without quorum enter the history late, so its order does not tell.
-			if f.Target.Node == node && answered && (last == nil || !f.Ended.Before(last.Ended)) {
-				last = f
+			if f := &records[i]; f.Target.Node == node && (f.ends() && f.Result == FencingOK || f.failedByDevices()) {
+				answered = append(answered, f)
 			}
 		}
 	}
-	if last != nil && last.Result == FencingFailed && s.lostRace(last) {
-		return nil
+	// Those made without quorum enter the history late, so its order does not tell.
+	slices.SortStableFunc(answered, func(a, b *Fencing) int { return a.Ended.Compare(b.Ended) })
+	var last *Fencing
+	for _, f := range answered {
+		switch {
+		case f.Result == FencingFailed && s.lostRace(f):
+			last = nil
+		case f.Result == FencingFailed && f.Attempts == 0 && last != nil:
+			last = f.after(last)
+		default:
+			last = f
+		}
 	}
 	return last
+}
+
+// after returns a copy of f, which was given up, with the failures of the devices that it did not get to.
+func (f Fencing) after(earlier *Fencing) *Fencing {
+	f.Failed = slices.Clone(f.Failed)
+	for _, d := range earlier.Failed {
+		if !slices.ContainsFunc(f.Failed, func(o FailedDevice) bool { return o.Device == d.Device }) {
+			f.Failed = append(f.Failed, d)
+		}
+	}
+	return &f
 }
 
 func (f *Fencing) failedByDevices() bool {

@@ -44,6 +44,10 @@ func TestWhatEndsAFailedFencing(t *testing.T) {
 		{"it was given up after a call had failed", func(s *State) { s.Fencings[0].Attempts = 0 }, true},
 		{"a confirmation", then(FenceReboot, FencingConfirmed, after), true},
 		{"an attempt that was given up", then(FenceReboot, FencingFailed, after), true},
+		{"an attempt that failed at another device, and was given up", func(s *State) {
+			then(FenceReboot, FencingFailed, after)(s)
+			s.Fencings[1].Failed = []FailedDevice{{Device: "other", CleanedUp: true}}
+		}, true},
 		{"its caller was fenced then", fenced("a", at.Add(time.Second)), false},
 		{"its caller was fenced later", fenced("a", after), true},
 		{"an unfencing", then(FenceOn, FencingOK, after), true},

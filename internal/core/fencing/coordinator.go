@@ -379,6 +379,7 @@ func (f *Coordinator) Overdue(now time.Duration, id uint64, s *cluster.State) *e
 	if now-j.until < limit {
 		return nil
 	}
+	j.blame(j.current().Call)
 	return f.Cancel(id)
 }
 
