@@ -146,6 +146,22 @@ func TestAnAnswerBetweenWalksCounts(t *testing.T) {
 	}
 }
 
+// TestANewEventIsToldAgain, though it is of another member of the group, and no walk has completed since.
+func TestANewEventIsToldAgain(t *testing.T) {
+	l := newLeader(t, "a", "b")
+	for range 2 {
+		stop := notified("stop", "a")
+		stop.Name = "other"
+		l.begin(stop, notify("post-start", "b", 1), act("monitor", "slow", "a"))
+		l.answer("a:other.stop", 0)
+		if !slices.Contains(l.log, "b:db.notify") {
+			t.Fatalf("it is not told: %v", l.log)
+		}
+		l.answer("b:db.notify", 0)
+		l.abortFor("it has failed again")
+	}
+}
+
 // TestWhoObeysNothingIsToldLater: a node that has no contact just now refuses to be told
 // of a start. It is told again, and not at once.
 func TestWhoObeysNothingIsToldLater(t *testing.T) {

@@ -18,10 +18,11 @@ func (e *Engine) noteNotified(o *order, r *event.OrderResult) {
 	}
 }
 
-// forgetNotified forgets those of a resource when it is changed again.
-func (e *Engine) forgetNotified(changing *order) {
-	if changing.changes() {
-		e.notified = slices.DeleteFunc(e.notified, func(o *order) bool { return o.sent.Operation.Resource == changing.sent.Operation.Resource })
+// forgetNotified forgets them when there is a new event to tell of, whose notifications may look the
+// same. In a cloned group those go to every member, so the resource does not say which.
+func (e *Engine) forgetNotified(ordered *event.Operation) {
+	if ordered.Notifies() || ordered.NotifiesOfEnd() {
+		e.notified = nil
 	}
 }
 

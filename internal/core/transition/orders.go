@@ -164,7 +164,7 @@ func (e *Engine) order(now event.Time, s *step, m *cluster.Member, grant uint64)
 	}
 	e.next++
 	e.settleEnds(&op)
-	e.forgetNotified(o)
+	e.forgetNotified(&op)
 	if at := (place{s.Node, s.Resource}); s.Kind == cluster.ActionStart && op.Notifies() {
 		e.fresh[at] = true
 	} else if s.Kind == cluster.ActionStop || s.Detail == "pre-promote" {
