@@ -93,7 +93,8 @@ func (s *State) presumedFailed(f *Fencing) (failed []FailedDevice) {
 	return failed
 }
 
-// nameFailedDevices stores that for the last fencing of each node, when format 10 begins.
+// nameFailedDevices stores that for the last fencing of each node, when format 10 begins. No
+// record has failed devices yet, so LastFencing returns no copy.
 func (a *applier) nameFailedDevices() {
 	a.fencings()
 	for i := range a.s.Members {

@@ -54,7 +54,7 @@ type job struct {
 	cancelled bool   // the call under way
 	helper    string // who made the last successful call
 	phase     phase
-	until     time.Duration // of delaying
+	until     time.Duration // of delaying; afterwards, when the call was due
 	errors    []string
 	failed    []cluster.FailedDevice
 	result    *cluster.FenceEnd
@@ -135,7 +135,7 @@ func (f *Coordinator) Due(now time.Duration, callers func(target string, s Step)
 			if !f.free(j) {
 				break
 			}
-			j.phase = confirming
+			j.phase, j.until = confirming, now
 			ids = append(ids, j.id)
 		}
 	}
