@@ -89,7 +89,7 @@ func (c *Core) viewLocal() {
 // silentToLeader tells whether neither this follower nor its leader hears a member that the log holds
 // for up. The leader may await a restart whose announcement this node has missed.
 func (c *Core) silentToLeader(m *cluster.Member) bool {
-	if m.Name == c.self.Node || m.Off() || c.peer(m.Name).Heard || c.restarts(m.Name) || c.large() && !m.Voter {
+	if m.Name == c.self.Node || m.Off() || m.State == cluster.NodeLost || c.peer(m.Name).Heard || c.restarts(m.Name) || c.large() && !m.Voter {
 		return false
 	}
 	leader := c.peer(c.leaderName())

@@ -139,7 +139,10 @@ func (v *View) node(m *cluster.Member) client.Node {
 }
 
 // expected reports whether only the log, which may be from before a power loss, says that a node is up.
-func (v *View) expected(node string) bool { return slices.Contains(v.Local.Expected, node) }
+// The local view may be older than the state.
+func (v *View) expected(node string) bool {
+	return slices.Contains(v.Local.Expected, node) && !v.State.Member(node).Off()
+}
 
 // markUnclean describes a member that a node without quorum does not reach. p may be nil.
 func (v *View) markUnclean(n *client.Node, p *event.PeerView) {
