@@ -77,6 +77,23 @@ func (d *fenceDevice) away(host int, away bool) {
 // callID tells the calls of one daemon apart.
 type callID struct{ id, order uint64 }
 
+// help is a call that a daemon has made for the leader.
+type help struct {
+	fencing uint64
+	life    int
+	began   time.Duration
+}
+
+// lostAnAnswer tells whether the leader may still await the answer to a call of h's former daemon.
+// It cannot know that the call has ended, so it waits for the timeout (SAFETY.md 4).
+func (h *Host) lostAnAnswer() bool {
+	l := h.w.leader()
+	if l == nil || l.daemon.state == nil || h.helped.life == h.life || h.w.now > h.helped.began+fencingTimeout+fenceSlack {
+		return false
+	}
+	return slices.ContainsFunc(l.daemon.state.Fencings, func(f cluster.Fencing) bool { return f.ID == h.helped.fencing && f.Open() })
+}
+
 // fence calls a fence device. It is honest: it says that it succeeded only if it
 // did what it was asked to. That may happen though nobody waits any more; but what
 // gives something back does not outlast its call, since a device does not keep "on"
@@ -102,6 +119,7 @@ func (h *Host) fence(call event.FenceCall) {
 			}
 			if call.Caller != "" {
 				w.count("fence device called for the leader")
+				h.helped = help{call.ID, h.life, w.now}
 			}
 			h.calls = append(h.calls, w.now)
 			takes := w.between(w.shape.FenceTime/2, w.shape.FenceTime*3/2)

@@ -46,6 +46,7 @@ type Host struct {
 	agents    agents // what agents left behind in this boot
 	dog       watchdog
 	owed      time.Duration     // until then a call of its former daemon may last
+	helped    help              // its newest call for the leader
 	unplugged bool              // a fence device has cut its network
 	calls     []time.Duration   // when the daemon called fence devices that have not answered
 	slow      time.Duration     // added to every sync

@@ -334,7 +334,7 @@ func (w *World) quiet(since time.Duration) bool {
 		if len(h.disk.writes) > 0 && h.disk.writes[0].since <= since {
 			return false
 		}
-		if h.power && w.now < h.owed || h.daemon != nil && h.daemon.local != nil && h.daemon.local.Disk.Failed {
+		if h.power && w.now < h.owed || h.lostAnAnswer() || h.daemon != nil && h.daemon.local != nil && h.daemon.local.Disk.Failed {
 			return false
 		}
 		for _, began := range h.calls {
