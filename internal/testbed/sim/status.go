@@ -133,7 +133,7 @@ func (w *World) falseNodes(v *status.View) (wrong []string) {
 			wrong = append(wrong, n.Name+" is online, but its daemon does not run")
 		case n.State == "offline" && !n.Stale && takesPart:
 			wrong = append(wrong, n.Name+" is offline, but it has quorum")
-		case n.State == "unclean" && v.Quorate && takesPart:
+		case n.State == "unclean" && v.Quorate && takesPart && !w.leadsUntilFenced(h):
 			wrong = append(wrong, n.Name+" is unclean, but it has quorum")
 		case n.Leader && v.Quorate && !h.leads():
 			wrong = append(wrong, n.Name+" leads, but it does not")
@@ -142,6 +142,14 @@ func (w *World) falseNodes(v *status.View) (wrong []string) {
 		}
 	}
 	return wrong
+}
+
+// leadsUntilFenced reports whether h leads though its fencing has begun, because no other voter is
+// a member that it could hand over to. It has quorum then, and is unclean all the same.
+func (w *World) leadsUntilFenced(h *Host) bool {
+	s := h.daemon.state
+	couldLead := func(m cluster.Member) bool { return m.Voter && m.State == cluster.NodeOnline }
+	return h.leads() && s.OpenFencing(h.name) != nil && !slices.ContainsFunc(s.Members, couldLead)
 }
 
 // roles returns the hosts on which a primitive runs, and whether it is promoted there. One without
