@@ -64,6 +64,7 @@ type daemon struct {
 	core     *core.Core
 	next     bool // it is of the next version
 	beat     *event.Heartbeat
+	fencings uint64 // those with a lower id began before its present term
 	sequence uint64
 	lastBeat time.Duration
 	began    time.Duration

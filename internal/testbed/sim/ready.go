@@ -74,6 +74,9 @@ func (h *Host) ready() {
 		}
 		d.local = r.Local
 		d.self = r.Local.Incarnation
+		if r.Local.Term > d.terms && d.state != nil {
+			d.fencings = d.state.NextFence
+		}
 		d.terms = max(d.terms, r.Local.Term)
 		w.net.linksChanged(h)
 	}

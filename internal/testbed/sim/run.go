@@ -358,12 +358,19 @@ func (w *World) awaitsFormerCall() bool {
 		s := h.daemon.state
 		return slices.ContainsFunc(s.Fencings, func(f cluster.Fencing) bool {
 			m := s.Member(f.Target.Node)
-			if h.leads() && f.Caller != h.name && f.Result == cluster.FencingFailed && !f.Void && m != nil && m.Incarnation == f.Target {
+			inherited := f.Caller != h.name || f.ID < h.daemon.fencings // the former leader may be the same node
+			if h.leads() && inherited && m != nil && m.Incarnation == f.Target && (f.Result == cluster.FencingFailed && !f.Void || f.Open() && w.returned(f.Target)) {
 				return m.State == cluster.NodeLost && f.Action != cluster.FenceOn
 			}
 			return f.Result == cluster.FencingConfirmed && f.Action != cluster.FenceOn && f.Caller != "" && m != nil && m.State == cluster.NodeFenced && m.Incarnation.Boot == f.Target.Boot
 		})
 	})
+}
+
+// returned tells whether the target of a fencing still runs a daemon in the same boot.
+func (w *World) returned(target cluster.Incarnation) bool {
+	h := w.byName[target.Node]
+	return h.daemon != nil && h.bootID() == target.Boot
 }
 
 // spares tells whether a sole voter that has booted gives a former voter time to boot
