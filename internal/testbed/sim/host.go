@@ -64,7 +64,7 @@ type daemon struct {
 	core     *core.Core
 	next     bool // it is of the next version
 	beat     *event.Heartbeat
-	fencings uint64 // those with a lower id began before its present term
+	fencings []cluster.Fencing // that were open when its present term began
 	sequence uint64
 	lastBeat time.Duration
 	began    time.Duration
@@ -350,6 +350,11 @@ func (h *Host) daemonStep(ev event.Event) {
 	}
 	if stop, is := ev.(event.Stopping); is && stop.Restart {
 		h.announced = h.w.now
+	}
+	if r, is := ev.(event.MessageReceived); is && r.Message.Fenced != nil {
+		if from := h.w.byName[r.Peer]; from != nil && from.helped.fencing == r.Message.Fenced.Call.ID {
+			from.helped = help{}
+		}
 	}
 	h.daemon.turned = h.w.now
 	h.daemon.core.Step(h.clocks(), ev)

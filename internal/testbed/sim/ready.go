@@ -75,7 +75,7 @@ func (h *Host) ready() {
 		d.local = r.Local
 		d.self = r.Local.Incarnation
 		if r.Local.Term > d.terms && d.state != nil {
-			d.fencings = d.state.NextFence
+			d.fencings = slices.DeleteFunc(slices.Clone(d.state.Fencings), func(f cluster.Fencing) bool { return !f.Open() })
 		}
 		d.terms = max(d.terms, r.Local.Term)
 		w.net.linksChanged(h)

@@ -358,8 +358,8 @@ func (w *World) awaitsFormerCall() bool {
 		s := h.daemon.state
 		return slices.ContainsFunc(s.Fencings, func(f cluster.Fencing) bool {
 			m := s.Member(f.Target.Node)
-			inherited := f.Caller != h.name || f.ID < h.daemon.fencings // the former leader may be the same node
-			if h.leads() && inherited && m != nil && m.Incarnation == f.Target && (f.Result == cluster.FencingFailed && !f.Void || f.Open() && w.returned(f.Target)) {
+			inherited := f.Caller != h.name || slices.ContainsFunc(h.daemon.fencings, func(o cluster.Fencing) bool { return o.ID == f.ID }) // the former leader may be the same node
+			if h.leads() && inherited && m != nil && m.Incarnation == f.Target && (f.Result == cluster.FencingFailed && !f.Void || f.Open() && s.MayBeReadmitted(m) && w.returned(f.Target)) {
 				return m.State == cluster.NodeLost && f.Action != cluster.FenceOn
 			}
 			return f.Result == cluster.FencingConfirmed && f.Action != cluster.FenceOn && f.Caller != "" && m != nil && m.State == cluster.NodeFenced && m.Incarnation.Boot == f.Target.Boot

@@ -148,7 +148,9 @@ func (w *World) falseNodes(v *status.View) (wrong []string) {
 // a member that it could hand over to. It has quorum then, and is unclean all the same.
 func (w *World) leadsUntilFenced(h *Host) bool {
 	s := h.daemon.state
-	couldLead := func(m cluster.Member) bool { return m.Voter && m.State == cluster.NodeOnline }
+	couldLead := func(m cluster.Member) bool {
+		return m.Voter && (m.State == cluster.NodeOnline || m.State == cluster.NodeJoining)
+	}
 	return h.leads() && s.OpenFencing(h.name) != nil && !slices.ContainsFunc(s.Members, couldLead)
 }
 
