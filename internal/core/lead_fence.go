@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
+	"linuxha/internal/core/heartbeat"
 )
 
 // beginFencing returns the fencing of a member that is (about to be) lost; nil if
@@ -104,11 +105,7 @@ func (c *Core) leadFencing() {
 	}
 	c.endPointless()
 	for _, id := range c.fences.Due(now, c.callers) {
-		f := c.fencingByID(id)
-		if f != nil && f.Target.Node == c.self.Node && f.Action != cluster.FenceOn {
-			continue // doLead hands over
-		}
-		if f != nil && c.spares(f) {
+		if f := c.fencingByID(id); f != nil && c.spares(f) {
 			c.fences.Hold(id, now+c.detector.Times().Interval)
 			continue
 		}
@@ -169,7 +166,31 @@ func (c *Core) storable(failed []cluster.FailedDevice) []cluster.FailedDevice {
 // heard, people decide first, and may fence for that. And the power supply of a node that is up
 // again is not switched on: somebody may be switching its supplies off, one after the other.
 func (c *Core) spares(f *cluster.Fencing) bool {
-	return c.frozen() && f.Requested == "" || c.superseded(f) || f.Device != "" && c.pointless(f)
+	return c.frozen() && f.Requested == "" || c.superseded(f) || f.Device != "" && c.pointless(f) || c.costsQuorum(f)
+}
+
+// costsQuorum tells whether a call for f would take away this leader, or a voter that is back and
+// that its majority needs. The leader hands over when it can. The voter's fencing ends without a
+// call, as soon as none of a former leader can be under way.
+func (c *Core) costsQuorum(f *cluster.Fencing) bool {
+	m := c.state.Member(f.Target.Node)
+	if f.Action == cluster.FenceOn || m == nil {
+		return false
+	}
+	if m.Name == c.self.Node {
+		return true
+	}
+	v := c.peer(m.Name)
+	back := hasRebooted(m, v) || c.returns(m, v) && !c.fences.Halfway(f.ID)
+	return back && c.raft.IsVoter(m.RaftID) && !c.raft.HasQuorum(func(id uint64) bool {
+		node := c.nodeOf(id)
+		return id == c.identity.RaftID || c.peer(node).Reachable && c.state.OpenFencing(node) == nil
+	})
+}
+
+// hasRebooted tells whether a member is reachable in a later boot than the log has.
+func hasRebooted(m *cluster.Member, v heartbeat.View) bool {
+	return v.Reachable && v.Packet.Counter > m.Incarnation.Counter && v.Packet.Boot != m.Incarnation.Boot
 }
 
 // fencedKey names the wish that ends a fencing.
@@ -264,8 +285,7 @@ func (c *Core) endPointless() {
 func (c *Core) mustFence(m *cluster.Member) bool {
 	v := c.peer(m.Name)
 	if c.state.LossIsFinal(m) {
-		rebooted := v.Reachable && v.Packet.Counter > m.Incarnation.Counter && v.Packet.Boot != m.Incarnation.Boot
-		return !rebooted && !c.returns(m, v)
+		return !hasRebooted(m, v) && !c.returns(m, v)
 	}
 	return !v.Reachable && !c.asks(m) && c.fencingIsDue(m, v)
 }

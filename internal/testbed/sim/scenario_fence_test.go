@@ -201,3 +201,46 @@ func TestAnUnfencedNodeBlocksOnlyItsOwnServices(t *testing.T) {
 		})
 	}
 }
+
+// TestAnInheritedFencingKeepsTheQuorum: a leader dies during its call, and the next one is elected
+// with the vote of the target, which has rebooted. Repeating the call would end the quorum.
+func TestAnInheritedFencingKeepsTheQuorum(t *testing.T) {
+	world := oneService(3)
+	world.FenceTime = seconds(5)
+	play(t, world, func(s *stage) {
+		former := s.leader()
+		victim := s.host(s.next(former))
+		boots := victim.boots
+		s.isolate(victim.index + 1)
+		s.await(30, "the device is called", func() bool { return len(s.host(former).calls) > 0 })
+		s.isolate(former)
+		s.await(60, "the target reboots", func() bool { return victim.boots > boots })
+		s.crash(former)
+		s.heal(victim.index + 1)
+		s.never(90, "it is reset again", func() bool { return !victim.power })
+		if m := s.member(victim.index + 1); m.State != cluster.NodeOnline || !s.served() {
+			t.Errorf("%v: it is %s; the service runs: %t", s, m.State, s.served())
+		}
+		s.heal(former)
+	})
+}
+
+// TestALeaderThatAwaitsItsFencingFencesOthers: no voter can take over from it, and the device takes
+// one call at a time.
+func TestALeaderThatAwaitsItsFencingFencesOthers(t *testing.T) {
+	world := oneService(3)
+	world.Delay = "n1:5s;n2:10s;n3:30s"
+	play(t, world, func(s *stage) {
+		config := s.shape.config()
+		config.Options = append(config.Options, attributes("limit", "fencing-max-nodes", "3")...)
+		s.wish(1, apply(config))
+		s.wish(1, event.Request{Transfer: &s.host(2).name})
+		s.await(10, "n2 leads", func() bool { return s.leader() == 2 })
+		for _, node := range []string{"n1", "n3"} {
+			s.host(2).request(event.Request{Fence: &event.FenceRequest{Node: node}, By: "admin"}, func(event.Reply) {})
+		}
+		s.pass(1)
+		s.crash(2)
+		s.await(25, "n2 is fenced", func() bool { return s.host(1).daemon.state.Member("n2").Off() })
+	})
+}
