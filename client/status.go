@@ -61,6 +61,7 @@ type Node struct {
 	Detached    bool      `json:"detached,omitempty"`   // offline, and Running was left running there
 	Suspect     bool      `json:"suspect,omitempty"`    // unclean, and its fencing has not begun: it may return with its services
 	Restarting  bool      `json:"restarting,omitempty"` // pending, because its daemon restarts; its services keep running
+	Leaving     bool      `json:"leaving,omitempty"`    // online, and stopping its services because its daemon was asked to stop
 	Stale       bool      `json:"stale,omitempty"`      // offline is only its last known state: the node that answers has no quorum
 	Leader      bool      `json:"leader,omitempty"`
 	Voter       bool      `json:"voter,omitempty"`
@@ -88,7 +89,7 @@ type Resource struct {
 	ID    string `json:"id"`
 	Kind  string `json:"kind"`
 	Agent string `json:"agent,omitempty"`
-	// State is stopped, starting, started, unpromoted, promoted; failed, blocked (it could not be
+	// State is stopped, starting, started, unpromoted, promoted, stopping; failed, blocked (it could not be
 	// stopped), unknown (it may run on an unclean node, or the node that answers has no quorum);
 	// partial: not the same everywhere.
 	State       string     `json:"state"`
@@ -107,6 +108,7 @@ type Instance struct {
 	Unknown  bool   `json:"unknown,omitempty"`  // it may run there: the node is unclean or detached, or the one that answers has no quorum
 	Failed   string `json:"failed,omitempty"`   // the operation that failed there last, if none has succeeded since
 	Degraded bool   `json:"degraded,omitempty"` // its agent reports OCF_DEGRADED
+	Stopping bool   `json:"stopping,omitempty"` // it is being stopped or, if it is promoted, demoted
 }
 
 // ServiceStatus is a top-level resource as a whole, as its clients see it. Fence devices are not services.
@@ -133,6 +135,7 @@ const (
 	ServiceDegraded ServiceState = "degraded" // it runs, but an instance is degraded, unknown, failed or missing after failures
 	ServiceDown     ServiceState = "down"     // it should run, and does not
 	ServiceStopped  ServiceState = "stopped"  // on purpose: by a target role, a ticket or a stop of the cluster
+	ServiceStopping ServiceState = "stopping" // likewise, and that has not ended
 	ServiceUnknown  ServiceState = "unknown"  // it may run where the node that answers cannot see it
 )
 
@@ -156,7 +159,7 @@ const UnknownRC = -1
 type Device struct {
 	ID       string    `json:"id"`
 	Agent    string    `json:"agent"`
-	State    string    `json:"state"`                 // works, fails, doubtful (its last fencing of a node failed), lies (called a node off that was not), unsafe (never used), unknown (not asked yet, or no quorum)
+	State    string    `json:"state"`                 // works, fails, doubtful (its last call for a node failed), lies (called a node off that was not), unsafe (never used), unknown (not asked yet, or no quorum)
 	Error    string    `json:"error,omitempty"`       // why it fails
 	Watched  []string  `json:"watched_on,omitempty"`  // nodes that run its recurring monitor
 	Fences   []string  `json:"fences,omitempty"`      // nodes that it can fence

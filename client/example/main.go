@@ -63,5 +63,5 @@ func runsOn(r client.Resource, node string) bool {
 	if len(r.Members) > 0 {
 		return !slices.ContainsFunc(r.Members, func(m client.Resource) bool { return !runsOn(m, node) })
 	}
-	return slices.ContainsFunc(r.On, func(i client.Instance) bool { return i.Node == node && i.Failed == "" && !i.Unknown })
+	return slices.ContainsFunc(r.On, func(i client.Instance) bool { return i.Node == node && i.Failed == "" && !i.Unknown && !i.Stopping })
 }

@@ -72,6 +72,12 @@ func (w *world) operate(operation string, resources ...string) {
 	}
 }
 
+// stopping begins a stop on alpha.
+func (w *world) stopping(id string, ordered bool) {
+	m := w.state.Member("alpha")
+	w.local.Endings = []event.Ending{{Node: m.Name, Counter: m.Incarnation.Counter, After: m.LastCall, Name: id, Action: "stop", Ordered: ordered}}
+}
+
 // startElsewhere leaves of the grants of site only that of one member, which passes to beta.
 func (w *world) startElsewhere(id string) {
 	w.change(func(s *cluster.State) {
@@ -116,6 +122,10 @@ var situations = []situation{
 	}, grade: outage, problems: "service-down", alerts: "service-down", site: "failing", primary: true, unready: true},
 	{name: "a group member is stopped", cause: func(w *world) { w.extend(`agent = "systemd:b"`, `meta = { target_role = "stopped" }`) },
 		grade: warning, problems: "partly-stopped", alerts: "partly-stopped", site: "degraded", primary: true},
+	{name: "a plan is stopping a member", cause: func(w *world) { w.stopping("c", true) },
+		grade: warning, problems: "service-down", site: "degraded", primary: true, unready: true},
+	{name: "a node is stopping a member by itself", cause: func(w *world) { w.stopping("c", false) },
+		grade: outage, problems: "service-down", alerts: "service-down", site: "failing", primary: true, unready: true},
 	{name: "a monitor has just failed", cause: func(w *world) { w.monitor("b", cluster.CodeOK, 1) },
 		grade: outage, problems: "failure service-down", alerts: "service-down", site: "failing", primary: true, unready: true},
 	{name: "a failure is recovered", cause: func(w *world) { w.monitor("b", cluster.CodeOK, cluster.CodeNotRunning); w.settle() },
@@ -269,6 +279,9 @@ func TestCheckAgreesWithAnOlderDaemon(t *testing.T) {
 	for _, s := range situations {
 		t.Run(s.name, func(t *testing.T) {
 			w := s.build(t)
+			if w.local.Endings != nil {
+				return // such a daemon does not tell of a stop until it has ended
+			}
 			mux := http.NewServeMux()
 			mux.Handle("/", api.NewHandler(w))
 			mux.HandleFunc("/v1/status", func(out http.ResponseWriter, _ *http.Request) {

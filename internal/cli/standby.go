@@ -12,6 +12,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/status"
 )
 
 func newStandby() *cobra.Command {
@@ -152,7 +153,7 @@ func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Stat
 	missing := func(all *client.Resource) (services []string) {
 		for _, p := range all.Members {
 			serves := func(i client.Instance) bool {
-				return !i.Unknown && i.Failed == "" && (!needs[p.ID].promoted || i.Role == "promoted")
+				return status.Works(i) && (!needs[p.ID].promoted || i.Role == "promoted")
 			}
 			if !slices.ContainsFunc(p.On, serves) || arriving(&p) {
 				services = append(services, needs[p.ID].service)

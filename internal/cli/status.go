@@ -193,6 +193,9 @@ func nodeState(st style, n *client.Node) string {
 	if n.Restarting {
 		extra = append(extra, "daemon restarting")
 	}
+	if n.Leaving {
+		extra = append(extra, "shutting down")
+	}
 	if n.Stale {
 		extra = append(extra, "at last contact")
 	}
@@ -289,7 +292,7 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 		state = st.good(state)
 	case "failed", "partial", "blocked", "unknown":
 		state = st.bad(state)
-	case "stopped", "starting":
+	case "stopped", "starting", "stopping":
 		state = st.warn(state)
 	}
 	switch {
@@ -311,7 +314,12 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 	var on []string
 	for _, i := range r.On {
 		name := i.Node
-		if i.Role == "promoted" && len(r.On) > 1 {
+		switch promoted := i.Role == "promoted"; {
+		case i.Stopping && promoted:
+			name += " (demoting)"
+		case i.Stopping && r.State != "stopping":
+			name += " (stopping)"
+		case promoted && len(r.On) > 1:
 			name += " (promoted)"
 		}
 		if i.Unknown {

@@ -18,7 +18,6 @@ func (c *Core) beat() {
 		LastIndex: index, LastTerm: term, Interval: t.Interval,
 		Heard: c.detector.AppendHeard(c.scratch.heard[:0], c.now.Mono), Parted: c.hearsParted(),
 		Yielded: c.hasYielded(), DiskFailed: c.disk.failed != nil, Watchful: c.raft.Pair() && c.two.surveys.Watchful(),
-		Unreported: len(c.executor.Unreported()) > 0,
 	}
 	p.Ancestors = c.ancestors()
 	p.Ancestors = p.Ancestors[:min(len(p.Ancestors), heartbeat.MaxAncestors)]

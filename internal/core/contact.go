@@ -74,7 +74,7 @@ func (c *Core) keepContact() {
 		c.answerContacts()
 	case leader != 0 && leader != c.identity.RaftID && (now.Mono >= k.nextAsk || leader != k.askedTo):
 		k.nextAsk, k.askedTo = now.Mono+c.contactInterval(), leader
-		ask := event.Contact{SentAt: now.Boot}
+		ask := event.Contact{SentAt: now.Boot, Bulletin: event.Bulletin{Endings: c.executor.Endings()}}
 		if c.online() {
 			ask.Watchdog, ask.Lease = c.tellWatchdog(), c.tellLease()
 		}
@@ -107,6 +107,7 @@ func (c *Core) contacted(m *event.Message) (news bool) {
 		news = !k.had || k.gaveUp || !c.leased()
 		if m.For == c.self && m.Term >= c.raft.Term() {
 			k.since, k.had = max(k.since, m.Contact.SentAt), true
+			news = c.board.Take(m.Contact.Bulletin) || news
 			if k.apart = 0; !m.Contact.Wall.IsZero() {
 				k.apart = m.Contact.Wall.Sub(c.now.Wall)
 			}
@@ -118,6 +119,7 @@ func (c *Core) contacted(m *event.Message) (news bool) {
 	}
 	if c.givesContact() && len(k.waiting) < max(1000, 4*len(c.state.Members)) {
 		k.waiting = append(k.waiting, waitingContact{m.From, m.Contact.SentAt})
+		c.board.Note(m.From.Node, m.Contact.Bulletin.Endings)
 		if k.served[m.From.Node] != m.From.Counter {
 			k.nextAsk = min(k.nextAsk, c.now.Mono) // it begins: nothing starts there before
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/bulletin"
 	"linuxha/internal/core/consensus"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/executor"
@@ -75,6 +76,7 @@ type Core struct {
 	schedule  scheduling
 	requests  requests
 	contact   contact
+	board     bulletin.Board
 	guard     guard
 	leave     leaving
 	sent      sentResults

@@ -29,10 +29,11 @@ func (c *Core) answerContacts() {
 		if self := c.state.Member(c.self.Node); self == nil || self.State != cluster.NodeLost || self.Incarnation.Boot != c.self.Boot {
 			k.since, k.had = max(k.since, asked), true
 		}
+		bulletin := c.issueBulletin()
 		for _, w := range list {
 			if m := c.state.Member(w.from.Node); m != nil && m.Incarnation == w.from && m.State != cluster.NodeLost && !m.Off() {
 				k.served[w.from.Node] = w.from.Counter
-				c.send(w.from.Node, event.Message{For: w.from, Contact: &event.Contact{SentAt: w.sentAt, Answer: true, Wall: c.now.Wall}})
+				c.send(w.from.Node, event.Message{For: w.from, Contact: &event.Contact{SentAt: w.sentAt, Answer: true, Wall: c.now.Wall, Bulletin: bulletin}})
 			}
 		}
 	})

@@ -6,7 +6,6 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/core/heartbeat"
 )
 
 // refreshAges is how often this node's view is handed out though only ages have changed.
@@ -18,6 +17,7 @@ type glance struct {
 	term           uint64
 	quorate        bool
 	peers          uint64 // the detector's count of changes
+	bulletins      uint64 // the board's
 	begun, running int    // operations
 	forked         string
 	awaited        string
@@ -28,7 +28,7 @@ type glance struct {
 // with fresh ages.
 func (c *Core) viewLocal() {
 	now := c.now
-	g := glance{role: c.raft.Role(), leader: c.leaderName(), term: c.raft.Term(), quorate: c.quorate(), peers: c.detector.Changes(), forked: c.partedWhy, removed: c.boot.removed}
+	g := glance{role: c.raft.Role(), leader: c.leaderName(), term: c.raft.Term(), quorate: c.quorate(), peers: c.detector.Changes(), bulletins: c.board.Changes(), forked: c.partedWhy, removed: c.boot.removed}
 	for _, a := range c.boot.awaited {
 		g.awaited += a.Why + "\n"
 	}
@@ -57,7 +57,7 @@ func (c *Core) viewLocal() {
 		l.Own = append([]cluster.ResourceHistory{}, c.executor.Observed()...) // not nil
 	}
 	for i := range c.state.Members {
-		if m := &c.state.Members[i]; (c.inFirstGrace(m) || c.silentToLeader(m)) && !l.Unwatched(c.state, m) {
+		if m := &c.state.Members[i]; c.inFirstGrace(m) && !l.Unwatched(c.state, m) || g.quorate && c.silentToLeader(m) {
 			l.Expected = append(l.Expected, m.Name)
 		}
 	}
@@ -68,11 +68,10 @@ func (c *Core) viewLocal() {
 	if c.contact.had {
 		l.Contact = max(0, now.Boot-c.contact.since)
 	}
-	l.Ending = c.executor.Unreported()
+	news := c.board.Current()
+	l.Endings = append(slices.DeleteFunc(slices.Clone(news.Endings), func(e event.Ending) bool { return e.Node == c.self.Node }), c.executor.Endings()...)
+	l.Failing = slices.Concat(news.Failing, c.two.vote.Failing())
 	for _, v := range c.detector.Peers(now.Mono) {
-		if v.Heard && v.Packet.Unreported {
-			l.Unreported = append(l.Unreported, v.Node)
-		}
 		judged := c.peer(v.Node)
 		p := event.PeerView{Node: v.Node, Counter: v.Packet.Counter, Reachable: judged.Reachable, Heard: v.Heard, Blocked: v.Blocked, Reason: judged.Reason, Disk: c.diskOf(v.Node)}
 		p.Restarting = c.restarts(v.Node)
@@ -86,14 +85,10 @@ func (c *Core) viewLocal() {
 	c.out.Local = l
 }
 
-// silentToLeader tells whether neither this follower nor its leader hears a member that the log holds
+// silentToLeader tells whether neither this node nor its leader hears a member that the log holds
 // for up. The leader may await a restart whose announcement this node has missed.
 func (c *Core) silentToLeader(m *cluster.Member) bool {
-	if m.Name == c.self.Node || m.Off() || m.State == cluster.NodeLost || c.peer(m.Name).Heard || c.restarts(m.Name) || c.large() && !m.Voter {
-		return false
-	}
-	leader := c.peer(c.leaderName())
-	return leader.Heard && !slices.ContainsFunc(leader.Packet.Heard, func(h heartbeat.Heard) bool { return h.Node == m.Name })
+	return slices.Contains(c.board.Current().Silent, m.Incarnation) && m.Name != c.self.Node && !c.peer(m.Name).Heard && !c.restarts(m.Name)
 }
 
 // leaderName returns the leader as far as one is heard, "" if none is.

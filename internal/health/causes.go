@@ -17,14 +17,14 @@ type causes struct {
 	lost         *cluster.Member // one that is not fenced yet, or nil
 
 	// By service.
-	held, starting map[string]string // the node
-	failed         map[string]*client.Failure
-	explained      map[string]*headline
-	underWay       map[string]bool // nil until planned needs it
+	held, starting, stopping map[string]string // the node
+	failed                   map[string]*client.Failure
+	explained                map[string]*headline
+	underWay                 map[string]bool // nil until planned needs it
 }
 
 func (f *facts) causes() *causes {
-	c := &causes{facts: f, held: map[string]string{}, starting: map[string]string{}, failed: map[string]*client.Failure{}, explained: map[string]*headline{}}
+	c := &causes{facts: f, held: map[string]string{}, starting: map[string]string{}, stopping: map[string]string{}, failed: map[string]*client.Failure{}, explained: map[string]*headline{}}
 	if missing := f.places().missing; missing != nil {
 		c.missingNodes = ", while " + strings.Join(missing, ", ")
 	}
@@ -38,6 +38,11 @@ func (f *facts) causes() *causes {
 			c.held[service] = m.Name
 		case !m.MayRun(g.Instance), g.Role == cluster.GrantPromoted && !m.MayBePromoted(g.Instance):
 			c.starting[service] = m.Name
+		}
+	}
+	for _, p := range f.Primitives {
+		if i := slices.IndexFunc(p.On, func(i client.Instance) bool { return i.Stopping }); i >= 0 {
+			c.stopping[p.Service] = p.On[i].Node
 		}
 	}
 	for i, x := range slices.Backward(f.Failures) { // the newest stays
@@ -73,6 +78,8 @@ func (c *causes) explain(service string) *headline {
 		}
 	case c.State.Restarting(service):
 		h.after = " being restarted."
+	case c.stopping[service] != "":
+		h.after, h.detail = " stopping on "+c.stopping[service]+".", record.Now().Why
 	default:
 		h.detail, h.unexplained = record.Now().Why, true
 	}

@@ -88,7 +88,7 @@ func findDoubtfulFencings(f *facts) (out []problem) {
 		}
 		out = append(out, problem{
 			object: x.Node, text: fmt.Sprintf("%s may not be fenceable: its last fencing failed, and nothing since shows that it works with %s", x.Node, strings.Join(x.Devices, " and ")),
-			hint: fmt.Sprintf(hint, x.Devices[0]),
+			hint: fmt.Sprintf(hint, strings.Join(x.Devices, "' and 'ha resource cleanup ")),
 			fix:  command("ha fence history"),
 		})
 	}

@@ -129,7 +129,7 @@ func confirmOff(node string) *client.Mend {
 }
 
 func findSuspectPeer(f *facts) []problem {
-	if f.Local.Suspect == "" || f.failedCall() != nil || f.tooNewToHear() {
+	if f.Local.Suspect == "" || f.failedCall() != nil || f.JustRestarted() {
 		return nil
 	}
 	peer := f.Local.Suspect

@@ -11,8 +11,7 @@ import (
 // planned reports whether a primitive is down only for a start, move or restart that is under way
 // and that no failure has caused. The timeouts of the operations bound how long that lasts.
 func (c *causes) planned(p status.Primitive) bool {
-	broken := slices.ContainsFunc(p.On, func(i client.Instance) bool { return i.Unknown || i.Failed != "" })
-	if broken || p.State == "unknown" || c.State.FormatInUse() < cluster.FormatChronicle {
+	if slices.ContainsFunc(p.On, status.Broken) || p.State == "unknown" || c.State.FormatInUse() < cluster.FormatChronicle {
 		return false
 	}
 	switch c.State.Chronicle.Service(c.State.Agreed().ServiceOf(p.ID)).Now().State {
@@ -29,7 +28,7 @@ func (c *causes) planned(p status.Primitive) bool {
 	return c.underWay[p.Service]
 }
 
-// servicesUnderWay returns the services that are being started, moved or restarted, and those
+// servicesUnderWay returns the services that are being started, stopped, moved or restarted, and those
 // that are ordered after one of them.
 func (c *causes) servicesUnderWay() map[string]bool {
 	found := map[string]bool{}
@@ -48,6 +47,9 @@ func (c *causes) servicesUnderWay() map[string]bool {
 	}
 	for service := range c.starting {
 		add(service)
+	}
+	for _, id := range c.OrderedToStop() {
+		add(c.serviceOf(id))
 	}
 	for _, m := range c.Moves {
 		add(c.serviceOf(m.Resource))
@@ -77,7 +79,7 @@ func (c *causes) mayHoldUp() bool {
 // beingDrained reports whether an instance is about to be stopped because its node is in standby or shuts down.
 func (c *causes) beingDrained(i client.Instance) bool {
 	n := c.Member(i.Node)
-	return !i.Unknown && i.Failed == "" && !n.Maintenance && (n.Standby || c.State.Member(i.Node).State == cluster.NodeLeaving)
+	return !status.Broken(i) && !n.Maintenance && (n.Standby || c.State.Member(i.Node).State == cluster.NodeLeaving)
 }
 
 // successors returns, by service, the services that an ordering constraint starts after it.

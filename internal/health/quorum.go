@@ -43,7 +43,7 @@ func findNoQuorum(f *facts) []problem {
 		return nil
 	}
 	if node := f.awaitedRestart(); node != "" {
-		return []problem{{severity: warning, text: f.Node + " has no quorum while the daemon of " + node + " restarts", hint: f.restartHint()}}
+		return []problem{{severity: warning, text: f.Node + " has no quorum while the daemon of " + node + " restarts", hint: "services keep running; this needs no action"}}
 	}
 	text := f.Node + " has no quorum"
 	if down := f.givenUp(); down != nil {
@@ -75,20 +75,6 @@ func (f *facts) awaitedRestart() (node string) {
 		return ""
 	}
 	return node
-}
-
-// tooNewToHear reports whether the daemon has restarted too recently for a peer's silence to mean anything.
-func (f *facts) tooNewToHear() bool {
-	return f.JustRestarted() && f.Local.Age <= f.State.Config.Detection.Resolve().DeadTime
-}
-
-// restartHint does not reassure once a restarted daemon has had the time to hear the other voters.
-func (f *facts) restartHint() string {
-	if f.JustRestarted() && !f.HearsMajority() && !f.tooNewToHear() {
-		_, missing := f.Voters()
-		return "it has not reached " + readiness.List(missing) + " since it restarted: if this lasts, check the links and 'ha status' there"
-	}
-	return "services keep running; this needs no action"
 }
 
 // impendingStop announces when this node will stop its services for lack of quorum. One of two voters keeps them.

@@ -89,7 +89,7 @@ func noQuorumOf(t *testing.T, s *cluster.State, l *event.Local) client.Warning {
 }
 
 func TestStagesOfARestart(t *testing.T) {
-	const calm, unreached, lost = "needs no action", "has not reached b", "bring back b"
+	const calm, lost = "needs no action", "bring back b"
 	dead := cluster.Detection{}.Resolve().DeadTime
 	for _, tt := range []struct {
 		name         string
@@ -101,7 +101,7 @@ func TestStagesOfARestart(t *testing.T) {
 		hint         string
 	}{
 		{"nobody is heard yet", cluster.NodeOnline, 1, dead / 2, -1, false, "warning", calm},
-		{"nobody is heard after the dead time", cluster.NodeOnline, 1, dead + 1, -1, false, "warning", unreached},
+		{"nobody is heard after the dead time", cluster.NodeOnline, 1, dead + 1, -1, false, "error", lost},
 		{"the peer is heard after the dead time", cluster.NodeOnline, 1, dead + 1, -1, true, "warning", calm},
 		{"joining without a lease", cluster.NodeJoining, 2, dead / 2, -1, true, "warning", calm},
 		{"online without a lease", cluster.NodeOnline, 2, dead / 2, -1, true, "warning", calm},

@@ -49,6 +49,8 @@ func findServicesDown(f *facts) (out []problem) {
 			x.text = p.ID + " should run and does not" + causes.missingNodes
 		case "starting":
 			x.text = p.ID + causes.startingText(x.severity == warning) + strings.Join(p.Starting, ", ")
+		case "stopping":
+			x.text = p.ID + " is stopping" + onNodes(p.On)
 		case "failed", "blocked", "unknown":
 			x.text, x.checkCode = p.ID+" should run and is "+p.State+onNodes(p.On), instanceFails
 		case "partial":

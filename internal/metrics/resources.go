@@ -15,7 +15,7 @@ func (s *scrape) resources() {
 		up       = s.gauge("ha_resource_up", "Whether an instance of a resource works; of a promotable one, a promoted instance.", "resource")
 		wanted   = s.gauge("ha_resource_wanted", "Whether the cluster is to keep a resource running.", "resource")
 		managed  = s.gauge("ha_resource_managed", "Whether the cluster may start and stop a resource.", "resource")
-		state    = s.gauge("ha_resource_state", "1 where a resource is active; role is started, promoted, unpromoted, failed or unknown.", "resource", "node", "role")
+		state    = s.gauge("ha_resource_state", "1 where a resource is active; role is started, promoted, unpromoted, stopping, failed or unknown.", "resource", "node", "role")
 		failures = s.gauge("ha_resource_failures", "The fail count of a resource on a node, if it has one; +Inf bars it from there.", "resource", "node")
 		pinned   = s.gauge("ha_resource_moved", "1 while a resource stays where it was moved by hand.", "resource", "node")
 	)
@@ -36,6 +36,8 @@ func (s *scrape) resources() {
 				state(1, x.ID, i.Node, "unknown")
 			case i.Failed != "":
 				state(1, x.ID, i.Node, "failed")
+			case i.Stopping:
+				state(1, x.ID, i.Node, "stopping")
 			default:
 				state(1, x.ID, i.Node, i.Role)
 			}

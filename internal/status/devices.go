@@ -109,10 +109,24 @@ func (v *View) noteFailedFencings() {
 		case len(devices) > 0:
 			v.FailedFencings = append(v.FailedFencings, FailedFencing{n.Name, devices})
 		}
-		for i := range v.Devices {
-			if d := &v.Devices[i]; slices.Contains(devices, d.ID) && slices.Contains([]string{"works", "unknown", "doubtful"}, d.State) {
-				d.State, d.Error = state, text
-			}
+		v.distrust(state, text, devices...)
+	}
+}
+
+// noteFailedCalls marks the devices that have failed in a fencing which is still being tried.
+func (v *View) noteFailedCalls() {
+	for _, c := range v.Local.Failing {
+		if slices.ContainsFunc(v.Fencings, func(f cluster.Fencing) bool { return f.Target.Node == c.Node }) {
+			v.distrust("doubtful", "a call for "+c.Node+" has failed, and that fencing has not ended yet", c.Device)
+		}
+	}
+}
+
+// distrust gives devices a state, unless theirs is worse.
+func (v *View) distrust(state, text string, devices ...string) {
+	for i := range v.Devices {
+		if d := &v.Devices[i]; slices.Contains(devices, d.ID) && slices.Contains([]string{"works", "unknown", "doubtful"}, d.State) {
+			d.State, d.Error = state, text
 		}
 	}
 }

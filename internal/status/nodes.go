@@ -100,7 +100,7 @@ func (v *View) node(m *cluster.Member) client.Node {
 	s, l := v.State, v.Local
 	n := client.Node{
 		Name: m.Name, State: NodeState(m.State), Since: m.Since, Reason: m.Reason, Leader: m.Name == l.Leader,
-		Voter: m.Voter, Witness: s.IsWitness(m), Version: m.Version, Addresses: m.Links, Detached: m.Detached,
+		Voter: m.Voter, Witness: s.IsWitness(m), Version: m.Version, Addresses: m.Links, Detached: m.Detached, Leaving: m.State == cluster.NodeLeaving,
 		Suspect: s.Suspect(m) && s.Agreed().Fencing && len(fencing.Configured(s, m.Name)) > 0,
 		Standby: v.survey.standby[m.Name], Maintenance: v.survey.maintenance[m.Name],
 		Reachable: m.Name == l.Node, Unwatched: l.Unwatched(s, m), Starting: v.starting(m),
@@ -115,7 +115,7 @@ func (v *View) node(m *cluster.Member) client.Node {
 	}
 	p := peer(l, m.Name)
 	if n.Unwatched {
-		n.Reachable, p = l.Quorate && !m.Off() && m.State != cluster.NodeLost, nil
+		n.Reachable, p = l.Quorate && !m.Off() && m.State != cluster.NodeLost && !v.expected(m.Name), nil
 	} else if p != nil {
 		n.Reachable, n.Links = p.Reachable, v.links(m, p)
 	}
@@ -210,23 +210,25 @@ func (v *View) links(m *cluster.Member, p *event.PeerView) (links []client.Link)
 	return links
 }
 
-// usualRestart is how long a restarting daemon's services count as running. Nothing monitors them
-// meanwhile, and a watchdog may reset the host.
-const usualRestart = 5 * time.Second
-
 // RestartsAsUsual reports whether a node's daemon is restarting, and has not yet taken longer than usual.
-func RestartsAsUsual(n *client.Node) bool { return n.Restarting && silence(n.Links) <= usualRestart }
+func RestartsAsUsual(n *client.Node) bool {
+	return n.Restarting && silence(n.Links) <= event.UsualRestart
+}
+
+// firstAnswer is how long a new daemon takes the silence of others for a result of its own start.
+// They answer its first heartbeat at once, whatever their interval.
+const firstAnswer = time.Second
 
 // JustRestarted reports whether the answering daemon has replaced another one of the same boot a
 // moment ago, and is still on its way back into the cluster.
 func (v *View) JustRestarted() bool {
 	l, m := v.Local, v.State.Member(v.Node)
 	if m == nil || m.State != cluster.NodeOnline && m.State != cluster.NodeJoining ||
-		l.Age > usualRestart || l.Incarnation.Boot != m.Incarnation.Boot || !l.Restarted {
+		l.Age > event.UsualRestart || l.Incarnation.Boot != m.Incarnation.Boot || !l.Restarted {
 		return false
 	}
 	// The log entry of the new daemon, its first lease and the leader's heartbeat arrive in any order.
-	return l.Contact < 0 && l.Incarnation.Counter > m.Incarnation.Counter || v.HearsMajority()
+	return l.Contact < 0 && l.Incarnation.Counter > m.Incarnation.Counter && l.Age <= firstAnswer || v.HearsMajority()
 }
 
 // Rejoining reports whether a daemon that has just restarted still lacks quorum, or is not yet online
@@ -243,18 +245,11 @@ func (v *View) uncertain() map[string]bool {
 		n := &v.Nodes[i]
 		overdue := n.Restarting && !RestartsAsUsual(n)
 		unreported := v.State.Members[i].State == cluster.NodeJoining && len(n.Starting) > 0 // its previous daemon may have started those
-		unreported = unreported || !v.State.Members[i].Off() && slices.Contains(v.Local.Unreported, n.Name)
 		if n.State == "unclean" || v.expected(n.Name) || n.Detached || overdue || unreported || v.State.Members[i].Cut || v.outdated() && n.Name != v.Node {
 			nodes[n.Name] = true
 		}
 	}
 	return nodes
-}
-
-// ending reports whether the answering node knows that the log is behind on one of its own
-// primitives. Its other ones stay known, because load balancers ask for them.
-func (v *View) ending(node, primitive string) bool {
-	return node == v.Node && slices.Contains(v.Local.Ending, primitive)
 }
 
 // mayRunElsewhere reports whether other nodes may have started resources without the answering node's knowledge.

@@ -27,10 +27,18 @@ type Primitive struct {
 
 // Up reports whether an instance is known to work; a promoted one, if one is wanted.
 func (p Primitive) Up() bool {
-	return slices.ContainsFunc(p.On, func(i client.Instance) bool { return works(i) && (!p.WantsPrimary || i.Role == "promoted") })
+	return slices.ContainsFunc(p.On, func(i client.Instance) bool { return Works(i) && (!p.WantsPrimary || i.Role == "promoted") })
 }
 
-func works(i client.Instance) bool { return !i.Unknown && i.Failed == "" }
+func (p Primitive) stops() bool {
+	return slices.ContainsFunc(p.On, func(i client.Instance) bool { return i.Stopping })
+}
+
+// Works reports whether an instance is known to serve in its role.
+func Works(i client.Instance) bool { return !Broken(i) && !i.Stopping }
+
+// Broken reports whether an instance has failed, or may have.
+func Broken(i client.Instance) bool { return i.Unknown || i.Failed != "" }
 
 // Resource returns the resource, group or clone called id, or nil.
 func (v *View) Resource(id string) *client.Resource { return Find(v.Resources, id) }
@@ -56,7 +64,7 @@ func RunsOn(r *client.Resource, node, role string) bool {
 	}
 	return slices.ContainsFunc(r.On, func(i client.Instance) bool {
 		promoted := i.Role == "promoted"
-		return i.Node == node && works(i) && (role != "promoted" || promoted) && (role != "unpromoted" || !promoted)
+		return i.Node == node && Works(i) && (role != "promoted" || promoted) && (role != "unpromoted" || !promoted)
 	})
 }
 
@@ -123,7 +131,6 @@ func (d *resourceReader) readNode(m *cluster.Member, n *client.Node) {
 			continue
 		}
 		i, last := client.Instance{Node: node, Role: "started", Unknown: d.uncertain[node]}, h.Newest()
-		i.Unknown = i.Unknown || d.ending(node, cluster.ConfiguredID(h.ID))
 		i.Unknown = i.Unknown || !d.Quorate && last.Operation == "migrate_to" // only the target can tell whether it has arrived
 		if marked(d.survey.promoted, h.ID, m.Name) {
 			i.Role = "promoted"
@@ -133,6 +140,7 @@ func (d *resourceReader) readNode(m *cluster.Member, n *client.Node) {
 		} else {
 			i.Degraded = last.Degraded()
 		}
+		d.noteEnding(&i, h.ID)
 		id := cluster.ConfiguredID(h.ID)
 		d.on[id] = append(d.on[id], i)
 	}
@@ -148,7 +156,8 @@ func (d *resourceReader) readErased(m *cluster.Member) map[string]bool {
 		if presence == cluster.Absent || d.agreed.ServiceOf(id) == nil || h != nil && h.Active() {
 			continue
 		}
-		i := client.Instance{Node: m.Name, Role: "started", Unknown: d.uncertain[m.Name] || d.ending(m.Name, id)}
+		i := client.Instance{Node: m.Name, Role: "started", Unknown: d.uncertain[m.Name]}
+		d.noteEnding(&i, name)
 		if presence == cluster.Primary {
 			i.Role = "promoted"
 		}
@@ -216,7 +225,7 @@ func (d *resourceReader) stateOf(p *Primitive) string {
 	if c := d.State.Culprit(p.ID); c != nil && c.Blocked != "" {
 		return "blocked"
 	}
-	state := ""
+	state, stopping := "", false
 	for _, i := range p.On {
 		one := i.Role
 		switch {
@@ -226,6 +235,9 @@ func (d *resourceReader) stateOf(p *Primitive) string {
 			return "blocked"
 		case i.Failed != "":
 			one = "failed"
+		case i.Stopping:
+			stopping = true
+			continue
 		}
 		troubled := func(s string) bool { return s == "unknown" || s == "failed" || s == "partial" }
 		switch {
@@ -238,6 +250,8 @@ func (d *resourceReader) stateOf(p *Primitive) string {
 	switch {
 	case state != "":
 		return state
+	case stopping:
+		return "stopping"
 	case d.elsewhere, slices.ContainsFunc(p.Starting, func(node string) bool { return d.uncertain[node] }):
 		return "unknown"
 	case len(p.Starting) > 0 && (p.Managed || !d.failed[p.ID]): // an unmanaged one keeps its grant when it dies

@@ -131,17 +131,3 @@ func TestAGuestStaysAfterAFailedMigration(t *testing.T) {
 		t.Errorf("it runs on %+v, and a runs %v", v.Resource("vm").On, v.Member("a").Running)
 	}
 }
-
-func TestAnUnreportedStopHidesOnlyItsResourceFromItsNode(t *testing.T) {
-	x := newExample(t, exampleConfig+`resource "one" { agent = "ocf:heartbeat:Dummy" }`+"\n"+`resource "two" { agent = "ocf:heartbeat:Dummy" }`)
-	x.result("a", "one", "start", 0, 0)
-	x.result("a", "two", "start", 0, 0)
-	x.local = &event.Local{Node: "a", Quorate: true, Incarnation: x.state.Member("a").Incarnation, Ending: []string{"one"}}
-	v := x.view()
-	if RunsOn(v.Resource("one"), "a", "") || !RunsOn(v.Resource("two"), "a", "") {
-		t.Errorf("%+v, %+v", v.Resource("one").On, v.Resource("two").On)
-	}
-	if i := slices.IndexFunc(v.Services, func(s client.ServiceStatus) bool { return s.ID == "one" }); v.Services[i].State != client.ServiceUnknown {
-		t.Errorf("%+v", v.Services[i])
-	}
-}

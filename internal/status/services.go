@@ -31,8 +31,9 @@ func (v *View) ServicesIf(where func(*cluster.Service) (on, replicas []string)) 
 
 func (v *View) services() (out []client.ServiceStatus) {
 	s, uncertain, unmonitored, members := v.State, v.uncertain(), v.unmonitored(), v.primitivesByService()
+	ending := v.endingPrimitives()
 	known := func(m *cluster.Member, part string) cluster.Presence {
-		if uncertain[m.Name] || v.ending(m.Name, part) {
+		if uncertain[m.Name] || ending[place{part, m.Name}] {
 			return cluster.Absent
 		}
 		return v.presence(m, part)
@@ -53,6 +54,8 @@ func (v *View) services() (out []client.ServiceStatus) {
 			x.State = client.ServiceUnknown
 		case len(x.On) > 0 && v.impaired(&x, members[service.ID]):
 			x.State = client.ServiceDegraded
+		case x.State == client.ServiceStopped && slices.ContainsFunc(members[service.ID], Primitive.stops):
+			x.State = client.ServiceStopping
 		}
 		out = append(out, x)
 	}
@@ -93,7 +96,7 @@ func describeService(service *cluster.Service, members []Primitive, x client.Ser
 func (v *View) impaired(x *client.ServiceStatus, members []Primitive) bool {
 	missing := len(x.On)+len(x.Replicas) < v.survey.cloneMax[x.ID]
 	for _, p := range members {
-		if slices.ContainsFunc(p.On, func(i client.Instance) bool { return !works(i) || i.Degraded }) {
+		if slices.ContainsFunc(p.On, func(i client.Instance) bool { return Broken(i) || i.Degraded }) {
 			return true
 		}
 		for node := range p.FailCounts {
@@ -117,7 +120,7 @@ func (v *View) assumedPresence(uncertain map[string]bool) map[place]cluster.Pres
 	}
 	for _, p := range v.Primitives {
 		for _, i := range p.On {
-			if uncertain[i.Node] || v.ending(i.Node, p.ID) || i.Failed == "stop" {
+			if uncertain[i.Node] || i.Failed == "stop" {
 				note(p.ID, i.Node, i.Role == "promoted")
 			}
 		}

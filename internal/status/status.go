@@ -24,6 +24,7 @@ type View struct {
 
 	survey  *survey
 	targets map[place]string // see handedOver
+	endings map[place]event.Ending
 }
 
 // Of derives the view of the node whose local view is l.
@@ -72,7 +73,7 @@ func derive(s *cluster.State, l *event.Local, survey *survey, now time.Time) *Vi
 	if !l.Quorate {
 		v.AsOf = lastContact(s, l, v.Time)
 	}
-	v.targets = v.handedOver()
+	v.targets, v.endings = v.handedOver(), v.currentEndings()
 	for i := range s.Members {
 		v.Nodes = append(v.Nodes, v.node(&s.Members[i]))
 	}
@@ -82,6 +83,7 @@ func derive(s *cluster.State, l *event.Local, survey *survey, now time.Time) *Vi
 	v.addFencings()
 	v.Devices, v.Trial = Devices(s), s.Trial.Shown()
 	v.forgetWorkingDevices()
+	v.noteFailedCalls()
 	v.noteFailedFencings()
 	for _, h := range s.Config.Holds() {
 		v.Holds = append(v.Holds, cluster.Deadline{Hold: h, Until: s.Until(h)})

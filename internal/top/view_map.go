@@ -162,6 +162,8 @@ func placeMark(on []client.Instance, node, next string) line {
 			return warn.say("? maybe")
 		case i.Failed != "":
 			return bad.say("■ failed")
+		case i.Stopping:
+			return warn.say("… stops")
 		default:
 			roles = append(roles, i.Role)
 		}

@@ -36,6 +36,8 @@ func nodeState(n client.Node) line {
 		return warn.say("detached")
 	case n.State != "online":
 		return warn.say(n.State)
+	case n.Leaving:
+		return warn.say("leaving")
 	case n.Maintenance:
 		return warn.say("maintenance")
 	case n.Standby:

@@ -243,8 +243,8 @@ type Local struct {
 	Age         time.Duration // of this daemon
 	Restarted   bool          // another daemon has run in this boot
 	Unmet       bool          // it has not reached Suspect since it restarted, and so lets that go first
-	Ending      []string      // resources that this node no longer runs as the log says, and cannot report yet
-	Unreported  []string      // peers that have such resources
+	Endings     []Ending      // its own, and those of the leader's bulletin
+	Failing     []FailedCall  // likewise
 	Committed   uint64
 	Peers       []PeerView
 	Large       bool                      // satellites exchange heartbeats with voters only

@@ -21,10 +21,8 @@ type Executor struct {
 	inflight  map[string]*running // by operation id
 
 	begun   bool
-	opening int      // operations to end before the first report: orphans and probes
-	ended   []string // the resources that those have found to have ended
-	givesUp string   // the resource that StopAll or Yield is stopping or demoting
-	lost    bool     // records of an earlier daemon are gone: more may be active than is known here
+	opening int  // operations to end before the first report: orphans and probes
+	lost    bool // records of an earlier daemon are gone: more may be active than is known here
 
 	committed *cluster.ResourceHistory // first of the committed histories that ours were last taken from
 
@@ -222,9 +220,6 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 		return
 	}
 	delete(x.inflight, result.ID)
-	if run.kind == giving {
-		x.givesUp = ""
-	}
 	r := run.resource
 	r.running = slices.DeleteFunc(r.running, func(o *running) bool { return o == run })
 	x.noteCheck(now, run, result)
@@ -234,9 +229,6 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 	switch run.kind {
 	case orphaned, probing:
 		x.opening--
-		if r.role == stopped || run.op.Action == "stop" || run.op.Action == "demote" {
-			x.ended = append(x.ended, cluster.ConfiguredID(r.name))
-		}
 		x.reportFound(now, run, result)
 	case repeating:
 		x.repeated(now, run, result)
@@ -350,9 +342,6 @@ func (x *Executor) run(now event.Time, r *resource, run *running) {
 	run.op.ID = fmt.Sprintf("%d.%d", x.self.Counter, x.nextID)
 	run.op.Order = run.order
 	run.resource = r
-	if run.kind == giving {
-		x.givesUp = cluster.ConfiguredID(r.name)
-	}
 	x.inflight[run.op.ID] = run
 	r.running = append(r.running, run)
 	run.idle = r.role == stopped && !x.lost

@@ -178,21 +178,32 @@ func (x *Executor) History() []cluster.ResourceHistory {
 // Knows tells whether it is known what an earlier daemon of this boot left behind.
 func (x *Executor) Knows() bool { return x.begun && x.opening == 0 }
 
-// GivesUp tells whether a stop or demotion is under way that this node has begun by itself.
-func (x *Executor) GivesUp() bool { return x.givesUp != "" }
-
-// Unreported returns the resources that this node no longer runs as the log says, though it cannot
-// report that yet. Either they have ended with the former daemon, and another operation holds up the
-// first report; or quorum has returned during a stop or demotion that was begun for lack of it.
-func (x *Executor) Unreported() []string {
-	switch {
-	case !x.Knows():
-		return slices.Clip(x.ended)
-	case x.stopping == nil && x.givesUp != "":
-		return []string{x.givesUp}
+// Endings returns what no longer runs here as the log has it: the stops and demotions that are
+// under way or not committed yet, and what was found stopped without an order to look.
+func (x *Executor) Endings() (endings []event.Ending) {
+	add := func(op *event.Operation, after int) {
+		endings = append(endings, event.Ending{
+			Node: x.self.Node, Counter: x.self.Counter, After: after, Name: op.Name, Action: op.Action, Ordered: op.Order != 0 && ends(op),
+		})
 	}
-	return nil
+	for i := range x.results {
+		r := &x.results[i]
+		died := r.Number == 0 && r.Operation.Action == "monitor" && r.Result.Status == cluster.StatusDone && r.Result.Code == cluster.CodeNotRunning
+		if died || ends(&r.Operation) && r.Result.Status != cluster.StatusCancelled {
+			add(&r.Operation, r.Entry.CallID-1)
+		}
+	}
+	for _, r := range x.resources {
+		for _, run := range r.running {
+			if ends(&run.op) {
+				add(&run.op, x.lastCall)
+			}
+		}
+	}
+	return endings
 }
+
+func ends(op *event.Operation) bool { return op.Action == "stop" || op.Action == "demote" }
 
 // Active lists what is, or may be, active on this node.
 func (x *Executor) Active() []cluster.Running {

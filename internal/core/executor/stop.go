@@ -89,20 +89,25 @@ func (s *stopping) last(r *resource) string {
 	return s.action
 }
 
+// GivesUp tells whether a stop or demotion is under way that this node has begun by itself.
+func (x *Executor) GivesUp() bool {
+	for _, run := range x.inflight {
+		if run.kind == giving {
+			return true
+		}
+	}
+	return false
+}
+
 // stopNext gives up the resource that was started last, once the one before is done.
 // One that cannot be stopped does not keep the others from it.
 func (x *Executor) stopNext(now event.Time) {
 	s := x.stopping
-	if s == nil {
+	if s == nil || x.GivesUp() {
 		return
 	}
 	var next *resource
 	for _, r := range x.resources {
-		for _, run := range r.running {
-			if run.kind == giving {
-				return
-			}
-		}
 		if r.last.Agent.Type == "" && r.last.Resource == "" || s.failed[r.name] {
 			continue
 		}

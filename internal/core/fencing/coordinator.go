@@ -325,6 +325,16 @@ func (f *Coordinator) Calls(device string) (n int) {
 	return n
 }
 
+// Failing returns the devices that have failed in the open fencings so far.
+func (f *Coordinator) Failing() (calls []event.FailedCall) {
+	for _, j := range f.jobs {
+		for _, d := range j.failed {
+			calls = append(calls, event.FailedCall{Node: j.target.Node, Device: d.Device})
+		}
+	}
+	return calls
+}
+
 // HasEnded tells whether a fencing has its result.
 func (f *Coordinator) HasEnded(id uint64) bool {
 	j := f.job(id)

@@ -23,7 +23,6 @@ const (
 	yieldedBit = 1 << iota
 	diskFailedBit
 	watchfulBit
-	unreportedBit
 )
 
 // appendPacket appends the encoded form of p and m. Numbers are varints and texts
@@ -66,7 +65,7 @@ func appendPacket(b []byte, p *heartbeat.Packet, m mtuProbe) ([]byte, error) {
 		b = binary.AppendUvarint(appendText(b, a.Lineage), a.Branch)
 	}
 	b = binary.AppendUvarint(b, flag(p.Parted))
-	flags := flag(p.Yielded)*yieldedBit | flag(p.DiskFailed)*diskFailedBit | flag(p.Watchful)*watchfulBit | flag(p.Unreported)*unreportedBit
+	flags := flag(p.Yielded)*yieldedBit | flag(p.DiskFailed)*diskFailedBit | flag(p.Watchful)*watchfulBit
 	if p.Hears > 0 || p.Answer || len(p.Sought) > 0 || flags != 0 || m.size > 0 {
 		for _, n := range []uint64{uint64(p.Hears), flag(p.Answer), uint64(len(p.Sought))} {
 			b = binary.AppendUvarint(b, n)
@@ -158,7 +157,6 @@ func decodePacket(b []byte) (p heartbeat.Packet, m mtuProbe, err error) {
 	if len(r.b) > 0 {
 		flags := r.number()
 		p.Yielded, p.DiskFailed, p.Watchful = flags&yieldedBit != 0, flags&diskFailedBit != 0, flags&watchfulBit != 0
-		p.Unreported = flags&unreportedBit != 0
 	}
 	if len(r.b) > 0 {
 		m = mtuProbe{size: int(min(r.number(), maxProbe)), number: r.number(), padded: r.number() == 1}

@@ -55,8 +55,6 @@ type Host struct {
 	noGateway int               // how many faults keep it from the gateway
 	cancels   map[callID]func() // end the calls of its daemon
 	filtered  int               // how many faults drop its heartbeats
-
-	announced time.Duration // when its daemon was last told to restart; 0: never
 }
 
 // daemon is a running core with what surrounds it.
@@ -347,9 +345,6 @@ func (h *Host) received(from string, m event.Message) {
 func (h *Host) daemonStep(ev event.Event) {
 	if h.daemon == nil {
 		return
-	}
-	if stop, is := ev.(event.Stopping); is && stop.Restart {
-		h.announced = h.w.now
 	}
 	if r, is := ev.(event.MessageReceived); is && r.Message.Fenced != nil {
 		if from := h.w.byName[r.Peer]; from != nil && from.helped.fencing == r.Message.Fenced.Call.ID {

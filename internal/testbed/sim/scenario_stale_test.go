@@ -101,7 +101,7 @@ func prerequisiteIsStillEnding(t *testing.T, primaryLeads, sameLeader bool) {
 		second()
 		s.pass(10)
 		for _, h := range s.hosts {
-			v := status.Of(h.daemon.state, h.daemon.local, h.clocks().Wall)
+			v := h.view()
 			if status.RunsOn(v.Resource("database"), s.host(primary).name, "promoted") {
 				s.t.Errorf("%v: %s shows the primary as working", s, h.name)
 			}
@@ -204,7 +204,7 @@ func TestBetweenTheHalvesOfAMigration(t *testing.T) {
 		s.await(20, "the second half begins", func() bool { return target.running("migrate_from") != nil })
 		s.pass(1)
 		s.checkStatus()
-		v := status.Of(target.daemon.state, target.daemon.local, target.clocks().Wall)
+		v := target.view()
 		if on := v.Services[0].On; !slices.Equal(on, []string{target.name}) {
 			s.t.Errorf("%v: the service is on %v", s, on)
 		}
@@ -213,7 +213,7 @@ func TestBetweenTheHalvesOfAMigration(t *testing.T) {
 		}
 		s.release(target, "migrate_from")
 		s.pass(1)
-		if r := status.Of(target.daemon.state, target.daemon.local, target.clocks().Wall).Resource("r1"); r.Starting != nil {
+		if r := target.view().Resource("r1"); r.Starting != nil {
 			s.t.Errorf("%v: it does not count as arrived: %+v", s, r)
 		}
 	})
@@ -234,7 +234,7 @@ func TestOneOfTwoIsRestoredFromBeforeAFork(t *testing.T) {
 		s.boot(1)
 		s.pass(15)
 		h := s.host(1)
-		problems := health.Of(status.Of(h.daemon.state, h.daemon.local, h.clocks().Wall), nil).Problems
+		problems := health.Of(h.view(), nil).Problems
 		if !slices.ContainsFunc(problems, func(w client.Warning) bool { return strings.Contains(w.Hint, "n2 has the newer state") }) {
 			s.t.Errorf("%v: n1 advises %+v", s, problems)
 		}
@@ -253,12 +253,12 @@ func TestAMissedRestartIsNotOnline(t *testing.T) {
 		asked := s.host(s.next(restarts))
 		s.cut(restarts, asked.index+1, 1)
 		state := func() string {
-			return status.Of(asked.daemon.state, asked.daemon.local, asked.clocks().Wall).Member(s.host(restarts).name).State
+			return asked.view().Member(s.host(restarts).name).State
 		}
 		s.never(15, "a node that the leader hears is not online", func() bool { return state() != "online" })
 		s.host(restarts).stopped = true // no successor starts
 		s.host(restarts).daemonStep(event.Stopping{Restart: true})
-		s.await(5, "it is pending", func() bool { return state() == "pending" })
+		s.await(8, "it is pending", func() bool { return state() == "pending" })
 		s.host(restarts).stopped = false
 		s.host(restarts).start()
 		s.cut(restarts, asked.index+1, -1)

@@ -98,10 +98,7 @@ func (w *World) checkStatus() {
 		if !h.answers() {
 			continue
 		}
-		v := status.Of(h.daemon.state, h.daemon.local, h.clocks().Wall)
-		if w.awaitsRestart(v) {
-			continue
-		}
+		v := h.view()
 		if w.count("status checked"); !v.Quorate {
 			w.count("status checked without quorum")
 		}
@@ -111,18 +108,8 @@ func (w *World) checkStatus() {
 	}
 }
 
-// restartTime is how long after its announcement a daemon's restart may be awaited: the core's
-// grace, and then the time to notice the loss.
-const restartTime = 45 * time.Second
-
-// awaitsRestart reports whether the cluster still waits for a daemon that has announced a restart,
-// and the answering satellite, which does not watch it, shows it as online.
-func (w *World) awaitsRestart(v *status.View) bool {
-	return v.Quorate && slices.ContainsFunc(v.Nodes, func(n client.Node) bool {
-		h := w.byName[n.Name]
-		return n.State == "online" && h.daemon == nil && n.Unwatched && h.announced > 0 && w.now-h.announced < restartTime
-	})
-}
+// view returns the status of a host that answers.
+func (h *Host) view() *status.View { return status.Of(h.daemon.state, h.daemon.local, h.clocks().Wall) }
 
 func (w *World) falseNodes(v *status.View) (wrong []string) {
 	for _, n := range v.Nodes {
@@ -193,6 +180,10 @@ func (w *World) falseResources(v *status.View) (wrong []string) {
 			case p.On[i].Unknown:
 				if v.Quorate && n.State == "online" {
 					wrong = append(wrong, fmt.Sprintf("%s is unknown on %s, which is online", p.ID, h.name))
+				}
+			case p.On[i].Stopping:
+				if h.running("stop") == nil && h.running("demote") == nil {
+					wrong = append(wrong, fmt.Sprintf("%s is stopping on %s, but no agent does that", p.ID, h.name))
 				}
 			case p.On[i].Failed != "": // it may or may not run
 			case !runs || promoted != (p.On[i].Role == "promoted"):

@@ -43,6 +43,7 @@ export interface Instance {
   node: string;
   unknown?: boolean;
   failed?: string;
+  stopping?: boolean;
 }
 
 export interface ServiceStatus {

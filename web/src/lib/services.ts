@@ -27,7 +27,8 @@ export interface ServiceView extends Omit<Resource, 'on'> {
 function healthOf({ state, level }: ServiceStatus) {
   const health = state === 'up' && level ? (level === 'ok' ? 'healthy' : level) : state;
   if (state === 'unknown' || level === 'unknown') return { health, mark: 'unknown' };
-  if (level === 'ok') return { health, mark: { stopped: 'off', degraded: 'warn', down: 'bad' }[state] ?? 'ok' };
+  if (level === 'ok')
+    return { health, mark: { stopped: 'off', stopping: 'busy', degraded: 'warn', down: 'bad' }[state] ?? 'ok' };
   return { health, mark: level ? levelMark[level] : 'dot' };
 }
 
@@ -42,6 +43,7 @@ function placeOn(node: string, service: ServiceStatus, primitives: Resource[]): 
   if (service.on?.includes(node)) return 'ok';
   if (service.maybe_on?.includes(node) || here.some((i) => i.unknown)) return 'unknown';
   if (here.some((i) => i.failed)) return 'bad';
+  if (here.some((i) => i.stopping)) return 'stopping';
   if (service.replicas?.includes(node)) return 'copy';
   if (primitives.some((p) => p.starting_on?.includes(node))) return 'busy';
   if (here.length) return 'off';

@@ -10,6 +10,7 @@ export function nodeState(node) {
   if (node.state === 'unclean') return { mark: 'bad', text: node.suspect ? 'suspect' : 'lost' };
   if (node.state === 'offline') return { mark: 'off', text: node.detached ? 'detached' : 'offline' };
   if (node.state === 'pending') return { mark: 'busy', text: node.restarting ? 'daemon restarting' : 'joining' };
+  if (node.leaving) return { mark: 'busy', text: 'shutting down' };
   if (node.maintenance) return { mark: 'warn', text: 'maintenance' };
   if (node.standby) return { mark: 'off', text: 'standby' };
   return { mark: 'ok', text: node.witness ? 'witness' : node.leader ? 'leader' : 'online' };
@@ -18,6 +19,7 @@ export function nodeState(node) {
 export const placeWords = {
   copy: 'replica',
   busy: 'starting',
+  stopping: 'stopping',
   off: 'partly running',
   bad: 'failed',
   unknown: 'may still run',

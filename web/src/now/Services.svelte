@@ -12,6 +12,7 @@
   const otherPlaces = {
     copy: 'replica on',
     busy: 'starting on',
+    stopping: 'stopping on',
     off: 'partly on',
     bad: 'failed on',
     unknown: 'may run on',

@@ -44,7 +44,8 @@
     color: var(--bad);
     stroke-dasharray: 2.5 2;
   }
-  .busy {
+  .busy,
+  .stopping {
     color: var(--accent);
     stroke-dasharray: 22 10;
   }

@@ -1,0 +1,60 @@
+package status
+
+import (
+	"slices"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// currentEndings returns the endings that the state does not have yet, by instance and node. The
+// local view may be older than the state, and what it has of other nodes is older still.
+func (v *View) currentEndings() map[place]event.Ending {
+	endings := map[place]event.Ending{}
+	for _, e := range slices.Backward(v.Local.Endings) { // the first says why the others followed
+		if m := v.State.Member(e.Node); m != nil && !v.overtaken(e, m) {
+			endings[place{e.Name, e.Node}] = e
+		}
+	}
+	return endings
+}
+
+func (v *View) overtaken(e event.Ending, m *cluster.Member) bool {
+	// Call IDs count within one incarnation, and a history is that of the last one that has reported.
+	if own := m.Name == v.Node && v.Local.Own != nil; !own && (!m.Reported || m.Incarnation.Counter != e.Counter) {
+		return m.Reported && m.Incarnation.Counter > e.Counter
+	}
+	h := m.HistoryOf(e.Name)
+	return h != nil && h.Newest() != nil && h.Newest().CallID > e.After
+}
+
+// noteEnding corrects an instance that the state has as running.
+func (v *View) noteEnding(i *client.Instance, name string) {
+	switch e, ends := v.endings[place{name, i.Node}]; {
+	case !ends || i.Unknown:
+	case e.Action == "monitor":
+		i.Failed = e.Action
+	default:
+		i.Stopping = true
+	}
+}
+
+// endingPrimitives returns the places of the endings by configured ID.
+func (v *View) endingPrimitives() map[place]bool {
+	primitives := map[place]bool{}
+	for at := range v.endings {
+		primitives[place{cluster.ConfiguredID(at.resource), at.node}] = true
+	}
+	return primitives
+}
+
+// OrderedToStop returns the primitives that a plan is stopping or demoting somewhere.
+func (v *View) OrderedToStop() (primitives []string) {
+	for _, e := range v.endings {
+		if e.Ordered {
+			primitives = append(primitives, cluster.ConfiguredID(e.Name))
+		}
+	}
+	return primitives
+}

@@ -1,0 +1,109 @@
+package sim
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/core/event"
+	"linuxha/internal/health"
+	"linuxha/internal/status"
+)
+
+// allShow reports whether something holds in the status of every daemon with quorum.
+func (s *stage) allShow(holds func(*status.View) bool) bool {
+	return !slices.ContainsFunc(s.hosts, func(h *Host) bool { return h.answers() && h.daemon.local.Quorate && !holds(h.view()) })
+}
+
+// TestASlowStopIsShownEverywhere: on satellites too, across a change of leader, and also when the
+// service is wanted again before it has stopped.
+func TestASlowStopIsShownEverywhere(t *testing.T) {
+	world := large(2)
+	world.Resources, world.Group = 1, 0
+	play(t, world, func(s *stage) {
+		voters, satellites := s.seats()
+		owner := s.host(satellites[0])
+		s.wish(voters[0], moveTo(owner.name))
+		s.await(20, "it has moved", func() bool { return s.owns(satellites[0]) })
+		s.pass(2)
+		s.holdNext("stop", owner)
+		config := s.shape.config()
+		r := config.FindResource("r1")
+		r.Meta = append(r.Meta, attributes("role", "target-role", "Stopped")...)
+		s.wish(voters[0], apply(config))
+		s.await(5, "the stop begins", func() bool { return owner.running("stop") != nil })
+		s.await(0.2, "its node says no to load balancers", func() bool { return !status.RunsOn(owner.view().Resource("r1"), owner.name, "") })
+		shown := func(state client.ServiceState, level client.Level) func() bool {
+			return func() bool {
+				return s.allShow(func(v *status.View) bool {
+					return v.Resource("r1").State == "stopping" && v.Service("r1").State == state && health.Of(v, nil).Status().Services[0].Level == level
+				})
+			}
+		}
+		s.await(2, "all show it as stopping", shown(client.ServiceStopping, client.LevelOK))
+		s.wish(voters[0], apply(s.shape.config()))
+		down := shown(client.ServiceDown, client.LevelDegraded)
+		s.await(1, "all show it as down, as planned", down)
+		s.wish(voters[0], event.Request{Transfer: &s.host(voters[1]).name})
+		s.never(3, "one of them forgets that", func() bool { return !down() })
+
+		s.release(owner, "stop")
+		s.await(10, "it runs again", func() bool {
+			return s.allShow(func(v *status.View) bool { return v.Resource("r1").State == "started" })
+		})
+		s.never(2, "an old bulletin counts", func() bool {
+			return !s.allShow(func(v *status.View) bool { return v.Resource("r1").State == "started" })
+		})
+	})
+}
+
+// TestASatelliteLearnsOfAnOverdueRestart, though it exchanges no heartbeats with that node.
+func TestASatelliteLearnsOfAnOverdueRestart(t *testing.T) {
+	play(t, large(2), func(s *stage) {
+		_, satellites := s.seats()
+		restarts, asked := s.host(satellites[0]), s.host(satellites[1])
+		restarts.stopped = true // no successor starts
+		restarts.daemonStep(event.Stopping{Restart: true})
+		is := func(state string) func() bool {
+			return func() bool { return asked.view().Member(restarts.name).State == state }
+		}
+		s.never(4, "a usual restart alarms", is("pending"))
+		s.await(4, "it is pending", is("pending"))
+		restarts.stopped = false
+		restarts.start()
+		s.await(3, "it is online", is("online"))
+	})
+}
+
+// TestADeviceIsDoubtfulFromItsFirstFailure: other callers are still to be tried, and the fencing is open.
+func TestADeviceIsDoubtfulFromItsFirstFailure(t *testing.T) {
+	world := oneService(3)
+	world.FenceTime = 5 * time.Second
+	play(t, world, func(s *stage) {
+		victim := s.ownerFollows()
+		s.devices[0].fails = s.now + time.Hour
+		s.crash(victim)
+		s.await(20, "all doubt the device", func() bool {
+			return s.allShow(func(v *status.View) bool { return v.Devices[0].State == "doubtful" && len(v.Fencings) == 1 })
+		})
+		s.devices[0].fails = 0
+		s.await(60, "it has worked", func() bool {
+			return s.member(victim).Off() && s.allShow(func(v *status.View) bool { return v.Devices[0].State == "works" })
+		})
+	})
+}
+
+// TestAReloadDoesNotHideALackOfQuorum for longer than it takes to notice a silent peer.
+func TestAReloadDoesNotHideALackOfQuorum(t *testing.T) {
+	play(t, noFencing(oneService(3)), func(s *stage) {
+		s.crash(2, 3)
+		s.pass(10)
+		h := s.host(1)
+		life := h.life
+		h.daemonStep(event.Stopping{Restart: true})
+		s.await(10, "the next daemon runs", func() bool { return h.life != life && h.answers() })
+		s.await(1.7, "it reports an outage", func() bool { return health.Of(h.view(), nil).Level == client.LevelFailing })
+		s.boot(2, 3)
+	})
+}
