@@ -162,6 +162,32 @@ func TestADeathIsSeenBeforeTheFirstMonitor(t *testing.T) {
 	})
 }
 
+// TestNothingStartsOnWhatDiedWithoutQuorum: the first member of a group has no monitor yet, and
+// only its node knows that it has died.
+func TestNothingStartsOnWhatDiedWithoutQuorum(t *testing.T) {
+	world := noFencing(shape(2))
+	world.Resources = 0
+	play(t, world, func(s *stage) {
+		h := s.host(s.next(s.runs("g1")))
+		s.holdNext("start", h)
+		s.wish(1, event.Request{Commands: []cluster.Command{{Move: &cluster.Move{Resource: "g", Node: h.name}}}})
+		s.await(10, "the start begins", func() bool { return h.running("start") != nil })
+		s.cut(1, 2, 1)
+		s.pass(3)
+		s.release(h, "start")
+		s.pass(3)
+		h.agents.dieSilently("g1")
+		s.pass(30)
+		s.onOperation = func(_ *Host, op *event.Operation) {
+			if op.Action == "start" && op.Name == "g2" && len(s.truth.Owners("g1")) == 0 {
+				t.Errorf("%v: g2 starts without g1", s)
+			}
+		}
+		s.cut(1, 2, -1)
+		s.await(30, "the group runs", s.served)
+	})
+}
+
 // TestADeathIsSeenAfterARestartWithoutQuorum: the monitors have ended with the former daemon.
 func TestADeathIsSeenAfterARestartWithoutQuorum(t *testing.T) {
 	play(t, noFencing(oneService(2)), func(s *stage) {
