@@ -1,6 +1,8 @@
 package core
 
 import (
+	"slices"
+
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -14,7 +16,18 @@ func (c *Core) issueBulletin() event.Bulletin {
 		}
 	}
 	c.board.Note(c.self.Node, c.executor.Endings())
-	return c.board.Issue(c.state.Members, silent, c.fences.Failing())
+	return c.board.Issue(c.state.Members, silent, c.failedCalls())
+}
+
+// failedCalls returns the failures in the open fencings, those that a former leader saw included.
+func (c *Core) failedCalls() []event.FailedCall {
+	calls := c.fences.Failing()
+	for _, call := range c.board.Current().Failing {
+		if f := c.state.OpenFencing(call.Node); f != nil && c.fencingOlder(f) && !slices.Contains(calls, call) {
+			calls = append(calls, call)
+		}
+	}
+	return calls
 }
 
 // isMissing tells whether a member that the log holds for up is silent, and not just for a usual restart.

@@ -247,6 +247,9 @@ func (c *Core) fenceWish(f transition.Fence) {
 	if c.tooMany(f.Node) {
 		return
 	}
+	if m.State == cluster.NodeLost {
+		f.Reason = m.Reason // the scheduler knows only that it is gone
+	}
 	c.want("fence/"+f.Node, cluster.Command{Fence: &cluster.FenceBegin{
 		Target: m.Incarnation, Action: f.Action, Reason: f.Reason, Caller: c.self.Node, For: c.blamedOn(f.Node),
 	}})

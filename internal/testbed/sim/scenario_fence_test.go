@@ -225,6 +225,30 @@ func TestAnInheritedFencingKeepsTheQuorum(t *testing.T) {
 	})
 }
 
+// TestAnInheritedFencingLetsAVoterYield: the same with a target that returns in its old boot, after
+// the former leader has switched off one of its two power supplies.
+func TestAnInheritedFencingLetsAVoterYield(t *testing.T) {
+	world := oneService(3)
+	world.Supplies, world.FenceTime = true, seconds(2)
+	play(t, world, func(s *stage) {
+		victim := s.host(s.ownerFollows())
+		former := s.leader()
+		s.isolate(victim.index + 1)
+		s.await(30, "the first device is called", func() bool { return len(s.host(former).calls) > 0 })
+		s.isolate(former)
+		s.await(30, "a supply is off", func() bool { return victim.supplies[0] != victim.supplies[1] })
+		s.agent = append(s.agent, agentTrouble{host: victim.index, action: "stop", fault: agentSlow, until: s.now + seconds(10)})
+		s.crash(former)
+		s.heal(victim.index + 1)
+		s.never(60, "it is reset", func() bool { return !victim.power })
+		warned := slices.ContainsFunc(s.agreedState().Events, func(e cluster.Event) bool { return e.Kind == "alarm" && e.Node == victim.name })
+		if !warned || !s.served() {
+			t.Errorf("%v: there is an alarm: %t; the service runs: %t", s, warned, s.served())
+		}
+		s.heal(former)
+	})
+}
+
 // TestALeaderThatAwaitsItsFencingFencesOthers: no voter can take over from it, and the device takes
 // one call at a time.
 func TestALeaderThatAwaitsItsFencingFencesOthers(t *testing.T) {
@@ -242,5 +266,27 @@ func TestALeaderThatAwaitsItsFencingFencesOthers(t *testing.T) {
 		s.pass(1)
 		s.crash(2)
 		s.await(25, "n2 is fenced", func() bool { return s.host(1).daemon.state.Member("n2").Off() })
+	})
+}
+
+// TestARetriedFencingKeepsItsReason, also when a plan begins it after a change of the configuration.
+func TestARetriedFencingKeepsItsReason(t *testing.T) {
+	play(t, oneService(3), func(s *stage) {
+		victim := s.ownerFollows()
+		s.devices[0].fails = s.now + time.Hour
+		s.crash(victim)
+		open := func() bool { return s.agreedState().OpenFencing(s.host(victim).name) != nil }
+		for range 3 {
+			s.await(30, "a fencing begins", open)
+			s.await(60, "it fails", func() bool { return !open() })
+			s.pass(0.5)
+			s.apply("")
+		}
+		s.pass(5)
+		for _, f := range s.agreedState().Fencings {
+			if f.Reason != s.agreedState().Fencings[0].Reason {
+				t.Errorf("%v: fencing %d has the reason %q", s, f.ID, f.Reason)
+			}
+		}
 	})
 }

@@ -1,0 +1,120 @@
+package core
+
+import (
+	"fmt"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/heartbeat"
+)
+
+// The open fencings for which no device is called, and how they end.
+
+// spares tells whether no device is called for f. While another history of this cluster is
+// heard, people decide first, and may fence for that. And the power supply of a node that is up
+// again is not switched on: somebody may be switching its supplies off, one after the other.
+func (c *Core) spares(f *cluster.Fencing) bool {
+	return c.frozen() && f.Requested == "" || c.superseded(f) || f.Device != "" && c.pointless(f) || c.costsQuorum(f)
+}
+
+// costsQuorum tells whether a call for f would take away this leader, or a voter that is back and
+// that its majority needs. The leader hands over when it can. The voter's fencing ends without a
+// call, as soon as none of a former leader can be under way.
+func (c *Core) costsQuorum(f *cluster.Fencing) bool {
+	m := c.state.Member(f.Target.Node)
+	if f.Action == cluster.FenceOn || m == nil {
+		return false
+	}
+	if m.Name == c.self.Node {
+		return true
+	}
+	// A node learns of an inherited fencing from this leader's log, and needs time to yield.
+	v := c.peer(m.Name)
+	yields := c.returns(m, v) || v.Reachable && c.state.MayBeReadmitted(m) && c.mayBeCalled(f)
+	back := hasRebooted(m, v) || yields && !c.fences.Halfway(f.ID)
+	return back && c.raft.IsVoter(m.RaftID) && !c.raft.HasQuorum(func(id uint64) bool {
+		node := c.nodeOf(id)
+		return id == c.identity.RaftID || c.peer(node).Reachable && c.state.OpenFencing(node) == nil
+	})
+}
+
+// hasRebooted tells whether a member is reachable in a later boot than the log has.
+func hasRebooted(m *cluster.Member, v heartbeat.View) bool {
+	return v.Reachable && v.Packet.Counter > m.Incarnation.Counter && v.Packet.Boot != m.Incarnation.Boot
+}
+
+// pointless tells whether f would switch on or unfence a node that is not to be: one that is
+// in another state by now, or is to be fenced.
+func (c *Core) pointless(f *cluster.Fencing) bool {
+	if f.Action != cluster.FenceOn {
+		return false
+	}
+	fitting := cluster.NodeOnline
+	if f.Device != "" {
+		fitting = cluster.NodeFenced
+	}
+	m := c.state.Member(f.Target.Node)
+	return m == nil || !m.Incarnation.Same(f.Target) || m.State != fitting || c.state.OpenFencing(m.Name) != nil
+}
+
+// superseded tells whether f would unfence an earlier incarnation of a node that is up. The new one
+// needs a call of its own, so this one would only delay it.
+func (c *Core) superseded(f *cluster.Fencing) bool {
+	m := c.state.Member(f.Target.Node)
+	if f.Action != cluster.FenceOn || f.Device != "" || m == nil || m.State != cluster.NodeOnline && m.State != cluster.NodeJoining {
+		return false
+	}
+	return c.pointless(f) || c.newestOf(m).Counter > f.Target.Counter || m.Name == c.self.Node && c.self != f.Target
+}
+
+// endPointless ends those. A call under way is waited for. While that of a former leader may be,
+// a superseded unfencing is replaced in one entry, so that one stays open for a cut to wait for.
+func (c *Core) endPointless() {
+	for i := range c.state.Fencings {
+		f := &c.state.Fencings[i]
+		if !f.Open() || !c.pointless(f) {
+			continue
+		}
+		end := cluster.Command{FenceDone: &cluster.FenceEnd{
+			ID: f.ID, Target: f.Target, Result: cluster.FencingFailed, Error: "the node is in another state now",
+		}}
+		switch busy, _ := c.fences.Busy(f.ID); {
+		case busy:
+		case !c.mayBeCalled(f):
+			c.want(fencedKey(f.ID), end)
+		case c.superseded(f):
+			// With nothing proposed before it, the new one cannot be refused.
+			last, _ := c.raft.Last()
+			if m := c.state.Member(f.Target.Node); m.State == cluster.NodeOnline && c.raft.Applied() == last && len(c.lead.batch) == 0 {
+				end.FenceDone.Result, end.FenceDone.Error = cluster.FencingAbandoned, "replaced by the unfencing of the new incarnation"
+				c.want(fencedKey(f.ID), end, cluster.Command{Fence: &cluster.FenceBegin{
+					Target: m.Incarnation, Action: f.Action, Reason: f.Reason, Caller: c.self.Node,
+				}})
+			}
+		}
+	}
+}
+
+// endNeedless ends a fencing whose target has rebooted, or has returned. A call that may still
+// be under way is waited for first, so that it cannot hit the node once that is admitted
+// (SAFETY.md 3). A fencing that has its result ends with that.
+func (c *Core) endNeedless(f *cluster.Fencing, why string) {
+	busy, ever := c.fences.Busy(f.ID)
+	if busy || c.fences.HasEnded(f.ID) || !c.settled() {
+		return
+	}
+	result := cluster.FencingAbandoned
+	if ever || f.Caller != c.self.Node || c.fencingOlder(f) {
+		result = cluster.FencingFailed
+	}
+	if !ever && result == cluster.FencingFailed && c.mayBeCalled(f) {
+		return
+	}
+	if !ever && result == cluster.FencingFailed && c.steps(f) > 1 {
+		c.alarm(fencedKey(f.ID), f.Target.Node, fmt.Sprintf(
+			"a former leader began to fence %s with several devices, and may have left one of them off: check its power supplies", f.Target.Node))
+	}
+	outcome := c.fences.Outcome(f.ID, why)
+	c.want(fencedKey(f.ID), cluster.Command{FenceDone: &cluster.FenceEnd{
+		ID: f.ID, Target: f.Target, Result: result, Error: outcome.Error, Failed: c.storable(outcome.Failed),
+	}})
+}
