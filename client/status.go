@@ -89,7 +89,7 @@ type Resource struct {
 	ID    string `json:"id"`
 	Kind  string `json:"kind"`
 	Agent string `json:"agent,omitempty"`
-	// State is stopped, starting, started, unpromoted, promoted, stopping; failed, blocked (it could not be
+	// State is stopped, starting, started, unpromoted, promoted, demoting, stopping; failed, blocked (it could not be
 	// stopped), unknown (it may run on an unclean node, or the node that answers has no quorum);
 	// partial: not the same everywhere.
 	State       string     `json:"state"`

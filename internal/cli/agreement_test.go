@@ -124,6 +124,11 @@ var situations = []situation{
 		grade: warning, problems: "partly-stopped", alerts: "partly-stopped", site: "degraded", primary: true},
 	{name: "a plan is stopping a member", cause: func(w *world) { w.stopping("c", true) },
 		grade: warning, problems: "service-down", site: "degraded", primary: true, unready: true},
+	{name: "a plan is stopping a member, and a spare is in maintenance", cause: func(w *world) {
+		w.add(`node "gamma" { maintenance = true }`)
+		w.stopping("c", true)
+	},
+		grade: warning, problems: "node-maintenance service-down", site: "degraded", primary: true, unready: true},
 	{name: "a node is stopping a member by itself", cause: func(w *world) { w.stopping("c", false) },
 		grade: outage, problems: "service-down", alerts: "service-down", site: "failing", primary: true, unready: true},
 	{name: "a monitor has just failed", cause: func(w *world) { w.monitor("b", cluster.CodeOK, 1) },

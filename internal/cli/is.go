@@ -179,6 +179,9 @@ func whereabouts(r *client.Resource) string {
 
 // stateAndNodes returns the state of a resource with its nodes, by role if it has a primary.
 func stateAndNodes(r *client.Resource) string {
+	if r.State == "demoting" {
+		return r.State + on(strings.Join(r.PromotedOn(), ", "))
+	}
 	if r.State != "promoted" {
 		return r.State + on(strings.Join(runsOn(r), ", "))
 	}

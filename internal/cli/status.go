@@ -292,7 +292,7 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 		state = st.good(state)
 	case "failed", "partial", "blocked", "unknown":
 		state = st.bad(state)
-	case "stopped", "starting", "stopping":
+	case "stopped", "starting", "stopping", "demoting":
 		state = st.warn(state)
 	}
 	switch {
@@ -315,9 +315,9 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 	for _, i := range r.On {
 		name := i.Node
 		switch promoted := i.Role == "promoted"; {
-		case i.Stopping && promoted:
+		case i.Stopping && promoted && len(r.On) > 1:
 			name += " (demoting)"
-		case i.Stopping && r.State != "stopping":
+		case i.Stopping && !promoted && r.State != "stopping":
 			name += " (stopping)"
 		case promoted && len(r.On) > 1:
 			name += " (promoted)"

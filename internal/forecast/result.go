@@ -98,6 +98,8 @@ func convert(s *cluster.State, services []client.ServiceStatus) []readiness.Serv
 			}
 		}
 		switch {
+		case x.State == client.ServiceStopping:
+			y.State = readiness.Stopping
 		case !x.Wanted && len(y.On) == 0:
 			y.State = readiness.Stopped
 		case x.Unmanaged:

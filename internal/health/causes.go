@@ -17,14 +17,15 @@ type causes struct {
 	lost         *cluster.Member // one that is not fenced yet, or nil
 
 	// By service.
-	held, starting, stopping map[string]string // the node
-	failed                   map[string]*client.Failure
-	explained                map[string]*headline
-	underWay                 map[string]bool // nil until planned needs it
+	held, starting map[string]string // the node
+	stopping       map[string]*client.Instance
+	failed         map[string]*client.Failure
+	explained      map[string]*headline
+	underWay       map[string]bool // nil until planned needs it
 }
 
 func (f *facts) causes() *causes {
-	c := &causes{facts: f, held: map[string]string{}, starting: map[string]string{}, stopping: map[string]string{}, failed: map[string]*client.Failure{}, explained: map[string]*headline{}}
+	c := &causes{facts: f, held: map[string]string{}, starting: map[string]string{}, stopping: map[string]*client.Instance{}, failed: map[string]*client.Failure{}, explained: map[string]*headline{}}
 	if missing := f.places().missing; missing != nil {
 		c.missingNodes = ", while " + strings.Join(missing, ", ")
 	}
@@ -42,7 +43,7 @@ func (f *facts) causes() *causes {
 	}
 	for _, p := range f.Primitives {
 		if i := slices.IndexFunc(p.On, func(i client.Instance) bool { return i.Stopping }); i >= 0 {
-			c.stopping[p.Service] = p.On[i].Node
+			c.stopping[p.Service] = &p.On[i]
 		}
 	}
 	for i, x := range slices.Backward(f.Failures) { // the newest stays
@@ -63,7 +64,7 @@ func (c *causes) of(service string) *headline {
 func (c *causes) explain(service string) *headline {
 	h := &headline{one: "is", many: "are", after: " down."}
 	record := c.State.Chronicle.Service(c.State.Agreed().ServiceOf(service))
-	switch failed := c.failed[service]; {
+	switch failed, stopping := c.failed[service], c.stopping[service]; {
 	case c.held[service] != "":
 		c.awaitsFencing(h, c.State.Member(c.held[service]))
 	case c.starting[service] != "" && c.lost != nil: // the state does not show whether the start has been issued
@@ -78,8 +79,10 @@ func (c *causes) explain(service string) *headline {
 		}
 	case c.State.Restarting(service):
 		h.after = " being restarted."
-	case c.stopping[service] != "":
-		h.after, h.detail = " stopping on "+c.stopping[service]+".", record.Now().Why
+	case stopping != nil && stopping.Role == "promoted":
+		h.after, h.detail = " being demoted on "+stopping.Node+".", record.Now().Why
+	case stopping != nil:
+		h.after, h.detail = " stopping on "+stopping.Node+".", record.Now().Why
 	default:
 		h.detail, h.unexplained = record.Now().Why, true
 	}

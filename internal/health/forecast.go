@@ -25,7 +25,11 @@ const (
 func (f *Forecast) allWell() client.Trouble {
 	t, serving := client.Trouble{Code: ready}, 0
 	var longest readiness.Service
+	var stopping []string
 	for _, x := range f.Services {
+		if x.State == readiness.Stopping {
+			stopping = append(stopping, x.ID)
+		}
 		if x.State == readiness.Serving {
 			serving++
 		}
@@ -36,6 +40,8 @@ func (f *Forecast) allWell() client.Trouble {
 	switch {
 	case len(f.Services) == 0:
 		t.Text, t.Detail = "No service is configured.", "'ha apply FILE' says what is to run."
+	case stopping != nil:
+		t.Text = subject(stopping, "is", "are") + " stopping, as was asked for."
 	case serving == 0:
 		t.Text = "All services are stopped, as was asked for."
 	case !f.Applies:
@@ -145,6 +151,6 @@ func (r *Report) Readiness(forecast readiness.Report) readiness.Report {
 // instance. Otherwise 'ha ready' exits with 3.
 func Ready(r *readiness.Report) bool {
 	return r.Unknown == "" && !slices.ContainsFunc(r.Services, func(x readiness.Service) bool {
-		return x.Problem != "" || !x.Ready && x.State != readiness.Stopped
+		return x.Problem != "" || !x.Ready && x.State != readiness.Stopped && x.State != readiness.Stopping
 	})
 }

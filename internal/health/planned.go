@@ -32,9 +32,6 @@ func (c *causes) planned(p status.Primitive) bool {
 // that are ordered after one of them.
 func (c *causes) servicesUnderWay() map[string]bool {
 	found := map[string]bool{}
-	if c.mayHoldUp() {
-		return found
-	}
 	var add func(service string)
 	successors := c.successors()
 	add = func(service string) {
@@ -45,11 +42,14 @@ func (c *causes) servicesUnderWay() map[string]bool {
 			}
 		}
 	}
-	for service := range c.starting {
-		add(service)
-	}
 	for _, id := range c.OrderedToStop() {
 		add(c.serviceOf(id))
+	}
+	if c.mayHoldUp() {
+		return found
+	}
+	for service := range c.starting {
+		add(service)
 	}
 	for _, m := range c.Moves {
 		add(c.serviceOf(m.Resource))

@@ -49,6 +49,8 @@ func findServicesDown(f *facts) (out []problem) {
 			x.text = p.ID + " should run and does not" + causes.missingNodes
 		case "starting":
 			x.text = p.ID + causes.startingText(x.severity == warning) + strings.Join(p.Starting, ", ")
+		case "demoting":
+			x.text = p.ID + " is being demoted on " + readiness.List(p.PromotedOn())
 		case "stopping":
 			x.text = p.ID + " is stopping" + onNodes(p.On)
 		case "failed", "blocked", "unknown":

@@ -64,7 +64,7 @@ var table = []kind{
 	// Services.
 	{code: ServiceDown, severity: outage, delay: failover, flags: quietWarning, find: findServicesDown,
 		aliases: aliases{warnings: "not-running", check: "not-running", verdict: Away},
-		meaning: "A resource should run and no instance works, or a promotable clone has no primary. A warning without an alert during a planned start, move or restart. If it has failed, `ha check` reports `resource`.", action: diagnose},
+		meaning: "A resource should run and no instance works, or a promotable clone has no primary. A warning without an alert during a planned start, stop, move or restart. If it has failed, `ha check` reports `resource`.", action: diagnose},
 	{code: "cut-off", severity: outage, foresee: foreseeCutOff,
 		meaning: "A service runs on a node whose link to the clients is down.", action: "Repair the link, or move the service."},
 	{code: singleFailure, severity: warning, foresee: foreseeRisks,

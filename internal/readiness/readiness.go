@@ -28,6 +28,7 @@ const (
 	Serving      = report.Serving
 	Away         = report.Away
 	Stopped      = report.Stopped
+	Stopping     = report.Stopping
 	Unmanaged    = report.Unmanaged
 	Stays        = report.Stays
 	Fewer        = report.Fewer

@@ -40,11 +40,18 @@ func (v *View) noteEnding(i *client.Instance, name string) {
 	}
 }
 
-// endingPrimitives returns the places of the endings by configured ID.
+// endingPrimitives returns where the endings leave no instance of a primitive that works.
 func (v *View) endingPrimitives() map[place]bool {
 	primitives := map[place]bool{}
 	for at := range v.endings {
 		primitives[place{cluster.ConfiguredID(at.resource), at.node}] = true
+	}
+	for _, p := range v.Primitives {
+		for _, i := range p.On {
+			if Works(i) {
+				delete(primitives, place{p.ID, i.Node})
+			}
+		}
 	}
 	return primitives
 }

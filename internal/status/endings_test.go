@@ -29,6 +29,10 @@ func TestWhatIsStoppingDoesNotServe(t *testing.T) {
 	if s := x.view().Service("site"); s.State != client.ServiceStopping {
 		t.Errorf("when it is not wanted: %+v", s)
 	}
+	x.result("a", "log", "stop", 0, 0)
+	if s := x.view().Service("site"); s.State != client.ServiceStopping {
+		t.Errorf("between two members: %+v", s)
+	}
 }
 
 func TestACloneServesWhileAReplicaStopsButNotWhileItsPrimaryIsDemoted(t *testing.T) {
@@ -38,7 +42,7 @@ func TestACloneServesWhileAReplicaStopsButNotWhileItsPrimaryIsDemoted(t *testing
 		t.Errorf("%+v, %+v", v.Resource("db"), v.Service("dbs"))
 	}
 	x.ends("b", "db", "demote")
-	if v := x.view(); RunsOn(v.Resource("db"), "b", "") || v.Service("dbs").State != client.ServiceDown {
+	if v := x.view(); RunsOn(v.Resource("db"), "b", "") || v.Resource("db").State != "demoting" || v.Service("dbs").State != client.ServiceDown {
 		t.Errorf("%+v, %+v", v.Resource("db"), v.Service("dbs"))
 	}
 }
@@ -65,5 +69,19 @@ func TestTheStateOvertakesAnEnding(t *testing.T) {
 		if overtake(x); x.view().Resource("log").State != "started" {
 			t.Errorf("%s: %+v", name, x.view().Resource("log"))
 		}
+	}
+}
+
+func TestAUniqueCloneServesWhileOneOfTwoInstancesOnANodeStops(t *testing.T) {
+	x := newExample(t, exampleConfig+`resource "one" { agent = "ocf:test:x" }
+clone "ones" {
+  resource = "one"
+  meta     = { globally_unique = true, clone_max = 2, clone_node_max = 2 }
+}`)
+	x.result("a", "one:0", "start", 0, 0)
+	x.result("a", "one:1", "start", 0, 0)
+	x.ends("a", "one:1", "stop")
+	if s := x.view().Service("ones"); !slices.Equal(s.On, []string{"a"}) {
+		t.Errorf("%+v", s)
 	}
 }

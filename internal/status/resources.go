@@ -30,8 +30,11 @@ func (p Primitive) Up() bool {
 	return slices.ContainsFunc(p.On, func(i client.Instance) bool { return Works(i) && (!p.WantsPrimary || i.Role == "promoted") })
 }
 
+// stops reports whether an instance is being stopped, or waits for its turn.
 func (p Primitive) stops() bool {
-	return slices.ContainsFunc(p.On, func(i client.Instance) bool { return i.Stopping })
+	return slices.ContainsFunc(p.On, func(i client.Instance) bool {
+		return i.Stopping || Works(i) && p.Stopped && p.Managed && !p.Maintenance
+	})
 }
 
 // Works reports whether an instance is known to serve in its role.
@@ -225,7 +228,7 @@ func (d *resourceReader) stateOf(p *Primitive) string {
 	if c := d.State.Culprit(p.ID); c != nil && c.Blocked != "" {
 		return "blocked"
 	}
-	state, stopping := "", false
+	state, stopping, demoting := "", false, false
 	for _, i := range p.On {
 		one := i.Role
 		switch {
@@ -236,7 +239,7 @@ func (d *resourceReader) stateOf(p *Primitive) string {
 		case i.Failed != "":
 			one = "failed"
 		case i.Stopping:
-			stopping = true
+			stopping, demoting = true, demoting || i.Role == "promoted"
 			continue
 		}
 		troubled := func(s string) bool { return s == "unknown" || s == "failed" || s == "partial" }
@@ -248,6 +251,8 @@ func (d *resourceReader) stateOf(p *Primitive) string {
 		}
 	}
 	switch {
+	case demoting && (state == "" || state == "unpromoted"):
+		return "demoting"
 	case state != "":
 		return state
 	case stopping:

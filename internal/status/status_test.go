@@ -91,7 +91,7 @@ func (x *example) result(node, id, operation string, rc, expected int) {
 		e.IntervalMS = 10000
 	}
 	x.apply(cluster.Command{History: &cluster.HistoryChange{
-		Incarnation: m.Incarnation, Resource: id, Agent: x.state.Config.FindResource(id).Agent, Entry: e, FailCount: e.Failed(), Fatal: operation == "start",
+		Incarnation: m.Incarnation, Resource: id, Agent: x.state.Config.FindResource(cluster.ConfiguredID(id)).Agent, Entry: e, FailCount: e.Failed(), Fatal: operation == "start",
 	}})
 }
 
@@ -342,7 +342,7 @@ func TestADeviceThatHasFailedToFence(t *testing.T) {
 			f := cluster.Fencing{Target: b.Incarnation, Action: cluster.FenceReboot, Result: cluster.FencingFailed, Attempts: 1}
 			for id := range strings.FieldsSeq(tt.failed) {
 				c := &x.state.Config
-				f.Failed = append(f.Failed, cluster.FailedDevice{Device: id, Digest: cluster.FenceDigest(c.FenceParams(c.FindResource(id)))})
+				f.Failed = append(f.Failed, cluster.FailedDevice{Device: id, Digest: cluster.FenceDigest(c.FenceParams(c.FindResource(cluster.ConfiguredID(id))))})
 			}
 			x.state.Fencings = []cluster.Fencing{f}
 			if d := x.view().Devices; d[0].State+" "+d[1].State != tt.want {

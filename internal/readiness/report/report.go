@@ -61,6 +61,7 @@ const (
 	Serving   State = "serving"
 	Away      State = "away"      // it should serve, and does not
 	Stopped   State = "stopped"   // as people want it, or a ticket
+	Stopping  State = "stopping"  // likewise, and that has not ended
 	Unmanaged State = "unmanaged" // or in maintenance: the cluster leaves it alone
 )
 

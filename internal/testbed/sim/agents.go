@@ -445,13 +445,3 @@ func (a *agents) dieSilently(name string) {
 	}
 	a.deactivate(name)
 }
-
-// running returns an operation that an agent on the host is carrying out, or nil.
-func (h *Host) running(action string) *agentRun {
-	for _, r := range h.agents.runs {
-		if r.op.Action == action && !r.ended {
-			return r
-		}
-	}
-	return nil
-}

@@ -84,9 +84,12 @@ func TestADeviceIsDoubtfulFromItsFirstFailure(t *testing.T) {
 		victim := s.ownerFollows()
 		s.devices[0].fails = s.now + time.Hour
 		s.crash(victim)
-		s.await(20, "all doubt the device", func() bool {
+		doubted := func() bool {
 			return s.allShow(func(v *status.View) bool { return v.Devices[0].State == "doubtful" && len(v.Fencings) == 1 })
-		})
+		}
+		s.await(20, "all doubt the device", doubted)
+		s.wish(s.leader(), event.Request{Transfer: new(string)})
+		s.never(2, "the next leader forgets that", func() bool { return !doubted() })
 		s.devices[0].fails = 0
 		s.await(60, "it has worked", func() bool {
 			return s.member(victim).Off() && s.allShow(func(v *status.View) bool { return v.Devices[0].State == "works" })

@@ -34,6 +34,16 @@ func (s *stage) holdNext(action string, hosts ...*Host) {
 	}
 }
 
+// running returns an operation that an agent on the host is carrying out, or nil.
+func (h *Host) running(action string) *agentRun {
+	for _, r := range h.agents.runs {
+		if r.op.Action == action && !r.ended {
+			return r
+		}
+	}
+	return nil
+}
+
 // release lets a hanging operation succeed.
 func (s *stage) release(h *Host, action string) {
 	s.t.Helper()

@@ -182,7 +182,10 @@ func (w *World) falseResources(v *status.View) (wrong []string) {
 					wrong = append(wrong, fmt.Sprintf("%s is unknown on %s, which is online", p.ID, h.name))
 				}
 			case p.On[i].Stopping:
-				if h.running("stop") == nil && h.running("demote") == nil {
+				ends := func(r *agentRun) bool {
+					return !r.ended && r.op.Resource == p.ID && (r.op.Action == "stop" || r.op.Action == "demote")
+				}
+				if !slices.ContainsFunc(h.agents.runs, ends) {
 					wrong = append(wrong, fmt.Sprintf("%s is stopping on %s, but no agent does that", p.ID, h.name))
 				}
 			case p.On[i].Failed != "": // it may or may not run
