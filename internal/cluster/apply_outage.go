@@ -21,7 +21,7 @@ func (c *chronicler) look(v *Service, away *Span) {
 		return
 	case len(is.On) > 0:
 	case away != nil && was.State == SpanServing:
-		is = *away
+		is = c.blamed(v, *away)
 		is.From = c.time
 	default:
 		return
@@ -51,8 +51,19 @@ func (c *chronicler) serving(v *Service) (on, copies []string) {
 func (c *chronicler) left(v *Service, node string, gone *Span) {
 	c.look(v, gone)
 	if r := c.Service(v); r != nil && gone != nil && r.ended(len(r.Spans)-1, node, gone.From) {
-		c.editService(v.ID).retract(len(r.Spans)-1, node, *gone)
+		c.editService(v.ID).retract(len(r.Spans)-1, node, c.blamed(v, *gone))
 	}
+}
+
+const toldToStop = "it was told to stop"
+
+// blamed corrects the cause of an outage if the service is to be stopped anyway. No recovery
+// would end an unplanned one.
+func (c *chronicler) blamed(v *Service, s Span) Span {
+	if s.State == SpanUnplanned && v.Stopped && c.s.FormatInUse() >= FormatStoppedOutages {
+		return Span{From: s.From, State: SpanPlanned, Why: toldToStop}
+	}
+	return s
 }
 
 func (c *chronicler) begin(service string, s Span) {
@@ -156,7 +167,7 @@ func (c *chronicler) stopped(v *Service, node string, e *HistoryEntry) *Span {
 	case c.s.restartOf(v) != nil:
 		s.Why = "a restart by " + c.s.restartOf(v).By
 	case v.Stopped:
-		s.Why = "it was told to stop"
+		s.Why = toldToStop
 	case c.s.Stop != nil:
 		s.Why = "the whole cluster was stopped"
 	case slices.ContainsFunc(c.before.Moves, moves):
@@ -207,12 +218,20 @@ func (c *chronicler) reported(m *Member) {
 		var away *Span
 		if slices.Contains(c.Service(v).Now().On, m.Name) {
 			away = &Span{From: c.time, State: SpanUnplanned, Why: "it was found stopped on " + m.Name}
-			if h := m.HistoryOf(v.Parts[len(v.Parts)-1]); h != nil && h.Newest() != nil && h.Newest().Operation == "stop" {
+			if h := m.HistoryOf(v.Parts[len(v.Parts)-1]); h != nil && h.Newest() != nil && c.takesDown(h.Newest()) {
 				away = c.stopped(v, m.Name, h.Newest())
 			}
 		}
 		c.left(v, m.Name, away)
 	}
+}
+
+// takesDown tells whether a reported operation explains why its service does not serve.
+func (c *chronicler) takesDown(e *HistoryEntry) bool {
+	if c.s.FormatInUse() < FormatStoppedOutages {
+		return e.Operation == "stop"
+	}
+	return (e.Operation == "stop" || e.Operation == "demote") && !e.Failed()
 }
 
 // configured brings the records in line with a new configuration.
@@ -224,7 +243,7 @@ func (c *chronicler) configured() {
 			c.begin(r.Name, Span{From: c.time, State: SpanRemoved})
 			c.editService(r.Name).Took = nil
 		case now.State == SpanUnplanned && v.Stopped:
-			c.begin(r.Name, Span{From: c.time, State: SpanPlanned, Why: "it was told to stop"})
+			c.begin(r.Name, Span{From: c.time, State: SpanPlanned, Why: toldToStop})
 		case len(r.Spans) > limit:
 			c.editService(r.Name).trim(limit)
 		}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -111,6 +112,47 @@ func TestAStopAcrossARestartHasOneEvent(t *testing.T) {
 		}
 		if n := strings.Count(encode(t, w.s.Events), "web was found stopped on a"); n != want {
 			t.Errorf("format %d: %d events", format, n)
+		}
+	}
+}
+
+func TestAFailedStopOfAStoppedServiceIsNoUnplannedOutage(t *testing.T) {
+	for format, want := range map[int]string{FormatStoppedOutages - 1: "unplanned: stop of web failed", FormatStoppedOutages: "planned: " + toldToStop} {
+		w, a := newWorld(t, "a", "b"), inc("a", 1, "b1")
+		w.inFormat(format)
+		w.ok(grant("web", GrantStarted, a))
+		w.ok(result(a, 1, "web", "start", 0))
+		config := w.s.Config
+		config.Resources = slices.Clone(config.Resources)
+		config.FindResource("web").Meta = []AttrSet{{Pairs: []NVPair{{Name: "target-role", Value: "Stopped"}}}}
+		w.ok(Command{Config: &ConfigChange{Config: config, Base: w.s.Revision}})
+		w.ok(result(a, 2, "web", "stop", CodeError))
+		if got := w.webNow(); !strings.HasPrefix(got, want) {
+			t.Errorf("format %d: %s, want %s", format, got, want)
+		}
+		if format < Format {
+			w.inFormat(Format)
+		}
+		if got := w.webNow(); got != "planned: "+toldToStop {
+			t.Errorf("after the upgrade from format %d: %s", format, got)
+		}
+	}
+}
+
+func TestOnlyASuccessfulStopAcrossARestartIsPlanned(t *testing.T) {
+	for rc, want := range map[int]string{CodeOK: "planned", CodeError: "unplanned"} {
+		w, a := newWorld(t, "a", "b"), inc("a", 1, "b1")
+		w.inFormat(FormatStoppedOutages)
+		w.ok(grant("web", GrantStarted, a))
+		w.ok(result(a, 1, "web", "start", 0))
+		a.Counter++
+		h, stop := ResourceHistory{ID: "web"}, orderedStop(a, 1).History.Entry
+		stop.RC = rc
+		h.Record(stop)
+		w.ok(change(a, NodeJoining))
+		w.ok(Command{Report: &Report{Incarnation: a, History: []ResourceHistory{h}, LastCall: 1}})
+		if got := w.webNow(); !strings.HasPrefix(got, want) {
+			t.Errorf("exit code %d: %s", rc, got)
 		}
 	}
 }

@@ -39,6 +39,8 @@ const (
 	FormatFailedDevices = 10 // a fencing names the devices that were called in vain
 	FormatReportedRoles = 10 // a start, stop or promotion that is first known from a report has an event
 	FormatUniqueProbes  = 10 // the availability history knows the probes of a unique clone's instances
+
+	FormatStoppedOutages = 11 // the outage of a service that is to be stopped, or of a demotion across a daemon restart, is planned
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.

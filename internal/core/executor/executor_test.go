@@ -209,6 +209,21 @@ func TestReportOvertakesWhatWasOrderedBefore(t *testing.T) {
 	}
 }
 
+func TestAStopAcrossARestartStaysInTheHistory(t *testing.T) {
+	orphan := op("web", "stop", 0)
+	orphan.ID, orphan.Order = "2.9", 7
+	h := newHost(t, event.Recorded{InFlight: []event.Operation{orphan}})
+	if e := h.x.Endings(); len(e) != 1 || !e[0].Ordered {
+		t.Errorf("endings: %+v", e)
+	}
+	h.x.Done(h.now, event.Result{ID: "2.9"})
+	h.take()
+	h.done("web.monitor", cluster.CodeNotRunning)
+	if report, ok := h.x.Report(event.Ask{}, 1); !ok || report.History[0].Newest().Operation != "stop" {
+		t.Errorf("%+v", report)
+	}
+}
+
 func TestRestartedDaemonAwaitsAndProbesBeforeItReports(t *testing.T) {
 	orphan := op("web", "start", 0)
 	orphan.ID = "2.9"

@@ -73,6 +73,8 @@ func (x *Executor) reportFound(now event.Time, run *running, result event.Result
 	case run.kind == orphaned && op.Interval > 0:
 		return // a recurring monitor: the leader orders it again
 	case run.kind == orphaned:
+	case r.role == stopped && r.history.Newest() != nil && !r.history.Active():
+		return // the stop that was in flight explains it
 	case r.role == started || r.role == promoted:
 		if r.history.Active() {
 			return
