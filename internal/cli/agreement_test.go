@@ -156,6 +156,16 @@ var situations = []situation{
 		w.add(`node "gamma" { maintenance = true }`)
 		w.add(ban("db", "alpha") + "\n" + ban("db", "beta"))
 	}, grade: outage, problems: "node-maintenance not-promoted service-down", alerts: "not-promoted service-down", site: "ok here", unready: true},
+	{name: "a standby has demoted the primary", cause: func(w *world) {
+		w.attribute("alpha", "standby", "on")
+		w.operate("demote", "pg")
+		w.change(func(s *cluster.State) {
+			s.Grants = slices.Clone(s.Grants)
+			for i := range s.Grants {
+				s.Grants[i].Role = cluster.GrantStarted
+			}
+		})
+	}, grade: warning, problems: "service-down standby", site: "ok here", unready: true},
 	{name: "all resources are being probed", cause: func(w *world) { w.apply(cluster.Command{Forget: &cluster.HistoryForget{}}) },
 		grade: healthy, site: "ok here", primary: true},
 	{name: "a clone has only replicas", cause: func(w *world) {

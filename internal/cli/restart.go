@@ -92,8 +92,8 @@ func newRestart() *cobra.Command {
 		case err != nil:
 			return err
 		case !stopped:
-			return fmt.Errorf("%s could not be stopped: the stop has failed, timed out or was cancelled; it is %s\n"+
-				"a stop that is still running completes first, so more downtime may follow: see 'ha wait'", r.ID, now.State)
+			return fmt.Errorf("%s could not be stopped: the stop has failed, timed out or was cancelled; it is now %s\n"+
+				"if that stop is still running, it completes first, and more downtime follows: see 'ha wait'", r.ID, stateAndNodes(now))
 		case !again(now):
 			return fmt.Errorf("%s was stopped, and does not run again: it is %s; see 'ha status'", r.ID, now.State)
 		case !*f.asJSON:

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"time"
@@ -133,6 +134,9 @@ func (c *Core) leadFencing() {
 		if f.Action == cluster.FenceOn && c.mayBeCalled(f) {
 			end.Attempts = max(end.Attempts, c.steps(f)) + 1 // the former leader's call, which tells the next leader to wait too
 		}
+		if f.Action != cluster.FenceOn && end.Result == cluster.FencingOK && f.Caller != c.self.Node {
+			end.Caller = cmp.Or(end.Caller, c.self.Node) // the history names the former leader so far
+		}
 		end.Failed = c.storable(end.Failed)
 		commands := []cluster.Command{{FenceDone: &end}}
 		if back := c.powerBack(f, &end); back != nil {
@@ -201,7 +205,7 @@ func (c *Core) powerBack(f *cluster.Fencing, end *cluster.FenceEnd) *cluster.Fen
 func (c *Core) mustFence(m *cluster.Member) bool {
 	v := c.peer(m.Name)
 	if c.state.LossIsFinal(m) {
-		return !hasRebooted(m, v) && !c.returns(m, v)
+		return !hasRebooted(m.Incarnation, v) && !c.returns(m, v)
 	}
 	return !v.Reachable && !c.asks(m) && c.fencingIsDue(m, v)
 }

@@ -36,7 +36,7 @@ func (c *Core) reviewMembers() {
 	}
 }
 
-const rebootedByItself = "the node has rebooted by itself"
+const rebooted = "the node has rebooted"
 
 // reviewSelf looks at the leader's own member.
 func (c *Core) reviewSelf(m *cluster.Member) {
@@ -44,7 +44,7 @@ func (c *Core) reviewSelf(m *cluster.Member) {
 	case m.Incarnation != c.self:
 		switch open, sameBoot := c.state.OpenFencing(m.Name), m.Incarnation.Boot == c.self.Boot; {
 		case open != nil && !sameBoot: // there may be no other voter to hand this over to
-			c.endNeedless(open, rebootedByItself)
+			c.endNeedless(open, rebooted)
 		case open == nil && !(sameBoot && c.state.LossIsFinal(m)):
 			c.join(c.self, "started")
 		}
@@ -115,7 +115,7 @@ func (c *Core) reviewNewLife(m *cluster.Member, heard cluster.Incarnation, v hea
 	otherBoot := heard.Boot != m.Incarnation.Boot
 	if open := c.state.OpenFencing(m.Name); open != nil {
 		if otherBoot {
-			c.endNeedless(open, rebootedByItself)
+			c.endNeedless(open, rebooted)
 		}
 		return
 	}

@@ -30,16 +30,16 @@ func (c *Core) costsQuorum(f *cluster.Fencing) bool {
 	// A node learns of an inherited fencing from this leader's log, and needs time to yield.
 	v := c.peer(m.Name)
 	yields := c.returns(m, v) || v.Reachable && c.state.MayBeReadmitted(m) && c.mayBeCalled(f)
-	back := hasRebooted(m, v) || yields && !c.fences.Halfway(f.ID)
+	back := hasRebooted(m.Incarnation, v) || yields && !c.fences.Halfway(f.ID)
 	return back && c.raft.IsVoter(m.RaftID) && !c.raft.HasQuorum(func(id uint64) bool {
 		node := c.nodeOf(id)
 		return id == c.identity.RaftID || c.peer(node).Reachable && c.state.OpenFencing(node) == nil
 	})
 }
 
-// hasRebooted tells whether a member is reachable in a later boot than the log has.
-func hasRebooted(m *cluster.Member, v heartbeat.View) bool {
-	return v.Reachable && v.Packet.Counter > m.Incarnation.Counter && v.Packet.Boot != m.Incarnation.Boot
+// hasRebooted tells whether a node is reachable in a later boot than that of an incarnation.
+func hasRebooted(i cluster.Incarnation, v heartbeat.View) bool {
+	return v.Reachable && v.Packet.Counter > i.Counter && v.Packet.Boot != i.Boot
 }
 
 // pointless tells whether f would switch on or unfence a node that is not to be: one that is

@@ -75,6 +75,9 @@ func (c *Core) viewLocal() {
 		judged := c.peer(v.Node)
 		p := event.PeerView{Node: v.Node, Counter: v.Packet.Counter, Reachable: judged.Reachable, Heard: v.Heard, Blocked: v.Blocked, Reason: judged.Reason, Disk: c.diskOf(v.Node)}
 		p.Restarting = c.restarts(v.Node)
+		if lost := c.state.OpenFencing(v.Node); lost != nil {
+			p.Rebooted = hasRebooted(lost.Target, judged)
+		}
 		p.Ahead = v.Heard && v.Packet.Lineage != c.identity.Lineage.ID && v.Packet.Commit > 0 && c.knowsLineage() && !c.follows(&v.Packet)
 		for _, x := range c.detector.Links(now.Mono, v.Node) {
 			p.Links = append(p.Links, event.LinkView{Link: x.Link, Up: x.Up, Age: x.Age, Loss: x.Loss})

@@ -25,6 +25,13 @@ type causes struct {
 }
 
 func (f *facts) causes() *causes {
+	if f.knownCauses == nil {
+		f.knownCauses = f.readCauses()
+	}
+	return f.knownCauses
+}
+
+func (f *facts) readCauses() *causes {
 	c := &causes{facts: f, held: map[string]string{}, starting: map[string]string{}, stopping: map[string]*client.Instance{}, failed: map[string]*client.Failure{}, explained: map[string]*headline{}}
 	if missing := f.places().missing; missing != nil {
 		c.missingNodes = ", while " + strings.Join(missing, ", ")
@@ -67,6 +74,12 @@ func (c *causes) explain(service string) *headline {
 	switch failed, stopping := c.failed[service], c.stopping[service]; {
 	case c.held[service] != "":
 		c.awaitsFencing(h, c.State.Member(c.held[service]))
+	case stopping != nil && (stopping.Failed != "" || record.Now().State == cluster.SpanUnplanned):
+		h.after, h.detail = " down, and being stopped on "+stopping.Node+".", record.Now().Why
+	case stopping != nil && stopping.Role == "promoted":
+		h.after, h.detail = " being demoted on "+stopping.Node+".", record.Now().Why
+	case stopping != nil:
+		h.after, h.detail = " stopping on "+stopping.Node+".", record.Now().Why
 	case c.starting[service] != "" && c.lost != nil: // the state does not show whether the start has been issued
 		h.after, h.fix = " down, and due to start on "+c.starting[service]+".", c.confirmation(c.lost)
 		h.detail = "the start may have to wait until " + c.lost.Name + " is fenced"
@@ -79,10 +92,6 @@ func (c *causes) explain(service string) *headline {
 		}
 	case c.State.Restarting(service):
 		h.after = " being restarted."
-	case stopping != nil && stopping.Role == "promoted":
-		h.after, h.detail = " being demoted on "+stopping.Node+".", record.Now().Why
-	case stopping != nil:
-		h.after, h.detail = " stopping on "+stopping.Node+".", record.Now().Why
 	default:
 		h.detail, h.unexplained = record.Now().Why, true
 	}
@@ -107,6 +116,8 @@ func (c *causes) awaitsFencing(h *headline, m *cluster.Member) {
 		h.after, h.detail = " on "+node+", which is unreachable.", "unless "+node+" returns, the failover begins "+c.within(c.suspectUntil(m))
 	case beingFenced, awaitsWatchdog:
 		h.after, h.detail = " failing over.", node+" is lost: the others make sure that it is off"
+	case returned:
+		h.after, h.detail = " failing over.", node+stageTexts[stage]
 	case fencingOverdue:
 		h.after, h.detail = " down: the fencing of "+node+" is overdue.", "look at its fence device; or switch "+node+" off by hand, then confirm that"
 	default:

@@ -95,7 +95,8 @@ type problem struct {
 // facts are the input of the functions that find problems.
 type facts struct {
 	*status.View
-	host []client.Warning
+	host        []client.Warning
+	knownCauses *causes // nil until a problem needs them
 }
 
 // active reports whether the cluster is expected to run its services. Otherwise the lack of quorum
@@ -123,7 +124,7 @@ type Report struct {
 
 // Of judges a status. host is what OfHost has found on the answering node.
 func Of(v *status.View, host []client.Warning) *Report {
-	f := &facts{v, host}
+	f := &facts{View: v, host: host}
 	var found []problem
 	for i := range table {
 		k := &table[i]

@@ -20,6 +20,7 @@ type lossStage int
 const (
 	suspected       lossStage = iota // it may return before its fencing begins
 	beingFenced                      // the first attempt is under way
+	returned                         // it is reachable, and a call of its fence device may still be under way
 	awaitsWatchdog                   // time alone will settle it
 	fencingOverdue                   // from here on, it may take an administrator
 	fencingFailed                    // whether or not another attempt is under way
@@ -39,6 +40,8 @@ func (f *facts) stageOf(m *cluster.Member) lossStage {
 		return suspected
 	case open && !failed && !(f.Quorate && readiness.Overdue(s, m.Name, f.Time)): // without quorum its end may be unknown
 		return beingFenced
+	case open && !failed && f.Quorate && f.isBack(m):
+		return returned
 	case m.WatchdogTimeout > 0 && f.Quorate && f.voters() > 2: // time decides nothing between two
 		return awaitsWatchdog
 	case failed:
@@ -51,9 +54,19 @@ func (f *facts) stageOf(m *cluster.Member) lossStage {
 	return unfenceable
 }
 
+// isBack reports whether a lost member is reachable, and joins when its fencing has ended.
+func (f *facts) isBack(m *cluster.Member) bool {
+	if m.Name == f.Node {
+		return false
+	}
+	p := f.Peer(m.Name)
+	return p.Rebooted || f.Member(m.Name).Reachable && f.State.MayBeReadmitted(m)
+}
+
 // stageTexts follow the name of the node. The text of a suspect has a deadline.
 var stageTexts = map[lossStage]string{
 	beingFenced:     " is lost and being fenced",
+	returned:        " is back, and joins when no call of its fence device can be under way any more",
 	awaitsWatchdog:  " is lost",
 	fencingOverdue:  " is lost, and its fencing is overdue",
 	fencingFailed:   " is lost, and every attempt to fence it has failed so far",

@@ -22,7 +22,7 @@ func Complete(s *client.Status, state *cluster.State) {
 		}
 	}
 	if len(s.Nodes) == 0 {
-		found = append(found, kindOf(NoState).own(findNoState(&facts{f.View, warnings}))...)
+		found = append(found, kindOf(NoState).own(findNoState(&facts{View: f.View, host: warnings}))...)
 	}
 	r := newReport(f, append(fromWire(warnings), found...))
 	s.Level, s.Problems = r.Level, r.Problems

@@ -47,7 +47,7 @@ func findNoQuorum(f *facts) []problem {
 	}
 	text := f.Node + " has no quorum"
 	if down := f.givenUp(); down != nil {
-		text += ", and " + subject(down, "no longer runs", "no longer run") + " here"
+		text += ", and " + subject(down, "no longer serves", "no longer serve") + " here"
 	}
 	text += f.impendingStop() + ": nothing new is started here"
 	if !f.AsOf.IsZero() && len(f.Nodes) > 1 {
@@ -80,12 +80,16 @@ func (f *facts) awaitedRestart() (node string) {
 // impendingStop announces when this node will stop its services for lack of quorum. One of two voters keeps them.
 func (f *facts) impendingStop() string {
 	self, config := f.Member(f.Node), &f.State.Config
-	left := config.Detection.StallTime() + config.QuorumGrace() - f.Local.Contact
-	if self == nil || self.Voter && f.voters() == 2 || f.State.Agreed().NoQuorum != "stop" || f.Local.Contact < 0 || left <= 0 ||
+	without := f.Local.Contact
+	if without < 0 { // a new daemon counts from its start
+		without = f.Local.Age
+	}
+	left := config.Detection.StallTime() + config.QuorumGrace() - without
+	if self == nil || self.Voter && f.voters() == 2 || f.State.Agreed().NoQuorum != "stop" || left <= 0 ||
 		!slices.ContainsFunc(f.Services, func(x client.ServiceStatus) bool { return !x.Unmanaged && slices.Contains(x.On, f.Node) }) {
 		return ""
 	}
-	return ", and stops its services " + f.within(f.Time.Add(left)) + " unless quorum returns"
+	return ", and begins to stop its services " + f.within(f.Time.Add(left)) + " unless quorum returns"
 }
 
 // givenUp returns the services that this node ran when it last had quorum, and runs no more.

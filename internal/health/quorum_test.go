@@ -20,11 +20,11 @@ func TestNoQuorum(t *testing.T) {
 		peers          []event.PeerView
 		severity, text string
 	}{
-		{"one of three is left", "abc", nil, "error", "a has no quorum, and stops its services within 24s unless"},
+		{"one of three is left", "abc", nil, "error", "a has no quorum, and begins to stop its services within 24s unless"},
 		{"one of two is left", "ab", nil, "error", "a has no quorum: "},
 		{"the other daemon restarts", "ab", restarting(time.Second), "warning", "a has no quorum while the daemon of b restarts"},
 		{"the other daemon is overdue", "ab", restarting(10 * time.Second), "error", "a has no quorum: "},
-		{"another voter is missing too", "abc", restarting(time.Second), "error", "a has no quorum, and stops"},
+		{"another voter is missing too", "abc", restarting(time.Second), "error", "a has no quorum, and begins to stop"},
 	} {
 		s := &cluster.State{Config: cluster.Config{Resources: []cluster.Resource{{ID: "web", Kind: cluster.Primitive}}}}
 		for name := range strings.SplitSeq(tt.voters, "") {

@@ -24,14 +24,11 @@ func (f *facts) down(p status.Primitive) bool { return f.active() && p.Wanted &&
 // findServicesDown reports each primitive, because alerts and 'ha check' have always named those.
 // The verdict has one line for their service.
 func findServicesDown(f *facts) (out []problem) {
-	var causes *causes
 	for _, p := range f.Primitives {
 		if !f.down(p) {
 			continue
 		}
-		if causes == nil {
-			causes = f.causes()
-		}
+		causes := f.causes()
 		why := causes.of(p.Service)
 		x := problem{object: p.ID, resource: p.ID, headline: why, hint: "to see why: ha explain " + p.ID, fix: cmp.Or(why.fix, explain(p.ID))}
 		if causes.planned(p) {
@@ -130,6 +127,9 @@ func findUnpromoted(f *facts) (out []problem) {
 	for _, p := range f.Primitives {
 		if !f.active() || !p.WantsPrimary || !p.Managed || len(p.On) == 0 || slices.ContainsFunc(p.On, func(i client.Instance) bool { return i.Role == "promoted" }) ||
 			slices.ContainsFunc(f.State.Grants, func(g cluster.Grant) bool { return g.Resource == p.ID && g.Role == cluster.GrantPromoted }) {
+			continue
+		}
+		if f.causes().planned(p) { // between the demotion and the promotion of a switchover
 			continue
 		}
 		why := "its agent finds none fit"

@@ -296,6 +296,8 @@ type PeerView struct {
 	Links     []LinkView
 	// Ahead: it is heard, and has committed what is not in this node's history.
 	Ahead bool
+	// Rebooted: it is reachable in a later boot than the one whose fencing is open.
+	Rebooted bool
 	// Restarting: it has announced a restart of its daemon, so its silence is not a loss yet.
 	Restarting bool
 }

@@ -94,6 +94,9 @@ func TestADeviceIsDoubtfulFromItsFirstFailure(t *testing.T) {
 		s.await(60, "it has worked", func() bool {
 			return s.member(victim).Off() && s.allShow(func(v *status.View) bool { return v.Devices[0].State == "works" })
 		})
+		if f := s.agreedState().LastFencing(s.host(victim).name); f.Caller != s.host(s.leader()).name {
+			t.Errorf("%v: the history names %s as the caller", s, f.Caller)
+		}
 	})
 }
 

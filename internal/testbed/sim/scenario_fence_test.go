@@ -5,8 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/health"
 )
 
 // TestConfirmedWhileAFormerLeaderCalls: a leader is cut off while the device works on
@@ -217,7 +219,11 @@ func TestAnInheritedFencingKeepsTheQuorum(t *testing.T) {
 		s.await(60, "the target reboots", func() bool { return victim.boots > boots })
 		s.crash(former)
 		s.heal(victim.index + 1)
-		s.never(90, "it is reset again", func() bool { return !victim.power })
+		advised := func(w client.Warning) bool { return w.Fix != nil && w.Fix.Node == victim.name }
+		s.await(20, "the third node leads", func() bool { return s.leader() > 0 })
+		s.never(90, "it is reset again, or people are told to switch it off", func() bool {
+			return !victim.power || slices.ContainsFunc(health.Of(s.host(s.leader()).view(), nil).Problems, advised)
+		})
 		if m := s.member(victim.index + 1); m.State != cluster.NodeOnline || !s.served() {
 			t.Errorf("%v: it is %s; the service runs: %t", s, m.State, s.served())
 		}
