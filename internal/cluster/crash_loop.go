@@ -132,7 +132,11 @@ func (s *State) monitorFailCounts() map[resourceOnNode]int {
 // about repeated failures: no migration threshold, and no other recovery than a restart.
 func (e *Evaluation) recoversByDefault(id string) bool {
 	path := pathTo(e.config.Resources, id)
-	if path == nil || e.Resource(path).ThresholdGiven {
+	return path != nil && e.onlyRestarts(path)
+}
+
+func (e *Evaluation) onlyRestarts(path []*Resource) bool {
+	if e.Resource(path).ThresholdGiven {
 		return false
 	}
 	r := path[len(path)-1]

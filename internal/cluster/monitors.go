@@ -7,7 +7,10 @@ import (
 )
 
 // Monitor is a recurring monitor operation.
-type Monitor struct{ Interval, Timeout time.Duration }
+type Monitor struct {
+	Interval, Timeout time.Duration
+	Restarts          bool // a failure only restarts the resource: there is no other on_fail, and no migration threshold
+}
 
 // Monitors returns the most frequent enabled monitor of each primitive that is monitored on a
 // node. Maintenance suspends monitors.
@@ -19,6 +22,7 @@ func (e *Evaluation) Monitors(node string) map[string]Monitor {
 	e.config.eachPath(func(path []*Resource) {
 		r := path[len(path)-1]
 		if m := e.monitor(r); m.Interval > 0 && !e.Resource(path).Maintenance {
+			m.Restarts = e.onlyRestarts(path)
 			monitors[r.ID] = m
 		}
 	})
@@ -33,7 +37,7 @@ func (e *Evaluation) monitor(r *Resource) (m Monitor) {
 		}
 		every := time.Duration(settings.Milliseconds(said.Interval)) * time.Millisecond
 		if every > 0 && (m.Interval == 0 || every < m.Interval) {
-			m = Monitor{every, e.operation(r, said).Timeout}
+			m = Monitor{Interval: every, Timeout: e.operation(r, said).Timeout}
 		}
 	}
 	if m.Timeout <= 0 {

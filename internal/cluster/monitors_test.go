@@ -14,10 +14,10 @@ func TestMonitors(t *testing.T) {
 	c := &Config{Resources: []Resource{
 		{ID: "db", Kind: Primitive, Operations: []Operation{monitor("0"), monitor("20s"), monitor("5s", NVPair{Name: "timeout", Value: "2m"}), {Name: "start"}}},
 		{ID: "disabled", Kind: Primitive, Operations: []Operation{monitor("5s", NVPair{Name: "enabled", Value: "false"})}},
-		{ID: "site", Kind: Group, Children: []Resource{{ID: "web", Kind: Primitive, Operations: []Operation{monitor("1m")}}}},
+		{ID: "site", Kind: Group, Children: []Resource{{ID: "web", Kind: Primitive, Operations: []Operation{monitor("1m", NVPair{Name: "on-fail", Value: "block"})}}}},
 		{ID: "held", Kind: Group, Meta: maintenance, Children: []Resource{{ID: "mail", Kind: Primitive, Operations: []Operation{monitor("1s")}}}},
 	}}
-	want := map[string]Monitor{"db": {5 * time.Second, 2 * time.Minute}, "web": {time.Minute, 20 * time.Second}}
+	want := map[string]Monitor{"db": {5 * time.Second, 2 * time.Minute, true}, "web": {time.Minute, 20 * time.Second, false}}
 	if got := c.At(time.Time{}).Monitors("a"); !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

@@ -54,7 +54,7 @@ func (c *Core) viewLocal() {
 		l.Suspect, l.Unmet = m.Name, c.two.unmet
 	}
 	if !g.quorate && c.executor.Knows() {
-		l.Own = append([]cluster.ResourceHistory{}, c.executor.History()...) // not nil
+		l.Own = append([]cluster.ResourceHistory{}, c.executor.Observed()...) // not nil
 	}
 	for i := range c.state.Members {
 		if m := &c.state.Members[i]; c.inFirstGrace(m) && !l.Unwatched(c.state, m) || g.quorate && c.silentToLeader(m) {

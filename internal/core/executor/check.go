@@ -9,10 +9,13 @@ import (
 
 // checks stand in for the monitors that only a leader can order. A node without quorum would
 // otherwise show a resource as running for ever if contact ended during its start, or if the
-// daemon has restarted since.
+// daemon has restarted since. What they find is for the status alone: the monitor that the next
+// leader orders finds it again, and its failure policy applies. Only a resource that has ended, and
+// that this policy would simply restart, is reported, so that no plan starts anything on top of it.
 type checks struct {
-	monitors map[string]cluster.Monitor // by configured resource
-	due      map[string]time.Duration   // by name
+	monitors map[string]cluster.Monitor      // by configured resource
+	due      map[string]time.Duration        // by name
+	found    map[string]cluster.HistoryEntry // by name, where it contradicts the history
 }
 
 // CheckUnmonitored runs the checks that are due, until EndChecks. monitors is called once.
@@ -26,7 +29,7 @@ func (x *Executor) CheckUnmonitored(now event.Time, monitors func() map[string]c
 			continue
 		}
 		if x.checks == nil {
-			x.checks = &checks{monitors: monitors(), due: map[string]time.Duration{}}
+			x.checks = &checks{monitors: monitors(), due: map[string]time.Duration{}, found: map[string]cluster.HistoryEntry{}}
 		}
 		m, configured := x.checks.monitors[r.last.Resource]
 		due, planned := x.checks.due[r.name]
@@ -35,7 +38,7 @@ func (x *Executor) CheckUnmonitored(now event.Time, monitors func() map[string]c
 		}
 		x.checks.due[r.name] = now.Mono + m.Interval
 		if planned { // not at once: a change of leader is over sooner
-			op := r.derive("monitor", m.Interval)
+			op := r.derive("monitor", 0)
 			op.Timeout, op.Params = m.Timeout, r.params
 			x.run(now, r, &running{op: op, kind: checking})
 		}
@@ -52,16 +55,37 @@ func (x *Executor) checkNow(r *resource) {
 	}
 }
 
-// checked turns a check that contradicts the known role into the recurring monitor that it stands in
-// for. The next leader then plans with its result, and the monitor's failure policy applies.
-func (x *Executor) checked(now event.Time, run *running, result event.Result) {
-	r, before := run.resource, run.resource.role
-	if run.givenUp || len(r.recurring) > 0 { // a leader has ordered the monitor meanwhile
+// noteCheck keeps the result of a check. That of any other operation is newer than the last check.
+func (x *Executor) noteCheck(now event.Time, run *running, result event.Result) {
+	if x.checks == nil || run.givenUp {
 		return
 	}
-	if r.seen(x, run, result); r.role != before {
-		run.monitor = &recurring{op: run.op, code: -1} // any result is new
-		r.recurring = append(r.recurring, run.monitor)
-		x.repeated(now, run, result)
+	r := run.resource
+	delete(x.checks.found, r.name)
+	if run.kind != checking {
+		return
 	}
+	after := *r
+	switch after.seen(x, run, result); {
+	case after.role == stopped && x.checks.monitors[r.last.Resource].Restarts:
+		r.seen(x, run, result)
+		x.report(now, 0, run.op, result)
+	case after.role != r.role:
+		x.checks.found[r.name] = x.entry(now, run.op, result)
+	}
+}
+
+// Observed returns History with what the checks have found.
+func (x *Executor) Observed() []cluster.ResourceHistory {
+	all := x.History()
+	if x.checks == nil {
+		return all
+	}
+	for i := range all {
+		if e, ok := x.checks.found[all[i].ID]; ok {
+			e.CallID = x.lastCall + 1
+			all[i].Record(e)
+		}
+	}
+	return all
 }

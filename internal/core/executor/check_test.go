@@ -28,22 +28,44 @@ func TestCheckUnmonitored(t *testing.T) {
 			t.Fatalf("begun: %v, want %v", h.log, want)
 		}
 	}
+	answer := func(code int, shown bool) {
+		t.Helper()
+		h.done("web.monitor", code)
+		if web := h.x.Observed()[1]; web.Active() != shown {
+			t.Errorf("after %d it is shown as %+v", code, web)
+		}
+		if len(h.x.Results()) != 2 || len(h.x.Active()) != 2 {
+			t.Errorf("a check counts for decisions: %v, %v", h.x.Results(), h.x.Active())
+		}
+	}
 	expect(0)
-	expect(10*time.Second, "web.monitor10s")
-	if h.done("web.monitor10s", cluster.CodeOK); len(h.x.Results()) != 2 {
-		t.Errorf("a check that finds nothing is reported: %v", h.x.Results())
-	}
+	expect(10*time.Second, "web.monitor")
+	answer(cluster.CodeOK, true)
 	expect(9 * time.Second)
-	h.x.EndChecks()
-	expect(time.Minute) // the next election is no reason
 	h.x.Notice(h.now, "web", "process ended")
-	expect(0, "web.monitor10s")
-	h.done("web.monitor10s", cluster.CodeNotRunning)
-	if r := h.x.Results(); len(r) != 3 || !r[2].Entry.Failed() || r[2].Entry.IntervalMS != 10000 {
-		t.Errorf("it is no failure of the monitor: %v", r)
-	}
-	if due := h.x.Deadline(); due != h.now.Mono+10*time.Second {
-		t.Errorf("the history has a monitor, which is due at %v", due)
+	expect(0, "web.monitor")
+	answer(cluster.CodeNotRunning, false)
+	expect(time.Minute, "web.monitor")
+	answer(cluster.CodeOK, true)
+	h.x.EndChecks()
+	expect(time.Minute) // the next election is no reason either
+}
+
+func TestACheckReportsOnlyAnEndThatARestartMends(t *testing.T) {
+	for code, reported := range map[int]bool{cluster.CodeNotRunning: true, cluster.CodeError: false, cluster.CodeNotConfigured: false} {
+		h := newHost(t, event.Recorded{})
+		h.order(1, 1, op("web", "start", 0))
+		h.done("web.start", cluster.CodeOK)
+		for range 2 {
+			h.now.Mono += time.Minute
+			h.x.CheckUnmonitored(h.now, func() map[string]cluster.Monitor {
+				return map[string]cluster.Monitor{"web": {Interval: time.Second, Restarts: true}}
+			})
+		}
+		h.take()
+		if h.done("web.monitor", code); (len(h.x.Results()) == 2) != reported {
+			t.Errorf("exit code %d: %v", code, h.x.Results())
+		}
 	}
 }
 
@@ -55,7 +77,7 @@ func TestACheckDelaysNoStop(t *testing.T) {
 	h.now.Mono += time.Minute
 	h.x.CheckUnmonitored(h.now, webMonitor)
 	h.x.StopAll(h.now, "stop")
-	if h.take(); !slices.Contains(h.log, "cancel "+h.ids["web.monitor10s"]) {
+	if h.take(); !slices.Contains(h.log, "cancel "+h.ids["web.monitor"]) {
 		t.Errorf("the check goes on: %v", h.log)
 	}
 }

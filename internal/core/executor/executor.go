@@ -222,6 +222,7 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 	delete(x.inflight, result.ID)
 	r := run.resource
 	r.running = slices.DeleteFunc(r.running, func(o *running) bool { return o == run })
+	x.noteCheck(now, run, result)
 	if run.kind != checking {
 		r.seen(x, run, result)
 	}
@@ -232,7 +233,6 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 	case repeating:
 		x.repeated(now, run, result)
 	case checking:
-		x.checked(now, run, result)
 	default:
 		x.report(now, run.order, run.op, result)
 	}
