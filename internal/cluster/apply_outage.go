@@ -100,7 +100,7 @@ func (c *chronicler) result(h *HistoryChange) {
 	case e.Operation == "notify":
 	case probe && (e.Failed() || e.RC == CodeNotRunning) && (was == nil || !was.MayRun(h.Resource)):
 	case e.Failed():
-		failure := Span{From: c.time.Add(-e.Took()), State: SpanUnplanned, Why: shortened(fmt.Sprintf("%s of %s failed on %s: %s", e.Operation, id, node, e.Outcome()))}
+		failure := *c.failure(id, node, e)
 		c.Upset = &failure
 		if c.Service(v).Now().State == SpanPlanned && !v.Stopped { // it would be back by now
 			c.begin(v.ID, failure)
@@ -119,6 +119,11 @@ func (c *chronicler) result(h *HistoryChange) {
 	default:
 		c.look(v, nil)
 	}
+}
+
+// failure is the outage that a failed operation begins.
+func (c *chronicler) failure(id, node string, e *HistoryEntry) *Span {
+	return &Span{From: c.time.Add(-e.Took()), State: SpanUnplanned, Why: shortened(fmt.Sprintf("%s of %s failed on %s: %s", e.Operation, id, node, e.Outcome()))}
 }
 
 // inTransit reports whether a service is being restarted, moved or evacuated. If its start has
@@ -217,21 +222,25 @@ func (c *chronicler) reported(m *Member) {
 	for _, v := range c.s.Agreed().services {
 		var away *Span
 		if slices.Contains(c.Service(v).Now().On, m.Name) {
-			away = &Span{From: c.time, State: SpanUnplanned, Why: "it was found stopped on " + m.Name}
-			if h := m.HistoryOf(v.Parts[len(v.Parts)-1]); h != nil && h.Newest() != nil && c.takesDown(h.Newest()) {
-				away = c.stopped(v, m.Name, h.Newest())
-			}
+			away = c.foundDown(v, m)
 		}
 		c.left(v, m.Name, away)
 	}
 }
 
-// takesDown tells whether a reported operation explains why its service does not serve.
-func (c *chronicler) takesDown(e *HistoryEntry) bool {
-	if c.s.FormatInUse() < FormatStoppedOutages {
-		return e.Operation == "stop"
+// foundDown returns the outage of a service that a member has served before its report.
+func (c *chronicler) foundDown(v *Service, m *Member) *Span {
+	last := v.Parts[len(v.Parts)-1]
+	if h := m.HistoryOf(last); h != nil && h.Newest() != nil {
+		e, current := h.Newest(), c.s.FormatInUse() >= FormatStoppedOutages
+		switch ends := e.Operation == "stop" || current && e.Operation == "demote"; {
+		case ends && current && e.Failed() && !e.unordered():
+			return c.failure(last, m.Name, e)
+		case ends:
+			return c.stopped(v, m.Name, e)
+		}
 	}
-	return (e.Operation == "stop" || e.Operation == "demote") && !e.Failed()
+	return &Span{From: c.time, State: SpanUnplanned, Why: "it was found stopped on " + m.Name}
 }
 
 // configured brings the records in line with a new configuration.

@@ -140,7 +140,7 @@ func TestAFailedStopOfAStoppedServiceIsNoUnplannedOutage(t *testing.T) {
 }
 
 func TestOnlyASuccessfulStopAcrossARestartIsPlanned(t *testing.T) {
-	for rc, want := range map[int]string{CodeOK: "planned", CodeError: "unplanned"} {
+	for rc, want := range map[int]string{CodeOK: "planned", CodeError: "unplanned: stop of web failed on a"} {
 		w, a := newWorld(t, "a", "b"), inc("a", 1, "b1")
 		w.inFormat(FormatStoppedOutages)
 		w.ok(grant("web", GrantStarted, a))

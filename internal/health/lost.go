@@ -54,7 +54,7 @@ func (f *facts) stageOf(m *cluster.Member) lossStage {
 	return unfenceable
 }
 
-// isBack reports whether a lost member is reachable, and joins when its fencing has ended.
+// isBack reports whether a lost member is reachable, and may join when its fencing has ended.
 func (f *facts) isBack(m *cluster.Member) bool {
 	if m.Name == f.Node {
 		return false
@@ -66,7 +66,7 @@ func (f *facts) isBack(m *cluster.Member) bool {
 // stageTexts follow the name of the node. The text of a suspect has a deadline.
 var stageTexts = map[lossStage]string{
 	beingFenced:     " is lost and being fenced",
-	returned:        " is back, and joins when no call of its fence device can be under way any more",
+	returned:        " is reachable again, and cannot join while a call of its fence device may be under way",
 	awaitsWatchdog:  " is lost",
 	fencingOverdue:  " is lost, and its fencing is overdue",
 	fencingFailed:   " is lost, and every attempt to fence it has failed so far",

@@ -30,13 +30,6 @@ func (p Primitive) Up() bool {
 	return slices.ContainsFunc(p.On, func(i client.Instance) bool { return Works(i) && (!p.WantsPrimary || i.Role == "promoted") })
 }
 
-// stops reports whether an instance is being stopped, or waits for its turn.
-func (p Primitive) stops() bool {
-	return slices.ContainsFunc(p.On, func(i client.Instance) bool {
-		return i.Stopping || Works(i) && p.Stopped && p.Managed && !p.Maintenance
-	})
-}
-
 // Works reports whether an instance is known to serve in its role.
 func Works(i client.Instance) bool { return !Broken(i) && !i.Stopping }
 

@@ -54,7 +54,7 @@ func (v *View) services() (out []client.ServiceStatus) {
 			x.State = client.ServiceUnknown
 		case len(x.On) > 0 && v.impaired(&x, members[service.ID]):
 			x.State = client.ServiceDegraded
-		case x.State == client.ServiceStopped && slices.ContainsFunc(members[service.ID], Primitive.stops):
+		case x.State == client.ServiceStopped && stopsSome(members[service.ID], unmonitored):
 			x.State = client.ServiceStopping
 		}
 		out = append(out, x)
@@ -89,6 +89,18 @@ func describeService(service *cluster.Service, members []Primitive, x client.Ser
 		x.State = client.ServiceStopped
 	}
 	return x
+}
+
+// stopsSome reports whether an instance is being stopped, or waits for its turn.
+func stopsSome(members []Primitive, unmonitored map[string]bool) bool {
+	for _, p := range members {
+		for _, i := range p.On {
+			if i.Stopping || Works(i) && p.Stopped && p.Managed && !unmonitored[i.Node] {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // impaired reports whether a running service has an instance that does not work, or lacks one
