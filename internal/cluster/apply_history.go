@@ -132,7 +132,10 @@ func (a *applier) reportedFailures(before, m *Member) {
 		for _, e := range h.Operations {
 			same := func(o HistoryEntry) bool { return o.CallID == e.CallID && o.LastRun == e.LastRun }
 			if e.Failed() && !slices.ContainsFunc(seen, same) {
-				a.historyEvent(m, &HistoryChange{Resource: h.ID, Agent: h.Agent, Entry: e})
+				failed := &HistoryChange{Incarnation: m.Incarnation, Resource: h.ID, Agent: h.Agent, Entry: e}
+				if a.historyEvent(m, failed); a.s.FormatInUse() >= FormatLateResults {
+					a.notifyOfResult(failed)
+				}
 				seen = append(seen, e)
 			}
 		}
@@ -149,9 +152,33 @@ func (a *applier) reportedRoles(before, m *Member) {
 		if old == nil || old.presence() == h.presence() || h.Newest() == nil || h.Newest().Failed() {
 			continue
 		}
+		if h.Newest().foundDead() && a.tellOfDeath(m, h.ID) {
+			continue
+		}
 		role := map[Presence]string{Absent: "stopped", Present: "running", Primary: "promoted"}[h.presence()]
 		a.event(Event{Kind: "resource", Node: m.Name, Resource: h.ID, Text: fmt.Sprintf("%s was found %s on %s", h.ID, role, m.Name)})
 	}
+}
+
+// foundDead tells whether a node has probed a resource by itself, and found it stopped. e may be nil.
+func (e *HistoryEntry) foundDead() bool {
+	return e != nil && e.Operation == "monitor" && e.IntervalMS == 0 && e.unordered() && e.Status == StatusDone && e.RC == CodeNotRunning
+}
+
+// tellOfDeath warns of a resource that has ended while no monitor ran, unless nobody minds.
+func (a *applier) tellOfDeath(m *Member, name string) (told bool) {
+	v := a.s.Agreed().ServiceOf(ConfiguredID(name))
+	leftAlone := func(instance string) bool { return ConfiguredID(instance) == ConfiguredID(name) }
+	if a.s.FormatInUse() < FormatLateResults || v == nil || v.Stopped || slices.ContainsFunc(a.s.LeftAlone(m.Name, a.time).Instances, leftAlone) {
+		return false
+	}
+	text := fmt.Sprintf("%s was found stopped on %s", name, m.Name)
+	a.event(Event{Kind: "resource", Severity: "warning", Node: m.Name, Resource: name, Text: text})
+	a.notify(Notice{
+		Kind: NoticeResource, Code: operationFailed, Object: name, Node: m.Name, Severity: "warning", Summary: text,
+		Details: map[string]string{"rsc": name, "task": "monitor", "interval": "0", "desc": "not running", "status": "0", "rc": "7", "target_rc": "0", "exec_time": "0"},
+	})
+	return true
 }
 
 // historyName is the name that histories keep an instance under: those of an
@@ -199,6 +226,7 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	a.arrived(m, c)
 	h := a.historyOf(m, c.Resource, true)
 	h.Agent = c.Agent
+	told := c.Entry.foundDead() && h.Active() && !h.Newest().Failed() && a.tellOfDeath(m, c.Resource) // while it has its grant
 	h.Record(c.Entry)
 	if c.FailCount {
 		a.countFailure(m, c)
@@ -207,8 +235,10 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 		a.stopFailed(m, ConfiguredID(c.Resource))
 	}
 	a.historyGrants(m, c)
-	a.historyEvent(m, c)
-	a.notifyOfResult(c)
+	if !told {
+		a.historyEvent(m, c)
+		a.notifyOfResult(c)
+	}
 	return nil
 }
 

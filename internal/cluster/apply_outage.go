@@ -101,6 +101,7 @@ func (c *chronicler) result(h *HistoryChange) {
 	case probe && (e.Failed() || e.RC == CodeNotRunning) && (was == nil || !was.MayRun(h.Resource)):
 	case e.Failed():
 		failure := *c.failure(id, node, e)
+		failure.From = failure.From.Add(-h.Waited)
 		c.Upset = &failure
 		if c.Service(v).Now().State == SpanPlanned && !v.Stopped { // it would be back by now
 			c.begin(v.ID, failure)
@@ -110,12 +111,21 @@ func (c *chronicler) result(h *HistoryChange) {
 			c.endDrill(failure.Why)
 		}
 	case e.Operation == "stop", e.Operation == "demote":
-		c.left(v, node, c.stopped(v, node, e))
+		gone := c.stopped(v, node, e)
+		if !e.unordered() {
+			gone.From = gone.From.Add(-h.Waited)
+		}
+		c.left(v, node, gone)
 		if loss := c.unfencedLoss(v); loss != nil {
 			c.begin(v.ID, *loss)
 		}
 	case probe && e.RC == CodeNotRunning:
-		c.look(v, &Span{From: c.time, State: SpanUnplanned, Why: fmt.Sprintf("%s was found stopped on %s", id, node)})
+		found := &Span{From: c.time.Add(-h.Waited), State: SpanUnplanned, Why: fmt.Sprintf("%s was found stopped on %s", id, node)}
+		if h.Waited > 0 {
+			c.left(v, node, found)
+		} else {
+			c.look(v, found)
+		}
 	default:
 		c.look(v, nil)
 	}
@@ -207,11 +217,15 @@ func (e *HistoryEntry) unordered() bool { return e.TransitionKey == "" }
 
 // gaveUp is the outage of what a node has stopped while nothing could be committed. Only its own clock knows when.
 func (c *chronicler) gaveUp(node string, e *HistoryEntry) *Span {
-	s := &Span{From: c.time, State: SpanUnplanned, Why: node + " had no quorum"}
+	return &Span{From: c.began(e), State: SpanUnplanned, Why: node + " had no quorum"}
+}
+
+// began returns when an operation began, by the clock of its node.
+func (c *chronicler) began(e *HistoryEntry) time.Time {
 	if at := time.Unix(e.LastRun, 0).UTC(); e.LastRun > 0 && at.Before(c.time) {
-		s.From = at
+		return at
 	}
-	return s
+	return c.time
 }
 
 // reported records what has changed on a node while the cluster did not hear of it.
@@ -230,9 +244,9 @@ func (c *chronicler) reported(m *Member) {
 
 // foundDown returns the outage of a service that a member has served before its report.
 func (c *chronicler) foundDown(v *Service, m *Member) *Span {
-	last := v.Parts[len(v.Parts)-1]
+	last, current := v.Parts[len(v.Parts)-1], c.s.FormatInUse() >= FormatStoppedOutages
 	if h := m.HistoryOf(last); h != nil && h.Newest() != nil {
-		e, current := h.Newest(), c.s.FormatInUse() >= FormatStoppedOutages
+		e := h.Newest()
 		switch ends := e.Operation == "stop" || current && e.Operation == "demote"; {
 		case ends && current && e.Failed() && !e.unordered():
 			return c.failure(last, m.Name, e)
@@ -240,7 +254,13 @@ func (c *chronicler) foundDown(v *Service, m *Member) *Span {
 			return c.stopped(v, m.Name, e)
 		}
 	}
-	return &Span{From: c.time, State: SpanUnplanned, Why: "it was found stopped on " + m.Name}
+	found := &Span{From: c.time, State: SpanUnplanned, Why: "it was found stopped on " + m.Name}
+	for _, part := range v.Parts {
+		if h := m.HistoryOf(part); current && h != nil && h.Newest().foundDead() && c.began(h.Newest()).Before(found.From) {
+			found.From = c.began(h.Newest())
+		}
+	}
+	return found
 }
 
 // configured brings the records in line with a new configuration.

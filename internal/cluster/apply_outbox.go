@@ -145,6 +145,8 @@ func (a *applier) notifyOfFencing(f *Fencing, e Event) {
 	})
 }
 
+const operationFailed = "operation-failed"
+
 // notifyOfResult tells of the result of an operation, unless a probe has found what was expected.
 func (a *applier) notifyOfResult(c *HistoryChange) {
 	e := &c.Entry
@@ -154,7 +156,7 @@ func (a *applier) notifyOfResult(c *HistoryChange) {
 	n := Notice{Kind: NoticeResource, Code: "operation", Object: c.Resource, Node: c.Incarnation.Node, Severity: "info"}
 	verb, outcome := "", e.Outcome()
 	if e.Failed() {
-		n.Code, n.Severity, verb = "operation-failed", "warning", " failed"
+		n.Code, n.Severity, verb = operationFailed, "warning", " failed"
 	} else if e.RC == CodeOK {
 		outcome = "ok"
 	}

@@ -178,6 +178,8 @@ type HistoryChange struct {
 	FailCount bool `json:"fail_count,omitempty"`
 	Fatal     bool `json:"fatal,omitempty"`
 	Cancelled bool `json:"cancelled,omitempty"` // a recurring operation ended: its entry goes
+	// Waited is for how long its node could not deliver the result, as without quorum.
+	Waited time.Duration `json:"waited,omitempty"`
 }
 
 // HistoryForget erases history and fail counts of a resource on a node ("" for

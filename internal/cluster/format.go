@@ -41,6 +41,7 @@ const (
 	FormatUniqueProbes  = 10 // the availability history knows the probes of a unique clone's instances
 
 	FormatStoppedOutages = 11 // the outage of a service that is to be stopped, or of a demotion across a daemon restart, is planned
+	FormatLateResults    = 11 // a result says how long it has waited, and a death that no monitor saw is an alert
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
@@ -52,6 +53,8 @@ func (c *Command) Needs() (format int, refusal string) {
 	switch {
 	case c.FenceDone != nil && c.FenceDone.Failed != nil, c.Called != nil && c.Called.Failed != nil:
 		return FormatFailedDevices, upgradeFirst
+	case c.History != nil && c.History.Waited != 0:
+		return FormatLateResults, upgradeFirst
 	case c.Restart != nil:
 		return FormatRestarts, "some node runs an older version of ha, so the cluster cannot complete a restart by itself: upgrade it, or use 'ha resource restart'"
 	case c.Drill != nil && (c.Drill.Watch != 0 || !c.Drill.Recovered.IsZero()):

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -47,6 +48,7 @@ func (c *Core) takeExecutor() {
 		*s = sentResults{leader: leader, term: c.raft.Term(), at: c.now.Mono}
 	}
 	s.version, s.newest = c.executor.ResultsVersion(), results[len(results)-1].Entry.CallID
+	results = c.withWaits(results)
 	if leader == c.identity.RaftID {
 		// What follows is proposed at once: others' results come with an event that has
 		// the leader's duties done after it, its own come after them.
@@ -56,4 +58,17 @@ func (c *Core) takeExecutor() {
 		return
 	}
 	c.send(c.nodeOf(leader), event.Message{Results: &event.Results{Done: results, After: after}})
+}
+
+// withWaits notes in results that come late for how long they have waited, so that the
+// availability history can date an outage without comparing clocks.
+func (c *Core) withWaits(results []event.OrderResult) []event.OrderResult {
+	if c.now.Boot-results[0].Ended < repeatResults || c.state.FormatInUse() < cluster.FormatLateResults {
+		return results
+	}
+	results = slices.Clone(results)
+	for i := range results {
+		results[i].Waited = c.now.Boot - results[i].Ended
+	}
+	return results
 }

@@ -83,6 +83,8 @@ type OrderResult struct {
 	Operation Operation            `json:"operation"`
 	Result    Result               `json:"result"`
 	Entry     cluster.HistoryEntry `json:"entry"`
+	Ended     time.Duration        `json:"-"`                // on its node's boot-time clock
+	Waited    time.Duration        `json:"waited,omitempty"` // from then until it was sent, if that is long
 }
 
 // Ask requests a report of what runs, is in flight or waits. Once it has

@@ -24,7 +24,7 @@ func (x *Executor) report(now event.Time, order uint64, op event.Operation, resu
 	} else {
 		h.Record(entry)
 	}
-	r := event.OrderResult{Number: order, Operation: op, Result: result, Entry: entry}
+	r := event.OrderResult{Number: order, Operation: op, Result: result, Entry: entry, Ended: now.Boot}
 	x.resource(op.Name, true).tell(now, &op, &r)
 	x.results = append(x.results, r)
 	x.version++

@@ -50,7 +50,7 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 	}
 
 	c := &cluster.HistoryChange{
-		Incarnation: from, Resource: op.Name, Instance: op.Instance, Agent: op.Agent, Entry: r.Entry, Cancelled: op.Action == "cancel",
+		Incarnation: from, Resource: op.Name, Instance: op.Instance, Agent: op.Agent, Entry: r.Entry, Cancelled: op.Action == "cancel", Waited: r.Waited,
 	}
 	probe := op.Action == "monitor" && op.Interval == 0
 	if r.Entry.Failed() && !probe && op.Action != "notify" {

@@ -362,3 +362,34 @@ func TestALeaderDiesDuringARestart(t *testing.T) {
 		})
 	}
 }
+
+// TestADeathWithoutQuorumIsAnOutageFromThenOn, whether its monitor has found it, or a check of a
+// daemon that has restarted since.
+func TestADeathWithoutQuorumIsAnOutageFromThenOn(t *testing.T) {
+	for name, restart := range map[string]bool{"monitor": false, "check": true} {
+		t.Run(name, func(t *testing.T) {
+			play(t, noFencing(oneService(2)), func(s *stage) {
+				n := s.runs("r1")
+				s.cut(1, 2, 1)
+				if s.pass(3); restart {
+					s.restart(n, time.Second)
+				}
+				s.pass(5)
+				s.host(n).agents.die("r1")
+				s.pass(30)
+				s.cut(1, 2, -1)
+				s.await(30, "it runs again", s.served)
+				s.pass(2)
+				state := s.agreedState()
+				spans := state.Chronicle.Service(state.Agreed().ServiceOf("r1")).Spans
+				i := slices.IndexFunc(spans, func(x cluster.Span) bool { return x.State == cluster.SpanUnplanned })
+				if i < 0 || spans[len(spans)-1].From.Sub(spans[i].From) < 29*time.Second {
+					t.Errorf("%v: %+v", s, spans)
+				}
+				if !slices.ContainsFunc(state.Events, func(e cluster.Event) bool { return e.Resource == "r1" && e.Severity == "warning" }) {
+					t.Errorf("%v: no warning", s)
+				}
+			})
+		})
+	}
+}
