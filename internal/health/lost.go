@@ -38,10 +38,10 @@ func (f *facts) stageOf(m *cluster.Member) lossStage {
 		return cutOnly
 	case f.Quorate && !f.suspectUntil(m).IsZero():
 		return suspected
-	case open && !failed && !(f.Quorate && readiness.Overdue(s, m.Name, f.Time)): // without quorum its end may be unknown
-		return beingFenced
 	case open && !failed && f.Quorate && f.isBack(m):
 		return returned
+	case open && !failed && !(f.Quorate && readiness.Overdue(s, m.Name, f.Time)): // without quorum its end may be unknown
+		return beingFenced
 	case m.WatchdogTimeout > 0 && f.Quorate && f.voters() > 2: // time decides nothing between two
 		return awaitsWatchdog
 	case failed:
@@ -92,6 +92,9 @@ func findLostNodes(f *facts) []problem {
 			p.text += fmt.Sprintf(": its watchdog resets it within %s of its last contact, and then what it ran is recovered", m.Lease+m.WatchdogTimeout)
 		case p.fix != nil:
 			p.text, p.hint = p.text+": what it runs is unknown", "once you made sure that it is off: "+p.fix.Command
+			if stage == fencingNotBegun {
+				p.hint = "to fence it now: ha fence " + m.Name + "; or, " + p.hint
+			}
 		}
 		return []problem{p}
 	})

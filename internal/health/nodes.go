@@ -118,7 +118,11 @@ func (f *facts) places() (p places) {
 			p.usable = append(p.usable, n.Name)
 		case n.Witness:
 		case n.State != "online" && !status.RestartsAsUsual(n):
-			p.missing, p.remedies = append(p.missing, n.Name+" is "+n.State), append(p.remedies, "start "+n.Name)
+			remedy := "start " + n.Name
+			if n.Reachable {
+				remedy = "wait until " + n.Name + " has joined"
+			}
+			p.missing, p.remedies = append(p.missing, n.Name+" is "+n.State), append(p.remedies, remedy)
 			failed := m.State == cluster.NodeLost || f.unplannedOff(m) != ""
 			p.unplanned = p.unplanned || failed && !f.State.Config.Standby(n.Name) // else it was no spare anyway
 		case n.Standby:

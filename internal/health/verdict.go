@@ -40,7 +40,7 @@ func (r *Report) Verdict(forecast *Forecast) client.Verdict {
 	for _, p := range r.problems {
 		p.resource = r.facts.serviceOf(p.resource)
 		switch {
-		case p.severity == outage:
+		case p.severity == outage, p.code == ServiceDown: // a planned one is a fact too, and precedes forecasts
 			urgent = append(urgent, forecast.explained(p))
 		case p.has(minor):
 			minors = append(minors, p)
