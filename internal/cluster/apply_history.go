@@ -152,7 +152,8 @@ func (a *applier) reportedRoles(before, m *Member) {
 		if old == nil || old.presence() == h.presence() || h.Newest() == nil || h.Newest().Failed() {
 			continue
 		}
-		if h.Newest().foundDead() && a.tellOfDeath(m, h.ID) {
+		if a.s.FormatInUse() >= FormatLateResults && h.Newest().foundDead() && a.shouldRun(m, old) {
+			a.tellOfDeath(m, h.ID)
 			continue
 		}
 		role := map[Presence]string{Absent: "stopped", Present: "running", Primary: "promoted"}[h.presence()]
@@ -160,25 +161,28 @@ func (a *applier) reportedRoles(before, m *Member) {
 	}
 }
 
-// foundDead tells whether a node has probed a resource by itself, and found it stopped. e may be nil.
+// foundDead tells whether a node has probed a resource by itself, and found it stopped.
 func (e *HistoryEntry) foundDead() bool {
-	return e != nil && e.Operation == "monitor" && e.IntervalMS == 0 && e.unordered() && e.Status == StatusDone && e.RC == CodeNotRunning
+	return e.Operation == "monitor" && e.IntervalMS == 0 && e.unordered() && e.Status == StatusDone && e.RC == CodeNotRunning
 }
 
-// tellOfDeath warns of a resource that has ended while no monitor ran, unless nobody minds.
-func (a *applier) tellOfDeath(m *Member, name string) (told bool) {
-	v := a.s.Agreed().ServiceOf(ConfiguredID(name))
-	leftAlone := func(instance string) bool { return ConfiguredID(instance) == ConfiguredID(name) }
-	if a.s.FormatInUse() < FormatLateResults || v == nil || v.Stopped || slices.ContainsFunc(a.s.LeftAlone(m.Name, a.time).Instances, leftAlone) {
-		return false
-	}
+// shouldRun tells whether nothing explains the end of a resource: no order, no maintenance and no migration.
+func (a *applier) shouldRun(m *Member, h *ResourceHistory) bool {
+	id := ConfiguredID(h.ID)
+	v := a.s.Agreed().ServiceOf(id)
+	migrates := slices.ContainsFunc(a.s.Grants, func(g Grant) bool { return g.Instance == h.ID && len(g.Holders) > 1 })
+	return v != nil && !v.Stopped && !migrates && h.Active() && h.Newest().Operation != "migrate_to" &&
+		!slices.ContainsFunc(a.s.LeftAlone(m.Name, a.time).Instances, func(instance string) bool { return ConfiguredID(instance) == id })
+}
+
+// tellOfDeath warns of a resource that has ended while no monitor ran.
+func (a *applier) tellOfDeath(m *Member, name string) {
 	text := fmt.Sprintf("%s was found stopped on %s", name, m.Name)
 	a.event(Event{Kind: "resource", Severity: "warning", Node: m.Name, Resource: name, Text: text})
 	a.notify(Notice{
 		Kind: NoticeResource, Code: operationFailed, Object: name, Node: m.Name, Severity: "warning", Summary: text,
 		Details: map[string]string{"rsc": name, "task": "monitor", "interval": "0", "desc": "not running", "status": "0", "rc": "7", "target_rc": "0", "exec_time": "0"},
 	})
-	return true
 }
 
 // historyName is the name that histories keep an instance under: those of an
@@ -226,7 +230,6 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	a.arrived(m, c)
 	h := a.historyOf(m, c.Resource, true)
 	h.Agent = c.Agent
-	told := c.Entry.foundDead() && h.Active() && !h.Newest().Failed() && a.tellOfDeath(m, c.Resource) // while it has its grant
 	h.Record(c.Entry)
 	if c.FailCount {
 		a.countFailure(m, c)
@@ -235,10 +238,8 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 		a.stopFailed(m, ConfiguredID(c.Resource))
 	}
 	a.historyGrants(m, c)
-	if !told {
-		a.historyEvent(m, c)
-		a.notifyOfResult(c)
-	}
+	a.historyEvent(m, c)
+	a.notifyOfResult(c)
 	return nil
 }
 

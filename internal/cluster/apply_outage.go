@@ -100,9 +100,9 @@ func (c *chronicler) result(h *HistoryChange) {
 	case e.Operation == "notify":
 	case probe && (e.Failed() || e.RC == CodeNotRunning) && (was == nil || !was.MayRun(h.Resource)):
 	case e.Failed():
-		failure := *c.failure(id, node, e)
+		c.Upset = c.failure(id, node, e) // its aftermath begins only now
+		failure := *c.Upset
 		failure.From = failure.From.Add(-h.Waited)
-		c.Upset = &failure
 		if c.Service(v).Now().State == SpanPlanned && !v.Stopped { // it would be back by now
 			c.begin(v.ID, failure)
 		}
@@ -120,12 +120,7 @@ func (c *chronicler) result(h *HistoryChange) {
 			c.begin(v.ID, *loss)
 		}
 	case probe && e.RC == CodeNotRunning:
-		found := &Span{From: c.time.Add(-h.Waited), State: SpanUnplanned, Why: fmt.Sprintf("%s was found stopped on %s", id, node)}
-		if h.Waited > 0 {
-			c.left(v, node, found)
-		} else {
-			c.look(v, found)
-		}
+		c.look(v, &Span{From: c.time, State: SpanUnplanned, Why: fmt.Sprintf("%s was found stopped on %s", id, node)})
 	default:
 		c.look(v, nil)
 	}
@@ -256,8 +251,17 @@ func (c *chronicler) foundDown(v *Service, m *Member) *Span {
 	}
 	found := &Span{From: c.time, State: SpanUnplanned, Why: "it was found stopped on " + m.Name}
 	for _, part := range v.Parts {
-		if h := m.HistoryOf(part); current && h != nil && h.Newest().foundDead() && c.began(h.Newest()).Before(found.From) {
-			found.From = c.began(h.Newest())
+		h := m.HistoryOf(part)
+		if !current || h == nil || h.Newest() == nil {
+			continue
+		}
+		if e := h.Newest(); e.Failed() || e.foundDead() {
+			if e.Failed() {
+				found.Why = c.failure(part, m.Name, e).Why
+			}
+			c.Upset = new(*found)
+			found.From = c.began(e)
+			break
 		}
 	}
 	return found

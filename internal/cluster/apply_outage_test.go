@@ -159,29 +159,29 @@ func TestOnlyASuccessfulStopAcrossARestartIsPlanned(t *testing.T) {
 
 func TestADeathThatNoMonitorSawIsAnAlert(t *testing.T) {
 	for name, x := range map[string]struct {
-		format      int
-		maintenance string
-		want        int
-	}{"managed": {FormatLateResults, "false", 1}, "in maintenance": {FormatLateResults, "true", 0}, "older format": {FormatLateResults - 1, "false", 0}} {
-		for _, restarts := range []bool{false, true} {
-			w, a := newWorld(t, "a", "b"), inc("a", 1, "b1")
-			w.inFormat(x.format)
-			w.ok(grant("web", GrantStarted, a))
-			w.ok(result(a, 1, "web", "start", 0))
-			config := w.s.Config
-			config.Alerts, config.Options = []Alert{{ID: "log", Path: "/bin/true", Select: []string{"failures"}}}, []AttrSet{{Pairs: []NVPair{{Name: "maintenance-mode", Value: x.maintenance}}}}
-			w.ok(Command{Config: &ConfigChange{Config: config, Base: w.s.Revision}})
-			probe := HistoryEntry{Operation: "monitor", RC: CodeNotRunning, CallID: 2}
-			if restarts {
-				a.Counter++
-				w.ok(change(a, NodeJoining))
-				w.ok(Command{Report: &Report{Incarnation: a, History: []ResourceHistory{{ID: "web", Operations: []HistoryEntry{probe}}}, LastCall: 2}})
-			} else {
-				w.ok(Command{History: &HistoryChange{Incarnation: a, Resource: "web", Entry: probe}})
-			}
-			if n := strings.Count(encode(t, w.s.Outbox.Notices), operationFailed); n != x.want {
-				t.Errorf("%s, across a restart: %t: %d alerts", name, restarts, n)
-			}
+		format            int
+		last, maintenance string
+		want              int
+	}{
+		"managed":        {FormatLateResults, "start", "false", 1},
+		"in maintenance": {FormatLateResults, "start", "true", 0},
+		"migrated":       {FormatLateResults, "migrate_to", "false", 0},
+		"older format":   {FormatLateResults - 1, "start", "false", 0},
+	} {
+		w, a := newWorld(t, "a", "b"), inc("a", 1, "b1")
+		w.inFormat(x.format)
+		w.ok(grant("web", GrantStarted, a))
+		w.ok(result(a, 1, "web", x.last, 0))
+		config := w.s.Config
+		config.Alerts = []Alert{{ID: "log", Path: "/bin/true", Select: []string{"failures"}}}
+		config.Options = []AttrSet{{Pairs: []NVPair{{Name: "maintenance-mode", Value: x.maintenance}}}}
+		w.ok(Command{Config: &ConfigChange{Config: config, Base: w.s.Revision}})
+		a.Counter++
+		w.ok(change(a, NodeJoining))
+		probed := ResourceHistory{ID: "web", Operations: []HistoryEntry{{Operation: "monitor", RC: CodeNotRunning, CallID: 1}}}
+		w.ok(Command{Report: &Report{Incarnation: a, History: []ResourceHistory{probed}, LastCall: 1}})
+		if n := strings.Count(encode(t, w.s.Outbox.Notices), operationFailed); n != x.want {
+			t.Errorf("%s: %d alerts", name, n)
 		}
 	}
 }

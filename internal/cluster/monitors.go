@@ -9,7 +9,7 @@ import (
 // Monitor is a recurring monitor operation.
 type Monitor struct {
 	Interval, Timeout time.Duration
-	Restarts          bool // a failure only restarts the resource: there is no other on_fail, and no migration threshold
+	Restarts          bool // a failure only restarts the resource: it is managed, and has no other on_fail and no migration threshold
 }
 
 // Monitors returns the most frequent enabled monitor of each primitive that is monitored on a
@@ -22,7 +22,7 @@ func (e *Evaluation) Monitors(node string) map[string]Monitor {
 	e.config.eachPath(func(path []*Resource) {
 		r := path[len(path)-1]
 		if m := e.monitor(r); m.Interval > 0 && !e.Resource(path).Maintenance {
-			m.Restarts = e.onlyRestarts(path)
+			m.Restarts = e.Resource(path).Managed && e.onlyRestarts(path)
 			monitors[r.ID] = m
 		}
 	})

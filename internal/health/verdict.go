@@ -40,7 +40,7 @@ func (r *Report) Verdict(forecast *Forecast) client.Verdict {
 	for _, p := range r.problems {
 		p.resource = r.facts.serviceOf(p.resource)
 		switch {
-		case p.severity == outage, p.code == ServiceDown: // a planned one is a fact too, and precedes forecasts
+		case p.severity == outage:
 			urgent = append(urgent, forecast.explained(p))
 		case p.has(minor):
 			minors = append(minors, p)
@@ -56,7 +56,12 @@ func (r *Report) Verdict(forecast *Forecast) client.Verdict {
 	for _, p := range foreseen {
 		p.headline.omitCause(others)
 	}
-	lines := troubles(slices.Concat(urgent, foreseen, others))
+	all := slices.Concat(urgent, foreseen, others)
+	if slices.ContainsFunc(others, func(p problem) bool { return p.code == ServiceDown }) {
+		all = slices.Concat(urgent, others, foreseen) // a planned outage matters more than a risk
+		slices.SortStableFunc(all, moreUrgent)
+	}
+	lines := troubles(all)
 	if len(lines) == 0 {
 		first := forecast.allWell()
 		first.Level = r.Level

@@ -22,3 +22,19 @@ func TestAVerdictPrintsACauseOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestAPlannedOutagePrecedesARiskButNoCriticalProblem(t *testing.T) {
+	view := status.Of(&cluster.State{Members: []cluster.Member{{Name: "a", State: cluster.NodeOnline}}}, quorate, time.Now())
+	forecast := &Forecast{Applies: true, Report: &readiness.Report{Services: []readiness.Service{{
+		ID: "web", State: readiness.Serving, WorstIf: "node:b", Worst: &readiness.Effect{Outcome: readiness.Stops},
+	}}}}
+	planned := client.Warning{Code: ServiceDown, Text: "planned", Severity: client.SeverityWarning}
+	for want, problems := range map[string][]client.Warning{
+		"planned":  {planned},
+		"critical": {planned, {Code: Blocked, Text: "critical", Severity: client.SeverityError}},
+	} {
+		if got := Of(view, problems).Verdict(forecast).Text; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -68,6 +68,8 @@ func (x *Executor) noteCheck(now event.Time, run *running, result event.Result) 
 	after := *r
 	switch after.seen(x, run, result); {
 	case after.role == stopped && x.checks.monitors[r.last.Resource].Restarts:
+		// As a failure: a clean probe would release the grant without a stop, though somebody may start it by hand meanwhile.
+		result.Status, result.Reason = cluster.StatusError, "not running"
 		r.seen(x, run, result)
 		x.report(now, 0, run.op, result)
 	case after.role != r.role:
