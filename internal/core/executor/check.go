@@ -69,7 +69,7 @@ func (x *Executor) noteCheck(now event.Time, run *running, result event.Result) 
 	switch after.seen(x, run, result); {
 	case after.role == stopped && x.checks.monitors[r.last.Resource].Restarts:
 		// As a failure: a clean probe would release the grant without a stop, though somebody may start it by hand meanwhile.
-		result.Status, result.Reason = cluster.StatusError, "not running"
+		result.Code, result.Reason = cluster.CodeError, "not running"
 		r.seen(x, run, result)
 		x.report(now, 0, run.op, result)
 	case after.role != r.role:

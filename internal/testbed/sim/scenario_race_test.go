@@ -175,16 +175,20 @@ func TestNothingStartsOnWhatDiedWithoutQuorum(t *testing.T) {
 		s.cut(1, 2, 1)
 		s.pass(3)
 		s.release(h, "start")
-		s.pass(3)
+		s.pass(25) // the held start has no late effect any more
 		h.agents.dieSilently("g1")
 		s.pass(30)
+		var steps []string
 		s.onOperation = func(_ *Host, op *event.Operation) {
-			if op.Action == "start" && op.Name == "g2" && len(s.truth.Owners("g1")) == 0 {
-				t.Errorf("%v: g2 starts without g1", s)
+			if op.Action != "monitor" {
+				steps = append(steps, op.Action+" "+op.Name)
 			}
 		}
 		s.cut(1, 2, -1)
 		s.await(30, "the group runs", s.served)
+		if want := []string{"stop g1", "start g1", "start g2"}; !slices.Equal(steps, want) {
+			t.Errorf("%v: %v, want %v", s, steps, want)
+		}
 	})
 }
 

@@ -187,7 +187,11 @@ func TestAStopThatCannotBeReportedYet(t *testing.T) {
 		if m := s.member(h.index + 1); m.State != cluster.NodeJoining || h.running("monitor") == nil {
 			s.t.Fatalf("%v: %s is %s", s, h.name, m.State)
 		}
-		s.checkStatus()
+		if !s.allShow(func(v *status.View) bool {
+			return v.Service("r1").State == client.ServiceDown && health.Of(v, nil).Level != client.LevelOK
+		}) {
+			s.t.Errorf("%v: some node does not show it as down", s)
+		}
 		s.agent = nil
 		s.release(h, "monitor")
 	})
