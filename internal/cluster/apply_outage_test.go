@@ -166,6 +166,7 @@ func TestADeathThatNoMonitorSawIsAnAlert(t *testing.T) {
 		"managed":        {FormatLateResults, "start", "false", 1},
 		"in maintenance": {FormatLateResults, "start", "true", 0},
 		"migrated":       {FormatLateResults, "migrate_to", "false", 0},
+		"migrating":      {FormatLateResults, "start", "false", 0},
 		"older format":   {FormatLateResults - 1, "start", "false", 0},
 	} {
 		w, a := newWorld(t, "a", "b"), inc("a", 1, "b1")
@@ -176,6 +177,9 @@ func TestADeathThatNoMonitorSawIsAnAlert(t *testing.T) {
 		config.Alerts = []Alert{{ID: "log", Path: "/bin/true", Select: []string{"failures"}}}
 		config.Options = []AttrSet{{Pairs: []NVPair{{Name: "maintenance-mode", Value: x.maintenance}}}}
 		w.ok(Command{Config: &ConfigChange{Config: config, Base: w.s.Revision}})
+		if name == "migrating" {
+			w.s.Grants[0].Holders = append(w.s.Grants[0].Holders, inc("b", 1, "b1"))
+		}
 		a.Counter++
 		w.ok(change(a, NodeJoining))
 		probed := ResourceHistory{ID: "web", Operations: []HistoryEntry{{Operation: "monitor", RC: CodeNotRunning, CallID: 1}}}

@@ -24,7 +24,7 @@ type Ending struct {
 	Counter uint64 `json:"counter"` // of the node's incarnation
 	After   int    `json:"after"`   // any result of the resource with a higher call ID outdates this
 	Name    string `json:"name"`    // as in histories
-	Action  string `json:"action"`  // stop, demote, or the monitor that found it stopped
+	Action  string `json:"action"`  // stop, demote, or the monitor that found it stopped or failed
 	Ordered bool   `json:"ordered,omitempty"`
 }
 

@@ -69,7 +69,9 @@ func (x *Executor) noteCheck(now event.Time, run *running, result event.Result) 
 	switch after.seen(x, run, result); {
 	case after.role == stopped && x.checks.monitors[r.last.Resource].Restarts:
 		// As a failure: a clean probe would release the grant without a stop, though somebody may start it by hand meanwhile.
-		result.Code, result.Reason = cluster.CodeError, "not running"
+		if result.Code, result.Reason = cluster.CodeError, "not running"; r.role == promoted {
+			result.Code = cluster.CodeFailedPromoted // so that it is demoted first, as after a failed monitor
+		}
 		r.seen(x, run, result)
 		x.report(now, 0, run.op, result)
 	case after.role != r.role:

@@ -63,7 +63,7 @@ func TestACheckReportsOnlyAnEndThatARestartMends(t *testing.T) {
 			})
 		}
 		h.take()
-		if h.done("web.monitor", code); h.x.History()[0].Newest().Failed() != reported || len(h.x.Active()) != 1 {
+		if h.done("web.monitor", code); h.x.History()[0].Newest().Failed() != reported || (len(h.x.Endings()) == 1) != reported || len(h.x.Active()) != 1 {
 			t.Errorf("exit code %d: %v", code, h.x.Results())
 		}
 	}

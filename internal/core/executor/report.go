@@ -181,7 +181,7 @@ func (x *Executor) History() []cluster.ResourceHistory {
 func (x *Executor) Knows() bool { return x.begun && x.opening == 0 }
 
 // Endings returns what no longer runs here as the log has it: the stops and demotions that are
-// under way or not committed yet, and what was found stopped without an order to look.
+// under way or not committed yet, and what was found stopped or failed without an order to look.
 func (x *Executor) Endings() (endings []event.Ending) {
 	add := func(op *event.Operation, after int) {
 		endings = append(endings, event.Ending{
@@ -190,7 +190,7 @@ func (x *Executor) Endings() (endings []event.Ending) {
 	}
 	for i := range x.results {
 		r := &x.results[i]
-		died := r.Number == 0 && r.Operation.Action == "monitor" && r.Result.Status == cluster.StatusDone && r.Result.Code == cluster.CodeNotRunning
+		died := r.Number == 0 && r.Operation.Action == "monitor" && (r.Entry.Failed() || r.Entry.RC == cluster.CodeNotRunning && r.Entry.Status == cluster.StatusDone)
 		if died || ends(&r.Operation) && r.Result.Status != cluster.StatusCancelled {
 			add(&r.Operation, r.Entry.CallID-1)
 		}

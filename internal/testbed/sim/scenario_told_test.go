@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -126,5 +127,25 @@ func TestWhoReturnsHearsOfAPromotion(t *testing.T) {
 		s.await(60, "a promotion begins", func() bool { return !away.stopped })
 		s.pass(30)
 		s.truth.Settled(s.now)
+	})
+}
+
+// TestAPrimaryThatDiedWithoutAMonitorIsDemoted: its daemon has restarted without quorum, so only a
+// check finds that it has died.
+func TestAPrimaryThatDiedWithoutAMonitorIsDemoted(t *testing.T) {
+	world := noFencing(shape(2))
+	world.Promotable = true
+	play(t, world, func(s *stage) {
+		n := s.settledPrimary()
+		s.cut(1, 2, 1)
+		s.pass(3)
+		s.restart(n, time.Second)
+		s.pass(5)
+		s.host(n).agents.dieSilently("database")
+		s.pass(30)
+		demoted := false
+		s.onOperation = func(h *Host, op *event.Operation) { demoted = demoted || h == s.host(n) && op.Action == "demote" }
+		s.cut(1, 2, -1)
+		s.await(30, "it is demoted", func() bool { return demoted })
 	})
 }
