@@ -209,6 +209,23 @@ func TestReportOvertakesWhatWasOrderedBefore(t *testing.T) {
 	}
 }
 
+func TestAFailureThatWasClearedIsReportedAgain(t *testing.T) {
+	h := newHost(t, event.Recorded{})
+	h.order(1, 1, op("web", "monitor", time.Second))
+	fail := func() int {
+		h.done("web.monitor1s", cluster.CodeNotRunning)
+		h.after(time.Second)
+		return len(h.x.Results())
+	}
+	if fail(); fail() != 1 {
+		t.Errorf("it is repeated: %v", h.x.Results())
+	}
+	h.x.Applied(&cluster.State{Members: []cluster.Member{{Name: self.Node, Incarnation: self, Reported: true, LastCall: 1}}})
+	if fail() != 1 {
+		t.Errorf("after the cleanup: %v", h.x.Results())
+	}
+}
+
 func TestAStopAcrossARestartStaysInTheHistory(t *testing.T) {
 	orphan := op("web", "stop", 0)
 	orphan.ID, orphan.Order = "2.9", 7

@@ -81,6 +81,7 @@ type recurring struct {
 	due    time.Duration
 	code   int // of the last result reported
 	status int
+	failed bool // that result was a failure
 	again  bool // something changed while it could not look
 	ended  bool
 }
