@@ -68,7 +68,8 @@ func (c *Core) stopping(e event.Stopping) {
 // A new daemon goes last, so the peer would win the race meanwhile.
 func (c *Core) delaysRestart() bool {
 	l := &c.leave
-	if l.asked || !c.races() {
+	untold := l.delayed > 0 && len(c.executor.Results()) > 0 // what happened meanwhile would end with this daemon
+	if l.asked || !c.races() && !untold {
 		return false
 	}
 	if l.delayed == 0 {

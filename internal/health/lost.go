@@ -93,7 +93,7 @@ func findLostNodes(f *facts) []problem {
 		case p.fix != nil:
 			p.text, p.hint = p.text+": what it runs is unknown", "once you made sure that it is off: "+p.fix.Command
 			if stage == fencingNotBegun {
-				p.hint = "to fence it now: ha fence " + m.Name + "; or, " + p.hint
+				p.hint = "fencing_max_nodes may hold that up; to fence it now: ha fence " + m.Name + "; or, " + p.hint
 			}
 		}
 		return []problem{p}

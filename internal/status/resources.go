@@ -218,7 +218,7 @@ func (d *resourceReader) describePrimitive(p Primitive, path []*cluster.Resource
 
 // stateOf sums up the instances of a primitive.
 func (d *resourceReader) stateOf(p *Primitive) string {
-	if c := d.State.Culprit(p.ID); c != nil && c.Blocked != "" {
+	if c := d.State.Culprit(p.ID); c != nil && c.Blocked != "" && (len(p.On) > 0 || !d.elsewhere) {
 		return "blocked"
 	}
 	state, stopping, demoting := "", false, false

@@ -131,3 +131,13 @@ func TestAGuestStaysAfterAFailedMigration(t *testing.T) {
 		t.Errorf("it runs on %+v, and a runs %v", v.Resource("vm").On, v.Member("a").Running)
 	}
 }
+
+func TestABlockedResourceThatHasStoppedHereIsUnknownWithoutQuorum(t *testing.T) {
+	x := newExample(t, exampleConfig)
+	x.result("a", "log", "stop", 0, 0)
+	x.state.Culprits = []cluster.Culprit{{Resource: "log", Blocked: "its stop has failed"}}
+	x.local.Quorate, x.local.Contact = false, -1
+	if r := x.view().Resource("log"); r.State != "unknown" {
+		t.Errorf("%+v", r)
+	}
+}

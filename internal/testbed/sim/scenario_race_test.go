@@ -397,3 +397,23 @@ func TestADeathWithoutQuorumIsAnOutageFromThenOn(t *testing.T) {
 		})
 	}
 }
+
+// TestADelayedReloadKeepsWhatHappenedMeanwhile: the peer returns, and the results are committed first.
+func TestADelayedReloadKeepsWhatHappenedMeanwhile(t *testing.T) {
+	play(t, oneService(2), func(s *stage) {
+		h := s.host(s.runs("r1"))
+		life := h.life
+		s.devices[0].fails = s.now + time.Hour
+		s.cut(1, 2, 1)
+		s.pass(3)
+		h.daemonStep(event.Stopping{Restart: true})
+		s.pass(3)
+		h.agents.die("r1")
+		s.pass(20)
+		s.cut(1, 2, -1)
+		s.await(60, "the next daemon runs, and so does the service", func() bool { return h.life != life && s.leader() > 0 && s.served() })
+		if !slices.ContainsFunc(s.agreedState().Events, func(e cluster.Event) bool { return e.Resource == "r1" && e.Details[cluster.OfOperation] == "monitor" }) {
+			t.Errorf("%v: the failed monitor is not in the log", s)
+		}
+	})
+}
