@@ -106,29 +106,6 @@ func completeNodes(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.Sh
 	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
-// waitStatus waits until done says so, at most for limit.
-func waitStatus(ctx context.Context, limit time.Duration, done func(*client.Status) bool) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("not done after %s; the cluster goes on with it, as 'ha status' shows", limit))
-	defer cancel()
-	errDone := errors.New("done")
-	err := connect().WatchStatus(ctx, func(s *client.Status) error {
-		if done(s) {
-			return errDone
-		}
-		return nil
-	})
-	switch {
-	case errors.Is(err, errDone):
-		return nil
-	case ctx.Err() != nil:
-		return context.Cause(ctx)
-	case err == nil:
-		return errors.New("the daemon ended")
-	default:
-		return err
-	}
-}
-
 func newNodeRemove() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "remove NODE", Short: "Take a node out of the cluster for good", Example: "  ha node remove gamma",

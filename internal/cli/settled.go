@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -16,6 +17,40 @@ import (
 
 // quietPause is the time between two questions whether the cluster has done all it would.
 const quietPause = 300 * time.Millisecond
+
+// waitStatus waits until done says so, at most for limit. It follows the daemon across a reload.
+func waitStatus(ctx context.Context, limit time.Duration, done func(*client.Status) bool) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("not done after %s; the cluster goes on with it, as 'ha status' shows", limit))
+	defer cancel()
+	errDone := errors.New("done")
+	var index uint64
+	for again := false; ; again = true {
+		answered := false
+		err := connect().WatchStatus(ctx, func(s *client.Status) error {
+			if answered = true; s.Index < index { // a new daemon has yet to catch up
+				return nil
+			}
+			if index = s.Index; done(s) {
+				return errDone
+			}
+			return nil
+		})
+		switch {
+		case errors.Is(err, errDone):
+			return nil
+		case ctx.Err() != nil:
+			return context.Cause(ctx)
+		case !answered && (again || err == nil):
+			return errors.New("the daemon here has ended; see 'ha status' on another node")
+		case !answered:
+			return err
+		}
+		time.Sleep(reconnectPause)
+	}
+}
+
+// reconnectPause lets an ending daemon close its socket.
+const reconnectPause = 100 * time.Millisecond
 
 // picker finds what a command waits for in a status; nil if it is gone.
 type picker func(*client.Status) *client.Resource

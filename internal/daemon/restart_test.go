@@ -1,6 +1,11 @@
 package daemon_test
 
 import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
 	"syscall"
 	"testing"
 	"time"
@@ -20,5 +25,53 @@ func TestReadersDoNotNoticeADaemonReload(t *testing.T) {
 				t.Fatalf("during the reload: %+v (error: %v)", s, err)
 			}
 		}
+	}
+}
+
+func TestACommandWaitsAcrossADaemonReload(t *testing.T) {
+	n := makeCluster(t, 17941, 1)[0]
+	dir := t.TempDir()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	exists := func(name string) func() error {
+		return func() error { _, err := os.Stat(filepath.Join(dir, name)); return err }
+	}
+	must(os.WriteFile(filepath.Join(dir, "service"), []byte(`cd "$(dirname "$0")"
+trap 'touch stopping; until [ -e done ]; do sleep 0.1; done; exit' TERM
+touch started
+while :; do sleep 0.1; done
+`), 0o600))
+	must(os.WriteFile(filepath.Join(dir, "cluster.hcl"), fmt.Appendf(nil, `cluster "test" { fencing = false }
+resource "svc" {
+  agent  = "ha:process"
+  params = { command = "/bin/sh %s/service" }
+  op "stop" { timeout = "5min" }
+}
+`, dir), 0o600))
+	n.must("apply", "--yes", filepath.Join(dir, "cluster.hcl"))
+	until(t, "the service runs", exists("started"))
+	n.must("wait")
+
+	var said bytes.Buffer
+	restart := n.command("resource", "restart", "svc")
+	restart.Stdout, restart.Stderr = &said, &said
+	must(restart.Start())
+	until(t, "it is stopping", exists("stopping"))
+	n.must("status") // time for the command to get from its order to its wait
+	before := counter(t, n, n.name)
+	must(n.daemon.Process.Signal(syscall.SIGHUP))
+	until(t, "the daemon is reloaded", func() error {
+		if counter(t, n, n.name) == before {
+			return errors.New("not yet")
+		}
+		return nil
+	})
+	must(os.WriteFile(filepath.Join(dir, "done"), nil, 0o600))
+	if err := restart.Wait(); err != nil {
+		t.Errorf("%v: %s", err, &said)
 	}
 }
