@@ -30,6 +30,7 @@ type Dispatcher struct {
 	Log      *slog.Logger
 	Tools    string                            // directory of Pacemaker's tools, which scripts call
 	ReadFile func(path string) (string, error) // gives the value of a file() parameter
+	Notes    Notes
 }
 
 const (
@@ -47,7 +48,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 	defer working.Wait()
 	var troubles tracker
 	var quorum quorumWatch
-	couriers := map[string]*courier{}
+	couriers, told := map[string]*courier{}, d.recall()
 	for {
 		select {
 		case <-ctx.Done():
@@ -66,7 +67,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 		}
 		for _, to := range state.Config.Destinations() {
 			if couriers[to.ID] == nil {
-				couriers[to.ID] = &courier{Dispatcher: d, id: to.ID}
+				couriers[to.ID] = &courier{Dispatcher: d, id: to.ID, told: told}
 			}
 			if c := couriers[to.ID]; c.busy.TryLock() {
 				working.Go(func() {

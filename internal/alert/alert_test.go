@@ -32,8 +32,9 @@ func must(t *testing.T, err error) {
 // world is two nodes that share one state, and the server of their webhook.
 type world struct {
 	state  *cluster.State
-	leader string
+	leader string // "": there is no quorum
 	now    time.Time
+	notes  []byte
 
 	mu     sync.Mutex
 	status int // that the server answers
@@ -71,7 +72,19 @@ type node struct {
 }
 
 func (n node) State() (*cluster.State, *event.Local) {
-	return n.state, &event.Local{Node: n.name, Incarnation: n.state.Member(n.name).Incarnation, Leader: n.leader, Quorate: true}
+	return n.state, &event.Local{Node: n.name, Incarnation: n.state.Member(n.name).Incarnation, Leader: n.leader, Quorate: n.leader != ""}
+}
+
+func (w *world) Load() (open map[string]*cluster.Notice, err error) {
+	if w.notes != nil {
+		err = json.Unmarshal(w.notes, &open)
+	}
+	return open, err
+}
+
+func (w *world) Save(open map[string]*cluster.Notice) (err error) {
+	w.notes, err = json.Marshal(open)
+	return err
 }
 
 func (*world) AgentMetadata(cluster.Agent) *cluster.AgentMetadata {
@@ -88,7 +101,8 @@ func (w *world) Request(_ context.Context, r event.Request) (reply event.Reply) 
 
 func (w *world) courier(name string) *courier {
 	read := func(path string) (string, error) { return "from " + path, nil }
-	return &courier{id: "hook/1", Dispatcher: &Dispatcher{Node: node{w, name}, Log: slog.New(slog.DiscardHandler), ReadFile: read}}
+	d := &Dispatcher{Node: node{w, name}, Log: slog.New(slog.DiscardHandler), ReadFile: read, Notes: w}
+	return &courier{id: "hook/1", Dispatcher: d, told: d.recall()}
 }
 
 func (w *world) raise(codes ...string) {
@@ -243,6 +257,30 @@ func TestOpenAlertsAreRepeatedWithoutQuorum(t *testing.T) {
 	}
 	if server.Close(); !bytes.Contains(body, []byte("ha-no-quorum")) || !bytes.Contains(body, []byte("ha-service-down")) {
 		t.Errorf("Alertmanager gets %s", body)
+	}
+}
+
+func TestTheLossOfQuorumOutlastsTheDaemon(t *testing.T) {
+	w := newWorld(t)
+	lost := &cluster.Notice{Kind: cluster.NoticeTrouble, Code: "no-quorum"}
+	for _, step := range []struct { // each by a new daemon
+		what, leader string
+		lost         *cluster.Notice
+		messages     int
+	}{
+		{"the loss", "", lost, 1},
+		{"before the alert's delay is over again", "", nil, 1},
+		{"after it", "", lost, 1},
+		{"quorum is back", "b", nil, 2},
+		{"later", "b", nil, 2},
+	} {
+		w.leader = step.leader
+		if w.courier("a").step(t.Context(), step.lost, w.now); len(w.got) != step.messages {
+			t.Fatalf("%s: %+v", step.what, w.got)
+		}
+	}
+	if w.got[1].Kind != cluster.NoticeResolved {
+		t.Errorf("the second message is %+v", w.got[1])
 	}
 }
 

@@ -31,7 +31,7 @@ type courier struct {
 	retry    time.Time
 	revision uint64 // of the configuration that has failed
 
-	quorum   *cluster.Notice // the loss of it that the destination was told of
+	told     *told
 	repeated time.Time
 }
 
@@ -51,23 +51,23 @@ func (c *courier) step(ctx context.Context, lost *cluster.Notice, now time.Time)
 	if i < 0 || now.Before(c.retry) && state.Revision == c.revision {
 		return false
 	}
-	to := all[i]
+	to, quorum := all[i], c.told.of(c.id)
 	switch {
-	case c.quorum != nil && c.quorum != lost:
-		resolved := c.quorum.Resolved(now)
+	case quorum != nil && local.Quorate:
+		resolved := quorum.Resolved(now)
 		if over, _ := c.try(ctx, state, to, now, &resolved); over {
-			c.quorum = nil
+			c.told.set(c.id, nil)
 		}
-	case c.quorum == nil && lost != nil && to.Alert.Selects(lost):
+	case quorum == nil && lost != nil && !local.Quorate && to.Alert.Selects(lost):
 		if over, _ := c.try(ctx, state, to, now, lost); over {
-			c.quorum = lost
+			c.told.set(c.id, lost)
 		}
 	case leads(local) && len(state.Outbox.Waiting(to)) > 0:
 		return c.deliver(ctx, state, to, local.Incarnation, now)
 	case to.Alert.Path == cluster.Alertmanager && now.Sub(c.repeated) >= repeatPause:
 		open := state.Outbox.Open
-		if c.quorum != nil { // nothing shows that the others have ended, and Alertmanager would report them as resolved
-			open = append([]*cluster.Notice{c.quorum}, open...)
+		if quorum != nil { // nothing shows that the others have ended, and Alertmanager would report them as resolved
+			open = append([]*cluster.Notice{quorum}, open...)
 		} else if !leads(local) {
 			return false
 		}

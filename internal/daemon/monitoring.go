@@ -2,6 +2,8 @@ package daemon
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"net/http"
 	"time"
 
@@ -38,7 +40,21 @@ func (d *Daemon) TestAlert(ctx context.Context, to cluster.Destination) error {
 }
 
 func (d *Daemon) alerts() *alert.Dispatcher {
-	return &alert.Dispatcher{Node: d, Log: d.log, Tools: d.root.tools(), ReadFile: agent.ReadSecret}
+	return &alert.Dispatcher{Node: d, Log: d.log, Tools: d.root.tools(), ReadFile: agent.ReadSecret, Notes: alertNotes(d.root.alertNotes())}
+}
+
+// alertNotes is the path of the file with the alerts that cannot be committed.
+type alertNotes string
+
+func (path alertNotes) Load() (open map[string]*cluster.Notice, err error) {
+	if err = readJSON(string(path), &open); errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return open, err
+}
+
+func (path alertNotes) Save(open map[string]*cluster.Notice) error {
+	return writeJSON(string(path), open, 0o600)
 }
 
 // sendAlerts begins to send alerts and returns what ends it. It outlasts the lives of the
