@@ -21,7 +21,8 @@ type Agreed struct {
 
 type agreedResource struct {
 	settings.Ownership
-	// Both as they are under no condition.
+	// These three as they are under no condition.
+	managed  bool // and not in maintenance, unless with its node
 	priority int
 	unfences bool // a fence device: nodes need its "on" before they may run what requires that
 
@@ -83,7 +84,8 @@ func (s *State) CutBy(id string) bool {
 type agreement struct {
 	*Agreed
 	*Evaluation
-	format int
+	format      int
+	maintenance bool // of the whole cluster
 
 	service     *Service // whose resources are being added
 	restStopped bool     // one of its members so far is told to stop
@@ -95,7 +97,8 @@ func Agree(c *Config) *Agreed { return agree(c, Format) }
 func agree(c *Config, format int) *Agreed {
 	a := agreement{Agreed: &Agreed{resources: map[string]agreedResource{}}, Evaluation: c.At(time.Time{}), format: format}
 	a.eval.Conditions = settings.ChangeNothing
-	a.Agreed.Agreed = a.Cluster().Agreed
+	options := a.Cluster()
+	a.Agreed.Agreed, a.maintenance = options.Agreed, options.Maintenance
 	for i := range c.Resources {
 		a.add([]*Resource{&c.Resources[i]})
 	}
@@ -108,6 +111,7 @@ func (a *agreement) add(path []*Resource) {
 	if _, known := a.resources[r.ID]; !known {
 		says := a.Resource(path)
 		x := agreedResource{Ownership: says.Ownership, priority: says.Priority, unfences: says.ProvidesUnfencing, service: a.serve(path, says)}
+		x.managed = says.Managed && !says.Maintenance && !a.maintenance
 		if a.format < FormatOwnership {
 			x.Ownership = a.ownedByFormat1(path)
 		} else {

@@ -73,7 +73,7 @@ func (a *applier) report(c *Report) *Rejection {
 	for i := range m.History { // a daemon does not know how to stop what was removed
 		m.History[i].Stop = nil
 		if h := before.HistoryOf(m.History[i].ID); h != nil {
-			m.History[i].Stop = h.Stop
+			m.History[i].Stop, m.History[i].Stale = h.Stop, h.Stale && !m.History[i].Active()
 		}
 	}
 	slices.SortStableFunc(m.History, func(x, y ResourceHistory) int { return compareText(x.ID, y.ID) })
@@ -262,6 +262,11 @@ func (e *HistoryEntry) Failed() bool {
 	return e.RC != expected
 }
 
+// FoundDown tells whether a monitor or a probe has failed, or found its resource stopped.
+func (e *HistoryEntry) FoundDown() bool {
+	return e.Operation == "monitor" && (e.Failed() || e.Status == StatusDone && e.RC == CodeNotRunning)
+}
+
 // Degraded tells whether a success is one that people have to know of.
 func (e *HistoryEntry) Degraded() bool {
 	return e.Status == StatusDone && (e.RC == CodeDegraded || e.RC == CodeDegradedPromoted)
@@ -291,6 +296,7 @@ func (h *ResourceHistory) Record(e HistoryEntry) {
 	if e.Operation == "reload" || e.Operation == "reload-agent" {
 		e.Operation = "start"
 	}
+	h.Stale = false
 	e.Key = fmt.Sprintf("%s_%s_%d", h.ID, e.Operation, e.IntervalMS)
 	if e.Operation == "stop" && !e.Failed() {
 		h.Operations = slices.DeleteFunc(h.Operations, func(o HistoryEntry) bool { return o.IntervalMS > 0 && o.CallID < e.CallID && !o.Failed() })

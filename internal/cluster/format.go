@@ -20,8 +20,9 @@ const (
 	FormatBlock            = 4 // a resource is blocked when no device can fence its node
 	FormatErasedHistory    = 4 // a removed resource is still tracked after its history is erased
 
-	FormatSessions  = 5
-	FormatChronicle = 5 // the availability history, and drills
+	FormatRoleMonitors = 5 // every node ends the monitors of a role that it leaves
+	FormatSessions     = 5
+	FormatChronicle    = 5 // the availability history, and drills
 
 	FormatSatellites = 6 // they watch only the voters
 
@@ -42,6 +43,8 @@ const (
 
 	FormatStoppedOutages = 11 // the outage of a service that is to be stopped, or of a demotion across a daemon restart, is planned
 	FormatLateResults    = 11 // a result says how long it has waited, and a death that no monitor saw is an alert
+
+	FormatStaleHistory = 12 // the end of a maintenance is followed by probes
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.

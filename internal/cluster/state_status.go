@@ -21,6 +21,8 @@ func (s *State) Status(now time.Time) *Status {
 		DemotionsKeepDigests: true,
 		SoftBans:             s.softBans(now),
 		PlansDuringProbes:    true,
+
+		RoleChangesEndMonitors: s.FormatInUse() >= FormatRoleMonitors,
 	}
 	for i := range s.Members {
 		if m := &s.Members[i]; !s.IsWitness(m) {

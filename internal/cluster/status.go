@@ -16,6 +16,8 @@ type Status struct {
 	DemotionsKeepDigests bool `json:"demotions_keep_digests,omitempty"`
 	// PlansDuringProbes: a native leader plans again without waiting for the probes in flight.
 	PlansDuringProbes bool `json:"plans_during_probes,omitempty"`
+	// RoleChangesEndMonitors: a native node ends an instance's monitors by itself when it promotes or demotes it.
+	RoleChangesEndMonitors bool `json:"role_changes_end_monitors,omitempty"`
 
 	Nodes   []NodeStatus   `json:"nodes,omitempty"`
 	Tickets []TicketStatus `json:"tickets,omitempty"`
@@ -78,6 +80,8 @@ type ResourceHistory struct {
 	// Stop is how the resource is to be stopped that is not configured any more: as was said
 	// when it was removed (format 3). Nil: nothing was.
 	Stop *Operation `json:"stop,omitempty"`
+	// Stale: the resource was inactive here, but may have been started by hand since (format 12).
+	Stale bool `json:"stale,omitempty"`
 }
 
 // HistoryEntry is the latest result of one operation (lrm_rsc_op).

@@ -85,7 +85,7 @@ func (u *historyReader) recordFailure(e *event, policy model.OnFail, after setti
 func (u *historyReader) conclude() {
 	rn, r, n := u.run, u.resource, u.node
 	active := r.Role > settings.RoleStopped
-	if r.Role != settings.RoleUnknown {
+	if r.Role != settings.RoleUnknown && !u.history.Source.Stale {
 		for a := r; a != nil; a = a.Parent {
 			a.Known.Put(n)
 			if a.Unique {
