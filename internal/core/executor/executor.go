@@ -165,8 +165,7 @@ func (x *Executor) cancel(now event.Time, r *resource, match func(*recurring) bo
 }
 
 // leaveRole ends the monitors of a resource that is about to change its role or migrate away: they
-// would take that for a failure. A plan cancels those of a role too, but not one that holds the
-// start to be under way.
+// would take that for a failure.
 func (x *Executor) leaveRole(now event.Time, r *resource) {
 	monitors := r.recurring
 	x.cancel(now, r, all)

@@ -45,7 +45,9 @@ func (rn *transition) monitorActive(r *model.Resource, op *model.Operation, n *m
 	running := rn.FindAction(r, op.Name, op.Interval, n)
 	optional := running != nil && start.Optional && !running.Reschedule
 	if op.Role == settings.RoleUnknown && r.NextRole == settings.RolePromoted || op.Role != settings.RoleUnknown && op.Role != r.NextRole {
-		if !optional {
+		// A promotion may wait long, say for a fencing. The monitor has to watch until then.
+		changesRole := r.Role > settings.RoleStopped && (r.Role == settings.RolePromoted) != (r.NextRole == settings.RolePromoted)
+		if !optional || changesRole && rn.Status.RoleChangesEndMonitors {
 			return
 		}
 		cancel := rn.CancelAction(r, op.Name, op.Interval, n)
