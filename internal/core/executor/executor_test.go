@@ -226,6 +226,17 @@ func TestAFailureThatWasClearedIsReportedAgain(t *testing.T) {
 	}
 }
 
+func TestAMonitorThatPassesAgainIsNoEnding(t *testing.T) {
+	h := newHost(t, event.Recorded{})
+	h.order(1, 1, op("web", "monitor", time.Second))
+	for i, code := range []int{cluster.CodeOK, cluster.CodeError, cluster.CodeOK} {
+		h.done("web.monitor1s", code)
+		if h.after(time.Second); len(h.x.Endings()) != i%2 {
+			t.Errorf("after result %d: %+v", i+1, h.x.Endings())
+		}
+	}
+}
+
 func TestAStopAcrossARestartStaysInTheHistory(t *testing.T) {
 	orphan := op("web", "stop", 0)
 	orphan.ID, orphan.Order = "2.9", 7

@@ -46,7 +46,7 @@ func (r *resource) tell(now event.Time, op *event.Operation, result *event.Order
 	switch {
 	case r.untold != nil && op.TellsOf() == r.untold.Operation.Action:
 		r.toldAt = now.Mono
-	case op.Action == "monitor" && result != nil && (result.Entry.Failed() || result.Entry.RC == cluster.CodeNotRunning):
+	case result != nil && result.Entry.FoundDown():
 		r.untold = nil // a plan that tells of it would take it for working
 	case op.Action == "notify" || op.Action == "monitor" || op.Action == "cancel":
 	case result != nil && result.Number > 0 && isNews(result):

@@ -189,10 +189,12 @@ func (x *Executor) Endings() (endings []event.Ending) {
 		})
 	}
 	for i := range x.results {
-		r := &x.results[i]
-		died := r.Number == 0 && r.Operation.Action == "monitor" && (r.Entry.Failed() || r.Entry.RC == cluster.CodeNotRunning && r.Entry.Status == cluster.StatusDone)
-		if died || ends(&r.Operation) && r.Result.Status != cluster.StatusCancelled {
+		switch r := &x.results[i]; {
+		case r.Result.Status == cluster.StatusCancelled:
+		case r.Number == 0 && r.Entry.FoundDown(), ends(&r.Operation):
 			add(&r.Operation, r.Entry.CallID-1)
+		case r.Operation.Action == "monitor" && !r.Entry.FoundDown():
+			endings = slices.DeleteFunc(endings, func(e event.Ending) bool { return e.Name == r.Operation.Name && e.Action == "monitor" })
 		}
 	}
 	for _, r := range x.resources {

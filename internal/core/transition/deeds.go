@@ -22,7 +22,7 @@ type deed struct {
 // comes later with the same resource there is what counts.
 func (e *Engine) noteDeed(from cluster.Incarnation, r *event.OrderResult, o *order) {
 	op, well := &r.Operation, r.Entry.Status == cluster.StatusDone && !r.Entry.Failed()
-	if op.Action == "notify" || op.Action == "cancel" || op.Action == "monitor" && well && r.Entry.RC != cluster.CodeNotRunning {
+	if op.Action == "notify" || op.Action == "cancel" || op.Action == "monitor" && !r.Entry.FoundDown() {
 		return
 	}
 	e.deeds = slices.DeleteFunc(e.deeds, func(d deed) bool {
