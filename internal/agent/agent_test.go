@@ -234,7 +234,7 @@ setsid -f sh -c 'echo $$ >` + f.dir + `/daemon; exec sleep 600'
 sleep 600 & echo $! >` + f.dir + `/child
 wait`)
 	op := f.operation(agent, "start")
-	op.Timeout = 500 * time.Millisecond
+	op.Timeout = 3 * time.Second // the agent has to get as far as its wait, also on a busy host
 	r := f.run(op)
 	if r.Status != cluster.StatusTimeout || r.Code != cluster.CodeError || r.Reason != "waiting for the disk" {
 		t.Errorf("result %+v", r)

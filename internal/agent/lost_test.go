@@ -76,9 +76,8 @@ func TestRecordsVanish(t *testing.T) {
 	}
 	vanish := func() {
 		t.Helper()
-		if err := os.RemoveAll(f.options.Run); err != nil {
-			t.Fatal(err)
-		}
+		// The runner may write a record again while its directory is being deleted.
+		f.until("the run directory to be deleted", func() bool { return os.RemoveAll(f.options.Run) == nil })
 	}
 	vanish()
 	agent := f.ocf("exit 0")

@@ -275,13 +275,7 @@ func TestAFollowerMissesNoEventAndSeesNoneTwice(t *testing.T) {
 	}
 	// Each daemon dies once, and the others go on without it: so the leader changes, too.
 	for i, n := range nodes {
-		until(t, "all three vote", func() error {
-			s, err := n.client().State(t.Context())
-			if err == nil && slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return !m.Voter }) {
-				err = fmt.Errorf("not yet")
-			}
-			return err
-		})
+		awaitVoters(t, n, 3)
 		happen(n)
 		n.kill()
 		happen(nodes[(i+1)%3])

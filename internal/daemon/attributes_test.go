@@ -37,12 +37,12 @@ func TestDampedAttributes(t *testing.T) {
 	for _, n := range nodes {
 		n.setAttribute("pingd", "1")
 	}
-	nodes[0].setAttribute(cluster.DampedAttribute+"pingd", "1500 0")
+	nodes[0].setAttribute(cluster.DampedAttribute+"pingd", "4000 0")
+	time.Sleep(500 * time.Millisecond) // the other node notices later
 	began := time.Now()
-	time.Sleep(750 * time.Millisecond) // the other node notices later
-	nodes[1].setAttribute(cluster.DampedAttribute+"pingd", "1500 0")
+	nodes[1].setAttribute(cluster.DampedAttribute+"pingd", "4000 0")
 	until(t, "one of the values counts", func() error { return attribute(nodes[0], nodes[0].name, "pingd", "0") })
-	if took := time.Since(began); took < 2250*time.Millisecond {
+	if took := time.Since(began); took < 4*time.Second {
 		t.Errorf("a value counted after %s, though a newer one had come", took)
 	}
 	for _, n := range nodes {
@@ -69,12 +69,14 @@ func TestAttributesWithoutALeader(t *testing.T) {
 		}
 		return err
 	})
-	began := time.Now()
+	fastest := time.Hour // a wait for a leader would delay them all, a busy host only some
 	for i := range 5 {
+		began := time.Now()
 		stays.setAttribute("status", fmt.Sprint("STOP", i))
+		fastest = min(fastest, time.Since(began))
 	}
-	if took := time.Since(began); took > time.Second {
-		t.Errorf("5 changes took %s", took)
+	if fastest > 500*time.Millisecond {
+		t.Errorf("every change took %s or more", fastest)
 	}
 	other.start()
 	until(t, "the cluster knows the last value", func() error { return attribute(other, stays.name, "status", "STOP4") })

@@ -170,7 +170,20 @@ func makeCluster(t *testing.T, port, count int) []*node {
 		nodes = append(nodes, n)
 		until(t, n.name+" is online", func() error { return online(nodes...) })
 	}
+	awaitVoters(t, nodes[0], min(count, 3))
 	return nodes
+}
+
+// awaitVoters waits for the promotions, which follow a moment after a node is online.
+func awaitVoters(t *testing.T, n *node, want int) {
+	t.Helper()
+	until(t, "the nodes vote", func() error {
+		s, err := n.client().Status(t.Context())
+		if err == nil && len(slices.DeleteFunc(s.Nodes, func(m client.Node) bool { return !m.Voter })) < want {
+			err = fmt.Errorf("fewer than %d do", want)
+		}
+		return err
+	})
 }
 
 // online checks that all of nodes see each other online under one leader.

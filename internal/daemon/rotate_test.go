@@ -128,6 +128,8 @@ func TestRotationAfterATheft(t *testing.T) {
 		if out, _ := n.run("status"); strings.Contains(out, "another cluster") {
 			t.Errorf("a member is taken for a stranger:\n%s", out)
 		}
+	}
+	for _, n := range nodes[:2] { // only now: these calls are a stranger's, and every node reports them
 		if answered(n, stream.ProtocolJoin) || answered(n, stream.ProtocolKeys) {
 			t.Errorf("%s answers to the old keys", n.name)
 		}

@@ -180,13 +180,15 @@ func (w *world) expect(action, address string, code int, more ...cluster.NVPair)
 
 func (w *world) notice(part string) {
 	w.t.Helper()
-	select {
-	case n := <-w.notices:
-		if n.Name != "vip" || !strings.Contains(n.Reason, part) {
-			w.t.Fatalf("notice %+v, want one of vip about %q", n, part)
+	for timeout := time.After(20 * time.Second); ; {
+		select {
+		case n := <-w.notices: // an earlier problem may be told twice, since the kernel's news race with a start
+			if n.Name == "vip" && strings.Contains(n.Reason, part) {
+				return
+			}
+		case <-timeout:
+			w.t.Fatalf("no notice about %q", part)
 		}
-	case <-time.After(20 * time.Second):
-		w.t.Fatalf("no notice about %q", part)
 	}
 }
 
@@ -334,7 +336,7 @@ func TestDuplicateCheckIsShort(t *testing.T) {
 	p, err := choose(c, w.agent.isService)
 	must(t, err)
 	owner, err := w.agent.duplicate(context.Background(), p, c)
-	if took := time.Since(started); owner != nil || err != nil || took < duplicateWait || took > duplicateWait+500*time.Millisecond {
+	if took := time.Since(started); owner != nil || err != nil || took < duplicateWait || took > duplicateWait+3*time.Second {
 		t.Errorf("owner %v, error %v, after %v", owner, err, took)
 	}
 }

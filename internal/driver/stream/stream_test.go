@@ -168,6 +168,7 @@ func TestALinkThatDoesNotAnswer(t *testing.T) {
 
 	gamma := startNode(t, authority, "gamma", 1, "127.0.0.3:17694", "127.0.1.3:17694")
 	frozen.freeze(true)
+	gamma.SetDeadTime(time.Hour) // or a slow handshake is given up, and counts as a second dial
 	gamma.SetPeer("beta", []netip.AddrPort{frozen.address, carries.address}, 0b11)
 	gamma.send("beta", 2)
 	beta.expect(t, 2)
