@@ -188,6 +188,8 @@ var situations = []situation{
 			s.Grants = slices.DeleteFunc(slices.Clone(s.Grants), func(g cluster.Grant) bool { return g.Resource != "pg" })
 		})
 	}, grade: warning, problems: "service-down", site: "degraded", unready: true},
+	{name: "a new service awaits its probes", cause: func(w *world) { w.configure(`resource "d" { agent = "systemd:d" }`) },
+		grade: warning, problems: "service-down", site: "ok here", primary: true, unready: true},
 	{name: "a service is starting after a failure", cause: func(w *world) {
 		w.monitor("a", cluster.CodeOK, cluster.CodeNotRunning)
 		w.operate("stop", "c", "b", "a")
@@ -505,11 +507,17 @@ func (o outputs) here(s *situation) {
 	}
 }
 
+// noNotes suits a dispatcher that is never restarted.
+type noNotes struct{}
+
+func (noNotes) Load() (map[string]*cluster.Notice, error) { return nil, nil }
+func (noNotes) Save(map[string]*cluster.Notice) error     { return nil }
+
 // openAlerts runs the dispatcher for longer than any delay. It needs a fake clock.
 func openAlerts(t *testing.T, w *world) (codes []string) {
 	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
 	defer cancel()
-	(&alert.Dispatcher{Node: w, Log: slog.New(slog.DiscardHandler)}).Run(ctx)
+	(&alert.Dispatcher{Node: w, Log: slog.New(slog.DiscardHandler), Notes: noNotes{}}).Run(ctx)
 	time.Sleep(time.Minute) // for the timers that it leaves
 	for _, n := range w.state.Outbox.Open {
 		codes = append(codes, n.Code)

@@ -160,13 +160,19 @@ func (w *world) apply(c cluster.Command) {
 // add appends blocks to the configuration, and settles.
 func (w *world) add(blocks string) {
 	w.t.Helper()
+	w.configure(blocks)
+	w.settle()
+}
+
+// configure appends blocks to the configuration.
+func (w *world) configure(blocks string) {
+	w.t.Helper()
 	w.text += blocks + "\n"
 	cfg, err := config.Parse(config.Source{Name: "world.hcl", Text: []byte(w.text)})
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	w.apply(cluster.Command{Config: &cluster.ConfigChange{Config: *cfg}})
-	w.settle()
+	w.apply(cluster.Command{Config: &cluster.ConfigChange{Config: *cfg, By: "anna"}})
 }
 
 // extend adds an attribute to the block that contains the text after, and settles.

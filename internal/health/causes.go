@@ -131,12 +131,21 @@ func (c *causes) stoppedByLastChange(r *cluster.Record) bool {
 	if r == nil || len(r.Spans) < 2 || r.Spans[len(r.Spans)-2].Why != cluster.Reconfigured {
 		return false
 	}
+	e := c.lastChange()
+	if e == nil {
+		return false
+	}
+	// The span's start is computed from a duration in milliseconds, on another node's clock.
+	delay := r.Spans[len(r.Spans)-2].From.Sub(e.Time)
+	return e.Time.Before(r.Now().From) && delay > -time.Second && delay < time.Minute
+}
+
+// lastChange returns the event of the last change of the configuration, nil if none is on record.
+func (c *causes) lastChange() *cluster.Event {
 	for _, e := range slices.Backward(c.State.Chronicle.Orders) {
 		if e.ChangesConfig() {
-			// The span's start is computed from a duration in milliseconds, on another node's clock.
-			delay := r.Spans[len(r.Spans)-2].From.Sub(e.Time)
-			return e.Time.Before(r.Now().From) && delay > -time.Second && delay < time.Minute
+			return &e
 		}
 	}
-	return false
+	return nil
 }

@@ -194,7 +194,7 @@ func findRefusedNode(h *Host) []problem {
 func findStrangers(h *Host) (out []problem) {
 	for _, x := range h.Strangers {
 		p := problem{
-			text: fmt.Sprintf("the host at %s takes this node for a member of another cluster", x.Address),
+			text: fmt.Sprintf("the host at %s takes %s for a member of another cluster", x.Address, h.Node),
 			hint: "if that cluster is no more: stop ha there, empty /var/lib/ha and /etc/ha, and let the host join this one",
 		}
 		if x.Cluster != "" {
@@ -203,7 +203,7 @@ func findStrangers(h *Host) (out []problem) {
 		if x.Heartbeats {
 			p.severity = critical
 			p.text += ": both may run the same services"
-			p.hint += "; if 'ha init' was typed here instead of 'ha join': do that here, and let this host join that cluster"
+			p.hint += "; if 'ha init' was typed on " + h.Node + " instead of 'ha join': do that on " + h.Node + ", and let it join that cluster"
 		}
 		out = append(out, p)
 	}

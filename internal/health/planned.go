@@ -2,6 +2,7 @@ package health
 
 import (
 	"slices"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -57,12 +58,30 @@ func (c *causes) servicesUnderWay() map[string]bool {
 	for _, r := range c.Restarts {
 		add(c.serviceOf(r.Resource))
 	}
+	change := c.lastChange()
+	justChanged := change != nil && c.Time.Sub(change.Time) < probeTime
 	for _, p := range c.Primitives {
-		if p.Wanted && slices.ContainsFunc(p.On, c.beingDrained) {
+		if p.Wanted && (slices.ContainsFunc(p.On, c.beingDrained) || justChanged && !p.Up() && c.awaitsProbe(p)) {
 			add(p.Service)
 		}
 	}
 	return found
+}
+
+// probeTime is how long after a change of the configuration a missing probe counts as under way.
+// Some resources are never probed on some nodes.
+const probeTime = 20 * time.Second
+
+// awaitsProbe reports whether a primitive cannot start yet because a node has not looked for it.
+func (c *causes) awaitsProbe(p status.Primitive) bool {
+	for i := range c.State.Members {
+		m := &c.State.Members[i]
+		probed := func(h cluster.ResourceHistory) bool { return cluster.ConfiguredID(h.ID) == p.ID }
+		if m.State == cluster.NodeOnline && !c.State.IsWitness(m) && m.HistoryOf(p.ID) == nil && !slices.ContainsFunc(m.History, probed) {
+			return true
+		}
+	}
+	return false
 }
 
 // mayHoldUp reports whether a start may have to wait for something that no timeout bounds.

@@ -194,7 +194,7 @@ var table = []kind{
 	{code: "cannot-join", severity: critical, flags: shared, onHost: findRefusedNode,
 		meaning: "A host keeps asking to join and is refused.", action: rejoin},
 	{code: "former-cluster", severity: warning, flags: shared, onHost: findStrangers,
-		meaning: "A host takes this node for a member of another cluster. Critical if it sends heartbeats.", action: rejoin},
+		meaning: "A host takes a node for a member of another cluster. Critical if it sends heartbeats.", action: rejoin},
 	{code: "api-certificate", severity: warning, flags: shared | stableText, onHost: findCertificateFault,
 		meaning: "`/etc/ha/api.crt` cannot be loaded, or expires within 14 days (or a fifth of its lifetime, if that is shorter). Critical once it has expired.", action: "Renew it; the daemon reloads it."},
 	{code: "keys-rotating", severity: warning, onHost: findUnfinishedRotation,

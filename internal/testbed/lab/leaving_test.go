@@ -118,7 +118,7 @@ func TestHostOfAFormerCluster(t *testing.T) {
 	labtest.Eventually(t, patience, "both sides say what is wrong", func() bool {
 		old, _, err := l.Output(t.Context(), "host3", "ha", "status")
 		now, _, err2 := l.Output(t.Context(), "host1", "ha", "status")
-		return err == nil && err2 == nil && strings.Contains(old, "a node of the cluster successor answers") && strings.Contains(now, "takes this node for a member of another cluster")
+		return err == nil && err2 == nil && strings.Contains(old, "a node of the cluster successor answers") && strings.Contains(now, "takes host1 for a member of another cluster")
 	})
 	labtest.Holds(t, 15*time.Second, "nobody is shot, and the service runs once", func() bool {
 		now := boots(t, l)
