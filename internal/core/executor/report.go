@@ -136,9 +136,9 @@ func (x *Executor) forgetToo(m *cluster.Member) {
 	}
 	x.committed = first
 	for _, r := range x.resources {
-		r.history.Operations = nil
+		r.history.Operations, r.history.Stale = nil, false
 		if h := m.HistoryOf(r.name); h != nil {
-			r.history.Operations = h.Operations
+			r.history.Operations, r.history.Stale = h.Operations, h.Stale
 		}
 	}
 }
@@ -189,12 +189,15 @@ func (x *Executor) Endings() (endings []event.Ending) {
 		})
 	}
 	for i := range x.results {
-		switch r := &x.results[i]; {
-		case r.Result.Status == cluster.StatusCancelled:
-		case r.Number == 0 && r.Entry.FoundDown(), ends(&r.Operation):
+		r := &x.results[i]
+		passes := func(later event.OrderResult) bool {
+			op := &later.Operation
+			return op.Name == r.Operation.Name && op.Action == "monitor" && op.Interval == r.Operation.Interval &&
+				later.Result.Status == cluster.StatusDone && !later.Entry.FoundDown()
+		}
+		died := r.Number == 0 && r.Entry.FoundDown() && !slices.ContainsFunc(x.results[i+1:], passes)
+		if died || ends(&r.Operation) && r.Result.Status != cluster.StatusCancelled {
 			add(&r.Operation, r.Entry.CallID-1)
-		case r.Operation.Action == "monitor" && !r.Entry.FoundDown():
-			endings = slices.DeleteFunc(endings, func(e event.Ending) bool { return e.Name == r.Operation.Name && e.Action == "monitor" })
 		}
 	}
 	for _, r := range x.resources {
