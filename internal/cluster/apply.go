@@ -59,7 +59,7 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 			}
 		}
 	}
-	a.followMaintenance(s, e)
+	a.followMaintenance(s)
 	a.chronicle(s, e, rejections)
 	a.followRestarts(e, rejections) // after the chronicle, which names a restart as the reason of a stop
 	return a.s, rejections

@@ -253,6 +253,7 @@ func (a *applier) releaseBoot(node, boot string) {
 func (a *applier) dropHolders(match func(*Grant, Incarnation) bool) {
 	grants := a.grants()
 	kept := grants[:0]
+	var ended []Grant
 	for i := range grants {
 		g := grants[i]
 		if slices.ContainsFunc(g.Holders, func(h Incarnation) bool { return match(&g, h) }) {
@@ -263,9 +264,34 @@ func (a *applier) dropHolders(match func(*Grant, Incarnation) bool) {
 		}
 		if len(g.Holders) > 0 {
 			kept = append(kept, g)
+		} else {
+			ended = append(ended, grants[i])
 		}
 	}
 	a.s.Grants = kept
+	for i := range ended {
+		a.adoptFound(&ended[i])
+	}
+}
+
+// adoptFound passes an ended grant on to a copy that a probe had found while it was still held.
+func (a *applier) adoptFound(ended *Grant) {
+	if a.s.FormatInUse() < FormatFoundCopies || !a.s.Exclusive(ended.Instance) {
+		return
+	}
+	for i := range a.s.Members {
+		m := &a.s.Members[i]
+		h := m.HistoryOf(ended.Instance)
+		if h == nil || !h.Active() || h.Newest().Failed() || overlap(ended.Holders, []Incarnation{m.Incarnation}) {
+			continue
+		}
+		role := GrantStarted
+		if h.promoted() {
+			role = GrantPromoted
+		}
+		a.adopt(m, ended.Instance, role)
+		return
+	}
 }
 
 // adopt grants an instance that is active without a grant to the node that has it.

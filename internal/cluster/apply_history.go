@@ -296,7 +296,9 @@ func (h *ResourceHistory) Record(e HistoryEntry) {
 	if e.Operation == "reload" || e.Operation == "reload-agent" {
 		e.Operation = "start"
 	}
-	h.Stale = false
+	if h.Stale && !h.refresh(&e) {
+		return
+	}
 	e.Key = fmt.Sprintf("%s_%s_%d", h.ID, e.Operation, e.IntervalMS)
 	if e.Operation == "stop" && !e.Failed() {
 		h.Operations = slices.DeleteFunc(h.Operations, func(o HistoryEntry) bool { return o.IntervalMS > 0 && o.CallID < e.CallID && !o.Failed() })

@@ -6,17 +6,17 @@ import (
 	"linuxha/internal/settings"
 )
 
-// followMaintenance marks the histories that the end of a maintenance puts in doubt, so that the
-// next plan probes before it starts a second copy. Erasing them would also erase their failures.
-// Where a resource counts as active, its monitor finds out.
-func (a *applier) followMaintenance(before *State, e *Entry) {
-	mayEnd := func(c Command) bool {
-		return c.Config != nil || c.Attribute != nil && c.Attribute.Name == string(HoldMaintenance)
-	}
-	if a.s.FormatInUse() < FormatStaleHistory || !slices.ContainsFunc(e.Commands, mayEnd) {
+// followMaintenance marks the inactive histories of what the cluster takes over again after a
+// maintenance, so that the next plan probes before it starts a second copy. Erasing them would also
+// erase their failures. Where a resource counts as active, its monitor finds out.
+func (a *applier) followMaintenance(before *State) {
+	if a.s.FormatInUse() < FormatStaleHistory {
 		return
 	}
-	resources, nodes := a.s.managedAgain(before)
+	resources, nodes := a.managedAgain(before)
+	if len(resources)+len(nodes) == 0 {
+		return
+	}
 	for _, m := range a.s.Members {
 		for i, h := range m.History {
 			if (nodes[m.Name] || resources[ConfiguredID(h.ID)]) && !h.Active() {
@@ -26,21 +26,31 @@ func (a *applier) followMaintenance(before *State, e *Entry) {
 	}
 }
 
-// managedAgain returns the resources and the nodes whose maintenance has ended since an earlier state.
-func (s *State) managedAgain(before *State) (resources, nodes map[string]bool) {
+// managedAgain returns the resources and the nodes whose maintenance the entry has ended. That of a
+// resource also ends when it is no longer active on a node in maintenance.
+func (a *applier) managedAgain(before *State) (resources, nodes map[string]bool) {
 	resources, nodes = map[string]bool{}, map[string]bool{}
-	now := s.Agreed().resources
-	for id, was := range before.Agreed().resources {
-		resources[id] = !was.managed && now[id].managed
+	configured := a.s.Revision != before.Revision
+	if configured {
+		now := a.s.Agreed().resources
+		for id, was := range before.Agreed().resources {
+			if !was.managed && now[id].managed {
+				resources[id] = true
+			}
+		}
 	}
 	for i := range before.Members {
-		m := &before.Members[i]
-		if !before.inMaintenance(m.Name) || s.inMaintenance(m.Name) {
+		was := &before.Members[i]
+		m := a.s.memberAt(i, was.Name)
+		if m != nil && !configured && sameSlice(m.History, was.History) && sameSlice(m.Attributes, was.Attributes) || !before.inMaintenance(was) {
 			continue
 		}
-		nodes[m.Name] = true
-		for _, h := range m.History {
-			if h.Active() {
+		ended := m == nil || !a.s.inMaintenance(m)
+		if ended {
+			nodes[was.Name] = true
+		}
+		for _, h := range was.History {
+			if h.Active() && (ended || !m.byHistory(h.ID, (*ResourceHistory).Active)) {
 				resources[ConfiguredID(h.ID)] = true
 			}
 		}
@@ -48,8 +58,21 @@ func (s *State) managedAgain(before *State) (resources, nodes map[string]bool) {
 	return resources, nodes
 }
 
-// inMaintenance tells whether a node is in maintenance, by the configuration or until its next boot.
-func (s *State) inMaintenance(node string) bool {
-	m := s.Member(node)
-	return s.Config.inMode(node, string(HoldMaintenance)) || m != nil && settings.IsTrue(m.Attribute(string(HoldMaintenance)))
+// sameSlice tells whether two slices are one. States share what an entry has not changed.
+func sameSlice[T any](x, y []T) bool { return len(x) == len(y) && (len(x) == 0 || &x[0] == &y[0]) }
+
+// inMaintenance tells whether a member is in maintenance, by the configuration or until its next boot.
+func (s *State) inMaintenance(m *Member) bool {
+	return s.Config.inMode(m.Name, string(HoldMaintenance)) || settings.IsTrue(m.Attribute(string(HoldMaintenance)))
+}
+
+// refresh ends the doubt about a stale history with a result, and tells whether that is news.
+// A probe that only confirms a stop must not replace it: to the scheduler, the stop completes a
+// migration and keeps the consequences of a failure.
+func (h *ResourceHistory) refresh(e *HistoryEntry) (news bool) {
+	if h.Stale = false; e.FoundDown() && !e.Failed() {
+		return false
+	}
+	h.Operations = slices.DeleteFunc(h.Operations, func(o HistoryEntry) bool { return o.Operation == "migrate_to" || o.Operation == "migrate_from" })
+	return true
 }

@@ -628,3 +628,15 @@ func TestAConfigEventIsDecodedAsItWasWritten(t *testing.T) {
 		t.Errorf("%q is no change", e.Text)
 	}
 }
+
+func TestAFoundCopyGetsTheGrantWhenThatEnds(t *testing.T) {
+	w := newWorld(t, "a", "b")
+	a, b := w.s.Member("a").Incarnation, w.s.Member("b").Incarnation
+	w.s.Format = Format
+	w.ok(grant("web", GrantStarted, a), result(a, 1, "web", "start", CodeOK))
+	w.ok(result(b, 1, "web", "monitor", CodeOK), result(a, 2, "web", "stop", CodeOK))
+	w.ok(Command{Release: &Release{IDs: []uint64{w.s.Grants[0].ID}}})
+	if w.s.GrantFor("web", "b") == nil {
+		t.Errorf("grants: %+v", w.s.Grants)
+	}
+}

@@ -45,6 +45,7 @@ const (
 	FormatLateResults    = 11 // a result says how long it has waited, and a death that no monitor saw is an alert
 
 	FormatStaleHistory = 12 // the end of a maintenance is followed by probes
+	FormatFoundCopies  = 12 // a copy that was found elsewhere gets the grant when that ends
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.

@@ -59,7 +59,8 @@ func (s *State) holdsUp(m *Member, v *Service) bool {
 	ids, ok := s.involved(m)
 	unprobed := func(id string) bool {
 		instance := func(h ResourceHistory) bool { return ConfiguredID(h.ID) == id }
-		return m.HistoryOf(id) == nil && (s.FormatInUse() < FormatUniqueProbes || !slices.ContainsFunc(m.History, instance))
+		stale := func(h ResourceHistory) bool { return h.Stale && instance(h) }
+		return m.HistoryOf(id) == nil && (s.FormatInUse() < FormatUniqueProbes || !slices.ContainsFunc(m.History, instance)) || slices.ContainsFunc(m.History, stale)
 	}
 	return !ok || slices.Contains(ids, v.ID) || slices.ContainsFunc(v.Parts, unprobed)
 }

@@ -233,7 +233,7 @@ func (w *writer) addEntry(a *cluster.Action, task string, rc int) {
 	} else {
 		ops = append(ops, e)
 	}
-	h.Operations = ops
+	h.Operations, h.Stale = ops, false
 }
 
 // historyOf finds a node's history of the resource of an action, or adds it. Where

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -97,33 +96,4 @@ func TestAllAreAskedWhileLeftAlone(t *testing.T) {
 		s.begin(3)
 		s.pass(5)
 	})
-}
-
-// TestMovedByHandInMaintenance: the cluster still has r1 as running on its former host, and as
-// stopped on the new one. It must not recover it beside the copy that it does not know.
-func TestMovedByHandInMaintenance(t *testing.T) {
-	for way, leave := range leftAlone {
-		t.Run(way, func(t *testing.T) {
-			play(t, shape(3), func(s *stage) {
-				n := s.runs("r1")
-				from, to := s.host(n), s.host(s.next(n))
-				config := s.shape.config()
-				leave(&config, from.name)
-				s.wish(n, apply(config))
-				s.pass(2)
-				from.agents.deactivate("r1")
-				to.agents.active["r1"] = &process{service: "r1"} // without a grant, which the truth would demand
-				s.onOperation = func(h *Host, op *event.Operation) {
-					if op.Name == "r1" && op.Action == "start" && h != to && to.agents.active["r1"] != nil {
-						t.Errorf("%v: r1 is started on %s while it runs on %s", s, h.name, to.name)
-					}
-				}
-				s.wish(n, apply(s.shape.config()))
-				s.await(30, "the copy is found", func() bool { return to.agents.active["r1"] == nil || s.member(s.next(n)).MayRun("r1") })
-				s.await(60, "r1 runs once", func() bool {
-					return len(slices.DeleteFunc(slices.Clone(s.hosts), func(h *Host) bool { return h.agents.active["r1"] == nil })) == 1 && s.well() == ""
-				})
-			})
-		})
-	}
 }

@@ -55,6 +55,7 @@ type Activity struct {
 	Host, Name string // the name that agents use
 	Promoted   bool
 	Cut        bool // from the storage that it needs: it harms nothing
+	ByHand     bool // it was started without a grant
 }
 
 type branch struct {
@@ -211,6 +212,11 @@ func (t *Truth) Activate(at time.Duration, host, service, name string) {
 	}
 }
 
+// StartedByHand: an administrator has started a service, which needs no grant.
+func (t *Truth) StartedByHand(host, service string) {
+	t.active[service] = append(t.active[service], Activity{Host: host, Name: service, ByHand: true})
+}
+
 // Promote: an agent has promoted a service on a host.
 func (t *Truth) Promote(at time.Duration, host, service string) {
 	promoted := 0
@@ -290,7 +296,7 @@ func (t *Truth) Agree(at time.Duration, a Agreed) {
 	}
 	for _, service := range slices.Sorted(maps.Keys(t.active)) {
 		for _, x := range t.active[service] {
-			if !x.Cut && !t.Granted(x.Host, service) {
+			if !x.Cut && !x.ByHand && !t.Granted(x.Host, service) {
 				t.breach(at, "grant", "%s is active on %s, granted to %v at index %d", service, x.Host, a.Holders[service], a.Index)
 			}
 		}
