@@ -230,7 +230,10 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	a.arrived(m, c)
 	h := a.historyOf(m, c.Resource, true)
 	h.Agent = c.Agent
-	h.Record(c.Entry)
+	known := h.ConfirmedBy(&c.Entry)
+	if h.Record(c.Entry); known {
+		return nil
+	}
 	if c.FailCount {
 		a.countFailure(m, c)
 	}

@@ -66,13 +66,21 @@ func (s *State) inMaintenance(m *Member) bool {
 	return s.Config.inMode(m.Name, string(HoldMaintenance)) || settings.IsTrue(m.Attribute(string(HoldMaintenance)))
 }
 
-// refresh ends the doubt about a stale history with a result, and tells whether that is news.
-// A probe that only confirms a stop must not replace it: to the scheduler, the stop completes a
-// migration and keeps the consequences of a failure.
-func (h *ResourceHistory) refresh(e *HistoryEntry) (news bool) {
-	if h.Stale = false; e.FoundDown() && !e.Failed() {
+// ConfirmedBy tells whether a probe only confirms a stale history. It must not replace a stop: to the
+// scheduler, that completes a migration and keeps the consequences of a failure.
+func (h *ResourceHistory) ConfirmedBy(e *HistoryEntry) bool {
+	if !h.Stale || e.Operation != "monitor" || e.IntervalMS > 0 || h.Newest() == nil || h.Active() {
 		return false
 	}
-	h.Operations = slices.DeleteFunc(h.Operations, func(o HistoryEntry) bool { return o.Operation == "migrate_to" || o.Operation == "migrate_from" })
-	return true
+	last := h.Newest()
+	return e.FoundDown() && !e.Failed() || last.Operation == e.Operation && last.Status == e.Status && last.RC == e.RC
+}
+
+// refresh ends the doubt about a stale history with a result, and tells whether that is to be recorded.
+func (h *ResourceHistory) refresh(e *HistoryEntry) bool {
+	confirmed := h.ConfirmedBy(e)
+	if h.Stale = false; !confirmed { // it replaces the stop, without which a migration would look unfinished
+		h.Operations = slices.DeleteFunc(h.Operations, func(o HistoryEntry) bool { return o.Operation == "migrate_to" })
+	}
+	return !confirmed
 }

@@ -640,3 +640,19 @@ func TestAFoundCopyGetsTheGrantWhenThatEnds(t *testing.T) {
 		t.Errorf("grants: %+v", w.s.Grants)
 	}
 }
+
+func TestAProbeThatConfirmsAStaleHistoryIsNoNews(t *testing.T) {
+	w := newWorld(t, "a")
+	a := w.s.Member("a").Incarnation
+	w.s.Format = Format
+	w.ok(result(a, 1, "web", "monitor", CodeNotInstalled))
+	w.ok(Command{Attribute: &AttributeChange{Node: "a", Name: "maintenance", Value: "true"}})
+	w.ok(Command{Attribute: &AttributeChange{Node: "a", Name: "maintenance", Delete: true}})
+	if !w.s.Unprobed(w.s.Member("a"), "web") {
+		t.Fatal("the history is trusted after the maintenance")
+	}
+	events := w.s.NextEvent
+	if w.ok(result(a, 2, "web", "monitor", CodeNotInstalled)); w.s.NextEvent != events || w.s.Unprobed(w.s.Member("a"), "web") {
+		t.Errorf("history %+v, last event %+v", w.s.Member("a").History, w.s.Events[len(w.s.Events)-1])
+	}
+}

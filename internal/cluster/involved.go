@@ -57,12 +57,16 @@ func (s *State) involved(m *Member) (ids []string, ok bool) {
 // It restates the scheduler's sparedBy. Apply stores its result, so a change needs a new format.
 func (s *State) holdsUp(m *Member, v *Service) bool {
 	ids, ok := s.involved(m)
-	unprobed := func(id string) bool {
-		instance := func(h ResourceHistory) bool { return ConfiguredID(h.ID) == id }
-		stale := func(h ResourceHistory) bool { return h.Stale && instance(h) }
-		return m.HistoryOf(id) == nil && (s.FormatInUse() < FormatUniqueProbes || !slices.ContainsFunc(m.History, instance)) || slices.ContainsFunc(m.History, stale)
+	return !ok || slices.Contains(ids, v.ID) || slices.ContainsFunc(v.Parts, func(id string) bool { return s.Unprobed(m, id) })
+}
+
+// Unprobed tells whether a member has no history of a primitive that can be trusted.
+func (s *State) Unprobed(m *Member, id string) bool {
+	if h := m.HistoryOf(id); h != nil {
+		return h.Stale
 	}
-	return !ok || slices.Contains(ids, v.ID) || slices.ContainsFunc(v.Parts, unprobed)
+	instance := func(h ResourceHistory) bool { return ConfiguredID(h.ID) == id && !h.Stale }
+	return s.FormatInUse() < FormatUniqueProbes || !slices.ContainsFunc(m.History, instance)
 }
 
 // TestedAttribute is the transient attribute that names the resource which an administrator tests

@@ -26,7 +26,10 @@ func awaitReload(t *testing.T, n *node, before uint64) {
 func TestReadersDoNotNoticeADaemonReload(t *testing.T) {
 	nodes := makeCluster(t, 17931, 2)
 	n := nodes[0]
-	for range 3 {
+	for quick, tries := false, 0; !quick || tries < 3; tries++ {
+		if tries == 20 {
+			t.Fatal("no reload was answered within a second")
+		}
 		until(t, "both nodes are online", func() error { return online(nodes...) })
 		before := counter(t, n, n.name)
 		if err := n.daemon.Process.Signal(syscall.SIGHUP); err != nil {
@@ -39,6 +42,10 @@ func TestReadersDoNotNoticeADaemonReload(t *testing.T) {
 			}
 			if err != nil || !s.Quorate {
 				t.Fatalf("during the reload: %+v (error: %v)", s, err)
+			}
+			if now, err := n.client().State(t.Context()); err == nil && now.Member(n.name).Incarnation.Counter != before {
+				quick = true
+				break
 			}
 		}
 		awaitReload(t, n, before)

@@ -75,9 +75,7 @@ const probeTime = 20 * time.Second
 // awaitsProbe reports whether a primitive cannot start yet because a node has not looked for it.
 func (c *causes) awaitsProbe(p status.Primitive) bool {
 	for i := range c.State.Members {
-		m := &c.State.Members[i]
-		probed := func(h cluster.ResourceHistory) bool { return cluster.ConfiguredID(h.ID) == p.ID }
-		if m.State == cluster.NodeOnline && !c.State.IsWitness(m) && m.HistoryOf(p.ID) == nil && !slices.ContainsFunc(m.History, probed) {
+		if m := &c.State.Members[i]; m.State == cluster.NodeOnline && !c.State.IsWitness(m) && c.State.Unprobed(m, p.ID) {
 			return true
 		}
 	}

@@ -216,6 +216,10 @@ func (w *writer) addEntry(a *cluster.Action, task string, rc int) {
 			e.MigrateTarget = p.Value
 		}
 	}
+	if h.ConfirmedBy(&e) {
+		h.Stale = false
+		return
+	}
 	slot := -1
 	for i := range h.Operations {
 		e.CallID = max(e.CallID, h.Operations[i].CallID)

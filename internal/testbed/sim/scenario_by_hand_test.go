@@ -83,3 +83,29 @@ func TestMaintenanceAfterAMigration(t *testing.T) {
 		s.never(20, "something is stopped", func() bool { return s.stats["operation stop"] > stops })
 	})
 }
+
+// TestStartedByHandAfterAMigration: likewise the probe that finds it running on the former target.
+func TestStartedByHandAfterAMigration(t *testing.T) {
+	world := shape(3)
+	world.Resources, world.Group, world.Migrate = 1, 0, true
+	play(t, world, func(s *stage) {
+		source := s.owner()
+		target := s.host(s.next(source))
+		s.wish(source, moveTo(target.name))
+		s.await(30, "r1 has moved", func() bool { return s.owner() == s.next(source) })
+		s.pass(5)
+		stopped := s.shape.config()
+		stopped.FindResource("r1").Meta = append(attributes("off", "target-role", "Stopped"), stopped.FindResource("r1").Meta...)
+		s.wish(source, apply(stopped))
+		s.await(30, "r1 has stopped", func() bool { return len(s.truth.Owners("r1")) == 0 })
+		s.pass(2)
+		config := s.shape.config()
+		leftAlone["cluster"](&config, "")
+		s.wish(source, apply(config))
+		target.agents.active["r1"] = &process{service: "r1"}
+		s.truth.StartedByHand(target.name, "r1")
+		stops := s.stats["operation stop"]
+		s.wish(source, apply(s.shape.config()))
+		s.never(20, "something is stopped", func() bool { return s.stats["operation stop"] > stops })
+	})
+}
