@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"context"
 	"time"
 
 	"linuxha/internal/cadence"
@@ -22,14 +23,27 @@ func (l *life) keepDeadlines() {
 			return
 		case <-cadence.Next(deadlinePause):
 		}
-		state, local := l.d.State()
-		if !local.Quorate || local.Leader != local.Node || state.Stop != nil {
-			continue
-		}
-		if commands := ops.Due(state, time.Now()); commands != nil {
-			if reply := l.d.request(ctx, event.Request{Commands: commands}); reply.Err != nil {
-				l.d.log.Warn("a deadline has passed, and is tried again", "error", reply.Err)
-			}
+		for n := 0; n < deadlinesAtOnce && l.meetDeadline(ctx); n++ {
 		}
 	}
+}
+
+// deadlinesAtOnce bounds the log entries of one round.
+const deadlinesAtOnce = 100
+
+// meetDeadline acts on one deadline that has passed, and reports whether it did.
+func (l *life) meetDeadline(ctx context.Context) bool {
+	state, local := l.d.State()
+	if !local.Quorate || local.Leader != local.Node || state.Stop != nil {
+		return false
+	}
+	commands := ops.Due(state, time.Now())
+	if commands == nil {
+		return false
+	}
+	reply := l.d.request(ctx, event.Request{Commands: commands})
+	if reply.Err != nil {
+		l.d.log.Warn("a deadline has passed, and is tried again", "error", reply.Err)
+	}
+	return reply.Err == nil
 }
