@@ -170,6 +170,9 @@ func (x *Executor) leaveRole(now event.Time, r *resource) {
 	monitors := r.recurring
 	x.cancel(now, r, all)
 	for _, m := range monitors {
+		if m.failed { // a cancellation would erase the failure, and with it the stop that has to follow
+			continue
+		}
 		op := m.op
 		op.Action = "cancel"
 		x.report(now, 0, op, event.Result{Status: cluster.StatusCancelled})

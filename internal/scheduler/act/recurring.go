@@ -80,6 +80,8 @@ func (rn *transition) monitorActive(r *model.Resource, op *model.Operation, n *m
 	rn.Order(model.Of(r, model.TaskStart), model.Exactly(mon), model.RelImply|model.RelBlock)
 	rn.Order(model.Of(r, model.TaskReload), model.Exactly(mon), model.RelImply|model.RelBlock)
 	switch {
+	case r.NextRole == settings.RolePromoted && rn.Status.RoleChangesEndMonitors:
+		rn.Order(model.Of(r, model.TaskPromote), model.Exactly(mon), model.RelImply|model.RelBlock)
 	case r.NextRole == settings.RolePromoted:
 		rn.Order(model.Of(r, model.TaskPromote), model.Exactly(mon), model.RelSeq|model.RelBlock)
 	case r.Role == settings.RolePromoted:

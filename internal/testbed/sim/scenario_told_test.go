@@ -149,21 +149,3 @@ func TestAPrimaryThatDiedWithoutAMonitorIsDemoted(t *testing.T) {
 		s.await(30, "it is demoted", func() bool { return demoted })
 	})
 }
-
-// TestAReplicaDiesWhileItsPromotionWaits: it is monitored until its promotion begins, however
-// long the fencing of the former primary takes.
-func TestAReplicaDiesWhileItsPromotionWaits(t *testing.T) {
-	world := shape(3)
-	world.Promotable, world.FenceTime = true, 15*time.Second
-	play(t, world, func(s *stage) {
-		primary := s.settledPrimary()
-		s.crash(primary)
-		s.await(30, "the fencing begins", func() bool { return s.leader() > 0 && s.agreedState().OpenFencing(s.host(primary).name) != nil })
-		s.pass(1)
-		for _, n := range []int{s.next(primary), s.next(s.next(primary))} {
-			s.host(n).agents.die("database")
-			s.await(2, "its death is noticed", func() bool { return s.member(n).HistoryOf("database").Newest().Failed() })
-			s.pass(1)
-		}
-	})
-}

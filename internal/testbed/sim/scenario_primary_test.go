@@ -1,0 +1,62 @@
+package sim
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// TestASickPrimaryIsRecovered: its monitor fails once, and its demotion succeeds. That ends the
+// monitor, but not the failure. The primary is monitored again afterwards.
+func TestASickPrimaryIsRecovered(t *testing.T) {
+	for onFail, stops := range map[string]bool{"restart": true, "demote": false} {
+		t.Run(onFail, func(t *testing.T) {
+			perhaps(t, withDatabase(), 4, func(s *stage) {
+				c := s.shape.config()
+				operations := c.FindResource("database").Operations
+				monitor := &operations[len(operations)-1] // of the promoted role
+				monitor.Attrs = append(monitor.Attrs, cluster.NVPair{Name: "on-fail", Value: onFail})
+				s.wish(s.leader(), apply(c))
+				sick := s.host(s.settledPrimary())
+				done := map[*Host][]string{}
+				s.onOperation = func(h *Host, op *event.Operation) {
+					if op.Name == "database" && op.Action != "notify" && op.Order > 0 {
+						done[h], s.agent = append(done[h], op.Action), nil
+					}
+				}
+				s.agent = append(s.agent, agentTrouble{host: sick.index, action: "monitor", fault: agentFails, until: s.now + time.Second})
+				sick.daemonStep(event.ResourceNotice{Name: "database", Reason: "a test"})
+				s.await(8, "an instance is promoted, and then monitored", func() bool {
+					return slices.ContainsFunc(s.hosts, func(h *Host) bool {
+						return strings.HasSuffix(strings.Join(done[h], " "), "promote monitor")
+					})
+				})
+				if slices.Contains(done[sick], "stop") != stops {
+					t.Errorf("%v: its recovery was %v", s, done[sick])
+				}
+			})
+		})
+	}
+}
+
+// TestAReplicaDiesWhileItsPromotionWaits: it is monitored until its promotion begins, however
+// long the fencing of the former primary takes.
+func TestAReplicaDiesWhileItsPromotionWaits(t *testing.T) {
+	world := shape(3)
+	world.Promotable, world.FenceTime = true, 15*time.Second
+	play(t, world, func(s *stage) {
+		primary := s.settledPrimary()
+		s.crash(primary)
+		s.await(30, "the fencing begins", func() bool { return s.leader() > 0 && s.agreedState().OpenFencing(s.host(primary).name) != nil })
+		s.pass(1)
+		for _, n := range []int{s.next(primary), s.next(s.next(primary))} {
+			s.host(n).agents.die("database")
+			s.await(2, "its death is noticed", func() bool { return s.member(n).HistoryOf("database").Newest().Failed() })
+			s.pass(1)
+		}
+	})
+}
