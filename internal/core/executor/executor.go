@@ -179,7 +179,7 @@ func (x *Executor) leaveRole(now event.Time, r *resource) {
 	}
 }
 
-// withdrawMonitors takes the monitors that a failed stop has ended out of the history. Once that
+// withdrawMonitors takes the monitors that a failed operation has ended out of the history. Once that
 // failure is cleaned up, they would make the resource look running and monitored.
 func (x *Executor) withdrawMonitors(now event.Time, r *resource) {
 	for _, e := range r.history.Operations {
@@ -188,6 +188,19 @@ func (x *Executor) withdrawMonitors(now event.Time, r *resource) {
 		}
 	}
 }
+
+// withdrawRecovered takes a monitor's failure out of the history if a promotion has followed it. The
+// demotion replaces that entry, after which the failure would look new.
+func (x *Executor) withdrawRecovered(now event.Time, r *resource) {
+	for _, e := range r.history.Operations {
+		recovers := func(o cluster.HistoryEntry) bool { return o.Operation == "promote" && o.CallID > e.CallID }
+		if e.IntervalMS > 0 && e.Failed() && slices.ContainsFunc(r.history.Operations, recovers) {
+			x.report(now, 0, r.derive("cancel", time.Duration(e.IntervalMS)*time.Millisecond), event.Result{Status: cluster.StatusCancelled})
+		}
+	}
+}
+
+func changesRole(op *event.Operation) bool { return op.Action == "promote" || op.Action == "demote" }
 
 func all(*recurring) bool { return true }
 
@@ -238,7 +251,7 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 	default:
 		x.report(now, run.order, run.op, result)
 	}
-	if run.op.Action == "stop" && r.role != stopped {
+	if run.op.Action == "stop" && r.role != stopped || changesRole(&run.op) && r.history.Newest() != nil && r.history.Newest().Failed() {
 		x.withdrawMonitors(now, r)
 	}
 	x.next(now, r)
@@ -324,8 +337,11 @@ func (x *Executor) next(now event.Time, r *resource) {
 				return
 			}
 		}
-		if j.op.Action == "promote" || j.op.Action == "demote" || j.op.Action == "migrate_to" {
+		if changesRole(&j.op) || j.op.Action == "migrate_to" {
 			x.leaveRole(now, r)
+		}
+		if j.op.Action == "demote" {
+			x.withdrawRecovered(now, r)
 		}
 		x.run(now, r, &running{op: j.op, kind: j.kind, order: j.order, grant: j.grant})
 		return

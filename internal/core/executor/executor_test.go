@@ -2,6 +2,7 @@ package executor
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -223,6 +224,32 @@ func TestAFailureThatWasClearedIsReportedAgain(t *testing.T) {
 	h.x.Applied(&cluster.State{Members: []cluster.Member{{Name: self.Node, Incarnation: self, Reported: true, LastCall: 1}}})
 	if fail() != 1 {
 		t.Errorf("after the cleanup: %v", h.x.Results())
+	}
+}
+
+func TestAFailedMonitorAcrossRoleChanges(t *testing.T) {
+	for steps, want := range map[string]string{
+		"demote=0":           "demote=0 monitor=0 monitor=1", // the stop is still due
+		"demote=1":           "demote=1 demote=1",            // no monitor runs after a cleanup
+		"promote=0 demote=0": "demote=0",                     // the failure is over
+	} {
+		h := newHost(t, event.Recorded{})
+		h.order(1, 1, op("web", "monitor", time.Second))
+		h.done("web.monitor1s", cluster.CodeOK)
+		h.after(time.Second)
+		h.done("web.monitor1s", cluster.CodeError)
+		for i, step := range strings.Fields(steps) {
+			action, code, _ := strings.Cut(step, "=")
+			h.order(1, uint64(2+i), op("web", action, 0))
+			h.done("web."+action, int(code[0]-'0'))
+		}
+		var got []string
+		for _, e := range h.x.History()[0].Operations {
+			got = append(got, fmt.Sprintf("%s=%d", e.Operation, e.RC))
+		}
+		if slices.Sort(got); strings.Join(got, " ") != want {
+			t.Errorf("after %s the history has %v, want %s", steps, got, want)
+		}
 	}
 }
 

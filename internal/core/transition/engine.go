@@ -101,8 +101,9 @@ type asked struct {
 
 // proposal is the newest result of an incarnation that was proposed.
 type proposal struct {
-	call int
-	at   time.Duration
+	call     int
+	at       time.Duration
+	demotion int // the newest among them
 }
 
 const (

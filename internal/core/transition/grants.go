@@ -78,8 +78,8 @@ func (e *Engine) usable(s *step, m *cluster.Member) *cluster.Grant {
 	if _, lowered := e.lowering[g.ID]; lowered && s.role() == cluster.GrantPromoted {
 		return nil
 	}
-	if s.Kind == cluster.ActionPromote && m.MayBePromoted(s.Instance) && e.proposed[m.Incarnation].call > m.LastCall {
-		return nil // its demotion is yet to be committed, and takes the role out of the grant
+	if s.Kind == cluster.ActionPromote && e.proposed[m.Incarnation].demotion > m.LastCall {
+		return nil // that is yet to be committed, and may take the role out of the grant
 	}
 	if s.Kind == cluster.ActionMigrateTo && !e.awaited(g) {
 		return nil // the target's word that nothing is there would hold for what is sent now

@@ -86,10 +86,11 @@ func (e *Engine) materialMember(o, n *cluster.Member, c *cluster.Config) bool {
 }
 
 // failureErased reports whether a cleanup has removed a resource's failures from a member's
-// history. A failed probe has no fail count, so no attribute shows that.
+// history. A failed probe has no fail count, so no attribute shows that. A recurring monitor has
+// one, and an older node erases its failure in the middle of the recovery.
 func failureErased(o, n *cluster.Member) bool {
 	failed := func(h *cluster.ResourceHistory) bool {
-		return h != nil && slices.ContainsFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.Failed() })
+		return h != nil && slices.ContainsFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.Failed() && e.IntervalMS == 0 })
 	}
 	for i := range o.History {
 		if h := &o.History[i]; failed(h) && !failed(n.HistoryOf(h.ID)) {

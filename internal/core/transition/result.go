@@ -42,8 +42,11 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 	if m == nil || m.Incarnation != from || !m.Reported || m.State == cluster.NodeLost || m.Off() || r.Entry.CallID <= m.LastCall {
 		return
 	}
-	e.proposed[from] = proposal{call: max(e.proposed[from].call, r.Entry.CallID), at: now.Mono}
-	op := &r.Operation
+	op, p := &r.Operation, e.proposed[from]
+	if p.call, p.at = max(p.call, r.Entry.CallID), now.Mono; op.Action == "demote" {
+		p.demotion = max(p.demotion, r.Entry.CallID)
+	}
+	e.proposed[from] = p
 	_, followed := e.orders[r.Number] // that it was refused, say, is no end of what an earlier leader ordered
 	if at := e.at(from.Node, op.Instance); e.busy[at] == op.Action && !followed {
 		delete(e.busy, at) // the result of something before it says nothing of its end

@@ -24,15 +24,18 @@ func TestASickPrimaryIsRecovered(t *testing.T) {
 				sick := s.host(s.settledPrimary())
 				done := map[*Host][]string{}
 				s.onOperation = func(h *Host, op *event.Operation) {
-					if op.Name == "database" && op.Action != "notify" && op.Order > 0 {
-						done[h], s.agent = append(done[h], op.Action), nil
+					if op.Name == "database" && op.Action != "notify" {
+						done[h] = append(done[h], op.Action)
+					}
+					if op.Action == "demote" {
+						s.agent = nil
 					}
 				}
 				s.agent = append(s.agent, agentTrouble{host: sick.index, action: "monitor", fault: agentFails, until: s.now + time.Second})
 				sick.daemonStep(event.ResourceNotice{Name: "database", Reason: "a test"})
-				s.await(8, "an instance is promoted, and then monitored", func() bool {
+				s.await(5, "an instance is promoted, and then monitored", func() bool {
 					return slices.ContainsFunc(s.hosts, func(h *Host) bool {
-						return strings.HasSuffix(strings.Join(done[h], " "), "promote monitor")
+						return strings.Contains(strings.Join(done[h], " "), "promote monitor")
 					})
 				})
 				if slices.Contains(done[sick], "stop") != stops {
