@@ -129,13 +129,13 @@ func (s *State) monitorFailCounts() map[resourceOnNode]int {
 }
 
 // recoversByDefault reports whether a primitive is configured, and the configuration sets nothing
-// about repeated failures: no migration threshold, and no other recovery than a restart.
+// about repeated failures: no migration threshold, and no other recovery than one in place.
 func (e *Evaluation) recoversByDefault(id string) bool {
 	path := pathTo(e.config.Resources, id)
-	return path != nil && e.onlyRestarts(path)
+	return path != nil && e.recoversOnlyBy(path, settings.FailRestart, settings.FailDemote)
 }
 
-func (e *Evaluation) onlyRestarts(path []*Resource) bool {
+func (e *Evaluation) recoversOnlyBy(path []*Resource, ways ...settings.OnFail) bool {
 	if e.Resource(path).ThresholdGiven {
 		return false
 	}
@@ -146,7 +146,7 @@ func (e *Evaluation) onlyRestarts(path []*Resource) bool {
 			return false
 		}
 		onFail := e.operation(r, said).OnFail
-		return onFail != "" && onFail != settings.FailRestart
+		return onFail != "" && !slices.Contains(ways, onFail)
 	})
 }
 

@@ -88,6 +88,7 @@ func TestCrashLoopsYieldToTheConfiguration(t *testing.T) {
 		"default threshold": {func(c *Config) { c.ResourceDefaults = set("migration-threshold", "INFINITY") }, 0},
 		"ignored":           {func(c *Config) { c.Resources[0].Operations = monitor("ignore") }, 0},
 		"restarted":         {func(c *Config) { c.Resources[0].Operations = monitor("restart") }, 1},
+		"demoted":           {func(c *Config) { c.Resources[0].Operations = monitor("demote") }, 1},
 		"removed":           {func(c *Config) { c.Resources = nil }, 0},
 	} {
 		w := newWorld(t, "a", "b")

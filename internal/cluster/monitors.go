@@ -22,7 +22,7 @@ func (e *Evaluation) Monitors(node string) map[string]Monitor {
 	e.config.eachPath(func(path []*Resource) {
 		r := path[len(path)-1]
 		if m := e.monitor(r); m.Interval > 0 && !e.Resource(path).Maintenance {
-			m.Restarts = e.Resource(path).Managed && e.onlyRestarts(path)
+			m.Restarts = e.Resource(path).Managed && e.recoversOnlyBy(path, settings.FailRestart)
 			monitors[r.ID] = m
 		}
 	})
