@@ -75,7 +75,7 @@ func (e *Engine) usable(s *step, m *cluster.Member) *cluster.Grant {
 	if len(g.Holders) > 1 && (s.Kind == cluster.ActionStart || s.Kind == cluster.ActionPromote) {
 		return nil // it may be active at the other end of a migration
 	}
-	if _, lowered := e.lowering[g.ID]; lowered && s.role() == cluster.GrantPromoted {
+	if s.Kind == cluster.ActionPromote && e.givesRoleBack(s) {
 		return nil
 	}
 	if s.Kind == cluster.ActionPromote && e.proposed[m.Incarnation].demotion > m.LastCall {
@@ -235,6 +235,10 @@ func (e *Engine) obtainable(s *step, busy *inFlight) bool {
 	if s.Kind == cluster.ActionPromote && e.promotedElsewhere(s, busy) {
 		return false
 	}
+	if s.Kind == cluster.ActionPromote && e.givesRoleBack(s) {
+		e.walk.grants.unsure = true
+		return false
+	}
 	for _, h := range e.state.GrantHolders(s.Instance) {
 		if !slices.Contains(ends, h) && !e.releasing(s.Instance, h) {
 			// What is under way there makes another plan when it ends.
@@ -243,6 +247,17 @@ func (e *Engine) obtainable(s *step, busy *inFlight) bool {
 		}
 	}
 	return !e.askedElsewhere(s)
+}
+
+// givesRoleBack tells whether the release of a step's promoted role is under way. It may be proposed
+// again until it is committed, and would then follow a new grant.
+func (e *Engine) givesRoleBack(s *step) bool {
+	g := e.state.GrantFor(s.Instance, s.Node)
+	if g == nil {
+		return false
+	}
+	_, lowered := e.lowering[g.ID]
+	return lowered
 }
 
 // noteAsked keeps in mind that a grant was proposed for a step's node.

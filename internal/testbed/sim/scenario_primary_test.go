@@ -46,6 +46,30 @@ func TestASickPrimaryIsRecovered(t *testing.T) {
 	}
 }
 
+// TestARecoveryWhileAllDisksStall: the stop after a failed demotion gives the role back. That is
+// proposed again and again during the stall, and must not follow the grant of the next promotion.
+func TestARecoveryWhileAllDisksStall(t *testing.T) {
+	world := shape(2)
+	world.Promotable = true
+	perhaps(t, world, 6, func(s *stage) {
+		n, c := s.settledPrimary(), s.shape.config()
+		primary, promotions := s.host(n), s.stats["operation promote"]
+		onNode(&c, s.host(s.next(n)).name, "standby") // so that the same instance is promoted again
+		s.wish(n, apply(c))
+		s.pass(5)
+		s.onOperation = func(_ *Host, op *event.Operation) {
+			if op.Name == "database" && op.Action == "stop" {
+				s.onOperation = nil
+				s.World.begin(Fault{Kind: "all disks stall", For: s.between(3*time.Second, 5*time.Second)})
+			}
+		}
+		primary.agents.die("database")
+		s.await(30, "an instance is promoted", func() bool { return s.stats["operation promote"] > promotions })
+		s.pass(5)
+		s.wish(n, apply(s.shape.config()))
+	})
+}
+
 // TestAReplicaDiesWhileItsPromotionWaits: it is monitored until its promotion begins, however
 // long the fencing of the former primary takes.
 func TestAReplicaDiesWhileItsPromotionWaits(t *testing.T) {
