@@ -236,6 +236,8 @@ func (e *Engine) obtainable(s *step, busy *inFlight) bool {
 		return false
 	}
 	if s.Kind == cluster.ActionPromote && e.givesRoleBack(s) {
+		e.lower(e.state.GrantFor(s.Instance, s.Node)) // it may have been refused
+		e.walk.grants.again(e.now.Mono + proposeWait)
 		e.walk.grants.unsure = true
 		return false
 	}

@@ -86,11 +86,13 @@ func (e *Engine) materialMember(o, n *cluster.Member, c *cluster.Config) bool {
 }
 
 // failureErased reports whether a cleanup has removed a resource's failures from a member's
-// history. A failed probe has no fail count, so no attribute shows that. A recurring monitor has
-// one, and an older node erases its failure in the middle of the recovery.
+// history. A failed probe has no fail count, so no attribute shows that. An older node erases the
+// failure of a monitor with a result, in the middle of the recovery; that is no cleanup.
 func failureErased(o, n *cluster.Member) bool {
 	failed := func(h *cluster.ResourceHistory) bool {
-		return h != nil && slices.ContainsFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.Failed() && e.IntervalMS == 0 })
+		return h != nil && slices.ContainsFunc(h.Operations, func(e cluster.HistoryEntry) bool {
+			return e.Failed() && (e.IntervalMS == 0 || o.LastCall == n.LastCall)
+		})
 	}
 	for i := range o.History {
 		if h := &o.History[i]; failed(h) && !failed(n.HistoryOf(h.ID)) {

@@ -141,13 +141,14 @@ func (e *Engine) forgetGiven() {
 	}
 	for id := range e.lowering {
 		g := grants[id]
-		if g == nil || g.Role != cluster.GrantPromoted {
+		if g == nil || e.state.Member(g.Holders[0].Node) == nil {
 			delete(e.lowering, id)
 			continue
 		}
-		// Refused, or it will be: its history was erased meanwhile, say.
+		// Done, or refused: its history was erased meanwhile, say. But the release may come with a
+		// result that is not committed yet, while an earlier demotion has already taken the role.
 		h := g.Holders[0]
-		if m := e.state.Member(h.Node); m == nil || m.MayBePromoted(g.Instance) && e.proposed[h].call <= m.LastCall {
+		if m := e.state.Member(h.Node); (g.Role != cluster.GrantPromoted || m.MayBePromoted(g.Instance)) && (e.gone(h) || e.proposed[h].call <= m.LastCall) {
 			delete(e.lowering, id)
 		}
 	}
