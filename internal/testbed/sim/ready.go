@@ -199,7 +199,7 @@ func (h *Host) exited(e *event.Exit) {
 		h.disk.wipe()
 		h.history = e.History
 		again(w.between(10*time.Millisecond, 200*time.Millisecond)) // it is the same daemon that asks
-	case e.Code != 0 && !h.next && h.w.format > h.format():
+	case e.Code != 0 && !h.next && (h.w.format > h.format() || h.storesNewerFormat()):
 		h.tooOld(e.Reason)
 	case e.Code != 0:
 		again(w.between(100*time.Millisecond, time.Second))

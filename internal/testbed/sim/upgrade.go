@@ -83,6 +83,15 @@ func (h *Host) tooOld(why string) {
 	})
 }
 
+// storesNewerFormat tells whether the log takes a format into use that the installed version does
+// not know. A sole voter that is downgraded just then commits it before any other host hears of it.
+func (h *Host) storesNewerFormat() bool {
+	return slices.ContainsFunc(h.disk.stored.Entries, func(e *raftpb.Entry) bool {
+		entry, err := cluster.DecodeEntry(e.GetData(), h.format())
+		return err == nil && slices.ContainsFunc(entry.Commands, func(c cluster.Command) bool { return c.Format != nil && c.Format.Format > h.format() })
+	})
+}
+
 // followFormat watches that no format comes into use that shuts out somebody who
 // takes part.
 func (w *World) followFormat(s *cluster.State) {
