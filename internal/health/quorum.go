@@ -57,8 +57,12 @@ func findNoQuorum(f *facts) []problem {
 }
 
 // awaitedRestart returns the node whose restarting daemon explains the lack of quorum: this one, or
-// another voter if no third one is missing and no service was lost.
+// another voter if no third one is missing and no service was lost. It must not hide an outage, which
+// no other problem reports without quorum.
 func (f *facts) awaitedRestart() (node string) {
+	if slices.ContainsFunc(f.State.Chronicle.Services, func(r *cluster.Record) bool { return r.Now().State == cluster.SpanUnplanned }) {
+		return ""
+	}
 	if f.JustRestarted() {
 		return f.Node
 	}

@@ -12,6 +12,7 @@ import (
 )
 
 func TestNoQuorum(t *testing.T) {
+	const duringOutage = "it restarts while a service is down"
 	restarting := func(silent time.Duration) []event.PeerView {
 		return []event.PeerView{{Node: "b", Restarting: true, Links: []event.LinkView{{Age: silent}}}}
 	}
@@ -23,6 +24,7 @@ func TestNoQuorum(t *testing.T) {
 		{"one of three is left", "abc", nil, "error", "a has no quorum, and begins to stop its services within 24s unless"},
 		{"one of two is left", "ab", nil, "error", "a has no quorum: "},
 		{"the other daemon restarts", "ab", restarting(time.Second), "warning", "a has no quorum while the daemon of b restarts"},
+		{duringOutage, "ab", restarting(time.Second), "error", "a has no quorum: "},
 		{"the other daemon is overdue", "ab", restarting(10 * time.Second), "error", "a has no quorum: "},
 		{"another voter is missing too", "abc", restarting(time.Second), "error", "a has no quorum, and begins to stop"},
 	} {
@@ -31,6 +33,9 @@ func TestNoQuorum(t *testing.T) {
 			s.Members = append(s.Members, cluster.Member{Name: name, Voter: true, State: cluster.NodeOnline})
 		}
 		s.Members[0].History = []cluster.ResourceHistory{{ID: "web", Operations: []cluster.HistoryEntry{{Operation: "start", CallID: 1}}}}
+		if tt.name == duringOutage {
+			s.Chronicle.Services = []*cluster.Record{{Name: "web", Spans: []cluster.Span{{State: cluster.SpanUnplanned}}}}
+		}
 		found := false
 		for _, w := range warningsOf(s, &event.Local{Node: "a", Contact: 10 * time.Second, Peers: tt.peers}) {
 			found = found || w.Code == NoQuorum
