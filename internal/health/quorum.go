@@ -60,7 +60,10 @@ func findNoQuorum(f *facts) []problem {
 // another voter if no third one is missing and no service was lost. It must not hide an outage, which
 // no other problem reports without quorum.
 func (f *facts) awaitedRestart() (node string) {
-	if slices.ContainsFunc(f.State.Chronicle.Services, func(r *cluster.Record) bool { return r.Now().State == cluster.SpanUnplanned }) {
+	failed := func(p status.Primitive) bool {
+		return p.Wanted && f.State.Chronicle.Service(f.State.Agreed().ServiceOf(p.ID)).Now().State == cluster.SpanUnplanned
+	}
+	if slices.ContainsFunc(f.Primitives, failed) {
 		return ""
 	}
 	if f.JustRestarted() {
