@@ -23,6 +23,7 @@ func (s *State) Status(now time.Time) *Status {
 		PlansDuringProbes:    true,
 
 		RoleChangesEndMonitors: s.FormatInUse() >= FormatRoleMonitors,
+		FailuresHoldDependents: true,
 	}
 	for i := range s.Members {
 		if m := &s.Members[i]; !s.IsWitness(m) {

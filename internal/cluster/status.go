@@ -18,6 +18,8 @@ type Status struct {
 	PlansDuringProbes bool `json:"plans_during_probes,omitempty"`
 	// RoleChangesEndMonitors: a native node ends an instance's monitors by itself when it promotes or demotes it.
 	RoleChangesEndMonitors bool `json:"role_changes_end_monitors,omitempty"`
+	// FailuresHoldDependents: in native clusters a failed start or promotion satisfies no ordering, even if it is unmanaged.
+	FailuresHoldDependents bool `json:"failures_hold_dependents,omitempty"`
 
 	Nodes   []NodeStatus   `json:"nodes,omitempty"`
 	Tickets []TicketStatus `json:"tickets,omitempty"`

@@ -16,6 +16,7 @@ func (rn *transition) createActions() {
 	for _, r := range rn.Resources {
 		rn.actionsFor(r)
 	}
+	rn.holdDependentsOfFailures()
 }
 
 func (rn *transition) actionsFor(r *model.Resource) {

@@ -70,6 +70,23 @@ func TestARecoveryWhileAllDisksStall(t *testing.T) {
 	})
 }
 
+// TestAPromotionFailsInMaintenance: nothing recovers the instance, and it counts as promoted for
+// safety. What is ordered after the promotion must not start on it.
+func TestAPromotionFailsInMaintenance(t *testing.T) {
+	world := withDatabase()
+	world.After = afterPromotion
+	play(t, world, func(s *stage) {
+		s.settledPrimary()
+		promoting, c := s.heldPromotion(), s.shape.config()
+		s.pass(6)
+		onNode(&c, promoting.name, "maintenance")
+		s.wish(s.leader(), apply(c))
+		s.never(30, "the dependent starts", func() bool { return len(s.truth.Owners("after")) > 0 })
+		s.wish(s.leader(), apply(s.shape.config()))
+		s.await(60, "it starts after the maintenance", func() bool { return len(s.truth.Owners("after")) > 0 })
+	})
+}
+
 // TestAReplicaDiesWhileItsPromotionWaits: it is monitored until its promotion begins, however
 // long the fencing of the former primary takes.
 func TestAReplicaDiesWhileItsPromotionWaits(t *testing.T) {
