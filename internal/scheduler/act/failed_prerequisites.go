@@ -8,8 +8,8 @@ import (
 )
 
 // holdDependentsOfFailures keeps a resource from starting after a start or promotion that has failed.
-// If that instance is unmanaged, no recovery is planned that the ordering could wait for. What
-// already runs is left alone.
+// If that instance is unmanaged, no recovery is planned that the ordering could wait for. A dependent
+// that already runs is not held; what depends on one that is held is stopped, as usual.
 func (rn *transition) holdDependentsOfFailures() {
 	if !rn.Status.FailuresHoldDependents {
 		return
@@ -44,15 +44,16 @@ func holdStart(r *model.Resource) {
 
 // neverReached tells whether a failure keeps r from a role. One instance of a clone is enough to have it.
 func neverReached(r *model.Resource, role settings.Role) bool {
-	failed, replaced := false, false
-	r.Primitives(func(p *model.Resource) {
-		if failedToReach(p, role) {
-			failed = true
-		} else if r.IsClone() && p.NextRole >= role {
-			replaced = true
-		}
-	})
-	return failed && !replaced
+	fails := func(c *model.Resource) bool { return neverReached(c, role) }
+	serves := func(c *model.Resource) (all bool) {
+		all = !fails(c)
+		c.Primitives(func(p *model.Resource) { all = all && p.NextRole >= role })
+		return all
+	}
+	if r.IsPrimitive() {
+		return failedToReach(r, role)
+	}
+	return slices.ContainsFunc(r.Children, fails) && !(r.IsClone() && slices.ContainsFunc(r.Children, serves))
 }
 
 // failedToReach tells whether the last operation of an unmanaged primitive was a failed step towards a role.
