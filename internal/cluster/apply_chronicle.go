@@ -184,6 +184,9 @@ func (c *chronicler) fencingEnded(end *FenceEnd) {
 		c.editNode(node).Fenced = &FenceProof{Time: c.time, Device: end.Device, Took: c.took(node, "fence")}
 	case end.Result == FencingFailed:
 		for _, r := range c.Services { // nobody has planned this
+			if v := c.s.Agreed().ServiceOf(r.Name); v != nil && v.Stopped && c.s.FormatInUse() >= FormatStoppedFencings {
+				continue // no recovery would end an unplanned outage
+			}
 			if now := r.Now(); now.State == SpanPlanned && now.Cause == end.Target.Cause() {
 				now.State, now.Why = SpanUnplanned, now.Why+", and that failed"
 				c.editService(r.Name).Spans = append(slices.Clone(r.Spans[:len(r.Spans)-1]), now)

@@ -189,3 +189,21 @@ func TestADeathThatNoMonitorSawIsAnAlert(t *testing.T) {
 		}
 	}
 }
+
+func TestAStoppedServiceOutlastsAFailedFencing(t *testing.T) {
+	for format, want := range map[int]string{FormatStoppedFencings: SpanPlanned, FormatStoppedFencings - 1: SpanUnplanned} {
+		w, a := newWorld(t, "a", "b", "c"), inc("a", 1, "b1")
+		w.inFormat(format)
+		w.ok(grant("web", GrantStarted, a))
+		w.ok(result(a, 1, "web", "start", 0))
+		w.ok(Command{Fence: &FenceBegin{Target: a, Action: FenceOff, Reason: "asked", Requested: "anna"}})
+		stopped := Resource{ID: "web", Kind: Primitive, Meta: []AttrSet{{Pairs: []NVPair{{Name: "target-role", Value: "Stopped"}}}}}
+		config := w.s.Config
+		config.Resources = []Resource{stopped}
+		w.ok(Command{Config: &ConfigChange{Config: config, Base: w.s.Revision}})
+		w.ok(fenced(w.s.OpenFencing("a").ID, a, FencingFailed))
+		if got := w.s.Chronicle.Service(w.s.Agreed().ServiceOf("web")).Now(); got.State != want {
+			t.Errorf("format %d: %+v", format, got)
+		}
+	}
+}

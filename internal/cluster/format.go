@@ -44,8 +44,9 @@ const (
 	FormatStoppedOutages = 11 // the outage of a service that is to be stopped, or of a demotion across a daemon restart, is planned
 	FormatLateResults    = 11 // a result says how long it has waited, and a death that no monitor saw is an alert
 
-	FormatStaleHistory = 12 // the end of a maintenance is followed by probes
-	FormatFoundCopies  = 12 // a copy that was found elsewhere gets the grant when that ends
+	FormatStaleHistory    = 12 // the end of a maintenance is followed by probes
+	FormatFoundCopies     = 12 // a copy that was found elsewhere gets the grant when that ends
+	FormatStoppedFencings = 12 // the outage of a service that is to be stopped stays planned if a fencing fails
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
