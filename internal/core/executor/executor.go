@@ -184,7 +184,7 @@ func (x *Executor) leaveRole(now event.Time, r *resource) {
 func (x *Executor) withdrawMonitors(now event.Time, r *resource) {
 	for _, e := range r.history.Operations {
 		if e.IntervalMS > 0 && !e.Failed() {
-			x.report(now, 0, r.derive("cancel", time.Duration(e.IntervalMS)*time.Millisecond), event.Result{Status: cluster.StatusCancelled})
+			x.withdraw(now, r, e)
 		}
 	}
 }
@@ -195,9 +195,14 @@ func (x *Executor) withdrawRecovered(now event.Time, r *resource) {
 	for _, e := range r.history.Operations {
 		recovers := func(o cluster.HistoryEntry) bool { return o.Operation == "promote" && o.CallID > e.CallID }
 		if e.IntervalMS > 0 && e.Failed() && slices.ContainsFunc(r.history.Operations, recovers) {
-			x.report(now, 0, r.derive("cancel", time.Duration(e.IntervalMS)*time.Millisecond), event.Result{Status: cluster.StatusCancelled})
+			x.withdraw(now, r, e)
 		}
 	}
+}
+
+// withdraw reports the monitor of a history entry as cancelled.
+func (x *Executor) withdraw(now event.Time, r *resource, e cluster.HistoryEntry) {
+	x.report(now, 0, r.derive("cancel", time.Duration(e.IntervalMS)*time.Millisecond), event.Result{Status: cluster.StatusCancelled})
 }
 
 func changesRole(op *event.Operation) bool { return op.Action == "promote" || op.Action == "demote" }
