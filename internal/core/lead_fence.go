@@ -37,7 +37,7 @@ func (c *Core) routes(f *cluster.Fencing) []fencing.Route {
 // fencing_max_nodes says otherwise. A fault of our own must not shoot a whole
 // cluster: beyond the limit it stands still and says so.
 func (c *Core) tooMany(node string) bool {
-	if m := c.state.Member(node); m != nil && c.fencingTried(m) {
+	if m := c.state.Member(node); m != nil && c.state.FencingTried(m) {
 		return false // it is one of those already
 	}
 	limit := c.state.FenceLimit()
@@ -57,21 +57,14 @@ func (c *Core) tooMany(node string) bool {
 	return true
 }
 
-// fencingTried tells whether a device has failed to fence a node that is lost: it may be
-// off, or be shot by the next attempt.
-func (c *Core) fencingTried(m *cluster.Member) bool {
-	return m.State == cluster.NodeLost && c.state.LossIsFinal(m)
-}
-
-// fencingsUnderWay counts the nodes that are being fenced, for which that has failed so
-// far, or that were fenced and still vote.
+// fencingsUnderWay counts the nodes that count as fenced, or whose fencing is about to be committed.
 func (c *Core) fencingsUnderWay() int {
 	count := 0
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
 		lost, fence := c.lead.wishes[lifeKey(m.Incarnation, cluster.NodeLost)], c.lead.wishes["fence/"+m.Name]
-		if c.state.OpenFencing(m.Name) != nil || m.State == cluster.NodeFenced && m.Voter || c.fencingTried(m) || lost.entry != 0 || fence.entry != 0 {
-			count++ // begun, or about to be
+		if c.state.CountsAsFenced(m) || lost.entry != 0 || fence.entry != 0 {
+			count++
 		}
 	}
 	return count

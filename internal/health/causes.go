@@ -113,7 +113,7 @@ func (c *causes) awaitsFencing(h *headline, m *cluster.Member) {
 	node, stage := m.Name, c.stageOf(m)
 	switch h.fix = c.confirmation(m); stage {
 	case suspected:
-		h.after, h.detail = " on "+node+", which is unreachable.", "unless "+node+" returns, the failover begins "+c.within(c.suspectUntil(m))
+		h.after, h.detail = " on "+node+", which is unreachable.", "unless "+node+" returns, the failover begins "+c.fencingBegins(m)
 	case beingFenced, awaitsWatchdog:
 		h.after, h.detail = " failing over.", node+" is lost: the others make sure that it is off"
 	case returned:

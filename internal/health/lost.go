@@ -87,7 +87,7 @@ func findLostNodes(f *facts) []problem {
 		}
 		switch {
 		case stage == suspected:
-			return []problem{{text: fmt.Sprintf("%s is suspect (%s): it keeps its services if it returns, and is otherwise fenced %s", m.Name, m.Reason, f.within(f.suspectUntil(m)))}}
+			return []problem{{text: fmt.Sprintf("%s is suspect (%s): it keeps its services if it returns, and is otherwise fenced %s", m.Name, m.Reason, f.fencingBegins(m))}}
 		case stage == awaitsWatchdog:
 			p.text += fmt.Sprintf(": its watchdog resets it within %s of its last contact, and then what it ran is recovered", m.Lease+m.WatchdogTimeout)
 		case p.fix != nil:
@@ -124,12 +124,31 @@ func (f *facts) suspectUntil(m *cluster.Member) time.Time {
 	return until
 }
 
+// fencingBegins words when the fencing of a suspect begins.
+func (f *facts) fencingBegins(m *cluster.Member) string {
+	if f.limitMayDelay(m) {
+		return "once fencing_max_nodes allows it"
+	}
+	return f.within(f.suspectUntil(m))
+}
+
 // within words the time that is left until a deadline.
 func (f *facts) within(until time.Time) string {
 	if left := until.Sub(f.Time).Round(time.Second); left > 0 {
 		return "within " + left.String()
 	}
 	return "shortly"
+}
+
+// limitMayDelay reports whether other nodes exhaust fencing_max_nodes, or would if they were fenced first.
+func (f *facts) limitMayDelay(m *cluster.Member) bool {
+	others := 0
+	for i := range f.State.Members {
+		if o := &f.State.Members[i]; o.Name != m.Name && (f.State.CountsAsFenced(o) || f.Member(o.Name).Suspect) {
+			others++
+		}
+	}
+	return others >= f.State.FenceLimit()
 }
 
 // confirmation returns the fix for a lost node whose state only an administrator can establish, else nil.

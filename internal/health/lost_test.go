@@ -65,3 +65,56 @@ func TestALostNodeHasOneStory(t *testing.T) {
 		})
 	}
 }
+
+func TestASuspectHasNoDeadlineAtTheFencingLimit(t *testing.T) {
+	const atLimit = "once fencing_max_nodes allows it"
+	for _, tt := range []struct {
+		name, limit string
+		other       cluster.NodeState
+		fencing     bool
+		want        string
+	}{
+		{"alone", "1", cluster.NodeOnline, false, "within "},
+		{"another suspect", "1", cluster.NodeLost, false, atLimit},
+		{"another fencing", "1", cluster.NodeLost, true, atLimit},
+		{"a fenced voter", "1", cluster.NodeFenced, false, atLimit},
+		{"below the limit", "2", cluster.NodeLost, true, "within "},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			cfg, err := config.Parse(config.Source{Text: []byte(`cluster "c" { fencing_max_nodes = ` + tt.limit + ` }
+resource "web" { agent = "systemd:web" }
+fence_device "power" {
+  agent = "fence_x"
+  hosts = ["a", "b", "c", "d", "e"]
+}`)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			s := &cluster.State{Config: *cfg}
+			for _, name := range strings.Split("abcde", "") {
+				s.Members = append(s.Members, cluster.Member{
+					Name: name, Voter: true, State: cluster.NodeOnline, Since: time.Now(), Incarnation: cluster.Incarnation{Node: name, Counter: 1, Boot: name},
+				})
+			}
+			b, c := s.Member("b"), s.Member("c")
+			b.State, c.State = cluster.NodeLost, tt.other
+			s.Grants = []cluster.Grant{{Resource: "web", Instance: "web", Holders: []cluster.Incarnation{b.Incarnation}}}
+			if tt.fencing {
+				s.Fencings = []cluster.Fencing{{Target: c.Incarnation, Action: cluster.FenceReboot, Begun: time.Now()}}
+			}
+			warnings := warningsOf(s, quorate)
+			for _, says := range []func(client.Warning) bool{
+				func(w client.Warning) bool {
+					return strings.HasPrefix(w.Text, "b is suspect") && strings.Contains(w.Text, "fenced "+tt.want)
+				},
+				func(w client.Warning) bool {
+					return w.Code == "not-running" && strings.Contains(w.Hint, "begins "+tt.want)
+				},
+			} {
+				if !slices.ContainsFunc(warnings, says) {
+					t.Errorf("want %q in %+v", tt.want, warnings)
+				}
+			}
+		})
+	}
+}
