@@ -57,13 +57,13 @@ func findNoQuorum(f *facts) []problem {
 }
 
 // awaitedRestart returns the node whose restarting daemon explains the lack of quorum: this one, or
-// another voter if no third one is missing and no service was lost. It must not hide an outage, which
-// no other problem reports without quorum.
+// another voter if no third one is missing. It must not hide an outage, which no other problem
+// reports without quorum.
 func (f *facts) awaitedRestart() (node string) {
 	failed := func(p status.Primitive) bool {
 		return p.Wanted && f.State.Chronicle.Service(f.State.Agreed().ServiceOf(p.ID)).Now().State == cluster.SpanUnplanned
 	}
-	if slices.ContainsFunc(f.Primitives, failed) {
+	if slices.ContainsFunc(f.Primitives, failed) || f.givenUp() != nil {
 		return ""
 	}
 	if f.JustRestarted() {
@@ -77,9 +77,6 @@ func (f *facts) awaitedRestart() (node string) {
 		case !n.Reachable:
 			return ""
 		}
-	}
-	if f.givenUp() != nil {
-		return ""
 	}
 	return node
 }

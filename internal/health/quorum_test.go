@@ -66,6 +66,22 @@ func TestNoQuorumRightAfterARestart(t *testing.T) {
 	}
 }
 
+// Without quorum the log still shows a service as running after this node has stopped it.
+func TestARestartHidesNoServiceThatWasGivenUp(t *testing.T) {
+	running := []cluster.ResourceHistory{{ID: "web", Operations: []cluster.HistoryEntry{{Operation: "start", CallID: 1}}}}
+	s := &cluster.State{Config: cluster.Config{Resources: []cluster.Resource{{ID: "web", Kind: cluster.Primitive}}}, Members: []cluster.Member{
+		{Name: "a", Voter: true, State: cluster.NodeOnline, Incarnation: cluster.Incarnation{Node: "a", Counter: 1, Boot: "one"}, History: running},
+		{Name: "b", Voter: true, State: cluster.NodeOnline},
+	}}
+	s.Chronicle.Services = []*cluster.Record{{Name: "web", Spans: []cluster.Span{{State: cluster.SpanServing, On: []string{"a"}}}}}
+	for severity, own := range map[string][]cluster.ResourceHistory{"warning": running, "error": {}} {
+		w := noQuorumOf(t, s, &event.Local{Node: "a", Contact: -1, Restarted: true, Incarnation: cluster.Incarnation{Node: "a", Counter: 2, Boot: "one"}, Own: own})
+		if w.Severity != severity {
+			t.Errorf("with %+v: %s: %s", own, w.Severity, w.Text)
+		}
+	}
+}
+
 func TestMayBeStale(t *testing.T) {
 	warns := func(members string, l event.Local) bool {
 		s := &cluster.State{}
