@@ -126,10 +126,11 @@ func (f *facts) suspectUntil(m *cluster.Member) time.Time {
 
 // fencingBegins words when the fencing of a suspect begins.
 func (f *facts) fencingBegins(m *cluster.Member) string {
+	text := f.within(f.suspectUntil(m))
 	if f.limitMayDelay(m) {
-		return "once fencing_max_nodes allows it"
+		text += ", or later if fencing_max_nodes delays it"
 	}
-	return f.within(f.suspectUntil(m))
+	return text
 }
 
 // within words the time that is left until a deadline.

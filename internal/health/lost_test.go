@@ -66,19 +66,25 @@ func TestALostNodeHasOneStory(t *testing.T) {
 	}
 }
 
-func TestASuspectHasNoDeadlineAtTheFencingLimit(t *testing.T) {
-	const atLimit = "once fencing_max_nodes allows it"
+func TestASuspectsDeadlineMentionsTheFencingLimit(t *testing.T) {
+	life := cluster.Incarnation{Node: "c", Counter: 1, Boot: "c"}
+	open := cluster.Fencing{Target: life, Action: cluster.FenceReboot, Begun: time.Now()}
+	failed := open
+	failed.Result, failed.Attempts = cluster.FencingFailed, 1
 	for _, tt := range []struct {
 		name, limit string
 		other       cluster.NodeState
-		fencing     bool
-		want        string
+		votes       bool
+		fencings    []cluster.Fencing
+		delayed     bool
 	}{
-		{"alone", "1", cluster.NodeOnline, false, "within "},
-		{"another suspect", "1", cluster.NodeLost, false, atLimit},
-		{"another fencing", "1", cluster.NodeLost, true, atLimit},
-		{"a fenced voter", "1", cluster.NodeFenced, false, atLimit},
-		{"below the limit", "2", cluster.NodeLost, true, "within "},
+		{"alone", "1", cluster.NodeOnline, true, nil, false},
+		{"another suspect", "1", cluster.NodeLost, true, nil, true},
+		{"another fencing", "1", cluster.NodeLost, true, []cluster.Fencing{open}, true},
+		{"a failed fencing", "1", cluster.NodeLost, true, []cluster.Fencing{failed}, true},
+		{"a fenced voter", "1", cluster.NodeFenced, true, nil, true},
+		{"a fenced node without a vote", "1", cluster.NodeFenced, false, nil, false},
+		{"below the limit", "2", cluster.NodeLost, true, []cluster.Fencing{open}, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			cfg, err := config.Parse(config.Source{Text: []byte(`cluster "c" { fencing_max_nodes = ` + tt.limit + ` }
@@ -90,29 +96,21 @@ fence_device "power" {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s := &cluster.State{Config: *cfg}
+			s := &cluster.State{Config: *cfg, Fencings: tt.fencings}
 			for _, name := range strings.Split("abcde", "") {
 				s.Members = append(s.Members, cluster.Member{
 					Name: name, Voter: true, State: cluster.NodeOnline, Since: time.Now(), Incarnation: cluster.Incarnation{Node: name, Counter: 1, Boot: name},
 				})
 			}
 			b, c := s.Member("b"), s.Member("c")
-			b.State, c.State = cluster.NodeLost, tt.other
+			b.State, c.State, c.Voter = cluster.NodeLost, tt.other, tt.votes
 			s.Grants = []cluster.Grant{{Resource: "web", Instance: "web", Holders: []cluster.Incarnation{b.Incarnation}}}
-			if tt.fencing {
-				s.Fencings = []cluster.Fencing{{Target: c.Incarnation, Action: cluster.FenceReboot, Begun: time.Now()}}
-			}
 			warnings := warningsOf(s, quorate)
-			for _, says := range []func(client.Warning) bool{
-				func(w client.Warning) bool {
-					return strings.HasPrefix(w.Text, "b is suspect") && strings.Contains(w.Text, "fenced "+tt.want)
-				},
-				func(w client.Warning) bool {
-					return w.Code == "not-running" && strings.Contains(w.Hint, "begins "+tt.want)
-				},
-			} {
-				if !slices.ContainsFunc(warnings, says) {
-					t.Errorf("want %q in %+v", tt.want, warnings)
+			node := warnings[slices.IndexFunc(warnings, func(w client.Warning) bool { return strings.HasPrefix(w.Text, "b is suspect") })]
+			service := warnings[slices.IndexFunc(warnings, func(w client.Warning) bool { return w.Code == "not-running" })]
+			for _, text := range []string{node.Text, service.Hint} {
+				if !strings.Contains(text, "within ") || strings.Contains(text, "fencing_max_nodes") != tt.delayed {
+					t.Error(text)
 				}
 			}
 		})
