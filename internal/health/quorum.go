@@ -43,7 +43,7 @@ func findNoQuorum(f *facts) []problem {
 		return nil
 	}
 	if node := f.awaitedRestart(); node != "" {
-		return []problem{{severity: warning, text: f.Node + " has no quorum while the daemon of " + node + " restarts", hint: "services keep running; this needs no action"}}
+		return []problem{{severity: warning, text: f.Node + " has no quorum while the daemon of " + node + " restarts", hint: "a restart stops no service; this needs no action"}}
 	}
 	text := f.Node + " has no quorum"
 	if down := f.givenUp(); down != nil {
