@@ -108,6 +108,7 @@ type places struct {
 	remedies  []string
 	fix       *client.Mend
 	unplanned bool // a node is missing because of a failure
+	joining   bool // a missing node is about to be usable
 }
 
 func (f *facts) places() (p places) {
@@ -123,6 +124,7 @@ func (f *facts) places() (p places) {
 				remedy = "wait until " + n.Name + " has joined"
 			}
 			p.missing, p.remedies = append(p.missing, n.Name+" is "+n.State), append(p.remedies, remedy)
+			p.joining = p.joining || m.State == cluster.NodeJoining && n.Reachable && !n.Standby && f.Time.Sub(m.Since).Abs() <= event.UsualRestart
 			failed := m.State == cluster.NodeLost || f.unplannedOff(m) != ""
 			p.unplanned = p.unplanned || failed && !f.State.Config.Standby(n.Name) // else it was no spare anyway
 		case n.Standby:
@@ -150,7 +152,11 @@ func (p places) problem(text string) problem {
 
 func findNoPlace(f *facts) []problem {
 	p := f.places()
-	return when(f.active() && len(p.missing) > 0 && len(p.usable) == 0, p.problem("no node may run services"))
+	none := p.problem("no node may run services")
+	if p.joining { // a reload of all daemons must not page anybody; a service that is down has its own problem
+		none.severity = warning
+	}
+	return when(f.active() && len(p.missing) > 0 && len(p.usable) == 0, none)
 }
 
 func findLastNode(f *facts) []problem {

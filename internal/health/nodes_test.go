@@ -87,3 +87,16 @@ func TestTheHintOfAnAvoidedNodeNamesItsCause(t *testing.T) {
 		}
 	}
 }
+
+func TestNoPlaceIsAWarningWhileANodeJoins(t *testing.T) {
+	for since, severity := range map[time.Duration]string{0: "warning", time.Minute: "error"} {
+		s := &cluster.State{
+			Config:  cluster.Config{Resources: []cluster.Resource{{ID: "web", Kind: cluster.Primitive}}},
+			Members: []cluster.Member{{Name: "a", Voter: true, State: cluster.NodeJoining, Since: time.Now().Add(-since)}},
+		}
+		found := warningsOf(s, quorate)
+		if i := slices.IndexFunc(found, func(w client.Warning) bool { return w.Code == noPlace }); i < 0 || found[i].Severity != severity {
+			t.Errorf("after %v: %+v", since, found)
+		}
+	}
+}

@@ -108,7 +108,7 @@ var table = []kind{
 	{code: "cannot-leave", severity: critical, find: findCannotLeave,
 		meaning: "A node cannot shut down because of an unmanaged resource.", action: "Follow the hint in `ha status`."},
 	{code: noPlace, severity: critical, find: findNoPlace,
-		meaning: "No node can run services.", action: "Start nodes, or end their standby."},
+		meaning: "No node can run services. A warning during the first 5 s in which a node is joining.", action: "Start nodes, or end their standby."},
 	{code: lastNode, severity: critical, find: findLastNode,
 		meaning: "Only one node can run services. A warning if the others are in standby or maintenance, or were shut down.", action: "Start nodes, or end their standby or maintenance."},
 	{code: diskStalled, severity: warning, find: findStalledDisks,
