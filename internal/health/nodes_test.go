@@ -8,6 +8,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 )
 
@@ -89,14 +90,24 @@ func TestTheHintOfAnAvoidedNodeNamesItsCause(t *testing.T) {
 }
 
 func TestNoPlaceIsAWarningWhileANodeJoins(t *testing.T) {
-	for since, severity := range map[time.Duration]string{0: "warning", time.Minute: "error"} {
-		s := &cluster.State{
-			Config:  cluster.Config{Resources: []cluster.Resource{{ID: "web", Kind: cluster.Primitive}}},
-			Members: []cluster.Member{{Name: "a", Voter: true, State: cluster.NodeJoining, Since: time.Now().Add(-since)}},
+	for _, tt := range []struct {
+		name, node, config string // a is the answering node
+		since              time.Duration
+		severity           string
+	}{
+		{"it has just begun", "a", "", 0, "warning"},
+		{"it takes too long", "a", "", time.Minute, "error"},
+		{"it is unreachable", "b", "", 0, "error"},
+		{"it is in standby", "a", `node "a" { standby = true }`, 0, "error"},
+	} {
+		cfg, err := config.Parse(config.Source{Text: []byte("resource \"web\" { agent = \"systemd:web\" }\n" + tt.config)})
+		if err != nil {
+			t.Fatal(err)
 		}
+		s := &cluster.State{Config: *cfg, Members: []cluster.Member{{Name: tt.node, Voter: true, State: cluster.NodeJoining, Since: time.Now().Add(-tt.since)}}}
 		found := warningsOf(s, quorate)
-		if i := slices.IndexFunc(found, func(w client.Warning) bool { return w.Code == noPlace }); i < 0 || found[i].Severity != severity {
-			t.Errorf("after %v: %+v", since, found)
+		if i := slices.IndexFunc(found, func(w client.Warning) bool { return w.Code == noPlace }); i < 0 || found[i].Severity != tt.severity {
+			t.Errorf("%s: %+v", tt.name, found)
 		}
 	}
 }
