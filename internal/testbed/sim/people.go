@@ -108,6 +108,19 @@ func (w *World) whenLost(f Fault, do func(*cluster.Member)) {
 	look()
 }
 
+// resumptions are the requests that end the maintenance and the standbys that people have asked for.
+func (w *World) resumptions(s *cluster.State) (requests []event.Request) {
+	if inMaintenance(s) {
+		requests = append(requests, apply(w.shape.config()))
+	}
+	for i := range s.Members {
+		if m := &s.Members[i]; m.Attribute("standby") != "" {
+			requests = append(requests, online(m.Name))
+		}
+	}
+	return requests
+}
+
 func online(node string) event.Request {
 	return event.Request{Commands: []cluster.Command{{Attribute: &cluster.AttributeChange{Node: node, Name: "standby", Delete: true}}}}
 }

@@ -256,10 +256,12 @@ func (w *World) recover() time.Duration {
 				w.ask(l, event.Request{Commands: []cluster.Command{{Stop: &cluster.StopStep{Step: cluster.StopOver}}}})
 			}
 		}
-		// Maintenance may be committed late. People end it as soon as they see it.
-		if l := w.leader(); l != nil && w.now-resumed >= time.Second && l.daemon.state != nil && inMaintenance(l.daemon.state) {
-			resumed = w.now
-			w.ask(l, apply(w.shape.config()))
+		// Maintenance or a standby may be committed late. People end it as soon as they see it.
+		if l := w.leader(); l != nil && w.now-resumed >= time.Second && l.daemon.state != nil {
+			for _, r := range w.resumptions(l.daemon.state) {
+				resumed = w.now
+				w.ask(l, r)
+			}
 		}
 		began = max(began, w.started, w.forced) // before, it was for a host to boot, or for people to act
 		if w.spares() || w.holdsLinks(healed) {
