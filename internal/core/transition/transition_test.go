@@ -537,6 +537,24 @@ func TestNoOrderBeforeTheReport(t *testing.T) {
 	l.want("b:web.start")
 }
 
+func TestNoOrderByAPlanThatLacksReportedResults(t *testing.T) {
+	for _, plannedFirst := range []bool{true, false} {
+		l := newSuccessor(t)
+		if plannedFirst {
+			l.begin(act("start", "web", "a"))
+		}
+		l.e.Reported(l.now, inc("a"), &event.NodeReport{Report: cluster.Report{LastCall: 1}})
+		if !plannedFirst {
+			l.begin(act("start", "web", "a"))
+		}
+		l.commit(cluster.Command{History: &cluster.HistoryChange{Incarnation: inc("a"), Resource: "web", Instance: "web", Entry: cluster.HistoryEntry{Operation: "start", CallID: 1}}})
+		l.take()
+		if _, sent := l.sent["a:web.start"]; sent || l.e.Active() {
+			t.Errorf("planned first: %v; the plan goes on: %v", plannedFirst, l.log)
+		}
+	}
+}
+
 func TestUnusedGrantsAreGivenBackButNotUnderAnOrderOfAnEarlierLeader(t *testing.T) {
 	l := newLeader(t, "a", "b")
 	l.commit(cluster.Command{Grant: &cluster.GrantChange{Grants: []cluster.Grant{{Instance: "web", Role: cluster.GrantStarted, Holders: []cluster.Incarnation{inc("a")}}}}})

@@ -36,6 +36,7 @@ func (s *step) mere() bool { return s.Implied || s.Internal || s.Kind == cluster
 // all of them but its begin and its end.
 type walk struct {
 	number  uint64
+	basis   *cluster.State // that the plan was made for
 	steps   []step
 	states  [4]int // how many steps are in each state
 	queue   queue  // steps that wait for their turn
@@ -85,7 +86,7 @@ func (e *Engine) Begin(now event.Time, number uint64, plan *cluster.Plan, s *clu
 
 func newWalk(number uint64, plan *cluster.Plan, s *cluster.State) *walk {
 	w := &walk{
-		number: number, steps: make([]step, len(plan.Actions)), moves: slices.Clone(s.Moves), looked: newLooks(s), keys: map[string]bool{},
+		number: number, basis: s, steps: make([]step, len(plan.Actions)), moves: slices.Clone(s.Moves), looked: newLooks(s), keys: map[string]bool{},
 		kinds: map[cluster.ActionKind]int{}, probes: map[string]int{}, uses: map[string][]int{}, ends: map[string][]int{}, journeys: map[string][2]string{},
 		notifies: map[string][]int{},
 		grants:   wants{asked: map[int]proposal{}, look: true},
@@ -199,9 +200,14 @@ func (e *Engine) step(now event.Time, s *step) {
 		e.abort(fmt.Sprintf("%s is %s", m.Name, m.State))
 		return
 	}
-	if _, told := e.told[m.Incarnation]; !told || e.engaged(s) {
+	call, told := e.told[m.Incarnation]
+	if !told || call > m.LastCall || e.engaged(s) {
 		w.unsure = true // it was not heard when the plan was made: its report comes first (SAFETY.md 4)
 		w.queue.later = append(w.queue.later, s.ID-1)
+		return
+	}
+	if planned := w.basis.Member(m.Name); planned == nil || planned.LastCall < call {
+		e.abort(m.Name + " has reported results that the plan lacks")
 		return
 	}
 	if s.Kind == cluster.ActionNotify && e.adoptNotification(s, m) {

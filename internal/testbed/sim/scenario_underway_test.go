@@ -175,3 +175,30 @@ func TestAPlanDuringTheEndOfAMigration(t *testing.T) {
 		s.onOperation = nil
 	})
 }
+
+// TestAStartThatTheNextLeaderMissed: the leader changes while a satellite starts a service, and the
+// next one plans before it reaches the satellite. That plan must not start the service again.
+func TestAStartThatTheNextLeaderMissed(t *testing.T) {
+	perhaps(t, shape(4), 4, func(s *stage) {
+		l, next, satellite := s.leader(), 0, 0
+		for n := range s.hosts {
+			if !s.member(n + 1).Voter {
+				satellite = n + 1
+			} else if n+1 != l {
+				next = n + 1
+			}
+		}
+		s.wish(l, moveTo(s.host(l).name))
+		s.cut(next, satellite, 1)
+		s.pass(3)
+		s.holdNext("start", s.host(satellite))
+		s.host(l).request(moveTo(s.host(satellite).name), func(event.Reply) {})
+		s.await(5, "the start begins", func() bool { return s.host(satellite).running("start") != nil })
+		s.host(l).request(event.Request{Transfer: &s.host(next).name}, func(event.Reply) {})
+		s.await(5, "the leader changes", func() bool { return s.leader() == next })
+		s.release(s.host(satellite), "start")
+		s.pass(0.05)
+		s.cut(next, satellite, -1)
+		s.pass(10)
+	})
+}
