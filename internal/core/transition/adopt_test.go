@@ -67,6 +67,11 @@ func TestOrdersOfAnEarlierLeader(t *testing.T) {
 	if l.s.GrantFor("fs", "a") == nil {
 		t.Error("fs may become active on a without a grant")
 	}
+	l.sent["a:fs.start"] = event.Order{Number: 1, Operation: event.Operation{Name: "fs", Resource: "fs", Instance: "fs", Action: "start"}}
+	l.answer("a:fs.start", 0)
+	if slices.Contains(l.log, "a:fs.start") {
+		t.Errorf("fs is started again: %v", l.log)
+	}
 }
 
 // abortFor ends the walk at once, with what it has under way.

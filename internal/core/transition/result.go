@@ -48,7 +48,9 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 	}
 	e.proposed[from] = p
 	_, followed := e.orders[r.Number] // that it was refused, say, is no end of what an earlier leader ordered
+	awaited := false                  // an older node has reported it without its order
 	if at := e.at(from.Node, op.Instance); e.busy[at] == op.Action && !followed {
+		awaited = op.Action == "start" || op.Action == "promote"
 		delete(e.busy, at) // the result of something before it says nothing of its end
 	}
 
@@ -76,10 +78,10 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 	e.releaseStopped(m, op, &r.Entry, probe)
 	e.noteNotified(o, r)
 	switch {
-	case o == nil || e.walk == nil:
-	case o.action > 0:
+	case e.walk == nil:
+	case o != nil && o.action > 0:
 		e.answered(&e.walk.steps[o.action-1], r)
-	case o.changes():
+	case awaited, o != nil && o.changes():
 		// The plan was made without its end: what it wants there may be done, or be wrong.
 		e.abort(fmt.Sprintf("%s of %s on %s has ended", op.Action, op.Name, from.Node))
 	}

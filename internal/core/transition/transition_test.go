@@ -3,6 +3,7 @@ package transition
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -547,10 +548,16 @@ func TestNoOrderByAPlanThatLacksReportedResults(t *testing.T) {
 		if !plannedFirst {
 			l.begin(act("start", "web", "a"))
 		}
+		if l.take(); !l.e.Active() {
+			t.Errorf("planned first: %v; the next plan would lack the result too: %v", plannedFirst, l.log)
+		}
 		l.commit(cluster.Command{History: &cluster.HistoryChange{Incarnation: inc("a"), Resource: "web", Instance: "web", Entry: cluster.HistoryEntry{Operation: "start", CallID: 1}}})
 		l.take()
 		if _, sent := l.sent["a:web.start"]; sent || l.e.Active() {
 			t.Errorf("planned first: %v; the plan goes on: %v", plannedFirst, l.log)
+		}
+		if l.begin(act("stop", "web", "a")); !slices.Contains(l.log, "a:web.stop") {
+			t.Errorf("planned first: %v; the next plan does not act: %v", plannedFirst, l.log)
 		}
 	}
 }
