@@ -142,8 +142,7 @@ func (e *Engine) engaged(s *step) bool {
 	if s.Kind == cluster.ActionNotify {
 		return false
 	}
-	switch e.busy[e.at(s.Node, s.Instance)] {
-	case "start", "promote":
+	if e.awaitsUnnamed(e.at(s.Node, s.Instance)) {
 		return true
 	}
 	for _, o := range e.orders {
@@ -152,4 +151,10 @@ func (e *Engine) engaged(s *step) bool {
 		}
 	}
 	return false
+}
+
+// awaitsUnnamed tells whether a node older than 0.4, which does not name its orders, has reported
+// a start or promotion in progress there.
+func (e *Engine) awaitsUnnamed(at place) bool {
+	return e.busy[at] == "start" || e.busy[at] == "promote"
 }

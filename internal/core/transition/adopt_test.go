@@ -3,6 +3,7 @@ package transition
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"linuxha/internal/cluster"
@@ -67,10 +68,31 @@ func TestOrdersOfAnEarlierLeader(t *testing.T) {
 	if l.s.GrantFor("fs", "a") == nil {
 		t.Error("fs may become active on a without a grant")
 	}
-	l.sent["a:fs.start"] = event.Order{Number: 1, Operation: event.Operation{Name: "fs", Resource: "fs", Instance: "fs", Action: "start"}}
-	l.answer("a:fs.start", 0)
-	if slices.Contains(l.log, "a:fs.start") {
-		t.Errorf("fs is started again: %v", l.log)
+}
+
+// TestAnOrderThatAnOlderNodeDoesNotName: the operation is not repeated when it ends, and the
+// clone's other instances are notified of it.
+func TestAnOrderThatAnOlderNodeDoesNotName(t *testing.T) {
+	for _, kind := range []cluster.ActionKind{cluster.ActionStart, cluster.ActionPromote} {
+		l, name := newLeader(t, "a", "b"), "a:db."+string(kind)
+		plan := func() { l.begin(notified(kind, "a"), notify("post-"+string(kind), "b", 1)) }
+		plan()
+		l.e.Lead(8)
+		l.e.Applied(l.now, l.s)
+		l.e.Reported(l.now, inc("a"), &event.NodeReport{Report: cluster.Report{Running: []cluster.Running{{Instance: "db", InFlight: string(kind)}}}})
+		l.e.Reported(l.now, inc("b"), &event.NodeReport{})
+		plan()
+		l.answer(name, 0)
+		if slices.Contains(l.log, name) || l.e.Active() {
+			t.Fatalf("%s: the plan goes on without its result: %v", kind, l.log)
+		}
+		st := l.s.Status(l.now.Wall)
+		l.e.Decorate(st)
+		if !slices.ContainsFunc(st.Nodes[0].History[0].Operations, func(e cluster.HistoryEntry) bool { return e.UnderWay && e.Operation == string(kind) }) {
+			t.Errorf("%s: the next plan would have no notification: %+v", kind, st.Nodes[0].History)
+		}
+		plan()
+		l.want("b:db.notify")
 	}
 }
 
@@ -95,7 +117,7 @@ func notified(kind cluster.ActionKind, node string, after ...int) cluster.Action
 
 func notify(detail, node string, after ...int) cluster.Action {
 	a := act("notify", "db", node, after...)
-	when, action := detail[:len(detail)-len("-start")], "start"
+	when, action, _ := strings.Cut(detail, "-")
 	a.Detail, a.Meta = detail, []cluster.NVPair{{Name: "notify_type", Value: when}, {Name: "notify_operation", Value: action}}
 	return a
 }

@@ -47,12 +47,7 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 		p.demotion = max(p.demotion, r.Entry.CallID)
 	}
 	e.proposed[from] = p
-	_, followed := e.orders[r.Number] // that it was refused, say, is no end of what an earlier leader ordered
-	awaited := false                  // an older node has reported it without its order
-	if at := e.at(from.Node, op.Instance); e.busy[at] == op.Action && !followed {
-		awaited = op.Action == "start" || op.Action == "promote"
-		delete(e.busy, at) // the result of something before it says nothing of its end
-	}
+	o := e.takeOrder(from, r)
 
 	c := &cluster.HistoryChange{
 		Incarnation: from, Resource: op.Name, Instance: op.Instance, Agent: op.Agent, Entry: r.Entry, Cancelled: op.Action == "cancel", Waited: r.Waited,
@@ -68,20 +63,13 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 		e.propose(cluster.Command{Forget: &cluster.HistoryForget{Node: m.Name, Resource: op.Name, Failcount: true}})
 	}
 
-	o := e.orders[r.Number]
-	if o != nil && o.to != from {
-		o = nil
-	}
-	if o != nil {
-		delete(e.orders, r.Number)
-	}
 	e.releaseStopped(m, op, &r.Entry, probe)
 	e.noteNotified(o, r)
 	switch {
-	case e.walk == nil:
-	case o != nil && o.action > 0:
+	case o == nil || e.walk == nil:
+	case o.action > 0:
 		e.answered(&e.walk.steps[o.action-1], r)
-	case awaited, o != nil && o.changes():
+	case o.changes():
 		// The plan was made without its end: what it wants there may be done, or be wrong.
 		e.abort(fmt.Sprintf("%s of %s on %s has ended", op.Action, op.Name, from.Node))
 	}
@@ -89,6 +77,27 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 		e.noteDeed(from, r, o)
 		e.noteWithdrawn(r)
 	}
+}
+
+// takeOrder ends the order that a result answers and returns it, or nil if none was awaited.
+func (e *Engine) takeOrder(from cluster.Incarnation, r *event.OrderResult) *order {
+	if o := e.orders[r.Number]; o != nil { // that it was refused, say, is no end of what an earlier leader ordered
+		if o.to != from {
+			return nil
+		}
+		delete(e.orders, r.Number)
+		return o
+	}
+	at := e.at(from.Node, r.Operation.Instance)
+	if e.busy[at] != r.Operation.Action {
+		return nil // the result of something before it says nothing of its end
+	}
+	awaited := e.awaitsUnnamed(at)
+	delete(e.busy, at)
+	if !awaited {
+		return nil
+	}
+	return &order{number: r.Number, to: from, sent: event.Order{Number: r.Number, Operation: r.Operation}}
 }
 
 // wasNotReady tells whether a start failed only since its node lacked something then. A
