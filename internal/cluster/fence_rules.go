@@ -25,10 +25,6 @@ func (s *State) CountsAsFenced(m *Member) bool {
 	return s.OpenFencing(m.Name) != nil || m.State == NodeFenced && m.Voter || s.FencingTried(m)
 }
 
-// FencingTried tells whether the fencing of a lost member has begun: it may be off, or be
-// switched off by the next attempt.
-func (s *State) FencingTried(m *Member) bool { return m.State == NodeLost && s.LossIsFinal(m) }
-
 // Bans tells whether a location keeps a fence device from a node.
 func (c *Config) Bans(device, node string) bool {
 	return slices.ContainsFunc(c.Locations, func(l Location) bool {

@@ -23,11 +23,13 @@ func (s *State) LossIsFinal(m *Member) bool {
 // Suspect tells whether m is lost and its fencing has not begun: it keeps its services if it returns.
 func (s *State) Suspect(m *Member) bool { return m.State == NodeLost && !s.LossIsFinal(m) }
 
+// FencingTried tells whether the fencing of a lost member has begun: it may be off, or be
+// switched off by the next attempt.
+func (s *State) FencingTried(m *Member) bool { return m.State == NodeLost && s.LossIsFinal(m) }
+
 // MayBeReadmitted tells whether m may come back in the same boot although its fencing has begun.
 // It may not if a failure or an administrator asked for the fencing: its return answers neither.
-func (s *State) MayBeReadmitted(m *Member) bool {
-	return m.State == NodeLost && m.Silent && s.LossIsFinal(m)
-}
+func (s *State) MayBeReadmitted(m *Member) bool { return m.Silent && s.FencingTried(m) }
 
 // readmit withdraws the failed fencings of a member, so that it can join in the same boot. Its
 // grants stand until it has reported.
