@@ -81,7 +81,7 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 
 // takeOrder ends the order that a result answers and returns it, or nil if none was awaited.
 func (e *Engine) takeOrder(from cluster.Incarnation, r *event.OrderResult) *order {
-	if o := e.orders[r.Number]; o != nil { // that it was refused, say, is no end of what an earlier leader ordered
+	if o := e.orders[r.Number]; o != nil { // its answer, a refusal for example, does not end an unnamed order
 		if o.to != from {
 			return nil
 		}
@@ -97,7 +97,7 @@ func (e *Engine) takeOrder(from cluster.Incarnation, r *event.OrderResult) *orde
 	if !awaited {
 		return nil
 	}
-	return &order{number: r.Number, to: from, sent: event.Order{Number: r.Number, Operation: r.Operation}}
+	return &order{sent: event.Order{Operation: r.Operation}}
 }
 
 // wasNotReady tells whether a start failed only since its node lacked something then. A
