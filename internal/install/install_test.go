@@ -69,5 +69,17 @@ func TestLintian(t *testing.T) {
 
 func TestRpmlint(t *testing.T) {
 	need(t, "rpmlint")
-	run(t, "rpmlint", "--strict", "--config", "../../packaging/rpmlint.toml", labtest.Package(t, "rpm"))
+	rpm := labtest.Package(t, "rpm")
+	// nfpm stores absolute paths, and rpmlint unpacks them with a plain "cpio -id". That would
+	// install the package on this machine, and leave rpmlint no files to check.
+	cpio, err := exec.LookPath("cpio")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	if err := os.WriteFile(dir+"/cpio", []byte("#!/bin/sh\nexec "+cpio+` --no-absolute-filenames "$@"`), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
+	run(t, "rpmlint", "--strict", "--config", "../../packaging/rpmlint.toml", rpm)
 }

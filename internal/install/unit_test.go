@@ -44,7 +44,8 @@ func TestPackageUnderSystemd(t *testing.T) {
 	h := &hosts{T: t, lab: l, deb: labtest.Share(t, l, labtest.Package(t, "deb"))}
 	prepare := labtest.Share(t, l, "testdata/services.sh")
 	for _, node := range l.Nodes() {
-		labtest.Shell(t, l, node, "rm /usr/sbin/ha; dpkg --no-triggers -i "+h.deb+"; "+prepare)
+		// Hosts see the machine's files, which may include another version's manual.
+		labtest.Shell(t, l, node, "rm -rf /usr/sbin/ha /usr/share/doc/linux-ha; dpkg --no-triggers -i "+h.deb+"; "+prepare)
 	}
 	h.must(l.Form(t.Context(), "patient"))
 	h.must(l.Apply(t.Context(), l.BaseConfig("patient")+services))
