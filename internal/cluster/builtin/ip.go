@@ -25,7 +25,7 @@ var IP = declare(Description{
 			"also if it was there before the cluster took it over. The host's own addresses are refused and never removed: those of cluster links, those assigned by DHCP or autoconfiguration, " +
 			"and the first address of an interface in each network (a /32 or /128 only if it is the first of all). So that no other address of the network " +
 			"goes with it, the kernel's promote_secondaries is switched on for the interface.",
-		Parameters: []cluster.AgentParameter{
+		Parameters: append([]cluster.AgentParameter{
 			{Name: "address", Type: "address", Required: true, Unique: true, Short: "The address, with or without prefix length",
 				Long: "For example 10.0.0.100/24 or 2001:db8::100/64. Without a length it gets that of the network, as the host's own addresses there have it."},
 			{Name: "link", Type: "interface", Short: "Network interface",
@@ -38,7 +38,7 @@ var IP = declare(Description{
 			{Name: "arp_rate", Type: "integer", Default: "10", Reloadable: true, Short: "The most ARP frames that this host sends within a second for all its addresses together; 0 for no limit",
 				Long: "An announcement of this address waits while as many have left, for whichever address. At most two in five repeat earlier ones, so that there is room for addresses " +
 					"that are just taken over. Switches that inspect ARP close a port at 15 a second, unless told otherwise. Without such a switch, and with more than five addresses that move together, 0 is faster."},
-		},
+		}, takeoverParameters...),
 		Actions: []cluster.AdvisedAction{
 			{Name: "start", Timeout: 20 * time.Second},
 			{Name: "stop", Timeout: 20 * time.Second},
