@@ -56,6 +56,7 @@ type Options struct {
 	Results func(event.Result)         // once for each Run, and each of Orphans
 	Fenced  func(event.FenceCalled)    // once for each Fence
 	Notices func(event.ResourceNotice) // something changed by itself; may be nil
+	Holds   func(event.AddressHeld)    // a VRRP address came or went; may be nil
 
 	Log *slog.Logger // nil is slog.Default(); it never gets values of parameters
 }
@@ -165,6 +166,9 @@ func (o *Options) complete() error {
 	o.places()
 	if o.Notices == nil {
 		o.Notices = func(event.ResourceNotice) {}
+	}
+	if o.Holds == nil {
+		o.Holds = func(event.AddressHeld) {}
 	}
 	if o.Log == nil {
 		o.Log = slog.Default()

@@ -10,6 +10,7 @@ import (
 	"linuxha/internal/agent/web"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/core/event"
 )
 
 // registry connects each built-in agent's description to its implementation. An agent comes
@@ -28,6 +29,7 @@ func (r *Runner) openBuiltins() error {
 	host := plugin.Host{
 		Run: r.o.Run, Boot: r.o.Boot, Program: r.o.Program, Links: r.o.Links, Active: r.Recorded().Active, Lost: r.lost,
 		Agent:   func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
+		Holds:   func(resource string, holds bool) { r.o.Holds(event.AddressHeld{Resource: resource, Holds: holds}) },
 		Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
 	}
 	for _, entry := range registry {

@@ -216,7 +216,7 @@ func (o *simulateOptions) read(ctx context.Context, s *simulation, file string) 
 			s.Warnings = append(s.Warnings, fmt.Sprintf("%s names no nodes, so nothing can run: add for example node \"alpha\" {}", file))
 		}
 	}
-	s.config, s.status, s.voters = cfg.ActedOn(), freshStatus(cfg), votersOf(cfg)
+	s.config, s.status, s.voters = cfg.ForScheduler(), freshStatus(cfg), votersOf(cfg)
 	if o.status != "" {
 		state, err := readSituation(o.status)
 		if err != nil {

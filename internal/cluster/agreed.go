@@ -17,6 +17,7 @@ type Agreed struct {
 	settings.Agreed
 	resources map[string]agreedResource // by id, all that are configured
 	services  []*Service
+	stateless int // how many of them are
 }
 
 type agreedResource struct {
@@ -116,6 +117,9 @@ func (a *agreement) add(path []*Resource) {
 			x.Ownership = a.ownedByFormat1(path)
 		} else {
 			x.Unique, x.PromotedMax = a.instances(path[0])
+		}
+		if x.service != nil && x.service.VRRP {
+			x.Unique = false // every node runs a speaker
 		}
 		a.resources[r.ID] = x
 	}

@@ -45,18 +45,21 @@ func (e *Evaluation) Resource(path []*Resource) *settings.Resource {
 // Timeout is how long an action of a primitive may take. With byUnit that is only the least:
 // the unit's own timeouts apply, which each node reads from systemd.
 func (e *Evaluation) Timeout(r *Resource, action string) (limit time.Duration, byUnit bool) {
-	said := &Operation{Name: action}
-	for _, op := range e.references.OperationsOf(r) {
-		if op := e.references.Operation(&op); op != nil && op.Name == action {
-			said = op
-			break
-		}
-	}
-	if t := e.operation(r, said).Timeout; t >= 0 {
+	if t := e.operation(r, e.configured(r, action)).Timeout; t >= 0 {
 		return t, false
 	}
 	agent, _ := e.config.FenceParams(r)
 	return settings.OperationTimeout, e.config.DefaultsToUnitTimeout(agent, action)
+}
+
+// configured returns the first operation of r for an action, or one that sets nothing.
+func (e *Evaluation) configured(r *Resource, action string) *Operation {
+	for _, op := range e.references.OperationsOf(r) {
+		if op := e.references.Operation(&op); op != nil && op.Name == action {
+			return op
+		}
+	}
+	return &Operation{Name: action}
 }
 
 // operation evaluates the properties of an operation of r, with the defaults.

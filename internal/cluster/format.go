@@ -47,6 +47,8 @@ const (
 	FormatStaleHistory    = 12 // the end of a maintenance is followed by probes
 	FormatFoundCopies     = 12 // a copy that was found elsewhere gets the grant when that ends
 	FormatStoppedFencings = 12 // the outage of a service that is to be stopped stays planned if a fencing fails
+
+	FormatStateless = 13 // stateless clones and VRRP addresses
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.

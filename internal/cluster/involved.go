@@ -56,6 +56,9 @@ func (s *State) involved(m *Member) (ids []string, ok bool) {
 // holdsUp tells whether the start of a service waits for the fencing of a member, if that is lost.
 // It restates the scheduler's sparedBy. Apply stores its result, so a change needs a new format.
 func (s *State) holdsUp(m *Member, v *Service) bool {
+	if v.Stateless {
+		return false
+	}
 	ids, ok := s.involved(m)
 	return !ok || slices.Contains(ids, v.ID) || slices.ContainsFunc(v.Parts, func(id string) bool { return s.Unprobed(m, id) })
 }

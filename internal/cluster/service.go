@@ -17,6 +17,8 @@ type Service struct {
 	Parts      []string
 	Promotable bool // only a promoted instance serves
 	Stopped    bool // by its target role
+	Stateless  bool // safety rule 14 applies to it
+	VRRP       bool // a virtual IP with a speaker on every node; it is stateless too
 }
 
 // Presence is how far a primitive is up on one node.
@@ -40,6 +42,7 @@ func (a *agreement) serve(path []*Resource, says *settings.Resource) *Service {
 	if r == top {
 		a.service, a.restStopped = &Service{ID: r.ID, Kind: r.Kind}, false
 		a.service.Promotable = r.Kind == Clone && (says.Promotable || r.LegacyPromotable) && says.PromotedMax > 0 && says.Target != settings.RoleUnpromoted
+		a.classify(a.service, r, says)
 	}
 	v := a.service
 	if agent, _ := a.config.FenceParams(r); agent.IsFence() || top.Kind == Bundle {
@@ -51,6 +54,9 @@ func (a *agreement) serve(path []*Resource, says *settings.Resource) *Service {
 	a.restStopped = a.restStopped || says.Target == settings.RoleStopped
 	if len(v.Parts) == 0 {
 		a.services, v.Stopped = append(a.services, v), a.restStopped
+		if v.Stateless {
+			a.stateless++
+		}
 	}
 	if v.Stopped || !a.restStopped {
 		v.Parts = append(v.Parts, r.ID)

@@ -93,6 +93,7 @@ func (s *State) NodeStatus(m *Member) NodeStatus {
 			st.InCCM = "true"
 		}
 		st.Involved, st.Confined = s.involved(m)
+		st.History = s.withoutStateless(st.History)
 	default:
 		st.InCCM, st.Crmd, st.Join, st.Expected = "false", "offline", "down", "down"
 	}
@@ -127,6 +128,7 @@ func (s *State) SchedulerConfig() *Config {
 	c.Resources = s.adaptResources(c.Resources)
 	c.Locations = slices.Clone(c.Locations)
 	s.withRestarts(&c)
+	s.Agreed().adaptStateless(&c)
 	for _, m := range s.Moves {
 		for i := range s.Members {
 			node := &s.Members[i]

@@ -14,6 +14,8 @@ type validator struct {
 	cfg      *cluster.Config
 	problems []Problem
 
+	references *cluster.References
+
 	resources map[string]*cluster.Resource // all, at any depth
 	devices   map[string]bool
 	templates map[string]bool
@@ -25,7 +27,7 @@ type validator struct {
 // Validate checks references, names and what can be checked without knowing the
 // hosts. It does not look at agents.
 func Validate(cfg *cluster.Config) []Problem {
-	v := &validator{cfg: cfg, resources: map[string]*cluster.Resource{}, devices: map[string]bool{},
+	v := &validator{cfg: cfg, references: cluster.NewReferences(cfg), resources: map[string]*cluster.Resource{}, devices: map[string]bool{},
 		templates: map[string]bool{}, tags: map[string]bool{}, sets: map[string]bool{}}
 	for i := range cfg.Templates {
 		v.templates[cfg.Templates[i].ID] = true
@@ -49,6 +51,7 @@ func Validate(cfg *cluster.Config) []Problem {
 	v.fencing()
 	v.alerts()
 	v.access()
+	v.stateless()
 	return append(v.problems, OnCondition(cfg)...)
 }
 

@@ -100,6 +100,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 		Results: func(r event.Result) { l.post(event.OperationDone{Result: r}) },
 		Fenced:  func(f event.FenceCalled) { l.post(f) },
 		Notices: func(n event.ResourceNotice) { l.post(n) },
+		Holds:   func(h event.AddressHeld) { l.post(h) },
 	})
 	if errors.Is(err, agent.ErrNotKnown) {
 		d.reset(err.Error())

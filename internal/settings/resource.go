@@ -99,6 +99,8 @@ var (
 		Meaning: "The members of a group run on one node."})
 	notify = newFlag(MetaAttributes, false, Option{Name: "notify", By: Scheduler,
 		Meaning: "Instances are told before and after others start, stop, are promoted or demoted."})
+	Stateless = newFlag(MetaAttributes, false, Option{Name: "stateless", Fixed: true, Safest: "false", By: Both,
+		Meaning: "The instances of this clone keep no data and are independent of each other, so they run and restart without quorum or fencing."})
 	Promotable = newFlag(MetaAttributes, false, Option{Name: "promotable", By: Scheduler,
 		Meaning: "Instances can be promoted, such as the primary of a database."})
 	PromotedMax = newNumber(MetaAttributes, 1, 0, Option{Name: "promoted-max", Also: []string{"master-max"}, Fixed: true, Safest: "1", By: Both,
@@ -158,6 +160,7 @@ type Resource struct {
 	Collocated      bool
 	Notify          bool
 	Promotable      bool
+	Stateless       bool // as written; cluster.Agreed decides whether it counts
 	PromotedNodeMax int
 
 	RemoteNode      string
@@ -194,7 +197,7 @@ func ReadResource(v Values, sort Sort) *Resource {
 
 		CloneMax: CloneMax.of(v), CloneNodeMax: CloneNodeMax.of(v), CloneMin: cloneMin.of(v),
 		Interleave: interleave.of(v), Ordered: Ordered.of(v), Collocated: collocated.of(v), Notify: notify.of(v),
-		Promotable: Promotable.of(v), PromotedNodeMax: promotedNodeMax.of(v),
+		Promotable: Promotable.of(v), Stateless: Stateless.of(v), PromotedNodeMax: promotedNodeMax.of(v),
 
 		RemoteNode: v[RemoteNode.Name], Container: v[Container.Name], AttributeTarget: v[attributeTarget.Name],
 	}

@@ -5,7 +5,7 @@ import "linuxha/internal/cluster"
 // The values of the parameter "takeover" of ha:ip.
 const (
 	TakeoverFence = "fence"
-	TakeoverVRRP  = "vrrp"
+	TakeoverVRRP  = cluster.TakeoverVRRP
 )
 
 // takeoverParameters are those of ha:ip that select VRRP and configure it.

@@ -68,6 +68,12 @@ type ResourceNotice struct {
 	Reason string
 }
 
+// AddressHeld: this node's VRRP speaker has taken or given up its address.
+type AddressHeld struct {
+	Resource string
+	Holds    bool
+}
+
 // FenceCalled is a fence device's answer.
 type FenceCalled struct {
 	Call   FenceCall
@@ -112,6 +118,7 @@ func (LinkChanged) isEvent()       {}
 func (Persisted) isEvent()         {}
 func (OperationDone) isEvent()     {}
 func (ResourceNotice) isEvent()    {}
+func (AddressHeld) isEvent()       {}
 func (FenceCalled) isEvent()       {}
 func (Scheduled) isEvent()         {}
 func (Requested) isEvent()         {}

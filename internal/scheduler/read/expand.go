@@ -1,6 +1,8 @@
 package read
 
 import (
+	"cmp"
+
 	"linuxha/internal/cluster"
 	"linuxha/internal/scheduler/model"
 )
@@ -78,7 +80,7 @@ func (rn *Input) expandPair(a, b string) (first, second cluster.ResourceSet, nee
 func (rn *Input) constraintResource(id string) *model.Resource {
 	r := rn.ByID[id]
 	if r == nil {
-		r = rn.inHistory[id]
+		r = cmp.Or(rn.inHistory[id], rn.ByID[cluster.SpeakersOf(id)])
 	}
 	if r != nil && r.InClone() {
 		return r.TopInBundle()

@@ -108,7 +108,7 @@ func (rn *Input) readPatternLocation(c *cluster.Location) {
 		return
 	}
 	for _, r := range rn.Resources {
-		matches := re.FindStringSubmatch(r.ID)
+		matches := re.FindStringSubmatch(cluster.WrittenID(r.ID))
 		switch {
 		case matches != nil && !invert:
 			rn.newLocation(c, r, c.Role, "", matches)
