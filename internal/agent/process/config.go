@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os/user"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/settings"
 )
@@ -23,8 +23,7 @@ type config struct {
 	args        []string
 	directory   string
 	environment []string
-	credential  *syscall.Credential // nil: as the daemon
-	user        *user.User          // nil: as the daemon
+	account     spawn.Account
 	stopSignal  syscall.Signal
 	stopTimeout time.Duration
 	log         string // "": bounded, in the run directory
@@ -48,7 +47,7 @@ func parseConfig(params []cluster.NVPair) (config, error) {
 
 func (c *config) parseCommon(values map[string]string) (err error) {
 	if text, ok := values["environment"]; ok {
-		if c.environment, err = Words(text); err != nil {
+		if c.environment, err = settings.Words(text); err != nil {
 			return plugin.BadParam("environment", "%w", err)
 		}
 		for _, pair := range c.environment {
@@ -70,42 +69,11 @@ func (c *config) parseCommon(values map[string]string) (err error) {
 	if c.log = values["log"]; c.log != "" && !filepath.IsAbs(c.log) {
 		return plugin.BadParam("log", "%q is not an absolute path", c.log)
 	}
-	return c.setUser(values["user"], values["group"])
-}
-
-func (c *config) setUser(name, group string) error {
-	if name == "" && group == "" {
-		return nil
-	}
-	if name == "" {
-		name = "root"
-	}
-	u, err := user.Lookup(name)
-	if err != nil {
+	if c.account, err = spawn.LookUpAccount(values["user"], values["group"]); errors.Is(err, spawn.ErrGroup) {
+		return plugin.BadParam("group", "%w", err)
+	} else if err != nil {
 		return plugin.BadParam("user", "%w", err)
 	}
-	gid := u.Gid
-	if group != "" {
-		g, err := user.LookupGroup(group)
-		if err != nil {
-			return plugin.BadParam("group", "%w", err)
-		}
-		gid = g.Gid
-	}
-	all, err := u.GroupIds()
-	if err != nil {
-		return plugin.BadParam("user", "groups of %s: %w", name, err)
-	}
-	ids := make([]uint32, 0, len(all)+2)
-	for _, text := range append([]string{u.Uid, gid}, all...) {
-		id, err := strconv.ParseUint(text, 10, 32)
-		if err != nil {
-			return plugin.BadParam("user", "id of %s: %w", name, err)
-		}
-		ids = append(ids, uint32(id))
-	}
-	c.user = u
-	c.credential = &syscall.Credential{Uid: ids[0], Gid: ids[1], Groups: ids[2:]}
 	return nil
 }
 
@@ -118,7 +86,7 @@ func (c *config) parseProcess(values map[string]string) (err error) {
 	}
 	if shell {
 		c.args = []string{"/bin/sh", "-c", values["command"]}
-	} else if c.args, err = Words(values["command"]); err != nil {
+	} else if c.args, err = settings.Words(values["command"]); err != nil {
 		return plugin.BadParam("command", "%w", err)
 	}
 	if strings.TrimSpace(values["command"]) == "" || len(c.args) == 0 {
@@ -135,7 +103,7 @@ func (c *config) parseProcess(values map[string]string) (err error) {
 		}
 	}
 	if text, ok := values["ready_command"]; ok {
-		if c.readyCommand, err = Words(text); err != nil {
+		if c.readyCommand, err = settings.Words(text); err != nil {
 			return plugin.BadParam("ready_command", "%w", err)
 		}
 		if len(c.readyCommand) == 0 {
@@ -176,67 +144,4 @@ func signalNamed(text string) (syscall.Signal, error) {
 		return s, nil
 	}
 	return 0, fmt.Errorf("%q is no signal", text)
-}
-
-// Words splits a command line at blanks. Quotes and backslashes work as in a
-// POSIX shell; nothing is expanded.
-func Words(line string) ([]string, error) {
-	var (
-		words []string
-		word  strings.Builder
-		open  bool // a word has begun
-		quote rune
-		slash bool
-	)
-	for _, r := range line {
-		switch {
-		case r == 0:
-			return nil, errors.New("a command line cannot hold a zero byte")
-		case slash:
-			// Within double quotes a backslash is special before a few only.
-			if quote == '"' && !strings.ContainsRune("\"\\$`\n", r) {
-				word.WriteByte('\\')
-			}
-			if r != '\n' {
-				word.WriteRune(r)
-			}
-			slash = false
-		case r == '\\' && quote != '\'':
-			slash, open = true, true
-		case quote != 0 && r == quote:
-			quote = 0
-		case quote != 0:
-			word.WriteRune(r)
-		case r == '\'' || r == '"':
-			quote, open = r, true
-		case r == ' ' || r == '\t' || r == '\n':
-			if open {
-				words = append(words, word.String())
-				word.Reset()
-				open = false
-			}
-		default:
-			word.WriteRune(r)
-			open = true
-		}
-	}
-	switch {
-	case quote != 0:
-		return nil, fmt.Errorf("quote %c is not closed", quote)
-	case slash:
-		return nil, errors.New("a backslash stands at the end")
-	}
-	if open {
-		words = append(words, word.String())
-	}
-	return words, nil
-}
-
-// Quote returns the command line that Words splits into the given words.
-func Quote(words ...string) string {
-	quoted := make([]string, len(words))
-	for i, word := range words {
-		quoted[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-	}
-	return strings.Join(quoted, " ")
 }

@@ -59,7 +59,7 @@ func (c *config) check(ctx context.Context) error {
 	err = spawn.Retry(ctx, func() error {
 		cmd := protect.Command(ctx, program, c.readyCommand[1:]...)
 		cmd.Dir, cmd.Env = c.directory, c.env("")
-		cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: c.credential}
+		cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: c.account.Credential}
 		cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 		return cmd.Run()
 	})

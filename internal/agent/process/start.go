@@ -58,7 +58,7 @@ func (a *Agent) start(ctx context.Context, op event.Operation, c config) event.R
 	if c.log == "" {
 		rec.Log = log.Name()
 	}
-	command := spawn.Command{Args: append([]string{program}, c.args[1:]...), Env: env, Dir: c.directory, Output: log, Credential: c.credential}
+	command := spawn.Command{Args: append([]string{program}, c.args[1:]...), Env: env, Dir: c.directory, Output: log, Credential: c.account.Credential}
 	command.Group = a.newGroup(op.Name)
 	err = spawn.Retry(ctx, func() (err error) {
 		p, err = spawn.Start(command, a.o.Boot, func(id spawn.ID) error {
@@ -166,11 +166,7 @@ func findProgram(name, directory string) (string, error) {
 
 func (c *config) env(resource string) []string {
 	env := []string{"PATH=" + searchPath, spawn.ResourceVariable + "=" + resource}
-	if c.user != nil {
-		env = append(env, "USER="+c.user.Username, "LOGNAME="+c.user.Username, "HOME="+c.user.HomeDir)
-	} else {
-		env = append(env, "USER=root", "LOGNAME=root", "HOME=/root")
-	}
+	env = append(env, c.account.Environment...)
 	for _, name := range []string{"LANG", "TZ"} {
 		if value, ok := os.LookupEnv(name); ok {
 			env = append(env, name+"="+value)

@@ -13,6 +13,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
+	"linuxha/internal/settings"
 )
 
 // subcommand makes this binary the server.
@@ -93,6 +94,6 @@ func (a agent) translate(params []cluster.NVPair) (out []cluster.NVPair, err err
 	if hasDirectory {
 		source = "--directory=" + directory
 	}
-	command := process.Quote(a.program, subcommand, "--listen", net.JoinHostPort(address, port), source)
+	command := settings.Quote(a.program, subcommand, "--listen", net.JoinHostPort(address, port), source)
 	return append(out, cluster.NVPair{Name: "command", Value: command}, cluster.NVPair{Name: "ready_notify", Value: "true"}), nil
 }
