@@ -103,13 +103,17 @@ type Resource struct {
 
 // Instance is where a primitive is active.
 type Instance struct {
-	Node     string `json:"node"`
-	Role     string `json:"role"`
-	Unknown  bool   `json:"unknown,omitempty"`  // it may run there: the node is unclean or detached, or the one that answers has no quorum
-	Failed   string `json:"failed,omitempty"`   // the operation that failed there last, if none has succeeded since
-	Degraded bool   `json:"degraded,omitempty"` // its agent reports OCF_DEGRADED
-	Stopping bool   `json:"stopping,omitempty"` // it is being stopped or, if it is promoted, demoted
+	Node      string `json:"node"`
+	Role      string `json:"role"`
+	Unknown   bool   `json:"unknown,omitempty"`   // it may run there: the node is unclean or detached, or the one that answers has no quorum
+	Failed    string `json:"failed,omitempty"`    // the operation that failed there last, if none has succeeded since
+	Degraded  bool   `json:"degraded,omitempty"`  // its agent reports OCF_DEGRADED
+	Stopping  bool   `json:"stopping,omitempty"`  // it is being stopped or, if it is promoted, demoted
+	Unhealthy string `json:"unhealthy,omitempty"` // why a health check fails
 }
+
+// FailedCheck is Instance.Failed if a health check fails, but no operation has.
+const FailedCheck = "check"
 
 // ServiceStatus is a top-level resource as a whole, as its clients see it. Fence devices are not services.
 type ServiceStatus struct {

@@ -18,6 +18,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"linuxha/internal/agent/check"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/records"
 	"linuxha/internal/agent/said"
@@ -57,6 +58,11 @@ type Options struct {
 	Fenced  func(event.FenceCalled)    // once for each Fence
 	Notices func(event.ResourceNotice) // something changed by itself; may be nil
 	Holds   func(event.AddressHeld)    // a VRRP address came or went; may be nil
+
+	Checks *check.Supervisor // nil: no health checks are run
+	// Health and GatewayLost are passed on to the built-in agents; they may be nil.
+	Health      func(id string) plugin.Health
+	GatewayLost func(id string) bool
 
 	Log *slog.Logger // nil is slog.Default(); it never gets values of parameters
 }
@@ -169,6 +175,12 @@ func (o *Options) complete() error {
 	}
 	if o.Holds == nil {
 		o.Holds = func(event.AddressHeld) {}
+	}
+	if o.Health == nil {
+		o.Health = func(string) plugin.Health { return plugin.Absent }
+	}
+	if o.GatewayLost == nil {
+		o.GatewayLost = func(string) bool { return false }
 	}
 	if o.Log == nil {
 		o.Log = slog.Default()
@@ -335,7 +347,12 @@ func (r *Runner) perform(ctx context.Context, op event.Operation, record *record
 	}
 	secrets := said.Secrets(op.Params, params)
 	op.Params = params
-	result := r.carryOut(ctx, op, record)
+	var result event.Result
+	if r.o.Checks == nil || record.Test {
+		result = r.carryOut(ctx, op, record)
+	} else {
+		result = r.o.Checks.Around(ctx, op, func(ctx context.Context) event.Result { return r.carryOut(ctx, op, record) })
+	}
 	// Secrets go first: what is cut out of a text could hold a half of one.
 	reason, output := said.Without(secrets, said.Plain(result.Reason)), said.Without(secrets, said.Plain(result.Output))
 	if result.Reason = said.Why(reason, ""); explains(op, result) && !record.Test {

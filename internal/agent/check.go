@@ -25,14 +25,15 @@ import (
 const maxReading = 4
 
 // Check tells what would keep this node from running what is asked about, and what is
-// worth knowing. Nothing is started but agents that tell about themselves.
+// worth knowing. Nothing is started but agents that tell about themselves, and the health checks
+// that are to be tried.
 func (r *Runner) Check(ctx context.Context, uses []cluster.AgentUse) []cluster.AgentProblem {
 	c := &checker{runner: r, known: map[cluster.Agent]*asked{}}
 	c.read(ctx, uses)
 	for i := range uses {
 		c.use(ctx, &uses[i])
 	}
-	return c.problems
+	return append(c.problems, r.tryChecks(ctx, uses)...)
 }
 
 // checker collects what is wrong with uses of agents.

@@ -28,8 +28,9 @@ func (r *Runner) openBuiltins() error {
 	r.builtins = map[cluster.Agent]plugin.Agent{}
 	host := plugin.Host{
 		Run: r.o.Run, Boot: r.o.Boot, Program: r.o.Program, Links: r.o.Links, Active: r.Recorded().Active, Lost: r.lost,
-		Agent:   func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
-		Holds:   func(resource string, holds bool) { r.o.Holds(event.AddressHeld{Resource: resource, Holds: holds}) },
+		Agent:  func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
+		Holds:  func(resource string, holds bool) { r.o.Holds(event.AddressHeld{Resource: resource, Holds: holds}) },
+		Health: r.o.Health, GatewayLost: r.o.GatewayLost,
 		Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
 	}
 	for _, entry := range registry {

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
+	"linuxha/internal/agent/check"
 	"linuxha/internal/cluster"
 	"linuxha/internal/crm"
 	"linuxha/internal/protect"
@@ -57,6 +58,9 @@ var faces = func() map[string]func(args []string) int {
 // Main runs the command line args (args[0] is the program's name) and returns
 // the exit code.
 func Main(args []string) int {
+	if len(args) > 1 && args[1] == check.Subcommand {
+		return check.Helper(args[2:])
+	}
 	if face, ok := faces[filepath.Base(args[0])]; ok {
 		return face(args)
 	}

@@ -198,6 +198,13 @@ func (p readyText) summary(s *readiness.Scenario) string {
 }
 
 func (p readyText) notes(r *client.Readiness) {
+	var unchecked []string
+	for _, s := range r.Services {
+		unchecked = append(unchecked, s.Unchecked...)
+	}
+	if unchecked != nil {
+		fmt.Fprintf(p.out, "\nA hang of %s would not be noticed: add a check block.\n", someNodes(unchecked))
+	}
 	if slices.ContainsFunc(r.Singles, func(s readiness.Scenario) bool { return s.Then == readiness.NeedsCarrier }) {
 		fmt.Fprintln(p.out, "\n"+p.faint(strings.Replace(readiness.NeedsCarrier, ". ", ".\n", 1)))
 	}

@@ -325,7 +325,9 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 		if i.Unknown {
 			name += "?"
 		}
-		if i.Failed != "" && len(r.On) > 1 {
+		if i.Failed == client.FailedCheck {
+			name += " (unhealthy)"
+		} else if i.Failed != "" && len(r.On) > 1 {
 			name += " (failed)"
 		}
 		if i.Degraded {

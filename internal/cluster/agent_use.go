@@ -13,6 +13,10 @@ type AgentUse struct {
 	Promotable bool     `json:"promotable,omitempty"` // its instances are to be promoted
 	// Timeouts say how long its actions may take, by name; none from an older node.
 	Timeouts map[string]time.Duration `json:"timeouts,omitempty"`
+	// Checks are health checks that are about to be configured. With Try the node runs them, if
+	// the resource is active there.
+	Checks []Check `json:"checks,omitempty"`
+	Try    bool    `json:"try,omitempty"`
 }
 
 // HostAnswer is what a node says of itself when it is asked about uses of agents.

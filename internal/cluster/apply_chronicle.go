@@ -39,6 +39,8 @@ func (a *applier) chronicle(before *State, e *Entry, rejections []*Rejection) {
 		case rejections[i] != nil:
 		case x.History != nil:
 			c.result(x.History)
+		case x.Attribute != nil:
+			c.finding(x.Attribute)
 		case x.Report != nil:
 			c.reported(a.s.Member(x.Report.Incarnation.Node))
 		case x.FenceDone != nil:

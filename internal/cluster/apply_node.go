@@ -166,12 +166,17 @@ func (a *applier) attribute(c *AttributeChange) *Rejection {
 		return reject(RefusedInvalid, "a node attribute needs a name")
 	}
 	a.notifyOfAttribute(m, c)
+	a.findingEvent(m, c)
+	m.changeAttribute(c)
+	return nil
+}
+
+func (m *Member) changeAttribute(c *AttributeChange) {
 	if c.Delete {
 		m.deleteAttributes(func(name string) bool { return name == c.Name })
 	} else {
 		m.setAttribute(c.Name, c.Value)
 	}
-	return nil
 }
 
 // Attribute returns a transient attribute of m, "" if it is not set.

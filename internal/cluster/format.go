@@ -1,5 +1,7 @@
 package cluster
 
+import "slices"
+
 // The format that introduced each feature. A feature has no effect until its format is in use.
 // docs/internals/PROTOCOL.md describes the behaviour before that.
 const (
@@ -49,6 +51,7 @@ const (
 	FormatStoppedFencings = 12 // the outage of a service that is to be stopped stays planned if a fencing fails
 
 	FormatStateless = 13 // stateless clones and VRRP addresses
+	FormatChecks    = 13 // health checks, and the parameters serves and gateway of a virtual IP
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
@@ -58,6 +61,8 @@ const NoChronicle = "some node has an older version of ha, which keeps no record
 // it before that is in use.
 func (c *Command) Needs() (format int, refusal string) {
 	switch {
+	case c.Config != nil && c.Config.Config.usesChecks():
+		return FormatChecks, "some node runs an older version of ha, which knows neither check blocks nor the parameters serves and gateway: upgrade it first"
 	case c.FenceDone != nil && c.FenceDone.Failed != nil, c.Called != nil && c.Called.Failed != nil:
 		return FormatFailedDevices, upgradeFirst
 	case c.History != nil && c.History.Waited != 0:
@@ -86,6 +91,10 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatClusterStop, "some node has an older version of ha, which cannot stop the whole cluster: update it, or stop the daemons one after the other"
 	}
 	return 1, ""
+}
+
+func (c *Config) usesChecks() bool {
+	return c.HasChecks() || slices.ContainsFunc(c.VirtualIPs(), func(ip VirtualIP) bool { return ip.Serves != "" || ip.Gateway != "" })
 }
 
 const (

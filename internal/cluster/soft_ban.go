@@ -6,6 +6,7 @@ import "time"
 const (
 	BanUnprepared = "cannot-start"
 	BanCrashLoop  = "crash loop"
+	BanUnhealthy  = "failed check"
 )
 
 // SoftBan keeps a resource from starting on a node while another node can run it.
@@ -29,5 +30,5 @@ func (s *State) softBans(now time.Time) (bans []SoftBan) {
 	for _, l := range s.CrashLoops(now) {
 		bans = append(bans, SoftBan{Resource: l.Resource, Node: l.Node, Cause: BanCrashLoop, Until: l.BannedUntil, RestartAt: l.RestartAt})
 	}
-	return bans
+	return append(bans, s.unhealthyStarts(now)...)
 }

@@ -129,6 +129,7 @@ func (s *State) SchedulerConfig() *Config {
 	c.Locations = slices.Clone(c.Locations)
 	s.withRestarts(&c)
 	s.Agreed().adaptStateless(&c)
+	s.placeVirtualIPs(&c)
 	for _, m := range s.Moves {
 		for i := range s.Members {
 			node := &s.Members[i]

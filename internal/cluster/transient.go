@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -20,6 +21,31 @@ const (
 // HeldAttribute tells whether a transient attribute is held back.
 func HeldAttribute(name string) bool {
 	return strings.HasPrefix(name, PrivateAttribute) || strings.HasPrefix(name, DampedAttribute)
+}
+
+// prefixed returns the transient attributes whose names begin with prefix, without it.
+func (m *Member) prefixed(prefix string) (out []NVPair) {
+	for _, a := range m.Attributes {
+		if name, ok := strings.CutPrefix(a.Name, prefix); ok {
+			out = append(out, NVPair{Name: name, Value: a.Value})
+		}
+	}
+	return out
+}
+
+// setPrefixed returns the commands after which prefixed returns these values.
+func (m *Member) setPrefixed(prefix string, values map[string]string) (commands []Command) {
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		if m.Attribute(prefix+name) != values[name] {
+			commands = append(commands, Command{Attribute: &AttributeChange{Node: m.Name, Name: prefix + name, Value: values[name]}})
+		}
+	}
+	for _, a := range m.prefixed(prefix) {
+		if _, stays := values[a.Name]; !stays {
+			commands = append(commands, Command{Attribute: &AttributeChange{Node: m.Name, Name: prefix + a.Name, Delete: true}})
+		}
+	}
+	return commands
 }
 
 // Watches tells whether anything can depend on a transient attribute: the scheduler's own

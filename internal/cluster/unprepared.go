@@ -1,36 +1,22 @@
 package cluster
 
-import (
-	"slices"
-	"strings"
-)
-
 // unpreparedPrefix begins the transient attribute by which a node says that it could not start the
 // resource whose id follows.
 const unpreparedPrefix = "#unprepared-"
 
 // Unprepared returns the resources that m has said it could not start.
 func (m *Member) Unprepared() (resources []string) {
-	for _, a := range m.Attributes {
-		if id, ok := strings.CutPrefix(a.Name, unpreparedPrefix); ok {
-			resources = append(resources, id)
-		}
+	for _, a := range m.prefixed(unpreparedPrefix) {
+		resources = append(resources, a.Name)
 	}
 	return resources
 }
 
 // SetUnprepared returns the commands after which Unprepared returns these resources.
-func (m *Member) SetUnprepared(resources []string) (commands []Command) {
-	was := m.Unprepared()
+func (m *Member) SetUnprepared(resources []string) []Command {
+	values := map[string]string{}
 	for _, id := range resources {
-		if !slices.Contains(was, id) {
-			commands = append(commands, Command{Attribute: &AttributeChange{Node: m.Name, Name: unpreparedPrefix + id, Value: "true"}})
-		}
+		values[id] = "true"
 	}
-	for _, id := range was {
-		if !slices.Contains(resources, id) {
-			commands = append(commands, Command{Attribute: &AttributeChange{Node: m.Name, Name: unpreparedPrefix + id, Delete: true}})
-		}
-	}
-	return commands
+	return m.setPrefixed(unpreparedPrefix, values)
 }

@@ -86,7 +86,7 @@ type line struct {
 }
 
 // unlabelled are the blocks without a name.
-var unlabelled = map[string]bool{"set": true, "defaults": true, "deny": true}
+var unlabelled = map[string]bool{"set": true, "defaults": true, "deny": true, "check": true}
 
 // begin opens a block.
 func (p *printer) begin(kind, label string) {

@@ -137,6 +137,9 @@ func (p *printer) primitive(kind string, r *cluster.Resource) {
 	for i := range r.Operations {
 		p.operation(&r.Operations[i])
 	}
+	for _, c := range r.Checks {
+		p.check(c)
+	}
 	p.end()
 }
 

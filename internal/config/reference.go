@@ -108,7 +108,7 @@ So that a configuration of Pacemaker's can be taken over as it is, some of what 
 // inner are the blocks within blocks, in the order in which they are read; blocks
 // of values are described by themselves.
 var inner = map[string][]string{
-	"resource": {`op "monitor"`}, "location": {"set", `rule "name"`}, "bundle": {`port "name"`, `storage "name"`},
+	"resource": {`op "monitor"`, "check"}, "location": {"set", `rule "name"`}, "bundle": {`port "name"`, `storage "name"`},
 	"alert": {`recipient "name"`}, "role": {`allow "read"`},
 }
 

@@ -56,7 +56,7 @@ func (r *reader) template(b *hcl.Block) {
 }
 
 func (r *reader) primitive(b *hcl.Block) cluster.Resource {
-	c := r.open(b.Type+" "+b.Labels[0], b.DefRange, b.Body, primAttrs, primBlocks...)
+	c := r.open(b.Type+" "+b.Labels[0], b.DefRange, b.Body, primAttrs, append(slices.Clip(primBlocks), checkBlock)...)
 	if b.Type != "template" {
 		r.unique(c, b.Labels[0])
 	}
@@ -74,7 +74,7 @@ func (r *reader) primitive(b *hcl.Block) cluster.Resource {
 	}
 	c.common(&res)
 	res.Utilization = c.attrSets("utilization", "utilization_set", (*body).free)
-	res.Operations = c.operations()
+	res.Operations, res.Checks = c.operations(), c.checks()
 	return res
 }
 

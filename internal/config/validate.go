@@ -46,6 +46,8 @@ func Validate(cfg *cluster.Config) []Problem {
 	for i := range cfg.Templates {
 		v.primitive("template", &cfg.Templates[i])
 	}
+	v.checks()
+	v.virtualIPs()
 	v.nodes()
 	v.constraints()
 	v.fencing()

@@ -70,6 +70,7 @@ func (a adoption) resource(stored, before, after *cluster.Resource) *cluster.Res
 	}
 	file := func(string) string { return "" }
 	r := *after
+	r.Checks = stored.Checks // a CIB has none
 	r.Meta = a.sets(stored.Meta, before.Meta, after.Meta, a.setter)
 	r.Params = a.sets(stored.Params, before.Params, after.Params, file)
 	r.Utilization = a.sets(stored.Utilization, before.Utilization, after.Utilization, file)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent"
+	"linuxha/internal/agent/check"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core"
 	"linuxha/internal/core/event"
@@ -47,6 +48,12 @@ type life struct {
 	links    *link.Links                     // nil until the incarnation is durable
 	beats    atomic.Pointer[link.Links]      // links, for readers outside the loop
 	streams  *stream.Streams                 // likewise
+
+	checks       *check.Supervisor
+	configured   atomic.Pointer[configuredChecks]
+	gateways     survey.Gateways
+	lostGateways atomic.Pointer[map[string]string] // those that other nodes reach, by virtual IP
+	found        chan struct{}                     // a finding or a lost gateway has changed
 
 	// The loop's own:
 	incarnation cluster.Incarnation
@@ -86,8 +93,10 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 		d: d, ended: make(chan struct{}), peers: peers, stored: stored.HardState.GetCommit(),
 		events: make(chan event.Event, eventQueue), heartbeats: make(chan event.HeartbeatReceived, heartbeatQueue),
 		saves: make(chan *event.Persist, 1), work: make(chan func(), workQueue), members: make(chan []cluster.Member, 1),
-		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask),
+		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), found: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
 	}
+	l.checks = l.newSupervisor()
+	l.lostGateways.Store(&map[string]string{})
 	l.core, err = core.New(core.Options{
 		Node: d.settings.Node, Boot: d.boot, Machine: machineID(), Version: d.options.Version, Links: d.settings.Links,
 		Now: clock.Now(), Seed: binary.BigEndian.Uint64(seed[:]), Stored: stored, Peers: peers,
@@ -101,6 +110,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 		Fenced:  func(f event.FenceCalled) { l.post(f) },
 		Notices: func(n event.ResourceNotice) { l.post(n) },
 		Holds:   func(h event.AddressHeld) { l.post(h) },
+		Checks:  l.checks, Health: l.health, GatewayLost: func(id string) bool { return l.gateways.Lost()[id].IsValid() },
 	})
 	if errors.Is(err, agent.ErrNotKnown) {
 		d.reset(err.Error())
@@ -119,6 +129,9 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	l.working.Go(l.keepDeadlines)
 	l.working.Go(l.copyConfiguration)
 	l.working.Go(l.tellTroubles)
+	l.working.Go(l.followChecks)
+	l.working.Go(l.reportFindings)
+	go l.watchGateways()
 	go l.watchSpare()
 	exit := l.loop(ctx)
 	if exit != nil && exit.Reset {

@@ -59,7 +59,7 @@ func (d *Daemon) View() *status.View {
 	d.view.deriving.Lock()
 	defer d.view.deriving.Unlock()
 	state, local := d.State()
-	return d.view.derived.Of(state, local, time.Now())
+	return d.view.derived.Of(d.withOwnFindings(state, local), local, time.Now())
 }
 
 // Changed is closed when what State returns next changes.

@@ -47,8 +47,8 @@ func findLinksDown(f *facts) (out []problem) {
 		if len(silent) > 0 {
 			out = append(out, problem{
 				object: fmt.Sprint("link ", link+1), fix: listLinks,
-				text: fmt.Sprintf("link %d does not work between %s and %s: clients on that network may not reach services, and nothing moves for that", link+1, f.Node, strings.Join(silent, ", ")),
-				hint: "look at cable, switch and firewall, or repeat an interrupted 'ha link change'; 'ha node standby NODE' moves services away, and a clone of ocf:pacemaker:ping with a location rule does that by itself",
+				text: fmt.Sprintf("link %d does not work between %s and %s: clients on that network may not reach services", link+1, f.Node, strings.Join(silent, ", ")),
+				hint: "look at cable, switch and firewall, or repeat an interrupted 'ha link change'; 'ha node standby NODE' moves services away; a virtual IP moves by itself only if the node loses the carrier or its gateway",
 			})
 		}
 	}

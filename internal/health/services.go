@@ -107,7 +107,7 @@ func findFailedInstances(f *facts) (out []problem) {
 		}
 		var faults []string
 		for _, i := range p.On {
-			if i.Failed != "" {
+			if i.Failed != "" && i.Failed != client.FailedCheck { // that is a problem of its own
 				faults = append(faults, fmt.Sprintf("has failed on %s (%s)", i.Node, i.Failed))
 			} else if i.Unknown && !f.Member(i.Node).Detached {
 				faults = append(faults, "is unknown on "+i.Node)

@@ -122,7 +122,7 @@ func (m *Model) brokenCables() *failure {
 }
 
 func (a address) cutOff(node string) string {
-	return fmt.Sprintf("%s lies in the network of link %d, where nobody hears %s; nothing moves for that while the link has its carrier", a.resource, a.link, node)
+	return fmt.Sprintf("%s lies in the network of link %d, where nobody hears %s; nothing moves for that while the link has its carrier, unless a gateway that used to answer stops", a.resource, a.link, node)
 }
 
 // findCutOff marks the services whose address stays behind a broken cable.
@@ -138,7 +138,7 @@ func (m *Model) findCutOff(services map[string]*Service) {
 }
 
 // NeedsCarrier is what every forecast depends on in which an address leaves a failed link.
-const NeedsCarrier = "An address moves only if its link loses the carrier. If the link just drops packets, that takes a ping resource with a location rule."
+const NeedsCarrier = "An address moves if its link loses the carrier. If the link just drops packets, only ha:ip moves, and only if its gateway answers pings."
 
 // unplug adds what lost links do to addresses on the nodes that go on.
 func (m *Model) unplug(d *damage, f *failure) {

@@ -91,6 +91,12 @@ func secretsIn(part any, metadata Metadata, found func(value *string)) {
 		}
 	case *cluster.Config:
 		secretByContext(x, metadata, found)
+	case *cluster.Check:
+		for _, text := range []*string{&x.HTTP, &x.Command, &x.Contains} {
+			if cluster.MayBeSecret(cluster.NVPair{Value: *text}) {
+				found(text)
+			}
+		}
 	case *cluster.Recipient:
 		found(&x.Value)
 	case *client.AlertRecipient:

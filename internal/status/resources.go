@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -138,6 +139,9 @@ func (d *resourceReader) readNode(m *cluster.Member, n *client.Node) {
 		}
 		d.noteEnding(&i, h.ID)
 		id := cluster.ConfiguredID(h.ID)
+		if f := d.State.Finding(m, id); f.State == cluster.CheckFailed {
+			i.Failed, i.Unhealthy = cmp.Or(i.Failed, client.FailedCheck), f.Reason
+		}
 		d.on[id] = append(d.on[id], i)
 	}
 }

@@ -56,6 +56,10 @@ type Host struct {
 
 	// Agent returns another built-in agent to build on. It must come earlier in the registry.
 	Agent func(cluster.Agent) Agent
+	// Health tells from memory how a resource, group or clone does on this node.
+	Health func(id string) Health
+	// GatewayLost tells whether the gateway of a virtual IP used to answer, and no longer does.
+	GatewayLost func(id string) bool
 	// Notices has a resource monitored at once.
 	Notices func(event.ResourceNotice)
 	// Holds reports that a VRRP speaker has taken or given up its address, for the status. It does not block for long.

@@ -31,6 +31,10 @@ var IP = declare(Description{
 			{Name: "link", Type: "interface", Short: "Network interface",
 				Long: "By default the interface that is up and whose network contains the address; never lo. Hosts behind an LVS director have the address on lo, " +
 					"where nobody hears of it: set link = \"lo\" for that."},
+			{Name: "serves", Type: "string", Reloadable: true, Short: "The resource, group or clone that clients reach at this address",
+				Long: "The address is only where that runs, or is promoted. It prefers the instances of a clone that pass their checks, and stays if none does."},
+			{Name: "gateway", Type: "string", Reloadable: true, Short: "A host on the clients' network that must answer, or none",
+				Long: "By default the interface's default gateway. The address leaves a node that gets no answer for 1.5 s, if another node does."},
 			{Name: "label", Type: "label", Short: "Label of an IPv4 address, such as eth0:web"},
 			{Name: "preferred_lft", Type: "select", Options: []string{"0", "forever"}, Default: "0", Reloadable: true, Short: "How long the host prefers an IPv6 address for connections of its own",
 				Long: "With 0 they come from the host's other addresses, and do not break when this one moves. With forever the kernel may choose it for them."},

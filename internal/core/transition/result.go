@@ -55,7 +55,7 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 	probe := op.Action == "monitor" && op.Interval == 0
 	if r.Entry.Failed() && !probe && op.Action != "notify" {
 		c.FailCount = true
-		c.Fatal = op.Action == "stop" || op.Action == "start" && e.state.Agreed().StartFailureFatal
+		c.Fatal = op.Action == "stop" || op.Action == "start" && e.state.Agreed().StartFailureFatal && r.Entry.RC != cluster.CodeUnhealthy
 	}
 	e.begin()
 	e.propose(cluster.Command{History: c})

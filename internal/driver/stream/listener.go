@@ -25,6 +25,7 @@ const (
 	ProtocolNode  = "ha-node/1"
 	ProtocolJoin  = "ha-join/1"
 	ProtocolCheck = "ha-check/1" // a member asks what this host could run
+	ProtocolReach = "ha-reach/1" // a member asks whether this host reaches a gateway or disk
 	ProtocolHost  = "ha-host/1"  // a member passes on what people ask of this host
 
 	ProtocolMember = "ha-member/1" // a node asks whether it is still a member

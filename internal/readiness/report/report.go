@@ -46,6 +46,8 @@ type Service struct {
 	Ready bool `json:"ready"`
 	// Problem is a present problem, such as a crash loop, that keeps it from being ready.
 	Problem string `json:"problem,omitempty"`
+	// Unchecked are the members that have no health check, and whose monitor cannot see a hang.
+	Unchecked []string `json:"unchecked,omitempty"`
 	// Stuck says why a service that is away does not come back by itself, or why clients may
 	// not reach one that serves.
 	Stuck *Effect `json:"stuck,omitempty"`

@@ -1,0 +1,129 @@
+package check
+
+import (
+	"context"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// Around performs an operation, and adds what the checks say to its result.
+func (s *Supervisor) Around(ctx context.Context, op event.Operation, perform func(context.Context) event.Result) event.Result {
+	switch op.Action {
+	case "monitor":
+		return s.monitor(ctx, op, perform)
+	case "start", "stop", "promote", "demote", "reload", "reload-agent", "migrate_to", "migrate_from":
+		return s.change(ctx, op, perform)
+	}
+	return perform(ctx)
+}
+
+// update changes an instance, and then its watches. It returns the instance.
+func (s *Supervisor) update(op event.Operation, startLimit time.Duration, change func(*instance)) *instance {
+	checks, reported := s.o.Checks()[op.Resource], s.o.Reported(op.Resource)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	i := s.instances[op.Resource][op.Name]
+	if i == nil {
+		i = &instance{name: op.Name, resource: op.Resource, watches: map[cluster.Check]*watch{}, last: reported}
+		if s.instances[op.Resource] == nil {
+			s.instances[op.Resource] = map[string]*instance{}
+		}
+		s.instances[op.Resource][op.Name] = i
+	}
+	before := i.finding()
+	change(i)
+	if s.reconcile(i, checks, startLimit); i.finding() != before {
+		s.o.Changed()
+	}
+	return i
+}
+
+// change suspends the checks during an operation that changes the resource.
+func (s *Supervisor) change(ctx context.Context, op event.Operation, perform func(context.Context) event.Result) event.Result {
+	began, leaves := time.Now(), op.Action == "stop" || op.Action == "migrate_to"
+	s.update(op, 0, func(i *instance) { i.busy, i.active = true, i.active && !leaves })
+	result := perform(ctx)
+	ok := result.Status == cluster.StatusDone && result.Code == cluster.CodeOK
+	var limit time.Duration
+	if ok && op.Action == "start" {
+		limit = max(op.Timeout-time.Since(began), time.Millisecond)
+	}
+	i := s.update(op, limit, func(i *instance) {
+		reloads := op.Action == "reload" || op.Action == "reload-agent"
+		i.busy, i.active, i.ended = false, ok && !leaves, time.Now()
+		i.promoted = ok && (op.Action == "promote" || reloads && i.promoted)
+	})
+	if limit > 0 {
+		if reason := s.awaitPass(ctx, i); reason != "" {
+			result.Code, result.Reason = cluster.CodeUnhealthy, reason
+		}
+	}
+	return result
+}
+
+// awaitPass waits until each check that restarts a new instance has passed once. If ctx ends
+// first, the instance is unhealthy, and it returns why.
+func (s *Supervisor) awaitPass(ctx context.Context, i *instance) (reason string) {
+	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
+		s.mu.Lock()
+		w := i.find(func(w *watch) bool { return w.Restarts() && !w.healthy() })
+		if w != nil && ctx.Err() != nil {
+			if reason = w.latest; reason == "" {
+				reason = "a check has not answered"
+			}
+			w.find(cluster.CheckFailed, reason)
+			s.o.Changed()
+		}
+		s.mu.Unlock()
+		if w == nil || reason != "" || s.o.Vacated(i.resource) {
+			return reason
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(pause):
+		}
+	}
+}
+
+// monitor learns the role from the agent. A recurring monitor also fails by a check, and then does
+// not wait for an agent that may hang with its service.
+func (s *Supervisor) monitor(ctx context.Context, op event.Operation, perform func(context.Context) event.Result) event.Result {
+	ctx, interrupt := context.WithCancel(ctx)
+	defer interrupt()
+	var failure *event.Result
+	consult := func(i *instance) {
+		if w := i.find((*watch).failsMonitor); w != nil && op.Interval > 0 {
+			failure = &event.Result{Code: cluster.CodeError, Reason: w.latest}
+			if i.promoted {
+				failure.Code = cluster.CodeFailedPromoted
+			}
+		}
+	}
+	s.update(op, 0, func(i *instance) {
+		if consult(i); failure == nil && op.Interval > 0 {
+			i.interrupt = interrupt
+		}
+	})
+	if failure != nil {
+		return *failure
+	}
+	result := perform(ctx)
+	s.update(op, 0, func(i *instance) {
+		i.interrupt = nil
+		if consult(i); failure != nil || result.Status == cluster.StatusCancelled {
+			return
+		}
+		done := result.Status == cluster.StatusDone
+		i.promoted = done && (result.Code == cluster.CodePromoted || result.Code == cluster.CodeDegradedPromoted)
+		was := i.active
+		if i.active = i.promoted || done && (result.Code == cluster.CodeOK || result.Code == cluster.CodeDegraded); was && !i.active {
+			i.ended = time.Now()
+		}
+	})
+	if failure != nil {
+		return *failure
+	}
+	return result
+}

@@ -1,0 +1,161 @@
+package check
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/protect"
+	"linuxha/internal/settings"
+)
+
+const (
+	slowWrite    = 3 * time.Second // causes a warning
+	stalledPause = 2 * time.Second // between two questions to the other nodes
+)
+
+// Subcommand is the first argument with which this binary must call Helper. All storage I/O runs
+// in such a process. A thread that hangs in the kernel would keep the daemon from restarting, and
+// an agent that unmounts a file system kills whoever has a file open there.
+const Subcommand = "check-storage"
+
+// probePath writes and syncs a file, and reports on it for as long as that hangs.
+func (p Prober) probePath(ctx context.Context, c cluster.Check, report func(outcome)) {
+	var device output
+	done := helper(ctx, &device, "write", c.Path)
+	slow, timeout := time.After(slowWrite), time.After(c.Timeout)
+	subject := "a write to " + c.Path
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case err := <-done:
+			switch {
+			case err == nil:
+				report(outcome{})
+			case err == syscall.ENOSPC || err == syscall.EDQUOT || err == errNotRun: // no recovery would help
+				report(outcome{warned, fmt.Sprintf("%s failed: %v", subject, err)})
+			default:
+				report(outcome{failed, fmt.Sprintf("%s failed: %v", subject, err)})
+			}
+			return
+		case <-slow:
+			report(outcome{warned, fmt.Sprintf("%s has taken more than %v", subject, slowWrite)})
+		case <-timeout:
+			reason := fmt.Sprintf("%s timed out after %s", subject, settings.DurationText(c.Timeout))
+			if disks := disksOf(sysfs, device.text()); len(disks) > 0 && p.Reachable(ctx, disks) {
+				report(outcome{failed, reason})
+			} else {
+				report(outcome{stalled, reason + "; no other node is known to reach that storage, so it is not recovered"})
+			}
+			slow, timeout = nil, time.After(stalledPause)
+		}
+	}
+}
+
+var errNotRun = errors.New("the process that does it could not run")
+
+// helper runs Helper, and delivers nil, the errno of its I/O, or errNotRun.
+func helper(ctx context.Context, stdout *output, args ...string) <-chan error {
+	cmd := protect.Command(ctx, "/proc/self/exe", append([]string{Subcommand}, args...)...)
+	cmd.Dir, cmd.Stdout = "/", stdout
+	done := make(chan error, 1)
+	go func() {
+		err := cmd.Run()
+		if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() > errnoBase {
+			err = syscall.Errno(exit.ExitCode() - errnoBase)
+		} else if err != nil {
+			err = errNotRun
+		}
+		done <- err
+	}()
+	return done
+}
+
+// errnoBase is added to an errno to make an exit code that neither the runtime nor the launcher uses.
+const errnoBase = 128
+
+// Helper is the program behind Subcommand; args follow that. It returns the exit code.
+func Helper(args []string) int {
+	actions := map[string]func(string) error{"write": write, "read": read}
+	if len(args) != 2 || actions[args[0]] == nil {
+		fmt.Fprintln(os.Stderr, "usage: ha", Subcommand, "write DIRECTORY | read DEVICE")
+		return 2
+	}
+	err := actions[args[0]](args[1])
+	if errno, ok := errors.AsType[syscall.Errno](err); ok && errno < 256-errnoBase {
+		return errnoBase + int(errno)
+	} else if err != nil {
+		return errnoBase + int(syscall.EIO)
+	}
+	return 0
+}
+
+const blockSize = 4096
+
+// write prints the directory's device number first, so that it is known if the write hangs. The
+// file is new, and removed at once: the directory's owner cannot point it elsewhere, and backups
+// do not see it.
+func write(directory string) error {
+	var stat unix.Stat_t
+	if err := unix.Stat(directory, &stat); err != nil {
+		return err
+	}
+	fmt.Printf("%d:%d", unix.Major(uint64(stat.Dev)), unix.Minor(uint64(stat.Dev)))
+	file, err := os.OpenFile(directory, os.O_WRONLY|unix.O_TMPFILE, 0o600)
+	if errors.Is(err, unix.EOPNOTSUPP) { // NFS, for example
+		if file, err = os.CreateTemp(directory, ".ha-check-"); err == nil {
+			err = os.Remove(file.Name())
+		}
+	}
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	if _, err := file.Write([]byte(strings.Repeat("ha-check", blockSize/8))); err != nil {
+		return err
+	}
+	return file.Sync()
+}
+
+// read reads a block from a device, past the page cache.
+func read(device string) error {
+	fd, err := unix.Open(device, unix.O_RDONLY|unix.O_DIRECT, 0)
+	if err != nil {
+		return err
+	}
+	defer unix.Close(fd)
+	aligned, err := unix.Mmap(-1, 0, blockSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_ANON|unix.MAP_PRIVATE)
+	if err == nil {
+		_, err = unix.Read(fd, aligned)
+	}
+	return err
+}
+
+// output collects what a helper prints, and may be read while that runs.
+type output struct {
+	mu      sync.Mutex
+	written []byte
+}
+
+func (o *output) Write(p []byte) (int, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.written = append(o.written, p...)
+	return len(p), nil
+}
+
+func (o *output) text() string {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return string(o.written)
+}

@@ -1,0 +1,216 @@
+package check
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cluster"
+	"linuxha/internal/protect"
+	"linuxha/internal/settings"
+)
+
+// Prober runs single probes.
+type Prober struct {
+	// Reachable tells whether another node could use the storage on these disks: see Read.
+	Reachable func(context.Context, []Disk) bool
+}
+
+// probe runs a check, whose defaults are filled in, once. Only a path check that hangs reports more
+// than one outcome. A reason names no query, argument or output, since those may hold secrets.
+func (p Prober) probe(ctx context.Context, c cluster.Check, report func(outcome)) {
+	if c.Path != "" {
+		p.probePath(ctx, c, report)
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
+	defer cancel()
+	run := runCommand
+	if c.HTTP != "" {
+		run = get
+	} else if c.TCP != "" {
+		run = connect
+	}
+	switch subject, err := run(ctx, c); {
+	case err == nil:
+		report(outcome{})
+	case errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil:
+		report(outcome{failed, fmt.Sprintf("%s timed out after %s", subject, settings.DurationText(c.Timeout))})
+	default:
+		report(outcome{failed, subject + " " + err.Error()})
+	}
+}
+
+// Try runs a check once, within ctx, and returns why it fails. A probe that ctx cuts short shows nothing.
+func Try(ctx context.Context, c cluster.Check) (reason string) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	alone := Prober{Reachable: func(context.Context, []Disk) bool { return false }}
+	alone.probe(ctx, c.WithDefaults(), func(o outcome) {
+		if ctx.Err() == nil && o.verdict > warned {
+			reason = o.reason
+		}
+		cancel()
+	})
+	return reason
+}
+
+// Lacks returns what a check needs and this host does not have, or nil.
+func Lacks(c cluster.Check) (err error) {
+	switch {
+	case c.Command != "":
+		var cmd *exec.Cmd
+		if cmd, err = command(context.Background(), c); err == nil {
+			words, _ := settings.Words(c.Command)
+			if _, err = exec.LookPath(words[0]); cmd.Err != nil {
+				err = cmd.Err
+			}
+		}
+	case c.CA != "":
+		_, err = readCA(c.CA)
+	}
+	return err
+}
+
+// maxBody is how much of a response is read, in bytes.
+const maxBody = 64 << 10
+
+// get uses a new connection each time, as a new client would. It uses no proxy and follows no redirect.
+func get(ctx context.Context, c cluster.Check) (subject string, err error) {
+	u, err := c.URL()
+	if err != nil {
+		return "the URL", fmt.Errorf("is not valid: %w", err)
+	}
+	subject = "GET /" + strings.TrimPrefix(u.EscapedPath(), "/")
+	request := (&http.Request{Method: http.MethodGet, URL: u, Host: c.Host, Header: http.Header{"User-Agent": {"ha-check"}}}).WithContext(ctx)
+	config := &tls.Config{ServerName: (&url.URL{Host: c.Host}).Hostname()}
+	if c.CA != "" {
+		if config.RootCAs, err = readCA(c.CA); err != nil {
+			return subject, fmt.Errorf("failed: %w", err)
+		}
+	}
+	// The transport dials under a context of its own, which would outlive the probe.
+	dial := func(_ context.Context, network, address string) (net.Conn, error) {
+		conn, err := new(net.Dialer).DialContext(ctx, network, address)
+		if err == nil {
+			context.AfterFunc(ctx, func() { conn.Close() })
+		}
+		return conn, err
+	}
+	transport := &http.Transport{DialContext: dial, TLSClientConfig: config, DisableKeepAlives: true, MaxResponseHeaderBytes: maxBody}
+	response, err := transport.RoundTrip(request)
+	if err != nil {
+		return subject, networkError(err)
+	}
+	defer response.Body.Close()
+	if ok, _ := c.Accepts(response.StatusCode); !ok {
+		return subject, fmt.Errorf("returned %d", response.StatusCode)
+	}
+	body, err := io.ReadAll(io.LimitReader(response.Body, maxBody))
+	switch {
+	case c.Contains != "" && bytes.Contains(body, []byte(c.Contains)):
+	case err != nil:
+		return subject, networkError(err)
+	case c.Contains != "":
+		return subject, errors.New("returned a body without the expected text")
+	}
+	return subject, nil
+}
+
+func readCA(file string) (*x509.CertPool, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	pool := x509.NewCertPool()
+	if !pool.AppendCertsFromPEM(text) {
+		return nil, fmt.Errorf("%s has no PEM certificate", file)
+	}
+	return pool, nil
+}
+
+// networkError leaves out the ports of the connection, and whatever the server has sent.
+func networkError(err error) error {
+	if errno, ok := errors.AsType[syscall.Errno](err); ok {
+		return fmt.Errorf("failed: %w", errno)
+	}
+	if invalid, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
+		return fmt.Errorf("failed: %.150q", invalid.Err.Error())
+	}
+	if _, ok := errors.AsType[*net.DNSError](err); ok {
+		return errors.New("failed: the host name does not resolve")
+	}
+	if errors.Is(err, context.DeadlineExceeded) {
+		return err
+	}
+	return errors.New("got no complete response")
+}
+
+func connect(ctx context.Context, c cluster.Check) (subject string, err error) {
+	address, err := c.Address()
+	if err != nil {
+		return "the address", fmt.Errorf("is not valid: %w", err)
+	}
+	subject = "a connection to " + address
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+	if err != nil {
+		return subject, networkError(err)
+	}
+	conn.Close()
+	return subject, nil
+}
+
+func runCommand(ctx context.Context, c cluster.Check) (subject string, err error) {
+	subject = "its command"
+	if words, _ := settings.Words(c.Command); len(words) > 0 {
+		subject = filepath.Base(words[0])
+	}
+	err = spawn.Retry(ctx, func() error {
+		cmd, err := command(ctx, c)
+		if err != nil {
+			return err
+		}
+		return cmd.Run()
+	})
+	exit, ran := errors.AsType[*exec.ExitError](err)
+	switch {
+	case ran && exit.Exited():
+		return subject, fmt.Errorf("exited with %d", exit.ExitCode())
+	case ran:
+		return subject, fmt.Errorf("ended by %v", exit)
+	case err != nil:
+		return subject, fmt.Errorf("cannot be run: %w", err)
+	}
+	return subject, nil
+}
+
+// command prepares the program of a check. A timeout kills its whole process group.
+func command(ctx context.Context, c cluster.Check) (*exec.Cmd, error) {
+	words, err := settings.Words(c.Command)
+	if err != nil || len(words) == 0 {
+		return nil, errors.New("it names no program")
+	}
+	name, group, _ := strings.Cut(c.User, ":")
+	account, err := spawn.LookUpAccount(name, group)
+	if err != nil {
+		return nil, err
+	}
+	cmd := protect.Command(ctx, words[0], words[1:]...)
+	cmd.Dir, cmd.Env = "/", append([]string{"PATH=" + os.Getenv("PATH")}, account.Environment...)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: account.Credential}
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+	return cmd, nil
+}

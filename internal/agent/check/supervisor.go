@@ -1,0 +1,227 @@
+// Package check runs the health checks of the resources that are active on this node. It follows
+// their operations, completes a start at the first pass, and turns a failed check into a failed
+// monitor. Checks never decide a probe or a stop, so they have no part in who owns a resource.
+package check
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// Options connect a Supervisor to the daemon. All are required.
+type Options struct {
+	Prober
+	// Checks returns those that are to run now, by resource.
+	Checks func() map[string][]cluster.Check
+	// Reported returns what an earlier daemon has found of a resource.
+	Reported func(resource string) cluster.Finding
+	// Vacated tells whether a resource is about to be stopped here.
+	Vacated func(resource string) bool
+
+	Notices func(event.ResourceNotice) // has a resource monitored at once
+	Changed func()                     // Findings has changed; it must not block
+	Log     *slog.Logger
+}
+
+// Supervisor runs checks. Its methods may be called from any goroutine.
+type Supervisor struct {
+	o Options
+
+	mu        sync.Mutex // guards the fields below, and all instances
+	closed    bool
+	instances map[string]map[string]*instance // by resource, then by the name that agents use
+}
+
+// instance is a resource that is active on this node, or was until recently.
+type instance struct {
+	name, resource   string
+	active, promoted bool
+	busy             bool // an operation is changing it
+	watches          map[cluster.Check]*watch
+	last             cluster.Finding // stands while nothing watches it
+	ended            time.Time       // its last operation other than a monitor
+	interrupt        func()          // ends the recurring monitor in progress
+}
+
+// watch is one check of one instance.
+type watch struct {
+	tracker
+	latest string // the reason of the newest outcome
+	cancel func()
+}
+
+// keepFinding is how long the finding of a stopped instance stands. It outlasts the longest restart
+// backoff, so that an address does not return to an instance between two attempts.
+const keepFinding = 2 * time.Minute
+
+// New returns a Supervisor that knows of no active resource.
+func New(o Options) *Supervisor {
+	return &Supervisor{o: o, instances: map[string]map[string]*instance{}}
+}
+
+// Close ends all checks.
+func (s *Supervisor) Close() {
+	s.mu.Lock()
+	s.closed = true
+	s.mu.Unlock()
+	s.Refresh()
+}
+
+// Refresh applies a change of the configuration, and forgets instances that have stopped.
+func (s *Supervisor) Refresh() {
+	checks := s.o.Checks()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for resource, instances := range s.instances {
+		for name, i := range instances {
+			s.reconcile(i, checks[resource], 0)
+			if !i.active && !i.busy && (i.last.State == "" || time.Since(i.ended) > keepFinding) {
+				delete(instances, name)
+			}
+		}
+		if len(instances) == 0 {
+			delete(s.instances, resource)
+		}
+	}
+}
+
+// Findings returns the worst finding of each resource that has any.
+func (s *Supervisor) Findings() map[string]cluster.Finding {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	findings := map[string]cluster.Finding{}
+	for resource, instances := range s.instances {
+		for _, i := range instances {
+			if f := i.finding(); f.State != "" && worse(f, findings[resource]) {
+				findings[resource] = f
+			}
+		}
+	}
+	return findings
+}
+
+// worse is a total order, so that the order of a map does not change what is reported.
+func worse(f, than cluster.Finding) bool {
+	return f.Worse(than) || f.State == than.State && f.Reason < than.Reason
+}
+
+// Health returns that of a primitive's best instance.
+func (s *Supervisor) Health(resource string) (health plugin.Health) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, i := range s.instances[resource] {
+		switch {
+		case !i.active:
+		case i.last.Withdrawn() || i.find(func(w *watch) bool { return !w.healthy() }) != nil:
+			health = plugin.Unhealthy
+		default:
+			return plugin.Healthy
+		}
+	}
+	return health
+}
+
+// Runs tells whether a primitive is active here, and whether it is promoted.
+func (s *Supervisor) Runs(resource string) (active, promoted bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, i := range s.instances[resource] {
+		active, promoted = active || i.active && !i.busy, promoted || i.promoted
+	}
+	return active, promoted
+}
+
+func (i *instance) finding() cluster.Finding {
+	worst := i.last
+	for _, w := range i.watches {
+		if worse(w.finding, worst) {
+			worst = w.finding
+		}
+	}
+	return worst
+}
+
+func (i *instance) find(match func(*watch) bool) *watch {
+	for _, w := range i.watches {
+		if match(w) {
+			return w
+		}
+	}
+	return nil
+}
+
+// reconcile makes the watches of an instance what its state and its checks ask for. After a
+// start, new ones have the time startLimit to pass.
+func (s *Supervisor) reconcile(i *instance, checks []cluster.Check, startLimit time.Duration) {
+	runs := i.active && !i.busy && !s.closed
+	if !runs && len(checks) > 0 {
+		i.last = i.finding()
+	}
+	for c, w := range i.watches {
+		if !runs || !c.AppliesTo(i.promoted) || !slices.Contains(checks, c) {
+			w.cancel()
+			delete(i.watches, c)
+		}
+	}
+	for _, c := range checks {
+		if runs && c.AppliesTo(i.promoted) && i.watches[c] == nil {
+			w := &watch{tracker: newTracker(c, i.last)}
+			if startLimit > 0 {
+				w.start(time.Now(), startLimit)
+			}
+			ctx, cancel := context.WithCancel(context.Background())
+			i.watches[c], w.cancel = w, cancel
+			go s.run(ctx, i, w)
+		}
+	}
+	if runs || len(checks) == 0 {
+		i.last = cluster.Finding{}
+	}
+}
+
+// run repeats a check until ctx ends. One probe that hangs delays the next.
+func (s *Supervisor) run(ctx context.Context, i *instance, w *watch) {
+	for ctx.Err() == nil {
+		began := time.Now()
+		s.o.probe(ctx, w.Check, func(o outcome) { s.take(ctx, i, w, o) })
+		s.mu.Lock()
+		next := began.Add(w.pause(began))
+		s.mu.Unlock()
+		select {
+		case <-ctx.Done():
+		case <-time.After(time.Until(next)):
+		}
+	}
+}
+
+func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, o outcome) {
+	s.mu.Lock()
+	if ctx.Err() != nil { // the probe was cut short
+		s.mu.Unlock()
+		return
+	}
+	before, failedBefore := w.finding, w.failsMonitor()
+	w.add(time.Now(), o)
+	w.latest = o.reason
+	after, fails, interrupt := w.finding, w.failsMonitor() && !failedBefore, i.interrupt
+	s.mu.Unlock()
+
+	if after != before {
+		s.o.Log.Info("a health check has changed", "resource", i.name, "state", cmp.Or(after.State, "passing"), "reason", after.Reason)
+		s.o.Changed()
+	}
+	if fails {
+		if interrupt != nil {
+			interrupt()
+		}
+		s.o.Notices(event.ResourceNotice{Name: i.name, Reason: o.reason})
+	}
+}

@@ -1,0 +1,107 @@
+package check
+
+import (
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// verdict is the kind of an outcome.
+type verdict int
+
+const (
+	passed  verdict = iota
+	warned          // it works, but not well
+	stalled         // it hangs, and a recovery might hang as well
+	failed
+)
+
+// outcome is the result of one probe.
+type outcome struct {
+	verdict
+	reason string
+}
+
+// tracker turns the outcomes of one check into a finding, by its rise and fall.
+type tracker struct {
+	cluster.Check // with defaults
+	finding       cluster.Finding
+	passes, fails int  // in a row
+	inherited     bool // the finding is not from this tracker's outcomes
+
+	// From a start to the first pass:
+	starting     bool
+	began, grace time.Time // failures count from grace on
+}
+
+// newTracker continues from what was last found of an instance.
+func newTracker(c cluster.Check, last cluster.Finding) tracker {
+	return tracker{Check: c.WithDefaults(), finding: last, inherited: true}
+}
+
+// start expects a first pass within limit. A check that cannot fail the start gets only its usual time.
+func (t *tracker) start(now time.Time, limit time.Duration) {
+	if !t.Restarts() {
+		limit = time.Duration(t.Fall) * t.Interval
+	}
+	t.starting, t.began, t.grace = true, now, now.Add(limit)
+}
+
+func (t *tracker) add(now time.Time, o outcome) {
+	if o.verdict <= warned {
+		t.pass(o)
+		return
+	}
+	t.passes = 0
+	if t.starting && now.Before(t.grace) {
+		if t.finding.State == cluster.CheckFailed { // the restart has not helped so far
+			t.find(cluster.CheckFailed, o.reason)
+		} else if now.Sub(t.began) >= quietStart {
+			t.find(cluster.CheckStarting, o.reason)
+		}
+		return
+	}
+	if o.verdict == failed {
+		t.fails++
+	}
+	if t.starting || t.fails >= t.Fall || o.verdict == stalled {
+		t.starting = false
+		t.find(cluster.CheckFailed, o.reason)
+	}
+}
+
+// quietStart keeps the usual moments before a server listens out of the log.
+const quietStart = time.Second
+
+func (t *tracker) pass(o outcome) {
+	t.fails = 0
+	if t.passes++; t.finding.State == cluster.CheckFailed && !t.starting && t.passes < t.Rise {
+		return
+	}
+	if t.starting = false; o.verdict == warned {
+		t.find(cluster.CheckWarns, o.reason)
+	} else {
+		t.finding = cluster.Finding{}
+	}
+}
+
+// find keeps the first reason for a state, since every change is written to the replicated log.
+func (t *tracker) find(state cluster.CheckState, reason string) {
+	if t.finding.State != state || t.inherited {
+		t.finding, t.inherited = cluster.Finding{State: state, Reason: reason}, false
+	}
+}
+
+// healthy tells whether the instance may get traffic.
+func (t *tracker) healthy() bool { return !t.starting && !t.finding.Withdrawn() }
+
+// failsMonitor tells whether the instance is to be recovered.
+func (t *tracker) failsMonitor() bool { return t.Restarts() && t.fails >= t.Fall }
+
+// pause returns the time from the beginning of a probe to the next one.
+func (t *tracker) pause(now time.Time) time.Duration {
+	if t.starting {
+		return min(max(now.Sub(t.began)/4, 10*time.Millisecond), t.Interval)
+	}
+	return t.Interval
+}

@@ -1,0 +1,67 @@
+package cluster
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/internal/settings"
+)
+
+// Check is a health check, which the daemon runs beside an active resource.
+type Check = settings.Check
+
+// ChecksOf returns the checks of a resource, then those of its template.
+func (c *Config) ChecksOf(r *Resource) []Check {
+	if i := slices.IndexFunc(c.Templates, func(t Resource) bool { return t.ID == r.Template }); i >= 0 {
+		return slices.Concat(r.Checks, c.Templates[i].Checks)
+	}
+	return r.Checks
+}
+
+// HasChecks tells whether any resource or template has a check.
+func (c *Config) HasChecks() bool { return hasChecks(c.Resources) || hasChecks(c.Templates) }
+
+func hasChecks(resources []Resource) bool {
+	for i := range resources {
+		if len(resources[i].Checks) > 0 || hasChecks(resources[i].Children) {
+			return true
+		}
+	}
+	return false
+}
+
+// ChecksOn returns the checks that a node runs at the moment now, by resource. Maintenance
+// suspends them, like monitors.
+func (c *Config) ChecksOn(node string, now time.Time) map[string][]Check {
+	if !c.HasChecks() {
+		return nil
+	}
+	options, checks := c.At(now), map[string][]Check{}
+	if options.Cluster().Maintenance || c.inMode(node, "maintenance") {
+		return nil
+	}
+	c.eachPath(func(path []*Resource) {
+		r := path[len(path)-1]
+		if own := c.ChecksOf(r); len(own) > 0 && !options.Resource(path).Maintenance {
+			checks[r.ID] = own
+		}
+	})
+	return checks
+}
+
+// Monitored tells whether a primitive has an enabled recurring monitor.
+func (e *Evaluation) Monitored(r *Resource) bool { return e.monitor(r).Interval > 0 }
+
+// Vacates tells whether an administrator wants a primitive to stop on a node. Its start then does
+// not wait for its checks, which would hold up the stop.
+func (s *State) Vacates(node, id string) bool {
+	m, v := s.Member(node), s.Agreed().ServiceOf(id)
+	if m == nil || v == nil || v.Stopped || !slices.Contains(v.Parts, id) || m.State == NodeLeaving || s.Stop != nil || s.Config.Standby(node) {
+		return true
+	}
+	leaves := func(x Move) bool {
+		return v.Kind != Clone && s.isMoving(x, v) && x.Node != node && (x.Node != "" || x.Away == node)
+	}
+	return slices.ContainsFunc(s.Moves, leaves) ||
+		slices.ContainsFunc(pathTo(s.Config.Resources, id), func(r *Resource) bool { return s.Config.Bans(r.ID, node) })
+}

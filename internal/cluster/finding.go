@@ -1,0 +1,134 @@
+package cluster
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// findingPrefix begins the transient attribute in which a node reports on the checks of the
+// resource whose id follows.
+const findingPrefix = "#check-"
+
+// Finding is what a node's checks say of a resource. The zero value is that all pass.
+type Finding struct {
+	State  CheckState
+	Reason string // it has no secrets, since every role may read it
+}
+
+// CheckState is the kind of a Finding.
+type CheckState string
+
+const (
+	CheckWarns    CheckState = "warning"  // it serves, but its storage is slow or full
+	CheckStarting CheckState = "starting" // it has not passed since its start, and still has time
+	CheckFailed   CheckState = "failed"
+)
+
+// Worse tells whether f is worse than other.
+func (f Finding) Worse(other Finding) bool {
+	order := []CheckState{CheckWarns, CheckStarting, CheckFailed}
+	return slices.Index(order, f.State) > slices.Index(order, other.State)
+}
+
+// Withdrawn tells whether the instance should get no traffic.
+func (f Finding) Withdrawn() bool { return f.State == CheckStarting || f.State == CheckFailed }
+
+func parseFinding(value string) Finding {
+	state, reason, _ := strings.Cut(value, " ")
+	return Finding{CheckState(state), reason}
+}
+
+// Finding returns what a member has reported of a resource. It outlasts the restart of an
+// unhealthy instance, so the instance may be stopped.
+func (s *State) Finding(m *Member, id string) Finding {
+	if s.FormatInUse() < FormatChecks || len(m.Attributes) == 0 {
+		return Finding{}
+	}
+	return parseFinding(m.Attribute(findingPrefix + id))
+}
+
+// SetFindings returns the commands after which m has reported these findings and no others.
+func (m *Member) SetFindings(findings map[string]Finding) []Command {
+	values := map[string]string{}
+	for id, f := range findings {
+		values[id] = string(f.State) + " " + f.Reason
+	}
+	return m.setPrefixed(findingPrefix, values)
+}
+
+// WithFindings returns the state as it would be if a node had reported these findings.
+func (s *State) WithFindings(node string, findings map[string]Finding) *State {
+	m := s.Member(node)
+	if m == nil || len(m.SetFindings(findings)) == 0 {
+		return s
+	}
+	next := *s
+	next.Members = slices.Clone(s.Members)
+	own := next.Member(node)
+	for _, c := range m.SetFindings(findings) {
+		own.changeAttribute(c.Attribute)
+	}
+	return &next
+}
+
+// findingEvent records that a resource has become unhealthy, or healthy again, before c is applied.
+func (a *applier) findingEvent(m *Member, c *AttributeChange) {
+	id, is := strings.CutPrefix(c.Name, findingPrefix)
+	if !is || a.s.FormatInUse() < FormatChecks {
+		return
+	}
+	was, now := a.s.Finding(m, id), parseFinding(c.Value)
+	e := Event{Kind: "resource", Node: m.Name, Resource: id}
+	switch {
+	case now.State == was.State || now.State == CheckStarting:
+		return
+	case now.State == CheckFailed:
+		e.Severity, e.Text = "warning", fmt.Sprintf("%s on %s is unhealthy: %s", id, m.Name, now.Reason)
+	case now.State == CheckWarns:
+		e.Severity, e.Text = "warning", fmt.Sprintf("%s on %s: %s", id, m.Name, now.Reason)
+	case was.State == CheckStarting:
+		return
+	default:
+		e.Text = fmt.Sprintf("the checks of %s on %s no longer report a problem", id, m.Name)
+	}
+	a.event(e)
+}
+
+// finding records what a changed finding does to its service.
+func (c *chronicler) finding(x *AttributeChange) {
+	id, is := strings.CutPrefix(x.Name, findingPrefix)
+	m := c.s.Member(x.Node)
+	if !is || m == nil || c.s.FormatInUse() < FormatChecks {
+		return
+	}
+	var away *Span
+	if f := c.s.Finding(m, id); f.State == CheckFailed {
+		away = &Span{From: c.time, State: SpanUnplanned, Why: fmt.Sprintf("%s on %s is unhealthy: %s", id, m.Name, f.Reason)}
+	}
+	c.look(c.s.Agreed().ServiceOf(id), away)
+}
+
+// unhealthyStarts returns a ban for each recent start that never passed its checks, oldest first.
+// It needs no backoff: each such start has waited for its whole timeout.
+func (s *State) unhealthyStarts(now time.Time) (bans []SoftBan) {
+	unhealthy := func(e HistoryEntry) bool { return e.Operation == "start" && e.RC == CodeUnhealthy }
+	for i := range s.Members {
+		m := &s.Members[i]
+		for _, a := range m.Attributes {
+			key, isFailure := strings.CutPrefix(a.Name, "last-failure-")
+			name, isStart := strings.CutSuffix(key, "#start_0")
+			if !isFailure || !isStart || m.HistoryOf(name) == nil || !slices.ContainsFunc(m.HistoryOf(name).Operations, unhealthy) {
+				continue
+			}
+			last, _ := strconv.ParseInt(a.Value, 10, 64)
+			if until := time.Unix(last, 0).Add(loopBan); now.Before(until) {
+				bans = append(bans, SoftBan{Resource: name, Node: m.Name, Cause: BanUnhealthy, Until: until})
+			}
+		}
+	}
+	slices.SortStableFunc(bans, func(a, b SoftBan) int { return a.Until.Compare(b.Until) })
+	return bans
+}

@@ -1,0 +1,100 @@
+package cluster
+
+import (
+	"slices"
+	"strconv"
+
+	"linuxha/internal/settings"
+)
+
+// gatewayPrefix begins the transient attribute by which a node says that the gateway of the
+// virtual IP whose id follows answers other nodes, but not itself. Its value is the gateway.
+const gatewayPrefix = "#no-gateway-"
+
+// The scores of the nodes that a virtual IP prefers. They outweigh any usual stickiness or
+// location, but not a move. They are positive, so an address stays if no node has them.
+const (
+	healthScore  = 100_000
+	gatewayScore = 200_000
+)
+
+// LostGateways returns the gateways that m does not reach, by the id of their virtual IP.
+func (m *Member) LostGateways() []NVPair { return m.prefixed(gatewayPrefix) }
+
+// SetLostGateways returns the commands after which LostGateways returns these.
+func (m *Member) SetLostGateways(gateways map[string]string) []Command {
+	return m.setPrefixed(gatewayPrefix, gateways)
+}
+
+// VirtualIP is a resource of the agent ha:ip, with its unconditional parameters.
+type VirtualIP struct {
+	ID                             string
+	Address, Link, Serves, Gateway string
+	VRRP                           bool
+}
+
+// VirtualIPs returns those of the configuration, in its order.
+func (c *Config) VirtualIPs() (out []VirtualIP) {
+	c.eachPath(func(path []*Resource) {
+		r := path[len(path)-1]
+		if r.Agent.Type != "ip" && r.Template == "" {
+			return
+		}
+		if agent, params := c.FenceParams(r); agent == (Agent{Class: "ha", Type: "ip"}) {
+			param := func(name string) string { return Value([]AttrSet{{Pairs: params}}, name) }
+			out = append(out, VirtualIP{r.ID, param("address"), param("link"), param("serves"), param("gateway"), param("takeover") == "vrrp"})
+		}
+	})
+	return out
+}
+
+// placeVirtualIPs adds the constraints that keep each address with what it serves, and where its
+// clients reach it. VRRP decides that by itself.
+func (s *State) placeVirtualIPs(c *Config) {
+	if s.FormatInUse() < FormatChecks {
+		return
+	}
+	for _, ip := range c.VirtualIPs() {
+		if ip.VRRP {
+			continue
+		}
+		s.prefer(c, ip.ID, "reaches-gateway", gatewayScore, func(m *Member) bool { return m.Attribute(gatewayPrefix+ip.ID) == "" })
+		served := s.Agreed().ServiceOf(ip.Serves)
+		if served == nil {
+			continue
+		}
+		with := Colocation{ID: ip.ID + "-serves-" + ip.Serves, Resource: ip.ID, With: ip.Serves, Score: Infinity, Influence: "false"}
+		// The order is optional, so that a restart of the service leaves the address up.
+		after := Order{ID: ip.ID + "-after-" + ip.Serves, First: ip.Serves, Then: ip.ID, ThenAction: "start", Kind: "Optional"}
+		switch {
+		case served.Promotable:
+			with.WithRole, after.FirstAction = settings.RolePromoted.String(), "promote"
+		case served.Kind == Clone:
+			s.prefer(c, ip.ID, "healthy", healthScore, func(m *Member) bool {
+				return !slices.ContainsFunc(served.Parts, func(id string) bool { return s.Finding(m, id).Withdrawn() })
+			})
+		}
+		c.Colocations = append(slices.Clip(c.Colocations), with)
+		if !slices.ContainsFunc(c.Orders, func(o Order) bool {
+			return s.Agreed().ServiceOf(o.First) == s.Agreed().ServiceOf(ip.ID) && s.Agreed().ServiceOf(o.Then) == served
+		}) {
+			c.Orders = append(slices.Clip(c.Orders), after)
+		}
+	}
+}
+
+// prefer gives a resource a score on the good members, unless all are good.
+func (s *State) prefer(c *Config, id, why string, score int, good func(*Member) bool) {
+	var locations []Location
+	bad := false
+	for i := range s.Members {
+		if m := &s.Members[i]; !good(m) {
+			bad = true
+		} else if !s.IsWitness(m) {
+			locations = append(locations, Location{ID: id + "-" + why + "-" + m.Name, Resource: id, Node: m.Name, Score: strconv.Itoa(score)})
+		}
+	}
+	if bad {
+		c.Locations = append(slices.Clip(c.Locations), locations...)
+	}
+}

@@ -1,0 +1,48 @@
+package config
+
+import (
+	"net/netip"
+	"slices"
+
+	"linuxha/internal/cluster"
+)
+
+// virtualIPs validates the parameters of ha:ip that the cluster reads, and not the agent.
+func (v *validator) virtualIPs() {
+	var agreed *cluster.Agreed
+	for _, ip := range v.cfg.VirtualIPs() {
+		r := v.resources[ip.ID]
+		at := title(r)
+		for _, name := range []string{"serves", "gateway"} {
+			if !isLiteral(r.Params, name) {
+				v.add(at, ParamMember(name), "write its value in params", "%s cannot depend on a rule or come from a file", name)
+			}
+		}
+		if gateway, err := netip.ParseAddr(ip.Gateway); ip.Gateway != "" && ip.Gateway != "none" && (err != nil || gateway.Zone() != "" || gateway.IsMulticast() || gateway.IsUnspecified()) {
+			v.add(at, ParamMember("gateway"), `write a host's address such as "10.0.1.254", or "none"`, "gateway cannot be %q", ip.Gateway)
+		}
+		if ip.Serves == "" {
+			continue
+		}
+		if agreed == nil {
+			agreed = cluster.Agree(v.cfg)
+		}
+		switch own, served := agreed.ServiceOf(ip.ID), agreed.ServiceOf(ip.Serves); {
+		case served == nil:
+			v.add(at, ParamMember("serves"), nearest(ip.Serves, v.copyNames()), "serves: there is no resource, group or clone %q", ip.Serves)
+		case served == own:
+			v.add(at, ParamMember("serves"), "leave serves out: the members of a group run together", "serves: the address is a part of %s", served.ID)
+		case served.Kind == cluster.Clone && served.ID != ip.Serves:
+			v.add(at, ParamMember("serves"), `write serves = "`+served.ID+`"`, "serves: %s is in a clone", ip.Serves)
+		case !ip.VRRP && own != nil && own.Kind == cluster.Clone:
+			v.add(at, ParamMember("serves"), "take the address out of "+own.ID, "serves: the address is in a clone")
+		}
+	}
+}
+
+// isLiteral tells whether a parameter, if it is set, has the same value on every node and at all times.
+func isLiteral(sets []cluster.AttrSet, name string) bool {
+	return !slices.ContainsFunc(sets, func(s cluster.AttrSet) bool {
+		return slices.ContainsFunc(s.Pairs, func(p cluster.NVPair) bool { return p.Name == name && (s.Rule != nil || p.File != "" || p.Ref != "") })
+	})
+}

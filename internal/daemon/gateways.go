@@ -1,0 +1,86 @@
+package daemon
+
+import (
+	"context"
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"linuxha/internal/cadence"
+	"linuxha/internal/cluster"
+	"linuxha/internal/driver/gateway"
+	"linuxha/internal/driver/survey"
+)
+
+// relocatePause is how often gateways that answer are looked up again in the routing tables.
+const relocatePause = 10 * time.Second
+
+// watchGateways probes the gateways of the virtual IPs, and reports those that only this node has lost.
+func (l *life) watchGateways() {
+	ctx, cancel := l.context()
+	defer cancel()
+	var revision uint64
+	var located time.Time
+	for pause := gateway.Interval; ; {
+		select {
+		case <-l.ended:
+			return
+		case <-cadence.Next(pause):
+		}
+		state, _ := l.d.State()
+		if state.Revision != revision || time.Since(located) > relocatePause {
+			revision, located = state.Revision, time.Now()
+			targets := l.gatewayTargets(state)
+			if err := l.gateways.Locate(targets); err != nil {
+				l.d.log.Warn("cannot find the gateways of the virtual IPs", "error", err)
+			}
+		}
+		if pause = tellPause; l.gateways.Any() {
+			pause = gateway.Interval
+		}
+		if l.gateways.Probe(ctx) {
+			located = time.Time{} // the route or the carrier may have changed
+		}
+		l.confirmLostGateways(ctx)
+	}
+}
+
+func (l *life) gatewayTargets(state *cluster.State) map[string]survey.Target {
+	targets := map[string]survey.Target{}
+	if m := state.Member(l.d.settings.Node); m == nil || state.IsWitness(m) {
+		return targets
+	}
+	for _, ip := range state.Config.VirtualIPs() {
+		prefix, err := cluster.ParseAddress(ip.Address)
+		if err != nil || ip.Gateway == "none" {
+			continue
+		}
+		if name, _ := l.runner.InterfaceFor(prefix.Addr(), ip.Link); name != "" && name != "lo" {
+			configured, _ := netip.ParseAddr(ip.Gateway)
+			targets[ip.ID] = survey.Target{Address: survey.Address{IP: prefix.Addr(), Interface: name}, Gateway: configured}
+		}
+	}
+	return targets
+}
+
+// confirmLostGateways asks the other nodes about each gateway that is lost here. If none of them
+// reaches it, the gateway itself has failed, and moving an address would only interrupt its service.
+func (l *life) confirmLostGateways(ctx context.Context) {
+	lost, before := l.gateways.Lost(), *l.lostGateways.Load()
+	confirmed := maps.Clone(before)
+	maps.DeleteFunc(confirmed, func(id, _ string) bool { return !lost[id].IsValid() })
+	if open := slices.DeleteFunc(slices.Sorted(maps.Keys(lost)), func(id string) bool { return confirmed[id] != "" }); len(open) > 0 {
+		for _, answer := range l.askPeers(ctx, gateway.Interval, reachQuestion{Gateways: open}) {
+			for _, id := range answer.Gateways {
+				if lost[id].IsValid() {
+					confirmed[id] = lost[id].String()
+				}
+			}
+		}
+	}
+	if !maps.Equal(confirmed, before) {
+		l.lostGateways.Store(&confirmed)
+		l.noteFinding()
+	}
+}

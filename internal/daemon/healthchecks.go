@@ -1,0 +1,144 @@
+package daemon
+
+import (
+	"context"
+	"time"
+
+	"linuxha/internal/agent/check"
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/cadence"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/status"
+)
+
+// configuredChecks are the checks that this node runs, as of one configuration and moment.
+type configuredChecks struct {
+	revision uint64
+	at       time.Time
+	checks   map[string][]cluster.Check
+}
+
+// newSupervisor connects the health checks to the state and to the core.
+func (l *life) newSupervisor() *check.Supervisor {
+	node := l.d.settings.Node
+	return check.New(check.Options{
+		Prober: check.Prober{Reachable: l.storageReachable},
+		Checks: l.checksNow,
+		Reported: func(id string) cluster.Finding {
+			if state, _ := l.d.State(); state.Member(node) != nil && state.Member(node).Incarnation.Boot == l.d.boot {
+				return state.Finding(state.Member(node), id)
+			}
+			return cluster.Finding{}
+		},
+		Vacated: func(id string) bool {
+			state, local := l.d.State()
+			return state.Vacates(node, id) || status.Outdated(state, local)
+		},
+		Notices: func(n event.ResourceNotice) { l.post(n) },
+		Changed: l.noteFinding,
+		Log:     l.d.log,
+	})
+}
+
+// checksNow evaluates the configuration when it has changed, and now and then for its time rules.
+func (l *life) checksNow() map[string][]cluster.Check {
+	state, _ := l.d.State()
+	c := l.configured.Load()
+	if c == nil || c.revision != state.Revision || time.Since(c.at) > tellPause {
+		c = &configuredChecks{state.Revision, time.Now(), state.Config.ChecksOn(l.d.settings.Node, time.Now())}
+		l.configured.Store(c)
+	}
+	return c.checks
+}
+
+// health returns that of the worst part of a resource, group or clone on this node.
+func (l *life) health(id string) plugin.Health {
+	state, _ := l.d.State()
+	parts, health := []string{id}, plugin.Healthy
+	if v := state.Agreed().ServiceOf(id); v != nil && v.ID == id {
+		parts = v.Parts
+	}
+	for _, part := range parts {
+		health = min(health, l.checks.Health(part))
+	}
+	return health
+}
+
+// noteFinding has what this node has found reported at once.
+func (l *life) noteFinding() {
+	select {
+	case l.found <- struct{}{}:
+	default:
+	}
+}
+
+// followChecks applies each new configuration to the checks.
+func (l *life) followChecks() {
+	defer l.checks.Close()
+	var revision uint64
+	for {
+		changed := l.d.Changed()
+		if state, _ := l.d.State(); state.Revision != revision {
+			revision = state.Revision
+			l.checks.Refresh()
+			l.noteFinding()
+		}
+		select {
+		case <-l.ended:
+			return
+		case <-changed:
+		}
+	}
+}
+
+// reportFindings keeps this node's findings and lost gateways in the replicated state.
+func (l *life) reportFindings() {
+	ctx, cancel := l.context()
+	defer cancel()
+	for {
+		select {
+		case <-l.ended:
+			return
+		case <-l.found:
+		case <-cadence.Next(tellPause):
+			l.checks.Refresh()
+		}
+		state, local := l.d.State()
+		m := state.Member(local.Node)
+		// Before its report a restarted daemon has not found its resources.
+		if !local.Quorate || m == nil || m.Incarnation != local.Incarnation || !m.Reported || state.FormatInUse() < cluster.FormatChecks {
+			continue
+		}
+		if commands := append(m.SetFindings(l.checks.Findings()), m.SetLostGateways(*l.lostGateways.Load())...); len(commands) > 0 {
+			limited, done := context.WithTimeout(ctx, tellTime)
+			if l.d.Request(limited, event.Request{Commands: commands}).Err == nil {
+				l.awaitApplied(limited, state.Index)
+				l.noteFinding() // it may have changed back meanwhile
+			}
+			done()
+		}
+	}
+}
+
+// awaitApplied waits until the state is newer than index.
+func (l *life) awaitApplied(ctx context.Context, index uint64) {
+	for ctx.Err() == nil {
+		changed := l.d.Changed()
+		if state, _ := l.d.State(); state.Index > index {
+			return
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// withOwnFindings adds what a node without quorum has found and cannot commit.
+func (d *Daemon) withOwnFindings(state *cluster.State, local *event.Local) *cluster.State {
+	if l := d.life.Load(); l != nil && !local.Quorate {
+		return state.WithFindings(local.Node, l.checks.Findings())
+	}
+	return state
+}

@@ -1,0 +1,76 @@
+package daemon
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"slices"
+	"sync"
+	"time"
+
+	"linuxha/internal/agent/check"
+	"linuxha/internal/cluster"
+	"linuxha/internal/driver/stream"
+)
+
+// reachQuestion asks another node whether it reaches what this one does not.
+type reachQuestion struct {
+	Gateways []string     `json:"gateways,omitempty"` // of these virtual IPs
+	Disks    []check.Disk `json:"disks,omitempty"`
+}
+
+type reachAnswer struct {
+	Gateways []string `json:"gateways,omitempty"`
+	Disks    bool     `json:"disks,omitempty"`
+}
+
+const (
+	reachPeers = 8               // the most that are asked
+	readTime   = 3 * time.Second // for a node to read the disks that it is asked about
+)
+
+// askPeers returns the answers that nodes which could take over give within limit.
+func (l *life) askPeers(ctx context.Context, limit time.Duration, q reachQuestion) (answers []reachAnswer) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	state, _ := l.d.State()
+	peers := slices.DeleteFunc(slices.Clone(state.Members), func(m cluster.Member) bool {
+		return m.Name == l.d.settings.Node || m.State != cluster.NodeOnline || state.IsWitness(&m) || state.Config.Standby(m.Name)
+	})
+	var mu sync.Mutex
+	var asking sync.WaitGroup
+	for _, m := range peers[:min(len(peers), reachPeers)] {
+		asking.Go(func() {
+			var a reachAnswer
+			if l.d.call(ctx, &m, stream.ProtocolReach, q, &a) == nil {
+				mu.Lock()
+				defer mu.Unlock()
+				answers = append(answers, a)
+			}
+		})
+	}
+	asking.Wait()
+	return answers
+}
+
+func (l *life) storageReachable(ctx context.Context, disks []check.Disk) bool {
+	return slices.ContainsFunc(l.askPeers(ctx, readTime+time.Second, reachQuestion{Disks: disks}), func(a reachAnswer) bool { return a.Disks })
+}
+
+// serveReach answers a reachQuestion. A node whose own state disk stalls vouches for no storage:
+// separate virtual disks often share one datastore.
+func (d *Daemon) serveReach(conn *tls.Conn, peer string) {
+	defer conn.Close()
+	var q reachQuestion
+	l := d.life.Load()
+	if !d.readQuestion(conn, peer, &q) || l == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), readTime)
+	defer cancel()
+	_, local := d.State()
+	answer := reachAnswer{Gateways: l.gateways.Steady(q.Gateways), Disks: len(q.Disks) > 0 && !local.Disk.Stalled() && check.Read(ctx, q.Disks)}
+	if err := json.NewEncoder(conn).Encode(answer); err != nil {
+		d.log.Debug("a question about gateways or disks is not answered", "from", peer, "error", err)
+	}
+}

@@ -1,0 +1,135 @@
+package survey
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/vishvananda/netlink"
+
+	"linuxha/internal/driver/gateway"
+	"linuxha/internal/driver/neighbor"
+)
+
+// Target is a virtual IP whose gateway is watched.
+type Target struct {
+	Address
+	Gateway netip.Addr // invalid: the default gateway of its interface
+}
+
+// Gateways follows the gateways of the virtual IPs. One goroutine calls Locate and Probe, and any
+// the other methods.
+type Gateways struct {
+	Log *slog.Logger
+
+	mu      sync.Mutex
+	of      map[string]gateway.Gateway // by resource
+	records map[gateway.Gateway]gateway.Record
+	failing bool // the last attempt to probe has ended in an error
+}
+
+// Locate finds the gateways of these virtual IPs, by resource. An interface without a carrier has
+// none: the address's own monitor deals with that.
+func (g *Gateways) Locate(targets map[string]Target) error {
+	of := map[string]gateway.Gateway{}
+	if len(targets) > 0 {
+		defaults, err := gateway.List()
+		if err != nil {
+			return err
+		}
+		interfaces, err := netlink.LinkList()
+		if err != nil {
+			return fmt.Errorf("list network interfaces: %w", err)
+		}
+		for id, t := range targets {
+			device := named(t.Interface, interfaces)
+			u := uplinkOf(t.IP, device, defaults)
+			if device != nil && t.Gateway.IsValid() {
+				u.gateway = gateway.Gateway{Address: t.Gateway, Interface: device.Index}
+			}
+			if u.carrier && u.hasGateway() {
+				of[id] = u.gateway
+			}
+		}
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	records := map[gateway.Gateway]gateway.Record{}
+	for _, x := range of {
+		records[x] = g.records[x]
+	}
+	g.of, g.records = of, records
+	return nil
+}
+
+// Probe asks each gateway once, and tells whether one that used to answer did not.
+func (g *Gateways) Probe(ctx context.Context) (missed bool) {
+	g.mu.Lock()
+	records := maps.Clone(g.records)
+	g.mu.Unlock()
+	var probes sync.WaitGroup
+	for x, before := range records {
+		probes.Go(func() {
+			answered, err := probe(ctx, x, before)
+			g.mu.Lock()
+			defer g.mu.Unlock()
+			if err != nil && !g.failing {
+				g.Log.Warn("cannot probe the gateway of a virtual IP", "error", err)
+			}
+			if g.failing = err != nil; err == nil {
+				r := before
+				r.Add(time.Now(), answered)
+				g.records[x], missed = r, missed || !answered && before.Known()
+			}
+		})
+	}
+	probes.Wait()
+	return missed
+}
+
+// probe pings a gateway. Before that makes it lost, it also asks by ARP or neighbor discovery: a
+// busy router drops pings first.
+func probe(ctx context.Context, x gateway.Gateway, r gateway.Record) (bool, error) {
+	const limit = gateway.Interval * 9 / 10
+	ping, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	answered, err := x.Ping(ping)
+	was := r.Lost()
+	if r.Add(time.Now(), answered); err != nil || was || !r.Lost() {
+		return answered, err
+	}
+	presence, _ := neighbor.Find(ctx, x.Interface, []netip.Addr{x.Address}, limit/2)
+	return presence == neighbor.Present, nil
+}
+
+// Lost returns the gateways that are lost, by resource.
+func (g *Gateways) Lost() map[string]netip.Addr {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	lost := map[string]netip.Addr{}
+	for id, x := range g.of {
+		if g.records[x].Lost() {
+			lost[id] = x.Address
+		}
+	}
+	return lost
+}
+
+// Steady returns those of the virtual IPs whose gateways answer reliably.
+func (g *Gateways) Steady(ids []string) []string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !g.records[g.of[id]].Steady(time.Now()) })
+}
+
+// Any tells whether there is a gateway to probe.
+func (g *Gateways) Any() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return len(g.of) > 0
+}

@@ -1,0 +1,69 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+)
+
+// eachFinding calls visit for the findings about instances that are active or starting.
+func (f *facts) eachFinding(visit func(id, node string, x cluster.Finding)) {
+	for _, p := range f.Primitives {
+		nodes := slices.Clone(p.Starting)
+		for _, i := range p.On {
+			if !i.Unknown && !slices.Contains(nodes, i.Node) {
+				nodes = append(nodes, i.Node)
+			}
+		}
+		for _, node := range nodes {
+			if m := f.State.Member(node); m != nil && m.State != cluster.NodeLost {
+				if x := f.State.Finding(m, p.ID); x.State != "" {
+					visit(p.ID, node, x)
+				}
+			}
+		}
+	}
+}
+
+func findUnhealthy(f *facts) (out []problem) {
+	f.eachFinding(func(id, node string, x cluster.Finding) {
+		p := problem{object: id, resource: id, hint: "look at the service's log on " + node + "; this ends when its checks pass"}
+		switch x.State {
+		case cluster.CheckFailed:
+			p.text = fmt.Sprintf("%s on %s is unhealthy: %s", id, node, x.Reason)
+		case cluster.CheckStarting:
+			p.severity, p.text = warning, fmt.Sprintf("%s on %s has started, and waits for its checks to pass: %s", id, node, x.Reason)
+		default:
+			return
+		}
+		out = append(out, p)
+	})
+	return out
+}
+
+func findStorageWarnings(f *facts) (out []problem) {
+	f.eachFinding(func(id, node string, x cluster.Finding) {
+		if x.State == cluster.CheckWarns {
+			out = append(out, problem{object: id, resource: id, text: fmt.Sprintf("%s on %s: %s", id, node, x.Reason), hint: "check that file system and its disks"})
+		}
+	})
+	return out
+}
+
+func findLostGateways(f *facts) []problem {
+	return f.eachNode(func(m *cluster.Member, _ *client.Node) (out []problem) {
+		var gateways []string
+		for _, x := range m.LostGateways() {
+			if m.State == cluster.NodeOnline && !slices.Contains(gateways, x.Value) {
+				gateways = append(gateways, x.Value)
+				out = append(out, problem{
+					text: fmt.Sprintf("%s gets no answer from the gateway %s, although other nodes do: virtual IPs on that network avoid it", m.Name, x.Value),
+					hint: "check the cable, switch port and firewall of " + m.Name,
+				})
+			}
+		}
+		return out
+	})
+}
