@@ -42,7 +42,8 @@ var mayImport = map[string][]string{
 	"pacemaker":    {"cluster", "settings"},
 	"core":         {"cluster", "settings"},
 	"cibtest":      {"cluster", "pacemaker", "scheduler"}, // random problems for the scheduler's tests
-	"agent":        {"cadence", "cluster", "core", "settings", "protect"},
+	"vrrp":         {},
+	"agent":        {"cadence", "cluster", "core", "driver", "settings", "protect", "vrrp"},
 	"driver":       {"cluster", "core"},
 	"install":      {"crm", "daemon"},
 	"upgrade":      {"client", "cluster", "ops", "scheduler"},
@@ -88,7 +89,7 @@ var rooms = map[string][]string{
 
 // deterministic packages get time and seeds with their events: no goroutine,
 // clock, randomness or I/O of their own.
-var deterministic = []string{"settings", "cluster", "config", "scheduler", "core", "status", "health", "ops"}
+var deterministic = []string{"settings", "cluster", "config", "scheduler", "core", "status", "health", "ops", "vrrp"}
 
 // forbidden imports of deterministic packages, with everything below them.
 var forbidden = []string{
