@@ -60,9 +60,10 @@ type Options struct {
 	Holds   func(event.AddressHeld)    // a VRRP address came or went; may be nil
 
 	Checks *check.Supervisor // nil: no health checks are run
-	// Health and GatewayLost are passed on to the built-in agents; they may be nil.
+	// Health, GatewayLost and Members are passed on to the built-in agents; they may be nil.
 	Health      func(id string) plugin.Health
 	GatewayLost func(id string) bool
+	Members     func() []plugin.Member
 
 	Log *slog.Logger // nil is slog.Default(); it never gets values of parameters
 }

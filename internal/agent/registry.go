@@ -26,11 +26,17 @@ var registry = []struct {
 
 func (r *Runner) openBuiltins() error {
 	r.builtins = map[cluster.Agent]plugin.Agent{}
+	active := r.Recorded().Active
+	for i, op := range active {
+		if params, err := resolve(op); err == nil && op.Agent.IsBuiltin() { // otherwise the agent sees which file is unread
+			active[i].Params = params
+		}
+	}
 	host := plugin.Host{
-		Run: r.o.Run, Boot: r.o.Boot, Program: r.o.Program, Links: r.o.Links, Active: r.Recorded().Active, Lost: r.lost,
+		Node: r.o.Node, Run: r.o.Run, Boot: r.o.Boot, Program: r.o.Program, Links: r.o.Links, Active: active, Lost: r.lost,
 		Agent:  func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
 		Holds:  func(resource string, holds bool) { r.o.Holds(event.AddressHeld{Resource: resource, Holds: holds}) },
-		Health: r.o.Health, GatewayLost: r.o.GatewayLost,
+		Health: r.o.Health, GatewayLost: r.o.GatewayLost, Members: r.o.Members,
 		Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
 	}
 	for _, entry := range registry {

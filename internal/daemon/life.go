@@ -110,7 +110,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 		Fenced:  func(f event.FenceCalled) { l.post(f) },
 		Notices: func(n event.ResourceNotice) { l.post(n) },
 		Holds:   func(h event.AddressHeld) { l.post(h) },
-		Checks:  l.checks, Health: l.health, GatewayLost: func(id string) bool { return l.gateways.Lost()[id].IsValid() },
+		Members: d.members, Checks: l.checks, Health: l.health, GatewayLost: func(id string) bool { return l.gateways.Lost()[id].IsValid() },
 	})
 	if errors.Is(err, agent.ErrNotKnown) {
 		d.reset(err.Error())

@@ -66,4 +66,8 @@ func (a *Agent) forget(resource string) {
 }
 
 // Repair writes records anew that have vanished, and says how many there were.
-func (a *Agent) Repair() (int, error) { return a.added.Repair() }
+func (a *Agent) Repair() (int, error) {
+	addresses, err := a.added.Repair()
+	speakers, speakersErr := a.speaking.Repair()
+	return addresses + speakers, errors.Join(err, speakersErr)
+}

@@ -79,7 +79,7 @@ func (a *Agent) send(resource string, p *place, c *config, round int) time.Durat
 		a.o.Log.Debug("an address was not announced", "resource", resource, "error", err)
 	case err != nil:
 		a.o.Log.Warn("an address was not announced", "resource", resource, "error", err)
-	case round == 0:
+	case round == 0 && !c.vrrp:
 		a.o.Announced(Announcement{Resource: resource, Address: c.addr, At: time.Now()})
 	}
 	return 0

@@ -3,11 +3,14 @@ package ip
 import (
 	"fmt"
 	"net/netip"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/settings"
 )
 
@@ -19,6 +22,7 @@ type config struct {
 	label     string
 	preferred bool          // IPv6: new connections of the host may come from it
 	interval  time.Duration // between announcements; 0 none
+	vrrp      bool          // a speaker decides when the address is here
 	rate      int           // of ARP frames a second, at most; 0 any
 }
 
@@ -29,6 +33,11 @@ func parseConfig(params []cluster.NVPair) (config, error) {
 		switch p.Name {
 		case "address":
 			err = c.setAddress(p.Value)
+		case cluster.TakeoverParam:
+			c.vrrp = p.Value == builtin.TakeoverVRRP
+			if !c.vrrp && p.Value != builtin.TakeoverFence {
+				err = fmt.Errorf("%q is neither fence nor vrrp", p.Value)
+			}
 		case "link":
 			c.link = p.Value
 		case "label":
@@ -50,7 +59,12 @@ func parseConfig(params []cluster.NVPair) (config, error) {
 			return config{}, plugin.BadParam(p.Name, "%w", err)
 		}
 	}
+	forVRRP := slices.IndexFunc(params, func(p cluster.NVPair) bool { return strings.HasPrefix(p.Name, "vrrp_") })
 	switch {
+	case !c.vrrp && forVRRP >= 0:
+		return config{}, plugin.BadParam(params[forVRRP].Name, `it has no effect without takeover = "vrrp"`)
+	case c.vrrp && c.link == "lo":
+		return config{}, plugin.BadParam("link", "VRRP cannot announce an address on lo")
 	case !c.addr.IsValid():
 		return config{}, plugin.MissingParam("address")
 	case c.label != "" && c.addr.Is6():
@@ -65,7 +79,7 @@ func parseConfig(params []cluster.NVPair) (config, error) {
 // its own.
 func addressOf(params []cluster.NVPair) (netip.Prefix, bool) {
 	c, err := parseConfig(params)
-	if err != nil {
+	if err != nil || c.vrrp { // a speaker may never have added it
 		return netip.Prefix{}, false
 	}
 	if c.bits < 0 {

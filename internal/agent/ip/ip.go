@@ -12,6 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"linuxha/internal/agent/ip/speaker"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/records"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
@@ -28,6 +30,8 @@ type Options struct {
 	Lost bool
 	// Links are this node's addresses on the cluster links, with or without a port.
 	Links []string
+	// Host serves the VRRP speakers.
+	Host plugin.Host
 
 	Notices   func(event.ResourceNotice)
 	Announced func(Announcement)
@@ -49,6 +53,9 @@ type Agent struct {
 	added *records.Store[added] // by resource
 	limit limiter
 	grace time.Duration // for a lost carrier
+
+	speakers *speaker.Set
+	speaking *records.Store[speaking] // by resource
 
 	mu      sync.Mutex
 	closed  bool
@@ -74,12 +81,18 @@ func New(o Options) (*Agent, error) {
 		return nil, fmt.Errorf("read which addresses were added: %w", err)
 	}
 	a := &Agent{o: o, done: make(chan struct{}), added: added, grace: builtin.CarrierGrace, held: make(map[string]*holding), waiting: make(map[string]config)}
+	if a.speaking, err = openSpeaking(o); err != nil {
+		return nil, fmt.Errorf("read which VRRP speakers were started: %w", err)
+	}
+	a.speakers = speaker.NewSet(o.Host)
 	a.watch()
+	a.resumeSpeakers()
 	return a, nil
 }
 
-// Close ends watching and announcing; the addresses stay.
+// Close ends watching and announcing; the addresses stay, unless a VRRP peer takes them.
 func (a *Agent) Close() {
+	a.closeSpeakers()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.closed {
@@ -96,11 +109,14 @@ func (a *Agent) Close() {
 // Run performs one operation. Of its Result, the identity and times are the caller's.
 func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	if op.Action == "stop" { // whatever the parameters have become
-		return a.stop(op)
+		return a.stop(ctx, op)
 	}
 	c, err := parseConfig(op.Params)
 	if err != nil {
 		return event.Result{Code: cluster.CodeNotConfigured, Reason: err.Error()}
+	}
+	if c.vrrp {
+		return a.runSpeaker(op, c)
 	}
 	switch op.Action {
 	case "start":
@@ -112,6 +128,10 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	case "validate-all":
 		return event.Result{}
 	}
+	return unimplemented(op)
+}
+
+func unimplemented(op event.Operation) event.Result {
 	return event.Result{Code: cluster.CodeUnimplemented, Reason: "ha:ip has no action " + op.Action}
 }
 

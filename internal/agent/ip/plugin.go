@@ -29,7 +29,7 @@ func Open(host plugin.Host) (plugin.Agent, error) {
 		}
 	}
 	return New(Options{
-		Run: filepath.Join(host.Run, "address"), Boot: host.Boot, Started: started, Lost: host.Lost, Links: host.Links,
+		Run: filepath.Join(host.Run, "address"), Boot: host.Boot, Started: started, Lost: host.Lost, Links: host.Links, Host: host,
 		Notices: host.Notices, Announced: func(a Announcement) { host.Announced(a.Resource, a.At) }, Log: host.Log,
 	})
 }
@@ -39,6 +39,9 @@ func (a *Agent) Prepare(_ context.Context, op event.Operation) []cluster.AgentPr
 	c, err := parseConfig(op.Params)
 	if err != nil {
 		return plugin.Invalid(err)
+	}
+	if c.vrrp {
+		return a.prepareSpeaker(op, c)
 	}
 	return append(a.checkOwn(c), a.checkLink(c)...)
 }

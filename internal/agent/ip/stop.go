@@ -1,6 +1,7 @@
 package ip
 
 import (
+	"context"
 	"fmt"
 
 	"linuxha/internal/core/event"
@@ -10,35 +11,48 @@ import (
 // another program may also keep adding it.
 const maxCopies = 8
 
-// stop removes the address that was added or adopted, and then whatever a monitor would still
-// find. Only the host's own address stays.
-func (a *Agent) stop(op event.Operation) event.Result {
-	held := a.release(op.Name) // first, so that the removal is no news
+func (a *Agent) stop(ctx context.Context, op event.Operation) event.Result {
+	if err := a.stopSpeaker(ctx, op); err != nil {
+		return failed(err)
+	}
 	c, _ := parseConfig(op.Params)
-	withdrawn := false
-	if mine := a.startOf(op.Name); mine.Address.IsValid() {
+	if c.vrrp { // without a speaker, the address belongs to another program
+		c = config{}
+	}
+	withdrawn, err := a.removeAll(op.Name, c)
+	if err != nil {
+		return failed(err)
+	}
+	return event.Result{Withdrawn: withdrawn}
+}
+
+// removeAll removes the address that was added or adopted, and then whatever a monitor would still
+// find. Only the host's own address stays. It reports whether this host was the only holder.
+func (a *Agent) removeAll(resource string, c config) (withdrawn bool, err error) {
+	held := a.release(resource) // first, so that the removal is no news
+	if mine := a.startOf(resource); mine.Address.IsValid() {
 		recorded := c // tells the link where the record does not
 		recorded.addr = mine.Address.Addr()
-		removed, err := a.withdraw(op.Name, recorded, mine)
+		removed, err := a.withdraw(resource, recorded, mine)
 		if err != nil {
-			return failed(err)
+			return false, err
 		}
-		a.forget(op.Name)
+		a.forget(resource)
 		withdrawn = removed && recorded.addr == c.addr
 	}
 	for copies := 0; c.addr.IsValid(); copies++ {
-		removed, err := a.withdraw(op.Name, c, added{})
+		removed, err := a.withdraw(resource, c, added{})
 		if err != nil {
-			return failed(err)
+			return false, err
 		}
 		if !removed {
 			break
 		}
 		if copies == maxCopies {
-			return failed(fmt.Errorf("address %v is still present after it was removed; another program keeps adding it", c.addr))
+			return false, fmt.Errorf("address %v is still present after it was removed; another program keeps adding it", c.addr)
 		}
 	}
-	return event.Result{Withdrawn: withdrawn && held != nil && held.contested == ""}
+	return withdrawn && held != nil && held.contested == "", nil
 }
 
 // withdraw removes the address from one interface. It returns false if there is none to remove.

@@ -30,11 +30,13 @@ func (a *Agent) watch() {
 			case u, ok := <-addrs:
 				if ok {
 					a.addressChanged(u)
+					a.speakers.Refresh()
 					continue
 				}
 			case u, ok := <-links:
 				if ok {
 					a.linkChanged(u)
+					a.speakers.Refresh()
 					continue
 				}
 			}
@@ -43,6 +45,7 @@ func (a *Agent) watch() {
 				return
 			}
 			a.lookAgain()
+			a.speakers.Refresh()
 		}
 	}()
 }
@@ -120,7 +123,7 @@ func (a *Agent) changed(h *holding, p place, problem string) {
 	before, moved := h.broken, !bytes.Equal(h.place.mac, p.mac)
 	h.place, h.broken = p, problem
 	switch {
-	case problem != "" && problem != before:
+	case problem != "" && problem != before && !h.config.vrrp: // a speaker deals with it
 		a.o.Notices(event.ResourceNotice{Name: h.resource, Reason: problem})
 	case problem == "" && (before != "" || moved) && p.hasNeighbours():
 		a.tell(h)

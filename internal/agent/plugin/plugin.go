@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net/netip"
 	"time"
 
 	"linuxha/internal/agent/spawn"
@@ -46,6 +47,7 @@ type Finder interface {
 
 // Host is what an agent gets from the daemon when it is opened.
 type Host struct {
+	Node    string   // this node's name
 	Run     string   // the run directory; an agent keeps its records in a subdirectory
 	Boot    string   // this boot's id
 	Program string   // this binary
@@ -60,6 +62,8 @@ type Host struct {
 	Health func(id string) Health
 	// GatewayLost tells whether the gateway of a virtual IP used to answer, and no longer does.
 	GatewayLost func(id string) bool
+	// Members returns the nodes that run resources, this one included. It is nil outside a daemon.
+	Members func() []Member
 	// Notices has a resource monitored at once.
 	Notices func(event.ResourceNotice)
 	// Holds reports that a VRRP speaker has taken or given up its address, for the status. It does not block for long.
@@ -67,6 +71,13 @@ type Host struct {
 	// Announced reports when a start first told the network of the resource.
 	Announced func(resource string, at time.Time)
 	Log       *slog.Logger
+}
+
+// Member is a node of the cluster.
+type Member struct {
+	Name  string
+	Links []netip.Addr // its addresses on the cluster links
+	Heard bool         // it is another node, and its heartbeats arrive
 }
 
 // ErrDaemonStops is the cause that ends an operation's context when the daemon exits.

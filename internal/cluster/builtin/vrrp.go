@@ -24,11 +24,12 @@ var takeoverParameters = []cluster.AgentParameter{
 	{Name: "vrrp_preempt_delay", Type: "second", Default: "0s", Reloadable: true, Short: "How long a node must be a healthy backup before it preempts"},
 	{Name: "vrrp_password", Type: "string", Private: true, Short: "Password of version 2, at most 8 bytes; it is sent in clear text"},
 	{Name: "vrrp_peers", Type: "string", Default: "members", Short: "Where advertisements go: members, multicast, or a list of addresses",
-		Long: "With members they go by unicast to the other nodes if all have a cluster link in the network of the advertising interface, and otherwise to the group 224.0.0.254 or ff02::114. " +
+		Long: "With members they go by unicast to each node that has a cluster link in the network of the advertising interface, and also to the group 224.0.0.254 or ff02::114. " +
 			"For keepalived peers use multicast (224.0.0.18 or ff02::12), another multicast group's address, or the unicast addresses of all routers. Each node skips its own address in the list."},
 	{Name: "vrrp_source", Type: "string", Short: "Source addresses of advertisements; each node uses the one that it has",
 		Long: "By default a node uses its address in vrrp_peers or on a cluster link, or else the first address of the advertising interface (for IPv6 multicast, the link-local one)."},
 	{Name: "vrrp_link", Type: "interface", Short: "Interface for advertisements; default that of the address"},
+	{Name: "vrrp_track_links", Type: "string", Short: "More interfaces that must be up and have a carrier for a node to hold the address"},
 	{Name: "vrrp_addresses", Type: "string", Short: "More addresses of the same virtual router: \"10.0.0.101/24 10.0.1.1/24@eth1 10.0.1.2@eth1:web\"",
 		Long: "After @ comes the interface or, with a colon, the label. The default is the parameter link. The addresses must be of the same family as address."},
 	{Name: "vrrp_unadvertised", Type: "string", Short: "Addresses that move with the others but are not listed in advertisements",

@@ -1,0 +1,107 @@
+package ip
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vishvananda/netlink"
+)
+
+// router is the addresses of a virtual router, for its speaker. Each is recorded, watched and
+// announced like the address of a resource, under the name "RESOURCE ADDRESS".
+type router struct {
+	agent    *Agent
+	resource string
+	configs  []config
+}
+
+func (r *router) name(c config) string { return r.resource + " " + c.addr.String() }
+
+func (r *router) Locate() (link string, err error) {
+	for _, c := range slices.Backward(r.configs) {
+		p, problem := r.agent.serving(c)
+		if problem != "" {
+			return "", errors.New(problem)
+		}
+		link = p.name
+	}
+	return link, nil
+}
+
+func (r *router) Others() ([]netlink.Addr, error) {
+	all, err := addresses(r.configs[0].addr)
+	return slices.DeleteFunc(all, func(entry netlink.Addr) bool {
+		prefix, ok := prefixOf(entry.IPNet)
+		return !ok || r.agent.isService(prefix.Addr())
+	}), err
+}
+
+func (r *router) Add() error {
+	for _, c := range r.configs {
+		if err := r.add(c); err != nil {
+			return fmt.Errorf("add %v: %w", c.addr, err)
+		}
+	}
+	return nil
+}
+
+func (r *router) add(c config) error {
+	a, name := r.agent, r.name(c)
+	p, err := find(c, a.startOf(name))
+	switch {
+	case err != nil:
+		return err
+	case p == nil:
+		a.release(name) // so that it is announced again
+		if p, err = choose(c, a.isService); err == nil {
+			err = a.add(name, c, p)
+		}
+	case !a.startOf(name).Address.IsValid():
+		err = a.record(name, p)
+	case c.addr.Is6() && a.heldWithOtherLifetime(name, c):
+		err = setLifetime(c, p)
+	}
+	if err != nil {
+		return err
+	}
+	a.hold(name, c, p)
+	if c.addr.Is4() {
+		a.promoteSecondaries(p)
+	}
+	return nil
+}
+
+func (a *Agent) heldWithOtherLifetime(name string, c config) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.held[name] != nil && a.held[name].config.preferred != c.preferred
+}
+
+func (r *router) Announce() {
+	a := r.agent
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, c := range r.configs {
+		if h := a.held[r.name(c)]; h != nil && h.broken == "" && h.place.hasNeighbours() {
+			a.tell(h)
+		}
+	}
+}
+
+// Remove removes the configured addresses, and those that were added under other parameters.
+func (r *router) Remove() error {
+	var errs []error
+	for _, c := range r.configs {
+		_, err := r.agent.removeAll(r.name(c), c)
+		errs = append(errs, err)
+	}
+	for _, name := range r.agent.added.Names() {
+		if strings.HasPrefix(name, r.resource+" ") {
+			_, err := r.agent.removeAll(name, config{})
+			errs = append(errs, err)
+		}
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,138 @@
+package speaker
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"sync"
+	"time"
+
+	"linuxha/internal/driver/gate"
+	"linuxha/internal/vrrp"
+)
+
+const (
+	// healthPoll is the longest time between two looks at the service's health.
+	healthPoll = 100 * time.Millisecond
+	// handoverMargin is added to the longest wait of a backup that has heard a resignation.
+	handoverMargin = 100 * time.Millisecond
+	// maxHandover bounds how long an exiting daemon waits for a successor.
+	maxHandover = 2 * time.Second
+)
+
+// election drives one sync group, or one speaker without a group. Its turns never wait for the
+// kernel's network configuration, which can take longer than an interval.
+type election struct {
+	mu       sync.Mutex // also guards the speakers' fields that say so
+	group    vrrp.Group
+	speakers []*speaker
+	timer    *time.Timer
+	leaving  bool
+}
+
+func newElection() *election {
+	e := &election{}
+	e.timer = time.AfterFunc(gate.Forever, func() { e.update(func() {}) })
+	return e
+}
+
+// update makes a change, and takes a turn.
+func (e *election) update(change func()) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	change()
+	e.turn()
+}
+
+func (e *election) turn() {
+	if len(e.speakers) == 0 {
+		e.timer.Stop()
+		return
+	}
+	fitness := vrrp.Fit
+	for _, s := range e.speakers {
+		fitness = min(fitness, s.assess())
+	}
+	if e.leaving {
+		fitness = vrrp.Unfit
+	}
+	// Read the clock first: after a stall, packets that arrived in time must not look late.
+	now := gate.Now()
+	for _, s := range e.speakers {
+		s.listen()
+	}
+	sends := e.group.Step(now, fitness)
+	for _, s := range e.speakers {
+		s.setGate() // a resignation must find it closed
+	}
+	for _, s := range e.speakers {
+		s.send(sends)
+	}
+	now = gate.Now()
+	e.group.Sent(now)
+	for _, s := range e.speakers {
+		s.setGate()
+		s.publish(e.group.State())
+	}
+	e.timer.Reset(min(e.group.Next()-now, healthPoll))
+}
+
+// join adds a speaker. One that is holding has kept its addresses through a restart of the daemon.
+func (e *election) join(s *speaker, holding bool) {
+	e.update(func() {
+		at, _ := slices.BinarySearchFunc(e.speakers, s, func(a, b *speaker) int {
+			return cmp.Or(cmp.Compare(a.config.advert.ID, b.config.advert.ID),
+				bytes.Compare(a.config.advert.Addresses[0].AsSlice(), b.config.advert.Addresses[0].AsSlice()))
+		})
+		e.speakers = slices.Insert(e.speakers, at, s)
+		e.group.Insert(gate.Now(), at, &s.router)
+		if holding {
+			e.group.Resume(gate.Now())
+		}
+	})
+}
+
+// quit removes a speaker, which resigns if it is the master.
+func (e *election) quit(s *speaker) {
+	e.update(func() {
+		sends := e.group.Remove(gate.Now(), &s.router)
+		s.setGate()
+		s.send(sends)
+		e.speakers = slices.DeleteFunc(e.speakers, func(other *speaker) bool { return other == s })
+	})
+}
+
+// handOver resigns for a daemon that exits, and reports whether this host must keep the addresses
+// because no other takes them. The keepers have ended, so the addresses are still in place.
+func (e *election) handOver() (keep bool) {
+	var patience time.Duration
+	holding, alone := false, true
+	e.update(func() {
+		e.leaving = true
+		for _, s := range e.speakers {
+			holding = holding || s.guarded && s.router.HoldsUntil() > gate.Now()
+			alone = alone && !s.config.foreign && s.reachable() == 0
+			patience = max(patience, s.router.Interval+handoverMargin)
+		}
+		for _, s := range e.speakers {
+			s.guarded = s.guarded && !(holding && alone) // no successor is expected, so clients need not wait
+		}
+	})
+	for end := gate.Now() + min(patience, maxHandover); holding; time.Sleep(time.Millisecond) {
+		late := gate.Now() > end
+		e.update(func() {})
+		if e.hasRival() {
+			return false
+		}
+		if late {
+			return alone || patience <= maxHandover
+		}
+	}
+	return false
+}
+
+func (e *election) hasRival() bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return slices.ContainsFunc(e.speakers, func(s *speaker) bool { return s.router.HasRival(gate.Now()) })
+}

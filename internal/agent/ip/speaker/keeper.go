@@ -1,0 +1,162 @@
+package speaker
+
+import (
+	"sync/atomic"
+	"time"
+
+	"linuxha/internal/vrrp"
+)
+
+// retryPause is the wait after the kernel has refused to add or remove an address.
+const retryPause = 5 * time.Second
+
+// keeper does a speaker's slow work, in a goroutine of its own: it looks at the interfaces, adds
+// and removes the addresses, and reports changes of state.
+type keeper struct {
+	s        *speaker
+	notifier *notifier
+
+	work        chan struct{}
+	stale       atomic.Bool // interfaces, addresses or members have changed
+	halt, ended chan struct{}
+
+	present   bool // the addresses may be on their interfaces
+	holds     bool // as last reported
+	announced int
+	notified  vrrp.State
+	failure   error            // of the last attempt to add the addresses
+	retry     <-chan time.Time // ends the failure
+}
+
+func (k *keeper) wake() {
+	select {
+	case k.work <- struct{}{}:
+	default:
+	}
+}
+
+func (k *keeper) refresh() {
+	k.stale.Store(true)
+	k.wake()
+}
+
+func (k *keeper) run() {
+	defer close(k.ended)
+	for {
+		select {
+		case <-k.halt:
+			return
+		case <-k.retry:
+			k.failure = nil
+			k.stale.Store(true)
+		case <-k.work:
+		}
+		changed := k.stale.Swap(false)
+		if changed {
+			k.survey()
+		}
+		k.follow(changed)
+	}
+}
+
+// stop returns when the goroutine has ended. The caller may then use the keeper.
+func (k *keeper) stop() {
+	close(k.halt)
+	<-k.ended
+}
+
+// snapshot is what a keeper needs of the fields that the election's mutex guards.
+type snapshot struct {
+	outcome
+	config    Config
+	addresses Addresses
+	priority  uint8
+}
+
+func (k *keeper) read() snapshot {
+	k.s.election.mu.Lock()
+	defer k.s.election.mu.Unlock()
+	return snapshot{k.s.outcome, k.s.config, k.s.addresses, k.s.router.Priority}
+}
+
+// survey finds the speaker's route. After a problem the old one still carries the resignation.
+func (k *keeper) survey() {
+	s, now := k.s, k.read()
+	r, err := now.config.findRoute(now.addresses, s.host.Node, s.host.Members())
+	if err == nil {
+		err = s.socket.join(now.config.multicast, r.link)
+	}
+	s.election.update(func() {
+		if s.problem = err; err == nil {
+			s.route, s.problem = r, k.failure
+		}
+	})
+}
+
+// follow makes the addresses agree with the election. After a change of the network it also
+// restores addresses that another program has removed.
+func (k *keeper) follow(changed bool) {
+	want := k.read()
+	switch {
+	case want.holding && (!k.holds || changed):
+		if !k.holds {
+			k.announced = want.announcements // adding announces
+		}
+		if k.failure = k.add(); k.failure != nil {
+			k.retry = time.After(retryPause)
+			k.s.log.Error("cannot add the virtual IP", "error", k.failure)
+			k.survey()
+			return
+		}
+	case !want.holding && k.present:
+		if err := k.remove(); err != nil {
+			k.retry = time.After(retryPause)
+			k.s.log.Error("cannot remove the virtual IP", "error", err)
+		}
+	}
+	if want.holding && want.announcements != k.announced {
+		k.announced = want.announcements
+		want.addresses.Announce()
+	}
+	k.report(want.holding)
+	if want.state != vrrp.Master || want.holding {
+		k.notify(want.state)
+	}
+}
+
+func (k *keeper) guard(present bool) {
+	k.present = present
+	k.s.election.mu.Lock()
+	defer k.s.election.mu.Unlock()
+	k.s.guarded = present
+	k.s.setGate()
+}
+
+func (k *keeper) add() error {
+	k.guard(true)
+	return k.read().addresses.Add()
+}
+
+func (k *keeper) remove() error {
+	k.guard(true)
+	err := k.read().addresses.Remove()
+	k.guard(err != nil)
+	return err
+}
+
+func (k *keeper) report(holds bool) {
+	if holds != k.holds {
+		k.holds = holds
+		k.s.host.Holds(k.read().config.Resource, holds)
+	}
+}
+
+func (k *keeper) notify(state vrrp.State) {
+	if state == k.notified || state == "" {
+		return
+	}
+	k.notified = state
+	now := k.read()
+	k.s.log.Info("VRRP state changed", "state", state)
+	k.notifier.add(now.config.notify.at(state, now.priority))
+}

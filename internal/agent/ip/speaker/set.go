@@ -1,0 +1,228 @@
+// Package speaker runs the VRRP speakers of ha:ip resources with takeover = "vrrp". It connects
+// the election of package vrrp to sockets, the gate, the health of services and notify commands.
+// Package ip adds, announces and removes the addresses.
+package speaker
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/vishvananda/netlink"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/driver/gate"
+	"linuxha/internal/vrrp"
+)
+
+const (
+	// probeGrace is how long a restarted daemon keeps an address while its service is unprobed.
+	probeGrace = 30 * time.Second
+	// notifyPatience is how long a stop or an exiting daemon waits for notify commands.
+	notifyPatience = 5 * time.Second
+)
+
+// Addresses are those of one virtual router on this host.
+type Addresses interface {
+	// Locate returns the interface of the first address, or why one of them cannot be served.
+	Locate() (string, error)
+	// Others lists the host's addresses of the first one's family, without virtual IPs.
+	Others() ([]netlink.Addr, error)
+	// Add adds and announces those that are missing.
+	Add() error
+	Announce()
+	Remove() error
+}
+
+// Set is the speakers of one daemon. Calls for the same resource must not overlap.
+type Set struct {
+	host plugin.Host
+
+	mu       sync.Mutex
+	speakers map[string]*speaker  // by resource
+	groups   map[string]*election // by vrrp_group
+}
+
+// NewSet returns a set without speakers.
+func NewSet(host plugin.Host) *Set {
+	return &Set{host: host, speakers: map[string]*speaker{}, groups: map[string]*election{}}
+}
+
+// Start starts a speaker as a backup, after removing what an earlier one has left. If holding,
+// it continues as the master that an exiting daemon has kept.
+func (set *Set) Start(c Config, addresses Addresses, holding bool) error {
+	if !holding {
+		if err := addresses.Remove(); err != nil {
+			return err
+		}
+	}
+	socket, err := openSocket(c.is4(), c.advert.ID)
+	if err != nil {
+		return err
+	}
+	s := &speaker{host: set.host, log: set.host.Log.With("resource", c.Resource), election: set.electionOf(c), socket: socket, config: c, addresses: addresses}
+	s.router.Interval = c.advert.Interval
+	s.keeper = &keeper{s: s, notifier: newNotifier(s.log),
+		work: make(chan struct{}, 1), halt: make(chan struct{}), ended: make(chan struct{})}
+	s.loadGate()
+	if holding {
+		s.grace, s.guarded, s.keeper.present, s.keeper.notified = gate.Now()+probeGrace, true, true, vrrp.Master
+	}
+	set.mu.Lock()
+	set.speakers[c.Resource] = s // before the survey, so that no change is missed
+	set.mu.Unlock()
+	s.keeper.survey()
+	s.election.join(s, holding)
+	go s.keeper.run()
+	go socket.watch(func() { s.election.update(func() {}) })
+	return nil
+}
+
+func (s *speaker) loadGate() {
+	var err error
+	if s.gate, err = gate.Load(s.config.Resource, s.config.addresses(), gate.Everything); err != nil {
+		s.log.Warn("the VRRP gate cannot be loaded: "+withoutGate, "error", err)
+		return
+	}
+	s.gate.OpenUntil(gate.Forever)
+	s.gate.Attach(func(err error) { s.log.Warn("the VRRP gate has a problem", "error", err) })
+}
+
+func (set *Set) electionOf(c Config) *election {
+	if c.group == "" {
+		return newElection()
+	}
+	set.mu.Lock()
+	defer set.mu.Unlock()
+	if set.groups[c.group] == nil {
+		set.groups[c.group] = newElection()
+	}
+	return set.groups[c.group]
+}
+
+func (set *Set) get(resource string) *speaker {
+	set.mu.Lock()
+	defer set.mu.Unlock()
+	return set.speakers[resource]
+}
+
+// Runs reports whether a resource has a speaker.
+func (set *Set) Runs(resource string) bool { return set.get(resource) != nil }
+
+// Reload applies the reloadable parameters to a running speaker.
+func (set *Set) Reload(c Config, addresses Addresses) {
+	if s := set.get(c.Resource); s != nil {
+		s.election.update(func() {
+			s.addresses, s.config.serves, s.config.notify = addresses, c.serves, c.notify
+			s.config.priorities, s.config.preempt, s.config.preemptDelay = c.priorities, c.preempt, c.preemptDelay
+		})
+		s.keeper.refresh()
+	}
+}
+
+// Refresh has the speakers look at the interfaces again.
+func (set *Set) Refresh() {
+	set.mu.Lock()
+	defer set.mu.Unlock()
+	for _, s := range set.speakers {
+		s.keeper.refresh()
+	}
+}
+
+// Stop resigns, and removes the addresses and then the gate, also those of an earlier daemon.
+func (set *Set) Stop(ctx context.Context, resource string, addresses Addresses) error {
+	set.mu.Lock()
+	s := set.speakers[resource]
+	delete(set.speakers, resource)
+	set.mu.Unlock()
+	if s != nil {
+		s.keeper.stop()
+		s.election.quit(s)
+		defer s.end(ctx, stopped)
+		if err := s.giveUp(); err != nil {
+			return err
+		}
+	}
+	if err := addresses.Remove(); err != nil {
+		return err
+	}
+	return gate.Remove(resource)
+}
+
+// giveUp removes the addresses of a speaker that has quit its election, and releases its gate.
+func (s *speaker) giveUp() error {
+	err := s.keeper.remove()
+	s.keeper.report(false)
+	s.release()
+	return err
+}
+
+func (s *speaker) release() {
+	s.socket.close()
+	if s.gate != nil {
+		s.gate.Release()
+	}
+}
+
+// end runs the notify commands of a speaker's last state.
+func (s *speaker) end(ctx context.Context, state vrrp.State) {
+	ctx, cancel := context.WithTimeout(ctx, notifyPatience)
+	defer cancel()
+	s.keeper.notify(state)
+	s.keeper.notifier.finish(ctx)
+}
+
+// Close ends all speakers for a daemon that exits. Each master hands its addresses over. If no
+// peer takes them they stay, behind a gate that is open permanently, and kept gets the resource.
+func (set *Set) Close(kept func(resource string)) {
+	set.mu.Lock()
+	elections := map[*election][]*speaker{}
+	for _, resource := range slices.Sorted(maps.Keys(set.speakers)) {
+		s := set.speakers[resource]
+		elections[s.election] = append(elections[s.election], s)
+	}
+	clear(set.speakers)
+	set.mu.Unlock()
+	var all sync.WaitGroup
+	for e, speakers := range elections {
+		all.Go(func() {
+			for _, s := range speakers {
+				s.keeper.stop()
+			}
+			keep := e.handOver()
+			for _, s := range speakers {
+				e.quit(s)
+				all.Go(func() { s.leave(keep, kept) })
+			}
+		})
+	}
+	all.Wait()
+}
+
+func (s *speaker) leave(keep bool, kept func(resource string)) {
+	state := s.keeper.notified
+	if keep && s.keeper.present {
+		s.keeper.guard(false)
+		s.addresses.Announce()
+		s.release()
+		s.log.Info("no peer took over the virtual IP, so it stays here without a speaker")
+		kept(s.config.Resource)
+	} else {
+		err := s.giveUp()
+		if err == nil {
+			err = gate.Remove(s.config.Resource)
+		}
+		if err != nil {
+			s.log.Error("cannot remove the virtual IP", "error", err)
+		}
+		if state == vrrp.Master {
+			state = vrrp.Backup
+		}
+	}
+	s.end(context.Background(), state)
+}
+
+// Left reports whether the gate of an earlier speaker of a resource is still attached.
+func Left(resource string) (bool, error) { return gate.Exists(resource) }

@@ -1,0 +1,184 @@
+package speaker
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/driver/gate"
+	"linuxha/internal/vrrp"
+)
+
+const (
+	// maxBatch bounds the packets of one turn, so that a flood cannot delay an advertisement.
+	maxBatch = 1024
+	// complaintGap is the least time between two warnings about packets.
+	complaintGap = time.Minute
+	// membersPoll is how often a speaker looks for changes of the cluster's members.
+	membersPoll = time.Second
+)
+
+// speaker is this host's part in one virtual router. This file has what it does in a turn of its
+// election, whose mutex the callers hold.
+type speaker struct {
+	host     plugin.Host
+	log      *slog.Logger
+	election *election
+	socket   *socket
+	gate     *gate.Gate // nil if the kernel has none
+	keeper   *keeper
+
+	// The election's mutex guards these.
+	config     Config
+	addresses  Addresses
+	router     vrrp.Router
+	route      route
+	problem    error         // why this host cannot hold the addresses
+	guarded    bool          // the addresses may be present, so the gate follows the election
+	grace      time.Duration // until then a restarted daemon may not have probed the service
+	condition  string        // why it is not fit, as last logged
+	members    []plugin.Member
+	nextPoll   time.Duration // of the members
+	complained time.Duration
+	outcome    outcome
+}
+
+// outcome is what the election demands of a speaker's keeper.
+type outcome struct {
+	state         vrrp.State
+	holding       bool
+	announcements int
+}
+
+// assess returns how well this host could serve, and logs changes.
+func (s *speaker) assess() vrrp.Fitness {
+	if now := gate.Now(); now >= s.nextPoll {
+		if members := s.host.Members(); !slices.EqualFunc(members, s.members, sameMember) {
+			s.members = members
+			s.keeper.refresh()
+		}
+		if len(s.members) > 0 { // a daemon that has just started knows none
+			s.nextPoll = now + membersPoll
+		}
+	}
+	s.router.Settings = vrrp.Settings{Source: s.route.source, Priority: s.config.priority(s.host.Node, s.members),
+		Interval: s.config.advert.Interval, Preempt: s.config.preempt, PreemptDelay: s.config.preemptDelay, Foreign: s.config.foreign}
+	fitness, condition := s.fitness()
+	if condition != s.condition {
+		s.condition = condition
+		s.log.Info([...]string{vrrp.Unfit: "this node cannot hold the virtual IP", vrrp.Degraded: "this node holds the virtual IP only if no healthy node can",
+			vrrp.Fit: "this node can hold the virtual IP"}[fitness], "reason", condition)
+	}
+	return fitness
+}
+
+func sameMember(a, b plugin.Member) bool { return a.Name == b.Name && slices.Equal(a.Links, b.Links) }
+
+func (s *speaker) fitness() (vrrp.Fitness, string) {
+	service := plugin.Healthy
+	if s.config.serves != "" {
+		service = s.host.Health(s.config.serves)
+	}
+	if service != plugin.Absent {
+		s.grace = 0
+	}
+	noGateway := s.host.GatewayLost(s.config.Resource)
+	switch {
+	case s.problem != nil:
+		return vrrp.Unfit, s.problem.Error()
+	case service == plugin.Absent && gate.Now() >= s.grace:
+		return vrrp.Unfit, s.config.serves + " is not running"
+	case noGateway && len(s.members) > 1 && s.reachable() == 0:
+		return vrrp.Unfit, "neither the gateway nor another node is reachable"
+	case noGateway:
+		return vrrp.Degraded, "the gateway does not answer"
+	case service != plugin.Healthy:
+		return vrrp.Degraded, s.config.serves + " is not healthy"
+	case s.host.Health(s.config.Resource) != plugin.Healthy:
+		return vrrp.Degraded, "the checks of the virtual IP have not passed"
+	}
+	return vrrp.Fit, ""
+}
+
+// reachable returns the number of other members whose heartbeats arrive.
+func (s *speaker) reachable() (count int) {
+	for _, m := range s.host.Members() {
+		if m.Heard {
+			count++
+		}
+	}
+	return count
+}
+
+// listen passes the advertisements that have arrived to the router.
+func (s *speaker) listen() {
+	for range maxBatch {
+		p, ok := s.socket.receive()
+		if !ok {
+			return
+		}
+		if p.From == s.route.source || !s.route.source.IsValid() {
+			continue
+		}
+		advert, err := vrrp.Parse(p.payload, p.Envelope)
+		if err == nil {
+			err = s.config.advert.Mismatch(advert)
+		}
+		if err == nil {
+			err = s.config.admits(s.route, p)
+		}
+		switch {
+		case err == nil:
+			s.router.Hear(gate.Now(), p.From, advert)
+		case errors.Is(err, errOtherInterface), errors.Is(err, vrrp.ErrOtherRouter) && (!s.config.foreign || p.link != s.route.link):
+		default:
+			s.complain(fmt.Errorf("ignored an advertisement from %v: %w", p.From, err))
+		}
+	}
+}
+
+// send sends those of a step's advertisements that are this speaker's.
+func (s *speaker) send(sends []vrrp.Send) {
+	for _, send := range sends {
+		if send.Router != &s.router {
+			continue
+		}
+		advert := s.config.advert
+		advert.Priority = send.Priority
+		for _, to := range s.route.to {
+			if err := s.socket.send(advert.Marshal(s.route.source, to), s.route.link, s.route.source, to); err != nil && s.problem == nil {
+				s.complain(fmt.Errorf("cannot advertise to %v: %w", to, err))
+			}
+		}
+	}
+}
+
+func (s *speaker) complain(err error) {
+	if now := gate.Now(); s.complained == 0 || now > s.complained+complaintGap {
+		s.complained = now
+		s.log.Warn("VRRP advertisements are lost, so two hosts may hold the virtual IP", "error", err)
+	}
+}
+
+// setGate applies the election to the gate. While the addresses are absent it is open, so that a
+// backup can forward the master's packets.
+func (s *speaker) setGate() {
+	switch {
+	case s.gate == nil:
+	case s.guarded:
+		s.gate.OpenUntil(s.router.HoldsUntil())
+	default:
+		s.gate.OpenUntil(gate.Forever)
+	}
+}
+
+// publish wakes the keeper if it has work.
+func (s *speaker) publish(state vrrp.State) {
+	if now := (outcome{state, s.router.HoldsUntil() != 0, s.router.Announcements()}); now != s.outcome {
+		s.outcome = now
+		s.keeper.wake()
+	}
+}
