@@ -76,9 +76,5 @@ func (peer) unpack(ctx context.Context, l *lab.Lab, host string, files map[strin
 
 // holder asks the service, which answers with the name of its host.
 func (peer) holder(ctx context.Context, l *lab.Lab) string {
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
-	defer cancel()
-	answer, _, _ := l.Output(ctx, lab.Client, "bash", "-c", // A failure leaves no answer.
-		fmt.Sprintf(`exec 3<>/dev/tcp/%s/%d && printf 'GET / HTTP/1.0\r\n\r\n' >&3 && tail -n 1 <&3`, lab.ServiceTarget.Addr(), lab.ServiceTarget.Port()))
-	return strings.TrimSpace(answer)
+	return l.AskServer(ctx, lab.ServiceTarget.Addr())
 }

@@ -71,6 +71,7 @@ func Faces() map[string]func(args []string) int {
 		FenceProgram:     fenceMain,
 		faceProbe:        probeMain,
 		ServerProgram:    serverMain,
+		faceHolders:      holdersMain,
 		faceDial:         dialMain,
 		faceKill:         killMain,
 		LedgerProgram:    ledgerMain,
