@@ -99,6 +99,10 @@ type Resource struct {
 	Maintenance bool       `json:"maintenance,omitempty"` // nobody watches it
 	Target      string     `json:"target,omitempty"`      // target role, if set
 	Members     []Resource `json:"members,omitempty"`
+
+	// Takeover is "vrrp" for such a virtual IP. On then has its holder, and any speaker that has failed.
+	Takeover string   `json:"takeover,omitempty"`
+	Backups  []string `json:"backups,omitempty"` // the nodes whose speaker runs without holding the address
 }
 
 // Instance is where a primitive is active.

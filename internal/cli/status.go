@@ -339,6 +339,12 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 		on = r.Starting
 	}
 	agent := strings.TrimPrefix(r.Agent, "stonith:") // as it is written in a configuration
+	if r.Takeover != "" {
+		agent += ", " + r.Takeover
+	}
+	if len(r.Backups) > 0 {
+		agent += "; backup: " + someNodes(r.Backups)
+	}
 	if agent == "" {
 		agent, on = r.Kind, runsOn(r)
 	}

@@ -155,6 +155,8 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.drill(c.Drill)
 	case c.Restart != nil:
 		return a.restart(c.Restart)
+	case c.Applied != nil:
+		return a.appliedByAll(c.Applied)
 	case c.Called != nil:
 		return a.called(*c.Called)
 	case c.Event != nil:
@@ -171,7 +173,7 @@ func (c *Command) members() int {
 	n := 0
 	for _, set := range []bool{
 		c.Init != nil, c.Fork != nil, c.Admit != nil, c.Remove != nil, c.Node != nil, c.Report != nil, c.Voters != nil,
-		c.Access != nil, c.Keys != nil, c.Outbox != nil, c.Drill != nil, c.Called != nil, c.Restart != nil,
+		c.Access != nil, c.Keys != nil, c.Outbox != nil, c.Drill != nil, c.Called != nil, c.Restart != nil, c.Applied != nil,
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
 		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.TicketAttribute != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
 		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Block != nil, c.Stop != nil,
@@ -300,9 +302,10 @@ func (a *applier) config(c *ConfigChange) *Rejection {
 	if r := a.s.CheckDeadlines(c); r != nil {
 		return r
 	}
-	old := a.s.Config
+	old, agreed := a.s.Config, a.s.Agreed()
 	a.s.setConfig(c.Config)
 	a.s.Revision = a.s.Index
+	a.reclassify(&old, agreed)
 	a.redefined(&old)
 	a.removed(&old)
 	a.trimOutbox()

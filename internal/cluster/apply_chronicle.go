@@ -52,6 +52,9 @@ func (a *applier) chronicle(before *State, e *Entry, rejections []*Rejection) {
 			c.backdate(x.Event)
 		}
 	}
+	if c.ownServices && a.s.Agreed().HasStateless() {
+		c.creditOwnStarts()
+	}
 	c.followDrill()
 }
 

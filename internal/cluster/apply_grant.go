@@ -104,6 +104,9 @@ func (a *applier) grantOne(g Grant) *Rejection {
 			return r
 		}
 	}
+	if a.s.Withheld(g.Instance, g.Holders[0].Node) {
+		return reject(RefusedUnsafe, "grant of %s: another node may still run it by an earlier configuration", g.Instance)
+	}
 	exclusive := a.s.Exclusive(g.Instance)
 	promoted := 0
 	existing := -1

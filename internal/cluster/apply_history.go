@@ -348,10 +348,11 @@ func (a *applier) countFailure(m *Member, c *HistoryChange) {
 // promoted role back, and what a probe finds active is granted to who has it.
 func (a *applier) historyGrants(m *Member, c *HistoryChange) {
 	e := &c.Entry
-	if c.Instance == "" || e.Status != StatusDone {
-		return
-	}
 	switch {
+	case c.Instance == "":
+	case e.Operation == "start" && e.unordered() && a.s.FormatInUse() >= FormatStateless: // by safety rule 14; even a failed one needs a stop
+		a.adopt(m, c.Instance, GrantStarted)
+	case e.Status != StatusDone:
 	case e.Operation == "demote" && e.RC == CodeOK:
 		if g := a.s.GrantFor(c.Instance, m.Name); g != nil && g.Role == GrantPromoted {
 			grants := a.grants()

@@ -74,6 +74,7 @@ type Command struct {
 	Drill           *Drill           `json:"drill,omitempty"`   // one begins, or ends (format 5)
 	Called          *Fencing         `json:"called,omitempty"`  // a fencing without a commit has ended (format 7)
 	Restart         *Restart         `json:"restart,omitempty"` // one begins, or times out (format 8)
+	Applied         *AppliedByAll    `json:"applied,omitempty"` // ends State.Reclassified (format 13)
 }
 
 // Init begins a cluster.

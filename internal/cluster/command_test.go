@@ -16,6 +16,7 @@ var commandFormats = map[string]int{
 	"Drill":   5,
 	"Called":  7,
 	"Restart": 8,
+	"Applied": 13,
 }
 
 // forEachKind runs a subtest for each member of Command, with a command that has only that member.

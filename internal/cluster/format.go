@@ -67,6 +67,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatFailedDevices, upgradeFirst
 	case c.History != nil && c.History.Waited != 0:
 		return FormatLateResults, upgradeFirst
+	case c.Applied != nil:
+		return FormatStateless, upgradeFirst
 	case c.Restart != nil:
 		return FormatRestarts, "some node runs an older version of ha, so the cluster cannot complete a restart by itself: upgrade it, or use 'ha resource restart'"
 	case c.Drill != nil && (c.Drill.Watch != 0 || !c.Drill.Recovered.IsZero()):

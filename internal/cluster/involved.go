@@ -48,7 +48,9 @@ func (s *State) involved(m *Member) (ids []string, ok bool) {
 		}
 	}
 	for _, name := range s.mayRunOn(m) {
-		reach(top[ConfiguredID(name)])
+		if !s.Agreed().Stateless(name) {
+			reach(top[ConfiguredID(name)])
+		}
 	}
 	return ids, m.Reported && !seen[""] && ties[""] == nil
 }

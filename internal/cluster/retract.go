@@ -67,3 +67,58 @@ func (c *chronicler) backdate(e *Event) {
 		}
 	}
 }
+
+// creditOwnStarts ends the outages of stateless services when a node started them without quorum,
+// and not when the log learned of that.
+func (c *chronicler) creditOwnStarts() {
+	for _, v := range c.s.Agreed().services {
+		for i := 0; v.Stateless && i < len(c.s.Members); i++ {
+			m := &c.s.Members[i]
+			if since, ok := c.ownStart(v, m); ok && c.Service(v).awayAfter(since) {
+				c.editService(v.ID).credit(m.Name, since)
+			}
+		}
+	}
+}
+
+// ownStart returns since when a member serves v, if it has started any part of that by itself.
+func (c *chronicler) ownStart(v *Service, m *Member) (since time.Time, ok bool) {
+	for _, part := range v.Parts {
+		h := m.HistoryOf(part)
+		if h == nil || c.s.Presence(m, part) == Absent {
+			return since, false
+		}
+		for j := range h.Operations {
+			if e := &h.Operations[j]; e.Operation == "start" && !e.Failed() {
+				since, ok = later(since, c.began(e).Add(e.Took())), ok || e.unordered()
+			}
+		}
+	}
+	return since, ok
+}
+
+// awayAfter tells whether an outage has ended after a moment.
+func (r *Record) awayAfter(t time.Time) bool {
+	for i := 1; r != nil && i < len(r.Spans); i++ {
+		if end := r.Spans[i].From; r.Spans[i-1].Away() && end.After(t) && end.After(r.Spans[i-1].From) {
+			return true
+		}
+	}
+	return false
+}
+
+// credit has a node serve from a moment on, in place of the outages that have ended. Histories have
+// whole seconds, so an outage that begins just after that moment is the one that the start has ended.
+func (r *Record) credit(node string, since time.Time) {
+	var spans []Span
+	for i, s := range r.Spans {
+		ended := s.Away() && i+1 < len(r.Spans) && r.Spans[i+1].From.After(later(since, s.From))
+		if !ended || s.From.Sub(since) < time.Second {
+			spans = append(spans, s)
+		}
+		if ended {
+			spans = append(spans, Span{From: later(since, s.From), State: SpanServing, On: []string{node}})
+		}
+	}
+	r.Spans = spans
+}

@@ -29,6 +29,8 @@ type State struct {
 	Moves    []Move        `json:"moves,omitempty"`    // where people want resources to be
 	Restarts []Restart     `json:"restarts,omitempty"` // under way, oldest first (format 8)
 
+	Reclassified *Reclassified `json:"reclassified,omitempty"` // format 13
+
 	Stop *ClusterStop `json:"stop,omitempty"` // the whole cluster stops, or has stopped (format 3)
 
 	Access    Access `json:"access,omitzero"`      // who may use the API (format 4)

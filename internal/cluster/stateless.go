@@ -123,11 +123,32 @@ func (e *Evaluation) withoutFencing(r Resource) Resource {
 
 func overriding(pairs ...NVPair) []AttrSet { return []AttrSet{{Score: maxScore, Pairs: pairs}} }
 
-// withoutStateless removes the stateless instances from the history of a lost node, so that no
+// WithoutStateless removes the stateless instances from the history of a lost node, so that no
 // plan waits to stop them.
-func (s *State) withoutStateless(histories []ResourceHistory) []ResourceHistory {
+func (s *State) WithoutStateless(histories []ResourceHistory) []ResourceHistory {
 	if !s.Agreed().HasStateless() {
 		return histories
 	}
 	return slices.DeleteFunc(slices.Clone(histories), func(h ResourceHistory) bool { return s.Agreed().Stateless(h.ID) })
+}
+
+// Alone returns the scheduler's input for a node without quorum: only the stateless resources,
+// and only that node, on which nothing has run or failed yet.
+func (s *State) Alone(self Incarnation, now time.Time) (*Config, *Status) {
+	bare := *s
+	bare.Restarts, bare.Culprits, bare.Grants = nil, nil, nil // only a leader could end them
+	bare.Members = make([]Member, len(s.Members))
+	for i, m := range s.Members {
+		bare.Members[i] = Member{Name: m.Name, Witness: m.Witness, State: NodeOffline}
+		if m.Name != self.Node {
+			continue
+		}
+		if bare.Members[i].State = NodeOnline; m.Incarnation.Boot == self.Boot {
+			bare.Members[i].Attributes = slices.DeleteFunc(slices.Clone(m.Attributes), func(p NVPair) bool { return strings.HasPrefix(p.Name, "fail-count-") })
+		}
+	}
+	config, status := bare.SchedulerConfig(), bare.Status(now)
+	config.Resources = slices.DeleteFunc(slices.Clone(config.Resources), func(r Resource) bool { return !s.Agreed().Stateless(WrittenID(r.ID)) })
+	status.Quorate, status.SoftBans = true, nil
+	return config, status
 }

@@ -40,9 +40,9 @@ func (c *Config) VirtualIPs() (out []VirtualIP) {
 		if r.Agent.Type != "ip" && r.Template == "" {
 			return
 		}
-		if agent, params := c.FenceParams(r); agent == (Agent{Class: "ha", Type: "ip"}) {
+		if agent, params := c.FenceParams(r); agent == VirtualIPAgent {
 			param := func(name string) string { return Value([]AttrSet{{Pairs: params}}, name) }
-			out = append(out, VirtualIP{r.ID, param("address"), param("link"), param("serves"), param("gateway"), param("takeover") == "vrrp"})
+			out = append(out, VirtualIP{r.ID, param("address"), param("link"), param(ServesParam), param("gateway"), c.UsesVRRP(r)})
 		}
 	})
 	return out

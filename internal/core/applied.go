@@ -18,6 +18,7 @@ func (c *Core) changed(old *cluster.State, entry *cluster.Entry, rejections []*c
 		c.detector.SetTimes(c.times())
 	}
 	c.executor.Applied(c.state)
+	c.executor.Follow(c.now, c.state.Agreed())
 	c.wishesOf(entry)
 	c.replies(entry, rejections)
 	c.followLife()

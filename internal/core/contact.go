@@ -168,11 +168,11 @@ func (c *Core) judgeContact() {
 	c.restrain()
 }
 
-// nothingRuns tells whether nothing is, or may be, active here or in flight. What a
-// migration brings is active before the executor has heard of it.
+// nothingRuns tells whether nothing that needs quorum is, or may be, active here or in flight.
+// What a migration brings is active before the executor has heard of it.
 func (c *Core) nothingRuns() bool {
 	m := c.state.Member(c.self.Node)
-	return c.executor.Idle() && !c.executor.Lost() && (m == nil || m.Incarnation.Boot != c.self.Boot || len(m.Arriving) == 0)
+	return c.executor.OnlyStateless() && !c.executor.Lost() && (m == nil || m.Incarnation.Boot != c.self.Boot || len(m.Arriving) == 0)
 }
 
 // noQuorumPolicy returns what a node without quorum does: stop, fence, demote,

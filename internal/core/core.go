@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/autonomy"
 	"linuxha/internal/core/bulletin"
 	"linuxha/internal/core/consensus"
 	"linuxha/internal/core/event"
@@ -72,6 +73,8 @@ type Core struct {
 	fences    *fencing.Coordinator
 	engine    *transition.Engine
 	executor  *executor.Executor
+	keeper    *autonomy.Keeper    // nil unless this node manages stateless resources by itself
+	holds     []heartbeat.Address // that this node's speakers hold
 	reports   reporting
 	schedule  scheduling
 	requests  requests
@@ -139,6 +142,7 @@ func New(o Options) (*Core, error) {
 	}
 	c.detector = heartbeat.New(o.Node, c.self.Counter, c.times())
 	c.executor = executor.New(c.self)
+	c.executor.Follow(c.now, c.state.Agreed())
 	return c, nil
 }
 
@@ -231,7 +235,11 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 	case event.FenceCalled:
 		c.fenceCalled(e)
 	case event.Scheduled:
-		c.scheduled(e)
+		if c.keeper == nil || !c.keeper.Answered(now, e, c.self.Node) {
+			c.scheduled(e)
+		}
+	case event.AddressHeld:
+		c.addressHeld(e)
 	case event.Requested:
 		c.requested(e)
 	case event.WatchdogState:
@@ -287,6 +295,7 @@ func (c *Core) settle() {
 			c.doLead()
 		}
 		c.keepContact()
+		c.keepStateless()
 		c.executor.Tick(c.now)
 		if c.quorate() {
 			c.executor.EndChecks()
@@ -363,6 +372,9 @@ func (c *Core) nextDeadline() time.Duration {
 	sooner(c.executor.Deadline())
 	sooner(c.two.vote.Deadline())
 	sooner(c.suspects.Deadline(now))
+	if c.keeper != nil {
+		sooner(c.keeper.Deadline())
+	}
 	if c.guard.state.Armed {
 		sooner(c.guard.nextFeed)
 	}

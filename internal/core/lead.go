@@ -262,6 +262,7 @@ func (c *Core) doLead() {
 			c.alarm("histories/"+c.partedWhy, "", c.partedWhy)
 		}
 		c.reviewAvoided()
+		c.reviewReclassified()
 		c.leadFencing()
 		c.leadTransition()
 		c.leadRequests()

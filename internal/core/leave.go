@@ -59,9 +59,20 @@ func (c *Core) stopping(e event.Stopping) {
 	if e.Restart || c.over {
 		return // keepLeaving ends it
 	}
-	if m := c.state.Member(c.self.Node); m == nil || m.State != cluster.NodeOnline && m.State != cluster.NodeLeaving && m.State != cluster.NodeJoining {
+	if !c.takesPart() && !c.leftWithStateless() {
 		c.exit(event.Exit{Reason: "stopped"})
 	}
+}
+
+// takesPart tells whether a leader would stop this node's resources and let it go.
+func (c *Core) takesPart() bool {
+	m := c.state.Member(c.self.Node)
+	return m != nil && (m.State == cluster.NodeOnline || m.State == cluster.NodeLeaving || m.State == cluster.NodeJoining)
+}
+
+// leftWithStateless tells whether this node has to stop stateless resources that no leader knows of.
+func (c *Core) leftWithStateless() bool {
+	return !c.takesPart() && !c.detached() && c.executor.RunsStateless()
 }
 
 // delaysRestart holds a restart back while this node is about to fence the other of two voters.
@@ -87,6 +98,7 @@ func (c *Core) keepLeaving() {
 	if l.delayed > 0 {
 		c.stopping(event.Stopping{Restart: true})
 	}
+	unled := l.asked && (c.leftWithStateless() || l.alone && !c.takesPart())
 	switch {
 	case !l.asked, c.state.HasStopped(): // keepStopped ends it
 	case c.hasLeft() && c.detached():
@@ -99,20 +111,20 @@ func (c *Core) keepLeaving() {
 			return
 		}
 		c.exit(event.Exit{Reason: "restart: services go on"})
-	case (c.lead.active || c.leaderHeard() && !c.raft.Leads()) && !c.frozen(): // then no leader has anything stopped
+	case (c.lead.active || c.leaderHeard() && !c.raft.Leads()) && !c.frozen() && !unled: // then no leader has anything stopped
 		l.led = c.now.Mono
 		if l.alone {
 			l.alone = false
 			c.restrain()
 		}
 		c.sayWhatStays()
-	case c.now.Mono-l.led < max(leaveAlone, 5*c.detector.Times().Dead):
+	case c.now.Mono-l.led < max(leaveAlone, 5*c.detector.Times().Dead) && !unled:
 	case !l.alone:
 		l.alone = true
 		c.trace("no leader can let this node go: it stops everything by itself")
 		c.restrain()
 		c.takeExecutor()
-	case c.nothingRuns():
+	case c.nothingRuns() && c.executor.Idle():
 		c.exit(event.Exit{Reason: "stopped everything, but no leader could be told"})
 	case c.executor.Idle() && c.executor.Lost(): // nobody is there who could say what to look for
 		c.exit(event.Exit{Reason: "stopped what is known here; the records of this boot were lost, so more may go on running"})
@@ -154,6 +166,7 @@ func (c *Core) followLife() {
 	case !c.leave.asked || !c.hasLeft() || c.state.HasStopped():
 	case m.Detached:
 		c.leave.left = cmp.Or(c.leave.left, c.state.Index) // keepLeaving ends it
+	case c.leftWithStateless(): // keepLeaving stops them
 	default:
 		c.end("left the cluster")
 	}

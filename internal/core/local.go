@@ -48,7 +48,7 @@ func (c *Core) viewLocal() {
 	l := &event.Local{
 		Node: c.self.Node, Incarnation: c.self, Role: g.role, Term: g.term, Lineage: c.identity.Lineage.ID, Restarted: c.boot.restarted,
 		Leader: g.leader, Quorate: g.quorate, Committed: c.raft.Commit(), InFlight: c.executor.InFlight(), Forked: g.forked, Awaited: c.boot.awaited, Removed: g.removed, Unheard: c.identity.Unheard, Large: c.large(),
-		Disk: c.diskOf(c.self.Node), Calls: c.identity.Calls, Isolated: c.raft.Pair() && c.two.surveys.Isolated(),
+		Disk: c.diskOf(c.self.Node), Calls: c.identity.Calls, Holds: c.holds, Isolated: c.raft.Pair() && c.two.surveys.Isolated(),
 	}
 	if m := c.other(); m != nil && c.races() && !l.Disk.Stalled() { // the record of a call is synced first
 		l.Suspect, l.Unmet = m.Name, c.two.unmet
@@ -74,7 +74,9 @@ func (c *Core) viewLocal() {
 	for _, v := range c.detector.Peers(now.Mono) {
 		judged := c.peer(v.Node)
 		p := event.PeerView{Node: v.Node, Counter: v.Packet.Counter, Reachable: judged.Reachable, Heard: v.Heard, Blocked: v.Blocked, Reason: judged.Reason, Disk: c.diskOf(v.Node)}
-		p.Restarting = c.restarts(v.Node)
+		if p.Restarting = c.restarts(v.Node); v.Heard {
+			p.Holds = v.Packet.Holds
+		}
 		if lost := c.state.OpenFencing(v.Node); lost != nil {
 			p.Rebooted = hasRebooted(lost.Target, judged)
 		}

@@ -84,13 +84,14 @@ func (c *Core) needsCommit() bool {
 	unsettled := func(m cluster.Member) bool {
 		return m.State == cluster.NodeLost || m.State == cluster.NodeJoining && m.Name == c.self.Node
 	}
-	return len(c.executor.Results()) > 0 || slices.ContainsFunc(c.requests.list, changes) || slices.ContainsFunc(c.state.Members, unsettled) ||
+	needsQuorum := func(r event.OrderResult) bool { return !c.state.Agreed().Stateless(r.Operation.Name) }
+	return slices.ContainsFunc(c.executor.Results(), needsQuorum) || slices.ContainsFunc(c.requests.list, changes) || slices.ContainsFunc(c.state.Members, unsettled) ||
 		c.lead.term != 0 && c.engine.Active() || c.servicesWait()
 }
 
 // servicesWait tells whether a service was down, and not on purpose, when the log last moved.
 func (c *Core) servicesWait() bool {
 	return slices.ContainsFunc(c.state.Agreed().Services(), func(v *cluster.Service) bool {
-		return !v.Stopped && c.state.Chronicle.Service(v).Now().Away()
+		return !v.Stopped && !v.Stateless && c.state.Chronicle.Service(v).Now().Away()
 	})
 }

@@ -11,12 +11,12 @@ import (
 func (c *Core) restrain() {
 	policy := c.contact.policy
 	if c.leave.alone {
-		policy = "stop"
+		policy = executor.Shutdown
 	} else if policy == "stop" && c.inGrace() {
 		policy = "freeze"
 	}
 	switch {
-	case policy != "stop" && policy != "fence" && c.mustYield():
+	case policy != "stop" && policy != "fence" && policy != executor.Shutdown && c.mustYield():
 		c.executor.Yield(c.now, c.yields())
 	case policy != "":
 		c.executor.StopAll(c.now, policy)

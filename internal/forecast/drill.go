@@ -37,6 +37,8 @@ func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	switch open := state.Chronicle.OpenDrill(); {
 	case at < 0:
 		return nil, refusal(cluster.RefusedNotFound, "there is no service %.60q: 'ha ready' lists them", q.Service)
+	case v.VRRP:
+		return nil, refusal(cluster.RefusedInvalid, "no drill of %s: VRRP moves it, not the cluster; to test that, run 'ha resource ban %[1]s NODE --for 1m' for its holder", v.ID)
 	case state.FormatInUse() < cluster.FormatChronicle:
 		return nil, refusal(cluster.RefusedConflict, cluster.NoChronicle)
 	case q.Watch < 0 || q.Watch > longestWatch:

@@ -152,8 +152,19 @@ func (f *Forecaster) work(ctx context.Context, how Depth, do func(*status.View, 
 	if why := unforeseeable(state, local); why != "" {
 		return &event.Refusal{Kind: cluster.RefusedNoQuorum, Text: "nothing can be foreseen: " + why}
 	}
-	do(view, readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Pause: pause})
+	do(view, readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Holders: holders(view), Pause: pause})
 	return nil
+}
+
+// holders returns who holds each VRRP address.
+func holders(view *status.View) map[string][]string {
+	all := map[string][]string{}
+	for _, v := range view.State.Agreed().Services() {
+		if v.VRRP {
+			all[v.ID] = view.Holders(v.ID)
+		}
+	}
+	return all
 }
 
 // assess makes a forecast and keeps it. The same facts give the same report.

@@ -12,15 +12,20 @@ import (
 
 var listDevices = command("ha fence devices")
 
+// needsFencing reports whether a recovery may have to wait until a node is fenced.
+func (f *facts) needsFencing() bool {
+	return len(f.State.Members) > 1 && !f.State.Agreed().OnlyStateless()
+}
+
 func findNoFenceDevice(f *facts) []problem {
 	s := f.State
-	return when(s.Agreed().Fencing && len(f.Devices) == 0 && len(s.Members) > 1 && s.Config.Watchdog == nil, problem{
+	return when(s.Agreed().Fencing && len(f.Devices) == 0 && f.needsFencing() && s.Config.Watchdog == nil, problem{
 		text: "there is no fence device: nothing will be recovered from a lost node", hint: "add a fence_device block and apply it",
 	})
 }
 
 func findFencingDisabled(f *facts) []problem {
-	return when(!f.State.Agreed().Fencing && len(f.State.Members) > 1, problem{
+	return when(!f.State.Agreed().Fencing && f.needsFencing(), problem{
 		text: "fencing is disabled: a lost node's resources are recovered only after 'ha fence confirm'", hint: "set fencing = true and add a fence_device",
 	})
 }
@@ -28,7 +33,7 @@ func findFencingDisabled(f *facts) []problem {
 func findUnfenceable(f *facts) []problem {
 	s := f.State
 	// The problem of an unsafe device names the cause and the remedy.
-	if !s.Agreed().Fencing || len(f.Devices) == 0 || len(s.Members) < 2 || s.Config.Watchdog != nil || len(f.devices("unsafe")) > 0 {
+	if !s.Agreed().Fencing || len(f.Devices) == 0 || !f.needsFencing() || s.Config.Watchdog != nil || len(f.devices("unsafe")) > 0 {
 		return nil
 	}
 	return f.eachNode(func(_ *cluster.Member, n *client.Node) []problem {

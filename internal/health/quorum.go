@@ -45,11 +45,20 @@ func findNoQuorum(f *facts) []problem {
 	if node := f.awaitedRestart(); node != "" {
 		return []problem{{severity: warning, text: f.Node + " has no quorum while the daemon of " + node + " restarts", hint: "a restart stops no service; this needs no action"}}
 	}
+	if f.servesWithoutQuorum() {
+		return []problem{{
+			severity: critical, hint: f.quorumHint(),
+			text: f.Node + " has no quorum: the stateless services keep running and are restarted if they fail, but the configuration cannot be changed",
+		}}
+	}
 	text := f.Node + " has no quorum"
 	if down := f.givenUp(); down != nil {
 		text += ", and " + subject(down, "no longer serves", "no longer serve") + " here"
 	}
 	text += f.impendingStop() + ": nothing new is started here"
+	if f.State.Agreed().HasStateless() {
+		text += " except stateless services"
+	}
 	if !f.AsOf.IsZero() && len(f.Nodes) > 1 {
 		text += ", and what other nodes do is shown as of " + f.AsOf.Format(time.DateTime)
 	}
@@ -90,7 +99,9 @@ func (f *facts) impendingStop() string {
 	}
 	left := config.Detection.StallTime() + config.QuorumGrace() - without
 	if self == nil || self.Voter && f.voters() == 2 || f.State.Agreed().NoQuorum != "stop" || left <= 0 ||
-		!slices.ContainsFunc(f.Services, func(x client.ServiceStatus) bool { return !x.Unmanaged && slices.Contains(x.On, f.Node) }) {
+		!slices.ContainsFunc(f.Services, func(x client.ServiceStatus) bool {
+			return !x.Unmanaged && slices.Contains(x.On, f.Node) && !f.State.Agreed().Stateless(x.ID)
+		}) {
 		return ""
 	}
 	return ", and begins to stop its services " + f.within(f.Time.Add(left)) + " unless quorum returns"
@@ -99,7 +110,8 @@ func (f *facts) impendingStop() string {
 // givenUp returns the services that this node ran when it last had quorum, and runs no more.
 func (f *facts) givenUp() (names []string) {
 	for _, x := range f.Services {
-		if slices.Contains(f.State.Chronicle.Service(f.State.Agreed().ServiceOf(x.ID)).Now().On, f.Node) && !slices.Contains(x.On, f.Node) {
+		v := f.State.Agreed().ServiceOf(x.ID) // the history of a VRRP address has its speakers
+		if !v.VRRP && slices.Contains(f.State.Chronicle.Service(v).Now().On, f.Node) && !slices.Contains(x.On, f.Node) {
 			names = append(names, x.ID)
 		}
 	}

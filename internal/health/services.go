@@ -25,7 +25,7 @@ func (f *facts) down(p status.Primitive) bool { return f.active() && p.Wanted &&
 // The verdict has one line for their service.
 func findServicesDown(f *facts) (out []problem) {
 	for _, p := range f.Primitives {
-		if !f.down(p) {
+		if !f.down(p) || elects(p) {
 			continue
 		}
 		causes := f.causes()

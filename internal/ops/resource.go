@@ -15,6 +15,10 @@ func move(c *Change) error {
 	if s.Restarting(r.ID) {
 		return refusal(cluster.RefusedConflict, "a restart is under way in the service of %s: wait for its end with 'ha wait'", r.ID)
 	}
+	if s.Config.UsesVRRP(r) {
+		return refusal(cluster.RefusedInvalid, "%s is not moved: VRRP elects its holder; to take it off a node, run 'ha resource ban %[1]s NODE', "+
+			"and 'ha resource clear %[1]s' afterwards; to prefer a node, set vrrp_priority and vrrp_preempt", r.ID)
+	}
 	from := s.PromotedOn(r) // of a promotable clone the primary moves
 	if len(from) == 0 {
 		from = runsOn(s, r)
@@ -64,6 +68,9 @@ func ban(c *Change) error {
 	r := placedAs(&s.Config, o.Resource)
 	o.Resource, c.Result.From = r.ID, runsOn(s, r)
 	is := "runs"
+	if s.Config.UsesVRRP(r) {
+		is = "has a VRRP speaker"
+	}
 	if o.Promoted {
 		if !r.LegacyPromotable && !s.Config.At(c.env.Now).Resource([]*cluster.Resource{r}).Promotable {
 			return refusal(cluster.RefusedInvalid, "%s is no promotable clone: leave out --promoted", r.ID)

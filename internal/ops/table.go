@@ -42,7 +42,7 @@ func operations() []operation {
 	return []operation{
 		{name: "move", command: "ha resource move", role: operator, needs: list{resource}, takes: list{node},
 			summary: "Move a resource to a node, or away from its node",
-			build:   move, guard: wouldMove, refuses: "during its restart; without `node`, unless it runs on one node",
+			build:   move, guard: wouldMove, refuses: "during its restart; for a VRRP address; without `node`, unless it runs on one node",
 			audit: func(o *client.Order) string { return moveText(&cluster.Move{Resource: o.Resource, Node: o.Node}) }},
 		{name: "ban", command: "ha resource ban", role: operator, needs: list{resource}, takes: list{node, lasts, promoted, force},
 			summary: "Keep a resource, or its promoted role, off a node",

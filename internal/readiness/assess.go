@@ -38,7 +38,7 @@ func (m *Model) Assess(services []Service, pairs bool) *Report {
 		m.pairs(r, len(faults), m.runs+2*allowed)
 	}
 	for _, n := range m.State.Members {
-		if !m.State.IsWitness(&n) && !n.Off() {
+		if needless := m.agreed.OnlyStateless() && len(m.ways[n.Name]) == 0; !m.State.IsWitness(&n) && !n.Off() && !needless {
 			r.Fencing = append(r.Fencing, m.fencePath(n.Name, without(m.present, n.Name), nil, n.Voter && len(m.voters()) == 2).FencePath)
 		}
 	}
@@ -120,6 +120,8 @@ func (m *Model) quorum(r *Report) Quorum {
 		if cut := m.WhatIf(slices.DeleteFunc(Faults(m.State), func(f Fault) bool { return f.Kind() != NetworkFault })...); !cut.Quorate && cut.Outcome == Stops {
 			q.Risk = "if all links fail, " + cut.Effects[0].Why
 		}
+	case q.MayFail == 0 && m.agreed.OnlyStateless():
+		q.Text = "it ends with any failure, but only changes need it: all services are stateless"
 	case q.MayFail == 0:
 		q.Text = "none may fail"
 	case q.MayFail == 1:

@@ -10,12 +10,13 @@ import (
 
 // Facts are what a forecast rests on.
 type Facts struct {
-	State  *cluster.State
-	Now    time.Time
-	Leader string
-	Deaf   map[Path]bool    // what does not work now
-	Large  bool             // satellites exchange heartbeats with voters only
-	Unable map[Place]string // why a node could not run a primitive, or call a fence device
+	State   *cluster.State
+	Now     time.Time
+	Leader  string
+	Deaf    map[Path]bool       // what does not work now
+	Large   bool                // satellites exchange heartbeats with voters only
+	Unable  map[Place]string    // why a node could not run a primitive, or call a fence device
+	Holders map[string][]string // of each VRRP address
 	// Redefined are primitives with new parameters: that one runs on a node does not show that it can.
 	Redefined map[string]bool
 	// Pause is called before each run of the scheduler, so that more urgent work can go first. It may be nil.
@@ -106,7 +107,14 @@ func (m *Model) withMoves(moves []cluster.Move) *Model {
 
 // where returns where a service serves by up, and where its other instances are.
 func (m *Model) where(v *cluster.Service, up map[Place]cluster.Presence) (on, copies []string) {
-	return v.Where(m.State.Members, func(n *cluster.Member, part string) cluster.Presence { return up[Place{part, n.Name}] })
+	if v.VRRP {
+		return m.holder(v, up), nil
+	}
+	return v.Where(m.State.Members, presenceIn(up))
+}
+
+func presenceIn(up map[Place]cluster.Presence) func(*cluster.Member, string) cluster.Presence {
+	return func(n *cluster.Member, part string) cluster.Presence { return up[Place{part, n.Name}] }
 }
 
 // without returns the names that are not among others.

@@ -128,7 +128,7 @@ func (a address) cutOff(node string) string {
 // findCutOff marks the services whose address stays behind a broken cable.
 func (m *Model) findCutOff(services map[string]*Service) {
 	for _, a := range m.addresses {
-		if s := services[m.agreed.ServiceOf(a.resource).ID]; len(s.On) == 1 && m.up[Place{a.resource, s.On[0]}] != cluster.Absent && m.broken.unplugs(s.On[0], a.link) {
+		if s := services[m.agreed.ServiceOf(a.resource).ID]; !m.agreed.Stateless(a.resource) && len(s.On) == 1 && m.up[Place{a.resource, s.On[0]}] != cluster.Absent && m.broken.unplugs(s.On[0], a.link) {
 			s.Stuck = &Effect{Service: s.ID, Outcome: Waits, Why: a.cutOff(s.On[0]), Mend: &Mend{Command: "ha link list"}}
 			if s.Next != "" {
 				s.Stuck.Mend = mendByMove(s.ID, s.Next)

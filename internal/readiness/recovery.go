@@ -123,7 +123,7 @@ func (r *recovery) lose(l loss) {
 			continue
 		}
 		switch f := r.hit(at, r.detect); {
-		case !f.away:
+		case !f.away, r.m.agreed.Stateless(at.Resource):
 		case l.unknown != "":
 			f.waits, f.mend = l.unknown, mendFencing
 		case l.cut && !r.m.State.CutBy(at.Resource):
@@ -146,7 +146,7 @@ func (r *recovery) lose(l loss) {
 		default:
 			r.stuck = l.unknown
 			r.status.Nodes[i] = r.m.State.NodeStatus(&cluster.Member{Name: n.Name, State: cluster.NodeLost})
-			r.status.Nodes[i].History, r.status.Nodes[i].Attributes = n.History, n.Attributes
+			r.status.Nodes[i].History, r.status.Nodes[i].Attributes = r.m.State.WithoutStateless(n.History), n.Attributes
 		}
 	}
 }
@@ -209,11 +209,13 @@ func (r *recovery) effects() (out []Effect) {
 			continue
 		case f.away, f.waits != "":
 			e = r.explain(v, f)
+		case v.VRRP && !slices.Equal(on, to):
+			e = r.m.takeover(v, to)
 		case f.interrupted:
 			if slices.Equal(on, to) {
 				e.Outcome = Restarts
 			}
-			setStages(&e, r.stages(f))
+			setStages(&e, r.stages(v, f))
 		case len(to)+len(copiesLeft) < len(on)+len(copies):
 			e.Outcome = Fewer
 		case len(without(on, to...)) == 0:
@@ -224,11 +226,11 @@ func (r *recovery) effects() (out []Effect) {
 	return out
 }
 
-func (r *recovery) stages(f *fate) (stages []Stage) {
+func (r *recovery) stages(v *cluster.Service, f *fate) (stages []Stage) {
 	if f.detect > 0 {
 		stages = append(stages, Stage{Name: "detect", Takes: f.detect, Basis: Configured})
 	}
-	if r.fence.Name != "" { // what depends on a lost node's services stops before that is fenced
+	if r.fence.Name != "" && !v.Stateless { // what depends on a lost node's services stops before that is fenced
 		stages = append(stages, r.fence)
 	}
 	start := Stage{Name: "start", Takes: f.back.after - f.since.after, Basis: Measured}

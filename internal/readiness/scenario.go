@@ -192,6 +192,9 @@ func (m *Model) pairParts(s *Scenario, f *failure, alive []string) {
 // policy says what goes on where it is (SAFETY.md 8).
 func (m *Model) standStill(s *Scenario, f *failure, alive []string, policy settings.QuorumPolicy, outcome Outcome, why string) {
 	s.Lost, s.Then = without(m.present, alive...), "Then nothing starts until there is quorum again."
+	if m.agreed.HasStateless() {
+		s.Then = "Then only stateless services start until there is quorum again."
+	}
 	if len(alive) == 0 {
 		outcome, why, s.Then = Stops, "no other node is there", "Then no node is left."
 	}
@@ -201,7 +204,10 @@ func (m *Model) standStill(s *Scenario, f *failure, alive []string, policy setti
 	left := map[Place]cluster.Presence{}
 	for at, presence := range m.up {
 		switch {
-		case slices.Contains(f.nodes, at.Node), policy == settings.QuorumStop, policy == settings.QuorumFence:
+		case slices.Contains(f.nodes, at.Node):
+		case m.agreed.Stateless(at.Resource):
+			left[at] = presence
+		case policy == settings.QuorumStop, policy == settings.QuorumFence:
 		case policy == settings.QuorumDemote:
 			left[at] = min(presence, cluster.Present)
 		default:
@@ -209,13 +215,17 @@ func (m *Model) standStill(s *Scenario, f *failure, alive []string, policy setti
 		}
 	}
 	for _, x := range d.dead {
-		delete(left, x.Place)
+		if restarts := m.agreed.Stateless(x.Resource) && x.unnoticed == "" && slices.Contains(f.processes, x.Resource); !restarts {
+			delete(left, x.Place)
+		}
 	}
 	for _, v := range m.agreed.Services() {
 		on, copies := m.where(v, m.up)
 		switch to, copiesLeft := m.where(v, left); {
 		case len(on) > 0 && len(to) == 0:
 			s.Effects = append(s.Effects, Effect{Service: v.ID, Outcome: outcome, Why: why, Mend: mendStandstill(outcome)})
+		case v.VRRP && len(on) > 0 && !slices.Equal(on, to):
+			s.Effects = append(s.Effects, m.takeover(v, to))
 		case len(on) > 0 && len(to)+len(copiesLeft) < len(on)+len(copies):
 			s.Effects = append(s.Effects, Effect{Service: v.ID, Outcome: Fewer, To: to})
 		}

@@ -109,6 +109,9 @@ func (v *View) node(m *cluster.Member) client.Node {
 		n.Since = time.Time{}
 	}
 	for _, h := range m.History {
+		if service := s.Agreed().ServiceOf(h.ID); service != nil && service.VRRP && !slices.Contains(v.Holders(service.ID), m.Name) {
+			continue
+		}
 		if v.whereIs(&h, m.Name) == m.Name {
 			n.Running = append(n.Running, h.ID)
 		}

@@ -24,6 +24,7 @@ type Primitive struct {
 	Wanted       bool           // the cluster is to keep it running
 	WantsPrimary bool           // it is to have a promoted instance
 	FailCounts   map[string]int // by node
+	Unheard      []string       // of a VRRP address: the nodes with a speaker whose heartbeats do not arrive here
 }
 
 // Up reports whether an instance is known to work; a promoted one, if one is wanted.
@@ -197,6 +198,11 @@ func (d *resourceReader) describePrimitive(p Primitive, path []*cluster.Resource
 		}
 	}
 	p.On, p.Starting = d.on[p.ID], d.starting[p.ID]
+	for _, node := range d.State.AwaitedFor(p.ID) {
+		if !slices.ContainsFunc(p.On, func(i client.Instance) bool { return i.Node == node }) {
+			p.On = append(p.On, client.Instance{Node: node, Role: "started", Unknown: true})
+		}
+	}
 	for i := range p.On {
 		if p.On[i].Role == "started" && top.Kind == cluster.Clone && (p.Options.Promotable || top.LegacyPromotable) {
 			p.On[i].Role = "unpromoted"
@@ -211,6 +217,9 @@ func (d *resourceReader) describePrimitive(p Primitive, path []*cluster.Resource
 	if service := d.agreed.ServiceOf(p.ID); service != nil {
 		p.Service, p.Wanted = service.ID, !p.Stopped && p.Managed && !p.Maintenance
 		p.WantsPrimary = service.Promotable && mayPromote && !p.Stopped && p.Options.Target != settings.RoleUnpromoted
+	}
+	if service := d.agreed.ServiceOf(p.ID); service != nil && service.VRRP {
+		d.describeAddress(&p)
 	}
 	if p.State = d.stateOf(&p); p.State == "stopped" && p.Wanted {
 		d.Idle = append(d.Idle, p.ID)
@@ -254,7 +263,7 @@ func (d *resourceReader) stateOf(p *Primitive) string {
 		return state
 	case stopping:
 		return "stopping"
-	case d.elsewhere, slices.ContainsFunc(p.Starting, func(node string) bool { return d.uncertain[node] }):
+	case d.elsewhere, p.Unheard != nil && p.Starting == nil, slices.ContainsFunc(p.Starting, func(node string) bool { return d.uncertain[node] }):
 		return "unknown"
 	case len(p.Starting) > 0 && (p.Managed || !d.failed[p.ID]): // an unmanaged one keeps its grant when it dies
 		return "starting"

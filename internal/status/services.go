@@ -49,6 +49,9 @@ func (v *View) services() (out []client.ServiceStatus) {
 			on, _ := service.Where(s.Members, possible)
 			x.MaybeOn = slices.DeleteFunc(on, func(node string) bool { return slices.Contains(x.On, node) })
 		}
+		if service.VRRP {
+			placeAddress(&x, members[service.ID][0])
+		}
 		switch x = describeService(service, members[service.ID], x, unmonitored); {
 		case len(x.On) == 0 && elsewhere:
 			x.State = client.ServiceUnknown
@@ -132,7 +135,7 @@ func (v *View) assumedPresence(uncertain map[string]bool) map[place]cluster.Pres
 	}
 	for _, p := range v.Primitives {
 		for _, i := range p.On {
-			if uncertain[i.Node] || i.Failed == "stop" {
+			if uncertain[i.Node] || i.Failed == "stop" || slices.Contains(v.State.AwaitedFor(p.ID), i.Node) {
 				note(p.ID, i.Node, i.Role == "promoted")
 			}
 		}

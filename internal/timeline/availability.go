@@ -7,7 +7,8 @@ import (
 )
 
 // Availabilities returns how much each service has served between from and now, in the order
-// of the configuration. One that has never served is left out.
+// of the configuration. One that has never served is left out, and so is a VRRP address: the log
+// does not record who held it.
 func Availabilities(s *cluster.State, from, now time.Time) []Availability {
 	drills := map[string]*cluster.Drill{}
 	for _, d := range s.Chronicle.Drills {
@@ -17,7 +18,7 @@ func Availabilities(s *cluster.State, from, now time.Time) []Availability {
 	}
 	out := []Availability{}
 	for _, v := range s.Agreed().Services() {
-		if r := s.Chronicle.Service(v); r.Now().State == cluster.SpanServing || r.Now().Away() {
+		if r := s.Chronicle.Service(v); !v.VRRP && (r.Now().State == cluster.SpanServing || r.Now().Away()) {
 			a := availability(r, from, now)
 			a.LastDrill = drills[v.ID]
 			out = append(out, a)

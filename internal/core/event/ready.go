@@ -6,6 +6,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/heartbeat"
 )
 
 // Ready is what the core wants done. The driver may do everything in it at once
@@ -256,9 +257,10 @@ type Local struct {
 	Expected    []string                  // members that only the log holds for up: this daemon is too new to tell, or the leader does not hear them either
 	Unheard     string                    // see Identity
 	Disk        Disk
-	Calls       []cluster.Fencing // that this node began without a commit, and that the log lacks
-	Isolated    bool              // it has lost the other of two voters, and does not reach the clients' network
-	Suspect     string            // the other of two voters, if this node is going to fence it
+	Calls       []cluster.Fencing   // that this node began without a commit, and that the log lacks
+	Isolated    bool                // it has lost the other of two voters, and does not reach the clients' network
+	Holds       []heartbeat.Address // the VRRP addresses that this node holds
+	Suspect     string              // the other of two voters, if this node is going to fence it
 }
 
 // DiskStall is from how long on a write counts as stalled.
@@ -300,6 +302,8 @@ type PeerView struct {
 	Rebooted bool
 	// Restarting: it has announced a restart of its daemon, so its silence is not a loss yet.
 	Restarting bool
+	// Holds are the VRRP addresses that it holds, if it is heard.
+	Holds []heartbeat.Address
 }
 
 // LinkView is one link to a peer. A link counts only when both ends hear each other.

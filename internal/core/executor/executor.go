@@ -36,7 +36,8 @@ type Executor struct {
 	results  []event.OrderResult
 	version  uint64
 	stopping *stopping
-	checks   *checks // nil with quorum
+	checks   *checks         // nil with quorum
+	agreed   *cluster.Agreed // nil until Follow
 
 	out Output
 }
@@ -256,6 +257,9 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 	default:
 		x.report(now, run.order, run.op, result)
 	}
+	if run.kind == autonomous {
+		x.noteOwn(r)
+	}
 	if run.op.Action == "stop" && r.role != stopped || changesRole(&run.op) && r.history.Newest() != nil && r.history.Newest().Failed() {
 		x.withdrawMonitors(now, r)
 	}
@@ -313,7 +317,7 @@ func (x *Executor) Tick(now event.Time) {
 func (x *Executor) Deadline() time.Duration {
 	var next time.Duration
 	for _, r := range x.resources {
-		if len(r.running) > 0 || x.monitorsRest() {
+		if len(r.running) > 0 || x.monitorsRest(r) {
 			continue // the end of that is the next event
 		}
 		for _, m := range r.recurring {
@@ -334,10 +338,18 @@ func (x *Executor) next(now event.Time, r *resource) {
 	if len(r.queue) > 0 {
 		j := r.queue[0]
 		r.queue = r.queue[1:]
+		if x.outdated(r, j) {
+			x.report(now, j.order, j.op, event.Result{Status: cluster.StatusCancelled, Reason: "the node has acted without quorum meanwhile"})
+			x.next(now, r)
+			return
+		}
 		if j.op.Action == "stop" {
 			x.cancel(now, r, all)
 			if r.unable {
 				x.report(now, j.order, j.op, event.Result{Reason: "nothing was started here"})
+				if j.kind == autonomous {
+					x.noteOwn(r)
+				}
 				x.next(now, r)
 				return
 			}
@@ -357,7 +369,7 @@ func (x *Executor) next(now event.Time, r *resource) {
 			due = m
 		}
 	}
-	if due != nil && !x.monitorsRest() {
+	if due != nil && !x.monitorsRest(r) {
 		due.again = false
 		x.run(now, r, &running{op: due.op, kind: repeating, monitor: due})
 	}

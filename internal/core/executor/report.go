@@ -255,13 +255,5 @@ func (x *Executor) Turnover() (begun, running int) { return int(x.nextID), len(x
 // Idle tells whether nothing that this node knows of is, or may be, active, waiting or in
 // flight.
 func (x *Executor) Idle() bool {
-	if !x.Knows() {
-		return false
-	}
-	for _, r := range x.resources {
-		if r.role != stopped || len(r.running) > 0 || len(r.queue) > 0 {
-			return false
-		}
-	}
-	return true
+	return x.Knows() && !slices.ContainsFunc(x.resources, func(r *resource) bool { return !r.idle() })
 }

@@ -32,6 +32,8 @@ type resource struct {
 	params    []cluster.NVPair // that it runs with: a demotion or notification may have edited ones
 	role      role
 	unable    bool   // nothing runs: its agent has said that it cannot even begin
+	answered  bool   // this daemon has had a result for it
+	ownCall   int    // number of the newest result of an autonomous operation
 	startedAs uint64 // which start on this node it was, 0: not started here
 	queue     []*job
 	running   []*running // one; more only if an earlier daemon left more behind
@@ -45,13 +47,14 @@ type resource struct {
 type kind int
 
 const (
-	ordered   kind = iota
-	repeating      // a recurring monitor
-	probing        // the look of a restarted daemon
-	orphaned       // begun by an earlier daemon
-	giving         // stopping because quorum was lost
-	noticed        // a look since what kept a start from beginning is over
-	checking       // in place of a monitor that no leader has ordered
+	ordered    kind = iota
+	repeating       // a recurring monitor
+	probing         // the look of a restarted daemon
+	orphaned        // begun by an earlier daemon
+	giving          // stopping because quorum was lost
+	noticed         // a look since what kept a start from beginning is over
+	checking        // in place of a monitor that no leader has ordered
+	autonomous      // on a stateless resource, without quorum
 )
 
 // job is an operation that waits.
@@ -84,7 +87,11 @@ type recurring struct {
 	failed bool // that result was a failure
 	again  bool // something changed while it could not look
 	ended  bool
+	own    bool // see RunOwn
 }
+
+// idle tells whether nothing of r is, or may be, active, waiting or in flight.
+func (r *resource) idle() bool { return r.role == stopped && len(r.running)+len(r.queue) == 0 }
 
 // learn keeps what an operation says of the agent and its parameters.
 func (r *resource) learn(op event.Operation) {
@@ -140,6 +147,7 @@ func (r *resource) seen(x *Executor, run *running, result event.Result) {
 		}
 		return
 	}
+	r.answered = true
 	ok := result.Status == cluster.StatusDone
 	action := run.op.Action
 	switch {

@@ -10,6 +10,9 @@ type stopping struct {
 	failed map[string]bool
 }
 
+// Shutdown is the policy of a daemon that ends without a leader: it stops stateless resources too.
+const Shutdown = "shutdown"
+
 // StopAll makes a node that has lost quorum give up what the policy says: stop and
 // fence stop everything, the last started first; demote demotes; freeze and ignore
 // only keep what there is. Until Resume no order is obeyed.
@@ -47,6 +50,9 @@ func (x *Executor) Yield(now event.Time, yields Yielding) {
 func (x *Executor) restrain(now event.Time, s *stopping) {
 	x.stopping = s
 	for _, r := range x.resources {
+		if x.exempt(r) {
+			continue
+		}
 		for _, j := range r.queue {
 			if j.kind == ordered {
 				x.report(now, j.order, j.op, event.Result{Status: 1, Reason: "the node has lost quorum"})
@@ -71,7 +77,9 @@ func (x *Executor) restrain(now event.Time, s *stopping) {
 
 // monitorsRest tells whether recurring monitors wait, so that they hold up no stop. Those of
 // what is not stopped by the time that quorum returns go on.
-func (x *Executor) monitorsRest() bool { return x.stopping != nil && x.stopping.action == "stop" }
+func (x *Executor) monitorsRest(r *resource) bool {
+	return x.stopping != nil && x.stopping.action == "stop" && !x.exempt(r)
+}
 
 // Resume ends StopAll: there is quorum again.
 func (x *Executor) Resume() {
@@ -108,12 +116,12 @@ func (x *Executor) stopNext(now event.Time) {
 	}
 	var next *resource
 	for _, r := range x.resources {
-		if r.last.Agent.Type == "" && r.last.Resource == "" || s.failed[r.name] {
+		if r.last.Agent.Type == "" && r.last.Resource == "" || s.failed[r.name] || x.exempt(r) {
 			continue
 		}
 		last := s.last(r)
 		wanted := last == "stop" && r.role != stopped || last == "demote" && r.role == promoted
-		if wanted && (next == nil || r.startedAs > next.startedAs) {
+		if wanted && (next == nil || x.stopsBefore(r, next)) {
 			next = r
 		}
 	}
@@ -130,4 +138,12 @@ func (x *Executor) stopNext(now event.Time) {
 	s.failed[next.name] = action == s.last(next) // once; a success makes it irrelevant
 	next.queue = append(next.queue, &job{kind: giving, op: next.derive(action, 0)})
 	x.next(now, next)
+}
+
+// stopsBefore orders what is given up: first the speakers, so that clients move on, then the last started.
+func (x *Executor) stopsBefore(a, b *resource) bool {
+	if x.speaker(a) != x.speaker(b) {
+		return x.speaker(a)
+	}
+	return a.startedAs > b.startedAs
 }

@@ -12,7 +12,7 @@ import (
 // not carry one out either: that would cost the host for a slip of the pen.
 func (r *resource) couldNot(run *running, result event.Result) bool {
 	probe := run.op.Action == "monitor" && run.op.Interval == 0
-	return (run.kind == ordered || run.kind == noticed) && run.idle && (probe || run.op.Action == "start") && result.Unable()
+	return (run.kind == ordered || run.kind == noticed || run.kind == autonomous) && run.idle && (probe || run.op.Action == "start") && result.Unable()
 }
 
 // awaits tells whether a notice about r is news of what its start could not do

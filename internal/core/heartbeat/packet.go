@@ -38,6 +38,10 @@ type Packet struct {
 	DiskFailed bool
 	// Watchful: the sender is one of two voters, and has a gateway by which it notices that it is cut off.
 	Watchful bool
+	// Unreported: a reclassification waits, and the log lacks something that the sender did without quorum.
+	Unreported bool
+	// Holds are the VRRP addresses that the sender's speakers hold.
+	Holds []Address
 
 	Interval time.Duration // the sender's; a receiver knows by it what to expect
 	Heard    []Heard       // whom the sender hears; in a large cluster only voters, the sought, and the receiver
@@ -63,7 +67,7 @@ func (p *Packet) Equal(o *Packet) bool {
 // says tells whether p and o say the same, apart from the driver's stamps.
 func (p *Packet) says(o *Packet) bool {
 	return p.Node == o.Node && p.Counter == o.Counter && p.Boot == o.Boot && p.RaftID == o.RaftID && p.Leaving == o.Leaving && p.Parted == o.Parted &&
-		p.Yielded == o.Yielded && p.DiskFailed == o.DiskFailed && p.Watchful == o.Watchful &&
+		p.Yielded == o.Yielded && p.DiskFailed == o.DiskFailed && p.Watchful == o.Watchful && p.Unreported == o.Unreported && slices.Equal(p.Holds, o.Holds) &&
 		p.Lineage == o.Lineage && p.Term == o.Term && p.Leader == o.Leader && p.LastIndex == o.LastIndex && p.LastTerm == o.LastTerm &&
 		p.Commit == o.Commit && p.Voters == o.Voters && p.Interval == o.Interval && p.Hears == o.Hears && p.Answer == o.Answer &&
 		slices.Equal(p.Ancestors, o.Ancestors) && slices.Equal(p.Heard, o.Heard) && slices.Equal(p.Sought, o.Sought)

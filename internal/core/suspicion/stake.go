@@ -25,7 +25,7 @@ func StakeOf(s *cluster.State, node string) (stake Stake) {
 			continue
 		}
 		v := s.Agreed().ServiceOf(g.Resource)
-		if v == nil || seen[v] { // a fence device, or what was removed: the plan tells if that is waited for
+		if v == nil || v.Stateless || seen[v] { // nil is a fence device, or was removed: the plan tells if that is waited for
 			continue
 		}
 		exclusive := s.Exclusive(g.Instance) || g.Role == cluster.GrantPromoted

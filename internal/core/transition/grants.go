@@ -219,7 +219,7 @@ func (e *Engine) begin() {
 // else holds the instance (or gives it up in this very entry), and no probe of the
 // resource is still to say where it is.
 func (e *Engine) obtainable(s *step, busy *inFlight) bool {
-	if e.walk.probes[s.Resource] > 0 {
+	if e.walk.probes[s.Resource] > 0 || e.state.Withheld(s.Instance, s.Node) {
 		return false
 	}
 	ends, ok := e.ends(s)

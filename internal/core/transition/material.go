@@ -23,7 +23,7 @@ func (e *Engine) Material(old, new *cluster.State) bool {
 			return true
 		}
 	}
-	if materialMoves(old, new) || !cluster.SameRestarts(old, new) {
+	if materialMoves(old, new) || !cluster.SameRestarts(old, new) || (old.Reclassified == nil) != (new.Reclassified == nil) {
 		return true
 	}
 	if len(new.Members) == 0 || &old.Members[0] == &new.Members[0] {

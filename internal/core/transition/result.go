@@ -55,7 +55,8 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 	probe := op.Action == "monitor" && op.Interval == 0
 	if r.Entry.Failed() && !probe && op.Action != "notify" {
 		c.FailCount = true
-		c.Fatal = op.Action == "stop" || op.Action == "start" && e.state.Agreed().StartFailureFatal && r.Entry.RC != cluster.CodeUnhealthy
+		ordered := op.TransitionKey != "" // a node repeats its own start, which may have succeeded since
+		c.Fatal = op.Action == "stop" || op.Action == "start" && ordered && e.state.Agreed().StartFailureFatal && r.Entry.RC != cluster.CodeUnhealthy
 	}
 	e.begin()
 	e.propose(cluster.Command{History: c})

@@ -23,6 +23,7 @@ const (
 	yieldedBit = 1 << iota
 	diskFailedBit
 	watchfulBit
+	unreportedBit
 )
 
 // appendPacket appends the encoded form of p and m. Numbers are varints and texts
@@ -65,8 +66,10 @@ func appendPacket(b []byte, p *heartbeat.Packet, m mtuProbe) ([]byte, error) {
 		b = binary.AppendUvarint(appendText(b, a.Lineage), a.Branch)
 	}
 	b = binary.AppendUvarint(b, flag(p.Parted))
-	flags := flag(p.Yielded)*yieldedBit | flag(p.DiskFailed)*diskFailedBit | flag(p.Watchful)*watchfulBit
-	if p.Hears > 0 || p.Answer || len(p.Sought) > 0 || flags != 0 || m.size > 0 {
+	flags := flag(p.Yielded)*yieldedBit | flag(p.DiskFailed)*diskFailedBit | flag(p.Watchful)*watchfulBit | flag(p.Unreported)*unreportedBit
+	holds := p.Holds[:min(len(p.Holds), heartbeat.MaxHolds)]
+	hasProbe := m.size > 0 || len(holds) > 0 // a member is written if a later one is
+	if p.Hears > 0 || p.Answer || len(p.Sought) > 0 || flags != 0 || hasProbe {
 		for _, n := range []uint64{uint64(p.Hears), flag(p.Answer), uint64(len(p.Sought))} {
 			b = binary.AppendUvarint(b, n)
 		}
@@ -77,12 +80,18 @@ func appendPacket(b []byte, p *heartbeat.Packet, m mtuProbe) ([]byte, error) {
 		}
 		b = appendText(b, name)
 	}
-	if flags != 0 || m.size > 0 {
+	if flags != 0 || hasProbe {
 		b = binary.AppendUvarint(b, flags)
 	}
-	if m.size > 0 {
+	if hasProbe {
 		for _, n := range []uint64{uint64(m.size), m.number, flag(m.padded)} {
 			b = binary.AppendUvarint(b, n)
+		}
+	}
+	if len(holds) > 0 {
+		b = append(b, byte(len(holds)))
+		for _, address := range holds {
+			b = binary.AppendUvarint(b, uint64(address))
 		}
 	}
 	if len(b)-start > maxPacket {
@@ -157,9 +166,15 @@ func decodePacket(b []byte) (p heartbeat.Packet, m mtuProbe, err error) {
 	if len(r.b) > 0 {
 		flags := r.number()
 		p.Yielded, p.DiskFailed, p.Watchful = flags&yieldedBit != 0, flags&diskFailedBit != 0, flags&watchfulBit != 0
+		p.Unreported = flags&unreportedBit != 0
 	}
 	if len(r.b) > 0 {
 		m = mtuProbe{size: int(min(r.number(), maxProbe)), number: r.number(), padded: r.number() == 1}
+	}
+	if len(r.b) > 0 { // the padding of a probe reads as none
+		for range r.byte() {
+			p.Holds = append(p.Holds, heartbeat.Address(r.number()))
+		}
 	}
 	if !r.ok() {
 		return heartbeat.Packet{}, mtuProbe{}, errPacket

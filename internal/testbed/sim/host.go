@@ -12,6 +12,8 @@ import (
 
 // Host is a simulated machine.
 type Host struct {
+	holds bool // the VRRP address
+
 	w     *World
 	index int
 	name  string
@@ -59,6 +61,8 @@ type Host struct {
 
 // daemon is a running core with what surrounds it.
 type daemon struct {
+	holds bool // what its speaker has last reported
+
 	core     *core.Core
 	next     bool // it is of the next version
 	beat     *event.Heartbeat

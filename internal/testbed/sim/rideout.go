@@ -29,6 +29,7 @@ const rideOutRest = 15 * time.Second
 // quorum policy, a device that cuts the power, and no watchdogs.
 func rideOutShape(seed uint64) Shape {
 	s := shapeOf(seed)
+	s.drawStateless()
 	s.Nodes = max(s.Nodes, 2)
 	s.Preset, s.NoQuorum, s.Fencing, s.Watchdog, s.Many = "normal", "", true, false, 0
 	s.Lying, s.Port, s.Storage, s.Beside, s.FenceWait = false, false, false, false, ""

@@ -43,6 +43,7 @@ func Run(seed uint64, o Options) *Result {
 		return RunFaults(s, rideOutFaults(s, o.Length), o)
 	}
 	s := shapeOf(seed)
+	s.drawStateless()
 	return RunFaults(s, planFaults(s, o.Length), o)
 }
 

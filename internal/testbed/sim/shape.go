@@ -48,6 +48,7 @@ type Shape struct {
 	HitsLate   bool          `json:"hits_late,omitempty"`  // the fence device acts at the end of its call
 	FenceWait  string        `json:"fence_wait,omitempty"` // the option; "": automatic
 	Admitted   bool          `json:"admitted,omitempty"`   // all hosts are members from the first entry on
+	Stateless  bool          `json:"stateless,omitempty"`  // a stateless clone with a VRRP address
 }
 
 // shapeOf draws a world.
@@ -199,6 +200,7 @@ func (s *Shape) kinds() (list []string) {
 		{s.NoQuorum != "", "with no_quorum " + s.NoQuorum}, {s.Clone, "with a clone"}, {s.Promotable, "with a promotable"}, {s.Migrate, "with migration"},
 		{s.Slow, "with slow agents"}, {s.Many > 0, "with hundreds of services"}, {s.FullMesh > 0, "with satellites that watch only voters"}, {s.Batches, "with busy loops"},
 		{s.Gateway, "with a gateway"}, {s.SplitLAN, "whose network splits"}, {s.FenceWait != "", "with fencing_wait " + s.FenceWait},
+		{s.Stateless, "with a stateless site"},
 	} {
 		if x.is {
 			list = append(list, x.text)
@@ -228,6 +230,9 @@ func (s *Shape) services() []truth.Service {
 	}
 	if s.After != "" {
 		list = append(list, truth.Service{Name: "after"})
+	}
+	if s.Stateless {
+		list = append(list, truth.Service{Name: siteName, Anywhere: true, Stateless: true}, truth.Service{Name: addressName, Anywhere: true, Stateless: true})
 	}
 	for i := range s.Many {
 		list = append(list, truth.Service{Name: fmt.Sprintf("m%d", i+1)})
@@ -335,6 +340,9 @@ func (s *Shape) config() cluster.Config {
 	}
 	if s.After != "" {
 		c.Resources = append(c.Resources, primitive("after"))
+	}
+	if s.Stateless {
+		c.Resources = append(c.Resources, statelessResources()...)
 	}
 	for i := range s.Many {
 		r := primitive(fmt.Sprintf("m%d", i+1))

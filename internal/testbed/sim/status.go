@@ -50,7 +50,7 @@ func (w *World) watchStatus() {
 // changes, an operation history is erased, or the faults end.
 func (w *World) summary() (d digest) {
 	d.numbers(flag01(w.healed))
-	for _, what := range []string{"operation start", "operation stop", "operation promote", "operation demote", "migrated", "service died", "storage cut"} {
+	for _, what := range []string{"operation start", "operation stop", "operation promote", "operation demote", "migrated", "service died", "storage cut", "address changed hands"} {
 		d.numbers(uint64(w.stats[what]))
 	}
 	for _, h := range w.hosts {
@@ -145,6 +145,9 @@ func (w *World) leadsUntilFenced(h *Host) bool {
 // a monitor counts as running until an operation finds that it has died. So does one whose storage
 // a late call of a fence device has cut: the simulated monitors do not notice that.
 func (w *World) roles(v *status.View, id string) map[string]bool {
+	if v.Resource(id).Takeover != "" {
+		return w.holders()
+	}
 	promoted := map[string]bool{}
 	for _, h := range w.hosts {
 		if h.power && h.agents.unnoticed[id] {
@@ -170,6 +173,9 @@ func (w *World) falseResources(v *status.View) (wrong []string) {
 			i := slices.IndexFunc(p.On, func(i client.Instance) bool { return i.Node == h.name })
 			switch n := v.Member(h.name); {
 			case n == nil, n.Maintenance: // status states that it is not monitored
+			case i < 0 && p.Takeover != "" && h.name != v.Node && (n.Unwatched || !v.Peer(h.name).Heard): // only its heartbeats could tell
+			case i < 0 && !v.Quorate && h.name != v.Node && p.Takeover == "" && v.State.Agreed().Stateless(p.ID): // it has started that by itself
+			case i < 0 && n.State != "online" && p.Takeover == "" && v.State.Agreed().Stateless(p.ID): // likewise
 			case i < 0:
 				// A node without quorum may not even know what it runs itself: a migration has brought
 				// it, or the records of the boot are lost. It must then say "unknown".

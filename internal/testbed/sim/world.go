@@ -99,6 +99,9 @@ func newWorld(s Shape, trace io.Writer) *World {
 		w.truth.Excused = []string{"owner", "grant", "confirm", "acked", "fork", "removed", "watchdog", "sole", "shot"}
 	}
 	w.net.init(w)
+	if s.Stateless {
+		w.after(0, w.elect)
+	}
 	return w
 }
 
@@ -216,7 +219,7 @@ func (w *World) show(h *Host, s *cluster.State) {
 	}
 	for i := range s.Grants {
 		g := &s.Grants[i]
-		if len(a.Holders[g.Resource]) > 0 && s.Exclusive(g.Instance) {
+		if len(a.Holders[g.Resource]) > 0 && s.Exclusive(g.Instance) && !onlySpeakers(s, g.Resource) {
 			a.Twice = append(a.Twice, g.Resource)
 		}
 		for _, holder := range g.Holders {

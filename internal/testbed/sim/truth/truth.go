@@ -48,6 +48,8 @@ type Service struct {
 	// Storage: it harms nothing without the storage that a fence device cuts, and
 	// must not be started before its host was unfenced.
 	Storage bool
+	// Stateless: it needs no grant, and may run on a host that counts as empty.
+	Stateless bool
 }
 
 // Activity is a service that is active on a host.
@@ -305,7 +307,7 @@ func (t *Truth) Agree(at time.Duration, a Agreed) {
 
 // Granted tells whether the present boot of a host may have a service.
 func (t *Truth) Granted(name, service string) bool {
-	return slices.Contains(t.newest.Holders[service], Holder{name, t.hosts[name].boot})
+	return t.services[service].Stateless || slices.Contains(t.newest.Holders[service], Holder{name, t.hosts[name].boot})
 }
 
 // Called: a fence device is called to end a boot of a host. No call may begin
@@ -463,7 +465,7 @@ func (t *Truth) Stopped(at time.Duration, name, boot string, armed bool) {
 	}
 }
 
-// runs returns a service that is active in a boot of a host, or "".
+// runs returns a service that needs quorum and is active in a boot of a host, or "".
 func (t *Truth) runs(name, boot string) string {
 	h := t.hosts[name]
 	if h == nil || !h.power || h.boot != boot {
@@ -471,7 +473,7 @@ func (t *Truth) runs(name, boot string) string {
 	}
 	for _, service := range slices.Sorted(maps.Keys(t.active)) {
 		for _, a := range t.active[service] {
-			if a.Host == name {
+			if a.Host == name && !t.services[service].Stateless {
 				return service
 			}
 		}

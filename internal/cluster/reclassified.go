@@ -1,0 +1,124 @@
+package cluster
+
+import (
+	"slices"
+	"strings"
+)
+
+// Reclassified lists what was stateless and no longer is. A member that has not applied that
+// change may still start it without a grant, so it is granted to no node until all have (SAFETY.md 14).
+type Reclassified struct {
+	Index     uint64   `json:"index"` // of the newest such change
+	Resources []string `json:"resources,omitempty"`
+	Addresses []string `json:"addresses,omitempty"` // that VRRP had; a resource of another name may have them now
+}
+
+// AppliedByAll says that every member has applied the entry at Index.
+type AppliedByAll struct {
+	Index uint64 `json:"index"`
+}
+
+// reclassify notes what a change of the configuration has taken out of safety rule 14.
+func (a *applier) reclassify(old *Config, was *Agreed) {
+	if !was.HasStateless() || a.s.FormatInUse() < FormatStateless {
+		return
+	}
+	now := a.s.Agreed()
+	var resources []string
+	for _, v := range was.Services() {
+		for _, part := range old.FindResource(v.ID).Primitives() {
+			if v.Stateless && !now.Stateless(part.ID) {
+				resources = append(resources, part.ID)
+			}
+		}
+	}
+	kept := a.s.Config.vrrpAddresses()
+	addresses := slices.DeleteFunc(old.vrrpAddresses(), func(address string) bool { return slices.Contains(kept, address) })
+	if len(resources)+len(addresses) == 0 {
+		return
+	}
+	if before := a.s.Reclassified; before != nil {
+		resources, addresses = append(resources, before.Resources...), append(addresses, before.Addresses...)
+	}
+	slices.Sort(resources)
+	slices.Sort(addresses)
+	a.s.Reclassified = &Reclassified{Index: a.s.Index, Resources: slices.Compact(resources), Addresses: slices.Compact(addresses)}
+}
+
+func (c *Config) vrrpAddresses() (addresses []string) {
+	for i := range c.Resources {
+		if r := &c.Resources[i]; c.UsesVRRP(r) {
+			addresses = append(addresses, c.addressesIn(r, "address", "vrrp_addresses", "vrrp_unadvertised")...)
+		}
+	}
+	return addresses
+}
+
+// addressesIn returns the addresses that some parameters of r list, without prefix length and interface.
+func (c *Config) addressesIn(r *Resource, params ...string) (addresses []string) {
+	for _, name := range params {
+		for word := range strings.FieldsSeq(c.Param(r, name)) {
+			word, _, _ = strings.Cut(word, "@")
+			if prefix, err := ParseAddress(word); err == nil {
+				addresses = append(addresses, prefix.Addr().String())
+			}
+		}
+	}
+	return addresses
+}
+
+func (a *applier) appliedByAll(c *AppliedByAll) *Rejection {
+	if r := a.s.Reclassified; r == nil || r.Index != c.Index {
+		return reject(RefusedConflict, "no change at index %d waits for the members", c.Index)
+	}
+	a.s.Reclassified = nil
+	return nil
+}
+
+// AwaitedFor returns the absent members that may still run a resource as a stateless one.
+func (s *State) AwaitedFor(id string) (nodes []string) {
+	if !s.awaitsMembers(id) {
+		return nil
+	}
+	for i := range s.Members {
+		if m := &s.Members[i]; m.State != NodeOnline && !s.IsWitness(m) {
+			nodes = append(nodes, m.Name)
+		}
+	}
+	return nodes
+}
+
+// awaitsMembers reports whether a resource is granted to no node because of State.Reclassified.
+func (s *State) awaitsMembers(id string) bool {
+	if s.Reclassified == nil {
+		return false
+	}
+	r := s.Config.FindResource(id)
+	if r == nil || s.Agreed().Stateless(id) {
+		return false
+	}
+	formerly := func(address string) bool { return slices.Contains(s.Reclassified.Addresses, address) }
+	return slices.Contains(s.Reclassified.Resources, id) || slices.ContainsFunc(s.Config.addressesIn(r, "address", "ip", "ipv6addr"), formerly)
+}
+
+// Withheld reports whether an instance may not be granted to a node yet, because of its past as a
+// clone: it awaits the members, or another node still has the grant of one of the clone's instances.
+func (s *State) Withheld(instance, node string) bool {
+	if s.FormatInUse() < FormatStateless {
+		return false
+	}
+	for _, g := range s.GrantsOf(instance) { // none if that is the name of an instance
+		if g.Instance != instance && !g.heldBy(node) {
+			return true
+		}
+	}
+	return s.awaitsMembers(ConfiguredID(instance))
+}
+
+// RunsRemovedStateless reports whether a node still has the grant of a reclassified resource that
+// was removed. Its address may belong to another resource now.
+func (s *State) RunsRemovedStateless() bool {
+	return s.Reclassified != nil && slices.ContainsFunc(s.Grants, func(g Grant) bool {
+		return slices.Contains(s.Reclassified.Resources, g.Resource) && s.Config.FindResource(g.Resource) == nil
+	})
+}

@@ -1,0 +1,17 @@
+package heartbeat
+
+import "hash/fnv"
+
+// Address stands for the resource of a VRRP address in a heartbeat, where names would take too
+// much room. It serves the status only.
+type Address uint32
+
+// MaxHolds is how many addresses a packet names.
+const MaxHolds = 255
+
+// AddressOf returns the Address of a resource.
+func AddressOf(resource string) Address {
+	h := fnv.New32a()
+	h.Write([]byte(resource))
+	return Address(h.Sum32())
+}

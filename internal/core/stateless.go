@@ -1,0 +1,67 @@
+package core
+
+import (
+	"slices"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/autonomy"
+	"linuxha/internal/core/event"
+	"linuxha/internal/core/heartbeat"
+)
+
+// This file connects the stateless resources (SAFETY.md 14) to the core.
+
+// keepStateless lets this node manage them for as long as no leader can. It waits for the end of
+// the lease, because an election takes less.
+func (c *Core) keepStateless() {
+	alone := !c.quorate() && !c.leased() && !c.leave.asked && c.boot.removed == "" && c.executor.Knows() && c.state.Agreed().HasStateless()
+	if !alone {
+		if c.keeper != nil {
+			c.keeper = nil
+			c.executor.EndOwn(c.now)
+		}
+		return
+	}
+	if c.keeper == nil {
+		c.keeper = &autonomy.Keeper{}
+	}
+	if request := c.keeper.Ask(c.now, c.state, c.self, c.number+1); request != nil {
+		c.number++
+		c.out.Schedule = request
+		if c.schedule.waits { // the driver answers only the newest request
+			c.schedule.waits, c.schedule.dirty = false, true
+		}
+	}
+	for _, op := range c.keeper.Next(c.now.Mono, c.executor.Instance) {
+		c.executor.RunOwn(c.now, op)
+	}
+}
+
+// addressHeld takes a speaker's word. Heartbeats and views share the former list.
+func (c *Core) addressHeld(e event.AddressHeld) {
+	id := heartbeat.AddressOf(e.Resource)
+	if c.holds = slices.DeleteFunc(slices.Clone(c.holds), func(a heartbeat.Address) bool { return a == id }); e.Holds {
+		c.holds = append(c.holds, id)
+	}
+	c.lastLocal = nil
+}
+
+// reviewReclassified ends the wait of the resources that are no longer stateless, once no member
+// can act on the old configuration, and the log has all that they did under it.
+func (c *Core) reviewReclassified() {
+	r := c.state.Reclassified
+	if r == nil || c.state.RunsRemovedStateless() {
+		return
+	}
+	for i := range c.state.Members {
+		m := &c.state.Members[i]
+		unreported := c.peer(m.Name).Packet.Unreported
+		if m.Name == c.self.Node {
+			unreported = c.executor.Unreported()
+		}
+		if !c.state.IsWitness(m) && (m.State != cluster.NodeOnline || c.knownTo(m.Incarnation) < r.Index || unreported) {
+			return
+		}
+	}
+	c.want("reclassified", cluster.Command{Applied: &cluster.AppliedByAll{Index: r.Index}})
+}

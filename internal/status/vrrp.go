@@ -1,0 +1,76 @@
+package status
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/heartbeat"
+)
+
+// The log says where the speakers of a VRRP address run. Only heartbeats say which of them holds
+// it, and they also do without quorum.
+
+// electionTime is how long speakers may take to elect a holder after one has started or stopped.
+const electionTime = 5 * time.Second
+
+// Holders returns the nodes that hold a VRRP address, as far as the answering node hears them.
+func (v *View) Holders(id string) (nodes []string) {
+	address := heartbeat.AddressOf(id)
+	for _, m := range v.State.Members {
+		holds := v.Local.Holds
+		if m.Name != v.Node {
+			holds = v.Peer(m.Name).Holds
+		}
+		if slices.Contains(holds, address) {
+			nodes = append(nodes, m.Name)
+		}
+	}
+	return nodes
+}
+
+// describeAddress turns the speakers of a VRRP address, which p has as its instances, into one
+// resource that is on its holder. Speakers that have failed stay among the instances.
+func (d *resourceReader) describeAddress(p *Primitive) {
+	speakers, holders := p.On, d.Holders(p.ID)
+	p.Takeover, p.On = cluster.TakeoverVRRP, nil
+	for _, node := range holders {
+		holder := client.Instance{Node: node, Role: "started"}
+		if i := slices.IndexFunc(speakers, func(i client.Instance) bool { return i.Node == node && !i.Unknown }); i >= 0 {
+			holder = speakers[i]
+		}
+		p.On = append(p.On, holder)
+	}
+	for _, i := range speakers {
+		switch n := d.Member(i.Node); {
+		case slices.Contains(holders, i.Node):
+		case n.Unwatched || !n.Reachable && !d.Peer(i.Node).Heard:
+			p.Unheard = append(p.Unheard, i.Node)
+		case i.Failed != "" && !i.Unknown:
+			p.On = append(p.On, i)
+		case !i.Stopping:
+			p.Backups = append(p.Backups, i.Node)
+		}
+	}
+	since := d.Time.Sub(d.State.Chronicle.Service(d.agreed.ServiceOf(p.ID)).Now().From)
+	switch {
+	case len(holders) > 0:
+		p.Starting = nil // another speaker, which leaves the address where it is
+	case d.Quorate && !p.Stopped && since.Abs() < electionTime:
+		p.Starting = slices.Concat(p.Starting, p.Backups)
+	}
+}
+
+// placeAddress sets the nodes of the service of a VRRP address.
+func placeAddress(x *client.ServiceStatus, p Primitive) {
+	x.On, x.MaybeOn = nil, nil
+	for _, i := range p.On {
+		if Works(i) {
+			x.On = append(x.On, i.Node)
+		}
+	}
+	if x.On == nil {
+		x.MaybeOn = p.Unheard
+	}
+}

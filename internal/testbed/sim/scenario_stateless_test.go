@@ -1,0 +1,326 @@
+package sim
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/health"
+	"linuxha/internal/readiness"
+)
+
+// Stateless resources need no quorum (SAFETY.md 14).
+
+// site is a world with only a stateless site, and no fence device.
+func site(nodes int) Shape {
+	s := noFencing(shape(nodes))
+	s.Resources, s.Group, s.Stateless = 0, 0, true
+	return s
+}
+
+func (s *stage) has(n int, names ...string) bool {
+	return s.host(n).power && !slices.ContainsFunc(names, func(name string) bool { return s.host(n).agents.active[name] == nil })
+}
+
+func (s *stage) servesSite(n int) func() bool {
+	return func() bool { return s.has(n, siteName, addressName) }
+}
+
+// begun returns the starts and stops of the site and its address that a host begins from now on.
+func (s *stage) begun(n int) *[]string {
+	ops := new([]string)
+	s.onOperation = func(h *Host, op *event.Operation) {
+		if h == s.host(n) && (op.Action == "start" || op.Action == "stop") && (op.Name == siteName || op.Name == addressName) {
+			*ops = append(*ops, op.Action+" "+op.Name)
+		}
+	}
+	return ops
+}
+
+func (s *stage) wantBegun(ops *[]string, want ...string) {
+	s.t.Helper()
+	if !slices.Equal(*ops, want) {
+		s.t.Errorf("%v: operations %v, want %v", s, *ops, want)
+	}
+}
+
+func (s *stage) wantHealth(n int, level client.Level, code string) {
+	s.t.Helper()
+	r := health.Of(s.host(n).view(), nil)
+	if r.Level != level || code != "" && !slices.ContainsFunc(r.Problems, func(w client.Warning) bool { return w.Code == code }) {
+		s.t.Errorf("%v: n%d is %s with %v, want %s with %q", s, n, r.Level, r.Problems, level, code)
+	}
+}
+
+// quorumReturns boots hosts, and checks that the return of quorum restarts nothing on host n.
+func (s *stage) quorumReturns(n int, hosts ...int) {
+	s.t.Helper()
+	ops := s.begun(n)
+	s.boot(hosts...)
+	s.await(60, "all is well", func() bool { return s.well() == "" })
+	s.pass(15)
+	s.wantBegun(ops)
+}
+
+func (s *stage) unplannedDowntime(service string) (total time.Duration) {
+	state := s.agreedState()
+	spans := state.Chronicle.Service(state.Agreed().ServiceOf(service)).Spans
+	for i, span := range spans[:len(spans)-1] {
+		if span.State == cluster.SpanUnplanned {
+			total += spans[i+1].From.Sub(span.From)
+		}
+	}
+	return total
+}
+
+func TestTheSurvivorRestartsItsSite(t *testing.T) {
+	for _, lost := range []int{1, 2} {
+		play(t, site(2), func(s *stage) {
+			n := 3 - lost
+			s.wantHealth(n, client.LevelOK, "")
+			s.crash(lost)
+			s.pass(10)
+			s.wantHealth(n, client.LevelDegraded, health.NoQuorum)
+			ops := s.begun(n)
+			s.host(n).agents.die(siteName)
+			s.await(3, "the site is restarted", s.servesSite(n))
+			s.pass(5)
+			s.host(n).agents.dieSilently(siteName)
+			s.await(15, "its monitor has it restarted", s.servesSite(n))
+			s.wantBegun(ops, "stop site", "start site", "stop site", "start site")
+			s.pass(60)
+			s.quorumReturns(n, lost)
+			s.host(n).agents.dieSilently(siteName)
+			s.await(25, "the leader's monitor has it restarted", s.servesSite(n))
+		})
+	}
+}
+
+func TestASiteStartsAfterABootAlone(t *testing.T) {
+	play(t, site(2), func(s *stage) {
+		s.pass(5)
+		s.crash(1, 2)
+		s.boot(2)
+		s.await(12, "the site starts", s.servesSite(2))
+		s.pass(120)
+		s.wantHealth(2, client.LevelDegraded, health.NoQuorum)
+		s.quorumReturns(2, 1)
+		if down := s.unplannedDowntime("w"); down > 12*time.Second {
+			t.Errorf("%v: the history has %v of downtime", s, down)
+		}
+	})
+}
+
+func TestOverridesApplyWithoutQuorum(t *testing.T) {
+	stop := attributes("stop", "target-role", "Stopped")
+	node := func(name string) func(*cluster.Config) {
+		return func(c *cluster.Config) {
+			c.Nodes = []cluster.Node{{Name: "n2", Attributes: attributes("mode", name, "on")}}
+		}
+	}
+	ban := func(id string) func(*cluster.Config) {
+		return func(c *cluster.Config) {
+			c.Locations = []cluster.Location{{ID: "ban", Resource: id, Node: "n2", Score: "-INFINITY"}}
+		}
+	}
+	for name, c := range map[string]struct {
+		change func(*cluster.Config)
+		starts []string
+	}{
+		"standby":     {node("standby"), nil},
+		"maintenance": {node("maintenance"), nil},
+		"stop":        {func(c *cluster.Config) { c.Resources[0].Meta = append(stop, c.Resources[0].Meta...) }, []string{"start vip"}},
+		"unmanaged":   {func(c *cluster.Config) { c.Resources[1].Meta = attributes("m", "is-managed", "false") }, []string{"start site"}},
+		"ban":         {ban(addressName), []string{"start site"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			perhaps(t, site(2), 1, func(s *stage) {
+				config := s.shape.config()
+				c.change(&config)
+				s.wish(1, apply(config))
+				s.pass(5)
+				s.crash(1, 2)
+				ops := s.begun(2)
+				s.boot(2)
+				s.pass(20)
+				s.wantBegun(ops, c.starts...)
+				s.boot(1)
+				s.await(30, "quorum", func() bool { return s.leader() > 0 })
+				s.wish(s.leader(), apply(s.shape.config()))
+			})
+		})
+	}
+}
+
+func TestRestartsWithoutQuorumBackOff(t *testing.T) {
+	play(t, site(2), func(s *stage) {
+		s.crash(1)
+		s.pass(10)
+		ops := s.begun(2)
+		for range 1200 {
+			s.host(2).agents.die(siteName)
+			s.pass(0.1)
+		}
+		if n := len(slices.DeleteFunc(*ops, func(op string) bool { return op != "start site" })); n < 5 || n > 10 {
+			t.Errorf("%v: %d restarts in two minutes", s, n)
+		}
+		s.await(35, "it recovers by itself", s.servesSite(2))
+		s.pass(3)
+		s.quorumReturns(2, 1)
+	})
+}
+
+// The policy stops everything else, and the watchdog must not take the site for a service that failed to stop.
+func TestASiteOutlastsTheQuorum(t *testing.T) {
+	for _, policy := range []string{"", "fence"} {
+		world := watchdogs(site(3))
+		if world.NoQuorum = policy; policy == "" {
+			world.Resources = 3
+		}
+		play(t, world, func(s *stage) {
+			boots, ops := s.boots(), s.begun(3)
+			s.isolate(3)
+			s.pass(40)
+			s.wantBegun(ops)
+			s.host(3).agents.dieSilently(siteName)
+			s.await(15, "the site is restarted", s.servesSite(3))
+			s.pass(20)
+			s.noShots(boots, 3)
+			if runs := s.host(3).agents.running(); len(runs) != 2 {
+				t.Errorf("%v: %v runs without quorum", s, runs)
+			}
+			s.heal(3)
+			s.quorumReturns(3)
+		})
+	}
+}
+
+func TestAShutdownWithoutQuorumStopsTheSite(t *testing.T) {
+	for _, leftBefore := range []bool{false, true} {
+		play(t, site(2), func(s *stage) {
+			if leftBefore { // so the log has it as offline
+				s.stopInOrder(2)
+			}
+			s.crash(1)
+			s.begin(2)
+			s.await(15, "the site runs", s.servesSite(2))
+			s.pass(6)
+			ops := s.begun(2)
+			s.stopInOrder(2)
+			s.wantBegun(ops, "stop vip", "stop site")
+			s.boot(1)
+			s.begin(2)
+		})
+	}
+}
+
+func TestTheSpeakerStopsFirst(t *testing.T) {
+	play(t, site(2), func(s *stage) {
+		ops := s.begun(1)
+		s.host(1).agents.die(siteName)
+		s.await(5, "the site is restarted", s.servesSite(1))
+		s.pass(3)
+		s.wantBegun(ops, "stop site", "start site")
+		s.slowStops = true
+		s.wish(1, standby("n1"))
+		s.await(10, "the site begins to stop", func() bool { return len(*ops) == 4 })
+		if s.wantBegun(ops, "stop site", "start site", "stop vip", "stop site"); s.has(1, addressName) {
+			t.Errorf("%v: the speaker still runs", s)
+		}
+		s.slowStops = false
+	})
+}
+
+func TestALostNodeBlocksNoSite(t *testing.T) {
+	for name, fencing := range map[string]string{"no device": "true", "no fencing": "false"} {
+		t.Run(name, func(t *testing.T) {
+			play(t, site(3), func(s *stage) {
+				config := s.shape.config()
+				config.Options = append(config.Options, attributes("f", "fencing-enabled", fencing)...)
+				config.Resources[0].Meta = append(attributes("max", "clone-max", "2"), config.Resources[0].Meta...)
+				s.wish(1, apply(config))
+				s.pass(5)
+				lost := s.runs(siteName)
+				s.crash(lost)
+				running := func() bool { return len(s.truth.Owners(siteName)) == 2 }
+				s.await(8, "the spare node starts the site", running)
+				s.pass(3)
+				s.host(s.runs(siteName)).agents.die(siteName)
+				s.await(4, "the site is restarted", running)
+				s.wish(s.leader(), apply(s.shape.config()))
+				s.boot(lost)
+			})
+		})
+	}
+}
+
+func TestAFailedStopOfASiteCostsNoHost(t *testing.T) {
+	world := site(3)
+	world.Fencing = true
+	play(t, world, func(s *stage) {
+		boots := s.boots()
+		s.agent = append(s.agent, agentTrouble{host: 1, action: "stop", fault: agentFails, until: s.now + time.Minute})
+		s.wish(1, standby("n2"))
+		s.pass(20)
+		s.noShots(boots, 1, 2, 3)
+		s.wantHealth(1, client.LevelDegraded, health.Blocked)
+	})
+}
+
+// The node that misses the change still speaks VRRP, even after its watchdog's time.
+func TestAFencedAddressWaitsForEveryMember(t *testing.T) {
+	play(t, watchdogs(site(3)), func(s *stage) {
+		s.isolate(3)
+		s.await(30, "it counts as off", func() bool { return s.member(3) != nil && s.member(3).Off() })
+		config := s.shape.config()
+		config.Resources[1].Params = attributes("vip-params", "address", "10.0.0.9/24")
+		s.wish(s.leader(), apply(config))
+		s.await(10, "the speakers stop", func() bool { return !s.has(1, addressName) && !s.has(2, addressName) })
+		s.never(20, "the address starts beside a speaker", func() bool { return len(s.truth.Owners(addressName)) > 1 })
+		s.heal(3)
+		s.never(20, "the address runs twice", func() bool { return len(s.truth.Owners(addressName)) > 1 })
+		if state := s.agreedState(); len(state.GrantHolders(addressName)) != 1 || state.Reclassified != nil {
+			t.Errorf("%v: the address is granted to %v", s, state.GrantHolders(addressName))
+		}
+		s.wish(s.leader(), apply(s.shape.config()))
+	})
+}
+
+// Quorum returns while the node restarts the site, so the leader plans a recovery that is out of date.
+func TestQuorumReturnsDuringARestart(t *testing.T) {
+	world := site(2)
+	world.Slow = true
+	perhaps(t, world, 3, func(s *stage) {
+		s.isolate(2)
+		s.pass(10)
+		ops := s.begun(2)
+		s.host(2).agents.die(siteName)
+		s.await(3, "the start begins", func() bool { return len(*ops) == 2 })
+		s.heal(2)
+		s.pass(30)
+		s.wantBegun(ops, "stop site", "start site")
+	})
+}
+
+func TestTheHoldersOfAnAddress(t *testing.T) {
+	play(t, site(2), func(s *stage) {
+		if r := s.host(2).view().Resource(addressName); len(r.On) != 1 || r.On[0].Node != "n1" || !slices.Equal(r.Backups, []string{"n2"}) {
+			t.Errorf("%v: %+v", s, r)
+		}
+		if e := s.forecast().WhatIf("node:n1"); e.Outcome != readiness.Moves {
+			t.Errorf("%v: forecast %+v", s, e)
+		}
+		s.host(2).daemonStep(event.AddressHeld{Resource: addressName, Holds: true})
+		s.pass(1)
+		s.wantHealth(1, client.LevelDegraded, "two-holders")
+		for n := range 2 {
+			s.host(n + 1).daemonStep(event.AddressHeld{Resource: addressName})
+		}
+		s.pass(6)
+		s.wantHealth(2, client.LevelFailing, "no-holder")
+		s.host(1).daemonStep(event.AddressHeld{Resource: addressName, Holds: true})
+	})
+}

@@ -1,0 +1,62 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// The stateless site of a world: the clone "w" of siteName, and a VRRP address that serves it.
+const (
+	siteName    = "site"
+	addressName = "vip"
+)
+
+// drawStateless gives some worlds a site. It draws by itself, so the other worlds stay as they were.
+func (s *Shape) drawStateless() { s.Stateless = s.rand(40).IntN(5) == 0 }
+
+func statelessResources() []cluster.Resource {
+	address := primitive(addressName)
+	address.Agent = cluster.VirtualIPAgent
+	address.Params = attributes("vip-params", "address", "10.0.0.9/24", cluster.TakeoverParam, cluster.TakeoverVRRP, cluster.ServesParam, "w")
+	return []cluster.Resource{
+		{ID: "w", Kind: cluster.Clone, Meta: attributes("w-meta", "stateless", "true"), Children: []cluster.Resource{primitive(siteName)}},
+		address,
+	}
+}
+
+// elect stands in for VRRP, whose protocol has its own tests. A speaker is fit while its daemon runs
+// beside the site, and holds the address unless it hears a fit one of a lower number.
+func (w *World) elect() {
+	fit := func(h *Host) bool {
+		return h.power && h.answers() && h.agents.active[addressName] != nil && h.agents.active[siteName] != nil
+	}
+	for i, h := range w.hosts {
+		h.holds = fit(h) && !slices.ContainsFunc(w.hosts[:i], func(o *Host) bool { return fit(o) && w.net.reaches(o, h) })
+		if h.answers() && h.holds != h.daemon.holds {
+			h.daemon.holds = h.holds
+			w.count("address changed hands")
+			h.daemonStep(event.AddressHeld{Resource: addressName, Holds: h.holds})
+		}
+	}
+	w.after(300*time.Millisecond, w.elect)
+}
+
+// holders returns the hosts that hold the address, in the form of World.roles.
+func (w *World) holders() map[string]bool {
+	holders := map[string]bool{}
+	for _, h := range w.hosts {
+		if h.holds {
+			holders[h.name] = false
+		}
+	}
+	return holders
+}
+
+// onlySpeakers tells whether a resource is the address, and all its grants were given to speakers.
+// Several remain for a moment after a change to takeover = "fence".
+func onlySpeakers(s *cluster.State, resource string) bool {
+	return resource == addressName && !slices.ContainsFunc(s.Grants, func(g cluster.Grant) bool { return g.Instance == addressName })
+}
