@@ -37,6 +37,7 @@ type Config struct {
 	priorities   map[string]uint8 // by node; "": all others; nil: by the order of the nodes
 	preempt      bool
 	preemptDelay time.Duration
+	faults       bool         // a failed check of the address makes the node unfit
 	foreign      bool         // the peers are not just the cluster's members
 	multicast    netip.Addr   // invalid: unicast only
 	peers        []netip.Addr // listed ones
@@ -78,6 +79,7 @@ func Parse(resource string, primary netip.Addr, params []cluster.NVPair) (Config
 		{"vrrp_link", func(text string) error { return checkInterface(text) }},
 		{"vrrp_track_links", c.setTracked},
 		{"vrrp_priority", c.setPriorities},
+		{"vrrp_unhealthy", c.setUnhealthy},
 		{"vrrp_preempt", c.setPreempt},
 		{"vrrp_preempt_delay", c.setPreemptDelay},
 	} {
@@ -276,6 +278,13 @@ func (c *Config) priority(node string, members []plugin.Member) uint8 {
 		}
 	}
 	return uint8(250 - rank*min(40, 240/max(len(members), 1)))
+}
+
+func (c *Config) setUnhealthy(text string) error {
+	if c.faults = text == "fault"; !c.faults && text != "" && text != "yield" {
+		return fmt.Errorf("%q is neither yield nor fault", text)
+	}
+	return nil
 }
 
 func (c *Config) setPreempt(text string) error {

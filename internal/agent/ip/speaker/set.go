@@ -67,7 +67,9 @@ func (set *Set) Start(c Config, addresses Addresses, holding bool) error {
 	s.keeper = &keeper{s: s, notifier: newNotifier(s.log),
 		work: make(chan struct{}, 1), halt: make(chan struct{}), ended: make(chan struct{})}
 	s.loadGate()
+	s.firstCheck = gate.Now() + 3*c.advert.Interval // no backup takes over sooner
 	if holding {
+		s.firstCheck = gate.Now() + probeGrace
 		s.grace, s.guarded, s.keeper.present, s.keeper.notified = gate.Now()+probeGrace, true, true, vrrp.Master
 	}
 	set.mu.Lock()
@@ -115,7 +117,7 @@ func (set *Set) Runs(resource string) bool { return set.get(resource) != nil }
 func (set *Set) Reload(c Config, addresses Addresses) {
 	if s := set.get(c.Resource); s != nil {
 		s.election.update(func() {
-			s.addresses, s.config.serves, s.config.notify = addresses, c.serves, c.notify
+			s.addresses, s.config.serves, s.config.notify, s.config.faults = addresses, c.serves, c.notify, c.faults
 			s.config.priorities, s.config.preempt, s.config.preemptDelay = c.priorities, c.preempt, c.preemptDelay
 		})
 		s.keeper.refresh()

@@ -39,6 +39,7 @@ type speaker struct {
 	problem    error         // why this host cannot hold the addresses
 	guarded    bool          // the addresses may be present, so the gate follows the election
 	grace      time.Duration // until then a restarted daemon may not have probed the service
+	firstCheck time.Duration // until then, checks that have not passed yet are no fault
 	condition  string        // why it is not fit, as last logged
 	members    []plugin.Member
 	nextPoll   time.Duration // of the members
@@ -85,19 +86,25 @@ func (s *speaker) fitness() (vrrp.Fitness, string) {
 	if service != plugin.Absent {
 		s.grace = 0
 	}
+	checked := s.host.Health(s.config.Resource) == plugin.Healthy
+	if checked {
+		s.firstCheck = 0
+	}
 	noGateway := s.host.GatewayLost(s.config.Resource)
 	switch {
 	case s.problem != nil:
 		return vrrp.Unfit, s.problem.Error()
 	case service == plugin.Absent && gate.Now() >= s.grace:
 		return vrrp.Unfit, s.config.serves + " is not running"
+	case !checked && s.config.faults && gate.Now() >= s.firstCheck:
+		return vrrp.Unfit, "the checks of the virtual IP fail"
 	case noGateway && len(s.members) > 1 && s.reachable() == 0:
 		return vrrp.Unfit, "neither the gateway nor another node is reachable"
 	case noGateway:
 		return vrrp.Degraded, "the gateway does not answer"
 	case service != plugin.Healthy:
 		return vrrp.Degraded, s.config.serves + " is not healthy"
-	case s.host.Health(s.config.Resource) != plugin.Healthy:
+	case !checked:
 		return vrrp.Degraded, "the checks of the virtual IP have not passed"
 	}
 	return vrrp.Fit, ""
