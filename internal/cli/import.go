@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -9,7 +10,6 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/config/foreign"
 	"linuxha/internal/document"
 	"linuxha/internal/pacemaker"
 )
@@ -18,29 +18,34 @@ func newImport() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import FILE",
 		Short: "Turn a configuration of Pacemaker, keepalived or Heartbeat into one of ours",
-		Long: "Read a Pacemaker CIB (XML, as 'cibadmin --query' prints it; - is standard input), a keepalived.conf or Heartbeat's haresources, and\n" +
+		Long: "Read a Pacemaker CIB (XML, as 'cibadmin --query' prints it; - is standard input), a keepalived.conf, or Heartbeat's haresources or ha.cf, and\n" +
 			"print the configuration in the language of 'ha apply'. It means the same here, but for what is listed on standard error:\n" +
 			"  left out      it has no counterpart, and is not in the text\n" +
 			"  to mend       it is in the text, and 'ha config check' refuses it until you have mended it\n" +
 			"  differs       it is in the text, but does something else here, or nothing\n" +
 			"  no effect     it is in the text, and tunes a part of Pacemaker that does not exist here\n" +
-			"  spelled out   the text says what Pacemaker does without being told\n" +
+			"  spelled out   the text says what the old software does without being told, or what the import assumed\n" +
 			"  handed over   an agent's record of which replica is current; only the first 'ha apply' uses it, so import just before that\n" +
 			"Status and history in the CIB are not taken over, nor what Pacemaker writes into its options itself (dc-version and the like).\n" +
 			"Nothing is changed, and no cluster is needed. The exit code is 1 if something is left out, to mend, or differs.\n" +
 			"The file may be compressed (.bz2, .gz, .xz), and have other text around the CIB.\n\n" +
-			"Nodes are known by their names: let all hosts join under the names that they have in the CIB before you apply it.",
+			"Nodes are known by their names: let all hosts join under the names that they have in the CIB before you apply it.\n\n" +
+			"keepalived's instances become virtual IPs with takeover = \"vrrp\", which work together with hosts that still run keepalived.\n" +
+			"Includes are followed. Each host has its own priority, so give the other hosts' files with --peer; their includes below\n" +
+			"/etc/keepalived are read from the directory of the copy. Heartbeat's two files are read together if they are in one directory.",
 		Example: "  ha import cib.xml > cluster.hcl\n" +
 			"  cibadmin --query | ha import --name web - > cluster.hcl\n" +
-			"  ha import --node alpha /etc/keepalived/keepalived.conf > cluster.hcl\n" +
+			"  ha import --name web --node alpha --peer beta=beta/keepalived.conf /etc/keepalived/keepalived.conf > cluster.hcl\n" +
 			"  ha config check cluster.hcl; ha plan cluster.hcl",
 		Args: cobra.ExactArgs(1),
 	}
 	asJSON := addJSON(cmd)
-	name := cmd.Flags().String("name", "", "name of the cluster that it is for (default: the one in the CIB)")
-	node := cmd.Flags().String("node", "", "node that a keepalived.conf is from (default: this host)")
+	var o importOptions
+	cmd.Flags().StringVar(&o.name, "name", "", "name of the cluster that it is for (default: the one in the CIB)")
+	cmd.Flags().StringVar(&o.node, "node", "", "node that a keepalived.conf is from (default: this host); NODE@ID if keepalived runs with --config-id ID")
+	cmd.Flags().StringArrayVar(&o.peers, "peer", nil, "another host's keepalived.conf, as `NODE[@ID][=FILE]`; without FILE it has the same file (repeatable)")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		imported, err := importFile(args[0], *name, *node, func(cfg *cluster.Config) (*cluster.Config, error) { return printable(cmd, cfg) })
+		imported, err := importFile(args[0], o, func(cfg *cluster.Config) (*cluster.Config, error) { return printable(cmd, cfg) })
 		if err != nil {
 			return err
 		}
@@ -56,6 +61,11 @@ func newImport() *cobra.Command {
 		return err
 	}
 	return cmd
+}
+
+type importOptions struct {
+	name, node string
+	peers      []string
 }
 
 // imported is what a CIB has become.
@@ -75,13 +85,16 @@ func (x *imported) incomplete() bool {
 
 // importFile reads a file of another cluster manager. shown is told what configuration is
 // to be printed, and returns what of it may be.
-func importFile(file, name, node string, shown func(*cluster.Config) (*cluster.Config, error)) (*imported, error) {
+func importFile(file string, o importOptions, shown func(*cluster.Config) (*cluster.Config, error)) (*imported, error) {
 	text, err := readImported(file)
 	if err != nil {
 		return nil, err
 	}
 	if !pacemaker.IsCIB(text) {
-		return importForeign(file, text, name, node)
+		return importForeign(file, text, o, shown)
+	}
+	if len(o.peers) > 0 {
+		return nil, usage("%s is a CIB, and --peer is only for keepalived", file)
 	}
 	cib, err := pacemaker.Parse(text, pacemaker.Options{Lenient: true})
 	if err != nil {
@@ -91,9 +104,7 @@ func importFile(file, name, node string, shown func(*cluster.Config) (*cluster.C
 	for _, w := range cib.Warnings {
 		x.Remarks = append(x.Remarks, config.Remark{Kind: config.LeftOut, At: fmt.Sprintf("%s:%d:%d", file, w.Line, w.Column), Text: w.Text})
 	}
-	if name == "" {
-		name = cib.Config.Name
-	}
+	name := cmp.Or(o.name, cib.Config.Name)
 	if name == "" {
 		name = "cluster"
 		x.Remarks = append(x.Remarks, config.Remark{Kind: config.SpelledOut, At: "cluster " + name, Text: "the CIB names no cluster; say it with --name"})
@@ -105,21 +116,6 @@ func importFile(file, name, node string, shown func(*cluster.Config) (*cluster.C
 	adopted, remarks := config.Adopt(cfg, name)
 	x.Configuration, x.Remarks = string(adopted), append(x.Remarks, remarks...)
 	return x, nil
-}
-
-// importForeign takes over the file of something else than Pacemaker.
-func importForeign(file, text, name, node string) (*imported, error) {
-	if name == "" {
-		name = "cluster"
-	}
-	if node == "" {
-		node, _ = os.Hostname() // only a preference hangs on it
-	}
-	adopted, remarks, err := foreign.Read(text, name, node)
-	if err != nil {
-		return nil, usage("read %s: %w", file, err)
-	}
-	return &imported{Configuration: string(adopted), Remarks: append([]config.Remark{}, remarks...)}, nil
 }
 
 // readImported reads at most what a CIB can be.
@@ -152,7 +148,7 @@ func printRemarks(out io.Writer, remarks []config.Remark) {
 				fmt.Fprintf(out, "%s:\n", title)
 				title = ""
 			}
-			fmt.Fprintf(out, "  %s: %s\n", r.At, r.Text)
+			fmt.Fprintf(out, "  %s: %s\n", oneLine(r.At), oneLine(r.Text))
 		}
 	}
 }

@@ -117,3 +117,42 @@ func TestImportRefusesWhatIsNoCIB(t *testing.T) {
 		}
 	}
 }
+
+func TestImportWithoutFencing(t *testing.T) {
+	data, err := os.ReadFile("testdata/import/lab.xml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(t.TempDir(), "cib.xml")
+	if err := os.WriteFile(file, bytes.Replace(data, []byte(`"stonith-enabled" value="true"`), []byte(`"stonith-enabled" value="false"`), 1), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, talk, code := runImport(file)
+	for _, want := range []string{"differs:", "stonith-enabled=false", "fence device", "watchdogs", `takeover = "vrrp"`} {
+		if code != ExitFailure || !strings.Contains(talk, want) {
+			t.Errorf("exit code %d, want 1 and %q in:\n%s", code, want, talk)
+		}
+	}
+}
+
+// TestImportKeepalived reads a copy of another host's directory, with an absolute include.
+func TestImportKeepalived(t *testing.T) {
+	const dir = "testdata/import/keepalived/"
+	text, remarks, code := runImport("--name", "web", "--node", "alpha", "--peer", "beta="+dir+"beta/keepalived.conf", dir+"alpha.conf")
+	if code != ExitOK {
+		t.Errorf("exit code %d", code)
+	}
+	golden(t, "import/keepalived.txt", text+"--- standard error\n"+remarks)
+
+	for want, args := range map[string][]string{
+		"two files for the node alpha": {"--peer", "alpha", dir + "alpha.conf"},
+		"cannot be the name of a node": {"--peer", dir + "beta/keepalived.conf", dir + "alpha.conf"},
+		"no such file":                 {"--peer", "beta=none", dir + "alpha.conf"},
+		"is not a keepalived.conf":     {"--peer", "beta=" + shop, dir + "alpha.conf"},
+		"only for keepalived":          {"--peer", "beta", shop},
+	} {
+		if text, talk, code := runImport(append(args, "--node", "alpha")...); text != "" || code != ExitUsage || !strings.Contains(talk, want) {
+			t.Errorf("%q: exit code %d, %q; want %q", args, code, talk, want)
+		}
+	}
+}

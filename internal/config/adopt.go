@@ -44,6 +44,22 @@ func Adopt(cfg *cluster.Config, name string) ([]byte, []Remark) {
 	return text, a.remarks
 }
 
+// Refusals returns as remarks why 'ha config check' would refuse the text of a converted configuration.
+func Refusals(c *cluster.Config) []Remark {
+	a := &adopter{}
+	if _, err := Parse(Source{Name: c.Name, Text: Format(c)}); err != nil {
+		a.toMend(c, err)
+	}
+	for _, p := range CheckAddresses(c) {
+		a.remark(ToMend, p.At, "%s; %s", p.Text, p.Hint)
+	}
+	return a.remarks
+}
+
+// WithoutFencing explains to users of clusters that fail over without fencing what ha needs instead.
+const WithoutFencing = "ha recovers the services of a lost node only after it is fenced, or after 'ha fence confirm'. For automatic failover add a fence device, " +
+	`or watchdogs with three voters (one may be a witness); a virtual IP of a stateless service needs neither with takeover = "vrrp"`
+
 // toMend remarks on all that keeps the text from being accepted: what reading it
 // says, and what is wrong beyond the first stage of that.
 func (a *adopter) toMend(c *cluster.Config, err error) {
@@ -113,7 +129,9 @@ func (a *adopter) config(name string) *cluster.Config {
 	for _, p := range WithoutEffect(c) {
 		a.remark(NoEffect, p.At, "%s", p.Text)
 	}
-	if cluster.Agree(c).Fencing && len(c.FenceDevices()) == 0 {
+	if !cluster.Agree(c).Fencing {
+		a.remark(Differs, "cluster "+name, "with stonith-enabled=false Pacemaker takes over from a silent node at once; %s. With a device or watchdogs, remove fencing = false", WithoutFencing)
+	} else if len(c.FenceDevices()) == 0 {
 		a.remark(Differs, "cluster "+name, "fencing is on and there is no fence device: Pacemaker would start nothing; here services run, and those of a "+
 			"lost node wait for 'ha fence confirm'")
 	}

@@ -1,31 +1,58 @@
-// Package foreign takes over what people told other cluster software: the
-// addresses and checks of a keepalived.conf, the services of Heartbeat's
-// haresources. Of files that cannot be taken over it says what they are and what to
-// do instead.
+// Package foreign converts the configuration files of keepalived and Heartbeat. Each statement is
+// converted, known to be harmless, or reported. It also recognises the files of other cluster
+// software, and says what to do with them instead.
 package foreign
 
 import (
 	"errors"
+	"fmt"
+	"io/fs"
+	"net/netip"
 	"regexp"
+	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/config"
 )
+
+// File is a configuration file of one host.
+type File struct {
+	Name     string // as remarks show it
+	Text     string
+	Dir      string // the absolute path of its directory
+	Node     string
+	ConfigID string // keepalived's --config-id, if it is not the host's name
+	Copied   bool   // it is a copy from another host, whose includes are not this host's files
+}
+
+// Input is what to convert, with access to the host that the import runs on.
+type Input struct {
+	File
+	Peers   []File // the keepalived.conf of other hosts
+	Cluster string // the name of the cluster
+
+	Root    fs.FS                           // the root file system, for includes
+	Beside  func(name string) (File, error) // reads another file in Dir
+	HasUser func(name string) bool
+}
+
+func (in *Input) files() []File { return append([]File{in.File}, in.Peers...) }
 
 // format is one kind of file, known by a line that only it has.
 type format struct {
 	name string
 	mark string // a regular expression; compiling it here would slow every start of the binary
-	// read takes the text over; nil where that is not possible.
-	read func(t *takeover, text string) error
-	// instead says what to do with a file that is not taken over.
+	// read converts the input; nil where that is not possible.
+	read func(t *takeover) error
+	// instead says what to do with a file that is not converted.
 	instead func(text string) string
 }
 
+const keepalivedConf = "a keepalived.conf"
+
 // Order counts: what is more particular comes first.
 var formats = []format{
-	{"a keepalived.conf", `(?m)^\s*(vrrp_(instance|script|sync_group)|virtual_server)\b`, (*takeover).keepalived, nil},
+	{keepalivedConf, `(?m)^\s*([@~$][^#!\n]*[\s=])?(vrrp_(instance|script|sync_group)|virtual_server|global_defs)\b`, (*takeover).keepalived, nil},
 	{"a corosync.conf", `(?m)^\s*totem\s*\{`, nil, corosyncInstead},
 	{"the output of 'pcs config'", `(?m)^(Corosync|Pacemaker) Nodes:|^\s*Resource: \S+ \(class=`, nil, cibInstead},
 	{"the output of 'crm configure show'", `(?m)^(primitive \S+ \S+|property cib-bootstrap-options:)`, nil, cibInstead},
@@ -35,7 +62,12 @@ var formats = []format{
 	{"a configuration of Patroni", `(?ms)^scope:.*^postgresql:`, nil, func(string) string {
 		return "Patroni keeps choosing its leader; ha can keep the address beside it: an ha:ip and an ha:process whose ready_command asks Patroni's /primary"
 	}},
-	{"Heartbeat's haresources", `(?m)^[\w.-]+\s+(\S+\s+)*(IPaddr2?::)?\d+\.\d+\.\d+\.\d+(/\S*)?(\s|\z)`, (*takeover).haresources, nil},
+	{"a script of pcs commands", `(?m)^\s*(sudo\s+)?pcs\s+(-f\s+\S+\s+)?(resource|constraint|property|stonith|cluster)\s`, nil, cibInstead},
+	{"Heartbeat's ha.cf", `(?mi)^\s*(auto_failback|nice_failback|deadtime|initdead|keepalive|udpport|[ubm]cast|logfacility|use_logd)[ \t]+[^=\s]`,
+		func(t *takeover) error { t.heartbeatFiles(true); return nil }, nil},
+	{keepalivedConf, `(?m)^\s*(@\S+\s+)?include[rmwba]?[ \t]+[^=\s]`, (*takeover).keepalived, nil},
+	{"Heartbeat's haresources", `(?m)^[ \t]*\w[\w.-]*([ \t]+|\\\r?\n)+([^\s#="]+([ \t]+|\r?\n[ \t]+))*(\d+\.\d+\.\d+\.\d+(/\S*)?(\s|\z)|[A-Za-z]\w*::\S)`,
+		func(t *takeover) error { t.heartbeatFiles(false); return nil }, nil},
 }
 
 // Name says what kind of file a text is, "" if it is none of those known here.
@@ -55,70 +87,97 @@ func find(text string) *format {
 	return nil
 }
 
-// Read takes a file over, for a cluster of that name. Host is the node that the file
-// is from. A file that is not taken over gives an error that says what to do instead.
-func Read(text, name, host string) ([]byte, []config.Remark, error) {
-	f := find(text)
+// Read converts a file. One that cannot be converted gives an error that says what to do instead.
+func Read(in Input) (*cluster.Config, []config.Remark, error) {
+	f := find(in.Text)
 	switch {
 	case f == nil:
 		return nil, nil, errors.New("it is neither a CIB nor a file of other software that is known here")
 	case f.read == nil:
-		return nil, nil, errors.New("this is " + f.name + ": " + f.instead(text))
+		return nil, nil, errors.New("this is " + f.name + ": " + f.instead(in.Text))
+	case f.name != keepalivedConf && len(in.Peers) > 0:
+		return nil, nil, errors.New("this is " + f.name + ", and --peer is only for keepalived")
+	case f.name == keepalivedConf:
+		if err := checkHosts(in.files()); err != nil {
+			return nil, nil, err
+		}
 	}
-	t := &takeover{host: host, config: cluster.Config{Name: name}}
-	if err := f.read(t, text); err != nil {
-		return nil, nil, errors.New("this is " + f.name + ": " + err.Error())
+	t := &takeover{Input: in, config: cluster.Config{Name: in.Cluster}, ids: map[string]int{}, said: map[config.Remark]bool{}}
+	if err := f.read(t); err != nil {
+		return nil, nil, fmt.Errorf("this is %s: %w", f.name, err)
 	}
-	return config.Format(&t.config), t.remarks, nil
+	return &t.config, append(t.remarks, config.Refusals(&t.config)...), nil
+}
+
+func checkHosts(files []File) error {
+	seen := map[string]bool{}
+	for _, f := range files {
+		switch {
+		case !isNodeName(f.Node):
+			return fmt.Errorf("%q cannot be the name of a node; use --node NODE and --peer NODE=FILE", f.Node)
+		case seen[f.Node]:
+			return fmt.Errorf("there are two files for the node %s; use --node to name the host of the first", f.Node)
+		case Name(f.Text) != keepalivedConf:
+			return fmt.Errorf("%s is not %s", f.Name, keepalivedConf)
+		}
+		seen[f.Node] = true
+	}
+	return nil
 }
 
 func cibInstead(string) string {
 	return "save that of 'cibadmin --query' instead, which has everything"
 }
 
-// takeover collects a configuration while a file is read.
+// takeover collects a configuration while files are read.
 type takeover struct {
-	host    string
+	Input
 	config  cluster.Config
 	remarks []config.Remark
+	ids     map[string]int // how often each was asked for
+	said    map[config.Remark]bool
 }
 
-func (t *takeover) remark(kind config.RemarkKind, at, text string) {
-	t.remarks = append(t.remarks, config.Remark{Kind: kind, At: at, Text: text})
+// remark adds a remark once, also if loops or several hosts repeat its line.
+func (t *takeover) remark(kind config.RemarkKind, at, format string, args ...any) {
+	if r := (config.Remark{Kind: kind, At: at, Text: fmt.Sprintf(format, args...)}); !t.said[r] {
+		t.said[r], t.remarks = true, append(t.remarks, r)
+	}
 }
 
-// primitive adds a resource that is to be part of a group, and returns it.
-func primitive(id string, agent cluster.Agent, params ...cluster.NVPair) cluster.Resource {
-	r := cluster.Resource{ID: id, Kind: cluster.Primitive, Agent: agent}
-	for _, p := range params {
-		if p.Value != "" {
-			if r.Params == nil {
-				r.Params = []cluster.AttrSet{{}}
-			}
-			r.Params[0].Pairs = append(r.Params[0].Pairs, p)
+func inName(r rune) bool {
+	return r == '_' || r == '-' || r == '.' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
+}
+
+func isNodeName(name string) bool {
+	return name != "" && !strings.ContainsAny(name[:1], ".-") && !strings.ContainsFunc(name, func(r rune) bool { return !inName(r) })
+}
+
+// unused makes of a name an ID that no other object has.
+func (t *takeover) unused(name string) string {
+	id := strings.Map(func(r rune) rune {
+		if inName(r) {
+			return r
 		}
+		return '-'
+	}, name)
+	if id == "" || strings.ContainsAny(id[:1], ".-0123456789") {
+		id = "_" + id
 	}
-	return r
-}
-
-// address returns an ha:ip resource.
-func address(id, address, link, label string) cluster.Resource {
-	return primitive(id, builtin.IP.Agent,
-		cluster.NVPair{Name: "address", Value: address}, cluster.NVPair{Name: "link", Value: link}, cluster.NVPair{Name: "label", Value: label})
-}
-
-// add puts resources that belong together into the configuration, as a group where
-// there are several, and returns the id of the whole.
-func (t *takeover) add(id string, members []cluster.Resource) string {
-	if len(members) == 1 {
-		t.config.Resources = append(t.config.Resources, members[0])
-		return members[0].ID
+	if t.ids[id]++; t.ids[id] > 1 {
+		return t.unused(fmt.Sprintf("%s-%d", id, t.ids[id]))
 	}
-	t.config.Resources = append(t.config.Resources, cluster.Resource{ID: id, Kind: cluster.Group, Children: members})
 	return id
 }
 
-// prefer makes a resource run on the host that the file is from, while it can.
-func (t *takeover) prefer(resource, node, score string) {
-	t.config.Locations = append(t.config.Locations, cluster.Location{ID: resource + "-prefers-" + node, Resource: resource, Node: node, Score: score})
+// broadcast returns the usual broadcast address of an IPv4 network, and "" for any other prefix.
+func broadcast(p netip.Prefix) string {
+	if !p.IsValid() || !p.Addr().Is4() {
+		return ""
+	}
+	a := p.Addr().As4()
+	for bit := p.Bits(); bit < 32; bit++ {
+		a[bit/8] |= 0x80 >> (bit % 8)
+	}
+	return netip.AddrFrom4(a).String()
 }

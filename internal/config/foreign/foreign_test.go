@@ -1,97 +1,84 @@
 package foreign
 
 import (
+	"fmt"
+	"io/fs"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"linuxha/internal/config"
 )
 
-const keepalived = `! Configuration File for keepalived
-global_defs {
-    router_id LVS_DEVEL   # nobody needs it
+// input is the file "main" of the node alpha, in a directory with other files.
+func input(text string, beside map[string]string) Input {
+	root := fstest.MapFS{}
+	for name, text := range beside {
+		root["etc/keepalived/"+name] = &fstest.MapFile{Data: []byte(text)}
+	}
+	return Input{
+		File: File{Name: "main", Text: text, Dir: "/etc/keepalived", Node: "alpha"}, Cluster: "web", Root: root,
+		HasUser: func(name string) bool { return name == "root" || name == "nobody" || name == "www" },
+		Beside: func(name string) (File, error) {
+			if text, ok := beside[name]; ok {
+				return File{Name: name, Text: text}, nil
+			}
+			return File{}, fs.ErrNotExist
+		},
+	}
 }
-vrrp_script check_proxy {
-    script "/usr/bin/pgrep 'haproxy #1'"
-    interval 5
-    weight -20
-}
-vrrp_instance VI_1 { state MASTER
-    interface ens3
-    virtual_router_id 7
-    priority 120
-    nopreempt
-    authentication { auth_type PASS
-        auth_pass secret }
-    virtual_ipaddress {
-        198.51.100.7
-        2001:db8::7/64 dev ens4
-    }
-    track_script { check_proxy }
-    notify_master "/etc/keepalived/master.sh"
-}
-vrrp_instance VI_2 {
-    state BACKUP
-    interface ens3
-    virtual_ipaddress { 198.51.100.8/28 label ens3:8 }
-}
-vrrp_sync_group both {
-    group {
-        VI_1
-        VI_2
-    }
-}
-`
 
-// accepted takes a file over and checks that our language accepts what comes out.
-func accepted(t *testing.T, text string) (string, []config.Remark) {
+// result is a conversion, as one line of text and one line per remark.
+type result struct {
+	text    string
+	reports []string // the remarks that make the exit code 1
+	notes   string   // the others
+}
+
+// convert also checks that the language accepts the result.
+func convert(t *testing.T, in Input) result {
 	t.Helper()
-	out, remarks, err := Read(text, "web", "alpha")
+	cfg, remarks, err := Read(in)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := config.Parse(config.Source{Name: "taken-over.hcl", Text: out}); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+	text := config.Format(cfg)
+	if _, err := config.Parse(config.Source{Name: "imported.hcl", Text: text}); err != nil {
+		t.Fatalf("%v\n%s", err, text)
 	}
-	return string(out), remarks
+	r := result{text: strings.Join(strings.Fields(string(text)), " ")}
+	for _, remark := range remarks {
+		if line := fmt.Sprintf("%s %s: %s", remark.Kind, remark.At, remark.Text); remark.Kind == config.SpelledOut {
+			r.notes += line + "\n"
+		} else {
+			r.reports = append(r.reports, line)
+		}
+	}
+	return r
 }
 
-func wants(t *testing.T, text string, parts ...string) {
+// has checks that the text contains each part, and none that is marked with "!".
+func (r result) has(t *testing.T, parts ...string) {
 	t.Helper()
-	flat := strings.Join(strings.Fields(text), " ")
 	for _, part := range parts {
-		if !strings.Contains(flat, part) {
-			t.Errorf("without %q:\n%s", part, text)
+		if text, not := strings.CutPrefix(part, "!"); strings.Contains(r.text, text) == not {
+			t.Errorf("want %s in:\n%s", part, r.text)
 		}
 	}
 }
 
-func TestKeepalived(t *testing.T) {
-	text, remarks := accepted(t, keepalived)
-	wants(t, text,
-		`address = "198.51.100.7/32" link = "ens3"`, `address = "2001:db8::7/64" link = "ens4"`,
-		`address = "198.51.100.8/28" link = "ens3" label = "ens3:8"`,
-		`ready_command = "/usr/bin/pgrep 'haproxy #1'"`, `interval = "5s"`,
-		`members = ["check_proxy", "VI_1-ip", "VI_1-ip2"]`, `meta = { resource_stickiness = 240 }`,
-		`resource = "VI_1" node = "alpha" score = 120`, `resource = "VI_2-ip" with = "VI_1"`)
-	if strings.Contains(text, "secret") || strings.Contains(text, `"VI_2-ip" node`) {
-		t.Errorf("a password, or a preference for a backup:\n%s", text)
+// reported checks that there is exactly one report for each prefix.
+func (r result) reported(t *testing.T, prefixes ...string) {
+	t.Helper()
+	all := "\n" + strings.Join(r.reports, "\n")
+	for _, prefix := range prefixes {
+		if !strings.Contains(all, "\n"+prefix) {
+			t.Errorf("no report %q in:%s", prefix, all)
+		}
 	}
-	said := map[config.RemarkKind]int{}
-	for _, r := range remarks {
-		said[r.Kind]++
+	if len(r.reports) != len(prefixes) {
+		t.Errorf("want %d reports:%s", len(prefixes), all)
 	}
-	if said[config.LeftOut] != 1 || said[config.Differs] != 1 {
-		t.Errorf("remarks: %+v", remarks)
-	}
-}
-
-func TestHaresources(t *testing.T) {
-	text, _ := accepted(t, "# the old pair\nalpha IPaddr::10.0.1.5/24/eth0/10.0.1.255 \\\n  Filesystem::/dev/drbd0::/srv::ext3 mysql\nbeta 10.0.1.6 apache2 mysql\n")
-	wants(t, text,
-		`address = "10.0.1.5/24" link = "eth0"`, `device = "/dev/drbd0" directory = "/srv" fstype = "ext3"`,
-		`members = ["ip-10.0.1.5", "fs-srv", "mysql"]`, `members = ["ip-10.0.1.6", "apache2", "mysql-2"]`,
-		`resource = "alpha-services" node = "alpha"`, `resource = "beta-services" node = "beta"`)
 }
 
 func TestWhatToDoInstead(t *testing.T) {
@@ -103,16 +90,14 @@ func TestWhatToDoInstead(t *testing.T) {
 		{"drbd-reactor", "[[promoter]]\n[promoter.resources.db]\nstart = [\"db.mount\"]\n", "promotable clone"},
 		{"Patroni", "scope: db\nname: alpha\npostgresql:\n  listen: 0.0.0.0:5432\n", "Patroni keeps choosing"},
 		{"nothing known", "hello\n", "neither a CIB"},
-		{"unclosed", "vrrp_instance a {\n interface eth0\n", "never closed"},
-		{"without address", "vrrp_instance a {\n interface eth0\n}\n", "no address"},
-		{"no such script", "vrrp_instance a {\n track_script {\n x\n }\n virtual_ipaddress {\n 10.0.0.1\n }\n}\n", "no such vrrp_script"},
-		{"no address at all", "vrrp_instance a {\n virtual_ipaddress {\n 10.0.0.256\n }\n}\n", `"10.0.0.256" is not an address`},
+		{"pcs commands", "#!/bin/sh\npcs resource create vip IPaddr2 ip=10.0.1.5\n", "cibadmin --query"},
+		{"endless", "$A=$A\nvrrp_instance $A\n", "main:2: the configuration has more than"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			out, _, err := Read(tt.text, "db", "alpha")
+			out, _, err := Read(input(tt.text, nil))
 			if err == nil || !strings.Contains(err.Error(), tt.want) {
-				t.Errorf("got %v, want %q:\n%s", err, tt.want, out)
+				t.Errorf("got %v, want %q:\n%+v", err, tt.want, out)
 			}
 		})
 	}
@@ -120,7 +105,8 @@ func TestWhatToDoInstead(t *testing.T) {
 
 // TestNameLeavesOurs: what is written in our own language is not taken for another's.
 func TestNameLeavesOurs(t *testing.T) {
-	for _, text := range []string{"", "resource \"vip\" {\n  agent = \"ha:ip\"\n  params = { address = \"10.0.0.1/24\" }\n}\n", "# totem\ncluster \"a\" {}\n"} {
+	for _, text := range []string{"", "resource \"vip\" {\n  agent = \"ha:ip\"\n  params = { address = \"10.0.0.1/24\" }\n}\n", "# totem\ncluster \"a\" {}\n",
+		"resource \"a\" {\n  params = {\n    keepalive = 2\n    include = 1\n    ip = 10.0.0.1\n    perl = \"A::B\"\n"} {
 		if name := Name(text); name != "" {
 			t.Errorf("%q is taken for %s", text, name)
 		}

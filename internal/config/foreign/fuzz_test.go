@@ -1,26 +1,42 @@
 package foreign
 
 import (
+	"slices"
 	"testing"
 	"unicode/utf8"
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
+
+	"linuxha/internal/config"
 )
 
-// FuzzRead: no file crashes the import, and nothing in a file can break the syntax of the result.
+// FuzzRead: no file crashes the import, nothing in a file can break the syntax of the result, and
+// the result is accepted unless a remark says what to fix.
 func FuzzRead(f *testing.F) {
-	f.Add(keepalived)
-	f.Add("alpha IPaddr::10.0.1.5/24/eth0/10.0.1.255 \\\n  Filesystem::/dev/drbd0::/srv::ext3 mysql\nbeta 10.0.1.6 apache2\n")
-	f.Add("totem {\n cluster_name: a\n}\nnodelist {\n node {\n name: alpha\n ring0_addr: 10.0.0.1\n }\n}\n")
-	f.Add("vrrp_instance { virtual_ipaddress { { } \"\" } track_script { { } } }\nvrrp_script {}\nvrrp_sync_group { group { { } } }\n{}")
-	f.Fuzz(func(t *testing.T, text string) {
-		out, _, err := Read(text, "web", "alpha")
+	for _, c := range conversions {
+		f.Add(c.text, instance("priority 50"))
+	}
+	f.Add(haresources, "")
+	f.Add("deadtime 500ms\nauto_failback off\n", "")
+	f.Add("totem {\n cluster_name: a\n}\nnodelist {\n node {\n name: alpha\n ring0_addr: 10.0.0.1\n }\n}\n", "")
+	f.Add("vrrp_instance { virtual_ipaddress { { } \"\" } track_script { { } } }\nvrrp_script {}\nvrrp_sync_group { group { { } } }\n{}", "")
+	f.Fuzz(func(t *testing.T, text, peer string) {
+		in := input(text, nil)
+		if peer != "" {
+			in.Peers = []File{{Name: "peer", Node: "beta", Text: peer}}
+		}
+		cfg, remarks, err := Read(in)
 		if err != nil || !utf8.ValidString(text) {
 			return
 		}
+		out := config.Format(cfg)
 		if _, diags := hclsyntax.ParseConfig(out, "out.hcl", hcl.InitialPos); diags.HasErrors() {
 			t.Errorf("%v\n%s", diags, out)
+		}
+		_, err = config.Parse(config.Source{Name: "out.hcl", Text: out})
+		if err != nil && !slices.ContainsFunc(remarks, func(r config.Remark) bool { return r.Kind == config.ToMend }) {
+			t.Errorf("%v\n%s", err, out)
 		}
 	})
 }

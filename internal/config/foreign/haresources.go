@@ -2,111 +2,165 @@ package foreign
 
 import (
 	"fmt"
+	"iter"
 	"net/netip"
+	"strconv"
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/config"
 )
 
+// lines yields the position and the words of each line of a Heartbeat file, without comments and
+// with continuation lines joined.
+func lines(f File) iter.Seq2[string, []string] {
+	return func(yield func(string, []string) bool) {
+		var words []string
+		start := 0
+		for i, line := range strings.Split(f.Text+"\n", "\n") {
+			if words == nil {
+				start = i + 1
+			}
+			line, _, _ = strings.Cut(line, "#")
+			line, continued := strings.CutSuffix(strings.TrimSpace(line), `\`)
+			if words = append(words, strings.Fields(line)...); continued || words == nil {
+				continue
+			}
+			if !yield(fmt.Sprintf("%s:%d", f.Name, start), words) {
+				return
+			}
+			words = nil
+		}
+	}
+}
+
 // haresources makes a group of each line "NODE RESOURCE...", preferred on that node.
-func (t *takeover) haresources(text string) error {
-	text = strings.ReplaceAll(text, "\\\n", " ")
-	for number, line := range strings.Split(text, "\n") {
-		line, _, _ = strings.Cut(line, "#")
-		words := strings.Fields(line)
-		if len(words) == 0 {
-			continue
-		}
-		if len(words) == 1 {
-			return fmt.Errorf("line %d names a node and no resource", number+1)
-		}
+func (t *takeover) haresources(f File) {
+	for at, words := range lines(f) {
 		node := words[0]
-		name := identifier(node) + "-services"
-		for i := 2; t.has(name); i++ {
-			name = fmt.Sprintf("%s-services%d", identifier(node), i)
+		if len(words) == 1 || !isNodeName(node) {
+			t.remark(config.LeftOut, at, "the line is not of the form NODE RESOURCE...")
+			continue
 		}
 		var members []cluster.Resource
 		for _, word := range words[1:] {
-			if r, ok := t.heartbeat(word, members); ok {
+			if r, ok := t.heartbeatResource(at, word); ok {
 				members = append(members, r)
 			}
 		}
-		if len(members) > 0 {
-			t.prefer(t.add(name, members), node, "100")
+		if len(members) == 0 {
+			continue
 		}
+		r := members[0]
+		if len(members) > 1 {
+			r = cluster.Resource{ID: t.unused(node + "-services"), Kind: cluster.Group, Children: members}
+		}
+		t.config.Resources = append(t.config.Resources, r)
+		t.config.Locations = append(t.config.Locations, cluster.Location{ID: t.unused(r.ID + "-prefers-" + node), Resource: r.ID, Node: node, Score: "100"})
 	}
-	return nil
+	t.remark(config.Differs, f.Name, "Heartbeat takes over from a silent node even without fencing; %s", config.WithoutFencing)
 }
 
-// heartbeat reads one resource, "AGENT::ARGUMENT::..." or an address.
-func (t *takeover) heartbeat(word string, before []cluster.Resource) (cluster.Resource, bool) {
-	parts := strings.Split(word, "::")
-	agent, args := parts[0], parts[1:]
-	arg := func(i int) string {
-		if i < len(args) {
-			return args[i]
-		}
-		return ""
+// positional has the parameters of the OCF agents that Heartbeat's scripts wrap, in the order of
+// the scripts' arguments.
+var positional = map[string][]string{
+	"Filesystem": {"device", "directory", "fstype", "options"},
+	"MailTo":     {"email", "subject"},
+	"LVM":        {"volgrpname"},
+	"Raid1":      {"raidconf", "raiddev"},
+	"Delay":      {"startdelay", "stopdelay", "mondelay"},
+}
+
+// heartbeatResource reads "AGENT::ARGUMENT::..." or an address.
+func (t *takeover) heartbeatResource(at, word string) (cluster.Resource, bool) {
+	agent, rest, _ := strings.Cut(word, "::")
+	if address, _, _ := strings.Cut(word, "/"); isIP(address) {
+		agent, rest = "IPaddr", word
 	}
-	if address, _, _ := strings.Cut(agent, "/"); len(args) == 0 {
-		if _, err := netip.ParseAddr(address); err == nil {
-			agent, args = "IPaddr", []string{agent}
-		}
+	var args []string
+	if rest != "" {
+		args = strings.Split(rest, "::")
 	}
-	ocf := cluster.Agent{Class: "ocf", Provider: "heartbeat", Type: agent}
-	id := func(name string) string { return t.unused(identifier(name), before) }
-	switch {
-	case strings.HasPrefix(agent, "IPaddr"):
-		where := strings.Split(arg(0), "/")
-		place := where[0]
-		link := ""
-		for _, more := range where[1:] {
-			if strings.Trim(more, "0123456789") == "" {
-				place += "/" + more
-			} else if link == "" && strings.Trim(more, "0123456789.") != "" {
-				link = more
-			}
+	switch names := positional[agent]; {
+	case agent == "IPaddr" || agent == "IPaddr2" || agent == "IPv6addr":
+		return t.heartbeatAddress(at, rest)
+	case agent == "drbddisk":
+		t.remark(config.LeftOut, at, "drbddisk is not converted; DRBD needs a promotable clone of ocf:linbit:drbd, with a colocation and an order: see the recipe docs/recipes/drbd.md")
+	case names != nil && len(args) > 0:
+		if len(args) > len(names) {
+			t.remark(config.LeftOut, at, "%s has more than %d arguments; the rest is not converted", agent, len(names))
 		}
-		return address(id("ip-"+where[0]), place, link, ""), true
-	case agent == "Filesystem":
-		return primitive(id("fs"+strings.ReplaceAll(arg(1), "/", "-")), ocf, cluster.NVPair{Name: "device", Value: arg(0)},
-			cluster.NVPair{Name: "directory", Value: arg(1)}, cluster.NVPair{Name: "fstype", Value: arg(2)}, cluster.NVPair{Name: "options", Value: arg(3)}), true
-	case agent == "MailTo":
-		return primitive(id("mail"), ocf, cluster.NVPair{Name: "email", Value: arg(0)}, cluster.NVPair{Name: "subject", Value: arg(1)}), true
-	case len(args) > 0:
-		t.remark(config.LeftOut, word, "which arguments its OCF agent takes for these is not known here")
+		var params []cluster.NVPair
+		for i := range min(len(args), len(names)) {
+			params = append(params, cluster.NVPair{Name: names[i], Value: args[i]})
+		}
+		name := strings.ToLower(agent)
+		if agent == "Filesystem" && len(args) > 1 {
+			name = "fs" + args[1]
+		}
+		return primitive(t.unused(name), cluster.Agent{Class: "ocf", Provider: "heartbeat", Type: agent}, params...), true
+	case len(args) > 0 || names != nil || agent == "" || strings.ContainsFunc(agent, func(r rune) bool { return !inName(r) && r != '@' }):
+		t.remark(config.LeftOut, at, "%q is not converted: the parameters of its OCF agent are not known; add the resource yourself", agent)
+	default:
+		t.remark(config.SpelledOut, at, "the init script %s becomes the systemd unit of that name; 'lsb:%[1]s' runs the script itself", agent)
+		return primitive(t.unused(agent), cluster.Agent{Class: "systemd", Type: agent}), true
+	}
+	return cluster.Resource{}, false
+}
+
+// heartbeatAddress reads "ADDRESS[/LENGTH][/INTERFACE[:ALIAS]][/BROADCAST]".
+func (t *takeover) heartbeatAddress(at, text string) (cluster.Resource, bool) {
+	parts := strings.Split(text, "/")
+	addr, err := netip.ParseAddr(parts[0])
+	if err != nil {
+		t.remark(config.LeftOut, at, "%q is not an address", parts[0])
 		return cluster.Resource{}, false
 	}
-	t.remark(config.SpelledOut, agent, "its init script is taken for a systemd unit of that name; 'lsb:"+agent+"' runs the script itself")
-	return primitive(id(agent), cluster.Agent{Class: "systemd", Type: agent}), true
-}
-
-func (t *takeover) has(id string) bool {
-	for i := range t.config.Resources {
-		if r := &t.config.Resources[i]; r.ID == id {
-			return true
-		}
-	}
-	return false
-}
-
-// unused returns an id that no resource has yet, those before in the same line included.
-func (t *takeover) unused(id string, before []cluster.Resource) string {
-	taken := map[string]bool{}
-	note := func(rs []cluster.Resource) {
-		for i := range rs {
-			taken[rs[i].ID] = true
-			for _, c := range rs[i].Children {
-				taken[c.ID] = true
+	address, link, label := addr.String(), "", ""
+	var prefix netip.Prefix
+	for i, part := range parts[1:] {
+		name, _, alias := strings.Cut(part, ":")
+		switch bits := prefixLength(part); {
+		case i == 0 && bits >= 0 && bits <= addr.BitLen():
+			prefix = netip.PrefixFrom(addr, bits)
+			address = prefix.String()
+		case part == "", part == broadcast(prefix):
+		case link == "" && bits < 0 && !isIP(part) && cluster.IsInterfaceName(name):
+			if link = name; alias {
+				label = part
 			}
+		default:
+			t.remark(config.LeftOut, at, "%q after the address %v is not converted", part, addr)
 		}
 	}
-	note(t.config.Resources)
-	note(before)
-	free := id
-	for i := 2; taken[free]; i++ {
-		free = fmt.Sprintf("%s-%d", id, i)
+	return primitive(t.unused("ip-"+addr.String()), builtin.IP.Agent,
+		cluster.NVPair{Name: "address", Value: address}, cluster.NVPair{Name: "link", Value: link}, cluster.NVPair{Name: "label", Value: label}), true
+}
+
+// prefixLength reads a length or a dotted netmask, and returns -1 for anything else.
+func prefixLength(text string) int {
+	if n, err := strconv.Atoi(text); err == nil {
+		return n
 	}
-	return free
+	for bits := range 33 {
+		if netip.PrefixFrom(netip.AddrFrom4([4]byte{255, 255, 255, 255}), bits).Masked().Addr().String() == text {
+			return bits
+		}
+	}
+	return -1
+}
+
+// primitive returns a resource with those of the parameters that have a value.
+func primitive(id string, agent cluster.Agent, params ...cluster.NVPair) cluster.Resource {
+	r := cluster.Resource{ID: id, Kind: cluster.Primitive, Agent: agent}
+	for _, p := range params {
+		if p.Value != "" {
+			if r.Params == nil {
+				r.Params = []cluster.AttrSet{{}}
+			}
+			r.Params[0].Pairs = append(r.Params[0].Pairs, p)
+		}
+	}
+	return r
 }

@@ -1,181 +1,158 @@
 package foreign
 
 import (
-	"fmt"
-	"net/netip"
-	"strconv"
+	"cmp"
+	"maps"
+	"slices"
 	"strings"
 
-	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
+	"linuxha/internal/config/foreign/keepalived"
 )
 
-// keepalived makes of each VRRP instance its addresses, and of its scripts resources
-// in one group with them: the addresses are where the scripts succeed.
-func (t *takeover) keepalived(text string) error {
-	root, err := parseBlocks(text, "!#")
-	if err != nil {
-		return err
-	}
-	scripts := map[string]statement{}
-	for _, s := range root.all("vrrp_script") {
-		scripts[s.word(1)] = s
-	}
-	of := map[string]string{} // the resource that an instance became
-	for _, s := range root.all("vrrp_instance") {
-		if of[s.word(1)], err = t.instance(&s, scripts); err != nil {
-			return fmt.Errorf("vrrp_instance %s: %w", s.word(1), err)
+// keepalivedDir is where a peer's files are taken to have been on its own host.
+const keepalivedDir = "/etc/keepalived"
+
+// keepalived converts each host's file, and makes one ha:ip of each virtual router.
+func (t *takeover) keepalived() error {
+	var routers [][]*router // of each virtual router, the hosts' versions
+	for _, f := range t.files() {
+		src := keepalived.Source{Name: f.Name, Text: f.Text, Dir: f.Dir, ID: f.configID(), Root: t.Root}
+		if f.Copied {
+			src.Origin = keepalivedDir
 		}
-	}
-	for _, s := range root.all("vrrp_sync_group") {
-		t.together(&s, of)
-	}
-	for _, s := range root.block {
-		switch s.word(0) {
-		case "virtual_server", "virtual_server_group", "include":
-			t.remark(config.LeftOut, strings.Join(s.words, " "), "it is not taken over")
+		parsed, err := keepalived.Parse(src)
+		if err != nil {
+			return err
 		}
+		h := &host{takeover: t, node: f.Node, read: map[*keepalived.Statement]reading{}}
+		for _, r := range h.convert(parsed) {
+			at := slices.IndexFunc(routers, func(same []*router) bool { return same[0].is(r) && same[len(same)-1].node != r.node })
+			if at < 0 {
+				at, routers = len(routers), append(routers, nil)
+			}
+			routers[at] = append(routers[at], r)
+		}
+		t.otherHosts(parsed)
 	}
-	if len(t.config.Resources) == 0 {
-		return fmt.Errorf("there is no vrrp_instance with an address in it")
+	for _, same := range routers {
+		t.config.Resources = append(t.config.Resources, t.merge(same))
+	}
+	if len(routers) == 0 {
+		t.remark(config.LeftOut, t.Name, "there is no vrrp_instance that can be converted, so the configuration has no resources")
+	} else {
+		t.remark(config.SpelledOut, t.Name, "stop and disable keepalived on a host before ha runs this configuration there; the other hosts can keep running it")
 	}
 	return nil
 }
 
-// instance returns the id of the resource that a vrrp_instance becomes.
-func (t *takeover) instance(s *statement, scripts map[string]statement) (string, error) {
-	name := identifier(s.word(1))
-	var members []cluster.Resource
-	for _, track := range s.all("track_script") {
-		for _, use := range track.block {
-			script, known := scripts[use.word(0)]
-			if !known {
-				return "", fmt.Errorf("track_script names %s, and there is no such vrrp_script", use.word(0))
-			}
-			members = append(members, t.check(name, &script))
-		}
-	}
-	count := 0
-	for _, block := range []string{"virtual_ipaddress", "virtual_ipaddress_excluded"} {
-		for _, list := range s.all(block) {
-			for _, a := range list.block {
-				r, err := vrrpAddress(name, count, &a, s.value("interface"))
-				if err != nil {
-					return "", err
-				}
-				members = append(members, r)
-				count++
-			}
-		}
-	}
-	if count == 0 {
-		return "", fmt.Errorf("it has no address")
-	}
-	id := t.add(name, members)
-	t.home(id, s)
-	for _, left := range []string{"notify", "notify_master", "notify_backup", "notify_fault", "notify_stop", "virtual_routes", "virtual_rules", "track_process", "track_file"} {
-		if len(s.all(left)) > 0 {
-			t.remark(config.LeftOut, name, left+" is not taken over; what it starts can be a resource in the same group")
-		}
-	}
-	return id, nil
+// maxBlocks limits the instances of a file, and likewise its scripts and its groups.
+const maxBlocks = 1000
+
+// configID is keepalived's --config-id, by default the first part of the host name.
+func (f File) configID() string {
+	short, _, _ := strings.Cut(f.Node, ".")
+	return cmp.Or(f.ConfigID, short)
 }
 
-// home says where the addresses are while all is well.
-func (t *takeover) home(id string, s *statement) {
-	if s.value("state") != "MASTER" {
-		t.remark(config.SpelledOut, id, "this file is a backup's: where the addresses are by preference stands in the master's")
+// otherHosts reports conditional lines for hosts that the import does not cover.
+func (t *takeover) otherHosts(parsed *keepalived.Config) {
+	for _, id := range slices.Sorted(maps.Keys(parsed.IDs)) {
+		if !slices.ContainsFunc(t.files(), func(f File) bool { return f.configID() == id }) {
+			t.remark(config.LeftOut, parsed.IDs[id].String(), "the file has lines for the config ID %q; name that host with --peer NODE@ID, or this one with --node NODE@ID", id)
+		}
+	}
+}
+
+// host converts the configuration of one host.
+type host struct {
+	*takeover
+	node string
+	read map[*keepalived.Statement]reading
+
+	globals  block                            // the statements of all global_defs
+	trackers map[string]*keepalived.Statement // the vrrp_script and vrrp_track_process blocks, by keyword and name
+}
+
+func (h *host) convert(parsed *keepalived.Config) []*router {
+	for _, p := range parsed.Problems {
+		h.remark(config.LeftOut, p.Position.String(), "%s", p.Text)
+	}
+	top := block(parsed.Statements)
+	h.globals = h.inside(top, "global_defs")
+	h.trackers = map[string]*keepalived.Statement{}
+	for _, s := range slices.Concat(h.named(top, "vrrp_script"), h.named(top, "vrrp_track_process")) {
+		h.trackers[s.Words[0]+" "+s.Words[1]] = s
+		h.read[s] = whole // until something tracks it: keepalived does not run it either
+	}
+	defaults := h.defaults()
+	var routers []*router
+	for _, s := range h.named(top, "vrrp_instance") {
+		if r := h.instance(s, defaults); r != nil {
+			routers = append(routers, r)
+		}
+	}
+	for _, s := range h.named(top, "vrrp_sync_group") {
+		h.syncGroup(s, routers, defaults)
+	}
+	for _, r := range routers {
+		h.track(r, r.source.Block, r.ignoresWeights, defaults)
+		h.finish(r)
+	}
+	h.reportUnread("", top)
+	return routers
+}
+
+// defaults are the settings of global_defs that instances and scripts inherit.
+type defaults struct {
+	version        int
+	group4, group6 string
+	refresh        int
+	strict         bool
+	link           string
+	user           string // of scripts: USER or USER:GROUP, "" for root
+}
+
+func (h *host) defaults() defaults {
+	d := defaults{
+		version: h.integer(h.globals, "vrrp_version", 2, 3, 2),
+		group4:  h.ip(h.globals, "vrrp_mcast_group4"),
+		group6:  h.ip(h.globals, "vrrp_mcast_group6"),
+		refresh: h.integer(h.globals, "vrrp_garp_master_refresh", 0, day, 0),
+		strict:  h.flag(h.globals, "vrrp_strict", false),
+		link:    cmp.Or(h.word(h.globals, "default_interface"), "eth0"),
+	}
+	if h.HasUser(ScriptUser) {
+		d.user = ScriptUser
+	}
+	for _, s := range h.all(h.globals, "script_user") {
+		d.user = h.user(s, s.Words[1:], ScriptUser)
+	}
+	return d
+}
+
+// syncGroup joins the instances of a group. The group's own scripts go to its first member, so
+// that they run once.
+func (h *host) syncGroup(s *keepalived.Statement, routers []*router, d defaults) {
+	var members []*router
+	weights := h.flag(s.Block, "sync_group_tracking_weight", false)
+	for _, line := range h.entries(s.Block, "group") {
+		for _, name := range line.Words {
+			switch i := slices.IndexFunc(routers, func(r *router) bool { return r.name == name }); {
+			case i < 0:
+				h.leftOut(line, "the group's member %q is not a converted vrrp_instance", name)
+			case routers[i].params["vrrp_group"] != "":
+				h.leftOut(line, "%q is already in a sync group", name)
+			default:
+				routers[i].params["vrrp_group"], routers[i].ignoresWeights = s.Words[1], !weights
+				members = append(members, routers[i])
+			}
+		}
+	}
+	if len(members) == 0 {
+		h.reject(s, "the sync group %q has no members in a group block", s.Words[1])
 		return
 	}
-	priority, err := strconv.Atoi(s.value("priority"))
-	if err != nil {
-		priority = 100
-	}
-	if len(s.all("nopreempt")) > 0 {
-		// Whoever has the addresses keeps them, though the master is back.
-		r := &t.config.Resources[len(t.config.Resources)-1]
-		r.Meta = []cluster.AttrSet{{Pairs: []cluster.NVPair{settings.Stickiness.As(strconv.Itoa(2 * priority))}}}
-	}
-	t.prefer(id, t.host, strconv.Itoa(priority))
-}
-
-// vrrpAddress reads "ADDRESS[/LENGTH] [dev LINK] [label LABEL] ...".
-func vrrpAddress(name string, count int, s *statement, link string) (cluster.Resource, error) {
-	a := s.word(0)
-	if !strings.Contains(a, "/") {
-		if ip, err := netip.ParseAddr(a); err == nil {
-			a = fmt.Sprintf("%s/%d", a, ip.BitLen()) // keepalived's default
-		}
-	}
-	if _, err := netip.ParsePrefix(a); err != nil {
-		return cluster.Resource{}, fmt.Errorf("%q is not an address", s.word(0))
-	}
-	label := ""
-	for i := 1; i+1 < len(s.words); i++ {
-		switch s.words[i] {
-		case "dev":
-			link = s.words[i+1]
-		case "label":
-			label = s.words[i+1]
-		}
-	}
-	id := name + "-ip"
-	if count > 0 {
-		id += strconv.Itoa(count + 1)
-	}
-	return address(id, a, link, label), nil
-}
-
-// check makes a resource of a vrrp_script, which has no service of its own: it runs
-// where the script succeeds, and moves where it does not.
-func (t *takeover) check(instance string, s *statement) cluster.Resource {
-	id := identifier(s.word(1))
-	for i := range t.config.Resources { // another instance may use the same script
-		for _, c := range t.config.Resources[i].Children {
-			if c.ID == id {
-				id = instance + "-" + id
-			}
-		}
-	}
-	r := primitive(id, builtin.Process.Agent,
-		cluster.NVPair{Name: "command", Value: "sleep infinity"}, cluster.NVPair{Name: "ready_command", Value: s.value("script")})
-	r.Meta = []cluster.AttrSet{{Pairs: []cluster.NVPair{settings.MigrationThreshold.As("1"), settings.FailureTimeout.As("60s")}}}
-	every := s.value("interval")
-	if every == "" {
-		every = "1"
-	}
-	r.Operations = []cluster.Operation{{Name: "monitor", Interval: every + "s"}}
-	t.remark(config.SpelledOut, id, "it only runs the script; put the service that it asks into the group instead, and the cluster restarts that, too")
-	if w := s.value("weight"); w != "" && w != "0" {
-		t.remark(config.Differs, id, "its weight is not taken over: where the script fails the addresses do not stay")
-	}
-	return r
-}
-
-// together keeps the instances of a vrrp_sync_group on one node.
-func (t *takeover) together(s *statement, of map[string]string) {
-	var ids []string
-	for _, group := range s.all("group") {
-		for _, member := range group.block {
-			if id := of[member.word(0)]; id != "" {
-				ids = append(ids, id)
-			}
-		}
-	}
-	for i := 1; i < len(ids); i++ {
-		t.config.Colocations = append(t.config.Colocations,
-			cluster.Colocation{ID: identifier(s.word(1)) + "-" + strconv.Itoa(i), Resource: ids[i], With: ids[0], Score: "INFINITY"})
-	}
-}
-
-// identifier makes a name that can stand for a resource.
-func identifier(name string) string {
-	return strings.Map(func(r rune) rune {
-		if r == '_' || r == '-' || r == '.' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
-			return r
-		}
-		return '-'
-	}, name)
+	h.track(members[0], s.Block, false, d)
+	h.notify(members[0], s.Block, "vrrp_notify_group", d)
 }

@@ -13,15 +13,20 @@ import (
 // test is skipped; scripts/test says so at its end, and .ci/run fails.
 func Dir(t testing.TB) string {
 	t.Helper()
-	shared := os.Getenv("HA_SHARED")
-	if shared == "" {
-		shared = filepath.Join(moduleRoot(t), "..", "shared")
-	}
-	dir := filepath.Join(shared, "pacemaker-scheduler")
+	dir := filepath.Join(Shared(t), "pacemaker-scheduler")
 	if _, err := os.Stat(filepath.Join(dir, "cases.json")); err != nil {
 		t.Skip("no recorded cases of Pacemaker: put the directory shared beside the checkout, or name it in HA_SHARED")
 	}
 	return dir
+}
+
+// Shared returns the directory of test data that is kept outside the repository. It may not exist.
+func Shared(t testing.TB) string {
+	t.Helper()
+	if shared := os.Getenv("HA_SHARED"); shared != "" {
+		return shared
+	}
+	return filepath.Join(moduleRoot(t), "..", "shared")
 }
 
 func moduleRoot(t testing.TB) string {

@@ -1,0 +1,68 @@
+package cli
+
+import (
+	"cmp"
+	"os"
+	"os/user"
+	"path/filepath"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+	"linuxha/internal/config/foreign"
+	"linuxha/internal/daemon"
+)
+
+// importForeign converts the files of keepalived or Heartbeat.
+func importForeign(file, text string, o importOptions, shown func(*cluster.Config) (*cluster.Config, error)) (*imported, error) {
+	main, err := hostFile(file, text, cmp.Or(o.node, daemon.DefaultNode()))
+	if err != nil {
+		return nil, err
+	}
+	in := foreign.Input{File: main, Cluster: cmp.Or(o.name, "cluster"), Root: os.DirFS("/")}
+	in.HasUser = func(name string) bool {
+		_, err := user.Lookup(name)
+		return err == nil
+	}
+	in.Beside = func(name string) (foreign.File, error) {
+		if file == "-" { // the working directory has nothing to do with it
+			return foreign.File{}, usage("standard input has no directory")
+		}
+		name = filepath.Join(filepath.Dir(file), name)
+		text, err := readImported(name)
+		return foreign.File{Name: name, Text: text}, err
+	}
+	for _, peer := range o.peers {
+		node, peerFile, own := strings.Cut(peer, "=")
+		peerText := text
+		if !own {
+			peerFile = file
+		} else if peerText, err = readImported(peerFile); err != nil {
+			return nil, err
+		}
+		f, err := hostFile(peerFile, peerText, node)
+		if err != nil {
+			return nil, err
+		}
+		f.Copied = own
+		in.Peers = append(in.Peers, f)
+	}
+	cfg, remarks, err := foreign.Read(in)
+	if err != nil {
+		return nil, usage("read %s: %w", file, err)
+	}
+	if o.name == "" {
+		remarks = append(remarks, config.Remark{Kind: config.SpelledOut, At: "cluster " + in.Cluster, Text: "the file names no cluster; use --name with the name that 'ha init' gets"})
+	}
+	if cfg, err = shown(cfg); err != nil {
+		return nil, err
+	}
+	return &imported{Configuration: string(config.Format(cfg)), Remarks: append([]config.Remark{}, remarks...)}, nil
+}
+
+// hostFile describes the file of a host, which is given as NODE or NODE@ID.
+func hostFile(file, text, host string) (foreign.File, error) {
+	dir, err := filepath.Abs(filepath.Dir(file))
+	node, id, _ := strings.Cut(host, "@")
+	return foreign.File{Name: file, Text: text, Dir: dir, Node: node, ConfigID: id}, err
+}
