@@ -22,8 +22,8 @@ var takeoverParameters = []cluster.AgentParameter{
 		Long: "A node without a value has 100. If the parameter is not set, priorities descend from 250 in the order of the node names."},
 	{Name: "vrrp_preempt", Type: "boolean", Default: "false", Reloadable: true, Short: "A node takes the address from a healthy holder with a lower priority"},
 	{Name: "vrrp_preempt_delay", Type: "second", Default: "0s", Reloadable: true, Short: "How long a node must be a healthy backup before it preempts"},
-	{Name: "vrrp_unhealthy", Type: "select", Options: []string{"yield", "fault"}, Default: "yield", Reloadable: true, Short: "What a node does while a check of the address fails",
-		Long: "With yield it holds the address only if no healthy node can. With fault it never does, as with an unweighted track_script of keepalived."},
+	{Name: "vrrp_unhealthy", Type: "select", Options: []string{"yield", "fault"}, Default: "yield", Reloadable: true, Short: "What a node does while a check of the service or of the address fails",
+		Long: "With yield it advertises priority 1, so the address stays if the checks fail on all nodes. With fault it resigns, as keepalived does for a script without a weight."},
 	{Name: "vrrp_password", Type: "string", Private: true, Short: "Password of version 2, at most 8 bytes; it is sent in clear text"},
 	{Name: "vrrp_peers", Type: "string", Default: "members", Short: "Where advertisements go: members, multicast, or a list of addresses",
 		Long: "With members they go by unicast to each node that has a cluster link in the network of the advertising interface, and also to the group 224.0.0.254 or ff02::114. " +

@@ -33,7 +33,13 @@ type Holders struct {
 
 	mu      sync.Mutex
 	current string
-	shared  []string
+	shared  []Sharing
+}
+
+// Sharing is a moment at which several hosts began to answer the same request.
+type Sharing struct {
+	At    time.Time
+	Hosts string
 }
 
 // WatchHolders starts to ask for an address, and returns after the first request.
@@ -71,7 +77,7 @@ func (h *Holders) note(hosts string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.current = hosts; strings.Contains(hosts, " ") {
-		h.shared = append(h.shared, time.Now().Format("15:04:05.000 ")+hosts)
+		h.shared = append(h.shared, Sharing{time.Now(), hosts})
 	}
 }
 
@@ -82,8 +88,8 @@ func (h *Holders) Current() string {
 	return h.current
 }
 
-// Shared returns the occasions since the last call on which several hosts began to answer the same request.
-func (h *Holders) Shared() []string {
+// Shared returns those moments since the last call.
+func (h *Holders) Shared() []Sharing {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	shared := h.shared
@@ -105,9 +111,9 @@ func holdersMain(args []string) int {
 }
 
 // asker is the hardware address to which the answers to a request go. It carries the request's
-// number, so that a late answer is not counted for the next request.
-func asker(request uint32) net.HardwareAddr {
-	return binary.BigEndian.AppendUint32([]byte{2, 0x78}, request)
+// number, so that a late answer is not counted for the next request, nor for another address.
+func asker(addr netip.Addr, request uint32) net.HardwareAddr {
+	return binary.BigEndian.AppendUint32([]byte{0x7a, addr.As16()[15]}, request)
 }
 
 func printHolders(addr netip.Addr) error {
@@ -125,12 +131,12 @@ func printHolders(addr netip.Addr) error {
 	}
 	answers, printed, frame := map[string][]string{}, "-", make([]byte, 1514)
 	for n := uint32(1); ; n++ {
-		to, payload := request(asker(n), addr)
+		to, payload := request(asker(addr, n), addr)
 		if _, err := conn.WriteTo(slices.Concat(to, link.HardwareAddr, []byte{byte(protocol >> 8), byte(protocol)}, payload), &packet.Addr{HardwareAddr: to}); err != nil && !errors.Is(err, unix.ENOBUFS) {
 			return err
 		}
 		for err = conn.SetReadDeadline(time.Now().Add(ProbeInterval)); err == nil; {
-			if _, _, err = conn.ReadFrom(frame); err == nil && bytes.HasPrefix(frame, asker(0)[:2]) {
+			if _, _, err = conn.ReadFrom(frame); err == nil && bytes.HasPrefix(frame, asker(addr, 0)[:2]) {
 				answers[string(frame[:6])] = append(answers[string(frame[:6])], NodeName(int(frame[11]))) // see hostID.mac
 			}
 		}
@@ -138,7 +144,7 @@ func printHolders(addr netip.Addr) error {
 			return err
 		}
 		if n > holdersWindow {
-			key := string(asker(n - holdersWindow))
+			key := string(asker(addr, n-holdersWindow))
 			if hosts := strings.Join(slices.Compact(slices.Sorted(slices.Values(answers[key]))), " "); hosts != printed {
 				printed = hosts
 				fmt.Println(hosts)

@@ -58,7 +58,7 @@ func upFront(t *testing.T, spec lab.Spec, members, link int, addresses ...netip.
 func (f *front) neverShared(addr netip.Addr) {
 	f.Helper()
 	if shared := f.holders[addr].Shared(); shared != nil {
-		f.Errorf("several hosts answered for %v: %q", addr, shared)
+		f.Errorf("several hosts answered for %v: %v", addr, shared)
 	}
 }
 
@@ -174,13 +174,19 @@ func TestVRRPServiceFaults(t *testing.T) {
 	for _, addr := range []netip.Addr{front4, front6} {
 		t.Run(addr.String(), func(t *testing.T) {
 			f := upFront(t, lab.Spec{Nodes: 2, Links: 2, Gateway: true}, 2, 2, addr) // the cluster's link is in another network
-			f.apply(lab.FrontConfig(lab.CheckedServer, addr, ""))
+			server := strings.Replace(lab.CheckedServer, `command = "`, `shell = true, command = "test ! -e /run/broken && exec `, 1)
+			f.apply(lab.FrontConfig(server, addr, ""))
 			holder := f.heldBy("host1", "host2")
 			faults := map[string]func(){
-				"killed server": func() { must(t, f.lab.KillServer(t.Context(), holder, 80)) },
-				"hung server":   func() { f.sh(holder, "kill -STOP $(pgrep -f '^[^ ]*"+lab.ServerProgram+"')") },
-				"no carrier":    func() { must(t, f.lab.Cut(lab.Cut{Host: holder, Link: 1, Direction: lab.Both, Unplug: true})) },
-				"standby":       func() { f.sh(holder, "ha node standby "+holder+"; ha node online "+holder) },
+				"killed server": func() { // whose restart fails, or the address might have no reason to move
+					f.sh(holder, "touch /run/broken")
+					must(t, f.lab.KillServer(t.Context(), holder, 80))
+					f.heldBy(otherOf(holder))
+					f.sh(holder, "rm /run/broken; ha resource cleanup "+lab.FrontServer)
+				},
+				"hung server": func() { f.sh(holder, "kill -STOP $(pgrep -f '^[^ ]*"+lab.ServerProgram+"')") },
+				"no carrier":  func() { must(t, f.lab.Cut(lab.Cut{Host: holder, Link: 1, Direction: lab.Both, Unplug: true})) },
+				"standby":     func() { f.sh(holder, "ha node standby "+holder+"; ha node online "+holder) },
 			}
 			if addr.Is4() {
 				faults["no gateway"] = func() { must(t, f.lab.Cut(lab.Cut{Host: holder, Peer: lab.Gateway, Direction: lab.Both})) }

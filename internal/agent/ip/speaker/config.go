@@ -35,9 +35,9 @@ type Config struct {
 	advert       vrrp.Advert // without a priority
 	serves       string
 	priorities   map[string]uint8 // by node; "": all others; nil: by the order of the nodes
+	unhealthy    vrrp.Fitness     // while a check fails
 	preempt      bool
 	preemptDelay time.Duration
-	faults       bool         // a failed check of the address makes the node unfit
 	foreign      bool         // the peers are not just the cluster's members
 	multicast    netip.Addr   // invalid: unicast only
 	peers        []netip.Addr // listed ones
@@ -281,7 +281,12 @@ func (c *Config) priority(node string, members []plugin.Member) uint8 {
 }
 
 func (c *Config) setUnhealthy(text string) error {
-	if c.faults = text == "fault"; !c.faults && text != "" && text != "yield" {
+	switch text {
+	case "", "yield":
+		c.unhealthy = vrrp.Degraded
+	case "fault":
+		c.unhealthy = vrrp.Unfit
+	default:
 		return fmt.Errorf("%q is neither yield nor fault", text)
 	}
 	return nil

@@ -7,8 +7,12 @@ import (
 	"linuxha/internal/vrrp"
 )
 
-// retryPause is the wait after the kernel has refused to add or remove an address.
-const retryPause = 5 * time.Second
+const (
+	// retryPause is the wait after the kernel has refused to add or remove an address.
+	retryPause = 5 * time.Second
+	// startGrace is how long a new speaker reports no fault, since its service may be starting too.
+	startGrace = 5 * time.Second
+)
 
 // keeper does a speaker's slow work, in a goroutine of its own: it looks at the interfaces, adds
 // and removes the addresses, and reports changes of state.
@@ -26,6 +30,7 @@ type keeper struct {
 	notified  vrrp.State
 	failure   error            // of the last attempt to add the addresses
 	retry     <-chan time.Time // ends the failure
+	starting  <-chan time.Time // nil after startGrace
 }
 
 func (k *keeper) wake() {
@@ -49,6 +54,8 @@ func (k *keeper) run() {
 		case <-k.retry:
 			k.failure = nil
 			k.stale.Store(true)
+		case <-k.starting:
+			k.starting = nil
 		case <-k.work:
 		}
 		changed := k.stale.Swap(false)
@@ -152,7 +159,7 @@ func (k *keeper) report(holds bool) {
 }
 
 func (k *keeper) notify(state vrrp.State) {
-	if state == k.notified || state == "" {
+	if state == k.notified || state == "" || state == vrrp.Fault && k.notified == "" && k.starting != nil {
 		return
 	}
 	k.notified = state

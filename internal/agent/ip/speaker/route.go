@@ -102,6 +102,7 @@ func (c *Config) chooseRoute(link int, own []local, node string, members []plugi
 		func(a local) bool { return slices.Contains(c.peers, a.Addr()) },
 		func(a local) bool { return a.link == link && !c.foreign && slices.Contains(mine, a.Addr()) },
 		func(a local) bool { return a.link == link && (c.is4() || a.Addr().IsLinkLocalUnicast() == linkLocal) },
+		func(a local) bool { return a.link == link && !c.foreign },
 	} {
 		if i := slices.IndexFunc(own, fits); i >= 0 {
 			source = own[i]

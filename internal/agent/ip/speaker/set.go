@@ -19,7 +19,7 @@ import (
 
 const (
 	// probeGrace is how long a restarted daemon keeps an address while its service is unprobed.
-	probeGrace = 30 * time.Second
+	probeGrace = 10 * time.Second
 	// notifyPatience is how long a stop or an exiting daemon waits for notify commands.
 	notifyPatience = 5 * time.Second
 )
@@ -62,14 +62,12 @@ func (set *Set) Start(c Config, addresses Addresses, holding bool) error {
 	if err != nil {
 		return err
 	}
-	s := &speaker{host: set.host, log: set.host.Log.With("resource", c.Resource), election: set.electionOf(c), socket: socket, config: c, addresses: addresses}
+	s := &speaker{host: set.host, log: set.host.Log.With("resource", c.Resource), election: set.electionOf(c), socket: socket, config: c, addresses: addresses, condition: "starting"}
 	s.router.Interval = c.advert.Interval
 	s.keeper = &keeper{s: s, notifier: newNotifier(s.log),
-		work: make(chan struct{}, 1), halt: make(chan struct{}), ended: make(chan struct{})}
+		starting: time.After(startGrace), work: make(chan struct{}, 1), halt: make(chan struct{}), ended: make(chan struct{})}
 	s.loadGate()
-	s.firstCheck = gate.Now() + 3*c.advert.Interval // no backup takes over sooner
 	if holding {
-		s.firstCheck = gate.Now() + probeGrace
 		s.grace, s.guarded, s.keeper.present, s.keeper.notified = gate.Now()+probeGrace, true, true, vrrp.Master
 	}
 	set.mu.Lock()
@@ -117,7 +115,7 @@ func (set *Set) Runs(resource string) bool { return set.get(resource) != nil }
 func (set *Set) Reload(c Config, addresses Addresses) {
 	if s := set.get(c.Resource); s != nil {
 		s.election.update(func() {
-			s.addresses, s.config.serves, s.config.notify, s.config.faults = addresses, c.serves, c.notify, c.faults
+			s.addresses, s.config.serves, s.config.unhealthy, s.config.notify = addresses, c.serves, c.unhealthy, c.notify
 			s.config.priorities, s.config.preempt, s.config.preemptDelay = c.priorities, c.preempt, c.preemptDelay
 		})
 		s.keeper.refresh()

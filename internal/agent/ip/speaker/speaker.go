@@ -39,7 +39,6 @@ type speaker struct {
 	problem    error         // why this host cannot hold the addresses
 	guarded    bool          // the addresses may be present, so the gate follows the election
 	grace      time.Duration // until then a restarted daemon may not have probed the service
-	firstCheck time.Duration // until then, checks that have not passed yet are no fault
 	condition  string        // why it is not fit, as last logged
 	members    []plugin.Member
 	nextPoll   time.Duration // of the members
@@ -79,33 +78,29 @@ func (s *speaker) assess() vrrp.Fitness {
 func sameMember(a, b plugin.Member) bool { return a.Name == b.Name && slices.Equal(a.Links, b.Links) }
 
 func (s *speaker) fitness() (vrrp.Fitness, string) {
-	service := plugin.Healthy
+	service, own := plugin.Healthy, s.host.Health(s.config.Resource)
 	if s.config.serves != "" {
 		service = s.host.Health(s.config.serves)
 	}
-	if service != plugin.Absent {
+	if min(service, own) == plugin.Healthy {
 		s.grace = 0
-	}
-	checked := s.host.Health(s.config.Resource) == plugin.Healthy
-	if checked {
-		s.firstCheck = 0
 	}
 	noGateway := s.host.GatewayLost(s.config.Resource)
 	switch {
 	case s.problem != nil:
 		return vrrp.Unfit, s.problem.Error()
-	case service == plugin.Absent && gate.Now() >= s.grace:
-		return vrrp.Unfit, s.config.serves + " is not running"
-	case !checked && s.config.faults && gate.Now() >= s.firstCheck:
-		return vrrp.Unfit, "the checks of the virtual IP fail"
 	case noGateway && len(s.members) > 1 && s.reachable() == 0:
 		return vrrp.Unfit, "neither the gateway nor another node is reachable"
+	case gate.Now() < s.grace:
+		return vrrp.Degraded, "the restarted daemon has not found the service healthy yet"
+	case service == plugin.Absent:
+		return vrrp.Unfit, s.config.serves + " is not running"
+	case service != plugin.Healthy:
+		return s.config.unhealthy, s.config.serves + " is not healthy"
+	case own != plugin.Healthy:
+		return s.config.unhealthy, "the virtual IP is starting, or one of its checks fails"
 	case noGateway:
 		return vrrp.Degraded, "the gateway does not answer"
-	case service != plugin.Healthy:
-		return vrrp.Degraded, s.config.serves + " is not healthy"
-	case !checked:
-		return vrrp.Degraded, "the checks of the virtual IP have not passed"
 	}
 	return vrrp.Fit, ""
 }
@@ -129,6 +124,9 @@ func (s *speaker) listen() {
 		}
 		if p.From == s.route.source || !s.route.source.IsValid() {
 			continue
+		}
+		if p.From.Is6() && slices.Contains(s.config.peers, p.From) {
+			p.TTL = vrrp.TTL // keepalived 2.2 sends IPv6 unicast with the system's default hop limit
 		}
 		advert, err := vrrp.Parse(p.payload, p.Envelope)
 		if err == nil {
