@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"strings"
@@ -63,6 +64,26 @@ func heldAddresses(cfg *cluster.Config) []held {
 		// That an address is missing, or none, a built-in agent's own check says.
 		if h.value != "" && (h.addr.IsValid() || !h.builtin) {
 			out = append(out, h)
+		}
+		if h.builtin {
+			out = append(out, h.companions(params)...)
+		}
+	}
+	return out
+}
+
+// companions returns the valid addresses that move with h by VRRP, written as ADDRESS[@LINK[:LABEL]].
+func (h held) companions(params []cluster.NVPair) (out []held) {
+	for _, p := range params {
+		if p.Name != "vrrp_addresses" && p.Name != "vrrp_unadvertised" {
+			continue
+		}
+		for word := range strings.FieldsSeq(p.Value) {
+			value, label, _ := strings.Cut(word, "@")
+			link, _, _ := strings.Cut(label, ":")
+			if prefix, err := cluster.ParseAddress(value); err == nil {
+				out = append(out, held{at: h.at, member: ParamMember(p.Name), value: value, addr: prefix.Addr(), link: cmp.Or(link, h.link), builtin: true})
+			}
 		}
 	}
 	return out

@@ -97,6 +97,7 @@ func TestOneAddressInTwoResources(t *testing.T) {
 	ipaddr2 := "resource \"old\" {\n agent = \"ocf:heartbeat:IPaddr2\"\n params = { ip = \"10.0.0.9\", nic = \"lo\" }\n}\n"
 	for _, tt := range []struct{ name, text, want string }{
 		{"the same", ip("a", "10.0.0.9/24", "") + ip("b", "10.0.0.9", ""), "t.hcl:7:13: resource b: resource a has the address 10.0.0.9 already"},
+		{"among those of a virtual router", ip("a", "10.0.0.9/24", "") + ip("b", "10.0.0.8", `, takeover = "vrrp", vrrp_addresses = "10.0.0.7 10.0.0.9/24@e0:b"`), "resource a has the address 10.0.0.9 already"},
 		{"others", ip("a", "10.0.0.9/24", "") + ip("b", "10.0.0.8/24", ""), ""},
 		{"IPv6 in two spellings", ip("a", "fd00::1/64", "") + ip("b", "fd00:0:0::1", ""), "resource a has the address fd00::1 already"},
 		{"on two links", ip("a", "10.0.0.9/24", `, link = "e0"`) + ip("b", "10.0.0.9/24", `, link = "e1"`), ""},
