@@ -13,12 +13,14 @@ import (
 	"linuxha/internal/testbed/lab/labtest"
 )
 
-// labShell bridges what differs between a lab's host and a real one: it has the
-// machine's packages already, and no systemd, which would have started their daemons.
+// labShell bridges what differs between a lab's host and a real one: it has the machine's
+// packages already. Most also have no systemd, which would have started their daemons.
 const labShell = `cd /root
 apt-get() { for word; do case $word in install | -*) ;; *) dpkg -s "$word" >/dev/null ;; esac; done; }
-systemctl() { [ "$1" = disable ]; }
-ha() { case $1 in init | join) command ha "$@" --daemon ;; *) command ha "$@" ;; esac; }
+if [ ! -d /run/systemd/system ]; then
+	systemctl() { [ "$1" = disable ]; }
+	ha() { case $1 in init | join) command ha "$@" --daemon ;; *) command ha "$@" ;; esac; }
+fi
 `
 
 // Follow does on a lab's bare hosts what a page of docs/recipes says.

@@ -1,0 +1,48 @@
+package acceptance
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+)
+
+func TestNginx(t *testing.T) {
+	labtest.NeedPrograms(t, "/usr/sbin/nginx")
+	t.Parallel()
+	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})
+	Follow(t, l, "nginx.md")
+	holders, err := l.WatchHolders(t.Context(), lab.ServiceTarget.Addr())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer holders.Stop()
+	servedBy := func(not string) (holder string) {
+		t.Helper()
+		labtest.Eventually(t, 20*time.Second, "another host than "+not+" serves", func() bool {
+			holder = holders.Current()
+			return holder != "" && holder != not && l.AskServer(t.Context(), lab.ServiceTarget.Addr()) == "</html>"
+		})
+		return holder
+	}
+	holder := servedBy("none")
+	if os.Getenv("HA_RELEASE_CHECK") != "" { // systemd takes its time to stop workers that hang
+		hung := holder
+		labtest.Shell(t, l, hung, "pkill -STOP -P $(cat /run/nginx.pid)")
+		holder = servedBy(hung)
+		labtest.Eventually(t, time.Minute, "nginx is restarted", func() bool {
+			states := labtest.Shell(t, l, hung, "ps -o stat= -C nginx || true")
+			return states != "" && !strings.Contains(states, "T")
+		})
+	}
+	if err := l.Crash(holder); err != nil {
+		t.Fatal(err)
+	}
+	servedBy(holder)
+	if shared := holders.Shared(); shared != nil {
+		t.Errorf("several hosts answered: %v", shared)
+	}
+}
