@@ -74,7 +74,7 @@ web:
 	cd web && npm ci && npm run format && npm run build
 
 bench: build # as root, on Debian; 'ha lab bench' alone needs neither
-	scripts/lab-peers
+	scripts/test-deps
 	bin/ha lab bench --name bench --peers
 	bin/ha lab bench --name bench --hosts 16
 	bin/ha lab bench --name bench --sizes

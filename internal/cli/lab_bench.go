@@ -41,11 +41,13 @@ tuned, and compares. That needs root, and Debian's packages as
 scripts/lab-peers unpacks them; they run on the lab's hosts only.
 It then gives ha and Pacemaker a fence device that takes 5 s, and compares a
 crash, and the hosts fenced and the downtime after pauses, CPU load, stalled
-disks, a network outage and a pulled cable.`,
+disks, a network outage and a pulled cable. Last come VRRP and keepalived in
+front of nginx on two hosts.`,
 		Example: `  ha lab bench --runs 11 --json
   ha lab bench --peers
   ha lab bench --only extreme,keepalived-tuned
   ha lab bench --only normal-bmc,pacemaker-bmc
+  ha lab bench --only vrrp,keepalived-nginx
   ha lab bench --hosts 16`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -186,6 +188,8 @@ func printComparison(out io.Writer, results []bench.Result) {
 		}
 		if !r.Fences {
 			medians[1] = "no"
+		}
+		if !r.Fences && r.Version != "" {
 			notes.WriteString("  It does not fence: a host that is cut off keeps the address and its server.\n")
 		}
 		if r.Mistakes > 0 {

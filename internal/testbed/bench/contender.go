@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -21,8 +22,10 @@ type Contender struct {
 	Against string `json:"against,omitempty"` // the contender that its ratios refer to
 
 	system   system
-	packages []string // of a peer
-	programs string   // a shell pattern for the command lines of its daemons
+	packages []string       // of a peer
+	programs string         // a shell pattern for the command lines of its daemons
+	needs    []string       // programs of the machine
+	target   netip.AddrPort // of the client; invalid: lab.ServiceTarget
 	faults   []fault
 	runs     int
 	period   time.Duration            // of its heartbeats and checks, over which the faults are spread
@@ -98,6 +101,7 @@ type fault struct {
 	key, name string
 	fatal     bool          // the host is lost to the others
 	inPlace   bool          // the service may come back on the same host
+	holders   bool          // it measures how many hosts answer ARP or NDP at once, not the outage
 	runs      int           // 0: as many as of the contender's other faults
 	rest      time.Duration // before it, at least
 	act       func(ctx context.Context, t *trial, host string) error
@@ -171,12 +175,16 @@ func (t *trial) run(ctx context.Context) (err error) {
 			}
 			samples = append(samples, outage)
 		}
-		t.record(f.key, f.name, "ms", samples)
+		if f.holders {
+			t.record(f.key, f.name, "hosts", samples)
+		} else {
+			t.record(f.key, f.name, "ms", samples)
+		}
 	}
 	return t.measureDisturbances(ctx)
 }
 
-// round returns the client's longest gap around one fault, in milliseconds.
+// round returns the client's longest gap around one fault, in milliseconds, or the number of holders.
 func (t *trial) round(ctx context.Context, f fault, onLeader bool, delay time.Duration) (float64, error) {
 	from, err := t.place(ctx, onLeader)
 	if err != nil {
@@ -185,7 +193,15 @@ func (t *trial) round(ctx context.Context, f fault, onLeader bool, delay time.Du
 	if err := lab.Sleep(ctx, delay); err != nil {
 		return 0, err
 	}
-	p, err := t.lab.StartProbe(ctx, lab.Client, lab.ServiceTarget, lab.ProbeHTTP, 0)
+	target := cmp.Or(t.target, lab.ServiceTarget)
+	var holders *lab.Holders
+	if f.holders {
+		if holders, err = t.lab.WatchHolders(ctx, target.Addr()); err != nil {
+			return 0, err
+		}
+		defer holders.Stop()
+	}
+	p, err := t.lab.StartProbe(ctx, lab.Client, target, lab.ProbeHTTP, 0)
 	if err != nil {
 		return 0, err
 	}
@@ -210,10 +226,14 @@ func (t *trial) round(ctx context.Context, f fault, onLeader bool, delay time.Du
 		return 0, err
 	}
 	seen, err := p.Stop()
+	result := seen.LongestGap * 1000
+	if f.holders {
+		result = float64(1 + min(len(holders.Shared()), 1))
+	}
 	if err == nil && f.fatal {
 		err = t.repair(ctx, from)
 	}
-	return seen.LongestGap * 1000, err
+	return result, err
 }
 
 // repair brings back a host that was lost. Only fencing makes such a host boot, so the

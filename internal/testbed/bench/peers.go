@@ -27,17 +27,22 @@ func Field() []Contender {
 		standard,
 		pacemaker{monitor: 100 * time.Millisecond, token: 130 * time.Millisecond}.contender("pacemaker-tuned", "extreme", 4),
 	)
-	return slices.Concat(instant, withRealDevice(instant[0]), withRealDevice(standard))
+	return slices.Concat(instant, withRealDevice(instant[0]), withRealDevice(standard), webServers())
 }
 
 // Check tells why the contender cannot run on this machine.
 func (c Contender) Check() error {
+	for _, program := range c.needs {
+		if _, err := os.Stat(program); err != nil {
+			return fmt.Errorf("the row %s needs %s: scripts/test-deps, in the source of ha, installs it", c.Name, program)
+		}
+	}
 	switch {
-	case len(c.packages) == 0:
+	case len(c.packages)+len(c.needs) == 0:
 		return nil
 	case os.Getuid() != 0:
-		return errors.New("the peers need root: their daemons change their user and their priority")
-	case peerVersions(c.packages) == "":
+		return errors.New("the peers and nginx need root: their daemons change their user and their priority")
+	case len(c.packages) > 0 && peerVersions(c.packages) == "":
 		return fmt.Errorf("%s is not in %s: scripts/lab-peers, in the source of ha, unpacks Debian's packages there and installs nothing", c.packages[0], peersDirectory)
 	}
 	return nil

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"os"
 	"slices"
 	"testing"
 
@@ -30,6 +31,33 @@ func TestContendersFailOver(t *testing.T) {
 			for key, least := range map[string]float64{"crash": 500, "cut": 500, "kill": 1, "move": 1, "memory": 0.5} {
 				if got := bench.Results[0].Medians[key]; got < least {
 					t.Errorf("%s: %g, want at least %g", key, got, least)
+				}
+			}
+		})
+	}
+}
+
+// Only keepalived may leave two holders, which also shows that the count can see them.
+func TestWebServersFailOver(t *testing.T) {
+	if os.Getenv("HA_RELEASE_CHECK") == "" {
+		t.Skip("slow: set HA_RELEASE_CHECK=1")
+	}
+	labtest.Need(t)
+	for _, c := range webServers() {
+		t.Run(c.Name, func(t *testing.T) {
+			if err := c.Check(); err != nil {
+				t.Skip(err)
+			}
+			t.Parallel()
+			o := Options{Name: labtest.Name(), Binary: labtest.Binary(t), Runs: 1, Say: func(string) {}, Tell: func(m Measurement) { t.Log(m.Name, m.Samples) }}
+			bench := New()
+			if err := bench.Measure(t.Context(), o, []Contender{c}); err != nil {
+				t.Fatal(err)
+			}
+			labtest.NothingLeft(t, o.Name)
+			for _, key := range []string{"frozen", "killed"} {
+				if got, measured := bench.Results[0].Medians[key]; measured && got != float64(1+len(c.packages)) {
+					t.Errorf("%s: %g hosts answered at once", key, got)
 				}
 			}
 		})

@@ -71,7 +71,7 @@ func (c *chaos) apply(ctx context.Context, more string) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	c.extra = false
-	return c.lab.Apply(ctx, fullConfig(c.lab, c.detection)+more)
+	return c.lab.Apply(ctx, c.config+more)
 }
 
 // stopAll stops all daemons in an orderly way, at once or one after the other, and starts

@@ -24,6 +24,8 @@ type Options struct {
 	// RideOut: only disturbances are thrown, which must cost no host and stop no service.
 	// There is no guest then, so that all hosts but one are idle.
 	RideOut bool
+	// VRRP adds a stateless service whose address moves by VRRP.
+	VRRP bool
 }
 
 // Report is what came of a chaos run. It is clean if Lost, Violations, FalseStatus and Harm are
@@ -66,8 +68,15 @@ const recoveryTime = 90 * time.Second
 
 // fullConfig is what the cluster runs meanwhile: the service, and a guest that
 // migrates.
-func fullConfig(l *lab.Lab, detection string) string {
-	return l.BaseConfig(detection) + lab.ServiceConfig(lab.LedgerServer) + lab.GuestConfig()
+func fullConfig(l *lab.Lab, o Options) string {
+	config := l.BaseConfig(o.Detection) + lab.ServiceConfig(lab.LedgerServer)
+	if !o.RideOut {
+		config += lab.GuestConfig()
+	}
+	if o.VRRP {
+		config += lab.FrontConfig(lab.CheckedServer, frontAddress, "")
+	}
+	return config
 }
 
 // Run throws faults at a formed cluster while a client writes through a service
@@ -77,10 +86,7 @@ func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	go l.RunHostHelpers(ctx)
-	config := fullConfig(l, o.Detection)
-	if o.RideOut {
-		config = l.BaseConfig(o.Detection) + lab.ServiceConfig(lab.LedgerServer)
-	}
+	config := fullConfig(l, o)
 	if err := l.Apply(ctx, config); err != nil {
 		return nil, err
 	}
@@ -96,11 +102,18 @@ func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report
 		return nil, err
 	}
 	c := &chaos{
-		lab: l, rand: rand.New(rand.NewPCG(o.Seed, 0xc4a05)), tell: tell, detection: o.Detection,
+		lab: l, rand: rand.New(rand.NewPCG(o.Seed, 0xc4a05)), tell: tell, config: config,
 		report: &Report{Nodes: l.Spec.Nodes, SetUp: setUp(l.Spec), Detection: o.Detection, Seed: o.Seed, RideOut: o.RideOut, Faults: map[string]int{}, Lost: []string{}},
 	}
 	if err := c.chooseDisturbances(o.RideOut); err != nil {
 		return nil, err
+	}
+	if o.VRRP {
+		if c.front, err = l.WatchHolders(ctx, frontAddress); err != nil {
+			return nil, err
+		}
+		defer c.front.Stop()
+		c.checkFront(ctx)
 	}
 	begin := time.Now()
 	if o.Plant == "double-owner" {
@@ -121,6 +134,7 @@ func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report
 		case o.Calm:
 			err = lab.Sleep(ctx, 100*time.Millisecond)
 		case o.RideOut:
+			c.lossy = true
 			cause, err = c.rideOut(ctx)
 		default:
 			c.round(ctx)
@@ -142,6 +156,7 @@ func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report
 			}
 			c.report.Unrecovered = err.Error()
 		}
+		c.checkFront(ctx)
 		c.report.RecoveryMS = max(c.report.RecoveryMS, float64(time.Since(from).Microseconds())/1000)
 		if err := c.checkStatus(ctx, writer); err != nil {
 			return nil, err
@@ -171,8 +186,8 @@ func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report
 	if r.Migrations, err = l.Migrations(); err != nil {
 		return nil, err
 	}
-	var slowest time.Duration
-	r.Violations, r.Samples, slowest = owners.found()
+	violations, samples, slowest := owners.found()
+	r.Violations, r.Samples = append(violations, r.Violations...), samples
 	r.SlowestMS = float64(slowest.Microseconds()) / 1000
 	r.availability(begin, took, times)
 	return r, nil

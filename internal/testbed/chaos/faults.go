@@ -23,7 +23,10 @@ type chaos struct {
 	disturbances []lab.Disturbance // that suit the lab
 	due          []int             // of those, the ones that rideOut has yet to run
 
-	detection string
+	front *lab.Holders // of the VRRP address; nil without one
+	lossy bool         // a fault of this round may have dropped VRRP advertisements
+
+	config    string
 	extra     bool   // the configuration has another resource
 	migrating string // where the guest was when it was asked to migrate, until the next fault
 }
@@ -150,6 +153,7 @@ func (c *chaos) round(ctx context.Context) {
 		c.tell(fmt.Sprintf("%s on %s", f.name, host))
 		c.report.Faults[f.name]++
 		c.report.FaultsTotal++
+		c.lossy = c.lossy || dropsAdvertisements(f)
 		// A fault may be impossible now, since an earlier one has struck its host:
 		// that is no failure of the cluster.
 		if err := f.strike(c, ctx, host); err != nil {
@@ -226,7 +230,7 @@ func (c *chaos) configure(ctx context.Context, _ string) error {
 	const patience = 10 * time.Second
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	text := fullConfig(c.lab, c.detection)
+	text := c.config
 	if !c.extra {
 		text += "\nresource \"extra\" {\n  agent  = \"ha:process\"\n  params = { command = \"sleep infinity\" }\n}\n"
 	}

@@ -1,0 +1,176 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"strings"
+	"time"
+
+	"linuxha/internal/testbed/lab"
+)
+
+const (
+	nginxProgram = "/usr/sbin/nginx"
+	nginxCommand = nginxProgram + " -c /etc/site.conf"
+	nginxConfig  = `daemon off;
+pid /run/site.pid;
+error_log /var/log/site.log;
+events {}
+http {
+  access_log off;
+  server {
+    listen 80;
+    listen [::]:80;
+    if (-f /run/broken) { return 500; }
+    return 200 "%s\n";
+  }
+}
+`
+	tunedAdvert = 10 * time.Millisecond
+)
+
+// webServers returns VRRP by ha and by keepalived, in front of nginx on two hosts.
+func webServers() []Contender {
+	row := func(name, setting string, s system, period time.Duration, faults []fault) Contender {
+		return Contender{Name: name, Setting: "nginx on two hosts, " + setting, Hosts: 2, system: s, needs: []string{nginxProgram, "/usr/bin/curl"},
+			programs: `*ha\ daemon*`, faults: faults, runs: MinRuns, period: period}
+	}
+	const oneHost = time.Millisecond // a goal is shown in milliseconds
+	goals := map[string]time.Duration{"crash": 400 * time.Millisecond, "hang": 7 * time.Second, "500": 7 * time.Second, "frozen": oneHost, "killed": oneHost}
+	v4, v6 := nginx{lab.ServiceTarget.Addr()}, nginx{netip.MustParseAddr("fd00:77:0:1::100")}
+	faults := webFaults(lab.SignalDaemon("STOP"), lab.SignalDaemon("KILL"))
+
+	standard := row("vrrp", "VRRP at its defaults", speakers{nginx: v4}, 100*time.Millisecond, faults)
+	standard.goals = goals
+	ipv6, bmc := standard, standard
+	ipv6.Name, ipv6.system, ipv6.target = "vrrp-ipv6", speakers{nginx: v6}, netip.AddrPortFrom(v6.address, lab.ServiceTarget.Port())
+	bmc.Name, bmc.system, bmc.faults, bmc.Fences, bmc.fenceTime = "vrrp-bmc", speakers{nginx: v4, fence: true}, faults[:1], true, lab.RideOutFenceTime
+	tuned := row("vrrp-tuned", "adverts every 10ms", speakers{nginx: v4, params: fmt.Sprintf("vrrp_interval = %q\nvrrp_priority = \"250 host2=225\"", tunedAdvert)}, tunedAdvert, faults[:1])
+
+	peerRow := func(name, against string, advert time.Duration, faults []fault, runs int) Contender {
+		c := row(name, fmt.Sprintf("adverts every %v", advert), keepalivedNginx{nginx: v4, advert: advert}, advert, faults)
+		c.Against, c.packages, c.programs, c.runs = against, []string{"keepalived"}, "keepalived*", runs
+		return c
+	}
+	// Stopped first, because its child removes the address when it sees its parent die.
+	faults = webFaults("pkill -STOP -x keepalived", "pkill -STOP -x keepalived; pkill -KILL -nx keepalived; pkill -KILL -x keepalived")
+	return []Contender{standard, ipv6, bmc, tuned,
+		peerRow("keepalived-nginx", standard.Name, time.Second, faults, 4), peerRow("keepalived-nginx-tuned", tuned.Name, tunedAdvert, faults[:1], MinRuns)}
+}
+
+// webFaults takes the commands that freeze and kill the daemon. A reboot repairs each fault.
+func webFaults(freeze, kill string) []fault {
+	run := func(script string) func(context.Context, *trial, string) error {
+		return func(ctx context.Context, t *trial, host string) error {
+			_, err := t.lab.Shell(ctx, host, script)
+			return err
+		}
+	}
+	faults := []fault{
+		{key: "crash", name: "host crash, served again", act: allFaults()[0].act},
+		{key: "frozen", name: "daemon frozen, answering at once", holders: true, act: run(freeze)},
+		{key: "killed", name: "daemon killed, answering at once", holders: true, act: run(kill)},
+		{key: "hang", name: "nginx hangs, served again", act: run("pkill -STOP -x nginx")},
+		{key: "500", name: "nginx returns 500, served again", act: run("touch /run/broken")},
+	}
+	for i := range faults {
+		faults[i].fatal, faults[i].rest = true, 2*time.Second // the backup's checks have passed by then
+	}
+	return faults
+}
+
+// nginx is what both systems have in common: the servers, and the address that clients use.
+type nginx struct{ address netip.Addr }
+
+func (nginx) configure(ctx context.Context, l *lab.Lab) (err error) {
+	for _, host := range l.Nodes() {
+		err = errors.Join(err, l.WriteFile(ctx, host, "/etc/site.conf", fmt.Sprintf(nginxConfig, host)))
+	}
+	return err
+}
+
+func (n nginx) holder(ctx context.Context, l *lab.Lab) string { return l.AskServer(ctx, n.address) }
+
+func (nginx) move(context.Context, *lab.Lab, string, string) error { return errors.ErrUnsupported }
+
+// elected fails unless the hosts' logs show a master and a backup. pattern finds the state in a line.
+func (nginx) elected(ctx context.Context, l *lab.Lab, log, pattern string) error {
+	var states []string
+	for _, host := range l.Nodes() {
+		state, err := l.Shell(ctx, host, fmt.Sprintf(`sed -n 's/.*%s.*/\1/p' %s | tail -n 1`, pattern, log))
+		if err != nil {
+			return err
+		}
+		states = append(states, state)
+	}
+	if both := strings.Join(states, " "); both != "MASTER BACKUP" && both != "BACKUP MASTER" {
+		return fmt.Errorf("the hosts' states are %q", states)
+	}
+	return nil
+}
+
+// speakers is ha with takeover = "vrrp".
+type speakers struct {
+	nginx
+	params string
+	fence  bool
+}
+
+func (s speakers) install(ctx context.Context, l *lab.Lab) error {
+	if err := errors.Join(s.configure(ctx, l), l.Form(ctx, "normal")); err != nil {
+		return err
+	}
+	base := fmt.Sprintf("cluster %q { fencing = false }\n", l.Spec.Name)
+	if s.fence {
+		base = l.BaseConfig("normal")
+	}
+	server := fmt.Sprintf("  agent = \"ha:process\"\n  params = { command = %q }\n  check { http = \"/\" }\n", nginxCommand)
+	return l.Apply(ctx, base+lab.FrontConfig(server, s.address, s.params))
+}
+
+func (speakers) boot(context.Context, *lab.Lab, string) error { return nil }
+
+func (s speakers) ready(ctx context.Context, l *lab.Lab) (string, error) {
+	status, err := l.ClusterStatus(ctx)
+	if err != nil {
+		return "", err
+	}
+	if !l.AllOnline(status) {
+		return "", errors.New("the cluster does not recover: " + lab.Describe(status))
+	}
+	return "", s.elected(ctx, l, "/var/log/ha.log", `VRRP state changed.* state=\([A-Z]*\)`)
+}
+
+// keepalivedNginx checks nginx as ha does by default.
+type keepalivedNginx struct {
+	nginx
+	advert time.Duration
+}
+
+func (k keepalivedNginx) install(ctx context.Context, l *lab.Lab) error {
+	const check = `vrrp_script server {
+  script "/usr/bin/curl --silent --fail --noproxy 127.0.0.1 --max-time 0.9 http://127.0.0.1/"
+  fall 3
+  rise 2
+}`
+	for i, host := range l.Nodes() {
+		config := fmt.Sprintf(keepalivedConfig, check, 250-25*i, k.advert.Seconds(), k.address, "track_script")
+		if err := (peer{}).unpack(ctx, l, host, map[string]string{"/etc/keepalived/keepalived.conf": config}); err != nil {
+			return err
+		}
+	}
+	return k.configure(ctx, l)
+}
+
+func (keepalivedNginx) boot(ctx context.Context, l *lab.Lab, host string) error {
+	if _, err := l.Shell(ctx, host, nginxCommand+" >/dev/null 2>&1 &"); err != nil {
+		return err
+	}
+	return keepalived{}.boot(ctx, l, host)
+}
+
+func (k keepalivedNginx) ready(ctx context.Context, l *lab.Lab) (string, error) {
+	return "", k.elected(ctx, l, "/var/log/keepalived.log", `Entering \([A-Z]*\) STATE`)
+}
