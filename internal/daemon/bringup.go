@@ -78,6 +78,7 @@ func Init(root Root, o InitOptions) (*Invitation, error) {
 	first := cluster.Member{Name: o.Node, RaftID: newRaftID(), Links: formatLinks(links), CertHash: node.hash, Version: o.Version, Format: cluster.Format}
 	entry := &cluster.Entry{Time: time.Now().UTC(), Commands: []cluster.Command{
 		{Init: &cluster.Init{Lineage: lineage, First: first, Config: cluster.Config{Name: o.Cluster, Detection: o.Detection}}},
+		{Format: &cluster.FormatChange{Format: cluster.Format}}, // or a configuration that follows at once is refused as too new
 		{Token: &invitation.Known},
 	}}
 	identity := event.Identity{Node: o.Node, RaftID: first.RaftID, Lineage: lineage, Machine: machineID()}
