@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
 	"linuxha/internal/timeline"
@@ -39,6 +40,9 @@ a failure caused it. With SERVICE, also list its outages.`,
 		status, err := connect().Status(ctx)
 		if err != nil {
 			return err
+		}
+		if slices.ContainsFunc(status.Resources, func(r client.Resource) bool { return r.ID == service && r.Takeover != "" }) {
+			return fmt.Errorf("the history does not record which node held the VRRP address %s; ask for the clone that it serves", service)
 		}
 		if !status.Quorate {
 			fmt.Fprintf(cmd.ErrOrStderr(), "%s has no quorum: what has happened since it lost that is missing\n", status.Node)

@@ -107,16 +107,12 @@ func (r *Record) awayAfter(t time.Time) bool {
 	return false
 }
 
-// credit has a node serve from a moment on, in place of the outages that have ended. Histories have
-// whole seconds, so an outage that begins just after that moment is the one that the start has ended.
+// credit has a node serve from a moment on, in place of the outages that have ended. An outage stays
+// even if no time is left of it, because backdate may yet move its beginning.
 func (r *Record) credit(node string, since time.Time) {
 	var spans []Span
 	for i, s := range r.Spans {
-		ended := s.Away() && i+1 < len(r.Spans) && r.Spans[i+1].From.After(later(since, s.From))
-		if !ended || s.From.Sub(since) < time.Second {
-			spans = append(spans, s)
-		}
-		if ended {
+		if spans = append(spans, s); s.Away() && i+1 < len(r.Spans) && r.Spans[i+1].From.After(later(since, s.From)) {
 			spans = append(spans, Span{From: later(since, s.From), State: SpanServing, On: []string{node}})
 		}
 	}

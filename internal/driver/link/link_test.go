@@ -45,7 +45,10 @@ func TestPacketOfALargeCluster(t *testing.T) {
 }
 
 func TestPacketFlags(t *testing.T) {
-	for _, want := range []heartbeat.Packet{{Node: "alpha", Yielded: true}, {Node: "alpha", DiskFailed: true, Sought: []string{"beta"}}} {
+	for _, want := range []heartbeat.Packet{
+		{Node: "alpha", Yielded: true}, {Node: "alpha", DiskFailed: true, Sought: []string{"beta"}},
+		{Node: "alpha", Unreported: true}, {Node: "alpha", Holds: []heartbeat.Address{heartbeat.AddressOf("vip"), 1}},
+	} {
 		data, err := appendPacket(nil, &want, mtuProbe{})
 		if err != nil {
 			t.Fatal(err)

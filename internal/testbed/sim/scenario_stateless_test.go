@@ -102,13 +102,19 @@ func TestTheSurvivorRestartsItsSite(t *testing.T) {
 func TestASiteStartsAfterABootAlone(t *testing.T) {
 	play(t, site(2), func(s *stage) {
 		s.pass(5)
+		before, died := s.agreedState().Members, s.host(2).clocks().Wall
 		s.crash(1, 2)
+		s.pass(30)
 		s.boot(2)
 		s.await(12, "the site starts", s.servesSite(2))
 		s.pass(120)
 		s.wantHealth(2, client.LevelDegraded, health.NoQuorum)
 		s.quorumReturns(2, 1)
-		if down := s.unplannedDowntime("w"); down > 12*time.Second {
+		for _, m := range before { // as the daemons do
+			e := cluster.Event{Kind: "node", Node: m.Name, Cause: m.Incarnation.Cause(), Details: map[string]string{cluster.DeadBy: died.Format(time.RFC3339Nano)}}
+			s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Event: &e}}})
+		}
+		if down := s.unplannedDowntime("w"); down < 30*time.Second || down > 42*time.Second {
 			t.Errorf("%v: the history has %v of downtime", s, down)
 		}
 	})
