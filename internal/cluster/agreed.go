@@ -73,12 +73,13 @@ func (a *Agreed) Unfences(id string) bool { return a.resources[id].unfences }
 
 // CutBy tells whether a fencing that cuts storage or network, and not power, ends
 // what a node may have of a resource: its administrator said that it requires
-// unfencing. Fence devices hold nothing on the node that watches them.
+// unfencing. Fence devices hold nothing on the node that watches them, and nobody
+// waits for the end of a stateless instance.
 func (s *State) CutBy(id string) bool {
 	if r := s.Config.FindResource(id); r == nil || r.Agent.IsFence() {
 		return r != nil
 	}
-	return s.Agreed().resources[id].Requires == settings.RequireUnfencing
+	return s.Agreed().resources[id].Requires == settings.RequireUnfencing || s.Agreed().Stateless(id)
 }
 
 // agreement is the work on an Agreed.

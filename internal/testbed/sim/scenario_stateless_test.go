@@ -2,6 +2,8 @@ package sim
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -241,11 +243,18 @@ func TestTheSpeakerStopsFirst(t *testing.T) {
 }
 
 func TestALostNodeBlocksNoSite(t *testing.T) {
-	for name, fencing := range map[string]string{"no device": "true", "no fencing": "false"} {
+	for _, name := range []string{"no device", "no fencing", "a slow device", "a storage device"} {
+		world := site(3)
+		world.Fencing, world.Storage = strings.HasPrefix(name, "a "), name == "a storage device"
+		if name == "a slow device" {
+			world.FenceTime, world.FenceWait = 15*time.Second, "0s"
+		} else if world.Storage {
+			world.FenceWait = "0s"
+		}
 		t.Run(name, func(t *testing.T) {
-			play(t, site(3), func(s *stage) {
+			perhaps(t, world, 1, func(s *stage) {
 				config := s.shape.config()
-				config.Options = append(config.Options, attributes("f", "fencing-enabled", fencing)...)
+				config.Options = append(config.Options, attributes("f", "fencing-enabled", strconv.FormatBool(name != "no fencing"))...)
 				config.Resources[0].Meta = append(attributes("max", "clone-max", "2"), config.Resources[0].Meta...)
 				s.wish(1, apply(config))
 				s.pass(5)
@@ -329,4 +338,23 @@ func TestTheHoldersOfAnAddress(t *testing.T) {
 		s.wantHealth(2, client.LevelFailing, "no-holder")
 		s.host(1).daemonStep(event.AddressHeld{Resource: addressName, Holds: true})
 	})
+}
+
+// Nothing waits for a node that runs only stateless resources, even if they fail on the other one.
+func TestASiteIsNoReasonToFence(t *testing.T) {
+	for _, nodes := range []int{2, 3} {
+		world := site(nodes)
+		world.Fencing = true
+		perhaps(t, world, 1, func(s *stage) {
+			boots := s.boots()
+			s.isolate(2)
+			s.pass(6)
+			s.host(1).agents.die(siteName)
+			s.await(3, "the site is restarted", s.servesSite(1))
+			s.pass(10)
+			s.heal(2)
+			s.pass(10)
+			s.noShots(boots, 1, 2)
+		})
+	}
 }
