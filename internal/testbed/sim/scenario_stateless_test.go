@@ -265,7 +265,14 @@ func TestALostNodeBlocksNoSite(t *testing.T) {
 				s.pass(3)
 				s.host(s.runs(siteName)).agents.die(siteName)
 				s.await(4, "the site is restarted", running)
-				s.wish(s.leader(), apply(s.shape.config()))
+				config.Resources = s.shape.config().Resources // an instance for every node, the lost one included
+				s.wish(s.leader(), apply(config))
+				s.pass(1)
+				n := s.runs(siteName)
+				s.host(n).agents.die(siteName)
+				s.await(4, "the site is restarted again", running)
+				s.wish(s.leader(), standby(s.host(n).name))
+				s.await(4, "a standby stops the site", func() bool { return !s.has(n, siteName) })
 				s.boot(lost)
 			})
 		})
@@ -346,6 +353,8 @@ func TestASiteIsNoReasonToFence(t *testing.T) {
 		world := site(nodes)
 		world.Fencing = true
 		perhaps(t, world, 1, func(s *stage) {
+			s.clock.stop = true // a change that waits would be a reason
+			s.pass(2)
 			boots := s.boots()
 			s.isolate(2)
 			s.pass(6)
