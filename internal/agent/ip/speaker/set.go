@@ -5,6 +5,7 @@ package speaker
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"sync"
@@ -83,7 +84,8 @@ func (set *Set) Start(c Config, addresses Addresses, holding bool) error {
 func (s *speaker) loadGate() {
 	var err error
 	if s.gate, err = gate.Load(s.config.Resource, s.config.addresses(), gate.Everything); err != nil {
-		s.log.Warn("the VRRP gate cannot be loaded: "+withoutGate, "error", err)
+		// The closed gate of an earlier daemon would block the addresses.
+		s.log.Warn("the VRRP gate cannot be loaded: "+withoutGate, "error", errors.Join(err, gate.Remove(s.config.Resource)))
 		return
 	}
 	s.gate.OpenUntil(gate.Forever)
