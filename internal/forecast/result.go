@@ -92,6 +92,7 @@ func convert(s *cluster.State, services []client.ServiceStatus) []readiness.Serv
 	out := []readiness.Service{}
 	for _, x := range services {
 		y := readiness.Service{ID: x.ID, Kind: x.Kind, Members: x.Members, On: slices.Clip(x.On), Copies: x.Replicas, State: readiness.Away}
+		y.Unchecked = readiness.Unchecked(&s.Config, x.Members)
 		for _, node := range x.MaybeOn { // the cluster counts on what it has not given up
 			if m := s.Member(node); m.State != cluster.NodeLost && !m.Cut && !failedOn(m, x.Members) {
 				y.On = append(y.On, node)

@@ -121,6 +121,8 @@ var greyRows = []struct {
 			g.brokenPath(g.leader, lab.Fault{Kind: lab.BlockedTCP, Direction: lab.In}, `\bTCP\b`)
 		}},
 	}},
+
+	{"checked", checkedRows},
 }
 
 func crashOnSlowDisks(sync, goal time.Duration) func(*grey) {

@@ -1,0 +1,175 @@
+package check
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// site is a resource "web" whose real server answers with the status in code.
+type site struct {
+	*Supervisor
+	t       *testing.T
+	code    atomic.Int32
+	asked   atomic.Int32
+	checks  atomic.Pointer[[]cluster.Check]
+	vacated atomic.Bool
+	notices chan event.ResourceNotice
+}
+
+func newSite(t *testing.T, c cluster.Check, reported cluster.Finding) *site {
+	t.Parallel()
+	s := &site{t: t, notices: make(chan event.ResourceNotice, 100)}
+	s.code.Store(http.StatusOK)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(int(s.code.Load()))
+		s.asked.Add(1)
+	}))
+	t.Cleanup(server.Close)
+	c.HTTP, c.Interval, c.Timeout = server.URL, 10*time.Millisecond, time.Minute
+	s.checks.Store(&[]cluster.Check{c})
+	s.Supervisor = New(Options{
+		Checks:   func() map[string][]cluster.Check { return map[string][]cluster.Check{"web": *s.checks.Load()} },
+		Reported: func(string) cluster.Finding { return reported },
+		Vacated:  func(string) bool { return s.vacated.Load() },
+		Notices:  func(n event.ResourceNotice) { s.notices <- n },
+		Changed:  func() {}, Log: slog.New(slog.DiscardHandler),
+	})
+	t.Cleanup(s.Close)
+	return s
+}
+
+// do performs an action whose agent answers with code. "watch" is a recurring monitor.
+func (s *site) do(ctx context.Context, action string, code int) event.Result {
+	return s.Around(ctx, operation(action), func(context.Context) event.Result { return event.Result{Code: code} })
+}
+
+func operation(action string) event.Operation {
+	op := event.Operation{Name: "web", Resource: "web", Action: action, Timeout: time.Hour}
+	if action == "watch" {
+		op.Action, op.Interval = "monitor", time.Second
+	}
+	return op
+}
+
+func (s *site) want(action string, answer, code int) {
+	s.t.Helper()
+	if got := s.do(s.t.Context(), action, answer); got.Code != code {
+		s.t.Fatalf("%s: %+v, want code %d", action, got, code)
+	}
+}
+
+func (s *site) await(what string, condition func() bool) {
+	s.t.Helper()
+	for began := time.Now(); !condition(); time.Sleep(time.Millisecond) {
+		if time.Since(began) > time.Minute {
+			s.t.Fatal("timed out: " + what)
+		}
+	}
+}
+
+func (s *site) awaitHealth(want plugin.Health) {
+	s.t.Helper()
+	s.await("its health changes", func() bool { return s.Health("web") == want })
+}
+
+// afterProbes calls then when the server has been asked more often than a check may fail.
+func (s *site) afterProbes(then func()) {
+	enough := s.asked.Load() + 5
+	go func() {
+		for s.asked.Load() < enough && s.t.Context().Err() == nil {
+			time.Sleep(time.Millisecond)
+		}
+		then()
+	}()
+}
+
+func TestAFailedCheckFailsOnlyTheRecurringMonitor(t *testing.T) {
+	s := newSite(t, cluster.Check{}, cluster.Finding{})
+	s.want("start", 0, 0)
+	s.want("watch", 0, 0)
+	hung := s.Around(t.Context(), operation("watch"), func(ctx context.Context) event.Result {
+		s.code.Store(500)
+		<-ctx.Done() // the agent hangs with its service
+		return event.Result{Status: cluster.StatusCancelled}
+	})
+	if n := <-s.notices; hung.Code != cluster.CodeError || hung.Status != cluster.StatusDone || hung.Reason != "GET / returned 500" || n.Name != "web" {
+		t.Errorf("%+v after the notice %+v", hung, n)
+	}
+	s.want("watch", 0, cluster.CodeError)
+	s.want("monitor", 0, 0)
+	s.want("stop", 0, 0)
+	if s.Refresh(); s.Health("web") != plugin.Absent || s.Findings()["web"].State != cluster.CheckFailed {
+		t.Errorf("between the stop and the start: %v, %v", s.Health("web"), s.Findings())
+	}
+	s.afterProbes(func() { s.code.Store(200) })
+	s.want("start", 0, 0)
+	if s.code.Load() != 200 || s.Health("web") != plugin.Healthy || len(s.Findings()) > 0 {
+		t.Errorf("the start has not waited for a pass: %v", s.Findings())
+	}
+}
+
+func TestAStartThatNeverPasses(t *testing.T) {
+	s := newSite(t, cluster.Check{}, cluster.Finding{})
+	s.code.Store(502)
+	ctx, timeOut := context.WithCancel(t.Context())
+	s.afterProbes(timeOut)
+	if r := s.do(ctx, "start", 0); r.Code != cluster.CodeUnhealthy || r.Reason != "GET / returned 502" || s.Findings()["web"].State != cluster.CheckFailed {
+		t.Errorf("%+v, %v", r, s.Findings())
+	}
+	s.want("stop", 0, 0)
+	s.want("start", cluster.CodeNotInstalled, cluster.CodeNotInstalled)
+
+	s.afterProbes(func() { s.vacated.Store(true) })
+	s.want("start", 0, 0)
+	s.want("watch", 0, 0) // it keeps the time of its start
+	s.awaitHealth(plugin.Unhealthy)
+}
+
+func TestWithdrawRestartsNothing(t *testing.T) {
+	s := newSite(t, cluster.Check{OnFail: "withdraw"}, cluster.Finding{})
+	s.code.Store(500)
+	s.want("start", 0, 0)
+	s.await("it fails", func() bool { return s.Findings()["web"].State == cluster.CheckFailed })
+	s.want("watch", 0, 0)
+	s.code.Store(200)
+	s.awaitHealth(plugin.Healthy)
+	if len(s.notices) > 0 {
+		t.Error("a monitor was asked for")
+	}
+}
+
+func TestChecksFollowTheRoleAndTheConfiguration(t *testing.T) {
+	s := newSite(t, cluster.Check{Role: "promoted"}, cluster.Finding{})
+	s.code.Store(500)
+	s.want("start", 0, 0)
+	if s.Health("web") != plugin.Healthy {
+		t.Error("a replica runs the primary's check")
+	}
+	s.want("promote", 0, 0)
+	<-s.notices
+	s.want("watch", cluster.CodePromoted, cluster.CodeFailedPromoted)
+	s.checks.Store(new([]cluster.Check))
+	if s.Refresh(); s.Health("web") != plugin.Healthy || len(s.Findings()) > 0 {
+		t.Errorf("a removed check still counts: %v", s.Findings())
+	}
+}
+
+func TestANewDaemonKeepsTheFinding(t *testing.T) {
+	s := newSite(t, cluster.Check{Fall: 1000}, cluster.Finding{State: cluster.CheckFailed, Reason: "earlier"})
+	s.code.Store(500)
+	s.want("monitor", 0, 0)
+	if s.Health("web") != plugin.Unhealthy {
+		t.Error("an unhealthy instance gets its traffic back")
+	}
+	s.code.Store(200)
+	s.awaitHealth(plugin.Healthy)
+}

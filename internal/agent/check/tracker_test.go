@@ -1,0 +1,50 @@
+package check
+
+import (
+	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// TestTracker gives one outcome a second: + passes, - fails, w warns, s stalls. After each, the
+// instance is . healthy, w warned of, ? new, s starting, u unhealthy, or R to be recovered.
+func TestTracker(t *testing.T) {
+	unhealthy := cluster.Finding{State: cluster.CheckFailed, Reason: "earlier"}
+	for _, c := range []struct {
+		name, outcomes, want string
+		check                cluster.Check
+		last                 cluster.Finding
+		start                time.Duration
+	}{
+		{name: "fall and rise", outcomes: "--+---+-++", want: ".....Ruuu."},
+		{name: "withdraw", check: cluster.Check{OnFail: "withdraw"}, outcomes: "----++", want: "..uuu."},
+		{name: "a slow start", start: time.Minute, outcomes: "-----+--", want: "?ssss..."},
+		{name: "a start that is given up on", start: 2 * time.Second, outcomes: "-----", want: "?suuR"},
+		{name: "withdraw does not get the start's time", check: cluster.Check{OnFail: "withdraw"}, start: time.Minute, outcomes: "----", want: "?ssu"},
+		{name: "a restart", last: unhealthy, start: time.Minute, outcomes: "----+", want: "uuuu."},
+		{name: "a new daemon counts for itself", last: unhealthy, outcomes: "--++", want: "uuu."},
+		{name: "a disk error", check: cluster.Check{Path: "/"}, outcomes: "w+-", want: "w.R"},
+		{name: "a stall", check: cluster.Check{Path: "/"}, outcomes: "wss-", want: "wuuR"},
+	} {
+		now, got := time.Unix(1, 0), ""
+		x := newTracker(c.check, c.last)
+		if c.start > 0 {
+			x.start(now, c.start)
+		}
+		for _, o := range c.outcomes {
+			x.add(now, outcome{map[rune]verdict{'w': warned, 's': stalled, '-': failed}[o], "why"})
+			switch now = now.Add(time.Second); {
+			case x.failsMonitor():
+				got += "R"
+			case x.finding.State == "" && !x.healthy():
+				got += "?"
+			default:
+				got += map[cluster.CheckState]string{"": ".", cluster.CheckWarns: "w", cluster.CheckStarting: "s", cluster.CheckFailed: "u"}[x.finding.State]
+			}
+		}
+		if got != c.want {
+			t.Errorf("%s: %s gives %s, want %s", c.name, c.outcomes, got, c.want)
+		}
+	}
+}
