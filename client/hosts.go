@@ -14,6 +14,8 @@ type HostQuestion struct {
 	Device  string      `json:"device,omitempty"`  // a fence device whose monitor the node is to call
 	Since   time.Time   `json:"since,omitzero"`    // asks for the files of a report, with the log from then on
 	Journal string      `json:"journal,omitempty"` // a resource whose unit's journal is wanted, up to its last failure there
+
+	Unit *UnitQuestion `json:"unit,omitempty"`
 }
 
 // HostView is what only a node's own daemon knows.
@@ -26,6 +28,7 @@ type HostView struct {
 	InFlight   []string          `json:"in_flight,omitempty"`   // operations, as RESOURCE_ACTION_INTERVAL
 	Tested     *AgentResult      `json:"tested,omitempty"`
 	Journal    *Journal          `json:"journal,omitempty"`
+	Unit       *UnitFacts        `json:"unit,omitempty"`
 	Files      map[string]string `json:"files,omitempty"` // of a report, by name
 	Error      *Refusal          `json:"error,omitempty"` // why it does not answer
 }

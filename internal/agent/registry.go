@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"context"
 	"fmt"
 	"net/netip"
 
@@ -53,6 +54,11 @@ func (r *Runner) openBuiltins() error {
 // host, or "" if there is none. configured is the interface that the resource names, if any.
 func (r *Runner) InterfaceFor(address netip.Addr, configured string) (string, error) {
 	return r.addresses().InterfaceFor(address, configured)
+}
+
+// VacantAddress returns the interface that a new virtual IP would use, or why it cannot be used here.
+func (r *Runner) VacantAddress(ctx context.Context, address string) (link, problem string) {
+	return r.addresses().Vacant(ctx, address)
 }
 
 // OwnAddresses returns the addresses that ha:ip never removes from this host, each with the reason.

@@ -229,6 +229,7 @@ var commands = []command{
 	{"web", newWeb},
 	{"events", newEvents},
 	{"config", newConfig},
+	{"protect", newProtect},
 	{"plan", newPlan},
 	{"apply", newApply},
 	{"agent", newAgent},

@@ -14,7 +14,7 @@ const exitCodes = `Exit codes: 0 done; 1 understood, but not done; 2 wrong comma
 // sections say under which heading the help lists a command.
 var sections = []struct{ title, commands string }{
 	{"Set up a cluster:", "init join token link import daemon"},
-	{"Say what runs:", "plan apply config agent"},
+	{"Say what runs:", "protect plan apply config agent"},
 	{"Look:", "status top web ready events availability explain report"},
 	{"Act:", "resource node maintenance cluster ticket fence quorum drill"},
 	{"For scripts and monitoring:", "is wait check metrics alert api"},

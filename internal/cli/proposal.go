@@ -21,19 +21,31 @@ type proposal struct {
 	base                              *uint64
 	within                            *time.Duration
 	note                              string // for the event log, in place of a list of changes
+	question                          string
+	show                              func(*filePlan)
 }
 
 // addProposal gives a command the flags for that.
 func addProposal(cmd *cobra.Command) *proposal {
 	f := cmd.Flags()
-	return &proposal{
-		cmd: cmd, asJSON: addJSON(cmd),
+	o := &proposal{
+		cmd: cmd, question: "apply this?", asJSON: addJSON(cmd),
 		yes:          f.BoolP("yes", "y", false, "do not ask"),
 		dryRun:       f.Bool("dry-run", false, "show the plan, and change nothing"),
 		allowRemoval: f.Bool("allow-removal", false, "let it remove the last fence device, or a third or more of what runs"),
 		base:         f.Uint64("base", 0, "refuse if the running configuration has another revision than this"),
 		within:       addPeriod(cmd, "confirm-within", "take it back after this time, unless 'ha config confirm' comes first"),
 	}
+	o.show = o.showPlan
+	return o
+}
+
+func (o *proposal) showPlan(p *filePlan) {
+	out := o.cmd.OutOrStdout()
+	printPlan(out, styleOf(out), p.Plan)
+	printKept(out, p.Kept)
+	printRecords(out, p.Records)
+	printWarnings(o.cmd.ErrOrStderr(), p.Warnings)
 }
 
 // apply makes a document, which is called name, the configuration in place of running.
@@ -47,10 +59,7 @@ func (o *proposal) apply(name string, doc *config.Document, running *client.Conf
 		return err
 	}
 	if !*o.asJSON {
-		printPlan(out, styleOf(out), p.Plan)
-		printKept(out, p.Kept)
-		printRecords(out, p.Records)
-		printWarnings(o.cmd.ErrOrStderr(), p.Warnings)
+		o.show(p)
 	}
 	prolongs := p.Trial != nil && *o.within > 0
 	switch {
@@ -102,7 +111,7 @@ func (o *proposal) ask(question string) error {
 }
 
 func (o *proposal) commit(cfg *cluster.Config, p *filePlan) error {
-	if err := o.ask("apply this?"); err != nil {
+	if err := o.ask(o.question); err != nil {
 		return err
 	}
 	order := client.Order{Do: "apply", Config: cfg, Base: p.Base, Note: o.note, For: *o.within, AllowRemoval: *o.allowRemoval}

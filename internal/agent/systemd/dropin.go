@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/coreos/go-systemd/v22/dbus"
+
+	"linuxha/internal/cluster"
 )
 
 func dropInPath(unit string) string {
@@ -48,6 +50,20 @@ func (a *Agent) completeDropIn(ctx context.Context, unit string) error {
 		return err
 	}
 	return a.reload(ctx)
+}
+
+// unmanaged is in the meta-attributes of a resource that the cluster only watches.
+var unmanaged = cluster.NVPair{Name: "is_managed", Value: "false"}
+
+// adoptUnit gives the drop-in to a unit that was running before the cluster managed it. An error
+// is no failure of the service, so the next monitor just tries again.
+func (a *Agent) adoptUnit(ctx context.Context, unit string) {
+	if _, err := os.Stat(dropInPath(unit)); err == nil {
+		return
+	}
+	if writeDropIn(unit, starting(unit)+order) != nil || a.reload(ctx) != nil {
+		os.Remove(dropInPath(unit))
+	}
 }
 
 func (a *Agent) removeDropIn(ctx context.Context, unit string) error {

@@ -172,6 +172,9 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) ev
 		if err := a.completeDropIn(ctx, unit); err != nil { // of a start that an earlier daemon began
 			return failed(err)
 		}
+		if op.Interval > 0 && !slices.Contains(op.Meta, unmanaged) {
+			a.adoptUnit(ctx, unit)
+		}
 		a.watch(unit, op.Name)
 		return event.Result{}
 	}

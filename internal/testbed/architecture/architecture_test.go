@@ -60,7 +60,8 @@ var mayImport = map[string][]string{
 	"health":   {"client", "cluster", "config", "core", "readiness", "status"},
 	"forecast": {"client", "cluster", "config", "core", "readiness", "status"},
 	// What a request comes to in a state.
-	"ops": {"client", "cluster", "config", "core", "redact", "settings"},
+	"ops":      {"client", "cluster", "config", "core", "redact", "settings"},
+	"adoption": {"client", "cluster", "config", "readiness"},
 	// The API serves these.
 	"api":    {"ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "timeline", "protect", "redact"},
 	"daemon": {"ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare"},
@@ -78,7 +79,7 @@ var mayImport = map[string][]string{
 	"crm": {"client", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect", "redact"},
+	"cli": {"adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect", "redact"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader
@@ -89,7 +90,7 @@ var rooms = map[string][]string{
 
 // deterministic packages get time and seeds with their events: no goroutine,
 // clock, randomness or I/O of their own.
-var deterministic = []string{"settings", "cluster", "config", "scheduler", "core", "status", "health", "ops", "vrrp"}
+var deterministic = []string{"adoption", "settings", "cluster", "config", "scheduler", "core", "status", "health", "ops", "vrrp"}
 
 // forbidden imports of deterministic packages, with everything below them.
 var forbidden = []string{
