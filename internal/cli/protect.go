@@ -68,7 +68,7 @@ func (o *proposal) protect(r adoption.Request) error {
 	if err != nil {
 		return err
 	}
-	hosts, err := inspectUnit(ctx, r)
+	hosts, err := inspectUnit(o.cmd, r)
 	if err != nil {
 		return err
 	}
@@ -110,10 +110,11 @@ func (o *proposal) protect(r adoption.Request) error {
 }
 
 // inspectUnit asks each node that can run resources about the unit and the address.
-func inspectUnit(ctx context.Context, r adoption.Request) (hosts []adoption.Host, err error) {
-	status, err := connect().Status(ctx)
+func inspectUnit(cmd *cobra.Command, r adoption.Request) (hosts []adoption.Host, err error) {
+	ctx := cmd.Context()
+	status, err := awaitAllOnline(cmd)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("nothing was changed: %w; see 'ha status'", err)
 	}
 	forecast, err := connect().Readiness(ctx, false)
 	if err != nil {
@@ -123,8 +124,6 @@ func inspectUnit(ctx context.Context, r adoption.Request) (hosts []adoption.Host
 		switch {
 		case n.Witness:
 			continue
-		case n.State != "online" || !status.Quorate:
-			return nil, errors.New("nothing was changed: every node must be online; see 'ha status'")
 		case n.Standby || n.Maintenance:
 			return nil, fmt.Errorf("nothing was changed: %s is in standby or maintenance; end that first", n.Name)
 		}
@@ -139,6 +138,25 @@ func inspectUnit(ctx context.Context, r adoption.Request) (hosts []adoption.Host
 		hosts = append(hosts, adoption.Host{Name: n.Name, CanFence: fenced, UnitFacts: *v.Unit})
 	}
 	return hosts, nil
+}
+
+// awaitAllOnline gives a node that has just joined some time.
+func awaitAllOnline(cmd *cobra.Command) (status *client.Status, err error) {
+	_, err = waitFor(cmd, 15*time.Second, func(ctx context.Context) (waits []string, err error) {
+		if status, err = connect().Status(ctx); err != nil {
+			return nil, err
+		}
+		for _, n := range status.Nodes {
+			if n.State != "online" && !n.Witness {
+				waits = append(waits, n.Name+" to be online")
+			}
+		}
+		if waits == nil && !status.Quorate {
+			waits = []string{"quorum"}
+		}
+		return waits, nil
+	})
+	return status, err
 }
 
 // finishProtection waits for the service, and then disables its unit. In that order, a node that

@@ -37,7 +37,7 @@ type VirtualIP struct {
 func (c *Config) VirtualIPs() (out []VirtualIP) {
 	c.eachPath(func(path []*Resource) {
 		r := path[len(path)-1]
-		if r.Agent.Type != "ip" && r.Template == "" {
+		if r.Agent != VirtualIPAgent && r.Template == "" {
 			return
 		}
 		if agent, params := c.FenceParams(r); agent == VirtualIPAgent {
@@ -70,9 +70,13 @@ func (s *State) placeVirtualIPs(c *Config) {
 		case served.Promotable:
 			with.WithRole, after.FirstAction = settings.RolePromoted.String(), "promote"
 		case served.Kind == Clone:
-			s.prefer(c, ip.ID, "healthy", healthScore, func(m *Member) bool {
+			healthy := func(m *Member) bool {
 				return !slices.ContainsFunc(served.Parts, func(id string) bool { return s.Finding(m, id).Withdrawn() })
-			})
+			}
+			if s.prefer(c, ip.ID, "healthy", healthScore, healthy) { // the start of an unhealthy instance may take minutes
+				after.FirstAction, after.ThenAction, after.Symmetrical = "stop", "stop", "false"
+				after.First, after.Then = after.Then, after.First
+			}
 		}
 		c.Colocations = append(slices.Clip(c.Colocations), with)
 		if !slices.ContainsFunc(c.Orders, func(o Order) bool {
@@ -83,10 +87,9 @@ func (s *State) placeVirtualIPs(c *Config) {
 	}
 }
 
-// prefer gives a resource a score on the good members, unless all are good.
-func (s *State) prefer(c *Config, id, why string, score int, good func(*Member) bool) {
+// prefer gives a resource a score on the good members, if any is bad.
+func (s *State) prefer(c *Config, id, why string, score int, good func(*Member) bool) (bad bool) {
 	var locations []Location
-	bad := false
 	for i := range s.Members {
 		if m := &s.Members[i]; !good(m) {
 			bad = true
@@ -97,4 +100,5 @@ func (s *State) prefer(c *Config, id, why string, score int, good func(*Member) 
 	if bad {
 		c.Locations = append(slices.Clip(c.Locations), locations...)
 	}
+	return bad
 }

@@ -91,7 +91,7 @@ func TestAnAddressFollowsHealthAndGateway(t *testing.T) {
 	t.Parallel()
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 2, Gateway: true})
 	must(t, l.Form(t.Context(), "normal"))
-	must(t, l.Apply(t.Context(), l.BaseConfig("normal")+fmt.Sprintf(`
+	configuration := l.BaseConfig("normal") + fmt.Sprintf(`
 resource "server" {
 %s}
 clone "web" { resource = "server" }
@@ -99,7 +99,8 @@ resource "ip" {
   agent  = "ha:ip"
   params = { address = "10.77.1.100/24", serves = "web" }
 }
-`, checkedServer("withdraw"))))
+`, checkedServer("withdraw"))
+	must(t, l.Apply(t.Context(), configuration))
 	on := func(node string) func(*client.Status) bool {
 		return func(s *client.Status) bool { return lab.PlaceOf(s, "ip") == node }
 	}
@@ -134,6 +135,11 @@ resource "ip" {
 	wantOutput(t, l, "status", first+" gets no answer from the gateway 10.77.1.253")
 	must(t, l.Heal(first))
 	await(t, l, "the problem ends", func(s *client.Status) bool { return !hasProblem("no-gateway")(s) })
+
+	must(t, l.Apply(t.Context(), strings.NewReplacer("withdraw", "restart", `"3s"`, `"1h"`).Replace(configuration)))
+	breakOn(t, l, second)
+	await(t, l, "the address does not wait for a restart that does not help", on(first))
+	wantOutput(t, l, "node standby "+second+" && ha status", "(standby)")
 }
 
 // checkedRows are the rows of TestGreyFailures that need a health check or the gateway probe.
