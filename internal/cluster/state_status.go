@@ -93,7 +93,6 @@ func (s *State) NodeStatus(m *Member) NodeStatus {
 			st.InCCM = "true"
 		}
 		st.Involved, st.Confined = s.involved(m)
-		st.History = s.WithoutStateless(st.History)
 	default:
 		st.InCCM, st.Crmd, st.Join, st.Expected = "false", "offline", "down", "down"
 	}

@@ -123,15 +123,6 @@ func (e *Evaluation) withoutFencing(r Resource) Resource {
 
 func overriding(pairs ...NVPair) []AttrSet { return []AttrSet{{Score: maxScore, Pairs: pairs}} }
 
-// WithoutStateless removes the stateless instances from the history of a lost node, so that no
-// plan waits to stop them.
-func (s *State) WithoutStateless(histories []ResourceHistory) []ResourceHistory {
-	if !s.Agreed().HasStateless() {
-		return histories
-	}
-	return slices.DeleteFunc(slices.Clone(histories), func(h ResourceHistory) bool { return s.Agreed().Stateless(h.ID) })
-}
-
 // Alone returns the scheduler's input for a node without quorum: only the stateless resources,
 // and only that node, on which nothing has run or failed yet.
 func (s *State) Alone(self Incarnation, now time.Time) (*Config, *Status) {

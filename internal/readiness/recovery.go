@@ -146,7 +146,7 @@ func (r *recovery) lose(l loss) {
 		default:
 			r.stuck = l.unknown
 			r.status.Nodes[i] = r.m.State.NodeStatus(&cluster.Member{Name: n.Name, State: cluster.NodeLost})
-			r.status.Nodes[i].History, r.status.Nodes[i].Attributes = r.m.State.WithoutStateless(n.History), n.Attributes
+			r.status.Nodes[i].History, r.status.Nodes[i].Attributes = n.History, n.Attributes
 		}
 	}
 }
