@@ -156,3 +156,26 @@ func TestImportKeepalived(t *testing.T) {
 		}
 	}
 }
+
+// Version 0.4 exits with 2 for these files too.
+func TestImportRefusesMistakes(t *testing.T) {
+	const open = "vrrp_instance a {\nvirtual_router_id 1\nvirtual_ipaddress { 10.0.0.7 }\n"
+	file := filepath.Join(t.TempDir(), "file")
+	for _, c := range []struct{ text, want string }{
+		{open, `file:1: the block "vrrp_instance" is never closed`},
+		{open + "}\n}", "file:5: a block ends that was not opened"},
+		{open + "virtual_ipaddress { 10.0.0.999 }\n}", `file:4: "10.0.0.999" is not an address`},
+		{open + "track_script { none }\n}", `file:4: there is no vrrp_script "none"`},
+		{"include scripts.conf\n" + open + "track_script { none }\n}", `file:1: no file matches "scripts.conf"`},
+		{open + "}\nvrrp_instance b { virtual_router_id 2 }", `file:5: vrrp_instance "b" has no address`},
+		{"http {\ninclude mime.types;\n}", "neither a CIB"},
+		{"alpha 10.0.0.7\nbeta\n", "file:2: the line names a node and no resource"},
+	} {
+		if err := os.WriteFile(file, []byte(c.text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if text, talk, code := runImport("--node", "alpha", file); text != "" || code != ExitUsage || !strings.Contains(talk, c.want) {
+			t.Errorf("%q: exit code %d, %q; want %q", c.text, code, talk, c.want)
+		}
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"net/netip"
 	"regexp"
+	"slices"
 	"strings"
 
 	"linuxha/internal/cluster"
@@ -48,11 +49,16 @@ type format struct {
 	instead func(text string) string
 }
 
-const keepalivedConf = "a keepalived.conf"
+const (
+	keepalivedConf = "a keepalived.conf"
+	keepalivedMark = `(?m)^\s*([@~$][^#!\n]*[\s=])?(vrrp_(instance|script|sync_group|track_process)|virtual_server|global_defs)\b`
+)
+
+var errUnknown = errors.New("it is neither a CIB nor a file of other software that is known here")
 
 // Order counts: what is more particular comes first.
 var formats = []format{
-	{keepalivedConf, `(?m)^\s*([@~$][^#!\n]*[\s=])?(vrrp_(instance|script|sync_group)|virtual_server|global_defs)\b`, (*takeover).keepalived, nil},
+	{keepalivedConf, keepalivedMark, (*takeover).keepalived, nil},
 	{"a corosync.conf", `(?m)^\s*totem\s*\{`, nil, corosyncInstead},
 	{"the output of 'pcs config'", `(?m)^(Corosync|Pacemaker) Nodes:|^\s*Resource: \S+ \(class=`, nil, cibInstead},
 	{"the output of 'crm configure show'", `(?m)^(primitive \S+ \S+|property cib-bootstrap-options:)`, nil, cibInstead},
@@ -92,7 +98,7 @@ func Read(in Input) (*cluster.Config, []config.Remark, error) {
 	f := find(in.Text)
 	switch {
 	case f == nil:
-		return nil, nil, errors.New("it is neither a CIB nor a file of other software that is known here")
+		return nil, nil, errUnknown
 	case f.read == nil:
 		return nil, nil, errors.New("this is " + f.name + ": " + f.instead(in.Text))
 	case f.name != keepalivedConf && len(in.Peers) > 0:
@@ -103,8 +109,13 @@ func Read(in Input) (*cluster.Config, []config.Remark, error) {
 		}
 	}
 	t := &takeover{Input: in, config: cluster.Config{Name: in.Cluster}, ids: map[string]int{}, said: map[config.Remark]bool{}}
-	if err := f.read(t); err != nil {
+	switch err := f.read(t); {
+	case errors.Is(err, errUnknown):
+		return nil, nil, err
+	case err != nil:
 		return nil, nil, fmt.Errorf("this is %s: %w", f.name, err)
+	case len(t.mistakes) > 0:
+		return nil, nil, fmt.Errorf("this is %s with mistakes; correct them and import it again:\n  %s", f.name, strings.Join(t.mistakes, "\n  "))
 	}
 	return &t.config, append(t.remarks, config.Refusals(&t.config)...), nil
 }
@@ -136,6 +147,18 @@ type takeover struct {
 	remarks []config.Remark
 	ids     map[string]int // how often each was asked for
 	said    map[config.Remark]bool
+
+	mistakes []string // what makes the input invalid
+}
+
+// maxMistakes limits the list in the error.
+const maxMistakes = 20
+
+// mistake makes the import fail. Reading continues, so that the error lists the others too.
+func (t *takeover) mistake(at, format string, args ...any) {
+	if text := at + ": " + fmt.Sprintf(format, args...); len(t.mistakes) < maxMistakes && !slices.Contains(t.mistakes, text) {
+		t.mistakes = append(t.mistakes, text)
+	}
 }
 
 // remark adds a remark once, also if loops or several hosts repeat its line.

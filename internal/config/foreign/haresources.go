@@ -39,7 +39,11 @@ func lines(f File) iter.Seq2[string, []string] {
 func (t *takeover) haresources(f File) {
 	for at, words := range lines(f) {
 		node := words[0]
-		if len(words) == 1 || !isNodeName(node) {
+		if len(words) == 1 {
+			t.mistake(at, "the line names a node and no resource")
+			continue
+		}
+		if !isNodeName(node) {
 			t.remark(config.LeftOut, at, "the line is not of the form NODE RESOURCE...")
 			continue
 		}

@@ -22,7 +22,7 @@ func TestHaresources(t *testing.T) {
 }
 
 func TestHaresourcesReportsTheRest(t *testing.T) {
-	r := convert(t, input("alpha drbddisk::data ldirectord::secret\nalpha\nbeta 10.0.0.1/255.255.255.0/eth0/10.9.9.9 IPaddr::x MailTo::a::b::c\n", nil))
+	r := convert(t, input("alpha drbddisk::data ldirectord::secret\n-a b\nbeta 10.0.0.1/255.255.255.0/eth0/10.9.9.9 IPaddr::x MailTo::a::b::c\n", nil))
 	r.has(t, `address = "10.0.0.1/24" link = "eth0"`, `email = "a" subject = "b"`)
 	r.reported(t, "left out main:1: drbddisk is not converted; DRBD needs a promotable clone", `left out main:1: "ldirectord" is not converted`,
 		"left out main:2: the line is not", `left out main:3: "10.9.9.9" after`, `left out main:3: "x" is not an address`, "left out main:3: MailTo has more", noFencing)

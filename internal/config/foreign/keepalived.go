@@ -3,6 +3,7 @@ package foreign
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -25,6 +26,9 @@ func (t *takeover) keepalived() error {
 		if err != nil {
 			return err
 		}
+		if !isKeepalived(f.Text, parsed) {
+			return errUnknown
+		}
 		h := &host{takeover: t, node: f.Node, read: map[*keepalived.Statement]reading{}}
 		for _, r := range h.convert(parsed) {
 			at := slices.IndexFunc(routers, func(same []*router) bool { return same[0].is(r) && same[len(same)-1].node != r.node })
@@ -44,6 +48,13 @@ func (t *takeover) keepalived() error {
 		t.remark(config.SpelledOut, t.Name, "stop and disable keepalived on a host before ha runs this configuration there; the other hosts can keep running it")
 	}
 	return nil
+}
+
+// isKeepalived is false for the files of other programs that have include lines, such as nginx.
+func isKeepalived(text string, parsed *keepalived.Config) bool {
+	mark := regexp.MustCompile(keepalivedMark)
+	return mark.MatchString(text) || len(parsed.Statements) == 0 ||
+		slices.ContainsFunc(parsed.Statements, func(s *keepalived.Statement) bool { return mark.MatchString(s.Words[0]) })
 }
 
 // maxBlocks limits the instances of a file, and likewise its scripts and its groups.
@@ -70,16 +81,19 @@ type host struct {
 	node string
 	read map[*keepalived.Statement]reading
 
+	top      block
 	globals  block                            // the statements of all global_defs
 	trackers map[string]*keepalived.Statement // the vrrp_script and vrrp_track_process blocks, by keyword and name
 }
 
 func (h *host) convert(parsed *keepalived.Config) []*router {
-	for _, p := range parsed.Problems {
-		h.remark(config.LeftOut, p.Position.String(), "%s", p.Text)
+	// With unbalanced braces, all further findings would be guesses.
+	if slices.ContainsFunc(parsed.Problems, func(p keepalived.Problem) bool { return p.Unbalanced }) {
+		h.problems(parsed, true)
+		return nil
 	}
 	top := block(parsed.Statements)
-	h.globals = h.inside(top, "global_defs")
+	h.top, h.globals = top, h.inside(top, "global_defs")
 	h.trackers = map[string]*keepalived.Statement{}
 	for _, s := range slices.Concat(h.named(top, "vrrp_script"), h.named(top, "vrrp_track_process")) {
 		h.trackers[s.Words[0]+" "+s.Words[1]] = s
@@ -96,11 +110,24 @@ func (h *host) convert(parsed *keepalived.Config) []*router {
 		h.syncGroup(s, routers, defaults)
 	}
 	for _, r := range routers {
-		h.track(r, r.source.Block, r.ignoresWeights, defaults)
+		h.track(r, r.source, r.ignoresWeights, defaults)
 		h.finish(r)
 	}
+	h.problems(parsed, len(h.mistakes) > 0)
 	h.reportUnread("", top)
 	return routers
+}
+
+// problems reports what the parser skipped. If the import fails, the error lists it, since a
+// missing include may be the cause.
+func (h *host) problems(parsed *keepalived.Config, fails bool) {
+	for _, p := range parsed.Problems {
+		if fails {
+			h.mistake(p.Position.String(), "%s", p.Text)
+		} else {
+			h.remark(config.LeftOut, p.Position.String(), "%s", p.Text)
+		}
+	}
 }
 
 // defaults are the settings of global_defs that instances and scripts inherit.
@@ -128,6 +155,9 @@ func (h *host) defaults() defaults {
 	for _, s := range h.all(h.globals, "script_user") {
 		d.user = h.user(s, s.Words[1:], ScriptUser)
 	}
+	for _, s := range h.all(h.globals, "enable_script_security") {
+		h.remark(config.SpelledOut, s.Position.String(), "ha does not check the permissions of scripts; make sure that only root can change those that run as root")
+	}
 	return d
 }
 
@@ -153,6 +183,6 @@ func (h *host) syncGroup(s *keepalived.Statement, routers []*router, d defaults)
 		h.reject(s, "the sync group %q has no members in a group block", s.Words[1])
 		return
 	}
-	h.track(members[0], s.Block, false, d)
+	h.track(members[0], s, false, d)
 	h.notify(members[0], s.Block, "vrrp_notify_group", d)
 }

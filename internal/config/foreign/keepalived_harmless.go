@@ -13,7 +13,7 @@ var harmless = []struct{ in, keywords string }{
 	{"", "use_pid_dir child_wait_time instance"},
 	{"global_defs", `router_id process_names process_name vrrp_process_name checker_process_name bfd_process_name
 		tmp_config_directory config_save_dir data_use_instance umask random_seed include_check log_unknown_vrids
-		reload_check_config reload_file reload_time_file reload_repeat enable_script_security dynamic_interfaces
+		reload_check_config reload_file reload_time_file reload_repeat dynamic_interfaces
 		max_auto_priority min_auto_priority_delay vrrp_priority checker_priority bfd_priority
 		vrrp_no_swap checker_no_swap bfd_no_swap vrrp_cpu_affinity checker_cpu_affinity bfd_cpu_affinity
 		vrrp_rt_priority checker_rt_priority bfd_rt_priority vrrp_rlimit_rttime checker_rlimit_rttime bfd_rlimit_rttime
@@ -45,11 +45,11 @@ var harmless = []struct{ in, keywords string }{
 	// virtual_server, no_accept, use_vmac, and so on.
 	{"global_defs", `notification_email{} notification_email_from smtp_server smtp_helo_name smtp_connect_timeout no_email_faults
 		smtp_alert_checker no_checker_emails checker_log_all_failures rs_init_notifies
-		lvs_id lvs_sync_daemon lvs_timeouts lvs_flush lvs_flush_on_stop lvs_flush_onstop
+		lvs_id lvs_timeouts lvs_flush lvs_flush_on_stop lvs_flush_onstop
 		nftables nftables_priority nftables_counters nftables_ifindex nftables_ipvs nftables_ipvs_priority nftables_ipvs_start_fwmark
 		vrrp_iptables vrrp_ipsets vmac_prefix vmac_addr_prefix disable_local_igmp snmp_socket dbus_service_name
 		startup_script_timeout shutdown_script_timeout fifo_write_vrrp_states_on_reload`},
-	{"vrrp_instance", "lvs_sync_daemon_interface vmac_xmit_base"},
+	{"vrrp_instance", "vmac_xmit_base"},
 	{"vrrp_sync_group", "global_tracking"},
 }
 
@@ -68,12 +68,14 @@ const (
 	useNetwork = "put it in the host's network configuration"
 	useNotify  = "add and remove them in vrrp_notify_master and vrrp_notify_backup"
 	useBalance = "keep keepalived running with only its virtual_server blocks, or use another load balancer"
+	useIPVSAdm = "if the hosts use IPVS, start its connection synchronization with ipvsadm"
 	ownMAC     = "the address uses the MAC address of the holder's interface, and is announced at each takeover"
 )
 
 // alternatives says what to do about common statements that are not converted.
 var alternatives = map[string]string{
 	"virtual_server": useBalance, "virtual_server_group": useBalance,
+	"lvs_sync_daemon": useIPVSAdm, "lvs_sync_daemon_interface": useIPVSAdm,
 	"smtp_alert": useAlert, "smtp_alert_vrrp": useAlert,
 	"enable_traps": useMetrics, "enable_snmp_vrrp": useMetrics, "enable_snmp_checker": useMetrics, "enable_snmp_rfc": useMetrics,
 	"static_ipaddress": useNetwork, "static_routes": useNetwork, "static_rules": useNetwork,

@@ -50,8 +50,11 @@ func (h *host) instance(s *keepalived.Statement, d defaults) *router {
 	r.params = map[string]string{"takeover": builtin.TakeoverVRRP, "vrrp_id": strconv.Itoa(id)}
 	h.addresses(r, cmp.Or(r.link, d.link))
 	switch {
+	case len(r.addresses) == 0 && h.flag(s.Block, "no_virtual_ipaddress", false):
+		h.reject(s, "vrrp_instance %q has no address, and ha has no virtual router without one", r.name)
+		return nil
 	case len(r.addresses) == 0:
-		h.reject(s, "vrrp_instance %q has no address in virtual_ipaddress", r.name)
+		h.mistake(s.Position.String(), "vrrp_instance %q has no address in virtual_ipaddress", r.name)
 		return nil
 	case id == 0:
 		h.reject(s, "vrrp_instance %q has no virtual_router_id", r.name)
@@ -218,7 +221,7 @@ func (h *host) further(s *keepalived.Statement, a vip, defaultLink string) strin
 func (h *host) vip(s *keepalived.Statement, link string) (vip, bool) {
 	prefix, err := cluster.ParseAddress(s.Words[0])
 	if err != nil {
-		h.leftOut(s, "%q is not an address", s.Words[0])
+		h.mistake(s.Position.String(), "%q is not an address", s.Words[0])
 		return vip{}, false
 	}
 	a := vip{Prefix: prefix, link: link}

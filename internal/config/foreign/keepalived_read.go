@@ -49,8 +49,10 @@ func (h *host) reportUnread(context string, b block) {
 			h.reportUnread(keyword, s.Block)
 		case alternatives[keyword] != "":
 			h.leftOut(s, "%s is not converted; %s", keyword, alternatives[keyword])
+		case context == "authentication" || context == "auth_pass": // the line may be the password
+			h.leftOut(s, "the line is not of the form 'auth_type TYPE' or 'auth_pass PASSWORD'")
 		default:
-			h.leftOut(s, "%q is not converted: it is unknown in this place, or has no counterpart", keyword)
+			h.leftOut(s, "%q is not converted: it is unknown in this place, or has no counterpart", s.Keyword())
 		}
 	}
 }

@@ -58,8 +58,8 @@ func (h *host) tracks(entry *keepalived.Statement, w weight, ignoresWeights bool
 }
 
 // track converts the track_* lists of an instance or a sync group.
-func (h *host) track(r *router, b block, ignoresWeights bool, d defaults) {
-	for _, entry := range h.entries(b, "track_interface") {
+func (h *host) track(r *router, owner *keepalived.Statement, ignoresWeights bool, d defaults) {
+	for _, entry := range h.entries(owner.Block, "track_interface") {
 		if !cluster.IsInterfaceName(entry.Words[0]) {
 			h.leftOut(entry, "%q is not the name of an interface", entry.Words[0])
 		} else if h.tracks(entry, h.weight(entry, entry.Words[1:], weight{}), ignoresWeights, "a node on which it is down does not hold the address") {
@@ -70,10 +70,14 @@ func (h *host) track(r *router, b block, ignoresWeights bool, d defaults) {
 		list, definition string
 		convert          func(*keepalived.Statement, defaults) (cluster.Check, bool)
 	}{{"track_script", "vrrp_script", h.script}, {"track_process", "vrrp_track_process", h.process}} {
-		for _, entry := range h.entries(b, kind.list) {
+		for _, entry := range h.entries(owner.Block, kind.list) {
 			s := h.trackers[kind.definition+" "+entry.Words[0]]
 			if s == nil {
-				h.leftOut(entry, "there is no %s %q, so keepalived ignores this line", kind.definition, entry.Words[0])
+				h.mistake(entry.Position.String(), "there is no %s %q; define it or remove this line", kind.definition, entry.Words[0])
+				continue
+			}
+			if slices.Index(h.top, s) > slices.Index(h.top, owner) {
+				h.leftOut(entry, "%s %q is defined after this line, so keepalived does not track it; move it up to get a check", kind.definition, entry.Words[0])
 				continue
 			}
 			h.read[s] = head
@@ -166,16 +170,27 @@ func (h *host) command(s *keepalived.Statement) (string, []string) {
 		h.leftOut(s, "%s: the command contains a line break, a zero byte or invalid UTF-8", s.Words[0])
 		return "", nil
 	}
-	operator := func(word string) bool {
-		return word != "" && strings.Trim(word, "&|;") == "" || strings.HasPrefix(strings.TrimLeft(word, "12&"), ">")
-	}
-	switch {
-	case strings.HasPrefix(argv[0], "<"): // "</dev/tcp/HOST/PORT", which only bash understands
-		argv = []string{"bash", "-c", strings.Join(argv, " ")}
-	case slices.ContainsFunc(argv, operator):
+	switch line := strings.Join(argv, " "); {
+	case isOpenTest(line):
+		argv = []string{"bash", "-c", line}
+	case slices.ContainsFunc(argv, isShellSyntax):
 		h.differs(s, "%s has shell syntax, which keepalived 1 ran in a shell; keepalived 2 and ha pass it as arguments. If it needs a shell, write sh -c '...'", s.Words[0])
 	}
 	return commandLine(argv...), rest
+}
+
+// isOpenTest recognises "</dev/tcp/HOST/PORT", which only bash understands. Nothing but a plain
+// path may follow, because this is the only text from the file that reaches a shell.
+func isOpenTest(line string) bool {
+	path, ok := strings.CutPrefix(line, "<")
+	return ok && !strings.ContainsFunc(strings.TrimSpace(path), func(r rune) bool { return !inName(r) && r != '/' && r != ':' })
+}
+
+// isShellSyntax reports whether an argument was probably meant for a shell. One with blanks was quoted.
+func isShellSyntax(word string) bool {
+	begins := func(prefix string) bool { return strings.HasPrefix(strings.TrimLeft(word, "12"), prefix) }
+	return !strings.ContainsAny(word, " \t") &&
+		(slices.ContainsFunc([]string{"&", "|", "<", ">", "$(", "`"}, begins) || strings.HasSuffix(word, ";"))
 }
 
 // commandLine is settings.Quote, but leaves plain words readable.

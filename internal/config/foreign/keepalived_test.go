@@ -1,6 +1,7 @@
 package foreign
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,7 +19,7 @@ func instance(more string) string {
 }
 
 const (
-	script = "vrrp_script well { script /bin/well }\n"
+	script = "vrrp_script well { script /bin/well } " // without a line break, which would shift the lines after it
 	shop   = "vrrp_instance shop { state MASTER\ninterface eth1\nvirtual_router_id 8\nvirtual_ipaddress { 10.0.1.8/24 }\n}\n"
 )
 
@@ -42,26 +43,30 @@ var conversions = []struct {
 	{"a master always preempts", instance("nopreempt\npreempt_delay 5"), []string{"vrrp_preempt = true", "!delay"}, nil},
 	{"no preemption", instance("state BACKUP\nnopreempt"), []string{`"100 alpha=100" vrrp_preempt = false`}, nil},
 	{"a backup's file", instance("state BACKUP\npreempt_delay 4.5"), []string{`vrrp_preempt = true vrrp_preempt_delay = "4500ms"`}, []string{"differs main:1: the file has only the priority of alpha"}},
-	{"addresses", instance("virtual_ipaddress {\n10.0.0.8 scope global\n10.0.1.9/24 brd 10.0.1.255 dev eth1 label eth1:a\n2001:db8::1\n10.0.0.9 peer 10.0.0.1\nnone\n}\nvirtual_ipaddress_excluded { 2001:db8::2 dev eth2 }"),
+	{"addresses", instance("virtual_ipaddress {\n10.0.0.8 scope global\n10.0.1.9/24 brd 10.0.1.255 dev eth1 label eth1:a\n2001:db8::1\n10.0.0.9 peer 10.0.0.1\n}\nvirtual_ipaddress_excluded { 2001:db8::2 dev eth2 }"),
 		[]string{`vrrp_addresses = "10.0.0.8/32 10.0.1.9/24@eth1:a 10.0.0.9/32"`, `vrrp_unadvertised = "2001:db8::2/128@eth2"`, `vrrp_track_links = "eth1 eth2"`},
-		[]string{"left out main:8: 2001:db8::1 is not of", `left out main:9: the option "peer 10.0.0.1"`, `left out main:10: "none" is not an address`}},
+		[]string{"left out main:8: 2001:db8::1 is not of", `left out main:9: the option "peer 10.0.0.1"`}},
 	{"another interface", strings.Replace(instance(""), "/24", "/24 dev eth1 label eth1:0", 1), []string{`link = "eth1" label = "eth1:0"`, `vrrp_link = "eth0"`}, nil},
 	{"interfaces", instance("track_interface {\neth0\neth1\neth2 weight -5\n}"), []string{`vrrp_track_links = "eth1 eth2"`}, []string{`differs main:8: weight -5 of "eth2"`}},
 
-	{"script", instance("track_script { well }") + "vrrp_script well\n{\nscript \"/bin/well 'a b'\"\ninterval 2\ntimeout 8\nfall 5\nrise 3\nuser www adm\n}",
+	{"script", "vrrp_script well\n{\nscript \"/bin/well 'a b'\"\ninterval 2\ntimeout 8\nfall 5\nrise 3\nuser www adm\n}" + instance("track_script { well }"),
 		[]string{`command = "/bin/well 'a b'"`, `user = "www:adm"`, `interval = "2s" timeout = "8s" fall = 5 rise = 3 on_fail = "withdraw"`}, nil},
-	{"a script's defaults", instance("track_script { well }") + "vrrp_script well {\nscript /bin/well\ninterval 4\n}\nglobal_defs { script_user nobody }",
+	{"a script's defaults", "vrrp_script well {\nscript /bin/well\ninterval 4\n}\nglobal_defs { script_user nobody }" + instance("track_script { well }"),
 		[]string{`user = "nobody"`, `interval = "4s" timeout = "4s" fall = 1 rise = 1`}, nil},
-	{"weight", instance("track_script { well }") + "vrrp_script well {\nscript /bin/well\nweight -20\n}", []string{"/bin/well", "!vrrp_unhealthy"}, []string{`differs main:5: weight -20 of "well"`}},
-	{"with and without a weight", instance("track_script {\nwell weight 5\nother\n}") + script + "vrrp_script other { script /bin/other }", []string{`vrrp_unhealthy = "fault"`},
+	{"weight", "vrrp_script well {\nscript /bin/well\nweight -20\n}" + instance("track_script { well }"), []string{"/bin/well", "!vrrp_unhealthy"}, []string{`differs main:8: weight -20 of "well"`}},
+	{"with and without a weight", script + "vrrp_script other { script /bin/other }" + instance("track_script {\nwell weight 5\nother\n}"), []string{`vrrp_unhealthy = "fault"`},
 		[]string{"differs main:6: weight 5", "differs main:6: the instance also tracks"}},
-	{"weight overridden", instance("track_script { well weight 0 }") + "vrrp_script well {\nscript /bin/well\nweight -20\n}", []string{"/bin/well", `vrrp_unhealthy = "fault"`}, nil},
-	{"reverse", instance("track_script { well weight 0 reverse }") + script, []string{"!check"}, []string{`left out main:5: "well" is tracked in reverse`}},
+	{"weight overridden", "vrrp_script well {\nscript /bin/well\nweight -20\n}" + instance("track_script { well weight 0 }"), []string{"/bin/well", `vrrp_unhealthy = "fault"`}, nil},
+	{"reverse", script + instance("track_script { well weight 0 reverse }"), []string{"!check"}, []string{`left out main:5: "well" is tracked in reverse`}},
 	{"an untracked script", instance("") + "vrrp_script idle { anything }", []string{"!check"}, nil},
-	{"an undefined script", instance("track_script { well }"), nil, []string{`left out main:5: there is no vrrp_script "well"`}},
-	{"a port", instance("track_script { p }") + `vrrp_script p { script "</dev/tcp/127.0.0.1/80" }`, []string{`command = "bash -c </dev/tcp/127.0.0.1/80"`}, nil},
+	{"a script that is defined too late", instance("track_script { well }") + script, []string{"!check", "!vrrp_unhealthy"}, []string{`left out main:5: vrrp_script "well" is defined after`}},
+	{"more than a port", instance(`notify "</dev/tcp/127.0.0.1/80;reboot"`), []string{"!bash"}, []string{"differs main:5: notify has shell syntax"}},
+	{"attached shell syntax", instance("notify \"a; b\"\nnotify_stop \"a |b\"\nnotify_fault \"kill $(a)\"\nnotify_master \"sh -c 'a; b;'\""), nil,
+		[]string{"differs main:5: notify has shell", "differs main:6: notify_stop has shell", "differs main:7: notify_fault has shell"}},
+	{"IPVS synchronization", instance("") + "global_defs { lvs_sync_daemon eth0 site }", nil, []string{"left out main:7: lvs_sync_daemon is not converted"}},
+	{"a port", `vrrp_script p { script "</dev/tcp/127.0.0.1/80" }` + instance("track_script { p }"), []string{`command = "bash -c </dev/tcp/127.0.0.1/80"`}, nil},
 	{"shell syntax", instance(`notify_master "echo a > /run/b"`), []string{"echo a > /run/b"}, []string{"differs main:5: notify_master has shell syntax"}},
-	{"process", instance("track_process { p }") + "vrrp_track_process p {\nprocess php7.4\ndelay 2\nfull_command\n}", []string{`pgrep -x -- 'php7\\.4'`, "fall = 3 rise = 3"}, []string{`left out main:10: "full_command"`}},
+	{"process", "vrrp_track_process p {\nprocess php7.4\ndelay 2\nfull_command\n}" + instance("track_process { p }"), []string{`pgrep -x -- 'php7\\.4'`, "fall = 3 rise = 3"}, []string{`left out main:4: "full_command"`}},
 
 	{"notify", instance("notify_master \"/bin/n up\" www\nnotify_backup /bin/b www\nnotify_fault /bin/f www\nnotify_stop /bin/s www\nnotify /bin/any www\nnotify /bin/again"),
 		[]string{`vrrp_notify_master = "/bin/n up" vrrp_notify_backup = "/bin/b" vrrp_notify_fault = "/bin/f" vrrp_notify_stop = "/bin/s" vrrp_notify = "/bin/any" vrrp_notify_user = "www"`},
@@ -70,16 +75,16 @@ var conversions = []struct {
 		[]string{`"/bin/m"`, `"runuser -u www -- /bin/b"`, `"runuser -u www -g adm -- /bin/f"`, "!notify_user"}, nil},
 	{"an argument outside the quotes", instance("notify_master /bin/n master"), nil, []string{`differs main:5: "master" is read as the script's user`}},
 	{"a name that is no ID", strings.Replace(instance("notify /bin/n"), "site", `"1 a"`, 1), []string{`resource "_1-a"`, `vrrp_name = "1 a"`}, nil},
-	{"sync group", instance("notify_master /bin/own\ntrack_script { well weight 5 }") + shop + script +
+	{"sync group", script + instance("notify_master /bin/own\ntrack_script { well weight 5 }") + shop +
 		"vrrp_sync_group both {\ngroup { site shop\nnone }\ntrack_script { well }\nnotify_master /bin/all\nnotify /bin/any\n}",
 		[]string{`vrrp_group = "both" vrrp_notify_master = "/bin/own\n/bin/all" vrrp_notify_group = "/bin/any"`, `command = "/bin/well"`, `vrrp_group = "both" } }`},
-		[]string{`left out main:6: "well" has a weight`, `left out main:16: the group's member "none"`}},
+		[]string{`left out main:6: "well" has a weight`, `left out main:15: the group's member "none"`}},
 
 	{"harmless", "global_defs {\nrouter_id a\nnotification_email { a@b }\nsmtp_server 127.0.0.1\n}\n" + instance("garp_master_delay 1"), nil, nil},
-	{"not converted", instance("use_vmac\nsmtp_alert\npriorty 5\nrouter_id a\nauthentication { x }\ndebug { y }\npriority 5 state BACKUP") + "virtual_server 10.0.0.7 80 { a }\n}", nil,
-		[]string{"left out main:5: use_vmac", "left out main:6: smtp_alert", `left out main:7: "priorty"`, `left out main:8: "router_id"`, `left out main:9: "x"`, `left out main:10: "y"`,
-			`left out main:11: there are extra words after "priority"`, "left out main:13: virtual_server", "left out main:14: a block ends"}},
-	{"nothing to convert", "vrrp_instance a {\nvirtual_router_id 1\n}", []string{"!resource"}, []string{`left out main:1: vrrp_instance "a" has no address`, "left out main: there is no vrrp_instance"}},
+	{"not converted", instance("use_vmac\nsmtp_alert\npriorty 5\nrouter_id a\nauthentication { x }\ndebug { y }\npriority 5 state BACKUP") + "virtual_server 10.0.0.7 80 { a }", nil,
+		[]string{"left out main:5: use_vmac", "left out main:6: smtp_alert", `left out main:7: "priorty"`, `left out main:8: "router_id"`, "left out main:9: the line is not", `left out main:10: "y"`,
+			`left out main:11: there are extra words after "priority"`, "left out main:13: virtual_server"}},
+	{"nothing to convert", "vrrp_instance a {\nno_virtual_ipaddress\n}", []string{"!resource"}, []string{`left out main:1: vrrp_instance "a" has no address`, "left out main: there is no vrrp_instance"}},
 	{"only includes", "include conf.d/*.conf", []string{`resource "shop"`}, []string{`left out /etc/keepalived/conf.d/a.conf:6: "odd"`}},
 	{"conditionals", instance("@alpha priority 150\n@beta priority 50"), []string{"alpha=150"}, []string{`left out main:6: the file has lines for the config ID "beta"`}},
 }
@@ -94,8 +99,25 @@ func TestKeepalived(t *testing.T) {
 	}
 }
 
+func TestRemarksHidePasswords(t *testing.T) {
+	for _, text := range []string{"authentication {\nauth_pass\nsecret\n}", "authentication { auth_pass a{secret} }", "auth_pass=secret", "authentication { auth_pass a}secret }"} {
+		_, remarks, err := Read(input(instance(text), nil))
+		if said := fmt.Sprint(remarks, err); strings.Contains(said, "secret") || !strings.Contains(said, "main:") {
+			t.Errorf("%q: %s", text, said)
+		}
+	}
+}
+
+func TestScriptSecurity(t *testing.T) {
+	r := convert(t, input("global_defs { enable_script_security }\n"+instance(""), nil))
+	r.reported(t)
+	if !strings.Contains(r.notes, "main:1: ha does not check the permissions") {
+		t.Error(r.notes)
+	}
+}
+
 func TestDefaultScriptUser(t *testing.T) {
-	in := input(instance("track_script { well }\nnotify /bin/n root")+script, nil)
+	in := input(script+instance("track_script { well }\nnotify /bin/n root"), nil)
 	in.HasUser = func(string) bool { return true }
 	convert(t, in).has(t, `user = "keepalived_script"`, "!notify_user")
 }
@@ -109,8 +131,8 @@ func TestOneFilePerHost(t *testing.T) {
 		`rule = "node eq beta" values = { link = "ens3" vrrp_preempt_delay = "9s" }`, `!"other"`)
 	r.reported(t)
 
-	in.Peers[0].Text = instance("unicast_peer { 10.0.0.1 }\ntrack_script { well }") + script + shop
-	convert(t, in).reported(t, "left out beta:1: the tracked scripts of beta differ", "differs beta:9: alpha has no instance")
+	in.Peers[0].Text = script + instance("unicast_peer { 10.0.0.1 }\ntrack_script { well }") + shop
+	convert(t, in).reported(t, "left out beta:1: the tracked scripts of beta differ", "differs beta:8: alpha has no instance")
 }
 
 func TestOneFileForAllHosts(t *testing.T) {
@@ -123,7 +145,7 @@ func TestOneFileForAllHosts(t *testing.T) {
 
 // Arguments reach the program as keepalived would pass them, whatever they mean in HCL.
 func TestTextStaysText(t *testing.T) {
-	cfg, _, err := Read(input(instance("track_script { s }")+`vrrp_script s { script "/bin/s ${file(x)} %{if} 'a # \" \"b' it\\'s \\\\ ''" }`, nil))
+	cfg, _, err := Read(input(`vrrp_script s { script "/bin/s ${file(x)} %{if} 'a # \" \"b' it\\'s \\\\ ''" }`+instance("track_script { s }"), nil))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -148,6 +170,10 @@ func TestPublicFiles(t *testing.T) {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
+		}
+		if _, _, err := Read(input(string(text), nil)); err != nil {
+			t.Logf("%s: %v", filepath.Base(file), err)
+			continue
 		}
 		r := convert(t, input(string(text), nil))
 		if !slices.ContainsFunc(r.reports, func(report string) bool { return !strings.HasPrefix(report, string(config.Differs)) }) {

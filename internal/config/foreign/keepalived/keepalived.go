@@ -45,11 +45,22 @@ type Statement struct {
 	text  string // from which Words were split
 }
 
+// Keyword returns the first word for a message. It is cut where it stops looking like a keyword,
+// because the rest may be a password, as in "auth_pass=secret".
+func (s *Statement) Keyword() string {
+	word := s.Words[0]
+	if n := nameLength(word); n < len(word) {
+		return word[:n] + "..."
+	}
+	return word
+}
+
 // Problem is text that is not part of the statements, or a doubt that they are complete.
 // It never quotes arguments, which may be passwords.
 type Problem struct {
 	Position
-	Text string
+	Text       string
+	Unbalanced bool // a brace has no partner, so statements may be in the wrong blocks
 }
 
 // Config is a parsed configuration.
@@ -70,7 +81,7 @@ func Parse(src Source) (*Config, error) {
 		return nil, p.err
 	}
 	for _, s := range p.open[1:] {
-		p.problem(s.Position, "the block %q is never closed; the file may be truncated", s.Words[0])
+		p.add(Problem{s.Position, fmt.Sprintf("the block %q is never closed; the file may be truncated", s.Keyword()), true})
 	}
 	p.config.Statements = p.open[0].Block
 	return p.config, nil
@@ -89,8 +100,12 @@ type parser struct {
 }
 
 func (p *parser) problem(at Position, format string, args ...any) {
-	if p.count(at) {
-		p.config.Problems = append(p.config.Problems, Problem{at, fmt.Sprintf(format, args...)})
+	p.add(Problem{Position: at, Text: fmt.Sprintf(format, args...)})
+}
+
+func (p *parser) add(problem Problem) {
+	if p.count(problem.Position) {
+		p.config.Problems = append(p.config.Problems, problem)
 	}
 }
 
@@ -157,7 +172,7 @@ func (p *parser) statementsOf(at Position, line string) {
 			p.within(at, len(p.open)-1, MaxDepth, "levels of blocks")
 		case '}':
 			if len(p.open) == 1 {
-				p.problem(at, "a block ends that was not opened")
+				p.add(Problem{at, "a block ends that was not opened", true})
 			} else {
 				p.open = p.open[:len(p.open)-1]
 			}
