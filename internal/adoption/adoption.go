@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/readiness"
+	"linuxha/internal/settings"
 )
 
 // Takeover is how the address changes hands.
@@ -141,11 +142,16 @@ var notInIDs = regexp.MustCompile(`^[^A-Za-z_]|[^A-Za-z0-9._-]`)
 
 func (r Request) id() string { return notInIDs.ReplaceAllString(r.Unit, "_") }
 
+// testsBackends tells whether a check is answered by other servers, which no restart of the unit would help.
+func (r Request) testsBackends(c *cluster.Check) bool { return r.Unit == "haproxy" && c.HTTP != "" }
+
 // resources also sets the ids of p.
 func (r Request) resources(p *Proposal, check *cluster.Check) []cluster.Resource {
 	unit := cluster.Resource{ID: r.id(), Kind: cluster.Primitive, Agent: cluster.Agent{Class: "systemd", Type: r.Unit}}
 	if check != nil {
-		unit.Checks = []cluster.Check{*check}
+		if unit.Checks = []cluster.Check{*check}; r.testsBackends(check) {
+			unit.Checks[0].OnFail = settings.CheckWithdraws
+		}
 	}
 	p.Address = r.id() + "-ip"
 	params := []cluster.NVPair{{Name: "address", Value: r.Address}}
@@ -178,8 +184,10 @@ func (r Request) summary(p *Proposal, hosts []Host, active Host, unfenced []stri
 	switch c := active.Check; {
 	case c == nil:
 		say("No health check was found for it, so a hang is not noticed.")
+	case r.testsBackends(c):
+		say("Its health check requests the front page, which passes now. A failure moves the address, and restarts nothing.")
 	case c.HTTP != "":
-		say("Its health check is an HTTP request, which passes now.")
+		say("Its health check requests the front page, which passes now. Three errors or answers slower than 1 s in a row restart it.")
 	default:
 		say("Its health check is a TCP connection, which passes now but does not notice a hang.")
 	}

@@ -27,7 +27,10 @@ func TestPropose(t *testing.T) {
 		}
 	}
 	for want, changes := range map[string][]change{
-		"once the node is fenced":            {bothRun},
+		"once the node is fenced": {bothRun},
+		`on_fail = "withdraw"`: {func(r *Request, a, _ *Host, _ *cluster.Config) {
+			r.Unit, a.Check = "haproxy", &cluster.Check{HTTP: "/"}
+		}},
 		`takeover = "vrrp"`:                  {noDevice},
 		"If b crashes, it moves only after":  {noDevice, takeover(Fence)},
 		`members = ["app_1", "app_1-ip"]`:    {stateful},

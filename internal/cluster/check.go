@@ -30,20 +30,23 @@ func hasChecks(resources []Resource) bool {
 	return false
 }
 
-// ChecksOn returns the checks that a node runs at the moment now, by resource. Maintenance
-// suspends them, like monitors.
-func (c *Config) ChecksOn(node string, now time.Time) map[string][]Check {
+// NodeChecks are the checks of a resource on one node.
+type NodeChecks struct {
+	Checks []Check
+	Paused bool // by maintenance
+}
+
+// ChecksOn returns the checks of a node at the moment now, by resource.
+func (c *Config) ChecksOn(node string, now time.Time) map[string]NodeChecks {
 	if !c.HasChecks() {
 		return nil
 	}
-	options, checks := c.At(now), map[string][]Check{}
-	if options.Cluster().Maintenance || c.inMode(node, "maintenance") {
-		return nil
-	}
+	options, checks := c.At(now), map[string]NodeChecks{}
+	paused := options.Cluster().Maintenance || c.inMode(node, "maintenance")
 	c.eachPath(func(path []*Resource) {
 		r := path[len(path)-1]
-		if own := c.ChecksOf(r); len(own) > 0 && !options.Resource(path).Maintenance {
-			checks[r.ID] = own
+		if own := c.ChecksOf(r); len(own) > 0 {
+			checks[r.ID] = NodeChecks{own, paused || options.Resource(path).Maintenance}
 		}
 	})
 	return checks

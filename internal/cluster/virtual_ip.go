@@ -14,6 +14,7 @@ const gatewayPrefix = "#no-gateway-"
 // The scores of the nodes that a virtual IP prefers. They outweigh any usual stickiness or
 // location, but not a move. They are positive, so an address stays if no node has them.
 const (
+	runningScore = 50_000
 	healthScore  = 100_000
 	gatewayScore = 200_000
 )
@@ -63,17 +64,23 @@ func (s *State) placeVirtualIPs(c *Config) {
 		if served == nil {
 			continue
 		}
-		with := Colocation{ID: ip.ID + "-serves-" + ip.Serves, Resource: ip.ID, With: ip.Serves, Score: Infinity, Influence: "false"}
+		with := Colocation{ID: ip.ID + "-serves-" + ip.Serves, Resource: ip.ID, With: ip.Serves, Score: Infinity}
 		// The order is optional, so that a restart of the service leaves the address up.
 		after := Order{ID: ip.ID + "-after-" + ip.Serves, First: ip.Serves, Then: ip.ID, ThenAction: "start", Kind: "Optional"}
 		switch {
 		case served.Promotable:
 			with.WithRole, after.FirstAction = settings.RolePromoted.String(), "promote"
 		case served.Kind == Clone:
+			with.Influence = "false" // another instance can have it; a single one has to follow it
 			healthy := func(m *Member) bool {
 				return !slices.ContainsFunc(served.Parts, func(id string) bool { return s.Finding(m, id).Withdrawn() })
 			}
-			if s.prefer(c, ip.ID, "healthy", healthScore, healthy) { // the start of an unhealthy instance may take minutes
+			// The start of an unhealthy instance may take minutes, so the address then waits for no
+			// start. It prefers the instances that run already instead.
+			if s.prefer(c, ip.ID, "healthy", healthScore, healthy) {
+				s.prefer(c, ip.ID, "running", runningScore, func(m *Member) bool {
+					return healthy(m) && !slices.ContainsFunc(served.Parts, func(id string) bool { return s.Presence(m, id) == Absent })
+				})
 				after.FirstAction, after.ThenAction, after.Symmetrical = "stop", "stop", "false"
 				after.First, after.Then = after.Then, after.First
 			}

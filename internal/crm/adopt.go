@@ -23,8 +23,9 @@ func (c *call) adopt(cfg, before, after *cluster.Config) {
 	cfg.ResourceDefaults = a.sets(cfg.ResourceDefaults, before.ResourceDefaults, after.ResourceDefaults, file)
 	cfg.OperationDefaults = a.sets(cfg.OperationDefaults, before.OperationDefaults, after.OperationDefaults, file)
 	resources := func(r *cluster.Resource) string { return r.ID }
-	cfg.Resources = adopted(cfg.Resources, before.Resources, after.Resources, resources, a.resource)
-	cfg.Templates = adopted(cfg.Templates, before.Templates, after.Templates, resources, a.resource)
+	known := cluster.NewReferences(cfg).Resources
+	cfg.Resources = withChecks(adopted(cfg.Resources, before.Resources, after.Resources, resources, a.resource), known)
+	cfg.Templates = withChecks(adopted(cfg.Templates, before.Templates, after.Templates, resources, a.resource), known)
 	cfg.Locations = adopted(cfg.Locations, before.Locations, after.Locations, func(x *cluster.Location) string { return x.ID }, given)
 	cfg.Colocations = adopted(cfg.Colocations, before.Colocations, after.Colocations, func(x *cluster.Colocation) string { return x.ID }, given)
 	cfg.Orders = adopted(cfg.Orders, before.Orders, after.Orders, func(x *cluster.Order) string { return x.ID }, given)
@@ -61,6 +62,19 @@ func adopted[T any](stored, before, after []T, name func(*T) string, change func
 	return out
 }
 
+// withChecks restores the health checks, which a CIB cannot hold. It goes by id, since a resource
+// may have moved into or out of a group.
+func withChecks(resources []cluster.Resource, known map[string]*cluster.Resource) []cluster.Resource {
+	resources = slices.Clone(resources)
+	for i := range resources {
+		r := &resources[i]
+		if r.Children = withChecks(r.Children, known); known[r.ID] != nil && r.Kind == cluster.Primitive {
+			r.Checks = known[r.ID].Checks
+		}
+	}
+	return resources
+}
+
 // given takes a thing as it is now.
 func given[T any](_, _, after *T) *T { return after }
 
@@ -70,7 +84,6 @@ func (a adoption) resource(stored, before, after *cluster.Resource) *cluster.Res
 	}
 	file := func(string) string { return "" }
 	r := *after
-	r.Checks = stored.Checks // a CIB has none
 	r.Meta = a.sets(stored.Meta, before.Meta, after.Meta, a.setter)
 	r.Params = a.sets(stored.Params, before.Params, after.Params, file)
 	r.Utilization = a.sets(stored.Utilization, before.Utilization, after.Utilization, file)

@@ -29,10 +29,16 @@ func (l *life) watchGateways() {
 		case <-cadence.Next(pause):
 		}
 		state, _ := l.d.State()
+		m := state.Member(l.d.settings.Node)
+		if m == nil || state.IsWitness(m) {
+			continue
+		}
+		if l.lostGateways.Load() == nil {
+			l.inheritLostGateways(m)
+		}
 		if state.Revision != revision || time.Since(located) > relocatePause {
 			revision, located = state.Revision, time.Now()
-			targets := l.gatewayTargets(state)
-			if err := l.gateways.Locate(targets); err != nil {
+			if err := l.gateways.Locate(l.gatewayTargets(state)); err != nil {
 				l.d.log.Warn("cannot find the gateways of the virtual IPs", "error", err)
 			}
 		}
@@ -46,19 +52,27 @@ func (l *life) watchGateways() {
 	}
 }
 
-func (l *life) gatewayTargets(state *cluster.State) map[string]survey.Target {
-	targets := map[string]survey.Target{}
-	if m := state.Member(l.d.settings.Node); m == nil || state.IsWitness(m) {
-		return targets
+// inheritLostGateways continues from what an earlier daemon of this boot has reported.
+func (l *life) inheritLostGateways(m *cluster.Member) {
+	lost := map[string]string{}
+	for _, x := range m.LostGateways() {
+		if m.Incarnation.Boot == l.d.boot {
+			lost[x.Name] = x.Value
+		}
 	}
+	l.lostGateways.Store(&lost)
+}
+
+func (l *life) gatewayTargets(state *cluster.State) map[string]survey.Target {
+	targets, lost := map[string]survey.Target{}, *l.lostGateways.Load()
 	for _, ip := range state.Config.VirtualIPs() {
 		prefix, err := cluster.ParseAddress(ip.Address)
 		if err != nil || ip.Gateway == "none" {
 			continue
 		}
-		if name, _ := l.runner.InterfaceFor(prefix.Addr(), ip.Link); name != "" && name != "lo" {
+		if name, _ := l.runner.InterfaceFor(prefix.Addr(), ip.Link); name != "lo" {
 			configured, _ := netip.ParseAddr(ip.Gateway)
-			targets[ip.ID] = survey.Target{Address: survey.Address{IP: prefix.Addr(), Interface: name}, Gateway: configured}
+			targets[ip.ID] = survey.Target{Address: survey.Address{IP: prefix.Addr(), Interface: name}, Gateway: configured, WasLost: lost[ip.ID] != ""}
 		}
 	}
 	return targets

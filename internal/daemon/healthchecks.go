@@ -16,7 +16,7 @@ import (
 type configuredChecks struct {
 	revision uint64
 	at       time.Time
-	checks   map[string][]cluster.Check
+	checks   map[string]cluster.NodeChecks
 }
 
 // newSupervisor connects the health checks to the state and to the core.
@@ -42,7 +42,7 @@ func (l *life) newSupervisor() *check.Supervisor {
 }
 
 // checksNow evaluates the configuration when it has changed, and now and then for its time rules.
-func (l *life) checksNow() map[string][]cluster.Check {
+func (l *life) checksNow() map[string]cluster.NodeChecks {
 	state, _ := l.d.State()
 	c := l.configured.Load()
 	if c == nil || c.revision != state.Revision || time.Since(c.at) > tellPause {
@@ -110,7 +110,11 @@ func (l *life) reportFindings() {
 		if !local.Quorate || m == nil || m.Incarnation != local.Incarnation || !m.Reported || state.FormatInUse() < cluster.FormatChecks {
 			continue
 		}
-		if commands := append(m.SetFindings(l.checks.Findings()), m.SetLostGateways(*l.lostGateways.Load())...); len(commands) > 0 {
+		commands := m.SetFindings(l.checks.Findings())
+		if lost := l.lostGateways.Load(); lost != nil {
+			commands = append(commands, m.SetLostGateways(*lost)...)
+		}
+		if len(commands) > 0 {
 			limited, done := context.WithTimeout(ctx, tellTime)
 			if l.d.Request(limited, event.Request{Commands: commands}).Err == nil {
 				l.awaitApplied(limited, state.Index)

@@ -52,7 +52,7 @@ type life struct {
 	checks       *check.Supervisor
 	configured   atomic.Pointer[configuredChecks]
 	gateways     survey.Gateways
-	lostGateways atomic.Pointer[map[string]string] // those that other nodes reach, by virtual IP
+	lostGateways atomic.Pointer[map[string]string] // those that other nodes reach, by virtual IP; nil at first
 	found        chan struct{}                     // a finding or a lost gateway has changed
 
 	// The loop's own:
@@ -96,7 +96,6 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), found: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
 	}
 	l.checks = l.newSupervisor()
-	l.lostGateways.Store(&map[string]string{})
 	l.core, err = core.New(core.Options{
 		Node: d.settings.Node, Boot: d.boot, Machine: machineID(), Version: d.options.Version, Links: d.settings.Links,
 		Now: clock.Now(), Seed: binary.BigEndian.Uint64(seed[:]), Stored: stored, Peers: peers,

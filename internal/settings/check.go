@@ -154,6 +154,7 @@ func (c Check) Validate() (field string, err error) {
 		{"user", c.User != "" && c.Command == "", "only a command check has it"},
 		{"role", c.Role != "" && c.Role != "promoted" && c.Role != "unpromoted", `write "promoted" or "unpromoted"`},
 		{"on_fail", c.OnFail != CheckRestarts && c.OnFail != CheckWithdraws, `write "restart" or "withdraw"`},
+		{"role", c.Role == "unpromoted" && c.Restarts(), `add on_fail = "withdraw": replicas fail such a check when their primary is lost, and restarting them would prevent the promotion`},
 		{"interval", c.Interval < minCheckDuration || c.Interval > maxCheckDuration, duration},
 		{"timeout", c.Timeout < minCheckDuration || c.Timeout > maxCheckDuration, duration},
 		{"fall", c.Fall < 1 || c.Fall > MaxCheckCount, count},

@@ -38,6 +38,7 @@ func TestCheckValidation(t *testing.T) {
 		{HTTP: "/", CA: "/etc/ca.pem"}:          "ca",
 		{HTTP: "/", User: "x"}:                  "user",
 		{HTTP: "/", Role: "master"}:             "role",
+		{HTTP: "/", Role: "unpromoted"}:         "role",
 		{HTTP: "/", OnFail: "fence"}:            "on_fail",
 		{HTTP: "/", Interval: time.Millisecond}: "interval",
 		{HTTP: "/", Timeout: 2 * time.Hour}:     "timeout",

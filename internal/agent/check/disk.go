@@ -22,13 +22,19 @@ type Disk struct {
 }
 
 // disksOf returns the disks below a device number such as "8:1". A file system without a block
-// device, like NFS, has none.
+// device, like NFS, has none. Neither has one on DRBD, whose writes also wait for the peer's disk.
 func disksOf(sys, device string) []Disk {
 	if device == "" {
 		return nil
 	}
-	return disksBelow(filepath.Join(sys, "dev/block", device))
+	disks := disksBelow(filepath.Join(sys, "dev/block", device))
+	if slices.ContainsFunc(disks, Disk.replicated) {
+		return nil
+	}
+	return disks
 }
+
+func (d Disk) replicated() bool { return strings.HasPrefix(d.Name, "drbd") }
 
 func disksBelow(link string) (disks []Disk) {
 	dir, err := filepath.EvalSymlinks(link)
@@ -39,13 +45,13 @@ func disksBelow(link string) (disks []Disk) {
 		dir = filepath.Dir(dir)
 	}
 	below, _ := filepath.Glob(filepath.Join(dir, "slaves/*"))
+	if d := describe(dir); len(below) == 0 || d.replicated() {
+		return []Disk{d}
+	}
 	for _, link := range below {
 		disks = append(disks, disksBelow(link)...)
 	}
-	if len(below) > 0 {
-		return disks
-	}
-	return []Disk{describe(dir)}
+	return disks
 }
 
 func describe(dir string) Disk {

@@ -47,7 +47,7 @@ func (s *Supervisor) change(ctx context.Context, op event.Operation, perform fun
 	result := perform(ctx)
 	ok := result.Status == cluster.StatusDone && result.Code == cluster.CodeOK
 	var limit time.Duration
-	if ok && op.Action == "start" {
+	if ok && (op.Action == "start" || op.Action == "promote") {
 		limit = max(op.Timeout-time.Since(began), time.Millisecond)
 	}
 	i := s.update(op, limit, func(i *instance) {
@@ -55,7 +55,7 @@ func (s *Supervisor) change(ctx context.Context, op event.Operation, perform fun
 		i.busy, i.active, i.ended = false, ok && !leaves, time.Now()
 		i.promoted = ok && (op.Action == "promote" || reloads && i.promoted)
 	})
-	if limit > 0 {
+	if ok && op.Action == "start" {
 		if reason := s.awaitPass(ctx, i); reason != "" {
 			result.Code, result.Reason = cluster.CodeUnhealthy, reason
 		}

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,7 +33,7 @@ const Subcommand = "check-storage"
 func (p Prober) probePath(ctx context.Context, c cluster.Check, report func(outcome)) {
 	var device output
 	done := helper(ctx, &device, "write", c.Path)
-	slow, timeout := time.After(slowWrite), time.After(c.Timeout)
+	late, timeout := time.After(slowWrite), time.After(c.Timeout)
 	subject := "a write to " + c.Path
 	for {
 		select {
@@ -48,8 +49,8 @@ func (p Prober) probePath(ctx context.Context, c cluster.Check, report func(outc
 				report(outcome{failed, fmt.Sprintf("%s failed: %v", subject, err)})
 			}
 			return
-		case <-slow:
-			report(outcome{warned, fmt.Sprintf("%s has taken more than %v", subject, slowWrite)})
+		case <-late:
+			report(outcome{slow, fmt.Sprintf("%s has taken more than %v", subject, slowWrite)})
 		case <-timeout:
 			reason := fmt.Sprintf("%s timed out after %s", subject, settings.DurationText(c.Timeout))
 			if disks := disksOf(sysfs, device.text()); len(disks) > 0 && p.Reachable(ctx, disks) {
@@ -57,7 +58,7 @@ func (p Prober) probePath(ctx context.Context, c cluster.Check, report func(outc
 			} else {
 				report(outcome{stalled, reason + "; no other node is known to reach that storage, so it is not recovered"})
 			}
-			slow, timeout = nil, time.After(stalledPause)
+			late, timeout = nil, time.After(stalledPause)
 		}
 	}
 }
@@ -107,10 +108,14 @@ const blockSize = 4096
 // do not see it.
 func write(directory string) error {
 	var stat unix.Stat_t
-	if err := unix.Stat(directory, &stat); err != nil {
+	var fs unix.Statfs_t
+	if err := cmp.Or(unix.Stat(directory, &stat), unix.Statfs(directory, &fs)); err != nil {
 		return err
 	}
-	fmt.Printf("%d:%d", unix.Major(uint64(stat.Dev)), unix.Minor(uint64(stat.Dev)))
+	const gfs2 = 0x01161970
+	if fs.Type != gfs2 && fs.Type != unix.OCFS2_SUPER_MAGIC { // these hang on their locks while every node can read the disk
+		fmt.Printf("%d:%d", unix.Major(uint64(stat.Dev)), unix.Minor(uint64(stat.Dev)))
+	}
 	file, err := os.OpenFile(directory, os.O_WRONLY|unix.O_TMPFILE, 0o600)
 	if errors.Is(err, unix.EOPNOTSUPP) { // NFS, for example
 		if file, err = os.CreateTemp(directory, ".ha-check-"); err == nil {

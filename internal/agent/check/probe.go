@@ -60,7 +60,7 @@ func Try(ctx context.Context, c cluster.Check) (reason string) {
 	defer cancel()
 	alone := Prober{Reachable: func(context.Context, []Disk) bool { return false }}
 	alone.probe(ctx, c.WithDefaults(), func(o outcome) {
-		if ctx.Err() == nil && o.verdict > warned {
+		if ctx.Err() == nil && o.verdict > slow {
 			reason = o.reason
 		}
 		cancel()

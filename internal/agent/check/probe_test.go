@@ -127,8 +127,10 @@ func TestDisksBelowALogicalVolume(t *testing.T) {
 	if got, want := disksOf(sys, "253:0"), []Disk{{"sdb", "naa.1", true}, {Name: "vda"}}; !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
 	}
-	if got := slices.Concat(disksOf(sys, "0:52"), disksOf(sys, "")); got != nil {
-		t.Errorf("a file system without a device has %v", got)
+	drbd := sys + "/devices/virtual/block/drbd0"
+	must(t, link(volume, drbd+"/slaves/dm-0"), link(drbd, sys+"/dev/block/147:0"))
+	if got := slices.Concat(disksOf(sys, "0:52"), disksOf(sys, ""), disksOf(sys, "147:0")); got != nil {
+		t.Errorf("a file system without a device, or on DRBD, has %v", got)
 	}
 }
 

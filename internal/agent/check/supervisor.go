@@ -19,8 +19,8 @@ import (
 // Options connect a Supervisor to the daemon. All are required.
 type Options struct {
 	Prober
-	// Checks returns those that are to run now, by resource.
-	Checks func() map[string][]cluster.Check
+	// Checks returns those that are configured now, by resource.
+	Checks func() map[string]cluster.NodeChecks
 	// Reported returns what an earlier daemon has found of a resource.
 	Reported func(resource string) cluster.Finding
 	// Vacated tells whether a resource is about to be stopped here.
@@ -159,8 +159,12 @@ func (i *instance) find(match func(*watch) bool) *watch {
 }
 
 // reconcile makes the watches of an instance what its state and its checks ask for. After a
-// start, new ones have the time startLimit to pass.
-func (s *Supervisor) reconcile(i *instance, checks []cluster.Check, startLimit time.Duration) {
+// start or promotion, new ones have the time startLimit to pass.
+func (s *Supervisor) reconcile(i *instance, configured cluster.NodeChecks, startLimit time.Duration) {
+	checks := configured.Checks
+	if configured.Paused && !i.finding().Withdrawn() { // maintenance must not return traffic to an unhealthy instance
+		checks = nil
+	}
 	runs := i.active && !i.busy && !s.closed
 	if !runs && len(checks) > 0 {
 		i.last = i.finding()

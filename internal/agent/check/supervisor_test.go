@@ -17,12 +17,12 @@ import (
 // site is a resource "web" whose real server answers with the status in code.
 type site struct {
 	*Supervisor
-	t       *testing.T
-	code    atomic.Int32
-	asked   atomic.Int32
-	checks  atomic.Pointer[[]cluster.Check]
-	vacated atomic.Bool
-	notices chan event.ResourceNotice
+	t               *testing.T
+	code            atomic.Int32
+	asked           atomic.Int32
+	checks          atomic.Pointer[[]cluster.Check]
+	vacated, paused atomic.Bool
+	notices         chan event.ResourceNotice
 }
 
 func newSite(t *testing.T, c cluster.Check, reported cluster.Finding) *site {
@@ -37,7 +37,9 @@ func newSite(t *testing.T, c cluster.Check, reported cluster.Finding) *site {
 	c.HTTP, c.Interval, c.Timeout = server.URL, 10*time.Millisecond, time.Minute
 	s.checks.Store(&[]cluster.Check{c})
 	s.Supervisor = New(Options{
-		Checks:   func() map[string][]cluster.Check { return map[string][]cluster.Check{"web": *s.checks.Load()} },
+		Checks: func() map[string]cluster.NodeChecks {
+			return map[string]cluster.NodeChecks{"web": {Checks: *s.checks.Load(), Paused: s.paused.Load()}}
+		},
 		Reported: func(string) cluster.Finding { return reported },
 		Vacated:  func(string) bool { return s.vacated.Load() },
 		Notices:  func(n event.ResourceNotice) { s.notices <- n },
@@ -155,6 +157,9 @@ func TestChecksFollowTheRoleAndTheConfiguration(t *testing.T) {
 		t.Error("a replica runs the primary's check")
 	}
 	s.want("promote", 0, 0)
+	s.code.Store(200)
+	s.awaitHealth(plugin.Healthy)
+	s.code.Store(500)
 	<-s.notices
 	s.want("watch", cluster.CodePromoted, cluster.CodeFailedPromoted)
 	s.checks.Store(new([]cluster.Check))
@@ -172,4 +177,20 @@ func TestANewDaemonKeepsTheFinding(t *testing.T) {
 	}
 	s.code.Store(200)
 	s.awaitHealth(plugin.Healthy)
+}
+
+func TestMaintenancePausesOnlyChecksThatPass(t *testing.T) {
+	s := newSite(t, cluster.Check{OnFail: "withdraw"}, cluster.Finding{})
+	s.code.Store(500)
+	s.want("monitor", 0, 0)
+	s.awaitHealth(plugin.Unhealthy)
+	s.paused.Store(true)
+	if s.Refresh(); s.Health("web") != plugin.Unhealthy {
+		t.Error("maintenance has cured it")
+	}
+	s.code.Store(200)
+	s.awaitHealth(plugin.Healthy)
+	if s.Refresh(); len(s.instances["web"]["web"].watches) > 0 {
+		t.Error("it is still checked")
+	}
 }

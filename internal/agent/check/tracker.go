@@ -12,6 +12,7 @@ type verdict int
 const (
 	passed  verdict = iota
 	warned          // it works, but not well
+	slow            // it has not ended yet, and another outcome follows
 	stalled         // it hangs, and a recovery might hang as well
 	failed
 )
@@ -50,6 +51,12 @@ func (t *tracker) start(now time.Time, limit time.Duration) {
 func (t *tracker) add(now time.Time, o outcome) {
 	if o.verdict <= warned {
 		t.pass(o)
+		return
+	}
+	if o.verdict == slow && !t.starting {
+		if t.finding.State != cluster.CheckFailed {
+			t.find(cluster.CheckWarns, o.reason)
+		}
 		return
 	}
 	t.passes = 0

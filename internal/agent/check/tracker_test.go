@@ -7,7 +7,7 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// TestTracker gives one outcome a second: + passes, - fails, w warns, s stalls. After each, the
+// TestTracker gives one outcome a second: + passes, - fails, w warns, l is late, s stalls. After each, the
 // instance is . healthy, w warned of, ? new, s starting, u unhealthy, or R to be recovered.
 func TestTracker(t *testing.T) {
 	unhealthy := cluster.Finding{State: cluster.CheckFailed, Reason: "earlier"}
@@ -25,6 +25,8 @@ func TestTracker(t *testing.T) {
 		{name: "a restart", last: unhealthy, start: time.Minute, outcomes: "----+", want: "uuuu."},
 		{name: "a new daemon counts for itself", last: unhealthy, outcomes: "--++", want: "uuu."},
 		{name: "a disk error", check: cluster.Check{Path: "/"}, outcomes: "w+-", want: "w.R"},
+		{name: "slow errors", check: cluster.Check{Path: "/", Fall: 2}, outcomes: "l-l-", want: "wwwR"},
+		{name: "a slow write ends no start", check: cluster.Check{Path: "/"}, start: time.Minute, outcomes: "ll+", want: "?s."},
 		{name: "a stall", check: cluster.Check{Path: "/"}, outcomes: "wss-", want: "wuuR"},
 	} {
 		now, got := time.Unix(1, 0), ""
@@ -33,7 +35,7 @@ func TestTracker(t *testing.T) {
 			x.start(now, c.start)
 		}
 		for _, o := range c.outcomes {
-			x.add(now, outcome{map[rune]verdict{'w': warned, 's': stalled, '-': failed}[o], "why"})
+			x.add(now, outcome{map[rune]verdict{'w': warned, 'l': slow, 's': stalled, '-': failed}[o], "why"})
 			switch now = now.Add(time.Second); {
 			case x.failsMonitor():
 				got += "R"

@@ -31,6 +31,7 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, c config) event.Re
 		if err := p.Signal(c.stopSignal); err != nil {
 			return failed(err)
 		}
+		p.Signal(syscall.SIGCONT) // a suspended process would not act on it; it may have ended already
 		select {
 		case <-p.Done():
 		case <-patience.Done():

@@ -40,3 +40,6 @@ func (r Record) Steady(now time.Time) bool {
 
 // Known tells whether the gateway has ever answered.
 func (r Record) Known() bool { return !r.last.IsZero() }
+
+// Lost returns the record of a gateway that is known to be lost.
+func Lost(now time.Time) Record { return Record{since: now, last: now, misses: lostAfter} }

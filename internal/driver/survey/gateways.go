@@ -20,6 +20,7 @@ import (
 type Target struct {
 	Address
 	Gateway netip.Addr // invalid: the default gateway of its interface
+	WasLost bool       // by an earlier daemon's report
 }
 
 // Gateways follows the gateways of the virtual IPs. One goroutine calls Locate and Probe, and any
@@ -34,7 +35,8 @@ type Gateways struct {
 }
 
 // Locate finds the gateways of these virtual IPs, by resource. An interface without a carrier has
-// none: the address's own monitor deals with that.
+// none: the address's own monitor deals with that. But a lost gateway stays so until it answers,
+// even if its route expires.
 func (g *Gateways) Locate(targets map[string]Target) error {
 	of := map[string]gateway.Gateway{}
 	if len(targets) > 0 {
@@ -60,8 +62,16 @@ func (g *Gateways) Locate(targets map[string]Target) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	records := map[gateway.Gateway]gateway.Record{}
-	for _, x := range of {
-		records[x] = g.records[x]
+	for id, t := range targets {
+		x, found := of[id]
+		if !found && g.records[g.of[id]].Lost() {
+			x, found, of[id] = g.of[id], true, g.of[id]
+		}
+		if r, known := g.records[x]; found && !known && t.WasLost && g.of == nil {
+			records[x] = gateway.Lost(time.Now())
+		} else if found && !records[x].Lost() {
+			records[x] = r
+		}
 	}
 	g.of, g.records = of, records
 	return nil

@@ -61,7 +61,7 @@ var mayImport = map[string][]string{
 	"forecast": {"client", "cluster", "config", "core", "readiness", "status"},
 	// What a request comes to in a state.
 	"ops":      {"client", "cluster", "config", "core", "redact", "settings"},
-	"adoption": {"client", "cluster", "config", "readiness"},
+	"adoption": {"client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
 	"api":    {"ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "timeline", "protect", "redact"},
 	"daemon": {"ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare"},

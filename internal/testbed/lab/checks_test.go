@@ -133,6 +133,12 @@ resource "ip" {
 	must(t, l.Heal(second))
 	await(t, l, "the address goes to the node that reaches the gateway", on(second))
 	wantOutput(t, l, "status", first+" gets no answer from the gateway 10.77.1.253")
+	labtest.Shell(t, l, first, lab.SignalDaemon("HUP"))
+	labtest.Holds(t, 4*time.Second, "a new daemon does not forget the gateway", func() bool {
+		s, err := l.StatusOn(t.Context(), second)
+		return err == nil && (hasProblem("no-gateway")(s) || !l.AllOnline(s))
+	})
+	await(t, l, "it is back", func(s *client.Status) bool { return l.AllOnline(s) && hasProblem("no-gateway")(s) })
 	must(t, l.Heal(first))
 	await(t, l, "the problem ends", func(s *client.Status) bool { return !hasProblem("no-gateway")(s) })
 

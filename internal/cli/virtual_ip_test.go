@@ -1,0 +1,32 @@
+package cli
+
+import (
+	"testing"
+
+	"linuxha/internal/cluster"
+)
+
+// TestAnAddressLeavesANodeWithoutGateway, whatever it serves.
+func TestAnAddressLeavesANodeWithoutGateway(t *testing.T) {
+	for _, served := range []string{"site", "db", "web"} {
+		w := newWorld(t, "alpha", "beta", "gamma")
+		w.add(`resource "nginx" { agent = "systemd:nginx" }
+clone "web" { resource = "nginx" }
+resource "ip" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.9", serves = "` + served + `" }
+}`)
+		holder := func() []string { return w.state.ActiveOn(w.state.Config.FindResource("ip")) }
+		first := holder()[0]
+		w.attribute(first, "#no-gateway-ip", "10.0.0.254")
+		w.settle()
+		if on := holder(); len(on) != 1 || on[0] == first {
+			t.Errorf("serving %s, it was on %s and is on %v", served, first, on)
+		}
+
+		w.change(func(s *cluster.State) { s.Format = cluster.FormatChecks - 1 })
+		if w.state.TooNew(&cluster.Command{Config: &cluster.ConfigChange{Config: w.state.Config}}) == nil {
+			t.Error("serves is accepted before every node knows it")
+		}
+	}
+}
