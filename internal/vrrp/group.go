@@ -70,6 +70,9 @@ func (g *Group) Remove(now time.Duration, r *Router) (sends []Send) {
 	}
 	r.retreat(now)
 	g.routers = slices.DeleteFunc(g.routers, func(other *Router) bool { return other == r })
+	if len(g.routers) == 0 {
+		*g = Group{} // or the next router would begin as a master
+	}
 	return sends
 }
 

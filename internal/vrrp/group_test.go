@@ -162,6 +162,14 @@ func TestElection(t *testing.T) {
 			a.fitness = Fit
 			l.expect(5*time.Second, 1, 0)
 		}},
+		"a master whose routers were removed returns as a backup": {run: func(l *lan, a, _, _ *host) {
+			a.unsent = a.Remove(l.now, a.all[0])
+			l.run(ms)
+			a.frozen = l.now + time.Second
+			l.expect(time.Second, 1, 30*ms)
+			a.Insert(l.now, 0, a.all[0])
+			l.expect(time.Second, 1, 0)
+		}},
 		"a degraded master is preempted by the best fit backup": {run: func(l *lan, a, b, _ *host) {
 			a.fitness, b.fitness = Degraded, Degraded
 			l.expect(50*ms, 2, 6*ms)
