@@ -125,7 +125,7 @@ func (s *State) SchedulerConfig() *Config {
 		c.Options = append([]AttrSet{{ID: "the-cluster-stops", Score: maxScore, Pairs: []NVPair{settings.StopAll.As("true")}}}, c.Options...)
 	}
 	c.Resources = s.adaptResources(c.Resources)
-	c.Locations = slices.Clone(c.Locations)
+	c.Locations = slices.Concat(c.Locations, c.syncGroupLocations())
 	s.withRestarts(&c)
 	s.Agreed().adaptStateless(&c)
 	s.placeVirtualIPs(&c)

@@ -70,6 +70,7 @@ func WrittenID(id string) string { return strings.TrimSuffix(id, speakersSuffix)
 // ForScheduler returns a configuration that no cluster has stored as the scheduler would get it.
 func (c *Config) ForScheduler() *Config {
 	out := c.ActedOn()
+	out.Locations = slices.Concat(out.Locations, out.syncGroupLocations())
 	Agree(c).adaptStateless(out)
 	return out
 }

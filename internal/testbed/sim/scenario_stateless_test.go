@@ -163,6 +163,24 @@ func TestOverridesApplyWithoutQuorum(t *testing.T) {
 	}
 }
 
+func TestABanCoversASyncGroup(t *testing.T) {
+	perhaps(t, site(2), 1, func(s *stage) {
+		config := s.shape.config()
+		second := primitive("vip2")
+		second.Agent = cluster.VirtualIPAgent
+		second.Params = attributes("vip2-params", "address", "10.0.0.10/24", cluster.TakeoverParam, cluster.TakeoverVRRP, cluster.SyncGroupParam, "all")
+		config.Resources[1].Params = append(config.Resources[1].Params, attributes("vip-group", cluster.SyncGroupParam, "all")...)
+		config.Resources = append(config.Resources, second)
+		config.Locations = []cluster.Location{{ID: "ban", Resource: second.ID, Node: "n2", Score: "-INFINITY"}}
+		s.wish(1, apply(config))
+		s.pass(10)
+		if !s.has(1, addressName, second.ID) || s.has(2, addressName) || s.has(2, second.ID) {
+			t.Error("the speakers of the group must run on n1 only")
+		}
+		s.wish(1, apply(s.shape.config()))
+	})
+}
+
 func TestRestartsWithoutQuorumBackOff(t *testing.T) {
 	play(t, site(2), func(s *stage) {
 		s.crash(1)

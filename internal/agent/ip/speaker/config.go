@@ -62,7 +62,7 @@ func Parse(resource string, primary netip.Addr, params []cluster.NVPair) (Config
 		values[p.Name] = p.Value
 	}
 	last := primary.As16()[15]
-	c := Config{Resource: resource, serves: values["serves"], group: values["vrrp_group"], link: values["vrrp_link"],
+	c := Config{Resource: resource, serves: values["serves"], group: values[cluster.SyncGroupParam], link: values["vrrp_link"],
 		advert: vrrp.Advert{Version: 3, ID: cmp.Or(last, 255), Addresses: []netip.Addr{primary}}}
 	for _, field := range []struct {
 		name string
