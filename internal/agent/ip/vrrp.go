@@ -89,10 +89,12 @@ func (a *Agent) startSpeaker(s speaker.Config, r *router, holding bool) error {
 	if a.o.Host.Members == nil {
 		return errors.New("a VRRP speaker runs only in the daemon")
 	}
-	for _, c := range r.configs { // the gate would cut the host off
-		if may, err := a.mayRemove(c.addr); err != nil {
-			return err
-		} else if !may {
+	own, err := a.OwnAddresses()
+	if err != nil {
+		return err
+	}
+	for _, c := range r.configs {
+		if own[c.addr] != "" { // a backup would remove it
 			return fmt.Errorf("%v is the host's own address", c.addr)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	// retryPause is the wait after the kernel has refused to add or remove an address.
+	// retryPause is the wait after the kernel has refused a request.
 	retryPause = 5 * time.Second
 	// startGrace is how long a new speaker reports no fault, since its service may be starting too.
 	startGrace = 5 * time.Second
@@ -29,7 +29,7 @@ type keeper struct {
 	announced int
 	notified  vrrp.State
 	failure   error            // of the last attempt to add the addresses
-	retry     <-chan time.Time // ends the failure
+	retry     <-chan time.Time // ends the failure, and repeats the survey
 	starting  <-chan time.Time // nil after startGrace
 }
 
@@ -92,6 +92,9 @@ func (k *keeper) survey() {
 	r, err := now.config.findRoute(now.addresses, s.host.Node, s.host.Members())
 	if err == nil {
 		err = s.socket.join(now.config.multicast, r.link)
+	}
+	if err != nil { // a lack of memory or file descriptors ends without a change of the network
+		k.retry = time.After(retryPause)
 	}
 	s.election.update(func() {
 		if s.problem = err; err == nil {

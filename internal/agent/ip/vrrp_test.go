@@ -1,0 +1,120 @@
+package ip
+
+import (
+	"context"
+	"log/slog"
+	"net"
+	"net/netip"
+	"runtime"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/vishvananda/netns"
+	"golang.org/x/sys/unix"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/driver/gate"
+	"linuxha/internal/vrrp"
+)
+
+var vrrpParams = []cluster.NVPair{{Name: "takeover", Value: "vrrp"}, {Name: "vrrp_group", Value: "all"}, {Name: "vrrp_notify", Value: "true"}}
+
+// speakingWorld has an agent that can run speakers. Its node has no other member.
+func speakingWorld(t *testing.T, lost bool) (w *world, holds *atomic.Bool) {
+	w, holds = newWorld(t), new(atomic.Bool)
+	w.agent.Close()
+	o := w.agent.o
+	o.Lost, o.Host = lost, plugin.Host{
+		Node: "alpha", Log: slog.New(slog.DiscardHandler),
+		Members:     func() []plugin.Member { return []plugin.Member{{Name: "alpha"}} },
+		Health:      func(string) plugin.Health { return plugin.Healthy },
+		GatewayLost: func(string) bool { return false },
+		Holds:       func(_ string, now bool) { holds.Store(now) },
+	}
+	w.begin(o)
+	return w, holds
+}
+
+// advertise has the neighbour send payloads every few milliseconds, until stop is called.
+func (w *world) advertise(payloads ...[]byte) (stop func()) {
+	opened := make(chan error)
+	var conn *net.IPConn
+	go func() {
+		runtime.LockOSThread() // the thread ends with the goroutine
+		err := netns.Set(w.neighbour)
+		if err == nil {
+			conn, err = net.DialIP("ip4:112", nil, &net.IPAddr{IP: net.IPv4(10, 9, 0, 1)})
+		}
+		opened <- err
+	}()
+	must(w.t, <-opened)
+	raw, err := conn.SyscallConn()
+	must(w.t, err)
+	must(w.t, raw.Control(func(fd uintptr) { err = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_TTL, vrrp.TTL) }))
+	must(w.t, err)
+	ctx, stop := context.WithCancel(context.Background())
+	w.t.Cleanup(stop)
+	go func() {
+		defer conn.Close()
+		for ; ctx.Err() == nil; time.Sleep(5 * time.Millisecond) {
+			for _, payload := range payloads {
+				conn.Write(payload) // fails while no speaker listens
+			}
+		}
+	}()
+	return stop
+}
+
+func advert(priority uint8) []byte {
+	a := vrrp.Advert{Version: 3, ID: 100, Priority: priority, Interval: time.Second / 2, Addresses: []netip.Addr{netip.MustParseAddr("10.9.0.100")}}
+	return a.Marshal(netip.MustParseAddr("10.9.0.2"), netip.MustParseAddr("10.9.0.1"))
+}
+
+// It also gives the race detector a speaker's goroutines to look at.
+func TestLifeOfASpeaker(t *testing.T) {
+	const address = "10.9.0.100/24"
+	w, holds := speakingWorld(t, false)
+	held := func() bool { return holds.Load() && w.has(address) }
+	var truncated [][]byte
+	for n := range advert(254) {
+		truncated = append(truncated, advert(254)[:n])
+	}
+	w.advertise(truncated...)
+	w.expect("start", address, cluster.CodeOK, vrrpParams...)
+	w.until("the address", func() bool { w.expect("reload", address, cluster.CodeOK, vrrpParams...); return held() })
+
+	t.Log("it yields to a higher priority")
+	stop := w.advertise(advert(254))
+	w.until("the removal", func() bool { return !holds.Load() && !w.has(address) })
+	stop()
+	w.until("the address", held)
+
+	t.Log("without a peer the address stays through a restart of the daemon")
+	w.agent.Close()
+	holds.Store(false)
+	o := w.agent.o
+	o.Host.Active = []event.Operation{{Name: "vip", Params: slices.Concat([]cluster.NVPair{{Name: "address", Value: address}}, vrrpParams)}}
+	if w.begin(o); !w.has(address) {
+		t.Error("the address is gone")
+	}
+	w.until("the address", held)
+
+	t.Log("a stop leaves nothing, even with other parameters")
+	w.expect("stop", "10.9.0.101/24", cluster.CodeOK)
+	if gated, err := gate.Exists("vip"); gated || err != nil || holds.Load() || w.has(address) {
+		t.Errorf("gate %v (%v), holds %v, address %v", gated, err, holds.Load(), w.has(address))
+	}
+}
+
+func TestASpeakerLeavesTheHostsOwnAddress(t *testing.T) {
+	const own = "10.9.0.1/24"
+	w, _ := speakingWorld(t, true)
+	w.expect("start", own, cluster.CodeError, vrrpParams...)
+	if w.expect("stop", own, cluster.CodeOK, vrrpParams...); !w.has(own) {
+		t.Error("it was removed")
+	}
+}
