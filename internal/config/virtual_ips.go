@@ -10,6 +10,7 @@ import (
 // virtualIPs validates the parameters of ha:ip that the cluster reads, and not the agent.
 func (v *validator) virtualIPs() {
 	var agreed *cluster.Agreed
+	var routers []virtualRouter
 	for _, ip := range v.cfg.VirtualIPs() {
 		r := v.resources[ip.ID]
 		at := title(r)
@@ -20,6 +21,9 @@ func (v *validator) virtualIPs() {
 		}
 		if gateway, err := netip.ParseAddr(ip.Gateway); ip.Gateway != "" && ip.Gateway != "none" && (err != nil || gateway.Zone() != "" || gateway.IsMulticast() || gateway.IsUnspecified()) {
 			v.add(at, ParamMember("gateway"), `write a host's address such as "10.0.1.254", or "none"`, "gateway cannot be %q", ip.Gateway)
+		}
+		if ip.VRRP {
+			routers = v.distinctRouter(ip, routers)
 		}
 		if ip.Serves == "" {
 			continue

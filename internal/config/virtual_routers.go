@@ -1,0 +1,53 @@
+package config
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"linuxha/internal/cluster"
+)
+
+// virtualRouter is a VRRP address whose peers may run another implementation, which tells routers
+// apart only by their ID.
+type virtualRouter struct {
+	resource string
+	id       int
+	address  netip.Prefix // its length is -1 if none is written
+	link     string       // of the advertisements; "": that of the address's network
+	apart    bool         // vrrp_link is set, so the address's network says nothing about the link
+}
+
+// collides reports whether both have the same ID on what is known to be one link. IPv4 and IPv6
+// have separate IDs.
+func (a virtualRouter) collides(b virtualRouter) bool {
+	switch {
+	case a.id != b.id || a.address.Addr().Is4() != b.address.Addr().Is4():
+		return false
+	case a.link != "" && b.link != "":
+		return a.link == b.link
+	case a.apart || b.apart:
+		return false
+	}
+	return a.address.Contains(b.address.Addr()) || b.address.Contains(a.address.Addr())
+}
+
+// distinctRouter refuses an address whose router ID is that of an earlier one, and adds it to those.
+func (v *validator) distinctRouter(ip cluster.VirtualIP, earlier []virtualRouter) []virtualRouter {
+	r := v.resources[ip.ID]
+	id, idErr := strconv.Atoi(v.cfg.Param(r, "vrrp_id"))
+	address, err := cluster.ParseAddress(ip.Address)
+	if peers := strings.TrimSpace(v.cfg.Param(r, "vrrp_peers")); peers == "" || peers == "members" || idErr != nil || err != nil {
+		return earlier // the agent reports invalid values
+	}
+	link := v.cfg.Param(r, "vrrp_link")
+	router := virtualRouter{ip.ID, id, address, cmp.Or(link, ip.Link), link != ""}
+	if i := slices.IndexFunc(earlier, router.collides); i >= 0 {
+		other := earlier[i].resource
+		v.add(title(r), ParamMember("vrrp_id"), "use another vrrp_id, or move this address into vrrp_addresses of "+other,
+			"vrrp_id %d is also that of %s on the same link", id, other)
+	}
+	return append(earlier, router)
+}
