@@ -104,7 +104,7 @@ func (a *applier) grantOne(g Grant) *Rejection {
 			return r
 		}
 	}
-	if a.s.Withheld(g.Instance, g.Holders[0].Node) {
+	if a.s.Withheld(g.Instance) {
 		return reject(RefusedUnsafe, "grant of %s: another node may still run it by an earlier configuration", g.Instance)
 	}
 	exclusive := a.s.Exclusive(g.Instance)

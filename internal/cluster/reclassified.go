@@ -32,8 +32,7 @@ func (a *applier) reclassify(old *Config, was *Agreed) {
 			}
 		}
 	}
-	kept := a.s.Config.vrrpAddresses()
-	addresses := slices.DeleteFunc(old.vrrpAddresses(), func(address string) bool { return slices.Contains(kept, address) })
+	addresses := old.VRRPAddressesNotIn(&a.s.Config)
 	if len(resources)+len(addresses) == 0 {
 		return
 	}
@@ -43,6 +42,17 @@ func (a *applier) reclassify(old *Config, was *Agreed) {
 	slices.Sort(resources)
 	slices.Sort(addresses)
 	a.s.Reclassified = &Reclassified{Index: a.s.Index, Resources: slices.Compact(resources), Addresses: slices.Compact(addresses)}
+}
+
+// VRRPAddressesNotIn returns the addresses that VRRP has in c, and no longer in next.
+func (c *Config) VRRPAddressesNotIn(next *Config) []string {
+	kept := next.vrrpAddresses()
+	return slices.DeleteFunc(c.vrrpAddresses(), func(address string) bool { return slices.Contains(kept, address) })
+}
+
+// HasAddress reports whether a primitive has one of these addresses.
+func (c *Config) HasAddress(r *Resource, addresses []string) bool {
+	return slices.ContainsFunc(c.addressesIn(r, "address", "ip", "ipv6addr"), func(address string) bool { return slices.Contains(addresses, address) })
 }
 
 func (c *Config) vrrpAddresses() (addresses []string) {
@@ -71,6 +81,11 @@ func (a *applier) appliedByAll(c *AppliedByAll) *Rejection {
 	if r := a.s.Reclassified; r == nil || r.Index != c.Index {
 		return reject(RefusedConflict, "no change at index %d waits for the members", c.Index)
 	}
+	for i := range a.s.Grants {
+		if slices.Contains(a.s.Reclassified.Resources, a.s.Grants[i].Resource) {
+			a.grants()[i].WasStateless = true
+		}
+	}
 	a.s.Reclassified = nil
 	return nil
 }
@@ -97,18 +112,14 @@ func (s *State) awaitsMembers(id string) bool {
 	if r == nil || s.Agreed().Stateless(id) {
 		return false
 	}
-	formerly := func(address string) bool { return slices.Contains(s.Reclassified.Addresses, address) }
-	return slices.Contains(s.Reclassified.Resources, id) || slices.ContainsFunc(s.Config.addressesIn(r, "address", "ip", "ipv6addr"), formerly)
+	return slices.Contains(s.Reclassified.Resources, id) || s.Config.HasAddress(r, s.Reclassified.Addresses)
 }
 
-// Withheld reports whether an instance may not be granted to a node yet, because of its past as a
-// clone: it awaits the members, or another node still has the grant of one of the clone's instances.
-func (s *State) Withheld(instance, node string) bool {
-	if s.FormatInUse() < FormatStateless {
-		return false
-	}
+// Withheld reports whether an instance may not start yet, because of its past as a
+// stateless clone: it awaits the members, or a node still has the grant of one of the clone's instances.
+func (s *State) Withheld(instance string) bool {
 	for _, g := range s.GrantsOf(instance) { // none if that is the name of an instance
-		if g.Instance != instance && !g.heldBy(node) {
+		if g.WasStateless && g.Instance != instance {
 			return true
 		}
 	}

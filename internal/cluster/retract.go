@@ -73,28 +73,57 @@ func (c *chronicler) backdate(e *Event) {
 func (c *chronicler) creditOwnStarts() {
 	for _, v := range c.s.Agreed().services {
 		for i := 0; v.Stateless && i < len(c.s.Members); i++ {
-			m := &c.s.Members[i]
-			if since, ok := c.ownStart(v, m); ok && c.Service(v).awayAfter(since) {
-				c.editService(v.ID).credit(m.Name, since)
+			m, r := &c.s.Members[i], c.Service(v)
+			since, own, news := c.ownStart(v, m)
+			if !own || r == nil {
+				continue
+			}
+			until := c.time
+			if !news { // it says nothing of later outages, but backdate may have moved one before it
+				until = r.servedAgain(since)
+			}
+			if until.After(since) && r.awayAfter(since) {
+				c.editService(v.ID).credit(m.Name, since, until)
 			}
 		}
 	}
 }
 
-// ownStart returns since when a member serves v, if it has started any part of that by itself.
-func (c *chronicler) ownStart(v *Service, m *Member) (since time.Time, ok bool) {
+// ownStart returns since when a member serves v, whether it has started any part of that by itself,
+// and whether this entry brings such a start.
+func (c *chronicler) ownStart(v *Service, m *Member) (since time.Time, own, news bool) {
 	for _, part := range v.Parts {
 		h := m.HistoryOf(part)
 		if h == nil || c.s.Presence(m, part) == Absent {
-			return since, false
+			return since, false, false
 		}
 		for j := range h.Operations {
 			if e := &h.Operations[j]; e.Operation == "start" && !e.Failed() {
-				since, ok = later(since, c.began(e).Add(e.Took())), ok || e.unordered()
+				since, own = later(since, c.began(e).Add(e.Took())), own || e.unordered()
+				news = news || e.unordered() && !c.knew(m.Name, part, e)
 			}
 		}
 	}
-	return since, ok
+	return since, own, news
+}
+
+// servedAgain returns the end of the outage that was under way at a moment, or else that moment.
+func (r *Record) servedAgain(t time.Time) time.Time {
+	for i := 1; i < len(r.Spans); i++ {
+		if s := r.Spans[i-1]; s.Away() && !s.From.After(t) {
+			t = later(t, r.Spans[i].From)
+		}
+	}
+	return t
+}
+
+// knew reports whether a result was in the history before this entry.
+func (c *chronicler) knew(node, resource string, e *HistoryEntry) bool {
+	m := c.before.Member(node)
+	if m == nil || m.HistoryOf(resource) == nil {
+		return false
+	}
+	return slices.ContainsFunc(m.HistoryOf(resource).Operations, func(o HistoryEntry) bool { return o.CallID == e.CallID && o.LastRun == e.LastRun })
 }
 
 // awayAfter tells whether an outage has ended after a moment.
@@ -107,12 +136,12 @@ func (r *Record) awayAfter(t time.Time) bool {
 	return false
 }
 
-// credit has a node serve from a moment on, in place of the outages that have ended. An outage stays
-// even if no time is left of it, because backdate may yet move its beginning.
-func (r *Record) credit(node string, since time.Time) {
+// credit has a node serve between two moments, in place of the outages that have ended. An outage
+// stays even if no time is left of it, because backdate may yet move its beginning.
+func (r *Record) credit(node string, since, until time.Time) {
 	var spans []Span
 	for i, s := range r.Spans {
-		if spans = append(spans, s); s.Away() && i+1 < len(r.Spans) && r.Spans[i+1].From.After(later(since, s.From)) {
+		if spans = append(spans, s); s.Away() && s.From.Before(until) && i+1 < len(r.Spans) && r.Spans[i+1].From.After(later(since, s.From)) {
 			spans = append(spans, Span{From: later(since, s.From), State: SpanServing, On: []string{node}})
 		}
 	}

@@ -146,6 +146,8 @@ type Grant struct {
 	Instance string        `json:"instance"` // the scheduler's instance name
 	Role     GrantRole     `json:"role"`
 	Holders  []Incarnation `json:"holders"` // one, or source and target of a migration
+	// WasStateless: it dates from before its resource ceased to be stateless.
+	WasStateless bool `json:"was_stateless,omitempty"`
 }
 
 // FencingAction is what fence devices do to a node.

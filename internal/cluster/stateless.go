@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -141,6 +142,34 @@ func (s *State) Alone(self Incarnation, now time.Time) (*Config, *Status) {
 	}
 	config, status := bare.SchedulerConfig(), bare.Status(now)
 	config.Resources = slices.DeleteFunc(slices.Clone(config.Resources), func(r Resource) bool { return !s.Agreed().Stateless(WrittenID(r.ID)) })
+	s.Agreed().narrowLocations(config)
 	status.Quorate, status.SoftBans = true, nil
 	return config, status
+}
+
+// narrowLocations takes what is not stateless out of the tags and the location sets of c. The
+// scheduler would ignore every member after the first that it does not know.
+func (a *Agreed) narrowLocations(c *Config) {
+	kept := map[string]bool{} // templates and tags that still stand for something
+	c.eachPath(func(path []*Resource) { kept[path[len(path)-1].Template] = true })
+	narrow := func(ids []string) []string {
+		return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !kept[id] && !a.Stateless(id) })
+	}
+	c.Tags = slices.Clone(c.Tags)
+	for i := range c.Tags {
+		t := &c.Tags[i]
+		t.References = narrow(t.References)
+		kept[t.ID] = len(t.References) > 0
+	}
+	shared := NewReferences(c).ResourceSets
+	c.Locations = slices.Clone(c.Locations)
+	for i := range c.Locations {
+		l := &c.Locations[i]
+		l.Sets = slices.Clone(l.Sets)
+		for j := range l.Sets {
+			set := *cmp.Or(shared[l.Sets[j].Ref], &l.Sets[j])
+			set.Resources = narrow(set.Resources)
+			l.Sets[j] = set
+		}
+	}
 }

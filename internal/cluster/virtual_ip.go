@@ -41,8 +41,8 @@ func (c *Config) VirtualIPs() (out []VirtualIP) {
 		if r.Agent != VirtualIPAgent && r.Template == "" {
 			return
 		}
-		if agent, params := c.FenceParams(r); agent == VirtualIPAgent {
-			param := func(name string) string { return Value([]AttrSet{{Pairs: params}}, name) }
+		if agent, _ := c.FenceParams(r); agent == VirtualIPAgent {
+			param := func(name string) string { return c.Param(r, name) }
 			out = append(out, VirtualIP{r.ID, param("address"), param("link"), param(ServesParam), param("gateway"), c.UsesVRRP(r)})
 		}
 	})

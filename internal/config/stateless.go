@@ -188,10 +188,12 @@ func (v *validator) meant(names []string) (ids []string) {
 func CheckStateless(cfg *cluster.Config, s *cluster.State) (out []Problem) {
 	agreed := cluster.Agree(cfg)
 	absent := slices.IndexFunc(s.Members, func(m cluster.Member) bool { return m.State != cluster.NodeOnline && !s.IsWitness(&m) })
+	released := s.Config.VRRPAddressesNotIn(cfg)
 	for _, service := range agreed.Services() {
 		at := title(cfg.FindResource(service.ID))
 		changes := slices.ContainsFunc(service.Parts, func(id string) bool {
-			return s.Agreed().ServiceOf(id) != nil && s.Agreed().Stateless(id) != service.Stateless
+			return s.Agreed().ServiceOf(id) != nil && s.Agreed().Stateless(id) != service.Stateless ||
+				!service.Stateless && len(released) > 0 && cfg.HasAddress(cfg.FindResource(id), released)
 		})
 		switch {
 		case service.Stateless && s.FormatInUse() < cluster.FormatStateless:

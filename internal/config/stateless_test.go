@@ -72,6 +72,7 @@ func TestStatelessAgainstTheCluster(t *testing.T) {
 		return doc.Config
 	}
 	vrrp, fenced := read(site("stateless = true", vrrpParams, "")), read(site("stateless = true", `params = { address = "10.0.0.9/24" }`, ""))
+	renamed := read(strings.Replace(site("stateless = true", `params = { address = "10.0.0.9/24" }`, ""), `"vip"`, `"vip2"`, 1))
 	for _, c := range []struct {
 		name     string
 		format   int
@@ -82,6 +83,7 @@ func TestStatelessAgainstTheCluster(t *testing.T) {
 	}{
 		{"older nodes", cluster.FormatStateless - 1, cluster.NodeOnline, &cluster.Config{}, vrrp, "need a newer version", false},
 		{"to fence with a node away", cluster.Format, cluster.NodeOffline, vrrp, fenced, "while beta is offline", false},
+		{"to fence under another name", cluster.Format, cluster.NodeOffline, vrrp, renamed, "while beta is offline", false},
 		{"to vrrp with a node away", cluster.Format, cluster.NodeLost, fenced, vrrp, "while beta is lost", false},
 		{"new with a node away", cluster.Format, cluster.NodeLost, &cluster.Config{}, vrrp, "does not guarantee a single holder", true},
 		{"to vrrp", cluster.Format, cluster.NodeOnline, fenced, vrrp, "does not guarantee a single holder", true},

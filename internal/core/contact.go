@@ -172,7 +172,7 @@ func (c *Core) judgeContact() {
 // What a migration brings is active before the executor has heard of it.
 func (c *Core) nothingRuns() bool {
 	m := c.state.Member(c.self.Node)
-	return c.executor.OnlyStateless() && !c.executor.Lost() && (m == nil || m.Incarnation.Boot != c.self.Boot || len(m.Arriving) == 0)
+	return c.executor.IdleExceptStateless() && !c.executor.Lost() && (m == nil || m.Incarnation.Boot != c.self.Boot || len(m.Arriving) == 0)
 }
 
 // noQuorumPolicy returns what a node without quorum does: stop, fence, demote,

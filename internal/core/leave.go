@@ -33,6 +33,7 @@ type leaving struct {
 	at      time.Duration
 	led     time.Duration // when a leader was last heard
 	alone   bool          // none is: it stops what it runs by itself
+	unled   bool          // no leader knows of the stateless resources that it stops
 	stopped time.Duration // since when this node knows that the whole cluster has stopped
 	left    uint64        // index by which it is committed that this node has detached
 	look    time.Duration // when to look again what keeps it
@@ -98,7 +99,7 @@ func (c *Core) keepLeaving() {
 	if l.delayed > 0 {
 		c.stopping(event.Stopping{Restart: true})
 	}
-	unled := l.asked && (c.leftWithStateless() || l.alone && !c.takesPart())
+	l.unled = l.asked && (c.leftWithStateless() || l.unled && !c.takesPart())
 	switch {
 	case !l.asked, c.state.HasStopped(): // keepStopped ends it
 	case c.hasLeft() && c.detached():
@@ -111,14 +112,14 @@ func (c *Core) keepLeaving() {
 			return
 		}
 		c.exit(event.Exit{Reason: "restart: services go on"})
-	case (c.lead.active || c.leaderHeard() && !c.raft.Leads()) && !c.frozen() && !unled: // then no leader has anything stopped
+	case (c.lead.active || c.leaderHeard() && !c.raft.Leads()) && !c.frozen() && !l.unled: // then no leader has anything stopped
 		l.led = c.now.Mono
 		if l.alone {
 			l.alone = false
 			c.restrain()
 		}
 		c.sayWhatStays()
-	case c.now.Mono-l.led < max(leaveAlone, 5*c.detector.Times().Dead) && !unled:
+	case c.now.Mono-l.led < max(leaveAlone, 5*c.detector.Times().Dead) && !l.unled:
 	case !l.alone:
 		l.alone = true
 		c.trace("no leader can let this node go: it stops everything by itself")
@@ -152,7 +153,7 @@ func (c *Core) sayWhatStays() {
 func (c *Core) followLife() {
 	m := c.state.Member(c.self.Node)
 	if m == nil {
-		if c.removed(c.identity.RaftID) {
+		if c.hasAppliedRemoval() && !c.executor.RunsStateless() { // otherwise keepStateless comes back
 			c.exit(event.Exit{Code: 1, Reason: fmt.Sprintf("%s was removed from the cluster", c.self.Node)})
 		}
 		return

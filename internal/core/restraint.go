@@ -10,9 +10,12 @@ import (
 // restrain has the executor give up what this node may no longer keep, or obey the leader again.
 func (c *Core) restrain() {
 	policy := c.contact.policy
-	if c.leave.alone {
+	switch {
+	case c.state.Agreed().HasStateless() && (c.leave.alone || c.knowsRemoval()):
 		policy = executor.Shutdown
-	} else if policy == "stop" && c.inGrace() {
+	case c.leave.alone:
+		policy = "stop"
+	case policy == "stop" && c.inGrace():
 		policy = "freeze"
 	}
 	switch {

@@ -14,7 +14,10 @@ import (
 // keepStateless lets this node manage them for as long as no leader can. It waits for the end of
 // the lease, because an election takes less.
 func (c *Core) keepStateless() {
-	alone := !c.quorate() && !c.leased() && !c.leave.asked && c.boot.removed == "" && c.executor.Knows() && c.state.Agreed().HasStateless()
+	if c.state.Agreed().HasStateless() && c.hasAppliedRemoval() && !c.over {
+		c.followLife()
+	}
+	alone := !c.quorate() && !c.leased() && !c.leave.asked && !c.knowsRemoval() && c.executor.Knows() && c.state.Agreed().HasStateless()
 	if !alone {
 		if c.keeper != nil {
 			c.keeper = nil
@@ -35,6 +38,14 @@ func (c *Core) keepStateless() {
 	for _, op := range c.keeper.Next(c.now.Mono, c.executor.Instance) {
 		c.executor.RunOwn(c.now, op)
 	}
+}
+
+// knowsRemoval reports whether this node knows that it was removed. No reclassification waits for
+// it then, so it stops its stateless resources.
+func (c *Core) knowsRemoval() bool { return c.boot.removed != "" || c.hasAppliedRemoval() }
+
+func (c *Core) hasAppliedRemoval() bool {
+	return c.state.Member(c.self.Node) == nil && c.removed(c.identity.RaftID)
 }
 
 // addressHeld takes a speaker's word. Heartbeats and views share the former list.

@@ -88,6 +88,8 @@ func findLostNodes(f *facts) []problem {
 		switch {
 		case stage == suspected:
 			return []problem{{text: fmt.Sprintf("%s is suspect (%s): it keeps its services if it returns, and is otherwise fenced %s", m.Name, m.Reason, f.fencingBegins(m))}}
+		case stage == awaitsWatchdog && f.State.Agreed().HasStateless():
+			p.text += fmt.Sprintf(": its stateless services may keep running; any others are stopped, by its watchdog if necessary, within %s of its last contact, and then recovered", m.Lease+m.WatchdogTimeout)
 		case stage == awaitsWatchdog:
 			p.text += fmt.Sprintf(": its watchdog resets it within %s of its last contact, and then what it ran is recovered", m.Lease+m.WatchdogTimeout)
 		case p.fix != nil:

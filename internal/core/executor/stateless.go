@@ -30,8 +30,8 @@ func (x *Executor) exempt(r *resource) bool {
 	return x.stopping != nil && x.stopping.policy != Shutdown && x.stateless(r)
 }
 
-// OnlyStateless is Idle for the resources that need quorum.
-func (x *Executor) OnlyStateless() bool {
+// IdleExceptStateless is Idle for the resources that need quorum.
+func (x *Executor) IdleExceptStateless() bool {
 	return x.Knows() && !slices.ContainsFunc(x.resources, func(r *resource) bool { return !r.idle() && !x.stateless(r) })
 }
 

@@ -10,7 +10,7 @@ type stopping struct {
 	failed map[string]bool
 }
 
-// Shutdown is the policy of a daemon that ends without a leader: it stops stateless resources too.
+// Shutdown is the policy of a node that ends without a leader, or was removed: it stops stateless resources too.
 const Shutdown = "shutdown"
 
 // StopAll makes a node that has lost quorum give up what the policy says: stop and
@@ -21,6 +21,9 @@ func (x *Executor) StopAll(now event.Time, policy string) {
 		return
 	}
 	s := &stopping{policy: policy, failed: map[string]bool{}}
+	if policy == Shutdown && x.stopping != nil && x.stopping.policy == "stop" {
+		s.failed = x.stopping.failed // it only adds the stateless resources
+	}
 	switch policy {
 	case "freeze", "ignore":
 	case "demote":

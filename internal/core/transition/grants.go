@@ -72,6 +72,9 @@ func (e *Engine) usable(s *step, m *cluster.Member) *cluster.Grant {
 	if g == nil || s.role() == cluster.GrantPromoted && g.Role != cluster.GrantPromoted {
 		return nil
 	}
+	if e.state.Withheld(s.Instance) {
+		return nil // the grant is older than the reclassification, or a probe has brought it
+	}
 	if len(g.Holders) > 1 && (s.Kind == cluster.ActionStart || s.Kind == cluster.ActionPromote) {
 		return nil // it may be active at the other end of a migration
 	}
@@ -219,7 +222,7 @@ func (e *Engine) begin() {
 // else holds the instance (or gives it up in this very entry), and no probe of the
 // resource is still to say where it is.
 func (e *Engine) obtainable(s *step, busy *inFlight) bool {
-	if e.walk.probes[s.Resource] > 0 || e.state.Withheld(s.Instance, s.Node) {
+	if e.walk.probes[s.Resource] > 0 || e.state.Withheld(s.Instance) {
 		return false
 	}
 	ends, ok := e.ends(s)

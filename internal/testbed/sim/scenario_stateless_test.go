@@ -143,6 +143,12 @@ func TestOverridesApplyWithoutQuorum(t *testing.T) {
 		"stop":        {func(c *cluster.Config) { c.Resources[0].Meta = append(stop, c.Resources[0].Meta...) }, []string{"start vip"}},
 		"unmanaged":   {func(c *cluster.Config) { c.Resources[1].Meta = attributes("m", "is-managed", "false") }, []string{"start site"}},
 		"ban":         {ban(addressName), []string{"start site"}},
+		"ban of a set": {func(c *cluster.Config) {
+			ban("")(c)
+			c.Resources = append(c.Resources, primitive("db"))
+			c.Tags = []cluster.Tag{{ID: "data", References: []string{"db"}}, {ID: "all", References: []string{"db", addressName}}}
+			c.Locations[0].Sets = []cluster.ResourceSet{{ID: "set", Resources: []string{"db", "data", "all"}}}
+		}, []string{"start site"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			perhaps(t, site(2), 1, func(s *stage) {
@@ -384,4 +390,103 @@ func TestASiteIsNoReasonToFence(t *testing.T) {
 			s.noShots(boots, 1, 2)
 		})
 	}
+}
+
+// fencedAddress is the configuration of a site whose address has takeover = "fence".
+func (s *stage) fencedAddress() cluster.Config {
+	config := s.shape.config()
+	config.Resources[1].Params = attributes("vip-params", "address", "10.0.0.9/24")
+	return config
+}
+
+// The holder of a fenced address keeps its grant as a speaker, and the change is taken back.
+func TestAnOldGrantWaitsForEveryMember(t *testing.T) {
+	play(t, watchdogs(site(3)), func(s *stage) {
+		s.wish(s.leader(), apply(s.fencedAddress()))
+		s.pass(15)
+		holder := s.runs(addressName)
+		s.wish(s.leader(), apply(s.shape.config()))
+		s.pass(15)
+		away := holder%3 + 1
+		s.isolate(away)
+		s.await(30, "it counts as off", func() bool { return s.leader() > 0 && s.member(away) != nil && s.member(away).Off() })
+		ops := s.begun(holder)
+		s.wish(s.leader(), apply(s.fencedAddress()))
+		s.pass(10)
+		s.host(holder).agents.die(addressName)
+		s.never(20, "the address starts beside a speaker", func() bool { return slices.Contains(*ops, "start vip") })
+		s.heal(away)
+		s.await(60, "the address runs once", func() bool { return s.agreedState().Reclassified == nil && len(s.truth.Owners(addressName)) == 1 })
+		s.wish(s.leader(), apply(s.shape.config()))
+	})
+}
+
+func TestARemovedNodeStopsItsSite(t *testing.T) {
+	play(t, watchdogs(site(3)), func(s *stage) {
+		s.isolate(3)
+		s.await(40, "it is off, and does not vote", func() bool { m := s.member(3); return m != nil && m.Off() && !m.Voter })
+		s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Remove: &cluster.Remove{Node: "n3", RaftID: s.member(3).RaftID}}}})
+		s.pass(10)
+		ops := s.begun(3)
+		s.heal(3)
+		s.pass(30)
+		s.wantBegun(ops, "stop vip", "stop site")
+		s.startAfresh(3)
+	})
+}
+
+func TestAnOwnStartExcusesNoLaterOutage(t *testing.T) {
+	play(t, site(2), func(s *stage) {
+		s.crash(1, 2)
+		s.boot(2)
+		s.await(12, "the site starts", s.servesSite(2))
+		s.quorumReturns(2, 1)
+		before := s.unplannedDowntime("w")
+		for _, findings := range []map[string]cluster.Finding{{siteName: {State: cluster.CheckFailed, Reason: "status 500"}}, nil} {
+			s.wish(s.leader(), event.Request{Commands: append(s.member(1).SetFindings(findings), s.member(2).SetFindings(findings)...)})
+			s.pass(20)
+		}
+		if down := s.unplannedDowntime("w") - before; down < 19*time.Second {
+			t.Errorf("%v: the history has %v of an outage of 20 s", s, down)
+		}
+	})
+}
+
+// Without stateless resources, a shutdown adds nothing to what the loss of quorum has stopped.
+func TestAShutdownRepeatsNoFailedStop(t *testing.T) {
+	play(t, noFencing(shape(3)), func(s *stage) {
+		n, stops := s.runs("r1"), 0
+		s.onOperation = func(h *Host, op *event.Operation) {
+			if h == s.host(n) && op.Action == "stop" && op.Name == "r1" {
+				stops++
+			}
+		}
+		s.agent = append(s.agent, agentTrouble{host: n - 1, action: "stop", fault: agentFails, until: s.now + time.Hour})
+		s.isolate(n)
+		s.await(120, "it tries to stop", func() bool { return stops > 0 })
+		s.pass(10)
+		s.host(n).daemonStep(event.Stopping{})
+		s.never(20, "the stop is repeated", func() bool { return stops > 1 })
+		s.agent = nil
+		s.crash(n)
+		s.heal(n)
+		s.boot(n)
+	})
+}
+
+// One instance of the former clone keeps running. Its grant must not hold up a restart.
+func TestAFormerSiteIsRestarted(t *testing.T) {
+	play(t, site(2), func(s *stage) {
+		config := s.shape.config()
+		config.Resources = []cluster.Resource{primitive(siteName)}
+		s.wish(1, apply(config))
+		once := func() bool { return len(s.truth.Owners(siteName)) == 1 }
+		s.pass(10)
+		s.await(1, "the site runs once", once)
+		for _, h := range s.hosts {
+			h.agents.die(siteName)
+		}
+		s.await(5, "the site is restarted", once)
+		s.wish(1, apply(s.shape.config()))
+	})
 }

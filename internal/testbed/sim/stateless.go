@@ -55,8 +55,22 @@ func (w *World) holders() map[string]bool {
 	return holders
 }
 
-// onlySpeakers tells whether a resource is the address, and all its grants were given to speakers.
-// Several remain for a moment after a change to takeover = "fence".
-func onlySpeakers(s *cluster.State, resource string) bool {
-	return resource == addressName && !slices.ContainsFunc(s.Grants, func(g cluster.Grant) bool { return g.Instance == addressName })
+// grantedAsStateless tells whether all grants of a resource are those of stateless instances.
+// Several remain for a moment after it has ceased to be stateless.
+func (w *World) grantedAsStateless(s *cluster.State, resource string) bool {
+	next, was := w.statelessGrants[resource]
+	return was && !slices.ContainsFunc(s.Grants, func(g cluster.Grant) bool { return g.Instance == resource && g.ID >= next })
+}
+
+// stateful returns truth.Agreed.Stateful for a state.
+func stateful(s *cluster.State) (services map[string]bool) {
+	for _, name := range []string{siteName, addressName} {
+		if v := s.Agreed().ServiceOf(name); v != nil && !v.Stateless {
+			if services == nil {
+				services = map[string]bool{}
+			}
+			services[name] = v.Kind != cluster.Clone
+		}
+	}
+	return services
 }

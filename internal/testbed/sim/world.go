@@ -22,6 +22,8 @@ var epoch = time.Date(2026, 3, 1, 8, 0, 0, 0, time.UTC)
 
 // World is one simulated world.
 type World struct {
+	statelessGrants map[string]uint64 // by resource: State.NextGrant when it was last stateless
+
 	shape   Shape
 	rng     *rand.Rand
 	now     time.Duration
@@ -99,6 +101,7 @@ func newWorld(s Shape, trace io.Writer) *World {
 		w.truth.Excused = []string{"owner", "grant", "confirm", "acked", "fork", "removed", "watchdog", "sole", "shot"}
 	}
 	w.net.init(w)
+	w.statelessGrants = map[string]uint64{}
 	if s.Stateless {
 		w.after(0, w.elect)
 	}
@@ -206,12 +209,19 @@ func (w *World) show(h *Host, s *cluster.State) {
 		w.clock.check(h, s)
 	}
 	w.sole(h, s)
+	w.truth.Follows(h.name, stateful(s))
 	if !w.truth.Newer(lineage.ID, s.Index) {
 		return
 	}
 	w.radius(h, s)
 	w.net.dead = s.Config.Detection.Resolve().DeadTime
 	a := truth.Agreed{Lineage: lineage.ID, Index: s.Index, Holders: map[string][]truth.Holder{}, Master: map[string][]truth.Holder{}, Lives: map[string]string{}}
+	a.Stateful, a.Settled = stateful(s), s.Reclassified == nil
+	for _, name := range []string{siteName, addressName} {
+		if s.Agreed().Stateless(name) {
+			w.statelessGrants[name] = s.NextGrant
+		}
+	}
 	for i := range s.Members {
 		if m := &s.Members[i]; !m.Off() && m.State != cluster.NodeLost {
 			a.Lives[m.Name] = m.Incarnation.Boot
@@ -219,7 +229,7 @@ func (w *World) show(h *Host, s *cluster.State) {
 	}
 	for i := range s.Grants {
 		g := &s.Grants[i]
-		if len(a.Holders[g.Resource]) > 0 && s.Exclusive(g.Instance) && !onlySpeakers(s, g.Resource) {
+		if len(a.Holders[g.Resource]) > 0 && s.Exclusive(g.Instance) && !w.grantedAsStateless(s, g.Resource) {
 			a.Twice = append(a.Twice, g.Resource)
 		}
 		for _, holder := range g.Holders {

@@ -36,8 +36,9 @@ type host struct {
 	power    bool
 	boot     string
 	witness  bool
-	unfenced bool // in this boot
-	cut      bool // from the storage
+	unfenced bool            // in this boot
+	cut      bool            // from the storage
+	stateful map[string]bool // Agreed.Stateful, by the configuration that it has applied
 }
 
 // Service is what agents run under one configured name.
@@ -48,7 +49,7 @@ type Service struct {
 	// Storage: it harms nothing without the storage that a fence device cuts, and
 	// must not be started before its host was unfenced.
 	Storage bool
-	// Stateless: it needs no grant, and may run on a host that counts as empty.
+	// Stateless: it needs no grant, and may run on a host that counts as empty. See Agreed.Stateful.
 	Stateless bool
 }
 
@@ -58,6 +59,7 @@ type Activity struct {
 	Promoted   bool
 	Cut        bool // from the storage that it needs: it harms nothing
 	ByHand     bool // it was started without a grant
+	Stateless  bool // it is exempt as Service.Stateless says
 }
 
 type branch struct {
@@ -92,6 +94,9 @@ type Agreed struct {
 	Master  map[string][]Holder // those that may be promoted
 	Twice   []string            // exclusive services with more than one grant
 	Lives   map[string]string   // the boot of each host that takes part, or has asked to
+	// Stateful are the stateless services that no longer are; true: it may now run only once.
+	Stateful map[string]bool
+	Settled  bool // every member is said to have applied that
 }
 
 // Holder is a boot of a host.
@@ -192,7 +197,7 @@ func (t *Truth) Activate(at time.Duration, host, service, name string) {
 		}
 	}
 	needs := t.services[service].Storage
-	t.active[service] = append(t.active[service], Activity{Host: host, Name: name, Cut: needs && t.hosts[host].cut})
+	t.active[service] = append(t.active[service], Activity{Host: host, Name: name, Cut: needs && t.hosts[host].cut, Stateless: t.exempt(host, service)})
 	same := 0
 	for _, a := range t.active[service] {
 		if a.Host == host {
@@ -204,7 +209,7 @@ func (t *Truth) Activate(at time.Duration, host, service, name string) {
 		t.breach(at, "owner", "%s is active on the witness %s", service, host)
 	case needs && !t.hosts[host].unfenced:
 		t.breach(at, "unfenced", "%s became active on %s, which has not been unfenced since it booted", service, host)
-	case !t.services[service].Anywhere && t.harmful(service) > 1:
+	case t.exclusive(service) && t.harmful(service) > 1:
 		t.breach(at, "owner", "%s is active on %v", service, t.Owners(service))
 	case same > 1:
 		t.breach(at, "owner", "%s is active more than once on %s", service, host)
@@ -216,7 +221,7 @@ func (t *Truth) Activate(at time.Duration, host, service, name string) {
 
 // StartedByHand: an administrator has started a service, which needs no grant.
 func (t *Truth) StartedByHand(host, service string) {
-	t.active[service] = append(t.active[service], Activity{Host: host, Name: service, ByHand: true})
+	t.active[service] = append(t.active[service], Activity{Host: host, Name: service, ByHand: true, Stateless: t.exempt(host, service)})
 }
 
 // Promote: an agent has promoted a service on a host.
@@ -297,8 +302,11 @@ func (t *Truth) Agree(at time.Duration, a Agreed) {
 		}
 	}
 	for _, service := range slices.Sorted(maps.Keys(t.active)) {
-		for _, x := range t.active[service] {
-			if !x.Cut && !x.ByHand && !t.Granted(x.Host, service) {
+		_, stateful := a.Stateful[service]
+		for i := range t.active[service] {
+			x := &t.active[service][i]
+			x.Stateless = t.services[service].Stateless && (!stateful || x.Stateless && !a.Settled)
+			if !x.Cut && !x.ByHand && !x.Stateless && !t.Granted(x.Host, service) {
 				t.breach(at, "grant", "%s is active on %s, granted to %v at index %d", service, x.Host, a.Holders[service], a.Index)
 			}
 		}
@@ -307,7 +315,23 @@ func (t *Truth) Agree(at time.Duration, a Agreed) {
 
 // Granted tells whether the present boot of a host may have a service.
 func (t *Truth) Granted(name, service string) bool {
-	return t.services[service].Stateless || slices.Contains(t.newest.Holders[service], Holder{name, t.hosts[name].boot})
+	return t.exempt(name, service) || slices.Contains(t.newest.Holders[service], Holder{name, t.hosts[name].boot})
+}
+
+// Follows: a host has applied a configuration, with this value of Agreed.Stateful.
+func (t *Truth) Follows(name string, stateful map[string]bool) { t.hosts[name].stateful = stateful }
+
+// exempt tells whether a service is stateless, or a host may still take it for that.
+func (t *Truth) exempt(name, service string) bool {
+	_, stateful := t.newest.Stateful[service]
+	_, knows := t.hosts[name].stateful[service]
+	return t.services[service].Stateless && !(stateful && (knows || t.newest.Settled))
+}
+
+// exclusive tells whether a service may be active only once. What was started as stateless may
+// remain on several hosts, but not beside an instance that was not.
+func (t *Truth) exclusive(service string) bool {
+	return !t.services[service].Anywhere || t.newest.Stateful[service] && slices.ContainsFunc(t.active[service], func(a Activity) bool { return !a.Stateless })
 }
 
 // Called: a fence device is called to end a boot of a host. No call may begin
@@ -473,7 +497,7 @@ func (t *Truth) runs(name, boot string) string {
 	}
 	for _, service := range slices.Sorted(maps.Keys(t.active)) {
 		for _, a := range t.active[service] {
-			if a.Host == name && !t.services[service].Stateless {
+			if a.Host == name && !a.Stateless {
 				return service
 			}
 		}
