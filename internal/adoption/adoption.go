@@ -89,6 +89,9 @@ func names(hosts []Host, match func(Host) bool) (out []string) {
 }
 
 func (r Request) checkUnused(running *cluster.Config) error {
+	if r.Unit == "ha" {
+		return errors.New("ha is the cluster's own daemon; name the unit of your service")
+	}
 	for _, use := range config.Uses(running) {
 		if use.Agent.MayBeUnit() && strings.TrimSuffix(use.Agent.Type, ".service") == r.Unit {
 			return fmt.Errorf("the cluster runs %s already, as the resource %s; to change that: ha config edit", r.Unit, use.Resource)
@@ -177,6 +180,9 @@ func (r Request) summary(p *Proposal, hosts []Host, active Host, unfenced []stri
 		say("The cluster will run it on all nodes. Keep its configuration and content the same on them.")
 	} else {
 		say("The cluster will run it on one node at a time. Its data is not copied: put that on shared or replicated storage.")
+		if active.Check != nil {
+			say("If a restart does not pass its check, it moves only after the unit's start timeout, by default two minutes.")
+		}
 	}
 	if p.Disable != nil {
 		say("systemd will no longer start it at boot on %s.", readiness.List(p.Disable))

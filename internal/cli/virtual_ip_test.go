@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"slices"
 	"testing"
+	"time"
 
 	"linuxha/internal/cluster"
 )
@@ -28,5 +30,25 @@ resource "ip" {
 		if w.state.TooNew(&cluster.Command{Config: &cluster.ConfigChange{Config: w.state.Config}}) == nil {
 			t.Error("serves is accepted before every node knows it")
 		}
+	}
+}
+
+func TestALostGatewayOutweighsEarlierFailures(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.add(`resource "ip" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.9", serves = "site" }
+}`)
+	start := &cluster.Action{Name: "c", Instance: "c", Node: "beta", Agent: w.state.Config.FindResource("c").Agent}
+	w.result(start, "start", cluster.CodeUnhealthy)
+	w.attribute("beta", "fail-count-c#start_0", "1")
+	w.settle()
+	if bans := w.state.Status(time.Now()).SoftBans; len(bans) != 1 || bans[0].Cause != cluster.BanUnhealthy {
+		t.Fatalf("bans: %+v", bans)
+	}
+	w.attribute("alpha", "#no-gateway-ip", "10.0.0.254")
+	w.settle()
+	if on := w.state.ActiveOn(w.state.Config.FindResource("ip")); !slices.Equal(on, []string{"beta"}) {
+		t.Errorf("the address is on %v", on)
 	}
 }

@@ -27,8 +27,15 @@ func (s *State) softBans(now time.Time) (bans []SoftBan) {
 			bans = append(bans, SoftBan{Resource: id, Node: s.Members[i].Name, Cause: BanUnprepared})
 		}
 	}
+	var failed []SoftBan
 	for _, l := range s.CrashLoops(now) {
-		bans = append(bans, SoftBan{Resource: l.Resource, Node: l.Node, Cause: BanCrashLoop, Until: l.BannedUntil, RestartAt: l.RestartAt})
+		failed = append(failed, SoftBan{Resource: l.Resource, Node: l.Node, Cause: BanCrashLoop, Until: l.BannedUntil, RestartAt: l.RestartAt})
 	}
-	return append(bans, s.unhealthyStarts(now)...)
+	for _, b := range append(failed, s.unhealthyStarts(now)...) {
+		if s.runsCutOff(ConfiguredID(b.Resource)) { // a node where it once failed is better than one that no client reaches
+			b.Cause = ""
+		}
+		bans = append(bans, b)
+	}
+	return bans
 }

@@ -54,6 +54,9 @@ func (c *Config) Watches(attribute string) bool {
 	if HeldAttribute(attribute) {
 		return false
 	}
+	if strings.HasPrefix(attribute, findingPrefix) { // a needless plan in the middle of a restart could move the resource
+		return slices.ContainsFunc(c.VirtualIPs(), func(ip VirtualIP) bool { return ip.Serves != "" })
+	}
 	for _, prefix := range []string{"#", "master-", "fail-count-", "last-failure-"} {
 		if strings.HasPrefix(attribute, prefix) {
 			return true

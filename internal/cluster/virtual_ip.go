@@ -27,6 +27,11 @@ func (m *Member) SetLostGateways(gateways map[string]string) []Command {
 	return m.setPrefixed(gatewayPrefix, gateways)
 }
 
+// runsCutOff tells whether a primitive runs on a node that has lost a gateway.
+func (s *State) runsCutOff(id string) bool {
+	return slices.ContainsFunc(s.Members, func(m Member) bool { return m.LostGateways() != nil && s.Presence(&m, id) != Absent })
+}
+
 // VirtualIP is a resource of the agent ha:ip, with its unconditional parameters.
 type VirtualIP struct {
 	ID                             string

@@ -98,3 +98,15 @@ func (l *life) confirmLostGateways(ctx context.Context) {
 		l.noteFinding()
 	}
 }
+
+// silentGateways returns the lost gateways that no other node has confirmed.
+func (l *life) silentGateways() (gateways []string) {
+	confirmed := l.lostGateways.Load()
+	for id, address := range l.gateways.Lost() {
+		if confirmed != nil && (*confirmed)[id] == "" {
+			gateways = append(gateways, address.String())
+		}
+	}
+	slices.Sort(gateways)
+	return slices.Compact(gateways)
+}

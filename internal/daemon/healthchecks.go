@@ -2,6 +2,8 @@ package daemon
 
 import (
 	"context"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"linuxha/internal/agent/check"
@@ -9,7 +11,6 @@ import (
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/status"
 )
 
 // configuredChecks are the checks that this node runs, as of one configuration and moment.
@@ -22,9 +23,20 @@ type configuredChecks struct {
 // newSupervisor connects the health checks to the state and to the core.
 func (l *life) newSupervisor() *check.Supervisor {
 	node := l.d.settings.Node
+	// The operations of an earlier daemon resume before the stored state is applied.
+	loaded := sync.OnceFunc(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), tellTime)
+		defer cancel()
+		l.awaitApplied(ctx, 0)
+	})
+	var quorate atomic.Pointer[time.Time] // when a waiting start last saw quorum
+	quorate.Store(new(time.Now()))
 	return check.New(check.Options{
 		Prober: check.Prober{Reachable: l.storageReachable},
-		Checks: l.checksNow,
+		Checks: func() map[string]cluster.NodeChecks {
+			loaded()
+			return l.checksNow()
+		},
 		Reported: func(id string) cluster.Finding {
 			if state, _ := l.d.State(); state.Member(node) != nil && state.Member(node).Incarnation.Boot == l.d.boot {
 				return state.Finding(state.Member(node), id)
@@ -33,7 +45,11 @@ func (l *life) newSupervisor() *check.Supervisor {
 		},
 		Vacated: func(id string) bool {
 			state, local := l.d.State()
-			return state.Vacates(node, id) || status.Outdated(state, local)
+			if local.Quorate {
+				quorate.Store(new(time.Now()))
+			}
+			// A change of the leader or a restart of the daemon is over sooner.
+			return state.Vacates(node, id) || time.Since(*quorate.Load()) > state.Config.Detection.StallTime()
 		},
 		Notices: func(n event.ResourceNotice) { l.post(n) },
 		Changed: l.noteFinding,
@@ -75,7 +91,6 @@ func (l *life) noteFinding() {
 
 // followChecks applies each new configuration to the checks.
 func (l *life) followChecks() {
-	defer l.checks.Close()
 	var revision uint64
 	for {
 		changed := l.d.Changed()
@@ -135,6 +150,8 @@ func (l *life) awaitApplied(ctx context.Context, index uint64) {
 		select {
 		case <-changed:
 		case <-ctx.Done():
+		case <-l.ended:
+			return
 		}
 	}
 }

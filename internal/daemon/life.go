@@ -154,6 +154,7 @@ func (l *life) close() {
 		l.streams.Close()
 	}
 	l.runner.Close()
+	l.checks.Close() // after the runner, or a start that waits for them would succeed
 	l.working.Wait()
 	if l.released {
 		l.releaseWatchdog() // it was being armed when it was to be released

@@ -65,6 +65,7 @@ func (l *life) addHostFacts(h *health.Host) {
 		h.WatchdogTimeout = device.Timeout()
 	}
 	h.OwnAddresses = l.ownAddresses(&h.State.Config)
+	h.SilentGateways = l.silentGateways()
 	l.addSpareFacts(h)
 }
 

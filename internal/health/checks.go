@@ -6,6 +6,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/readiness"
 )
 
 // eachFinding calls visit for the findings about instances that are active or starting.
@@ -59,11 +60,19 @@ func findLostGateways(f *facts) []problem {
 			if m.State == cluster.NodeOnline && !slices.Contains(gateways, x.Value) {
 				gateways = append(gateways, x.Value)
 				out = append(out, problem{
-					text: fmt.Sprintf("%s gets no answer from the gateway %s, although other nodes do: virtual IPs on that network avoid it", m.Name, x.Value),
+					text: fmt.Sprintf("%s gets no answer from the gateway %s, although another node did: virtual IPs on that network avoid it", m.Name, x.Value),
 					hint: "check the cable, switch port and firewall of " + m.Name,
 				})
 			}
 		}
 		return out
+	})
+}
+
+// findSilentGateways reports what findLostGateways does not: no other node has confirmed the gateway.
+func findSilentGateways(h *Host) []problem {
+	return when(h.SilentGateways != nil, problem{
+		object: h.Node, text: fmt.Sprintf("%s gets no answer from the gateway %s, and knows no node that does", h.Node, readiness.List(h.SilentGateways)),
+		hint: "clients behind it may not reach the virtual IPs; check that router",
 	})
 }

@@ -32,12 +32,13 @@ type Host struct {
 	RotatingKeys       bool
 	PreviousCA         string // the file of CA certificates, while the API uses the previous one
 
-	Refused      *Refused
-	Strangers    []Stranger
-	BlackHoles   []BlackHole
-	OwnAddresses []OwnAddress
-	Strays       []Stray
-	CannotStart  []Obstacle
+	Refused        *Refused
+	Strangers      []Stranger
+	BlackHoles     []BlackHole
+	OwnAddresses   []OwnAddress
+	Strays         []Stray
+	SilentGateways []string // of virtual IPs: lost here, and reached by no other node
+	CannotStart    []Obstacle
 }
 
 // Outside describes a daemon without state.

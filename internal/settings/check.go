@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -179,6 +180,8 @@ func (c Check) validateTarget() (field string, err error) {
 		words, err := Words(c.Command)
 		if err == nil && (len(words) == 0 || words[0] == "") {
 			err = errors.New("it names no program")
+		} else if slices.Contains(words, "|") || slices.Contains(words, "&&") || slices.Contains(words, "||") {
+			err = errors.New(`no shell runs it; for a pipeline, write "sh -c '...'"`)
 		}
 		return "command", err
 	case !path.IsAbs(c.Path) || strings.ContainsRune(c.Path, 0):

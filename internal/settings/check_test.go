@@ -28,6 +28,7 @@ func TestCheckValidation(t *testing.T) {
 		{TCP: "host"}:                           "tcp",
 		{TCP: "host:80/x"}:                      "tcp",
 		{Command: "'a"}:                         "command",
+		{Command: "pgrep nginx | grep 1"}:       "command",
 		{Command: " "}:                          "command",
 		{Path: "srv"}:                           "path",
 		{HTTP: "/", Status: "2xx"}:              "status",

@@ -19,6 +19,9 @@ func (a *Agent) Vacant(ctx context.Context, address string) (link, problem strin
 	if problem != "" {
 		return "", problem
 	}
+	if network := p.prefix.Masked(); c.addr.Is4() && network.Bits() < 31 && (c.addr == network.Addr() || !network.Contains(c.addr.Next())) {
+		return "", fmt.Sprintf("%v is the network or broadcast address of %v", c.addr, network)
+	}
 	if p.hasNeighbours() && len(p.mac) == len(broadcast) {
 		owner, _ := a.duplicate(ctx, p, c) // its start asks again
 		problem = inUse(owner, p, c)

@@ -129,7 +129,8 @@ resource "ip" {
 	for _, host := range []string{first, second} {
 		must(t, l.Cut(lab.Cut{Host: host, Peer: lab.Gateway, Direction: lab.Both}))
 	}
-	stays(first, 4*time.Second)
+	await(t, l, "the gateway is missed", hasProblem("gateway-down"))
+	stays(first, 2*time.Second)
 	must(t, l.Heal(second))
 	await(t, l, "the address goes to the node that reaches the gateway", on(second))
 	wantOutput(t, l, "status", first+" gets no answer from the gateway 10.77.1.253")
@@ -145,6 +146,14 @@ resource "ip" {
 	must(t, l.Apply(t.Context(), strings.NewReplacer("withdraw", "restart", `"3s"`, `"1h"`).Replace(configuration)))
 	breakOn(t, l, second)
 	await(t, l, "the address does not wait for a restart that does not help", on(first))
+	waiting := func() string { return serverPID(t, l, second) }
+	await(t, l, "its start waits", func(s *client.Status) bool {
+		return slices.Equal(s.Resources[1].Members[0].Starting, []string{second}) && waiting() != ""
+	})
+	server := waiting()
+	labtest.Shell(t, l, second, lab.SignalDaemon("HUP"))
+	labtest.Holds(t, 3*time.Second, "a new daemon goes on waiting", func() bool { return waiting() == server })
+	await(t, l, "it is back", l.AllOnline)
 	wantOutput(t, l, "node standby "+second+" && ha status", "(standby)")
 }
 
