@@ -153,8 +153,8 @@ resource "ip" {
 	server := waiting()
 	labtest.Shell(t, l, second, lab.SignalDaemon("HUP"))
 	labtest.Holds(t, 3*time.Second, "a new daemon goes on waiting", func() bool { return waiting() == server })
-	await(t, l, "it is back", l.AllOnline)
-	wantOutput(t, l, "node standby "+second+" && ha status", "(standby)")
+	labtest.Output(t, l, first, "ha", "node", "standby", second)
+	await(t, l, "the standby ends the wait", func(s *client.Status) bool { return l.AllOnline(s) && waiting() == "" })
 }
 
 // checkedRows are the rows of TestGreyFailures that need a health check or the gateway probe.
