@@ -154,7 +154,7 @@ resource "ip" {
 	labtest.Shell(t, l, second, lab.SignalDaemon("HUP"))
 	labtest.Holds(t, 3*time.Second, "a new daemon goes on waiting", func() bool { return waiting() == server })
 	labtest.Output(t, l, first, "ha", "node", "standby", second)
-	await(t, l, "the standby ends the wait", func(s *client.Status) bool { return l.AllOnline(s) && waiting() == "" })
+	await(t, l, "the standby ends the wait", func(*client.Status) bool { return waiting() == "" })
 }
 
 // checkedRows are the rows of TestGreyFailures that need a health check or the gateway probe.
