@@ -15,6 +15,7 @@ import (
 type (
 	State    = cluster.State
 	Config   = cluster.Config
+	Check    = cluster.Check
 	Event    = cluster.Event
 	Fencing  = cluster.Fencing
 	Ticket   = cluster.Ticket

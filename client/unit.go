@@ -1,10 +1,6 @@
 package client
 
-import (
-	"net/netip"
-
-	"linuxha/internal/cluster"
-)
+import "net/netip"
 
 // UnitQuestion asks a node about a systemd unit that is to be protected.
 type UnitQuestion struct {
@@ -21,7 +17,7 @@ type UnitFacts struct {
 	Active    bool             `json:"active"`
 	Enabled   bool             `json:"enabled"`
 	Listens   []netip.AddrPort `json:"listens,omitempty"` // by TCP
-	Check     *cluster.Check   `json:"check,omitempty"`   // one that passes now
+	Check     *Check           `json:"check,omitempty"`   // one that passes now
 
 	Interface      string `json:"interface,omitempty"`       // that the address would use
 	AddressProblem string `json:"address_problem,omitempty"` // why it cannot be used here
