@@ -127,6 +127,7 @@ func (s *State) SchedulerConfig() *Config {
 	c.Resources = s.adaptResources(c.Resources)
 	c.Locations = slices.Concat(c.Locations, c.syncGroupLocations())
 	s.withRestarts(&c)
+	s.banFailedStops(&c)
 	s.Agreed().adaptStateless(&c)
 	s.placeVirtualIPs(&c)
 	for _, m := range s.Moves {
