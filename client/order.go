@@ -59,6 +59,7 @@ type Result struct {
 	Node      string   `json:"node,omitempty"`
 	Unchanged bool     `json:"unchanged,omitempty"` // there was nothing to do
 	From      []string `json:"from,omitempty"`      // where the resource of a move, ban or restart was
+	Rolling   []string `json:"rolling,omitempty"`   // the nodes of a rolling restart, in its order
 	Down      []string `json:"down,omitempty"`      // services that a standby leaves without a node
 	// Problem says why the order does not have the effect that its name suggests.
 	Problem     string   `json:"problem,omitempty"`

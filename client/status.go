@@ -103,6 +103,19 @@ type Resource struct {
 	// Takeover is "vrrp" for such a virtual IP. On then has its holder, and any speaker that has failed.
 	Takeover string   `json:"takeover,omitempty"`
 	Backups  []string `json:"backups,omitempty"` // the nodes whose speaker runs without holding the address
+
+	Backends []Backend `json:"backends,omitempty"` // of a balanced virtual IP
+}
+
+// Backend is a node's part in the balancer of a virtual IP.
+type Backend struct {
+	Node  string `json:"node"`
+	State string `json:"state"` // serving, draining, unhealthy, or broken (it cannot forward)
+	Share int    `json:"share"` // of the new connections, in per cent
+
+	Connections int       `json:"connections,omitempty"` // that a drain still waits for
+	Until       time.Time `json:"until,omitzero"`        // the end of the drain
+	Reason      string    `json:"reason,omitempty"`      // why it is broken
 }
 
 // Instance is where a primitive is active.

@@ -14,7 +14,7 @@ description: |-
   Turns two or more hosts into a cluster that keeps services running through
   the loss of a process, a host, a disk or a network. It runs systemd units,
   OCF resource agents and fence agents, and reads Pacemaker configurations.
-suggests: [resource-agents, fence-agents]
+suggests: [resource-agents, fence-agents, nftables]
 changelog: changelog.yaml
 rpm: {group: System/Daemons, buildhost: reproducible}
 

@@ -42,7 +42,7 @@ scripts/lab-peers unpacks them; they run on the lab's hosts only.
 It then gives ha and Pacemaker a fence device that takes 5 s, and compares a
 crash, and the hosts fenced and the downtime after pauses, CPU load, stalled
 disks, a network outage and a pulled cable. Last come VRRP and keepalived in
-front of nginx on two hosts.`,
+front of nginx on two hosts, and the balancer on three under wrk.`,
 		Example: `  ha lab bench --runs 11 --json
   ha lab bench --peers
   ha lab bench --only extreme,keepalived-tuned

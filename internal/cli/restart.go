@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os/signal"
 	"slices"
 	"strconv"
@@ -18,12 +19,16 @@ import (
 	"linuxha/internal/ops"
 )
 
+// restartMargin is for the leader to end a step that has timed out.
+const restartMargin = 15 * time.Second
+
 func newRestart() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restart RESOURCE",
 		Short: "Stop a resource and what depends on it, and start it again",
 		Long: "Stop a resource and what depends on it, and start it again on the same node. The cluster completes the restart by itself,\n" +
-			"even if this command, this host or the leader dies. If the stop takes longer than --wait, the resource may start again.",
+			"even if this command, this host or the leader dies. If the stop takes longer than --wait, the resource may start again.\n" +
+			"A clone is restarted one instance at a time, unless it is promotable or unique. That halts at the first failed start or check.",
 		Example: "  ha resource restart nginx",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeResources,
 	}
@@ -51,6 +56,7 @@ func newRestart() *cobra.Command {
 			return err
 		}
 		limit, stopped := cmp.Or(order.For, ops.RestartLimit), false
+		var halted error
 		if inCluster {
 			a, err := give(ctx, order)
 			switch {
@@ -62,7 +68,16 @@ func newRestart() *cobra.Command {
 				fmt.Fprintf(out, "%s is restarting; 'ha wait' waits for the end of that\n", r.ID)
 				return nil
 			}
-			if stopped, err = awaitRestartStop(ctx, limit, a.Index, d); err != nil {
+			if a.Result.Rolling != nil {
+				progress := out
+				if stopped = true; *f.asJSON {
+					progress = io.Discard
+				}
+				halted, err = awaitRolling(ctx, progress, limit, a.Index, d)
+			} else {
+				stopped, err = awaitRestartStop(ctx, limit, a.Index, d)
+			}
+			if err != nil {
 				return fmt.Errorf("the cluster completes the restart of %s by itself, but its outcome is not known here: %w", r.ID, err)
 			}
 		} else {
@@ -78,19 +93,21 @@ func newRestart() *cobra.Command {
 		again := func(now *client.Resource) bool { // it need not be better than it was
 			return len(runsOn(now)) > 0 && (now.State == r.State || allRunning(now) && r.State != "promoted")
 		}
-		now, err := settleForGood(ctx, limit, named(r.ID), again)
+		now, err := settleForGood(ctx, limit, named(r.ID), func(now *client.Resource) bool { return halted != nil || again(now) })
 		if err != nil || now == nil {
 			return fmt.Errorf("restart %s: waiting for its start: %w", r.ID, cmp.Or(err, errRemoved))
 		}
 		on, troubles := runsOn(now), d.read(ctx)
 		if *f.asJSON {
-			err = printJSON(out, map[string]any{"resource": r.ID, "on": on, "state": now.State, "restarted": stopped && again(now), "troubles": troubles})
+			err = printJSON(out, map[string]any{"resource": r.ID, "on": on, "state": now.State, "restarted": stopped && halted == nil && again(now), "troubles": troubles})
 		} else {
 			printTroubles(out, styleOf(out), troubles)
 		}
 		switch {
 		case err != nil:
 			return err
+		case halted != nil:
+			return fmt.Errorf("%w\nthe remaining instances were not restarted; see 'ha status'", halted)
 		case !stopped:
 			return fmt.Errorf("%s could not be stopped: the stop has failed, timed out or was cancelled; it is now %s\n"+
 				"if that stop is still running, it completes first, and more downtime follows: see 'ha wait'", r.ID, stateAndNodes(now))
@@ -106,8 +123,7 @@ func newRestart() *cobra.Command {
 
 // awaitRestartStop waits for the end of a restart's first step, and reports whether it has succeeded.
 func awaitRestartStop(ctx context.Context, limit time.Duration, id uint64, d *diary) (stopped bool, err error) {
-	const margin = 15 * time.Second // for the leader to end a step that has timed out
-	err = waitStatus(ctx, limit+margin, func(s *client.Status) bool {
+	err = waitStatus(ctx, limit+restartMargin, func(s *client.Status) bool {
 		return s.Index >= id && !slices.ContainsFunc(s.Restarts, func(x client.Restart) bool { return x.ID == id && x.Step == cluster.RestartStopping })
 	})
 	if err != nil {

@@ -52,6 +52,7 @@ const (
 
 	FormatStateless = 13 // stateless clones and VRRP addresses
 	FormatChecks    = 13 // health checks, and the parameters serves and gateway of a virtual IP
+	FormatBalancer  = 13 // the balancer, and rolling restarts
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
@@ -69,6 +70,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatLateResults, upgradeFirst
 	case c.Applied != nil:
 		return FormatStateless, upgradeFirst
+	case c.Restart != nil && c.Restart.Rolling != nil:
+		return FormatBalancer, upgradeFirst
 	case c.Restart != nil:
 		return FormatRestarts, "some node runs an older version of ha, so the cluster cannot complete a restart by itself: upgrade it, or use 'ha resource restart'"
 	case c.Drill != nil && (c.Drill.Watch != 0 || !c.Drill.Recovered.IsZero()):

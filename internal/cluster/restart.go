@@ -23,6 +23,9 @@ type Restart struct {
 	Node     string      `json:"node,omitempty"`     // where it ran, if that was one node
 	Parts    []string    `json:"parts,omitempty"`    // the primitives that ran
 	Promoted bool        `json:"promoted,omitempty"` // an instance was promoted
+
+	// Rolling are the nodes of a rolling restart, in its order (FormatBalancer). Node is the current one.
+	Rolling []string `json:"rolling,omitempty"`
 }
 
 // RestartStep is what a restart waits for.
@@ -31,6 +34,7 @@ type RestartStep string
 const (
 	RestartStopping RestartStep = "stopping"
 	RestartStarting RestartStep = "starting"
+	RestartSettling RestartStep = "settling" // only in a rolling restart
 )
 
 // Details of the event that ends a restart.
@@ -58,6 +62,10 @@ func (a *applier) restart(c *Restart) *Rejection {
 		if i < 0 {
 			return reject(RefusedNotFound, "restart %d is not %s any more", c.ID, c.Step)
 		}
+		if c.Step == RestartSettling && c.By == "" {
+			a.rollOn(a.s.Restarts[i])
+			return nil
+		}
 		failure := fmt.Sprintf("it was still %s after %v", c.Step, a.s.Restarts[i].Limit)
 		if c.By != "" {
 			failure = c.By + " has cancelled it"
@@ -72,6 +80,10 @@ func (a *applier) restart(c *Restart) *Rejection {
 	if c.Limit <= 0 || c.Limit > MaxDeadline {
 		return reject(RefusedInvalid, "the time limit of a restart must be positive and at most %d days", MaxDeadline/(24*time.Hour))
 	}
+	if c.Rolling != nil && !slices.Equal(slices.Sorted(slices.Values(c.Rolling)), slices.Sorted(slices.Values(a.s.ActiveOn(a.s.Config.FindResource(c.Resource))))) {
+		return reject(RefusedConflict, "the instances of %s have changed meanwhile: repeat the command", c.Resource)
+	}
+	x = x.Roll(c.Rolling)
 	x.ID, x.By, x.Limit, x.Until = a.s.Index, c.By, c.Limit, a.time.Add(c.Limit)
 	a.s.Restarts = append(slices.Clip(a.s.Restarts), x)
 	a.event(Event{Kind: "resource", Resource: x.Resource, Node: x.Node, Text: x.By + " restarts " + x.Resource})
@@ -115,14 +127,20 @@ func (a *applier) followRestarts(e *Entry, rejections []*Rejection) {
 			a.endRestart(x, "the whole cluster was stopped meanwhile")
 		case failure != "":
 			a.endRestart(x, failure)
+		case x.Rolling != nil:
+			a.followRolling(x, r, e)
 		case x.Step == RestartStopping && !a.s.mayRunAnywhere(r):
-			x.Step, x.Until = RestartStarting, a.time.Add(x.Limit)
-			a.s.Restarts = slices.Clone(a.s.Restarts)
-			a.s.Restarts[slices.IndexFunc(a.s.Restarts, x.is)] = x
+			a.setStep(x, RestartStarting, x.Limit)
 		case x.Step == RestartStarting:
 			a.followStart(x)
 		}
 	}
+}
+
+func (a *applier) setStep(x Restart, step RestartStep, limit time.Duration) {
+	x.Step, x.Until = step, a.time.Add(limit)
+	a.s.Restarts = slices.Clone(a.s.Restarts)
+	a.s.Restarts[slices.IndexFunc(a.s.Restarts, x.is)] = x
 }
 
 // followStart ends a restart when every part runs again that is still meant to.
@@ -177,17 +195,22 @@ func (a *applier) endRestart(x Restart, failure string) {
 
 // mayRunAnywhere also counts a node that is lost, and one whose history was erased.
 func (s *State) mayRunAnywhere(r *Resource) bool {
-	unsure := func(m Member) bool {
-		return slices.ContainsFunc(m.Unsure, func(name string) bool { return r.Contains(ConfiguredID(name)) }) ||
-			slices.ContainsFunc(m.Arriving, func(x Arrival) bool { return r.Contains(ConfiguredID(x.Resource)) })
-	}
-	return len(s.ActiveOn(r)) > 0 || slices.ContainsFunc(s.Members, unsure)
+	return len(s.ActiveOn(r)) > 0 || slices.ContainsFunc(s.Members, func(m Member) bool { return m.unsureOf(r) })
+}
+
+func (m *Member) unsureOf(r *Resource) bool {
+	return slices.ContainsFunc(m.Unsure, func(name string) bool { return r.Contains(ConfiguredID(name)) }) ||
+		slices.ContainsFunc(m.Arriving, func(x Arrival) bool { return r.Contains(ConfiguredID(x.Resource)) })
 }
 
 // withRestarts makes the scheduler stop what is in its first step, and start it where it ran:
 // a stopped resource has no stickiness. An administrator's move takes precedence.
 func (s *State) withRestarts(c *Config) {
 	for _, x := range s.Restarts {
+		if x.Rolling != nil {
+			s.withRolling(c, x)
+			continue
+		}
 		if x.Step == RestartStopping {
 			c.Resources = withStopped(c.Resources, x.Resource, false)
 		}
@@ -215,5 +238,5 @@ func withStopped(resources []Resource, id string, inside bool) []Resource {
 
 // SameRestarts reports whether two states ask the same of the scheduler by their restarts.
 func SameRestarts(a, b *State) bool {
-	return slices.EqualFunc(a.Restarts, b.Restarts, func(x, y Restart) bool { return x.is(y) && x.Step == y.Step })
+	return slices.EqualFunc(a.Restarts, b.Restarts, func(x, y Restart) bool { return x.is(y) && x.Step == y.Step && x.Node == y.Node })
 }

@@ -36,6 +36,7 @@ func (s *State) runsCutOff(id string) bool {
 type VirtualIP struct {
 	ID                             string
 	Address, Link, Serves, Gateway string
+	Balance, Drain                 string
 	VRRP                           bool
 }
 
@@ -48,7 +49,7 @@ func (c *Config) VirtualIPs() (out []VirtualIP) {
 		}
 		if agent, _ := c.FenceParams(r); agent == VirtualIPAgent {
 			param := func(name string) string { return c.Param(r, name) }
-			out = append(out, VirtualIP{r.ID, param("address"), param("link"), param(ServesParam), param("gateway"), c.UsesVRRP(r)})
+			out = append(out, VirtualIP{r.ID, param("address"), param("link"), param(ServesParam), param("gateway"), param(BalanceParam), param(DrainParam), c.UsesVRRP(r)})
 		}
 	})
 	return out
@@ -91,7 +92,8 @@ func (s *State) placeVirtualIPs(c *Config) {
 			}
 		}
 		c.Colocations = append(slices.Clip(c.Colocations), with)
-		if !slices.ContainsFunc(c.Orders, func(o Order) bool {
+		// The move of a balanced address must not wait for a drain.
+		if ip.Balance == "" && !slices.ContainsFunc(c.Orders, func(o Order) bool {
 			return s.Agreed().ServiceOf(o.First) == s.Agreed().ServiceOf(ip.ID) && s.Agreed().ServiceOf(o.Then) == served
 		}) {
 			c.Orders = append(slices.Clip(c.Orders), after)

@@ -38,9 +38,15 @@ func TestStatelessValidation(t *testing.T) {
 	constraint := func(kind, body string) string {
 		return site(stateless, vrrpParams, fmt.Sprintf("%s \"c\" {\n%s\n}", kind, strings.ReplaceAll(body, "; ", "\n")))
 	}
+	balanced := func(params string) string { return site("", `params = { address = "10.0.0.9/24", `+params+" }", "") }
 	for _, c := range []struct{ name, text, want string }{
 		{"a site", site(stateless, vrrpParams, ""), ""},
 		{"a dependent of the clone", constraint("order", `first = "web"; then = "db"`), ""},
+		{"balanced", balanced(`serves = "web", balance = "80 443", drain = "1min"`), ""},
+		{"a bad port", balanced(`serves = "web", balance = "80,443"`), "is not a TCP port"},
+		{"a long drain", balanced(`serves = "web", balance = "80", drain = "1h"`), "between 0 and 10 minutes"},
+		{"a drain alone", balanced(`serves = "web", drain = "1s"`), "no effect without balance"},
+		{"balance without a clone", balanced(`serves = "db", balance = "80"`), "to name a clone"},
 		{"promotable", site(stateless+", promotable = true", vrrpParams, ""), "cannot be promotable"},
 		{"unique", site(stateless+", clone_node_max = 2", vrrpParams, ""), "unique instances"},
 		{"notify", site(stateless+", notify = true", vrrpParams, ""), "cannot use notify"},

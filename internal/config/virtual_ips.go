@@ -14,7 +14,7 @@ func (v *validator) virtualIPs() {
 	for _, ip := range v.cfg.VirtualIPs() {
 		r := v.resources[ip.ID]
 		at := title(r)
-		for _, name := range []string{"serves", "gateway"} {
+		for _, name := range []string{"serves", "gateway", cluster.BalanceParam, cluster.DrainParam} {
 			if !isLiteral(r.Params, name) {
 				v.add(at, ParamMember(name), "write its value in params", "%s cannot depend on a rule or come from a file", name)
 			}
@@ -25,11 +25,14 @@ func (v *validator) virtualIPs() {
 		if ip.VRRP {
 			routers = v.distinctRouter(ip, routers)
 		}
-		if ip.Serves == "" {
+		if ip.Serves == "" && ip.Balance == "" && ip.Drain == "" {
 			continue
 		}
 		if agreed == nil {
 			agreed = cluster.Agree(v.cfg)
+		}
+		if v.balancer(at, ip, agreed); ip.Serves == "" {
+			continue
 		}
 		switch own, served := agreed.ServiceOf(ip.ID), agreed.ServiceOf(ip.Serves); {
 		case served == nil:
@@ -41,6 +44,33 @@ func (v *validator) virtualIPs() {
 		case !ip.VRRP && own != nil && own.Kind == cluster.Clone:
 			v.add(at, ParamMember("serves"), "take the address out of "+own.ID, "serves: the address is in a clone")
 		}
+	}
+}
+
+func (v *validator) balancer(at string, ip cluster.VirtualIP, agreed *cluster.Agreed) {
+	balance, drain := ParamMember(cluster.BalanceParam), ParamMember(cluster.DrainParam)
+	if ip.Balance == "" {
+		if ip.Drain != "" {
+			v.add(at, drain, `add balance = "80 443", or leave drain out`, "drain has no effect without balance")
+		}
+		return
+	}
+	if _, err := cluster.ParsePorts(ip.Balance); err != nil {
+		v.add(at, balance, `write ports such as "80 443"`, "balance: %v", err)
+	}
+	if _, err := cluster.ParseDrain(ip.Drain); err != nil {
+		v.add(at, drain, `write a time such as "30s"`, "drain: %v", err)
+	}
+	for _, name := range []string{"address", "link"} {
+		if !isLiteral(v.resources[ip.ID].Params, name) {
+			v.add(at, ParamMember(name), "write its value in params", "with balance, %s cannot depend on a rule or come from a file", name)
+		}
+	}
+	switch served := agreed.ServiceOf(ip.Serves); {
+	case ip.Link == "lo":
+		v.add(at, balance, "leave link out", "an address on lo cannot be balanced")
+	case ip.Serves == "" || served != nil && (served.Kind != cluster.Clone || served.Promotable || served.VRRP):
+		v.add(at, balance, "set serves to the clone of the servers", "balance needs serves to name a clone that is not promotable")
 	}
 }
 

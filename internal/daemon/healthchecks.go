@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -107,7 +108,7 @@ func (l *life) followChecks() {
 	}
 }
 
-// reportFindings keeps this node's findings and lost gateways in the replicated state.
+// reportFindings keeps this node's findings, lost gateways and balancers in the replicated state.
 func (l *life) reportFindings() {
 	ctx, cancel := l.context()
 	defer cancel()
@@ -125,7 +126,7 @@ func (l *life) reportFindings() {
 		if !local.Quorate || m == nil || m.Incarnation != local.Incarnation || !m.Reported || state.FormatInUse() < cluster.FormatChecks {
 			continue
 		}
-		commands := m.SetFindings(l.checks.Findings())
+		commands := slices.Concat(m.SetFindings(l.checks.Findings()), l.balancing.commands(m))
 		if lost := l.lostGateways.Load(); lost != nil {
 			commands = append(commands, m.SetLostGateways(*lost)...)
 		}

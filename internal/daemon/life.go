@@ -50,6 +50,7 @@ type life struct {
 	streams  *stream.Streams                 // likewise
 
 	checks       *check.Supervisor
+	balancing    *balancing
 	configured   atomic.Pointer[configuredChecks]
 	gateways     survey.Gateways
 	lostGateways atomic.Pointer[map[string]string] // those that other nodes reach, by virtual IP; nil at first
@@ -103,9 +104,15 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	if err != nil {
 		return nil, err
 	}
+	if err := l.openBalancing(); err != nil {
+		return nil, err
+	}
 	l.runner, err = agent.New(agent.Options{
 		Node: d.settings.Node, Run: d.root.run(), Boot: d.boot, Restarted: stored.Identity.Boot == d.boot, Links: d.settings.Links, Tools: d.root.tools(), Log: d.log,
-		Results: func(r event.Result) { l.post(event.OperationDone{Result: r}) },
+		Results: func(r event.Result) {
+			l.balancing.ended(r)
+			l.post(event.OperationDone{Result: r})
+		},
 		Fenced:  func(f event.FenceCalled) { l.post(f) },
 		Notices: func(n event.ResourceNotice) { l.post(n) },
 		Holds:   func(h event.AddressHeld) { l.post(h) },
@@ -130,6 +137,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	l.working.Go(l.tellTroubles)
 	l.working.Go(l.followChecks)
 	l.working.Go(l.reportFindings)
+	l.working.Go(l.balancing.keep)
 	go l.watchGateways()
 	go l.watchSpare()
 	exit := l.loop(ctx)
@@ -154,6 +162,7 @@ func (l *life) close() {
 		l.streams.Close()
 	}
 	l.runner.Close()
+	l.balancing.Close()
 	l.checks.Close() // after the runner, or a start that waits for them would succeed
 	l.working.Wait()
 	if l.released {

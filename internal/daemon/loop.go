@@ -169,7 +169,7 @@ func (l *life) handle(r event.Ready) {
 // act hands operations, fence calls and schedules to those who carry them out.
 func (l *life) act(r *event.Ready) {
 	for _, op := range r.Operations {
-		l.do(func() { l.runner.Run(op) })
+		l.do(func() { l.balancing.run(op) })
 	}
 	for _, id := range r.Cancels {
 		l.do(func() { l.runner.Cancel(id) })

@@ -69,6 +69,8 @@ var table = []kind{
 		meaning: "Speakers run for a VRRP address, but no reachable node holds it. A warning for 5 s after a speaker has started or stopped.", action: "Check the links, the checks, and the clone that the address serves. During a migration, keepalived may hold it."},
 	{code: "two-holders", severity: critical, find: findSeveralHolders,
 		meaning: "Several nodes hold a VRRP address at once.", action: "Let IP protocol 112 pass between the nodes on the clients' network."},
+	{code: "balancer-broken", severity: warning, find: findBrokenBalancers,
+		meaning: "A node cannot take part in the [balancer](../concepts/balancer.md) of a virtual IP.", action: "Install nftables there, or repair its interface. The node tries again every second."},
 	{code: "awaits-members", severity: warning, find: findAwaitingMembers,
 		meaning: "A resource is [no longer stateless](../concepts/resources.md#stateless-clones), and cannot start until every node has applied that change.", action: "Bring the missing node back, or remove it."},
 	{code: "cut-off", severity: outage, foresee: foreseeCutOff,

@@ -16,7 +16,16 @@ const RestartLimit = 2 * time.Minute
 
 func restart(c *Change) error {
 	c.Result.From = c.env.State.ActiveOn(c.resource())
-	c.add(cluster.Command{Restart: &cluster.Restart{Resource: c.order.Resource, Limit: cmp.Or(c.order.For, RestartLimit)}})
+	s := c.env.State
+	x := &cluster.Restart{Resource: c.order.Resource, Rolling: s.RollingOrder(c.order.Resource)}
+	var drain time.Duration
+	for _, b := range s.Balancers() {
+		if s.Agreed().ServiceOf(b.Serves) == s.Agreed().ServiceOf(x.Resource) {
+			drain = max(drain, b.Drain)
+		}
+	}
+	x.Limit, c.Result.Rolling = cmp.Or(c.order.For, RestartLimit)+drain, x.Rolling
+	c.add(cluster.Command{Restart: x})
 	return nil
 }
 
@@ -27,7 +36,7 @@ func supposeRestart(c *Change) (*cluster.State, error) {
 	if no != nil {
 		return nil, rejected(no)
 	}
-	next.Restarts = append(slices.Clip(next.Restarts), x)
+	next.Restarts = append(slices.Clip(next.Restarts), x.Roll(c.Result.Rolling))
 	return &next, nil
 }
 
@@ -78,7 +87,7 @@ func canStop(c *Change) error {
 	}
 	for _, id := range x.Parts {
 		for _, node := range next.ActiveOn(next.Config.FindResource(id)) {
-			if !stops[place{id, node}] {
+			if !stops[place{id, node}] && (x.Rolling == nil || node == x.Node) {
 				return refusal(cluster.RefusedConflict, "the cluster cannot stop %s on %s now: it or a resource that depends on it is blocked, or the node is lost; see 'ha status'", id, node)
 			}
 		}

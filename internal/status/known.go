@@ -54,12 +54,13 @@ func outOfReach(s *cluster.State, m *cluster.Member, l *event.Local) bool {
 	return !l.Quorate && m.Name != l.Node && (p == nil || l.Unwatched(s, m) || !p.Reachable && !p.Restarting)
 }
 
-// outdated reports whether the answering node has been without quorum for longer than a lease, so
+// Outdated reports whether the answering node has been without quorum for longer than a lease, so
 // that other nodes may have stopped or started resources. A leader election takes less.
-func (v *View) outdated() bool {
-	l := v.Local
-	return !l.Quorate && (l.Contact < 0 || l.Contact > v.State.Config.Detection.StallTime())
+func Outdated(s *cluster.State, l *event.Local) bool {
+	return !l.Quorate && (l.Contact < 0 || l.Contact > s.Config.Detection.StallTime())
 }
+
+func (v *View) outdated() bool { return Outdated(v.State, v.Local) }
 
 // neverInContact reports whether the answering daemon has been without quorum since it started.
 func (v *View) neverInContact() bool { return !v.Local.Quorate && v.Local.Contact < 0 }

@@ -221,6 +221,9 @@ func (d *resourceReader) describePrimitive(p Primitive, path []*cluster.Resource
 	if service := d.agreed.ServiceOf(p.ID); service != nil && service.VRRP {
 		d.describeAddress(&p)
 	}
+	if p.Configured.Agent == cluster.VirtualIPAgent || p.Configured.Template != "" {
+		p.Backends = d.backends(p.ID)
+	}
 	if p.State = d.stateOf(&p); p.State == "stopped" && p.Wanted {
 		d.Idle = append(d.Idle, p.ID)
 	}

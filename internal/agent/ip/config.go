@@ -23,7 +23,8 @@ type config struct {
 	preferred bool          // IPv6: new connections of the host may come from it
 	interval  time.Duration // between announcements; 0 none
 	vrrp      bool          // a speaker decides when the address is here
-	rate      int           // of ARP frames a second, at most; 0 any
+	balanced  bool
+	rate      int // of ARP frames a second, at most; 0 any
 }
 
 func parseConfig(params []cluster.NVPair) (config, error) {
@@ -38,6 +39,8 @@ func parseConfig(params []cluster.NVPair) (config, error) {
 			if !c.vrrp && p.Value != builtin.TakeoverFence {
 				err = fmt.Errorf("%q is neither fence nor vrrp", p.Value)
 			}
+		case cluster.BalanceParam:
+			c.balanced = p.Value != ""
 		case "link":
 			c.link = p.Value
 		case "label":

@@ -9,6 +9,7 @@ import (
 
 	"github.com/vishvananda/netlink"
 
+	"linuxha/internal/agent/balancer"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
@@ -40,10 +41,15 @@ func (a *Agent) Prepare(_ context.Context, op event.Operation) []cluster.AgentPr
 	if err != nil {
 		return plugin.Invalid(err)
 	}
-	if c.vrrp {
-		return a.prepareSpeaker(op, c)
+	var problems []cluster.AgentProblem
+	if c.balanced {
+		link, _ := a.InterfaceFor(c.addr, c.link) // checkLink reports that there is none
+		problems = balancer.Prepare(c.addr, link)
 	}
-	return append(a.checkOwn(c), a.checkLink(c)...)
+	if c.vrrp {
+		return append(a.prepareSpeaker(op, c), problems...)
+	}
+	return slices.Concat(a.checkOwn(c), a.checkLink(c), problems)
 }
 
 // checkOwn refuses an address that belongs to this host: the cluster could never move it.

@@ -46,3 +46,23 @@ func TestNginx(t *testing.T) {
 		t.Errorf("several hosts answered: %v", shared)
 	}
 }
+
+func TestBalancedSite(t *testing.T) {
+	if os.Getenv("HA_RELEASE_CHECK") == "" {
+		t.Skip("slow: set HA_RELEASE_CHECK=1")
+	}
+	labtest.NeedPrograms(t, lab.NginxProgram, lab.NftProgram, lab.WrkProgram)
+	t.Parallel()
+	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 3, Links: 1})
+	Follow(t, l, "balanced-site.md")
+	labtest.Eventually(t, 20*time.Second, "three hosts have a share", func() bool {
+		return strings.Count(labtest.Shell(t, l, "host1", "ha status | grep balances: || true"), "%") == 3
+	})
+	traffic, err := l.UnderTraffic(t.Context(), lab.ServiceTarget.Addr(), true, func() error {
+		_, err := l.Shell(t.Context(), "host1", "ha resource restart site")
+		return err
+	})
+	if err != nil || traffic.Failed > 0 || traffic.Requests == 0 {
+		t.Errorf("a rolling restart: %v\n%s", err, traffic.Report)
+	}
+}

@@ -43,8 +43,9 @@ var mayImport = map[string][]string{
 	"core":         {"cluster", "settings"},
 	"cibtest":      {"cluster", "pacemaker", "scheduler"}, // random problems for the scheduler's tests
 	"vrrp":         {},
-	"agent":        {"cadence", "cluster", "core", "driver", "settings", "protect", "vrrp"},
-	"driver":       {"cluster", "core"},
+	"balance":      {},
+	"agent":        {"balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp"},
+	"driver":       {"balance", "cluster", "core", "protect"},
 	"install":      {"crm", "daemon"},
 	"upgrade":      {"client", "cluster", "ops", "scheduler"},
 	"sim":          {"cluster", "core", "scheduler", "client", "health", "status"},
@@ -56,7 +57,7 @@ var mayImport = map[string][]string{
 	"client": {"cluster", "config", "core", "readiness", "timeline"},
 	"redact": {"client", "cluster"},
 	// What is, and the cached forecast of what would be.
-	"status":   {"client", "cluster", "core", "scheduler", "settings"},
+	"status":   {"balance", "client", "cluster", "core", "scheduler", "settings"},
 	"health":   {"client", "cluster", "config", "core", "readiness", "status"},
 	"forecast": {"client", "cluster", "config", "core", "readiness", "status"},
 	// What a request comes to in a state.
@@ -90,7 +91,7 @@ var rooms = map[string][]string{
 
 // deterministic packages get time and seeds with their events: no goroutine,
 // clock, randomness or I/O of their own.
-var deterministic = []string{"adoption", "settings", "cluster", "config", "scheduler", "core", "status", "health", "ops", "vrrp"}
+var deterministic = []string{"adoption", "settings", "cluster", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance"}
 
 // forbidden imports of deterministic packages, with everything below them.
 var forbidden = []string{

@@ -163,6 +163,9 @@ func (t *trial) run(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	if b, ok := t.system.(balanced); ok {
+		return b.measure(ctx, t)
+	}
 	for _, f := range t.faults {
 		var samples []float64
 		runs, offset := cmp.Or(t.options.Runs, f.runs, t.runs), rand.Float64()

@@ -11,30 +11,14 @@ import (
 	"linuxha/internal/testbed/lab"
 )
 
-const (
-	nginxProgram = "/usr/sbin/nginx"
-	nginxCommand = nginxProgram + " -c /etc/site.conf"
-	nginxConfig  = `daemon off;
-pid /run/site.pid;
-error_log /var/log/site.log;
-events {}
-http {
-  access_log off;
-  server {
-    listen 80;
-    listen [::]:80;
-    if (-f /run/broken) { return 500; }
-    return 200 "%s\n";
-  }
-}
-`
-	tunedAdvert = 10 * time.Millisecond
-)
+const tunedAdvert = 10 * time.Millisecond
+
+var nginxResource = fmt.Sprintf("  agent = \"ha:process\"\n  params = { command = %q }\n  check { http = \"/\" }\n", lab.NginxCommand)
 
 // webServers returns VRRP by ha and by keepalived, in front of nginx on two hosts.
 func webServers() []Contender {
 	row := func(name, setting string, s system, period time.Duration, faults []fault) Contender {
-		return Contender{Name: name, Setting: "nginx on two hosts, " + setting, Hosts: 2, system: s, needs: []string{nginxProgram, "/usr/bin/curl"},
+		return Contender{Name: name, Setting: "nginx on two hosts, " + setting, Hosts: 2, system: s, needs: []string{lab.NginxProgram, "/usr/bin/curl"},
 			programs: `*ha\ daemon*`, faults: faults, runs: MinRuns, period: period}
 	}
 	const oneHost = time.Millisecond // a goal is shown in milliseconds
@@ -84,13 +68,6 @@ func webFaults(freeze, kill string) []fault {
 // nginx is what both systems have in common: the servers, and the address that clients use.
 type nginx struct{ address netip.Addr }
 
-func (nginx) configure(ctx context.Context, l *lab.Lab) (err error) {
-	for _, host := range l.Nodes() {
-		err = errors.Join(err, l.WriteFile(ctx, host, "/etc/site.conf", fmt.Sprintf(nginxConfig, host)))
-	}
-	return err
-}
-
 func (n nginx) holder(ctx context.Context, l *lab.Lab) string { return l.AskServer(ctx, n.address) }
 
 func (nginx) move(context.Context, *lab.Lab, string, string) error { return errors.ErrUnsupported }
@@ -119,15 +96,14 @@ type speakers struct {
 }
 
 func (s speakers) install(ctx context.Context, l *lab.Lab) error {
-	if err := errors.Join(s.configure(ctx, l), l.Form(ctx, "normal")); err != nil {
+	if err := errors.Join(l.ConfigureNginx(ctx), l.Form(ctx, "normal")); err != nil {
 		return err
 	}
 	base := fmt.Sprintf("cluster %q { fencing = false }\n", l.Spec.Name)
 	if s.fence {
 		base = l.BaseConfig("normal")
 	}
-	server := fmt.Sprintf("  agent = \"ha:process\"\n  params = { command = %q }\n  check { http = \"/\" }\n", nginxCommand)
-	return l.Apply(ctx, base+lab.FrontConfig(server, s.address, s.params))
+	return l.Apply(ctx, base+lab.FrontConfig(nginxResource, s.address, s.params))
 }
 
 func (speakers) boot(context.Context, *lab.Lab, string) error { return nil }
@@ -161,11 +137,11 @@ func (k keepalivedNginx) install(ctx context.Context, l *lab.Lab) error {
 			return err
 		}
 	}
-	return k.configure(ctx, l)
+	return l.ConfigureNginx(ctx)
 }
 
 func (keepalivedNginx) boot(ctx context.Context, l *lab.Lab, host string) error {
-	if _, err := l.Shell(ctx, host, nginxCommand+" >/dev/null 2>&1 &"); err != nil {
+	if _, err := l.Shell(ctx, host, lab.NginxCommand+" >/dev/null 2>&1 &"); err != nil {
 		return err
 	}
 	return keepalived{}.boot(ctx, l, host)

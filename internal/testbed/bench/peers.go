@@ -27,7 +27,7 @@ func Field() []Contender {
 		standard,
 		pacemaker{monitor: 100 * time.Millisecond, token: 130 * time.Millisecond}.contender("pacemaker-tuned", "extreme", 4),
 	)
-	return slices.Concat(instant, withRealDevice(instant[0]), withRealDevice(standard), webServers())
+	return slices.Concat(instant, withRealDevice(instant[0]), withRealDevice(standard), webServers(), balancers())
 }
 
 // Check tells why the contender cannot run on this machine.

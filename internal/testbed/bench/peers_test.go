@@ -43,7 +43,7 @@ func TestWebServersFailOver(t *testing.T) {
 		t.Skip("slow: set HA_RELEASE_CHECK=1")
 	}
 	labtest.Need(t)
-	for _, c := range webServers() {
+	for _, c := range append(webServers(), balancers()...) {
 		t.Run(c.Name, func(t *testing.T) {
 			if err := c.Check(); err != nil {
 				t.Skip(err)
@@ -55,6 +55,11 @@ func TestWebServersFailOver(t *testing.T) {
 				t.Fatal(err)
 			}
 			labtest.NothingLeft(t, o.Name)
+			for _, key := range []string{"standby-failed", "restart-failed", "move-failed"} {
+				if failed := bench.Results[0].Medians[key]; failed > 0 {
+					t.Errorf("%s: %g requests", key, failed)
+				}
+			}
 			for _, key := range []string{"frozen", "killed"} {
 				if got, measured := bench.Results[0].Medians[key]; measured && got != float64(1+len(c.packages)) {
 					t.Errorf("%s: %g hosts answered at once", key, got)

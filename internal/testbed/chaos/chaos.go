@@ -26,6 +26,8 @@ type Options struct {
 	RideOut bool
 	// VRRP adds a stateless service whose address moves by VRRP.
 	VRRP bool
+	// Balance, with VRRP, spreads that service's connections over all hosts.
+	Balance bool
 }
 
 // Report is what came of a chaos run. It is clean if Lost, Violations, FalseStatus and Harm are
@@ -73,7 +75,9 @@ func fullConfig(l *lab.Lab, o Options) string {
 	if !o.RideOut {
 		config += lab.GuestConfig()
 	}
-	if o.VRRP {
+	if o.Balance {
+		config += lab.FrontConfig(lab.CheckedServer, frontAddress, lab.BalanceParams)
+	} else if o.VRRP {
 		config += lab.FrontConfig(lab.CheckedServer, frontAddress, "")
 	}
 	return config
@@ -113,6 +117,7 @@ func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report
 			return nil, err
 		}
 		defer c.front.Stop()
+		c.balanced = o.Balance
 		c.checkFront(ctx)
 	}
 	begin := time.Now()

@@ -23,8 +23,9 @@ type chaos struct {
 	disturbances []lab.Disturbance // that suit the lab
 	due          []int             // of those, the ones that rideOut has yet to run
 
-	front *lab.Holders // of the VRRP address; nil without one
-	lossy bool         // a fault of this round may have dropped VRRP advertisements
+	front    *lab.Holders // of the VRRP address; nil without one
+	balanced bool         // every host must serve at that address
+	lossy    bool         // a fault of this round may have dropped VRRP advertisements
 
 	config    string
 	extra     bool   // the configuration has another resource

@@ -20,6 +20,26 @@ func dropsAdvertisements(f fault) bool {
 	return slices.Contains(network, f.name)
 }
 
+// frontServes reports whether the holder answers the client, or with a balancer every host that
+// runs resources.
+func (c *chaos) frontServes(ctx context.Context, holder string) bool {
+	if !c.balanced {
+		return c.lab.AskServer(ctx, frontAddress) == holder
+	}
+	status, err := c.lab.ClusterStatus(ctx)
+	if err != nil {
+		return false
+	}
+	var want []string
+	for _, n := range status.Nodes {
+		if !n.Witness {
+			want = append(want, n.Name)
+		}
+	}
+	slices.Sort(want)
+	return slices.Equal(c.lab.AskServers(ctx, frontAddress), want)
+}
+
 // checkFront ends a round. One host must hold the VRRP address and serve the client, and two may
 // have held it only if advertisements were lost.
 func (c *chaos) checkFront(ctx context.Context) {
@@ -28,11 +48,11 @@ func (c *chaos) checkFront(ctx context.Context) {
 	}
 	for deadline := time.Now().Add(recoveryTime); ; {
 		holder := c.front.Current()
-		if holder != "" && c.lab.AskServer(ctx, frontAddress) == holder || lab.Sleep(ctx, 100*time.Millisecond) != nil {
+		if holder != "" && c.frontServes(ctx, holder) || lab.Sleep(ctx, 100*time.Millisecond) != nil {
 			break
 		}
 		if time.Now().After(deadline) {
-			c.report.Unrecovered = fmt.Sprintf("after %v the VRRP address is not served by one host; the holders are %q", recoveryTime, holder)
+			c.report.Unrecovered = fmt.Sprintf("after %v the VRRP address is not served as configured; the holders are %q", recoveryTime, holder)
 			break
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 )
@@ -56,4 +57,22 @@ func (l *Lab) AskServer(ctx context.Context, addr netip.Addr) string {
 	answer, _, _ := l.Output(ctx, Client, "bash", "-c", // A failure leaves no answer.
 		fmt.Sprintf(`exec 3<>/dev/tcp/%s/%d && printf 'GET / HTTP/1.0\r\n\r\n' >&3 && tail -n 1 <&3`, addr, ServiceTarget.Port()))
 	return strings.TrimSpace(answer)
+}
+
+// BalanceParams make a virtual IP balance the port of the labs' servers.
+var BalanceParams = fmt.Sprintf("balance = \"%d\"", ServiceTarget.Port())
+
+// AskServers makes enough requests to reach every server behind a balanced address. It returns the
+// hosts that have answered, in order, or nil if a request has failed.
+func (l *Lab) AskServers(ctx context.Context, addr netip.Addr) []string {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	answers, _, err := l.Output(ctx, Client, "bash", "-c", fmt.Sprintf(`for i in $(seq %d); do
+		exec 3<>/dev/tcp/%s/%d && printf 'GET / HTTP/1.0\r\n\r\n' >&3 || exit 1
+		last=; while read -r line; do last=$line; done <&3; echo "${last:?}"
+	done`, 20*l.Spec.Nodes, addr, ServiceTarget.Port()))
+	if err != nil {
+		return nil
+	}
+	return slices.Compact(slices.Sorted(strings.FieldsSeq(answers)))
 }

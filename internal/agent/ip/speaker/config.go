@@ -34,6 +34,7 @@ type Config struct {
 
 	advert       vrrp.Advert // without a priority
 	serves       string
+	balanced     bool             // the host may serve connections without holding the address
 	priorities   map[string]uint8 // by node; "": all others; nil: by the order of the nodes
 	unhealthy    vrrp.Fitness     // while a check fails
 	preempt      bool
@@ -62,7 +63,7 @@ func Parse(resource string, primary netip.Addr, params []cluster.NVPair) (Config
 		values[p.Name] = p.Value
 	}
 	last := primary.As16()[15]
-	c := Config{Resource: resource, serves: values["serves"], group: values[cluster.SyncGroupParam], link: values["vrrp_link"],
+	c := Config{Resource: resource, serves: values["serves"], balanced: values[cluster.BalanceParam] != "", group: values[cluster.SyncGroupParam], link: values["vrrp_link"],
 		advert: vrrp.Advert{Version: 3, ID: cmp.Or(last, 255), Addresses: []netip.Addr{primary}}}
 	for _, field := range []struct {
 		name string

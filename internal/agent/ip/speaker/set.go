@@ -82,8 +82,12 @@ func (set *Set) Start(c Config, addresses Addresses, holding bool) error {
 }
 
 func (s *speaker) loadGate() {
+	scope := gate.Everything
+	if s.config.balanced {
+		scope = gate.NeighborDiscovery
+	}
 	var err error
-	if s.gate, err = gate.Load(s.config.Resource, s.config.addresses(), gate.Everything); err != nil {
+	if s.gate, err = gate.Load(s.config.Resource, s.config.addresses(), scope); err != nil {
 		// The closed gate of an earlier daemon would block the addresses.
 		s.log.Warn("the VRRP gate cannot be loaded: "+withoutGate, "error", errors.Join(err, gate.Remove(s.config.Resource)))
 		return

@@ -1,0 +1,232 @@
+package balancer
+
+import (
+	"errors"
+	"maps"
+	"net"
+	"reflect"
+	"slices"
+	"time"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/balance"
+	"linuxha/internal/cluster"
+	"linuxha/internal/driver/nft"
+)
+
+const (
+	// hostPoll is how often the interface, lo and the ARP settings are examined, and how soon a
+	// failure is retried.
+	hostPoll = time.Second
+	// prunePoll is how often ended connections leave the kept ones. It is below nft.Memory, so a
+	// connection that reuses the port of one is remembered until then.
+	prunePoll = nft.Memory * 2 / 3
+)
+
+// backend is this node's part in one balancer. The Set's mutex guards it.
+type backend struct {
+	set    *Set
+	goal   Goal
+	at     attachment
+	state  cluster.BackendState
+	local  bool // the address is on lo
+	err    error
+	report cluster.Backend
+
+	installed        layout
+	rules            nft.Rules
+	examined, pruned time.Time
+
+	awaited []nft.Flow // by the drain
+	until   time.Time
+}
+
+// layout is all that a table depends on, apart from the connections.
+type layout struct {
+	state cluster.BackendState
+	at    attachment
+	ports []uint16
+	peers map[string]nft.Peer
+	nodes []balance.Node
+}
+
+// sync makes the host agree with a goal, and returns what the other nodes should know.
+func (b *backend) sync(g Goal) cluster.Backend {
+	b.goal = g
+	due := time.Since(b.examined) >= hostPoll
+	if b.err != nil && !due {
+		return b.report
+	}
+	err := b.apply(due)
+	if err != nil && (b.err == nil || b.err.Error() != err.Error()) {
+		b.set.o.Log.Error("this node cannot take part in a balancer", "resource", g.ID, "error", err)
+	}
+	next := cluster.Backend{State: b.state, MAC: b.at.mac.String(), Address: b.at.address}
+	switch b.err = err; {
+	case err != nil:
+		b.state, next = cluster.BackendBroken, cluster.Backend{State: cluster.BackendBroken, Reason: err.Error()}
+	case b.state == cluster.BackendDraining:
+		next.Connections, next.Until = len(b.awaited), b.until
+	}
+	if next.State != b.report.State {
+		b.set.o.Log.Info("balancer state changed", "resource", g.ID, "state", next.State)
+	}
+	if due || next.State != b.report.State { // the count of connections must not flood the log
+		b.report = next
+	}
+	return b.report
+}
+
+func (b *backend) wantedState() cluster.BackendState {
+	switch g := b.goal; {
+	case g.CutOff, g.Health == plugin.Absent && !g.Unprobed:
+		return cluster.BackendIdle
+	case g.Health == plugin.Unhealthy:
+		return cluster.BackendUnhealthy
+	case !b.set.drainOf(g.Serves).IsZero():
+		return cluster.BackendDraining
+	}
+	return cluster.BackendServing
+}
+
+func (b *backend) apply(due bool) (err error) {
+	g, before := b.goal, b.state
+	if due {
+		b.examined = time.Now()
+		if err := b.examine(); err != nil {
+			return err
+		}
+	}
+	b.state = b.wantedState()
+	// A server may bind to the address at its start. A node without one must reach the others there.
+	if local := g.Health != plugin.Absent || g.Unprobed || !g.Vacated; due || local != b.local {
+		if err := setLocal(g.Address, local); err != nil {
+			return err
+		}
+		b.local = local
+	}
+	if err := b.keepTable(); err != nil {
+		return err
+	}
+	switch {
+	case b.state != cluster.BackendDraining:
+		b.awaited = nil
+	case before != cluster.BackendDraining:
+		b.until = b.set.drainOf(g.Serves).Add(g.Drain)
+		b.awaited, err = connections(g.Balancer)
+	case len(b.awaited) > 0:
+		b.awaited = stillOpen(g.Balancer, b.awaited)
+	}
+	return err
+}
+
+// examine finds the interface, and prepares the host for the address on lo.
+func (b *backend) examine() error {
+	s, g := b.set, b.goal
+	link, err := s.o.InterfaceFor(g.Address, g.Link)
+	if err != nil {
+		return err
+	}
+	if b.at, err = locate(link, g.Address); err != nil {
+		return err
+	}
+	old, recorded := s.records.Get(g.ID)
+	if recorded && old.Link != link {
+		if err := nft.Remove(old.Address); err != nil {
+			return err
+		}
+	}
+	r := record{Boot: s.o.Boot, Address: g.Address, Link: link}
+	var unsuitable map[string]string
+	if g.Address.Is4() {
+		if unsuitable, err = unsuitableARP(); err != nil {
+			return err
+		}
+		r.ARP = maps.Clone(unsuitable)
+		for _, id := range s.records.Names() {
+			other, _ := s.records.Get(id)
+			maps.Copy(r.ARP, other.ARP)
+		}
+	}
+	if !recorded || old.Link != link || !maps.Equal(old.ARP, r.ARP) {
+		err = s.records.Put(g.ID, r)
+	} else {
+		_, err = s.records.Repair()
+	}
+	for name := range unsuitable {
+		if err == nil {
+			err = setARP(name, arpSettings[name][0])
+		}
+	}
+	return err
+}
+
+// keepTable installs the table when it has to change, or when another program has flushed it.
+func (b *backend) keepTable() (err error) {
+	g, want := b.goal, b.layout()
+	switch {
+	case !reflect.DeepEqual(want, b.installed) || !nft.Installed(g.Address):
+		b.rules = nft.Rules{Address: g.Address, Ports: g.Ports, Link: b.at.link, MAC: b.at.mac, Peers: want.peers,
+			Table: balance.NewTable(b.set.o.Node, want.nodes), Accepts: b.state == cluster.BackendServing, Forgets: !b.state.HasConnections()}
+		if !b.rules.Forgets {
+			if b.rules.Kept, err = connections(g.Balancer); err != nil {
+				return err
+			}
+		}
+	case len(b.rules.Kept) > 0 && time.Since(b.pruned) > prunePoll:
+		before := len(b.rules.Kept)
+		if b.rules.Kept, b.pruned = stillOpen(g.Balancer, b.rules.Kept), time.Now(); len(b.rules.Kept) == before {
+			return nil
+		}
+	default:
+		return nil
+	}
+	b.installed, b.pruned = layout{}, time.Now()
+	if err = nft.Install(&b.rules); err == nil {
+		b.installed = want
+	}
+	return err
+}
+
+func (b *backend) layout() layout {
+	l := layout{state: b.state, at: b.at, ports: b.goal.Ports, peers: map[string]nft.Peer{}}
+	add := func(name string, state cluster.BackendState) {
+		if state.HasConnections() {
+			l.nodes = append(l.nodes, balance.Node{Name: name, Accepts: state == cluster.BackendServing})
+		}
+	}
+	add(b.set.o.Node, b.state)
+	for _, name := range slices.Sorted(maps.Keys(b.goal.Peers)) {
+		p := b.goal.Peers[name]
+		if mac, _ := net.ParseMAC(p.MAC); len(mac) == len(b.at.mac) && p.Address.Is4() == b.goal.Address.Is4() && p.Address.Zone() == "" {
+			l.peers[name] = nft.Peer{MAC: mac, Address: p.Address}
+			add(name, p.State)
+		}
+	}
+	return l
+}
+
+// remove undoes all that was done to the host for a balancer. After an error its record stays.
+func (s *Set) remove(id string) {
+	r, recorded := s.records.Get(id)
+	if !recorded {
+		return
+	}
+	err := errors.Join(setLocal(r.Address, false), nft.Remove(r.Address))
+	needsARP := func(other string) bool {
+		o, _ := s.records.Get(other)
+		return other != id && o.Address.Is4()
+	}
+	if err == nil && !slices.ContainsFunc(s.records.Names(), needsARP) {
+		for name, value := range r.ARP {
+			err = errors.Join(err, setARP(name, value))
+		}
+	}
+	if err == nil {
+		err = s.records.Remove(id)
+	}
+	if err != nil && !s.complained {
+		s.o.Log.Error("cannot remove a balancer", "resource", id, "error", err)
+	}
+	s.complained = err != nil
+}

@@ -1,0 +1,114 @@
+package cluster
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// A rolling restart takes the instances of a clone through the steps of a restart one at a time,
+// in the order of Restart.Rolling. It halts at the first failure.
+
+// settleTime is how long a restarted instance must stay healthy before the next one stops. The
+// first result of its checks can reach the log later than that of its start.
+const settleTime = time.Second
+
+// RollingOrder returns the nodes of a clone in the order of a rolling restart, with the instances
+// that serve nobody first. It returns nil if the resource is restarted all at once.
+func (s *State) RollingOrder(id string) []string {
+	v, r := s.Agreed().ServiceOf(id), s.Config.FindResource(id)
+	if s.FormatInUse() < FormatBalancer || v == nil || v.Kind != Clone || v.Promotable || s.Exclusive(v.Parts[0]) ||
+		slices.ContainsFunc(v.Parts, func(part string) bool { return !r.Contains(part) }) {
+		return nil
+	}
+	var ailing, healthy []string
+	for _, node := range s.ActiveOn(r) {
+		if s.servesAll(s.Member(node), v.Parts) {
+			healthy = append(healthy, node)
+		} else {
+			ailing = append(ailing, node)
+		}
+	}
+	if len(ailing)+len(healthy) < 2 {
+		return nil
+	}
+	return append(ailing, healthy...)
+}
+
+func (s *State) servesAll(m *Member, parts []string) bool {
+	return !slices.ContainsFunc(parts, func(id string) bool { return s.Presence(m, id) == Absent || s.Finding(m, id).Withdrawn() })
+}
+
+// Roll returns x as a rolling restart in its first step, or unchanged without an order.
+func (x Restart) Roll(order []string) Restart {
+	if len(order) > 0 {
+		x.Rolling, x.Node = order, order[0]
+	}
+	return x
+}
+
+// followRolling advances a rolling restart by what an entry has done.
+func (a *applier) followRolling(x Restart, r *Resource, e *Entry) {
+	m, v := a.s.Member(x.Node), a.s.Agreed().ServiceOf(x.Resource)
+	switch failure := x.failedCheckIn(e); {
+	case failure != "":
+		a.endRestart(x, failure)
+	case m == nil || m.State == NodeLost || m.Off():
+		a.endRestart(x, x.Node+" has left meanwhile")
+	case v == nil || v.Stopped:
+		a.endRestart(x, "it was told to stop meanwhile")
+	case x.Step == RestartStopping:
+		if !slices.Contains(a.s.ActiveOn(r), m.Name) && !m.unsureOf(r) {
+			a.setStep(x, RestartStarting, x.Limit)
+		}
+	case a.s.Vacates(m.Name, x.Parts[0]):
+		a.rollOn(x)
+	case x.Step == RestartStarting && a.s.servesAll(m, x.Parts):
+		a.setStep(x, RestartSettling, settleTime)
+	case x.Step == RestartSettling && !a.s.servesAll(m, x.Parts):
+		a.setStep(x, RestartStarting, x.Limit)
+	}
+}
+
+// rollOn goes to the next node, or ends the restart.
+func (a *applier) rollOn(x Restart) {
+	next := slices.Index(x.Rolling, x.Node) + 1
+	if next == len(x.Rolling) {
+		a.endRestart(x, "")
+		return
+	}
+	x.Node = x.Rolling[next]
+	a.setStep(x, RestartStopping, x.Limit)
+}
+
+// failedCheckIn describes a check or monitor that has failed in an entry, on a node whose instance
+// was already restarted.
+func (x Restart) failedCheckIn(e *Entry) string {
+	restarted := x.Rolling[:slices.Index(x.Rolling, x.Node)+1]
+	if x.Step == RestartStopping {
+		restarted = restarted[:len(restarted)-1]
+	}
+	for _, c := range e.Commands {
+		for _, id := range x.Parts {
+			if c := c.Attribute; c != nil && c.Name == findingPrefix+id && slices.Contains(restarted, c.Node) && parseFinding(c.Value).State == CheckFailed {
+				return fmt.Sprintf("%s on %s is unhealthy: %s", id, c.Node, parseFinding(c.Value).Reason)
+			}
+			if h := c.History; h != nil && ConfiguredID(h.Resource) == id && slices.Contains(restarted, h.Incarnation.Node) && h.Entry.Failed() {
+				return fmt.Sprintf("%s of %s failed on %s", h.Entry.Operation, id, h.Incarnation.Node)
+			}
+		}
+	}
+	return ""
+}
+
+// withRolling bans the clone from the node whose instance is to stop, and from the nodes without
+// an instance, where it would start instead.
+func (s *State) withRolling(c *Config, x Restart) {
+	v := s.Agreed().ServiceOf(x.Resource)
+	for i := range s.Members {
+		m := &s.Members[i]
+		if v != nil && !s.IsWitness(m) && (!slices.Contains(x.Rolling, m.Name) || m.Name == x.Node && x.Step == RestartStopping) {
+			c.Locations = append(c.Locations, Location{ID: "restart-" + x.Resource + "-" + m.Name, Resource: v.ID, Node: m.Name, Score: "-" + Infinity})
+		}
+	}
+}

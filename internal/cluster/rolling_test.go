@@ -1,0 +1,75 @@
+package cluster
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// rolling returns a cluster in which dlm runs on a and b but not on c, and is being restarted.
+func rolling(t *testing.T) (w *world, a, b Incarnation) {
+	w, a, b = newWorld(t, "a", "b", "c"), inc("a", 1, "b1"), inc("b", 1, "b1")
+	w.inFormat(FormatBalancer)
+	w.ok(result(a, 1, "dlm", "start", 0), result(b, 1, "dlm", "start", 0))
+	c := restartOf("dlm-clone")
+	c.Restart.Rolling = []string{"a", "c"}
+	w.rejected("have changed", c)
+	c.Restart.Rolling = w.s.RollingOrder("dlm-clone")
+	w.ok(c)
+	return w, a, b
+}
+
+func (w *world) settled() {
+	w.ok(Command{Restart: &Restart{ID: w.s.Restarts[0].ID, Step: RestartSettling}})
+}
+
+func (w *world) finds(node string, state CheckState) {
+	findings := map[string]Finding{}
+	if state != "" {
+		findings["dlm"] = Finding{state, "500"}
+	}
+	w.ok(w.s.Member(node).SetFindings(findings)...)
+}
+
+func TestRollingRestart(t *testing.T) {
+	w, a, b := rolling(t)
+	w.want("the first bans", w.scheduled("dlm"), " on a on c")
+	w.ok(result(a, 2, "dlm", "stop", 0))
+	w.ok(result(a, 3, "dlm", "start", 0))
+	w.finds("a", CheckStarting)
+	w.rejected("not settling", Command{Restart: &Restart{ID: w.s.Restarts[0].ID, Step: RestartSettling}})
+	w.finds("a", "")
+	w.want("until it has settled", w.scheduled("dlm"), " on c")
+	w.settled()
+	w.want("the next bans", w.scheduled("dlm"), " on b on c")
+	w.ok(result(b, 2, "dlm", "stop", 0))
+	w.ok(result(b, 3, "dlm", "start", 0))
+	w.settled()
+	w.want("afterwards", w.scheduled("dlm")+w.lastEvent().Text, "the restart of dlm-clone is complete")
+}
+
+func TestRollingRestartHalts(t *testing.T) {
+	for want, fail := range map[string]func(*world, Incarnation){
+		"start of dlm failed on a": func(w *world, a Incarnation) { w.ok(result(a, 3, "dlm", "start", 1)) },
+		"dlm on a is unhealthy": func(w *world, a Incarnation) {
+			w.ok(result(a, 3, "dlm", "start", 0))
+			w.settled()
+			w.finds("a", CheckFailed)
+		},
+	} {
+		w, a, _ := rolling(t)
+		w.ok(result(a, 2, "dlm", "stop", 0))
+		fail(w, a)
+		if !slices.ContainsFunc(w.s.Events, func(e Event) bool { return strings.Contains(e.Text, "has failed: "+want) }) || w.scheduled("dlm") != "" {
+			t.Errorf("%s: the last event is %q, and the bans are %q", want, w.lastEvent().Text, w.scheduled("dlm"))
+		}
+	}
+}
+
+func TestRollingOrder(t *testing.T) {
+	w, a, b := rolling(t)
+	w.finds("b", CheckFailed)
+	w.want("the unhealthy instance goes first", strings.Join(w.s.RollingOrder("dlm"), " "), "b a")
+	w.ok(result(a, 2, "db", "start", 0), result(b, 2, "db", "start", 0))
+	w.want("a promotable clone", strings.Join(w.s.RollingOrder("db-clone"), " "), "")
+}

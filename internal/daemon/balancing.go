@@ -1,0 +1,171 @@
+package daemon
+
+import (
+	"net/netip"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"linuxha/internal/agent/balancer"
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/cadence"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/status"
+)
+
+const (
+	// probeGrace is how long a restarted daemon trusts the log that its instance serves.
+	probeGrace = 10 * time.Second
+	// applyLag is how long the stop of a healthy instance waits to learn that it is planned.
+	applyLag = time.Second
+)
+
+// balancing connects the balancers to the state and to the operations.
+type balancing struct {
+	*balancer.Set
+	l          *life
+	began      time.Time
+	configured atomic.Pointer[configuredBalancers]
+	found      sync.Map // the clones whose instance this daemon has probed or changed
+	drained    sync.Map // the ids of the stops that have a drain
+}
+
+type configuredBalancers struct {
+	revision uint64
+	list     []cluster.Balancer
+}
+
+func (l *life) openBalancing() (err error) {
+	b := &balancing{l: l, began: time.Now()}
+	b.Set, err = balancer.Open(balancer.Options{
+		Node: l.d.settings.Node, Boot: l.d.boot, Run: filepath.Join(l.d.root.run(), "balancers"), Goals: b.goals, Changed: l.noteFinding, Log: l.d.log,
+		InterfaceFor: func(address netip.Addr, link string) (string, error) { return l.runner.InterfaceFor(address, link) },
+	})
+	l.balancing = b
+	return err
+}
+
+func (b *balancing) balancers(state *cluster.State) []cluster.Balancer {
+	c := b.configured.Load()
+	if c == nil || c.revision != state.Revision {
+		c = &configuredBalancers{state.Revision, state.Balancers()}
+		b.configured.Store(c)
+	}
+	return c.list
+}
+
+func (b *balancing) goals() (goals []balancer.Goal, known bool) {
+	state, local := b.l.d.State()
+	self, age := state.Member(local.Node), time.Since(b.began)
+	if self == nil || state.IsWitness(self) {
+		return nil, state.Index > 0
+	}
+	lost := b.l.lostGateways.Load()
+	for _, c := range b.balancers(state) {
+		served := state.Agreed().ServiceOf(c.Serves)
+		if served == nil {
+			continue
+		}
+		_, found := b.found.Load(c.Serves)
+		g := balancer.Goal{
+			Balancer: c, Health: b.l.health(c.Serves), Vacated: state.Vacates(self.Name, served.Parts[0]), CutOff: lost != nil && (*lost)[c.ID] != "",
+			Unprobed: !found && age < probeGrace && self.Incarnation.Boot == b.l.d.boot && self.Backend(c.ID).State.HasConnections(),
+			Peers:    map[string]cluster.Backend{},
+		}
+		for i := range state.Members {
+			if m := &state.Members[i]; m != self {
+				g.Peers[m.Name] = status.Backend(state, local, m, c.ID, age < 2*state.Config.Detection.Resolve().DeadTime)
+			}
+		}
+		goals = append(goals, g)
+	}
+	return goals, true
+}
+
+// keep follows the state, the peers and the health of the instances.
+func (b *balancing) keep() {
+	for {
+		changed := b.l.d.Changed()
+		var poll <-chan time.Time
+		if b.Sync() {
+			poll = cadence.Next(balancer.Poll)
+		}
+		select {
+		case <-b.l.ended:
+			return
+		case <-changed:
+		case <-poll:
+		}
+	}
+}
+
+// run starts an operation. The planned stop of a healthy, balanced instance first waits for its
+// connections; the stop's timeout begins after that.
+func (b *balancing) run(op event.Operation) {
+	l := b.l
+	state, _ := l.d.State()
+	served := state.Agreed().ServiceOf(op.Resource)
+	if served == nil || !slices.ContainsFunc(b.balancers(state), func(c cluster.Balancer) bool { return c.Serves == served.ID }) {
+		l.runner.Run(op)
+		return
+	}
+	mayWait := func() bool { return !status.Outdated(l.d.State()) }
+	switch {
+	case op.Action == "start":
+		b.found.Store(served.ID, true)
+		go func() {
+			b.Sync() // the server may bind to the address
+			l.do(func() { l.runner.Run(op) })
+		}()
+	case op.Action == "stop" && op.Order != 0 && mayWait() && l.health(served.ID) == plugin.Healthy:
+		b.found.Store(served.ID, true)
+		b.drained.Store(op.ID, true)
+		go func() {
+			ctx, cancel := l.context()
+			defer cancel()
+			if b.isPlanned(op) {
+				b.Drain(ctx, op.ID, served.ID, mayWait)
+			}
+			l.do(func() { l.runner.Run(op) })
+		}()
+	default:
+		if l.health(served.ID) != plugin.Absent {
+			b.found.Store(served.ID, true)
+		}
+		l.runner.Run(op)
+	}
+}
+
+// isPlanned reports whether an administrator has asked for a stop. The leader can order it before
+// this node has applied the entry that says so.
+func (b *balancing) isPlanned(op event.Operation) bool {
+	for late := time.After(applyLag); ; {
+		changed := b.l.d.Changed()
+		if state, local := b.l.d.State(); state.StopIsPlanned(local.Node, op.Resource) {
+			return true
+		}
+		select {
+		case <-changed:
+		case <-late:
+			return false
+		}
+	}
+}
+
+// ended takes the result of any operation.
+func (b *balancing) ended(r event.Result) {
+	if _, drained := b.drained.LoadAndDelete(r.ID); drained {
+		b.Stopped(r.ID)
+	}
+}
+
+// commands returns those that report this node's part in the balancers.
+func (b *balancing) commands(self *cluster.Member) []cluster.Command {
+	if backends, known := b.Backends(); known {
+		return self.SetBackends(backends)
+	}
+	return nil
+}

@@ -1,0 +1,88 @@
+// Package nft installs the nftables table by which a node forwards the packets of a balanced
+// virtual IP, along the routes of package balance. The table outlives the process.
+package nft
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"os/exec"
+	"strings"
+	"time"
+
+	"github.com/vishvananda/netlink/nl"
+	"golang.org/x/sys/unix"
+
+	"linuxha/internal/balance"
+	"linuxha/internal/protect"
+)
+
+// patience bounds one run of nft.
+const patience = 10 * time.Second
+
+// ErrNoProgram is returned if nft is not installed.
+var ErrNoProgram = errors.New("the program nft is not installed")
+
+// Install creates or replaces a table. To change its link, remove it first.
+func Install(r *Rules) error { return run(r.script()) }
+
+// Check returns why this host could not install a table for an address. It changes nothing.
+func Check(address netip.Addr) error {
+	mac := net.HardwareAddr{2, 0, 0, 0, 0, 1}
+	trial := netip.IPv6Loopback() // so that it is not the name of a table in use
+	if address.Is4() {
+		trial = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+	}
+	r := Rules{Address: trial, Ports: []uint16{1}, Link: "lo", MAC: mac, Peers: map[string]Peer{"peer": {mac, trial}}, Table: balance.NewTable("", nil)}
+	return run(r.script(), "--check")
+}
+
+// Installed reports whether the table of an address still has its rules. It starts no program.
+func Installed(address netip.Addr) bool {
+	rules, err := request(unix.NFT_MSG_GETRULE, unix.NLM_F_DUMP, tableOf(address), entryChain).Execute(unix.NETLINK_NETFILTER, 0)
+	return len(rules) > 0 || errors.Is(err, nl.ErrDumpInterrupted)
+}
+
+// Remove removes the table of an address, if there is one.
+func Remove(address netip.Addr) error {
+	if _, err := request(unix.NFT_MSG_GETTABLE, unix.NLM_F_ACK, tableOf(address)).Execute(unix.NETLINK_NETFILTER, 0); err != nil {
+		return nil // also on a kernel without nftables
+	}
+	return run("delete table netdev " + tableOf(address) + "\n")
+}
+
+// request asks about the netdev family. The names of a table and of a chain are the attributes 1 and 2.
+func request(message, flags int, names ...string) *nl.NetlinkRequest {
+	r := nl.NewNetlinkRequest(unix.NFNL_SUBSYS_NFTABLES<<8|message, flags)
+	r.AddData(&nl.Nfgenmsg{NfgenFamily: unix.NFPROTO_NETDEV})
+	for i, name := range names {
+		r.AddData(nl.NewRtAttr(i+1, nl.ZeroTerminated(name)))
+	}
+	return r
+}
+
+func run(script string, options ...string) error {
+	program, err := exec.LookPath("nft")
+	if err != nil {
+		if program, err = exec.LookPath("/usr/sbin/nft"); err != nil {
+			return ErrNoProgram
+		}
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	cmd := protect.Command(ctx, program, append(options, "-f", "-")...)
+	cmd.Stdin = strings.NewReader(script)
+	output, err := cmd.CombinedOutput()
+	if first, _, _ := strings.Cut(string(output), "\n"); err != nil && first != "" {
+		_, reason, found := strings.Cut(first, "Error: ")
+		if !found {
+			reason = first
+		}
+		return fmt.Errorf("nft: %s", reason)
+	} else if err != nil {
+		return fmt.Errorf("nft: %w", err)
+	}
+	return nil
+}
