@@ -43,10 +43,13 @@ func sameCommands(t *testing.T, old string, path ...string) {
 }
 
 // intended reports whether a command fails, where an earlier release did not, for a reason that the
-// upgrade page lists: an unsafe fence device is rejected, and an import reports a changed default.
+// upgrade page lists: an unsafe fence device is rejected, and an import reports what behaves differently.
 func intended(command string, output []byte) bool {
-	reason, known := map[string]string{"config": "controls a single machine", "import": "a systemd unit's own timeouts apply"}[command]
-	return known && strings.Contains(string(output), reason)
+	reasons := map[string][]string{
+		"config": {"controls a single machine"},
+		"import": {"a systemd unit's own timeouts apply", "with stonith-enabled=false"},
+	}
+	return slices.ContainsFunc(reasons[command], func(reason string) bool { return strings.Contains(string(output), reason) })
 }
 
 // sameFiles checks that this version reads each file of the old source that the old one reads.
