@@ -29,15 +29,19 @@ func (v *View) overtaken(e event.Ending, m *cluster.Member) bool {
 	return h != nil && h.Newest() != nil && h.Newest().CallID > e.After
 }
 
-// noteEnding corrects an instance that the state has as running.
-func (v *View) noteEnding(i *client.Instance, name string) {
+// noteEnding corrects an instance that the state has as running, and reports whether it has stopped.
+// The state lacks that for long while the node's report waits for a slow probe.
+func (v *View) noteEnding(i *client.Instance, name string) (stopped bool) {
 	switch e, ends := v.endings[place{name, i.Node}]; {
 	case !ends || i.Unknown:
+	case e.Over:
+		return true
 	case e.Action == "monitor":
 		i.Failed = e.Action
 	default:
 		i.Stopping = true
 	}
+	return false
 }
 
 // endingPrimitives returns where the endings leave no instance of a primitive that works.

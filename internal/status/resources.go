@@ -138,7 +138,9 @@ func (d *resourceReader) readNode(m *cluster.Member, n *client.Node) {
 		} else {
 			i.Degraded = last.Degraded()
 		}
-		d.noteEnding(&i, h.ID)
+		if d.noteEnding(&i, h.ID) {
+			continue
+		}
 		id := cluster.ConfiguredID(h.ID)
 		if f := d.State.Finding(m, id); f.State == cluster.CheckFailed {
 			i.Failed, i.Unhealthy = cmp.Or(i.Failed, client.FailedCheck), f.Reason
@@ -158,7 +160,9 @@ func (d *resourceReader) readErased(m *cluster.Member) map[string]bool {
 			continue
 		}
 		i := client.Instance{Node: m.Name, Role: "started", Unknown: d.uncertain[m.Name]}
-		d.noteEnding(&i, name)
+		if d.noteEnding(&i, name) {
+			continue
+		}
 		if presence == cluster.Primary {
 			i.Role = "promoted"
 		}

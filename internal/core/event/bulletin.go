@@ -26,6 +26,7 @@ type Ending struct {
 	Name    string `json:"name"`    // as in histories
 	Action  string `json:"action"`  // stop, demote, or the monitor that found it stopped or failed
 	Ordered bool   `json:"ordered,omitempty"`
+	Over    bool   `json:"over,omitempty"` // the resource is stopped, and nothing else has begun
 }
 
 // FailedCall names a device that has failed during a fencing which has not ended.

@@ -184,8 +184,10 @@ func (x *Executor) Knows() bool { return x.begun && x.opening == 0 }
 // under way or not committed yet, and what was found stopped or failed without an order to look.
 func (x *Executor) Endings() (endings []event.Ending) {
 	add := func(op *event.Operation, after int) {
+		i := x.Instance(op.Name)
 		endings = append(endings, event.Ending{
 			Node: x.self.Node, Counter: x.self.Counter, After: after, Name: op.Name, Action: op.Action, Ordered: op.Order != 0 && ends(op),
+			Over: ends(op) && i.Known && !i.Active && !i.Busy,
 		})
 	}
 	for i := range x.results {

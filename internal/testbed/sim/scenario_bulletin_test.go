@@ -58,6 +58,32 @@ func TestASlowStopIsShownEverywhere(t *testing.T) {
 	})
 }
 
+// A stop ends while no daemon runs, and a hung probe keeps the next daemon from reporting that.
+func TestAnUnreportedStopIsShownAsOver(t *testing.T) {
+	world := noFencing(shape(3))
+	world.Resources, world.Group, world.Clone = 1, 0, true
+	play(t, world, func(s *stage) {
+		n := s.runs("r1")
+		h := s.host(n)
+		s.holdNext("stop", h)
+		s.wish(n, moveTo(s.host(s.next(n)).name))
+		s.await(5, "the stop begins", func() bool { return h.running("stop") != nil })
+		s.agent = nil
+		s.restart(n, time.Second)
+		s.release(h, "stop")
+		s.holdNext("monitor", h)
+		s.await(5, "a probe hangs", func() bool { return h.answers() && h.running("monitor") != nil })
+		s.agent = nil
+		s.await(8, "all show that it runs nowhere", func() bool {
+			return s.allShow(func(v *status.View) bool { return len(v.Resource("r1").On) == 0 })
+		})
+		if m := s.member(n); m.Reported {
+			t.Errorf("%v: the node has reported", s)
+		}
+		s.release(h, "monitor")
+	})
+}
+
 // TestASatelliteLearnsOfAnOverdueRestart, though it exchanges no heartbeats with that node.
 func TestASatelliteLearnsOfAnOverdueRestart(t *testing.T) {
 	play(t, large(2), func(s *stage) {
