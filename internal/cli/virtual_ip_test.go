@@ -52,3 +52,35 @@ func TestALostGatewayOutweighsEarlierFailures(t *testing.T) {
 		t.Errorf("the address is on %v", on)
 	}
 }
+
+func TestALostGatewayOpensNoNode(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.add(`resource "ip" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.9" }
+}`)
+	w.change(func(s *cluster.State) {
+		s.Config.Locations = append(s.Config.Locations, cluster.Location{ID: "not-there", Resource: "ip", Node: "beta", Score: "-500"})
+	})
+	w.attribute("alpha", "#no-gateway-ip", "10.0.0.254")
+	w.settle()
+	if on := w.state.ActiveOn(w.state.Config.FindResource("ip")); !slices.Equal(on, []string{"alpha"}) {
+		t.Errorf("the address is on %v", on)
+	}
+}
+
+func TestALostGatewayLiftsNoBanOfAnotherService(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.add(`resource "ip" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.9" }
+}`)
+	start := &cluster.Action{Name: "c", Instance: "c", Node: "beta", Agent: w.state.Config.FindResource("c").Agent}
+	w.result(start, "start", cluster.CodeUnhealthy)
+	w.attribute("beta", "fail-count-c#start_0", "1")
+	w.attribute("alpha", "#no-gateway-ip", "10.0.0.254")
+	w.settle()
+	if bans := w.state.Status(time.Now()).SoftBans; len(bans) != 1 || bans[0].Cause != cluster.BanUnhealthy {
+		t.Errorf("bans: %+v", bans)
+	}
+}

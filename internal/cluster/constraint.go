@@ -12,6 +12,8 @@ type Location struct {
 	Role      string        `json:"role,omitempty"`
 	Discovery string        `json:"discovery,omitempty"` // always never exclusive
 	Rules     []Rule        `json:"rules,omitempty"`
+	// Ranks: the score counts only where earlier locations allow the resource. It is never stored.
+	Ranks bool `json:"-"`
 }
 
 // Colocation: where Resource goes depends on where With goes; or Sets.

@@ -27,9 +27,17 @@ func (m *Member) SetLostGateways(gateways map[string]string) []Command {
 	return m.setPrefixed(gatewayPrefix, gateways)
 }
 
-// runsCutOff tells whether a primitive runs on a node that has lost a gateway.
+// runsCutOff tells whether a primitive runs on a node that has lost the gateway of a virtual IP,
+// and has to move with that address.
 func (s *State) runsCutOff(id string) bool {
-	return slices.ContainsFunc(s.Members, func(m Member) bool { return m.LostGateways() != nil && s.Presence(&m, id) != Absent })
+	service := s.Agreed().ServiceOf(id)
+	follows := func(lost NVPair) bool {
+		r := s.Config.FindResource(lost.Name)
+		return r != nil && (s.Agreed().ServiceOf(r.ID) == service || s.Agreed().ServiceOf(s.Config.Param(r, ServesParam)) == service)
+	}
+	return service != nil && slices.ContainsFunc(s.Members, func(m Member) bool {
+		return slices.ContainsFunc(m.LostGateways(), follows) && s.Presence(&m, id) != Absent
+	})
 }
 
 // VirtualIP is a resource of the agent ha:ip, with its unconditional parameters.
@@ -101,14 +109,14 @@ func (s *State) placeVirtualIPs(c *Config) {
 	}
 }
 
-// prefer gives a resource a score on the good members, if any is bad.
+// prefer gives a resource a score on the good members that may run it, if any is bad.
 func (s *State) prefer(c *Config, id, why string, score int, good func(*Member) bool) (bad bool) {
 	var locations []Location
 	for i := range s.Members {
 		if m := &s.Members[i]; !good(m) {
 			bad = true
 		} else if !s.IsWitness(m) {
-			locations = append(locations, Location{ID: id + "-" + why + "-" + m.Name, Resource: id, Node: m.Name, Score: strconv.Itoa(score)})
+			locations = append(locations, Location{ID: id + "-" + why + "-" + m.Name, Resource: id, Node: m.Name, Score: strconv.Itoa(score), Ranks: true})
 		}
 	}
 	if bad {

@@ -20,7 +20,7 @@ import (
 type Target struct {
 	Address
 	Gateway netip.Addr // invalid: the default gateway of its interface
-	WasLost bool       // by an earlier daemon's report
+	WasLost bool       // this node has reported that it alone has lost the gateway
 }
 
 // Gateways follows the gateways of the virtual IPs. One goroutine calls Locate and Probe, and any
@@ -29,14 +29,15 @@ type Gateways struct {
 	Log *slog.Logger
 
 	mu      sync.Mutex
+	targets map[string]Target
 	of      map[string]gateway.Gateway // by resource
 	records map[gateway.Gateway]gateway.Record
 	failing bool // the last attempt to probe has ended in an error
 }
 
 // Locate finds the gateways of these virtual IPs, by resource. An interface without a carrier has
-// none: the address's own monitor deals with that. But a lost gateway stays so until it answers,
-// even if its route expires.
+// none: the address's own monitor deals with that. But a gateway that only this node has lost stays
+// so until it answers, even if its route expires.
 func (g *Gateways) Locate(targets map[string]Target) error {
 	of := map[string]gateway.Gateway{}
 	if len(targets) > 0 {
@@ -64,7 +65,7 @@ func (g *Gateways) Locate(targets map[string]Target) error {
 	records := map[gateway.Gateway]gateway.Record{}
 	for id, t := range targets {
 		x, found := of[id]
-		if !found && g.records[g.of[id]].Lost() {
+		if old := g.targets[id]; !found && t.WasLost && t.Address == old.Address && t.Gateway == old.Gateway && g.records[g.of[id]].Lost() {
 			x, found, of[id] = g.of[id], true, g.of[id]
 		}
 		if r, known := g.records[x]; found && !known && t.WasLost && g.of == nil {
@@ -73,7 +74,7 @@ func (g *Gateways) Locate(targets map[string]Target) error {
 			records[x] = r
 		}
 	}
-	g.of, g.records = of, records
+	g.targets, g.of, g.records = targets, of, records
 	return nil
 }
 
@@ -102,15 +103,18 @@ func (g *Gateways) Probe(ctx context.Context) (missed bool) {
 	return missed
 }
 
-// probe pings a gateway. Before that makes it lost, it also asks by ARP or neighbor discovery: a
-// busy router drops pings first.
+// probe pings a gateway. Before that makes or leaves it lost, it also asks by ARP or neighbor
+// discovery: a busy router drops pings first, and a firewall may begin to filter them.
 func probe(ctx context.Context, x gateway.Gateway, r gateway.Record) (bool, error) {
 	const limit = gateway.Interval * 9 / 10
-	ping, cancel := context.WithTimeout(ctx, limit)
+	wait := limit
+	if r.Lost() { // both questions must fit into the interval, for the sake of the other gateways
+		wait /= 2
+	}
+	ping, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	answered, err := x.Ping(ping)
-	was := r.Lost()
-	if r.Add(time.Now(), answered); err != nil || was || !r.Lost() {
+	if r.Add(time.Now(), answered); err != nil || !r.Lost() {
 		return answered, err
 	}
 	presence, _ := neighbor.Find(ctx, x.Interface, []netip.Addr{x.Address}, limit/2)

@@ -14,6 +14,7 @@ type Location struct {
 	Role      settings.Role // RolePromoted and RoleStopped restrict it; else RoleUnknown
 	Discovery Discovery
 	Scores    []NodeScore
+	Ranks     bool // see cluster.Location
 }
 
 // NodeScore is one node's score in a location constraint.
@@ -69,6 +70,9 @@ func (rn *Run) ApplyLocationTo(r *Resource, l *Location, zero bool) {
 		return
 	}
 	for _, ns := range l.Scores {
+		if l.Ranks && r.Allowed.At(ns.Node) < 0 {
+			continue
+		}
 		s := ns.Score
 		if zero {
 			s = 0

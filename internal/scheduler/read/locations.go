@@ -134,7 +134,7 @@ func (rn *Input) newLocation(c *cluster.Location, r *model.Resource, roleText, s
 		if n == nil {
 			return true
 		}
-		rn.AddLocation(&model.Location{ID: c.ID, Resource: r, Role: locationRole(roleText),
+		rn.AddLocation(&model.Location{ID: c.ID, Resource: r, Role: locationRole(roleText), Ranks: c.Ranks,
 			Discovery: parseDiscovery(c.Discovery), Scores: []model.NodeScore{{Node: n, Score: model.ParseScore(scoreText, 0)}}})
 		return true
 	}
