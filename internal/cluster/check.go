@@ -59,7 +59,7 @@ func (e *Evaluation) Monitored(r *Resource) bool { return e.monitor(r).Interval 
 // not wait for its checks, which would hold up the stop.
 func (s *State) Vacates(node, id string) bool {
 	m, v := s.Member(node), s.Agreed().ServiceOf(id)
-	if m == nil || v == nil || v.Stopped || !slices.Contains(v.Parts, id) || m.State == NodeLeaving || s.Stop != nil || s.Config.Standby(node) {
+	if m == nil || v == nil || v.Stopped || !slices.Contains(v.Parts, id) || m.State == NodeLeaving || s.Stop != nil || s.Standby(node) {
 		return true
 	}
 	leaves := func(x Move) bool {

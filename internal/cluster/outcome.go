@@ -5,7 +5,7 @@ import "fmt"
 // codeWords say what an agent's exit code means.
 var codeWords = map[int]string{
 	0: "success", 1: "error", 2: "wrong parameters", 3: "not supported", 4: "not permitted", 5: "not installed", 6: "not configured", 7: "not running",
-	8: "promoted", 9: "promoted and failed", 126: "not executable", 127: "command not found", 188: "check failed", 189: "not ready", 190: "degraded", 191: "promoted and degraded",
+	8: "promoted", 9: "promoted and failed", 126: "not executable", 127: "command not found", 189: "not ready", 190: "degraded", 191: "promoted and degraded",
 }
 
 // Outcome says in words what came of an operation: what its agent said, or else what its

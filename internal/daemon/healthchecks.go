@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"linuxha/internal/agent/check"
@@ -30,8 +29,6 @@ func (l *life) newSupervisor() *check.Supervisor {
 		defer cancel()
 		l.awaitApplied(ctx, 0)
 	})
-	var quorate atomic.Pointer[time.Time] // when a waiting start last saw quorum
-	quorate.Store(new(time.Now()))
 	return check.New(check.Options{
 		Prober: check.Prober{Reachable: l.storageReachable},
 		Checks: func() map[string]cluster.NodeChecks {
@@ -45,12 +42,10 @@ func (l *life) newSupervisor() *check.Supervisor {
 			return cluster.Finding{}
 		},
 		Vacated: func(id string) bool {
-			state, local := l.d.State()
-			if local.Quorate {
-				quorate.Store(new(time.Now()))
-			}
+			state, _ := l.d.State()
+			lost := l.quorumLost.Load()
 			// A change of the leader or a restart of the daemon is over sooner.
-			return state.Vacates(node, id) || time.Since(*quorate.Load()) > state.Config.Detection.StallTime()
+			return state.Vacates(node, id) || lost != nil && time.Since(*lost) > state.Config.Detection.StallTime()
 		},
 		Notices: func(n event.ResourceNotice) { l.post(n) },
 		Changed: l.noteFinding,
@@ -90,12 +85,18 @@ func (l *life) noteFinding() {
 	}
 }
 
-// followChecks applies each new configuration to the checks.
+// followChecks applies each new configuration to the checks, and notes when quorum ends.
 func (l *life) followChecks() {
 	var revision uint64
 	for {
 		changed := l.d.Changed()
-		if state, _ := l.d.State(); state.Revision != revision {
+		state, local := l.d.State()
+		if local.Quorate {
+			l.quorumLost.Store(nil)
+		} else {
+			l.quorumLost.CompareAndSwap(nil, new(time.Now()))
+		}
+		if state.Revision != revision {
 			revision = state.Revision
 			l.checks.Refresh()
 			l.noteFinding()

@@ -54,6 +54,7 @@ type life struct {
 	configured   atomic.Pointer[configuredChecks]
 	gateways     survey.Gateways
 	lostGateways atomic.Pointer[map[string]string] // those that other nodes reach, by virtual IP; nil at first
+	quorumLost   atomic.Pointer[time.Time]         // nil while this node has quorum
 	found        chan struct{}                     // a finding or a lost gateway has changed
 
 	// The loop's own:

@@ -180,7 +180,9 @@ func (c Check) validateTarget() (field string, err error) {
 		words, err := Words(c.Command)
 		if err == nil && (len(words) == 0 || words[0] == "") {
 			err = errors.New("it names no program")
-		} else if slices.Contains(words, "|") || slices.Contains(words, "&&") || slices.Contains(words, "||") {
+		} else if slices.ContainsFunc([]string{"|", "&&", "||"}, func(operator string) bool {
+			return slices.Contains(words, operator) && slices.Contains(strings.Fields(c.Command), operator) // not if quoted
+		}) {
 			err = errors.New(`no shell runs it; for a pipeline, write "sh -c '...'"`)
 		}
 		return "command", err

@@ -14,6 +14,7 @@ func TestCheckValidation(t *testing.T) {
 		{TCP: "5432"}:                    valid,
 		{TCP: "[::1]:5432"}:              valid,
 		{Command: "a 'b c'", User: "x"}:  valid,
+		{Command: "psql -F '|'"}:         valid,
 		{Path: "/srv", Role: "promoted"}: valid,
 
 		{}:                                      "",

@@ -197,7 +197,7 @@ func isShellSyntax(word string) bool {
 func commandLine(argv ...string) string {
 	words := slices.Clone(argv)
 	for i, word := range words {
-		if word == "" || strings.ContainsAny(word, " \t'\"\\") {
+		if strings.ContainsAny(word, " \t'\"\\") || strings.Trim(word, "|&") == "" {
 			words[i] = settings.Quote(word)
 		}
 	}

@@ -65,6 +65,7 @@ var conversions = []struct {
 		[]string{"differs main:5: notify has shell", "differs main:6: notify_stop has shell", "differs main:7: notify_fault has shell"}},
 	{"IPVS synchronization", instance("") + "global_defs { lvs_sync_daemon eth0 site }", nil, []string{"left out main:7: lvs_sync_daemon is not converted"}},
 	{"a port", `vrrp_script p { script "</dev/tcp/127.0.0.1/80" }` + instance("track_script { p }"), []string{`command = "bash -c </dev/tcp/127.0.0.1/80"`}, nil},
+	{"a pipe", `vrrp_script p { script "ps ax | grep x" }` + instance("track_script { p }"), []string{`command = "ps ax '|' grep x"`}, []string{"differs main:1: script has shell syntax"}},
 	{"shell syntax", instance(`notify_master "echo a > /run/b"`), []string{"echo a > /run/b"}, []string{"differs main:5: notify_master has shell syntax"}},
 	{"process", "vrrp_track_process p {\nprocess php7.4\ndelay 2\nfull_command\n}" + instance("track_process { p }"), []string{`pgrep -x -- 'php7\\.4'`, "fall = 3 rise = 3"}, []string{`left out main:4: "full_command"`}},
 
