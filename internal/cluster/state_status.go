@@ -128,6 +128,7 @@ func (s *State) SchedulerConfig() *Config {
 	c.Locations = slices.Concat(c.Locations, c.syncGroupLocations())
 	s.withRestarts(&c)
 	s.banFailedStops(&c)
+	s.banBrokenSyncGroups(&c)
 	s.Agreed().adaptStateless(&c)
 	s.placeVirtualIPs(&c)
 	for _, m := range s.Moves {

@@ -48,6 +48,9 @@ func (w *World) administer(f Fault, h *Host) {
 	case "config":
 		c := w.shape.config()
 		c.Options = append(c.Options, cluster.AttrSet{ID: fmt.Sprint("extra-", w.now), Pairs: []cluster.NVPair{{Name: "cluster-recheck-interval", Value: fmt.Sprint(w.now.Seconds())}}})
+		if w.shape.Stateless && w.chance(0.6) {
+			fenceAddress(&c)
+		}
 		ask(apply(c))
 	case "upgrade":
 		w.upgrade(0, !h.next)
@@ -108,9 +111,10 @@ func (w *World) whenLost(f Fault, do func(*cluster.Member)) {
 	look()
 }
 
-// resumptions are the requests that end the maintenance and the standbys that people have asked for.
+// resumptions are the requests that end the maintenance, the change of takeover and the standbys
+// that people have asked for.
 func (w *World) resumptions(s *cluster.State) (requests []event.Request) {
-	if inMaintenance(s) {
+	if inMaintenance(s) || stateful(s) != nil {
 		requests = append(requests, apply(w.shape.config()))
 	}
 	for i := range s.Members {

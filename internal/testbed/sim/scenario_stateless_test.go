@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/health"
 	"linuxha/internal/readiness"
+	"linuxha/internal/testbed/sim/truth"
 )
 
 // Stateless resources need no quorum (SAFETY.md 14).
@@ -169,20 +170,40 @@ func TestOverridesApplyWithoutQuorum(t *testing.T) {
 	}
 }
 
+// syncGroup is the configuration of a site whose address moves together with "vip2".
+func (s *stage) syncGroup() cluster.Config {
+	config := s.shape.config()
+	second := primitive("vip2")
+	s.truth.Declare(truth.Service{Name: second.ID, Anywhere: true, Stateless: true})
+	second.Agent = cluster.VirtualIPAgent
+	second.Params = attributes("vip2-params", "address", "10.0.0.10/24", cluster.TakeoverParam, cluster.TakeoverVRRP, cluster.SyncGroupParam, "all")
+	config.Resources[1].Params = append(config.Resources[1].Params, attributes("vip-group", cluster.SyncGroupParam, "all")...)
+	config.Resources = append(config.Resources, second)
+	return config
+}
+
 func TestABanCoversASyncGroup(t *testing.T) {
 	perhaps(t, site(2), 1, func(s *stage) {
-		config := s.shape.config()
-		second := primitive("vip2")
-		second.Agent = cluster.VirtualIPAgent
-		second.Params = attributes("vip2-params", "address", "10.0.0.10/24", cluster.TakeoverParam, cluster.TakeoverVRRP, cluster.SyncGroupParam, "all")
-		config.Resources[1].Params = append(config.Resources[1].Params, attributes("vip-group", cluster.SyncGroupParam, "all")...)
-		config.Resources = append(config.Resources, second)
-		config.Locations = []cluster.Location{{ID: "ban", Resource: second.ID, Node: "n2", Score: "-INFINITY"}}
+		config := s.syncGroup()
+		config.Locations = []cluster.Location{{ID: "ban", Resource: "vip2", Node: "n2", Score: "-INFINITY"}}
 		s.wish(1, apply(config))
 		s.pass(10)
-		if !s.has(1, addressName, second.ID) || s.has(2, addressName) || s.has(2, second.ID) {
+		if !s.has(1, addressName, "vip2") || s.has(2, addressName) || s.has(2, "vip2") {
 			t.Error("the speakers of the group must run on n1 only")
 		}
+		s.wish(1, apply(s.shape.config()))
+	})
+}
+
+func TestAFailedStartCoversASyncGroup(t *testing.T) {
+	perhaps(t, site(2), 1, func(s *stage) {
+		s.wish(1, apply(s.syncGroup()))
+		s.pass(10)
+		s.agent = append(s.agent, agentTrouble{host: 0, action: "start", fault: agentFails, until: s.now + time.Minute})
+		s.host(1).agents.die("vip2")
+		s.await(10, "n1 leaves the group to n2", func() bool { return !s.has(1, addressName) && s.has(2, addressName, "vip2") })
+		s.wish(1, standby("n2"))
+		s.await(10, "a part of the group is better than none", func() bool { return s.has(1, addressName) })
 		s.wish(1, apply(s.shape.config()))
 	})
 }
@@ -316,14 +337,34 @@ func TestAFailedStopOfASiteCostsNoHost(t *testing.T) {
 	})
 }
 
+// The stop begins without quorum and fails under the next daemon, so it has no fail count.
+func TestAFailedStopAcrossARestartStartsNoSecondSite(t *testing.T) {
+	perhaps(t, site(2), 1, func(s *stage) {
+		config := s.shape.config() // so an instance is left over
+		config.Locations = []cluster.Location{{ID: "ban", Resource: addressName, Node: "n1", Score: "-INFINITY"}}
+		s.wish(1, apply(config))
+		s.pass(5)
+		s.crash(1)
+		s.pass(10)
+		s.holdNext("stop", s.host(2))
+		s.host(2).daemonStep(event.Stopping{})
+		s.await(50, "the stop begins", func() bool { return s.host(2).running("stop") != nil })
+		s.agent = nil
+		s.restart(2, 0)
+		ops := s.begun(2)
+		s.boot(1)
+		s.never(90, "the speaker is started beside itself", func() bool { return slices.Contains(*ops, "start vip") })
+		s.wish(s.leader(), event.Request{Refresh: &cluster.HistoryForget{}})
+		s.wish(s.leader(), apply(s.shape.config()))
+	})
+}
+
 // The node that misses the change still speaks VRRP, even after its watchdog's time.
 func TestAFencedAddressWaitsForEveryMember(t *testing.T) {
 	play(t, watchdogs(site(3)), func(s *stage) {
 		s.isolate(3)
 		s.await(30, "it counts as off", func() bool { return s.member(3) != nil && s.member(3).Off() })
-		config := s.shape.config()
-		config.Resources[1].Params = attributes("vip-params", "address", "10.0.0.9/24")
-		s.wish(s.leader(), apply(config))
+		s.wish(s.leader(), apply(s.fencedAddress()))
 		s.await(10, "the speakers stop", func() bool { return !s.has(1, addressName) && !s.has(2, addressName) })
 		s.never(20, "the address starts beside a speaker", func() bool { return len(s.truth.Owners(addressName)) > 1 })
 		s.heal(3)
@@ -395,7 +436,7 @@ func TestASiteIsNoReasonToFence(t *testing.T) {
 // fencedAddress is the configuration of a site whose address has takeover = "fence".
 func (s *stage) fencedAddress() cluster.Config {
 	config := s.shape.config()
-	config.Resources[1].Params = attributes("vip-params", "address", "10.0.0.9/24")
+	fenceAddress(&config)
 	return config
 }
 

@@ -27,6 +27,11 @@ func statelessResources() []cluster.Resource {
 	}
 }
 
+// fenceAddress changes the site's address to takeover = "fence".
+func fenceAddress(c *cluster.Config) {
+	c.FindResource(addressName).Params = attributes("vip-params", "address", "10.0.0.9/24")
+}
+
 // elect stands in for VRRP, whose protocol has its own tests. A speaker is fit while its daemon runs
 // beside the site, and holds the address unless it hears a fit one of a lower number.
 func (w *World) elect() {
