@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// changing keeps one gate from deleting an empty qdisc to which another is about to attach.
+// changing serializes the changes to traffic control.
 var changing sync.Mutex
 
 // recheckGap bounds the work that a burst of changes to interfaces causes.
@@ -195,7 +195,8 @@ func present(link netlink.Link, name string) bool {
 	return slices.ContainsFunc(filters, func(f netlink.Filter) bool { return f.Type() == want.Type() && f.Attrs().Handle == want.Handle })
 }
 
-// detach deletes a gate's filter from an interface, and the qdisc if nothing else uses it.
+// detach deletes a gate's filter from an interface. The qdisc stays: while the kernel adds or
+// deletes one, it drops all that the interface sends.
 func detach(link netlink.Link, name string) error {
 	if !present(link, name) {
 		return nil
@@ -203,12 +204,6 @@ func detach(link netlink.Link, name string) error {
 	if err := netlink.FilterDel(filterOf(link, name)); err != nil && !errors.Is(err, unix.ENODEV) {
 		return fmt.Errorf("delete the filter from %s: %w", link.Attrs().Name, err)
 	}
-	for _, hook := range []uint32{netlink.HANDLE_MIN_EGRESS, netlink.HANDLE_MIN_INGRESS} {
-		if filters, err := netlink.FilterList(link, hook); err != nil || len(filters) > 0 {
-			return nil
-		}
-	}
-	_ = netlink.QdiscDel(qdiscOf(link)) // an empty one does no harm
 	return nil
 }
 

@@ -185,8 +185,8 @@ func TestNewInterfacesAndDeletedFilters(t *testing.T) {
 	}
 	g.Release()
 	must(t, Remove("site"))
-	if qdiscs, _ := netlink.QdiscList(first.near); strings.Contains(fmt.Sprint(qdiscs), "ffff") {
-		t.Errorf("a qdisc is left: %v", qdiscs)
+	if qdiscs, _ := netlink.QdiscList(first.near); !strings.Contains(fmt.Sprint(qdiscs), "ffff") || present(first.near, "site") {
+		t.Errorf("the filter must be deleted, and its qdisc must stay: %v", qdiscs)
 	}
 }
 
