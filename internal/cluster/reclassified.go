@@ -58,7 +58,7 @@ func (c *Config) HasAddress(r *Resource, addresses []string) bool {
 func (c *Config) vrrpAddresses() (addresses []string) {
 	for i := range c.Resources {
 		if r := &c.Resources[i]; c.UsesVRRP(r) {
-			addresses = append(addresses, c.addressesIn(r, "address", "vrrp_addresses", "vrrp_unadvertised")...)
+			addresses = append(addresses, c.addressesIn(r, append([]string{"address"}, CompanionParams...)...)...)
 		}
 	}
 	return addresses
@@ -68,9 +68,8 @@ func (c *Config) vrrpAddresses() (addresses []string) {
 func (c *Config) addressesIn(r *Resource, params ...string) (addresses []string) {
 	for _, name := range params {
 		for word := range strings.FieldsSeq(c.Param(r, name)) {
-			word, _, _ = strings.Cut(word, "@")
-			if prefix, err := ParseAddress(word); err == nil {
-				addresses = append(addresses, prefix.Addr().String())
+			if a, err := ParseCompanion(word); err == nil {
+				addresses = append(addresses, a.Addr.String())
 			}
 		}
 	}

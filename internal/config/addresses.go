@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 
 	"linuxha/internal/cluster"
@@ -72,17 +73,15 @@ func heldAddresses(cfg *cluster.Config) []held {
 	return out
 }
 
-// companions returns the valid addresses that move with h by VRRP, written as ADDRESS[@LINK[:LABEL]].
+// companions returns the valid addresses that move with h by VRRP.
 func (h held) companions(params []cluster.NVPair) (out []held) {
 	for _, p := range params {
-		if p.Name != "vrrp_addresses" && p.Name != "vrrp_unadvertised" {
+		if !slices.Contains(cluster.CompanionParams, p.Name) {
 			continue
 		}
 		for word := range strings.FieldsSeq(p.Value) {
-			value, label, _ := strings.Cut(word, "@")
-			link, _, _ := strings.Cut(label, ":")
-			if prefix, err := cluster.ParseAddress(value); err == nil {
-				out = append(out, held{at: h.at, member: ParamMember(p.Name), value: value, addr: prefix.Addr(), link: cmp.Or(link, h.link), builtin: true})
+			if a, err := cluster.ParseCompanion(word); err == nil {
+				out = append(out, held{at: h.at, member: ParamMember(p.Name), value: word, addr: a.Addr, link: cmp.Or(a.Link, h.link), builtin: true})
 			}
 		}
 	}

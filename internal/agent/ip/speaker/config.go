@@ -30,7 +30,7 @@ const maxAddresses = 64
 type Config struct {
 	Resource string
 	// More are the addresses that move with the parameter "address".
-	More []Address
+	More []cluster.Companion
 
 	advert       vrrp.Advert // without a priority
 	serves       string
@@ -47,13 +47,6 @@ type Config struct {
 	tracked      []string
 	group        string
 	notify       notifications
-}
-
-// Address is an entry of vrrp_addresses or vrrp_unadvertised.
-type Address struct {
-	Addr        netip.Addr
-	Bits        int // -1: those of the interface's network
-	Link, Label string
 }
 
 // Parse reads the parameters of a resource whose parameter "address" is primary.
@@ -145,21 +138,10 @@ func (c *Config) setPassword(text string) error {
 
 func (c *Config) addAddresses(text string, advertised bool) error {
 	for word := range strings.FieldsSeq(text) {
-		address, label, _ := strings.Cut(word, "@")
-		prefix, err := cluster.ParseAddress(address)
-		if err != nil {
-			return err
-		}
-		a := Address{Addr: prefix.Addr(), Bits: prefix.Bits()}
-		var labelled bool
-		if a.Link, _, labelled = strings.Cut(label, ":"); labelled {
-			a.Label = label
-		}
+		a, err := cluster.ParseCompanion(word)
 		switch {
-		case address != word && !cluster.IsInterfaceName(a.Link) || len(a.Label) > cluster.MaxInterfaceName:
-			return fmt.Errorf("%q: an interface or a label such as eth0:web must follow the @, with at most %d characters", word, cluster.MaxInterfaceName)
-		case labelled && a.Addr.Is6():
-			return fmt.Errorf("%q: only IPv4 addresses have labels", word)
+		case err != nil:
+			return err
 		case slices.Contains(c.addresses(), a.Addr):
 			return fmt.Errorf("%v is listed twice", a.Addr)
 		case advertised && a.Addr.Is4() != c.is4():
