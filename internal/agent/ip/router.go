@@ -30,6 +30,20 @@ func (r *router) Locate() (link string, err error) {
 	return link, nil
 }
 
+// intruder describes an address that is on this host without the speaker having added it, or
+// returns "". The host then answers for it, whoever wins the election.
+func (r *router) intruder() string {
+	for _, c := range r.configs {
+		if r.agent.isService(c.addr) {
+			continue
+		}
+		if p, _ := find(c, added{}); p != nil && !r.agent.isService(c.addr) { // the speaker may just have added it
+			return fmt.Sprintf("another program has added %v to %s; if that is keepalived, stop it on this host", c.addr, p.name)
+		}
+	}
+	return ""
+}
+
 func (r *router) Others() ([]netlink.Addr, error) {
 	all, err := addresses(r.configs[0].addr)
 	return slices.DeleteFunc(all, func(entry netlink.Addr) bool {

@@ -54,7 +54,12 @@ func (a *Agent) runSpeaker(op event.Operation, c config) event.Result {
 	}
 	runs := a.speakers.Runs(s.Resource)
 	switch {
-	case op.Action == "validate-all", op.Action == "monitor" && runs:
+	case op.Action == "validate-all":
+		return event.Result{}
+	case op.Action == "monitor" && runs:
+		if problem := r.intruder(); problem != "" {
+			return event.Result{Code: cluster.CodeError, Reason: problem}
+		}
 		return event.Result{}
 	case !slices.Contains([]string{"start", "monitor", "reload", "reload-agent"}, op.Action):
 		return unimplemented(op)
@@ -157,6 +162,9 @@ func (a *Agent) prepareSpeaker(op event.Operation, c config) (problems []cluster
 	}
 	for _, c := range r.configs {
 		problems = slices.Concat(problems, a.checkOwn(c), a.checkLink(c))
+	}
+	if problem := r.intruder(); problem != "" && len(problems) == 0 {
+		problems = append(problems, cluster.AgentProblem{Parameter: "address", Text: problem, Remark: true})
 	}
 	if a.o.Host.Members == nil {
 		return problems
