@@ -67,7 +67,7 @@ const (
 	useMetrics = "ha has Prometheus metrics and alerts instead"
 	useNetwork = "put it in the host's network configuration"
 	useNotify  = "add and remove them in vrrp_notify_master and vrrp_notify_backup"
-	useBalance = "keep keepalived running with only its virtual_server blocks, or use another load balancer"
+	useBalance = `if the real servers are the cluster's nodes, set balance = "PORT" and serves on the virtual IP (docs/concepts/balancer.md); otherwise run HAProxy behind it`
 	useIPVSAdm = "if the hosts use IPVS, start its connection synchronization with ipvsadm"
 	ownMAC     = "the address uses the MAC address of the holder's interface, and is announced at each takeover"
 )
