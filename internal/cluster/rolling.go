@@ -9,9 +9,21 @@ import (
 // A rolling restart takes the instances of a clone through the steps of a restart one at a time,
 // in the order of Restart.Rolling. It halts at the first failure.
 
-// settleTime is how long a restarted instance must stay healthy before the next one stops. The
-// first result of its checks can reach the log later than that of its start.
-const settleTime = time.Second
+// settleTime returns how long a restarted instance must stay healthy before the next one stops:
+// as long as its checks need to fail. A path check says nothing about the new process.
+func (s *State) settleTime(x Restart) time.Duration {
+	longest := time.Second // the first result of the checks can reach the log later than that of the start
+	for _, id := range x.Parts {
+		if r := s.Config.FindResource(id); r != nil {
+			for _, c := range s.Config.ChecksOf(r) {
+				if c = c.WithDefaults(); c.Path == "" {
+					longest = max(longest, time.Duration(c.Fall)*c.Interval+c.Timeout)
+				}
+			}
+		}
+	}
+	return min(longest, x.Limit)
+}
 
 // RollingOrder returns the nodes of a clone in the order of a rolling restart, with the instances
 // that serve nobody first. It returns nil if the resource is restarted all at once.
@@ -64,7 +76,7 @@ func (a *applier) followRolling(x Restart, r *Resource, e *Entry) {
 	case a.s.Vacates(m.Name, x.Parts[0]):
 		a.rollOn(x)
 	case x.Step == RestartStarting && a.s.servesAll(m, x.Parts):
-		a.setStep(x, RestartSettling, settleTime)
+		a.setStep(x, RestartSettling, a.s.settleTime(x))
 	case x.Step == RestartSettling && !a.s.servesAll(m, x.Parts):
 		a.setStep(x, RestartStarting, x.Limit)
 	}
@@ -78,6 +90,16 @@ func (a *applier) rollOn(x Restart) {
 		return
 	}
 	x.Node = x.Rolling[next]
+	var serving []string
+	for i := range a.s.Members {
+		if m := &a.s.Members[i]; m.State == NodeOnline && a.s.servesAll(m, x.Parts) && !a.s.Vacates(m.Name, x.Parts[0]) {
+			serving = append(serving, m.Name)
+		}
+	}
+	if slices.Equal(serving, []string{x.Node}) {
+		a.endRestart(x, x.Node+" has the only healthy instance, and was not restarted")
+		return
+	}
 	a.setStep(x, RestartStopping, x.Limit)
 }
 

@@ -66,6 +66,17 @@ func TestRollingRestartHalts(t *testing.T) {
 	}
 }
 
+func TestRollingRestartSparesTheLastInstance(t *testing.T) {
+	w, a, _ := rolling(t)
+	w.ok(result(a, 2, "dlm", "stop", 0))
+	w.s.Members = slices.Clone(w.s.Members)
+	w.s.Member("a").State = NodeLeaving
+	w.finds("a", CheckStarting) // any entry
+	if text := w.lastEvent().Text; len(w.s.Restarts) > 0 || !slices.ContainsFunc(w.s.Events, func(e Event) bool { return strings.Contains(e.Text, "b has the only healthy instance") }) {
+		t.Errorf("the restarts are %+v, and the last event is %q", w.s.Restarts, text)
+	}
+}
+
 func TestRollingOrder(t *testing.T) {
 	w, a, b := rolling(t)
 	w.finds("b", CheckFailed)
