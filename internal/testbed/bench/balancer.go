@@ -20,9 +20,11 @@ const leastRequests = 100_000
 func balancers() []Contender {
 	row := func(name, takeover string, address netip.Addr) Contender {
 		return Contender{Name: name, Setting: "balanced nginx on three hosts, takeover by " + takeover, Hosts: 3, system: balanced{nginx{address}, takeover},
-			needs: []string{lab.NginxProgram, lab.NftProgram, lab.WrkProgram}, programs: `*ha\ daemon*`, runs: 3}
+			needs: []string{lab.NginxProgram, lab.NftProgram, lab.WrkProgram}, programs: `*ha\ daemon*`, runs: 3,
+			goals: map[string]time.Duration{"throughput": 80 * time.Millisecond}} // a goal is shown in milliseconds
 	}
-	return []Contender{row("balance", "fence", lab.ServiceTarget.Addr()), row("balance-vrrp-ipv6", "vrrp", netip.MustParseAddr("fd00:77:0:1::100"))}
+	v4, v6 := lab.ServiceTarget.Addr(), netip.MustParseAddr("fd00:77:0:1::100")
+	return []Contender{row("balance", "fence", v4), row("balance-vrrp", "vrrp", v4), row("balance-ipv6", "fence", v6), row("balance-vrrp-ipv6", "vrrp", v6)}
 }
 
 // balanced is ha with a balanced address.

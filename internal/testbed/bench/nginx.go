@@ -61,6 +61,9 @@ func webFaults(freeze, kill string) []fault {
 	}
 	for i := range faults {
 		faults[i].fatal, faults[i].rest = true, 2*time.Second // the backup's checks have passed by then
+		if i > 0 {
+			faults[i].runs = 3 // the result is a count, or far from its goal
+		}
 	}
 	return faults
 }
