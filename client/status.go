@@ -110,12 +110,13 @@ type Resource struct {
 // Backend is a node's part in the balancer of a virtual IP.
 type Backend struct {
 	Node  string `json:"node"`
-	State string `json:"state"` // serving, draining, unhealthy, or broken (it cannot forward)
+	State string `json:"state"` // serving, draining, unhealthy, unreachable, or broken (it cannot forward)
 	Share int    `json:"share"` // of the new connections, in per cent
 
 	Connections int       `json:"connections,omitempty"` // that a drain still waits for
 	Until       time.Time `json:"until,omitzero"`        // the end of the drain
 	Reason      string    `json:"reason,omitempty"`      // why it is broken
+	Unreached   []string  `json:"unreached,omitempty"`   // the nodes that it does not reach on the clients' network
 }
 
 // Instance is where a primitive is active.

@@ -77,6 +77,9 @@ func (s *State) Balancers() (out []Balancer) {
 // the virtual IP whose id follows. It is private, because no plan depends on it.
 const backendPrefix = PrivateAttribute + "#balance-"
 
+// unreachedPrefix begins the one that lists the nodes which it does not reach on the clients' network.
+const unreachedPrefix = "#unreached-"
+
 // BackendState is what a node does with the packets of a balancer.
 type BackendState string
 
@@ -86,6 +89,8 @@ const (
 	BackendDraining  BackendState = "draining"  // it keeps its connections, and takes no new ones
 	BackendUnhealthy BackendState = "unhealthy" // likewise
 	BackendBroken    BackendState = "broken"    // it cannot forward
+	// BackendUnreachable is shown for an isolated node. It is never reported.
+	BackendUnreachable BackendState = "unreachable"
 )
 
 // HasConnections reports whether packets must visit a node in this state.
@@ -98,6 +103,8 @@ type Backend struct {
 	State   BackendState
 	MAC     string     // on the clients' network
 	Address netip.Addr // its own on that network
+	// Unreached are the nodes with an instance that do not answer on that network, separated by blanks.
+	Unreached string
 
 	Connections int       // that a drain still waits for
 	Until       time.Time // the end of the drain
@@ -124,21 +131,35 @@ func (m *Member) Backend(id string) (b Backend) {
 	if b.Address, _ = netip.ParseAddr(address); err != nil || !b.Address.IsValid() {
 		return Backend{}
 	}
-	b.Until = time.Unix(until, 0).UTC()
+	b.Until, b.Unreached = time.Unix(until, 0).UTC(), m.Attribute(unreachedPrefix+id)
 	return b
 }
 
 // SetBackends returns the commands after which m has reported these, by virtual IP, and no others.
 func (m *Member) SetBackends(backends map[string]Backend) []Command {
-	values := map[string]string{}
+	values, unreached := map[string]string{}, map[string]string{}
 	for id, b := range backends {
-		values[id] = b.encode()
+		if values[id] = b.encode(); b.Unreached != "" {
+			unreached[id] = b.Unreached
+		}
 	}
-	return m.setPrefixed(backendPrefix, values)
+	return append(m.setPrefixed(backendPrefix, values), m.setPrefixed(unreachedPrefix, unreached)...)
+}
+
+// Isolated reports whether no other node reaches m on the network of a balanced virtual IP.
+func (s *State) Isolated(m *Member, id string) (isolated bool) {
+	for i := range s.Members {
+		if other := &s.Members[i]; other.Name != m.Name && other.State == NodeOnline && !other.Detached && !s.IsWitness(other) {
+			if isolated = slices.Contains(strings.Fields(other.Attribute(unreachedPrefix+id)), m.Name); !isolated {
+				break
+			}
+		}
+	}
+	return isolated
 }
 
 // StopIsPlanned reports whether an administrator has asked for the stop of a primitive on a node.
 func (s *State) StopIsPlanned(node, id string) bool {
 	x := s.restartOf(s.Agreed().ServiceOf(id))
-	return s.Vacates(node, id) || x != nil && x.Step == RestartStopping
+	return s.Vacates(node, id) || x != nil && x.Step == RestartStopping && (x.Rolling == nil || x.Node == node)
 }

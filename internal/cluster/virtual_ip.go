@@ -14,6 +14,7 @@ const gatewayPrefix = "#no-gateway-"
 // The scores of the nodes that a virtual IP prefers. They outweigh any usual stickiness or
 // location, but not a move. They are positive, so an address stays if no node has them.
 const (
+	peersScore   = 25_000
 	runningScore = 50_000
 	healthScore  = 100_000
 	gatewayScore = 200_000
@@ -74,6 +75,7 @@ func (s *State) placeVirtualIPs(c *Config) {
 			continue
 		}
 		s.prefer(c, ip.ID, "reaches-gateway", gatewayScore, func(m *Member) bool { return m.Attribute(gatewayPrefix+ip.ID) == "" })
+		s.prefer(c, ip.ID, "reaches-peers", peersScore, func(m *Member) bool { return !s.Isolated(m, ip.ID) })
 		served := s.Agreed().ServiceOf(ip.Serves)
 		if served == nil {
 			continue

@@ -16,12 +16,8 @@ import (
 	"linuxha/internal/status"
 )
 
-const (
-	// probeGrace is how long a restarted daemon trusts the log that its instance serves.
-	probeGrace = 10 * time.Second
-	// applyLag is how long the stop of a healthy instance waits to learn that it is planned.
-	applyLag = time.Second
-)
+// applyLag is how long the stop of a healthy instance waits to learn that it is planned.
+const applyLag = time.Second
 
 // balancing connects the balancers to the state and to the operations.
 type balancing struct {
@@ -29,8 +25,8 @@ type balancing struct {
 	l          *life
 	began      time.Time
 	configured atomic.Pointer[configuredBalancers]
-	found      sync.Map // the clones whose instance this daemon has probed or changed
-	drained    sync.Map // the ids of the stops that have a drain
+	running    sync.Map // the primitives of the operations on balanced clones, by their ids
+	found      sync.Map // the primitives for which this daemon has a result
 }
 
 type configuredBalancers struct {
@@ -69,11 +65,13 @@ func (b *balancing) goals() (goals []balancer.Goal, known bool) {
 		if served == nil {
 			continue
 		}
-		_, found := b.found.Load(c.Serves)
 		g := balancer.Goal{
 			Balancer: c, Health: b.l.health(c.Serves), Vacated: state.Vacates(self.Name, served.Parts[0]), CutOff: lost != nil && (*lost)[c.ID] != "",
-			Unprobed: !found && age < probeGrace && self.Incarnation.Boot == b.l.d.boot && self.Backend(c.ID).State.HasConnections(),
-			Peers:    map[string]cluster.Backend{},
+			Peers: map[string]cluster.Backend{},
+		}
+		unprobed := func(part string) bool { _, found := b.found.Load(part); return !found }
+		if age < plugin.ProbeGrace && self.Incarnation.Boot == b.l.d.boot && slices.ContainsFunc(served.Parts, unprobed) {
+			g.Unprobed = self.Backend(c.ID).State
 		}
 		for i := range state.Members {
 			if m := &state.Members[i]; m != self {
@@ -113,28 +111,26 @@ func (b *balancing) run(op event.Operation) {
 		return
 	}
 	mayWait := func() bool { return !status.Outdated(l.d.State()) }
+	b.running.Store(op.ID, op.Resource)
+	if op.Action == "stop" {
+		b.Stopping(op.ID, served.ID)
+	}
 	switch {
 	case op.Action == "start":
-		b.found.Store(served.ID, true)
 		go func() {
 			b.Sync() // the server may bind to the address
 			l.do(func() { l.runner.Run(op) })
 		}()
 	case op.Action == "stop" && op.Order != 0 && mayWait() && l.health(served.ID) == plugin.Healthy:
-		b.found.Store(served.ID, true)
-		b.drained.Store(op.ID, true)
 		go func() {
 			ctx, cancel := l.context()
 			defer cancel()
 			if b.isPlanned(op) {
-				b.Drain(ctx, op.ID, served.ID, mayWait)
+				b.Drain(ctx, served.ID, mayWait)
 			}
 			l.do(func() { l.runner.Run(op) })
 		}()
 	default:
-		if l.health(served.ID) != plugin.Absent {
-			b.found.Store(served.ID, true)
-		}
 		l.runner.Run(op)
 	}
 }
@@ -157,7 +153,8 @@ func (b *balancing) isPlanned(op event.Operation) bool {
 
 // ended takes the result of any operation.
 func (b *balancing) ended(r event.Result) {
-	if _, drained := b.drained.LoadAndDelete(r.ID); drained {
+	if part, ours := b.running.LoadAndDelete(r.ID); ours {
+		b.found.Store(part, true)
 		b.Stopped(r.ID)
 	}
 }

@@ -2,6 +2,8 @@ package health
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"linuxha/internal/cluster"
 )
@@ -12,9 +14,27 @@ func findBrokenBalancers(f *facts) (out []problem) {
 			if cluster.BackendState(b.State) == cluster.BackendBroken {
 				out = append(out, problem{
 					object: p.ID, resource: p.ID, text: fmt.Sprintf("%s cannot balance %s: %s", b.Node, p.ID, b.Reason),
-					hint: "the node gets no share, and cannot forward connections while it holds the address",
+					hint: "the node gets no share, and may serve all connections itself while it holds the address",
 				})
 			}
+		}
+	}
+	return out
+}
+
+func findSplitBalancers(f *facts) (out []problem) {
+	for _, p := range f.Primitives {
+		var pairs []string
+		for _, b := range p.Backends {
+			for _, other := range b.Unreached {
+				pairs = append(pairs, min(b.Node, other)+" and "+max(b.Node, other))
+			}
+		}
+		if slices.Sort(pairs); pairs != nil {
+			out = append(out, problem{
+				object: p.ID, resource: p.ID, text: fmt.Sprintf("nodes do not reach each other on the network of %s: %s", p.ID, strings.Join(slices.Compact(pairs), ", ")),
+				hint: "they pass no connections to each other; check their switch ports and VLANs",
+			})
 		}
 	}
 	return out

@@ -71,6 +71,8 @@ var table = []kind{
 		meaning: "Several nodes hold a VRRP address at once.", action: "Let IP protocol 112 pass between the nodes on the clients' network."},
 	{code: "balancer-broken", severity: warning, find: findBrokenBalancers,
 		meaning: "A node cannot take part in the [balancer](../concepts/balancer.md) of a virtual IP.", action: "Install nftables there, or repair its interface. The node tries again every second."},
+	{code: "balancer-split", severity: warning, find: findSplitBalancers,
+		meaning: "Nodes of a [balancer](../concepts/balancer.md) exchange heartbeats, but do not reach each other on the clients' network.", action: "Check their switch ports and VLANs. They test the path every second."},
 	{code: "awaits-members", severity: warning, find: findAwaitingMembers,
 		meaning: "A resource is [no longer stateless](../concepts/resources.md#stateless-clones), and cannot start until every node has applied that change.", action: "Bring the missing node back, or remove it."},
 	{code: "cut-off", severity: outage, foresee: foreseeCutOff,

@@ -2,6 +2,7 @@ package status
 
 import (
 	"slices"
+	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/balance"
@@ -16,14 +17,14 @@ func Backend(s *cluster.State, l *event.Local, m *cluster.Member, id string, isN
 	heard := m.Name == l.Node || isNew || l.Unwatched(s, m) ||
 		slices.ContainsFunc(l.Peers, func(p event.PeerView) bool { return p.Node == m.Name && (p.Heard || p.Restarting) })
 	gone := m.Name != l.Node && !Outdated(s, l) && (m.State == cluster.NodeLost || m.Off())
-	if b.State != "" && !m.Detached && (gone || !heard) {
+	if b.State != "" && (gone || !heard) {
 		b.State = cluster.BackendIdle
 	}
 	return b
 }
 
 // backends returns the nodes of a virtual IP's balancer that are not idle.
-func (v *View) backends(id string) (backends []client.Backend) {
+func (v *View) backends(id string, holders []client.Instance) (backends []client.Backend) {
 	var nodes []balance.Node
 	for i := range v.State.Members {
 		m := &v.State.Members[i]
@@ -31,7 +32,10 @@ func (v *View) backends(id string) (backends []client.Backend) {
 		if b.State == "" || b.State == cluster.BackendIdle {
 			continue
 		}
-		shown := client.Backend{Node: m.Name, State: string(b.State), Reason: b.Reason}
+		if holdsAlone := len(holders) == 1 && holders[0].Node == m.Name; !holdsAlone && v.State.Isolated(m, id) {
+			b.State = cluster.BackendUnreachable
+		}
+		shown := client.Backend{Node: m.Name, State: string(b.State), Reason: b.Reason, Unreached: strings.Fields(b.Unreached)}
 		if b.State == cluster.BackendDraining {
 			shown.Connections, shown.Until = b.Connections, b.Until
 		}

@@ -226,7 +226,7 @@ func (d *resourceReader) describePrimitive(p Primitive, path []*cluster.Resource
 		d.describeAddress(&p)
 	}
 	if p.Configured.Agent == cluster.VirtualIPAgent || p.Configured.Template != "" {
-		p.Backends = d.backends(p.ID)
+		p.Backends = d.backends(p.ID, p.On)
 	}
 	if p.State = d.stateOf(&p); p.State == "stopped" && p.Wanted {
 		d.Idle = append(d.Idle, p.ID)

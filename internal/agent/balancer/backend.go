@@ -6,6 +6,7 @@ import (
 	"net"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"linuxha/internal/agent/plugin"
@@ -32,6 +33,11 @@ type backend struct {
 	local  bool // the address is on lo
 	err    error
 	report cluster.Backend
+
+	foreign bool // the address was on lo before the balancer
+
+	paths     paths
+	unreached []string
 
 	installed        layout
 	rules            nft.Rules
@@ -61,32 +67,38 @@ func (b *backend) sync(g Goal) cluster.Backend {
 	if err != nil && (b.err == nil || b.err.Error() != err.Error()) {
 		b.set.o.Log.Error("this node cannot take part in a balancer", "resource", g.ID, "error", err)
 	}
-	next := cluster.Backend{State: b.state, MAC: b.at.mac.String(), Address: b.at.address}
+	next := cluster.Backend{State: b.state, MAC: b.at.mac.String(), Address: b.at.address, Unreached: strings.Join(b.unreached, " ")}
 	switch b.err = err; {
 	case err != nil:
 		b.state, next = cluster.BackendBroken, cluster.Backend{State: cluster.BackendBroken, Reason: err.Error()}
 	case b.state == cluster.BackendDraining:
 		next.Connections, next.Until = len(b.awaited), b.until
 	}
-	if next.State != b.report.State {
-		b.set.o.Log.Info("balancer state changed", "resource", g.ID, "state", next.State)
+	changed := next.State != b.report.State || next.Unreached != b.report.Unreached
+	if changed {
+		b.set.o.Log.Info("balancer state changed", "resource", g.ID, "state", next.State, "unreached", next.Unreached)
 	}
-	if due || next.State != b.report.State { // the count of connections must not flood the log
+	if due || changed { // the count of connections must not flood the log
 		b.report = next
 	}
 	return b.report
 }
 
 func (b *backend) wantedState() cluster.BackendState {
+	stopping := !b.set.stopOf(b.goal.Serves).IsZero()
 	switch g := b.goal; {
-	case g.CutOff, g.Health == plugin.Absent && !g.Unprobed:
+	case g.CutOff:
 		return cluster.BackendIdle
 	case g.Health == plugin.Unhealthy:
 		return cluster.BackendUnhealthy
-	case !b.set.drainOf(g.Serves).IsZero():
+	case stopping && (g.Health == plugin.Healthy || b.state.HasConnections()): // a graceful stop finishes its requests
 		return cluster.BackendDraining
+	case g.Health == plugin.Healthy:
+		return cluster.BackendServing
+	case g.Unprobed.HasConnections():
+		return g.Unprobed
 	}
-	return cluster.BackendServing
+	return cluster.BackendIdle
 }
 
 func (b *backend) apply(due bool) (err error) {
@@ -94,25 +106,32 @@ func (b *backend) apply(due bool) (err error) {
 	if due {
 		b.examined = time.Now()
 		if err := b.examine(); err != nil {
+			if b.state = cluster.BackendBroken; b.installed.state != "" {
+				_ = b.keepTable() // a holder must go on forwarding; the first error is the one to report
+			}
 			return err
 		}
+		b.paths.probe(b.at, g.Peers)
 	}
-	b.state = b.wantedState()
+	b.state, b.unreached = b.wantedState(), b.paths.lost(g.Peers)
 	// A server may bind to the address at its start. A node without one must reach the others there.
-	if local := g.Health != plugin.Absent || g.Unprobed || !g.Vacated; due || local != b.local {
+	if local := g.Health != plugin.Absent || b.state.HasConnections() || !g.Vacated || b.foreign; due || local != b.local {
 		if err := setLocal(g.Address, local); err != nil {
 			return err
 		}
 		b.local = local
 	}
 	if err := b.keepTable(); err != nil {
+		if b.err != nil { // an outdated table would forward to dead nodes; without one this node serves
+			_ = nft.Remove(g.Address) // it is tried again with the next failure
+		}
 		return err
 	}
 	switch {
 	case b.state != cluster.BackendDraining:
 		b.awaited = nil
 	case before != cluster.BackendDraining:
-		b.until = b.set.drainOf(g.Serves).Add(g.Drain)
+		b.until = b.set.stopOf(g.Serves).Add(g.Drain)
 		b.awaited, err = connections(g.Balancer)
 	case len(b.awaited) > 0:
 		b.awaited = stillOpen(g.Balancer, b.awaited)
@@ -127,16 +146,18 @@ func (b *backend) examine() error {
 	if err != nil {
 		return err
 	}
-	if b.at, err = locate(link, g.Address); err != nil {
+	at, err := locate(link, g.Address)
+	if err != nil {
 		return err
 	}
 	old, recorded := s.records.Get(g.ID)
-	if recorded && old.Link != link {
+	if recorded && (old.Link != link || b.at.index != 0 && b.at.index != at.index) {
 		if err := nft.Remove(old.Address); err != nil {
 			return err
 		}
 	}
-	r := record{Boot: s.o.Boot, Address: g.Address, Link: link}
+	b.at, b.foreign = at, old.Foreign || !recorded && isLocal(g.Address)
+	r := record{Boot: s.o.Boot, Address: g.Address, Link: link, Foreign: b.foreign}
 	var unsuitable map[string]string
 	if g.Address.Is4() {
 		if unsuitable, err = unsuitableARP(); err != nil {
@@ -151,7 +172,7 @@ func (b *backend) examine() error {
 	if !recorded || old.Link != link || !maps.Equal(old.ARP, r.ARP) {
 		err = s.records.Put(g.ID, r)
 	} else {
-		_, err = s.records.Repair()
+		_, _ = s.records.Repair() // forwarding does not depend on it, and it is repeated
 	}
 	for name := range unsuitable {
 		if err == nil {
@@ -200,7 +221,9 @@ func (b *backend) layout() layout {
 		p := b.goal.Peers[name]
 		if mac, _ := net.ParseMAC(p.MAC); len(mac) == len(b.at.mac) && p.Address.Is4() == b.goal.Address.Is4() && p.Address.Zone() == "" {
 			l.peers[name] = nft.Peer{MAC: mac, Address: p.Address}
-			add(name, p.State)
+			if !slices.Contains(b.unreached, name) {
+				add(name, p.State)
+			}
 		}
 	}
 	return l
@@ -212,12 +235,12 @@ func (s *Set) remove(id string) {
 	if !recorded {
 		return
 	}
-	err := errors.Join(setLocal(r.Address, false), nft.Remove(r.Address))
+	err := errors.Join(setLocal(r.Address, r.Foreign), nft.Remove(r.Address))
 	needsARP := func(other string) bool {
 		o, _ := s.records.Get(other)
 		return other != id && o.Address.Is4()
 	}
-	if err == nil && !slices.ContainsFunc(s.records.Names(), needsARP) {
+	if err == nil && !r.Foreign && !slices.ContainsFunc(s.records.Names(), needsARP) {
 		for name, value := range r.ARP {
 			err = errors.Join(err, setARP(name, value))
 		}

@@ -17,6 +17,7 @@ import (
 // attachment is how this host is connected to the clients' network.
 type attachment struct {
 	link    string
+	index   int // nftables stores it, and it changes when the interface is recreated
 	mac     net.HardwareAddr
 	address netip.Addr // to which the other nodes forward
 }
@@ -32,6 +33,12 @@ func locate(link string, virtual netip.Addr) (attachment, error) {
 	}
 	if l.Attrs().EncapType != "ether" {
 		return attachment{}, fmt.Errorf("%s is not an Ethernet interface", link)
+	}
+	if strings.ContainsAny(l.Attrs().Name, `"\`) {
+		return attachment{}, fmt.Errorf("nftables cannot quote the name of the interface %s", link)
+	}
+	if bond := spreadingBond(l); bond != nil {
+		return attachment{}, fmt.Errorf("%s is in mode %v, which sends from several MAC addresses; use 802.3ad or active-backup", bond.Name, bond.Mode)
 	}
 	if l.Attrs().RawFlags&unix.IFF_LOWER_UP == 0 {
 		return attachment{}, fmt.Errorf("%s has no carrier", link)
@@ -52,13 +59,35 @@ func locate(link string, virtual netip.Addr) (attachment, error) {
 	}
 	for _, entry := range entries {
 		if own, _ := netip.AddrFromSlice(entry.IP); own.Unmap() != virtual {
-			return attachment{link, l.Attrs().HardwareAddr, own.Unmap()}, nil
+			return attachment{l.Attrs().Name, l.Attrs().Index, l.Attrs().HardwareAddr, own.Unmap()}, nil
 		}
 	}
 	return attachment{}, fmt.Errorf("%s has no address of its own in the family of %v", link, virtual)
 }
 
+// spreadingBond returns a bond at or below an interface that rewrites the source of frames, by which
+// peers tell a node's packets from a client's.
+func spreadingBond(l netlink.Link) *netlink.Bond {
+	switch l := l.(type) {
+	case *netlink.Bond:
+		if l.Mode == netlink.BOND_MODE_BALANCE_TLB || l.Mode == netlink.BOND_MODE_BALANCE_ALB {
+			return l
+		}
+	case *netlink.Vlan:
+		if parent, err := netlink.LinkByIndex(l.ParentIndex); err == nil && l.NetNsID < 0 {
+			return spreadingBond(parent)
+		}
+	}
+	return nil
+}
+
 var loopback = &netlink.Device{LinkAttrs: netlink.LinkAttrs{Index: 1, Name: "lo"}}
+
+// isLocal reports whether lo has an address.
+func isLocal(virtual netip.Addr) bool {
+	entries, _ := netlink.AddrList(loopback, netlink.FAMILY_ALL) // an interrupted dump still has entries
+	return slices.ContainsFunc(entries, func(entry netlink.Addr) bool { return entry.IP.Equal(virtual.AsSlice()) })
+}
 
 // setLocal adds a virtual IP to lo, or removes it. The host never prefers it as a source address.
 func setLocal(virtual netip.Addr, present bool) error {

@@ -29,10 +29,10 @@ const (
 // Goal is what the cluster expects of this node for one balancer.
 type Goal struct {
 	cluster.Balancer
-	Health   plugin.Health // of the local instance
-	Unprobed bool          // a restarted daemon may not have found the instance yet
-	Vacated  bool          // no instance is going to start here
-	CutOff   bool          // only other nodes reach the gateway
+	Health   plugin.Health        // of the local instance
+	Unprobed cluster.BackendState // what the previous daemon reported, until this one has probed the instance
+	Vacated  bool                 // no instance is going to start here
+	CutOff   bool                 // only other nodes reach the gateway
 	// Peers are the other nodes. One that cannot be reached is idle.
 	Peers map[string]cluster.Backend
 }
@@ -53,7 +53,8 @@ type record struct {
 	Boot    string            `json:"boot"`
 	Address netip.Addr        `json:"address"`
 	Link    string            `json:"link"`
-	ARP     map[string]string `json:"arp,omitempty"` // the settings' values before any balancer
+	Foreign bool              `json:"foreign,omitempty"` // lo had the address already, and keeps it
+	ARP     map[string]string `json:"arp,omitempty"`     // the settings' values before any balancer
 }
 
 // Set is the balancers of one daemon. Its methods may be called from any goroutine.
@@ -63,8 +64,9 @@ type Set struct {
 
 	mu         sync.Mutex // held while the host is changed
 	backends   map[string]*backend
-	stopping   map[string]drain // by the id of the stop
-	complained bool             // of a removal that keeps failing
+	complained bool // of a removal that keeps failing
+
+	stops sync.Map // of stop, by the id of the operation; it must not wait for mu
 
 	reportMu sync.Mutex
 	reported map[string]cluster.Backend
@@ -81,7 +83,7 @@ func Open(o Options) (*Set, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read which balancers are installed: %w", err)
 	}
-	return &Set{o: o, records: store, backends: map[string]*backend{}, stopping: map[string]drain{}}, nil
+	return &Set{o: o, records: store, backends: map[string]*backend{}}, nil
 }
 
 // Backends returns this node's part in each balancer, and false before that is known.
@@ -130,7 +132,7 @@ func (s *Set) Close() {
 	defer s.mu.Unlock()
 	wait := linger
 	for id, b := range s.backends {
-		if b.goal.Health == plugin.Absent && !b.goal.Unprobed {
+		if b.goal.Health == plugin.Absent && !b.state.HasConnections() {
 			time.Sleep(wait)
 			wait = 0
 			s.remove(id)
@@ -139,19 +141,22 @@ func (s *Set) Close() {
 	s.o.Goals = func() ([]Goal, bool) { return nil, false }
 }
 
-// drain is the wait of one stop.
-type drain struct {
+// stop is one that is waiting or running.
+type stop struct {
 	clone string
 	began time.Time
 }
 
-// Drain withdraws the healthy instance of a clone from its balancers, and waits until its
-// connections have ended, their time is over, it has failed, or mayWait returns false. The instance
-// stays withdrawn until Stopped is called with the same id.
-func (s *Set) Drain(ctx context.Context, id, clone string, mayWait func() bool) {
-	s.mu.Lock()
-	s.stopping[id] = drain{clone, time.Now()}
-	s.mu.Unlock()
+// Stopping withdraws the instance of a clone from its balancers, until Stopped is called with the
+// same id. It keeps its connections meanwhile. Neither method blocks.
+func (s *Set) Stopping(id, clone string) { s.stops.Store(id, stop{clone, time.Now()}) }
+
+// Stopped ends what Stopping has begun.
+func (s *Set) Stopped(id string) { s.stops.Delete(id) }
+
+// Drain waits until the connections of a stopping instance have ended, their time is over, it has
+// failed, or mayWait returns false.
+func (s *Set) Drain(ctx context.Context, clone string, mayWait func() bool) {
 	for ctx.Err() == nil && mayWait() {
 		s.Sync()
 		if !s.waitsFor(clone) {
@@ -172,18 +177,11 @@ func (s *Set) waitsFor(clone string) bool {
 	return false
 }
 
-// Stopped ends the withdrawal that Drain has begun.
-func (s *Set) Stopped(id string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	delete(s.stopping, id)
-}
-
-// drainOf returns when a clone's instance began to drain, or the zero time.
-func (s *Set) drainOf(clone string) time.Time {
-	for _, d := range s.stopping {
-		if d.clone == clone {
-			return d.began
+// stopOf returns when the stop of a clone's instance began, or the zero time.
+func (s *Set) stopOf(clone string) time.Time {
+	for _, value := range s.stops.Range {
+		if x := value.(stop); x.clone == clone {
+			return x.began
 		}
 	}
 	return time.Time{}

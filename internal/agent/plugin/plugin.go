@@ -83,3 +83,7 @@ type Member struct {
 // ErrDaemonStops is the cause that ends an operation's context when the daemon exits.
 // What the operation has started keeps running.
 var ErrDaemonStops = errors.New("the daemon stops")
+
+// ProbeGrace is how long a restarted daemon trusts that a service is as its predecessor left it.
+// Its Health is Absent until it is probed.
+const ProbeGrace = 10 * time.Second

@@ -3,12 +3,14 @@
 package nft
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net"
 	"net/netip"
 	"os/exec"
+	"slices"
 	"strings"
 	"time"
 
@@ -45,12 +47,31 @@ func Installed(address netip.Addr) bool {
 	return len(rules) > 0 || errors.Is(err, nl.ErrDumpInterrupted)
 }
 
-// Remove removes the table of an address, if there is one.
+// Remove removes the table of an address, if there is one. It starts no program, so it also works
+// when Install fails.
 func Remove(address netip.Addr) error {
-	if _, err := request(unix.NFT_MSG_GETTABLE, unix.NLM_F_ACK, tableOf(address)).Execute(unix.NETLINK_NETFILTER, 0); err != nil {
-		return nil // also on a kernel without nftables
+	exists := func() bool {
+		_, err := request(unix.NFT_MSG_GETTABLE, unix.NLM_F_ACK, tableOf(address)).Execute(unix.NETLINK_NETFILTER, 0)
+		return err == nil // also fails on a kernel without nftables
 	}
-	return run("delete table netdev " + tableOf(address) + "\n")
+	if !exists() {
+		return nil
+	}
+	fd, err := unix.Socket(unix.AF_NETLINK, unix.SOCK_RAW|unix.SOCK_CLOEXEC, unix.NETLINK_NETFILTER)
+	if err != nil {
+		return fmt.Errorf("delete the table %s: %w", tableOf(address), err)
+	}
+	defer unix.Close(fd)
+	mark := func(message int) []byte { // changes must come in a batch
+		r := nl.NewNetlinkRequest(message, 0)
+		r.AddRawData([]byte{unix.AF_UNSPEC, unix.NFNETLINK_V0, 0, unix.NFNL_SUBSYS_NFTABLES})
+		return r.Serialize()
+	}
+	batch := slices.Concat(mark(unix.NFNL_MSG_BATCH_BEGIN), request(unix.NFT_MSG_DELTABLE, 0, tableOf(address)).Serialize(), mark(unix.NFNL_MSG_BATCH_END))
+	if err := unix.Sendto(fd, batch, 0, &unix.SockaddrNetlink{Family: unix.AF_NETLINK}); err != nil || exists() {
+		return fmt.Errorf("delete the table %s: %w", tableOf(address), cmp.Or(err, errors.New("the kernel has refused")))
+	}
+	return nil
 }
 
 // request asks about the netdev family. The names of a table and of a chain are the attributes 1 and 2.

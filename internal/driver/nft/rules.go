@@ -69,11 +69,13 @@ func (r *Rules) script() string {
 	}
 	line("add table %s\nflush table %[1]s", table)
 	set := fmt.Sprintf("type %s . inet_service . inet_service; size %d; flags dynamic", addressType, maxFlows)
-	line("add set %s recent { %s, timeout; timeout %ds; }", table, set, Memory/time.Second)
-	line("add set %s kept { %s; }\nflush set %[1]s kept", table, set)
-	if r.Forgets {
-		line("flush set %s recent", table)
+	for _, name := range []string{"recent", "opening"} { // opening: the client has sent only a SYN
+		line("add set %s %s { %s, timeout; timeout %ds; }", table, name, set, Memory/time.Second)
+		if r.Forgets {
+			line("flush set %s %s", table, name)
+		}
 	}
+	line("add set %s kept { %s; }\nflush set %[1]s kept", table, set)
 	if kept := r.Kept[:min(len(r.Kept), maxFlows/2)]; len(kept) > 0 {
 		line("add element %s kept { %s }", table, join(kept, func(f Flow) string {
 			return fmt.Sprintf("%v . %d . %d", f.Client.Addr(), f.Client.Port(), f.Port)
@@ -102,18 +104,21 @@ func (r *Rules) script() string {
 	}
 
 	flow, syn := ip+" saddr . tcp sport . tcp dport", "tcp flags & (syn | ack) == syn"
-	chain("take", "update @recent { "+flow+" }", "accept")
+	chain("take", "update @recent { "+flow+" }", syn+" update @opening { "+flow+" } accept", "delete @opening { "+flow+" }", "accept")
 	chain("pass", byBucket(func(route balance.Route) string {
 		if route.Next == "" {
 			return target(route.Owner, "give", "take")
 		}
 		return target(route.Next, "visit", "take")
 	}), "drop") // a lookup can miss while the rules are replaced; the local stack would reset the connection
-	onSYN := fmt.Sprintf("%s delete @recent { %s } delete @kept { %[2]s } goto pass", syn, flow) // the client reuses its port
 	if r.Accepts {
-		onSYN = syn + " goto take"
+		chain("here", syn+" goto take")
+	} else {
+		// A retransmitted SYN must stay here, or two servers would answer it. Any other SYN of a known
+		// connection means that the client reuses its port.
+		chain("here", syn+" "+flow+" @opening goto take", fmt.Sprintf("%s delete @recent { %s } delete @kept { %[2]s } goto pass", syn, flow))
 	}
-	chain("here", onSYN, flow+" @recent goto take", flow+" @kept goto take", "goto pass")
+	chain("here", flow+" @recent goto take", flow+" @kept goto take", "goto pass")
 
 	forUs, fromClient := fmt.Sprintf("meta pkttype host %s daddr %v", ip, r.Address), ""
 	var entry []string
@@ -127,9 +132,12 @@ func (r *Rules) script() string {
 		entry = append(entry, fmt.Sprintf("%s %s %sgoto copy", forUs, tooBig, fromClient)) // any node may have that connection
 	}
 	chain("first", byBucket(func(route balance.Route) string { return target(route.First, "visit", "here") }), "drop")
-	chain("balance", fromClient+"goto first", hops+" 1 goto take", "goto here")
+	chain("balance", hops+" 1 goto take", fromClient+"goto first", "goto here")
+	for _, port := range r.Ports { // not a set, in which a lookup can miss
+		entry = append(entry, fmt.Sprintf("%s tcp dport %d goto balance", forUs, port))
+	}
 	line("add chain %s %s { type filter hook ingress device %q priority 0; }", table, entryChain, r.Link)
-	chain(entryChain, append(entry, fmt.Sprintf("%s tcp dport { %s } goto balance", forUs, join(r.Ports, func(port uint16) string { return fmt.Sprint(port) })))...)
+	chain(entryChain, entry...)
 	return out.String()
 }
 

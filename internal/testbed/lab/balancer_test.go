@@ -23,7 +23,7 @@ type site struct {
 func upSite(t *testing.T, addr netip.Addr) site {
 	labtest.NeedPrograms(t, lab.NginxProgram, lab.NftProgram, lab.WrkProgram)
 	t.Parallel()
-	s := site{upFront(t, lab.Spec{Nodes: 3, Links: 1}, 3, 1, addr), addr}
+	s := site{upFront(t, lab.Spec{Nodes: 3, Links: 2}, 3, 2, addr), addr} // heartbeats avoid the clients' network
 	must(t, s.lab.ConfigureNginx(t.Context()))
 	return s
 }
@@ -31,7 +31,7 @@ func upSite(t *testing.T, addr netip.Addr) site {
 func (s site) configure(takeover, params string) {
 	s.Helper()
 	server := fmt.Sprintf("agent = \"ha:process\"\nparams = { command = %q }\n", lab.NginxCommand) +
-		"check {\nhttp = \"/\"\non_fail = \"withdraw\"\n}\nop \"start\" { timeout = \"5s\" }\n"
+		"check {\nhttp = \"/\"\non_fail = \"withdraw\"\ninterval = \"200ms\"\n}\nop \"start\" { timeout = \"5s\" }\n"
 	s.apply(strings.Replace(lab.FrontConfig(server, s.addr, params), `"vrrp"`, `"`+takeover+`"`, 1))
 }
 
@@ -71,9 +71,7 @@ func without(host string) []string {
 	return slices.DeleteFunc(slices.Clone(allThree), func(h string) bool { return h == host })
 }
 
-func (s site) plannedChanges(takeover string) {
-	s.configure(takeover, lab.BalanceParams)
-	s.servedBy(allThree...)
+func (s site) standbyOfHolder() {
 	s.losesNothing("standby of the holder", func() {
 		holder := s.holder()
 		s.sh("host1", "ha node standby "+holder)
@@ -81,6 +79,12 @@ func (s site) plannedChanges(takeover string) {
 		s.sh("host1", "ha node online "+holder)
 		s.servedBy(allThree...)
 	})
+}
+
+func (s site) plannedChanges(takeover string) {
+	s.configure(takeover, lab.BalanceParams)
+	s.servedBy(allThree...)
+	s.standbyOfHolder()
 	if takeover == "fence" {
 		s.losesNothing("move", func() {
 			s.sh("host1", "ha resource move front-ip "+without(s.holder())[0]+"; ha resource clear front-ip")
@@ -101,7 +105,9 @@ func (s site) plannedChanges(takeover string) {
 
 func TestBalancer(t *testing.T) {
 	s := upSite(t, front4)
-	s.plannedChanges("vrrp")
+	s.configure("vrrp", lab.BalanceParams)
+	s.servedBy(allThree...)
+	s.standbyOfHolder()
 
 	t.Log("the table returns after a flush")
 	s.sh(s.holder(), "nft flush ruleset")
@@ -116,9 +122,86 @@ func TestBalancer(t *testing.T) {
 
 func TestBalancerVariants(t *testing.T) {
 	releaseCheckOnly(t)
+	t.Run("vrrp", func(t *testing.T) { upSite(t, front4).plannedChanges("vrrp") })
 	t.Run("fence", func(t *testing.T) { upSite(t, front4).plannedChanges("fence") })
 	t.Run("fence, IPv6", func(t *testing.T) { upSite(t, front6).plannedChanges("fence") })
 	t.Run("vrrp, IPv6", func(t *testing.T) { upSite(t, front6).plannedChanges("vrrp") })
+}
+
+func TestBalancerSkipsANodeWithoutAPath(t *testing.T) {
+	releaseCheckOnly(t)
+	for _, addr := range []netip.Addr{front4, front6} {
+		t.Run(addr.String(), func(t *testing.T) {
+			s := upSite(t, addr)
+			s.configure("fence", lab.BalanceParams)
+			s.servedBy(allThree...)
+			for _, host := range []string{without(s.holder())[0], s.holder()} {
+				must(t, s.lab.Cut(lab.Cut{Host: host, Link: 1, Direction: lab.Both}))
+				s.shows(host + " unreachable")
+				s.shows("do not reach each other")
+				s.servedBy(without(host)...)
+				must(t, s.lab.Heal(host))
+				s.servedBy(allThree...)
+			}
+
+			t.Log("a firewall that drops pings changes nothing")
+			s.losesNothing("no pings", func() {
+				s.sh("host2", `nft 'add table inet f; add chain inet f in { type filter hook input priority 0; }
+					add rule inet f in icmp type echo-request drop; add rule inet f in icmpv6 type echo-request drop'; sleep 3`)
+				s.servedBy(allThree...)
+			})
+		})
+	}
+}
+
+func TestBalancerKeepsARetransmittedSYN(t *testing.T) {
+	releaseCheckOnly(t)
+	s := upSite(t, front4)
+	s.configure("vrrp", lab.BalanceParams)
+	s.servedBy(allThree...)
+	const clients = 40
+	halfOpen := func() (count int) {
+		for _, host := range allThree {
+			count += strings.Count(s.sh(host, "ss -Htn state syn-recv sport :80"), ":80")
+		}
+		return count
+	}
+	s.sh(lab.Client, fmt.Sprintf(`nft 'add table ip f; add chain ip f in { type filter hook input priority 0; }; add rule ip f in tcp sport 80 drop
+		add chain ip f out { type filter hook output priority 0; }; add rule ip f out tcp dport 80 counter'
+		for i in $(seq %d); do bash -c 'exec 3<>/dev/tcp/%v/80' >/dev/null 2>&1 </dev/null & done`, clients, s.addr))
+	labtest.Eventually(t, 10*time.Second, "all SYNs have arrived", func() bool { return halfOpen() == clients })
+	s.sh("host1", "ha node standby host2 --wait 0")
+	s.shows("host2 draining (")
+	s.sh(lab.Client, fmt.Sprintf(`sent() { nft list chain ip f out | grep -oP 'packets \K\d+'; }; want=$(($(sent) + %d)); until [ $(sent) -ge $want ]; do sleep 0.1; done`, clients))
+	if count := halfOpen(); count != clients {
+		t.Errorf("the servers have %[2]d half-open sockets for %[1]d connections", clients, count)
+	}
+}
+
+func TestBalancerWithoutNft(t *testing.T) {
+	releaseCheckOnly(t)
+	s := upSite(t, front4)
+	s.configure("vrrp", lab.BalanceParams)
+	s.servedBy(allThree...)
+	holder := s.holder()
+	s.sh(holder, "mount --bind /bin/false "+lab.NftProgram)
+	s.sh(holder, "ha node standby "+without(holder)[0])
+	s.shows(holder + " broken")
+	s.servedBy(holder)
+	s.sh(holder, "umount "+lab.NftProgram+"; ha node online "+without(holder)[0])
+	s.servedBy(allThree...)
+}
+
+func TestAnotherProgramAddsAVRRPAddress(t *testing.T) {
+	releaseCheckOnly(t)
+	s := upSite(t, front4)
+	s.configure("vrrp", lab.BalanceParams)
+	s.servedBy(allThree...)
+	backup := without(s.holder())[0]
+	s.sh(backup, fmt.Sprintf("ip address add %v/24 dev %s", s.addr, lab.LinkInterface(1)))
+	s.shows("another program has added")
+	s.holder()
+	s.holders[s.addr].Shared() // two hosts have answered meanwhile
 }
 
 func TestBalancerAndDaemons(t *testing.T) {

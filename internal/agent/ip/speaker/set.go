@@ -18,12 +18,8 @@ import (
 	"linuxha/internal/vrrp"
 )
 
-const (
-	// probeGrace is how long a restarted daemon keeps an address while its service is unprobed.
-	probeGrace = 10 * time.Second
-	// notifyPatience is how long a stop or an exiting daemon waits for notify commands.
-	notifyPatience = 5 * time.Second
-)
+// notifyPatience is how long a stop or an exiting daemon waits for notify commands.
+const notifyPatience = 5 * time.Second
 
 // Addresses are those of one virtual router on this host.
 type Addresses interface {
@@ -69,7 +65,7 @@ func (set *Set) Start(c Config, addresses Addresses, holding bool) error {
 		starting: time.After(startGrace), work: make(chan struct{}, 1), halt: make(chan struct{}), ended: make(chan struct{})}
 	s.loadGate()
 	if holding {
-		s.grace, s.guarded, s.keeper.present, s.keeper.notified = gate.Now()+probeGrace, true, true, vrrp.Master
+		s.grace, s.guarded, s.keeper.present, s.keeper.notified = gate.Now()+plugin.ProbeGrace, true, true, vrrp.Master
 	}
 	set.mu.Lock()
 	set.speakers[c.Resource] = s // before the survey, so that no change is missed
