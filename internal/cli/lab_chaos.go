@@ -55,14 +55,15 @@ after 4 minutes. By default the fence device takes 5 s, and there is a gateway.`
 	cmd.Flags().BoolVar(&o.RideOut, "ride-out", false, "inject only faults that must cost no host and stop no service")
 	cmd.Flags().BoolVar(&o.VRRP, "vrrp", false, "also run a stateless service whose virtual IP moves by VRRP (needs root)")
 	cmd.Flags().BoolVar(&o.Balance, "balance", false, "like --vrrp, and balance that service over all hosts (needs nft)")
+	cmd.Flags().BoolVar(&o.IPv6, "ipv6", false, "like --vrrp, with an IPv6 address")
 	keep := cmd.Flags().Bool("keep", false, "leave the lab standing if something went wrong")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		spec.Name = l.name
 		if err := checkLab(spec, o.Detection); err != nil {
 			return err
 		}
-		if o.VRRP = o.VRRP || o.Balance; o.VRRP && os.Getuid() != 0 {
-			return usage("--vrrp and --balance need root, because the hosts load a BPF filter")
+		if o.VRRP = o.VRRP || o.Balance || o.IPv6; o.VRRP && os.Getuid() != 0 {
+			return usage("--vrrp, --balance and --ipv6 need root, because the hosts load a BPF filter")
 		}
 		plants := []string{"double-owner", "lost-write"}
 		if o.RideOut {

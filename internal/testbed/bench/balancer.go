@@ -23,7 +23,7 @@ func balancers() []Contender {
 			needs: []string{lab.NginxProgram, lab.NftProgram, lab.WrkProgram}, programs: `*ha\ daemon*`, runs: 3,
 			goals: map[string]time.Duration{"throughput": 80 * time.Millisecond}} // a goal is shown in milliseconds
 	}
-	v4, v6 := lab.ServiceTarget.Addr(), netip.MustParseAddr("fd00:77:0:1::100")
+	v4, v6 := lab.ServiceTarget.Addr(), lab.ServiceAddress6
 	return []Contender{row("balance", "fence", v4), row("balance-vrrp", "vrrp", v4), row("balance-ipv6", "fence", v6), row("balance-vrrp-ipv6", "vrrp", v6)}
 }
 

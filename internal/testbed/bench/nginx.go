@@ -23,7 +23,7 @@ func webServers() []Contender {
 	}
 	const oneHost = time.Millisecond // a goal is shown in milliseconds
 	goals := map[string]time.Duration{"crash": 400 * time.Millisecond, "hang": 7 * time.Second, "500": 7 * time.Second, "frozen": oneHost, "killed": oneHost}
-	v4, v6 := nginx{lab.ServiceTarget.Addr()}, nginx{netip.MustParseAddr("fd00:77:0:1::100")}
+	v4, v6 := nginx{lab.ServiceTarget.Addr()}, nginx{lab.ServiceAddress6}
 	faults := webFaults(lab.SignalDaemon("STOP"), lab.SignalDaemon("KILL"))
 
 	standard := row("vrrp", "VRRP at its defaults", speakers{nginx: v4}, 100*time.Millisecond, faults)
@@ -31,6 +31,7 @@ func webServers() []Contender {
 	ipv6, bmc := standard, standard
 	ipv6.Name, ipv6.system, ipv6.target = "vrrp-ipv6", speakers{nginx: v6}, netip.AddrPortFrom(v6.address, lab.ServiceTarget.Port())
 	bmc.Name, bmc.system, bmc.faults, bmc.Fences, bmc.fenceTime = "vrrp-bmc", speakers{nginx: v4, fence: true}, faults[:1], true, lab.RideOutFenceTime
+	bmc.runs = 4 // each waits for the device and a boot
 	tuned := row("vrrp-tuned", "adverts every 10ms", speakers{nginx: v4, params: fmt.Sprintf("vrrp_interval = %q\nvrrp_priority = \"250 host2=225\"", tunedAdvert)}, tunedAdvert, faults[:1])
 
 	peerRow := func(name, against string, advert time.Duration, faults []fault, runs int) Contender {

@@ -28,6 +28,8 @@ type Options struct {
 	VRRP bool
 	// Balance, with VRRP, spreads that service's connections over all hosts.
 	Balance bool
+	// IPv6, with VRRP, gives that service an IPv6 address.
+	IPv6 bool
 }
 
 // Report is what came of a chaos run. It is clean if Lost, Violations, FalseStatus and Harm are
@@ -76,9 +78,9 @@ func fullConfig(l *lab.Lab, o Options) string {
 		config += lab.GuestConfig()
 	}
 	if o.Balance {
-		config += lab.FrontConfig(lab.CheckedServer, frontAddress, lab.BalanceParams)
+		config += lab.FrontConfig(lab.CheckedServer, o.frontAddress(), lab.BalanceParams)
 	} else if o.VRRP {
-		config += lab.FrontConfig(lab.CheckedServer, frontAddress, "")
+		config += lab.FrontConfig(lab.CheckedServer, o.frontAddress(), "")
 	}
 	return config
 }
@@ -113,11 +115,11 @@ func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report
 		return nil, err
 	}
 	if o.VRRP {
-		if c.front, err = l.WatchHolders(ctx, frontAddress); err != nil {
+		if c.front, err = l.WatchHolders(ctx, o.frontAddress()); err != nil {
 			return nil, err
 		}
 		defer c.front.Stop()
-		c.balanced = o.Balance
+		c.frontAddress, c.balanced = o.frontAddress(), o.Balance
 		c.checkFront(ctx)
 	}
 	begin := time.Now()

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net/netip"
 	"os"
 	"slices"
 	"strings"
@@ -23,9 +24,10 @@ type chaos struct {
 	disturbances []lab.Disturbance // that suit the lab
 	due          []int             // of those, the ones that rideOut has yet to run
 
-	front    *lab.Holders // of the VRRP address; nil without one
-	balanced bool         // every host must serve at that address
-	lossy    bool         // a fault of this round may have dropped VRRP advertisements
+	front        *lab.Holders // of the VRRP address; nil without one
+	frontAddress netip.Addr
+	balanced     bool // every host must serve at that address
+	lossy        bool // a fault of this round may have dropped VRRP advertisements
 
 	config    string
 	extra     bool   // the configuration has another resource

@@ -3,6 +3,7 @@ package chaos
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -10,8 +11,13 @@ import (
 	"linuxha/internal/testbed/lab"
 )
 
-// frontAddress is the virtual IP that moves by VRRP.
-var frontAddress = lab.ServiceTarget.Addr().Next()
+// frontAddress returns the virtual IP that moves by VRRP.
+func (o Options) frontAddress() netip.Addr {
+	if o.IPv6 {
+		return lab.ServiceAddress6
+	}
+	return lab.ServiceTarget.Addr().Next()
+}
 
 // dropsAdvertisements reports whether two hosts may hold a VRRP address after a fault.
 func dropsAdvertisements(f fault) bool {
@@ -24,7 +30,7 @@ func dropsAdvertisements(f fault) bool {
 // runs resources.
 func (c *chaos) frontServes(ctx context.Context, holder string) bool {
 	if !c.balanced {
-		return c.lab.AskServer(ctx, frontAddress) == holder
+		return c.lab.AskServer(ctx, c.frontAddress) == holder
 	}
 	status, err := c.lab.ClusterStatus(ctx)
 	if err != nil {
@@ -37,7 +43,7 @@ func (c *chaos) frontServes(ctx context.Context, holder string) bool {
 		}
 	}
 	slices.Sort(want)
-	return slices.Equal(c.lab.AskServers(ctx, frontAddress), want)
+	return slices.Equal(c.lab.AskServers(ctx, c.frontAddress), want)
 }
 
 // checkFront ends a round. One host must hold the VRRP address and serve the client, and two may

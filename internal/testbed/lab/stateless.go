@@ -16,6 +16,9 @@ const (
 	FrontAddress = "front-ip"
 )
 
+// ServiceAddress6 is a free IPv6 address on the first link.
+var ServiceAddress6 = netip.MustParseAddr("fd00:77:0:1::100")
+
 // CheckedServer is ProcessServer with a health check, restarted in place however often it fails.
 var CheckedServer = ProcessServer + `  meta   = { migration_threshold = infinity }
   check { http = "/" }

@@ -14,7 +14,7 @@ import (
 	"linuxha/internal/testbed/lab/labtest"
 )
 
-var front4, front6 = lab.ServiceTarget.Addr(), netip.MustParseAddr("fd00:77:0:1::100")
+var front4, front6 = lab.ServiceTarget.Addr(), lab.ServiceAddress6
 
 // front is a cluster without a fence device whose addresses move by VRRP.
 type front struct {
