@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -55,6 +56,9 @@ func newBan() *cobra.Command {
 			if _, err := waitFor(cmd, *wait, pendingWork()); err != nil {
 				return err
 			}
+			if err := awaitElection(ctx, *wait, h); err != nil {
+				return err
+			}
 		}
 		r, err := resourceNamed(ctx, h.Resource)
 		if err != nil {
@@ -71,4 +75,13 @@ func newBan() *cobra.Command {
 		return err
 	}
 	return cmd
+}
+
+// awaitElection waits while the speakers of a banned VRRP address elect its next holder. That is no
+// part of a transition, and heartbeats report it later.
+func awaitElection(ctx context.Context, limit time.Duration, h cluster.Hold) error {
+	return waitStatus(ctx, limit, func(s *client.Status) bool {
+		r := named(h.Resource)(s)
+		return r == nil || r.Takeover != cluster.TakeoverVRRP || !slices.Contains(runsOn(r), h.Node) && (len(r.On) > 0 || len(r.Backups) == 0)
+	})
 }
