@@ -141,6 +141,7 @@ type ServiceStatus struct {
 	State     ServiceState `json:"state"`
 	Level     Level        `json:"level,omitempty"`     // by its worst problem
 	Wanted    bool         `json:"wanted"`              // it should run
+	Stateless bool         `json:"stateless,omitempty"` // it needs neither quorum nor fencing
 	Unmanaged bool         `json:"unmanaged,omitempty"` // or in maintenance: it is not recovered, and State may be outdated
 
 	On             []string `json:"on,omitempty"`              // nodes where it runs; of a promotable clone, the primaries

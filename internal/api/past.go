@@ -44,7 +44,7 @@ func (s *server) timeline(w http.ResponseWriter, r *http.Request) {
 	state, _ := s.State()
 	now := time.Now().UTC()
 	if from, to, ok := period(w, r, state, now, 24*time.Hour); ok {
-		answer(w, http.StatusOK, timeline.Read(state, from, to, now))
+		answer(w, http.StatusOK, timeline.Read(state, from, to, now, s.View().AsOf))
 	}
 }
 
@@ -52,6 +52,6 @@ func (s *server) availability(w http.ResponseWriter, r *http.Request) {
 	state, _ := s.State()
 	now := time.Now().UTC()
 	if from, _, ok := period(w, r, state, now, AvailabilityWindow); ok {
-		answer(w, http.StatusOK, timeline.Availabilities(state, from, now))
+		answer(w, http.StatusOK, timeline.Availabilities(state, from, now, s.View().AsOf))
 	}
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
 	"linuxha/internal/timeline"
@@ -21,7 +20,8 @@ func newAvailability() *cobra.Command {
 		Short: "Show how long each service was down, planned and unplanned",
 		Long: `Show for how much of the time each service has served, since it first did. An outage is planned if
 people or their rules asked for it: a move, a stop, a standby, a change, a drill. It is unplanned if
-a failure caused it. With SERVICE, also list its outages.`,
+a failure caused it. With SERVICE, also list its outages. Time without quorum, in which an outage
+may have gone unrecorded, is unobserved and does not count as served.`,
 		Example: "  ha availability\n  ha availability site --since 2026-07-01",
 		Args:    cobra.MaximumNArgs(1),
 	}
@@ -40,9 +40,6 @@ a failure caused it. With SERVICE, also list its outages.`,
 		status, err := connect().Status(ctx)
 		if err != nil {
 			return err
-		}
-		if slices.ContainsFunc(status.Resources, func(r client.Resource) bool { return r.ID == service && r.Takeover != "" }) {
-			return fmt.Errorf("the history does not record which node held the VRRP address %s; ask for the clone that it serves", service)
 		}
 		if !status.Quorate {
 			fmt.Fprintf(cmd.ErrOrStderr(), "%s has no quorum: what has happened since it lost that is missing\n", status.Node)
@@ -85,15 +82,27 @@ func (p readyText) availability(services []timeline.Availability, now time.Time)
 		return fmt.Sprintf("%s (%d)", readiness.Length(d.Total), d.Count)
 	}
 	t := &table{}
-	p.heading(t, "SERVICE", "OVER", "SERVED", "BUT FOR PLANNED", "UNPLANNED", "PLANNED", "LAST DRILL")
+	titles := []string{"SERVICE", "OVER", "SERVED", "BUT FOR PLANNED", "UNPLANNED", "PLANNED", "LAST DRILL"}
+	gaps := slices.ContainsFunc(services, func(a timeline.Availability) bool { return a.Unobserved > 0 })
+	if gaps {
+		titles = append(titles, "UNOBSERVED")
+	}
+	p.heading(t, titles...)
 	for _, a := range services {
 		drill := "never"
 		if d := a.LastDrill; d != nil {
 			drill = string(d.Result) + " " + ago(now, d.Ended)
 		}
-		t.add(a.Service, span(now.Sub(a.From)), percent(a.Ratio), percent(a.RatioWanted), down(a.Unplanned), down(a.Planned), drill)
+		bound, unobserved := "", ""
+		if a.Unobserved > 0 {
+			bound, unobserved = ">= ", readiness.Length(a.Unobserved)
+		}
+		row := []string{a.Service, span(now.Sub(a.From)), bound + percent(a.Ratio), bound + percent(a.RatioWanted), down(a.Unplanned), down(a.Planned), drill, unobserved}
+		t.add(row[:len(titles)]...)
 	}
-	t.print(p.out)
+	if t.print(p.out); gaps {
+		fmt.Fprintln(p.out, p.faint("\nWithout quorum, outages cannot be recorded. That time is unobserved, and does not count as served."))
+	}
 }
 
 func (p readyText) outages(outages []timeline.Outage) {

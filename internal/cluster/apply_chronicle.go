@@ -50,10 +50,15 @@ func (a *applier) chronicle(before *State, e *Entry, rejections []*Rejection) {
 			c.Nodes = withoutLongGone(c.Nodes)
 		case x.Event != nil && x.Event.Details[DeadBy] != "":
 			c.backdate(x.Event)
+		case x.Event != nil && x.Event.Details[gapFrom] != "":
+			c.gap(x.Event)
 		}
 	}
 	if c.ownServices && a.s.Agreed().HasStateless() {
 		c.creditOwnStarts()
+	}
+	if a.s.Agreed().HasStateless() {
+		c.followAddresses()
 	}
 	c.followDrill()
 }

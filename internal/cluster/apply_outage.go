@@ -41,7 +41,9 @@ func (c *chronicler) serving(v *Service) (on, copies []string) {
 	p, known := c.places[v]
 	if record := c.Service(v); !known || p.record != record {
 		p.record = record
-		p.on, p.copies = c.s.Serving(v)
+		if p.on, p.copies = c.s.Serving(v); v.VRRP {
+			p.on = c.s.answering(v, p.on)
+		}
 		c.places[v] = p
 	}
 	return p.on, p.copies
@@ -88,11 +90,14 @@ func (c *chronicler) result(h *HistoryChange) {
 	if v == nil || h.Cancelled || e.Status == StatusCancelled {
 		return
 	}
-	if e.Operation != "monitor" && !e.Failed() {
+	if e.Operation != "monitor" && !e.Failed() && !c.before.MayHaveAwaitedChecks(id, e) {
 		r := c.editService(v.ID)
 		took := map[string]time.Duration{}
 		maps.Copy(took, r.Took)
 		took[id+" "+e.Operation], r.Took = e.Took(), took
+	}
+	if v.VRRP && !slices.Contains(c.Service(v).Now().On, node) { // a backup's speaker neither begins nor prolongs an outage
+		return
 	}
 	was := c.before.Member(node)
 	probe := e.Operation == "monitor" && e.IntervalMS == 0

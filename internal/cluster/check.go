@@ -68,3 +68,17 @@ func (s *State) Vacates(node, id string) bool {
 	return slices.ContainsFunc(s.Moves, leaves) ||
 		slices.ContainsFunc(pathTo(s.Config.Resources, id), func(r *Resource) bool { return s.Config.Bans(r.ID, node) })
 }
+
+// MayHaveAwaitedChecks reports whether a slow start may have waited for the end of an outage, such
+// as that of a database behind the resource. Its duration then says nothing about the next start.
+func (s *State) MayHaveAwaitedChecks(id string, e *HistoryEntry) bool {
+	if e.Operation != "start" || e.Took() <= time.Second || s.FormatInUse() < FormatChecks {
+		return false
+	}
+	r := s.Config.FindResource(id)
+	return r != nil && slices.ContainsFunc(s.Config.ChecksOf(r), func(c Check) bool { return c.Restarts() }) &&
+		slices.ContainsFunc(s.Members, func(m Member) bool {
+			h := m.HistoryOf(id)
+			return h != nil && slices.ContainsFunc(h.Operations, func(o HistoryEntry) bool { return o.Failed() })
+		})
+}

@@ -14,6 +14,7 @@ type Chronicle struct {
 	Stages   []Event   `json:"stages,omitempty"`   // of fail-overs, oldest first
 	Orders   []Event   `json:"orders,omitempty"`   // each with the detail OrderedBy, oldest first
 	Drills   []Drill   `json:"drills,omitempty"`   // oldest first; only the last can be under way
+	Gaps     []Gap     `json:"gaps,omitempty"`     // oldest first (format 13)
 	// Upset is the last failure. What depends on its victim is stopped for it, which is no planned outage.
 	Upset *Span `json:"upset,omitempty"`
 }

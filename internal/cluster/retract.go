@@ -72,7 +72,7 @@ func (c *chronicler) backdate(e *Event) {
 // and not when the log learned of that.
 func (c *chronicler) creditOwnStarts() {
 	for _, v := range c.s.Agreed().services {
-		for i := 0; v.Stateless && i < len(c.s.Members); i++ {
+		for i := 0; v.Stateless && !v.VRRP && i < len(c.s.Members); i++ {
 			m, r := &c.s.Members[i], c.Service(v)
 			since, own, news := c.ownStart(v, m)
 			if !own || r == nil {

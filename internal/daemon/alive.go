@@ -17,6 +17,8 @@ import (
 // file, which needs no sync.
 const alivePause = 10 * time.Second
 
+const aliveFile = "var/lib/ha/alive"
+
 // markAlive lets the next boot find out when this one ended. When all hosts lose power nobody
 // sees it happen, and the outage would seem to begin when they are back.
 func (d *Daemon) markAlive(ctx context.Context) {
@@ -27,7 +29,7 @@ func (d *Daemon) markAlive(ctx context.Context) {
 	if !api.Await(ctx, d, online) {
 		return
 	}
-	path := d.root.path("var/lib/ha/alive")
+	path := d.root.path(aliveFile)
 	if file, err := os.Stat(path); err == nil {
 		former, _ := os.ReadFile(path)
 		d.tellOfDeath(ctx, d.settings.Node, string(former), file.ModTime().Add(alivePause))

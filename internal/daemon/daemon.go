@@ -199,6 +199,10 @@ func (d *Daemon) run(ctx context.Context) error {
 	defer stop()
 	go d.keepDamped(running)
 	go d.keepKeys(running)
+	former := d.formerQuorum() // before markAlive overwrites it
+	d.view.formerQuorum.Store(&former)
+	go d.reportGaps(running, former)
+	go d.reportHolds(running)
 	go d.markAlive(running)
 	go d.watchSilence(running)
 	for {

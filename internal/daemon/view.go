@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -21,6 +22,8 @@ type view struct {
 
 	deriving sync.Mutex // guards derived; the loop never takes it
 	derived  status.Cache
+
+	formerQuorum atomic.Pointer[time.Time] // see Daemon.formerQuorum
 }
 
 func (v *view) init(s *Settings) {
@@ -59,7 +62,12 @@ func (d *Daemon) View() *status.View {
 	d.view.deriving.Lock()
 	defer d.view.deriving.Unlock()
 	state, local := d.State()
-	return d.view.derived.Of(d.withOwnFindings(state, local), local, time.Now())
+	v := d.view.derived.Of(d.withOwnFindings(state, local), local, time.Now())
+	// A daemon that has never had quorum would go by the last event, which may be weeks older.
+	if t := d.view.formerQuorum.Load(); t != nil && local.Contact < 0 && !v.AsOf.IsZero() && t.After(v.AsOf) {
+		v.AsOf = t.UTC()
+	}
+	return v
 }
 
 // Changed is closed when what State returns next changes.

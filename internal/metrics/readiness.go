@@ -34,11 +34,13 @@ func (s *scrape) readiness(r readiness.Report) {
 func (s *scrape) availability() {
 	var (
 		// It is no counter: an outage that is open when it is scraped may turn out to be of the other kind.
-		away    = s.gauge("ha_service_away_seconds", "For how long a service was down since it first served: planned, or unplanned.", "service", "kind")
-		outages = s.family(prometheus.CounterValue, "ha_service_outages_total", "How often a service was down: planned, or unplanned.", "service", "kind")
-		drilled = s.gauge("ha_drill_timestamp_seconds", "When the last drill of a service ended: passed, or failed.", "service", "result")
+		away       = s.gauge("ha_service_away_seconds", "For how long a service was down since it first served: planned, or unplanned.", "service", "kind")
+		outages    = s.family(prometheus.CounterValue, "ha_service_outages_total", "How often a service was down: planned, or unplanned.", "service", "kind")
+		unobserved = s.gauge("ha_service_unobserved_seconds", "For how long a service may have been down while there was no quorum to record that.", "service")
+		drilled    = s.gauge("ha_drill_timestamp_seconds", "When the last drill of a service ended: passed, or failed.", "service", "result")
 	)
-	for _, a := range timeline.Availabilities(s.state, time.Time{}, s.status.Time) {
+	for _, a := range timeline.Availabilities(s.state, time.Time{}, s.status.Time, s.status.AsOf) {
+		unobserved(a.Unobserved.Seconds(), a.Service)
 		for kind, down := range map[string]cluster.Downtime{cluster.SpanPlanned: a.Planned, cluster.SpanUnplanned: a.Unplanned} {
 			away(down.Total.Seconds(), a.Service, kind)
 			outages(float64(down.Count), a.Service, kind)

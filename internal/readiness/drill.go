@@ -25,6 +25,8 @@ func (m *Model) canFence(node string) bool {
 func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects, afterwards []Effect, err error) {
 	on, _ := m.Serving(v)
 	switch {
+	case v.VRRP:
+		return d, nil, nil, errors.New("VRRP elects its holder, so a drill cannot move it: put the holder in standby instead")
 	case len(m.Pending) > 0 || len(on) == 0:
 		return d, nil, nil, errors.New("the cluster is moving services just now: 'ha wait' waits for the end of that")
 	case len(on) > 1:

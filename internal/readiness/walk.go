@@ -149,7 +149,7 @@ func (m *Model) measured(id string, kind cluster.ActionKind) (time.Duration, boo
 	}
 	for i := range m.State.Members {
 		for _, e := range cmp.Or(m.State.Members[i].HistoryOf(id), &cluster.ResourceHistory{}).Operations {
-			if e.Operation == string(kind) && !e.Failed() {
+			if e.Operation == string(kind) && !e.Failed() && !m.State.MayHaveAwaitedChecks(id, &e) {
 				return e.Took(), true
 			}
 		}

@@ -62,13 +62,14 @@ func (v *View) services() (out []client.ServiceStatus) {
 		}
 		out = append(out, x)
 	}
+	v.markEmptyAddresses(out)
 	return out
 }
 
 // describeService completes x, which has the nodes of a service.
 func describeService(service *cluster.Service, members []Primitive, x client.ServiceStatus, unmonitored map[string]bool) client.ServiceStatus {
 	x.ID, x.Kind, x.Members, x.Wanted = service.ID, string(service.Kind), service.Parts, true
-	if service.Promotable {
+	if x.Stateless = service.Stateless; service.Promotable {
 		x.Kind = "promotable"
 	}
 	nodes := slices.Concat(x.On, x.MaybeOn)

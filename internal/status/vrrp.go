@@ -12,7 +12,7 @@ import (
 // The log says where the speakers of a VRRP address run. Only heartbeats say which of them holds
 // it, and they also do without quorum.
 
-// electionTime is how long speakers may take to elect a holder after one has started or stopped.
+// electionTime is how long speakers may take to elect a holder after one has started, stopped or resigned.
 const electionTime = 5 * time.Second
 
 // Holders returns the nodes that hold a VRRP address, as far as the answering node hears them.
@@ -53,11 +53,11 @@ func (d *resourceReader) describeAddress(p *Primitive) {
 			p.Backups = append(p.Backups, i.Node)
 		}
 	}
-	since := d.Time.Sub(d.State.Chronicle.Service(d.agreed.ServiceOf(p.ID)).Now().From)
+	since := min(d.Time.Sub(d.State.Chronicle.Service(d.agreed.ServiceOf(p.ID)).Now().From).Abs(), d.Time.Sub(d.State.LastOperation(p.ID)).Abs())
 	switch {
 	case len(holders) > 0:
 		p.Starting = nil // another speaker, which leaves the address where it is
-	case d.Quorate && !p.Stopped && since.Abs() < electionTime:
+	case d.Quorate && !p.Stopped && since < electionTime:
 		p.Starting = slices.Concat(p.Starting, p.Backups)
 	}
 }
@@ -72,5 +72,18 @@ func placeAddress(x *client.ServiceStatus, p Primitive) {
 	}
 	if x.On == nil {
 		x.MaybeOn = p.Unheard
+	}
+}
+
+// markEmptyAddresses marks the VRRP addresses as down whose holder has no working instance to offer.
+func (v *View) markEmptyAddresses(services []client.ServiceStatus) {
+	for i, address := range v.State.Agreed().Services() {
+		if x := &services[i]; address.VRRP && len(x.On) > 0 {
+			served, balanced := v.State.Behind(address)
+			j := slices.Index(v.State.Agreed().Services(), served)
+			if j >= 0 && !slices.ContainsFunc(services[j].On, func(node string) bool { return balanced || slices.Contains(x.On, node) }) {
+				x.State = client.ServiceDown
+			}
+		}
 	}
 }

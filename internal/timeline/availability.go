@@ -7,9 +7,9 @@ import (
 )
 
 // Availabilities returns how much each service has served between from and now, in the order
-// of the configuration. One that has never served is left out, and so is a VRRP address: the log
-// does not record who held it.
-func Availabilities(s *cluster.State, from, now time.Time) []Availability {
+// of the configuration. One that has never served is left out. asOf is since when the
+// answering node has had no quorum, or zero.
+func Availabilities(s *cluster.State, from, now, asOf time.Time) []Availability {
 	drills := map[string]*cluster.Drill{}
 	for _, d := range s.Chronicle.Drills {
 		if d.Result != "" {
@@ -18,8 +18,15 @@ func Availabilities(s *cluster.State, from, now time.Time) []Availability {
 	}
 	out := []Availability{}
 	for _, v := range s.Agreed().Services() {
-		if r := s.Chronicle.Service(v); !v.VRRP && (r.Now().State == cluster.SpanServing || r.Now().Away()) {
-			a := availability(r, from, now)
+		if r := s.Chronicle.Service(v); r.Now().State == cluster.SpanServing || r.Now().Away() {
+			var gaps []cluster.Gap
+			from := from
+			if s.HasHiddenOutages(v) {
+				if gaps = s.Chronicle.Gaps; s.Chronicle.GapsKeptSince().After(from) {
+					from = s.Chronicle.GapsKeptSince()
+				}
+			}
+			a := availability(observed(s, r, asOf), gaps, from, now)
 			a.LastDrill = drills[v.ID]
 			out = append(out, a)
 		}
@@ -27,7 +34,7 @@ func Availabilities(s *cluster.State, from, now time.Time) []Availability {
 	return out
 }
 
-func availability(r *cluster.Record, from, now time.Time) Availability {
+func availability(r *cluster.Record, gaps []cluster.Gap, from, now time.Time) Availability {
 	if from.Before(r.Since) {
 		from = r.Since
 	}
@@ -40,6 +47,10 @@ func availability(r *cluster.Record, from, now time.Time) Availability {
 			from = old.To
 		}
 	}
+	var unobserved time.Duration
+	for _, g := range gaps { // those that are older than the spans
+		unobserved += max(0, min(g.To.Sub(from), r.Spans[0].From.Sub(from))-max(0, g.From.Sub(from)))
+	}
 	for i, s := range r.Spans {
 		end := now
 		if i+1 < len(r.Spans) {
@@ -50,12 +61,14 @@ func availability(r *cluster.Record, from, now time.Time) Availability {
 		}
 		if s.Away() && end.After(s.From) {
 			sum = sum.Plus(s.Sum(end))
+		} else if s.State == Unobserved && end.After(s.From) {
+			unobserved += end.Sub(s.From)
 		}
 	}
 	all := now.Sub(from)
-	served := all - sum.Planned.Total - sum.Unplanned.Total
+	served := all - sum.Planned.Total - sum.Unplanned.Total - unobserved
 	return Availability{
-		Service: r.Name, From: from, Planned: sum.Planned, Unplanned: sum.Unplanned,
+		Service: r.Name, From: from, Planned: sum.Planned, Unplanned: sum.Unplanned, Unobserved: unobserved,
 		Ratio: share(served, all), RatioWanted: share(served, all-sum.Planned.Total),
 	}
 }

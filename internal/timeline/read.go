@@ -8,12 +8,17 @@ import (
 )
 
 // Read returns what happened between from and to. What is still open has lasted until now.
-func Read(s *cluster.State, from, to, now time.Time) *Timeline {
+// asOf is as for Availabilities.
+func Read(s *cluster.State, from, to, now, asOf time.Time) *Timeline {
 	c := &s.Chronicle
 	t := &Timeline{From: from, To: to, Outages: []Outage{}, Failovers: []Failover{}, Orders: []Order{}, Drills: []cluster.Drill{}}
-	t.Nodes, t.Services = t.lanes(c.Nodes), t.lanes(c.Services)
-	caused := map[string][]Outage{}
+	var services []*cluster.Record
 	for _, r := range c.Services {
+		services = append(services, observed(s, r, asOf))
+	}
+	t.Nodes, t.Services = t.lanes(c.Nodes), t.lanes(services)
+	caused := map[string][]Outage{}
+	for _, r := range services {
 		for _, o := range outages(r, now) {
 			caused[o.Cause] = append(caused[o.Cause], o)
 			if t.touches(o.Began, o.Took) {

@@ -76,7 +76,9 @@ type Availability struct {
 	From      time.Time        `json:"from"`
 	Planned   cluster.Downtime `json:"planned"`
 	Unplanned cluster.Downtime `json:"unplanned"`
-	// Ratio is the share of the time in which it served, from 0 to 1.
+	// Unobserved is the time without quorum in which it may have been down.
+	Unobserved time.Duration `json:"unobserved,omitempty"`
+	// Ratio is the share of the time in which it is known to have served, from 0 to 1.
 	Ratio float64 `json:"ratio"`
 	// RatioWanted leaves planned outages out of that time.
 	RatioWanted float64        `json:"ratio_wanted"`

@@ -90,7 +90,9 @@ func (s *story) fenced(n int, result cluster.FencingResult) {
 	s.at(n, cluster.Command{FenceDone: &cluster.FenceEnd{Target: s.state.Member("a").Incarnation, Result: result, Device: "power"}})
 }
 
-func (s *story) read() *Timeline { return Read(s.state, epoch, second(1000), second(1000)) }
+func (s *story) read() *Timeline {
+	return Read(s.state, epoch, second(1000), second(1000), time.Time{})
+}
 
 func TestOutages(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -190,7 +192,7 @@ func TestAFailoverAndAMomentInIt(t *testing.T) {
 		t.Error(stages(s))
 	}
 	for n, want := range map[int]string{15: "online [a b] [a]", 21: "lost [b] []", 29: "fenced [b] [b]"} {
-		then := Read(s.state, second(n), second(n), second(1000))
+		then := Read(s.state, second(n), second(n), second(1000), time.Time{})
 		if got := fmt.Sprint(then.Nodes[0].Spans[0].State, " ", then.Services[0].Spans[0].On, then.Services[1].Spans[0].On); got != want {
 			t.Errorf("at %d: %s, want %s", n, got, want)
 		}
@@ -213,10 +215,10 @@ func TestTotalsOutliveTheirSpans(t *testing.T) {
 		s.run(10800*h+108, "start web a")
 	}
 	now := second(10800 * (times + 1))
-	if a := Availabilities(s.state, epoch, now)[0]; a.Unplanned != (cluster.Downtime{Count: times, Total: times * 108 * time.Second, Longest: 108 * time.Second}) {
+	if a := Availabilities(s.state, epoch, now, time.Time{})[0]; a.Unplanned != (cluster.Downtime{Count: times, Total: times * 108 * time.Second, Longest: 108 * time.Second}) {
 		t.Errorf("%+v", a)
 	}
-	if a := Availabilities(s.state, now.AddDate(0, 0, -30), now)[0]; fmt.Sprintf("%.4f", a.Ratio) != "0.9900" || a.From.After(now.AddDate(0, 0, -29)) {
+	if a := Availabilities(s.state, now.AddDate(0, 0, -30), now, time.Time{})[0]; fmt.Sprintf("%.4f", a.Ratio) != "0.9900" || a.From.After(now.AddDate(0, 0, -29)) {
 		t.Errorf("%+v", a)
 	}
 	if r := s.state.Chronicle.Services[1]; len(r.Spans) > 400 || len(r.Sums) > 400 {

@@ -1,0 +1,55 @@
+package cluster
+
+import (
+	"slices"
+	"time"
+)
+
+// The details of the event that reports a time without quorum.
+const (
+	gapFrom = "no_quorum_from"
+	gapTo   = "no_quorum_to"
+)
+
+// mostGaps is part of the format, like the other limits of a Chronicle.
+const mostGaps = 200
+
+// Gap is a time in which the cluster had no quorum, and recorded nothing.
+type Gap struct {
+	From time.Time `json:"from"`
+	To   time.Time `json:"to"`
+}
+
+// Event returns the event by which a node reports the gap.
+func (g Gap) Event(node string) *Event {
+	return &Event{
+		Kind: "quorum", Node: node, Text: "the cluster had no quorum for " + g.To.Sub(g.From).Round(time.Second).String() + ", and could not record outages",
+		Details: map[string]string{gapFrom: g.From.UTC().Format(time.RFC3339Nano), gapTo: g.To.UTC().Format(time.RFC3339Nano)},
+	}
+}
+
+// HasHiddenOutages reports whether a service can fail and recover without quorum, which leaves no
+// complete trace in the log.
+func (s *State) HasHiddenOutages(v *Service) bool {
+	return v.Stateless || slices.ContainsFunc(v.Parts, func(id string) bool { return len(s.Config.ChecksOf(s.Config.FindResource(id))) > 0 })
+}
+
+// GapsKeptSince returns from when on no gap has been dropped.
+func (c *Chronicle) GapsKeptSince() time.Time {
+	if len(c.Gaps) < mostGaps {
+		return time.Time{}
+	}
+	return c.Gaps[0].From
+}
+
+// gap records the gap that an event reports. Two reports may overlap.
+func (c *chronicler) gap(e *Event) {
+	from, badFrom := time.Parse(time.RFC3339, e.Details[gapFrom])
+	to, badTo := time.Parse(time.RFC3339, e.Details[gapTo])
+	if n := len(c.Gaps); n > 0 {
+		from = later(from, c.Gaps[n-1].To)
+	}
+	if badFrom == nil && badTo == nil && to.After(from) && c.s.FormatInUse() >= FormatStateless {
+		c.Gaps = appendWithin(c.Gaps, mostGaps, Gap{from, to})
+	}
+}

@@ -1,0 +1,117 @@
+package timeline
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+const site = `
+resource "nginx" {
+  agent = "ocf:x:x"
+  check { http = "/" }
+}
+clone "front" {
+  resource = "nginx"
+  meta     = { stateless = true }
+}
+resource "ip" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.100/24", serves = "front", takeover = "vrrp" }
+}`
+
+// beginSite adds a VRRP address, which a holds from second 10 on.
+func beginSite(t *testing.T) *story {
+	s := begin(t)
+	s.state.Format = cluster.Format
+	s.configure(10, services+site)
+	for _, what := range []string{"start nginx a", "start nginx b", "start ip a", "start ip b"} {
+		s.run(10, what)
+	}
+	s.holds(10, "a", "ip")
+	return s
+}
+
+func (s *story) holds(n int, node string, ids ...string) {
+	s.at(n, s.state.Member(node).SetHeld(ids)...)
+}
+
+func (s *story) checks(n int, node string, state cluster.CheckState) {
+	findings := map[string]cluster.Finding{}
+	if state != "" {
+		findings["nginx"] = cluster.Finding{State: state}
+	}
+	s.at(n, s.state.Member(node).SetFindings(findings)...)
+}
+
+func (s *story) gap(from, to int) {
+	s.at(to, cluster.Command{Event: cluster.Gap{From: second(from), To: second(to)}.Event("b")})
+}
+
+func TestAvailabilityOfASite(t *testing.T) {
+	for name, c := range map[string]struct {
+		play func(*story)
+		asOf time.Time
+		want string // seconds that were unplanned, planned and unobserved
+	}{
+		"a backup fails": {play: func(s *story) { s.run(20, "monitor ip b", fails); s.checks(30, "b", cluster.CheckFailed) }, want: "web 0 0 0, front 0 0 0, ip 0 0 0"},
+		"the holder is lost": {play: func(s *story) {
+			s.lose(22)
+			s.holds(23, "b", "ip")
+			s.run(23, "start web b")
+		}, want: "web 3 0 0, front 0 0 0, ip 3 0 0"},
+		"no node holds it": {play: func(s *story) { s.holds(20, "a"); s.holds(50, "b", "ip") }, want: "web 0 0 0, front 0 0 0, ip 30 0 0"},
+		"a standby": {play: func(s *story) {
+			s.configure(19, services+site+"\nnode \"a\" { standby = true }")
+			s.holds(20, "a")
+			s.holds(21, "b", "ip")
+		}, want: "web 0 0 0, front 0 0 0, ip 0 1 0"},
+		"all checks fail": {play: func(s *story) {
+			s.checks(20, "a", cluster.CheckFailed)
+			s.checks(25, "b", cluster.CheckFailed)
+			s.checks(60, "a", "")
+		}, want: "web 0 0 0, front 35 0 0, ip 40 0 0"},
+		"quorum is missing":  {play: func(*story) {}, asOf: second(100), want: "web 0 0 10, front 0 0 10, ip 0 0 10"},
+		"quorum was missing": {play: func(s *story) { s.gap(20, 50); s.gap(40, 60) }, want: "web 0 0 0, front 0 0 40, ip 0 0 40"},
+		"the new holder is reported after the gap": {play: func(s *story) {
+			s.lose(22)
+			s.run(22, "start web b")
+			s.gap(21, 60)
+			s.holds(61, "b", "ip")
+		}, want: "web 2 0 0, front 0 0 39, ip 1 0 40"},
+	} {
+		s := beginSite(t)
+		c.play(s)
+		var got []string
+		for _, a := range Availabilities(s.state, epoch, second(110), c.asOf) {
+			if a.Service == "pool" {
+				continue
+			}
+			down := a.Unplanned.Total + a.Planned.Total + a.Unobserved
+			if got = append(got, fmt.Sprint(a.Service, " ", a.Unplanned.Total.Seconds(), a.Planned.Total.Seconds(), a.Unobserved.Seconds())); a.Ratio != (100-down.Seconds())/100 {
+				t.Errorf("%s: %+v", name, a)
+			}
+		}
+		if strings.Join(got, ", ") != c.want {
+			t.Errorf("%s: %q, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestAStartThatWaitedForABackendIsNoMeasurement(t *testing.T) {
+	s := beginSite(t)
+	took := func(n int, ms string, want time.Duration) {
+		t.Helper()
+		s.run(n, "start nginx a", func(e *cluster.HistoryEntry) { e.ExecTime = ms })
+		if got := s.state.Chronicle.Service(s.state.Agreed().ServiceOf("nginx")).Took["nginx start"]; got != want {
+			t.Errorf("after a start of %s ms: %v", ms, got)
+		}
+	}
+	took(20, "5000", 5*time.Second)
+	s.run(30, "monitor nginx b", fails)
+	took(200, "100000", 5*time.Second)
+	took(300, "200", 200*time.Millisecond)
+}

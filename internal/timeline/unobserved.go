@@ -1,0 +1,64 @@
+package timeline
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// Unobserved is the state of a span in which there was no quorum, so that an outage may be missing.
+const Unobserved = "unobserved"
+
+// reportTime is how long after a gap the holder of an address may take to report.
+const reportTime = 2 * time.Second
+
+// observed returns the record of a service with the times without quorum marked. asOf is since when
+// the answering node has had none, or zero.
+func observed(s *cluster.State, r *cluster.Record, asOf time.Time) *cluster.Record {
+	v := s.Agreed().ServiceOf(r.Name)
+	if v == nil || len(r.Spans) == 0 {
+		return r
+	}
+	out := *r
+	if s.HasHiddenOutages(v) {
+		for _, g := range s.Chronicle.Gaps {
+			// The log learns of the new holder of an address only after the gap, so its outage proves nothing.
+			out.Spans = mark(out.Spans, g, v.VRRP)
+		}
+	}
+	if !asOf.IsZero() {
+		out.Spans = mark(out.Spans, cluster.Gap{From: asOf}, v.Stateless)
+	}
+	return &out
+}
+
+// mark makes the serving time within a gap unobserved, and with outages those too. A gap without an end is open.
+func mark(spans []Span, g cluster.Gap, outages bool) (out []Span) {
+	add := func(s Span) {
+		if n := len(out); n == 0 || s.State != Unobserved || out[n-1].State != Unobserved {
+			out = append(out, s)
+		}
+	}
+	for i, s := range spans {
+		last := i+1 == len(spans)
+		within := (g.To.IsZero() || s.From.Before(g.To)) && (last || spans[i+1].From.After(g.From))
+		if !within || s.State != cluster.SpanServing && !(outages && s.State == cluster.SpanUnplanned) {
+			add(s)
+			continue
+		}
+		if s.From.Before(g.From) {
+			add(s)
+		}
+		add(Span{From: slices.MaxFunc([]time.Time{s.From, g.From}, time.Time.Compare), State: Unobserved, Why: "there was no quorum"})
+		end := g.To
+		if s.Away() {
+			end = end.Add(reportTime)
+		}
+		if !g.To.IsZero() && (last || spans[i+1].From.After(end)) {
+			s.From = g.To
+			add(s)
+		}
+	}
+	return out
+}
