@@ -162,6 +162,10 @@ func (p readyText) reserves(r *client.Readiness) {
 			add("Fencing", "%s by %s in %s, %s", f.Node, readiness.List(f.Devices), takes, proven)
 		}
 	}
+	if r.Stateless && len(r.Fencing) == 0 {
+		add("Fencing", "not needed: all services are stateless")
+		add("Fencing", "nodes that cannot hear each other both answer for a VRRP address")
+	}
 	for _, n := range r.Links {
 		if len(n.Down) == 0 {
 			add("Links", "link %d is up", n.Link)

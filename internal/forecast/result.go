@@ -93,6 +93,9 @@ func convert(s *cluster.State, services []client.ServiceStatus) []readiness.Serv
 	for _, x := range services {
 		y := readiness.Service{ID: x.ID, Kind: x.Kind, Members: x.Members, On: slices.Clip(x.On), Copies: x.Replicas, State: readiness.Away}
 		y.Unchecked = readiness.Unchecked(&s.Config, x.Members)
+		if x.State == client.ServiceDown { // a VRRP address is held even then
+			y.On = nil
+		}
 		for _, node := range x.MaybeOn { // the cluster counts on what it has not given up
 			if m := s.Member(node); m.State != cluster.NodeLost && !m.Cut && !failedOn(m, x.Members) {
 				y.On = append(y.On, node)

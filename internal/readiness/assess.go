@@ -42,6 +42,7 @@ func (m *Model) Assess(services []Service, pairs bool) *Report {
 			r.Fencing = append(r.Fencing, m.fencePath(n.Name, without(m.present, n.Name), nil, n.Voter && len(m.voters()) == 2).FencePath)
 		}
 	}
+	r.Stateless = m.agreed.OnlyStateless()
 	m.judge(r)
 	m.explainAway(r.Services)
 	r.Quorum, r.Spare = m.quorum(r), m.spare(r)

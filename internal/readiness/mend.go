@@ -34,6 +34,9 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 	case len(cut) > 0 && len(cut) == len(r.survivors):
 		e.Outcome, e.Why = Stops, fmt.Sprintf("clients reach %s by link %d, which no node has then", part, cut[0].link)
 		return e
+	case reason == nil && r.unhealthy(v) != "":
+		e.Outcome, e.Why = Stops, r.unhealthy(v)
+		return e
 	case reason != nil && reason.Decision == cluster.DecisionStopped:
 		e.Why = part + " is stopped: " + reason.Why
 	case reason != nil:
@@ -54,6 +57,21 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 		}
 	}
 	return e
+}
+
+// unhealthy names a check that fails on a survivor, of a service or of the one behind its address.
+func (r *recovery) unhealthy(v *cluster.Service) string {
+	if v.VRRP {
+		v = cmp.Or(r.m.served(v), v)
+	}
+	for _, node := range r.survivors {
+		for _, part := range v.Parts {
+			if f := r.m.State.Finding(r.m.State.Member(node), part); f.Withdrawn() {
+				return fmt.Sprintf("%s fails its health check on %s: %s", part, node, f.Reason)
+			}
+		}
+	}
+	return ""
 }
 
 // explainAway says of the services that are away why they stay so, if they do.

@@ -17,7 +17,9 @@ const (
 	prefers = `location "first" {; resource = "web"; node = "n1"; score = 100; };`
 	web     = `resource "web" { agent = "ocf:x:web" };` + prefers
 	patient = `cluster "c" { fencing_wait = 600 };`
-	db      = `resource "pg" { agent = "ocf:x:pg" }; clone "web" {; resource = "pg"; promotable = true; };`
+	vrrp    = `resource "nginx" { agent = "systemd:nginx" }; clone "pool" {; resource = "nginx"; meta = { stateless = true }; };
+		resource "web" {; agent = "ha:ip"; params = { address = "10.0.1.100/24", serves = "pool", takeover = "vrrp" }; };`
+	db = `resource "pg" { agent = "ocf:x:pg" }; clone "web" {; resource = "pg"; promotable = true; };`
 )
 
 // factsOf returns a cluster of voters on two links that is about to start what text says, in
@@ -115,6 +117,11 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"a cable that nothing watches", 2, address("ocf:heartbeat:IPaddr2", `ip = "10.0.1.100"`), nil, "cable:n1:1", "waits|does not notice"},
 		{"process", 2, power + web, nil, "process:web", "restarts [n1]|detect 10s"},
 		{"threshold", 2, power + `resource "web" {; agent = "ocf:x:web"; meta = { migration_threshold = 1 }; };` + prefers, nil, "process:web", "moves [n2]"},
+		{"a stateless spare in standby", 2, vrrp + `node "n2" { standby = true }`, nil, "node:n1", "stops|in standby|ha node online n2"},
+		{"an unhealthy spare", 2, vrrp, attribute("#check-nginx", "", "failed 500"), "node:n1", "stops|nginx fails its health check on n2: 500"},
+		{"a banned VRRP backup", 2, vrrp + `location "cli-ban-web-on-n2" {; resource = "web"; node = "n2"; score = -infinity; }`, nil, "node:n1", "stops|ha resource clear web n2"},
+		{"the network of a VRRP address", 2, vrrp, nil, "network:1 network:2", "stops|by link 1"},
+		{"the instance behind a VRRP address", 2, vrrp, func(f *Facts) { f.Holders = map[string][]string{"web": {"n2"}} }, "process:nginx", "moves [n1]"},
 		{"measured times", 3, power + web, func(f *Facts) {
 			f.State.Chronicle.Nodes = []*cluster.Record{{Name: "n3", Fenced: &cluster.FenceProof{Device: "power", Took: 3 * time.Second}}}
 			f.State.Chronicle.Services = []*cluster.Record{{Name: "web", Took: map[string]time.Duration{"web start": 7 * time.Second}}}

@@ -64,6 +64,7 @@ type fate struct {
 	since, back moment
 	waits       string // why the cluster cannot act
 	mend        *Mend
+	elected     []string // takes a VRRP address whose service has died on its holder
 }
 
 // rounds is how many plans a recovery may take: some steps are planned only when others are done.
@@ -88,6 +89,7 @@ func (m *Model) recover(d *damage) *recovery {
 		}
 		r.die(x)
 	}
+	r.followAddresses()
 	for round := range rounds {
 		if m.runs++; m.Pause != nil {
 			m.Pause()
@@ -211,6 +213,8 @@ func (r *recovery) effects() (out []Effect) {
 			e = r.explain(v, f)
 		case v.VRRP && !slices.Equal(on, to):
 			e = r.m.takeover(v, to)
+		case f.elected != nil && slices.Equal(on, to):
+			e = r.m.takeover(v, f.elected)
 		case f.interrupted:
 			if slices.Equal(on, to) {
 				e.Outcome = Restarts

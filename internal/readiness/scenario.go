@@ -222,6 +222,8 @@ func (m *Model) standStill(s *Scenario, f *failure, alive []string, policy setti
 	for _, v := range m.agreed.Services() {
 		on, copies := m.where(v, m.up)
 		switch to, copiesLeft := m.where(v, left); {
+		case len(on) > 0 && len(to) == 0 && v.Stateless && len(alive) > 0:
+			s.Effects = append(s.Effects, m.unplaced(v, d))
 		case len(on) > 0 && len(to) == 0:
 			s.Effects = append(s.Effects, Effect{Service: v.ID, Outcome: outcome, Why: why, Mend: mendStandstill(outcome)})
 		case v.VRRP && len(on) > 0 && !slices.Equal(on, to):
@@ -232,12 +234,12 @@ func (m *Model) standStill(s *Scenario, f *failure, alive []string, policy setti
 	}
 }
 
-// kill adds the processes that die: of a clone the first instance that serves.
+// kill adds the processes that die: of a clone the instance behind a VRRP address, or else the first that serves.
 func (m *Model) kill(d *damage, f *failure) {
 	for _, id := range f.processes {
 		best := Place{}
 		for _, node := range m.present {
-			if m.up[Place{id, node}] > m.up[best] {
+			if at := (Place{id, node}); m.up[at] > m.up[best] || m.up[at] != cluster.Absent && m.fronts(at) {
 				best = Place{id, node}
 			}
 		}

@@ -24,6 +24,9 @@ type Report struct {
 	Skipped      int `json:"skipped,omitempty"` // deaths of processes
 	SkippedPairs int `json:"skipped_pairs,omitempty"`
 
+	// Stateless: no service needs quorum or fencing. Fencing then has only the nodes with a device.
+	Stateless bool `json:"stateless,omitempty"`
+
 	Quorum  Quorum      `json:"quorum"`
 	Fencing []FencePath `json:"fencing"` // by node
 	Links   []Network   `json:"links"`
