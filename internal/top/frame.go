@@ -247,7 +247,7 @@ Up, Down, j, k       choose; PgUp, PgDn, Home, End (b, Space, g, G) go further
 /                    show only rows with all these words; Esc clears
 q, Ctrl-C            quit; Ctrl-Z suspends, Ctrl-L draws anew
 
-● runs here, or works      ○ a copy that is not promoted
+● runs here, or works      ○ a replica, or a VRRP backup
 → would go here next       ? may still run here
 ▲ needs a look             ■ is down, or has failed
 ~ partly a guess           ( ) foreseen before the last change

@@ -42,7 +42,11 @@ func (m *model) resourceList() list {
 			cells = append(cells, plain.say(listed(hosts(on))), soft.say(next))
 		}
 		for _, n := range nodes {
-			cells = append(cells, placeMark(on, n.Name, next))
+			mark := addressMark(r, n.Name)
+			if mark == nil {
+				mark = placeMark(on, n.Name, next)
+			}
+			cells = append(cells, mark)
 		}
 		if risk.Outcome != "" && m.foreseen() {
 			cells = append(cells, outage(risk))
@@ -50,6 +54,9 @@ func (m *model) resourceList() list {
 			cells = append(cells, soft.sayf("(%s)", outage(risk)))
 		}
 		l.rows = append(l.rows, row{r.ID, cells, service.ID + " " + r.Agent + " " + listed(hosts(on)), func() []line { return m.why(r, service.ID) }})
+		if r.Backends != nil {
+			l.rows = append(l.rows, row{r.ID + " backends", backendCells(r, nodes, depth+1), service.ID, func() []line { return m.why(r, service.ID) }})
+		}
 		for i := range r.Members {
 			add(&r.Members[i], service, depth+1)
 		}
@@ -142,6 +149,9 @@ func hosts(on []client.Instance) (names []string) {
 		if i.Role == "promoted" {
 			i.Node += " (promoted)"
 		}
+		if i.Failed == client.FailedCheck {
+			i.Node += " (unhealthy)"
+		}
 		if i.Unknown {
 			i.Node += "?"
 		}
@@ -160,6 +170,8 @@ func placeMark(on []client.Instance, node, next string) line {
 		case i.Node != node:
 		case i.Unknown:
 			return warn.say("? maybe")
+		case i.Failed == client.FailedCheck:
+			return bad.say("■ unhealthy")
 		case i.Failed != "":
 			return bad.say("■ failed")
 		case i.Stopping:
@@ -212,14 +224,18 @@ func (m *model) why(r *client.Resource, service string) []line {
 			risks = append(risks, plain.sayf("If %s: ", s.Text).and(effect(*e)))
 		}
 	}
-	return slices.Concat([]line{title}, section("Failures", failures), section("Why"+m.dated(m.plan.index), m.reasons(r)),
+	return slices.Concat([]line{title}, section("Health checks", failedChecks(r)), section("Backends", m.backends(r)), section("Failures", failures), section("Why"+m.dated(m.plan.index), m.reasons(r)),
 		section("What may happen"+m.datedForecast(), risks), m.eventsOf(func(e *cluster.Event) bool { return holds(r, e.Resource) }))
 }
 
 func (m *model) reasons(r *client.Resource) (lines []line) {
 	switch {
+	case !m.status.Quorate && m.stateless(r):
+		return []line{plain.sayf("%s has no quorum. It runs stateless services by itself, and does not know what the others do.", m.status.Node)}
 	case !m.status.Quorate:
 		return []line{plain.sayf("%s has no quorum, so it starts nothing, and does not know what the others do.", m.status.Node)}
+	case r.Takeover != "":
+		return []line{plain.say("VRRP elects its holder by health and priority.")}
 	case m.plan.value == nil || m.plan.value.Plan == nil:
 		return []line{m.plan.missing()}
 	}

@@ -83,6 +83,9 @@ func (m *model) fencePath(node string) line {
 			return plain.say(listed(by)).and(soft.sayf(", proven %s ago", lasting(m.status.Time.Sub(p.Proven))))
 		}
 	}
+	if services := m.status.Services; services != nil && !slices.ContainsFunc(services, func(x client.ServiceStatus) bool { return !x.Stateless }) {
+		return soft.say("not needed")
+	}
 	return soft.say("not known")
 }
 

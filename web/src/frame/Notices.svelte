@@ -10,7 +10,11 @@
 
   const cluster = useCluster();
   const { node, quorate, as_of, trial } = $derived(live.status);
-  const runsHere = $derived(cluster.services.filter((s) => s.places.get(node)).map((s) => s.id));
+  const runsHere = $derived(
+    cluster.services
+      .filter((s) => (s.stateless ? s.on.includes(node) && s.health !== 'down' : s.places.get(node)))
+      .map((s) => s.id),
+  );
 
   $effect(() => {
     const timer = desk.given && setTimeout(() => (desk.given = ''), 6000);
@@ -32,7 +36,8 @@
       It records no events and accepts no requests. Its data about other nodes is
       <span aria-live="off">{as_of ? distance(as_of) : ''}</span> old.
     </p>
-  {:else if cluster.health.level === 'failing' && route.screen !== 'now'}
+  {/if}
+  {#if !live.stale && cluster.health.level === 'failing' && cluster.health.problems[0]?.code !== 'no-quorum' && route.screen !== 'now'}
     <p class="note bad"><b>{cluster.health.problems[0]?.text}</b> <a href={href({}, 'now')}>See what to do</a></p>
   {/if}
   {#if session.limited}

@@ -37,6 +37,17 @@ export interface Resource {
   starting_on?: string[];
   maintenance?: boolean;
   members?: Resource[];
+  takeover?: string;
+  backups?: string[];
+  backends?: Backend[];
+}
+
+export interface Backend {
+  node: string;
+  state: string;
+  share: number;
+  connections?: number;
+  reason?: string;
 }
 
 export interface Instance {
@@ -44,6 +55,7 @@ export interface Instance {
   unknown?: boolean;
   failed?: string;
   stopping?: boolean;
+  unhealthy?: string;
 }
 
 export interface ServiceStatus {
@@ -51,6 +63,7 @@ export interface ServiceStatus {
   kind: string;
   state: string;
   level?: string;
+  stateless?: boolean;
   unmanaged?: boolean;
   on?: string[];
   replicas?: string[];

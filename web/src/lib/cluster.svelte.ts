@@ -15,6 +15,9 @@ const urgency = ({ mark }: ServiceView) => ({ bad: 0, unknown: 0, warn: 1 })[mar
 export class Cluster {
   services = $derived(servicesOf(live.status));
 
+  /** No service needs quorum or fencing. */
+  stateless = $derived(this.services.length > 0 && this.services.every((s) => s.stateless));
+
   /** The services that match the search. In a long list those with problems come first. */
   shown = $derived.by(() => {
     const services = this.services.filter((s) => found(...s.names, ...s.on));

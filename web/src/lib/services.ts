@@ -1,5 +1,5 @@
 // Joins what the status reports about each service. The daemon decides its health; this only arranges it.
-import type { Failure, Resource, ServiceStatus, Status } from './api.ts';
+import type { Backend, Failure, Resource, ServiceStatus, Status } from './api.ts';
 import { list } from './format.js';
 import { levelMark } from './words.js';
 
@@ -21,10 +21,20 @@ export interface ServiceView extends Omit<Resource, 'on'> {
   madeOf: string;
   movable: boolean;
   restarting: boolean;
+  stateless: boolean;
+  /** The instances whose health check fails. */
+  unhealthy: { node: string; reason: string }[];
+  /** Those of all balanced addresses in the service. */
+  backends: Backend[];
 }
 
 /** Returns the word and the mark for a service's state and level. */
-function healthOf({ state, level }: ServiceStatus) {
+function healthOf({ state, level, stateless }: ServiceStatus) {
+  // Without quorum, a node still knows whether its stateless services work.
+  if (stateless && level === 'unknown' && state === 'up') return { health: 'serving', mark: 'ok' };
+  if (stateless && level === 'unknown' && state === 'degraded') return { health: state, mark: 'warn' };
+  if (stateless && state === 'down') return { health: state, mark: 'bad' };
+  if (stateless && level === 'failing' && state === 'unknown') return { health: 'down', mark: 'bad' };
   const health = state === 'up' && level ? (level === 'ok' ? 'healthy' : level) : state;
   if (state === 'unknown' || level === 'unknown') return { health, mark: 'unknown' };
   if (level === 'ok')
@@ -42,9 +52,11 @@ function placeOn(node: string, service: ServiceStatus, primitives: Resource[]): 
   const here = primitives.flatMap((p) => p.on?.filter((i) => i.node === node) ?? []);
   if (service.on?.includes(node)) return 'ok';
   if (service.maybe_on?.includes(node) || here.some((i) => i.unknown)) return 'unknown';
+  if (here.some((i) => i.failed === 'check')) return 'unhealthy';
   if (here.some((i) => i.failed)) return 'bad';
   if (here.some((i) => i.stopping)) return 'stopping';
   if (service.replicas?.includes(node)) return 'copy';
+  if (primitives.some((p) => p.backups?.includes(node))) return 'backup';
   if (primitives.some((p) => p.starting_on?.includes(node))) return 'busy';
   if (here.length) return 'off';
 }
@@ -91,9 +103,20 @@ export function servicesOf(status: Status): ServiceView[] {
       failures: failuresOf(status, names),
       names,
       primitives,
-      madeOf: resource.members ? list(primitives.map((p) => p.id)) : (resource.agent ?? ''),
-      movable: kind !== 'clone',
+      madeOf: resource.members
+        ? list(primitives.map((p) => p.id))
+        : [resource.agent, resource.takeover?.toUpperCase()].filter(Boolean).join(', '),
+      movable: kind !== 'clone' && !resource.takeover,
       restarting,
+      stateless: Boolean(service.stateless),
+      unhealthy: primitives
+        .flatMap((p) => p.on ?? [])
+        .flatMap(({ node, unhealthy, unknown }) => (unhealthy && !unknown ? [{ node, reason: unhealthy }] : [])),
+      backends: primitives.flatMap((p) => p.backends ?? []),
     };
   });
 }
+
+/** Returns a node's part in a balancer, such as "beta 50 %" or "beta draining". */
+export const backendText = ({ node, state, share }: Backend) =>
+  [node, state !== 'serving' && state, share > 0 && `${share} %`].filter(Boolean).join(' ');

@@ -22,6 +22,8 @@ export const placeWords = {
   stopping: 'stopping',
   off: 'partly running',
   bad: 'failed',
+  unhealthy: 'unhealthy',
+  backup: 'VRRP backup',
   unknown: 'may still run',
 };
 

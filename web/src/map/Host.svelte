@@ -21,7 +21,8 @@
     if (!place) return {};
     if (lasting(effect)) return { mark: 'warn', text: outage(effect) };
     if (lost || (place === 'ok' && effect?.outcome === 'moves')) return { mark: 'off', text: 'leaves' };
-    return { mark: place, text: place === 'ok' ? service.madeOf : placeWords[place] };
+    const mark = { unhealthy: 'bad', backup: 'copy' }[place] ?? place;
+    return { mark, text: place === 'ok' ? service.madeOf : placeWords[place] };
   }
 
   const slots = $derived(cluster.shown.map((service) => ({ id: service.id, ...look(service) })));

@@ -16,6 +16,16 @@
   }
 
   function services(): Tile {
+    const serves = cluster.stateless && !live.status.quorate;
+    if (serves)
+      return {
+        name: 'Services',
+        screen: 'map',
+        ...tally(
+          cluster.services.map((s) => (s.on.length && s.mark !== 'bad' ? 'serving' : s.health)),
+          'serving',
+        ),
+      };
     const good = live.status.level ? 'healthy' : 'started'; // a node of 0.4 reports no health
     const states = cluster.services.map((service) => service.health);
     return { name: 'Services', screen: 'map', ...tally(states, good) };
@@ -42,6 +52,7 @@
       name: 'Fence devices',
       screen: 'safety',
       ...tally(live.status.devices?.map((d) => d.state) ?? [], 'works', 'working'),
+      ...(cluster.stateless && !live.status.devices && { note: 'not needed' }),
     },
   ]);
 </script>

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { list } from '../lib/format.js';
   import { route } from '../lib/route.svelte.js';
-  import type { ServiceView } from '../lib/services.ts';
+  import { backendText, type ServiceView } from '../lib/services.ts';
   import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
 
@@ -15,6 +15,8 @@
     stopping: 'stopping on',
     off: 'partly on',
     bad: 'failed on',
+    unhealthy: 'unhealthy on',
+    backup: 'backup on',
     unknown: 'may run on',
   };
   const nodesWith = ({ places }: ServiceView, mark: string) => [...places.keys()].filter((n) => places.get(n) === mark);
@@ -46,6 +48,9 @@
             {@const nodes = list(nodesWith(service, place))}
             {#if nodes}<span class="line" class:other={on.length}>{words} {nodes}</span>{/if}
           {/each}
+          {#if service.backends.length}<span class="line other">
+              balances {list(service.backends.map(backendText), 8)}
+            </span>{/if}
         </td>
         <td class="failures" class:none={!failures.length}>
           {#each failures.slice(0, MOST_FAILURES) as { resource, node, operation, count, bars }}

@@ -3,7 +3,7 @@
   import { Query } from '../lib/query.svelte.js';
 
   let { service } = $props();
-  const all = new Query(() => '/v1/availability', { pause: 2000 });
+  const all = new Query(() => '/v1/availability', { pause: 2000, every: 5000 });
   const record = $derived(all.data?.find((a) => a.service === service.id));
   const drill = $derived(record?.last_drill);
   const sum = (downtime) => (downtime.count ? `${count(downtime.count, 'time')}, ${span(downtime.total)}` : 'none');
@@ -13,9 +13,14 @@
   <section>
     <h2>Since {moment(record.from)}</h2>
     <ul class="rows">
-      <li><span class="grow">Available</span><b>{percent(record.ratio)}</b></li>
+      <li><span class="grow">Available</span><b>{record.unobserved ? 'at least ' : ''}{percent(record.ratio)}</b></li>
       <li><span class="grow">Unplanned downtime</span>{sum(record.unplanned)}</li>
       <li><span class="grow">Planned downtime</span>{sum(record.planned)}</li>
+      {#if record.unobserved}<li>
+          <span class="grow">Unobserved<small>No quorum; not counted as available</small></span>{span(
+            record.unobserved,
+          )}
+        </li>{/if}
       <li>
         <span class="grow">
           Last drill{#if drill}<small>{moment(drill.begun)} {drill.error}</small>{/if}

@@ -6,7 +6,9 @@
   import Some from '../parts/Some.svelte';
 
   let { service } = $props();
-  const reasons = new Query(() => `/v1/resources/${encodeURIComponent(service.id)}/reasons`);
+  // The scheduler's reasons do not explain an election, or what a node does by itself.
+  const scheduled = $derived(!service.takeover && (live.status.quorate || !service.stateless));
+  const reasons = new Query(() => scheduled && `/v1/resources/${encodeURIComponent(service.id)}/reasons`);
   const unsure = $derived(list([...service.places.keys()].filter((node) => service.places.get(node) === 'unknown')));
   const score = (text) =>
     ({ '-INFINITY': 'ruled out', INFINITY: 'must', '+INFINITY': 'must' })[text] ??
@@ -27,36 +29,41 @@
 
 <section>
   <h2>{service.on.length ? 'Why is it there?' : 'Why is it not running?'}</h2>
-  {#if !live.status.quorate}
+  {#if service.takeover}
+    <p class="note">VRRP elects its holder by health and priority.</p>
+  {:else if !live.status.quorate && service.stateless}
+    <p class="note">{live.status.node} has no quorum, and runs stateless services by itself.</p>
+  {:else if !live.status.quorate}
     <p class="note bad">{live.status.node} has no quorum, so nothing is started.</p>
-  {:else if unsure && !service.on.length}
+  {:else if unsure && !service.on.length && !service.stateless}
     <p class="note bad">It may still run on {unsure}. It starts elsewhere only when that is known to be off.</p>
   {/if}
-  <Answer to={reasons}>
-    {#snippet children(all)}
-      <Some items={inOrder(all)} first={4}>
-        {#snippet children(reasons)}
-          <ul class="rows">
-            {#each reasons as reason}
-              <li>
-                <div class="grow">
-                  <b>{reason.instance}</b>
-                  {reason.node ? 'belongs' : 'is'}
-                  {reason.summary}{reason.promotion ? `; ${reason.promotion}` : ''}
-                  {#each reason.because as factor}
-                    <small>
-                      <span>{factor.node ?? 'everywhere'}</span> <b>{score(factor.score)}</b>
-                      <span>{factor.constraint}</span>
-                    </small>
-                  {/each}
-                </div>
-              </li>
-            {/each}
-          </ul>
-        {/snippet}
-      </Some>
-    {/snippet}
-  </Answer>
+  {#if scheduled}
+    <Answer to={reasons}>
+      {#snippet children(all)}
+        <Some items={inOrder(all)} first={4}>
+          {#snippet children(reasons)}
+            <ul class="rows">
+              {#each reasons as reason}
+                <li>
+                  <div class="grow">
+                    <b>{reason.instance}</b>
+                    {reason.node ? 'belongs' : 'is'}
+                    {reason.summary}{reason.promotion ? `; ${reason.promotion}` : ''}
+                    {#each reason.because as factor}
+                      <small>
+                        <span>{factor.node ?? 'everywhere'}</span> <b>{score(factor.score)}</b>
+                        <span>{factor.constraint}</span>
+                      </small>
+                    {/each}
+                  </div>
+                </li>
+              {/each}
+            </ul>
+          {/snippet}
+        </Some>
+      {/snippet}
+    </Answer>{/if}
 </section>
 
 <style>

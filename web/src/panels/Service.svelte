@@ -10,6 +10,7 @@
   import Failures from './Failures.svelte';
   import Reasons from './Reasons.svelte';
   import ServiceOrders from './ServiceOrders.svelte';
+  import Traffic from './Traffic.svelte';
 
   let { service } = $props();
   const cluster = useCluster();
@@ -22,6 +23,7 @@
 
 <p><Mark is={service.mark} /> {service.text}<small>{service.kind}: {service.madeOf}</small></p>
 <ServiceOrders {service} />
+<Traffic {service} />
 <Failures resource={service.id} failures={service.failures} />
 <Reasons {service} />
 <Availability {service} />

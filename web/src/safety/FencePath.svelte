@@ -1,9 +1,11 @@
 <!-- How the others would make sure that a node is off. -->
 <script>
+  import { useCluster } from '../lib/cluster.svelte.ts';
   import { distance, list, span } from '../lib/format.js';
   import Mark from '../parts/Mark.svelte';
 
   let { path } = $props();
+  const cluster = useCluster();
 </script>
 
 <span class="grow">
@@ -13,6 +15,8 @@
         path.takes,
       )}{:else}No: {path.why}{/if}
     <small>{path.proven ? `Last proven ${distance(path.proven)} ago` : 'Never proven by a real fencing'}</small>
+  {:else if cluster.stateless}
+    <span class="soft">Not needed: all services are stateless</span>
   {:else}
     <span class="soft">Not known now</span>
   {/if}

@@ -6,7 +6,9 @@
   let { kind, lane, share, at } = $props();
 
   const words = (span) =>
-    ({ serving: list(span.on, 3), planned: 'down, as planned', unplanned: 'down' })[span.state] ?? span.state;
+    ({ serving: list(span.on, 3), planned: 'down, as planned', unplanned: 'down', unobserved: 'not known' })[
+      span.state
+    ] ?? span.state;
   const tones = {
     serving: 'well',
     online: 'well',

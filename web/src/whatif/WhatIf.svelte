@@ -22,6 +22,7 @@
   function margins({ quorum, fencing = [] }: Report): Tile[] {
     const broken = fencing.filter((path) => !path.works).map((path) => path.node);
     const proven = fencing.filter((path) => path.proven).length;
+    const needless = cluster.stateless && !fencing.length;
     return [
       {
         name: 'Quorum',
@@ -32,8 +33,12 @@
       {
         name: 'Can be fenced',
         screen: 'safety',
-        value: `${fencing.length - broken.length} of ${count(fencing.length, 'node')}`,
-        note: broken.length ? `not ${list(broken)}` : `${proven || 'none'} proven by a real fencing`,
+        value: needless ? 'not needed' : `${fencing.length - broken.length} of ${count(fencing.length, 'node')}`,
+        note: needless
+          ? 'all services are stateless'
+          : broken.length
+            ? `not ${list(broken)}`
+            : `${proven || 'none'} proven by a real fencing`,
       },
     ];
   }

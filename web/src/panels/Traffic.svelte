@@ -1,0 +1,35 @@
+<!-- The health checks that fail, and the backends of a balancer. -->
+<script lang="ts">
+  import type { ServiceView } from '../lib/services.ts';
+  import Mark from '../parts/Mark.svelte';
+
+  let { service }: { service: ServiceView } = $props();
+  const marks: Record<string, string> = { serving: 'ok', draining: 'busy' };
+</script>
+
+{#if service.unhealthy.length}
+  <section>
+    <h2>Failing health checks</h2>
+    <ul class="rows">
+      {#each service.unhealthy as { node, reason }}
+        <li><Mark is="bad" /><span class="grow">{node}<small>{reason}</small></span></li>
+      {/each}
+    </ul>
+  </section>
+{/if}
+{#if service.backends.length}
+  <section>
+    <h2>Share of new connections</h2>
+    <ul class="rows">
+      {#each service.backends as { node, state, share, connections, reason }}
+        <li>
+          <Mark is={marks[state] ?? 'bad'} />
+          <span class="grow">
+            {node}<small>{[state, connections && `${connections} open`, reason].filter(Boolean).join(', ')}</small>
+          </span>
+          <b class="figure">{share} %</b>
+        </li>
+      {/each}
+    </ul>
+  </section>
+{/if}
