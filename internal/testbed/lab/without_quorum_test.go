@@ -25,7 +25,7 @@ func TestSiteWithoutQuorum(t *testing.T) {
 
 	must(t, f.lab.Crash(lost))
 	f.heldBy(survivor)
-	shows(survivor, "ha check", "the stateless services keep running")
+	shows(survivor, "ha check", survivor+" serves front and front-ip without quorum")
 
 	t.Log("the survivor restarts its server")
 	must(t, f.lab.KillServer(t.Context(), survivor, 80))
@@ -36,6 +36,9 @@ func TestSiteWithoutQuorum(t *testing.T) {
 	must(t, f.lab.Crash(survivor))
 	must(t, f.lab.Start(survivor))
 	f.heldBy(survivor)
+	shows(survivor, "ha status", "1 of 2 nodes online")
+	shows(survivor, "ha availability", "UNOBSERVED")
+	labtest.Holds(t, 15*time.Second, "it serves for long enough to be no restart", func() bool { return f.lab.AskServer(t.Context(), front4) == survivor })
 
 	t.Log("the return of quorum restarts nothing")
 	operations := "grep -cE 'operation ended.*action=(start|stop)' /var/log/ha.log"
@@ -43,6 +46,7 @@ func TestSiteWithoutQuorum(t *testing.T) {
 	must(t, f.lab.Start(lost))
 	shows(survivor, "ha status", "backup: "+lost)
 	shows(survivor, "ha check", "HA OK")
+	shows(lost, "ha availability "+lab.FrontAddress, ">= ")
 	if after := f.sh(survivor, operations); after != before {
 		t.Errorf("%s had run %s starts and stops, and now %s", survivor, before, after)
 	}
