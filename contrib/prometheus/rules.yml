@@ -24,6 +24,21 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.resource }} should run and does not"}
+      - alert: HAServiceDownWithoutQuorum
+        expr: max by (job, object) (ha_problem{code=~"service-down|no-holder"}) unless on (job) ha_quorate == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.object }} is down on a node without quorum, and no other node is known to run it"}
+      - alert: HACheckFails
+        expr: min by (job, resource, node) (ha_resource_healthy) == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "A health check of {{ $labels.resource }} fails on {{ $labels.node }}"}
+      - alert: HABackendOut
+        expr: max by (job, resource, node, state) (ha_backend_state{state!~"serving|draining"})
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.node }} is {{ $labels.state }} in the balancer of {{ $labels.resource }}"}
       - alert: HATwoOwners
         expr: max by (job, resource) (count by (job, instance, resource) (ha_resource_state{role="started"}) > 1 and on (job, instance, resource) ha_resource_info{clone=""})
         for: 2m

@@ -65,3 +65,21 @@ tests:
         eval_time: 12m
         exp_samples:
           - {labels: '{alertname="HANotReady",service="db"}', value: 1}
+  - name: the lone survivor of two nodes reports its own checks, backends and outage
+    interval: 1m
+    input_series:
+      - {series: 'ha_quorate{job="c",instance="a"}', values: 0+0x9}
+      - {series: 'ha_problem{job="c",instance="a",code="service-down",object="web",severity="error"}', values: 1+0x9}
+      - {series: 'ha_resource_healthy{job="c",instance="a",resource="web",node="a"}', values: 0+0x9}
+      - {series: 'ha_backend_state{job="c",instance="a",resource="ip",node="a",state="unhealthy"}', values: 1+0x9}
+      - {series: 'ha_quorate{job="d",instance="a"}', values: 0+0x9}
+      - {series: 'ha_quorate{job="d",instance="b"}', values: 1+0x9}
+      - {series: 'ha_problem{job="d",instance="a",code="service-down",object="web",severity="error"}', values: 1+0x9}
+      - {series: 'ha_backend_state{job="d",instance="b",resource="ip",node="b",state="serving"}', values: 1+0x9}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing",alertname!="HANoQuorum"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="HAServiceDownWithoutQuorum",job="c"}', value: 1}
+          - {labels: '{alertname="HACheckFails",job="c"}', value: 1}
+          - {labels: '{alertname="HABackendOut",job="c"}', value: 1}

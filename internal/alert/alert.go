@@ -2,8 +2,8 @@
 // webhook, Alertmanager, or a script that was written for Pacemaker.
 //
 // What is to be told waits in the replicated cluster.Outbox. The leader adds the troubles
-// that it sees, sends what waits, and commits how far it has come. Only the loss of quorum
-// takes another way, since nothing can be committed then.
+// that it sees, sends what waits, and commits how far it has come. Only the loss of quorum,
+// and an outage of stateless services during it, take another way, since nothing can be committed then.
 package alert
 
 import (
@@ -48,6 +48,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 	defer working.Wait()
 	var troubles tracker
 	var quorum quorumWatch
+	var outages outageWatch
 	couriers, told := map[string]*courier{}, d.recall()
 	for {
 		select {
@@ -62,6 +63,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 			d.commit(ctx, changes...) // else the next look finds them again
 		}
 		lost := quorum.look(state, local, now)
+		down := outages.look(state, local, lost != nil, now)
 		if !state.Alerting() {
 			continue
 		}
@@ -72,7 +74,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 			if c := couriers[to.ID]; c.busy.TryLock() {
 				working.Go(func() {
 					defer c.busy.Unlock()
-					for ctx.Err() == nil && c.step(sending, lost, time.Now()) {
+					for ctx.Err() == nil && c.step(sending, lost, down, time.Now()) {
 					}
 				})
 			}

@@ -120,7 +120,7 @@ func (w *world) answer(status int) {
 // run lets a courier do what is due, and compares the codes of all that has arrived.
 func (w *world) run(t *testing.T, c *courier, want ...string) {
 	t.Helper()
-	for c.step(t.Context(), nil, w.now) {
+	for c.step(t.Context(), nil, outage{}, w.now) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -134,7 +134,7 @@ func TestLeaderChangesDuringADelivery(t *testing.T) {
 	a, b := w.courier("a"), w.courier("b")
 	w.raise("one", "two", "one")
 	w.run(t, b)
-	a.step(t.Context(), nil, w.now)
+	a.step(t.Context(), nil, outage{}, w.now)
 	w.leader = "b"
 	w.run(t, b, "one")
 	w.run(t, a, "one")
@@ -157,7 +157,7 @@ func TestStaleLeaderSendsNothing(t *testing.T) {
 func TestSenderDiesBeforeItCommits(t *testing.T) {
 	w := newWorld(t)
 	w.raise("one")
-	w.courier("a").step(t.Context(), nil, w.now)
+	w.courier("a").step(t.Context(), nil, outage{}, w.now)
 	w.leader, w.state.Members[0].State = "b", cluster.NodeFenced
 	if w.run(t, w.courier("b"), "one", "one"); w.got[0].ID != w.got[1].ID {
 		t.Errorf("the copy cannot be recognized: %+v", w.got)
@@ -253,7 +253,7 @@ func TestOpenAlertsAreRepeatedWithoutQuorum(t *testing.T) {
 	w.leader = ""
 	a, lost := w.courier("a"), &cluster.Notice{Kind: cluster.NoticeTrouble, Code: "no-quorum"}
 	for range 2 {
-		a.step(t.Context(), lost, w.now)
+		a.step(t.Context(), lost, outage{}, w.now)
 	}
 	if server.Close(); !bytes.Contains(body, []byte("ha-no-quorum")) || !bytes.Contains(body, []byte("ha-service-down")) {
 		t.Errorf("Alertmanager gets %s", body)
@@ -275,7 +275,7 @@ func TestTheLossOfQuorumOutlastsTheDaemon(t *testing.T) {
 		{"later", "b", nil, 2},
 	} {
 		w.leader = step.leader
-		if w.courier("a").step(t.Context(), step.lost, w.now); len(w.got) != step.messages {
+		if w.courier("a").step(t.Context(), step.lost, outage{}, w.now); len(w.got) != step.messages {
 			t.Fatalf("%s: %+v", step.what, w.got)
 		}
 	}
@@ -307,7 +307,7 @@ func TestACrashLoopIsOneProblem(t *testing.T) {
 			if changes := tracked.look(state, local, w.now); len(changes) > 0 {
 				a.commit(t.Context(), changes...)
 			}
-			for a.step(t.Context(), nil, w.now) {
+			for a.step(t.Context(), nil, outage{}, w.now) {
 			}
 		}
 	}
@@ -363,5 +363,48 @@ func TestMessagesHoldNoSecrets(t *testing.T) {
 	w.run(t, c, "down")
 	if sent, _ := json.Marshal(w.got); bytes.Contains(sent, []byte("hunter")) || !bytes.Contains(sent, []byte("db cannot log in")) {
 		t.Errorf("sent %s", sent)
+	}
+}
+
+func TestAnOutageWithoutQuorumIsReported(t *testing.T) {
+	w := newWorld(t)
+	w.state.Format, w.leader = cluster.Format, ""
+	cfg := w.state.Config
+	cfg.Resources = []cluster.Resource{{
+		ID: "pool", Kind: cluster.Clone, Meta: []cluster.AttrSet{{Pairs: []cluster.NVPair{{Name: "stateless", Value: "true"}}}},
+		Children: []cluster.Resource{{ID: "app", Kind: cluster.Primitive}},
+	}}
+	w.state = w.state.WithConfig(cfg)
+	running := []cluster.ResourceHistory{{ID: "app", Operations: []cluster.HistoryEntry{{Operation: "start", CallID: 1}}}}
+	var watch outageWatch
+	for _, step := range []struct {
+		what           string
+		runs, restarts bool
+		seconds, sent  int
+	}{
+		{"it serves", true, false, 20, 0},
+		{"a restart", false, false, 5, 0},
+		{"it serves again", true, false, 5, 0},
+		{"an outage", false, false, 12, 1},
+		{"a new daemon", false, true, 12, 1},
+		{"the recovery", true, false, 5, 2},
+	} {
+		local := &event.Local{Node: "a", Contact: time.Minute, Own: []cluster.ResourceHistory{}}
+		if step.runs {
+			local.Own = running
+		}
+		if step.restarts {
+			watch = outageWatch{}
+		}
+		for range step.seconds {
+			w.now = w.now.Add(time.Second)
+			w.courier("a").step(t.Context(), nil, watch.look(w.state, local, true, w.now), w.now)
+		}
+		if len(w.got) != step.sent {
+			t.Fatalf("%s: %+v", step.what, w.got)
+		}
+	}
+	if w.got[0].Code != "service-down" || w.got[1].Kind != cluster.NoticeResolved {
+		t.Errorf("%+v", w.got)
 	}
 }

@@ -36,8 +36,8 @@ type courier struct {
 }
 
 // step does the next thing that is due, and tells whether more may be. Lost is the loss
-// of quorum that this node has to tell of, or nil.
-func (c *courier) step(ctx context.Context, lost *cluster.Notice, now time.Time) bool {
+// of quorum that this node has to tell of, or nil, and down the outage during it.
+func (c *courier) step(ctx context.Context, lost *cluster.Notice, down outage, now time.Time) bool {
 	state, local := c.Node.State()
 	if c.outcome != nil && local.Quorate {
 		if !c.commit(ctx, cluster.OutboxChange{End: c.outcome}) {
@@ -52,7 +52,14 @@ func (c *courier) step(ctx context.Context, lost *cluster.Notice, now time.Time)
 		return false
 	}
 	to, quorum := all[i], c.told.of(c.id)
+	outageKey := c.id + " " + health.ServiceDown
+	outage := c.told.of(outageKey)
 	switch {
+	case outage != nil && down.over:
+		resolved := outage.Resolved(now)
+		if over, _ := c.try(ctx, state, to, now, &resolved); over {
+			c.told.set(outageKey, nil)
+		}
 	case quorum != nil && local.Quorate:
 		resolved := quorum.Resolved(now)
 		if over, _ := c.try(ctx, state, to, now, &resolved); over {
@@ -62,10 +69,17 @@ func (c *courier) step(ctx context.Context, lost *cluster.Notice, now time.Time)
 		if over, _ := c.try(ctx, state, to, now, lost); over {
 			c.told.set(c.id, lost)
 		}
+	case outage == nil && down.notice != nil && !local.Quorate && to.Alert.Selects(down.notice):
+		if over, _ := c.try(ctx, state, to, now, down.notice); over {
+			c.told.set(outageKey, down.notice)
+		}
 	case leads(local) && len(state.Outbox.Waiting(to)) > 0:
 		return c.deliver(ctx, state, to, local.Incarnation, now)
 	case to.Alert.Path == cluster.Alertmanager && now.Sub(c.repeated) >= repeatPause:
 		open := state.Outbox.Open
+		if outage != nil {
+			open = append([]*cluster.Notice{outage}, open...)
+		}
 		if quorum != nil { // nothing shows that the others have ended, and Alertmanager would report them as resolved
 			open = append([]*cluster.Notice{quorum}, open...)
 		} else if !leads(local) {

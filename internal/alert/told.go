@@ -14,7 +14,7 @@ type Notes interface {
 	Save(map[string]*cluster.Notice) error
 }
 
-// told is the loss of quorum that each destination has been told of.
+// told is the loss of quorum, and any outage during it, that each destination has been told of.
 type told struct {
 	notes Notes
 	log   *slog.Logger

@@ -101,3 +101,37 @@ func (q *quorumWatch) look(s *cluster.State, l *event.Local, now time.Time) *clu
 	}
 	return q.lost
 }
+
+// outageWatch notices that stateless services are down while there is no quorum.
+type outageWatch struct {
+	down    bool
+	changed time.Time // when down last did
+	notice  *cluster.Notice
+	views   status.Cache
+}
+
+// outage is the result of an outageWatch. While that is not sure yet, it has neither field.
+type outage struct {
+	notice *cluster.Notice
+	over   bool
+}
+
+// look reports an outage only on the node that reports the loss of quorum.
+func (o *outageWatch) look(s *cluster.State, l *event.Local, reports bool, now time.Time) outage {
+	if l.Quorate || !s.Agreed().HasStateless() {
+		*o = outageWatch{}
+		return outage{over: l.Quorate} // the leader reports what is still down
+	}
+	a, down := health.OutageAlert(o.views.Of(s, l, now))
+	if down != o.down || o.changed.IsZero() {
+		o.down, o.changed = down, now
+	}
+	switch lasted := now.Sub(o.changed); {
+	case !down && lasted >= health.Settle:
+		o.notice = nil
+		return outage{over: true}
+	case down && reports && o.notice == nil && lasted >= a.Delay:
+		a.Time, o.notice = o.changed, a.Notice
+	}
+	return outage{notice: o.notice}
+}

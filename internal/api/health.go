@@ -19,7 +19,11 @@ func answerHealth(w http.ResponseWriter, ok bool, yes, no string) {
 func (s *server) health(w http.ResponseWriter, _ *http.Request) {
 	state, local := s.State()
 	m := state.Member(local.Node)
-	answerHealth(w, local.Quorate && m != nil && m.State == cluster.NodeOnline, "this node is online and has quorum", "this node is not online, or has no quorum")
+	no := "this node is not online, or has no quorum"
+	if !local.Quorate && state.Agreed().HasStateless() {
+		no = "this node has no quorum; stateless services need none, so ask /v1/resources/NAME/here whether one works"
+	}
+	answerHealth(w, local.Quorate && m != nil && m.State == cluster.NodeOnline, "this node is online and has quorum", no)
 }
 
 func (s *server) leads(w http.ResponseWriter, _ *http.Request) {

@@ -59,6 +59,14 @@ func digestOf(state *cluster.State, local *event.Local, warnings []client.Warnin
 		}
 	})
 	steady.Apart, steady.Contact, steady.Age, steady.InFlight = 0, 0, 0, nil
-	data, _ := json.Marshal([]any{state.Lineage.ID, state.Index, steady, warnings, now.Truncate(time.Minute)}) // JSON can say all of that
+	var findings []cluster.Finding // without quorum they change, although the index does not
+	if m := state.Member(local.Node); m != nil && !local.Quorate {
+		for _, v := range state.Agreed().Services() {
+			for _, id := range v.Parts {
+				findings = append(findings, state.Finding(m, id))
+			}
+		}
+	}
+	data, _ := json.Marshal([]any{state.Lineage.ID, state.Index, findings, steady, warnings, now.Truncate(time.Minute)}) // JSON can say all of that
 	return hashOf(data)[:16]
 }

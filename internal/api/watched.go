@@ -35,7 +35,12 @@ func (s *server) watched() *watched {
 	}
 	w := &watched{state: state, changed: changed, made: time.Now()}
 	warnings, now := sync.OnceValue(s.Warnings), w.made.UTC()
-	w.digest = sync.OnceValue(func() string { return digestOf(state, local, warnings(), now) })
+	w.digest = sync.OnceValue(func() string {
+		if local.Quorate {
+			return digestOf(state, local, warnings(), now)
+		}
+		return digestOf(s.View().State, local, warnings(), now)
+	})
 	w.status = sync.OnceValue(func() *client.Status { return health.Of(s.View(), warnings()).Status() })
 	w.whole = sync.OnceValues(func() ([]byte, error) { return json.Marshal(w.status()) })
 	w.shown = sync.OnceValues(func() ([]byte, error) { return json.Marshal(redact.Copy(s.filter(), w.status())) })

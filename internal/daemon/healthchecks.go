@@ -79,6 +79,7 @@ func (l *life) health(id string) plugin.Health {
 
 // noteFinding has what this node has found reported at once.
 func (l *life) noteFinding() {
+	l.d.view.set(func() {}) // without quorum no commit would wake those who watch the status
 	select {
 	case l.found <- struct{}{}:
 	default:

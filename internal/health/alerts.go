@@ -62,6 +62,23 @@ func QuorumAlert(v *status.View) (a Alert, lost bool) {
 	}, k.delay}, true
 }
 
+// OutageAlert returns the alert of a node without quorum about its stateless services that are down.
+func OutageAlert(v *status.View) (a Alert, down bool) {
+	f, k := &facts{View: v}, kindOf(ServiceDown)
+	if v.Quorate || !f.allows(k) {
+		return a, false
+	}
+	found := slices.Concat(f.downWithoutQuorum(), findNoHolder(f))
+	if found == nil {
+		return a, false
+	}
+	n := &cluster.Notice{Kind: cluster.NoticeTrouble, Code: k.code, Object: v.Node, Node: v.Node, Severity: k.severity.word(), Summary: found[0].text, Hint: found[0].hint}
+	for _, p := range found[1:] {
+		n.Summary += "; " + p.text
+	}
+	return Alert{n, k.delay}, true
+}
+
 // alerts reports whether a problem of this kind and of a severity causes an alert.
 func (k *kind) alerts(s severity) bool {
 	local := k.onHost != nil && !k.has(shared)

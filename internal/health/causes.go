@@ -83,6 +83,8 @@ func (c *causes) explain(service string) *headline {
 	case c.starting[service] != "" && c.lost != nil && !c.State.Agreed().Stateless(service): // the state does not show whether the start has been issued
 		h.after, h.fix = " down, and due to start on "+c.starting[service]+".", c.confirmation(c.lost)
 		h.detail = "the start may have to wait until " + c.lost.Name + " is fenced"
+	case c.starting[service] != "" && record.Now().State == cluster.SpanUnplanned:
+		h.after, h.detail = " down, and starting on "+c.starting[service]+".", record.Now().Why
 	case c.starting[service] != "":
 		h.after, h.detail = " starting on "+c.starting[service]+".", record.Now().Why
 	case failed != nil:

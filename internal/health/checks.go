@@ -12,17 +12,9 @@ import (
 // eachFinding calls visit for the findings about instances that are active or starting.
 func (f *facts) eachFinding(visit func(id, node string, x cluster.Finding)) {
 	for _, p := range f.Primitives {
-		nodes := slices.Clone(p.Starting)
-		for _, i := range p.On {
-			if !i.Unknown && !slices.Contains(nodes, i.Node) {
-				nodes = append(nodes, i.Node)
-			}
-		}
-		for _, node := range nodes {
-			if m := f.State.Member(node); m != nil && m.State != cluster.NodeLost {
-				if x := f.State.Finding(m, p.ID); x.State != "" {
-					visit(p.ID, node, x)
-				}
+		for _, node := range f.CheckedOn(p) {
+			if x := f.State.Finding(f.State.Member(node), p.ID); x.State != "" {
+				visit(p.ID, node, x)
 			}
 		}
 	}

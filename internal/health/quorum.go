@@ -45,11 +45,8 @@ func findNoQuorum(f *facts) []problem {
 	if node := f.awaitedRestart(); node != "" {
 		return []problem{{severity: warning, text: f.Node + " has no quorum while the daemon of " + node + " restarts", hint: "a restart stops no service; this needs no action"}}
 	}
-	if f.servesWithoutQuorum() {
-		return []problem{{
-			severity: critical, hint: f.quorumHint(),
-			text: f.Node + " has no quorum: the stateless services keep running and are restarted if they fail, but the configuration cannot be changed",
-		}}
+	if f.needsNoQuorum() {
+		return []problem{f.withoutQuorum()}
 	}
 	text := f.Node + " has no quorum"
 	if down := f.givenUp(); down != nil {
@@ -110,7 +107,7 @@ func (f *facts) impendingStop() string {
 // givenUp returns the services that this node ran when it last had quorum, and runs no more.
 func (f *facts) givenUp() (names []string) {
 	for _, x := range f.Services {
-		v := f.State.Agreed().ServiceOf(x.ID) // the history of a VRRP address has its speakers
+		v := f.State.Agreed().ServiceOf(x.ID)
 		if !v.VRRP && slices.Contains(f.State.Chronicle.Service(v).Now().On, f.Node) && !slices.Contains(x.On, f.Node) {
 			names = append(names, x.ID)
 		}
@@ -137,7 +134,7 @@ func (f *facts) quorumHint() string {
 	if self != nil && !self.Voter && voters == 1 {
 		return "bring back " + missing[0] + ": it is the only voter, and may have a newer state than this node, even if it has no power now; if that is impossible, see 'ha quorum force --help'"
 	}
-	if self != nil && voters == 2 && self.Incarnation.Boot != f.Local.Incarnation.Boot {
+	if self != nil && voters == 2 && !s.Agreed().OnlyStateless() && self.Incarnation.Boot != f.Local.Incarnation.Boot {
 		return "bring back " + missing[0] + ": it may have continued alone while this node was down, so this node does not fence it; if that is impossible, see 'ha quorum force --help'"
 	}
 	whom := strings.Join(missing, " or ")
@@ -168,6 +165,9 @@ func findAwaited(f *facts) (out []problem) {
 		return nil
 	}
 	for _, a := range f.Local.Awaited {
+		if f.needsNoQuorum() && a.Sign == event.SignNone && a.Power == "" && !a.OtherHistory && !f.Peer(a.Node).Heard {
+			continue // no service waits, and no-quorum names the node
+		}
 		p := problem{object: a.Node, text: fmt.Sprintf("since it booted %s waits for others before it decides anything: %s", f.Node, a.Why)}
 		switch {
 		case a.OtherHistory:

@@ -28,6 +28,9 @@ func findNoHolder(f *facts) (out []problem) {
 			x.severity, x.text = warning, "the nodes are electing the holder of "+p.ID
 		}
 		x.hint = fmt.Sprintf("the speaker on %s is a backup or unfit: check its link, its checks and the service that it serves, and whether another VRRP router holds the address", readiness.List(p.Backups))
+		if served, _ := f.State.Behind(f.State.Agreed().ServiceOf(p.ID)); served != nil && len(f.Service(served.ID).On) == 0 {
+			x.hint = "it returns as soon as " + served.ID + " works on a node"
+		}
 		out = append(out, x)
 	}
 	return out
@@ -48,11 +51,56 @@ func findSeveralHolders(f *facts) (out []problem) {
 	return out
 }
 
-// servesWithoutQuorum reports whether all services that should run are stateless, and known to run.
-func (f *facts) servesWithoutQuorum() bool {
-	agreed := f.State.Agreed()
+// needsNoQuorum reports whether there are services that should run, and all of them are stateless.
+func (f *facts) needsNoQuorum() bool {
 	return slices.ContainsFunc(f.Services, func(x client.ServiceStatus) bool { return x.Wanted }) &&
-		!slices.ContainsFunc(f.Services, func(x client.ServiceStatus) bool { return x.Wanted && (!agreed.Stateless(x.ID) || len(x.On) == 0) })
+		!slices.ContainsFunc(f.Services, func(x client.ServiceStatus) bool { return x.Wanted && !x.Stateless })
+}
+
+// withoutQuorum is the lack of quorum where that stops no service. One that is down has its own problem.
+func (f *facts) withoutQuorum() problem {
+	p := problem{severity: critical, hint: f.quorumHint(), text: f.Node + " has no quorum: "}
+	var here, addresses []string
+	for _, x := range f.Services {
+		if slices.Contains(x.On, f.Node) && x.State != client.ServiceDown {
+			if here = append(here, x.ID); f.State.Agreed().ServiceOf(x.ID).VRRP {
+				addresses = append(addresses, x.ID)
+			}
+		}
+	}
+	if here != nil {
+		p.text = f.Node + " serves " + readiness.List(here) + " without quorum: "
+	}
+	p.text += "stateless services are still restarted if they fail, but the configuration cannot be changed"
+	if _, silent := f.Voters(); addresses != nil && silent != nil {
+		p.hint = fmt.Sprintf("if %s running but partitioned, %s may have two holders; %s", subject(silent, "is", "are"), readiness.List(addresses), p.hint)
+	}
+	return p
+}
+
+// downWithoutQuorum reports the stateless resources that are not known to work on any node. A node
+// without quorum still runs them, so that is not the cause.
+func (f *facts) downWithoutQuorum() (out []problem) {
+	if f.Quorate || f.State.Stop != nil || !f.State.Agreed().HasStateless() || f.Member(f.Node) == nil || f.awaitedRestart() != "" {
+		return nil
+	}
+	for _, p := range f.Primitives {
+		if !p.Wanted || p.Up() || elects(p) || !f.State.Agreed().Stateless(p.ID) {
+			continue
+		}
+		why, hint := "does not run", "see 'journalctl -u ha' on "+f.Node
+		finding := f.State.Finding(f.State.Member(f.Node), p.ID)
+		switch i := slices.IndexFunc(p.On, func(i client.Instance) bool { return i.Node == f.Node }); {
+		case f.Member(f.Node).Standby:
+			why, hint = "is kept stopped by the standby", "the standby cannot be ended without quorum"
+		case finding.Withdrawn():
+			why, hint = "fails its health check", "look at the service's log on "+f.Node+": "+finding.Reason
+		case i >= 0 && p.On[i].Failed != "":
+			why, hint = "has failed", "look at the service's log on "+f.Node
+		}
+		out = append(out, problem{object: p.ID, resource: p.ID, text: fmt.Sprintf("%s is down: it %s on %s, and no other node is known to run it", p.ID, why, f.Node), hint: hint})
+	}
+	return out
 }
 
 func findAwaitingMembers(f *facts) (out []problem) {

@@ -68,6 +68,7 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	s.health()
 	s.nodes()
 	s.resources()
+	s.site()
 	s.operations()
 	s.alerts()
 	s.readiness(judged.Readiness(c.source.Forecaster().Current(context.Background(), false).Report))

@@ -124,6 +124,8 @@ func (v *View) node(m *cluster.Member) client.Node {
 	}
 	switch unreached := outOfReach(s, m, l); {
 	case m.State == cluster.NodeLost:
+	case m.Name == l.Node && n.State != "online" && v.outdated() && l.Own != nil && (s.Agreed().OnlyStateless() || slices.ContainsFunc(n.Running, s.Agreed().Stateless)):
+		n.State, n.Since, n.Reason = "online", time.Time{}, "it runs the stateless services without quorum"
 	case unreached && m.Off():
 		n.Stale = v.outdated()
 	case unreached:

@@ -32,6 +32,17 @@ func (p Primitive) Up() bool {
 	return slices.ContainsFunc(p.On, func(i client.Instance) bool { return Works(i) && (!p.WantsPrimary || i.Role == "promoted") })
 }
 
+// CheckedOn returns the members whose findings about p count: those where it is active or starting.
+func (v *View) CheckedOn(p Primitive) []string {
+	nodes := slices.Clone(p.Starting)
+	for _, i := range p.On {
+		if !i.Unknown && !slices.Contains(nodes, i.Node) {
+			nodes = append(nodes, i.Node)
+		}
+	}
+	return slices.DeleteFunc(nodes, func(node string) bool { m := v.State.Member(node); return m == nil || m.State == cluster.NodeLost })
+}
+
 // Works reports whether an instance is known to serve in its role.
 func Works(i client.Instance) bool { return !Broken(i) && !i.Stopping }
 

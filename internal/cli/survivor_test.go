@@ -1,0 +1,90 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/api"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/health"
+)
+
+const siteConfig = `
+cluster "web" {}
+resource "nginx" {
+  agent = "systemd:nginx"
+  check { http = "/" }
+}
+clone "front" {
+  resource = "nginx"
+  meta     = { stateless = true }
+}
+resource "ip" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.100/24", serves = "front", takeover = "vrrp" }
+}`
+
+// Two hosts without a fence device, of which only alpha is left.
+func TestAllOutputsOfALoneSurvivor(t *testing.T) {
+	for _, c := range []struct {
+		situation
+		serves bool
+		first  string // of the problems
+	}{
+		{situation{name: "it serves", cause: func(*world) {}, grade: critical, problems: "no-quorum"}, true, "alpha serves front and ip without quorum"},
+		{situation{name: "it has booted alone", cause: func(w *world) {
+			w.local.Incarnation.Boot, w.local.Contact, w.local.Awaited = "next", -1, []event.Awaited{{Node: "beta", Sign: event.SignNone}}
+		}, grade: critical, problems: "no-quorum"}, true, "alpha serves front and ip without quorum"},
+		{situation{name: "nginx hangs", cause: func(w *world) {
+			w.state = w.state.WithFindings("alpha", map[string]cluster.Finding{"nginx": {State: cluster.CheckFailed, Reason: "GET / timed out"}})
+		},
+			grade: outage, problems: "no-quorum service-down unhealthy"}, false, "nginx is down: it fails its health check on alpha"},
+		{situation{name: "nginx is stopped", cause: func(w *world) {
+			w.local.Holds, w.local.Own = nil, slices.DeleteFunc(w.local.Own, func(h cluster.ResourceHistory) bool { return h.ID == "nginx" })
+		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "nginx is down: it does not run on alpha"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWorld(t, "alpha", "beta")
+			w.text = ""
+			w.add(siteConfig)
+			*w.peer("beta") = event.PeerView{Node: "beta"}
+			w.local.Quorate, w.local.Leader, w.local.Contact = false, "", time.Minute
+			w.local.Own, w.local.Holds = slices.Clone(w.state.Member("alpha").History), []heartbeat.Address{heartbeat.AddressOf("ip")}
+			var before, after client.News
+			must := func(err error) {
+				if err != nil {
+					t.Fatal(err)
+				}
+			}
+			must(json.Unmarshal(serveWorld(t, api.NewHandler(w)).request("POST", "/v1/news", "{}").Body.Bytes(), &before))
+			c.cause(w)
+			c.unready = true
+
+			o := serveWorld(t, api.NewHandler(w))
+			must(json.Unmarshal(o.request("POST", "/v1/news", "{}").Body.Bytes(), &after))
+			if !c.serves && after.Seen.Status == before.Seen.Status {
+				t.Error("the web UI does not learn of it")
+			}
+			problems := o.status(&c.situation)
+			o.check(&c.situation, problems)
+			o.top(o.ready(&c.situation, problems))
+			o.metrics(&c.situation)
+			if code := o.request("GET", "/v1/resources/front/here", "").Code; (code == http.StatusOK) != c.serves {
+				t.Errorf("front/here answers %d", code)
+			}
+			var text bytes.Buffer
+			printStatus(&text, style{}, health.Of(w.View(), nil).Status())
+			if lines := strings.Split(text.String(), "\n"); !strings.Contains(lines[0], "1 of 2 nodes online") || !strings.HasPrefix(lines[1], "! "+c.first) {
+				t.Error(text.String())
+			}
+		})
+	}
+}
