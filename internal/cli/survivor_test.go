@@ -80,6 +80,9 @@ func TestAllOutputsOfALoneSurvivor(t *testing.T) {
 			if code := o.request("GET", "/v1/resources/front/here", "").Code; (code == http.StatusOK) != c.serves {
 				t.Errorf("front/here answers %d", code)
 			}
+			if ip := after.Status.Services[1]; (ip.State == client.ServiceUp) != c.serves {
+				t.Errorf("%+v", ip)
+			}
 			var text bytes.Buffer
 			printStatus(&text, style{}, health.Of(w.View(), nil).Status())
 			if lines := strings.Split(text.String(), "\n"); !strings.Contains(lines[0], "1 of 2 nodes online") || !strings.HasPrefix(lines[1], "! "+c.first) {

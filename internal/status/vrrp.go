@@ -75,15 +75,24 @@ func placeAddress(x *client.ServiceStatus, p Primitive) {
 	}
 }
 
-// markEmptyAddresses marks the VRRP addresses as down whose holder has no working instance to offer.
+// markEmptyAddresses marks a VRRP address as down if the checks fail behind it. It is held even
+// then, if no node is better.
 func (v *View) markEmptyAddresses(services []client.ServiceStatus) {
 	for i, address := range v.State.Agreed().Services() {
-		if x := &services[i]; address.VRRP && len(x.On) > 0 {
-			served, balanced := v.State.Behind(address)
-			j := slices.Index(v.State.Agreed().Services(), served)
-			if j >= 0 && !slices.ContainsFunc(services[j].On, func(node string) bool { return balanced || slices.Contains(x.On, node) }) {
-				x.State = client.ServiceDown
-			}
+		x := &services[i]
+		if !address.VRRP || len(x.On) == 0 {
+			continue
+		}
+		served, balanced := v.State.Behind(address)
+		if served == nil || balanced && len(services[slices.Index(v.State.Agreed().Services(), served)].On) > 0 {
+			continue
+		}
+		mayWork := func(node string) bool {
+			fails := func(id string) bool { return v.State.Finding(v.State.Member(node), id).Withdrawn() }
+			return !v.Quorate && node != v.Node || !slices.ContainsFunc(served.Parts, fails)
+		}
+		if !slices.ContainsFunc(x.On, mayWork) {
+			x.State = client.ServiceDown
 		}
 	}
 }

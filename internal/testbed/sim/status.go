@@ -225,6 +225,10 @@ func (w *World) serving(v *status.View, x *client.ServiceStatus) bool {
 
 // unverifiable reports whether the processes of a service do not show whether it works.
 func unverifiable(v *status.View, x *client.ServiceStatus) bool {
+	if site := v.Resource(siteName); x.ID == addressName && x.State == client.ServiceDown && site != nil &&
+		slices.ContainsFunc(site.On, func(i client.Instance) bool { return i.Unhealthy != "" && slices.Contains(x.On, i.Node) }) {
+		return true // a check fails behind it
+	}
 	return x.Unmanaged || slices.ContainsFunc(x.Members, func(id string) bool {
 		return slices.ContainsFunc(v.Resource(id).On, func(i client.Instance) bool { return i.Failed != "" })
 	})
