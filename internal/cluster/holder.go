@@ -18,17 +18,17 @@ func (m *Member) SetHeld(ids []string) []Command {
 	return m.setPrefixed(holderPrefix, values)
 }
 
-// Behind returns the service that a VRRP address serves, or nil, and whether the address is balanced.
+// Behind returns the service that a virtual IP serves, or nil, and whether the address is balanced.
 // Otherwise clients reach only the instance on its holder.
-func (s *State) Behind(address *Service) (served *Service, balanced bool) {
-	r := s.Config.FindResource(address.ID)
+func (s *State) Behind(address string) (served *Service, balanced bool) {
+	r := s.Config.FindResource(address)
 	return s.Agreed().ServiceOf(s.Config.Param(r, ServesParam)), s.Config.Param(r, BalanceParam) != ""
 }
 
 // answering returns the speakers that hold a VRRP address, and can serve its clients.
 func (s *State) answering(v *Service, speakers []string) []string {
 	speakers = slices.DeleteFunc(speakers, func(node string) bool { return s.Member(node).Attribute(holderPrefix+v.ID) == "" })
-	if served, balanced := s.Behind(v); served != nil {
+	if served, balanced := s.Behind(v.ID); served != nil {
 		on, _ := s.Serving(served)
 		speakers = slices.DeleteFunc(speakers, func(node string) bool { return len(on) == 0 || !balanced && !slices.Contains(on, node) })
 	}
@@ -52,7 +52,7 @@ func (c *chronicler) followAddresses() {
 // unanswered returns the outage of a VRRP address that a node has served until this entry.
 func (c *chronicler) unanswered(v *Service, node string) *Span {
 	m := c.s.Member(node)
-	if served, _ := c.s.Behind(v); c.Service(served).Now().Away() {
+	if served, _ := c.s.Behind(v.ID); c.Service(served).Now().Away() {
 		return new(c.Service(served).Now())
 	}
 	switch {

@@ -28,7 +28,7 @@ func findNoHolder(f *facts) (out []problem) {
 			x.severity, x.text = warning, "the nodes are electing the holder of "+p.ID
 		}
 		x.hint = fmt.Sprintf("the speaker on %s is a backup or unfit: check its link, its checks and the service that it serves, and whether another VRRP router holds the address", readiness.List(p.Backups))
-		if served, _ := f.State.Behind(f.State.Agreed().ServiceOf(p.ID)); served != nil && len(f.Service(served.ID).On) == 0 {
+		if served, _ := f.State.Behind(p.ID); served != nil && len(f.Service(served.ID).On) == 0 {
 			x.hint = "it returns as soon as " + served.ID + " works on a node"
 		}
 		out = append(out, x)

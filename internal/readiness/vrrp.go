@@ -44,7 +44,7 @@ func (m *Model) takeover(v *cluster.Service, to []string) Effect {
 }
 
 func (m *Model) served(address *cluster.Service) *cluster.Service {
-	served, _ := m.State.Behind(address)
+	served, _ := m.State.Behind(address.ID)
 	return served
 }
 

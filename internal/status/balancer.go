@@ -35,6 +35,9 @@ func (v *View) backends(id string, holders []client.Instance) (backends []client
 		if holdsAlone := len(holders) == 1 && holders[0].Node == m.Name; !holdsAlone && v.State.Isolated(m, id) {
 			b.State = cluster.BackendUnreachable
 		}
+		if b.State == cluster.BackendServing && !v.Quorate && m.Name == v.Node && v.failsBehind(id, m) {
+			b.State = cluster.BackendUnhealthy // it cannot commit that
+		}
 		shown := client.Backend{Node: m.Name, State: string(b.State), Reason: b.Reason, Unreached: strings.Fields(b.Unreached)}
 		if b.State == cluster.BackendDraining {
 			shown.Connections, shown.Until = b.Connections, b.Until

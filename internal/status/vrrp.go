@@ -83,16 +83,21 @@ func (v *View) markEmptyAddresses(services []client.ServiceStatus) {
 		if !address.VRRP || len(x.On) == 0 {
 			continue
 		}
-		served, balanced := v.State.Behind(address)
+		served, balanced := v.State.Behind(address.ID)
 		if served == nil || balanced && len(services[slices.Index(v.State.Agreed().Services(), served)].On) > 0 {
 			continue
 		}
 		mayWork := func(node string) bool {
-			fails := func(id string) bool { return v.State.Finding(v.State.Member(node), id).Withdrawn() }
-			return !v.Quorate && node != v.Node || !slices.ContainsFunc(served.Parts, fails)
+			return !v.Quorate && node != v.Node || !v.failsBehind(address.ID, v.State.Member(node))
 		}
 		if !slices.ContainsFunc(x.On, mayWork) {
 			x.State = client.ServiceDown
 		}
 	}
+}
+
+// failsBehind reports whether a check fails on a member, of the service that a virtual IP serves.
+func (v *View) failsBehind(address string, m *cluster.Member) bool {
+	served, _ := v.State.Behind(address)
+	return served != nil && slices.ContainsFunc(served.Parts, func(id string) bool { return v.State.Finding(m, id).Withdrawn() })
 }

@@ -1,0 +1,40 @@
+package page_test
+
+import (
+	"os"
+	"regexp"
+	"testing"
+
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+)
+
+// Two hosts without a fence device, with a balanced VRRP address.
+func TestASiteInABrowser(t *testing.T) {
+	if os.Getenv("HA_RELEASE_CHECK") == "" {
+		t.Skip("slow: set HA_RELEASE_CHECK=1")
+	}
+	chromium(t)
+	labtest.NeedPrograms(t, "nft")
+	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 1})
+	v, first := visit{newBrowser(t, l), l}, lab.Address(1, 1).String()
+	v.ha("host1", "init", "--daemon", "--name", "front", "--link", first)
+	token := regexp.MustCompile(`--token (\S+)`).FindStringSubmatch(v.ha("host1", "token"))[1]
+	v.ha("host2", "join", first, "--token", token, "--daemon", "--link", lab.Address(2, 1).String())
+	server := lab.ProcessServer + "check {\ncommand = \"test ! -e /run/broken\"\non_fail = \"withdraw\"\n}\n"
+	must(t, l.Apply(t.Context(), "cluster \"front\" {}\n"+lab.FrontConfig(server, lab.ServiceTarget.Addr(), lab.BalanceParams)))
+	v.signIn("host2")
+	v.sees("tr", `front-ip .* healthy host\d backup on host\d balances host1 \d+ %, host2 \d+ %`)
+
+	labtest.Shell(t, l, "host1", "touch /run/broken")
+	v.show("now?about=service:front")
+	v.sees("tr", "host2 unhealthy on host1")
+	v.sees("aside", "Failing health checks host1 test exited with 1")
+
+	must(t, l.Crash("host1"))
+	v.sees(".health", "Degraded host2 serves front and front-ip without quorum")
+	labtest.Shell(t, l, "host2", "touch /run/broken")
+	v.sees(".health", "Failing front-web is down")
+	v.sees("tr", "front-ip .* down host2 balances host2 unhealthy")
+	v.sees("aside", "Unobserved")
+}
