@@ -125,6 +125,17 @@ func (s *State) Withheld(instance string) bool {
 	return s.awaitsMembers(ConfiguredID(instance))
 }
 
+// heldAsStateless reports whether a node still has the grant under which it ran the resource as a
+// stateless one. That covers the copy that a probe finds there.
+func (s *State) heldAsStateless(instance, node string) bool {
+	for _, g := range s.GrantsOf(ConfiguredID(instance)) {
+		if g.heldBy(node) && s.Withheld(instance) {
+			return true
+		}
+	}
+	return false
+}
+
 // RunsRemovedStateless reports whether a node still has the grant of a reclassified resource that
 // was removed. Its address may belong to another resource now.
 func (s *State) RunsRemovedStateless() bool {

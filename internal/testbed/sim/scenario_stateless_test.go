@@ -531,3 +531,19 @@ func TestAFormerSiteIsRestarted(t *testing.T) {
 		s.wish(1, apply(s.shape.config()))
 	})
 }
+
+// A probe finds the former speaker, whose stop is slow.
+func TestAFormerSpeakerGetsNoSecondGrant(t *testing.T) {
+	play(t, watchdogs(site(3)), func(s *stage) {
+		s.isolate(3)
+		s.await(30, "it counts as off", func() bool { return s.member(3) != nil && s.member(3).Off() })
+		s.holdNext("stop", s.host(1), s.host(2))
+		s.wish(s.leader(), event.Request{Commands: append(apply(s.fencedAddress()).Commands, cluster.Command{Forget: &cluster.HistoryForget{Resource: addressName}})})
+		s.pass(5)
+		s.release(s.host(1), "stop")
+		s.release(s.host(2), "stop")
+		s.heal(3)
+		s.await(60, "the address runs once", func() bool { return s.agreedState().Reclassified == nil && len(s.truth.Owners(addressName)) == 1 })
+		s.wish(s.leader(), apply(s.shape.config()))
+	})
+}
