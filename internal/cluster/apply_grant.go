@@ -304,7 +304,7 @@ func (a *applier) adopt(m *Member, instance string, role GrantRole) {
 	if role != GrantPromoted {
 		role = GrantStarted
 	}
-	if g := a.s.GrantFor(instance, m.Name); g != nil && (g.Role == role || role == GrantStarted) || a.s.heldAsStateless(instance, m.Name) {
+	if g := a.s.GrantFor(instance, m.Name); g != nil && g.Role == role || role == GrantStarted && (g != nil || a.s.heldAsStateless(instance, m.Name)) {
 		return
 	}
 	if r := a.conflicting(instance, m.Name); r != nil {

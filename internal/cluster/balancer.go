@@ -103,8 +103,9 @@ type Backend struct {
 	State   BackendState
 	MAC     string     // on the clients' network
 	Address netip.Addr // its own on that network
-	// Unreached are the nodes with an instance that do not answer on that network, separated by blanks.
+	// Unreached are the nodes that do not answer on that network, separated by blanks.
 	Unreached string
+	Gone      bool // it is lost or silent; the reader decides that, it is never reported
 
 	Connections int       // that a drain still waits for
 	Until       time.Time // the end of the drain
@@ -146,16 +147,26 @@ func (m *Member) SetBackends(backends map[string]Backend) []Command {
 	return append(m.setPrefixed(backendPrefix, values), m.setPrefixed(unreachedPrefix, unreached)...)
 }
 
-// Isolated reports whether no other node reaches m on the network of a balanced virtual IP.
-func (s *State) Isolated(m *Member, id string) (isolated bool) {
+// IsolatedBy returns how many nodes do not reach m on the network of a balanced virtual IP, or 0 if
+// any does. A single one may just as well be cut off itself.
+func (s *State) IsolatedBy(m *Member, id string) (n int) {
 	for i := range s.Members {
-		if other := &s.Members[i]; other.Name != m.Name && other.State == NodeOnline && !other.Detached && !s.IsWitness(other) {
-			if isolated = slices.Contains(strings.Fields(other.Attribute(unreachedPrefix+id)), m.Name); !isolated {
-				break
-			}
+		switch other := &s.Members[i]; {
+		case other.Name == m.Name || other.State != NodeOnline || other.Detached || s.IsWitness(other):
+		case slices.Contains(strings.Fields(other.Attribute(unreachedPrefix+id)), m.Name):
+			n++
+		case other.Backend(id).State != BackendBroken: // which probes nothing
+			return 0
 		}
 	}
-	return isolated
+	return n
+}
+
+// balancersSkip reports whether a balancer of a clone gives m no share, whatever its health.
+func (s *State) balancersSkip(m *Member, clone string) bool {
+	return slices.ContainsFunc(s.Balancers(), func(b Balancer) bool {
+		return b.Serves == clone && (m.Backend(b.ID).State == BackendBroken || s.IsolatedBy(m, b.ID) > 1)
+	})
 }
 
 // StopIsPlanned reports whether an administrator has asked for the stop of a primitive on a node.

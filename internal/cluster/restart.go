@@ -83,7 +83,9 @@ func (a *applier) restart(c *Restart) *Rejection {
 	if c.Rolling != nil && !slices.Equal(slices.Sorted(slices.Values(c.Rolling)), slices.Sorted(slices.Values(a.s.ActiveOn(a.s.Config.FindResource(c.Resource))))) {
 		return reject(RefusedConflict, "the instances of %s have changed meanwhile: repeat the command", c.Resource)
 	}
-	x = x.Roll(c.Rolling)
+	if x = x.Roll(c.Rolling); x.Rolling != nil && a.s.stopsTheLast(x) {
+		return reject(RefusedConflict, "%s has the only instance of %s that serves clients; see 'ha status'", x.Node, c.Resource)
+	}
 	x.ID, x.By, x.Limit, x.Until = a.s.Index, c.By, c.Limit, a.time.Add(c.Limit)
 	a.s.Restarts = append(slices.Clip(a.s.Restarts), x)
 	a.event(Event{Kind: "resource", Resource: x.Resource, Node: x.Node, Text: x.By + " restarts " + x.Resource})

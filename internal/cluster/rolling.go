@@ -90,17 +90,24 @@ func (a *applier) rollOn(x Restart) {
 		return
 	}
 	x.Node = x.Rolling[next]
-	var serving []string
-	for i := range a.s.Members {
-		if m := &a.s.Members[i]; m.State == NodeOnline && a.s.servesAll(m, x.Parts) && !a.s.Vacates(m.Name, x.Parts[0]) {
-			serving = append(serving, m.Name)
-		}
-	}
-	if slices.Equal(serving, []string{x.Node}) {
+	if a.s.stopsTheLast(x) {
 		a.endRestart(x, x.Node+" has the only healthy instance, and was not restarted")
 		return
 	}
 	a.setStep(x, RestartStopping, x.Limit)
+}
+
+// stopsTheLast reports whether the instance whose turn it is serves the clients alone.
+func (s *State) stopsTheLast(x Restart) bool {
+	var serving []string
+	v := s.Agreed().ServiceOf(x.Resource)
+	for i := range s.Members {
+		m := &s.Members[i]
+		if v != nil && m.State == NodeOnline && s.servesAll(m, x.Parts) && !s.Vacates(m.Name, x.Parts[0]) && !s.balancersSkip(m, v.ID) {
+			serving = append(serving, m.Name)
+		}
+	}
+	return slices.Equal(serving, []string{x.Node})
 }
 
 // failedCheckIn describes a check or monitor that has failed in an entry, on a node whose instance

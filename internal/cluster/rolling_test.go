@@ -84,3 +84,33 @@ func TestRollingOrder(t *testing.T) {
 	w.ok(result(a, 2, "db", "start", 0), result(b, 2, "db", "start", 0))
 	w.want("a promotable clone", strings.Join(w.s.RollingOrder("db-clone"), " "), "")
 }
+
+func TestRollingRestartDoesNotBeginWithTheLastInstance(t *testing.T) {
+	w := newWorld(t, "a", "b", "c")
+	w.inFormat(FormatBalancer)
+	w.ok(result(inc("a", 1, "b1"), 1, "dlm", "start", 0), result(inc("b", 1, "b1"), 1, "dlm", "start", 0))
+	w.ok(Command{Attribute: &AttributeChange{Node: "b", Name: "standby", Value: "on"}}) // it still drains
+	c := restartOf("dlm-clone")
+	c.Restart.Rolling = w.s.RollingOrder("dlm-clone")
+	w.rejected("a has the only instance", c)
+}
+
+func TestIsolatedBy(t *testing.T) {
+	w := newWorld(t, "a", "b", "c")
+	w.inFormat(FormatBalancer)
+	for _, step := range []struct {
+		node string
+		says Backend
+		want int
+	}{
+		{"a", Backend{State: BackendServing, Unreached: "b c"}, 0},
+		{"b", Backend{State: BackendServing, Unreached: "c"}, 2},
+		{"a", Backend{State: BackendBroken}, 1},
+		{"b", Backend{State: BackendServing}, 0},
+	} {
+		w.ok(w.s.Member(step.node).SetBackends(map[string]Backend{"ip": step.says})...)
+		if got := w.s.IsolatedBy(w.s.Member("c"), "ip"); got != step.want {
+			t.Errorf("after %+v: %d", step, got)
+		}
+	}
+}

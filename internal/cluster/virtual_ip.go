@@ -75,7 +75,7 @@ func (s *State) placeVirtualIPs(c *Config) {
 			continue
 		}
 		s.prefer(c, ip.ID, "reaches-gateway", gatewayScore, func(m *Member) bool { return m.Attribute(gatewayPrefix+ip.ID) == "" })
-		s.prefer(c, ip.ID, "reaches-peers", peersScore, func(m *Member) bool { return !s.Isolated(m, ip.ID) })
+		s.prefer(c, ip.ID, "reaches-peers", peersScore, func(m *Member) bool { return s.IsolatedBy(m, ip.ID) < 2 })
 		served := s.Agreed().ServiceOf(ip.Serves)
 		if served == nil {
 			continue

@@ -69,6 +69,9 @@ func (b *balancing) goals() (goals []balancer.Goal, known bool) {
 			Balancer: c, Health: b.l.health(c.Serves), Vacated: state.Vacates(self.Name, served.Parts[0]), CutOff: lost != nil && (*lost)[c.ID] != "",
 			Peers: map[string]cluster.Backend{},
 		}
+		if self.Incarnation.Boot == b.l.d.boot {
+			g.Unreached = self.Backend(c.ID).Unreached
+		}
 		unprobed := func(part string) bool { _, found := b.found.Load(part); return !found }
 		if age < plugin.ProbeGrace && self.Incarnation.Boot == b.l.d.boot && slices.ContainsFunc(served.Parts, unprobed) {
 			g.Unprobed = self.Backend(c.ID).State

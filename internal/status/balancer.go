@@ -18,7 +18,7 @@ func Backend(s *cluster.State, l *event.Local, m *cluster.Member, id string, isN
 		slices.ContainsFunc(l.Peers, func(p event.PeerView) bool { return p.Node == m.Name && (p.Heard || p.Restarting) })
 	gone := m.Name != l.Node && !Outdated(s, l) && (m.State == cluster.NodeLost || m.Off())
 	if b.State != "" && (gone || !heard) {
-		b.State = cluster.BackendIdle
+		b.State, b.Gone = cluster.BackendIdle, true
 	}
 	return b
 }
@@ -32,7 +32,7 @@ func (v *View) backends(id string, holders []client.Instance) (backends []client
 		if b.State == "" || b.State == cluster.BackendIdle {
 			continue
 		}
-		if holdsAlone := len(holders) == 1 && holders[0].Node == m.Name; !holdsAlone && v.State.Isolated(m, id) {
+		if holdsAlone := len(holders) == 1 && holders[0].Node == m.Name; !holdsAlone && v.State.IsolatedBy(m, id) > 0 {
 			b.State = cluster.BackendUnreachable
 		}
 		if b.State == cluster.BackendServing && !v.Quorate && m.Name == v.Node && v.failsBehind(id, m) {

@@ -31,6 +31,7 @@ type backend struct {
 	at     attachment
 	state  cluster.BackendState
 	local  bool // the address is on lo
+	sound  bool // the last examination found nothing wrong
 	err    error
 	report cluster.Backend
 
@@ -105,13 +106,19 @@ func (b *backend) apply(due bool) (err error) {
 	g, before := b.goal, b.state
 	if due {
 		b.examined = time.Now()
-		if err := b.examine(); err != nil {
+		err := b.examine()
+		// One failure may be a short loss of carrier, and being broken costs the connections.
+		spared := b.sound && b.installed.state != ""
+		if b.sound = err == nil; err != nil && !spared {
+			// The first error is the one to report.
 			if b.state = cluster.BackendBroken; b.installed.state != "" {
-				_ = b.keepTable() // a holder must go on forwarding; the first error is the one to report
+				_ = b.keepTable() // a holder must go on forwarding
+			} else if nft.Installed(g.Address) {
+				_ = nft.Remove(g.Address) // an outdated table would forward to dead nodes
 			}
 			return err
 		}
-		b.paths.probe(b.at, g.Peers)
+		b.paths.probe(b.at, g)
 	}
 	b.state, b.unreached = b.wantedState(), b.paths.lost(g.Peers)
 	// A server may bind to the address at its start. A node without one must reach the others there.

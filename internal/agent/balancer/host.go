@@ -77,6 +77,16 @@ func spreadingBond(l netlink.Link) *netlink.Bond {
 		if parent, err := netlink.LinkByIndex(l.ParentIndex); err == nil && l.NetNsID < 0 {
 			return spreadingBond(parent)
 		}
+	case *netlink.Bridge:
+		links, _ := netlink.LinkList() // an interrupted dump still has entries
+		for _, port := range links {
+			if port.Attrs().MasterIndex != l.Index {
+				continue
+			}
+			if bond := spreadingBond(port); bond != nil {
+				return bond
+			}
+		}
 	}
 	return nil
 }

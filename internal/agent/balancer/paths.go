@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/netip"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -12,48 +13,79 @@ import (
 	"linuxha/internal/driver/neighbor"
 )
 
-// askTime is how long a peer may take to answer a ping, and then ARP or NDP.
-const askTime = 400 * time.Millisecond
+const (
+	// askTime is how long a peer may take to answer a ping, and then ARP or NDP.
+	askTime = 400 * time.Millisecond
+	// Skipping a peer resets its connections, which would outlast a short stall. So it takes several
+	// probes in a row to lose a path, and to trust it again.
+	lostAfter, backAfter = 3, 2
+)
+
+// path is what the probes of one peer have shown.
+type path struct {
+	asking, lost bool
+	contrary     int // results in a row that contradict lost
+}
+
+func (p *path) add(silent bool) {
+	if p.contrary++; silent == p.lost {
+		p.contrary = 0
+	} else if silent && p.contrary == lostAfter || !silent && p.contrary == backAfter {
+		p.lost, p.contrary = silent, 0
+	}
+}
 
 // paths tests which peers this node reaches on the clients' network. Heartbeats do not show that,
 // since they may use other links, and a peer that is not reached would swallow its share.
 type paths struct {
-	mu     sync.Mutex
-	asking map[string]bool
-	silent map[string]bool
+	mu sync.Mutex
+	to map[string]*path
 }
 
-// probe begins to ask each peer that gets packets, unless it is still being asked.
-func (p *paths) probe(at attachment, peers map[string]cluster.Backend) {
+// probe begins to ask each peer, unless it is still being asked. The first call continues from
+// what an earlier daemon has reported.
+func (p *paths) probe(at attachment, g Goal) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.asking == nil {
-		p.asking, p.silent = map[string]bool{}, map[string]bool{}
+	if p.to == nil {
+		p.to = map[string]*path{}
+		for name := range strings.FieldsSeq(g.Unreached) {
+			p.to[name] = &path{lost: true}
+		}
 	}
-	for name, peer := range peers {
-		if !peer.State.HasConnections() || p.asking[name] {
+	for name, peer := range g.Peers {
+		if !answers(peer) {
 			continue
 		}
-		p.asking[name] = true
-		go func() {
-			silent := isSilent(at.index, peer.Address)
-			p.mu.Lock()
-			defer p.mu.Unlock()
-			p.asking[name], p.silent[name] = false, silent
-		}()
+		if p.to[name] == nil {
+			p.to[name] = &path{}
+		}
+		if to := p.to[name]; !to.asking {
+			to.asking = true
+			go func() {
+				silent := isSilent(at.index, peer.Address)
+				p.mu.Lock()
+				defer p.mu.Unlock()
+				to.asking = false
+				to.add(silent)
+			}()
+		}
 	}
 }
 
-// lost returns the peers that should get packets and do not answer, in order. It forgets the
-// others, so that a node that comes back is not skipped for having been off.
+// answers reports whether a peer is expected to.
+func answers(peer cluster.Backend) bool { return !peer.Gone && peer.Address.IsValid() }
+
+// lost returns the peers that should answer and do not, in order. It forgets those that are gone,
+// so that a node that comes back is not skipped for having been off.
 func (p *paths) lost(peers map[string]cluster.Backend) (names []string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for name, silent := range p.silent {
-		if silent && peers[name].State.HasConnections() {
+	for name, to := range p.to {
+		if !answers(peers[name]) {
+			delete(p.to, name)
+		} else if to.lost {
 			names = append(names, name)
-		} else {
-			delete(p.silent, name)
 		}
 	}
 	slices.Sort(names)

@@ -34,7 +34,8 @@ type Goal struct {
 	Vacated  bool                 // no instance is going to start here
 	CutOff   bool                 // only other nodes reach the gateway
 	// Peers are the other nodes. One that cannot be reached is idle.
-	Peers map[string]cluster.Backend
+	Peers     map[string]cluster.Backend
+	Unreached string // as this node has last reported
 }
 
 // Options connect a Set to the daemon. All are required.
