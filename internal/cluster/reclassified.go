@@ -125,6 +125,20 @@ func (s *State) Withheld(instance string) bool {
 	return s.awaitsMembers(ConfiguredID(instance))
 }
 
+// outlivedItsClone reports whether an instance is of a stateless clone that no longer exists.
+func (s *State) outlivedItsClone(instance string) bool {
+	id := ConfiguredID(instance)
+	if v := s.Agreed().ServiceOf(id); id == instance || v != nil && v.Kind == Clone {
+		return false
+	}
+	for _, g := range s.GrantsOf(id) {
+		if g.Instance == instance && g.WasStateless {
+			return true
+		}
+	}
+	return s.Reclassified != nil && slices.Contains(s.Reclassified.Resources, id)
+}
+
 // heldAsStateless reports whether a node still has the grant under which it ran the resource as a
 // stateless one. That covers the copy that a probe finds there.
 func (s *State) heldAsStateless(instance, node string) bool {

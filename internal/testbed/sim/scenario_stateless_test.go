@@ -547,3 +547,18 @@ func TestAFormerSpeakerGetsNoSecondGrant(t *testing.T) {
 		s.wish(s.leader(), apply(s.shape.config()))
 	})
 }
+
+// A new daemon reports its speaker by the name of an instance, when the address has none any more.
+func TestAFormerSpeakerIsReportedAfterTheChange(t *testing.T) {
+	play(t, watchdogs(site(3)), func(s *stage) {
+		n := s.next(s.leader())
+		s.holdNext("stop", s.host(n))
+		s.wish(s.leader(), apply(s.fencedAddress()))
+		s.await(5, "the speaker begins to stop", func() bool { return s.host(n).running("stop") != nil })
+		s.restart(n, 0)
+		s.pass(1)
+		s.release(s.host(n), "stop")
+		s.await(30, "the address runs once", func() bool { return s.agreedState().Reclassified == nil && len(s.truth.Owners(addressName)) == 1 })
+		s.wish(s.leader(), apply(s.shape.config()))
+	})
+}
