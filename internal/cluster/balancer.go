@@ -162,10 +162,10 @@ func (s *State) IsolatedBy(m *Member, id string) (n int) {
 	return n
 }
 
-// balancersSkip reports whether a balancer of a clone gives m no share, whatever its health.
+// balancersSkip reports whether a balancer of a clone may give m no share, whatever its health.
 func (s *State) balancersSkip(m *Member, clone string) bool {
 	return slices.ContainsFunc(s.Balancers(), func(b Balancer) bool {
-		return b.Serves == clone && (m.Backend(b.ID).State == BackendBroken || s.IsolatedBy(m, b.ID) > 1)
+		return b.Serves == clone && (m.Backend(b.ID).State == BackendBroken || s.IsolatedBy(m, b.ID) > 0)
 	})
 }
 

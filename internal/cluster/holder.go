@@ -52,11 +52,12 @@ func (c *chronicler) followAddresses() {
 // unanswered returns the outage of a VRRP address that a node has served until this entry.
 func (c *chronicler) unanswered(v *Service, node string) *Span {
 	m := c.s.Member(node)
-	if served, _ := c.s.Behind(v.ID); c.Service(served).Now().Away() {
+	served, _ := c.s.Behind(v.ID)
+	if c.Service(served).Now().Away() {
 		return new(c.Service(served).Now())
 	}
 	switch {
-	case m == nil || c.s.Vacates(node, v.ID) || c.s.Restarting(v.ID):
+	case m == nil || c.s.Vacates(node, v.ID) || c.s.Restarting(v.ID) || served != nil && (c.s.Vacates(node, served.Parts[0]) || c.s.Restarting(served.Parts[0])):
 		return &Span{State: SpanPlanned, Why: node + " handed it over"}
 	case m.Attribute(holderPrefix+v.ID) != "":
 		return &Span{State: SpanUnplanned, Why: "its service did not work on " + node}

@@ -99,15 +99,12 @@ func (a *applier) rollOn(x Restart) {
 
 // stopsTheLast reports whether the instance whose turn it is serves the clients alone.
 func (s *State) stopsTheLast(x Restart) bool {
-	var serving []string
-	v := s.Agreed().ServiceOf(x.Resource)
-	for i := range s.Members {
-		m := &s.Members[i]
-		if v != nil && m.State == NodeOnline && s.servesAll(m, x.Parts) && !s.Vacates(m.Name, x.Parts[0]) && !s.balancersSkip(m, v.ID) {
-			serving = append(serving, m.Name)
-		}
+	healthy := func(m *Member) bool {
+		return m != nil && m.State == NodeOnline && s.servesAll(m, x.Parts) && !s.Vacates(m.Name, x.Parts[0])
 	}
-	return slices.Equal(serving, []string{x.Node})
+	return healthy(s.Member(x.Node)) && !slices.ContainsFunc(s.Members, func(m Member) bool {
+		return m.Name != x.Node && healthy(&m) && !s.balancersSkip(&m, s.Agreed().ServiceOf(x.Parts[0]).ID)
+	})
 }
 
 // failedCheckIn describes a check or monitor that has failed in an entry, on a node whose instance

@@ -66,6 +66,7 @@ func (d *Daemon) reportGaps(ctx context.Context, seen time.Time) {
 	path, noted := d.root.path(noQuorumFile), true
 	// An earlier daemon's sign of life is that much older than its end.
 	slack := alivePause
+	lacked := true // quorum, since seen; a leader that was paused has not, while the others went on
 	for ctx.Err() == nil {
 		changed := d.Changed()
 		state, local := d.State()
@@ -73,7 +74,7 @@ func (d *Daemon) reportGaps(ctx context.Context, seen time.Time) {
 		// The lease has ended by then. A shorter silence is a change of the leader, or a restart.
 		long := !seen.IsZero() && now.Sub(seen) > slack+max(state.Config.Detection.StallTime(), 2*tellPause)
 		if local.Quorate && local.Leader != "" {
-			if long && local.Leader == local.Node && slices.ContainsFunc(state.Agreed().Services(), state.HasHiddenOutages) {
+			if long && lacked && local.Leader == local.Node && slices.ContainsFunc(state.Agreed().Services(), state.HasHiddenOutages) {
 				unreported = append(unreported, cluster.Command{Event: cluster.Gap{From: seen, To: now}.Event(local.Node)})
 			}
 			if unreported != nil && !d.record(ctx, unreported...) {
@@ -82,8 +83,8 @@ func (d *Daemon) reportGaps(ctx context.Context, seen time.Time) {
 				os.Remove(path) // usually there is none
 				noted = false
 			}
-			seen, slack = time.Now(), 0
-		} else if long && (!noted || slack > 0) {
+			seen, slack, lacked = time.Now(), 0, false
+		} else if lacked = true; long && (!noted || slack > 0) {
 			noted, slack = true, 0
 			if err := os.WriteFile(path, []byte(seen.UTC().Format(time.RFC3339Nano)), 0o600); err != nil {
 				d.log.Warn("the time without quorum will not outlast this daemon", "error", err)

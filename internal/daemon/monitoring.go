@@ -10,6 +10,7 @@ import (
 	"linuxha/internal/agent"
 	"linuxha/internal/alert"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
 	"linuxha/internal/metrics"
 )
@@ -40,7 +41,15 @@ func (d *Daemon) TestAlert(ctx context.Context, to cluster.Destination) error {
 }
 
 func (d *Daemon) alerts() *alert.Dispatcher {
-	return &alert.Dispatcher{Node: d, Log: d.log, Tools: d.root.tools(), ReadFile: agent.ReadSecret, Notes: alertNotes(d.root.alertNotes())}
+	return &alert.Dispatcher{Node: alertingNode{d}, Log: d.log, Tools: d.root.tools(), ReadFile: agent.ReadSecret, Notes: alertNotes(d.root.alertNotes())}
+}
+
+// alertingNode shows the alerts the same findings as the status.
+type alertingNode struct{ *Daemon }
+
+func (n alertingNode) State() (*cluster.State, *event.Local) {
+	state, local := n.Daemon.State()
+	return n.withOwnFindings(state, local), local
 }
 
 // alertNotes is the path of the file with the alerts that cannot be committed.

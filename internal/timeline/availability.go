@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -38,6 +39,12 @@ func availability(r *cluster.Record, gaps []cluster.Gap, from, now time.Time) Av
 	if from.Before(r.Since) {
 		from = r.Since
 	}
+	for _, g := range gaps {
+		// The sums do not show which of their outages were within a gap.
+		if end := slices.MinFunc([]time.Time{g.To, r.Spans[0].From}, time.Time.Compare); g.From.Before(end) && end.After(from) {
+			from = end
+		}
+	}
 	var sum cluster.OutageSum
 	for _, old := range r.Sums {
 		switch {
@@ -48,9 +55,6 @@ func availability(r *cluster.Record, gaps []cluster.Gap, from, now time.Time) Av
 		}
 	}
 	var unobserved time.Duration
-	for _, g := range gaps { // those that are older than the spans
-		unobserved += max(0, min(g.To.Sub(from), r.Spans[0].From.Sub(from))-max(0, g.From.Sub(from)))
-	}
 	for i, s := range r.Spans {
 		end := now
 		if i+1 < len(r.Spans) {

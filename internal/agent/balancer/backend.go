@@ -113,7 +113,7 @@ func (b *backend) apply(due bool) (err error) {
 			// The first error is the one to report.
 			if b.state = cluster.BackendBroken; b.installed.state != "" {
 				_ = b.keepTable() // a holder must go on forwarding
-			} else if nft.Installed(g.Address) {
+			} else if b.err != nil && nft.Installed(g.Address) {
 				_ = nft.Remove(g.Address) // an outdated table would forward to dead nodes
 			}
 			return err

@@ -225,9 +225,12 @@ func (w *World) serving(v *status.View, x *client.ServiceStatus) bool {
 
 // unverifiable reports whether the processes of a service do not show whether it works.
 func unverifiable(v *status.View, x *client.ServiceStatus) bool {
-	if site := v.Resource(siteName); x.ID == addressName && x.State == client.ServiceDown && site != nil &&
-		slices.ContainsFunc(site.On, func(i client.Instance) bool { return i.Unhealthy != "" && slices.Contains(x.On, i.Node) }) {
-		return true // a check fails behind it
+	if x.ID == addressName && x.State == client.ServiceDown && len(x.On) > 0 &&
+		!slices.ContainsFunc(x.On, func(node string) bool {
+			m := v.State.Member(node)
+			return m == nil || v.State.Finding(m, siteName).State != cluster.CheckFailed
+		}) {
+		return true // a check fails behind every holder
 	}
 	return x.Unmanaged || slices.ContainsFunc(x.Members, func(id string) bool {
 		return slices.ContainsFunc(v.Resource(id).On, func(i client.Instance) bool { return i.Failed != "" })
