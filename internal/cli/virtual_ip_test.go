@@ -84,3 +84,20 @@ func TestALostGatewayLiftsNoBanOfAnotherService(t *testing.T) {
 		t.Errorf("bans: %+v", bans)
 	}
 }
+
+func TestALostGatewayIsNoPlannedOutage(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.add(`resource "ip" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.9" }
+}`)
+	first := w.state.ActiveOn(w.state.Config.FindResource("ip"))[0]
+	w.attribute(first, "#no-gateway-ip", "10.0.0.254")
+	w.settle()
+	spans := w.state.Chronicle.Service(w.state.Agreed().ServiceOf("ip")).Spans
+	if !slices.ContainsFunc(spans, func(s cluster.Span) bool {
+		return s.State == cluster.SpanUnplanned && s.Why == first+" lost the clients' network"
+	}) {
+		t.Errorf("the history is %+v", spans)
+	}
+}

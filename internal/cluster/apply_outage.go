@@ -191,6 +191,8 @@ func (c *chronicler) stopped(v *Service, node string, e *HistoryEntry) *Span {
 		s.Why = node + " went into standby"
 	case m != nil && m.State == NodeLeaving:
 		s.Why = node + " left"
+	case c.s.drivenOff(m, v) != "":
+		s.State, s.Why = SpanUnplanned, c.s.drivenOff(m, v)
 	case c.Upset != nil && s.From.Sub(c.Upset.From) < aftermath:
 		s.State, s.Why, s.Cause = c.Upset.State, c.Upset.Why, c.Upset.Cause
 	case len(c.Drills) > 0 && c.Drills[len(c.Drills)-1].Service == v.ID && s.From.Sub(c.Drills[len(c.Drills)-1].Ended) < 2*time.Second:

@@ -46,8 +46,8 @@ func (a *applier) reclassify(old *Config, was *Agreed) {
 
 // VRRPAddressesNotIn returns the addresses that VRRP has in c, and no longer in next.
 func (c *Config) VRRPAddressesNotIn(next *Config) []string {
-	kept := next.vrrpAddresses()
-	return slices.DeleteFunc(c.vrrpAddresses(), func(address string) bool { return slices.Contains(kept, address) })
+	kept := next.VRRPAddresses()
+	return slices.DeleteFunc(c.VRRPAddresses(), func(address string) bool { return slices.Contains(kept, address) })
 }
 
 // HasAddress reports whether a primitive has one of these addresses.
@@ -55,7 +55,8 @@ func (c *Config) HasAddress(r *Resource, addresses []string) bool {
 	return slices.ContainsFunc(c.addressesIn(r, "address", "ip", "ipv6addr"), func(address string) bool { return slices.Contains(addresses, address) })
 }
 
-func (c *Config) vrrpAddresses() (addresses []string) {
+// VRRPAddresses returns those of all virtual routers.
+func (c *Config) VRRPAddresses() (addresses []string) {
 	for i := range c.Resources {
 		if r := &c.Resources[i]; c.UsesVRRP(r) {
 			addresses = append(addresses, c.addressesIn(r, append([]string{"address"}, CompanionParams...)...)...)

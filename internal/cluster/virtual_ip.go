@@ -28,17 +28,40 @@ func (m *Member) SetLostGateways(gateways map[string]string) []Command {
 	return m.setPrefixed(gatewayPrefix, gateways)
 }
 
+// LostItsClients reports whether only the other nodes reach the network of a virtual IP.
+func (s *State) LostItsClients(m *Member, id string) bool {
+	return m.Attribute(gatewayPrefix+id) != "" || s.IsolatedBy(m, id) > 1
+}
+
+// drivenOff returns the fault on m that makes a service with a virtual IP leave it, or "".
+func (s *State) drivenOff(m *Member, v *Service) string {
+	if m == nil || s.FormatInUse() < FormatChecks {
+		return ""
+	}
+	if s.runsBehindLostGateway(m, v) || slices.ContainsFunc(v.Parts, func(id string) bool { return s.LostItsClients(m, id) }) {
+		return m.Name + " lost the clients' network"
+	}
+	for _, id := range v.Parts {
+		if served, _ := s.Behind(id); served != nil && slices.ContainsFunc(served.Parts, func(id string) bool { return s.Finding(m, id).Withdrawn() }) {
+			return served.ID + " was unhealthy on " + m.Name
+		}
+	}
+	return ""
+}
+
+// runsBehindLostGateway reports whether m has lost the gateway of a virtual IP that is part of a service, or serves it.
+func (s *State) runsBehindLostGateway(m *Member, v *Service) bool {
+	return slices.ContainsFunc(m.LostGateways(), func(lost NVPair) bool {
+		r := s.Config.FindResource(lost.Name)
+		return r != nil && (s.Agreed().ServiceOf(r.ID) == v || s.Agreed().ServiceOf(s.Config.Param(r, ServesParam)) == v)
+	})
+}
+
 // runsCutOff tells whether a primitive runs on a node that has lost the gateway of a virtual IP,
 // and has to move with that address.
 func (s *State) runsCutOff(id string) bool {
-	service := s.Agreed().ServiceOf(id)
-	follows := func(lost NVPair) bool {
-		r := s.Config.FindResource(lost.Name)
-		return r != nil && (s.Agreed().ServiceOf(r.ID) == service || s.Agreed().ServiceOf(s.Config.Param(r, ServesParam)) == service)
-	}
-	return service != nil && slices.ContainsFunc(s.Members, func(m Member) bool {
-		return slices.ContainsFunc(m.LostGateways(), follows) && s.Presence(&m, id) != Absent
-	})
+	v := s.Agreed().ServiceOf(id)
+	return v != nil && slices.ContainsFunc(s.Members, func(m Member) bool { return s.runsBehindLostGateway(&m, v) && s.Presence(&m, id) != Absent })
 }
 
 // VirtualIP is a resource of the agent ha:ip, with its unconditional parameters.

@@ -211,6 +211,12 @@ func CheckStateless(cfg *cluster.Config, s *cluster.State) (out []Problem) {
 					"and any host on that network can claim it",
 				Hint: "use it only for services that keep no data, and let IP protocol 112 pass between the nodes",
 			})
+			if r := cfg.FindResource(service.ID); cfg.Param(r, cluster.ServesParam) == "" && len(cfg.ChecksOf(r)) == 0 {
+				out = append(out, Problem{
+					At: at, Remark: true, Text: "the address stays on a node whose service is down, because it has neither serves nor a check",
+					Hint: "set serves to the clone of the service",
+				})
+			}
 		}
 	}
 	return out

@@ -48,7 +48,7 @@ func findLinksDown(f *facts) (out []problem) {
 			out = append(out, problem{
 				object: fmt.Sprint("link ", link+1), fix: listLinks,
 				text: fmt.Sprintf("link %d does not work between %s and %s: clients on that network may not reach services", link+1, f.Node, strings.Join(silent, ", ")),
-				hint: "look at cable, switch and firewall, or repeat an interrupted 'ha link change'; 'ha node standby NODE' moves services away; a virtual IP moves by itself only if the node loses the carrier or its gateway",
+				hint: "look at cable, switch and firewall, or repeat an interrupted 'ha link change'; 'ha node standby NODE' moves services away; a virtual IP without a balancer moves by itself only if the node loses the carrier or its gateway",
 			})
 		}
 	}

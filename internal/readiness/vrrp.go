@@ -2,9 +2,12 @@ package readiness
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/settings"
 )
 
@@ -18,7 +21,30 @@ func (m *Model) holder(v *cluster.Service, up map[Place]cluster.Presence) []stri
 	if i := slices.IndexFunc(fit, func(node string) bool { return slices.Contains(m.Holders[v.ID], node) }); i >= 0 {
 		return fit[i : i+1]
 	}
+	fit = slices.DeleteFunc(fit, func(node string) bool { return m.cutOff(v, node) })
 	return fit[:min(len(fit), 1)]
+}
+
+// cutOff reports whether clients would not reach a VRRP address on a node that does not hold it.
+func (m *Model) cutOff(v *cluster.Service, node string) bool {
+	ip, bits, _ := strings.Cut(m.param(v, "address"), "/")
+	link := m.linkOf(ip, bits)
+	return m.Unable[Place{v.ID, node}] != "" || m.State.LostItsClients(m.State.Member(node), v.ID) ||
+		slices.ContainsFunc(m.Holders[v.ID], func(holder string) bool { return m.Deaf[Path{node, holder, link}] })
+}
+
+// announceTime is how long arp_rate may hold back the last announcement when all VRRP addresses move.
+func (m *Model) announceTime(v *cluster.Service) time.Duration {
+	rate, err := strconv.Atoi(m.param(v, "arp_rate"))
+	if err != nil {
+		rate = builtin.DefaultARPRate
+	}
+	isIPv6 := func(address string) bool { return strings.Contains(address, ":") }
+	n := len(slices.DeleteFunc(m.State.Config.VRRPAddresses(), isIPv6))
+	if rate <= 0 || n == 0 || isIPv6(m.param(v, "address")) {
+		return 0
+	}
+	return time.Duration((n-1)/rate) * time.Second
 }
 
 func (m *Model) instances(v *cluster.Service, up map[Place]cluster.Presence) []string {
@@ -39,7 +65,11 @@ func (m *Model) takeover(v *cluster.Service, to []string) Effect {
 		interval = time.Second
 	}
 	e := Effect{Service: v.ID, Outcome: Moves, To: to}
-	setStages(&e, []Stage{{Name: "detect", Takes: 4 * interval, Basis: Configured}})
+	stages := []Stage{{Name: "detect", Takes: 4 * interval, Basis: Configured}}
+	if wait := m.announceTime(v); wait > 0 {
+		stages = append(stages, Stage{Name: "start", Takes: wait, Basis: Configured})
+	}
+	setStages(&e, stages)
 	return e
 }
 
@@ -80,6 +110,8 @@ func (m *Model) unplaced(v *cluster.Service, d *damage) Effect {
 	e := Effect{Service: v.ID, Outcome: Stops, Why: "it does not run on " + List(d.survivors), Mend: mendPlace(m.State, v, d.survivors)}
 	if !slices.ContainsFunc(d.survivors, func(node string) bool { return !m.State.Config.Standby(node) }) {
 		e.Why = "only nodes in standby are left: " + List(d.survivors)
+	} else if cut := slices.DeleteFunc(slices.Clone(d.survivors), func(node string) bool { return !v.VRRP || !m.cutOff(v, node) }); len(cut) > 0 {
+		e.Why, e.Mend = "clients do not reach "+List(cut), &Mend{Command: "ha link list"}
 	} else if own := (&Scenario{Effects: m.recover(&rest).effects()}).On(v.ID); own != nil && own.Outcome.Lasting() {
 		e = *own
 	}

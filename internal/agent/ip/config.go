@@ -28,7 +28,7 @@ type config struct {
 }
 
 func parseConfig(params []cluster.NVPair) (config, error) {
-	c := config{bits: -1, interval: 30 * time.Second, rate: 10}
+	c := config{bits: -1, interval: 30 * time.Second, rate: builtin.DefaultARPRate}
 	for _, p := range params {
 		var err error
 		switch p.Name {

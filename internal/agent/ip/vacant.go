@@ -3,6 +3,10 @@ package ip
 import (
 	"context"
 	"fmt"
+	"net/netip"
+	"slices"
+
+	"linuxha/internal/driver/gateway"
 )
 
 // Vacant returns the interface that would take a new address, or why the address cannot be used:
@@ -15,16 +19,31 @@ func (a *Agent) Vacant(ctx context.Context, address string) (link, problem strin
 	if p, _ := find(c, added{}); p != nil {
 		return "", fmt.Sprintf("address %v is in use on %s; choose a free one, or remove it there first", c.addr, p.name)
 	}
+	if p, err := network(c, a.isService); p == nil && err == nil {
+		return "", fmt.Sprintf("no interface has a network that contains %v; choose an address in one of this host's networks", c.addr)
+	}
 	p, problem := a.serving(c)
 	if problem != "" {
 		return "", problem
 	}
-	if network := p.prefix.Masked(); c.addr.Is4() && network.Bits() < 31 && (c.addr == network.Addr() || !network.Contains(c.addr.Next())) {
-		return "", fmt.Sprintf("%v is the network or broadcast address of %v", c.addr, network)
+	if problem := reserved(c.addr, p); problem != "" {
+		return "", problem
 	}
 	if p.hasNeighbours() && len(p.mac) == len(broadcast) {
 		owner, _ := a.duplicate(ctx, p, c) // its start asks again
 		problem = inUse(owner, p, c)
 	}
 	return p.name, problem
+}
+
+// reserved says why no host may take an address in the network of p, or returns "".
+func reserved(address netip.Addr, p *place) string {
+	if network := p.prefix.Masked(); address.Is4() && network.Bits() < 31 && (address == network.Addr() || !network.Contains(address.Next())) {
+		return fmt.Sprintf("%v is the network or broadcast address of %v", address, network)
+	}
+	defaults, _ := gateway.List() // without them nothing is refused
+	if slices.ContainsFunc(defaults, func(g gateway.Gateway) bool { return g.Address == address }) {
+		return fmt.Sprintf("%v is this host's default gateway", address)
+	}
+	return ""
 }

@@ -162,6 +162,10 @@ func (a *Agent) prepareSpeaker(op event.Operation, c config) (problems []cluster
 	}
 	for _, c := range r.configs {
 		problems = slices.Concat(problems, a.checkOwn(c), a.checkLink(c))
+		// A speaker takes its address without asking who has it.
+		if p, _ := a.serving(c); p != nil && reserved(c.addr, p) != "" {
+			problems = append(problems, cluster.AgentProblem{Parameter: "address", Text: reserved(c.addr, p), Hint: "choose a free address"})
+		}
 	}
 	if problem := r.intruder(); problem != "" && len(problems) == 0 {
 		problems = append(problems, cluster.AgentProblem{Parameter: "address", Text: problem, Remark: true})

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"runtime"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -116,5 +117,14 @@ func TestASpeakerLeavesTheHostsOwnAddress(t *testing.T) {
 	w.expect("start", own, cluster.CodeError, vrrpParams...)
 	if w.expect("stop", own, cluster.CodeOK, vrrpParams...); !w.has(own) {
 		t.Error("it was removed")
+	}
+}
+
+func TestASpeakerRefusesABroadcastAddress(t *testing.T) {
+	w, _ := speakingWorld(t, true)
+	op := withAddress("10.9.0.255/24")
+	op.Params = append(op.Params, vrrpParams...)
+	if problems := w.agent.Prepare(t.Context(), op); len(problems) == 0 || problems[0].Remark || !strings.Contains(problems[0].Text, "broadcast") {
+		t.Errorf("problems: %+v", problems)
 	}
 }

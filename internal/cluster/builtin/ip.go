@@ -1,6 +1,7 @@
 package builtin
 
 import (
+	"strconv"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -43,7 +44,7 @@ var IP = declare(Description{
 			{Name: "preferred_lft", Type: "select", Options: []string{"0", "forever"}, Default: "0", Reloadable: true, Short: "How long the host prefers an IPv6 address for connections of its own",
 				Long: "With 0 they come from the host's other addresses, and do not break when this one moves. With forever the kernel may choose it for them."},
 			{Name: "announce_interval", Type: "second", Default: "30s", Reloadable: true, Short: "Time between announcements after the first burst; 0 for none"},
-			{Name: "arp_rate", Type: "integer", Default: "10", Reloadable: true, Short: "The most ARP frames that this host sends within a second for all its addresses together; 0 for no limit",
+			{Name: "arp_rate", Type: "integer", Default: strconv.Itoa(DefaultARPRate), Reloadable: true, Short: "The most ARP frames that this host sends within a second for all its addresses together; 0 for no limit",
 				Long: "An announcement of this address waits while as many have left, for whichever address. At most two in five repeat earlier ones, so that there is room for addresses " +
 					"that are just taken over. Switches that inspect ARP close a port at 15 a second, unless told otherwise. Without such a switch, and with more than five addresses that move together, 0 is faster."},
 		}, takeoverParameters...),
@@ -57,3 +58,6 @@ var IP = declare(Description{
 		},
 	},
 })
+
+// DefaultARPRate is the default of the parameter arp_rate.
+const DefaultARPRate = 10

@@ -400,6 +400,11 @@ func TestTheHoldersOfAnAddress(t *testing.T) {
 		if e := s.forecast().WhatIf("node:n1"); e.Outcome != readiness.Moves {
 			t.Errorf("%v: forecast %+v", s, e)
 		}
+		facts := s.forecast().Facts
+		facts.Holders, facts.Unable = map[string][]string{addressName: {"n1"}}, map[readiness.Place]string{{Resource: addressName, Node: "n2"}: "no carrier"}
+		if e := readiness.New(facts).WhatIf("node:n1"); e.Outcome != readiness.Stops {
+			t.Errorf("%v: with a backup that is cut off, the forecast is %+v", s, e)
+		}
 		s.host(2).daemonStep(event.AddressHeld{Resource: addressName, Holds: true})
 		s.pass(1)
 		s.wantHealth(1, client.LevelDegraded, "two-holders")
