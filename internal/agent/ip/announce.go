@@ -1,8 +1,13 @@
 package ip
 
 import (
+	"errors"
+	"syscall"
 	"time"
 )
+
+// droppedPause is the wait before a first announcement that this host dropped is sent again.
+const droppedPause = 100 * time.Millisecond
 
 // pauses are those between the first announcement and the next ones: switches and
 // neighbours may lose one while a failure keeps them busy.
@@ -49,32 +54,50 @@ func (a *Agent) repeat(h *holding, round int, wait time.Duration, stop <-chan st
 			return
 		case <-timer.C:
 		}
-		a.mu.Lock()
-		p, c := h.place, h.config
-		a.mu.Unlock()
-		if wait = a.send(h.resource, &p, &c, round); wait > 0 {
-			continue
-		}
-		round++
-		if wait = c.pauseBefore(round); wait == 0 {
+		if round, wait = a.sendUnlessStopped(h, round, stop); wait == 0 {
 			return
 		}
 	}
 }
 
-// send sends the announcement of a round, or returns how long the limit makes it wait.
+// sendUnlessStopped returns the next round and the wait before it; 0: there is none. It holds the
+// mutex while it sends: a frame that left after the release of the address would draw the
+// neighbours away from the new holder.
+func (a *Agent) sendUnlessStopped(h *holding, round int, stop <-chan struct{}) (int, time.Duration) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	select {
+	case <-stop:
+		return round, 0
+	default:
+	}
+	if wait := a.send(h.resource, &h.place, &h.config, round); wait > 0 {
+		return round, wait
+	}
+	return round + 1, h.config.pauseBefore(round + 1)
+}
+
+// send sends the announcement of a round, or returns how long to wait before another try.
 func (a *Agent) send(resource string, p *place, c *config, round int) time.Duration {
+	now := time.Now()
 	if c.addr.Is4() {
 		rate := c.rate
 		if round > 0 {
 			rate = forRepeats(rate)
 		}
-		if wait := a.limit.take(time.Now(), rate); wait > 0 {
+		if wait := a.limit.take(now, rate); wait > 0 {
 			return wait
 		}
 	}
 	err := announce(p, c.addr, round)
+	dropped := c.vrrp && errors.Is(err, syscall.ENOBUFS) // by a closed gate, or a full queue
+	if dropped && c.addr.Is4() {
+		a.limit.refund(now)
+	}
 	switch {
+	case dropped && round == 0: // as a repeat it would wait behind those of all other addresses
+		a.o.Log.Debug("an announcement was dropped and will be sent again", "resource", resource)
+		return droppedPause
 	case err != nil && round > 0: // as without the link: the watch tells of that
 		a.o.Log.Debug("an address was not announced", "resource", resource, "error", err)
 	case err != nil:

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/driver/gate"
 )
 
 // neighbourKnows waits until the neighbour's kernel has the present hardware address of
@@ -90,6 +91,38 @@ func TestRouterFlag(t *testing.T) {
 	until(true)
 	must(t, os.WriteFile(setting, []byte("0"), 0))
 	until(false)
+}
+
+// A frame that the gate drops neither counts as the first announcement nor uses up the limit.
+func TestDroppedAnnouncement(t *testing.T) {
+	w := newWorld(t)
+	c := config{addr: netip.MustParseAddr("10.9.0.100"), vrrp: true, rate: 1}
+	p := placeOn(w.link("eth0"), netip.PrefixFrom(c.addr, 24))
+	g, err := gate.Load("vip", []netip.Addr{c.addr}, gate.Everything)
+	must(t, err)
+	defer g.Release()
+	g.Attach(func(error) {}) // without a filter the first announcement succeeds
+	if wait := w.agent.send("vip", p, &c, 0); wait != droppedPause {
+		t.Errorf("behind a closed gate it waits %v", wait)
+	}
+	g.OpenUntil(gate.Forever)
+	if wait := w.agent.send("vip", p, &c, 0); wait != 0 {
+		t.Errorf("behind an open gate it waits %v", wait)
+	}
+}
+
+// After a stall, an announcement can be due although its address has been released.
+func TestNoAnnouncementAfterRelease(t *testing.T) {
+	w := newWorld(t)
+	c := config{addr: netip.MustParseAddr("10.9.0.100")}
+	h := &holding{config: c, place: *placeOn(w.link("eth0"), netip.PrefixFrom(c.addr, 24)), stop: make(chan struct{})}
+	close(h.stop)
+	for range 100 { // select chooses at random between the timer and the stop
+		w.agent.repeat(h, 1, 0, h.stop)
+	}
+	if frames := len(w.agent.limit.sent); frames > 0 {
+		t.Errorf("%d frames were sent", frames)
+	}
 }
 
 func TestLimiter(t *testing.T) {

@@ -1,6 +1,7 @@
 package ip
 
 import (
+	"slices"
 	"sync"
 	"time"
 )
@@ -26,6 +27,15 @@ func (l *limiter) take(now time.Time, most int) time.Duration {
 	}
 	l.sent = append(l.sent, now)
 	return 0
+}
+
+// refund undoes the take at that time, for a frame that did not leave.
+func (l *limiter) refund(taken time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if i := slices.IndexFunc(l.sent, taken.Equal); i >= 0 {
+		l.sent = slices.Delete(l.sent, i, i+1)
+	}
 }
 
 // The parts of a limit that leave room for addresses which are just taken over: for

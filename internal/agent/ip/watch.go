@@ -30,7 +30,8 @@ func (a *Agent) watch() {
 			case u, ok := <-addrs:
 				if ok {
 					a.addressChanged(u)
-					a.speakers.Refresh()
+					prefix, _ := prefixOf(&u.LinkAddress)
+					a.speakers.AddressChanged(prefix.Addr())
 					continue
 				}
 			case u, ok := <-links:

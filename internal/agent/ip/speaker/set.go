@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -18,8 +19,12 @@ import (
 	"linuxha/internal/vrrp"
 )
 
-// notifyPatience is how long a stop or an exiting daemon waits for notify commands.
-const notifyPatience = 5 * time.Second
+const (
+	// notifyPatience is how long a stop or an exiting daemon waits for notify commands.
+	notifyPatience = 5 * time.Second
+	// settleTime is how long no virtual IP must have moved before all speakers are refreshed.
+	settleTime = 2 * time.Second
+)
 
 // Addresses are those of one virtual router on this host.
 type Addresses interface {
@@ -35,7 +40,8 @@ type Addresses interface {
 
 // Set is the speakers of one daemon. Calls for the same resource must not overlap.
 type Set struct {
-	host plugin.Host
+	host    plugin.Host
+	settled *time.Timer // calls Refresh
 
 	mu       sync.Mutex
 	speakers map[string]*speaker  // by resource
@@ -44,7 +50,9 @@ type Set struct {
 
 // NewSet returns a set without speakers.
 func NewSet(host plugin.Host) *Set {
-	return &Set{host: host, speakers: map[string]*speaker{}, groups: map[string]*election{}}
+	set := &Set{host: host, speakers: map[string]*speaker{}, groups: map[string]*election{}}
+	set.settled = time.AfterFunc(gate.Forever, set.Refresh)
+	return set
 }
 
 // Start starts a speaker as a backup, after removing what an earlier one has left. If holding,
@@ -59,7 +67,8 @@ func (set *Set) Start(c Config, addresses Addresses, holding bool) error {
 	if err != nil {
 		return err
 	}
-	s := &speaker{host: set.host, log: set.host.Log.With("resource", c.Resource), election: set.electionOf(c), socket: socket, config: c, addresses: addresses, condition: "starting"}
+	s := &speaker{host: set.host, log: set.host.Log.With("resource", c.Resource), election: set.electionOf(c), socket: socket, config: c, addresses: addresses,
+		virtual: c.addresses(), condition: "starting"}
 	s.router.Interval = c.advert.Interval
 	s.keeper = &keeper{s: s, notifier: newNotifier(s.log),
 		starting: time.After(startGrace), work: make(chan struct{}, 1), halt: make(chan struct{}), ended: make(chan struct{})}
@@ -133,6 +142,29 @@ func (set *Set) Refresh() {
 	}
 }
 
+// AddressChanged refreshes the speakers after an address was added or removed. A speaker's own
+// address rarely matters to the others, so they wait until such changes have ended. Otherwise the
+// work would grow with the square of their number, just when an overloaded host loses elections.
+func (set *Set) AddressChanged(addr netip.Addr) {
+	if set.refreshOwners(addr) {
+		set.settled.Reset(settleTime)
+	} else {
+		set.Refresh()
+	}
+}
+
+func (set *Set) refreshOwners(addr netip.Addr) (found bool) {
+	set.mu.Lock()
+	defer set.mu.Unlock()
+	for _, s := range set.speakers {
+		if slices.Contains(s.virtual, addr) {
+			s.keeper.refresh()
+			found = true
+		}
+	}
+	return found
+}
+
 // Stop resigns, and removes the addresses and then the gate, also those of an earlier daemon.
 func (set *Set) Stop(ctx context.Context, resource string, addresses Addresses) error {
 	set.mu.Lock()
@@ -186,6 +218,7 @@ func (set *Set) Close(kept func(resource string)) {
 		elections[s.election] = append(elections[s.election], s)
 	}
 	clear(set.speakers)
+	set.settled.Stop()
 	set.mu.Unlock()
 	var all sync.WaitGroup
 	for e, speakers := range elections {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -30,6 +31,7 @@ type speaker struct {
 	socket   *socket
 	gate     *gate.Gate // nil if the kernel has none
 	keeper   *keeper
+	virtual  []netip.Addr // its addresses, which no reload changes
 
 	// The election's mutex guards these.
 	config     Config
