@@ -18,19 +18,25 @@ func (m *Model) holder(v *cluster.Service, up map[Place]cluster.Presence) []stri
 	if served := m.served(v); served != nil {
 		fit = without(fit, without(fit, m.instances(served, up)...)...)
 	}
+	fit = slices.DeleteFunc(fit, func(node string) bool { return m.cutOff(v, node) })
 	if i := slices.IndexFunc(fit, func(node string) bool { return slices.Contains(m.Holders[v.ID], node) }); i >= 0 {
 		return fit[i : i+1]
 	}
-	fit = slices.DeleteFunc(fit, func(node string) bool { return m.cutOff(v, node) })
 	return fit[:min(len(fit), 1)]
 }
 
-// cutOff reports whether clients would not reach a VRRP address on a node that does not hold it.
+// cutOff reports whether clients would not reach a VRRP address on a node. Its sole holder gets the
+// benefit of the doubt. A node that hears no advertisements also holds it.
 func (m *Model) cutOff(v *cluster.Service, node string) bool {
 	ip, bits, _ := strings.Cut(m.param(v, "address"), "/")
-	link := m.linkOf(ip, bits)
-	return m.Unable[Place{v.ID, node}] != "" || m.State.LostItsClients(m.State.Member(node), v.ID) ||
-		slices.ContainsFunc(m.Holders[v.ID], func(holder string) bool { return m.Deaf[Path{node, holder, link}] })
+	link, holders := m.linkOf(ip, bits), m.Holders[v.ID]
+	switch {
+	case slices.Equal(holders, []string{node}):
+		return false
+	case m.Unable[Place{v.ID, node}] != "", m.broken.unplugs(node, link), m.State.LostItsClients(m.State.Member(node), v.ID):
+		return true
+	}
+	return len(holders) == 1 && m.Deaf[Path{node, holders[0], link}]
 }
 
 // announceTime is how long arp_rate may hold back the last announcement when all VRRP addresses move.
