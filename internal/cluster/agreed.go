@@ -54,7 +54,7 @@ func (s *State) setConfig(c Config) {
 // everything but the instances of anonymous clones, which may be on one each.
 func (s *State) Exclusive(instance string) bool {
 	r, configured := s.Agreed().resources[ConfiguredID(instance)]
-	return !configured || r.Unique
+	return (!configured || r.Unique) && !s.outlivedItsClone(instance)
 }
 
 // promotedMax is how many instances of a resource may be promoted at once.

@@ -188,7 +188,7 @@ func (a *applier) tellOfDeath(m *Member, name string) {
 // historyName is the name that histories keep an instance under: those of an
 // anonymous clone stand for each other.
 func (s *State) historyName(instance string) string {
-	if s.Exclusive(instance) && !s.outlivedItsClone(instance) {
+	if s.Exclusive(instance) {
 		return instance
 	}
 	return ConfiguredID(instance)

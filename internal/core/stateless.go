@@ -68,7 +68,7 @@ func (c *Core) reviewReclassified() {
 		m := &c.state.Members[i]
 		unreported := c.peer(m.Name).Packet.Unreported
 		if m.Name == c.self.Node {
-			unreported = c.executor.Unreported()
+			unreported = c.executor.Unreported(r.Resources)
 		}
 		if !c.state.IsWitness(m) && (m.State != cluster.NodeOnline || c.knownTo(m.Incarnation) < r.Index || unreported) {
 			return

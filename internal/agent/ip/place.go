@@ -171,13 +171,20 @@ func network(c config, isService func(netip.Addr) bool) (*place, error) {
 	}
 	var best *place
 	var bestRank []int
+	links := map[int]netlink.Link{} // many virtual IPs share one
 	for _, a := range addrs {
 		prefix, ok := prefixOf(a.IPNet)
 		if !ok || !prefix.Masked().Contains(c.addr) || prefix.IsSingleIP() {
 			continue
 		}
-		l, err := netlink.LinkByIndex(a.LinkIndex)
-		if err != nil || c.link != "" && !isNamed(l, c.link) || c.link == "" && l.Attrs().RawFlags&unix.IFF_LOOPBACK != 0 {
+		l := links[a.LinkIndex]
+		if l == nil {
+			if l, err = netlink.LinkByIndex(a.LinkIndex); err != nil {
+				continue
+			}
+			links[a.LinkIndex] = l
+		}
+		if c.link != "" && !isNamed(l, c.link) || c.link == "" && l.Attrs().RawFlags&unix.IFF_LOOPBACK != 0 {
 			continue
 		}
 		flags := l.Attrs().RawFlags

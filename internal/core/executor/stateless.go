@@ -109,11 +109,15 @@ func (x *Executor) unreported(r *resource) bool {
 	return len(x.results) > 0 && x.results[0].Entry.CallID <= r.ownCall
 }
 
-// Unreported reports whether that is so for any resource, or such an operation has not ended.
-func (x *Executor) Unreported() bool {
+// Unreported reports whether that is so for any resource, or such an operation has not ended, or
+// the start of one of the reclassified resources.
+func (x *Executor) Unreported(reclassified []string) bool {
+	counts := func(k kind, op *event.Operation) bool {
+		return k == autonomous || op.Action == "start" && slices.Contains(reclassified, op.Resource)
+	}
 	return slices.ContainsFunc(x.resources, func(r *resource) bool {
-		return x.unreported(r) || slices.ContainsFunc(r.running, func(run *running) bool { return run.kind == autonomous }) ||
-			slices.ContainsFunc(r.queue, func(j *job) bool { return j.kind == autonomous })
+		return x.unreported(r) || slices.ContainsFunc(r.running, func(run *running) bool { return counts(run.kind, &run.op) }) ||
+			slices.ContainsFunc(r.queue, func(j *job) bool { return counts(j.kind, &j.op) })
 	})
 }
 

@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -109,11 +110,10 @@ var faults = []fault{
 		return err
 	}},
 	{"drain", 6, func(c *chaos, ctx context.Context, host string) error {
-		if _, err := c.lab.HA(ctx, host, "node", "standby", host); err != nil {
-			return err
-		}
-		_, err := c.lab.HA(ctx, host, "node", "online", host)
-		return err
+		// The standby is in effect even if the command gives up waiting, as for a blocked resource.
+		_, standby := c.lab.HA(ctx, host, "node", "standby", host)
+		_, online := c.lab.HA(ctx, host, "node", "online", host)
+		return cmp.Or(standby, online)
 	}},
 	{"move", 4, func(c *chaos, ctx context.Context, host string) error {
 		_, err := c.lab.HA(ctx, host, "resource", "move", lab.ServiceGroup)

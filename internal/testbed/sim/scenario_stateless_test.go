@@ -567,3 +567,42 @@ func TestAFormerSpeakerIsReportedAfterTheChange(t *testing.T) {
 		s.wish(s.leader(), apply(s.shape.config()))
 	})
 }
+
+// A node alone calls its speaker the first instance, as another node does. The log learns of it after the change.
+func TestASpeakerOfALoneNodeIsReportedAfterTheChange(t *testing.T) {
+	play(t, watchdogs(site(3)), func(s *stage) {
+		s.isolate(3)
+		s.crash(3)
+		s.await(40, "it counts as off", func() bool { return s.leader() > 0 && s.member(3) != nil && s.member(3).Off() })
+		s.boot(3)
+		s.await(20, "it starts the site", s.servesSite(3))
+		s.holdNext("stop", s.hosts...)
+		s.wish(s.leader(), apply(s.fencedAddress()))
+		s.heal(3)
+		s.await(15, "it has a grant, and the change is settled", func() bool {
+			state := s.agreedState()
+			return state.Reclassified == nil && slices.ContainsFunc(state.Grants, func(g cluster.Grant) bool { return g.Resource == addressName && g.Holders[0].Node == "n3" })
+		})
+		s.agent = nil
+		for _, h := range s.hosts {
+			if h.running("stop") != nil {
+				s.release(h, "stop")
+			}
+		}
+		s.await(30, "the address runs once", func() bool { return len(s.truth.Owners(addressName)) == 1 })
+		s.wish(s.leader(), apply(s.shape.config()))
+	})
+}
+
+func TestAChangeOfTakeoverWaitsForAStartingSpeaker(t *testing.T) {
+	play(t, site(2), func(s *stage) {
+		s.holdNext("start", s.host(2))
+		s.host(2).agents.die(addressName)
+		s.await(5, "the speaker starts again", func() bool { return s.host(2).running("start") != nil })
+		s.wish(1, apply(s.fencedAddress()))
+		s.never(5, "the wait ends", func() bool { return s.agreedState().Reclassified == nil })
+		s.release(s.host(2), "start")
+		s.await(30, "the address runs once", func() bool { return s.agreedState().Reclassified == nil && len(s.truth.Owners(addressName)) == 1 })
+		s.wish(1, apply(s.shape.config()))
+	})
+}

@@ -39,6 +39,7 @@ type host struct {
 	unfenced bool            // in this boot
 	cut      bool            // from the storage
 	stateful map[string]bool // Agreed.Stateful, by the configuration that it has applied
+	starting map[string]bool // the services whose start has begun while they were exempt, and not ended
 }
 
 // Service is what agents run under one configured name.
@@ -196,6 +197,7 @@ func (t *Truth) Activate(at time.Duration, host, service, name string) {
 			return
 		}
 	}
+	defer delete(t.hosts[host].starting, service)
 	needs := t.services[service].Storage
 	t.active[service] = append(t.active[service], Activity{Host: host, Name: name, Cut: needs && t.hosts[host].cut, Stateless: t.exempt(host, service)})
 	same := 0
@@ -321,11 +323,22 @@ func (t *Truth) Granted(name, service string) bool {
 // Follows: a host has applied a configuration, with this value of Agreed.Stateful.
 func (t *Truth) Follows(name string, stateful map[string]bool) { t.hosts[name].stateful = stateful }
 
+// noteStart remembers what a start was when it began: the configuration may change before it ends.
+func (t *Truth) noteStart(name, service string) {
+	h := t.hosts[name]
+	if delete(h.starting, service); t.exempt(name, service) {
+		if h.starting == nil {
+			h.starting = map[string]bool{}
+		}
+		h.starting[service] = true
+	}
+}
+
 // exempt tells whether a service is stateless, or a host may still take it for that.
 func (t *Truth) exempt(name, service string) bool {
 	_, stateful := t.newest.Stateful[service]
 	_, knows := t.hosts[name].stateful[service]
-	return t.services[service].Stateless && !(stateful && (knows || t.newest.Settled))
+	return t.services[service].Stateless && !(stateful && (knows && !t.hosts[name].starting[service] || t.newest.Settled))
 }
 
 // exclusive tells whether a service may be active only once. What was started as stateless may

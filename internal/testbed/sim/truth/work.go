@@ -70,6 +70,7 @@ func (t *Truth) Unseen(host, service string, unseen bool) {
 // as far as the cluster can know: not before a host is found to be gone is it asked what
 // that host had done.
 func (t *Truth) Starts(at time.Duration, host, service string) {
+	t.noteStart(host, service)
 	o, ordered := t.orders[service]
 	last := t.done[o]
 	unnoticed := func(h Holder) bool { return t.newest.Lives[h.Host] == h.Boot && !t.has(h) }
