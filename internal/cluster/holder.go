@@ -57,7 +57,7 @@ func (c *chronicler) unanswered(v *Service, node string) *Span {
 		return new(c.Service(served).Now())
 	}
 	switch {
-	case m == nil || c.s.Vacates(node, v.ID) || c.s.Restarting(v.ID) || served != nil && (c.s.Vacates(node, served.Parts[0]) || c.s.Restarting(served.Parts[0])):
+	case m == nil || c.s.Vacates(node, v.ID) || c.s.Restarting(v.ID) || served != nil && slices.ContainsFunc(served.Parts, func(id string) bool { return c.s.StopIsPlanned(node, id) }):
 		return &Span{State: SpanPlanned, Why: node + " handed it over"}
 	case m.Attribute(holderPrefix+v.ID) != "":
 		return &Span{State: SpanUnplanned, Why: "its service did not work on " + node}

@@ -74,7 +74,8 @@ func (d *Daemon) reportGaps(ctx context.Context, seen time.Time) {
 		// The lease has ended by then. A shorter silence is a change of the leader, or a restart.
 		long := !seen.IsZero() && now.Sub(seen) > slack+max(state.Config.Detection.StallTime(), 2*tellPause)
 		if local.Quorate && local.Leader != "" {
-			if long && lacked && local.Leader == local.Node && slices.ContainsFunc(state.Agreed().Services(), state.HasHiddenOutages) {
+			// Of two voters, neither has quorum while the other is paused.
+			if long && (lacked || countVoters(state) <= 2) && local.Leader == local.Node && slices.ContainsFunc(state.Agreed().Services(), state.HasHiddenOutages) {
 				unreported = append(unreported, cluster.Command{Event: cluster.Gap{From: seen, To: now}.Event(local.Node)})
 			}
 			if unreported != nil && !d.record(ctx, unreported...) {
@@ -96,4 +97,13 @@ func (d *Daemon) reportGaps(ctx context.Context, seen time.Time) {
 		case <-cadence.Next(tellPause):
 		}
 	}
+}
+
+func countVoters(s *cluster.State) (n int) {
+	for i := range s.Members {
+		if s.Members[i].Voter {
+			n++
+		}
+	}
+	return n
 }

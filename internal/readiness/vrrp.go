@@ -18,25 +18,34 @@ func (m *Model) holder(v *cluster.Service, up map[Place]cluster.Presence) []stri
 	if served := m.served(v); served != nil {
 		fit = without(fit, without(fit, m.instances(served, up)...)...)
 	}
-	fit = slices.DeleteFunc(fit, func(node string) bool { return m.cutOff(v, node) })
+	left := slices.Clone(fit)
+	fit = slices.DeleteFunc(fit, func(node string) bool { return m.cutOff(v, node, left) != "" })
 	if i := slices.IndexFunc(fit, func(node string) bool { return slices.Contains(m.Holders[v.ID], node) }); i >= 0 {
 		return fit[i : i+1]
 	}
 	return fit[:min(len(fit), 1)]
 }
 
-// cutOff reports whether clients would not reach a VRRP address on a node. Its sole holder gets the
-// benefit of the doubt. A node that hears no advertisements also holds it.
-func (m *Model) cutOff(v *cluster.Service, node string) bool {
+// cutOff says why clients would not reach a VRRP address on one of the nodes that are left, or
+// returns "". Its sole holder gets the benefit of the doubt.
+func (m *Model) cutOff(v *cluster.Service, node string, left []string) string {
 	ip, bits, _ := strings.Cut(m.param(v, "address"), "/")
 	link, holders := m.linkOf(ip, bits), m.Holders[v.ID]
+	unplugged := func(node string) bool {
+		return m.broken.unplugs(node, link) || m.State.LostItsClients(m.State.Member(node), v.ID)
+	}
+	// A node that hears no advertisements also holds the address. In a pair it may be either one.
+	deafTo := func(holder string) bool {
+		return m.Deaf[Path{node, holder, link}] && (len(holders) == 1 || !slices.Contains(left, holder) && !unplugged(holder))
+	}
 	switch {
 	case slices.Equal(holders, []string{node}):
-		return false
-	case m.Unable[Place{v.ID, node}] != "", m.broken.unplugs(node, link), m.State.LostItsClients(m.State.Member(node), v.ID):
-		return true
+	case m.Unable[Place{v.ID, node}] != "":
+		return node + " cannot hold it: " + m.Unable[Place{v.ID, node}]
+	case unplugged(node), slices.ContainsFunc(holders, deafTo):
+		return "clients may not reach " + node
 	}
-	return len(holders) == 1 && m.Deaf[Path{node, holders[0], link}]
+	return ""
 }
 
 // announceTime is how long arp_rate may hold back the last announcement when all VRRP addresses move.
@@ -116,8 +125,8 @@ func (m *Model) unplaced(v *cluster.Service, d *damage) Effect {
 	e := Effect{Service: v.ID, Outcome: Stops, Why: "it does not run on " + List(d.survivors), Mend: mendPlace(m.State, v, d.survivors)}
 	if !slices.ContainsFunc(d.survivors, func(node string) bool { return !m.State.Config.Standby(node) }) {
 		e.Why = "only nodes in standby are left: " + List(d.survivors)
-	} else if cut := slices.DeleteFunc(slices.Clone(d.survivors), func(node string) bool { return !v.VRRP || !m.cutOff(v, node) }); len(cut) > 0 {
-		e.Why, e.Mend = "clients do not reach "+List(cut), &Mend{Command: "ha link list"}
+	} else if i := slices.IndexFunc(d.survivors, func(node string) bool { return v.VRRP && m.cutOff(v, node, d.survivors) != "" }); i >= 0 {
+		e.Why, e.Mend = m.cutOff(v, d.survivors[i], d.survivors), &Mend{Command: "ha status"}
 	} else if own := (&Scenario{Effects: m.recover(&rest).effects()}).On(v.ID); own != nil && own.Outcome.Lasting() {
 		e = *own
 	}

@@ -16,6 +16,9 @@ var pauses = []time.Duration{
 	300 * time.Millisecond, 500 * time.Millisecond, time.Second, 2 * time.Second,
 }
 
+// announceOverdue is how long the first announcement may wait without a warning.
+const announceOverdue = 5 * time.Second
+
 // pauseBefore returns how long to wait before the announcement with this number; 0:
 // there is none.
 func (c *config) pauseBefore(round int) time.Duration {
@@ -47,6 +50,7 @@ func (a *Agent) goOn(h *holding, round int, wait time.Duration) {
 
 // repeat announces until stop is closed, each time with what the link is by then.
 func (a *Agent) repeat(h *holding, round int, wait time.Duration, stop <-chan struct{}) {
+	overdue := time.After(announceOverdue)
 	for timer := time.NewTimer(wait); ; timer.Reset(wait) {
 		select {
 		case <-stop:
@@ -56,6 +60,13 @@ func (a *Agent) repeat(h *holding, round int, wait time.Duration, stop <-chan st
 		}
 		if round, wait = a.sendUnlessStopped(h, round, stop); wait == 0 {
 			return
+		}
+		select {
+		case <-overdue:
+			if round == 0 {
+				a.o.Log.Warn("an address is not announced yet: arp_rate is too low, or the host drops the packets", "resource", h.resource)
+			}
+		default:
 		}
 	}
 }

@@ -405,6 +405,11 @@ func TestTheHoldersOfAnAddress(t *testing.T) {
 		if e := readiness.New(facts).WhatIf("node:n1"); e.Outcome != readiness.Stops {
 			t.Errorf("%v: with a backup that is cut off, the forecast is %+v", s, e)
 		}
+		facts.Holders, facts.Unable = map[string][]string{addressName: {"n1", "n2"}}, nil
+		facts.Deaf = map[readiness.Path]bool{{From: "n1", To: "n2"}: true, {From: "n2", To: "n1"}: true} // the simulated address is on no link
+		if e := readiness.New(facts).WhatIf("node:n1"); e.Outcome != readiness.Stops {
+			t.Errorf("%v: with two holders that do not hear each other, the forecast is %+v", s, e)
+		}
 		s.host(2).daemonStep(event.AddressHeld{Resource: addressName, Holds: true})
 		s.pass(1)
 		s.wantHealth(1, client.LevelDegraded, "two-holders")

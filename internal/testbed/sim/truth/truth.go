@@ -39,7 +39,7 @@ type host struct {
 	unfenced bool            // in this boot
 	cut      bool            // from the storage
 	stateful map[string]bool // Agreed.Stateful, by the configuration that it has applied
-	starting map[string]bool // the services whose start has begun while they were exempt, and not ended
+	starting map[string]bool // the services whose last start began while they were exempt, and has not made them active
 }
 
 // Service is what agents run under one configured name.
@@ -183,7 +183,7 @@ func (t *Truth) harmful(service string) (n int) {
 
 // PowerOff ends everything on a host.
 func (t *Truth) PowerOff(name string) {
-	t.hosts[name].power = false
+	t.hosts[name].power, t.hosts[name].starting = false, nil
 	t.Excuse(name, "")
 	for service, list := range t.active {
 		t.active[service] = slices.DeleteFunc(list, func(a Activity) bool { return a.Host == name })
@@ -192,12 +192,12 @@ func (t *Truth) PowerOff(name string) {
 
 // Activate: an agent has made a service active on a host.
 func (t *Truth) Activate(at time.Duration, host, service, name string) {
+	defer delete(t.hosts[host].starting, service)
 	for _, a := range t.active[service] {
 		if a.Host == host && a.Name == name {
 			return
 		}
 	}
-	defer delete(t.hosts[host].starting, service)
 	needs := t.services[service].Storage
 	t.active[service] = append(t.active[service], Activity{Host: host, Name: name, Cut: needs && t.hosts[host].cut, Stateless: t.exempt(host, service)})
 	same := 0
