@@ -36,7 +36,7 @@ func (m *Model) cutOff(v *cluster.Service, node string, left []string) string {
 	}
 	// A node that hears no advertisements also holds the address. In a pair it may be either one.
 	deafTo := func(holder string) bool {
-		return m.Deaf[Path{node, holder, link}] && (len(holders) == 1 || !slices.Contains(left, holder) && !unplugged(holder))
+		return m.Deaf[Path{node, holder, link}] && (len(holders) == 1 || len(left) == 1 && holder != node && !unplugged(holder))
 	}
 	switch {
 	case slices.Equal(holders, []string{node}):
