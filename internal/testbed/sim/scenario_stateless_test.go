@@ -549,7 +549,7 @@ func TestAFormerSpeakerGetsNoSecondGrant(t *testing.T) {
 		s.await(30, "it counts as off", func() bool { return s.member(3) != nil && s.member(3).Off() })
 		s.holdNext("stop", s.host(1), s.host(2))
 		s.wish(s.leader(), event.Request{Commands: append(apply(s.fencedAddress()).Commands, cluster.Command{Forget: &cluster.HistoryForget{Resource: addressName}})})
-		s.pass(5)
+		s.never(5, "the address has an exclusive grant", func() bool { return s.agreedState().GrantHolders(addressName) != nil })
 		s.release(s.host(1), "stop")
 		s.release(s.host(2), "stop")
 		s.heal(3)
