@@ -44,6 +44,7 @@ var mayImport = map[string][]string{
 	"cibtest":      {"cluster", "pacemaker", "scheduler"}, // random problems for the scheduler's tests
 	"vrrp":         {},
 	"balance":      {},
+	"replication":  {},
 	"agent":        {"balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp"},
 	"driver":       {"balance", "cluster", "core", "protect"},
 	"install":      {"crm", "daemon"},
@@ -91,7 +92,7 @@ var rooms = map[string][]string{
 
 // deterministic packages get time and seeds with their events: no goroutine,
 // clock, randomness or I/O of their own.
-var deterministic = []string{"adoption", "settings", "cluster", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance"}
+var deterministic = []string{"adoption", "settings", "cluster", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance", "replication"}
 
 // forbidden imports of deterministic packages, with everything below them.
 var forbidden = []string{

@@ -1,0 +1,59 @@
+package replication
+
+import "time"
+
+// fetchDelay is how long a copy that is behind waits before it fetches although another is ready.
+// That one is normally promoted first, and a copy that has stayed sealed can follow it sooner.
+const fetchDelay = 200 * time.Millisecond
+
+// answer returns a node's step in a closed epoch: seal, answer, and fetch what the copy lacks.
+// Nothing is overwritten, since no primary could replace it (rule 8).
+func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) Step {
+	known := r.Copies[d.Node]
+	if rep.Data != Present || known.Rebuild && rep.Copy != known.ID {
+		// The ID stays, because the directory may only be waiting for its file system.
+		return d.answerWithoutCopy(r, rep.Data)
+	}
+	v := r.Verdict(ctx)
+	supplier := ""
+	if own := r.Answers[d.Node]; v.Safe() && own.Copy != 0 && !own.holds(v.Target) {
+		supplier = r.supplier(d.Node, v.Target)
+	}
+	if supplier != "" && rep.Role == Replica && rep.Epoch == r.Epoch && rep.Source == supplier && !rep.History.holds(rep.Position, v.Target) {
+		return Step{Again: busyInterval}
+	}
+	// Only a seal that was ordered in this closed epoch counts: an earlier report of a sealed copy
+	// may have been overtaken by an order to follow (rule 2).
+	if !rep.sealed() || rep.Epoch != r.Epoch {
+		return seal(r, rep, r.Epoch)
+	}
+	switch {
+	case r.needsNewID(d.Node, rep):
+		return propose(r.change(ChangeRenew, d.Node))
+	case rep.Copy != known.ID:
+		return order(r, Order{Kind: Label, Copy: known.ID})
+	case r.Answers[d.Node].Position != rep.Position:
+		return propose(r.locate(ChangeAnswer, d.Node, rep))
+	case supplier == "":
+		return Step{Again: idleInterval}
+	case len(v.Ready) > 0 && now < d.began+fetchDelay:
+		return Step{Again: d.began + fetchDelay - now}
+	}
+	return order(r, Order{Kind: Fetch, Epoch: r.Epoch, Source: supplier, Position: v.Target})
+}
+
+// answerWithoutCopy tells a closed epoch not to wait for this node.
+func (d *Driver) answerWithoutCopy(r Record, data Data) Step {
+	if a, answered := r.Answers[d.Node]; r.IsOpen() || answered && a.Copy == 0 && a.Data == data {
+		return Step{Again: idleInterval}
+	}
+	c := r.change(ChangeAnswer, d.Node)
+	c.Data = data
+	return propose(c)
+}
+
+// needsNewID reports whether a sealed copy is not the one that the record knows (rules 8 and 9).
+func (r Record) needsNewID(node string, rep Report) bool {
+	known := r.Copies[node]
+	return known.ID == 0 || known.established() && (rep.Copy != known.ID || !known.intact(rep.History, rep.Position))
+}

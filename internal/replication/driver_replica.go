@@ -1,0 +1,66 @@
+package replication
+
+import (
+	"fmt"
+	"time"
+)
+
+// follow returns a replica's step in an open epoch: check the copy, repair it if need be, and stream.
+func (d *Driver) follow(r Record, ctx Context, rep Report, now time.Duration) Step {
+	known := r.Copies[d.Node]
+	labelled := known.ID != 0 && rep.Copy == known.ID
+	if rep.Data != Present || known.Rebuild && !labelled {
+		return d.overwrite(r, Rebuild)
+	}
+	if labelled && rep.Role == Replica && rep.Epoch == r.Epoch && rep.Source == r.Primary.Node {
+		if rep.Stranded {
+			return d.condemn(r)
+		}
+		return d.maintain(r, ctx, rep, now)
+	}
+	// Only a sealed copy knows where its WAL ends (rule 3).
+	if !rep.sealed() {
+		return seal(r, rep, 0)
+	}
+	switch diverged := !r.History.continues(rep.History, rep.Position); {
+	case rep.Position.Timeline > r.LastTimeline:
+		return Step{Again: idleInterval, Problem: fmt.Sprintf("the copy is on timeline %d, which is newer than the primary's, "+
+			"and is left untouched; save what it contains, then rebuild it", rep.Position.Timeline)}
+	case r.needsNewID(d.Node, rep):
+		return propose(r.change(ChangeRenew, d.Node))
+	case diverged && labelled && !known.established():
+		return d.condemn(r) // the rewind did not help (rule 7)
+	case diverged:
+		return d.overwrite(r, Rewind)
+	case !labelled:
+		return order(r, Order{Kind: Label, Copy: known.ID})
+	}
+	step := order(r, Order{Kind: Follow, Epoch: r.Epoch, Source: r.Primary.Node, Name: r.Member(d.Node).Name(r.Epoch)})
+	if !known.established() {
+		step.Change = d.maintain(r, ctx, rep, now).Change
+	}
+	d.nextKeep = 0 // the server may be a new one
+	return step
+}
+
+// overwrite rewinds or rebuilds the copy, once a primary serves and the copy has a new ID (rule 8).
+func (d *Driver) overwrite(r Record, kind OrderKind) Step {
+	known := r.Copies[d.Node]
+	switch {
+	case r.Phase != Serving:
+		return Step{Again: waitInterval}
+	case known.ID == 0 || known.established():
+		return propose(r.change(ChangeRenew, d.Node))
+	}
+	step := order(r, Order{Kind: kind, Copy: known.ID, Source: r.Primary.Node, Timeline: r.History.Timeline()})
+	step.Again = waitInterval
+	return step
+}
+
+// condemn has the copy rebuilt.
+func (d *Driver) condemn(r Record) Step {
+	if r.Phase != Serving {
+		return Step{Again: waitInterval}
+	}
+	return propose(r.RequestRebuild(d.Node))
+}

@@ -1,0 +1,64 @@
+package replication
+
+import "slices"
+
+// Fitness ranks a copy as the next primary. Higher is better.
+type Fitness int
+
+const (
+	// Unfit means that the copy must not be chosen.
+	Unfit Fitness = iota
+	// Expected means that the copy has been keeping up, and will probably be Ready soon after the
+	// epoch has closed. It is fit for a switchover.
+	Expected
+	// Behind means that the copy becomes Ready by fetching from another.
+	Behind
+	// Ready means that Open succeeds.
+	Ready
+	// Incumbent means that the copy is the primary of the open epoch.
+	Incumbent
+)
+
+// Fitness returns how fit a node's copy is for the promoted role.
+func (r Record) Fitness(node string, ctx Context) Fitness {
+	if r.IsOpen() && node == r.Primary.Node {
+		return Incumbent
+	}
+	if !ctx.promotable(node) || !ctx.up(node) {
+		return Unfit
+	}
+	_, answered := r.Answers[node]
+	switch v := r.Verdict(ctx); {
+	case slices.Contains(v.Ready, node):
+		return Ready
+	case slices.Contains(v.Behind, node):
+		return Behind
+	case answered && v.Safe() || r.Accepted != "":
+		return Unfit
+	case slices.Contains(r.Set().Members, r.Member(node)):
+		return Expected
+	}
+	return Unfit
+}
+
+// Forecast returns the verdict that is to be expected if a node fails now. For a replica it is
+// HasPrimary. For the primary it is Promotable, with the candidates, or names the primary as needed.
+func (r Record) Forecast(failed string, ctx Context) Verdict {
+	if !r.IsOpen() {
+		ctx.Presence = without(ctx.Presence, failed)
+		return r.Observe(ctx).Verdict(ctx)
+	}
+	if failed != r.Primary.Node {
+		return Verdict{Reason: HasPrimary}
+	}
+	if !r.covered(func(m Member) bool { return r.current(m) && ctx.up(m.Node) }) {
+		return Verdict{Reason: Unheard, Needed: []string{failed}}
+	}
+	v := Verdict{Reason: NoCandidate}
+	for _, node := range ctx.Nodes {
+		if r.Fitness(node, ctx) == Expected {
+			v.Reason, v.Ready = Promotable, append(v.Ready, node)
+		}
+	}
+	return v
+}

@@ -1,0 +1,113 @@
+package replication
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// founder returns the node that creates or adopts the database, or "" if none may.
+func (p Policy) founder() string {
+	if p.Adopt != "" {
+		return p.Adopt
+	}
+	if i := slices.IndexFunc(p.Nodes, p.promotable); i >= 0 {
+		return p.Nodes[i]
+	}
+	return ""
+}
+
+// vacant reports whether a directory may be written without destroying anything.
+func (d Data) vacant() bool { return d == Empty || d == Partial }
+
+// foundingVerdict says what keeps the database from being created or adopted. Creation waits for
+// every node, since any of them may hold the data that the administrator meant to use.
+func (r Record) foundingVerdict(ctx Context) Verdict {
+	founder := ctx.founder()
+	if founder == "" {
+		return Verdict{Reason: NoCandidate}
+	}
+	nodes := ctx.Nodes
+	if ctx.Adopt != "" {
+		nodes = []string{founder}
+	}
+	var silent, unsuitable []string
+	for _, node := range nodes {
+		answer, answered := r.Answers[node]
+		switch {
+		case !answered:
+			silent = append(silent, node)
+		case ctx.Adopt != "" && answer.Data != Present, ctx.Adopt == "" && !answer.Data.vacant():
+			unsuitable = append(unsuitable, node)
+		}
+	}
+	switch {
+	case len(unsuitable) > 0 && ctx.Adopt != "":
+		return Verdict{Reason: NothingToAdopt, Needed: unsuitable}
+	case len(unsuitable) > 0:
+		return Verdict{Reason: UnexpectedData, Needed: unsuitable}
+	case len(silent) > 0:
+		return Verdict{Reason: Unsurveyed, Needed: silent}
+	}
+	return Verdict{Reason: Founding, Needed: []string{founder}}
+}
+
+// claim gives the founder the ID that marks the data as the cluster's own.
+func (r *Record) claim(c Change, ctx Context) error {
+	if r.System != "" || r.Primary.Node == c.Node {
+		return ErrOutdated
+	}
+	if v := r.foundingVerdict(ctx); v.Reason != Founding || c.Node != ctx.founder() {
+		return fmt.Errorf("%s cannot set up the database: %s", c.Node, v)
+	}
+	r.Serial++
+	r.Copies = map[string]Copy{c.Node: {ID: CopyID(r.Serial)}}
+	r.Primary = r.Member(c.Node)
+	return nil
+}
+
+// found records the database as if its founder had been the only copy of a closed epoch.
+func (r *Record) found(c Change) error {
+	if r.System != "" || r.Primary.Node != c.Node {
+		return ErrOutdated
+	}
+	if c.System == "" {
+		return errors.New("the database has no system identifier")
+	}
+	if err := c.located(); err != nil {
+		return err
+	}
+	*r = Record{
+		System: c.System, Epoch: 1, Primary: r.Primary, History: c.History.recent(), Floor: c.Position,
+		Sets:   []Set{{Serial: r.Serial + 1}},
+		Copies: map[string]Copy{c.Node: {ID: c.Copy, Flushed: c.Position}},
+		Serial: r.Serial + 1, LastTimeline: c.Position.Timeline,
+	}
+	return nil
+}
+
+// founding returns a node's step while the database does not exist. Only the founder touches its data.
+func (d *Driver) founding(r Record, ctx Context, rep Report) Step {
+	id := r.Copies[d.Node].ID
+	claimed := r.Primary.Node == d.Node && ctx.founder() == d.Node
+	if claimed && rep.Data == Present && rep.Copy == id {
+		if !rep.sealed() {
+			return seal(r, rep, 0)
+		}
+		c := r.locate(ChangeFound, d.Node, rep)
+		c.System = rep.System
+		return propose(c)
+	}
+	if r.Answers[d.Node].Data != rep.Data {
+		return d.answerWithoutCopy(r, rep.Data)
+	}
+	switch v := r.foundingVerdict(ctx); {
+	case v.Reason != Founding || ctx.founder() != d.Node:
+		return Step{Again: idleInterval}
+	case !claimed:
+		return propose(r.change(ChangeClaim, d.Node))
+	case ctx.Adopt != "":
+		return order(r, Order{Kind: Label, Copy: id})
+	}
+	return order(r, Order{Kind: Create, Copy: id})
+}

@@ -1,0 +1,94 @@
+package replication
+
+// Data is what a node's data directory contains.
+type Data string
+
+const (
+	// Empty means that the directory is missing or has no files.
+	Empty Data = "empty"
+	// Present means that it holds a database, whoever created it.
+	Present Data = "present"
+	// Partial means that it carries the agent's mark of an unfinished Create, Rewind or Rebuild, and
+	// that no job is running. Its content is worthless and may be overwritten (rule 8).
+	Partial Data = "partial"
+	// Unusable means that it holds anything else, or cannot be read. It is never touched.
+	Unusable Data = "unusable"
+)
+
+// Role is what the server of a copy is doing.
+type Role string
+
+const (
+	// Down means that no server is running. The empty string means the same.
+	Down Role = "down"
+	// Starting means that the server is running but cannot be asked: it is recovering, shutting down
+	// or not responding. The driver waits, without a timeout.
+	Starting Role = "starting"
+	// Replica means that the server replays WAL and accepts no writes.
+	Replica Role = "replica"
+	// Primary means that the server accepts writes.
+	Primary Role = "primary"
+)
+
+// Report is what an agent finds when it inspects its node's copy.
+//
+// Every server starts as a replica without a source, also after a crash and also a former primary
+// (rule 1). Only Follow, Fetch and Promote change that, and none of them outlasts the server process.
+type Report struct {
+	Data Data `json:"data"`
+	// System identifies the database; all its copies share it. It is set when Data is Present.
+	System string `json:"system,omitempty"`
+	// Copy is the label that Label, Create, Rewind or Rebuild wrote, or 0. It is kept inside the data
+	// directory, so that it is lost and restored with the data, and never taken over from a source.
+	Copy CopyID `json:"copy,omitempty"`
+	// Job is the Create, Rewind or Rebuild that is running, if any. The driver waits for its end.
+	Job *Job `json:"job,omitempty"`
+
+	Role Role `json:"role,omitempty"`
+	// Epoch is Order.Epoch of the last Seal, Fetch or Follow that this server process was given, or 0.
+	// An agent that forgets it reports 0, which costs one more Seal.
+	Epoch uint64 `json:"epoch,omitempty"`
+	// Source is Order.Source of the Fetch or Follow in force, connected or not. It is empty after Seal.
+	Source string `json:"source,omitempty"`
+	// Sealed is true if the replica has no source in force, no process is left that could receive or
+	// confirm WAL, and replay has reached the end of the local WAL (rule 2).
+	Sealed bool `json:"sealed,omitempty"`
+	// Stranded is true if the replica can never continue from its source, for example because the
+	// source has removed the WAL that it needs. A source that is merely unreachable is not that.
+	Stranded bool `json:"stranded,omitempty"`
+
+	// Position is the end of a complete record that is durable here, so that replay reaches it after
+	// a power cut. For a replica it is the position of replay, never that of receipt (rule 3), on the
+	// timeline of the last replayed record; if Sealed, it was read after the seal was established. For
+	// a primary it is the flushed position, or an earlier one if that lies within a record, on the
+	// timeline being written. It is zero unless Role is Replica or Primary.
+	Position Position `json:"position,omitzero"`
+	// History is the ancestry of Position.Timeline, and ends with that timeline.
+	History History `json:"history,omitempty"`
+
+	// Enforced is Set.Serial of the last Promote or Require that is known to be in force on this
+	// primary: no commit can be acknowledged any more under an earlier set (rule 5). An agent that
+	// forgets it reports 0, which costs one more Require.
+	Enforced uint64 `json:"enforced,omitempty"`
+	// EnforcedAt is the end of a complete, flushed record at or after all that was flushed when that
+	// set came into force. It stays the same until the next Require. After Promote it may be 0.
+	EnforcedAt uint64 `json:"enforced_at,omitempty"`
+	// Streams lists the replicas that are connected to this primary.
+	Streams []Stream `json:"streams,omitempty"`
+}
+
+// Stream is a replica's connection, as the primary sees it.
+type Stream struct {
+	// Name is Order.Name of the replica's Follow.
+	Name string `json:"name"`
+	// Flushed and Replayed are the offsets that the replica has confirmed. Only status uses Replayed.
+	Flushed  uint64 `json:"flushed"`
+	Replayed uint64 `json:"replayed,omitempty"`
+}
+
+// Job is the progress of a long order. Done and Total count bytes; Total is 0 if unknown.
+type Job struct {
+	Kind  OrderKind `json:"kind"`
+	Done  uint64    `json:"done,omitempty"`
+	Total uint64    `json:"total,omitempty"`
+}
