@@ -1,0 +1,47 @@
+package builtin
+
+import (
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// Postgres describes ha:postgres.
+var Postgres = declare(Description{
+	Capabilities: Capabilities{IgnoresState: true, ReportsFailure: true, ProvidesNothing: true, Takes: 100 * time.Millisecond},
+	AgentMetadata: cluster.AgentMetadata{
+		Agent:   cluster.Agent{Class: "ha", Type: "postgres"},
+		Version: "1.1",
+		Short:   "A PostgreSQL server with synchronous replication and failover",
+		Long:    "Runs PostgreSQL 15 to 18 as one instance of a promotable clone; the postgres block configures it. The cluster creates or adopts the database, copies it to the other nodes, and promotes only a replica that has every acknowledged commit. Data that the cluster did not create or adopt is never changed.",
+		Parameters: []cluster.AgentParameter{
+			{Name: "clients", Type: "string", Reloadable: true, Short: "Networks whose clients may connect with a password (SCRAM), separated by spaces"},
+			{Name: "hba", Type: "string", Reloadable: true, Short: "Additional pg_hba.conf lines, which take precedence over clients"},
+			{Name: "settings", Type: "string", Reloadable: true, Short: "Server settings, one \"name = value\" per line",
+				Long: "A change is reloaded. If the server needs a restart for it, the status reports that. Settings that failover depends on are refused."},
+			{Name: "nodes", Type: "string", Reloadable: true, Short: "Nodes that keep a copy, separated by spaces; default all but witnesses"},
+			{Name: "never_primary", Type: "string", Reloadable: true, Short: "Nodes that are never promoted and confirm no commits, separated by spaces"},
+			{Name: "synchronous", Type: "integer", Default: "1", Reloadable: true, Short: "Number of replicas that confirm a commit"},
+			{Name: "synchronous_min", Type: "integer", Default: "0", Reloadable: true, Short: "Number of replicas below which commits wait; at 0 the primary continues alone"},
+			{Name: "max_wal_kept", Type: "string", Default: "8GB", Reloadable: true, Short: "WAL to keep for an absent replica, in MB, GB or TB; beyond that it is rebuilt"},
+			{Name: "adopt", Type: "string", Reloadable: true, Short: "Node whose existing data becomes the database"},
+			{Name: "port", Type: "integer", Default: "5432", Short: "TCP port"},
+			{Name: "version", Type: "integer", Short: "Major version; default that of the data, or the only one installed"},
+			{Name: "bin", Type: "string", Short: "Directory of the server's programs; default /usr/lib/postgresql/VERSION/bin or /usr/pgsql-VERSION/bin"},
+			{Name: "data", Type: "string", Short: "Data directory; default /var/lib/postgresql/VERSION/ha-NAME, or Debian's main if that is adopted",
+				Long: "The agent keeps its own files beside it, in a directory of the same name with the suffix .ha."},
+			{Name: "user", Type: "string", Default: "postgres", Short: "System user that runs the server, and the name of the database's superuser"},
+		},
+		Actions: []cluster.AdvisedAction{
+			{Name: "start", Timeout: 30 * time.Second},
+			{Name: "stop", Timeout: 2 * time.Minute},
+			{Name: "promote", Timeout: 2 * time.Minute},
+			{Name: "demote", Timeout: 2 * time.Minute},
+			{Name: "monitor", Timeout: 20 * time.Second, Interval: 5 * time.Second},
+			{Name: "monitor", Timeout: 20 * time.Second, Interval: 2 * time.Second, Role: "Promoted"},
+			{Name: "validate-all", Timeout: 20 * time.Second},
+			{Name: "reload-agent", Timeout: 20 * time.Second},
+			{Name: "meta-data", Timeout: 5 * time.Second},
+		},
+	},
+})

@@ -1,0 +1,145 @@
+package builtin
+
+import (
+	"fmt"
+	"maps"
+	"net/netip"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// The major versions of PostgreSQL that ha:postgres supports.
+const (
+	OldestPostgres = 15
+	NewestPostgres = 18
+)
+
+// PostgresParams are the parameters of ha:postgres, with their defaults.
+type PostgresParams struct {
+	Clients        []netip.Prefix
+	HBA            []string
+	Settings       map[string]string // by lower-case name
+	Nodes          []string
+	NeverPrimary   []string
+	Synchronous    int
+	SynchronousMin int
+	MaxWALKept     string
+	Adopt          string
+	Port           int
+	Version        int // 0: not specified
+	Bin, Data      string
+	User           string
+}
+
+// ParsePostgres reads the parameters of ha:postgres. It returns an error for each bad one, by name.
+func ParsePostgres(values map[string]string) (PostgresParams, map[string]error) {
+	bad := map[string]error{}
+	text := func(name string) string {
+		if value, ok := values[name]; ok {
+			return value
+		}
+		return Postgres.Parameter(name).Default
+	}
+	number := func(name string, least, most int) int {
+		n, err := strconv.Atoi(text(name))
+		if err != nil || n < least || n > most {
+			bad[name] = fmt.Errorf("%q is not a whole number from %d to %d", text(name), least, most)
+		}
+		return n
+	}
+	directory := func(name string) string {
+		dir := text(name)
+		if dir == "" {
+			return ""
+		}
+		if !path.IsAbs(dir) || path.Clean(dir) == "/" || strings.ContainsFunc(dir, isControl) {
+			bad[name] = fmt.Errorf("%q is not the absolute path of a directory below /", dir)
+		}
+		return path.Clean(dir)
+	}
+	p := PostgresParams{
+		Nodes: strings.Fields(text("nodes")), NeverPrimary: strings.Fields(text("never_primary")),
+		Synchronous: number("synchronous", 1, 15), SynchronousMin: number("synchronous_min", 0, 15),
+		MaxWALKept: text("max_wal_kept"), Adopt: text("adopt"), Port: number("port", 1, 65535),
+		Bin: directory("bin"), Data: directory("data"), User: text("user"),
+	}
+	if text("version") != "" {
+		p.Version = number("version", OldestPostgres, NewestPostgres)
+	}
+	if p.SynchronousMin > p.Synchronous && bad["synchronous"] == nil {
+		bad["synchronous_min"] = fmt.Errorf("%d is more than synchronous, which is %d", p.SynchronousMin, p.Synchronous)
+	}
+	if !isWALSize(p.MaxWALKept) {
+		bad["max_wal_kept"] = fmt.Errorf("%q is not a size from 64MB to 1000TB, such as \"8GB\"", p.MaxWALKept)
+	}
+	if !isName(strings.ToLower(p.User), "_-") || p.User == "root" {
+		bad["user"] = fmt.Errorf("%q cannot run PostgreSQL: name an unprivileged user", p.User)
+	}
+	p.Clients, bad["clients"] = parseClients(text("clients"))
+	p.HBA, bad["hba"] = parseHBA(text("hba"))
+	p.Settings, bad["settings"] = parsePostgresSettings(text("settings"))
+	maps.DeleteFunc(bad, func(_ string, err error) bool { return err == nil })
+	return p, bad
+}
+
+// CheckPostgres returns an error for each bad parameter of ha:postgres, by name.
+func CheckPostgres(values map[string]string) map[string]error {
+	_, bad := ParsePostgres(values)
+	return bad
+}
+
+// PostgresName returns the name of the database that a resource of ha:postgres serves.
+func PostgresName(resource string) string { return strings.TrimSuffix(resource, "-server") }
+
+func isControl(r rune) bool { return r < ' ' && r != '\t' || r == 0x7f }
+
+// isName reports whether text consists of lower-case letters, digits and the extra characters.
+func isName(text, extra string) bool {
+	return text != "" && strings.Trim(text, "abcdefghijklmnopqrstuvwxyz0123456789"+extra) == ""
+}
+
+func isWALSize(text string) bool {
+	for unit, megabytes := range map[string]uint64{"MB": 1, "GB": 1 << 10, "TB": 1 << 20} {
+		if digits, ok := strings.CutSuffix(text, unit); ok {
+			n, err := strconv.ParseUint(digits, 10, 32)
+			return err == nil && digits[0] != '0' && n*megabytes >= 64 && n*megabytes <= 1000<<20
+		}
+	}
+	return false
+}
+
+func parseClients(text string) (networks []netip.Prefix, err error) {
+	for _, word := range strings.Fields(text) {
+		network, err := netip.ParsePrefix(word)
+		if address, notOne := netip.ParseAddr(word); notOne == nil && address.Zone() == "" {
+			network, err = address.Prefix(address.BitLen())
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%q is neither an address nor a network such as 10.0.0.0/24", word)
+		}
+		networks = append(networks, network.Masked())
+	}
+	return networks, nil
+}
+
+func parseHBA(text string) (lines []string, err error) {
+	types := []string{"local", "host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc"}
+	for line := range strings.SplitSeq(text, "\n") {
+		rule, _, _ := strings.Cut(line, "#")
+		fields := strings.Fields(strings.ReplaceAll(rule, `"`, ""))
+		switch {
+		case len(fields) == 0:
+			continue
+		case strings.ContainsFunc(line, isControl) || strings.HasSuffix(strings.TrimSpace(line), `\`):
+			return nil, fmt.Errorf("%q must be a single line", line)
+		case !slices.Contains(types, fields[0]) || len(fields) < 4 || fields[0] != "local" && len(fields) < 5:
+			return nil, fmt.Errorf("%q is not a pg_hba.conf line such as \"hostssl app app 10.0.0.0/24 scram-sha-256\"", line)
+		case fields[0] != "local" && slices.Contains(fields[4:], "trust"):
+			return nil, fmt.Errorf("%q would admit network clients without authentication: use scram-sha-256", line)
+		}
+		lines = append(lines, strings.TrimSpace(line))
+	}
+	return lines, nil
+}
