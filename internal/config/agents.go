@@ -1,6 +1,9 @@
 package config
 
 import (
+	"maps"
+	"slices"
+
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 )
@@ -45,10 +48,28 @@ func checkBuiltin(r *cluster.Resource) []Problem {
 			}
 		}
 	}
+	if m == builtin.Postgres && out == nil {
+		out = checkPostgres(at, all)
+	}
 	if r.Template == "" {
 		for _, name := range m.Missing(all) {
 			out = append(out, Problem{At: at, Member: "params", Text: "parameter " + name + " is missing"})
 		}
+	}
+	return out
+}
+
+// checkPostgres checks the values that are known here. The nodes check those from files.
+func checkPostgres(at string, params []cluster.NVPair) (out []Problem) {
+	values := map[string]string{}
+	for _, p := range params {
+		if p.Ref == "" && p.File == "" {
+			values[p.Name] = p.Value
+		}
+	}
+	bad := builtin.CheckPostgres(values)
+	for _, name := range slices.Sorted(maps.Keys(bad)) {
+		out = append(out, Problem{At: at, Member: ParamMember(name), Text: name + ": " + bad[name].Error()})
 	}
 	return out
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/settings"
 )
 
@@ -36,7 +37,7 @@ func NodesNamed(cfg *cluster.Config) []string {
 	return out
 }
 
-// namedNodes calls each with every name of a node that a constraint, a fence device or a
+// namedNodes calls each with every name of a node that a constraint, a database, a fence device or a
 // fencing level has, and with the place.
 func namedNodes(cfg *cluster.Config, each func(at, member, name string)) {
 	for i := range cfg.Locations {
@@ -44,6 +45,11 @@ func namedNodes(cfg *cluster.Config, each func(at, member, name string)) {
 		each("location "+l.ID, "node", l.Node)
 		for j := range l.Rules {
 			namedInRule(&l.Rules[j], func(name string) { each("location "+l.ID, "rule", name) })
+		}
+	}
+	for _, r := range primitives(cfg) {
+		if r.Agent == builtin.Postgres.Agent {
+			each(title(r), ParamMember("adopt"), cluster.Value(r.Params, "adopt"))
 		}
 	}
 	for _, d := range cfg.FenceDevices() {

@@ -37,8 +37,13 @@ type Object struct {
 
 // Objects returns the blocks of the canonical text, in order.
 func Objects(cfg *cluster.Config) []Object {
-	p := &printer{}
 	cfg = written(cfg)
+	return foldPostgres(cfg, printed(cfg))
+}
+
+// printed returns a block for each object of the configuration.
+func printed(cfg *cluster.Config) []Object {
+	p := &printer{}
 	p.clusterBlock(cfg)
 	for i := range cfg.Nodes {
 		p.node(&cfg.Nodes[i])

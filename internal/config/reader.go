@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/big"
@@ -28,6 +29,8 @@ type reader struct {
 	order []string
 	parts map[string][]string
 	owner map[string]string
+	// partOf holds the block that an object is a part of, by Problem.At.
+	partOf map[string]string
 	// opened, if not nil, is told what each block may say, for the reference.
 	opened func(attrs []string)
 }
@@ -58,7 +61,7 @@ func (r *reader) errorf(at hcl.Range, hint, format string, args ...any) {
 
 // problem reports what Validate found, at the place that it is about.
 func (r *reader) problem(p Problem) {
-	r.errorf(r.rangeOf(p), p.Hint, "%s: %s", p.At, p.Text)
+	r.errorf(r.rangeOf(p), p.Hint, "%s: %s", cmp.Or(r.partOf[p.At], p.At), p.Text)
 }
 
 // rangeOf is the place that a problem is about.
@@ -72,7 +75,7 @@ func (r *reader) rangeOf(p Problem) hcl.Range {
 // locate is the problem as an error at its place.
 func (r *reader) locate(p Problem) *Error {
 	at := r.rangeOf(p)
-	return &Error{File: at.Filename, Line: at.Start.Line, Column: at.Start.Column, Summary: p.At + ": " + p.Text, Hint: p.Hint}
+	return &Error{File: at.Filename, Line: at.Start.Line, Column: at.Start.Column, Summary: cmp.Or(r.partOf[p.At], p.At) + ": " + p.Text, Hint: p.Hint}
 }
 
 // maxErrors is how many errors are listed.
@@ -285,5 +288,7 @@ func newReader() *reader {
 		found: map[string]*cluster.Resource{},
 		parts: map[string][]string{},
 		owner: map[string]string{},
+
+		partOf: map[string]string{},
 	}
 }

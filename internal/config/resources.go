@@ -180,16 +180,20 @@ func (r *reader) clone(b *hcl.Block) {
 	res := cluster.Resource{ID: b.Labels[0], Kind: cluster.Clone, Description: c.text("description")}
 	c.common(&res)
 	if c.has("promotable") {
-		p := cluster.NVPair{Name: "promotable", Value: c.boolText("promotable")}
-		if len(res.Meta) > 0 && plain(res.Meta[0]) {
-			res.Meta[0].Pairs = append([]cluster.NVPair{p}, res.Meta[0].Pairs...)
-		} else {
-			res.Meta = append([]cluster.AttrSet{{Pairs: []cluster.NVPair{p}}}, res.Meta...)
-		}
+		res.Meta = withFirst(res.Meta, cluster.NVPair{Name: "promotable", Value: c.boolText("promotable")})
 	}
 	if inner := c.require("resource"); inner != "" {
 		r.add(res, inner)
 	}
+}
+
+// withFirst returns sets with a pair before all others, in a block that is written as a simple map.
+func withFirst(sets []cluster.AttrSet, p cluster.NVPair) []cluster.AttrSet {
+	first := cluster.AttrSet{Pairs: []cluster.NVPair{p}}
+	if len(sets) > 0 && plain(sets[0]) {
+		first.Pairs, sets = append(first.Pairs, sets[0].Pairs...), sets[1:]
+	}
+	return append([]cluster.AttrSet{first}, sets...)
 }
 
 // plain tells whether a block is written as a simple map.

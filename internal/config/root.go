@@ -37,6 +37,7 @@ func init() {
 	one("template", "name", (*reader).template)
 	one("group", "name", (*reader).group)
 	one("clone", "name", (*reader).clone)
+	one("postgres", "name", (*reader).postgres)
 	one("bundle", "name", (*reader).bundle)
 	one("tag", "name", (*reader).tag)
 	one("location", "name", (*reader).location)

@@ -16,18 +16,21 @@ type Use struct {
 	cluster.AgentUse
 	At     string   // of the Problems that are about it
 	banned []string // nodes where it may not run
+	only   []string // the nodes of its postgres block; nil: all
 }
 
 // MayRun tells whether a node may run it, as far as locations without rules say.
 func (u *Use) MayRun(node string) bool {
-	return !slices.ContainsFunc(u.banned, func(b string) bool { return strings.EqualFold(b, node) })
+	is := func(name string) bool { return strings.EqualFold(name, node) }
+	return !slices.ContainsFunc(u.banned, is) && (len(u.only) == 0 || slices.ContainsFunc(u.only, is))
 }
 
 // Uses returns what cfg uses agents for, without what the cluster does not act on.
 func Uses(cfg *cluster.Config) []Use {
-	bans := map[string][]string{} // by resource
+	bans, confined := map[string][]string{}, map[string][]string{} // by resource
 	for i := range cfg.Locations {
 		l := &cfg.Locations[i]
+		confined[l.Resource] = append(confined[l.Resource], confinedTo(l)...)
 		if !strings.EqualFold(l.Score, "-infinity") || l.Role != "" {
 			continue
 		}
@@ -40,11 +43,12 @@ func Uses(cfg *cluster.Config) []Use {
 	}
 	now := cfg.At(time.Time{})
 	var out []Use
-	var walk func(rs []cluster.Resource, banned []string, promotable bool)
-	walk = func(rs []cluster.Resource, banned []string, promotable bool) {
+	var walk func(rs []cluster.Resource, banned, only []string, promotable bool)
+	walk = func(rs []cluster.Resource, banned, only []string, promotable bool) {
 		for i := range rs {
 			r := &rs[i]
 			banned := slices.Concat(banned, bans[r.ID])
+			only := slices.Concat(only, confined[r.ID])
 			promotable := promotable || isPromotable(r)
 			if _, never := obsolete(r.Agent); r.Kind == cluster.Primitive && !never {
 				agent, params := cfg.FenceParams(r)
@@ -52,12 +56,12 @@ func Uses(cfg *cluster.Config) []Use {
 				if agent.Class == "ocf" || agent.MayBeUnit() {
 					use.Timeouts = timeouts(now, r, promotable)
 				}
-				out = append(out, Use{At: title(r), banned: banned, AgentUse: use})
+				out = append(out, Use{At: title(r), banned: banned, only: only, AgentUse: use})
 			}
-			walk(r.Children, banned, promotable)
+			walk(r.Children, banned, only, promotable)
 		}
 	}
-	walk(cfg.ActedOn().Resources, nil, false)
+	walk(cfg.ActedOn().Resources, nil, nil, false)
 	return out
 }
 

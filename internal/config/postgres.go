@@ -1,0 +1,159 @@
+package config
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/settings"
+)
+
+// A postgres block is short for a promotable clone of ha:postgres, its virtual IPs and their
+// constraints. The configuration stores only those, so nothing else has to know the block.
+
+// What follows the name of a block in the names of its parts.
+const (
+	serverSuffix      = "-server"
+	addressSuffix     = "-address"
+	readAddressSuffix = "-read-address"
+	nodesSuffix       = "-nodes"
+	neverSuffix       = "-never-primary-"
+)
+
+// postgresBlock is the content of a block.
+type postgresBlock struct {
+	name, description    string
+	address, readAddress string
+	nodes, neverPrimary  []string
+	params               []cluster.NVPair // of the agent
+	meta                 []cluster.AttrSet
+}
+
+// expand returns the resources and constraints that the block stands for.
+func (b *postgresBlock) expand() *cluster.Config {
+	cfg := &cluster.Config{Resources: []cluster.Resource{b.clone()}}
+	if b.address != "" {
+		cfg.Resources = append(cfg.Resources, virtualIP(b.name+addressSuffix, b.address, cluster.NVPair{Name: cluster.ServesParam, Value: b.name}))
+	}
+	if id := b.name + readAddressSuffix; b.readAddress != "" {
+		cfg.Resources = append(cfg.Resources, virtualIP(id, b.readAddress))
+		// It falls back to the primary, and has no say in which instance that is.
+		cfg.Colocations = []cluster.Colocation{
+			{ID: id + "-with-server", Resource: id, With: b.name, Score: cluster.Infinity, Influence: "false"},
+			{ID: id + "-with-replica", Resource: id, With: b.name, WithRole: settings.RoleUnpromoted.String(), Score: "1000", Influence: "false"},
+		}
+	}
+	if len(b.nodes) > 0 {
+		for _, r := range cfg.Resources {
+			cfg.Locations = append(cfg.Locations, confine(r.ID, b.nodes))
+		}
+	}
+	for _, node := range b.neverPrimary {
+		cfg.Locations = append(cfg.Locations, cluster.Location{
+			ID: b.name + neverSuffix + node, Resource: b.name, Node: node, Role: settings.RolePromoted.String(), Score: "-" + cluster.Infinity,
+		})
+	}
+	return cfg
+}
+
+func (b *postgresBlock) clone() cluster.Resource {
+	server := cluster.Resource{ID: b.name + serverSuffix, Kind: cluster.Primitive, Agent: builtin.Postgres.Agent, Params: plainSet(b.params)}
+	if timeout := settings.FailureTimeout.Name; !says(b.meta, timeout) { // or a failed start would never be retried
+		server.Meta = plainSet([]cluster.NVPair{{Name: timeout, Value: "1m"}})
+	}
+	for _, a := range builtin.Postgres.Actions {
+		if a.Name != "monitor" {
+			continue
+		}
+		monitor := cluster.Operation{Name: a.Name, Interval: settings.DurationText(a.Interval)}
+		if a.Role != "" {
+			monitor.Attrs = []cluster.NVPair{{Name: settings.MonitorRole.Name, Value: a.Role}}
+		}
+		server.Operations = append(server.Operations, monitor)
+	}
+	return cluster.Resource{
+		ID: b.name, Kind: cluster.Clone, Description: b.description, Children: []cluster.Resource{server},
+		Meta: withFirst(b.meta, cluster.NVPair{Name: settings.Promotable.Name, Value: "true"}),
+	}
+}
+
+func virtualIP(id, address string, params ...cluster.NVPair) cluster.Resource {
+	return cluster.Resource{
+		ID: id, Kind: cluster.Primitive, Agent: cluster.VirtualIPAgent,
+		Params:     plainSet(append([]cluster.NVPair{{Name: "address", Value: address}}, params...)),
+		Operations: []cluster.Operation{{Name: "monitor", Interval: advisedInterval(cluster.VirtualIPAgent)}},
+	}
+}
+
+// confine keeps a resource, and its probes, off all other nodes: those may lack the software.
+func confine(id string, nodes []string) cluster.Location {
+	rule := cluster.Rule{Score: "-" + cluster.Infinity}
+	for _, node := range nodes {
+		rule.Conditions = append(rule.Conditions, cluster.Condition{Attribute: &cluster.AttrExpr{Attribute: "#uname", Operation: "ne", Value: node}})
+	}
+	return cluster.Location{ID: id + nodesSuffix, Resource: id, Discovery: "never", Rules: []cluster.Rule{rule}}
+}
+
+// confinedTo returns the nodes that confine has made a location from; nil for any other location.
+func confinedTo(l *cluster.Location) (nodes []string) {
+	if len(l.Rules) != 1 {
+		return nil
+	}
+	namedInRule(&l.Rules[0], func(name string) { nodes = append(nodes, name) })
+	if !reflect.DeepEqual(*l, confine(l.Resource, nodes)) {
+		return nil
+	}
+	return nodes
+}
+
+// blockOf returns the block that a clone may have come from, or nil if it is no clone of ha:postgres.
+func blockOf(cfg *cluster.Config, clone *cluster.Resource) *postgresBlock {
+	if clone.Kind != cluster.Clone || len(clone.Children) != 1 || clone.Children[0].Agent != builtin.Postgres.Agent {
+		return nil
+	}
+	b := &postgresBlock{name: clone.ID, description: clone.Description}
+	if params := clone.Children[0].Params; len(params) > 0 {
+		b.params = params[0].Pairs
+	}
+	if meta := clone.Meta; len(meta) > 0 && len(meta[0].Pairs) > 0 {
+		b.meta = append([]cluster.AttrSet{{Pairs: slices.Clone(meta[0].Pairs[1:])}}, meta[1:]...)
+		for i := range b.meta[0].Pairs {
+			b.meta[0].Pairs[i].ID = "" // the text does not show that a command has set it
+		}
+	}
+	if r := cfg.FindResource(b.name + addressSuffix); r != nil {
+		b.address = cluster.Value(r.Params, "address")
+	}
+	if r := cfg.FindResource(b.name + readAddressSuffix); r != nil {
+		b.readAddress = cluster.Value(r.Params, "address")
+	}
+	for _, l := range cfg.Locations {
+		if l.ID == b.name+nodesSuffix {
+			b.nodes = confinedTo(&l)
+		} else if strings.HasPrefix(l.ID, b.name+neverSuffix) {
+			b.neverPrimary = append(b.neverPrimary, l.Node)
+		}
+	}
+	return b
+}
+
+// foldPostgres replaces the objects that a postgres block would expand to by that block. Objects
+// that were changed in a way that the block cannot express stay as they are.
+func foldPostgres(cfg *cluster.Config, objects []Object) []Object {
+	for i := range cfg.Resources {
+		b := blockOf(cfg, &cfg.Resources[i])
+		if b == nil {
+			continue
+		}
+		parts, block := printed(b.expand()), b.object()
+		if again := reread(block); again == nil || !slices.Equal(printed(again), parts) ||
+			slices.ContainsFunc(parts, func(part Object) bool { return !slices.Contains(objects, part) }) {
+			continue
+		}
+		objects[slices.Index(objects, parts[0])] = block
+		objects = slices.DeleteFunc(objects, func(o Object) bool { return slices.Contains(parts, o) })
+	}
+	return objects
+}
