@@ -7,9 +7,12 @@ import (
 )
 
 // founder returns the node that creates or adopts the database, or "" if none may.
-func (p Policy) founder() string {
+func (r Record) founder(p Policy) string {
 	if p.Adopt != "" {
 		return p.Adopt
+	}
+	if p.promotable(r.Primary.Node) {
+		return r.Primary.Node // it may have begun
 	}
 	if i := slices.IndexFunc(p.Nodes, p.promotable); i >= 0 {
 		return p.Nodes[i]
@@ -23,7 +26,7 @@ func (d Data) vacant() bool { return d == Empty || d == Partial }
 // foundingVerdict says what keeps the database from being created or adopted. Creation waits for
 // every node, since any of them may hold the data that the administrator meant to use.
 func (r Record) foundingVerdict(ctx Context) Verdict {
-	founder := ctx.founder()
+	founder := r.founder(ctx.Policy)
 	if founder == "" {
 		return Verdict{Reason: NoCandidate}
 	}
@@ -57,7 +60,7 @@ func (r *Record) claim(c Change, ctx Context) error {
 	if r.System != "" || r.Primary.Node == c.Node {
 		return ErrOutdated
 	}
-	if v := r.foundingVerdict(ctx); v.Reason != Founding || c.Node != ctx.founder() {
+	if v := r.foundingVerdict(ctx); v.Reason != Founding || c.Node != r.founder(ctx.Policy) {
 		return fmt.Errorf("%s cannot set up the database: %s", c.Node, v)
 	}
 	r.Serial++
@@ -89,7 +92,7 @@ func (r *Record) found(c Change) error {
 // founding returns a node's step while the database does not exist. Only the founder touches its data.
 func (d *Driver) founding(r Record, ctx Context, rep Report) Step {
 	id := r.Copies[d.Node].ID
-	claimed := r.Primary.Node == d.Node && ctx.founder() == d.Node
+	claimed := r.Primary.Node == d.Node && r.founder(ctx.Policy) == d.Node
 	if claimed && rep.Data == Present && rep.Copy == id {
 		if !rep.sealed() {
 			return seal(r, rep, 0)
@@ -102,7 +105,7 @@ func (d *Driver) founding(r Record, ctx Context, rep Report) Step {
 		return d.answerWithoutCopy(r, rep.Data)
 	}
 	switch v := r.foundingVerdict(ctx); {
-	case v.Reason != Founding || ctx.founder() != d.Node:
+	case v.Reason != Founding || r.founder(ctx.Policy) != d.Node:
 		return Step{Again: idleInterval}
 	case !claimed:
 		return propose(r.change(ChangeClaim, d.Node))

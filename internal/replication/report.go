@@ -75,6 +75,11 @@ type Report struct {
 	EnforcedAt uint64 `json:"enforced_at,omitempty"`
 	// Streams lists the replicas that are connected to this primary.
 	Streams []Stream `json:"streams,omitempty"`
+
+	// Problem explains why the data is Unusable, or why the last job failed. Only status uses it.
+	Problem string `json:"problem,omitempty"`
+	// RestartDue names the changed settings that take effect at a restart. Only status uses it.
+	RestartDue []string `json:"restart_due,omitempty"`
 }
 
 // Stream is a replica's connection, as the primary sees it.
