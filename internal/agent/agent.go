@@ -59,11 +59,15 @@ type Options struct {
 	Notices func(event.ResourceNotice) // something changed by itself; may be nil
 	Holds   func(event.AddressHeld)    // a VRRP address came or went; may be nil
 
+	Inspected  func(event.ReplicaInspected) // once for each Replicate
+	Replicated func(event.ReplicaChanged)   // may be nil
+
 	Checks *check.Supervisor // nil: no health checks are run
-	// Health, GatewayLost and Members are passed on to the built-in agents; they may be nil.
+	// Health, GatewayLost, Members and Secrets are passed on to the built-in agents; they may be nil.
 	Health      func(id string) plugin.Health
 	GatewayLost func(id string) bool
 	Members     func() []plugin.Member
+	Secrets     func(purpose string) [][32]byte
 
 	Log *slog.Logger // nil is slog.Default(); it never gets values of parameters
 }
@@ -176,6 +180,9 @@ func (o *Options) complete() error {
 	}
 	if o.Holds == nil {
 		o.Holds = func(event.AddressHeld) {}
+	}
+	if o.Replicated == nil {
+		o.Replicated = func(event.ReplicaChanged) {}
 	}
 	if o.Health == nil {
 		o.Health = func(string) plugin.Health { return plugin.Absent }

@@ -37,8 +37,9 @@ func (r *Runner) openBuiltins() error {
 		Node: r.o.Node, Run: r.o.Run, Boot: r.o.Boot, Program: r.o.Program, Links: r.o.Links, Active: active, Lost: r.lost,
 		Agent:  func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
 		Holds:  func(resource string, holds bool) { r.o.Holds(event.AddressHeld{Resource: resource, Holds: holds}) },
-		Health: r.o.Health, GatewayLost: r.o.GatewayLost, Members: r.o.Members,
+		Health: r.o.Health, GatewayLost: r.o.GatewayLost, Members: r.o.Members, Secrets: r.o.Secrets,
 		Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
+		Replicated: func(name string) { r.o.Replicated(event.ReplicaChanged{Name: name}) },
 	}
 	for _, entry := range registry {
 		a, err := entry.open(host)

@@ -18,6 +18,8 @@ type Agreed struct {
 	resources map[string]agreedResource // by id, all that are configured
 	services  []*Service
 	stateless int // how many of them are
+
+	replicated []string // ids of primitives
 }
 
 type agreedResource struct {
@@ -123,6 +125,9 @@ func (a *agreement) add(path []*Resource) {
 			x.Unique = false // every node runs a speaker
 		}
 		a.resources[r.ID] = x
+		if a.format >= FormatReplication && a.config.replicates(r) {
+			a.replicated = append(a.replicated, r.ID)
+		}
 	}
 	for i := range r.Children {
 		a.add(append(slices.Clip(path), &r.Children[i]))

@@ -49,6 +49,9 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 		if rejections[i] = a.command(&e.Commands[i]); rejections[i] != nil && failed < 0 {
 			failed = i
 		}
+		if rejections[i] == nil {
+			a.followDatabases(&e.Commands[i])
+		}
 		a.ordered(&e.Commands[i], first)
 	}
 	if e.Atomic && failed >= 0 {
@@ -157,6 +160,8 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.restart(c.Restart)
 	case c.Applied != nil:
 		return a.appliedByAll(c.Applied)
+	case c.Replication != nil:
+		return a.replicationChange(c.Replication)
 	case c.Called != nil:
 		return a.called(*c.Called)
 	case c.Event != nil:
@@ -176,7 +181,7 @@ func (c *Command) members() int {
 		c.Access != nil, c.Keys != nil, c.Outbox != nil, c.Drill != nil, c.Called != nil, c.Restart != nil, c.Applied != nil,
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
 		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.TicketAttribute != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
-		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Block != nil, c.Stop != nil,
+		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Block != nil, c.Stop != nil, c.Replication != nil,
 	} {
 		if set {
 			n++

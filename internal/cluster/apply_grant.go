@@ -56,13 +56,14 @@ func (s *State) GrantHolders(instance string) []Incarnation {
 
 // grant adds all grants of c, or none.
 func (a *applier) grant(c *GrantChange) *Rejection {
-	before, next := a.s.Grants, a.s.NextGrant
+	before, next, databases := a.s.Grants, a.s.NextGrant, a.s.Databases
 	if len(c.Grants) > 1 {
 		a.ownGrants = false // before stays as it is
 	}
 	for i := range c.Grants {
 		if r := a.grantOne(c.Grants[i]); r != nil {
 			a.s.Grants, a.s.NextGrant, a.ownGrants = before, next, a.ownGrants && len(c.Grants) == 1
+			a.s.Databases = databases
 			return r
 		}
 	}
@@ -127,6 +128,11 @@ func (a *applier) grantOne(g Grant) *Rejection {
 	}
 	if g.Role == GrantPromoted && promoted >= a.s.Agreed().promotedMax(g.Resource) {
 		return reject(RefusedConflict, "grant of %s to %s: %d other instances are promoted already", g.Instance, holderNames(g.Holders), promoted)
+	}
+	if g.Role == GrantPromoted {
+		if r := a.openEpoch(g.Resource, g.Holders[0].Node); r != nil {
+			return r
+		}
 	}
 	a.s.NextGrant = max(a.s.NextGrant, 1)
 	if existing >= 0 {

@@ -17,7 +17,7 @@ import (
 // Format 1 is that of version 0.1.0. Whatever a daemon of 0.1.0 would not read, or
 // would apply in another way, has no effect before the format that introduced it
 // is in use; format.go has a constant for each such feature.
-const Format = 13
+const Format = 14
 
 // ErrFormat is what was written by a newer version in a format that this one does
 // not know.
@@ -75,6 +75,8 @@ type Command struct {
 	Called          *Fencing         `json:"called,omitempty"`  // a fencing without a commit has ended (format 7)
 	Restart         *Restart         `json:"restart,omitempty"` // one begins, or times out (format 8)
 	Applied         *AppliedByAll    `json:"applied,omitempty"` // ends State.Reclassified (format 13)
+
+	Replication *ReplicationChange `json:"replication,omitempty"` // format 14
 }
 
 // Init begins a cluster.

@@ -17,6 +17,8 @@ var commandFormats = map[string]int{
 	"Called":  7,
 	"Restart": 8,
 	"Applied": 13,
+
+	"Replication": 14,
 }
 
 // forEachKind runs a subtest for each member of Command, with a command that has only that member.

@@ -53,6 +53,8 @@ const (
 	FormatStateless = 13 // stateless clones and VRRP addresses
 	FormatChecks    = 13 // health checks, and the parameters serves and gateway of a virtual IP
 	FormatBalancer  = 13 // the balancer, and rolling restarts
+
+	FormatReplication = 14 // the records of replicated resources
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
@@ -62,6 +64,8 @@ const NoChronicle = "some node has an older version of ha, which keeps no record
 // it before that is in use.
 func (c *Command) Needs() (format int, refusal string) {
 	switch {
+	case c.Replication != nil, c.Config != nil && c.Config.Config.hasReplicated():
+		return FormatReplication, "some node runs an older version of ha, which has no built-in PostgreSQL: upgrade it first"
 	case c.Config != nil && c.Config.Config.usesChecks():
 		return FormatChecks, "some node runs an older version of ha, which knows neither check blocks nor the parameters serves and gateway: upgrade it first"
 	case c.FenceDone != nil && c.FenceDone.Failed != nil, c.Called != nil && c.Called.Failed != nil:

@@ -31,6 +31,8 @@ type State struct {
 
 	Reclassified *Reclassified `json:"reclassified,omitempty"` // format 13
 
+	Databases []Database `json:"databases,omitempty"` // of the replicated resources (format 14)
+
 	Stop *ClusterStop `json:"stop,omitempty"` // the whole cluster stops, or has stopped (format 3)
 
 	Access    Access `json:"access,omitzero"`      // who may use the API (format 4)

@@ -38,6 +38,7 @@ func (s *State) Status(now time.Time) *Status {
 			st.Nodes = append(st.Nodes, s.NodeStatus(&down))
 		}
 	}
+	s.showFitness(st, now)
 	for _, t := range s.Tickets {
 		ts := TicketStatus{ID: t.ID, Granted: strconv.FormatBool(t.Granted), Standby: strconv.FormatBool(t.Standby)}
 		if !t.LastGranted.IsZero() {

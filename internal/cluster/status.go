@@ -27,6 +27,9 @@ type Status struct {
 
 	SoftBans []SoftBan `json:"soft_bans,omitempty"` // native clusters only; the last is lifted first
 
+	// Replicated are the primitives whose promotion depends on no other instance's start or stop.
+	Replicated []string `json:"replicated,omitempty"`
+
 	// ExecutionDate is the moment stored with a recorded status; zero if none.
 	ExecutionDate time.Time `json:"execution_date,omitzero"`
 }

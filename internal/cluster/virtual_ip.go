@@ -125,6 +125,10 @@ func (s *State) placeVirtualIPs(c *Config) {
 			}
 		}
 		c.Colocations = append(slices.Clip(c.Colocations), with)
+		if slices.ContainsFunc(served.Parts, s.Agreed().IsReplicated) {
+			c.Orders = append(slices.Clip(c.Orders), followPrimary(ip)...)
+			continue
+		}
 		// The move of a balanced address must not wait for a drain.
 		if ip.Balance == "" && !slices.ContainsFunc(c.Orders, func(o Order) bool {
 			return s.Agreed().ServiceOf(o.First) == s.Agreed().ServiceOf(ip.ID) && s.Agreed().ServiceOf(o.Then) == served

@@ -74,7 +74,7 @@ func (c *Core) keepContact() {
 		c.answerContacts()
 	case leader != 0 && leader != c.identity.RaftID && (now.Mono >= k.nextAsk || leader != k.askedTo):
 		k.nextAsk, k.askedTo = now.Mono+c.contactInterval(), leader
-		ask := event.Contact{SentAt: now.Boot, Bulletin: event.Bulletin{Endings: c.executor.Endings()}}
+		ask := event.Contact{SentAt: now.Boot, Bulletin: event.Bulletin{Endings: c.executor.Endings(), Replicas: c.replicas.Reports()}}
 		if c.online() {
 			ask.Watchdog, ask.Lease = c.tellWatchdog(), c.tellLease()
 		}
@@ -120,6 +120,7 @@ func (c *Core) contacted(m *event.Message) (news bool) {
 	if c.givesContact() && len(k.waiting) < max(1000, 4*len(c.state.Members)) {
 		k.waiting = append(k.waiting, waitingContact{m.From, m.Contact.SentAt})
 		c.board.Note(m.From.Node, m.Contact.Bulletin.Endings)
+		c.board.NoteReplicas(m.From.Node, m.Contact.Bulletin.Replicas)
 		if k.served[m.From.Node] != m.From.Counter {
 			k.nextAsk = min(k.nextAsk, c.now.Mono) // it begins: nothing starts there before
 		}

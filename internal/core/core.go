@@ -21,6 +21,7 @@ import (
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/core/lapse"
+	"linuxha/internal/core/replica"
 	"linuxha/internal/core/suspicion"
 	"linuxha/internal/core/transition"
 )
@@ -73,7 +74,8 @@ type Core struct {
 	fences    *fencing.Coordinator
 	engine    *transition.Engine
 	executor  *executor.Executor
-	keeper    *autonomy.Keeper    // nil unless this node manages stateless resources by itself
+	keeper    *autonomy.Keeper // nil unless this node manages stateless resources by itself
+	replicas  *replica.Keeper
 	holds     []heartbeat.Address // that this node's speakers hold
 	reports   reporting
 	schedule  scheduling
@@ -143,6 +145,7 @@ func New(o Options) (*Core, error) {
 	c.detector = heartbeat.New(o.Node, c.self.Counter, c.times())
 	c.executor = executor.New(c.self)
 	c.executor.Follow(c.now, c.state.Agreed())
+	c.replicas = replica.New(c.self)
 	return c, nil
 }
 
@@ -232,6 +235,10 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 		taken = true
 	case event.ResourceNotice:
 		c.executor.Notice(now, e.Name, e.Reason)
+	case event.ReplicaInspected:
+		c.replicas.Inspected(e)
+	case event.ReplicaChanged:
+		c.replicas.Changed(e.Name)
 	case event.FenceCalled:
 		c.fenceCalled(e)
 	case event.Scheduled:
@@ -290,6 +297,7 @@ func (c *Core) settle() {
 		c.watchLeadership()
 		c.submitRecords()
 		c.reportLapses()
+		c.keepReplicas()
 		c.keepRequests() // first, so that a leader carries out its own in this turn
 		if c.lead.active {
 			c.doLead()
@@ -370,6 +378,7 @@ func (c *Core) nextDeadline() time.Duration {
 	sooner(c.lead.nextTick)
 	sooner(c.disk.lazyDue)
 	sooner(c.executor.Deadline())
+	sooner(c.replicas.Deadline())
 	sooner(c.two.vote.Deadline())
 	sooner(c.suspects.Deadline(now))
 	if c.keeper != nil {

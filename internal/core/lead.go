@@ -263,6 +263,7 @@ func (c *Core) doLead() {
 		}
 		c.reviewAvoided()
 		c.reviewReclassified()
+		c.reviewDoubts()
 		c.leadFencing()
 		c.leadTransition()
 		c.leadRequests()

@@ -16,6 +16,7 @@ func (c *Core) issueBulletin() event.Bulletin {
 		}
 	}
 	c.board.Note(c.self.Node, c.executor.Endings())
+	c.board.NoteReplicas(c.self.Node, c.replicas.Reports())
 	return c.board.Issue(c.state.Members, silent, c.failedCalls())
 }
 

@@ -18,6 +18,7 @@ type glance struct {
 	quorate        bool
 	peers          uint64 // the detector's count of changes
 	bulletins      uint64 // the board's
+	replicas       uint64 // the keeper's
 	begun, running int    // operations
 	forked         string
 	awaited        string
@@ -28,7 +29,7 @@ type glance struct {
 // with fresh ages.
 func (c *Core) viewLocal() {
 	now := c.now
-	g := glance{role: c.raft.Role(), leader: c.leaderName(), term: c.raft.Term(), quorate: c.quorate(), peers: c.detector.Changes(), bulletins: c.board.Changes(), forked: c.partedWhy, removed: c.boot.removed}
+	g := glance{role: c.raft.Role(), leader: c.leaderName(), term: c.raft.Term(), quorate: c.quorate(), peers: c.detector.Changes(), bulletins: c.board.Changes(), replicas: c.replicas.Changes(), forked: c.partedWhy, removed: c.boot.removed}
 	for _, a := range c.boot.awaited {
 		g.awaited += a.Why + "\n"
 	}
@@ -70,6 +71,7 @@ func (c *Core) viewLocal() {
 	}
 	news := c.board.Current()
 	l.Endings = append(slices.DeleteFunc(slices.Clone(news.Endings), func(e event.Ending) bool { return e.Node == c.self.Node }), c.executor.Endings()...)
+	l.Replicas = append(slices.DeleteFunc(slices.Clone(news.Replicas), func(r event.Replica) bool { return r.Node == c.self.Node }), c.replicas.Reports()...)
 	l.Failing = slices.Concat(news.Failing, c.two.vote.Failing())
 	for _, v := range c.detector.Peers(now.Mono) {
 		judged := c.peer(v.Node)

@@ -432,6 +432,7 @@ func (c *Core) forkCommands() []cluster.Command {
 		reason = "quorum was forced"
 		commands = append(commands, cluster.Command{Event: &cluster.Event{Kind: "quorum", Severity: "error", Node: c.self.Node,
 			Text: fmt.Sprintf("%s forced quorum on %s: %s", f.By, c.self.Node, f.Say())}})
+		commands = append(commands, c.doubts(lineage.ID)...)
 	}
 	for _, name := range f.Off {
 		m := c.state.Member(name)

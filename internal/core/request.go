@@ -74,6 +74,10 @@ func (c *Core) requested(e event.Requested) {
 		c.forceQuorum(e.ID, &e.Request)
 		return
 	}
+	if e.ID != 0 && slices.ContainsFunc(e.Request.Commands, func(x cluster.Command) bool { return x.Replication != nil && !x.Replication.From.IsZero() }) {
+		c.out.Replies = append(c.out.Replies, event.Reply{ID: e.ID, Err: refuse(cluster.RefusedUnsafe, "only the cluster reports on the copies of a database")})
+		return
+	}
 	if c.setsNewOption(&e.Request) {
 		c.out.Replies = append(c.out.Replies, event.Reply{ID: e.ID, Err: refuse(cluster.RefusedConflict,
 			"fencing_wait is ignored by nodes that run an older version of ha: upgrade all nodes first")})

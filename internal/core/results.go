@@ -22,7 +22,10 @@ type sentResults struct {
 // takeExecutor carries out what this node's executor wants.
 func (c *Core) takeExecutor() {
 	out := c.executor.Take()
-	c.out.Operations = append(c.out.Operations, out.Operations...)
+	for _, op := range out.Operations {
+		c.replicas.Pass(c.now.Mono, op)
+	}
+	c.takeReplicas()
 	c.out.Cancels = append(c.out.Cancels, out.Cancels...)
 	c.out.Trace = append(c.out.Trace, out.Trace...)
 	c.executor.Refuse(c.raft.Term())

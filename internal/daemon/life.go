@@ -114,10 +114,13 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 			l.balancing.ended(r)
 			l.post(event.OperationDone{Result: r})
 		},
-		Fenced:  func(f event.FenceCalled) { l.post(f) },
-		Notices: func(n event.ResourceNotice) { l.post(n) },
-		Holds:   func(h event.AddressHeld) { l.post(h) },
-		Members: d.members, Checks: l.checks, Health: l.health, GatewayLost: func(id string) bool { return l.gateways.Lost()[id].IsValid() },
+		Fenced:     func(f event.FenceCalled) { l.post(f) },
+		Notices:    func(n event.ResourceNotice) { l.post(n) },
+		Holds:      func(h event.AddressHeld) { l.post(h) },
+		Inspected:  func(i event.ReplicaInspected) { l.post(i) },
+		Replicated: func(c event.ReplicaChanged) { l.post(c) },
+		Secrets:    func(purpose string) [][32]byte { return d.credentials.ring().Derive(purpose) },
+		Members:    d.members, Checks: l.checks, Health: l.health, GatewayLost: func(id string) bool { return l.gateways.Lost()[id].IsValid() },
 	})
 	if errors.Is(err, agent.ErrNotKnown) {
 		d.reset(err.Error())

@@ -171,6 +171,9 @@ func (l *life) act(r *event.Ready) {
 	for _, op := range r.Operations {
 		l.do(func() { l.balancing.run(op) })
 	}
+	for _, call := range r.Replicas {
+		l.do(func() { l.runner.Replicate(call) })
+	}
 	for _, id := range r.Cancels {
 		l.do(func() { l.runner.Cancel(id) })
 	}

@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/replication"
 )
 
 // Agent manages all resources of one built-in type on this node. Its methods are called
@@ -45,6 +46,17 @@ type Finder interface {
 	Find(ctx context.Context, op event.Operation) (stop string, err error)
 }
 
+// Replicator is an Agent that keeps a copy of a database on each node, as package replication
+// directs. The daemon makes one call at a time for a resource, and only while its instance is
+// started. Execute never overlaps a start, stop, promotion or demotion; Inspect and monitors may
+// overlap anything. Both return soon after ctx ends. The action promote gets Operation.Promotion.
+type Replicator interface {
+	// Inspect reports on this node's copy, and changes nothing.
+	Inspect(ctx context.Context, op event.Operation) (replication.Report, error)
+	// Execute carries out an order, or starts it as a job that outlasts ctx.
+	Execute(ctx context.Context, op event.Operation, order replication.Order) error
+}
+
 // Host is what an agent gets from the daemon when it is opened.
 type Host struct {
 	Node    string   // this node's name
@@ -64,8 +76,13 @@ type Host struct {
 	GatewayLost func(id string) bool
 	// Members returns the nodes that run resources, this one included. It is nil outside a daemon.
 	Members func() []Member
+	// Secrets returns what all nodes derive for a purpose from each cluster key in use, that of the
+	// active key first. A rotation of the keys changes them. It is nil outside a daemon.
+	Secrets func(purpose string) [][32]byte
 	// Notices has a resource monitored at once.
 	Notices func(event.ResourceNotice)
+	// Replicated has a Replicator's copy inspected at once. It does not block for long.
+	Replicated func(name string)
 	// Holds reports that a VRRP speaker has taken or given up its address, for the status. It does not block for long.
 	Holds func(resource string, holds bool)
 	// Announced reports when a start first told the network of the resource.

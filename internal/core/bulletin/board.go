@@ -4,6 +4,7 @@
 package bulletin
 
 import (
+	"reflect"
 	"slices"
 
 	"linuxha/internal/cluster"
@@ -16,6 +17,8 @@ type Board struct {
 	current event.Bulletin
 	changes uint64
 	endings map[string][]event.Ending // by node
+
+	replicas map[string][]event.Replica // likewise
 }
 
 // Limit returns how many entries of each kind a bulletin holds. Every member gets a copy several
@@ -34,16 +37,26 @@ func (b *Board) Note(node string, endings []event.Ending) {
 	b.endings[node] = endings
 }
 
+// NoteReplicas replaces what a node has said about its copies of replicated resources.
+func (b *Board) NoteReplicas(node string, replicas []event.Replica) {
+	if b.replicas == nil {
+		b.replicas = map[string][]event.Replica{}
+	}
+	b.replicas[node] = replicas
+}
+
 // Issue makes the leader's next bulletin the current one, and returns it.
 func (b *Board) Issue(members []cluster.Member, silent []cluster.Incarnation, failing []event.FailedCall) event.Bulletin {
 	var endings []event.Ending
+	var replicas []event.Replica
 	for i := range members {
 		if m := &members[i]; !m.Off() && m.State != cluster.NodeLost {
 			endings = append(endings, b.endings[m.Name]...)
+			replicas = append(replicas, b.replicas[m.Name]...)
 		}
 	}
 	limit := Limit(len(members))
-	b.set(event.Bulletin{Endings: first(endings, limit), Silent: first(silent, limit), Failing: first(failing, limit)})
+	b.set(event.Bulletin{Endings: first(endings, limit), Silent: first(silent, limit), Failing: first(failing, limit), Replicas: first(replicas, limit)})
 	return b.current
 }
 
@@ -55,11 +68,16 @@ func (b *Board) Take(news event.Bulletin) (changed bool) {
 	for _, e := range news.Endings {
 		b.Note(e.Node, append(b.endings[e.Node], e))
 	}
+	clear(b.replicas)
+	for _, r := range news.Replicas {
+		b.NoteReplicas(r.Node, append(b.replicas[r.Node], r))
+	}
 	return b.changes != before
 }
 
 func (b *Board) set(news event.Bulletin) {
-	if old := &b.current; !slices.Equal(old.Endings, news.Endings) || !slices.Equal(old.Silent, news.Silent) || !slices.Equal(old.Failing, news.Failing) {
+	if old := &b.current; !slices.Equal(old.Endings, news.Endings) || !slices.Equal(old.Silent, news.Silent) || !slices.Equal(old.Failing, news.Failing) ||
+		!slices.EqualFunc(old.Replicas, news.Replicas, func(x, y event.Replica) bool { return reflect.DeepEqual(x, y) }) {
 		b.current = news
 		b.changes++
 	}

@@ -16,6 +16,8 @@ type Bulletin struct {
 	Endings []Ending              `json:"endings,omitempty"`
 	Silent  []cluster.Incarnation `json:"silent,omitempty"` // members that the leader does not hear, and that are not lost yet
 	Failing []FailedCall          `json:"failing,omitempty"`
+
+	Replicas []Replica `json:"replicas,omitempty"`
 }
 
 // Ending says that a resource no longer runs on a node as the log has it.

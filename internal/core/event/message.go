@@ -119,7 +119,7 @@ type Contact struct {
 	Watchdog time.Duration `json:"watchdog,omitempty"`
 	Lease    time.Duration `json:"lease,omitempty"`
 	Wall     time.Time     `json:"wall,omitzero"` // of an answer: the leader's clock, so that people learn when theirs are apart
-	// Bulletin has, in a request, only the requester's endings.
+	// Bulletin has, in a request, only the requester's endings and replicas.
 	Bulletin Bulletin `json:"bulletin,omitzero"`
 }
 

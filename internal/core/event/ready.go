@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/replication"
 )
 
 // Ready is what the core wants done. The driver may do everything in it at once
@@ -16,6 +17,7 @@ type Ready struct {
 	Persist      *Persist
 	Messages     []Message
 	Operations   []Operation
+	Replicas     []ReplicaCall
 	Cancels      []string // ids of operations to end: the answer still comes, as OperationDone
 	Fences       []FenceCall
 	CancelFences []FenceCall // calls to end: the answer still comes, as FenceCalled
@@ -134,6 +136,9 @@ type Operation struct {
 
 	Order uint64 `json:"order,omitempty"` // number of the order that it carries out; 0: the executor's own wish
 
+	// Promotion goes with the action promote of a replicated resource.
+	Promotion *replication.Order `json:"promotion,omitempty"`
+
 	// What the history keeps with the result.
 	TransitionKey string `json:"transition_key,omitempty"`
 	OpDigest      string `json:"op_digest,omitempty"`
@@ -246,6 +251,7 @@ type Local struct {
 	Unmet       bool          // it has not reached Suspect since it restarted, and so lets that go first
 	Endings     []Ending      // its own, and those of the leader's bulletin
 	Failing     []FailedCall  // likewise
+	Replicas    []Replica     // likewise
 	Committed   uint64
 	Peers       []PeerView
 	Large       bool                      // satellites exchange heartbeats with voters only

@@ -81,6 +81,9 @@ func (e *Engine) usable(s *step, m *cluster.Member) *cluster.Grant {
 	if s.Kind == cluster.ActionPromote && e.givesRoleBack(s) {
 		return nil
 	}
+	if e.promotesReplicated(s) && !e.state.IsPrimary(s.Resource, m.Name) {
+		return nil // the grant has outlasted its epoch, or a probe has brought it
+	}
 	if s.Kind == cluster.ActionPromote && e.proposed[m.Incarnation].demotion > m.LastCall {
 		return nil // that is yet to be committed, and may take the role out of the grant
 	}
@@ -242,6 +245,9 @@ func (e *Engine) obtainable(s *step, busy *inFlight) bool {
 		e.lower(e.state.GrantFor(s.Instance, s.Node)) // it may have been refused
 		e.walk.grants.again(e.now.Mono + proposeWait)
 		e.walk.grants.unsure = true
+		return false
+	}
+	if e.promotesReplicated(s) && !e.opensEpoch(s) {
 		return false
 	}
 	for _, h := range e.state.GrantHolders(s.Instance) {

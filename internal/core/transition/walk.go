@@ -243,7 +243,7 @@ func (e *Engine) finish(now event.Time) {
 	if w.aborted != "" {
 		// What has just begun is soon over, as a rule: a plan that knows its end is better.
 		for _, o := range e.orders {
-			if until := min(w.abortedAt, o.since) + abortWait; o.action > 0 && now.Mono < until {
+			if until := min(w.abortedAt, o.since) + abortWait; o.action > 0 && now.Mono < until && !e.awaitsPrimary() {
 				w.again(until)
 				return
 			}

@@ -3,9 +3,12 @@
 package keys
 
 import (
+	"crypto/hmac"
 	"crypto/rand"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"slices"
 )
 
 // Key is one cluster key.
@@ -37,6 +40,21 @@ func (r *Ring) Find(id byte) (Key, bool) {
 		}
 	}
 	return Key{}, false
+}
+
+// Derive returns a secret for one purpose from each accepted key, that of the active key first.
+// None of them reveals a key, or the secret for another purpose.
+func (r *Ring) Derive(purpose string) (secrets [][32]byte) {
+	for _, key := range r.Keys {
+		mac := hmac.New(sha256.New, key.Secret[:])
+		mac.Write([]byte("ha derived secret\x00" + purpose))
+		at := len(secrets)
+		if key.ID == r.Active {
+			at = 0
+		}
+		secrets = slices.Insert(secrets, at, [32]byte(mac.Sum(nil)))
+	}
+	return secrets
 }
 
 type ringJSON struct {

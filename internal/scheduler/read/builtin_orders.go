@@ -181,6 +181,8 @@ func (rn *Input) cloneOrders(c *model.Resource) {
 	rn.Order(model.Of(c, model.TaskStop), model.Of(c, model.TaskStopped), model.RelBlock)
 	if c.Promotable {
 		rn.Order(model.Of(c, model.TaskDemoted), model.Of(c, model.TaskStop), model.RelSeq)
+	}
+	if c.Promotable && !rn.replicated(c) {
 		rn.Order(model.Of(c, model.TaskRunning), model.Of(c, model.TaskPromote), model.RelBlock)
 	}
 	instances := model.ByNumber(c.Children)
@@ -225,8 +227,16 @@ func (rn *Input) promotableRestartOrders(c *model.Resource) {
 		{model.TaskDemoted, model.TaskStop}, {model.TaskDemoted, model.TaskStart}, {model.TaskDemoted, model.TaskPromote},
 		{model.TaskRunning, model.TaskPromote}, {model.TaskDemote, model.TaskDemoted},
 	} {
-		rn.Order(model.Of(c, pair[0]), model.Of(c, pair[1]), model.RelSeq)
+		if pair[1] != model.TaskPromote || pair[0] == model.TaskDemoted || !rn.replicated(c) {
+			rn.Order(model.Of(c, pair[0]), model.Of(c, pair[1]), model.RelSeq)
+		}
 	}
+}
+
+// replicated reports whether a clone's record decides when it may be promoted, so that the
+// promotion need not wait for other instances to start or stop.
+func (rn *Input) replicated(c *model.Resource) bool {
+	return len(c.Children) > 0 && slices.Contains(rn.Status.Replicated, model.BaseID(c.Children[0].ID))
 }
 
 func (rn *Input) bundleOrders(b *model.Resource) {

@@ -29,7 +29,7 @@ var mayImport = map[string][]string{
 	"architecture": {},
 	"acceptance":   {"lab"}, // tests the recipes on a lab's hosts
 	"settings":     {},      // what can be set, and what it means: below the data that carries it
-	"cluster":      {"settings"},
+	"cluster":      {"settings", "replication"},
 	"recordedtest": {}, // finds what conformance tests compare with
 	"mutation":     {}, // only tests may import it
 	"config":       {"cluster", "settings"},
@@ -40,16 +40,16 @@ var mayImport = map[string][]string{
 	"page":         {}, // serves files, knows nothing of the cluster
 	"scheduler":    {"cluster", "settings"},
 	"pacemaker":    {"cluster", "settings"},
-	"core":         {"cluster", "settings"},
+	"core":         {"cluster", "settings", "replication"},
 	"cibtest":      {"cluster", "pacemaker", "scheduler"}, // random problems for the scheduler's tests
 	"vrrp":         {},
 	"balance":      {},
 	"replication":  {},
-	"agent":        {"balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp"},
+	"agent":        {"balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp", "replication"},
 	"driver":       {"balance", "cluster", "core", "protect"},
 	"install":      {"crm", "daemon"},
 	"upgrade":      {"client", "cluster", "ops", "scheduler"},
-	"sim":          {"cluster", "core", "scheduler", "client", "health", "status"},
+	"sim":          {"cluster", "core", "scheduler", "client", "health", "status", "replication"},
 	// What would happen, and what has happened.
 	"readiness": {"cluster", "core", "scheduler", "settings"},
 	"spare":     {"cluster", "config", "scheduler"},

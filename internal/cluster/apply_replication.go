@@ -1,0 +1,159 @@
+package cluster
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"linuxha/internal/replication"
+)
+
+// ReplicationChange changes the record of a replicated resource (FormatReplication).
+type ReplicationChange struct {
+	Resource string             `json:"resource"`
+	Change   replication.Change `json:"change,omitzero"`
+	// From is the author of a change that is not an administrator's: the node that it is about.
+	From Incarnation `json:"from,omitzero"`
+	By   string      `json:"by,omitempty"` // the administrator
+	// Doubt, in place of Change, says that the log may lack entries. It names the cause, a lineage
+	// or a boot, and has no effect twice in a row.
+	Doubt string `json:"doubt,omitempty"`
+}
+
+func (a *applier) replicationChange(c *ReplicationChange) *Rejection {
+	if !a.s.Agreed().IsReplicated(c.Resource) {
+		return reject(RefusedNotFound, "there is no replicated resource %s", c.Resource)
+	}
+	d := a.s.Database(c.Resource)
+	if c.Doubt != "" {
+		if d.Doubted != c.Doubt {
+			d.Doubted = c.Doubt
+			a.putDatabase(d, d.Record.Doubt())
+		}
+		return nil
+	}
+	if m := a.s.Member(c.Change.Node); !c.Change.ByAdministrator() && (m == nil || m.Incarnation != c.From) {
+		return reject(RefusedConflict, "%s: the change does not come from the newest incarnation of %s", c.Resource, c.Change.Node)
+	}
+	next, err := d.Record.Apply(c.Change, a.s.ReplicationContext(c.Resource))
+	switch {
+	case errors.Is(err, replication.ErrOutdated):
+		return reject(RefusedConflict, "%s: %v", c.Resource, err)
+	case err != nil:
+		return reject(RefusedUnsafe, "%s: %v", c.Resource, err)
+	}
+	a.changeEvent(c, d.Record, next)
+	a.putDatabase(d, next)
+	return nil
+}
+
+// changeEvent logs the changes that an administrator should know of.
+func (a *applier) changeEvent(c *ReplicationChange, old, next replication.Record) {
+	node := c.Change.Node
+	e := Event{Kind: "resource", Resource: c.Resource, Node: node}
+	switch set := next.Set(); c.Change.Kind {
+	case replication.ChangeFound:
+		e.Text = fmt.Sprintf("%s begins with the data on %s, system identifier %s", c.Resource, node, next.System)
+	case replication.ChangeRebuild:
+		e.Text = fmt.Sprintf("%s rebuilds the replica of %s on %s", c.By, c.Resource, node)
+	case replication.ChangeAccept:
+		e.Severity, e.Text = "warning", fmt.Sprintf("%s lets %s be promoted on %s although newer commits may exist elsewhere", c.By, c.Resource, node)
+	case replication.ChangeSettle:
+		e.Text = fmt.Sprintf("commits of %s are confirmed by %d of: %s", c.Resource, set.K, strings.Join(set.Nodes(), ", "))
+		switch {
+		case len(old.Sets) < 2:
+			return
+		case set.K == 0:
+			e.Severity, e.Text = "warning", fmt.Sprintf("no replica confirms the commits of %s: only %s has them", c.Resource, node)
+		case set.K > len(set.Members):
+			e.Severity, e.Text = "error", fmt.Sprintf("commits of %s wait: %d replicas must confirm them, and %d can", c.Resource, set.K, len(set.Members))
+		}
+	default:
+		return
+	}
+	a.event(e)
+}
+
+// putDatabase stores d with a new record.
+func (a *applier) putDatabase(d Database, next replication.Record) {
+	if d.Record.IsOpen() && !next.IsOpen() {
+		d.Closed = a.time
+	}
+	d.Record, d.Removed = next, d.Removed && !next.IsOpen()
+	a.s.Databases = slices.Clone(a.s.Databases)
+	if i := a.s.databaseIndex(d.Resource); i >= 0 {
+		a.s.Databases[i] = d
+	} else {
+		a.s.Databases = append(a.s.Databases, d)
+	}
+}
+
+// openEpoch goes with the grant of the promoted role, which it refuses unless the node's copy holds
+// every acknowledged commit.
+func (a *applier) openEpoch(id, node string) *Rejection {
+	if !a.s.Agreed().IsReplicated(id) {
+		return nil
+	}
+	d := a.s.Database(id)
+	next, err := d.Record.Open(node, a.s.ReplicationContext(id))
+	if err != nil {
+		return reject(RefusedUnsafe, "grant of %s to %s as promoted: %v", id, node, err)
+	}
+	a.putDatabase(d, next)
+	return nil
+}
+
+// followDatabases brings the records up to date after a command has been applied.
+func (a *applier) followDatabases(c *Command) {
+	for _, d := range a.s.Databases {
+		next, removed := d.Record, d.Removed
+		if next.IsOpen() && (!a.s.keepsPromotedRole(d.Resource, next.Primary.Node) || c.endsPrimary(d.Resource, next.Primary.Node)) {
+			next = next.Close()
+		}
+		if !a.s.Agreed().IsReplicated(d.Resource) {
+			// Until the resource is added again, its copies may be promoted by hand.
+			next, d.Removed = next.Close().Doubt(), true
+		} else {
+			ctx := a.s.ReplicationContext(d.Resource)
+			if next = next.Observe(ctx); d.Removed && isGone(next, ctx) {
+				next, d.Removed = replication.Record{}, false
+			}
+		}
+		if d.Removed != removed || !sameRecord(d.Record, next) {
+			a.putDatabase(d, next)
+		}
+	}
+}
+
+// keepsPromotedRole reports whether a node has the grant, and is not being fenced. A suspect keeps
+// it, so that its return costs no failover.
+func (s *State) keepsPromotedRole(id, node string) bool {
+	m, g := s.Member(node), s.GrantFor(id, node)
+	return m != nil && g != nil && g.Role == GrantPromoted && s.OpenFencing(node) == nil && !s.LossIsFinal(m)
+}
+
+// endsPrimary reports whether c shows that the server on a node has failed, or is no longer the one
+// that was promoted. The grant may outlast that, but a second promotion needs a new epoch.
+func (c *Command) endsPrimary(id, node string) bool {
+	if h := c.History; h != nil && h.Incarnation.Node == node && ConfiguredID(h.Resource) == id {
+		e := &h.Entry
+		return e.Status != StatusCancelled && (e.Failed() || e.FoundDown() || slices.Contains([]string{"start", "stop", "demote"}, e.Operation))
+	}
+	if r := c.Report; r != nil && r.Incarnation.Node == node {
+		return !slices.ContainsFunc(r.Running, func(x Running) bool { return x.Resource == id && x.Role == GrantPromoted })
+	}
+	return false
+}
+
+// isGone reports whether every node has answered that it has no copy of the recorded database. After
+// a removal, the name then stands for another database.
+func isGone(r replication.Record, ctx replication.Context) bool {
+	return len(ctx.Nodes) > 0 && !slices.ContainsFunc(ctx.Nodes, func(node string) bool {
+		answer, answered := r.Answers[node]
+		return !answered || answer.Copy != 0
+	})
+}
+
+func sameRecord(a, b replication.Record) bool { return reflect.DeepEqual(a, b) }

@@ -1,0 +1,122 @@
+package cluster
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"linuxha/internal/replication"
+)
+
+// This file says what package replication is told about the cluster. A replicated resource is a
+// primitive of a promotable clone, and is named by the primitive's id throughout.
+
+// PostgresAgent is ha:postgres, the only agent whose resources are replicated.
+var PostgresAgent = Agent{Class: "ha", Type: "postgres"}
+
+// The parameters of a replicated resource that make up its policy. Lists are separated by blanks.
+const (
+	NodesParam          = "nodes"
+	NeverPrimaryParam   = "never_primary"
+	AdoptParam          = "adopt"
+	SynchronousParam    = "synchronous"
+	SynchronousMinParam = "synchronous_min"
+)
+
+// Database is what the log holds about a replicated resource. It outlasts the resource's removal,
+// so that the same copies can be used again.
+type Database struct {
+	Resource string             `json:"resource"`
+	Record   replication.Record `json:"record"`
+	// Closed is when the newest epoch was closed.
+	Closed time.Time `json:"closed,omitzero"`
+	// Doubted is the cause of the newest doubt; see ReplicationChange.
+	Doubted string `json:"doubted,omitempty"`
+	// Removed is true from the resource's removal until the next epoch opens.
+	Removed bool `json:"removed,omitempty"`
+}
+
+// Replicated returns the ids of the replicated resources, in the order of the configuration.
+func (a *Agreed) Replicated() []string { return a.replicated }
+
+// IsReplicated reports whether a resource or an instance is replicated.
+func (a *Agreed) IsReplicated(id string) bool { return slices.Contains(a.replicated, ConfiguredID(id)) }
+
+// replicates reports whether r is a primitive whose agent keeps a copy on each node.
+func (c *Config) replicates(r *Resource) bool {
+	if r.Kind != Primitive || r.Agent != PostgresAgent && r.Template == "" {
+		return false
+	}
+	agent, _ := c.FenceParams(r)
+	return agent == PostgresAgent
+}
+
+func (c *Config) hasReplicated() (found bool) {
+	c.eachPath(func(path []*Resource) { found = found || c.replicates(path[len(path)-1]) })
+	return found
+}
+
+// Database returns what is known about a replicated resource. It is empty before the creation.
+func (s *State) Database(id string) Database {
+	if i := s.databaseIndex(id); i >= 0 {
+		return s.Databases[i]
+	}
+	return Database{Resource: id}
+}
+
+func (s *State) databaseIndex(id string) int {
+	return slices.IndexFunc(s.Databases, func(d Database) bool { return d.Resource == id })
+}
+
+// Replicated returns the record of a replicated resource.
+func (s *State) Replicated(id string) replication.Record { return s.Database(id).Record }
+
+// ReplicationContext returns the policy of a replicated resource, and the presence of its instances.
+func (s *State) ReplicationContext(id string) replication.Context {
+	ctx := replication.Context{Policy: s.replicationPolicy(id), Presence: map[string]replication.Presence{}}
+	for i := range s.Members {
+		if m := &s.Members[i]; !m.Off() || m.Cut || m.Detached {
+			ctx.Presence[m.Name] = s.replicaPresence(m, id)
+		}
+	}
+	return ctx
+}
+
+func (s *State) replicationPolicy(id string) (p replication.Policy) {
+	r := s.Config.FindResource(id)
+	if r == nil {
+		return p
+	}
+	number := func(name string, least int) int {
+		n, _ := strconv.Atoi(s.Config.Param(r, name))
+		return max(n, least)
+	}
+	p.Adopt, p.NeverPrimary = s.Config.Param(r, AdoptParam), strings.Fields(s.Config.Param(r, NeverPrimaryParam))
+	p.Synchronous, p.SynchronousMin = number(SynchronousParam, 1), number(SynchronousMinParam, 0)
+	named := strings.Fields(s.Config.Param(r, NodesParam))
+	for i := range s.Members {
+		if m := &s.Members[i]; !s.IsWitness(m) && (len(named) == 0 || slices.Contains(named, m.Name)) {
+			p.Nodes = append(p.Nodes, m.Name)
+		}
+	}
+	return p
+}
+
+func (s *State) replicaPresence(m *Member, id string) replication.Presence {
+	switch {
+	case m.State != NodeOnline && m.State != NodeLeaving, s.OpenFencing(m.Name) != nil:
+		return replication.Lost
+	case s.Presence(m, id) != Absent:
+		return replication.Up
+	case s.Vacates(m.Name, id):
+		return replication.Excluded
+	}
+	return replication.Idle
+}
+
+// Steers reports whether the cluster may give orders to a node's copy of a replicated resource.
+// It may not in maintenance, or while the resource is unmanaged.
+func (s *State) Steers(node, id string) bool {
+	return s.Agreed().IsReplicated(id) && s.Agreed().resources[id].managed && !s.Config.inMode(node, "maintenance")
+}

@@ -1,0 +1,163 @@
+package replica
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/replication"
+)
+
+const (
+	idleInterval = time.Second           // between inspections that only serve the status
+	firstRetry   = 20 * time.Millisecond // after a failed call; it doubles
+	lastRetry    = 2 * time.Second
+	proposeWait  = time.Second // for a commit, before the same change is proposed again
+)
+
+// local is the work on one copy.
+type local struct {
+	*Keeper
+	id     string
+	driver replication.Driver
+
+	state   *cluster.State // from which the next three were taken
+	record  replication.Record
+	context replication.Context
+	steered bool // the copy gets orders, and not just inspections
+
+	active bool          // the instance was steady at the last Tick
+	news   bool          // something has changed since the last call began
+	due    time.Duration // of the next inspection
+	retry  time.Duration // the pause after the last call, if that has failed
+	failed string        // the error of the last order, while the driver repeats that
+	call   *call
+	held   *held
+	shown  *event.Replica
+
+	proposed   replication.Change
+	proposedAt time.Duration
+}
+
+// call is the one that is in flight.
+type call struct {
+	event.ReplicaCall
+	answer    *event.ReplicaInspected
+	outdated  bool // an operation has been passed since it began
+	cancelled bool
+}
+
+// follow notes what has changed in the cluster.
+func (l *local) follow(v View) {
+	if l.state != v.State {
+		record, context := v.State.Replicated(l.id), v.State.ReplicationContext(l.id)
+		if !reflect.DeepEqual(record, l.record) {
+			l.news, l.proposed = true, replication.Change{}
+		}
+		l.news = l.news || !reflect.DeepEqual(context, l.context)
+		l.state, l.record, l.context = v.State, record, context
+	}
+	steered := v.Member && v.State.Steers(l.self.Node, l.id)
+	l.news, l.steered = l.news || steered != l.steered, steered
+}
+
+// advance takes the answer to a call, and begins the next one if that is due.
+func (l *local) advance(now time.Duration, v View) {
+	op, steady := v.Steady(l.id)
+	if l.active = steady && v.State.Agreed().IsReplicated(l.id); !l.active {
+		l.news = true
+		l.show(nil)
+	}
+	var order *replication.Order
+	if c := l.call; c != nil {
+		if c.answer == nil {
+			return
+		}
+		l.call = nil
+		if l.active && !c.outdated {
+			order = l.next(now, c)
+		}
+		l.release(now)
+	}
+	if !l.active || order == nil && !l.news && now < l.due {
+		return
+	}
+	l.calls++
+	l.news = false
+	l.call = &call{ReplicaCall: event.ReplicaCall{ID: fmt.Sprintf("replica-%d.%d", l.self.Counter, l.calls), Operation: op, Order: order}}
+	l.out.Calls = append(l.out.Calls, l.call.ReplicaCall)
+}
+
+// next acts on a report. It returns the order to give at once, and sets when to inspect otherwise.
+func (l *local) next(now time.Duration, c *call) *replication.Order {
+	answer := c.answer
+	if c.Order != nil {
+		if answer.OrderError != "" && answer.OrderError != l.failed {
+			l.trace("%s has failed: %s", c.Order.Kind, answer.OrderError)
+		}
+		l.failed = answer.OrderError
+	}
+	step := replication.Step{Again: idleInterval}
+	if l.steered && answer.Error == "" {
+		step = l.driver.Next(l.record, l.context, answer.Report, now)
+		if step.Order == nil {
+			l.failed = ""
+		}
+	}
+	switch {
+	case answer.Error != "" || answer.OrderError != "":
+		l.retry = min(max(2*l.retry, firstRetry), lastRetry)
+		step.Again = l.retry
+	case l.failed == "":
+		l.retry = 0
+	}
+	l.due = now + step.Again
+	answer.Report.History = nil
+	l.show(&event.Replica{Node: l.self.Node, Resource: l.id, Report: answer.Report, Problem: cmp.Or(step.Problem, answer.Error, l.failed)})
+	if step.Change != nil {
+		l.propose(now, *step.Change)
+	}
+	if step.Order == nil || reflect.DeepEqual(step.Order, c.Order) {
+		return nil // An order that has not had its effect is repeated after the next inspection.
+	}
+	if step.Order.Kind != replication.Retain && l.failed == "" {
+		l.trace("%s", describe(step.Order))
+	}
+	return step.Order
+}
+
+// propose keeps out of the log what is on its way there, or would be refused.
+func (l *local) propose(now time.Duration, change replication.Change) {
+	if now < l.proposedAt+proposeWait && reflect.DeepEqual(change, l.proposed) {
+		return
+	}
+	if _, err := l.record.Apply(change, l.context); err != nil {
+		return
+	}
+	l.proposed, l.proposedAt = change, now
+	l.out.Proposals = append(l.out.Proposals, cluster.Command{Replication: &cluster.ReplicationChange{Resource: l.id, Change: change, From: l.self}})
+	if change.Kind != replication.ChangeFlush {
+		l.trace("proposes %s in epoch %d", change.Kind, change.Epoch)
+	}
+}
+
+func (l *local) show(r *event.Replica) {
+	if !reflect.DeepEqual(r, l.shown) {
+		l.shown = r
+		l.changes++
+	}
+}
+
+func (l *local) trace(format string, args ...any) {
+	l.out.Trace = append(l.out.Trace, "replica of "+l.id+": "+fmt.Sprintf(format, args...))
+}
+
+func describe(o *replication.Order) string {
+	if o.Source != "" {
+		return fmt.Sprintf("%s, source %s", o.Kind, o.Source)
+	}
+	return string(o.Kind)
+}

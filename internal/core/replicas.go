@@ -1,0 +1,50 @@
+package core
+
+import (
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/core/replica"
+)
+
+// This file connects the replicated resources to the core.
+
+func (c *Core) keepReplicas() {
+	admitted := c.online() || c.isHeldFor(cluster.NodeLeaving)
+	c.replicas.Tick(c.now.Mono, replica.View{State: c.state, Member: admitted && c.quorate(), Steady: c.executor.Steady})
+	c.takeReplicas()
+}
+
+func (c *Core) takeReplicas() {
+	out := c.replicas.Take()
+	c.out.Operations = append(c.out.Operations, out.Operations...)
+	c.out.Replicas = append(c.out.Replicas, out.Calls...)
+	c.out.Cancels = append(c.out.Cancels, out.Cancels...)
+	c.out.Trace = append(c.out.Trace, out.Trace...)
+	for _, result := range out.Refused {
+		c.executor.Done(c.now, result)
+	}
+	for _, command := range out.Proposals {
+		c.requested(event.Requested{Request: event.Request{Commands: []cluster.Command{command}}})
+	}
+}
+
+// doubts returns the commands which say that the records may be out of date for a cause.
+func (c *Core) doubts(cause string) (commands []cluster.Command) {
+	for _, id := range c.state.Agreed().Replicated() {
+		if c.state.Database(id).Doubted != cause {
+			commands = append(commands, cluster.Command{Replication: &cluster.ReplicationChange{Resource: id, Doubt: cause}})
+		}
+	}
+	return commands
+}
+
+// reviewDoubts keeps a node that leads only because its peer has no power from promoting a copy
+// by its own log: the peer may have served since (SAFETY.md 7).
+func (c *Core) reviewDoubts() {
+	if c.identity.Unheard == "" {
+		return
+	}
+	if commands := c.doubts(c.self.Boot); commands != nil {
+		c.want("doubt", commands...)
+	}
+}

@@ -1,0 +1,65 @@
+package transition
+
+import (
+	"fmt"
+	"slices"
+
+	"linuxha/internal/cluster"
+)
+
+// This file has what the engine does for replicated resources, whose promoted role is granted
+// together with a new epoch.
+
+func (e *Engine) promotesReplicated(s *step) bool {
+	return s.Kind == cluster.ActionPromote && e.state.Agreed().IsReplicated(s.Resource)
+}
+
+// opensEpoch reports whether the record would allow a step's promotion. While the copies seal, the
+// walk waits; it is given up once its choice is no longer a candidate.
+func (e *Engine) opensEpoch(s *step) bool {
+	w := e.walk
+	precedes := func(i int) bool {
+		other := &w.steps[i]
+		return other != s && other.Node == s.Node && other.state != finished
+	}
+	if slices.ContainsFunc(w.uses[s.Resource], precedes) || slices.ContainsFunc(w.ends[s.Resource], precedes) {
+		return false // its result would close the epoch
+	}
+	d := e.state.Database(s.Resource)
+	if _, err := d.Record.Open(s.Node, e.state.ReplicationContext(s.Resource)); err == nil {
+		return true
+	}
+	if !slices.Contains(e.state.Candidates(s.Resource, e.now.Wall), s.Node) {
+		e.abort(fmt.Sprintf("%s is not ready for the promotion of %s", s.Node, s.Resource))
+		return false
+	}
+	w.grants.unsure = w.grants.unsure || s.before == 0
+	if !d.Record.IsOpen() {
+		w.grants.again(e.now.Mono + d.Closed.Add(cluster.SealTime).Sub(e.now.Wall))
+	}
+	return false
+}
+
+// materialCandidates reports whether a change of the records calls for another plan. It does not
+// while the walk promotes a copy that is still a candidate.
+func (e *Engine) materialCandidates(old, new *cluster.State) bool {
+	return slices.ContainsFunc(new.Agreed().Replicated(), func(id string) bool {
+		candidates := new.Candidates(id, e.now.Wall)
+		if w := e.walk; w != nil && w.aborted == "" && slices.ContainsFunc(w.uses[id], func(i int) bool {
+			s := &w.steps[i]
+			return s.Kind == cluster.ActionPromote && (s.state == waiting && slices.Contains(candidates, s.Node) || new.IsPrimary(id, s.Node))
+		}) {
+			return false
+		}
+		return old.Replicated(id).IsOpen() != new.Replicated(id).IsOpen() || !slices.Equal(old.Candidates(id, e.now.Wall), candidates)
+	})
+}
+
+// awaitsPrimary reports whether clients of a replicated resource are waiting for the next plan.
+func (e *Engine) awaitsPrimary() bool {
+	return slices.ContainsFunc(e.state.Agreed().Replicated(), func(id string) bool {
+		r := e.state.Replicated(id)
+		m := e.state.Member(r.Primary.Node)
+		return (!r.IsOpen() || m == nil || m.State == cluster.NodeLost) && len(e.state.Candidates(id, e.now.Wall)) > 0
+	})
+}
