@@ -104,7 +104,7 @@ func (p *progress) update(r Record, rep Report, now time.Duration) {
 			}
 			if s.Flushed > last.flushed || s.Flushed >= rep.Position.Offset {
 				next.advanced = now
-				next.caughtUp = next.caughtUp || s.Flushed >= goal
+				next.caughtUp = s.Flushed >= goal
 			}
 			next.flushed = max(next.flushed, s.Flushed)
 		}

@@ -45,11 +45,12 @@ var mayImport = map[string][]string{
 	"vrrp":         {},
 	"balance":      {},
 	"replication":  {},
+	"dbmodel":      {"replication"},
 	"agent":        {"balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp", "replication"},
 	"driver":       {"balance", "cluster", "core", "protect"},
 	"install":      {"crm", "daemon"},
 	"upgrade":      {"client", "cluster", "ops", "scheduler"},
-	"sim":          {"cluster", "core", "scheduler", "client", "health", "status", "replication"},
+	"sim":          {"dbmodel", "cluster", "core", "scheduler", "client", "health", "status", "replication"},
 	// What would happen, and what has happened.
 	"readiness": {"cluster", "core", "scheduler", "settings"},
 	"spare":     {"cluster", "config", "scheduler"},
