@@ -63,6 +63,7 @@ type Result struct {
 	Down      []string `json:"down,omitempty"`      // services that a standby leaves without a node
 	// Problem says why the order does not have the effect that its name suggests.
 	Problem     string   `json:"problem,omitempty"`
+	Loss        string   `json:"loss,omitempty"`        // what a forced promotion gives up
 	Constraints []string `json:"constraints,omitempty"` // that clear has removed
 	Move        *Move    `json:"move,omitempty"`        // that clear has ended
 	Ticket      *Ticket  `json:"ticket,omitempty"`      // as it is afterwards

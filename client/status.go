@@ -26,6 +26,7 @@ type Status struct {
 	Nodes     []Node          `json:"nodes"`
 	Resources []Resource      `json:"resources"`
 	Services  []ServiceStatus `json:"services,omitempty"` // absent from daemons up to 0.5
+	Databases []Database      `json:"databases,omitempty"`
 	Failures  []Failure       `json:"failures,omitempty"`
 	Fencings  []Fencing       `json:"fencings,omitempty"` // open ones, newest last
 	// Uncommitted are fencings that the answering node has begun without quorum, ended ones too.

@@ -117,6 +117,22 @@ var situations = []situation{
 	{name: "a service has one possible node", cause: func(w *world) { w.add(ban("site", "beta") + "\n" + ban("site", "gamma")) },
 		grade: healthy, site: "ok here", primary: true, unready: true},
 
+	{name: "a database is well", cause: func(w *world) { w.database("", "beta", "gamma") }, grade: healthy, site: "ok here", primary: true},
+	{name: "a replica does not stream", cause: func(w *world) { w.database("", "beta") },
+		grade: warning, problems: "replica-unfit", alerts: "replica-unfit", site: "ok here", primary: true},
+	{name: "a primary commits alone", cause: func(w *world) { w.database("") },
+		grade: critical, problems: "replica-unfit unreplicated", alerts: "replica-unfit unreplicated", site: "ok here", primary: true, unready: true},
+	{name: "commits wait", cause: func(w *world) {
+		w.database("synchronous_min = 1", "beta", "gamma")
+		w.local.Replicas[0].Report.Streams = nil
+	}, grade: outage, problems: "commits-wait replica-unfit", alerts: "commits-wait replica-unfit", site: "ok here", primary: true, unready: true},
+	{name: "a database needs a restart", cause: func(w *world) {
+		w.database("", "beta", "gamma")
+		w.local.Replicas[1].Report.RestartDue = []string{"shared_buffers"}
+	}, grade: warning, problems: "restart-due", alerts: "restart-due", site: "ok here", primary: true},
+	{name: "no copy can be promoted", cause: func(w *world) { w.blockedDatabase() },
+		grade: outage, problems: "database-blocked service-down", alerts: "database-blocked service-down", site: "ok here", primary: true, unready: true},
+
 	{name: "a constraint excludes all nodes", cause: func(w *world) {
 		w.add("location \"connected\" {\n resource = \"site\"\n score = \"-infinity\"\n rule = \"not_defined attr.pingd\"\n}")
 	}, grade: outage, problems: "service-down", alerts: "service-down", site: "failing", primary: true, unready: true},

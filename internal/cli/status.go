@@ -125,6 +125,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 		fmt.Fprintln(out)
 		t.print(out)
 		printBalancers(out, s.Resources, s.Time)
+		printDatabases(out, st, s.Databases)
 	}
 	if len(s.Fencings) > 0 {
 		fmt.Fprintln(out)

@@ -32,7 +32,7 @@ func findServicesDown(f *facts) (out []problem) {
 		causes := f.causes()
 		why := causes.of(p.Service)
 		x := problem{object: p.ID, resource: p.ID, headline: why, hint: "to see why: ha explain " + p.ID, fix: cmp.Or(why.fix, explain(p.ID))}
-		if causes.planned(p) {
+		if d := f.databaseBehind(p); causes.planned(p) || d != nil && d.State == client.DatabaseCreating {
 			x.severity = warning
 		}
 		if why.detail != "" {
@@ -128,6 +128,9 @@ func findUnpromoted(f *facts) (out []problem) {
 	for _, p := range f.Primitives {
 		if !f.active() || !p.WantsPrimary || !p.Managed || len(p.On) == 0 || slices.ContainsFunc(p.On, func(i client.Instance) bool { return i.Role == "promoted" }) ||
 			slices.ContainsFunc(f.State.Grants, func(g cluster.Grant) bool { return g.Resource == p.ID && g.Role == cluster.GrantPromoted }) {
+			continue
+		}
+		if f.Database(p.ID) != nil { // it has no scores of its own, and problems that say more
 			continue
 		}
 		if f.causes().planned(p) { // between the demotion and the promotion of a switchover

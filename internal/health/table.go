@@ -61,6 +61,18 @@ var table = []kind{
 	{code: "cluster-stops", severity: warning, find: findClusterStop,
 		meaning: "The whole cluster is being shut down.", action: "Start `ha` on the voters again."},
 
+	// Databases.
+	{code: "database-blocked", severity: outage, delay: failover, find: findBlockedDatabases,
+		meaning: "No copy of a [database](../concepts/postgresql.md) can be promoted without a possible loss, or it cannot be created.", action: "[Bring back the node that it names](../concepts/postgresql.md#when-no-replica-can-be-promoted)."},
+	{code: "commits-wait", severity: outage, delay: failover, flags: unready, find: findWaitingCommits,
+		meaning: "A database has a primary that acknowledges no commits: it does not respond, or too few replicas are connected.", action: "Bring a replica back, or lower `synchronous_min`."},
+	{code: "unreplicated", severity: critical, delay: failover, find: findUnreplicated,
+		meaning: "A primary commits without a replica, so it cannot fail over. A warning if the other nodes are in standby.", action: "Bring a replica back."},
+	{code: "replica-unfit", severity: warning, delay: failover, find: findUnfitCopies,
+		meaning: "A replica does not stream from the primary, or a node cannot manage its copy.", action: "Wait for a rewind or rebuild. Otherwise fix the cause that it names, or run `ha postgres rebuild`."},
+	{code: "restart-due", severity: warning, flags: minor, find: findDueRestarts,
+		meaning: "A changed setting of a database takes effect only after a restart.", action: "Run `ha resource restart`."},
+
 	// Services.
 	{code: ServiceDown, severity: outage, delay: failover, flags: quietWarning, find: findServicesDown,
 		aliases: aliases{warnings: "not-running", check: "not-running", verdict: Away},

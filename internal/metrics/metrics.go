@@ -69,6 +69,7 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	s.nodes()
 	s.resources()
 	s.site()
+	s.databases()
 	s.operations()
 	s.alerts()
 	s.readiness(judged.Readiness(c.source.Forecaster().Current(context.Background(), false).Report))

@@ -80,6 +80,7 @@ func (m *Model) recover(d *damage) *recovery {
 	for _, l := range d.lost {
 		r.lose(l)
 	}
+	r.loseDatabases()
 	for _, u := range d.unplugged {
 		config.Locations = append(config.Locations, ban(fmt.Sprintf("the loss of link %d", u.link), u.Place))
 	}

@@ -79,7 +79,8 @@ func derive(s *cluster.State, l *event.Local, survey *survey, now time.Time) *Vi
 	}
 	v.Failures = v.failures()
 	v.addResources(now)
-	v.Services = v.services()
+	v.Services, v.Databases = v.services(), v.databases()
+	v.markDatabases()
 	v.addFencings()
 	v.Devices, v.Trial = Devices(s), s.Trial.Shown()
 	v.forgetWorkingDevices()

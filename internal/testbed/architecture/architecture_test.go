@@ -52,18 +52,18 @@ var mayImport = map[string][]string{
 	"upgrade":      {"client", "cluster", "ops", "scheduler"},
 	"sim":          {"dbmodel", "cluster", "core", "scheduler", "client", "health", "status", "replication"},
 	// What would happen, and what has happened.
-	"readiness": {"cluster", "core", "scheduler", "settings"},
+	"readiness": {"cluster", "core", "scheduler", "settings", "replication"},
 	"spare":     {"cluster", "config", "scheduler"},
 	"timeline":  {"cluster"},
 	// The public package. TestDependencies there checks what it links.
 	"client": {"cluster", "config", "core", "readiness", "timeline"},
 	"redact": {"client", "cluster"},
 	// What is, and the cached forecast of what would be.
-	"status":   {"balance", "client", "cluster", "core", "scheduler", "settings"},
-	"health":   {"client", "cluster", "config", "core", "readiness", "status"},
+	"status":   {"balance", "client", "cluster", "core", "scheduler", "settings", "replication"},
+	"health":   {"client", "cluster", "config", "core", "readiness", "status", "replication"},
 	"forecast": {"client", "cluster", "config", "core", "readiness", "status"},
 	// What a request comes to in a state.
-	"ops":      {"client", "cluster", "config", "core", "redact", "settings"},
+	"ops":      {"client", "cluster", "config", "core", "redact", "settings", "replication", "status"},
 	"adoption": {"client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
 	"api":    {"ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "timeline", "protect", "redact"},

@@ -1,0 +1,77 @@
+package client
+
+// Database is the replication state of a database that the cluster manages itself.
+type Database struct {
+	ID       string        `json:"id"`       // of the service
+	Resource string        `json:"resource"` // the primitive in it
+	State    DatabaseState `json:"state"`
+	Why      string        `json:"why,omitempty"`   // it takes no commits
+	Needs    []string      `json:"needs,omitempty"` // the nodes that a promotion waits for
+
+	Epoch   uint64 `json:"epoch,omitempty"` // counts the promotions
+	Primary string `json:"primary,omitempty"`
+	// Confirmations is how many replicas must have a commit before it is acknowledged. At 0 the
+	// primary commits alone.
+	Confirmations int `json:"confirmations"`
+	// Protected means that a replica could be promoted without loss if the primary's host failed now.
+	Protected bool `json:"protected"`
+
+	Copies     []Copy `json:"copies"`
+	Connection string `json:"connection,omitempty"` // a libpq connection string for clients, without a user
+}
+
+// DatabaseState is whether a database takes commits. Only DatabaseServing does.
+type DatabaseState string
+
+const (
+	DatabaseServing   DatabaseState = "serving"
+	DatabaseWaiting   DatabaseState = "waiting"   // it has a primary, whose commits wait
+	DatabaseCreating  DatabaseState = "creating"  // or being adopted
+	DatabasePromoting DatabaseState = "promoting" // a start, failover or switchover is under way
+	DatabaseBlocked   DatabaseState = "blocked"   // no copy can be promoted safely
+	DatabaseStopped   DatabaseState = "stopped"   // on purpose
+	DatabaseUnknown   DatabaseState = "unknown"   // the node that answers has no quorum, or the primary is not monitored
+)
+
+// Copy is one node's data of a database.
+type Copy struct {
+	Node     string    `json:"node"`
+	State    CopyState `json:"state"`
+	Confirms bool      `json:"confirms,omitempty"`  // its confirmation of a commit counts
+	Lag      uint64    `json:"lag_bytes,omitempty"` // WAL that a streaming replica has yet to replay
+	// Done and Total are the bytes of a creation, rewind or rebuild. Total is 0 if it is unknown.
+	Done    uint64 `json:"done_bytes,omitempty"`
+	Total   uint64 `json:"total_bytes,omitempty"`
+	Problem string `json:"problem,omitempty"` // why it makes no progress
+
+	RestartDue []string `json:"restart_due,omitempty"` // changed settings that need a restart
+}
+
+// CopyState is what a copy is doing.
+type CopyState string
+
+const (
+	CopyPrimary    CopyState = "primary"
+	CopyStreaming  CopyState = "streaming"  // a replica that receives WAL from the primary
+	CopyConnecting CopyState = "connecting" // a replica that is to receive WAL, and does not yet
+	CopySealed     CopyState = "sealed"     // a replica without a source
+	CopyStarting   CopyState = "starting"   // its server is starting, recovering or not responding
+	CopyCreating   CopyState = "creating"
+	CopyRewinding  CopyState = "rewinding"
+	CopyRebuilding CopyState = "rebuilding"
+	CopyEmpty      CopyState = "empty"    // the node has no data yet
+	CopyUnusable   CopyState = "unusable" // its directory has other data, which is never touched
+	CopyStopped    CopyState = "stopped"
+	CopyOffline    CopyState = "offline"
+	CopyUnknown    CopyState = "unknown"
+)
+
+// Database returns the database that is the service or primitive called id, or nil.
+func (s *Status) Database(id string) *Database {
+	for i := range s.Databases {
+		if d := &s.Databases[i]; d.ID == id || d.Resource == id {
+			return d
+		}
+	}
+	return nil
+}

@@ -1,0 +1,87 @@
+package cli
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/health"
+	"linuxha/internal/replication"
+)
+
+var (
+	walEnd    = replication.Position{Timeline: 1, Offset: 1 << 20}
+	timelines = replication.History{{Timeline: 1}}
+)
+
+// sealedDatabase adds the database orders in a closed epoch. alpha was its primary, and committed alone.
+func (w *world) sealedDatabase(lines string) replication.Record {
+	w.add("postgres \"orders\" {\n address = \"10.0.0.9/24\"\n" + lines + "\n}")
+	r := replication.Record{
+		System: "1", Epoch: 2, Primary: replication.Member{Node: "alpha", Copy: 1}, History: timelines, Floor: walEnd, Sets: []replication.Set{{Serial: 4}},
+		Copies: map[string]replication.Copy{}, Answers: map[string]replication.Answer{},
+	}
+	for i, m := range w.state.Members {
+		id := replication.CopyID(i + 1)
+		r.Copies[m.Name] = replication.Copy{ID: id, Flushed: walEnd}
+		r.Answers[m.Name] = replication.Answer{Data: replication.Present, Copy: id, Position: walEnd, History: timelines}
+		w.local.Replicas = append(w.local.Replicas, event.Replica{Node: m.Name, Resource: "orders-server", Report: replication.Report{
+			Data: replication.Present, System: "1", Copy: id, Role: replication.Replica, Sealed: true, Position: walEnd,
+		}})
+	}
+	return r
+}
+
+func (w *world) record(r replication.Record) {
+	w.change(func(s *cluster.State) { s.Databases = []cluster.Database{{Resource: "orders-server", Record: r}} })
+}
+
+// database adds the database orders with its primary on alpha, and these replicas that confirm.
+func (w *world) database(lines string, confirming ...string) {
+	r := w.sealedDatabase(lines)
+	r.Answers = map[string]replication.Answer{"alpha": r.Answers["alpha"]}
+	w.record(r)
+	w.settle()
+	r.Phase, r.Answers, r.Sets = replication.Serving, nil, []replication.Set{{Serial: 4, K: min(1, len(confirming))}}
+	primary := &w.local.Replicas[0].Report
+	primary.Role, primary.Enforced = replication.Primary, 4
+	for _, node := range confirming {
+		r.Sets[0].Members = append(r.Sets[0].Members, r.Member(node))
+		primary.Streams = append(primary.Streams, replication.Stream{Name: r.Member(node).Name(r.Epoch), Replayed: walEnd.Offset - 2048})
+	}
+	w.record(r)
+}
+
+// blockedDatabase has a former primary that cannot read its data.
+func (w *world) blockedDatabase() {
+	r := w.sealedDatabase("")
+	r.Answers["alpha"] = replication.Answer{Data: replication.Unusable}
+	w.local.Replicas[0].Report = replication.Report{Data: replication.Unusable}
+	w.record(r)
+}
+
+func (w *world) shows(texts ...string) {
+	w.t.Helper()
+	var out bytes.Buffer
+	printStatus(&out, style{}, health.Of(w.View(), nil).Status())
+	for _, text := range texts {
+		if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), text) {
+			w.t.Errorf("the status lacks %q:\n%s", text, &out)
+		}
+	}
+}
+
+func TestStatusOfADatabase(t *testing.T) {
+	w := newWorld(t, "alpha", "beta", "gamma")
+	w.database("", "beta")
+	w.local.Replicas[2].Report.Job = &replication.Job{Kind: replication.Rebuild, Done: 1 << 30, Total: 4 << 30}
+	w.shows("database orders: serving, 1 replica confirms each commit", "alpha primary beta streaming yes 2.0 KiB gamma rebuilding, 25 % of 4.0 GiB",
+		"connect: host=10.0.0.9 port=5432 connect_timeout=2")
+
+	w = newWorld(t, "alpha", "beta", "gamma")
+	w.blockedDatabase()
+	w.shows("database orders: blocked: waiting for alpha", "alpha unusable beta sealed",
+		"loses every commit after WAL position 0/100000 on timeline 1", "ha postgres promote orders beta --accept-loss")
+}

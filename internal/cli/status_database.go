@@ -1,0 +1,62 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"strconv"
+
+	"linuxha/client"
+	"linuxha/internal/status"
+)
+
+// printDatabases prints the state of each database, and a table of its copies.
+func printDatabases(out io.Writer, st style, databases []client.Database) {
+	for _, d := range databases {
+		fmt.Fprintf(out, "\ndatabase %s: %s\n", st.bold(d.ID), databaseText(st, &d))
+		t := &table{}
+		t.add(st.bold("  NODE"), st.bold("STATE"), st.bold("CONFIRMS"), st.bold("LAG"))
+		for _, c := range d.Copies {
+			paint, confirms, lag := st.warn, "", ""
+			switch c.State {
+			case client.CopyStreaming:
+				if confirms, lag = "no", status.Size(c.Lag); c.Confirms {
+					confirms = "yes"
+				}
+				fallthrough
+			case client.CopyPrimary:
+				paint = st.good
+			}
+			t.add("  "+c.Node, paint(copyText(&c)), confirms, lag)
+		}
+		t.print(out)
+		fmt.Fprintln(out, st.faint("  connect: "+d.Connection))
+	}
+}
+
+func databaseText(st style, d *client.Database) string {
+	state := string(d.State)
+	switch {
+	case d.State == client.DatabaseServing && d.Confirmations == 0:
+		return st.warn(state + " without a synchronous replica")
+	case d.State == client.DatabaseServing && d.Confirmations == 1:
+		return st.good(state) + ", 1 replica confirms each commit"
+	case d.State == client.DatabaseServing:
+		return st.good(state) + ", " + strconv.Itoa(d.Confirmations) + " replicas confirm each commit"
+	case d.State == client.DatabaseBlocked || d.State == client.DatabaseWaiting:
+		return st.bad(state) + ": " + d.Why
+	case d.Why != "":
+		return st.warn(state) + ": " + d.Why
+	}
+	return st.warn(state)
+}
+
+// copyText returns the state of a copy with the progress of its job.
+func copyText(c *client.Copy) string {
+	switch {
+	case c.Total > 0:
+		return fmt.Sprintf("%s, %d %% of %s", c.State, min(100, 100*c.Done/c.Total), status.Size(c.Total))
+	case c.Done > 0:
+		return fmt.Sprintf("%s, %s", c.State, status.Size(c.Done))
+	}
+	return string(c.State)
+}

@@ -1,0 +1,128 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"linuxha/client"
+	"linuxha/internal/readiness"
+	"linuxha/internal/replication"
+	"linuxha/internal/status"
+)
+
+// databaseBehind returns the database that a primitive is, or whose address it is; or nil.
+func (f *facts) databaseBehind(p status.Primitive) *client.Database {
+	if len(f.Databases) == 0 {
+		return nil
+	}
+	if served, _ := f.State.Behind(p.ID); served != nil {
+		return f.Database(served.ID)
+	}
+	return f.Database(p.ID)
+}
+
+func findBlockedDatabases(f *facts) (out []problem) {
+	for _, d := range f.Databases {
+		if !f.active() || d.State != client.DatabaseBlocked {
+			continue
+		}
+		p := problem{object: d.ID, resource: d.Resource, text: d.ID + " has no primary: " + d.Why}
+		var hints []string
+		record, context := f.State.Replicated(d.Resource), f.State.ReplicationContext(d.Resource)
+		if missing := slices.DeleteFunc(slices.Clone(d.Needs), func(node string) bool { return context.Presence[node] == replication.Up }); len(missing) > 0 {
+			hints = append(hints, "bring back "+readiness.List(missing))
+		}
+		if node, loss := leastLoss(record, context); node != "" {
+			hints = append(hints, fmt.Sprintf("to continue without them, which %s: ha postgres promote %s %s --accept-loss", status.LossText(loss), d.ID, node))
+		}
+		p.hint = strings.Join(hints, "; ")
+		out = append(out, p)
+	}
+	return out
+}
+
+// leastLoss returns the node whose forced promotion would keep the most, or "".
+func leastLoss(r replication.Record, context replication.Context) (best string, least replication.Loss) {
+	for _, node := range context.Nodes {
+		if loss := r.Loss(node, context); loss.Refusal == "" && (best == "" || loss.Known < least.Known) {
+			best, least = node, loss
+		}
+	}
+	return best, least
+}
+
+func findWaitingCommits(f *facts) (out []problem) {
+	for _, d := range f.Databases {
+		if f.active() && d.State == client.DatabaseWaiting {
+			out = append(out, problem{
+				object: d.ID, resource: d.Resource, text: d.ID + " takes no commits: " + d.Why,
+				hint: "check its replicas in 'ha status'; if this lasts, synchronous_min keeps the primary from continuing with fewer",
+			})
+		}
+	}
+	return out
+}
+
+func findUnreplicated(f *facts) (out []problem) {
+	for _, d := range f.Databases {
+		if !f.active() || d.State != client.DatabaseServing || d.Confirmations > 0 {
+			continue
+		}
+		context := f.State.ReplicationContext(d.Resource)
+		candidates := slices.DeleteFunc(slices.Clone(d.Copies), func(c client.Copy) bool {
+			return c.Node == d.Primary || slices.Contains(context.NeverPrimary, c.Node)
+		})
+		if len(candidates) == 0 { // as configured
+			continue
+		}
+		p := problem{
+			object: d.ID, resource: d.Resource, text: fmt.Sprintf("no replica confirms the commits of %s: only %s is sure to have them", d.ID, d.Primary),
+			hint: "there is no failover until a replica has caught up",
+		}
+		if !slices.ContainsFunc(candidates, func(c client.Copy) bool { return context.Presence[c.Node] != replication.Excluded }) {
+			p.severity = warning
+		}
+		out = append(out, p)
+	}
+	return out
+}
+
+// findUnfitCopies leaves out stopped instances and absent nodes, which are problems of their own.
+func findUnfitCopies(f *facts) (out []problem) {
+	for _, d := range f.Databases {
+		for _, c := range d.Copies {
+			idle := d.State != client.DatabaseServing && d.State != client.DatabaseWaiting ||
+				slices.Contains([]client.CopyState{client.CopyPrimary, client.CopyStreaming, client.CopyStopped, client.CopyOffline}, c.State) ||
+				c.State == client.CopyUnknown && f.Member(c.Node).State != "online"
+			if !f.active() || idle && c.Problem == "" {
+				continue
+			}
+			out = append(out, problem{
+				object: d.ID + "@" + c.Node, resource: d.Resource,
+				text: fmt.Sprintf("%s on %s: %s", d.ID, c.Node, cmp.Or(c.Problem, "the replica does not stream yet ("+string(c.State)+")")),
+			})
+		}
+	}
+	return out
+}
+
+func findDueRestarts(f *facts) (out []problem) {
+	for _, d := range f.Databases {
+		var nodes, settings []string
+		for _, c := range d.Copies {
+			if len(c.RestartDue) > 0 {
+				nodes, settings = append(nodes, c.Node), append(settings, c.RestartDue...)
+			}
+		}
+		if slices.Sort(settings); f.active() && nodes != nil {
+			restart := &client.Mend{Command: "ha resource restart " + d.ID, Order: "restart", Resource: d.ID}
+			out = append(out, problem{
+				object: d.ID, resource: d.Resource, fix: restart, hint: "for a rolling restart, run: " + restart.Command,
+				text: fmt.Sprintf("%s needs a restart on %s to apply %s", d.ID, readiness.List(nodes), readiness.List(slices.Compact(settings))),
+			})
+		}
+	}
+	return out
+}

@@ -1,0 +1,45 @@
+package readiness
+
+import (
+	"maps"
+	"slices"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/replication"
+	"linuxha/internal/settings"
+)
+
+// loseDatabases applies the replication rules, which the scheduler sees only as today's scores: a
+// database stays down if the surviving copies may lack a commit, or are too few to confirm one.
+func (r *recovery) loseDatabases() {
+	for _, id := range r.m.agreed.Replicated() {
+		record, context := r.m.State.Replicated(id), r.m.State.ReplicationContext(id)
+		if !record.IsOpen() || len(r.lost) == 0 {
+			continue
+		}
+		context.Presence = maps.Clone(context.Presence)
+		for _, l := range r.lost {
+			if l.node != record.Primary.Node {
+				delete(context.Presence, l.node)
+			}
+		}
+		v, primary := r.m.agreed.ServiceOf(id), record.Primary.Node
+		left := slices.DeleteFunc(without(context.Nodes, context.NeverPrimary...), func(node string) bool {
+			return context.Presence[node] != replication.Up || !slices.Contains(r.survivors, node)
+		})
+		var why string
+		if verdict := record.Forecast(primary, context); !slices.Contains(r.survivors, primary) && !verdict.Safe() {
+			why = "no replica could be promoted without a possible loss: " + verdict.String()
+			for _, node := range r.survivors {
+				r.config.Locations = append(r.config.Locations, cluster.Location{
+					ID: "a possible loss of commits", Resource: v.ID, Node: node, Role: settings.RolePromoted.String(), Score: "-" + cluster.Infinity,
+				})
+			}
+		} else if len(left) > 0 && len(left) <= context.SynchronousMin {
+			why = "commits would wait, because fewer replicas are left than synchronous_min"
+		}
+		if f := r.fates[v]; why != "" && f != nil && f.waits == "" {
+			f.waits = why
+		}
+	}
+}

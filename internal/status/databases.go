@@ -1,0 +1,188 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/replication"
+)
+
+// The log says which copy is the primary and which ones confirm. Lag and progress come from the
+// nodes' reports, which may be a second older.
+
+// database holds what is known of one replicated primitive.
+type database struct {
+	*View
+	Primitive Primitive
+	record    replication.Record
+	context   replication.Context
+	reports   map[string]event.Replica // by node
+}
+
+func (v *View) databases() (out []client.Database) {
+	for _, id := range v.State.Agreed().Replicated() {
+		i := slices.IndexFunc(v.Primitives, func(p Primitive) bool { return p.ID == id })
+		if i < 0 {
+			continue
+		}
+		d := &database{v, v.Primitives[i], v.State.Replicated(id), v.State.ReplicationContext(id), map[string]event.Replica{}}
+		for _, r := range v.Local.Replicas {
+			if cluster.ConfiguredID(r.Resource) == id {
+				d.reports[r.Node] = r
+			}
+		}
+		out = append(out, d.describe())
+	}
+	return out
+}
+
+func (d *database) describe() client.Database {
+	x := client.Database{ID: d.Primitive.Service, Resource: d.Primitive.ID, Epoch: d.record.Epoch, Copies: []client.Copy{}, Connection: d.connection()}
+	if x.State, x.Why, x.Needs = d.state(); d.record.IsOpen() {
+		x.Primary, x.Confirmations = d.record.Primary.Node, d.record.Set().K
+		x.Protected = x.State == client.DatabaseServing && d.record.Forecast(x.Primary, d.context).Safe()
+	}
+	for _, node := range d.context.Nodes {
+		x.Copies = append(x.Copies, d.copyOn(node))
+	}
+	return x
+}
+
+func (d *database) state() (state client.DatabaseState, why string, needs []string) {
+	primary, verdict := d.record.Primary.Node, d.record.Verdict(d.context)
+	promoted := d.record.Phase == replication.Serving && RunsOn(d.Primitive.Resource, primary, "promoted")
+	switch {
+	case !d.Quorate:
+		return client.DatabaseUnknown, "this node has no quorum", nil
+	case d.record.IsOpen() && (d.Primitive.Maintenance || !d.Primitive.Managed):
+		return client.DatabaseUnknown, "it is unmanaged or in maintenance", nil
+	case promoted && d.stalled() != "":
+		return client.DatabaseWaiting, d.stalled(), nil
+	case promoted:
+		return client.DatabaseServing, "", nil
+	case !d.Primitive.WantsPrimary:
+		return client.DatabaseStopped, "", nil
+	case d.record.Phase == replication.Granted:
+		return client.DatabasePromoting, primary + " is being promoted", nil
+	case d.record.IsOpen():
+		return client.DatabasePromoting, "the primary on " + primary + " is unreachable or being demoted", nil
+	}
+	expected := verdict.Safe() || slices.ContainsFunc(d.context.Nodes, d.willAnswer)
+	switch {
+	case !expected:
+		return client.DatabaseBlocked, verdict.String(), verdict.Needed
+	case d.record.System == "":
+		return client.DatabaseCreating, verdict.String(), verdict.Needed
+	}
+	return client.DatabasePromoting, verdict.String(), verdict.Needed
+}
+
+// willAnswer reports whether a node is about to say where its copy ends, which may change the verdict.
+func (d *database) willAnswer(node string) bool {
+	if _, answered := d.record.Answers[node]; answered || d.reports[node].Problem != "" {
+		return false
+	}
+	return d.context.Presence[node] == replication.Up || d.context.Presence[node] == replication.Idle && d.Primitive.FailCounts[node] == 0
+}
+
+// stalled returns why the primary acknowledges no commit, or "".
+func (d *database) stalled() string {
+	primary := d.record.Primary.Node
+	report := d.reports[primary].Report
+	if report.Role == replication.Starting {
+		return "the server on " + primary + " does not respond"
+	}
+	sets := d.record.Sets // during a change, any of them may be in force
+	if i := slices.IndexFunc(sets, func(s replication.Set) bool { return s.Serial == report.Enforced }); i >= 0 {
+		sets = sets[i:][:1]
+	}
+	for _, set := range sets {
+		connected := slices.DeleteFunc(slices.Clone(set.Members), func(m replication.Member) bool { return d.streamOf(m) == nil })
+		if len(connected) < set.K {
+			return fmt.Sprintf("each commit needs the confirmation of %d of the replicas, and %d can give it", set.K, len(connected))
+		}
+	}
+	return ""
+}
+
+// streamOf returns a copy's connection to the primary, or nil. The primary notices a dead peer late.
+func (d *database) streamOf(m replication.Member) *replication.Stream {
+	streams := d.reports[d.record.Primary.Node].Report.Streams
+	i := slices.IndexFunc(streams, func(s replication.Stream) bool { return s.Name == m.Name(d.record.Epoch) })
+	if i < 0 || !d.record.IsOpen() || !RunsOn(d.Primitive.Resource, m.Node, "") {
+		return nil
+	}
+	return &streams[i]
+}
+
+var jobStates = map[replication.OrderKind]client.CopyState{
+	replication.Create: client.CopyCreating, replication.Rewind: client.CopyRewinding, replication.Rebuild: client.CopyRebuilding,
+}
+
+func (d *database) copyOn(node string) client.Copy {
+	member, reported := d.record.Member(node), d.reports[node]
+	c, report := client.Copy{Node: node, Problem: cmp.Or(reported.Report.Problem, reported.Problem), RestartDue: reported.Report.RestartDue}, reported.Report
+	switch presence, stream := d.context.Presence[node], d.streamOf(member); {
+	case !d.Quorate || presence == replication.Lost:
+		return client.Copy{Node: node, State: client.CopyUnknown}
+	case presence == replication.Off:
+		return client.Copy{Node: node, State: client.CopyOffline}
+	case !RunsOn(d.Primitive.Resource, node, ""):
+		return client.Copy{Node: node, State: client.CopyStopped}
+	case d.record.Phase == replication.Serving && node == d.record.Primary.Node:
+		c.State = client.CopyPrimary
+	case report.Job != nil:
+		c.State, c.Done, c.Total = jobStates[report.Job.Kind], report.Job.Done, report.Job.Total
+	case stream != nil:
+		written := d.reports[d.record.Primary.Node].Report.Position.Offset
+		c.State, c.Lag = client.CopyStreaming, written-min(written, stream.Replayed)
+		c.Confirms = slices.Contains(d.record.Set().Members, member)
+	case report.Data == "":
+		c.State = client.CopyUnknown
+	case report.Data == replication.Empty || report.Data == replication.Partial:
+		c.State = client.CopyEmpty
+	case report.Data == replication.Unusable || d.record.System != "" && report.System != d.record.System:
+		c.State = client.CopyUnusable
+	case report.Source != "":
+		c.State = client.CopyConnecting
+	case report.Sealed:
+		c.State = client.CopySealed
+	default:
+		c.State = client.CopyStarting
+	}
+	return c
+}
+
+// clientTimeouts make libpq notice a dead host within seconds, also while it waits for an answer.
+// With its defaults that takes hours.
+const clientTimeouts = "connect_timeout=2 keepalives_idle=1 keepalives_interval=1 keepalives_count=3 tcp_user_timeout=4000"
+
+// connection names the virtual IP that follows the primary, or else all hosts.
+func (d *database) connection() string {
+	config := &d.State.Config
+	port := cmp.Or(config.Param(d.Primitive.Configured, "port"), "5432")
+	for _, ip := range config.VirtualIPs() {
+		if address, _, _ := strings.Cut(ip.Address, "/"); ip.Serves == d.Primitive.Service {
+			return fmt.Sprintf("host=%s port=%s %s", address, port, clientTimeouts)
+		}
+	}
+	return fmt.Sprintf("host=%s port=%s target_session_attrs=read-write %s", strings.Join(d.context.Nodes, ","), port, clientTimeouts)
+}
+
+// markDatabases corrects the services whose primary runs, but takes no commits or lacks replicas.
+func (v *View) markDatabases() {
+	for _, d := range v.Databases {
+		switch x := v.Service(d.ID); {
+		case x == nil || len(x.On) == 0:
+		case d.State == client.DatabaseWaiting || d.State == client.DatabasePromoting:
+			x.State = client.ServiceDown
+		case d.State == client.DatabaseServing && !d.Protected && len(d.Copies) > 1:
+			x.State = client.ServiceDegraded
+		}
+	}
+}

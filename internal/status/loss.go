@@ -1,0 +1,28 @@
+package status
+
+import (
+	"fmt"
+
+	"linuxha/internal/replication"
+)
+
+// LossText says what a forced promotion gives up. It follows "which" or "this".
+func LossText(l replication.Loss) string {
+	text := "loses every commit after WAL position " + l.Kept.String()
+	if l.Known == 0 {
+		return text + " (it is unknown whether there are any)"
+	}
+	return fmt.Sprintf("%s (at least %s of WAL)", text, Size(l.Known))
+}
+
+// Size returns a number of bytes in a unit that suits it.
+func Size(bytes uint64) string {
+	if bytes < 1<<10 {
+		return fmt.Sprintf("%d B", bytes)
+	}
+	size, units := float64(bytes)/(1<<10), []string{"KiB", "MiB", "GiB", "TiB"}
+	for ; size >= 1<<10 && len(units) > 1; units = units[1:] {
+		size /= 1 << 10
+	}
+	return fmt.Sprintf("%.1f %s", size, units[0])
+}
