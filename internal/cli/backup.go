@@ -134,6 +134,7 @@ One lost host needs no backup: 'ha token' and 'ha join' bring it back.`,
 		if o.note = "the backup of " + b.Time.Local().Format(time.DateTime) + " is restored"; !*o.asJSON {
 			fmt.Fprintf(cmd.OutOrStdout(), "backup of cluster %s from %s (%s)\n", b.Config.Name, b.Time.Local().Format(time.DateTime), ago(time.Now(), b.Time))
 		}
+		config.ForgetAdoptions(&b.Config, &running.Config)
 		return o.restore(args[0], config.NewDocument(&b.Config), running)
 	}
 	return cmd

@@ -246,6 +246,7 @@ var commands = []command{
 	{"cluster", newCluster},
 	{"node", newNode},
 	{"resource", newResource},
+	{"postgres", newPostgres},
 	{"fence", newFence},
 	{"quorum", newQuorum},
 	{"access", newAccess},

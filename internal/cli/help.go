@@ -16,7 +16,7 @@ var sections = []struct{ title, commands string }{
 	{"Set up a cluster:", "init join token link import daemon"},
 	{"Say what runs:", "protect plan apply config agent"},
 	{"Look:", "status top web ready events availability explain report"},
-	{"Act:", "resource node maintenance cluster ticket fence quorum drill"},
+	{"Act:", "resource postgres node maintenance cluster ticket fence quorum drill"},
 	{"For scripts and monitoring:", "is wait check metrics alert api"},
 	{"Keep it safe:", "access keys backup restore upgrade"},
 	{"Try things out:", "simulate demo lab sim"},

@@ -32,7 +32,8 @@ func newMove() *cobra.Command {
 		Short: "Move a resource to a node or away from where it is",
 		Long: "Move a resource to a node, or without NODE away from where it is. It stays there, whatever other node is preferred, until it has to\n" +
 			"leave (its node is lost, drained or stopped, or it fails there) or 'ha resource clear' frees it. No constraint is left behind.\n\n" +
-			"Of a promotable clone the promoted role moves, and only to an instance that its agent finds fit.",
+			"Of a promotable clone the promoted role moves, and only to an instance that its agent finds fit. The switchover of a postgres\n" +
+			"block is refused, before anything stops, unless the target is a replica that confirms commits.",
 		Example: `  ha resource move site beta
   ha resource move site`,
 		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: completeMove,

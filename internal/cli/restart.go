@@ -28,7 +28,8 @@ func newRestart() *cobra.Command {
 		Short: "Stop a resource and what depends on it, and start it again",
 		Long: "Stop a resource and what depends on it, and start it again on the same node. The cluster completes the restart by itself,\n" +
 			"even if this command, this host or the leader dies. If the stop takes longer than --wait, the resource may start again.\n" +
-			"A clone is restarted one instance at a time, unless it is promotable or unique. That halts at the first failed start or check.",
+			"A clone is restarted one instance at a time, unless it is promotable or unique. That halts at the first failed start or check.\n" +
+			"The replicas of a postgres block restart one at a time too, followed by one switchover and the former primary.",
 		Example: "  ha resource restart nginx",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeResources,
 	}

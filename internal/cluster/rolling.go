@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"linuxha/internal/replication"
 )
 
 // A rolling restart takes the instances of a clone through the steps of a restart one at a time,
@@ -29,6 +31,9 @@ func (s *State) settleTime(x Restart) time.Duration {
 // that serve nobody first. It returns nil if the resource is restarted all at once.
 func (s *State) RollingOrder(id string) []string {
 	v, r := s.Agreed().ServiceOf(id), s.Config.FindResource(id)
+	if v != nil && s.Agreed().IsReplicated(v.Parts[0]) {
+		return s.replicasFirst(v.Parts[0])
+	}
 	if s.FormatInUse() < FormatBalancer || v == nil || v.Kind != Clone || v.Promotable || s.Exclusive(v.Parts[0]) ||
 		slices.ContainsFunc(v.Parts, func(part string) bool { return !r.Contains(part) }) {
 		return nil
@@ -47,8 +52,30 @@ func (s *State) RollingOrder(id string) []string {
 	return append(ailing, healthy...)
 }
 
+// replicasFirst returns the order for a replicated resource. The primary's turn is the one
+// switchover. It returns nil without a primary, or if no other instance may ever take its place.
+func (s *State) replicasFirst(id string) []string {
+	record, never := s.Replicated(id), s.replicationPolicy(id).NeverPrimary
+	active := s.ActiveOn(s.Config.FindResource(id))
+	replicas := slices.DeleteFunc(slices.Clone(active), func(node string) bool { return node == record.Primary.Node })
+	if !record.IsOpen() || len(replicas) == len(active) || !slices.ContainsFunc(replicas, func(node string) bool { return !slices.Contains(never, node) }) {
+		return nil
+	}
+	return append(replicas, record.Primary.Node)
+}
+
 func (s *State) servesAll(m *Member, parts []string) bool {
-	return !slices.ContainsFunc(parts, func(id string) bool { return s.Presence(m, id) == Absent || s.Finding(m, id).Withdrawn() })
+	return !slices.ContainsFunc(parts, func(id string) bool {
+		return s.Presence(m, id) == Absent || s.Finding(m, id).Withdrawn() || s.Agreed().IsReplicated(id) && !s.inSync(m.Name, id)
+	})
+}
+
+// inSync reports whether the log shows a copy as the primary, or as confirming its commits. A copy
+// that never confirms has nothing to show.
+func (s *State) inSync(node, id string) bool {
+	r := s.Replicated(id)
+	confirms := len(r.Sets) == 1 && slices.Contains(r.Set().Members, r.Member(node))
+	return r.Phase == replication.Serving && (confirms || node == r.Primary.Node || slices.Contains(s.replicationPolicy(id).NeverPrimary, node))
 }
 
 // Roll returns x as a rolling restart in its first step, or unchanged without an order.
@@ -100,7 +127,8 @@ func (a *applier) rollOn(x Restart) {
 // stopsTheLast reports whether the instance whose turn it is serves the clients alone.
 func (s *State) stopsTheLast(x Restart) bool {
 	healthy := func(m *Member) bool {
-		return m != nil && m.State == NodeOnline && s.servesAll(m, x.Parts) && !s.Vacates(m.Name, x.Parts[0])
+		return m != nil && m.State == NodeOnline && s.servesAll(m, x.Parts) && !s.Vacates(m.Name, x.Parts[0]) &&
+			!(s.Agreed().IsReplicated(x.Parts[0]) && slices.Contains(s.replicationPolicy(x.Parts[0]).NeverPrimary, m.Name))
 	}
 	return healthy(s.Member(x.Node)) && !slices.ContainsFunc(s.Members, func(m Member) bool {
 		return m.Name != x.Node && healthy(&m) && !s.balancersSkip(&m, s.Agreed().ServiceOf(x.Parts[0]).ID)

@@ -49,7 +49,7 @@ func namedNodes(cfg *cluster.Config, each func(at, member, name string)) {
 	}
 	for _, r := range primitives(cfg) {
 		if r.Agent == builtin.Postgres.Agent {
-			each(title(r), ParamMember("adopt"), cluster.Value(r.Params, "adopt"))
+			each(title(r), ParamMember(cluster.AdoptParam), cluster.Value(r.Params, cluster.AdoptParam))
 		}
 	}
 	for _, d := range cfg.FenceDevices() {

@@ -157,3 +157,13 @@ func foldPostgres(cfg *cluster.Config, objects []Object) []Object {
 	}
 	return objects
 }
+
+// ForgetAdoptions removes the parameter adopt from the databases of a backup that are not running.
+// The primary may have moved since, and adopting that node again would discard the later commits.
+func ForgetAdoptions(backup, running *cluster.Config) {
+	for _, r := range primitives(backup) {
+		if r.Agent == builtin.Postgres.Agent && running.FindResource(r.ID) == nil {
+			r.Params = pruned(r.Params, func(p cluster.NVPair) bool { return p.Name == cluster.AdoptParam })
+		}
+	}
+}

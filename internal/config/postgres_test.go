@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"linuxha/internal/cluster"
 )
 
 const fullPostgres = `postgres "db" {
@@ -80,5 +82,16 @@ func TestWrongPostgresBlocks(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s:\ngot %v\nwant %s", lines, err, want)
 		}
+	}
+}
+
+func TestRestoreAdoptsNothing(t *testing.T) {
+	const text = "postgres \"db\" {\n  adopt = \"alpha\"\n}\n"
+	backup := withChecks(t, text)
+	if ForgetAdoptions(backup, withChecks(t, text)); string(Format(backup)) != text {
+		t.Errorf("in its own cluster:\n%s", Format(backup))
+	}
+	if ForgetAdoptions(backup, &cluster.Config{}); strings.Contains(string(Format(backup)), "adopt") {
+		t.Errorf("in a new cluster:\n%s", Format(backup))
 	}
 }

@@ -88,7 +88,7 @@ func (c *body) checkPostgres(b *postgresBlock) {
 	if len(b.nodes) == 0 {
 		return
 	}
-	if adopt := cluster.Value(plainSet(b.params), "adopt"); adopt != "" && !slices.Contains(b.nodes, adopt) {
+	if adopt := cluster.Value(plainSet(b.params), cluster.AdoptParam); adopt != "" && !slices.Contains(b.nodes, adopt) {
 		c.errorf(c.where[c.at+".adopt"], "add it to nodes", "%s: adopt names %q, which keeps no copy", c.at, adopt)
 	}
 	for _, node := range b.neverPrimary {

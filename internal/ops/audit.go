@@ -95,6 +95,8 @@ func Sign(r *client.Request, by string) {
 			x.Restart.By = by
 		case x.Access != nil:
 			x.Access.By = by
+		case x.Replication != nil:
+			x.Replication.By = by
 		}
 	}
 }

@@ -63,7 +63,7 @@ func (c *Change) Consequences() (*client.Consequences, *cluster.State, error) {
 	for i, a := range plan.Actions {
 		turn[a.Resource] = i
 	}
-	agreed := fmt.Append(nil, v.Config, v.Removes, v.Fences)
+	agreed := fmt.Append(nil, v.Config, v.Removes, v.Fences, v.Result.Loss)
 	for _, m := range v.Moves {
 		agreed = fmt.Appendln(agreed, m.What, m.Instance, m.From, m.To)
 	}

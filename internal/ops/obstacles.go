@@ -58,8 +58,12 @@ func wouldMove(c *Change) error {
 	if err != nil { // the log decides
 		return nil
 	}
+	kinds := []cluster.ActionKind{cluster.ActionStart, cluster.ActionPromote, cluster.ActionMigrateFrom}
+	if c.database() != "" {
+		kinds = []cluster.ActionKind{cluster.ActionPromote}
+	}
 	arrives := func(a cluster.Action) bool {
-		return slices.Contains([]cluster.ActionKind{cluster.ActionStart, cluster.ActionPromote, cluster.ActionMigrateFrom}, a.Kind) &&
+		return slices.Contains(kinds, a.Kind) &&
 			r.Contains(cluster.ConfiguredID(a.Resource)) && (a.Node == to || to == "" && !slices.Contains(from, a.Node))
 	}
 	if slices.ContainsFunc(plan.Actions, arrives) {

@@ -88,8 +88,8 @@ func (w *world) attribute(node, name, value string) {
 func (w *world) result(node, id, operation string, rc int) {
 	w.Helper()
 	m, instance, expected := w.s.Member(node), id, 0
-	if id == "db" {
-		instance = fmt.Sprint("db:", m.RaftID-1)
+	if id == "db" || id == "pg-server" {
+		instance = fmt.Sprint(id, ":", m.RaftID-1)
 	}
 	if operation == "monitor" {
 		expected = cluster.CodeNotRunning
@@ -157,6 +157,8 @@ var examples = []struct {
 	{client.Order{Do: "manage", Resource: "web"}, "by anna: web is managed again"},
 	{client.Order{Do: "cleanup"}, "anna cleans up all resources on all nodes"},
 	{client.Order{Do: "probe", Resource: "dbs", Node: "b"}, "anna probes dbs on b"},
+	{client.Order{Do: "rebuild", Resource: "pg", Node: "b"}, "anna rebuilds the replica of pg-server on b"},
+	{client.Order{Do: "promote-with-loss", Resource: "pg", Node: "b"}, "anna lets pg-server be promoted on b"},
 	{client.Order{Do: "standby", Node: "a", IfSafe: true}, "by anna: a in standby"},
 	{client.Order{Do: "online", Node: "a"}, "by anna: a out of standby"},
 	{client.Order{Do: "maintenance", Node: "a"}, "by anna: a in maintenance"},
@@ -189,6 +191,11 @@ func TestEveryOperation(t *testing.T) {
 		t.Run(x.Do, func(t *testing.T) {
 			w := newWorld(t, cluster.Format, "")
 			switch x.Do {
+			case "rebuild":
+				w = withDatabase(t, "b")
+			case "promote-with-loss":
+				w = withDatabase(t)
+				w.losePrimary()
 			case "fence-confirm":
 				w.s.Members = append(w.s.Members, cluster.Member{Name: "lost", State: cluster.NodeLost, Incarnation: cluster.Incarnation{Node: "lost", Counter: 1}})
 			case "remove":
@@ -351,7 +358,7 @@ func TestOperatorsKeepOffFenceDevices(t *testing.T) {
 	w := newWorld(t, cluster.Format, "")
 	w.role = cluster.Operator
 	for _, op := range operations() {
-		if slices.Contains(slices.Concat(op.needs, op.takes), resource) {
+		if slices.Contains(slices.Concat(op.needs, op.takes), resource) && op.role == cluster.Operator {
 			w.refused(client.Order{Do: op.name, Resource: "power"}, client.RefusedForbidden, "fence device")
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/replication"
 )
 
 // operation is one thing that an administrator can ask of the cluster.
@@ -42,7 +43,7 @@ func operations() []operation {
 	return []operation{
 		{name: "move", command: "ha resource move", role: operator, needs: list{resource}, takes: list{node},
 			summary: "Move a resource to a node, or away from its node",
-			build:   move, guard: wouldMove, refuses: "during its restart; for a VRRP address; without `node`, unless it runs on one node",
+			build:   move, guard: canMove, refuses: "during its restart; for a VRRP address; without `node`, unless it runs on one node; for a database, unless the target is a replica that confirms commits",
 			audit: func(o *client.Order) string { return moveText(&cluster.Move{Resource: o.Resource, Node: o.Node}) }},
 		{name: "ban", command: "ha resource ban", role: operator, needs: list{resource}, takes: list{node, lasts, promoted, force},
 			summary: "Keep a resource, or its promoted role, off a node",
@@ -72,6 +73,13 @@ func operations() []operation {
 		{name: "probe", command: "ha resource probe", role: operator, takes: list{resource, node},
 			summary: "Erase the operation history, so that the agents are asked again",
 			build:   forget(false), audit: forgetText("probes")},
+
+		{name: "rebuild", command: "ha postgres rebuild", role: admin, needs: list{resource, node},
+			summary: "Replace a replica's data with a new copy of the primary", newCommand: &cluster.Command{Replication: &cluster.ReplicationChange{}},
+			build: changeRecord(replication.Record.RequestRebuild), refuses: "for the primary; unless a primary serves"},
+		{name: "promote-with-loss", command: "ha postgres promote", role: admin, needs: list{resource, node},
+			summary: "Promote a replica that may lack acknowledged commits", newCommand: &cluster.Command{Replication: &cluster.ReplicationChange{}},
+			build: changeRecord(replication.Record.AcceptLoss), guard: notesLoss, refuses: "if there is a primary, or a replica can be promoted without loss"},
 
 		{name: "standby", command: "ha node standby", role: operator, needs: list{node}, takes: list{lasts, ifSafe},
 			summary: "Move all resources off a node and keep it empty",

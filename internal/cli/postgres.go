@@ -1,0 +1,151 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/client"
+)
+
+func newPostgres() *cobra.Command {
+	cmd := &cobra.Command{Use: "postgres", Short: "Open a session on a PostgreSQL database, rebuild a replica, or force a promotion"}
+	cmd.AddCommand(newRebuild(), newPromote())
+	return cmd
+}
+
+// databaseNamed asks the daemon for a database, and returns the status that it is from.
+func databaseNamed(ctx context.Context, id string) (*client.Database, *client.Status, error) {
+	s, err := connect().Status(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	if d := s.Database(id); d != nil {
+		return d, s, nil
+	}
+	if _, err := findResource(s, id); err != nil {
+		return nil, nil, err
+	}
+	return nil, nil, usage("%s is not a database of a postgres block", id)
+}
+
+func newRebuild() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "rebuild DATABASE NODE",
+		Short: "Replace a replica's data with a new copy of the primary",
+		Long: "Replace a replica's data with a new copy of the primary, for example after damage to its disk. The cluster does this by itself\n" +
+			"for a replica that cannot catch up. The copy goes on if this command is interrupted; 'ha status' shows its progress.",
+		Example: "  ha postgres rebuild db beta",
+		Args:    cobra.ExactArgs(2), ValidArgsFunction: completeMove,
+	}
+	f := addOrderFlags(cmd)
+	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
+	wait := cmd.Flags().Duration("wait", 24*time.Hour, "how long to wait until the replica streams again; 0: do not wait")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		order := client.Order{Do: "rebuild", Resource: args[0], Node: args[1]}
+		if *f.dryRun {
+			return f.show(order)
+		}
+		a, err := giveConfirmed(cmd, order, *yes, fmt.Sprintf("delete the data of %s on %s, and copy it from the primary?", args[0], args[1]))
+		if err != nil {
+			return err
+		}
+		return awaitCopy(f, order, a, *wait, client.CopyStreaming)
+	}
+	return cmd
+}
+
+func newPromote() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "promote DATABASE NODE --accept-loss",
+		Short: "Promote a replica that may lack acknowledged commits",
+		Long: "Promote a replica although a node that may have newer commits is missing. It first shows what would be lost. Prefer to bring\n" +
+			"that node back: the cluster then continues by itself, without loss. For a switchover, use 'ha resource move'.",
+		Example: `  ha postgres promote db beta --dry-run       what would be lost
+  ha postgres promote db beta --accept-loss`,
+		Args: cobra.ExactArgs(2), ValidArgsFunction: completeMove,
+	}
+	f := addOrderFlags(cmd)
+	accept := cmd.Flags().Bool("accept-loss", false, "accept that acknowledged commits may be lost")
+	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
+	wait := cmd.Flags().Duration("wait", 5*time.Minute, "how long to wait until it is the primary; 0: do not wait")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		order := client.Order{Do: "promote-with-loss", Resource: args[0], Node: args[1]}
+		if *f.dryRun {
+			return f.show(order)
+		}
+		if !*accept {
+			return usage("this command can lose commits, and needs --accept-loss; for a switchover, run 'ha resource move %s %s'", args[0], args[1])
+		}
+		a, err := giveConfirmed(cmd, order, *yes, fmt.Sprintf("promote %s on %s?", args[0], args[1]))
+		if err != nil {
+			return err
+		}
+		return awaitCopy(f, order, a, *wait, client.CopyPrimary)
+	}
+	return cmd
+}
+
+// giveConfirmed asks only about an order that would be accepted, and after showing what it loses.
+func giveConfirmed(cmd *cobra.Command, order client.Order, yes bool, question string) (*client.Answer, error) {
+	v, err := preview(cmd.Context(), order)
+	if err != nil {
+		return nil, err
+	}
+	if v.Result.Loss != "" {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", v.Result.Loss)
+		order.Consent = v.Consent
+	}
+	if !yes {
+		if err := confirm(cmd, question); err != nil {
+			return nil, err
+		}
+	}
+	return give(cmd.Context(), order)
+}
+
+// progressInterval is the time between two lines about the same job.
+const progressInterval = 5 * time.Second
+
+// awaitCopy prints the progress of the copy on the order's node until it is in the wanted state.
+func awaitCopy(f orderFlags, order client.Order, a *client.Answer, limit time.Duration, wanted client.CopyState) error {
+	out := f.cmd.OutOrStdout()
+	var shown client.Copy
+	var shownAt time.Time
+	if limit > 0 {
+		err := waitStatus(f.cmd.Context(), limit, func(s *client.Status) bool {
+			d := s.Database(order.Resource)
+			if d == nil || s.Index < a.Index {
+				return d == nil
+			}
+			i := slices.IndexFunc(d.Copies, func(c client.Copy) bool { return c.Node == order.Node })
+			if i < 0 {
+				return true
+			}
+			c := d.Copies[i]
+			if c.State != shown.State || c.Problem != shown.Problem || c.Done != shown.Done && time.Since(shownAt) >= progressInterval {
+				if shown, shownAt = c, time.Now(); !*f.asJSON {
+					fmt.Fprintf(out, "%s on %s: %s\n", d.ID, c.Node, copyText(&c))
+				}
+				warnOf(f.cmd, client.Result{Problem: c.Problem})
+			}
+			return c.State == wanted
+		})
+		if err == nil && shown.State != wanted {
+			err = errRemoved
+		}
+		if err != nil {
+			return fmt.Errorf("wait for %s on %s: %w", order.Resource, order.Node, err)
+		}
+	}
+	switch {
+	case *f.asJSON:
+		return printJSON(out, map[string]any{"resource": order.Resource, "node": order.Node, "done": limit > 0, "loss": a.Result.Loss})
+	case limit <= 0:
+		fmt.Fprintln(out, "requested; 'ha status' shows the progress")
+	}
+	return nil
+}

@@ -1,0 +1,76 @@
+package ops
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/replication"
+	"linuxha/internal/status"
+)
+
+// database returns the replicated primitive that the order's resource is or contains, or "".
+func (c *Change) database() string {
+	ids := c.env.State.Agreed().Replicated()
+	if i := slices.IndexFunc(ids, c.resource().Contains); i >= 0 {
+		return ids[i]
+	}
+	return ""
+}
+
+// changeRecord makes the build function of an order that changes a database's replication record.
+func changeRecord(change func(replication.Record, string) replication.Change) func(*Change) error {
+	return func(c *Change) error {
+		id := c.database()
+		if id == "" {
+			return refusal(cluster.RefusedInvalid, "%s is not a database of a postgres block", c.order.Resource)
+		}
+		s := c.env.State
+		x := change(s.Replicated(id), c.order.Node)
+		if _, err := s.Replicated(id).Apply(x, s.ReplicationContext(id)); err != nil {
+			return refusal(cluster.RefusedConflict, "nothing was changed: %v", err)
+		}
+		c.add(cluster.Command{Replication: &cluster.ReplicationChange{Resource: id, Change: x}})
+		return nil
+	}
+}
+
+// notesLoss tells what a forced promotion gives up.
+func notesLoss(c *Change) error {
+	s, id := c.env.State, c.database()
+	loss := s.Replicated(id).Loss(c.order.Node, s.ReplicationContext(id))
+	if c.Result.Loss = "this " + status.LossText(loss); len(loss.Unheard) > 0 {
+		c.Result.Loss += fmt.Sprintf("; they are also removed from %s, which would otherwise still have them", strings.Join(loss.Unheard, ", "))
+	}
+	return nil
+}
+
+// canMove refuses a switchover that could not end with a promotion, and notes why any other move
+// has no effect.
+func canMove(c *Change) error {
+	id, to := c.database(), c.order.Node
+	if err := wouldMove(c); err != nil || id == "" || slices.Contains(c.Result.From, to) {
+		return err
+	}
+	record, context := c.env.State.Replicated(id), c.env.State.ReplicationContext(id)
+	fit := func(node string) bool {
+		return node != record.Primary.Node && record.Fitness(node, context) > replication.Unfit
+	}
+	refuse := func(format string, args ...any) error {
+		return refusal(cluster.RefusedConflict, "nothing was changed: "+format, args...)
+	}
+	switch {
+	case !record.IsOpen():
+		return refuse("%s has no primary to switch over from; see 'ha status'", c.order.Resource)
+	case to != "" && (!slices.Contains(context.Nodes, to) || slices.Contains(context.NeverPrimary, to)):
+		return refuse("the configuration does not allow %s to be the primary of %s", to, c.order.Resource)
+	case to != "" && !fit(to):
+		return refuse("%s has no replica of %s that confirms commits; see 'ha status'", to, c.order.Resource)
+	case !slices.ContainsFunc(context.Nodes, fit):
+		return refuse("no replica of %s confirms commits; see 'ha status'", c.order.Resource)
+	case c.Result.Problem != "":
+		return refuse("%s", c.Result.Problem)
+	}
+	return nil
+}

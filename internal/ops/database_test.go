@@ -1,0 +1,83 @@
+package ops
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/replication"
+)
+
+func at(offset uint64) replication.Position { return replication.Position{Timeline: 2, Offset: offset} }
+
+// withDatabase adds the database pg, whose primary is on a and whose commits these nodes confirm.
+func withDatabase(t *testing.T, confirming ...string) *world {
+	w := newWorld(t, cluster.Format, `postgres "pg" {}`)
+	w.result("a", "pg-server", "monitor", cluster.CodePromoted)
+	w.result("b", "pg-server", "monitor", cluster.CodeOK)
+	r := replication.Record{
+		System: "1", Epoch: 2, Phase: replication.Serving, Primary: replication.Member{Node: "a", Copy: 1}, Serial: 3, LastTimeline: 2,
+		History: replication.History{{Timeline: 1}, {Timeline: 2, Start: 10}}, Floor: at(100), Sets: []replication.Set{{Serial: 3, K: len(confirming)}},
+		Copies: map[string]replication.Copy{"a": {ID: 1, Flushed: at(100 + 2048)}, "b": {ID: 2, Flushed: at(100)}},
+	}
+	for _, node := range confirming {
+		r.Sets[0].Members = append(r.Sets[0].Members, r.Member(node))
+	}
+	w.s.Databases = []cluster.Database{{Resource: "pg-server", Record: r}}
+	w.s.Grants = []cluster.Grant{{Resource: "pg-server", Instance: "pg-server:0", Role: cluster.GrantPromoted, Holders: []cluster.Incarnation{w.s.Member("a").Incarnation}}}
+	return w
+}
+
+// losePrimary switches a off, and has b answer.
+func (w *world) losePrimary() {
+	a, r := w.s.Member("a"), &w.s.Databases[0].Record
+	a.State, a.History, w.s.Grants = cluster.NodeFenced, nil, nil
+	r.Phase, r.Answers = replication.Closed, map[string]replication.Answer{"b": {Data: replication.Present, Copy: 2, Position: at(100), History: r.History}}
+}
+
+func TestSwitchoverNeedsAReplicaThatConfirms(t *testing.T) {
+	w := withDatabase(t)
+	w.refused(client.Order{Do: "move", Resource: "pg", Node: "b"}, client.RefusedConflict, "b has no replica of pg that confirms")
+	w.refused(client.Order{Do: "move", Resource: "pg"}, client.RefusedConflict, "no replica of pg confirms")
+
+	w = withDatabase(t, "b")
+	w.give(client.Order{Do: "ban", Resource: "pg", Node: "b", Promoted: true})
+	w.refused(client.Order{Do: "move", Resource: "pg", Node: "b"}, client.RefusedConflict, "pg cannot move")
+	w.give(client.Order{Do: "clear", Resource: "pg"})
+	w.give(client.Order{Do: "move", Resource: "pg", Node: "b"})
+}
+
+func TestForcedPromotionTellsItsLoss(t *testing.T) {
+	force := client.Order{Do: "promote-with-loss", Resource: "pg", Node: "b"}
+	w := withDatabase(t, "b")
+	w.refused(force, client.RefusedConflict, "a is the primary")
+	w.losePrimary()
+	w.refused(force, client.RefusedConflict, "no loss needs to be accepted")
+
+	w = withDatabase(t)
+	w.losePrimary()
+	if loss := w.give(force).Loss; !strings.Contains(loss, "after WAL position 0/64 on timeline 2 (at least 2.0 KiB") || !strings.Contains(loss, "removed from a") {
+		t.Errorf("the loss is %q", loss)
+	}
+}
+
+func TestRebuildIsOnlyForReplicas(t *testing.T) {
+	w := withDatabase(t, "b")
+	w.refused(client.Order{Do: "rebuild", Resource: "pg", Node: "a"}, client.RefusedConflict, "primary")
+	w.refused(client.Order{Do: "rebuild", Resource: "dbs", Node: "b"}, client.RefusedInvalid, "not a database")
+}
+
+func TestRestartOfADatabaseEndsWithThePrimary(t *testing.T) {
+	w := withDatabase(t, "b")
+	if order := w.give(client.Order{Do: "restart", Resource: "pg"}).Rolling; !slices.Equal(order, []string{"b", "a"}) {
+		t.Fatalf("the order is %v", order)
+	}
+	w.result("b", "pg-server", "stop", cluster.CodeOK)
+	w.s.Databases[0].Record.Sets = []replication.Set{{Serial: 4}}
+	w.result("b", "pg-server", "start", cluster.CodeOK)
+	if x := w.s.Restarts[0]; x.Node != "b" || x.Step != cluster.RestartStarting {
+		t.Errorf("before b confirms again, the restart is %+v", x)
+	}
+}
