@@ -71,7 +71,7 @@ func postgreSQL(t *testing.T) Service {
 		local  = "setpriv --reuid postgres " + psql + "-c "
 	)
 	return Service{
-		Page:      "postgresql.md",
+		Page:      "postgresql-ocf.md",
 		Logs:      []string{"/var/log/postgresql/ha.log"},
 		Prepare:   remote + `"create table if not exists numbers (n int)"`,
 		Write:     remote + `"insert into numbers values ($1)"`,

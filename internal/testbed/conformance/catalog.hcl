@@ -336,7 +336,7 @@ agent "ocf:heartbeat:anything" {
 # Databases.
 
 agent "ocf:heartbeat:pgsql" {
-  note    = "one server; [replicated](../recipes/postgresql.md)"
+  note    = "one server; [replicated](../recipes/postgresql-ocf.md)"
   needs   = ["pg_createcluster"]
   params  = { pgctl = "/srv/bin/pg_ctl", psql = "/srv/bin/psql", pgdata = "/srv/pg" }
   prepare = <<-END
