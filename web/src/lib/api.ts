@@ -15,6 +15,7 @@ export interface Status {
   nodes: Node[];
   resources: Resource[];
   services?: ServiceStatus[];
+  databases?: Database[];
   failures?: Failure[];
   devices?: Device[];
   restarts?: Restart[];
@@ -69,6 +70,25 @@ export interface ServiceStatus {
   replicas?: string[];
   maybe_on?: string[];
   stopped_members?: string[];
+}
+
+export interface Database {
+  id: string;
+  state: string;
+  why?: string;
+  confirmations: number;
+  copies: Copy[];
+  connection?: string;
+}
+
+export interface Copy {
+  node: string;
+  state: string;
+  confirms?: boolean;
+  lag_bytes?: number;
+  done_bytes?: number;
+  total_bytes?: number;
+  problem?: string;
 }
 
 export interface Failure {

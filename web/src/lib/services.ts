@@ -1,5 +1,5 @@
 // Joins what the status reports about each service. The daemon decides its health; this only arranges it.
-import type { Backend, Failure, Resource, ServiceStatus, Status } from './api.ts';
+import type { Backend, Database, Failure, Resource, ServiceStatus, Status } from './api.ts';
 import { list } from './format.js';
 import { levelMark } from './words.js';
 
@@ -26,6 +26,7 @@ export interface ServiceView extends Omit<Resource, 'on'> {
   unhealthy: { node: string; reason: string }[];
   /** Those of all balanced addresses in the service. */
   backends: Backend[];
+  database?: Database;
 }
 
 /** Returns the word and the mark for a service's state and level. */
@@ -113,6 +114,7 @@ export function servicesOf(status: Status): ServiceView[] {
         .flatMap((p) => p.on ?? [])
         .flatMap(({ node, unhealthy, unknown }) => (unhealthy && !unknown ? [{ node, reason: unhealthy }] : [])),
       backends: primitives.flatMap((p) => p.backends ?? []),
+      database: status.databases?.find(({ id }) => id === service.id),
     };
   });
 }

@@ -9,6 +9,7 @@
   import Availability from './Availability.svelte';
   import Failures from './Failures.svelte';
   import Reasons from './Reasons.svelte';
+  import Replication from './Replication.svelte';
   import ServiceOrders from './ServiceOrders.svelte';
   import Traffic from './Traffic.svelte';
 
@@ -24,6 +25,7 @@
 <p><Mark is={service.mark} /> {service.text}<small>{service.kind}: {service.madeOf}</small></p>
 <ServiceOrders {service} />
 <Traffic {service} />
+{#if service.database}<Replication database={service.database} />{/if}
 <Failures resource={service.id} failures={service.failures} />
 <Reasons {service} />
 <Availability {service} />
