@@ -55,7 +55,7 @@ func (s *State) showFitness(st *Status, now time.Time) {
 			} else if slices.Contains(candidates, n.Name) {
 				score = candidateScore
 			}
-			n.Attributes = append([]AttrSet{{Pairs: []NVPair{{Name: "master-" + id, Value: score}}}}, n.Attributes...)
+			n.SetPromotionScore(id, score)
 		}
 	}
 }

@@ -20,6 +20,8 @@ type Status struct {
 	RoleChangesEndMonitors bool `json:"role_changes_end_monitors,omitempty"`
 	// FailuresHoldDependents: in native clusters a failed start or promotion satisfies no ordering, even if it is unmanaged.
 	FailuresHoldDependents bool `json:"failures_hold_dependents,omitempty"`
+	// SplitsHandovers: in the plans that a native leader carries out, no promotion waits for another instance's start.
+	SplitsHandovers bool `json:"splits_handovers,omitempty"`
 
 	Nodes   []NodeStatus   `json:"nodes,omitempty"`
 	Tickets []TicketStatus `json:"tickets,omitempty"`
@@ -73,6 +75,11 @@ type NodeStatus struct {
 	// wait for its fencing. Native clusters only, since that follows from the grants.
 	Confined bool     `json:"confined,omitempty"`
 	Involved []string `json:"involved,omitempty"` // top-level resources
+}
+
+// SetPromotionScore overrides the score that an agent or an administrator has set for a primitive.
+func (n *NodeStatus) SetPromotionScore(id, score string) {
+	n.Attributes = append([]AttrSet{{Pairs: []NVPair{{Name: "master-" + id, Value: score}}}}, n.Attributes...)
 }
 
 // ResourceHistory is what one node knows of one resource (lrm_resource).

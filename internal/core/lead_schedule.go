@@ -95,7 +95,7 @@ func (c *Core) askSchedule() {
 	c.number++
 	s.id = c.number
 	status := c.state.Status(c.now.Wall)
-	status.Quorate, status.Coordinator = true, c.self.Node
+	status.Quorate, status.Coordinator, status.SplitsHandovers = true, c.self.Node, true
 	c.engine.Decorate(status)
 	c.out.Schedule = &event.ScheduleRequest{ID: s.id, Config: c.state.SchedulerConfig(), Status: status, Now: c.now.Wall}
 }

@@ -36,7 +36,12 @@ func Decide(config *cluster.Config, status *cluster.Status, now time.Time, opts 
 	status = liftBans(status, trial)
 	plan, observer := decide(config, status, now, opts)
 	if other := undermined(plan, status, trial); other != nil {
-		plan, observer = decide(config, other, now, opts)
+		status = other
+		plan, observer = decide(config, status, now, opts)
+	}
+	if half := firstHalf(plan, status, now, trial); half != nil {
+		plan, observer = decide(config, half, now, opts)
+		plan.Partial = true
 	}
 	return plan, observer, nil
 }

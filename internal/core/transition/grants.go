@@ -205,7 +205,9 @@ func (e *Engine) Refused(c *cluster.GrantChange) {
 		s := &e.walk.steps[i]
 		p, asked := e.walk.grants.asked[s.ID]
 		if asked && s.Instance == c.Grants[0].Instance && s.role() == c.Grants[0].Role && s.Node == c.Grants[0].Holders[0].Node {
-			p.call++
+			if p.call++; e.promotesReplicated(s) {
+				p.at = e.now.Mono - proposeWait // the record has changed, and tells when to ask again
+			}
 			e.walk.grants.asked[s.ID] = p
 		}
 	}
@@ -319,7 +321,7 @@ func (e *Engine) promotedElsewhere(s *step, busy *inFlight) bool {
 			return true // Before that fencing ends the grant would be refused, and the next try comes a second later.
 		}
 		for _, i := range e.walk.ends[s.Resource] {
-			if d := &e.walk.steps[i]; d.Node == g.Holders[0].Node && !e.demoting(g.Holders[0]) {
+			if d := &e.walk.steps[i]; d.Node == g.Holders[0].Node && !e.demoting(g.Holders[0], s.Resource) {
 				return true
 			}
 		}
@@ -331,9 +333,10 @@ func (e *Engine) promotedElsewhere(s *step, busy *inFlight) bool {
 	return false
 }
 
-// demoting tells whether this very entry carries a demotion, or stop, on h.
-func (e *Engine) demoting(h cluster.Incarnation) bool {
+// demoting tells whether this very entry carries a demotion, or stop, of a resource on h.
+func (e *Engine) demoting(h cluster.Incarnation, resource string) bool {
 	return slices.ContainsFunc(e.out.Commands, func(c cluster.Command) bool {
-		return c.History != nil && c.History.Incarnation == h && (c.History.Entry.Operation == "demote" || c.History.Entry.Operation == "stop") && !c.History.Entry.Failed()
+		return c.History != nil && c.History.Incarnation == h && cluster.ConfiguredID(c.History.Resource) == resource &&
+			(c.History.Entry.Operation == "demote" || c.History.Entry.Operation == "stop") && !c.History.Entry.Failed()
 	})
 }
