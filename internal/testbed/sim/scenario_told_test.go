@@ -85,7 +85,7 @@ func TestANewcomerHearsOfAPromotion(t *testing.T) {
 			switch {
 			case h != s.host(former) || op.Action != "notify":
 			case op.TellsOf() == "promote":
-				if met = true; !announced {
+				if !announced {
 					s.t.Errorf("%v: %s gets post-promote without pre-promote", s, h.name)
 				}
 			case slices.Contains(op.Meta, cluster.NVPair{Name: "notify_operation", Value: "promote"}):
@@ -97,6 +97,7 @@ func TestANewcomerHearsOfAPromotion(t *testing.T) {
 		s.begins("promote")
 		s.begin(former)
 		s.pass(1)
+		met = met || s.member(former).State == cluster.NodeOnline && slices.ContainsFunc(s.hosts, func(h *Host) bool { return h.running("promote") != nil })
 		s.apply("")
 		s.pass(30)
 	})
