@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/agent/ip"
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/postgres"
 	"linuxha/internal/agent/process"
 	"linuxha/internal/agent/web"
 	"linuxha/internal/cluster"
@@ -23,6 +24,7 @@ var registry = []struct {
 	{builtin.IP, ip.Open},
 	{builtin.Process, process.Open},
 	{builtin.Web, web.Open},
+	{builtin.Postgres, postgres.Open},
 }
 
 func (r *Runner) openBuiltins() error {

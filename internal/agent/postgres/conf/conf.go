@@ -1,0 +1,100 @@
+// Package conf renders the configuration files that the cluster owns, and reads PostgreSQL's. It
+// does no I/O.
+package conf
+
+import (
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"linuxha/internal/cluster/builtin"
+)
+
+// The names of the files, which are all in one directory.
+const (
+	ServerFile      = "postgresql.conf"
+	ReplicationFile = "replication.conf"
+	HBAFile         = "pg_hba.conf"
+	IdentFile       = "pg_ident.conf"
+	RootsFile       = "ca.crt"
+	ServerKeyFile   = "server.pem"
+	ClientKeyFile   = "replication.pem"
+)
+
+// SocketDirectory is where Debian's and Red Hat's clients look for the server.
+const SocketDirectory = "/run/postgresql"
+
+const header = "# Written by ha, which overwrites any change. Edit the cluster's configuration instead.\n"
+
+// leastWALSenders is enough for four replicas that are all being rebuilt.
+const leastWALSenders = 16
+
+// Server describes a server's configuration, apart from its role in replication.
+type Server struct {
+	builtin.PostgresParams
+	Name    string         // of the database
+	DataDir string         // the data directory
+	Dir     string         // the directory of the files
+	Limits  map[string]int // builtin.PostgresLimits, as the WAL demands them
+}
+
+// Render returns ServerFile. In it the last assignment wins.
+func (s Server) Render() string {
+	file := func(name string) string { return filepath.Join(s.Dir, name) }
+	defaults := map[string]string{
+		"max_replication_slots": "32", "wal_receiver_status_interval": "1s", "wal_receiver_timeout": "20s", "wal_sender_timeout": "20s",
+	}
+	chosen := map[string]string{
+		"cluster_name": s.Name, "listen_addresses": "*", "unix_socket_directories": SocketDirectory,
+		"password_encryption": "scram-sha-256", "synchronous_commit": "on",
+		"ssl_cert_file": file(ServerKeyFile), "ssl_key_file": file(ServerKeyFile),
+	}
+	maps.Copy(chosen, s.Settings)
+	for _, name := range builtin.PostgresLimits {
+		chosen[name] = strconv.Itoa(max(s.Limit(name), s.Limits[name]))
+	}
+	owned := map[string]string{
+		"port": strconv.Itoa(s.Port), "data_directory": s.DataDir, "hba_file": file(HBAFile), "ident_file": file(IdentFile),
+		"ssl": "on", "ssl_ca_file": file(RootsFile), "ssl_crl_file": "", "ssl_crl_dir": "",
+		"hot_standby": "on", "wal_log_hints": "on", "max_slot_wal_keep_size": s.MaxWALKept,
+		"primary_slot_name": "", "wal_receiver_create_temp_slot": "off", "restore_command": "", "recovery_min_apply_delay": "0",
+		"recovery_target": "", "recovery_target_lsn": "", "recovery_target_name": "", "recovery_target_time": "", "recovery_target_xid": "",
+		"recovery_target_timeline": "latest",
+	}
+	return header + Assignments(defaults) + "include_if_exists " + quote(filepath.Join(s.DataDir, ServerFile)) + "\n" +
+		Assignments(chosen) + Assignments(owned) + "include " + quote(file(ReplicationFile)) + "\n"
+}
+
+// Limit returns the configured value of one of builtin.PostgresLimits, or 0.
+func (s Server) Limit(name string) int {
+	value, _ := strconv.Atoi(s.Settings[name])
+	if name == "max_wal_senders" {
+		return max(value, leastWALSenders)
+	}
+	return value
+}
+
+// Arguments returns the server's arguments. ALTER SYSTEM cannot override the settings among them. A
+// server that restarted by itself would show commits that no replica has confirmed.
+func Arguments(dataDir, dir string) []string {
+	return []string{"-D", dataDir, FileArgument(dir), "--restart_after_crash=off", "--fsync=on", "--full_page_writes=on"}
+}
+
+// FileArgument is the argument by which a server of the cluster can be recognised.
+func FileArgument(dir string) string { return "--config_file=" + filepath.Join(dir, ServerFile) }
+
+// Assignments renders settings, sorted by name.
+func Assignments(settings map[string]string) string {
+	var b strings.Builder
+	for _, name := range slices.Sorted(maps.Keys(settings)) {
+		fmt.Fprintf(&b, "%s = %s\n", name, quote(settings[name]))
+	}
+	return b.String()
+}
+
+var escapes = strings.NewReplacer(`\`, `\\`, `'`, `\'`, "\n", `\n`)
+
+func quote(value string) string { return "'" + escapes.Replace(value) + "'" }

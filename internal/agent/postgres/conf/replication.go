@@ -1,0 +1,79 @@
+package conf
+
+import (
+	"fmt"
+	"maps"
+	"net/netip"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Replication is a server's role in replication.
+type Replication struct {
+	Source   string // primary_conninfo
+	Standbys string // synchronous_standby_names
+}
+
+// Sealed receives nothing, and could acknowledge no commit even if it were promoted by hand.
+var Sealed = Replication{Standbys: Standbys(1, nil)}
+
+// Render returns ReplicationFile.
+func (r Replication) Render() string {
+	// A reload and a promotion interrupt this wait. Without a source, each retry only logs a line.
+	retry := "1min"
+	if r.Source != "" {
+		retry = "100ms"
+	}
+	return header + Assignments(map[string]string{
+		"primary_conninfo": r.Source, "synchronous_standby_names": r.Standbys, "wal_retrieve_retry_interval": retry,
+	})
+}
+
+// Standbys returns the synchronous_standby_names by which k of the names confirm a commit. With
+// fewer names, commits wait.
+func Standbys(k int, names []string) string {
+	if k == 0 {
+		return ""
+	}
+	if len(names) == 0 {
+		names = []string{"ha_nobody"}
+	}
+	return fmt.Sprintf("ANY %d (%s)", k, strings.Join(names, ", "))
+}
+
+// Source returns the connection string by which ReplicationRole reaches another node's server.
+func (s Server) Source(addresses []netip.Addr, application string) string {
+	hosts := make([]string, len(addresses))
+	for i, address := range addresses {
+		hosts[i] = address.String()
+	}
+	options := s.TLS(filepath.Join(s.Dir, RootsFile), filepath.Join(s.Dir, ClientKeyFile))
+	maps.Copy(options, map[string]string{
+		"host": strings.Join(hosts, ","), "port": strconv.Itoa(s.Port), "user": ReplicationRole, "dbname": "postgres",
+		"application_name": application, "connect_timeout": "2",
+	})
+	return ConnectionString(options)
+}
+
+// Keepalives ends a libpq connection to a host that has been unreachable for 20 seconds.
+const Keepalives = " keepalives_idle=5 keepalives_interval=5 keepalives_count=3 tcp_user_timeout=20000"
+
+// TLS returns the connection options of a client with a certificate.
+func (s Server) TLS(rootsFile, keyFile string) map[string]string {
+	options := map[string]string{"sslmode": "require", "sslcert": keyFile, "sslkey": keyFile}
+	if s.Settings["ssl_cert_file"] == "" { // the issuer of an administrator's certificate is unknown
+		options["sslmode"], options["sslrootcert"] = "verify-ca", rootsFile
+	}
+	return options
+}
+
+// ConnectionString renders connection options.
+func ConnectionString(options map[string]string) string {
+	var pairs []string
+	for _, name := range slices.Sorted(maps.Keys(options)) {
+		pairs = append(pairs, name+"="+quote(options[name]))
+	}
+	return strings.Join(pairs, " ")
+}

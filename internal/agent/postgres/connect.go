@@ -1,0 +1,90 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"strconv"
+
+	"linuxha/internal/agent/postgres/conf"
+	"linuxha/internal/agent/postgres/session"
+)
+
+var errNotReady = errors.New("the server does not accept connections")
+
+// login returns the connection string of this node's server.
+func (in *instance) login() (string, error) {
+	s := in.state()
+	postmaster := s.Dir.Postmaster()
+	if !postmaster.Ready {
+		return "", errNotReady
+	}
+	return conf.ConnectionString(map[string]string{
+		"host": postmaster.Socket, "port": strconv.Itoa(postmaster.Port), "user": s.User, "dbname": "postgres",
+		"application_name": "ha", "sslmode": "disable",
+	}), nil
+}
+
+// connect opens a session, also if clients have used up max_connections.
+func (in *instance) connect(ctx context.Context) (*session.Session, error) {
+	login, err := in.login()
+	if err != nil {
+		return nil, err
+	}
+	s, err := session.Open(ctx, login)
+	if session.Full(err) {
+		return session.Open(ctx, session.WALSender(login))
+	}
+	return s, err
+}
+
+// ask calls f with a session, which stays open for the next call.
+func (in *instance) ask(ctx context.Context, f func(*session.Session) error) (err error) {
+	in.mu.Lock()
+	s := in.idle
+	in.idle = nil
+	in.mu.Unlock()
+	if s != nil && s.Exec(ctx, ";") != nil { // it may have been terminated
+		s.Close()
+		s = nil
+	}
+	if s == nil {
+		if s, err = in.connect(ctx); err != nil {
+			return err
+		}
+	}
+	err = f(s)
+	in.mu.Lock()
+	if in.idle == nil && s.Usable() {
+		in.idle, s = s, nil
+	}
+	in.mu.Unlock()
+	if s != nil {
+		s.Close()
+	}
+	return err
+}
+
+func (in *instance) disconnect() {
+	in.mu.Lock()
+	s := in.idle
+	in.idle = nil
+	in.mu.Unlock()
+	if s != nil {
+		s.Close()
+	}
+}
+
+// source returns the connection string of another node's server.
+func (db database) source(node, application string) (string, error) {
+	addresses, err := db.addresses(node)
+	return db.config.Source(addresses, application), err
+}
+
+// connectTo opens a session with a WAL sender on another node.
+func (db database) connectTo(ctx context.Context, node string) (*session.Session, error) {
+	source, err := db.source(node, "ha")
+	if err != nil {
+		return nil, err
+	}
+	return session.Open(ctx, session.WALSender(source))
+}

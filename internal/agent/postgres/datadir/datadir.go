@@ -1,0 +1,132 @@
+// Package datadir reads and writes a PostgreSQL data directory, and the directory beside it in which
+// the agent keeps its own files. It needs no running server.
+package datadir
+
+import (
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+// Dir is a data directory and the system user that owns it.
+type Dir struct {
+	Path string `json:"path"`
+	UID  int    `json:"uid"`
+	GID  int    `json:"gid"`
+}
+
+// Aside is the agent's directory. Inside the data directory, pg_rewind would replace its files.
+func (d Dir) Aside() string { return d.Path + ".ha" }
+
+func (d Dir) file(names ...string) string { return filepath.Join(d.Path, filepath.Join(names...)) }
+
+// asOwner runs f with the owner's access to files. The owner can put symbolic links into these
+// directories, which root must not follow.
+func (d Dir) asOwner(f func() error) error {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	gid, _ := unix.SetfsgidRetGid(d.GID) // neither call reports failure
+	uid, _ := unix.SetfsuidRetUid(d.UID)
+	defer unix.Setfsgid(gid)
+	defer unix.Setfsuid(uid)
+	return f()
+}
+
+// MakeDirectory creates a directory for the owner, unless it exists.
+func (d Dir) MakeDirectory(path string, mode fs.FileMode) error {
+	if _, err := os.Stat(path); err == nil {
+		return nil
+	}
+	if err := d.asOwner(func() error { return os.MkdirAll(path, mode) }); !errors.Is(err, fs.ErrPermission) {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	if err := os.Mkdir(path, mode); err != nil {
+		return err
+	}
+	return os.Lchown(path, d.UID, d.GID)
+}
+
+// Read returns the content of a file that the owner can read.
+func (d Dir) Read(path string) (content []byte, err error) {
+	err = d.asOwner(func() error {
+		content, err = os.ReadFile(path)
+		return err
+	})
+	return content, err
+}
+
+// Write replaces a file atomically. It does not sync, so it suits files that each start rewrites.
+func (d Dir) Write(path string, content []byte) error {
+	return d.asOwner(func() error { return replace(path, content, false) })
+}
+
+// WriteSynced replaces a file atomically and durably.
+func (d Dir) WriteSynced(path string, content []byte) error {
+	return d.asOwner(func() error { return replace(path, content, true) })
+}
+
+func replace(path string, content []byte, durable bool) error {
+	temporary := path + ".ha-new"
+	err := os.WriteFile(temporary, content, 0o600)
+	if err == nil && durable {
+		err = sync(temporary)
+	}
+	if err == nil {
+		err = os.Rename(temporary, path)
+	}
+	if err != nil {
+		os.Remove(temporary)
+		return err
+	}
+	if durable {
+		return sync(filepath.Dir(path))
+	}
+	return nil
+}
+
+func sync(path string) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	return file.Sync()
+}
+
+// remove durably removes a file, if it exists.
+func remove(path string) error {
+	if err := os.Remove(path); err != nil {
+		return unlessMissing(err)
+	}
+	return sync(filepath.Dir(path))
+}
+
+func copyFile(from, to string) error {
+	source, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer source.Close()
+	target, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(target, source)
+	return errors.Join(err, target.Sync(), target.Close())
+}
+
+func unlessMissing(err error) error {
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
+		return nil
+	}
+	return err
+}

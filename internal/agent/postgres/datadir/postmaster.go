@@ -1,0 +1,78 @@
+package datadir
+
+import (
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+)
+
+// Postmaster is the main process of a server that runs in a data directory.
+type Postmaster struct {
+	PID    int // 0: there is none
+	Port   int
+	Socket string // the directory of its Unix socket
+	Ready  bool   // it accepts connections
+}
+
+// Postmaster reads the lock file. A process that merely has the same ID, after a boot, does not count.
+func (d Dir) Postmaster() Postmaster {
+	text, _ := d.Read(d.file("postmaster.pid"))
+	lines := append(strings.Split(string(text), "\n"), make([]string, 8)...)
+	p := Postmaster{Socket: lines[4], Ready: strings.TrimSpace(lines[7]) == "ready"}
+	p.PID, _ = strconv.Atoi(strings.TrimPrefix(lines[0], "-")) // negative in single-user mode
+	p.Port, _ = strconv.Atoi(lines[3])
+	if !d.Runs(p.PID) {
+		return Postmaster{}
+	}
+	return p
+}
+
+// Runs reports whether a process works in the data directory, as all those of its server do.
+func (d Dir) Runs(pid int) bool {
+	working, err := os.Stat(fmt.Sprintf("/proc/%d/cwd", pid))
+	if err != nil {
+		return false
+	}
+	data, err := os.Stat(d.Path)
+	return err == nil && os.SameFile(working, data)
+}
+
+// Arguments returns the command line of the process.
+func (p Postmaster) Arguments() []string {
+	line, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", p.PID))
+	return strings.Split(string(line), "\x00")
+}
+
+// PrepareStart makes the next server a replica, and removes what would keep it from starting. No
+// server may be running.
+func (d Dir) PrepareStart() error {
+	return d.asOwner(func() error {
+		if err := unlessMissing(os.Remove(d.file("postmaster.pid"))); err != nil {
+			return err
+		}
+		if err := remove(d.file("promote")); err != nil { // a promotion that was interrupted
+			return err
+		}
+		if err := d.dropTrailingPlaceholders(); err != nil {
+			return err
+		}
+		if _, err := os.Stat(d.file("standby.signal")); err == nil {
+			return nil
+		}
+		return replace(d.file("standby.signal"), nil, true)
+	})
+}
+
+// Archiving reports whether WAL segments are waiting for archive_command.
+func (d Dir) Archiving() bool {
+	waiting := false
+	d.asOwner(func() error {
+		entries, err := os.ReadDir(d.file("pg_wal", "archive_status"))
+		for _, entry := range entries {
+			waiting = waiting || strings.HasSuffix(entry.Name(), ".ready")
+		}
+		return err
+	})
+	return waiting
+}

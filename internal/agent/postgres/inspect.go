@@ -1,0 +1,199 @@
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"linuxha/internal/agent/postgres/datadir"
+	"linuxha/internal/agent/postgres/session"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/replication"
+)
+
+const (
+	inspectPatience  = 10 * time.Second // for a server's answers
+	settingsInterval = time.Second      // between two readings of the configuration files
+	strandedAfter    = 2 * time.Second  // without progress, before the source is asked for the reason
+)
+
+// observations are what inspections remember of the current server.
+type observations struct {
+	flushed  uint64 // a primary's last position
+	timeline uint32 // that a replica has reached
+
+	settingsRead time.Time
+	restartDue   []string
+	problem      string
+
+	stalledAt    replication.Position
+	stalledSince time.Time
+	stranded     struct {
+		role
+		at replication.Position
+	}
+}
+
+// examine returns what the data directory holds, as far as this instance can use it.
+func (db database) examine() datadir.Content {
+	c := db.Dir.Examine()
+	unusable := func(problem string) datadir.Content {
+		return datadir.Content{Data: replication.Unusable, Problem: problem}
+	}
+	if claim := db.Dir.ClaimedBy(); claim != "" && claim != db.config.Name && c.Data != replication.Empty && db.config.Adopt == "" {
+		return unusable(fmt.Sprintf("%s belongs to the database %q; adopt it, or set data to another directory", db.Dir.Path, claim))
+	}
+	if p := db.Dir.Postmaster(); p.PID != 0 && !manages(db.Dir, p) && db.state().Tool.PID == 0 && db.Dir.Runs(p.PID) {
+		return unusable(fmt.Sprint(db.checkNoServer()))
+	}
+	if c.Data == replication.Present && c.Version != db.Version {
+		return unusable(fmt.Sprintf("%s was written by PostgreSQL %d, but the configured version is %d", db.Dir.Path, c.Version, db.Version))
+	}
+	if c.Label.Node != db.agent.host.Node {
+		c.Label = datadir.Label{}
+	}
+	return c
+}
+
+func (db database) inspect(ctx context.Context) replication.Report {
+	if job := db.currentJob(); job != nil {
+		return replication.Report{Data: replication.Partial, Role: replication.Down, Job: db.progress(job)}
+	}
+	c, st := db.examine(), db.state()
+	db.mu.Lock()
+	problem := cmp.Or(c.Problem, db.failure.text, db.rejected)
+	db.mu.Unlock()
+	report := replication.Report{Data: c.Data, System: c.System, Copy: c.Label.Copy, Role: replication.Down, Problem: problem}
+	if c.Data != replication.Present || !st.Running || !db.alive(ctx) {
+		return report
+	}
+	ctx, cancel := context.WithTimeout(ctx, inspectPatience)
+	defer cancel()
+	asked := report
+	err := db.ask(ctx, func(s *session.Session) error {
+		r, err := readReplay(ctx, s)
+		if err == nil && r.pid != 0 {
+			err = db.inspectReplica(ctx, s, st.role, r, &asked)
+		} else if err == nil {
+			err = db.inspectPrimary(ctx, s, st.role, &asked)
+		}
+		if err != nil {
+			return err
+		}
+		return db.inspectSettings(ctx, s, &asked)
+	})
+	if err != nil || db.state().Launches != st.Launches {
+		report.Role = replication.Starting
+		if session.Refused(err) && !st.Promoted {
+			report.Problem = cmp.Or(report.Problem, "the server cannot be inspected: "+err.Error())
+		}
+		return report
+	}
+	return asked
+}
+
+func (db database) inspectPrimary(ctx context.Context, s *session.Session, ordered role, report *replication.Report) (err error) {
+	report.Role, report.Enforced, report.EnforcedAt = replication.Primary, ordered.Enforced, ordered.EnforcedAt
+	if report.Position, err = db.flushed(ctx, s); err != nil {
+		return err
+	}
+	if report.History, err = db.Dir.History(report.Position.Timeline); err != nil {
+		return err
+	}
+	rows, err := s.Rows(ctx, `select application_name, flush_lsn - '0/0', replay_lsn - '0/0' from pg_stat_replication
+		where application_name like 'ha\_e%' and state in ('catchup', 'streaming') order by 1, 2`)
+	for _, row := range rows {
+		report.Streams = append(report.Streams, replication.Stream{Name: row[0], Flushed: row.Number(1), Replayed: row.Number(2)})
+	}
+	return err
+}
+
+func (db database) inspectReplica(ctx context.Context, s *session.Session, ordered role, r replay, report *replication.Report) (err error) {
+	if r.paused {
+		if outgrown, _ := db.outgrown(ctx, s); outgrown {
+			ordered = role{} // the seal that follows restarts the server
+		}
+	}
+	report.Role, report.Epoch, report.Source = replication.Replica, ordered.Epoch, ordered.Source
+	if report.Position, report.History, err = db.replayed(ctx, s); err != nil {
+		return err
+	}
+	if ordered.Sealed && !r.receiver {
+		report.Sealed, err = s.Holds(ctx, "select current_setting('primary_conninfo') = ''")
+	}
+	if ordered.Source != "" {
+		report.Stranded = db.stranded(ordered, r, report.Position)
+	}
+	return err
+}
+
+// stranded reports whether the source has removed the WAL that the replica needs. The source is asked
+// in the background, since it may be down.
+func (db database) stranded(ordered role, r replay, position replication.Position) bool {
+	db.mu.Lock()
+	defer db.mu.Unlock()
+	seen := &db.seen
+	if seen.stalledAt != position {
+		seen.stalledAt, seen.stalledSince = position, time.Now()
+	}
+	if r.idle() && time.Since(seen.stalledSince) > strandedAfter {
+		seen.stalledSince = time.Now()
+		go func() {
+			if db.removedAt(ordered.Source, position.Offset) {
+				db.mu.Lock()
+				seen.stranded.role, seen.stranded.at = ordered, position
+				db.mu.Unlock()
+				db.changed()
+			}
+		}()
+	}
+	return seen.stranded.role == ordered && seen.stranded.at == position
+}
+
+func (db database) removedAt(node string, offset uint64) bool {
+	ctx, cancel := context.WithTimeout(context.Background(), inspectPatience)
+	defer cancel()
+	history, err := db.Dir.Newest()
+	if err != nil {
+		return false
+	}
+	timeline := history[0].Timeline
+	for _, branch := range history {
+		if branch.Start <= offset {
+			timeline = branch.Timeline
+		}
+	}
+	s, err := db.connectTo(ctx, node)
+	return err == nil && s.Removed(ctx, timeline, offset)
+}
+
+// inspectSettings adds the settings that are not in force.
+func (db database) inspectSettings(ctx context.Context, s *session.Session, report *replication.Report) error {
+	db.mu.Lock()
+	seen := db.seen
+	db.mu.Unlock()
+	// It takes some milliseconds, which a failover cannot spare.
+	if settled := report.Source != "" || report.Role == replication.Primary; settled && seen.settingsRead.IsZero() {
+		seen.settingsRead = time.Now()
+	} else if settled && time.Since(seen.settingsRead) > settingsInterval {
+		row, err := s.Row(ctx, `select (select string_agg(name, ' ' order by name) from pg_settings where pending_restart), `+fileErrors+
+			`, current_setting('`+strings.Join(builtin.PostgresLimits, `'), current_setting('`)+`')`)
+		if err != nil {
+			return err
+		}
+		seen.settingsRead, seen.restartDue, seen.problem = time.Now(), strings.Fields(row[0]), row[1]
+		for i, name := range builtin.PostgresLimits {
+			if running, _ := strconv.Atoi(row[2+i]); db.config.Settings[name] != "" && db.config.Limit(name) < running {
+				seen.problem = cmp.Or(seen.problem, fmt.Sprintf("%s stays at %d: it cannot be lowered once the database exists", name, running))
+			}
+		}
+	}
+	db.mu.Lock()
+	db.seen.settingsRead, db.seen.restartDue, db.seen.problem = seen.settingsRead, seen.restartDue, seen.problem
+	db.mu.Unlock()
+	report.RestartDue, report.Problem = seen.restartDue, cmp.Or(report.Problem, seen.problem)
+	return nil
+}

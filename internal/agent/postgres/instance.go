@@ -1,0 +1,167 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net/netip"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/postgres/conf"
+	"linuxha/internal/agent/postgres/datadir"
+	"linuxha/internal/agent/postgres/layout"
+	"linuxha/internal/agent/postgres/session"
+	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/core/event"
+)
+
+// state is on file while an instance is started, so that a restarted daemon does not disturb it.
+type state struct {
+	Boot string      `json:"boot"`
+	Dir  datadir.Dir `json:"dir"`
+	User string      `json:"user"`
+	Tool spawn.ID    `json:"tool,omitzero"` // the program that a job is running
+
+	Launches uint64 `json:"launches,omitempty"` // counts the servers
+	Running  bool   `json:"running,omitempty"`  // a server was launched, and its end would be a failure
+	Promoted bool   `json:"promoted,omitempty"` // that server may have been promoted
+	role
+}
+
+// role is what the orders have made of the current server.
+type role struct {
+	Epoch      uint64 `json:"epoch,omitempty"`
+	Source     string `json:"source,omitempty"`
+	Sealed     bool   `json:"sealed,omitempty"`
+	Enforced   uint64 `json:"enforced,omitempty"`
+	EnforcedAt uint64 `json:"enforced_at,omitempty"`
+	K          int    `json:"k,omitempty"` // no process of the server demands fewer confirmations
+}
+
+// instance is one resource on this node.
+type instance struct {
+	agent *Agent
+	name  string
+	log   *slog.Logger
+
+	files  sync.Mutex // guards the configuration files, and issued
+	issued [][32]byte // the secrets behind the certificates on file
+
+	mu       sync.Mutex // guards the rest, and changes of the state
+	idle     *session.Session
+	job      *job
+	failure  jobFailure
+	rejected string // why the configured settings are not in force
+	seen     observations
+}
+
+func (in *instance) state() state {
+	s, _ := in.agent.states.Get(in.name)
+	return s
+}
+
+var errStopped = errors.New("the instance is not started")
+
+func (in *instance) update(change func(*state)) error {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	s, started := in.agent.states.Get(in.name)
+	if !started {
+		return errStopped
+	}
+	change(&s)
+	return in.agent.states.Put(in.name, s)
+}
+
+// database is an instance with the parameters of one call.
+type database struct {
+	*instance
+	layout.Place
+	config  conf.Server
+	account spawn.Account
+}
+
+// invalid is an error in the parameters, which no other node could use either.
+type invalid struct{ error }
+
+func (e invalid) Unwrap() error { return e.error }
+
+func (in *instance) database(ctx context.Context, op event.Operation) (database, error) {
+	values := map[string]string{}
+	for _, p := range op.Params {
+		values[p.Name] = p.Value
+	}
+	params, bad := builtin.ParsePostgres(values)
+	for _, name := range slices.Sorted(maps.Keys(bad)) {
+		return database{}, invalid{plugin.BadParam(name, "%w", bad[name])}
+	}
+	name := builtin.PostgresName(cluster.ConfiguredID(op.Name))
+	dir, account, noUser := owner(params.User)
+	place, err := in.agent.layout.Find(ctx, name, params, dir)
+	if err != nil { // first, because the package brings the user too
+		return database{}, err
+	}
+	if noUser != nil {
+		return database{}, plugin.BadParam("user", "%w", noUser)
+	}
+	// A server stays where it is until the restart that a new location causes.
+	if s := in.state(); s.Running && op.Action != "prepare" {
+		place.Dir = s.Dir
+	}
+	config := conf.Server{PostgresParams: params, Name: name, DataDir: place.Dir.Path, Dir: place.Dir.Aside()}
+	return database{instance: in, Place: place, config: config, account: account}, nil
+}
+
+// owner returns a system user's account, and a data directory without a path.
+func owner(name string) (datadir.Dir, spawn.Account, error) {
+	account, err := spawn.LookUpAccount(name, "")
+	if err != nil || account.Credential == nil {
+		return datadir.Dir{}, account, fmt.Errorf("there is no user %q", name)
+	}
+	dir := datadir.Dir{UID: int(account.Credential.Uid), GID: int(account.Credential.Gid)}
+	if dir.UID == os.Geteuid() {
+		account.Credential = nil
+	}
+	return dir, account, nil
+}
+
+// addresses returns a node's own addresses. A virtual IP could lead to another server (rule 1).
+func (in *instance) addresses(node string) ([]netip.Addr, error) {
+	if members := in.agent.host.Members; members != nil {
+		for _, m := range members() {
+			if m.Name == node && len(m.Links) > 0 {
+				return m.Links, nil
+			}
+		}
+	}
+	return nil, fmt.Errorf("the address of node %s is unknown", node)
+}
+
+// changed has the copy inspected at once.
+func (in *instance) changed() {
+	if replicated := in.agent.host.Replicated; replicated != nil {
+		replicated(in.name)
+	}
+}
+
+// await polls until done reports true or fails. It polls often at first, since clients may be waiting.
+func await(ctx context.Context, done func() (bool, error)) error {
+	for pause := time.Millisecond; ; pause = min(pause+time.Millisecond/2, 50*time.Millisecond) {
+		if ok, err := done(); ok || err != nil {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-time.After(pause):
+		}
+	}
+}

@@ -1,0 +1,174 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"linuxha/internal/agent/spawn"
+	"linuxha/internal/protect"
+	"linuxha/internal/replication"
+)
+
+// jobPause is the time between a job's failure and the next job.
+const jobPause = 2 * time.Second
+
+// job is an order that runs in the background, without a timeout.
+type job struct {
+	kind   replication.OrderKind
+	cancel context.CancelFunc
+	done   chan struct{}
+}
+
+type jobFailure struct {
+	text string
+	at   time.Time
+}
+
+// begin starts a job. Its last step labels the data.
+func (db database) begin(order replication.Order, work func(database, context.Context, replication.Order) error) error {
+	db.mu.Lock()
+	defer db.mu.Unlock()
+	if time.Since(db.failure.at) < jobPause {
+		return nil // the report shows the failure, and the order is given again
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	j := &job{kind: order.Kind, cancel: cancel, done: make(chan struct{})}
+	db.job = j
+	os.Remove(db.toolOutput())
+	db.log.Info("database job begins", "job", order.Kind, "source", order.Source, "data", db.Dir.Path)
+	go func() {
+		defer db.changed()
+		defer close(j.done)
+		defer cancel()
+		began, failure := time.Now(), jobFailure{}
+		err := work(db, ctx, order)
+		if err == nil {
+			err = db.label(order.Copy)
+		}
+		if err == nil {
+			db.log.Info("database job ended", "job", order.Kind, "took", time.Since(began))
+		} else {
+			db.log.Warn("database job failed", "job", order.Kind, "error", err)
+			failure = jobFailure{fmt.Sprintf("%s failed: %v", order.Kind, err), time.Now()}
+			if db.Dir.Examine().Data == replication.Partial {
+				now, cancel := context.WithTimeout(context.Background(), time.Second)
+				defer cancel()
+				db.shutDown(now) // the next job or stop tries again
+			}
+		}
+		db.mu.Lock()
+		db.job, db.failure = nil, failure
+		db.mu.Unlock()
+	}()
+	return nil
+}
+
+func (in *instance) currentJob() *job {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return in.job
+}
+
+// cancelJob returns when no job is running.
+func (in *instance) cancelJob() {
+	if j := in.currentJob(); j != nil {
+		j.cancel()
+		<-j.done
+	}
+	in.forgetFailure()
+}
+
+func (in *instance) forgetFailure() {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.failure = jobFailure{}
+}
+
+// progress reads the last line of the form "1234/5678 kB (21%)" that the job's program has printed.
+func (in *instance) progress(j *job) *replication.Job {
+	report := &replication.Job{Kind: j.kind}
+	for line := range strings.Lines(strings.ReplaceAll(in.toolSaid(), "\r", "\n")) {
+		var done, total uint64
+		if n, _ := fmt.Sscanf(strings.TrimSpace(line), "%d/%d kB", &done, &total); n == 2 && strings.Contains(line, "kB") {
+			report.Done, report.Total = done<<10, total<<10
+		}
+	}
+	return report
+}
+
+func (in *instance) toolOutput() string { return in.agent.states.Path(in.name, ".log") }
+
+// toolSaid returns the end of the output of the job's program.
+func (in *instance) toolSaid() string {
+	const tail = 4 << 10
+	file, err := os.Open(in.toolOutput())
+	if err != nil {
+		return ""
+	}
+	defer file.Close()
+	file.Seek(-tail, io.SeekEnd) // fails in a shorter file, which is then read whole
+	text, _ := io.ReadAll(file)
+	return string(text)
+}
+
+// environment is that of PostgreSQL's programs. They print in English.
+func (db database) environment() []string {
+	return append([]string{"PATH=/usr/bin:/bin", "LC_MESSAGES=C", spawn.RunVariable + "=" + filepath.Clean(db.agent.host.Run)}, db.account.Environment...)
+}
+
+// run runs a program that writes to the data directory. It is on file, so that a daemon which was
+// killed leaves no writer behind that the next one does not know of.
+func (db database) run(ctx context.Context, program string, args ...string) error {
+	output, err := os.OpenFile(db.toolOutput(), os.O_WRONLY|os.O_CREATE|os.O_TRUNC|os.O_APPEND, 0o600)
+	if err != nil {
+		return err
+	}
+	defer output.Close()
+	command := spawn.Command{Args: append([]string{db.Program(program)}, args...), Env: db.environment(), Dir: "/", Output: output, Credential: db.account.Credential}
+	p, err := spawn.Start(command, db.agent.host.Boot, func(id spawn.ID) error {
+		return db.update(func(s *state) { s.Tool = id })
+	})
+	if err != nil {
+		return err
+	}
+	select {
+	case <-p.Done():
+	case <-ctx.Done():
+	}
+	if err := db.endTool(); err != nil {
+		return err
+	}
+	if exit := p.Exit(); !exit.Known || exit.Code != 0 {
+		return fmt.Errorf("%s %v: %s", program, exit, lastLines(db.toolSaid()))
+	}
+	return nil
+}
+
+// endTool kills what is left of a job's program.
+func (in *instance) endTool() error {
+	tool := in.state().Tool
+	if tool.PID == 0 {
+		return nil
+	}
+	if err := tool.Kill(); err != nil {
+		return err
+	}
+	return in.update(func(s *state) { s.Tool = spawn.ID{} })
+}
+
+// output runs a short program that changes nothing.
+func (db database) output(ctx context.Context, program string, args ...string) (string, error) {
+	cmd := protect.Command(ctx, db.Program(program), args...)
+	cmd.Dir, cmd.Env, cmd.SysProcAttr = "/", db.environment(), &syscall.SysProcAttr{Credential: db.account.Credential}
+	output, err := cmd.CombinedOutput()
+	if err != nil {
+		err = fmt.Errorf("%s: %w: %s", program, err, lastLines(string(output)))
+	}
+	return string(output), err
+}

@@ -1,0 +1,165 @@
+// Package layout finds PostgreSQL's programs and data on a host, and the other servers there.
+package layout
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/postgres/datadir"
+	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/protect"
+)
+
+// Host is a host's file system.
+type Host struct {
+	Root string // "/", except in tests
+}
+
+// Place is where a database is on a host.
+type Place struct {
+	Version int
+	Bin     string
+	Dir     datadir.Dir
+}
+
+// Program returns the path of one of PostgreSQL's programs.
+func (p Place) Program(name string) string { return filepath.Join(p.Bin, name) }
+
+// Find returns the place of a database. The owner is a directory without a path.
+func (h Host) Find(ctx context.Context, name string, p builtin.PostgresParams, owner datadir.Dir) (place Place, err error) {
+	place = Place{Version: p.Version, Bin: p.Bin, Dir: owner}
+	if p.Bin != "" {
+		if place.Version, err = versionOf(ctx, place.Program("postgres")); err != nil {
+			return place, plugin.BadParam("bin", "%w", err)
+		}
+		if p.Version != 0 && p.Version != place.Version {
+			return place, plugin.BadParam("bin", "it has PostgreSQL %d, but version is %d", place.Version, p.Version)
+		}
+	}
+	if place.Dir.Path = p.Data; p.Data == "" {
+		if place.Dir.Path, err = h.existingData(name, p.Adopt != "", place); err != nil {
+			return place, err
+		}
+	}
+	if place.Version == 0 && place.Dir.Path != "" {
+		place.Version = place.Dir.Examine().Version
+	}
+	if p.Bin == "" {
+		if place.Version, place.Bin, err = h.programs(place.Version); err != nil {
+			return place, err
+		}
+	}
+	if place.Version < builtin.OldestPostgres || place.Version > builtin.NewestPostgres {
+		return place, fmt.Errorf("PostgreSQL %d is not supported; use %d to %d", place.Version, builtin.OldestPostgres, builtin.NewestPostgres)
+	}
+	place.Dir.Path = cmp.Or(place.Dir.Path, h.data(strconv.Itoa(place.Version), "ha-"+name))
+	return place, nil
+}
+
+func (h Host) data(version, name string) string {
+	return filepath.Join(h.Root, "var/lib/postgresql", version, name)
+}
+
+// existingData returns the directory that the database has used, else one that it may adopt, or "".
+func (h Host) existingData(name string, adopting bool, place Place) (string, error) {
+	var used, adoptable []string
+	for version := builtin.OldestPostgres; version <= builtin.NewestPostgres; version++ {
+		if place.Version != 0 && place.Version != version {
+			continue
+		}
+		own, main := place.Dir, place.Dir
+		own.Path, main.Path = h.data(strconv.Itoa(version), "ha-"+name), h.data(strconv.Itoa(version), "main")
+		switch claim := main.ClaimedBy(); {
+		case exists(own.Path):
+			used = append(used, own.Path)
+		case claim == name:
+			used = append(used, main.Path)
+		case claim == "" && adopting && exists(filepath.Join(main.Path, "PG_VERSION")):
+			adoptable = append(adoptable, main.Path)
+		}
+	}
+	if len(used) == 0 {
+		used = adoptable
+	}
+	if len(used) > 1 {
+		return "", fmt.Errorf("the database could be in %s; set version", strings.Join(used, " or "))
+	}
+	return cmp.Or(used...), nil
+}
+
+// NotInstalled is the error for a host without the programs.
+type NotInstalled struct{ Version int }
+
+func (e NotInstalled) Error() string {
+	if e.Version == 0 {
+		return fmt.Sprintf("PostgreSQL %d to %d is not installed", builtin.OldestPostgres, builtin.NewestPostgres)
+	}
+	return fmt.Sprintf("PostgreSQL %d is not installed", e.Version)
+}
+
+// programs returns the directory of a version's programs. Version 0 is the only one installed.
+func (h Host) programs(wanted int) (version int, bin string, err error) {
+	candidates := []int{wanted}
+	if wanted == 0 {
+		candidates = nil
+		for v := builtin.OldestPostgres; v <= builtin.NewestPostgres; v++ {
+			candidates = append(candidates, v)
+		}
+	}
+	for _, v := range candidates {
+		dirs := []string{filepath.Join(h.Root, fmt.Sprintf("usr/lib/postgresql/%d/bin", v)), filepath.Join(h.Root, fmt.Sprintf("usr/pgsql-%d/bin", v))}
+		i := slices.IndexFunc(dirs, func(dir string) bool { return exists(filepath.Join(dir, "postgres")) })
+		if i < 0 {
+			continue
+		}
+		if version != 0 {
+			return 0, "", fmt.Errorf("PostgreSQL %d and %d are both installed; set version", version, v)
+		}
+		version, bin = v, dirs[i]
+	}
+	if version == 0 {
+		return 0, "", NotInstalled{wanted}
+	}
+	return version, bin, nil
+}
+
+// versions caches versionOf by path and modification time.
+var versions sync.Map
+
+func versionOf(ctx context.Context, program string) (int, error) {
+	if err := spawn.CheckProgram(program); err != nil {
+		return 0, err
+	}
+	info, err := os.Stat(program)
+	if err != nil {
+		return 0, err
+	}
+	key := program + " " + info.ModTime().String()
+	if version, ok := versions.Load(key); ok {
+		return version.(int), nil
+	}
+	output, err := protect.Command(ctx, program, "--version").Output()
+	if err != nil {
+		return 0, fmt.Errorf("%s --version: %w", program, err)
+	}
+	var version int
+	if _, err := fmt.Sscanf(string(output), "postgres (PostgreSQL) %d", &version); err != nil {
+		return 0, fmt.Errorf("%s is not a PostgreSQL server", program)
+	}
+	versions.Store(key, version)
+	return version, nil
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}

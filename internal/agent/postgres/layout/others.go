@@ -1,0 +1,54 @@
+package layout
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"linuxha/internal/agent/postgres/conf"
+)
+
+// Debian is a server that Debian's postgresql-common manages, and calls a cluster.
+type Debian struct {
+	Version, Name string
+	Config        string // the directory of its configuration
+	Data          string
+	Port          int
+	Auto          bool // it starts at boot
+}
+
+// Debian returns the servers that are configured in /etc/postgresql.
+func (h Host) Debian() (servers []Debian) {
+	files, _ := filepath.Glob(filepath.Join(h.Root, "etc/postgresql/*/*", conf.ServerFile))
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			continue
+		}
+		dir := filepath.Dir(file)
+		s := Debian{Version: filepath.Base(filepath.Dir(dir)), Name: filepath.Base(dir), Config: dir, Auto: true}
+		s.Data = filepath.Clean(cmp.Or(conf.Value(string(text), "data_directory"), h.data(s.Version, s.Name)))
+		s.Port, _ = strconv.Atoi(cmp.Or(conf.Value(string(text), "port"), "5432"))
+		start, _ := os.ReadFile(filepath.Join(dir, "start.conf"))
+		for line := range strings.Lines(string(start)) {
+			if mode, _, _ := strings.Cut(line, "#"); strings.TrimSpace(mode) != "" {
+				s.Auto = strings.TrimSpace(mode) == "auto"
+			}
+		}
+		servers = append(servers, s)
+	}
+	return servers
+}
+
+// Units returns the enabled systemd units that may start a server, other than Debian's own.
+func (h Host) Units() (units []string) {
+	for _, pattern := range []string{"patroni*.service", "postgresql-[0-9]*.service", "postgresql@*.service", "repmgrd*.service"} {
+		links, _ := filepath.Glob(filepath.Join(h.Root, "etc/systemd/system/*.wants", pattern))
+		for _, link := range links {
+			units = append(units, filepath.Base(link))
+		}
+	}
+	return units
+}

@@ -1,0 +1,88 @@
+package postgres
+
+import (
+	"context"
+
+	"linuxha/internal/agent/postgres/session"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// monitor checks the server, if the instance should have one.
+func (in *instance) monitor(ctx context.Context, op event.Operation) event.Result {
+	before, started := in.agent.states.Get(in.name)
+	switch {
+	case !started:
+		return event.Result{Code: cluster.CodeNotRunning}
+	case !before.Running && before.Promoted:
+		return event.Result{Code: cluster.CodeFailedPromoted, Reason: "the primary is shutting down"}
+	case !before.Running || in.currentJob() != nil:
+		return event.Result{}
+	}
+	result := in.check(ctx, op, before)
+	if after := in.state(); !before.Promoted && (!after.Running || after.Launches != before.Launches) {
+		return event.Result{} // an order has restarted the server meanwhile
+	}
+	return result
+}
+
+func (in *instance) check(ctx context.Context, op event.Operation, st state) event.Result {
+	running := event.Result{}
+	if st.Promoted {
+		running.Code = cluster.CodePromoted
+	}
+	result := in.probe(ctx)
+	if result.Code == cluster.CodeOK {
+		primary, err := in.serves(ctx, op)
+		switch {
+		case err == nil && primary:
+			return event.Result{Code: cluster.CodePromoted}
+		case err == nil:
+			return event.Result{}
+		// A server that refuses the agent's session, because it has too many, is responding.
+		case session.Full(err):
+			return running
+		}
+		result = resultOf(ctx, err)
+		if probe := in.probe(ctx); probe.Code != cluster.CodeOK {
+			result = probe
+		} else if !st.Promoted && (err == errNotReady || !st.Dir.Postmaster().Ready) { // recovery has no timeout
+			return running
+		}
+	}
+	if st.Promoted { // so that a demotion ends the backends before another replica is promoted
+		result.Code = cluster.CodeFailedPromoted
+	}
+	return result
+}
+
+// serves reports whether the server is a primary. Only a new session shows that the postmaster works.
+func (in *instance) serves(ctx context.Context, op event.Operation) (primary bool, err error) {
+	s, err := in.connect(ctx)
+	if err != nil {
+		return false, err
+	}
+	defer s.Close()
+	if primary, err = s.Holds(ctx, "select not pg_is_in_recovery()"); err != nil || op.Interval == 0 {
+		return primary, err
+	}
+	if err := in.maintain(ctx, op, s, primary); err != nil {
+		in.log.Warn("cannot maintain the database's configuration", "error", err)
+	}
+	return primary, nil
+}
+
+func (in *instance) maintain(ctx context.Context, op event.Operation, s *session.Session, primary bool) error {
+	db, err := in.database(ctx, op)
+	if err != nil {
+		return err
+	}
+	changed, err := db.upkeep()
+	if changed {
+		db.reload()
+	}
+	if err == nil && primary {
+		err = db.ensureRoles(ctx, s)
+	}
+	return err
+}

@@ -1,0 +1,128 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"path/filepath"
+	"strconv"
+	"syscall"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/postgres/layout"
+	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/replication"
+)
+
+// Prepare reports what would keep this node from holding a copy of the database.
+func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.AgentProblem {
+	op.Action = "prepare"
+	db, err := a.instance(op.Name).database(ctx, op)
+	if errors.As(err, new(layout.NotInstalled)) {
+		return []cluster.AgentProblem{{Text: err.Error(), Unsafe: true, Hint: "install it (apt install postgresql), set bin, or leave this node out of nodes"}}
+	} else if err != nil {
+		return refuse(plugin.Invalid(err)...)
+	}
+	for _, program := range []string{"initdb", "pg_basebackup", "pg_controldata", "pg_rewind"} {
+		if err := spawn.CheckProgram(db.Program(program)); err != nil {
+			return refuse(cluster.AgentProblem{Text: err.Error(), Hint: "install PostgreSQL's server and client programs"})
+		}
+	}
+	if err := db.checkSettings(ctx); err != nil {
+		return refuse(cluster.AgentProblem{Parameter: "settings", Text: err.Error()})
+	}
+	if rivals := db.rivals(); rivals != nil {
+		return refuse(rivals...)
+	}
+	return db.checkData(ctx)
+}
+
+// refuse makes problems count even if the other nodes have none: creation waits for every node.
+func refuse(problems ...cluster.AgentProblem) []cluster.AgentProblem {
+	for i := range problems {
+		problems[i].Unsafe = true
+	}
+	return problems
+}
+
+// rivals finds the servers that have, or at the next boot would take, the port or the data.
+func (db database) rivals() (problems []cluster.AgentProblem) {
+	port := db.config.Port
+	for _, other := range db.agent.layout.Debian() {
+		dir := db.Dir
+		dir.Path = other.Data
+		postmaster, name := dir.Postmaster(), other.Version+" "+other.Name
+		running := postmaster.PID != 0 && !manages(dir, postmaster)
+		switch {
+		case other.Data == db.Dir.Path && (other.Auto || running):
+			problems = append(problems, cluster.AgentProblem{
+				Text: fmt.Sprintf("Debian's PostgreSQL cluster %s/%s is running or starts at boot, but only ha may start a server in %s", other.Version, other.Name, other.Data),
+				Hint: fmt.Sprintf("if it holds the database or a replica, run 'pg_ctlcluster %s stop' and write \"manual\" into %s; otherwise delete it with 'pg_dropcluster --stop %[1]s'",
+					name, filepath.Join(other.Config, "start.conf")),
+			})
+		case other.Data != db.Dir.Path && (other.Auto && other.Port == port || running && postmaster.Port == port):
+			problems = append(problems, cluster.AgentProblem{
+				Text: fmt.Sprintf("Debian's PostgreSQL cluster %s/%s has port %d, now or at the next boot", other.Version, other.Name, port),
+				Hint: fmt.Sprintf("to use its data, set adopt = %q; to keep it beside the new database, set another port; to delete it, run 'pg_dropcluster --stop %s'", db.agent.host.Node, name),
+			})
+		}
+	}
+	if db.config.Adopt != "" {
+		for _, unit := range db.agent.layout.Units() {
+			problems = append(problems, cluster.AgentProblem{Text: fmt.Sprintf("the unit %s is enabled and could start a server on the adopted data", unit),
+				Hint: fmt.Sprintf("run 'systemctl disable --now %s'", unit)})
+		}
+	}
+	// The instance's own server has the port, or is about to. A test could take it away.
+	if _, started := db.agent.states.Get(db.name); problems == nil && !started && db.Dir.Postmaster().PID == 0 && portInUse(port) {
+		problems = append(problems, cluster.AgentProblem{Text: fmt.Sprintf("another program is listening on port %d", port), Hint: "stop it, or set another port"})
+	}
+	return problems
+}
+
+func portInUse(port int) bool {
+	listener, err := net.Listen("tcp", ":"+strconv.Itoa(port))
+	if err == nil {
+		listener.Close()
+	}
+	return errors.Is(err, syscall.EADDRINUSE)
+}
+
+// checkData reports data that the cluster would leave untouched, and what an adoption changes.
+func (db database) checkData(ctx context.Context) []cluster.AgentProblem {
+	if db.currentJob() != nil {
+		return nil
+	}
+	c, node, path := db.examine(), db.agent.host.Node, db.Dir.Path
+	_, started := db.agent.states.Get(db.name)
+	remark := func(text, hint string) []cluster.AgentProblem {
+		return []cluster.AgentProblem{{Text: text, Hint: hint, Remark: true}}
+	}
+	switch {
+	case c.Data == replication.Unusable && started: // the status shows it; other changes must stay possible
+		return remark(c.Problem, "")
+	case c.Data == replication.Unusable:
+		return refuse(cluster.AgentProblem{Text: c.Problem})
+	case started || c.Label.Copy != 0:
+		return nil
+	case c.Data != replication.Present && db.config.Adopt == node && db.Dir.ClaimedBy() == "":
+		return refuse(cluster.AgentProblem{Text: "there is no database to adopt in " + path, Hint: "set data to its directory, or adopt to the node that has it"})
+	case c.Data != replication.Present:
+		return nil
+	case db.config.Adopt == "":
+		return refuse(cluster.AgentProblem{Text: path + " holds a database that the cluster did not create",
+			Hint: fmt.Sprintf("to use it, set adopt = %q; otherwise move it away, or set data to another directory", node)})
+	case db.config.Adopt != node:
+		return remark(path+" is kept if it is a replica of the adopted database; any other database there is left untouched, and this node then gets no replica", "")
+	}
+	if control, err := db.control(ctx); err != nil {
+		return refuse(cluster.AgentProblem{Text: err.Error()})
+	} else if control["wal_level setting"] == "minimal" {
+		return refuse(cluster.AgentProblem{Text: "the database in " + path + " has wal_level = minimal", Hint: "set wal_level = replica, then start and stop it once"})
+	}
+	return remark("the database in "+path+" is adopted with its postgresql.conf, but without its pg_hba.conf and its TLS certificate",
+		"copy the rules that clients need into hba, and set ssl_cert_file and ssl_key_file in settings to keep the certificate")
+}

@@ -1,0 +1,70 @@
+package postgres
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"linuxha/internal/agent/postgres/certs"
+	"linuxha/internal/agent/postgres/conf"
+)
+
+// adminLogin lets the daemon's user, and not the server's, log in as a superuser on any node.
+type adminLogin struct {
+	Psql string   `json:"psql"`
+	Env  []string `json:"env"`
+}
+
+func adminFile(run, resource, suffix string) string {
+	return filepath.Join(run, adminDirectory, url.PathEscape(resource)+suffix)
+}
+
+// Psql returns the path of psql, and the variables with which it logs in to a resource's server on
+// host as the superuser. run is the daemon's run directory.
+func Psql(run, resource, host string) (path string, env []string, err error) {
+	text, err := os.ReadFile(adminFile(run, resource, ".json"))
+	switch {
+	case errors.Is(err, fs.ErrPermission):
+		return "", nil, errors.New("only root can log in with the cluster's certificate")
+	case errors.Is(err, fs.ErrNotExist):
+		return "", nil, errors.New("this node has not run the database since it booted; use a node that has")
+	case err != nil:
+		return "", nil, err
+	}
+	var login adminLogin
+	if err := json.Unmarshal(text, &login); err != nil {
+		return "", nil, fmt.Errorf("read the database's login: %w", err)
+	}
+	return login.Psql, append(login.Env, "PGHOST="+host), nil
+}
+
+func (db database) hasAdminLogin() bool {
+	_, err := os.Stat(adminFile(db.agent.host.Run, db.name, ".json"))
+	return err == nil
+}
+
+func (db database) writeAdminLogin(authority *certs.Authority) error {
+	file := func(suffix string) string { return adminFile(db.agent.host.Run, db.name, suffix) }
+	key, err := authority.Client(conf.AdminRole)
+	if err != nil {
+		return err
+	}
+	login := adminLogin{Psql: db.Program("psql"), Env: []string{"PGUSER=" + conf.AdminRole, "PGPORT=" + strconv.Itoa(db.config.Port), "PGDATABASE=postgres"}}
+	for name, value := range db.config.TLS(file(".crt"), file(".pem")) {
+		login.Env = append(login.Env, "PG"+strings.ToUpper(name)+"="+value)
+	}
+	text, err := json.Marshal(login)
+	if err != nil {
+		return err
+	}
+	write := func(suffix string, content []byte) error {
+		return errors.Join(os.WriteFile(file(".new"), content, 0o600), os.Rename(file(".new"), file(suffix)))
+	}
+	return errors.Join(os.MkdirAll(filepath.Dir(file("")), 0o700), write(".crt", authority.Roots), write(".pem", key), write(".json", text))
+}

@@ -1,0 +1,189 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"linuxha/internal/agent/postgres/conf"
+	"linuxha/internal/agent/postgres/session"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/core/event"
+)
+
+// sealPatience is how long one order waits for a recovery or a replay. The order is given again.
+const sealPatience = time.Second
+
+var errLater = errors.New("not yet")
+
+// sealBriefly carries out the order Seal.
+func (db database) sealBriefly(ctx context.Context, epoch uint64) error {
+	if err := db.seal(ctx, epoch, time.Now().Add(sealPatience)); err != errLater {
+		return err
+	}
+	return nil
+}
+
+// seal makes the server a sealed replica (rule 2). It returns errLater if that takes beyond until.
+func (db database) seal(ctx context.Context, epoch uint64, until time.Time) error {
+	for restart := !db.state().Running || db.state().Promoted; ; {
+		if restart {
+			if err := db.launch(ctx, conf.Sealed); err != nil {
+				return err
+			}
+		}
+		if err := db.update(func(s *state) { s.role = role{} }); err != nil {
+			return err
+		}
+		if err := db.awaitReady(ctx, until); err != nil {
+			return err
+		}
+		err := db.ask(ctx, func(s *session.Session) (err error) {
+			if restart, err = db.drain(ctx, s, until); restart || err != nil {
+				return err
+			}
+			restart, err = db.abandonTimelines(ctx, s)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		if !restart {
+			return db.update(func(s *state) { s.role = role{Epoch: epoch, Sealed: true} })
+		}
+	}
+}
+
+func (db database) awaitReady(ctx context.Context, until time.Time) error {
+	return await(ctx, func() (bool, error) {
+		switch {
+		case db.Dir.Postmaster().Ready:
+			return true, nil
+		case !db.alive(ctx): // the cluster counts the failure, and restarts the instance
+			result := db.probe(ctx)
+			db.agent.ended(event.ResourceNotice{Name: db.name, Reason: result.Reason})
+			return false, fmt.Errorf("the server has ended: %s: %s", result.Reason, lastLines(result.Output))
+		case time.Now().After(until):
+			return false, errLater
+		}
+		return false, nil
+	})
+}
+
+// replay is the state of a replica's startup process, which replays the WAL.
+type replay struct {
+	pid                int // 0: the server is a primary
+	wait               string
+	receiver, paused   bool
+	received, replayed uint64
+}
+
+// idle reports whether the startup process waits before it looks for WAL again. It has then stopped
+// the receiver, and starts none before it has acted on a pending reload.
+func (r replay) idle() bool { return r.wait == "RecoveryRetrieveRetryInterval" && !r.receiver }
+
+// blocked reports whether a query keeps the startup process waiting.
+func (r replay) blocked() bool {
+	return strings.HasPrefix(r.wait, "RecoveryConflict") || strings.HasPrefix(r.wait, "Buffer") || r.wait == "relation"
+}
+
+func readReplay(ctx context.Context, s *session.Session) (replay, error) {
+	row, err := s.Row(ctx, `select max(pid) filter (where backend_type = 'startup'), max(wait_event) filter (where backend_type = 'startup'),
+		bool_or(backend_type = 'walreceiver'), case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
+		pg_last_wal_receive_lsn() - '0/0', pg_last_wal_replay_lsn() - '0/0' from pg_stat_get_activity(null)`)
+	if err != nil {
+		return replay{}, err
+	}
+	return replay{pid: int(row.Number(0)), wait: row[1], receiver: row.Bool(2), paused: row.Bool(3), received: row.Number(4), replayed: row.Number(5)}, nil
+}
+
+// drain removes the replica's source and waits for the end of replay, or finds that it needs a restart.
+func (db database) drain(ctx context.Context, s *session.Session, until time.Time) (restart bool, err error) {
+	r, err := readReplay(ctx, s)
+	if err != nil || r.pid == 0 {
+		return true, err
+	}
+	if err := db.apply(ctx, s, conf.Sealed); err != nil {
+		return false, err
+	}
+	db.signal(r.pid)
+	var rest struct{ position, sleeps uint64 }
+	err = await(ctx, func() (bool, error) {
+		r, err := readReplay(ctx, s)
+		switch {
+		case err != nil:
+			return false, err
+		case r.idle() && r.received <= r.replayed:
+			return true, nil
+		case r.idle():
+			// The rest is an incomplete record, or WAL that the process has not looked at since the
+			// receiver ended. It is the former if the process finds nothing when it is woken.
+			if sleeps := sleepsOf(r.pid); rest.position != r.replayed {
+				rest.position, rest.sleeps = r.replayed, sleeps
+			} else if sleeps >= rest.sleeps+3 {
+				return true, nil
+			}
+			db.signal(r.pid)
+		case r.paused:
+			if restart, err = db.outgrown(ctx, s); restart || err != nil {
+				return true, err
+			}
+			err = s.Exec(ctx, "select pg_wal_replay_resume()")
+		case r.blocked():
+			err = s.Exec(ctx, `select pg_terminate_backend(pid) from pg_stat_activity
+				where backend_type = 'client backend' and pid <> pg_backend_pid() and state <> 'idle' and application_name <> 'ha'`)
+		}
+		if err == nil && time.Now().After(until) && !r.idle() {
+			err = errLater
+		}
+		return false, err
+	})
+	return restart, err
+}
+
+// sleepsOf returns how often a process has gone to sleep.
+func sleepsOf(pid int) (n uint64) {
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	_, count, _ := strings.Cut(string(status), "\nvoluntary_ctxt_switches:")
+	fmt.Sscan(count, &n)
+	return n
+}
+
+// outgrown reports whether the primary has raised a limit above this server's, which pauses replay
+// until a restart.
+func (db database) outgrown(ctx context.Context, s *session.Session) (bool, error) {
+	c, err := db.control(ctx)
+	if err != nil {
+		return false, err
+	}
+	var tests []string
+	for _, name := range builtin.PostgresLimits {
+		tests = append(tests, fmt.Sprintf("current_setting('%s')::int < %d", name, c.limits()[name]))
+	}
+	return s.Holds(ctx, "select "+strings.Join(tests, " or "))
+}
+
+// abandonTimelines shuts down a drained replica that knows of a timeline which it has not reached. It
+// would insist on that one, and could neither follow a sibling nor be promoted onto it.
+func (db database) abandonTimelines(ctx context.Context, s *session.Session) (restart bool, err error) {
+	_, own, err := db.replayed(ctx, s)
+	if err != nil {
+		return false, err
+	}
+	if newest, err := db.Dir.Newest(); err != nil || newest.Timeline() <= own.Timeline() {
+		return false, err
+	}
+	if err := db.shutDown(ctx); err != nil {
+		return false, err
+	}
+	return true, db.Dir.ForgetAfter(own)
+}
+
+// lastLines returns the end of a program's output on one line.
+func lastLines(output string) string {
+	lines := strings.FieldsFunc(output, func(r rune) bool { return r == '\n' || r == '\r' })
+	return strings.Join(lines[max(0, len(lines)-4):], "; ")
+}
