@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/health"
+	"linuxha/internal/readiness"
 	"linuxha/internal/replication"
 )
 
@@ -84,4 +86,22 @@ func TestStatusOfADatabase(t *testing.T) {
 	w.blockedDatabase()
 	w.shows("database orders: blocked: waiting for alpha", "alpha unusable beta sealed",
 		"loses every commit after WAL position 0/100000 on timeline 1", "ha postgres promote orders beta --accept-loss")
+}
+
+func TestForecastOfADatabase(t *testing.T) {
+	for _, c := range []struct{ lines, confirming, failed, want string }{
+		{"", "beta", "alpha", ""},
+		{"", "", "alpha", "possible loss: waiting for alpha"},
+		{"", "beta", "beta", ""},
+		{"synchronous_min = 1", "beta", "alpha", "commits would wait"},
+		{"synchronous_min = 1", "beta", "beta", "commits would wait"},
+	} {
+		w := newWorld(t, "alpha", "beta")
+		w.database(c.lines, strings.Fields(c.confirming)...)
+		model := readiness.New(readiness.Facts{State: w.state, Now: time.Now(), Leader: "alpha"})
+		s := model.WhatIf(readiness.Fault("node:" + c.failed))
+		if e := s.On("orders"); e == nil || (e.Outcome == readiness.Waits) != (c.want != "") || !strings.Contains(e.Why, c.want) {
+			t.Errorf("%+v: %+v", c, e)
+		}
+	}
 }
