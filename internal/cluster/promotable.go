@@ -42,6 +42,14 @@ func (s *State) IsPrimary(id, node string) bool {
 	return r.IsOpen() && r.Primary.Node == node
 }
 
+// HasOnlyCopy reports whether some replicated resource could not be promoted without a node.
+func (s *State) HasOnlyCopy(node string) bool {
+	return slices.ContainsFunc(s.Agreed().Replicated(), func(id string) bool {
+		r := s.Replicated(id)
+		return r.System != "" && r.Primary.Node == node && slices.Contains(r.Forecast(node, s.ReplicationContext(id)).Needed, node)
+	})
+}
+
 // showFitness gives each node the promotion scores that follow from the records. They override
 // any that an administrator has set, and no constraint outweighs that of an unfit copy.
 func (s *State) showFitness(st *Status, now time.Time) {

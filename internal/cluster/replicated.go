@@ -105,6 +105,8 @@ func (s *State) replicationPolicy(id string) (p replication.Policy) {
 
 func (s *State) replicaPresence(m *Member, id string) replication.Presence {
 	switch {
+	case m.State == NodeJoining && !m.Silent && s.Presence(m, id) != Absent:
+		return replication.Up // only its daemon has restarted: a boot erases the history
 	case m.State != NodeOnline && m.State != NodeLeaving, s.OpenFencing(m.Name) != nil:
 		return replication.Lost
 	case s.Presence(m, id) != Absent:

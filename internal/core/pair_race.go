@@ -6,6 +6,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/suspicion"
+	"linuxha/internal/replication"
 )
 
 // Two voters that have lost each other may both fence. This file decides when it is this node's
@@ -55,10 +56,10 @@ func (c *Core) hasTurn(m *cluster.Member) bool {
 	}
 	x, e := c.suspect(m, v, c.needsCommit())
 	e.Rebooting = p.hitAt > 0 && c.now.Mono-p.hitAt < suspicion.IdleWait
+	self, peer := c.contender(c.self.Node, m.Name), c.contender(m.Name, c.self.Node)
 	race := suspicion.Race{
-		Self:     c.contender(c.self.Node, m.Name),
-		Peer:     c.contender(m.Name, c.self.Node),
-		Evidence: e, Isolated: p.surveys.Isolated() || p.unmet, Stalled: p.surveys.Stalled() || v.Heard && v.Stalled,
+		Self: self, Peer: peer,
+		Evidence: e, Isolated: p.surveys.Isolated() && !self.Irreplaceable(peer) || p.unmet, Stalled: p.surveys.Stalled() || v.Heard && v.Stalled,
 		Absent: p.surveys.Absent() && v.Packet.Watchful,
 	}
 	if p.unmet { // It does not know when the silence began, and the peer may be waiting for its restart.
@@ -79,7 +80,9 @@ func (c *Core) contender(node, target string) suspicion.Contender {
 func (c *Core) needsCommit() bool {
 	changes := func(q *request) bool {
 		return q.wish.Fence != nil || q.wish.Refresh != nil ||
-			slices.ContainsFunc(q.wish.Commands, func(x cluster.Command) bool { return x.Event == nil && x.Outbox == nil && x.Called == nil })
+			slices.ContainsFunc(q.wish.Commands, func(x cluster.Command) bool {
+				return x.Event == nil && x.Outbox == nil && x.Called == nil && (x.Replication == nil || x.Replication.Change.Kind != replication.ChangeFlush)
+			})
 	}
 	unsettled := func(m cluster.Member) bool {
 		return m.State == cluster.NodeLost || m.State == cluster.NodeJoining && m.Name == c.self.Node

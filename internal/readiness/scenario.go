@@ -173,11 +173,12 @@ func (m *Model) pairParts(s *Scenario, f *failure, alive []string) {
 	winner, why := "", ""
 	for _, node := range m.votersAmong(alive) {
 		other := without(m.voters(), node)[0]
+		own, others := m.contender(node, other), m.contender(other, node)
+		isolated, otherIsolated := m.isolated(node, f) && !own.Irreplaceable(others), m.isolated(other, f) && !others.Irreplaceable(own)
 		switch p := m.fencePath(other, []string{node}, f.devices, true); {
 		case !p.Works:
 			why = fmt.Sprintf("%s cannot go on alone, since it cannot fence %s: %s", node, other, p.Why)
-		case winner == "", m.isolated(other, f) && !m.isolated(node, f),
-			m.isolated(other, f) == m.isolated(node, f) && m.contender(node, other).Outranks(m.contender(other, node)):
+		case winner == "", otherIsolated && !isolated, otherIsolated == isolated && own.Outranks(others):
 			winner = node
 		}
 	}

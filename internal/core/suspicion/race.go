@@ -11,9 +11,11 @@ import (
 
 // Contender is one of two voters, as both of them know it from the committed state.
 type Contender struct {
-	Name    string
-	Standby bool
-	Stake   Stake
+	Name string
+	// OnlyCopy: it has the only current copy of a database, so the other could not take over.
+	OnlyCopy bool
+	Standby  bool
+	Stake    Stake
 	// Delay is what the configuration makes it wait before it calls the device, and Random the
 	// most that chance adds to that.
 	Delay, Random time.Duration
@@ -23,19 +25,23 @@ type Contender struct {
 func ContenderOf(s *cluster.State, node string, stake Stake, target string) Contender {
 	routes := fencing.EndingBoot(fencing.Configured(s, target))
 	delay, random := fencing.Delay(s, routes, target)
-	return Contender{Name: node, Standby: s.Standby(node), Stake: stake, Delay: delay + s.PriorityDelay(node, target), Random: random}
+	return Contender{Name: node, OnlyCopy: s.HasOnlyCopy(node), Standby: s.Standby(node), Stake: stake, Delay: delay + s.PriorityDelay(node, target), Random: random}
 }
 
 // Outranks tells whether c should survive rather than o if both reach the clients' network.
 // A configured delay is the administrator's choice, so it counts before who serves.
 func (c Contender) Outranks(o Contender) bool {
 	return cmp.Or(
+		prefer(c.OnlyCopy, o.OnlyCopy),
 		prefer(!c.Standby, !o.Standby),
 		cmp.Compare(c.Delay, o.Delay),
 		prefer(c.Stake.Exclusive, o.Stake.Exclusive),
 		cmp.Compare(c.Name, o.Name),
 	) < 0
 }
+
+// Irreplaceable tells whether c should survive even if only o reaches the clients' network.
+func (c Contender) Irreplaceable(o Contender) bool { return c.OnlyCopy && !o.OnlyCopy }
 
 // prefer sorts what has a property before what has not.
 func prefer(a, b bool) int {

@@ -219,3 +219,11 @@ func TestAwaited(t *testing.T) {
 		t.Errorf("awaited: %v", got)
 	}
 }
+
+func TestTheOnlyCopyOutranksAll(t *testing.T) {
+	only := Contender{Name: "b", OnlyCopy: true, Standby: true, Delay: s}
+	other := Contender{Name: "a", Stake: Stake{Exclusive: true}}
+	if !only.Outranks(other) || other.Outranks(only) || !only.Irreplaceable(other) || only.Irreplaceable(only) {
+		t.Error("the node without a current copy would survive")
+	}
+}

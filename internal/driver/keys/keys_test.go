@@ -120,3 +120,17 @@ func TestRing(t *testing.T) {
 		}
 	}
 }
+
+func TestDerivedSecrets(t *testing.T) {
+	old, next := NewRing().Keys[0], NewRing().Keys[0]
+	next.ID++
+	before := (&Ring{Active: old.ID, Keys: []Key{old, next}}).Derive("a")
+	ring := &Ring{Active: next.ID, Keys: []Key{old, next}}
+	after := ring.Derive("a")
+	if len(after) != 2 || after[0] != before[1] || after[1] != before[0] || after[0] == after[1] {
+		t.Error("each key must give its own secret, and the active key the first")
+	}
+	if after[0] == next.Secret || after[0] == ring.Derive("b")[0] {
+		t.Error("a secret equals its key, or that of another purpose")
+	}
+}

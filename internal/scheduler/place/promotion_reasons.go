@@ -1,6 +1,8 @@
 package place
 
 import (
+	"slices"
+
 	"linuxha/internal/scheduler/model"
 	"linuxha/internal/settings"
 )
@@ -27,6 +29,14 @@ func (rn *Placement) promotionReason(r *model.Resource) string {
 	agent := "its agent has set no promotion score"
 	if set {
 		agent = "its agent gives it the promotion score " + score.String()
+	}
+	if slices.Contains(rn.Status.Replicated, model.BaseID(r.ID)) {
+		agent = "its copy holds every acknowledged commit"
+		if score < 0 {
+			agent = "its copy is not known to hold every acknowledged commit"
+		} else if r.Role != settings.RolePromoted {
+			agent = "its copy keeps up with the primary"
+		}
 	}
 	if r.NextRole == settings.RolePromoted {
 		return "promoted: " + agent
