@@ -179,6 +179,8 @@ func (v *View) markDatabases() {
 	for _, d := range v.Databases {
 		switch x := v.Service(d.ID); {
 		case x == nil || len(x.On) == 0:
+		case !v.Quorate: // the primary cannot drop a lost replica, so its commits may wait
+			x.State = client.ServiceUnknown
 		case d.State == client.DatabaseWaiting || d.State == client.DatabasePromoting:
 			x.State = client.ServiceDown
 		case d.State == client.DatabaseServing && !d.Protected && len(d.Copies) > 1:
