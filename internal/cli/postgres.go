@@ -13,7 +13,7 @@ import (
 
 func newPostgres() *cobra.Command {
 	cmd := &cobra.Command{Use: "postgres", Short: "Open a session on a PostgreSQL database, rebuild a replica, or force a promotion"}
-	cmd.AddCommand(newRebuild(), newPromote())
+	cmd.AddCommand(newPsql(), newRebuild(), newPromote())
 	return cmd
 }
 
