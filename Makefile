@@ -8,7 +8,7 @@ PACKAGES ?= ./...
 # Lab tests form whole clusters; a package may take minutes on a small machine.
 TESTFLAGS ?= -timeout 35m
 
-.PHONY: install package build check formatted test race release-check acceptance conformance web demo demo-web bench clean
+.PHONY: install package build check formatted test race release-check acceptance conformance web demo demo-web bench bench-postgres clean
 build: # one static binary, bin/ha
 	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/ha ./cmd/ha
 
@@ -58,6 +58,11 @@ acceptance: build
 	-scripts/lab-kernel
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -parallel 1 -timeout 0 -run '$(SERVICES)' ./internal/testbed/acceptance
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -timeout 0 -run '^TestKernel.*($(SERVICES))' ./internal/testbed/lab
+
+bench-postgres: build # as root, on Debian: the built-in PostgreSQL and Patroni on the same lab hosts
+	scripts/test-deps
+	scripts/lab-peers patroni
+	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -timeout 0 -run TestBenchmarkOfPostgres ./internal/testbed/acceptance
 
 conformance: build # prints the tables of docs/reference/ocf-agents.md
 	scripts/test-deps conformance

@@ -11,7 +11,13 @@ import (
 	"linuxha/internal/testbed/lab/labtest"
 )
 
-func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
+func TestMain(m *testing.M) {
+	if addresses := os.Getenv(clientVariable); addresses != "" {
+		runClient(addresses)
+		return
+	}
+	os.Exit(labtest.Run(m))
+}
 
 func TestParsePage(t *testing.T) {
 	got, err := parsePage("text\n```sh\n# on host1, host2 and client\ntrue\n```\n\n    false\n```hcl\n# a.hcl on host1\nx\n```\n")

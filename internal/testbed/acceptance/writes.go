@@ -36,9 +36,13 @@ type writes struct {
 }
 
 func (w *writes) answered(number int, begin time.Time, confirmed bool) {
+	w.add(write{span{begin, time.Now()}, number, confirmed})
+}
+
+func (w *writes) add(x write) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.list = append(w.list, write{span{begin, time.Now()}, number, confirmed})
+	w.list = append(w.list, x)
 }
 
 func (w *writes) all() []write {

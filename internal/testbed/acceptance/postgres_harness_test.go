@@ -1,0 +1,202 @@
+package acceptance
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+)
+
+// database is a built-in PostgreSQL under test.
+type database struct {
+	admin
+	copies       []string // the nodes that are to have one
+	neverPrimary string
+	writeTo      []string // the addresses that clients try
+	// healthy returns the primary's host if all copies work. Only the benchmark's Patroni replaces it.
+	healthy func() (string, error)
+}
+
+const postgresBin = "/usr/lib/postgresql/15/bin/"
+
+func databaseOn(t *testing.T, spec lab.Spec) *database {
+	Need(t, "postgresql-15")
+	d := &database{admin: admin{trial{t: t, lab: labtest.Up(t, spec)}}}
+	if d.copies = d.lab.Nodes(); spec.Witness {
+		d.copies = d.copies[:len(d.copies)-1]
+	}
+	d.writeTo, d.healthy = []string{writeAddress}, d.agreesOnHealth
+	t.Cleanup(d.explain)
+	return d
+}
+
+// newDatabase creates a database with further lines in its block, and has a client write to it.
+func newDatabase(t *testing.T, spec lab.Spec, lines string) *database {
+	d := databaseOn(t, spec)
+	for _, node := range d.lab.Nodes() {
+		d.types(node, "pg_dropcluster 15 main")
+	}
+	d.form()
+	d.configure(lines)
+	d.sees(`ha postgres psql db -- -c "create user app password 'APP-PASSWORD'" -c "create database app owner app"`, "CREATE DATABASE")
+	d.use()
+	return d
+}
+
+func (d *database) form() {
+	if err := d.lab.Form(d.t.Context(), "normal"); err != nil {
+		d.t.Fatal(err)
+	}
+}
+
+func (d *database) configure(lines string) {
+	d.t.Helper()
+	block := fmt.Sprintf("postgres \"db\" {\n  address = \"%s/24\"\n  clients = [\"10.77.1.0/24\"]\n%s\n}\n", writeAddress, lines)
+	if err := d.lab.Apply(d.t.Context(), d.lab.BaseConfig("normal")+block); err != nil {
+		d.t.Fatal(err)
+	}
+}
+
+// use starts the client. Its user may inspect the servers, so that checks need not trust the cluster.
+func (d *database) use() {
+	d.sees(`ha postgres psql db -- -d app -c "alter user app superuser" -c "create table numbers (n bigint primary key)"`, "CREATE TABLE")
+	d.startClient()
+}
+
+func (d *database) query(address, sql string) (string, error) {
+	said, err := shell(d.t.Context(), d.lab, lab.Client, "timeout 30 "+postgresBin+`psql -XqtA "$1" -c "$2"`, "host="+address+" connect_timeout=2 "+login, sql)
+	return strings.TrimSpace(said), err
+}
+
+// settle waits until the database is healthy, and returns the primary's host.
+func (d *database) settle() (primary string) {
+	d.t.Helper()
+	d.await("a primary, and replicas that stream", func() (err error) {
+		primary, err = d.healthy()
+		return err
+	})
+	return primary
+}
+
+// agreesOnHealth succeeds if the cluster reports a healthy database with all copies, and the primary agrees.
+func (d *database) agreesOnHealth() (primary string, err error) {
+	s, err := d.lab.ClusterStatus(d.t.Context())
+	if err != nil {
+		return "", err
+	}
+	if !d.lab.AllOnline(s) || len(s.Databases) != 1 || len(s.Moves)+len(s.Restarts) > 0 {
+		return "", errors.New(lab.Describe(s))
+	}
+	db := s.Databases[0]
+	working := slices.DeleteFunc(slices.Clone(db.Copies), func(c client.Copy) bool {
+		return c.State != client.CopyStreaming || !c.Confirms && c.Node != d.neverPrimary
+	})
+	if db.State != client.DatabaseServing || !db.Protected || len(working) != len(d.copies)-1 {
+		return "", fmt.Errorf("the status is %+v", db)
+	}
+	got, err := d.query(writeAddress, "select count(*) from pg_stat_replication where state = 'streaming'")
+	if err == nil && got != strconv.Itoa(len(working)) {
+		return "", fmt.Errorf("the status shows %d replicas, and the primary %s", len(working), got)
+	}
+	return db.Primary, err
+}
+
+// checkCopies fails the test unless every copy gets all rows that have been acknowledged so far.
+func (d *database) checkCopies() {
+	d.t.Helper()
+	d.awaitWrites()
+	confirmed := d.writes.confirmed()
+	for _, node := range d.copies {
+		var stored string
+		// A copy that has the newest row has replayed everything before it.
+		newest := slices.MaxFunc(confirmed, func(a, b write) int { return a.begin.Compare(b.begin) })
+		older := slices.DeleteFunc(slices.Clone(confirmed), func(w write) bool { return w.end.After(newest.begin) })
+		d.await(node+" has the newest row", func() (err error) {
+			if stored, err = d.query(addressOf(node), "select n from numbers"); err == nil && missing([]write{newest}, stored) != nil {
+				return fmt.Errorf("it lacks %d", newest.number)
+			}
+			return err
+		})
+		if lost := missing(older, stored); len(lost) > 0 {
+			d.t.Fatalf("%s lacks %d of %d acknowledged rows: %v", node, len(lost), len(older), lost)
+		}
+	}
+}
+
+// checkIntegrity runs pg_amcheck on every copy.
+func (d *database) checkIntegrity() {
+	d.t.Helper()
+	if _, err := d.query(writeAddress, "create extension if not exists amcheck"); err != nil {
+		d.t.Fatal(err)
+	}
+	d.checkCopies() // then all have the extension
+	for _, node := range d.copies {
+		d.types(lab.Client, "PGPASSWORD=APP-PASSWORD "+postgresBin+"pg_amcheck --heapallindexed -U app -d app -h "+addressOf(node))
+	}
+}
+
+// mishap is a fault of a database. Its repair restores only power and cables.
+type mishap struct {
+	name   string
+	inject func(d *database, primary, replica string) error
+	repair func(d *database, primary, replica string) error // may be nil
+	moves  bool                                             // the primary must end up on another host
+}
+
+// survive takes a healthy database through a fault until it is healthy again, and returns the
+// longest gap between two acknowledged commits.
+func (d *database) survive(m mishap) time.Duration {
+	d.t.Helper()
+	primary := d.settle()
+	replica := d.replicaOf(primary)
+	d.awaitWrites()
+	begin := time.Now()
+	if err := m.inject(d, primary, replica); err != nil {
+		d.t.Fatalf("%s: %v", m.name, err)
+	}
+	d.awaitWrites()
+	if m.repair != nil {
+		if err := m.repair(d, primary, replica); err != nil {
+			d.t.Fatalf("after %s: %v", m.name, err)
+		}
+	}
+	after := d.settle()
+	took := time.Since(begin)
+	if m.moves && after == primary {
+		d.t.Errorf("%s: the primary is still on %s", m.name, primary)
+	}
+	d.checkCopies()
+	gap := d.writes.longestGap(begin).length()
+	d.t.Logf("%s %s: primary %s, then %s; longest gap %.2f s; healthy after %.1f s", begin.Format(time.TimeOnly), m.name, primary, after, gap.Seconds(), took.Seconds())
+	return gap
+}
+
+// explain logs what the hosts know when the test has failed.
+func (d *database) explain() {
+	if !d.t.Failed() {
+		return
+	}
+	for _, node := range d.lab.Nodes() {
+		said, err := shell(context.Background(), d.lab, node, `set +e; exec 2>&1; timeout 5 ha status; tail -n 40 /dev/null /run/ha/postgres*/db-server.log; true`)
+		d.t.Logf("%s (%v):\n%s", node, err, said)
+	}
+}
+
+func (d *database) replicaOf(primary string) string {
+	return d.copies[(slices.Index(d.copies, primary)+1)%len(d.copies)]
+}
+
+// forget gives up the writes so far.
+func (w *writes) forget() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.list = nil
+}
