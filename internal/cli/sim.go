@@ -35,12 +35,16 @@ against what really happened in its world. The same seed makes the same run.`,
 	shrink := cmd.Flags().Bool("shrink", false, "make every failed run small, by leaving out faults as long as it still fails (one of each kind is always)")
 	limit := cmd.Flags().Duration("for", 0, "begin no further seed after this time (0: all seeds)")
 	rideOut := cmd.Flags().Bool("ride-out", false, "inject only faults that the cluster must ride out; any fencing or stop of a service fails the run")
+	database := cmd.Flags().Bool("database", false, "give each world a replicated database, and check that no acknowledged commit is lost")
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *minutes <= 0 || *seeds <= 0 {
 			return usage("--minutes and --seeds must be above 0")
 		}
-		o := sim.Options{Length: time.Duration(*minutes * float64(time.Minute)), RideOut: *rideOut}
+		if *database && *rideOut {
+			return usage("--database and --ride-out cannot be combined")
+		}
+		o := sim.Options{Length: time.Duration(*minutes * float64(time.Minute)), RideOut: *rideOut, Database: *database}
 		out := bufio.NewWriter(cmd.OutOrStdout())
 		defer out.Flush()
 		if *seed == 0 {
@@ -143,6 +147,9 @@ func repeat(r *sim.Result, o sim.Options) string {
 	command := fmt.Sprintf("ha sim --seed %d --minutes %v --trace", r.Shape.Seed, o.Length.Minutes())
 	if o.RideOut {
 		command += " --ride-out"
+	}
+	if o.Database {
+		command += " --database"
 	}
 	return command
 }

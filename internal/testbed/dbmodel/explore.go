@@ -11,6 +11,9 @@ import (
 	"linuxha/internal/replication"
 )
 
+// Seeds is the number of runs that the tests make by default.
+const Seeds = 200
+
 // explorer interleaves the steps of a cluster at random, and injects faults.
 type explorer struct {
 	*Cluster

@@ -7,7 +7,7 @@ import (
 )
 
 var (
-	seeds     = flag.Uint64("seeds", 200, "the number of random runs")
+	seeds     = flag.Uint64("seeds", Seeds, "the number of random runs")
 	traceSeed = flag.Uint64("trace-seed", 0, "make only this run, and print its steps")
 )
 

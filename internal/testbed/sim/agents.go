@@ -253,8 +253,13 @@ func (a *agents) effect(op event.Operation, fault agentFault, peer target) event
 		return event.Result{Code: cluster.CodeNotInstalled, Reason: "there is no such agent"}
 	}
 	delete(a.unnoticed, op.Name)
-	w, p := a.h.w, a.active[op.Name]
 	failed := func(why string) event.Result { return event.Result{Code: 1, Reason: why} }
+	if a.modelled(op.Name) && fault != agentFails {
+		if err := a.operateServer(op); err != nil {
+			return failed(err.Error())
+		}
+	}
+	w, p := a.h.w, a.active[op.Name]
 	switch op.Action {
 	case "start":
 		if !a.stored(op.Resource) {
@@ -288,6 +293,9 @@ func (a *agents) effect(op event.Operation, fault agentFault, peer target) event
 	case "demote":
 		if fault == agentFails {
 			return failed("cannot be demoted")
+		}
+		if p == nil && a.modelled(op.Name) {
+			return event.Result{} // as ha:postgres does, so that no stop precedes the failover
 		}
 		if p == nil {
 			return event.Result{Code: 7}
@@ -442,6 +450,9 @@ func (a *agents) dieSilently(name string) {
 	w.truth.Unseen(a.h.name, a.active[name].service, true)
 	if !w.shape.monitors(a.active[name].service) {
 		a.unnoticed[name] = true
+	}
+	if a.modelled(name) {
+		a.h.server().Stop()
 	}
 	a.deactivate(name)
 }

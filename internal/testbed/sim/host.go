@@ -145,6 +145,9 @@ func (h *Host) switchOff() {
 	h.life++
 	h.daemon = nil
 	h.disk.crash(h.w)
+	if h.w.db != nil {
+		h.server().Stop()
+	}
 	h.w.truth.PowerOff(h.name)
 }
 

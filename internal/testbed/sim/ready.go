@@ -46,6 +46,9 @@ func (h *Host) ready() {
 	for _, op := range r.Operations {
 		h.agents.run(op)
 	}
+	for _, call := range r.Replicas {
+		h.replicate(call)
+	}
 	for _, id := range r.Cancels {
 		h.agents.cancel(id)
 	}

@@ -30,10 +30,11 @@ func (r *Result) Failed() bool { return len(r.Breaches) > 0 }
 
 // Options tune a run.
 type Options struct {
-	Length  time.Duration // of the hostile part
-	RideOut bool          // inject only faults that must cost nothing
-	Trace   io.Writer
-	Readies func([]byte) // gets every Ready of every core, encoded
+	Length   time.Duration // of the hostile part
+	RideOut  bool          // inject only faults that must cost nothing
+	Database bool          // give each world a replicated database, and aim some faults at it
+	Trace    io.Writer
+	Readies  func([]byte) // gets every Ready of every core, encoded
 }
 
 // Run makes the run of a seed.
@@ -41,6 +42,10 @@ func Run(seed uint64, o Options) *Result {
 	if o.RideOut {
 		s := rideOutShape(seed)
 		return RunFaults(s, rideOutFaults(s, o.Length), o)
+	}
+	if o.Database {
+		s := databaseShape(seed)
+		return RunFaults(s, databaseFaults(s, o.Length), o)
 	}
 	s := shapeOf(seed)
 	s.drawStateless()
@@ -465,7 +470,7 @@ func (w *World) serves() string {
 			return fmt.Sprintf("%d of %s are promoted", promoted, service.Name)
 		}
 	}
-	return ""
+	return w.replicates()
 }
 
 func (h *Host) daemonSelf() cluster.Incarnation {

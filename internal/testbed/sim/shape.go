@@ -49,6 +49,9 @@ type Shape struct {
 	FenceWait  string        `json:"fence_wait,omitempty"` // the option; "": automatic
 	Admitted   bool          `json:"admitted,omitempty"`   // all hosts are members from the first entry on
 	Stateless  bool          `json:"stateless,omitempty"`  // a stateless clone with a VRRP address
+
+	Replicated  bool     `json:"replicated,omitempty"`  // the promotable clone is the model database
+	Replication []string `json:"replication,omitempty"` // its parameters, each followed by its value
 }
 
 // shapeOf draws a world.
@@ -200,7 +203,7 @@ func (s *Shape) kinds() (list []string) {
 		{s.NoQuorum != "", "with no_quorum " + s.NoQuorum}, {s.Clone, "with a clone"}, {s.Promotable, "with a promotable"}, {s.Migrate, "with migration"},
 		{s.Slow, "with slow agents"}, {s.Many > 0, "with hundreds of services"}, {s.FullMesh > 0, "with satellites that watch only voters"}, {s.Batches, "with busy loops"},
 		{s.Gateway, "with a gateway"}, {s.SplitLAN, "whose network splits"}, {s.FenceWait != "", "with fencing_wait " + s.FenceWait},
-		{s.Stateless, "with a stateless site"},
+		{s.Stateless, "with a stateless site"}, {s.Replicated, "with a replicated database"},
 	} {
 		if x.is {
 			list = append(list, x.text)
@@ -325,12 +328,16 @@ func (s *Shape) config() cluster.Config {
 		}
 		p.Operations = append(p.Operations, cluster.Operation{ID: "database-monitor-promoted", Name: "monitor", Interval: "9s",
 			Attrs: []cluster.NVPair{{Name: "timeout", Value: "8s"}, {Name: "role", Value: "Promoted"}}})
-		c.Resources = append(c.Resources, cluster.Resource{ID: "p", Kind: cluster.Clone, Children: []cluster.Resource{p},
-			Meta: attributes("p-meta", "promotable", "true", "promoted-max", "1", "notify", "true")})
-		c.Locations = append(c.Locations, cluster.Location{ID: "p-promoted", Resource: "p", Rules: []cluster.Rule{{
-			ID: "p-promoted-rule", Role: "Promoted", Score: "100",
-			Conditions: []cluster.Condition{{Attribute: &cluster.AttrExpr{ID: "p-promoted-anywhere", Attribute: "#uname", Operation: "defined"}}},
-		}}})
+		if s.Replicated {
+			c.Resources = append(c.Resources, s.replicatedResource(p))
+		} else {
+			c.Resources = append(c.Resources, cluster.Resource{ID: "p", Kind: cluster.Clone, Children: []cluster.Resource{p},
+				Meta: attributes("p-meta", "promotable", "true", "promoted-max", "1", "notify", "true")})
+			c.Locations = append(c.Locations, cluster.Location{ID: "p-promoted", Resource: "p", Rules: []cluster.Rule{{
+				ID: "p-promoted-rule", Role: "Promoted", Score: "100",
+				Conditions: []cluster.Condition{{Attribute: &cluster.AttrExpr{ID: "p-promoted-anywhere", Attribute: "#uname", Operation: "defined"}}},
+			}}})
+		}
 	}
 	switch s.After {
 	case afterStart:

@@ -49,7 +49,7 @@ func (w *World) watchStatus() {
 // summary changes whenever a host, a daemon or a service starts or ends, a node's view of the others
 // changes, an operation history is erased, or the faults end.
 func (w *World) summary() (d digest) {
-	d.numbers(flag01(w.healed))
+	d.numbers(flag01(w.healed), flag01(w.commitsWait()))
 	for _, what := range []string{"operation start", "operation stop", "operation promote", "operation demote", "migrated", "service died", "storage cut", "address changed hands"} {
 		d.numbers(uint64(w.stats[what]))
 	}
@@ -215,7 +215,7 @@ func (w *World) serving(v *status.View, x *client.ServiceStatus) bool {
 			}
 		}
 		for _, promoted := range roles {
-			if promoted || id != "database" {
+			if promoted && !w.commitsWait() || id != databaseName {
 				return false
 			}
 		}

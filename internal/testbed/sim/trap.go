@@ -38,6 +38,8 @@ const (
 	stepHelp     = "help"     // the leader's first word leaves for the host: to call a fence device
 	stepMigrate  = "migrate " // an operation of a migration begins or ends: with its name
 	stepBegins   = "begins "  // an operation begins: with its action
+
+	stepReplicates = "replicates" // an order for the model database is carried out, or its record changes
 )
 
 // ofVoters are the steps of a change of voters.

@@ -34,6 +34,7 @@ type World struct {
 	net     network
 	truth   *truth.Truth
 	clock   *clients
+	db      *database // nil unless the shape is Replicated
 	devices []*fenceDevice
 	agent   []agentTrouble
 	seen    fences
@@ -104,6 +105,9 @@ func newWorld(s Shape, trace io.Writer) *World {
 	w.statelessGrants = map[string]uint64{}
 	if s.Stateless {
 		w.after(0, w.elect)
+	}
+	if s.Replicated {
+		w.startDatabase()
 	}
 	return w
 }
@@ -243,6 +247,9 @@ func (w *World) show(h *Host, s *cluster.State) {
 	w.truth.Agree(w.now, a)
 	w.followLost(s)
 	w.followFormat(s)
+	if w.db != nil {
+		w.followRecord(s)
+	}
 	if w.trace == nil {
 		return
 	}
@@ -391,6 +398,11 @@ func fingerprint(s *cluster.State) uint64 {
 			h.text(holder.Node, holder.Boot)
 			h.numbers(holder.Counter)
 		}
+	}
+	for i := range s.Databases {
+		r := &s.Databases[i].Record
+		h.text(string(r.Phase), r.Primary.Node)
+		h.numbers(r.Epoch, r.Serial, r.Floor.Offset, uint64(len(r.Sets)), uint64(len(r.Answers)))
 	}
 	for i := range s.Tickets {
 		h.text(s.Tickets[i].ID)
