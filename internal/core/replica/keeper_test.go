@@ -153,3 +153,17 @@ func TestAPromotionWaitsForItsEpoch(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailedPrimaryIsNotStartedBeforeItsStop(t *testing.T) {
+	r := newRig(t)
+	r.state.Members[0].History[0].Operations[0].RC = cluster.CodeFailedPromoted
+	r.steady = false
+	r.tick()
+	r.pass("demote")
+	r.steady = true
+	if out := r.tick(); len(out.Calls) > 0 {
+		t.Fatalf("got %+v right after the demotion", out)
+	}
+	r.now = r.Keeper.Deadline() // no stop has come
+	r.call(r.tick(), "")
+}

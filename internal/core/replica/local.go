@@ -38,6 +38,9 @@ type local struct {
 	held   *held
 	shown  *event.Replica
 
+	stopsNext bool          // the last operation is a demotion that a stop is likely to follow
+	restsTill time.Duration // no call begins before
+
 	proposed   replication.Change
 	proposedAt time.Duration
 }
@@ -82,7 +85,10 @@ func (l *local) advance(now time.Duration, v View) {
 		}
 		l.release(now)
 	}
-	if !l.active || order == nil && !l.news && now < l.due {
+	if l.active && l.stopsNext {
+		l.stopsNext, l.restsTill, l.due = false, now+stopWait, now+stopWait
+	}
+	if !l.active || now < l.restsTill || order == nil && !l.news && now < l.due {
 		return
 	}
 	l.calls++

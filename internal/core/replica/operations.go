@@ -5,10 +5,15 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/replication"
 )
 
 // epochWait is how long a promotion waits until this node has applied its grant.
 const epochWait = 2 * time.Second
+
+// stopWait is how long a demoted copy is left alone if a stop is likely to follow. An order would
+// start its server, whose recovery would compete with the failover.
+const stopWait = 500 * time.Millisecond
 
 // held is an operation that has not been handed to the agent yet. The executor runs one at a time.
 type held struct {
@@ -24,7 +29,9 @@ func (k *Keeper) Pass(now time.Duration, op event.Operation) {
 		k.out.Operations = append(k.out.Operations, op)
 		return
 	}
-	l.held, l.news = &held{op: op, until: now + epochWait}, true
+	l.held, l.news, l.restsTill = &held{op: op, until: now + epochWait}, true, 0
+	l.stopsNext = op.Action == "demote" && l.state != nil &&
+		(l.context.Presence[k.self.Node] != replication.Up || l.state.Vacates(k.self.Node, l.id))
 	if l.call != nil {
 		l.call.outdated = true
 	}
