@@ -21,6 +21,7 @@ type database struct {
 	policy  replication.Policy
 	blocked map[string]int    // how many faults keep a host from replicating
 	noticed map[string]notice // what each daemon was last told of
+	stuck   *Host             // on which every order fails
 
 	committed time.Duration // when a commit was last acknowledged
 }
@@ -115,7 +116,9 @@ func (w *World) replicates() string {
 func (h *Host) replicate(call event.ReplicaCall) {
 	w, answer := h.w, event.ReplicaInspected{ID: call.ID}
 	h.inLife(w.between(time.Millisecond, 10*time.Millisecond), func() {
-		if call.Order != nil {
+		if call.Order != nil && w.db.stuck == h {
+			answer.OrderError = "it does not respond"
+		} else if call.Order != nil {
 			if err := h.server().Execute(*call.Order); err != nil {
 				answer.OrderError = err.Error()
 			}
