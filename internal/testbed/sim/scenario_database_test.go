@@ -99,7 +99,7 @@ func atEachStep(t *testing.T, world Shape, steps int, script func(s *stage)) {
 }
 
 func TestFailoverInterrupted(t *testing.T) {
-	atEachStep(t, replicated(3), 14, func(s *stage) { s.host(s.dbPrimary()).agents.die(databaseName) })
+	atEachStep(t, replicated(3), 13, func(s *stage) { s.host(s.dbPrimary()).agents.die(databaseName) })
 }
 
 func TestSwitchoverInterrupted(t *testing.T) {

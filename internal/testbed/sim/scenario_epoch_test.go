@@ -131,6 +131,7 @@ func TestTheOnlyCopyWinsTheFencingRace(t *testing.T) {
 		s.await(10, "the primary commits alone", func() bool { return len(s.db.record.Sets) == 1 && s.db.record.Set().K == 0 })
 		s.holdNext("demote", s.host(primary))
 		s.wish(primary, standby(s.host(primary).name))
+		s.pass(0.5) // both know of that
 		boots := s.boots()
 		s.isolate(primary)
 		s.await(60, "one goes on alone", func() bool { return s.leader() > 0 && s.voters() == 1 })
