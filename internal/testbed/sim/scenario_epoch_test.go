@@ -132,10 +132,11 @@ func TestTheOnlyCopyWinsTheFencingRace(t *testing.T) {
 		s.holdNext("demote", s.host(primary))
 		s.wish(primary, standby(s.host(primary).name))
 		s.pass(0.5) // both know of that
-		boots := s.boots()
 		s.isolate(primary)
 		s.await(60, "one goes on alone", func() bool { return s.leader() > 0 && s.voters() == 1 })
-		s.noShots(boots, primary)
+		if s.leader() != primary {
+			t.Errorf("%v: the node with the only current copy was fenced", s)
+		}
 		s.heal(primary)
 		s.db.blocked[replica.name]--
 		s.wish(s.leader(), online(s.host(primary).name))
