@@ -105,3 +105,12 @@ func TestForecastOfADatabase(t *testing.T) {
 		}
 	}
 }
+
+func TestReadAddressIsOnACopyThatIsUpToDate(t *testing.T) {
+	for confirming, want := range map[string]string{"beta": "beta", "gamma": "gamma", "": "alpha"} {
+		w := newWorld(t, "alpha", "beta", "gamma")
+		w.database(`read_address = "10.0.0.10/24"`, strings.Fields(confirming)...)
+		w.settle()
+		w.shows("orders-read-address started " + want)
+	}
+}

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"time"
-
-	"linuxha/internal/replication"
 )
 
 // A rolling restart takes the instances of a clone through the steps of a restart one at a time,
@@ -68,14 +66,6 @@ func (s *State) servesAll(m *Member, parts []string) bool {
 	return !slices.ContainsFunc(parts, func(id string) bool {
 		return s.Presence(m, id) == Absent || s.Finding(m, id).Withdrawn() || s.Agreed().IsReplicated(id) && !s.inSync(m.Name, id)
 	})
-}
-
-// inSync reports whether the log shows a copy as the primary, or as confirming its commits. A copy
-// that never confirms has nothing to show.
-func (s *State) inSync(node, id string) bool {
-	r := s.Replicated(id)
-	confirms := len(r.Sets) == 1 && slices.Contains(r.Set().Members, r.Member(node))
-	return r.Phase == replication.Serving && (confirms || node == r.Primary.Node || slices.Contains(s.replicationPolicy(id).NeverPrimary, node))
 }
 
 // Roll returns x as a rolling restart in its first step, or unchanged without an order.

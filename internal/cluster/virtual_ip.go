@@ -101,6 +101,7 @@ func (s *State) placeVirtualIPs(c *Config) {
 		s.prefer(c, ip.ID, "reaches-peers", peersScore, func(m *Member) bool { return s.IsolatedBy(m, ip.ID) < 2 })
 		served := s.Agreed().ServiceOf(ip.Serves)
 		if served == nil {
+			s.placeReadAddress(c, ip.ID)
 			continue
 		}
 		with := Colocation{ID: ip.ID + "-serves-" + ip.Serves, Resource: ip.ID, With: ip.Serves, Score: Infinity}
