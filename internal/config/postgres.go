@@ -45,6 +45,11 @@ func (b *postgresBlock) expand() *cluster.Config {
 			{ID: id + "-with-replica", Resource: id, With: b.name, WithRole: settings.RoleUnpromoted.String(), Score: "1000", Influence: "false"},
 		}
 	}
+	if role := cluster.Value(b.meta, TargetRole); role == settings.RoleStopped.String() { // or the addresses would count as down
+		for i := range cfg.Resources[1:] {
+			cfg.Resources[i+1].Meta = plainSet([]cluster.NVPair{{Name: TargetRole, Value: role}})
+		}
+	}
 	if len(b.nodes) > 0 {
 		for _, r := range cfg.Resources {
 			cfg.Locations = append(cfg.Locations, confine(r.ID, b.nodes))
@@ -137,6 +142,16 @@ func blockOf(cfg *cluster.Config, clone *cluster.Resource) *postgresBlock {
 		}
 	}
 	return b
+}
+
+// AddressesOf returns the virtual IPs of the postgres block that a resource is the clone of.
+func AddressesOf(cfg *cluster.Config, r *cluster.Resource) (addresses []*cluster.Resource) {
+	for _, suffix := range []string{addressSuffix, readAddressSuffix} {
+		if ip := cfg.FindResource(r.ID + suffix); ip != nil && ip.Agent == cluster.VirtualIPAgent && blockOf(cfg, r) != nil {
+			addresses = append(addresses, ip)
+		}
+	}
+	return addresses
 }
 
 // foldPostgres replaces the objects that a postgres block would expand to by that block. Objects

@@ -38,15 +38,17 @@ func TestPostgresBlockIsPrintedAsABlock(t *testing.T) {
 
 func TestPostgresBlockSurvivesCommands(t *testing.T) {
 	cfg := withChecks(t, fullPostgres)
-	SetMeta(cfg.FindResource("db"), TargetRole, ByHand("Stopped"))
+	for _, r := range append(AddressesOf(cfg, cfg.FindResource("db")), cfg.FindResource("db")) {
+		SetMeta(r, TargetRole, ByHand("Stopped"))
+	}
 	if text := string(Format(cfg)); len(Objects(cfg)) != 1 || !strings.Contains(text, `"stopped"`) {
 		t.Errorf("after a stop of the database:\n%s", text)
 	}
-	// The block cannot express this, and printing it would lose the stop.
-	SetMeta(cfg.FindResource("db-address"), TargetRole, ByHand("Stopped"))
+	// The block cannot express this, and printing it would lose the start.
+	SetMeta(cfg.FindResource("db-address"), TargetRole, ByHand(""))
 	text := string(Format(cfg))
 	if strings.Contains(text, `postgres "db"`) || string(Format(withChecks(t, text))) != text {
-		t.Errorf("after a stop of its address:\n%s", text)
+		t.Errorf("after a start of its address:\n%s", text)
 	}
 }
 

@@ -128,7 +128,7 @@ func addsUnsafeDevice(state *cluster.State, cfg *cluster.Config, id string) bool
 
 // Problems are those of a configuration that can be seen without asking the nodes.
 func Problems(state *cluster.State, cfg *cluster.Config) []config.Problem {
-	return slices.Concat(config.Validate(cfg), config.CheckAgents(cfg), config.CheckAddresses(cfg), config.CheckOrders(cfg), config.CheckOptionalOrders(cfg), config.CheckMonitors(cfg), config.CheckMembers(cfg, state.Members), config.CheckJoins(cfg, state.Members), config.CheckStateless(cfg, state))
+	return slices.Concat(config.Validate(cfg), config.CheckAgents(cfg), config.CheckAddresses(cfg), config.CheckOrders(cfg), config.CheckOptionalOrders(cfg), config.CheckMonitors(cfg), config.CheckMembers(cfg, state.Members), config.CheckJoins(cfg, state.Members), config.CheckStateless(cfg, state), config.CheckDatabases(cfg, state))
 }
 
 // measuredSize is the most instances that were measured on real hosts (docs/internals/RESULTS.md), with

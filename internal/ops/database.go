@@ -41,7 +41,7 @@ func notesLoss(c *Change) error {
 	s, id := c.env.State, c.database()
 	loss := s.Replicated(id).Loss(c.order.Node, s.ReplicationContext(id))
 	if c.Result.Loss = "this " + status.LossText(loss); len(loss.Unheard) > 0 {
-		c.Result.Loss += fmt.Sprintf("; they are also removed from %s, which would otherwise still have them", strings.Join(loss.Unheard, ", "))
+		c.Result.Loss += fmt.Sprintf("; such commits are removed from %s when it returns", strings.Join(loss.Unheard, ", "))
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/config"
 	"linuxha/internal/replication"
 )
 
@@ -79,5 +80,42 @@ func TestRestartOfADatabaseEndsWithThePrimary(t *testing.T) {
 	w.result("b", "pg-server", "start", cluster.CodeOK)
 	if x := w.s.Restarts[0]; x.Node != "b" || x.Step != cluster.RestartStarting {
 		t.Errorf("before b confirms again, the restart is %+v", x)
+	}
+}
+
+func TestStopOfADatabaseIncludesItsAddress(t *testing.T) {
+	w := newWorld(t, cluster.Format, `postgres "pg" { address = "10.0.0.9/24" }`)
+	for _, c := range []struct {
+		do      string
+		stopped bool
+	}{{"stop", true}, {"start", false}} {
+		if w.give(client.Order{Do: c.do, Resource: "pg"}); w.s.Agreed().ServiceOf("pg-address").Stopped != c.stopped {
+			t.Errorf("the address does not follow %s", c.do)
+		}
+	}
+}
+
+func TestChecksOfDatabases(t *testing.T) {
+	w := newWorld(t, cluster.Format, "")
+	for text, want := range map[string]string{
+		`postgres "pg" {}`:                                                        "remark: a new, empty database",
+		`postgres "pg" { adopt = "a" }`:                                           "",
+		`postgres "pg" { synchronous = 2 }`:                                       "remark: only 1 of the replicas can confirm",
+		"postgres \"pg\" {}\npostgres \"x\" {}":                                   "error: pg-server has port 5432 on a too",
+		"postgres \"pg\" { nodes = [\"a\"] }\npostgres \"x\" { nodes = [\"b\"] }": "remark: a new",
+		"postgres \"pg\" {\nsynchronous_min = 1\nnever_primary = [\"b\"]\n}":      "error: every commit would wait",
+		`postgres "pg" { nodes = ["A", "b"] }`:                                    "error: node names are case-sensitive here",
+	} {
+		cfg, err := config.Parse(config.Source{Name: "site.hcl", Text: []byte(text)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := ""
+		for _, p := range config.CheckDatabases(cfg, w.s) {
+			got += map[bool]string{true: "remark: ", false: "error: "}[p.Remark] + p.Text + "\n"
+		}
+		if !strings.Contains(got, want) || !strings.HasPrefix(want, "error") && strings.Contains(got, "error") || want == "" && got != "" {
+			t.Errorf("%s:\ngot %swant %s", text, got, want)
+		}
 	}
 }

@@ -130,7 +130,13 @@ func clearResource(c *Change) error {
 // setMeta sets a meta-attribute of the resource, or with "" removes it.
 func setMeta(name, value string) func(*Change) error {
 	return func(c *Change) error {
-		config.SetMeta(c.edit().Config.FindResource(c.order.Resource), name, config.ByHand(value))
+		cfg := &c.edit().Config
+		r := cfg.FindResource(c.order.Resource)
+		if config.SetMeta(r, name, config.ByHand(value)); name == config.TargetRole {
+			for _, ip := range config.AddressesOf(cfg, r) {
+				config.SetMeta(ip, name, config.ByHand(value))
+			}
+		}
 		return nil
 	}
 }
