@@ -149,3 +149,14 @@ func awaitCopy(f orderFlags, order client.Order, a *client.Answer, limit time.Du
 	}
 	return nil
 }
+
+// awaitReplicas gives the replicas of a database time to follow a new primary, so that the next
+// command of a script finds them ready. The status reports those that take longer.
+func awaitReplicas(ctx context.Context, id string) {
+	_ = waitStatus(ctx, 5*time.Second, func(s *client.Status) bool {
+		d := s.Database(id)
+		return d == nil || d.Protected && !slices.ContainsFunc(d.Copies, func(c client.Copy) bool {
+			return c.State == client.CopyStarting || c.State == client.CopySealed || c.State == client.CopyConnecting
+		})
+	})
+}

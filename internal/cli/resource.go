@@ -82,6 +82,9 @@ func newMove() *cobra.Command {
 			return fmt.Errorf("move %s: %w", r.ID, cmp.Or(err, errRemoved))
 		}
 		took, to, troubles := time.Since(begin), where(now), d.read(cmd.Context())
+		if moved(now) && len(last.Databases) > 0 {
+			awaitReplicas(cmd.Context(), r.ID)
+		}
 		if !moved(now) && len(troubles) == 0 {
 			troubles = known(last, now)
 		}

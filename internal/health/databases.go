@@ -56,10 +56,14 @@ func leastLoss(r replication.Record, context replication.Context) (best string, 
 func findWaitingCommits(f *facts) (out []problem) {
 	for _, d := range f.Databases {
 		if f.active() && d.State == client.DatabaseWaiting {
-			out = append(out, problem{
+			p := problem{
 				object: d.ID, resource: d.Resource, text: d.ID + " takes no commits: " + d.Why,
-				hint: "check its replicas in 'ha status'; if this lasts, synchronous_min keeps the primary from continuing with fewer",
-			})
+				hint: "bring a replica back; the primary does not continue with fewer than synchronous_min",
+			}
+			if f.Time.Sub(f.State.Database(d.Resource).Closed).Abs() < Settle { // the replicas are connecting to a new primary
+				p.severity = warning
+			}
+			out = append(out, p)
 		}
 	}
 	return out

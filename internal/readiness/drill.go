@@ -71,6 +71,15 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 
 // swapScores exchanges the promotion scores of two nodes, as agents do who rate the primary highest.
 func (m *Model) swapScores(v *cluster.Service, a, b string) {
+	if id := v.Parts[0]; m.agreed.IsReplicated(id) { // its scores come from the record, and are no attributes
+		node := func(name string) *cluster.NodeStatus {
+			return &m.status.Nodes[slices.IndexFunc(m.status.Nodes, func(n cluster.NodeStatus) bool { return n.Name == name })]
+		}
+		ofA, ofB := cluster.Value(node(a).Attributes, "master-"+id), cluster.Value(node(b).Attributes, "master-"+id)
+		node(a).SetPromotionScore(id, ofB)
+		node(b).SetPromotionScore(id, ofA)
+		return
+	}
 	for i := range m.status.Nodes {
 		n := &m.status.Nodes[i]
 		other, swaps := map[string]string{a: b, b: a}[n.Name]

@@ -102,7 +102,9 @@ func (d *database) stalled() string {
 		sets = sets[i:][:1]
 	}
 	for _, set := range sets {
-		connected := slices.DeleteFunc(slices.Clone(set.Members), func(m replication.Member) bool { return d.streamOf(m) == nil })
+		connected := slices.DeleteFunc(slices.Clone(set.Members), func(m replication.Member) bool {
+			return !RunsOn(d.Primitive.Resource, m.Node, "") || report.Role != "" && d.streamOf(m) == nil // without a report, the log decides
+		})
 		if len(connected) < set.K {
 			return fmt.Sprintf("each commit needs the confirmation of %d of the replicas, and %d can give it", set.K, len(connected))
 		}
@@ -132,6 +134,8 @@ func (d *database) copyOn(node string) client.Copy {
 		return client.Copy{Node: node, State: client.CopyUnknown}
 	case presence == replication.Off:
 		return client.Copy{Node: node, State: client.CopyOffline}
+	case slices.Contains(d.Primitive.Starting, node):
+		return client.Copy{Node: node, State: client.CopyStarting}
 	case !RunsOn(d.Primitive.Resource, node, ""):
 		return client.Copy{Node: node, State: client.CopyStopped}
 	case d.record.Phase == replication.Serving && node == d.record.Primary.Node:

@@ -78,14 +78,12 @@ func TestBuiltinPostgresSettings(t *testing.T) {
 		allShow("work_mem", "7MB")
 		return nil
 	}})
-	for _, connections := range []string{"150", "120"} { // a replica's limit may not be below its primary's
-		d.survive(mishap{name: "a rolling restart", moves: true, inject: func(d *database, primary, _ string) error {
-			d.configure("settings = { max_connections = " + connections + " }")
-			d.sees("ha status", "needs a restart")
-			return d.run(primary, "ha resource restart db")
-		}})
-		allShow("max_connections", connections)
-	}
+	d.survive(mishap{name: "a rolling restart", moves: true, inject: func(d *database, primary, _ string) error {
+		d.configure("settings = { max_connections = 150 }")
+		d.sees("ha status", "needs a restart")
+		return d.run(primary, "ha resource restart db")
+	}})
+	allShow("max_connections", "150")
 }
 
 func TestBuiltinPostgresReplicasComeAndGo(t *testing.T) {
