@@ -101,6 +101,13 @@ func (g *Group) Step(now time.Duration, fitness Fitness) (sends []Send) {
 		if now >= g.takeoverAt() {
 			g.state = Master
 		}
+	case g.state == Master && g.expired(now) && g.uncontested(now):
+		// Waiting like a backup would prolong each stall, and an overloaded host would never hold.
+		for _, r := range g.routers {
+			if r.expired(now) {
+				r.claimed, r.holding = false, false
+			}
+		}
 	case g.state != Master || g.expired(now):
 		sends = g.become(now, Backup)
 	case g.outranked(now):
@@ -194,7 +201,13 @@ func (g *Group) takeoverAt() (at time.Duration) {
 
 // expired reports whether this master failed to advertise in time, so that another may exist.
 func (g *Group) expired(now time.Duration) bool {
-	return slices.ContainsFunc(g.routers, func(r *Router) bool { return r.claimed && now >= r.valid })
+	return slices.ContainsFunc(g.routers, func(r *Router) bool { return r.expired(now) })
+}
+
+// uncontested reports whether no other host has taken over from this expired master. A successor's
+// advertisements would be waiting in the socket, unless the stall was long enough to lose them.
+func (g *Group) uncontested(now time.Duration) bool {
+	return !slices.ContainsFunc(g.routers, func(r *Router) bool { return r.HasRival(now) || r.claimed && now > r.valid+maxLapse })
 }
 
 // outranked reports whether a better master was just heard. The first contested router decides

@@ -143,6 +143,18 @@ func TestElection(t *testing.T) {
 			l.expect(3*interval+25*ms, 1, 25*ms)
 			l.expect(5*time.Second, 1, 0)
 		}},
+		"a master keeps the address when all hosts stall again and again": {run: func(l *lan, a, b, c *host) {
+			for range 20 {
+				a.frozen, b.frozen, c.frozen = l.now+350*ms, l.now+350*ms, l.now+350*ms
+				l.expect(400*ms, 0, 160*ms)
+			}
+		}},
+		"a master that missed advertisements in a long pause listens first": {run: func(l *lan, a, _, _ *host) {
+			a.frozen, a.deaf = l.now+2*time.Second, true
+			l.run(2 * time.Second)
+			a.deaf = false
+			l.expect(time.Second, 1, 0)
+		}},
 		"a master that stalls just before it sends does not reopen its gate": {run: func(l *lan, a, _, _ *host) {
 			a.stallOnSend = 250 * ms
 			l.expect(2*time.Second, 0, 500*ms) // its late advertisement outranks the successor

@@ -19,6 +19,8 @@ const (
 	// foreignHandover is how long another implementation gets to remove its addresses after it
 	// was preempted. It does not report when it has done so.
 	foreignHandover = 20 * time.Millisecond
+	// maxLapse is how long after its expiry a master may claim again without listening first.
+	maxLapse = time.Second
 	// announceGap is the least time between two announcements that rivals cause.
 	announceGap = time.Second
 )
@@ -101,6 +103,8 @@ func (r *Router) HasRival(now time.Duration) bool {
 	}
 	return false
 }
+
+func (r *Router) expired(now time.Duration) bool { return r.claimed && now >= r.valid }
 
 // skew orders the backups: the higher the priority, the shorter the wait.
 func skew(priority uint8, interval time.Duration) time.Duration {

@@ -118,6 +118,8 @@ func (k *keeper) follow(changed bool) {
 			k.survey()
 			return
 		}
+	case !want.holding && want.state == vrrp.Master && k.s.gate != nil:
+		// It claims again after a stall, and the gate hides the addresses meanwhile.
 	case !want.holding && k.present:
 		if err := k.remove(); err != nil {
 			k.retry = time.After(retryPause)
