@@ -188,7 +188,7 @@ func (v *validator) meant(names []string) (ids []string) {
 func CheckStateless(cfg *cluster.Config, s *cluster.State) (out []Problem) {
 	agreed := cluster.Agree(cfg)
 	absent := slices.IndexFunc(s.Members, func(m cluster.Member) bool { return m.State != cluster.NodeOnline && !s.IsWitness(&m) })
-	released := s.Config.VRRPAddressesNotIn(cfg)
+	released, explained := s.Config.VRRPAddressesNotIn(cfg), false
 	for _, service := range agreed.Services() {
 		at := title(cfg.FindResource(service.ID))
 		changes := slices.ContainsFunc(service.Parts, func(id string) bool {
@@ -205,12 +205,15 @@ func CheckStateless(cfg *cluster.Config, s *cluster.State) (out []Problem) {
 				Hint: fmt.Sprintf("bring it back, or remove it permanently: ha node remove %s", m.Name),
 			})
 		case service.VRRP:
-			out = append(out, Problem{
-				At: at, Remark: true,
-				Text: "takeover = \"vrrp\" does not guarantee a single holder: nodes that cannot exchange VRRP advertisements both answer for the address, " +
-					"and any host on that network can claim it",
-				Hint: "use it only for services that keep no data, and let IP protocol 112 pass between the nodes",
-			})
+			if !explained { // once for all addresses, or it would bury the other warnings
+				out = append(out, Problem{
+					At: at, Remark: true,
+					Text: "takeover = \"vrrp\" does not guarantee a single holder: nodes that cannot exchange VRRP advertisements both answer for the address, " +
+						"and any host on that network can claim it",
+					Hint: "use it only for services that keep no data, and let IP protocol 112 pass between the nodes",
+				})
+			}
+			explained = true
 			if r := cfg.FindResource(service.ID); cfg.Param(r, cluster.ServesParam) == "" && len(cfg.ChecksOf(r)) == 0 {
 				out = append(out, Problem{
 					At: at, Remark: true, Text: "the address stays on a node whose service is down, because it has neither serves nor a check",
