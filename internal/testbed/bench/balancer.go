@@ -20,7 +20,7 @@ const leastRequests = 100_000
 func balancers() []Contender {
 	row := func(name, takeover string, address netip.Addr) Contender {
 		return Contender{Name: name, Setting: "balanced nginx on three hosts, takeover by " + takeover, Hosts: 3, system: balanced{nginx{address}, takeover},
-			needs: []string{lab.NginxProgram, lab.NftProgram, lab.WrkProgram}, programs: `*ha\ daemon*`, runs: 3,
+			needs: []string{lab.NginxProgram, lab.NftProgram, lab.WrkProgram}, programs: `*ha\ daemon*`, runs: 7,
 			goals: map[string]time.Duration{"throughput": 80 * time.Millisecond}} // a goal is shown in milliseconds
 	}
 	v4, v6 := lab.ServiceTarget.Addr(), lab.ServiceAddress6
