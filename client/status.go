@@ -113,10 +113,11 @@ type Backend struct {
 	State string `json:"state"` // serving, draining, unhealthy, unreachable, or broken (it cannot forward)
 	Share int    `json:"share"` // of the new connections, in per cent
 
-	Connections int       `json:"connections,omitempty"` // that a drain still waits for
-	Until       time.Time `json:"until,omitzero"`        // the end of the drain
-	Reason      string    `json:"reason,omitempty"`      // why it is broken
-	Unreached   []string  `json:"unreached,omitempty"`   // the nodes that it does not reach on the clients' network
+	Connections int       `json:"connections,omitempty"`  // that a drain still waits for
+	Until       time.Time `json:"until,omitzero"`         // the end of the drain
+	Reason      string    `json:"reason,omitempty"`       // why it is broken
+	Unreached   []string  `json:"unreached,omitempty"`    // the nodes that it does not reach on the clients' network
+	ClosedPorts []uint16  `json:"closed_ports,omitempty"` // balanced ports on which its server does not listen
 }
 
 // Instance is where a primitive is active.

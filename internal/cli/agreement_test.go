@@ -154,6 +154,12 @@ var situations = []situation{
 		grade: warning, problems: "storage", alerts: "storage", site: "degraded here", primary: true},
 	{name: "a spare has lost the gateway", cause: func(w *world) { w.attribute("beta", "#no-gateway-a", "10.0.0.254") },
 		grade: critical, problems: "no-gateway", alerts: "no-gateway", site: "ok here", primary: true},
+	{name: "a node cannot balance", cause: func(w *world) { w.balance(cluster.Backend{State: cluster.BackendBroken, Reason: "no nft"}) },
+		grade: warning, problems: "balancer-broken", alerts: "balancer-broken", site: "ok here", primary: true},
+	{name: "a balancer's nodes do not reach each other", cause: func(w *world) { w.balance(cluster.Backend{State: cluster.BackendServing, Unreached: "gamma"}) },
+		grade: warning, problems: "balancer-split", alerts: "balancer-split", site: "ok here", primary: true},
+	{name: "no server listens on a balanced port", cause: func(w *world) { w.balance(cluster.Backend{State: cluster.BackendServing, Closed: "80"}) },
+		grade: warning, problems: "balancer-port-closed", alerts: "balancer-port-closed", site: "ok here", primary: true},
 	{name: "the primary is degraded", cause: func(w *world) { w.monitor("pg", cluster.CodePromoted, cluster.CodeDegradedPromoted) },
 		grade: warning, problems: "degraded", alerts: "degraded", site: "ok here", primary: true},
 	{name: "no instance may be promoted", cause: func(w *world) {

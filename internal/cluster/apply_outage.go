@@ -174,7 +174,8 @@ const Reconfigured = "the configuration asked for it"
 func (c *chronicler) stopped(v *Service, node string, e *HistoryEntry) *Span {
 	s := &Span{From: c.time.Add(-e.Took()), State: SpanPlanned}
 	moves := func(m Move) bool { return c.s.isMoving(m, v) }
-	switch d, m := c.OpenDrill(), c.s.Member(node); {
+	m := c.s.Member(node)
+	switch d, fault := c.OpenDrill(), c.s.drivenOff(m, v); {
 	case e.unordered():
 		return c.gaveUp(node, e)
 	case d != nil && d.concerns(v.ID) && (d.Recovered.IsZero() || c.s.FormatInUse() < FormatInterruptions): // a watch stops nothing
@@ -191,8 +192,8 @@ func (c *chronicler) stopped(v *Service, node string, e *HistoryEntry) *Span {
 		s.Why = node + " went into standby"
 	case m != nil && m.State == NodeLeaving:
 		s.Why = node + " left"
-	case c.s.drivenOff(m, v) != "":
-		s.State, s.Why = SpanUnplanned, c.s.drivenOff(m, v)
+	case fault != "":
+		s.State, s.Why = SpanUnplanned, fault
 	case c.Upset != nil && s.From.Sub(c.Upset.From) < aftermath:
 		s.State, s.Why, s.Cause = c.Upset.State, c.Upset.Why, c.Upset.Cause
 	case len(c.Drills) > 0 && c.Drills[len(c.Drills)-1].Service == v.ID && s.From.Sub(c.Drills[len(c.Drills)-1].Ended) < 2*time.Second:

@@ -80,6 +80,9 @@ const backendPrefix = PrivateAttribute + "#balance-"
 // unreachedPrefix begins the one that lists the nodes which it does not reach on the clients' network.
 const unreachedPrefix = "#unreached-"
 
+// closedPrefix begins the one that lists the balanced ports on which its instance does not listen.
+const closedPrefix = PrivateAttribute + "#closed-"
+
 // BackendState is what a node does with the packets of a balancer.
 type BackendState string
 
@@ -105,7 +108,8 @@ type Backend struct {
 	Address netip.Addr // its own on that network
 	// Unreached are the nodes that do not answer on that network, separated by blanks.
 	Unreached string
-	Gone      bool // it is lost or silent; the reader decides that, it is never reported
+	Closed    string // the balanced ports on which its instance does not listen, likewise
+	Gone      bool   // it is lost or silent; the reader decides that, it is never reported
 
 	Connections int       // that a drain still waits for
 	Until       time.Time // the end of the drain
@@ -132,19 +136,22 @@ func (m *Member) Backend(id string) (b Backend) {
 	if b.Address, _ = netip.ParseAddr(address); err != nil || !b.Address.IsValid() {
 		return Backend{}
 	}
-	b.Until, b.Unreached = time.Unix(until, 0).UTC(), m.Attribute(unreachedPrefix+id)
+	b.Until, b.Unreached, b.Closed = time.Unix(until, 0).UTC(), m.Attribute(unreachedPrefix+id), m.Attribute(closedPrefix+id)
 	return b
 }
 
 // SetBackends returns the commands after which m has reported these, by virtual IP, and no others.
 func (m *Member) SetBackends(backends map[string]Backend) []Command {
-	values, unreached := map[string]string{}, map[string]string{}
+	values, unreached, closed := map[string]string{}, map[string]string{}, map[string]string{}
 	for id, b := range backends {
 		if values[id] = b.encode(); b.Unreached != "" {
 			unreached[id] = b.Unreached
 		}
+		if b.Closed != "" {
+			closed[id] = b.Closed
+		}
 	}
-	return append(m.setPrefixed(backendPrefix, values), m.setPrefixed(unreachedPrefix, unreached)...)
+	return slices.Concat(m.setPrefixed(backendPrefix, values), m.setPrefixed(unreachedPrefix, unreached), m.setPrefixed(closedPrefix, closed))
 }
 
 // IsolatedBy returns how many nodes do not reach m on the network of a balanced virtual IP, or 0 if

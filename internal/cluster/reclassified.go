@@ -144,8 +144,8 @@ func (s *State) outlivedItsClone(instance string) bool {
 // stateless one. That covers the copy that a probe finds there.
 func (s *State) heldAsStateless(instance, node string) bool {
 	for _, g := range s.GrantsOf(ConfiguredID(instance)) {
-		if g.heldBy(node) && s.Withheld(instance) {
-			return true
+		if g.heldBy(node) {
+			return s.Withheld(instance)
 		}
 	}
 	return false

@@ -48,7 +48,7 @@ func (s *State) RollingOrder(id string) []string {
 }
 
 func (s *State) servesAll(m *Member, parts []string) bool {
-	return !slices.ContainsFunc(parts, func(id string) bool { return s.Presence(m, id) == Absent || s.Finding(m, id).Withdrawn() })
+	return !s.withdrawn(m, parts) && !slices.ContainsFunc(parts, func(id string) bool { return s.Presence(m, id) == Absent })
 }
 
 // Roll returns x as a rolling restart in its first step, or unchanged without an order.

@@ -30,7 +30,21 @@ func (m *Member) SetLostGateways(gateways map[string]string) []Command {
 
 // LostItsClients reports whether only the other nodes reach the network of a virtual IP.
 func (s *State) LostItsClients(m *Member, id string) bool {
-	return m.Attribute(gatewayPrefix+id) != "" || s.IsolatedBy(m, id) > 1
+	return m.lostGateway(id) || s.lostPeers(m, id)
+}
+
+func (m *Member) lostGateway(id string) bool { return m.Attribute(gatewayPrefix+id) != "" }
+
+func (s *State) lostPeers(m *Member, id string) bool { return s.IsolatedBy(m, id) > 1 }
+
+// FailsBehind reports whether a check fails on m, of the service that a virtual IP serves.
+func (s *State) FailsBehind(m *Member, id string) bool {
+	served, _ := s.Behind(id)
+	return served != nil && s.withdrawn(m, served.Parts)
+}
+
+func (s *State) withdrawn(m *Member, parts []string) bool {
+	return slices.ContainsFunc(parts, func(id string) bool { return s.Finding(m, id).Withdrawn() })
 }
 
 // drivenOff returns the fault on m that makes a service with a virtual IP leave it, or "".
@@ -42,7 +56,8 @@ func (s *State) drivenOff(m *Member, v *Service) string {
 		return m.Name + " lost the clients' network"
 	}
 	for _, id := range v.Parts {
-		if served, _ := s.Behind(id); served != nil && slices.ContainsFunc(served.Parts, func(id string) bool { return s.Finding(m, id).Withdrawn() }) {
+		if s.FailsBehind(m, id) {
+			served, _ := s.Behind(id)
 			return served.ID + " was unhealthy on " + m.Name
 		}
 	}
@@ -97,8 +112,8 @@ func (s *State) placeVirtualIPs(c *Config) {
 		if ip.VRRP {
 			continue
 		}
-		s.prefer(c, ip.ID, "reaches-gateway", gatewayScore, func(m *Member) bool { return m.Attribute(gatewayPrefix+ip.ID) == "" })
-		s.prefer(c, ip.ID, "reaches-peers", peersScore, func(m *Member) bool { return s.IsolatedBy(m, ip.ID) < 2 })
+		s.prefer(c, ip.ID, "reaches-gateway", gatewayScore, func(m *Member) bool { return !m.lostGateway(ip.ID) })
+		s.prefer(c, ip.ID, "reaches-peers", peersScore, func(m *Member) bool { return !s.lostPeers(m, ip.ID) })
 		served := s.Agreed().ServiceOf(ip.Serves)
 		if served == nil {
 			continue
@@ -111,15 +126,10 @@ func (s *State) placeVirtualIPs(c *Config) {
 			with.WithRole, after.FirstAction = settings.RolePromoted.String(), "promote"
 		case served.Kind == Clone:
 			with.Influence = "false" // another instance can have it; a single one has to follow it
-			healthy := func(m *Member) bool {
-				return !slices.ContainsFunc(served.Parts, func(id string) bool { return s.Finding(m, id).Withdrawn() })
-			}
 			// The start of an unhealthy instance may take minutes, so the address then waits for no
 			// start. It prefers the instances that run already instead.
-			if s.prefer(c, ip.ID, "healthy", healthScore, healthy) {
-				s.prefer(c, ip.ID, "running", runningScore, func(m *Member) bool {
-					return healthy(m) && !slices.ContainsFunc(served.Parts, func(id string) bool { return s.Presence(m, id) == Absent })
-				})
+			if s.prefer(c, ip.ID, "healthy", healthScore, func(m *Member) bool { return !s.withdrawn(m, served.Parts) }) {
+				s.prefer(c, ip.ID, "running", runningScore, func(m *Member) bool { return s.servesAll(m, served.Parts) })
 				after.FirstAction, after.ThenAction, after.Symmetrical = "stop", "stop", "false"
 				after.First, after.Then = after.Then, after.First
 			}

@@ -2,6 +2,7 @@ package health
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -34,6 +35,28 @@ func findSplitBalancers(f *facts) (out []problem) {
 			out = append(out, problem{
 				object: p.ID, resource: p.ID, text: fmt.Sprintf("nodes do not reach each other on the network of %s: %s", p.ID, strings.Join(slices.Compact(pairs), ", ")),
 				hint: "they pass no connections to each other; check their switch ports and VLANs",
+			})
+		}
+	}
+	return out
+}
+
+func findClosedPorts(f *facts) (out []problem) {
+	for _, p := range f.Primitives {
+		nodes := map[uint16][]string{}
+		for _, b := range p.Backends {
+			for _, port := range b.ClosedPorts {
+				nodes[port] = append(nodes[port], b.Node)
+			}
+		}
+		var parts []string
+		for _, port := range slices.Sorted(maps.Keys(nodes)) {
+			parts = append(parts, fmt.Sprintf("port %d on %s", port, strings.Join(nodes[port], ", ")))
+		}
+		if parts != nil {
+			out = append(out, problem{
+				object: p.ID, resource: p.ID, text: fmt.Sprintf("%s sends connections to where no server listens: %s", p.ID, strings.Join(parts, "; ")),
+				hint: "make the server listen there on all addresses, or remove the port from 'balance'",
 			})
 		}
 	}

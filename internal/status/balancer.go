@@ -35,10 +35,11 @@ func (v *View) backends(id string, holders []client.Instance) (backends []client
 		if holdsAlone := len(holders) == 1 && holders[0].Node == m.Name; !holdsAlone && v.State.IsolatedBy(m, id) > 0 {
 			b.State = cluster.BackendUnreachable
 		}
-		if b.State == cluster.BackendServing && !v.Quorate && m.Name == v.Node && v.failsBehind(id, m) {
+		if b.State == cluster.BackendServing && !v.Quorate && m.Name == v.Node && v.State.FailsBehind(m, id) {
 			b.State = cluster.BackendUnhealthy // it cannot commit that
 		}
 		shown := client.Backend{Node: m.Name, State: string(b.State), Reason: b.Reason, Unreached: strings.Fields(b.Unreached)}
+		shown.ClosedPorts, _ = cluster.ParsePorts(b.Closed) // none is an error there
 		if b.State == cluster.BackendDraining {
 			shown.Connections, shown.Until = b.Connections, b.Until
 		}

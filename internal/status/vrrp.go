@@ -88,16 +88,10 @@ func (v *View) markEmptyAddresses(services []client.ServiceStatus) {
 			continue
 		}
 		mayWork := func(node string) bool {
-			return !v.Quorate && node != v.Node || !v.failsBehind(address.ID, v.State.Member(node))
+			return !v.Quorate && node != v.Node || !v.State.FailsBehind(v.State.Member(node), address.ID)
 		}
 		if !slices.ContainsFunc(x.On, mayWork) {
 			x.State = client.ServiceDown
 		}
 	}
-}
-
-// failsBehind reports whether a check fails on a member, of the service that a virtual IP serves.
-func (v *View) failsBehind(address string, m *cluster.Member) bool {
-	served, _ := v.State.Behind(address)
-	return served != nil && slices.ContainsFunc(served.Parts, func(id string) bool { return v.State.Finding(m, id).Withdrawn() })
 }

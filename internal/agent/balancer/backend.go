@@ -2,6 +2,7 @@ package balancer
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"net"
 	"reflect"
@@ -22,6 +23,9 @@ const (
 	// prunePoll is how often ended connections leave the kept ones. It is below nft.Memory, so a
 	// connection that reuses the port of one is remembered until then.
 	prunePoll = nft.Memory * 2 / 3
+	// closedAfter is how many examinations must find a port closed. A server without a check counts
+	// as healthy before it listens.
+	closedAfter = 3
 )
 
 // backend is this node's part in one balancer. The Set's mutex guards it.
@@ -39,6 +43,9 @@ type backend struct {
 
 	paths     paths
 	unreached []string
+
+	closed    []uint16 // balanced ports without a server
+	closedFor int      // examinations in a row
 
 	installed        layout
 	rules            nft.Rules
@@ -65,6 +72,7 @@ func (b *backend) sync(g Goal) cluster.Backend {
 		return b.report
 	}
 	err := b.apply(due)
+	b.watchPorts(due)
 	if err != nil && (b.err == nil || b.err.Error() != err.Error()) {
 		b.set.o.Log.Error("this node cannot take part in a balancer", "resource", g.ID, "error", err)
 	}
@@ -74,6 +82,8 @@ func (b *backend) sync(g Goal) cluster.Backend {
 		b.state, next = cluster.BackendBroken, cluster.Backend{State: cluster.BackendBroken, Reason: err.Error()}
 	case b.state == cluster.BackendDraining:
 		next.Connections, next.Until = len(b.awaited), b.until
+	case b.closedFor >= closedAfter:
+		next.Closed = strings.Trim(fmt.Sprint(b.closed), "[]")
 	}
 	changed := next.State != b.report.State || next.Unreached != b.report.Unreached
 	if changed {
@@ -83,6 +93,19 @@ func (b *backend) sync(g Goal) cluster.Backend {
 		b.report = next
 	}
 	return b.report
+}
+
+// watchPorts counts the examinations in a row at which a serving instance has a closed port.
+func (b *backend) watchPorts(due bool) {
+	if b.state != cluster.BackendServing {
+		b.closedFor = 0
+	} else if due {
+		var err error
+		b.closedFor++
+		if b.closed, err = closedPorts(b.goal.Balancer); err != nil || len(b.closed) == 0 {
+			b.closedFor = 0
+		}
+	}
 }
 
 func (b *backend) wantedState() cluster.BackendState {

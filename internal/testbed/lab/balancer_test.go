@@ -178,6 +178,17 @@ func TestBalancerKeepsARetransmittedSYN(t *testing.T) {
 	}
 }
 
+func TestBalancerNamesAClosedPort(t *testing.T) {
+	releaseCheckOnly(t)
+	s := upSite(t, front4)
+	s.configure("vrrp", `balance = "80 443"`)
+	s.shows("no server listens: port 443 on host1, host2, host3")
+	for _, host := range allThree {
+		s.sh(host, "sed -i 's/listen 80;/& listen 443;/' /etc/site.conf; kill -HUP $(cat /run/site.pid)")
+	}
+	labtest.Eventually(t, 10*time.Second, "the problem has ended", func() bool { return !strings.Contains(s.sh("host1", "ha status || true"), "port 443") })
+}
+
 func TestBalancerWithoutNft(t *testing.T) {
 	releaseCheckOnly(t)
 	s := upSite(t, front4)
