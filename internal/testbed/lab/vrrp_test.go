@@ -169,6 +169,22 @@ func TestVRRP(t *testing.T) {
 	f.logs("host1", "^restarting|VRRP state", "restarting")
 }
 
+// A peer may have announced the address during the stall.
+func TestAStalledHolderAnnouncesAgain(t *testing.T) {
+	releaseCheckOnly(t)
+	f := upFront(t, lab.Spec{Nodes: 1, Links: 1}, 1, 1)
+	f.apply(lab.FrontConfig(lab.CheckedServer, front4, ""))
+	served := func() bool { return f.lab.AskServer(t.Context(), front4) == "host1" }
+	labtest.Eventually(t, 20*time.Second, "host1 serves", served)
+	misled := fmt.Sprintf("ip neighbor replace %v dev link1 lladdr 02:00:00:00:00:99 nud reachable", front4)
+	labtest.Eventually(t, 20*time.Second, "the first announcements are over", func() bool {
+		return strings.Contains(f.sh(lab.Client, misled+"; sleep 6; ip neighbor"), "00:99")
+	})
+	f.sh(lab.Client, misled)
+	f.sh("host1", lab.SignalDaemon("STOP")+"; sleep 0.5; "+lab.SignalDaemon("CONT"))
+	labtest.Eventually(t, 5*time.Second, "the client reaches host1 again", served)
+}
+
 func TestVRRPServiceFaults(t *testing.T) {
 	releaseCheckOnly(t)
 	for _, addr := range []netip.Addr{front4, front6} {

@@ -109,7 +109,7 @@ func (k *keeper) follow(changed bool) {
 	want := k.read()
 	switch {
 	case want.holding && (!k.holds || changed):
-		if !k.holds {
+		if !k.present {
 			k.announced = want.announcements // adding announces
 		}
 		if k.failure = k.add(); k.failure != nil {
