@@ -56,6 +56,16 @@ func attribute(name string, values ...string) func(*Facts) {
 	}
 }
 
+// isolate cuts a node from others on the first link, so that it holds the VRRP address beside n1.
+func isolate(node string, others ...string) func(*Facts) {
+	return func(f *Facts) {
+		f.Holders, f.Deaf = map[string][]string{"web": {"n1", node}}, map[Path]bool{}
+		for _, other := range others {
+			f.Deaf[Path{node, other, 1}], f.Deaf[Path{other, node, 1}] = true, true
+		}
+	}
+}
+
 func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 	delayed := `fence_device "power" {; agent = "fence_x"; params = { pcmk_delay_base = "n2:9s" }; };`
 	address := func(agent, params string) string {
@@ -122,6 +132,8 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"a banned VRRP backup", 2, vrrp + `location "cli-ban-web-on-n2" {; resource = "web"; node = "n2"; score = -infinity; }`, nil, "node:n1", "stops|ha resource clear web n2"},
 		{"the network of a VRRP address", 2, vrrp, nil, "network:1 network:2", "stops|by link 1"},
 		{"the instance behind a VRRP address", 2, vrrp, func(f *Facts) { f.Holders = map[string][]string{"web": {"n2"}} }, "process:nginx", "moves [n1]"},
+		{"a VRRP holder beside an isolated one", 3, vrrp, isolate("n2", "n1", "n3"), "node:n1", "moves [n3]"},
+		{"a VRRP holder whose peer does not hear it", 2, vrrp, isolate("n2", "n1"), "node:n1", "stops|clients may not reach n2"},
 		{"measured times", 3, power + web, func(f *Facts) {
 			f.State.Chronicle.Nodes = []*cluster.Record{{Name: "n3", Fenced: &cluster.FenceProof{Device: "power", Took: 3 * time.Second}}}
 			f.State.Chronicle.Services = []*cluster.Record{{Name: "web", Took: map[string]time.Duration{"web start": 7 * time.Second}}}

@@ -34,9 +34,12 @@ func (m *Model) cutOff(v *cluster.Service, node string, left []string) string {
 	unplugged := func(node string) bool {
 		return m.broken.unplugs(node, link) || m.State.LostItsClients(m.State.Member(node), v.ID)
 	}
-	// A node that hears no advertisements also holds the address. In a pair it may be either one.
+	// A node that hears no advertisements also holds the address. Of several holders it is the one
+	// that hears nobody; in a pair it may be either one.
+	hearsNobody := !slices.ContainsFunc(without(m.present, node), func(other string) bool { return !m.Deaf[Path{node, other, link}] })
+	suspect := hearsNobody && (len(m.present) > 2 || len(left) == 1)
 	deafTo := func(holder string) bool {
-		return m.Deaf[Path{node, holder, link}] && (len(holders) == 1 || len(left) == 1 && holder != node && !unplugged(holder))
+		return m.Deaf[Path{node, holder, link}] && (len(holders) == 1 || suspect && !unplugged(holder))
 	}
 	switch {
 	case slices.Equal(holders, []string{node}):
