@@ -74,7 +74,7 @@ var table = []kind{
 	{code: "balancer-split", severity: warning, find: findSplitBalancers,
 		meaning: "Nodes of a [balancer](../concepts/balancer.md) exchange heartbeats, but do not reach each other on the clients' network.", action: "Check their switch ports and VLANs. They test the path every second."},
 	{code: "balancer-port-closed", severity: warning, find: findClosedPorts,
-		meaning: "A node gets a share of a [balancer](../concepts/balancer.md), but no server listens on a balanced port there, so those connections are refused.", action: "Make the server listen on the virtual IP or on all addresses, or remove the port from `balance`. A `tcp` check takes such a node out."},
+		meaning: "A node gets a share of a [balancer](../concepts/balancer.md), but no server listens on a balanced port there.", action: "Make the server listen on the virtual IP or on all addresses, or remove the port from `balance`."},
 	{code: "awaits-members", severity: warning, find: findAwaitingMembers,
 		meaning: "A resource is [no longer stateless](../concepts/resources.md#stateless-clones), and cannot start until every node has applied that change.", action: "Bring the missing node back, or remove it."},
 	{code: "cut-off", severity: outage, foresee: foreseeCutOff,

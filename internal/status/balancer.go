@@ -39,7 +39,9 @@ func (v *View) backends(id string, holders []client.Instance) (backends []client
 			b.State = cluster.BackendUnhealthy // it cannot commit that
 		}
 		shown := client.Backend{Node: m.Name, State: string(b.State), Reason: b.Reason, Unreached: strings.Fields(b.Unreached)}
-		shown.ClosedPorts, _ = cluster.ParsePorts(b.Closed) // none is an error there
+		if b.State == cluster.BackendServing {
+			shown.ClosedPorts, _ = cluster.ParsePorts(b.Closed) // its error is an empty list
+		}
 		if b.State == cluster.BackendDraining {
 			shown.Connections, shown.Until = b.Connections, b.Until
 		}

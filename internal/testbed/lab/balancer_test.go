@@ -186,7 +186,8 @@ func TestBalancerNamesAClosedPort(t *testing.T) {
 	for _, host := range allThree {
 		s.sh(host, "sed -i 's/listen 80;/& listen 443;/' /etc/site.conf; kill -HUP $(cat /run/site.pid)")
 	}
-	labtest.Eventually(t, 10*time.Second, "the problem has ended", func() bool { return !strings.Contains(s.sh("host1", "ha status || true"), "port 443") })
+	labtest.Eventually(t, 10*time.Second, "the problem has ended", func() bool { return !strings.Contains(s.sh("host1", "ha status"), "port 443") })
+	s.servedBy(allThree...)
 }
 
 func TestBalancerWithoutNft(t *testing.T) {
