@@ -422,6 +422,17 @@ clone "copies" { resource = "copy" }`)
 	w.refused(client.Order{Do: "standby", Node: "b", IfSafe: true}, cluster.RefusedUnsafe, "copy is blocked on b")
 }
 
+func TestNoRestartOfTheLastInstanceOfASite(t *testing.T) {
+	w := newWorld(t, cluster.Format, `resource "copy" { agent = "ocf:test:web" }
+clone "copies" { resource = "copy" }
+resource "front" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.9", serves = "copies" }
+}`)
+	w.result("a", "copy", "monitor", cluster.CodeOK)
+	w.refused(client.Order{Do: "restart", Resource: "copies"}, cluster.RefusedConflict, "a has the only instance")
+}
+
 func TestRestartBesideOlderNodes(t *testing.T) {
 	w, restart := newWorld(t, cluster.FormatRestarts-1, ""), client.Order{Do: "restart", Resource: "web"}
 	w.refused(restart, cluster.RefusedConflict, "older version")

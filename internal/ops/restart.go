@@ -44,7 +44,24 @@ func canRestart(c *Change) error {
 	if err := canStop(c); err != nil {
 		return err
 	}
-	return canStart(c)
+	return cmp.Or(canStart(c), sparesTheLast(c))
+}
+
+// sparesTheLast refuses to restart the only instance behind a virtual IP. That is what repeating a
+// halted rolling restart would do, and the cause of the halt would then take the site down.
+func sparesTheLast(c *Change) error {
+	s, on := c.env.State, c.Result.From
+	v := s.Agreed().ServiceOf(c.order.Resource)
+	if v == nil || v.Kind != cluster.Clone || v.Promotable || len(on) != 1 || len(s.Members) == 1 {
+		return nil
+	}
+	for _, ip := range s.Config.VirtualIPs() {
+		if s.Agreed().ServiceOf(ip.Serves) == v && s.CouldServe(s.Member(on[0]), ip.ID) {
+			return refusal(cluster.RefusedConflict, "nothing was changed: %s has the only instance of %s that serves clients. "+
+				"Bring another back first ('ha status'; after a failure, 'ha resource cleanup %[2]s'), or accept an outage with 'ha resource stop' and 'start'", on[0], v.ID)
+		}
+	}
+	return nil
 }
 
 // canStart refuses a restart after which the service would still be down, because failures keep
