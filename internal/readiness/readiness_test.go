@@ -132,6 +132,7 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"a banned VRRP backup", 2, vrrp + `location "cli-ban-web-on-n2" {; resource = "web"; node = "n2"; score = -infinity; }`, nil, "node:n1", "stops|ha resource clear web n2"},
 		{"the network of a VRRP address", 2, vrrp, nil, "network:1 network:2", "stops|by link 1"},
 		{"the instance behind a VRRP address", 2, vrrp, func(f *Facts) { f.Holders = map[string][]string{"web": {"n2"}} }, "process:nginx", "moves [n1]"},
+		{"that instance without a monitor", 2, strings.Replace(vrrp, `{ agent = "systemd:nginx" }`, `{; agent = "systemd:nginx"; op "stop" { timeout = 9 }; }`, 1), nil, "process:nginx", "waits|no monitor"},
 		{"a VRRP holder beside an isolated one", 3, vrrp, isolate("n2", "n1", "n3"), "node:n1", "moves [n3]"},
 		{"a VRRP holder whose peer does not hear it", 2, vrrp, isolate("n2", "n1"), "node:n1", "stops|clients may not reach n2"},
 		{"measured times", 3, power + web, func(f *Facts) {

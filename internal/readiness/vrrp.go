@@ -110,7 +110,11 @@ func (r *recovery) followAddresses() {
 			continue
 		}
 		on := r.m.holder(v, r.m.up)
-		if to := r.m.holder(v, r.up); len(to) > 0 && !slices.Equal(on, to) {
+		if i := slices.IndexFunc(r.dead, func(x death) bool {
+			return x.unnoticed != "" && slices.Contains(on, x.Node) && r.m.agreed.ServiceOf(x.Resource) == r.m.served(v)
+		}); i >= 0 { // the speaker does not learn of it
+			r.fates[v] = &fate{away: true, interrupted: true, waits: r.dead[i].unnoticed}
+		} else if to := r.m.holder(v, r.up); len(to) > 0 && !slices.Equal(on, to) {
 			r.fates[v] = &fate{elected: to}
 		} else if len(to) == 0 && len(on) > 0 && r.fates[r.m.served(v)] != nil {
 			r.fates[v] = r.fates[r.m.served(v)]
