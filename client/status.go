@@ -101,8 +101,10 @@ type Resource struct {
 	Members     []Resource `json:"members,omitempty"`
 
 	// Takeover is "vrrp" for such a virtual IP. On then has its holder, and any speaker that has failed.
-	Takeover string   `json:"takeover,omitempty"`
-	Backups  []string `json:"backups,omitempty"` // the nodes whose speaker runs without holding the address
+	Takeover    string   `json:"takeover,omitempty"`
+	Backups     []string `json:"backups,omitempty"`      // the nodes that do not hold the address, and could serve it
+	Unfit       []string `json:"unfit,omitempty"`        // those whose speaker runs, but not the service, or a check fails
+	HeldOutside bool     `json:"held_outside,omitempty"` // a VRRP router that is no node of this cluster holds it
 
 	Backends []Backend `json:"backends,omitempty"` // of a balanced virtual IP
 }

@@ -11,7 +11,6 @@ import (
 	"linuxha/internal/agent/web"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/core/event"
 )
 
 // registry connects each built-in agent's description to its implementation. An agent comes
@@ -36,7 +35,7 @@ func (r *Runner) openBuiltins() error {
 	host := plugin.Host{
 		Node: r.o.Node, Run: r.o.Run, Boot: r.o.Boot, Program: r.o.Program, Links: r.o.Links, Active: active, Lost: r.lost,
 		Agent:  func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
-		Holds:  func(resource string, holds bool) { r.o.Holds(event.AddressHeld{Resource: resource, Holds: holds}) },
+		Holds:  r.o.Holds,
 		Health: r.o.Health, GatewayLost: r.o.GatewayLost, Members: r.o.Members,
 		Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
 	}

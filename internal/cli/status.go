@@ -346,6 +346,12 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 	if len(r.Backups) > 0 {
 		agent += "; backup: " + someNodes(r.Backups)
 	}
+	if len(r.Unfit) > 0 {
+		agent += "; unfit: " + someNodes(r.Unfit)
+	}
+	if r.HeldOutside {
+		agent += "; held outside the cluster"
+	}
 	if agent == "" {
 		agent, on = r.Kind, runsOn(r)
 	}

@@ -91,3 +91,19 @@ func TestAllOutputsOfALoneSurvivor(t *testing.T) {
 		})
 	}
 }
+
+func TestAnAddressWithoutAHolder(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.text = ""
+	w.add(siteConfig)
+	w.attribute("beta", "#check-nginx", "failed GET / returned 500")
+	w.local.Holds = []heartbeat.Address{heartbeat.HeardElsewhere("ip")}
+	var text bytes.Buffer
+	s := health.Of(w.View(), nil).Status()
+	printStatus(&text, style{}, s)
+	for _, want := range []string{"backup: alpha; unfit: beta", "a VRRP router outside the cluster holds ip"} {
+		if !strings.Contains(text.String(), want) || s.Level != client.LevelDegraded {
+			t.Errorf("%s, without %q in:\n%s", s.Level, want, &text)
+		}
+	}
+}

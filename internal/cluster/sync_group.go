@@ -26,6 +26,16 @@ func (c *Config) syncGroups() map[string][]string {
 	return groups
 }
 
+// HeldWith returns the members of a virtual IP's sync group, or only itself.
+func (c *Config) HeldWith(id string) []string {
+	if c.Param(c.FindResource(id), SyncGroupParam) != "" {
+		if group := c.syncGroups()[id]; group != nil {
+			return group
+		}
+	}
+	return []string{id}
+}
+
 // syncGroupLocations repeats the location constraints of each member of a sync group for the other members.
 func (c *Config) syncGroupLocations() (repeated []Location) {
 	groups := c.syncGroups()

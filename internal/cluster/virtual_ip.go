@@ -43,6 +43,14 @@ func (s *State) FailsBehind(m *Member, id string) bool {
 	return served != nil && s.withdrawn(m, served.Parts)
 }
 
+// CouldServe reports whether clients would be served if m held a virtual IP, and the rest of its sync group.
+func (s *State) CouldServe(m *Member, id string) bool {
+	return !slices.ContainsFunc(s.Config.HeldWith(id), func(id string) bool {
+		served, _ := s.Behind(id)
+		return s.Finding(m, id).Withdrawn() || served != nil && !s.servesAll(m, served.Parts)
+	})
+}
+
 func (s *State) withdrawn(m *Member, parts []string) bool {
 	return slices.ContainsFunc(parts, func(id string) bool { return s.Finding(m, id).Withdrawn() })
 }

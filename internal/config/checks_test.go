@@ -44,7 +44,12 @@ func TestWrongChecksAndAddresses(t *testing.T) {
 	address := func(params string) string {
 		return nginxWith("") + "resource \"ip\" {\n agent = \"ha:ip\"\n params = { address = \"10.0.0.9\", " + params + " }\n}\n"
 	}
+	checksAddress := func(check string) string {
+		return strings.Replace(address(`serves = "web"`), nginxWith(""), nginxWith(check), 1) + `clone "web" { resource = "nginx" }`
+	}
 	for text, want := range map[string]string{
+		checksAddress(`check { http = "http://10.0.0.9/" }`):                    "would test only the holder of ip",
+		checksAddress(`check { tcp = "10.0.0.9:80" }`):                          "would test only the holder of ip",
 		nginxWith("check {}"):                                                   "site.hcl:3:1: resource nginx: a check is not valid",
 		nginxWith("check {\n http = \"/\"\n fall = 0\n}"):                       `site.hcl:5:2: resource nginx: check: fall cannot be "0"`,
 		nginxWith("check {\n\n http = \"healthz\"\n}"):                          "site.hcl:5:2: resource nginx: check: http is not valid",

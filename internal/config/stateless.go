@@ -214,7 +214,10 @@ func CheckStateless(cfg *cluster.Config, s *cluster.State) (out []Problem) {
 				})
 			}
 			explained = true
-			if r := cfg.FindResource(service.ID); cfg.Param(r, cluster.ServesParam) == "" && len(cfg.ChecksOf(r)) == 0 {
+			if !slices.ContainsFunc(cfg.HeldWith(service.ID), func(id string) bool {
+				r := cfg.FindResource(id)
+				return cfg.Param(r, cluster.ServesParam) != "" || len(cfg.ChecksOf(r)) > 0
+			}) {
 				out = append(out, Problem{
 					At: at, Remark: true, Text: "the address stays on a node whose service is down, because it has neither serves nor a check",
 					Hint: "set serves to the clone of the service",

@@ -43,6 +43,25 @@ func (v *validator) virtualIPs() {
 			v.add(at, ParamMember("serves"), `write serves = "`+served.ID+`"`, "serves: %s is in a clone", ip.Serves)
 		case !ip.VRRP && own != nil && own.Kind == cluster.Clone:
 			v.add(at, ParamMember("serves"), "take the address out of "+own.ID, "serves: the address is in a clone")
+		case served.Kind == cluster.Clone && ip.Balance == "":
+			v.checksAreLocal(served, ip)
+		}
+	}
+}
+
+// checksAreLocal refuses a check by which all instances of a clone would test the one on the holder
+// of its address, and all be restarted when that one fails.
+func (v *validator) checksAreLocal(clone *cluster.Service, ip cluster.VirtualIP) {
+	virtual, err := cluster.ParseAddress(ip.Address)
+	if err != nil {
+		return
+	}
+	for _, id := range clone.Parts {
+		for i, c := range v.cfg.ChecksOf(v.resources[id]) {
+			if target, _ := netip.ParseAddr(c.Target()); target == virtual.Addr() && c.Role != "promoted" {
+				v.add(title(v.resources[id]), checkMember(i, ""), `check the local instance, as in http = "/" or tcp = 80`,
+					"a check of %v would test only the holder of %s, for all instances of %s", target, ip.ID, clone.ID)
+			}
 		}
 	}
 }

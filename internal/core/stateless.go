@@ -50,9 +50,11 @@ func (c *Core) hasAppliedRemoval() bool {
 
 // addressHeld takes a speaker's word. Heartbeats and views share the former list.
 func (c *Core) addressHeld(e event.AddressHeld) {
-	id := heartbeat.AddressOf(e.Resource)
-	if c.holds = slices.DeleteFunc(slices.Clone(c.holds), func(a heartbeat.Address) bool { return a == id }); e.Holds {
-		c.holds = append(c.holds, id)
+	here, elsewhere := heartbeat.AddressOf(e.Resource), heartbeat.HeardElsewhere(e.Resource)
+	if c.holds = slices.DeleteFunc(slices.Clone(c.holds), func(a heartbeat.Address) bool { return a == here || a == elsewhere }); e.Holds {
+		c.holds = append(c.holds, here)
+	} else if e.Elsewhere {
+		c.holds = append(c.holds, elsewhere)
 	}
 	c.lastLocal = nil
 }

@@ -214,7 +214,7 @@ func findAvoidedNodes(f *facts) []problem {
 		}
 		return []problem{{
 			text: fmt.Sprintf("%s gets no services while another node can run them: %s", m.Name, why),
-			hint: f.endOfAvoidance(m.Name) + "; 'ha resource move' overrides it",
+			hint: f.endOfAvoidance(m.Name) + "; 'ha resource move' overrides it; clones and VRRP addresses stay",
 		}}
 	})
 }

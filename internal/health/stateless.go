@@ -12,7 +12,7 @@ import (
 
 // elects reports whether speakers run for a VRRP address that has no known holder. The cluster has
 // then done its part, so the address is not reported like a resource that does not start.
-func elects(p status.Primitive) bool { return !p.Up() && len(p.Backups) > 0 }
+func elects(p status.Primitive) bool { return !p.Up() && len(p.Backups)+len(p.Unfit) > 0 }
 
 func findNoHolder(f *facts) (out []problem) {
 	for _, p := range f.Primitives {
@@ -27,9 +27,13 @@ func findNoHolder(f *facts) (out []problem) {
 		if p.State == "starting" {
 			x.severity, x.text = warning, "the nodes are electing the holder of "+p.ID
 		}
-		x.hint = fmt.Sprintf("the speaker on %s is a backup or unfit: check its link, its checks and the service that it serves, and whether another VRRP router holds the address", readiness.List(p.Backups))
+		x.hint = fmt.Sprintf("the speaker on %s is a backup or unfit: check its link, its checks and the service that it serves, and whether another VRRP router holds the address", readiness.List(slices.Concat(p.Backups, p.Unfit)))
 		if served, _ := f.State.Behind(p.ID); served != nil && len(f.Service(served.ID).On) == 0 {
 			x.hint = "it returns as soon as " + served.ID + " works on a node"
+		}
+		if p.HeldOutside {
+			x.severity, x.text = warning, "a VRRP router outside the cluster holds "+p.ID
+			x.hint = "the cluster does not check the service there; stop that router to hand the address over"
 		}
 		out = append(out, x)
 	}

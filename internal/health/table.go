@@ -66,7 +66,7 @@ var table = []kind{
 		aliases: aliases{warnings: "not-running", check: "not-running", verdict: Away},
 		meaning: "A resource should run and no instance works, or a promotable clone has no primary. Without quorum, only stateless resources are judged. A warning without an alert during a planned start, stop, move or restart. If it has failed, `ha check` reports `resource`.", action: diagnose},
 	{code: "no-holder", severity: outage, flags: quietWarning, find: findNoHolder,
-		meaning: "Speakers run for a VRRP address, but no reachable node holds it. A warning for 5 s after a speaker has started, stopped or resigned.", action: "Check the links, the checks, and the clone that the address serves. During a migration, keepalived may hold it."},
+		meaning: "Speakers run for a VRRP address, but no reachable node holds it. A warning for 5 s after a speaker has started, stopped or resigned, and while a router outside the cluster holds it.", action: "Check the links, the checks, and the clone that the address serves."},
 	{code: "two-holders", severity: critical, find: findSeveralHolders,
 		meaning: "Several nodes hold a VRRP address at once.", action: "Let IP protocol 112 pass between the nodes on the clients' network."},
 	{code: "balancer-broken", severity: warning, find: findBrokenBalancers,

@@ -96,6 +96,15 @@ func (c Check) Address() (string, error) {
 	return c.TCP, nil
 }
 
+// Target returns the host that an HTTP or TCP check connects to, or "".
+func (c Check) Target() string {
+	if u, err := c.URL(); err == nil {
+		return u.Hostname()
+	}
+	address, _ := c.Address() // it is empty after an error
+	return (&url.URL{Host: address}).Hostname()
+}
+
 func isPort(text string) bool {
 	n, err := strconv.ParseUint(text, 10, 16)
 	return err == nil && n > 0

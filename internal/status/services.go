@@ -53,7 +53,7 @@ func (v *View) services() (out []client.ServiceStatus) {
 			placeAddress(&x, members[service.ID][0])
 		}
 		switch x = describeService(service, members[service.ID], x, unmonitored); {
-		case len(x.On) == 0 && elsewhere:
+		case len(x.On) == 0 && (elsewhere || service.VRRP && members[service.ID][0].HeldOutside):
 			x.State = client.ServiceUnknown
 		case len(x.On) > 0 && v.impaired(&x, members[service.ID]):
 			x.State = client.ServiceDegraded

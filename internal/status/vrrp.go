@@ -16,8 +16,9 @@ import (
 const electionTime = 5 * time.Second
 
 // Holders returns the nodes that hold a VRRP address, as far as the answering node hears them.
-func (v *View) Holders(id string) (nodes []string) {
-	address := heartbeat.AddressOf(id)
+func (v *View) Holders(id string) []string { return v.reporting(heartbeat.AddressOf(id)) }
+
+func (v *View) reporting(address heartbeat.Address) (nodes []string) {
 	for _, m := range v.State.Members {
 		holds := v.Local.Holds
 		if m.Name != v.Node {
@@ -49,16 +50,21 @@ func (d *resourceReader) describeAddress(p *Primitive) {
 			p.Unheard = append(p.Unheard, i.Node)
 		case i.Failed != "" && !i.Unknown:
 			p.On = append(p.On, i)
-		case !i.Stopping:
+		case i.Stopping:
+		case d.State.CouldServe(d.State.Member(i.Node), p.ID):
 			p.Backups = append(p.Backups, i.Node)
+		default:
+			p.Unfit = append(p.Unfit, i.Node)
 		}
 	}
 	since := min(d.Time.Sub(d.State.Chronicle.Service(d.agreed.ServiceOf(p.ID)).Now().From).Abs(), d.Time.Sub(d.State.LastOperation(p.ID)).Abs())
 	switch {
 	case len(holders) > 0:
 		p.Starting = nil // another speaker, which leaves the address where it is
+	case len(p.Unheard) == 0 && len(d.reporting(heartbeat.HeardElsewhere(p.ID))) > 0:
+		p.HeldOutside = true
 	case d.Quorate && !p.Stopped && since < electionTime:
-		p.Starting = slices.Concat(p.Starting, p.Backups)
+		p.Starting = slices.Concat(p.Starting, p.Backups, p.Unfit)
 	}
 }
 

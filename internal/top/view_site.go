@@ -19,6 +19,8 @@ func addressMark(r *client.Resource, node string) line {
 		return good.say("● ").and(plain.say("holds"))
 	case slices.Contains(r.Backups, node):
 		return plain.say("○ backup")
+	case slices.Contains(r.Unfit, node):
+		return plain.say("○ unfit")
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ func speakingWorld(t *testing.T, lost bool) (w *world, holds *atomic.Bool) {
 		Members:     func() []plugin.Member { return []plugin.Member{{Name: "alpha"}} },
 		Health:      func(string) plugin.Health { return plugin.Healthy },
 		GatewayLost: func(string) bool { return false },
-		Holds:       func(_ string, now bool) { holds.Store(now) },
+		Holds:       func(e event.AddressHeld) { holds.Store(e.Holds) },
 	}
 	w.begin(o)
 	return w, holds

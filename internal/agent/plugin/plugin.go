@@ -67,7 +67,7 @@ type Host struct {
 	// Notices has a resource monitored at once.
 	Notices func(event.ResourceNotice)
 	// Holds reports that a VRRP speaker has taken or given up its address, for the status. It does not block for long.
-	Holds func(resource string, holds bool)
+	Holds func(event.AddressHeld)
 	// Announced reports when a start first told the network of the resource.
 	Announced func(resource string, at time.Time)
 	Log       *slog.Logger

@@ -70,8 +70,9 @@ type ResourceNotice struct {
 
 // AddressHeld: this node's VRRP speaker has taken or given up its address.
 type AddressHeld struct {
-	Resource string
-	Holds    bool
+	Resource  string
+	Holds     bool
+	Elsewhere bool // it hears a master, which may be a router outside the cluster
 }
 
 // FenceCalled is a fence device's answer.

@@ -15,3 +15,6 @@ func AddressOf(resource string) Address {
 	h.Write([]byte(resource))
 	return Address(h.Sum32())
 }
+
+// HeardElsewhere is what a node names instead, while its speaker hears that another router holds the address.
+func HeardElsewhere(resource string) Address { return AddressOf(resource + " elsewhere") }

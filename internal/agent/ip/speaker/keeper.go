@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"linuxha/internal/core/event"
 	"linuxha/internal/vrrp"
 )
 
@@ -26,6 +27,7 @@ type keeper struct {
 
 	present   bool // the addresses may be on their interfaces
 	holds     bool // as last reported
+	elsewhere bool // likewise
 	announced int
 	notified  vrrp.State
 	failure   error            // of the last attempt to add the addresses
@@ -130,7 +132,7 @@ func (k *keeper) follow(changed bool) {
 		k.announced = want.announcements
 		want.addresses.Announce()
 	}
-	k.report(want.holding)
+	k.report(want.outcome)
 	if want.state != vrrp.Master || want.holding {
 		k.notify(want.state)
 	}
@@ -156,10 +158,10 @@ func (k *keeper) remove() error {
 	return err
 }
 
-func (k *keeper) report(holds bool) {
-	if holds != k.holds {
-		k.holds = holds
-		k.s.host.Holds(k.read().config.Resource, holds)
+func (k *keeper) report(o outcome) {
+	if o.holding != k.holds || o.elsewhere != k.elsewhere {
+		k.holds, k.elsewhere = o.holding, o.elsewhere
+		k.s.host.Holds(event.AddressHeld{Resource: k.read().config.Resource, Holds: o.holding, Elsewhere: o.elsewhere})
 	}
 }
 

@@ -188,7 +188,7 @@ func (set *Set) Stop(ctx context.Context, resource string, addresses Addresses) 
 // giveUp removes the addresses of a speaker that has quit its election, and releases its gate.
 func (s *speaker) giveUp() error {
 	err := s.keeper.remove()
-	s.keeper.report(false)
+	s.keeper.report(outcome{})
 	s.release()
 	return err
 }

@@ -52,6 +52,7 @@ type speaker struct {
 type outcome struct {
 	state         vrrp.State
 	holding       bool
+	elsewhere     bool // another router holds the address, and it need not be a member
 	announcements int
 }
 
@@ -184,7 +185,8 @@ func (s *speaker) setGate() {
 
 // publish wakes the keeper if it has work.
 func (s *speaker) publish(state vrrp.State) {
-	if now := (outcome{state, s.router.HoldsUntil() != 0, s.router.Announcements()}); now != s.outcome {
+	elsewhere := s.config.foreign && state != vrrp.Master && s.router.HasRival(gate.Now())
+	if now := (outcome{state, s.router.HoldsUntil() != 0, elsewhere, s.router.Announcements()}); now != s.outcome {
 		s.outcome = now
 		s.keeper.wake()
 	}
