@@ -102,8 +102,10 @@ type Resource struct {
 	Members     []Resource `json:"members,omitempty"`
 
 	// Takeover is "vrrp" for such a virtual IP. On then has its holder, and any speaker that has failed.
-	Takeover string   `json:"takeover,omitempty"`
-	Backups  []string `json:"backups,omitempty"` // the nodes whose speaker runs without holding the address
+	Takeover    string   `json:"takeover,omitempty"`
+	Backups     []string `json:"backups,omitempty"`      // the nodes that do not hold the address, and could serve it
+	Unfit       []string `json:"unfit,omitempty"`        // those whose speaker runs, but not the service, or a check fails
+	HeldOutside bool     `json:"held_outside,omitempty"` // a VRRP router that is no node of this cluster holds it
 
 	Backends []Backend `json:"backends,omitempty"` // of a balanced virtual IP
 }
@@ -114,10 +116,11 @@ type Backend struct {
 	State string `json:"state"` // serving, draining, unhealthy, unreachable, or broken (it cannot forward)
 	Share int    `json:"share"` // of the new connections, in per cent
 
-	Connections int       `json:"connections,omitempty"` // that a drain still waits for
-	Until       time.Time `json:"until,omitzero"`        // the end of the drain
-	Reason      string    `json:"reason,omitempty"`      // why it is broken
-	Unreached   []string  `json:"unreached,omitempty"`   // the nodes that it does not reach on the clients' network
+	Connections int       `json:"connections,omitempty"`  // that a drain still waits for
+	Until       time.Time `json:"until,omitzero"`         // the end of the drain
+	Reason      string    `json:"reason,omitempty"`       // why it is broken
+	Unreached   []string  `json:"unreached,omitempty"`    // the nodes that it does not reach on the clients' network
+	ClosedPorts []uint16  `json:"closed_ports,omitempty"` // balanced ports on which its server does not listen
 }
 
 // Instance is where a primitive is active.

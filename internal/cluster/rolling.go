@@ -63,8 +63,8 @@ func (s *State) replicasFirst(id string) []string {
 }
 
 func (s *State) servesAll(m *Member, parts []string) bool {
-	return !slices.ContainsFunc(parts, func(id string) bool {
-		return s.Presence(m, id) == Absent || s.Finding(m, id).Withdrawn() || s.Agreed().IsReplicated(id) && !s.inSync(m.Name, id)
+	return !s.withdrawn(m, parts) && !slices.ContainsFunc(parts, func(id string) bool {
+		return s.Presence(m, id) == Absent || s.Agreed().IsReplicated(id) && !s.inSync(m.Name, id)
 	})
 }
 

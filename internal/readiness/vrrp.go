@@ -34,9 +34,12 @@ func (m *Model) cutOff(v *cluster.Service, node string, left []string) string {
 	unplugged := func(node string) bool {
 		return m.broken.unplugs(node, link) || m.State.LostItsClients(m.State.Member(node), v.ID)
 	}
-	// A node that hears no advertisements also holds the address. In a pair it may be either one.
+	// A node that hears no advertisements also holds the address. Of several holders it is the one
+	// that hears nobody; in a pair it may be either one.
+	hearsNobody := !slices.ContainsFunc(without(m.present, node), func(other string) bool { return !m.Deaf[Path{node, other, link}] })
+	suspect := hearsNobody && (len(m.present) > 2 || len(left) == 1)
 	deafTo := func(holder string) bool {
-		return m.Deaf[Path{node, holder, link}] && (len(holders) == 1 || len(left) == 1 && holder != node && !unplugged(holder))
+		return m.Deaf[Path{node, holder, link}] && (len(holders) == 1 || suspect && !unplugged(holder))
 	}
 	switch {
 	case slices.Equal(holders, []string{node}):
@@ -107,7 +110,11 @@ func (r *recovery) followAddresses() {
 			continue
 		}
 		on := r.m.holder(v, r.m.up)
-		if to := r.m.holder(v, r.up); len(to) > 0 && !slices.Equal(on, to) {
+		if i := slices.IndexFunc(r.dead, func(x death) bool {
+			return x.unnoticed != "" && slices.Contains(on, x.Node) && r.m.agreed.ServiceOf(x.Resource) == r.m.served(v)
+		}); i >= 0 { // the speaker does not learn of it
+			r.fates[v] = &fate{away: true, interrupted: true, waits: r.dead[i].unnoticed}
+		} else if to := r.m.holder(v, r.up); len(to) > 0 && !slices.Equal(on, to) {
 			r.fates[v] = &fate{elected: to}
 		} else if len(to) == 0 && len(on) > 0 && r.fates[r.m.served(v)] != nil {
 			r.fates[v] = r.fates[r.m.served(v)]

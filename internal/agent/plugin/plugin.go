@@ -84,7 +84,7 @@ type Host struct {
 	// Replicated has a Replicator's copy inspected at once. It does not block for long.
 	Replicated func(name string)
 	// Holds reports that a VRRP speaker has taken or given up its address, for the status. It does not block for long.
-	Holds func(resource string, holds bool)
+	Holds func(event.AddressHeld)
 	// Announced reports when a start first told the network of the resource.
 	Announced func(resource string, at time.Time)
 	Log       *slog.Logger
