@@ -29,7 +29,7 @@ func (s *State) settleTime(x Restart) time.Duration {
 // that serve nobody first. It returns nil if the resource is restarted all at once.
 func (s *State) RollingOrder(id string) []string {
 	v, r := s.Agreed().ServiceOf(id), s.Config.FindResource(id)
-	if v != nil && s.Agreed().IsReplicated(v.Parts[0]) {
+	if v != nil && len(v.Parts) == 1 && s.Agreed().IsReplicated(v.Parts[0]) {
 		return s.replicasFirst(v.Parts[0])
 	}
 	if s.FormatInUse() < FormatBalancer || v == nil || v.Kind != Clone || v.Promotable || s.Exclusive(v.Parts[0]) ||
