@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"time"
 
 	"linuxha/internal/agent/postgres/conf"
@@ -130,11 +129,21 @@ func (db database) rewind(ctx context.Context, order replication.Order) error {
 	if err != nil {
 		return err
 	}
-	if err := db.setAside(ctx, datadir.ParseHistory(order.Timeline, row[1])); err != nil {
+	lagging, err := db.setAside(ctx, datadir.ParseHistory(order.Timeline, row[1]))
+	if err != nil {
 		return err
 	}
 	if err := errors.Join(db.checkNoServer(), db.Dir.Mark(order.System)); err != nil {
 		return err
+	}
+	if lagging {
+		// pg_rewind 15 takes the last checkpoint's timeline for the copy's. A crash recovery writes one.
+		if err := db.Dir.EndStandby(); err != nil {
+			return err
+		}
+		if err := db.run(ctx, "postgres", "--single", "-D", db.Dir.Path, conf.FileArgument(db.Dir.Aside()), "--archive_mode=off", "template1"); err != nil {
+			return err
+		}
 	}
 	if err := db.run(ctx, "pg_rewind", "-D", db.Dir.Path, "--source-server="+source+conf.Keepalives, "--progress", "--no-ensure-shutdown"); err != nil {
 		return err
@@ -142,39 +151,35 @@ func (db database) rewind(ctx context.Context, order replication.Order) error {
 	return db.recover(ctx, primary, order.Source)
 }
 
-// setAside shuts the replica down cleanly, and saves the WAL that is not part of a history.
-func (db database) setAside(ctx context.Context, history replication.History) error {
+// setAside shuts the replica down cleanly, and saves the WAL that is not part of a history. It
+// reports whether the last checkpoint is on an earlier timeline than the end of the WAL.
+func (db database) setAside(ctx context.Context, history replication.History) (lagging bool, err error) {
 	if err := db.seal(ctx, 0, never); err != nil {
-		return err
+		return false, err
 	}
-	var end replication.Position
-	var own replication.History
-	err := db.ask(ctx, func(s *session.Session) (err error) {
-		if end, own, err = db.replayed(ctx, s); err != nil {
-			return err
-		}
-		// pg_rewind takes the end of a replica's WAL from pg_control. A shutdown stores it there only if
-		// it has no restartpoint to make.
-		return s.Exec(ctx, "checkpoint")
-	})
+	end, own, err := db.end(ctx)
 	if err != nil {
-		return err
+		return false, err
+	}
+	// pg_rewind takes the end of a replica's WAL from pg_control. A shutdown stores it there only if it
+	// has no restartpoint to make.
+	if err := db.ask(ctx, func(s *session.Session) error { return s.Exec(ctx, "checkpoint") }); err != nil && err != errNotReady {
+		return false, err
 	}
 	if err := db.shutDown(ctx); err != nil {
-		return err
+		return false, err
 	}
 	c, err := db.control(ctx)
 	if err != nil {
-		return err
+		return false, err
 	}
-	segmentSize, _ := strconv.ParseUint(c["Bytes per WAL segment"], 10, 64)
 	fork := forkOf(own, history, end.Offset)
-	saved, err := db.Dir.SaveWAL(fork, end.Offset, segmentSize)
+	saved, err := db.Dir.SaveWAL(fork, end.Offset, c.number("Bytes per WAL segment"))
 	if err != nil {
-		return fmt.Errorf("save the WAL that has diverged: %w", err)
+		return false, fmt.Errorf("save the WAL that has diverged: %w", err)
 	}
 	db.log.Info("saved the WAL that the rewind cuts off", "from", session.LSN(fork), "to", session.LSN(end.Offset), "directory", saved)
-	return nil
+	return c.number("Latest checkpoint's TimeLineID") != uint64(end.Timeline), nil
 }
 
 // forkOf returns the offset at which two histories part, or end if that is earlier.
@@ -196,7 +201,7 @@ func (db database) recover(ctx context.Context, primary *session.Session, node s
 	if err != nil {
 		return err
 	}
-	if err := db.launch(ctx, conf.Replication{Source: source + conf.Keepalives, Standbys: conf.Sealed.Standbys}); err != nil {
+	if err := db.launch(ctx, conf.Following(source)); err != nil {
 		return err
 	}
 	for {

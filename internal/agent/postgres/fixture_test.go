@@ -31,10 +31,11 @@ const resource = "db-server"
 // plays the cluster's part.
 type fixture struct {
 	*testing.T
-	a, b, c *node
-	system  string
-	epoch   uint64
-	serial  uint64
+	a, b, c  *node
+	system   string
+	epoch    uint64
+	serial   uint64
+	reserved net.Listener // keeps others from the servers' port number
 
 	mu      sync.Mutex
 	secrets [][32]byte
@@ -88,14 +89,22 @@ func sharedTempDir(t *testing.T) string {
 
 // newFixture starts the instances, which have no data yet.
 func newFixture(t *testing.T) *fixture {
+	f := newHosts(t)
+	for _, n := range []*node{f.a, f.b, f.c} {
+		n.run("start", cluster.CodeOK)
+	}
+	return f
+}
+
+func newHosts(t *testing.T) *fixture {
 	bin, root := programs(t), sharedTempDir(t)
 	f := &fixture{T: t, secrets: [][32]byte{{1}}}
 	boot, err := spawn.BootID()
 	f.must(err)
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	f.reserved, err = net.Listen("tcp", "127.0.0.1:0")
 	f.must(err)
-	port := listener.Addr().(*net.TCPAddr).Port
-	t.Cleanup(func() { listener.Close() }) // it reserves the number
+	port := f.reserved.Addr().(*net.TCPAddr).Port
+	t.Cleanup(func() { f.reserved.Close() })
 	var members []plugin.Member
 	for i, n := range []**node{&f.a, &f.b, &f.c} {
 		name, address := string(rune('a'+i)), netip.AddrFrom4([4]byte{127, 0, 0, byte(11 + i)})
@@ -118,7 +127,6 @@ func newFixture(t *testing.T) *fixture {
 		*n = self
 		self.open()
 		t.Cleanup(self.close)
-		self.run("start", cluster.CodeOK)
 	}
 	return f
 }
@@ -316,7 +324,9 @@ func (n *node) send(query string) <-chan error {
 	return outcome
 }
 
-func (n *node) insert(id int) <-chan error { return n.send(fmt.Sprintf("insert into t values (%d)", id)) }
+func (n *node) insert(id int) <-chan error {
+	return n.send(fmt.Sprintf("insert into t values (%d)", id))
+}
 
 func (f *fixture) outcome(sent <-chan error) error {
 	f.Helper()

@@ -4,13 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strconv"
+	"slices"
 	"strings"
 	"time"
 
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/session"
-	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/replication"
 )
 
@@ -24,6 +23,7 @@ const (
 type observations struct {
 	flushed  uint64 // a primary's last position
 	timeline uint32 // that a replica has reached
+	startup  startupSample
 
 	settingsRead time.Time
 	restartDue   []string
@@ -70,6 +70,11 @@ func (db database) inspect(ctx context.Context) replication.Report {
 	if c.Data != replication.Present || !st.Running || !db.alive(ctx) {
 		return report
 	}
+	if ready := db.Dir.Postmaster().Ready; !ready || st.Sealed && !st.Mute.IsZero() {
+		return db.inspectMute(st, report)
+	} else if !st.Mute.IsZero() {
+		db.update(func(s *state) { s.Mute = replication.Position{} }) // it is asked from now on
+	}
 	ctx, cancel := context.WithTimeout(ctx, inspectPatience)
 	defer cancel()
 	asked := report
@@ -93,6 +98,18 @@ func (db database) inspect(ctx context.Context) replication.Report {
 		return report
 	}
 	return asked
+}
+
+// inspectMute completes the report of a server that is not asked.
+func (db database) inspectMute(st state, report replication.Report) replication.Report {
+	report.Role = replication.Starting
+	if history, err := db.Dir.History(st.Mute.Timeline); err == nil && !st.Mute.IsZero() {
+		report.Role, report.Position, report.History = replication.Replica, st.Mute, history
+		report.Epoch, report.Source, report.Sealed = st.Epoch, st.Source, st.Sealed
+	} else if !st.Promoted && db.mute() {
+		report.Role = replication.Replica // so that it is sealed
+	}
+	return report
 }
 
 func (db database) inspectPrimary(ctx context.Context, s *session.Session, ordered role, report *replication.Report) (err error) {
@@ -179,17 +196,16 @@ func (db database) inspectSettings(ctx context.Context, s *session.Session, repo
 	if settled := report.Source != "" || report.Role == replication.Primary; settled && seen.settingsRead.IsZero() {
 		seen.settingsRead = time.Now()
 	} else if settled && time.Since(seen.settingsRead) > settingsInterval {
-		row, err := s.Row(ctx, `select (select string_agg(name, ' ' order by name) from pg_settings where pending_restart), `+fileErrors+
-			`, current_setting('`+strings.Join(builtin.PostgresLimits, `'), current_setting('`)+`')`)
+		row, err := s.Row(ctx, `select (select string_agg(name, ' ') from pg_settings where pending_restart and name <> 'hot_standby'), `+fileErrors)
 		if err != nil {
 			return err
 		}
-		seen.settingsRead, seen.restartDue, seen.problem = time.Now(), strings.Fields(row[0]), row[1]
-		for i, name := range builtin.PostgresLimits {
-			if running, _ := strconv.Atoi(row[2+i]); db.config.Settings[name] != "" && db.config.Limit(name) < running {
-				seen.problem = cmp.Or(seen.problem, fmt.Sprintf("%s stays at %d: it cannot be lowered once the database exists", name, running))
-			}
+		excessive, err := db.excessive(ctx, s)
+		if err != nil {
+			return err
 		}
+		due := slices.Compact(slices.Sorted(slices.Values(append(strings.Fields(row[0]), excessive...))))
+		seen.settingsRead, seen.restartDue, seen.problem = time.Now(), due, row[1]
 	}
 	db.mu.Lock()
 	db.seen.settingsRead, db.seen.restartDue, db.seen.problem = seen.settingsRead, seen.restartDue, seen.problem

@@ -21,6 +21,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
+	"linuxha/internal/replication"
 )
 
 // state is on file while an instance is started, so that a restarted daemon does not disturb it.
@@ -44,6 +45,8 @@ type role struct {
 	Enforced   uint64 `json:"enforced,omitempty"`
 	EnforcedAt uint64 `json:"enforced_at,omitempty"`
 	K          int    `json:"k,omitempty"` // no process of the server demands fewer confirmations
+	// Mute is where the WAL ended when the server was sealed while it accepted no connections.
+	Mute replication.Position `json:"mute,omitzero"`
 }
 
 // instance is one resource on this node.

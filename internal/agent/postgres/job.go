@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -162,11 +163,16 @@ func (in *instance) endTool() error {
 	return in.update(func(s *state) { s.Tool = spawn.ID{} })
 }
 
-// output runs a short program that changes nothing.
-func (db database) output(ctx context.Context, program string, args ...string) (string, error) {
+// command prepares a program that changes nothing.
+func (db database) command(ctx context.Context, program string, args ...string) *exec.Cmd {
 	cmd := protect.Command(ctx, db.Program(program), args...)
 	cmd.Dir, cmd.Env, cmd.SysProcAttr = "/", db.environment(), &syscall.SysProcAttr{Credential: db.account.Credential}
-	output, err := cmd.CombinedOutput()
+	return cmd
+}
+
+// output runs such a program.
+func (db database) output(ctx context.Context, program string, args ...string) (string, error) {
+	output, err := db.command(ctx, program, args...).CombinedOutput()
 	if err != nil {
 		err = fmt.Errorf("%s: %w: %s", program, err, lastLines(string(output)))
 	}

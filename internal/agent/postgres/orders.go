@@ -47,6 +47,9 @@ func (db database) execute(ctx context.Context, order replication.Order) error {
 	case replication.Require:
 		return db.ask(ctx, func(s *session.Session) error { return db.require(ctx, s, order) })
 	case replication.Retain:
+		if !db.Dir.Postmaster().Ready {
+			return nil // it is given again
+		}
 		return db.ask(ctx, func(s *session.Session) error { return retain(ctx, s, order.Keep) })
 	}
 	return fmt.Errorf("unknown order %q", order.Kind)
@@ -80,19 +83,23 @@ func (db database) follow(ctx context.Context, epoch uint64, node, name string) 
 	if err != nil {
 		return err
 	}
-	if st := db.state(); !st.Sealed && (st.Source != node || st.Epoch != epoch) {
+	st := db.state()
+	if !st.Sealed && (st.Source != node || st.Epoch != epoch) {
 		return errors.New("the replica is not sealed")
 	}
-	if err := db.update(func(s *state) { s.role = role{} }); err != nil {
+	if err := db.update(func(s *state) { s.role = role{Mute: st.Mute} }); err != nil {
 		return err
 	}
-	err = db.ask(ctx, func(s *session.Session) error {
-		return db.apply(ctx, s, conf.Replication{Source: source + conf.Keepalives, Standbys: conf.Sealed.Standbys})
-	})
+	if st.Mute.IsZero() {
+		err = db.ask(ctx, func(s *session.Session) error { return db.apply(ctx, s, conf.Following(source)) })
+	} else {
+		err = db.writeReplication(conf.Following(source))
+		db.reload()
+	}
 	if err != nil {
 		return err
 	}
-	return db.update(func(s *state) { s.role = role{Epoch: epoch, Source: node} })
+	return db.update(func(s *state) { s.Epoch, s.Source = epoch, node })
 }
 
 // reload has the server read its files again.

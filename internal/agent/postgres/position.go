@@ -5,12 +5,10 @@ import (
 	"errors"
 	"strconv"
 
+	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/replication"
 )
-
-// walPage is the size of a page of WAL.
-const walPage = 8192
 
 // flushed returns a primary's position.
 func (db database) flushed(ctx context.Context, s *session.Session) (replication.Position, error) {
@@ -24,7 +22,7 @@ func (db database) flushed(ctx context.Context, s *session.Session) (replication
 	db.mu.Lock()
 	last := db.seen.flushed
 	db.mu.Unlock()
-	if err == nil && position.Offset%walPage == 0 { // that may be within a record
+	if err == nil && position.Offset%datadir.WALPage == 0 { // that may be within a record
 		if position.Offset = last; last == 0 {
 			position.Offset, err = writeRecord(ctx, s)
 		}
@@ -33,6 +31,19 @@ func (db database) flushed(ctx context.Context, s *session.Session) (replication
 	db.seen.flushed = max(db.seen.flushed, position.Offset)
 	db.mu.Unlock()
 	return position, err
+}
+
+// end returns where the WAL of a sealed replica ends, and the history of that timeline.
+func (db database) end(ctx context.Context) (end replication.Position, history replication.History, err error) {
+	if end = db.state().Mute; !end.IsZero() {
+		history, err = db.Dir.History(end.Timeline)
+		return end, history, err
+	}
+	err = db.ask(ctx, func(s *session.Session) (err error) {
+		end, history, err = db.replayed(ctx, s)
+		return err
+	})
+	return end, history, err
 }
 
 // replayed returns a replica's position, and the history of its timeline (rule 3).

@@ -26,7 +26,7 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.Agent
 	} else if err != nil {
 		return refuse(plugin.Invalid(err)...)
 	}
-	for _, program := range []string{"initdb", "pg_basebackup", "pg_controldata", "pg_rewind"} {
+	for _, program := range []string{"initdb", "pg_basebackup", "pg_controldata", "pg_rewind", "pg_waldump"} {
 		if err := spawn.CheckProgram(db.Program(program)); err != nil {
 			return refuse(cluster.AgentProblem{Text: err.Error(), Hint: "install PostgreSQL's server and client programs"})
 		}

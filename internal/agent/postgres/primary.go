@@ -26,6 +26,9 @@ func (db database) promote(ctx context.Context, content datadir.Content, order r
 			return err
 		}
 	}
+	if err := db.awaitReady(ctx, never); err != nil {
+		return err
+	}
 	return db.ask(ctx, func(s *session.Session) error {
 		err := await(ctx, func() (bool, error) { return s.Holds(ctx, "select not pg_is_in_recovery()") })
 		if err != nil {
@@ -36,51 +39,70 @@ func (db database) promote(ctx context.Context, content datadir.Content, order r
 		} else if position.Timeline != order.Timeline {
 			return fmt.Errorf("the server was promoted onto timeline %d instead of %d", position.Timeline, order.Timeline)
 		}
-		return db.ensureRoles(ctx, s)
+		if err := db.ensureRoles(ctx, s); err != nil || db.state().Enforced != 0 {
+			return err
+		}
+		return db.require(ctx, s, order)
 	})
 }
 
 // promoting reports whether this order has been given to the server already.
 func (db database) promoting(ctx context.Context, order replication.Order) bool {
-	st := db.state()
-	return st.Running && st.Promoted && st.Epoch == order.Epoch || st.Running && db.ask(ctx, func(s *session.Session) error {
-		if position, err := db.flushed(ctx, s); err != nil || position.Timeline != order.Timeline {
-			return errLater
-		}
-		return nil
-	}) == nil
+	if st := db.state(); !st.Running || st.Sealed || st.Promoted && st.Epoch == order.Epoch {
+		return st.Running && !st.Sealed
+	}
+	var position replication.Position
+	db.ask(ctx, func(s *session.Session) (err error) { // a replica has none
+		position, err = db.flushed(ctx, s)
+		return err
+	})
+	return position.Timeline == order.Timeline
 }
 
-// trigger checks the replica, and begins its promotion.
+// trigger checks the replica, and begins its promotion. Until the server has the order's set, it has
+// that of a sealed replica, which confirms nothing.
 func (db database) trigger(ctx context.Context, order replication.Order) error {
 	if !db.state().Sealed {
 		if err := db.seal(ctx, 0, never); err != nil {
 			return err
 		}
 	}
-	return db.ask(ctx, func(s *session.Session) error {
-		position, history, err := db.replayed(ctx, s)
-		if err != nil {
+	end, history, err := db.end(ctx)
+	if err != nil {
+		return err
+	}
+	if need := order.Position; !need.IsZero() && (end.Offset < need.Offset || !history.Includes(need)) {
+		return fmt.Errorf("the replica is at %s, but must have reached %s", end, need)
+	}
+	lowered := false
+	if db.state().Mute.IsZero() {
+		if lowered, err = db.lowerLimits(ctx); err != nil {
 			return err
 		}
-		if need := order.Position; !need.IsZero() && (position.Offset < need.Offset || !history.Includes(need)) {
-			return fmt.Errorf("the replica is at %s, but must have reached %s", position, need)
-		}
-		if err := db.Dir.Reserve(history, order.Timeline); err != nil {
-			return err
-		}
-		if err := db.update(func(s *state) { s.Promoted, s.role = true, role{} }); err != nil {
-			return err
-		}
-		// Until its processes have this set they have that of a sealed replica, which confirms nothing.
-		if err := db.apply(ctx, s, conf.Replication{Standbys: standbys(order)}); err != nil {
-			return err
-		}
-		if err := s.Exec(ctx, "select pg_promote(false)"); err != nil {
-			return err
-		}
-		return db.update(func(s *state) { s.role = role{Epoch: order.Epoch, Enforced: order.Set.Serial, K: order.Set.K} })
-	})
+	}
+	mute := lowered || !db.state().Mute.IsZero()
+	if err := db.Dir.Reserve(history, order.Timeline); err != nil {
+		return err
+	}
+	if err := db.update(func(s *state) { s.Promoted, s.role = true, role{} }); err != nil {
+		return err
+	}
+	ordered := role{Epoch: order.Epoch, K: 1}
+	if mute {
+		err = db.promoteMute(ctx)
+	} else {
+		ordered.Enforced, ordered.K = order.Set.Serial, order.Set.K
+		err = db.ask(ctx, func(s *session.Session) error {
+			if err := db.apply(ctx, s, conf.Replication{Standbys: standbys(order)}); err != nil {
+				return err
+			}
+			return s.Exec(ctx, "select pg_promote(false)")
+		})
+	}
+	if err != nil {
+		return err
+	}
+	return db.update(func(s *state) { s.role = ordered })
 }
 
 func standbys(order replication.Order) string {

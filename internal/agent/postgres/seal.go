@@ -10,7 +10,6 @@ import (
 
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/session"
-	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 )
 
@@ -29,32 +28,66 @@ func (db database) sealBriefly(ctx context.Context, epoch uint64) error {
 
 // seal makes the server a sealed replica (rule 2). It returns errLater if that takes beyond until.
 func (db database) seal(ctx context.Context, epoch uint64, until time.Time) error {
-	for restart := !db.state().Running || db.state().Promoted; ; {
+	st := db.state()
+	mute := !st.Mute.IsZero() && !db.Dir.Postmaster().Ready && db.alive(ctx)
+	if mute && st.Sealed {
+		return db.update(func(s *state) { s.Epoch = epoch })
+	}
+	for restart := !st.Running || st.Promoted || mute; ; restart = true {
 		if restart {
 			if err := db.launch(ctx, conf.Sealed); err != nil {
 				return err
 			}
 		}
-		if err := db.update(func(s *state) { s.role = role{} }); err != nil {
+		if sealed, err := db.trySeal(ctx, until); err != nil {
 			return err
-		}
-		if err := db.awaitReady(ctx, until); err != nil {
-			return err
-		}
-		err := db.ask(ctx, func(s *session.Session) (err error) {
-			if restart, err = db.drain(ctx, s, until); restart || err != nil {
-				return err
-			}
-			restart, err = db.abandonTimelines(ctx, s)
-			return err
-		})
-		if err != nil {
-			return err
-		}
-		if !restart {
-			return db.update(func(s *state) { s.role = role{Epoch: epoch, Sealed: true} })
+		} else if sealed {
+			return db.update(func(s *state) { s.Epoch, s.Sealed = epoch, true })
 		}
 	}
+}
+
+// trySeal returns false if the server needs a restart.
+func (db database) trySeal(ctx context.Context, until time.Time) (sealed bool, err error) {
+	if err := db.update(func(s *state) { s.role = role{} }); err != nil {
+		return false, err
+	}
+	restart := false
+	err = await(ctx, func() (bool, error) {
+		switch err := db.awaitReady(ctx, time.Now()); {
+		case err == nil:
+			return true, db.ask(ctx, func(s *session.Session) (err error) {
+				restart, err = db.drain(ctx, s, until)
+				return err
+			})
+		case err == errLater && db.mute():
+			end, err := db.endOfWAL(ctx)
+			if err != nil {
+				return false, err
+			}
+			return true, db.update(func(s *state) { s.Mute = end })
+		case err == errLater && time.Now().Before(until):
+			return false, nil
+		default:
+			return false, err
+		}
+	})
+	if restart || err != nil {
+		return false, err
+	}
+	_, own, err := db.end(ctx)
+	if err != nil {
+		return false, err
+	}
+	if newest, err := db.Dir.Newest(); err != nil || newest.Timeline() <= own.Timeline() {
+		return true, err
+	}
+	// The replica knows of a timeline that it has not reached. It would insist on that one, and could
+	// neither follow a sibling nor be promoted onto one.
+	if err := db.shutDown(ctx); err != nil {
+		return false, err
+	}
+	return false, db.Dir.ForgetAfter(own)
 }
 
 func (db database) awaitReady(ctx context.Context, until time.Time) error {
@@ -66,7 +99,7 @@ func (db database) awaitReady(ctx context.Context, until time.Time) error {
 			result := db.probe(ctx)
 			db.agent.ended(event.ResourceNotice{Name: db.name, Reason: result.Reason})
 			return false, fmt.Errorf("the server has ended: %s: %s", result.Reason, lastLines(result.Output))
-		case time.Now().After(until):
+		case !time.Now().Before(until):
 			return false, errLater
 		}
 		return false, nil
@@ -150,36 +183,6 @@ func sleepsOf(pid int) (n uint64) {
 	_, count, _ := strings.Cut(string(status), "\nvoluntary_ctxt_switches:")
 	fmt.Sscan(count, &n)
 	return n
-}
-
-// outgrown reports whether the primary has raised a limit above this server's, which pauses replay
-// until a restart.
-func (db database) outgrown(ctx context.Context, s *session.Session) (bool, error) {
-	c, err := db.control(ctx)
-	if err != nil {
-		return false, err
-	}
-	var tests []string
-	for _, name := range builtin.PostgresLimits {
-		tests = append(tests, fmt.Sprintf("current_setting('%s')::int < %d", name, c.limits()[name]))
-	}
-	return s.Holds(ctx, "select "+strings.Join(tests, " or "))
-}
-
-// abandonTimelines shuts down a drained replica that knows of a timeline which it has not reached. It
-// would insist on that one, and could neither follow a sibling nor be promoted onto it.
-func (db database) abandonTimelines(ctx context.Context, s *session.Session) (restart bool, err error) {
-	_, own, err := db.replayed(ctx, s)
-	if err != nil {
-		return false, err
-	}
-	if newest, err := db.Dir.Newest(); err != nil || newest.Timeline() <= own.Timeline() {
-		return false, err
-	}
-	if err := db.shutDown(ctx); err != nil {
-		return false, err
-	}
-	return true, db.Dir.ForgetAfter(own)
 }
 
 // lastLines returns the end of a program's output on one line.

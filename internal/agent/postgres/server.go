@@ -77,6 +77,18 @@ func part(ctx context.Context, n time.Duration) (context.Context, context.Cancel
 
 // launch starts a server as a replica (rule 1), and does not wait for its recovery.
 func (db database) launch(ctx context.Context, replica conf.Replication) error {
+	if err := db.spawn(ctx, replica); err != nil {
+		return err
+	}
+	return db.expect()
+}
+
+// expect makes the end of a new server a failure.
+func (in *instance) expect() error {
+	return in.update(func(s *state) { s.Launches, s.Running = s.Launches+1, true })
+}
+
+func (db database) spawn(ctx context.Context, replica conf.Replication) error {
 	if err := db.shutDown(ctx); err != nil {
 		return err
 	}
@@ -107,14 +119,14 @@ func (db database) launch(ctx context.Context, replica conf.Replication) error {
 	if _, err := db.upkeep(); err != nil {
 		return err
 	}
-	op := db.process("start", settings.Quote(append([]string{db.Program("postgres")}, conf.Arguments(db.Dir.Path, db.Dir.Aside())...)...))
+	op := db.process("start", settings.Quote(append([]string{db.Program("postgres")}, db.config.Arguments()...)...))
 	if db.account.Credential != nil {
 		op.Params = append(op.Params, cluster.NVPair{Name: "user", Value: db.config.User})
 	}
 	if result := db.agent.servers.Run(ctx, op); result.Code != cluster.CodeOK {
 		return fmt.Errorf("start the server: %s: %s", result.Reason, result.Output)
 	}
-	return db.update(func(s *state) { s.Launches, s.Running = s.Launches+1, true })
+	return nil
 }
 
 // process returns an operation of the agent that supervises the server. That agent signals every

@@ -75,10 +75,11 @@ func (db database) checkSettings(ctx context.Context) error {
 		return err
 	}
 	output, err := db.output(ctx, "postgres", "-C", "port", "-D", dir)
-	if _, complaint, ok := strings.Cut(output, "LOG:  "); err != nil && ok {
-		complaint, _, _ = strings.Cut(complaint, "\n")
-		complaint, _, _ = strings.Cut(complaint, " in file ")
-		return fmt.Errorf("PostgreSQL %d rejects a setting: %s", db.Version, complaint)
+	for line := range strings.Lines(output) {
+		if _, complaint, ok := strings.Cut(line, "LOG:  "); err != nil && ok && !strings.Contains(line, "postgresql.auto.conf") {
+			complaint, _, _ = strings.Cut(strings.TrimSpace(complaint), " in file ")
+			return fmt.Errorf("PostgreSQL %d rejects a setting: %s", db.Version, complaint)
+		}
 	}
 	return err
 }

@@ -39,13 +39,17 @@ type Server struct {
 	DataDir string         // the data directory
 	Dir     string         // the directory of the files
 	Limits  map[string]int // builtin.PostgresLimits, as the WAL demands them
+	// Lowering ignores Limits where lower ones are configured. Only a server that takes no queries
+	// before its promotion can start that way.
+	Lowering bool
 }
 
 // Render returns ServerFile. In it the last assignment wins.
 func (s Server) Render() string {
 	file := func(name string) string { return filepath.Join(s.Dir, name) }
 	defaults := map[string]string{
-		"max_replication_slots": "32", "wal_receiver_status_interval": "1s", "wal_receiver_timeout": "20s", "wal_sender_timeout": "20s",
+		"max_replication_slots": "32", "wal_keep_size": "128MB",
+		"wal_receiver_status_interval": "1s", "wal_receiver_timeout": "20s", "wal_sender_timeout": "20s",
 	}
 	chosen := map[string]string{
 		"cluster_name": s.Name, "listen_addresses": "*", "unix_socket_directories": SocketDirectory,
@@ -55,6 +59,9 @@ func (s Server) Render() string {
 	maps.Copy(chosen, s.Settings)
 	for _, name := range builtin.PostgresLimits {
 		chosen[name] = strconv.Itoa(max(s.Limit(name), s.Limits[name]))
+		if s.Lowering && s.Settings[name] != "" {
+			chosen[name] = strconv.Itoa(s.Limit(name))
+		}
 	}
 	owned := map[string]string{
 		"port": strconv.Itoa(s.Port), "data_directory": s.DataDir, "hba_file": file(HBAFile), "ident_file": file(IdentFile),
@@ -79,8 +86,12 @@ func (s Server) Limit(name string) int {
 
 // Arguments returns the server's arguments. ALTER SYSTEM cannot override the settings among them. A
 // server that restarted by itself would show commits that no replica has confirmed.
-func Arguments(dataDir, dir string) []string {
-	return []string{"-D", dataDir, FileArgument(dir), "--restart_after_crash=off", "--fsync=on", "--full_page_writes=on"}
+func (s Server) Arguments() []string {
+	args := []string{"-D", s.DataDir, FileArgument(s.Dir), "--restart_after_crash=off", "--fsync=on", "--full_page_writes=on"}
+	if s.Lowering {
+		args = append(args, "--hot_standby=off")
+	}
+	return args
 }
 
 // FileArgument is the argument by which a server of the cluster can be recognised.

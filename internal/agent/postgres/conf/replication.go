@@ -14,10 +14,17 @@ import (
 type Replication struct {
 	Source   string // primary_conninfo
 	Standbys string // synchronous_standby_names
+	KeepWAL  bool
 }
 
-// Sealed receives nothing, and could acknowledge no commit even if it were promoted by hand.
-var Sealed = Replication{Standbys: Standbys(1, nil)}
+// Sealed receives nothing, and could acknowledge no commit even if it were promoted by hand. It
+// removes no WAL, which another replica may have to fetch, or pg_rewind to read.
+var Sealed = Replication{Standbys: Standbys(1, nil), KeepWAL: true}
+
+// Following is the role of a replica with a source.
+func Following(source string) Replication {
+	return Replication{Source: source + Keepalives, Standbys: Sealed.Standbys}
+}
 
 // Render returns ReplicationFile.
 func (r Replication) Render() string {
@@ -26,9 +33,11 @@ func (r Replication) Render() string {
 	if r.Source != "" {
 		retry = "100ms"
 	}
-	return header + Assignments(map[string]string{
-		"primary_conninfo": r.Source, "synchronous_standby_names": r.Standbys, "wal_retrieve_retry_interval": retry,
-	})
+	settings := map[string]string{"primary_conninfo": r.Source, "synchronous_standby_names": r.Standbys, "wal_retrieve_retry_interval": retry}
+	if r.KeepWAL {
+		settings["wal_keep_size"] = "1TB"
+	}
+	return header + Assignments(settings)
 }
 
 // Standbys returns the synchronous_standby_names by which k of the names confirm a commit. With

@@ -3,8 +3,10 @@ package datadir
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 )
 
 // Postmaster is the main process of a server that runs in a data directory.
@@ -13,13 +15,16 @@ type Postmaster struct {
 	Port   int
 	Socket string // the directory of its Unix socket
 	Ready  bool   // it accepts connections
+	// Recovering: it has begun to replay WAL with hot_standby off.
+	Recovering bool
 }
 
 // Postmaster reads the lock file. A process that merely has the same ID, after a boot, does not count.
 func (d Dir) Postmaster() Postmaster {
 	text, _ := d.Read(d.file("postmaster.pid"))
 	lines := append(strings.Split(string(text), "\n"), make([]string, 8)...)
-	p := Postmaster{Socket: lines[4], Ready: strings.TrimSpace(lines[7]) == "ready"}
+	status := strings.TrimSpace(lines[7])
+	p := Postmaster{Socket: lines[4], Ready: status == "ready", Recovering: status == "standby"}
 	p.PID, _ = strconv.Atoi(strings.TrimPrefix(lines[0], "-")) // negative in single-user mode
 	p.Port, _ = strconv.Atoi(lines[3])
 	if !d.Runs(p.PID) {
@@ -44,6 +49,38 @@ func (p Postmaster) Arguments() []string {
 	return strings.Split(string(line), "\x00")
 }
 
+// StartupActivity returns a text that changes whenever the process that replays the WAL has run. It is
+// empty unless that process is asleep.
+func (d Dir) StartupActivity() string {
+	titles, _ := filepath.Glob("/proc/[0-9]*/cmdline")
+	for _, path := range titles {
+		pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(path)))
+		if !d.Runs(pid) {
+			continue
+		}
+		if title, _ := os.ReadFile(path); !strings.Contains(string(title), ": startup") {
+			continue
+		}
+		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+		if _, switches, _ := strings.Cut(string(status), "voluntary_ctxt_switches"); strings.Contains(string(status), "State:\tS") {
+			return fmt.Sprint(pid, switches)
+		}
+	}
+	return ""
+}
+
+// RequestPromotion does what 'pg_ctl promote' does, if a postmaster is running.
+func (d Dir) RequestPromotion() error {
+	p := d.Postmaster()
+	if p.PID == 0 {
+		return nil
+	}
+	if err := d.Write(d.file("promote"), nil); err != nil {
+		return err
+	}
+	return syscall.Kill(p.PID, syscall.SIGUSR1)
+}
+
 // PrepareStart makes the next server a replica, and removes what would keep it from starting. No
 // server may be running.
 func (d Dir) PrepareStart() error {
@@ -62,6 +99,11 @@ func (d Dir) PrepareStart() error {
 		}
 		return replace(d.file("standby.signal"), nil, true)
 	})
+}
+
+// EndStandby makes the next server a primary. The data must be marked.
+func (d Dir) EndStandby() error {
+	return d.asOwner(func() error { return remove(d.file("standby.signal")) })
 }
 
 // Archiving reports whether WAL segments are waiting for archive_command.

@@ -49,8 +49,10 @@ func (h Host) Find(ctx context.Context, name string, p builtin.PostgresParams, o
 		if place.Dir.Path, err = h.existingData(name, p.Adopt != "", place); err != nil {
 			return place, err
 		}
-	}
-	if place.Version == 0 && place.Dir.Path != "" {
+		if place.Dir.Path != "" { // its name tells the version, also while it is being rebuilt
+			place.Version, _ = strconv.Atoi(filepath.Base(filepath.Dir(place.Dir.Path)))
+		}
+	} else if place.Version == 0 {
 		place.Version = place.Dir.Examine().Version
 	}
 	if p.Bin == "" {

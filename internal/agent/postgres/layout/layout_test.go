@@ -1,0 +1,50 @@
+package layout
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"linuxha/internal/agent/postgres/datadir"
+	"linuxha/internal/cluster/builtin"
+)
+
+func TestFind(t *testing.T) {
+	const bin15, bin17 = "usr/lib/postgresql/15/bin/postgres", "usr/pgsql-17/bin/postgres"
+	const main = "var/lib/postgresql/15/main/PG_VERSION"
+	for _, tt := range []struct {
+		name   string
+		files  []string
+		params builtin.PostgresParams
+		want   string
+	}{
+		{"new", []string{bin15, main}, builtin.PostgresParams{}, "/usr/lib/postgresql/15/bin /var/lib/postgresql/15/ha-db"},
+		{"adopted", []string{bin15, main}, builtin.PostgresParams{Adopt: "a"}, "/var/lib/postgresql/15/main"},
+		{"adopted on another node", []string{bin15}, builtin.PostgresParams{Adopt: "a"}, "/var/lib/postgresql/15/ha-db"},
+		{"adopt was removed since", []string{bin15, main, "var/lib/postgresql/15/main.ha/name"}, builtin.PostgresParams{}, "/var/lib/postgresql/15/main"},
+		{"two versions", []string{bin15, bin17}, builtin.PostgresParams{}, "set version"},
+		{"one is chosen", []string{bin15, bin17}, builtin.PostgresParams{Version: 17}, "/usr/pgsql-17/bin /var/lib/postgresql/17/ha-db"},
+		{"one was installed later", []string{bin15, bin17, "var/lib/postgresql/15/ha-db/x"}, builtin.PostgresParams{}, "/usr/lib/postgresql/15/bin /var/lib/postgresql/15/ha-db"},
+		{"the data's version was removed", []string{bin17, "var/lib/postgresql/15/ha-db/x"}, builtin.PostgresParams{}, "15 is not installed"},
+		{"none", nil, builtin.PostgresParams{}, "not installed"},
+	} {
+		h := Host{Root: t.TempDir()}
+		for _, file := range tt.files {
+			path := filepath.Join(h.Root, file)
+			os.MkdirAll(filepath.Dir(path), 0o755)
+			if err := os.WriteFile(path, []byte("db"), 0o755); err != nil {
+				t.Fatal(err)
+			}
+		}
+		place, err := h.Find(t.Context(), "db", tt.params, datadir.Dir{UID: os.Geteuid(), GID: os.Getegid()})
+		got := strings.ReplaceAll(place.Bin+" "+place.Dir.Path, h.Root, "")
+		if err != nil {
+			got = fmt.Sprint(err)
+		}
+		if !strings.HasSuffix(got, tt.want) {
+			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
+		}
+	}
+}

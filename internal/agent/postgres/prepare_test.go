@@ -1,0 +1,97 @@
+package postgres
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/replication"
+)
+
+func (n *node) put(path, content string) {
+	path = filepath.Join(n.dir, path)
+	n.f.must(os.MkdirAll(filepath.Dir(path), 0o755))
+	n.f.must(os.WriteFile(path, []byte(content), 0o644))
+}
+
+// foreign puts into a directory what the agent takes for somebody else's database.
+func (n *node) foreign(dir string) {
+	db, err := n.agent.instance(resource).database(n.f.Context(), n.op("start"))
+	n.f.must(err)
+	n.put(dir+"/PG_VERSION", fmt.Sprintln(db.Version))
+	n.put(dir+"/global/pg_control", strings.Repeat("\x01", 32))
+}
+
+func TestPrepare(t *testing.T) {
+	debian := func(n *node, data, start string) {
+		n.put("etc/postgresql/15/main/postgresql.conf", fmt.Sprintf("data_directory = '%s/%s' # here\nport = %s\n", n.dir, data, n.params["port"]))
+		n.put("etc/postgresql/15/main/start.conf", "# auto or manual\n"+start+"\n")
+	}
+	for _, tt := range []struct {
+		name    string
+		arrange func(n *node)
+		want    string // "": no problem
+		remark  bool
+	}{
+		{"an empty host", func(*node) {}, "", false},
+		{"no programs", func(n *node) { delete(n.params, "bin") }, "is not installed", false},
+		{"wrong programs", func(n *node) { n.params["bin"] = n.dir }, "there is no", false},
+		{"no user", func(n *node) { n.params["user"] = "no-such-user" }, "no-such-user", false},
+		{"an unknown setting", func(n *node) { n.params["settings"] += "wrok_mem = 1MB" }, `"wrok_mem"`, false},
+		{"a bad value", func(n *node) { n.params["settings"] += "work_mem = much" }, `"much"`, false},
+		{"Debian's cluster on the port", func(n *node) { debian(n, "main", "auto") }, "pg_dropcluster --stop 15 main", false},
+		{"Debian's cluster is not started", func(n *node) { debian(n, "main", "manual") }, "", false},
+		{"Debian starts the adopted data", func(n *node) { debian(n, "data", "auto") }, "start.conf", false},
+		{"Patroni starts the adopted data", func(n *node) {
+			n.params["adopt"] = "b"
+			n.put("etc/systemd/system/multi-user.target.wants/patroni.service", "")
+		}, "systemctl disable --now patroni.service", false},
+		{"a program on the port", func(n *node) {
+			listener, err := net.Listen("tcp", "127.0.0.1:"+n.params["port"])
+			n.f.must(err)
+			n.f.Cleanup(func() { listener.Close() })
+		}, "listening on port", false},
+		{"other files", func(n *node) { n.put("data/notes.txt", "") }, "notes.txt", false},
+		{"another database", func(n *node) { n.foreign("data") }, `adopt = "a"`, false},
+		{"another version", func(n *node) { n.foreign("data"); n.put("data/PG_VERSION", "14\n") }, "PostgreSQL 14", false},
+		{"nothing to adopt", func(n *node) { n.params["adopt"] = "a" }, "no database to adopt", false},
+		{"a possible replica", func(n *node) { n.params["adopt"] = "b"; n.foreign("data") }, "is kept if", true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			f := newHosts(t)
+			f.reserved.Close()
+			tt.arrange(f.a)
+			got := f.a.agent.Prepare(t.Context(), f.a.op("prepare"))
+			if tt.want == "" && got == nil {
+				return
+			}
+			if len(got) != 1 || tt.want == "" || !strings.Contains(got[0].Text+got[0].Hint, tt.want) || got[0].Remark != tt.remark || got[0].Unsafe == tt.remark {
+				t.Errorf("got %+v, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestForeignDataIsNeverTouched(t *testing.T) {
+	f := newFixture(t)
+	f.system = "4711"
+	f.a.foreign("data")
+	f.a.put("data.ha/incomplete", f.system) // a mark from before the data was put there
+	f.b.put("data/notes.txt", "")
+	for _, n := range []*node{f.a, f.b} {
+		before, _ := filepath.Glob(n.dir + "/data*/*")
+		for _, kind := range []replication.OrderKind{replication.Create, replication.Label, replication.Seal, replication.Rewind, replication.Rebuild} {
+			if err := n.try(replication.Order{Kind: kind, Source: "c", Timeline: 2}); err == nil {
+				t.Errorf("%s accepts the order %s", n.name, kind)
+			}
+		}
+		n.run("monitor", cluster.CodeOK)
+		if after, _ := filepath.Glob(n.dir + "/data*/*"); fmt.Sprint(after) != fmt.Sprint(before) {
+			t.Errorf("%s had %v, and has %v", n.name, before, after)
+		}
+	}
+}

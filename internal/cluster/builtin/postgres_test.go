@@ -1,0 +1,36 @@
+package builtin
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestParsePostgres(t *testing.T) {
+	p, bad := ParsePostgres(map[string]string{
+		"clients": "10.0.0.7/24 fd00::1", "hba": "# a comment\nlocal all app trust\n", "settings": "Work_Mem = 8MB\nlog_line_prefix = %m = ",
+	})
+	if got := fmt.Sprint(p.Clients, p.HBA, p.Settings, p.Port, p.Synchronous, bad); got != "[10.0.0.0/24 fd00::1/128] [local all app trust] map[log_line_prefix:%m =  work_mem:8MB] 5432 1 map[]" {
+		t.Errorf("got %s", got)
+	}
+	for _, tt := range [][3]string{
+		{"clients", "all", "neither an address"},
+		{"hba", `host all all 10.0.0.0 255.0.0.0 "trust"`, "without authentication"},
+		{"hba", "include /etc/other.conf", "not a pg_hba.conf line"},
+		{"settings", "FSYNC = off", "fsync cannot be set"},
+		{"settings", "synchronous_commit = local", "on or remote_apply"},
+		{"settings", "max_connections = many", "whole number"},
+		{"settings", "a' = b", "name = value"},
+		{"settings", "ssl_key_file = /k", "together"},
+		{"synchronous", "0", "from 1"},
+		{"synchronous_min", "2", "more than synchronous"},
+		{"max_wal_kept", "8", "not a size"},
+		{"version", "14", "from 15"},
+		{"data", "/srv/..", "below /"},
+		{"user", "root", "unprivileged"},
+	} {
+		if bad := CheckPostgres(map[string]string{tt[0]: tt[1]}); len(bad) != 1 || !strings.Contains(fmt.Sprint(bad[tt[0]]), tt[2]) {
+			t.Errorf("%s = %q: %v", tt[0], tt[1], bad)
+		}
+	}
+}
