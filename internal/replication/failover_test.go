@@ -164,3 +164,18 @@ func TestOldRecordNeedsEveryCopy(t *testing.T) {
 	s.Boot("b")
 	s.settle("b")
 }
+
+func TestLossOfADivergedCopyCountsFromTheBranch(t *testing.T) {
+	s := serving(t, policy("ab"))
+	s.Block("a", true)
+	s.Isolate("a")
+	s.settle("b")
+	s.rounds(250) // both write equally much
+	branch, flushed := s.Record.Floor, s.Record.Copies["b"].Flushed
+	s.fence("b")
+	s.Boot("a")
+	s.blocked(replication.Unheard, "b")
+	if loss := s.Record.Loss("a", s.Context); loss.Known != flushed.Offset-branch.Offset || loss.Known < 100 {
+		t.Errorf("the loss is %+v, want all from %s to %s", loss, branch, flushed)
+	}
+}

@@ -21,15 +21,18 @@ type explorer struct {
 	names     []string
 	snapshots map[string]Disk
 	mayLose   bool // disks may be emptied or set back
-	lost      bool // a copy has been destroyed, so that the database may need an administrator
+	mayForget bool // or else the log may lose entries
+	backup    replication.Record
+	lost      bool // a copy or a part of the log is gone, so that the database may need an administrator
 }
 
 // Explore makes the random run of a seed. It checks the invariant at every step. At the end all nodes
 // return, and the database must recover and acknowledge commits, without an administrator unless a
-// copy was destroyed. It returns the last record.
+// copy or a part of the log was destroyed. It returns the last record.
 func Explore(seed uint64, trace io.Writer) (replication.Record, error) {
 	rng := rand.New(rand.NewPCG(seed, 0))
 	e := &explorer{rng: rng, snapshots: map[string]Disk{}, mayLose: rng.IntN(3) == 0}
+	e.mayForget = !e.mayLose && rng.IntN(4) == 0
 	e.names = []string{"a", "b", "c", "d", "e"}[:[]int{2, 3, 3, 3, 4, 5}[rng.IntN(6)]]
 	e.Cluster = NewCluster(e.policy())
 	e.Trace = trace
@@ -124,7 +127,7 @@ func (e *explorer) fault(name string) {
 		n.driver, n.changes = replication.Driver{Node: name}, nil
 	case 9:
 		p := e.policy()
-		if len(p.Nodes) > 2 && e.rng.IntN(2) == 0 {
+		if len(p.Nodes) > 2 && !e.mayForget && e.rng.IntN(2) == 0 {
 			p.Nodes = slices.DeleteFunc(slices.Clone(p.Nodes), func(other string) bool { return other == name })
 		}
 		if e.Record.System != "" { // a second founder would find the first one's data, and wait
@@ -136,8 +139,24 @@ func (e *explorer) fault(name string) {
 	default:
 		if e.mayLose && e.Record.System != "" {
 			e.destroy(name)
+		} else if e.mayForget {
+			e.forget()
 		}
 	}
+}
+
+// forget saves the record, or cuts the power of all nodes and returns to the saved one.
+func (e *explorer) forget() {
+	if e.backup.System == "" {
+		e.backup = e.Record
+		return
+	}
+	for _, name := range e.names {
+		e.Crash(name)
+	}
+	e.note("the log returns to %+v", e.backup)
+	e.Restore(e.backup)
+	e.backup, e.lost = replication.Record{}, true
 }
 
 // destroy makes a copy useless in a way that the rules can notice.
