@@ -103,7 +103,7 @@ type Resource struct {
 	// Takeover is "vrrp" for such a virtual IP. On then has its holder, and any speaker that has failed.
 	Takeover    string   `json:"takeover,omitempty"`
 	Backups     []string `json:"backups,omitempty"`      // the nodes that do not hold the address, and could serve it
-	Unfit       []string `json:"unfit,omitempty"`        // those whose speaker runs, but not the service, or a check fails
+	Unfit       []string `json:"unfit,omitempty"`        // those whose speaker runs, but whose service, checks or interfaces fail
 	HeldOutside bool     `json:"held_outside,omitempty"` // a VRRP router that is no node of this cluster holds it
 
 	Backends []Backend `json:"backends,omitempty"` // of a balanced virtual IP

@@ -15,6 +15,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/health"
+	"linuxha/internal/status"
 )
 
 const siteConfig = `
@@ -96,10 +97,10 @@ func TestAnAddressWithoutAHolder(t *testing.T) {
 	w := newWorld(t, "alpha", "beta")
 	w.text = ""
 	w.add(siteConfig)
-	w.attribute("beta", "#check-nginx", "failed GET / returned 500")
 	w.local.Holds = []heartbeat.Address{heartbeat.HeardElsewhere("ip")}
+	w.peer("beta").Holds = []heartbeat.Address{heartbeat.UnfitFor("ip")}
 	var text bytes.Buffer
-	s := health.Of(w.View(), nil).Status()
+	s := health.Of(status.Of(w.state, &w.local, time.Now().Add(time.Minute)), nil).Status() // no election is under way
 	printStatus(&text, style{}, s)
 	for _, want := range []string{"backup: alpha; unfit: beta", "a VRRP router outside the cluster holds ip"} {
 		if !strings.Contains(text.String(), want) || s.Level != client.LevelDegraded {

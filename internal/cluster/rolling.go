@@ -35,7 +35,7 @@ func (s *State) RollingOrder(id string) []string {
 	}
 	var ailing, healthy []string
 	for _, node := range s.ActiveOn(r) {
-		if s.servesAll(s.Member(node), v.Parts) {
+		if s.ServesAll(s.Member(node), v.Parts) {
 			healthy = append(healthy, node)
 		} else {
 			ailing = append(ailing, node)
@@ -47,7 +47,8 @@ func (s *State) RollingOrder(id string) []string {
 	return append(ailing, healthy...)
 }
 
-func (s *State) servesAll(m *Member, parts []string) bool {
+// ServesAll reports whether all these primitives run on m, and pass their checks.
+func (s *State) ServesAll(m *Member, parts []string) bool {
 	return !s.withdrawn(m, parts) && !slices.ContainsFunc(parts, func(id string) bool { return s.Presence(m, id) == Absent })
 }
 
@@ -75,9 +76,9 @@ func (a *applier) followRolling(x Restart, r *Resource, e *Entry) {
 		}
 	case a.s.Vacates(m.Name, x.Parts[0]):
 		a.rollOn(x)
-	case x.Step == RestartStarting && a.s.servesAll(m, x.Parts):
+	case x.Step == RestartStarting && a.s.ServesAll(m, x.Parts):
 		a.setStep(x, RestartSettling, a.s.settleTime(x))
-	case x.Step == RestartSettling && !a.s.servesAll(m, x.Parts):
+	case x.Step == RestartSettling && !a.s.ServesAll(m, x.Parts):
 		a.setStep(x, RestartStarting, x.Limit)
 	}
 }
@@ -100,7 +101,7 @@ func (a *applier) rollOn(x Restart) {
 // stopsTheLast reports whether the instance whose turn it is serves the clients alone.
 func (s *State) stopsTheLast(x Restart) bool {
 	healthy := func(m *Member) bool {
-		return m != nil && m.State == NodeOnline && s.servesAll(m, x.Parts) && !s.Vacates(m.Name, x.Parts[0])
+		return m != nil && m.State == NodeOnline && s.ServesAll(m, x.Parts) && !s.Vacates(m.Name, x.Parts[0])
 	}
 	return healthy(s.Member(x.Node)) && !slices.ContainsFunc(s.Members, func(m Member) bool {
 		return m.Name != x.Node && healthy(&m) && !s.balancersSkip(&m, s.Agreed().ServiceOf(x.Parts[0]).ID)

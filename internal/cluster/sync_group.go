@@ -9,8 +9,8 @@ import (
 // part of a group would keep its peers from taking the rest.
 const SyncGroupParam = "vrrp_group"
 
-// syncGroups returns for each address in a sync group the members of that group.
-func (c *Config) syncGroups() map[string][]string {
+// SyncGroups returns for each address in a sync group the members of that group.
+func (c *Config) SyncGroups() map[string][]string {
 	groupOf, members := map[string]string{}, map[string][]string{}
 	for i := range c.Resources {
 		if r := &c.Resources[i]; c.UsesVRRP(r) {
@@ -26,19 +26,9 @@ func (c *Config) syncGroups() map[string][]string {
 	return groups
 }
 
-// HeldWith returns the members of a virtual IP's sync group, or only itself.
-func (c *Config) HeldWith(id string) []string {
-	if c.Param(c.FindResource(id), SyncGroupParam) != "" {
-		if group := c.syncGroups()[id]; group != nil {
-			return group
-		}
-	}
-	return []string{id}
-}
-
 // syncGroupLocations repeats the location constraints of each member of a sync group for the other members.
 func (c *Config) syncGroupLocations() (repeated []Location) {
-	groups := c.syncGroups()
+	groups := c.SyncGroups()
 	for _, l := range c.Locations {
 		named := l.Resource
 		for _, l.Resource = range groups[named] {
@@ -56,7 +46,7 @@ func (s *State) banBrokenSyncGroups(c *Config) {
 	failed := func(m *Member, id string) bool {
 		return s.Presence(m, id) == Absent && m.Attribute("fail-count-"+id+"#start_0")+m.Attribute("fail-count-"+id+"#stop_0") != ""
 	}
-	groups := c.syncGroups()
+	groups := c.SyncGroups()
 	for _, id := range slices.Sorted(maps.Keys(groups)) {
 		broken := func(m *Member) bool {
 			return slices.ContainsFunc(groups[id], func(id string) bool { return failed(m, id) })

@@ -43,14 +43,6 @@ func (s *State) FailsBehind(m *Member, id string) bool {
 	return served != nil && s.withdrawn(m, served.Parts)
 }
 
-// CouldServe reports whether clients would be served if m held a virtual IP, and the rest of its sync group.
-func (s *State) CouldServe(m *Member, id string) bool {
-	return !slices.ContainsFunc(s.Config.HeldWith(id), func(id string) bool {
-		served, _ := s.Behind(id)
-		return s.Finding(m, id).Withdrawn() || served != nil && !s.servesAll(m, served.Parts)
-	})
-}
-
 func (s *State) withdrawn(m *Member, parts []string) bool {
 	return slices.ContainsFunc(parts, func(id string) bool { return s.Finding(m, id).Withdrawn() })
 }
@@ -137,7 +129,7 @@ func (s *State) placeVirtualIPs(c *Config) {
 			// The start of an unhealthy instance may take minutes, so the address then waits for no
 			// start. It prefers the instances that run already instead.
 			if s.prefer(c, ip.ID, "healthy", healthScore, func(m *Member) bool { return !s.withdrawn(m, served.Parts) }) {
-				s.prefer(c, ip.ID, "running", runningScore, func(m *Member) bool { return s.servesAll(m, served.Parts) })
+				s.prefer(c, ip.ID, "running", runningScore, func(m *Member) bool { return s.ServesAll(m, served.Parts) })
 				after.FirstAction, after.ThenAction, after.Symmetrical = "stop", "stop", "false"
 				after.First, after.Then = after.Then, after.First
 			}

@@ -188,7 +188,7 @@ func (v *validator) meant(names []string) (ids []string) {
 func CheckStateless(cfg *cluster.Config, s *cluster.State) (out []Problem) {
 	agreed := cluster.Agree(cfg)
 	absent := slices.IndexFunc(s.Members, func(m cluster.Member) bool { return m.State != cluster.NodeOnline && !s.IsWitness(&m) })
-	released, explained := s.Config.VRRPAddressesNotIn(cfg), false
+	released, groups, explained := s.Config.VRRPAddressesNotIn(cfg), cfg.SyncGroups(), false
 	for _, service := range agreed.Services() {
 		at := title(cfg.FindResource(service.ID))
 		changes := slices.ContainsFunc(service.Parts, func(id string) bool {
@@ -214,7 +214,7 @@ func CheckStateless(cfg *cluster.Config, s *cluster.State) (out []Problem) {
 				})
 			}
 			explained = true
-			if !slices.ContainsFunc(cfg.HeldWith(service.ID), func(id string) bool {
+			if !slices.ContainsFunc(append([]string{service.ID}, groups[service.ID]...), func(id string) bool {
 				r := cfg.FindResource(id)
 				return cfg.Param(r, cluster.ServesParam) != "" || len(cfg.ChecksOf(r)) > 0
 			}) {

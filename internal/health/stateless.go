@@ -31,11 +31,19 @@ func findNoHolder(f *facts) (out []problem) {
 		if served, _ := f.State.Behind(p.ID); served != nil && len(f.Service(served.ID).On) == 0 {
 			x.hint = "it returns as soon as " + served.ID + " works on a node"
 		}
-		if p.HeldOutside {
-			x.severity, x.text = warning, "a VRRP router outside the cluster holds "+p.ID
-			x.hint = "the cluster does not check the service there; stop that router to hand the address over"
-		}
 		out = append(out, x)
+	}
+	return out
+}
+
+func findOutsideHolders(f *facts) (out []problem) {
+	for _, p := range f.Primitives {
+		if p.HeldOutside {
+			out = append(out, problem{
+				object: p.ID, resource: p.ID, text: "a VRRP router outside the cluster holds " + p.ID,
+				hint: "the cluster does not check the service there; stop that router to hand the address over",
+			})
+		}
 	}
 	return out
 }

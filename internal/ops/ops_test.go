@@ -430,6 +430,8 @@ resource "front" {
   params = { address = "10.0.0.9", serves = "copies" }
 }`)
 	w.result("a", "copy", "monitor", cluster.CodeOK)
+	w.result("b", "copy", "start", 1)
+	w.result("b", "copy", "stop", cluster.CodeOK)
 	w.refused(client.Order{Do: "restart", Resource: "copies"}, cluster.RefusedConflict, "a has the only instance")
 }
 

@@ -152,22 +152,27 @@ func forget(onlyFailures bool) func(*Change) error {
 // failing lists the resources and instances that have a failure or a fail count on record.
 func failing(s *cluster.State) (names []string) {
 	for i := range s.Members {
-		m := &s.Members[i]
-		for _, h := range m.History {
-			if slices.ContainsFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.Failed() }) {
-				names = append(names, h.ID)
-			}
-		}
-		for _, p := range m.Attributes {
-			if rest, is := strings.CutPrefix(p.Name, "fail-count-"); is {
-				name, _, _ := strings.Cut(rest, "#")
-				names = append(names, name)
-			}
-		}
+		names = append(names, failingOn(&s.Members[i])...)
 	}
 	for _, known := range s.Culprits {
 		names = append(names, known.Resource)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+// failingOn returns the instances that have a failure or a fail count on m.
+func failingOn(m *cluster.Member) (names []string) {
+	for _, h := range m.History {
+		if slices.ContainsFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.Failed() }) {
+			names = append(names, h.ID)
+		}
+	}
+	for _, p := range m.Attributes {
+		if rest, is := strings.CutPrefix(p.Name, "fail-count-"); is {
+			name, _, _ := strings.Cut(rest, "#")
+			names = append(names, name)
+		}
+	}
+	return names
 }

@@ -47,18 +47,20 @@ func canRestart(c *Change) error {
 	return cmp.Or(canStart(c), sparesTheLast(c))
 }
 
-// sparesTheLast refuses to restart the only instance behind a virtual IP. That is what repeating a
-// halted rolling restart would do, and the cause of the halt would then take the site down.
+// sparesTheLast refuses to restart the only healthy instance behind a virtual IP after others have
+// failed. Repeating a halted rolling restart would do that, and the cause of the halt would take the site down.
 func sparesTheLast(c *Change) error {
 	s, on := c.env.State, c.Result.From
 	v := s.Agreed().ServiceOf(c.order.Resource)
-	if v == nil || v.Kind != cluster.Clone || v.Promotable || len(on) != 1 || len(s.Members) == 1 {
+	if v == nil || v.Kind != cluster.Clone || v.Promotable || len(on) != 1 || !s.ServesAll(s.Member(on[0]), v.Parts) ||
+		!slices.ContainsFunc(s.Config.VirtualIPs(), func(ip cluster.VirtualIP) bool { return s.Agreed().ServiceOf(ip.Serves) == v }) {
 		return nil
 	}
-	for _, ip := range s.Config.VirtualIPs() {
-		if s.Agreed().ServiceOf(ip.Serves) == v && s.CouldServe(s.Member(on[0]), ip.ID) {
-			return refusal(cluster.RefusedConflict, "nothing was changed: %s has the only instance of %s that serves clients. "+
-				"Bring another back first ('ha status'; after a failure, 'ha resource cleanup %[2]s'), or accept an outage with 'ha resource stop' and 'start'", on[0], v.ID)
+	for i := range s.Members {
+		m := &s.Members[i]
+		if m.Name != on[0] && slices.ContainsFunc(failingOn(m), func(name string) bool { return slices.Contains(v.Parts, cluster.ConfiguredID(name)) }) {
+			return refusal(cluster.RefusedConflict, "nothing was changed: %s has the only instance of %s that serves clients; "+
+				"repair the one on %s first, and run 'ha resource cleanup %[2]s'", on[0], v.ID, m.Name)
 		}
 	}
 	return nil

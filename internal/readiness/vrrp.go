@@ -35,11 +35,13 @@ func (m *Model) cutOff(v *cluster.Service, node string, left []string) string {
 		return m.broken.unplugs(node, link) || m.State.LostItsClients(m.State.Member(node), v.ID)
 	}
 	// A node that hears no advertisements also holds the address. Of several holders it is the one
-	// that hears nobody; in a pair it may be either one.
-	hearsNobody := !slices.ContainsFunc(without(m.present, node), func(other string) bool { return !m.Deaf[Path{node, other, link}] })
-	suspect := hearsNobody && (len(m.present) > 2 || len(left) == 1)
+	// that reaches no other speaker; in a pair it may be either one.
+	isolated := func() bool {
+		others := without(m.instances(v, m.up), node)
+		return (len(others) > 1 || len(left) == 1) && !slices.ContainsFunc(others, func(other string) bool { return !m.Deaf[Path{node, other, link}] })
+	}
 	deafTo := func(holder string) bool {
-		return m.Deaf[Path{node, holder, link}] && (len(holders) == 1 || suspect && !unplugged(holder))
+		return m.Deaf[Path{node, holder, link}] && (len(holders) == 1 || isolated() && !unplugged(holder))
 	}
 	switch {
 	case slices.Equal(holders, []string{node}):
@@ -103,6 +105,15 @@ func (m *Model) fronts(at Place) bool {
 	})
 }
 
+// hiddenFromSpeaker reports whether neither a monitor nor a check notices a death.
+func (m *Model) hiddenFromSpeaker(x death) bool {
+	if x.unnoticed == "" {
+		return false
+	}
+	checks, has := m.State.Config.ChecksOn(x.Node, m.Now)[x.Resource]
+	return !has || checks.Paused
+}
+
 // followAddresses lets each VRRP address share the fate of the instance that has died behind it.
 func (r *recovery) followAddresses() {
 	for _, v := range r.m.agreed.Services() {
@@ -111,8 +122,8 @@ func (r *recovery) followAddresses() {
 		}
 		on := r.m.holder(v, r.m.up)
 		if i := slices.IndexFunc(r.dead, func(x death) bool {
-			return x.unnoticed != "" && slices.Contains(on, x.Node) && r.m.agreed.ServiceOf(x.Resource) == r.m.served(v)
-		}); i >= 0 { // the speaker does not learn of it
+			return slices.Contains(on, x.Node) && r.m.agreed.ServiceOf(x.Resource) == r.m.served(v) && r.m.hiddenFromSpeaker(x)
+		}); i >= 0 {
 			r.fates[v] = &fate{away: true, interrupted: true, waits: r.dead[i].unnoticed}
 		} else if to := r.m.holder(v, r.up); len(to) > 0 && !slices.Equal(on, to) {
 			r.fates[v] = &fate{elected: to}

@@ -281,7 +281,7 @@ func (d *resourceReader) stateOf(p *Primitive) string {
 		return state
 	case stopping:
 		return "stopping"
-	case d.elsewhere, p.Unheard != nil && p.Starting == nil, slices.ContainsFunc(p.Starting, func(node string) bool { return d.uncertain[node] }):
+	case d.elsewhere, p.HeldOutside, p.Unheard != nil && p.Starting == nil, slices.ContainsFunc(p.Starting, func(node string) bool { return d.uncertain[node] }):
 		return "unknown"
 	case len(p.Starting) > 0 && (p.Managed || !d.failed[p.ID]): // an unmanaged one keeps its grant when it dies
 		return "starting"

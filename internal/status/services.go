@@ -76,7 +76,7 @@ func describeService(service *cluster.Service, members []Primitive, x client.Ser
 	x.Unmanaged = len(nodes) > 0 && !slices.ContainsFunc(nodes, func(node string) bool { return !unmonitored[node] })
 	for i, p := range members {
 		if i < len(service.Parts) { // they come first
-			x.Wanted = x.Wanted && !p.Stopped && (p.WantsPrimary || !service.Promotable)
+			x.Wanted = x.Wanted && !p.Stopped && !p.HeldOutside && (p.WantsPrimary || !service.Promotable)
 			x.Unmanaged = x.Unmanaged || !p.Managed
 		} else {
 			x.StoppedMembers = append(x.StoppedMembers, p.ID)

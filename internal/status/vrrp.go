@@ -34,7 +34,7 @@ func (v *View) reporting(address heartbeat.Address) (nodes []string) {
 // describeAddress turns the speakers of a VRRP address, which p has as its instances, into one
 // resource that is on its holder. Speakers that have failed stay among the instances.
 func (d *resourceReader) describeAddress(p *Primitive) {
-	speakers, holders := p.On, d.Holders(p.ID)
+	speakers, holders, unfit := p.On, d.Holders(p.ID), d.reporting(heartbeat.UnfitFor(p.ID))
 	p.Takeover, p.On = cluster.TakeoverVRRP, nil
 	for _, node := range holders {
 		holder := client.Instance{Node: node, Role: "started"}
@@ -51,20 +51,20 @@ func (d *resourceReader) describeAddress(p *Primitive) {
 		case i.Failed != "" && !i.Unknown:
 			p.On = append(p.On, i)
 		case i.Stopping:
-		case d.State.CouldServe(d.State.Member(i.Node), p.ID):
-			p.Backups = append(p.Backups, i.Node)
-		default:
+		case slices.Contains(unfit, i.Node):
 			p.Unfit = append(p.Unfit, i.Node)
+		default:
+			p.Backups = append(p.Backups, i.Node)
 		}
 	}
 	since := min(d.Time.Sub(d.State.Chronicle.Service(d.agreed.ServiceOf(p.ID)).Now().From).Abs(), d.Time.Sub(d.State.LastOperation(p.ID)).Abs())
 	switch {
 	case len(holders) > 0:
 		p.Starting = nil // another speaker, which leaves the address where it is
-	case len(p.Unheard) == 0 && len(d.reporting(heartbeat.HeardElsewhere(p.ID))) > 0:
-		p.HeldOutside = true
 	case d.Quorate && !p.Stopped && since < electionTime:
 		p.Starting = slices.Concat(p.Starting, p.Backups, p.Unfit)
+	case len(p.Unheard) == 0 && len(d.reporting(heartbeat.HeardElsewhere(p.ID))) > 0:
+		p.HeldOutside, p.Wanted = true, false
 	}
 }
 

@@ -73,6 +73,7 @@ type AddressHeld struct {
 	Resource  string
 	Holds     bool
 	Elsewhere bool // it hears a master, which may be a router outside the cluster
+	Unfit     bool // it is no master, and its service, checks or interfaces would not serve clients
 }
 
 // FenceCalled is a fence device's answer.

@@ -18,3 +18,6 @@ func AddressOf(resource string) Address {
 
 // HeardElsewhere is what a node names instead, while its speaker hears that another router holds the address.
 func HeardElsewhere(resource string) Address { return AddressOf(resource + " elsewhere") }
+
+// UnfitFor is what a node names instead, while its speaker could not serve the address.
+func UnfitFor(resource string) Address { return AddressOf(resource + " unfit") }

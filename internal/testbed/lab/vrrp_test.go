@@ -193,16 +193,16 @@ func TestVRRPServiceFaults(t *testing.T) {
 			server := strings.Replace(lab.CheckedServer, `command = "`, `shell = true, command = "test ! -e /run/broken && exec `, 1)
 			f.apply(lab.FrontConfig(server, addr, ""))
 			holder := f.heldBy("host1", "host2")
+			breakServer := func(signal string) { // its restart fails, or the address might have no reason to move
+				f.sh(holder, "touch /run/broken; kill -"+signal+" $(pgrep -f '^[^ ]*"+lab.ServerProgram+"')")
+				f.heldBy(otherOf(holder))
+				f.sh(holder, "rm /run/broken; ha resource cleanup "+lab.FrontServer)
+			}
 			faults := map[string]func(){
-				"killed server": func() { // whose restart fails, or the address might have no reason to move
-					f.sh(holder, "touch /run/broken")
-					must(t, f.lab.KillServer(t.Context(), holder, 80))
-					f.heldBy(otherOf(holder))
-					f.sh(holder, "rm /run/broken; ha resource cleanup "+lab.FrontServer)
-				},
-				"hung server": func() { f.sh(holder, "kill -STOP $(pgrep -f '^[^ ]*"+lab.ServerProgram+"')") },
-				"no carrier":  func() { must(t, f.lab.Cut(lab.Cut{Host: holder, Link: 1, Direction: lab.Both, Unplug: true})) },
-				"standby":     func() { f.sh(holder, "ha node standby "+holder+"; ha node online "+holder) },
+				"killed server": func() { breakServer("KILL") },
+				"hung server":   func() { breakServer("STOP") },
+				"no carrier":    func() { must(t, f.lab.Cut(lab.Cut{Host: holder, Link: 1, Direction: lab.Both, Unplug: true})) },
+				"standby":       func() { f.sh(holder, "ha node standby "+holder+"; ha node online "+holder) },
 			}
 			if addr.Is4() {
 				faults["no gateway"] = func() { must(t, f.lab.Cut(lab.Cut{Host: holder, Peer: lab.Gateway, Direction: lab.Both})) }
@@ -211,7 +211,11 @@ func TestVRRPServiceFaults(t *testing.T) {
 				f.ready(otherOf(holder))
 				t.Log(name, "on", holder)
 				fault()
-				holder = f.heldBy(otherOf(holder))
+				if holder = f.heldBy(otherOf(holder)); name == "no carrier" {
+					labtest.Eventually(t, 10*time.Second, "the former holder is no backup", func() bool {
+						return strings.Contains(f.sh(holder, "ha status"), "vrrp; unfit: "+otherOf(holder))
+					})
+				}
 				must(t, f.lab.Heal(""))
 			}
 			f.ready(otherOf(holder))
@@ -320,6 +324,9 @@ func TestVRRPWithKeepalived(t *testing.T) {
 			f.ready("host1")
 			stays("host2")
 			f.neverShared(c.addr)
+			labtest.Eventually(t, 20*time.Second, "the status names the outside holder", func() bool {
+				return strings.Contains(f.sh("host1", "ha status"), "backup: host1; held outside the cluster")
+			})
 			f.apply(lab.FrontConfig(lab.CheckedServer, c.addr, ours+"vrrp_priority = 150\nvrrp_preempt = true"))
 			stays("host1")
 			f.holders[c.addr].Shared() // keepalived may be slow to yield

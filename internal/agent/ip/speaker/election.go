@@ -72,7 +72,7 @@ func (e *election) turn() {
 	e.group.Sent(now)
 	for _, s := range e.speakers {
 		s.setGate()
-		s.publish(e.group.State())
+		s.publish(e.group.State(), fitness)
 	}
 	e.timer.Reset(min(e.group.Next()-now, healthPoll))
 }

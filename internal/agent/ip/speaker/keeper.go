@@ -25,9 +25,8 @@ type keeper struct {
 	stale       atomic.Bool // interfaces, addresses or members have changed
 	halt, ended chan struct{}
 
-	present   bool // the addresses may be on their interfaces
-	holds     bool // as last reported
-	elsewhere bool // likewise
+	present   bool              // the addresses may be on their interfaces
+	reported  event.AddressHeld // without the resource
 	announced int
 	notified  vrrp.State
 	failure   error            // of the last attempt to add the addresses
@@ -110,7 +109,7 @@ func (k *keeper) survey() {
 func (k *keeper) follow(changed bool) {
 	want := k.read()
 	switch {
-	case want.holding && (!k.holds || changed):
+	case want.holding && (!k.reported.Holds || changed):
 		if !k.present {
 			k.announced = want.announcements // adding announces
 		}
@@ -159,9 +158,9 @@ func (k *keeper) remove() error {
 }
 
 func (k *keeper) report(o outcome) {
-	if o.holding != k.holds || o.elsewhere != k.elsewhere {
-		k.holds, k.elsewhere = o.holding, o.elsewhere
-		k.s.host.Holds(event.AddressHeld{Resource: k.read().config.Resource, Holds: o.holding, Elsewhere: o.elsewhere})
+	if now := (event.AddressHeld{Holds: o.holding, Elsewhere: o.elsewhere, Unfit: o.unfit}); now != k.reported {
+		k.reported, now.Resource = now, k.read().config.Resource
+		k.s.host.Holds(now)
 	}
 }
 

@@ -53,6 +53,7 @@ type outcome struct {
 	state         vrrp.State
 	holding       bool
 	elsewhere     bool // another router holds the address, and it need not be a member
+	unfit         bool // for a takeover
 	announcements int
 }
 
@@ -184,9 +185,9 @@ func (s *speaker) setGate() {
 }
 
 // publish wakes the keeper if it has work.
-func (s *speaker) publish(state vrrp.State) {
+func (s *speaker) publish(state vrrp.State, fitness vrrp.Fitness) {
 	elsewhere := s.config.foreign && state != vrrp.Master && s.router.HasRival(gate.Now())
-	if now := (outcome{state, s.router.HoldsUntil() != 0, elsewhere, s.router.Announcements()}); now != s.outcome {
+	if now := (outcome{state, s.router.HoldsUntil() != 0, elsewhere, state != vrrp.Master && fitness != vrrp.Fit, s.router.Announcements()}); now != s.outcome {
 		s.outcome = now
 		s.keeper.wake()
 	}
