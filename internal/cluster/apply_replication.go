@@ -28,8 +28,8 @@ func (a *applier) replicationChange(c *ReplicationChange) *Rejection {
 	}
 	d := a.s.Database(c.Resource)
 	if c.Doubt != "" {
-		if d.Doubted != c.Doubt {
-			d.Doubted = c.Doubt
+		if d.DoubtCause != c.Doubt {
+			d.DoubtCause = c.Doubt
 			a.putDatabase(d, d.Record.Doubt())
 		}
 		return nil
@@ -44,13 +44,13 @@ func (a *applier) replicationChange(c *ReplicationChange) *Rejection {
 	case err != nil:
 		return reject(RefusedUnsafe, "%s: %v", c.Resource, err)
 	}
-	a.changeEvent(c, d.Record, next)
+	a.changeEvent(c, next)
 	a.putDatabase(d, next)
 	return nil
 }
 
 // changeEvent logs the changes that an administrator should know of.
-func (a *applier) changeEvent(c *ReplicationChange, old, next replication.Record) {
+func (a *applier) changeEvent(c *ReplicationChange, next replication.Record) {
 	node := c.Change.Node
 	e := Event{Kind: "resource", Resource: c.Resource, Node: node}
 	switch set := next.Set(); c.Change.Kind {
@@ -58,17 +58,20 @@ func (a *applier) changeEvent(c *ReplicationChange, old, next replication.Record
 		e.Text = fmt.Sprintf("%s begins with the data on %s, system identifier %s", c.Resource, node, next.System)
 	case replication.ChangeRebuild:
 		e.Text = fmt.Sprintf("%s rebuilds the replica of %s on %s", c.By, c.Resource, node)
+		if !c.From.IsZero() {
+			e.Severity, e.Text = "warning", fmt.Sprintf("the replica of %s on %s cannot follow the primary, and is rebuilt", c.Resource, node)
+		}
 	case replication.ChangeAccept:
 		e.Severity, e.Text = "warning", fmt.Sprintf("%s lets %s be promoted on %s although newer commits may exist elsewhere", c.By, c.Resource, node)
+	case replication.ChangePropose:
+		if set.K <= len(set.Members) {
+			return
+		}
+		e.Severity, e.Text = "error", fmt.Sprintf("commits of %s wait: %d replicas must confirm them, and %d can", c.Resource, set.K, len(set.Members))
 	case replication.ChangeSettle:
 		e.Text = fmt.Sprintf("commits of %s are confirmed by %d of: %s", c.Resource, set.K, strings.Join(set.Nodes(), ", "))
-		switch {
-		case len(old.Sets) < 2:
-			return
-		case set.K == 0:
+		if set.K == 0 {
 			e.Severity, e.Text = "warning", fmt.Sprintf("no replica confirms the commits of %s: only %s has them", c.Resource, node)
-		case set.K > len(set.Members):
-			e.Severity, e.Text = "error", fmt.Sprintf("commits of %s wait: %d replicas must confirm them, and %d can", c.Resource, set.K, len(set.Members))
 		}
 	default:
 		return
@@ -81,7 +84,7 @@ func (a *applier) putDatabase(d Database, next replication.Record) {
 	if d.Record.IsOpen() && !next.IsOpen() {
 		d.Closed = a.time
 	}
-	d.Record, d.Removed = next, d.Removed && !next.IsOpen()
+	d.Record = next
 	a.s.Databases = slices.Clone(a.s.Databases)
 	if i := a.s.databaseIndex(d.Resource); i >= 0 {
 		a.s.Databases[i] = d
@@ -108,20 +111,16 @@ func (a *applier) openEpoch(id, node string) *Rejection {
 // followDatabases brings the records up to date after a command has been applied.
 func (a *applier) followDatabases(c *Command) {
 	for _, d := range a.s.Databases {
-		next, removed := d.Record, d.Removed
-		if next.IsOpen() && (!a.s.keepsPromotedRole(d.Resource, next.Primary.Node) || c.endsPrimary(d.Resource, next.Primary.Node)) {
+		next, primary := d.Record, d.Record.Primary.Node
+		if next.IsOpen() && (!a.s.keepsPromotedRole(d.Resource, primary) || a.s.endsPrimary(c, d.Resource, primary)) {
 			next = next.Close()
 		}
-		if !a.s.Agreed().IsReplicated(d.Resource) {
-			// Until the resource is added again, its copies may be promoted by hand.
-			next, d.Removed = next.Close().Doubt(), true
+		if a.s.Agreed().IsReplicated(d.Resource) {
+			next = next.Observe(a.s.ReplicationContext(d.Resource))
 		} else {
-			ctx := a.s.ReplicationContext(d.Resource)
-			if next = next.Observe(ctx); d.Removed && isGone(next, ctx) {
-				next, d.Removed = replication.Record{}, false
-			}
+			next = next.Doubt() // until the resource is added again, its copies may be promoted by hand
 		}
-		if d.Removed != removed || !sameRecord(d.Record, next) {
+		if !reflect.DeepEqual(d.Record, next) {
 			a.putDatabase(d, next)
 		}
 	}
@@ -135,25 +134,15 @@ func (s *State) keepsPromotedRole(id, node string) bool {
 }
 
 // endsPrimary reports whether c shows that the server on a node has failed, or is no longer the one
-// that was promoted. The grant may outlast that, but a second promotion needs a new epoch.
-func (c *Command) endsPrimary(id, node string) bool {
+// that was promoted. The grant may outlast that, but a second promotion needs a new epoch. A
+// failure counts only where a recovery follows: otherwise the seals would just block the commits.
+func (s *State) endsPrimary(c *Command, id, node string) bool {
 	if h := c.History; h != nil && h.Incarnation.Node == node && ConfiguredID(h.Resource) == id {
 		e := &h.Entry
-		return e.Status != StatusCancelled && (e.Failed() || e.FoundDown() || slices.Contains([]string{"start", "stop", "demote"}, e.Operation))
+		return e.Status != StatusCancelled && ((e.Failed() || e.FoundDown()) && s.Steers(node, id) || slices.Contains([]string{"start", "stop", "demote"}, e.Operation))
 	}
 	if r := c.Report; r != nil && r.Incarnation.Node == node {
 		return !slices.ContainsFunc(r.Running, func(x Running) bool { return x.Resource == id && x.Role == GrantPromoted })
 	}
 	return false
 }
-
-// isGone reports whether every node has answered that it has no copy of the recorded database. After
-// a removal, the name then stands for another database.
-func isGone(r replication.Record, ctx replication.Context) bool {
-	return len(ctx.Nodes) > 0 && !slices.ContainsFunc(ctx.Nodes, func(node string) bool {
-		answer, answered := r.Answers[node]
-		return !answered || answer.Copy != 0
-	})
-}
-
-func sameRecord(a, b replication.Record) bool { return reflect.DeepEqual(a, b) }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -131,18 +132,16 @@ func TestARecordOutlastsItsResource(t *testing.T) {
 	w.rejected("cannot be promoted", w.promotion("b")) // a may have served by hand meanwhile
 
 	empty := replication.Change{Kind: replication.ChangeAnswer, Data: replication.Empty}
-	w.ok(w.proposal("a", empty))
-	w.want("system while a copy is left", w.s.Replicated("pg").System, "7")
-	w.ok(w.proposal("b", empty))
-	w.want("system once all copies were deleted", w.s.Replicated("pg").System, "")
+	w.ok(w.proposal("a", empty), w.proposal("b", empty)) // as after a typo in the directory's name
+	w.want("system", w.s.Replicated("pg").System, "7")
 }
 
-func TestEmptyDisksDoNotEndARecord(t *testing.T) {
-	w := newDatabaseWorld(t)
-	w.ok(w.did("a", "demote", CodeOK))
-	empty := replication.Change{Kind: replication.ChangeAnswer, Data: replication.Empty}
-	w.ok(w.proposal("a", empty), w.proposal("b", empty))
-	w.want("system", w.s.Replicated("pg").System, "7")
+func TestAFailureInMaintenanceKeepsTheEpoch(t *testing.T) {
+	w, c := newDatabaseWorld(t), databaseConfig()
+	c.Nodes = []Node{{Name: "a", Attributes: []AttrSet{{Pairs: []NVPair{{Name: "maintenance", Value: "true"}}}}}}
+	if w.ok(Command{Config: &ConfigChange{Config: c}}, w.did("a", "monitor", CodeError)); !w.s.IsPrimary("pg", "a") {
+		t.Error("the replicas seal although no failover follows")
+	}
 }
 
 func TestAReloadKeepsAReplicaUp(t *testing.T) {
@@ -186,7 +185,7 @@ func TestARecordSurvivesASnapshot(t *testing.T) {
 		t.Fatal(err)
 	}
 	restored, err := DecodeState(data, Format)
-	if err != nil || !sameRecord(restored.Replicated("pg"), w.s.Replicated("pg")) || !restored.Agreed().IsReplicated("pg:1") {
+	if err != nil || !reflect.DeepEqual(restored.Replicated("pg"), w.s.Replicated("pg")) || !restored.Agreed().IsReplicated("pg:1") {
 		t.Errorf("restored %+v (%v), want %+v", restored.Databases, err, w.s.Databases)
 	}
 }

@@ -14,6 +14,14 @@ import (
 // begin while the epoch is open. Afterwards any copy that is ready will do.
 const SealTime = 3 * time.Second
 
+// SealTimeLeft returns what remains of SealTime. Nothing does if the clocks are too far apart to tell.
+func (d Database) SealTimeLeft(now time.Time) time.Duration {
+	if since := now.Sub(d.Closed); since.Abs() < SealTime {
+		return SealTime - since
+	}
+	return 0
+}
+
 // The promotion scores that stand for a copy's fitness.
 const (
 	incumbentScore = "1000"
@@ -25,7 +33,7 @@ const (
 func (s *State) Candidates(id string, now time.Time) (nodes []string) {
 	d, ctx := s.Database(id), s.ReplicationContext(id)
 	least := replication.Ready
-	if d.Record.IsOpen() || now.Sub(d.Closed).Abs() < SealTime {
+	if d.Record.IsOpen() || d.SealTimeLeft(now) > 0 {
 		least = replication.Expected
 	}
 	for i := range s.Members {

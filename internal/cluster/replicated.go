@@ -25,16 +25,14 @@ const (
 )
 
 // Database is what the log holds about a replicated resource. It outlasts the resource's removal,
-// so that the same copies can be used again.
+// so that no stale or empty copy is promoted when the resource is added again.
 type Database struct {
 	Resource string             `json:"resource"`
 	Record   replication.Record `json:"record"`
 	// Closed is when the newest epoch was closed.
 	Closed time.Time `json:"closed,omitzero"`
-	// Doubted is the cause of the newest doubt; see ReplicationChange.
-	Doubted string `json:"doubted,omitempty"`
-	// Removed is true from the resource's removal until the next epoch opens.
-	Removed bool `json:"removed,omitempty"`
+	// DoubtCause is that of the newest doubt; see ReplicationChange.
+	DoubtCause string `json:"doubt_cause,omitempty"`
 }
 
 // Replicated returns the ids of the replicated resources, in the order of the configuration.
@@ -105,6 +103,8 @@ func (s *State) replicationPolicy(id string) (p replication.Policy) {
 
 func (s *State) replicaPresence(m *Member, id string) replication.Presence {
 	switch {
+	case s.Config.inMode(m.Name, "maintenance") && !s.IsPrimary(id, m.Name):
+		return replication.Lost // it would not seal, so no failover may depend on it
 	case m.State == NodeJoining && !m.Silent && s.Presence(m, id) != Absent:
 		return replication.Up // only its daemon has restarted: a boot erases the history
 	case m.State != NodeOnline && m.State != NodeLeaving, s.OpenFencing(m.Name) != nil:

@@ -31,7 +31,7 @@ func (c *Core) takeReplicas() {
 // doubts returns the commands which say that the records may be out of date for a cause.
 func (c *Core) doubts(cause string) (commands []cluster.Command) {
 	for _, id := range c.state.Agreed().Replicated() {
-		if c.state.Database(id).Doubted != cause {
+		if c.state.Database(id).DoubtCause != cause {
 			commands = append(commands, cluster.Command{Replication: &cluster.ReplicationChange{Resource: id, Doubt: cause}})
 		}
 	}

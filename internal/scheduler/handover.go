@@ -11,16 +11,18 @@ import (
 // slow or failing start would thus leave the clone without a primary. So a leader splits such a
 // plan in two (SCHEDULER.md 14). Each half is an ordinary plan, and its notifications are true.
 
-// postponeFor is when the second half is planned at the latest, if the first is still under way.
+// postponeFor is when the plan is checked again, if its first half is still under way.
 const postponeFor = time.Second
 
 // handover is what a plan has agents do to the instances of one promotable primitive.
-type handover struct{ starts, demotions, promotions []*cluster.Action }
+type handover struct{ probes, starts, demotions, promotions []*cluster.Action }
 
 func handoverOf(plan *cluster.Plan, resource string) (h handover) {
 	for i := range plan.Actions {
 		switch a := &plan.Actions[i]; {
 		case a.Resource != resource || a.Implied:
+		case a.Kind == cluster.ActionProbe:
+			h.probes = append(h.probes, a)
 		case a.Kind == cluster.ActionStart:
 			h.starts = append(h.starts, a)
 		case a.Kind == cluster.ActionDemote:
@@ -64,7 +66,12 @@ func firstHalf(plan *cluster.Plan, status *cluster.Status, now time.Time, schedu
 
 // promotionFirst postpones the starts of the other instances, which then join like a new node.
 func (h handover) promotionFirst(status *cluster.Status, now time.Time, schedule func(*cluster.Status) *cluster.Plan) *cluster.Status {
-	if len(h.starts) == 0 {
+	if len(h.starts) == 0 || status.StartsOverdue {
+		return nil
+	}
+	// An instance that has yet to be probed may be running, and must then hear of the promotion. A
+	// new promotion waits for the probe; one that is under way does not.
+	if len(h.probes) > 0 && asDone(status, func(u undoing) bool { return u.kind == cluster.ActionDemote && anyOn(h.promotions, u.node) }) != nil {
 		return nil
 	}
 	next := *status

@@ -63,7 +63,8 @@ func (l *local) follow(v View) {
 		l.news = l.news || !reflect.DeepEqual(context, l.context)
 		l.state, l.record, l.context = v.State, record, context
 	}
-	steered := v.Member && v.State.Steers(l.self.Node, l.id)
+	// Even in maintenance a primary drops a silent replica from its set, or no commit would end.
+	steered := v.Member && (v.State.Steers(l.self.Node, l.id) || v.State.IsPrimary(l.id, l.self.Node))
 	l.news, l.steered = l.news || steered != l.steered, steered
 }
 

@@ -35,7 +35,7 @@ func (e *Engine) opensEpoch(s *step) bool {
 	}
 	w.grants.unsure = w.grants.unsure || s.before == 0
 	if !d.Record.IsOpen() {
-		w.grants.again(e.now.Mono + d.Closed.Add(cluster.SealTime).Sub(e.now.Wall))
+		w.grants.again(e.now.Mono + d.SealTimeLeft(e.now.Wall))
 	}
 	return false
 }
@@ -62,4 +62,28 @@ func (e *Engine) awaitsPrimary() bool {
 		m := e.state.Member(r.Primary.Node)
 		return (!r.IsOpen() || m == nil || m.State == cluster.NodeLost) && len(e.state.Candidates(id, e.now.Wall)) > 0
 	})
+}
+
+// holdsFormerPrimary reports whether the stop of a demoted primary waits for the grant to its
+// successor, who may need its answer or its WAL. It waits no longer than the copies may take to seal.
+func (e *Engine) holdsFormerPrimary(s *step) bool {
+	w, d := e.walk, e.state.Database(s.Resource)
+	if s.Kind != cluster.ActionStop || d.Record.Primary.Node != s.Node {
+		return false
+	}
+	demoted := slices.ContainsFunc(w.ends[s.Resource], func(i int) bool {
+		return w.steps[i].Kind == cluster.ActionDemote && w.steps[i].Node == s.Node && w.steps[i].state == finished
+	})
+	succeeded := slices.ContainsFunc(w.uses[s.Resource], func(i int) bool {
+		p := &w.steps[i]
+		return p.Kind == cluster.ActionPromote && p.Node != s.Node && p.state == waiting && p.before == 0
+	})
+	if d.Record.IsOpen() {
+		return demoted && succeeded // the demotion is about to be committed
+	}
+	left := d.SealTimeLeft(e.now.Wall)
+	if succeeded && left > 0 {
+		w.again(e.now.Mono + left)
+	}
+	return succeeded && left > 0 && (demoted || e.state.Member(s.Node).ShownUnpromoted(s.Instance))
 }

@@ -211,6 +211,11 @@ func (e *Engine) step(now event.Time, s *step) {
 		e.abort(m.Name + " has reported results that the plan lacks")
 		return
 	}
+	if e.holdsFormerPrimary(s) {
+		w.unsure = true
+		w.queue.later = append(w.queue.later, s.ID-1)
+		return
+	}
 	if s.Kind == cluster.ActionNotify && e.adoptNotification(s, m) {
 		return
 	}

@@ -167,3 +167,47 @@ func TestOnlyItsNodeReportsOnACopy(t *testing.T) {
 		}
 	})
 }
+
+// TestADrainedPrimaryAnswersBeforeItStops: the other replica does not answer, so nothing else shows
+// that the successor has every commit.
+func TestADrainedPrimaryAnswersBeforeItStops(t *testing.T) {
+	play(t, replicated(3), func(s *stage) {
+		primary, epoch := s.dbPrimary(), s.db.record.Epoch
+		s.db.stuck = s.host(s.next(primary))
+		c := s.shape.config()
+		onNode(&c, s.host(primary).name, "standby")
+		drain := apply(c)
+		drain.Commands = append(drain.Commands, switchover(s.host(s.next(s.next(primary))).name).Commands...)
+		s.wish(primary, drain)
+		s.await(3, "the next epoch opens", func() bool { return s.db.record.Epoch > epoch })
+		s.db.stuck = nil
+		s.wish(primary, apply(s.shape.config()))
+	})
+}
+
+func TestAFailoverNeedsNoReplicaInMaintenance(t *testing.T) {
+	play(t, replicated(3), func(s *stage) {
+		primary, epoch, c := s.dbPrimary(), s.db.record.Epoch, s.shape.config()
+		onNode(&c, s.host(s.next(primary)).name, "maintenance")
+		s.wish(primary, apply(c))
+		s.pass(2)
+		s.crash(primary)
+		s.awaitCommits(8, epoch)
+		s.wish(s.leader(), apply(s.shape.config()))
+	})
+}
+
+func TestAPrimaryInMaintenanceDropsASilentReplica(t *testing.T) {
+	perhaps(t, replicated(2), 1, func(s *stage) {
+		primary, c := s.dbPrimary(), s.shape.config()
+		replica := s.host(s.next(primary)).name
+		onNode(&c, s.host(primary).name, "maintenance")
+		s.wish(primary, apply(c))
+		s.db.blocked[replica]++
+		if gap := s.longestGap(8); gap > 4*time.Second {
+			t.Errorf("%v: commits waited for %v", s, gap)
+		}
+		s.db.blocked[replica]--
+		s.wish(primary, apply(s.shape.config()))
+	})
+}

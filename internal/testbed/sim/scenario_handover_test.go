@@ -121,3 +121,40 @@ func TestAFailoverPassesTheFormerPrimary(t *testing.T) {
 		s.agent = nil
 	})
 }
+
+// TestAPostponedStartIsNotForgotten: the promotion hangs, as one may that waits for a replica.
+func TestAPostponedStartIsNotForgotten(t *testing.T) {
+	play(t, withDependent(), func(s *stage) {
+		c := s.addressConfig()
+		c.FindResource("p").Meta = attributes("p-meta", "promotable", "true") // a notification would wait for the promotion
+		s.wish(s.leader(), apply(c))
+		s.pass(5)
+		primary := s.settledPrimary()
+		former, target := s.host(primary), s.host(s.next(primary))
+		s.holdNext("promote", target)
+		former.agents.dieSilently("database")
+		s.wish(s.leader(), movePrimary(target))
+		s.await(4, "the promotion begins", func() bool { return target.running("promote") != nil })
+		s.await(7, "the former primary starts", func() bool { return former.agents.active["database"] != nil })
+		s.release(target, "promote")
+	})
+}
+
+// TestACleanupDuringAHandover: a running replica looks as if it had to start, but is owed its notification.
+func TestACleanupDuringAHandover(t *testing.T) {
+	perhaps(t, withDependent(), 4, func(s *stage) {
+		primary := s.primaryWithAddress()
+		target, third := s.host(s.next(primary)), s.host(s.next(s.next(primary)))
+		s.holdNext("promote", target)
+		s.wish(s.leader(), movePrimary(target))
+		s.await(4, "the promotion begins", func() bool { return target.running("promote") != nil })
+		s.pass(1)
+		s.holdNext("monitor", third)
+		s.wish(s.leader(), event.Request{Refresh: &cluster.HistoryForget{Node: third.name, Resource: "database"}})
+		s.await(2, "the probe begins", func() bool { return third.running("monitor") != nil })
+		s.release(target, "promote")
+		s.pass(1)
+		s.release(third, "monitor")
+		s.pass(5)
+	})
+}
