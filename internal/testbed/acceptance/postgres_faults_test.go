@@ -60,7 +60,7 @@ var (
 			return d.run(primary, "ha postgres rebuild --yes db "+replica)
 		}, nil, false},
 		{"a replica's disk is emptied", func(d *database, _, replica string) error {
-			return d.run(replica, fmt.Sprintf("ha node standby %s; rm -r %s; ha node online %[1]s", replica, dataDirectory))
+			return d.offline(replica, "rm -r "+dataDirectory)
 		}, nil, false},
 	}
 )
