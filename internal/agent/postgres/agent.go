@@ -142,7 +142,10 @@ func (a *Agent) Execute(ctx context.Context, op event.Operation, order replicati
 	if err != nil {
 		return err
 	}
-	return db.execute(ctx, order)
+	if err := db.execute(ctx, order); err != errLater {
+		return err
+	}
+	return nil
 }
 
 // Adopt takes over a server whose records were lost.

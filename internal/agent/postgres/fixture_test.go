@@ -269,10 +269,12 @@ func (n *node) promote(timeline uint32, k int, members ...*node) {
 
 func (n *node) require(k int, members ...*node) {
 	n.f.Helper()
-	n.f.must(n.try(replication.Order{Kind: replication.Require, Set: n.f.set(k, members)}))
-	if r := n.report(); r.Enforced != n.f.serial || r.EnforcedAt == 0 {
-		n.f.Fatalf("after Require, %s reports %+v", n.name, r)
-	}
+	order := replication.Order{Kind: replication.Require, Set: n.f.set(k, members)}
+	n.f.until("the set is in force", func() bool {
+		n.f.must(n.try(order))
+		r := n.report()
+		return r.Enforced == order.Set.Serial && r.EnforcedAt != 0
+	})
 }
 
 func (n *node) point(primary *node) {

@@ -24,6 +24,7 @@ type observations struct {
 	flushed  uint64 // a primary's last position
 	timeline uint32 // that a replica has reached
 	startup  startupSample
+	hung     bool // the last monitor got no answer
 
 	settingsRead time.Time
 	restartDue   []string

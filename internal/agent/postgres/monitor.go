@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"context"
+	"time"
 
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster"
@@ -27,13 +28,16 @@ func (in *instance) monitor(ctx context.Context, op event.Operation) event.Resul
 }
 
 func (in *instance) check(ctx context.Context, op event.Operation, st state) event.Result {
-	running := event.Result{}
+	running, began := event.Result{}, time.Now()
 	if st.Promoted {
 		running.Code = cluster.CodePromoted
 	}
 	result := in.probe(ctx)
 	if result.Code == cluster.CodeOK {
 		primary, err := in.serves(ctx, op)
+		in.mu.Lock()
+		in.seen.hung = err != nil && time.Since(began) > op.Timeout/2
+		in.mu.Unlock()
 		switch {
 		case err == nil && primary:
 			return event.Result{Code: cluster.CodePromoted}

@@ -16,6 +16,15 @@ import (
 // copyName is the name of a replica that confirms no commits.
 const copyName = "ha_copy"
 
+// orderPatience is how long an order waits for a busy server. It then returns errLater, which is no
+// failure: the order is given again, unless another one has become more urgent.
+const orderPatience = time.Second
+
+var errLater = errors.New("not yet")
+
+// never is the end of a wait that only its context bounds.
+var never = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
+
 func (db database) execute(ctx context.Context, order replication.Order) error {
 	if _, started := db.agent.states.Get(db.name); !started {
 		return errStopped
@@ -37,7 +46,7 @@ func (db database) execute(ctx context.Context, order replication.Order) error {
 	case replication.Label:
 		return db.label(order.Copy)
 	case replication.Seal:
-		return db.sealBriefly(ctx, order.Epoch)
+		return db.seal(ctx, order.Epoch, time.Now().Add(orderPatience))
 	case replication.Fetch:
 		return db.follow(ctx, order.Epoch, order.Source, copyName)
 	case replication.Follow:
@@ -45,7 +54,7 @@ func (db database) execute(ctx context.Context, order replication.Order) error {
 	case replication.Promote:
 		return db.promote(ctx, content, order)
 	case replication.Require:
-		return db.ask(ctx, func(s *session.Session) error { return db.require(ctx, s, order) })
+		return db.ask(ctx, func(s *session.Session) error { return db.require(ctx, s, order, time.Now().Add(orderPatience)) })
 	case replication.Retain:
 		if !db.Dir.Postmaster().Ready {
 			return nil // it is given again
@@ -83,6 +92,7 @@ func (db database) follow(ctx context.Context, epoch uint64, node, name string) 
 	if err != nil {
 		return err
 	}
+	db.forgetFailure()
 	st := db.state()
 	if !st.Sealed && (st.Source != node || st.Epoch != epoch) {
 		return errors.New("the replica is not sealed")

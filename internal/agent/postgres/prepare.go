@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"path/filepath"
 	"strconv"
 	"syscall"
@@ -33,6 +34,11 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.Agent
 	}
 	if err := db.checkSettings(ctx); err != nil {
 		return refuse(cluster.AgentProblem{Parameter: "settings", Text: err.Error()})
+	}
+	for _, name := range []string{"ssl_cert_file", "ssl_key_file"} {
+		if file := db.config.Settings[name]; filepath.IsAbs(file) && missing(file) {
+			return refuse(cluster.AgentProblem{Parameter: "settings", Text: fmt.Sprintf("%s: there is no file %s", name, file)})
+		}
 	}
 	if rivals := db.rivals(); rivals != nil {
 		return refuse(rivals...)
@@ -81,6 +87,11 @@ func (db database) rivals() (problems []cluster.AgentProblem) {
 		problems = append(problems, cluster.AgentProblem{Text: fmt.Sprintf("another program is listening on port %d", port), Hint: "stop it, or set another port"})
 	}
 	return problems
+}
+
+func missing(file string) bool {
+	_, err := os.Stat(file)
+	return errors.Is(err, os.ErrNotExist)
 }
 
 func portInUse(port int) bool {

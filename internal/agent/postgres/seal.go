@@ -2,9 +2,7 @@ package postgres
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
@@ -12,19 +10,6 @@ import (
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/core/event"
 )
-
-// sealPatience is how long one order waits for a recovery or a replay. The order is given again.
-const sealPatience = time.Second
-
-var errLater = errors.New("not yet")
-
-// sealBriefly carries out the order Seal.
-func (db database) sealBriefly(ctx context.Context, epoch uint64) error {
-	if err := db.seal(ctx, epoch, time.Now().Add(sealPatience)); err != errLater {
-		return err
-	}
-	return nil
-}
 
 // seal makes the server a sealed replica (rule 2). It returns errLater if that takes beyond until.
 func (db database) seal(ctx context.Context, epoch uint64, until time.Time) error {
@@ -143,7 +128,8 @@ func (db database) drain(ctx context.Context, s *session.Session, until time.Tim
 		return false, err
 	}
 	db.signal(r.pid)
-	var rest struct{ position, sleeps uint64 }
+	var startup wakeups
+	var position uint64
 	err = await(ctx, func() (bool, error) {
 		r, err := readReplay(ctx, s)
 		switch {
@@ -154,12 +140,10 @@ func (db database) drain(ctx context.Context, s *session.Session, until time.Tim
 		case r.idle():
 			// The rest is an incomplete record, or WAL that the process has not looked at since the
 			// receiver ended. It is the former if the process finds nothing when it is woken.
-			if sleeps := sleepsOf(r.pid); rest.position != r.replayed {
-				rest.position, rest.sleeps = r.replayed, sleeps
-			} else if sleeps >= rest.sleeps+3 {
-				return true, nil
+			if position != r.replayed {
+				position, startup = r.replayed, wakeups{}
 			}
-			db.signal(r.pid)
+			return startup.cycled(db, r.pid), nil
 		case r.paused:
 			if restart, err = db.outgrown(ctx, s); restart || err != nil {
 				return true, err
@@ -169,20 +153,12 @@ func (db database) drain(ctx context.Context, s *session.Session, until time.Tim
 			err = s.Exec(ctx, `select pg_terminate_backend(pid) from pg_stat_activity
 				where backend_type = 'client backend' and pid <> pg_backend_pid() and state <> 'idle' and application_name <> 'ha'`)
 		}
-		if err == nil && time.Now().After(until) && !r.idle() {
+		if err == nil && time.Now().After(until) {
 			err = errLater
 		}
 		return false, err
 	})
 	return restart, err
-}
-
-// sleepsOf returns how often a process has gone to sleep.
-func sleepsOf(pid int) (n uint64) {
-	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	_, count, _ := strings.Cut(string(status), "\nvoluntary_ctxt_switches:")
-	fmt.Sscan(count, &n)
-	return n
 }
 
 // lastLines returns the end of a program's output on one line.

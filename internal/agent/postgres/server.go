@@ -32,13 +32,17 @@ func (db database) start(ctx context.Context) error {
 			return err
 		}
 	}
+	db.mu.Lock()
+	db.rejected = ""
+	db.mu.Unlock()
 	return db.checkSettings(ctx)
 }
 
 // stop returns when no process of the instance is left.
 func (in *instance) stop(ctx context.Context) error {
 	in.cancelJob()
-	if err := in.shutDown(ctx); err != nil {
+	in.update(disown) // a stop must work even if the run directory is full
+	if err := in.endServer(ctx); err != nil {
 		return err
 	}
 	return in.agent.states.Remove(in.name)
@@ -46,7 +50,7 @@ func (in *instance) stop(ctx context.Context) error {
 
 // demote shuts the primary down. The next order starts it as a replica.
 func (in *instance) demote(ctx context.Context) error {
-	if !in.state().Running {
+	if !in.state().Running || in.hung() {
 		return in.shutDown(ctx)
 	}
 	// Dirty pages are written while clients are still served, so that the shutdown is short. It
@@ -147,14 +151,33 @@ func (in *instance) alive(ctx context.Context) bool {
 	return in.probe(ctx).Code != cluster.CodeNotRunning
 }
 
-// shutDown ends the server, cleanly if there is time, and all processes that have outlived it.
+func (in *instance) hung() bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return in.seen.hung
+}
+
+// disown makes the end of the server no failure.
+func disown(s *state) { s.Running, s.role = false, role{} }
+
+// shutDown leaves the instance started, and without a server.
 func (in *instance) shutDown(ctx context.Context) error {
-	if err := in.update(func(s *state) { s.Running, s.role = false, role{} }); err != nil && err != errStopped {
+	if err := in.update(disown); err == errStopped {
+		return in.endServer(ctx)
+	} else if err != nil {
 		return err
 	}
+	if err := in.endServer(ctx); err != nil {
+		return err
+	}
+	return in.update(func(s *state) { s.Promoted = false })
+}
+
+// endServer ends the server, cleanly if it responds in time, and all processes that have outlived it.
+func (in *instance) endServer(ctx context.Context) error {
 	in.disconnect()
 	s := in.state()
-	if postmaster := s.Dir.Postmaster(); s.Dir.Path != "" && manages(s.Dir, postmaster) {
+	if postmaster := s.Dir.Postmaster(); s.Dir.Path != "" && manages(s.Dir, postmaster) && !in.hung() {
 		patience, cancel := part(ctx, 4)
 		defer cancel()
 		shutDownFast(patience, s.Dir, postmaster.PID)
@@ -168,9 +191,6 @@ func (in *instance) shutDown(ctx context.Context) error {
 	in.mu.Lock()
 	in.seen = observations{}
 	in.mu.Unlock()
-	if err := in.update(func(s *state) { s.Promoted = false }); err != errStopped {
-		return err
-	}
 	return nil
 }
 

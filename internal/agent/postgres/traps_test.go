@@ -1,17 +1,18 @@
 package postgres
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 	"linuxha/internal/replication"
 )
 
@@ -71,11 +72,9 @@ func TestSetsComeIntoForce(t *testing.T) {
 
 	// Commits do not wait before the checkpointer has reloaded.
 	thaw := a.freeze("checkpointer")
-	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-	defer cancel()
-	order := replication.Order{Kind: replication.Require, System: f.system, Epoch: f.epoch, Set: f.set(1, []*node{b})}
-	if err := a.agent.Execute(ctx, a.op("start"), order); err == nil || a.report().Enforced != 0 {
-		t.Errorf("a set counts as in force while the checkpointer is suspended: %v", err)
+	f.must(a.try(replication.Order{Kind: replication.Require, Set: f.set(1, []*node{b})}))
+	if a.report().Enforced != 0 {
+		t.Error("a set counts as in force while the checkpointer is suspended")
 	}
 	thaw()
 	a.require(1, b)
@@ -87,18 +86,35 @@ func TestDemotionBesideASilentReplica(t *testing.T) {
 	a := f.a
 	a.configure("wal_sender_timeout = 0")
 	a.require(2, f.b, f.c)
+	f.must(f.outcome(a.insert(0)))
 	defer f.b.freeze("walreceiver")()
 	unconfirmed := a.stall(1)
 	op := a.op("demote")
 	op.Timeout = time.Hour
-	demoted := make(chan error, 1)
-	go func() { demoted <- fmt.Errorf("%d", a.agent.Run(t.Context(), op).Code) }()
-	if code := f.outcome(demoted).Error(); code != "0" || !a.agent.instance(resource).state().Dir.ShutDown() {
-		t.Errorf("the demotion returned %s, or the shutdown was not clean", code)
+	demoted := make(chan event.Result, 1)
+	go func() { demoted <- a.agent.Run(t.Context(), op) }()
+	f.until("it is demoted", func() bool { return len(demoted) > 0 })
+	if result := <-demoted; result.Code != cluster.CodeOK || !a.agent.instance(resource).state().Dir.ShutDown() {
+		t.Errorf("the demotion returned %+v, or the shutdown was not clean", result)
 	}
 	if f.outcome(unconfirmed) == nil {
 		t.Error("the demotion has acknowledged a commit that waited")
 	}
+}
+
+func TestHungPrimaryIsNotWaitedFor(t *testing.T) {
+	f := newTrial(t)
+	f.must(syscall.Kill(f.a.postmaster(), syscall.SIGSTOP))
+	f.a.agent.instance(resource).disconnect()
+	monitor, demote := f.a.op("monitor"), f.a.op("demote")
+	monitor.Timeout, demote.Timeout = time.Second, time.Hour
+	if result := f.a.agent.Run(t.Context(), monitor); result.Code != cluster.CodeFailedPromoted {
+		t.Errorf("the monitor returns %+v", result)
+	}
+	demoted := make(chan event.Result, 1)
+	go func() { demoted <- f.a.agent.Run(t.Context(), demote) }()
+	f.until("it is demoted", func() bool { return len(demoted) > 0 })
+	f.a.seal()
 }
 
 func TestBusyBackendOutlivesItsPostmaster(t *testing.T) {

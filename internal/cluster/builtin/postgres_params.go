@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net/netip"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
 )
@@ -122,24 +121,4 @@ func parseClients(text string) (networks []netip.Prefix, err error) {
 		networks = append(networks, network.Masked())
 	}
 	return networks, nil
-}
-
-func parseHBA(text string) (lines []string, err error) {
-	types := []string{"local", "host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc"}
-	for line := range strings.SplitSeq(text, "\n") {
-		rule, _, _ := strings.Cut(line, "#")
-		fields := strings.Fields(strings.ReplaceAll(rule, `"`, ""))
-		switch {
-		case len(fields) == 0:
-			continue
-		case strings.ContainsFunc(line, isControl) || strings.HasSuffix(strings.TrimSpace(line), `\`):
-			return nil, fmt.Errorf("%q must be a single line", line)
-		case !slices.Contains(types, fields[0]) || len(fields) < 4 || fields[0] != "local" && len(fields) < 5:
-			return nil, fmt.Errorf("%q is not a pg_hba.conf line such as \"hostssl app app 10.0.0.0/24 scram-sha-256\"", line)
-		case fields[0] != "local" && slices.Contains(fields[4:], "trust"):
-			return nil, fmt.Errorf("%q would admit network clients without authentication: use scram-sha-256", line)
-		}
-		lines = append(lines, strings.TrimSpace(line))
-	}
-	return lines, nil
 }

@@ -47,10 +47,11 @@ func without(text string, unwanted func(name, value string) bool) (rest string, 
 }
 
 // Guard removes from postgresql.auto.conf, which overrides all other files, what ALTER SYSTEM must
-// not set. Limits are among that, because they have to be the same on every node.
+// not set. That includes what has to be the same on every node, and what replicas connect by.
 func Guard(auto string) (rest string, removed []string) {
 	return without(auto, func(name, value string) bool {
-		return builtin.CheckPostgresSetting(name, value) != nil || slices.Contains(builtin.PostgresLimits, name)
+		return builtin.CheckPostgresSetting(name, value) != nil || slices.Contains(builtin.PostgresLimits, name) ||
+			slices.Contains([]string{"listen_addresses", "ssl_cert_file", "ssl_key_file"}, name)
 	})
 }
 

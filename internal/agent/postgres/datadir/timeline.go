@@ -117,7 +117,7 @@ func (d Dir) Reserve(own replication.History, next uint32) error {
 		for _, timeline := range slices.Sorted(maps.Keys(files)) {
 			known, err := d.readHistory(timeline)
 			if err == nil && known == nil && (files[timeline] != placeholder || !slices.Contains(present, timeline)) {
-				err = replace(d.file("pg_wal", HistoryFile(timeline)), []byte(files[timeline]), true)
+				err = replace(d.file("pg_wal", HistoryFile(timeline)), []byte(files[timeline]), timeline > own.Timeline()) // older ones only serve replicas
 			}
 			if err != nil {
 				return err

@@ -1,0 +1,83 @@
+package builtin
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+)
+
+// parseHBA checks the lines well, because a server does not start with a bad one.
+func parseHBA(text string) (lines []string, err error) {
+	for line := range strings.SplitSeq(text, "\n") {
+		fields := hbaFields(line)
+		if len(fields) == 0 {
+			continue
+		}
+		if strings.ContainsFunc(line, isControl) || strings.HasSuffix(strings.TrimSpace(line), `\`) {
+			return nil, fmt.Errorf("%q must be a single line", line)
+		}
+		if err := checkHBA(fields); err != nil {
+			return nil, fmt.Errorf("%q %w", line, err)
+		}
+		lines = append(lines, strings.TrimSpace(line))
+	}
+	return lines, nil
+}
+
+// hbaFields splits a line. A list continues after a comma, and quotes protect any character.
+func hbaFields(line string) (fields []string) {
+	quoted, within := false, false
+	for _, r := range line {
+		switch {
+		case r == '#' && !quoted:
+			return fields
+		case (r == ' ' || r == '\t') && !quoted:
+			within = within && strings.HasSuffix(fields[len(fields)-1], ",")
+			continue
+		case !within:
+			fields, within = append(fields, ""), true
+		}
+		if r == '"' {
+			quoted = !quoted
+		} else {
+			fields[len(fields)-1] += string(r)
+		}
+	}
+	return fields
+}
+
+func checkHBA(fields []string) error {
+	malformed := errors.New(`is not a pg_hba.conf line such as "hostssl app app 10.0.0.0/24 scram-sha-256"`)
+	local, method := fields[0] == "local", 3
+	if !local {
+		if !slices.Contains([]string{"host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc"}, fields[0]) || len(fields) < 5 {
+			return malformed
+		}
+		method = 4
+		if _, err := netip.ParsePrefix(fields[3]); err != nil && strings.Contains(fields[3], "/") {
+			return fmt.Errorf("has the bad network %q", fields[3])
+		} else if _, err := netip.ParseAddr(fields[3]); err == nil {
+			if _, err := netip.ParseAddr(fields[4]); err != nil {
+				return errors.New("has an address without a prefix length, such as /32")
+			}
+			method = 5
+		}
+	}
+	if len(fields) <= method {
+		return malformed
+	}
+	switch name := fields[method]; {
+	case name == "trust" && !local:
+		return errors.New("would admit network clients without authentication: use scram-sha-256")
+	case name == "cert":
+		return errors.New("needs client certificates, but the server accepts only the cluster's own")
+	case !slices.Contains([]string{"trust", "reject", "scram-sha-256", "md5", "password", "gss", "ident", "peer", "pam", "ldap", "radius", "oauth"}, name),
+		name == "peer" && !local, name == "gss" && local:
+		return fmt.Errorf("has the method %q, which does not exist for such connections", name)
+	case slices.ContainsFunc(fields[method+1:], func(option string) bool { return !strings.Contains(option, "=") }):
+		return errors.New("has an option that is not of the form name=value")
+	}
+	return nil
+}
