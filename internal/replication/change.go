@@ -14,6 +14,7 @@ const (
 	ChangeClaim   ChangeKind = "claim"   // the node will create or adopt the database
 	ChangeFound   ChangeKind = "found"   // it has done so
 	ChangeRenew   ChangeKind = "renew"   // the node's copy gets a new ID
+	ChangeGuard   ChangeKind = "guard"   // the node's data may hold what the cluster never wrote
 	ChangeFlush   ChangeKind = "flush"   // the copy has reached a position
 	ChangeAnswer  ChangeKind = "answer"  // the copy is sealed, or the node has none
 	ChangeServe   ChangeKind = "serve"   // the primary is promoted
@@ -74,7 +75,10 @@ func (r *Record) apply(c Change, ctx Context) error {
 	case ChangeFound:
 		return r.found(c)
 	case ChangeRenew:
-		return r.renew(c.Node, false)
+		known := r.Copies[c.Node]
+		return r.renew(c.Node, Copy{Rebuild: known.Rebuild, Guarded: known.Guarded && c.Data == Present})
+	case ChangeGuard:
+		return r.guard(c.Node)
 	case ChangeRebuild:
 		return r.rebuild(c)
 	case ChangeFlush:

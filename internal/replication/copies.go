@@ -10,7 +10,7 @@ func (r Record) RequestRebuild(node string) Change { return r.change(ChangeRebui
 
 // renew gives a node's copy a new ID. The old one stays in the sets, where it never answers again,
 // until the primary has replaced them (rule 8).
-func (r *Record) renew(node string, rebuild bool) error {
+func (r *Record) renew(node string, next Copy) error {
 	if r.System == "" {
 		return errors.New("the database has not been created yet")
 	}
@@ -18,7 +18,8 @@ func (r *Record) renew(node string, rebuild bool) error {
 		return fmt.Errorf("%s is the primary; switch over to another node first", node)
 	}
 	r.Serial++
-	r.Copies = with(r.Copies, node, Copy{ID: CopyID(r.Serial), Rebuild: rebuild})
+	next.ID = CopyID(r.Serial)
+	r.Copies = with(r.Copies, node, next)
 	r.dropAnswer(node)
 	return nil
 }
@@ -28,7 +29,31 @@ func (r *Record) rebuild(c Change) error {
 	if r.Phase != Serving {
 		return fmt.Errorf("the database has no primary from which %s could be rebuilt", c.Node)
 	}
-	return r.renew(c.Node, true)
+	return r.renew(c.Node, Copy{Rebuild: true})
+}
+
+func (r *Record) guard(node string) error {
+	if r.System == "" {
+		return ErrOutdated
+	}
+	known := r.Copies[node]
+	known.Guarded = true
+	r.Copies = with(r.Copies, node, known)
+	return nil
+}
+
+// review returns the change that a sealed copy needs before it may answer or follow, if any. It gets
+// a new ID if it is not the one that the record knows (rules 8 and 9).
+func (r Record) review(node string, rep Report) (c Change, needed bool) {
+	switch known := r.Copies[node]; {
+	case !known.Guarded && !known.Rebuild && (rep.Copy == 0 || !r.Doubted && rep.Position.Timeline > r.LastTimeline):
+		return r.change(ChangeGuard, node), true
+	case known.ID == 0 || known.established() && (rep.Copy != known.ID || !known.intact(rep.History, rep.Position)):
+		c = r.change(ChangeRenew, node)
+		c.Data = Present
+		return c, true
+	}
+	return c, false
 }
 
 // flush records a position that the copy must still hold whenever it is sealed (rule 9).
@@ -37,7 +62,11 @@ func (r *Record) flush(c Change) error {
 	if r.System == "" || known.ID == 0 || c.Position.Timeline == 0 || c.Position.Offset < known.Flushed.Offset {
 		return ErrOutdated
 	}
-	r.Copies = with(r.Copies, c.Node, Copy{ID: known.ID, Flushed: c.Position})
+	if r.IsOpen() { // the copy serves or follows, so it is whole and part of the history
+		known = Copy{ID: known.ID}
+	}
+	known.Flushed = c.Position
+	r.Copies = with(r.Copies, c.Node, known)
 	return nil
 }
 

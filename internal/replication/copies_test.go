@@ -84,15 +84,67 @@ func TestNothingIsOverwrittenWithoutAPrimary(t *testing.T) {
 	}
 }
 
-func TestCopyOfAnUnknownTimelineIsLeftAlone(t *testing.T) {
+func TestCondemnedCopyNeedsAnAdministrator(t *testing.T) {
 	s := serving(t, policy("ab"))
-	r := s.Record
-	d := replication.Driver{Node: "b"}
-	step := d.Next(r, s.Context, replication.Report{
-		Data: replication.Present, System: r.System, Copy: r.Member("b").Copy, Role: replication.Replica, Sealed: true,
-		Position: replication.Position{Timeline: 9, Offset: 900}, History: replication.History{{Timeline: 1}, {Timeline: 9, Start: 1}},
-	}, 0)
-	if step.Order != nil || step.Change != nil || step.Problem == "" {
-		t.Errorf("the step is %+v", step)
+	s.must(s.Apply(s.Record.RequestRebuild("b")))
+	s.fence("a")
+	s.blocked(replication.Unheard, "a")
+	s.must(s.Apply(s.Record.AcceptLoss("b")))
+	s.settle("b")
+}
+
+func TestRebuildOutlastsAFailover(t *testing.T) {
+	s := serving(t, policy("abc"))
+	s.must(s.Apply(s.Record.RequestRebuild("b")))
+	s.Server("a").Shutdown()
+	s.Close()
+	s.rounds(10)
+	s.wantFitness(replication.Ready, replication.Unfit, replication.Ready)
+	answered := s.Record.Member("b")
+	s.settle("a")
+	if s.Record.Member("b") == answered {
+		t.Error("b was not rebuilt")
+	}
+}
+
+// TestForeignChangesAreLeftAlone: a replica was promoted by hand, or was ahead of the adopted data.
+func TestForeignChangesAreLeftAlone(t *testing.T) {
+	for name, prepare := range map[string]func(t *testing.T) scene{
+		"unknown timeline": func(t *testing.T) scene {
+			s := serving(t, policy("abc"))
+			s.must(s.Server("c").Execute(replication.Order{Kind: replication.Promote, Copy: s.Record.Member("c").Copy, Position: s.Server("c").Position(), Timeline: 9, Set: replication.Set{K: 1}}))
+			s.Boot("c")
+			return s
+		},
+		"unlabelled": func(t *testing.T) scene {
+			p := policy("abc")
+			p.Adopt = "a"
+			s := newScene(t, p)
+			s.Server("a").Install("old", 40)
+			s.Server("c").Install("old", 50)
+			s.fence("c")
+			s.settle("a")
+			s.Boot("c")
+			return s
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := prepare(t)
+			had := s.Server("c").Position()
+			for range 10 {
+				s.rounds(10)
+				s.Server("a").Shutdown()
+				s.Close()
+				s.rounds(10)
+				s.settle("a")
+			}
+			if !s.Server("c").Has(had) || s.Problem("c") == "" {
+				t.Fatalf("c is at %s, was at %s, and has the problem %q", s.Server("c").Position(), had, s.Problem("c"))
+			}
+			s.must(s.Apply(s.Record.RequestRebuild("c")))
+			s.rounds(2)
+			s.settle("a")
+			s.wantSet(1, "bc")
+		})
 	}
 }

@@ -10,7 +10,7 @@ const fetchDelay = 200 * time.Millisecond
 // Nothing is overwritten, since no primary could replace it (rule 8).
 func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) Step {
 	known := r.Copies[d.Node]
-	if rep.Data != Present || known.Rebuild && rep.Copy != known.ID {
+	if rep.Data != Present {
 		// The ID stays, because the directory may only be waiting for its file system.
 		return d.answerWithoutCopy(r, rep.Data)
 	}
@@ -27,9 +27,9 @@ func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) St
 	if !rep.sealed() || rep.Epoch != r.Epoch {
 		return seal(r, rep, r.Epoch)
 	}
-	switch {
-	case r.needsNewID(d.Node, rep):
-		return propose(r.change(ChangeRenew, d.Node))
+	switch c, needed := r.review(d.Node, rep); {
+	case needed:
+		return propose(c)
 	case rep.Copy != known.ID:
 		return order(r, Order{Kind: Label, Copy: known.ID})
 	case r.Answers[d.Node].Position != rep.Position:
@@ -50,10 +50,4 @@ func (d *Driver) answerWithoutCopy(r Record, data Data) Step {
 	c := r.change(ChangeAnswer, d.Node)
 	c.Data = data
 	return propose(c)
-}
-
-// needsNewID reports whether a sealed copy is not the one that the record knows (rules 8 and 9).
-func (r Record) needsNewID(node string, rep Report) bool {
-	known := r.Copies[node]
-	return known.ID == 0 || known.established() && (rep.Copy != known.ID || !known.intact(rep.History, rep.Position))
 }

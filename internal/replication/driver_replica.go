@@ -9,7 +9,7 @@ import (
 func (d *Driver) follow(r Record, ctx Context, rep Report, now time.Duration) Step {
 	known := r.Copies[d.Node]
 	labelled := known.ID != 0 && rep.Copy == known.ID
-	if rep.Data != Present || known.Rebuild && !labelled {
+	if rep.Data != Present || known.Rebuild && (!labelled || known.established()) {
 		return d.overwrite(r, Rebuild)
 	}
 	if labelled && rep.Role == Replica && rep.Epoch == r.Epoch && rep.Source == r.Primary.Node {
@@ -22,12 +22,13 @@ func (d *Driver) follow(r Record, ctx Context, rep Report, now time.Duration) St
 	if !rep.sealed() {
 		return seal(r, rep, 0)
 	}
-	switch diverged := !r.History.continues(rep.History, rep.Position); {
-	case rep.Position.Timeline > r.LastTimeline:
-		return Step{Again: idleInterval, Problem: fmt.Sprintf("the copy is on timeline %d, which is newer than the primary's, "+
-			"and is left untouched; save what it contains, then rebuild it", rep.Position.Timeline)}
-	case r.needsNewID(d.Node, rep):
-		return propose(r.change(ChangeRenew, d.Node))
+	diverged := !r.History.continues(rep.History, rep.Position)
+	switch c, needed := r.review(d.Node, rep); {
+	case needed:
+		return propose(c)
+	case diverged && known.Guarded:
+		return Step{Again: idleInterval, Problem: fmt.Sprintf("the data ends at %s, has changes that the primary lacks, and was not "+
+			"written by this cluster's primaries; it is left untouched: save what it contains, then rebuild it", rep.Position)}
 	case diverged && labelled && !known.established():
 		return d.condemn(r) // the rewind did not help (rule 7)
 	case diverged:
@@ -49,7 +50,7 @@ func (d *Driver) overwrite(r Record, kind OrderKind) Step {
 	switch {
 	case r.Phase != Serving:
 		return Step{Again: waitInterval}
-	case known.ID == 0 || known.established():
+	case known.ID == 0 || known.established() || known.Guarded:
 		return propose(r.change(ChangeRenew, d.Node))
 	}
 	step := order(r, Order{Kind: kind, Copy: known.ID, Source: r.Primary.Node, Timeline: r.History.Timeline()})

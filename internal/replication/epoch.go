@@ -9,6 +9,9 @@ import (
 // that is further behind would hold up the first commits.
 const catchUpLimit = 64 << 20
 
+// timelineGap is more than the number of failovers that a log is expected to lack.
+const timelineGap = 32
+
 // Open returns the record in which a node is the primary of a new epoch, or the reason why promoting
 // it could lose a commit (rule 4). For the primary of an open epoch it changes nothing.
 func (r Record) Open(node string, ctx Context) (Record, error) {
@@ -30,11 +33,15 @@ func (r Record) Open(node string, ctx Context) (Record, error) {
 		System: r.System, Epoch: r.Epoch + 1, Phase: Granted, Primary: r.Member(node), Floor: chosen.Position,
 		Copies: r.Copies, Serial: r.Serial + 1, LastTimeline: r.LastTimeline + 1,
 	}
+	if r.Doubted && r.Accepted != "" {
+		// A copy that was not heard may have used the next numbers, or may skip some too (rule 7).
+		next.LastTimeline += timelineGap * uint32(1+slices.Index(ctx.Nodes, node))
+	}
 	next.History = append(slices.Clone(chosen.History), Branch{Timeline: next.LastTimeline, Start: chosen.Position.Offset}).recent()
 	var members []Member
 	for _, other := range sortedNodes(r.Answers) {
 		a := r.Answers[other]
-		if other != node && ctx.promotable(other) && next.History.continues(a.History, a.Position) &&
+		if other != node && ctx.promotable(other) && !r.Copies[other].Rebuild && next.History.continues(a.History, a.Position) &&
 			chosen.Position.Offset-a.Position.Offset <= catchUpLimit {
 			members = append(members, r.Member(other))
 		}
@@ -104,7 +111,7 @@ func (r Record) Observe(ctx Context) Record {
 	}
 	// A removed node keeps its ID while it may be needed, so that adding it again helps.
 	for node := range r.Copies {
-		if !slices.Contains(ctx.Nodes, node) && node != r.Primary.Node && !r.inSets(r.Member(node)) {
+		if !r.Doubted && !slices.Contains(ctx.Nodes, node) && node != r.Primary.Node && !r.inSets(r.Member(node)) {
 			r.Copies = without(r.Copies, node)
 		}
 	}

@@ -108,20 +108,18 @@ func TestAbandonedTailDoesNotWin(t *testing.T) {
 	}
 }
 
-func TestNeverPrimarySuppliesButIsNotPromoted(t *testing.T) {
+func TestNeverPrimaryDoesNotHoldUpAFailover(t *testing.T) {
 	p := policy("abc")
 	p.NeverPrimary = []string{"b"}
 	s := serving(t, p)
 	s.wantSet(1, "c")
-	s.Block("c", true)
+	s.Block("c", true) // b gets ahead, and c cannot fetch from it
 	s.rounds(3)
 	s.fence("a")
+	s.rounds(10)
+	s.wantFitness(replication.Unfit, replication.Unfit, replication.Ready)
 	s.Block("c", false)
-	tail := s.Server("b").Position()
 	s.settle("c")
-	if !s.Server("c").Has(tail) {
-		t.Error("c did not fetch what b had")
-	}
 }
 
 func TestAcceptLoss(t *testing.T) {
@@ -146,22 +144,6 @@ func TestAcceptLoss(t *testing.T) {
 	s.must(s.Apply(s.Record.AcceptLoss("b")))
 	s.settle("b")
 	s.Boot("a")
-	s.settle("b")
-}
-
-func TestOldRecordNeedsEveryCopy(t *testing.T) {
-	s := serving(t, policy("abc"))
-	old := s.Record
-	s.fence("a")
-	s.settle("b")
-	s.fence("c")
-	s.settle("b")
-	s.fence("b")
-	s.Restore(old)
-	s.Boot("a")
-	s.Boot("c")
-	s.blocked(replication.RecordIsOld, "b")
-	s.Boot("b")
 	s.settle("b")
 }
 

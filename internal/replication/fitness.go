@@ -35,10 +35,17 @@ func (r Record) Fitness(node string, ctx Context) Fitness {
 		return Behind
 	case answered && v.Safe() || r.Accepted != "":
 		return Unfit
+	case r.IsOpen() && !r.survivesPrimary(ctx):
+		return Unfit // the primary may be stopped right after its demotion, and never answer
 	case slices.Contains(r.Set().Members, r.Member(node)):
 		return Expected
 	}
 	return Unfit
+}
+
+// survivesPrimary reports whether the answers of the replicas that are up would satisfy rule 4.
+func (r Record) survivesPrimary(ctx Context) bool {
+	return r.covered(func(m Member) bool { return r.current(m) && ctx.up(m.Node) })
 }
 
 // Forecast returns the verdict that is to be expected if a node fails now. For a replica it is
@@ -51,7 +58,7 @@ func (r Record) Forecast(failed string, ctx Context) Verdict {
 	if failed != r.Primary.Node {
 		return Verdict{Reason: HasPrimary}
 	}
-	if !r.covered(func(m Member) bool { return r.current(m) && ctx.up(m.Node) }) {
+	if !r.survivesPrimary(ctx) {
 		return Verdict{Reason: Unheard, Needed: []string{failed}}
 	}
 	v := Verdict{Reason: NoCandidate}

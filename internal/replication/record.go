@@ -59,8 +59,11 @@ type Copy struct {
 	// Flushed is a position that the copy has reported as durable (rule 9). While it is zero the copy
 	// is new: it has not answered and is in no set, and only then may it be labelled or overwritten.
 	Flushed Position `json:"flushed,omitzero"`
-	// Rebuild is true if the new copy must be made from scratch.
+	// Rebuild is true if the copy must be made from scratch once a primary serves.
 	Rebuild bool `json:"rebuild,omitempty"`
+	// Guarded is true if the data was found without a label, or on a timeline that the log had not
+	// handed out, and has not followed a primary since. Only an administrator can have it overwritten.
+	Guarded bool `json:"guarded,omitempty"`
 }
 
 func (c Copy) established() bool { return !c.Flushed.IsZero() }

@@ -66,6 +66,7 @@ func TestNewMemberFailsDuringTheChange(t *testing.T) {
 			t.Fatal("b never joins")
 		}
 	}
+	s.wantFitness(replication.Incumbent, replication.Unfit) // a may still commit alone
 	s.fence("b")
 	s.settle("a")
 	s.wantSet(0, "")

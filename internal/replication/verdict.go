@@ -82,7 +82,7 @@ func (r Record) Verdict(ctx Context) Verdict {
 	case r.IsOpen():
 		return Verdict{Reason: HasPrimary}
 	}
-	v := Verdict{Target: r.target()}
+	v := Verdict{Target: r.target(ctx)}
 	if r.Accepted == "" {
 		if v.Reason, v.Needed = r.missing(v.Target, ctx); v.Reason != "" {
 			return v
@@ -90,7 +90,7 @@ func (r Record) Verdict(ctx Context) Verdict {
 	}
 	for _, node := range sortedNodes(r.Answers) {
 		switch {
-		case !ctx.promotable(node) || r.Accepted != "" && r.Accepted != node:
+		case !r.eligible(node, ctx):
 		case r.Answers[node].holds(v.Target):
 			v.Ready = append(v.Ready, node)
 		case r.supplier(node, v.Target) != "":
@@ -108,14 +108,28 @@ func (r Record) Verdict(ctx Context) Verdict {
 	return v
 }
 
+// eligible reports whether a node may be promoted if it has the data. A copy that was to be rebuilt
+// may be damaged, so only an administrator can choose it.
+func (r Record) eligible(node string, ctx Context) bool {
+	if r.Accepted != "" {
+		return node == r.Accepted && ctx.promotable(node)
+	}
+	return ctx.promotable(node) && !r.Copies[node].Rebuild
+}
+
 // target returns the position that the next primary must hold: the floor, and all that any answer
 // holds of the last epoch's timeline. A higher offset on another timeline is an abandoned tail.
-func (r Record) target() Position {
+func (r Record) target(ctx Context) Position {
 	if r.Accepted != "" {
 		return r.furthest(r.Accepted)
 	}
 	target := r.Floor
-	for _, a := range r.Answers {
+	covered := !r.Doubted && r.covered(r.heard)
+	for node, a := range r.Answers {
+		// What only a bystander has was never acknowledged, and a failed fetch would block the failover.
+		if m := r.Member(node); covered && !r.eligible(node, ctx) && m != r.Primary && !r.inSets(m) {
+			continue
+		}
 		p := a.Position
 		counts := p.Timeline == r.History.Timeline() || r.Doubted && p.Timeline > r.History.Timeline()
 		if counts && (p.Timeline > target.Timeline || p.Timeline == target.Timeline && p.Offset > target.Offset) {
@@ -138,15 +152,11 @@ func (r Record) supplier(node string, target Position) string {
 
 // missing returns why the answers do not show where the acknowledged commits end, or "".
 func (r Record) missing(target Position, ctx Context) (Reason, []string) {
-	if r.Doubted {
-		silent := slices.DeleteFunc(slices.Clone(ctx.Nodes), func(node string) bool {
-			a, answered := r.Answers[node]
-			return answered && (a.Copy != 0 || r.Copies[node].ID == 0)
-		})
-		if len(silent) > 0 {
-			return RecordIsOld, silent
-		}
-	} else if !r.covered(r.heard) && !r.primaryVouches(ctx) {
+	if silent := r.doubtful(ctx); len(silent) > 0 {
+		return RecordIsOld, silent
+	}
+	// A doubt adds to rule 4, unless the answers show that the recorded sets belong to a past epoch.
+	if superseded := target.Timeline > r.History.Timeline(); !superseded && !r.covered(r.heard) && !r.primaryVouches(ctx) {
 		return r.await(Unheard, func(m Member) bool { return m == r.Primary || r.inSets(m) })
 	}
 	for _, a := range r.Answers {
@@ -155,6 +165,19 @@ func (r Record) missing(target Position, ctx Context) (Reason, []string) {
 		}
 	}
 	return r.await(BelowFloor, func(m Member) bool { return r.Copies[m.Node].established() })
+}
+
+// doubtful returns the nodes that may have been a primary unknown to a doubted record, removed ones
+// included. A partial copy cannot be the last one, since it was marked while another served.
+func (r Record) doubtful(ctx Context) []string {
+	if !r.Doubted {
+		return nil
+	}
+	nodes := slices.Compact(slices.Sorted(slices.Values(append(sortedNodes(r.Copies), ctx.Nodes...))))
+	return slices.DeleteFunc(nodes, func(node string) bool {
+		a, answered := r.Answers[node]
+		return answered && (a.Copy != 0 || a.Data == Partial || !r.Copies[node].established())
+	})
 }
 
 // heard reports whether this very copy has answered (rule 8).

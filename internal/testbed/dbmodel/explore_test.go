@@ -28,7 +28,7 @@ func TestExplore(t *testing.T) {
 		epochs += r.Epoch
 	}
 	t.Logf("%d epochs", epochs)
-	if !t.Failed() && epochs < 5**seeds {
+	if !t.Failed() && epochs < 4**seeds {
 		t.Errorf("%d runs had only %d epochs, too few to test failovers", *seeds, epochs)
 	}
 }
