@@ -33,5 +33,17 @@ func TestCloneOrders(t *testing.T) {
 			},
 			before: "probe q:1 n2", after: "stop q:0 n1", ordered: false,
 		},
+		{
+			name: "the recovery of a stateless instance does not wait for another's stop",
+			resources: `<clone id="cl"><meta_attributes id="m"><nvpair id="s" name="stateless" value="true"/></meta_attributes>` +
+				`<primitive id="p" class="ocf" provider="pacemaker" type="Dummy"/></clone>`,
+			constraints: `<rsc_location id="l" rsc="cl" node="n1" score="-INFINITY"/>`,
+			options:     `<nvpair id="o1" name="stonith-enabled" value="false"/>`,
+			history: map[string]string{
+				"n1": running("p"),
+				"n2": lrm("p", "ocf", "pacemaker:Dummy", entry("p", "start", 0, 1, 0, 0, `op-digest="`+emptyDigest+`"`)+entry("p", "monitor", 10000, 2, 7, 0, "")),
+			},
+			before: "stop p:0 n1", after: "start p:1 n2", ordered: false,
+		},
 	})
 }

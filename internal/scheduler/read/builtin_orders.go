@@ -176,7 +176,9 @@ func (rn *Input) memberOrders(m *model.Resource, w *groupWalk) {
 }
 
 func (rn *Input) cloneOrders(c *model.Resource) {
-	rn.Order(model.Of(c, model.TaskStopped), model.Of(c, model.TaskStart), model.RelSeq)
+	if !c.Clone.Independent {
+		rn.Order(model.Of(c, model.TaskStopped), model.Of(c, model.TaskStart), model.RelSeq)
+	}
 	rn.Order(model.Of(c, model.TaskStart), model.Of(c, model.TaskRunning), model.RelBlock)
 	rn.Order(model.Of(c, model.TaskStop), model.Of(c, model.TaskStopped), model.RelBlock)
 	if c.Promotable {

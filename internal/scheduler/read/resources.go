@@ -171,6 +171,7 @@ func (rn *Input) readClone(r *model.Resource) bool {
 	d := &model.CloneData{Template: child}
 	r.Clone = d
 	o := r.Options
+	d.Independent = o.Stateless && !o.Ordered && !o.Notify && !o.Promotable
 	d.Ordered, d.Interleave, d.NodeMax, d.Min, d.Max = o.Ordered, o.Interleave, o.CloneNodeMax, o.CloneMin, o.CloneMax
 	if d.Max < 0 {
 		d.Max = max(1, len(rn.Nodes))
