@@ -30,7 +30,8 @@ func newProtect() *cobra.Command {
 			"at a time, and its data is not copied.\n\n" +
 			"If the cluster can fence every node, the address has only one holder at any time (--takeover fence). Otherwise the nodes can\n" +
 			"elect the holder by VRRP, for a stateless unit. That needs its own confirmation or --takeover vrrp; --yes does not imply it.\n\n" +
-			"The exit code is 3 if the configuration was applied, but the service is not up or the unit could not be disabled.",
+			"The exit code is 3 if the configuration was applied, but the service is not up or the unit could not be disabled. If you\n" +
+			"interrupt the command after it has applied the configuration, run 'systemctl disable UNIT' on each node.",
 		Example: "  ha protect nginx --address 10.0.1.100\n  ha protect myapp --address 10.0.1.101 --stateless --takeover vrrp --yes",
 		Args:    cobra.ExactArgs(1),
 	}

@@ -58,7 +58,7 @@ func (v *validator) checksAreLocal(clone *cluster.Service, ip cluster.VirtualIP)
 	}
 	for _, id := range clone.Parts {
 		for i, c := range v.cfg.ChecksOf(v.resources[id]) {
-			if target, _ := netip.ParseAddr(c.Target()); target == virtual.Addr() && c.Role != "promoted" {
+			if target, _ := netip.ParseAddr(c.Target()); target.Unmap() == virtual.Addr() && c.Role != "promoted" {
 				v.add(title(v.resources[id]), checkMember(i, ""), `check the local instance, as in http = "/" or tcp = 80`,
 					"a check of %v would test only the holder of %s, for all instances of %s", target, ip.ID, clone.ID)
 			}

@@ -152,16 +152,16 @@ func (f *Forecaster) work(ctx context.Context, how Depth, do func(*status.View, 
 	if why := unforeseeable(state, local); why != "" {
 		return &event.Refusal{Kind: cluster.RefusedNoQuorum, Text: "nothing can be foreseen: " + why}
 	}
-	do(view, readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Holders: holders(view), Pause: pause})
+	do(view, readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Holders: byAddress(state, view.Holders), Unfit: byAddress(state, view.Unfit), Pause: pause})
 	return nil
 }
 
-// holders returns who holds each VRRP address.
-func holders(view *status.View) map[string][]string {
+// byAddress returns some nodes of each VRRP address.
+func byAddress(s *cluster.State, nodes func(id string) []string) map[string][]string {
 	all := map[string][]string{}
-	for _, v := range view.State.Agreed().Services() {
+	for _, v := range s.Agreed().Services() {
 		if v.VRRP {
-			all[v.ID] = view.Holders(v.ID)
+			all[v.ID] = nodes(v.ID)
 		}
 	}
 	return all

@@ -36,6 +36,21 @@ func findNoHolder(f *facts) (out []problem) {
 	return out
 }
 
+func findUnfitSpeakers(f *facts) (out []problem) {
+	for _, p := range f.Primitives {
+		if len(p.Unfit) == 0 {
+			continue
+		}
+		if nodes := f.UnfitByLink(p); len(nodes) > 0 {
+			out = append(out, problem{
+				object: p.ID, resource: p.ID, text: fmt.Sprintf("%s could not take over %s", readiness.List(nodes), p.ID),
+				hint: "check its interfaces, the tracked ones too, and the rest of its sync group; the daemon's log there has the reason",
+			})
+		}
+	}
+	return out
+}
+
 func findOutsideHolders(f *facts) (out []problem) {
 	for _, p := range f.Primitives {
 		if p.HeldOutside {

@@ -67,6 +67,8 @@ var table = []kind{
 		meaning: "A resource should run and no instance works, or a promotable clone has no primary. Without quorum, only stateless resources are judged. A warning without an alert during a planned start, stop, move or restart. If it has failed, `ha check` reports `resource`.", action: diagnose},
 	{code: "no-holder", severity: outage, flags: quietWarning, find: findNoHolder,
 		meaning: "Speakers run for a VRRP address, but no reachable node holds it. A warning for 5 s after a speaker has started, stopped or resigned.", action: "Check the links, the checks, and the clone that the address serves."},
+	{code: "vrrp-unfit", severity: warning, find: findUnfitSpeakers,
+		meaning: "A node could not take over a VRRP address, although the service works there.", action: "Check its interfaces, the tracked ones too, and the rest of the sync group."},
 	{code: "held-outside", severity: warning, find: findOutsideHolders,
 		meaning: "A VRRP router that is no node of the cluster holds an address, as during a [migration](../start/keepalived.md).", action: "Stop that router to hand the address over."},
 	{code: "two-holders", severity: critical, find: findSeveralHolders,

@@ -135,6 +135,7 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"that instance without a monitor", 2, strings.Replace(vrrp, `{ agent = "systemd:nginx" }`, `{; agent = "systemd:nginx"; op "stop" { timeout = 9 }; }`, 1), nil, "process:nginx", "waits|no monitor"},
 		{"that instance with only a check", 2, strings.Replace(vrrp, `{ agent = "systemd:nginx" }`,
 			`{; agent = "systemd:nginx"; op "stop" { timeout = 9 }; check {; tcp = 80; on_fail = "withdraw"; }; }`, 1), nil, "process:nginx", "moves [n2]"},
+		{"an unfit VRRP backup", 2, vrrp, func(f *Facts) { f.Unfit = map[string][]string{"web": {"n2"}} }, "node:n1", "stops|n2 is unfit"},
 		{"a VRRP holder beside an isolated one", 3, vrrp, isolate("n2", "n1", "n3"), "node:n1", "moves [n3]"},
 		{"a VRRP holder whose peer does not hear it", 2, vrrp, isolate("n2", "n1"), "node:n1", "stops|clients may not reach n2"},
 		{"measured times", 3, power + web, func(f *Facts) {

@@ -18,6 +18,9 @@ const electionTime = 5 * time.Second
 // Holders returns the nodes that hold a VRRP address, as far as the answering node hears them.
 func (v *View) Holders(id string) []string { return v.reporting(heartbeat.AddressOf(id)) }
 
+// Unfit returns the nodes whose speaker says that it could not serve a VRRP address.
+func (v *View) Unfit(id string) []string { return v.reporting(heartbeat.UnfitFor(id)) }
+
 func (v *View) reporting(address heartbeat.Address) (nodes []string) {
 	for _, m := range v.State.Members {
 		holds := v.Local.Holds
@@ -34,7 +37,7 @@ func (v *View) reporting(address heartbeat.Address) (nodes []string) {
 // describeAddress turns the speakers of a VRRP address, which p has as its instances, into one
 // resource that is on its holder. Speakers that have failed stay among the instances.
 func (d *resourceReader) describeAddress(p *Primitive) {
-	speakers, holders, unfit := p.On, d.Holders(p.ID), d.reporting(heartbeat.UnfitFor(p.ID))
+	speakers, holders, unfit := p.On, d.Holders(p.ID), d.Unfit(p.ID)
 	p.Takeover, p.On = cluster.TakeoverVRRP, nil
 	for _, node := range holders {
 		holder := client.Instance{Node: node, Role: "started"}
@@ -66,6 +69,20 @@ func (d *resourceReader) describeAddress(p *Primitive) {
 	case len(p.Unheard) == 0 && len(d.reporting(heartbeat.HeardElsewhere(p.ID))) > 0:
 		p.HeldOutside, p.Wanted = true, false
 	}
+}
+
+// UnfitByLink returns the unfit nodes of a VRRP address for which the log has no reason. That leaves
+// their interfaces, or another address of the sync group. Heartbeats may lag behind a recent start.
+func (v *View) UnfitByLink(p Primitive) []string {
+	parts := []string{p.ID}
+	if served, _ := v.State.Behind(p.ID); served != nil {
+		parts = append(parts, served.Parts...)
+	}
+	recent := slices.ContainsFunc(parts, func(id string) bool { return v.Time.Sub(v.State.LastOperation(id)).Abs() < electionTime })
+	return slices.DeleteFunc(slices.Clone(p.Unfit), func(node string) bool {
+		m := v.State.Member(node)
+		return recent || !v.State.ServesAll(m, parts) || v.State.LostItsClients(m, p.ID)
+	})
 }
 
 // placeAddress sets the nodes of the service of a VRRP address.
