@@ -8,8 +8,9 @@ type Database struct {
 	Why      string        `json:"why,omitempty"`   // it takes no commits
 	Needs    []string      `json:"needs,omitempty"` // the nodes that a promotion waits for
 
-	Epoch   uint64 `json:"epoch,omitempty"` // counts the promotions
-	Primary string `json:"primary,omitempty"`
+	Epoch    uint64 `json:"epoch,omitempty"`    // counts the promotions
+	Timeline uint32 `json:"timeline,omitempty"` // of the newest primary
+	Primary  string `json:"primary,omitempty"`
 	// Confirmations is how many replicas must have a commit before it is acknowledged. At 0 the
 	// primary commits alone.
 	Confirmations int `json:"confirmations"`

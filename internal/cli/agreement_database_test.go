@@ -79,13 +79,18 @@ func TestStatusOfADatabase(t *testing.T) {
 	w := newWorld(t, "alpha", "beta", "gamma")
 	w.database("", "beta")
 	w.local.Replicas[2].Report.Job = &replication.Job{Kind: replication.Rebuild, Done: 1 << 30, Total: 4 << 30}
-	w.shows("database orders: serving, 1 replica confirms each commit", "alpha primary beta streaming yes 2.0 KiB gamma rebuilding, 25 % of 4.0 GiB",
+	w.shows("database orders: serving, 1 replica confirms each commit", "alpha primary, timeline 1 beta streaming yes 2.0 KiB gamma rebuilding, 25 % of 4.0 GiB",
 		"connect: host=10.0.0.9 port=5432 connect_timeout=2")
+
+	r := w.state.Replicated("orders-server")
+	r.Sets = append([]replication.Set{{Serial: 3}}, r.Sets...)
+	w.record(r)
+	w.shows("serving without a synchronous replica", "beta streaming no")
 
 	w = newWorld(t, "alpha", "beta", "gamma")
 	w.blockedDatabase()
 	w.shows("database orders: blocked: waiting for alpha", "alpha unusable beta sealed",
-		"loses every commit after WAL position 0/100000 on timeline 1", "ha postgres promote orders beta --accept-loss")
+		"only if another node has some after WAL position 0/100000 on timeline 1", "ha postgres promote orders beta --accept-loss")
 }
 
 func TestForecastOfADatabase(t *testing.T) {

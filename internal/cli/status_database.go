@@ -26,7 +26,11 @@ func printDatabases(out io.Writer, st style, databases []client.Database) {
 			case client.CopyPrimary:
 				paint = st.good
 			}
-			t.add("  "+c.Node, paint(copyText(&c)), confirms, lag)
+			text := copyText(&c)
+			if c.State == client.CopyPrimary {
+				text += fmt.Sprintf(", timeline %d", d.Timeline)
+			}
+			t.add("  "+c.Node, paint(text), confirms, lag)
 		}
 		t.print(out)
 		fmt.Fprintln(out, st.faint("  connect: "+d.Connection))

@@ -76,6 +76,7 @@ func (b *postgresBlock) clone() cluster.Resource {
 		if a.Role != "" {
 			monitor.Attrs = []cluster.NVPair{{Name: settings.MonitorRole.Name, Value: a.Role}}
 		}
+		monitor.Attrs = append(monitor.Attrs, cluster.NVPair{Name: settings.OnFailure.Name, Value: "restart"}) // whatever the defaults say
 		server.Operations = append(server.Operations, monitor)
 	}
 	return cluster.Resource{

@@ -3,6 +3,7 @@ package config
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -14,9 +15,9 @@ import (
 // CheckDatabases checks the databases of cfg against the cluster's members, and remarks on those
 // that would be created.
 func CheckDatabases(cfg *cluster.Config, running *cluster.State) (out []Problem) {
-	type socket struct{ node, port string }
+	type claim struct{ node, param, value string }
 	var next *cluster.State
-	listener := map[socket]string{}
+	claims := map[claim]string{}
 	for at, r := range primitives(cfg) {
 		if r.Agent != builtin.Postgres.Agent || cfg.FindResource(r.ID) == nil { // not a template
 			continue
@@ -33,16 +34,24 @@ func CheckDatabases(cfg *cluster.Config, running *cluster.State) (out []Problem)
 				}
 			}
 		}
-		port := cmp.Or(cfg.Param(r, "port"), builtin.Postgres.Parameter("port").Default)
-		if i := slices.IndexFunc(policy.Nodes, func(node string) bool { return listener[socket{node, port}] != "" }); i >= 0 {
-			node := policy.Nodes[i]
-			out = append(out, Problem{At: at, Member: ParamMember("port"), Text: fmt.Sprintf("%s has port %s on %s too", listener[socket{node, port}], port, node), Hint: "set another port"})
+		for _, own := range []claim{
+			{param: "port", value: cmp.Or(cfg.Param(r, "port"), builtin.Postgres.Parameter("port").Default)},
+			{param: "data", value: path.Clean(cmp.Or(cfg.Param(r, "data"), "ha-"+builtin.PostgresName(r.ID)))},
+		} {
+			for _, own.node = range policy.Nodes {
+				if other := claims[own]; other != "" {
+					out = append(out, Problem{At: at, Member: ParamMember(own.param), Text: fmt.Sprintf("%s has %s %s on %s too", other, own.param, own.value, own.node), Hint: "set another " + own.param})
+					break
+				}
+				claims[own] = r.ID
+			}
 		}
-		for _, node := range policy.Nodes {
-			listener[socket{node, port}] = r.ID
-		}
-		if running.Replicated(r.ID).System == "" && policy.Adopt == "" {
+		switch {
+		case running.Replicated(r.ID).System != "":
+		case policy.Adopt == "":
 			out = append(out, Problem{At: at, Remark: true, Text: "a new, empty database is created if no node has data for it", Hint: "to use existing data, set adopt"})
+		case !slices.Contains(policy.Nodes, policy.Adopt):
+			out = append(out, Problem{At: at, Member: ParamMember(cluster.AdoptParam), Text: policy.Adopt + " keeps no copy, so its data cannot be adopted", Hint: "check nodes; a witness keeps no copy"})
 		}
 	}
 	return out

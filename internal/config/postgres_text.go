@@ -88,16 +88,10 @@ func (c *body) checkPostgres(b *postgresBlock) {
 	if len(b.nodes) == 0 {
 		return
 	}
-	if adopt := cluster.Value(plainSet(b.params), cluster.AdoptParam); adopt != "" && !slices.Contains(b.nodes, adopt) {
-		c.errorf(c.where[c.at+".adopt"], "add it to nodes", "%s: adopt names %q, which keeps no copy", c.at, adopt)
-	}
 	for _, node := range b.neverPrimary {
 		if !slices.Contains(b.nodes, node) {
 			c.errorf(c.where[c.at+".never_primary"], "add it to nodes", "%s: never_primary names %q, which has no replica", c.at, node)
 		}
-	}
-	if !slices.ContainsFunc(b.nodes, func(node string) bool { return !slices.Contains(b.neverPrimary, node) }) {
-		c.errorf(c.where[c.at+".never_primary"], "remove a node from never_primary", "%s: no node may be the primary", c.at)
 	}
 }
 

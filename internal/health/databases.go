@@ -37,6 +37,9 @@ func findBlockedDatabases(f *facts) (out []problem) {
 		if node, loss := leastLoss(record, context); node != "" {
 			hints = append(hints, fmt.Sprintf("to continue without them, which %s: ha postgres promote %s %s --accept-loss", status.LossText(loss), d.ID, node))
 		}
+		if hints == nil && record.Verdict(context).Reason == replication.CopiesLost {
+			hints = append(hints, "put a copy's data back; a new or restored database needs a block with another name")
+		}
 		p.hint = strings.Join(hints, "; ")
 		out = append(out, p)
 	}
@@ -58,7 +61,7 @@ func findWaitingCommits(f *facts) (out []problem) {
 		if f.active() && d.State == client.DatabaseWaiting {
 			p := problem{
 				object: d.ID, resource: d.Resource, text: d.ID + " takes no commits: " + d.Why,
-				hint: "bring a replica back; the primary does not continue with fewer than synchronous_min",
+				hint: "check the servers and their logs; the primary does not continue with fewer replicas than synchronous_min",
 			}
 			if f.Time.Sub(f.State.Database(d.Resource).Closed).Abs() < Settle { // the replicas are connecting to a new primary
 				p.severity = warning
@@ -85,7 +88,9 @@ func findUnreplicated(f *facts) (out []problem) {
 			object: d.ID, resource: d.Resource, text: fmt.Sprintf("no replica confirms the commits of %s: only %s is sure to have them", d.ID, d.Primary),
 			hint: "there is no failover until a replica has caught up",
 		}
-		if !slices.ContainsFunc(candidates, func(c client.Copy) bool { return context.Presence[c.Node] != replication.Excluded }) {
+		if !slices.ContainsFunc(candidates, func(c client.Copy) bool {
+			return context.Presence[c.Node] != replication.Excluded && !f.Member(c.Node).Maintenance
+		}) {
 			p.severity = warning
 		}
 		out = append(out, p)
@@ -99,7 +104,7 @@ func findUnfitCopies(f *facts) (out []problem) {
 		for _, c := range d.Copies {
 			idle := d.State != client.DatabaseServing && d.State != client.DatabaseWaiting ||
 				slices.Contains([]client.CopyState{client.CopyPrimary, client.CopyStreaming, client.CopyStopped, client.CopyOffline}, c.State) ||
-				c.State == client.CopyUnknown && f.Member(c.Node).State != "online"
+				c.State == client.CopyUnknown && (f.Member(c.Node).State != "online" || f.Member(c.Node).Maintenance)
 			if !f.active() || idle && c.Problem == "" {
 				continue
 			}

@@ -67,7 +67,7 @@ var table = []kind{
 	{code: "commits-wait", severity: outage, delay: failover, flags: unready, find: findWaitingCommits,
 		meaning: "A database has a primary that acknowledges no commits: it does not respond, or too few replicas are connected. A warning in the first 3 s of a switchover or failover.", action: "Bring a replica back, or lower `synchronous_min`."},
 	{code: "unreplicated", severity: critical, delay: failover, find: findUnreplicated,
-		meaning: "A primary commits without a replica, so it cannot fail over. A warning if the other nodes are in standby.", action: "Bring a replica back."},
+		meaning: "A primary commits without a replica, so it cannot fail over. A warning if the other nodes are in standby or maintenance.", action: "Bring a replica back."},
 	{code: "replica-unfit", severity: warning, delay: failover, find: findUnfitCopies,
 		meaning: "A replica does not stream from the primary, or a node cannot manage its copy.", action: "Wait for a rewind or rebuild. Otherwise fix the cause that it names, or run `ha postgres rebuild`."},
 	{code: "restart-due", severity: warning, flags: minor, find: findDueRestarts,

@@ -98,13 +98,16 @@ func TestStopOfADatabaseIncludesItsAddress(t *testing.T) {
 func TestChecksOfDatabases(t *testing.T) {
 	w := newWorld(t, cluster.Format, "")
 	for text, want := range map[string]string{
-		`postgres "pg" {}`:                                                        "remark: a new, empty database",
-		`postgres "pg" { adopt = "a" }`:                                           "",
-		`postgres "pg" { synchronous = 2 }`:                                       "remark: only 1 of the replicas can confirm",
-		"postgres \"pg\" {}\npostgres \"x\" {}":                                   "error: pg-server has port 5432 on a too",
-		"postgres \"pg\" { nodes = [\"a\"] }\npostgres \"x\" { nodes = [\"b\"] }": "remark: a new",
-		"postgres \"pg\" {\nsynchronous_min = 1\nnever_primary = [\"b\"]\n}":      "error: every commit would wait",
-		`postgres "pg" { nodes = ["A", "b"] }`:                                    "error: node names are case-sensitive here",
+		`postgres "pg" {}`: "remark: a new, empty database",
+		"postgres \"pg\" { data = \"/d\" }\npostgres \"x\" {\ndata = \"/d/\"\nport = 1\n}": "error: pg-server has data /d on a too",
+		"postgres \"pg\" {\nadopt = \"a\"\nnodes = [\"b\"]\n}":                             "error: a keeps no copy",
+		`postgres "pg" { never_primary = ["a", "b"] }`:                                     "error: no member of the cluster may be the primary",
+		`postgres "pg" { adopt = "a" }`:                                                    "",
+		`postgres "pg" { synchronous = 2 }`:                                                "remark: only 1 of the replicas can confirm",
+		"postgres \"pg\" {}\npostgres \"x\" {}":                                            "error: pg-server has port 5432 on a too",
+		"postgres \"pg\" { nodes = [\"a\"] }\npostgres \"x\" { nodes = [\"b\"] }":          "remark: a new",
+		"postgres \"pg\" {\nsynchronous_min = 1\nnever_primary = [\"b\"]\n}":               "error: every commit would wait",
+		`postgres "pg" { nodes = ["A", "b"] }`:                                             "error: node names are case-sensitive here",
 	} {
 		cfg, err := config.Parse(config.Source{Name: "site.hcl", Text: []byte(text)})
 		if err != nil {

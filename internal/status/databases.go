@@ -8,6 +8,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 	"linuxha/internal/replication"
 )
@@ -42,9 +43,12 @@ func (v *View) databases() (out []client.Database) {
 }
 
 func (d *database) describe() client.Database {
-	x := client.Database{ID: d.Primitive.Service, Resource: d.Primitive.ID, Epoch: d.record.Epoch, Copies: []client.Copy{}, Connection: d.connection()}
+	x := client.Database{ID: d.Primitive.Service, Resource: d.Primitive.ID, Epoch: d.record.Epoch, Timeline: d.record.History.Timeline(), Copies: []client.Copy{}, Connection: d.connection()}
 	if x.State, x.Why, x.Needs = d.state(); d.record.IsOpen() {
 		x.Primary, x.Confirmations = d.record.Primary.Node, d.record.Set().K
+		for _, set := range d.record.Sets { // during a change, the weakest may be in force
+			x.Confirmations = min(x.Confirmations, set.K)
+		}
 		x.Protected = x.State == client.DatabaseServing && d.record.Forecast(x.Primary, d.context).Safe()
 	}
 	for _, node := range d.context.Nodes {
@@ -130,7 +134,7 @@ func (d *database) copyOn(node string) client.Copy {
 	member, reported := d.record.Member(node), d.reports[node]
 	c, report := client.Copy{Node: node, Problem: cmp.Or(reported.Report.Problem, reported.Problem), RestartDue: reported.Report.RestartDue}, reported.Report
 	switch presence, stream := d.context.Presence[node], d.streamOf(member); {
-	case !d.Quorate || presence == replication.Lost:
+	case !d.Quorate || presence == replication.Lost && d.Member(node).State != "online": // else it is in maintenance
 		return client.Copy{Node: node, State: client.CopyUnknown}
 	case presence == replication.Off:
 		return client.Copy{Node: node, State: client.CopyOffline}
@@ -145,7 +149,7 @@ func (d *database) copyOn(node string) client.Copy {
 	case stream != nil:
 		written := d.reports[d.record.Primary.Node].Report.Position.Offset
 		c.State, c.Lag = client.CopyStreaming, written-min(written, stream.Replayed)
-		c.Confirms = slices.Contains(d.record.Set().Members, member)
+		c.Confirms = d.State.Confirms(node, d.Primitive.ID)
 	case report.Data == "":
 		c.State = client.CopyUnknown
 	case report.Data == replication.Empty || report.Data == replication.Partial:
@@ -169,7 +173,7 @@ const clientTimeouts = "connect_timeout=2 keepalives_idle=1 keepalives_interval=
 // connection names the virtual IP that follows the primary, or else all hosts.
 func (d *database) connection() string {
 	config := &d.State.Config
-	port := cmp.Or(config.Param(d.Primitive.Configured, "port"), "5432")
+	port := cmp.Or(config.Param(d.Primitive.Configured, "port"), builtin.Postgres.Parameter("port").Default)
 	for _, ip := range config.VirtualIPs() {
 		if address, _, _ := strings.Cut(ip.Address, "/"); ip.Serves == d.Primitive.Service {
 			return fmt.Sprintf("host=%s port=%s %s", address, port, clientTimeouts)

@@ -8,11 +8,10 @@ import (
 
 // LossText says what a forced promotion gives up. It follows "which" or "this".
 func LossText(l replication.Loss) string {
-	text := "loses every commit after WAL position " + l.Kept.String()
 	if l.Known == 0 {
-		return text + " (it is unknown whether there are any)"
+		return fmt.Sprintf("loses commits only if another node has some after WAL position %s (the cluster cannot tell)", l.Kept)
 	}
-	return fmt.Sprintf("%s (at least %s of WAL)", text, Size(l.Known))
+	return fmt.Sprintf("loses every commit after WAL position %s (at least %s of WAL)", l.Kept, Size(l.Known))
 }
 
 // Size returns a number of bytes in a unit that suits it.

@@ -84,6 +84,16 @@ func TestBuiltinPostgresSettings(t *testing.T) {
 		return d.run(primary, "ha resource restart db")
 	}})
 	allShow("max_connections", "150")
+
+	// A replica may not have less than its primary, so the lower limit begins with a promotion.
+	d.configure("settings = { max_connections = 120 }")
+	for range 2 {
+		d.survive(mishap{name: "a rolling restart to a lower limit", moves: true, inject: func(d *database, primary, _ string) error {
+			d.sees("ha status", "needs a restart")
+			return d.run(primary, "ha resource restart db")
+		}})
+	}
+	allShow("max_connections", "120")
 }
 
 func TestBuiltinPostgresReplicasComeAndGo(t *testing.T) {

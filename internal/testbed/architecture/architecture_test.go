@@ -32,7 +32,7 @@ var mayImport = map[string][]string{
 	"cluster":      {"settings", "replication"},
 	"recordedtest": {}, // finds what conformance tests compare with
 	"mutation":     {}, // only tests may import it
-	"config":       {"cluster", "settings"},
+	"config":       {"cluster", "settings", "replication"},
 	"document":     {}, // reads files, knows nothing of what is in them
 	"cadence":      {},
 	"logqueue":     {},
