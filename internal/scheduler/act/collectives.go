@@ -1,6 +1,9 @@
 package act
 
 import (
+	"cmp"
+	"slices"
+
 	"linuxha/internal/scheduler/model"
 )
 
@@ -70,6 +73,9 @@ func (rn *transition) cloneActions(c *model.Resource) {
 		rn.actionsFor(each)
 	}
 	start, running, stop, stopped := rn.instancePoints(c, c.Children)
+	if c.Clone.Independent && sharesANode(c.Children) {
+		rn.Relate(stopped, start, model.RelSeq)
+	}
 	d := &cloneNotifications{}
 	rn.notifications[c] = d
 	d.start = rn.notifyPoints(c, start, running)
@@ -99,6 +105,23 @@ func (rn *transition) cloneActions(c *model.Resource) {
 	rn.Relate(d.demote.postDone, d.promote.pre, model.RelSeq)
 	rn.Relate(d.demote.postDone, d.start.pre, model.RelSeq)
 	rn.Relate(d.demote.postDone, d.stop.pre, model.RelSeq)
+}
+
+// sharesANode tells whether an instance starts on a node where another one stops.
+func sharesANode(instances []*model.Resource) bool {
+	first := map[*model.Node]*model.Resource{}
+	var meets func(instance, r *model.Resource) bool
+	meets = func(instance, r *model.Resource) bool {
+		for _, a := range r.Actions {
+			if !a.Optional && a.Node != nil && (a.Task == model.TaskStart || a.Task == model.TaskStop) {
+				if first[a.Node] = cmp.Or(first[a.Node], instance); first[a.Node] != instance {
+					return true
+				}
+			}
+		}
+		return slices.ContainsFunc(r.Children, func(member *model.Resource) bool { return meets(instance, member) })
+	}
+	return slices.ContainsFunc(instances, func(r *model.Resource) bool { return meets(r, r) })
 }
 
 // changesRole tells whether some part of r must be promoted or demoted.
