@@ -82,6 +82,6 @@ func newBan() *cobra.Command {
 func awaitElection(ctx context.Context, limit time.Duration, h cluster.Hold) error {
 	return waitStatus(ctx, limit, func(s *client.Status) bool {
 		r := named(h.Resource)(s)
-		return r == nil || r.Takeover != cluster.TakeoverVRRP || !slices.Contains(runsOn(r), h.Node) && (len(r.On) > 0 || len(r.Backups)+len(r.Unfit) == 0 || r.HeldOutside)
+		return r == nil || r.Takeover != cluster.TakeoverVRRP || !slices.Contains(runsOn(r), h.Node) && (len(r.On) > 0 || len(r.Backups) == 0 && r.State != "starting" || r.HeldOutside)
 	})
 }

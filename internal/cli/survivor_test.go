@@ -102,7 +102,7 @@ func TestAnAddressWithoutAHolder(t *testing.T) {
 	var text bytes.Buffer
 	s := health.Of(status.Of(w.state, &w.local, time.Now().Add(time.Minute)), nil).Status() // no election is under way
 	printStatus(&text, style{}, s)
-	for _, want := range []string{"backup: alpha; unfit: beta", "a VRRP router outside the cluster holds ip", "beta could not take over ip"} {
+	for _, want := range []string{"backup: alpha; unfit: beta", "a VRRP router outside the cluster holds ip", "beta is unfit to take over ip"} {
 		if !strings.Contains(text.String(), want) || s.Level != client.LevelDegraded {
 			t.Errorf("%s, without %q in:\n%s", s.Level, want, &text)
 		}

@@ -147,7 +147,7 @@ func factsAfter(ctx context.Context, d Source, facts readiness.Facts, next *clus
 	if facts.State = next; len(changed) == 0 {
 		return facts
 	}
-	facts.Redefined = map[string]bool{}
+	facts.Redefined, facts.Unfit = map[string]bool{}, nil
 	for _, use := range changed {
 		facts.Redefined[use.Resource] = true
 	}

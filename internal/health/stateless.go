@@ -41,9 +41,9 @@ func findUnfitSpeakers(f *facts) (out []problem) {
 		if len(p.Unfit) == 0 {
 			continue
 		}
-		if nodes := f.UnfitByLink(p); len(nodes) > 0 {
+		if nodes := f.UnfitByLink(p.ID); len(nodes) > 0 {
 			out = append(out, problem{
-				object: p.ID, resource: p.ID, text: fmt.Sprintf("%s could not take over %s", readiness.List(nodes), p.ID),
+				object: p.ID, resource: p.ID, text: fmt.Sprintf("%s unfit to take over %s", subject(nodes, "is", "are"), p.ID),
 				hint: "check its interfaces, the tracked ones too, and the rest of its sync group; the daemon's log there has the reason",
 			})
 		}

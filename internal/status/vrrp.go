@@ -6,6 +6,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 )
 
@@ -18,8 +19,8 @@ const electionTime = 5 * time.Second
 // Holders returns the nodes that hold a VRRP address, as far as the answering node hears them.
 func (v *View) Holders(id string) []string { return v.reporting(heartbeat.AddressOf(id)) }
 
-// Unfit returns the nodes whose speaker says that it could not serve a VRRP address.
-func (v *View) Unfit(id string) []string { return v.reporting(heartbeat.UnfitFor(id)) }
+// unfit returns the nodes whose speaker says that it could not serve a VRRP address.
+func (v *View) unfit(id string) []string { return v.reporting(heartbeat.UnfitFor(id)) }
 
 func (v *View) reporting(address heartbeat.Address) (nodes []string) {
 	for _, m := range v.State.Members {
@@ -37,7 +38,7 @@ func (v *View) reporting(address heartbeat.Address) (nodes []string) {
 // describeAddress turns the speakers of a VRRP address, which p has as its instances, into one
 // resource that is on its holder. Speakers that have failed stay among the instances.
 func (d *resourceReader) describeAddress(p *Primitive) {
-	speakers, holders, unfit := p.On, d.Holders(p.ID), d.Unfit(p.ID)
+	speakers, holders, unfit := p.On, d.Holders(p.ID), d.unfit(p.ID)
 	p.Takeover, p.On = cluster.TakeoverVRRP, nil
 	for _, node := range holders {
 		holder := client.Instance{Node: node, Role: "started"}
@@ -72,16 +73,20 @@ func (d *resourceReader) describeAddress(p *Primitive) {
 }
 
 // UnfitByLink returns the unfit nodes of a VRRP address for which the log has no reason. That leaves
-// their interfaces, or another address of the sync group. Heartbeats may lag behind a recent start.
-func (v *View) UnfitByLink(p Primitive) []string {
-	parts := []string{p.ID}
-	if served, _ := v.State.Behind(p.ID); served != nil {
+// their interfaces, or another address of the sync group. Heartbeats lag behind a start, and the
+// log behind a stop.
+func (v *View) UnfitByLink(id string) []string {
+	nodes, parts := v.unfit(id), []string{id}
+	if served, _ := v.State.Behind(id); served != nil {
 		parts = append(parts, served.Parts...)
 	}
-	recent := slices.ContainsFunc(parts, func(id string) bool { return v.Time.Sub(v.State.LastOperation(id)).Abs() < electionTime })
-	return slices.DeleteFunc(slices.Clone(p.Unfit), func(node string) bool {
+	if nodes == nil || !v.Quorate || slices.ContainsFunc(parts, func(id string) bool { return v.Time.Sub(v.State.LastOperation(id)).Abs() < electionTime }) {
+		return nil
+	}
+	return slices.DeleteFunc(nodes, func(node string) bool {
 		m := v.State.Member(node)
-		return recent || !v.State.ServesAll(m, parts) || v.State.LostItsClients(m, p.ID)
+		ends := func(e event.Ending) bool { return e.Node == node && slices.Contains(parts, cluster.ConfiguredID(e.Name)) }
+		return !v.State.ServesAll(m, parts) || v.State.LostItsClients(m, id) || slices.ContainsFunc(v.Local.Endings, ends)
 	})
 }
 
