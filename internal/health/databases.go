@@ -31,8 +31,15 @@ func findBlockedDatabases(f *facts) (out []problem) {
 		p := problem{object: d.ID, resource: d.Resource, text: d.ID + " has no primary: " + d.Why}
 		var hints []string
 		record, context := f.State.Replicated(d.Resource), f.State.ReplicationContext(d.Resource)
-		if missing := slices.DeleteFunc(slices.Clone(d.Needs), func(node string) bool { return context.Presence[node] == replication.Up }); len(missing) > 0 {
-			hints = append(hints, "bring back "+readiness.List(missing))
+		for _, node := range d.Needs {
+			switch {
+			case context.Presence[node] == replication.Idle:
+				hints = append(hints, "find out why the server does not start on "+node)
+			case context.Presence[node] != replication.Up:
+				hints = append(hints, "bring back "+node)
+			case record.System != "" && record.Answers[node].Data == replication.Empty:
+				hints = append(hints, "the data directory on "+node+" is empty: check its mount, and the options data and version")
+			}
 		}
 		if node, loss := leastLoss(record, context); node != "" {
 			hints = append(hints, fmt.Sprintf("to continue without them, which %s: ha postgres promote %s %s --accept-loss", status.LossText(loss), d.ID, node))

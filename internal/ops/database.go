@@ -74,3 +74,20 @@ func canMove(c *Change) error {
 	}
 	return nil
 }
+
+// keepsDatabaseUp refuses a restart that is expected to be rolling, and would stop the primary
+// without a successor. What keeps the replicas down may keep it down too.
+func keepsDatabaseUp(c *Change) error {
+	id := c.database()
+	if id == "" || c.Result.Rolling != nil {
+		return nil
+	}
+	record, context := c.env.State.Replicated(id), c.env.State.ReplicationContext(id)
+	if record.IsOpen() && slices.ContainsFunc(context.Nodes, func(node string) bool {
+		return node != record.Primary.Node && !slices.Contains(context.NeverPrimary, node)
+	}) {
+		return refusal(cluster.RefusedConflict, "nothing was changed: no replica of %s runs that could take over (see 'ha status'); "+
+			"to accept the downtime, run 'ha resource stop %[1]s' and 'ha resource start %[1]s'", c.order.Resource)
+	}
+	return nil
+}

@@ -83,6 +83,12 @@ func TestRestartOfADatabaseEndsWithThePrimary(t *testing.T) {
 	}
 }
 
+func TestRestartSparesTheOnlyRunningCopy(t *testing.T) {
+	w := withDatabase(t)
+	w.result("b", "pg-server", "stop", cluster.CodeOK)
+	w.refused(client.Order{Do: "restart", Resource: "pg"}, client.RefusedConflict, "no replica of pg runs")
+}
+
 func TestStopOfADatabaseIncludesItsAddress(t *testing.T) {
 	w := newWorld(t, cluster.Format, `postgres "pg" { address = "10.0.0.9/24" }`)
 	for _, c := range []struct {

@@ -41,6 +41,9 @@ func supposeRestart(c *Change) (*cluster.State, error) {
 }
 
 func canRestart(c *Change) error {
+	if err := keepsDatabaseUp(c); err != nil {
+		return err
+	}
 	if err := canStop(c); err != nil {
 		return err
 	}

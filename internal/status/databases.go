@@ -136,6 +136,8 @@ func (d *database) copyOn(node string) client.Copy {
 	switch presence, stream := d.context.Presence[node], d.streamOf(member); {
 	case !d.Quorate || presence == replication.Lost && d.Member(node).State != "online": // else it is in maintenance
 		return client.Copy{Node: node, State: client.CopyUnknown}
+	case d.Primitive.Maintenance && presence != replication.Off:
+		return client.Copy{Node: node, State: client.CopyUnknown}
 	case presence == replication.Off:
 		return client.Copy{Node: node, State: client.CopyOffline}
 	case slices.Contains(d.Primitive.Starting, node):
