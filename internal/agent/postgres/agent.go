@@ -183,6 +183,14 @@ func (a *Agent) Close() {
 	a.servers.Close()
 }
 
+// startedIn reports whether an instance other than the named one is started with a data directory.
+func (a *Agent) startedIn(path, except string) bool {
+	return slices.ContainsFunc(a.states.Names(), func(name string) bool {
+		s, _ := a.states.Get(name)
+		return name != except && s.Dir.Path == path
+	})
+}
+
 func (a *Agent) instance(name string) *instance {
 	a.mu.Lock()
 	defer a.mu.Unlock()

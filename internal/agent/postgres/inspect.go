@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/replication"
@@ -16,7 +17,6 @@ import (
 const (
 	inspectPatience  = 10 * time.Second // for a server's answers
 	settingsInterval = time.Second      // between two readings of the configuration files
-	strandedAfter    = 2 * time.Second  // without progress, before the source is asked for the reason
 )
 
 // observations are what inspections remember of the current server.
@@ -24,7 +24,8 @@ type observations struct {
 	flushed  uint64 // a primary's last position
 	timeline uint32 // that a replica has reached
 	startup  startupSample
-	hung     bool // the last monitor got no answer
+	hung     bool  // the last monitor got no answer
+	laggards []int // the WAL senders that were behind when the demotion began
 
 	settingsRead time.Time
 	restartDue   []string
@@ -44,10 +45,14 @@ func (db database) examine() datadir.Content {
 	unusable := func(problem string) datadir.Content {
 		return datadir.Content{Data: replication.Unusable, Problem: problem}
 	}
-	if claim := db.Dir.ClaimedBy(); claim != "" && claim != db.config.Name && c.Data != replication.Empty && db.config.Adopt == "" {
-		return unusable(fmt.Sprintf("%s belongs to the database %q; adopt it, or set data to another directory", db.Dir.Path, claim))
+	p := db.Dir.Postmaster()
+	if claim := db.Dir.ClaimedBy(); claim != "" && claim != db.config.Name && c.Data != replication.Empty {
+		if db.config.Adopt != db.agent.host.Node || p.PID != 0 || db.agent.startedIn(db.Dir.Path, db.name) || c.Data == replication.Partial {
+			return unusable(fmt.Sprintf("%s belongs to the database %q; move it away, or set data to another directory", db.Dir.Path, claim))
+		}
+		c.Label = datadir.Label{} // it is adopted anew
 	}
-	if p := db.Dir.Postmaster(); p.PID != 0 && !manages(db.Dir, p) && db.state().Tool.PID == 0 && db.Dir.Runs(p.PID) {
+	if p.PID != 0 && !manages(db.Dir, p) && db.state().Tool.PID == 0 && db.Dir.Runs(p.PID) {
 		return unusable(fmt.Sprint(db.checkNoServer()))
 	}
 	if c.Data == replication.Present && c.Version != db.Version {
@@ -60,13 +65,14 @@ func (db database) examine() datadir.Content {
 }
 
 func (db database) inspect(ctx context.Context) replication.Report {
-	if job := db.currentJob(); job != nil {
-		return replication.Report{Data: replication.Partial, Role: replication.Down, Job: db.progress(job)}
+	db.mu.Lock()
+	job, problem := db.job, cmp.Or(db.failure.text, db.rejected)
+	db.mu.Unlock()
+	if job != nil {
+		return replication.Report{Data: replication.Partial, Role: replication.Down, Job: db.progress(job), Problem: problem}
 	}
 	c, st := db.examine(), db.state()
-	db.mu.Lock()
-	problem := cmp.Or(c.Problem, db.failure.text, db.rejected)
-	db.mu.Unlock()
+	problem = cmp.Or(c.Problem, problem)
 	report := replication.Report{Data: c.Data, System: c.System, Copy: c.Label.Copy, Role: replication.Down, Problem: problem}
 	if c.Data != replication.Present || !st.Running || !db.alive(ctx) {
 		return report
@@ -86,14 +92,16 @@ func (db database) inspect(ctx context.Context) replication.Report {
 		} else if err == nil {
 			err = db.inspectPrimary(ctx, s, st.role, &asked)
 		}
-		if err != nil {
-			return err
+		if err == nil {
+			if err := db.inspectSettings(ctx, s, &asked); err != nil {
+				asked.Problem = cmp.Or(asked.Problem, "the settings cannot be read: "+err.Error())
+			}
 		}
-		return db.inspectSettings(ctx, s, &asked)
+		return err
 	})
 	if err != nil || db.state().Launches != st.Launches {
 		report.Role = replication.Starting
-		if session.Refused(err) && !st.Promoted {
+		if session.Refused(err) {
 			report.Problem = cmp.Or(report.Problem, "the server cannot be inspected: "+err.Error())
 		}
 		return report
@@ -121,6 +129,11 @@ func (db database) inspectPrimary(ctx context.Context, s *session.Session, order
 	if report.History, err = db.Dir.History(report.Position.Timeline); err != nil {
 		return err
 	}
+	if kept, err := s.Holds(ctx, "select current_setting('synchronous_standby_names') = "+session.Literal(ordered.Standbys)); err != nil {
+		return err
+	} else if !kept { // by ALTER SYSTEM, which the next Require undoes
+		report.Enforced, report.EnforcedAt = 0, 0
+	}
 	rows, err := s.Rows(ctx, `select application_name, flush_lsn - '0/0', replay_lsn - '0/0' from pg_stat_replication
 		where application_name like 'ha\_e%' and state in ('catchup', 'streaming') order by 1, 2`)
 	for _, row := range rows {
@@ -130,62 +143,24 @@ func (db database) inspectPrimary(ctx context.Context, s *session.Session, order
 }
 
 func (db database) inspectReplica(ctx context.Context, s *session.Session, ordered role, r replay, report *replication.Report) (err error) {
+	// Without its order, the replica is sealed and pointed at its source again.
 	if r.paused {
 		if outgrown, _ := db.outgrown(ctx, s); outgrown {
-			ordered = role{} // the seal that follows restarts the server
+			ordered = role{}
 		}
+	}
+	if source, err := db.source(ordered.Source, ordered.Name); err == nil && r.source != conf.Following(source).Source {
+		ordered = role{} // the source's addresses or certificate have changed
 	}
 	report.Role, report.Epoch, report.Source = replication.Replica, ordered.Epoch, ordered.Source
 	if report.Position, report.History, err = db.replayed(ctx, s); err != nil {
 		return err
 	}
-	if ordered.Sealed && !r.receiver {
-		report.Sealed, err = s.Holds(ctx, "select current_setting('primary_conninfo') = ''")
-	}
+	report.Sealed = ordered.Sealed && !r.receiver && r.source == "" && report.Position.Offset == ordered.SealedAt
 	if ordered.Source != "" {
 		report.Stranded = db.stranded(ordered, r, report.Position)
 	}
 	return err
-}
-
-// stranded reports whether the source has removed the WAL that the replica needs. The source is asked
-// in the background, since it may be down.
-func (db database) stranded(ordered role, r replay, position replication.Position) bool {
-	db.mu.Lock()
-	defer db.mu.Unlock()
-	seen := &db.seen
-	if seen.stalledAt != position {
-		seen.stalledAt, seen.stalledSince = position, time.Now()
-	}
-	if r.idle() && time.Since(seen.stalledSince) > strandedAfter {
-		seen.stalledSince = time.Now()
-		go func() {
-			if db.removedAt(ordered.Source, position.Offset) {
-				db.mu.Lock()
-				seen.stranded.role, seen.stranded.at = ordered, position
-				db.mu.Unlock()
-				db.changed()
-			}
-		}()
-	}
-	return seen.stranded.role == ordered && seen.stranded.at == position
-}
-
-func (db database) removedAt(node string, offset uint64) bool {
-	ctx, cancel := context.WithTimeout(context.Background(), inspectPatience)
-	defer cancel()
-	history, err := db.Dir.Newest()
-	if err != nil {
-		return false
-	}
-	timeline := history[0].Timeline
-	for _, branch := range history {
-		if branch.Start <= offset {
-			timeline = branch.Timeline
-		}
-	}
-	s, err := db.connectTo(ctx, node)
-	return err == nil && s.Removed(ctx, timeline, offset)
 }
 
 // inspectSettings adds the settings that are not in force.

@@ -41,7 +41,10 @@ type state struct {
 type role struct {
 	Epoch      uint64 `json:"epoch,omitempty"`
 	Source     string `json:"source,omitempty"`
+	Name       string `json:"name,omitempty"` // under which it follows
 	Sealed     bool   `json:"sealed,omitempty"`
+	SealedAt   uint64 `json:"sealed_at,omitempty"` // where replay has ended
+	Standbys   string `json:"standbys,omitempty"`  // the enforced set, as a setting
 	Enforced   uint64 `json:"enforced,omitempty"`
 	EnforcedAt uint64 `json:"enforced_at,omitempty"`
 	K          int    `json:"k,omitempty"` // no process of the server demands fewer confirmations
@@ -55,8 +58,11 @@ type instance struct {
 	name  string
 	log   *slog.Logger
 
-	files  sync.Mutex // guards the configuration files, and issued
-	issued [][32]byte // the secrets behind the certificates on file
+	files    sync.Mutex              // guards the configuration files, and the next two fields
+	issued   [][32]byte              // the secrets behind the certificates on file
+	accepted *builtin.PostgresParams // the newest that passed the check; a job's may be older
+
+	launching sync.Mutex // held from the end of one server until the next one is running
 
 	mu       sync.Mutex // guards the rest, and changes of the state
 	idle     *session.Session
@@ -107,18 +113,21 @@ func (in *instance) database(ctx context.Context, op event.Operation) (database,
 		return database{}, invalid{plugin.BadParam(name, "%w", bad[name])}
 	}
 	name := builtin.PostgresName(cluster.ConfiguredID(op.Name))
-	dir, account, noUser := owner(params.User)
-	place, err := in.agent.layout.Find(ctx, name, params, dir)
-	if err != nil { // first, because the package brings the user too
-		return database{}, err
+	dir, account, err := owner(params.User)
+	if err != nil && params.Bin == "" && !in.agent.layout.Installed() { // the package brings the user
+		return database{}, layout.NotInstalled{}
+	} else if err != nil {
+		return database{}, plugin.BadParam("user", "%w", err)
 	}
-	if noUser != nil {
-		return database{}, plugin.BadParam("user", "%w", noUser)
+	place, err := in.agent.layout.Find(ctx, name, params, dir)
+	if err != nil {
+		return database{}, err
 	}
 	// A server stays where it is until the restart that a new location causes.
 	if s := in.state(); s.Running && op.Action != "prepare" {
 		place.Dir = s.Dir
 	}
+	params.Version = place.Version
 	config := conf.Server{PostgresParams: params, Name: name, DataDir: place.Dir.Path, Dir: place.Dir.Aside()}
 	return database{instance: in, Place: place, config: config, account: account}, nil
 }

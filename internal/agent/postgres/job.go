@@ -16,8 +16,8 @@ import (
 	"linuxha/internal/replication"
 )
 
-// jobPause is the time between a job's failure and the next job.
-const jobPause = 2 * time.Second
+// The pause between a job's failure and its repetition doubles, because each burdens the primary.
+const firstJobPause, longestJobPause = time.Second, 5 * time.Minute
 
 // job is an order that runs in the background, without a timeout.
 type job struct {
@@ -27,16 +27,22 @@ type job struct {
 }
 
 type jobFailure struct {
-	text string
-	at   time.Time
+	text  string
+	at    time.Time
+	pause time.Duration
+	order replication.Order
 }
 
 // begin starts a job. Its last step labels the data.
 func (db database) begin(order replication.Order, work func(database, context.Context, replication.Order) error) error {
 	db.mu.Lock()
 	defer db.mu.Unlock()
-	if time.Since(db.failure.at) < jobPause {
-		return nil // the report shows the failure, and the order is given again
+	pause := firstJobPause
+	if last := db.failure; last.order.Kind == order.Kind && last.order.Timeline == order.Timeline && last.order.Copy == order.Copy {
+		if time.Since(last.at) < last.pause {
+			return nil // the report shows the failure, and the order is given again
+		}
+		pause = min(2*last.pause, longestJobPause)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	j := &job{kind: order.Kind, cancel: cancel, done: make(chan struct{})}
@@ -56,7 +62,10 @@ func (db database) begin(order replication.Order, work func(database, context.Co
 			db.log.Info("database job ended", "job", order.Kind, "took", time.Since(began))
 		} else {
 			db.log.Warn("database job failed", "job", order.Kind, "error", err)
-			failure = jobFailure{fmt.Sprintf("%s failed: %v", order.Kind, err), time.Now()}
+			failure = jobFailure{fmt.Sprintf("%s failed: %v", order.Kind, err), time.Now(), pause, order}
+			if db.toolSaid() == "" { // nothing was copied
+				failure.pause = min(pause, 4*firstJobPause)
+			}
 			if db.Dir.Examine().Data == replication.Partial {
 				now, cancel := context.WithTimeout(context.Background(), time.Second)
 				defer cancel()

@@ -54,6 +54,9 @@ func (in *instance) check(ctx context.Context, op event.Operation, st state) eve
 			return running
 		}
 	}
+	if result.Output != "" {
+		result.Output = lastError(result.Output)
+	}
 	if st.Promoted { // so that a demotion ends the backends before another replica is promoted
 		result.Code = cluster.CodeFailedPromoted
 	}

@@ -72,7 +72,7 @@ func (db database) endOfWAL(ctx context.Context) (end replication.Position, err 
 
 // lastRecordEnd reads a timeline's WAL from an offset on. It returns 0 if there is no record.
 func (db database) lastRecordEnd(ctx context.Context, c control, timeline uint32, from uint64) (uint64, error) {
-	cmd := db.command(ctx, "pg_waldump", "--path", db.Dir.Path+"/pg_wal", "--timeline", fmt.Sprint(timeline), "--start", fmt.Sprintf("%X/%X", from>>32, uint32(from)))
+	cmd := db.command(ctx, "pg_waldump", "--path", db.Dir.Path+"/pg_wal", "--timeline", fmt.Sprint(timeline), "--start", datadir.LSN(from))
 	var complaint strings.Builder
 	cmd.Stderr = &complaint
 	output, err := cmd.StdoutPipe()

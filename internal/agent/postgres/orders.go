@@ -83,7 +83,22 @@ func admits(c datadir.Content, order replication.Order) error {
 }
 
 func (db database) label(id replication.CopyID) error {
-	return errors.Join(db.Dir.Claim(db.config.Name), db.Dir.SetLabel(datadir.Label{Node: db.agent.host.Node, Copy: id}))
+	if err := db.takeOver(); err != nil {
+		return err
+	}
+	return db.Dir.SetLabel(datadir.Label{Node: db.agent.host.Node, Copy: id})
+}
+
+// takeOver claims the directory, and imports the configuration that Debian keeps elsewhere.
+func (db database) takeOver() error {
+	for _, debian := range db.agent.layout.Debian() {
+		if debian.Data == db.Dir.Path {
+			if err := db.Dir.Import(debian.Config, conf.Portable); err != nil {
+				return fmt.Errorf("import the configuration from %s: %w", debian.Config, err)
+			}
+		}
+	}
+	return db.Dir.Claim(db.config.Name)
 }
 
 // follow makes a replica receive WAL from another node's server.
@@ -109,7 +124,7 @@ func (db database) follow(ctx context.Context, epoch uint64, node, name string) 
 	if err != nil {
 		return err
 	}
-	return db.update(func(s *state) { s.Epoch, s.Source = epoch, node })
+	return db.update(func(s *state) { s.Epoch, s.Source, s.Name = epoch, node, name })
 }
 
 // reload has the server read its files again.

@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 
 	"linuxha/internal/agent/plugin"
@@ -83,7 +85,7 @@ func (db database) rivals() (problems []cluster.AgentProblem) {
 		}
 	}
 	// The instance's own server has the port, or is about to. A test could take it away.
-	if _, started := db.agent.states.Get(db.name); problems == nil && !started && db.Dir.Postmaster().PID == 0 && portInUse(port) {
+	if _, started := db.agent.states.Get(db.name); problems == nil && !started && db.Dir.Postmaster().PID == 0 && db.portInUse() {
 		problems = append(problems, cluster.AgentProblem{Text: fmt.Sprintf("another program is listening on port %d", port), Hint: "stop it, or set another port"})
 	}
 	return problems
@@ -94,12 +96,16 @@ func missing(file string) bool {
 	return errors.Is(err, os.ErrNotExist)
 }
 
-func portInUse(port int) bool {
-	listener, err := net.Listen("tcp", ":"+strconv.Itoa(port))
-	if err == nil {
-		listener.Close()
+func (db database) portInUse() bool {
+	for address := range strings.SplitSeq(db.config.Settings["listen_addresses"], ",") {
+		listener, err := net.Listen("tcp", net.JoinHostPort(strings.Trim(address, " *"), strconv.Itoa(db.config.Port)))
+		if err == nil {
+			listener.Close()
+		} else if errors.Is(err, syscall.EADDRINUSE) {
+			return true
+		}
 	}
-	return errors.Is(err, syscall.EADDRINUSE)
+	return false
 }
 
 // checkData reports data that the cluster would leave untouched, and what an adoption changes.
@@ -108,16 +114,19 @@ func (db database) checkData(ctx context.Context) []cluster.AgentProblem {
 		return nil
 	}
 	c, node, path := db.examine(), db.agent.host.Node, db.Dir.Path
-	_, started := db.agent.states.Get(db.name)
+	st, started := db.agent.states.Get(db.name)
 	remark := func(text, hint string) []cluster.AgentProblem {
 		return []cluster.AgentProblem{{Text: text, Hint: hint, Remark: true}}
 	}
 	switch {
+	case st.Running && c.System != st.Dir.Examine().System, st.Running && st.Dir.Path != path:
+		return refuse(cluster.AgentProblem{Text: cmp.Or(c.Problem, fmt.Sprintf("the database runs in %s, and would not be found in %s", st.Dir.Path, path)),
+			Hint: "to move it, stop the database, move the directory on every node, and then change data; a new major version needs pg_upgrade"})
 	case c.Data == replication.Unusable && started: // the status shows it; other changes must stay possible
 		return remark(c.Problem, "")
 	case c.Data == replication.Unusable:
 		return refuse(cluster.AgentProblem{Text: c.Problem})
-	case started || c.Label.Copy != 0:
+	case started || c.Label.Copy != 0 && db.Dir.ClaimedBy() == db.config.Name:
 		return nil
 	case c.Data != replication.Present && db.config.Adopt == node && db.Dir.ClaimedBy() == "":
 		return refuse(cluster.AgentProblem{Text: "there is no database to adopt in " + path, Hint: "set data to its directory, or adopt to the node that has it"})
@@ -127,7 +136,7 @@ func (db database) checkData(ctx context.Context) []cluster.AgentProblem {
 		return refuse(cluster.AgentProblem{Text: path + " holds a database that the cluster did not create",
 			Hint: fmt.Sprintf("to use it, set adopt = %q; otherwise move it away, or set data to another directory", node)})
 	case db.config.Adopt != node:
-		return remark(path+" is kept if it is a replica of the adopted database; any other database there is left untouched, and this node then gets no replica", "")
+		return remark(path+" is kept if it is a replica of the adopted database, and rewound if it is ahead of that; any other database there is left untouched, and this node then gets no replica", "")
 	}
 	if control, err := db.control(ctx); err != nil {
 		return refuse(cluster.AgentProblem{Text: err.Error()})

@@ -51,19 +51,23 @@ func TestPrepare(t *testing.T) {
 			n.put("etc/systemd/system/multi-user.target.wants/patroni.service", "")
 		}, "systemctl disable --now patroni.service", false},
 		{"a program on the port", func(n *node) {
-			listener, err := net.Listen("tcp", "127.0.0.1:"+n.params["port"])
+			listener, err := net.Listen("tcp", "127.0.0.11:"+n.params["port"])
 			n.f.must(err)
 			n.f.Cleanup(func() { listener.Close() })
 		}, "listening on port", false},
 		{"other files", func(n *node) { n.put("data/notes.txt", "") }, "notes.txt", false},
 		{"another database", func(n *node) { n.foreign("data") }, `adopt = "a"`, false},
 		{"another version", func(n *node) { n.foreign("data"); n.put("data/PG_VERSION", "14\n") }, "PostgreSQL 14", false},
+		{"another block's data", func(n *node) {
+			n.params["adopt"] = "b"
+			n.foreign("data")
+			n.put("data.ha/name", "other")
+		}, `belongs to the database "other"`, false},
 		{"nothing to adopt", func(n *node) { n.params["adopt"] = "a" }, "no database to adopt", false},
 		{"a possible replica", func(n *node) { n.params["adopt"] = "b"; n.foreign("data") }, "is kept if", true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			f := newHosts(t)
-			f.reserved.Close()
 			tt.arrange(f.a)
 			got := f.a.agent.Prepare(t.Context(), f.a.op("prepare"))
 			if tt.want == "" && got == nil {
@@ -80,7 +84,6 @@ func TestForeignDataIsNeverTouched(t *testing.T) {
 	f := newFixture(t)
 	f.system = "4711"
 	f.a.foreign("data")
-	f.a.put("data.ha/incomplete", f.system) // a mark from before the data was put there
 	f.b.put("data/notes.txt", "")
 	for _, n := range []*node{f.a, f.b} {
 		before, _ := filepath.Glob(n.dir + "/data*/*")

@@ -86,7 +86,7 @@ func (db database) trigger(ctx context.Context, order replication.Order) error {
 	if mute {
 		err = db.promoteMute(ctx)
 	} else {
-		ordered.Enforced, ordered.K = order.Set.Serial, order.Set.K
+		ordered.Enforced, ordered.K, ordered.Standbys = order.Set.Serial, order.Set.K, standbys(order)
 		err = db.ask(ctx, func(s *session.Session) error {
 			if err := db.apply(ctx, s, conf.Replication{Standbys: standbys(order)}); err != nil {
 				return err

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 
 	"linuxha/internal/agent/postgres/certs"
 	"linuxha/internal/agent/postgres/conf"
@@ -40,6 +41,12 @@ func Psql(run, resource, host string) (path string, env []string, err error) {
 	var login adminLogin
 	if err := json.Unmarshal(text, &login); err != nil {
 		return "", nil, fmt.Errorf("read the database's login: %w", err)
+	}
+	for path := login.Psql; path != "/"; path = filepath.Dir(path) {
+		var file syscall.Stat_t
+		if syscall.Stat(path, &file) == nil && file.Uid != 0 && int(file.Uid) != os.Geteuid() {
+			return "", nil, fmt.Errorf("%s belongs to another user, so it is not safe to run psql from there; run it as that user", path)
+		}
 	}
 	return login.Psql, append(login.Env, "PGHOST="+host), nil
 }

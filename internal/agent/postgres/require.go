@@ -18,6 +18,9 @@ func (db database) require(ctx context.Context, s *session.Session, order replic
 	if replica, err := s.Holds(ctx, "select pg_is_in_recovery()"); err != nil || replica {
 		return errors.Join(err, errors.New("the server is not a primary"))
 	}
+	if _, err := db.upkeep(); err != nil {
+		return err
+	}
 	k, before := order.Set.K, db.state().K
 	if err := db.update(func(s *state) { s.Promoted, s.role = true, role{Epoch: order.Epoch, K: min(k, before)} }); err != nil {
 		return err
@@ -48,7 +51,9 @@ func (db database) require(ctx context.Context, s *session.Session, order replic
 	if err != nil {
 		return err
 	}
-	return db.update(func(s *state) { s.role = role{Epoch: order.Epoch, Enforced: order.Set.Serial, EnforcedAt: end, K: k} })
+	return db.update(func(s *state) {
+		s.role = role{Epoch: order.Epoch, Enforced: order.Set.Serial, EnforcedAt: end, K: k, Standbys: standbys(order)}
+	})
 }
 
 // reloadCheckpointer returns when the checkpointer has reloaded, which it does before each of these

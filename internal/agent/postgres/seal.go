@@ -83,7 +83,7 @@ func (db database) awaitReady(ctx context.Context, until time.Time) error {
 		case !db.alive(ctx): // the cluster counts the failure, and restarts the instance
 			result := db.probe(ctx)
 			db.agent.ended(event.ResourceNotice{Name: db.name, Reason: result.Reason})
-			return false, fmt.Errorf("the server has ended: %s: %s", result.Reason, lastLines(result.Output))
+			return false, fmt.Errorf("the server has ended: %s: %s", result.Reason, lastError(result.Output))
 		case !time.Now().Before(until):
 			return false, errLater
 		}
@@ -97,6 +97,7 @@ type replay struct {
 	wait               string
 	receiver, paused   bool
 	received, replayed uint64
+	source             string // primary_conninfo
 }
 
 // idle reports whether the startup process waits before it looks for WAL again. It has then stopped
@@ -111,11 +112,11 @@ func (r replay) blocked() bool {
 func readReplay(ctx context.Context, s *session.Session) (replay, error) {
 	row, err := s.Row(ctx, `select max(pid) filter (where backend_type = 'startup'), max(wait_event) filter (where backend_type = 'startup'),
 		bool_or(backend_type = 'walreceiver'), case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
-		pg_last_wal_receive_lsn() - '0/0', pg_last_wal_replay_lsn() - '0/0' from pg_stat_get_activity(null)`)
+		pg_last_wal_receive_lsn() - '0/0', pg_last_wal_replay_lsn() - '0/0', current_setting('primary_conninfo') from pg_stat_get_activity(null)`)
 	if err != nil {
 		return replay{}, err
 	}
-	return replay{pid: int(row.Number(0)), wait: row[1], receiver: row.Bool(2), paused: row.Bool(3), received: row.Number(4), replayed: row.Number(5)}, nil
+	return replay{pid: int(row.Number(0)), wait: row[1], receiver: row.Bool(2), paused: row.Bool(3), received: row.Number(4), replayed: row.Number(5), source: row[6]}, nil
 }
 
 // drain removes the replica's source and waits for the end of replay, or finds that it needs a restart.
@@ -131,7 +132,8 @@ func (db database) drain(ctx context.Context, s *session.Session, until time.Tim
 	var startup wakeups
 	var position uint64
 	err = await(ctx, func() (bool, error) {
-		r, err := readReplay(ctx, s)
+		var err error
+		r, err = readReplay(ctx, s)
 		switch {
 		case err != nil:
 			return false, err
@@ -158,11 +160,8 @@ func (db database) drain(ctx context.Context, s *session.Session, until time.Tim
 		}
 		return false, err
 	})
-	return restart, err
-}
-
-// lastLines returns the end of a program's output on one line.
-func lastLines(output string) string {
-	lines := strings.FieldsFunc(output, func(r rune) bool { return r == '\n' || r == '\r' })
-	return strings.Join(lines[max(0, len(lines)-4):], "; ")
+	if restart || err != nil {
+		return restart, err
+	}
+	return false, db.update(func(s *state) { s.SealedAt = r.replayed })
 }

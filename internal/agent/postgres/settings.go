@@ -50,6 +50,9 @@ func (db database) writeSettings(ctx context.Context) error {
 	}
 	db.files.Lock()
 	defer db.files.Unlock()
+	if db.accepted != nil {
+		db.config.PostgresParams = *db.accepted
+	}
 	db.config.Limits, db.issued = c.limits(), nil
 	return errors.Join(db.write(conf.ServerFile, db.config.Render()),
 		db.write(conf.HBAFile, db.config.HBA()), db.write(conf.IdentFile, db.config.Ident(db.agent.user)))
@@ -84,17 +87,31 @@ func (db database) checkSettings(ctx context.Context) error {
 	return err
 }
 
-// reconfigure puts changed parameters in force. Rejected settings are reported, and are no reason to
-// restart a working server.
-func (db database) reconfigure(ctx context.Context) error {
-	rejected := ""
-	if err := db.checkSettings(ctx); err != nil {
+// accept makes the parameters those of the next configuration files, if the server can read them.
+func (db database) accept(ctx context.Context) error {
+	rejected, err := "", db.checkSettings(ctx)
+	if err != nil {
 		rejected = "the changed configuration is not in force: " + err.Error()
+	} else {
+		db.files.Lock()
+		db.accepted = &db.config.PostgresParams
+		db.files.Unlock()
 	}
 	db.mu.Lock()
 	db.rejected = rejected
 	db.mu.Unlock()
-	if rejected != "" || !db.state().Running {
+	return err
+}
+
+// reconfigure puts changed parameters in force. Rejected settings are reported, and are no reason to
+// restart a working server.
+func (db database) reconfigure(ctx context.Context) error {
+	if db.accept(ctx) != nil {
+		return nil
+	}
+	db.launching.Lock() // a job may have written the files, and be about to start the server
+	defer db.launching.Unlock()
+	if !db.state().Running {
 		return nil
 	}
 	if err := db.writeSettings(ctx); err != nil {
@@ -127,7 +144,10 @@ func (db database) upkeep() (changed bool, err error) {
 		return changed, nil
 	}
 	db.log.Warn("removed settings from postgresql.auto.conf that only the cluster's configuration may set", "settings", strings.Join(removed, ", "))
-	return true, db.Dir.WriteSynced(file, []byte(rest))
+	if slices.Contains(removed, "synchronous_standby_names") { // the set has to be enforced again
+		err = db.update(func(s *state) { s.Enforced, s.EnforcedAt, s.K = 0, 0, 0 })
+	}
+	return true, errors.Join(err, db.Dir.WriteSynced(file, []byte(rest)))
 }
 
 func (db database) issue(secrets [][32]byte) error {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/session"
 )
 
@@ -48,7 +49,7 @@ func retain(ctx context.Context, s *session.Session, keep map[string]uint64) err
 			continue
 		}
 		if delete(wanted, name); offset > restart {
-			calls = append(calls, fmt.Sprintf("pg_replication_slot_advance('%s', '%s')", name, session.LSN(offset)))
+			calls = append(calls, fmt.Sprintf("pg_replication_slot_advance('%s', '%s')", name, datadir.LSN(offset)))
 		}
 	}
 	for name := range wanted {

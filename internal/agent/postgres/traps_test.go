@@ -88,6 +88,7 @@ func TestDemotionBesideASilentReplica(t *testing.T) {
 	a.require(2, f.b, f.c)
 	f.must(f.outcome(a.insert(0)))
 	defer f.b.freeze("walreceiver")()
+	a.fill(30) // more than its socket holds
 	unconfirmed := a.stall(1)
 	op := a.op("demote")
 	op.Timeout = time.Hour
@@ -166,6 +167,9 @@ func TestAlterSystemCannotWeakenReplication(t *testing.T) {
 	if a.sql("show fsync") != "on" {
 		t.Error("fsync is off")
 	}
+	if r := a.report(); r.Enforced != 0 {
+		t.Errorf("the set is reported as in force: %+v", r)
+	}
 	a.run("monitor", cluster.CodePromoted)
 	f.until("the set is back", func() bool { return a.sql("show synchronous_standby_names") != "" })
 	if auto, _ := os.ReadFile(a.dir + "/data/postgresql.auto.conf"); strings.Contains(string(auto), "sync") || !strings.Contains(string(auto), "work_mem") {
@@ -224,7 +228,6 @@ func TestDivergedReplicaIsRewound(t *testing.T) {
 	if r := c.report(); r.Data != replication.Present || r.Copy != 3 || !strings.Contains(r.Problem, "not the database's primary") {
 		t.Fatalf("after a rewind to the wrong timeline: %+v", r)
 	}
-	c.agent.instance(resource).forgetFailure()
 	c.job(replication.Order{Kind: replication.Rewind, Source: "b", Timeline: 3})
 	c.follow(b)
 	c.wantRows("2")
@@ -301,6 +304,17 @@ func TestSettingsAreReloadedOrDue(t *testing.T) {
 	f.must(f.outcome(a.insert(1)))
 }
 
+func TestOwnCertificateRepointsReplicas(t *testing.T) {
+	f := newTrial(t)
+	file := f.b.dir + "/data.ha/server.pem"
+	f.b.configure("ssl_cert_file = "+file, "ssl_key_file = "+file)
+	if r := f.b.report(); r.Source != "" {
+		t.Errorf("the replica still verifies its source by the cluster's CA: %+v", r)
+	}
+	f.b.seal()
+	f.b.follow(f.a)
+}
+
 func TestRotationOfTheClustersKeys(t *testing.T) {
 	f := newTrial(t)
 	f.mu.Lock()
@@ -337,7 +351,16 @@ func TestInterruptedRebuildLeavesNoCopy(t *testing.T) {
 	if r := b.report(); r.Data == replication.Present || r.Copy != 0 || b.try(replication.Order{Kind: replication.Seal}) == nil {
 		t.Fatalf("after an interrupted rebuild: %+v", r)
 	}
-	b.job(replication.Order{Kind: replication.Rebuild, Source: "a", Timeline: 2})
+
+	// A change during the copy reaches the new server.
+	thaw = a.freeze("checkpointer")
+	f.must(b.try(replication.Order{Kind: replication.Rebuild, Source: "a", Timeline: 2}))
+	b.configure("work_mem = 9MB")
+	thaw()
+	f.until("the rebuild has ended", func() bool { return b.report().Job == nil })
+	if got := b.sql("show work_mem"); got != "9MB" {
+		t.Errorf("work_mem is %s", got)
+	}
 }
 
 // While a transaction with more than 64 subtransactions is open, a replica that has restarted accepts
@@ -428,6 +451,14 @@ func TestRebuildKeepsTablespacesAndTheWALDirectory(t *testing.T) {
 	f.must(dir.MakeDirectory(own, 0o700))
 	f.must(os.Symlink(b.dir+"/space", b.dir+"/data/pg_tblspc/16999"))
 	b.run("start", cluster.CodeOK)
+	b.put("wal/notes.txt", "")
+	f.must(b.try(replication.Order{Kind: replication.Rebuild, Source: "a", Timeline: 2}))
+	f.until("the rebuild has failed", func() bool { return b.report().Job == nil })
+	if r := b.report(); r.Data != replication.Present || !strings.Contains(r.Problem, "notes.txt") {
+		t.Fatalf("with another file beside the WAL: %+v", r)
+	}
+	f.must(os.Remove(b.dir + "/wal/notes.txt"))
+	b.id = 4
 	b.job(replication.Order{Kind: replication.Rebuild, Source: "a", Timeline: 2})
 	if target, _ := os.Readlink(b.dir + "/data/pg_wal"); target != b.dir+"/wal" {
 		t.Errorf("pg_wal leads to %q", target)

@@ -54,6 +54,7 @@ var postgresOwned = map[string]string{
 // postgresChoices has the settings of which only some values are compatible with failover.
 var postgresChoices = map[string][]string{
 	"synchronous_commit": {"on", "remote_apply"},
+	"archive_mode":       {"on", "off"}, // replicas hold history files that must not reach an archive
 	"wal_level":          {"replica", "logical"},
 }
 

@@ -18,6 +18,7 @@ func (s Server) HBA() string {
 		"hostssl replication,postgres " + ReplicationRole + " all cert",
 		"hostssl all " + AdminRole + " all cert",
 		"host replication,all " + ReplicationRole + "," + AdminRole + " all reject",
+		"local replication,all " + ReplicationRole + "," + AdminRole + " reject",
 	}
 	lines = append(lines, s.PostgresParams.HBA...)
 	for _, network := range s.Clients {

@@ -71,6 +71,11 @@ func (s Server) Render() string {
 		"recovery_target": "", "recovery_target_lsn": "", "recovery_target_name": "", "recovery_target_time": "", "recovery_target_xid": "",
 		"recovery_target_timeline": "latest",
 	}
+	if s.Version == 15 {
+		owned["promote_trigger_file"] = ""
+	} else if s.Version >= 18 {
+		owned["idle_replication_slot_timeout"] = "0"
+	}
 	return header + Assignments(defaults) + "include_if_exists " + quote(filepath.Join(s.DataDir, ServerFile)) + "\n" +
 		Assignments(chosen) + Assignments(owned) + "include " + quote(file(ReplicationFile)) + "\n"
 }

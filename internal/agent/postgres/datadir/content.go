@@ -10,14 +10,17 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 
 	"linuxha/internal/replication"
 )
 
 const (
-	labelFile = "ha_copy.json" // in the data directory
-	markFile  = "incomplete"   // aside; it contains the system identifier
-	nameFile  = "name"         // aside; it contains the name of the database
+	labelFile = "ha_copy.json"
+	// markFile says that the data around it is incomplete. It is a named pipe, because pg_rewind removes
+	// every other kind of file that its source lacks.
+	markFile = "ha_incomplete"
+	nameFile = "name" // aside; it contains the name of the database
 )
 
 // Content is what a data directory holds.
@@ -55,23 +58,18 @@ func (d Dir) examine() (Content, error) {
 	if len(entries) == 0 {
 		return Content{Data: replication.Empty}, nil
 	}
+	if d.marked() {
+		return Content{Data: replication.Partial}, nil
+	}
 	control, err := d.control()
 	if unlessMissing(err) != nil {
 		return Content{}, err
-	}
-	// A mark that was left behind must not condemn another database that was put here since.
-	mark, err := os.ReadFile(filepath.Join(d.Aside(), markFile))
-	if unlessMissing(err) != nil {
-		return Content{}, err
-	}
-	if err == nil && (control.system == "" || control.system == string(mark)) {
-		return Content{Data: replication.Partial}, nil
 	}
 	c := Content{Data: replication.Present, System: control.system, Version: d.version()}
 	if c.System == "" || c.Version == 0 {
 		return Content{}, fmt.Errorf("%s contains %q but no PostgreSQL database; empty it, or set data to another directory", d.Path, entries[0].Name())
 	}
-	label, err := os.ReadFile(d.file(labelFile))
+	label, err := readFile(d.file(labelFile))
 	if json.Unmarshal(label, &c.Label) != nil {
 		c.Label = Label{}
 	}
@@ -80,7 +78,7 @@ func (d Dir) examine() (Content, error) {
 
 // version returns the major version of the data, or 0.
 func (d Dir) version() int {
-	text, _ := os.ReadFile(d.file("PG_VERSION"))
+	text, _ := readFile(d.file("PG_VERSION"))
 	version, _ := strconv.Atoi(strings.TrimSpace(string(text)))
 	return version
 }
@@ -93,7 +91,7 @@ type control struct {
 
 func (d Dir) control() (control, error) {
 	const stateOffset, shutDown = 16, 1
-	data, err := os.ReadFile(d.file("global", "pg_control"))
+	data, err := readFile(d.file("global", "pg_control"))
 	if len(data) < stateOffset+4 || binary.NativeEndian.Uint64(data) == 0 {
 		return control{}, err
 	}
@@ -131,8 +129,21 @@ func (d Dir) ClaimedBy() string {
 }
 
 // Mark notes that the data is incomplete until the next SetLabel.
-func (d Dir) Mark(system string) error {
-	return d.WriteSynced(filepath.Join(d.Aside(), markFile), []byte(system))
+func (d Dir) Mark() error { return d.asOwner(d.mark) }
+
+func (d Dir) mark() error {
+	if d.marked() {
+		return nil
+	}
+	if err := syscall.Mkfifo(d.file(markFile), 0o600); err != nil {
+		return &fs.PathError{Op: "create", Path: d.file(markFile), Err: err}
+	}
+	return sync(d.Path)
+}
+
+func (d Dir) marked() bool {
+	info, err := os.Lstat(d.file(markFile))
+	return err == nil && info.Mode().Type() == fs.ModeNamedPipe
 }
 
 // SetLabel names the data, and then removes the mark.
@@ -144,5 +155,5 @@ func (d Dir) SetLabel(label Label) error {
 	if err := d.WriteSynced(d.file(labelFile), text); err != nil {
 		return err
 	}
-	return d.asOwner(func() error { return remove(filepath.Join(d.Aside(), markFile)) })
+	return d.asOwner(func() error { return remove(d.file(markFile)) })
 }

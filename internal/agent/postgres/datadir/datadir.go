@@ -4,6 +4,7 @@ package datadir
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -46,6 +47,12 @@ func (d Dir) MakeDirectory(path string, mode fs.FileMode) error {
 	if err := d.asOwner(func() error { return os.MkdirAll(path, mode) }); !errors.Is(err, fs.ErrPermission) {
 		return err
 	}
+	for above := filepath.Dir(path); above != "/"; above = filepath.Dir(above) {
+		var link unix.Stat_t
+		if unix.Lstat(above, &link) == nil && link.Uid != 0 { // then root could be led anywhere
+			return fmt.Errorf("cannot create %s as its owner, and %s is not root's; create it by hand", path, above)
+		}
+	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
@@ -58,10 +65,24 @@ func (d Dir) MakeDirectory(path string, mode fs.FileMode) error {
 // Read returns the content of a file that the owner can read.
 func (d Dir) Read(path string) (content []byte, err error) {
 	err = d.asOwner(func() error {
-		content, err = os.ReadFile(path)
+		content, err = readFile(path)
 		return err
 	})
 	return content, err
+}
+
+// readFile neither blocks on a pipe nor reads a device without end.
+func readFile(path string) ([]byte, error) {
+	const longest = 4 << 20
+	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	if info, err := file.Stat(); err != nil || !info.Mode().IsRegular() || info.Size() > longest {
+		return nil, fmt.Errorf("%s is not a small regular file", path)
+	}
+	return io.ReadAll(io.LimitReader(file, longest))
 }
 
 // Write replaces a file atomically. It does not sync, so it suits files that each start rewrites.
@@ -76,11 +97,15 @@ func (d Dir) WriteSynced(path string, content []byte) error {
 
 func replace(path string, content []byte, durable bool) error {
 	temporary := path + ".ha-new"
-	err := os.WriteFile(temporary, content, 0o600)
-	if err == nil && durable {
-		err = sync(temporary)
+	os.Remove(temporary)
+	file, err := os.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
 	}
-	if err == nil {
+	if _, err = file.Write(content); err == nil && durable {
+		err = file.Sync()
+	}
+	if err = errors.Join(err, file.Close()); err == nil {
 		err = os.Rename(temporary, path)
 	}
 	if err != nil {
@@ -93,8 +118,9 @@ func replace(path string, content []byte, durable bool) error {
 	return nil
 }
 
+// sync makes a directory's entries durable.
 func sync(path string) error {
-	file, err := os.Open(path)
+	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_DIRECTORY, 0)
 	if err != nil {
 		return err
 	}
@@ -111,7 +137,7 @@ func remove(path string) error {
 }
 
 func copyFile(from, to string) error {
-	source, err := os.Open(from)
+	source, err := os.OpenFile(from, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	if err != nil {
 		return err
 	}

@@ -33,8 +33,13 @@ func (d Dir) Postmaster() Postmaster {
 	return p
 }
 
-// Runs reports whether a process works in the data directory, as all those of its server do.
+// Runs reports whether a process is the owner's and works in the data directory, as those of its
+// server are and do.
 func (d Dir) Runs(pid int) bool {
+	var process syscall.Stat_t
+	if syscall.Stat(fmt.Sprintf("/proc/%d", pid), &process) != nil || int(process.Uid) != d.UID {
+		return false
+	}
 	working, err := os.Stat(fmt.Sprintf("/proc/%d/cwd", pid))
 	if err != nil {
 		return false

@@ -25,9 +25,9 @@ func ParseHistory(timeline uint32, text string) replication.History {
 	var start uint64
 	for line := range strings.Lines(text) {
 		var parent uint32
-		var high, low uint64
-		if n, _ := fmt.Sscanf(strings.TrimSpace(line), "%d %X/%X", &parent, &high, &low); n == 3 {
-			history, start = append(history, replication.Branch{Timeline: parent, Start: start}), high<<32|low
+		var end string
+		if n, _ := fmt.Sscanf(strings.TrimSpace(line), "%d %s", &parent, &end); n == 2 {
+			history, start = append(history, replication.Branch{Timeline: parent, Start: start}), ParseLSN(end)
 		}
 	}
 	if history == nil && timeline != 1 {
@@ -39,7 +39,7 @@ func ParseHistory(timeline uint32, text string) replication.History {
 func formatHistory(history replication.History) string {
 	var b strings.Builder
 	for i, next := range history[1:] {
-		fmt.Fprintf(&b, "%d\t%X/%X\tno recovery target specified\n", history[i].Timeline, next.Start>>32, uint32(next.Start))
+		fmt.Fprintf(&b, "%d\t%s\tno recovery target specified\n", history[i].Timeline, LSN(next.Start))
 	}
 	return b.String()
 }
@@ -59,7 +59,7 @@ func (d Dir) timelines() ([]uint32, error) {
 }
 
 func (d Dir) readHistory(timeline uint32) (replication.History, error) {
-	text, err := os.ReadFile(d.file("pg_wal", HistoryFile(timeline)))
+	text, err := readFile(d.file("pg_wal", HistoryFile(timeline)))
 	return ParseHistory(timeline, string(text)), unlessMissing(err)
 }
 

@@ -1,13 +1,27 @@
 package datadir
 
 import (
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	rewoundDirectory = "rewound" // aside
+	rewindsKept      = 5
 )
 
 // WALPage is the size of a page of WAL.
 const WALPage = 8192
+
+// LSN returns an offset in PostgreSQL's notation.
+func LSN(offset uint64) string { return fmt.Sprintf("%X/%X", offset>>32, uint32(offset)) }
 
 // ParseLSN reads an offset in PostgreSQL's notation. It returns 0 for anything else.
 func ParseLSN(text string) uint64 {
@@ -39,4 +53,38 @@ func RecordEnd(line string, segmentSize, alignment uint64) (uint64, error) {
 		return roundUp(end+rest, segmentSize), nil
 	}
 	return roundUp(end+rest, alignment), nil
+}
+
+// SaveWAL copies the segments that contain the offsets from and to, and those between them, into a
+// new directory aside. Only the newest such directories are kept.
+func (d Dir) SaveWAL(from, to, segmentSize uint64) (saved string, err error) {
+	parent := filepath.Join(d.Aside(), rewoundDirectory)
+	saved = filepath.Join(parent, time.Now().UTC().Format("20060102T150405.000Z"))
+	return saved, d.asOwner(func() error {
+		if err := os.MkdirAll(saved, 0o700); err != nil {
+			return err
+		}
+		older, _ := os.ReadDir(parent)
+		older = slices.DeleteFunc(older, func(e os.DirEntry) bool { return e.Name() == filepath.Base(saved) })
+		for _, entry := range older[:max(0, len(older)-rewindsKept+1)] {
+			os.RemoveAll(filepath.Join(parent, entry.Name()))
+		}
+		entries, err := os.ReadDir(d.file("pg_wal"))
+		for _, entry := range entries {
+			start, ok := segmentStart(entry.Name(), segmentSize)
+			if err == nil && (ok && start <= to && start+segmentSize > from || strings.HasSuffix(entry.Name(), ".history")) {
+				err = copyFile(d.file("pg_wal", entry.Name()), filepath.Join(saved, entry.Name()))
+			}
+		}
+		return errors.Join(err, sync(saved), sync(parent))
+	})
+}
+
+// segmentStart returns the first offset in the WAL segment of that name.
+func segmentStart(name string, size uint64) (uint64, bool) {
+	if len(name) != 24 {
+		return 0, false
+	}
+	number, err := strconv.ParseUint(name[8:], 16, 64)
+	return number&^0xFFFFFFFF + uint64(uint32(number))*size, err == nil
 }

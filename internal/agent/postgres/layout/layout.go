@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/postgres/datadir"
@@ -38,7 +39,7 @@ func (p Place) Program(name string) string { return filepath.Join(p.Bin, name) }
 func (h Host) Find(ctx context.Context, name string, p builtin.PostgresParams, owner datadir.Dir) (place Place, err error) {
 	place = Place{Version: p.Version, Bin: p.Bin, Dir: owner}
 	if p.Bin != "" {
-		if place.Version, err = versionOf(ctx, place.Program("postgres")); err != nil {
+		if place.Version, err = versionOf(ctx, place.Program("postgres"), owner); err != nil {
 			return place, plugin.BadParam("bin", "%w", err)
 		}
 		if p.Version != 0 && p.Version != place.Version {
@@ -108,6 +109,12 @@ func (e NotInstalled) Error() string {
 	return fmt.Sprintf("PostgreSQL %d is not installed", e.Version)
 }
 
+// Installed reports whether the host has any supported version in the usual places.
+func (h Host) Installed() bool {
+	_, _, err := h.programs(0)
+	return err != NotInstalled{}
+}
+
 // programs returns the directory of a version's programs. Version 0 is the only one installed.
 func (h Host) programs(wanted int) (version int, bin string, err error) {
 	candidates := []int{wanted}
@@ -137,7 +144,7 @@ func (h Host) programs(wanted int) (version int, bin string, err error) {
 // versions caches versionOf by path and modification time.
 var versions sync.Map
 
-func versionOf(ctx context.Context, program string) (int, error) {
+func versionOf(ctx context.Context, program string, owner datadir.Dir) (int, error) {
 	if err := spawn.CheckProgram(program); err != nil {
 		return 0, err
 	}
@@ -149,7 +156,11 @@ func versionOf(ctx context.Context, program string) (int, error) {
 	if version, ok := versions.Load(key); ok {
 		return version.(int), nil
 	}
-	output, err := protect.Command(ctx, program, "--version").Output()
+	cmd := protect.Command(ctx, program, "--version")
+	if cmd.Dir = "/"; owner.UID != os.Geteuid() { // the owner may be able to replace the program
+		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(owner.UID), Gid: uint32(owner.GID)}}
+	}
+	output, err := cmd.Output()
 	if err != nil {
 		return 0, fmt.Errorf("%s --version: %w", program, err)
 	}

@@ -27,7 +27,7 @@ var runtime = map[string]string{
 	"statement_timeout": "0", "idle_session_timeout": "0",
 }
 
-// Open connects by a connection string. The environment and the password file have no effect on it.
+// Open connects by a connection string.
 func Open(ctx context.Context, connection string) (*Session, error) {
 	config, err := pgconn.ParseConfig("passfile=/dev/null target_session_attrs=any " + connection)
 	if err != nil {
@@ -101,9 +101,9 @@ func (s *Session) Holds(ctx context.Context, sql string) (bool, error) {
 }
 
 // Removed reports whether a WAL sender's server has removed the WAL at a position. It ends the session.
-func (s *Session) Removed(ctx context.Context, timeline uint32, offset uint64) bool {
+func (s *Session) Removed(ctx context.Context, timeline uint32, lsn string) bool {
 	defer s.Close()
-	s.conn.Frontend().Send(&pgproto3.Query{String: fmt.Sprintf("START_REPLICATION PHYSICAL %s TIMELINE %d", LSN(offset), timeline)})
+	s.conn.Frontend().Send(&pgproto3.Query{String: fmt.Sprintf("START_REPLICATION PHYSICAL %s TIMELINE %d", lsn, timeline)})
 	if s.conn.Frontend().Flush() != nil {
 		return false
 	}
@@ -153,6 +153,3 @@ func (r Row) Number(i int) uint64 {
 
 // Literal quotes text for a query.
 func Literal(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
-
-// LSN returns an offset in PostgreSQL's notation.
-func LSN(offset uint64) string { return fmt.Sprintf("%X/%X", offset>>32, uint32(offset)) }

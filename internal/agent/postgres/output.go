@@ -1,0 +1,23 @@
+package postgres
+
+import "strings"
+
+// lastError returns why a server has ended. The rest of its log may contain data, and is not for
+// every user who can see the status.
+func lastError(log string) (reason string) {
+	reason = "see its log"
+	for line := range strings.Lines(log) {
+		for _, level := range []string{"FATAL:  ", "PANIC:  ", "postgres: "} {
+			if _, text, ok := strings.Cut(line, level); ok && (level != "postgres: " || strings.HasPrefix(line, level)) {
+				reason = strings.TrimSpace(text)
+			}
+		}
+	}
+	return reason
+}
+
+// lastLines returns the end of a program's output on one line.
+func lastLines(output string) string {
+	lines := strings.FieldsFunc(output, func(r rune) bool { return r == '\n' || r == '\r' })
+	return strings.Join(lines[max(0, len(lines)-4):], "; ")
+}

@@ -1,0 +1,103 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"linuxha/internal/agent/postgres/conf"
+	"linuxha/internal/agent/postgres/datadir"
+	"linuxha/internal/agent/postgres/session"
+	"linuxha/internal/replication"
+)
+
+// rewind is the job Rewind.
+func (db database) rewind(ctx context.Context, order replication.Order) error {
+	primary, err := db.primaryOf(ctx, order)
+	if err != nil {
+		return err
+	}
+	defer primary.Close()
+	source, err := db.source(order.Source, copyName)
+	if err != nil {
+		return err
+	}
+	// The slot keeps the WAL that makes the copy consistent. Without a checkpoint on the new timeline,
+	// pg_rewind 15 finds nothing to do (rule 7).
+	row, err := primary.Row(ctx, fmt.Sprintf(`select timeline_id = %d, convert_from(pg_read_binary_file('pg_wal/%s'), 'SQL_ASCII'),
+		pg_create_physical_replication_slot('ha_rewind_' || pg_backend_pid(), true, true) from pg_control_checkpoint()`,
+		order.Timeline, datadir.HistoryFile(order.Timeline)))
+	if err == nil && !row.Bool(0) {
+		err = primary.Exec(ctx, "checkpoint")
+	}
+	if err != nil {
+		return err
+	}
+	lagging, err := db.setAside(ctx, datadir.ParseHistory(order.Timeline, row[1]))
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(db.checkNoServer(), db.Dir.Mark()); err != nil {
+		return err
+	}
+	if lagging {
+		// pg_rewind 15 takes the last checkpoint's timeline for the copy's. A crash recovery writes one.
+		if err := db.Dir.EndStandby(); err != nil {
+			return err
+		}
+		if err := db.run(ctx, "postgres", "--single", "-D", db.Dir.Path, conf.FileArgument(db.Dir.Aside()), "--archive_mode=off", "template1"); err != nil {
+			return err
+		}
+	}
+	if err := db.run(ctx, "pg_rewind", "-D", db.Dir.Path, "--source-server="+source+conf.Keepalives, "--progress", "--no-ensure-shutdown"); err != nil {
+		return errors.Join(err, db.Dir.Mark())
+	}
+	if db.Dir.Examine().Data != replication.Partial {
+		return errors.Join(errors.New("pg_rewind has removed the mark of incomplete data"), db.Dir.Mark())
+	}
+	return db.recover(ctx, primary, order.Source)
+}
+
+// setAside shuts the replica down cleanly, and saves the WAL that is not part of a history. It
+// reports whether the last checkpoint is on an earlier timeline than the end of the WAL.
+func (db database) setAside(ctx context.Context, history replication.History) (lagging bool, err error) {
+	if err := db.seal(ctx, 0, never); err != nil {
+		return false, err
+	}
+	end, own, err := db.end(ctx)
+	if err != nil {
+		return false, err
+	}
+	// pg_rewind takes the end of a replica's WAL from pg_control. A shutdown stores it there only if it
+	// has no restartpoint to make.
+	if err := db.ask(ctx, func(s *session.Session) error { return s.Exec(ctx, "checkpoint") }); err != nil && err != errNotReady {
+		return false, err
+	}
+	if err := db.shutDown(ctx); err != nil {
+		return false, err
+	}
+	c, err := db.control(ctx)
+	if err != nil {
+		return false, err
+	}
+	fork := forkOf(own, history, end.Offset)
+	saved, err := db.Dir.SaveWAL(fork, end.Offset, c.number("Bytes per WAL segment"))
+	if err != nil {
+		return false, fmt.Errorf("save the WAL that has diverged: %w", err)
+	}
+	db.log.Info("saved the WAL that the rewind cuts off", "from", datadir.LSN(fork), "to", datadir.LSN(end.Offset), "directory", saved)
+	return c.number("Latest checkpoint's TimeLineID") != uint64(end.Timeline), nil
+}
+
+// forkOf returns the offset at which two histories part, or end if that is earlier.
+func forkOf(a, b replication.History, end uint64) uint64 {
+	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
+		a, b = a[1:], b[1:]
+	}
+	for _, rest := range []replication.History{a, b} {
+		if len(rest) > 0 {
+			end = min(end, rest[0].Start)
+		}
+	}
+	return end
+}

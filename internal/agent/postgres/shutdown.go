@@ -1,0 +1,141 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+	"syscall"
+	"time"
+
+	"linuxha/internal/agent/postgres/datadir"
+	"linuxha/internal/agent/postgres/session"
+	"linuxha/internal/cluster"
+)
+
+// How long a primary may wait for others when it shuts down.
+const (
+	replicaGrace  = 200 * time.Millisecond // a replica that is silent can fetch the rest later
+	archiverGrace = 10 * time.Second
+)
+
+// stop returns when no process of the instance is left.
+func (in *instance) stop(ctx context.Context) error {
+	in.cancelJob()
+	in.update(disown) // a stop must work even if the run directory is full
+	if err := in.endServer(ctx); err != nil {
+		return err
+	}
+	return in.agent.states.Remove(in.name)
+}
+
+// demote shuts the primary down. The next order starts it as a replica.
+func (in *instance) demote(ctx context.Context) error {
+	if !in.state().Running || in.hung() {
+		return in.shutDown(ctx)
+	}
+	// Dirty pages are written while clients are still served, so that the shutdown is short. It
+	// works without that too.
+	early, cancel := part(ctx, 2)
+	defer cancel()
+	replica := false
+	in.ask(early, func(s *session.Session) (err error) {
+		if replica, err = s.Holds(early, "select pg_is_in_recovery()"); err != nil || replica {
+			return err
+		}
+		start, err := s.Row(early, "select pg_current_wal_flush_lsn()")
+		if err == nil {
+			err = s.Exec(early, "checkpoint")
+		}
+		if err != nil {
+			return err
+		}
+		rows, err := s.Rows(early, "select pid from pg_stat_replication where coalesce(flush_lsn, '0/0') < "+session.Literal(start[0]))
+		in.mu.Lock()
+		defer in.mu.Unlock()
+		for _, row := range rows {
+			in.seen.laggards = append(in.seen.laggards, int(row.Number(0)))
+		}
+		return err
+	})
+	if replica && !in.state().Promoted {
+		return nil
+	}
+	return in.shutDown(ctx)
+}
+
+// part returns a context that ends when only 1/n of the time of ctx is left.
+func part(ctx context.Context, n time.Duration) (context.Context, context.CancelFunc) {
+	deadline, ok := ctx.Deadline()
+	if !ok {
+		return context.WithCancel(ctx)
+	}
+	return context.WithDeadline(ctx, deadline.Add(-time.Until(deadline)/n))
+}
+
+func (in *instance) hung() bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return in.seen.hung
+}
+
+// disown makes the end of the server no failure.
+func disown(s *state) { s.Running, s.role = false, role{} }
+
+// shutDown leaves the instance started, and without a server.
+func (in *instance) shutDown(ctx context.Context) error {
+	if err := in.update(disown); err == errStopped {
+		return in.endServer(ctx)
+	} else if err != nil {
+		return err
+	}
+	if err := in.endServer(ctx); err != nil {
+		return err
+	}
+	return in.update(func(s *state) { s.Promoted = false })
+}
+
+// endServer ends the server, cleanly if it responds in time, and all processes that have outlived it.
+func (in *instance) endServer(ctx context.Context) error {
+	in.disconnect()
+	s := in.state()
+	if postmaster := s.Dir.Postmaster(); s.Dir.Path != "" && manages(s.Dir, postmaster) && !in.hung() {
+		patience, cancel := part(ctx, 4)
+		defer cancel()
+		in.mu.Lock()
+		laggards := in.seen.laggards
+		in.mu.Unlock()
+		shutDownFast(patience, s.Dir, postmaster.PID, laggards)
+	}
+	if result := in.agent.servers.Run(ctx, in.process("stop", "postgres")); result.Code != cluster.CodeOK {
+		return fmt.Errorf("stop the server: %s", result.Reason)
+	}
+	if err := in.endTool(); err != nil {
+		return err
+	}
+	in.mu.Lock()
+	in.seen = observations{}
+	in.mu.Unlock()
+	return nil
+}
+
+// shutDownFast asks for a fast shutdown, and returns when the server has ended or should be made to.
+// The shutdown checkpoint waits for every WAL sender, so those of replicas that lag are ended.
+func shutDownFast(ctx context.Context, dir datadir.Dir, pid int, laggards []int) {
+	began := time.Now()
+	before := dir.ShutDown() // then the server has only just started
+	if syscall.Kill(pid, syscall.SIGINT) != nil {
+		return
+	}
+	var checkpointed time.Time
+	await(ctx, func() (bool, error) {
+		if checkpointed.IsZero() && !before && dir.ShutDown() {
+			checkpointed = time.Now()
+		}
+		for _, sender := range laggards {
+			if time.Since(began) > replicaGrace && dir.Runs(sender) {
+				syscall.Kill(sender, syscall.SIGTERM) // one with a full socket needs it twice
+			}
+		}
+		waited := time.Since(checkpointed)
+		return !dir.Runs(pid) || !checkpointed.IsZero() && (waited > archiverGrace || waited > replicaGrace && !dir.Archiving()), nil
+	})
+}
