@@ -78,6 +78,8 @@ type Report struct {
 
 	// Problem explains why the data is Unusable, or why the last job failed. Only status uses it.
 	Problem string `json:"problem,omitempty"`
+	// Stalled is true if a commit has waited for replicas for some seconds. Only status uses it.
+	Stalled bool `json:"stalled,omitempty"`
 	// RestartDue names the changed settings that take effect at a restart. Only status uses it.
 	RestartDue []string `json:"restart_due,omitempty"`
 }

@@ -17,6 +17,7 @@ import (
 const (
 	inspectPatience  = 10 * time.Second // for a server's answers
 	settingsInterval = time.Second      // between two readings of the configuration files
+	stalledAfter     = 3 * time.Second  // of a commit's wait
 )
 
 // observations are what inspections remember of the current server.
@@ -26,6 +27,9 @@ type observations struct {
 	startup  startupSample
 	hung     bool  // the last monitor got no answer
 	laggards []int // the WAL senders that were behind when the demotion began
+
+	waiter       string // the oldest commit that waits
+	waitingSince time.Time
 
 	settingsRead time.Time
 	restartDue   []string
@@ -134,12 +138,32 @@ func (db database) inspectPrimary(ctx context.Context, s *session.Session, order
 	} else if !kept { // by ALTER SYSTEM, which the next Require undoes
 		report.Enforced, report.EnforcedAt = 0, 0
 	}
+	if report.Stalled, err = db.stalled(ctx, s); err != nil {
+		return err
+	}
 	rows, err := s.Rows(ctx, `select application_name, flush_lsn - '0/0', replay_lsn - '0/0' from pg_stat_replication
 		where application_name like 'ha\_e%' and state in ('catchup', 'streaming') order by 1, 2`)
 	for _, row := range rows {
 		report.Streams = append(report.Streams, replication.Stream{Name: row[0], Flushed: row.Number(1), Replayed: row.Number(2)})
 	}
 	return err
+}
+
+// stalled reports whether a commit has been waiting since an inspection some time ago. The server
+// shows only when its statement began.
+func (db database) stalled(ctx context.Context, s *session.Session) (bool, error) {
+	rows, err := s.Rows(ctx, `select concat(pid, ' ', query_start) from pg_stat_get_activity(null)
+		where wait_event = 'SyncRep' order by query_start, pid limit 1`)
+	oldest := ""
+	if len(rows) > 0 {
+		oldest = rows[0][0]
+	}
+	db.mu.Lock()
+	defer db.mu.Unlock()
+	if oldest != db.seen.waiter {
+		db.seen.waiter, db.seen.waitingSince = oldest, time.Now()
+	}
+	return oldest != "" && time.Since(db.seen.waitingSince) > stalledAfter, err
 }
 
 func (db database) inspectReplica(ctx context.Context, s *session.Session, ordered role, r replay, report *replication.Report) (err error) {

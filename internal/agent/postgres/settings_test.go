@@ -1,0 +1,128 @@
+package postgres
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"linuxha/internal/cluster"
+)
+
+func TestAlterSystemCannotWeakenReplication(t *testing.T) {
+	f := newTrial(t)
+	a := f.a
+	f.b.seal()
+	f.c.seal()
+	s := a.connect()
+	defer s.Close()
+	for _, setting := range []string{"synchronous_standby_names = ''", "synchronous_commit = off", "fsync = off", "work_mem = '7MB'"} {
+		f.must(s.Exec(t.Context(), "alter system set "+setting))
+	}
+	a.sql("select pg_reload_conf()")
+	f.until("it has reloaded", func() bool { return a.sql("show synchronous_standby_names") == "" })
+	if a.sql("show fsync") != "on" {
+		t.Error("fsync is off")
+	}
+	if r := a.report(); r.Enforced != 0 {
+		t.Errorf("the set is reported as in force: %+v", r)
+	}
+	a.run("monitor", cluster.CodePromoted)
+	f.until("the set is back", func() bool { return a.sql("show synchronous_standby_names") != "" })
+	if auto, _ := os.ReadFile(a.dir + "/data/postgresql.auto.conf"); strings.Contains(string(auto), "sync") || !strings.Contains(string(auto), "work_mem") {
+		t.Errorf("postgresql.auto.conf has %q", auto)
+	}
+}
+
+func TestSettingsAreReloadedOrDue(t *testing.T) {
+	f := newTrial(t)
+	a, b := f.a, f.b
+	a.configure("work_mem = 7MB", `log_line_prefix = it's \ %m `, "max_locks_per_transaction = 200")
+	f.until("a restart is due", func() bool { return slices.Equal(a.report().RestartDue, []string{"max_locks_per_transaction"}) })
+	if got := a.sql("select current_setting('work_mem') || current_setting('log_line_prefix')"); got != `7MBit's \ %m ` {
+		t.Errorf("the settings are %q", got)
+	}
+	good := a.params["settings"]
+	a.configure("wrok_mem = 1MB")
+	if r := a.report(); !strings.Contains(r.Problem, `"wrok_mem"`) {
+		t.Errorf("a bad setting is reported as %q", r.Problem)
+	}
+	a.require(1, b) // reloads still work
+	a.params["settings"] = good
+	a.configure()
+
+	// A replica with a lower limit than the primary's pauses its replay.
+	a.run("demote", cluster.CodeOK)
+	a.seal()
+	b.seal()
+	a.promote(3, 1, b)
+	b.point(a)
+	f.until("the replica asks for a seal", func() bool { return b.report().Source == "" })
+	b.seal()
+	b.follow(a)
+	f.must(f.outcome(a.insert(1)))
+}
+
+func TestOwnCertificateRepointsReplicas(t *testing.T) {
+	f := newTrial(t)
+	file := f.b.dir + "/data.ha/server.pem"
+	f.b.configure("ssl_cert_file = "+file, "ssl_key_file = "+file)
+	if r := f.b.report(); r.Source != "" {
+		t.Errorf("the replica still verifies its source by the cluster's CA: %+v", r)
+	}
+	f.b.seal()
+	f.b.follow(f.a)
+}
+
+func TestRotationOfTheClustersKeys(t *testing.T) {
+	f := newTrial(t)
+	f.mu.Lock()
+	f.secrets = [][32]byte{{2}}
+	f.mu.Unlock()
+	reaches := func() bool {
+		db, err := f.b.agent.instance(resource).database(t.Context(), f.b.op("start"))
+		f.must(err)
+		s, err := db.connectTo(t.Context(), "a")
+		if err == nil {
+			s.Close()
+		}
+		return err == nil
+	}
+	f.a.run("monitor", cluster.CodePromoted)
+	f.until("the old certificate is refused", func() bool { return !reaches() })
+	f.b.run("monitor", cluster.CodeOK)
+	if !reaches() {
+		t.Error("the new certificate is refused")
+	}
+}
+
+func TestLimitsFallAtAPromotion(t *testing.T) {
+	f := newTrial(t)
+	a, b := f.a, f.b
+	switchTo := func(from, to *node, timeline uint32, connections string) {
+		for _, n := range []*node{a, b} {
+			n.params["settings"] = regexp.MustCompile(`max_connections = \d+`).ReplaceAllString(n.params["settings"], "max_connections = "+connections)
+			n.configure()
+		}
+		f.until("a restart is due", func() bool { return slices.Equal(from.report().RestartDue, []string{"max_connections"}) })
+		from.run("demote", cluster.CodeOK)
+		from.seal()
+		to.seal()
+		to.promote(timeline, 1, from)
+		from.follow(to)
+		f.must(f.outcome(to.insert(int(timeline))))
+	}
+	switchTo(a, b, 3, "1") // no server starts with that
+	switchTo(b, a, 4, "15")
+	a.configure()
+	b.run("stop", cluster.CodeOK)
+	b.run("start", cluster.CodeOK)
+	b.seal()
+	for _, n := range []*node{a, b} {
+		if got := n.sql("show max_connections"); got != "15" || len(n.notices) > 0 {
+			t.Errorf("%s has %s connections, and has reported %d failures", n.name, got, len(n.notices))
+		}
+	}
+	f.until("no restart is due", func() bool { return len(a.report().RestartDue) == 0 && a.report().Problem == "" })
+}
