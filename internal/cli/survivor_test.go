@@ -98,11 +98,11 @@ func TestAnAddressWithoutAHolder(t *testing.T) {
 	w.text = ""
 	w.add(siteConfig)
 	w.local.Holds = []heartbeat.Address{heartbeat.HeardElsewhere("ip")}
-	w.peer("beta").Holds = []heartbeat.Address{heartbeat.UnfitFor("ip")}
+	w.peer("beta").Holds = []heartbeat.Address{heartbeat.UnfitFor("ip"), heartbeat.NoLinkFor("ip")}
 	var text bytes.Buffer
 	s := health.Of(status.Of(w.state, &w.local, time.Now().Add(time.Minute)), nil).Status() // no election is under way
 	printStatus(&text, style{}, s)
-	for _, want := range []string{"backup: alpha; unfit: beta", "a VRRP router outside the cluster holds ip", "beta is unfit to take over ip"} {
+	for _, want := range []string{"backup: alpha; unfit: beta", "a VRRP router outside the cluster holds ip", "beta cannot take over ip"} {
 		if !strings.Contains(text.String(), want) || s.Level != client.LevelDegraded {
 			t.Errorf("%s, without %q in:\n%s", s.Level, want, &text)
 		}

@@ -50,16 +50,16 @@ func (c *Core) hasAppliedRemoval() bool {
 
 // addressHeld takes a speaker's word. Heartbeats and views share the former list.
 func (c *Core) addressHeld(e event.AddressHeld) {
-	here, elsewhere, unfit := heartbeat.AddressOf(e.Resource), heartbeat.HeardElsewhere(e.Resource), heartbeat.UnfitFor(e.Resource)
-	c.holds = slices.DeleteFunc(slices.Clone(c.holds), func(a heartbeat.Address) bool { return a == here || a == elsewhere || a == unfit })
+	here := heartbeat.AddressOf(e.Resource)
+	remarks := []heartbeat.Address{heartbeat.HeardElsewhere(e.Resource), heartbeat.UnfitFor(e.Resource), heartbeat.NoLinkFor(e.Resource)}
+	c.holds = slices.DeleteFunc(slices.Clone(c.holds), func(a heartbeat.Address) bool { return a == here || slices.Contains(remarks, a) })
 	if e.Holds {
 		c.holds = slices.Insert(c.holds, 0, here) // a full packet leaves out the last ones
 	}
-	if e.Elsewhere {
-		c.holds = append(c.holds, elsewhere)
-	}
-	if e.Unfit {
-		c.holds = append(c.holds, unfit)
+	for i, applies := range []bool{e.Elsewhere, e.Unfit, e.NoLink} {
+		if applies {
+			c.holds = append(c.holds, remarks[i])
+		}
 	}
 	c.lastLocal = nil
 }

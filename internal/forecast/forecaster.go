@@ -152,7 +152,7 @@ func (f *Forecaster) work(ctx context.Context, how Depth, do func(*status.View, 
 	if why := unforeseeable(state, local); why != "" {
 		return &event.Refusal{Kind: cluster.RefusedNoQuorum, Text: "nothing can be foreseen: " + why}
 	}
-	do(view, readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Holders: byAddress(state, view.Holders), Unfit: byAddress(state, view.UnfitByLink), Pause: pause})
+	do(view, readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Holders: byAddress(state, view.Holders), Unfit: byAddress(state, view.WithoutLink), Pause: pause})
 	return nil
 }
 

@@ -147,9 +147,10 @@ func factsAfter(ctx context.Context, d Source, facts readiness.Facts, next *clus
 	if facts.State = next; len(changed) == 0 {
 		return facts
 	}
-	facts.Redefined, facts.Unfit = map[string]bool{}, nil
+	facts.Redefined, facts.Unfit = map[string]bool{}, maps.Clone(facts.Unfit)
 	for _, use := range changed {
 		facts.Redefined[use.Resource] = true
+		delete(facts.Unfit, use.Resource)
 	}
 	var online []string
 	for _, m := range next.Members {

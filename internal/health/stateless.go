@@ -41,10 +41,10 @@ func findUnfitSpeakers(f *facts) (out []problem) {
 		if len(p.Unfit) == 0 {
 			continue
 		}
-		if nodes := f.UnfitByLink(p.ID); len(nodes) > 0 {
+		if nodes := f.WithoutLink(p.ID); len(nodes) > 0 {
 			out = append(out, problem{
-				object: p.ID, resource: p.ID, text: fmt.Sprintf("%s unfit to take over %s", subject(nodes, "is", "are"), p.ID),
-				hint: "check its interfaces, the tracked ones too, and the rest of its sync group; the daemon's log there has the reason",
+				object: p.ID, resource: p.ID, text: fmt.Sprintf("%s cannot take over %s, because of an interface", readiness.List(nodes), p.ID),
+				hint: "check the tracked ones and those of the sync group too; the daemon's log there has the reason",
 			})
 		}
 	}

@@ -68,7 +68,7 @@ var table = []kind{
 	{code: "no-holder", severity: outage, flags: quietWarning, find: findNoHolder,
 		meaning: "Speakers run for a VRRP address, but no reachable node holds it. A warning for 5 s after a speaker has started, stopped or resigned.", action: "Check the links, the checks, and the clone that the address serves."},
 	{code: "vrrp-unfit", severity: warning, find: findUnfitSpeakers,
-		meaning: "A node is unfit to take over a VRRP address, although the service works there.", action: "Check its interfaces, the tracked ones too, and the rest of the sync group."},
+		meaning: "A node cannot take over a VRRP address, because an interface is missing or down.", action: "Check its interfaces, also the tracked ones and those of the sync group."},
 	{code: "held-outside", severity: warning, find: findOutsideHolders,
 		meaning: "A VRRP router that is no node of the cluster holds an address, as during a [migration](../start/keepalived.md).", action: "Stop that router to hand the address over."},
 	{code: "two-holders", severity: critical, find: findSeveralHolders,

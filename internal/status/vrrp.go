@@ -6,7 +6,6 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 )
 
@@ -19,8 +18,8 @@ const electionTime = 5 * time.Second
 // Holders returns the nodes that hold a VRRP address, as far as the answering node hears them.
 func (v *View) Holders(id string) []string { return v.reporting(heartbeat.AddressOf(id)) }
 
-// unfit returns the nodes whose speaker says that it could not serve a VRRP address.
-func (v *View) unfit(id string) []string { return v.reporting(heartbeat.UnfitFor(id)) }
+// WithoutLink returns the nodes on which an interface keeps a VRRP address from being held.
+func (v *View) WithoutLink(id string) []string { return v.reporting(heartbeat.NoLinkFor(id)) }
 
 func (v *View) reporting(address heartbeat.Address) (nodes []string) {
 	for _, m := range v.State.Members {
@@ -38,7 +37,7 @@ func (v *View) reporting(address heartbeat.Address) (nodes []string) {
 // describeAddress turns the speakers of a VRRP address, which p has as its instances, into one
 // resource that is on its holder. Speakers that have failed stay among the instances.
 func (d *resourceReader) describeAddress(p *Primitive) {
-	speakers, holders, unfit := p.On, d.Holders(p.ID), d.unfit(p.ID)
+	speakers, holders, unfit := p.On, d.Holders(p.ID), d.reporting(heartbeat.UnfitFor(p.ID))
 	p.Takeover, p.On = cluster.TakeoverVRRP, nil
 	for _, node := range holders {
 		holder := client.Instance{Node: node, Role: "started"}
@@ -70,24 +69,6 @@ func (d *resourceReader) describeAddress(p *Primitive) {
 	case len(p.Unheard) == 0 && len(d.reporting(heartbeat.HeardElsewhere(p.ID))) > 0:
 		p.HeldOutside, p.Wanted = true, false
 	}
-}
-
-// UnfitByLink returns the unfit nodes of a VRRP address for which the log has no reason. That leaves
-// their interfaces, or another address of the sync group. Heartbeats lag behind a start, and the
-// log behind a stop.
-func (v *View) UnfitByLink(id string) []string {
-	nodes, parts := v.unfit(id), []string{id}
-	if served, _ := v.State.Behind(id); served != nil {
-		parts = append(parts, served.Parts...)
-	}
-	if nodes == nil || !v.Quorate || slices.ContainsFunc(parts, func(id string) bool { return v.Time.Sub(v.State.LastOperation(id)).Abs() < electionTime }) {
-		return nil
-	}
-	return slices.DeleteFunc(nodes, func(node string) bool {
-		m := v.State.Member(node)
-		ends := func(e event.Ending) bool { return e.Node == node && slices.Contains(parts, cluster.ConfiguredID(e.Name)) }
-		return !v.State.ServesAll(m, parts) || v.State.LostItsClients(m, id) || slices.ContainsFunc(v.Local.Endings, ends)
-	})
 }
 
 // placeAddress sets the nodes of the service of a VRRP address.

@@ -74,6 +74,7 @@ type AddressHeld struct {
 	Holds     bool
 	Elsewhere bool // it hears a master, which may be a router outside the cluster
 	Unfit     bool // it is no master, and its service, checks or interfaces would not serve clients
+	NoLink    bool // an interface of its sync group is missing, down or refuses the address
 }
 
 // FenceCalled is a fence device's answer.

@@ -21,3 +21,6 @@ func HeardElsewhere(resource string) Address { return AddressOf(resource + " els
 
 // UnfitFor is what a node names instead, while its speaker could not serve the address.
 func UnfitFor(resource string) Address { return AddressOf(resource + " unfit") }
+
+// NoLinkFor is what it names as well if the cause is an interface, which the log does not show.
+func NoLinkFor(resource string) Address { return AddressOf(resource + " no link") }

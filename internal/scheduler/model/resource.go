@@ -127,7 +127,7 @@ type CloneData struct {
 	PromotedMax     int
 	PromotedNodeMax int
 	Ordered         bool
-	Independent     bool // no start waits for a stop on another node, which may drain for minutes
+	Independent     bool // a restart in place need not wait for another instance's stop, which may drain for minutes
 	Interleave      bool
 	Template        *cluster.Resource // the child that instances are made of
 	Total           int               // instances created so far

@@ -213,7 +213,8 @@ func TestVRRPServiceFaults(t *testing.T) {
 				fault()
 				if holder = f.heldBy(otherOf(holder)); name == "no carrier" {
 					labtest.Eventually(t, 10*time.Second, "the former holder is no backup", func() bool {
-						return strings.Contains(f.sh(holder, "ha status"), "vrrp; unfit: "+otherOf(holder))
+						status := f.sh(holder, "ha status")
+						return strings.Contains(status, "vrrp; unfit: "+otherOf(holder)) && strings.Contains(status, otherOf(holder)+" cannot take over")
 					})
 				}
 				must(t, f.lab.Heal(""))

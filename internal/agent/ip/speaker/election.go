@@ -49,9 +49,9 @@ func (e *election) turn() {
 		e.timer.Stop()
 		return
 	}
-	fitness := vrrp.Fit
+	fitness, noLink := vrrp.Fit, false
 	for _, s := range e.speakers {
-		fitness = min(fitness, s.assess())
+		fitness, noLink = min(fitness, s.assess()), noLink || s.problem != nil
 	}
 	if e.leaving {
 		fitness = vrrp.Unfit
@@ -72,7 +72,7 @@ func (e *election) turn() {
 	e.group.Sent(now)
 	for _, s := range e.speakers {
 		s.setGate()
-		s.publish(e.group.State(), fitness)
+		s.publish(e.group.State(), fitness, noLink)
 	}
 	e.timer.Reset(min(e.group.Next()-now, healthPoll))
 }

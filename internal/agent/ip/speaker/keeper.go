@@ -158,7 +158,7 @@ func (k *keeper) remove() error {
 }
 
 func (k *keeper) report(o outcome) {
-	if now := (event.AddressHeld{Holds: o.holding, Elsewhere: o.elsewhere, Unfit: o.unfit}); now != k.reported {
+	if now := (event.AddressHeld{Holds: o.holding, Elsewhere: o.elsewhere, Unfit: o.unfit, NoLink: o.noLink}); now != k.reported {
 		k.reported, now.Resource = now, k.read().config.Resource
 		k.s.host.Holds(now)
 	}

@@ -54,6 +54,7 @@ type outcome struct {
 	holding       bool
 	elsewhere     bool // another router holds the address, and it need not be a member
 	unfit         bool // for a takeover
+	noLink        bool // for it or another speaker of its group
 	announcements int
 }
 
@@ -185,9 +186,9 @@ func (s *speaker) setGate() {
 }
 
 // publish wakes the keeper if it has work.
-func (s *speaker) publish(state vrrp.State, fitness vrrp.Fitness) {
+func (s *speaker) publish(state vrrp.State, fitness vrrp.Fitness, noLink bool) {
 	elsewhere := s.config.foreign && state != vrrp.Master && s.router.HasRival(gate.Now())
-	if now := (outcome{state, s.router.HoldsUntil() != 0, elsewhere, state != vrrp.Master && fitness != vrrp.Fit, s.router.Announcements()}); now != s.outcome {
+	if now := (outcome{state, s.router.HoldsUntil() != 0, elsewhere, state != vrrp.Master && fitness != vrrp.Fit, noLink, s.router.Announcements()}); now != s.outcome {
 		s.outcome = now
 		s.keeper.wake()
 	}
