@@ -126,6 +126,10 @@ var situations = []situation{
 		w.database("synchronous_min = 1", "beta", "gamma")
 		w.local.Replicas[0].Report.Streams = nil
 	}, grade: outage, problems: "commits-wait replica-unfit", alerts: "commits-wait replica-unfit", site: "ok here", primary: true, unready: true},
+	{name: "commits wait for a replica that is connected", cause: func(w *world) {
+		w.database("synchronous_min = 1", "beta", "gamma")
+		w.local.Replicas[0].Report.Stalled = true
+	}, grade: outage, problems: "commits-wait", alerts: "commits-wait", site: "ok here", primary: true, unready: true},
 	{name: "a database needs a restart", cause: func(w *world) {
 		w.database("", "beta", "gamma")
 		w.local.Replicas[1].Report.RestartDue = []string{"shared_buffers"}

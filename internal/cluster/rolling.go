@@ -59,7 +59,10 @@ func (s *State) replicasFirst(id string) []string {
 	if !record.IsOpen() || len(replicas) == len(active) || !slices.ContainsFunc(replicas, func(node string) bool { return !slices.Contains(never, node) }) {
 		return nil
 	}
-	return append(replicas, record.Primary.Node)
+	// A replica that does not catch up halts the restart before a working one is stopped.
+	ailing := slices.DeleteFunc(slices.Clone(replicas), func(node string) bool { return s.inSync(node, id) })
+	healthy := slices.DeleteFunc(replicas, func(node string) bool { return !s.inSync(node, id) })
+	return slices.Concat(ailing, healthy, []string{record.Primary.Node})
 }
 
 // ServesAll reports whether all these primitives run on m, and pass their checks.

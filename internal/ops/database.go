@@ -75,15 +75,21 @@ func canMove(c *Change) error {
 	return nil
 }
 
-// keepsDatabaseUp refuses a restart that is expected to be rolling, and would stop the primary
-// without a successor. What keeps the replicas down may keep it down too.
+// keepsDatabaseUp refuses a restart while a replica is down after a failure, since a bad setting
+// would break the other servers too; and one that would stop the primary without a successor.
 func keepsDatabaseUp(c *Change) error {
 	id := c.database()
-	if id == "" || c.Result.Rolling != nil {
+	if id == "" {
 		return nil
 	}
 	record, context := c.env.State.Replicated(id), c.env.State.ReplicationContext(id)
-	if record.IsOpen() && slices.ContainsFunc(context.Nodes, func(node string) bool {
+	for _, node := range context.Nodes {
+		if record.IsOpen() && context.Presence[node] == replication.Idle && hasFailed(c.env.State, id) {
+			return refusal(cluster.RefusedConflict, "nothing was changed: %s has failed on %s, and the other servers might not start again either; "+
+				"fix the cause, and run 'ha resource cleanup %[1]s'", c.order.Resource, node)
+		}
+	}
+	if c.Result.Rolling == nil && record.IsOpen() && slices.ContainsFunc(context.Nodes, func(node string) bool {
 		return node != record.Primary.Node && !slices.Contains(context.NeverPrimary, node)
 	}) {
 		return refusal(cluster.RefusedConflict, "nothing was changed: no replica of %s runs that could take over (see 'ha status'); "+

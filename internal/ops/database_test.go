@@ -87,6 +87,8 @@ func TestRestartSparesTheOnlyRunningCopy(t *testing.T) {
 	w := withDatabase(t)
 	w.result("b", "pg-server", "stop", cluster.CodeOK)
 	w.refused(client.Order{Do: "restart", Resource: "pg"}, client.RefusedConflict, "no replica of pg runs")
+	w.result("b", "pg-server", "start", 1)
+	w.refused(client.Order{Do: "restart", Resource: "pg"}, client.RefusedConflict, "pg has failed on b")
 }
 
 func TestStopOfADatabaseIncludesItsAddress(t *testing.T) {

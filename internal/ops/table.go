@@ -54,7 +54,7 @@ func operations() []operation {
 			build:   clearResource, audit: says("clears the bans and the move of RESOURCE")},
 		{name: "restart", command: "ha resource restart", role: operator, needs: list{resource}, takes: list{lasts},
 			summary: "Stop a resource and its dependents, and start them again", newCommand: &cluster.Command{Restart: &cluster.Restart{}},
-			build: restart, suppose: supposeRestart, guard: canRestart, refuses: "unless it runs and the cluster can stop it; if failures keep a part from starting, or have left one healthy instance behind a virtual IP; for a database, if it has replicas and none runs"},
+			build: restart, suppose: supposeRestart, guard: canRestart, refuses: "unless it runs and the cluster can stop it; if failures keep a part from starting, or have left one healthy instance behind a virtual IP; for a database, if a replica has failed, or none runs"},
 		{name: "stop", command: "ha resource stop", role: operator, needs: list{resource},
 			summary: "Stop a resource and keep it stopped",
 			build:   setMeta(config.TargetRole, "Stopped"), note: says("RESOURCE is to be stopped")},

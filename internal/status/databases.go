@@ -101,6 +101,9 @@ func (d *database) stalled() string {
 	if report.Role == replication.Starting {
 		return "the server on " + primary + " does not respond"
 	}
+	if report.Stalled {
+		return "commits have been waiting for a replica's confirmation for several seconds"
+	}
 	sets := d.record.Sets // during a change, any of them may be in force
 	if i := slices.IndexFunc(sets, func(s replication.Set) bool { return s.Serial == report.Enforced }); i >= 0 {
 		sets = sets[i:][:1]
