@@ -187,7 +187,7 @@ func (db database) inspectReplica(ctx context.Context, s *session.Session, order
 	return err
 }
 
-// inspectSettings adds the settings that are not in force.
+// inspectSettings adds the settings that are not in force, and what else needs an administrator.
 func (db database) inspectSettings(ctx context.Context, s *session.Session, report *replication.Report) error {
 	db.mu.Lock()
 	seen := db.seen
@@ -196,7 +196,8 @@ func (db database) inspectSettings(ctx context.Context, s *session.Session, repo
 	if settled := report.Source != "" || report.Role == replication.Primary; settled && seen.settingsRead.IsZero() {
 		seen.settingsRead = time.Now()
 	} else if settled && time.Since(seen.settingsRead) > settingsInterval {
-		row, err := s.Row(ctx, `select (select string_agg(name, ' ') from pg_settings where pending_restart and name <> 'hot_standby'), `+fileErrors)
+		row, err := s.Row(ctx, `select (select string_agg(name, ' ') from pg_settings where pending_restart and name <> 'hot_standby'), `+fileErrors+`,
+			(select setting::boolean from pg_file_settings where lower(name) = 'default_transaction_read_only' and error is null order by seqno desc limit 1)`)
 		if err != nil {
 			return err
 		}
@@ -206,6 +207,12 @@ func (db database) inspectSettings(ctx context.Context, s *session.Session, repo
 		}
 		due := slices.Compact(slices.Sorted(slices.Values(append(strings.Fields(row[0]), excessive...))))
 		seen.settingsRead, seen.restartDue, seen.problem = time.Now(), due, row[1]
+		if row.Bool(2) {
+			seen.problem = cmp.Or(seen.problem, "default_transaction_read_only is on, so clients cannot write")
+		}
+		if db.Dir.Full() {
+			seen.problem = "the disk of " + db.Dir.Path + " is full or nearly so, and writes may fail"
+		}
 	}
 	db.mu.Lock()
 	db.seen.settingsRead, db.seen.restartDue, db.seen.problem = seen.settingsRead, seen.restartDue, seen.problem

@@ -37,10 +37,8 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.Agent
 	if err := db.checkSettings(ctx); err != nil {
 		return refuse(cluster.AgentProblem{Parameter: "settings", Text: err.Error()})
 	}
-	for _, name := range []string{"ssl_cert_file", "ssl_key_file"} {
-		if file := db.config.Settings[name]; filepath.IsAbs(file) && missing(file) {
-			return refuse(cluster.AgentProblem{Parameter: "settings", Text: fmt.Sprintf("%s: there is no file %s", name, file)})
-		}
+	if err := db.checkFiles(ctx); err != nil {
+		return refuse(cluster.AgentProblem{Parameter: "settings", Text: err.Error()})
 	}
 	if rivals := db.rivals(); rivals != nil {
 		return refuse(rivals...)
@@ -89,6 +87,33 @@ func (db database) rivals() (problems []cluster.AgentProblem) {
 		problems = append(problems, cluster.AgentProblem{Text: fmt.Sprintf("another program is listening on port %d", port), Hint: "stop it, or set another port"})
 	}
 	return problems
+}
+
+// checkFiles looks for the files that the settings name, without which no server starts.
+func (db database) checkFiles(ctx context.Context) error {
+	settings := db.config.Settings
+	for _, name := range []string{"ssl_cert_file", "ssl_key_file"} {
+		if file := settings[name]; filepath.IsAbs(file) && missing(file) {
+			return fmt.Errorf("%s: there is no file %s", name, file)
+		}
+	}
+	if settings["shared_preload_libraries"] == "" || settings["dynamic_library_path"] != "" {
+		return nil
+	}
+	output, err := db.output(ctx, "pg_config", "--pkglibdir")
+	if err != nil { // not every package has that program
+		return nil
+	}
+	for name := range strings.SplitSeq(settings["shared_preload_libraries"], ",") {
+		file := strings.TrimPrefix(strings.Trim(name, ` "`), "$libdir/")
+		if !filepath.IsAbs(file) {
+			file = filepath.Join(strings.TrimSpace(output), file)
+		}
+		if missing(file) && missing(file+".so") {
+			return fmt.Errorf("shared_preload_libraries: there is no library %s.so; install it, or correct its name", file)
+		}
+	}
+	return nil
 }
 
 func missing(file string) bool {

@@ -43,6 +43,8 @@ func TestPrepare(t *testing.T) {
 		{"no user", func(n *node) { n.params["user"] = "no-such-user" }, "no-such-user", false},
 		{"an unknown setting", func(n *node) { n.params["settings"] += "wrok_mem = 1MB" }, `"wrok_mem"`, false},
 		{"a bad value", func(n *node) { n.params["settings"] += "work_mem = much" }, `"much"`, false},
+		{"a library", func(n *node) { n.params["settings"] += "shared_preload_libraries = plpgsql, $libdir/plpgsql" }, "", false},
+		{"a missing library", func(n *node) { n.params["settings"] += "shared_preload_libraries = plpgsql, plpgsq" }, "plpgsq.so", false},
 		{"Debian's cluster on the port", func(n *node) { debian(n, "main", "auto") }, "pg_dropcluster --stop 15 main", false},
 		{"Debian's cluster is not started", func(n *node) { debian(n, "main", "manual") }, "", false},
 		{"Debian starts the adopted data", func(n *node) { debian(n, "data", "auto") }, "start.conf", false},

@@ -1,11 +1,13 @@
 package postgres
 
 import (
+	"os"
 	"syscall"
 	"testing"
 	"time"
 
 	"linuxha/internal/agent/postgres/session"
+	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/replication"
@@ -95,4 +97,23 @@ func TestUsedUpConnectionsAreNoFailure(t *testing.T) {
 	f.a.require(1, f.b)
 	f.b.seal()
 	f.b.promote(3, 0)
+}
+
+func TestPrimaryIsFoundAfterTheRecordsAreLost(t *testing.T) {
+	f := newTrial(t)
+	a, pid := f.a, f.a.postmaster()
+	a.agent.Close()
+	f.must(os.RemoveAll(a.host.Run))
+	a.open()
+	for _, left := range spawn.FindLeft(a.host.Boot, a.host.Run) {
+		if adopted, err := a.agent.Adopt(left); !adopted || err != nil {
+			t.Fatalf("process %d %q is not adopted: %v", left.PID, left.Args, err)
+		}
+	}
+	if result := a.agent.Run(t.Context(), event.Operation{Name: resource, Action: "monitor"}); result.Code != cluster.CodePromoted || a.postmaster() != pid {
+		syscall.Kill(pid, syscall.SIGQUIT)
+		t.Fatalf("the probe returns %+v", result)
+	}
+	a.require(1, f.b)
+	f.must(f.outcome(a.insert(1)))
 }

@@ -43,6 +43,8 @@ func TestSettingsAreReloadedOrDue(t *testing.T) {
 	if got := a.sql("select current_setting('work_mem') || current_setting('log_line_prefix')"); got != `7MBit's \ %m ` {
 		t.Errorf("the settings are %q", got)
 	}
+	f.c.configure("default_transaction_read_only = yes")
+	f.until("that is reported", func() bool { return strings.Contains(f.c.report().Problem, "clients cannot write") })
 	good := a.params["settings"]
 	a.configure("wrok_mem = 1MB")
 	if r := a.report(); !strings.Contains(r.Problem, `"wrok_mem"`) {

@@ -39,6 +39,18 @@ func (d Dir) asOwner(f func() error) error {
 	return f()
 }
 
+// Full reports whether the file system of the data or of the WAL has no room for a few more segments.
+func (d Dir) Full() bool {
+	const least = 64 << 20
+	for _, path := range []string{d.Path, d.file("pg_wal")} {
+		var space unix.Statfs_t
+		if unix.Statfs(path, &space) == nil && space.Blocks > 0 && uint64(space.Bavail)*uint64(space.Bsize) < least {
+			return true
+		}
+	}
+	return false
+}
+
 // MakeDirectory creates a directory for the owner, unless it exists.
 func (d Dir) MakeDirectory(path string, mode fs.FileMode) error {
 	if _, err := os.Stat(path); err == nil {
