@@ -72,9 +72,6 @@ func printConsequences(out io.Writer, st style, v *client.Consequences) {
 	if len(v.Result.Down) > 0 {
 		problems = append(problems, "no other node can run "+strings.Join(v.Result.Down, ", "))
 	}
-	if v.Result.Loss != "" {
-		problems = append(problems, v.Result.Loss)
-	}
 	if v.Result.Problem != "" {
 		problems = append(problems, v.Result.Problem)
 	}

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -74,8 +75,8 @@ func newPromote() *cobra.Command {
 	wait := cmd.Flags().Duration("wait", 5*time.Minute, "how long to wait until it is the primary; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		order := client.Order{Do: "promote-with-loss", Resource: args[0], Node: args[1]}
-		if *f.dryRun {
-			return f.show(order)
+		if *f.dryRun { // the plan would not show the promotion while the copy has WAL to fetch
+			return f.showAs(order, func(out io.Writer, v *client.Consequences) { fmt.Fprintln(out, v.Result.Loss) })
 		}
 		if !*accept {
 			return usage("this command can lose commits, and needs --accept-loss; for a switchover, run 'ha resource move %s %s'", args[0], args[1])

@@ -55,6 +55,7 @@ func TestBuiltinPostgresWithoutTheLastPrimary(t *testing.T) {
 
 	primary, replica := block()
 	d.refused(replica, "ha postgres promote db "+replica, "--accept-loss")
+	d.types(replica, "ha postgres promote db "+replica+" --dry-run | grep 'after WAL position'")
 	d.writes.forget()
 	d.t.Log(d.types(replica, "ha postgres promote db "+replica+" --accept-loss --yes"))
 	d.awaitWrites()
