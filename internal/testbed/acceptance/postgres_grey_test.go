@@ -52,7 +52,7 @@ var greyMishaps = []mishap{
 	{name: "the fence device fails at first", moves: true, repair: powerOn, inject: func(d *database, primary, replica string) error {
 		d.must(d.lab.FailFence(primary))
 		d.must(d.lab.Crash(primary))
-		d.await("a fencing has failed", func() error { return d.run(replica, "ha events | tail | grep -i 'fenc.*fail'") })
+		d.awaitStatus(replica, "fencing "+primary+" failed|failed to fence") // one of two nodes cannot log an event
 		return d.lab.Heal("")
 	}},
 	{name: "the primary's daemon is killed", inject: func(d *database, primary, _ string) error { return d.run(primary, killDaemon) }},
