@@ -9,6 +9,9 @@ import (
 	"linuxha/internal/agent/postgres/session"
 )
 
+// usualDatabase is the one that the agent, pg_rewind and psql connect to.
+const usualDatabase = "postgres"
+
 var errNotReady = errors.New("the server does not accept connections")
 
 // login returns the connection string of this node's server.
@@ -19,20 +22,32 @@ func (in *instance) login() (string, error) {
 		return "", errNotReady
 	}
 	return conf.ConnectionString(map[string]string{
-		"host": postmaster.Socket, "port": strconv.Itoa(postmaster.Port), "user": s.User, "dbname": "postgres",
+		"host": postmaster.Socket, "port": strconv.Itoa(postmaster.Port), "user": s.User, "dbname": usualDatabase,
 		"application_name": "ha", "sslmode": "disable",
 	}), nil
 }
 
-// connect opens a session, also if clients have used up max_connections.
-func (in *instance) connect(ctx context.Context) (*session.Session, error) {
+// open connects to this node's server, also if the usual database has been dropped.
+func (in *instance) open(ctx context.Context, walSender bool) (*session.Session, error) {
 	login, err := in.login()
 	if err != nil {
 		return nil, err
 	}
+	if walSender {
+		login = session.WALSender(login)
+	}
 	s, err := session.Open(ctx, login)
+	if session.NoDatabase(err) {
+		return session.Open(ctx, login+" dbname=template1")
+	}
+	return s, err
+}
+
+// connect opens a session, also if clients have used up max_connections.
+func (in *instance) connect(ctx context.Context) (*session.Session, error) {
+	s, err := in.open(ctx, false)
 	if session.Full(err) {
-		return session.Open(ctx, session.WALSender(login))
+		return in.open(ctx, true)
 	}
 	return s, err
 }
@@ -54,7 +69,7 @@ func (in *instance) ask(ctx context.Context, f func(*session.Session) error) (er
 	}
 	err = f(s)
 	in.mu.Lock()
-	if in.idle == nil && s.Usable() {
+	if in.idle == nil && s.Usable() && s.Database == usualDatabase { // a session in a template blocks CREATE DATABASE
 		in.idle, s = s, nil
 	}
 	in.mu.Unlock()

@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"linuxha/internal/agent/postgres/session"
@@ -43,8 +44,7 @@ func (in *instance) check(ctx context.Context, op event.Operation, st state) eve
 			return event.Result{Code: cluster.CodePromoted}
 		case err == nil:
 			return event.Result{}
-		// A server that refuses the agent's session, because it has too many, is responding.
-		case session.Full(err):
+		case session.Excluded(err):
 			return running
 		}
 		result = resultOf(ctx, err)
@@ -89,7 +89,7 @@ func (in *instance) maintain(ctx context.Context, op event.Operation, s *session
 		db.reload()
 	}
 	if err == nil && primary {
-		err = db.ensureRoles(ctx, s)
+		err = errors.Join(db.ensureDatabase(ctx, s), db.ensureRoles(ctx, s))
 	}
 	return err
 }

@@ -89,8 +89,7 @@ func (db database) lastRecordEnd(ctx context.Context, c control, timeline uint32
 			last = lines.Text()
 		}
 	}
-	// It reports the end of the WAL as an error.
-	err = cmd.Wait()
+	cmd.Wait() // it reports the end of the WAL as an error too
 	atEnd := false
 	for _, words := range []string{"error in WAL record", "could not find file", "could not find a valid record"} {
 		atEnd = atEnd || strings.Contains(complaint.String(), words)

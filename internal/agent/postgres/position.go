@@ -77,11 +77,7 @@ func (db database) replayed(ctx context.Context, s *session.Session) (replicatio
 
 // replayTimeline returns the timeline of the last replayed record, which SQL does not show.
 func (db database) replayTimeline(ctx context.Context) (uint32, error) {
-	login, err := db.login()
-	if err != nil {
-		return 0, err
-	}
-	s, err := session.Open(ctx, session.WALSender(login))
+	s, err := db.open(ctx, true)
 	if err != nil {
 		return 0, err
 	}

@@ -117,3 +117,27 @@ func TestPrimaryIsFoundAfterTheRecordsAreLost(t *testing.T) {
 	a.require(1, f.b)
 	f.must(f.outcome(a.insert(1)))
 }
+
+func TestDroppingTheUsualDatabaseIsNoFailure(t *testing.T) {
+	f := newTrial(t)
+	a, b := f.a, f.b
+	login, err := a.agent.instance(resource).login()
+	f.must(err)
+	s, err := session.Open(t.Context(), login+" dbname=template1")
+	f.must(err)
+	defer s.Close()
+	f.must(s.Exec(t.Context(), "drop database postgres with (force)"))
+	f.until("the replica has dropped it", func() bool {
+		return b.report().Position.Offset >= a.report().Position.Offset && b.report().Role == replication.Replica
+	})
+	b.run("monitor", cluster.CodeOK)
+	b.seal()
+	b.promote(3, 0)
+	for range 2 {
+		b.run("monitor", cluster.CodePromoted)
+	}
+	a.sql("select pg_logical_emit_message(true, '', '')")
+	a.run("demote", cluster.CodeOK)
+	a.id = 4
+	a.job(replication.Order{Kind: replication.Rewind, Source: "b", Timeline: 3})
+}

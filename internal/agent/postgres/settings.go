@@ -12,7 +12,6 @@ import (
 
 	"linuxha/internal/agent/postgres/certs"
 	"linuxha/internal/agent/postgres/conf"
-	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster/builtin"
 )
 
@@ -167,26 +166,4 @@ func (db database) issue(secrets [][32]byte) error {
 	}
 	return errors.Join(db.write(conf.RootsFile, string(authority.Roots)), db.write(conf.ServerKeyFile, string(server)),
 		db.write(conf.ClientKeyFile, string(client)), db.writeAdminLogin(authority))
-}
-
-// ensureRoles creates the cluster's roles on a primary.
-func (db database) ensureRoles(ctx context.Context, s *session.Session) error {
-	roles := map[string]string{
-		conf.ReplicationRole: `create role %[1]s login replication in role pg_checkpoint;
-			grant connect on database postgres to %[1]s;
-			grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
-				pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) to %[1]s`,
-		// What an administrator creates belongs to the usual superuser.
-		conf.AdminRole: `create role %[1]s login superuser; alter role %[1]s set role = ` + session.Literal(db.config.User),
-	}
-	for name, create := range roles {
-		exists, err := s.Holds(ctx, "select to_regrole('"+name+"') is not null")
-		if err == nil && !exists {
-			err = s.Exec(ctx, fmt.Sprintf(create, name))
-		}
-		if err != nil {
-			return fmt.Errorf("create role %s: %w", name, err)
-		}
-	}
-	return nil
 }

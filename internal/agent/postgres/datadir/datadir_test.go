@@ -1,10 +1,14 @@
 package datadir
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"slices"
+	"strings"
 	"testing"
+	"testing/fstest"
 
 	"linuxha/internal/replication"
 )
@@ -77,5 +81,17 @@ func TestAStaleLockFileShowsNoServer(t *testing.T) {
 	t.Chdir(d.Path)
 	if p := d.Postmaster(); p != (Postmaster{PID: os.Getpid(), Port: 5432, Socket: "/run", Ready: true}) {
 		t.Errorf("got %+v", p)
+	}
+}
+
+func TestImport(t *testing.T) {
+	d, from := Dir{Path: t.TempDir(), UID: os.Geteuid(), GID: os.Getegid()}, t.TempDir()
+	files := fstest.MapFS{"postgresql.conf": {Data: []byte("a")}, "extra/b.conf": {Data: []byte("b")}, "start.conf": {}, "conf.d": {Mode: fs.ModeDir}}
+	if err := errors.Join(os.CopyFS(from, files), d.Import(from, strings.ToUpper)); err != nil {
+		t.Fatal(err)
+	}
+	entries, _ := os.ReadDir(d.Path)
+	if text, _ := d.Read(d.file("extra/b.conf")); string(text) != "B" || fmt.Sprint(entries) != "[d conf.d/ d extra/ - postgresql.conf]" {
+		t.Errorf("the data directory has %v, and the included file %q", entries, text)
 	}
 }

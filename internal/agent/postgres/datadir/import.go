@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,22 +15,20 @@ func (d Dir) Import(from string, convert func(string) string) error {
 		if _, err := os.Stat(d.file(labelFile)); err == nil || d.marked() {
 			return nil
 		}
-		included, _ := filepath.Glob(filepath.Join(from, "conf.d", "*.conf"))
-		beside, _ := filepath.Glob(filepath.Join(from, "*.conf"))
-		main := filepath.Join(from, "postgresql.conf")
-		beside = slices.DeleteFunc(beside, func(path string) bool {
-			return slices.Contains([]string{"postgresql.conf", "postgresql.auto.conf", "start.conf", "pg_ctl.conf"}, filepath.Base(path))
+		return fs.WalkDir(os.DirFS(from), ".", func(name string, entry fs.DirEntry, err error) error {
+			switch {
+			case err != nil:
+				return err
+			case entry.IsDir(): // include_dir may name it
+				return os.MkdirAll(d.file(name), 0o700)
+			case !strings.HasSuffix(name, ".conf") || slices.Contains([]string{"postgresql.auto.conf", "start.conf", "pg_ctl.conf"}, name):
+				return nil
+			}
+			text, err := readFile(filepath.Join(from, name))
+			if err != nil {
+				return err
+			}
+			return replace(d.file(name), []byte(convert(string(text))), true)
 		})
-		err := os.MkdirAll(d.file("conf.d"), 0o700)
-		for _, path := range slices.Concat(included, beside, []string{main}) {
-			var text []byte
-			if err == nil {
-				text, err = readFile(path)
-			}
-			if err == nil {
-				err = replace(d.file(strings.TrimPrefix(path, from)), []byte(convert(string(text))), true)
-			}
-		}
-		return err
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -14,7 +15,10 @@ import (
 )
 
 // Session is one connection. It is not safe for concurrent use.
-type Session struct{ conn *pgconn.PgConn }
+type Session struct {
+	Database string
+	conn     *pgconn.PgConn
+}
 
 // Row has the values of a result row as text. NULL is empty.
 type Row []string
@@ -40,7 +44,7 @@ func Open(ctx context.Context, connection string) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Session{conn}, nil
+	return &Session{config.Database, conn}, nil
 }
 
 // WALSender makes a connection string that of a WAL sender. Such a session runs replication commands
@@ -127,6 +131,10 @@ func (s *Session) Removed(ctx context.Context, timeline uint32, lsn string) bool
 
 const (
 	tooManyConnections = "53300"
+	unknownDatabase    = "3D000"
+	wrongState         = "55000"
+	terminated         = "57P01"
+	databaseDropped    = "57P04"
 	undefinedFile      = "58P01"
 )
 
@@ -137,9 +145,19 @@ func Refused(err error) bool {
 }
 
 // Full reports whether the server has refused a connection because it has too many.
-func Full(err error) bool {
+func Full(err error) bool { return hasCode(err, tooManyConnections) }
+
+// NoDatabase reports whether the database of a connection is missing or takes no connections.
+func NoDatabase(err error) bool { return hasCode(err, unknownDatabase, wrongState) }
+
+// Excluded reports whether a working server has refused or ended this one session.
+func Excluded(err error) bool {
+	return Full(err) || NoDatabase(err) || hasCode(err, terminated, databaseDropped)
+}
+
+func hasCode(err error, codes ...string) bool {
 	refusal, ok := errors.AsType[*pgconn.PgError](err)
-	return ok && refusal.Code == tooManyConnections
+	return ok && slices.Contains(codes, refusal.Code)
 }
 
 // Bool returns a truth value. NULL is false.
