@@ -20,10 +20,6 @@ type Status struct {
 	RoleChangesEndMonitors bool `json:"role_changes_end_monitors,omitempty"`
 	// FailuresHoldDependents: in native clusters a failed start or promotion satisfies no ordering, even if it is unmanaged.
 	FailuresHoldDependents bool `json:"failures_hold_dependents,omitempty"`
-	// SplitsHandovers: in the plans that a native leader carries out, no promotion waits for another instance's start.
-	SplitsHandovers bool `json:"splits_handovers,omitempty"`
-	// StartsOverdue: starts have been left to a later plan for long enough. The promotion may be waiting for them.
-	StartsOverdue bool `json:"starts_overdue,omitempty"`
 
 	Nodes   []NodeStatus   `json:"nodes,omitempty"`
 	Tickets []TicketStatus `json:"tickets,omitempty"`

@@ -25,7 +25,6 @@ type scheduling struct {
 	awaited  []string              // of the newest plan: the nodes for whose fencing other work waits
 	deferred bool                  // that plan was dropped, since a suspect may return
 	pause    time.Duration         // before which nothing is planned: an order was refused (Mono)
-	split    time.Duration         // since when every plan has left work to the next one; 0: the last did not
 }
 
 // patience is how long a transition goes on though the state has changed, if that
@@ -96,8 +95,7 @@ func (c *Core) askSchedule() {
 	c.number++
 	s.id = c.number
 	status := c.state.Status(c.now.Wall)
-	status.Quorate, status.Coordinator, status.SplitsHandovers = true, c.self.Node, true
-	status.StartsOverdue = s.split > 0 && c.now.Mono-s.split >= patience
+	status.Quorate, status.Coordinator = true, c.self.Node
 	c.engine.Decorate(status)
 	c.out.Schedule = &event.ScheduleRequest{ID: s.id, Config: c.state.SchedulerConfig(), Status: status, Now: c.now.Wall}
 }
@@ -172,9 +170,6 @@ func (c *Core) scheduled(e event.Scheduled) {
 	c.blockCulprits()
 	if s.deferred = c.suspectMayReturn(); s.deferred {
 		return
-	}
-	if s.split = earlier(s.split, c.now.Mono); !e.Plan.Partial {
-		s.split = 0
 	}
 	s.number = max(s.number, c.state.Transition) + 1
 	c.engine.Begin(c.now, s.number, e.Plan, c.state)

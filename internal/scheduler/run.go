@@ -36,12 +36,7 @@ func Decide(config *cluster.Config, status *cluster.Status, now time.Time, opts 
 	status = liftBans(status, trial)
 	plan, observer := decide(config, status, now, opts)
 	if other := undermined(plan, status, trial); other != nil {
-		status = other
-		plan, observer = decide(config, status, now, opts)
-	}
-	if half := firstHalf(plan, status, now, trial); half != nil {
-		plan, observer = decide(config, half, now, opts)
-		plan.Partial = true
+		plan, observer = decide(config, other, now, opts)
 	}
 	return plan, observer, nil
 }

@@ -49,13 +49,9 @@ func (e *Engine) toldOf(s *step) {
 }
 
 // allNotified reports whether s was the last notification of its kind to be answered. Others may
-// be queued behind a node's action limit, or may yet be refused. One that nothing waits for only
-// has to be sent: it is queued behind a slow start, while the dependents of the event go ahead.
+// be queued behind a node's action limit, or may yet be refused.
 func (w *walk) allNotified(s *step) bool {
-	return !slices.ContainsFunc(w.notifies[s.Resource], func(i int) bool {
-		other := &w.steps[i]
-		return other.Detail == s.Detail && other.state != finished && (other.state != ordered || len(other.then) > 0)
-	})
+	return !slices.ContainsFunc(w.notifies[s.Resource], func(i int) bool { return w.steps[i].Detail == s.Detail && w.steps[i].state != finished })
 }
 
 // leaveDeeds ends a walk's part in them: if all was done that could be, nobody waits to

@@ -13,7 +13,6 @@ func (rn *transition) writeGraph() {
 	rn.settleClones()
 	rn.createNotifications()
 	rn.leaveOutUnmet()
-	rn.bypassSlowStarts()
 	count, edges := 0, 0
 	for _, a := range rn.Actions {
 		if wanted(a) {
