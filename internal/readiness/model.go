@@ -47,11 +47,12 @@ type Model struct {
 	present []string // nodes that take part
 	up      map[Place]cluster.Presence
 
-	ways      map[string][]way // to fence each node
-	addresses []address
-	broken    *failure            // cables
-	known     map[string][]Effect // by what is left to recover from
-	runs      int                 // of the scheduler
+	ways       map[string][]way // to fence each node
+	addresses  []address
+	syncGroups map[string][]string
+	broken     *failure            // cables
+	known      map[string][]Effect // by what is left to recover from
+	runs       int                 // of the scheduler
 }
 
 // unable names the ban that stands for Facts.Unable in the scheduler's reasons.
@@ -60,7 +61,7 @@ const unable = "what the host lacks"
 // New makes the model of a cluster that has quorum.
 func New(f Facts) *Model {
 	s := f.State
-	m := &Model{Facts: f, agreed: s.Agreed(), status: s.Status(f.Now), up: map[Place]cluster.Presence{}, ways: map[string][]way{}}
+	m := &Model{Facts: f, agreed: s.Agreed(), status: s.Status(f.Now), up: map[Place]cluster.Presence{}, ways: map[string][]way{}, syncGroups: s.Config.SyncGroups()}
 	m.status.Quorate, m.status.Coordinator = true, f.Leader
 	for i := range s.Members {
 		n := &s.Members[i]

@@ -135,6 +135,10 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"that instance without a monitor", 2, strings.Replace(vrrp, `{ agent = "systemd:nginx" }`, `{; agent = "systemd:nginx"; op "stop" { timeout = 9 }; }`, 1), nil, "process:nginx", "waits|no monitor"},
 		{"that instance with only a check", 2, strings.Replace(vrrp, `{ agent = "systemd:nginx" }`,
 			`{; agent = "systemd:nginx"; op "stop" { timeout = 9 }; check {; tcp = 80; on_fail = "withdraw"; }; }`, 1), nil, "process:nginx", "moves [n2]"},
+		{"a sync group whose other service cannot follow", 2, strings.Replace(vrrp, `serves = "pool"`, `serves = "pool", vrrp_group = "g"`, 1) + `
+			resource "api" { agent = "systemd:api" }; clone "apis" {; resource = "api"; meta = { stateless = true }; };
+			location "not-n2" {; resource = "apis"; node = "n2"; score = -infinity; };
+			resource "other" {; agent = "ha:ip"; params = { address = "10.0.1.101/24", serves = "apis", takeover = "vrrp", vrrp_group = "g" }; };`, nil, "node:n1", "stops"},
 		{"an unfit VRRP backup", 2, vrrp, func(f *Facts) { f.Unfit = map[string][]string{"web": {"n2"}} }, "node:n1", "stops|n2 is unfit"},
 		{"a VRRP holder beside an isolated one", 3, vrrp, isolate("n2", "n1", "n3"), "node:n1", "moves [n3]"},
 		{"a VRRP holder whose peer does not hear it", 2, vrrp, isolate("n2", "n1"), "node:n1", "stops|clients may not reach n2"},

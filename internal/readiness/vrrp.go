@@ -12,11 +12,13 @@ import (
 )
 
 // holder returns the node that has a VRRP address by up: the present holder if it is still fit, else the
-// first node with a speaker and an instance of what that serves. Priorities may choose another.
+// first node with a speaker and an instance of all that its sync group serves. Priorities may choose another.
 func (m *Model) holder(v *cluster.Service, up map[Place]cluster.Presence) []string {
 	fit := m.instances(v, up)
-	if served := m.served(v); served != nil {
-		fit = without(fit, without(fit, m.instances(served, up)...)...)
+	for _, id := range append([]string{v.ID}, m.syncGroups[v.ID]...) {
+		if served, _ := m.State.Behind(id); served != nil {
+			fit = without(fit, without(fit, m.instances(served, up)...)...)
+		}
 	}
 	left := slices.Clone(fit)
 	fit = slices.DeleteFunc(fit, func(node string) bool { return m.cutOff(v, node, left) != "" })
