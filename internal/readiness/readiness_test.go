@@ -56,6 +56,13 @@ func attribute(name string, values ...string) func(*Facts) {
 	}
 }
 
+// syncGroup is vrrp with a second service and address in its group. Both get the meta-attribute.
+func syncGroup(meta string) string {
+	return strings.Replace(vrrp, `serves = "pool"`, `serves = "pool", vrrp_group = "g"`, 1) + fmt.Sprintf(`
+		resource "api" { agent = "systemd:api" }; clone "apis" {; resource = "api"; meta = { stateless = true, %s }; };
+		resource "other" {; agent = "ha:ip"; meta = { %[1]s }; params = { address = "10.0.1.101/24", serves = "apis", takeover = "vrrp", vrrp_group = "g" }; };`, meta)
+}
+
 // isolate cuts a node from others on the first link, so that it holds the VRRP address beside n1.
 func isolate(node string, others ...string) func(*Facts) {
 	return func(f *Facts) {
@@ -135,10 +142,8 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"that instance without a monitor", 2, strings.Replace(vrrp, `{ agent = "systemd:nginx" }`, `{; agent = "systemd:nginx"; op "stop" { timeout = 9 }; }`, 1), nil, "process:nginx", "waits|no monitor"},
 		{"that instance with only a check", 2, strings.Replace(vrrp, `{ agent = "systemd:nginx" }`,
 			`{; agent = "systemd:nginx"; op "stop" { timeout = 9 }; check {; tcp = 80; on_fail = "withdraw"; }; }`, 1), nil, "process:nginx", "moves [n2]"},
-		{"a sync group whose other service cannot follow", 2, strings.Replace(vrrp, `serves = "pool"`, `serves = "pool", vrrp_group = "g"`, 1) + `
-			resource "api" { agent = "systemd:api" }; clone "apis" {; resource = "api"; meta = { stateless = true }; };
-			location "not-n2" {; resource = "apis"; node = "n2"; score = -infinity; };
-			resource "other" {; agent = "ha:ip"; params = { address = "10.0.1.101/24", serves = "apis", takeover = "vrrp", vrrp_group = "g" }; };`, nil, "node:n1", "stops"},
+		{"a sync group whose other service cannot follow", 2, syncGroup("") + `location "l" {; resource = "apis"; node = "n2"; score = -infinity; }`, nil, "node:n1", "stops"},
+		{"a sync group with a stopped member", 2, syncGroup(`target_role = "stopped"`), nil, "node:n1", "moves [n2]"},
 		{"an unfit VRRP backup", 2, vrrp, func(f *Facts) { f.Unfit = map[string][]string{"web": {"n2"}} }, "node:n1", "stops|n2 is unfit"},
 		{"a VRRP holder beside an isolated one", 3, vrrp, isolate("n2", "n1", "n3"), "node:n1", "moves [n3]"},
 		{"a VRRP holder whose peer does not hear it", 2, vrrp, isolate("n2", "n1"), "node:n1", "stops|clients may not reach n2"},

@@ -15,10 +15,8 @@ import (
 // first node with a speaker and an instance of all that its sync group serves. Priorities may choose another.
 func (m *Model) holder(v *cluster.Service, up map[Place]cluster.Presence) []string {
 	fit := m.instances(v, up)
-	for _, id := range append([]string{v.ID}, m.syncGroups[v.ID]...) {
-		if served, _ := m.State.Behind(id); served != nil {
-			fit = without(fit, without(fit, m.instances(served, up)...)...)
-		}
+	for _, served := range m.needs(v) {
+		fit = without(fit, without(fit, m.instances(served, up)...)...)
 	}
 	left := slices.Clone(fit)
 	fit = slices.DeleteFunc(fit, func(node string) bool { return m.cutOff(v, node, left) != "" })
@@ -102,6 +100,18 @@ func (m *Model) served(address *cluster.Service) *cluster.Service {
 	return served
 }
 
+// needs returns the services behind a VRRP address and behind the rest of its sync group. A
+// stopped address takes no part in the group's election.
+func (m *Model) needs(address *cluster.Service) (all []*cluster.Service) {
+	for _, id := range append([]string{address.ID}, m.syncGroups[address.ID]...) {
+		member := m.agreed.ServiceOf(id)
+		if served := m.served(member); served != nil && !slices.Contains(all, served) && (member == address || !member.Stopped) {
+			all = append(all, served)
+		}
+	}
+	return all
+}
+
 // fronts reports whether the node of an instance holds a VRRP address that serves it.
 func (m *Model) fronts(at Place) bool {
 	return m.agreed.Stateless(at.Resource) && slices.ContainsFunc(m.agreed.Services(), func(v *cluster.Service) bool {
@@ -124,15 +134,16 @@ func (r *recovery) followAddresses() {
 		if !v.VRRP || r.fates[v] != nil {
 			continue
 		}
-		on := r.m.holder(v, r.m.up)
+		on, needs := r.m.holder(v, r.m.up), r.m.needs(v)
+		hit := slices.IndexFunc(needs, func(served *cluster.Service) bool { return r.fates[served] != nil })
 		if i := slices.IndexFunc(r.dead, func(x death) bool {
-			return slices.Contains(on, x.Node) && r.m.agreed.ServiceOf(x.Resource) == r.m.served(v) && r.m.hiddenFromSpeaker(x)
+			return slices.Contains(on, x.Node) && slices.Contains(needs, r.m.agreed.ServiceOf(x.Resource)) && r.m.hiddenFromSpeaker(x)
 		}); i >= 0 {
 			r.fates[v] = &fate{away: true, interrupted: true, waits: r.dead[i].unnoticed}
 		} else if to := r.m.holder(v, r.up); len(to) > 0 && !slices.Equal(on, to) {
 			r.fates[v] = &fate{elected: to}
-		} else if len(to) == 0 && len(on) > 0 && r.fates[r.m.served(v)] != nil {
-			r.fates[v] = r.fates[r.m.served(v)]
+		} else if len(to) == 0 && len(on) > 0 && hit >= 0 {
+			r.fates[v] = r.fates[needs[hit]]
 		}
 	}
 }
