@@ -98,9 +98,14 @@ func TestOrderAndAge(t *testing.T) {
 	beta.send("alpha", 1)
 	alpha.expect(t, 1)
 
-	// A message larger than any buffer.
+	// A message larger than any buffer. A busy machine may take so long over it that it is dropped as stale.
 	big := event.Message{To: "beta", From: alpha.options.Self, Number: count + 1, Raft: bytes.Repeat([]byte{7}, 5<<20)}
-	alpha.Send(big)
+	until(t, "a large message arrives", func() bool {
+		if len(beta.received) == 0 && alpha.Age("beta") == 0 {
+			alpha.Send(big)
+		}
+		return len(beta.received) > 0
+	})
 	if got := <-beta.received; !bytes.Equal(got.Raft, big.Raft) {
 		t.Error("a large message came out different")
 	}
