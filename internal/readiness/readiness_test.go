@@ -143,6 +143,7 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"that instance with only a check", 2, strings.Replace(vrrp, `{ agent = "systemd:nginx" }`,
 			`{; agent = "systemd:nginx"; op "stop" { timeout = 9 }; check {; tcp = 80; on_fail = "withdraw"; }; }`, 1), nil, "process:nginx", "moves [n2]"},
 		{"a sync group whose other service cannot follow", 2, syncGroup("") + `location "l" {; resource = "apis"; node = "n2"; score = -infinity; }`, nil, "node:n1", "stops"},
+		{"an unnoticed death elsewhere in a sync group", 2, strings.Replace(syncGroup(""), `{ agent = "systemd:api" }`, `{; agent = "systemd:api"; op "stop" { timeout = 9 }; }`, 1), nil, "process:api", "<nil>"},
 		{"a sync group with a stopped member", 2, syncGroup(`target_role = "stopped"`), nil, "node:n1", "moves [n2]"},
 		{"an unfit VRRP backup", 2, vrrp, func(f *Facts) { f.Unfit = map[string][]string{"web": {"n2"}} }, "node:n1", "stops|n2 is unfit"},
 		{"a VRRP holder beside an isolated one", 3, vrrp, isolate("n2", "n1", "n3"), "node:n1", "moves [n3]"},
@@ -167,7 +168,7 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 				got += fmt.Sprint(e.Mend)
 			}
 			for part := range strings.SplitSeq(c.want, "|") {
-				if !strings.Contains(got, part) {
+				if !strings.Contains(got, part) || c.want == "<nil>" && got != c.want {
 					t.Errorf("no %q in %s", part, got)
 				}
 			}

@@ -139,7 +139,9 @@ func (r *recovery) followAddresses() {
 		if i := slices.IndexFunc(r.dead, func(x death) bool {
 			return slices.Contains(on, x.Node) && slices.Contains(needs, r.m.agreed.ServiceOf(x.Resource)) && r.m.hiddenFromSpeaker(x)
 		}); i >= 0 {
-			r.fates[v] = &fate{away: true, interrupted: true, waits: r.dead[i].unnoticed}
+			if r.m.agreed.ServiceOf(r.dead[i].Resource) == r.m.served(v) { // the group stays, and its other addresses serve
+				r.fates[v] = &fate{away: true, interrupted: true, waits: r.dead[i].unnoticed}
+			}
 		} else if to := r.m.holder(v, r.up); len(to) > 0 && !slices.Equal(on, to) {
 			r.fates[v] = &fate{elected: to}
 		} else if len(to) == 0 && len(on) > 0 && hit >= 0 {
