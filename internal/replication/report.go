@@ -80,6 +80,10 @@ type Report struct {
 	Problem string `json:"problem,omitempty"`
 	// Stalled is true if a commit has waited for replicas for some seconds. Only status uses it.
 	Stalled bool `json:"stalled,omitempty"`
+	// NoWrites explains why a primary cannot take writes, such as "its disk is full".
+	NoWrites string `json:"no_writes,omitempty"`
+	// Full is true if a disk of the copy has no room. Such a replica confirms no commits.
+	Full bool `json:"full,omitempty"`
 	// RestartDue names the changed settings that take effect at a restart. Only status uses it.
 	RestartDue []string `json:"restart_due,omitempty"`
 }
