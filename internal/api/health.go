@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -42,9 +43,13 @@ func (s *server) here(w http.ResponseWriter, r *http.Request) {
 		refuse(w, refusal(cluster.RefusedInvalid, "role is promoted or unpromoted, not %.40q", role))
 	case found == nil:
 		refuse(w, refusal(cluster.RefusedNotFound, "there is no resource %.80q", id))
-	case role == "":
-		answerHealth(w, status.RunsOn(found, view.Node, ""), id+" runs here", id+" does not run here")
 	default:
-		answerHealth(w, status.RunsOn(found, view.Node, role), id+" runs "+role+" here", id+" does not run "+role+" here")
+		here := strings.TrimSpace(role + " here")
+		runs, why := status.RunsOn(found, view.Node, role), view.Unserved(id, view.Node, role)
+		no := id + " does not run " + here
+		if runs {
+			no = id + " runs " + here + ", but " + why
+		}
+		answerHealth(w, runs && why == "", id+" runs "+here, no)
 	}
 }

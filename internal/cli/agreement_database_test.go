@@ -2,10 +2,13 @@ package cli
 
 import (
 	"bytes"
+	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/health"
@@ -91,6 +94,72 @@ func TestStatusOfADatabase(t *testing.T) {
 	w.blockedDatabase()
 	w.shows("database orders: blocked: waiting for alpha", "alpha unusable beta sealed",
 		"only if another node has some after WAL position 0/100000 on timeline 1", "ha postgres promote orders beta --accept-loss")
+}
+
+func TestOutputsAgreeOnWrites(t *testing.T) {
+	disconnect := func(r *replication.Report) { r.Streams = nil }
+	for _, c := range []struct {
+		name, lines string
+		change      func(primary *replication.Report)
+		up, here, reads bool
+	}{
+		{"healthy", "", func(*replication.Report) {}, true, true, true},
+		{"a lost replica is about to be dropped", "", disconnect, false, true, true},
+		{"too few replicas", "synchronous_min = 1", disconnect, false, false, true},
+		{"a commit has waited for seconds", "", func(r *replication.Report) { r.Stalled = true }, false, false, true},
+		{"the server does not respond", "", func(r *replication.Report) { r.Role = replication.Starting }, false, false, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWorld(t, "alpha", "beta")
+			w.database(c.lines, "beta")
+			c.change(&w.local.Replicas[0].Report)
+			o := serveWorld(t, api.NewHandler(w))
+			metrics := o.request("GET", "/metrics", "").Body.String()
+			for _, sample := range []string{`ha_resource_up{resource="orders-server"} 1`, `ha_database_writable{database="orders"} 1`} {
+				if strings.Contains(metrics, sample) != c.up {
+					t.Errorf("%s: want %t", sample, c.up)
+				}
+			}
+			for path, want := range map[string]bool{"orders/here?role=promoted": c.here, "orders-server/here?role=promoted": c.here, "orders/here": c.reads} {
+				if answer := o.request("GET", "/v1/resources/"+path, ""); (answer.Code == http.StatusOK) != want {
+					t.Errorf("%s answers %d: %s", path, answer.Code, answer.Body)
+				}
+			}
+		})
+	}
+}
+
+func TestAReplicaThatIsRebuiltIsNotOfferedToBalancers(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.database("", "beta")
+	if why := w.View().Unserved("orders", "beta", "unpromoted"); why != "" {
+		t.Errorf("a streaming replica: %s", why)
+	}
+	w = newWorld(t, "alpha", "beta")
+	w.database("")
+	w.local.Replicas[1].Report = replication.Report{Data: replication.Partial, Job: &replication.Job{Kind: replication.Rebuild}}
+	if w.View().Unserved("orders", "beta", "unpromoted") == "" {
+		t.Error("a replica without a server is offered")
+	}
+}
+
+func TestAdviceForANodeThatAPromotionWaitsFor(t *testing.T) {
+	for config, want := range map[string]string{
+		`node "alpha" { standby = true }`:     "ha node online alpha",
+		`node "alpha" { maintenance = true }`: "ha node ready alpha",
+		ban("orders", "alpha"):                "allow the server to run on alpha",
+	} {
+		w := newWorld(t, "alpha", "beta", "gamma")
+		r := w.sealedDatabase("")
+		w.add(config)
+		w.change(func(s *cluster.State) {
+			m := s.Member("alpha")
+			m.History = slices.DeleteFunc(slices.Clone(m.History), func(h cluster.ResourceHistory) bool { return cluster.ConfiguredID(h.ID) == "orders-server" })
+		})
+		delete(r.Answers, "alpha")
+		w.record(r)
+		w.shows("blocked: waiting for alpha", want)
+	}
 }
 
 func TestForecastOfADatabase(t *testing.T) {

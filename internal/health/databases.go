@@ -32,13 +32,8 @@ func findBlockedDatabases(f *facts) (out []problem) {
 		var hints []string
 		record, context := f.State.Replicated(d.Resource), f.State.ReplicationContext(d.Resource)
 		for _, node := range d.Needs {
-			switch {
-			case context.Presence[node] == replication.Idle:
-				hints = append(hints, "find out why the server does not start on "+node)
-			case context.Presence[node] != replication.Up:
-				hints = append(hints, "bring back "+node)
-			case record.System != "" && record.Answers[node].Data == replication.Empty:
-				hints = append(hints, "the data directory on "+node+" is empty: check its mount, and the options data and version")
+			if hint := f.toHearFrom(node, d, context.Presence[node]); hint != "" {
+				hints = append(hints, hint)
 			}
 		}
 		if node, loss := leastLoss(record, context); node != "" {
@@ -51,6 +46,32 @@ func findBlockedDatabases(f *facts) (out []problem) {
 		out = append(out, p)
 	}
 	return out
+}
+
+// toHearFrom says what makes a node report the copy that a promotion waits for.
+func (f *facts) toHearFrom(node string, d client.Database, presence replication.Presence) string {
+	record := f.State.Replicated(d.Resource)
+	switch n := f.Member(node); {
+	case n == nil:
+		return "join " + node + " to the cluster again"
+	case n.State != "online" && n.State != "pending":
+		return "bring back " + node
+	case n.Maintenance:
+		return "end the maintenance of " + node + ": ha node ready " + node
+	case n.Standby:
+		return "end the standby of " + node + ": ha node online " + node
+	case !slices.ContainsFunc(d.Copies, func(c client.Copy) bool { return c.Node == node }):
+		return "add " + node + " to the option nodes again"
+	case presence == replication.Lost:
+		return "wait until " + node + " has joined, or has been fenced"
+	case presence == replication.Excluded:
+		return "allow the server to run on " + node + " (see 'ha explain " + d.ID + "')"
+	case presence == replication.Idle:
+		return "find out why the server does not start on " + node
+	case record.System != "" && record.Answers[node].Data == replication.Empty:
+		return "the data directory on " + node + " is empty: check its mount, and the options data and version"
+	}
+	return ""
 }
 
 // leastLoss returns the node whose forced promotion would keep the most, or "".

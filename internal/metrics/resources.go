@@ -12,7 +12,7 @@ import (
 func (s *scrape) resources() {
 	var (
 		info     = s.gauge("ha_resource_info", "The agent of a resource, and the group and clone that it is in.", "resource", "agent", "group", "clone")
-		up       = s.gauge("ha_resource_up", "Whether an instance of a resource works; of a promotable one, a promoted instance.", "resource")
+		up       = s.gauge("ha_resource_up", "Whether an instance of a resource works; of a promotable one, a promoted instance; of a database, a primary that takes commits.", "resource")
 		wanted   = s.gauge("ha_resource_wanted", "Whether the cluster is to keep a resource running.", "resource")
 		managed  = s.gauge("ha_resource_managed", "Whether the cluster may start and stop a resource.", "resource")
 		state    = s.gauge("ha_resource_state", "1 where a resource is active; role is started, promoted, unpromoted, stopping, failed or unknown.", "resource", "node", "role")
@@ -27,7 +27,7 @@ func (s *scrape) resources() {
 			continue
 		}
 		info(1, x.ID, x.Agent, x.Group, x.Clone)
-		up(truth(x.Up()), x.ID)
+		up(truth(x.Serves()), x.ID)
 		wanted(truth(x.Wanted), x.ID)
 		managed(truth(x.Managed), x.ID)
 		for _, i := range x.On {

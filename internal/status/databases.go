@@ -19,24 +19,26 @@ import (
 // database holds what is known of one replicated primitive.
 type database struct {
 	*View
-	Primitive Primitive
+	Primitive *Primitive
 	record    replication.Record
 	context   replication.Context
 	reports   map[string]event.Replica // by node
+	heldUp    string                   // the reason for Primitive.Writes
 }
 
 func (v *View) databases() (out []client.Database) {
 	for _, id := range v.State.Agreed().Replicated() {
-		i := slices.IndexFunc(v.Primitives, func(p Primitive) bool { return p.ID == id })
-		if i < 0 {
+		p := v.Primitive(id)
+		if p == nil {
 			continue
 		}
-		d := &database{v, v.Primitives[i], v.State.Replicated(id), v.State.ReplicationContext(id), map[string]event.Replica{}}
+		d := &database{View: v, Primitive: p, record: v.State.Replicated(id), context: v.State.ReplicationContext(id), reports: map[string]event.Replica{}}
 		for _, r := range v.Local.Replicas {
 			if cluster.ConfiguredID(r.Resource) == id {
 				d.reports[r.Node] = r
 			}
 		}
+		p.Writes, d.heldUp = d.writes()
 		out = append(out, d.describe())
 	}
 	return out
@@ -65,8 +67,8 @@ func (d *database) state() (state client.DatabaseState, why string, needs []stri
 		return client.DatabaseUnknown, "this node has no quorum", nil
 	case d.record.IsOpen() && (d.Primitive.Maintenance || !d.Primitive.Managed):
 		return client.DatabaseUnknown, "it is unmanaged or in maintenance", nil
-	case promoted && d.stalled() != "":
-		return client.DatabaseWaiting, d.stalled(), nil
+	case promoted && d.Primitive.Writes != WritesWork:
+		return client.DatabaseWaiting, d.heldUp, nil
 	case promoted:
 		return client.DatabaseServing, "", nil
 	case !d.Primitive.WantsPrimary:
@@ -92,31 +94,6 @@ func (d *database) willAnswer(node string) bool {
 		return false
 	}
 	return d.context.Presence[node] == replication.Up || d.context.Presence[node] == replication.Idle && d.Primitive.FailCounts[node] == 0
-}
-
-// stalled returns why the primary acknowledges no commit, or "".
-func (d *database) stalled() string {
-	primary := d.record.Primary.Node
-	report := d.reports[primary].Report
-	if report.Role == replication.Starting {
-		return "the server on " + primary + " does not respond"
-	}
-	if report.Stalled {
-		return "commits have been waiting for a replica's confirmation for several seconds"
-	}
-	sets := d.record.Sets // during a change, any of them may be in force
-	if i := slices.IndexFunc(sets, func(s replication.Set) bool { return s.Serial == report.Enforced }); i >= 0 {
-		sets = sets[i:][:1]
-	}
-	for _, set := range sets {
-		connected := slices.DeleteFunc(slices.Clone(set.Members), func(m replication.Member) bool {
-			return !RunsOn(d.Primitive.Resource, m.Node, "") || report.Role != "" && d.streamOf(m) == nil // without a report, the log decides
-		})
-		if len(connected) < set.K {
-			return fmt.Sprintf("each commit needs the confirmation of %d of the replicas, and %d can give it", set.K, len(connected))
-		}
-	}
-	return ""
 }
 
 // streamOf returns a copy's connection to the primary, or nil. The primary notices a dead peer late.

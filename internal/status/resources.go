@@ -23,6 +23,7 @@ type Primitive struct {
 	Stopped      bool
 	Wanted       bool           // the cluster is to keep it running
 	WantsPrimary bool           // it is to have a promoted instance
+	Writes       Writes         // of a database
 	FailCounts   map[string]int // by node
 	Unheard      []string       // of a VRRP address: the nodes with a speaker whose heartbeats do not arrive here
 }
