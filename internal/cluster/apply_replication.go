@@ -20,9 +20,14 @@ type ReplicationChange struct {
 	// Doubt, in place of Change, says that the log may lack entries. It names the cause, a lineage
 	// or a boot, and has no effect twice in a row.
 	Doubt string `json:"doubt,omitempty"`
+	// Forget, in place of Change, deletes the record of a resource that was removed (FormatForget).
+	Forget bool `json:"forget,omitempty"`
 }
 
 func (a *applier) replicationChange(c *ReplicationChange) *Rejection {
+	if c.Forget {
+		return a.forgetDatabase(c)
+	}
 	if !a.s.Agreed().IsReplicated(c.Resource) {
 		return reject(RefusedNotFound, "there is no replicated resource %s", c.Resource)
 	}
@@ -46,6 +51,23 @@ func (a *applier) replicationChange(c *ReplicationChange) *Rejection {
 	}
 	a.changeEvent(c, next)
 	a.putDatabase(d, next)
+	return nil
+}
+
+// forgetDatabase frees a name for another database.
+func (a *applier) forgetDatabase(c *ReplicationChange) *Rejection {
+	i := a.s.databaseIndex(c.Resource)
+	switch {
+	case a.s.Agreed().IsReplicated(c.Resource):
+		return reject(RefusedConflict, "%s is still configured: remove its postgres block first", c.Resource)
+	case i < 0:
+		return reject(RefusedNotFound, "the cluster has no record of %s", c.Resource)
+	}
+	for _, g := range a.s.GrantsOf(c.Resource) {
+		return reject(RefusedConflict, "%s may still be running on %s: wait until it has stopped", c.Resource, g.Holders[0].Node)
+	}
+	a.s.Databases = slices.Delete(slices.Clone(a.s.Databases), i, i+1)
+	a.event(Event{Kind: "resource", Severity: "warning", Resource: c.Resource, Text: fmt.Sprintf("%s deletes the record of %s; its data stays on the nodes", c.By, c.Resource)})
 	return nil
 }
 

@@ -189,3 +189,25 @@ func TestARecordSurvivesASnapshot(t *testing.T) {
 		t.Errorf("restored %+v (%v), want %+v", restored.Databases, err, w.s.Databases)
 	}
 }
+
+func TestOnlyARemovedDatabaseIsForgotten(t *testing.T) {
+	w := newDatabaseWorld(t)
+	forget := Command{Replication: &ReplicationChange{Resource: "pg", Forget: true, By: "root"}}
+	w.rejected("upgrade it first", forget)
+	before := w.s.Replicated("pg")
+	w.inFormat(FormatForget)
+	if !reflect.DeepEqual(w.s.Replicated("pg"), before) {
+		t.Errorf("the new format has changed the record to %+v", w.s.Replicated("pg"))
+	}
+	w.rejected("still configured", forget)
+	w.ok(Command{Config: &ConfigChange{}})
+	w.rejected("may still be running", forget)
+	for _, node := range []string{"a", "b"} {
+		next := inc(node, 2, "b2")
+		w.ok(change(next, NodeJoining), Command{Report: &Report{Incarnation: next}})
+	}
+	w.ok(forget)
+	w.rejected("no record", forget)
+	w.ok(Command{Config: &ConfigChange{Config: databaseConfig()}})
+	w.want("system identifier", w.s.Replicated("pg").System, "")
+}

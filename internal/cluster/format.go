@@ -55,6 +55,8 @@ const (
 	FormatBalancer  = 13 // the balancer, and rolling restarts
 
 	FormatReplication = 14 // the records of replicated resources
+
+	FormatForget = 15 // the record of a removed database can be deleted
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
@@ -64,6 +66,8 @@ const NoChronicle = "some node has an older version of ha, which keeps no record
 // it before that is in use.
 func (c *Command) Needs() (format int, refusal string) {
 	switch {
+	case c.Replication != nil && c.Replication.Forget:
+		return FormatForget, upgradeFirst
 	case c.Replication != nil, c.Config != nil && c.Config.Config.hasReplicated():
 		return FormatReplication, "some node runs an older version of ha, which has no built-in PostgreSQL: upgrade it first"
 	case c.Config != nil && c.Config.Config.usesChecks():
