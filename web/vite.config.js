@@ -1,6 +1,7 @@
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 
 export default {
+  base: './', // a proxy may serve the page below a path
   plugins: [
     svelte({
       configFile: false,

@@ -43,7 +43,8 @@ func ifMatch(r *http.Request, req *client.Request) (uint64, *client.Refusal) {
 	if text == "" || text == "*" {
 		return 0, nil
 	}
-	revision, err := strconv.ParseUint(strings.Trim(text, `"`), 10, 64)
+	// A proxy that compresses marks the ETag as weak. It still names the revision.
+	revision, err := strconv.ParseUint(strings.Trim(strings.TrimPrefix(text, "W/"), `"`), 10, 64)
 	if err != nil || revision == 0 {
 		return 0, refusal(cluster.RefusedInvalid, "If-Match: %.40q is not one ETag of GET /v1/config", text)
 	}

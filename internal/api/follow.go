@@ -35,6 +35,7 @@ func wantsEventStream(r *http.Request) bool {
 func newFeed(w http.ResponseWriter, r *http.Request) feed {
 	f := feed{w, wantsEventStream(r)}
 	w.Header().Set("Content-Type", jsonLines)
+	w.Header().Set("X-Accel-Buffering", "no") // or nginx holds values back until its buffer is full
 	if f.sse {
 		w.Header().Set("Content-Type", eventStream)
 	}
@@ -128,7 +129,7 @@ func (s *server) events(w http.ResponseWriter, r *http.Request) {
 		}
 		return nil
 	}
-	if r.FormValue("follow") != "" || f.sse {
+	if follow := r.FormValue("follow"); follow != "" && follow != "0" && follow != "false" || f.sse {
 		s.follow(f, r, write)
 		return
 	}

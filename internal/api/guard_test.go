@@ -279,6 +279,7 @@ func TestIfMatch(t *testing.T) {
 	g.expect(200, "admin", "PUT /v1/config", body, "If-Match", tag)
 	g.expect(412, "admin", "PUT /v1/config", body, "If-Match", tag)
 	g.expect(412, "operator", "POST /v1/request", order(cluster.Command{Config: g.edited("operator", stopDB)}), "If-Match", tag)
+	g.expect(412, "admin", "PUT /v1/config", body, "If-Match", "W/"+tag) // as a compressing proxy passes it on
 	g.expect(200, "admin", "PUT /v1/config", body, "If-Match", "*")
 }
 

@@ -19,6 +19,12 @@ export class Busy extends Refusal {
   }
 }
 
+/** The path at which the page is served: '/', unless a proxy has put it below another. */
+export const home = new URL('.', location.href).pathname;
+
+/** Names an item of localStorage. A proxy may serve several clusters from one origin. */
+export const storageKey = (name: string) => (home === '/' ? name : name + home);
+
 interface Options {
   token?: string;
   body?: unknown;
@@ -47,7 +53,8 @@ function pauseAfter({ status, headers }: Response): number {
  * only after status 429, which guarantees that it had no effect.
  */
 export async function send(url: string, options: Options = {}): Promise<any> {
-  const node = new URL(url.split('/v1/')[0] || '/', location.origin).href;
+  if (url.startsWith('/')) url = location.origin + home + url.slice(1);
+  const node = new URL(url.split('/v1/')[0]).href;
   const deadline = performance.now() + Math.min(options.patience ?? Infinity, LONGEST_WAIT);
   for (;;) {
     const until = pausedUntil.get(node) ?? 0;

@@ -1,13 +1,14 @@
 // Follows the cluster through one node, and goes on with another when that one falls silent or
 // loses quorum.
-import { Refusal, send, sleep } from './http.ts';
+import { Refusal, home, send, sleep, storageKey } from './http.ts';
 import { forget, session } from './session.svelte.js';
 
 const SILENCE = 5000; // a node that lives answers after 2 s
 const KEPT_EVENTS = 2000;
 
-/** Only 'ha web --relay' serves the page without TLS. */
-export const relayed = location.protocol === 'http:';
+/** 'ha web --relay' serves the page without TLS, on loopback. */
+export const relayed =
+  location.protocol === 'http:' && home === '/' && ['127.0.0.1', 'localhost', '[::1]'].includes(location.hostname);
 
 class Live {
   /** @type {import('./api.ts').Status} It is set before any screen is drawn. */
@@ -16,7 +17,7 @@ class Live {
   events = $state.raw([]);
   caller = $state.raw();
   /** The ways to all nodes, as {node, url}. */
-  origins = $state.raw(JSON.parse(localStorage.getItem('origins')) ?? []);
+  origins = $state.raw(JSON.parse(localStorage.getItem(storageKey('origins'))) ?? []);
   /** The cluster's time at the last answer, in ms. */
   time = $state(0);
   /** What is shown may not be true any more. */
@@ -77,7 +78,7 @@ function take(news, afresh) {
   live.origins = relayed
     ? live.status.nodes.map((n) => ({ node: n.name, url: `/via/${n.name}` }))
     : (news.origins ?? []);
-  localStorage.setItem('origins', JSON.stringify(live.origins));
+  localStorage.setItem(storageKey('origins'), JSON.stringify(live.origins));
 }
 
 async function listen(token) {

@@ -1,15 +1,16 @@
 // The token is kept for this origin alone. A cookie would go to every port of the host, and so
 // to the very services that the cluster runs there.
-import { Refusal, send } from './http.ts';
+import { Refusal, send, storageKey } from './http.ts';
 
-const stored = () => JSON.parse(localStorage.getItem('session')) ?? { token: '', limited: '' };
+const key = storageKey('session');
+const stored = () => JSON.parse(localStorage.getItem(key)) ?? { token: '', limited: '' };
 
 export const session = $state({ ...stored(), busy: false, notice: '' });
 
 addEventListener('storage', () => Object.assign(session, stored())); // another tab has signed in or out
 
 export function forget(notice) {
-  localStorage.removeItem('session');
+  localStorage.removeItem(key);
   Object.assign(session, stored(), { notice });
 }
 
@@ -21,7 +22,7 @@ export async function signIn(secret) {
       secret.match(/hac_\w+/)?.[0] ?? (await send('/v1/session/code', { token: encodeURI(secret), body: {} })).code;
     const { token, limited = '' } = await send('/v1/session', { token: code, method: 'POST' });
     if (session.token) send('/v1/session', { token: session.token, method: 'DELETE' }).catch(() => {}); // it expires anyway
-    localStorage.setItem('session', JSON.stringify({ token, limited }));
+    localStorage.setItem(key, JSON.stringify({ token, limited }));
     Object.assign(session, stored());
   } catch (error) {
     session.notice = error instanceof Refusal ? error.message : 'This node does not answer.';

@@ -67,7 +67,7 @@
 <section>
   <small>
     Times are in {Intl.DateTimeFormat().resolvedOptions().timeZone}.
-    <a href="/licences.txt">Licences of the web UI's libraries</a>
+    <a href="licences.txt">Licences of the web UI's libraries</a>
   </small>
 </section>
 
