@@ -29,8 +29,10 @@ func newPlan() *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	asJSON := addJSON(cmd)
+	var vars variableFlags
+	vars.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		doc, running, err := readBeside(cmd.Context(), args[0])
+		doc, running, err := readBeside(cmd.Context(), args[0], vars)
 		if err != nil {
 			return err
 		}
@@ -73,8 +75,10 @@ func newApply() *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	o := addProposal(cmd)
+	var vars variableFlags
+	vars.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		doc, running, err := readBeside(cmd.Context(), args[0])
+		doc, running, err := readBeside(cmd.Context(), args[0], vars)
 		if err != nil {
 			return err
 		}
@@ -99,8 +103,8 @@ func removes(path string, p *filePlan) string {
 }
 
 // readBeside reads a file, and the running configuration that it is to replace.
-func readBeside(ctx context.Context, path string) (*config.Document, *client.ConfigView, error) {
-	doc, err := readConfig(path) // the daemon checks the rest, and knows what runs already
+func readBeside(ctx context.Context, path string, vars variableFlags) (*config.Document, *client.ConfigView, error) {
+	doc, err := readConfig(path, vars) // the daemon checks the rest, and knows what runs already
 	if err != nil {
 		return nil, nil, err
 	}

@@ -75,8 +75,10 @@ func newConfigCheck() *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	asJSON := addJSON(cmd)
+	var vars variableFlags
+	vars.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		doc, err := checkConfig(args[0])
+		doc, err := checkConfig(args[0], vars)
 		var warnings []*config.Error
 		if err == nil {
 			warnings = doc.Warnings
@@ -122,21 +124,25 @@ func printWarnings(stderr io.Writer, warnings []*config.Error) {
 }
 
 // readConfig reads a file or directory; what is wrong with it is a usage error.
-func readConfig(path string) (*config.Document, error) {
+func readConfig(path string, vars variableFlags) (*config.Document, error) {
 	sources, err := loadConfig(path)
 	if err != nil {
 		return nil, &ExitError{Code: ExitUsage, Err: err}
 	}
-	return readSources(path, sources)
+	in, err := vars.inputs()
+	if err != nil {
+		return nil, err
+	}
+	return readSources(path, sources, in)
 }
 
-func readSources(path string, sources []config.Source) (*config.Document, error) {
+func readSources(path string, sources []config.Source, in config.Inputs) (*config.Document, error) {
 	for _, s := range sources {
 		if err := config.CheckMarks(s); err != nil {
 			return nil, unusable(path, err)
 		}
 	}
-	doc, err := config.Read(sources...)
+	doc, err := config.ReadWith(in, sources...)
 	if err != nil {
 		for _, s := range sources {
 			if other := otherFormat(string(s.Text)); other != "" {
@@ -149,8 +155,8 @@ func readSources(path string, sources []config.Source) (*config.Document, error)
 }
 
 // checkConfig is readConfig, and refuses what no cluster can carry out.
-func checkConfig(path string) (*config.Document, error) {
-	doc, err := readConfig(path)
+func checkConfig(path string, vars variableFlags) (*config.Document, error) {
+	doc, err := readConfig(path, vars)
 	if err != nil {
 		return nil, err
 	}

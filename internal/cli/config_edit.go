@@ -150,7 +150,7 @@ func (o *proposal) applyEdited(path string, masked *config.Masked, began *client
 		return usage("%w", err)
 	}
 	sources[0].Text = []byte(masked.Unmask(string(sources[0].Text)))
-	doc, err := readSources(path, sources)
+	doc, err := readSources(path, sources, config.Inputs{})
 	if err != nil {
 		return err
 	}

@@ -81,7 +81,7 @@ func readRevision(ctx context.Context, number string) (doc *config.Document, nam
 		return nil, "", err
 	}
 	name = fmt.Sprint("revision ", revision)
-	doc, err = readSources(name, []config.Source{{Name: f.File, Text: []byte(f.Text)}})
+	doc, err = readSources(name, []config.Source{{Name: f.File, Text: []byte(f.Text)}}, config.Inputs{})
 	return doc, name, err
 }
 
@@ -134,8 +134,10 @@ func newConfigDiff() *cobra.Command {
 	}
 	asJSON := addJSON(cmd)
 	exitCode := cmd.Flags().Bool("exit-code", false, "exit with 3 if they differ")
+	var vars variableFlags
+	vars.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		sides, names, err := diffSides(cmd.Context(), args)
+		sides, names, err := diffSides(cmd.Context(), args, vars)
 		if err != nil {
 			return err
 		}
@@ -159,7 +161,7 @@ func newConfigDiff() *cobra.Command {
 }
 
 // diffSides reads the older and the newer configuration that the arguments of diff mean.
-func diffSides(ctx context.Context, args []string) (sides []*cluster.Config, names []string, err error) {
+func diffSides(ctx context.Context, args []string, vars variableFlags) (sides []*cluster.Config, names []string, err error) {
 	if len(args) == 0 {
 		args = []string{""}
 	}
@@ -170,7 +172,7 @@ func diffSides(ctx context.Context, args []string) (sides []*cluster.Config, nam
 			doc, name, err = readRevision(ctx, name)
 			runningAt = 1
 		} else {
-			doc, err = readConfig(name)
+			doc, err = readConfig(name, vars)
 		}
 		if err != nil {
 			return nil, nil, err

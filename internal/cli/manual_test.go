@@ -70,7 +70,7 @@ func checkExample(t *testing.T, text string) error {
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	doc, err := checkConfig(path)
+	doc, err := checkConfig(path, variableFlags{})
 	if err == nil && len(doc.Warnings) > 0 {
 		return doc.Warnings[0]
 	}

@@ -119,7 +119,7 @@ func (r *supportReport) collect(ctx context.Context, progress io.Writer) {
 	if !r.got("all that the daemon knows", err) || len(s.Nodes) == 0 && !r.got("the other nodes", errors.New("this one has no state")) {
 		root := daemon.Root(rootDir)
 		r.addHost(daemon.DefaultNode(), daemon.HostFiles(ctx, root, Version, r.since))
-		if doc, err := readConfig(root.Configuration()); r.got("the configuration", err) {
+		if doc, err := readConfig(root.Configuration(), variableFlags{}); r.got("the configuration", err) {
 			r.configs["cluster.hcl"] = doc.Config
 		}
 		return

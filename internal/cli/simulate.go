@@ -48,6 +48,7 @@ func newSimulate() *cobra.Command {
 			return o.run(cmd.Context(), cmd.OutOrStdout(), cmd.ErrOrStderr(), file)
 		},
 	}
+	o.vars.add(cmd)
 	f := cmd.Flags()
 	f.StringVar(&o.at, "at", "", "the moment to pretend it is, such as \"2026-07-01 12:00\" (default: the one recorded in the file, else now)")
 	f.StringVar(&o.status, "status", "", "situation that --save wrote, whose status goes with a configuration")
@@ -66,6 +67,8 @@ func newSimulate() *cobra.Command {
 }
 
 type simulateOptions struct {
+	vars variableFlags
+
 	at, status, format, save      string
 	fail, ops, failing            []string
 	json, scores, steps, dot, svg bool
@@ -198,7 +201,7 @@ func (o *simulateOptions) read(ctx context.Context, s *simulation, file string) 
 		s.of(state)
 		return nil
 	}
-	doc, err := readConfig(file)
+	doc, err := readConfig(file, o.vars)
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
@@ -26,12 +25,12 @@ func excess(at hcl.Range, format string, args ...any) *hcl.Diagnostic {
 }
 
 // checkBounds refuses a source that would be too expensive to parse.
-func (b *budget) checkBounds(s Source) *hcl.Diagnostic {
+func checkBounds(s Source) *hcl.Diagnostic {
 	if countTokens(s.Text) > maxTokens {
 		return excess(hcl.Range{Filename: s.Name, Start: hcl.InitialPos}, "the file has more than %d words and punctuation marks; split it", maxTokens)
 	}
 	if s.isJSON() {
-		return b.checkJSON(s)
+		return checkJSON(s)
 	}
 	tokens, _ := hclsyntax.LexConfig(s.Text, s.Name, hcl.InitialPos) // the parser reports these errors
 	return checkTokens(tokens)
@@ -108,7 +107,7 @@ func checkTokens(tokens hclsyntax.Tokens) *hcl.Diagnostic {
 }
 
 // checkJSON is checkTokens for HCL's JSON form.
-func (b *budget) checkJSON(s Source) *hcl.Diagnostic {
+func checkJSON(s Source) *hcl.Diagnostic {
 	d := json.NewDecoder(bytes.NewReader(s.Text))
 	d.UseNumber()
 	fail := func(format string, args ...any) *hcl.Diagnostic {
@@ -137,28 +136,21 @@ func (b *budget) checkJSON(s Source) *hcl.Diagnostic {
 				return fail("a number has more than %d digits; put it in quotes", maxDigits)
 			}
 		case string:
-			if over := b.checkTemplate(t); over != nil {
+			if over := checkTemplate(t); over != nil {
 				return fail("%s", over.Summary)
 			}
 		}
 	}
 }
 
-// checkTemplate evaluates a JSON string on trial: the library later evaluates it as a template
-// where no budget can be applied.
-func (b *budget) checkTemplate(text string) *hcl.Diagnostic {
-	if !strings.Contains(text, "${") && !strings.Contains(text, "%{") {
+// checkTemplate is checkTokens for a JSON string.
+func checkTemplate(text string) *hcl.Diagnostic {
+	if !isTemplate(text) {
 		return nil
 	}
 	if countTokens([]byte(text)) > maxTokens {
 		return excess(hcl.Range{}, "a string has more than %d words and punctuation marks", maxTokens)
 	}
 	tokens, _ := hclsyntax.LexTemplate([]byte(text), "", hcl.InitialPos)
-	if over := checkTokens(tokens); over != nil {
-		return over
-	}
-	if e, diags := hclsyntax.ParseTemplate([]byte(text), "", hcl.InitialPos); !diags.HasErrors() {
-		b.evaluate(e)
-	}
-	return b.exceeded
+	return checkTokens(tokens)
 }

@@ -114,14 +114,14 @@ func FuzzExpression(f *testing.F) {
 			Parse(s)
 		}
 		b := &budget{}
-		if b.checkBounds(Source{Text: []byte(text)}) != nil {
+		if checkBounds(Source{Text: []byte(text)}) != nil {
 			return
 		}
 		e, diags := hclsyntax.ParseExpression([]byte(text), "", hcl.InitialPos)
 		if diags.HasErrors() {
 			return
 		}
-		got, gotDiags := b.evaluate(e)
+		got, gotDiags := b.evaluate(e, evalContext)
 		if b.exceeded != nil {
 			return
 		}

@@ -27,20 +27,12 @@ type budget struct {
 }
 
 // evaluate returns an unknown value without an error if b.exceeded is set.
-func (b *budget) evaluate(e hcl.Expression) (v cty.Value, diags hcl.Diagnostics) {
-	if native, is := e.(hclsyntax.Expression); is {
-		e = metered{Expression: native, budget: b}
+func (b *budget) evaluate(e hcl.Expression, ctx *hcl.EvalContext) (cty.Value, hcl.Diagnostics) {
+	translated, diags := native(e)
+	if diags.HasErrors() {
+		return cty.DynamicVal, diags
 	}
-	if b.exceeded == nil {
-		v, diags = e.Value(evalContext)
-	}
-	if _, counted := e.(metered); !counted && b.exceeded == nil {
-		b.count(v, e.Range())
-	}
-	if b.exceeded != nil {
-		return cty.DynamicVal, nil
-	}
-	return v, diags
+	return metered{Expression: translated, budget: b}.Value(ctx)
 }
 
 func (b *budget) spend(steps int, at hcl.Range) {
@@ -68,6 +60,15 @@ func (b *budget) count(v cty.Value, at hcl.Range) {
 			b.count(element, at)
 		}
 	}
+}
+
+// countConversion is count for a value that changes its type. HCL then compares the types of
+// all elements pairwise.
+func (b *budget) countConversion(v cty.Value, at hcl.Range) {
+	before := b.steps
+	b.count(v, at)
+	size := min(b.steps-before, 1<<15)
+	b.spend(size*size/16, at)
 }
 
 func (b *budget) checkNumber(f *big.Float, at hcl.Range) {
@@ -116,13 +117,10 @@ func (m metered) Value(ctx *hcl.EvalContext) (cty.Value, hcl.Diagnostics) {
 	}
 	v, diags := e.Value(ctx)
 	b.spend(errorSteps*len(diags), at)
-	before := b.steps
-	b.count(v, at)
-	switch size := min(b.steps-before, 1<<15); {
-	case m.use == asOperand:
+	if m.use == asBranch && !v.Type().IsPrimitiveType() {
+		b.countConversion(v, at)
+	} else if b.count(v, at); m.use == asOperand {
 		b.checkOperand(v, at)
-	case m.use == asBranch && !v.Type().IsPrimitiveType():
-		b.spend(size*size/16, at) // HCL compares the types of all elements pairwise
 	}
 	if b.exceeded != nil {
 		return cty.DynamicVal, nil

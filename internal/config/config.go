@@ -9,9 +9,9 @@ package config
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/hashicorp/hcl/v2"
-	"github.com/hashicorp/hcl/v2/hclparse"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config/finding"
@@ -51,26 +51,24 @@ func Parse(sources ...Source) (*cluster.Config, error) {
 }
 
 // Read is Parse, and also tells what to warn a person of, and what stands where.
-func Read(sources ...Source) (*Document, error) {
-	parser := hclparse.NewParser()
-	r := newReader()
-	var bodies []hcl.Body
-	for _, s := range sources {
+func Read(sources ...Source) (*Document, error) { return ReadWith(Inputs{}, sources...) }
+
+// ReadWith is Read with values for the variables.
+func ReadWith(in Inputs, sources ...Source) (*Document, error) {
+	for _, s := range slices.Concat(sources, in.Files) {
 		if len(s.Text) > MaxSource {
 			return nil, fmt.Errorf("%s: %d bytes, at most %d are read", s.Name, len(s.Text), MaxSource)
 		}
-		if over := r.budget.checkBounds(s); over != nil {
-			r.diags = append(r.diags, over)
-			break
-		}
-		f, diags := parse(parser, s)
-		r.diags = append(r.diags, diags...)
-		if f != nil {
-			bodies = append(bodies, f.Body)
+	}
+	r := newReader()
+	var bodies []hcl.Body
+	for _, s := range sources {
+		if body := r.parse(s); body != nil {
+			bodies = append(bodies, body)
 		}
 	}
 	if !r.diags.HasErrors() {
-		if r.root(bodies) == 0 && len(sources) > 0 {
+		if r.root(bodies, in) == 0 && len(sources) > 0 {
 			// A failed command leaves an empty file; to apply that would stop everything.
 			r.errorf(hcl.Range{Filename: sources[0].Name, Start: hcl.InitialPos}, `a cluster without resources is written: cluster "NAME" {}`,
 				"there is nothing in it")

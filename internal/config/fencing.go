@@ -86,7 +86,7 @@ func (c *body) hosts() (cluster.NVPair, bool) {
 	if a == nil {
 		return cluster.NVPair{}, false
 	}
-	if _, diags := hcl.ExprMap(a.Expr); diags.HasErrors() {
+	if !c.isMap(a.Expr) {
 		return cluster.NVPair{Name: settings.FenceHostList.Name, Value: strings.Join(c.list("hosts"), ",")}, true
 	}
 	var parts []string

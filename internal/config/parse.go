@@ -13,6 +13,19 @@ import (
 
 func (s Source) isJSON() bool { return strings.HasSuffix(strings.ToLower(s.Name), ".json") }
 
+// parse returns the body of a source that is within the bounds, or nil.
+func (r *reader) parse(s Source) hcl.Body {
+	if over := checkBounds(s); over != nil {
+		r.diags = append(r.diags, over)
+		return nil
+	}
+	f, diags := parse(hclparse.NewParser(), s)
+	if r.diags = append(r.diags, diags...); f == nil || diags.HasErrors() {
+		return nil
+	}
+	return f.Body
+}
+
 // parse reads the syntax of one source. Where it fails because of how the text was
 // saved or copied, that is the error, and not what the parser stumbled over.
 func parse(parser *hclparse.Parser, s Source) (*hcl.File, hcl.Diagnostics) {

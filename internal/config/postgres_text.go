@@ -170,7 +170,7 @@ func reread(o Object) *cluster.Config {
 		return nil
 	}
 	r := newReader()
-	if r.root([]hcl.Body{file.Body}); r.diags.HasErrors() {
+	if r.root([]hcl.Body{file.Body}, Inputs{}); r.diags.HasErrors() {
 		return nil
 	}
 	return r.cfg

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"math/big"
 	"reflect"
 
@@ -20,6 +21,10 @@ type reader struct {
 	cfg    *cluster.Config
 	diags  hcl.Diagnostics
 	budget budget
+	// scope holds the variables and locals, as var.NAME and local.NAME; defined is set once all
+	// have their values.
+	scope   map[string]*definition
+	defined bool
 	// where remembers the source of each object and member, by Problem.At.
 	where map[string]hcl.Range
 	// found holds each resource by id, without its children; order their ids as
@@ -119,6 +124,7 @@ func (r *reader) open(at string, rng hcl.Range, b hcl.Body, attrs []string, bloc
 	}
 	content, diags := b.Content(schema)
 	r.diags = append(r.diags, diags...)
+	maps.DeleteFunc(content.Attributes, func(_ string, a *hcl.Attribute) bool { return r.omitted(a.Expr) })
 	if at != "" {
 		if old, ok := r.where[at]; ok {
 			r.errorf(rng, "", "%s is already defined at %s:%d", at, old.Filename, old.Start.Line)
@@ -184,9 +190,8 @@ func (b *body) list(name string) []string {
 }
 
 func (r *reader) value(e hcl.Expression) (cty.Value, bool) {
-	v, diags := r.budget.evaluate(e)
-	r.diags = append(r.diags, diags...)
-	if diags.HasErrors() {
+	v, ok := r.evaluate(e)
+	if !ok {
 		return v, false
 	}
 	if !v.IsWhollyKnown() || v.IsNull() {
@@ -250,14 +255,9 @@ func (b *body) entries(name string) []entry {
 }
 
 func (r *reader) mapEntries(e hcl.Expression) []entry {
-	kvs, diags := hcl.ExprMap(e)
-	if diags.HasErrors() {
-		r.errorf(e.Range(), `write { name = "value" }`, "a map is needed here")
-		return nil
-	}
 	var out []entry
 	seen := map[string]bool{}
-	for _, kv := range kvs {
+	for _, kv := range r.pairsOf(e) {
 		key := hcl.ExprAsKeyword(kv.Key)
 		if key == "" {
 			v, ok := r.value(kv.Key)
@@ -284,6 +284,7 @@ func (r *reader) mapEntries(e hcl.Expression) []entry {
 func newReader() *reader {
 	return &reader{
 		cfg:   &cluster.Config{},
+		scope: map[string]*definition{},
 		where: map[string]hcl.Range{},
 		found: map[string]*cluster.Resource{},
 		parts: map[string][]string{},

@@ -32,6 +32,8 @@ file("PATH") as an agent's parameter stays a reference: the file is read on the 
 	for _, t := range topLevel {
 		blockReference(&b, fields, t.name, t.labels, t.read)
 	}
+	b.WriteString("| `variable \"name\"` | `type`, `default`, `description`; see [variables](../operate/configuration.md#variables-and-locals) |\n" +
+		"| `variable \"name\" { validation }` | `condition`, `error_message` |\n| `locals` | any names |\n")
 	b.WriteString(`
 [Constraint fields](#constraint-fields) are explained below. Settings that are accepted but have no
 effect are listed [at the end](#accepted-and-not-acted-on).

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -53,23 +54,30 @@ func init() {
 
 // root reads all files' blocks in the order of the document, then puts
 // resources where groups, clones and bundles want them.
-func (r *reader) root(bodies []hcl.Body) (blocks int) {
-	schema := &hcl.BodySchema{}
+// It returns the number of blocks other than variables and locals.
+func (r *reader) root(bodies []hcl.Body, in Inputs) int {
+	schema := &hcl.BodySchema{Blocks: []hcl.BlockHeaderSchema{{Type: "variable", LabelNames: []string{"name"}}, {Type: "locals"}}}
 	read := map[string]func(*reader, *hcl.Block){}
 	for _, t := range topLevel {
 		schema.Blocks = append(schema.Blocks, hcl.BlockHeaderSchema{Type: t.name, LabelNames: t.labels})
 		read[t.name] = t.read
 	}
+	var blocks hcl.Blocks
 	for _, b := range bodies {
 		content, diags := b.Content(schema)
 		r.diags = append(r.diags, diags...)
-		for _, block := range content.Blocks {
+		blocks = append(blocks, content.Blocks...)
+	}
+	before := len(r.diags)
+	r.definitions(blocks.OfType("variable"), blocks.OfType("locals"), in)
+	blocks = slices.DeleteFunc(blocks, func(b *hcl.Block) bool { return read[b.Type] == nil })
+	if r.defined = len(r.diags) == before; r.defined { // or each use of a bad value would be another error
+		for _, block := range blocks {
 			read[block.Type](r, block)
 		}
-		blocks += len(content.Blocks)
+		r.place()
 	}
-	r.place()
-	return blocks
+	return len(blocks)
 }
 
 // place builds the resource tree.
@@ -166,7 +174,7 @@ func (b *body) detection() cluster.Detection {
 	if a == nil {
 		return cluster.Detection{}
 	}
-	if _, diags := hcl.ExprMap(a.Expr); diags.HasErrors() {
+	if !b.isMap(a.Expr) {
 		name := b.text("detection")
 		if _, ok := cluster.Presets[name]; !ok {
 			b.errorf(a.Range, "use extreme, fast, normal, patient or { interval = ..., dead_time = ... }", "there is no detection preset %q", name)

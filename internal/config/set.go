@@ -39,7 +39,7 @@ func expressionOf(value string) string {
 	if value == "infinity" || value == "-infinity" {
 		return value
 	}
-	if slices.ContainsFunc([]string{"[", "{", `"`, "file("}, func(p string) bool { return strings.HasPrefix(value, p) }) && new(budget).checkBounds(Source{Text: []byte(value)}) == nil {
+	if slices.ContainsFunc([]string{"[", "{", `"`, "file("}, func(p string) bool { return strings.HasPrefix(value, p) }) && checkBounds(Source{Text: []byte(value)}) == nil {
 		if _, diags := hclsyntax.ParseExpression([]byte(value), "", hcl.InitialPos); !diags.HasErrors() {
 			return value
 		}
