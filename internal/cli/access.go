@@ -52,7 +52,7 @@ func newGrant() *cobra.Command {
 	group := cmd.Flags().Bool("group", false, "NAME is a group of users")
 	token := cmd.Flags().Bool("token", false, "make a token called NAME, for use over the network")
 	certificate := cmd.Flags().String("certificate", "", "file with a client's certificate, of any issuer")
-	valid := cmd.Flags().Duration("for", 0, "end the right after this time")
+	valid := addLifetime(cmd, "for", 0, "end the right after this time, such as 12h or 90d")
 	cmd.RegisterFlagCompletionFunc("role", cobra.FixedCompletions([]string{"viewer", "operator", "admin"}, cobra.ShellCompDirectiveNoFileComp))
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		g := client.Grant{Kind: cluster.UserRight, Name: args[0], Role: cluster.AccessRole(*role)}

@@ -64,6 +64,9 @@ func Main(args []string) int {
 	if face, ok := faces[filepath.Base(args[0])]; ok {
 		return face(args)
 	}
+	if len(args) > 1 && args[1] == "--version" {
+		args = slices.Concat(args[:1], []string{"version"}, args[2:])
+	}
 	root := newRoot(args[1:]...)
 	root.SetArgs(args[1:])
 	root.SetOut(newScreen(os.Stdout))
@@ -124,6 +127,12 @@ func newRoot(args ...string) *cobra.Command {
 	})
 	markUsage(root)
 	return root
+}
+
+// alias lets a command be called by the name that other cluster managers have for it.
+func alias(cmd *cobra.Command, name string) *cobra.Command {
+	cmd.Aliases = append(cmd.Aliases, name)
+	return cmd
 }
 
 // unknownCommand says that there is no such command, and which one may be meant;

@@ -19,7 +19,7 @@ func TestWrongCommandLines(t *testing.T) {
 	for line, want := range map[string]string{
 		"statsu":                    "did you mean 'ha status'?",
 		"frobnicate bar":            "there is no command 'ha frobnicate'; there are a",
-		"node drain":                "there is no command 'ha node drain'; there are maintenance,",
+		"node evacuate":             "there is no command 'ha node evacuate'; there are list, maintenance,",
 		"node standy":               "did you mean 'ha node standby'?",
 		"--root /tmp/x node standy": "did you mean 'ha node standby'?",
 		"lab --name x upp":          "did you mean 'ha lab up'?",

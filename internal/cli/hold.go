@@ -34,11 +34,7 @@ func (p *period) String() string {
 }
 
 func (p *period) Set(text string) error {
-	d, err := time.ParseDuration(text)
-	if days, ok := strings.CutSuffix(text, "d"); ok && strings.Trim(days, "0123456789") == "" {
-		d, err = time.ParseDuration(days + "h")
-		d = 24 * min(d, cluster.MaxDeadline)
-	}
+	d, err := parseDays(text)
 	if err != nil || d < time.Second || d > cluster.MaxDeadline {
 		return errors.New("write a time from 1s to 366d, such as 30m or 2h")
 	}

@@ -27,13 +27,33 @@ func (f *nodeFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.background, "daemon", false, "run the daemon in the background, without systemd")
 }
 
-// bringUpError makes wrong input a usage error.
-func bringUpError(err error) error {
+// notBroughtUp reports why init or join has changed nothing. A repetition is a success. It does
+// not start the daemon, which somebody may have stopped on purpose.
+func notBroughtUp(cmd *cobra.Command, asJSON bool, err error) error {
 	if _, ok := errors.AsType[*daemon.InputError](err); ok {
 		return usage("%w", err)
 	}
-	return err
+	node, repeated := errors.AsType[*daemon.AlreadyNode](err)
+	if !repeated {
+		return err
+	}
+	running := daemon.Running(daemon.Root(rootDir))
+	if !running {
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the daemon is not running; start it with 'systemctl start ha' or '%s'\n"+
+			"  if the node was removed from its cluster, empty /etc/ha and /var/lib/ha, and join again\n", haCommand("daemon"))
+	}
+	if asJSON {
+		return printJSON(cmd.OutOrStdout(), map[string]any{"cluster": node.Cluster, "node": node.Node, "links": node.Links, "started": running, "changed": false})
+	}
+	fmt.Fprintf(cmd.OutOrStdout(), "%v; nothing was changed\n", node)
+	return nil
 }
+
+// repeatHelp is part of the help of init and join.
+const repeatHelp = `
+
+Repeated with the same arguments, the command succeeds and changes nothing ("changed":
+false with --json). With other arguments it fails and changes nothing.`
 
 // start has the daemon run, and tells whether it does; where nothing starts it
 // by itself, it says what to type.
@@ -68,7 +88,7 @@ its keys, its first configuration. Where systemd runs the host, the daemon is
 started, now and at every boot. The command for the next node is printed.
 
 Does it take the place of a former cluster? Then stop ha on all hosts of that one
-first, and empty /var/lib/ha and /etc/ha there: they still know its services.`,
+first, and empty /var/lib/ha and /etc/ha there: they still know its services.` + repeatHelp,
 		Example: "  ha init --name web --link 10.0.0.1 --link 10.1.0.1",
 		Args:    cobra.NoArgs,
 	}
@@ -86,14 +106,14 @@ first, and empty /var/lib/ha and /etc/ha there: they still know its services.`,
 			Cluster: *name, Node: flags.node, Links: flags.links, Port: flags.port, Version: Version, Detection: cluster.Detection{Preset: preset.Preset},
 		})
 		if err != nil {
-			return bringUpError(err)
+			return notBroughtUp(cmd, *asJSON, err)
 		}
 		started, err := flags.start(cmd)
 		if err != nil {
 			return err
 		}
 		if *asJSON {
-			return printJSON(cmd.OutOrStdout(), map[string]any{"cluster": *name, "node": flags.node, "token": invitation.Token, "join": invitation.Join, "started": started})
+			return printJSON(cmd.OutOrStdout(), map[string]any{"cluster": *name, "node": flags.node, "token": invitation.Token, "join": invitation.Join, "started": started, "changed": true})
 		}
 		fmt.Fprintf(cmd.OutOrStdout(), "cluster %s was made, %s is its first node\n\n", *name, flags.node)
 		fmt.Fprintf(cmd.OutOrStdout(), "to add a node, within %s, type there:\n  %s\n\n'%s' makes a token for each further node\n", daemon.TokenValid, invitation.Join, haCommand("token"))

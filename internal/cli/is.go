@@ -91,6 +91,9 @@ func judgeState(s *client.Status, name, state, node string) (verdict, error) {
 	if !s.Quorate {
 		return verdict{answerUnknown, s.Node + " has no quorum"}, nil
 	}
+	if len(s.Nodes) == 0 {
+		return verdict{answerUnknown, s.Node + " has not received the cluster's state yet"}, nil
+	}
 	r, err := findResource(s, name)
 	if slices.Contains(nodeStates, state) && (!slices.Contains(resourceStates, state) || r == nil && findNode(s, name) == nil) {
 		if node != "" {

@@ -20,7 +20,7 @@ token comes from 'ha init' or 'ha token' on a member; it admits one node and say
 by itself which cluster it is for, so there is nothing to confirm.
 
 Without --link this host gets the links of that node: on each one it takes its own
-address in the same network.`,
+address in the same network.` + repeatHelp,
 		Example: `  ha join 10.0.0.1 --token ha1-...
   ha join 10.0.0.1 --token ha1-... --link 10.0.0.2 --link 10.1.0.2`,
 		Args: cobra.ExactArgs(1),
@@ -37,7 +37,7 @@ address in the same network.`,
 			Member: args[0], Token: *text, Node: flags.node, Links: flags.links, Port: flags.port, Version: Version,
 		})
 		if err != nil {
-			return bringUpError(err)
+			return notBroughtUp(cmd, *asJSON, err)
 		}
 		if m := joined.Missing; m != nil {
 			fmt.Fprintf(cmd.ErrOrStderr(), "warning: this host has no address in the network of %s, which is link %d of the members: it joins with %s alone\n"+
@@ -56,7 +56,7 @@ address in the same network.`,
 			return err
 		}
 		if *asJSON {
-			return printJSON(cmd.OutOrStdout(), map[string]any{"cluster": joined.Cluster, "node": joined.Node, "links": joined.Links, "started": started})
+			return printJSON(cmd.OutOrStdout(), map[string]any{"cluster": joined.Cluster, "node": joined.Node, "links": joined.Links, "started": started, "changed": true})
 		}
 		fmt.Fprintf(cmd.OutOrStdout(), "%s is a node of cluster %s now (links: %s)\n", joined.Node, joined.Cluster, strings.Join(joined.Links, ", "))
 		return nil
@@ -71,7 +71,7 @@ func newToken() *cobra.Command {
 		Example: "  ha token --valid 10m",
 		Args:    cobra.NoArgs,
 	}
-	valid := cmd.Flags().Duration("valid", daemon.TokenValid, "how long the token is good for")
+	valid := addLifetime(cmd, "valid", daemon.TokenValid, "how long the token is good for")
 	f := addOrderFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *valid <= 0 || *valid > ops.MaxTokenValid {

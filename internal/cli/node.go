@@ -15,10 +15,11 @@ import (
 )
 
 func newNode() *cobra.Command {
-	cmd := &cobra.Command{Use: "node", Short: "Drain nodes and take them back"}
+	cmd := &cobra.Command{Use: "node", Short: "List nodes, drain them and take them back"}
 	cmd.AddCommand(
-		newStandby(),
-		nodeSwitch("online", "online", config.Standby, "", "Let a node in standby run resources again", "may run resources"),
+		newNodeList(),
+		alias(newStandby(), "drain"),
+		alias(nodeSwitch("online", "online", config.Standby, "", "Let a node in standby run resources again", "may run resources"), "unstandby"),
 		nodeSwitch("maintenance", "maintenance", config.Maintenance, "true", "Leave a node's resources alone, whatever happens to them", "is in maintenance"),
 		nodeSwitch("ready", "maintenance-off", config.Maintenance, "", "End a node's maintenance", "is not in maintenance any more"),
 		newNodeRemove(),

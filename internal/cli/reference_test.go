@@ -66,6 +66,9 @@ func commandReference() string {
 		}
 		if c.Runnable() {
 			fmt.Fprintf(&b, "\n## %s\n\n%s.\n\n    %s\n", c.CommandPath(), c.Short, c.UseLine())
+			for _, alias := range c.Aliases {
+				fmt.Fprintf(&b, "\nAlso `%s %s`.\n", c.Parent().CommandPath(), alias)
+			}
 			if c.Long != "" {
 				fmt.Fprintf(&b, "\n%s\n", c.Long)
 			}

@@ -18,8 +18,8 @@ import (
 func newResource() *cobra.Command {
 	cmd := &cobra.Command{Use: "resource", Short: "Move, restart, stop and clean up resources"}
 	cmd.AddCommand(newMove(), newClear(), newRestart(), newCleanup(),
-		resourceSwitch("stop", "Stopped", "Stop a resource and keep it stopped"),
-		resourceSwitch("start", "", "Let a stopped resource run again"),
+		alias(resourceSwitch("stop", "Stopped", "Stop a resource and keep it stopped"), "disable"),
+		alias(resourceSwitch("start", "", "Let a stopped resource run again"), "enable"),
 		newManage("unmanage", "Leave a resource alone, whatever happens to it", "%[1]s is left alone until 'ha resource manage %[1]s'"),
 		newManage("manage", "Look after a resource again that was left alone", "%s is looked after"))
 	cmd.AddCommand(newBan(), newResourceProbe(), newResourceTest(), maintenanceSwitch("resource", "maintenance", true), maintenanceSwitch("resource", "ready", false))

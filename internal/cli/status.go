@@ -100,19 +100,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 	fmt.Fprintf(out, "cluster %s: %d of %d nodes online, %s, leader %s\n", st.bold(s.Cluster), online, len(s.Nodes), quorum, leader)
 	printWarningsOf(out, st, s)
 
-	t, unknownOn := &table{}, uncertainNodes(s)
-	t.add(st.bold("NODE"), st.bold("STATE"), st.bold("SINCE"), st.bold("LINKS"), st.bold("ROLE"), st.bold("RUNNING"))
-	for i := range s.Nodes {
-		n := &s.Nodes[i]
-		state, since := nodeState(st, n), span(s.Time.Sub(n.Since))
-		if unseen(s, n) {
-			state = st.warn("unknown")
-		}
-		if unseen(s, n) || n.Since.IsZero() {
-			since = ""
-		}
-		t.add(n.Name, state, since, links(st, n, s.Node), nodeRole(n), running(n, unknownOn[n.Name]))
-	}
+	t := nodeTable(st, s)
 	fmt.Fprintln(out)
 	t.print(out)
 
@@ -377,4 +365,21 @@ func someNodes(on []string) string {
 		shown = append(shown, fmt.Sprintf("and %d more", more))
 	}
 	return strings.Join(shown, " ")
+}
+
+func nodeTable(st style, s *client.Status) *table {
+	t, unknownOn := &table{}, uncertainNodes(s)
+	t.add(st.bold("NODE"), st.bold("STATE"), st.bold("SINCE"), st.bold("LINKS"), st.bold("ROLE"), st.bold("RUNNING"))
+	for i := range s.Nodes {
+		n := &s.Nodes[i]
+		state, since := nodeState(st, n), span(s.Time.Sub(n.Since))
+		if unseen(s, n) {
+			state = st.warn("unknown")
+		}
+		if unseen(s, n) || n.Since.IsZero() {
+			since = ""
+		}
+		t.add(n.Name, state, since, links(st, n, s.Node), nodeRole(n), running(n, unknownOn[n.Name]))
+	}
+	return t
 }

@@ -16,7 +16,7 @@ func newVersion() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "version",
 		Short:   "Print the version of this binary",
-		Example: "  ha version --json",
+		Example: "  ha version --json\n  ha --version",
 		Args:    cobra.NoArgs,
 	}
 	asJSON := addJSON(cmd)

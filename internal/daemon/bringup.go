@@ -45,7 +45,7 @@ type InitOptions struct {
 }
 
 // Init makes a new cluster of which this host is the first node, and invites
-// the next. Nothing is started.
+// the next. Nothing is started. A repetition returns an *AlreadyNode.
 func Init(root Root, o InitOptions) (*Invitation, error) {
 	if strings.TrimSpace(o.Cluster) == "" {
 		return nil, badInput("the cluster needs a name: --name web")
@@ -54,7 +54,10 @@ func Init(root Root, o InitOptions) (*Invitation, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := checkBringUp(root, o.Node, links); err != nil {
+	if err := o.checkRepeat(root, links); err != nil {
+		return nil, err
+	}
+	if err := checkBringUp(o.Node, links); err != nil {
 		return nil, err
 	}
 	authority, err := keys.NewAuthority(o.Cluster)
@@ -87,7 +90,7 @@ func Init(root Root, o InitOptions) (*Invitation, error) {
 		return nil, err
 	}
 	return invitation, install(root, &bringUp{
-		settings: Settings{Cluster: o.Cluster, Node: o.Node, Links: first.Links},
+		settings: Settings{Cluster: o.Cluster, Node: o.Node, Links: first.Links, InitialDetection: o.Detection.Preset},
 		node:     node, authority: authority, ring: keys.NewRing(), batch: batch, members: []cluster.Member{first},
 	})
 }
@@ -175,14 +178,7 @@ func parseLinks(texts []string, port uint16) ([]netip.AddrPort, error) {
 }
 
 // checkBringUp refuses what cannot become a node, before anything is changed.
-func checkBringUp(root Root, node string, links []netip.AddrPort) error {
-	settings, err := ReadSettings(root)
-	switch {
-	case err == nil:
-		return fmt.Errorf("this host is node %s of cluster %s already (%s)", settings.Node, settings.Cluster, root.settings())
-	case !errors.Is(err, ErrNoCluster):
-		return err
-	}
+func checkBringUp(node string, links []netip.AddrPort) error {
 	if err := keys.CheckName(node); err != nil {
 		return &InputError{err}
 	}

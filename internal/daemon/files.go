@@ -42,6 +42,8 @@ type Settings struct {
 	Cluster string   `json:"cluster"`
 	Node    string   `json:"node"`
 	Links   []string `json:"links"` // this node's address on each link
+	// InitialDetection is the preset given to Init on this host, to recognise a repetition.
+	InitialDetection string `json:"initial_detection,omitempty"`
 }
 
 // ErrNoCluster says that the host belongs to no cluster yet.

@@ -88,6 +88,7 @@ type Joined struct {
 }
 
 // Join makes this host a node of the cluster that the token is for. Nothing is started.
+// A repetition returns an *AlreadyNode.
 func Join(ctx context.Context, root Root, o JoinOptions) (*Joined, error) {
 	member, err := link.ParseAddress(o.Member)
 	if err != nil {
@@ -101,6 +102,9 @@ func Join(ctx context.Context, root Root, o JoinOptions) (*Joined, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := o.checkRepeat(root, links, token); err != nil {
+		return nil, err
+	}
 	if len(links) == 0 {
 		local, err := sourceAddress(member)
 		if err != nil {
@@ -108,7 +112,7 @@ func Join(ctx context.Context, root Root, o JoinOptions) (*Joined, error) {
 		}
 		links = []netip.AddrPort{netip.AddrPortFrom(local, o.Port)}
 	}
-	if err := checkBringUp(root, o.Node, links); err != nil {
+	if err := checkBringUp(o.Node, links); err != nil {
 		return nil, err
 	}
 	config := &tls.Config{
@@ -131,7 +135,7 @@ func Join(ctx context.Context, root Root, o JoinOptions) (*Joined, error) {
 				return nil, err
 			}
 		}
-		if err := checkBringUp(root, o.Node, links); err != nil {
+		if err := checkBringUp(o.Node, links); err != nil {
 			return nil, err
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	_ "embed"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -84,9 +83,8 @@ func StartBackground(ctx context.Context, root Root) error {
 	ctx, cancel := context.WithTimeout(ctx, startTime)
 	defer cancel()
 	for {
-		conn, err := net.Dial("unix", root.Socket())
-		if err == nil {
-			return conn.Close()
+		if Running(root) {
+			return nil
 		}
 		select {
 		case err := <-ended:
