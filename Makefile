@@ -19,8 +19,10 @@ bin/ha: go.mod $(shell find client cmd internal -type f)
 install: bin/ha
 	packaging/install bin/ha '$(DESTDIR)' '$(PREFIX)'
 
-package: build # a .deb and an .rpm, in dist
-	packaging/build bin/ha dist
+ARCH ?= $(shell go env GOHOSTARCH)
+package: build # a .deb and an .rpm, in dist; ARCH is amd64 or arm64
+	CGO_ENABLED=0 GOARCH=$(ARCH) go build -trimpath -ldflags '$(LDFLAGS)' -o bin/$(ARCH)/ha ./cmd/ha
+	HOST_PROGRAM=bin/ha packaging/build bin/$(ARCH)/ha dist
 
 # Fast feedback: everything that needs no lab. Much of it waits, hence four packages at once.
 check: build formatted

@@ -32,6 +32,8 @@ contents:
   - {src: usr/share/fish/vendor_completions.d/*, dst: /usr/share/fish/vendor_completions.d/}
   - {src: usr/lib/systemd/system/*, dst: /usr/lib/systemd/system/}
 
+  # Not for rpm: there sbin is on every PATH, and may be a link to bin.
+  - {packager: deb, src: ../sbin/ha, dst: /usr/bin/ha, type: symlink}
   - {packager: deb, src: usr/share/man/man8/*, dst: /usr/share/man/man8/}
   - {packager: deb, src: usr/share/doc/linux-ha, dst: /usr/share/doc/linux-ha, type: tree}
   - {packager: deb, src: usr/share/zsh/site-functions/*, dst: /usr/share/zsh/vendor-completions/}

@@ -46,8 +46,16 @@ func TestInstallBelowAnotherRoot(t *testing.T) {
 	top := root + "/usr/local/"
 	has(t, run(t, "cat", top+"lib/systemd/system/ha.service"), "\nExecStart=/usr/local/sbin/ha daemon\n")
 	has(t, run(t, "cat", top+"share/man/man8/ha-node-standby.8"), "ha node standby NODE", `\-\-json`)
+	has(t, run(t, top+"bin/ha", "--version"), "ha ")
 	has(t, run(t, top+"libexec/ha/crm_node", "--help"), "crm_node")
 	has(t, run(t, "bash", "-c", `. "$0" && complete -p ha`, top+"share/bash-completion/completions/ha"), "complete ")
+}
+
+func TestInstallWhereSbinIsBin(t *testing.T) {
+	root := t.TempDir()
+	run(t, "sh", "-c", `mkdir -p "$0/usr/bin" && ln -s bin "$0/usr/sbin"`, root)
+	run(t, "../../packaging/install", labtest.Binary(t), root, "/usr")
+	has(t, run(t, root+"/usr/sbin/ha", "version"), "ha ")
 }
 
 func TestManualPageShowsHelpAsItIs(t *testing.T) {
