@@ -289,6 +289,32 @@ func (e *HistoryEntry) Expected() int {
 	return n
 }
 
+// TransitionOf returns the number of the transition in a transition key, or 0.
+func TransitionOf(key string) uint64 {
+	_, rest, _ := strings.Cut(key, ":")
+	text, _, _ := strings.Cut(rest, ":")
+	number, _ := strconv.ParseUint(text, 10, 64)
+	return number
+}
+
+// PromotedBefore reports whether the history proves that the instance has been promoted since
+// before a transition. A probe replaces the entry of the promotion; then the monitor counts.
+func (m *Member) PromotedBefore(instance string, transition uint64) bool {
+	return m.byHistory(instance, func(h *ResourceHistory) bool { return h.promotedBefore(transition) })
+}
+
+func (h *ResourceHistory) promotedBefore(transition uint64) bool {
+	i := slices.IndexFunc(h.Operations, func(e HistoryEntry) bool { return e.Operation == "promote" && !e.Failed() })
+	if i < 0 {
+		i = slices.IndexFunc(h.Operations, func(e HistoryEntry) bool { return e.RC == CodePromoted && !e.Failed() })
+	}
+	if i < 0 {
+		return false
+	}
+	promoted := TransitionOf(h.Operations[i].TransitionKey)
+	return promoted > 0 && promoted < transition
+}
+
 // Record keeps e where Pacemaker keeps it: the last single operation, the last
 // failure, each recurring operation and each half of a migration by itself. What
 // was cancelled, and notifications, leave no trace.

@@ -11,6 +11,8 @@ type Plan struct {
 	Scores     []ScoreEntry  `json:"scores,omitempty"` // only on request
 	Warnings   []string      `json:"warnings,omitempty"`
 	Recheck    time.Time     `json:"recheck,omitzero"` // when time alone may change the decision; zero: never
+	// Partial: it leaves some work to the next plan.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // NodeOutcome is a node as the scheduler sees it before the plan runs.

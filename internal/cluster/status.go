@@ -69,10 +69,23 @@ type NodeStatus struct {
 	// Ending are the stops and demotions that the leader awaits here, by the names in History.
 	Ending []NVPair `json:"ending,omitempty"`
 
+	Handover Handover `json:"handover,omitzero"`
+
 	// Confined: of the resources whose state is known on this lost node, only those in Involved
 	// wait for its fencing. Native clusters only, since that follows from the grants.
 	Confined bool     `json:"confined,omitempty"`
 	Involved []string `json:"involved,omitempty"` // top-level resources
+}
+
+// Handover is what a native leader knows about a node's instances of promotable clones, which are
+// listed by their names in the history. Without it, all of a clone's starts precede its promotions.
+type Handover struct {
+	// Seasoned instances have been running since their clone last had a primary.
+	Seasoned []string `json:"seasoned,omitempty"`
+	// Starting are those whose start is in progress, and which a promotion may pass.
+	Starting []string `json:"starting,omitempty"`
+	// Passed are those that have yet to be notified of a promotion that passed their start.
+	Passed []string `json:"passed,omitempty"`
 }
 
 // SetPromotionScore overrides the score that an agent or an administrator has set for a primitive.

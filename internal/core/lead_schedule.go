@@ -97,6 +97,7 @@ func (c *Core) askSchedule() {
 	status := c.state.Status(c.now.Wall)
 	status.Quorate, status.Coordinator = true, c.self.Node
 	c.engine.Decorate(status)
+	c.engine.ShowHandovers(c.state, status, c.now.Wall)
 	c.out.Schedule = &event.ScheduleRequest{ID: s.id, Config: c.state.SchedulerConfig(), Status: status, Now: c.now.Wall}
 }
 

@@ -36,7 +36,12 @@ func Decide(config *cluster.Config, status *cluster.Status, now time.Time, opts 
 	status = liftBans(status, trial)
 	plan, observer := decide(config, status, now, opts)
 	if other := undermined(plan, status, trial); other != nil {
-		plan, observer = decide(config, other, now, opts)
+		status = other
+		plan, observer = decide(config, status, now, opts)
+	}
+	if part := firstPart(plan, status, now, trial); part != nil {
+		plan, observer = decide(config, part, now, opts)
+		markPartial(plan, now)
 	}
 	return plan, observer, nil
 }

@@ -2,6 +2,7 @@ package transition
 
 import (
 	"slices"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -27,8 +28,11 @@ func (e *Engine) forgetEnds(match func(end) bool) { e.untold = slices.DeleteFunc
 func (e *Engine) Observe(old, new *cluster.State, entry *cluster.Entry, leads bool) {
 	if entry == nil {
 		e.untold = nil
+		clear(e.primaries)
+		e.notePrimaries(new, time.Time{})
 		return
 	}
+	e.notePrimaries(new, entry.Time)
 	for i := range entry.Commands {
 		if h := entry.Commands[i].History; !leads && h != nil && h.Entry.Operation != "monitor" { // the leader is at it
 			e.forgetEnds(func(x end) bool { return x.Resource() == cluster.ConfiguredID(h.Resource) })

@@ -39,6 +39,9 @@ type Engine struct {
 	failures int // transitions in a row that failed
 	alarmed  map[string]bool
 
+	primaries map[string]lastPrimary // by resource
+	stalled   bool                   // the last walk was that of a partial plan, and was blocked
+
 	out Output
 }
 
@@ -80,7 +83,8 @@ type Outcome struct {
 	Refused bool
 	// Forgot: failures were erased; the plan was made while they still counted.
 	Forgot bool
-	// Pinned: the plan left in its place what was under way. That is over, and may belong elsewhere.
+	// Pinned: the plan left in its place what was under way, which is over and may belong elsewhere;
+	// or it was partial.
 	Pinned bool
 }
 
@@ -115,7 +119,7 @@ const (
 // New returns the engine of a node that does not lead. knows tells up to which index a
 // node, in this very life, shows that it has on its disk what is committed.
 func New(knows func(cluster.Incarnation) uint64) *Engine {
-	e := &Engine{knows: knows}
+	e := &Engine{knows: knows, primaries: map[string]lastPrimary{}}
 	e.Lead(0)
 	return e
 }
@@ -127,7 +131,7 @@ func (e *Engine) Lead(term uint64) {
 		knows: e.knows, untold: e.untold, term: term, next: term<<28 + 1, state: &cluster.State{}, orders: map[uint64]*order{}, busy: map[place]string{}, fresh: map[place]bool{},
 		proposed: map[cluster.Incarnation]proposal{}, giving: map[part]time.Duration{}, lowering: map[uint64]time.Duration{},
 		settling: map[uint64]time.Duration{}, told: map[cluster.Incarnation]int{}, asking: map[string][]asked{}, arriving: map[uint64]uint64{}, alarmed: map[string]bool{},
-		vacated: map[vacancy]time.Duration{},
+		vacated: map[vacancy]time.Duration{}, primaries: e.primaries,
 	}
 }
 

@@ -17,7 +17,7 @@ func (e *Engine) endMoves(all bool) {
 		}
 		next := m.Next(e.state)
 		switch {
-		case next == nil && !m.Stays() && e.walk.pinned: // the next plan is free to fulfil it
+		case next == nil && !m.Stays() && (e.walk.pinned || e.walk.half): // the next plan is free to fulfil it
 		case next == nil:
 			e.propose(cluster.Command{MoveDone: &m})
 		case !next.Same(m):

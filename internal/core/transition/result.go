@@ -154,6 +154,7 @@ func (e *Engine) answered(s *step, r *event.OrderResult) {
 		e.abort(fmt.Sprintf("%s of %s on %s was cancelled", s.Kind, s.Name, s.Node))
 	case s.Kind == cluster.ActionProbe && r.Result.Status == cluster.StatusDone && (code == cluster.CodeOK || code == cluster.CodeNotRunning || code == cluster.CodePromoted):
 		w.complete(s)
+		w.partial = w.partial || w.half // the plan may have left that instance out
 		e.abort(fmt.Sprintf("%s was found otherwise on %s than expected (%d)", s.Name, s.Node, r.Result.Code))
 	default:
 		// Also if it may fail: what the plan assumed is no longer so.

@@ -49,6 +49,7 @@ type walk struct {
 	forgot  bool // it had failures erased, which had kept resources from their places
 	begun   bool // the begin of the transition was proposed
 	pinned  bool // the plan had to leave a start or promotion where it was under way
+	half    bool // the plan leaves some work to the next one
 	partial bool // the daemon of a node was starting, or has come back since: the plan tells that node nothing
 
 	// What the plan holds, by what it is looked for.
@@ -93,7 +94,7 @@ func newWalk(number uint64, plan *cluster.Plan, s *cluster.State) *walk {
 		limits:   limits{batch: s.Agreed().BatchLimit, node: s.Agreed().NodeActionLimit, migrations: s.Agreed().MigrationLimit},
 	}
 	w.states[waiting] = len(w.steps)
-	w.partial = someoneJoins(s)
+	w.half, w.partial = plan.Partial, someoneJoins(s)
 	for i := range plan.Actions {
 		a := &plan.Actions[i]
 		w.steps[i].Action = a
@@ -290,7 +291,8 @@ func (e *Engine) end(result, reason string) {
 	}
 	e.leaveDeeds((result == "complete" || result == "blocked") && !w.partial)
 	e.releaseUnused()
-	out.Pinned = w.pinned && len(e.deeds) == 0
+	e.stalled = w.half && result == "blocked"
+	out.Pinned = (w.pinned || w.half) && len(e.deeds) == 0
 	e.out.Done = out
 }
 

@@ -28,6 +28,7 @@ type execKey struct {
 	task     string
 	interval int64
 	node     *model.Node
+	late     bool
 }
 
 // describeExecution adds what the agent needs to carry an action out: its
@@ -44,7 +45,7 @@ func (rn *transition) describeExecution(a *model.Action, out *cluster.Action) {
 
 func (rn *transition) executionOf(a *model.Action) *execution {
 	r := a.Resource
-	key := execKey{resource: r, task: a.Task, interval: a.Interval}
+	key := execKey{resource: r, task: a.Task, interval: a.Interval, late: rn.late[a]}
 	if rn.ParamsVary(r) || rn.Operation(r, a.Task, a.Interval, nil).Varies {
 		key.node = a.Node
 	}
@@ -163,9 +164,13 @@ func (rn *transition) cloneEnvironment(a *model.Action, c *model.Resource, env m
 	}
 	told := rn.notifications[c]
 	if told.lists == nil {
-		told.lists = rn.notifyLists(c)
+		told.lists = rn.notifyLists(c, false)
 	}
-	for name, value := range told.lists {
+	lists := told.lists
+	if rn.late[a] {
+		lists = rn.notifyLists(c, true)
+	}
+	for name, value := range lists {
 		env[name] = value
 	}
 }
@@ -174,8 +179,9 @@ func (rn *transition) cloneEnvironment(a *model.Action, c *model.Resource, env m
 type instanceOnNode struct{ instance, node string }
 
 // notifyLists are the lists of instances and nodes that notified agents get: who
-// is in which role now, and who will start, stop, be promoted and demoted.
-func (rn *transition) notifyLists(c *model.Resource) map[string]string {
+// is in which role now, and who will start, stop, be promoted and demoted. For a late
+// notification, they show the promotion of the primary as still to come.
+func (rn *transition) notifyLists(c *model.Resource, late bool) map[string]string {
 	lists := map[string][]instanceOnNode{}
 	c.Primitives(func(r *model.Resource) {
 		here := instanceOnNode{instance: r.ID}
@@ -208,6 +214,10 @@ func (rn *transition) notifyLists(c *model.Resource) map[string]string {
 				lists[task] = append(lists[task], past)
 			}
 		}
+	}
+	if late {
+		lists[model.TaskPromote], lists["promoted"] = lists["promoted"], nil
+		lists["unpromoted"] = append(lists["unpromoted"], lists[model.TaskPromote]...)
 	}
 	lists["master"], lists["slave"] = lists["promoted"], lists["unpromoted"]
 

@@ -85,6 +85,7 @@ func (rn *transition) notifyIn(r *model.Resource) {
 			rn.notifyAround(r, each.task, each.points)
 		}
 	}
+	rn.notifyOfHandover(r, d)
 }
 
 // notifyAround creates the notify actions around one task of a clone.

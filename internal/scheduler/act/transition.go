@@ -15,7 +15,8 @@ type transition struct {
 	impliedStarts []*model.Action // starts that migrations to nodes behind connections imply
 	executions    map[execKey]*execution
 	notifications map[*model.Resource]*cloneNotifications
-	visits        int // generation of walks over the graph
+	late          map[*model.Action]bool // notifications of a promotion that is over
+	visits        int                    // generation of walks over the graph
 }
 
 // Act creates the actions that bring about the placement, with their order, and
@@ -23,7 +24,7 @@ type transition struct {
 func Act(run *model.Run, placement *place.Placement) {
 	rn := &transition{
 		Run: run, placement: placement,
-		executions: map[execKey]*execution{}, notifications: map[*model.Resource]*cloneNotifications{},
+		executions: map[execKey]*execution{}, notifications: map[*model.Resource]*cloneNotifications{}, late: map[*model.Action]bool{},
 	}
 	rn.createActions()
 	rn.orderRemoteActions()

@@ -1,0 +1,267 @@
+package sim
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// No handover of a promotable clone waits for another instance's start (SCHEDULER.md 14).
+
+// serving reports whether the instance on a host is promoted, and its dependent runs there.
+func (s *stage) serving(h *Host) bool {
+	p := h.agents.active["database"]
+	return p != nil && p.promoted && slices.Equal(s.truth.Owners("after"), []string{h.name})
+}
+
+// roles returns the primary and the two replicas of a settled cluster.
+func (s *stage) roles() (primary, second, third *Host) {
+	n := s.primaryWithAddress()
+	return s.host(n), s.host(s.next(n)), s.host(s.next(s.next(n)))
+}
+
+// holdRestart lets a replica die, and returns once its next start hangs.
+func (s *stage) holdRestart(h *Host) {
+	s.holdNext("start", h)
+	h.agents.die("database")
+	s.await(10, "the replica's start begins", func() bool { return h.running("start") != nil })
+	s.pass(0.6)
+}
+
+// notifications records what a host is told about promotions from now on, and fails the test if
+// the dependent is stopped.
+func (s *stage) notifications(of *Host) (told func() string) {
+	var all []string
+	s.onOperation = func(h *Host, op *event.Operation) {
+		meta := func(name string) string { return cluster.Value([]cluster.AttrSet{{Pairs: op.Meta}}, "notify_"+name) }
+		if h == of && op.Action == "notify" && meta("operation") == "promote" {
+			all = append(all, meta("type")+" "+meta("promote_uname"))
+		}
+		if op.Name == "after" && op.Action == "stop" {
+			s.t.Errorf("%v: the dependent is stopped again", s)
+		}
+	}
+	return func() string {
+		s.onOperation = nil
+		return strings.Join(slices.Compact(all), ", ")
+	}
+}
+
+// TestASwitchoverPassesASlowStart: the third instance is notified once it has started, whichever
+// daemon has restarted by then.
+func TestASwitchoverPassesASlowStart(t *testing.T) {
+	for restarts, name := range []string{"the former primary's daemon", "the new primary's", "the starting one's", "none"} {
+		t.Run(name, func(t *testing.T) {
+			perhaps(t, withDependent(), 3, func(s *stage) {
+				primary, target, third := s.roles()
+				s.holdRestart(third)
+				s.wish(s.leader(), movePrimary(target))
+				s.await(6, "the target serves", func() bool { return s.serving(target) })
+				s.pass(5.2) // for so long, a new leader would repeat the promotion's notifications
+				told := s.notifications(third)
+				if restarts < 3 {
+					h := []*Host{primary, target, third}[restarts]
+					h.kill()
+					h.start()
+				}
+				s.pass(1.5)
+				s.release(third, "start")
+				s.pass(8)
+				if got, want := told(), "pre "+target.name+", post "+target.name; got != want {
+					t.Errorf("%v: it was told %q, want %q", s, got, want)
+				}
+			})
+		})
+	}
+}
+
+// TestAnInterruptedStartHearsOfNoPromotion: nothing is late if the primary is older than the start.
+func TestAnInterruptedStartHearsOfNoPromotion(t *testing.T) {
+	play(t, withDependent(), func(s *stage) {
+		_, replica, _ := s.roles()
+		told := s.notifications(replica)
+		s.holdRestart(replica)
+		s.wish(s.leader(), apply(s.addressConfig()))
+		s.pass(1)
+		s.release(replica, "start")
+		s.pass(3)
+		if got := told(); got != "" {
+			t.Errorf("%v: it was told %q", s, got)
+		}
+	})
+}
+
+// TestAFailoverPassesASlowStart: the new primary is monitored while that start goes on.
+func TestAFailoverPassesASlowStart(t *testing.T) {
+	perhaps(t, withDependent(), 4, func(s *stage) {
+		primary, second, third := s.roles()
+		s.holdRestart(third)
+		s.crash(primary.index + 1)
+		s.wish(second.index+1, movePrimary(second)) // as if the starting instance had no score
+		monitored := false
+		s.onOperation = func(h *Host, op *event.Operation) {
+			monitored = monitored || h == second && op.Name == "database" && op.Interval == 9*time.Second
+		}
+		s.await(10, "the new primary serves, and is monitored", func() bool { return s.serving(second) && monitored })
+		s.onOperation = nil
+		s.release(third, "start")
+		s.pass(5)
+		s.truth.Settled(s.now)
+	})
+}
+
+// TestAFailoverPassesTheFormerPrimary, whose start hangs or keeps failing, as one may that needs a
+// new copy of the data.
+func TestAFailoverPassesTheFormerPrimary(t *testing.T) {
+	for name, fault := range map[string]agentFault{"hangs": agentHangs, "fails": agentFails} {
+		t.Run(name, func(t *testing.T) {
+			perhaps(t, withDependent(), 4, func(s *stage) {
+				primary, second, _ := s.roles()
+				c := s.addressConfig()
+				c.Options = append(c.Options, attributes("retry", "start-failure-is-fatal", "false")...)
+				s.wish(s.leader(), apply(c))
+				starts := 0
+				s.onOperation = func(h *Host, op *event.Operation) {
+					if h == primary && op.Name == "database" && op.Action == "start" {
+						starts++
+					}
+				}
+				for range 20 {
+					s.agent = append(s.agent, agentTrouble{host: primary.index, action: "start", fault: fault, until: s.now + time.Minute})
+				}
+				primary.agents.dieSilently("database")
+				s.wish(s.leader(), movePrimary(second)) // as if its failure had cost it its score
+				s.await(6, "the successor serves", func() bool { return s.serving(second) })
+				s.await(3, "the former primary is started afterwards", func() bool { return starts > 0 })
+				s.agent, s.onOperation = nil, nil
+			})
+		})
+	}
+}
+
+// TestASwitchoverAwaitsItsTarget: the primary serves until its successor has started. The move then
+// goes on although another resource keeps the first plan from ending.
+func TestASwitchoverAwaitsItsTarget(t *testing.T) {
+	world := withDependent()
+	world.Resources = 1
+	perhaps(t, world, 4, func(s *stage) {
+		primary, target, _ := s.roles()
+		s.holdRestart(target)
+		start := target.running("start")
+		s.holdNext("stop", s.hosts...)
+		owner := s.byName[s.truth.Owners("r1")[0]]
+		owner.agents.die("r1")
+		s.await(3, "the other resource's stop hangs", func() bool { return owner.running("stop") != nil })
+		s.agent = nil
+		s.wish(s.leader(), movePrimary(target))
+		s.never(2, "the primary is demoted", func() bool { return !s.serving(primary) })
+		start.result = target.agents.effect(start.op, agentWell, start.peer)
+		target.agents.end(start)
+		s.await(9, "the move is carried out", func() bool { return s.serving(target) })
+		s.release(owner, "stop")
+	})
+}
+
+// TestAColdStartAwaitsEveryInstance: the last one to start may have the newest data.
+func TestAColdStartAwaitsEveryInstance(t *testing.T) {
+	for name, restart := range map[string]func(*stage){
+		"after a stop": func(s *stage) {
+			c := s.addressConfig()
+			c.FindResource("p").Meta = append(c.FindResource("p").Meta, attributes("stop", "target-role", "Stopped")...)
+			s.wish(s.leader(), apply(c))
+			s.await(5, "all instances stop", func() bool { return len(s.truth.Owners("database")) == 0 })
+			s.wish(s.leader(), apply(s.addressConfig()))
+		},
+		"after a blackout": func(s *stage) {
+			s.crash(1, 2, 3)
+			s.boot(1, 2, 3)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			perhaps(t, withDependent(), 3, func(s *stage) {
+				newest, stale, _ := s.roles()
+				s.holdNext("start", newest)
+				restart(s)
+				s.await(30, "the start hangs, and the stale copy runs", func() bool {
+					return newest.running("start") != nil && stale.agents.active["database"] != nil && stale.running("start") == nil
+				})
+				s.wish(s.leader(), movePrimary(stale)) // as if it had reported its score
+				s.never(4, "the stale copy is promoted", func() bool { return s.primary() > 0 })
+				s.release(newest, "start")
+			})
+		})
+	}
+}
+
+// TestAPostponedStartIsNotForgotten: the promotion hangs, as one may that waits for a replica.
+func TestAPostponedStartIsNotForgotten(t *testing.T) {
+	play(t, withDependent(), func(s *stage) {
+		former, target, _ := s.roles()
+		c := s.addressConfig()
+		c.FindResource("p").Meta = attributes("p-meta", "promotable", "true") // a notification would wait for the promotion
+		database := c.FindResource("database")
+		database.Operations = slices.DeleteFunc(database.Operations, func(o cluster.Operation) bool { return o.Name == "promote" })
+		database.Operations = append(database.Operations, cluster.Operation{ID: "slow", Name: "promote", Interval: "0", Attrs: []cluster.NVPair{{Name: "timeout", Value: "2m"}}})
+		s.wish(s.leader(), apply(c))
+		s.pass(5)
+		s.holdNext("promote", target)
+		former.agents.dieSilently("database")
+		s.wish(s.leader(), movePrimary(target))
+		s.await(4, "the promotion begins", func() bool { return target.running("promote") != nil })
+		s.await(40, "the former primary starts", func() bool { return former.agents.active["database"] != nil })
+		s.release(target, "promote")
+	})
+}
+
+// TestACleanupDuringAHandover: a running replica looks as if it had to start, but is owed its notification.
+func TestACleanupDuringAHandover(t *testing.T) {
+	perhaps(t, withDependent(), 4, func(s *stage) {
+		_, target, third := s.roles()
+		s.holdNext("promote", target)
+		s.wish(s.leader(), movePrimary(target))
+		s.await(4, "the promotion begins", func() bool { return target.running("promote") != nil })
+		s.pass(1)
+		s.holdNext("monitor", third)
+		s.wish(s.leader(), event.Request{Refresh: &cluster.HistoryForget{Node: third.name, Resource: "database"}})
+		s.await(2, "the probe begins", func() bool { return third.running("monitor") != nil })
+		s.release(target, "promote")
+		s.pass(1)
+		s.release(third, "monitor")
+		s.pass(5)
+		s.truth.Settled(s.now)
+	})
+}
+
+// TestASwitchoverBesideABlockedResource: another resource cannot start while the node that holds it
+// is joining. That blocks the first plan, but not the move.
+func TestASwitchoverBesideABlockedResource(t *testing.T) {
+	world := withDependent()
+	world.Resources = 1
+	play(t, world, func(s *stage) {
+		_, target, third := s.roles()
+		keepOn := func(h *Host) event.Request {
+			c := s.addressConfig()
+			c.Locations = append(c.Locations, cluster.Location{ID: "r1-on", Resource: "r1", Node: h.name, Score: "1000"})
+			return apply(c)
+		}
+		s.wish(s.leader(), keepOn(third))
+		s.wish(s.leader(), event.Request{Transfer: &target.name})
+		s.pass(6)
+		s.holdNext("monitor", third, third, third)
+		third.kill()
+		third.start()
+		s.await(3, "it is joining", func() bool { return s.member(third.index+1).State == cluster.NodeJoining })
+		s.pass(4)
+		s.holdRestart(target)
+		s.wish(s.leader(), keepOn(target))
+		s.wish(s.leader(), movePrimary(target))
+		s.pass(1)
+		s.release(target, "start")
+		s.await(12, "the move is carried out", func() bool { return s.serving(target) })
+		s.agent = nil
+	})
+}
