@@ -7,21 +7,25 @@ import (
 	"linuxha/internal/settings"
 )
 
-// Confirms reports whether a node's copy of a replicated resource is a member of every set that may
-// be in force. That lasts through a failover, until the next epoch opens.
-func (s *State) Confirms(node, id string) bool {
-	r := s.Replicated(id)
-	return len(r.Sets) > 0 && !slices.ContainsFunc(r.Sets, func(set replication.Set) bool { return !slices.Contains(set.Members, r.Member(node)) })
+// mayTakeOver reports whether a node's instance of a resource may ever do the work of another one.
+func (s *State) mayTakeOver(node, id string) bool {
+	return !s.Agreed().IsReplicated(id) || !slices.Contains(s.replicationPolicy(id).NeverPrimary, node)
 }
 
-// inSync reports whether the log shows a copy of a replicated resource as its primary, or as
-// confirming its commits. Of a copy that never confirms, it shows only that it is complete.
+// inSync reports whether a node's instance has the resource's current data, as any has that is not
+// replicated.
 func (s *State) inSync(node, id string) bool {
+	return !s.Agreed().IsReplicated(id) || s.hasData(node, id) && (s.Replicated(id).Phase == replication.Serving || !s.mayTakeOver(node, id))
+}
+
+// hasData reports whether the log shows a copy as the newest primary, or as confirming its commits.
+// That lasts through a failover. Of a copy that never confirms, it shows only that it is complete.
+func (s *State) hasData(node, id string) bool {
 	r := s.Replicated(id)
-	if slices.Contains(s.replicationPolicy(id).NeverPrimary, node) {
+	if !s.mayTakeOver(node, id) {
 		return !r.Copies[node].Flushed.IsZero()
 	}
-	return r.Phase == replication.Serving && (s.Confirms(node, id) || node == r.Primary.Node)
+	return node == r.Primary.Node || r.Confirms(node)
 }
 
 // placeReadAddress keeps a virtual IP that is colocated with the replicas of a replicated resource
@@ -33,10 +37,6 @@ func (s *State) placeReadAddress(c *Config, ip string) {
 		}) {
 			continue
 		}
-		r, never := s.Replicated(id), s.replicationPolicy(id).NeverPrimary
-		s.prefer(c, ip, "in-sync", healthScore, func(m *Member) bool {
-			// Unlike inSync, this holds through a failover, during which replicas answer reads.
-			return m.Name == r.Primary.Node || s.Confirms(m.Name, id) || slices.Contains(never, m.Name) && s.inSync(m.Name, id)
-		})
+		s.prefer(c, ip, "in-sync", healthScore, func(m *Member) bool { return s.hasData(m.Name, id) })
 	}
 }

@@ -36,40 +36,40 @@ func (s *State) RollingOrder(id string) []string {
 		slices.ContainsFunc(v.Parts, func(part string) bool { return !r.Contains(part) }) {
 		return nil
 	}
-	var ailing, healthy []string
-	for _, node := range s.ActiveOn(r) {
-		if s.ServesAll(s.Member(node), v.Parts) {
-			healthy = append(healthy, node)
-		} else {
-			ailing = append(ailing, node)
-		}
+	if active := s.ActiveOn(r); len(active) > 1 {
+		return s.ailingFirst(active, v.Parts)
 	}
-	if len(ailing)+len(healthy) < 2 {
-		return nil
-	}
-	return append(ailing, healthy...)
+	return nil
 }
 
 // replicasFirst returns the order for a replicated resource. The primary's turn is the one
 // switchover. It returns nil without a primary, or if no other instance may ever take its place.
 func (s *State) replicasFirst(id string) []string {
-	record, never := s.Replicated(id), s.replicationPolicy(id).NeverPrimary
-	active := s.ActiveOn(s.Config.FindResource(id))
+	record, active := s.Replicated(id), s.ActiveOn(s.Config.FindResource(id))
 	replicas := slices.DeleteFunc(slices.Clone(active), func(node string) bool { return node == record.Primary.Node })
-	if !record.IsOpen() || len(replicas) == len(active) || !slices.ContainsFunc(replicas, func(node string) bool { return !slices.Contains(never, node) }) {
+	if !record.IsOpen() || len(replicas) == len(active) || !slices.ContainsFunc(replicas, func(node string) bool { return s.mayTakeOver(node, id) }) {
 		return nil
 	}
-	// A replica that does not catch up halts the restart before a working one is stopped.
-	ailing := slices.DeleteFunc(slices.Clone(replicas), func(node string) bool { return s.inSync(node, id) })
-	healthy := slices.DeleteFunc(replicas, func(node string) bool { return !s.inSync(node, id) })
-	return slices.Concat(ailing, healthy, []string{record.Primary.Node})
+	return append(s.ailingFirst(replicas, []string{id}), record.Primary.Node)
 }
 
-// ServesAll reports whether all these primitives run on m, and pass their checks.
+// ailingFirst orders nodes so that an instance that does not recover halts the restart before a
+// working one is stopped.
+func (s *State) ailingFirst(nodes, parts []string) []string {
+	var ailing, healthy []string
+	for _, node := range nodes {
+		if s.ServesAll(s.Member(node), parts) {
+			healthy = append(healthy, node)
+		} else {
+			ailing = append(ailing, node)
+		}
+	}
+	return append(ailing, healthy...)
+}
+
+// ServesAll reports whether all these primitives run on m, pass their checks, and have their data.
 func (s *State) ServesAll(m *Member, parts []string) bool {
-	return !s.withdrawn(m, parts) && !slices.ContainsFunc(parts, func(id string) bool {
-		return s.Presence(m, id) == Absent || s.Agreed().IsReplicated(id) && !s.inSync(m.Name, id)
-	})
+	return !s.withdrawn(m, parts) && !slices.ContainsFunc(parts, func(id string) bool { return s.Presence(m, id) == Absent || !s.inSync(m.Name, id) })
 }
 
 // Roll returns x as a rolling restart in its first step, or unchanged without an order.
@@ -121,8 +121,7 @@ func (a *applier) rollOn(x Restart) {
 // stopsTheLast reports whether the instance whose turn it is serves the clients alone.
 func (s *State) stopsTheLast(x Restart) bool {
 	healthy := func(m *Member) bool {
-		return m != nil && m.State == NodeOnline && s.ServesAll(m, x.Parts) && !s.Vacates(m.Name, x.Parts[0]) &&
-			!(s.Agreed().IsReplicated(x.Parts[0]) && slices.Contains(s.replicationPolicy(x.Parts[0]).NeverPrimary, m.Name))
+		return m != nil && m.State == NodeOnline && s.ServesAll(m, x.Parts) && !s.Vacates(m.Name, x.Parts[0]) && s.mayTakeOver(m.Name, x.Parts[0])
 	}
 	return healthy(s.Member(x.Node)) && !slices.ContainsFunc(s.Members, func(m Member) bool {
 		return m.Name != x.Node && healthy(&m) && !s.balancersSkip(&m, s.Agreed().ServiceOf(x.Parts[0]).ID)

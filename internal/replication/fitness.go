@@ -37,7 +37,7 @@ func (r Record) Fitness(node string, ctx Context) Fitness {
 		return Unfit
 	case r.IsOpen() && !r.survivesPrimary(ctx):
 		return Unfit // the primary may be stopped right after its demotion, and never answer
-	case slices.Contains(r.Set().Members, r.Member(node)):
+	case r.Set().has(r.Member(node)):
 		return Expected
 	}
 	return Unfit

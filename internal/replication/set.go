@@ -46,6 +46,8 @@ func (s Set) Nodes() []string {
 	return nodes
 }
 
+func (s Set) has(m Member) bool { return slices.Contains(s.Members, m) }
+
 // same reports whether two sets demand the same.
 func (s Set) same(other Set) bool { return s.K == other.K && slices.Equal(s.Members, other.Members) }
 

@@ -51,7 +51,13 @@ func (r Record) maySetChange(c Change) bool {
 
 // inSets reports whether a copy may have confirmed a commit that the floor does not cover.
 func (r Record) inSets(m Member) bool {
-	return slices.ContainsFunc(r.Sets, func(s Set) bool { return slices.Contains(s.Members, m) })
+	return slices.ContainsFunc(r.Sets, func(s Set) bool { return s.has(m) })
+}
+
+// Confirms reports whether a node's copy is a member of every set that may be in force. That lasts
+// through a failover, until the next epoch opens.
+func (r Record) Confirms(node string) bool {
+	return len(r.Sets) > 0 && !slices.ContainsFunc(r.Sets, func(s Set) bool { return !s.has(r.Member(node)) })
 }
 
 // covered reports whether every acknowledged commit above the floor is on a member that is heard.

@@ -131,7 +131,7 @@ func (d *database) copyOn(node string) client.Copy {
 	case stream != nil:
 		written := d.reports[d.record.Primary.Node].Report.Position.Offset
 		c.State, c.Lag = client.CopyStreaming, written-min(written, stream.Replayed)
-		c.Confirms = d.State.Confirms(node, d.Primitive.ID)
+		c.Confirms = d.record.Confirms(node)
 	case report.Data == "":
 		c.State = client.CopyUnknown
 	case report.Data == replication.Empty || report.Data == replication.Partial:
