@@ -52,6 +52,20 @@ func (e *Evaluation) Timeout(r *Resource, action string) (limit time.Duration, b
 	return settings.OperationTimeout, e.config.DefaultsToUnitTimeout(agent, action)
 }
 
+// OnFail returns what each operation of r for an action does after a failure, with the defaults.
+// "" means that nothing is said.
+func (e *Evaluation) OnFail(r *Resource, action string) (all []settings.OnFail) {
+	for _, op := range e.references.OperationsOf(r) {
+		if op := e.references.Operation(&op); op != nil && op.Name == action {
+			all = append(all, e.operation(r, op).OnFail)
+		}
+	}
+	if all == nil {
+		all = append(all, e.operation(r, &Operation{Name: action}).OnFail)
+	}
+	return slices.Compact(all)
+}
+
 // configured returns the first operation of r for an action, or one that sets nothing.
 func (e *Evaluation) configured(r *Resource, action string) *Operation {
 	for _, op := range e.references.OperationsOf(r) {

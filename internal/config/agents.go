@@ -6,7 +6,6 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/settings"
 )
 
 // ParamMember is the Member of a Problem that is about one parameter.
@@ -63,12 +62,6 @@ func checkBuiltin(r *cluster.Resource) []Problem {
 // checkPostgres checks the values that are known here. The nodes check those from files.
 func checkPostgres(r *cluster.Resource, params []cluster.NVPair) (out []Problem) {
 	at, values := title(r), map[string]string{}
-	for _, op := range r.Operations {
-		// A failure ends the primary's epoch, and only a restart lets its copy take part again.
-		if after := op.Attr(settings.OnFailure.Name); op.Name == "monitor" && slices.Contains([]string{"ignore", "block", "demote"}, after) {
-			out = append(out, Problem{At: at, Member: "op on_fail", Text: "on_fail = " + after + " is not possible for a monitor of ha:postgres", Hint: "leave it out"})
-		}
-	}
 	for _, p := range params {
 		if p.Ref == "" && p.File == "" {
 			values[p.Name] = p.Value

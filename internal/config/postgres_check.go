@@ -25,6 +25,7 @@ func CheckDatabases(cfg *cluster.Config, running *cluster.State) (out []Problem)
 		if next == nil {
 			next = running.WithConfig(*cfg)
 		}
+		out = append(out, checkServerOptions(at, cfg, r)...)
 		policy := next.ReplicationContext(r.ID).Policy
 		out = append(out, checkPolicy(at, policy)...)
 		for _, param := range []string{cluster.NodesParam, cluster.NeverPrimaryParam, cluster.AdoptParam} {

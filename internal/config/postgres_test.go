@@ -66,15 +66,14 @@ func TestOnlyTheNodesOfADatabaseNeedPostgres(t *testing.T) {
 
 func TestWrongPostgresBlocks(t *testing.T) {
 	for lines, want := range map[string]string{
-		`adress = "10.0.0.1"`:                          `db.hcl:2:1: Unsupported argument`,
-		`address = "10.0.0"`:                           `db.hcl:2:1: postgres db: parameter address`,
-		"address = \"10.0.0.1\"\nread_address = \"x\"": `db.hcl:3:1: postgres db: parameter `,
-		`clients = ["10.0.0.0/24 trust"]`:              `db.hcl:2:1: postgres db: clients: "10.0.0.0/24 trust" is not a single entry`,
-		`clients = ["everybody"]`:                      `db.hcl:2:1: postgres db: `,
-		`port = "high"`:                                `db.hcl:2:1: postgres db: parameter port`,
-		"}\nresource \"x\" {\nagent = \"ha:postgres\"\nop \"monitor\" { on_fail = \"ignore\" }": "db.hcl:5:16: resource x: on_fail = ignore is not possible",
-		`nodes = []`:         `nodes is empty`,
-		`nodes = ["a", "a"]`: `nodes has "a" twice`,
+		`adress = "10.0.0.1"`:                             `db.hcl:2:1: Unsupported argument`,
+		`address = "10.0.0"`:                              `db.hcl:2:1: postgres db: parameter address`,
+		"address = \"10.0.0.1\"\nread_address = \"x\"":    `db.hcl:3:1: postgres db: parameter `,
+		`clients = ["10.0.0.0/24 trust"]`:                 `db.hcl:2:1: postgres db: clients: "10.0.0.0/24 trust" is not a single entry`,
+		`clients = ["everybody"]`:                         `db.hcl:2:1: postgres db: `,
+		`port = "high"`:                                   `db.hcl:2:1: postgres db: parameter port`,
+		`nodes = []`:                                      `nodes is empty`,
+		`nodes = ["a", "a"]`:                              `nodes has "a" twice`,
 		"nodes = [\"a\"]\nnever_primary = [\"b\"]":        `db.hcl:3:1: postgres db: never_primary names "b"`,
 		`settings = { work_mem = "1MB\nfsync = off" }`:    `"work_mem" needs a plain name and a value on one line`,
 		`settings = { primary_conninfo = "host=x" }`:      `db.hcl:2:1: postgres db: `,

@@ -1,0 +1,42 @@
+package config
+
+import (
+	"strings"
+	"testing"
+
+	"linuxha/internal/cluster"
+)
+
+func TestOptionsThatADatabaseRefuses(t *testing.T) {
+	const block = "postgres \"db\" {}\n"
+	meta := func(option string) string { return "postgres \"db\" {\nmeta = { " + option + " }\n}" }
+	defaults := func(after string) string { return block + "defaults {\noperation = { on_fail = \"" + after + "\" }\n}" }
+	server := func(lines string) string { return "resource \"x\" {\nagent = \"ha:postgres\"\n" + lines + "\n}" }
+	for text, want := range map[string]string{
+		block:                          "",
+		defaults("block"):              "",
+		defaults("ignore"):             "on_fail = ignore is not possible for the promote",
+		meta("promoted_max = 2"):       "one primary",
+		meta("clone_node_max = 2"):     "one copy",
+		meta("globally_unique = true"): "one copy",
+		meta("clone_max = 2"):          "clone_max is not possible",
+		meta("notify = true"):          "no notifications",
+		server(""):                     "promotable clone",
+		server("op \"monitor\" {\ninterval = \"5s\"\non_fail = \"block\"\n}"): "on_fail = block is not possible for the monitor",
+	} {
+		cfg, err := Parse(Source{Name: "db.hcl", Text: []byte(text)})
+		if err != nil {
+			t.Errorf("%s: %v", text, err)
+			continue
+		}
+		got := ""
+		for _, p := range CheckDatabases(cfg, &cluster.State{Format: cluster.Format, Members: []cluster.Member{{Name: "a"}, {Name: "b"}}}) {
+			if !p.Remark {
+				got += p.Text + "\n"
+			}
+		}
+		if !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("%s:\ngot %swant %s", text, got, want)
+		}
+	}
+}
