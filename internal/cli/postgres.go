@@ -13,8 +13,8 @@ import (
 )
 
 func newPostgres() *cobra.Command {
-	cmd := &cobra.Command{Use: "postgres", Short: "Open a session on a PostgreSQL database, rebuild a replica, or force a promotion"}
-	cmd.AddCommand(newPsql(), newRebuild(), newPromote())
+	cmd := &cobra.Command{Use: "postgres", Short: "Open a session on a PostgreSQL database, rebuild a replica, force a promotion, or forget a removed database"}
+	cmd.AddCommand(newPsql(), newRebuild(), newPromote(), newForgetDatabase())
 	return cmd
 }
 

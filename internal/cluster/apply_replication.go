@@ -54,18 +54,26 @@ func (a *applier) replicationChange(c *ReplicationChange) *Rejection {
 	return nil
 }
 
+// RefusesToForget returns why the record of a replicated resource cannot be deleted, or nil.
+func (s *State) RefusesToForget(id string) *Rejection {
+	switch {
+	case s.Agreed().IsReplicated(id):
+		return reject(RefusedConflict, "%s is still configured: remove its postgres block first", id)
+	case s.databaseIndex(id) < 0:
+		return reject(RefusedNotFound, "the cluster has no record of %s", id)
+	}
+	for _, g := range s.GrantsOf(id) {
+		return reject(RefusedConflict, "%s may still be running on %s: wait until it has stopped", id, g.Holders[0].Node)
+	}
+	return nil
+}
+
 // forgetDatabase frees a name for another database.
 func (a *applier) forgetDatabase(c *ReplicationChange) *Rejection {
+	if r := a.s.RefusesToForget(c.Resource); r != nil {
+		return r
+	}
 	i := a.s.databaseIndex(c.Resource)
-	switch {
-	case a.s.Agreed().IsReplicated(c.Resource):
-		return reject(RefusedConflict, "%s is still configured: remove its postgres block first", c.Resource)
-	case i < 0:
-		return reject(RefusedNotFound, "the cluster has no record of %s", c.Resource)
-	}
-	for _, g := range a.s.GrantsOf(c.Resource) {
-		return reject(RefusedConflict, "%s may still be running on %s: wait until it has stopped", c.Resource, g.Holders[0].Node)
-	}
 	a.s.Databases = slices.Delete(slices.Clone(a.s.Databases), i, i+1)
 	a.event(Event{Kind: "resource", Severity: "warning", Resource: c.Resource, Text: fmt.Sprintf("%s deletes the record of %s; its data stays on the nodes", c.By, c.Resource)})
 	return nil

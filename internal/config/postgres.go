@@ -64,7 +64,7 @@ func (b *postgresBlock) expand() *cluster.Config {
 }
 
 func (b *postgresBlock) clone() cluster.Resource {
-	server := cluster.Resource{ID: b.name + serverSuffix, Kind: cluster.Primitive, Agent: builtin.Postgres.Agent, Params: plainSet(b.params)}
+	server := cluster.Resource{ID: ServerOf(b.name), Kind: cluster.Primitive, Agent: builtin.Postgres.Agent, Params: plainSet(b.params)}
 	if timeout := settings.FailureTimeout.Name; !says(b.meta, timeout) { // or a failed start would never be retried
 		server.Meta = plainSet([]cluster.NVPair{{Name: timeout, Value: "1m"}})
 	}
@@ -144,6 +144,9 @@ func blockOf(cfg *cluster.Config, clone *cluster.Resource) *postgresBlock {
 	}
 	return b
 }
+
+// ServerOf returns the name of the ha:postgres resource of a postgres block.
+func ServerOf(block string) string { return block + serverSuffix }
 
 // AddressesOf returns the virtual IPs of the postgres block that a resource is the clone of.
 func AddressesOf(cfg *cluster.Config, r *cluster.Resource) (addresses []*cluster.Resource) {

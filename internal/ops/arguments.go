@@ -121,7 +121,7 @@ func (op *operation) checkResource(s *cluster.State, id string) *client.Refusal 
 // isLeft reports whether the state knows a name that is not configured: an instance, or a resource that was removed.
 func isLeft(s *cluster.State, id string) bool {
 	is := func(name string) bool { return name == id || cluster.ConfiguredID(name) == id }
-	return s.Culprit(id) != nil || slices.ContainsFunc(failing(s), is) || slices.ContainsFunc(s.Members, func(m cluster.Member) bool {
+	return s.Culprit(id) != nil || recordOf(s, id) != nil || slices.ContainsFunc(failing(s), is) || slices.ContainsFunc(s.Members, func(m cluster.Member) bool {
 		return slices.ContainsFunc(m.History, func(h cluster.ResourceHistory) bool { return is(h.ID) })
 	})
 }

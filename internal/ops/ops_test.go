@@ -159,6 +159,7 @@ var examples = []struct {
 	{client.Order{Do: "probe", Resource: "dbs", Node: "b"}, "anna probes dbs on b"},
 	{client.Order{Do: "rebuild", Resource: "pg", Node: "b"}, "anna rebuilds the replica of pg-server on b"},
 	{client.Order{Do: "promote-with-loss", Resource: "pg", Node: "b"}, "anna lets pg-server be promoted on b"},
+	{client.Order{Do: "forget-database", Resource: "pg"}, "anna deletes the record of pg-server"},
 	{client.Order{Do: "standby", Node: "a", IfSafe: true}, "by anna: a in standby"},
 	{client.Order{Do: "online", Node: "a"}, "by anna: a out of standby"},
 	{client.Order{Do: "maintenance", Node: "a"}, "by anna: a in maintenance"},
@@ -196,6 +197,8 @@ func TestEveryOperation(t *testing.T) {
 			case "promote-with-loss":
 				w = withDatabase(t)
 				w.losePrimary()
+			case "forget-database":
+				w.s.Databases = withDatabase(t).s.Databases
 			case "fence-confirm":
 				w.s.Members = append(w.s.Members, cluster.Member{Name: "lost", State: cluster.NodeLost, Incarnation: cluster.Incarnation{Node: "lost", Counter: 1}})
 			case "remove":

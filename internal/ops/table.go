@@ -80,6 +80,9 @@ func operations() []operation {
 		{name: "promote-with-loss", command: "ha postgres promote", role: admin, needs: list{resource, node},
 			summary: "Promote a replica that may lack acknowledged commits", newCommand: &cluster.Command{Replication: &cluster.ReplicationChange{}},
 			build: changeRecord(replication.Record.AcceptLoss), guard: notesLoss, refuses: "if there is a primary, or a replica can be promoted without loss"},
+		{name: "forget-database", command: "ha postgres forget", role: admin, needs: list{resource}, mayBeGone: resource,
+			summary: "Delete the record of a removed database", newCommand: &cluster.Command{Replication: &cluster.ReplicationChange{Forget: true}},
+			build: forgetDatabase, refuses: "while the database is configured, or may be running"},
 
 		{name: "standby", command: "ha node standby", role: operator, needs: list{node}, takes: list{lasts, ifSafe},
 			summary: "Move all resources off a node and keep it empty",
