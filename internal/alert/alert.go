@@ -1,5 +1,5 @@
 // Package alert tells people and their programs what happens in the cluster: by mail,
-// webhook, Alertmanager, or a script that was written for Pacemaker.
+// webhook, chat, PagerDuty, Alertmanager, or a script that was written for Pacemaker.
 //
 // What is to be told waits in the replicated cluster.Outbox. The leader adds the troubles
 // that it sees, sends what waits, and commits how far it has come. Only the loss of quorum,

@@ -114,7 +114,8 @@ func (c *courier) deliver(ctx context.Context, state *cluster.State, to cluster.
 		c.outcome.Through, c.outcome.Error = notices[0].Number, delivery.Error
 		return true
 	}
-	if len(notices) > flood && to.Alert.BuiltIn() {
+	// PagerDuty has no digest: each problem is triggered and resolved by its own key.
+	if len(notices) > flood && to.Alert.BuiltIn() && to.Alert.Path != cluster.AlertPagerDuty {
 		notices = notices[:min(len(notices), maxDigest)]
 	} else {
 		notices = notices[:1]
@@ -155,6 +156,7 @@ func (c *courier) try(ctx context.Context, state *cluster.State, to cluster.Dest
 		return true, err
 	}
 	c.backoff = min(max(2*c.backoff, time.Second), maxRetryPause)
-	c.retry, c.revision = now.Add(c.backoff), state.Revision
+	busy, _ := errors.AsType[busyError](err)
+	c.retry, c.revision = now.Add(max(c.backoff, busy.pause)), state.Revision
 	return false, err
 }

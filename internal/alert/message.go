@@ -102,6 +102,14 @@ func (d *Dispatcher) send(ctx context.Context, state *cluster.State, to cluster.
 		err = post(ctx, recipient, params, m.ID, m)
 	case cluster.Alertmanager:
 		err = postAlerts(ctx, recipient, params, m)
+	case cluster.AlertSlack:
+		err = postSlack(ctx, recipient, params, m)
+	case cluster.AlertTeams:
+		err = postTeams(ctx, recipient, params, m)
+	case cluster.AlertDiscord:
+		err = postDiscord(ctx, recipient, params, m)
+	case cluster.AlertPagerDuty:
+		err = postPagerDuty(ctx, recipient, params, m)
 	default:
 		err = runScript(ctx, to.Alert.Path, scriptEnvironment(ctx, d.Tools, recipient, params, options, m))
 	}
@@ -119,6 +127,9 @@ func (d *Dispatcher) send(ctx context.Context, state *cluster.State, to cluster.
 	}
 	if _, final := errors.AsType[finalError](err); final {
 		return finalError{errors.New(oneLine(text))}
+	}
+	if busy, is := errors.AsType[busyError](err); is {
+		return busyError{errors.New(oneLine(text)), busy.pause}
 	}
 	return errors.New(oneLine(text))
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 
@@ -46,14 +45,9 @@ func post(ctx context.Context, address string, params settings.Values, id string
 		}
 		return err
 	}
-	response.Body.Close()
+	defer response.Body.Close()
 	if response.StatusCode/100 == 2 {
 		return nil
 	}
-	err = fmt.Errorf("%s answered %s", request.URL.Host, response.Status)
-	switch response.StatusCode {
-	case http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity:
-		return finalError{err} // this message must not block those behind it
-	}
-	return err
+	return refusal(response, params)
 }

@@ -35,7 +35,19 @@ const (
 	AlertMail    = "ha:mail"
 	AlertWebhook = "ha:webhook"
 	Alertmanager = "ha:alertmanager"
+
+	AlertSlack     = "ha:slack"
+	AlertTeams     = "ha:teams"
+	AlertDiscord   = "ha:discord"
+	AlertPagerDuty = "ha:pagerduty"
 )
+
+// usesAlertServices tells whether an alert has an agent that older nodes would run as a script.
+func (c *Config) usesAlertServices() bool {
+	return slices.ContainsFunc(c.Alerts, func(a Alert) bool {
+		return slices.Contains([]string{AlertSlack, AlertTeams, AlertDiscord, AlertPagerDuty}, a.Path)
+	})
+}
 
 // AlertTopics are what an alert can select.
 var AlertTopics = []string{"troubles", "failures", "fencing", "nodes", "resources", "attributes"}

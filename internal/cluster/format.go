@@ -56,7 +56,8 @@ const (
 
 	FormatReplication = 14 // the records of replicated resources
 
-	FormatForget = 15 // the record of a removed database can be deleted
+	FormatForget        = 15 // the record of a removed database can be deleted
+	FormatAlertServices = 15 // alerts to Slack, Teams, Discord and PagerDuty
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
@@ -68,6 +69,8 @@ func (c *Command) Needs() (format int, refusal string) {
 	switch {
 	case c.Replication != nil && c.Replication.Forget:
 		return FormatForget, upgradeFirst
+	case c.Config != nil && c.Config.Config.usesAlertServices():
+		return FormatAlertServices, "some node runs an older version of ha, which cannot send to Slack, Teams, Discord or PagerDuty: upgrade it first"
 	case c.Replication != nil, c.Config != nil && c.Config.Config.hasReplicated():
 		return FormatReplication, "some node runs an older version of ha, which has no built-in PostgreSQL: upgrade it first"
 	case c.Config != nil && c.Config.Config.usesChecks():

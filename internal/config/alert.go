@@ -18,7 +18,7 @@ func (r *reader) alert(b *hcl.Block) {
 		hcl.BlockHeaderSchema{Type: "recipient", LabelNames: []string{"id"}}, setBlock("params_set"), setBlock("meta_set"))
 	a := cluster.Alert{ID: b.Labels[0], Path: c.text("agent") + c.text("path"), Select: c.list("select"), Attributes: c.list("attributes")}
 	if c.has("agent") == c.has("path") || a.Path == "" || c.has("agent") && !a.BuiltIn() {
-		r.errorf(b.DefRange, `write agent = "ha:mail", "ha:webhook" or "ha:alertmanager", or the path of a script`, "%s needs either a built-in agent or a path", c.at)
+		r.errorf(b.DefRange, "write the path of a script, or as agent one of "+alertAgents(), "%s needs either a built-in agent or a path", c.at)
 	}
 	for _, s := range a.Select {
 		if !slices.Contains(cluster.AlertTopics, s) {
@@ -48,12 +48,21 @@ func (b *body) alertMeta(e entry) (cluster.NVPair, bool) {
 	return b.known(e, settings.AlertOptions)
 }
 
+// alertParams has the parameters of each built-in agent.
+var alertParams = map[string][]string{
+	cluster.AlertMail:      {"server", "from", "tls", "user", "password", "ca_file"},
+	cluster.AlertWebhook:   {"token", "user", "password", "ca_file"},
+	cluster.Alertmanager:   {"token", "user", "password", "ca_file"},
+	cluster.AlertSlack:     {"ca_file"},
+	cluster.AlertTeams:     {"ca_file"},
+	cluster.AlertDiscord:   {"ca_file"},
+	cluster.AlertPagerDuty: {"routing_key", "ca_file"},
+}
+
+func alertAgents() string { return strings.Join(slices.Sorted(maps.Keys(alertParams)), ", ") }
+
 // alerts checks what built-in agents are given. What a script takes is its own affair.
 func (v *validator) alerts() {
-	http := []string{"token", "user", "password", "ca_file"}
-	takes := map[string][]string{
-		cluster.AlertMail: {"server", "from", "tls", "user", "password", "ca_file"}, cluster.AlertWebhook: http, cluster.Alertmanager: http,
-	}
 	seen := map[string]bool{}
 	for _, d := range v.cfg.Destinations() {
 		if seen[d.ID] {
@@ -62,12 +71,12 @@ func (v *validator) alerts() {
 		seen[d.ID] = true
 	}
 	for _, a := range v.cfg.Alerts {
-		at, known := "alert "+a.ID, takes[a.Path]
+		at, known := "alert "+a.ID, alertParams[a.Path]
 		switch {
 		case !a.BuiltIn():
 			continue
 		case known == nil:
-			v.add(at, "agent", "there are "+strings.Join(slices.Sorted(maps.Keys(takes)), ", "), "there is no alert agent %q", a.Path)
+			v.add(at, "agent", "there are "+alertAgents(), "there is no alert agent %q", a.Path)
 			continue
 		case len(a.Recipients) == 0:
 			v.add(at, "", "list mail addresses or URLs in recipients", "it has no recipient")
@@ -82,6 +91,8 @@ func (v *validator) alerts() {
 				v.add(at, "recipients", "write NAME@DOMAIN", "%q is no mail address", a.Shown(r.Value))
 			case a.Path != cluster.AlertMail && !isWebAddress(r.Value):
 				v.add(at, "recipients", "write https://HOST/PATH or http://HOST:PORT", "%q is no URL", a.Shown(r.Value))
+			case a.Path == cluster.AlertPagerDuty && !slices.ContainsFunc(slices.Concat(a.Params, r.Params), hasRoutingKey):
+				v.add(at, "params", `write params = { routing_key = file("PATH") }, with the integration key of the service`, "routing_key is missing")
 			}
 		}
 	}
@@ -104,6 +115,10 @@ func (v *validator) alertParams(at string, sets []cluster.AttrSet, known []strin
 			}
 		}
 	}
+}
+
+func hasRoutingKey(set cluster.AttrSet) bool {
+	return slices.ContainsFunc(set.Pairs, func(p cluster.NVPair) bool { return p.Name == "routing_key" && p.Value+p.File+p.Ref != "" })
 }
 
 func isMailAddress(text string) bool {

@@ -13,16 +13,17 @@ func readAlert(body string) (*Document, error) {
 func TestWrongAlerts(t *testing.T) {
 	const mail = `agent = "ha:mail"; recipients = ["a@b"]; `
 	for body, want := range map[string]string{
-		``:                                                   "needs either",
-		mail + `path = "/bin/true"`:                          "needs either",
-		`agent = "ha:sms"`:                                   "no alert agent",
-		`agent = "ha:mail"`:                                  "no recipient",
-		mail + `params = { sever = "x" }`:                    `no parameter "sever"`,
-		mail + `params = { server = "x:70000" }`:             "server is no address",
-		mail + `params = { tls = "yes" }`:                    "tls cannot be",
-		mail + `select = ["all"]`:                            "nothing called",
-		`agent = "ha:mail"; recipients = ["joe"]`:            "no mail address",
-		`agent = "ha:webhook"; recipients = ["example.org"]`: "no URL",
+		``:                                                          "needs either",
+		mail + `path = "/bin/true"`:                                 "needs either",
+		`agent = "ha:sms"`:                                          "no alert agent",
+		`agent = "ha:mail"`:                                         "no recipient",
+		mail + `params = { sever = "x" }`:                           `no parameter "sever"`,
+		mail + `params = { server = "x:70000" }`:                    "server is no address",
+		mail + `params = { tls = "yes" }`:                           "tls cannot be",
+		mail + `select = ["all"]`:                                   "nothing called",
+		`agent = "ha:mail"; recipients = ["joe"]`:                   "no mail address",
+		`agent = "ha:pagerduty"; recipients = ["https://x"]`:        "routing_key is missing",
+		`agent = "ha:webhook"; recipients = ["example.org"]`:        "no URL",
 		`agent = "ha:webhook"; recipients = ["https://x/********"]`: "is hidden",
 	} {
 		if _, err := readAlert(body); !strings.Contains(fmt.Sprint(err), want) {
