@@ -10,18 +10,20 @@ import (
 
 // ensureRoles creates the cluster's roles on a primary, and grants what pg_rewind needs.
 func (db database) ensureRoles(ctx context.Context, s *session.Session) error {
+	const replication, admin = conf.ReplicationRole, conf.AdminRole
 	for _, step := range []struct{ role, done, do string }{
-		{conf.ReplicationRole, "to_regrole('%s') is not null", "create role %s login replication in role pg_checkpoint"},
-		{conf.ReplicationRole, "current_database() <> '" + usualDatabase + "' or has_function_privilege('%s', 'pg_read_binary_file(text)', 'execute')",
-			"grant connect on database " + usualDatabase + ` to %[1]s;
+		{replication, "to_regrole('" + replication + "') is not null", "create role " + replication + " login replication in role pg_checkpoint"},
+		{replication, "current_database() <> '" + usualDatabase + "' or has_function_privilege('" + replication + "', 'pg_read_binary_file(text)', 'execute')",
+			"grant connect on database " + usualDatabase + " to " + replication + `;
 			grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
-				pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) to %[1]s`},
+				pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) to ` + replication},
 		// What an administrator creates belongs to the usual superuser.
-		{conf.AdminRole, "to_regrole('%s') is not null", "create role %[1]s login superuser; alter role %[1]s set role = " + session.Literal(db.config.User)},
+		{admin, "to_regrole('" + admin + "') is not null",
+			"create role " + admin + " login superuser; alter role " + admin + " set role = " + session.Literal(db.config.User)},
 	} {
-		done, err := s.Holds(ctx, fmt.Sprintf("select "+step.done, step.role))
+		done, err := s.Holds(ctx, "select "+step.done)
 		if err == nil && !done {
-			err = s.Exec(ctx, fmt.Sprintf(step.do, step.role))
+			err = s.Exec(ctx, step.do)
 		}
 		if err != nil {
 			return fmt.Errorf("set up role %s: %w", step.role, err)
