@@ -6,14 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"linuxha/internal/agent/postgres/conf"
-	"linuxha/internal/agent/postgres/session"
+	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/replication"
 )
-
-// sourcePatience is how long a job waits for an answer from the primary.
-const sourcePatience = 20 * time.Second
 
 // clear stops the server, and marks and empties the data directory (rule 8).
 func (db database) clear(ctx context.Context, tablespaces []string) (walDirectory string, err error) {
@@ -55,49 +51,13 @@ func (db database) create(ctx context.Context, _ replication.Order) error {
 	return db.Dir.Unstage()
 }
 
-// primaryOf opens a session on an order's source, and fails unless that is the expected primary.
-func (db database) primaryOf(ctx context.Context, order replication.Order) (*session.Session, error) {
-	if err := db.Dir.Claim(db.config.Name); err != nil {
-		return nil, err
-	}
-	if _, err := db.upkeep(); err != nil {
-		return nil, err
-	}
-	ctx, cancel := context.WithTimeout(ctx, sourcePatience)
-	defer cancel()
-	s, err := db.connectTo(ctx, order.Source)
-	if err != nil {
-		return nil, fmt.Errorf("connect to %s: %w", order.Source, err)
-	}
-	server, err := s.Row(ctx, "select pg_is_in_recovery(), current_setting('server_version_num')::int / 10000")
-	var identity session.Row
-	if err == nil && server.Number(1) != uint64(db.Version) {
-		err = fmt.Errorf("%s runs PostgreSQL %s, but this node has %d; install that version, and set version", order.Source, server[1], db.Version)
-	}
-	if err == nil {
-		identity, err = s.Row(ctx, "IDENTIFY_SYSTEM")
-	}
-	if err == nil && (server.Bool(0) || identity[0] != order.System || identity.Number(1) != uint64(order.Timeline)) {
-		err = fmt.Errorf("%s is not the database's primary on timeline %d", order.Source, order.Timeline)
-	}
-	if err != nil {
-		s.Close()
-		return nil, err
-	}
-	return s, nil
-}
-
 // rebuild is the job Rebuild.
 func (db database) rebuild(ctx context.Context, order replication.Order) error {
-	primary, err := db.primaryOf(ctx, order)
+	primary, err := db.openOrigin(ctx, order)
 	if err != nil {
 		return err
 	}
 	defer primary.Close()
-	source, err := db.source(order.Source, copyName)
-	if err != nil {
-		return err
-	}
 	rows, err := primary.Rows(ctx, "select path from pg_tablespace, pg_tablespace_location(oid) path where path like '/%'")
 	if err != nil {
 		return err
@@ -110,7 +70,10 @@ func (db database) rebuild(ctx context.Context, order replication.Order) error {
 	if err != nil {
 		return err
 	}
-	args := []string{"-D", db.Dir.Staging(), "--dbname=" + source + conf.Keepalives, "--wal-method=stream", "--checkpoint=fast", "--progress", "--no-password", "--no-manifest"}
+	args := []string{"-D", db.Dir.Staging(), "--dbname=" + primary.role.Source, "--wal-method=stream", "--checkpoint=fast", "--progress", "--no-password", "--no-manifest"}
+	for _, location := range tablespaces {
+		args = append(args, datadir.TablespaceMapping(location))
+	}
 	if walDirectory != "" {
 		args = append(args, "--waldir="+walDirectory)
 	}
@@ -120,16 +83,12 @@ func (db database) rebuild(ctx context.Context, order replication.Order) error {
 	if err := db.Dir.Unstage(); err != nil {
 		return err
 	}
-	return db.recover(ctx, primary, order.Source)
+	return db.recover(ctx, primary)
 }
 
 // recover streams from the primary until the new copy is consistent, and seals it.
-func (db database) recover(ctx context.Context, primary *session.Session, node string) error {
-	source, err := db.source(node, copyName)
-	if err != nil {
-		return err
-	}
-	if err := db.launch(ctx, conf.Following(source)); err != nil {
+func (db database) recover(ctx context.Context, primary origin) error {
+	if err := db.launch(ctx, primary.role); err != nil {
 		return err
 	}
 	for {
@@ -140,10 +99,10 @@ func (db database) recover(ctx context.Context, primary *session.Session, node s
 		default:
 			return err
 		}
-		asking, cancel := context.WithTimeout(ctx, sourcePatience)
+		asking, cancel := context.WithTimeout(ctx, originPatience)
 		lost, err := primary.Holds(asking, "select count(*) > 0 from pg_replication_slots where slot_name = 'ha_rewind_' || pg_backend_pid() and wal_status = 'lost'")
 		if cancel(); err != nil || lost {
-			return errors.Join(fmt.Errorf("%s can no longer supply the WAL that makes the copy consistent", node), err)
+			return errors.Join(fmt.Errorf("%s can no longer supply the WAL that makes the copy consistent", primary.node), err)
 		}
 	}
 }

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"linuxha/internal/agent/postgres/conf"
@@ -34,6 +32,7 @@ type observations struct {
 	settingsRead time.Time
 	restartDue   []string
 	problem      string
+	readOnly     bool
 
 	stalledAt    replication.Position
 	stalledSince time.Time
@@ -70,7 +69,7 @@ func (db database) examine() datadir.Content {
 
 func (db database) inspect(ctx context.Context) replication.Report {
 	db.mu.Lock()
-	job, problem := db.job, cmp.Or(db.failure.text, db.rejected)
+	job, problem := db.job, cmp.Or(db.failure.text, db.rejected, db.trial.problem())
 	db.mu.Unlock()
 	if job != nil {
 		return replication.Report{Data: replication.Partial, Role: replication.Down, Job: db.progress(job), Problem: problem}
@@ -78,6 +77,9 @@ func (db database) inspect(ctx context.Context) replication.Report {
 	c, st := db.examine(), db.state()
 	problem = cmp.Or(c.Problem, problem)
 	report := replication.Report{Data: c.Data, System: c.System, Copy: c.Label.Copy, Role: replication.Down, Problem: problem}
+	if report.Full = db.full(); report.Full {
+		report.Problem = cmp.Or(report.Problem, "a disk of "+db.Dir.Path+" is full or nearly so")
+	}
 	if c.Data != replication.Present || !st.Running || !db.alive(ctx) {
 		return report
 	}
@@ -86,6 +88,7 @@ func (db database) inspect(ctx context.Context) replication.Report {
 	} else if !st.Mute.IsZero() {
 		db.update(func(s *state) { s.Mute = replication.Position{} }) // it is asked from now on
 	}
+	db.passTrial(ctx)
 	ctx, cancel := context.WithTimeout(ctx, inspectPatience)
 	defer cancel()
 	asked := report
@@ -135,7 +138,7 @@ func (db database) inspectPrimary(ctx context.Context, s *session.Session, order
 	}
 	if kept, err := s.Holds(ctx, "select current_setting('synchronous_standby_names') = "+session.Literal(ordered.Standbys)); err != nil {
 		return err
-	} else if !kept { // by ALTER SYSTEM, which the next Require undoes
+	} else if !kept { // by an edit of postgresql.auto.conf, which the next Require undoes
 		report.Enforced, report.EnforcedAt = 0, 0
 	}
 	if report.Stalled, err = db.stalled(ctx, s); err != nil {
@@ -173,8 +176,8 @@ func (db database) inspectReplica(ctx context.Context, s *session.Session, order
 			ordered = role{}
 		}
 	}
-	if source, err := db.source(ordered.Source, ordered.Name); err == nil && r.source != conf.Following(source).Source {
-		ordered = role{} // the source's addresses or certificate have changed
+	if source, err := db.source(ordered.Source, db.streamName(ordered.Name)); err == nil && r.source != conf.Following(source).Source {
+		ordered = role{} // the source's addresses or certificate, or the name, have changed
 	}
 	report.Role, report.Epoch, report.Source = replication.Replica, ordered.Epoch, ordered.Source
 	if report.Position, report.History, err = db.replayed(ctx, s); err != nil {
@@ -185,38 +188,4 @@ func (db database) inspectReplica(ctx context.Context, s *session.Session, order
 		report.Stranded = db.stranded(ordered, r, report.Position)
 	}
 	return err
-}
-
-// inspectSettings adds the settings that are not in force, and what else needs an administrator.
-func (db database) inspectSettings(ctx context.Context, s *session.Session, report *replication.Report) error {
-	db.mu.Lock()
-	seen := db.seen
-	db.mu.Unlock()
-	// It takes some milliseconds, which a failover cannot spare.
-	if settled := report.Source != "" || report.Role == replication.Primary; settled && seen.settingsRead.IsZero() {
-		seen.settingsRead = time.Now()
-	} else if settled && time.Since(seen.settingsRead) > settingsInterval {
-		row, err := s.Row(ctx, `select (select string_agg(name, ' ') from pg_settings where pending_restart and name <> 'hot_standby'), `+fileErrors+`,
-			(select setting::boolean from pg_file_settings where lower(name) = 'default_transaction_read_only' and error is null order by seqno desc limit 1)`)
-		if err != nil {
-			return err
-		}
-		excessive, err := db.excessive(ctx, s)
-		if err != nil {
-			return err
-		}
-		due := slices.Compact(slices.Sorted(slices.Values(append(strings.Fields(row[0]), excessive...))))
-		seen.settingsRead, seen.restartDue, seen.problem = time.Now(), due, row[1]
-		if row.Bool(2) {
-			seen.problem = cmp.Or(seen.problem, "default_transaction_read_only is on, so clients cannot write")
-		}
-		if db.Dir.Full() {
-			seen.problem = "the disk of " + db.Dir.Path + " is full or nearly so, and writes may fail"
-		}
-	}
-	db.mu.Lock()
-	db.seen.settingsRead, db.seen.restartDue, db.seen.problem = seen.settingsRead, seen.restartDue, seen.problem
-	db.mu.Unlock()
-	report.RestartDue, report.Problem = seen.restartDue, cmp.Or(report.Problem, seen.problem)
-	return nil
 }

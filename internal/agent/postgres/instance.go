@@ -70,6 +70,8 @@ type instance struct {
 	failure  jobFailure
 	rejected string // why the configured settings are not in force
 	seen     observations
+	disk     disk
+	trial    trial
 }
 
 func (in *instance) state() state {

@@ -40,6 +40,8 @@ func (in *instance) check(ctx context.Context, op event.Operation, st state) eve
 		in.seen.hung = err != nil && time.Since(began) > op.Timeout/2
 		in.mu.Unlock()
 		switch {
+		case err == errYields:
+			return event.Result{Code: cluster.CodeFailedPromoted, Reason: err.Error()}
 		case err == nil && primary:
 			return event.Result{Code: cluster.CodePromoted}
 		case err == nil:
@@ -63,6 +65,8 @@ func (in *instance) check(ctx context.Context, op event.Operation, st state) eve
 	return result
 }
 
+var errYields = errors.New("the primary's disk is full, and a replica has room")
+
 // serves reports whether the server is a primary. Only a new session shows that the postmaster works.
 func (in *instance) serves(ctx context.Context, op event.Operation) (primary bool, err error) {
 	s, err := in.connect(ctx)
@@ -72,6 +76,9 @@ func (in *instance) serves(ctx context.Context, op event.Operation) (primary boo
 	defer s.Close()
 	if primary, err = s.Holds(ctx, "select not pg_is_in_recovery()"); err != nil || op.Interval == 0 {
 		return primary, err
+	}
+	if primary && in.yields(ctx, s) {
+		return true, errYields
 	}
 	if err := in.maintain(ctx, op, s, primary); err != nil {
 		in.log.Warn("cannot maintain the database's configuration", "error", err)
@@ -89,7 +96,7 @@ func (in *instance) maintain(ctx context.Context, op event.Operation, s *session
 		db.reload()
 	}
 	if err == nil && primary {
-		err = errors.Join(db.ensureDatabase(ctx, s), db.ensureRoles(ctx, s))
+		err = errors.Join(db.ensureDatabase(ctx, s), db.ensureRoles(ctx, s), db.completeArchive(ctx, s))
 	}
-	return err
+	return errors.Join(err, db.Dir.NoteTablespaces())
 }

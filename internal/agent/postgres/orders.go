@@ -103,7 +103,7 @@ func (db database) takeOver() error {
 
 // follow makes a replica receive WAL from another node's server.
 func (db database) follow(ctx context.Context, epoch uint64, node, name string) error {
-	source, err := db.source(node, name)
+	source, err := db.source(node, db.streamName(name))
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -34,10 +33,7 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.Agent
 			return refuse(cluster.AgentProblem{Text: err.Error(), Hint: "install PostgreSQL's server and client programs"})
 		}
 	}
-	if err := db.checkSettings(ctx); err != nil {
-		return refuse(cluster.AgentProblem{Parameter: "settings", Text: err.Error()})
-	}
-	if err := db.checkFiles(ctx); err != nil {
+	if err := db.checkStart(ctx); err != nil {
 		return refuse(cluster.AgentProblem{Parameter: "settings", Text: err.Error()})
 	}
 	if rivals := db.rivals(); rivals != nil {
@@ -87,38 +83,6 @@ func (db database) rivals() (problems []cluster.AgentProblem) {
 		problems = append(problems, cluster.AgentProblem{Text: fmt.Sprintf("another program is listening on port %d", port), Hint: "stop it, or set another port"})
 	}
 	return problems
-}
-
-// checkFiles looks for the files that the settings name, without which no server starts.
-func (db database) checkFiles(ctx context.Context) error {
-	settings := db.config.Settings
-	for _, name := range []string{"ssl_cert_file", "ssl_key_file"} {
-		if file := settings[name]; filepath.IsAbs(file) && missing(file) {
-			return fmt.Errorf("%s: there is no file %s", name, file)
-		}
-	}
-	if settings["shared_preload_libraries"] == "" || settings["dynamic_library_path"] != "" {
-		return nil
-	}
-	output, err := db.output(ctx, "pg_config", "--pkglibdir")
-	if err != nil { // not every package has that program
-		return nil
-	}
-	for name := range strings.SplitSeq(settings["shared_preload_libraries"], ",") {
-		file := strings.TrimPrefix(strings.Trim(name, ` "`), "$libdir/")
-		if !filepath.IsAbs(file) {
-			file = filepath.Join(strings.TrimSpace(output), file)
-		}
-		if missing(file) && missing(file+".so") {
-			return fmt.Errorf("shared_preload_libraries: there is no library %s.so; install it, or correct its name", file)
-		}
-	}
-	return nil
-}
-
-func missing(file string) bool {
-	_, err := os.Stat(file)
-	return errors.Is(err, os.ErrNotExist)
 }
 
 func (db database) portInUse() bool {

@@ -44,7 +44,13 @@ func TestPrepare(t *testing.T) {
 		{"an unknown setting", func(n *node) { n.params["settings"] += "wrok_mem = 1MB" }, `"wrok_mem"`, false},
 		{"a bad value", func(n *node) { n.params["settings"] += "work_mem = much" }, `"much"`, false},
 		{"a library", func(n *node) { n.params["settings"] += "shared_preload_libraries = plpgsql, $libdir/plpgsql" }, "", false},
-		{"a missing library", func(n *node) { n.params["settings"] += "shared_preload_libraries = plpgsql, plpgsq" }, "plpgsq.so", false},
+		{"a missing library", func(n *node) { n.params["settings"] += "shared_preload_libraries = plpgsql, plpgsq" }, `"plpgsq"`, false},
+		{"too much memory", func(n *node) { n.params["settings"] = "shared_buffers = 7TB" }, "MB of shared memory", false},
+		{"settings that conflict", func(n *node) { n.params["settings"] += "superuser_reserved_connections = 20" }, "less than max_connections", false},
+		{"no certificate", func(n *node) {
+			n.put("server.pem", "text")
+			n.params["settings"] += fmt.Sprintf("ssl_cert_file = %s/server.pem\nssl_key_file = %[1]s/server.pem", n.dir)
+		}, "could not load server certificate", false},
 		{"Debian's cluster on the port", func(n *node) { debian(n, "main", "auto") }, "pg_dropcluster --stop 15 main", false},
 		{"Debian's cluster is not started", func(n *node) { debian(n, "main", "manual") }, "", false},
 		{"Debian starts the adopted data", func(n *node) { debian(n, "data", "auto") }, "start.conf", false},

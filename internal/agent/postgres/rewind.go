@@ -13,15 +13,11 @@ import (
 
 // rewind is the job Rewind.
 func (db database) rewind(ctx context.Context, order replication.Order) error {
-	primary, err := db.primaryOf(ctx, order)
+	primary, err := db.openOrigin(ctx, order)
 	if err != nil {
 		return err
 	}
 	defer primary.Close()
-	source, err := db.source(order.Source, copyName)
-	if err != nil {
-		return err
-	}
 	// The slot keeps the WAL that makes the copy consistent. Without a checkpoint on the new timeline,
 	// pg_rewind 15 finds nothing to do (rule 7).
 	row, err := primary.Row(ctx, fmt.Sprintf(`select timeline_id = %d, convert_from(pg_read_binary_file('pg_wal/%s'), 'SQL_ASCII'),
@@ -42,20 +38,21 @@ func (db database) rewind(ctx context.Context, order replication.Order) error {
 	}
 	if lagging {
 		// pg_rewind 15 takes the last checkpoint's timeline for the copy's. A crash recovery writes one.
-		if err := db.Dir.EndStandby(); err != nil {
+		params, _ := db.startable()
+		if err := errors.Join(db.writeSettings(ctx, params), db.Dir.EndStandby()); err != nil {
 			return err
 		}
 		if err := db.run(ctx, "postgres", "--single", "-D", db.Dir.Path, conf.FileArgument(db.Dir.Aside()), "--archive_mode=off", "template1"); err != nil {
 			return err
 		}
 	}
-	if err := db.run(ctx, "pg_rewind", "-D", db.Dir.Path, "--source-server="+source+conf.Keepalives, "--progress", "--no-ensure-shutdown"); err != nil {
+	if err := db.run(ctx, "pg_rewind", "-D", db.Dir.Path, "--source-server="+primary.role.Source, "--progress", "--no-ensure-shutdown"); err != nil {
 		return errors.Join(err, db.Dir.Mark())
 	}
 	if db.Dir.Examine().Data != replication.Partial {
 		return errors.Join(errors.New("pg_rewind has removed the mark of incomplete data"), db.Dir.Mark())
 	}
-	return db.recover(ctx, primary, order.Source)
+	return db.recover(ctx, primary)
 }
 
 // setAside shuts the replica down cleanly, and saves the WAL that is not part of a history. It

@@ -79,6 +79,7 @@ func (db database) awaitReady(ctx context.Context, until time.Time) error {
 	return await(ctx, func() (bool, error) {
 		switch {
 		case db.Dir.Postmaster().Ready:
+			db.passTrial(ctx)
 			return true, nil
 		case !db.alive(ctx): // the cluster counts the failure, and restarts the instance
 			result := db.probe(ctx)

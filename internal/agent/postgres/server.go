@@ -51,12 +51,13 @@ func (db database) spawn(ctx context.Context, replica conf.Replication) error {
 	if err := errors.Join(db.takeOver(), db.update(func(s *state) { s.Dir = db.Dir })); err != nil {
 		return err
 	}
-	if db.config.Settings["unix_socket_directories"] == "" {
+	params, fallback := db.startable()
+	if params.Settings["unix_socket_directories"] == "" {
 		if err := db.Dir.MakeDirectory(conf.SocketDirectory, 0o755); err != nil {
 			return err
 		}
 	}
-	if err := errors.Join(db.writeSettings(ctx), db.writeReplication(replica), db.Dir.PrepareStart()); err != nil {
+	if err := errors.Join(db.writeSettings(ctx, params), db.writeReplication(replica), db.Dir.PrepareStart()); err != nil {
 		return err
 	}
 	if _, err := db.upkeep(); err != nil {
@@ -66,6 +67,7 @@ func (db database) spawn(ctx context.Context, replica conf.Replication) error {
 	if db.account.Credential != nil {
 		op.Params = append(op.Params, cluster.NVPair{Name: "user", Value: db.config.User})
 	}
+	defer db.beginTrial(params, fallback)
 	if result := db.agent.servers.Run(ctx, op); result.Code != cluster.CodeOK {
 		return fmt.Errorf("start the server: %s: %s", result.Reason, lastError(result.Output))
 	}

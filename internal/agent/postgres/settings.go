@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -41,18 +40,25 @@ func (db database) write(name, content string) error {
 	return db.Dir.Write(filepath.Join(db.Dir.Aside(), name), []byte(content))
 }
 
+// newest returns the newest parameters that have been accepted.
+func (db database) newest() builtin.PostgresParams {
+	db.files.Lock()
+	defer db.files.Unlock()
+	if db.accepted != nil {
+		return *db.accepted
+	}
+	return db.config.PostgresParams
+}
+
 // writeSettings writes the files that follow from the parameters.
-func (db database) writeSettings(ctx context.Context) error {
+func (db database) writeSettings(ctx context.Context, params builtin.PostgresParams) error {
 	c, err := db.control(ctx)
 	if err != nil {
 		return err
 	}
 	db.files.Lock()
 	defer db.files.Unlock()
-	if db.accepted != nil {
-		db.config.PostgresParams = *db.accepted
-	}
-	db.config.Limits, db.issued = c.limits(), nil
+	db.config.PostgresParams, db.config.Limits, db.issued = params, c.limits(), nil
 	return errors.Join(db.write(conf.ServerFile, db.config.Render()),
 		db.write(conf.HBAFile, db.config.HBA()), db.write(conf.IdentFile, db.config.Ident(db.agent.user)))
 }
@@ -61,44 +67,29 @@ func (db database) writeReplication(r conf.Replication) error {
 	return db.write(conf.ReplicationFile, r.Render())
 }
 
-// checkSettings has the server's program read the configured settings. A single bad one would make a
-// running server ignore every reload, and so every order.
-func (db database) checkSettings(ctx context.Context) error {
-	if len(db.config.Settings) == 0 {
-		return nil
-	}
-	dir, err := os.MkdirTemp("", "ha-postgres-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-	file := filepath.Join(dir, conf.ServerFile)
-	if err := errors.Join(os.WriteFile(file, []byte(conf.Assignments(db.config.Settings)), 0o600), os.Chown(file, db.Dir.UID, -1), os.Chmod(dir, 0o711)); err != nil {
-		return err
-	}
-	output, err := db.output(ctx, "postgres", "-C", "port", "-D", dir)
-	for line := range strings.Lines(output) {
-		if _, complaint, ok := strings.Cut(line, "LOG:  "); err != nil && ok && !strings.Contains(line, "postgresql.auto.conf") {
-			complaint, _, _ = strings.Cut(strings.TrimSpace(complaint), " in file ")
-			return fmt.Errorf("PostgreSQL %d rejects a setting: %s", db.Version, complaint)
-		}
-	}
-	return err
-}
-
-// accept makes the parameters those of the next configuration files, if the server can read them.
+// accept makes the parameters those of the next configuration files. Settings that the server cannot
+// read are replaced by earlier ones; it fails only if there are none.
 func (db database) accept(ctx context.Context) error {
 	rejected, err := "", db.checkSettings(ctx)
+	params := db.config.PostgresParams
+	db.files.Lock()
 	if err != nil {
 		rejected = "the changed configuration is not in force: " + err.Error()
-	} else {
-		db.files.Lock()
-		db.accepted = &db.config.PostgresParams
-		db.files.Unlock()
+		if db.accepted != nil {
+			params.Settings, err = db.accepted.Settings, nil
+		} else if proven, known := db.proven(); known {
+			params.Settings, err = proven.Settings, nil
+		}
 	}
+	if err == nil {
+		db.accepted = &params
+	}
+	db.files.Unlock()
 	db.mu.Lock()
-	db.rejected = rejected
-	db.mu.Unlock()
+	defer db.mu.Unlock()
+	if db.rejected = rejected; db.trial.failed != nil && !db.trial.failed.equal(startupOf(params)) {
+		db.trial.failed = nil
+	}
 	return err
 }
 
@@ -113,7 +104,7 @@ func (db database) reconfigure(ctx context.Context) error {
 	if !db.state().Running {
 		return nil
 	}
-	if err := db.writeSettings(ctx); err != nil {
+	if err := db.writeSettings(ctx, db.newest()); err != nil {
 		return err
 	}
 	_, err := db.upkeep()
@@ -121,8 +112,8 @@ func (db database) reconfigure(ctx context.Context) error {
 	return err
 }
 
-// upkeep follows a rotation of the cluster's keys, and undoes what ALTER SYSTEM must not do. It
-// reports whether the server has to reload.
+// upkeep follows a rotation of the cluster's keys, and undoes what postgresql.auto.conf must not set.
+// It reports whether the server has to reload.
 func (db database) upkeep() (changed bool, err error) {
 	db.files.Lock()
 	defer db.files.Unlock()
@@ -136,9 +127,12 @@ func (db database) upkeep() (changed bool, err error) {
 		}
 		db.issued, changed = secrets, true
 	}
+	if db.accepted != nil {
+		db.config.PostgresParams = *db.accepted
+	}
 	file := filepath.Join(db.Dir.Path, "postgresql.auto.conf")
 	auto, _ := db.Dir.Read(file) // a server does without it too
-	rest, removed := conf.Guard(string(auto))
+	rest, removed := db.config.Guard(string(auto))
 	if len(removed) == 0 {
 		return changed, nil
 	}

@@ -2,12 +2,14 @@ package postgres
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/replication"
 )
 
 func TestAlterSystemCannotWeakenReplication(t *testing.T) {
@@ -15,11 +17,21 @@ func TestAlterSystemCannotWeakenReplication(t *testing.T) {
 	a := f.a
 	f.b.seal()
 	f.c.seal()
-	s := a.connect()
-	defer s.Close()
-	for _, setting := range []string{"synchronous_standby_names = ''", "synchronous_commit = off", "fsync = off", "work_mem = '7MB'"} {
-		f.must(s.Exec(t.Context(), "alter system set "+setting))
+	for _, n := range []*node{a, f.b} {
+		s := n.connect()
+		defer s.Close()
+		if s.Exec(t.Context(), "alter system set synchronous_standby_names = ''") == nil {
+			t.Errorf("%s accepts ALTER SYSTEM", n.name)
+		}
 	}
+	f.b.run("stop", cluster.CodeOK)
+	if left, _ := filepath.Glob(f.b.dir + "/data/*.tmp"); left != nil {
+		t.Errorf("a stopped copy has %v", left)
+	}
+
+	// An edit of the file is undone.
+	dir := a.agent.instance(resource).state().Dir
+	f.must(dir.Write(dir.Path+"/postgresql.auto.conf", []byte("synchronous_standby_names = ''\nsynchronous_commit = off\nfsync = off\nwork_mem = 7MB\n")))
 	a.sql("select pg_reload_conf()")
 	f.until("it has reloaded", func() bool { return a.sql("show synchronous_standby_names") == "" })
 	if a.sql("show fsync") != "on" {
@@ -43,8 +55,6 @@ func TestSettingsAreReloadedOrDue(t *testing.T) {
 	if got := a.sql("select current_setting('work_mem') || current_setting('log_line_prefix')"); got != `7MBit's \ %m ` {
 		t.Errorf("the settings are %q", got)
 	}
-	f.c.configure("default_transaction_read_only = yes")
-	f.until("that is reported", func() bool { return strings.Contains(f.c.report().Problem, "clients cannot write") })
 	good := a.params["settings"]
 	a.configure("wrok_mem = 1MB")
 	if r := a.report(); !strings.Contains(r.Problem, `"wrok_mem"`) {
@@ -127,4 +137,67 @@ func TestLimitsFallAtAPromotion(t *testing.T) {
 		}
 	}
 	f.until("no restart is due", func() bool { return len(a.report().RestartDue) == 0 && a.report().Problem == "" })
+}
+
+func TestAReadOnlyDefaultIsReported(t *testing.T) {
+	f := newTrial(t)
+	a := f.a
+	reports := func(want string) {
+		t.Helper()
+		f.until("the report has "+want, func() bool { return a.report().NoWrites == want })
+		a.run("monitor", cluster.CodePromoted)
+	}
+	a.configure("default_transaction_read_only = yes")
+	reports("default_transaction_read_only is on")
+	a.sql("alter role all set default_transaction_read_only = off")
+	reports("")
+}
+
+func TestSettingsThatCannotStartAreLeftOut(t *testing.T) {
+	f := newTrial(t)
+	a, b := f.a, f.b
+	good := b.params["settings"]
+	restart := func() {
+		b.run("stop", cluster.CodeOK)
+		b.run("start", cluster.CodeOK)
+	}
+	b.configure("shared_preload_libraries = absent", "work_mem = 7MB")
+	for range 2 { // each restart tries them
+		restart()
+		f.until("the start fails", func() bool { return b.try(replication.Order{Kind: replication.Seal}) != nil })
+		restart()
+		if r := b.seal(); !strings.Contains(r.Problem, "previous") || !strings.Contains(r.Problem, `"absent"`) {
+			t.Fatalf("the fallback is reported as %q", r.Problem)
+		}
+		f.until("the other setting is in force", func() bool { return b.sql("show work_mem") == "7MB" })
+		b.follow(a)
+	}
+	b.params["settings"] = good
+	b.configure()
+	f.until("no problem is left", func() bool { return b.report().Problem == "" })
+
+	// After a boot, with a setting that cannot even be read.
+	b.params["settings"] += "wrok_mem = 1MB\n"
+	b.run("stop", cluster.CodeOK)
+	b.agent.Close()
+	b.open()
+	b.run("start", cluster.CodeOK)
+	if r := b.seal(); !strings.Contains(r.Problem, "wrok_mem") {
+		t.Errorf("a bad setting is reported as %q", r.Problem)
+	}
+}
+
+func TestTheUsersNameStaysText(t *testing.T) {
+	f := newTrial(t)
+	const name = `it's 100%s`
+	f.a.sql(`drop role ha_admin; create role "` + name + `"`)
+	db, err := f.a.agent.instance(resource).database(t.Context(), f.a.op("start"))
+	f.must(err)
+	db.config.User = name
+	s := f.a.connect()
+	defer s.Close()
+	f.must(db.ensureRoles(t.Context(), s))
+	if got := f.a.sql("select rolconfig[1] from pg_roles where rolname = 'ha_admin'"); got != "role="+name {
+		t.Errorf("ha_admin has %q", got)
+	}
 }

@@ -20,9 +20,16 @@ const (
 // stop returns when no process of the instance is left.
 func (in *instance) stop(ctx context.Context) error {
 	in.cancelJob()
+	s := in.state()
+	if s.Running && s.Dir.Postmaster().Ready { // the cause may have been removed for this restart
+		in.retrySettings()
+	}
 	in.update(disown) // a stop must work even if the run directory is full
 	if err := in.endServer(ctx); err != nil {
 		return err
+	}
+	if s.Dir.Path != "" && s.Dir.Postmaster().PID == 0 {
+		s.Dir.AllowAlterSystem()
 	}
 	return in.agent.states.Remove(in.name)
 }
@@ -96,6 +103,7 @@ func (in *instance) shutDown(ctx context.Context) error {
 // endServer ends the server, cleanly if it responds in time, and all processes that have outlived it.
 func (in *instance) endServer(ctx context.Context) error {
 	in.disconnect()
+	in.endTrial(ctx)
 	s := in.state()
 	if postmaster := s.Dir.Postmaster(); s.Dir.Path != "" && manages(s.Dir, postmaster) && !in.hung() {
 		patience, cancel := part(ctx, 4)

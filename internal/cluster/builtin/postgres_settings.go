@@ -8,47 +8,80 @@ import (
 )
 
 const (
-	forReplication = "the cluster manages replication"
-	forDurability  = "failover would lose commits or corrupt data without it"
+	forReplication  = "the cluster manages replication"
+	forCertificates = "replicas authenticate with the cluster's certificates"
+	forDurability   = "failover would lose commits or corrupt data without it"
 )
 
-// postgresOwned has the server settings that only the agent may set, each with the reason.
-var postgresOwned = map[string]string{
-	"port":                          "use the option port",
-	"data_directory":                "use the option data",
-	"hba_file":                      "use the options clients and hba",
-	"max_slot_wal_keep_size":        "use the option max_wal_kept",
-	"synchronous_standby_names":     "use the options synchronous and synchronous_min",
-	"config_file":                   "the cluster writes that file",
-	"ident_file":                    "the cluster writes that file",
-	"external_pid_file":             "the cluster supervises the server",
-	"restart_after_crash":           "the cluster supervises the server",
-	"include":                       "it is not a setting",
-	"include_dir":                   "it is not a setting",
-	"include_if_exists":             "it is not a setting",
-	"ssl":                           "replication needs TLS",
-	"ssl_ca_file":                   "replicas authenticate with the cluster's certificates",
-	"ssl_crl_file":                  "replicas authenticate with the cluster's certificates",
-	"ssl_crl_dir":                   "replicas authenticate with the cluster's certificates",
-	"fsync":                         forDurability,
-	"full_page_writes":              forDurability,
-	"wal_log_hints":                 "pg_rewind needs it",
-	"hot_standby":                   forReplication,
-	"primary_conninfo":              forReplication,
-	"primary_slot_name":             forReplication,
-	"promote_trigger_file":          forReplication,
-	"restore_command":               forReplication,
-	"recovery_min_apply_delay":      forReplication,
-	"recovery_target":               forReplication,
-	"recovery_target_action":        forReplication,
-	"recovery_target_lsn":           forReplication,
-	"recovery_target_name":          forReplication,
-	"recovery_target_time":          forReplication,
-	"recovery_target_timeline":      forReplication,
-	"recovery_target_xid":           forReplication,
-	"idle_replication_slot_timeout": forReplication,
-	"wal_receiver_create_temp_slot": forReplication,
-	"wal_retrieve_retry_interval":   forReplication,
+// ownedSetting is a server setting that only the agent may set.
+type ownedSetting struct {
+	reason string
+	// If fixed, every server of the major versions from since to until has the value. 0 is no bound.
+	fixed        bool
+	value        string
+	since, until int
+}
+
+func fixed(value, reason string) ownedSetting {
+	return ownedSetting{reason: reason, fixed: true, value: value}
+}
+
+func (s ownedSetting) in(since, until int) ownedSetting {
+	s.since, s.until = since, until
+	return s
+}
+
+var postgresOwned = map[string]ownedSetting{
+	"port":                          {reason: "use the option port"},
+	"data_directory":                {reason: "use the option data"},
+	"hba_file":                      {reason: "use the options clients and hba"},
+	"max_slot_wal_keep_size":        {reason: "use the option max_wal_kept"},
+	"synchronous_standby_names":     {reason: "use the options synchronous and synchronous_min"},
+	"config_file":                   {reason: "the cluster writes that file"},
+	"ident_file":                    {reason: "the cluster writes that file"},
+	"external_pid_file":             {reason: "the cluster supervises the server"},
+	"ssl_ca_file":                   {reason: forCertificates},
+	"primary_conninfo":              {reason: forReplication},
+	"recovery_target_action":        {reason: forReplication},
+	"wal_retrieve_retry_interval":   {reason: forReplication},
+	"restart_after_crash":           fixed("off", "a server that restarted by itself would show commits that no replica has confirmed"),
+	"allow_alter_system":            fixed("off", "ALTER SYSTEM could turn synchronous replication off").in(17, 0),
+	"ssl":                           fixed("on", "replication needs TLS"),
+	"ssl_crl_file":                  fixed("", forCertificates),
+	"ssl_crl_dir":                   fixed("", forCertificates),
+	"fsync":                         fixed("on", forDurability),
+	"full_page_writes":              fixed("on", forDurability),
+	"wal_log_hints":                 fixed("on", "pg_rewind needs it"),
+	"hot_standby":                   fixed("on", forReplication),
+	"primary_slot_name":             fixed("", forReplication),
+	"promote_trigger_file":          fixed("", forReplication).in(0, 15),
+	"restore_command":               fixed("", forReplication),
+	"recovery_min_apply_delay":      fixed("0", forReplication),
+	"recovery_target":               fixed("", forReplication),
+	"recovery_target_lsn":           fixed("", forReplication),
+	"recovery_target_name":          fixed("", forReplication),
+	"recovery_target_time":          fixed("", forReplication),
+	"recovery_target_timeline":      fixed("latest", forReplication),
+	"recovery_target_xid":           fixed("", forReplication),
+	"idle_replication_slot_timeout": fixed("0", forReplication).in(18, 0),
+	"wal_receiver_create_temp_slot": fixed("off", forReplication),
+}
+
+// PostgresOwns reports whether only the agent may set a server setting, named in lower case.
+func PostgresOwns(name string) bool {
+	_, owned := postgresOwned[name]
+	return owned
+}
+
+// PostgresFixed returns the settings that are the same on all servers of a major version.
+func PostgresFixed(version int) map[string]string {
+	settings := map[string]string{}
+	for name, s := range postgresOwned {
+		if s.fixed && version >= s.since && (s.until == 0 || version <= s.until) {
+			settings[name] = s.value
+		}
+	}
+	return settings
 }
 
 // postgresChoices has the settings of which only some values are compatible with failover.
@@ -63,8 +96,11 @@ var PostgresLimits = []string{"max_connections", "max_locks_per_transaction", "m
 
 // CheckPostgresSetting returns why a server setting, named in lower case, may not have this value.
 func CheckPostgresSetting(name, value string) error {
-	if reason, owned := postgresOwned[name]; owned {
-		return fmt.Errorf("%s cannot be set: %s", name, reason)
+	if s, owned := postgresOwned[name]; owned {
+		return fmt.Errorf("%s cannot be set: %s", name, s.reason)
+	}
+	if slices.Contains([]string{"include", "include_dir", "include_if_exists"}, name) {
+		return fmt.Errorf("%s cannot be set: it is not a setting", name)
 	}
 	if choices, ok := postgresChoices[name]; ok && !slices.Contains(choices, value) {
 		return fmt.Errorf("%s must be %s: failover depends on it", name, strings.Join(choices, " or "))

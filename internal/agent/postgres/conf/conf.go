@@ -63,19 +63,11 @@ func (s Server) Render() string {
 			chosen[name] = strconv.Itoa(s.Limit(name))
 		}
 	}
-	owned := map[string]string{
-		"port": strconv.Itoa(s.Port), "data_directory": s.DataDir, "hba_file": file(HBAFile), "ident_file": file(IdentFile),
-		"ssl": "on", "ssl_ca_file": file(RootsFile), "ssl_crl_file": "", "ssl_crl_dir": "",
-		"hot_standby": "on", "wal_log_hints": "on", "max_slot_wal_keep_size": s.MaxWALKept,
-		"primary_slot_name": "", "wal_receiver_create_temp_slot": "off", "restore_command": "", "recovery_min_apply_delay": "0",
-		"recovery_target": "", "recovery_target_lsn": "", "recovery_target_name": "", "recovery_target_time": "", "recovery_target_xid": "",
-		"recovery_target_timeline": "latest",
-	}
-	if s.Version == 15 {
-		owned["promote_trigger_file"] = ""
-	} else if s.Version >= 18 {
-		owned["idle_replication_slot_timeout"] = "0"
-	}
+	owned := builtin.PostgresFixed(s.Version)
+	maps.Copy(owned, map[string]string{
+		"port": strconv.Itoa(s.Port), "data_directory": s.DataDir, "max_slot_wal_keep_size": s.MaxWALKept,
+		"hba_file": file(HBAFile), "ident_file": file(IdentFile), "ssl_ca_file": file(RootsFile),
+	})
 	return header + Assignments(defaults) + "include_if_exists " + quote(filepath.Join(s.DataDir, ServerFile)) + "\n" +
 		Assignments(chosen) + Assignments(owned) + "include " + quote(file(ReplicationFile)) + "\n"
 }
@@ -89,10 +81,13 @@ func (s Server) Limit(name string) int {
 	return value
 }
 
-// Arguments returns the server's arguments. ALTER SYSTEM cannot override the settings among them. A
-// server that restarted by itself would show commits that no replica has confirmed.
+// Arguments returns the server's arguments.
 func (s Server) Arguments() []string {
-	args := []string{"-D", s.DataDir, FileArgument(s.Dir), "--restart_after_crash=off", "--fsync=on", "--full_page_writes=on"}
+	args := []string{"-D", s.DataDir, FileArgument(s.Dir)}
+	fixed := builtin.PostgresFixed(s.Version)
+	for _, name := range []string{"restart_after_crash", "fsync", "full_page_writes"} { // no file overrides these, even briefly
+		args = append(args, "--"+name+"="+fixed[name])
+	}
 	if s.Lowering {
 		args = append(args, "--hot_standby=off")
 	}

@@ -46,19 +46,19 @@ func without(text string, unwanted func(name, value string) bool) (rest string, 
 	return b.String(), removed
 }
 
-// Guard removes from postgresql.auto.conf, which overrides all other files, what ALTER SYSTEM must
-// not set. That includes what has to be the same on every node, and what replicas connect by.
-func Guard(auto string) (rest string, removed []string) {
+// Guard removes from postgresql.auto.conf, which overrides all other files, what the cluster sets: the
+// configured settings, what has to be the same on every node, and what replicas connect by. An adopted
+// database may have such lines.
+func (s Server) Guard(auto string) (rest string, removed []string) {
 	return without(auto, func(name, value string) bool {
-		return builtin.CheckPostgresSetting(name, value) != nil || slices.Contains(builtin.PostgresLimits, name) ||
+		_, configured := s.Settings[name]
+		return configured || builtin.CheckPostgresSetting(name, value) != nil || slices.Contains(builtin.PostgresLimits, name) ||
 			slices.Contains([]string{"listen_addresses", "ssl_cert_file", "ssl_key_file"}, name)
 	})
 }
 
-// Portable removes the locations of files from a configuration file, so that it fits any host.
+// Portable removes the settings that the agent owns from a configuration file, so that it fits any host.
 func Portable(text string) string {
-	rest, _ := without(text, func(name, _ string) bool {
-		return slices.Contains([]string{"data_directory", "hba_file", "ident_file", "external_pid_file"}, name)
-	})
+	rest, _ := without(text, func(name, _ string) bool { return builtin.PostgresOwns(name) })
 	return rest
 }

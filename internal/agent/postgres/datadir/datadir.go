@@ -39,18 +39,6 @@ func (d Dir) asOwner(f func() error) error {
 	return f()
 }
 
-// Full reports whether the file system of the data or of the WAL has no room for a few more segments.
-func (d Dir) Full() bool {
-	const least = 64 << 20
-	for _, path := range []string{d.Path, d.file("pg_wal")} {
-		var space unix.Statfs_t
-		if unix.Statfs(path, &space) == nil && space.Blocks > 0 && uint64(space.Bavail)*uint64(space.Bsize) < least {
-			return true
-		}
-	}
-	return false
-}
-
 // MakeDirectory creates a directory for the owner, unless it exists.
 func (d Dir) MakeDirectory(path string, mode fs.FileMode) error {
 	if _, err := os.Stat(path); err == nil {
@@ -97,9 +85,16 @@ func readFile(path string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(file, longest))
 }
 
-// Write replaces a file atomically. It does not sync, so it suits files that each start rewrites.
+// Write replaces a text file, atomically unless the disk is full: a failover must be able to seal a
+// replica even then. It does not sync, so it suits files that each start rewrites.
 func (d Dir) Write(path string, content []byte) error {
-	return d.asOwner(func() error { return replace(path, content, false) })
+	return d.asOwner(func() error {
+		err := replace(path, content, false)
+		if noRoom(err) && overwrite(path, content) == nil {
+			return nil
+		}
+		return err
+	})
 }
 
 // WriteSynced replaces a file atomically and durably.

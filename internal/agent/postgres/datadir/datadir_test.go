@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -94,4 +95,46 @@ func TestImport(t *testing.T) {
 	if text, _ := d.Read(d.file("extra/b.conf")); string(text) != "B" || fmt.Sprint(entries) != "[d conf.d/ d extra/ - postgresql.conf]" {
 		t.Errorf("the data directory has %v, and the included file %q", entries, text)
 	}
+}
+
+func TestUnarchived(t *testing.T) {
+	for _, tt := range []struct {
+		history replication.History
+		want    []uint32
+	}{
+		{replication.History{{Timeline: 1}}, nil},
+		{replication.History{{Timeline: 1}, {Timeline: 2, Start: 100}, {Timeline: 3, Start: 200}}, nil},
+		{replication.History{{Timeline: 1}, {Timeline: 3, Start: 100}, {Timeline: 6, Start: 200}}, []uint32{4, 5}},
+		{replication.History{{Timeline: 1}, {Timeline: 2, Start: 100}, {Timeline: 4, Start: 200}, {Timeline: 5, Start: 299}}, []uint32{3, 4}},
+	} {
+		if got := unarchived(tt.history, 100); !slices.Equal(got, tt.want) {
+			t.Errorf("%v: got %v, want %v", tt.history, got, tt.want)
+		}
+	}
+}
+
+func TestWipeKeepsLeftoverTablespaces(t *testing.T) {
+	d, location := Dir{Path: t.TempDir() + "/data", UID: os.Geteuid(), GID: os.Getegid()}, t.TempDir()
+	must := func(errs ...error) {
+		t.Helper()
+		if err := errors.Join(errs...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	must(os.CopyFS(location, fstest.MapFS{"PG_15_1/table": {}, "PG_14_1/table": {}, "lost+found": {Mode: fs.ModeDir}}),
+		os.CopyFS(d.Path, fstest.MapFS{"PG_VERSION": {Data: []byte("15")}, "pg_tblspc": {Mode: fs.ModeDir}}),
+		os.Symlink(location, d.file("pg_tblspc", "16999")), d.Claim("db"), d.NoteTablespaces(), os.RemoveAll(d.Path))
+	_, err := d.Wipe(15, []string{location})
+	must(err)
+	if left, _ := filepath.Glob(location + "/PG_*/table"); len(left) != 2 || !strings.Contains(left[1], "PG_15_1.old-") {
+		t.Errorf("the location has %v", left)
+	}
+
+	// Another database has taken the name.
+	must(os.RemoveAll(d.Path), os.CopyFS(location, fstest.MapFS{"PG_15_1/table": {}}))
+	if _, err = d.Wipe(15, []string{location}); err == nil || !strings.Contains(err.Error(), "not this database's") {
+		t.Errorf("got %v", err)
+	}
+	_, err = os.Stat(location + "/PG_15_1/table")
+	must(err)
 }

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 )
 
 const (
@@ -33,6 +32,9 @@ func (d Dir) Wipe(version int, locations []string) (walDirectory string, err err
 	var own outside
 	err = d.asOwner(func() error {
 		own = d.outside()
+		if err := d.retireLeftovers(version, locations, own.Tablespaces); err != nil {
+			return err
+		}
 		doomed, err := own.files(version, locations)
 		if err != nil {
 			return err
@@ -68,17 +70,12 @@ func (d Dir) outside() (own outside) {
 	if _, err := os.Readlink(d.file("pg_wal")); err == nil {
 		own.WAL, _ = filepath.EvalSymlinks(d.file("pg_wal"))
 	}
-	links, _ := os.ReadDir(d.file("pg_tblspc"))
-	for _, link := range links {
-		if target, err := os.Readlink(d.file("pg_tblspc", link.Name())); err == nil && filepath.IsAbs(target) {
-			own.Tablespaces = append(own.Tablespaces, filepath.Clean(target))
-		}
-	}
+	own.Tablespaces = append(own.Tablespaces, d.tablespaces()...)
 	return own
 }
 
-// files returns the copy's files in these directories. It fails if the WAL's directory or one of the
-// needed ones holds others too.
+// files returns the copy's files in these directories. It fails if the WAL's directory holds others
+// too, or a needed one holds another database of this version.
 func (own outside) files(version int, needed []string) (files []string, err error) {
 	walName := regexp.MustCompile(`^([0-9A-F]{8}|xlogtemp\.|RECOVERY|archive_status$|summaries$)`)
 	for _, dir := range slices.Concat([]string{own.WAL}, own.Tablespaces, needed) {
@@ -86,10 +83,10 @@ func (own outside) files(version int, needed []string) (files []string, err erro
 		for _, entry := range entries {
 			switch name := entry.Name(); {
 			case dir == own.WAL && walName.MatchString(name),
-				slices.Contains(own.Tablespaces, dir) && strings.HasPrefix(name, fmt.Sprintf("PG_%d_", version)):
+				slices.Contains(own.Tablespaces, dir) && (isVersionDirectory(name, version) || name == stagingDirectory):
 				files = append(files, filepath.Join(dir, name))
-			case dir == own.WAL || slices.Contains(needed, dir):
-				return nil, fmt.Errorf("%s must be empty for a new copy, but contains %q, which is not this database's; move that away", dir, name)
+			case dir == own.WAL || slices.Contains(needed, dir) && (isVersionDirectory(name, version) || name == stagingDirectory):
+				return nil, fmt.Errorf("a new copy needs %s, but that contains %q, which is not this database's; move it away", dir, name)
 			}
 		}
 	}
@@ -102,13 +99,24 @@ func (d Dir) Staging() string { return d.file(stagingDirectory) }
 // Unstage moves the new database into the data directory, which stays marked.
 func (d Dir) Unstage() error {
 	return d.asOwner(func() error {
-		entries, err := os.ReadDir(d.Staging())
-		for _, entry := range entries {
-			err = errors.Join(err, os.Rename(filepath.Join(d.Staging(), entry.Name()), d.file(entry.Name())))
-		}
-		if err != nil {
+		if err := unstageTablespaces(filepath.Join(d.Staging(), "pg_tblspc")); err != nil {
 			return err
 		}
-		return errors.Join(remove(d.file(outsideFile)), remove(d.Staging()))
+		if err := moveUp(d.Staging()); err != nil {
+			return err
+		}
+		return remove(d.file(outsideFile))
 	})
+}
+
+// moveUp durably replaces a directory by its entries.
+func moveUp(dir string) error {
+	entries, err := os.ReadDir(dir)
+	for _, entry := range entries {
+		err = errors.Join(err, os.Rename(filepath.Join(dir, entry.Name()), filepath.Join(filepath.Dir(dir), entry.Name())))
+	}
+	if err != nil {
+		return err
+	}
+	return remove(dir)
 }

@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -86,8 +87,8 @@ func (d Dir) RequestPromotion() error {
 	return syscall.Kill(p.PID, syscall.SIGUSR1)
 }
 
-// PrepareStart makes the next server a replica, and removes what would keep it from starting. No
-// server may be running.
+// PrepareStart makes the next server a replica that refuses ALTER SYSTEM, and removes what would keep
+// it from starting. No server may be running.
 func (d Dir) PrepareStart() error {
 	return d.asOwner(func() error {
 		if err := unlessMissing(os.Remove(d.file("postmaster.pid"))); err != nil {
@@ -96,7 +97,7 @@ func (d Dir) PrepareStart() error {
 		if err := remove(d.file("promote")); err != nil { // a promotion that was interrupted
 			return err
 		}
-		if err := d.dropTrailingPlaceholders(); err != nil {
+		if err := errors.Join(d.dropTrailingPlaceholders(), d.forbidAlterSystem()); err != nil {
 			return err
 		}
 		if _, err := os.Stat(d.file("standby.signal")); err == nil {

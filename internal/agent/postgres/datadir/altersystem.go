@@ -1,0 +1,26 @@
+package datadir
+
+import (
+	"errors"
+	"os"
+	"syscall"
+)
+
+// ALTER SYSTEM overrides every file that the agent writes, so it could end synchronous replication
+// without the cluster's knowledge. Before version 17 no setting turns it off. It fails if it cannot
+// create this temporary file, which pg_basebackup and pg_rewind never copy.
+const alterSystemFile = "postgresql.auto.conf.tmp"
+
+func (d Dir) forbidAlterSystem() error {
+	syscall.Unlink(d.file(alterSystemFile)) // a crash may have left the file
+	err := os.Mkdir(d.file(alterSystemFile), 0o700)
+	if errors.Is(err, os.ErrExist) || noRoom(err) { // a full disk must not keep the server down
+		return nil
+	}
+	return err
+}
+
+// AllowAlterSystem undoes that part of PrepareStart, for a server that the cluster does not run.
+func (d Dir) AllowAlterSystem() {
+	d.asOwner(func() error { return syscall.Rmdir(d.file(alterSystemFile)) })
+}

@@ -1,0 +1,68 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"linuxha/internal/agent/postgres/session"
+)
+
+// A replica whose disk is full confirms no commits, so the members of a set have room. A primary whose
+// disk is full yields to one of them, and then stays out of the set in turn.
+
+const (
+	// A disk counts as full from when it has room for less than two WAL segments until it has twice that.
+	leastRoom = 32 << 20
+	// yieldAfter lets a query release its temporary files, and replicas that fill up too leave the set.
+	yieldAfter = 5 * time.Second
+	// yieldPause bounds the restarts of a primary that is promoted again, for example by a constraint.
+	yieldPause = 10 * time.Minute
+)
+
+// disk is what an instance remembers of its file systems.
+type disk struct {
+	full    bool
+	set     uint64    // the serial of the set to which the primary could yield,
+	since   time.Time // and since when
+	yielded time.Time
+}
+
+func (in *instance) full() bool {
+	room := in.state().Dir.Room()
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.disk.full = room < leastRoom || in.disk.full && room < 2*leastRoom
+	return in.disk.full
+}
+
+// streamName returns the name under which the replica connects to its source. With a full disk it goes
+// on replaying, which may free space.
+func (in *instance) streamName(ordered string) string {
+	if in.full() {
+		return copyName
+	}
+	return ordered
+}
+
+// yields reports whether the primary should fail, so that a replica with room is promoted.
+func (in *instance) yields(ctx context.Context, s *session.Session) bool {
+	st, relieved := in.state(), false
+	if in.full() && st.Enforced != 0 && st.K > 0 {
+		relieved, _ = s.Holds(ctx, fmt.Sprintf(`select count(*) >= %d from pg_stat_replication
+			where sync_priority > 0 and state = 'streaming' and flush_lsn - '0/0' >= %d`, st.K, st.EnforcedAt))
+	}
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	d := &in.disk
+	switch {
+	case !relieved:
+		d.set = 0
+	case d.set != st.Enforced:
+		d.set, d.since = st.Enforced, time.Now()
+	case time.Since(d.since) > yieldAfter && time.Since(d.yielded) > yieldPause:
+		d.yielded = time.Now()
+		return true
+	}
+	return false
+}

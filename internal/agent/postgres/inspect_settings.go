@@ -1,0 +1,47 @@
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/internal/agent/postgres/session"
+	"linuxha/internal/replication"
+)
+
+// inspectSettings adds the settings that are not in force, and what else needs an administrator.
+func (db database) inspectSettings(ctx context.Context, s *session.Session, report *replication.Report) error {
+	db.mu.Lock()
+	seen := db.seen
+	db.mu.Unlock()
+	// It takes some milliseconds, which a failover cannot spare.
+	if settled := report.Source != "" || report.Role == replication.Primary; settled && seen.settingsRead.IsZero() {
+		seen.settingsRead = time.Now()
+	} else if settled && time.Since(seen.settingsRead) > settingsInterval {
+		row, err := s.Row(ctx, `select (select string_agg(name, ' ') from pg_settings where pending_restart and name <> 'hot_standby'), `+fileErrors+`,
+			coalesce((select split_part(setting, '=', 2) from pg_db_role_setting, unnest(setconfig) setting
+					where setdatabase = 0 and setrole = 0 and starts_with(setting, 'default_transaction_read_only=')),
+				(select setting from pg_file_settings where lower(name) = 'default_transaction_read_only' and error is null order by seqno desc limit 1))::boolean`)
+		if err != nil {
+			return err
+		}
+		excessive, err := db.excessive(ctx, s)
+		if err != nil {
+			return err
+		}
+		due := slices.Compact(slices.Sorted(slices.Values(append(strings.Fields(row[0]), excessive...))))
+		seen.settingsRead, seen.restartDue, seen.problem, seen.readOnly = time.Now(), due, row[1], row.Bool(2)
+	}
+	db.mu.Lock()
+	db.seen.settingsRead, db.seen.restartDue, db.seen.problem, db.seen.readOnly = seen.settingsRead, seen.restartDue, seen.problem, seen.readOnly
+	db.mu.Unlock()
+	report.RestartDue, report.Problem = seen.restartDue, cmp.Or(report.Problem, seen.problem)
+	if report.Role == replication.Primary && report.Full {
+		report.NoWrites = "its disk is full"
+	} else if report.Role == replication.Primary && seen.readOnly {
+		report.NoWrites = "default_transaction_read_only is on"
+	}
+	return nil
+}

@@ -1,0 +1,61 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"linuxha/internal/agent/postgres/conf"
+	"linuxha/internal/agent/postgres/session"
+	"linuxha/internal/replication"
+)
+
+// originPatience is how long a job waits for an answer from the primary.
+const originPatience = 20 * time.Second
+
+// origin is the primary from which a job copies or rewinds.
+type origin struct {
+	*session.Session
+	node string
+	role conf.Replication // of the new copy, until it is consistent
+}
+
+// openOrigin connects to an order's source, and fails unless that is the expected primary.
+func (db database) openOrigin(ctx context.Context, order replication.Order) (origin, error) {
+	source, err := db.source(order.Source, copyName)
+	if err != nil {
+		return origin{}, err
+	}
+	if err := db.Dir.Claim(db.config.Name); err != nil {
+		return origin{}, err
+	}
+	if _, err := db.upkeep(); err != nil {
+		return origin{}, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, originPatience)
+	defer cancel()
+	s, err := db.connectTo(ctx, order.Source)
+	if err != nil {
+		return origin{}, fmt.Errorf("connect to %s: %w", order.Source, err)
+	}
+	if err := db.checkOrigin(ctx, s, order); err != nil {
+		s.Close()
+		return origin{}, err
+	}
+	return origin{s, order.Source, conf.Following(source)}, nil
+}
+
+func (db database) checkOrigin(ctx context.Context, s *session.Session, order replication.Order) error {
+	server, err := s.Row(ctx, "select pg_is_in_recovery(), current_setting('server_version_num')::int / 10000")
+	if err != nil {
+		return err
+	}
+	if server.Number(1) != uint64(db.Version) {
+		return fmt.Errorf("%s runs PostgreSQL %s, but this node has %d; install that version, and set version", order.Source, server[1], db.Version)
+	}
+	identity, err := s.Row(ctx, "IDENTIFY_SYSTEM")
+	if err == nil && (server.Bool(0) || identity[0] != order.System || identity.Number(1) != uint64(order.Timeline)) {
+		err = fmt.Errorf("%s is not the database's primary on timeline %d", order.Source, order.Timeline)
+	}
+	return err
+}

@@ -1,0 +1,116 @@
+package postgres
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"linuxha/internal/cluster/builtin"
+)
+
+// Settings that a running server accepts may keep the next one from starting, on every node at once. So
+// each start is a trial. After one that fails, servers start with the last settings that passed, and
+// reload the configured ones when they are up.
+
+// provenFile, aside, has the startup of the last server that passed its trial.
+const provenFile = "proven.json"
+
+// startup is the part of the parameters that can keep a server from starting.
+type startup struct {
+	Settings map[string]string `json:"settings"`
+	HBA      []string          `json:"hba"`
+}
+
+func startupOf(p builtin.PostgresParams) startup { return startup{p.Settings, p.HBA} }
+
+func (s startup) equal(other startup) bool {
+	return maps.Equal(s.Settings, other.Settings) && slices.Equal(s.HBA, other.HBA)
+}
+
+// trial is what an instance remembers of its servers' starts.
+type trial struct {
+	pending  *startup // of the server that is starting
+	fallback bool     // that server has the proven startup instead of the configured one
+	failed   *startup // the configured one, if a server has ended with it before it was up
+	reason   string
+}
+
+func (t trial) problem() string {
+	if t.failed == nil || !t.fallback {
+		return ""
+	}
+	return "the server does not start with the changed configuration, and was started with the previous one: " + t.reason
+}
+
+func (db database) proven() (s startup, ok bool) {
+	text, err := db.Dir.Read(filepath.Join(db.Dir.Aside(), provenFile))
+	return s, err == nil && json.Unmarshal(text, &s) == nil
+}
+
+// startable returns the parameters for the next server, and whether they are a fallback.
+func (db database) startable() (params builtin.PostgresParams, fallback bool) {
+	params = db.newest()
+	proven, known := db.proven()
+	db.mu.Lock()
+	defer db.mu.Unlock()
+	if failed := db.trial.failed; !known || failed == nil || !failed.equal(startupOf(params)) || failed.equal(proven) {
+		return params, false
+	}
+	params.Settings, params.HBA = proven.Settings, proven.HBA
+	return params, true
+}
+
+func (in *instance) beginTrial(params builtin.PostgresParams, fallback bool) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.trial.pending, in.trial.fallback = new(startupOf(params)), fallback
+}
+
+func (in *instance) takeTrial() (pending *startup, fallback bool) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	pending, in.trial.pending = in.trial.pending, nil
+	return pending, in.trial.fallback
+}
+
+// passTrial is due when the server accepts connections.
+func (db database) passTrial(ctx context.Context) {
+	pending, fallback := db.takeTrial()
+	var err error
+	if pending == nil {
+		return
+	} else if fallback {
+		err = db.writeSettings(ctx, db.newest())
+		db.reload()
+	} else if proven, known := db.proven(); !known || !proven.equal(*pending) {
+		text, _ := json.Marshal(pending)
+		err = db.Dir.WriteSynced(filepath.Join(db.Dir.Aside(), provenFile), text)
+	}
+	if err != nil {
+		db.log.Warn("cannot update the database's configuration files", "error", err)
+	}
+}
+
+// endTrial is due before the server is stopped. If it has ended by itself, it has failed its trial.
+func (in *instance) endTrial(ctx context.Context) {
+	pending, fallback := in.takeTrial()
+	if pending == nil || in.alive(ctx) {
+		return
+	}
+	if fallback { // the settings are not the cause
+		pending = nil
+	}
+	reason := lastError(in.probe(ctx).Output)
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.trial = trial{failed: pending, reason: reason}
+}
+
+// retrySettings has the next server try the configured settings again.
+func (in *instance) retrySettings() {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.trial = trial{}
+}
