@@ -29,6 +29,7 @@ func TestASiteInABrowser(t *testing.T) {
 	labtest.Shell(t, l, "host1", "touch /run/broken")
 	v.show("now?about=service:front")
 	v.sees("tr", "host2 unhealthy on host1")
+	v.sees("tr", "front-ip .* host2 unfit on host1")
 	v.sees("aside", "Failing health checks host1 test exited with 1")
 
 	must(t, l.Crash("host1"))

@@ -40,6 +40,8 @@ export interface Resource {
   members?: Resource[];
   takeover?: string;
   backups?: string[];
+  unfit?: string[];
+  held_outside?: boolean;
   backends?: Backend[];
 }
 
@@ -76,6 +78,7 @@ export interface Database {
   id: string;
   state: string;
   why?: string;
+  timeline?: number;
   confirmations: number;
   copies: Copy[];
   connection?: string;
@@ -89,6 +92,7 @@ export interface Copy {
   done_bytes?: number;
   total_bytes?: number;
   problem?: string;
+  restart_due?: string[];
 }
 
 export interface Failure {

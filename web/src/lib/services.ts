@@ -58,6 +58,7 @@ function placeOn(node: string, service: ServiceStatus, primitives: Resource[]): 
   if (here.some((i) => i.stopping)) return 'stopping';
   if (service.replicas?.includes(node)) return 'copy';
   if (primitives.some((p) => p.backups?.includes(node))) return 'backup';
+  if (primitives.some((p) => p.unfit?.includes(node))) return 'unfit';
   if (primitives.some((p) => p.starting_on?.includes(node))) return 'busy';
   if (here.length) return 'off';
 }
@@ -90,6 +91,7 @@ export function servicesOf(status: Status): ServiceView[] {
     const restarting = Boolean(status.restarts?.some((restart) => names.includes(restart.resource)));
     const remarks = restarting ? ['restarting'] : [];
     if (service.unmanaged) remarks.push(resource.maintenance ? 'in maintenance' : 'unmanaged');
+    if (primitives.some((p) => p.held_outside)) remarks.push('held outside the cluster');
     if (stopped && on.length) remarks.push(`${list(stopped)} stopped`);
 
     return {

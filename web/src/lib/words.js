@@ -24,6 +24,7 @@ export const placeWords = {
   bad: 'failed',
   unhealthy: 'unhealthy',
   backup: 'VRRP backup',
+  unfit: 'unfit as VRRP backup',
   unknown: 'may still run',
 };
 

@@ -21,7 +21,7 @@
     if (!place) return {};
     if (lasting(effect)) return { mark: 'warn', text: outage(effect) };
     if (lost || (place === 'ok' && effect?.outcome === 'moves')) return { mark: 'off', text: 'leaves' };
-    const mark = { unhealthy: 'bad', backup: 'copy' }[place] ?? place;
+    const mark = { unhealthy: 'bad', backup: 'copy', unfit: 'warn' }[place] ?? place;
     return { mark, text: place === 'ok' ? service.madeOf : placeWords[place] };
   }
 

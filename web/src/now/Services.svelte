@@ -17,6 +17,7 @@
     bad: 'failed on',
     unhealthy: 'unhealthy on',
     backup: 'backup on',
+    unfit: 'unfit on',
     unknown: 'may run on',
   };
   const nodesWith = ({ places }: ServiceView, mark: string) => [...places.keys()].filter((n) => places.get(n) === mark);

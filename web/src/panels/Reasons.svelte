@@ -48,7 +48,7 @@
                 <li>
                   <div class="grow">
                     <b>{reason.instance}</b>
-                    {reason.node ? 'belongs' : 'is'}
+                    {reason.node ? 'belongs' : reason.summary.startsWith('cannot') ? '' : 'is'}
                     {reason.summary}{reason.promotion ? `; ${reason.promotion}` : ''}
                     {#each reason.because as factor}
                       <small>

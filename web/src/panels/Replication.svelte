@@ -8,10 +8,17 @@
     primary: 'ok',
     streaming: 'ok',
     unusable: 'bad',
+    full: 'bad',
+    sealed: 'copy',
     stopped: 'off',
     offline: 'off',
     unknown: 'unknown',
   };
+
+  function markOf({ state, problem }: Copy) {
+    const mark = state === 'primary' && database.state === 'waiting' ? 'bad' : (marks[state] ?? 'busy');
+    return problem && mark !== 'bad' ? 'warn' : mark;
+  }
 
   function size(bytes: number) {
     const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
@@ -24,23 +31,35 @@
     return state === 'streaming' ? `lag ${size(lag)}` : '';
   }
 
+  function remarks({ state, confirms, restart_due: due, problem }: Copy) {
+    const detail: Record<string, string> = {
+      primary: `timeline ${database.timeline}`,
+      streaming: confirms ? 'confirms' : 'does not confirm',
+      sealed: 'receives no WAL until there is a primary',
+    };
+    return [state, detail[state], due && `needs a restart for ${due.join(', ')}`, problem].filter(Boolean).join(', ');
+  }
+
   const summary = $derived.by(() => {
     const { state, why, confirmations } = database;
-    if (state !== 'serving') return why ? `${state}: ${why}` : state;
-    if (!confirmations) return 'The primary commits without a replica.';
-    return `${confirmations === 1 ? '1 replica confirms' : `${confirmations} replicas confirm`} each commit.`;
+    if (state !== 'serving') {
+      const tone = state === 'blocked' || state === 'waiting' ? 'bad' : '';
+      return { tone, text: `${state[0].toUpperCase()}${state.slice(1)}${why ? `: ${why}` : ''}.` };
+    }
+    if (!confirmations) return { tone: 'warn', text: 'The primary commits without a replica.' };
+    return { text: `${confirmations === 1 ? '1 replica confirms' : `${confirmations} replicas confirm`} each commit.` };
   });
 </script>
 
 <section>
   <h2>Replication</h2>
-  <p>{summary}</p>
+  <p class={summary.tone}>{summary.text}</p>
   <ul class="rows">
     {#each database.copies as copy}
       <li>
-        <Mark is={copy.problem ? 'warn' : (marks[copy.state] ?? 'busy')} />
+        <Mark is={markOf(copy)} />
         <span class="grow">
-          {copy.node}<small>{[copy.state, copy.confirms && 'confirms', copy.problem].filter(Boolean).join(', ')}</small>
+          {copy.node}<small>{remarks(copy)}</small>
         </span>
         <b class="figure">{figure(copy)}</b>
       </li>

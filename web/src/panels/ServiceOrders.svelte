@@ -16,7 +16,8 @@
     !n.maintenance &&
     !n.witness &&
     !service.on.includes(n.name) &&
-    !held('ban', n.name);
+    !held('ban', n.name) &&
+    (service.database?.copies.some((copy) => copy.node === n.name && copy.confirms) ?? true);
   const stopped = $derived([service, ...service.primitives].find((r) => /stopped/i.test(r.target)));
 </script>
 
