@@ -26,7 +26,7 @@ type DatabaseState string
 
 const (
 	DatabaseServing   DatabaseState = "serving"
-	DatabaseWaiting   DatabaseState = "waiting"   // it has a primary, whose commits wait
+	DatabaseWaiting   DatabaseState = "waiting"   // it has a primary, whose commits wait or fail
 	DatabaseCreating  DatabaseState = "creating"  // or being adopted
 	DatabasePromoting DatabaseState = "promoting" // a start, failover or switchover is under way
 	DatabaseBlocked   DatabaseState = "blocked"   // no copy can be promoted safely
@@ -62,6 +62,7 @@ const (
 	CopyRebuilding CopyState = "rebuilding"
 	CopyEmpty      CopyState = "empty"    // the node has no data yet
 	CopyUnusable   CopyState = "unusable" // its directory has other data, which is never touched
+	CopyFull       CopyState = "full"     // a replica whose disk has no room, and which confirms no commits
 	CopyStopped    CopyState = "stopped"
 	CopyOffline    CopyState = "offline"
 	CopyUnknown    CopyState = "unknown"

@@ -107,6 +107,7 @@ func TestOutputsAgreeOnWrites(t *testing.T) {
 		{"a lost replica is about to be dropped", "", disconnect, false, true, true},
 		{"too few replicas", "synchronous_min = 1", disconnect, false, false, true},
 		{"a commit has waited for seconds", "", func(r *replication.Report) { r.Stalled = true }, false, false, true},
+		{"the disk is full", "", func(r *replication.Report) { r.NoWrites = "its disk is full" }, false, false, true},
 		{"the server does not respond", "", func(r *replication.Report) { r.Role = replication.Starting }, false, false, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {

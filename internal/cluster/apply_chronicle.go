@@ -60,6 +60,9 @@ func (a *applier) chronicle(before *State, e *Entry, rejections []*Rejection) {
 	if a.s.Agreed().HasStateless() {
 		c.followAddresses()
 	}
+	if a.s.FormatInUse() >= FormatHalts {
+		c.followHalts()
+	}
 	c.followDrill()
 }
 

@@ -22,6 +22,8 @@ type ReplicationChange struct {
 	Doubt string `json:"doubt,omitempty"`
 	// Forget, in place of Change, deletes the record of a resource that was removed (FormatForget).
 	Forget bool `json:"forget,omitempty"`
+	// Halted, in place of Change, is the primary's new value for Database.Halted (FormatHalts).
+	Halted *string `json:"halted,omitempty"`
 }
 
 func (a *applier) replicationChange(c *ReplicationChange) *Rejection {
@@ -32,6 +34,9 @@ func (a *applier) replicationChange(c *ReplicationChange) *Rejection {
 		return reject(RefusedNotFound, "there is no replicated resource %s", c.Resource)
 	}
 	d := a.s.Database(c.Resource)
+	if c.Halted != nil {
+		return a.reportHalt(c, d)
+	}
 	if c.Doubt != "" {
 		if d.DoubtCause != c.Doubt {
 			d.DoubtCause = c.Doubt
@@ -112,7 +117,7 @@ func (a *applier) changeEvent(c *ReplicationChange, next replication.Record) {
 // putDatabase stores d with a new record.
 func (a *applier) putDatabase(d Database, next replication.Record) {
 	if d.Record.IsOpen() && !next.IsOpen() {
-		d.Closed = a.time
+		d.Closed, d.Halted = a.time, ""
 	}
 	d.Record = next
 	a.s.Databases = slices.Clone(a.s.Databases)

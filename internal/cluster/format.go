@@ -58,6 +58,7 @@ const (
 
 	FormatForget        = 15 // the record of a removed database can be deleted
 	FormatAlertServices = 15 // alerts to Slack, Teams, Discord and PagerDuty
+	FormatHalts         = 15 // the availability history has the times in which a primary takes no commits
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
@@ -71,6 +72,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatForget, upgradeFirst
 	case c.Config != nil && c.Config.Config.usesAlertServices():
 		return FormatAlertServices, "some node runs an older version of ha, which cannot send to Slack, Teams, Discord or PagerDuty: upgrade it first"
+	case c.Replication != nil && c.Replication.Halted != nil:
+		return FormatHalts, upgradeFirst
 	case c.Replication != nil, c.Config != nil && c.Config.Config.hasReplicated():
 		return FormatReplication, "some node runs an older version of ha, which has no built-in PostgreSQL: upgrade it first"
 	case c.Config != nil && c.Config.Config.usesChecks():

@@ -33,6 +33,8 @@ type Database struct {
 	Closed time.Time `json:"closed,omitzero"`
 	// DoubtCause is that of the newest doubt; see ReplicationChange.
 	DoubtCause string `json:"doubt_cause,omitempty"`
+	// Halted is why the primary takes no commits, as it has reported. Only the chronicle reads it.
+	Halted string `json:"halted,omitempty"`
 }
 
 // Replicated returns the ids of the replicated resources, in the order of the configuration.

@@ -37,7 +37,7 @@ func findBlockedDatabases(f *facts) (out []problem) {
 			}
 		}
 		if node, loss := leastLoss(record, context); node != "" {
-			hints = append(hints, fmt.Sprintf("to continue without them, which %s: ha postgres promote %s %s --accept-loss", status.LossText(loss), d.ID, node))
+			hints = append(hints, fmt.Sprintf("to continue without waiting, which %s: ha postgres promote %s %s --accept-loss", status.LossText(loss), d.ID, node))
 		}
 		if hints == nil && record.Verdict(context).Reason == replication.CopiesLost {
 			hints = append(hints, "put a copy's data back; a new or restored database needs a block with another name")
@@ -91,7 +91,9 @@ func findWaitingCommits(f *facts) (out []problem) {
 				object: d.ID, resource: d.Resource, text: d.ID + " takes no commits: " + d.Why,
 				hint: "check the servers and their logs; the primary does not continue with fewer replicas than synchronous_min",
 			}
-			if f.Time.Sub(f.State.Database(d.Resource).Closed).Abs() < Settle { // the replicas are connecting to a new primary
+			if f.Primitive(d.Resource).Writes == replication.WritesFail {
+				p.hint = "make room on its disk, or turn default_transaction_read_only off; commits then resume"
+			} else if f.Time.Sub(f.State.Database(d.Resource).Closed).Abs() < Settle { // the replicas are connecting to a new primary
 				p.severity = warning
 			}
 			out = append(out, p)

@@ -65,7 +65,7 @@ var table = []kind{
 	{code: "database-blocked", severity: outage, delay: failover, find: findBlockedDatabases,
 		meaning: "No copy of a [database](../concepts/postgresql.md) can be promoted without a possible loss, or it cannot be created.", action: "[Bring back the node that it names](../concepts/postgresql.md#when-no-replica-can-be-promoted)."},
 	{code: "commits-wait", severity: outage, delay: failover, flags: unready, find: findWaitingCommits,
-		meaning: "A database has a primary that acknowledges no commits: it does not respond, or too few replicas confirm them. A warning in the first 3 s of a switchover or failover.", action: "Bring a replica back, or lower `synchronous_min`."},
+		meaning: "A database has a primary that acknowledges no commits: it does not respond, too few replicas confirm them, its disk is full, or it is read-only. A warning in the first 3 s of a switchover or failover.", action: "Fix the cause that it names. If replicas are missing, bring one back or lower `synchronous_min`."},
 	{code: "unreplicated", severity: critical, delay: failover, find: findUnreplicated,
 		meaning: "A primary commits without a replica, so it cannot fail over. A warning if the other nodes are in standby or maintenance.", action: "Bring a replica back."},
 	{code: "replica-unfit", severity: warning, delay: failover, find: findUnfitCopies,

@@ -51,7 +51,8 @@ func (d *database) describe() client.Database {
 		for _, set := range d.record.Sets { // during a change, the weakest may be in force
 			x.Confirmations = min(x.Confirmations, set.K)
 		}
-		x.Protected = x.State == client.DatabaseServing && d.record.Forecast(x.Primary, d.context).Safe()
+		confirmed := x.State == client.DatabaseServing || x.State == client.DatabaseWaiting && d.Primitive.Writes == replication.WritesFail
+		x.Protected = confirmed && d.record.Forecast(x.Primary, d.context).Safe()
 	}
 	for _, node := range d.context.Nodes {
 		x.Copies = append(x.Copies, d.copyOn(node))
@@ -67,7 +68,7 @@ func (d *database) state() (state client.DatabaseState, why string, needs []stri
 		return client.DatabaseUnknown, "this node has no quorum", nil
 	case d.record.IsOpen() && (d.Primitive.Maintenance || !d.Primitive.Managed):
 		return client.DatabaseUnknown, "it is unmanaged or in maintenance", nil
-	case promoted && d.Primitive.Writes != WritesWork:
+	case promoted && d.Primitive.Writes != replication.WritesWork:
 		return client.DatabaseWaiting, d.heldUp, nil
 	case promoted:
 		return client.DatabaseServing, "", nil
@@ -138,6 +139,8 @@ func (d *database) copyOn(node string) client.Copy {
 		c.State = client.CopyEmpty
 	case report.Data == replication.Unusable || d.record.System != "" && report.System != d.record.System:
 		c.State = client.CopyUnusable
+	case report.Full:
+		c.State = client.CopyFull
 	case report.Source != "":
 		c.State = client.CopyConnecting
 	case report.Sealed:

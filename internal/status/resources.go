@@ -7,6 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/replication"
 	"linuxha/internal/settings"
 )
 
@@ -21,11 +22,11 @@ type Primitive struct {
 	// Stopped: it is not to run, because of a target role, a ticket or a stop of the whole
 	// cluster. That includes the members of a group after such a one.
 	Stopped      bool
-	Wanted       bool           // the cluster is to keep it running
-	WantsPrimary bool           // it is to have a promoted instance
-	Writes       Writes         // of a database
-	FailCounts   map[string]int // by node
-	Unheard      []string       // of a VRRP address: the nodes with a speaker whose heartbeats do not arrive here
+	Wanted       bool               // the cluster is to keep it running
+	WantsPrimary bool               // it is to have a promoted instance
+	Writes       replication.Writes // of a database
+	FailCounts   map[string]int     // by node
+	Unheard      []string           // of a VRRP address: the nodes with a speaker whose heartbeats do not arrive here
 }
 
 // Up reports whether an instance is known to work; a promoted one, if one is wanted.

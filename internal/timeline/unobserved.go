@@ -13,14 +13,14 @@ const Unobserved = "unobserved"
 // reportTime is how long after a gap the holder of an address may take to report.
 const reportTime = 2 * time.Second
 
-// observed returns the record of a service with the times without quorum marked. asOf is since when
-// the answering node has had none, or zero.
+// observed returns the record of a service with its halts, and the times without quorum marked. asOf
+// is since when the answering node has had none, or zero.
 func observed(s *cluster.State, r *cluster.Record, asOf time.Time) *cluster.Record {
 	v := s.Agreed().ServiceOf(r.Name)
 	if v == nil || len(r.Spans) == 0 {
 		return r
 	}
-	out := *r
+	out := *withHalts(r, s.Chronicle.HaltsOf(v))
 	if s.HasHiddenOutages(v) {
 		for _, g := range s.Chronicle.Gaps {
 			// The log learns of the new holder of an address only after the gap, so its outage proves nothing.

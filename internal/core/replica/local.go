@@ -43,6 +43,7 @@ type local struct {
 
 	proposed   replication.Change
 	proposedAt time.Duration
+	nextHalt   time.Duration // no halt is reported before
 }
 
 // call is the one that is in flight.
@@ -124,6 +125,9 @@ func (l *local) next(now time.Duration, c *call) *replication.Order {
 	l.due = now + step.Again
 	answer.Report.History = nil
 	l.show(&event.Replica{Node: l.self.Node, Resource: l.id, Report: answer.Report, Problem: cmp.Or(step.Problem, answer.Error, l.failed)})
+	if l.steered && answer.Error == "" {
+		l.reportHalt(now, answer.Report)
+	}
 	if step.Change != nil {
 		l.propose(now, *step.Change)
 	}

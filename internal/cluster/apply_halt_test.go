@@ -1,0 +1,47 @@
+package cluster
+
+import (
+	"testing"
+
+	"linuxha/internal/replication"
+)
+
+func (w *databaseWorld) halted(node, why string) Command {
+	return Command{Replication: &ReplicationChange{Resource: "pg", From: w.life(node), Halted: &why}}
+}
+
+func (w *databaseWorld) halt() string {
+	now := w.s.Chronicle.HaltsOf(w.s.Agreed().ServiceOf("pg")).Now()
+	return now.State + " " + now.Why
+}
+
+func TestAPrimaryReportsAHalt(t *testing.T) {
+	w := newDatabaseWorld(t)
+	if w.s.TooNew(new(w.halted("a", "full"))) == nil {
+		t.Error("an older format takes the report")
+	}
+	w.inFormat(FormatHalts)
+	w.rejected("does not come from its primary", w.halted("b", "full"))
+	w.ok(w.halted("a", "full"))
+	w.want("the halt", w.halt(), "unplanned full")
+	w.ok(w.halted("a", ""))
+	w.want("its end", w.halt(), "serving ")
+	w.ok(w.halted("a", "full"))
+	w.ok(w.did("a", "demote", CodeOK))
+	w.want("its end with the epoch", w.halt()+w.s.Database("pg").Halted, "serving ")
+}
+
+func TestTheLossOfTheOnlyReplicaIsAHalt(t *testing.T) {
+	for format, want := range map[int]string{FormatReplication: " ", FormatHalts: "unplanned commits waited for the replica on b, which was lost"} {
+		w := newDatabaseWorld(t)
+		if format > w.s.FormatInUse() {
+			w.inFormat(format)
+		}
+		w.ok(change(w.life("b"), NodeLost))
+		w.want("the halt", w.halt(), want)
+		w.ok(w.proposal("a", replication.Change{Kind: replication.ChangePropose, Set: replication.Set{Serial: w.s.Replicated("pg").Set().Serial}}))
+		if w.s.Chronicle.HaltsOf(w.s.Agreed().ServiceOf("pg")).Now().Away() {
+			t.Error("the halt outlasts the set")
+		}
+	}
+}

@@ -1,0 +1,57 @@
+package replication
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Writes is what happens to the commits of a primary. Every output that says whether a database
+// serves derives that from here. No safety rule reads it.
+type Writes int
+
+const (
+	// WritesWork means that nothing is known to hold them up.
+	WritesWork Writes = iota
+	// WritesPause means that they wait until the primary has dropped a lost replica from the set,
+	// or a replica has connected. If that takes seconds, the value becomes WritesWait.
+	WritesPause
+	// WritesWait means that they wait until a server or a replica is back.
+	WritesWait
+	// WritesFail means that the primary refuses them.
+	WritesFail
+)
+
+// Lasts reports whether commits are held up for more than a moment.
+func (w Writes) Lasts() bool { return w > WritesPause }
+
+// Writes returns what happens to a commit in an open epoch, and why it is held up. The report is
+// the primary's, and may be empty. alive is false for a node that is known to be gone, which the
+// primary notices late.
+func (r Record) Writes(p Policy, rep Report, alive func(node string) bool) (Writes, string) {
+	switch {
+	case rep.Role == Starting:
+		return WritesWait, "the server on " + r.Primary.Node + " does not respond"
+	case rep.NoWrites != "":
+		return WritesFail, "the primary on " + r.Primary.Node + " cannot write: " + rep.NoWrites
+	case rep.Stalled:
+		return WritesWait, "commits have been waiting for a replica's confirmation for several seconds"
+	}
+	sets := r.Sets // during a change, any of them may be in force
+	if i := slices.IndexFunc(sets, func(s Set) bool { return s.Serial == rep.Enforced }); i >= 0 {
+		sets = sets[i:][:1]
+	}
+	for _, set := range sets {
+		connected := slices.DeleteFunc(slices.Clone(set.Members), func(m Member) bool {
+			return !alive(m.Node) || rep.Role != "" && !slices.ContainsFunc(rep.Streams, func(s Stream) bool { return s.Name == m.Name(r.Epoch) })
+		})
+		if len(connected) >= set.K {
+			continue
+		}
+		why := fmt.Sprintf("each commit needs the confirmation of %d of the replicas, and %d can give it", set.K, len(connected))
+		if len(connected) < p.SynchronousMin {
+			return WritesWait, why
+		}
+		return WritesPause, why
+	}
+	return WritesWork, ""
+}

@@ -1,0 +1,38 @@
+package timeline
+
+import (
+	"slices"
+
+	"linuxha/internal/cluster"
+)
+
+// withHalts returns the record of a database in which the times without commits are outages.
+func withHalts(r, halts *cluster.Record) *cluster.Record {
+	if halts == nil {
+		return r
+	}
+	out := *r
+	out.Spans, out.Sums = nil, slices.Concat(r.Sums, halts.Sums)
+	slices.SortStableFunc(out.Sums, func(a, b cluster.OutageSum) int { return a.From.Compare(b.From) })
+	own, other := r.Spans, halts.Spans
+	service, halt := Span{State: cluster.SpanServing}, Span{} // a halt may be older than the spans that are kept
+	for len(own)+len(other) > 0 {
+		wasHalted := halt.Away() && service.State == cluster.SpanServing
+		var next Span
+		ownChange := len(other) == 0 || len(own) > 0 && !own[0].From.After(other[0].From)
+		if ownChange {
+			service, next, own = own[0], own[0], own[1:]
+		} else {
+			halt, next, other = other[0], other[0], other[1:]
+		}
+		shown, halted := service, halt.Away() && service.State == cluster.SpanServing
+		if halted {
+			shown = halt
+		}
+		if halted != wasHalted || ownChange && !halted {
+			shown.From = next.From
+			out.Spans = append(out.Spans, shown)
+		}
+	}
+	return &out
+}
