@@ -19,7 +19,7 @@ import (
 
 const (
 	patience = 4 * time.Minute        // for any one thing, on a machine that is overloaded
-	pause    = 500 * time.Millisecond // between two looks at the service
+	pause    = 500 * time.Millisecond // at most, between two looks at the service
 )
 
 // Service tells how to use and to break what a recipe sets up. All but Page and Logs are
@@ -65,14 +65,17 @@ func Long(t *testing.T) {
 	}
 }
 
-func rounds(t *testing.T) int {
-	text := os.Getenv(roundsVariable)
+func rounds(t *testing.T) int { return setting(t, roundsVariable, 1) }
+
+// setting returns the number in an environment variable, or else standard.
+func setting(t *testing.T, variable string, standard int) int {
+	text := os.Getenv(variable)
 	if text == "" {
-		return 1
+		return standard
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 1 {
-		t.Fatalf("%s=%s: want a number of rounds, 1 or more", roundsVariable, text)
+		t.Fatalf("%s=%s: want a number, 1 or more", variable, text)
 	}
 	return n
 }
@@ -129,12 +132,12 @@ func (r *trial) paced(pause time.Duration) time.Duration {
 // await waits until try succeeds. It gives up at once when a watcher has failed the test.
 func (r *trial) await(what string, try func() error) {
 	r.t.Helper()
-	for deadline := time.Now().Add(patience); !r.t.Failed(); time.Sleep(r.paced(pause)) {
+	for begin := time.Now(); !r.t.Failed(); time.Sleep(r.paced(min(pause, pause/10+time.Since(begin)/4))) {
 		err := try()
 		if err == nil {
 			return
 		}
-		if time.Now().After(deadline) {
+		if time.Since(begin) > patience {
 			r.t.Errorf("after %v still not: %s: %v", patience, what, err)
 		}
 	}

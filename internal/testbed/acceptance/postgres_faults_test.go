@@ -3,7 +3,6 @@ package acceptance
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -56,6 +55,9 @@ var (
 		{"a backend crashes", func(d *database, primary, _ string) error {
 			return d.run(primary, "kill -KILL $(ha postgres psql db -- -Atc \"select pid from pg_stat_activity where backend_type = 'walwriter'\")")
 		}, nil, false},
+		{"rolling restart", func(d *database, primary, _ string) error {
+			return d.run(primary, "ha resource restart db")
+		}, nil, true},
 		{"rebuild", func(d *database, primary, replica string) error {
 			return d.run(primary, "ha postgres rebuild --yes db "+replica)
 		}, nil, false},
@@ -71,7 +73,7 @@ func blackout(d *database, _, _ string) (err error) {
 	for _, node := range nodes {
 		err = errors.Join(err, d.lab.Crash(node))
 	}
-	rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+	d.random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 	d.t.Logf("power returns to %v", nodes)
 	for _, node := range nodes {
 		_ = d.lab.Start(node) // a fencing that was under way may have done that
@@ -118,9 +120,9 @@ func TestBuiltinPostgresMatrix(t *testing.T) {
 func TestBuiltinPostgresRandomFaults(t *testing.T) {
 	Long(t)
 	d := newDatabase(t, threeHosts, "")
-	for left := 20 * rounds(t); left > 0; left-- {
-		m := mishaps[rand.N(len(mishaps))]
-		if left > 1 && rand.N(2) == 0 {
+	for left := setting(t, faultsVariable, 20*rounds(t)); left > 0; left-- {
+		m := mishaps[d.random.IntN(len(mishaps))]
+		if left > 1 && d.random.IntN(2) == 0 {
 			m, left = d.followedByAnother(m), left-1
 		}
 		d.survive(m)
@@ -131,7 +133,7 @@ func TestBuiltinPostgresRandomFaults(t *testing.T) {
 
 // followedByAnother adds a crash or a kill on any host, right after the first fault is repaired.
 func (d *database) followedByAnother(first mishap) mishap {
-	host, crash := d.copies[rand.N(len(d.copies))], rand.N(2) == 0
+	host, crash := d.copies[d.random.IntN(len(d.copies))], d.random.IntN(2) == 0
 	name := first.name + ", then the server on " + host + " is killed"
 	if crash {
 		name = first.name + ", then " + host + " crashes"
@@ -154,11 +156,19 @@ func (d *database) followedByAnother(first mishap) mishap {
 func (d *database) measure(faults []mishap) {
 	var table strings.Builder
 	for _, m := range faults {
-		var gaps []float64
-		for range rounds(d.t) {
-			gaps = append(gaps, d.survive(m).Seconds())
+		whole := d.t
+		whole.Run(m.name, func(t *testing.T) { // so that -run can select a fault
+			d.t = t
+			defer func() { d.t = whole }()
+			var gaps []float64
+			for range rounds(t) {
+				gaps = append(gaps, d.survive(m).Seconds())
+			}
+			fmt.Fprintf(&table, "| %s | %.2f s | %.2f s |\n", m.name, median(gaps), slices.Max(gaps))
+		})
+		if whole.Failed() {
+			whole.FailNow()
 		}
-		fmt.Fprintf(&table, "| %s | %.2f s | %.2f s |\n", m.name, median(gaps), slices.Max(gaps))
 	}
 	d.t.Logf("%d commits acknowledged, none lost; load %s| fault | median gap | longest gap |\n|---|---|---|\n%s",
 		len(d.writes.confirmed()), d.types(lab.Client, "cat /proc/loadavg"), &table)

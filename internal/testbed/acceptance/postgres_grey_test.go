@@ -2,7 +2,6 @@ package acceptance
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 
 	"linuxha/internal/testbed/lab"
@@ -36,6 +35,16 @@ var greyMishaps = []mishap{
 	{name: "a replica's port is cut", repair: heal, inject: func(d *database, primary, replica string) error {
 		err := d.lab.Inject(replica, lab.Fault{Kind: lab.BlockedTCP, Number: 5432})
 		d.awaitStatus(primary, replica+" +(connecting|streaming +no)")
+		return err
+	}},
+	{name: "the primary's port is cut", inject: func(d *database, primary, _ string) error {
+		d.must(d.lab.Inject(primary, lab.Fault{Kind: lab.BlockedTCP, Number: 5432}))
+		d.awaitStatus(primary, "^! .*db")
+		return d.lab.Heal("")
+	}},
+	{name: "a replica's host is paused", repair: powerOn, inject: func(d *database, primary, replica string) error {
+		err := d.lab.Pause(replica)
+		d.awaitStatus(primary, "^"+replica+" +(offline|pending)")
 		return err
 	}},
 	{name: "a replica's server is frozen", inject: func(d *database, primary, replica string) error {
@@ -83,8 +92,9 @@ var greyMishaps = []mishap{
 		d.checkCopies()
 		return d.offline(replica, fmt.Sprintf("rm -r %s; mv /root/snapshot %[1]s", dataDirectory))
 	}},
-	{name: "ALTER SYSTEM turns confirmations off", inject: func(d *database, primary, _ string) error {
-		d.must(d.onPrimary(primary, "alter system set synchronous_standby_names = ''"))
+	{name: "postgresql.auto.conf turns confirmations off", inject: func(d *database, primary, _ string) error {
+		d.types(primary, `echo "synchronous_standby_names = ''" >>`+dataDirectory+"/postgresql.auto.conf")
+		d.must(d.onPrimary(primary, "select pg_reload_conf()"))
 		d.await("the setting is removed", func() error { return d.run(primary, "! grep synchronous "+dataDirectory+"/postgresql.auto.conf") })
 		return nil
 	}},
@@ -93,7 +103,7 @@ var greyMishaps = []mishap{
 func TestBuiltinPostgresGreyFailures(t *testing.T) {
 	Long(t)
 	for _, layout := range layouts {
-		if slices.Contains([]lab.Spec{twoHosts, threeHosts}, layout.spec) {
+		if layout.spec.FenceTime == 0 {
 			t.Run(layout.name, func(t *testing.T) {
 				d := newDatabase(t, layout.spec, "")
 				d.measure(greyMishaps)

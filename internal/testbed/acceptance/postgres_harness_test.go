@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,12 +21,18 @@ type database struct {
 	admin
 	copies       []string // the nodes that are to have one
 	neverPrimary string
+	base         string   // the configuration without the database
 	writeTo      []string // the addresses that clients try
+	random       *rand.Rand
 	// healthy returns the primary's host if all copies work. Only the benchmark's Patroni replaces it.
 	healthy func() (string, error)
 }
 
-const postgresBin = "/usr/lib/postgresql/15/bin/"
+const (
+	postgresBin    = "/usr/lib/postgresql/15/bin/"
+	seedVariable   = "HA_ACCEPTANCE_SEED"   // repeats the choice of faults, though not their timing
+	faultsVariable = "HA_ACCEPTANCE_FAULTS" // the number of random faults
+)
 
 func databaseOn(t *testing.T, spec lab.Spec) *database {
 	Need(t, "postgresql-15")
@@ -33,7 +40,10 @@ func databaseOn(t *testing.T, spec lab.Spec) *database {
 	if d.copies = d.lab.Nodes(); spec.Witness {
 		d.copies = d.copies[:len(d.copies)-1]
 	}
-	d.writeTo, d.healthy = []string{writeAddress}, d.agreesOnHealth
+	d.base, d.writeTo, d.healthy = d.lab.BaseConfig("normal"), []string{writeAddress}, d.agreesOnHealth
+	seed := setting(t, seedVariable, 1+rand.N(1_000_000))
+	d.random = rand.New(rand.NewPCG(uint64(seed), 0))
+	t.Logf("%s=%d", seedVariable, seed)
 	t.Cleanup(d.explain)
 	return d
 }
@@ -44,11 +54,15 @@ func newDatabase(t *testing.T, spec lab.Spec, lines string) *database {
 	for _, node := range d.lab.Nodes() {
 		d.types(node, "pg_dropcluster 15 main")
 	}
+	d.create(lines)
+	return d
+}
+
+func (d *database) create(lines string) {
 	d.form()
 	d.configure(lines)
 	d.sees(`ha postgres psql db -- -c "create user app password 'APP-PASSWORD'" -c "create database app owner app"`, "CREATE DATABASE")
 	d.use()
-	return d
 }
 
 func (d *database) form() {
@@ -60,7 +74,7 @@ func (d *database) form() {
 func (d *database) configure(lines string) {
 	d.t.Helper()
 	block := fmt.Sprintf("postgres \"db\" {\n  address = \"%s/24\"\n  clients = [\"10.77.1.0/24\"]\n%s\n}\n", writeAddress, lines)
-	if err := d.lab.Apply(d.t.Context(), d.lab.BaseConfig("normal")+block); err != nil {
+	if err := d.lab.Apply(d.t.Context(), d.base+block); err != nil {
 		d.t.Fatal(err)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab"
-	"linuxha/internal/testbed/lab/labtest"
 )
 
 var threeHosts = lab.Spec{Nodes: 3, Links: 2}
@@ -55,7 +54,7 @@ func TestBuiltinPostgresWithoutTheLastPrimary(t *testing.T) {
 
 	primary, replica := block()
 	d.refused(replica, "ha postgres promote db "+replica, "--accept-loss")
-	d.types(replica, "ha postgres promote db "+replica+" --dry-run | grep 'after WAL position'")
+	d.types(replica, "ha postgres promote db "+replica+" --dry-run | tee /tmp/said | grep 'after WAL position'; ! grep down /tmp/said")
 	d.writes.forget()
 	d.t.Log(d.types(replica, "ha postgres promote db "+replica+" --accept-loss --yes"))
 	d.awaitWrites()
@@ -148,16 +147,5 @@ func TestBuiltinPostgresAdoptsDebiansCluster(t *testing.T) {
 	d.survive(switchover)
 	d.sees("ha postgres psql db -- -c 'table old'", "4711")
 	d.survive(primaryCrashes)
-	d.checkIntegrity()
-}
-
-// Ordinary lab hosts keep unsynced writes over a crash. These do not.
-func TestBuiltinPostgresPowerCuts(t *testing.T) {
-	Long(t)
-	d := newDatabase(t, lab.Spec{Nodes: 2, Links: 2, Kernel: labtest.Kernel(t)}, "")
-	for range rounds(t) {
-		d.survive(primaryCrashes)
-		d.survive(powerFails)
-	}
 	d.checkIntegrity()
 }
