@@ -77,9 +77,11 @@ type NodeStatus struct {
 	Involved []string `json:"involved,omitempty"` // top-level resources
 }
 
-// Handover is what a native leader knows about a node's instances of promotable clones, which are
-// listed by their names in the history. Without it, all of a clone's starts precede its promotions.
+// Handover is what a native leader knows about a node's instances of promotable clones. Without it,
+// all of a clone's starts precede its promotions. Instances have the names that the history uses.
 type Handover struct {
+	// Primaries are the primitives, by their configured ids, that are, or may be, promoted here.
+	Primaries []string `json:"primaries,omitempty"`
 	// Seasoned instances have been running since their clone last had a primary.
 	Seasoned []string `json:"seasoned,omitempty"`
 	// Starting are those whose start is in progress, and which a promotion may pass.

@@ -17,20 +17,17 @@ const partialRecheck = time.Second
 type planner func(*cluster.Status) *cluster.Plan
 
 // firstPart returns the status for a plan that does only part of the given one, or nil if no
-// handover waits for a start.
+// handover would have to wait.
 func firstPart(plan *cluster.Plan, status *cluster.Status, now time.Time, schedule planner) (part *cluster.Status) {
 	seen := map[string]bool{}
 	for _, a := range plan.Actions {
-		if a.Kind != cluster.ActionPromote || seen[a.Resource] || slices.Contains(status.Replicated, a.Resource) {
+		if a.Kind != cluster.ActionPromote && a.Kind != cluster.ActionDemote || seen[a.Resource] {
 			continue
 		}
 		seen[a.Resource] = true
-		var next *cluster.Status
-		switch h := handoverOf(plan, a.Resource); {
-		case len(h.starts) == 0:
-		case slices.ContainsFunc(h.promotions, func(p *cluster.Action) bool { return anyOn(h.starts, p.Node) }):
-			next = h.startsFirst(status, schedule)
-		default:
+		h := handoverOf(plan, status, a.Resource)
+		next := h.primaryStays(status, schedule)
+		if next == nil {
 			next = h.promotionFirst(status, now, schedule)
 		}
 		if next != nil {
@@ -47,18 +44,24 @@ func markPartial(plan *cluster.Plan, now time.Time) {
 	}
 }
 
-// handover is what a plan has agents do to the instances of one promotable primitive.
+// handover is what a plan does to the instances of one promotable primitive.
 type handover struct {
 	plan                          *cluster.Plan
 	resource                      string
 	starts, demotions, promotions []*cluster.Action
+	replicated                    bool // its promotions wait for no other instance's start or stop
+	unsettled                     bool // they wait for a probe or a fencing
 }
 
-func handoverOf(plan *cluster.Plan, resource string) handover {
-	h := handover{plan: plan, resource: resource}
+func handoverOf(plan *cluster.Plan, status *cluster.Status, resource string) handover {
+	h := handover{plan: plan, resource: resource, replicated: slices.Contains(status.Replicated, resource)}
 	for i := range plan.Actions {
 		switch a := &plan.Actions[i]; {
-		case a.Resource != resource || a.Implied:
+		case a.Resource != resource:
+		case a.Implied:
+			h.unsettled = h.unsettled || a.Kind == cluster.ActionStop && !h.replicated
+		case a.Kind == cluster.ActionProbe:
+			h.unsettled = true
 		case a.Kind == cluster.ActionStart:
 			h.starts = append(h.starts, a)
 		case a.Kind == cluster.ActionDemote:
@@ -70,10 +73,25 @@ func handoverOf(plan *cluster.Plan, resource string) handover {
 	return h
 }
 
+func (h handover) successorStarts() bool {
+	return slices.ContainsFunc(h.promotions, func(p *cluster.Action) bool { return anyOn(h.starts, p.Node) })
+}
+
+// successorWaits reports whether a promotion could not follow the demotions at once. One that
+// cannot be carried out yet is not even in the plan.
+func (h handover) successorWaits(status *cluster.Status) bool {
+	if len(h.promotions) > 0 {
+		return h.unsettled || h.successorStarts()
+	}
+	return slices.ContainsFunc(status.Nodes, func(n cluster.NodeStatus) bool {
+		return promotedIn(h.plan, h.resource, n.Name) && !slices.Contains(n.Handover.Primaries, h.resource)
+	})
+}
+
 // promotionFirst leaves out the instances that have yet to start. They then join like a new node.
 // At a cold start no successor is seasoned: there the last instance to start may have the newest data.
 func (h handover) promotionFirst(status *cluster.Status, now time.Time, schedule planner) *cluster.Status {
-	if !allSeasoned(status, h.promotions) {
+	if h.replicated || len(h.starts) == 0 || h.successorStarts() || !allSeasoned(status, h.promotions) {
 		return nil
 	}
 	next := *status
@@ -84,7 +102,7 @@ func (h handover) promotionFirst(status *cluster.Status, now time.Time, schedule
 		}
 		next.SoftBans = append(slices.Clip(next.SoftBans), cluster.SoftBan{Resource: a.Name, Node: a.Node, RestartAt: now.Add(partialRecheck)})
 	}
-	part := handoverOf(schedule(&next), h.resource)
+	part := handoverOf(schedule(&next), status, h.resource)
 	if len(part.starts) >= len(h.starts) || len(part.promotions) < len(h.promotions) ||
 		addsAny(part.plan, h.plan, cluster.ActionStop, cluster.ActionDemote, cluster.ActionStart, cluster.ActionPromote, cluster.ActionMigrateTo) {
 		return nil
@@ -92,20 +110,20 @@ func (h handover) promotionFirst(status *cluster.Status, now time.Time, schedule
 	return &next
 }
 
-// startsFirst keeps a working primary until its successor has started, if it may stay that long.
-func (h handover) startsFirst(status *cluster.Status, schedule planner) *cluster.Status {
-	if !allSeasoned(status, h.demotions) {
+// primaryStays keeps a working primary until its successor can be promoted, if it may stay that long.
+func (h handover) primaryStays(status *cluster.Status, schedule planner) *cluster.Status {
+	if !allSeasoned(status, h.demotions) || !h.successorWaits(status) {
 		return nil
 	}
 	next := *status
 	next.Nodes = slices.Clone(status.Nodes)
 	for i := range next.Nodes {
-		if n := &next.Nodes[i]; !anyOn(h.demotions, n.Name) && (anyOn(h.starts, n.Name) || !promotedIn(h.plan, h.resource, n.Name)) {
+		if n := &next.Nodes[i]; !slices.Contains(n.Handover.Primaries, h.resource) {
 			n.SetPromotionScore(h.resource, "-"+cluster.Infinity)
 		}
 	}
-	part := handoverOf(schedule(&next), h.resource)
-	if len(part.demotions) > 0 || len(part.starts) == 0 || addsAny(part.plan, h.plan, cluster.ActionStop, cluster.ActionDemote) {
+	part := handoverOf(schedule(&next), status, h.resource)
+	if len(part.demotions) > 0 || len(part.starts) < len(h.starts) || addsAny(part.plan, h.plan, cluster.ActionStop, cluster.ActionDemote) {
 		return nil
 	}
 	return &next

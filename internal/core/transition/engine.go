@@ -40,7 +40,6 @@ type Engine struct {
 	alarmed  map[string]bool
 
 	primaries map[string]lastPrimary // by resource
-	stalled   bool                   // the last walk was that of a partial plan, and was blocked
 
 	out Output
 }
@@ -84,7 +83,7 @@ type Outcome struct {
 	// Forgot: failures were erased; the plan was made while they still counted.
 	Forgot bool
 	// Pinned: the plan left in its place what was under way, which is over and may belong elsewhere;
-	// or it was partial.
+	// or it was partial, and has got somewhere.
 	Pinned bool
 }
 

@@ -66,9 +66,8 @@ func (p lastPrimary) ranBeside(m *cluster.Member, h *cluster.ResourceHistory) bo
 
 // ShowHandovers fills in Handover for each node of the status that is scheduled from.
 func (e *Engine) ShowHandovers(s *cluster.State, st *cluster.Status, now time.Time) {
-	// A blocked first part would be planned again and again. So would a promotion or start that a
-	// joining node has yet to hear of.
-	splits := !e.stalled && !(len(e.deeds) > 0 && someoneJoins(s))
+	// What a joining node has yet to hear of stays in every plan, so the rest would never follow.
+	splits := len(e.deeds) == 0 || !someoneJoins(s)
 	for i := range st.Nodes {
 		m, shown := s.Member(st.Nodes[i].Name), &st.Nodes[i].Handover
 		if m == nil || len(e.primaries) == 0 {
@@ -76,7 +75,12 @@ func (e *Engine) ShowHandovers(s *cluster.State, st *cluster.Status, now time.Ti
 		}
 		for k := range m.History {
 			h := &m.History[k]
-			if last, known := e.primaries[cluster.ConfiguredID(h.ID)]; splits && known && !last.expired(now) && last.ranBeside(m, h) {
+			id := cluster.ConfiguredID(h.ID)
+			last, known := e.primaries[id]
+			if known && m.MayBePromoted(h.ID) {
+				shown.Primaries = append(shown.Primaries, id)
+			}
+			if known && splits && !last.expired(now) && last.ranBeside(m, h) {
 				shown.Seasoned = append(shown.Seasoned, h.ID)
 			}
 		}

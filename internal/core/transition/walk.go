@@ -291,8 +291,7 @@ func (e *Engine) end(result, reason string) {
 	}
 	e.leaveDeeds((result == "complete" || result == "blocked") && !w.partial)
 	e.releaseUnused()
-	e.stalled = w.half && result == "blocked"
-	out.Pinned = (w.pinned || w.half) && len(e.deeds) == 0
+	out.Pinned = (w.pinned || w.half && w.begun) && len(e.deeds) == 0
 	e.out.Done = out
 }
 

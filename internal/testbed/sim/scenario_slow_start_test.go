@@ -24,6 +24,12 @@ func (s *stage) roles() (primary, second, third *Host) {
 	return s.host(n), s.host(s.next(n)), s.host(s.next(s.next(n)))
 }
 
+func (s *stage) withoutNotifications() cluster.Config {
+	c := s.addressConfig()
+	c.FindResource("p").Meta = attributes("p-meta", "promotable", "true")
+	return c
+}
+
 // holdRestart lets a replica die, and returns once its next start hangs.
 func (s *stage) holdRestart(h *Host) {
 	s.holdNext("start", h)
@@ -170,11 +176,11 @@ func TestASwitchoverAwaitsItsTarget(t *testing.T) {
 func TestAColdStartAwaitsEveryInstance(t *testing.T) {
 	for name, restart := range map[string]func(*stage){
 		"after a stop": func(s *stage) {
-			c := s.addressConfig()
+			c := s.withoutNotifications()
 			c.FindResource("p").Meta = append(c.FindResource("p").Meta, attributes("stop", "target-role", "Stopped")...)
 			s.wish(s.leader(), apply(c))
 			s.await(5, "all instances stop", func() bool { return len(s.truth.Owners("database")) == 0 })
-			s.wish(s.leader(), apply(s.addressConfig()))
+			s.wish(s.leader(), apply(s.withoutNotifications()))
 		},
 		"after a blackout": func(s *stage) {
 			s.crash(1, 2, 3)
@@ -184,6 +190,8 @@ func TestAColdStartAwaitsEveryInstance(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			perhaps(t, withDependent(), 3, func(s *stage) {
 				newest, stale, _ := s.roles()
+				s.wish(s.leader(), apply(s.withoutNotifications())) // those of the starts would hold the promotion back too
+				s.pass(2)
 				s.holdNext("start", newest)
 				restart(s)
 				s.await(30, "the start hangs, and the stale copy runs", func() bool {
@@ -201,8 +209,7 @@ func TestAColdStartAwaitsEveryInstance(t *testing.T) {
 func TestAPostponedStartIsNotForgotten(t *testing.T) {
 	play(t, withDependent(), func(s *stage) {
 		former, target, _ := s.roles()
-		c := s.addressConfig()
-		c.FindResource("p").Meta = attributes("p-meta", "promotable", "true") // a notification would wait for the promotion
+		c := s.withoutNotifications() // a notification would wait for the promotion
 		database := c.FindResource("database")
 		database.Operations = slices.DeleteFunc(database.Operations, func(o cluster.Operation) bool { return o.Name == "promote" })
 		database.Operations = append(database.Operations, cluster.Operation{ID: "slow", Name: "promote", Interval: "0", Attrs: []cluster.NVPair{{Name: "timeout", Value: "2m"}}})
@@ -236,13 +243,27 @@ func TestACleanupDuringAHandover(t *testing.T) {
 	})
 }
 
-// TestASwitchoverBesideABlockedResource: another resource cannot start while the node that holds it
-// is joining. That blocks the first plan, but not the move.
+// TestASwitchoverAwaitsAFencing: the promotion could not begin before a lost replica is fenced.
+func TestASwitchoverAwaitsAFencing(t *testing.T) {
+	world := withDependent()
+	world.FenceTime = 15 * time.Second
+	play(t, world, func(s *stage) {
+		primary, target, third := s.roles()
+		s.crash(third.index + 1)
+		s.await(30, "the fencing begins", func() bool { return s.leader() > 0 && s.agreedState().OpenFencing(third.name) != nil })
+		s.wish(s.leader(), movePrimary(target))
+		s.never(1, "the primary is demoted", func() bool { return !s.serving(primary) && s.agreedState().OpenFencing(third.name) != nil })
+		s.await(30, "the move is carried out", func() bool { return s.serving(target) })
+	})
+}
+
+// TestASwitchoverBesideABlockedResource: while a node is joining, what it holds cannot start elsewhere,
+// and the promotion drops out of the plan. The primary stays, and the move is not forgotten.
 func TestASwitchoverBesideABlockedResource(t *testing.T) {
 	world := withDependent()
 	world.Resources = 1
 	play(t, world, func(s *stage) {
-		_, target, third := s.roles()
+		primary, target, third := s.roles()
 		keepOn := func(h *Host) event.Request {
 			c := s.addressConfig()
 			c.Locations = append(c.Locations, cluster.Location{ID: "r1-on", Resource: "r1", Node: h.name, Score: "1000"})
@@ -259,7 +280,7 @@ func TestASwitchoverBesideABlockedResource(t *testing.T) {
 		s.holdRestart(target)
 		s.wish(s.leader(), keepOn(target))
 		s.wish(s.leader(), movePrimary(target))
-		s.pass(1)
+		s.never(1, "the primary is demoted", func() bool { return !s.serving(primary) })
 		s.release(target, "start")
 		s.await(12, "the move is carried out", func() bool { return s.serving(target) })
 		s.agent = nil
