@@ -90,12 +90,15 @@ func (g *Group) Priority(r *Router) uint8 {
 // Step advances the election, and returns the advertisements to send.
 func (g *Group) Step(now time.Duration, fitness Fitness) (sends []Send) {
 	changed := fitness != g.fitness
+	if fitness == Unfit {
+		sends = g.farewell(now) // with the priority that it had
+	}
 	if changed {
 		g.fitness, g.eligible = fitness, now
 	}
 	switch {
 	case fitness == Unfit:
-		sends = g.become(now, Fault)
+		sends = append(sends, g.become(now, Fault)...)
 	case g.state == Backup:
 		g.allowForPause(now)
 		if now >= g.takeoverAt() {
@@ -111,13 +114,7 @@ func (g *Group) Step(now time.Duration, fitness Fitness) (sends []Send) {
 	case g.state != Master || g.expired(now):
 		sends = g.become(now, Backup)
 	case g.outranked(now):
-		// A lower priority makes every implementation announce again; a resignation does not.
-		for _, r := range g.routers {
-			if r.holding {
-				sends = append(sends, Send{r, g.Priority(r)})
-			}
-		}
-		sends = append(sends, g.become(now, Backup)...)
+		sends = append(g.farewell(now), g.become(now, Backup)...)
 	}
 	for _, r := range g.routers {
 		if changed {
@@ -167,6 +164,18 @@ func (g *Group) schedule(now time.Duration) time.Duration {
 		}
 	}
 	return max(next, now)
+}
+
+// farewell returns the advertisements that a holder sends just before it resigns. Unlike a
+// resignation, they make a better master of any implementation announce again, and they tell a
+// new backup that it need not listen for another master.
+func (g *Group) farewell(now time.Duration) (sends []Send) {
+	for _, r := range g.routers {
+		if now < r.HoldsUntil() {
+			sends = append(sends, Send{r, g.Priority(r)})
+		}
+	}
+	return sends
 }
 
 // become enters a state other than Master, and returns the resignations.

@@ -174,6 +174,15 @@ func TestElection(t *testing.T) {
 			a.fitness = Fit
 			l.expect(5*time.Second, 1, 0)
 		}},
+		"a backup that has not heard the master yet follows its resignation at once": {run: func(l *lan, a, b, c *host) {
+			b.fitness, c.fitness = Unfit, Unfit
+			l.run(time.Second)
+			l.run(a.all[0].due - l.now + 10*ms)
+			b.fitness = Fit
+			l.run(10 * ms)
+			a.fitness = Unfit
+			l.expect(time.Second, 1, 30*ms)
+		}},
 		"a master whose routers were removed returns as a backup": {run: func(l *lan, a, _, _ *host) {
 			a.unsent = a.Remove(l.now, a.all[0])
 			l.run(ms)

@@ -150,8 +150,6 @@ func TestVRRP(t *testing.T) {
 	}
 
 	t.Log("a daemon resigns before it restarts")
-	// A backup that has not heard the holder yet listens for longer than an exiting holder waits.
-	labtest.Holds(t, 400*time.Millisecond, "host1 alone answers", func() bool { f.neverShared(front4); return !t.Failed() })
 	f.sh("host1", lab.SignalDaemon("HUP"))
 	f.heldBy("host2")
 	f.ready("host1", "six")
