@@ -109,7 +109,7 @@ func (k *keeper) survey() {
 func (k *keeper) follow(changed bool) {
 	want := k.read()
 	switch {
-	case want.holding && (!k.reported.Holds || changed):
+	case want.Holds && (!k.reported.Holds || changed):
 		if !k.present {
 			k.announced = want.announcements // adding announces
 		}
@@ -119,20 +119,20 @@ func (k *keeper) follow(changed bool) {
 			k.survey()
 			return
 		}
-	case !want.holding && want.state == vrrp.Master && k.s.gate != nil:
+	case !want.Holds && want.state == vrrp.Master && k.s.gate != nil:
 		// It claims again after a stall, and the gate hides the addresses meanwhile.
-	case !want.holding && k.present:
+	case !want.Holds && k.present:
 		if err := k.remove(); err != nil {
 			k.retry = time.After(retryPause)
 			k.s.log.Error("cannot remove the virtual IP", "error", err)
 		}
 	}
-	if want.holding && want.announcements != k.announced {
+	if want.Holds && want.announcements != k.announced {
 		k.announced = want.announcements
 		want.addresses.Announce()
 	}
-	k.report(want.outcome)
-	if want.state != vrrp.Master || want.holding {
+	k.report(want.AddressHeld)
+	if want.state != vrrp.Master || want.Holds {
 		k.notify(want.state)
 	}
 }
@@ -157,8 +157,8 @@ func (k *keeper) remove() error {
 	return err
 }
 
-func (k *keeper) report(o outcome) {
-	if now := (event.AddressHeld{Holds: o.holding, Elsewhere: o.elsewhere, Unfit: o.unfit, NoLink: o.noLink}); now != k.reported {
+func (k *keeper) report(now event.AddressHeld) {
+	if now != k.reported {
 		k.reported, now.Resource = now, k.read().config.Resource
 		k.s.host.Holds(now)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/vishvananda/netlink"
 
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/core/event"
 	"linuxha/internal/driver/gate"
 	"linuxha/internal/vrrp"
 )
@@ -188,7 +189,7 @@ func (set *Set) Stop(ctx context.Context, resource string, addresses Addresses) 
 // giveUp removes the addresses of a speaker that has quit its election, and releases its gate.
 func (s *speaker) giveUp() error {
 	err := s.keeper.remove()
-	s.keeper.report(outcome{})
+	s.keeper.report(event.AddressHeld{})
 	s.release()
 	return err
 }

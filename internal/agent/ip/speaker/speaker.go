@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/core/event"
 	"linuxha/internal/driver/gate"
 	"linuxha/internal/vrrp"
 )
@@ -50,12 +51,9 @@ type speaker struct {
 
 // outcome is what the election demands of a speaker's keeper.
 type outcome struct {
-	state         vrrp.State
-	holding       bool
-	elsewhere     bool // another router holds the address, and it need not be a member
-	unfit         bool // for a takeover
-	noLink        bool // for it or another speaker of its group
-	announcements int
+	event.AddressHeld // without the resource
+	state             vrrp.State
+	announcements     int
 }
 
 // assess returns how well this host could serve, and logs changes.
@@ -187,8 +185,13 @@ func (s *speaker) setGate() {
 
 // publish wakes the keeper if it has work.
 func (s *speaker) publish(state vrrp.State, fitness vrrp.Fitness, noLink bool) {
-	elsewhere := s.config.foreign && state != vrrp.Master && s.router.HasRival(gate.Now())
-	if now := (outcome{state, s.router.HoldsUntil() != 0, elsewhere, state != vrrp.Master && fitness != vrrp.Fit, noLink, s.router.Announcements()}); now != s.outcome {
+	held := event.AddressHeld{
+		Holds:     s.router.HoldsUntil() != 0,
+		Elsewhere: state != vrrp.Master && s.config.foreign && s.router.HasRival(gate.Now()),
+		Unfit:     state != vrrp.Master && fitness != vrrp.Fit,
+		NoLink:    noLink,
+	}
+	if now := (outcome{held, state, s.router.Announcements()}); now != s.outcome {
 		s.outcome = now
 		s.keeper.wake()
 	}
