@@ -93,4 +93,5 @@ resource "svc" {
 	if err := restart.Wait(); err != nil {
 		t.Errorf("%v: %s", err, &said)
 	}
+	n.must("resource", "stop", "svc") // it would outlive the daemon
 }
