@@ -131,23 +131,32 @@ func (m *Model) hiddenFromSpeaker(x death) bool {
 // followAddresses lets each VRRP address share the fate of the instance that has died behind it.
 func (r *recovery) followAddresses() {
 	for _, v := range r.m.agreed.Services() {
-		if !v.VRRP || r.fates[v] != nil {
-			continue
-		}
-		on, needs := r.m.holder(v, r.m.up), r.m.needs(v)
-		hit := slices.IndexFunc(needs, func(served *cluster.Service) bool { return r.fates[served] != nil })
-		if i := slices.IndexFunc(r.dead, func(x death) bool {
-			return slices.Contains(on, x.Node) && slices.Contains(needs, r.m.agreed.ServiceOf(x.Resource)) && r.m.hiddenFromSpeaker(x)
-		}); i >= 0 {
-			if r.m.agreed.ServiceOf(r.dead[i].Resource) == r.m.served(v) { // the group stays, and its other addresses serve
-				r.fates[v] = &fate{away: true, interrupted: true, waits: r.dead[i].unnoticed}
+		if v.VRRP && r.fates[v] == nil {
+			if f := r.addressFate(v); f != nil {
+				r.fates[v] = f
 			}
-		} else if to := r.m.holder(v, r.up); len(to) > 0 && !slices.Equal(on, to) {
-			r.fates[v] = &fate{elected: to}
-		} else if len(to) == 0 && len(on) > 0 && hit >= 0 {
-			r.fates[v] = r.fates[needs[hit]]
 		}
 	}
+}
+
+// addressFate returns what the deaths do to a VRRP address, or nil if it goes on serving.
+func (r *recovery) addressFate(v *cluster.Service) *fate {
+	from, to, needs := r.m.holder(v, r.m.up), r.m.holder(v, r.up), r.m.needs(v)
+	hidden := slices.IndexFunc(r.dead, func(x death) bool {
+		return slices.Contains(from, x.Node) && slices.Contains(needs, r.m.agreed.ServiceOf(x.Resource)) && r.m.hiddenFromSpeaker(x)
+	})
+	hit := slices.IndexFunc(needs, func(served *cluster.Service) bool { return r.fates[served] != nil })
+	switch {
+	case hidden >= 0 && r.m.agreed.ServiceOf(r.dead[hidden].Resource) == r.m.served(v):
+		return &fate{away: true, interrupted: true, waits: r.dead[hidden].unnoticed}
+	case hidden >= 0: // the sync group stays, and its other addresses serve
+		return nil
+	case len(to) > 0 && !slices.Equal(from, to):
+		return &fate{elected: to}
+	case len(to) == 0 && len(from) > 0 && hit >= 0:
+		return r.fates[needs[hit]]
+	}
+	return nil
 }
 
 // unplaced is the effect on a stateless service that the survivors of a damage do not run. It needs
