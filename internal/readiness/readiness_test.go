@@ -167,8 +167,11 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 			if e := s.On("web"); e != nil {
 				got += fmt.Sprint(e.Mend)
 			}
+			if c.want == "<nil>" && s.On("web") != nil {
+				t.Errorf("web is affected: %s", got)
+			}
 			for part := range strings.SplitSeq(c.want, "|") {
-				if !strings.Contains(got, part) || c.want == "<nil>" && got != c.want {
+				if !strings.Contains(got, part) {
 					t.Errorf("no %q in %s", part, got)
 				}
 			}

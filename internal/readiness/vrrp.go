@@ -142,14 +142,16 @@ func (r *recovery) followAddresses() {
 // addressFate returns what the deaths do to a VRRP address, or nil if it goes on serving.
 func (r *recovery) addressFate(v *cluster.Service) *fate {
 	from, to, needs := r.m.holder(v, r.m.up), r.m.holder(v, r.up), r.m.needs(v)
-	hidden := slices.IndexFunc(r.dead, func(x death) bool {
-		return slices.Contains(from, x.Node) && slices.Contains(needs, r.m.agreed.ServiceOf(x.Resource)) && r.m.hiddenFromSpeaker(x)
-	})
+	hiddenDeath := func(among ...*cluster.Service) int {
+		return slices.IndexFunc(r.dead, func(x death) bool {
+			return slices.Contains(from, x.Node) && slices.Contains(among, r.m.agreed.ServiceOf(x.Resource)) && r.m.hiddenFromSpeaker(x)
+		})
+	}
 	hit := slices.IndexFunc(needs, func(served *cluster.Service) bool { return r.fates[served] != nil })
-	switch {
-	case hidden >= 0 && r.m.agreed.ServiceOf(r.dead[hidden].Resource) == r.m.served(v):
-		return &fate{away: true, interrupted: true, waits: r.dead[hidden].unnoticed}
-	case hidden >= 0: // the sync group stays, and its other addresses serve
+	switch own := hiddenDeath(r.m.served(v)); {
+	case own >= 0:
+		return &fate{away: true, interrupted: true, waits: r.dead[own].unnoticed}
+	case hiddenDeath(needs...) >= 0: // the sync group stays, and its other addresses serve
 		return nil
 	case len(to) > 0 && !slices.Equal(from, to):
 		return &fate{elected: to}

@@ -81,7 +81,7 @@ func (g *Group) State() State { return g.state }
 
 // Priority returns what a router of the group advertises as a master.
 func (g *Group) Priority(r *Router) uint8 {
-	if g.fitness == Degraded {
+	if g.fitness != Fit {
 		return Lowest
 	}
 	return r.Priority
@@ -90,15 +90,12 @@ func (g *Group) Priority(r *Router) uint8 {
 // Step advances the election, and returns the advertisements to send.
 func (g *Group) Step(now time.Duration, fitness Fitness) (sends []Send) {
 	changed := fitness != g.fitness
-	if fitness == Unfit {
-		sends = g.farewell(now) // with the priority that it had
-	}
 	if changed {
 		g.fitness, g.eligible = fitness, now
 	}
 	switch {
 	case fitness == Unfit:
-		sends = append(sends, g.become(now, Fault)...)
+		sends = append(g.farewell(now), g.become(now, Fault)...)
 	case g.state == Backup:
 		g.allowForPause(now)
 		if now >= g.takeoverAt() {

@@ -183,6 +183,13 @@ func TestElection(t *testing.T) {
 			a.fitness = Unfit
 			l.expect(time.Second, 1, 30*ms)
 		}},
+		"an unfit master that stalls before it resigns does not depose its successor": {run: func(l *lan, a, b, _ *host) {
+			a.fitness, a.stallOnSend = Unfit, time.Second
+			l.run(500 * ms)
+			b.all[0].Hear(l.now, a.unsent[0].Router.Source, Advert{Priority: a.unsent[0].Priority, Interval: interval})
+			b.next = l.now
+			l.expect(time.Second, 1, 0)
+		}},
 		"a master whose routers were removed returns as a backup": {run: func(l *lan, a, _, _ *host) {
 			a.unsent = a.Remove(l.now, a.all[0])
 			l.run(ms)
