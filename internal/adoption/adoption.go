@@ -5,7 +5,6 @@ package adoption
 import (
 	"errors"
 	"fmt"
-	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
@@ -112,15 +111,19 @@ func (r Request) checkHosts(hosts []Host) (first Host, err error) {
 		return first, fmt.Errorf("%s runs on %s; stop it on all but one or, if it keeps no data, add --stateless", r.Unit, readiness.List(active))
 	}
 	address, _ := cluster.ParseAddress(r.Address)
+	var served []uint16 // by some host
+	for _, h := range hosts {
+		served = append(served, cluster.OpenPorts(h.Listens, address.Addr())...)
+	}
 	for _, h := range hosts {
 		if h.AddressProblem != "" {
 			return first, fmt.Errorf("on %s: %s", h.Name, h.AddressProblem)
 		}
-		reachable := func(l netip.AddrPort) bool {
-			return l.Addr() == address.Addr() || l.Addr().IsUnspecified() && (l.Addr().Is6() || address.Addr().Is4())
-		}
-		if len(h.Listens) > 0 && !slices.ContainsFunc(h.Listens, reachable) {
-			return first, fmt.Errorf("on %s: %s listens on %v, so it would not answer at %v; make it listen on all addresses", h.Name, r.Unit, h.Listens[0], address.Addr())
+		open := cluster.OpenPorts(h.Listens, address.Addr())
+		for _, l := range h.Listens {
+			if open == nil || slices.Contains(served, l.Port()) && !slices.Contains(open, l.Port()) {
+				return first, fmt.Errorf("on %s: %s listens on %v, so it would not answer at %v; make it listen on all addresses", h.Name, r.Unit, l, address.Addr())
+			}
 		}
 	}
 	return hosts[slices.IndexFunc(hosts, func(h Host) bool { return h.Active })], nil

@@ -16,9 +16,11 @@ func TestPropose(t *testing.T) {
 	stateful := func(r *Request, _, _ *Host, _ *cluster.Config) { r.Stateless = false }
 	bothRun := func(_ *Request, _, b *Host, _ *cluster.Config) { b.Active = true }
 	takeover := func(how Takeover) change { return func(r *Request, _, _ *Host, _ *cluster.Config) { r.Takeover = how } }
-	listens := func(at string) change {
+	listens := func(all ...string) change {
 		return func(_ *Request, a, _ *Host, _ *cluster.Config) {
-			a.Listens = []netip.AddrPort{netip.MustParseAddrPort(at)}
+			for _, at := range all {
+				a.Listens = append(a.Listens, netip.MustParseAddrPort(at))
+			}
 		}
 	}
 	has := func(id, unit string) change {
@@ -31,13 +33,17 @@ func TestPropose(t *testing.T) {
 		`on_fail = "withdraw"`: {func(r *Request, a, _ *Host, _ *cluster.Config) {
 			r.Unit, a.Check = "haproxy", &cluster.Check{HTTP: "/"}
 		}},
-		`takeover = "vrrp"`:                  {noDevice},
-		"If b crashes, it moves only after":  {noDevice, takeover(Fence)},
-		`members = ["app_1", "app_1-ip"]`:    {stateful},
-		`serves  = "app_1-clone"`:            {listens("[::]:80")},
-		"error: the cluster cannot fence b":  {stateful, noDevice},
-		"error: with --takeover vrrp":        {stateful, takeover(VRRP)},
-		"error: app@1 runs on a and b":       {stateful, bothRun},
+		`takeover = "vrrp"`:                     {noDevice},
+		"If b crashes, it moves only after":     {noDevice, takeover(Fence)},
+		`members = ["app_1", "app_1-ip"]`:       {stateful},
+		`serves  = "app_1-clone"`:               {listens("0.0.0.0:80", "127.0.0.1:81")},
+		"error: the cluster cannot fence b":     {stateful, noDevice},
+		"error: with --takeover vrrp":           {stateful, takeover(VRRP)},
+		"error: app@1 runs on a and b":          {stateful, bothRun},
+		"error: on a: app@1 listens on [::]:80": {listens("[::]:80")},
+		"error: on a: app@1 listens on 127.0.0.1:80": {listens("127.0.0.1:80", "0.0.0.0:81"), func(_ *Request, _, b *Host, _ *cluster.Config) {
+			b.Listens = []netip.AddrPort{netip.MustParseAddrPort("0.0.0.0:80")}
+		}},
 		"error: on a: app@1 listens on":      {listens("10.0.0.1:80")},
 		"error: the cluster runs app@1":      {has("x", "app@1.service")},
 		"error: there is a resource called":  {has("app_1-ip", "other")},

@@ -1,17 +1,17 @@
 package systemd
 
 import (
+	"cmp"
 	"context"
-	"encoding/binary"
 	"fmt"
 	"io/fs"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
+	"linuxha/internal/driver/sockets"
 	"linuxha/internal/protect"
 )
 
@@ -29,13 +29,12 @@ func (a *Agent) Inspect(ctx context.Context, name string) (State, error) {
 	}
 	s := State{Loaded: p["LoadState"] == "loaded", Active: p["ActiveState"] == "active" || p["ActiveState"] == "reloading", Enabled: p["UnitFileState"] == "enabled"}
 	if group, _ := p["ControlGroup"].(string); group != "" {
-		sockets := socketsOf(group)
-		for _, table := range []string{"/proc/self/net/tcp", "/proc/self/net/tcp6"} {
-			text, _ := os.ReadFile(table) // IPv6 may be off
-			s.Listens = append(s.Listens, listeners(string(text), sockets)...)
+		own := socketsOf(group)
+		if s.Listens, err = sockets.Listeners(func(x sockets.Socket) bool { return own[fmt.Sprint(x.Inode)] }); err != nil {
+			return State{}, err
 		}
 	}
-	slices.SortStableFunc(s.Listens, func(a, b netip.AddrPort) int { return int(a.Port()) - int(b.Port()) })
+	slices.SortFunc(s.Listens, func(a, b netip.AddrPort) int { return cmp.Or(cmp.Compare(a.Port(), b.Port()), a.Compare(b)) })
 	s.Listens = slices.Compact(s.Listens)
 	return s, nil
 }
@@ -62,29 +61,6 @@ func socketsOf(group string) map[string]bool {
 		})
 	}
 	return inodes
-}
-
-// listeners returns the addresses of those listening sockets in a table like /proc/net/tcp that
-// have one of these inodes.
-func listeners(table string, inodes map[string]bool) (out []netip.AddrPort) {
-	const local, state, inode, listening = 1, 3, 9, "0A"
-	for line := range strings.Lines(table) {
-		fields := strings.Fields(line)
-		if len(fields) <= inode || fields[state] != listening || !inodes[fields[inode]] {
-			continue
-		}
-		words, portText, _ := strings.Cut(fields[local], ":")
-		var raw []byte
-		for word := range slices.Chunk([]byte(words), 8) { // each is in the host's byte order
-			n, _ := strconv.ParseUint(string(word), 16, 32)
-			raw = binary.NativeEndian.AppendUint32(raw, uint32(n))
-		}
-		port, _ := strconv.ParseUint(portText, 16, 16)
-		if address, ok := netip.AddrFromSlice(raw); ok {
-			out = append(out, netip.AddrPortFrom(address.Unmap(), uint16(port)))
-		}
-	}
-	return out
 }
 
 // Disable keeps systemd from starting a unit at boot. Unlike the bus, systemctl also disables an
