@@ -47,7 +47,7 @@ func setMode(kind cluster.HoldKind, on bool) func(*Change) error {
 func keepsServices(c *Change) error {
 	next, plan, err := c.outcome()
 	if err == nil {
-		c.Result.Down = leftDown(c.env.State, plan)
+		c.Result.Down = leftDown(c.env.State, c.order.Node, plan)
 		if why := c.stuckOn(c.order.Node, nil, next, plan); why != "" {
 			c.Result.Problem = c.order.Node + " cannot be drained: " + why
 		}
@@ -90,8 +90,8 @@ func (c *Change) unableToStart(next *cluster.State, plan *cluster.Plan) ([]strin
 	}), err
 }
 
-// leftDown lists the services of which a plan stops a part, or the primary, without a replacement.
-func leftDown(s *cluster.State, plan *cluster.Plan) (down []string) {
+// leftDown lists the services of which a plan stops a part, or the primary, on a node without a replacement.
+func leftDown(s *cluster.State, node string, plan *cluster.Plan) (down []string) {
 	ran, runs := map[string]bool{}, map[string]bool{}
 	for _, g := range s.Grants { // also of what is still starting
 		v := s.Agreed().ServiceOf(g.Resource)
@@ -99,7 +99,7 @@ func leftDown(s *cluster.State, plan *cluster.Plan) (down []string) {
 	}
 	for _, p := range plan.Placements {
 		v := s.Agreed().ServiceOf(p.Resource)
-		runs[p.Resource] = runs[p.Resource] || v != nil && placed(p, v.Promotable)
+		runs[p.Resource] = runs[p.Resource] || v != nil && replaces(s, p, node, v.Promotable)
 	}
 	for _, v := range s.Agreed().Services() {
 		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool { return ran[id] && !runs[id] }) {

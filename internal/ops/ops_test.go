@@ -307,6 +307,18 @@ func TestAStandbyThatLeavesAServiceDown(t *testing.T) {
 	}
 }
 
+func TestAnUnhealthyInstanceIsNoReplacement(t *testing.T) {
+	w := newWorld(t, cluster.Format, `resource "nginx" { agent = "ocf:test:web" }
+clone "site" { resource = "nginx" }`)
+	w.result("a", "nginx", "monitor", cluster.CodeOK)
+	w.result("b", "nginx", "monitor", cluster.CodeOK)
+	w.attribute("b", "#check-nginx", "failed GET / returned 500")
+	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "no node could run site;")
+	w.refused(client.Order{Do: "ban", Resource: "site", Node: "a"}, cluster.RefusedUnsafe, "no other node would take site")
+	w.attribute("a", "#check-nginx", "failed GET / returned 500")
+	w.give(client.Order{Do: "standby", Node: "a", IfSafe: true})
+}
+
 func TestASafeStandbyNeedsTheCheckOfTheNextNode(t *testing.T) {
 	w, standby := newWorld(t, cluster.FormatPrepare-1, ""), client.Order{Do: "standby", Node: "a", IfSafe: true}
 	w.refused(standby, cluster.RefusedConflict, "b runs an older version")

@@ -97,10 +97,22 @@ func keepsANode(c *Change) error {
 		return nil
 	}
 	_, plan, err := c.outcome()
-	if err != nil || slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool { return r.Contains(p.Resource) && placed(p, o.Promoted) }) {
+	if err != nil || slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool {
+		return r.Contains(p.Resource) && replaces(c.env.State, p, o.Node, o.Promoted)
+	}) {
 		return err
 	}
 	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node would take %s ('ha explain %[1]s' shows why); if that is meant, add --force", r.ID)
+}
+
+// replaces reports whether an instance will serve in place of the one on a node. One that does not
+// pass its checks is no replacement for one that does.
+func replaces(s *cluster.State, p cluster.Placement, node string, promoted bool) bool {
+	unhealthy := func(node string) bool {
+		m := s.Member(node)
+		return m != nil && s.Finding(m, p.Resource).Withdrawn()
+	}
+	return placed(p, promoted) && (!unhealthy(p.Node) || unhealthy(node))
 }
 
 // placed reports whether an instance will run, in the promoted role if that is asked for.
