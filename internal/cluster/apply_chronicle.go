@@ -59,6 +59,7 @@ func (a *applier) chronicle(before *State, e *Entry, rejections []*Rejection) {
 	}
 	if a.s.Agreed().HasStateless() {
 		c.followAddresses()
+		c.followChecks()
 	}
 	if a.s.FormatInUse() >= FormatHalts {
 		c.followHalts()

@@ -97,6 +97,9 @@ func (c *chronicler) result(h *HistoryChange) {
 		took[id+" "+e.Operation], r.Took = e.Took(), took
 	}
 	if v.VRRP && !slices.Contains(c.Service(v).Now().On, node) { // a backup's speaker neither begins nor prolongs an outage
+		if e.Operation == "stop" && !e.Failed() {
+			c.speakerStopped(v, node, e)
+		}
 		return
 	}
 	was := c.before.Member(node)

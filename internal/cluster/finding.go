@@ -62,16 +62,14 @@ func (m *Member) SetFindings(findings map[string]Finding) []Command {
 // WithFindings returns the state as it would be if a node had reported these findings.
 func (s *State) WithFindings(node string, findings map[string]Finding) *State {
 	m := s.Member(node)
-	if m == nil || len(m.SetFindings(findings)) == 0 {
+	if m == nil {
 		return s
 	}
-	next := *s
-	next.Members = slices.Clone(s.Members)
-	own := next.Member(node)
+	var changes []AttributeChange
 	for _, c := range m.SetFindings(findings) {
-		own.changeAttribute(c.Attribute)
+		changes = append(changes, *c.Attribute)
 	}
-	return &next
+	return s.WithAttributes(changes)
 }
 
 // findingEvent records that a resource has become unhealthy, or healthy again, before c is applied.
@@ -106,9 +104,43 @@ func (c *chronicler) finding(x *AttributeChange) {
 	}
 	var away *Span
 	if f := c.s.Finding(m, id); f.State == CheckFailed {
-		away = &Span{From: c.time, State: SpanUnplanned, Why: fmt.Sprintf("%s on %s is unhealthy: %s", id, m.Name, f.Reason)}
+		away = c.unhealthy(id, m, f)
 	}
 	c.look(c.s.Agreed().ServiceOf(id), away)
+}
+
+func (c *chronicler) unhealthy(id string, m *Member, f Finding) *Span {
+	return &Span{From: c.time, State: SpanUnplanned, Why: fmt.Sprintf("%s on %s is unhealthy: %s", id, m.Name, f.Reason)}
+}
+
+// followChecks makes the planned outage of a stateless service, or of its VRRP address, unplanned
+// if an instance that should serve instead fails its check.
+func (c *chronicler) followChecks() {
+	for _, v := range c.s.Agreed().services {
+		if !v.Stateless && !v.VRRP || v.Stopped || c.s.FormatInUse() < FormatSiteOutages || c.Service(v).Now().State != SpanPlanned {
+			continue
+		}
+		checked := v
+		if v.VRRP {
+			checked, _ = c.s.Behind(v.ID)
+		}
+		if failure := c.failedCheck(checked); failure != nil {
+			c.begin(v.ID, *failure)
+		}
+	}
+}
+
+// failedCheck returns the first failure of a check of v, on a node that should run it.
+func (c *chronicler) failedCheck(v *Service) *Span {
+	for i := 0; v != nil && i < len(c.s.Members); i++ {
+		m := &c.s.Members[i]
+		for _, id := range v.Parts {
+			if f := c.s.Finding(m, id); f.State == CheckFailed && m.State == NodeOnline && !c.s.Vacates(m.Name, id) {
+				return c.unhealthy(id, m, f)
+			}
+		}
+	}
+	return nil
 }
 
 // unhealthyStarts returns a ban for each recent start that never passed its checks, oldest first.

@@ -56,6 +56,7 @@ const (
 
 	FormatReplication = 14 // the records of replicated resources
 
+	FormatSiteOutages   = 15 // the kind of a stateless service's outage follows its checks and its speaker's stop
 	FormatForget        = 15 // the record of a removed database can be deleted
 	FormatAlertServices = 15 // alerts to Slack, Teams, Discord and PagerDuty
 	FormatHalts         = 15 // the availability history has the times in which a primary takes no commits

@@ -62,7 +62,22 @@ func (c *chronicler) unanswered(v *Service, node string) *Span {
 	case m.Attribute(holderPrefix+v.ID) != "":
 		return &Span{State: SpanUnplanned, Why: "its service did not work on " + node}
 	}
-	return &Span{State: SpanUnplanned, Why: node + " stopped answering for it"}
+	return &Span{State: SpanUnplanned, Why: stoppedAnswering(node)}
+}
+
+func stoppedAnswering(node string) string { return node + " stopped answering for it" }
+
+// speakerStopped gives its true cause to an outage that a stop has begun. A speaker reports that it
+// has given up its address before its stop ends.
+func (c *chronicler) speakerStopped(v *Service, node string, e *HistoryEntry) {
+	const reportDelay = time.Second
+	now, cause := c.Service(v).Now(), c.stopped(v, node, e)
+	if c.s.FormatInUse() >= FormatSiteOutages && now.Why == stoppedAnswering(node) && now.From.After(cause.From.Add(-reportDelay)) {
+		r := c.editService(v.ID)
+		r.Spans = slices.Clone(r.Spans)
+		last := &r.Spans[len(r.Spans)-1]
+		last.State, last.Why = cause.State, shortened(cause.Why)
+	}
 }
 
 // LastOperation returns when an operation of a primitive last began on any member, to the second.

@@ -69,6 +69,20 @@ func TestAvailabilityOfASite(t *testing.T) {
 			s.holds(20, "a")
 			s.holds(21, "b", "ip")
 		}, want: "web 0 0 0, front 0 0 0, ip 0 1 0"},
+		"a standby beside an unhealthy node": {play: func(s *story) {
+			s.checks(15, "b", cluster.CheckFailed)
+			s.configure(19, services+site+"\nnode \"a\" { standby = true }")
+			s.holds(20, "a")
+			s.run(20, "stop nginx a")
+			s.holds(21, "b", "ip")
+			s.checks(50, "b", "")
+		}, want: "web 0 0 0, front 30 1 0, ip 30 0 0"},
+		"a change of the configuration restarts the speaker": {play: func(s *story) {
+			s.holds(20, "a")
+			s.run(20, "stop ip a")
+			s.run(21, "start ip a")
+			s.holds(22, "a", "ip")
+		}, want: "web 0 0 0, front 0 0 0, ip 0 2 0"},
 		"all checks fail": {play: func(s *story) {
 			s.checks(20, "a", cluster.CheckFailed)
 			s.checks(25, "b", cluster.CheckFailed)
