@@ -21,7 +21,7 @@ import (
 )
 
 // backupFormat is the newest form of a backup. Every later version reads the earlier ones.
-const backupFormat = 1
+const backupFormat = 2
 
 // maxBackup bounds a backup, in bytes.
 const maxBackup = 64 << 20
@@ -35,15 +35,20 @@ type backup struct {
 	Revision uint64         `json:"revision"`
 	Nodes    []backupNode   `json:"nodes"`
 	Config   cluster.Config `json:"config"`
-	Checksum string         `json:"checksum"` // of Config
+	Checksum string         `json:"checksum"` // of all other members; in format 1, of Config
 }
 
-// configChecksum is that of the configuration in a backup's text. It depends neither on the
-// layout nor on the members that this version of ha knows.
-func configChecksum(text []byte) string {
-	var b struct{ Config any }
-	_ = json.Unmarshal(text, &b) // what cannot be read has another checksum
-	canonical, _ := json.Marshal(b.Config)
+// backupChecksum is that of a backup's text. It depends neither on the layout nor on the members
+// that this version of ha knows.
+func backupChecksum(text []byte, format int) string {
+	var all map[string]any
+	_ = json.Unmarshal(text, &all) // what cannot be read has another checksum
+	delete(all, "checksum")
+	var covered any = all
+	if format == 1 {
+		covered = all["config"]
+	}
+	canonical, _ := json.Marshal(covered)
 	return fmt.Sprintf("sha256:%x", sha256.Sum256(canonical))
 }
 
@@ -95,7 +100,7 @@ replica is current, and the cluster's keys and tokens: a new cluster makes its o
 		if err != nil {
 			return err
 		}
-		b.Checksum = configChecksum(text)
+		b.Checksum = backupChecksum(text, b.Format)
 		var data bytes.Buffer
 		if err := printJSON(&data, b); err != nil {
 			return err
@@ -165,7 +170,7 @@ func readBackup(path string) (*backup, error) {
 		return nil, cluster.ErrFormat
 	case err != nil:
 		return nil, fmt.Errorf("the backup is damaged, or of a newer version of ha: %w", err)
-	case b.Checksum != configChecksum([]byte(text)):
+	case b.Checksum != backupChecksum([]byte(text), b.Format):
 		return nil, errors.New("the backup is damaged, or was edited: its checksum does not fit; take another copy")
 	}
 	return &b, nil
