@@ -179,3 +179,14 @@ func TestImportRefusesMistakes(t *testing.T) {
 		}
 	}
 }
+
+func TestImportReportsAgentsThatNeedCorosync(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "cib.xml")
+	if err := os.WriteFile(file, []byte(`<cib><configuration><resources><clone id="dlms">
+		<primitive id="dlm" class="ocf" provider="pacemaker" type="controld"/></clone></resources></configuration></cib>`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, remarks, code := runImport(file); code != ExitFailure || !strings.Contains(remarks, "ocf:pacemaker:controld needs Corosync") {
+		t.Errorf("exit code %d:\n%s", code, remarks)
+	}
+}

@@ -46,6 +46,9 @@ func (a *adopter) primitive(at string, from *cluster.Resource) cluster.Resource 
 		a.remark(Differs, at, "a script of Heartbeat 1 (resource.d/%s) becomes the agent ocf:heartbeat:%s: look at its parameters", r.Agent.Type, r.Agent.Type)
 		r.Agent = cluster.Agent{Class: "ocf", Provider: "heartbeat", Type: r.Agent.Type}
 	}
+	if needsCorosync(r.Agent) {
+		a.remark(Differs, at, "%s needs Corosync or Pacemaker's daemons, so it cannot start under ha; keep this cluster on Pacemaker, or remove the resource and what depends on it", r.Agent)
+	}
 	a.common(at, &r, from)
 	r.Utilization = a.sets(at, "", from.Utilization, nil)
 	for i := range from.Operations {
