@@ -35,10 +35,11 @@ func viewOf(d Daemon) *status.View {
 func (d *running) State() (*cluster.State, *event.Local) {
 	return d.state, &event.Local{Node: "alpha", Quorate: true}
 }
-func (d *running) View() *status.View         { return viewOf(d) }
-func (d *running) Changed() <-chan struct{}   { return make(chan struct{}) }
-func (d *running) Warnings() []client.Warning { return nil }
-func (d *running) Excluded() bool             { return false }
+func (d *running) View() *status.View                     { return viewOf(d) }
+func (d *running) Changed() <-chan struct{}               { return make(chan struct{}) }
+func (d *running) Uncommitted() []cluster.AttributeChange { return nil }
+func (d *running) Warnings() []client.Warning             { return nil }
+func (d *running) Excluded() bool                         { return false }
 func (d *running) AgentMetadata(cluster.Agent) *cluster.AgentMetadata {
 	return &cluster.AgentMetadata{}
 }

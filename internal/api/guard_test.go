@@ -163,6 +163,14 @@ func TestAnOperatorSetsSwitchesAndSecretsStay(t *testing.T) {
 	}
 }
 
+func TestAnOperatorUsesPacemakersSpellings(t *testing.T) {
+	g := newGuarded(t)
+	g.expect(200, "operator", "POST /v1/request", order(cluster.Command{Config: g.edited("operator", func(c *cluster.Config) {
+		config.SetNode(c, "alpha", config.Standby, config.ByHand("on"))
+		c.Locations = []cluster.Location{{ID: "cli-ban-db-on-alpha", Resource: "db", Node: "alpha", Score: "-INFINITY", Role: "Started"}}
+	})}))
+}
+
 func TestAnOperatorDoesNotBecomeAdmin(t *testing.T) {
 	g := newGuarded(t)
 	before := g.now()

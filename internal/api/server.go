@@ -30,6 +30,8 @@ type Daemon interface {
 	State() (*cluster.State, *event.Local)
 	// View returns the status that is derived from State; read-only.
 	View() *status.View
+	// Uncommitted returns the changes of transient attributes that State does not show yet.
+	Uncommitted() []cluster.AttributeChange
 	// Changed is closed when State next changes.
 	Changed() <-chan struct{}
 	// Request hands a request to the core and waits for its answer.

@@ -12,8 +12,9 @@ import (
 // situation answers with the state, or with ?history=0 without what ran where: agents
 // ask for attributes all the time, and have no use for the rest.
 func (s *server) situation(w http.ResponseWriter, r *http.Request) {
+	uncommitted := s.Uncommitted() // first, or a change that commits in between would be in neither
 	state, local := s.State()
-	known := *status.Partition(state, local)
+	known := *status.Partition(state, local).WithAttributes(uncommitted) // agents wait until they read what they wrote
 	known.Outbox, known.Chronicle = cluster.Outbox{}, cluster.Chronicle{}
 	known.Events, known.Tokens, known.Trial = nil, nil, state.Trial.Shown()
 	if r.FormValue("history") == "0" {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 
@@ -73,6 +74,9 @@ func cibadmin(c *call) error {
 		}
 		return c.printElements(found, *nodePath, *noChildren, w.path != "")
 	}
+	if s.file == "" && w.namesAlertsOrRights() {
+		return errNotInCIB
+	}
 	return c.edit(s, func(s *source) error {
 		switch {
 		case *create:
@@ -90,6 +94,15 @@ func cibadmin(c *call) error {
 		}
 		return w.remove(s.cib)
 	})
+}
+
+// namesAlertsOrRights catches a removal too, which would find nothing in the CIB and so succeed.
+func (w *cibWish) namesAlertsOrRights() bool {
+	path := "/" + w.scope + "/" + w.path
+	if w.given != nil {
+		path += "/" + w.given.Name
+	}
+	return regexp.MustCompile(`/(alerts?|recipient|acls|acl_\w+)(/|\[|$)`).MatchString(path)
 }
 
 const emptyCIB = `<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="0" num_updates="0" admin_epoch="0">

@@ -170,7 +170,8 @@ func (c *call) parse() (rest []string, err error) {
 		fmt.Fprintf(c.out, "Pacemaker %s\nanswered by ha, which stands in for it here\n", release)
 		return nil, errAnswered
 	}
-	return c.flags.Args(), nil
+	// SAPHanaSR passes an option that it does not need as an empty word.
+	return slices.DeleteFunc(c.flags.Args(), func(word string) bool { return word == "" }), nil
 }
 
 // alias makes a flag known under another name and letter, "" for none.

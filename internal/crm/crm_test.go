@@ -33,7 +33,11 @@ type host struct {
 	mu    sync.Mutex
 	state *cluster.State
 	local *event.Local // nil: alpha leads
+
+	uncommitted []cluster.AttributeChange
 }
+
+func (h *host) Uncommitted() []cluster.AttributeChange { return h.uncommitted }
 
 func (h *host) State() (*cluster.State, *event.Local) {
 	h.mu.Lock()
@@ -56,6 +60,9 @@ func (h *host) CheckAgents(context.Context, map[string][]cluster.AgentUse) map[s
 func (h *host) Request(_ context.Context, r event.Request) event.Reply {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if r.Fence != nil {
+		return event.Reply{Err: &event.Refusal{Kind: cluster.RefusedUnsafe, Text: "there is no device"}}
+	}
 	next, rejections := h.state.Apply(h.state.Index+1, &cluster.Entry{Time: time.Unix(1_800_000_000, 0), Atomic: true, Commands: r.Commands})
 	h.state = next
 	for _, x := range rejections {
@@ -258,7 +265,7 @@ func TestPermanentAttributes(t *testing.T) {
 		{"crm_attribute -N beta -n site -G", "scope=nodes  name=site value=paris\n", 0},
 		{"crm_attribute -N beta -z -n cpu -v 4", "", 0},
 		{"crm_attribute -N beta -z -n cpu -G -q", "4\n", 0},
-		{"crm_attribute -N alpha -n site -D", "Deleted nodes attribute: id=1356872042-instance_attributes-site name=site\n", 0},
+		{"crm_attribute -N alpha -n site -D", "Deleted nodes attribute: id=nodes-1356872042-instance_attributes-site name=site\n", 0},
 		{"crm_attribute -N alpha -n site -D", "", 0},
 	})
 	cfg := &h.state.Config

@@ -1,9 +1,11 @@
 package crm
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -49,11 +51,26 @@ func crmadmin(c *call) error {
 		}
 		state := "S_NOT_DC"
 		if m.Name == s.seen.Leader {
-			state = "S_IDLE"
+			if state, err = c.leaderState(); err != nil {
+				return err
+			}
 		}
 		say(state, "Controller on %s in state %s: ok", m.Name, state)
 	default:
 		return fail(exitUsage, "say what you want to know:\n%s", c.flags.FlagUsages())
 	}
 	return nil
+}
+
+// leaderState is what scripts poll to wait for the end of a transition.
+func (c *call) leaderState() (state string, err error) {
+	state = "S_IDLE"
+	err = c.connected(func(ctx context.Context, daemon *client.Client) error {
+		pending, err := daemon.Pending(ctx)
+		if err == nil && len(pending.Waits) > 0 {
+			state = "S_TRANSITION_ENGINE"
+		}
+		return err
+	})
+	return state, err
 }

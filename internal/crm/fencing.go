@@ -3,12 +3,14 @@ package crm
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/pacemaker"
+	"linuxha/internal/settings"
 )
 
 // stonithAdmin fences nodes, and tells of fence devices and of what was fenced.
@@ -21,12 +23,17 @@ func stonithAdmin(c *call) error {
 	list := c.flags.StringP("list", "l", "", "devices that can fence this node")
 	registered := c.flags.BoolP("list-registered", "L", false, "all devices")
 	format := c.flags.String("output-as", "text", "text or xml")
+	tolerance := c.flags.String("tolerance", "0", "do not fence if the same succeeded within this time")
 	c.flags.BoolP("quiet", "q", false, "has no effect")
-	for _, x := range [][2]string{{"timeout", "t"}, {"tag", "T"}, {"tolerance", ""}, {"delay", "y"}} {
+	for _, x := range [][2]string{{"timeout", "t"}, {"tag", "T"}, {"delay", "y"}} {
 		c.flags.StringP(x[0], x[1], "", "has no effect")
 	}
 	if _, err := c.parse(); err != nil {
 		return err
+	}
+	recent, err := settings.ParseSeconds(*tolerance)
+	if err != nil {
+		return fail(exitUsage, "--tolerance: %v", err)
 	}
 	request := func(r client.Request) error {
 		r.By = c.requester()
@@ -37,9 +44,9 @@ func stonithAdmin(c *call) error {
 	}
 	switch {
 	case *reboot != "":
-		return c.fence(&client.FenceRequest{Node: *reboot, Action: cluster.FenceReboot}, request)
+		return c.fence(&client.FenceRequest{Node: *reboot, Action: cluster.FenceReboot}, recent, request)
 	case *off != "":
-		return c.fence(&client.FenceRequest{Node: *off, Action: cluster.FenceOff}, request)
+		return c.fence(&client.FenceRequest{Node: *off, Action: cluster.FenceOff}, recent, request)
 	case *confirm != "":
 		return request(client.Request{Confirm: *confirm})
 	case *registered, *list != "":
@@ -89,11 +96,18 @@ func stonithAdmin(c *call) error {
 // fencePatience is how long it may take until a fencing has ended.
 const fencePatience = 2 * time.Minute
 
-// fence has a node fenced, and waits for the end, as callers rely on it.
-func (c *call) fence(f *client.FenceRequest, request func(client.Request) error) error {
+// fence has a node fenced, and waits for the end, as callers rely on it. The same
+// fencing is not repeated if it has succeeded within the recent time.
+func (c *call) fence(f *client.FenceRequest, recent time.Duration, request func(client.Request) error) error {
 	s, err := c.openLive(false)
 	if err != nil {
 		return err
+	}
+	if slices.ContainsFunc(s.seen.State.Fencings, func(x cluster.Fencing) bool {
+		age := now().Sub(x.Ended)
+		return x.Target.Node == f.Node && x.Action == f.Action && succeeded(&x) && !x.Void && age >= 0 && age < recent
+	}) {
+		return nil
 	}
 	first := s.seen.State.NextFence
 	if err := request(client.Request{Fence: f}); err != nil {
@@ -108,11 +122,15 @@ func (c *call) fence(f *client.FenceRequest, request func(client.Request) error)
 			if x.Target.Node != f.Node || x.ID < first || x.Open() {
 				continue
 			}
-			if x.Result == cluster.FencingOK || x.Result == cluster.FencingConfirmed {
+			if succeeded(x) {
 				return nil
 			}
 			return fail(exitError, "%s was not fenced: %s", f.Node, x.Error)
 		}
 	}
 	return fail(exitTimeout, "%s is not fenced yet", f.Node)
+}
+
+func succeeded(f *cluster.Fencing) bool {
+	return f.Result == cluster.FencingOK || f.Result == cluster.FencingConfirmed
 }

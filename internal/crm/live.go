@@ -3,6 +3,7 @@ package crm
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"reflect"
 	"slices"
 	"time"
@@ -50,10 +51,13 @@ func model(seen *client.Situation, stored *cluster.Config) (*cluster.Config, *cl
 // errUnchanged ends an edit that has nothing to do.
 var errUnchanged = errors.New("nothing is changed")
 
+// retryStep is by how much the longest pause grows after each conflict.
+const retryStep = 50 * time.Millisecond
+
 // edit changes the configuration: change is called once more, with what is there then,
 // when somebody else was faster.
 func (c *call) edit(s *source, change func(*source) error) error {
-	for attempt := 1; ; attempt++ {
+	for attempt, end := 1, time.Now().Add(patience); ; attempt++ {
 		cib, err := s.tree()
 		if err != nil {
 			return err
@@ -68,9 +72,10 @@ func (c *call) edit(s *source, change func(*source) error) error {
 			return s.save(cib.At("configuration").String() != configuration)
 		}
 		err = c.commit(s)
-		if r, refused := errors.AsType[*client.Refusal](err); attempt == 10 || !refused || r.Kind != cluster.RefusedConflict {
+		if r, refused := errors.AsType[*client.Refusal](err); !refused || r.Kind != cluster.RefusedConflict || time.Now().After(end) {
 			return explained(err)
 		}
+		time.Sleep(rand.N(time.Duration(attempt) * retryStep)) // or those that lost would collide again
 		if s, err = c.open(false); err != nil {
 			return err
 		}
@@ -90,6 +95,9 @@ func (c *call) commit(s *source) error {
 	if !reflect.DeepEqual(read[0].Status, read[1].Status) {
 		return fail(exitUsage, "the status is what the cluster has seen: it is not written to; see crm_resource --cleanup, crm_attribute --lifetime reboot, crm_ticket")
 	}
+	if err := lostInAdoption(read[1]); err != nil {
+		return err
+	}
 	config := s.seen.State.Config
 	c.adopt(&config, &read[0].Config, &read[1].Config)
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -98,4 +106,17 @@ func (c *call) commit(s *source) error {
 		{Config: &cluster.ConfigChange{Base: s.seen.State.Revision, Config: config, By: c.requester()}},
 	}})
 	return err
+}
+
+var errNotInCIB = fail(exitUsage, "alerts and access rights are not part of the CIB here, and nothing was changed; see 'ha config edit' and 'ha access'")
+
+// lostInAdoption refuses a changed CIB of which only a part would become the configuration.
+func lostInAdoption(cib *pacemaker.CIB) error {
+	switch c := &cib.Config; {
+	case len(c.Alerts)+len(c.ACLRoles)+len(c.ACLTargets) > 0:
+		return errNotInCIB
+	case cib.Unknown != "":
+		return fail(exitConfig, "nothing was changed: %s", cib.Unknown)
+	}
+	return nil
 }

@@ -67,6 +67,7 @@ func (m *monitor) choose(list string, show bool) error {
 		if prefix, is := strings.CutPrefix(name, "bans:"); is && show {
 			name, m.banPrefix = "bans", prefix
 		}
+		show := show
 		if name == "none" {
 			name, show = "all", !show
 		}

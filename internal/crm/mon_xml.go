@@ -36,17 +36,8 @@ func (m *monitor) writeXML(root *pacemaker.Tree) {
 			}
 		}
 	}
-	if m.shows("resources") {
-		resources := element("resources")
-		for _, r := range m.survey.Resources {
-			if r.Removed && !r.Active || !m.wantsResource(r) {
-				continue
-			}
-			resources.Add(m.resourceXML(r))
-		}
-		if len(resources.Children) > 0 {
-			root.Add(resources)
-		}
+	if resources := m.resourcesXML(); m.shows("resources") && len(resources.Children) > 0 {
+		root.Add(resources)
 	}
 	add := func(section, name string, fill func(*pacemaker.Tree)) {
 		if e := element(name); m.shows(section) {
@@ -133,6 +124,16 @@ func (m *monitor) nodeXML(n *scheduler.SurveyedNode) *pacemaker.Tree {
 		"maintenance", truth(n.Maintenance), "pending", truth(n.Pending), "unclean", truth(n.Unclean), "health", m.health(n), "feature_set", features,
 		"shutdown", truth(n.Shutdown), "expected_up", truth(n.ExpectedUp), "is_dc", truth(n.Coordinator), "resources_running", strconv.Itoa(len(n.Running)),
 		"type", kind, "id_as_resource", n.Container)
+}
+
+func (m *monitor) resourcesXML() *pacemaker.Tree {
+	resources := element("resources")
+	for _, r := range m.survey.Resources {
+		if (!r.Removed || r.Active) && m.wantsResource(r) {
+			resources.Add(m.resourceXML(r))
+		}
+	}
+	return resources
 }
 
 func (m *monitor) resourceXML(r *scheduler.SurveyedResource) *pacemaker.Tree {

@@ -19,6 +19,10 @@ and ` + "`HA_SBIN_DIR`" + `. For programs that the cluster does not start, a pac
 
     PATH=/usr/libexec/ha:$PATH
 
+A program that calls a tool by its full path, as the hooks of SAPHanaSR do, needs a link:
+
+    ln -s /usr/libexec/ha/crm_attribute /usr/sbin/
+
 People have better commands: ` + "`ha status`, `ha explain`, `ha plan`" + `.
 
 With ` + "`CIB_file`" + ` set, tools that read or change the CIB do so in that file, and ask no daemon.
@@ -37,6 +41,8 @@ What a tool makes permanent, an attribute of a node say, outlives ` + "`ha apply
 | granting or revoking a ticket | needs ` + "`--force`" + ` | needs it only to grant one that the cluster has never heard of |
 | a patch | has format 1 or 2, and is refused after any change of the CIB | has format 2, and is refused after a change of the configuration |
 | capacities of a node | permanent, or until its next boot | permanent |
+| alerts and ACLs | are in the CIB | are not, and a change to them is refused; so is one with an unknown element or attribute |
+| ` + "`crm_resource --wait`, `--restart`, `--why`" + ` | have their own output | print that of ` + "`ha wait`, `ha resource restart` and `ha explain`" + ` |
 | the status in the CIB | can be written to | is what the cluster has seen |
 | ` + "`crm_simulate`" + ` | also gives the scores that groups and clones have on the way | gives the final scores of primitives, and the promotion scores of those that have a place; each step of a move is a line of its own |
 `)

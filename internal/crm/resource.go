@@ -21,10 +21,12 @@ type resourceWish struct {
 	lifetime       string
 }
 
+var errNoResource = fail(exitUsage, "Must supply a resource id with -r")
+
 // crmResource tells of resources, and changes them.
 func crmResource(c *call) error {
 	var w resourceWish
-	list := c.flags.BoolP("list", "L", false, "all resources with their state; the default")
+	c.flags.BoolP("list", "L", false, "all resources with their state; the default")
 	raw := c.flags.BoolP("list-raw", "l", false, "ids of all primitive instances")
 	some := c.flags.BoolP("list-operations", "O", false, "operations of active resources")
 	all := c.flags.BoolP("list-all-operations", "o", false, "all operations")
@@ -42,6 +44,11 @@ func crmResource(c *call) error {
 	clear := c.flags.BoolP("clear", "U", false, "remove these constraints")
 	cleanup := c.flags.BoolP("cleanup", "C", false, "forget failures")
 	refresh := c.flags.BoolP("refresh", "R", false, "forget all history, and look anew")
+	wait := c.flags.Bool("wait", false, "wait until the cluster has nothing left to do, as 'ha wait' does")
+	restart := c.flags.Bool("restart", false, "restart the resource, as 'ha resource restart' does")
+	why := c.flags.BoolP("why", "Y", false, "explain where the resource runs, as 'ha explain' does")
+	timeout := c.flags.StringP("timeout", "T", "", "how long --wait and --restart may take")
+	format := c.flags.String("output-as", "text", "text, or xml with --list")
 	c.flags.StringVarP(&w.resource, "resource", "r", "", "resource")
 	c.flags.StringVarP(&w.node, "node", "N", "", "node")
 	c.flags.StringVarP(&w.lifetime, "lifetime", "u", "", "how long the constraint counts: PT5M")
@@ -59,8 +66,21 @@ func crmResource(c *call) error {
 	if len(rest) > 0 {
 		return fail(exitUsage, "%q is no option", rest[0])
 	}
-	if *cleanup || *refresh {
+	lists := !slices.ContainsFunc([]string{"list-raw", "list-operations", "list-all-operations", "locate", "query-xml", "get-parameter", "set-parameter", "delete-parameter",
+		"move", "ban", "clear", "cleanup", "refresh", "wait", "restart", "why"}, c.given)
+	switch {
+	case *format != "text" && (*format != "xml" || !lists):
+		return fail(exitUsage, "--output-as takes text, and xml with --list")
+	case (*wait || *restart || *why) && c.getenv("CIB_file") != "":
+		return fail(exitUsage, "--wait, --restart and --why need the running cluster, and CIB_file is set")
+	case *cleanup || *refresh:
 		return c.forget(&w, *cleanup)
+	case *wait:
+		return c.awaitIdle(*timeout)
+	case *restart:
+		return c.restart(&w, *timeout)
+	case *why:
+		return c.why(&w)
 	}
 	s, err := c.open(true)
 	if err != nil {
@@ -84,7 +104,7 @@ func crmResource(c *call) error {
 		case *text:
 			return r.Write(c.out)
 		case c.given("get-parameter"):
-			return c.printParameter(r, sets, *get)
+			return c.printParameter(cib, r, sets, *get)
 		}
 		return c.edit(s, func(s *source) error {
 			if c.given("set-parameter") {
@@ -106,14 +126,15 @@ func crmResource(c *call) error {
 	switch {
 	case *move || *ban || *clear:
 		if r == nil {
-			return fail(exitUsage, "Must supply a resource id with -r")
+			return errNoResource
 		}
 		return c.edit(s, func(s *source) error { return c.constrain(s, &w, m, r, *move, *clear) })
 	case *locate:
 		if r == nil {
-			return fail(exitUsage, "Must supply a resource id with -r")
+			return errNoResource
 		}
-		return c.locate(m, r, w.quiet)
+		c.locate(m, &w)
+		return nil
 	case *some || *all:
 		c.listOperations(m, *all)
 		return nil
@@ -121,7 +142,10 @@ func crmResource(c *call) error {
 		primitives(m.survey.Resources, func(r *surveyed) { fmt.Fprintln(c.out, r.ID) })
 		return nil
 	}
-	_ = list // it is what is left
+	if *format == "xml" {
+		c.printXML(func(root *pacemaker.Tree) { root.Add(m.resourcesXML()) })
+		return nil
+	}
 	o := &outline{}
 	m.resourcesText(o)
 	fmt.Fprint(c.out, o.b.String())
@@ -171,10 +195,20 @@ func parameter(r *pacemaker.Tree, sets, name string) *pacemaker.Tree {
 	return nil
 }
 
-func (c *call) printParameter(r *pacemaker.Tree, sets, name string) error {
-	if p := parameter(r, sets, name); p != nil {
-		fmt.Fprintln(c.out, p.Get("value"))
-		return nil
+// inheritsFrom returns a resource and all that it inherits values from, the nearest first.
+func inheritsFrom(cib, r *pacemaker.Tree) (all []*pacemaker.Tree) {
+	for ; r != nil && r.Name != "resources"; r = r.Parent {
+		all = append(all, r, resourceIn(cib, r.Get("template")))
+	}
+	return slices.DeleteFunc(append(all, section(cib, "rsc_defaults")), func(e *pacemaker.Tree) bool { return e == nil })
+}
+
+func (c *call) printParameter(cib, r *pacemaker.Tree, sets, name string) error {
+	for _, from := range inheritsFrom(cib, r) {
+		if p := parameter(from, sets, name); p != nil {
+			fmt.Fprintln(c.out, p.Get("value"))
+			return nil
+		}
 	}
 	if value := r.Get(name); value != "" && sets == "meta_attributes" {
 		fmt.Fprintln(c.out, value)
@@ -216,53 +250,6 @@ func (c *call) deleteParameter(r *pacemaker.Tree, sets, name string, quiet bool)
 	p.Remove()
 	if !quiet {
 		fmt.Fprintf(c.out, "Deleted '%s' option: id=%s name=%s\n", r.Get("id"), p.Get("id"), name)
-	}
-	return nil
-}
-
-// find returns a resource or instance by its id or name.
-func (m *monitor) find(id string) (found *surveyed) {
-	var look func(rs []*surveyed)
-	look = func(rs []*surveyed) {
-		for _, r := range rs {
-			if found == nil && (r.ID == id || r.Name == id) {
-				found = r
-			}
-			look(r.Parts)
-			for _, parts := range r.Replicas {
-				look(parts)
-			}
-		}
-	}
-	look(m.survey.Resources)
-	return found
-}
-
-// locate tells where a resource runs, the promoted instances first.
-func (c *call) locate(m *monitor, r *surveyed, quiet bool) error {
-	var at []*scheduler.SurveyedNode
-	promoted := map[string]bool{}
-	primitives([]*surveyed{r}, func(p *surveyed) {
-		for _, n := range p.Nodes {
-			if !slices.Contains(at, n) {
-				at = append(at, n)
-			}
-			promoted[n.Name] = promoted[n.Name] || m.role(p) == "Promoted"
-		}
-	})
-	if len(at) == 0 {
-		fmt.Fprintf(c.err, "resource %s is NOT running\n", r.Name)
-		return nil
-	}
-	for _, n := range at {
-		switch {
-		case quiet:
-			fmt.Fprintln(c.out, n.Name)
-		case promoted[n.Name]:
-			fmt.Fprintf(c.out, "resource %s is running on: %s Promoted\n", r.Name, n.Name)
-		default:
-			fmt.Fprintf(c.out, "resource %s is running on: %s\n", r.Name, n.Name)
-		}
 	}
 	return nil
 }

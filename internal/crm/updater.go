@@ -28,7 +28,7 @@ func attrdUpdater(c *call) error {
 	c.flags.StringP("lifetime", "l", "", "has no effect: until the node boots")
 	c.flags.StringP("set", "s", "", "has no effect: there is one set")
 	c.flags.StringP("section", "S", "", "has no effect")
-	c.flags.BoolP("utilization", "z", false, "has no effect")
+	usage := c.flags.BoolP("utilization", "z", false, "is refused for changes: capacities of a node are permanent")
 	c.flags.BoolP("wait", "W", false, "has no effect: a change is committed when this returns")
 	c.alias("update", "attr-value", "v")
 	rest, err := c.parse()
@@ -49,7 +49,7 @@ func attrdUpdater(c *call) error {
 	if *query {
 		return c.printHeld(s, *name, *node, *all, *format)
 	}
-	wish := attributeWish{section: "status", node: *node, name: *name}
+	wish := attributeWish{section: "status", node: *node, name: *name, usage: *usage}
 	if *pattern != "" {
 		if wish.pattern, err = regexp.Compile(*pattern); err != nil {
 			return fail(exitUsage, "--pattern: %v", err)

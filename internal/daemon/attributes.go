@@ -25,7 +25,12 @@ const (
 type attributes struct {
 	mu      sync.Mutex
 	number  uint64
-	waiting map[attributeKey]uint64 // the newest change of each, by its number
+	waiting map[attributeKey]numberedChange // the newest change of each
+}
+
+type numberedChange struct {
+	cluster.AttributeChange
+	number uint64
 }
 
 type attributeKey struct{ node, name string }
@@ -37,11 +42,11 @@ func (a *attributes) take(commands []cluster.Command) uint64 {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.waiting == nil {
-		a.waiting = map[attributeKey]uint64{}
+		a.waiting = map[attributeKey]numberedChange{}
 	}
 	a.number++
 	for i := range commands {
-		a.waiting[keyOf(&commands[i])] = a.number
+		a.waiting[keyOf(&commands[i])] = numberedChange{*commands[i].Attribute, a.number}
 	}
 	return a.number
 }
@@ -50,14 +55,14 @@ func (a *attributes) take(commands []cluster.Command) uint64 {
 func (a *attributes) current(number uint64, commands []cluster.Command) []cluster.Command {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(commands), func(c cluster.Command) bool { return a.waiting[keyOf(&c)] != number })
+	return slices.DeleteFunc(slices.Clone(commands), func(c cluster.Command) bool { return a.waiting[keyOf(&c)].number != number })
 }
 
 func (a *attributes) done(number uint64, commands []cluster.Command) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for i := range commands {
-		if key := keyOf(&commands[i]); a.waiting[key] == number {
+		if key := keyOf(&commands[i]); a.waiting[key].number == number {
 			delete(a.waiting, key)
 		}
 	}
@@ -68,6 +73,16 @@ func (a *attributes) idle() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return len(a.waiting) == 0
+}
+
+// Uncommitted returns the changes of transient attributes that wait for a leader.
+func (d *Daemon) Uncommitted() (changes []cluster.AttributeChange) {
+	d.attributes.mu.Lock()
+	defer d.attributes.mu.Unlock()
+	for _, c := range d.attributes.waiting {
+		changes = append(changes, c.AttributeChange)
+	}
+	return changes
 }
 
 // onlyAttributes tells whether a request changes transient attributes and nothing else.

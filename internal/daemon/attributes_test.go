@@ -78,6 +78,9 @@ func TestAttributesWithoutALeader(t *testing.T) {
 	if fastest > 500*time.Millisecond {
 		t.Errorf("every change took %s or more", fastest)
 	}
+	if seen, err := stays.client().Situation(t.Context(), false); err != nil || seen.State.Member(stays.name).Attribute("status") != "STOP4" {
+		t.Errorf("an agent does not read back what it wrote: %v", err)
+	}
 	other.start()
 	until(t, "the cluster knows the last value", func() error { return attribute(other, stays.name, "status", "STOP4") })
 }

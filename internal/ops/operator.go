@@ -41,7 +41,7 @@ func LimitToOperator(c Caller, state *cluster.State, r *client.Request) *client.
 }
 
 // switchValues are what standby, maintenance and their like can be set to.
-var switchValues = []string{"", "true", "false", "started", "stopped", "promoted", "unpromoted", "master", "slave"}
+var switchValues = []string{"", "true", "false", "on", "off", "yes", "no", "started", "stopped", "promoted", "unpromoted", "master", "slave"}
 
 // Switched returns the running configuration with its switches and bans as in wanted, which comes
 // from somebody who does not see secrets, and whether wanted differs in nothing else. No
@@ -97,7 +97,7 @@ func takeBans(state *cluster.State, cfg, wanted *cluster.Config) {
 	}
 	for _, l := range wanted.Locations {
 		hold, _ := l.Ban()
-		plain := state.Member(l.Node) != nil && (l.Role == "" || l.Role == settings.RolePromoted.String()) &&
+		plain := state.Member(l.Node) != nil && slices.Contains([]string{"", settings.RoleStarted.String(), settings.RolePromoted.String()}, l.Role) &&
 			same(l, cluster.Location{ID: hold.Constraint(), Resource: l.Resource, Node: l.Node, Score: "-INFINITY", Role: l.Role})
 		if byCommand(l) && !plain && !slices.ContainsFunc(cfg.Locations, func(old cluster.Location) bool { return same(l, old) }) {
 			return

@@ -20,6 +20,7 @@ type CIB struct {
 	Config   cluster.Config
 	Status   cluster.Status
 	Warnings []Problem // in document order; only from a lenient Parse
+	Unknown  string    // the first warning of an element or attribute that was left out as unknown
 }
 
 // Options say how Parse treats what is well-formed XML but not a valid CIB.
@@ -93,7 +94,7 @@ func Parse(text string, opts Options) (*CIB, error) {
 	if len(faults) > 0 {
 		return nil, &Error{r.problems(faults)}
 	}
-	return &CIB{Config: r.config, Status: r.status, Warnings: r.problems(r.faults)}, nil
+	return &CIB{Config: r.config, Status: r.status, Warnings: r.problems(r.faults), Unknown: r.unknown}, nil
 }
 
 // IsCIB tells whether a text has a CIB in it, also where something else is around it.
@@ -118,6 +119,7 @@ type reader struct {
 	opsOwner map[string]string // id of an operations element -> resource
 	fatal    []fault
 	faults   []fault
+	unknown  string
 }
 
 type fault struct {
@@ -145,11 +147,16 @@ func (r *reader) problems(faults []fault) []Problem {
 }
 
 func (r *reader) unknownElement(parent, e *element) {
-	r.fault(e.pos, "unknown element <%s> in <%s>", e.name, parent.name)
+	r.leaveOut(e.pos, fmt.Sprintf("unknown element <%s> in <%s>", e.name, parent.name))
 }
 
 func (r *reader) unknownAttr(e *element, a attr) {
-	r.fault(a.pos, "unknown attribute %s of <%s>", a.name, e.name)
+	r.leaveOut(a.pos, fmt.Sprintf("unknown attribute %s of <%s>", a.name, e.name))
+}
+
+func (r *reader) leaveOut(pos int, text string) {
+	r.fault(pos, "%s", text)
+	r.unknown = cmp.Or(r.unknown, text)
 }
 
 // oneOf checks a value against the words that the schema allows.
@@ -203,6 +210,7 @@ func (r *reader) cib(e *element) {
 		}
 	}
 	r.moveOldDefaults(r.doc.attr(e, "validate-with"))
+	r.renameOldFailCounts(r.doc.attr(e, "crm_feature_set"))
 }
 
 func (r *reader) configuration(e *element) {

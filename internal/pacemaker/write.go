@@ -108,6 +108,9 @@ func (w *writer) made(parent, tag string, attrs []string) string {
 		}
 	}
 	id := CleanID(strings.TrimPrefix(parent+"-"+own, "-"))
+	if id[0] >= '0' && id[0] <= '9' { // the schema allows that for nodes, but not for what is in them
+		id = "nodes-" + id
+	}
 	for n, first := 2, id; w.used[id]; n++ {
 		id = first + "-" + strconv.Itoa(n)
 	}
