@@ -165,3 +165,23 @@ func TestRebuildKeepsTablespacesAndTheWALDirectory(t *testing.T) {
 		t.Errorf("the tablespace has %v", left)
 	}
 }
+
+func TestRewindSparesOtherFilesBesideATablespace(t *testing.T) {
+	f := newTrial(t)
+	a, b := f.a, f.b
+	b.seal()
+	f.must(f.outcome(a.insert(1)))
+	a.run("demote", cluster.CodeOK)
+	b.promote(3, 0)
+	dir := a.agent.instance(resource).state().Dir
+	f.must(dir.MakeDirectory(a.dir+"/space", 0o700))
+	f.must(dir.Write(a.dir+"/space/dump.sql", nil))
+	f.must(os.Symlink(a.dir+"/space", a.dir+"/data/pg_tblspc/16999"))
+	a.id = 4
+	f.must(a.try(replication.Order{Kind: replication.Rewind, Source: "b", Timeline: 3}))
+	f.until("the rewind has ended", func() bool { return a.report().Job == nil })
+	a.job(replication.Order{Kind: replication.Rebuild, Source: "b", Timeline: 3})
+	if _, err := os.Stat(a.dir + "/space/dump.sql"); err != nil {
+		t.Error(err)
+	}
+}

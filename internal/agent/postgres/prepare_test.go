@@ -46,7 +46,7 @@ func TestPrepare(t *testing.T) {
 		{"a library", func(n *node) { n.params["settings"] += "shared_preload_libraries = plpgsql, $libdir/plpgsql" }, "", false},
 		{"a missing library", func(n *node) { n.params["settings"] += "shared_preload_libraries = plpgsql, plpgsq" }, `"plpgsq"`, false},
 		{"too much memory", func(n *node) { n.params["settings"] = "shared_buffers = 7TB" }, "MB of shared memory", false},
-		{"settings that conflict", func(n *node) { n.params["settings"] += "superuser_reserved_connections = 20" }, "less than max_connections", false},
+		{"settings that conflict", func(n *node) { n.params["settings"] += "superuser_reserved_connections = 20" }, "must be less than", false},
 		{"no certificate", func(n *node) {
 			n.put("server.pem", "text")
 			n.params["settings"] += fmt.Sprintf("ssl_cert_file = %s/server.pem\nssl_key_file = %[1]s/server.pem", n.dir)

@@ -74,15 +74,36 @@ func (d Dir) outside() (own outside) {
 	return own
 }
 
+func isWALFile(name string) bool {
+	return regexp.MustCompile(`^([0-9A-F]{8}|xlogtemp\.|RECOVERY|archive_status$|summaries$)`).MatchString(name)
+}
+
+// Foreign returns a file that is not the copy's, in one of its directories outside the data directory,
+// or "".
+func (d Dir) Foreign(version int) (path string) {
+	d.asOwner(func() error {
+		own := d.outside()
+		for _, dir := range append(own.Tablespaces, own.WAL) {
+			entries, _ := os.ReadDir(dir)
+			for _, entry := range entries {
+				if name := entry.Name(); !isVersionDirectory(name, version) && (dir != own.WAL || !isWALFile(name)) {
+					path = filepath.Join(dir, name)
+				}
+			}
+		}
+		return nil
+	})
+	return path
+}
+
 // files returns the copy's files in these directories. It fails if the WAL's directory holds others
 // too, or a needed one holds another database of this version.
 func (own outside) files(version int, needed []string) (files []string, err error) {
-	walName := regexp.MustCompile(`^([0-9A-F]{8}|xlogtemp\.|RECOVERY|archive_status$|summaries$)`)
 	for _, dir := range slices.Concat([]string{own.WAL}, own.Tablespaces, needed) {
 		entries, _ := os.ReadDir(dir)
 		for _, entry := range entries {
 			switch name := entry.Name(); {
-			case dir == own.WAL && walName.MatchString(name),
+			case dir == own.WAL && isWALFile(name),
 				slices.Contains(own.Tablespaces, dir) && (isVersionDirectory(name, version) || name == stagingDirectory):
 				files = append(files, filepath.Join(dir, name))
 			case dir == own.WAL || slices.Contains(needed, dir) && (isVersionDirectory(name, version) || name == stagingDirectory):

@@ -64,11 +64,6 @@ func (d Dir) SaveWAL(from, to, segmentSize uint64) (saved string, err error) {
 		if err := os.MkdirAll(saved, 0o700); err != nil {
 			return err
 		}
-		older, _ := os.ReadDir(parent)
-		older = slices.DeleteFunc(older, func(e os.DirEntry) bool { return e.Name() == filepath.Base(saved) })
-		for _, entry := range older[:max(0, len(older)-rewindsKept+1)] {
-			os.RemoveAll(filepath.Join(parent, entry.Name()))
-		}
 		entries, err := os.ReadDir(d.file("pg_wal"))
 		for _, entry := range entries {
 			start, ok := segmentStart(entry.Name(), segmentSize)
@@ -76,7 +71,15 @@ func (d Dir) SaveWAL(from, to, segmentSize uint64) (saved string, err error) {
 				err = copyFile(d.file("pg_wal", entry.Name()), filepath.Join(saved, entry.Name()))
 			}
 		}
-		return errors.Join(err, sync(saved), sync(parent))
+		if err != nil { // attempts on a full disk must not displace what earlier rewinds have saved
+			return errors.Join(err, os.RemoveAll(saved))
+		}
+		older, _ := os.ReadDir(parent)
+		older = slices.DeleteFunc(older, func(e os.DirEntry) bool { return e.Name() == filepath.Base(saved) })
+		for _, entry := range older[:max(0, len(older)-rewindsKept+1)] {
+			os.RemoveAll(filepath.Join(parent, entry.Name()))
+		}
+		return errors.Join(sync(saved), sync(parent))
 	})
 }
 
