@@ -86,6 +86,7 @@ func (db database) label(id replication.CopyID) error {
 	if err := db.takeOver(); err != nil {
 		return err
 	}
+	db.Dir.NoteTablespaces() // each monitor tries again
 	return db.Dir.SetLabel(datadir.Label{Node: db.agent.host.Node, Copy: id})
 }
 
