@@ -21,7 +21,7 @@ func TestPAF(t *testing.T) {
 	defer a.explainFailure()
 	succeeds := func(host, commands string) {
 		a.await(commands, func() error {
-			_, err := shell(t.Context(), a.lab, host, commands)
+			_, err := shell(t.Context(), a.lab, host, "PATH=/run/ha/sbin:$PATH; "+commands)
 			return err
 		})
 	}
