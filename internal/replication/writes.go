@@ -3,6 +3,7 @@ package replication
 import (
 	"fmt"
 	"slices"
+	"time"
 )
 
 // Writes is what happens to the commits of a primary. Every output that says whether a database
@@ -54,4 +55,14 @@ func (r Record) Writes(p Policy, rep Report, alive func(node string) bool) (Writ
 		return WritesPause, why
 	}
 	return WritesWork, ""
+}
+
+// Starved reports whether too few members have confirmed anything lately, and none may be dropped.
+// The agent misses that if clients cancel their commits before those have waited long.
+func (d *Driver) Starved(r Record, p Policy, now time.Duration) bool {
+	confirming := slices.DeleteFunc(slices.Clone(r.Set().Members), func(m Member) bool {
+		seen, known := d.replicas.seen[m]
+		return known && now-seen.advanced >= patience
+	})
+	return len(confirming) < min(p.SynchronousMin, len(r.Set().Members))
 }

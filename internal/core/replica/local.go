@@ -111,6 +111,7 @@ func (l *local) next(now time.Duration, c *call) *replication.Order {
 	step := replication.Step{Again: idleInterval}
 	if l.steered && answer.Error == "" {
 		step = l.driver.Next(l.record, l.context, answer.Report, now)
+		answer.Report.Stalled = answer.Report.Stalled || l.driver.Starved(l.record, l.context.Policy, now)
 		if step.Order == nil {
 			l.failed = ""
 		}

@@ -3,6 +3,7 @@ package acceptance
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"linuxha/internal/testbed/lab"
 )
@@ -38,7 +39,10 @@ func TestBuiltinPostgresWithoutWrites(t *testing.T) {
 			d.configure("synchronous_min = 1")
 			d.awaitOutputs(primary, true)
 			d.must(d.lab.Inject(replica, lab.Fault{Kind: lab.BlockedTCP, Number: 5432}))
-			d.awaitOutputs(primary, false)
+			cut := time.Now()
+			if d.awaitOutputs(primary, false); time.Since(cut) > 15*time.Second { // the server itself notices after 20 s
+				d.t.Errorf("the outputs took %v to follow", time.Since(cut))
+			}
 			d.configure("")
 			d.awaitOutputs(primary, true)
 			return d.lab.Heal("")
