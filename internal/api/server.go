@@ -214,6 +214,7 @@ func (s *server) plan(w http.ResponseWriter, r *http.Request) {
 		cfg = *whole
 	}
 	wrong, remarks := s.checker(r.Context(), state).Check(&cfg, c.Role == cluster.Admin)
+	wrong = append(ops.TooNew(state, &cfg), wrong...)
 	if bad := ops.Invalid(wrong); bad != nil {
 		refuseOrder(w, bad)
 		return

@@ -131,6 +131,14 @@ func Problems(state *cluster.State, cfg *cluster.Config) []config.Problem {
 	return slices.Concat(config.Validate(cfg), config.CheckAgents(cfg), config.CheckAddresses(cfg), config.CheckOrders(cfg), config.CheckOptionalOrders(cfg), config.CheckMonitors(cfg), config.CheckMembers(cfg, state.Members), config.CheckJoins(cfg, state.Members), config.CheckStateless(cfg, state), config.CheckDatabases(cfg, state))
 }
 
+// TooNew returns the problem of a configuration that the log would refuse until all nodes are upgraded.
+func TooNew(state *cluster.State, cfg *cluster.Config) []config.Problem {
+	if no := state.TooNew(&cluster.Command{Config: &cluster.ConfigChange{Config: *cfg}}); no != nil {
+		return []config.Problem{{At: "cluster", Text: no.Text}}
+	}
+	return nil
+}
+
 // measuredSize is the most instances that were measured on real hosts (docs/internals/RESULTS.md), with
 // some room for fence devices and the like.
 const measuredSize = 3100

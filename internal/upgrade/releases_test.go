@@ -149,6 +149,7 @@ func (r release) nodeByNode(t *testing.T, old string) {
 	s.sh("host2", forward, "one at a time: host3")
 	s.sh("host2", "ha ticket grant mixed --yes")
 	s.sh("host2", "ha resource restart worker --dry-run", "restart  worker")
+	s.refusesDatabase("host2")
 	for _, node := range []string{"host2", "host1"} {
 		s.sh(node, put("old")+"systemctl reload ha")
 		s.until(node, "./ha upgrade check >said && grep '"+node+" *online *"+r.version+"' said")
@@ -178,6 +179,18 @@ func (r release) nodeByNode(t *testing.T, old string) {
 	t.Logf("%d of %d requests were answered, the longest gap was %.0f ms", seen.Succeeded, seen.Sent, 1000*seen.LongestGap)
 	s.sameFields(answers)
 	s.sameOrders()
+	if r == releases[len(releases)-1] && os.Getenv("HA_RELEASE_CHECK") != "" {
+		s.sh("host1", "ha apply --yes database.hcl")
+		s.until("host1", "ha status | grep 'database orders: serving, 1 replica' && ha postgres psql orders -- -c 'create table t ()'")
+	}
+}
+
+// refusesDatabase checks that no postgres block is accepted while a node is not upgraded.
+func (s site) refusesDatabase(host string) {
+	s.sh(host, `(cat shown.hcl; echo 'postgres "orders" { port = 5433 }') >database.hcl`)
+	for _, command := range []string{"plan", "apply --yes"} {
+		s.sh(host, "! ha "+command+" database.hcl", "has no built-in PostgreSQL: upgrade it first")
+	}
 }
 
 // sameOrders gives the upgraded cluster the old version's files and commands, by either program.
