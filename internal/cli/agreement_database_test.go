@@ -99,8 +99,8 @@ func TestStatusOfADatabase(t *testing.T) {
 func TestOutputsAgreeOnWrites(t *testing.T) {
 	disconnect := func(r *replication.Report) { r.Streams = nil }
 	for _, c := range []struct {
-		name, lines string
-		change      func(primary *replication.Report)
+		name, lines     string
+		change          func(primary *replication.Report)
 		up, here, reads bool
 	}{
 		{"healthy", "", func(*replication.Report) {}, true, true, true},
