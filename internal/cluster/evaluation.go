@@ -49,7 +49,7 @@ func (e *Evaluation) Timeout(r *Resource, action string) (limit time.Duration, b
 		return t, false
 	}
 	agent, _ := e.config.FenceParams(r)
-	return settings.OperationTimeout, e.config.DefaultsToUnitTimeout(agent, action)
+	return DefaultTimeout(agent, action), e.config.DefaultsToUnitTimeout(agent, action)
 }
 
 // OnFail returns what each operation of r for an action does after a failure, with the defaults.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/config"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/scheduler"
 )
@@ -42,5 +43,27 @@ func TestUnitTimeoutIsOnlyADefault(t *testing.T) {
 				t.Errorf("the evaluation of the configuration disagrees: %t", byUnit)
 			}
 		})
+	}
+}
+
+func TestADatabaseHasTimeForItsCheckpoint(t *testing.T) {
+	cfg, err := config.Parse(config.Source{Name: "db", Text: []byte(`postgres "db" { address = "10.0.0.100/24" }`)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := cfg.FindResource(config.ServerOf("db"))
+	history := cluster.ResourceHistory{ID: server.ID, Agent: server.Agent}
+	history.Record(cluster.HistoryEntry{Operation: "monitor", CallID: 1})
+	config.SetMeta(cfg.FindResource("db"), config.TargetRole, config.ByHand("Stopped"))
+	s := &cluster.State{Config: *cfg, Members: []cluster.Member{{Name: "a", State: cluster.NodeOnline, Reported: true, History: []cluster.ResourceHistory{history}}}}
+	status := s.Status(time.Time{})
+	status.Quorate = true
+	plan, err := scheduler.Schedule(s.SchedulerConfig(), status, time.Time{}, scheduler.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	i := slices.IndexFunc(plan.Actions, func(a cluster.Action) bool { return a.Kind == cluster.ActionStop })
+	if i < 0 || plan.Actions[i].Timeout != 2*time.Minute {
+		t.Errorf("%+v", plan.Actions)
 	}
 }

@@ -10,7 +10,7 @@ import (
 var Postgres = declare(Description{
 	Capabilities: Capabilities{IgnoresState: true, ReportsFailure: true, ProvidesNothing: true, Takes: 100 * time.Millisecond},
 	AgentMetadata: cluster.AgentMetadata{
-		Agent:   cluster.Agent{Class: "ha", Type: "postgres"},
+		Agent:   cluster.PostgresAgent,
 		Version: "1.1",
 		Short:   "A PostgreSQL server with synchronous replication and failover",
 		Long:    "Runs PostgreSQL 15 to 18 as one instance of a promotable clone; the postgres block configures it. The cluster creates or adopts the database, copies it to the other nodes, and promotes only a replica that has every acknowledged commit. Data that the cluster did not create or adopt is never changed.",
@@ -33,10 +33,10 @@ var Postgres = declare(Description{
 			{Name: "user", Type: "string", Default: "postgres", Short: "System user that runs the server, and the name of the database's superuser"},
 		},
 		Actions: []cluster.AdvisedAction{
-			{Name: "start", Timeout: 30 * time.Second},
-			{Name: "stop", Timeout: 2 * time.Minute},
-			{Name: "promote", Timeout: 2 * time.Minute},
-			{Name: "demote", Timeout: 2 * time.Minute},
+			{Name: "start", Timeout: cluster.DefaultTimeout(cluster.PostgresAgent, "start")},
+			{Name: "stop", Timeout: cluster.DefaultTimeout(cluster.PostgresAgent, "stop")},
+			{Name: "promote", Timeout: cluster.DefaultTimeout(cluster.PostgresAgent, "promote")},
+			{Name: "demote", Timeout: cluster.DefaultTimeout(cluster.PostgresAgent, "demote")},
 			{Name: "monitor", Timeout: 20 * time.Second, Interval: 5 * time.Second},
 			{Name: "monitor", Timeout: 20 * time.Second, Interval: 2 * time.Second, Role: "Promoted"},
 			{Name: "validate-all", Timeout: 20 * time.Second},

@@ -159,7 +159,7 @@ func (rn *Run) timeLimit(r *Resource, task string, interval int64, n *Node) time
 	case rn.TimedByUnit(r, task, interval, n):
 		return cluster.MaxUnitTimeout
 	case op.Timeout < 0:
-		return settings.OperationTimeout
+		return cluster.DefaultTimeout(r.Agent, task)
 	}
 	return op.Timeout
 }

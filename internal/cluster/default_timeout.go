@@ -1,0 +1,16 @@
+package cluster
+
+import (
+	"time"
+
+	"linuxha/internal/settings"
+)
+
+// DefaultTimeout is how long an action may take if the configuration sets no timeout. The
+// checkpoints of a large database need more than the usual time.
+func DefaultTimeout(a Agent, action string) time.Duration {
+	if a == PostgresAgent && (action == "stop" || action == "promote" || action == "demote") {
+		return 2 * time.Minute
+	}
+	return settings.OperationTimeout
+}
