@@ -99,10 +99,10 @@ func leftDown(s *cluster.State, node string, plan *cluster.Plan) (down []string)
 	}
 	for _, p := range plan.Placements {
 		v := s.Agreed().ServiceOf(p.Resource)
-		runs[p.Resource] = runs[p.Resource] || v != nil && replaces(s, p, node, v.Promotable)
+		runs[p.Resource] = runs[p.Resource] || v != nil && placed(p, v.Promotable)
 	}
 	for _, v := range s.Agreed().Services() {
-		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool { return ran[id] && !runs[id] }) {
+		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool { return ran[id] && (!runs[id] || losesHealth(s, plan, id, node)) }) {
 			down = append(down, v.ID)
 		}
 	}

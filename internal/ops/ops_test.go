@@ -319,6 +319,12 @@ clone "site" { resource = "nginx" }`)
 	w.give(client.Order{Do: "standby", Node: "a", IfSafe: true})
 }
 
+func TestAnUnhealthyServiceElsewhereAllowsAStandby(t *testing.T) {
+	w := newWorld(t, cluster.Format, "")
+	w.attribute("a", "#check-web", "failed GET / returned 500")
+	w.give(client.Order{Do: "standby", Node: "b", IfSafe: true})
+}
+
 func TestASafeStandbyNeedsTheCheckOfTheNextNode(t *testing.T) {
 	w, standby := newWorld(t, cluster.FormatPrepare-1, ""), client.Order{Do: "standby", Node: "a", IfSafe: true}
 	w.refused(standby, cluster.RefusedConflict, "b runs an older version")

@@ -97,22 +97,29 @@ func keepsANode(c *Change) error {
 		return nil
 	}
 	_, plan, err := c.outcome()
-	if err != nil || slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool {
-		return r.Contains(p.Resource) && replaces(c.env.State, p, o.Node, o.Promoted)
-	}) {
+	if err != nil {
 		return err
+	}
+	some := func(is func(cluster.Placement) bool) bool {
+		return slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool { return r.Contains(p.Resource) && is(p) })
+	}
+	if some(func(p cluster.Placement) bool { return placed(p, o.Promoted) }) &&
+		!some(func(p cluster.Placement) bool { return losesHealth(c.env.State, plan, p.Resource, o.Node) }) {
+		return nil
 	}
 	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node would take %s ('ha explain %[1]s' shows why); if that is meant, add --force", r.ID)
 }
 
-// replaces reports whether an instance will serve in place of the one on a node. One that does not
-// pass its checks is no replacement for one that does.
-func replaces(s *cluster.State, p cluster.Placement, node string, promoted bool) bool {
-	unhealthy := func(node string) bool {
+// losesHealth reports whether a primitive passes its checks on a node, and on none of those that a
+// plan leaves it.
+func losesHealth(s *cluster.State, plan *cluster.Plan, id, node string) bool {
+	healthy := func(node string) bool {
 		m := s.Member(node)
-		return m != nil && s.Finding(m, p.Resource).Withdrawn()
+		return m == nil || !s.Finding(m, id).Withdrawn()
 	}
-	return placed(p, promoted) && (!unhealthy(p.Node) || unhealthy(node))
+	left := slices.DeleteFunc(slices.Clone(plan.Placements), func(p cluster.Placement) bool { return p.Resource != id || p.Node == "" })
+	return healthy(node) && len(left) > 0 && !slices.ContainsFunc(left, func(p cluster.Placement) bool { return healthy(p.Node) }) &&
+		slices.Contains(runsOn(s, s.Config.FindResource(id)), node)
 }
 
 // placed reports whether an instance will run, in the promoted role if that is asked for.
