@@ -71,12 +71,16 @@ func stoppedAnswering(node string) string { return node + " stopped answering fo
 // has given up its address before its stop ends.
 func (c *chronicler) speakerStopped(v *Service, node string, e *HistoryEntry) {
 	const reportDelay = time.Second
-	now, cause := c.Service(v).Now(), c.stopped(v, node, e)
-	if c.s.FormatInUse() >= FormatSiteOutages && now.Why == stoppedAnswering(node) && now.From.After(cause.From.Add(-reportDelay)) {
+	cause := c.stopped(v, node, e)
+	if c.s.FormatInUse() < FormatSiteOutages || c.Service(v) == nil {
+		return
+	}
+	if i := slices.IndexFunc(c.Service(v).Spans, func(s Span) bool {
+		return s.Why == stoppedAnswering(node) && s.From.After(cause.From.Add(-reportDelay))
+	}); i >= 0 {
 		r := c.editService(v.ID)
 		r.Spans = slices.Clone(r.Spans)
-		last := &r.Spans[len(r.Spans)-1]
-		last.State, last.Why = cause.State, shortened(cause.Why)
+		r.Spans[i].State, r.Spans[i].Why = cause.State, shortened(cause.Why)
 	}
 }
 

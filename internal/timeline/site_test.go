@@ -83,6 +83,11 @@ func TestAvailabilityOfASite(t *testing.T) {
 			s.run(21, "start ip a")
 			s.holds(22, "a", "ip")
 		}, want: "web 0 0 0, front 0 0 0, ip 0 2 0"},
+		"the successor is reported before that stop": {play: func(s *story) {
+			s.holds(20, "a")
+			s.holds(21, "b", "ip")
+			s.run(21, "stop ip a")
+		}, want: "web 0 0 0, front 0 0 0, ip 0 1 0"},
 		"all checks fail": {play: func(s *story) {
 			s.checks(20, "a", cluster.CheckFailed)
 			s.checks(25, "b", cluster.CheckFailed)
