@@ -12,5 +12,5 @@ var corosyncAgents = []string{"clvm", "controld", "corosync-qnetd", "lvmlockd", 
 
 // needsCorosync reports whether an agent cannot work under ha.
 func needsCorosync(a cluster.Agent) bool {
-	return a.Class == "ocf" && (slices.Contains(corosyncAgents, a.Type) || a.Provider == "pacemaker" && a.Type == "remote")
+	return a.Class == "ocf" && slices.Contains(corosyncAgents, a.Type)
 }

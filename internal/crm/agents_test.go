@@ -49,6 +49,7 @@ func TestChangesThatWouldBeLostAreRefused(t *testing.T) {
 	h.xml(t, "cibadmin -C -o constraints", `<rsc_locaton id="l" rsc="db" node="beta" score="5"/>`, exitConfig)
 	h.play(t, []step{
 		{"cibadmin -D --xpath //alert[@id='a']", "", exitUsage},
+		{"crm_resource --wait --ban -r db -N beta", "", exitUsage},
 		{"attrd_updater -z -n cpu -U 4", "", exitUsage},
 		{"crm_resource -B -r db -N beta --output-as xml", "", exitUsage},
 	})
@@ -93,8 +94,10 @@ func TestAnUncommittedAttributeIsReadBack(t *testing.T) {
 
 func TestToleranceSparesANodeThatWasJustFenced(t *testing.T) {
 	h := newHost(t, cluster.Config{})
-	h.state.Fencings = []cluster.Fencing{{Target: cluster.Incarnation{Node: "beta"}, Action: cluster.FenceOff, Result: cluster.FencingOK, Ended: now().Add(-time.Minute)}}
+	h.state.Fencings = []cluster.Fencing{{Target: h.state.Member("beta").Incarnation, Action: cluster.FenceOff, Result: cluster.FencingOK, Ended: now().Add(-time.Minute)}}
 	// This daemon refuses every fencing, which shows whether one was requested.
+	h.play(t, []step{{"stonith_admin --tolerance 1h --fence beta", "", exitUnsafe}}) // it is back
+	h.state.Member("beta").State = cluster.NodeOffline
 	h.play(t, []step{
 		{"stonith_admin --tolerance 1h --fence beta", "", 0},
 		{"stonith_admin --tolerance 5s --fence beta", "", exitUnsafe},

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
-	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -51,7 +51,7 @@ func crmadmin(c *call) error {
 		}
 		state := "S_NOT_DC"
 		if m.Name == s.seen.Leader {
-			if state, err = c.leaderState(); err != nil {
+			if state, err = c.leaderState(m.Name); err != nil {
 				return err
 			}
 		}
@@ -63,14 +63,16 @@ func crmadmin(c *call) error {
 }
 
 // leaderState is what scripts poll to wait for the end of a transition.
-func (c *call) leaderState() (state string, err error) {
-	state = "S_IDLE"
-	err = c.connected(func(ctx context.Context, daemon *client.Client) error {
-		pending, err := daemon.Pending(ctx)
-		if err == nil && len(pending.Waits) > 0 {
-			state = "S_TRANSITION_ENGINE"
-		}
-		return err
-	})
-	return state, err
+func (c *call) leaderState(leader string) (string, error) {
+	const limit = 2 * time.Second // DRBD's fencing handler asks too, and a silent node delays the answer
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	defer cancel()
+	if pending, err := c.daemon().Pending(ctx); err == nil && len(pending.Waits) == 0 {
+		return "S_IDLE", nil
+	}
+	s, err := c.openLive(false)
+	if err == nil && (s.seen.Leader != leader || !s.seen.Quorate) {
+		err = fail(exitDisconnected, "%s no longer leads", leader)
+	}
+	return "S_TRANSITION_ENGINE", err
 }

@@ -23,7 +23,7 @@ func stonithAdmin(c *call) error {
 	list := c.flags.StringP("list", "l", "", "devices that can fence this node")
 	registered := c.flags.BoolP("list-registered", "L", false, "all devices")
 	format := c.flags.String("output-as", "text", "text or xml")
-	tolerance := c.flags.String("tolerance", "0", "do not fence if the same succeeded within this time")
+	tolerance := c.flags.String("tolerance", "0", "skip it if the same succeeded within this time, and the node is not back")
 	c.flags.BoolP("quiet", "q", false, "has no effect")
 	for _, x := range [][2]string{{"timeout", "t"}, {"tag", "T"}, {"delay", "y"}} {
 		c.flags.StringP(x[0], x[1], "", "has no effect")
@@ -97,15 +97,15 @@ func stonithAdmin(c *call) error {
 const fencePatience = 2 * time.Minute
 
 // fence has a node fenced, and waits for the end, as callers rely on it. The same
-// fencing is not repeated if it has succeeded within the recent time.
+// fencing is not repeated if it has succeeded within the recent time, and the node has not come back.
 func (c *call) fence(f *client.FenceRequest, recent time.Duration, request func(client.Request) error) error {
 	s, err := c.openLive(false)
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(s.seen.State.Fencings, func(x cluster.Fencing) bool {
+	if m := s.seen.State.Member(f.Node); m != nil && m.Off() && slices.ContainsFunc(s.seen.State.Fencings, func(x cluster.Fencing) bool {
 		age := now().Sub(x.Ended)
-		return x.Target.Node == f.Node && x.Action == f.Action && succeeded(&x) && !x.Void && age >= 0 && age < recent
+		return x.Target == m.Incarnation && x.Action == f.Action && succeeded(&x) && !x.Void && age >= 0 && age < recent
 	}) {
 		return nil
 	}

@@ -1,6 +1,7 @@
 package crm
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -76,9 +77,11 @@ func (c *call) edit(s *source, change func(*source) error) error {
 			return explained(err)
 		}
 		time.Sleep(rand.N(time.Duration(attempt) * retryStep)) // or those that lost would collide again
-		if s, err = c.open(false); err != nil {
-			return err
+		newer, failed := c.open(false)
+		if failed != nil || attempt > 3 && newer.seen.State.Revision == s.seen.State.Revision { // the conflict has another cause
+			return cmp.Or(failed, explained(err))
 		}
+		s = newer
 	}
 }
 

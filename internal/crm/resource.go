@@ -66,10 +66,12 @@ func crmResource(c *call) error {
 	if len(rest) > 0 {
 		return fail(exitUsage, "%q is no option", rest[0])
 	}
-	lists := !slices.ContainsFunc([]string{"list-raw", "list-operations", "list-all-operations", "locate", "query-xml", "get-parameter", "set-parameter", "delete-parameter",
-		"move", "ban", "clear", "cleanup", "refresh", "wait", "restart", "why"}, c.given)
+	commands := slices.DeleteFunc([]string{"list-raw", "list-operations", "list-all-operations", "locate", "query-xml", "get-parameter", "set-parameter",
+		"delete-parameter", "move", "ban", "clear", "cleanup", "refresh", "wait", "restart", "why"}, func(name string) bool { return !c.given(name) })
 	switch {
-	case *format != "text" && (*format != "xml" || !lists):
+	case len(commands) > 1 && (*wait || *restart || *why):
+		return fail(exitUsage, "--%s and --%s exclude each other", commands[0], commands[1])
+	case *format != "text" && (*format != "xml" || len(commands) > 0):
 		return fail(exitUsage, "--output-as takes text, and xml with --list")
 	case (*wait || *restart || *why) && c.getenv("CIB_file") != "":
 		return fail(exitUsage, "--wait, --restart and --why need the running cluster, and CIB_file is set")
