@@ -62,7 +62,7 @@ const (
 	CopyRebuilding CopyState = "rebuilding"
 	CopyEmpty      CopyState = "empty"    // the node has no data yet
 	CopyUnusable   CopyState = "unusable" // its directory has other data, which is never touched
-	CopyFull       CopyState = "full"     // a replica whose disk has no room, and which confirms no commits
+	CopyFull       CopyState = "full"     // a replica whose disk has no room, and which does not stream
 	CopyStopped    CopyState = "stopped"
 	CopyOffline    CopyState = "offline"
 	CopyUnknown    CopyState = "unknown"

@@ -54,14 +54,18 @@ func (r Record) candidates(ctx Context) []Member {
 }
 
 // wantedSet returns the set of the replicas that keep up. If those are too few for commits to go on,
-// dropping the others would gain nothing, so they stay.
+// dropping the others would gain nothing, so they stay. One with a full disk would make a poor primary,
+// so it is a member only if it is needed.
 func (d *Driver) wantedSet(r Record, ctx Context, now time.Duration) Set {
-	var working, kept []Member
+	var working, roomy, kept []Member
 	for _, m := range r.candidates(ctx) {
 		seen, member := d.replicas.seen[m], slices.Contains(r.Set().Members, m)
 		works := ctx.up(m.Node) && (seen.caughtUp || member && now-seen.advanced < patience)
 		if works {
 			working = append(working, m)
+		}
+		if works && !seen.full {
+			roomy = append(roomy, m)
 		}
 		if works || member {
 			kept = append(kept, m)
@@ -69,6 +73,9 @@ func (d *Driver) wantedSet(r Record, ctx Context, now time.Duration) Set {
 	}
 	if len(working) < ctx.SynchronousMin {
 		return Set{K: ctx.SynchronousMin, Members: kept}
+	}
+	if len(roomy) >= max(ctx.Synchronous, ctx.SynchronousMin) {
+		return ctx.set(roomy)
 	}
 	return ctx.set(working)
 }
@@ -83,6 +90,7 @@ type replicaProgress struct {
 	flushed  uint64
 	advanced time.Duration // when it last confirmed something, or had nothing to confirm
 	caughtUp bool          // it has all that the primary had one report earlier
+	full     bool
 }
 
 func (p *progress) update(r Record, rep Report, now time.Duration) {
@@ -94,7 +102,7 @@ func (p *progress) update(r Record, rep Report, now time.Duration) {
 	for node := range r.Copies {
 		m := r.Member(node)
 		last, known := p.seen[m]
-		next := replicaProgress{flushed: last.flushed, advanced: last.advanced}
+		next := replicaProgress{flushed: last.flushed, advanced: last.advanced, full: last.full}
 		if !known {
 			next.advanced = now
 		}
@@ -106,7 +114,7 @@ func (p *progress) update(r Record, rep Report, now time.Duration) {
 				next.advanced = now
 				next.caughtUp = s.Flushed >= goal
 			}
-			next.flushed = max(next.flushed, s.Flushed)
+			next.flushed, next.full = max(next.flushed, s.Flushed), s.Full
 		}
 		seen[m] = next
 	}

@@ -82,7 +82,7 @@ type Report struct {
 	Stalled bool `json:"stalled,omitempty"`
 	// NoWrites explains why a primary cannot take writes, such as "its disk is full".
 	NoWrites string `json:"no_writes,omitempty"`
-	// Full is true if a disk of the copy has no room. Such a replica confirms no commits.
+	// Full is true if a disk of the copy has no room.
 	Full bool `json:"full,omitempty"`
 	// RestartDue names the changed settings that take effect at a restart. Only status uses it.
 	RestartDue []string `json:"restart_due,omitempty"`
@@ -95,6 +95,8 @@ type Stream struct {
 	// Flushed and Replayed are the offsets that the replica has confirmed. Only status uses Replayed.
 	Flushed  uint64 `json:"flushed"`
 	Replayed uint64 `json:"replayed,omitempty"`
+	// Full is the replica's Report.Full.
+	Full bool `json:"full,omitempty"`
 }
 
 // Job is the progress of a long order. Done and Total count bytes; Total is 0 if unknown.

@@ -195,7 +195,8 @@ func (a *Agent) instance(name string) *instance {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.instances[name] == nil {
-		a.instances[name] = &instance{agent: a, name: name, log: a.host.Log.With("resource", name)}
+		s, _ := a.states.Get(name)
+		a.instances[name] = &instance{agent: a, name: name, log: a.host.Log.With("resource", name), trial: s.Trial}
 	}
 	return a.instances[name]
 }

@@ -3,18 +3,22 @@ package postgres
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"linuxha/internal/agent/postgres/session"
 )
 
-// A replica whose disk is full confirms no commits, so the members of a set have room. A primary whose
-// disk is full yields to one of them, and then stays out of the set in turn.
+// A primary whose disk is full yields to a member of its set that has room. A replica shows its primary
+// that it has none by its name in upper case, which synchronous_standby_names matches just the same.
+
+// streamIsFull is an expression on pg_stat_replication.
+const streamIsFull = "application_name <> lower(application_name)"
 
 const (
 	// A disk counts as full from when it has room for less than two WAL segments until it has twice that.
 	leastRoom = 32 << 20
-	// yieldAfter lets a query release its temporary files, and replicas that fill up too leave the set.
+	// yieldAfter lets a query release its temporary files, and replicas that fill up too say so.
 	yieldAfter = 5 * time.Second
 	// yieldPause bounds the restarts of a primary that is promoted again, for example by a constraint.
 	yieldPause = 10 * time.Minute
@@ -36,11 +40,10 @@ func (in *instance) full() bool {
 	return in.disk.full
 }
 
-// streamName returns the name under which the replica connects to its source. With a full disk it goes
-// on replaying, which may free space.
+// streamName returns the name under which the replica connects to its source.
 func (in *instance) streamName(ordered string) string {
 	if in.full() {
-		return copyName
+		return strings.ToUpper(ordered)
 	}
 	return ordered
 }
@@ -50,7 +53,7 @@ func (in *instance) yields(ctx context.Context, s *session.Session) bool {
 	st, relieved := in.state(), false
 	if in.full() && st.Enforced != 0 && st.K > 0 {
 		relieved, _ = s.Holds(ctx, fmt.Sprintf(`select count(*) >= %d from pg_stat_replication
-			where sync_priority > 0 and state = 'streaming' and flush_lsn - '0/0' >= %d`, st.K, st.EnforcedAt))
+			where sync_priority > 0 and state = 'streaming' and flush_lsn - '0/0' >= %d and not %s`, st.K, st.EnforcedAt, streamIsFull))
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()

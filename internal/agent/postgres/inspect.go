@@ -69,7 +69,7 @@ func (db database) examine() datadir.Content {
 
 func (db database) inspect(ctx context.Context) replication.Report {
 	db.mu.Lock()
-	job, problem := db.job, cmp.Or(db.failure.text, db.rejected, db.trial.problem())
+	job, problem := db.job, cmp.Or(db.failure.text, db.trial.problem())
 	db.mu.Unlock()
 	if job != nil {
 		return replication.Report{Data: replication.Partial, Role: replication.Down, Job: db.progress(job), Problem: problem}
@@ -144,10 +144,10 @@ func (db database) inspectPrimary(ctx context.Context, s *session.Session, order
 	if report.Stalled, err = db.stalled(ctx, s); err != nil {
 		return err
 	}
-	rows, err := s.Rows(ctx, `select application_name, flush_lsn - '0/0', replay_lsn - '0/0' from pg_stat_replication
-		where application_name like 'ha\_e%' and state in ('catchup', 'streaming') order by 1, 2`)
+	rows, err := s.Rows(ctx, `select lower(application_name), flush_lsn - '0/0', replay_lsn - '0/0', `+streamIsFull+` from pg_stat_replication
+		where application_name ilike 'ha\_e%' and state in ('catchup', 'streaming') order by 1, 2`)
 	for _, row := range rows {
-		report.Streams = append(report.Streams, replication.Stream{Name: row[0], Flushed: row.Number(1), Replayed: row.Number(2)})
+		report.Streams = append(report.Streams, replication.Stream{Name: row[0], Flushed: row.Number(1), Replayed: row.Number(2), Full: row.Bool(3)})
 	}
 	return err
 }

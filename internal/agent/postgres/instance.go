@@ -34,6 +34,7 @@ type state struct {
 	Launches uint64 `json:"launches,omitempty"` // counts the servers
 	Running  bool   `json:"running,omitempty"`  // a server was launched, and its end would be a failure
 	Promoted bool   `json:"promoted,omitempty"` // that server may have been promoted
+	Trial    trial  `json:"trial,omitzero"`     // a copy of the instance's, which outlasts a stop
 	role
 }
 
@@ -64,14 +65,13 @@ type instance struct {
 
 	launching sync.Mutex // held from the end of one server until the next one is running
 
-	mu       sync.Mutex // guards the rest, and changes of the state
-	idle     *session.Session
-	job      *job
-	failure  jobFailure
-	rejected string // why the configured settings are not in force
-	seen     observations
-	disk     disk
-	trial    trial
+	mu      sync.Mutex // guards the rest, and changes of the state
+	idle    *session.Session
+	job     *job
+	failure jobFailure
+	seen    observations
+	disk    disk
+	trial   trial
 }
 
 func (in *instance) state() state {

@@ -98,5 +98,5 @@ func (in *instance) maintain(ctx context.Context, op event.Operation, s *session
 	if err == nil && primary {
 		err = errors.Join(db.ensureDatabase(ctx, s), db.ensureRoles(ctx, s), db.completeArchive(ctx, s))
 	}
-	return errors.Join(err, db.Dir.NoteTablespaces())
+	return errors.Join(err, db.Dir.NoteTablespaces(), db.Dir.ForbidAlterSystem())
 }

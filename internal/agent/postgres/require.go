@@ -40,7 +40,7 @@ func (db database) require(ctx context.Context, s *session.Session, order replic
 	}
 	// A sender gives up its priority when it has reloaded and is no longer named.
 	err := await(ctx, func() (bool, error) {
-		return s.Holds(ctx, fmt.Sprintf("select %d = 0 or count(*) = 0 from pg_stat_replication where sync_priority > 0 and application_name <> all(%s)",
+		return s.Holds(ctx, fmt.Sprintf("select %d = 0 or count(*) = 0 from pg_stat_replication where sync_priority > 0 and lower(application_name) <> all(%s)",
 			k, session.Literal("{"+strings.Join(order.Set.Names(order.Epoch), ",")+"}")))
 	})
 	if err != nil {
@@ -77,7 +77,7 @@ func (db database) reloadCheckpointer(ctx context.Context, s *session.Session, u
 
 // replaceSenders ends the senders that confirm commits. Their replicas reconnect.
 func replaceSenders(ctx context.Context, s *session.Session) error {
-	row, err := s.Row(ctx, `select coalesce(array_agg(pid), '{}') from pg_stat_replication where application_name like 'ha\_e%'`)
+	row, err := s.Row(ctx, `select coalesce(array_agg(pid), '{}') from pg_stat_replication where application_name ilike 'ha\_e%'`)
 	if err != nil {
 		return err
 	}

@@ -85,11 +85,11 @@ func (db database) accept(ctx context.Context) error {
 		db.accepted = &params
 	}
 	db.files.Unlock()
-	db.mu.Lock()
-	defer db.mu.Unlock()
-	if db.rejected = rejected; db.trial.failed != nil && !db.trial.failed.equal(startupOf(params)) {
-		db.trial.failed = nil
-	}
+	db.changeTrial(func(t *trial) {
+		if t.Rejected = rejected; t.Failed != nil && !t.Failed.equal(startupOf(params)) {
+			t.Failed = nil
+		}
+	})
 	return err
 }
 

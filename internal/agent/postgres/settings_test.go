@@ -12,17 +12,26 @@ import (
 	"linuxha/internal/replication"
 )
 
+func (n *node) accepts(statement string) bool {
+	s := n.connect()
+	defer s.Close()
+	return s.Exec(n.f.Context(), statement) == nil
+}
+
 func TestAlterSystemCannotWeakenReplication(t *testing.T) {
 	f := newTrial(t)
 	a := f.a
 	f.b.seal()
 	f.c.seal()
 	for _, n := range []*node{a, f.b} {
-		s := n.connect()
-		defer s.Close()
-		if s.Exec(t.Context(), "alter system set synchronous_standby_names = ''") == nil {
+		if n.accepts("alter system set synchronous_standby_names = ''") {
 			t.Errorf("%s accepts ALTER SYSTEM", n.name)
 		}
+	}
+	a.agent.instance(resource).state().Dir.AllowAlterSystem() // as after a start on a full disk
+	a.run("monitor", cluster.CodePromoted)
+	if a.accepts("alter system set work_mem = '1MB'") {
+		t.Error("the monitor leaves ALTER SYSTEM allowed")
 	}
 	f.b.run("stop", cluster.CodeOK)
 	if left, _ := filepath.Glob(f.b.dir + "/data/*.tmp"); left != nil {
@@ -172,6 +181,11 @@ func TestSettingsThatCannotStartAreLeftOut(t *testing.T) {
 		f.until("the other setting is in force", func() bool { return b.sql("show work_mem") == "7MB" })
 		b.follow(a)
 	}
+	b.agent.Close()
+	b.open()
+	if r := b.report(); !strings.Contains(r.Problem, "previous") {
+		t.Errorf("the next daemon reports the fallback as %q", r.Problem)
+	}
 	b.params["settings"] = good
 	b.configure()
 	f.until("no problem is left", func() bool { return b.report().Problem == "" })
@@ -182,8 +196,12 @@ func TestSettingsThatCannotStartAreLeftOut(t *testing.T) {
 	b.agent.Close()
 	b.open()
 	b.run("start", cluster.CodeOK)
-	if r := b.seal(); !strings.Contains(r.Problem, "wrok_mem") {
-		t.Errorf("a bad setting is reported as %q", r.Problem)
+	for _, daemon := range []string{"this", "the next"} {
+		if r := b.seal(); !strings.Contains(r.Problem, "wrok_mem") {
+			t.Errorf("%s daemon reports a bad setting as %q", daemon, r.Problem)
+		}
+		b.agent.Close()
+		b.open()
 	}
 }
 

@@ -29,19 +29,31 @@ func (s startup) equal(other startup) bool {
 	return maps.Equal(s.Settings, other.Settings) && slices.Equal(s.HBA, other.HBA)
 }
 
-// trial is what an instance remembers of its servers' starts.
+// trial is what an instance remembers of its settings and its servers' starts.
 type trial struct {
-	pending  *startup // of the server that is starting
-	fallback bool     // that server has the proven startup instead of the configured one
-	failed   *startup // the configured one, if a server has ended with it before it was up
-	reason   string
+	Rejected string   `json:"rejected,omitempty"` // why no server can read the configured settings
+	Pending  *startup `json:"pending,omitempty"`  // of the server that is starting
+	Fallback bool     `json:"fallback,omitempty"` // that server has the proven startup instead of the configured one
+	Failed   *startup `json:"failed,omitempty"`   // the configured one, if a server has ended with it before it was up
+	Reason   string   `json:"reason,omitempty"`
 }
 
 func (t trial) problem() string {
-	if t.failed == nil || !t.fallback {
-		return ""
+	if t.Rejected != "" || t.Failed == nil || !t.Fallback {
+		return t.Rejected
 	}
-	return "the server does not start with the changed configuration, and was started with the previous one: " + t.reason
+	return "the server does not start with the changed configuration, and was started with the previous one: " + t.Reason
+}
+
+// changeTrial also puts the trial on file for the next daemon, if the instance is started.
+func (in *instance) changeTrial(change func(*trial)) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	change(&in.trial)
+	if s, started := in.agent.states.Get(in.name); started && s.Trial != in.trial {
+		s.Trial = in.trial
+		in.agent.states.Put(in.name, s) // this daemon does without it
+	}
 }
 
 func (db database) proven() (s startup, ok bool) {
@@ -55,7 +67,7 @@ func (db database) startable() (params builtin.PostgresParams, fallback bool) {
 	proven, known := db.proven()
 	db.mu.Lock()
 	defer db.mu.Unlock()
-	if failed := db.trial.failed; !known || failed == nil || !failed.equal(startupOf(params)) || failed.equal(proven) {
+	if failed := db.trial.Failed; !known || failed == nil || !failed.equal(startupOf(params)) || failed.equal(proven) {
 		return params, false
 	}
 	params.Settings, params.HBA = proven.Settings, proven.HBA
@@ -63,16 +75,12 @@ func (db database) startable() (params builtin.PostgresParams, fallback bool) {
 }
 
 func (in *instance) beginTrial(params builtin.PostgresParams, fallback bool) {
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	in.trial.pending, in.trial.fallback = new(startupOf(params)), fallback
+	in.changeTrial(func(t *trial) { t.Pending, t.Fallback = new(startupOf(params)), fallback })
 }
 
 func (in *instance) takeTrial() (pending *startup, fallback bool) {
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	pending, in.trial.pending = in.trial.pending, nil
-	return pending, in.trial.fallback
+	in.changeTrial(func(t *trial) { pending, fallback, t.Pending = t.Pending, t.Fallback, nil })
+	return pending, fallback
 }
 
 // passTrial is due when the server accepts connections.
@@ -103,14 +111,10 @@ func (in *instance) endTrial(ctx context.Context) {
 		pending = nil
 	}
 	reason := lastError(in.probe(ctx).Output)
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	in.trial = trial{failed: pending, reason: reason}
+	in.changeTrial(func(t *trial) { *t = trial{Rejected: t.Rejected, Failed: pending, Reason: reason} })
 }
 
 // retrySettings has the next server try the configured settings again.
 func (in *instance) retrySettings() {
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	in.trial = trial{}
+	in.changeTrial(func(t *trial) { *t = trial{Rejected: t.Rejected} })
 }

@@ -11,6 +11,9 @@ import (
 // create this temporary file, which pg_basebackup and pg_rewind never copy.
 const alterSystemFile = "postgresql.auto.conf.tmp"
 
+// ForbidAlterSystem repeats that part of PrepareStart, which a full disk may have prevented.
+func (d Dir) ForbidAlterSystem() error { return d.asOwner(d.forbidAlterSystem) }
+
 func (d Dir) forbidAlterSystem() error {
 	syscall.Unlink(d.file(alterSystemFile)) // a crash may have left the file
 	err := os.Mkdir(d.file(alterSystemFile), 0o700)
