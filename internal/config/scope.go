@@ -64,11 +64,7 @@ func (r *reader) lookUp(name string, at hcl.Range) (cty.Value, bool) {
 	d := r.scope[name]
 	switch {
 	case d == nil:
-		hint := ""
-		if len(r.diags) < maxErrors { // the search is slow, and later errors are not shown
-			hint = nearest(name, slices.Sorted(maps.Keys(r.scope)))
-		}
-		r.errorf(at, hint, "%s is not defined", name)
+		r.errorf(at, r.suggestion(name, at), "%s is not defined", name)
 		return cty.DynamicVal, false
 	case d.evaluating:
 		r.errorf(at, "", "%s depends on itself", name)
@@ -78,6 +74,17 @@ func (r *reader) lookUp(name string, at hcl.Range) (cty.Value, bool) {
 		d.evaluating, d.pending = false, nil
 	}
 	return d.value, d.valid
+}
+
+// suggestion searches for a similar name within the budget: it compares all pairs of characters.
+func (r *reader) suggestion(name string, at hcl.Range) string {
+	const pairsPerStep = 128
+	for known := range r.scope {
+		if r.budget.spend(1+len(name)*len(known)/pairsPerStep, at); r.budget.exceeded != nil {
+			return ""
+		}
+	}
+	return nearest(name, slices.Collect(maps.Keys(r.scope)))
 }
 
 // evaluate returns the value of an expression, or false after an error.

@@ -98,7 +98,27 @@ func (b *body) variableType() cty.Type {
 	if b.diags = append(b.diags, diags...); diags.HasErrors() {
 		return cty.DynamicPseudoType
 	}
+	if hasCostlySet(kind) {
+		b.errorf(a.Expr.Range(), "use a list", "%s: the only type of set is set(string)", b.at)
+		return cty.DynamicPseudoType
+	}
 	return kind
+}
+
+// hasCostlySet reports whether a type has a set of anything but strings. The budget cannot meter
+// those: comparing nested sets takes exponential time, and hashing a number prints all its digits.
+func hasCostlySet(t cty.Type) bool {
+	switch {
+	case t.IsSetType():
+		return t.ElementType() != cty.String
+	case t.IsCollectionType():
+		return hasCostlySet(t.ElementType())
+	case t.IsTupleType():
+		return slices.ContainsFunc(t.TupleElementTypes(), hasCostlySet)
+	case t.IsObjectType():
+		return slices.ContainsFunc(slices.Collect(maps.Values(t.AttributeTypes())), hasCostlySet)
+	}
+	return false
 }
 
 // typedText reads a value from the command line or the environment. It is taken literally

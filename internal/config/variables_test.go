@@ -83,7 +83,9 @@ func TestWrongVariablesAndLocals(t *testing.T) {
 		{number, flag("x", "1e99999999"), "outside the range"},
 		{number, flag("x", strings.Repeat("1", 1<<20)), "steps"},
 		{`variable "x" { type = list(any) }`, flag("x", strings.Repeat("[", 5000)), "deeper than 100"},
-		{x, flag("y", "1"), "var.y is not defined"},
+		{`variable "x" {; type = set(number); default = ["1e99999999"]; }`, Inputs{}, "set(string)"},
+		{`variable "x" {; type = map(object({a = tuple([set(set(string))])})); default = {}; }`, Inputs{}, "set(string)"},
+		{x, flag("y", "1"), `var.y is not defined; did you mean "var.x"?`},
 		{x, Inputs{Files: []Source{hclSource("v", `y = 1`)}}, "v:1"},
 		{x + x, Inputs{}, "already defined"},
 		{x + `variable "y" { default = var.x }`, Inputs{}, "Unknown variable"},
@@ -105,5 +107,13 @@ func TestWrongVariablesAndLocals(t *testing.T) {
 	loops := strings.Repeat("[for x in local.ten : ", 9) + "x" + strings.Repeat("]", 9)
 	if _, err := Parse(Source{"a.json", []byte(`{"locals": {"ten": ` + ten + `, "a": ["${` + loops + `}"]}}`)}); !strings.Contains(fmt.Sprint(err), "steps") {
 		t.Errorf("loops over a local in JSON: %v", err)
+	}
+}
+
+func TestSuggestionsAreMetered(t *testing.T) {
+	long := strings.Repeat("a", 20_000)
+	text := fmt.Sprintf(`cluster "c" {};locals {; %s = 1; b = local.%[1]sb; }`, long)
+	if _, err := Parse(hclSource("a.hcl", text)); !strings.Contains(fmt.Sprint(err), "steps") {
+		t.Errorf("%.100v", err)
 	}
 }
