@@ -39,8 +39,10 @@ func notBroughtUp(cmd *cobra.Command, asJSON bool, err error) error {
 	}
 	running := daemon.Running(daemon.Root(rootDir))
 	if !running {
-		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the daemon is not running; start it with 'systemctl start ha' or '%s'\n"+
-			"  if the node was removed from its cluster, empty /etc/ha and /var/lib/ha, and join again\n", haCommand("daemon"))
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the daemon is not running; start it with 'systemctl start ha' or '%s'\n", haCommand("daemon"))
+	}
+	if node.Unconfirmed {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning: no other node with quorum has answered, so it is unknown whether this node is still a member")
 	}
 	if asJSON {
 		return printJSON(cmd.OutOrStdout(), map[string]any{"cluster": node.Cluster, "node": node.Node, "links": node.Links, "started": running, "changed": false})

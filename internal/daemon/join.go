@@ -102,7 +102,7 @@ func Join(ctx context.Context, root Root, o JoinOptions) (*Joined, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := o.checkRepeat(root, links, token); err != nil {
+	if err := o.checkRepeat(ctx, root, links, token); err != nil {
 		return nil, err
 	}
 	if len(links) == 0 {

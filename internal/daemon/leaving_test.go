@@ -2,6 +2,7 @@ package daemon_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -61,6 +62,18 @@ func TestRemovedNodeSaysSo(t *testing.T) {
 		_, err := nodes[0].run("node", "remove", gone.name)
 		return err
 	})
+	var made struct{ Token string }
+	if err := json.Unmarshal([]byte(nodes[0].eventually("token", "--json")), &made); err != nil {
+		t.Fatal(err)
+	}
+	for _, command := range [][]string{{"join", nodes[0].links[0], "--token", made.Token}, {"init", "--name", "test"}} {
+		until(t, "a repeated "+command[0]+" fails", func() error { // once both members have applied the removal
+			if out, err := gone.run(append(command, "--node", gone.name, "--link", gone.links[0], "--link", gone.links[1])...); err == nil || !strings.Contains(err.Error(), "has been removed") {
+				return fmt.Errorf("%s (%v)", out, err)
+			}
+			return nil
+		})
+	}
 	gone.start()
 	until(t, "it says that it was removed", func() error {
 		text, err := warns(gone, "removed")

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"linuxha/internal/core/event"
+	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/health"
 )
@@ -48,7 +49,7 @@ func (l *life) look(name string) {
 		defer cancel()
 		found := stream.Look(ctx, l.d.credentials.identity, name, addresses)
 		if found.Sign == event.SignOurs {
-			if answer, ok := l.d.askMember(ctx, name, addresses); ok && answer.Removed {
+			if answer, ok := askMember(ctx, l.d.credentials.identity, name, addresses); ok && answer.Removed {
 				found.Sign = event.SignRemoved
 			} else if ok && !answer.Quorate {
 				found.Sign, found.Lineage = event.SignIdle, answer.Lineage
@@ -69,10 +70,9 @@ func (d *Daemon) Excluded() bool {
 }
 
 // askMember asks a member how things stand; an older one cannot tell.
-func (d *Daemon) askMember(ctx context.Context, name string, addresses []netip.AddrPort) (answer membershipAnswer, ok bool) {
+func askMember(ctx context.Context, identity *keys.Identity, name string, addresses []netip.AddrPort) (answer membershipAnswer, ok bool) {
 	ctx, cancel := context.WithTimeout(ctx, joinTime)
 	defer cancel()
-	identity := d.credentials.identity
 	conn, err := dialFirst(ctx, addresses, stream.ProtocolMember, &tls.Config{
 		Certificates: []tls.Certificate{identity.Certificate()}, InsecureSkipVerify: true,
 		VerifyConnection: func(state tls.ConnectionState) error {

@@ -46,7 +46,13 @@ func TestRepeatedInitAndJoin(t *testing.T) {
 	if again := run(first, append(init, "--daemon")...); again != (result{Started: true}) {
 		t.Errorf("init beside a running daemon: %+v", again)
 	}
+	if out, err := second.command(join...).CombinedOutput(); err != nil || strings.Contains(string(out), "still a member") {
+		t.Errorf("join beside a member with quorum: %v: %s", err, out)
+	}
 	first.kill()
+	if out, err := second.command(join...).CombinedOutput(); err != nil || !strings.Contains(string(out), "still a member") {
+		t.Errorf("join while no member answers: %v: %s", err, out)
+	}
 
 	foreign := run(stranger, "init", "--name", "test", "--node", stranger.name, "--link", stranger.links[0]).Token
 	for n, command := range map[*node][]string{first: init, second: join} {
