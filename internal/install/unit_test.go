@@ -61,6 +61,7 @@ func TestPackageUnderSystemd(t *testing.T) {
 		{"stop during a reload", h.stopDuringReload},
 		{"stop during a restart", h.stopDuringRestart},
 		{"reboot", h.reboot},
+		{"removal while the daemon may not be stopped", h.refusedRemoval},
 		{"removal", h.removal},
 		{"power off", h.powerOff},
 	} {
@@ -217,6 +218,16 @@ func (h *hosts) reboot() {
 
 func (h *hosts) powerOff() {
 	h.shutDown("poweroff", func(s lab.HostStatus) bool { return s.State == "off" })
+}
+
+func (h *hosts) refusedRemoval() {
+	const state = "systemctl show -p MainPID -p UnitFileState ha; cat /run/guest.pid; dpkg-query -Wf '${db:Status-Status}' linux-ha; ha --version"
+	before := h.sh(state)
+	has(h.T, h.sh(`printf '#!/bin/sh\nexit 101\n' | install /dev/stdin /usr/sbin/policy-rc.d
+		dpkg --no-triggers --remove linux-ha 2>&1 || echo refused; rm /usr/sbin/policy-rc.d`), "systemctl stop ha", "refused")
+	if after := h.sh(state); after != before {
+		h.Errorf("before:\n%s\nafter:\n%s", before, after)
+	}
 }
 
 func (h *hosts) removal() {
