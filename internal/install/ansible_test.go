@@ -72,6 +72,11 @@ func TestAnsibleRole(t *testing.T) {
 		t.Fatalf("one blank host must not create a cluster: %v\n%s", err, out)
 	}
 	succeed(older, 0)
+	for _, node := range l.Nodes() {
+		if journal := labtest.Shell(t, l, node, "journalctl | grep 'Invoked with'"); strings.Contains(journal, "ha1-") {
+			t.Errorf("the journal of %s has a join token:\n%s", node, journal)
+		}
+	}
 	labtest.Shell(t, l, "host1", "ha wait job started; PATH=/usr/bin:/bin ha node list | grep 'host2 *online'")
 	job := func() (pids string) {
 		for _, node := range l.Nodes() {

@@ -12,12 +12,19 @@
   changed_when: true
   no_log: true
 
-# The token is passed on standard input, so that errors can be shown without it.
+# Without no_log, Ansible would write the token to the host's journal. It also hides errors.
 - name: Join the cluster
   ansible.builtin.command:
-    argv: "{{ ['sh', '-c', 'exec ha join --token \"$(cat)\" \"$@\"', 'sh', hostvars[linux_ha_seed].linux_ha_links[0]] + linux_ha_identity }}"
-    stdin: "{{ (linux_ha_token.stdout | from_json).token }}"
+    argv: "{{ ['ha', 'join', hostvars[linux_ha_seed].linux_ha_links[0], '--token', (linux_ha_token.stdout | from_json).token] + linux_ha_identity }}"
+  register: linux_ha_join
   changed_when: true
+  failed_when: false
+  no_log: true
+
+- name: Report a failed join
+  ansible.builtin.fail:
+    msg: "{{ linux_ha_join.stderr | default('') or 'ha join could not be run' }}"
+  when: linux_ha_join.rc | default(1) != 0
 
 - name: Wait until the node is online
   ansible.builtin.command:
