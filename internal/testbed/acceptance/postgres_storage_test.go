@@ -22,9 +22,10 @@ func TestBuiltinPostgresYieldsToAReplicaWithRoom(t *testing.T) {
 	d.checkCopies()
 	d.types(full, fill)
 	d.awaitStatus(first, "^! .*"+full+".* full")
+	d.awaitStatus(first, "^  "+full+" +streaming +no")
 	d.types(first, fill)
 	d.awaitStatus(roomy, "^  "+roomy+" +primary")
-	d.awaitStatus(roomy, "serving without a synchronous replica")
+	d.awaitStatus(roomy, "^  "+full+" +streaming +yes") // no replica has room now
 	d.checkCopies()
 
 	d.types(roomy, fill)
@@ -36,6 +37,47 @@ func TestBuiltinPostgresYieldsToAReplicaWithRoom(t *testing.T) {
 		t.Errorf("the primary has moved to %s, which had no room either", now)
 	}
 	d.checkIntegrity()
+}
+
+func TestBuiltinPostgresOnDisksWithoutAFreeByte(t *testing.T) {
+	Long(t)
+	const (
+		disk  = "/var/lib/postgresql/15"
+		fill  = "cat /dev/zero >" + disk + "/filler || true"
+		mount = "mv " + disk + " /srv/saved; mkdir " + disk + "; mount -t tmpfs -o size=300M,mode=755,uid=$(id -u postgres) disk " + disk + "; cp -a /srv/saved/. " + disk
+	)
+	d := newDatabase(t, twoHosts, "synchronous_min = 1")
+	for _, node := range d.copies {
+		d.settle()
+		d.must(d.offline(node, mount))
+	}
+	primary := d.settle()
+	replica := d.replicaOf(primary)
+
+	// Commits need this replica, so it goes on confirming them while it is nearly full.
+	d.types(replica, fill+"; truncate -s -20M "+disk+"/filler")
+	d.awaitStatus(primary, "^! .*"+replica+".* full")
+	d.settle()
+	d.checkCopies()
+	d.types(replica, "rm "+disk+"/filler")
+
+	d.types(primary, fill)
+	d.awaitStatus(replica, "^  "+replica+" +primary")
+	d.types(primary, "rm "+disk+"/filler")
+	primary, replica = d.settle(), primary
+	d.checkCopies()
+
+	// A promotion needs room, so the only replica takes over when it has some again.
+	d.types(replica, fill)
+	d.must(d.lab.Crash(primary))
+	d.awaitStatus(replica, "^"+primary+" +offline")
+	d.awaitStatus(replica, "^database db: blocked")
+	d.types(replica, "rm "+disk+"/filler")
+	d.awaitStatus(replica, "^  "+replica+" +primary")
+	d.configure("")
+	d.awaitWrites()
+	d.copies = []string{replica}
+	d.checkCopies()
 }
 
 // addTablespace puts a table of some size into a location that holds other files too.
