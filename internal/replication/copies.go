@@ -46,7 +46,7 @@ func (r *Record) guard(node string) error {
 // a new ID if it is not the one that the record knows (rules 8 and 9).
 func (r Record) review(node string, rep Report) (c Change, needed bool) {
 	switch known := r.Copies[node]; {
-	case !known.Guarded && !known.Rebuild && (rep.Copy == 0 || !r.Doubted && rep.Position.Timeline > r.LastTimeline):
+	case !known.Guarded && !known.Rebuild && (rep.Copy == 0 || known.ID == 0 || !r.Doubted && rep.Position.Timeline > r.LastTimeline):
 		return r.change(ChangeGuard, node), true
 	case known.ID == 0 || known.established() && (rep.Copy != known.ID || !known.intact(rep.History, rep.Position)):
 		c = r.change(ChangeRenew, node)

@@ -116,6 +116,20 @@ func TestForeignChangesAreLeftAlone(t *testing.T) {
 			s.Boot("c")
 			return s
 		},
+		"labelled for a forgotten record": func(t *testing.T) scene {
+			old := newScene(t, policy("ca"))
+			old.settle("c")
+			old.fence("a")
+			old.rounds(60)
+			p := policy("abc")
+			p.Adopt = "a"
+			s := newScene(t, p)
+			s.Server("a").Disk, s.Server("c").Disk = old.Server("a").Disk, old.Server("c").Disk
+			s.fence("c")
+			s.settle("a")
+			s.Boot("c")
+			return s
+		},
 		"unlabelled": func(t *testing.T) scene {
 			p := policy("abc")
 			p.Adopt = "a"

@@ -61,8 +61,9 @@ type Copy struct {
 	Flushed Position `json:"flushed,omitzero"`
 	// Rebuild is true if the copy must be made from scratch once a primary serves.
 	Rebuild bool `json:"rebuild,omitempty"`
-	// Guarded is true if the data was found without a label, or on a timeline that the log had not
-	// handed out, and has not followed a primary since. Only an administrator can have it overwritten.
+	// Guarded is true if the data was found without a label, on a node that the record did not know, or
+	// on a timeline that the log had not handed out, and has not followed a primary since. Only an
+	// administrator can have it overwritten.
 	Guarded bool `json:"guarded,omitempty"`
 }
 
