@@ -18,7 +18,7 @@ func (a *applier) reportHalt(c *ReplicationChange, d Database) *Rejection {
 	if m := a.s.Member(d.Record.Primary.Node); !d.Record.IsOpen() || m == nil || m.Incarnation != c.From {
 		return reject(RefusedConflict, "%s: the report does not come from its primary", c.Resource)
 	}
-	d.Halted = shortened(*c.Halted)
+	d.Halted, d.Refuses = shortened(*c.Halted), c.Refuses
 	a.putDatabase(d, d.Record)
 	return nil
 }
@@ -37,31 +37,36 @@ func (c *chronicler) followHalts() {
 		if c.Service(v) == nil {
 			continue
 		}
-		if now := c.halt(v, d); now.Away() != c.HaltsOf(v).Now().Away() {
+		// A planned halt outlasts its reason while the replica reconnects, so only a fault ends it early.
+		was := c.HaltsOf(v).Now()
+		if now, fault := c.halt(v, d); now.Away() != was.Away() || fault && was.State == SpanPlanned {
 			c.Halts = slices.Clone(c.Halts)
 			editRecord(&c.Halts, v.ID).begin(now, c.spansEach())
 		}
 	}
 }
 
-// halt returns the span that a database is in now.
-func (c *chronicler) halt(v *Service, d Database) Span {
+// halt returns the span that a database is in now, and whether a known fault causes it.
+func (c *chronicler) halt(v *Service, d Database) (now Span, fault bool) {
 	if d.Record.Phase != replication.Serving {
-		return Span{From: c.time, State: SpanServing}
+		return Span{From: c.time, State: SpanServing}, false
 	}
 	if loss := c.lostConfirmation(d.Record.Set()); loss != nil {
-		return *loss
+		return *loss, true
 	}
 	if d.Halted == "" {
-		return Span{From: c.time, State: SpanServing}
+		return Span{From: c.time, State: SpanServing}, false
+	}
+	if d.Refuses {
+		return Span{From: c.time, State: SpanUnplanned, Why: d.Halted}, true
 	}
 	spans := c.Service(v).Spans
 	switched := len(spans) > 1 && spans[len(spans)-2].State == SpanPlanned && c.time.Sub(spans[len(spans)-1].From) < reconnectTime
 	drained := slices.ContainsFunc(d.Record.Set().Nodes(), func(node string) bool { return c.s.Config.Standby(node) })
 	if switched || drained || c.s.restartOf(v) != nil {
-		return Span{From: c.time, State: SpanPlanned, Why: d.Halted}
+		return Span{From: c.time, State: SpanPlanned, Why: d.Halted}, false
 	}
-	return Span{From: c.time, State: SpanUnplanned, Why: d.Halted}
+	return Span{From: c.time, State: SpanUnplanned, Why: d.Halted}, false
 }
 
 // lostConfirmation returns the halt since the loss of a member without which a set cannot confirm,

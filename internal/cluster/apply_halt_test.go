@@ -45,3 +45,24 @@ func TestTheLossOfTheOnlyReplicaIsAHalt(t *testing.T) {
 		}
 	}
 }
+
+func TestAFaultDuringAPlannedHalt(t *testing.T) {
+	for want, fault := range map[string]func(*databaseWorld) Command{
+		"unplanned commits waited for the replica on b, which was lost": func(w *databaseWorld) Command { return change(w.life("b"), NodeLost) },
+		"unplanned full": func(w *databaseWorld) Command {
+			c := w.halted("a", "full")
+			c.Replication.Refuses = true
+			return c
+		},
+	} {
+		w := newDatabaseWorld(t)
+		w.inFormat(FormatHalts)
+		config := databaseConfig()
+		config.Nodes = []Node{{ID: "b", Name: "b", Attributes: []AttrSet{{Pairs: []NVPair{{Name: "standby", Value: "true"}}}}}}
+		w.ok(Command{Config: &ConfigChange{Config: config}})
+		w.ok(w.halted("a", "waits"))
+		w.want("the halt", w.halt(), "planned waits")
+		w.ok(fault(w))
+		w.want("the halt after the fault", w.halt(), want)
+	}
+}

@@ -24,6 +24,8 @@ type ReplicationChange struct {
 	Forget bool `json:"forget,omitempty"`
 	// Halted, in place of Change, is the primary's new value for Database.Halted (FormatHalts).
 	Halted *string `json:"halted,omitempty"`
+	// Refuses goes with Halted; see Database.
+	Refuses bool `json:"refuses,omitempty"`
 }
 
 func (a *applier) replicationChange(c *ReplicationChange) *Rejection {
@@ -117,7 +119,7 @@ func (a *applier) changeEvent(c *ReplicationChange, next replication.Record) {
 // putDatabase stores d with a new record.
 func (a *applier) putDatabase(d Database, next replication.Record) {
 	if d.Record.IsOpen() && !next.IsOpen() {
-		d.Closed, d.Halted = a.time, ""
+		d.Closed, d.Halted, d.Refuses = a.time, "", false
 	}
 	d.Record = next
 	a.s.Databases = slices.Clone(a.s.Databases)

@@ -35,6 +35,8 @@ type Database struct {
 	DoubtCause string `json:"doubt_cause,omitempty"`
 	// Halted is why the primary takes no commits, as it has reported. Only the chronicle reads it.
 	Halted string `json:"halted,omitempty"`
+	// Refuses is true if commits fail during that halt, and false if they wait.
+	Refuses bool `json:"refuses,omitempty"`
 }
 
 // Replicated returns the ids of the replicated resources, in the order of the configuration.

@@ -29,7 +29,7 @@ func withHalts(r, halts *cluster.Record) *cluster.Record {
 		if halted {
 			shown = halt
 		}
-		if halted != wasHalted || ownChange && !halted {
+		if halted != wasHalted || ownChange && !halted || !ownChange && halted {
 			shown.From = next.From
 			out.Spans = append(out.Spans, shown)
 		}

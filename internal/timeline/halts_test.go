@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -24,5 +25,15 @@ func TestHaltsAreOutages(t *testing.T) {
 	a := availability(withHalts(service, halts), nil, second(0), second(100))
 	if want := (cluster.Downtime{Count: 3, Total: 25 * time.Second, Longest: 10 * time.Second}); a.Unplanned != want || a.Planned.Count != 1 || a.Ratio != 0.7 {
 		t.Errorf("%+v", a)
+	}
+}
+
+func TestAPlannedHaltBecomesUnplanned(t *testing.T) {
+	span := func(from int64, state string) Span { return Span{From: time.Unix(from, 0), State: state} }
+	service := &cluster.Record{Spans: []Span{span(1, cluster.SpanServing)}}
+	halts := &cluster.Record{Spans: []Span{span(2, cluster.SpanPlanned), span(3, cluster.SpanUnplanned), span(4, cluster.SpanServing)}}
+	got, want := withHalts(service, halts).Spans, slices.Concat(service.Spans, halts.Spans)
+	if !slices.EqualFunc(got, want, func(a, b Span) bool { return a.State == b.State && a.From.Equal(b.From) }) {
+		t.Errorf("the spans are %v, want %v", got, want)
 	}
 }

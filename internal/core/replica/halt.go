@@ -16,11 +16,12 @@ func (l *local) reportHalt(now time.Duration, report replication.Report) {
 	if !writes.Lasts() {
 		why = ""
 	}
-	if writes.Lasts() == (l.state.Database(l.id).Halted != "") || now < l.nextHalt {
+	known, refuses := l.state.Database(l.id), writes == replication.WritesFail
+	if writes.Lasts() == (known.Halted != "") && refuses == known.Refuses || now < l.nextHalt {
 		return
 	}
 	l.nextHalt = now + haltInterval
-	l.out.Proposals = append(l.out.Proposals, cluster.Command{Replication: &cluster.ReplicationChange{Resource: l.id, From: l.self, Halted: &why}})
+	l.out.Proposals = append(l.out.Proposals, cluster.Command{Replication: &cluster.ReplicationChange{Resource: l.id, From: l.self, Halted: &why, Refuses: refuses}})
 }
 
 // haltInterval leaves a report the time to be committed.
