@@ -84,10 +84,17 @@ type Handover struct {
 	Primaries []string `json:"primaries,omitempty"`
 	// Seasoned instances have been running since their clone last had a primary.
 	Seasoned []string `json:"seasoned,omitempty"`
+	// Contested are those whose primary has failed, and whose promotion still depends on the scores.
+	Contested []string `json:"contested,omitempty"`
+	// Failing are those whose newest start has failed.
+	Failing []string `json:"failing,omitempty"`
 	// Starting are those whose start is in progress, and which a promotion may pass.
 	Starting []string `json:"starting,omitempty"`
 	// Passed are those that have yet to be notified of a promotion that passed their start.
 	Passed []string `json:"passed,omitempty"`
+	// Finished pairs instances with the start or promotion that is shown as under way only because
+	// the others have yet to be notified of it.
+	Finished []NVPair `json:"finished,omitempty"`
 }
 
 // SetPromotionScore overrides the score that an agent or an administrator has set for a primitive.

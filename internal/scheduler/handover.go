@@ -39,6 +39,9 @@ func firstPart(plan *cluster.Plan, status *cluster.Status, now time.Time, schedu
 
 func markPartial(plan *cluster.Plan, now time.Time) {
 	plan.Partial = true
+	if len(plan.Actions) == 0 {
+		return // only a change of the state can bring the rest closer
+	}
 	if latest := now.Add(partialRecheck); plan.Recheck.IsZero() || plan.Recheck.After(latest) {
 		plan.Recheck = latest
 	}
@@ -88,10 +91,24 @@ func (h handover) successorWaits(status *cluster.Status) bool {
 	})
 }
 
+// startsMayDecide reports whether an instance that has yet to start may change whom to promote. After
+// a failure it may have the newest data, so each one gets one attempt to report its score.
+func (h handover) startsMayDecide(status *cluster.Status) bool {
+	contested := func(a *cluster.Action) bool {
+		n := nodeIn(status, a.Node)
+		return n == nil || slices.Contains(n.Handover.Contested, a.Name)
+	}
+	untried := func(a *cluster.Action) bool {
+		n := nodeIn(status, a.Node)
+		return n == nil || !slices.Contains(n.Handover.Failing, a.Name)
+	}
+	return slices.ContainsFunc(h.promotions, contested) && slices.ContainsFunc(h.starts, untried)
+}
+
 // promotionFirst leaves out the instances that have yet to start. They then join like a new node.
 // At a cold start no successor is seasoned: there the last instance to start may have the newest data.
 func (h handover) promotionFirst(status *cluster.Status, now time.Time, schedule planner) *cluster.Status {
-	if h.replicated || len(h.starts) == 0 || h.successorStarts() || !allSeasoned(status, h.promotions) {
+	if h.replicated || len(h.starts) == 0 || h.successorStarts() || !allSeasoned(status, h.promotions) || h.startsMayDecide(status) {
 		return nil
 	}
 	next := *status

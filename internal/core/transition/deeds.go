@@ -92,4 +92,6 @@ func (e *Engine) rewind(st *cluster.Status, d *deed) {
 	before.Key = d.op.Name + "_" + before.Operation + "_0"
 	*o = before
 	pend(st, d.to.Node, &d.op)
+	shown := &st.Nodes[slices.IndexFunc(st.Nodes, func(n cluster.NodeStatus) bool { return n.Name == d.to.Node })].Handover
+	shown.Finished = append(shown.Finished, cluster.NVPair{Name: d.op.Name, Value: d.op.Action})
 }

@@ -39,7 +39,7 @@ type Engine struct {
 	failures int // transitions in a row that failed
 	alarmed  map[string]bool
 
-	primaries map[string]lastPrimary // by resource
+	primaries map[string]*lastPrimary // by resource
 
 	out Output
 }
@@ -118,7 +118,7 @@ const (
 // New returns the engine of a node that does not lead. knows tells up to which index a
 // node, in this very life, shows that it has on its disk what is committed.
 func New(knows func(cluster.Incarnation) uint64) *Engine {
-	e := &Engine{knows: knows, primaries: map[string]lastPrimary{}}
+	e := &Engine{knows: knows, primaries: map[string]*lastPrimary{}}
 	e.Lead(0)
 	return e
 }

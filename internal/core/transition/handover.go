@@ -1,7 +1,6 @@
 package transition
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -11,58 +10,6 @@ import (
 
 // This file tells the scheduler when a promotion need not wait for other instances to start
 // (SCHEDULER.md 14).
-
-// handoverTime is how long after the end of a primary a promotion counts as its handover. It also
-// bounds how long starts are postponed, in case the promotion is waiting for them.
-const handoverTime = 30 * time.Second
-
-// lastPrimary is the last that was seen of a resource's primary.
-type lastPrimary struct {
-	state *cluster.State // the last in which it was promoted on a node that was not lost
-	grant uint64
-	ended time.Time // when that grant lost the promoted role; zero: it has not
-}
-
-// notePrimaries takes each new State. Every node does this, since a failover may need a new leader.
-func (e *Engine) notePrimaries(s *cluster.State, now time.Time) {
-	held := map[string]bool{}
-	for i := range s.Grants {
-		g := &s.Grants[i]
-		if g.Role != cluster.GrantPromoted {
-			continue
-		}
-		last, m := e.primaries[g.Resource], s.Member(g.Holders[0].Node)
-		known := last.grant == g.ID && last.ended.IsZero()
-		// A grant may precede the promotion, and even the starts.
-		if m != nil && m.State != cluster.NodeLost && !m.Off() && (known || m.MayBePromoted(g.Instance)) {
-			e.primaries[g.Resource], known = lastPrimary{state: s, grant: g.ID}, true
-		}
-		held[g.Resource] = held[g.Resource] || known
-	}
-	for id, last := range e.primaries {
-		if !held[id] && last.ended.IsZero() {
-			last.ended = now
-			e.primaries[id] = last
-		}
-	}
-	maps.DeleteFunc(e.primaries, func(_ string, last lastPrimary) bool { return last.expired(now) })
-}
-
-func (p lastPrimary) expired(now time.Time) bool {
-	return !p.ended.IsZero() && now.Sub(p.ended).Abs() > handoverTime
-}
-
-// ranBeside reports whether an instance was running beside the primary, and has not started since.
-func (p lastPrimary) ranBeside(m *cluster.Member, h *cluster.ResourceHistory) bool {
-	was := p.state.Member(m.Name)
-	if was == nil || was.Incarnation.Boot != m.Incarnation.Boot || !h.Active() {
-		return false
-	}
-	then := was.HistoryOf(h.ID)
-	return then != nil && then.Active() && !slices.ContainsFunc(h.Operations, func(now cluster.HistoryEntry) bool {
-		return now.Operation == "start" && !slices.ContainsFunc(then.Operations, func(o cluster.HistoryEntry) bool { return o.TransitionKey == now.TransitionKey })
-	})
-}
 
 // ShowHandovers fills in Handover for each node of the status that is scheduled from.
 func (e *Engine) ShowHandovers(s *cluster.State, st *cluster.Status, now time.Time) {
@@ -77,10 +24,19 @@ func (e *Engine) ShowHandovers(s *cluster.State, st *cluster.Status, now time.Ti
 			h := &m.History[k]
 			id := cluster.ConfiguredID(h.ID)
 			last, known := e.primaries[id]
-			if known && m.MayBePromoted(h.ID) {
+			if !known {
+				continue
+			}
+			if m.MayBePromoted(h.ID) {
 				shown.Primaries = append(shown.Primaries, id)
 			}
-			if known && splits && !last.expired(now) && last.ranBeside(m, h) {
+			if last.failed && !e.chosen(s, m.Name, id) {
+				shown.Contested = append(shown.Contested, h.ID)
+			}
+			if last.failing[place{m.Name, h.ID}] {
+				shown.Failing = append(shown.Failing, h.ID)
+			}
+			if splits && !last.expired(now) && last.ranBeside(m, h) {
 				shown.Seasoned = append(shown.Seasoned, h.ID)
 			}
 		}

@@ -94,7 +94,8 @@ func newWalk(number uint64, plan *cluster.Plan, s *cluster.State) *walk {
 		limits:   limits{batch: s.Agreed().BatchLimit, node: s.Agreed().NodeActionLimit, migrations: s.Agreed().MigrationLimit},
 	}
 	w.states[waiting] = len(w.steps)
-	w.half, w.partial = plan.Partial, someoneJoins(s)
+	w.partial = someoneJoins(s)
+	w.half = plan.Partial && (len(plan.Actions) > 0 || w.partial) // otherwise the next plan would be the same
 	for i := range plan.Actions {
 		a := &plan.Actions[i]
 		w.steps[i].Action = a

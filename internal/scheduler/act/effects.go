@@ -29,7 +29,7 @@ func (rn *transition) applyRelation(first, then *model.Action, firstFlags, thenF
 		changed.add(rn.update(r, first, then, effect{kind: kind, first: firstFlags, onOptional: optional, onRunnable: runnable, node: n}))
 	}
 
-	if o.Kind.Has(model.RelImply) {
+	if o.Kind.Has(model.RelImply) && !restartsForNothing(first, then) {
 		if then.Resource != nil {
 			apply(then.Resource, model.RelImply, true, false)
 		} else if !firstFlags.Optional && then.Optional {

@@ -3,6 +3,7 @@ package act
 import (
 	"slices"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/scheduler/model"
 	"linuxha/internal/settings"
 )
@@ -52,4 +53,32 @@ func (rn *transition) notifyLate(r *model.Resource, d *cloneNotifications) {
 func hasPrimary(c *model.Resource) (found bool) {
 	c.Primitives(func(r *model.Resource) { found = found || r.Role == settings.RolePromoted && !r.Failed })
 	return found
+}
+
+// restartsForNothing reports whether first stands only for starts or promotions that are finished,
+// and then belongs to another resource. Those are planned again for their notifications; what
+// already runs on them has no reason to restart.
+func restartsForNothing(first, then *model.Action) bool {
+	if first.Optional || first.Resource == nil || then.Resource == nil || first.Resource.Top() == then.Resource.Top() {
+		return false
+	}
+	task := plainTask(first.Task)
+	if task == model.TaskNotify {
+		task = notifiedTask(first)
+	}
+	if task != model.TaskStart && task != model.TaskPromote || !first.Resource.Notify {
+		return false
+	}
+	finished, open := false, false
+	first.Resource.Primitives(func(r *model.Resource) {
+		for _, a := range r.Actions {
+			if a.Task != task || a.Optional {
+				continue
+			}
+			done := r.UnderWay && a.Node != nil && a.Node.Status != nil &&
+				slices.Contains(a.Node.Status.Handover.Finished, cluster.NVPair{Name: r.HistoryName, Value: task})
+			finished, open = finished || done, open || !done
+		}
+	})
+	return finished && !open
 }

@@ -197,6 +197,8 @@ func TestAColdStartAwaitsEveryInstance(t *testing.T) {
 				s.await(30, "the start hangs, and the stale copy runs", func() bool {
 					return newest.running("start") != nil && stale.agents.active["database"] != nil && stale.running("start") == nil
 				})
+				s.wish(s.leader(), event.Request{Refresh: &cluster.HistoryForget{Node: stale.name, Resource: "database"}}) // a probe hides its start
+				s.pass(1)
 				s.wish(s.leader(), movePrimary(stale)) // as if it had reported its score
 				s.never(4, "the stale copy is promoted", func() bool { return s.primary() > 0 })
 				s.release(newest, "start")
@@ -285,4 +287,135 @@ func TestASwitchoverBesideABlockedResource(t *testing.T) {
 		s.await(12, "the move is carried out", func() bool { return s.serving(target) })
 		s.agent = nil
 	})
+}
+
+// TestAFailoverAwaitsAFirstStart: the instance that has yet to start may have the newest data.
+func TestAFailoverAwaitsAFirstStart(t *testing.T) {
+	prefer := func(s *stage, h *Host) { // as if the others had lost their scores
+		c := s.withoutNotifications()
+		c.Locations = append(c.Locations, cluster.Location{ID: "lags", Resource: "p", Node: h.name, Role: "Promoted", Score: "100000"})
+		s.wish(h.index+1, apply(c))
+	}
+	for name, fail := range map[string]func(s *stage, primary, third *Host) (starting *Host){
+		"of a replica": func(s *stage, primary, third *Host) *Host {
+			s.holdRestart(third)
+			s.crash(primary.index + 1)
+			return third
+		},
+		"of the former primary": func(s *stage, primary, _ *Host) *Host {
+			s.holdRestart(primary)
+			return primary
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			play(t, withDependent(), func(s *stage) {
+				primary, stale, third := s.roles()
+				s.wish(s.leader(), apply(s.withoutNotifications()))
+				s.pass(2)
+				starting := fail(s, primary, third)
+				prefer(s, stale)
+				s.never(8, "the stale copy is promoted", func() bool { return stale.agents.active["database"].promoted })
+				s.release(starting, "start")
+				s.await(10, "it is promoted afterwards", func() bool { return s.serving(stale) })
+			})
+		})
+	}
+}
+
+// TestAFailoverPassesASecondStart, which hangs after the first one has failed.
+func TestAFailoverPassesASecondStart(t *testing.T) {
+	play(t, withDependent(), func(s *stage) {
+		primary, second, _ := s.roles()
+		c := s.addressConfig()
+		c.Options = append(c.Options, attributes("retry", "start-failure-is-fatal", "false")...)
+		s.wish(s.leader(), apply(c))
+		s.holdRestart(primary)
+		c = s.addressConfig()
+		c.Options = append(c.Options, attributes("retry", "start-failure-is-fatal", "false")...)
+		c.Locations = append(c.Locations, cluster.Location{ID: "next", Resource: "p", Node: second.name, Role: "Promoted", Score: "100000"})
+		s.wish(s.leader(), apply(c))
+		s.holdNext("start", primary)
+		first := primary.running("start")
+		first.result = primary.agents.effect(first.op, agentFails, first.peer)
+		primary.agents.end(first)
+		s.await(6, "the successor serves", func() bool { return s.serving(second) })
+		s.agent = nil
+	})
+}
+
+// TestAMoveThatCannotBeCarriedOut ends, and the primary stays.
+func TestAMoveThatCannotBeCarriedOut(t *testing.T) {
+	world := withDatabase()
+	world.Resources = 1
+	play(t, world, func(s *stage) {
+		primary := s.settledPrimary()
+		c := s.shape.config()
+		c.FindResource("r1").Meta = attributes("off", "target-role", "Stopped")
+		c.Orders = append(c.Orders, cluster.Order{ID: "needs", First: "r1", FirstAction: "start", Then: "p", ThenAction: "promote", Symmetrical: "false"})
+		s.wish(s.leader(), apply(c))
+		s.pass(3)
+		s.wish(s.leader(), movePrimary(s.host(s.next(primary))))
+		s.await(5, "the move ends", func() bool { return len(s.agreedState().Moves) == 0 })
+		if s.primary() != primary {
+			t.Errorf("%v: the primary has not stayed", s)
+		}
+		s.wish(s.leader(), apply(s.shape.config()))
+	})
+}
+
+// TestRepeatedNotificationsRestartNothing: a new leader repeats those of a recent promotion.
+func TestRepeatedNotificationsRestartNothing(t *testing.T) {
+	perhaps(t, withDependent(), 3, func(s *stage) {
+		_, target, third := s.roles()
+		s.wish(s.leader(), movePrimary(target))
+		s.await(6, "the target serves", func() bool { return s.serving(target) })
+		s.pass(0.5)
+		told := s.notifications(third)
+		s.wish(s.leader(), event.Request{Transfer: &s.host(s.next(s.leader())).name})
+		s.pass(5)
+		if got, want := told(), "post "+target.name; got != want {
+			t.Errorf("%v: it was told %q, want %q", s, got, want)
+		}
+	})
+}
+
+// TestAPassedStartKeepsItsPrerequisite, which has to stop during a failover.
+func TestAPassedStartKeepsItsPrerequisite(t *testing.T) {
+	for name, reason := range map[string]func(*stage, *cluster.Config, *Host){
+		"standby": func(s *stage, c *cluster.Config, h *Host) {
+			onNode(c, h.name, "standby")
+			s.wish(s.leader(), apply(*c))
+		},
+		"failure": func(_ *stage, _ *cluster.Config, h *Host) { h.agents.die("everywhere") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			world := withDependent()
+			world.Clone = true
+			perhaps(t, world, 3, func(s *stage) {
+				primary, second, third := s.roles()
+				c := s.addressConfig()
+				for _, id := range []string{"c", "p"} {
+					c.FindResource(id).Meta = append(c.FindResource(id).Meta, attributes(id+"-each", "interleave", "true")...)
+				}
+				c.Orders = append(c.Orders, cluster.Order{ID: "needs", First: "c", Then: "p", Kind: "Mandatory"})
+				s.wish(s.leader(), apply(c))
+				s.pass(2)
+				s.holdRestart(third)
+				s.onOperation = func(h *Host, op *event.Operation) {
+					if h == third && op.Name == "everywhere" && op.Action == "stop" && h.running("start") != nil {
+						t.Errorf("%v: the prerequisite is stopped under the start", s)
+					}
+				}
+				reason(s, &c, third)
+				s.pass(0.5)
+				primary.agents.dieSilently("database")
+				s.wish(s.leader(), movePrimary(second))
+				s.pass(5)
+				s.onOperation = nil
+				s.release(third, "start")
+				s.wish(s.leader(), apply(s.addressConfig()))
+				s.pass(5)
+			})
+		})
+	}
 }
