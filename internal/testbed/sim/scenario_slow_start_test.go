@@ -197,14 +197,38 @@ func TestAColdStartAwaitsEveryInstance(t *testing.T) {
 				s.await(30, "the start hangs, and the stale copy runs", func() bool {
 					return newest.running("start") != nil && stale.agents.active["database"] != nil && stale.running("start") == nil
 				})
-				s.wish(s.leader(), event.Request{Refresh: &cluster.HistoryForget{Node: stale.name, Resource: "database"}}) // a probe hides its start
-				s.pass(1)
 				s.wish(s.leader(), movePrimary(stale)) // as if it had reported its score
 				s.never(4, "the stale copy is promoted", func() bool { return s.primary() > 0 })
 				s.release(newest, "start")
 			})
 		})
 	}
+}
+
+// TestARestartedInstanceIsNotSeasoned, although a probe has replaced its start in the history.
+func TestARestartedInstanceIsNotSeasoned(t *testing.T) {
+	play(t, withDependent(), func(s *stage) {
+		newest, stale, _ := s.roles()
+		inRole := func(role string) event.Request {
+			c := s.withoutNotifications()
+			c.FindResource("p").Meta = append(c.FindResource("p").Meta, attributes("role", "target-role", role)...)
+			c.Locations = append(c.Locations, cluster.Location{ID: "later", Resource: "p", Node: newest.name, Score: "-" + cluster.Infinity})
+			return apply(c)
+		}
+		s.wish(s.leader(), inRole("Stopped"))
+		s.await(5, "all instances stop", func() bool { return len(s.truth.Owners("database")) == 0 })
+		s.pass(0.5)
+		s.wish(s.leader(), inRole("Unpromoted"))
+		s.pass(2)
+		s.wish(s.leader(), event.Request{Refresh: &cluster.HistoryForget{Node: stale.name, Resource: "database"}})
+		s.pass(2)
+		s.holdNext("start", newest)
+		c := s.withoutNotifications()
+		c.Locations = append(c.Locations, cluster.Location{ID: "lags", Resource: "p", Node: stale.name, Role: "Promoted", Score: "100000"})
+		s.wish(s.leader(), apply(c))
+		s.never(4, "the stale copy is promoted", func() bool { return s.primary() > 0 })
+		s.release(newest, "start")
+	})
 }
 
 // TestAPostponedStartIsNotForgotten: the promotion hangs, as one may that waits for a replica.
