@@ -97,3 +97,8 @@ func keepsDatabaseUp(c *Change) error {
 	}
 	return nil
 }
+
+// starves reports whether a primitive is a database whose commits would wait without a node.
+func starves(s *cluster.State, id, node string) bool {
+	return slices.Contains(s.Agreed().Replicated(), id) && s.Replicated(id).Needs(node, s.ReplicationContext(id).Policy)
+}

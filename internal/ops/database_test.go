@@ -15,7 +15,11 @@ func at(offset uint64) replication.Position { return replication.Position{Timeli
 
 // withDatabase adds the database pg, whose primary is on a and whose commits these nodes confirm.
 func withDatabase(t *testing.T, confirming ...string) *world {
-	w := newWorld(t, cluster.Format, `postgres "pg" {}`)
+	return withBlock(t, "", confirming...)
+}
+
+func withBlock(t *testing.T, options string, confirming ...string) *world {
+	w := newWorld(t, cluster.Format, `postgres "pg" {`+options+`}`)
 	w.result("a", "pg-server", "monitor", cluster.CodePromoted)
 	w.result("b", "pg-server", "monitor", cluster.CodeOK)
 	r := replication.Record{
@@ -129,4 +133,13 @@ func TestChecksOfDatabases(t *testing.T) {
 			t.Errorf("%s:\ngot %swant %s", text, got, want)
 		}
 	}
+}
+
+func TestASafeStandbyKeepsTheReplicasThatCommitsNeed(t *testing.T) {
+	w := withBlock(t, "synchronous_min = 1", "b")
+	for _, node := range []string{"a", "b"} {
+		w.refused(client.Order{Do: "standby", Node: node, IfSafe: true}, cluster.RefusedUnsafe, "no node could run pg;")
+		w.refused(client.Order{Do: "ban", Resource: "pg", Node: node}, cluster.RefusedUnsafe, "no other node would take pg")
+	}
+	withDatabase(t, "b").give(client.Order{Do: "standby", Node: "b", IfSafe: true})
 }

@@ -102,7 +102,9 @@ func leftDown(s *cluster.State, node string, plan *cluster.Plan) (down []string)
 		runs[p.Resource] = runs[p.Resource] || v != nil && placed(p, v.Promotable)
 	}
 	for _, v := range s.Agreed().Services() {
-		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool { return ran[id] && (!runs[id] || losesHealth(s, plan, id, node)) }) {
+		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool {
+			return ran[id] && (!runs[id] || losesHealth(s, plan, id, node) || starves(s, id, node))
+		}) {
 			down = append(down, v.ID)
 		}
 	}

@@ -104,7 +104,9 @@ func keepsANode(c *Change) error {
 		return slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool { return r.Contains(p.Resource) && is(p) })
 	}
 	if some(func(p cluster.Placement) bool { return placed(p, o.Promoted) }) &&
-		!some(func(p cluster.Placement) bool { return losesHealth(c.env.State, plan, p.Resource, o.Node) }) {
+		!some(func(p cluster.Placement) bool {
+			return losesHealth(c.env.State, plan, p.Resource, o.Node) || !o.Promoted && starves(c.env.State, p.Resource, o.Node)
+		}) {
 		return nil
 	}
 	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node would take %s ('ha explain %[1]s' shows why); if that is meant, add --force", r.ID)

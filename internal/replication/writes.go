@@ -33,7 +33,7 @@ func (r Record) Writes(p Policy, rep Report, alive func(node string) bool) (Writ
 	case rep.Role == Starting:
 		return WritesWait, "the server on " + r.Primary.Node + " does not respond"
 	case rep.NoWrites != "":
-		return WritesFail, "the primary on " + r.Primary.Node + " cannot write: " + rep.NoWrites
+		return WritesFail, "the primary on " + r.Primary.Node + " refuses writes: " + rep.NoWrites
 	case rep.Stalled:
 		return WritesWait, "commits have been waiting for a replica's confirmation for several seconds"
 	}
@@ -65,4 +65,10 @@ func (d *Driver) Starved(r Record, p Policy, now time.Duration) bool {
 		return known && now-seen.advanced >= patience
 	})
 	return len(confirming) < min(p.SynchronousMin, len(r.Set().Members))
+}
+
+// Needs reports whether commits would wait without a node's copy. If that is the primary's, its
+// successor is missing as a replica.
+func (r Record) Needs(node string, p Policy) bool {
+	return r.IsOpen() && (node == r.Primary.Node || r.Confirms(node)) && p.SynchronousMin > 0 && len(r.Set().Members) == p.SynchronousMin
 }
