@@ -88,7 +88,7 @@ func findWaitingCommits(f *facts) (out []problem) {
 	for _, d := range f.Databases {
 		if f.active() && d.State == client.DatabaseWaiting {
 			p := problem{
-				object: d.ID, resource: d.Resource, text: d.ID + " takes no commits: " + d.Why,
+				object: d.ID, resource: d.Resource, text: d.ID + " is not writable: " + d.Why,
 				hint: "check the servers and their logs; the primary does not continue with fewer replicas than synchronous_min",
 			}
 			if f.Primitive(d.Resource).Writes == replication.WritesFail {

@@ -39,7 +39,7 @@ func (db database) inspectSettings(ctx context.Context, s *session.Session, repo
 	db.mu.Unlock()
 	report.RestartDue, report.Problem = seen.restartDue, cmp.Or(report.Problem, seen.problem)
 	if report.Role == replication.Primary && report.Full {
-		report.NoWrites = "its disk is full"
+		report.NoWrites = "its disk is full, so writes that need more space fail"
 	} else if report.Role == replication.Primary && seen.readOnly {
 		report.NoWrites = "default_transaction_read_only is on"
 	}
