@@ -98,6 +98,8 @@ func keepsDatabaseUp(c *Change) error {
 	return nil
 }
 
+const commitsWouldWait = "nothing was changed: without %s, fewer of the replicas that now confirm the commits of %s would be left than synchronous_min"
+
 // starves reports whether a primitive is a database whose commits would wait without a node.
 func starves(s *cluster.State, id, node string) bool {
 	return slices.Contains(s.Agreed().Replicated(), id) && s.Replicated(id).Needs(node, s.ReplicationContext(id).Policy)

@@ -138,8 +138,8 @@ func TestChecksOfDatabases(t *testing.T) {
 func TestASafeStandbyKeepsTheReplicasThatCommitsNeed(t *testing.T) {
 	w := withBlock(t, "synchronous_min = 1", "b")
 	for _, node := range []string{"a", "b"} {
-		w.refused(client.Order{Do: "standby", Node: node, IfSafe: true}, cluster.RefusedUnsafe, "no node could run pg;")
-		w.refused(client.Order{Do: "ban", Resource: "pg", Node: node}, cluster.RefusedUnsafe, "no other node would take pg")
+		w.refused(client.Order{Do: "standby", Node: node, IfSafe: true}, cluster.RefusedUnsafe, "commits of pg")
+		w.refused(client.Order{Do: "ban", Resource: "pg", Node: node}, cluster.RefusedUnsafe, "commits of pg")
 	}
 	withDatabase(t, "b").give(client.Order{Do: "standby", Node: "b", IfSafe: true})
 }

@@ -58,6 +58,11 @@ func keepsServices(c *Change) error {
 	if c.Result.Problem != "" {
 		return refusal(cluster.RefusedUnsafe, "nothing was changed: %s", c.Result.Problem)
 	}
+	for _, id := range c.env.State.Agreed().Replicated() {
+		if starves(c.env.State, id, c.order.Node) {
+			return refusal(cluster.RefusedUnsafe, commitsWouldWait, c.order.Node, c.env.State.Agreed().ServiceOf(id).ID)
+		}
+	}
 	if err == nil && len(c.Result.Down) == 0 {
 		c.Result.Down, err = c.unableToStart(next, plan)
 	}
@@ -103,7 +108,7 @@ func leftDown(s *cluster.State, node string, plan *cluster.Plan) (down []string)
 	}
 	for _, v := range s.Agreed().Services() {
 		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool {
-			return ran[id] && (!runs[id] || losesHealth(s, plan, id, node) || starves(s, id, node))
+			return ran[id] && (!runs[id] || losesHealth(s, plan, id, node, v.Promotable) || starves(s, id, node))
 		}) {
 			down = append(down, v.ID)
 		}

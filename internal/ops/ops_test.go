@@ -319,6 +319,12 @@ clone "site" { resource = "nginx" }`)
 	w.give(client.Order{Do: "standby", Node: "a", IfSafe: true})
 }
 
+func TestAnUnhealthyReplicaIsNoSuccessor(t *testing.T) {
+	w := newWorld(t, cluster.Format, "")
+	w.attribute("b", "#check-db", "failed refused")
+	w.refused(client.Order{Do: "ban", Resource: "dbs", Node: "a", Promoted: true}, cluster.RefusedUnsafe, "no other node would take dbs")
+}
+
 func TestAnUnhealthyServiceElsewhereAllowsAStandby(t *testing.T) {
 	w := newWorld(t, cluster.Format, "")
 	w.attribute("a", "#check-web", "failed GET / returned 500")
