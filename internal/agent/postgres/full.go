@@ -52,8 +52,8 @@ func (in *instance) streamName(ordered string) string {
 func (in *instance) yields(ctx context.Context, s *session.Session) bool {
 	st, relieved := in.state(), false
 	if in.full() && st.Enforced != 0 && st.K > 0 {
-		relieved, _ = s.Holds(ctx, fmt.Sprintf(`select count(*) >= %d from pg_stat_replication
-			where sync_priority > 0 and state = 'streaming' and flush_lsn - '0/0' >= %d and not %s`, st.K, st.EnforcedAt, streamIsFull))
+		relieved, _ = s.Holds(ctx, fmt.Sprintf(`select count(*) >= %d and coalesce(bool_or(not %s), false) from pg_stat_replication
+			where sync_priority > 0 and state = 'streaming' and flush_lsn - '0/0' >= %d`, st.K, streamIsFull, st.EnforcedAt))
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
