@@ -94,14 +94,8 @@ func (h handover) successorWaits(status *cluster.Status) bool {
 // startsMayDecide reports whether an instance that has yet to start may change whom to promote. After
 // a failure it may have the newest data, so each one gets one attempt to report its score.
 func (h handover) startsMayDecide(status *cluster.Status) bool {
-	contested := func(a *cluster.Action) bool {
-		n := nodeIn(status, a.Node)
-		return n == nil || slices.Contains(n.Handover.Contested, a.Name)
-	}
-	untried := func(a *cluster.Action) bool {
-		n := nodeIn(status, a.Node)
-		return n == nil || !slices.Contains(n.Handover.Failing, a.Name)
-	}
+	contested := func(a *cluster.Action) bool { return slices.Contains(handoverOn(status, a.Node).Contested, a.Name) }
+	untried := func(a *cluster.Action) bool { return !slices.Contains(handoverOn(status, a.Node).Failing, a.Name) }
 	return slices.ContainsFunc(h.promotions, contested) && slices.ContainsFunc(h.starts, untried)
 }
 
@@ -168,9 +162,15 @@ func addsAny(part, whole *cluster.Plan, kinds ...cluster.ActionKind) bool {
 
 func allSeasoned(status *cluster.Status, actions []*cluster.Action) bool {
 	return len(actions) > 0 && !slices.ContainsFunc(actions, func(a *cluster.Action) bool {
-		n := nodeIn(status, a.Node)
-		return n == nil || !slices.Contains(n.Handover.Seasoned, a.Name)
+		return !slices.Contains(handoverOn(status, a.Node).Seasoned, a.Name)
 	})
+}
+
+func handoverOn(status *cluster.Status, node string) (h cluster.Handover) {
+	if n := nodeIn(status, node); n != nil {
+		h = n.Handover
+	}
+	return h
 }
 
 func promotedIn(plan *cluster.Plan, resource, node string) bool {
