@@ -67,8 +67,11 @@ func (c *call) leaderState(leader string) (string, error) {
 	const limit = 2 * time.Second // DRBD's fencing handler asks too, and a silent node delays the answer
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
-	if pending, err := c.daemon().Pending(ctx); err == nil && len(pending.Waits) == 0 {
+	switch pending, err := c.daemon().Pending(ctx); {
+	case err == nil && len(pending.Waits) == 0:
 		return "S_IDLE", nil
+	case err != nil && ctx.Err() == nil:
+		return "", explained(err)
 	}
 	s, err := c.openLive(false)
 	if err == nil && (s.seen.Leader != leader || !s.seen.Quorate) {
