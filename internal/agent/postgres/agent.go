@@ -38,6 +38,7 @@ type Agent struct {
 	host    plugin.Host
 	layout  layout.Host
 	user    string // the daemon's
+	listen  string // every address, unless tests run several nodes on one host
 	states  *records.Store[state]
 	servers *process.Agent
 
@@ -49,7 +50,7 @@ var _ plugin.Replicator = (*Agent)(nil)
 
 // Open returns the agent of a daemon.
 func Open(host plugin.Host) (plugin.Agent, error) {
-	a := &Agent{host: host, layout: layout.Host{Root: "/"}, user: "root", instances: map[string]*instance{}}
+	a := &Agent{host: host, layout: layout.Host{Root: "/"}, user: "root", listen: "*", instances: map[string]*instance{}}
 	if u, err := user.Current(); err == nil {
 		a.user = u.Username
 	}

@@ -57,6 +57,10 @@ func (db database) checkStart(ctx context.Context) error {
 	if filepath.IsAbs(settings["ssl_cert_file"]) && filepath.IsAbs(settings["ssl_key_file"]) { // others are in the real directory
 		settings["ssl"] = "on"
 	}
+	// With a session library that does not load, a server would run but admit nobody.
+	if libraries := settings["session_preload_libraries"]; libraries != "" {
+		settings["shared_preload_libraries"] = strings.TrimPrefix(settings["shared_preload_libraries"]+","+libraries, ",")
+	}
 	return db.scratch(nil, func(dir string) error {
 		if !db.bootstrap(ctx, dir) {
 			return nil // the first start is then the test

@@ -45,6 +45,7 @@ type node struct {
 	f       *fixture
 	name    string
 	id      replication.CopyID
+	address netip.Addr
 	dir     string
 	host    plugin.Host
 	agent   *Agent
@@ -110,10 +111,10 @@ func newHosts(t *testing.T) *fixture {
 		name, address := string(rune('a'+i)), netip.AddrFrom4([4]byte{127, 0, 0, byte(11 + i)})
 		members = append(members, plugin.Member{Name: name, Links: []netip.Addr{address}})
 		dir := filepath.Join(root, name)
-		self := &node{f: f, name: name, id: replication.CopyID(i + 1), dir: dir, notices: make(chan event.ResourceNotice, 100)}
+		self := &node{f: f, name: name, id: replication.CopyID(i + 1), address: address, dir: dir, notices: make(chan event.ResourceNotice, 100)}
 		self.params = map[string]string{
 			"bin": bin, "data": dir + "/data", "port": strconv.Itoa(port), "user": serverUser(t), "clients": "127.0.0.0/8",
-			"settings": fmt.Sprintf("listen_addresses = %s\nunix_socket_directories = %s/data.ha\nshared_buffers = 8MB\nmax_connections = 20\n", address, dir),
+			"settings": fmt.Sprintf("unix_socket_directories = %s/data.ha\nshared_buffers = 8MB\nmax_connections = 20\n", dir),
 		}
 		self.host = plugin.Host{Node: name, Run: dir + "/run", Boot: boot, Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
 			Members: func() []plugin.Member { return members },
@@ -183,7 +184,7 @@ func (n *node) open() {
 	agent, err := Open(n.host)
 	n.f.must(err)
 	n.agent = agent.(*Agent)
-	n.agent.layout.Root = n.dir
+	n.agent.layout.Root, n.agent.listen = n.dir, n.address.String()
 }
 
 func (n *node) close() {

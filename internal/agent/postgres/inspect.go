@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"linuxha/internal/agent/postgres/conf"
@@ -78,7 +79,8 @@ func (db database) inspect(ctx context.Context) replication.Report {
 	problem = cmp.Or(c.Problem, problem)
 	report := replication.Report{Data: c.Data, System: c.System, Copy: c.Label.Copy, Role: replication.Down, Problem: problem}
 	if report.Full = db.full(); report.Full {
-		report.Problem = cmp.Or(report.Problem, "a disk of "+db.Dir.Path+" is full or nearly so")
+		// It comes first, as the likely cause of any other problem.
+		report.Problem = strings.TrimSuffix("a disk of "+db.Dir.Path+" is full or nearly so; "+problem, "; ")
 	}
 	if c.Data != replication.Present || !st.Running || !db.alive(ctx) {
 		return report

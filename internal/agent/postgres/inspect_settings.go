@@ -20,7 +20,9 @@ func (db database) inspectSettings(ctx context.Context, s *session.Session, repo
 	if settled := report.Source != "" || report.Role == replication.Primary; settled && seen.settingsRead.IsZero() {
 		seen.settingsRead = time.Now()
 	} else if settled && time.Since(seen.settingsRead) > settingsInterval {
-		row, err := s.Row(ctx, `select (select string_agg(name, ' ') from pg_settings where pending_restart and name <> 'hot_standby'), `+fileErrors+`,
+		// PostgreSQL leaves pending_restart set when a setting is removed before it was ever in force.
+		row, err := s.Row(ctx, `select (select string_agg(name, ' ') from pg_settings where pending_restart and name <> 'hot_standby'
+				and (source = 'configuration file' or lower(name) in (select lower(name) from pg_file_settings))), `+fileErrors+`,
 			coalesce((select split_part(setting, '=', 2) from pg_db_role_setting, unnest(setconfig) setting
 					where setdatabase = 0 and setrole = 0 and starts_with(setting, 'default_transaction_read_only=')),
 				(select setting from pg_file_settings where lower(name) = 'default_transaction_read_only' and error is null order by seqno desc limit 1))::boolean`)

@@ -130,7 +130,7 @@ func (in *instance) database(ctx context.Context, op event.Operation) (database,
 		place.Dir = s.Dir
 	}
 	params.Version = place.Version
-	config := conf.Server{PostgresParams: params, Name: name, DataDir: place.Dir.Path, Dir: place.Dir.Aside()}
+	config := conf.Server{PostgresParams: params, Name: name, Listen: in.agent.listen, DataDir: place.Dir.Path, Dir: place.Dir.Aside()}
 	return database{instance: in, Place: place, config: config, account: account}, nil
 }
 

@@ -86,15 +86,11 @@ func (db database) rivals() (problems []cluster.AgentProblem) {
 }
 
 func (db database) portInUse() bool {
-	for address := range strings.SplitSeq(db.config.Settings["listen_addresses"], ",") {
-		listener, err := net.Listen("tcp", net.JoinHostPort(strings.Trim(address, " *"), strconv.Itoa(db.config.Port)))
-		if err == nil {
-			listener.Close()
-		} else if errors.Is(err, syscall.EADDRINUSE) {
-			return true
-		}
+	listener, err := net.Listen("tcp", net.JoinHostPort(strings.Trim(db.config.Listen, "*"), strconv.Itoa(db.config.Port)))
+	if err == nil {
+		listener.Close()
 	}
-	return false
+	return errors.Is(err, syscall.EADDRINUSE)
 }
 
 // checkData reports data that the cluster would leave untouched, and what an adoption changes.

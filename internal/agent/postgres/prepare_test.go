@@ -45,6 +45,7 @@ func TestPrepare(t *testing.T) {
 		{"a bad value", func(n *node) { n.params["settings"] += "work_mem = much" }, `"much"`, false},
 		{"a library", func(n *node) { n.params["settings"] += "shared_preload_libraries = plpgsql, $libdir/plpgsql" }, "", false},
 		{"a missing library", func(n *node) { n.params["settings"] += "shared_preload_libraries = plpgsql, plpgsq" }, `"plpgsq"`, false},
+		{"a missing session library", func(n *node) { n.params["settings"] += "session_preload_libraries = plpgsq" }, `"plpgsq"`, false},
 		{"too much memory", func(n *node) { n.params["settings"] = "shared_buffers = 7TB" }, "MB of shared memory", false},
 		{"settings that conflict", func(n *node) { n.params["settings"] += "superuser_reserved_connections = 20" }, "must be less than", false},
 		{"no certificate", func(n *node) {

@@ -67,8 +67,10 @@ func (db database) spawn(ctx context.Context, replica conf.Replication) error {
 	if db.account.Credential != nil {
 		op.Params = append(op.Params, cluster.NVPair{Name: "user", Value: db.config.User})
 	}
-	defer db.beginTrial(params, fallback)
-	if result := db.agent.servers.Run(ctx, op); result.Code != cluster.CodeOK {
+	result := db.agent.servers.Run(ctx, op)
+	db.beginTrial(params, fallback)
+	if result.Code != cluster.CodeOK {
+		db.judgeTrial(result)
 		return fmt.Errorf("start the server: %s: %s", result.Reason, lastError(result.Output))
 	}
 	return nil

@@ -56,6 +56,8 @@ func (db database) writeSettings(ctx context.Context, params builtin.PostgresPar
 	if err != nil {
 		return err
 	}
+	own, _ := db.Dir.Read(filepath.Join(db.Dir.Path, conf.ServerFile)) // a server does without it too
+	db.config.Own = string(own)
 	db.files.Lock()
 	defer db.files.Unlock()
 	db.config.PostgresParams, db.config.Limits, db.issued = params, c.limits(), nil

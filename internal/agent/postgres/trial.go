@@ -6,8 +6,11 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 
+	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/core/event"
 )
 
 // Settings that a running server accepts may keep the next one from starting, on every node at once. So
@@ -34,7 +37,7 @@ type trial struct {
 	Rejected string   `json:"rejected,omitempty"` // why no server can read the configured settings
 	Pending  *startup `json:"pending,omitempty"`  // of the server that is starting
 	Fallback bool     `json:"fallback,omitempty"` // that server has the proven startup instead of the configured one
-	Failed   *startup `json:"failed,omitempty"`   // the configured one, if a server has ended with it before it was up
+	Failed   *startup `json:"failed,omitempty"`   // the configured one, if a server has given up with it before it was up
 	Reason   string   `json:"reason,omitempty"`
 }
 
@@ -101,17 +104,29 @@ func (db database) passTrial(ctx context.Context) {
 	}
 }
 
-// endTrial is due before the server is stopped. If it has ended by itself, it has failed its trial.
-func (in *instance) endTrial(ctx context.Context) {
+// endTrial is due before the server is stopped.
+func (in *instance) endTrial(ctx context.Context) { in.judgeTrial(in.probe(ctx)) }
+
+// judgeTrial ends the trial of a server that has not come up. Without evidence against the settings,
+// the next server tries them again.
+func (in *instance) judgeTrial(end event.Result) {
 	pending, fallback := in.takeTrial()
-	if pending == nil || in.alive(ctx) {
+	if pending == nil || !gaveUp(end) || in.full() {
 		return
 	}
 	if fallback { // the settings are not the cause
 		pending = nil
 	}
-	reason := lastError(in.probe(ctx).Output)
-	in.changeTrial(func(t *trial) { *t = trial{Rejected: t.Rejected, Failed: pending, Reason: reason} })
+	in.changeTrial(func(t *trial) { *t = trial{Rejected: t.Rejected, Failed: pending, Reason: lastError(end.Output)} })
+}
+
+// gaveUp reports whether the postmaster has exited with an error of its own, as it does for bad
+// settings. It has not if it was stopped or killed, or if recovery or another child has failed. The
+// output may begin with that of earlier servers.
+func gaveUp(end event.Result) bool {
+	last := end.Output[max(0, strings.LastIndex(end.Output, "FATAL:  ")):]
+	return strings.Contains(end.Reason, spawn.Exit{Known: true, Code: 1}.String()) &&
+		!strings.Contains(last, "startup process") && !strings.Contains(last, "restart_after_crash")
 }
 
 // retrySettings has the next server try the configured settings again.

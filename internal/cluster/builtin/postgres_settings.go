@@ -5,11 +5,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 const (
 	forReplication  = "the cluster manages replication"
 	forCertificates = "replicas authenticate with the cluster's certificates"
+	forLogins       = "replicas and the cluster could not log in"
 	forDurability   = "failover would lose commits or corrupt data without it"
 )
 
@@ -37,6 +39,8 @@ var postgresOwned = map[string]ownedSetting{
 	"hba_file":                      {reason: "use the options clients and hba"},
 	"max_slot_wal_keep_size":        {reason: "use the option max_wal_kept"},
 	"synchronous_standby_names":     {reason: "use the options synchronous and synchronous_min"},
+	"listen_addresses":              {reason: "the virtual IPs and the replicas need every address; restrict access with the options clients and hba"},
+	"local_preload_libraries":       {reason: "use session_preload_libraries"},
 	"config_file":                   {reason: "the cluster writes that file"},
 	"ident_file":                    {reason: "the cluster writes that file"},
 	"external_pid_file":             {reason: "the cluster supervises the server"},
@@ -47,6 +51,11 @@ var postgresOwned = map[string]ownedSetting{
 	"restart_after_crash":           fixed("off", "a server that restarted by itself would show commits that no replica has confirmed"),
 	"allow_alter_system":            fixed("off", "ALTER SYSTEM could turn synchronous replication off").in(17, 0),
 	"ssl":                           fixed("on", "replication needs TLS"),
+	"ssl_max_protocol_version":      fixed("", "replication needs TLS 1.3"),
+	"db_user_namespace":             fixed("off", forLogins).in(0, 16),
+	"pre_auth_delay":                fixed("0", forLogins),
+	"post_auth_delay":               fixed("0", forLogins),
+	"wal_receiver_status_interval":  fixed("1s", forReplication),
 	"ssl_crl_file":                  fixed("", forCertificates),
 	"ssl_crl_dir":                   fixed("", forCertificates),
 	"fsync":                         fixed("on", forDurability),
@@ -88,11 +97,25 @@ func PostgresFixed(version int) map[string]string {
 var postgresChoices = map[string][]string{
 	"synchronous_commit": {"on", "remote_apply"},
 	"archive_mode":       {"on", "off"}, // replicas hold history files that must not reach an archive
+	"ssl_ecdh_curve":     {"prime256v1", "secp384r1", "secp521r1"},
 	"wal_level":          {"replica", "logical"},
 }
 
 // PostgresLimits are the settings that must be at least as high on a replica as on its primary.
 var PostgresLimits = []string{"max_connections", "max_locks_per_transaction", "max_prepared_transactions", "max_wal_senders", "max_worker_processes"}
+
+// PostgresMinimums are enough for four replicas that are all being rebuilt.
+var PostgresMinimums = map[string]int{"max_wal_senders": 16, "max_replication_slots": 16}
+
+// isBrief reports whether a timeout is on, and shorter than the 5 s that a busy replica may need to answer.
+func isBrief(timeout string) bool {
+	timeout = strings.Replace(strings.ReplaceAll(timeout, " ", ""), "min", "m", 1)
+	d, err := time.ParseDuration(timeout)
+	if err != nil {
+		d, _ = time.ParseDuration(timeout + "ms")
+	}
+	return d > 0 && d < 5*time.Second
+}
 
 // CheckPostgresSetting returns why a server setting, named in lower case, may not have this value.
 func CheckPostgresSetting(name, value string) error {
@@ -105,10 +128,16 @@ func CheckPostgresSetting(name, value string) error {
 	if choices, ok := postgresChoices[name]; ok && !slices.Contains(choices, value) {
 		return fmt.Errorf("%s must be %s: failover depends on it", name, strings.Join(choices, " or "))
 	}
-	if _, err := strconv.ParseUint(value, 10, 31); err != nil && slices.Contains(PostgresLimits, name) {
+	least := PostgresMinimums[name]
+	if n, err := strconv.ParseUint(value, 10, 31); err != nil && (least > 0 || slices.Contains(PostgresLimits, name)) {
 		return fmt.Errorf("%s must be a whole number, not %q", name, value)
+	} else if int(n) < least {
+		return fmt.Errorf("%s must be at least %d: replicas need that many while they are rebuilt", name, least)
 	}
-	if value == "" && (name == "unix_socket_directories" || name == "listen_addresses") {
+	if slices.Contains([]string{"wal_sender_timeout", "wal_receiver_timeout", "tcp_user_timeout"}, name) && isBrief(value) {
+		return fmt.Errorf("%s must be 0 or at least 5s: a shorter one disconnects working replicas", name)
+	}
+	if value == "" && name == "unix_socket_directories" {
 		return fmt.Errorf("%s must not be empty: the cluster connects to the server", name)
 	}
 	return nil

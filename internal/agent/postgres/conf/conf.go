@@ -29,15 +29,14 @@ const SocketDirectory = "/run/postgresql"
 
 const header = "# Written by ha, which overwrites any change. Edit the cluster's configuration instead.\n"
 
-// leastWALSenders is enough for four replicas that are all being rebuilt.
-const leastWALSenders = 16
-
 // Server describes a server's configuration, apart from its role in replication.
 type Server struct {
 	builtin.PostgresParams
 	Name    string         // of the database
 	DataDir string         // the data directory
 	Dir     string         // the directory of the files
+	Listen  string         // listen_addresses
+	Own     string         // the text of the data directory's ServerFile
 	Limits  map[string]int // builtin.PostgresLimits, as the WAL demands them
 	// Lowering ignores Limits where lower ones are configured. Only a server that takes no queries
 	// before its promotion can start that way.
@@ -49,12 +48,17 @@ func (s Server) Render() string {
 	file := func(name string) string { return filepath.Join(s.Dir, name) }
 	defaults := map[string]string{
 		"max_replication_slots": "32", "wal_keep_size": "128MB",
-		"wal_receiver_status_interval": "1s", "wal_receiver_timeout": "20s", "wal_sender_timeout": "20s",
+		"wal_receiver_timeout": "20s", "wal_sender_timeout": "20s",
 	}
 	chosen := map[string]string{
-		"cluster_name": s.Name, "listen_addresses": "*", "unix_socket_directories": SocketDirectory,
+		"cluster_name": s.Name, "unix_socket_directories": SocketDirectory,
 		"password_encryption": "scram-sha-256", "synchronous_commit": "on",
 		"ssl_cert_file": file(ServerKeyFile), "ssl_key_file": file(ServerKeyFile),
+	}
+	for name, value := range defaults { // an adopted file may have values that would be refused
+		if own := Value(s.Own, name); own != "" && builtin.CheckPostgresSetting(name, own) != nil {
+			chosen[name] = value
+		}
 	}
 	maps.Copy(chosen, s.Settings)
 	for _, name := range builtin.PostgresLimits {
@@ -65,20 +69,17 @@ func (s Server) Render() string {
 	}
 	owned := builtin.PostgresFixed(s.Version)
 	maps.Copy(owned, map[string]string{
-		"port": strconv.Itoa(s.Port), "data_directory": s.DataDir, "max_slot_wal_keep_size": s.MaxWALKept,
+		"listen_addresses": s.Listen, "port": strconv.Itoa(s.Port), "data_directory": s.DataDir, "max_slot_wal_keep_size": s.MaxWALKept,
 		"hba_file": file(HBAFile), "ident_file": file(IdentFile), "ssl_ca_file": file(RootsFile),
 	})
 	return header + Assignments(defaults) + "include_if_exists " + quote(filepath.Join(s.DataDir, ServerFile)) + "\n" +
 		Assignments(chosen) + Assignments(owned) + "include " + quote(file(ReplicationFile)) + "\n"
 }
 
-// Limit returns the configured value of one of builtin.PostgresLimits, or 0.
+// Limit returns the configured value of one of builtin.PostgresLimits, or else its minimum.
 func (s Server) Limit(name string) int {
 	value, _ := strconv.Atoi(s.Settings[name])
-	if name == "max_wal_senders" {
-		return max(value, leastWALSenders)
-	}
-	return value
+	return max(value, builtin.PostgresMinimums[name])
 }
 
 // Arguments returns the server's arguments.
