@@ -56,6 +56,16 @@ func (s *State) CrashLoops(now time.Time) (loops []CrashLoop) {
 	return loops
 }
 
+// LastCrash returns the text of the event of a loop's last failure.
+func (s *State) LastCrash(l CrashLoop) string {
+	for _, e := range slices.Backward(s.Events) {
+		if e.isMonitorFailure() && e.Node == l.Node && s.historyName(e.Resource) == l.Resource {
+			return e.Text
+		}
+	}
+	return ""
+}
+
 // lastLoop finds the last crash loop in the times of failures, which are in order. The zero value
 // is none.
 func lastLoop(failures []time.Time) (loop CrashLoop) {

@@ -170,6 +170,9 @@ func findCrashLoops(f *facts) (out []problem) {
 		if f.Time.Before(l.RestartAt) {
 			p.text += fmt.Sprintf("; restarts there back off until %s", clock(l.RestartAt))
 		}
+		if f.Database(id) != nil { // a stopped copy reports nothing, not even a full disk
+			p.text += "; " + f.State.LastCrash(l)
+		}
 		if f.stillCrashing(id, loops) {
 			p.severity = critical
 		}

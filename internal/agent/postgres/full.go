@@ -40,6 +40,8 @@ func (in *instance) full() bool {
 	return in.disk.full
 }
 
+func fullDisk(data string) string { return "a disk of " + data + " is full or nearly so" }
+
 // streamName returns the name under which the replica connects to its source.
 func (in *instance) streamName(ordered string) string {
 	if in.full() {

@@ -80,7 +80,7 @@ func (db database) inspect(ctx context.Context) replication.Report {
 	report := replication.Report{Data: c.Data, System: c.System, Copy: c.Label.Copy, Role: replication.Down, Problem: problem}
 	if report.Full = db.full(); report.Full {
 		// It comes first, as the likely cause of any other problem.
-		report.Problem = strings.TrimSuffix("a disk of "+db.Dir.Path+" is full or nearly so; "+problem, "; ")
+		report.Problem = strings.TrimSuffix(fullDisk(db.Dir.Path)+"; "+problem, "; ")
 	}
 	if c.Data != replication.Present || !st.Running || !db.alive(ctx) {
 		return report

@@ -59,6 +59,9 @@ func (in *instance) check(ctx context.Context, op event.Operation, st state) eve
 	if result.Output != "" {
 		result.Output = lastError(result.Output)
 	}
+	if in.full() {
+		result.Reason = fullDisk(st.Dir.Path) + "; " + result.Reason
+	}
 	if st.Promoted { // so that a demotion ends the backends before another replica is promoted
 		result.Code = cluster.CodeFailedPromoted
 	}
