@@ -67,6 +67,13 @@ func TestBuiltinPostgresOnDisksWithoutAFreeByte(t *testing.T) {
 	primary, replica = d.settle(), primary
 	d.checkCopies()
 
+	// A replica that has ended for want of room still names its disk.
+	d.types(replica, fill)
+	d.must(d.onPrimary(primary, "set synchronous_commit = local; create table bulk as select generate_series(1, 500000)"))
+	d.awaitStatus(primary, "^! .*crashed repeatedly on "+replica+".* disk .* full")
+	d.types(replica, "rm "+disk+"/filler; ha resource cleanup db-server")
+	d.settle()
+
 	// A promotion needs room, so the only replica takes over when it has some again.
 	d.types(replica, fill)
 	d.must(d.lab.Crash(primary))
