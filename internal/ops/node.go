@@ -108,7 +108,7 @@ func leftDown(s *cluster.State, node string, plan *cluster.Plan) (down []string)
 	}
 	for _, v := range s.Agreed().Services() {
 		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool {
-			return ran[id] && (!runs[id] || losesHealth(s, plan, id, node, v.Promotable) || starves(s, id, node))
+			return ran[id] && (!runs[id] || losesHealth(s, plan, id, node) || starves(s, id, node))
 		}) {
 			down = append(down, v.ID)
 		}

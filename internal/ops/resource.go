@@ -103,28 +103,30 @@ func keepsANode(c *Change) error {
 	if err != nil {
 		return err
 	}
-	v := c.env.State.Agreed().ServiceOf(r.ID)
-	promotable := v != nil && v.Promotable
 	some := func(is func(cluster.Placement) bool) bool {
 		return slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool { return r.Contains(p.Resource) && is(p) })
 	}
 	if some(func(p cluster.Placement) bool { return placed(p, o.Promoted) }) &&
-		!some(func(p cluster.Placement) bool { return losesHealth(c.env.State, plan, p.Resource, o.Node, promotable) }) {
+		!some(func(p cluster.Placement) bool { return losesHealth(c.env.State, plan, p.Resource, o.Node) }) {
 		return nil
 	}
 	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node would take %s ('ha explain %[1]s' shows why); if that is meant, add --force", r.ID)
 }
 
 // losesHealth reports whether a primitive passes its checks on a node, and on none of those that a
-// plan leaves it; with promoted, on none that the plan promotes.
-func losesHealth(s *cluster.State, plan *cluster.Plan, id, node string, promoted bool) bool {
+// plan leaves it. A primary is replaced only by another primary.
+func losesHealth(s *cluster.State, plan *cluster.Plan, id, node string) bool {
+	r := s.Config.FindResource(id)
+	if r == nil || !slices.Contains(runsOn(s, r), node) {
+		return false
+	}
+	promoted := slices.Contains(s.PromotedOn(r), node)
 	healthy := func(node string) bool {
 		m := s.Member(node)
 		return m == nil || !s.Finding(m, id).Withdrawn()
 	}
 	left := slices.DeleteFunc(slices.Clone(plan.Placements), func(p cluster.Placement) bool { return p.Resource != id || !placed(p, promoted) })
-	return healthy(node) && len(left) > 0 && !slices.ContainsFunc(left, func(p cluster.Placement) bool { return healthy(p.Node) }) &&
-		slices.Contains(runsOn(s, s.Config.FindResource(id)), node)
+	return healthy(node) && len(left) > 0 && !slices.ContainsFunc(left, func(p cluster.Placement) bool { return healthy(p.Node) })
 }
 
 // placed reports whether an instance will run, in the promoted role if that is asked for.
