@@ -57,10 +57,6 @@ func (db database) checkStart(ctx context.Context) error {
 	if filepath.IsAbs(settings["ssl_cert_file"]) && filepath.IsAbs(settings["ssl_key_file"]) { // others are in the real directory
 		settings["ssl"] = "on"
 	}
-	// With a session library that does not load, a server would run but admit nobody.
-	if libraries := settings["session_preload_libraries"]; libraries != "" {
-		settings["shared_preload_libraries"] = strings.TrimPrefix(settings["shared_preload_libraries"]+","+libraries, ",")
-	}
 	return db.scratch(nil, func(dir string) error {
 		if !db.bootstrap(ctx, dir) {
 			return nil // the first start is then the test
@@ -68,9 +64,18 @@ func (db database) checkStart(ctx context.Context) error {
 		if err := db.Dir.Write(filepath.Join(dir, conf.ServerFile), []byte(conf.Assignments(settings))); err != nil {
 			return err
 		}
-		output, err := db.output(ctx, "postgres", "-C", "shared_memory_size", "-D", dir)
+		start := []string{"-C", "shared_memory_size", "-D", dir}
+		output, err := db.output(ctx, "postgres", start...)
 		if err != nil {
 			return errors.Join(ctx.Err(), fmt.Errorf("PostgreSQL %d would not start with these settings: %s", db.Version, lastError(output)))
+		}
+		// With a session library that does not load, a server would run but admit nobody. Only a
+		// preload can be tried here, which some libraries refuse for reasons of their own.
+		if libraries := settings["session_preload_libraries"]; libraries != "" {
+			output, _ := db.output(ctx, "postgres", append(start, "--shared_preload_libraries="+libraries)...)
+			if why := lastError(output); strings.HasPrefix(why, "could not access file") || strings.HasPrefix(why, "could not load library") {
+				return fmt.Errorf("PostgreSQL %d would admit no session with these settings: %s", db.Version, why)
+			}
 		}
 		return checkMemory(output)
 	})

@@ -111,7 +111,7 @@ func (in *instance) endTrial(ctx context.Context) { in.judgeTrial(in.probe(ctx))
 // the next server tries them again.
 func (in *instance) judgeTrial(end event.Result) {
 	pending, fallback := in.takeTrial()
-	if pending == nil || !gaveUp(end) || in.full() {
+	if pending == nil || !gaveUp(end) {
 		return
 	}
 	if fallback { // the settings are not the cause
@@ -121,12 +121,15 @@ func (in *instance) judgeTrial(end event.Result) {
 }
 
 // gaveUp reports whether the postmaster has exited with an error of its own, as it does for bad
-// settings. It has not if it was stopped or killed, or if recovery or another child has failed. The
-// output may begin with that of earlier servers.
+// settings. It has not if it was stopped or killed, if the disk is full, or if recovery or another
+// child has failed, unless the slots need other settings. The output may begin with that of earlier servers.
 func gaveUp(end event.Result) bool {
 	last := end.Output[max(0, strings.LastIndex(end.Output, "FATAL:  ")):]
+	says := func(words ...string) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(last, word) })
+	}
 	return strings.Contains(end.Reason, spawn.Exit{Known: true, Code: 1}.String()) &&
-		!strings.Contains(last, "startup process") && !strings.Contains(last, "restart_after_crash")
+		(!says("startup process", "restart_after_crash", "No space left") || says("replication slot") && says("wal_level", "max_replication_slots"))
 }
 
 // retrySettings has the next server try the configured settings again.

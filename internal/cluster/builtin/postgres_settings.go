@@ -119,7 +119,7 @@ func isBrief(timeout string) bool {
 
 // CheckPostgresSetting returns why a server setting, named in lower case, may not have this value.
 func CheckPostgresSetting(name, value string) error {
-	if s, owned := postgresOwned[name]; owned {
+	if s, owned := postgresOwned[name]; owned && (name != "listen_addresses" || value != "*") { // the cluster's own value
 		return fmt.Errorf("%s cannot be set: %s", name, s.reason)
 	}
 	if slices.Contains([]string{"include", "include_dir", "include_if_exists"}, name) {
