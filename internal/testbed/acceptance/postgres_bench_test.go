@@ -23,6 +23,7 @@ func TestBenchmarkOfPostgres(t *testing.T) {
 	}{
 		{"3 hosts", threeHosts, all},
 		{"2 hosts", twoHosts, all},
+		{"5 hosts", lab.Spec{Nodes: 5, Links: 2}, all},
 		{"fence device of 5 s", lab.Spec{Nodes: 3, Links: 2, FenceTime: 5 * time.Second}, all[:1]},
 	} {
 		t.Run(row.name, func(t *testing.T) {
