@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"linuxha/internal/settings"
+	"linuxha/internal/tiebreaker"
 )
 
 // Config is everything that an administrator can say. It covers all that a
@@ -40,6 +41,8 @@ type Config struct {
 	Alerts            []Alert        `json:"alerts,omitempty"`
 	ACLRoles          []ACLRole      `json:"acl_roles,omitempty"`
 	ACLTargets        []ACLTarget    `json:"acl_targets,omitempty"`
+
+	Tiebreaker *tiebreaker.Store `json:"tiebreaker,omitempty"` // nil: none (format 16)
 
 	index *resourceIndex // nil: there is none
 }

@@ -60,6 +60,8 @@ const (
 	FormatForget        = 15 // the record of a removed database can be deleted
 	FormatAlertServices = 15 // alerts to Slack, Teams, Discord and PagerDuty
 	FormatHalts         = 15 // the availability history has the times in which a primary takes no commits
+
+	FormatTiebreaker = 16 // two nodes can have a tie-breaker
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
@@ -69,6 +71,8 @@ const NoChronicle = "some node has an older version of ha, which keeps no record
 // it before that is in use.
 func (c *Command) Needs() (format int, refusal string) {
 	switch {
+	case c.Config != nil && c.Config.Config.Tiebreaker != nil:
+		return FormatTiebreaker, "some node runs an older version of ha, which has no tie-breaker: upgrade it first"
 	case c.Replication != nil && c.Replication.Forget:
 		return FormatForget, upgradeFirst
 	case c.Config != nil && c.Config.Config.usesAlertServices():

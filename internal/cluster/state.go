@@ -33,6 +33,8 @@ type State struct {
 
 	Databases []Database `json:"databases,omitempty"` // of the replicated resources (format 14)
 
+	Tiebreaker *Tiebreaker `json:"tiebreaker,omitempty"` // nil: none is active (format 16)
+
 	Stop *ClusterStop `json:"stop,omitempty"` // the whole cluster stops, or has stopped (format 3)
 
 	Access    Access `json:"access,omitzero"`      // who may use the API (format 4)

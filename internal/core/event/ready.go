@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/replication"
+	"linuxha/internal/tiebreaker"
 )
 
 // Ready is what the core wants done. The driver may do everything in it at once
@@ -22,7 +23,8 @@ type Ready struct {
 	Fences       []FenceCall
 	CancelFences []FenceCall // calls to end: the answer still comes, as FenceCalled
 	Survey       *Survey
-	Looks        []string // members that are not heard: what answers at their addresses? See Looked
+	Tiebreaker   *tiebreaker.Request // see TiebreakerAnswered
+	Looks        []string            // members that are not heard: what answers at their addresses? See Looked
 	Schedule     *ScheduleRequest
 	Replies      []Reply
 	Heartbeat    *Heartbeat // new content for the heartbeat thread; nil: unchanged
@@ -267,6 +269,7 @@ type Local struct {
 	Isolated    bool                // it has lost the other of two voters, and does not reach the clients' network
 	Holds       []heartbeat.Address // the VRRP addresses that this node holds
 	Suspect     string              // the other of two voters, if this node is going to fence it
+	Tiebreaker  *tiebreaker.Report  // nil: none is configured or active
 }
 
 // DiskStall is from how long on a write counts as stalled.

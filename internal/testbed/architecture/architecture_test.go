@@ -29,10 +29,10 @@ var mayImport = map[string][]string{
 	"architecture": {},
 	"acceptance":   {"lab"}, // tests the recipes on a lab's hosts
 	"settings":     {},      // what can be set, and what it means: below the data that carries it
-	"cluster":      {"settings", "replication"},
+	"cluster":      {"settings", "replication", "tiebreaker"},
 	"recordedtest": {}, // finds what conformance tests compare with
 	"mutation":     {}, // only tests may import it
-	"config":       {"cluster", "settings", "replication"},
+	"config":       {"cluster", "settings", "replication", "tiebreaker"},
 	"document":     {}, // reads files, knows nothing of what is in them
 	"cadence":      {},
 	"logqueue":     {},
@@ -40,34 +40,35 @@ var mayImport = map[string][]string{
 	"page":         {}, // serves files, knows nothing of the cluster
 	"scheduler":    {"cluster", "settings"},
 	"pacemaker":    {"cluster", "settings"},
-	"core":         {"cluster", "settings", "replication"},
+	"core":         {"cluster", "settings", "replication", "tiebreaker"},
 	"cibtest":      {"cluster", "pacemaker", "scheduler"}, // random problems for the scheduler's tests
 	"vrrp":         {},
 	"balance":      {},
 	"replication":  {},
+	"tiebreaker":   {},
 	"dbmodel":      {"replication"},
 	"agent":        {"balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp", "replication"},
-	"driver":       {"balance", "cluster", "core", "protect"},
+	"driver":       {"balance", "cluster", "core", "protect", "tiebreaker"},
 	"install":      {"crm", "daemon"},
 	"upgrade":      {"client", "cluster", "ops", "scheduler"},
-	"sim":          {"dbmodel", "cluster", "core", "scheduler", "client", "health", "status", "replication"},
+	"sim":          {"dbmodel", "cluster", "core", "scheduler", "client", "health", "status", "replication", "tiebreaker"},
 	// What would happen, and what has happened.
-	"readiness": {"cluster", "core", "scheduler", "settings", "replication"},
+	"readiness": {"cluster", "core", "scheduler", "settings", "replication", "tiebreaker"},
 	"spare":     {"cluster", "config", "scheduler"},
 	"timeline":  {"cluster"},
 	// The public package. TestDependencies there checks what it links.
-	"client": {"cluster", "config", "core", "readiness", "timeline"},
-	"redact": {"client", "cluster"},
+	"client": {"cluster", "config", "core", "readiness", "timeline", "tiebreaker"},
+	"redact": {"client", "cluster", "tiebreaker"},
 	// What is, and the cached forecast of what would be.
-	"status":   {"balance", "client", "cluster", "core", "scheduler", "settings", "replication"},
-	"health":   {"client", "cluster", "config", "core", "readiness", "status", "replication"},
-	"forecast": {"client", "cluster", "config", "core", "readiness", "status"},
+	"status":   {"balance", "client", "cluster", "core", "scheduler", "settings", "replication", "tiebreaker"},
+	"health":   {"client", "cluster", "config", "core", "readiness", "status", "replication", "tiebreaker"},
+	"forecast": {"client", "cluster", "config", "core", "readiness", "status", "tiebreaker"},
 	// What a request comes to in a state.
-	"ops":      {"client", "cluster", "config", "core", "redact", "settings", "replication", "status"},
+	"ops":      {"client", "cluster", "config", "core", "redact", "settings", "replication", "status", "tiebreaker"},
 	"adoption": {"client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
-	"api":    {"ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "timeline", "protect", "redact"},
-	"daemon": {"ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare"},
+	"api":    {"ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "timeline", "protect", "redact", "tiebreaker"},
+	"daemon": {"ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
 	// The API checks and compares configurations.
 	"lab": {"client"},                                               // a client of the clusters that it forms
 	"top": {"client", "cluster", "health", "readiness", "timeline"}, // shows what the API answers
@@ -77,12 +78,12 @@ var mayImport = map[string][]string{
 	"conformance": {"client", "cluster", "lab"},
 	// Monitoring displays status and health. It does not depend on the API.
 	"alert":   {"cadence", "redact", "health", "status", "cluster", "core", "settings", "protect"},
-	"metrics": {"forecast", "health", "status", "client", "cluster", "core", "readiness", "redact", "settings", "timeline"},
+	"metrics": {"forecast", "health", "status", "client", "cluster", "core", "readiness", "redact", "settings", "timeline", "tiebreaker"},
 	// Pacemaker's tools: clients of the API that read and write CIBs.
 	"crm": {"client", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect", "redact"},
+	"cli": {"adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect", "redact", "tiebreaker"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader
@@ -93,7 +94,7 @@ var rooms = map[string][]string{
 
 // deterministic packages get time and seeds with their events: no goroutine,
 // clock, randomness or I/O of their own.
-var deterministic = []string{"adoption", "settings", "cluster", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance", "replication"}
+var deterministic = []string{"adoption", "settings", "cluster", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance", "replication", "tiebreaker"}
 
 // forbidden imports of deterministic packages, with everything below them.
 var forbidden = []string{

@@ -1,0 +1,8 @@
+package event
+
+import "linuxha/internal/tiebreaker"
+
+// TiebreakerAnswered is the result of Ready.Tiebreaker.
+type TiebreakerAnswered tiebreaker.Answer
+
+func (TiebreakerAnswered) isEvent() {}
