@@ -20,6 +20,7 @@ import (
 	"linuxha/internal/document"
 	"linuxha/internal/ops"
 	"linuxha/internal/pacemaker"
+	"linuxha/internal/quorum"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/scheduler/drawing"
 	"linuxha/internal/scheduler/rehearsal"
@@ -300,7 +301,7 @@ func (s *simulation) applySafetyRules() {
 	device := agreed.Fencing && fencesafety.Usable(s.config, nil)
 	left := slices.DeleteFunc(slices.Clone(s.voters), func(v string) bool { return slices.Contains(s.lost, v) || slices.Contains(s.absent, v) })
 	switch {
-	case !s.status.Quorate, 2*len(left) > len(s.voters):
+	case !s.status.Quorate, quorum.Reached(len(left), len(s.voters)):
 	case len(s.voters) == 2 && len(left) == 1 && device: // fencing the other one is the vote of a pair
 	default:
 		s.status.Quorate = false

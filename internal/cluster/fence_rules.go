@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/internal/quorum"
 	"linuxha/internal/settings"
 )
 
@@ -16,7 +17,7 @@ func (s *State) FenceLimit() int {
 	if n := s.Agreed().FenceLimit; n > 0 {
 		return n
 	}
-	return max(1, (len(s.Members)-1)/2)
+	return max(1, quorum.Tolerated(len(s.Members)))
 }
 
 // CountsAsFenced tells whether a member counts towards FenceLimit: it is being fenced, that has

@@ -11,6 +11,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/quorum"
 	"linuxha/internal/redact"
 	"linuxha/internal/settings"
 )
@@ -102,7 +103,7 @@ func (s *scrape) corosync() {
 	voters, silent := s.view.Voters()
 	all, heard := len(voters), len(voters)-len(silent)
 	votes := s.gauge("ha_cluster_corosync_quorum_votes", "The votes that there are, that are heard, and that quorum takes.", "type")
-	for name, n := range map[string]int{"expected_votes": all, "highest_expected": all, "total_votes": heard, "quorum": all/2 + 1} {
+	for name, n := range map[string]int{"expected_votes": all, "highest_expected": all, "total_votes": heard, "quorum": quorum.Majority(all)} {
 		votes(float64(n), name)
 	}
 	member := s.gauge("ha_cluster_corosync_member_votes", "The votes of each node that is heard.", "node_id", "node", "local")

@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/suspicion"
+	"linuxha/internal/quorum"
 	"linuxha/internal/settings"
 )
 
@@ -82,7 +83,7 @@ func (m *Model) votersAmong(nodes []string) []string {
 func (m *Model) majority(alive []string, f *failure) (best []string) {
 	for _, leader := range m.votersAmong(alive) {
 		heard := m.reach(leader, alive, f)
-		if 2*len(m.votersAmong(heard)) > len(m.voters()) && (len(heard) > len(best) || len(heard) == len(best) && leader == m.Leader) {
+		if quorum.Reached(len(m.votersAmong(heard)), len(m.voters())) && (len(heard) > len(best) || len(heard) == len(best) && leader == m.Leader) {
 			best = heard
 		}
 		if len(best) == len(alive) {

@@ -29,7 +29,7 @@ var mayImport = map[string][]string{
 	"architecture": {},
 	"acceptance":   {"lab"}, // tests the recipes on a lab's hosts
 	"settings":     {},      // what can be set, and what it means: below the data that carries it
-	"cluster":      {"settings", "replication", "tiebreaker"},
+	"cluster":      {"settings", "replication", "tiebreaker", "quorum"},
 	"recordedtest": {}, // finds what conformance tests compare with
 	"mutation":     {}, // only tests may import it
 	"config":       {"cluster", "settings", "replication", "tiebreaker"},
@@ -40,10 +40,11 @@ var mayImport = map[string][]string{
 	"page":         {}, // serves files, knows nothing of the cluster
 	"scheduler":    {"cluster", "settings"},
 	"pacemaker":    {"cluster", "settings"},
-	"core":         {"cluster", "settings", "replication", "tiebreaker"},
+	"core":         {"cluster", "settings", "replication", "tiebreaker", "quorum"},
 	"cibtest":      {"cluster", "pacemaker", "scheduler"}, // random problems for the scheduler's tests
 	"vrrp":         {},
 	"balance":      {},
+	"quorum":       {},
 	"replication":  {},
 	"tiebreaker":   {},
 	"dbmodel":      {"replication"},
@@ -53,15 +54,15 @@ var mayImport = map[string][]string{
 	"upgrade":      {"client", "cluster", "ops", "scheduler"},
 	"sim":          {"dbmodel", "cluster", "core", "scheduler", "client", "health", "status", "replication", "tiebreaker"},
 	// What would happen, and what has happened.
-	"readiness": {"cluster", "core", "scheduler", "settings", "replication", "tiebreaker"},
+	"readiness": {"cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
 	"spare":     {"cluster", "config", "scheduler"},
 	"timeline":  {"cluster"},
 	// The public package. TestDependencies there checks what it links.
 	"client": {"cluster", "config", "core", "readiness", "timeline", "tiebreaker"},
 	"redact": {"client", "cluster", "tiebreaker"},
 	// What is, and the cached forecast of what would be.
-	"status":   {"balance", "client", "cluster", "core", "scheduler", "settings", "replication", "tiebreaker"},
-	"health":   {"client", "cluster", "config", "core", "readiness", "status", "replication", "tiebreaker"},
+	"status":   {"balance", "client", "cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
+	"health":   {"client", "cluster", "config", "core", "readiness", "status", "replication", "tiebreaker", "quorum"},
 	"forecast": {"client", "cluster", "config", "core", "readiness", "status", "tiebreaker"},
 	// What a request comes to in a state.
 	"ops":      {"client", "cluster", "config", "core", "redact", "settings", "replication", "status", "tiebreaker"},
@@ -78,12 +79,12 @@ var mayImport = map[string][]string{
 	"conformance": {"client", "cluster", "lab"},
 	// Monitoring displays status and health. It does not depend on the API.
 	"alert":   {"cadence", "redact", "health", "status", "cluster", "core", "settings", "protect"},
-	"metrics": {"forecast", "health", "status", "client", "cluster", "core", "readiness", "redact", "settings", "timeline", "tiebreaker"},
+	"metrics": {"forecast", "health", "status", "client", "cluster", "core", "readiness", "redact", "settings", "timeline", "tiebreaker", "quorum"},
 	// Pacemaker's tools: clients of the API that read and write CIBs.
-	"crm": {"client", "cluster", "config", "document", "pacemaker", "scheduler", "settings"},
+	"crm": {"client", "cluster", "config", "document", "pacemaker", "scheduler", "settings", "quorum"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect", "redact", "tiebreaker"},
+	"cli": {"adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect", "redact", "tiebreaker", "quorum"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader
@@ -94,7 +95,7 @@ var rooms = map[string][]string{
 
 // deterministic packages get time and seeds with their events: no goroutine,
 // clock, randomness or I/O of their own.
-var deterministic = []string{"adoption", "settings", "cluster", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance", "replication", "tiebreaker"}
+var deterministic = []string{"quorum", "adoption", "settings", "cluster", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance", "replication", "tiebreaker"}
 
 // forbidden imports of deterministic packages, with everything below them.
 var forbidden = []string{
