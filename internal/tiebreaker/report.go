@@ -15,6 +15,8 @@ type Report struct {
 	Peer  Reach  // of the other node, while its heartbeats arrive
 	Error string // why Self is failing
 
+	Degraded string // of this node's last Answer: the store works, but has lost its redundancy
+
 	// The record as last read or written. Listed is nil unless it is the active one and valid.
 	Listed  []string  // the nodes that may continue alone
 	Since   time.Time // when Listed last changed

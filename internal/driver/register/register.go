@@ -22,3 +22,9 @@ type Register interface {
 	Check(ctx context.Context, name string) error
 	Close() error
 }
+
+// Redundant is a Register that keeps working when a part of it fails.
+type Redundant interface {
+	// Degraded describes the parts that failed in the last request. It is "" if all work.
+	Degraded() string
+}

@@ -29,7 +29,10 @@ type Register struct {
 	excluded map[*device]error
 }
 
-var _ register.Register = (*Register)(nil)
+var (
+	_ register.Register  = (*Register)(nil)
+	_ register.Redundant = (*Register)(nil)
+)
 
 // Open does no I/O: a disk is opened when it is first needed, and again after every error.
 func Open(paths []string, slot int) (*Register, error) {
