@@ -87,6 +87,9 @@ type Core struct {
 	sent      sentResults
 	failover  failover
 	two       pairing
+	solo      solo
+	order     *order   // nil unless an administrator forces quorum
+	fork      *forking // nil unless a new lineage is about to begin
 	boot      certainty
 	helping   []*help
 	graces    map[string]grace   // announced restarts of daemons, by node
@@ -122,7 +125,7 @@ func New(o Options) (*Core, error) {
 	c := &Core{
 		options: o, now: o.Now, started: o.Now.Mono, random: random(o.Seed),
 		identity: id, state: &cluster.State{}, names: map[uint64]string{}, carriers: map[int]bool{},
-		fences: fencing.New(), two: pairing{vote: fencing.New()}, graces: map[string]grace{}, parted: map[string]parting{},
+		fences: fencing.New(), solo: solo{calls: fencing.New()}, graces: map[string]grace{}, parted: map[string]parting{},
 	}
 	c.engine = transition.New(c.knownTo)
 	if reason := unusable(&o); reason != "" {
@@ -289,8 +292,8 @@ func (c *Core) settle() {
 		c.drain()
 		c.keepWatching()
 		c.keepSuspects()
-		c.keepPair()
-		if c.two.force != nil && c.two.force.out {
+		c.keepAlone()
+		if c.fork != nil && c.fork.out {
 			break // the history so far has ended
 		}
 		c.elect()
@@ -379,7 +382,7 @@ func (c *Core) nextDeadline() time.Duration {
 	sooner(c.disk.lazyDue)
 	sooner(c.executor.Deadline())
 	sooner(c.replicas.Deadline())
-	sooner(c.two.vote.Deadline())
+	sooner(c.solo.calls.Deadline())
 	sooner(c.suspects.Deadline(now))
 	if c.keeper != nil {
 		sooner(c.keeper.Deadline())

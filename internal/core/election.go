@@ -182,7 +182,7 @@ func (c *Core) tellCommitted() {
 
 // learnCommitted takes such a word, unless a leader will tell it.
 func (c *Core) learnCommitted(from string, k *event.Known) {
-	if c.leaderHeard() || c.disk.out || c.two.force != nil {
+	if c.leaderHeard() || c.disk.out || c.fork != nil {
 		return // it comes again
 	}
 	news, err := c.raft.Learn(k.Index, k.Term)

@@ -39,14 +39,14 @@ type order struct {
 // (SAFETY.md 7). Every member is asked for a sign of life first, at each of its addresses.
 func (c *Core) forceQuorum(id uint64, r *event.Request) {
 	refusal := c.mayNotForce()
-	if refusal == nil && c.two.order != nil {
+	if refusal == nil && c.order != nil {
 		refusal = refuse(cluster.RefusedConflict, "it is under way")
 	}
 	if refusal != nil {
 		c.out.Replies = append(c.out.Replies, event.Reply{ID: id, Err: refusal})
 		return
 	}
-	c.two.order = &order{id: id, by: r.By, only: r.Ask, since: c.now.Mono}
+	c.order = &order{id: id, by: r.By, only: r.Ask, since: c.now.Mono}
 }
 
 // askSilent asks the silent members for a sign of life, and tells whether it has. A satellite
@@ -74,7 +74,7 @@ func (c *Core) mayNotForce() *event.Refusal {
 		return refuse(cluster.RefusedConflict, "there is quorum: nothing has to be forced")
 	case c.boot.removed != "" || c.removed(c.identity.RaftID) || c.state.Member(c.self.Node) == nil:
 		return refuse(cluster.RefusedConflict, "%s is no member any more: empty its state and let it join", c.self.Node)
-	case c.two.force != nil:
+	case c.fork != nil:
 		return refuse(cluster.RefusedConflict, "it is under way")
 	case c.frozen():
 		return refuse(cluster.RefusedUnsafe, "%s; decide which one to keep, and stop the other first", c.partedWhy)
@@ -104,7 +104,7 @@ func (c *Core) knowsMore() string {
 // keepOrder goes on with the order: it is refused as soon as anyone that would be left
 // out gives a sign of life, and carried out when nobody does.
 func (c *Core) keepOrder() {
-	o := c.two.order
+	o := c.order
 	if o == nil {
 		return
 	}
@@ -117,7 +117,7 @@ func (c *Core) keepOrder() {
 		}
 		if refusal != nil {
 			c.answerOrder(event.Reply{Err: refusal})
-			c.two.order = nil
+			c.order = nil
 		} else if done {
 			c.answerOrder(event.Reply{Off: o.off, Text: c.mayBeLost(o.off)})
 			c.beginForcing(o)
@@ -127,7 +127,7 @@ func (c *Core) keepOrder() {
 	if len(o.targets) > 0 && c.now.Mono-o.since < switchTime {
 		return // the devices work
 	}
-	c.two.order = nil
+	c.order = nil
 	reason := event.Forced{Off: o.off, Result: cluster.FencingConfirmed, By: o.by, Switched: o.switched}
 	if c.soleVoter() && c.state.Lineage.ID != c.identity.Lineage.ID {
 		// Its forced lineage is on this disk only, and its first entry waits for this very
@@ -143,13 +143,13 @@ func (c *Core) keepOrder() {
 		c.becomeSure("")
 		return
 	}
-	c.two.force = &forcing{reason: reason}
+	c.fork = &forking{reason: reason}
 }
 
 // beginForcing has whoever is left out switched off, where a fence device can.
 func (c *Core) beginForcing(o *order) {
 	if o.only {
-		c.two.order = nil
+		c.order = nil
 		return
 	}
 	c.trace("quorum is forced by %s; left out: %v", o.by, o.off)
@@ -162,7 +162,7 @@ func (c *Core) beginForcing(o *order) {
 }
 
 func (c *Core) answerOrder(r event.Reply) {
-	r.ID = c.two.order.id
+	r.ID = c.order.id
 	c.out.Replies = append(c.out.Replies, r)
 }
 
@@ -237,7 +237,7 @@ func (c *Core) lastKnown() time.Time {
 // switchedOff notes how a device's call for one of those ended: where it failed,
 // people's word has to do.
 func (c *Core) switchedOff(end cluster.FenceEnd) {
-	o := c.two.order
+	o := c.order
 	o.targets = slices.DeleteFunc(o.targets, func(t cluster.Incarnation) bool { return t == end.Target })
 	if end.Result == cluster.FencingOK {
 		o.switched = append(o.switched, end.Target.Node)

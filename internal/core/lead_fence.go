@@ -270,7 +270,7 @@ func (c *Core) fenceCalled(e event.FenceCalled) {
 	}
 	switch {
 	case e.Call.ID&localFence != 0:
-		c.two.vote.Called(c.now.Mono, e)
+		c.solo.calls.Called(c.now.Mono, e)
 	case e.Call.ID&looking != 0:
 		c.toldPower(e)
 	case c.lead.term == 0:

@@ -72,7 +72,7 @@ func (c *Core) viewLocal() {
 	news := c.board.Current()
 	l.Endings = append(slices.DeleteFunc(slices.Clone(news.Endings), func(e event.Ending) bool { return e.Node == c.self.Node }), c.executor.Endings()...)
 	l.Replicas = append(slices.DeleteFunc(slices.Clone(news.Replicas), func(r event.Replica) bool { return r.Node == c.self.Node }), c.replicas.Reports()...)
-	l.Failing = slices.Concat(news.Failing, c.two.vote.Failing())
+	l.Failing = slices.Concat(news.Failing, c.solo.calls.Failing())
 	for _, v := range c.detector.Peers(now.Mono) {
 		judged := c.peer(v.Node)
 		p := event.PeerView{Node: v.Node, Counter: v.Packet.Counter, Reachable: judged.Reachable, Heard: v.Heard, Blocked: v.Blocked, Reason: judged.Reason, Disk: c.diskOf(v.Node)}

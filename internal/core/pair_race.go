@@ -37,7 +37,7 @@ func (c *Core) surveyed(e event.Surveyed) {
 
 // races tells whether this node has lost the other voter and may fence it, or has just done so.
 func (c *Core) races() bool {
-	if c.two.force != nil {
+	if c.fork != nil {
 		return true
 	}
 	m := c.other()
@@ -55,7 +55,7 @@ func (c *Core) hasTurn(m *cluster.Member) bool {
 		return true
 	}
 	x, e := c.suspect(m, v, c.needsCommit())
-	e.Rebooting = p.hitAt > 0 && c.now.Mono-p.hitAt < suspicion.IdleWait
+	e.Rebooting = c.solo.hitAt > 0 && c.now.Mono-c.solo.hitAt < suspicion.IdleWait
 	self, peer := c.contender(c.self.Node, m.Name), c.contender(m.Name, c.self.Node)
 	race := suspicion.Race{
 		Self: self, Peer: peer,

@@ -18,7 +18,7 @@ func (c *Core) seeks() (names []string) {
 			names = append(names, name)
 		}
 	}
-	if o := c.two.order; o != nil {
+	if o := c.order; o != nil {
 		for _, name := range o.sought {
 			add(name)
 		}

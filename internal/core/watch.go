@@ -55,7 +55,7 @@ func (c *Core) large() bool {
 // keepWatching follows the voters and the searches. Whoever may decide something watches everybody.
 func (c *Core) keepWatching() {
 	w := &c.watch
-	narrow := c.large() && !c.raft.IsVoter(c.identity.RaftID) && !c.raft.Leads() && c.two.order == nil && c.two.force == nil
+	narrow := c.large() && !c.raft.IsVoter(c.identity.RaftID) && !c.raft.Leads() && c.order == nil && c.fork == nil
 	if w.narrow && !narrow {
 		w.widened = c.now.Mono
 	}

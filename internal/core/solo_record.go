@@ -80,7 +80,7 @@ func (c *Core) submitRecords() {
 		c.setRecords(func(records []cluster.Fencing) []cluster.Fencing { return slices.DeleteFunc(records, recorded) })
 		c.disk.identity = true
 	}
-	if c.now.Mono < c.two.submitAt || !c.quorate() || c.state.FormatInUse() < cluster.FormatSuspects {
+	if c.now.Mono < c.solo.submitAt || !c.quorate() || c.state.FormatInUse() < cluster.FormatSuspects {
 		return
 	}
 	var commands []cluster.Command
@@ -90,7 +90,7 @@ func (c *Core) submitRecords() {
 		}
 	}
 	if commands != nil {
-		c.two.submitAt = c.now.Mono + requestTime
+		c.solo.submitAt = c.now.Mono + requestTime
 		c.requested(event.Requested{Request: event.Request{Commands: commands}})
 	}
 }

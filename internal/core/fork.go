@@ -1,0 +1,125 @@
+package core
+
+import (
+	"cmp"
+	"fmt"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/consensus"
+	"linuxha/internal/core/event"
+)
+
+// forking is a decision to continue as the sole voter of a new lineage, until it is on the disk.
+type forking struct {
+	reason event.Forced
+	out    bool // the transaction is with the disk
+}
+
+// soleVoter tells whether this node alone decides.
+func (c *Core) soleVoter() bool {
+	conf := c.raft.Conf()
+	return len(conf.GetVoters()) == 1 && conf.GetVoters()[0] == c.identity.RaftID && len(conf.GetVotersOutgoing()) == 0
+}
+
+// beginFork takes that decision.
+func (c *Core) beginFork(reason event.Forced) {
+	c.fork = &forking{reason: reason}
+	c.tryFork()
+}
+
+// tryFork makes this node the sole voter of a new lineage, in one transaction,
+// as soon as the disk is idle.
+func (c *Core) tryFork() {
+	f := c.fork
+	if f.out || c.disk.out || c.disk.identity || !c.raft.Idle() {
+		return
+	}
+	start, branch, err := c.raft.Alone()
+	if err != nil {
+		c.trace("%v", err)
+		return
+	}
+	f.out = true
+	c.identity.Lineage = cluster.Lineage{
+		ID: fmt.Sprintf("%016x%016x", c.random.next(), c.random.next()), Parent: c.identity.Lineage.ID, Branch: branch,
+	}
+	c.identity.Peers = nil // positions in the former history
+	c.identity.Forced = &f.reason
+	c.becomeSure("")
+	start.ElectionTicks = c.electionTicks()
+	c.disk.forced = &start
+	c.trace("goes on alone: lineage %s from %d", c.identity.Lineage.ID[:8], branch)
+}
+
+// goOn begins the new lineage, once it is on the disk.
+func (c *Core) goOn() {
+	raft, err := consensus.New(*c.disk.forced)
+	c.disk.forced = nil
+	if err != nil {
+		c.exit(event.Exit{Code: 1, Reason: fmt.Sprintf("go on alone: %v", err)})
+		return
+	}
+	c.raft = raft
+	c.lead, c.schedule, c.reports, c.election = leadership{}, scheduling{}, reporting{}, election{}
+	c.contact.since, c.contact.had = c.now.Boot, true // the vote counts as contact
+	for _, f := range c.solo.open {
+		c.recordEnd(c.solo.calls.Outcome(f.ID, "given up: this node goes on alone"))
+	}
+	c.fork, c.solo.open, c.contact.round, c.contact.waiting = nil, nil, false, nil
+	clear(c.parted) // who is heard is compared with the new lineage
+	c.sayParted()
+}
+
+// forkCommands are the first of a forced lineage: what the disk knows and the
+// log does not yet. Nil if there is nothing to say.
+func (c *Core) forkCommands() []cluster.Command {
+	if c.state.Lineage.ID == c.identity.Lineage.ID {
+		return nil
+	}
+	lineage := c.identity.Lineage
+	commands := []cluster.Command{
+		{Fork: &lineage},
+		{Voters: &cluster.Voters{IDs: []uint64{c.identity.RaftID}}},
+	}
+	f := c.identity.Forced
+	if f == nil {
+		return commands
+	}
+	reason := cmp.Or(f.Reason, "lost by the other of two voters")
+	if f.Result == cluster.FencingConfirmed {
+		reason = "quorum was forced"
+		commands = append(commands, cluster.Command{Event: &cluster.Event{Kind: "quorum", Severity: "error", Node: c.self.Node,
+			Text: fmt.Sprintf("%s forced quorum on %s: %s", f.By, c.self.Node, f.Say())}})
+		commands = append(commands, c.doubts(lineage.ID)...)
+	}
+	for _, name := range f.Off {
+		m := c.state.Member(name)
+		if m == nil || m.Off() && !m.Detached {
+			continue
+		}
+		if v, ok := c.detector.Peer(c.now.Mono, name); ok {
+			commands = append(commands, c.stagesOfLoss(m, cmp.Or(f.Reason, v.Reason), v.Lasted, f.Took)...)
+		}
+		if c.state.OpenFencing(name) == nil {
+			begin := cluster.FenceBegin{Target: m.Incarnation, Action: c.fenceAction(), Reason: reason, Requested: f.By}
+			if f.Result != cluster.FencingConfirmed { // else no device was called
+				begin.Caller = c.self.Node
+			}
+			if c.state.FormatInUse() >= cluster.FormatSuspects {
+				begin.Begun = c.now.Wall.Add(-f.Took)
+			}
+			commands = append(commands, cluster.Command{Fence: &begin})
+		}
+		commands = append(commands, cluster.Command{FenceDone: &cluster.FenceEnd{
+			Target: m.Incarnation, Result: f.Result, Device: f.Device, Error: f.Error, Failed: c.storable(f.Failed),
+		}})
+		if back := c.powerBack(&cluster.Fencing{Target: m.Incarnation, Action: c.fenceAction()}, &cluster.FenceEnd{Result: f.Result, Device: f.Device}); back != nil {
+			commands = append(commands, cluster.Command{Fence: back})
+		}
+		if f.Result != cluster.FencingConfirmed {
+			commands = append(commands, cluster.Command{Event: &cluster.Event{Kind: "fencing", Node: name, Cause: m.Incarnation.Cause(), Stage: "fence", Took: f.Took,
+				Text: fmt.Sprintf("%s was fenced: that was the vote, %s goes on alone", name, c.self.Node)}})
+		}
+	}
+	return commands
+}
