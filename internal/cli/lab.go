@@ -62,6 +62,8 @@ func newLabUp(o *labOptions) *cobra.Command {
   ha lab up --watchdog               no fence device: hosts that are cut off reset themselves
   ha lab up --fence-time 5s --boot-time 20s      as slow as real BMCs and hosts
   ha lab up --witness                a pair, and host3 that only votes
+  ha lab up --tiebreaker witness     two nodes with watchdogs, and a witness server
+  ha lab up --tiebreaker disk --disks 3
   ha lab up --systemd                hosts that systemd runs: units, packages, reboot
   ha lab up --kernel --nodes 2       each boots a kernel of its own: DRBD, NFS, softdog
   ha lab up --bare                   hosts without a cluster`,
@@ -139,9 +141,17 @@ func setUpFlags(cmd *cobra.Command, spec *lab.Spec) {
 	cmd.Flags().IntVar(&spec.Nodes, "nodes", 3, "how many hosts besides the client")
 	cmd.Flags().BoolVar(&spec.Watchdog, "watchdog", false, "rely on the hosts' watchdogs instead of a fence device")
 	cmd.Flags().BoolVar(&spec.Witness, "witness", false, "the last host votes and runs nothing")
+	cmd.Flags().StringVar((*string)(&spec.Tiebreaker), "tiebreaker", "", "two nodes with watchdogs, no fence device, and a tie-breaker of this `kind`: witness, disk or s3")
+	cmd.Flags().IntVar(&spec.Disks, "disks", 0, "with --tiebreaker disk: 1 or 3 shared disks (default 1)")
+	cmd.Flags().BoolVar(&spec.FenceDevice, "fence-device", false, "with --tiebreaker: use the fence device too; --fence-time implies it")
 	cmd.Flags().DurationVar(&spec.FenceTime, "fence-time", 0, "how long the fence device takes to switch a host; a status query takes a fifth of it")
 	cmd.Flags().DurationVar(&spec.BootTime, "boot-time", 0, "how long a host takes to boot, except the first time (default: 1s after a reset, none after a power-on)")
 	cmd.Flags().BoolVar(&spec.Gateway, "gateway", false, "give the hosts a default route to "+lab.GatewayAddress.String()+", which answers ARP and ping")
+	cmd.PreRun = func(*cobra.Command, []string) {
+		if spec.Tiebreaker != "" && !cmd.Flag("nodes").Changed {
+			spec.Nodes = 2
+		}
+	}
 }
 
 // checkLab refuses a lab that cannot be made, before anything is.
@@ -359,15 +369,25 @@ func newLabCut(o *labOptions) *cobra.Command {
   ha lab cut host1 --direction in    it hears nobody, all hear it
   ha lab cut host1 --peer host2      only between these two
   ha lab cut host1 --peer gateway    it no longer reaches the gateway
-  ha lab cut host1 --unplug          its interfaces lose their carrier too`,
+  ha lab cut host1 --unplug          its interfaces lose their carrier too
+  ha lab cut host1 --tiebreaker      it no longer reaches the tie-breaker
+  ha lab cut tiebreaker --disk 2     no node reaches the second shared disk`,
 		Args: cobra.ExactArgs(1),
 	}, func(l *lab.Lab, args []string) (string, error) {
 		c.Host, c.Direction = args[0], lab.Direction(direction)
 		if c.Peer != "" && c.Unplug {
 			return "", &ExitError{ExitUsage, errors.New("--unplug takes the whole cable: use it without --peer")}
 		}
+		c.Tiebreaker = c.Tiebreaker || c.Disk != 0
 		which := "every link"
-		if c.Link > 0 {
+		switch {
+		case c.Tiebreaker && (c.Link != 0 || c.Peer != ""):
+			return "", usage("--tiebreaker and --disk cut the path to the tie-breaker: use them without --link and --peer")
+		case c.Disk != 0:
+			which = "shared disk " + strconv.Itoa(c.Disk)
+		case c.Tiebreaker:
+			which = "path to the tie-breaker"
+		case c.Link > 0:
 			which = "link " + strconv.Itoa(c.Link)
 		}
 		done := fmt.Sprintf("%s: %s cut %s", args[0], which, direction)
@@ -380,6 +400,8 @@ func newLabCut(o *labOptions) *cobra.Command {
 	cmd.Flags().StringVar(&direction, "direction", direction, "in, out or both, as the host sees it")
 	cmd.Flags().StringVar(&c.Peer, "peer", "", "cut only what passes between the host and this one")
 	cmd.Flags().BoolVar(&c.Unplug, "unplug", false, "take the carrier away too")
+	cmd.Flags().BoolVar(&c.Tiebreaker, "tiebreaker", false, "cut the path to the tie-breaker instead of the links")
+	cmd.Flags().IntVar(&c.Disk, "disk", 0, "like --tiebreaker, for one of the shared disks, counted from 1")
 	return cmd
 }
 

@@ -75,6 +75,8 @@ func clearAbandoned(ctx context.Context) {
 // is left.
 func (s *supervisor) clearAway() {
 	err := s.all((*host).powerOff)
+	s.disks.close()
+	removeLoopDevices(s.spec)
 	for _, h := range s.hosts {
 		for _, path := range overlaid {
 			_ = unix.Unmount(h.dir.layer("root", path), unix.MNT_DETACH) // it may not be mounted

@@ -81,11 +81,14 @@ type Cut struct {
 	Direction Direction // in: the host hears nothing; out: nobody hears it
 	Peer      string    // only what passes between Host and Peer; "": everything
 	Unplug    bool      // the host's interface loses its carrier too
+	// Tiebreaker cuts the host's path to the tie-breaker instead of its links.
+	Tiebreaker bool
+	Disk       int // with DiskStore, the one disk to cut, counted from 1; 0: all
 }
 
 // Cut cuts links of a host.
 func (l *Lab) Cut(c Cut) error {
-	return l.order(request{Op: opCut, Host: c.Host, Link: c.Link, Direction: c.Direction, Peer: c.Peer, Unplug: c.Unplug})
+	return l.order(request{Op: opCut, Host: c.Host, Link: c.Link, Direction: c.Direction, Peer: c.Peer, Unplug: c.Unplug, Tiebreaker: c.Tiebreaker, Disk: c.Disk})
 }
 
 // Isolate cuts all links of a host in both directions.

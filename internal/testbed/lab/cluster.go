@@ -41,6 +41,9 @@ func (l *Lab) Form(ctx context.Context, detection string) error {
 			return fmt.Errorf("join: %w", err)
 		}
 	}
+	if err := l.prepareStore(ctx); err != nil {
+		return fmt.Errorf("prepare the tie-breaker: %w", err)
+	}
 	if err := l.Apply(ctx, l.BaseConfig(detection)); err != nil {
 		return err
 	}
@@ -83,37 +86,37 @@ func (l *Lab) HA(ctx context.Context, host string, args ...string) (string, erro
 // since every failover waits for it.
 const WatchdogTimeout = 2 * time.Second
 
-// BaseConfig is a configuration without resources. Nodes are fenced by the lab's
-// power control, or, if the lab is to rely on watchdogs, reset themselves.
+// BaseConfig is a configuration without resources: the lab's fence device, watchdogs, witness and
+// tie-breaker, as far as Spec asks for them.
 func (l *Lab) BaseConfig(detection string) string {
-	witness := ""
-	if l.Spec.Witness {
-		witness = fmt.Sprintf("\nnode %q { witness = true }\n", NodeName(l.Spec.Nodes))
-	}
-	if l.Spec.Watchdog {
+	text := fmt.Sprintf("cluster %q {\n  detection = %q\n", l.Spec.Name, detection)
+	if l.Spec.HasWatchdogs() {
 		timeout := WatchdogTimeout
-		if l.Spec.Kernel != "" {
+		switch {
+		case l.Spec.Kernel != "":
 			timeout = softdogTimeout
+		case l.Spec.Tiebreaker != "":
+			timeout = TiebreakerWatchdogTimeout
 		}
-		return fmt.Sprintf(`cluster %q {
-  detection = %q
-  watchdog  = { device = %q, timeout = %q }
-}
-%s`, l.Spec.Name, detection, hostWatchdog, timeout, witness)
+		text += fmt.Sprintf("  watchdog  = { device = %q, timeout = %q }\n", hostWatchdog, timeout)
 	}
-	var hosts []string
-	for _, node := range l.Nodes() {
-		hosts = append(hosts, strconv.Quote(node))
+	text += "}\n"
+	if l.Spec.HasFenceDevice() {
+		text += fmt.Sprintf("\nfence_device \"power\" {\n  agent = %q\n  hosts = %s\n}\n", FenceProgram, quotedList(l.Nodes()))
 	}
-	return fmt.Sprintf(`cluster %q {
-  detection = %q
+	if l.Spec.Witness {
+		text += fmt.Sprintf("\nnode %q { witness = true }\n", NodeName(l.Spec.Nodes))
+	}
+	return text + l.Spec.tiebreakerBlock()
 }
 
-fence_device "power" {
-  agent = %q
-  hosts = [%s]
-}
-%s`, l.Spec.Name, detection, FenceProgram, strings.Join(hosts, ", "), witness)
+// quotedList formats a list for the configuration.
+func quotedList(items []string) string {
+	var quoted []string
+	for _, item := range items {
+		quoted = append(quoted, strconv.Quote(item))
+	}
+	return "[" + strings.Join(quoted, ", ") + "]"
 }
 
 // Apply makes the text the cluster's configuration.

@@ -33,14 +33,16 @@ func (d Direction) out() bool { return d != In }
 
 // request is what a command asks of the supervisor: one JSON line a connection.
 type request struct {
-	Op        string    `json:"op"`
-	Host      string    `json:"host,omitempty"`
-	Link      int       `json:"link,omitempty"`      // 0: every link of the host
-	Direction Direction `json:"direction,omitempty"` // of cut and loss
-	Peer      string    `json:"peer,omitempty"`      // cut only between Host and Peer
-	Unplug    bool      `json:"unplug,omitempty"`    // cut takes the carrier away too
-	Percent   float64   `json:"percent,omitempty"`   // of loss, 0 to 100
-	Fault     Fault     `json:"fault,omitzero"`
+	Op         string    `json:"op"`
+	Host       string    `json:"host,omitempty"`
+	Link       int       `json:"link,omitempty"`       // 0: every link of the host
+	Direction  Direction `json:"direction,omitempty"`  // of cut and loss
+	Peer       string    `json:"peer,omitempty"`       // cut only between Host and Peer
+	Unplug     bool      `json:"unplug,omitempty"`     // cut takes the carrier away too
+	Tiebreaker bool      `json:"tiebreaker,omitempty"` // cut the path to the tie-breaker instead
+	Disk       int       `json:"disk,omitempty"`       // and only to this one of its disks
+	Percent    float64   `json:"percent,omitempty"`    // of loss, 0 to 100
+	Fault      Fault     `json:"fault,omitzero"`
 }
 
 // The operations. The power socket, which hosts see, takes only the first group.

@@ -158,7 +158,7 @@ func (l *Lab) Run(ctx context.Context, c Command) error {
 	conn, err := net.DialUnix("unixpacket", nil, &net.UnixAddr{Name: socket, Net: "unixpacket"})
 	switch {
 	case errors.Is(err, syscall.ENOENT) && !l.has(c.Host):
-		return fmt.Errorf("no host %q in lab %s: it has %s to %s and %s", c.Host, l.Spec.Name, NodeName(1), NodeName(l.Spec.Nodes), Client)
+		return l.Spec.noSuchHost(c.Host)
 	case errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.ENOENT):
 		return fmt.Errorf("%s is off: 'ha lab start %s' powers it on", c.Host, c.Host)
 	case err != nil:

@@ -134,7 +134,10 @@ func (h *host) loseCarrier(link int, long time.Duration) error {
 func (h *host) heal() error {
 	h.deviceFailed.Store(false)
 	h.io.heal()
-	if err := h.rewire(0, func(_ int, c *cable) { *c = cable{deafTo: map[string][6]byte{}} }); err != nil {
+	if err := h.rewire(everyCable, func(_ int, c *cable) { *c = cable{deafTo: map[string][6]byte{}} }); err != nil {
+		return err
+	}
+	if err := h.lab.disks.heal(h.Name); err != nil {
 		return err
 	}
 	h.mu.Lock()
@@ -146,6 +149,9 @@ func (h *host) heal() error {
 func (h *host) faults() (list []string) {
 	if !h.deviceWorks() {
 		list = append(list, "dead fence device")
+	}
+	for _, disk := range h.lab.disks.cutFrom(h.Name) {
+		list = append(list, fmt.Sprintf("shared disk %d cut", disk))
 	}
 	disk, log, _ := h.io.get()
 	active := []Fault{disk, log}

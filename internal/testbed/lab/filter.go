@@ -55,10 +55,10 @@ func (w *wiring) apply(link int, c *cable, silent bool) error {
 	}
 	out := slices.Concat(dropLarger(c.mtu), dropTCP(c.tcpOut), dropFilter(c.cutOut || silent, c.lossOut, nil))
 	in := slices.Concat(dropLarger(c.mtu), dropTCP(c.tcpIn), dropFilter(c.cutIn || silent, c.lossIn, deaf))
-	if err := setFilter(w.ports[link-1], netlink.HANDLE_MIN_INGRESS, out); err != nil {
+	if err := setFilter(w.ports[link], netlink.HANDLE_MIN_INGRESS, out); err != nil {
 		return fmt.Errorf("filter what leaves %s by link %d: %w", w.host.Name, link, err)
 	}
-	if err := setFilter(w.ports[link-1], netlink.HANDLE_MIN_EGRESS, in); err != nil {
+	if err := setFilter(w.ports[link], netlink.HANDLE_MIN_EGRESS, in); err != nil {
 		return fmt.Errorf("filter what reaches %s by link %d: %w", w.host.Name, link, err)
 	}
 	return nil

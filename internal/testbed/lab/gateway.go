@@ -34,7 +34,7 @@ func createGateway() error {
 }
 
 func (w *wiring) addDefaultRoute() error {
-	if err := w.inside.RouteAdd(&netlink.Route{LinkIndex: w.cards[0], Gw: GatewayAddress.AsSlice()}); err != nil {
+	if err := w.inside.RouteAdd(&netlink.Route{LinkIndex: w.cards[1], Gw: GatewayAddress.AsSlice()}); err != nil {
 		return fmt.Errorf("add the default route of %s: %w", w.host.Name, err)
 	}
 	return nil

@@ -27,9 +27,9 @@ type host struct {
 	lab *supervisor
 	dir hostDirectory
 
-	mu      sync.Mutex // one change of power or wiring at a time
-	cables  []*cable   // of links 1 to Links
-	running *machine   // nil while the power is off
+	mu      sync.Mutex     // one change of power or wiring at a time
+	cables  map[int]*cable // by link
+	running *machine       // nil while the power is off
 	paused  bool
 	boots   int
 	lastErr error       // of the last power-on
@@ -60,9 +60,9 @@ type machine struct {
 const bootTimeout = 20 * time.Second
 
 func newHost(lab *supervisor, id hostID) *host {
-	h := &host{hostID: id, lab: lab, dir: lab.dir.host(id.Name)}
-	for range id.Links {
-		h.cables = append(h.cables, &cable{deafTo: map[string][6]byte{}})
+	h := &host{hostID: id, lab: lab, dir: lab.dir.host(id.Name), cables: map[int]*cable{}}
+	for _, link := range id.links() {
+		h.cables[link] = &cable{deafTo: map[string][6]byte{}}
 	}
 	return h
 }
@@ -248,7 +248,10 @@ func (h *host) bringUp(m *machine) error {
 		Kernel: h.lab.spec.kernelOf(h.Name),
 		hostID: h.hostID, Dir: string(h.dir), Binary: h.lab.dir.binary(), Power: h.lab.dir.power(), Shared: h.lab.dir.shared(), BootID: m.bootID,
 		Everyone: h.lab.spec.hosts(), Unprivileged: h.lab.unprivileged, Cgroup: h.lab.cgroup != "", Systemd: h.hasSystemd(),
-		OwnProgram: h.hasSystemd() || h.hasHostFaults(),
+		OwnProgram: h.hasSystemd() || h.hasHostFaults(), Disks: h.lab.disks.devicesOf(h.Name),
+	}
+	if h.Name == TiebreakerHost {
+		spec.Store = h.lab.spec.Tiebreaker
 	}
 	text, err := json.Marshal(spec)
 	if err != nil {
@@ -261,15 +264,13 @@ func (h *host) bringUp(m *machine) error {
 	if err != nil {
 		return err
 	}
-	if h.lab.spec.Gateway {
+	if h.lab.spec.Gateway && h.Links > 0 {
 		if err := m.wiring.addDefaultRoute(); err != nil {
 			return err
 		}
 	}
-	for i, c := range h.cables {
-		if err := m.wiring.apply(i+1, c, false); err != nil {
-			return err
-		}
+	if err := h.applyCables(); err != nil {
+		return err
 	}
 	if err := m.await(); err != nil { // the root is mounted
 		return err
@@ -347,8 +348,11 @@ func (h *host) silence() (step string, err error) {
 	if m == nil {
 		return "", nil
 	}
+	if err := h.serveDisks(false); err != nil {
+		return "disks off", err
+	}
 	if m.wiring != nil {
-		for link := 1; link <= h.Links; link++ {
+		for link := range m.wiring.ports {
 			if err := m.wiring.setCarrier(link, false); err != nil {
 				return "links down", err
 			}
@@ -479,13 +483,16 @@ func (h *host) resume() error {
 	return errors.Join(h.signalSystemd(unix.SIGCONT), h.running.tell("continue"))
 }
 
-// rewire changes the cables of a link, or of all if link is 0.
+// everyCable makes rewire include the link to the tie-breaker.
+const everyCable = -1
+
+// rewire changes the cable of a link. With 0 it changes all but a node's link to the tie-breaker.
 func (h *host) rewire(link int, change func(link int, c *cable)) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for i, c := range h.cables {
-		if link == 0 || link == i+1 {
-			change(i+1, c)
+	for n, c := range h.cables {
+		if link == n || link == everyCable || link == 0 && (n != StoreLink || !h.node()) {
+			change(n, c)
 		}
 	}
 	return h.applyCables()
@@ -495,12 +502,12 @@ func (h *host) applyCables() error {
 	if h.running == nil {
 		return nil // they are applied at power-on
 	}
-	for i, c := range h.cables {
-		if err := h.running.wiring.apply(i+1, c, h.paused); err != nil {
+	for _, link := range h.links() {
+		if err := h.running.wiring.apply(link, h.cables[link], h.paused); err != nil {
 			return err
 		}
 	}
-	return nil
+	return h.serveDisks(!h.paused)
 }
 
 func (h *host) isOn() bool {
@@ -525,9 +532,9 @@ func (h *host) status() HostStatus {
 			s.State = "paused"
 		}
 	}
-	for i, c := range h.cables {
-		s.Addresses = append(s.Addresses, h.prefix4(i+1).Addr().String())
-		s.Links = append(s.Links, c.status(i+1))
+	for _, link := range h.links() {
+		s.Addresses = append(s.Addresses, h.prefix4(link).Addr().String())
+		s.Links = append(s.Links, h.cables[link].status(link))
 	}
 	return s
 }

@@ -45,6 +45,10 @@ type initSpec struct {
 	// OwnProgram: ha is a file on the host's disk, which a package can replace and whose
 	// pages no other host keeps in memory.
 	OwnProgram bool `json:"own_program"`
+	// Disks are the machine's devices that the host sees as the tie-breaker's disks.
+	Disks []string `json:"disks,omitempty"`
+	// Store is what the host serves instead of running the daemon.
+	Store Store `json:"store,omitempty"`
 }
 
 // initMain is process 1 of a host: it mounts the host's root, starts the daemon,
@@ -97,9 +101,12 @@ func serveHost(spec initSpec, control, listener *os.File) int {
 		}
 		switch line {
 		case "go\n":
-			if host.chassis {
+			switch {
+			case host.chassis:
 				err = host.startKernel(spec.hostID)
-			} else {
+			case spec.Store.networked():
+				err = host.startLogged(spec.Store.server()...)
+			default:
 				err = host.startDaemon()
 			}
 		case "stop\n":
@@ -186,13 +193,18 @@ func (p *initProcess) reap() {
 }
 
 // startDaemon starts 'ha daemon' if the host belongs to a cluster, as an init
-// system would; its output goes to the host's /var/log/ha.log.
+// system would.
 func (p *initProcess) startDaemon() error {
 	if _, err := os.Stat("/etc/ha/node.json"); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	} else if err != nil {
 		return err
 	}
+	return p.startLogged("/usr/sbin/ha", "daemon")
+}
+
+// startLogged starts a program whose output goes to the host's /var/log/ha.log.
+func (p *initProcess) startLogged(args ...string) error {
 	null, err := os.Open(os.DevNull)
 	if err != nil {
 		return err
@@ -203,7 +215,7 @@ func (p *initProcess) startDaemon() error {
 		return err
 	}
 	defer log.Close()
-	_, _, err = p.start(commandRequest{Args: []string{"/usr/sbin/ha", "daemon"}, Dir: "/"}, [3]uintptr{null.Fd(), log.Fd(), log.Fd()})
+	_, _, err = p.start(commandRequest{Args: args, Dir: "/"}, [3]uintptr{null.Fd(), log.Fd(), log.Fd()})
 	return err
 }
 

@@ -103,6 +103,12 @@ type Spec struct {
 	Systemd bool `json:"systemd,omitempty"`
 	// Witness: the last node of a cluster made here votes and runs nothing.
 	Witness bool `json:"witness,omitempty"`
+	// Tiebreaker is the kind of store on TiebreakerHost. A cluster made here then has watchdogs.
+	Tiebreaker Store `json:"tiebreaker,omitempty"`
+	// Disks is the number of shared disks of DiskStore; 0: one.
+	Disks int `json:"disks,omitempty"`
+	// FenceDevice: a cluster with a tie-breaker has the fence device, too. FenceTime implies it.
+	FenceDevice bool `json:"fence_device,omitempty"`
 	// FenceTime is how long the fence device takes to switch a host, in nanoseconds.
 	FenceTime time.Duration `json:"fence_time,omitempty"`
 	// BootTime is how long a host takes from power-on or a reset until it runs anything,
@@ -124,6 +130,9 @@ var labName = sync.OnceValue(func() *regexp.Regexp {
 
 // Validate returns an error that names the first wrong field.
 func (s Spec) Validate() error {
+	if err := s.checkTiebreaker(); err != nil {
+		return err
+	}
 	switch {
 	case !labName().MatchString(s.Name):
 		return fmt.Errorf("lab name %q: use up to 32 lower-case letters, digits and dashes", s.Name)
@@ -139,8 +148,8 @@ func (s Spec) Validate() error {
 		return errors.New("hosts with a kernel of their own get no default route: use --kernel or --gateway")
 	case s.HostFaults && s.Kernel != "":
 		return errors.New("host faults do not reach into a kernel of a host's own: use --kernel or --host-faults")
-	case s.Watchdog && s.Nodes < 3:
-		return fmt.Errorf("%d nodes with watchdogs alone: they need a majority that outlives one node, so three or more; of two, fencing is the vote", s.Nodes)
+	case s.Watchdog && s.Nodes < 3 && s.Tiebreaker == "":
+		return fmt.Errorf("%d nodes with watchdogs alone: they need a majority that outlives one node, so three or more, or two and --tiebreaker", s.Nodes)
 	case s.Witness && s.Nodes < 3:
 		return fmt.Errorf("%d nodes, one of them a witness: it decides between two others, so there must be three or more", s.Nodes)
 	case s.Systemd && s.Kernel != "":
@@ -155,13 +164,37 @@ func (s Spec) Validate() error {
 	return nil
 }
 
+// HasWatchdogs reports whether a cluster made here uses the hosts' watchdogs.
+func (s Spec) HasWatchdogs() bool { return s.Watchdog || s.Tiebreaker != "" }
+
+// HasFenceDevice reports whether a cluster made here uses the lab's fence device.
+func (s Spec) HasFenceDevice() bool {
+	if s.Tiebreaker != "" {
+		return s.FenceDevice || s.FenceTime > 0
+	}
+	return !s.Watchdog
+}
+
 // hosts lists the lab's hosts, the nodes first.
 func (s Spec) hosts() []hostID {
 	var hosts []hostID
 	for n := 1; n <= s.Nodes; n++ {
-		hosts = append(hosts, hostID{Name: NodeName(n), Number: n, Links: s.Links})
+		hosts = append(hosts, hostID{Name: NodeName(n), Number: n, Links: s.Links, StoreLink: s.Tiebreaker.networked()})
 	}
-	return append(hosts, hostID{Name: Client, Number: clientNumber, Links: 1})
+	hosts = append(hosts, hostID{Name: Client, Number: clientNumber, Links: 1})
+	if s.Tiebreaker != "" {
+		hosts = append(hosts, storeHost)
+	}
+	return hosts
+}
+
+// noSuchHost is the error for a name that is not one of hosts.
+func (s Spec) noSuchHost(name string) error {
+	others := " and " + Client
+	if s.Tiebreaker != "" {
+		others = ", " + Client + " and " + TiebreakerHost
+	}
+	return fmt.Errorf("no host %q in lab %s: it has %s to %s%s", name, s.Name, NodeName(1), NodeName(s.Nodes), others)
 }
 
 // NodeName is the name of node n, counted from 1.
@@ -175,9 +208,25 @@ type hostID struct {
 	Name   string `json:"name"`
 	Number int    `json:"number"` // last byte of its addresses
 	Links  int    `json:"links"`  // it is on links 1 to Links
+	// StoreLink: it is also on the tie-breaker's network.
+	StoreLink bool `json:"store_link,omitempty"`
 }
 
-func (h hostID) node() bool { return h.Name != Client }
+func (h hostID) node() bool { return IsNode(h.Name) }
+
+// IsNode reports whether the host of that name is one for the cluster.
+func IsNode(host string) bool { return host != Client && host != TiebreakerHost }
+
+// links lists the numbers of all links that the host is on.
+func (h hostID) links() (all []int) {
+	for link := 1; link <= h.Links; link++ {
+		all = append(all, link)
+	}
+	if h.StoreLink {
+		all = append(all, StoreLink)
+	}
+	return all
+}
 
 // prefix4 and prefix6 are the host's addresses on a link.
 func (h hostID) prefix4(link int) netip.Prefix {
@@ -289,7 +338,7 @@ func checkDirectory(dir directory) error {
 		return fmt.Errorf("lab directory %s: its path must be without comma, colon and backslash", dir)
 	}
 	// A unix socket's path has at most 107 bytes.
-	if longest := len(dir.host("host64").watchdog()); longest > 107 {
+	if longest := len(dir.host(TiebreakerHost).watchdog()); longest > 107 {
 		return fmt.Errorf("lab directory %s: its path is %d bytes too long", dir, longest-107)
 	}
 	return nil

@@ -3,6 +3,7 @@ package lab
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/netip"
 	"os"
@@ -22,13 +23,13 @@ import (
 func LinkInterface(link int) string { return fmt.Sprintf("link%d", link) }
 
 // createSwitch makes the bridges in the caller's network namespace.
-func createSwitch(links int) error {
+func createSwitch(links []int) error {
 	// The switch has no business with the traffic that it carries: bridges and
 	// ports get no IPv6 addresses, which would send packets of their own.
 	if err := disableIPv6(); err != nil {
 		return err
 	}
-	for link := 1; link <= links; link++ {
+	for _, link := range links {
 		if _, err := addBridge(LinkInterface(link)); err != nil {
 			return err
 		}
@@ -69,8 +70,8 @@ type wiring struct {
 	nsid   int
 	inside *netlink.Handle  // a route socket in the host's namespace
 	diag   *nl.SocketHandle // a socket-diagnosis socket there
-	ports  []int            // interface index of the port of each link, from link 1
-	cards  []int            // and of the host's own interface
+	ports  map[int]int      // interface index of the port, by link
+	cards  map[int]int      // and of the host's own interface
 }
 
 // plugIn connects the host's network namespace to the switch and gives its
@@ -80,7 +81,7 @@ func plugIn(host hostID, pid, nsid int) (w *wiring, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the network namespace of %s: %w", host.Name, err)
 	}
-	w = &wiring{host: host, ns: ns, nsid: nsid}
+	w = &wiring{host: host, ns: ns, nsid: nsid, ports: map[int]int{}, cards: map[int]int{}}
 	defer func() {
 		if err != nil {
 			w.release()
@@ -98,7 +99,7 @@ func plugIn(host hostID, pid, nsid int) (w *wiring, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("enter the network namespace of %s: %w", host.Name, err)
 	}
-	for link := 1; link <= host.Links; link++ {
+	for _, link := range host.links() {
 		if err := w.plugLink(link); err != nil {
 			return nil, fmt.Errorf("connect %s to link %d: %w", host.Name, link, err)
 		}
@@ -131,7 +132,7 @@ func (w *wiring) plugLink(link int) error {
 	if err := netlink.LinkAdd(port); err != nil {
 		return fmt.Errorf("add port: %w", err)
 	}
-	w.ports = append(w.ports, port.Attrs().Index)
+	w.ports[link] = port.Attrs().Index
 	if err := netlink.LinkSetUp(port); err != nil {
 		return fmt.Errorf("set port up: %w", err)
 	}
@@ -139,7 +140,7 @@ func (w *wiring) plugLink(link int) error {
 	if err != nil {
 		return fmt.Errorf("find interface: %w", err)
 	}
-	w.cards = append(w.cards, card.Attrs().Index)
+	w.cards[link] = card.Attrs().Index
 	for _, prefix := range []netip.Prefix{w.host.prefix4(link), w.host.prefix6(link)} {
 		err := w.inside.AddrAdd(card, interfaceAddress(prefix))
 		if prefix.Addr().Is6() && (errors.Is(err, unix.EOPNOTSUPP) || errors.Is(err, unix.EACCES)) {
@@ -169,7 +170,7 @@ func interfaceAddress(prefix netip.Prefix) *netlink.Addr {
 
 // setCarrier sets the port of a link up or down; the host sees its carrier go.
 func (w *wiring) setCarrier(link int, up bool) error {
-	port := &netlink.Device{LinkAttrs: netlink.LinkAttrs{Index: w.ports[link-1]}}
+	port := &netlink.Device{LinkAttrs: netlink.LinkAttrs{Index: w.ports[link]}}
 	set := netlink.LinkSetDown
 	if up {
 		set = netlink.LinkSetUp
@@ -206,7 +207,7 @@ func (w *wiring) dismantle() error {
 		if err != nil {
 			return err
 		}
-		if !slices.Contains(ids, w.nsid) && !slices.ContainsFunc(w.ports, portExists) {
+		if !slices.Contains(ids, w.nsid) && !slices.ContainsFunc(slices.Collect(maps.Values(w.ports)), portExists) {
 			return nil
 		}
 	}

@@ -65,7 +65,7 @@ func (l *Lab) RunHostHelpers(ctx context.Context) {
 			continue
 		}
 		for _, h := range status.Hosts {
-			if h.Name == Client || h.State != "on" || begun[h.Name] == h.BootID {
+			if !IsNode(h.Name) || h.State != "on" || begun[h.Name] == h.BootID {
 				continue
 			}
 			begun[h.Name] = h.BootID

@@ -164,6 +164,11 @@ func (m *mounter) deviceFiles(spec initSpec, dir hostDirectory) {
 		m.write(filepath.Join(dev, name), "", 0o666)
 		m.bind("/dev/"+name, filepath.Join(dev, name))
 	}
+	for i, device := range spec.Disks {
+		path := dev + strings.TrimPrefix(TiebreakerDisk(i+1), "/dev")
+		m.write(path, "", 0o600)
+		m.bind(device, path)
+	}
 	options := "newinstance,ptmxmode=0666,mode=0620"
 	if !spec.Unprivileged {
 		options += ",gid=5" // the tty group, for which a user namespace has no number
@@ -276,7 +281,7 @@ func (m *mounter) install(spec initSpec, dir hostDirectory) {
 		id := strings.ReplaceAll(spec.BootID, "-", "") // any random number does
 		hosts := "127.0.0.1 localhost\n::1 localhost\n"
 		for _, h := range spec.Everyone {
-			hosts += h.prefix4(1).Addr().String() + " " + h.Name + "\n"
+			hosts += h.prefix4(h.links()[0]).Addr().String() + " " + h.Name + "\n"
 		}
 		m.replace("/etc/hostname", spec.Name+"\n")
 		m.replace("/etc/machine-id", id+"\n")

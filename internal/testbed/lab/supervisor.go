@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -26,6 +27,7 @@ type supervisor struct {
 	cgroup       string       // "" if hosts have none of their own
 	controllers  *controllers // nil without Spec.HostFaults, or if the machine allows none
 	hosts        []*host
+	disks        *diskArray   // has none without DiskStore
 	namespaces   atomic.Int32 // numbers given to network namespaces
 	down         chan struct{}
 	downOnce     sync.Once
@@ -121,13 +123,16 @@ func newSupervisor(dir directory) (*supervisor, []*net.UnixListener, error) {
 	if err := unix.Mount("proc", "/proc", "proc", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, ""); err != nil {
 		return nil, nil, fmt.Errorf("mount the lab's /proc: %w", err)
 	}
-	if err := createSwitch(s.spec.Links); err != nil {
+	if err := createSwitch(hostID{Links: s.spec.Links, StoreLink: s.spec.Tiebreaker != ""}.links()); err != nil {
 		return nil, nil, err
 	}
 	if s.spec.Gateway {
 		if err := createGateway(); err != nil {
 			return nil, nil, err
 		}
+	}
+	if s.disks, err = newDiskArray(s.spec, dir); err != nil {
+		return nil, nil, err
 	}
 	for _, id := range s.spec.hosts() {
 		s.hosts = append(s.hosts, newHost(s, id))
@@ -246,7 +251,10 @@ func (s *supervisor) handle(r request) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	if r.Link < 0 || r.Link > h.Links {
+	if r.Link != 0 && !slices.Contains(h.links(), r.Link) {
+		if !h.node() && h.StoreLink {
+			return reply{}, fmt.Errorf("%s has only link %d, not %d", h.Name, StoreLink, r.Link)
+		}
 		return reply{}, fmt.Errorf("%s has links 1 to %d, not %d", h.Name, h.Links, r.Link)
 	}
 	begun := time.Now()
@@ -293,7 +301,7 @@ func (s *supervisor) host(name string) (*host, error) {
 			return h, nil
 		}
 	}
-	return nil, fmt.Errorf("no host %q in lab %s: it has %s to %s and %s", name, s.spec.Name, NodeName(1), NodeName(s.spec.Nodes), Client)
+	return nil, s.spec.noSuchHost(name)
 }
 
 // nodes returns the host of that name, or every node if name is "".
@@ -315,6 +323,15 @@ func (s *supervisor) cut(h *host, r request) error {
 	}
 	if r.Unplug && s.spec.kernelOf(h.Name) != "" {
 		return fmt.Errorf("the kernel of %s cannot see a carrier go: cut without --unplug", h.Name)
+	}
+	if r.Tiebreaker || h.Name == TiebreakerHost {
+		if s.spec.Tiebreaker == DiskStore {
+			return s.cutDisks(h, r)
+		}
+		if !h.StoreLink || r.Disk != 0 {
+			return fmt.Errorf("%s has no such tie-breaker: see --tiebreaker of 'ha lab up'", h.Name)
+		}
+		r.Link = StoreLink
 	}
 	if r.Peer == "" {
 		return h.rewire(r.Link, func(_ int, c *cable) {
@@ -354,7 +371,7 @@ func (s *supervisor) heal(r request) error {
 	}
 	return s.all(func(h *host) error {
 		if r.Host != "" && r.Host != h.Name {
-			return h.rewire(0, func(_ int, c *cable) { delete(c.deafTo, r.Host) })
+			return h.rewire(everyCable, func(_ int, c *cable) { delete(c.deafTo, r.Host) })
 		}
 		return h.heal()
 	})

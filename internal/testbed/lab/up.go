@@ -232,6 +232,7 @@ func (l *Lab) clear(ctx context.Context) error {
 	if err := removeCgroup(l.dir); err != nil {
 		return err
 	}
+	removeLoopDevices(l.Spec)
 	if err := removeAll(string(l.dir)); err != nil {
 		return fmt.Errorf("remove the lab's files: %w", err)
 	}

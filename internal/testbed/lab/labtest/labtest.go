@@ -160,6 +160,7 @@ func showLogs(t testing.TB, l *lab.Lab) {
 	for _, node := range l.Nodes() {
 		logs = append(logs, l.HostDir(node, "disk", "var-log", "ha.log"), l.Console(node))
 	}
+	logs = append(logs, l.HostDir(lab.TiebreakerHost, "disk", "var-log", "ha.log"))
 	for _, path := range logs {
 		if text, err := os.ReadFile(path); err == nil && len(text) > 0 {
 			t.Logf("%s:\n%s", path, text[max(0, len(text)-20_000):])
@@ -167,8 +168,8 @@ func showLogs(t testing.TB, l *lab.Lab) {
 	}
 }
 
-// NothingLeft fails the test if any process, mount, namespace, control group or
-// file of the lab is left.
+// NothingLeft fails the test if any process, mount, namespace, control group,
+// loop device or file of the lab is left.
 func NothingLeft(t testing.TB, name string) {
 	t.Helper()
 	dir := lab.Directory(name)
@@ -182,6 +183,12 @@ func NothingLeft(t testing.TB, name string) {
 		return nil // groups of others may vanish meanwhile
 	}); err != nil {
 		t.Error(err)
+	}
+	loops, _ := filepath.Glob("/sys/block/loop*/loop/backing_file") // the pattern is valid
+	for _, path := range loops {
+		if file, err := os.ReadFile(path); err == nil && strings.Contains(string(file), filepath.Base(dir)+"/") {
+			t.Errorf("%s is left: %s", path, file)
+		}
 	}
 	entries, err := os.ReadDir("/proc")
 	if err != nil {
