@@ -69,16 +69,25 @@ func (db database) checkStart(ctx context.Context) error {
 		if err != nil {
 			return errors.Join(ctx.Err(), fmt.Errorf("PostgreSQL %d would not start with these settings: %s", db.Version, lastError(output)))
 		}
-		// With a session library that does not load, a server would run but admit nobody. Only a
-		// preload can be tried here, which some libraries refuse for reasons of their own.
-		if libraries := settings["session_preload_libraries"]; libraries != "" {
-			output, _ := db.output(ctx, "postgres", append(start, "--shared_preload_libraries="+libraries)...)
-			if why := lastError(output); strings.HasPrefix(why, "could not access file") || strings.HasPrefix(why, "could not load library") {
-				return fmt.Errorf("PostgreSQL %d would admit no session with these settings: %s", db.Version, why)
-			}
-		}
-		return checkMemory(output)
+		return errors.Join(db.checkSessionLibraries(ctx, start), checkMemory(output))
 	})
+}
+
+// checkSessionLibraries finds a library with which a server would run but admit nobody. Only a preload
+// can be tried here, which some libraries refuse for reasons of their own. So each gets a start of its
+// own, after those that it may depend on.
+func (db database) checkSessionLibraries(ctx context.Context, start []string) error {
+	loaded := db.config.Settings["shared_preload_libraries"]
+	for library := range strings.FieldsFuncSeq(db.config.Settings["session_preload_libraries"], func(r rune) bool { return r == ',' }) {
+		libraries := strings.TrimPrefix(loaded+","+library, ",")
+		output, err := db.output(ctx, "postgres", append(start, "--lc_messages=C", "--shared_preload_libraries="+libraries)...)
+		if why := lastError(output); err == nil {
+			loaded = libraries
+		} else if containsAny(why, "could not access file", "could not load library", "incompatible library") {
+			return fmt.Errorf("PostgreSQL %d would admit no session with these settings: %s", db.Version, why)
+		}
+	}
+	return nil
 }
 
 // bootstrap makes a control file in a scratch directory. It runs the first step of initdb, which fails

@@ -1,6 +1,13 @@
 package postgres
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
+
+func containsAny(text string, phrases ...string) bool {
+	return slices.ContainsFunc(phrases, func(phrase string) bool { return strings.Contains(text, phrase) })
+}
 
 // lastError returns why a server has ended. The rest of its log may contain data, and is not for
 // every user who can see the status.

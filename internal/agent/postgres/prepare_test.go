@@ -46,6 +46,18 @@ func TestPrepare(t *testing.T) {
 		{"a library", func(n *node) { n.params["settings"] += "shared_preload_libraries = plpgsql, $libdir/plpgsql" }, "", false},
 		{"a missing library", func(n *node) { n.params["settings"] += "shared_preload_libraries = plpgsql, plpgsq" }, `"plpgsq"`, false},
 		{"a missing session library", func(n *node) { n.params["settings"] += "session_preload_libraries = plpgsq" }, `"plpgsq"`, false},
+		{"a session library", func(n *node) { n.params["settings"] += "session_preload_libraries = plpgsql, auto_explain" }, "", false},
+		{"a missing session library and verbose errors", func(n *node) {
+			n.params["settings"] += "session_preload_libraries = plpgsql, plpgsq\nlog_error_verbosity = verbose"
+		}, `"plpgsq"`, false},
+		{"a session library that is not for PostgreSQL", func(n *node) {
+			libm, _ := filepath.Glob("/usr/lib/*/libm.so.6")
+			if libm == nil {
+				n.f.Skip("there is no libm")
+			}
+			n.params["settings"] += "session_preload_libraries = " + libm[0]
+		}, "incompatible library", false},
+		{"every address", func(n *node) { n.params["settings"] += "listen_addresses = *" }, "", false},
 		{"too much memory", func(n *node) { n.params["settings"] = "shared_buffers = 7TB" }, "MB of shared memory", false},
 		{"settings that conflict", func(n *node) { n.params["settings"] += "superuser_reserved_connections = 20" }, "must be less than", false},
 		{"no certificate", func(n *node) {

@@ -120,16 +120,20 @@ func (in *instance) judgeTrial(end event.Result) {
 	in.changeTrial(func(t *trial) { *t = trial{Rejected: t.Rejected, Failed: pending, Reason: lastError(end.Output)} })
 }
 
-// gaveUp reports whether the postmaster has exited with an error of its own, as it does for bad
-// settings. It has not if it was stopped or killed, if the disk is full, or if recovery or another
-// child has failed, unless the slots need other settings. The output may begin with that of earlier servers.
+// gaveUp reports whether the postmaster has exited with an error that settings can cause. The output
+// may begin with that of earlier servers.
 func gaveUp(end event.Result) bool {
 	last := end.Output[max(0, strings.LastIndex(end.Output, "FATAL:  ")):]
-	says := func(words ...string) bool {
-		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(last, word) })
+	switch {
+	case !strings.Contains(end.Reason, spawn.Exit{Known: true, Code: 1}.String()): // it was stopped or killed
+		return false
+	case containsAny(last, "replication slot") && containsAny(last, "wal_level", "max_replication_slots"):
+		return true
+	case containsAny(last, "startup process", "restart_after_crash"): // recovery or another child has failed
+		return false
 	}
-	return strings.Contains(end.Reason, spawn.Exit{Known: true, Code: 1}.String()) &&
-		(!says("startup process", "restart_after_crash", "No space left") || says("replication slot") && says("wal_level", "max_replication_slots"))
+	// The kernel's limits on shared memory give the same error as a full disk.
+	return !containsAny(last, "No space left") || containsAny(last, "shared memory segment", "semaphores")
 }
 
 // retrySettings has the next server try the configured settings again.

@@ -23,6 +23,7 @@ func TestGaveUp(t *testing.T) {
 		{exited, settings + recovery, false},
 		{exited, "FATAL:  logical replication slot \"s\" exists, but wal_level < logical\nLOG:  aborting startup due to startup process failure\n", true},
 		{exited, "FATAL:  could not write lock file \"postmaster.pid\": No space left on device\n", false},
+		{exited, "FATAL:  could not create shared memory segment: No space left on device\n", true},
 		{exited, settings + "LOG:  shutting down because restart_after_crash is off", false},
 		{"process 7 was ended by signal 9 (killed)", settings, false},
 		{"context canceled", settings, false},
