@@ -325,6 +325,15 @@ func TestAnUnhealthyReplicaIsNoSuccessor(t *testing.T) {
 	w.refused(client.Order{Do: "ban", Resource: "dbs", Node: "a", Promoted: true}, cluster.RefusedUnsafe, "no other node would take dbs")
 }
 
+func TestAReplicaMayLeaveAnUnhealthyPrimaryUnlessItIsTheLast(t *testing.T) {
+	w, standby := newWorld(t, cluster.Format, ""), client.Order{Do: "standby", Node: "b", IfSafe: true}
+	w.attribute("a", "#check-db", "starting")
+	w.refused(standby, cluster.RefusedUnsafe, "no node could run dbs")
+	w.s.Members = append(w.s.Members, cluster.Member{Name: "c", RaftID: 3, State: cluster.NodeOnline, Reported: true, Incarnation: cluster.Incarnation{Node: "c", Counter: 1}})
+	w.result("c", "db", "monitor", cluster.CodeOK)
+	w.give(standby)
+}
+
 func TestAnUnhealthyServiceElsewhereAllowsAStandby(t *testing.T) {
 	w := newWorld(t, cluster.Format, "")
 	w.attribute("a", "#check-web", "failed GET / returned 500")
