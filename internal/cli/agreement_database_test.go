@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -107,7 +108,8 @@ func TestOutputsAgreeOnWrites(t *testing.T) {
 		{"a lost replica is about to be dropped", "", disconnect, false, true, true},
 		{"too few replicas", "synchronous_min = 1", disconnect, false, false, true},
 		{"a commit has waited for seconds", "", func(r *replication.Report) { r.Stalled = true }, false, false, true},
-		{"the disk is full", "", func(r *replication.Report) { r.NoWrites = "its disk is full" }, false, false, true},
+		{"the disk is full", "", func(r *replication.Report) { r.Full = true }, false, false, true},
+		{"it is read-only", "", func(r *replication.Report) { r.NoWrites = "it is read-only" }, false, false, true},
 		{"the server does not respond", "", func(r *replication.Report) { r.Role = replication.Starting }, false, false, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -121,6 +123,13 @@ func TestOutputsAgreeOnWrites(t *testing.T) {
 					t.Errorf("%s: want %t", sample, c.up)
 				}
 			}
+			var ready client.Readiness
+			o.run(&ready, "ready")
+			for _, x := range ready.Services {
+				if strings.HasPrefix(x.ID, "orders") && (x.State == readiness.Serving) != c.up {
+					t.Errorf("'ha ready' has %s as %s", x.ID, x.State)
+				}
+			}
 			for path, want := range map[string]bool{"orders/here?role=promoted": c.here, "orders-server/here?role=promoted": c.here, "orders/here": c.reads} {
 				if answer := o.request("GET", "/v1/resources/"+path, ""); (answer.Code == http.StatusOK) != want {
 					t.Errorf("%s answers %d: %s", path, answer.Code, answer.Body)
@@ -128,6 +137,13 @@ func TestOutputsAgreeOnWrites(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAFullDiskIsCalledFull(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.database("", "beta")
+	w.local.Replicas[0].Report.Full = true
+	w.shows("! orders is out of disk space: the primary's disk on alpha is full", "free some space on alpha")
 }
 
 func TestAReplicaThatIsRebuiltIsNotOfferedToBalancers(t *testing.T) {
@@ -177,6 +193,28 @@ func TestForecastOfADatabase(t *testing.T) {
 		s := model.WhatIf(readiness.Fault("node:" + c.failed))
 		if e := s.On("orders"); e == nil || (e.Outcome == readiness.Waits) != (c.want != "") || !strings.Contains(e.Why, c.want) {
 			t.Errorf("%+v: %+v", c, e)
+		}
+	}
+}
+
+func TestADatabaseAndItsAddressHaveOneForecast(t *testing.T) {
+	for _, c := range []struct {
+		lines   string
+		fault   readiness.Fault
+		outcome readiness.Outcome
+	}{
+		{"", "node:alpha", readiness.Moves},
+		{"", "network:1", readiness.Stops},
+		{"synchronous_min = 1", "node:alpha", readiness.Waits},
+		{"synchronous_min = 1", "node:beta", readiness.Waits},
+	} {
+		w := newWorld(t, "alpha", "beta")
+		w.database(c.lines, "beta")
+		w.change(func(s *cluster.State) { s.Member("alpha").Links = []string{"10.0.0.1", "10.0.1.1"} })
+		s := readiness.New(readiness.Facts{State: w.state, Now: time.Now(), Leader: "alpha"}).WhatIf(c.fault)
+		db, address := s.On("orders"), s.On("orders-address")
+		if db == nil || address == nil || db.Outcome != c.outcome || address.Outcome != c.outcome || db.Outage != address.Outage {
+			t.Errorf("%+v: the database has %+v, and its address %+v", c, db, address)
 		}
 	}
 }

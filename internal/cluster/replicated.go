@@ -45,6 +45,17 @@ func (a *Agreed) Replicated() []string { return a.replicated }
 // IsReplicated reports whether a resource or an instance is replicated.
 func (a *Agreed) IsReplicated(id string) bool { return slices.Contains(a.replicated, ConfiguredID(id)) }
 
+// DatabaseBehind returns the database whose primary a virtual IP follows, or nil.
+func (s *State) DatabaseBehind(address *Service) *Service {
+	if len(s.Agreed().replicated) == 0 || address.Kind != Primitive {
+		return nil
+	}
+	if served, _ := s.Behind(address.ID); served != nil && slices.ContainsFunc(served.Parts, s.Agreed().IsReplicated) {
+		return served
+	}
+	return nil
+}
+
 // replicates reports whether r is a primitive whose agent keeps a copy on each node.
 func (c *Config) replicates(r *Resource) bool {
 	if r.Kind != Primitive || r.Agent != PostgresAgent && r.Template == "" {

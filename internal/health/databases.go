@@ -91,9 +91,12 @@ func findWaitingCommits(f *facts) (out []problem) {
 				object: d.ID, resource: d.Resource, text: d.ID + " is not writable: " + d.Why,
 				hint: "check the servers and their logs; the primary does not continue with fewer replicas than synchronous_min",
 			}
-			if f.Primitive(d.Resource).Writes == replication.WritesFail {
-				p.hint = "make room on its disk, or turn default_transaction_read_only off; commits then resume"
-			} else if f.Time.Sub(f.State.Database(d.Resource).Closed).Abs() < Settle { // the replicas are connecting to a new primary
+			switch writes := f.Primitive(d.Resource).Writes; {
+			case writes == replication.WritesLackRoom:
+				p.text, p.hint = d.ID+" is out of disk space: "+d.Why, "writes that need more space fail; free some space on "+d.Primary
+			case writes == replication.WritesFail:
+				p.hint = "turn default_transaction_read_only off; commits then resume"
+			case f.Time.Sub(f.State.Database(d.Resource).Closed).Abs() < Settle: // the replicas are connecting to a new primary
 				p.severity = warning
 			}
 			out = append(out, p)

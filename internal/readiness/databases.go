@@ -43,3 +43,34 @@ func (r *recovery) loseDatabases() {
 		}
 	}
 }
+
+// joinDatabases gives a database and the address of its primary the same outage, because clients
+// need both.
+func (m *Model) joinDatabases(s *Scenario) {
+	for _, address := range m.agreed.Services() {
+		db := m.State.DatabaseBehind(address)
+		if db == nil {
+			continue
+		}
+		switch own, its := s.On(db.ID), s.On(address.ID); {
+		case own != nil && own.Outcome.Lasting():
+			if on, _ := m.Serving(address); len(on) > 0 {
+				share(s, *own, db, address)
+			}
+		case its == nil:
+		case its.Outcome.Lasting(), own != nil && own.Outcome == its.Outcome && its.Outage > own.Outage:
+			share(s, *its, db, address)
+		}
+	}
+}
+
+// share replaces the effects of a scenario on some services by e.
+func share(s *Scenario, e Effect, services ...*cluster.Service) {
+	s.Effects = slices.DeleteFunc(slices.Clone(s.Effects), func(old Effect) bool {
+		return slices.ContainsFunc(services, func(v *cluster.Service) bool { return v.ID == old.Service })
+	})
+	for _, v := range services {
+		e.Service = v.ID
+		s.Effects = append(s.Effects, e)
+	}
+}

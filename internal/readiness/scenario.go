@@ -34,6 +34,7 @@ func (m *Model) WhatIf(faults ...Fault) Scenario {
 	default:
 		m.standStill(&s, f, alive, m.agreed.NoQuorum, Stops, "too few voters hear each other, so there is no quorum")
 	}
+	m.joinDatabases(&s)
 	sum(&s)
 	return s
 }

@@ -80,7 +80,7 @@ type Report struct {
 	Problem string `json:"problem,omitempty"`
 	// Stalled is true if a commit has waited for replicas for some seconds. Only status uses it.
 	Stalled bool `json:"stalled,omitempty"`
-	// NoWrites explains why a primary cannot take writes, such as "its disk is full".
+	// NoWrites names the setting by which a primary refuses writes.
 	NoWrites string `json:"no_writes,omitempty"`
 	// Full is true if a disk of the copy has no room.
 	Full bool `json:"full,omitempty"`

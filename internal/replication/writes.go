@@ -20,7 +20,12 @@ const (
 	WritesWait
 	// WritesFail means that the primary refuses them.
 	WritesFail
+	// WritesLackRoom means that the primary's disk is full or nearly so. Small commits may still succeed.
+	WritesLackRoom
 )
+
+// Fails reports whether commits end with an error instead of waiting.
+func (w Writes) Fails() bool { return w >= WritesFail }
 
 // Lasts reports whether commits are held up for more than a moment.
 func (w Writes) Lasts() bool { return w > WritesPause }
@@ -32,6 +37,8 @@ func (r Record) Writes(p Policy, rep Report, alive func(node string) bool) (Writ
 	switch {
 	case rep.Role == Starting:
 		return WritesWait, "the server on " + r.Primary.Node + " does not respond"
+	case rep.Role == Primary && rep.Full:
+		return WritesLackRoom, "the primary's disk on " + r.Primary.Node + " is full or nearly so"
 	case rep.NoWrites != "":
 		return WritesFail, "the primary on " + r.Primary.Node + " refuses writes: " + rep.NoWrites
 	case rep.Stalled:

@@ -51,7 +51,7 @@ func (d *database) describe() client.Database {
 		for _, set := range d.record.Sets { // during a change, the weakest may be in force
 			x.Confirmations = min(x.Confirmations, set.K)
 		}
-		confirmed := x.State == client.DatabaseServing || x.State == client.DatabaseWaiting && d.Primitive.Writes == replication.WritesFail
+		confirmed := x.State == client.DatabaseServing || x.State == client.DatabaseWaiting && d.Primitive.Writes.Fails()
 		x.Protected = confirmed && d.record.Forecast(x.Primary, d.context).Safe()
 	}
 	for _, node := range d.context.Nodes {
@@ -168,6 +168,7 @@ func (d *database) connection() string {
 }
 
 // markDatabases corrects the services whose primary runs, but takes no commits or lacks replicas.
+// The address of a primary serves no better than that primary.
 func (v *View) markDatabases() {
 	for _, d := range v.Databases {
 		switch x := v.Service(d.ID); {
@@ -178,6 +179,11 @@ func (v *View) markDatabases() {
 			x.State = client.ServiceDown
 		case d.State == client.DatabaseServing && !d.Protected && len(d.Copies) > 1:
 			x.State = client.ServiceDegraded
+		}
+	}
+	for i, address := range v.State.Agreed().Services() {
+		if db, x := v.State.DatabaseBehind(address), &v.Services[i]; db != nil && len(x.On) > 0 && v.Service(db.ID).State == client.ServiceDown {
+			x.State = client.ServiceDown
 		}
 	}
 }

@@ -6,7 +6,8 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// withHalts returns the record of a database in which the times without commits are outages.
+// withHalts returns the record of a database, or of its address, in which the times without commits
+// are outages.
 func withHalts(r, halts *cluster.Record) *cluster.Record {
 	if halts == nil {
 		return r
@@ -15,7 +16,10 @@ func withHalts(r, halts *cluster.Record) *cluster.Record {
 	out.Spans, out.Sums = nil, slices.Concat(r.Sums, halts.Sums)
 	slices.SortStableFunc(out.Sums, func(a, b cluster.OutageSum) int { return a.From.Compare(b.From) })
 	own, other := r.Spans, halts.Spans
-	service, halt := Span{State: cluster.SpanServing}, Span{} // a halt may be older than the spans that are kept
+	var service, halt Span
+	if r.Since.Before(own[0].From) { // a halt may be older than the spans that are kept
+		service.State = cluster.SpanServing
+	}
 	for len(own)+len(other) > 0 {
 		wasHalted := halt.Away() && service.State == cluster.SpanServing
 		var next Span

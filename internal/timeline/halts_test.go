@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/config"
 )
 
 func TestHaltsAreOutages(t *testing.T) {
@@ -35,5 +36,32 @@ func TestAPlannedHaltBecomesUnplanned(t *testing.T) {
 	got, want := withHalts(service, halts).Spans, slices.Concat(service.Spans, halts.Spans)
 	if !slices.EqualFunc(got, want, func(a, b Span) bool { return a.State == b.State && a.From.Equal(b.From) }) {
 		t.Errorf("the spans are %v, want %v", got, want)
+	}
+}
+
+func TestTheAddressOfADatabaseSharesItsHalts(t *testing.T) {
+	cfg, err := config.Parse(config.Source{Name: "site.hcl", Text: []byte(`postgres "db" {
+		address      = "10.0.0.9/24"
+		read_address = "10.0.0.10/24"
+	}`)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	serving := func(name string, since int) *cluster.Record {
+		return &cluster.Record{Name: name, Since: second(since), Spans: []Span{{From: second(since), State: cluster.SpanServing}}}
+	}
+	halts := &cluster.Record{Name: "db"}
+	for _, from := range []int{10, 50} {
+		halts.Spans = append(halts.Spans, Span{From: second(from), State: cluster.SpanUnplanned}, Span{From: second(from + 5), State: cluster.SpanServing})
+	}
+	s := (&cluster.State{Format: cluster.Format}).WithConfig(*cfg)
+	s.Chronicle.Halts = []*cluster.Record{halts}
+	s.Chronicle.Services = []*cluster.Record{serving("db", 0), serving("db-address", 20), serving("db-read-address", 0)}
+	var got []string
+	for _, o := range Read(s, second(0), second(100), second(100), time.Time{}).Outages {
+		got = append(got, o.Service)
+	}
+	if want := []string{"db", "db", "db-address"}; !slices.Equal(got, want) { // the first halt is older than the address
+		t.Errorf("the outages are those of %v, want %v", got, want)
 	}
 }

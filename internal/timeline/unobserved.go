@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -20,7 +21,7 @@ func observed(s *cluster.State, r *cluster.Record, asOf time.Time) *cluster.Reco
 	if v == nil || len(r.Spans) == 0 {
 		return r
 	}
-	out := *withHalts(r, s.Chronicle.HaltsOf(v))
+	out := *withHalts(r, s.Chronicle.HaltsOf(cmp.Or(s.DatabaseBehind(v), v)))
 	if s.HasHiddenOutages(v) {
 		for _, g := range s.Chronicle.Gaps {
 			// The log learns of the new holder of an address only after the gap, so its outage proves nothing.

@@ -16,7 +16,7 @@ func (l *local) reportHalt(now time.Duration, report replication.Report) {
 	if !writes.Lasts() {
 		why = ""
 	}
-	known, refuses := l.state.Database(l.id), writes == replication.WritesFail
+	known, refuses := l.state.Database(l.id), writes.Fails()
 	if writes.Lasts() == (known.Halted != "") && refuses == known.Refuses || now < l.nextHalt {
 		return
 	}

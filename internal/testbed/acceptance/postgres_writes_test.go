@@ -19,6 +19,8 @@ func (d *database) awaitOutputs(primary string, writable bool) {
 		return d.run(primary, fmt.Sprintf(`set -x; ha status | grep '^database db: %s'
 			ha metrics | grep -Fx 'ha_resource_up{resource="db-server"} %d'
 			[ $(ha availability db | grep -c 'so far') != %[2]d ]
+			[ $(ha availability db-address | grep -c 'so far') != %[2]d ]
+			[ $(ha ready | grep -c '^db-address  *away') != %[2]d ]
 			curl -sko /dev/null -w '%%{http_code}' 'https://%[3]s:694/v1/resources/db/here?role=promoted' | grep %[4]d`, state, sample, addressOf(primary), code))
 	})
 }
@@ -57,6 +59,7 @@ func TestBuiltinPostgresWithoutWrites(t *testing.T) {
 		{name: "the disk of the only copy is full", inject: func(d *database, primary, replica string) error {
 			d.types(primary, "ha node standby "+replica+"; cd "+disk+"; fallocate -l $(($(df -m --output=avail . | tail -1) - 25))M filler")
 			d.awaitOutputs(primary, false)
+			d.awaitStatus(primary, "^! db is out of disk space")
 			d.types(primary, "rm "+disk+"/filler")
 			d.awaitOutputs(primary, true)
 			return d.run(primary, "ha node online "+replica)
