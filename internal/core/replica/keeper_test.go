@@ -79,6 +79,20 @@ func TestACopyIsSealedAndAnswersOnce(t *testing.T) {
 	if out := r.answer(r.call(r.tick(), ""), sealed, ""); len(out.Proposals) > 0 {
 		t.Errorf("the answer is proposed again while its commit is awaited: %+v", out)
 	}
+	proposalsAfter := func(answers map[string]replication.Answer) int {
+		next, record := *r.state, r.state.Replicated("pg")
+		record.Answers = answers
+		next.Databases = []cluster.Database{{Resource: "pg", Record: record}}
+		r.state = &next
+		return len(r.answer(r.call(r.tick(), ""), sealed, "").Proposals)
+	}
+	if proposalsAfter(map[string]replication.Answer{"c": {Data: replication.Empty}}) > 0 {
+		t.Error("another node's answer has it proposed again")
+	}
+	proposalsAfter(map[string]replication.Answer{"b": {Data: replication.Present, Copy: 1, Position: sealed.Position, History: history}})
+	if proposalsAfter(nil) != 1 {
+		t.Error("an answer that the record has dropped is not proposed again")
+	}
 }
 
 func TestAFailingOrderBacksOff(t *testing.T) {

@@ -59,7 +59,12 @@ func (l *local) follow(v View) {
 	if l.state != v.State {
 		record, context := v.State.Replicated(l.id), v.State.ReplicationContext(l.id)
 		if !reflect.DeepEqual(record, l.record) {
-			l.news, l.proposed = true, replication.Change{}
+			// All replicas answer at once. If each repeated its answer at every other's, the
+			// promotion would queue behind those entries.
+			inFlight := l.proposed.Kind == replication.ChangeAnswer && reflect.DeepEqual(record.Answers[l.self.Node], l.record.Answers[l.self.Node])
+			if l.news = true; !inFlight {
+				l.proposed = replication.Change{}
+			}
 		}
 		l.news = l.news || !reflect.DeepEqual(context, l.context)
 		l.state, l.record, l.context = v.State, record, context
