@@ -38,7 +38,7 @@ func (a *applier) chronicle(before *State, e *Entry, rejections []*Rejection) {
 		switch x := &e.Commands[i]; {
 		case rejections[i] != nil:
 		case x.History != nil:
-			c.result(x.History)
+			c.result(x.History.asRun())
 		case x.Attribute != nil:
 			c.finding(x.Attribute)
 		case x.Report != nil:

@@ -241,8 +241,8 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 		a.stopFailed(m, ConfiguredID(c.Resource))
 	}
 	a.historyGrants(m, c)
-	a.historyEvent(m, c)
-	a.notifyOfResult(c)
+	a.historyEvent(m, c.asRun())
+	a.notifyOfResult(c.asRun())
 	return nil
 }
 

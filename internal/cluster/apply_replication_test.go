@@ -211,3 +211,21 @@ func TestOnlyARemovedDatabaseIsForgotten(t *testing.T) {
 	w.ok(Command{Config: &ConfigChange{Config: databaseConfig()}})
 	w.want("system identifier", w.s.Replicated("pg").System, "")
 }
+
+func TestTheReloadOfAPrimaryIsNoPromotion(t *testing.T) {
+	w := newDatabaseWorld(t)
+	reload := w.did("a", "promote", CodeOK)
+	reload.History.Reload, reload.History.Entry.ExecTime = true, "7"
+	if w.s.TooNew(&reload) == nil {
+		t.Error("an older format takes the result")
+	}
+	w.inFormat(FormatReloads)
+	w.ok(reload)
+	w.want("the event", w.s.Events[len(w.s.Events)-1].Text, "pg reloaded on a")
+	if w.s.Presence(w.s.Member("a"), "pg") != Primary || !w.s.IsPrimary("pg", "a") {
+		t.Error("a is no longer the primary")
+	}
+	if took := w.s.Chronicle.Service(w.s.Agreed().ServiceOf("pg")).Took; took["pg promote"] != 0 {
+		t.Errorf("the reload counts as the time of a promotion: %v", took)
+	}
+}

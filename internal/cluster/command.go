@@ -183,6 +183,19 @@ type HistoryChange struct {
 	Cancelled bool `json:"cancelled,omitempty"` // a recurring operation ended: its entry goes
 	// Waited is for how long its node could not deliver the result, as without quorum.
 	Waited time.Duration `json:"waited,omitempty"`
+	// Reload marks the reload of a promoted instance, which Entry has as a promotion so that the
+	// history keeps the role (FormatReloads).
+	Reload bool `json:"reload,omitempty"`
+}
+
+// asRun returns the change under the name of the operation that has run.
+func (c *HistoryChange) asRun() *HistoryChange {
+	if !c.Reload {
+		return c
+	}
+	run := *c
+	run.Entry.Operation = "reload"
+	return &run
 }
 
 // HistoryForget erases history and fail counts of a resource on a node ("" for

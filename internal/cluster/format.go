@@ -62,6 +62,7 @@ const (
 	FormatHalts         = 15 // the availability history has the times in which a primary takes no commits
 
 	FormatTiebreaker = 16 // two nodes can have a tie-breaker
+	FormatReloads    = 16 // the reload of a promoted instance is not reported as a promotion
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
@@ -73,6 +74,8 @@ func (c *Command) Needs() (format int, refusal string) {
 	switch {
 	case c.Config != nil && c.Config.Config.Tiebreaker != nil:
 		return FormatTiebreaker, "some node runs an older version of ha, which has no tie-breaker: upgrade it first"
+	case c.History != nil && c.History.Reload:
+		return FormatReloads, upgradeFirst
 	case c.Replication != nil && c.Replication.Forget:
 		return FormatForget, upgradeFirst
 	case c.Config != nil && c.Config.Config.usesAlertServices():

@@ -73,9 +73,10 @@ func TestBuiltinPostgresSettings(t *testing.T) {
 			d.sees(postgresBin+"psql -Atc 'show "+setting+"' 'host="+addressOf(node)+" "+login+"'", want)
 		}
 	}
-	d.survive(mishap{name: "a reload", inject: func(d *database, _, _ string) error {
+	d.survive(mishap{name: "a reload", inject: func(d *database, primary, _ string) error {
 		d.configure(`settings = { work_mem = "7MB" }`)
 		allShow("work_mem", "7MB")
+		d.sees("ha events", "reloaded on "+primary)
 		return nil
 	}})
 	d.survive(mishap{name: "a rolling restart", moves: true, inject: func(d *database, primary, _ string) error {
