@@ -162,6 +162,8 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.appliedByAll(c.Applied)
 	case c.Replication != nil:
 		return a.replicationChange(c.Replication)
+	case c.Tiebreaker != nil:
+		return a.tiebreaker(c.Tiebreaker)
 	case c.Called != nil:
 		return a.called(*c.Called)
 	case c.Event != nil:
@@ -181,7 +183,7 @@ func (c *Command) members() int {
 		c.Access != nil, c.Keys != nil, c.Outbox != nil, c.Drill != nil, c.Called != nil, c.Restart != nil, c.Applied != nil,
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
 		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.TicketAttribute != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
-		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Block != nil, c.Stop != nil, c.Replication != nil,
+		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Block != nil, c.Stop != nil, c.Replication != nil, c.Tiebreaker != nil,
 	} {
 		if set {
 			n++

@@ -45,19 +45,6 @@ func (a *applier) init(c *Init) *Rejection {
 	return nil
 }
 
-func (a *applier) fork(l *Lineage) *Rejection {
-	if l.ID == a.s.Lineage.ID {
-		return nil // the snapshot that it began from said so already
-	}
-	if l.ID == "" || l.Parent != a.s.Lineage.ID || l.Branch >= a.s.Index {
-		return reject(RefusedInvalid, "lineage %s does not branch from this one (%s) below index %d", l.ID, a.s.Lineage.ID, a.s.Index)
-	}
-	a.s.Former = append([]Lineage{a.s.Lineage}, a.s.Former...)
-	a.s.Lineage = *l
-	a.event(Event{Kind: "quorum", Severity: "warning", Text: "the surviving node goes on alone"})
-	return nil
-}
-
 func (a *applier) admit(c *Admit) *Rejection {
 	m := c.Member
 	if m.Name == "" || m.RaftID == 0 {

@@ -77,6 +77,7 @@ type Command struct {
 	Applied         *AppliedByAll    `json:"applied,omitempty"` // ends State.Reclassified (format 13)
 
 	Replication *ReplicationChange `json:"replication,omitempty"` // format 14
+	Tiebreaker  *TiebreakerChange  `json:"tiebreaker,omitempty"`  // format 16
 }
 
 // Init begins a cluster.

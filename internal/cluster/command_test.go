@@ -18,7 +18,7 @@ var commandFormats = map[string]int{
 	"Restart": 8,
 	"Applied": 13,
 
-	"Replication": 14,
+	"Replication": 14, "Tiebreaker": 16,
 }
 
 // forEachKind runs a subtest for each member of Command, with a command that has only that member.

@@ -96,9 +96,9 @@ func (s *State) FencingFailed(m *Member) bool {
 const quorumGrace = 30 * time.Second
 
 // QuorumGrace is how long a node keeps its services after its lease has ended, before the policy
-// "stop" applies (SAFETY.md 8). With a watchdog or a ticket, others count on the lease alone.
+// "stop" applies (SAFETY.md 8). With a watchdog, a tie-breaker or a ticket, others count on the lease alone.
 func (c *Config) QuorumGrace() time.Duration {
-	if c.Watchdog != nil || len(c.TicketRules) > 0 {
+	if c.Watchdog != nil || c.Tiebreaker != nil || len(c.TicketRules) > 0 {
 		return 0
 	}
 	return quorumGrace

@@ -72,7 +72,7 @@ const NoChronicle = "some node has an older version of ha, which keeps no record
 // it before that is in use.
 func (c *Command) Needs() (format int, refusal string) {
 	switch {
-	case c.Config != nil && c.Config.Config.Tiebreaker != nil:
+	case c.Tiebreaker != nil, c.Config != nil && c.Config.Config.Tiebreaker != nil:
 		return FormatTiebreaker, "some node runs an older version of ha, which has no tie-breaker: upgrade it first"
 	case c.History != nil && c.History.Reload:
 		return FormatReloads, upgradeFirst

@@ -16,6 +16,8 @@ type State struct {
 	Revision uint64    `json:"revision"` // Index of the entry that last changed Config
 	Members  []Member  `json:"members"`  // by name
 
+	FirstLineage string `json:"first_lineage,omitempty"` // once Former has dropped it (format 16)
+
 	Deadlines []Deadline `json:"deadlines,omitempty"` // of holds that end by themselves (format 4)
 	Trial     *Trial     `json:"trial,omitempty"`     // Config is yet to be confirmed (format 4)
 

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"fmt"
 	"time"
 
 	"linuxha/internal/tiebreaker"
@@ -14,10 +15,65 @@ type Tiebreaker struct {
 	Since time.Time        `json:"since"`
 }
 
-// Origin is the cluster's first lineage, which names its record.
-func (s *State) Origin() string {
-	if n := len(s.Former); n > 0 {
-		return s.Former[n-1].ID
+// TiebreakerChange activates a record, or with an empty ID deactivates the tie-breaker. It travels
+// in an entry that Raft treats as a change of voters (T5).
+type TiebreakerChange struct {
+	ID     string           `json:"id,omitempty"`
+	Store  tiebreaker.Store `json:"store,omitzero"`
+	Reason string           `json:"reason,omitempty"` // for a deactivation or a replacement
+	Fault  bool             `json:"fault,omitempty"`  // no administrator has caused it
+}
+
+func (a *applier) tiebreaker(c *TiebreakerChange) *Rejection {
+	e := Event{Kind: "quorum"}
+	switch was := a.s.Tiebreaker; {
+	case c.ID == "" && was == nil:
+		return reject(RefusedConflict, "no tie-breaker is active")
+	case c.ID == "":
+		a.s.Tiebreaker, e.Text = nil, "the tie-breaker is inactive: "+c.Reason
+	default:
+		a.s.Tiebreaker = &Tiebreaker{ID: c.ID, Store: c.Store, Since: a.time}
+		e.Text = fmt.Sprintf("the tie-breaker is active (%s %s)", c.Store.Kind(), c.Store.Address())
+		if was != nil {
+			e.Text = "the tie-breaker has a new record: " + c.Reason
+		}
 	}
-	return s.Lineage.ID
+	if c.Fault {
+		e.Severity = "warning"
+	}
+	a.event(e)
+	return nil
+}
+
+// TiebreakerStore returns the store that the nodes use now, or nil. New credentials and a new
+// timeout apply at once; a new address only after the active tie-breaker was deactivated.
+func (s *State) TiebreakerStore() *tiebreaker.Store {
+	if t := s.Tiebreaker; t != nil && !t.Store.SameAddress(s.Config.Tiebreaker) {
+		return &t.Store
+	}
+	return s.Config.Tiebreaker
+}
+
+// TiebreakerID returns the ID of the active record, or "".
+func (s *State) TiebreakerID() string {
+	if s.Tiebreaker == nil {
+		return ""
+	}
+	return s.Tiebreaker.ID
+}
+
+// Lease is how long a node may go without contact to a leader that has quorum (SAFETY.md 8).
+func (c *Config) Lease() time.Duration {
+	if c.Tiebreaker == nil {
+		return c.Detection.StallTime()
+	}
+	return max(c.Detection.StallTime(), c.Tiebreaker.MinLease())
+}
+
+// Lease is Config.Lease, and also covers an active tie-breaker that is no longer configured.
+func (s *State) Lease() time.Duration {
+	if s.Tiebreaker == nil {
+		return s.Config.Lease()
+	}
+	return max(s.Config.Lease(), s.TiebreakerStore().MinLease())
 }

@@ -1,0 +1,255 @@
+package tiebreaker
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+const (
+	// refreshInterval is how often the record is read and written while both nodes are listed.
+	refreshInterval = 10 * time.Second
+	// retryInterval applies after a failure, and while a node waits for the record to change.
+	retryInterval = time.Second
+	// aloneInterval applies to a sole voter. Its writes are the only sign of life that reaches a
+	// partitioned peer.
+	aloneInterval = 2 * time.Second
+	// LifeWindow is how long a record must stay unchanged to show that no sole voter is using it.
+	LifeWindow = 3 * aloneInterval
+	// takeRetry is the pause after a take that failed. The lease leaves little time.
+	takeRetry = 200 * time.Millisecond
+)
+
+// Keeper is one node's use of the record. It has one request open at a time. Every write follows
+// a read, and is chosen when that read is answered.
+type Keeper struct {
+	store  *Store
+	active string
+
+	serial uint64
+	call   *call
+	answer *Answer
+	began  time.Duration // the newest read
+	again  bool          // the next read is due at once
+	taking bool          // View.Take of the last step
+
+	memory    Memory
+	holds     bool
+	created   string // ID of a record that this node wrote and the log does not name yet
+	replaced  string // why the record before it was of no use
+	checked   bool   // the store has passed a check since the last failure
+	refreshed time.Duration
+
+	seen     reading
+	watching time.Duration // since when every read has succeeded; 0: the last one failed
+	changed  time.Duration // when a read last showed the write of another node
+	sent     Memory        // the newest write of this node, whether or not it took effect
+	reach    Reach
+	failure  string
+}
+
+// call is the open request.
+type call struct {
+	Request
+	sentAt  time.Duration
+	purpose purpose
+	record  *Record
+}
+
+// NewKeeper returns the keeper of one daemon start. The incarnation keeps it from mistaking an
+// answer to its predecessor for its own.
+func NewKeeper(incarnation uint64, memory Memory) *Keeper {
+	return &Keeper{serial: incarnation << 32, memory: memory}
+}
+
+// Holds tells whether this node has taken the record with that ID for itself (T1).
+func (k *Keeper) Holds(active string) bool { return k.holds && k.active == active }
+
+// Created returns the ID of a new record that is ready to become the active one, or "", and
+// what was wrong with the one before.
+func (k *Keeper) Created() (id, why string) { return k.created, k.replaced }
+
+// Memory returns what the node must keep on disk.
+func (k *Keeper) Memory() Memory { return k.memory }
+
+// Answered takes the driver's answer. The next Step acts on it.
+func (k *Keeper) Answered(a Answer) {
+	if k.call != nil && a.ID == k.call.ID {
+		k.answer = &a
+	}
+}
+
+// Step returns the next request, or nil.
+func (k *Keeper) Step(v *View) *Request {
+	k.follow(v)
+	if c := k.call; c != nil {
+		a := k.answer
+		if a == nil && v.Now < c.sentAt+c.limit()+time.Second {
+			return nil
+		}
+		if a == nil {
+			a = &Answer{Error: "no answer"}
+		}
+		k.call, k.answer = nil, nil
+		if k.finish(v, c, a); k.call != nil {
+			return &k.call.Request
+		}
+	}
+	if v.Store == nil || !k.again && v.Now < k.began+k.pause(v) {
+		return nil
+	}
+	k.began, k.again = v.Now, false
+	k.send(v, &call{Request: Request{Action: Read}})
+	return &k.call.Request
+}
+
+func (c *call) limit() time.Duration {
+	if c.Action == Check {
+		return CheckRequests * c.Store.RequestTimeout()
+	}
+	return c.Store.RequestTimeout()
+}
+
+// follow forgets what belongs to another store or another record (T5).
+func (k *Keeper) follow(v *View) {
+	if k.store != v.Store && !k.store.SameAddress(v.Store) {
+		*k = Keeper{serial: k.serial, memory: k.memory, again: true}
+	}
+	if k.store = v.Store; k.active != v.Active {
+		k.active, k.holds, k.created, k.call, k.answer = v.Active, false, "", nil, nil
+		k.seen, k.again = reading{}, true
+	}
+	k.again, k.taking = k.again || v.Take && !k.taking, v.Take
+	if !v.Create && !v.Force {
+		k.created = ""
+	}
+}
+
+// pause is the time between two reads.
+func (k *Keeper) pause(v *View) time.Duration {
+	wanted := choose(v, k.seen.orUnknown(), k.holds, k.created != "")
+	switch {
+	case wanted == take, wanted == share && !k.reach.Failing, wanted == create && !k.reach.Failing:
+		return takeRetry
+	case k.reach.Failing:
+		return retryInterval
+	case v.Active == "":
+		return refreshInterval
+	case k.holds && len(v.Voters) == 1:
+		return aloneInterval
+	case wanted == refresh && len(k.seen.record.Listed) == 2 && v.Share:
+		return refreshInterval
+	}
+	return retryInterval
+}
+
+func (r reading) orUnknown() reading {
+	if r.record == nil && r.invalid == "" {
+		r.invalid = "the record was not read yet"
+	}
+	return r
+}
+
+func (k *Keeper) send(v *View, c *call) {
+	k.serial++
+	c.ID, c.Store, c.Name, c.Slot, c.sentAt = k.serial, *v.Store, v.Cluster, v.Slot, v.Now
+	k.call = c
+}
+
+// finish takes the answer to a request, and may open the next one.
+func (k *Keeper) finish(v *View, c *call, a *Answer) {
+	switch {
+	case a.Error != "":
+		if k.fail(a.Error); c.Action == Read {
+			k.watching = 0
+		}
+	case c.Action == Read:
+		k.read(v, c, a)
+	case c.Action == Check:
+		k.checked, k.again = true, true
+		k.reach, k.failure = Reach{Good: true}, ""
+	case a.Conflict:
+		k.again = c.purpose != refresh
+	default:
+		k.written(v, c)
+	}
+}
+
+func (k *Keeper) fail(why string) {
+	k.reach, k.failure, k.checked = Reach{Failing: true}, why, false
+}
+
+func (k *Keeper) succeed(v *View, c *call) {
+	k.reach, k.failure = Reach{Good: true, Latency: (v.Now - c.sentAt).Round(time.Millisecond)}, ""
+}
+
+// read takes the record, and opens the write that follows from it.
+func (k *Keeper) read(v *View, c *call, a *Answer) {
+	before := k.seen.record
+	k.seen = judge(v, a.Data, k.memory)
+	if r := k.seen.record; r != nil && before != nil && !k.seen.foreign && r.version() != before.version() && r.version() != k.sent {
+		k.changed = v.Now
+	}
+	if k.watching == 0 {
+		k.watching = v.Now
+	}
+	p := choose(v, k.seen, k.holds, k.created != "")
+	due := k.refreshed == 0 || k.reach.Failing || k.holds || v.Now-k.refreshed >= refreshInterval-retryInterval
+	switch {
+	case k.seen.foreign:
+		k.fail(k.seen.invalid)
+	case !k.checked && !v.Force && (p == create || v.Active == "" && k.reach.Failing):
+		k.send(v, &call{Request: Request{Action: Check}})
+	case p == none, p == refresh && !due:
+		k.succeed(v, c)
+	default:
+		if p == share {
+			k.holds = false // before the write, whose answer may never come (T4)
+		}
+		r := write(v, p, k.seen)
+		k.sent = r.version()
+		k.send(v, &call{Request: Request{Action: Swap, Version: a.Version, Data: r.Encode()}, purpose: p, record: r})
+	}
+}
+
+func (r *Record) version() Memory { return Memory{r.ID, r.Count} }
+
+// written takes a successful swap.
+func (k *Keeper) written(v *View, c *call) {
+	k.succeed(v, c)
+	if c.purpose == create {
+		k.created, k.checked, k.replaced = c.record.ID, false, cmp.Or(k.seen.invalid, "the record listed no voter")
+		k.seen = judge(v, c.Data, k.memory)
+		return
+	}
+	k.refreshed, k.seen, k.memory = v.Now, reading{record: c.record}, c.record.version()
+	k.holds = k.holds || c.purpose == take
+}
+
+// Reach returns how well this node reaches the store.
+func (k *Keeper) Reach() Reach { return k.reach }
+
+// InUse tells whether another node has written the record within LifeWindow. known is false
+// while a working store has not been watched for that long.
+func (k *Keeper) InUse(now time.Duration) (inUse, known bool) {
+	inUse = k.changed > 0 && now-k.changed < LifeWindow
+	return inUse, inUse || k.store == nil || k.reach.Failing || k.watching > 0 && now-k.watching >= LifeWindow
+}
+
+// Report returns the view for status. name resolves a Raft ID.
+func (k *Keeper) Report(name func(uint64) string) *Report {
+	out := &Report{Self: k.reach, Error: k.failure, Holds: k.holds}
+	switch r := k.seen.record; {
+	case k.active == "" && !k.seen.foreign, k.created != "":
+	case k.seen.invalid != "":
+		out.Invalid = k.seen.invalid
+	case r != nil:
+		out.Listed, out.Since = []string{}, r.Since
+		for _, id := range r.Listed {
+			out.Listed = append(out.Listed, name(id))
+		}
+		slices.Sort(out.Listed)
+		out.Listed = slices.Compact(out.Listed)
+	}
+	return out
+}
