@@ -19,6 +19,7 @@ func (c *Core) beat() {
 		Heard: c.detector.AppendHeard(c.scratch.heard[:0], c.now.Mono), Parted: c.hearsParted(),
 		Yielded: c.hasYielded(), DiskFailed: c.disk.failed != nil, Watchful: c.raft.Pair() && c.two.surveys.Watchful(),
 		Unreported: c.state.Reclassified != nil && c.executor.Unreported(c.state.Reclassified.Resources), Holds: c.holds,
+		Tiebreaker: c.tie.keeper.Reach(),
 	}
 	p.Ancestors = c.ancestors()
 	p.Ancestors = p.Ancestors[:min(len(p.Ancestors), heartbeat.MaxAncestors)]

@@ -9,6 +9,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/quorum"
 )
 
 const (
@@ -101,14 +102,16 @@ func (c *Core) makeSure() {
 		}
 	}
 	unheard := ""
-	if voted == 2 && met == 1 {
+	if c.soleVoter() && c.holdsTiebreaker() { // T7
+		met = voted
+	} else if voted == 2 && met == 1 && c.state.Tiebreaker == nil {
 		for _, m := range silent {
 			if m.Voted && c.powerOf(m.Name) == "off" {
 				met, unheard = 2, m.Name
 			}
 		}
 	}
-	b.many = 2*met > voted
+	b.many = quorum.Reached(met, voted)
 	b.awaited = b.awaited[:0:0]
 	for _, m := range silent {
 		if why := c.awaits(m); why != "" {
@@ -195,6 +198,8 @@ func (c *Core) awaits(m *cluster.Member) string {
 	switch {
 	case v.Heard && !c.follows(&v.Packet): // it may lead, or people decide
 	case !v.Heard && apart: // it may be about to lead, with the same members behind it
+	case c.boot.many && c.holdsTiebreaker(): // forced quorum would have replaced the record
+		return ""
 	case c.boot.many && (v.Heard || !m.Off() || c.boot.off[m.Name]):
 		return "" // the leader will see to it
 	case c.boot.many && (power == "off" || s.Sign == event.SignRefuses || idle || s.Sign == event.SignForeign && s.Cluster != c.state.Config.Name):

@@ -38,14 +38,16 @@ type waitingContact struct {
 // lease is how long contact lasts: the stall time, so that the election after a
 // leader's crash does not make anyone stop; but no longer than others count (SAFETY.md 8).
 func (c *Core) lease() time.Duration {
-	return cmp.Or(c.contact.counted, c.detector.Times().Stall)
+	return cmp.Or(c.contact.counted, c.wantedLease())
 }
+
+func (c *Core) wantedLease() time.Duration { return max(c.detector.Times().Stall, c.state.Lease()) }
 
 // tellLease returns the lease for a message to others. It never gets shorter, so whichever
 // word is committed later covers what this node has taken from an earlier one.
 func (c *Core) tellLease() time.Duration {
 	k := &c.contact
-	k.told = max(k.told, c.detector.Times().Stall)
+	k.told = max(k.told, c.wantedLease())
 	k.counted = cmp.Or(k.counted, k.told)
 	return k.told
 }
@@ -58,6 +60,9 @@ func (c *Core) leased() bool { return c.now.Boot < c.contact.since+c.lease() }
 // is left when a leader falls silent.
 func (c *Core) contactInterval() time.Duration {
 	t := c.detector.Times()
+	if c.state.Tiebreaker != nil { // The ranking of the two nodes must fit into the first half.
+		return c.lease() / 16
+	}
 	return min(max(t.Interval, t.Stall/8), c.lease()/4)
 }
 
@@ -91,7 +96,7 @@ func (c *Core) followContact(old *cluster.State) {
 	if is != nil && (was == nil || was.State != is.State || was.Incarnation != is.Incarnation) {
 		c.contact.askedTo = 0
 	}
-	if old.Config.Detection != c.state.Config.Detection {
+	if old.Config.Detection != c.state.Config.Detection || old.Lease() != c.state.Lease() {
 		c.contact.askedTo, c.contact.nextAsk = 0, 0
 	}
 	if is != nil && is.Incarnation == c.self {
@@ -121,8 +126,9 @@ func (c *Core) contacted(m *event.Message) (news bool) {
 		k.waiting = append(k.waiting, waitingContact{m.From, m.Contact.SentAt})
 		c.board.Note(m.From.Node, m.Contact.Bulletin.Endings)
 		c.board.NoteReplicas(m.From.Node, m.Contact.Bulletin.Replicas)
-		if k.served[m.From.Node] != m.From.Counter {
-			k.nextAsk = min(k.nextAsk, c.now.Mono) // it begins: nothing starts there before
+		// Nothing starts on a new node before the answer; with a tie-breaker, an old lease looks like a fault.
+		if k.served[m.From.Node] != m.From.Counter || c.state.Tiebreaker != nil {
+			k.nextAsk = min(k.nextAsk, c.now.Mono)
 		}
 	}
 	return news || !k.round && c.now.Mono >= k.nextAsk
@@ -133,10 +139,11 @@ func (c *Core) inContact() bool { return c.leased() || c.keepsAsPair() }
 
 // keepsAsPair tells whether this node is one of two voters, as far as its whole
 // log says: those keep what they were granted. Nothing can be recovered against
-// them without safety rule 6, and time is no vote.
+// them without safety rule 6, and time is no vote. With a tie-breaker that holds
+// only for the one that has taken it (T2).
 func (c *Core) keepsAsPair() bool {
 	m := c.other()
-	return m != nil && !c.votersChange(m)
+	return m != nil && !c.votersChange(m) && (c.state.Tiebreaker == nil || c.holdsTiebreaker())
 }
 
 // votersChange tells whether the log of one of two voters holds a change of voters that is not

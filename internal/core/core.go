@@ -24,6 +24,7 @@ import (
 	"linuxha/internal/core/replica"
 	"linuxha/internal/core/suspicion"
 	"linuxha/internal/core/transition"
+	"linuxha/internal/tiebreaker"
 )
 
 // Options are what a Core starts from.
@@ -87,6 +88,7 @@ type Core struct {
 	sent      sentResults
 	failover  failover
 	two       pairing
+	tie       tiebreaking
 	solo      solo
 	order     *order   // nil unless an administrator forces quorum
 	fork      *forking // nil unless a new lineage is about to begin
@@ -149,6 +151,7 @@ func New(o Options) (*Core, error) {
 	c.executor = executor.New(c.self)
 	c.executor.Follow(c.now, c.state.Agreed())
 	c.replicas = replica.New(c.self)
+	c.tie.keeper = tiebreaker.NewKeeper(c.self.Counter, c.identity.Tiebreaker)
 	return c, nil
 }
 
@@ -260,6 +263,8 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 		c.lookedAt(e)
 	case event.Surveyed:
 		c.surveyed(e)
+	case event.TiebreakerAnswered:
+		c.tie.keeper.Answered(tiebreaker.Answer(e))
 	}
 	if crowd && !routine {
 		routine, c.deadline = true, min(c.deadline, max(now.Mono, c.settledAt+gatherNews))
@@ -384,6 +389,9 @@ func (c *Core) nextDeadline() time.Duration {
 	sooner(c.replicas.Deadline())
 	sooner(c.solo.calls.Deadline())
 	sooner(c.suspects.Deadline(now))
+	if c.tie.due > now {
+		sooner(c.tie.due)
+	}
 	if c.keeper != nil {
 		sooner(c.keeper.Deadline())
 	}
@@ -408,6 +416,9 @@ func (r *random) next() uint64 {
 	z = (z ^ z>>27) * 0x94d049bb133111eb
 	return z ^ z>>31
 }
+
+// id returns 128 random bits as hex digits.
+func (r *random) id() string { return fmt.Sprintf("%016x%016x", r.next(), r.next()) }
 
 // upTo returns a duration in [0, limit).
 func (r *random) upTo(limit time.Duration) time.Duration {

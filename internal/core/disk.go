@@ -224,8 +224,8 @@ func (c *Core) apply(e *raftpb.Entry) {
 		return
 	}
 	entry := &cluster.Entry{}
-	if e.GetType() == raftpb.EntryNormal && len(e.GetData()) > 0 {
-		decoded, err := cluster.DecodeEntry(e.GetData(), c.options.Format)
+	if data := consensus.Payload(e); len(data) > 0 {
+		decoded, err := cluster.DecodeEntry(data, c.options.Format)
 		if err != nil {
 			c.exit(event.Exit{Code: 1, Reason: fmt.Sprintf("apply entry %d: %v", e.GetIndex(), err)})
 			return

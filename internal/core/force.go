@@ -115,6 +115,9 @@ func (c *Core) keepOrder() {
 			done, refusal = c.leftOut(o)
 			done = c.searchedAll(o) && done
 		}
+		if refusal == nil && done {
+			done, refusal = c.tiebreakerSign()
+		}
 		if refusal != nil {
 			c.answerOrder(event.Reply{Err: refusal})
 			c.order = nil
@@ -124,8 +127,8 @@ func (c *Core) keepOrder() {
 		}
 		return
 	}
-	if len(o.targets) > 0 && c.now.Mono-o.since < switchTime {
-		return // the devices work
+	if len(o.targets) > 0 && c.now.Mono-o.since < switchTime || c.revokesRecord(o) {
+		return // the devices, or the store, are at work
 	}
 	c.order = nil
 	reason := event.Forced{Off: o.off, Result: cluster.FencingConfirmed, By: o.by, Switched: o.switched}

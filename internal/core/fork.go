@@ -41,7 +41,7 @@ func (c *Core) tryFork() {
 	}
 	f.out = true
 	c.identity.Lineage = cluster.Lineage{
-		ID: fmt.Sprintf("%016x%016x", c.random.next(), c.random.next()), Parent: c.identity.Lineage.ID, Branch: branch,
+		ID: c.random.id(), Parent: c.identity.Lineage.ID, Branch: branch,
 	}
 	c.identity.Peers = nil // positions in the former history
 	c.identity.Forced = &f.reason
@@ -84,6 +84,9 @@ func (c *Core) forkCommands() []cluster.Command {
 	f := c.identity.Forced
 	if f == nil {
 		return commands
+	}
+	if f.Tiebreaker { // That proves nothing about the other node: the leader declares it lost like any other.
+		return append(commands, c.tiebreakerEvent(f))
 	}
 	reason := cmp.Or(f.Reason, "lost by the other of two voters")
 	if f.Result == cluster.FencingConfirmed {

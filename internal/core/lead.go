@@ -23,19 +23,20 @@ type leadership struct {
 	since     time.Duration
 	elected   time.Duration // how long the election took; 0: nothing was lost before
 
-	batch     []cluster.Command // to be proposed at the end of this turn
-	keys      []string          // what batch is for
-	walked    int               // how many of batch are of the transition's
-	due       time.Duration     // when batch is proposed at the latest; 0: it has not waited yet
-	busy      time.Duration     // in a large cluster: until when the entries so far count as keeping it busy
-	last      wish              // the newest entry proposed, until it is applied or that takes too long
-	wishes    map[string]wish   // by key: what was proposed lately
-	alarmed   map[string]bool   // alarms given in this term
-	told      bool              // the log says who leads
-	confAt    time.Duration     // when voters were last proposed to change
-	confIndex uint64            // and the configuration that was in force then
-	seats     seats
-	rounds    map[uint64]func() // what waits for a majority's confirmation
+	batch        []cluster.Command // to be proposed at the end of this turn
+	keys         []string          // what batch is for
+	walked       int               // how many of batch are of the transition's
+	due          time.Duration     // when batch is proposed at the latest; 0: it has not waited yet
+	busy         time.Duration     // in a large cluster: until when the entries so far count as keeping it busy
+	last         wish              // the newest entry proposed, until it is applied or that takes too long
+	wishes       map[string]wish   // by key: what was proposed lately
+	alarmed      map[string]bool   // alarms given in this term
+	told         bool              // the log says who leads
+	confAt       time.Duration     // when voters were last proposed to change
+	confIndex    uint64            // and the configuration that was in force then
+	seats        seats
+	tiebreakerAt time.Duration     // before which no change of the tie-breaker is proposed again
+	rounds       map[uint64]func() // what waits for a majority's confirmation
 
 	departures map[string]departure                  // leaving members that have nothing more to stop, or cannot
 	lostSince  map[cluster.Incarnation]time.Duration // Boot: since when this leader knows of a committed loss
@@ -256,6 +257,7 @@ func (c *Core) doLead() {
 			c.tellQuorum(fmt.Sprintf("%s leads (term %d)", c.self.Node, c.lead.term), c.lead.without)
 		}
 		c.leadStop()
+		c.reviewTiebreaker()
 		c.reviewVoters()
 		c.reviewFormat()
 		if c.frozen() {

@@ -96,7 +96,7 @@ func (c *Core) confChanges(conf *raftpb.ConfState) []*raftpb.ConfChangeSingle {
 		voter := slices.Contains(conf.GetVoters(), m.RaftID)
 		caughtUp := self || voter // of voters it does not matter
 		if known && !caughtUp && v.Reachable {
-			caughtUp = near[m.RaftID] && v.Packet.Voters >= c.raft.ConfIndex()
+			caughtUp = near[m.RaftID] && v.Packet.Voters >= c.raft.ConfIndex() && c.mayAddVoter()
 		}
 		candidates = append(candidates, membership.Candidate{
 			ID: m.RaftID, Name: m.Name, Voter: voter, Witness: c.state.IsWitness(m), Leader: self, CaughtUp: caughtUp,

@@ -31,7 +31,12 @@ func (c *Core) watchdogKnown() bool {
 // two: it is from when it knows that change to be committed, which this leader has applied
 // before; until it has the next one in its log (keepsAsPair), which is committed with its
 // answer only, or after its boot has ended.
-func (c *Core) timeCounts() bool { return len(c.raft.Conf().GetVoters()) > 2 && !c.frozen() }
+//
+// The other member of a sole voter has to stop too: either it has no vote, or it has lost the
+// tie-breaker (T2).
+func (c *Core) timeCounts() bool {
+	return (len(c.raft.Conf().GetVoters()) > 2 || c.soleVoter() && len(c.state.Members) == 2) && !c.frozen()
+}
 
 // countdown waits for what a lost node's watchdog must have done by then (SAFETY.md 8):
 // counted from when this leader knows the loss to be committed, on its own clock.

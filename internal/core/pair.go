@@ -124,14 +124,15 @@ func (c *Core) mayNotVote(m *cluster.Member) string {
 	switch {
 	case c.state.HasStopped():
 		return "the whole cluster has stopped"
+	case c.state.Tiebreaker != nil:
+		return "the tie-breaker decides"
 	case v.Reachable, v.New:
 		return fmt.Sprintf("%s is heard", m.Name)
 	case v.Heard && v.Packet.Lineage != c.identity.Lineage.ID:
 		return fmt.Sprintf("%s is heard, with another history", m.Name)
 	case c.restarts(m.Name):
 		return fmt.Sprintf("the daemon of %s restarts", m.Name)
-	// Only the leader knows that the other one has not applied its own departure either.
-	case c.votersChange(m) || c.raft.ConfPending() && !c.raft.Leads():
+	case c.votersPending():
 		return "a change of voters is under way"
 	case synced != c.raft.ConfIndex():
 		return "this node has not synced the voters"
@@ -145,6 +146,15 @@ func (c *Core) mayNotVote(m *cluster.Member) string {
 		return fmt.Sprintf("no fence device can cut the power of %s", m.Name)
 	}
 	return ""
+}
+
+// votersPending tells whether a change of voters in the log keeps this node from deciding alone.
+// Only the leader of two knows that the other one has not applied its own departure either.
+func (c *Core) votersPending() bool {
+	if m := c.other(); m != nil && c.raft.Leads() {
+		return c.votersChange(m)
+	}
+	return c.raft.ConfPending()
 }
 
 // voted continues alone after the other voter was fenced.

@@ -32,6 +32,9 @@ func (c *Core) keepAlone() {
 		c.keepSurveys()
 		c.keepOrder()
 	}
+	if c.fork == nil {
+		c.keepTiebreaker()
+	}
 	if c.fork != nil {
 		c.tryFork()
 		return

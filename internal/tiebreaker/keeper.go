@@ -31,7 +31,7 @@ type Keeper struct {
 	answer *Answer
 	began  time.Duration // the newest read
 	again  bool          // the next read is due at once
-	taking bool          // View.Take of the last step
+	taking bool          // the last step wanted the record for this node
 
 	memory    Memory
 	holds     bool
@@ -46,6 +46,7 @@ type Keeper struct {
 	sent     Memory        // the newest write of this node, whether or not it took effect
 	reach    Reach
 	failure  string
+	degraded string
 }
 
 // call is the open request.
@@ -119,7 +120,8 @@ func (k *Keeper) follow(v *View) {
 		k.active, k.holds, k.created, k.call, k.answer = v.Active, false, "", nil, nil
 		k.seen, k.again = reading{}, true
 	}
-	k.again, k.taking = k.again || v.Take && !k.taking, v.Take
+	wants := v.Take || v.Force
+	k.again, k.taking = k.again || wants && !k.taking, wants
 	if !v.Create && !v.Force {
 		k.created = ""
 	}
@@ -158,6 +160,7 @@ func (k *Keeper) send(v *View, c *call) {
 
 // finish takes the answer to a request, and may open the next one.
 func (k *Keeper) finish(v *View, c *call, a *Answer) {
+	k.degraded = a.Degraded
 	switch {
 	case a.Error != "":
 		if k.fail(a.Error); c.Action == Read {
@@ -238,7 +241,7 @@ func (k *Keeper) InUse(now time.Duration) (inUse, known bool) {
 
 // Report returns the view for status. name resolves a Raft ID.
 func (k *Keeper) Report(name func(uint64) string) *Report {
-	out := &Report{Self: k.reach, Error: k.failure, Holds: k.holds}
+	out := &Report{Self: k.reach, Error: k.failure, Degraded: k.degraded, Holds: k.holds}
 	switch r := k.seen.record; {
 	case k.active == "" && !k.seen.foreign, k.created != "":
 	case k.seen.invalid != "":

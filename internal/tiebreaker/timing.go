@@ -60,6 +60,9 @@ func (m *Monitor) Observe(now time.Duration, self, peer Reach, devices bool) {
 	}
 }
 
+// Pause ends the current failure, for a node that cannot tell how the other one does.
+func (m *Monitor) Pause() { m.since = 0 }
+
 // Failed tells whether the cluster should stop relying on the store.
 func (m *Monitor) Failed(now time.Duration) bool { return m.since > 0 && now-m.since >= GiveUpAfter }
 

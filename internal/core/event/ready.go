@@ -65,6 +65,8 @@ type Identity struct {
 	Unheard string `json:"unheard,omitempty"`
 	// Pair is what the other of two voters has confirmed, for the next daemon of this boot (SAFETY.md 6).
 	Pair PairConfirmed `json:"pair,omitzero"`
+	// Tiebreaker is this node's newest write to the active record (SAFETY.md 16).
+	Tiebreaker tiebreaker.Memory `json:"tiebreaker,omitzero"`
 	// Calls are the fencings that this node began without a commit, until the log has them.
 	Calls []cluster.Fencing `json:"calls,omitempty"`
 	// Forced is why Lineage began with this node as sole voter, until its log says so.
@@ -91,6 +93,8 @@ type Forced struct {
 	Result cluster.FencingResult `json:"result"`           // ok or confirmed
 	Device string                `json:"device,omitempty"` // that fenced
 	By     string                `json:"by,omitempty"`     // the administrator
+	// Tiebreaker: this node holds the record, and nobody is known to be off.
+	Tiebreaker bool `json:"tiebreaker,omitempty"`
 	// Switched are those of Off that a device has switched off, on his order.
 	Switched []string      `json:"switched,omitempty"`
 	Took     time.Duration `json:"took,omitempty"`   // from the decision to fence to its success

@@ -3,7 +3,10 @@ package fencing
 import "linuxha/internal/cluster"
 
 // TakesOverFromStalled reports whether one of two voters fences the other if that one's state
-// disk stays stalled: it must be able to run services, and to end the other's boot.
+// disk stays stalled: it must be able to run services, and to end the other's boot by a device or,
+// with a tie-breaker, by its watchdog.
 func TakesOverFromStalled(s *cluster.State, survivor, stalled string) bool {
-	return !s.Standby(survivor) && s.Agreed().Fencing && len(EndingBoot(Configured(s, stalled))) > 0
+	m := s.Member(stalled)
+	watched := s.Tiebreaker != nil && m != nil && m.WatchdogTimeout > 0
+	return !s.Standby(survivor) && (watched || s.Agreed().Fencing && len(EndingBoot(Configured(s, stalled))) > 0)
 }

@@ -5,6 +5,8 @@ package heartbeat
 import (
 	"slices"
 	"time"
+
+	"linuxha/internal/tiebreaker"
 )
 
 // MaxLinks is how many links two nodes may share.
@@ -42,6 +44,8 @@ type Packet struct {
 	Unreported bool
 	// Holds are the VRRP addresses that the sender's speakers hold.
 	Holds []Address
+	// Tiebreaker is how well the sender reaches the tie-breaker's store.
+	Tiebreaker tiebreaker.Reach
 
 	Interval time.Duration // the sender's; a receiver knows by it what to expect
 	Heard    []Heard       // whom the sender hears; in a large cluster only voters, the sought, and the receiver
@@ -69,7 +73,7 @@ func (p *Packet) says(o *Packet) bool {
 	return p.Node == o.Node && p.Counter == o.Counter && p.Boot == o.Boot && p.RaftID == o.RaftID && p.Leaving == o.Leaving && p.Parted == o.Parted &&
 		p.Yielded == o.Yielded && p.DiskFailed == o.DiskFailed && p.Watchful == o.Watchful && p.Unreported == o.Unreported && slices.Equal(p.Holds, o.Holds) &&
 		p.Lineage == o.Lineage && p.Term == o.Term && p.Leader == o.Leader && p.LastIndex == o.LastIndex && p.LastTerm == o.LastTerm &&
-		p.Commit == o.Commit && p.Voters == o.Voters && p.Interval == o.Interval && p.Hears == o.Hears && p.Answer == o.Answer &&
+		p.Commit == o.Commit && p.Voters == o.Voters && p.Interval == o.Interval && p.Tiebreaker == o.Tiebreaker && p.Hears == o.Hears && p.Answer == o.Answer &&
 		slices.Equal(p.Ancestors, o.Ancestors) && slices.Equal(p.Heard, o.Heard) && slices.Equal(p.Sought, o.Sought)
 }
 

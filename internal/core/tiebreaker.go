@@ -1,0 +1,197 @@
+package core
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/tiebreaker"
+)
+
+// tiebreaking connects package tiebreaker to the core (SAFETY.md 16).
+type tiebreaking struct {
+	keeper  *tiebreaker.Keeper
+	monitor tiebreaker.Monitor
+	lostAt  time.Duration // since when the other voter is lost; 0: it is not
+	proof   uint64        // the first disk batch that was handed out after that
+	due     time.Duration // when this node will take the record; 0: it does not plan to
+}
+
+// holdsTiebreaker tells whether this node has taken the active record for itself.
+func (c *Core) holdsTiebreaker() bool { return c.tie.keeper.Holds(c.state.TiebreakerID()) }
+
+// keepTiebreaker uses the record, and continues alone if this node holds it and has lost the other
+// voter (T3).
+func (c *Core) keepTiebreaker() {
+	t := &c.tie
+	c.followLoss()
+	v := c.tiebreakerView()
+	if r := t.keeper.Step(&v); r != nil {
+		c.out.Tiebreaker = r
+	}
+	if memory := t.keeper.Memory(); memory != c.identity.Tiebreaker {
+		c.identity.Tiebreaker, c.disk.identity = memory, true
+	}
+	if v.Store == nil {
+		t.monitor = tiebreaker.Monitor{}
+		return
+	}
+	if peer := c.partner(); peer != nil && c.peer(peer.Name).Reachable {
+		t.monitor.Observe(c.now.Mono, t.keeper.Reach(), c.peer(peer.Name).Packet.Tiebreaker, c.canEnd(peer.Name) && c.canEnd(c.self.Node))
+	} else {
+		t.monitor.Pause() // Without a tie-breaker, a node that is alone could only lose rights.
+	}
+	if m := c.other(); m != nil && c.holdsTiebreaker() && t.lostAt > 0 && v.Steady && c.mayTake() {
+		c.beginFork(event.Forced{Tiebreaker: true, Reason: c.peer(m.Name).Reason, Took: c.now.Mono - t.lostAt})
+	}
+}
+
+// partner returns the other one of two members, whether or not it votes; nil if there are not two.
+func (c *Core) partner() *cluster.Member {
+	i := c.recordSlot()
+	if len(c.state.Members) != 2 || i < 0 {
+		return nil
+	}
+	return &c.state.Members[1-i]
+}
+
+// recordSlot is this node's area on a shared disk.
+func (c *Core) recordSlot() int {
+	return slices.IndexFunc(c.state.Members, func(m cluster.Member) bool { return m.Name == c.self.Node })
+}
+
+func (c *Core) tiebreakerView() tiebreaker.View {
+	v := tiebreaker.View{Now: c.now.Mono, Wall: c.now.Wall, Active: c.state.TiebreakerID()}
+	store := c.state.TiebreakerStore()
+	if c.tie.due = 0; store == nil || len(c.state.Members) > 2 || c.recordSlot() < 0 {
+		return v
+	}
+	v.Store, v.Cluster, v.Slot = store, c.state.Origin(), c.recordSlot()
+	v.Self, v.Voters, v.Steady, v.Applied = c.identity.RaftID, c.raft.Conf().GetVoters(), !c.votersPending(), c.state.Index
+	v.LastIndex, _ = c.raft.Last()
+	v.Take, v.Share, v.Create = v.Active != "" && c.needsTiebreaker(), c.peerHasAll(), c.mayCreateRecord()
+	v.Force, v.NewID = c.order != nil && c.order.begun, c.random.id
+	return v
+}
+
+// peerHasAll tells whether the other of two voters has synced all that is committed (T4). What was
+// committed after it got its vote needed its disk anyway.
+func (c *Core) peerHasAll() bool {
+	m := c.other()
+	if m == nil {
+		return false
+	}
+	v := c.peer(m.Name)
+	return v.Reachable && v.Packet.RaftID == m.RaftID && v.Packet.Voters >= c.raft.ConfIndex()
+}
+
+// followLoss notes when the other voter becomes unreachable, and tests this node's disk then: a
+// host whose disk hangs must not be the first to take the record.
+func (c *Core) followLoss() {
+	t, m := &c.tie, c.other()
+	if m == nil || c.state.Tiebreaker == nil {
+		t.lostAt = 0
+		return
+	}
+	switch v := c.peer(m.Name); {
+	case v.Reachable, v.New, c.restarts(m.Name), c.detector.InDoubt(c.now.Mono), !c.sure() && c.inStartGrace():
+		t.lostAt = 0
+	case t.lostAt == 0 && !c.awaitsDaemon(m):
+		t.lostAt, t.proof, c.disk.identity = c.now.Mono, c.disk.seq+1, true
+	}
+}
+
+func (c *Core) inStartGrace() bool { return c.now.Mono-c.started < c.firstGrace() }
+
+// awaitsDaemon tells whether this daemon is too new to take the other voter for lost.
+func (c *Core) awaitsDaemon(m *cluster.Member) bool {
+	return c.inStartGrace() && c.peer(m.Name).Packet.Counter == 0
+}
+
+// mayTake tells whether this node could serve as the survivor of two voters.
+func (c *Core) mayTake() bool {
+	self := c.state.Member(c.self.Node)
+	doomed := self.Incarnation.Boot == c.self.Boot && c.state.LossIsFinal(self)
+	stopped := c.state.HasStopped() && self.Incarnation == c.self
+	return c.mayFenceAlone() && !doomed && !stopped && c.disk.failed == nil
+}
+
+// needsTiebreaker tells whether this node should hold the record now. A sole voter always does:
+// it needs the record after a boot (T7), and to give the other node a vote (T4).
+func (c *Core) needsTiebreaker() bool {
+	t, m := &c.tie, c.other()
+	if m == nil {
+		return c.soleVoter() && (c.sure() || !c.inStartGrace())
+	}
+	age := c.now.Boot - c.contact.since
+	if !c.mayTake() || t.lostAt == 0 && (c.contact.since == 0 || age < (tiebreaker.Standing{}).LeaseLimit(c.lease())) {
+		return false
+	}
+	standing := c.standing(m)
+	if synced := c.disk.seq > t.proof || c.disk.seq == t.proof && !c.disk.out; t.lostAt > 0 && synced {
+		t.due = t.lostAt + standing.Delay()
+	} else {
+		standing.Outranked = standing.Outranked || t.lostAt > 0 || c.diskOf(c.self.Node).Stalled()
+	}
+	if c.sure() && (c.leased() || !c.nothingRuns()) { // else it has nothing to keep
+		t.due = earlier(t.due, max(1, c.now.Mono+standing.LeaseLimit(c.lease())-age))
+	}
+	return t.due > 0 && c.now.Mono >= t.due
+}
+
+// standing ranks this node as in the fencing race of two voters.
+func (c *Core) standing(m *cluster.Member) tiebreaker.Standing {
+	v, surveys := c.peer(m.Name), &c.two.surveys
+	self, peer := c.contender(c.self.Node, m.Name), c.contender(m.Name, c.self.Node)
+	return tiebreaker.Standing{
+		Outranked: peer.Outranks(self), Isolated: surveys.Isolated() && !self.Irreplaceable(peer), Unopposed: v.Heard && v.Stalled,
+	}
+}
+
+// tiebreakerSign looks for a sign of life in the record before quorum is forced. done tells
+// whether it was watched for long enough.
+func (c *Core) tiebreakerSign() (done bool, refusal *event.Refusal) {
+	inUse, known := c.tie.keeper.InUse(c.now.Mono)
+	if peer := c.partner(); inUse && peer != nil && !c.peer(peer.Name).Reachable {
+		return true, refuse(cluster.RefusedUnsafe, "%s wrote to the tie-breaker within the last %v, so it is not off: power it off, wait that long, and try again",
+			peer.Name, tiebreaker.LifeWindow)
+	}
+	return known, nil
+}
+
+// revokesRecord tells whether forced quorum still waits for the write that keeps the other node
+// from winning after a boot (T7). If that fails, the leader retries it.
+func (c *Core) revokesRecord(o *order) bool {
+	store := c.state.TiebreakerStore()
+	id, _ := c.tie.keeper.Created()
+	return store != nil && c.partner() != nil && id == "" && c.now.Mono-o.since < 3*store.RequestTimeout()
+}
+
+// tiebreakerEvent is what the first entry of a lineage says if the record has decided.
+func (c *Core) tiebreakerEvent(f *event.Forced) cluster.Command {
+	text := fmt.Sprintf("%s took the tie-breaker and continues alone", c.self.Node)
+	if peer := c.partner(); peer != nil && f.Reason != "" {
+		text += fmt.Sprintf(" (%s: %s)", peer.Name, f.Reason)
+	}
+	return cluster.Command{Event: &cluster.Event{Kind: "quorum", Severity: "warning", Node: c.self.Node, Text: text, Took: f.Took}}
+}
+
+// tiebreakerReport returns this node's view for status.
+func (c *Core) tiebreakerReport() *tiebreaker.Report {
+	if c.state.TiebreakerStore() == nil {
+		return nil
+	}
+	peer := c.partner()
+	r := c.tie.keeper.Report(func(id uint64) string {
+		if id != c.identity.RaftID && peer != nil {
+			return peer.Name // also under a Raft ID that this node has missed
+		}
+		return c.self.Node
+	})
+	if peer != nil && c.peer(peer.Name).Heard {
+		r.Peer = c.peer(peer.Name).Packet.Tiebreaker
+	}
+	return r
+}
