@@ -18,7 +18,8 @@ func newFence() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "fence NODE",
 		Short: "Cut a node off, or say that it is off",
-		Long:  "Cut a node off by its fence device, and wait until that has answered. What ran there is then recovered elsewhere.",
+		Long: "Cut a node off by its fence device, and wait until that has answered. What ran there is then recovered elsewhere.\n" +
+			"If there is no device, or all fail, a node with a watchdog resets itself. A watchdog cannot leave it off.",
 		Example: `  ha fence beta                power it off and on again
   ha fence beta --off          leave it off
   ha fence confirm beta        you made sure yourself that it is off
@@ -70,8 +71,14 @@ func newFence() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("the fencing of %s has begun, and how it ends is not known yet: %w; see 'ha fence history'", node, err)
 		}
+		if m := before.State.Member(node); f.Result == cluster.FencingFailed && m != nil && before.State.WatchdogFences(m, action) {
+			if err := awaitReset(cmd.Context(), *wait-time.Since(begin), f.Target); err != nil {
+				return fmt.Errorf("no device has fenced %s (%s), and its reset is not confirmed yet: %w; see 'ha status'", node, f.Error, err)
+			}
+			f.Result, f.Device, f.Watchdog = cluster.FencingOK, "", true
+		}
 		if *flags.asJSON {
-			err = printJSON(out, map[string]any{"node": node, "action": action, "took_ms": time.Since(begin).Milliseconds(), "result": f.Result, "device": f.Device, "error": f.Error})
+			err = printJSON(out, map[string]any{"node": node, "action": action, "took_ms": time.Since(begin).Milliseconds(), "result": f.Result, "device": f.Device, "error": f.Error, "watchdog": f.Watchdog})
 			if err != nil {
 				return err
 			}
@@ -84,7 +91,11 @@ func newFence() *cobra.Command {
 			if f.Error != "" { // of the devices that were tried first
 				printTroubles(out, styleOf(out), []string{f.Error})
 			}
-			fmt.Fprintf(out, "%s is fenced (%s)\n", node, action)
+			how := string(action)
+			if f.Watchdog {
+				how += ", by its watchdog"
+			}
+			fmt.Fprintf(out, "%s is fenced (%s)\n", node, how)
 		}
 		return nil
 	}
@@ -111,6 +122,20 @@ func endOfFencing(ctx context.Context, limit time.Duration, meant func(*cluster.
 		return true
 	})
 	return f, cmp.Or(err, failed)
+}
+
+// awaitReset waits until the boot of a node that has to reset itself counts as ended.
+func awaitReset(ctx context.Context, limit time.Duration, target cluster.Incarnation) error {
+	var failed error
+	err := waitStatus(ctx, limit, func(*client.Status) bool {
+		var now *client.Situation
+		if now, failed = connect().Situation(ctx, false); failed != nil {
+			return true
+		}
+		m := now.State.Member(target.Node)
+		return m == nil || m.Off() || m.Incarnation.Boot != target.Boot
+	})
+	return cmp.Or(err, failed)
 }
 
 func newFenceConfirm() *cobra.Command {

@@ -27,13 +27,16 @@ func (a *applier) fenceBegin(c *FenceBegin) *Rejection {
 	case c.Action == FenceOn && c.Device != "" && m.State != NodeFenced:
 		return reject(RefusedConflict, "%s is %s: only a node that was fenced gets its power back", m.Name, m.State)
 	}
+	if c.Watchdog && !a.s.WatchdogFences(m, c.Action) {
+		return reject(RefusedUnsafe, "%s has no watchdog that can fence it", m.Name)
+	}
 	if r := a.blame(c); r != nil {
 		return r
 	}
 	a.s.NextFence = max(a.s.NextFence, 1)
 	f := Fencing{
 		ID: a.s.NextFence, Target: c.Target, Action: c.Action, Reason: c.Reason, Requested: c.Requested,
-		Caller: c.Caller, Device: c.Device, Begun: cmp.Or(c.Begun, a.time),
+		Caller: c.Caller, Device: c.Device, Begun: cmp.Or(c.Begun, a.time), Watchdog: c.Watchdog,
 	}
 	a.s.NextFence++
 	a.s.Fencings = append(a.fencings(), f)
@@ -94,6 +97,9 @@ func (a *applier) fenceEnd(c *FenceEnd) *Rejection {
 	}
 	if c.Device != "" {
 		f.Device = c.Device
+	}
+	if c.Device != "" || c.Result == FencingConfirmed {
+		f.Watchdog = false // something else was faster
 	}
 	if c.Attempts > 0 {
 		f.Attempts = c.Attempts

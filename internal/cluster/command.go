@@ -228,6 +228,8 @@ type FenceBegin struct {
 	For []string `json:"for,omitempty"`
 	// Begun is when one of two voters began it, before it could commit that (format 7).
 	Begun time.Time `json:"begun,omitzero"`
+	// Watchdog is that of Fencing (format 16).
+	Watchdog bool `json:"watchdog,omitempty"`
 }
 
 // FenceEnd ends a fencing (ID 0: the open one that ends the life of Target). Only FencingOK

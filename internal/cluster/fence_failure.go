@@ -19,7 +19,7 @@ func (s *State) LastFencing(node string, uncommitted ...Fencing) *Fencing {
 	var answered []*Fencing
 	for _, records := range [][]Fencing{s.Fencings, uncommitted} {
 		for i := range records {
-			if f := &records[i]; f.Target.Node == node && (f.ends() && f.Result == FencingOK || f.failedByDevices()) {
+			if f := &records[i]; f.Target.Node == node && (f.ends() && f.Result == FencingOK && !f.Watchdog || f.failedByDevices()) {
 				answered = append(answered, f)
 			}
 		}

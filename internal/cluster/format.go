@@ -61,8 +61,9 @@ const (
 	FormatAlertServices = 15 // alerts to Slack, Teams, Discord and PagerDuty
 	FormatHalts         = 15 // the availability history has the times in which a primary takes no commits
 
-	FormatTiebreaker = 16 // two nodes can have a tie-breaker
-	FormatReloads    = 16 // the reload of a promoted instance is not reported as a promotion
+	FormatTiebreaker      = 16 // two nodes can have a tie-breaker
+	FormatReloads         = 16 // the reload of a promoted instance is not reported as a promotion
+	FormatWatchdogFencing = 16 // a node that no device fences resets itself
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
@@ -76,6 +77,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatTiebreaker, "some node runs an older version of ha, which has no tie-breaker: upgrade it first"
 	case c.History != nil && c.History.Reload:
 		return FormatReloads, upgradeFirst
+	case c.Fence != nil && c.Fence.Watchdog:
+		return FormatWatchdogFencing, upgradeFirst
 	case c.Replication != nil && c.Replication.Forget:
 		return FormatForget, upgradeFirst
 	case c.Config != nil && c.Config.Config.usesAlertServices():

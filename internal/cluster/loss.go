@@ -31,6 +31,18 @@ func (s *State) FencingTried(m *Member) bool { return m.State == NodeLost && s.L
 // It may not if a failure or an administrator asked for the fencing: its return answers neither.
 func (s *State) MayBeReadmitted(m *Member) bool { return m.Silent && s.FencingTried(m) }
 
+// WatchdogFences tells whether m's watchdog can stand in for a fence device. It can only reset.
+func (s *State) WatchdogFences(m *Member, action FencingAction) bool {
+	return action == FenceReboot && m.WatchdogTimeout > 0 && s.FormatInUse() >= FormatWatchdogFencing
+}
+
+// MustReset tells whether m has to end its boot itself (SAFETY.md 8): it cannot be readmitted, and
+// there is no fence device, or all have failed.
+func (s *State) MustReset(m *Member) bool {
+	return m.State == NodeLost && !m.Silent && s.WatchdogFences(m, FenceReboot) &&
+		slices.ContainsFunc(s.Fencings, func(f Fencing) bool { return f.binds(m) && (f.Watchdog || f.Result == FencingFailed) })
+}
+
 // readmit withdraws the failed fencings of a member, so that it can join in the same boot. Its
 // grants stand until it has reported.
 func (a *applier) readmit(m *Member, c *NodeChange) *Rejection {
@@ -102,6 +114,9 @@ func (f *Fencing) outcome() string {
 	text := string(f.Result)
 	if f.Device != "" {
 		text += " by " + f.Device
+	}
+	if f.Watchdog {
+		text += " by its watchdog"
 	}
 	if f.Error != "" {
 		text += ": " + f.Error

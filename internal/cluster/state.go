@@ -197,6 +197,8 @@ type Fencing struct {
 	Void bool `json:"void,omitempty"`
 	// Failed are the devices that were called in vain, also if another one then succeeded (format 10).
 	Failed []FailedDevice `json:"failed_devices,omitempty"`
+	// Watchdog: there is no device, so the target resets itself, or its watchdog does (format 16).
+	Watchdog bool `json:"watchdog,omitempty"`
 }
 
 // Open tells whether f has not ended.

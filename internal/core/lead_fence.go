@@ -294,12 +294,13 @@ func (c *Core) callLasts(f *cluster.Fencing) bool {
 	return c.now.Mono-c.lead.since < c.longestCall(f) && c.othersMayCall(f)
 }
 
-// formerMayCall tells whether a fencing of m that people's word has ended was begun
-// under a former leader, whose call may still be under way: it could hit the next life.
+// formerMayCall tells whether a fencing of m that a confirmation or the watchdog has ended was
+// begun under a former leader, whose call may still be under way: it could hit the next life.
 func (c *Core) formerMayCall(m *cluster.Member) bool {
 	for i := range c.state.Fencings {
 		f := &c.state.Fencings[i]
-		if f.Target.Node == m.Name && f.Target.Boot == m.Incarnation.Boot && f.Action != cluster.FenceOn && f.Result == cluster.FencingConfirmed && f.Caller != "" &&
+		cutShort := f.Result == cluster.FencingConfirmed || f.Result == cluster.FencingFailed && f.Attempts == 0 && !f.Void && m.State == cluster.NodeFenced
+		if f.Target.Node == m.Name && f.Target.Boot == m.Incarnation.Boot && f.Action != cluster.FenceOn && cutShort && f.Caller != "" &&
 			f.ID < c.lead.fences && c.callLasts(f) {
 			return true
 		}

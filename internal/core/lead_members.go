@@ -106,6 +106,13 @@ func (c *Core) reviewMember(m *cluster.Member, v heartbeat.View) {
 		c.reviewSilent(m, v)
 	case m.State == cluster.NodeLost:
 		c.countdown(m)
+		return
+	}
+	// Whatever is heard of it, this boot cannot come back: only a device's answer is missing.
+	if f := c.state.OpenFencing(m.Name); c.state.FencingTried(m) && (f == nil || !c.ending(f.ID)) {
+		if rebooted := hasRebooted(m.Incarnation, v); rebooted && f != nil || !rebooted && !c.state.MayBeReadmitted(m) {
+			c.countdown(m)
+		}
 	}
 }
 

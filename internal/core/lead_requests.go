@@ -172,12 +172,13 @@ func (c *Core) carryOutFence(p proposal) *event.Refusal {
 	if action == "" {
 		action = cluster.FenceReboot
 	}
+	byDevice := len(fencing.Routes(c.state, f.Node, action)) > 0
 	switch {
 	case m == nil:
 		return refuse(cluster.RefusedNotFound, "there is no node %s", f.Node)
 	case !c.state.Agreed().Fencing:
 		return refuse(cluster.RefusedUnsafe, "fencing is switched off in the configuration")
-	case len(fencing.Routes(c.state, f.Node, action)) == 0:
+	case !byDevice && !c.state.WatchdogFences(m, action):
 		return refuse(cluster.RefusedNotFound, "no fence device can %s %s: configure one, or cut its power by hand and say: ha fence confirm %s", action, f.Node, f.Node)
 	case f.Node == c.self.Node:
 		// The next leader is asked anew.
@@ -191,7 +192,7 @@ func (c *Core) carryOutFence(p proposal) *event.Refusal {
 		reason = "asked for by " + p.wish.By
 	}
 	return c.proposeFor(p, cluster.Command{Fence: &cluster.FenceBegin{
-		Target: m.Incarnation, Action: action, Reason: reason, Requested: requester(p), Caller: c.self.Node,
+		Target: m.Incarnation, Action: action, Reason: reason, Requested: requester(p), Caller: c.self.Node, Watchdog: !byDevice,
 	}})
 }
 

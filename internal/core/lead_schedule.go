@@ -234,9 +234,13 @@ func (c *Core) fenceWish(f transition.Fence) {
 		}
 		return
 	}
-	if len(fencing.Routes(c.state, f.Node, f.Action)) == 0 {
-		c.trace("a plan wants %s fenced, but no device can", f.Node)
-		return
+	byWatchdog := len(fencing.Routes(c.state, f.Node, f.Action)) == 0
+	if byWatchdog {
+		if !c.mayOrderReset(m) {
+			c.trace("a plan wants %s fenced, but no device can", f.Node)
+			return
+		}
+		f.Action = cluster.FenceReboot
 	}
 	if f.Node == c.self.Node {
 		// Nobody cuts himself off: whoever leads next is asked again.
@@ -252,11 +256,11 @@ func (c *Core) fenceWish(f transition.Fence) {
 		f.Reason = m.Reason // the scheduler knows only that it is gone
 	}
 	c.want("fence/"+f.Node, cluster.Command{Fence: &cluster.FenceBegin{
-		Target: m.Incarnation, Action: f.Action, Reason: f.Reason, Caller: c.self.Node, For: c.blamedOn(f.Node),
+		Target: m.Incarnation, Action: f.Action, Reason: f.Reason, Caller: c.self.Node, For: c.blamedOn(f.Node), Watchdog: byWatchdog,
 	}})
 }
 
-// blockCulprits gives up the resources for whose failure a node would be fenced, if no device can do
+// blockCulprits gives up the resources for whose failure a node would be fenced, if nothing can do
 // that. Otherwise the node would stay unclean, and nothing on it would be managed (SAFETY.md 11).
 func (c *Core) blockCulprits() {
 	for _, n := range c.schedule.blamed {
@@ -264,7 +268,7 @@ func (c *Core) blockCulprits() {
 		if len(n.For) == 0 || m == nil || m.Off() || m.State == cluster.NodeLost || c.state.FormatInUse() < cluster.FormatBlock {
 			continue
 		}
-		if len(fencing.Routes(c.state, n.Name, c.fenceAction())) == 0 {
+		if len(fencing.Routes(c.state, n.Name, c.fenceAction())) == 0 && !c.mayOrderReset(m) {
 			c.want("block/"+n.Name, cluster.Command{Block: &cluster.Block{Target: m.Incarnation, For: n.For}})
 		}
 	}

@@ -102,6 +102,10 @@ func (c *Core) endNeedless(f *cluster.Fencing, why string) {
 	if busy || c.fences.HasEnded(f.ID) || !c.settled() {
 		return
 	}
+	if f.Watchdog && !ever { // Such a target does not return, so it has rebooted.
+		c.want(fencedKey(f.ID), cluster.Command{FenceDone: &cluster.FenceEnd{ID: f.ID, Target: f.Target, Result: cluster.FencingOK}})
+		return
+	}
 	result := cluster.FencingAbandoned
 	if ever || f.Caller != c.self.Node || c.fencingOlder(f) {
 		result = cluster.FencingFailed

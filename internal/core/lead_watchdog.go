@@ -61,11 +61,24 @@ func (c *Core) countdown(m *cluster.Member) {
 		Reason: "it has stopped everything, or its watchdog has reset it: " + m.WatchdogWait().String() + " without contact",
 	}}}
 	if f := c.state.OpenFencing(m.Name); f != nil {
-		if busy, _ := c.fences.Busy(f.ID); busy {
-			return
+		// A call that is under way goes on, and keeps the next boot out until it has ended.
+		end := c.fences.Outcome(f.ID, "the watchdog was faster")
+		if end.Result == cluster.FencingOK && !end.Cut {
+			return // that is about to be committed
+		}
+		end = cluster.FenceEnd{ID: f.ID, Target: f.Target, Result: cluster.FencingFailed, Error: "the watchdog was faster", Failed: c.storable(end.Failed)}
+		if f.Watchdog {
+			end.Result, end.Error = cluster.FencingOK, ""
+			commands = nil
 		}
 		c.lead.wishes[fencedKey(f.ID)] = wish{until: c.now.Mono + c.detector.Times().Dead} // nothing is called for it any more
-		commands = append([]cluster.Command{{FenceDone: &cluster.FenceEnd{ID: f.ID, Target: f.Target, Result: cluster.FencingFailed, Error: "the watchdog was faster"}}}, commands...)
+		commands = append([]cluster.Command{{FenceDone: &end}}, commands...)
 	}
 	c.want(lifeKey(m.Incarnation, state), commands...)
+}
+
+// mayOrderReset tells whether a plan may have m fenced by its watchdog. A lost node needs no
+// order, and may yet return. A sole voter has nobody who could give it one.
+func (c *Core) mayOrderReset(m *cluster.Member) bool {
+	return c.state.WatchdogFences(m, cluster.FenceReboot) && m.State != cluster.NodeLost && (m.Name != c.self.Node || !c.soleVoter())
 }

@@ -163,6 +163,10 @@ func (c *Core) followLife() {
 		c.exit(event.Exit{Code: 1, Reset: true, Reason: fmt.Sprintf("the cluster holds this boot of %s for off (%s)", c.self.Node, m.Reason)})
 		return
 	}
+	if c.state.MustReset(m) && m.Incarnation.Boot == c.self.Boot {
+		c.exit(event.Exit{Code: 1, Reset: true, Reason: fmt.Sprintf("no fence device resets %s, so it does that itself (%s)", c.self.Node, m.Reason)})
+		return
+	}
 	switch {
 	case !c.leave.asked || !c.hasLeft() || c.state.HasStopped():
 	case m.Detached:

@@ -154,7 +154,7 @@ func supposeFenced(c *Change) (*cluster.State, error) {
 	switch f := c.Request.Fence; {
 	case f != nil && !s.Agreed().Fencing:
 		return nil, refusal(cluster.RefusedUnsafe, "fencing is switched off in the configuration")
-	case f != nil && len(fencing.Routes(s, m.Name, f.Action)) == 0:
+	case f != nil && len(fencing.Routes(s, m.Name, f.Action)) == 0 && !s.WatchdogFences(m, f.Action):
 		return nil, refusal(cluster.RefusedNotFound, "no fence device can %s %s", f.Action, m.Name)
 	case f == nil && m.State != cluster.NodeLost && !m.Cut && !m.Detached:
 		return nil, refusal(cluster.RefusedConflict, "%s is %s, not lost: there is nothing to confirm", m.Name, m.State)

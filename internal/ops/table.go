@@ -100,7 +100,7 @@ func operations() []operation {
 
 		{name: "fence", command: "ha fence", role: admin, needs: list{node}, takes: list{off},
 			summary: "Fence a node",
-			build:   fence, suppose: supposeFenced, refuses: "if fencing is disabled, or no device can fence it"},
+			build:   fence, suppose: supposeFenced, refuses: "if fencing is disabled, or neither a device nor a watchdog can fence it"},
 		{name: "fence-confirm", command: "ha fence confirm", role: admin, needs: list{node},
 			summary: "Confirm that a lost node is off",
 			build:   confirmOff, suppose: supposeFenced, refuses: "unless the node is lost and unreachable"},

@@ -105,7 +105,7 @@ func (f *Coordinator) Review(now time.Duration, s *cluster.State, routes func(*c
 	})
 	for i := range s.Fencings {
 		x := &s.Fencings[i]
-		if !x.Open() || f.job(x.ID) != nil {
+		if !x.Open() || f.job(x.ID) != nil || x.Watchdog && len(routes(x)) == 0 {
 			continue
 		}
 		j := &job{id: x.ID, target: x.Target, action: x.Action, routes: routes(x)}

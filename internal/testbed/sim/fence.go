@@ -16,6 +16,7 @@ type fenceDevice struct {
 	apart map[int]bool  // hosts that do not reach it
 	fails time.Duration // until then it fails
 	slow  time.Duration // until then it takes very long
+	hangs bool          // every call lasts until its timeout
 }
 
 // Fence devices by their ids.
@@ -127,7 +128,10 @@ func (h *Host) fence(call event.FenceCall) {
 				takes += w.between(time.Second, 30*time.Second)
 				w.count("fence device slow")
 			}
-			fails := w.now < d.fails || d.apart[h.index] || target == nil
+			if d.hangs {
+				takes = 2 * fencingTimeout
+			}
+			fails := d.hangs || w.now < d.fails || d.apart[h.index] || target == nil
 			hit := time.Duration(w.rng.Int64N(int64(takes) + 1))
 			if w.shape.HitsLate {
 				hit = takes - time.Millisecond

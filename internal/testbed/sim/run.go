@@ -354,7 +354,7 @@ func (w *World) quiet(since time.Duration) bool {
 	return true
 }
 
-// awaitsFormerCall tells whether people have said that a lost life is over while a fence
+// awaitsFormerCall tells whether people or a watchdog have ended a lost life while a fence
 // device was being called for it, and its successor waits: a leader that was not the
 // one then admits it only when a call of the former one can last no longer. It
 // waits as long before it readmits a node whose fencing a former leader began (SAFETY.md 4).
@@ -370,7 +370,8 @@ func (w *World) awaitsFormerCall() bool {
 			if h.leads() && inherited && m != nil && m.Incarnation == f.Target && (f.Result == cluster.FencingFailed && !f.Void || f.Open() && s.MayBeReadmitted(m) && w.returned(f.Target)) {
 				return m.State == cluster.NodeLost && f.Action != cluster.FenceOn
 			}
-			return f.Result == cluster.FencingConfirmed && f.Action != cluster.FenceOn && f.Caller != "" && m != nil && m.State == cluster.NodeFenced && m.Incarnation.Boot == f.Target.Boot
+			cutShort := f.Result == cluster.FencingConfirmed || f.Result == cluster.FencingFailed && f.Attempts == 0 && w.shape.Watchdog && inherited
+			return cutShort && f.Action != cluster.FenceOn && f.Caller != "" && m != nil && m.State == cluster.NodeFenced && m.Incarnation.Boot == f.Target.Boot
 		})
 	})
 }

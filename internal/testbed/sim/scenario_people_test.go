@@ -125,10 +125,12 @@ func TestARestartThatWakesSlowly(t *testing.T) {
 	})
 }
 
-// TestAFailedStopWithoutADevice: where there are only watchdogs, nothing fences a host that is
+// TestAFailedStopWithoutADevice: before format 16, watchdogs do not fence a host that is
 // well. The service is blocked until that host has booted, and all others are looked after.
 func TestAFailedStopWithoutADevice(t *testing.T) {
-	play(t, watchdogs(shape(3)), func(s *stage) {
+	older := watchdogs(shape(3))
+	older.Format = cluster.FormatWatchdogFencing - 1
+	play(t, older, func(s *stage) {
 		n := s.runs("r1")
 		s.agent = append(s.agent, agentTrouble{host: n - 1, action: "stop", fault: agentFails, until: s.now + time.Minute})
 		s.wish(s.leader(), moveTo(s.host(n%3+1).name))

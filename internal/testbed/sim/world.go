@@ -200,7 +200,7 @@ func (w *World) show(h *Host, s *cluster.State) {
 				continue // from the network only
 			}
 			off := slices.ContainsFunc(s.Fencings, func(f cluster.Fencing) bool {
-				return f.Target.Node == m.Name && f.Target.Boot == m.Incarnation.Boot && f.Action != cluster.FenceOn && !f.Cut && (f.Result == cluster.FencingOK || f.Result == cluster.FencingConfirmed)
+				return f.Target.Node == m.Name && f.Target.Boot == m.Incarnation.Boot && f.Action != cluster.FenceOn && !f.Cut && !f.Watchdog && (f.Result == cluster.FencingOK || f.Result == cluster.FencingConfirmed)
 			})
 			if m.State == cluster.NodeFenced && (off || !w.shape.Watchdog) { // else by its watchdog's time
 				w.truth.Confirmed(w.now, h.name, m.Name, m.Incarnation.Boot)
