@@ -32,7 +32,7 @@ func addProposal(cmd *cobra.Command) *proposal {
 		cmd: cmd, question: "apply this?", asJSON: addJSON(cmd),
 		yes:          f.BoolP("yes", "y", false, "do not ask"),
 		dryRun:       f.Bool("dry-run", false, "show the plan, and change nothing"),
-		allowRemoval: f.Bool("allow-removal", false, "let it remove the last fence device, or a third or more of what runs"),
+		allowRemoval: f.Bool("allow-removal", false, "let it remove the last fence device, the tie-breaker, or a third or more of what runs"),
 		base:         f.Uint64("base", 0, "refuse if the running configuration has another revision than this"),
 		within:       addPeriod(cmd, "confirm-within", "take it back after this time, unless 'ha config confirm' comes first"),
 	}

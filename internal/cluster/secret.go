@@ -3,6 +3,8 @@ package cluster
 import (
 	"slices"
 	"strings"
+
+	"linuxha/internal/tiebreaker"
 )
 
 // HiddenValue is shown in place of a secret.
@@ -69,11 +71,23 @@ func (c *Config) WithoutSecrets(before *Config) *Config {
 	out.index = nil
 	out.Resources = hideInResources(c.Resources, before)
 	out.Templates = hideInResources(c.Templates, before)
+	out.Tiebreaker = hideInStore(c.Tiebreaker, before.Tiebreaker)
 	out.Alerts = slices.Clone(c.Alerts)
 	for i := range out.Alerts {
 		out.Alerts[i] = out.Alerts[i].withoutSecrets()
 	}
 	return &out
+}
+
+func hideInStore(store, before *tiebreaker.Store) *tiebreaker.Store {
+	secret, _ := store.Secret()
+	if secret == "" {
+		return store
+	}
+	if old, _ := before.Secret(); old != "" && old != secret {
+		return store.WithSecret(HiddenValue + " (new)")
+	}
+	return store.WithSecret(HiddenValue)
 }
 
 func hideInResources(resources []Resource, before *Config) []Resource {

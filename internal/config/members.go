@@ -22,7 +22,9 @@ func CheckMembers(cfg *cluster.Config, members []cluster.Member) []Problem {
 		c.configured(&cfg.Nodes[i])
 	}
 	namedNodes(cfg, c.node)
-	c.ownAddresses()
+	owner := linkOwners(members)
+	c.ownAddresses(owner)
+	c.tiebreakerHost(owner)
 	return c.problems
 }
 
@@ -139,11 +141,10 @@ func (c *memberCheck) guest(name string) bool {
 	return false
 }
 
-// ownAddresses refuses a resource that has the address of a member's link: when it
-// stops, the cluster loses that link.
-func (c *memberCheck) ownAddresses() {
+// linkOwners returns the names of the members by the addresses of their links.
+func linkOwners(members []cluster.Member) map[netip.Addr]string {
 	owner := map[netip.Addr]string{}
-	for _, m := range c.members {
+	for _, m := range members {
 		for _, l := range m.Links {
 			if a, err := netip.ParseAddrPort(l); err == nil {
 				owner[a.Addr()] = m.Name
@@ -152,6 +153,12 @@ func (c *memberCheck) ownAddresses() {
 			}
 		}
 	}
+	return owner
+}
+
+// ownAddresses refuses a resource that has the address of a member's link: when it
+// stops, the cluster loses that link.
+func (c *memberCheck) ownAddresses(owner map[netip.Addr]string) {
 	for _, h := range heldAddresses(c.cfg) {
 		if m := owner[h.addr]; m != "" {
 			c.problems = append(c.problems, Problem{At: h.at, Member: h.member, Text: fmt.Sprintf("%v is the address by which %s takes part in the cluster", h.addr, m),

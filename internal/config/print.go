@@ -45,6 +45,7 @@ func Objects(cfg *cluster.Config) []Object {
 func printed(cfg *cluster.Config) []Object {
 	p := &printer{}
 	p.clusterBlock(cfg)
+	p.tiebreaker(cfg.Tiebreaker)
 	for i := range cfg.Nodes {
 		p.node(&cfg.Nodes[i])
 	}
@@ -91,7 +92,7 @@ type line struct {
 }
 
 // unlabelled are the blocks without a name.
-var unlabelled = map[string]bool{"set": true, "defaults": true, "deny": true, "check": true}
+var unlabelled = map[string]bool{"set": true, "defaults": true, "deny": true, "check": true, TiebreakerAt: true}
 
 // begin opens a block.
 func (p *printer) begin(kind, label string) {

@@ -59,6 +59,7 @@ No condition can stand on ` + fixed() + `: all nodes must agree on them at any m
 	constraintReference(&b, fields)
 	options(&b, "Cluster options (block `cluster`)", settings.ClusterOptions)
 	b.WriteString("`detection` is extreme, fast, normal, patient or `{ interval = \"100ms\", dead_time = \"1s\" }`; `watchdog` is `{ device = \"/dev/watchdog\", timeout = \"5s\" }`.\n\n")
+	tiebreakerReference(&b)
 	options(&b, "Resource meta-attributes (`meta`)", settings.MetaAttributes)
 	options(&b, "Alerts and their recipients (`meta`)", settings.AlertOptions)
 	options(&b, "Operations (block `op \"NAME\"`)", settings.OperationOptions)

@@ -32,6 +32,7 @@ func init() {
 	}
 	one("cluster", "name", (*reader).cluster)
 	one("node", "name", (*reader).node)
+	one(TiebreakerAt, "", (*reader).tiebreaker)
 	one("fence_device", "name", (*reader).fenceDevice)
 	one("fencing_level", "target", (*reader).fencingLevel)
 	one("resource", "name", (*reader).resource)

@@ -51,6 +51,7 @@ func Validate(cfg *cluster.Config) []Problem {
 	v.nodes()
 	v.constraints()
 	v.fencing()
+	v.tiebreaker()
 	v.alerts()
 	v.access()
 	v.stateless()

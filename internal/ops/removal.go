@@ -24,6 +24,9 @@ func Removals(state *cluster.State, cfg *cluster.Config) []string {
 		}
 		out = append(out, what+" (nothing will be recovered from a lost node then, until you say that it is off)")
 	}
+	if state.Config.Tiebreaker != nil && cfg.Tiebreaker == nil {
+		out = append(out, "the tie-breaker")
+	}
 	running := runningServices(state)
 	gone := slices.DeleteFunc(slices.Clone(running), func(id string) bool { return cfg.FindResource(id) != nil })
 	switch {

@@ -12,6 +12,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/tiebreaker"
 )
 
 // Metadata returns what an agent declares about itself, or nil if that is not known.
@@ -97,6 +98,11 @@ func secretsIn(part any, metadata Metadata, found func(value *string)) {
 				found(text)
 			}
 		}
+	case *tiebreaker.S3:
+		found(&x.Key)
+		found(&x.Secret)
+	case *tiebreaker.Witness:
+		found(&x.Token)
 	case *cluster.Recipient:
 		found(&x.Value)
 	case *client.AlertRecipient:
