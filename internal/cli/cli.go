@@ -258,6 +258,7 @@ var commands = []command{
 	{"postgres", newPostgres},
 	{"fence", newFence},
 	{"quorum", newQuorum},
+	{"witness", newWitness},
 	{"access", newAccess},
 	{"keys", newKeys},
 	{"ticket", newTicket},

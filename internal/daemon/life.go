@@ -22,6 +22,7 @@ import (
 	"linuxha/internal/driver/clock"
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/link"
+	"linuxha/internal/driver/register/caller"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/driver/survey"
 	"linuxha/internal/driver/watchdog"
@@ -49,6 +50,7 @@ type life struct {
 	beats    atomic.Pointer[link.Links]      // links, for readers outside the loop
 	streams  *stream.Streams                 // likewise
 
+	tiebreaker   *caller.Caller
 	checks       *check.Supervisor
 	balancing    *balancing
 	configured   atomic.Pointer[configuredChecks]
@@ -97,7 +99,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 		saves: make(chan *event.Persist, 1), work: make(chan func(), workQueue), members: make(chan []cluster.Member, 1),
 		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), found: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
 	}
-	l.checks = l.newSupervisor()
+	l.checks, l.tiebreaker = l.newSupervisor(), caller.New(agent.ReadSecret)
 	l.core, err = core.New(core.Options{
 		Node: d.settings.Node, Boot: d.boot, Machine: machineID(), Version: d.options.Version, Links: d.settings.Links,
 		Now: clock.Now(), Seed: binary.BigEndian.Uint64(seed[:]), Stored: stored, Peers: peers,
@@ -169,6 +171,7 @@ func (l *life) close() {
 	l.balancing.Close()
 	l.checks.Close() // after the runner, or a start that waits for them would succeed
 	l.working.Wait()
+	l.tiebreaker.Release()
 	if l.released {
 		l.releaseWatchdog() // it was being armed when it was to be released
 	}

@@ -148,6 +148,9 @@ func (l *life) handle(r event.Ready) {
 	if r.State != nil {
 		l.updatePeers(r.State)
 		l.runner.Learn(r.State.Revision, &r.State.Config)
+		if r.State.Tiebreaker == nil && r.State.Config.Tiebreaker == nil {
+			l.tiebreaker.Release()
+		}
 	}
 	if r.Local != nil {
 		if r.Local.Quorate {
@@ -188,6 +191,9 @@ func (l *life) act(r *event.Ready) {
 	}
 	if r.Survey != nil {
 		l.survey(*r.Survey)
+	}
+	if r.Tiebreaker != nil {
+		l.callTiebreaker(*r.Tiebreaker)
 	}
 	for _, name := range r.Looks {
 		l.look(name)

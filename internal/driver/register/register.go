@@ -9,6 +9,9 @@ import (
 // ErrConflict is the result of a swap that found another version than the expected one.
 var ErrConflict = errors.New("the record was changed by another writer")
 
+// ScratchMark is part of the name of every record that a Check writes.
+const ScratchMark = ".check-"
+
 // Register keeps small records with compare-and-swap. Every method returns when ctx ends, even if
 // the store hangs. A shared disk keeps one record, and ignores its name.
 type Register interface {

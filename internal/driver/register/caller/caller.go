@@ -1,0 +1,149 @@
+// Package caller carries out tie-breaker requests, each on the store that it names.
+package caller
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"linuxha/internal/driver/register"
+	"linuxha/internal/driver/register/disk"
+	"linuxha/internal/driver/register/httpstore"
+	"linuxha/internal/tiebreaker"
+)
+
+// Caller keeps the disks of the last request open, because their register remembers its writes.
+// A server's client is made for each request, so changed credential files take effect at once.
+type Caller struct {
+	readFile func(path string) (string, error)
+	reading  chan struct{} // held while a file is read, so that a hung file system blocks one thread only
+
+	mu    sync.Mutex
+	disks *disk.Register // nil: none are open
+	paths []string
+	slot  int
+}
+
+// New returns a Caller that reads secrets and CA certificates with readFile.
+func New(readFile func(path string) (string, error)) *Caller {
+	return &Caller{readFile: readFile, reading: make(chan struct{}, 1)}
+}
+
+// Call returns within the request's time limit, or when ctx ends.
+func (c *Caller) Call(ctx context.Context, q tiebreaker.Request) tiebreaker.Answer {
+	limit := q.Store.RequestTimeout()
+	if q.Action == tiebreaker.Check {
+		limit *= tiebreaker.CheckRequests
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	a := tiebreaker.Answer{ID: q.ID}
+	r, err := c.open(ctx, &q.Store, q.Slot)
+	switch {
+	case err != nil:
+	case q.Action == tiebreaker.Read:
+		a.Data, a.Version, err = r.Read(ctx, q.Name)
+	case q.Action == tiebreaker.Swap:
+		if err = r.Swap(ctx, q.Name, q.Version, q.Data); errors.Is(err, register.ErrConflict) {
+			a.Conflict, err = true, nil
+		}
+	case q.Action == tiebreaker.Check:
+		err = r.Check(ctx, q.Name)
+	default:
+		err = fmt.Errorf("unknown action %q", q.Action)
+	}
+	if err != nil {
+		a.Error = err.Error()
+	}
+	if redundant, ok := r.(register.Redundant); ok {
+		a.Degraded = redundant.Degraded()
+	}
+	return a
+}
+
+// Release closes the disks, if any are open. It does not wait. A later Call opens them again.
+func (c *Caller) Release() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.release()
+}
+
+func (c *Caller) release() {
+	if c.disks != nil {
+		_ = c.disks.Close() // it cannot fail
+		c.disks = nil
+	}
+}
+
+func (c *Caller) open(ctx context.Context, s *tiebreaker.Store, slot int) (register.Register, error) {
+	if s.S3 == nil && s.Witness == nil {
+		return c.openDisks(slices.Sorted(slices.Values(s.Disks)), slot)
+	}
+	c.Release()
+	if _, file := s.Secret(); file != "" {
+		secret, err := c.read(ctx, file)
+		if err != nil {
+			return nil, err
+		}
+		s = s.WithSecret(secret)
+	}
+	if s.Witness != nil {
+		return httpstore.OpenWitness(*s.Witness, s.RequestTimeout())
+	}
+	var roots *x509.CertPool
+	if file := s.S3.CAFile; file != "" {
+		text, err := c.read(ctx, file)
+		if err != nil {
+			return nil, err
+		}
+		if roots = x509.NewCertPool(); !roots.AppendCertsFromPEM([]byte(text)) {
+			return nil, fmt.Errorf("%s contains no PEM certificate", file)
+		}
+	}
+	return httpstore.OpenS3(*s.S3, roots, s.RequestTimeout()), nil
+}
+
+func (c *Caller) openDisks(paths []string, slot int) (register.Register, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.disks == nil || c.slot != slot || !slices.Equal(c.paths, paths) {
+		c.release()
+		disks, err := disk.Open(paths, slot)
+		if err != nil {
+			return nil, err
+		}
+		c.disks, c.paths, c.slot = disks, paths, slot
+	}
+	return c.disks, nil
+}
+
+// read returns the text of a file, or gives up when ctx ends.
+func (c *Caller) read(ctx context.Context, path string) (string, error) {
+	var text string
+	done := make(chan error, 1)
+	select {
+	case c.reading <- struct{}{}:
+		go func() {
+			defer func() { <-c.reading }()
+			var err error
+			text, err = c.readFile(path)
+			done <- err
+		}()
+	case <-ctx.Done():
+	}
+	select {
+	case err := <-done:
+		// Editors on Windows add a byte order mark.
+		text = strings.TrimSpace(strings.TrimPrefix(text, "\uFEFF"))
+		if err == nil && text == "" {
+			err = fmt.Errorf("%s is empty", path)
+		}
+		return text, err
+	case <-ctx.Done():
+		return "", fmt.Errorf("reading %s takes too long", path)
+	}
+}
