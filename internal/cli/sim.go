@@ -36,15 +36,16 @@ against what really happened in its world. The same seed makes the same run.`,
 	limit := cmd.Flags().Duration("for", 0, "begin no further seed after this time (0: all seeds)")
 	rideOut := cmd.Flags().Bool("ride-out", false, "inject only faults that the cluster must ride out; any fencing or stop of a service fails the run")
 	database := cmd.Flags().Bool("database", false, "give each world a replicated database, and check that no acknowledged commit is lost")
+	tiebreaker := cmd.Flags().Bool("tiebreaker", false, "give each world two nodes and a tie-breaker, whose store fails too")
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *minutes <= 0 || *seeds <= 0 {
 			return usage("--minutes and --seeds must be above 0")
 		}
-		if *database && *rideOut {
-			return usage("--database and --ride-out cannot be combined")
+		if *rideOut && (*database || *tiebreaker) {
+			return usage("--ride-out cannot be combined with --database or --tiebreaker")
 		}
-		o := sim.Options{Length: time.Duration(*minutes * float64(time.Minute)), RideOut: *rideOut, Database: *database}
+		o := sim.Options{Length: time.Duration(*minutes * float64(time.Minute)), RideOut: *rideOut, Database: *database, Tiebreaker: *tiebreaker}
 		out := bufio.NewWriter(cmd.OutOrStdout())
 		defer out.Flush()
 		if *seed == 0 {
@@ -150,6 +151,9 @@ func repeat(r *sim.Result, o sim.Options) string {
 	}
 	if o.Database {
 		command += " --database"
+	}
+	if o.Tiebreaker {
+		command += " --tiebreaker"
 	}
 	return command
 }

@@ -180,7 +180,7 @@ func (w *World) begin(f Fault) {
 		d := w.someDevice(f)
 		d.slow = max(d.slow, w.now+f.For)
 	default:
-		if !w.grey(f) && !w.aimed(f) && !w.hitDatabase(f, h) {
+		if !w.grey(f) && !w.aimed(f) && !w.hitDatabase(f, h) && !w.hitStore(f, h) {
 			w.administer(f, h)
 		}
 	}

@@ -111,10 +111,10 @@ func (w *World) whenLost(f Fault, do func(*cluster.Member)) {
 	look()
 }
 
-// resumptions are the requests that end the maintenance, the change of takeover and the standbys
-// that people have asked for.
+// resumptions are the requests that end the maintenance, the change of takeover, the removal of the
+// tie-breaker and the standbys that people have asked for.
 func (w *World) resumptions(s *cluster.State) (requests []event.Request) {
-	if inMaintenance(s) || stateful(s) != nil {
+	if inMaintenance(s) || stateful(s) != nil || w.shape.Tiebreaker && s.Config.Tiebreaker == nil {
 		requests = append(requests, apply(w.shape.config()))
 	}
 	for i := range s.Members {

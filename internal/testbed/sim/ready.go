@@ -60,6 +60,9 @@ func (h *Host) ready() {
 			cancel()
 		}
 	}
+	if r.Tiebreaker != nil {
+		h.askStore(r.Tiebreaker)
+	}
 	if r.Survey != nil {
 		h.survey(r.Survey)
 	}

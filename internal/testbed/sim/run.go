@@ -30,11 +30,12 @@ func (r *Result) Failed() bool { return len(r.Breaches) > 0 }
 
 // Options tune a run.
 type Options struct {
-	Length   time.Duration // of the hostile part
-	RideOut  bool          // inject only faults that must cost nothing
-	Database bool          // give each world a replicated database, and aim some faults at it
-	Trace    io.Writer
-	Readies  func([]byte) // gets every Ready of every core, encoded
+	Length     time.Duration // of the hostile part
+	RideOut    bool          // inject only faults that must cost nothing
+	Database   bool          // give each world a replicated database, and aim some faults at it
+	Tiebreaker bool          // give each world two nodes and a tie-breaker
+	Trace      io.Writer
+	Readies    func([]byte) // gets every Ready of every core, encoded
 }
 
 // Run makes the run of a seed.
@@ -43,13 +44,18 @@ func Run(seed uint64, o Options) *Result {
 		s := rideOutShape(seed)
 		return RunFaults(s, rideOutFaults(s, o.Length), o)
 	}
+	s, faults := shapeOf(seed), planFaults
 	if o.Database {
-		s := databaseShape(seed)
-		return RunFaults(s, databaseFaults(s, o.Length), o)
+		s, faults = databaseShape(seed), databaseFaults
+	} else {
+		s.drawStateless()
 	}
-	s := shapeOf(seed)
-	s.drawStateless()
-	return RunFaults(s, planFaults(s, o.Length), o)
+	if o.Tiebreaker {
+		s.withTiebreaker()
+	} else {
+		s.drawTiebreaker()
+	}
+	return RunFaults(s, faults(s, o.Length), o)
 }
 
 // RunFaults makes the run of a world with the faults given.
@@ -99,6 +105,9 @@ func (w *World) form() bool {
 	}
 	if !w.until(2*time.Minute, 50*time.Millisecond, func() bool { return w.well() == "" }) {
 		w.stuck("the cluster never formed")
+		return false
+	}
+	if !w.awaitShared() {
 		return false
 	}
 	w.note("=== formed")
@@ -204,7 +213,8 @@ func (s *Shape) bound(avoided int) time.Duration {
 		bound += fencingTimeout
 	}
 	if s.Watchdog {
-		span := d.StallTime() + s.watchdogTimeout()
+		c := s.config()
+		span := c.Lease() + s.watchdogTimeout()
 		bound = max(bound, 2*(span+span/50+time.Second))
 	}
 	return bound
@@ -217,7 +227,7 @@ func (w *World) recover() time.Duration {
 	}
 	w.note("=== faults are over")
 	w.healed = true
-	w.agent = nil
+	w.agent, w.store.troubles = nil, nil
 	w.clock.stop = true
 	w.devicesWell()
 	for l := range w.net.paths {
@@ -281,7 +291,7 @@ func (w *World) recover() time.Duration {
 		w.truth.Stuck(w.now, "well only %v after the faults were over and all were up, %v are allowed", w.now-began, bound)
 	}
 	recovery := w.now - began
-	if ok {
+	if ok && w.awaitShared() {
 		rested := w.now
 		ok = w.until(recoveryLimit, 100*time.Millisecond, func() bool {
 			if w.changing() {
@@ -324,6 +334,9 @@ func (h *Host) seesJoining() bool {
 // the cluster can know, and every link that had failed again and again counts once more.
 func (w *World) quiet(since time.Duration) bool {
 	held := w.now-since <= 10*w.net.dead
+	if w.store.pending > 0 {
+		return false
+	}
 	if w.now-since <= fencingTimeout+2*fenceSlack && w.awaitsFormerCall() {
 		return false
 	}

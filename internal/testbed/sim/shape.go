@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/testbed/sim/truth"
+	"linuxha/internal/tiebreaker"
 )
 
 // Shape is what a world consists of.
@@ -49,6 +50,8 @@ type Shape struct {
 	FenceWait  string        `json:"fence_wait,omitempty"` // the option; "": automatic
 	Admitted   bool          `json:"admitted,omitempty"`   // all hosts are members from the first entry on
 	Stateless  bool          `json:"stateless,omitempty"`  // a stateless clone with a VRRP address
+
+	Tiebreaker bool `json:"tiebreaker,omitempty"`
 
 	Replicated  bool     `json:"replicated,omitempty"`  // the promotable clone is the model database
 	Replication []string `json:"replication,omitempty"` // its parameters, each followed by its value
@@ -203,7 +206,7 @@ func (s *Shape) kinds() (list []string) {
 		{s.NoQuorum != "", "with no_quorum " + s.NoQuorum}, {s.Clone, "with a clone"}, {s.Promotable, "with a promotable"}, {s.Migrate, "with migration"},
 		{s.Slow, "with slow agents"}, {s.Many > 0, "with hundreds of services"}, {s.FullMesh > 0, "with satellites that watch only voters"}, {s.Batches, "with busy loops"},
 		{s.Gateway, "with a gateway"}, {s.SplitLAN, "whose network splits"}, {s.FenceWait != "", "with fencing_wait " + s.FenceWait},
-		{s.Stateless, "with a stateless site"}, {s.Replicated, "with a replicated database"},
+		{s.Stateless, "with a stateless site"}, {s.Replicated, "with a replicated database"}, {s.Tiebreaker, "with a tie-breaker"},
 	} {
 		if x.is {
 			list = append(list, x.text)
@@ -290,6 +293,9 @@ func (s *Shape) config() cluster.Config {
 	}
 	if s.Watchdog {
 		c.Watchdog = &cluster.Watchdog{Device: "/dev/watchdog", Timeout: s.watchdogTimeout()}
+	}
+	if s.Tiebreaker {
+		c.Tiebreaker = &tiebreaker.Store{Witness: &tiebreaker.Witness{Address: "store", Token: "token"}}
 	}
 	if s.Witness {
 		c.Nodes = append(c.Nodes, cluster.Node{Name: hostName(s.Nodes - 1), Witness: true})

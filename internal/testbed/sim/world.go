@@ -36,6 +36,7 @@ type World struct {
 	clock   *clients
 	db      *database // nil unless the shape is Replicated
 	devices []*fenceDevice
+	store   register
 	agent   []agentTrouble
 	seen    fences
 	watch   statusWatch
@@ -79,7 +80,7 @@ func newWorld(s Shape, trace io.Writer) *World {
 		shape: s, rng: rand.New(rand.NewPCG(s.Seed, 0x9e3779b97f4a7c15)), byName: map[string]*Host{}, truth: truth.New(), stats: map[string]int{},
 		nextRaft: 100, lost: map[string]loss{}, trace: trace, lineage: cluster.Lineage{ID: fmt.Sprintf("%032x", s.Seed|1<<60)},
 	}
-	w.seen, w.owners = fences{}, map[uint64]*Host{}
+	w.seen, w.owners, w.store.taken = fences{}, map[uint64]*Host{}, map[string]bool{}
 	w.devicesWell()
 	for i := range s.Nodes {
 		h := newHost(w, i, hostName(i))
@@ -297,7 +298,7 @@ func (w *World) radius(h *Host, s *cluster.State) {
 // followLost sets a deadline for everyone whom the newest state has for lost, and
 // whose watchdog is counted on. Of two voters none has to stop for time alone, be it up
 // to follow that or not: who votes is what the newest change says that anyone goes by,
-// of which the state tells later.
+// of which the state tells later. The other member of a sole voter has to stop too.
 func (w *World) followLost(s *cluster.State) {
 	voters := 0
 	for i := range s.Members {
@@ -310,7 +311,7 @@ func (w *World) followLost(s *cluster.State) {
 	}
 	for i := range s.Members {
 		m := &s.Members[i]
-		if m.State != cluster.NodeLost || voters < 3 {
+		if m.State != cluster.NodeLost || voters < 3 && (voters != 1 || len(s.Members) != 2) {
 			delete(w.lost, m.Name)
 			continue
 		}
@@ -330,7 +331,8 @@ func (w *World) followLost(s *cluster.State) {
 }
 
 // sole shows the truth who leads for the first time in a boot without having heard, in
-// that boot, a majority of all who have ever voted, or who leads (SAFETY.md 7).
+// that boot, a majority of all who have ever voted, or who leads, and without having taken
+// the tie-breaker (SAFETY.md 7 and 16).
 func (w *World) sole(h *Host, s *cluster.State) {
 	if !h.leads() || h.boots == 1 || h.led {
 		return
@@ -349,7 +351,7 @@ func (w *World) sole(h *Host, s *cluster.State) {
 			missing = m.Name
 		}
 	}
-	if 2*met > voted {
+	if 2*met > voted || s.Tiebreaker != nil && w.store.taken[h.bootID()] {
 		return
 	}
 	if o := w.byName[missing]; voted == 2 && (!o.power || w.now-o.asOf < 15*time.Second) {
