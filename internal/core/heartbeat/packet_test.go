@@ -23,6 +23,8 @@ func TestEqualLooksAtEveryField(t *testing.T) {
 			f.SetInt(1)
 		case reflect.Slice:
 			f.Set(reflect.MakeSlice(f.Type(), 1, 1))
+		case reflect.Struct: // Equal compares it as a whole
+			f.Field(0).SetBool(true)
 		default:
 			t.Fatalf("field %s: kind %s is new here", fields.Field(i).Name, f.Kind())
 		}

@@ -17,6 +17,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/driver/keys"
+	"linuxha/internal/tiebreaker"
 )
 
 func example() heartbeat.Packet {
@@ -47,6 +48,7 @@ func TestPacketOfALargeCluster(t *testing.T) {
 func TestPacketFlags(t *testing.T) {
 	for _, want := range []heartbeat.Packet{
 		{Node: "alpha", Yielded: true}, {Node: "alpha", DiskFailed: true, Sought: []string{"beta"}},
+		{Node: "alpha", Tiebreaker: tiebreaker.Reach{Good: true, Latency: 1400 * time.Millisecond}}, {Node: "alpha", Tiebreaker: tiebreaker.Reach{Failing: true}},
 		{Node: "alpha", Unreported: true}, {Node: "alpha", Holds: []heartbeat.Address{heartbeat.AddressOf("vip"), 1}},
 	} {
 		data, err := appendPacket(nil, &want, mtuProbe{})
