@@ -21,11 +21,11 @@ import (
 func newWitness() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "witness",
-		Short: "Run a witness server, the tie-breaker of two-node clusters",
+		Short: "Run a witness server, the tie-breaker of two-node clusters (experimental)",
 		Long: `A witness server keeps the tie-breaker records of up to ` + fmt.Sprint(witness.MaxClusters) + ` two-node clusters. It is not a member of
 any of them. Run it, and these commands, on a machine that does not fail together with their nodes.
 Its data is in ` + witness.Directory + `.`,
-		Example: "  systemctl enable --now ha-witness\n  ha witness add web",
+		Example: "  ha witness serve\n  ha witness add web",
 	}
 	cmd.AddCommand(newWitnessServe(), newWitnessAdd(), newWitnessList(), newWitnessRemove())
 	return cmd
@@ -45,7 +45,7 @@ func openWitness(open func(dir string) (*witness.Store, error)) (*witness.Store,
 func newWitnessServe() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "serve",
-		Short:   "Run the witness server in the foreground (the unit ha-witness does this)",
+		Short:   "Run the witness server in the foreground",
 		Example: "  ha witness serve --listen 10.0.5.9:6941",
 		Args:    cobra.NoArgs,
 	}

@@ -51,7 +51,7 @@ func (s Store) Check() error {
 		return nil
 	case S3Store:
 		if _, err := os.Stat(s3Program); err != nil {
-			return errors.New("the S3 server " + s3Program + " is missing: scripts/lab-s3, in the source of ha, installs it")
+			return errors.New("the S3 server " + s3Program + " is missing: install SeaweedFS there")
 		}
 		return nil
 	}

@@ -52,8 +52,6 @@ func Run(seed uint64, o Options) *Result {
 	}
 	if o.Tiebreaker {
 		s.withTiebreaker()
-	} else {
-		s.drawTiebreaker()
 	}
 	return RunFaults(s, faults(s, o.Length), o)
 }

@@ -20,13 +20,6 @@ func (s *Shape) withTiebreaker() {
 	}
 }
 
-// drawTiebreaker gives one to a third of the worlds with two nodes.
-func (s *Shape) drawTiebreaker() {
-	if s.Nodes == 2 && s.rand(61).IntN(3) == 0 {
-		s.withTiebreaker()
-	}
-}
-
 var (
 	storeKinds = []string{
 		"store hangs", "store refuses", "store cut", "store cut", "store slow", "store loses answers", "store writes late", "store writes late",
