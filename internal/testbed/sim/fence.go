@@ -210,6 +210,7 @@ func (h *Host) askDevice(call event.FenceCall) {
 	h.inLife(takes, func() {
 		if call.Action == "status" && target != nil && e.OK {
 			e.Output = h.w.hasPower(d, target)
+			h.foundOff[target.name] = h.foundOff[target.name] || e.Output == "off" && !target.power
 		}
 		h.daemonStep(e)
 	})

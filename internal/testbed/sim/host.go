@@ -24,6 +24,7 @@ type Host struct {
 	dead     bool            // nothing gives it power
 	led      bool            // in this boot, or it was told by who leads
 	met      map[string]bool // hosts that it has heard, or that were fenced, since it booted
+	foundOff map[string]bool // hosts of which a fence device has told it since that they have no power
 	asOf     time.Duration   // when it was switched on
 
 	// Clocks: the monotonic one runs at rate, stands still in suspend, and like the
@@ -119,7 +120,7 @@ func (h *Host) switchOn() {
 		return
 	}
 	h.boots++
-	h.met, h.led = map[string]bool{}, false
+	h.met, h.foundOff, h.led = map[string]bool{}, map[string]bool{}, false
 	h.power, h.asOf, h.suspended, h.awake, h.resumes, h.waiting = true, h.w.now, 0, 0, 0, 0
 	h.agents = newAgents(h)
 	h.dog = watchdog{}

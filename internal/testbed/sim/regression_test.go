@@ -121,6 +121,12 @@ func TestRegressionStopSeeds(t *testing.T) {
 	}, planFaults)
 }
 
+// TestRegressionLateLeader: a device tells a booted host that its peer has no power. Its daemon is
+// stopped, and the next one leads long after that peer has booted. SAFETY.md 7 allows this.
+func TestRegressionLateLeader(t *testing.T) {
+	replayIn(t, shapeOf, []failed{{12274004152, "the checker forgot the device's answer"}}, planFaults)
+}
+
 // failed is a seed of three minutes that once broke a rule, and what was wrong then.
 type failed struct {
 	seed uint64

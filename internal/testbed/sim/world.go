@@ -354,8 +354,9 @@ func (w *World) sole(h *Host, s *cluster.State) {
 	if 2*met > voted || s.Tiebreaker != nil && w.store.taken[h.bootID()] {
 		return
 	}
-	if o := w.byName[missing]; voted == 2 && (!o.power || w.now-o.asOf < 15*time.Second) {
-		return // of two, the other one had no power a moment ago, as a device can tell
+	// The right that a device's answer gives lasts for the boot, also if no daemon runs for a while.
+	if voted == 2 && (!w.byName[missing].power || h.foundOff[missing] && s.Tiebreaker == nil) {
+		return
 	}
 	w.truth.Led(w.now, h.name, missing)
 }
