@@ -112,22 +112,26 @@ func TestTheLoserIsReset(t *testing.T) {
 	})
 }
 
-// TestALateShare: the write that lists n2 again hangs, and lands after n1 has won a split.
+// TestALateShare: the write that lists n2 again hangs, and lands after a split. Until then n1 reads
+// that it alone is listed, but none of its writes arrives.
 func TestALateShare(t *testing.T) {
 	playTied(t, tied(), func(s *stage) {
 		s.hold()
 		sent := false
-		s.atSwaps(func(r *tiebreaker.Record, f *fate) {
-			if len(r.Listed) == 2 {
+		s.troubleStore(func(h *Host, q *tiebreaker.Request, f *fate) {
+			switch {
+			case q.Action != tiebreaker.Swap || h != s.host(1):
+			case sent:
+				f.lands = forever
+			case len(recordOf(q.Data).Listed) == 2:
 				f.lands, sent = 8*time.Second, true
 			}
 		})
 		s.begin(2)
 		s.await(10, "n1 shares the record", func() bool { return sent })
 		s.isolate(2)
-		s.await(5, "n1 wins", func() bool { return s.alone(1) })
-		s.cutStore(1)
-		s.never(20, "n2 leads", s.leads(2))
+		s.never(7, "n1 continues alone", func() bool { return s.alone(1) })
+		s.wins(2)
 	})
 }
 
