@@ -39,6 +39,8 @@ type Status struct {
 	Warnings    []Warning `json:"warnings,omitempty"` // the problems that the other fields do not show
 	Stop        *Stop     `json:"stop,omitempty"`     // the whole cluster stops
 
+	Tiebreaker *Tiebreaker `json:"tiebreaker,omitempty"` // absent if none is configured or active
+
 	Idle  []string   `json:"idle,omitempty"`  // resources that should run, and are stopped
 	Holds []Deadline `json:"holds,omitempty"` // maintenance, standby and bans
 	Trial *Trial     `json:"trial,omitempty"` // the configuration is yet to be confirmed

@@ -47,7 +47,12 @@ in the cluster's events, with your name.
 
 When the absent ones return they find the new history, drop their own and join
 afresh; one that has agreed to more than this node knew keeps its own, does
-nothing, and says so. Start them only where they reach this node.`,
+nothing, and says so. Start them only where they reach this node.
+
+With a tie-breaker, this node writes a new record, which keeps the other node from
+continuing alone after a boot. While the store is unreachable that write is missing:
+the other node can then boot, take the old record and run the services too. Keep it
+off until 'ha status' here shows that only this node may continue alone.`,
 		Example: "  ha quorum force",
 		Args:    cobra.NoArgs,
 	}
@@ -59,6 +64,7 @@ nothing, and says so. Start them only where they reach this node.`,
 			return err
 		}
 		if *f.dryRun {
+			warnOfOldRecord(cmd, before)
 			return showForce(f, before.Node)
 		}
 		if !*yes {
@@ -67,6 +73,7 @@ nothing, and says so. Start them only where they reach this node.`,
 				return fmt.Errorf("force quorum: %w", err)
 			}
 			if len(off) > 0 {
+				warnOfOldRecord(cmd, before)
 				if err := confirm(cmd, fmt.Sprintf("No sign of life from %s. If any of them still runs, services will run twice and data may be destroyed.\n"+
 					"Lost with them: %s.\nHave you made sure yourself that they are off?", strings.Join(off, ", "), lost)); err != nil {
 					return err
@@ -81,6 +88,7 @@ nothing, and says so. Start them only where they reach this node.`,
 		if err != nil {
 			return err
 		}
+		warnOfOldRecord(cmd, after)
 		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]any{"node": after.Node, "off": append([]string{}, off...), "lineage": after.Lineage, "may_be_lost": lost})
 		}
@@ -94,6 +102,15 @@ nothing, and says so. Start them only where they reach this node.`,
 		return nil
 	}
 	return cmd
+}
+
+// warnOfOldRecord warns if forced quorum cannot replace the tie-breaker's record (SAFETY.md 16).
+func warnOfOldRecord(cmd *cobra.Command, s *client.Status) {
+	if t := s.Tiebreaker; t != nil && t.Active && t.Error != "" && len(s.Nodes) == 2 {
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s cannot write to the tie-breaker: %s\n"+
+			"  until it has, the other node can boot, take the old record and run the services too\n"+
+			"  keep that node off until 'ha status' here shows \"only %[1]s may continue alone\"\n", s.Node, t.Error)
+	}
 }
 
 // showForce prints what forcing quorum on this node would do.

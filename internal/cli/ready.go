@@ -30,12 +30,13 @@ would stay down after one failure.`,
   ha ready site
   ha ready --pairs
   ha ready --without beta                  what stops, moves or waits if beta fails
-  ha ready --without cable:beta:1,ipmi-b   ... if it loses link 1, and its fence device fails`,
+  ha ready --without cable:beta:1,ipmi-b   ... if it loses link 1, and its fence device fails
+  ha ready --without beta,tiebreaker       ... if it fails together with the tie-breaker`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	asJSON := addJSON(cmd)
 	pairs := cmd.Flags().Bool("pairs", false, "also list two failures at once")
-	gone := cmd.Flags().StringSlice("without", nil, "what fails at once: nodes, fence devices, primitives, network:LINK, cable:NODE:LINK")
+	gone := cmd.Flags().StringSlice("without", nil, "what fails at once: nodes, fence devices, tiebreaker, primitives, network:LINK, cable:NODE:LINK")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
 		if *pairs && cmd.Flags().Changed("without") {

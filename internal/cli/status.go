@@ -13,6 +13,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/health"
+	"linuxha/internal/status"
 )
 
 func newStatus() *cobra.Command {
@@ -98,6 +99,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 		leader = st.warn("none")
 	}
 	fmt.Fprintf(out, "cluster %s: %d of %d nodes online, %s, leader %s\n", st.bold(s.Cluster), online, len(s.Nodes), quorum, leader)
+	printTiebreaker(out, st, s.Tiebreaker)
 	printWarningsOf(out, st, s)
 
 	t := nodeTable(st, s)
@@ -138,6 +140,17 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 		t.print(out)
 		printJournalHint(out, st, s)
 	}
+}
+
+func printTiebreaker(out io.Writer, st style, t *client.Tiebreaker) {
+	if t == nil {
+		return
+	}
+	paint := st.warn
+	if t.State == client.TiebreakerReady {
+		paint = st.good
+	}
+	fmt.Fprintf(out, "tie-breaker: %s %s\n", paint(t.Summary), st.faint("("+status.TiebreakerDetail(t)+")"))
 }
 
 // unseen tells whether a node counts as unclean only because the one that answers cannot know better.
@@ -260,7 +273,7 @@ func running(n *client.Node, uncertain bool) string {
 	return strings.Join(out, " ")
 }
 
-func nodeRole(n *client.Node) string {
+func nodeRole(s *client.Status, n *client.Node) string {
 	switch {
 	case n.Leader:
 		return "leader"
@@ -270,6 +283,8 @@ func nodeRole(n *client.Node) string {
 		return "voter"
 	case n.State == "offline": // whether it votes shows when it is back
 		return ""
+	case len(s.Nodes) == 2: // it gets its vote when it has joined
+		return "no vote"
 	default:
 		return "satellite"
 	}
@@ -379,7 +394,7 @@ func nodeTable(st style, s *client.Status) *table {
 		if unseen(s, n) || n.Since.IsZero() {
 			since = ""
 		}
-		t.add(n.Name, state, since, links(st, n, s.Node), nodeRole(n), running(n, unknownOn[n.Name]))
+		t.add(n.Name, state, since, links(st, n, s.Node), nodeRole(s, n), running(n, unknownOn[n.Name]))
 	}
 	return t
 }

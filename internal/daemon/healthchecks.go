@@ -45,7 +45,7 @@ func (l *life) newSupervisor() *check.Supervisor {
 			state, _ := l.d.State()
 			lost := l.quorumLost.Load()
 			// A change of the leader or a restart of the daemon is over sooner.
-			return state.Vacates(node, id) || lost != nil && time.Since(*lost) > state.Config.Detection.StallTime()
+			return state.Vacates(node, id) || lost != nil && time.Since(*lost) > state.Lease()
 		},
 		Notices: func(n event.ResourceNotice) { l.post(n) },
 		Changed: l.noteFinding,

@@ -67,8 +67,8 @@ func New(d Source) *Forecaster {
 
 // Current answers within about a second, if need be by a forecast that is stale.
 func (f *Forecaster) Current(ctx context.Context, pairs bool) *Result {
-	state, local := f.daemon.State()
-	if done := f.refresh(state, local, pairs); done != nil && !failingOver(state, local) {
+	view := f.daemon.View()
+	if done := f.refresh(view, pairs); done != nil && !failingOver(view.State, view.Local) {
 		select {
 		case <-done:
 		case <-ctx.Done():
@@ -93,16 +93,16 @@ func (f *Forecaster) kept() *forecast {
 	return f.newest
 }
 
-func (c *forecast) fits(state *cluster.State, local *event.Local, pairs bool) bool {
-	return c != nil && c.facts.State == state && (c.pairs || !pairs) && maps.Equal(c.own, ownDeafness(state, local))
+func (c *forecast) fits(v *status.View, pairs bool) bool {
+	return c != nil && c.facts.State == v.State && (c.pairs || !pairs) && maps.Equal(c.own, ownDeafness(v.State, v.Local)) && maps.Equal(c.facts.CannotTake, cannotTake(v))
 }
 
 // refresh begins a forecast unless the kept one will do, and returns what tells of its end.
-func (f *Forecaster) refresh(state *cluster.State, local *event.Local, pairs bool) <-chan struct{} {
+func (f *Forecaster) refresh(now *status.View, pairs bool) <-chan struct{} {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	old := f.newest
-	if unforeseeable(state, local) != "" || old.fits(state, local, pairs) && time.Since(old.looked) < lookAgain {
+	if unforeseeable(now.State, now.Local) != "" || old.fits(now, pairs) && time.Since(old.looked) < lookAgain {
 		return nil
 	}
 	if f.doing == nil {
@@ -125,7 +125,7 @@ func (f *Forecaster) rest(old *forecast) {
 	for old != nil && time.Now().Before(old.rest) {
 		before, _ := f.daemon.State()
 		time.Sleep(min(time.Until(old.rest), forecastPatience))
-		if state, _ := f.daemon.State(); state == before && !old.adopt(state, Services(f.daemon.View())) {
+		if state, _ := f.daemon.State(); state == before && !old.adopt(f.daemon.View(), Services(f.daemon.View())) {
 			return
 		}
 	}
@@ -152,8 +152,20 @@ func (f *Forecaster) work(ctx context.Context, how Depth, do func(*status.View, 
 	if why := unforeseeable(state, local); why != "" {
 		return &event.Refusal{Kind: cluster.RefusedNoQuorum, Text: "nothing can be foreseen: " + why}
 	}
-	do(view, readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Holders: byAddress(state, view.Holders), Unfit: byAddress(state, view.WithoutLink), Pause: pause})
+	do(view, readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Holders: byAddress(state, view.Holders), Unfit: byAddress(state, view.WithoutLink), CannotTake: cannotTake(view), Pause: pause})
 	return nil
+}
+
+// cannotTake returns why nodes could not take the active tie-breaker.
+func cannotTake(v *status.View) map[string]string {
+	if v.State.Tiebreaker == nil {
+		return nil
+	}
+	why := map[string]string{}
+	for _, n := range v.Nodes {
+		why[n.Name] = v.CannotTake(n.Name)
+	}
+	return why
 }
 
 // byAddress returns some nodes of each VRRP address.
@@ -172,7 +184,7 @@ func (f *Forecaster) assess(view *status.View, facts readiness.Facts, pairs bool
 	c := &forecast{facts: facts, pairs: pairs, own: f.hosts.own}
 	if old := f.kept(); old != nil && old.facts.State == facts.State && (old.pairs || !pairs) && time.Since(old.Time) < checkAgain &&
 		!slices.ContainsFunc(facts.State.Fencings, func(x cluster.Fencing) bool { return x.Open() }) && // it may be overdue by now
-		maps.Equal(old.facts.Deaf, facts.Deaf) && maps.Equal(old.facts.Unable, facts.Unable) &&
+		maps.Equal(old.facts.Deaf, facts.Deaf) && maps.Equal(old.facts.Unable, facts.Unable) && maps.Equal(old.facts.CannotTake, facts.CannotTake) &&
 		maps.EqualFunc(old.facts.Holders, facts.Holders, slices.Equal) && maps.EqualFunc(old.facts.Unfit, facts.Unfit, slices.Equal) {
 		c.Report, c.pairs = old.Report, old.pairs
 	} else {

@@ -2,6 +2,7 @@ package forecast
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"linuxha/client"
@@ -32,8 +33,8 @@ func (f *Forecaster) present(c *forecast, pairs bool) *Result {
 	case c == nil:
 		r.Unknown, r.Stale = "it is being worked out", true
 	default:
-		r.Report, r.Stale = *c.Report, !c.fits(state, local, pairs)
-		if r.Foreseen = c.adopt(state, services); !pairs {
+		r.Report, r.Stale = *c.Report, !c.fits(view, pairs)
+		if r.Foreseen = c.adopt(view, services); !pairs {
 			r.Pairs, r.SkippedPairs = nil, 0
 		}
 	}
@@ -71,9 +72,10 @@ func (r *Result) withdraw(why string) {
 }
 
 // adopt gives services what the forecast says of them, if they are as they were, and tells
-// whether all of them, the nodes and the configuration are.
-func (c *forecast) adopt(state *cluster.State, services []readiness.Service) (all bool) {
-	all = len(services) == len(c.Services) && c.facts.State.Revision == state.Revision &&
+// whether all of them, the nodes, the tie-breaker and the configuration are.
+func (c *forecast) adopt(v *status.View, services []readiness.Service) (all bool) {
+	state := v.State
+	all = len(services) == len(c.Services) && c.facts.State.Revision == state.Revision && maps.Equal(c.facts.CannotTake, cannotTake(v)) &&
 		slices.EqualFunc(c.facts.State.Members, state.Members, func(a, b cluster.Member) bool { return a.State == b.State })
 	for i := range min(len(services), len(c.Services)) {
 		if is, was := &services[i], &c.Services[i]; is.ID == was.ID && is.State == was.State && slices.Equal(is.On, was.On) {
@@ -134,8 +136,22 @@ func (f *Forecaster) Preview(ctx context.Context, next *cluster.State) (*Change,
 	c := &Change{}
 	return c, f.work(ctx, AskOld, func(view *status.View, facts readiness.Facts) {
 		c.Before = f.assess(view, facts, false).Services
-		m := readiness.New(factsAfter(ctx, f.daemon, facts, next))
+		m := readiness.New(withTiebreaker(factsAfter(ctx, f.daemon, facts, next), view.State))
 		c.After = m.Assess(convert(next, status.Of(next, view.Local, facts.Now).ServicesIf(m.Serving)), false).Services
 		c.Effects = append([]readiness.Effect{}, m.Pending...)
 	})
+}
+
+// withTiebreaker completes the change of the tie-breaker that follows a new configuration. A new
+// store is assumed to work.
+func withTiebreaker(facts readiness.Facts, before *cluster.State) readiness.Facts {
+	next, store := *facts.State, facts.State.Config.Tiebreaker
+	if store == before.Config.Tiebreaker || store.SameAddress(before.Config.Tiebreaker) {
+		return facts
+	}
+	if next.Tiebreaker = nil; store != nil && len(next.Members) <= 2 {
+		next.Tiebreaker = &cluster.Tiebreaker{Store: *store}
+	}
+	facts.State, facts.CannotTake = &next, nil
+	return facts
 }

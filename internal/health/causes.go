@@ -118,7 +118,9 @@ func (c *causes) awaitsFencing(h *headline, m *cluster.Member) {
 	switch h.fix = c.confirmation(m); stage {
 	case suspected:
 		h.after, h.detail = " on "+node+", which is unreachable.", "unless "+node+" returns, the failover begins "+c.fencingBegins(m)
-	case beingFenced, awaitsWatchdog:
+	case awaitsWatchdog:
+		h.after, h.detail = " failing over.", node+" is lost: the recovery begins "+c.watchdogEnd(m)+", when the wait for its watchdog ends"
+	case beingFenced:
 		h.after, h.detail = " failing over.", node+" is lost: the others make sure that it is off"
 	case returned:
 		h.after, h.detail = " failing over.", node+stageTexts[stage]

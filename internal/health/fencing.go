@@ -130,7 +130,8 @@ func findUnarmedWatchdogs(f *facts) []problem {
 }
 
 func findWatchdogPair(f *facts) []problem {
-	return when(f.reliesOnWatchdogs() && f.voters() == 2, problem{
-		text: "watchdogs do not help two voters: neither knows whether the other gives up first", hint: "add a fence_device, a third node or a witness",
+	// A tie-breaker that does not work has its own problem.
+	return when(f.reliesOnWatchdogs() && f.voters() == 2 && (f.Tiebreaker == nil || f.tiebreakerIs(client.TiebreakerUnused)), problem{
+		text: "watchdogs do not help two voters: neither knows whether the other gives up first", hint: "add a tiebreaker block, a fence_device or a third node",
 	})
 }

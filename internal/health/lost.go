@@ -42,7 +42,7 @@ func (f *facts) stageOf(m *cluster.Member) lossStage {
 		return returned
 	case open && !failed && !(f.Quorate && readiness.Overdue(s, m.Name, f.Time)): // without quorum its end may be unknown
 		return beingFenced
-	case m.WatchdogTimeout > 0 && f.Quorate && f.voters() > 2: // time decides nothing between two
+	case f.Quorate && readiness.CountsOnWatchdog(s, m):
 		return awaitsWatchdog
 	case failed:
 		return fencingFailed
@@ -89,9 +89,9 @@ func findLostNodes(f *facts) []problem {
 		case stage == suspected:
 			return []problem{{text: fmt.Sprintf("%s is suspect (%s): it keeps its services if it returns, and is otherwise fenced %s", m.Name, m.Reason, f.fencingBegins(m))}}
 		case stage == awaitsWatchdog && f.State.Agreed().HasStateless():
-			p.text += fmt.Sprintf(": its stateless services may keep running; any others are stopped, by its watchdog if necessary, within %s of its last contact, and then recovered", m.Lease+m.WatchdogTimeout)
+			p.text += fmt.Sprintf(": its stateless services may keep running; any others are stopped, by its watchdog if necessary, and are recovered %s", f.watchdogEnd(m))
 		case stage == awaitsWatchdog:
-			p.text += fmt.Sprintf(": its watchdog resets it within %s of its last contact, and then what it ran is recovered", m.Lease+m.WatchdogTimeout)
+			p.text += fmt.Sprintf(": its watchdog resets it unless it has stopped its services, which are recovered %s", f.watchdogEnd(m))
 		case p.fix != nil:
 			p.text, p.hint = p.text+": what it runs is unknown", "once you made sure that it is off: "+p.fix.Command
 			if stage == fencingNotBegun {
@@ -141,6 +141,11 @@ func (f *facts) within(until time.Time) string {
 		return "within " + left.String()
 	}
 	return "shortly"
+}
+
+// watchdogEnd words when the wait for the watchdog of a lost member ends.
+func (f *facts) watchdogEnd(m *cluster.Member) string {
+	return f.within(m.Since.Add(m.WatchdogWait()))
 }
 
 // limitMayDelay reports whether other nodes exhaust fencing_max_nodes, or would if they were fenced first.

@@ -88,21 +88,26 @@ func (f *facts) awaitedRestart() (node string) {
 	return node
 }
 
-// impendingStop announces when this node will stop its services for lack of quorum. One of two voters keeps them.
+// impendingStop announces when this node will stop its services for lack of quorum. One of two voters
+// keeps them, unless there is an active tie-breaker that it cannot take.
 func (f *facts) impendingStop() string {
-	self, config := f.Member(f.Node), &f.State.Config
-	without := f.Local.Contact
-	if without < 0 { // a new daemon counts from its start
-		without = f.Local.Age
-	}
-	left := config.Detection.StallTime() + config.QuorumGrace() - without
-	if self == nil || self.Voter && f.voters() == 2 || f.State.Agreed().NoQuorum != "stop" || left <= 0 ||
+	self := f.Member(f.Node)
+	left := f.State.Lease() + f.State.Config.QuorumGrace() - f.withoutQuorumFor()
+	if self == nil || self.Voter && f.voters() == 2 && (f.State.Tiebreaker == nil || f.CannotTake(f.Node) == "") || f.State.Agreed().NoQuorum != "stop" || left <= 0 ||
 		!slices.ContainsFunc(f.Services, func(x client.ServiceStatus) bool {
 			return !x.Unmanaged && slices.Contains(x.On, f.Node) && !f.State.Agreed().Stateless(x.ID)
 		}) {
 		return ""
 	}
 	return ", and begins to stop its services " + f.within(f.Time.Add(left)) + " unless quorum returns"
+}
+
+// withoutQuorumFor is the age of this node's lease. A new daemon counts from its start.
+func (f *facts) withoutQuorumFor() time.Duration {
+	if f.Local.Contact < 0 {
+		return f.Local.Age
+	}
+	return f.Local.Contact
 }
 
 // givenUp returns the services that this node ran when it last had quorum, and runs no more.
@@ -127,6 +132,8 @@ func (f *facts) quorumHint() string {
 		return "the others are fencing it: it takes part again when it has rebooted, or when that fails and it has stopped its services"
 	case f.Local.Suspect != "" && f.failedCall() == nil:
 		return "quorum returns automatically when " + f.Local.Suspect + " is back or has been fenced"
+	case f.tiebreakerHint() != "":
+		return f.tiebreakerHint()
 	case len(missing) == 0 && len(f.Local.Awaited) > 0:
 		return f.awaitedHint()
 	case len(missing) == 0:
@@ -166,8 +173,8 @@ func findAwaited(f *facts) (out []problem) {
 		return nil
 	}
 	for _, a := range f.Local.Awaited {
-		if f.needsNoQuorum() && a.Sign == event.SignNone && a.Power == "" && !a.OtherHistory && !f.Peer(a.Node).Heard {
-			continue // no service waits, and no-quorum names the node
+		if (f.needsNoQuorum() || f.State.Tiebreaker != nil) && a.Sign == event.SignNone && a.Power == "" && !a.OtherHistory && !f.Peer(a.Node).Heard {
+			continue // no-quorum names the node, and no service waits or the tie-breaker decides
 		}
 		p := problem{object: a.Node, text: fmt.Sprintf("since it booted %s waits for others before it decides anything: %s", f.Node, a.Why)}
 		switch {

@@ -180,9 +180,21 @@ var table = []kind{
 	{code: "no-watchdog", severity: critical, find: findUnarmedWatchdogs,
 		meaning: "A node's watchdog is not armed, and no fence device replaces it.", action: checkWatchdogs},
 	{code: "watchdog-pair", severity: critical, find: findWatchdogPair,
-		meaning: "Two voters rely on watchdogs alone.", action: checkWatchdogs},
+		meaning: "Two voters rely on watchdogs alone.", action: "Add a [tie-breaker](../concepts/two-node.md#tie-breaker), a fence device or a third node."},
 	{code: "watchdog-timeout", severity: warning, onHost: findWatchdogTimeout,
 		meaning: "The watchdog has a longer timeout than configured.", action: checkWatchdogs},
+
+	// The tie-breaker.
+	{code: "tiebreaker-unreachable", severity: critical, find: findUnreachableTiebreaker,
+		meaning: "The last request of a node to the active [tie-breaker](../concepts/two-node.md#tie-breaker) failed, so that node cannot continue alone. A warning with one node, or if all services are stateless.", action: checkTiebreaker},
+	{code: "tiebreaker-invalid", severity: critical, find: findInvalidTiebreaker,
+		meaning: "The tie-breaker's record is missing, damaged, restored from an older copy, replaced, or of another cluster.", action: checkTiebreaker},
+	{code: "tiebreaker-inactive", severity: critical, delay: failover, find: findInactiveTiebreaker,
+		meaning: "A tie-breaker is configured, but not yet or no longer active, so the cluster behaves as without one. A warning if fence devices can power off both nodes, with one node, or if all services are stateless.", action: checkTiebreaker},
+	{code: "tiebreaker-degraded", severity: warning, flags: shared, onHost: findDegradedTiebreaker,
+		meaning: "One of the tie-breaker's three disks fails for a node.", action: checkTiebreaker},
+	{code: "tiebreaker-unused", severity: warning, flags: minor, find: findUnusedTiebreaker,
+		meaning: "A tie-breaker is configured, but the cluster has more than two nodes.", action: "Remove the `tiebreaker` block."},
 
 	// The network.
 	{code: "tcp-blocked", severity: critical, find: findBlockedTCP,
@@ -257,6 +269,7 @@ const (
 	configureFencing = "[Configure fencing](../concepts/fencing.md)."
 	checkDevice      = "[Check the device](../operate/troubleshooting.md#a-fence-device-does-not-work)."
 	checkWatchdogs   = "Check the [requirements](../concepts/fencing.md#watchdogs)."
+	checkTiebreaker  = "[Check the store](../operate/troubleshooting.md#the-tie-breaker-does-not-work)."
 	changeLinks      = "See [changing links](../operate/maintenance.md#changing-links)."
 	followHint       = "Follow the hint in `ha status`."
 	reduceLoad       = "Reduce the load, or choose a longer dead time."

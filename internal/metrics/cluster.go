@@ -44,6 +44,34 @@ func (s *scrape) cluster() {
 	}
 }
 
+func (s *scrape) tiebreaker() {
+	var (
+		state    = s.gauge("ha_tiebreaker_state", "1 for the state of the tie-breaker: ready, taken, unreachable, invalid, unknown, inactive or unused; absent without one.", "kind", "state")
+		up       = s.gauge("ha_tiebreaker_reachable", "Whether the last request of a node to the tie-breaker succeeded; absent if that is unknown.", "node")
+		latency  = s.gauge("ha_tiebreaker_latency_seconds", "How long that request took, in whole milliseconds; absent unless it succeeded.", "node")
+		degraded = s.gauge("ha_tiebreaker_degraded", "Whether one of the tie-breaker's three disks fails for this node.")
+	)
+	t := s.status.Tiebreaker
+	if t == nil {
+		return
+	}
+	for _, word := range []client.TiebreakerState{
+		client.TiebreakerReady, client.TiebreakerTaken, client.TiebreakerUnreachable, client.TiebreakerInvalid,
+		client.TiebreakerUnknown, client.TiebreakerInactive, client.TiebreakerUnused,
+	} {
+		state(truth(t.State == word), t.Kind, string(word))
+	}
+	for _, n := range t.Nodes {
+		if n.Store != client.StoreUnknown {
+			up(truth(n.Store == client.StoreReachable), n.Name)
+		}
+		if n.Store == client.StoreReachable {
+			latency(n.Latency.Seconds(), n.Name)
+		}
+	}
+	degraded(truth(t.Degraded != ""))
+}
+
 func (s *scrape) health() {
 	var (
 		level   = s.gauge("ha_health", "1 for the health of the cluster: ok, degraded or failing.", "level")

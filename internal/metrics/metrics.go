@@ -65,6 +65,7 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	s := &scrape{out: out, state: state, local: local, status: status, view: view, options: state.Config.At(status.Time), metadata: c.source.AgentMetadata}
 	s.daemon(c.source.Vitals())
 	s.cluster()
+	s.tiebreaker()
 	s.health()
 	s.nodes()
 	s.resources()

@@ -40,7 +40,7 @@ func (m *Model) Assess(services []Service, pairs bool) *Report {
 	}
 	for _, n := range m.State.Members {
 		if needless := m.agreed.OnlyStateless() && len(m.ways[n.Name]) == 0; !m.State.IsWitness(&n) && !n.Off() && !needless {
-			r.Fencing = append(r.Fencing, m.fencePath(n.Name, without(m.present, n.Name), nil, n.Voter && len(m.voters()) == 2).FencePath)
+			r.Fencing = append(r.Fencing, m.fenceNow(&n))
 		}
 	}
 	r.Stateless = m.agreed.OnlyStateless()
@@ -118,6 +118,9 @@ func (m *Model) quorum(r *Report) Quorum {
 	switch {
 	case q.Voters == 2 && !slices.ContainsFunc(r.Singles, func(s Scenario) bool { return s.Faults[0].Kind() == NodeFault && !s.Quorate }):
 		q.MayFail, q.Text = 1, "one may fail: the other fences it and goes on"
+		if m.State.Tiebreaker != nil {
+			q.Text = "either may fail: the other takes the tie-breaker and continues alone"
+		}
 		if cut := m.WhatIf(slices.DeleteFunc(Faults(m.State), func(f Fault) bool { return f.Kind() != NetworkFault })...); !cut.Quorate && cut.Outcome == Stops {
 			q.Risk = "if all links fail, " + cut.Effects[0].Why
 		}

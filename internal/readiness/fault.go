@@ -23,6 +23,9 @@ func Faults(s *cluster.State) []Fault {
 	for _, d := range s.Config.FenceDevices() {
 		rest = append(rest, Fault(DeviceFault+":"+d.ID))
 	}
+	if s.Tiebreaker != nil {
+		rest = append(rest, StoreFault+":tiebreaker")
+	}
 	for _, v := range s.Agreed().Services() {
 		for _, part := range v.Parts {
 			rest = append(rest, Fault(ProcessFault+":"+part))
@@ -42,7 +45,9 @@ func ParseFault(s *cluster.State, text string) (Fault, error) {
 		names = append(names, string(f), short)
 	}
 	hint := "name a node, a fence device, a primitive, network:LINK or cable:NODE:LINK"
-	if v := s.Agreed().ServiceOf(strings.TrimPrefix(text, ProcessFault+":")); v != nil && len(v.Parts) > 0 {
+	if text == "tiebreaker" {
+		hint = "no tie-breaker is active"
+	} else if v := s.Agreed().ServiceOf(strings.TrimPrefix(text, ProcessFault+":")); v != nil && len(v.Parts) > 0 {
 		hint = "name one of its primitives: " + List(v.Parts)
 	} else if near := cluster.Nearest(fmt.Sprintf("%.100s", text), names); near != "" {
 		hint = "did you mean " + near + "?"
@@ -54,6 +59,7 @@ func ParseFault(s *cluster.State, text string) (Fault, error) {
 type failure struct {
 	nodes, devices, processes []string
 	cables                    []cable
+	store                     bool // of the tie-breaker
 }
 
 // cable is a node's link; without a node, that of all.
@@ -70,6 +76,8 @@ func gather(faults []Fault) *failure {
 			f.nodes = append(f.nodes, name)
 		case DeviceFault:
 			f.devices = append(f.devices, name)
+		case StoreFault:
+			f.store = true
 		case ProcessFault:
 			f.processes = append(f.processes, name)
 		default:

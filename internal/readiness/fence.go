@@ -151,11 +151,13 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 		return p
 	}
 	switch n := m.State.Member(node); {
-	case n.WatchdogTimeout > 0 && len(m.voters()) > 2:
+	case CountsOnWatchdog(m.State, n):
 		p.Works, p.Why, p.Watchdog, p.Takes, p.Basis = true, "", true, n.WatchdogWait(), Configured
 	case p.Why != "":
 	case len(m.voters()) == 1 && n.Voter:
 		p.Why = "it is the only voter"
+	case n.WatchdogTimeout > 0 && m.State.Config.Tiebreaker != nil:
+		p.Why = "the tie-breaker is inactive"
 	case n.WatchdogTimeout > 0:
 		p.Why = "watchdogs do not help two voters"
 	case m.State.Config.Watchdog != nil:
@@ -168,6 +170,18 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 		p.Why = "it has no fence device"
 	}
 	return p
+}
+
+// fenceNow is how a node would be fenced if it alone failed now.
+func (m *Model) fenceNow(n *cluster.Member) FencePath {
+	survivors, pair := without(m.present, n.Name), n.Voter && len(m.voters()) == 2
+	if pair && m.State.Tiebreaker != nil {
+		if why := m.CannotTake[without(m.voters(), n.Name)[0]]; why != "" {
+			return FencePath{Node: n.Name, Why: why}
+		}
+		pair = false
+	}
+	return m.fencePath(n.Name, survivors, nil, pair).FencePath
 }
 
 // obstacle says what keeps survivors from going a way, "" if nothing does.

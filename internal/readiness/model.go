@@ -18,6 +18,8 @@ type Facts struct {
 	Unable  map[Place]string    // why a node could not run a primitive, or call a fence device
 	Holders map[string][]string // of each VRRP address
 	Unfit   map[string][]string // the nodes on which an interface keeps it from being held
+	// CannotTake says why a node could not take the active tie-breaker now.
+	CannotTake map[string]string
 	// Redefined are primitives with new parameters: that one runs on a node does not show that it can.
 	Redefined map[string]bool
 	// Pause is called before each run of the scheduler, so that more urgent work can go first. It may be nil.

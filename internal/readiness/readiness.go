@@ -43,5 +43,6 @@ const (
 	NetworkFault = report.NetworkFault
 	CableFault   = report.CableFault
 	DeviceFault  = report.DeviceFault
+	StoreFault   = report.StoreFault
 	ProcessFault = report.ProcessFault
 )

@@ -27,6 +27,8 @@ func (m *Model) WhatIf(faults ...Fault) Scenario {
 	switch survivors := m.majority(alive, f); {
 	case survivors != nil:
 		m.goOn(&s, f, survivors, "")
+	case len(m.voters()) == 2 && m.State.Tiebreaker != nil:
+		m.byTiebreaker(&s, f, alive)
 	case len(m.voters()) == 2:
 		m.pairParts(&s, f, alive)
 	case len(m.voters()) == 1:
@@ -100,14 +102,18 @@ func (m *Model) goOn(s *Scenario, f *failure, survivors []string, winner string)
 	d := &damage{survivors: survivors}
 	if len(s.Lost) > 0 {
 		d.detect = m.State.Config.Detection.Resolve().DeadTime
-		m.fence(d, s.Lost, f.devices, winner != "")
+		racer, take := winner, time.Duration(0)
+		if winner != "" && m.State.Tiebreaker != nil { // it takes the record, and then fences as any leader does
+			racer, take = "", m.takeDelay(winner, f)
+		}
+		m.fence(d, s.Lost, f.devices, racer != "")
 		for _, node := range s.Lost {
 			if !m.seenOff(node, f) {
-				d.detect = max(d.detect, m.suspectWait(node, winner, f))
+				d.detect = max(d.detect, m.suspectWait(node, racer, f))
 			}
 		}
-		if winner != "" {
-			d.fence.Takes += m.State.PriorityDelay(winner, without(m.voters(), winner)[0])
+		if d.detect += take; racer != "" {
+			d.fence.Takes += m.State.PriorityDelay(racer, without(m.voters(), racer)[0])
 		}
 		s.Then = "Then " + List(survivors) + " are left."
 		if len(survivors) == 1 {

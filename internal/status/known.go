@@ -57,7 +57,7 @@ func outOfReach(s *cluster.State, m *cluster.Member, l *event.Local) bool {
 // Outdated reports whether the answering node has been without quorum for longer than a lease, so
 // that other nodes may have stopped or started resources. A leader election takes less.
 func Outdated(s *cluster.State, l *event.Local) bool {
-	return !l.Quorate && (l.Contact < 0 || l.Contact > s.Config.Detection.StallTime())
+	return !l.Quorate && (l.Contact < 0 || l.Contact > s.Lease())
 }
 
 func (v *View) outdated() bool { return Outdated(v.State, v.Local) }

@@ -83,6 +83,7 @@ func derive(s *cluster.State, l *event.Local, survey *survey, now time.Time) *Vi
 	v.markDatabases()
 	v.addFencings()
 	v.Devices, v.Trial = Devices(s), s.Trial.Shown()
+	v.Tiebreaker = v.tiebreaker()
 	v.forgetWorkingDevices()
 	v.noteFailedCalls()
 	v.noteFailedFencings()

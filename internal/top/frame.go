@@ -68,6 +68,9 @@ func (m *model) title() line {
 	if !s.Quorate {
 		quorum = bad.say("no quorum")
 	}
+	if t := s.Tiebreaker; t != nil {
+		quorum = quorum.and(plain.say(", "), tiebreakerStyle(t).say("tie-breaker "+string(t.State)))
+	}
 	return m.spread(name.and(plain.sayf("  %d of %d nodes online, ", online, len(s.Nodes)), quorum),
 		soft.sayf("%s live from %s", m.now.Format(time.TimeOnly), s.Node))
 }

@@ -6,10 +6,14 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
+	"linuxha/internal/status"
 )
 
 func (m *model) nodeList() list {
 	l := list{head: [][]line{headings("NODE", "STATE", "FOR", "VOTE", "LINKS", "RUNS", "FENCING")}, empty: soft.say("This node has no state yet.")}
+	if t := m.status.Tiebreaker; t != nil {
+		l.intro = []line{plain.say("  Tie-breaker: ").and(tiebreakerStyle(t).say(t.Summary), soft.say(" ("+status.TiebreakerDetail(t)+")")), nil}
+	}
 	for _, n := range m.status.Nodes {
 		vote := "no"
 		if n.Voter {
@@ -25,6 +29,13 @@ func (m *model) nodeList() list {
 		}, n.State + " " + listed(n.Running), func() []line { return m.nodeDetail(n) }})
 	}
 	return l
+}
+
+func tiebreakerStyle(t *client.Tiebreaker) look {
+	if t.State == client.TiebreakerReady {
+		return plain
+	}
+	return warn
 }
 
 // nodeState is the one word that matters most.

@@ -12,6 +12,7 @@ import (
 //	network:2        link 2 fails between all nodes, as with its switch
 //	cable:beta:2     beta alone loses link 2
 //	device:ipmi-b    the fence device stops answering
+//	store:tiebreaker no node reaches the tie-breaker
 //	process:db       the primitive dies where it serves
 type Fault string
 
@@ -21,6 +22,7 @@ const (
 	NetworkFault = "network"
 	CableFault   = "cable"
 	DeviceFault  = "device"
+	StoreFault   = "store"
 	ProcessFault = "process"
 )
 
@@ -53,6 +55,8 @@ func (f Fault) Text() string {
 		return fmt.Sprintf("%s loses link %d", name, link)
 	case DeviceFault:
 		return "fence device " + name + " fails"
+	case StoreFault:
+		return "the tie-breaker fails"
 	case ProcessFault:
 		return name + " dies"
 	default:

@@ -15,7 +15,7 @@ type Report struct {
 	Unknown string `json:"unknown,omitempty"`
 
 	Services []Service `json:"services"` // in the order of the configuration
-	// Singles has every node, network, cable, fence device and process, in that order.
+	// Singles has every node, network, cable, fence device, active tie-breaker and process, in that order.
 	Singles []Scenario `json:"singles"`
 	// Pairs are two failures at once, if they were asked for: any two nodes, and of the other
 	// pairs those that do what neither failure does alone.
