@@ -5,6 +5,7 @@ import (
 	"linuxha/internal/config/finding"
 	"linuxha/internal/core/request"
 	"linuxha/internal/readiness/report"
+	"linuxha/internal/tiebreaker"
 	"linuxha/internal/timeline"
 )
 
@@ -27,6 +28,8 @@ type (
 	Restart  = cluster.Restart
 	// Schedule is the scheduler's complete result, which a Plan summarises.
 	Schedule = cluster.Plan
+	// TiebreakerStore is the tiebreaker block of a Config.
+	TiebreakerStore = tiebreaker.Store
 )
 
 // Requests, and the error for one that the daemon refuses.

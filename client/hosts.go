@@ -16,6 +16,9 @@ type HostQuestion struct {
 	Journal string      `json:"journal,omitempty"` // a resource whose unit's journal is wanted, up to its last failure there
 
 	Unit *UnitQuestion `json:"unit,omitempty"`
+
+	Tiebreaker *TiebreakerStore `json:"tiebreaker,omitempty"` // a store that the node is to test
+	SBD        bool             `json:"sbd,omitempty"`        // asks whether sbd runs there
 }
 
 // HostView is what only a node's own daemon knows.
@@ -29,6 +32,8 @@ type HostView struct {
 	Tested     *AgentResult      `json:"tested,omitempty"`
 	Journal    *Journal          `json:"journal,omitempty"`
 	Unit       *UnitFacts        `json:"unit,omitempty"`
+	Tiebreaker *TiebreakerTest   `json:"tiebreaker,omitempty"`
+	SBDRuns    *bool             `json:"sbd_runs,omitempty"`
 	Files      map[string]string `json:"files,omitempty"` // of a report, by name
 	Error      *Refusal          `json:"error,omitempty"` // why it does not answer
 }

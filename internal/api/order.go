@@ -15,6 +15,7 @@ import (
 	"linuxha/internal/health"
 	"linuxha/internal/ops"
 	"linuxha/internal/readiness"
+	"linuxha/internal/tiebreaker"
 )
 
 func (s *server) operations(w http.ResponseWriter, _ *http.Request) {
@@ -86,9 +87,11 @@ func (s *server) env(ctx context.Context) ops.Env {
 }
 
 func (s *server) checker(ctx context.Context, state *cluster.State) ops.Checker {
-	return ops.Checker{State: state, Restores: client.IsRestoring(ctx), Ask: func(cfg *cluster.Config, uses []config.Use) []config.Problem {
-		return s.ask(ctx, state, cfg, uses)
-	}}
+	return ops.Checker{
+		State: state, Restores: client.IsRestoring(ctx),
+		Ask:       func(cfg *cluster.Config, uses []config.Use) []config.Problem { return s.ask(ctx, state, cfg, uses) },
+		TestStore: func(store *tiebreaker.Store) []client.TiebreakerTest { return s.testStore(ctx, store) },
+	}
 }
 
 func (s *server) checkerOf(ctx context.Context, c *ops.Change) ops.Checker {

@@ -67,6 +67,8 @@ func routes() []route {
 		{pattern: "POST /v1/alerts/test", role: cluster.Operator, class: command, serve: (*server).testAlert, out: client.AlertRecipient{},
 			summary: "Send a test message from this node",
 			query:   []parameter{{"id", "of the recipient"}}},
+		{pattern: "POST /v1/tiebreaker/test", role: cluster.Operator, class: command, serve: (*server).testTiebreaker, out: []client.TiebreakerTest{},
+			summary: "Test the tie-breaker's store from every node"},
 		{pattern: "GET /v1/state", role: cluster.Viewer, serve: (*server).state, out: cluster.State{},
 			summary: "The whole replicated state"},
 		{pattern: "GET /v1/situation", role: cluster.Viewer, class: lookup, serve: (*server).situation, out: client.Situation{},

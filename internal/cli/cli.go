@@ -258,6 +258,7 @@ var commands = []command{
 	{"postgres", newPostgres},
 	{"fence", newFence},
 	{"quorum", newQuorum},
+	{"tiebreaker", newTiebreaker},
 	{"witness", newWitness},
 	{"access", newAccess},
 	{"keys", newKeys},

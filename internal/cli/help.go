@@ -13,7 +13,7 @@ const exitCodes = `Exit codes: 0 done; 1 understood, but not done; 2 wrong comma
 
 // sections say under which heading the help lists a command.
 var sections = []struct{ title, commands string }{
-	{"Set up a cluster:", "init join token link import witness daemon"},
+	{"Set up a cluster:", "init join token link import tiebreaker witness daemon"},
 	{"Say what runs:", "protect plan apply config agent"},
 	{"Look:", "status top web ready events availability explain report"},
 	{"Act:", "resource postgres node maintenance cluster ticket fence quorum drill"},

@@ -12,12 +12,23 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/driver/register/caller"
+	"linuxha/internal/driver/register/disk"
 	"linuxha/internal/driver/stream"
 )
 
 // AskHost has the daemon of a member answer.
 func (d *Daemon) AskHost(ctx context.Context, node string, q client.HostQuestion) (*client.HostView, error) {
 	state, _ := d.State()
+	if q.Tiebreaker != nil || q.SBD { // a member that hangs must not hold up 'ha apply' or 'ha tiebreaker'
+		limit := checkTime
+		if q.Tiebreaker != nil {
+			limit += caller.ProbeTime(q.Tiebreaker)
+		}
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, limit)
+		defer cancel()
+	}
 	v := &client.HostView{}
 	switch m := state.Member(node); {
 	case node == d.settings.Node:
@@ -81,6 +92,11 @@ func (d *Daemon) answerHost(ctx context.Context, q client.HostQuestion) *client.
 		v.Journal, err = d.failureJournal(ctx, q.Journal)
 	case q.Unit != nil:
 		v.Unit, err = d.answerUnit(ctx, q.By, q.Unit)
+	case q.Tiebreaker != nil:
+		v.Tiebreaker = d.testStore(ctx, q.Tiebreaker)
+	case q.SBD:
+		v.SBDRuns = new(bool)
+		*v.SBDRuns, err = disk.SBDRuns()
 	case !q.Since.IsZero():
 		v.Files = d.reportFiles(ctx, q.Since)
 	}

@@ -99,7 +99,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 		saves: make(chan *event.Persist, 1), work: make(chan func(), workQueue), members: make(chan []cluster.Member, 1),
 		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), found: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
 	}
-	l.checks, l.tiebreaker = l.newSupervisor(), caller.New(agent.ReadSecret)
+	l.checks, l.tiebreaker = l.newSupervisor(), caller.New()
 	l.core, err = core.New(core.Options{
 		Node: d.settings.Node, Boot: d.boot, Machine: machineID(), Version: d.options.Version, Links: d.settings.Links,
 		Now: clock.Now(), Seed: binary.BigEndian.Uint64(seed[:]), Stored: stored, Peers: peers,

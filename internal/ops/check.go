@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/config"
+	"linuxha/internal/tiebreaker"
 )
 
 // Invalid is the refusal for what is wrong with a configuration, nil if nothing is.
@@ -32,6 +33,8 @@ type Checker struct {
 	Restores bool
 	// Ask has the nodes check the agents that they would run.
 	Ask func(*cluster.Config, []config.Use) []config.Problem
+	// TestStore has the nodes test a tie-breaker's store.
+	TestStore func(*tiebreaker.Store) []client.TiebreakerTest
 }
 
 // Admit refuses a request with a configuration that is invalid, or that removes too much. It
@@ -99,6 +102,11 @@ func (k Checker) Check(cfg *cluster.Config, remarked bool) (wrong, remarks []con
 			p.Text, p.Remark = "it is unsafe and is never used: "+p.Text, true
 		}
 		take(p, false)
+	}
+	if !slices.ContainsFunc(wrong, func(p config.Problem) bool { return p.At == config.TiebreakerAt }) {
+		for _, p := range k.storeProblems(cfg) {
+			take(p, false)
+		}
 	}
 	uses := config.Uses(cfg)
 	changed := config.Changed(uses, config.Uses(&state.Config))

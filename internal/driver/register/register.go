@@ -23,6 +23,9 @@ type Register interface {
 	// Check fails if the store cannot be written, or ignores the condition of a swap. It leaves
 	// the record of that name as it is.
 	Check(ctx context.Context, name string) error
+	// Identity is equal for clients that share their records, once a request has succeeded. It is
+	// "" if the store's address alone decides that.
+	Identity() string
 	Close() error
 }
 

@@ -50,6 +50,7 @@ var mayImport = map[string][]string{
 	"dbmodel":      {"replication"},
 	"agent":        {"balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp", "replication"},
 	"driver":       {"balance", "cluster", "core", "protect", "tiebreaker"},
+	"diskinit":     {"client", "driver", "tiebreaker"},
 	"witness":      {"driver", "tiebreaker"},
 	"install":      {"crm", "daemon"},
 	"upgrade":      {"client", "cluster", "ops", "scheduler"},
@@ -85,7 +86,7 @@ var mayImport = map[string][]string{
 	"crm": {"client", "cluster", "config", "document", "pacemaker", "scheduler", "settings", "quorum"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"witness", "adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect", "redact", "tiebreaker", "quorum"},
+	"cli": {"witness", "diskinit", "adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect", "redact", "tiebreaker", "quorum"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader

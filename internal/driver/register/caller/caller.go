@@ -6,6 +6,8 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"io"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -19,8 +21,9 @@ import (
 // Caller keeps the disks of the last request open, because their register remembers its writes.
 // A server's client is made for each request, so changed credential files take effect at once.
 type Caller struct {
-	readFile func(path string) (string, error)
-	reading  chan struct{} // held while a file is read, so that a hung file system blocks one thread only
+	// By path, a channel that is held while the file is read. So a file that hangs blocks one
+	// thread only, and no other file.
+	reading sync.Map
 
 	mu    sync.Mutex
 	disks *disk.Register // nil: none are open
@@ -28,10 +31,8 @@ type Caller struct {
 	slot  int
 }
 
-// New returns a Caller that reads secrets and CA certificates with readFile.
-func New(readFile func(path string) (string, error)) *Caller {
-	return &Caller{readFile: readFile, reading: make(chan struct{}, 1)}
-}
+// New returns a Caller that has no disks open.
+func New() *Caller { return &Caller{} }
 
 // Call returns within the request's time limit, or when ctx ends.
 func (c *Caller) Call(ctx context.Context, q tiebreaker.Request) tiebreaker.Answer {
@@ -59,10 +60,15 @@ func (c *Caller) Call(ctx context.Context, q tiebreaker.Request) tiebreaker.Answ
 	if err != nil {
 		a.Error = err.Error()
 	}
-	if redundant, ok := r.(register.Redundant); ok {
-		a.Degraded = redundant.Degraded()
-	}
+	a.Degraded = degraded(r)
 	return a
+}
+
+func degraded(r register.Register) string {
+	if redundant, ok := r.(register.Redundant); ok {
+		return redundant.Degraded()
+	}
+	return ""
 }
 
 // Release closes the disks, if any are open. It does not wait. A later Call opens them again.
@@ -125,25 +131,47 @@ func (c *Caller) openDisks(paths []string, slot int) (register.Register, error) 
 func (c *Caller) read(ctx context.Context, path string) (string, error) {
 	var text string
 	done := make(chan error, 1)
+	entry, _ := c.reading.LoadOrStore(path, make(chan struct{}, 1))
+	reading := entry.(chan struct{})
 	select {
-	case c.reading <- struct{}{}:
+	case reading <- struct{}{}:
 		go func() {
-			defer func() { <-c.reading }()
+			defer func() { <-reading }()
 			var err error
-			text, err = c.readFile(path)
+			text, err = readFile(path)
 			done <- err
 		}()
 	case <-ctx.Done():
 	}
 	select {
 	case err := <-done:
-		// Editors on Windows add a byte order mark.
-		text = strings.TrimSpace(strings.TrimPrefix(text, "\uFEFF"))
-		if err == nil && text == "" {
-			err = fmt.Errorf("%s is empty", path)
-		}
 		return text, err
 	case <-ctx.Done():
 		return "", fmt.Errorf("reading %s takes too long", path)
 	}
+}
+
+// maxFile has room for a distribution's whole CA bundle.
+const maxFile = 1 << 20
+
+// readFile returns a file's text without what editors add around it.
+func readFile(path string) (string, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer file.Close()
+	data, err := io.ReadAll(io.LimitReader(file, maxFile+1))
+	text := strings.TrimSpace(strings.TrimPrefix(string(data), "\uFEFF"))
+	switch {
+	case err != nil:
+		return "", err
+	case len(data) > maxFile:
+		return "", fmt.Errorf("%s is larger than 1 MiB", path)
+	case text == "":
+		return "", fmt.Errorf("%s is empty", path)
+	case strings.ContainsRune(text, 0):
+		return "", fmt.Errorf("%s is binary or UTF-16; save it as UTF-8 text", path)
+	}
+	return text, nil
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"slices"
 	"syscall"
 )
 
@@ -26,7 +27,6 @@ type Candidate struct {
 	Content  Content
 	SBDNodes []string // the nodes that have a slot
 	Record   []byte   // the tie-breaker's record, if there is one and the disk is intact
-	Problem  error    // why a tie-breaker's disk is not usable as it is
 
 	file  *os.File
 	start []byte // the part of the disk that sbd or a tie-breaker can use, as it was inspected
@@ -93,8 +93,7 @@ func (c *Candidate) inspect() (err error) {
 		c.Content, c.SBDNodes, used = SBD, nodes, size
 	} else if onlyTiebreaker(c.start[:areaSize]) {
 		c.Content, used = Tiebreaker, areaSize
-		var im image
-		im, c.Problem = readImage(c.file, aligned(areaSize))
+		im, _ := readImage(c.file, aligned(areaSize)) // a damaged disk has no label and no record
 		c.label, c.Record = im.label, im.value.Data[:im.value.Length]
 	}
 	return requireZeros(c.file, int64(used), c.Size)
@@ -115,6 +114,11 @@ func (all Candidates) Close() {
 			_ = c.file.Close()
 		}
 	}
+}
+
+// Includes reports whether path is one of the disks, under any name.
+func (all Candidates) Includes(path string) bool {
+	return slices.ContainsFunc(all, func(c *Candidate) bool { return sameDisk(c.Path, path) })
 }
 
 // Initialised reports whether the disks are one complete and intact set.

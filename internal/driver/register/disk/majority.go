@@ -45,6 +45,9 @@ collect:
 	for d := range got {
 		r.excluded[d] = t.excluded[d]
 	}
+	if t.majority {
+		r.set = t.set
+	}
 	r.mu.Unlock()
 	if t.majority {
 		return t.set, t.view, nil

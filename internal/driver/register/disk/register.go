@@ -27,6 +27,7 @@ type Register struct {
 
 	mu       sync.Mutex
 	excluded map[*device]error
+	set      [16]byte // of the last majority
 }
 
 var (
@@ -67,6 +68,13 @@ func checkCount(paths []string) error {
 func (r *Register) Close() error {
 	r.close()
 	return nil
+}
+
+// Identity is the ID that Init gave the set.
+func (r *Register) Identity() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return fmt.Sprintf("%x", r.set)
 }
 
 // request runs f after the earlier requests. Writes that have not begun when f returns are dropped.

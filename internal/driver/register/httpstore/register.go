@@ -27,6 +27,7 @@ type Register struct {
 	timeout   time.Duration
 	transport *http.Transport
 	protocol  protocol
+	identity  string
 }
 
 var _ register.Register = (*Register)(nil)
@@ -84,6 +85,9 @@ func (r *Register) Swap(ctx context.Context, name, version string, data []byte) 
 	}
 	return err
 }
+
+// Identity is the hash of a witness token: each token has its own records.
+func (r *Register) Identity() string { return r.identity }
 
 // Close has nothing to release.
 func (r *Register) Close() error { return nil }

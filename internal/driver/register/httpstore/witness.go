@@ -28,7 +28,9 @@ func OpenWitness(w tiebreaker.Witness, timeout time.Duration) (*Register, error)
 			return nil
 		},
 	}
-	return newRegister(w.URL()+"/v1/records", timeout, config, witness{token}), nil
+	r := newRegister(w.URL()+"/v1/records", timeout, config, witness{token})
+	r.identity = token.Hash()
+	return r, nil
 }
 
 type witness struct{ token keys.Token }
