@@ -91,7 +91,7 @@ func findLostNodes(f *facts) []problem {
 		case stage == awaitsWatchdog && f.State.Agreed().HasStateless():
 			p.text += fmt.Sprintf(": its stateless services may keep running; any others are stopped, by its watchdog if necessary, and are recovered %s", f.watchdogEnd(m))
 		case stage == awaitsWatchdog:
-			p.text += fmt.Sprintf(": its watchdog resets it unless it has stopped its services, which are recovered %s", f.watchdogEnd(m))
+			p.text += fmt.Sprintf(": the wait for its watchdog ends %s, and then any services that it ran are recovered", f.watchdogEnd(m))
 		case p.fix != nil:
 			p.text, p.hint = p.text+": what it runs is unknown", "once you made sure that it is off: "+p.fix.Command
 			if stage == fencingNotBegun {

@@ -35,7 +35,7 @@ func TestALostNodeHasOneStory(t *testing.T) {
 		{"second attempt", "abc", device, 0, []cluster.Fencing{failed, open}, "has failed so far", "", true},
 		{"not begun", "abc", device, 0, nil, "not fenced yet", "", true},
 		{"no device", "abc", "", 0, nil, "cannot be fenced", "", true},
-		{"a watchdog", "abc", device, time.Second, []cluster.Fencing{failed, open}, "its watchdog resets it", "the wait for its watchdog", false},
+		{"a watchdog", "abc", device, time.Second, []cluster.Fencing{failed, open}, "the wait for its watchdog ends", "the wait for its watchdog", false},
 		{"a watchdog and a stateless service", "abc", device + "\nresource \"vip\" {\nagent = \"ha:ip\"\nparams = { address = \"10.0.0.9/24\", takeover = \"vrrp\" }\n}", time.Second, nil, "may keep running", "the wait for its watchdog", false},
 		{"a watchdog and two voters", "ab", "", time.Second, nil, "cannot be fenced", "", true},
 	} {

@@ -19,6 +19,24 @@ export interface Status {
   failures?: Failure[];
   devices?: Device[];
   restarts?: Restart[];
+  tiebreaker?: Tiebreaker;
+}
+
+export interface Tiebreaker {
+  kind: string;
+  address: string;
+  state: string;
+  summary: string;
+  nodes?: TiebreakerNode[];
+  error?: string;
+  degraded?: string;
+  invalid?: string;
+}
+
+export interface TiebreakerNode {
+  name: string;
+  store: string;
+  latency?: number;
 }
 
 export interface Node {

@@ -47,7 +47,7 @@ export function outcome(effect) {
 
 export function faultName(fault) {
   const [kind, name, link] = fault.split(':');
-  return { network: `link ${name}`, cable: `link ${link} of ${name}` }[kind] ?? name;
+  return { network: `link ${name}`, cable: `link ${link} of ${name}`, store: 'the tie-breaker' }[kind] ?? name;
 }
 
 export const whatIf = (faults) => `/v1/whatif?${new URLSearchParams(faults.map((fault) => ['fail', fault]))}`;

@@ -44,9 +44,16 @@
     return { name: 'Links', screen: 'map', value, note: down.map((n) => `link ${n.link} down on ${list(n.down)}`)[0] };
   }
 
+  function tiebreaker(): Tile[] {
+    const t = live.status.tiebreaker;
+    if (!t) return [];
+    return [{ name: 'Tie-breaker', screen: 'safety', value: t.state, note: t.summary === t.state ? '' : t.summary }];
+  }
+
   const tiles = $derived([
     services(),
     quorum(),
+    ...tiebreaker(),
     links(cluster.report?.links),
     {
       name: 'Fence devices',

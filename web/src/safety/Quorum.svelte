@@ -6,6 +6,7 @@
   import Order from '../orders/Order.svelte';
   import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
+  import Tiebreaker from './Tiebreaker.svelte';
 
   const cluster = useCluster();
   const quorum = $derived(cluster.readiness.data?.quorum);
@@ -23,6 +24,7 @@
     {/each}
   </ul>
 </section>
+{#if live.status.tiebreaker}<Tiebreaker tiebreaker={live.status.tiebreaker} />{/if}
 {#if live.status.tickets}
   <section>
     <h2>Tickets</h2>
