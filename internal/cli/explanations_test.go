@@ -53,19 +53,22 @@ func TestExplanations(t *testing.T) {
 		{"a service is in a crash loop", "ready site", func(w *world) { crash(w, 3) }, "c has crashed repeatedly on alpha", "is ready"},
 		{"a code is misspelled", "check --ignore stanby", func(*world) {}, `no problem code "stanby"`, "UNKNOWN"},
 	} {
-		t.Run(tt.name, func(t *testing.T) {
-			w := newWorld(t, "alpha", "beta")
-			tt.cause(w)
-			var out bytes.Buffer
-			args := append(strings.Fields(tt.command), "--root", serveWorld(t, api.NewHandler(w)).root)
-			cmd := newRoot(args...)
-			cmd.SetArgs(args)
-			cmd.SetOut(&out)
-			cmd.SetErr(&out)
-			err := cmd.Execute()
-			if text := strings.Join(strings.Fields(out.String()), " "); !strings.Contains(text, tt.want) || strings.Contains(text, tt.not) {
-				t.Errorf("want %q and not %q (%v):\n%s", tt.want, tt.not, err, &out)
-			}
-		})
+		t.Run(tt.name, func(t *testing.T) { explains(t, tt.command, tt.cause, tt.want, tt.not) })
+	}
+}
+
+// explains runs a command against two nodes, and checks its output.
+func explains(t *testing.T, command string, cause func(*world), want, not string) {
+	w := newWorld(t, "alpha", "beta")
+	cause(w)
+	var out bytes.Buffer
+	args := append(strings.Fields(command), "--root", serveWorld(t, api.NewHandler(w)).root)
+	cmd := newRoot(args...)
+	cmd.SetArgs(args)
+	cmd.SetOut(&out)
+	cmd.SetErr(&out)
+	err := cmd.Execute()
+	if text := strings.Join(strings.Fields(out.String()), " "); !strings.Contains(text, want) || strings.Contains(text, not) {
+		t.Errorf("want %q and not %q (%v):\n%s", want, not, err, &out)
 	}
 }

@@ -46,7 +46,7 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 	d = cluster.Drill{Service: v.ID, Fence: fence, From: on[0], To: own.To[0]}
 	if fence {
 		if !m.canFence(d.From) {
-			return d, nil, nil, fmt.Errorf("no fence device works for %s, and a watchdog cannot be ordered to reset it", d.From)
+			return d, nil, nil, fmt.Errorf("no fence device works for %s, and a drill does not use its watchdog", d.From)
 		}
 	} else {
 		moved := m.moving(cluster.Move{Resource: v.ID, Node: d.To})
