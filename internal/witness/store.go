@@ -168,5 +168,5 @@ func (s *Store) transact(ctx context.Context, readOnly bool, f func(*bolt.DB) er
 }
 
 func (s *Store) damaged(cause any) error {
-	return fmt.Errorf("%s is damaged (%v); remove it, and issue new tokens with 'ha witness add'", s.path, cause)
+	return fmt.Errorf("%s is damaged (%v); stop the witness server, remove the file, and issue new tokens with 'ha witness add'", s.path, cause)
 }

@@ -28,7 +28,7 @@ const (
 )
 
 var (
-	errNoHeader = errors.New("is not initialised; run 'ha tiebreaker init'")
+	errNoHeader = errors.New("is not initialised; see 'ha tiebreaker init --help'")
 	errDamaged  = errors.New("is damaged")
 	castagnoli  = crc32.MakeTable(crc32.Castagnoli)
 )

@@ -1,0 +1,63 @@
+package httpstore
+
+import (
+	"crypto/md5"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/internal/tiebreaker"
+)
+
+// The example "GET Object" of Amazon's documentation of Signature Version 4.
+func TestSignature(t *testing.T) {
+	r := httptest.NewRequest("GET", "https://examplebucket.s3.amazonaws.com/test.txt", nil)
+	r.Header.Set("Range", "bytes=0-9")
+	s3{"us-east-1", "AKIAIOSFODNN7EXAMPLE", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY"}.sign(r, nil, time.Date(2013, 5, 24, 0, 0, 0, 0, time.UTC))
+	if got := r.Header.Get("Authorization"); !strings.HasSuffix(got, "Signature=f0e8bdb87c964420e857bd35b5d6ed310bd44f0170aba48dd91039c6036bdb41") {
+		t.Error(got)
+	}
+}
+
+// ignoring is a server for one object that ignores one condition.
+func ignoring(condition string) http.HandlerFunc {
+	var object []byte
+	return func(w http.ResponseWriter, r *http.Request) {
+		etag, match := fmt.Sprintf("%x", md5.Sum(object)), r.Header.Get("If-Match")
+		broken := ""
+		switch {
+		case r.Header.Get("If-None-Match") != "" && object != nil:
+			broken = "If-None-Match"
+		case match != "" && object == nil:
+			broken = "If-Match on a missing object"
+		case match != "" && match != etag:
+			broken = "If-Match"
+		}
+		switch {
+		case broken != "" && broken != condition:
+			w.WriteHeader(http.StatusPreconditionFailed)
+		case r.Method == http.MethodPut:
+			object, _ = io.ReadAll(r.Body)
+		case object == nil:
+			http.Error(w, "<Error><Code>NoSuchKey</Code></Error>", http.StatusNotFound)
+		default:
+			w.Header().Set("ETag", `"`+etag+`"`)
+			_, _ = w.Write(object)
+		}
+	}
+}
+
+func TestCheckRejectsIgnoredConditions(t *testing.T) {
+	for _, condition := range []string{"", "If-None-Match", "If-Match", "If-Match on a missing object"} {
+		server := httptest.NewServer(ignoring(condition))
+		defer server.Close()
+		err := OpenS3(tiebreaker.S3{URL: server.URL + "/votes"}, nil, time.Minute).Check(t.Context(), "r")
+		if (err == nil) != (condition == "") || err != nil && !strings.Contains(err.Error(), "ignores "+condition+",") {
+			t.Errorf("a server that ignores %q: %v", condition, err)
+		}
+	}
+}
