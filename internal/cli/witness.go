@@ -46,6 +46,7 @@ func newWitnessServe() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "serve",
 		Short:   "Run the witness server in the foreground",
+		Long:    "Run the witness server in the foreground. 'systemctl enable --now ha-witness' runs it as a service.",
 		Example: "  ha witness serve --listen 10.0.5.9:6941",
 		Args:    cobra.NoArgs,
 	}

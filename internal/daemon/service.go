@@ -18,7 +18,10 @@ import (
 var unit string
 
 // Unit is the systemd unit that runs the daemon from the given file.
-func Unit(program string) string {
+func Unit(program string) string { return WithProgram(unit, program) }
+
+// WithProgram returns a systemd unit with program in the place of /usr/sbin/ha.
+func WithProgram(unit, program string) string {
 	if strings.ContainsAny(program, " \t\"'\\") {
 		program = strconv.Quote(program)
 	}

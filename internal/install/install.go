@@ -1,9 +1,10 @@
-// Package install makes the files that a host has beside the program: the systemd unit,
+// Package install makes the files that a host has beside the program: the systemd units,
 // manual pages, shell completions, a firewalld service, and the names of Pacemaker's tools.
 package install
 
 import (
 	"bytes"
+	_ "embed"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -18,6 +19,9 @@ import (
 
 // tools is on no PATH, so that Pacemaker can stay installed while a cluster moves.
 const tools = "libexec/ha"
+
+//go:embed ha-witness.service
+var witnessUnit string
 
 const firewalld = `<?xml version="1.0" encoding="utf-8"?>
 <service>
@@ -37,6 +41,7 @@ func Write(destination, prefix, version string, commands *cobra.Command) error {
 	}
 	files := map[string]string{
 		"lib/systemd/system/ha.service":           daemon.Unit(filepath.Join(prefix, "sbin/ha")),
+		"lib/systemd/system/ha-witness.service":   daemon.WithProgram(witnessUnit, filepath.Join(prefix, "sbin/ha")),
 		"lib/firewalld/services/linux-ha.xml":     fmt.Sprintf(firewalld, daemon.DefaultPort),
 		"share/bash-completion/completions/ha":    bash.String(),
 		"share/zsh/site-functions/_ha":            zsh.String(),

@@ -45,6 +45,7 @@ func TestInstallBelowAnotherRoot(t *testing.T) {
 	}
 	top := root + "/usr/local/"
 	has(t, run(t, "cat", top+"lib/systemd/system/ha.service"), "\nExecStart=/usr/local/sbin/ha daemon\n")
+	has(t, run(t, "cat", top+"lib/systemd/system/ha-witness.service"), "\nExecStart=/usr/local/sbin/ha witness serve\n")
 	has(t, run(t, "cat", top+"share/man/man8/ha-node-standby.8"), "ha node standby NODE", `\-\-json`)
 	has(t, run(t, top+"bin/ha", "--version"), "ha ")
 	has(t, run(t, top+"libexec/ha/crm_node", "--help"), "crm_node")
