@@ -83,6 +83,14 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 			f.State.Members[i].WatchdogTimeout, f.State.Members[i].Lease = 5*time.Second, 5*time.Second
 		}
 	}
+	tiebreaker := func(f *Facts) {
+		f.State.Tiebreaker = &cluster.Tiebreaker{ID: "record"}
+		f.State.Grants = []cluster.Grant{{Resource: "web", Instance: "web", Holders: []cluster.Incarnation{{Node: "n1"}}}}
+	}
+	both := func(f *Facts) { watchdogs(f); tiebreaker(f) }
+	cannotTake := func(node string) func(*Facts) {
+		return func(f *Facts) { both(f); f.CannotTake = map[string]string{node: "no store"} }
+	}
 	lacks := func(id string) func(*Facts) {
 		return func(f *Facts) { f.Unable = map[Place]string{{id, "n2"}: "no agent"} }
 	}
@@ -113,6 +121,15 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"storage is not power", 3, `fence_device "d" { agent = "fence_scsi" };` + web, nil, "node:n1", "waits|cuts only storage"},
 		{"watchdogs", 3, web, watchdogs, "node:n1", "moves|fence 11.2s configured"},
 		{"watchdogs in a pair", 2, web, watchdogs, "node:n1", "waits|two voters"},
+		{"watchdogs and a tie-breaker", 2, web, both, "node:n1", "moves [n2]|detect 1.5s|fence 11.2s configured"},
+		{"a tie-breaker and a device", 2, power + web, tiebreaker, "node:n1", "moves [n2]|detect 1.5s|fence 5s guessed"},
+		{"a tie-breaker without fencing", 2, web, tiebreaker, "node:n1", "waits|no fence device"},
+		{"the server keeps the tie-breaker in a split", 2, web, both, "network:1 network:2", "<nil>"},
+		{"an unplugged server loses it", 2, web, both, "cable:n1:1 cable:n1:2", "moves [n2]"},
+		{"the server cannot take it in a split", 2, web, cannotTake("n1"), "network:1 network:2", "moves [n2]"},
+		{"the server cannot take it from a lost spare", 2, web, cannotTake("n1"), "node:n2", "stops|no store|ha tiebreaker test"},
+		{"the tie-breaker alone", 2, web, both, "store:tiebreaker", "<nil>"},
+		{"a device does not replace an active tie-breaker", 2, power + web, both, "store:tiebreaker node:n2", "stops|tie-breaker has failed"},
 		{"two of three", 3, power + web, nil, "node:n2 node:n3", "stops|no quorum"},
 		{"two of five, one device", 5, power + web, nil, "node:n1 node:n2", "moves|fence 10s guessed"},
 		{"a host without power is not waited for", 3, power + web, nil, "node:n1", "moves|detect 1s"},
