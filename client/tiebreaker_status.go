@@ -1,7 +1,9 @@
 package client
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -66,4 +68,20 @@ func (t *Tiebreaker) With(access StoreAccess) (nodes []string) {
 // Excludes reports whether the record is valid and does not list a node.
 func (t *Tiebreaker) Excludes(node string) bool {
 	return t.Listed != nil && !slices.Contains(t.Listed, node)
+}
+
+// Detail names the store, and the latency of each node that reaches it, for display.
+func (t *Tiebreaker) Detail() string {
+	var nodes []string
+	for _, n := range t.Nodes {
+		switch {
+		case n.Store == StoreReachable && n.Latency == 0:
+			nodes = append(nodes, n.Name+" <1 ms")
+		case n.Store == StoreReachable:
+			nodes = append(nodes, fmt.Sprintf("%s %d ms", n.Name, n.Latency.Milliseconds()))
+		case n.Store == StoreUnreachable && t.State != TiebreakerUnreachable: // else the summary names it
+			nodes = append(nodes, n.Name+" fails")
+		}
+	}
+	return strings.TrimSuffix(t.Kind+" "+t.Address+"; "+strings.Join(nodes, ", "), "; ")
 }

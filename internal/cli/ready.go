@@ -17,9 +17,9 @@ func newReady() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ready [SERVICE]",
 		Short: "Say whether a failover would succeed now, and how long it would take",
-		Long: `Work out what would become of each service if a node, a cable, a network, a fence device or a
-process failed now. Nothing is changed. With SERVICE, list every failure and every pair of failures
-that it would notice.
+		Long: `Work out what would become of each service if a node, a cable, a network, a fence device, the
+tie-breaker or a process failed now. Nothing is changed. With SERVICE, list every failure and every
+pair of failures that it would notice.
 
 Times come from the configuration and from what fencing, stopping and starting took the last time.
 One with "~" is partly a guess; 'ha drill' measures it.

@@ -13,7 +13,6 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/health"
-	"linuxha/internal/status"
 )
 
 func newStatus() *cobra.Command {
@@ -150,7 +149,7 @@ func printTiebreaker(out io.Writer, st style, t *client.Tiebreaker) {
 	if t.State == client.TiebreakerReady {
 		paint = st.good
 	}
-	fmt.Fprintf(out, "tie-breaker: %s %s\n", paint(t.Summary), st.faint("("+status.TiebreakerDetail(t)+")"))
+	fmt.Fprintf(out, "tie-breaker: %s %s\n", paint(t.Summary), st.faint("("+t.Detail()+")"))
 }
 
 // unseen tells whether a node counts as unclean only because the one that answers cannot know better.

@@ -9,7 +9,6 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/readiness"
-	"linuxha/internal/settings"
 	"linuxha/internal/tiebreaker"
 )
 
@@ -25,7 +24,7 @@ func (f *facts) tiebreakerDecides() bool { return f.State.Tiebreaker != nil && f
 // withoutLease is what a node does with its services when it can neither reach the other node nor
 // take the record.
 func (f *facts) withoutLease() string {
-	if policy := f.State.Agreed().NoQuorum; policy == settings.QuorumFreeze || policy == settings.QuorumIgnore || !f.needsFencing() {
+	if policy := f.State.Agreed().NoQuorum; policy == "freeze" || policy == "ignore" || !f.needsFencing() {
 		return "loses quorum"
 	}
 	return "stops its services"

@@ -2,7 +2,6 @@ package status
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -83,20 +82,4 @@ func (v *View) CannotTake(node string) string {
 		return node + " is not known to reach the tie-breaker"
 	}
 	return ""
-}
-
-// TiebreakerDetail names the store, and the latency of each node that reaches it.
-func TiebreakerDetail(t *client.Tiebreaker) string {
-	var nodes []string
-	for _, n := range t.Nodes {
-		switch {
-		case n.Store == client.StoreReachable && n.Latency == 0:
-			nodes = append(nodes, n.Name+" <1 ms")
-		case n.Store == client.StoreReachable:
-			nodes = append(nodes, fmt.Sprintf("%s %d ms", n.Name, n.Latency.Milliseconds()))
-		case n.Store == client.StoreUnreachable && t.State != client.TiebreakerUnreachable: // else the summary names it
-			nodes = append(nodes, n.Name+" fails")
-		}
-	}
-	return strings.TrimSuffix(t.Kind+" "+t.Address+"; "+strings.Join(nodes, ", "), "; ")
 }

@@ -6,13 +6,12 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
-	"linuxha/internal/status"
 )
 
 func (m *model) nodeList() list {
 	l := list{head: [][]line{headings("NODE", "STATE", "FOR", "VOTE", "LINKS", "RUNS", "FENCING")}, empty: soft.say("This node has no state yet.")}
 	if t := m.status.Tiebreaker; t != nil {
-		l.intro = []line{plain.say("  Tie-breaker: ").and(tiebreakerStyle(t).say(t.Summary), soft.say(" ("+status.TiebreakerDetail(t)+")")), nil}
+		l.intro = []line{plain.say("  Tie-breaker: ").and(tiebreakerStyle(t).say(t.Summary), soft.say(" ("+t.Detail()+")")), nil}
 	}
 	for _, n := range m.status.Nodes {
 		vote := "no"
