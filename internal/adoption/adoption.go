@@ -140,7 +140,7 @@ func (r Request) choose(unfenced []string) (Takeover, error) {
 	case r.Stateless:
 		return VRRP, nil
 	}
-	return "", fmt.Errorf("the cluster cannot fence %s, so %s would not fail over after a crash; add a fence device first. "+
+	return "", fmt.Errorf("the cluster cannot fence %s, so %s would not fail over after a crash; first add a fence device, or watchdogs (two nodes also need a tie-breaker). "+
 		"If it keeps no data, add --stateless; to go on without that failover, add --takeover fence", readiness.List(unfenced), r.Unit)
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/config/sbd"
 	"linuxha/internal/document"
 	"linuxha/internal/pacemaker"
 )
@@ -30,11 +31,15 @@ func newImport() *cobra.Command {
 			"Nothing is changed, and no cluster is needed. The exit code is 1 if something is left out, to mend, or differs.\n" +
 			"The file may be compressed (.bz2, .gz, .xz), and have other text around the CIB.\n\n" +
 			"Nodes are known by their names: let all hosts join under the names that they have in the CIB before you apply it.\n\n" +
+			"sbd (external/sbd, fence_sbd or diskless) becomes a watchdog and, with two nodes, a tie-breaker on sbd's disks. The CIB often\n" +
+			"lacks the devices and timeouts, so give sbd's settings file with --sbd. For a corosync.conf, the command prints how to form the\n" +
+			"cluster and what replaces its qdevice, and exits with 2.\n\n" +
 			"keepalived's instances become virtual IPs with takeover = \"vrrp\", which work together with hosts that still run keepalived.\n" +
 			"Includes are followed. Each host has its own priority, so give the other hosts' files with --peer; their includes below\n" +
 			"/etc/keepalived are read from the directory of the copy. Heartbeat's two files are read together if they are in one directory.",
 		Example: "  ha import cib.xml > cluster.hcl\n" +
 			"  cibadmin --query | ha import --name web - > cluster.hcl\n" +
+			"  ha import --sbd /etc/sysconfig/sbd cib.xml > cluster.hcl\n" +
 			"  ha import --name web --node alpha --peer beta=beta/keepalived.conf /etc/keepalived/keepalived.conf > cluster.hcl\n" +
 			"  ha config check cluster.hcl; ha plan cluster.hcl",
 		Args: cobra.ExactArgs(1),
@@ -44,6 +49,7 @@ func newImport() *cobra.Command {
 	cmd.Flags().StringVar(&o.name, "name", "", "name of the cluster that it is for (default: the one in the CIB)")
 	cmd.Flags().StringVar(&o.node, "node", "", "node that a keepalived.conf is from (default: this host); NODE@ID if keepalived runs with --config-id ID")
 	cmd.Flags().StringArrayVar(&o.peers, "peer", nil, "another host's keepalived.conf, as `NODE[@ID][=FILE]`; without FILE it has the same file (repeatable)")
+	cmd.Flags().StringVar(&o.sbd, "sbd", "", "sbd's settings `FILE` from one of the CIB's nodes: /etc/sysconfig/sbd or /etc/default/sbd")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		imported, err := importFile(args[0], o, func(cfg *cluster.Config) (*cluster.Config, error) { return printable(cmd, cfg) })
 		if err != nil {
@@ -64,8 +70,8 @@ func newImport() *cobra.Command {
 }
 
 type importOptions struct {
-	name, node string
-	peers      []string
+	name, node, sbd string
+	peers           []string
 }
 
 // imported is what a CIB has become.
@@ -91,6 +97,9 @@ func importFile(file string, o importOptions, shown func(*cluster.Config) (*clus
 		return nil, err
 	}
 	if !pacemaker.IsCIB(text) {
+		if o.sbd != "" {
+			return nil, usage("%s is not a CIB, and --sbd needs one; save it with 'cibadmin --query'", file)
+		}
 		return importForeign(file, text, o, shown)
 	}
 	if len(o.peers) > 0 {
@@ -109,6 +118,11 @@ func importFile(file string, o importOptions, shown func(*cluster.Config) (*clus
 		name = "cluster"
 		x.Remarks = append(x.Remarks, config.Remark{Kind: config.SpelledOut, At: "cluster " + name, Text: "the CIB names no cluster; say it with --name"})
 	}
+	sbdSettings, err := readSBDSettings(o.sbd)
+	if err != nil {
+		return nil, err
+	}
+	x.Remarks = append(x.Remarks, sbd.Convert(&cib.Config, sbdSettings)...)
 	cfg, err := shown(&cib.Config)
 	if err != nil {
 		return nil, err
@@ -116,6 +130,22 @@ func importFile(file string, o importOptions, shown func(*cluster.Config) (*clus
 	adopted, remarks := config.Adopt(cfg, name)
 	x.Configuration, x.Remarks = string(adopted), append(x.Remarks, remarks...)
 	return x, nil
+}
+
+// readSBDSettings returns nil if no file is named.
+func readSBDSettings(file string) (*sbd.Settings, error) {
+	if file == "" {
+		return nil, nil
+	}
+	text, err := readImported(file)
+	if err != nil {
+		return nil, err
+	}
+	s, err := sbd.ParseSettings(file, text)
+	if err != nil {
+		return nil, usage("read sbd's settings: %w", err)
+	}
+	return s, nil
 }
 
 // readImported reads at most what a CIB can be.

@@ -128,7 +128,7 @@ func TestImportWithoutFencing(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, talk, code := runImport(file)
-	for _, want := range []string{"differs:", "stonith-enabled=false", "fence device", "watchdogs", `takeover = "vrrp"`} {
+	for _, want := range []string{"differs:", "stonith-enabled=false", "fence device", "watchdogs", "tie-breaker", `takeover = "vrrp"`} {
 		if code != ExitFailure || !strings.Contains(talk, want) {
 			t.Errorf("exit code %d, want 1 and %q in:\n%s", code, want, talk)
 		}
@@ -188,5 +188,28 @@ func TestImportReportsAgentsThatNeedCorosync(t *testing.T) {
 	}
 	if _, remarks, code := runImport(file); code != ExitFailure || !strings.Contains(remarks, "ocf:pacemaker:controld needs Corosync") {
 		t.Errorf("exit code %d:\n%s", code, remarks)
+	}
+}
+
+func TestImportSBD(t *testing.T) {
+	const cib, settings = "testdata/import/sbd.xml", "testdata/import/sbd.sysconfig"
+	text, remarks, code := runImport("--sbd", settings, cib)
+	if _, err := config.Parse(config.Source{Name: cib, Text: []byte(text)}); err != nil || code != ExitOK {
+		t.Errorf("exit code %d, reading it back: %v", code, err)
+	}
+	golden(t, "import/sbd.txt", text+"--- standard error\n"+remarks)
+
+	if _, remarks, code := runImport(cib); code != ExitFailure || !strings.Contains(remarks, "sbd's disks are unknown") {
+		t.Errorf("without the settings: exit code %d\n%s", code, remarks)
+	}
+	for want, args := range map[string][]string{
+		"ha import --sbd FILE cib.xml": {settings},
+		"--sbd needs one":              {"--sbd", cib, settings},
+		"sbd.xml:1:":                   {"--sbd", cib, cib},
+		"no such file":                 {"--sbd", "none", cib},
+	} {
+		if text, talk, code := runImport(args...); text != "" || code != ExitUsage || !strings.Contains(talk, want) {
+			t.Errorf("%q: exit code %d, %q; want %q", args, code, talk, want)
+		}
 	}
 }

@@ -58,7 +58,7 @@ func Refusals(c *cluster.Config) []Remark {
 
 // WithoutFencing explains to users of clusters that fail over without fencing what ha needs instead.
 const WithoutFencing = "ha recovers the services of a lost node only after it is fenced, or after 'ha fence confirm'. For automatic failover add a fence device, " +
-	`or watchdogs with three voters (one may be a witness); a virtual IP of a stateless service needs neither with takeover = "vrrp"`
+	`or watchdogs, which need three voters or two nodes with a tie-breaker (a shared disk, S3 or a witness server); a virtual IP of a stateless service needs neither with takeover = "vrrp"`
 
 // toMend remarks on all that keeps the text from being accepted: what reading it
 // says, and what is wrong beyond the first stage of that.
@@ -95,7 +95,7 @@ func (a *adopter) remark(kind RemarkKind, at, format string, args ...any) {
 
 func (a *adopter) config(name string) *cluster.Config {
 	from := a.from
-	c := &cluster.Config{Name: name, Tags: a.tags()}
+	c := &cluster.Config{Name: name, Tags: a.tags(), Watchdog: from.Watchdog, Tiebreaker: from.Tiebreaker}
 	c.Options = a.options()
 	for i := range from.Nodes {
 		c.Nodes = append(c.Nodes, a.node(&from.Nodes[i]))
@@ -131,9 +131,9 @@ func (a *adopter) config(name string) *cluster.Config {
 	}
 	if !cluster.Agree(c).Fencing {
 		a.remark(Differs, "cluster "+name, "with stonith-enabled=false Pacemaker takes over from a silent node at once; %s. With a device or watchdogs, remove fencing = false", WithoutFencing)
-	} else if len(c.FenceDevices()) == 0 {
+	} else if len(c.FenceDevices()) == 0 && c.Watchdog == nil {
 		a.remark(Differs, "cluster "+name, "fencing is on and there is no fence device: Pacemaker would start nothing; here services run, and those of a "+
-			"lost node wait for 'ha fence confirm'")
+			"lost node wait for 'ha fence confirm'; for automatic failover add a fence device, or watchdogs (two nodes also need a tie-breaker)")
 	}
 	return c
 }
@@ -165,12 +165,7 @@ func (a *adopter) options() []cluster.AttrSet {
 			sets = append(slices.Delete(sets, i, i+1), first)
 		}
 	}
-	out := a.sets("cluster", "cluster option", sets, settings.ClusterOptions)
-	if a.from.At(time.Time{}).Cluster().HaveWatchdog || settings.Says(out, settings.WatchdogTimeout.Name) {
-		a.remark(Differs, "cluster", `Pacemaker relied on watchdogs (sbd); here they count once the cluster block has watchdog = { device = "/dev/watchdog" }, `+
-			"and only with three or more voters: a two-node cluster needs a power fence device or a witness")
-	}
-	return out
+	return a.sets("cluster", "cluster option", sets, settings.ClusterOptions)
 }
 
 func (a *adopter) node(n *cluster.Node) cluster.Node {

@@ -124,5 +124,5 @@ The block has exactly one of the first three fields.
 
 `+"`secret` and `token` may be `file(\"PATH\")`"+`. Each node reads the file before every request.
 
-`, tiebreaker.DefaultRegion, tiebreaker.WitnessPort, minStoreTimeout, settings.DurationText(maxStoreTimeout), tiebreaker.DefaultTimeout)
+`, tiebreaker.DefaultRegion, tiebreaker.WitnessPort, minStoreTimeout, settings.DurationText(MaxStoreTimeout), tiebreaker.DefaultTimeout)
 }

@@ -16,13 +16,15 @@ import (
 	"linuxha/internal/tiebreaker"
 )
 
+// MaxStoreTimeout is the longest timeout of a tie-breaker.
+const MaxStoreTimeout = time.Minute
+
 const (
 	minStoreTimeout = 100 * time.Millisecond
-	maxStoreTimeout = time.Minute
 	maxStoreText    = 1024 // bytes of one path, address or credential
 )
 
-var timeoutHint = fmt.Sprintf(`write a duration from %v to %s, for example "1.5s"`, minStoreTimeout, settings.DurationText(maxStoreTimeout))
+var timeoutHint = fmt.Sprintf(`write a duration from %v to %s, for example "1.5s"`, minStoreTimeout, settings.DurationText(MaxStoreTimeout))
 
 func (v *validator) tiebreaker() {
 	s := v.cfg.Tiebreaker
@@ -49,7 +51,7 @@ func (v *validator) tiebreaker() {
 	case len(stores) > 1:
 		v.add(TiebreakerAt, stores[1], one, "it has %s", strings.Join(stores, " and "))
 	}
-	if s.Timeout != 0 && (s.Timeout < minStoreTimeout || s.Timeout > maxStoreTimeout) {
+	if s.Timeout != 0 && (s.Timeout < minStoreTimeout || s.Timeout > MaxStoreTimeout) {
 		v.add(TiebreakerAt, "timeout", timeoutHint, "timeout cannot be %v", s.Timeout)
 	}
 }

@@ -20,8 +20,8 @@ type Finding struct {
 }
 
 // WithoutSBD is the advice for a cluster that relied on sbd.
-const WithoutSBD = `replace it with a power fence device (BMC, PDU or hypervisor) or, with three or more voters, with watchdogs: ` +
-	`watchdog = { device = "/dev/watchdog" } in the cluster block`
+const WithoutSBD = `replace it with watchdog = { device = "/dev/watchdog" } in the cluster block and, for two nodes, ` +
+	`a tie-breaker on sbd's disk: tiebreaker { disks = ["/dev/disk/by-id/NAME"] }; or with a power fence device (BMC, PDU or hypervisor)`
 
 const onePerHost = `define one fence_device per host, each with the address of that host's BMC and hosts = ["NAME"]`
 

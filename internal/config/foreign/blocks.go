@@ -31,6 +31,15 @@ func (s *statement) all(first string) []statement {
 	return found
 }
 
+// below returns the statements named inner in all blocks named outer.
+func (s *statement) below(outer, inner string) []statement {
+	var found []statement
+	for _, each := range s.all(outer) {
+		found = append(found, each.all(inner)...)
+	}
+	return found
+}
+
 // value returns what stands behind the first statement of that name, "" if there is none.
 func (s *statement) value(name string) string {
 	for _, each := range s.all(name) {

@@ -60,6 +60,9 @@ var errUnknown = errors.New("it is neither a CIB nor a file of other software th
 var formats = []format{
 	{keepalivedConf, keepalivedMark, (*takeover).keepalived, nil},
 	{"a corosync.conf", `(?m)^\s*totem\s*\{`, nil, corosyncInstead},
+	{"sbd's settings file", `(?m)^[ \t]*(export[ \t]+)?SBD_(DEVICE|WATCHDOG\w*|PACEMAKER|OPTS)=`, nil, func(string) string {
+		return "import it together with the CIB: ha import --sbd FILE cib.xml"
+	}},
 	{"the output of 'pcs config'", `(?m)^(Corosync|Pacemaker) Nodes:|^\s*Resource: \S+ \(class=`, nil, cibInstead},
 	{"the output of 'crm configure show'", `(?m)^(primitive \S+ \S+|property cib-bootstrap-options:)`, nil, cibInstead},
 	{"a configuration of drbd-reactor", `(?m)^\s*\[\[promoter\]\]`, nil, func(string) string {

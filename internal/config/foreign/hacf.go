@@ -58,7 +58,7 @@ func (t *takeover) hacf(f File) {
 		case keyword == "stonith" || keyword == "stonith_host":
 			t.remark(config.LeftOut, at, "%s is not converted; add a resource with the device's fence agent", keyword)
 		case keyword == "watchdog":
-			t.remark(config.LeftOut, at, "watchdog is not converted; watchdog fencing is set in the cluster block, and needs three voters")
+			t.remark(config.LeftOut, at, "watchdog is not converted; watchdog fencing is set in the cluster block, and needs three voters, or two nodes with a tie-breaker")
 		case keyword == "ping" || keyword == "ping_group":
 			t.remark(config.LeftOut, at, "%s is not converted; a virtual IP probes the default gateway, or the host in its parameter gateway", keyword)
 		default:
