@@ -121,6 +121,9 @@ func TestExplanationsOfTheTiebreaker(t *testing.T) {
 			w.local.Quorate, w.local.Contact, w.local.Peers, w.local.Tiebreaker.Listed = false, time.Second, nil, []string{"beta"}
 		}), "begins to stop its services within 3s", "needs no action"},
 		{"force cannot replace the record", "quorum force --dry-run", withTiebreaker(bootAlone(time.Hour), (*world).loseStore), "the other node can boot, take the old record", "sesame"},
+		{"forced quorum has left the old record", "status", withTiebreaker(takeRecord(cluster.NodeFenced), (*world).loseStore, func(w *world) { w.local.Tiebreaker.Listed = nil }),
+			"its record may still list beta", "no node takes over"},
+		{"a survivor loses the store", "status", withTiebreaker(takeRecord(cluster.NodeOffline), (*world).loseStore), "would not start after a reboot", "may still list"},
 		{"force can replace it", "quorum force --dry-run", withTiebreaker(bootAlone(time.Hour, "beta")), "would become the only voter", "warning"},
 	} {
 		t.Run(tt.name, func(t *testing.T) { explains(t, tt.command, tt.cause, tt.want, tt.not) })

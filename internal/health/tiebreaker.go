@@ -48,6 +48,11 @@ func findUnreachableTiebreaker(f *facts) []problem {
 	case !f.Quorate: // no-quorum has the consequences
 	case !f.tiebreakerDecides():
 		p.text += ": services keep running, but would not start after a reboot"
+		for _, n := range f.Nodes { // forced quorum has not replaced the record yet
+			if n.State == "offline" && !n.Reachable && !f.Tiebreaker.Excludes(n.Name) {
+				p.text += fmt.Sprintf("; its record may still list %s, which could then boot and run them too, so keep it off", n.Name)
+			}
+		}
 	case len(failing) == 1:
 		p.text += fmt.Sprintf(": services keep running, but if the other node or all links fail, %s cannot take over and %s", failing[0], f.withoutLease())
 	default:
