@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/quorum"
 )
 
 // departure is a leaving member that the transition is done with.
@@ -99,7 +100,7 @@ func (c *Core) majorityStays() bool {
 			}
 		}
 	}
-	return 2*stay > voted || up <= 1
+	return quorum.Reached(stay, voted) || up <= 1
 }
 
 // heldBy lists the instances that a node was granted.

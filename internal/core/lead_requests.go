@@ -6,6 +6,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
+	"linuxha/internal/quorum"
 )
 
 // proposed takes the request of a peer that was sent to this leader in its own term.
@@ -158,7 +159,7 @@ func (c *Core) mayGrow(name string) *event.Refusal {
 			}
 		}
 	}
-	if 2*len(away) <= voted {
+	if !quorum.Reached(len(away), voted) {
 		return nil
 	}
 	return refuse(cluster.RefusedUnsafe, "most nodes are away (%s) and would not know of %s: bring them back first, or say that they are gone for good: ha node remove %s",

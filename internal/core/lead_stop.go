@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/membership"
+	"linuxha/internal/quorum"
 )
 
 // The stop of the whole cluster (SAFETY.md 7): everything stops, and the voters stay as they
@@ -110,7 +111,7 @@ func (c *Core) votesAreBack() bool {
 		}
 	}
 	add := membership.Target(voters+len(left)) - voters
-	for add > 0 && 2*heard <= voters+add {
+	for add > 0 && !quorum.Reached(heard, voters+add) {
 		add--
 	}
 	if add <= 0 {

@@ -13,6 +13,8 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
 	"google.golang.org/protobuf/proto"
+
+	"linuxha/internal/quorum"
 )
 
 const (
@@ -254,7 +256,7 @@ func (n *Node) HasQuorum(has func(id uint64) bool) bool {
 				count++
 			}
 		}
-		return len(ids) == 0 || count > len(ids)/2
+		return len(ids) == 0 || quorum.Reached(count, len(ids))
 	}
 	return len(n.conf.GetVoters()) > 0 && majority(n.conf.GetVoters()) && majority(n.conf.GetVotersOutgoing())
 }

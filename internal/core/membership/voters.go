@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"linuxha/internal/quorum"
 )
 
 // MaxVoters is the largest number of voters.
@@ -82,7 +84,7 @@ func Voters(candidates []Candidate) []uint64 {
 	}
 	chosen = keepMajority(seat(chosen), candidates)
 	chosen = seat(slices.DeleteFunc(chosen, func(x Candidate) bool { return x.Witness })) // those who stay count, too
-	if heardOf(chosen) <= len(chosen)/2 && len(chosen) > 0 {
+	if !quorum.Reached(heardOf(chosen), len(chosen)) && len(chosen) > 0 {
 		// They could not decide by themselves: that would come into force when the world
 		// is another one, and perhaps with voters that are gone for good.
 		chosen = slices.DeleteFunc(slices.Clone(candidates), func(x Candidate) bool { return !x.Voter })
@@ -142,7 +144,7 @@ func keepMajority(chosen, candidates []Candidate) []Candidate {
 	leaving := slices.Clone(candidates)
 	slices.SortFunc(leaving, func(a, b Candidate) int { return strings.Compare(a.Name, b.Name) })
 	for _, x := range leaving {
-		if heard > len(chosen)/2 {
+		if quorum.Reached(heard, len(chosen)) {
 			break
 		}
 		if x.Voter && x.Leaving && x.Heard && !x.Off {
