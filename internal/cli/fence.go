@@ -72,10 +72,11 @@ func newFence() *cobra.Command {
 			return fmt.Errorf("the fencing of %s has begun, and how it ends is not known yet: %w; see 'ha fence history'", node, err)
 		}
 		if m := before.State.Member(node); f.Result == cluster.FencingFailed && m != nil && before.State.WatchdogFences(m, action) {
-			if err := awaitReset(cmd.Context(), *wait-time.Since(begin), f.Target); err != nil {
+			reset, err := awaitReset(cmd.Context(), *wait-time.Since(begin), f)
+			if err != nil {
 				return fmt.Errorf("no device has fenced %s (%s), and its reset is not confirmed yet: %w; see 'ha status'", node, f.Error, err)
 			}
-			f.Result, f.Device, f.Watchdog = cluster.FencingOK, "", true
+			f = reset
 		}
 		if *flags.asJSON {
 			err = printJSON(out, map[string]any{"node": node, "action": action, "took_ms": time.Since(begin).Milliseconds(), "result": f.Result, "device": f.Device, "error": f.Error, "watchdog": f.Watchdog})
@@ -124,18 +125,27 @@ func endOfFencing(ctx context.Context, limit time.Duration, meant func(*cluster.
 	return f, cmp.Or(err, failed)
 }
 
-// awaitReset waits until the boot of a node that has to reset itself counts as ended.
-func awaitReset(ctx context.Context, limit time.Duration, target cluster.Incarnation) error {
-	var failed error
+// awaitReset waits until the target of a failed fencing counts as off, and returns what brought
+// that about: a later fencing, or else its watchdog.
+func awaitReset(ctx context.Context, limit time.Duration, failed *cluster.Fencing) (*cluster.Fencing, error) {
+	var now *client.Situation
+	var broken error
 	err := waitStatus(ctx, limit, func(*client.Status) bool {
-		var now *client.Situation
-		if now, failed = connect().Situation(ctx, false); failed != nil {
+		if now, broken = connect().Situation(ctx, false); broken != nil {
 			return true
 		}
-		m := now.State.Member(target.Node)
-		return m == nil || m.Off() || m.Incarnation.Boot != target.Boot
+		m := now.State.Member(failed.Target.Node)
+		return m == nil || m.Off() || m.Incarnation.Boot != failed.Target.Boot
 	})
-	return cmp.Or(err, failed)
+	if err = cmp.Or(err, broken); err != nil {
+		return nil, err
+	}
+	for _, f := range now.State.Fencings {
+		if f.ID > failed.ID && f.Target.Boot == failed.Target.Boot && f.Action != cluster.FenceOn && (f.Result == cluster.FencingOK || f.Result == cluster.FencingConfirmed) {
+			return &f, nil
+		}
+	}
+	return &cluster.Fencing{Result: cluster.FencingOK, Error: failed.Error, Watchdog: true}, nil
 }
 
 func newFenceConfirm() *cobra.Command {

@@ -40,7 +40,7 @@ func (a *applier) fenceBegin(c *FenceBegin) *Rejection {
 	}
 	a.s.NextFence++
 	a.s.Fencings = append(a.fencings(), f)
-	if f.ends() && (m.State != NodeLost || c.Requested != "" || len(c.For) > 0) {
+	if f.ends() && (m.State != NodeLost || c.Requested != "" || len(c.For) > 0 || c.Watchdog) {
 		m.Silent = false
 	}
 	if f.ends() && !m.Off() && m.State != NodeLost {

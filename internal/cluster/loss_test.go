@@ -55,6 +55,18 @@ func TestNoReadmissionAfterAFailureOrARequest(t *testing.T) {
 	}
 }
 
+// The order to reset may be applied just after the loss. Its target must not return in that boot,
+// because its return would count as the proof of a reset.
+func TestNoReadmissionAfterAnOrderToReset(t *testing.T) {
+	w, b := newWorld(t, "a", "b"), inc("b", 1, "b1")
+	w.inFormat(FormatWatchdogFencing)
+	w.ok(Command{Node: &NodeChange{Incarnation: b, State: NodeOnline, WatchdogTimeout: time.Second, Lease: time.Second}})
+	w.ok(change(b, NodeLost), Command{Fence: &FenceBegin{Target: b, Action: FenceReboot, Watchdog: true}})
+	if m := w.s.Member("b"); w.s.MayBeReadmitted(m) || !w.s.MustReset(m) {
+		t.Errorf("it need not reset itself: %+v", m)
+	}
+}
+
 // Older daemons apply the same log, so nothing may differ before the format is in use.
 func TestASuspectInEachFormat(t *testing.T) {
 	for format, want := range map[int]string{

@@ -61,6 +61,9 @@ func (c *Core) countdown(m *cluster.Member) {
 		Reason: "it has stopped everything, or its watchdog has reset it: " + m.WatchdogWait().String() + " without contact",
 	}}}
 	if f := c.state.OpenFencing(m.Name); f != nil {
+		if c.fences.Halfway(f.ID) {
+			return // Only a fencing that succeeds switches its power supplies on again.
+		}
 		// A call that is under way goes on, and keeps the next boot out until it has ended.
 		end := c.fences.Outcome(f.ID, "the watchdog was faster")
 		if end.Result == cluster.FencingOK && !end.Cut {
