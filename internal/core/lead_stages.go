@@ -142,7 +142,7 @@ func (c *Core) noteStages(old *cluster.State) {
 		return
 	}
 	was, is := old.Member(c.failover.node), c.state.Member(c.failover.node)
-	if was != nil && is != nil && was.State == cluster.NodeLost && is.State == cluster.NodeFenced {
+	if was != nil && is != nil && was.State == cluster.NodeLost && is.Off() {
 		c.failover.fenced = c.now.Mono
 	}
 	if was != nil && is != nil && was.State == cluster.NodeJoining && is.State == cluster.NodeOnline && is.Incarnation.Cause() == c.failover.cause {
