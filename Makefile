@@ -49,6 +49,7 @@ release-check: export HA_RELEASE_CHECK = 1
 release-check: build
 	$(MAKE) test TESTFLAGS='-count 1 -timeout 0'
 	bin/ha sim --minutes 3 --seeds $(SEEDS) --first $$(date +%s)0000
+	bin/ha sim --minutes 3 --seeds $(SEEDS) --first $$(date +%s)0000 --tiebreaker
 	$(MAKE) acceptance
 	$(MAKE) conformance
 

@@ -21,8 +21,10 @@ func (c *Core) firstGrace() time.Duration { return max(startGrace, 10*c.detector
 
 // inFirstGrace tells whether this daemon is too new to take a member for lost that it has never heard.
 func (c *Core) inFirstGrace(m *cluster.Member) bool {
-	return c.now.Mono-c.started < c.firstGrace() && m.Name != c.self.Node && !m.Off() && c.peer(m.Name).Packet.Counter < m.Incarnation.Counter
+	return c.inStartGrace() && m.Name != c.self.Node && !m.Off() && c.peer(m.Name).Packet.Counter < m.Incarnation.Counter
 }
+
+func (c *Core) inStartGrace() bool { return c.now.Mono-c.started < c.firstGrace() }
 
 // reviewMembers turns what heartbeats say into committed states (SAFETY.md 1).
 func (c *Core) reviewMembers() {

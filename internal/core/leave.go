@@ -77,11 +77,12 @@ func (c *Core) leftWithStateless() bool {
 }
 
 // delaysRestart holds a restart back while this node is about to fence the other of two voters.
-// A new daemon goes last, so the peer would win the race meanwhile.
+// A new daemon goes last, so the peer would win the race meanwhile. It also waits while the
+// node relies on the tie-breaker.
 func (c *Core) delaysRestart() bool {
 	l := &c.leave
 	untold := l.delayed > 0 && len(c.executor.Results()) > 0 // what happened meanwhile would end with this daemon
-	if l.asked || !c.races() && !untold {
+	if l.asked || !c.races() && !c.reliesOnTiebreaker() && !untold {
 		return false
 	}
 	if l.delayed == 0 {

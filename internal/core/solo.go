@@ -32,9 +32,7 @@ func (c *Core) keepAlone() {
 		c.keepSurveys()
 		c.keepOrder()
 	}
-	if c.fork == nil {
-		c.keepTiebreaker()
-	}
+	c.keepTiebreaker()
 	if c.fork != nil {
 		c.tryFork()
 		return

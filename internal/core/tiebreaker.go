@@ -22,11 +22,18 @@ type tiebreaking struct {
 // holdsTiebreaker tells whether this node has taken the active record for itself.
 func (c *Core) holdsTiebreaker() bool { return c.tie.keeper.Holds(c.state.TiebreakerID()) }
 
-// keepTiebreaker uses the record, and continues alone if this node holds it and has lost the other
-// voter (T3).
+// keepTiebreaker uses the record, and continues alone if it has won it.
 func (c *Core) keepTiebreaker() {
 	t := &c.tie
-	c.followLoss()
+	if f := c.fork; f != nil && (f.out || !f.reason.Tiebreaker) {
+		return
+	}
+	// While a fork waits for the disk, the peer may return, and have this node acknowledge a change
+	// of the tie-breaker that the fork would discard (T5).
+	if c.followLoss(); c.fork != nil && c.hasWon() {
+		return
+	}
+	c.fork, t.due = nil, c.takeAt()
 	v := c.tiebreakerView()
 	if r := t.keeper.Step(&v); r != nil {
 		c.out.Tiebreaker = r
@@ -39,13 +46,27 @@ func (c *Core) keepTiebreaker() {
 		return
 	}
 	if peer := c.partner(); peer != nil && c.peer(peer.Name).Reachable {
-		t.monitor.Observe(c.now.Mono, t.keeper.Reach(), c.peer(peer.Name).Packet.Tiebreaker, c.canEnd(peer.Name) && c.canEnd(c.self.Node))
+		t.monitor.Observe(c.now.Mono, t.keeper.Reach(), c.peer(peer.Name).Packet.Tiebreaker, func() bool {
+			return c.canEnd(peer.Name) && c.canEnd(c.self.Node)
+		})
 	} else {
 		t.monitor.Pause() // Without a tie-breaker, a node that is alone could only lose rights.
 	}
-	if m := c.other(); m != nil && c.holdsTiebreaker() && t.lostAt > 0 && v.Steady && c.mayTake() {
-		c.beginFork(event.Forced{Tiebreaker: true, Reason: c.peer(m.Name).Reason, Took: c.now.Mono - t.lostAt})
+	if c.hasWon() {
+		c.beginFork(event.Forced{Tiebreaker: true, Reason: c.peer(c.other().Name).Reason, Took: c.now.Mono - t.lostAt})
 	}
+}
+
+// hasWon tells whether this node has lost the other voter and holds the record (T3).
+func (c *Core) hasWon() bool {
+	return c.tie.lostAt > 0 && c.holdsTiebreaker() && !c.votersPending() && c.mayTake()
+}
+
+// reliesOnTiebreaker tells whether this node has no peer to renew its lease, and keeps its
+// services by the record or is about to. A hold does not survive a restart of the daemon.
+func (c *Core) reliesOnTiebreaker() bool {
+	m := c.other()
+	return m != nil && c.state.Tiebreaker != nil && !c.peer(m.Name).Reachable && c.sure() && c.inContact()
 }
 
 // partner returns the other one of two members, whether or not it votes; nil if there are not two.
@@ -65,7 +86,7 @@ func (c *Core) recordSlot() int {
 func (c *Core) tiebreakerView() tiebreaker.View {
 	v := tiebreaker.View{Now: c.now.Mono, Wall: c.now.Wall, Active: c.state.TiebreakerID()}
 	store := c.state.TiebreakerStore()
-	if c.tie.due = 0; store == nil || len(c.state.Members) > 2 || c.recordSlot() < 0 {
+	if store == nil || len(c.state.Members) > 2 || c.recordSlot() < 0 {
 		return v
 	}
 	v.Store, v.Cluster, v.Slot = store, c.state.Origin(), c.recordSlot()
@@ -103,8 +124,6 @@ func (c *Core) followLoss() {
 	}
 }
 
-func (c *Core) inStartGrace() bool { return c.now.Mono-c.started < c.firstGrace() }
-
 // awaitsDaemon tells whether this daemon is too new to take the other voter for lost.
 func (c *Core) awaitsDaemon(m *cluster.Member) bool {
 	return c.inStartGrace() && c.peer(m.Name).Packet.Counter == 0
@@ -121,24 +140,32 @@ func (c *Core) mayTake() bool {
 // needsTiebreaker tells whether this node should hold the record now. A sole voter always does:
 // it needs the record after a boot (T7), and to give the other node a vote (T4).
 func (c *Core) needsTiebreaker() bool {
+	if c.soleVoter() {
+		return c.sure() || !c.inStartGrace()
+	}
+	return c.tie.due > 0 && c.now.Mono >= c.tie.due
+}
+
+// takeAt returns when one of two voters should take the record; 0: it has no reason to.
+func (c *Core) takeAt() (due time.Duration) {
 	t, m := &c.tie, c.other()
-	if m == nil {
-		return c.soleVoter() && (c.sure() || !c.inStartGrace())
+	if m == nil || c.state.Tiebreaker == nil {
+		return 0
 	}
 	age := c.now.Boot - c.contact.since
 	if !c.mayTake() || t.lostAt == 0 && (c.contact.since == 0 || age < (tiebreaker.Standing{}).LeaseLimit(c.lease())) {
-		return false
+		return 0
 	}
 	standing := c.standing(m)
 	if synced := c.disk.seq > t.proof || c.disk.seq == t.proof && !c.disk.out; t.lostAt > 0 && synced {
-		t.due = t.lostAt + standing.Delay()
+		due = t.lostAt + standing.Delay()
 	} else {
 		standing.Outranked = standing.Outranked || t.lostAt > 0 || c.diskOf(c.self.Node).Stalled()
 	}
 	if c.sure() && (c.leased() || !c.nothingRuns()) { // else it has nothing to keep
-		t.due = earlier(t.due, max(1, c.now.Mono+standing.LeaseLimit(c.lease())-age))
+		due = earlier(due, max(1, c.now.Mono+standing.LeaseLimit(c.lease())-age))
 	}
-	return t.due > 0 && c.now.Mono >= t.due
+	return due
 }
 
 // standing ranks this node as in the fencing race of two voters.

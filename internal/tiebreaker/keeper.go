@@ -2,6 +2,7 @@ package tiebreaker
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 )
@@ -182,8 +183,14 @@ func (k *Keeper) fail(why string) {
 	k.reach, k.failure, k.checked = Reach{Failing: true}, why, false
 }
 
+// succeed notes the end of a read, or of the write after it. A store that needs more than its
+// timeout for both counts as failing, because the lease would end before the record is taken.
 func (k *Keeper) succeed(v *View, c *call) {
-	k.reach, k.failure = Reach{Good: true, Latency: (v.Now - c.sentAt).Round(time.Millisecond)}, ""
+	if took, limit := v.Now-k.began, c.Store.RequestTimeout(); took > limit {
+		k.fail(fmt.Sprintf("the store is too slow: a read and a write took %v, and the timeout is %v", took.Round(10*time.Millisecond), limit))
+		return
+	}
+	k.reach, k.failure = Reach{Good: true, Latency: (v.Now - c.sentAt).Round(time.Millisecond), Excluded: v.Active != "" && !k.seen.admits(v)}, ""
 }
 
 // read takes the record, and opens the write that follows from it.
@@ -219,7 +226,7 @@ func (r *Record) version() Memory { return Memory{r.ID, r.Count} }
 
 // written takes a successful swap.
 func (k *Keeper) written(v *View, c *call) {
-	k.succeed(v, c)
+	defer k.succeed(v, c)
 	if c.purpose == create {
 		k.created, k.checked, k.replaced = c.record.ID, false, cmp.Or(k.seen.invalid, "the record listed no voter")
 		k.seen = judge(v, c.Data, k.memory)

@@ -7,6 +7,9 @@ type Reach struct {
 	Good    bool          // its last request was answered
 	Failing bool          // its last request failed
 	Latency time.Duration // of the last answer, in whole milliseconds
+	// Excluded: it reads the active record, but could not take it. It is not listed or has no
+	// vote, or the record is invalid.
+	Excluded bool
 }
 
 // Report is one node's view of the tie-breaker, for status.

@@ -57,6 +57,11 @@ func judge(v *View, data []byte, memory Memory) reading {
 	return reading{record: r}
 }
 
+// admits tells whether the record counts, and lists this node as one of the voters.
+func (r reading) admits(v *View) bool {
+	return r.invalid == "" && r.record.lists(v.Self) && slices.Contains(v.Voters, v.Self)
+}
+
 // purpose is why a node writes.
 type purpose int
 
@@ -81,7 +86,7 @@ func choose(v *View, read reading, holds, created bool) purpose {
 		return none
 	case v.Create && !useful:
 		return create
-	case !counts, !r.lists(v.Self), !slices.Contains(v.Voters, v.Self), v.LastIndex < r.Index:
+	case !read.admits(v), v.LastIndex < r.Index:
 		return none
 	case v.Take && !holds:
 		// Even if it alone is listed: an earlier write of its own could still list the other node.

@@ -13,7 +13,8 @@ const (
 	RecoverAfter = 60 * time.Second
 )
 
-// MinLease is the shortest lease in whose second half a node can still take the record.
+// MinLease is the shortest lease in whose second half a node can still take the record. A read
+// and the write after it share one timeout.
 func (s *Store) MinLease() time.Duration { return 2 * (HeadStart + s.RequestTimeout()) }
 
 // Standing is how fit a node is to continue alone.
@@ -49,9 +50,10 @@ type Monitor struct {
 }
 
 // Observe takes how both nodes reach the store. If fence devices could decide in its place, the
-// store must serve both nodes. Otherwise one is better than none.
-func (m *Monitor) Observe(now time.Duration, self, peer Reach, devices bool) {
-	if !(self.Failing && peer.Failing || devices && (self.Failing || peer.Failing)) {
+// store must serve both nodes. Otherwise one is better than none, if that one can take the record.
+func (m *Monitor) Observe(now time.Duration, self, peer Reach, devices func() bool) {
+	unable := func(r Reach) bool { return r.Failing || r.Excluded }
+	if failed := (self.Failing || peer.Failing) && (unable(self) && unable(peer) || devices()); !failed {
 		m.since = 0
 		return
 	}

@@ -48,7 +48,7 @@ func TestPacketOfALargeCluster(t *testing.T) {
 func TestPacketFlags(t *testing.T) {
 	for _, want := range []heartbeat.Packet{
 		{Node: "alpha", Yielded: true}, {Node: "alpha", DiskFailed: true, Sought: []string{"beta"}},
-		{Node: "alpha", Tiebreaker: tiebreaker.Reach{Good: true, Latency: 1400 * time.Millisecond}}, {Node: "alpha", Tiebreaker: tiebreaker.Reach{Failing: true}},
+		{Node: "alpha", Tiebreaker: tiebreaker.Reach{Good: true, Excluded: true, Latency: 1400 * time.Millisecond}}, {Node: "alpha", Tiebreaker: tiebreaker.Reach{Failing: true}},
 		{Node: "alpha", Unreported: true}, {Node: "alpha", Holds: []heartbeat.Address{heartbeat.AddressOf("vip"), 1}},
 	} {
 		data, err := appendPacket(nil, &want, mtuProbe{})

@@ -26,6 +26,7 @@ const (
 	unreportedBit
 	storeGoodBit
 	storeFailingBit
+	excludedBit
 
 	latencyShift = 16 // the bits from here on are the latency of the tie-breaker, in milliseconds
 )
@@ -71,7 +72,8 @@ func appendPacket(b []byte, p *heartbeat.Packet, m mtuProbe) ([]byte, error) {
 	}
 	b = binary.AppendUvarint(b, flag(p.Parted))
 	flags := flag(p.Yielded)*yieldedBit | flag(p.DiskFailed)*diskFailedBit | flag(p.Watchful)*watchfulBit | flag(p.Unreported)*unreportedBit
-	flags |= flag(p.Tiebreaker.Good)*storeGoodBit | flag(p.Tiebreaker.Failing)*storeFailingBit | uint64(p.Tiebreaker.Latency.Milliseconds())<<latencyShift
+	flags |= flag(p.Tiebreaker.Good)*storeGoodBit | flag(p.Tiebreaker.Failing)*storeFailingBit | flag(p.Tiebreaker.Excluded)*excludedBit
+	flags |= uint64(p.Tiebreaker.Latency.Milliseconds()) << latencyShift
 	holds := p.Holds[:min(len(p.Holds), heartbeat.MaxHolds)]
 	hasProbe := m.size > 0 || len(holds) > 0 // a member is written if a later one is
 	if p.Hears > 0 || p.Answer || len(p.Sought) > 0 || flags != 0 || hasProbe {
@@ -173,6 +175,7 @@ func decodePacket(b []byte) (p heartbeat.Packet, m mtuProbe, err error) {
 		p.Yielded, p.DiskFailed, p.Watchful = flags&yieldedBit != 0, flags&diskFailedBit != 0, flags&watchfulBit != 0
 		p.Unreported = flags&unreportedBit != 0
 		p.Tiebreaker.Good, p.Tiebreaker.Failing = flags&storeGoodBit != 0, flags&storeFailingBit != 0
+		p.Tiebreaker.Excluded = flags&excludedBit != 0
 		p.Tiebreaker.Latency = time.Duration(uint32(flags>>latencyShift)) * time.Millisecond
 	}
 	if len(r.b) > 0 {

@@ -6,6 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/tiebreaker"
 )
 
 // These scenarios test that a tie-breaker keeps services available. See scenario_tiebreaker_test.go.
@@ -135,6 +136,52 @@ func TestTheTiebreakerFails(t *testing.T) {
 			s.troubleStore(unreachable())
 			s.pass(60)
 		})
+	})
+}
+
+// TestATiebreakerThatNeitherNodeCanTake is deactivated, although one of them still reads the record.
+// The loss of the idle node then stops nothing.
+func TestATiebreakerThatNeitherNodeCanTake(t *testing.T) {
+	for name, fail := range map[string]func(s *stage){
+		"too slow": func(s *stage) {
+			s.troubleStore(func(_ *Host, _ *tiebreaker.Request, f *fate) { f.lands += 1300 * time.Millisecond })
+		},
+		"read-only": func(s *stage) {
+			s.hold()
+			s.atSwaps(func(_ *tiebreaker.Record, f *fate) { f.refused = true })
+			s.begin(2)
+		},
+		"wiped": func(s *stage) { s.cutStore(1); s.store.data = nil },
+		"a sole voter is cut off": func(s *stage) {
+			s.cutStore(1)
+			s.stopInOrder(2)
+			s.begin(2)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			playTied(t, tied(), func(s *stage) {
+				s.undisturbed(func() {
+					fail(s)
+					s.await(60, "both vote without a tie-breaker", func() bool { return s.voters() == 2 && s.host(1).daemon.state.Tiebreaker == nil })
+					s.pass(1)
+					s.isolate(2)
+					s.pass(15)
+				})
+				s.store.troubles = nil
+			})
+		})
+	}
+}
+
+// TestAReloadWaitsWhileTheRecordIsHeld: a new daemon would have neither the record nor a lease.
+func TestAReloadWaitsWhileTheRecordIsHeld(t *testing.T) {
+	playTied(t, tied(), func(s *stage) {
+		s.hold()
+		s.announceRestart(1)
+		s.never(10, "the daemon of n1 exits", func() bool { return s.host(1).daemon == nil })
+		s.begin(2)
+		s.await(10, "the daemon of n1 exits", func() bool { return s.host(1).daemon == nil })
+		s.begin(1)
 	})
 }
 

@@ -69,6 +69,13 @@ func (s *stage) hold() {
 	s.pass(1)
 }
 
+// unconfigureTiebreaker ignores the reply, since n1 may fail before it.
+func (s *stage) unconfigureTiebreaker() {
+	c := s.shape.config()
+	c.Tiebreaker = nil
+	s.wish(1, apply(c))
+}
+
 func (s *stage) stopsHang(n int) {
 	for range 10 {
 		s.agent = append(s.agent, agentTrouble{host: n - 1, action: "stop", fault: agentHangs, until: s.now + time.Hour})
@@ -194,11 +201,7 @@ func TestNoVoteWithoutTheRecord(t *testing.T) {
 
 // TestAFailureAtEveryStepOfATiebreakerChange, and of a change of voters beside it.
 func TestAFailureAtEveryStepOfATiebreakerChange(t *testing.T) {
-	unconfigure := func(s *stage) { // n1 may fail before it replies
-		c := s.shape.config()
-		c.Tiebreaker = nil
-		s.wish(1, apply(c))
-	}
+	unconfigure := (*stage).unconfigureTiebreaker
 	changes := []struct {
 		name          string
 		before, begin func(s *stage)
@@ -238,6 +241,27 @@ func TestAFailureAtEveryStepOfATiebreakerChange(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// TestAChangeArrivesBeforeTheWinnerHasForked: the link fails as n1 deactivates the tie-breaker, and
+// is back while the disk of n2, which has taken the record, delays the new lineage.
+func TestAChangeArrivesBeforeTheWinnerHasForked(t *testing.T) {
+	for _, sync := range []float64{0.2, 0.5, 1} {
+		playTied(t, tied(), func(s *stage) {
+			s.change++
+			s.when("", 1, 0, func(*Host) { s.isolate(1) })
+			s.unconfigureTiebreaker()
+			if !s.until(5*time.Second, time.Millisecond, s.lists("n2")) {
+				t.Fatalf("%v: n2 does not take the record", s)
+			}
+			s.host(2).slow = seconds(sync)
+			s.heal(1)
+			s.pass(4)
+			s.host(2).slow = 0
+			s.isolate(1)
+			s.pass(20)
+		})
 	}
 }
 
@@ -348,5 +372,16 @@ func TestTheFormerWinnerBoots(t *testing.T) {
 				s.startAfresh(1)
 			})
 		})
+	}
+}
+
+// TestTiebreakerSeeds runs a few random worlds; 'make release-check' runs thousands.
+func TestTiebreakerSeeds(t *testing.T) {
+	s := Many(1, 10, Options{Length: 2 * time.Minute, Tiebreaker: true}, nil)
+	for _, r := range s.Failures {
+		t.Errorf("seed %d: %v (see it: ha sim --tiebreaker --seed %d --minutes 2 --trace)", r.Shape.Seed, r.Breaches[0], r.Shape.Seed)
+	}
+	if s.Stats["store request timed out"] == 0 {
+		t.Errorf("no store has failed: %v", s.Stats)
 	}
 }

@@ -28,9 +28,11 @@ func setups() []setup {
 		return s
 	}
 	witness := func(s Shape) Shape { s.Witness = true; return s }
+	tiebroken := func(s Shape) Shape { s.Tiebreaker = true; return s }
 	return []setup{
 		{"1 node", noFencing(small(1))},
 		{"2 nodes, power fencing", small(2)},
+		{"2 nodes, tie-breaker and watchdogs", tiebroken(watchdogs(small(2)))},
 		{"2 nodes, no fence device", noFencing(small(2))},
 		{"2 nodes and a witness, power fencing", witness(small(3))},
 		{"2 nodes and a witness, watchdogs", witness(watchdogs(small(3)))},
