@@ -21,7 +21,7 @@ import (
 func newWitness() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "witness",
-		Short: "Run a witness server, the tie-breaker of two-node clusters (experimental)",
+		Short: "Run a witness server, the tie-breaker of two-node clusters",
 		Long: `A witness server keeps the tie-breaker records of up to ` + fmt.Sprint(witness.MaxClusters) + ` two-node clusters. It is not a member of
 any of them. Run it, and these commands, on a machine that does not fail together with their nodes.
 Its data is in ` + witness.Directory + `.`,

@@ -110,9 +110,6 @@ func (p *printer) storeFields(attribute string, fields []storeField) {
 func tiebreakerReference(b *strings.Builder) {
 	fmt.Fprintf(b, `## Tie-breaker (block `+"`tiebreaker`"+`)
 
-**Experimental: do not use it in production.** Status, alerts and readiness do not take the
-tie-breaker into account, no command initialises its disks, and the S3 store is untested.
-
 The block has exactly one of the first three fields.
 
 | name | value |

@@ -160,16 +160,6 @@ func (c *memberCheck) tiebreakerHost(owner map[netip.Addr]string) {
 	c.problems = append(c.problems, p)
 }
 
-// CheckExperimental warns of features that are not ready for production.
-func CheckExperimental(cfg *cluster.Config) []Problem {
-	if cfg.Tiebreaker == nil {
-		return nil
-	}
-	return []Problem{{At: TiebreakerAt, Remark: true,
-		Text: "it is experimental: status, alerts and 'ha ready' do not take it into account, and only a witness has been tried as its store",
-		Hint: "in production, use fence devices or a third node"}}
-}
-
 // CheckTiebreaker remarks on a tie-breaker that cannot bring about a failover.
 func CheckTiebreaker(cfg *cluster.Config, members []cluster.Member) (remarks []Problem) {
 	switch {
