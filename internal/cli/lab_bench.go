@@ -42,12 +42,15 @@ scripts/lab-peers unpacks them; they run on the lab's hosts only.
 It then gives ha and Pacemaker a fence device that takes 5 s, and compares a
 crash, and the hosts fenced and the downtime after pauses, CPU load, stalled
 disks, a network outage and a pulled cable. Last come VRRP and keepalived in
-front of nginx on two hosts, and the balancer on three under wrk.`,
+front of nginx on two hosts, and the balancer on three under wrk.
+The rows tiebreaker-witness, tiebreaker-disk and tiebreaker-s3 crash the serving
+one of two hosts that have watchdogs and no fence device.`,
 		Example: `  ha lab bench --runs 11 --json
   ha lab bench --peers
   ha lab bench --only extreme,keepalived-tuned
   ha lab bench --only normal-bmc,pacemaker-bmc
   ha lab bench --only vrrp,keepalived-nginx
+  ha lab bench --only tiebreaker-witness,tiebreaker-disk
   ha lab bench --hosts 16`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -55,12 +58,18 @@ front of nginx on two hosts, and the balancer on three under wrk.`,
 			if err != nil {
 				return err
 			}
+			var possible []bench.Contender
 			for _, c := range contenders {
-				if err := c.Check(); err != nil {
+				switch err := c.Check(); {
+				case err == nil:
+					possible = append(possible, c)
+				case c.Optional() && len(f.only) == 0:
+					fmt.Fprintf(cmd.ErrOrStderr(), "... skipping %s: %v\n", c.Name, err)
+				default:
 					return err
 				}
 			}
-			b, err := f.measure(cmd, o.name, contenders)
+			b, err := f.measure(cmd, o.name, possible)
 			if errors.Is(err, context.Canceled) {
 				err = errors.New("the measurement was interrupted")
 			}

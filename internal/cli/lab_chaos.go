@@ -33,6 +33,9 @@ the hosts themselves. The exit code is 0 only if there never were two owners, no
 acknowledged write was lost, all recovered, and the status on every node then
 matched the hosts and the client.
 
+With --tiebreaker, its store fails too. If nothing else fails meanwhile, any
+reboot of a node or stop of the service fails the run.
+
 --ride-out injects only faults that the cluster must ride out, one at a time:
 an idle host paused for 20 s, the serving host for 3 s, the network down for
 25 s (not with two nodes), 300 busy tasks, a memory leak, 500 API readers, the
@@ -42,6 +45,7 @@ after 4 minutes. By default the fence device takes 5 s, and there is a gateway.`
 		Example: `  ha lab chaos --minutes 10 --seed 7
   ha lab chaos --nodes 2 --minutes 5 --json
   ha lab chaos --ride-out --nodes 2
+  ha lab chaos --tiebreaker disk --disks 3
   ha lab chaos --vrrp --nodes 2
   ha lab chaos --nodes 5 --watchdog --witness
   ha lab chaos --minutes 0.5 --plant double-owner     the checks must see it`,

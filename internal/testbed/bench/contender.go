@@ -31,6 +31,7 @@ type Contender struct {
 	period   time.Duration            // of its heartbeats and checks, over which the faults are spread
 	goals    map[string]time.Duration // by the key of a fault
 
+	tiebreaker   lab.Store
 	fenceTime    time.Duration
 	bootTime     time.Duration
 	disturbances []lab.Disturbance
@@ -140,7 +141,7 @@ func (t *trial) record(key, name, unit string, samples []float64) {
 
 func (t *trial) run(ctx context.Context) (err error) {
 	disturbed := len(t.disturbances) > 0
-	spec := lab.Spec{Name: t.options.Name, Nodes: t.Hosts, Links: 2, FenceTime: t.fenceTime, BootTime: t.bootTime, HostFaults: disturbed, Temporary: true}
+	spec := lab.Spec{Name: t.options.Name, Nodes: t.Hosts, Links: 2, Tiebreaker: t.tiebreaker, FenceTime: t.fenceTime, BootTime: t.bootTime, HostFaults: disturbed, Temporary: true}
 	t.lab, err = lab.Up(ctx, spec, t.options.Binary)
 	if err != nil {
 		return err
@@ -243,7 +244,7 @@ func (t *trial) round(ctx context.Context, f fault, onLeader bool, delay time.Du
 // wait for that also proves that the contender has fenced it.
 func (t *trial) repair(ctx context.Context, host string) error {
 	defer delete(t.boots, host)
-	if !t.Fences {
+	if !t.Fences || t.tiebreaker != "" { // No watchdog boots a host that has lost power.
 		return errors.Join(t.lab.Crash(host), t.lab.Heal(""), t.lab.Start(host))
 	}
 	if err := t.lab.Heal(""); err != nil {
@@ -283,7 +284,7 @@ func (t *trial) startWhereBooted(ctx context.Context) error {
 	}
 	for _, h := range status.Hosts {
 		before, known := t.boots[h.Name]
-		if h.Name == lab.Client || h.Boots == before {
+		if !lab.IsNode(h.Name) || h.Boots == before {
 			continue
 		}
 		if err := t.system.boot(ctx, t.lab, h.Name); err != nil {

@@ -23,6 +23,17 @@ func FewAndMany(hosts int) []Contender {
 	return []Contender{few, many}
 }
 
+// tiebreakers returns ha on two hosts with watchdogs and each kind of tie-breaker, for crashes alone.
+func tiebreakers() (all []Contender) {
+	for _, store := range lab.Stores() {
+		c := preset("normal", lab.TiebreakerFailoverGoal)
+		c.Name, c.Hosts, c.tiebreaker, c.faults = "tiebreaker-"+string(store), 2, store, c.faults[:1]
+		c.Setting += fmt.Sprintf(", watchdogs of %v, no fence device, tie-breaker %s", lab.TiebreakerWatchdogTimeout, store)
+		all = append(all, c)
+	}
+	return all
+}
+
 func preset(detection string, crashGoal time.Duration) Contender {
 	return Contender{
 		Name: detection, Setting: "ha with detection " + detection, Hosts: 3, Fences: true,

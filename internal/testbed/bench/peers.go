@@ -27,11 +27,17 @@ func Field() []Contender {
 		standard,
 		pacemaker{monitor: 100 * time.Millisecond, token: 130 * time.Millisecond}.contender("pacemaker-tuned", "extreme", 4),
 	)
-	return slices.Concat(instant, withRealDevice(instant[0]), withRealDevice(standard), webServers(), balancers())
+	return slices.Concat(instant, withRealDevice(instant[0]), withRealDevice(standard), tiebreakers(), webServers(), balancers())
 }
+
+// Optional reports whether a comparison is complete without this contender.
+func (c Contender) Optional() bool { return c.tiebreaker != "" }
 
 // Check tells why the contender cannot run on this machine.
 func (c Contender) Check() error {
+	if c.tiebreaker != "" {
+		return c.tiebreaker.Check()
+	}
 	for _, program := range c.needs {
 		if _, err := os.Stat(program); err != nil {
 			return fmt.Errorf("the row %s needs %s: scripts/test-deps, in the source of ha, installs it", c.Name, program)

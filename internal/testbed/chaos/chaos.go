@@ -5,6 +5,7 @@ package chaos
 import (
 	"context"
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	"linuxha/client"
@@ -36,7 +37,7 @@ type Options struct {
 // empty and Unrecovered is "".
 type Report struct {
 	Nodes        int            `json:"nodes"`
-	SetUp        string         `json:"set_up"` // what fences, and whether there is a witness
+	SetUp        string         `json:"set_up"` // what fences, and whether there is a witness or a tie-breaker
 	Detection    string         `json:"detection"`
 	Seed         uint64         `json:"seed"`
 	Minutes      float64        `json:"minutes"`
@@ -52,7 +53,7 @@ type Report struct {
 	FalseStatus  []string       `json:"false_status,omitempty"`
 	Unrecovered  string         `json:"unrecovered,omitempty"`
 	RideOut      bool           `json:"ride_out,omitempty"`
-	Harm         []string       `json:"harm,omitempty"` // with RideOut: each fencing and stop, and its cause
+	Harm         []string       `json:"harm,omitempty"` // each fencing and stop after a fault that must be harmless
 
 	Availability float64 `json:"availability"`     // part of the time without an outage, 0..1
 	Outages      int     `json:"outages"`          // gaps of more than lab.OutageGap between two acknowledgements
@@ -69,6 +70,14 @@ func (r *Report) Clean() bool {
 
 // recoveryTime bounds how long everything may take to be well after a fault.
 const recoveryTime = 90 * time.Second
+
+// recoveryLimit adds the minute for which a store must work before the cluster relies on it again.
+func recoveryLimit(s lab.Spec) time.Duration {
+	if s.Tiebreaker != "" {
+		return recoveryTime + time.Minute
+	}
+	return recoveryTime
+}
 
 // fullConfig is what the cluster runs meanwhile: the service, and a guest that
 // migrates.
@@ -129,11 +138,11 @@ func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report
 		}
 	}
 	for time.Since(begin) < o.For && ctx.Err() == nil && c.report.Unrecovered == "" {
-		before, err := c.observe()
+		before, err := observe(c.lab)
 		if err != nil {
 			return nil, err
 		}
-		cause := "no fault"
+		cause, harmless := "no fault", o.RideOut
 		switch {
 		case o.Plant == "restart" || o.Plant == "fencing":
 			cause, err = "a planted "+o.Plant, c.plantHarm(ctx, o.Plant)
@@ -143,6 +152,9 @@ func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report
 		case o.RideOut:
 			c.lossy = true
 			cause, err = c.rideOut(ctx)
+		case l.Spec.Tiebreaker != "" && c.rand.IntN(100) < storeRounds:
+			harmless = true
+			cause, err = c.storeRound(ctx)
 		default:
 			c.round(ctx)
 		}
@@ -157,7 +169,7 @@ func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report
 		// the client has to be served, too.
 		served := writer.Acknowledged()
 		wellAndServed := func(s *client.Status) bool { return well(s) && writer.Acknowledged() > served }
-		if _, err := l.AwaitEvery(ctx, recoveryTime, 200*time.Millisecond, "all is well", wellAndServed); err != nil {
+		if _, err := l.AwaitEvery(ctx, recoveryLimit(l.Spec), 200*time.Millisecond, "all is well", wellAndServed); err != nil {
 			if ctx.Err() != nil {
 				break
 			}
@@ -168,7 +180,7 @@ func Run(ctx context.Context, l *lab.Lab, o Options, tell func(string)) (*Report
 		if err := c.checkStatus(ctx, writer); err != nil {
 			return nil, err
 		}
-		if o.RideOut {
+		if harmless {
 			if err := c.noteHarm(before, cause); err != nil {
 				return nil, err
 			}
@@ -220,12 +232,18 @@ func (r *Report) availability(begin time.Time, took time.Duration, times []time.
 
 // setUp says in words what a cluster in such a lab relies on.
 func setUp(s lab.Spec) string {
-	text := "power"
-	if s.Watchdog {
-		text = "watchdog"
+	var parts []string
+	if s.HasFenceDevice() {
+		parts = append(parts, "power")
+	}
+	if s.HasWatchdogs() {
+		parts = append(parts, "watchdog")
 	}
 	if s.Witness {
-		text += ", witness"
+		parts = append(parts, "witness")
 	}
-	return text
+	if s.Tiebreaker != "" {
+		parts = append(parts, "tie-breaker "+string(s.Tiebreaker))
+	}
+	return strings.Join(parts, ", ")
 }

@@ -153,9 +153,7 @@ func (c *chaos) round(ctx context.Context) {
 			host = c.migrating
 		}
 		c.migrating = ""
-		c.tell(fmt.Sprintf("%s on %s", f.name, host))
-		c.report.Faults[f.name]++
-		c.report.FaultsTotal++
+		c.announce(f, host)
 		c.lossy = c.lossy || dropsAdvertisements(f)
 		// A fault may be impossible now, since an earlier one has struck its host:
 		// that is no failure of the cluster.
@@ -170,19 +168,33 @@ func (c *chaos) round(ctx context.Context) {
 			return
 		}
 	}
-	if c.rand.IntN(100) < 25 {
-		_ = lab.Sleep(ctx, time.Duration(c.rand.IntN(12000))*time.Millisecond) // ctx is looked at by the caller
+	percent, longest := 25, 12000
+	if c.lab.Spec.Tiebreaker != "" {
+		percent, longest = 40, 20000 // a failover takes 12 s
 	}
+	if c.rand.IntN(100) < percent {
+		_ = lab.Sleep(ctx, time.Duration(c.rand.IntN(longest))*time.Millisecond) // ctx is looked at by the caller
+	}
+}
+
+func (c *chaos) announce(f fault, host string) {
+	c.tell(fmt.Sprintf("%s on %s", f.name, host))
+	c.report.Faults[f.name]++
+	c.report.FaultsTotal++
 }
 
 func (c *chaos) pick() fault {
 	possible := slices.DeleteFunc(slices.Clone(faults), func(f fault) bool {
-		// With watchdogs there is no fence device.
-		return c.lab.Spec.Watchdog && strings.Contains(f.name, "fence") || !c.lab.Spec.HostFaults && f.name == "slow disk"
+		return !c.lab.Spec.HasFenceDevice() && f.name == "dead fence device" || !c.lab.Spec.HostFaults && f.name == "slow disk"
 	})
 	for _, d := range c.disturbances {
 		possible = append(possible, asFault(d))
 	}
+	return c.draw(append(possible, tiebreakerFaults(c.lab.Spec)...))
+}
+
+// draw picks a fault at random, by weight.
+func (c *chaos) draw(possible []fault) fault {
 	sum := 0
 	for _, f := range possible {
 		sum += f.weight

@@ -14,8 +14,8 @@ import (
 // CheckRideOut tells why a cluster does not promise to ride disturbances out.
 func CheckRideOut(spec lab.Spec, detection string) error {
 	switch {
-	case spec.Watchdog:
-		return errors.New("--ride-out needs a fence device, since a watchdog resets a host that is silent for too long: omit --watchdog")
+	case spec.HasWatchdogs():
+		return errors.New("--ride-out needs a fence device, since a watchdog resets a host that is silent for too long: omit --watchdog and --tiebreaker")
 	case spec.Nodes < 2:
 		return errors.New("--ride-out needs two or more nodes")
 	case detection == "fast" || detection == "extreme":
@@ -98,18 +98,19 @@ type calm struct {
 	owners map[string][]string // every start of the ledger, and of the address, is a new claim
 }
 
-func (c *chaos) observe() (calm, error) {
-	status, err := c.lab.Status()
+func observe(l *lab.Lab) (calm, error) {
+	status, err := l.Status()
 	if err != nil {
 		return calm{}, err
 	}
-	alive, err := c.lab.Owners()
-	return calm{status.Hosts, alive}, err
+	alive, err := l.Owners()
+	delete(alive, lab.GuestResource) // It may still be migrating.
+	return calm{slices.DeleteFunc(status.Hosts, func(h lab.HostStatus) bool { return !lab.IsNode(h.Name) }), alive}, err
 }
 
 // noteHarm reports what has changed since an observation.
 func (c *chaos) noteHarm(before calm, cause string) error {
-	after, err := c.observe()
+	after, err := observe(c.lab)
 	if err != nil {
 		return err
 	}

@@ -32,7 +32,7 @@ func (c *chaos) checkStatus(ctx context.Context, writer *lab.Writer) error {
 				answers = append(answers, s)
 			}
 		}
-		seen, err := c.observeHosts()
+		seen, err := observeHosts(c.lab)
 		if err != nil {
 			return err
 		}
@@ -55,8 +55,8 @@ func (c *chaos) checkStatus(ctx context.Context, writer *lab.Writer) error {
 	}
 }
 
-func (c *chaos) observeHosts() (seen observation, err error) {
-	hosts, err := c.lab.Status()
+func observeHosts(l *lab.Lab) (seen observation, err error) {
+	hosts, err := l.Status()
 	if err != nil {
 		return seen, err
 	}
@@ -65,7 +65,7 @@ func (c *chaos) observeHosts() (seen observation, err error) {
 			seen.off = append(seen.off, h.Name)
 		}
 	}
-	claims, err := c.lab.Owners()
+	claims, err := l.Owners()
 	seen.owners = map[string][]string{}
 	for service, what := range map[string]string{lab.ServiceGroup: "ledger", lab.GuestResource: lab.GuestResource} {
 		for _, claim := range claims[what] {

@@ -200,6 +200,9 @@ func Describe(s *client.Status) string {
 	for _, n := range s.Nodes {
 		parts = append(parts, n.Name+" "+n.State)
 	}
+	if s.Tiebreaker != nil {
+		parts = append(parts, fmt.Sprintf("the tie-breaker lists %v", Listed(s)))
+	}
 	for _, id := range primitives(s.Resources) {
 		parts = append(parts, fmt.Sprintf("%s on %q", id, PlaceOf(s, id)))
 	}
@@ -212,6 +215,7 @@ func Describe(s *client.Status) string {
 // AllOnline reports whether every node of the lab is online and not in standby,
 // and nothing is being fenced.
 // Of three or more, three have to vote again: only then may any of them fail.
+// For the same reason, a tie-breaker has to be active and list both nodes.
 func (l *Lab) AllOnline(s *client.Status) bool {
 	online, voters := 0, 0
 	for _, n := range s.Nodes {
@@ -222,7 +226,8 @@ func (l *Lab) AllOnline(s *client.Status) bool {
 			voters++
 		}
 	}
-	return online == l.Spec.Nodes && (online < 3 || voters >= 3) && len(s.Fencings) == 0
+	return online == l.Spec.Nodes && (online < 3 || voters >= 3) && len(s.Fencings) == 0 &&
+		(l.Spec.Tiebreaker == "" || len(Listed(s)) == 2)
 }
 
 // PlaceOf returns the node on which a primitive is started, "" if there is none

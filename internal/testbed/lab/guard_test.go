@@ -1,6 +1,8 @@
 package lab_test
 
 import (
+	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -176,4 +178,40 @@ func TestWatchdogWithWitness(t *testing.T) {
 		must(t, l.Start(active))
 	}
 	awaitWhole(t, l)
+}
+
+// Without a fence device, a node that is to be fenced resets itself.
+func TestWatchdogFences(t *testing.T) {
+	if os.Getenv("HA_RELEASE_CHECK") == "" {
+		t.Skip("slow: set HA_RELEASE_CHECK=1")
+	}
+	l := formWatched(t, lab.Spec{Nodes: 3, Links: 2})
+	for _, leader := range []bool{true, false} {
+		victim := awaitWhole(t, l).Leader
+		if !leader {
+			victim = otherThan(l, victim)
+		}
+		moveTo(t, l, victim)
+		before := hostStatus(t, l, victim)
+		t.Log(labtest.Output(t, l, otherThan(l, victim), "ha", "fence", victim, "--yes"))
+		if hostStatus(t, l, victim).BootID == before.BootID {
+			t.Errorf("ha fence returned before %s was reset", victim)
+		}
+		awaitPlace(t, l)
+	}
+
+	// An agent whose stop fails until its host has booted.
+	for _, node := range l.Nodes() {
+		must(t, l.WriteFile(t.Context(), node, "/etc/init.d/stuck", "#!/bin/sh\n# Provides: stuck\ncase $1 in\nstart) touch /run/stuck ;;\nstop) [ ! -e /run/stuck ] ;;\nstatus) [ -e /run/stuck ] || exit 3 ;;\nesac\n"))
+		labtest.Output(t, l, node, "chmod", "+x", "/etc/init.d/stuck")
+	}
+	must(t, l.Apply(t.Context(), l.BaseConfig("normal")+lab.ServiceConfig(lab.ProcessServer)+"resource \"stuck\" { agent = \"lsb:stuck\" }\n"))
+	victim := lab.PlaceOf(await(t, l, "stuck runs", func(s *client.Status) bool { return lab.PlaceOf(s, "stuck") != "" }), "stuck")
+	before := hostStatus(t, l, victim)
+	labtest.Output(t, l, otherThan(l, victim), "ha", "resource", "move", "stuck", "--wait", "0")
+	await(t, l, "stuck runs elsewhere", func(s *client.Status) bool { return !slices.Contains([]string{"", victim}, lab.PlaceOf(s, "stuck")) })
+	if hostStatus(t, l, victim).BootID == before.BootID {
+		t.Errorf("stuck was started elsewhere before %s was reset", victim)
+	}
+	awaitPlace(t, l)
 }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"os"
 	"time"
+
+	"linuxha/client"
 )
 
 // Store is a kind of tie-breaker.
@@ -18,6 +20,9 @@ const (
 	S3Store      Store = "s3"
 )
 
+// Stores returns all kinds.
+func Stores() []Store { return []Store{WitnessStore, DiskStore, S3Store} }
+
 // TiebreakerHost runs the store. With DiskStore it stands for the disk array: the disks work only
 // while it runs.
 const TiebreakerHost = "tiebreaker"
@@ -27,6 +32,9 @@ const StoreLink = MaxLinks + 1
 
 // TiebreakerWatchdogTimeout is the watchdog timeout of clusters with a tie-breaker.
 const TiebreakerWatchdogTimeout = 5 * time.Second
+
+// TiebreakerFailoverGoal is the outage that a crash may cost such a cluster on an idle machine.
+const TiebreakerFailoverGoal = 13 * time.Second
 
 var (
 	storeHost    = hostID{Name: TiebreakerHost, Number: 252, StoreLink: true}
@@ -98,6 +106,14 @@ func (s Spec) tiebreakerBlock() string {
 		store = fmt.Sprintf("s3 = { url = %q, region = \"lab\", key = %q, secret = file(%q) }", s3URL(), s3Key, secretFile)
 	}
 	return "\ntiebreaker {\n  " + store + "\n}\n"
+}
+
+// Listed returns the nodes that an active tie-breaker allows to continue alone.
+func Listed(s *client.Status) []string {
+	if s.Tiebreaker == nil || !s.Tiebreaker.Active {
+		return nil
+	}
+	return s.Tiebreaker.Listed
 }
 
 // prepareStore does what an administrator does before configuring the tie-breaker.
