@@ -52,6 +52,9 @@ func (v *View) services() (out []client.ServiceStatus) {
 		if service.VRRP {
 			placeAddress(&x, members[service.ID][0])
 		}
+		if (service.Stateless || service.VRRP) && len(x.On) == 0 {
+			x.MaybeOn = withCutOff(x.MaybeOn, s.Members)
+		}
 		switch x = describeService(service, members[service.ID], x, unmonitored); {
 		case len(x.On) == 0 && (elsewhere || service.VRRP && members[service.ID][0].HeldOutside):
 			x.State = client.ServiceUnknown
@@ -64,6 +67,17 @@ func (v *View) services() (out []client.ServiceStatus) {
 	}
 	v.markEmptyAddresses(out)
 	return out
+}
+
+// withCutOff adds the members that a fence device has cut off and left running. They keep their
+// stateless services, and clients may still reach them.
+func withCutOff(nodes []string, members []cluster.Member) []string {
+	for i := range members {
+		if m := &members[i]; m.Cut && !slices.Contains(nodes, m.Name) {
+			nodes = append(slices.Clip(nodes), m.Name)
+		}
+	}
+	return nodes
 }
 
 // describeService completes x, which has the nodes of a service.

@@ -206,3 +206,10 @@ func TestStorageFencingWithATiebreaker(t *testing.T) {
 		})
 	}
 }
+
+// TestAStatelessServiceOnACutOffNode is not reported as down while the other node is in standby.
+func TestAStatelessServiceOnACutOffNode(t *testing.T) {
+	for _, b := range Run(1228062151, Options{Length: 3 * time.Minute, Tiebreaker: true}).Breaches {
+		t.Error(b)
+	}
+}
