@@ -52,10 +52,10 @@ var tiebreakerCases = []struct {
 		p.awaitAlone(p.serving)
 		p.keepsServing(failoverWindow)
 	}},
-	{"links fail and one host is fenced", true, func(p *pair) {
+	{"links fail beside a fence device", true, func(p *pair) {
 		p.partition()
-		p.awaitBoot(p.idle)
-		p.keepsServing(failoverWindow + 10*time.Second) // the loser waits that long after its boot
+		p.awaitAlone(p.serving)
+		p.keepsServing(failoverWindow)
 	}},
 	{"store fails", false, func(p *pair) {
 		p.crash(lab.TiebreakerHost)

@@ -227,7 +227,7 @@ func (l *Lab) AllOnline(s *client.Status) bool {
 		}
 	}
 	return online == l.Spec.Nodes && (online < 3 || voters >= 3) && len(s.Fencings) == 0 &&
-		(l.Spec.Tiebreaker == "" || len(Listed(s)) == 2)
+		(l.Spec.Tiebreaker == "" || s.Tiebreaker != nil && s.Tiebreaker.State == client.TiebreakerReady)
 }
 
 // PlaceOf returns the node on which a primitive is started, "" if there is none
