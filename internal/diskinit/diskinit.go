@@ -28,7 +28,7 @@ type Cluster interface {
 type Request struct {
 	Paths   []string
 	Reset   bool          // a tie-breaker's disks may be overwritten
-	Watch   time.Duration // how long a record must stay unchanged first
+	Watch   time.Duration // how long they must stay unchanged first
 	Cluster Cluster       // nil: this host is not a node
 
 	Confirm  func(disks []Disk) error // is called before anything is written
@@ -155,7 +155,7 @@ func isActive(state *client.State, all disk.Candidates) bool {
 func (r *Request) requireNoSBD(ctx context.Context, state *client.State, all disk.Candidates) error {
 	var members []string
 	for _, m := range state.Members {
-		members = append(members, shortName(m.Name))
+		members = append(members, m.Name)
 		switch v, err := r.Cluster.AskHost(ctx, m.Name, client.HostQuestion{SBD: true}); {
 		case err != nil:
 			return fmt.Errorf("cannot ask %s whether sbd runs there (%w); start ha on that node, then repeat this command", m.Name, err)
@@ -166,24 +166,29 @@ func (r *Request) requireNoSBD(ctx context.Context, state *client.State, all dis
 		}
 	}
 	for _, c := range all {
+		// A member stands for one slot: db.north and db.south are not both the member db.
+		left := slices.Clone(members)
 		for _, node := range c.SBDNodes {
-			if !slices.Contains(members, shortName(node)) {
+			i := slices.IndexFunc(left, func(member string) bool { return sameHost(member, node) })
+			if i < 0 {
 				return fmt.Errorf("disk %s has an sbd slot for %q, which is not a member and cannot be asked whether sbd runs; join that host, "+
 					"or if it no longer uses the disk, clear the slots with 'sbd -d %[1]s create'", c.Path, node)
 			}
+			left = slices.Delete(left, i, i+1)
 		}
 	}
 	return nil
 }
 
-func shortName(host string) string {
-	name, _, _ := strings.Cut(host, ".")
-	return strings.ToLower(name)
+// sameHost reports whether two names are equal, or one is the other with a domain.
+func sameHost(a, b string) bool {
+	a, b = strings.ToLower(a)+".", strings.ToLower(b)+"."
+	return strings.HasPrefix(a, b) || strings.HasPrefix(b, a)
 }
 
-// watch fails as soon as a node of any cluster writes a record on the disks.
+// watch fails as soon as a node of any cluster writes to the disks of a tie-breaker.
 func (r *Request) watch(ctx context.Context, all disk.Candidates) error {
-	if !slices.ContainsFunc(all, func(c *disk.Candidate) bool { return len(c.Record) > 0 }) {
+	if holding(all, disk.Tiebreaker) == nil {
 		return nil
 	}
 	r.Progress(fmt.Sprintf("checking for %v that no cluster writes to the disks", r.Watch))

@@ -26,11 +26,11 @@ type nodes struct {
 func idle() *nodes { return &nodes{beta: client.HostView{SBDRuns: new(false)}} }
 
 func (n *nodes) State(context.Context) (*client.State, error) {
-	return &client.State{Members: []cluster.Member{{Name: "alpha"}, {Name: "beta"}}, Tiebreaker: n.active}, nil
+	return &client.State{Members: []cluster.Member{{Name: "alpha"}, {Name: "beta.example.com"}}, Tiebreaker: n.active}, nil
 }
 
 func (n *nodes) AskHost(_ context.Context, node string, _ client.HostQuestion) (*client.HostView, error) {
-	if node == "beta" {
+	if node != "alpha" {
 		return &n.beta, n.err
 	}
 	return &client.HostView{SBDRuns: new(false)}, nil
@@ -85,12 +85,15 @@ func TestOtherDataIsNeverOverwritten(t *testing.T) {
 }
 
 func TestSBD(t *testing.T) {
-	sbd := map[int]string{0: sbdHeader, 512: "\x01alpha", 1536: "\x01Beta.example.com"}
+	sbd := map[int]string{0: sbdHeader, 512: "\x01Alpha.example.com", 1536: "\x01beta"}
 	refused(t, request(t, sbd, nil), "run 'ha init' and 'ha join'")
 	refused(t, request(t, sbd, &nodes{beta: client.HostView{SBDRuns: new(true)}}), "sbd runs on beta")
 	refused(t, request(t, sbd, &nodes{err: errors.New("timeout")}), "cannot ask beta")
 	refused(t, request(t, sbd, &nodes{}), "upgrade ha")
 	refused(t, request(t, map[int]string{0: sbdHeader, 512: "\x01gamma"}, idle()), `slot for "gamma"`)
+	// Only one of these hosts can be the member.
+	refused(t, request(t, map[int]string{0: sbdHeader, 512: "\x01alpha.north", 1536: "\x01alpha.south"}, idle()), `slot for "alpha.south"`)
+	refused(t, request(t, map[int]string{0: sbdHeader, 512: "\x01beta.example.org"}, idle()), `slot for "beta.example.org"`)
 
 	n := idle()
 	r := request(t, sbd, n)
@@ -135,5 +138,20 @@ func TestReset(t *testing.T) {
 	succeeds(t, r, true)
 	if data, _, err := writer.Read(t.Context(), ""); data != nil || err != nil {
 		t.Errorf("after the reset: %q, %v", data, err)
+	}
+}
+
+// A newer version of ha may be using a disk that this one cannot read.
+func TestResetWatchesAnUnreadableDisk(t *testing.T) {
+	r := request(t, map[int]string{0: "HATIEBRK"}, nil)
+	r.Reset = true
+	r.Progress = func(string) {
+		f, err := os.OpenFile(r.Paths[0], os.O_WRONLY|os.O_SYNC, 0)
+		must(t, err)
+		_, err = f.WriteAt([]byte("HATIEBRK"), 4096)
+		must(t, errors.Join(err, f.Close()))
+	}
+	if _, err := Run(t.Context(), r); err == nil || !strings.Contains(err.Error(), "first remove it") {
+		t.Errorf("got %v", err)
 	}
 }
