@@ -86,7 +86,7 @@ func (k *Keeper) Step(v *View) *Request {
 	k.follow(v)
 	if c := k.call; c != nil {
 		a := k.answer
-		if a == nil && v.Now < c.sentAt+c.limit()+time.Second {
+		if a == nil && v.Now < c.sentAt+c.Limit()+time.Second {
 			return nil
 		}
 		if a == nil {
@@ -103,13 +103,6 @@ func (k *Keeper) Step(v *View) *Request {
 	k.began, k.again = v.Now, false
 	k.send(v, &call{Request: Request{Action: Read}})
 	return &k.call.Request
-}
-
-func (c *call) limit() time.Duration {
-	if c.Action == Check {
-		return CheckRequests * c.Store.RequestTimeout()
-	}
-	return c.Store.RequestTimeout()
 }
 
 // follow forgets what belongs to another store or another record (T5).

@@ -1,5 +1,7 @@
 package tiebreaker
 
+import "time"
+
 // Action is what a Request asks of the store.
 type Action string
 
@@ -11,9 +13,9 @@ const (
 )
 
 // CheckRequests is how many times the store's timeout a Check may take.
-const CheckRequests = 8
+const CheckRequests = 9
 
-// Request is one call of the store. The driver answers it once, within the store's timeout, and
+// Request is one call of the store. The driver answers it once, within its Limit, and
 // never sends a swap twice.
 type Request struct {
 	ID     uint64
@@ -24,6 +26,14 @@ type Request struct {
 
 	Version string // Swap: what the read returned; "": the record must not exist
 	Data    []byte // Swap: the new record, at most MaxRecord bytes
+}
+
+// Limit is the time within which the driver answers.
+func (q *Request) Limit() time.Duration {
+	if q.Action == Check {
+		return CheckRequests * q.Store.RequestTimeout()
+	}
+	return q.Store.RequestTimeout()
 }
 
 // MaxRecord is the size limit of an encoded record. With its header it fits one disk sector.

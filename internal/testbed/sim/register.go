@@ -56,10 +56,7 @@ func (h *Host) askStore(q *tiebreaker.Request) {
 	for _, t := range slices.Clone(r.troubles) {
 		(*t)(h, q, &f)
 	}
-	timeout := q.Store.RequestTimeout()
-	if q.Action == tiebreaker.Check {
-		timeout *= tiebreaker.CheckRequests
-	}
+	timeout := q.Limit()
 	a, boot, id := tiebreaker.Answer{ID: q.ID}, h.bootID(), h.disk.stored.Identity.RaftID
 	fail := func(after time.Duration, why string) {
 		h.inLife(after, func() { h.daemonStep(event.TiebreakerAnswered{ID: q.ID, Error: why}) })

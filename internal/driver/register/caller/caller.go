@@ -36,11 +36,7 @@ func New() *Caller { return &Caller{} }
 
 // Call returns within the request's time limit, or when ctx ends.
 func (c *Caller) Call(ctx context.Context, q tiebreaker.Request) tiebreaker.Answer {
-	limit := q.Store.RequestTimeout()
-	if q.Action == tiebreaker.Check {
-		limit *= tiebreaker.CheckRequests
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, q.Limit())
 	defer cancel()
 	a := tiebreaker.Answer{ID: q.ID}
 	r, err := c.open(ctx, &q.Store, q.Slot)

@@ -1,7 +1,6 @@
 package httpstore
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -36,32 +35,32 @@ func (r *Register) tryConditions(ctx context.Context, name string) error {
 		}
 		return nil
 	}
-	mustWin := func(version string, data []byte) error {
-		err := r.Swap(ctx, name, version, data)
-		if errors.Is(err, register.ErrConflict) {
-			return errors.New("the server rejects a conditional write that must succeed; upgrade it or use another store")
+	// mustWin returns the new version.
+	mustWin := func(version, text string) (string, error) {
+		switch err := r.Swap(ctx, name, version, []byte(text)); {
+		case errors.Is(err, register.ErrConflict):
+			return "", errors.New("the server rejects a conditional write that must succeed; upgrade it or use another store")
+		case err != nil:
+			return "", err
 		}
-		return err
+		data, version, err := r.Read(ctx, name)
+		if err == nil && string(data) != text {
+			err = errors.New("the server does not return what was just written; connect to it without a cache, or use another store")
+		}
+		return version, err
 	}
 	const someETag = "0123456789abcdef0123456789abcdef"
 	if err := mustLose(someETag, "If-Match on a missing object"); err != nil {
 		return err
 	}
-	first := []byte("first")
-	if err := mustWin("", first); err != nil {
+	version, err := mustWin("", "first")
+	if err != nil {
 		return err
 	}
 	if err := mustLose("", "If-None-Match"); err != nil {
 		return err
 	}
-	data, version, err := r.Read(ctx, name)
-	if err != nil {
-		return err
-	}
-	if !bytes.Equal(data, first) {
-		return errors.New("the server does not return what was just written; connect to it without a cache, or use another store")
-	}
-	if err := mustWin(version, []byte("second")); err != nil {
+	if _, err := mustWin(version, "second"); err != nil {
 		return err
 	}
 	return mustLose(version, "If-Match")

@@ -101,6 +101,11 @@ func (r *Register) call(ctx context.Context, method, name string, header http.He
 	}
 	request.Header = header
 	r.protocol.authorize(request, body)
+	if method == http.MethodGet {
+		// A stale read cannot win a swap, but it would prevent a failover. The header is not
+		// signed, because a proxy may change it.
+		request.Header.Set("Cache-Control", "no-cache")
+	}
 	raw, err := r.transport.RoundTrip(request)
 	if err != nil {
 		return nil, r.unreachable(cmp.Or(ctx.Err(), err))

@@ -2,14 +2,17 @@ package httpstore
 
 import (
 	"crypto/md5"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"linuxha/internal/driver/register"
 	"linuxha/internal/tiebreaker"
 )
 
@@ -58,6 +61,62 @@ func TestCheckRejectsIgnoredConditions(t *testing.T) {
 		err := OpenS3(tiebreaker.S3{URL: server.URL + "/votes"}, nil, time.Minute).Check(t.Context(), "r")
 		if (err == nil) != (condition == "") || err != nil && !strings.Contains(err.Error(), "ignores "+condition+",") {
 			t.Errorf("a server that ignores %q: %v", condition, err)
+		}
+	}
+}
+
+// caching is a proxy that keeps the first object that it gets.
+func caching(origin http.Handler, revalidates bool) http.HandlerFunc {
+	var kept *httptest.ResponseRecorder
+	return func(w http.ResponseWriter, r *http.Request) {
+		got := kept
+		if got == nil || r.Method != http.MethodGet || revalidates && r.Header.Get("Cache-Control") == "no-cache" {
+			got = httptest.NewRecorder()
+			origin.ServeHTTP(got, r)
+		}
+		if r.Method == http.MethodGet && got.Code == http.StatusOK {
+			kept = got
+		}
+		w.Header().Set("ETag", got.Header().Get("ETag"))
+		w.WriteHeader(got.Code)
+		_, _ = w.Write(got.Body.Bytes())
+	}
+}
+
+func TestCheckRejectsStaleReads(t *testing.T) {
+	for _, revalidates := range []bool{false, true} {
+		server := httptest.NewServer(caching(ignoring(""), revalidates))
+		defer server.Close()
+		err := OpenS3(tiebreaker.S3{URL: server.URL + "/votes"}, nil, time.Minute).Check(t.Context(), "r")
+		if (err == nil) != revalidates || err != nil && !strings.Contains(err.Error(), "without a cache") {
+			t.Errorf("revalidates = %v: %v", revalidates, err)
+		}
+	}
+}
+
+func TestSwapIsSentOnce(t *testing.T) {
+	for want, respond := range map[string]http.HandlerFunc{
+		"redirects": func(w http.ResponseWriter, r *http.Request) {
+			http.Redirect(w, r, "/elsewhere", http.StatusTemporaryRedirect)
+		},
+		"closed the connection": func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
+	} {
+		var puts atomic.Int32
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			_, _ = io.Copy(io.Discard, r.Body)
+			if puts.Add(1) > 1 {
+				respond(w, r)
+			}
+		}))
+		defer server.Close()
+		r := OpenS3(tiebreaker.S3{URL: server.URL + "/votes"}, nil, time.Minute)
+		// net/http resends only on a connection that has been used before.
+		if err := r.Swap(t.Context(), "r", "", []byte("one")); err != nil {
+			t.Fatal(err)
+		}
+		err := r.Swap(t.Context(), "r", "etag", []byte("two"))
+		if !strings.Contains(fmt.Sprint(err), want) || errors.Is(err, register.ErrConflict) || puts.Load() != 2 {
+			t.Errorf("got %v after %d requests, want %q after 2", err, puts.Load(), want)
 		}
 	}
 }
