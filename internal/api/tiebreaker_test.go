@@ -53,3 +53,16 @@ func TestChangedStoreIsTested(t *testing.T) {
 		}
 	}
 }
+
+// To test a store, a node reads the files and contacts the address that it names.
+func TestOnlyAnAdminNamesAStore(t *testing.T) {
+	g := newGuarded(t)
+	store := parse(t, "tiebreaker {\n disks = [\"/dev/a\"]\n}\n").Tiebreaker
+	for _, role := range []string{"viewer", "operator"} {
+		edited := g.edited(role, func(c *cluster.Config) { c.Tiebreaker = store })
+		g.expect(403, role, "POST /v1/plan", edited.Config)
+		g.expect(403, role, "POST /v1/request", order(cluster.Command{Config: edited}))
+		g.expect(403, role, "POST /v1/orders/preview", client.Order{Do: "apply", Config: &edited.Config})
+		g.expect(403, role, "POST /v1/hosts/alpha", client.HostQuestion{Tiebreaker: store})
+	}
+}

@@ -1,6 +1,11 @@
 package caller
 
 import (
+	"encoding/pem"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -72,6 +77,26 @@ func TestSecretFiles(t *testing.T) {
 	for content, want := range map[string]string{"\n": "is empty", "\xff\xfes\x00": "UTF-16", strings.Repeat("x", maxFile+1): "larger than"} {
 		if _, err := c.read(t.Context(), file(t, content)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
+func TestS3OverTLS(t *testing.T) {
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("ETag", `"1"`)
+		_, _ = io.WriteString(w, r.Proto)
+	}))
+	// HTTP/2 must not be used, because its transport resends requests.
+	server.EnableHTTP2, server.Config.ErrorLog = true, log.New(io.Discard, "", 0)
+	server.StartTLS()
+	defer server.Close()
+	ca := file(t, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})))
+	for caFile, want := range map[string]string{
+		ca: "HTTP/1.1", "": "unknown authority", file(t, "text"): "contains no PEM certificate", ca + ".missing": "no such file",
+	} {
+		s := tiebreaker.Store{S3: &tiebreaker.S3{URL: server.URL + "/votes", CAFile: caFile}, Timeout: time.Minute}
+		if a := New().Call(t.Context(), tiebreaker.Request{Action: tiebreaker.Read, Store: s, Name: "r"}); !strings.Contains(string(a.Data)+a.Error, want) {
+			t.Errorf("ca_file %q: got %+v, want %q", caFile, a, want)
 		}
 	}
 }
