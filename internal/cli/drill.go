@@ -23,7 +23,7 @@ func newDrill() *cobra.Command {
 		Use:   "drill [SERVICE]",
 		Short: "Fail a service over for real, measure its outage, and keep the result",
 		Long: `Stop a service where it runs, and have the node take over that would do so after a failure. With
---fence its node is fenced instead, with all that runs there, which also proves the fence device.
+--fence its node is fenced instead, with all that runs there, which also tests its fence device or watchdog.
 Clients notice either. Without SERVICE, list the drills so far.
 
 A drill shows what it will do and asks first. It is refused if a service would not come back. The

@@ -71,7 +71,9 @@ func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	}
 	slices.Sort(consequences)
 	plan := &client.DrillPlan{Drill: d, Effects: effects, Afterwards: afterwards, Consent: fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, d.From, d.Fence, consequences)))}
-	if q.Fence {
+	if q.Fence && model.OnlyWatchdogFences(d.From) {
+		plan.Risk = fmt.Sprintf("A fencing cannot be taken back. %s has no fence device, so it resets itself, and the others wait for its watchdog.", d.From)
+	} else if q.Fence {
 		plan.Risk = fmt.Sprintf("A fencing cannot be taken back. If the device fails, all this stays down until you have switched %s off by hand.", d.From)
 		if proof, _ := state.ProvenFencing(d.From); proof == nil {
 			plan.Risk += fmt.Sprintf("\nIt has never fenced %s. To try that while nothing runs there: ha node standby %[1]s; ha fence %[1]s", d.From)

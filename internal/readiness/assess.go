@@ -39,7 +39,8 @@ func (m *Model) Assess(services []Service, pairs bool) *Report {
 		m.pairs(r, len(faults), m.runs+2*allowed)
 	}
 	for _, n := range m.State.Members {
-		if needless := m.agreed.OnlyStateless() && len(m.ways[n.Name]) == 0; !m.State.IsWitness(&n) && !n.Off() && !needless {
+		needless := m.agreed.OnlyStateless() && len(m.ways[n.Name]) == 0 && !CountsOnWatchdog(m.State, &n)
+		if !m.State.IsWitness(&n) && !n.Off() && !needless {
 			r.Fencing = append(r.Fencing, m.fenceNow(&n))
 		}
 	}

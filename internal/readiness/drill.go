@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/fencing"
 )
 
 // moving returns the model after a move.
@@ -18,6 +19,11 @@ func (m *Model) moving(move cluster.Move) *Model {
 // canFence reports whether a fence device works for a node.
 func (m *Model) canFence(node string) bool {
 	return m.fencePath(node, without(m.present, node), nil, false).way != nil
+}
+
+// OnlyWatchdogFences reports whether a node has no fence device, and resets itself when it is fenced.
+func (m *Model) OnlyWatchdogFences(node string) bool {
+	return m.agreed.Fencing && len(m.routes(node)) == 0 && m.State.WatchdogFences(m.State.Member(node), fencing.Action(m.State))
 }
 
 // Drill plans a drill of a service that serves: what it does, and what goes back by itself
@@ -45,8 +51,8 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 	}
 	d = cluster.Drill{Service: v.ID, Fence: fence, From: on[0], To: own.To[0]}
 	if fence {
-		if !m.canFence(d.From) {
-			return d, nil, nil, fmt.Errorf("no fence device works for %s, and a drill does not use its watchdog", d.From)
+		if !m.canFence(d.From) && !m.OnlyWatchdogFences(d.From) {
+			return d, nil, nil, fmt.Errorf("no fence device works for %s; see 'ha fence devices'", d.From)
 		}
 	} else {
 		moved := m.moving(cluster.Move{Resource: v.ID, Node: d.To})

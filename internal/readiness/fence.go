@@ -10,6 +10,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/core/fencing"
+	"linuxha/internal/quorum"
 )
 
 // usualFencing is about what the management board of a server takes to cut its power.
@@ -170,6 +171,20 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 		p.Why = "it has no fence device"
 	}
 	return p
+}
+
+// cannotReset says why the others could not order a node that is in contact to reset itself and
+// then recover its services, "" if they could.
+func (m *Model) cannotReset(node string, others []string) string {
+	switch left := m.votersAmong(others); {
+	case !m.State.WatchdogFences(m.State.Member(node), cluster.FenceReboot):
+		return "it has no fence device"
+	case quorum.Reached(len(left), len(m.voters())):
+		return ""
+	case len(left) == 1 && m.State.Tiebreaker != nil:
+		return m.CannotTake[left[0]]
+	}
+	return "too few voters would be left to wait for its watchdog"
 }
 
 // fenceNow is how a node would be fenced if it alone failed now.

@@ -48,6 +48,12 @@ func started(f Facts) Facts {
 	return f
 }
 
+func watchdogs(f *Facts) {
+	for i := range f.State.Members {
+		f.State.Members[i].WatchdogTimeout, f.State.Members[i].Lease = 5*time.Second, 5*time.Second
+	}
+}
+
 func attribute(name string, values ...string) func(*Facts) {
 	return func(f *Facts) {
 		for i, value := range values {
@@ -78,11 +84,8 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 	address := func(agent, params string) string {
 		return power + fmt.Sprintf(`resource "web" {; agent = %q; params = { %s }; };`, agent, params) + prefers
 	}
-	watchdogs := func(f *Facts) {
-		for i := range f.State.Members {
-			f.State.Members[i].WatchdogTimeout, f.State.Members[i].Lease = 5*time.Second, 5*time.Second
-		}
-	}
+	fenceOnFail := `cluster "c" { watchdog = { device = "/dev/watchdog", timeout = "5s" } };
+		resource "web" {; agent = "ocf:x:web"; op "monitor" {; interval = 10; on_fail = "fence"; }; };` + prefers
 	tiebreaker := func(f *Facts) {
 		f.State.Tiebreaker = &cluster.Tiebreaker{ID: "record"}
 		f.State.Grants = []cluster.Grant{{Resource: "web", Instance: "web", Holders: []cluster.Incarnation{{Node: "n1"}}}}
@@ -130,6 +133,11 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"the server cannot take it from a lost spare", 2, web, cannotTake("n1"), "node:n2", "stops|no store|ha tiebreaker test"},
 		{"the tie-breaker alone", 2, web, both, "store:tiebreaker", "<nil>"},
 		{"a device does not replace an active tie-breaker", 2, power + web, both, "store:tiebreaker node:n2", "stops|tie-breaker has failed"},
+		{"a sole voter waits for the other's watchdog", 2, web, func(f *Facts) { watchdogs(f); f.State.Members[0].Voter = false }, "node:n1", "moves [n2]|fence 11.2s"},
+		{"a watchdog fences after a failure", 3, fenceOnFail, watchdogs, "process:web", "moves [n2]"},
+		{"it does so with a tie-breaker", 2, fenceOnFail, both, "process:web", "moves [n2]"},
+		{"unless the other node cannot take that", 2, fenceOnFail, cannotTake("n2"), "process:web", "no store"},
+		{"it needs quorum without the node", 3, fenceOnFail, watchdogs, "process:web node:n3", "too few voters"},
 		{"two of three", 3, power + web, nil, "node:n2 node:n3", "stops|no quorum"},
 		{"two of five, one device", 5, power + web, nil, "node:n1 node:n2", "moves|fence 10s guessed"},
 		{"a host without power is not waited for", 3, power + web, nil, "node:n1", "moves|detect 1s"},
@@ -203,6 +211,27 @@ func TestARequestedFencingDoesNotWait(t *testing.T) {
 		if err != nil || !strings.HasPrefix(fmt.Sprint(effects[0].Stages), want) {
 			t.Errorf("%d nodes: %v, %v", nodes, effects, err)
 		}
+	}
+}
+
+func TestADrillFencesByWatchdog(t *testing.T) {
+	for config, allowed := range map[string]bool{"": true, `cluster "c" { fencing_action = "off" };`: false} {
+		f := factsOf(t, 3, config+web)
+		watchdogs(&f)
+		m := New(started(f))
+		if d, _, _, err := m.Drill(m.agreed.ServiceOf("web"), true); (err == nil) != allowed {
+			t.Errorf("%q: %+v, %v", config, d, err)
+		}
+	}
+}
+
+// 'ha protect' chooses the takeover of the next service by these paths.
+func TestWatchdogsAreListedBesideStatelessServices(t *testing.T) {
+	f := factsOf(t, 2, vrrp)
+	watchdogs(&f)
+	f.State.Tiebreaker = &cluster.Tiebreaker{ID: "record"}
+	if paths := assess(New(started(f)), false).Fencing; len(paths) != 2 || !paths[0].Works || !paths[1].Works {
+		t.Errorf("got %+v", paths)
 	}
 }
 

@@ -104,15 +104,19 @@ func (r *recovery) duration(a *cluster.Action) (takes moment, possible bool) {
 			return takes, false
 		}
 		r.fences = r.fences || slices.Contains(r.survivors, a.Node)
-		p := r.m.fencePath(a.Node, without(r.survivors, a.Node), nil, false)
+		others := without(r.survivors, a.Node)
+		p := r.m.fencePath(a.Node, others, nil, false)
+		if p.Watchdog && slices.Contains(r.survivors, a.Node) {
+			p.Why = r.m.cannotReset(a.Node, others)
+			p.Works = p.Why == ""
+		}
 		if takes.after = p.Takes; p.Basis == Guessed {
 			takes.guessed = p.Takes
 		}
-		// A watchdog does not reset a node that is in contact.
-		if possible = p.Works && !(p.Watchdog && slices.Contains(r.survivors, a.Node)); !possible {
-			r.stuck = a.Node + " has to be fenced first, and cannot be: " + cmp.Or(p.Why, "it has no fence device")
+		if !p.Works {
+			r.stuck = a.Node + " has to be fenced first, and cannot be: " + p.Why
 		}
-		return takes, possible
+		return takes, p.Works
 	case slices.Contains(timed, a.Kind):
 		takes = r.m.operationTime(a)
 		takes.after += orderTime
