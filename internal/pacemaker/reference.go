@@ -3,6 +3,7 @@ package pacemaker
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"linuxha/internal/cluster"
 )
@@ -109,6 +110,9 @@ func (r *reader) checkReferences() {
 		}
 		if ref.want == anyKind && nodes[ref.id] {
 			continue
+		}
+		if ref.by == "fencing level" && ref.id == "watchdog" && r.config.At(time.Time{}).Cluster().HaveWatchdog {
+			continue // Pacemaker's implicit device for sbd
 		}
 		if found != 0 {
 			r.fault(ref.pos, "%s refers to %q, which is not a %s", ref.source(), ref.id, ref.want)

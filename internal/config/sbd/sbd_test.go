@@ -135,6 +135,7 @@ func TestConvert(t *testing.T) {
 			setting: diskA + "SBD_STARTMODE=clean\nSBD_TIMEOUT_ACTION=flush,off\nSBD_NEW=1\nSBD_OPTS=-Z"},
 			oneDisk, []string{"sbd:2: sbd's start mode", `"off"`, "SBD_NEW", "-Z", "crashdump", "colour", "stonith-action=off"}},
 		{"last level", setup{nodes: 3, resources: plugin + pdu, rest: level(1, "pdu") + level(2, "sbd")}, watchdog + ", pdu, level 1 [pdu]", nil},
+		{"implicit device", setup{nodes: 3, options: diskless + "10", resources: pdu, rest: level(1, "pdu") + level(2, "watchdog")}, watchdog + ", pdu, level 1 [pdu]", nil},
 		{"first level", setup{nodes: 3, resources: plugin + pdu, rest: level(1, "sbd") + level(2, "pdu")}, watchdog + ", pdu, level 2 [pdu]", []string{"before other devices"}},
 		{"shared level", setup{nodes: 3, resources: plugin + pdu, rest: level(1, "sbd,pdu")}, watchdog + ", pdu, level 1 [pdu]", []string{"with pdu alone"}},
 		{"references", setup{nodes: 3,
