@@ -101,6 +101,7 @@ func TestExplanationsOfTheTiebreaker(t *testing.T) {
 		cause         func(*world)
 		want, not     string
 	}{
+		{"two nodes cannot fence", "status", func(w *world) { w.text = w.text[strings.Index(w.text, `resource "a"`):]; w.add("") }, "or use watchdogs with a tie-breaker", "does not fence"},
 		{"it works", "status", withTiebreaker(), "tie-breaker: either node may continue alone (witness 10.0.5.9; alpha 4 ms, beta 4 ms)", "!"},
 		{"either node may fail", "ready", withTiebreaker(), "either may fail: the other takes the tie-breaker", "cannot be fenced"},
 		{"the forecast has the watchdog", "ready site", withTiebreaker(), "fence 10.2 s", "not ready"},

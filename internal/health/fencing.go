@@ -19,8 +19,16 @@ func (f *facts) needsFencing() bool {
 
 func findNoFenceDevice(f *facts) []problem {
 	s := f.State
+	hint := "add a fence_device block and apply it"
+	switch {
+	case len(s.Members) != 2:
+	case s.Config.Tiebreaker == nil:
+		hint += ", or use watchdogs with a tie-breaker"
+	default:
+		hint += ", or configure a watchdog: the tie-breaker does not fence"
+	}
 	return when(s.Agreed().Fencing && len(f.Devices) == 0 && f.needsFencing() && s.Config.Watchdog == nil, problem{
-		text: "there is no fence device: nothing will be recovered from a lost node", hint: "add a fence_device block and apply it",
+		text: "there is no fence device: nothing will be recovered from a lost node", hint: hint,
 	})
 }
 

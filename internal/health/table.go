@@ -186,7 +186,7 @@ var table = []kind{
 
 	// The tie-breaker.
 	{code: "tiebreaker-unreachable", severity: critical, find: findUnreachableTiebreaker,
-		meaning: "The last request of a node to the active [tie-breaker](../concepts/two-node.md#tie-breaker) failed, so that node cannot continue alone. A warning with one node, or if all services are stateless.", action: checkTiebreaker},
+		meaning: "The last request of a node to the active [tie-breaker](../concepts/two-node.md#tie-breaker) failed or was too slow, so that node cannot continue alone. A warning with one node, or if all services are stateless.", action: checkTiebreaker},
 	{code: "tiebreaker-invalid", severity: critical, find: findInvalidTiebreaker,
 		meaning: "The tie-breaker's record is missing, damaged, restored from an older copy, replaced, or of another cluster.", action: checkTiebreaker},
 	{code: "tiebreaker-inactive", severity: critical, delay: failover, find: findInactiveTiebreaker,
