@@ -21,12 +21,13 @@ func TestTroublesOfPeers(t *testing.T) {
 	}{
 		{"one link is down", cluster.NodeOnline, event.PeerView{Reachable: true, Links: half}, "link 1 does not work between a and b (10.0.1.2)", "link 2"},
 		{"it is off", cluster.NodeFenced, event.PeerView{Links: half}, "b is off", "does not work"},
+		{"it has booted", cluster.NodeFenced, event.PeerView{Heard: true, Reachable: true}, "b is up and has not rejoined yet", "has not come back"},
 		{"it was left behind", cluster.NodeFenced, event.PeerView{Ahead: true}, "b is up and cannot join", "has not come back"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := &cluster.State{Members: []cluster.Member{
 				{Name: "a", State: cluster.NodeOnline, Links: []string{"10.0.1.1", "10.0.2.1"}},
-				{Name: "b", State: tt.state, Links: []string{"10.0.1.2", "10.0.2.2"}, Incarnation: cluster.Incarnation{Node: "b", Counter: 1}},
+				{Name: "b", State: tt.state, Reason: "no heartbeat", Links: []string{"10.0.1.2", "10.0.2.2"}, Incarnation: cluster.Incarnation{Node: "b", Counter: 1}},
 			}}
 			tt.peer.Node = "b"
 			var said string
