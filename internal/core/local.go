@@ -6,6 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/tiebreaker"
 )
 
 // refreshAges is how often this node's view is handed out though only ages have changed.
@@ -23,6 +24,7 @@ type glance struct {
 	forked         string
 	awaited        string
 	removed        string
+	store          tiebreaker.Reach
 }
 
 // viewLocal hands out this node's own view when it has changed, or now and then
@@ -34,6 +36,7 @@ func (c *Core) viewLocal() {
 		g.awaited += a.Why + "\n"
 	}
 	g.begun, g.running = c.executor.Turnover()
+	g.store = c.tie.keeper.Reach()
 	if last := &c.lastGlance; c.lastLocal != nil {
 		wait := max(c.detector.Times().Interval, refreshAges)
 		if *last != g {

@@ -3,6 +3,7 @@ package tiebreaker
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 )
@@ -109,6 +110,9 @@ func (k *Keeper) Step(v *View) *Request {
 func (k *Keeper) follow(v *View) {
 	if k.store != v.Store && !k.store.SameAddress(v.Store) {
 		*k = Keeper{serial: k.serial, memory: k.memory, again: true}
+	}
+	if k.store != v.Store && !reflect.DeepEqual(k.store, v.Store) { // Other credentials may open another record.
+		k.seen, k.reach, k.refreshed, k.again = reading{}, Reach{}, 0, true
 	}
 	if k.store = v.Store; k.active != v.Active {
 		k.active, k.holds, k.created, k.call, k.answer = v.Active, false, "", nil, nil

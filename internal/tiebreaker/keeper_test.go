@@ -145,6 +145,23 @@ func TestAReadAndAWriteShareTheTimeout(t *testing.T) {
 	}
 }
 
+func TestNewCredentialsAreTriedAtOnce(t *testing.T) {
+	a, _ := pair()
+	a.Store = &Store{Witness: &Witness{Address: "10.0.5.9", Token: "old"}}
+	a.round()
+	if a.Store = a.Store.WithSecret("old"); a.Step(&a.View) != nil || !a.Reach().Good {
+		t.Errorf("an equal configuration disturbs: %+v", a.Keeper)
+	}
+	a.Store, *a.data = a.Store.WithSecret("new"), nil
+	read := a.Step(&a.View)
+	if r := a.Report(nil); read == nil || r.Self.Good || r.Listed != nil {
+		t.Fatalf("it asks for %+v, and still reports %+v", read, r)
+	}
+	if a.carryOut(read); !a.Reach().Excluded {
+		t.Errorf("without a record: %+v", a.Reach())
+	}
+}
+
 func TestWhenAStoreIsGivenUp(t *testing.T) {
 	good, failing, excluded := Reach{Good: true}, Reach{Failing: true}, Reach{Good: true, Excluded: true}
 	for _, c := range []struct {
