@@ -37,12 +37,10 @@ func (s *State) WatchdogFences(m *Member, action FencingAction) bool {
 }
 
 // MustReset tells whether m has to end its boot itself (SAFETY.md 8): it cannot be readmitted, and
-// there is no fence device, or all have failed. A reset is not what an administrator means by "off".
+// there is no fence device, or all have failed.
 func (s *State) MustReset(m *Member) bool {
 	return m.State == NodeLost && !m.Silent && s.WatchdogFences(m, FenceReboot) &&
-		slices.ContainsFunc(s.Fencings, func(f Fencing) bool {
-			return f.binds(m) && (f.Watchdog || f.Result == FencingFailed && (f.Action != FenceOff || f.Requested == ""))
-		})
+		slices.ContainsFunc(s.Fencings, func(f Fencing) bool { return f.binds(m) && (f.Watchdog || f.Result == FencingFailed) })
 }
 
 // readmit withdraws the failed fencings of a member, so that it can join in the same boot. Its

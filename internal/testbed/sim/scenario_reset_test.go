@@ -97,18 +97,6 @@ func TestAFailedStopResetsItsHost(t *testing.T) {
 	}
 }
 
-// TestAFailedPowerOffIsNoReset: the administrator wanted the host off, not rebooted.
-func TestAFailedPowerOffIsNoReset(t *testing.T) {
-	play(t, withDevice(watchdogs(shape(3))), func(s *stage) {
-		n := s.owner()
-		boots := s.host(n).boots
-		s.devices[0].fails = s.now + 30*time.Second
-		s.fence(n, cluster.FenceOff)
-		s.await(20, "the fencing fails", func() bool { return s.lastFencing().Result == cluster.FencingFailed })
-		s.never(1, "it resets itself", func() bool { return !s.host(n).power || s.host(n).boots > boots })
-	})
-}
-
 // TestTheCountdownIgnoresAHangingDevice: recovery takes the watchdog's time, not the device's
 // timeout. The next boot is admitted only when that call has ended, also by another leader.
 func TestTheCountdownIgnoresAHangingDevice(t *testing.T) {
