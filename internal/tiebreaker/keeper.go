@@ -42,13 +42,14 @@ type Keeper struct {
 	checked   bool   // the store has passed a check since the last failure
 	refreshed time.Duration
 
-	seen     reading
-	watching time.Duration // since when every read has succeeded; 0: the last one failed
-	changed  time.Duration // when a read last showed the write of another node
-	sent     Memory        // the newest write of this node, whether or not it took effect
-	reach    Reach
-	failure  string
-	degraded string
+	seen      reading
+	watching  time.Duration // since when every read has succeeded; 0: the last one failed
+	changed   time.Duration // when a read last showed the write of another node
+	sent      Memory        // the newest write of this node, whether or not it took effect
+	invalidAt time.Duration // since when every read of the active record was invalid; 0: the last was not
+	reach     Reach
+	failure   string
+	degraded  string
 }
 
 // call is the open request.
@@ -116,7 +117,7 @@ func (k *Keeper) follow(v *View) {
 	}
 	if k.store = v.Store; k.active != v.Active {
 		k.active, k.holds, k.created, k.call, k.answer = v.Active, false, "", nil, nil
-		k.seen, k.again = reading{}, true
+		k.seen, k.invalidAt, k.again = reading{}, 0, true
 	}
 	wants := v.Take || v.Force
 	k.again, k.taking = k.again || wants && !k.taking, wants
@@ -180,11 +181,14 @@ func (k *Keeper) fail(why string) {
 	k.reach, k.failure, k.checked = Reach{Failing: true}, why, false
 }
 
-// succeed notes the end of a read, or of the write after it. A store that needs more than its
-// timeout for both counts as failing, because the lease would end before the record is taken.
+// tooSlow tells whether a read and the write after it have exceeded the store's timeout. The lease
+// would then end before the record is taken.
+func (k *Keeper) tooSlow(v *View) bool { return v.Now-k.began > v.Store.RequestTimeout() }
+
+// succeed notes the end of a read, or of the write after it.
 func (k *Keeper) succeed(v *View, c *call) {
-	if took, limit := v.Now-k.began, c.Store.RequestTimeout(); took > limit {
-		k.fail(fmt.Sprintf("the store is too slow: a read and a write took %v, and the timeout is %v", took.Round(10*time.Millisecond), limit))
+	if k.tooSlow(v) {
+		k.fail(fmt.Sprintf("the store is too slow: a read and a write took %v, and the timeout is %v", (v.Now - k.began).Round(10*time.Millisecond), v.Store.RequestTimeout()))
 		return
 	}
 	k.reach, k.failure = Reach{Good: true, Latency: (v.Now - c.sentAt).Round(time.Millisecond), Excluded: v.Active != "" && !k.seen.admits(v)}, ""
@@ -200,6 +204,11 @@ func (k *Keeper) read(v *View, c *call, a *Answer) {
 	if k.watching == 0 {
 		k.watching = v.Now
 	}
+	if k.seen.invalid == "" || v.Active == "" {
+		k.invalidAt = 0
+	} else if k.invalidAt == 0 {
+		k.invalidAt = v.Now
+	}
 	p := choose(v, k.seen, k.holds, k.created != "")
 	due := k.refreshed == 0 || k.reach.Failing || k.holds || v.Now-k.refreshed >= refreshInterval-retryInterval
 	switch {
@@ -207,6 +216,8 @@ func (k *Keeper) read(v *View, c *call, a *Answer) {
 		k.fail(k.seen.invalid)
 	case !k.checked && !v.Force && (p == create || v.Active == "" && k.reach.Failing):
 		k.send(v, &call{Request: Request{Action: Check}})
+	case p == none && k.invalidAt > 0 && v.Now-k.invalidAt > 2*refreshInterval:
+		k.fail(k.seen.invalid) // A leader that read the same would have replaced it by now.
 	case p == none, p == refresh && !due:
 		k.succeed(v, c)
 	default:
@@ -224,6 +235,9 @@ func (r *Record) version() Memory { return Memory{r.ID, r.Count} }
 // written takes a successful swap.
 func (k *Keeper) written(v *View, c *call) {
 	defer k.succeed(v, c)
+	if c.purpose == create && v.Active == "" && !v.Force && k.tooSlow(v) {
+		return // The cluster is better off without this store.
+	}
 	if c.purpose == create {
 		k.created, k.checked, k.replaced = c.record.ID, false, cmp.Or(k.seen.invalid, "the record listed no voter")
 		k.seen = judge(v, c.Data, k.memory)

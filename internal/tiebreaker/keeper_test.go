@@ -162,6 +162,21 @@ func TestNewCredentialsAreTriedAtOnce(t *testing.T) {
 	}
 }
 
+// With another token, one node may never see the record that the leader finds valid.
+func TestARecordThatStaysInvalidIsAFailure(t *testing.T) {
+	a, _ := pair()
+	*a.data = nil
+	if a.round(); !a.Reach().Good {
+		t.Errorf("the leader has no time to replace it: %+v", a.Reach())
+	}
+	for range 3 {
+		a.round()
+	}
+	if !a.Reach().Failing {
+		t.Errorf("%+v", a.Reach())
+	}
+}
+
 func TestWhenAStoreIsGivenUp(t *testing.T) {
 	good, failing, excluded := Reach{Good: true}, Reach{Failing: true}, Reach{Good: true, Excluded: true}
 	for _, c := range []struct {

@@ -163,6 +163,9 @@ func TestATiebreakerThatNeitherNodeCanTake(t *testing.T) {
 				s.undisturbed(func() {
 					fail(s)
 					s.await(60, "both vote without a tie-breaker", func() bool { return s.voters() == 2 && s.host(1).daemon.state.Tiebreaker == nil })
+					if name == "too slow" {
+						s.never(150, "it is active again", func() bool { return s.host(1).daemon.state.Tiebreaker != nil })
+					}
 					s.pass(1)
 					s.isolate(2)
 					s.pass(15)
