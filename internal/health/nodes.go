@@ -40,7 +40,7 @@ func findNodesOff(f *facts) []problem {
 		if f.rebooting(m) {
 			p.text, p.hint = fmt.Sprintf("%s should be rebooting: %s", m.Name, why), "it rejoins by itself; check it if it is not back within a few minutes"
 		}
-		if f.Peer(m.Name).Heard {
+		if m.State == cluster.NodeFenced && f.Peer(m.Name).Heard {
 			p.text = fmt.Sprintf("%s is up and has not rejoined yet: %s", m.Name, why)
 			p.hint = "it rejoins once every call of its fence device has ended, and a late call may reset it again; otherwise see its log"
 		}

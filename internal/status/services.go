@@ -42,7 +42,7 @@ func (v *View) services() (out []client.ServiceStatus) {
 	possible := func(m *cluster.Member, part string) cluster.Presence {
 		return max(known(m, part), assumed[place{part, m.Name}])
 	}
-	elsewhere := v.mayRunElsewhere()
+	elsewhere, cut := v.mayRunElsewhere(), cutOff(s.Members)
 	for _, service := range s.Agreed().Services() {
 		var x client.ServiceStatus
 		if x.On, x.Replicas = service.Where(s.Members, known); len(assumed) > 0 {
@@ -52,9 +52,6 @@ func (v *View) services() (out []client.ServiceStatus) {
 		if service.VRRP {
 			placeAddress(&x, members[service.ID][0])
 		}
-		if (service.Stateless || service.VRRP) && len(x.On) == 0 {
-			x.MaybeOn = withCutOff(x.MaybeOn, s.Members)
-		}
 		switch x = describeService(service, members[service.ID], x, unmonitored); {
 		case len(x.On) == 0 && (elsewhere || service.VRRP && members[service.ID][0].HeldOutside):
 			x.State = client.ServiceUnknown
@@ -62,6 +59,8 @@ func (v *View) services() (out []client.ServiceStatus) {
 			x.State = client.ServiceDegraded
 		case x.State == client.ServiceStopped && stopsSome(members[service.ID], unmonitored):
 			x.State = client.ServiceStopping
+		case x.State == client.ServiceDown && (service.Stateless || service.VRRP) && len(cut) > 0:
+			x.State, x.MaybeOn = client.ServiceUnknown, cut
 		}
 		out = append(out, x)
 	}
@@ -69,12 +68,12 @@ func (v *View) services() (out []client.ServiceStatus) {
 	return out
 }
 
-// withCutOff adds the members that a fence device has cut off and left running. They keep their
+// cutOff returns the members that a fence device has cut off and left running. They keep their
 // stateless services, and clients may still reach them.
-func withCutOff(nodes []string, members []cluster.Member) []string {
+func cutOff(members []cluster.Member) (nodes []string) {
 	for i := range members {
-		if m := &members[i]; m.Cut && !slices.Contains(nodes, m.Name) {
-			nodes = append(slices.Clip(nodes), m.Name)
+		if members[i].Cut {
+			nodes = append(nodes, members[i].Name)
 		}
 	}
 	return nodes
