@@ -72,10 +72,10 @@ func qdeviceInstead(root *statement, name string) string {
 			"  node \"NAME\" { witness = true }", nodes, host)
 	} else {
 		fmt.Fprintf(&b, "\na witness server replaces the quorum device; on the qnetd host (%[1]s), which must accept TCP port %[3]d, run\n"+
+			"  systemctl enable --now ha-witness\n"+
 			"  ha witness add %[2]s > witness.token\n"+
-			"  ha witness serve\n"+
-			"copy the token to /etc/ha-secrets/witness on both nodes, and add to the configuration\n"+
-			"  tiebreaker {\n    witness = { address = %[1]q, token = file(\"/etc/ha-secrets/witness\") }\n  }\n"+
+			"copy the token to /etc/ha-secrets/tiebreaker on both nodes, and add to the configuration\n"+
+			"  tiebreaker {\n    witness = { address = %[1]q, token = file(\"/etc/ha-secrets/tiebreaker\") }\n  }\n"+
 			"failover also needs fence devices, or watchdog = { device = \"/dev/watchdog\" } in the cluster block", host, name, tiebreaker.WitnessPort)
 	}
 	b.WriteString("\nthe device's algorithm, tie_breaker and heuristics have no counterpart")

@@ -127,7 +127,7 @@ func TestQuorumDevice(t *testing.T) {
 	advice := corosyncInstead(totem + nodes(2) + device)
 	block := regexp.MustCompile(`(?s)tiebreaker \{.*\n  \}\n`).FindString(advice)
 	cfg, err := config.Parse(config.Source{Name: "advice", Text: []byte(block)})
-	if err != nil || cfg.Tiebreaker == nil || cfg.Tiebreaker.Host() != "10.0.5.9" || !strings.Contains(advice, "ha witness add db") || !strings.Contains(advice, "ha witness serve") {
+	if err != nil || cfg.Tiebreaker == nil || cfg.Tiebreaker.Host() != "10.0.5.9" || !strings.Contains(advice, "ha witness add db") || !strings.Contains(advice, "enable --now ha-witness") {
 		t.Errorf("%v:\n%s", err, advice)
 	}
 	if advice := corosyncInstead(totem + nodes(4) + device); !strings.Contains(advice, "witness = true") || strings.Contains(advice, "tiebreaker") {
