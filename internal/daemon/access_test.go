@@ -118,7 +118,7 @@ var leastRoles = map[cluster.AccessRole][]string{
 		"POST /v1/plan",
 	},
 	cluster.Operator: {
-		"POST /v1/alerts/test", "POST /v1/drills", "POST /v1/orders/preview", "POST /v1/orders", "POST /v1/request",
+		"POST /v1/alerts/test", "POST /v1/tiebreaker/test", "POST /v1/drills", "POST /v1/orders/preview", "POST /v1/orders", "POST /v1/request",
 	},
 }
 
