@@ -197,6 +197,9 @@ type Result struct {
 	Withdrawn bool `json:",omitempty"`
 	// NotRun: nothing of the operation was carried out.
 	NotRun bool
+	// Declined: a migrate_to has failed and changed nothing. The resource still runs here, no
+	// migration job is left, and it has not run on the target and never will without a new order.
+	Declined bool `json:",omitempty"`
 	// What a change of parameters will be compared with, if the agent takes over some of
 	// them without a restart: the names of the others, and their digest.
 	ForceRestart  string
