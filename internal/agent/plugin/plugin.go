@@ -79,6 +79,8 @@ type Host struct {
 	// Secrets returns what all nodes derive for a purpose from each cluster key in use, that of the
 	// active key first. A rotation of the keys changes them. It is nil outside a daemon.
 	Secrets func(purpose string) [][32]byte
+	// DialTarget reaches the target of a migration. It is nil outside a daemon.
+	DialTarget DialTarget
 	// Notices has a resource monitored at once.
 	Notices func(event.ResourceNotice)
 	// Replicated has a Replicator's copy inspected at once. It does not block for long.
