@@ -64,17 +64,15 @@ func (d *Daemon) AgentMetadata(agent cluster.Agent) *cluster.AgentMetadata {
 	return nil
 }
 
-// call asks another member, over whichever link connects first.
-func (d *Daemon) call(ctx context.Context, m *cluster.Member, protocol string, question, answer any) error {
+// connect opens a connection to another member, over whichever link answers first.
+func (d *Daemon) connect(ctx context.Context, m *cluster.Member, protocol string) (*tls.Conn, error) {
 	if m == nil {
-		return errors.New("it has left")
+		return nil, errors.New("it has left")
 	}
 	addresses, err := link.ParseAddresses(m.Links)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
 	config := &tls.Config{
 		Certificates: []tls.Certificate{d.credentials.identity.Certificate()}, InsecureSkipVerify: true,
 		VerifyConnection: func(state tls.ConnectionState) error {
@@ -90,8 +88,14 @@ func (d *Daemon) call(ctx context.Context, m *cluster.Member, protocol string, q
 	}
 	conn, err := dialFirst(ctx, addresses, protocol, config)
 	if err != nil && strings.Contains(err.Error(), "no application protocol") {
-		return errors.New("an older version of ha runs there")
+		return nil, errors.New("an older version of ha runs there")
 	}
+	return conn, err
+}
+
+// call asks another member.
+func (d *Daemon) call(ctx context.Context, m *cluster.Member, protocol string, question, answer any) error {
+	conn, err := d.connect(ctx, m, protocol)
 	if err != nil {
 		return err
 	}

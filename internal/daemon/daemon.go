@@ -178,6 +178,7 @@ func (d *Daemon) run(ctx context.Context) error {
 	d.listener.Handle(stream.ProtocolReach, d.serveReach)
 	d.listener.Handle(stream.ProtocolHost, d.serveHost)
 	d.listener.Handle(stream.ProtocolMember, d.serveMembership)
+	d.listener.Handle(stream.ProtocolMigrate, d.serveMigration)
 	d.listener.Handle(stream.ProtocolKeys, d.serveKeys)
 	d.listener.SetHolders(d.knownKeys())
 	d.listener.HandleForeign(d.strangers.met)

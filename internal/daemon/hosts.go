@@ -67,8 +67,7 @@ func (d *Daemon) serveHost(conn *tls.Conn, peer string) {
 // readQuestion reads what a peer asks, and tells whether it is to be answered: only members are.
 func (d *Daemon) readQuestion(conn *tls.Conn, peer string, question any) bool {
 	conn.SetDeadline(time.Now().Add(checkTime))
-	state, _ := d.State()
-	if state.Member(peer) == nil || d.allowed(peer, conn.ConnectionState().PeerCertificates[0]) != nil {
+	if !d.fromMember(conn, peer) {
 		return false
 	}
 	err := json.NewDecoder(io.LimitReader(conn, maxCheck)).Decode(question)
@@ -76,6 +75,12 @@ func (d *Daemon) readQuestion(conn *tls.Conn, peer string, question any) bool {
 		d.log.Debug("a question cannot be read", "from", peer, "error", err)
 	}
 	return err == nil
+}
+
+// fromMember reports whether a connection comes from a member, with the key that it joined with.
+func (d *Daemon) fromMember(conn *tls.Conn, peer string) bool {
+	state, _ := d.State()
+	return state.Member(peer) != nil && d.allowed(peer, conn.ConnectionState().PeerCertificates[0]) == nil
 }
 
 func (d *Daemon) answerHost(ctx context.Context, q client.HostQuestion) *client.HostView {

@@ -23,6 +23,7 @@ import (
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/register/caller"
+	"linuxha/internal/driver/relay"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/driver/survey"
 	"linuxha/internal/driver/watchdog"
@@ -43,6 +44,7 @@ type life struct {
 	work       chan func()           // what touches agents, in order
 
 	runner   *agent.Runner
+	relay    *relay.Relay
 	surveyor *survey.Surveyor
 	spare    atomic.Pointer[spare.Findings]  // nil until the first inspection
 	watchdog atomic.Pointer[watchdog.Device] // nil: none is armed
@@ -99,7 +101,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 		saves: make(chan *event.Persist, 1), work: make(chan func(), workQueue), members: make(chan []cluster.Member, 1),
 		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), found: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
 	}
-	l.checks, l.tiebreaker = l.newSupervisor(), caller.New()
+	l.checks, l.tiebreaker, l.relay = l.newSupervisor(), caller.New(), l.newRelay()
 	l.core, err = core.New(core.Options{
 		Node: d.settings.Node, Boot: d.boot, Machine: machineID(), Version: d.options.Version, Links: d.settings.Links,
 		Now: clock.Now(), Seed: binary.BigEndian.Uint64(seed[:]), Stored: stored, Peers: peers,
@@ -122,6 +124,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 		Inspected:  func(i event.ReplicaInspected) { l.post(i) },
 		Replicated: func(c event.ReplicaChanged) { l.post(c) },
 		Secrets:    func(purpose string) [][32]byte { return d.credentials.ring().Derive(purpose) },
+		DialTarget: l.relay.Dial,
 		Members:    d.members, Checks: l.checks, Health: l.health, GatewayLost: func(id string) bool { return l.gateways.Lost()[id].IsValid() },
 	})
 	if errors.Is(err, agent.ErrNotKnown) {

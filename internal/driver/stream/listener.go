@@ -28,7 +28,8 @@ const (
 	ProtocolReach = "ha-reach/1" // a member asks whether this host reaches a gateway or disk
 	ProtocolHost  = "ha-host/1"  // a member passes on what people ask of this host
 
-	ProtocolMember = "ha-member/1" // a node asks whether it is still a member
+	ProtocolMember  = "ha-member/1"  // a node asks whether it is still a member
+	ProtocolMigrate = "ha-migrate/1" // a live migration from a member to this node
 
 	// ProtocolKeys has members share keys. Its handler gets certificates that nobody has checked.
 	ProtocolKeys = "ha-keys/1"
