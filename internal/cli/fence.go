@@ -241,7 +241,7 @@ func newFenceDevices() *cobra.Command {
 }
 
 func newFenceHistory() *cobra.Command {
-	cmd := &cobra.Command{Use: "history", Short: "Show past and present fencings", Example: "  ha fence history", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "history", Short: "Show fencing actions, and recoveries by watchdog", Example: "  ha fence history", Args: cobra.NoArgs}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		s, err := connect().State(cmd.Context())
@@ -258,6 +258,11 @@ func newFenceHistory() *cobra.Command {
 				fencings = append(fencings, f)
 			}
 		}
+		recoveries, err := watchdogRecoveries(cmd.Context())
+		if err != nil {
+			return err
+		}
+		fencings = append(fencings, recoveries...)
 		slices.SortStableFunc(fencings, func(a, b cluster.Fencing) int { return a.Begun.Compare(b.Begun) })
 		out := cmd.OutOrStdout()
 		if *asJSON {
@@ -278,12 +283,21 @@ func newFenceHistory() *cobra.Command {
 				if result = st.good(string(f.Result)); f.Result == cluster.FencingFailed || f.Result == cluster.FencingAbandoned {
 					result = st.bad(string(f.Result))
 				}
+				if f.Error == cluster.WatchdogFirst && len(f.Failed) == 0 {
+					result = st.warn("superseded")
+				}
 			}
 			reason := f.Reason
 			if f.Error != "" {
 				reason += ": " + f.Error
 			}
 			action, by := string(f.Action), f.Device
+			if f.Watchdog {
+				by = "watchdog"
+			}
+			if f.Watchdog && f.ID == 0 { // the node may have stopped its services without a reset
+				action = "stop or reset"
+			}
 			if f.Cut {
 				action += " (storage or network only)"
 			}

@@ -21,6 +21,13 @@ func (m *Member) Off() bool { return m.State == NodeOffline || m.State == NodeFe
 // HasLeft is the reason of a node that is offline since its daemon was told to end.
 const HasLeft = "left"
 
+// WatchdogWaited begins the reason of a node that was recovered after its watchdog's waiting time.
+// Stored events are recognized by it, so it must not be reworded.
+const WatchdogWaited = "it has stopped everything, or its watchdog has reset it: "
+
+// WatchdogFirst is the error of a fencing that was still open at the end of that time.
+const WatchdogFirst = "the watchdog's waiting time ended before a fence device had succeeded"
+
 func (a *applier) init(c *Init) *Rejection {
 	if a.s.Lineage.ID != "" {
 		return reject(RefusedConflict, "the cluster exists already")

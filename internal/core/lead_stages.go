@@ -131,7 +131,7 @@ func (c *Core) stageRecovered() {
 		last.Event.Text, last.Event.Details = announced+"; "+end, map[string]string{cluster.Announced: announced}
 	}
 	c.lead.batch = append(c.lead.batch,
-		stage("decide", "what to recover was decided", f.decided, cmp.Or(f.planned, f.fenced)),
+		stage("decide", "the recovery was planned", f.decided, cmp.Or(f.planned, f.fenced)),
 		stage("start", start, max(started-max(f.planned, f.fenced), 0), started),
 		last)
 }

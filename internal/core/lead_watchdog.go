@@ -58,18 +58,18 @@ func (c *Core) countdown(m *cluster.Member) {
 	}
 	commands := []cluster.Command{{Node: &cluster.NodeChange{
 		Incarnation: m.Incarnation, State: state,
-		Reason: "it has stopped everything, or its watchdog has reset it: " + m.WatchdogWait().String() + " without contact",
+		Reason: cluster.WatchdogWaited + m.WatchdogWait().String() + " without contact",
 	}}}
 	if f := c.state.OpenFencing(m.Name); f != nil {
 		if c.fences.Halfway(f.ID) {
 			return // Only a fencing that succeeds switches its power supplies on again.
 		}
 		// A call that is under way goes on, and keeps the next boot out until it has ended.
-		end := c.fences.Outcome(f.ID, "the watchdog was faster")
+		end := c.fences.Outcome(f.ID, cluster.WatchdogFirst)
 		if end.Result == cluster.FencingOK && !end.Cut {
 			return // that is about to be committed
 		}
-		end = cluster.FenceEnd{ID: f.ID, Target: f.Target, Result: cluster.FencingFailed, Error: "the watchdog was faster", Failed: c.storable(end.Failed)}
+		end = cluster.FenceEnd{ID: f.ID, Target: f.Target, Result: cluster.FencingFailed, Error: cluster.WatchdogFirst, Failed: c.storable(end.Failed)}
 		if f.Watchdog {
 			end.Result, end.Error = cluster.FencingOK, ""
 			commands = nil
