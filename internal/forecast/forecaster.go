@@ -75,15 +75,20 @@ func (f *Forecaster) Current(ctx context.Context, pairs bool) *Result {
 		case <-time.After(forecastPatience):
 		}
 	}
-	return f.present(f.kept(), pairs)
+	return present(f.daemon.View(), f.kept(), pairs)
 }
 
-// Fresh asks all nodes anew, and waits for the forecast.
+// Fresh asks all nodes anew, and waits for the forecast. Its result has the view that the forecast
+// began with: a later one could contradict the scenarios.
 func (f *Forecaster) Fresh(ctx context.Context, how Depth, pairs bool) (r *Result, err error) {
 	if state, local := f.daemon.State(); unforeseeable(state, local) != "" {
-		return f.present(nil, pairs), nil
+		return present(f.daemon.View(), nil, pairs), nil
 	}
-	err = f.work(ctx, how, func(view *status.View, facts readiness.Facts) { r = f.present(f.assess(view, facts, pairs), pairs) })
+	err = f.work(ctx, how, func(view *status.View, facts readiness.Facts) {
+		r = present(view, f.assess(view, facts, pairs), pairs)
+		state, _ := f.daemon.State()
+		r.Stale = r.Stale || state != view.State
+	})
 	return r, err
 }
 
@@ -183,6 +188,7 @@ func byAddress(s *cluster.State, nodes func(id string) []string) map[string][]st
 func (f *Forecaster) assess(view *status.View, facts readiness.Facts, pairs bool) *forecast {
 	c := &forecast{facts: facts, pairs: pairs, own: f.hosts.own}
 	if old := f.kept(); old != nil && old.facts.State == facts.State && (old.pairs || !pairs) && time.Since(old.Time) < checkAgain &&
+		old.adopt(view, Services(view)) && // services also change without a commit
 		!slices.ContainsFunc(facts.State.Fencings, func(x cluster.Fencing) bool { return x.Open() }) && // it may be overdue by now
 		maps.Equal(old.facts.Deaf, facts.Deaf) && maps.Equal(old.facts.Unable, facts.Unable) && maps.Equal(old.facts.CannotTake, facts.CannotTake) &&
 		maps.EqualFunc(old.facts.Holders, facts.Holders, slices.Equal) && maps.EqualFunc(old.facts.Unfit, facts.Unfit, slices.Equal) {

@@ -19,9 +19,8 @@ type Result struct {
 	Foreseen bool         // they still apply: nodes, services and configuration are as they were
 }
 
-// present puts a forecast, which may be nil, together with how the cluster does now.
-func (f *Forecaster) present(c *forecast, pairs bool) *Result {
-	view := f.daemon.View()
+// present puts a forecast, which may be nil, together with a view of the cluster.
+func present(view *status.View, c *forecast, pairs bool) *Result {
 	state, local := view.State, view.Local
 	r := &Result{View: view, Report: readiness.Report{
 		Time: view.Time, Index: state.Index, Unknown: unforeseeable(state, local),
