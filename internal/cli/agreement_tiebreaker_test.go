@@ -73,6 +73,12 @@ func takeRecord(state cluster.NodeState) func(*world) {
 	}
 }
 
+// awaitWatchdog recovers beta as the leader does at the end of the watchdog's waiting time.
+func (w *world) awaitWatchdog() {
+	w.apply(cluster.Command{Node: &cluster.NodeChange{Incarnation: life("beta"), State: cluster.NodeLost}})
+	w.apply(cluster.Command{Node: &cluster.NodeChange{Incarnation: life("beta"), State: cluster.NodeOffline, Reason: cluster.WatchdogWaited + "10s without contact"}})
+}
+
 var tiebreakerSituations = []situation{
 	{name: "a tie-breaker works", pair: true, cause: withTiebreaker(), grade: healthy, site: "ok here", primary: true},
 	{name: "the tie-breaker is unreachable", pair: true, cause: withTiebreaker((*world).loseStore),
@@ -108,15 +114,15 @@ func TestExplanationsOfTheTiebreaker(t *testing.T) {
 		{"no watchdog is armed", "ready", withTiebreaker(func(w *world) {
 			w.change(func(s *cluster.State) { s.Member("alpha").WatchdogTimeout = 0 })
 		}), "alpha cannot be fenced: its watchdog is not armed", "any one node may fail"},
-		{"the spare cannot take over", "ready", withTiebreaker((*world).peerLosesStore), "beta cannot continue alone: the tie-breaker is unreachable from beta", "either may fail"},
+		{"the spare cannot take over", "ready", withTiebreaker((*world).peerLosesStore), "beta cannot continue alone: the tie-breaker is unusable from beta", "either may fail"},
 		{"it fails alone", "ready --without tiebreaker", withTiebreaker(), "every service stays as it is", "stops"},
 		{"it fails with the spare", "ready --without tiebreaker,beta", withTiebreaker(), "site stops the tie-breaker has failed", "moves"},
 		{"it is inactive", "ready", withTiebreaker((*world).deactivateTiebreaker), "alpha cannot be fenced: the tie-breaker is inactive", "watchdogs do not help"},
 		{"the survivor waits for the watchdog", "status", withTiebreaker(takeRecord(cluster.NodeLost)), "beta is lost: the wait for its watchdog ends within", "satellite"},
 		{"the other node may be up", "status", withTiebreaker(takeRecord(cluster.NodeOffline)), "beta is offline and has not rejoined", "is off and"},
-		{"the other node continued alone", "status", withTiebreaker(bootAlone(time.Second, "beta")), "so it has the newest state: start beta", "needs no action"},
+		{"the other node continued alone", "status", withTiebreaker(bootAlone(time.Second, "beta")), "so it has the newest state: repair the links to beta", "needs no action"},
 		{"a listed node has booted", "status", withTiebreaker(bootAlone(time.Second, "alpha", "beta")), "alpha takes the tie-breaker and continues alone", "quorum force"},
-		{"its take is overdue", "status", withTiebreaker(bootAlone(time.Hour, "alpha", "beta")), "start beta or repair the links", "needs no action"},
+		{"its take is overdue", "status", withTiebreaker(bootAlone(time.Hour, "alpha", "beta")), "repair the links to beta, or start it", "needs no action"},
 		{"a booted node lacks the store", "status", withTiebreaker(bootAlone(time.Second), (*world).loseStore), "restore access to the tie-breaker", "needs no action"},
 		{"the loser announces its stop", "status", withTiebreaker(func(w *world) {
 			w.local.Quorate, w.local.Contact, w.local.Peers, w.local.Tiebreaker.Listed = false, time.Second, nil, []string{"beta"}
@@ -125,6 +131,17 @@ func TestExplanationsOfTheTiebreaker(t *testing.T) {
 		{"forced quorum has left the old record", "status", withTiebreaker(takeRecord(cluster.NodeFenced), (*world).loseStore, func(w *world) { w.local.Tiebreaker.Listed = nil }),
 			"its record may still list beta", "no node takes over"},
 		{"a survivor loses the store", "status", withTiebreaker(takeRecord(cluster.NodeOffline), (*world).loseStore), "would not start after a reboot", "may still list"},
+		{"a partitioned node needs no start", "status", withTiebreaker(takeRecord(cluster.NodeOffline)), "it may be running but partitioned", "start it"},
+		{"a slow store is reachable", "status", withTiebreaker((*world).loseStore, func(w *world) { w.local.Tiebreaker.Error = "the store is too slow" }), "tie-breaker: unusable from alpha and beta", "unreachable"},
+		{"one node starts a stopped cluster", "status", withTiebreaker(func(w *world) {
+			w.change(func(s *cluster.State) { s.Stop = &cluster.ClusterStop{Asked: 1, Done: 2} })
+		}), "on alpha or beta; one node is enough", "majority"},
+		{"a watchdog's recovery is history", "fence history", withTiebreaker((*world).awaitWatchdog), "beta stop or reset ok", "no node"},
+		{"a slow device has not failed", "fence history", withTiebreaker((*world).awaitWatchdog, func(w *world) {
+			w.change(func(s *cluster.State) {
+				s.Fencings = []cluster.Fencing{{ID: 1, Target: life("beta"), Action: cluster.FenceReboot, Result: cluster.FencingFailed, Error: cluster.WatchdogFirst}}
+			})
+		}), "beta reboot superseded", "failed"},
 		{"force can replace it", "quorum force --dry-run", withTiebreaker(bootAlone(time.Hour, "beta")), "would become the only voter", "warning"},
 	} {
 		t.Run(tt.name, func(t *testing.T) { explains(t, tt.command, tt.cause, tt.want, tt.not) })

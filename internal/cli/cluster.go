@@ -2,12 +2,12 @@ package cli
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
+	"linuxha/internal/health"
 )
 
 func newCluster() *cobra.Command {
@@ -33,7 +33,8 @@ switched off.
 To start the cluster again, boot a majority of the voters, or run 'systemctl start ha'
 on them. No node is fenced for it. If the set of voters has ever changed, rebooted hosts
 also need a majority of all members that have ever voted. (If you stop the daemons one
-after another instead, the cluster cannot start without the last one.)
+after another instead, the cluster cannot start without the last one.) With an active
+tie-breaker, one node that its record lists is enough.
 
 Until everything has stopped nothing else can be changed. The command says for what
 it waits: a node that is lost, or a service that does not stop. Stop that by hand,
@@ -69,7 +70,7 @@ It is refused while a service runs that is unmanaged or in maintenance.`,
 			return printJSON(cmd.OutOrStdout(), map[string]bool{"stopped": *wait > 0})
 		}
 		if *wait > 0 {
-			fmt.Fprintf(cmd.OutOrStdout(), "everything has stopped, and the daemons end; any majority of %s starts the cluster again\n", whoVotes(stopped))
+			fmt.Fprintf(cmd.OutOrStdout(), "all services have stopped, and the daemons are exiting; %s\n", health.RestartHint(stopped))
 		} else {
 			fmt.Fprintln(cmd.OutOrStdout(), "the cluster stops; see ha status")
 		}
@@ -86,7 +87,8 @@ func newClusterStart() *cobra.Command {
 
 A cluster that has stopped starts by itself as soon as a majority of its voters is up:
 boot the hosts, or run 'systemctl start ha' on them. If the set of voters has ever
-changed, rebooted hosts also need a majority of all members that have ever voted.`,
+changed, rebooted hosts also need a majority of all members that have ever voted. With an
+active tie-breaker, one node that its record lists is enough.`,
 		Example: "  ha cluster start", Args: cobra.NoArgs,
 	}
 	f := addOrderFlags(cmd)
@@ -105,20 +107,6 @@ changed, rebooted hosts also need a majority of all members that have ever voted
 		return nil
 	}
 	return cmd
-}
-
-// whoVotes names the voters, unless all nodes are.
-func whoVotes(s *client.Status) string {
-	var voters []string
-	for _, n := range s.Nodes {
-		if n.Voter {
-			voters = append(voters, n.Name)
-		}
-	}
-	if len(voters) == len(s.Nodes) {
-		return "the nodes"
-	}
-	return "the voters (" + strings.Join(voters, ", ") + ")"
 }
 
 // awaitStop waits until everything has stopped, and says now and then for what.

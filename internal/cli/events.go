@@ -101,6 +101,9 @@ func newEvents() *cobra.Command {
 			printEvent(out, st, e)
 			return nil
 		}
+		if !*asJSON { // programs resume by number
+			placeStages(past)
+		}
 		for i, e := range past {
 			if i >= len(past)-*last || all {
 				if err := show(e); err != nil {
@@ -121,6 +124,15 @@ func newEvents() *cobra.Command {
 		})
 	}
 	return cmd
+}
+
+// placeStages moves the stages of a failover that were recorded at its end back to their time.
+func placeStages(events []*cluster.Event) {
+	for i, e := range events {
+		for ; e.Kind == "transition" && e.Stage != "" && i > 0 && events[i-1].Time.After(e.Time) && events[i-1].Stage != "lost"; i-- {
+			events[i-1], events[i] = e, events[i-1]
+		}
+	}
 }
 
 // parseSince reads a local time, or a span before now. No limit is the zero time.

@@ -105,6 +105,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 	fmt.Fprintln(out)
 	t.print(out)
 
+	long := false
 	if len(s.Resources) > 0 {
 		t = &table{}
 		t.add(st.bold("RESOURCE"), st.bold("STATE"), st.bold("NODE"), st.bold("AGENT"))
@@ -113,6 +114,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 		}
 		fmt.Fprintln(out)
 		t.print(out)
+		long = len(t.rows) > screenRows
 		printBalancers(out, s.Resources, s.Time)
 		printDatabases(out, st, s.Databases)
 	}
@@ -139,6 +141,9 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 		t.print(out)
 		printJournalHint(out, st, s)
 	}
+	if long {
+		repeatFirstWarning(out, st, s)
+	}
 }
 
 func printTiebreaker(out io.Writer, st style, t *client.Tiebreaker) {
@@ -157,25 +162,50 @@ func unseen(s *client.Status, n *client.Node) bool {
 	return n.Unwatched && !s.Quorate && n.State == "unclean"
 }
 
-// mostAlike is how many warnings with the same code are printed.
-const mostAlike = 8
+// mostAlike is how many warnings with the same code are printed. Of more, only fewAlike are, and
+// after the others: so many are usually the effect of one of those.
+const mostAlike, fewAlike = 8, 3
 
-func printWarningsOf(out io.Writer, st style, s *client.Status) {
-	total, printed := map[string]int{}, map[string]int{}
-	for _, w := range s.Warnings {
+// causesFirst returns the warnings in the order in which they are printed, and their number by code.
+func causesFirst(warnings []client.Warning) (sorted []client.Warning, total map[string]int) {
+	total = map[string]int{}
+	for _, w := range warnings {
 		total[w.Code]++
 	}
-	for _, w := range s.Warnings {
+	var many []client.Warning
+	for _, w := range warnings {
+		if total[w.Code] > mostAlike {
+			many = append(many, w)
+		} else {
+			sorted = append(sorted, w)
+		}
+	}
+	return append(sorted, many...), total
+}
+
+func printWarningsOf(out io.Writer, st style, s *client.Status) {
+	warnings, total := causesFirst(s.Warnings)
+	printed := map[string]int{}
+	for _, w := range warnings {
 		paint := st.severity(w.Severity)
 		switch printed[w.Code]++; {
-		case printed[w.Code] <= mostAlike:
+		case total[w.Code] <= mostAlike || printed[w.Code] <= fewAlike:
 			fmt.Fprintf(out, "%s %s\n", paint("!"), paint(w.Text))
 			if w.Hint != "" {
 				fmt.Fprintf(out, "  %s\n", st.faint(w.Hint))
 			}
 		case printed[w.Code] == total[w.Code]:
-			fmt.Fprintf(out, "%s %s\n", paint("!"), paint(fmt.Sprintf("and %d more of the kind %s: see 'ha status --json'", total[w.Code]-mostAlike, w.Code)))
+			fmt.Fprintf(out, "%s %s\n", paint("!"), paint(fmt.Sprintf("and %d more of type %s: see 'ha status --json'", total[w.Code]-fewAlike, w.Code)))
 		}
+	}
+}
+
+// screenRows is how many rows of resources push the warnings off a terminal's screen.
+const screenRows = 20
+
+func repeatFirstWarning(out io.Writer, st style, s *client.Status) {
+	if warnings, _ := causesFirst(s.Warnings); len(warnings) > 0 {
+		fmt.Fprintf(out, "\n%s %s\n", st.severity(warnings[0].Severity)("! "+warnings[0].Text), st.faint("(all problems are listed at the top)"))
 	}
 }
 

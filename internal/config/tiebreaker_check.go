@@ -123,13 +123,13 @@ func (v *validator) storeFields(attribute string, fields []storeField, required 
 		case inFile && *f.value != "":
 			v.add(TiebreakerAt, member, "set only one of them", "%s is given both as a value and as a file", f.name)
 		case inFile && !isStorePath(*f.file):
-			v.add(TiebreakerAt, member, `write for example file("/etc/ha/tiebreaker")`, "the file of %s needs an absolute path", f.name)
+			v.add(TiebreakerAt, member, `write for example file("/etc/ha-secrets/tiebreaker")`, "the file of %s needs an absolute path", f.name)
 		case !inFile && *f.value == "" && slices.Contains(required, f.name):
 			v.add(TiebreakerAt, attribute, attribute+" needs "+strings.Join(required, ", "), "%s is missing", f.name)
 		case len(*f.value) > maxStoreText:
 			v.add(TiebreakerAt, member, "", "%s is longer than %d bytes", f.name, maxStoreText)
 		case strings.HasPrefix(*f.value, cluster.HiddenValue):
-			v.add(TiebreakerAt, member, `write the secret itself, or file("/etc/ha/NAME")`, "%s is %q, which is only shown in place of a secret", f.name, cluster.HiddenValue)
+			v.add(TiebreakerAt, member, `write the secret itself, or file("/etc/ha-secrets/tiebreaker")`, "%s is %q, which is only shown in place of a secret", f.name, cluster.HiddenValue)
 		}
 	}
 }

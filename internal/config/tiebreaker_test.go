@@ -61,7 +61,7 @@ func TestTiebreakerErrors(t *testing.T) {
 		`witness = { address = "https://h", token = "t" }`: "write HOST, HOST:PORT",
 		`witness = { address = "h:99999", token = "t" }`:   "write HOST, HOST:PORT",
 		`witness = { address = "h:", token = "t" }`:        "write HOST, HOST:PORT",
-		`witness = { address = "h", token = file("t") }`:   "needs an absolute path",
+		`witness = { address = "h", token = file("t") }`:   "/etc/ha-secrets/tiebreaker",
 		`witness = { address = "h", token = "********" }`:  "only shown in place of a secret",
 	} {
 		_, err := Parse(Source{Name: "t.hcl", Text: []byte("tiebreaker {\n" + body + "\n}\n")})

@@ -32,10 +32,13 @@ func findNodesOff(f *facts) []problem {
 		why := f.unplannedOff(m)
 		p := problem{
 			text: fmt.Sprintf("%s is off and has not come back: %s", m.Name, why),
-			hint: "check it and start it; if it is on, check its cables; if it is gone permanently: ha node remove " + m.Name,
+			hint: "if it is running, check the links to it; otherwise power it on and start ha; if it is gone permanently: ha node remove " + m.Name,
 		}
 		if m.State == cluster.NodeOffline { // it was not fenced, and may be up behind a broken link
 			p.text = fmt.Sprintf("%s is offline and has not rejoined: %s", m.Name, why)
+			if m.Reason != cluster.StoppedWithAll {
+				p.hint = "it may be running but partitioned: check the links to it ('ha link list'), then its power; if it is gone permanently: ha node remove " + m.Name
+			}
 		}
 		if f.rebooting(m) {
 			p.text, p.hint = fmt.Sprintf("%s should be rebooting: %s", m.Name, why), "it rejoins by itself; check it if it is not back within a few minutes"

@@ -211,9 +211,27 @@ func findClusterStop(f *facts) []problem {
 	if f.State.Stop == nil {
 		return nil
 	}
-	hint := "a majority of its voters starts it again: systemctl start ha"
+	hint := RestartHint(&f.Status)
 	if f.Stop.Waits != "" {
 		hint = "it waits: " + f.Stop.Waits
 	}
 	return []problem{{text: f.State.Stop.String(), hint: hint}}
+}
+
+// RestartHint names the nodes that are needed to start a stopped cluster.
+func RestartHint(s *client.Status) string {
+	const start = "to start the cluster again, run 'systemctl start ha' on "
+	if t := s.Tiebreaker; t != nil && t.Active && len(t.Listed) > 0 {
+		return start + strings.Join(t.Listed, " or ") + "; one node is enough if it reaches the tie-breaker"
+	}
+	var voters []string
+	for _, n := range s.Nodes {
+		if n.Voter {
+			voters = append(voters, n.Name)
+		}
+	}
+	if len(voters) == len(s.Nodes) {
+		return start + "a majority of the nodes"
+	}
+	return start + "a majority of the voters (" + strings.Join(voters, ", ") + ")"
 }

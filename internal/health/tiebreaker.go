@@ -132,7 +132,7 @@ func (f *facts) tiebreakerHint() string {
 		return ""
 	}
 	peer := f.Nodes[i].Name
-	bringBack := "start " + peer + " or repair the links to it"
+	bringBack := "repair the links to " + peer + ", or start it if it is off"
 	const orForce = "; if it is gone permanently, see 'ha quorum force --help'"
 	switch {
 	case f.Peer(peer).Heard:

@@ -59,7 +59,7 @@ func tiebreakerState(t *client.Tiebreaker) (state client.TiebreakerState, summar
 	case t.Invalid != "":
 		return client.TiebreakerInvalid, "no valid record"
 	case failing != nil:
-		return client.TiebreakerUnreachable, "unreachable from " + strings.Join(failing, " and ")
+		return client.TiebreakerUnreachable, "unusable from " + strings.Join(failing, " and ")
 	case len(t.Listed) == 1:
 		return client.TiebreakerTaken, "only " + t.Listed[0] + " may continue alone"
 	case len(t.Listed) == 0:
@@ -78,7 +78,7 @@ func (v *View) CannotTake(node string) string {
 	case t.Invalid != "":
 		return "the tie-breaker has no valid record"
 	case slices.Contains(t.With(client.StoreUnreachable), node):
-		return "the tie-breaker is unreachable from " + node
+		return "the tie-breaker is unusable from " + node
 	case t.Excludes(node):
 		return "the tie-breaker's record does not list " + node
 	case t.Listed == nil || !slices.Contains(t.With(client.StoreReachable), node):

@@ -133,8 +133,8 @@ func (r *Register) unreachable(err error) error {
 	if lookup, ok := errors.AsType[*net.DNSError](err); ok {
 		return fmt.Errorf("cannot resolve the name %s", lookup.Name)
 	}
-	if op, ok := errors.AsType[*net.OpError](err); ok {
-		return op.Err
+	if op, ok := errors.AsType[*net.OpError](err); ok && op.Addr != nil {
+		return fmt.Errorf("%v: %w", op.Addr, op.Err)
 	}
 	if errors.Is(err, io.EOF) {
 		return errors.New("the server closed the connection without a response")

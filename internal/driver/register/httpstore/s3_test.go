@@ -120,3 +120,12 @@ func TestSwapIsSentOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestARefusedConnectionNamesTheAddress(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	server.Close()
+	_, _, err := OpenS3(tiebreaker.S3{URL: server.URL + "/votes"}, nil, time.Minute).Read(t.Context(), "web")
+	if want := server.Listener.Addr().String() + ": connect: connection refused"; err == nil || err.Error() != want {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}
