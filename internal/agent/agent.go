@@ -25,6 +25,7 @@ import (
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 )
 
@@ -435,6 +436,11 @@ const maxSecret = 32 << 10
 // cannot be read: it must not fail for lack of a password.
 func resolve(op event.Operation) ([]cluster.NVPair, error) {
 	params := slices.Clone(op.Params)
+	startFile := builtin.CapabilitiesOf(op.Agent).StartFile
+	if op.Interval > 0 || slices.Contains([]string{"stop", "migrate_to", "migrate_from", "reload", "reload-agent"}, op.Action) {
+		// It is not even opened, because its storage may hang.
+		params = slices.DeleteFunc(params, func(p cluster.NVPair) bool { return p.File != "" && p.Name == startFile })
+	}
 	for i := 0; i < len(params); i++ {
 		if params[i].File == "" {
 			continue
@@ -444,7 +450,7 @@ func resolve(op event.Operation) ([]cluster.NVPair, error) {
 			params[i].Value, params[i].File = content, ""
 			continue
 		}
-		if op.Action != "stop" {
+		if op.Action != "stop" && (op.Action != "monitor" || params[i].Name != startFile) {
 			return nil, fmt.Errorf("parameter %s of %s: %w", params[i].Name, op.Name, err)
 		}
 		params = slices.Delete(params, i, i+1)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 )
@@ -81,7 +82,10 @@ func (r *Runner) resume(rec *record, p *spawn.Process) error {
 		// The result of a fence device's operation is more than that of its last program.
 		if e.cause != nil || e.exit.Known && op.Agent.Class != "stonith" {
 			rec.ended = &e
-		} else if !rec.repeatable() {
+		} else if agent, ok := r.builtins[op.Agent].(plugin.Concluder); ok && op.Action == "migrate_to" {
+			r.end(op, started, agent.Conclude(op))
+			return
+		} else if !rec.repeatable() && !(op.Action == "migrate_from" && ok) {
 			r.end(op, started, failed(errOutcomeUnknown))
 			return
 		}

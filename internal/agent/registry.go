@@ -9,6 +9,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/postgres"
 	"linuxha/internal/agent/process"
+	"linuxha/internal/agent/vm"
 	"linuxha/internal/agent/web"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
@@ -25,6 +26,7 @@ var registry = []struct {
 	{builtin.Process, process.Open},
 	{builtin.Web, web.Open},
 	{builtin.Postgres, postgres.Open},
+	{builtin.VM, vm.Open},
 }
 
 func (r *Runner) openBuiltins() error {

@@ -3,6 +3,8 @@ package plugin
 import (
 	"context"
 	"net"
+
+	"linuxha/internal/core/event"
 )
 
 // DialTarget connects the source of a live migration to the Receiver of the same agent on its
@@ -16,4 +18,12 @@ type Receiver interface {
 	// Receive opens the local end of a connection from a migration's source. The daemon has checked
 	// the grant; it copies both ways and closes the result. An error is passed to the source.
 	Receive(ctx context.Context, resource string) (net.Conn, error)
+}
+
+// Concluder is an Agent whose migrations survive a restart of the daemon. Its migrate_from may be
+// repeated.
+type Concluder interface {
+	// Conclude returns the result of a migrate_to that the previous daemon had begun. It starts no
+	// migration, and returns within a minute.
+	Conclude(op event.Operation) event.Result
 }

@@ -30,6 +30,9 @@ type Capabilities struct {
 	// VirtualIP: it puts its parameter "address" on the interface "link", and fails
 	// CarrierGrace after that interface has lost its carrier.
 	VirtualIP bool
+	// StartFile names a parameter that only a start needs. If it is a file that cannot be read, the
+	// agent still finds, monitors and stops the resource.
+	StartFile string
 	// Takes is how long forecasts expect an operation to take until it was measured; 0: unknown.
 	Takes time.Duration
 }

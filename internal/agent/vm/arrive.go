@@ -1,0 +1,40 @@
+package vm
+
+import (
+	"context"
+	"fmt"
+	"net"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// Receive implements plugin.Receiver: the source of a migration talks to this node's libvirt.
+func (a *Agent) Receive(ctx context.Context, _ string) (net.Conn, error) { return a.dial(ctx) }
+
+// migrateFrom takes over a guest, and resumes it unless the source has. The cluster runs it only
+// after migrate_to has succeeded, so the source's process is gone.
+func (a *Agent) migrateFrom(ctx context.Context, g *guest) event.Result {
+	for {
+		q, err := a.find(g, "")
+		if err != nil {
+			return failed(err)
+		}
+		if q == nil {
+			return event.Result{Code: cluster.CodeError, Reason: "the migrated guest has no process on this node"}
+		}
+		s, err := a.inspect(ctx, q)
+		if !a.held(s) {
+			return event.Result{}
+		}
+		if err == nil {
+			err = a.ask(ctx, func(s *session) error { _, err := s.release(q.uuid, g.name); return err })
+		}
+		if err == nil {
+			return event.Result{}
+		}
+		if !sleep(ctx, retryPause) {
+			return failed(fmt.Errorf("the guest has arrived, but is still paused: %w", err))
+		}
+	}
+}

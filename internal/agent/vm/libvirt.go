@@ -1,0 +1,165 @@
+package vm
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/digitalocean/go-libvirt"
+)
+
+const (
+	// patience is how long libvirt may take to answer a question.
+	patience = 5 * time.Second
+	// retryPause is the time between attempts to reach libvirt.
+	retryPause = 250 * time.Millisecond
+)
+
+var (
+	errNotRunning    = errors.New("libvirt is not running")
+	errNotResponding = errors.New("libvirt is not responding")
+)
+
+// session is a connection to libvirt. The library's calls have no timeouts, so it is closed when
+// its context ends, which interrupts them.
+type session struct {
+	*libvirt.Libvirt
+	ctx   context.Context // also ends when the connection is lost
+	close context.CancelFunc
+}
+
+// dial connects to the local libvirt: the modular daemon, or else the monolithic one.
+func (a *Agent) dial(ctx context.Context) (net.Conn, error) {
+	for _, name := range []string{"virtqemud-sock", "libvirt-sock"} {
+		conn, err := new(net.Dialer).DialContext(ctx, "unix", filepath.Join(a.libvirt, name))
+		if !errors.Is(err, syscall.ENOENT) && !errors.Is(err, syscall.ECONNREFUSED) {
+			return conn, err
+		}
+	}
+	return nil, errNotRunning
+}
+
+// connect opens a session with the local libvirt.
+func (a *Agent) connect(ctx context.Context) (*session, error) {
+	conn, err := a.dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return newSession(ctx, conn)
+}
+
+// ask has a short exchange with the local libvirt.
+func (a *Agent) ask(ctx context.Context, exchange func(*session) error) error {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	s, err := a.connect(ctx)
+	if err != nil {
+		return err
+	}
+	return explain(exchange(s))
+}
+
+// newSession takes over a connection to libvirt's socket.
+func newSession(ctx context.Context, conn net.Conn) (*session, error) {
+	s := &session{}
+	s.ctx, s.close = context.WithCancel(ctx)
+	context.AfterFunc(s.ctx, func() { conn.Close() })
+	s.Libvirt = libvirt.NewWithDialer(sessionConn{conn, s.close})
+	if err := s.briefly(s.Connect); err != nil {
+		s.close()
+		return nil, err
+	}
+	return s, nil
+}
+
+// briefly closes the session if calls take longer than patience.
+func (s *session) briefly(calls func() error) error {
+	defer time.AfterFunc(patience, s.close).Stop()
+	return explain(calls())
+}
+
+// sessionConn ends its session at the first error in reading. The library would retry a timeout
+// for ever.
+type sessionConn struct {
+	net.Conn
+	lost func()
+}
+
+func (c sessionConn) Dial() (net.Conn, error) { return c, nil }
+
+func (c sessionConn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	if err != nil {
+		c.lost()
+		return n, io.EOF
+	}
+	return n, nil
+}
+
+// explain replaces the library's errors for a connection that has ended.
+func explain(err error) error {
+	for _, lost := range []error{libvirt.ErrInterrupted, syscall.EINVAL, syscall.EPIPE, syscall.ECONNRESET, net.ErrClosed} {
+		if errors.Is(err, lost) {
+			return errNotResponding
+		}
+	}
+	return err
+}
+
+// domainOf returns libvirt's handle for a UUID. libvirt ignores the name in it.
+func domainOf(uuid string) libvirt.Domain {
+	d := libvirt.Domain{Name: uuid}
+	id, _ := hex.DecodeString(strings.ReplaceAll(uuid, "-", "")) // it comes from ParseDomain or libvirt
+	copy(d.UUID[:], id)
+	return d
+}
+
+// state is libvirt's view of a guest.
+type state struct {
+	libvirt.DomainState
+	reason int32
+	mark   mark
+	// migrating: it is paused for a migration that is still under way. Only inspect sets it.
+	migrating bool
+}
+
+func (s state) running() bool { return s.DomainState == libvirt.DomainRunning }
+
+func (s state) pausedFor(reason libvirt.DomainPausedReason) bool {
+	return s.DomainState == libvirt.DomainPaused && s.reason == int32(reason)
+}
+
+// state returns that of a guest. The mark is read first: it is removed after the guest is resumed,
+// so a mark together with a later pause shows a guest that has not run.
+func (s *session) state(uuid string) (state, error) {
+	m, err := s.mark(uuid)
+	if err != nil {
+		return state{}, err
+	}
+	current, reason, err := s.DomainGetState(domainOf(uuid), 0)
+	return state{DomainState: libvirt.DomainState(current), reason: reason, mark: m}, err
+}
+
+// hasJob reports whether a migration or another long job is under way.
+func (s *session) hasJob(uuid string) (bool, error) {
+	kind, _, err := s.DomainGetJobStats(domainOf(uuid), 0)
+	return kind != int32(libvirt.DomainJobNone), err
+}
+
+// release resumes a guest that was created or migrated paused, and notes that in its mark.
+// It returns when the guest began to run.
+func (s *session) release(uuid, resource string) (time.Time, error) {
+	if err := s.DomainResume(domainOf(uuid)); err != nil {
+		return time.Time{}, fmt.Errorf("resume the guest: %w", explain(err))
+	}
+	resumed := time.Now()
+	s.setMark(uuid, mark{Resource: resource}) // otherwise the next monitor does it
+	return resumed, nil
+}

@@ -1,0 +1,274 @@
+package vm
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/digitalocean/go-libvirt"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/core/event"
+	"linuxha/internal/settings"
+)
+
+const (
+	// progressInterval is how often libvirt is asked for a migration's progress.
+	progressInterval = 250 * time.Millisecond
+	// handoverTimeout is how long a guest may stay paused beyond migration_pause before its
+	// migration is aborted, which resumes it on the source.
+	handoverTimeout = 10 * time.Second
+	// settleTimeout is how long libvirt gets to return, and to end the job of a failed migration.
+	settleTimeout = 30 * time.Second
+)
+
+// migration is one attempt to move a guest from this node.
+type migration struct {
+	*Agent
+	g      *guest
+	q      *qemu
+	params builtin.VMParams
+	target string
+
+	source, destination *session
+	tunnel              *tunnel
+	resume              bool                      // the guest was running, and not paused by an administrator
+	pausedAt            atomic.Pointer[time.Time] // when the source paused it for the handover
+}
+
+func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, params builtin.VMParams) event.Result {
+	began := time.Now()
+	q, err := a.find(g, "")
+	if err != nil {
+		return failed(err)
+	}
+	if q == nil {
+		return event.Result{Code: cluster.CodeError, Reason: "the guest is not running"}
+	}
+	m := &migration{Agent: a, g: g, q: q, params: params}
+	if i := slices.IndexFunc(op.Meta, func(p cluster.NVPair) bool { return p.Name == "migrate_target" }); i >= 0 {
+		m.target = op.Meta[i].Value
+	}
+	a.report(g, func(c *cluster.ResourceCondition) { c.Migrating = m.progressOf(jobStats{}) })
+	defer a.report(g, func(c *cluster.ResourceCondition) { c.Migrating = nil })
+
+	// The operation's own timeout must leave time to find out what an abort has led to.
+	attempt, cancel := context.WithTimeoutCause(ctx, op.Timeout-min(settleTimeout, op.Timeout/2),
+		fmt.Errorf("the migration would exceed its timeout of %s", settings.DurationText(op.Timeout)))
+	defer cancel()
+	sessions, disconnect := context.WithCancel(ctx)
+	defer disconnect()
+	if err := m.connect(sessions, op.Resource); err != nil {
+		return declined(q, err) // libvirt was not asked to migrate
+	}
+	defer m.tunnel.close()
+
+	a.expectEnd(g, true)
+	if err := m.transfer(attempt); err != nil {
+		m.tunnel.close()
+		disconnect()
+		a.expectEnd(g, false)
+		if context.Cause(ctx) == plugin.ErrDaemonStops {
+			return failed(err) // the next daemon calls Conclude
+		}
+		return a.settle(g, q, err)
+	}
+	a.amend(g, func(rec *record) { rec.MigratedBy = op.ID })
+	result := &cluster.MigrationResult{Target: m.target, Pause: m.release(), Ended: time.Now(), Duration: time.Since(began)}
+	a.report(g, func(c *cluster.ResourceCondition) { c.Migrated = result })
+	return event.Result{}
+}
+
+// connect reaches both libvirts, and marks the guest for its target.
+func (m *migration) connect(ctx context.Context, resource string) (err error) {
+	if m.host.DialTarget == nil {
+		return errors.New("a migration needs the cluster's daemon")
+	}
+	if m.source, err = m.Agent.connect(ctx); err != nil {
+		return fmt.Errorf("%s: %w", m.host.Node, err)
+	}
+	dialing, cancel := context.WithTimeout(ctx, 3*patience)
+	defer cancel()
+	control, err := m.host.DialTarget(dialing, resource, m.target)
+	if err != nil {
+		return err
+	}
+	if m.destination, err = newSession(ctx, control); err != nil {
+		return fmt.Errorf("%s: %w", m.target, err)
+	}
+	if err := m.source.briefly(m.prepareSource); err != nil {
+		return fmt.Errorf("%s: %w", m.host.Node, err)
+	}
+	data, err := m.host.DialTarget(dialing, resource, m.target)
+	if err != nil {
+		return err
+	}
+	m.tunnel, err = openTunnel(filepath.Join(m.host.Run, "vm"), data)
+	return err
+}
+
+func (m *migration) prepareSource() error {
+	s, err := m.source.state(m.q.uuid)
+	if err != nil {
+		return err
+	}
+	if reason := m.failure(m.g, s); reason != "" {
+		return errors.New(reason)
+	}
+	next := mark{Resource: m.g.name}
+	if m.resume = s.running(); m.resume {
+		next.ResumeOn = m.target
+	}
+	domain := domainOf(m.q.uuid)
+	events, err := m.source.LifecycleEvents(m.source.ctx)
+	if err != nil {
+		return err
+	}
+	go func() {
+		for e := range events {
+			if e.Dom.UUID == domain.UUID && e.Event == int32(libvirt.DomainEventSuspended) && e.Detail == int32(libvirt.DomainEventSuspendedMigrated) {
+				m.pausedAt.CompareAndSwap(nil, new(time.Now()))
+			}
+		}
+	}()
+	if err := m.source.DomainMigrateSetMaxDowntime(domain, uint64(m.params.MigrationPause.Milliseconds()), 0); err != nil {
+		return err
+	}
+	return m.source.setMark(m.q.uuid, next)
+}
+
+// transfer returns nil when the target has the whole guest, paused, and the source's process is gone.
+func (m *migration) transfer(ctx context.Context) error {
+	flags := libvirt.MigrateLive | libvirt.MigratePeer2peer | libvirt.MigrateTunnelled | libvirt.MigratePaused |
+		libvirt.MigrateAutoConverge | libvirt.MigrateAbortOnError
+	if m.params.MigrationUnsafe {
+		flags |= libvirt.MigrateUnsafe
+	}
+	done := make(chan error, 1)
+	go func() {
+		_, err := m.source.DomainMigratePerform3Params(domainOf(m.q.uuid), libvirt.OptString{m.tunnel.uri()}, nil, nil, flags)
+		done <- err
+	}()
+	ctx, abort := context.WithCancelCause(ctx)
+	defer abort(nil)
+	go m.supervise(ctx, abort)
+
+	for gone, ended := m.q.Done(), ctx.Done(); ; {
+		select {
+		case <-gone:
+			if gone = nil; m.handedOver() {
+				return nil
+			}
+		case <-ended:
+			// Cutting the tunnel fails the migration at any stage, unless it has just succeeded.
+			ended = nil
+			m.tunnel.close()
+			defer time.AfterFunc(patience, m.source.close).Stop()
+			go m.source.DomainAbortJob(domainOf(m.q.uuid))
+		case err := <-done:
+			if err != nil {
+				return m.why(ctx, err)
+			}
+			// libvirt has ended the process, or at least tried to.
+			return m.powerOff(m.life, m.g, m.q, 0)
+		}
+	}
+}
+
+// handedOver reports whether the source's process, which is gone, has ended because the migration
+// has succeeded. libvirt reports that 200 ms later, for which the guest need not stay paused.
+//
+// The danger is a guest that libvirt has resumed on the source, and that has died afterwards: the
+// target's copy is then older than the disks. libvirt resumes it only if the target has not
+// completed the migration, or if the connection was lost before the target's answer.
+func (m *migration) handedOver() bool {
+	return m.tunnel.intact() && m.destination.briefly(func() error {
+		current, reason, err := m.destination.DomainGetState(domainOf(m.q.uuid), 0)
+		// Until it has completed the migration, the target gives another reason.
+		if s := (state{DomainState: libvirt.DomainState(current), reason: reason}); err == nil && !s.pausedFor(libvirt.DomainPausedUser) {
+			return errors.New("incomplete")
+		}
+		return err
+	}) == nil
+}
+
+// why words the failure of libvirt's migration.
+func (m *migration) why(ctx context.Context, err error) error {
+	refusal, _ := errors.AsType[libvirt.Error](err)
+	switch {
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	case explain(err) == errNotResponding:
+		return fmt.Errorf("%s: %w", m.host.Node, errNotResponding)
+	case m.tunnel.lost.Load():
+		return fmt.Errorf("the connection to libvirt on %s was lost", m.target)
+	case refusal.Code == uint32(libvirt.ErrMigrateUnsafe):
+		return fmt.Errorf("%w; if all nodes do share its disks, set migration_unsafe = true", err)
+	}
+	return err
+}
+
+// supervise reports the progress, and aborts a migration that has stalled.
+func (m *migration) supervise(ctx context.Context, abort context.CancelCauseFunc) {
+	samples := make(chan jobStats)
+	go func() { // apart, because the question can hang together with the migration
+		for sleep(ctx, progressInterval) {
+			if stats, err := m.source.jobStats(m.q.uuid); err == nil {
+				select {
+				case samples <- stats:
+				case <-ctx.Done():
+				}
+			}
+		}
+	}()
+	p := progress{limit: m.params.StallTimeout, last: time.Now()}
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case stats := <-samples:
+			if p.note(time.Now(), stats); stats.total > 0 {
+				m.report(m.g, func(c *cluster.ResourceCondition) {
+					if c.Migrating != nil { // or it has just ended
+						c.Migrating = m.progressOf(stats)
+					}
+				})
+			}
+		case <-time.After(time.Second):
+		}
+		if at := m.pausedAt.Load(); at != nil && time.Since(*at) > m.params.MigrationPause+handoverTimeout {
+			abort(fmt.Errorf("%s did not take over the paused guest within %s", m.target, settings.DurationText(handoverTimeout)))
+		} else if err := p.stalled(time.Now()); err != nil {
+			abort(err)
+		}
+	}
+}
+
+func (m *migration) progressOf(stats jobStats) *cluster.MigrationProgress {
+	return &cluster.MigrationProgress{Target: m.target, Done: stats.total - min(stats.remaining, stats.total), Total: stats.total}
+}
+
+// release resumes the guest on the target, and returns for how long it was paused, or 0 if that is
+// unknown. If this fails, the target's migrate_from does it.
+func (m *migration) release() (pause time.Duration) {
+	if !m.resume {
+		return 0
+	}
+	err := m.destination.briefly(func() error {
+		resumed, err := m.destination.release(m.q.uuid, m.g.name)
+		if at := m.pausedAt.Load(); at != nil && err == nil {
+			pause = resumed.Sub(*at)
+		}
+		return err
+	})
+	if err != nil {
+		m.host.Log.Warn("cannot resume a migrated guest; its new node will", "resource", m.g.name, "target", m.target, "error", err)
+	}
+	return pause
+}

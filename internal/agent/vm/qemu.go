@@ -1,0 +1,165 @@
+package vm
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/core/event"
+)
+
+// qemu is the process of a guest.
+type qemu struct {
+	*spawn.Process
+	uuid string
+}
+
+// search returns the records for the QEMU processes that may be a resource's: those with the UUID
+// of its record, of its definition, or of a guest that has its mark. It does not ask libvirt.
+func (a *Agent) search(resource, definition string) ([]record, error) {
+	var uuids []string
+	if rec, known := a.records.Get(resource); known {
+		uuids = append(uuids, rec.UUID)
+	}
+	if domain, err := builtin.ParseDomain(definition); err == nil {
+		uuids = append(uuids, domain.UUID)
+	}
+	saved, err := a.savedStates()
+	if err != nil {
+		return nil, err
+	}
+	for uuid, s := range saved {
+		if s.mark.Resource == resource {
+			uuids = append(uuids, uuid)
+		}
+	}
+	slices.Sort(uuids)
+	var found []record
+	for _, uuid := range slices.Compact(uuids) {
+		isQEMU := func(name string) bool { return strings.Contains(name, "qemu") || strings.Contains(name, "kvm") }
+		hasUUID := func(args []string) bool {
+			i := slices.Index(args, "-uuid")
+			return i >= 0 && i+1 < len(args) && args[i+1] == uuid
+		}
+		for _, id := range spawn.Search(a.host.Boot, isQEMU, hasUUID) {
+			found = append(found, record{UUID: uuid, Process: id})
+		}
+	}
+	return found, nil
+}
+
+// find returns a guest's process, or nil if it has none. From then on it is recorded and watched.
+func (a *Agent) find(g *guest, definition string) (*qemu, error) {
+	a.mu.Lock()
+	q := g.qemu
+	a.mu.Unlock()
+	if q != nil && q.Alive() {
+		return q, nil
+	}
+	candidates, err := a.search(g.name, definition)
+	if err != nil {
+		return nil, err
+	}
+	if rec, known := a.records.Get(g.name); known {
+		candidates = slices.Insert(candidates, 0, rec)
+	}
+	for _, rec := range candidates {
+		p, err := spawn.Find(rec.Process, a.host.Boot)
+		if err != nil {
+			return nil, err
+		}
+		if p != nil {
+			q = &qemu{p, rec.UUID}
+			return q, a.watch(g, q, rec)
+		}
+	}
+	return nil, nil
+}
+
+// watch records a guest's process, and reports its end.
+func (a *Agent) watch(g *guest, q *qemu, rec record) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if err := a.life.Err(); err != nil {
+		q.Forget()
+		return err
+	}
+	if err := a.records.Put(g.name, rec); err != nil {
+		// A stop must work with a full run directory, and the mark identifies the guest as well.
+		a.host.Log.Error("cannot record the process of a guest", "resource", g.name, "error", err)
+	}
+	g.qemu, g.ending = q, false
+	a.watchers.Go(func() {
+		select {
+		case <-a.life.Done():
+			q.Forget()
+			return
+		case <-q.Done():
+		}
+		a.mu.Lock()
+		news := g.qemu == q && !g.ending
+		if g.qemu == q {
+			g.qemu, g.condition.Paused, g.condition.Unwatched = nil, false, ""
+		}
+		a.mu.Unlock()
+		if news {
+			a.host.Notices(event.ResourceNotice{Name: g.name, Reason: ended(q.PID)})
+		}
+	})
+	if !a.subscribed {
+		a.subscribed = true
+		a.watchers.Go(a.followEvents)
+	}
+	return nil
+}
+
+func ended(pid int) string { return fmt.Sprintf("QEMU process %d has ended", pid) }
+
+// expectEnd sets whether the end of a guest's process is intended.
+func (a *Agent) expectEnd(g *guest, expected bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	g.ending = expected
+}
+
+// await reports whether the process ends within a time.
+func (q *qemu) await(ctx context.Context, limit time.Duration) bool {
+	select {
+	case <-q.Done():
+	case <-ctx.Done():
+	case <-time.After(limit):
+	}
+	return !q.Alive()
+}
+
+// powerOff ends a guest's process, and returns when it is gone.
+func (a *Agent) powerOff(ctx context.Context, g *guest, q *qemu, flushTime time.Duration) error {
+	a.expectEnd(g, true)
+	// As 'virsh destroy' does, but without libvirt: on SIGTERM, QEMU flushes its disks and exits.
+	if err := q.Signal(syscall.SIGTERM); err != nil {
+		return err
+	}
+	if !q.await(ctx, flushTime) && ctx.Err() == nil {
+		if err := q.Signal(syscall.SIGKILL); err != nil {
+			return err
+		}
+	}
+	select {
+	case <-q.Done():
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("QEMU process %d does not end; its storage may hang", q.PID)
+	}
+}
+
+// forget removes the record of a guest that has no process.
+func (a *Agent) forget(g *guest) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.records.Remove(g.name)
+}

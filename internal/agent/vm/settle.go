@@ -1,0 +1,75 @@
+package vm
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/digitalocean/go-libvirt"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// Conclude implements plugin.Concluder. The daemon's end has cut the tunnel, so the migration has
+// either succeeded before, or fails.
+func (a *Agent) Conclude(op event.Operation) event.Result {
+	g := a.lock(op.Name)
+	defer g.busy.Unlock()
+	if rec, _ := a.records.Get(g.name); rec.MigratedBy == op.ID {
+		return event.Result{}
+	}
+	why := errors.New("the daemon was restarted during the migration")
+	q, err := a.find(g, "")
+	if err != nil || q == nil {
+		return failed(errors.Join(why, err))
+	}
+	return a.settle(g, q, why)
+}
+
+// settle finds out whether a failed migration has left the guest here. The target's copy has not
+// been resumed, and will not be: that happens only after the process here is gone.
+func (a *Agent) settle(g *guest, q *qemu, why error) event.Result {
+	ctx, cancel := context.WithTimeout(a.life, settleTimeout) // also after the operation was cancelled
+	defer cancel()
+	for {
+		err := a.ask(ctx, func(s *session) error { return s.reclaim(q.uuid, g.name) })
+		if err == nil || !q.Alive() {
+			return declined(q, why)
+		}
+		if !sleep(ctx, retryPause) {
+			return event.Result{Code: cluster.CodeError, Reason: fmt.Sprintf("%v, and the guest's state is unknown: %v", why, err)}
+		}
+	}
+}
+
+// reclaim returns nil once a guest has no migration job, and is not paused by one.
+func (s *session) reclaim(uuid, resource string) error {
+	if busy, err := s.hasJob(uuid); err != nil {
+		return err
+	} else if busy {
+		s.DomainAbortJob(domainOf(uuid)) // it may be ending already
+		return errors.New("its migration job does not end")
+	}
+	current, err := s.state(uuid)
+	if err != nil {
+		return err
+	}
+	// libvirt leaves it paused if it was restarted while it waited for the target's answer.
+	if current.pausedFor(libvirt.DomainPausedMigration) || current.pausedFor(libvirt.DomainPausedUnknown) && current.mark.ResumeOn != "" {
+		if err := s.DomainResume(domainOf(uuid)); err != nil {
+			return err
+		}
+	} else if !current.running() && !current.pausedFor(libvirt.DomainPausedUser) {
+		return errors.New("it is not running")
+	}
+	return s.setMark(uuid, mark{Resource: resource})
+}
+
+// declined is the result of a migration that has changed nothing, unless the guest has died.
+func declined(q *qemu, why error) event.Result {
+	if !q.Alive() {
+		return event.Result{Code: cluster.CodeError, Reason: fmt.Sprintf("%v, and %s", why, ended(q.PID))}
+	}
+	return event.Result{Code: cluster.CodeError, Reason: why.Error(), Declined: true}
+}

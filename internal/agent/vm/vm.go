@@ -1,0 +1,197 @@
+// Package vm is the built-in agent ha:vm: a transient QEMU guest, controlled through libvirt's
+// socket.
+//
+// Two rules keep a guest from running twice, without relying on QEMU's image lock:
+//
+//   - A guest is active as long as a QEMU process has its UUID. libvirt's opinion and the
+//     definition are not needed to find that process, or to end it.
+//   - libvirt never lets a guest run by itself. It is created and migrated paused. The agent
+//     resumes it after a start once its process is on record, and after a migration once the
+//     source's process is gone.
+package vm
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/records"
+	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/core/event"
+)
+
+// Agent runs the operations of ha:vm.
+type Agent struct {
+	host    plugin.Host
+	libvirt string                 // libvirt's run directory
+	records *records.Store[record] // by resource
+
+	life     context.Context // ends with Close
+	close    context.CancelFunc
+	watchers sync.WaitGroup
+
+	mu         sync.Mutex
+	guests     map[string]*guest // by resource
+	subscribed bool              // a goroutine follows libvirt's events
+}
+
+// guest is what is known of one resource.
+type guest struct {
+	name string
+	busy sync.Mutex // one operation at a time
+
+	// The rest is guarded by Agent.mu, as are changes to its record.
+	qemu      *qemu // nil: none is watched
+	ending    bool  // the end of its process is expected
+	condition cluster.ResourceCondition
+}
+
+// record is on file from the moment a guest's process is known until its stop.
+type record struct {
+	UUID    string   `json:"uuid"`
+	Process spawn.ID `json:"process"`
+	// Failure is an event that leaves no trace in the guest's state, such as a watchdog's reset.
+	Failure string `json:"failure,omitempty"`
+	// MigratedBy is the operation that has handed the guest over to its target.
+	MigratedBy string `json:"migrated_by,omitempty"`
+	// Stop is the operation that waits for the guest's shutdown until PowerOff, a time since boot.
+	Stop     string        `json:"stop,omitempty"`
+	PowerOff time.Duration `json:"power_off,omitempty"`
+}
+
+// Open returns the agent of a daemon.
+func Open(host plugin.Host) (plugin.Agent, error) { return open(host, "/run/libvirt") }
+
+func open(host plugin.Host, libvirt string) (*Agent, error) {
+	a := &Agent{host: host, libvirt: libvirt, guests: map[string]*guest{}}
+	var err error
+	a.records, err = records.Open(filepath.Join(host.Run, "vm"), func(rec *record) error {
+		if rec.Process.Boot != host.Boot {
+			return errors.New("of another boot")
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	a.life, a.close = context.WithCancel(context.Background())
+	return a, nil
+}
+
+// Repair rewrites the records that have vanished, and returns their number.
+func (a *Agent) Repair() (int, error) { return a.records.Repair() }
+
+// Close ends all watching. The guests keep running.
+func (a *Agent) Close() {
+	a.mu.Lock()
+	a.close()
+	a.mu.Unlock()
+	a.watchers.Wait()
+}
+
+// Run performs one operation.
+func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
+	g := a.lock(op.Name)
+	defer g.busy.Unlock()
+	params := builtin.ParseVMParams(op.Params)
+	switch op.Action {
+	case "start":
+		return a.start(ctx, g, params)
+	case "stop":
+		return a.stop(ctx, g, op, params)
+	case "monitor":
+		return a.monitor(ctx, g, params, op.Interval == 0)
+	case "migrate_to":
+		return a.migrateTo(ctx, g, op, params)
+	case "migrate_from":
+		return a.migrateFrom(ctx, g)
+	case "validate-all":
+		if _, err := validate(params); err != nil {
+			return event.Result{Code: cluster.CodeNotConfigured, Reason: err.Error()}
+		}
+		return event.Result{}
+	case "reload", "reload-agent": // the definition waits for the next start
+		return event.Result{}
+	}
+	return event.Result{Code: cluster.CodeUnimplemented, Reason: fmt.Sprintf("%s has no action %s", op.Agent, op.Action)}
+}
+
+// Conditions implements plugin.Reporter.
+func (a *Agent) Conditions() map[string]cluster.ResourceCondition {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	all := map[string]cluster.ResourceCondition{}
+	for name, g := range a.guests {
+		if g.condition != (cluster.ResourceCondition{}) {
+			all[name] = g.condition
+		}
+	}
+	return all
+}
+
+// report changes a guest's condition. What the condition points to is replaced, never changed.
+func (a *Agent) report(g *guest, change func(*cluster.ResourceCondition)) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	change(&g.condition)
+}
+
+// amend changes a guest's record, if it has one.
+func (a *Agent) amend(g *guest, change func(*record)) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if rec, known := a.records.Get(g.name); known {
+		change(&rec)
+		if err := a.records.Put(g.name, rec); err != nil {
+			a.host.Log.Error("cannot update the record of a guest", "resource", g.name, "error", err)
+		}
+	}
+}
+
+// lock returns what is known of a resource, locked for an operation.
+func (a *Agent) lock(resource string) *guest {
+	a.mu.Lock()
+	g := a.guests[resource]
+	if g == nil {
+		g = &guest{name: resource}
+		a.guests[resource] = g
+	}
+	a.mu.Unlock()
+	g.busy.Lock()
+	return g
+}
+
+// validate returns the definition, if all parameters are fit for a start.
+func validate(params builtin.VMParams) (*builtin.Domain, error) {
+	if params.Err != nil {
+		return nil, plugin.BadParam(params.Invalid, "%w", params.Err)
+	}
+	if params.Definition == "" {
+		return nil, plugin.MissingParam("definition")
+	}
+	domain, err := builtin.ParseDomain(params.Definition)
+	if err != nil {
+		return nil, plugin.BadParam("definition", "%w", err)
+	}
+	return domain, nil
+}
+
+func failed(err error) event.Result {
+	return event.Result{Code: cluster.CodeError, Status: cluster.StatusError, Reason: err.Error()}
+}
+
+// sleep returns false if ctx ends first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(d):
+		return true
+	}
+}
