@@ -113,17 +113,23 @@ func (k *Keeper) follow(v *View) {
 		*k = Keeper{serial: k.serial, memory: k.memory, again: true}
 	}
 	if k.store != v.Store && !reflect.DeepEqual(k.store, v.Store) { // Other credentials may open another record.
-		k.seen, k.reach, k.refreshed, k.again = reading{}, Reach{}, 0, true
+		k.reach, k.refreshed = Reach{}, 0
+		k.readAnew()
 	}
 	if k.store = v.Store; k.active != v.Active {
-		k.active, k.holds, k.created, k.call, k.answer = v.Active, false, "", nil, nil
-		k.seen, k.invalidAt, k.again = reading{}, 0, true
+		k.active, k.holds, k.created = v.Active, false, ""
+		k.readAnew()
 	}
 	wants := v.Take || v.Force
 	k.again, k.taking = k.again || wants && !k.taking, wants
 	if !v.Create && !v.Force {
 		k.created = ""
 	}
+}
+
+// readAnew discards the last reading, and the open request, whose answer would bring it back.
+func (k *Keeper) readAnew() {
+	k.seen, k.invalidAt, k.call, k.answer, k.again = reading{}, 0, nil, nil, true
 }
 
 // pause is the time between two reads.
@@ -191,13 +197,16 @@ func (k *Keeper) succeed(v *View, c *call) {
 		k.fail(fmt.Sprintf("the store is too slow: a read and a write took %v, and the timeout is %v", (v.Now - k.began).Round(10*time.Millisecond), v.Store.RequestTimeout()))
 		return
 	}
-	k.reach, k.failure = Reach{Good: true, Latency: (v.Now - c.sentAt).Round(time.Millisecond), Excluded: v.Active != "" && !k.seen.admits(v)}, ""
+	k.reach, k.failure = Reach{Good: true, Latency: (v.Now - c.sentAt).Round(time.Millisecond), Excluded: k.excluded(v)}, ""
 }
+
+func (k *Keeper) excluded(v *View) bool { return v.Active != "" && !k.seen.admits(v) }
 
 // read takes the record, and opens the write that follows from it.
 func (k *Keeper) read(v *View, c *call, a *Answer) {
 	before := k.seen.record
 	k.seen = judge(v, a.Data, k.memory)
+	k.reach.Excluded = k.reach.Good && k.excluded(v) // The write that follows may lose a conflict.
 	if r := k.seen.record; r != nil && before != nil && !k.seen.foreign && r.version() != before.version() && r.version() != k.sent {
 		k.changed = v.Now
 	}
@@ -234,17 +243,16 @@ func (r *Record) version() Memory { return Memory{r.ID, r.Count} }
 
 // written takes a successful swap.
 func (k *Keeper) written(v *View, c *call) {
-	defer k.succeed(v, c)
-	if c.purpose == create && v.Active == "" && !v.Force && k.tooSlow(v) {
-		return // The cluster is better off without this store.
-	}
-	if c.purpose == create {
+	switch {
+	case c.purpose != create:
+		k.refreshed, k.seen, k.memory = v.Now, reading{record: c.record}, c.record.version()
+		k.holds = k.holds || c.purpose == take
+	case v.Active == "" && !v.Force && k.tooSlow(v): // The cluster is better off without this store.
+	default:
 		k.created, k.checked, k.replaced = c.record.ID, false, cmp.Or(k.seen.invalid, "the record listed no voter")
 		k.seen = judge(v, c.Data, k.memory)
-		return
 	}
-	k.refreshed, k.seen, k.memory = v.Now, reading{record: c.record}, c.record.version()
-	k.holds = k.holds || c.purpose == take
+	k.succeed(v, c)
 }
 
 // Reach returns how well this node reaches the store.

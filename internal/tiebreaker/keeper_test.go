@@ -162,6 +162,32 @@ func TestNewCredentialsAreTriedAtOnce(t *testing.T) {
 	}
 }
 
+func TestAnAnswerUnderOldCredentialsIsIgnored(t *testing.T) {
+	a, _ := pair()
+	a.Store = &Store{Witness: &Witness{Address: "10.0.5.9", Token: "old"}}
+	swap := a.carryOut(a.Step(&a.View))
+	a.Store = a.Store.WithSecret("new")
+	a.carryOut(swap)
+	if r := a.Report(func(uint64) string { return "node" }); r.Self.Good || r.Listed != nil {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestARefreshThatLosesAConflictEndsTheExclusion(t *testing.T) {
+	a, b := pair()
+	valid := *a.data
+	*a.data = nil
+	if a.round(); !a.Reach().Excluded {
+		t.Fatalf("without a record: %+v", a.Reach())
+	}
+	*a.data, a.Now = valid, a.Now+time.Second
+	swap := a.carryOut(a.Step(&a.View))
+	b.round()
+	if a.carryOut(swap); a.Reach().Excluded {
+		t.Errorf("%+v", a.Reach())
+	}
+}
+
 // With another token, one node may never see the record that the leader finds valid.
 func TestARecordThatStaysInvalidIsAFailure(t *testing.T) {
 	a, _ := pair()
