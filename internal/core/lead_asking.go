@@ -2,6 +2,7 @@ package core
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -68,6 +69,9 @@ func (c *Core) reviewOff(m *cluster.Member, v heartbeat.View) {
 	alarm := cluster.Event{
 		Kind: "alarm", Severity: "error", Node: m.Name,
 		Text: fmt.Sprintf("%s was confirmed off, yet it is heard in the same boot: who confirmed that is not to be trusted", m.Name),
+	}
+	if strings.HasPrefix(m.Reason, cluster.WatchdogWaited) { // A node that has stopped everything in time is not reset.
+		alarm.Severity, alarm.Text = "warning", fmt.Sprintf("%s was recovered after its watchdog's waiting time, and is heard again without a reboot: it resets itself now", m.Name)
 	}
 	for i := range c.state.Fencings {
 		f := &c.state.Fencings[i]

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"fmt"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -68,6 +69,10 @@ func (c *Core) countdown(m *cluster.Member) {
 		end := c.fences.Outcome(f.ID, cluster.WatchdogFirst)
 		if end.Result == cluster.FencingOK && !end.Cut {
 			return // that is about to be committed
+		}
+		if busy, _ := c.fences.Busy(f.ID); busy && c.steps(f) > 1 { // Waiting for a device that hangs would delay the failover.
+			c.alarm(fencedKey(f.ID), m.Name, fmt.Sprintf(
+				"the watchdog of %s ended its fencing during the call of the first of several devices, which may stay off: check its power supplies", m.Name))
 		}
 		end = cluster.FenceEnd{ID: f.ID, Target: f.Target, Result: cluster.FencingFailed, Error: cluster.WatchdogFirst, Failed: c.storable(end.Failed)}
 		if f.Watchdog {
