@@ -79,7 +79,7 @@ func (a *applier) report(c *Report) *Rejection {
 	slices.SortStableFunc(m.History, func(x, y ResourceHistory) int { return compareText(x.ID, y.ID) })
 	a.reportedFailures(&before, m)
 	a.reportedRoles(&before, m)
-	m.Reported, m.Unsure = true, unsure
+	m.Reported, m.Unsure, m.Declined = true, unsure, nil
 	m.LastCall = max(m.LastCall, c.LastCall)
 	for _, r := range c.Running {
 		// Active or in flight, though the history does not say so (it was erased).
@@ -226,6 +226,12 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	}
 	if c.Entry.Operation == "migrate_to" {
 		a.sourceDone(c.Resource, a.s.Transition)
+	}
+	switch {
+	case c.Declined:
+		a.declined(m, c)
+	case c.Entry.Operation == "stop" && c.Entry.Status != StatusCancelled:
+		a.forgetDeclines(m.Name, func(resource string) bool { return resource == c.Resource })
 	}
 	a.arrived(m, c)
 	h := a.historyOf(m, c.Resource, true)
@@ -541,6 +547,9 @@ func (a *applier) forget(c *HistoryForget) *Rejection {
 			continue
 		}
 		m := a.member(a.s.Members[i].Name)
+		if c.Requested != "" {
+			a.forgetDeclines(m.Name, func(resource string) bool { return matchesResource(resource, c.Resource) })
+		}
 		if !c.Failcount {
 			a.forgetHistories(m, c.Resource)
 		} else {

@@ -187,6 +187,9 @@ type HistoryChange struct {
 	// Reload marks the reload of a promoted instance, which Entry has as a promotion so that the
 	// history keeps the role (FormatReloads).
 	Reload bool `json:"reload,omitempty"`
+	// Declined marks a migrate_to that has left the resource running. Entry has it as cancelled,
+	// so the history stays as it was (FormatGuests).
+	Declined bool `json:"declined,omitempty"`
 }
 
 // asRun returns the change under the name of the operation that has run.

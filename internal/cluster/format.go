@@ -64,6 +64,7 @@ const (
 	FormatTiebreaker      = 16 // two nodes can have a tie-breaker
 	FormatReloads         = 16 // the reload of a promoted instance is not reported as a promotion
 	FormatWatchdogFencing = 16 // a node that no device fences resets itself
+	FormatGuests          = 16 // containers and virtual machines
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
@@ -75,6 +76,8 @@ func (c *Command) Needs() (format int, refusal string) {
 	switch {
 	case c.Tiebreaker != nil, c.Config != nil && c.Config.Config.Tiebreaker != nil:
 		return FormatTiebreaker, "some node runs an older version of ha, which has no tie-breaker: upgrade it first"
+	case c.History != nil && c.History.Declined:
+		return FormatGuests, upgradeFirst
 	case c.History != nil && c.History.Reload:
 		return FormatReloads, upgradeFirst
 	case c.Fence != nil && c.Fence.Watchdog:

@@ -79,7 +79,8 @@ func (s *State) nodesWhere(r *Resource, is func(*ResourceHistory) bool) []string
 }
 
 func (a *applier) move(m *Move) *Rejection {
-	if a.s.Config.FindResource(m.Resource) == nil {
+	r := a.s.Config.FindResource(m.Resource)
+	if r == nil {
 		return reject(RefusedNotFound, "there is no resource %s", m.Resource)
 	}
 	for _, node := range []string{m.Node, m.Away} {
@@ -96,6 +97,9 @@ func (a *applier) move(m *Move) *Rejection {
 	}
 	moves := slices.DeleteFunc(slices.Clone(a.s.Moves), func(old Move) bool { return old.Resource == m.Resource })
 	a.s.Moves = append(moves, move)
+	for i := 0; i < len(a.s.Members) && !move.Stays(); i++ {
+		a.forgetDeclines(a.s.Members[i].Name, func(resource string) bool { return r.Contains(ConfiguredID(resource)) })
+	}
 	return nil
 }
 

@@ -7,6 +7,7 @@ const (
 	BanUnprepared = "cannot-start"
 	BanCrashLoop  = "crash loop"
 	BanUnhealthy  = "failed check"
+	BanDeclined   = "declined migration"
 )
 
 // SoftBan keeps a resource from starting on a node while another node can run it.
@@ -17,6 +18,7 @@ type SoftBan struct {
 
 	Until     time.Time `json:"until,omitzero"`      // zero: as long as its cause lasts
 	RestartAt time.Time `json:"restart_at,omitzero"` // even if lifted, it does not start there earlier
+	MigrateAt time.Time `json:"migrate_at,omitzero"` // even if lifted, it does not migrate there earlier
 }
 
 // softBans returns them in the reverse of the order in which they are lifted: a node where a resource
@@ -27,6 +29,7 @@ func (s *State) softBans(now time.Time) (bans []SoftBan) {
 			bans = append(bans, SoftBan{Resource: id, Node: s.Members[i].Name, Cause: BanUnprepared})
 		}
 	}
+	bans = append(bans, s.declineBans(now)...)
 	var failed []SoftBan
 	for _, l := range s.CrashLoops(now) {
 		failed = append(failed, SoftBan{Resource: l.Resource, Node: l.Node, Cause: BanCrashLoop, Until: l.BannedUntil, RestartAt: l.RestartAt})

@@ -133,6 +133,8 @@ type Member struct {
 	Unsure []string `json:"unsure,omitempty"`
 	// Arriving are resources that migrations bring here.
 	Arriving []Arrival `json:"arriving,omitempty"`
+	// Declined are migrations from this node that changed nothing (FormatGuests).
+	Declined []Decline `json:"declined,omitempty"`
 }
 
 // GrantRole is what a grant allows: a role that is not promoted needs no more than

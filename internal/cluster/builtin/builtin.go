@@ -33,6 +33,9 @@ type Capabilities struct {
 	// StartFile names a parameter that only a start needs. If it is a file that cannot be read, the
 	// agent still finds, monitors and stops the resource.
 	StartFile string
+	// Migrations is how many live migrations may leave a node at once, unless migration-limit
+	// is set; 0: any number.
+	Migrations int
 	// Takes is how long forecasts expect an operation to take until it was measured; 0: unknown.
 	Takes time.Duration
 }

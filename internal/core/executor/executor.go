@@ -165,7 +165,7 @@ func (x *Executor) cancel(now event.Time, r *resource, match func(*recurring) bo
 	r.recurring = kept
 }
 
-// leaveRole ends the monitors of a resource that is about to change its role or migrate away: they
+// leaveRole ends the monitors of a resource that is about to change its role, or has migrated away: they
 // would take that for a failure.
 func (x *Executor) leaveRole(now event.Time, r *resource) {
 	monitors := r.recurring
@@ -244,7 +244,14 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 	r := run.resource
 	r.running = slices.DeleteFunc(r.running, func(o *running) bool { return o == run })
 	x.noteCheck(now, run, result)
-	if run.kind != checking {
+	r.declined = r.declined && run.op.Action == "monitor" || result.Declined
+	switch {
+	case result.Declined: // the resource is as it was, and so are its monitors and its history
+		result.Status = cluster.StatusCancelled
+	case run.op.Action == "migrate_to":
+		x.leaveRole(now, r)
+	}
+	if run.kind != checking && !result.Declined {
 		r.seen(x, run, result)
 	}
 	switch run.kind {
@@ -300,7 +307,7 @@ func (x *Executor) Notice(now event.Time, name, reason string) {
 		m.due = now.Mono
 		m.again = len(r.running) > 0
 	}
-	if r.awaits() {
+	if r.awaits() || r.declined && len(r.recurring) == 0 { // no plan orders a monitor where a resource has to leave
 		r.queue = append(r.queue, &job{kind: noticed, op: r.derive("monitor", 0)})
 	}
 	x.next(now, r)
@@ -354,7 +361,7 @@ func (x *Executor) next(now event.Time, r *resource) {
 				return
 			}
 		}
-		if changesRole(&j.op) || j.op.Action == "migrate_to" {
+		if changesRole(&j.op) {
 			x.leaveRole(now, r)
 		}
 		if j.op.Action == "demote" {

@@ -54,7 +54,7 @@ func (e *Engine) materialMember(o, n *cluster.Member, c *cluster.Config) bool {
 			return true
 		}
 	}
-	if o.Incarnation != n.Incarnation || o.Reported != n.Reported {
+	if o.Incarnation != n.Incarnation || o.Reported != n.Reported || len(o.Declined) != len(n.Declined) {
 		return true
 	}
 	for _, x := range n.Arriving {

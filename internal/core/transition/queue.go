@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 )
 
@@ -106,7 +107,7 @@ func (e *Engine) takeTurns(now event.Time) {
 			w.queue.later = append(w.queue.later, s.ID-1)
 			continue
 		}
-		if s.migrates() && w.limits.migrations > 0 && load.migrations[s.Node] >= w.limits.migrations {
+		if limit := w.migrationLimit(s); limit > 0 && load.migrations[s.Node] >= limit {
 			w.queue.later = append(w.queue.later, s.ID-1)
 			continue
 		}
@@ -137,6 +138,17 @@ func (e *Engine) control(now event.Time, s *step) {
 
 func (s *step) migrates() bool {
 	return s.Kind == cluster.ActionMigrateTo || s.Kind == cluster.ActionMigrateFrom
+}
+
+// migrationLimit returns how many migrations on its node make a step wait; 0: none do.
+func (w *walk) migrationLimit(s *step) int {
+	switch {
+	case s.migrates() && w.limits.migrations > 0:
+		return w.limits.migrations
+	case s.Kind == cluster.ActionMigrateTo:
+		return builtin.CapabilitiesOf(s.Agent).Migrations
+	}
+	return 0
 }
 
 // load is how much is under way.

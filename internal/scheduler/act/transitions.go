@@ -114,7 +114,7 @@ func (rn *transition) primitiveActions(r *model.Resource) {
 	mustStop, mustPromote, mayMigrate := false, false, false
 	moving := current != nil && r.Assigned != nil && current != r.Assigned && r.NextRole >= settings.RoleStarted
 	if moving {
-		mayMigrate = canMigrate(r, current)
+		mayMigrate = rn.canMigrate(r, current)
 		mustStop = true
 	}
 	multiple := false
@@ -289,9 +289,14 @@ func (rn *transition) demote(r *model.Resource, optional bool) {
 }
 
 // canMigrate tells whether r may move by live migration from its current node.
-func canMigrate(r *model.Resource, current *model.Node) bool {
-	return r.AllowMigrate && r.Managed && !r.Failed && !r.StartPending &&
-		!current.Unclean && r.Assigned != nil && !r.Assigned.Unclean
+func (rn *transition) canMigrate(r *model.Resource, current *model.Node) bool {
+	if !r.AllowMigrate || !r.Managed || r.Failed || r.StartPending || current.Unclean || r.Assigned == nil || r.Assigned.Unclean {
+		return false
+	}
+	// A node that shuts down cannot wait for another attempt.
+	return !current.Shutdown || !slices.ContainsFunc(rn.Status.SoftBans, func(b cluster.SoftBan) bool {
+		return b.Resource == r.ID && b.Node == r.Assigned.Name && !b.MigrateAt.IsZero()
+	})
 }
 
 // migrationActions creates the actions of a live migration beside the stop and

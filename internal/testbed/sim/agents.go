@@ -275,7 +275,11 @@ func (a *agents) effect(op event.Operation, fault agentFault, peer target) event
 		}
 	case "migrate_to":
 		if fault == agentFails || p == nil || peer.host == nil || !peer.host.power || peer.host.boots != peer.boot || !w.net.reaches(a.h, peer.host) || !peer.host.agents.stored(op.Resource) {
-			return failed("cannot migrate")
+			result := failed("cannot migrate")
+			if result.Declined = w.shape.Declines && p != nil; result.Declined {
+				w.count("migration declined")
+			}
+			return result
 		}
 		a.deactivate(op.Name)
 		peer.host.agents.activate(op)

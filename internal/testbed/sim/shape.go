@@ -24,6 +24,7 @@ type Shape struct {
 	Clone      bool          `json:"clone,omitempty"`      // one instance on every node
 	Promotable bool          `json:"promotable,omitempty"` // the same, one of them promoted
 	Migrate    bool          `json:"migrate,omitempty"`    // the first primitive migrates live
+	Declines   bool          `json:"declines,omitempty"`   // its agent tells when a failed migration has changed nothing
 	NoQuorum   string        `json:"no_quorum,omitempty"`  // policy; "": stop
 	Fencing    bool          `json:"fencing"`
 	Lying      bool          `json:"lying,omitempty"`    // fence devices lie: safety is excused, and nothing else
@@ -90,6 +91,7 @@ func plainShape(seed uint64) Shape {
 		FenceTime: []time.Duration{50 * time.Millisecond, time.Second, 5 * time.Second}[rng.IntN(3)],
 		Sync:      []time.Duration{500 * time.Microsecond, 2 * time.Millisecond, 8 * time.Millisecond}[rng.IntN(3)],
 	}
+	s.Declines = s.Migrate && seed%2 == 0
 	if one(10) {
 		s.Preset = "fast"
 	}
