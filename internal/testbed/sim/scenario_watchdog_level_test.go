@@ -40,7 +40,7 @@ func TestTheWatchdogWaitsForTheSecondSupply(t *testing.T) {
 		s.await(30, "the first device is called", func() bool { return s.leader() > 0 && len(s.host(s.leader()).calls) > 0 })
 		s.shape.FenceTime = seconds(9)
 		s.await(5, "a supply is off", func() bool { return victim.supplies[0] != victim.supplies[1] })
-		s.await(90, "both are on again", func() bool { return victim.supplies == [2]bool{true, true} })
+		s.await(90, "both are switched on again", func() bool { return s.stats["supply switched on"] == 2 })
 		s.shape.FenceTime = seconds(1)
 		s.heal(n)
 	})
