@@ -33,7 +33,7 @@ func (r *Runner) Check(ctx context.Context, uses []cluster.AgentUse) []cluster.A
 	for i := range uses {
 		c.use(ctx, &uses[i])
 	}
-	return append(c.problems, r.tryChecks(ctx, uses)...)
+	return slices.Concat(c.problems, duplicateVMs(uses), r.tryChecks(ctx, uses))
 }
 
 // checker collects what is wrong with uses of agents.

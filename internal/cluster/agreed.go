@@ -19,7 +19,7 @@ type Agreed struct {
 	services  []*Service
 	stateless int // how many of them are
 
-	replicated []string // ids of primitives
+	replicated, vms []string // ids of primitives
 }
 
 type agreedResource struct {
@@ -127,6 +127,9 @@ func (a *agreement) add(path []*Resource) {
 		a.resources[r.ID] = x
 		if a.format >= FormatReplication && a.config.replicates(r) {
 			a.replicated = append(a.replicated, r.ID)
+		}
+		if a.config.IsVM(r) {
+			a.vms = append(a.vms, r.ID)
 		}
 	}
 	for i := range r.Children {

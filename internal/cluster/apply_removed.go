@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"slices"
+	"time"
 
 	"linuxha/internal/settings"
 )
@@ -24,6 +25,9 @@ func (a *applier) removed(old *Config) {
 			}
 			if references == nil {
 				references = NewReferences(old)
+			}
+			if old.IsVM(was) {
+				was = new(old.At(time.Time{}).withVMTimeouts(*was))
 			}
 			a.histories(a.member(a.s.Members[i].Name))[k].Stop = references.stopOf(was)
 		}

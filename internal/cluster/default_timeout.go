@@ -12,5 +12,8 @@ func DefaultTimeout(a Agent, action string) time.Duration {
 	if a == PostgresAgent && (action == "stop" || action == "promote" || action == "demote") {
 		return 2 * time.Minute
 	}
+	if limit, own := vmTimeouts[action]; own && a == VMAgent {
+		return limit
+	}
 	return settings.OperationTimeout
 }

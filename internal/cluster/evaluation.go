@@ -45,6 +45,9 @@ func (e *Evaluation) Resource(path []*Resource) *settings.Resource {
 // Timeout is how long an action of a primitive may take. With byUnit that is only the least:
 // the unit's own timeouts apply, which each node reads from systemd.
 func (e *Evaluation) Timeout(r *Resource, action string) (limit time.Duration, byUnit bool) {
+	if e.config.IsVM(r) {
+		r = new(e.withVMTimeouts(*r))
+	}
 	if t := e.operation(r, e.configured(r, action)).Timeout; t >= 0 {
 		return t, false
 	}

@@ -78,6 +78,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatTiebreaker, "some node runs an older version of ha, which has no tie-breaker: upgrade it first"
 	case c.History != nil && c.History.Declined:
 		return FormatGuests, upgradeFirst
+	case c.Config != nil && c.Config.Config.usesVMs():
+		return FormatGuests, "some node runs an older version of ha, which has no ha:vm: upgrade it first"
 	case c.History != nil && c.History.Reload:
 		return FormatReloads, upgradeFirst
 	case c.Fence != nil && c.Fence.Watchdog:

@@ -3,7 +3,7 @@ package cluster
 import "time"
 
 // ResourceCondition is what a built-in agent knows of a resource here, beyond the results of its
-// operations. It is not replicated, and no decision depends on it.
+// operations. It is only displayed: no decision depends on it.
 type ResourceCondition struct {
 	// Paused: an administrator has paused the resource.
 	Paused bool `json:"paused,omitempty"`
@@ -30,4 +30,23 @@ type MigrationResult struct {
 	Ended    time.Time     `json:"ended"`
 	Duration time.Duration `json:"duration"`
 	Pause    time.Duration `json:"pause,omitempty"` // for how long the resource did not run; 0: unknown
+}
+
+// conditionPrefix begins the transient attribute with the condition of the resource whose id follows.
+const conditionPrefix = PrivateAttribute + "#condition-"
+
+// Condition returns what m has reported of a resource.
+func (m *Member) Condition(id string) ResourceCondition {
+	return decodeAttribute[ResourceCondition](m, conditionPrefix+id)
+}
+
+// SetConditions returns the commands after which m has reported these conditions and no others.
+func (m *Member) SetConditions(conditions map[string]ResourceCondition) []Command {
+	values := map[string]string{}
+	for id, c := range conditions {
+		if c != (ResourceCondition{}) {
+			values[id] = encodeAttribute(c)
+		}
+	}
+	return m.setPrefixed(conditionPrefix, values)
 }

@@ -131,6 +131,7 @@ func (s *State) SchedulerConfig() *Config {
 	s.banFailedStops(&c)
 	s.banBrokenSyncGroups(&c)
 	s.Agreed().adaptStateless(&c)
+	s.Agreed().adaptVMs(&c, s.vmSize)
 	s.placeVirtualIPs(&c)
 	for _, m := range s.Moves {
 		for i := range s.Members {

@@ -72,7 +72,9 @@ func WrittenID(id string) string { return strings.TrimSuffix(id, speakersSuffix)
 func (c *Config) ForScheduler() *Config {
 	out := c.ActedOn()
 	out.Locations = slices.Concat(out.Locations, out.syncGroupLocations())
-	Agree(c).adaptStateless(out)
+	agreed := Agree(c)
+	agreed.adaptStateless(out)
+	agreed.adaptVMs(out, func(string) VMDefinition { return VMDefinition{} })
 	return out
 }
 

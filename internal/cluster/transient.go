@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
@@ -48,6 +49,22 @@ func (m *Member) setPrefixed(prefix string, values map[string]string) (commands 
 	return commands
 }
 
+// encodeAttribute returns plain data as the value of a transient attribute.
+func encodeAttribute(v any) string {
+	text, _ := json.Marshal(v) // plain data never fails
+	return string(text)
+}
+
+// decodeAttribute undoes encodeAttribute. An attribute that is missing or invalid is the zero value.
+func decodeAttribute[T any](m *Member, name string) (zero T) {
+	if text := m.Attribute(name); text != "" {
+		if v := new(T); json.Unmarshal([]byte(text), v) == nil {
+			return *v
+		}
+	}
+	return zero
+}
+
 // Watches tells whether anything can depend on a transient attribute: the scheduler's own
 // rules, or those of the configuration. What agents only keep there needs no new plan.
 func (c *Config) Watches(attribute string) bool {
@@ -56,6 +73,9 @@ func (c *Config) Watches(attribute string) bool {
 	}
 	if strings.HasPrefix(attribute, findingPrefix) { // a needless plan in the middle of a restart could move the resource
 		return slices.ContainsFunc(c.VirtualIPs(), func(ip VirtualIP) bool { return ip.Serves != "" })
+	}
+	if strings.HasPrefix(attribute, definitionPrefix) {
+		return slices.ContainsFunc(c.Nodes, func(n Node) bool { return len(n.Utilization) > 0 })
 	}
 	for _, prefix := range []string{"#", "master-", "fail-count-", "last-failure-"} {
 		if strings.HasPrefix(attribute, prefix) {

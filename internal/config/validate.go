@@ -55,6 +55,7 @@ func Validate(cfg *cluster.Config) []Problem {
 	v.alerts()
 	v.access()
 	v.stateless()
+	v.vms()
 	return append(v.problems, OnCondition(cfg)...)
 }
 

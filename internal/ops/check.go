@@ -111,7 +111,7 @@ func (k Checker) Check(cfg *cluster.Config, remarked bool) (wrong, remarks []con
 	uses := config.Uses(cfg)
 	changed := config.Changed(uses, config.Uses(&state.Config))
 	if !remarked {
-		uses = changed
+		uses = config.WithAllVMs(changed, uses)
 	}
 	uses, tried := config.WithNewChecks(uses, cfg, &state.Config, !k.Restores)
 	changed = append(changed, tried...)

@@ -134,7 +134,7 @@ var (
 		Meaning: "How many operations one node works on at once."})
 	migrationLimit = newNumber(ClusterOptions, 0, 1, Option{Name: "migration-limit", Fixed: true, By: Core, Default: "no limit",
 		Meaning: "How many live migrations one node takes part in at once."})
-	migrationBandwidth = newNumber(ClusterOptions, 500, 1, Option{Name: "migration-bandwidth", Fixed: true, By: Core,
+	MigrationBandwidth = newNumber(ClusterOptions, 500, 1, Option{Name: "migration-bandwidth", Fixed: true, By: Core,
 		Meaning: "How many Mbit/s all live migrations of `ha:vm` on one node may use together. Keep it well below the speed of the first link, which carries heartbeats too."})
 )
 
@@ -262,7 +262,7 @@ func readAgreed(v Values) Agreed {
 		NoQuorum: readQuorumPolicy(v), Fencing: Fencing.of(v), FenceAction: fenceAction.of(v), FenceTimeout: fenceTimeout.of(v),
 		FenceWait: fenceWait.of(v), FenceLimit: fenceLimit.of(v), PriorityDelay: priorityDelay.of(v), StartFailureFatal: startFailureFatal.of(v),
 		BatchLimit: batchLimit.of(v), NodeActionLimit: nodeActionLimit.of(v), MigrationLimit: migrationLimit.of(v),
-		MigrationBandwidth: migrationBandwidth.of(v),
+		MigrationBandwidth: MigrationBandwidth.of(v),
 	}
 	if a.FenceAction == "poweroff" {
 		a.FenceAction = FenceOff

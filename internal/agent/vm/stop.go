@@ -8,6 +8,7 @@ import (
 	"github.com/digitalocean/go-libvirt"
 	"golang.org/x/sys/unix"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 )
@@ -17,7 +18,7 @@ const buttonInterval = 10 * time.Second
 
 // stop returns when no process of the guest is left.
 func (a *Agent) stop(ctx context.Context, g *guest, op event.Operation, params builtin.VMParams) event.Result {
-	reserve := min(builtin.VMPowerOffTime, op.Timeout/2)
+	reserve := min(cluster.VMPowerOffTime, op.Timeout/2)
 	deadline := sinceBoot() + min(params.ShutdownTimeout, op.Timeout-reserve)
 	for {
 		q, err := a.find(g, params.Definition)

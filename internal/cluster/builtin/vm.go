@@ -4,20 +4,21 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/settings"
 )
 
 // VM describes ha:vm.
 var VM = declare(Description{
 	Capabilities: Capabilities{IgnoresState: true, ReportsFailure: true, ProvidesNothing: true, Takes: time.Second, StartFile: "definition"},
 	AgentMetadata: cluster.AgentMetadata{
-		Agent:   cluster.Agent{Class: "ha", Type: "vm"},
+		Agent:   cluster.VMAgent,
 		Version: "1.1",
 		Short:   "A QEMU/KVM virtual machine under libvirt, with live migration",
 		Long:    "Runs a transient libvirt guest, and watches its QEMU process and libvirt's events. A crash, the guest's watchdog and a pause for an I/O error are failures. An administrator's pause and a stopped libvirtd are warnings. The guest counts as stopped only when its process is gone. Live migration uses the cluster's own port; if it fails, the guest keeps running where it was.",
 		Parameters: []cluster.AgentParameter{
 			{Name: "definition", Type: "string", Required: true, Reloadable: true, Short: "The guest's libvirt XML, with a name and a UUID; usually file(\"/path/guest.xml\")",
 				Long: "A change takes effect at the next start, and not at a live migration."},
-			{Name: "shutdown_timeout", Type: "second", Default: "2min", Reloadable: true, Short: "Time between pressing the power button and powering the guest off"},
+			{Name: "shutdown_timeout", Type: "second", Default: settings.DurationText(cluster.DefaultShutdownTimeout), Reloadable: true, Short: "Time between pressing the power button and powering the guest off"},
 			{Name: "migration_pause", Type: "second", Default: "100ms", Reloadable: true, Short: "Time that a live migration may take to copy the last memory pages, with the guest paused",
 				Long: "A higher value lets a busy guest migrate with less throttling. The handover adds to the pause."},
 			{Name: "migration_stall_timeout", Type: "second", Default: "1min", Reloadable: true, Short: "Time without progress after which a live migration is aborted"},
@@ -25,11 +26,11 @@ var VM = declare(Description{
 				Long: "Set it only if all nodes see the same disks with coherent caches. Otherwise a migration corrupts them."},
 		},
 		Actions: []cluster.AdvisedAction{
-			{Name: "start", Timeout: 20 * time.Second},
-			{Name: "stop", Timeout: 20 * time.Second},
+			{Name: "start", Timeout: cluster.DefaultTimeout(cluster.VMAgent, "start")},
+			{Name: "stop", Timeout: cluster.DefaultTimeout(cluster.VMAgent, "stop")},
 			{Name: "monitor", Timeout: 20 * time.Second, Interval: 10 * time.Second},
-			{Name: "migrate_to", Timeout: 20 * time.Second},
-			{Name: "migrate_from", Timeout: 20 * time.Second},
+			{Name: "migrate_to", Timeout: cluster.DefaultTimeout(cluster.VMAgent, "migrate_to")},
+			{Name: "migrate_from", Timeout: cluster.DefaultTimeout(cluster.VMAgent, "migrate_from")},
 			{Name: "validate-all", Timeout: 20 * time.Second},
 			{Name: "reload-agent", Timeout: 20 * time.Second},
 			{Name: "meta-data", Timeout: 5 * time.Second},

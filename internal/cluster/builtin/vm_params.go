@@ -8,9 +8,6 @@ import (
 	"linuxha/internal/settings"
 )
 
-// VMPowerOffTime is the part of a stop's timeout that ha:vm reserves for powering the guest off.
-const VMPowerOffTime = 30 * time.Second
-
 // VMParams are the parameters of ha:vm.
 type VMParams struct {
 	Definition      string // "": it is missing, or in a file that has not been read

@@ -1,0 +1,51 @@
+package agent
+
+import (
+	"crypto/sha256"
+	"fmt"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+)
+
+// VMDefinition reads the XML of a guest as this node has it. It returns the zero value if there is
+// no valid one; Prepare reports why. A dead network file system can block it.
+func VMDefinition(use cluster.AgentUse) cluster.VMDefinition {
+	if use.Agent != cluster.VMAgent {
+		return cluster.VMDefinition{}
+	}
+	op, err := operationOf(use, "prepare")
+	if err != nil {
+		return cluster.VMDefinition{}
+	}
+	text := builtin.ParseVMParams(op.Params).Definition
+	d, err := builtin.ParseDomain(text)
+	if err != nil {
+		return cluster.VMDefinition{}
+	}
+	sum := sha256.Sum256([]byte(text))
+	return cluster.VMDefinition{UUID: d.UUID, Name: fmt.Sprintf("%.255s", d.Name), CPUs: d.VCPUs, MemoryMiB: int(d.MemoryBytes >> 20), Digest: fmt.Sprintf("%x", sum[:4])}
+}
+
+// duplicateVMs refuses resources that define the same guest.
+func duplicateVMs(uses []cluster.AgentUse) (problems []cluster.AgentProblem) {
+	var ids []string
+	var definitions []cluster.VMDefinition
+	for _, use := range uses {
+		if d := VMDefinition(use); d.UUID != "" {
+			ids, definitions = append(ids, use.Resource), append(definitions, d)
+		}
+	}
+	for i, d := range definitions {
+		for k, other := range definitions {
+			if shared := d.Shared(other); shared != "" && ids[i] != ids[k] {
+				problems = append(problems, cluster.AgentProblem{
+					Resource: ids[i], Parameter: cluster.DefinitionParam, Unsafe: true,
+					Text: fmt.Sprintf("the definition of %s also has %s", ids[k], shared), Hint: "give each guest its own name, UUID ('uuidgen') and disks",
+				})
+				break
+			}
+		}
+	}
+	return problems
+}

@@ -1,0 +1,58 @@
+package cluster
+
+import "fmt"
+
+// VMDefinition is what a node has read of a guest's XML. That is usually a file on each node, so
+// the configuration does not have it.
+type VMDefinition struct {
+	UUID      string `json:"uuid"`
+	Name      string `json:"name"`
+	CPUs      int    `json:"cpus"`
+	MemoryMiB int    `json:"memory"`
+	Digest    string `json:"digest"` // of the whole text
+}
+
+// definitionPrefix begins the transient attribute with the VMDefinition of the resource whose id follows.
+const definitionPrefix = "#vm-"
+
+// VMDefinition returns what m has reported of a guest; the zero value if nothing.
+func (m *Member) VMDefinition(id string) VMDefinition {
+	return decodeAttribute[VMDefinition](m, definitionPrefix+id)
+}
+
+// SetVMDefinitions returns the commands after which m has reported these definitions and no others.
+// A guest that runs on m keeps its size: an edit takes effect at the next start, and must not evict it.
+func (m *Member) SetVMDefinitions(definitions map[string]VMDefinition) []Command {
+	values := map[string]string{}
+	for id, d := range definitions {
+		if old := m.VMDefinition(id); old.UUID != "" && m.MayRun(id) {
+			d.CPUs, d.MemoryMiB = old.CPUs, old.MemoryMiB
+		}
+		values[id] = encodeAttribute(d)
+	}
+	return m.setPrefixed(definitionPrefix, values)
+}
+
+// vmSize returns the size of a guest where it runs, or else the largest that a node has read.
+func (s *State) vmSize(id string) (size VMDefinition) {
+	for i := range s.Members {
+		d := s.Members[i].VMDefinition(id)
+		if d.UUID != "" && s.Members[i].MayRun(id) {
+			return d
+		}
+		size.CPUs, size.MemoryMiB = max(size.CPUs, d.CPUs), max(size.MemoryMiB, d.MemoryMiB)
+	}
+	return size
+}
+
+// Shared returns what makes two definitions the same guest to libvirt, or "".
+func (d VMDefinition) Shared(other VMDefinition) string {
+	switch {
+	case d.UUID == "" || other.UUID == "":
+	case d.UUID == other.UUID:
+		return "the UUID " + d.UUID
+	case d.Name == other.Name:
+		return fmt.Sprintf("the name %q", d.Name)
+	}
+	return ""
+}
