@@ -249,7 +249,7 @@ func findUnstartable(h *Host) []problem {
 	var found, ids []string
 	for _, o := range h.CannotStart {
 		ids = append(ids, o.Resource)
-		found = append(found, fmt.Sprintf("%s could not start %s: %s", h.Node, o.Resource, o.Why))
+		found = append(found, cluster.CannotStart(h.Node, o.Resource)+o.Why)
 	}
 	return when(found != nil, problem{resources: ids, text: firstFew(found), hint: "fix that on " + h.Node + ", or keep the resource away with 'ha resource ban'"})
 }

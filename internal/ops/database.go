@@ -50,7 +50,10 @@ func notesLoss(c *Change) error {
 // has no effect.
 func canMove(c *Change) error {
 	id, to := c.database(), c.order.Node
-	if err := wouldMove(c); err != nil || id == "" || slices.Contains(c.Result.From, to) {
+	if err := wouldMove(c); err != nil || slices.Contains(c.Result.From, to) {
+		return err
+	}
+	if err := targetIsPrepared(c); err != nil || id == "" {
 		return err
 	}
 	record, context := c.env.State.Replicated(id), c.env.State.ReplicationContext(id)

@@ -605,6 +605,19 @@ func TestOrdersWithoutEffectSayWhy(t *testing.T) {
 	}
 }
 
+func TestNoMoveToAnUnpreparedNode(t *testing.T) {
+	w, move := newShop(t), client.Order{Do: "move", Resource: "shop", Node: "b"}
+	w.must(w.s.Member("b").SetUnprepared([]string{"nginx"})...)
+	w.refused(move, cluster.RefusedConflict, "shop was not moved and still runs on a: b could not start nginx: 'ha plan' shows why")
+	w.must(cluster.Command{Event: &cluster.Event{
+		Kind: "node", Node: "b", Severity: "warning", Details: map[string]string{cluster.Trouble: cluster.BanUnprepared},
+		Text: cluster.CannotStart("b", "far") + "no image; " + cluster.CannotStart("b", "nginx") + "no memory",
+	}})
+	w.refused(move, cluster.RefusedConflict, "still runs on a: b could not start nginx: no memory")
+	w.must(w.s.Member("b").SetUnprepared([]string{"far"})...)
+	w.give(move)
+}
+
 func TestASafeStandbyRefusesWhatCannotLeave(t *testing.T) {
 	w := newShop(t)
 	w.give(client.Order{Do: "maintenance", Resource: "shop"})
