@@ -110,6 +110,11 @@ type Resource struct {
 	HeldOutside bool     `json:"held_outside,omitempty"` // a VRRP router that is no node of this cluster holds it
 
 	Backends []Backend `json:"backends,omitempty"` // of a balanced virtual IP
+
+	// Of a guest.
+	Migration *Migration          `json:"migration,omitempty"`
+	Migrated  *Migrated           `json:"migrated,omitempty"`
+	Declined  []DeclinedMigration `json:"declined_migrations,omitempty"`
 }
 
 // Backend is a node's part in the balancer of a virtual IP.
@@ -134,6 +139,8 @@ type Instance struct {
 	Degraded  bool   `json:"degraded,omitempty"`  // its agent reports OCF_DEGRADED
 	Stopping  bool   `json:"stopping,omitempty"`  // it is being stopped or, if it is promoted, demoted
 	Unhealthy string `json:"unhealthy,omitempty"` // why a health check fails
+	Paused    bool   `json:"paused,omitempty"`    // an administrator has paused the guest
+	Unwatched string `json:"unwatched,omitempty"` // why only the guest's process is watched
 }
 
 // FailedCheck is Instance.Failed if a health check fails, but no operation has.

@@ -28,12 +28,16 @@ func newBan() *cobra.Command {
 	f, lasts := addOrderFlags(cmd), addFor(cmd, true)
 	promoted := cmd.Flags().Bool("promoted", false, "ban only the promoted role of a promotable clone")
 	force := cmd.Flags().Bool("force", false, "ban it also if it has no other place")
-	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait until it has left the node; 0: do not wait")
+	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait until it has left the node; 0: do not wait"+waitsForMigrations)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
 		order := client.Order{Do: "ban", Resource: args[0], Node: strings.Join(args[1:], ""), For: *lasts, Promoted: *promoted, Force: *force}
 		if *f.dryRun {
 			return f.show(order)
+		}
+		guests := followMigrations(cmd, nil)
+		if r, err := resourceNamed(ctx, order.Resource); err == nil { // otherwise the order is refused
+			guests = followMigrations(cmd, primitivesOf(r))
 		}
 		a, err := give(ctx, order)
 		if err != nil {
@@ -53,7 +57,7 @@ func newBan() *cobra.Command {
 		}
 		waited := slices.Contains(a.Result.From, h.Node) && *wait > 0
 		if waited {
-			if _, err := waitFor(cmd, *wait, pendingWork()); err != nil {
+			if err := guests.awaitQuiet(cmd, *wait); err != nil {
 				return err
 			}
 			if err := awaitElection(ctx, *wait, h); err != nil {
@@ -67,7 +71,11 @@ func newBan() *cobra.Command {
 		if *f.asJSON {
 			err = printJSON(out, map[string]any{"resource": r.ID, "node": h.Node, "promoted": *promoted, "until": until, "state": r.State, "on": append([]string{}, places(r)...)})
 		} else if waited {
+			printMigrated(out, guests.results(ctx))
 			fmt.Fprintln(out, whereabouts(r))
+		}
+		if why := notMoved(r); waited && why != "" {
+			return fmt.Errorf("the ban holds, but %s", why)
 		}
 		if waited && (slices.Contains(places(r), h.Node) || !*force && (len(places(r)) == 0 || r.State == "failed")) {
 			return fmt.Errorf("the ban holds, but %s has not moved; see 'ha explain %[1]s'", r.ID)

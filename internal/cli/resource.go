@@ -39,7 +39,7 @@ func newMove() *cobra.Command {
 		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: completeMove,
 	}
 	f := addOrderFlags(cmd)
-	wait := cmd.Flags().Duration("wait", 5*time.Minute, "how long to wait until it has moved; 0: do not wait")
+	wait := cmd.Flags().Duration("wait", 5*time.Minute, "how long to wait until it has moved; 0: do not wait"+waitsForMigrations)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		order := client.Order{Do: "move", Resource: args[0], Node: strings.Join(args[1:], "")}
 		if *f.dryRun {
@@ -77,7 +77,13 @@ func newMove() *cobra.Command {
 			to := where(r)
 			return allRunning(r) && len(to) > 0 && (slices.Contains(to, order.Node) || order.Node == "" && !slices.Contains(to, from[0]))
 		}
-		last, now, err := settle(cmd.Context(), *wait, named(r.ID), moved)
+		var last *client.Status
+		var now *client.Resource
+		guests := followMigrations(cmd, primitivesOf(r))
+		err = guests.outlast(func() (err error) {
+			last, now, err = settle(cmd.Context(), *wait, guests.observing(named(r.ID)), moved)
+			return err
+		})
 		if err != nil || now == nil {
 			return fmt.Errorf("move %s: %w", r.ID, cmp.Or(err, errRemoved))
 		}
@@ -88,14 +94,23 @@ func newMove() *cobra.Command {
 		if !moved(now) && len(troubles) == 0 {
 			troubles = known(last, now)
 		}
-		if *f.asJSON {
-			err = printJSON(out, map[string]any{"resource": r.ID, "from": from, "to": to, "state": now.State, "moved": moved(now), "already_there": already, "troubles": troubles})
-		} else {
+		migrated, declined := guests.results(cmd.Context()), notMoved(now)
+		switch {
+		case *f.asJSON:
+			result := map[string]any{"resource": r.ID, "from": from, "to": to, "state": now.State, "moved": moved(now), "already_there": already, "troubles": troubles}
+			if len(migrated) > 0 {
+				result["migrated"] = migrated
+			}
+			err = printJSON(out, result)
+		case moved(now) || declined == "": // otherwise the error has the same text
 			printTroubles(out, st, troubles)
+			printMigrated(out, migrated)
 		}
 		switch {
 		case err != nil:
 			return err
+		case !moved(now) && declined != "":
+			return &ExitError{Code: ExitFailure, Err: errors.New(declined)}
 		case !moved(now):
 			return &ExitError{Code: ExitFailure, Err: fmt.Errorf("%s has not moved: it is %s%s%s", r.ID, now.State, on(strings.Join(to, ", ")), whyNot(cmd.Context(), order))}
 		case !*f.asJSON && already:

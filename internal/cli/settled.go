@@ -18,9 +18,12 @@ import (
 // quietPause is the time between two questions whether the cluster has done all it would.
 const quietPause = 300 * time.Millisecond
 
+// notDone is the error of a wait whose time has run out.
+type notDone struct{ error }
+
 // waitStatus waits until done says so, at most for limit. It follows the daemon across a reload.
 func waitStatus(ctx context.Context, limit time.Duration, done func(*client.Status) bool) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("not done after %s; the cluster goes on with it, as 'ha status' shows", limit))
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, notDone{fmt.Errorf("not done after %s; the cluster goes on with it, as 'ha status' shows", limit)})
 	defer cancel()
 	errDone := errors.New("done")
 	var index uint64
@@ -74,7 +77,7 @@ func settle(ctx context.Context, limit time.Duration, pick picker, done func(*cl
 		if r = pick(s); r == nil || done(r) {
 			return true
 		}
-		if time.Since(asked) < quietPause {
+		if time.Since(asked) < quietPause || slices.ContainsFunc(primitivesOf(r), func(p *client.Resource) bool { return p.Migration != nil }) {
 			return false
 		}
 		if nothingToDo(ctx, s, r) {

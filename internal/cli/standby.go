@@ -28,7 +28,7 @@ func newStandby() *cobra.Command {
 	f, lasts := addOrderFlags(cmd), addFor(cmd, true)
 	ifSafe := cmd.Flags().Bool("if-safe", false, "refuse if a service would be left down, and fail unless all have started in time")
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
-	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait for the stops, and then for the starts; 0: do not wait")
+	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait for the stops, and then for the starts; 0: do not wait"+waitsForMigrations)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out, node := cmd.Context(), cmd.OutOrStdout(), args[0]
 		order := client.Order{Do: "standby", Node: node, For: *lasts, IfSafe: *ifSafe}
@@ -71,9 +71,14 @@ func newStandby() *cobra.Command {
 		}
 		result := map[string]any{"node": node, "standby": "true", "until": until}
 		var troubles, failed []string
+		var migrated map[string]*client.Migrated
 		if *wait > 0 {
-			if err := waitStatus(ctx, *wait, func(s *client.Status) bool { return empty(s, node) }); err != nil {
+			guests := followMigrations(cmd, slices.DeleteFunc(allPrimitives(before), func(p *client.Resource) bool { return !slices.Contains(ran, p.ID) }))
+			if err := guests.awaitEmpty(ctx, *wait, node); err != nil {
 				return fmt.Errorf("%s is in standby, but resources still run there: %w", node, err)
+			}
+			if migrated = guests.results(ctx); len(migrated) > 0 {
+				result["migrated"] = migrated
 			}
 			var late error
 			if failed, late = awaitTakeover(ctx, *wait, before, ran, a.Result.Down); late != nil && *ifSafe {
@@ -88,6 +93,7 @@ func newStandby() *cobra.Command {
 			err = printJSON(out, result)
 		} else {
 			printTroubles(out, styleOf(out), troubles)
+			printMigrated(out, migrated)
 			fmt.Fprintln(out, node, "is in standby"+deadlineText(h, until))
 		}
 		if err == nil && len(failed) > 0 {

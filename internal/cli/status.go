@@ -367,6 +367,12 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 		if i.Degraded {
 			name += " (degraded)"
 		}
+		if i.Paused {
+			name += " (paused)"
+		}
+		if r.Migration != nil && r.Migration.Source == i.Node {
+			name += " (" + r.Migration.Summary + ")"
+		}
 		on = append(on, name)
 	}
 	if len(on) == 0 {

@@ -106,7 +106,7 @@ func waitFor(cmd *cobra.Command, limit time.Duration, look outstanding) ([]strin
 		}
 		select {
 		case <-ctx.Done():
-			return waits, fmt.Errorf("after %s still waiting for %s", limit, text)
+			return waits, notDone{fmt.Errorf("after %s still waiting for %s", limit, text)}
 		case <-time.After(max(200*time.Millisecond, time.Since(began))): // a large cluster takes long to plan
 		}
 	}

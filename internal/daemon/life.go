@@ -57,9 +57,10 @@ type life struct {
 	balancing    *balancing
 	configured   atomic.Pointer[configuredChecks]
 	gateways     survey.Gateways
-	lostGateways atomic.Pointer[map[string]string] // those that other nodes reach, by virtual IP; nil at first
-	quorumLost   atomic.Pointer[time.Time]         // nil while this node has quorum
-	found        chan struct{}                     // a finding or a lost gateway has changed
+	lostGateways atomic.Pointer[map[string]string]               // those that other nodes reach, by virtual IP; nil at first
+	quorumLost   atomic.Pointer[time.Time]                       // nil while this node has quorum
+	definitions  atomic.Pointer[map[string]cluster.VMDefinition] // of the guests; nil until they are read
+	found        chan struct{}                                   // a finding or a lost gateway has changed
 
 	// The loop's own:
 	incarnation cluster.Incarnation
@@ -146,9 +147,11 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	l.working.Go(l.tellTroubles)
 	l.working.Go(l.followChecks)
 	l.working.Go(l.reportFindings)
+	l.working.Go(l.reportVMs)
 	l.working.Go(l.balancing.keep)
 	go l.watchGateways()
 	go l.watchSpare()
+	go l.readDefinitions()
 	exit := l.loop(ctx)
 	if exit != nil && exit.Reset {
 		d.reset(exit.Reason)

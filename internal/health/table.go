@@ -124,6 +124,18 @@ var table = []kind{
 	{code: "failure", severity: warning, flags: tabled | minor, find: findFailures,
 		meaning: "An operation has failed, and its fail count is in force.", action: "Fix the cause, then run `ha resource cleanup`."},
 
+	// Guests.
+	{code: "guest-duplicate", severity: critical, find: findDuplicateGuests,
+		meaning: "The XML files of two guests have the same UUID or name.", action: "Correct the file on every node."},
+	{code: "guest-paused", severity: warning, find: findPausedGuests,
+		meaning: "An administrator has paused a guest.", action: "Run `virsh resume` on its node."},
+	{code: "guest-unwatched", severity: warning, delay: failover, find: findUnwatchedGuests,
+		meaning: "libvirt does not respond on a node with guests. They keep running, but cannot migrate.", action: "Restart libvirt there."},
+	{code: "migration-declined", severity: warning, find: findDeclinedMigrations,
+		meaning: "A live migration failed in the last 10 minutes, and the guest still runs on its source.", action: "Fix the cause, and run `ha resource cleanup`."},
+	{code: "guest-definition", severity: warning, delay: 12 * time.Second, find: findDifferingDefinitions, // nodes reread it every 10 s
+		meaning: "The nodes have different XML files for a guest.", action: "Copy the right file to every node."},
+
 	// Nodes.
 	{code: "node-lost", severity: critical, aliases: aliases{alert: "node-down"}, find: findLostNodes,
 		meaning: "A node is unreachable and not yet fenced.", action: checkFencing},

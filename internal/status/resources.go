@@ -241,6 +241,9 @@ func (d *resourceReader) describePrimitive(p Primitive, path []*cluster.Resource
 	if p.Configured.Agent == cluster.VirtualIPAgent || p.Configured.Template != "" {
 		p.Backends = d.backends(p.ID, p.On)
 	}
+	if d.State.Config.IsVM(p.Configured) {
+		d.describeGuest(p.Resource, d.Time)
+	}
 	if p.State = d.stateOf(&p); p.State == "stopped" && p.Wanted {
 		d.Idle = append(d.Idle, p.ID)
 	}

@@ -2,6 +2,7 @@ package top
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -39,10 +40,17 @@ func (m *model) resourceList() list {
 		on, risk, next := instances(r), risks[r.ID], nexts[r.ID]
 		cells := []line{blanks(2 * depth).and(plain.say(r.ID)), m.resourceState(r)}
 		if nodes == nil {
-			cells = append(cells, plain.say(listed(hosts(on))), soft.say(next))
+			where := listed(hosts(on))
+			if r.Migration != nil {
+				where = fmt.Sprintf("%s → %s %d %%", r.Migration.Source, r.Migration.Target, r.Migration.Percent())
+			}
+			cells = append(cells, plain.say(where), soft.say(next))
 		}
 		for _, n := range nodes {
 			mark := addressMark(r, n.Name)
+			if r.Migration != nil && r.Migration.Target == n.Name {
+				mark = warn.sayf("… %d %%", r.Migration.Percent())
+			}
 			if mark == nil {
 				mark = placeMark(on, n.Name, next)
 			}
@@ -125,6 +133,8 @@ func (m *model) resourceState(r *client.Resource) line {
 		return bad.say(r.State)
 	case !r.Managed:
 		return warn.say("unmanaged")
+	case r.Migration != nil:
+		return warn.say("migrating")
 	}
 	return plain.say(r.State)
 }
@@ -152,6 +162,9 @@ func hosts(on []client.Instance) (names []string) {
 		if i.Failed == client.FailedCheck {
 			i.Node += " (unhealthy)"
 		}
+		if i.Paused {
+			i.Node += " (paused)"
+		}
 		if i.Unknown {
 			i.Node += "?"
 		}
@@ -174,6 +187,8 @@ func placeMark(on []client.Instance, node, next string) line {
 			return bad.say("■ unhealthy")
 		case i.Failed != "":
 			return bad.say("■ failed")
+		case i.Paused:
+			return warn.say("○ paused")
 		case i.Stopping:
 			return warn.say("… stops")
 		default:

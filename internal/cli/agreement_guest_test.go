@@ -1,0 +1,65 @@
+package cli
+
+import (
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// guests runs mail and wiki on beta.
+func (w *world) guests() {
+	for _, id := range []string{"mail", "wiki"} {
+		w.add(`resource "` + id + `" {
+  agent  = "ha:vm"
+  params = { definition = file("/srv/` + id + `.xml") }
+}
+location "` + id + `-home" {
+  resource = "` + id + `"
+  node     = "beta"
+  score    = 100
+}`)
+	}
+}
+
+func (w *world) applyAll(commands []cluster.Command) {
+	for _, c := range commands {
+		w.apply(c)
+	}
+}
+
+func condition(node string, c cluster.ResourceCondition) func(*world) {
+	return func(w *world) {
+		w.guests()
+		w.applyAll(w.state.Member(node).SetConditions(map[string]cluster.ResourceCondition{"mail": c}))
+	}
+}
+
+// definitions has beta read mail and wiki from their files, and gamma read mail as given.
+func definitions(mail cluster.VMDefinition) func(*world) {
+	return func(w *world) {
+		w.guests()
+		w.applyAll(w.state.Member("beta").SetVMDefinitions(map[string]cluster.VMDefinition{"mail": {UUID: "1", Name: "mail"}, "wiki": {UUID: "2", Name: "wiki"}}))
+		w.applyAll(w.state.Member("gamma").SetVMDefinitions(map[string]cluster.VMDefinition{"mail": mail}))
+	}
+}
+
+var guestSituations = []situation{
+	{name: "a guest is paused", cause: condition("beta", cluster.ResourceCondition{Paused: true}),
+		grade: warning, problems: "guest-paused", alerts: "guest-paused", site: "ok here", primary: true},
+	{name: "a guest was paused on its former node", cause: condition("gamma", cluster.ResourceCondition{Paused: true}),
+		grade: healthy, site: "ok here", primary: true},
+	{name: "libvirt is down", cause: condition("beta", cluster.ResourceCondition{Unwatched: "libvirt is not responding"}),
+		grade: warning, problems: "guest-unwatched", alerts: "guest-unwatched", site: "ok here", primary: true},
+	{name: "a migration was declined", cause: func(w *world) {
+		w.guests()
+		w.change(func(s *cluster.State) {
+			s.Member("beta").Declined = []cluster.Decline{{Resource: "mail", Target: "gamma", Reason: "no memory", At: time.Now(), Count: 1}}
+		})
+	}, grade: warning, problems: "migration-declined", alerts: "migration-declined", site: "ok here", primary: true},
+	{name: "a guest's files are equal", cause: definitions(cluster.VMDefinition{UUID: "1", Name: "mail"}),
+		grade: healthy, site: "ok here", primary: true},
+	{name: "a guest's files differ", cause: definitions(cluster.VMDefinition{UUID: "1", Name: "mail", Digest: "other"}),
+		grade: warning, problems: "guest-definition", alerts: "guest-definition", site: "ok here", primary: true},
+	{name: "a guest's file has another's UUID", cause: definitions(cluster.VMDefinition{UUID: "2", Name: "mail", Digest: "other"}),
+		grade: critical, problems: "guest-definition guest-duplicate", alerts: "guest-definition guest-duplicate", site: "ok here", primary: true},
+}

@@ -1,0 +1,45 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"linuxha/client"
+)
+
+// describeGuest adds what the nodes have reported about a guest and its migrations.
+func (v *View) describeGuest(r *client.Resource, now time.Time) {
+	source, target := v.State.MigrationOf(r.ID)
+	instanceOn := func(node string) int {
+		return slices.IndexFunc(r.On, func(i client.Instance) bool { return i.Node == node && !i.Unknown })
+	}
+	for i := range v.State.Members {
+		m := &v.State.Members[i]
+		c := m.Condition(r.ID)
+		if x := c.Migrated; x != nil && instanceOn(x.Target) >= 0 && (r.Migrated == nil || x.Ended.After(r.Migrated.Ended)) {
+			r.Migrated = &client.Migrated{Source: m.Name, Target: x.Target, Ended: x.Ended.UTC(), Duration: x.Duration, Pause: x.Pause}
+		}
+		here := instanceOn(m.Name)
+		if here < 0 {
+			continue
+		}
+		r.On[here].Paused, r.On[here].Unwatched = c.Paused, c.Unwatched
+		if x := c.Migrating; x != nil && v.Quorate && m.Name == source && x.Target == target {
+			r.Migration = &client.Migration{Source: source, Target: target, Done: x.Done, Total: x.Total}
+			r.Migration.Summary = progress(r.Migration)
+		}
+		for _, d := range m.Declines(now) {
+			if d.Resource == r.ID {
+				r.Declined = append(r.Declined, client.DeclinedMigration{Source: m.Name, Target: d.Target, Reason: d.Reason, At: d.At.UTC()})
+			}
+		}
+	}
+}
+
+func progress(x *client.Migration) string {
+	if x.Total == 0 {
+		return "migrating to " + x.Target
+	}
+	return fmt.Sprintf("migrating to %s: %d %% of %s", x.Target, x.Percent(), Size(x.Total))
+}
