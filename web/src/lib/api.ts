@@ -61,6 +61,7 @@ export interface Resource {
   unfit?: string[];
   held_outside?: boolean;
   backends?: Backend[];
+  migration?: { summary: string };
 }
 
 export interface Backend {
@@ -77,6 +78,7 @@ export interface Instance {
   failed?: string;
   stopping?: boolean;
   unhealthy?: string;
+  paused?: boolean;
 }
 
 export interface ServiceStatus {

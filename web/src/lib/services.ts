@@ -92,6 +92,11 @@ export function servicesOf(status: Status): ServiceView[] {
     const remarks = restarting ? ['restarting'] : [];
     if (service.unmanaged) remarks.push(resource.maintenance ? 'in maintenance' : 'unmanaged');
     if (primitives.some((p) => p.held_outside)) remarks.push('held outside the cluster');
+    for (const { id, on, migration } of primitives) {
+      const name = id === service.id ? '' : `${id} `;
+      if (on?.some((i) => i.paused)) remarks.push(`${name}paused`);
+      if (migration) remarks.push(name + migration.summary);
+    }
     if (stopped && on.length) remarks.push(`${list(stopped)} stopped`);
 
     return {
