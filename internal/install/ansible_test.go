@@ -11,6 +11,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 )
 
 // packageOf builds a deb of this source with another version number.
@@ -23,9 +24,7 @@ func packageOf(t *testing.T, version string) string {
 }
 
 func TestAnsibleRole(t *testing.T) {
-	if os.Getenv("HA_RELEASE_CHECK") == "" {
-		t.Skip("set HA_RELEASE_CHECK=1")
-	}
+	releasetest.Only(t)
 	need(t, "ansible-playbook")
 	older, newer := labtest.Package(t, "deb"), packageOf(t, "99.0.0")
 	l, dir := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1}), t.TempDir()

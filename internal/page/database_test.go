@@ -11,13 +11,12 @@ import (
 	"linuxha/internal/testbed/acceptance"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 )
 
 // With -artifacts, the test keeps a screenshot of each state.
 func TestADatabaseInABrowser(t *testing.T) {
-	if os.Getenv("HA_RELEASE_CHECK") == "" {
-		t.Skip("slow: set HA_RELEASE_CHECK=1")
-	}
+	releasetest.Only(t)
 	chromium(t)
 	acceptance.Need(t, "postgresql-15")
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 2, Witness: true})

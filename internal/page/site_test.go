@@ -1,19 +1,17 @@
 package page_test
 
 import (
-	"os"
 	"regexp"
 	"testing"
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 )
 
 // Two hosts without a fence device, with a balanced VRRP address.
 func TestASiteInABrowser(t *testing.T) {
-	if os.Getenv("HA_RELEASE_CHECK") == "" {
-		t.Skip("slow: set HA_RELEASE_CHECK=1")
-	}
+	releasetest.Only(t)
 	chromium(t)
 	labtest.NeedPrograms(t, "nft")
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 1})

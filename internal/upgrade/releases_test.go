@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
@@ -38,7 +39,12 @@ func TestFromEachRelease(t *testing.T) {
 			old := filepath.Join(source, "old")
 			t.Run("commands and flags", func(t *testing.T) { sameCommands(t, old) })
 			t.Run("files", func(t *testing.T) { sameFiles(t, old, source) })
-			t.Run("node by node", func(t *testing.T) { r.nodeByNode(t, old) })
+			t.Run("node by node", func(t *testing.T) {
+				if r != releases[0] && r != releases[len(releases)-1] {
+					releasetest.Only(t)
+				}
+				r.nodeByNode(t, old)
+			})
 		})
 	}
 }
@@ -179,7 +185,7 @@ func (r release) nodeByNode(t *testing.T, old string) {
 	t.Logf("%d of %d requests were answered, the longest gap was %.0f ms", seen.Succeeded, seen.Sent, 1000*seen.LongestGap)
 	s.sameFields(answers)
 	s.sameOrders()
-	if r == releases[len(releases)-1] && os.Getenv("HA_RELEASE_CHECK") != "" {
+	if r == releases[len(releases)-1] && releasetest.Running() {
 		s.sh("host1", "ha apply --yes database.hcl")
 		s.until("host1", "ha status | grep 'database orders: serving, 1 replica' && ha postgres psql orders -- -c 'create table t ()'")
 	}

@@ -20,6 +20,7 @@ import (
 	"linuxha/internal/driver/register/httpstore"
 	"linuxha/internal/driver/register/registertest"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 	"linuxha/internal/tiebreaker"
 )
 
@@ -108,9 +109,7 @@ func TestLimits(t *testing.T) {
 }
 
 func TestMemoryWith200Clusters(t *testing.T) {
-	if os.Getenv("HA_RELEASE_CHECK") == "" {
-		t.Skip("slow: set HA_RELEASE_CHECK=1")
-	}
+	releasetest.Only(t)
 	ctx, root := t.Context(), t.TempDir()
 	store := must(OpenOrCreate(root + Directory))
 	server := exec.CommandContext(ctx, labtest.Binary(t), "--root", root, "witness", "serve", "--listen", "127.0.0.1:0")

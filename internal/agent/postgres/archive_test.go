@@ -8,12 +8,11 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/replication"
+	"linuxha/internal/testbed/releasetest"
 )
 
 func TestTheArchiveHasNoGapInItsTimelines(t *testing.T) {
-	if os.Getenv("HA_RELEASE_CHECK") == "" {
-		t.Skip("set HA_RELEASE_CHECK=1")
-	}
+	releasetest.Only(t)
 	archive := sharedTempDir(t) // it outlasts the server
 	f := newFixture(t)
 	a := f.a

@@ -23,6 +23,7 @@ import (
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 	"linuxha/internal/replication"
+	"linuxha/internal/testbed/releasetest"
 )
 
 const resource = "db-server"
@@ -149,9 +150,7 @@ func newCluster(t *testing.T) *fixture {
 
 // newTrial is newCluster for a test that only a release needs.
 func newTrial(t *testing.T) *fixture {
-	if os.Getenv("HA_RELEASE_CHECK") == "" {
-		t.Skip("set HA_RELEASE_CHECK=1")
-	}
+	releasetest.Only(t)
 	return newCluster(t)
 }
 

@@ -1,13 +1,13 @@
 package acceptance
 
 import (
-	"os"
 	"strings"
 	"testing"
 	"time"
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 )
 
 func TestNginx(t *testing.T) {
@@ -29,7 +29,7 @@ func TestNginx(t *testing.T) {
 		return holder
 	}
 	holder := servedBy("none")
-	if os.Getenv("HA_RELEASE_CHECK") != "" { // systemd takes its time to stop workers that hang
+	if releasetest.Running() { // systemd takes its time to stop workers that hang
 		hung := holder
 		labtest.Shell(t, l, hung, "pkill -STOP -P $(cat /run/nginx.pid)")
 		holder = servedBy(hung)
@@ -48,9 +48,7 @@ func TestNginx(t *testing.T) {
 }
 
 func TestBalancedSite(t *testing.T) {
-	if os.Getenv("HA_RELEASE_CHECK") == "" {
-		t.Skip("slow: set HA_RELEASE_CHECK=1")
-	}
+	releasetest.Only(t)
 	labtest.NeedPrograms(t, lab.NginxProgram, lab.NftProgram, lab.WrkProgram)
 	t.Parallel()
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 3, Links: 1})

@@ -31,6 +31,7 @@ var mayImport = map[string][]string{
 	"settings":     {},      // what can be set, and what it means: below the data that carries it
 	"cluster":      {"settings", "replication", "tiebreaker", "quorum"},
 	"recordedtest": {}, // finds what conformance tests compare with
+	"releasetest":  {}, // tells which tests are too slow for CI
 	"mutation":     {}, // only tests may import it
 	"config":       {"cluster", "settings", "replication", "tiebreaker"},
 	"document":     {}, // reads files, knows nothing of what is in them

@@ -1,11 +1,11 @@
 package bench
 
 import (
-	"os"
 	"slices"
 	"testing"
 
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 )
 
 // TestContendersFailOver plays each fault once. A round ends well only if another host
@@ -39,9 +39,7 @@ func TestContendersFailOver(t *testing.T) {
 
 // Only keepalived may leave two holders, which also shows that the count can see them.
 func TestWebServersFailOver(t *testing.T) {
-	if os.Getenv("HA_RELEASE_CHECK") == "" {
-		t.Skip("slow: set HA_RELEASE_CHECK=1")
-	}
+	releasetest.Only(t)
 	labtest.Need(t)
 	for _, c := range append(webServers(), balancers()...) {
 		t.Run(c.Name, func(t *testing.T) {

@@ -1,7 +1,6 @@
 package chaos
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 )
 
 // failoverWindow is how long a test watches for a failover or a stop that must not come: the lease,
@@ -121,9 +121,7 @@ var tiebreakerCases = []struct {
 }
 
 func needReleaseCheck(t *testing.T) {
-	if os.Getenv("HA_RELEASE_CHECK") == "" {
-		t.Skip("slow: set HA_RELEASE_CHECK=1")
-	}
+	releasetest.Only(t)
 }
 
 func TestTiebreaker(t *testing.T) {

@@ -1,7 +1,6 @@
 package lab_test
 
 import (
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -9,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 )
 
 // formWatched makes a lab of three nodes without a fence device, whose watchdogs
@@ -182,9 +182,7 @@ func TestWatchdogWithWitness(t *testing.T) {
 
 // Without a fence device, a node that is to be fenced resets itself.
 func TestWatchdogFences(t *testing.T) {
-	if os.Getenv("HA_RELEASE_CHECK") == "" {
-		t.Skip("slow: set HA_RELEASE_CHECK=1")
-	}
+	releasetest.Only(t)
 	l := formWatched(t, lab.Spec{Nodes: 3, Links: 2})
 	for _, leader := range []bool{true, false} {
 		victim := awaitWhole(t, l).Leader

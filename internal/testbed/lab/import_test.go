@@ -12,6 +12,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 )
 
 // typicalFile is a directory of testdata/keepalived. Its script fails while /run/broken exists.
@@ -25,9 +26,7 @@ type typicalFile struct {
 // the steps of docs/start/keepalived.md, and under ha alone. The holders and the calls of the
 // notify scripts must be the same.
 func TestImportedKeepalived(t *testing.T) {
-	if os.Getenv("HA_RELEASE_CHECK") != "1" {
-		t.Skip("takes over a minute: set HA_RELEASE_CHECK=1")
-	}
+	releasetest.Only(t)
 	if _, err := os.Stat(unpackedPeers + "/usr/sbin/keepalived"); err != nil || os.Getuid() != 0 {
 		t.Skip("needs root, and keepalived from scripts/lab-peers")
 	}

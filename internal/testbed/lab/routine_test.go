@@ -1,7 +1,6 @@
 package lab_test
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +10,7 @@ import (
 	"linuxha/internal/health"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 )
 
 // TestRoutineWork: what happens to a healthy cluster of units in any month costs no host.
@@ -81,9 +81,7 @@ systemctl daemon-reload`)
 	})
 
 	t.Run("a slow stop", func(t *testing.T) {
-		if os.Getenv("HA_RELEASE_CHECK") == "" {
-			t.Skip("slow: set HA_RELEASE_CHECK=1")
-		}
+		releasetest.Only(t)
 		must(t, apply(vip+app+`resource "slow" { agent = "systemd:slow" }`+"\n"))
 		ha(t, "wait slow started; ha resource stop slow; ha wait slow stopped")
 		if events := ha(t, "events"); strings.Contains(events, "stop of slow") {

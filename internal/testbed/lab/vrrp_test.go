@@ -12,6 +12,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 )
 
 var front4, front6 = lab.ServiceTarget.Addr(), lab.ServiceAddress6
@@ -24,9 +25,7 @@ type front struct {
 }
 
 func releaseCheckOnly(t *testing.T) {
-	if os.Getenv("HA_RELEASE_CHECK") == "" {
-		t.Skip("slow: set HA_RELEASE_CHECK=1")
-	}
+	releasetest.Only(t)
 }
 
 // upFront forms a cluster of the first hosts of a lab, on one link. The test fails if two hosts

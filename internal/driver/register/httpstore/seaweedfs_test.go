@@ -13,6 +13,7 @@ import (
 	"linuxha/internal/driver/register/registertest"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 	"linuxha/internal/tiebreaker"
 )
 
@@ -26,9 +27,7 @@ func TestSeaweedFS(t *testing.T) {
 		testS3(t)
 		return
 	}
-	if os.Getenv("HA_RELEASE_CHECK") == "" {
-		t.Skip("slow: set HA_RELEASE_CHECK=1")
-	}
+	releasetest.Only(t)
 	if err := lab.S3Store.Check(); err != nil {
 		t.Skip(err)
 	}
