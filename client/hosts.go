@@ -16,6 +16,7 @@ type HostQuestion struct {
 	Journal string      `json:"journal,omitempty"` // a resource whose unit's journal is wanted, up to its last failure there
 
 	Unit *UnitQuestion `json:"unit,omitempty"`
+	Log  *LogQuestion  `json:"log,omitempty"`
 
 	Tiebreaker *TiebreakerStore `json:"tiebreaker,omitempty"` // a store that the node is to test
 	SBD        bool             `json:"sbd,omitempty"`        // asks whether sbd runs there
@@ -31,6 +32,7 @@ type HostView struct {
 	InFlight   []string          `json:"in_flight,omitempty"`   // operations, as RESOURCE_ACTION_INTERVAL
 	Tested     *AgentResult      `json:"tested,omitempty"`
 	Journal    *Journal          `json:"journal,omitempty"`
+	Log        *LogPart          `json:"log,omitempty"`
 	Unit       *UnitFacts        `json:"unit,omitempty"`
 	Tiebreaker *TiebreakerTest   `json:"tiebreaker,omitempty"`
 	SBDRuns    *bool             `json:"sbd_runs,omitempty"`

@@ -32,6 +32,11 @@ func wantsEventStream(r *http.Request) bool {
 	return strings.Contains(r.Header.Get("Accept"), eventStream)
 }
 
+func wantsToFollow(r *http.Request) bool {
+	follow := r.FormValue("follow")
+	return follow != "" && follow != "0" && follow != "false"
+}
+
 func newFeed(w http.ResponseWriter, r *http.Request) feed {
 	f := feed{w, wantsEventStream(r)}
 	w.Header().Set("Content-Type", jsonLines)
@@ -129,7 +134,7 @@ func (s *server) events(w http.ResponseWriter, r *http.Request) {
 		}
 		return nil
 	}
-	if follow := r.FormValue("follow"); follow != "" && follow != "0" && follow != "false" || f.sse {
+	if wantsToFollow(r) || f.sse {
 		s.follow(f, r, write)
 		return
 	}

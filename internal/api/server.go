@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"linuxha/client"
@@ -60,6 +61,7 @@ type server struct {
 	signIns  signIns
 	planning sync.Mutex // those who are no admins get one processor for all their plans
 
+	followers  atomic.Int32 // of logs
 	lanes      map[laneKey]*admission.Lane
 	configSize configSize
 	lastFilter lastFilter

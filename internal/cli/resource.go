@@ -22,7 +22,7 @@ func newResource() *cobra.Command {
 		alias(resourceSwitch("start", "", "Let a stopped resource run again"), "enable"),
 		newManage("unmanage", "Leave a resource alone, whatever happens to it", "%[1]s is left alone until 'ha resource manage %[1]s'"),
 		newManage("manage", "Look after a resource again that was left alone", "%s is looked after"))
-	cmd.AddCommand(newBan(), newResourceProbe(), newResourceTest(), maintenanceSwitch("resource", "maintenance", true), maintenanceSwitch("resource", "ready", false))
+	cmd.AddCommand(newBan(), newResourceProbe(), newResourceTest(), newResourceLogs(), maintenanceSwitch("resource", "maintenance", true), maintenanceSwitch("resource", "ready", false))
 	return cmd
 }
 

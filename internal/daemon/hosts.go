@@ -95,6 +95,8 @@ func (d *Daemon) answerHost(ctx context.Context, q client.HostQuestion) *client.
 		v.Tested, err = d.tryDevice(q.Device)
 	case q.Journal != "":
 		v.Journal, err = d.failureJournal(ctx, q.Journal)
+	case q.Log != nil:
+		v.Log, err = d.readLog(ctx, q.Log)
 	case q.Unit != nil:
 		v.Unit, err = d.answerUnit(ctx, q.By, q.Unit)
 	case q.Tiebreaker != nil:

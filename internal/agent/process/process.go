@@ -35,6 +35,7 @@ type Options struct {
 type Agent struct {
 	o       Options
 	records *records.Store[record] // by resource
+	runs    sync.Map               // of run, by resource
 
 	mu       sync.Mutex
 	closed   bool

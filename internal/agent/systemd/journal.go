@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
 
+	"linuxha/internal/agent/logtail"
 	"linuxha/internal/agent/said"
 	"linuxha/internal/protect"
 )
@@ -18,27 +20,87 @@ const maxJournalLine = 1000
 // Journal returns the last lines that a unit, or systemd about it, has logged within a period.
 // A zero time is no limit. The lines contain nothing that a terminal obeys.
 func Journal(ctx context.Context, name string, since, until time.Time, lines int) ([]string, error) {
-	// journald may still be reading what a process printed just before it died. If it does not
-	// answer, the older lines are still worth having.
-	flush, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	_ = protect.Command(flush, "journalctl", "--sync").Run()
-
+	flushJournal(ctx)
 	// Without --reverse, --lines does not count from the end of the period.
-	args := []string{"--unit=" + Unit(name), "--reverse", fmt.Sprint("--lines=", lines), "--output=short-iso", "--no-hostname", "--all", "--quiet", "--no-pager"}
+	args := []string{"--reverse", fmt.Sprint("--lines=", lines)}
 	for option, t := range map[string]time.Time{"since": since, "until": until} {
 		if t.Unix() > 0 {
-			args = append(args, fmt.Sprintf("--%s=@%d.%06d", option, t.Unix(), t.Nanosecond()/1000))
+			args = append(args, timeOption(option, t))
 		}
 	}
-	var stderr bytes.Buffer
-	c := protect.Command(ctx, "journalctl", args...)
-	c.Stderr = &stderr
-	out, err := c.Output()
-	if err != nil {
-		return nil, fmt.Errorf("read the journal of %s: %s", Unit(name), said.Why(err.Error(), stderr.String()))
+	var out strings.Builder
+	if err := journalctl(ctx, name, &out, args...); err != nil {
+		return nil, err
 	}
-	return lastLines(string(out), lines), nil
+	return lastLines(out.String(), lines), nil
+}
+
+// ReadJournal reads the end of a unit's journal, or what was added to it.
+func ReadJournal(ctx context.Context, name string, q logtail.Request) (logtail.Part, error) {
+	p := logtail.Part{Source: "journal of " + Unit(name)}
+	from := q.After // the option that selects the unread entries
+	switch {
+	case from != "" && !strings.HasPrefix(from, afterCursor) && !strings.HasPrefix(from, "--since=@"):
+		return p, fmt.Errorf("%.40q is not a position in the %s", from, p.Source)
+	case from == "" && q.Within > 0:
+		from = timeOption("since", time.Now().Add(-q.Within))
+	}
+	args := []string{"--show-cursor", fmt.Sprint("--lines=", q.Lines+1)} // one more shows that there are more
+	if p.Cursor = from; from != "" {
+		args = append(args, from)
+	} else {
+		p.Cursor = timeOption("since", time.Now()) // for a journal without entries
+		flushJournal(ctx)
+	}
+	var out lastBytes
+	if err := journalctl(ctx, name, &out, args...); err != nil {
+		return p, err
+	}
+	text := out.kept
+	last := bytes.LastIndexByte(bytes.TrimSuffix(text, []byte("\n")), '\n') + 1
+	if cursor, ok := bytes.CutPrefix(text[last:], []byte("-- cursor: ")); ok {
+		text, p.Cursor = text[:last], afterCursor+string(bytes.TrimSpace(cursor))
+	}
+	p.Fill(q, text, out.cut)
+	return p, nil
+}
+
+const afterCursor = "--after-cursor="
+
+// flushJournal waits for journald, which may still be reading what a process printed just before
+// it died. If it does not answer, the older lines are still worth having.
+func flushJournal(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	_ = protect.Command(ctx, "journalctl", "--sync").Run()
+}
+
+func timeOption(name string, t time.Time) string {
+	return fmt.Sprintf("--%s=@%d.%06d", name, t.Unix(), t.Nanosecond()/1000)
+}
+
+// journalctl writes the entries of a unit that args select.
+func journalctl(ctx context.Context, name string, out io.Writer, args ...string) error {
+	var stderr bytes.Buffer
+	c := protect.Command(ctx, "journalctl", append(args, "--unit="+Unit(name), "--output=short-iso", "--no-hostname", "--all", "--quiet", "--no-pager")...)
+	c.Stdout, c.Stderr = out, &stderr
+	if err := c.Run(); err != nil {
+		return fmt.Errorf("read the journal of %s: %s", Unit(name), said.Why(err.Error(), stderr.String()))
+	}
+	return nil
+}
+
+// lastBytes keeps at least the last logtail.MaxBytes written to it, and at most twice as many.
+type lastBytes struct {
+	kept []byte
+	cut  bool
+}
+
+func (b *lastBytes) Write(p []byte) (int, error) {
+	if b.kept = append(b.kept, p...); len(b.kept) > 2*logtail.MaxBytes {
+		b.kept, b.cut = b.kept[:copy(b.kept, b.kept[len(b.kept)-logtail.MaxBytes:])], true
+	}
+	return len(p), nil
 }
 
 // lastLines puts the reversed output of journalctl in order, and bounds it. The further lines of

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"linuxha/internal/agent/logtail"
 )
 
 func TestJournalLinesAreBoundedText(t *testing.T) {
@@ -55,4 +57,25 @@ func testJournal(t *testing.T) {
 			t.Errorf("%+v:\n%s", tt, got)
 		}
 	}
+
+	var cursor string
+	tail := func(q logtail.Request, has, lacks string, skipped bool) {
+		t.Helper()
+		p, err := ReadJournal(t.Context(), "talker", q)
+		got := strings.Join(p.Lines, "\n") + "\n"
+		if cursor = p.Cursor; err != nil || len(p.Lines) > q.Lines || !strings.Contains(got, has) || strings.Contains(got, lacks) || p.Skipped != skipped {
+			t.Errorf("%+v: %v, skipped: %v\n%s", q, err, p.Skipped, got)
+		}
+	}
+	tail(logtail.Request{Lines: 5}, "late-20\n", "cursor", false)
+	tail(logtail.Request{Lines: 0}, "", "late", false)
+	tail(logtail.Request{Lines: 100, After: cursor}, "", "late", false)
+	tail(logtail.Request{Lines: 100, After: cursor}, "", "late", false)
+	if out, err := exec.Command("journalctl", "--rotate").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	talk("rotated")
+	tail(logtail.Request{Lines: 100, After: cursor}, "rotated-1\n", "late", false)
+	talk("flood")
+	tail(logtail.Request{Lines: 10, After: cursor}, "flood", "rotated", true)
 }

@@ -36,6 +36,8 @@ type Capabilities struct {
 	// Migrations is how many live migrations may leave a node at once, unless migration-limit
 	// is set; 0: any number.
 	Migrations int
+	// Logs: it runs under ha:process, which keeps its output for 'ha resource logs'.
+	Logs bool
 	// Takes is how long forecasts expect an operation to take until it was measured; 0: unknown.
 	Takes time.Duration
 }

@@ -8,7 +8,7 @@ import (
 
 // Process describes ha:process.
 var Process = declare(Description{
-	Capabilities: Capabilities{IgnoresState: true, ReportsFailure: true, ProvidesNothing: true, Takes: 10 * time.Millisecond},
+	Capabilities: Capabilities{IgnoresState: true, ReportsFailure: true, ProvidesNothing: true, Logs: true, Takes: 10 * time.Millisecond},
 	AgentMetadata: cluster.AgentMetadata{
 		Agent:      cluster.Agent{Class: "ha", Type: "process"},
 		Version:    "1.1",

@@ -60,6 +60,7 @@ var mayImport = map[string][]string{
 	"readiness": {"cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
 	"spare":     {"cluster", "config", "scheduler"},
 	"timeline":  {"cluster"},
+	"logs":      {"client", "cluster", "core"},
 	// The public package. TestDependencies there checks what it links.
 	"client": {"cluster", "config", "core", "readiness", "timeline", "tiebreaker"},
 	"redact": {"client", "cluster", "tiebreaker"},
@@ -71,7 +72,7 @@ var mayImport = map[string][]string{
 	"ops":      {"client", "cluster", "config", "core", "redact", "settings", "replication", "status", "tiebreaker"},
 	"adoption": {"client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
-	"api":    {"ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "timeline", "protect", "redact", "tiebreaker"},
+	"api":    {"logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "timeline", "protect", "redact", "tiebreaker"},
 	"daemon": {"ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
 	// The API checks and compares configurations.
 	"lab": {"client"},                                               // a client of the clusters that it forms

@@ -1,0 +1,31 @@
+package agent
+
+import (
+	"context"
+	"fmt"
+
+	"linuxha/internal/agent/logtail"
+	"linuxha/internal/agent/process"
+	"linuxha/internal/agent/systemd"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+)
+
+// ReadLog reads this node's log of a resource. use.Resource is the name that operations use.
+func (r *Runner) ReadLog(ctx context.Context, use cluster.AgentUse, q logtail.Request) (logtail.Part, error) {
+	if rec, active := r.active.Get(use.Resource); active && len(rec.Operation.Params) > 0 { // rules may have chosen them
+		use.Agent, use.Params = rec.Operation.Agent, rec.Operation.Params
+	}
+	if unit := r.Unit(use.Agent); unit != "" {
+		return systemd.ReadJournal(ctx, unit, q)
+	}
+	if !builtin.CapabilitiesOf(use.Agent).Logs {
+		return logtail.Part{}, fmt.Errorf("%s is not a systemd unit on this node, and has no log", use.Agent)
+	}
+	// As for a stop, a secret that cannot be read does not matter.
+	op, err := operationOf(use, "stop")
+	if err != nil {
+		return logtail.Part{}, err
+	}
+	return r.builtins[builtin.Process.Agent].(*process.Agent).ReadLog(op, q)
+}
