@@ -68,6 +68,7 @@ type Node struct {
 	Stale       bool      `json:"stale,omitempty"`      // offline is only its last known state: the node that answers has no quorum
 	Leader      bool      `json:"leader,omitempty"`
 	Voter       bool      `json:"voter,omitempty"`
+	NoVote      bool      `json:"no_vote,omitempty"` // it has vote = false; it is still a Voter while the others need its vote
 	Witness     bool      `json:"witness,omitempty"`
 	Version     string    `json:"version,omitempty"`
 	Addresses   []string  `json:"addresses,omitempty"` // by link

@@ -36,7 +36,7 @@ const (
 	TiebreakerInvalid     TiebreakerState = "invalid"     // the record does not count
 	TiebreakerUnknown     TiebreakerState = "unknown"     // active, but a node's result is missing
 	TiebreakerInactive    TiebreakerState = "inactive"    // not yet or no longer active
-	TiebreakerUnused      TiebreakerState = "unused"      // the cluster has more than two nodes
+	TiebreakerUnused      TiebreakerState = "unused"      // the cluster has more than two nodes, or one that may not vote
 )
 
 // TiebreakerNode is one node's access to the store.

@@ -271,7 +271,7 @@ func (s *simulation) of(state *cluster.State) {
 // votersOf are the nodes that would vote in a cluster of all configured ones.
 func votersOf(cfg *cluster.Config) (voters []string) {
 	for _, n := range cfg.Nodes {
-		if n.Kind == cluster.NodeCluster {
+		if n.Kind == cluster.NodeCluster && !n.NoVote {
 			voters = append(voters, n.Name)
 		}
 	}

@@ -310,6 +310,8 @@ func nodeRole(s *client.Status, n *client.Node) string {
 		return "witness"
 	case n.Voter:
 		return "voter"
+	case n.NoVote:
+		return "satellite"
 	case n.State == "offline": // whether it votes shows when it is back
 		return ""
 	case len(s.Nodes) == 2: // it gets its vote when it has joined

@@ -105,6 +105,7 @@ type Node struct {
 	Name        string    `json:"name"`
 	Kind        NodeKind  `json:"kind,omitempty"`
 	Witness     bool      `json:"witness,omitempty"` // votes, runs no resources
+	NoVote      bool      `json:"no_vote,omitempty"` // runs resources, does not vote (format 16)
 	Score       string    `json:"score,omitempty"`   // preference of every resource for this node; "": 0
 	Attributes  []AttrSet `json:"attributes,omitempty"`
 	Utilization []AttrSet `json:"utilization,omitempty"`

@@ -80,6 +80,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatGuests, upgradeFirst
 	case c.Config != nil && c.Config.Config.usesVMs():
 		return FormatGuests, "some node runs an older version of ha, which has no ha:vm: upgrade it first"
+	case c.Config != nil && c.Config.Config.hasNonVoters():
+		return FormatGuests, "some node runs an older version of ha, which does not know vote = false: upgrade it first"
 	case c.History != nil && c.History.Reload:
 		return FormatReloads, upgradeFirst
 	case c.Fence != nil && c.Fence.Watchdog:

@@ -208,7 +208,7 @@ func setIn(sets []cluster.AttrSet, id string, pair cluster.NVPair) []cluster.Att
 
 // Silent tells whether a block says nothing of its node but the name.
 func Silent(n *cluster.Node) bool {
-	return len(n.Attributes)+len(n.Utilization) == 0 && n.ID == "" && n.Kind == "" && n.Score == "" && !n.Witness
+	return len(n.Attributes)+len(n.Utilization) == 0 && n.ID == "" && n.Kind == "" && n.Score == "" && !n.Witness && !n.NoVote
 }
 
 // handSet lists the pairs that were set by hand, or by agents.

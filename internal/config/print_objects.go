@@ -51,6 +51,9 @@ func (p *printer) node(n *cluster.Node) {
 	if n.Witness {
 		p.attr("witness", "true")
 	}
+	if n.NoVote {
+		p.attr("vote", "false")
+	}
 	sets := n.Attributes
 	if len(sets) > 0 && simple(sets[0]) {
 		var rest []cluster.NVPair

@@ -167,6 +167,9 @@ func CheckTiebreaker(cfg *cluster.Config, members []cluster.Member) (remarks []P
 	case len(members) > 2:
 		remarks = append(remarks, Problem{At: TiebreakerAt, Remark: true,
 			Text: fmt.Sprintf("it stays inactive, because the cluster has %d nodes", len(members)), Hint: "a tie-breaker is only used with two nodes"})
+	case cfg.TiebreakerUnused(members) != "":
+		remarks = append(remarks, Problem{At: TiebreakerAt, Remark: true,
+			Text: "it stays inactive, because " + cfg.TiebreakerUnused(members), Hint: "a tie-breaker is only used with two nodes that both vote"})
 	case cfg.Watchdog == nil && !fencesafety.Usable(cfg, members):
 		remarks = append(remarks, Problem{At: TiebreakerAt, Remark: true,
 			Text: "without a watchdog or a fence device, the services of a lost node are not recovered until you run 'ha fence confirm'",

@@ -208,6 +208,9 @@ func (v *validator) nodes() {
 			v.add(at, "", "names differ in more than case", "there are two nodes of this name")
 		}
 		seen[strings.ToLower(n.Name)] = true
+		if n.Witness && n.NoVote {
+			v.add(at, "vote", "remove witness or vote", "a witness runs no resources, so without a vote it would do nothing")
+		}
 	}
 	known := map[string]bool{}
 	for _, t := range v.cfg.Tags {

@@ -76,6 +76,8 @@ func (c *Core) mayNotForce() *event.Refusal {
 		return refuse(cluster.RefusedConflict, "%s is no member any more: empty its state and let it join", c.self.Node)
 	case c.fork != nil:
 		return refuse(cluster.RefusedConflict, "it is under way")
+	case !c.hearsPossibleVoter():
+		return refuse(cluster.RefusedUnsafe, "%s has vote = false and reaches no node that may vote: force quorum on one of those; if all are gone permanently, form a new cluster and restore a backup", c.self.Node)
 	case c.frozen():
 		return refuse(cluster.RefusedUnsafe, "%s; decide which one to keep, and stop the other first", c.partedWhy)
 	}
@@ -83,6 +85,15 @@ func (c *Core) mayNotForce() *event.Refusal {
 		return refuse(cluster.RefusedConflict, "%s knows more than %s: force quorum there", who, c.self.Node)
 	}
 	return nil
+}
+
+// hearsPossibleVoter tells whether this node, or one that it reaches, votes or may vote. A booted
+// voter does not wait for nodes with vote = false, so these must not continue without any voter.
+// Beside one they may, because they can have the newest log, and then pass the vote on.
+func (c *Core) hearsPossibleVoter() bool {
+	return slices.ContainsFunc(c.state.Members, func(m cluster.Member) bool {
+		return (m.Voter || c.state.Config.MayVote(m.Name)) && (m.Name == c.self.Node || c.peer(m.Name).Reachable)
+	})
 }
 
 // knowsMore returns who is heard and has a newer log than this node, "" if nobody has.

@@ -293,7 +293,7 @@ func (c *Core) shouldHandOver() bool {
 		return false
 	case c.state.LossIsFinal(m): // somebody else has to fence this node
 		return true
-	case c.state.IsWitness(m): // a witness leads only until a node can
+	case c.state.IsWitness(m), !c.state.Config.MayVote(m.Name): // it leads only until a regular voter can
 		return c.nodeCanLead(nil)
 	case c.state.Config.Standby(c.self.Node): // a drained leader makes way
 		return c.nodeCanLead(c.state.Config.Standby)
@@ -301,7 +301,7 @@ func (c *Core) shouldHandOver() bool {
 	return false
 }
 
-// nodeCanLead tells whether some node that is no witness, and that not does not
+// nodeCanLead tells whether some node that may vote, is no witness, and that not does not
 // exclude, could take over.
 func (c *Core) nodeCanLead(not func(name string) bool) bool {
 	for _, id := range c.raft.Conf().GetVoters() {
@@ -309,7 +309,7 @@ func (c *Core) nodeCanLead(not func(name string) bool) bool {
 		if m == nil || c.peer(m.Name).Packet.Leaving { // it would hand back before its state is committed
 			continue
 		}
-		if !c.state.IsWitness(m) && (not == nil || !not(m.Name)) && m.State == cluster.NodeOnline && c.canLead(id) {
+		if !c.state.IsWitness(m) && c.state.Config.MayVote(m.Name) && (not == nil || !not(m.Name)) && m.State == cluster.NodeOnline && c.canLead(id) {
 			return true
 		}
 	}

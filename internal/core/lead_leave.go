@@ -93,7 +93,7 @@ func (c *Core) majorityStays() bool {
 		if !m.Off() {
 			up++
 		}
-		if m.Voted {
+		if c.state.HasVoted(m) {
 			voted++
 			if m.State == cluster.NodeOnline {
 				stay++

@@ -152,7 +152,7 @@ func (c *Core) mayGrow(name string) *event.Refusal {
 	voted := 0
 	var away []string
 	for i := range c.state.Members {
-		if m := &c.state.Members[i]; m.Voted {
+		if m := &c.state.Members[i]; c.state.HasVoted(m) {
 			voted++
 			if m.Name != c.self.Node && !c.peer(m.Name).Reachable {
 				away = append(away, m.Name)
@@ -288,7 +288,7 @@ func (c *Core) transferToAny() bool {
 		switch {
 		case c.state.IsWitness(m):
 			rank = 1
-		case c.peer(m.Name).Packet.Leaving: // it would hand over again
+		case c.peer(m.Name).Packet.Leaving, !c.state.Config.MayVote(m.Name): // it would hand over again
 			rank = 2
 		}
 		if rank > bestRank || rank == bestRank && match > bestMatch {

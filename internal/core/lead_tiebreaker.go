@@ -10,7 +10,7 @@ import (
 // mayCreateRecord tells whether this node would activate a new record (T6). A sole voter does not
 // wait for the store to prove itself: after forced quorum, the old record must go at once.
 func (c *Core) mayCreateRecord() bool {
-	if !c.settled() || !c.leased() || c.deactivation() != nil || c.state.Stop != nil {
+	if !c.settled() || !c.leased() || c.deactivation() != nil || c.state.Stop != nil || !c.state.Config.AllMayVote(c.state.Members) {
 		return false
 	}
 	return c.state.Tiebreaker != nil || c.soleVoter() || c.peerHasAll() && c.tie.monitor.Works(c.now.Mono)
@@ -28,6 +28,8 @@ func (c *Core) deactivation() *cluster.TiebreakerChange {
 		return &cluster.TiebreakerChange{Reason: "another store is configured"}
 	case len(c.state.Members) > 2:
 		return &cluster.TiebreakerChange{Reason: "the cluster has more than two members"}
+	case !c.state.Config.AllMayVote(c.state.Members):
+		return &cluster.TiebreakerChange{Reason: "a node has vote = false"}
 	case c.tie.monitor.Failed(c.now.Mono):
 		return &cluster.TiebreakerChange{Reason: fmt.Sprintf("its store has been unusable for %v", tiebreaker.GiveUpAfter), Fault: true}
 	}

@@ -42,9 +42,11 @@ func (c *Core) reviewVoters() {
 	}
 	if len(changes) == 0 {
 		offline := func(m cluster.Member) bool { return m.State != cluster.NodeOnline }
+		resigns := func(m cluster.Member) bool { return m.Voter && !c.state.Config.MayVote(m.Name) }
+		spare := func(m cluster.Member) bool { return !m.Voter && c.state.Config.MayVote(m.Name) }
 		voters := len(conf.GetVoters())
-		full := voters == len(c.state.Members) || c.large() && voters == membership.MaxVoters && voters+len(conf.GetLearners()) == len(c.state.Members)
-		if full && !slices.ContainsFunc(c.state.Members, offline) {
+		full := (!slices.ContainsFunc(c.state.Members, spare) || c.large() && voters == membership.MaxVoters) && voters+len(conf.GetLearners()) == len(c.state.Members)
+		if full && !slices.ContainsFunc(c.state.Members, offline) && !slices.ContainsFunc(c.state.Members, resigns) {
 			c.lead.seats = seats{c.state, c.raft.ConfIndex()}
 		}
 		return
@@ -99,7 +101,7 @@ func (c *Core) confChanges(conf *raftpb.ConfState) []*raftpb.ConfChangeSingle {
 			caughtUp = near[m.RaftID] && v.Packet.Voters >= c.raft.ConfIndex() && c.mayAddVoter()
 		}
 		candidates = append(candidates, membership.Candidate{
-			ID: m.RaftID, Name: m.Name, Voter: voter, Witness: c.state.IsWitness(m), Leader: self, CaughtUp: caughtUp,
+			ID: m.RaftID, Name: m.Name, Voter: voter, Witness: c.state.IsWitness(m), NoVote: !c.state.Config.MayVote(m.Name), Leader: self, CaughtUp: caughtUp,
 			Online: m.State == cluster.NodeOnline, Heard: self || v.Reachable, Off: m.Off(),
 			Stopping: m.State == cluster.NodeLeaving,
 			Leaving:  m.State == cluster.NodeLeaving && len(c.state.Members) > 1 && c.mayLeave(m),

@@ -83,7 +83,7 @@ func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit)
 
 // alone returns what this node does when nobody lets it in, by the last configuration
 // that it knew, and after how long; "" if it keeps what it runs: as the only member, or
-// one of two without a tie-breaker, against which nothing is recovered by time.
+// one of two voters without a tie-breaker, against which nothing is recovered by time.
 func (d *Daemon) alone(members []cluster.Member) (policy string, lease time.Duration) {
 	cfg := &cluster.Config{}
 	if known, err := d.readConfiguration(); err == nil {
@@ -91,7 +91,7 @@ func (d *Daemon) alone(members []cluster.Member) (policy string, lease time.Dura
 	}
 	lease = cfg.Lease()
 	switch policy := cluster.Agree(cfg).NoQuorum; {
-	case len(members) < 2, len(members) == 2 && cfg.Tiebreaker == nil, policy == settings.QuorumFreeze, policy == settings.QuorumIgnore:
+	case len(members) < 2, len(members) == 2 && cfg.Tiebreaker == nil && cfg.AllMayVote(members), policy == settings.QuorumFreeze, policy == settings.QuorumIgnore:
 		return "", lease
 	case policy == settings.QuorumFence:
 		return string(settings.QuorumFence), lease

@@ -135,7 +135,7 @@ func (f *Forecaster) Preview(ctx context.Context, next *cluster.State) (*Change,
 	c := &Change{}
 	return c, f.work(ctx, AskOld, func(view *status.View, facts readiness.Facts) {
 		c.Before = f.assess(view, facts, false).Services
-		m := readiness.New(withTiebreaker(factsAfter(ctx, f.daemon, facts, next), view.State))
+		m := readiness.New(withTiebreaker(withVoters(factsAfter(ctx, f.daemon, facts, next), view.State), view.State))
 		c.After = m.Assess(convert(next, status.Of(next, view.Local, facts.Now).ServicesIf(m.Serving)), false).Services
 		c.Effects = append([]readiness.Effect{}, m.Pending...)
 	})
@@ -145,10 +145,11 @@ func (f *Forecaster) Preview(ctx context.Context, next *cluster.State) (*Change,
 // store is assumed to work.
 func withTiebreaker(facts readiness.Facts, before *cluster.State) readiness.Facts {
 	next, store := *facts.State, facts.State.Config.Tiebreaker
-	if store == before.Config.Tiebreaker || store.SameAddress(before.Config.Tiebreaker) {
+	unused := next.Config.TiebreakerUnused(next.Members)
+	if (store == before.Config.Tiebreaker || store.SameAddress(before.Config.Tiebreaker)) && unused == before.Config.TiebreakerUnused(before.Members) {
 		return facts
 	}
-	if next.Tiebreaker = nil; store != nil && len(next.Members) <= 2 {
+	if next.Tiebreaker = nil; store != nil && unused == "" {
 		next.Tiebreaker = &cluster.Tiebreaker{Store: *store}
 	}
 	facts.State, facts.CannotTake = &next, nil

@@ -21,7 +21,7 @@ func findNoFenceDevice(f *facts) []problem {
 	s := f.State
 	hint := "add a fence_device block and apply it"
 	switch {
-	case len(s.Members) != 2:
+	case len(s.Members) != 2 || !s.Config.AllMayVote(s.Members):
 	case s.Config.Tiebreaker == nil:
 		hint += ", or use watchdogs with a tie-breaker"
 	default:
@@ -138,6 +138,11 @@ func findUnarmedWatchdogs(f *facts) []problem {
 }
 
 func findWatchdogPair(f *facts) []problem {
+	if members := f.State.Members; len(members) > 2 && !f.State.Config.AllMayVote(members) {
+		return when(f.reliesOnWatchdogs() && f.voters() < 3, problem{
+			text: "watchdogs need three voters in this cluster: nothing will be recovered from a lost node", hint: "add a fence_device, or let three nodes vote",
+		})
+	}
 	// A tie-breaker that does not work has its own problem.
 	return when(f.reliesOnWatchdogs() && f.voters() == 2 && (f.Tiebreaker == nil || f.tiebreakerIs(client.TiebreakerUnused)), problem{
 		text: "watchdogs do not help two voters: neither knows whether the other gives up first", hint: "add a tiebreaker block, a fence_device or a third node",

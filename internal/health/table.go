@@ -192,7 +192,7 @@ var table = []kind{
 	{code: "no-watchdog", severity: critical, find: findUnarmedWatchdogs,
 		meaning: "A node's watchdog is not armed, and no fence device replaces it.", action: checkWatchdogs},
 	{code: "watchdog-pair", severity: critical, find: findWatchdogPair,
-		meaning: "Two voters rely on watchdogs alone.", action: "Add a [tie-breaker](../concepts/two-node.md#tie-breaker), a fence device or a third node."},
+		meaning: "Two voters, or one with several satellites, rely on watchdogs alone.", action: "Add a [tie-breaker](../concepts/two-node.md#tie-breaker) (two nodes only), a fence device or a third voter."},
 	{code: "watchdog-timeout", severity: warning, onHost: findWatchdogTimeout,
 		meaning: "The watchdog has a longer timeout than configured.", action: checkWatchdogs},
 
@@ -206,7 +206,7 @@ var table = []kind{
 	{code: "tiebreaker-degraded", severity: warning, flags: shared, onHost: findDegradedTiebreaker,
 		meaning: "One of the tie-breaker's three disks fails for a node.", action: checkTiebreaker},
 	{code: "tiebreaker-unused", severity: warning, flags: minor, find: findUnusedTiebreaker,
-		meaning: "A tie-breaker is configured, but the cluster has more than two nodes.", action: "Remove the `tiebreaker` block."},
+		meaning: "A tie-breaker is configured, but the cluster has more than two nodes, or one with `vote = false`.", action: "Remove the `tiebreaker` block."},
 
 	// The network.
 	{code: "tcp-blocked", severity: critical, find: findBlockedTCP,

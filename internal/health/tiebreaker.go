@@ -102,7 +102,7 @@ func findInactiveTiebreaker(f *facts) []problem {
 
 func findUnusedTiebreaker(f *facts) []problem {
 	return when(f.tiebreakerIs(client.TiebreakerUnused), problem{
-		text: "the tie-breaker is not used: the cluster has more than two nodes", hint: "remove the tiebreaker block, unless the cluster will have two nodes again",
+		text: "the tie-breaker is not used: " + f.State.Config.TiebreakerUnused(f.State.Members), hint: "remove the tiebreaker block, unless the cluster will have two nodes again, and both will vote",
 	})
 }
 

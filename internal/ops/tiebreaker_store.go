@@ -40,7 +40,7 @@ func (k Checker) storeProblems(cfg *cluster.Config) (problems []config.Problem) 
 		member = "disks"
 	}
 	// A restore must work while the store is down, and more than two nodes do not use it.
-	tolerated := k.Restores || len(k.State.Members) > 2
+	tolerated := k.Restores || cfg.TiebreakerUnused(k.State.Members) != ""
 	for _, o := range outcomes(k.TestStore(store)) {
 		p := config.Problem{At: config.TiebreakerAt, Member: member, Remark: tolerated}
 		switch {

@@ -157,6 +157,8 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 	case p.Why != "":
 	case len(m.voters()) == 1 && n.Voter:
 		p.Why = "it is the only voter"
+	case n.WatchdogTimeout > 0 && !m.State.Config.AllMayVote(m.State.Members):
+		p.Why = "watchdogs need three voters"
 	case n.WatchdogTimeout > 0 && m.State.Config.Tiebreaker != nil:
 		p.Why = "the tie-breaker is inactive"
 	case n.WatchdogTimeout > 0:

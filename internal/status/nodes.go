@@ -101,7 +101,7 @@ func (v *View) node(m *cluster.Member) client.Node {
 	s, l := v.State, v.Local
 	n := client.Node{
 		Name: m.Name, State: NodeState(m.State), Since: m.Since, Reason: m.Reason, Leader: m.Name == l.Leader,
-		Voter: m.Voter, Witness: s.IsWitness(m), Version: m.Version, Addresses: m.Links, Detached: m.Detached, Leaving: m.State == cluster.NodeLeaving,
+		Voter: m.Voter, NoVote: !s.Config.MayVote(m.Name), Witness: s.IsWitness(m), Version: m.Version, Addresses: m.Links, Detached: m.Detached, Leaving: m.State == cluster.NodeLeaving,
 		Suspect: s.Suspect(m) && s.Agreed().Fencing && len(fencing.Configured(s, m.Name)) > 0,
 		Standby: v.survey.standby[m.Name], Maintenance: v.survey.maintenance[m.Name],
 		Reachable: m.Name == l.Node, Unwatched: l.Unwatched(s, m), Starting: v.starting(m),

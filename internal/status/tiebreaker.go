@@ -16,8 +16,8 @@ func (v *View) tiebreaker() *client.Tiebreaker {
 		return nil
 	}
 	t := &client.Tiebreaker{Kind: store.Kind(), Address: store.Address(), Active: active != nil}
-	if active == nil && len(v.State.Members) > 2 {
-		t.State, t.Summary = client.TiebreakerUnused, "unused, because the cluster has more than two nodes"
+	if why := v.State.Config.TiebreakerUnused(v.State.Members); active == nil && why != "" {
+		t.State, t.Summary = client.TiebreakerUnused, "unused, because "+why
 		return t
 	}
 	r := cmp.Or(v.Local.Tiebreaker, &tiebreaker.Report{}) // the local view may be older than the state

@@ -18,6 +18,7 @@ type Candidate struct {
 	Name     string
 	Voter    bool // in the applied configuration
 	Witness  bool
+	NoVote   bool // it has vote = false
 	Leader   bool
 	Online   bool
 	Heard    bool // it is reachable now
@@ -26,6 +27,9 @@ type Candidate struct {
 	Stopping bool // it was asked to leave
 	Leaving  bool // it is up, has stopped everything, and is about to go
 }
+
+// resigns tells whether a voter gives up its vote as soon as the others can do without it.
+func (x Candidate) resigns() bool { return x.Leaving || x.NoVote && x.Online && x.Heard }
 
 // Target returns how many of n nodes vote: 1, 3, 5 or 7 where possible.
 func Target(n int) int {
@@ -42,15 +46,17 @@ func Target(n int) int {
 // Voters returns the Raft ids that should vote, ascending. Voters that are off
 // go; one that is silent but not confirmed off stays, and as long as there is
 // such a one no other voter has to leave. One that is leaving goes if those who
-// are heard are a majority without it; else it counts for as long as it is up. A
-// witness votes only while voting nodes are even in number. Nothing changes as long as
-// no majority of the new voters is heard. The result is empty if nobody could vote.
+// are heard are a majority without it; else it counts for as long as it is up. So does one
+// with NoVote, which is never added. A witness votes only while voting nodes are even in number.
+// Nothing changes as long as no majority of the new voters is heard. The result is empty if nobody
+// could vote.
 func Voters(candidates []Candidate) []uint64 {
 	var keep, spare, witnesses []Candidate
 	uncertain := false
 	for _, x := range candidates {
-		stays := x.Voter && !x.Off && !x.Leaving
+		stays := x.Voter && !x.Off && !x.resigns()
 		switch {
+		case x.NoVote && !stays:
 		case x.Witness:
 			if stays || x.Online && x.CaughtUp {
 				witnesses = append(witnesses, x)
@@ -61,6 +67,9 @@ func Voters(candidates []Candidate) []uint64 {
 		case x.Online && x.CaughtUp:
 			spare = append(spare, x)
 		}
+	}
+	if len(keep)+len(spare) == 0 { // no node could take their votes, and a witness alone should not
+		keep = slices.DeleteFunc(slices.Clone(candidates), func(x Candidate) bool { return !x.NoVote || !x.Voter || x.Off || x.Leaving })
 	}
 	order := func(a, b Candidate) int {
 		return cmp.Or(first(a.Leader, b.Leader), first(a.Online, b.Online), strings.Compare(a.Name, b.Name))
@@ -137,7 +146,7 @@ func heardOf(list []Candidate) (n int) {
 	return n
 }
 
-// keepMajority adds voters that are leaving to chosen, by name, until those who
+// keepMajority adds voters that resign to chosen, by name, until those who
 // are heard are a majority.
 func keepMajority(chosen, candidates []Candidate) []Candidate {
 	heard := heardOf(chosen)
@@ -147,7 +156,7 @@ func keepMajority(chosen, candidates []Candidate) []Candidate {
 		if quorum.Reached(heard, len(chosen)) {
 			break
 		}
-		if x.Voter && x.Leaving && x.Heard && !x.Off {
+		if x.Voter && x.resigns() && x.Heard && !x.Off {
 			chosen, heard = append(chosen, x), heard+1
 		}
 	}

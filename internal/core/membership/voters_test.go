@@ -7,7 +7,7 @@ import (
 )
 
 // candidates reads "a+v b+ c-v w*": + online and caught up, - silent, . off, ~ online
-// but behind; v votes, l leads (and votes), * is a witness, < stops its services, > is leaving, ? unheard.
+// but behind; v votes, l leads (and votes), * is a witness, ! has vote = false, < stops its services, > is leaving, ? unheard.
 func candidates(text string) []Candidate {
 	var list []Candidate
 	for _, word := range strings.Fields(text) {
@@ -28,6 +28,8 @@ func candidates(text string) []Candidate {
 				c.Voter = true
 			case 'l':
 				c.Voter, c.Leader = true, true
+			case '!':
+				c.NoVote = true
 			case '*':
 				c.Witness = true
 			}
@@ -64,6 +66,18 @@ func TestVoters(t *testing.T) {
 		{"a+l b+v w.v* x+*", "abx"},      //
 		{"w+l* a+", "a"},                 // a witness that leads makes the node a voter
 		{"a.v b.v", ""},
+		{"a+l b+!", "a"},
+		{"a+l b+v c+!", "ab"},
+		{"a+l b+v c.v d+!", "ab"},   // it replaces no voter
+		{"a+l b+v c+v! d+", "abd"},  // another satellite takes its place
+		{"a+l! b+v", "b"},           //
+		{"a+l b+v! c-v", "abc"},     // its vote is needed
+		{"a+l b+v c-v!", "abc"},     // a silent voter keeps its vote
+		{"a+l b+v! w+v*", "a"},      //
+		{"a+l b+v c+v! w+*", "abw"}, //
+		{"a>l b+!", "a"},            // the last voter leaves
+		{"a. b+l!", "b"},            // no other node can take the vote yet
+		{"a. b+l! w+*", "b"},
 		{"a+l b+v c>v", "ab"},            // c is leaving
 		{"a+l b>v", "a"},                 //
 		{"a+l b>v c-v", "abc"},           // without b, nobody could decide

@@ -1,7 +1,10 @@
 package lab_test
 
 import (
+	"fmt"
+	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"linuxha/client"
@@ -115,4 +118,38 @@ func TestSatellite(t *testing.T) {
 	}
 	must(t, l.Start(lost))
 	awaitWhole(t, l)
+}
+
+// A node with vote = false gives up its vote and keeps running services, and the plan, the status
+// and the readiness show what that means.
+func TestNodeWithoutVote(t *testing.T) {
+	if os.Getenv("HA_RELEASE_CHECK") == "" {
+		t.Skip("slow: set HA_RELEASE_CHECK=1")
+	}
+	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 2})
+	must(t, l.Form(t.Context(), "normal"))
+	base := clusterBlock(l, "") + powerOfEach(l.Nodes(), nil) + lab.ServiceConfig(lab.ProcessServer)
+	must(t, l.Apply(t.Context(), base))
+	active := lab.ServedBy(awaitVoters(t, l, "host1", "host2"))
+	voter := otherThan(l, active)
+	noVote := func(node string) string { return fmt.Sprintf("node %q { vote = false }\n", node) }
+	shows := func(command string, want ...string) {
+		t.Helper()
+		out := labtest.Output(t, l, voter, "sh", "-c", command+" 2>&1; true")
+		for _, text := range want {
+			if !strings.Contains(out, text) {
+				t.Errorf("%q lacks %q:\n%s", command, text, out)
+			}
+		}
+	}
+	plan := func(text string) string { return "ha plan /dev/stdin <<'END' 2>&1\n" + text + "\nEND\ntrue" }
+	shows(plan(base+noVote(active)+noVote(voter)), "no voter would be left")
+	shows(plan(base+noVote(active)), voter+" is the only voter: if it fails")
+
+	must(t, l.Apply(t.Context(), base+noVote(active)))
+	if s := awaitVoters(t, l, voter); lab.ServedBy(s) != active {
+		t.Errorf("the service moved from %s to %s", active, lab.ServedBy(s))
+	}
+	shows("ha status", "satellite")
+	shows("ha ready", voter+" is the only voter", "1 of 1 voters")
 }
