@@ -23,23 +23,24 @@ import (
 
 func newAccess() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "access", Short: "Say who may see and change the cluster, beside root",
-		Long: "A viewer sees everything but secrets. An operator also starts, stops, moves and drains what is configured.\n" +
-			"An admin does all that root does, and can run any program as root on every node.\n\n" +
-			"From another machine, set HA_SERVER (addresses of nodes, with commas), HA_AUTHORITY (a copy of /etc/ha/authority.crt),\n" +
-			"and HA_TOKEN, or HA_CERTIFICATE and HA_KEY.",
+		Use: "access", Short: "Manage who may view and change the cluster, besides root",
+		Long: `A viewer sees everything except secrets. An operator can also start, stop, move and drain. An admin
+has the permissions of root, and can run any program as root on every node.
+
+For remote access, set HA_SERVER (comma-separated node addresses), HA_AUTHORITY (a copy of
+/etc/ha/authority.crt), and either HA_TOKEN or HA_CERTIFICATE and HA_KEY.`,
 	}
 	cmd.AddCommand(newGrant(), newRevoke(), newAccessList(), newWhoami(),
-		accessSwitch("open", "Let everybody who reaches the port ask a part of the API", "%s is open to everybody who reaches a node\n"),
-		accessSwitch("close", "Ask for a right again where none was needed", "%s needs the role viewer\n"))
+		accessSwitch("open", "Allow unauthenticated access to a part of the API", "%s is open without authentication\n"),
+		accessSwitch("close", "Require authentication for a part of the API again", "%s requires the role viewer\n"))
 	return cmd
 }
 
 func newGrant() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "grant NAME", Short: "Give a role to a user or group of the nodes, a new token, or a certificate",
-		Long: "Give a role to a user or group of the nodes, a new token, or a certificate. It counts on every node, and replaces\n" +
-			"what that user, group, token or certificate had. A token is printed once, and cannot be shown again.",
+		Use: "grant NAME", Short: "Grant a role to a local user or group, a new token, or a certificate",
+		Long: `Grant a role to a local user or group, a new token, or a certificate. It applies on every node, and
+replaces any previous role. A token is printed once, and cannot be shown again.`,
 		Example: `  ha access grant anna
   ha access grant oncall --group --role operator
   ha access grant prometheus --token > prometheus.token
@@ -50,15 +51,15 @@ func newGrant() *cobra.Command {
 	f := addOrderFlags(cmd)
 	role := cmd.Flags().String("role", string(cluster.Viewer), "viewer, operator or admin")
 	group := cmd.Flags().Bool("group", false, "NAME is a group of users")
-	token := cmd.Flags().Bool("token", false, "make a token called NAME, for use over the network")
-	certificate := cmd.Flags().String("certificate", "", "file with a client's certificate, of any issuer")
-	valid := addLifetime(cmd, "for", 0, "end the right after this time, such as 12h or 90d")
+	token := cmd.Flags().Bool("token", false, "create a token called NAME, for remote access")
+	certificate := cmd.Flags().String("certificate", "", "file with a client certificate from any issuer")
+	valid := addLifetime(cmd, "for", 0, "revoke the permission after this time, such as 12h or 90d")
 	cmd.RegisterFlagCompletionFunc("role", cobra.FixedCompletions([]string{"viewer", "operator", "admin"}, cobra.ShellCompDirectiveNoFileComp))
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		g := client.Grant{Kind: cluster.UserRight, Name: args[0], Role: cluster.AccessRole(*role)}
 		switch certified := cmd.Flags().Changed("certificate"); {
 		case *group && *token, certified && (*group || *token):
-			return usage("take one of --group, --token and --certificate")
+			return usage("use only one of --group, --token and --certificate")
 		case *group:
 			g.Kind = cluster.GroupRight
 		case *token:
@@ -78,7 +79,7 @@ func newGrant() *cobra.Command {
 		}
 		if cmd.Flags().Changed("for") {
 			if *valid <= 0 {
-				return usage("--for wants a time such as 8h, not %s", *valid)
+				return usage("--for needs a duration such as 8h, not %s", *valid)
 			}
 			g.Expires = time.Now().Add(*valid)
 		}
@@ -132,7 +133,7 @@ func printGranted(cmd *cobra.Command, made *client.Granted) {
 		return
 	}
 	fmt.Fprintln(out, made.Token)
-	fmt.Fprintf(notes, "%s; it is not shown again. Use it so:\n  curl --cacert %s -H \"Authorization: Bearer $TOKEN\" https://NODE:694/v1/status\n", said, daemon.Root(rootDir).Authority())
+	fmt.Fprintf(notes, "%s; it will not be shown again. Example:\n  curl --cacert %s -H \"Authorization: Bearer $TOKEN\" https://NODE:694/v1/status\n", said, daemon.Root(rootDir).Authority())
 }
 
 // holder says who has which role for how long.
@@ -146,11 +147,11 @@ func holder(kind cluster.RightKind, name string, role cluster.AccessRole, expire
 
 func newRevoke() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "revoke NAME", Short: "End every right that was granted under a name",
+		Use: "revoke NAME", Short: "Revoke all permissions granted under a name",
 		Example: "  ha access revoke anna\n  ha access revoke anna --kind token", Args: cobra.ExactArgs(1), ValidArgsFunction: completeRights,
 	}
 	f := addOrderFlags(cmd)
-	kind := cmd.Flags().String("kind", "", "only that of the user, group, token, certificate or session")
+	kind := cmd.Flags().String("kind", "", "only this kind: user, group, token, certificate or session")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := needAdmin(cmd.Context()); err != nil {
 			return err
@@ -158,7 +159,7 @@ func newRevoke() *cobra.Command {
 		order := client.Order{Do: "access-revoke", Right: &client.Grant{Kind: cluster.RightKind(*kind), Name: args[0]}}
 		list := func(out io.Writer, rights []client.Right, is string) {
 			for _, r := range rights {
-				fmt.Fprintf(out, "the right of %s %s %s revoked\n", r.Kind, r.Name, is)
+				fmt.Fprintf(out, "the permission of %s %s %s revoked\n", r.Kind, r.Name, is)
 			}
 		}
 		if *f.dryRun {
@@ -196,7 +197,7 @@ func completeRights(cmd *cobra.Command, _ []string, _ string) (names []string, _
 }
 
 func newAccessList() *cobra.Command {
-	cmd := &cobra.Command{Use: "list", Short: "Show who has which role, and what is open to everybody", Example: "  ha access list", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "list", Short: "List the granted roles, and what is open without authentication", Example: "  ha access list", Args: cobra.NoArgs}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		access, err := connect().Access(cmd.Context())
@@ -208,7 +209,7 @@ func newAccessList() *cobra.Command {
 			return printJSON(out, access)
 		}
 		t := &table{}
-		t.add("NAME", "KIND", "ROLE", "EXPIRES", "GIVEN BY")
+		t.add("NAME", "KIND", "ROLE", "EXPIRES", "GRANTED BY")
 		t.add("root", "user", "admin", "never")
 		for _, r := range access.Rights {
 			expires := "never"
@@ -220,14 +221,14 @@ func newAccessList() *cobra.Command {
 			t.add(r.Name, string(r.Kind), string(r.Role), expires, cmp.Or(r.By, "the configuration"))
 		}
 		t.print(out)
-		fmt.Fprintf(out, "\nopen to everybody: %s\n", cmp.Or(strings.Join(access.Open, ", "), "nothing"))
+		fmt.Fprintf(out, "\nopen without authentication: %s\n", cmp.Or(strings.Join(access.Open, ", "), "nothing"))
 		return nil
 	}
 	return cmd
 }
 
 func newWhoami() *cobra.Command {
-	cmd := &cobra.Command{Use: "whoami", Short: "Show as whom the cluster knows you", Example: "  ha access whoami", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "whoami", Short: "Show your identity and role", Example: "  ha access whoami", Args: cobra.NoArgs}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		c, err := connect().Whoami(cmd.Context())

@@ -19,7 +19,7 @@ import (
 )
 
 func newAgent() *cobra.Command {
-	cmd := &cobra.Command{Use: "agent", Short: "Find the agents of this host, and read what they take"}
+	cmd := &cobra.Command{Use: "agent", Short: "List the agents on this host, and show their parameters"}
 	cmd.AddCommand(newAgentList(), newAgentShow())
 	return cmd
 }
@@ -45,20 +45,21 @@ func newAgentList() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list [WORD]",
 		Short: "List the agents that are installed on this host",
-		Long: "List the built-in, OCF and fence agents, systemd services and init scripts of this host, or those with WORD in their name.\n" +
-			"Up to 20 come with a description. It needs no cluster. The exit code is 1 if there is none.",
+		Long: `List the built-in, OCF and fence agents, systemd services and init scripts on this host, or those
+with WORD in their name. Descriptions are shown for up to 20 results. No cluster is needed. The exit
+code is 1 if there is no match.`,
 		Example: "  ha agent list sql\n  ha agent list fence --describe",
 		Args:    cobra.MaximumNArgs(1),
 	}
 	asJSON := addJSON(cmd)
-	describe := cmd.Flags().Bool("describe", false, "ask each agent for its description, however many there are")
+	describe := cmd.Flags().Bool("describe", false, "show descriptions even for more than 20 agents")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		catalog := agent.OpenCatalog()
 		defer catalog.Close()
 		word := strings.ToLower(strings.Join(args, ""))
 		agents := slices.DeleteFunc(catalog.List(cmd.Context()), func(a cluster.Agent) bool { return !strings.Contains(strings.ToLower(a.String()), word) })
 		if *describe && len(agents) > fewAgents {
-			fmt.Fprintf(cmd.ErrOrStderr(), "asking %d agents\n", len(agents))
+			fmt.Fprintf(cmd.ErrOrStderr(), "querying %d agents\n", len(agents))
 		}
 		rows := make([]listedAgent, len(agents))
 		var asking sync.WaitGroup
@@ -78,7 +79,7 @@ func newAgentList() *cobra.Command {
 		asking.Wait()
 		var none error
 		if len(rows) == 0 {
-			none = fmt.Errorf("no agent on this host has %q in its name; the packages resource-agents and fence-agents bring most", word)
+			none = fmt.Errorf("no agent on this host has %q in its name; the packages resource-agents and fence-agents provide most agents", word)
 		}
 		if *asJSON {
 			return cmp.Or(printJSON(cmd.OutOrStdout(), rows), none)
@@ -96,8 +97,8 @@ func newAgentList() *cobra.Command {
 func newAgentShow() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "show AGENT",
-		Short:   "Show an agent's parameters and actions, and a block to begin with",
-		Long:    "Show what an agent of this host says of itself. The last part of its name is enough if no other agent has it.",
+		Short:   "Show an agent's parameters and actions, and an example block",
+		Long:    "Show the metadata of an agent on this host. The last part of its name is enough if it is unique.",
 		Example: "  ha agent show ocf:heartbeat:pgsql\n  ha agent show fence_ipmilan\n  ha agent show Filesystem",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -136,7 +137,7 @@ func agentOfType(all []cluster.Agent, name string) (found cluster.Agent, err err
 	case len(matches) == 1:
 		return found, nil
 	case len(matches) > 1:
-		return found, fmt.Errorf("say which one is meant: %s", strings.Join(matches, ", "))
+		return found, fmt.Errorf("the name is ambiguous; specify one of: %s", strings.Join(matches, ", "))
 	case near != "":
 		return found, fmt.Errorf("this host has no agent %q; did you mean %q?", name, near)
 	}
@@ -189,7 +190,7 @@ func printAgent(out io.Writer, st style, m *cluster.AgentMetadata) {
 	if m.Agent.IsFence() {
 		kind = "fence_device"
 	}
-	fmt.Fprintf(out, "\n%s\n  %s \"NAME\" {\n    agent  = %q\n", st.bold("TO BEGIN WITH"), kind, agentName(m.Agent))
+	fmt.Fprintf(out, "\n%s\n  %s \"NAME\" {\n    agent  = %q\n", st.bold("EXAMPLE"), kind, agentName(m.Agent))
 	if len(needed) > 0 {
 		fmt.Fprintf(out, "    params = { %s }\n", strings.Join(needed, ", "))
 	}

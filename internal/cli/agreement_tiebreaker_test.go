@@ -115,7 +115,7 @@ func TestExplanationsOfTheTiebreaker(t *testing.T) {
 			w.change(func(s *cluster.State) { s.Member("alpha").WatchdogTimeout = 0 })
 		}), "alpha cannot be fenced: its watchdog is not armed", "any one node may fail"},
 		{"the spare cannot take over", "ready", withTiebreaker((*world).peerLosesStore), "beta cannot continue alone: the tie-breaker is unusable from beta", "either may fail"},
-		{"it fails alone", "ready --without tiebreaker", withTiebreaker(), "every service stays as it is", "stops"},
+		{"it fails alone", "ready --without tiebreaker", withTiebreaker(), "every service is unaffected", "stops"},
 		{"it fails with the spare", "ready --without tiebreaker,beta", withTiebreaker(), "site stops the tie-breaker has failed", "moves"},
 		{"it is inactive", "ready", withTiebreaker((*world).deactivateTiebreaker), "alpha cannot be fenced: the tie-breaker is inactive", "watchdogs do not help"},
 		{"the survivor waits for the watchdog", "status", withTiebreaker(takeRecord(cluster.NodeLost)), "beta is lost: the wait for its watchdog ends within", "satellite"},

@@ -14,21 +14,21 @@ import (
 	"linuxha/client"
 )
 
-const noAlerts = `there is no alert; add a block such as this to the configuration:
+const noAlerts = `no alert is configured; add a block such as this to the configuration:
   alert "ops" {
     agent      = "ha:mail"
     recipients = ["ops@example.org"]
   }`
 
 func newAlert() *cobra.Command {
-	cmd := &cobra.Command{Use: "alert", Short: "Show and test who is told of troubles"}
+	cmd := &cobra.Command{Use: "alert", Short: "List and test alert recipients"}
 	cmd.AddCommand(newAlertList(), newAlertTest())
 	return cmd
 }
 
 func newAlertList() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "list", Short: "Show the recipients of alerts, whether they are reached, and the open troubles", Example: "  ha alert list", Args: cobra.NoArgs,
+		Use: "list", Short: "List alert recipients, their delivery status, and the open problems", Example: "  ha alert list", Args: cobra.NoArgs,
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -82,7 +82,7 @@ func printAlerts(out io.Writer, alerts *client.Alerts, now time.Time) {
 func newAlertTest() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "test [ALERT]", Short: "Send a test message from this node to each recipient of an alert, or of all alerts",
-		Long:    "Any node may have to send alerts, so try it on each. The exit code is 1 if a recipient was not reached.",
+		Long:    "Any node may have to send alerts, so test each one. The exit code is 1 if a delivery failed.",
 		Example: "  ha alert test\n  ha alert test ops", Args: cobra.MaximumNArgs(1),
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, _ string) (names []string, _ cobra.ShellCompDirective) {
 			if alerts, err := connect().Alerts(cmd.Context()); err == nil && len(args) == 0 {

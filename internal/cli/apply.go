@@ -22,9 +22,9 @@ import (
 func newPlan() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan FILE",
-		Short: "Show what a configuration would change, and what that would do",
-		Long: "Show how a configuration differs from the running one, and what the cluster would do if it were applied. Nothing is changed.\n" +
-			"The exit code is 0, also where there are changes.",
+		Short: "Preview a configuration change and its effects",
+		Long: `Show how a configuration differs from the running one, and what the cluster would do if it were
+applied. Nothing is changed. The exit code is 0, even if there are differences.`,
 		Example: "  ha plan cluster.hcl",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -51,7 +51,7 @@ func newPlan() *cobra.Command {
 			fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s; 'ha apply' refuses that without --allow-removal\n", removes(args[0], p))
 		}
 		if len(p.Config) > 0 {
-			fmt.Fprintf(cmd.OutOrStdout(), "\ncompared with revision %d: 'ha apply --base %d %s' refuses if somebody changes something first\n", p.Base, p.Base, args[0])
+			fmt.Fprintf(cmd.OutOrStdout(), "\ncompared with revision %d: 'ha apply --base %d %s' fails if the configuration has changed since\n", p.Base, p.Base, args[0])
 		}
 		return nil
 	}
@@ -61,17 +61,21 @@ func newPlan() *cobra.Command {
 func newApply() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "apply FILE",
-		Short: "Make a configuration the running one",
-		Long: "Show what the configuration would change, ask, and apply it. It replaces the running configuration as a whole; a file without a\n" +
-			"cluster block keeps the running cluster block. What was set by a command stays, unless the file sets the same: standby, maintenance,\n" +
-			"resources that were stopped or moved. What an agent recorded about which replica is current always stays (promotion scores and\n" +
-			"other permanent node attributes, DRBD's fence constraint); a file supplies such records only together with a new resource.\n\n" +
-			"A file that removes the last fence device, everything that runs, or a third of it (three services at least) is refused unless\n" +
-			"--allow-removal says that this is meant.\n\n" +
-			"With --confirm-within the cluster goes back to the former configuration unless 'ha config confirm' comes in time, whatever\n" +
-			"becomes of this terminal, this host or the leader. It needs quorum for that. Further changes until then need the flag, too: they\n" +
-			"set a new deadline, and are kept or taken back together with the first.",
-		Example: "  ha apply cluster.hcl\n  ha apply --yes site.d/\n  ha apply --confirm-within 5m cluster.hcl\n  ha apply --yes --base 348 cluster.hcl     only if nobody has changed anything since 'ha plan' said 348",
+		Short: "Apply a configuration to the cluster",
+		Long: `Show the plan, ask for confirmation, and apply the configuration. It replaces the whole running
+configuration; a file without a cluster block keeps the running one. Overrides (standby,
+maintenance, stopped or moved resources) are kept unless the file sets the same values. Agents'
+records of which replica is current are always kept (promotion scores, other permanent node
+attributes, DRBD's fence constraint); a file supplies them only for a new resource.
+
+Removing the last fence device, all services, or a third of them (at least three) requires
+--allow-removal.
+
+With --confirm-within, the cluster rolls the change back unless you run 'ha config confirm' in time,
+even if this terminal, this host or the leader fails. The rollback needs quorum. Further changes
+until then also require the flag: they set a new deadline, and are confirmed or rolled back together
+with the first.`,
+		Example: "  ha apply cluster.hcl\n  ha apply --yes site.d/\n  ha apply --confirm-within 5m cluster.hcl\n  ha apply --yes --base 348 cluster.hcl     only if the running revision is still 348",
 		Args:    cobra.ExactArgs(1),
 	}
 	o := addProposal(cmd)
@@ -156,12 +160,12 @@ func located(doc *config.Document, problems []config.Problem) error {
 
 func printPlan(out io.Writer, st style, p *client.Plan) {
 	if len(p.Config) == 0 {
-		fmt.Fprintln(out, "no change of the configuration")
+		fmt.Fprintln(out, "no configuration changes")
 	}
 	printChanges(out, st, p.Config, false)
 	fences := printFences(out, st, p)
 	if len(p.Moves) == 0 && len(p.Config) > 0 && !fences {
-		fmt.Fprintln(out, "no service is touched")
+		fmt.Fprintln(out, "no service is affected")
 	}
 	if len(p.Moves) > 0 {
 		printPlanMoves(out, st, p.Moves)
@@ -219,7 +223,7 @@ func printFences(out io.Writer, st style, p *client.Plan) bool {
 		}
 		how := "power-cycle it"
 		if a.Detail != "reboot" {
-			how = "switch it off"
+			how = "power it off"
 		}
 		why := ""
 		if a.Reason != "" {
@@ -236,7 +240,7 @@ func printKept(out io.Writer, kept []config.Kept) {
 	if len(kept) == 0 {
 		return
 	}
-	fmt.Fprintln(out, "\nleft as it was set by hand")
+	fmt.Fprintln(out, "\noverrides that are kept")
 	t := &table{}
 	for _, k := range kept {
 		what, ends := "in "+k.Set, ""
@@ -250,7 +254,7 @@ func printKept(out io.Writer, kept []config.Kept) {
 		case config.TargetRole:
 			what, ends = strings.ToLower(k.Value), "ha resource start "+k.Name
 		case config.Managed:
-			what, ends = "left alone", "ha resource manage "+k.Name
+			what, ends = "unmanaged", "ha resource manage "+k.Name
 		case config.Moved:
 			what, ends = "on "+k.Value, "ha resource clear "+k.Name
 		default:
@@ -267,7 +271,7 @@ func printKept(out io.Writer, kept []config.Kept) {
 				}
 			}
 		}
-		t.add("  "+k.Name, what, "'"+ends+"' ends that")
+		t.add("  "+k.Name, what, "'"+ends+"' ends it")
 	}
 	t.print(out)
 }
@@ -316,7 +320,7 @@ func onTerminal() bool { return term.IsTerminal(int(os.Stdin.Fd())) }
 // confirm asks a person; without a terminal it says how to go on.
 func confirm(cmd *cobra.Command, question string) error {
 	if !onTerminal() {
-		return usage("nobody to ask (no terminal); nothing was changed; use --yes")
+		return usage("cannot ask for confirmation without a terminal; nothing was changed; use --yes")
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "%s [y/N] ", question)
 	line, err := bufio.NewReader(os.Stdin).ReadString('\n')

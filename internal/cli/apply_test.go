@@ -21,7 +21,7 @@ func TestPlanSaysWhoIsFenced(t *testing.T) {
 	if !strings.Contains(out.String(), "\nthis will fence host1 (power-cycle it): stuck failed there\n") {
 		t.Errorf("not said, or not on a line of its own: %q", lines)
 	}
-	if strings.Contains(out.String(), "no service is touched") || strings.Contains(out.String(), "host2") {
+	if strings.Contains(out.String(), "no service is affected") || strings.Contains(out.String(), "host2") {
 		t.Errorf("it says what is not so: %q", lines)
 	}
 }

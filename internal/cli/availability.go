@@ -18,10 +18,10 @@ func newAvailability() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "availability [SERVICE]",
 		Short: "Show how long each service was down, planned and unplanned",
-		Long: `Show for how much of the time each service has served, since it first did. An outage is planned if
-people or their rules asked for it: a move, a stop, a standby, a change, a drill. It is unplanned if
-a failure caused it. With SERVICE, also list its outages. Time without quorum, in which an outage
-may have gone unrecorded, is unobserved and does not count as served.`,
+		Long: `Show the uptime of each service since it first started. Downtime is planned if an administrator or a
+rule caused it: a move, stop, standby, configuration change or drill. It is unplanned if a failure
+caused it. With SERVICE, also list its outages. Time without quorum is unobserved and does not count
+as uptime, because an outage may have gone unrecorded.`,
 		Example: "  ha availability\n  ha availability site --since 2026-07-01",
 		Args:    cobra.MaximumNArgs(1),
 	}
@@ -42,7 +42,7 @@ may have gone unrecorded, is unobserved and does not count as served.`,
 			return err
 		}
 		if !status.Quorate {
-			fmt.Fprintf(cmd.ErrOrStderr(), "%s has no quorum: what has happened since it lost that is missing\n", status.Node)
+			fmt.Fprintf(cmd.ErrOrStderr(), "%s has no quorum: the history since it lost quorum is missing\n", status.Node)
 		}
 		var v struct {
 			Services []timeline.Availability `json:"services"`
@@ -63,7 +63,7 @@ may have gone unrecorded, is unobserved and does not count as served.`,
 		case *asJSON:
 			return printJSON(out, v)
 		case len(v.Services) == 0:
-			fmt.Fprintln(out, "there is no record of", cmp.Or(service, "any service"), "yet: it begins when one first serves")
+			fmt.Fprintln(out, "there is no record of", cmp.Or(service, "any service"), "yet: recording begins when a service first runs")
 		default:
 			p.availability(v.Services, status.Time)
 			p.outages(v.Outages)
@@ -82,7 +82,7 @@ func (p readyText) availability(services []timeline.Availability, now time.Time)
 		return fmt.Sprintf("%s (%d)", readiness.Length(d.Total), d.Count)
 	}
 	t := &table{}
-	titles := []string{"SERVICE", "OVER", "SERVED", "BUT FOR PLANNED", "UNPLANNED", "PLANNED", "LAST DRILL"}
+	titles := []string{"SERVICE", "PERIOD", "UPTIME", "EXCL. PLANNED", "UNPLANNED", "PLANNED", "LAST DRILL"}
 	gaps := slices.ContainsFunc(services, func(a timeline.Availability) bool { return a.Unobserved > 0 })
 	if gaps {
 		titles = append(titles, "UNOBSERVED")
@@ -101,7 +101,7 @@ func (p readyText) availability(services []timeline.Availability, now time.Time)
 		t.add(row[:len(titles)]...)
 	}
 	if t.print(p.out); gaps {
-		fmt.Fprintln(p.out, p.faint("\nWithout quorum, outages cannot be recorded. That time is unobserved, and does not count as served."))
+		fmt.Fprintln(p.out, p.faint("\nWithout quorum, outages cannot be recorded. That time is unobserved, and does not count as uptime."))
 	}
 }
 
@@ -110,7 +110,7 @@ func (p readyText) outages(outages []timeline.Outage) {
 		return
 	}
 	t := &table{}
-	p.heading(t, "BEGAN", "AWAY", "KIND", "FROM", "TO", "WHY")
+	p.heading(t, "BEGAN", "DOWNTIME", "KIND", "FROM", "TO", "WHY")
 	for _, o := range outages {
 		away, kind := readiness.Length(o.Took), p.warn(cluster.SpanUnplanned)
 		if o.Open {

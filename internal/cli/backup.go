@@ -60,12 +60,14 @@ type backupNode struct {
 func newBackup() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "backup [FILE]",
-		Short: "Save what it takes to build this cluster anew",
-		Long: `Save the configuration with its secrets, what commands have set without a deadline (standby, bans, stopped services), and
-the nodes with their addresses. Only its owner may read the file; "-" is standard output. It works without quorum, too.
+		Short: "Save everything needed to rebuild this cluster",
+		Long: `Save the configuration with its secrets, the overrides that have no deadline (standby, bans, stopped
+services), and the nodes with their addresses. The file is readable only by its owner; "-" is
+standard output. Quorum is not required.
 
-Not in it are the data of services, the files that file("PATH") names, granted tickets, what agents recorded about which
-replica is current, and the cluster's keys and tokens: a new cluster makes its own, so that no host of the old one gets in.`,
+Not included: service data, files named by file("PATH"), granted tickets, agents' records of which
+replica is current, and the cluster's keys and tokens. A new cluster creates its own keys, so hosts
+of the old one cannot connect.`,
 		Example: "  ha backup\n  ha backup - | gpg --encrypt --recipient admins > web.json.gpg",
 		Args:    cobra.MaximumNArgs(1),
 	}
@@ -86,13 +88,13 @@ replica is current, and the cluster's keys and tokens: a new cluster makes its o
 		}
 		var warnings []string
 		if !s.Quorate {
-			warnings = append(warnings, s.Node+" has no quorum: other nodes may know a newer configuration")
+			warnings = append(warnings, s.Node+" has no quorum: other nodes may have a newer configuration")
 		}
 		if s.Trial != nil {
 			warnings = append(warnings, "this configuration is not confirmed yet")
 		}
 		for _, found := range regexp.MustCompile(`= file\((".*")\)`).FindAllSubmatch(config.Format(&b.Config), -1) {
-			if w := fmt.Sprintf("the file %s is not in the backup: save it yourself", found[1]); !slices.Contains(warnings, w) {
+			if w := fmt.Sprintf("the file %s is not in the backup: save it separately", found[1]); !slices.Contains(warnings, w) {
 				warnings = append(warnings, w)
 			}
 		}
@@ -114,12 +116,13 @@ replica is current, and the cluster's keys and tokens: a new cluster makes its o
 func newRestore() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restore FILE",
-		Short: "Bring back what 'ha backup' has saved",
-		Long: `Apply a backup, with the checks, the plan and the question of 'ha apply'. What commands have set in the running cluster stays.
-On a host that belongs to no cluster it prints the commands that form the cluster of the backup anew; restore after those.
-The file may be compressed, and has at most 64 MiB; "-" is standard input.
+		Short: "Restore a file written by 'ha backup'",
+		Long: `Apply a backup, with the same checks, plan and confirmation as 'ha apply'. Overrides in the running
+cluster are kept. On a host that is not a cluster member, print the commands that recreate the
+cluster; run those, then restore. The file may be compressed, and is limited to 64 MiB; "-" is
+standard input.
 
-One lost host needs no backup: 'ha token' and 'ha join' bring it back.`,
+To replace a single host, use 'ha token' and 'ha join' instead.`,
 		Example: "  ha restore ha-backup-20260701-120000.json\n  gpg --decrypt web.json.gpg | ha restore --yes -",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -131,7 +134,7 @@ One lost host needs no backup: 'ha token' and 'ha join' bring it back.`,
 		}
 		running, err := connect().Config(cmd.Context())
 		if _, none := daemon.ReadSettings(daemon.Root(rootDir)); err != nil && errors.Is(none, daemon.ErrNoCluster) {
-			return fmt.Errorf("this host belongs to no cluster. Make sure that ha runs on no host of the former one, form it anew, and restore then:\n%s", b.bringUp())
+			return fmt.Errorf("this host belongs to no cluster. Stop ha on all hosts of the former cluster, recreate it with these commands, then restore:\n%s", b.bringUp())
 		}
 		if err != nil {
 			return err
@@ -165,13 +168,13 @@ func readBackup(path string) (*backup, error) {
 	err = d.Decode(&b)
 	switch {
 	case !strings.Contains(text, `"ha_backup"`):
-		return nil, errors.New("this is no file of 'ha backup'; a configuration is for 'ha apply'")
+		return nil, errors.New("this file was not written by 'ha backup'; use 'ha apply' for a configuration")
 	case b.Format > backupFormat:
 		return nil, cluster.ErrFormat
 	case err != nil:
-		return nil, fmt.Errorf("the backup is damaged, or of a newer version of ha: %w", err)
+		return nil, fmt.Errorf("the backup is damaged, or from a newer version of ha: %w", err)
 	case b.Checksum != backupChecksum([]byte(text), b.Format):
-		return nil, errors.New("the backup is damaged, or was edited: its checksum does not fit; take another copy")
+		return nil, errors.New("the backup is damaged, or was edited: its checksum does not match; use another copy")
 	}
 	return &b, nil
 }

@@ -16,18 +16,18 @@ import (
 func newBan() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ban RESOURCE [NODE]",
-		Short: "Keep a resource away from a node",
-		Long: "Keep a resource away from a node, or without NODE from the one where it runs. Unlike a move, a ban holds even when no other\n" +
-			"node is left. 'ha status' lists it, files leave it alone, and 'ha resource clear' ends it. A ban that would stop the resource\n" +
-			"altogether is refused without --force.",
+		Short: "Prevent a resource from running on a node",
+		Long: `Prevent a resource from running on NODE (default: its current node). Unlike a move, a ban applies
+even if no other node can run the resource. It is listed by 'ha status', survives 'ha apply', and
+ends with 'ha resource clear'. A ban that would stop the resource requires --force.`,
 		Example: `  ha resource ban site alpha
   ha resource ban site --for 2h
-  ha resource ban db alpha --promoted     it may run there, but not lead`,
+  ha resource ban db alpha --promoted     it may run there, but not as primary`,
 		Args: cobra.RangeArgs(1, 2),
 	}
 	f, lasts := addOrderFlags(cmd), addFor(cmd, true)
 	promoted := cmd.Flags().Bool("promoted", false, "ban only the promoted role of a promotable clone")
-	force := cmd.Flags().Bool("force", false, "ban it also if it has no other place")
+	force := cmd.Flags().Bool("force", false, "ban it even if no other node can run it")
 	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait until it has left the node; 0: do not wait"+waitsForMigrations)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
@@ -75,10 +75,10 @@ func newBan() *cobra.Command {
 			fmt.Fprintln(out, whereabouts(r))
 		}
 		if why := notMoved(r); waited && why != "" {
-			return fmt.Errorf("the ban holds, but %s", why)
+			return fmt.Errorf("the ban is set, but %s", why)
 		}
 		if waited && (slices.Contains(places(r), h.Node) || !*force && (len(places(r)) == 0 || r.State == "failed")) {
-			return fmt.Errorf("the ban holds, but %s has not moved; see 'ha explain %[1]s'", r.ID)
+			return fmt.Errorf("the ban is set, but %s has not moved; see 'ha explain %[1]s'", r.ID)
 		}
 		return err
 	}

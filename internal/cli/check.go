@@ -40,8 +40,8 @@ type checkup struct {
 func newCheck() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check",
-		Short: "Say in one line how the cluster is, for Nagios, Icinga and their kin",
-		Long: `Print one line with performance data, and exit as a monitoring plug-in does:
+		Short: "Report cluster health in one line, as a Nagios or Icinga plugin",
+		Long: `Print one line with performance data, and exit like a monitoring plugin:
 
     0 OK
     1 WARNING    for example: a link is down, a node was shut down or is in standby, something is
@@ -49,15 +49,15 @@ func newCheck() *cobra.Command {
                  a planned start, move or restart is under way
     2 CRITICAL   for example: a resource should run and does not, no quorum, a node is lost or
                  unexpectedly off, a fence device fails
-    3 UNKNOWN    no daemon answers in time, or the command line is wrong
+    3 UNKNOWN    the daemon does not respond in time, or the command line is invalid
 
-Each problem comes with its code in brackets, which --ignore takes. All are listed in
-docs/reference/problems.md. For what a further failure would do, run 'ha ready'.`,
+Each problem has its code in brackets, for use with --ignore. All are listed in
+docs/reference/problems.md. For the effect of a further failure, run 'ha ready'.`,
 		Example: "  ha check\n  ha check --ignore standby,maintenance",
 	}
 	asJSON := addJSON(cmd)
-	ignore := cmd.Flags().StringSlice("ignore", nil, "codes of problems that do not count")
-	timeout := cmd.Flags().Duration("timeout", 8*time.Second, "how long the daemon may take")
+	ignore := cmd.Flags().StringSlice("ignore", nil, "problem codes to ignore")
+	timeout := cmd.Flags().Duration("timeout", 8*time.Second, "how long to wait for the daemon")
 	end := func(c checkup) error {
 		c.State = checkWords[c.Code]
 		if !*asJSON {
@@ -90,7 +90,7 @@ docs/reference/problems.md. For what a further failure would do, run 'ha ready'.
 			}
 			return end(examine(s, *ignore))
 		case ctx.Err() != nil:
-			return unknown(fmt.Sprintf("the daemon has not answered in %s", *timeout))
+			return unknown(fmt.Sprintf("the daemon did not respond within %s", *timeout))
 		}
 		return unknown(err.Error())
 	}

@@ -15,8 +15,8 @@ import (
 func newClear() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "clear RESOURCE [NODE]",
-		Short:   "End the bans and the move of a resource: it may run on the node that is preferred",
-		Example: "  ha resource clear site\n  ha resource clear site alpha     only what concerns that node",
+		Short:   "Remove a resource's bans and its move preference",
+		Example: "  ha resource clear site\n  ha resource clear site alpha     only those for that node",
 		Args:    cobra.RangeArgs(1, 2),
 	}
 	f := addOrderFlags(cmd)
@@ -53,7 +53,7 @@ func newClear() *cobra.Command {
 			}
 		}
 		if node != "" {
-			fmt.Fprintf(out, "%s need not stay on %s any more\n", r.ID, node)
+			fmt.Fprintf(out, "%s no longer has to stay on %s\n", r.ID, node)
 		}
 		banned := false
 		for _, h := range s.Holds {
@@ -63,7 +63,7 @@ func newClear() *cobra.Command {
 			}
 		}
 		if node == "" && len(constraints) == 0 && !banned {
-			fmt.Fprintf(out, "%s is free already%s: it has no ban, and nobody has moved it, or it had to leave since\n", r.ID, on(only))
+			fmt.Fprintf(out, "%s has nothing to clear%s: it has no ban and no move preference\n", r.ID, on(only))
 		}
 		return nil
 	}

@@ -107,7 +107,7 @@ func newRoot(args ...string) *cobra.Command {
 
 		PersistentPreRunE: refuseRemote,
 	}
-	root.PersistentFlags().StringVar(&rootDir, "root", os.Getenv("HA_ROOT"), "directory below which /etc/ha, /run/ha and /var/lib/ha are kept (default $HA_ROOT)")
+	root.PersistentFlags().StringVar(&rootDir, "root", os.Getenv("HA_ROOT"), "root directory for /etc/ha, /run/ha and /var/lib/ha (default $HA_ROOT)")
 	wanted := commands
 	if i := slices.IndexFunc(commands, func(c command) bool { return len(args) > 0 && c.name == args[0] }); i >= 0 {
 		wanted = commands[i : i+1]
@@ -187,13 +187,13 @@ func argumentError(cmd *cobra.Command, args []string, err error) string {
 	line := strings.TrimSuffix(cmd.UseLine(), " [flags]")
 	switch text := err.Error(); {
 	case strings.HasPrefix(text, "unknown command"): // cobra.NoArgs
-		return fmt.Sprintf("'%s' takes no arguments, and %q is one", cmd.CommandPath(), args[0])
+		return fmt.Sprintf("'%s' takes no arguments, but got %q", cmd.CommandPath(), args[0])
 	case !strings.HasPrefix(text, "accepts ") && !strings.HasPrefix(text, "requires "):
 		return text
 	case len(args) == 0:
-		return fmt.Sprintf("something is missing: type '%s'", line)
+		return fmt.Sprintf("missing argument; usage: '%s'", line)
 	}
-	return fmt.Sprintf("%d arguments do not fit: type '%s'", len(args), line)
+	return fmt.Sprintf("wrong number of arguments (%d); usage: '%s'", len(args), line)
 }
 
 // invalidFlag is how the library words a value that cannot be read.
@@ -209,7 +209,7 @@ func flagError(cmd *cobra.Command, err error) string {
 	}
 	wants := map[string]string{"int": "a whole number", "uint64": "a whole number", "float64": "a number", "duration": "a duration such as 30s", "bool": "true or false"}
 	if f := cmd.Flags().Lookup(found[2]); f != nil && wants[f.Value.Type()] != "" {
-		return fmt.Sprintf("--%s wants %s, not %q", found[2], wants[f.Value.Type()], found[1])
+		return fmt.Sprintf("--%s needs %s, not %q", found[2], wants[f.Value.Type()], found[1])
 	}
 	return err.Error()
 }

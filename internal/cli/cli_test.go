@@ -23,11 +23,11 @@ func TestWrongCommandLines(t *testing.T) {
 		"node standy":               "did you mean 'ha node standby'?",
 		"--root /tmp/x node standy": "did you mean 'ha node standby'?",
 		"lab --name x upp":          "did you mean 'ha lab up'?",
-		"explain":                   "something is missing: type 'ha explain RESOURCE'; see 'ha explain --help'",
-		"node standby a b":          "2 arguments do not fit: type 'ha node standby NODE'",
-		"events foo":                `'ha events' takes no arguments, and "foo" is one`,
-		"events --last x":           `--last wants a whole number, not "x"`,
-		"token --valid x":           `--valid wants a duration such as 30s, not "x"`,
+		"explain":                   "missing argument; usage: 'ha explain RESOURCE'; see 'ha explain --help'",
+		"node standby a b":          "2); usage: 'ha node standby NODE'",
+		"events foo":                `'ha events' takes no arguments, but got "foo"`,
+		"events --last x":           `--last needs a whole number, not "x"`,
+		"token --valid x":           `--valid needs a duration such as 30s, not "x"`,
 		"status --colour":           "unknown flag: --colour; see 'ha status --help'",
 	} {
 		args := strings.Fields(line)

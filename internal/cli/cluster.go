@@ -12,7 +12,7 @@ import (
 
 func newCluster() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "cluster", Short: "Stop all nodes in good order, or leave all resources alone",
+		Use: "cluster", Short: "Stop the whole cluster gracefully, or put it in maintenance",
 		Example: `  ha cluster stop
   ha cluster stop --help       what it does, and how the cluster starts again`,
 	}
@@ -27,24 +27,22 @@ func newClusterStop() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "stop",
 		Short: "Stop all services, and then the daemon of every node",
-		Long: `Stop all services, and then the daemon of every node, as before all hosts are
-switched off.
+		Long: `Stop all services, and then the daemon of every node, for example before you power off all hosts.
 
-To start the cluster again, boot a majority of the voters, or run 'systemctl start ha'
-on them. No node is fenced for it. If the set of voters has ever changed, rebooted hosts
-also need a majority of all members that have ever voted. (If you stop the daemons one
-after another instead, the cluster cannot start without the last one.) With an active
-tie-breaker, one node that its record lists is enough.
+To start the cluster again, boot a majority of the voters, or run 'systemctl start ha' on them. No
+node is fenced. If the set of voters has ever changed, rebooted hosts also need a majority of all
+members that have ever voted. With an active tie-breaker, one node that its record lists is enough.
+(If you stop the daemons one by one instead, the cluster cannot start without the last one.)
 
-Until everything has stopped nothing else can be changed. The command says for what
-it waits: a node that is lost, or a service that does not stop. Stop that by hand,
-then say 'ha resource cleanup'. 'ha cluster start' takes the order back.
+No other change is accepted until everything has stopped. The command reports what it is waiting
+for: a lost node, or a service that does not stop. Stop such a service manually, then run
+'ha resource cleanup'. 'ha cluster start' cancels the shutdown.
 
-It is refused while a service runs that is unmanaged or in maintenance.`,
+The command is refused while a running service is unmanaged or in maintenance.`,
 		Example: "  ha cluster stop", Args: cobra.NoArgs,
 	}
 	f := addOrderFlags(cmd)
-	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
+	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
 	wait := cmd.Flags().Duration("wait", 10*time.Minute, "how long to wait until everything has stopped; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		order := client.Order{Do: "cluster-stop"}
@@ -72,7 +70,7 @@ It is refused while a service runs that is unmanaged or in maintenance.`,
 		if *wait > 0 {
 			fmt.Fprintf(cmd.OutOrStdout(), "all services have stopped, and the daemons are exiting; %s\n", health.RestartHint(stopped))
 		} else {
-			fmt.Fprintln(cmd.OutOrStdout(), "the cluster stops; see ha status")
+			fmt.Fprintln(cmd.OutOrStdout(), "the cluster is stopping; see 'ha status'")
 		}
 		return nil
 	}
@@ -82,8 +80,8 @@ It is refused while a service runs that is unmanaged or in maintenance.`,
 func newClusterStart() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "start",
-		Short: "Take 'ha cluster stop' back while daemons still run",
-		Long: `Take 'ha cluster stop' back while daemons still run: services start again.
+		Short: "Cancel 'ha cluster stop' while the daemons are still running",
+		Long: `Cancel 'ha cluster stop' while the daemons are still running: services start again.
 
 A cluster that has stopped starts by itself as soon as a majority of its voters is up:
 boot the hosts, or run 'systemctl start ha' on them. If the set of voters has ever
@@ -103,7 +101,7 @@ active tie-breaker, one node that its record lists is enough.`,
 		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]bool{"started": true})
 		}
-		fmt.Fprintln(cmd.OutOrStdout(), "the cluster goes on")
+		fmt.Fprintln(cmd.OutOrStdout(), "the shutdown was cancelled")
 		return nil
 	}
 	return cmd
@@ -119,7 +117,7 @@ func awaitStop(cmd *cobra.Command, limit time.Duration) (last *client.Status, er
 		last, done = s, s.Stop.Done
 		if w := s.Stop.Waits; w != said && time.Since(since) > 3*time.Second && !done {
 			said = w
-			fmt.Fprintln(cmd.ErrOrStderr(), "it waits:", w)
+			fmt.Fprintln(cmd.ErrOrStderr(), "still waiting:", w)
 		}
 		return done
 	})
@@ -127,9 +125,9 @@ func awaitStop(cmd *cobra.Command, limit time.Duration) (last *client.Status, er
 	case done:
 		return last, nil
 	case err == nil:
-		return nil, fmt.Errorf("somebody has taken it back: see ha events")
+		return nil, fmt.Errorf("the shutdown was cancelled by another request; see 'ha events'")
 	case said != "":
-		return nil, fmt.Errorf("%w; it waits: %s", err, said)
+		return nil, fmt.Errorf("%w; still waiting: %s", err, said)
 	}
-	return nil, fmt.Errorf("%w; whether everything has stopped is not known here: ask another node for its ha status", err)
+	return nil, fmt.Errorf("%w; this node cannot tell whether everything has stopped: run 'ha status' on another node", err)
 }

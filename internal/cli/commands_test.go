@@ -117,7 +117,7 @@ func TestCommandsOnACluster(t *testing.T) {
 	// What is printed applies back without a change.
 	shown := h.run("config", "show")
 	h.write("/tmp/shown.hcl", shown)
-	if out := h.run("apply", "--yes", "/tmp/shown.hcl"); !strings.Contains(out, "no change of the configuration") {
+	if out := h.run("apply", "--yes", "/tmp/shown.hcl"); !strings.Contains(out, "no configuration changes") {
 		t.Errorf("the running configuration does not apply back without a change:\n%s", out)
 	}
 
@@ -188,7 +188,7 @@ func TestCommandsOnACluster(t *testing.T) {
 		t.Errorf("a move left something behind:\n%s", again)
 	}
 	h.write("/tmp/prefers.hcl", config+"location \"home\" {\n resource = \"site\"\n node = \"host2\"\n score = 1000\n}\n")
-	if out := h.run("apply", "--yes", "/tmp/prefers.hcl"); !strings.Contains(out, "no service is touched") || !strings.Contains(out, "'ha resource clear site'") {
+	if out := h.run("apply", "--yes", "/tmp/prefers.hcl"); !strings.Contains(out, "no service is affected") || !strings.Contains(out, "'ha resource clear site'") {
 		t.Errorf("apply does not say that a moved resource stays:\n%s", out)
 	}
 	h.await("the move has become a stay", func(s *client.Status) bool { return len(s.Moved) == 1 && len(s.Moves) == 0 })
@@ -242,7 +242,7 @@ func TestCommandsOnACluster(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if code, out, stderr := h.try("resource", "restart", "more"); code != 1 || !strings.Contains(stderr, "does not run again") {
+	if code, out, stderr := h.try("resource", "restart", "more"); code != 1 || !strings.Contains(stderr, "has not started again") {
 		t.Errorf("restart of what ends at once: exit code %d, %s%s", code, out, stderr)
 	}
 	h.run("node", "online", "host3")
@@ -331,7 +331,7 @@ func importOnACluster(t *testing.T, h *host) {
 		}
 		return slices.Equal(on["vip"], []string{"host2"}) && slices.Equal(on["app"], []string{"host2"}) && len(on["probe"]) == 3
 	})
-	if out := h.run("plan", "/tmp/imported.hcl"); !strings.Contains(out, "no change of the configuration") {
+	if out := h.run("plan", "/tmp/imported.hcl"); !strings.Contains(out, "no configuration changes") {
 		t.Errorf("what was imported and applied is changed by itself:\n%s", out)
 	}
 

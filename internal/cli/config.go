@@ -17,7 +17,7 @@ import (
 )
 
 func newConfig() *cobra.Command {
-	cmd := &cobra.Command{Use: "config", Short: "Show, change and compare configurations, and go back to older ones"}
+	cmd := &cobra.Command{Use: "config", Short: "Show, change, compare and roll back the configuration"}
 	cmd.AddCommand(newConfigShow(), newConfigCheck(), newConfigEdit(), newConfigSet(), newConfigUnset(),
 		newConfigDiff(), newConfigHistory(), newConfigRollback(), newConfigConfirm())
 	return cmd
@@ -27,10 +27,10 @@ func newConfigShow() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "show",
 		Short: "Print the running configuration",
-		Long: "Print the running configuration. The text leaves out what ends by itself (--for); 'ha status' shows that.\n" +
-			"It also leaves out what agents recorded about which replica is current; --json and 'ha plan' show that.",
+		Long: `Print the running configuration. Overrides with a deadline (--for) are omitted; 'ha status' shows
+them. Agents' records of which replica is current are omitted too; --json and 'ha plan' show them.`,
 		Example: `  ha config show > cluster.hcl      keep it in version control
-  ha apply cluster.hcl              applies back without a change`,
+  ha apply cluster.hcl              changes nothing`,
 		Args: cobra.NoArgs,
 	}
 	asJSON := addJSON(cmd)
@@ -64,7 +64,7 @@ func withCopy(err error) error {
 	if _, missing := os.Stat(path); missing != nil || strings.Contains(err.Error(), path) {
 		return err
 	}
-	return fmt.Errorf("%w\nthe last configuration that this node knew is kept in %s", err, path)
+	return fmt.Errorf("%w\nthe last configuration known to this node is in %s", err, path)
 }
 
 func newConfigCheck() *cobra.Command {
@@ -96,7 +96,7 @@ func newConfigCheck() *cobra.Command {
 			return err
 		}
 		if cfg := doc.Config; !*asJSON {
-			fmt.Fprintf(cmd.OutOrStdout(), "%s is good: %d resources, %d constraints\n", args[0], countPrimitives(cfg.Resources),
+			fmt.Fprintf(cmd.OutOrStdout(), "%s is valid: %d resources, %d constraints\n", args[0], countPrimitives(cfg.Resources),
 				len(cfg.Locations)+len(cfg.Colocations)+len(cfg.Orders)+len(cfg.TicketRules))
 			printWarnings(cmd.ErrOrStderr(), warnings)
 		}
@@ -146,7 +146,7 @@ func readSources(path string, sources []config.Source, in config.Inputs) (*confi
 	if err != nil {
 		for _, s := range sources {
 			if other := otherFormat(string(s.Text)); other != "" {
-				return nil, usage("%s is %s: 'ha import %s > cluster.hcl' takes it over, or says what to do", s.Name, other, s.Name)
+				return nil, usage("%s is %s: 'ha import %s > cluster.hcl' converts it, or explains what to do", s.Name, other, s.Name)
 			}
 		}
 		return nil, unusable(path, err)
@@ -168,7 +168,7 @@ func checkConfig(path string, vars variableFlags) (*config.Document, error) {
 
 // unusable refuses a configuration with all that is wrong with it.
 func unusable(path string, err error) error {
-	return &ExitError{Code: ExitUsage, Err: fmt.Errorf("%s cannot be used (%d wrong), nothing was changed\n%w", path, len(config.Errors(err)), err)}
+	return &ExitError{Code: ExitUsage, Err: fmt.Errorf("%s is invalid (errors: %d); nothing was changed\n%w", path, len(config.Errors(err)), err)}
 }
 
 // otherFormat says what a text is that is no configuration of ours, "" if it may be one.

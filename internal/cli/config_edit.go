@@ -18,7 +18,7 @@ import (
 	"linuxha/internal/config"
 )
 
-const ownFileHelp = "The next 'ha apply' of a file replaces this change like any other: put it into that file, too."
+const ownFileHelp = "The next 'ha apply' of a file overwrites this change, so add it to that file too."
 
 // filesText is a configuration as a file would have it.
 func filesText(cfg *cluster.Config) []byte { return config.Format(config.OfFiles(cfg)) }
@@ -26,10 +26,12 @@ func filesText(cfg *cluster.Config) []byte { return config.Format(config.OfFiles
 func newConfigSet() *cobra.Command {
 	return pathCommand(&cobra.Command{
 		Use:   "set PATH=VALUE...",
-		Short: "Change single values of the running configuration",
-		Long: "Change values of the running configuration, all at once, with the checks, the plan and the question of 'ha apply'. A path has\n" +
-			"the words that lead to the value in 'ha config show'; blocks on the way are made. A value is text, unless it is written as a\n" +
-			"list, a map, a quoted string or file(\"PATH\").\n\n" + ownFileHelp,
+		Short: "Change individual values of the running configuration",
+		Long: `Change values of the running configuration atomically, with the same checks, plan and confirmation
+as 'ha apply'. A path consists of the names that lead to the value in 'ha config show'; missing
+blocks are created. A value is a string, unless it is written as a list, a map or file("PATH").
+
+` + ownFileHelp,
 		Example: `  ha config set cluster.no_quorum=freeze
   ha config set resource.web.params.port=81 resource.web.op.monitor.interval=5s
   ha config set resource.mail.agent=systemd:postfix group.site.members='["vip", "web", "mail"]'`,
@@ -49,7 +51,7 @@ func newConfigUnset() *cobra.Command {
 		Example: "  ha config unset resource.web.meta.migration_threshold\n  ha config unset resource.mail location.mail-on-alpha",
 	}, func(text []byte, path, _ string, given bool) ([]byte, error) {
 		if given {
-			return nil, errors.New("name the path without a value")
+			return nil, errors.New("give the path without a value")
 		}
 		return config.Unset(text, path)
 	})
@@ -92,9 +94,12 @@ func newConfigEdit() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "edit",
 		Short: "Change the running configuration in an editor",
-		Long: "Open the running configuration in $VISUAL or $EDITOR (else vi), then check, plan, ask and apply as 'ha apply' does. After a\n" +
-			"mistake you can go back to the editor. Numbered marks stand for secrets: leave one as it is to keep the secret. Comments are\n" +
-			"not kept. If somebody else applies something meanwhile, nothing is changed, and your text stays in a file.\n\n" + ownFileHelp,
+		Long: `Open the running configuration in $VISUAL or $EDITOR (default: vi), then apply it as 'ha apply'
+does. After an error you can return to the editor. Secrets appear as numbered placeholders; leave
+one unchanged to keep the secret. Comments are not preserved. If the configuration changes while you
+edit, nothing is applied, and your text is saved to a file.
+
+` + ownFileHelp,
 		Example: "  ha config edit\n  EDITOR=nano ha config edit --confirm-within 5m",
 		Args:    cobra.NoArgs,
 	}
@@ -127,7 +132,7 @@ func newConfigEdit() *cobra.Command {
 			}
 		}
 		if text, _ := os.ReadFile(path); err != nil && len(text) > 0 && string(text) != masked.Text {
-			return fmt.Errorf("%w\nyour text is kept in %s", err, path)
+			return fmt.Errorf("%w\nyour text is saved in %s", err, path)
 		}
 		return cmp.Or(err, os.RemoveAll(dir))
 	}
@@ -139,7 +144,7 @@ func runEditor(editor, path string) error {
 	c := exec.Command("/bin/sh", "-c", editor+` "$@"`, "sh", path)
 	c.Stdin, c.Stdout, c.Stderr = os.Stdin, os.Stderr, os.Stderr
 	if err := c.Run(); err != nil {
-		return fmt.Errorf("nothing was changed: the editor has failed (%w); $EDITOR chooses another one", err)
+		return fmt.Errorf("nothing was changed: the editor failed (%w); set $EDITOR to use another one", err)
 	}
 	return nil
 }
@@ -159,7 +164,7 @@ func (o *proposal) applyEdited(path string, masked *config.Masked, began *client
 		return err
 	}
 	if !bytes.Equal(filesText(&running.Config), filesText(&began.Config)) {
-		return errors.New("nothing was changed: somebody has applied another configuration meanwhile; see 'ha config diff'")
+		return errors.New("nothing was changed: another configuration was applied in the meantime; see 'ha config diff'")
 	}
 	return o.apply(path, doc, running)
 }

@@ -35,7 +35,7 @@ func loadConfig(path string) ([]config.Source, error) {
 			names = append(names, found...)
 		}
 		if len(names) == 0 {
-			return nil, fmt.Errorf("read configuration: %s holds no *.hcl file", path)
+			return nil, fmt.Errorf("read configuration: %s contains no *.hcl file", path)
 		}
 		sort.Strings(names)
 	}

@@ -21,27 +21,27 @@ import (
 func newDaemon() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "daemon",
-		Short: "Run this node (systemd does it)",
-		Long: `Run this node in the foreground until it has left the cluster.
+		Short: "Run the daemon in the foreground (normally started by systemd)",
+		Long: `Run the daemon in the foreground until the node has left the cluster.
 
-SIGTERM: the node leaves; what it runs is stopped or moves away first. What is
-unmanaged or in maintenance runs on, and starts nowhere else until the daemon is back
-or the host is known to be off.
+SIGTERM: the node leaves, after its services have stopped or moved. Services that are unmanaged or
+in maintenance keep running, and start nowhere else until the daemon is back or the host is known to
+be off.
 
-SIGHUP: the daemon starts itself anew (from a new binary, if there is one) while
-services go on. After SIGTERM this takes the stop back. If that came from systemd, say
-'systemctl start --no-block ha', too: systemd kills a daemon that has not ended 30
-minutes after 'systemctl stop', and then starts it again at once.
+SIGHUP: the daemon restarts itself (from a new binary, if there is one). Services are unaffected.
+After SIGTERM, this cancels the shutdown. If systemd sent the SIGTERM, also run
+'systemctl start --no-block ha': systemd kills a daemon that has not exited 30 minutes after
+'systemctl stop', and then starts it again at once.
 
-'systemctl restart ha' leaves services running, too. If the binary is damaged, or too old
-for the cluster, SIGHUP is refused in the log, and at a restart the node leaves first.
+'systemctl restart ha' also leaves services running. If the binary is damaged or too old for the
+cluster, SIGHUP is refused with a log message, and at a restart the node leaves first.
 
-SIGTERM a second time, or SIGKILL: it ends at once and services go on, so the others
-fence this host if the daemon is not back within moments.`,
+A second SIGTERM, or SIGKILL: the daemon exits at once and services keep running, so the other nodes
+fence this host unless the daemon is back within moments.`,
 		Example: "  ha daemon",
 		Args:    cobra.NoArgs,
 	}
-	verbose := cmd.Flags().Bool("verbose", false, "log details")
+	verbose := cmd.Flags().Bool("verbose", false, "log debug messages")
 	finishStop := cmd.Flags().Bool("finish-stop", false, "for the unit: leave the cluster if a stop has interrupted a restart")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *finishStop {
@@ -129,7 +129,7 @@ type ending struct {
 func (e *ending) reload(ctx context.Context) {
 	notify(e.log, sd.SdNotifyReloading)
 	if err := e.daemon.CheckSuccessor(ctx, e.program); err != nil {
-		e.log.Error("the daemon does not start anew, and goes on as it is", "reason", err)
+		e.log.Error("restart refused; the daemon keeps running", "reason", err)
 		notify(e.log, sd.SdNotifyReady)
 		return
 	}
@@ -140,7 +140,7 @@ func (e *ending) reload(ctx context.Context) {
 func (e *ending) stop(ctx context.Context) {
 	switch {
 	case e.stopping:
-		e.log.Warn("asked again: the daemon ends at once, services go on")
+		e.log.Warn("second signal: exiting at once; services keep running")
 		e.reloading = false
 		e.abort()
 	case !e.reloading:
@@ -157,13 +157,13 @@ func (e *ending) stop(ctx context.Context) {
 func (e *ending) comesBack(ctx context.Context) bool {
 	restarts, err := daemon.SystemdRestarts(ctx)
 	if err != nil {
-		e.log.Warn("the node leaves: systemd does not say whether this is a restart", "error", err)
+		e.log.Warn("leaving the cluster: systemd does not report whether this is a restart", "error", err)
 	}
 	if !restarts {
 		return false
 	}
 	if err := e.daemon.CheckSuccessor(ctx, e.program); err != nil {
-		e.log.Error("the node leaves: its daemon will not come back from this restart", "reason", err)
+		e.log.Error("leaving the cluster: the daemon would not come back from this restart", "reason", err)
 		return false
 	}
 	return true
@@ -176,12 +176,12 @@ func (e *ending) again() error {
 	if e.stopping {
 		environment = append(environment, leaveAgain+"=1")
 	}
-	return fmt.Errorf("start anew: %w", protect.Exec(e.program, os.Args, environment))
+	return fmt.Errorf("restart: %w", protect.Exec(e.program, os.Args, environment))
 }
 
 // notify tells systemd, where it is there.
 func notify(log *slog.Logger, state string) {
 	if _, err := sd.SdNotify(false, state); err != nil {
-		log.Warn("systemd was not told", "state", state, "error", err)
+		log.Warn("cannot notify systemd", "state", state, "error", err)
 	}
 }

@@ -20,22 +20,22 @@ func newDemo() *cobra.Command {
 	spec := lab.Spec{Links: 2}
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: "Watch a real cluster keep a web site up while it is broken",
-		Long: `Boot three hosts on this machine, make a cluster of them, run a web site on it,
-and break one thing after the other, while a client asks the site every 5 ms and
-measures for how long it gets no answer. Nothing is left behind.`,
+		Short: "Watch a real cluster keep a web site up through failures",
+		Long: `Boot three hosts on this machine, form a cluster, run a web site on it, and inject one failure after
+another. A client requests the site every 5 ms and measures the downtime. The lab is removed
+afterwards.`,
 		Example: `  ha demo
   ha demo --detection fast
   ha demo --web                      watch it in a browser
-  ha demo --keep                     leave the lab standing, to look around`,
+  ha demo --keep                     keep the lab running afterwards`,
 		Args: cobra.NoArgs,
 	}
 	asJSON := addJSON(cmd)
-	cmd.Flags().StringVar(&spec.Name, "name", "demo", "the lab's name")
-	cmd.Flags().IntVar(&spec.Nodes, "nodes", 3, "how many hosts besides the client; at least 3 survive all that is shown")
+	cmd.Flags().StringVar(&spec.Name, "name", "demo", "name of the lab")
+	cmd.Flags().IntVar(&spec.Nodes, "nodes", 3, "number of hosts besides the client; 3 or more survive every failure shown")
 	detection := cmd.Flags().String("detection", "normal", "failure detection: extreme, fast, normal or patient")
-	keep := cmd.Flags().Bool("keep", false, "leave the lab standing")
-	web := cmd.Flags().Bool("web", false, "show it on the web page, and go on until interrupted")
+	keep := cmd.Flags().Bool("keep", false, "keep the lab running afterwards")
+	web := cmd.Flags().Bool("web", false, "show it in the web UI, and run until interrupted")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := checkLab(spec, *detection); err != nil {
 			return err
@@ -73,10 +73,10 @@ measures for how long it gets no answer. Nothing is left behind.`,
 				err = printDemo(cmd.OutOrStdout(), steps)
 			}
 			if *keep {
-				fmt.Fprintf(talk, "\nlook around: ha lab --name %[1]s exec host1 -- ha status\n             ha web --lab %[1]s\nend it:      ha lab --name %[1]s down\n", spec.Name)
+				fmt.Fprintf(talk, "\nexplore it:  ha lab --name %[1]s exec host1 -- ha status\n             ha web --lab %[1]s\nremove it:   ha lab --name %[1]s down\n", spec.Name)
 			}
 			if *web {
-				fmt.Fprintf(talk, "\nThe cluster is yours until Ctrl-C: give it orders on the page, or try 'ha lab --name %s crash host2'.\n", spec.Name)
+				fmt.Fprintf(talk, "\nThe cluster runs until Ctrl-C: control it in the web UI, or try 'ha lab --name %s crash host2'.\n", spec.Name)
 				<-ctx.Done()
 			} else if !*keep && !*asJSON {
 				fmt.Fprintf(talk, "\nwatch the same in a browser: %s demo --web\n", os.Args[0])
@@ -99,7 +99,7 @@ func timeToLook(ctx context.Context) {
 func inDemoLab(ctx context.Context, spec lab.Spec, keep bool, show func(*lab.Lab) error) (err error) {
 	binary, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("find this program's file: %w", err)
+		return fmt.Errorf("find this executable: %w", err)
 	}
 	spec.Temporary = !keep
 	l, err := lab.Up(ctx, spec, binary)
@@ -115,7 +115,7 @@ func inDemoLab(ctx context.Context, spec lab.Spec, keep bool, show func(*lab.Lab
 		case downErr != nil:
 			err = errors.Join(err, downErr)
 		case err != nil && ctx.Err() != nil:
-			err = errors.New("interrupted; nothing is left of the lab")
+			err = errors.New("interrupted; the lab was removed")
 		}
 	}()
 	return show(l)
@@ -123,9 +123,9 @@ func inDemoLab(ctx context.Context, spec lab.Spec, keep bool, show func(*lab.Lab
 
 func describeOutage(o lab.Outage) string {
 	if o.OutageMS < outageNoticed {
-		return "The client noticed nothing"
+		return "The client saw no downtime"
 	}
-	return fmt.Sprintf("The client got no answer for %.0f ms", o.OutageMS)
+	return fmt.Sprintf("The client saw %.0f ms of downtime", o.OutageMS)
 }
 
 // outageNoticed is the gap, in milliseconds, below which two answers are

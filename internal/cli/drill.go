@@ -21,29 +21,29 @@ import (
 func newDrill() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "drill [SERVICE]",
-		Short: "Fail a service over for real, measure its outage, and keep the result",
-		Long: `Stop a service where it runs, and have the node take over that would do so after a failure. With
---fence its node is fenced instead, with all that runs there, which also tests its fence device or watchdog.
-Clients notice either. Without SERVICE, list the drills so far.
+		Short: "Run a real test failover, and record its downtime",
+		Long: `Stop a service, and start it on the node that would take over after a failure. With --fence, its
+node is fenced instead, which affects all services there and also tests the fence device or
+watchdog. Both cause downtime. Without SERVICE, list past drills.
 
-A drill shows what it will do and asks first. It is refused if a service would not come back. The
-cluster carries it out by itself, so it ends also if this command does not. It leaves no constraint:
+The command shows the plan and asks for confirmation. It is refused if a service would not recover.
+The cluster completes the drill even if this command is interrupted. No constraint is left behind:
 the service stays on the new node unless the configuration prefers another one.
 
-After the takeover it watches the service for the time of --watch, and fails if the service does.
-Choose a time that is longer than the service's monitor interval.
+After the takeover, the drill watches the service for the duration of --watch, and fails if the
+service fails. Choose a duration longer than the service's monitor interval.
 
-The exit code is 1 if the drill is refused, or fails.`,
+The exit code is 1 if the drill is refused or fails.`,
 		Example: `  ha drill site
   ha drill site --fence --dry-run
   ha drill`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	asJSON := addJSON(cmd)
-	fence := cmd.Flags().Bool("fence", false, "have the service's node fenced")
-	dryRun := cmd.Flags().Bool("dry-run", false, "only show what it would do")
+	fence := cmd.Flags().Bool("fence", false, "fence the service's node")
+	dryRun := cmd.Flags().Bool("dry-run", false, "only show the plan")
 	watch := addPeriod(cmd, "watch", "how long the service must run on its new node (default 30s)")
-	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
+	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
 		service, err := serviceNamed(ctx, args)
@@ -51,7 +51,7 @@ The exit code is 1 if the drill is refused, or fails.`,
 		case err != nil:
 			return err
 		case service == "" && (*fence || *dryRun || *yes || *watch != 0):
-			return usage("something is missing: type 'ha drill SERVICE'")
+			return usage("missing argument; usage: 'ha drill SERVICE'")
 		case service == "":
 			return listDrills(cmd, *asJSON)
 		}
@@ -85,11 +85,11 @@ The exit code is 1 if the drill is refused, or fails.`,
 			return err
 		}
 		if d.Result == cluster.DrillFailed {
-			return fmt.Errorf("the drill has failed: %s\n'ha ready' says what to do now", d.Error)
+			return fmt.Errorf("the drill failed: %s\nrun 'ha ready' for the next steps", d.Error)
 		}
 		fmt.Fprintf(text.out, "%s %s took %s over. It was down for %s; %s was expected.\n", text.good("Passed:"), d.To, d.Service, readiness.Length(d.Outage), readiness.Length(d.Expected))
 		if len(plan.Afterwards) > 0 {
-			fmt.Fprintln(text.out, "The move back has begun, and causes a second outage; 'ha wait' waits for its end.")
+			fmt.Fprintln(text.out, "The failback has begun and causes a second outage; 'ha wait' waits until it is complete.")
 		}
 		if d.Watch == 0 {
 			fmt.Fprintf(text.out, "A node runs an older version of ha, so the drill did not watch whether %s keeps running.\n", d.Service)
@@ -102,7 +102,7 @@ The exit code is 1 if the drill is refused, or fails.`,
 func (p readyText) drillPlan(ctx context.Context, plan *client.DrillPlan) {
 	d := &plan.Drill
 	if !d.Fence {
-		fmt.Fprintf(p.out, "The drill takes %s away from %s:\n", d.Service, d.From)
+		fmt.Fprintf(p.out, "The drill moves %s off %s:\n", d.Service, d.From)
 		if p.effects(plan.Effects); len(plan.Afterwards) > 0 {
 			fmt.Fprintln(p.out, "Afterwards, since another node is preferred ('ha explain' shows why):")
 			p.effects(plan.Afterwards)
@@ -114,10 +114,10 @@ func (p readyText) drillPlan(ctx context.Context, plan *client.DrillPlan) {
 	}
 	fmt.Fprintf(p.out, "The drill has %s, without a shutdown:\n", p.warn(d.From+" fenced"))
 	p.effects(plan.Effects)
-	fmt.Fprintf(p.out, "What prefers %s goes back when that has joined again.\n", d.From)
+	fmt.Fprintf(p.out, "Services that prefer %s fail back when it has rejoined.\n", d.From)
 	fmt.Fprintln(p.out, p.warn(plan.Risk))
 	if s, err := connect().Status(ctx); err == nil && s.Node == d.From && os.Getenv("HA_SERVER") == "" {
-		fmt.Fprintln(p.out, p.warn("That is this host, so this session ends with it.")+" 'ha drill' on any node shows the result.")
+		fmt.Fprintln(p.out, p.warn("That is this host, so this session will end.")+" 'ha drill' on any node shows the result.")
 	}
 }
 
@@ -146,7 +146,7 @@ func awaitDrill(cmd *cobra.Command, d cluster.Drill) (cluster.Drill, error) {
 		return []string{d.To + " to take " + d.Service + " over"}, err
 	})
 	if ctx.Err() != nil {
-		err = errors.New("the drill goes on and ends by itself; 'ha drill' shows its result")
+		err = errors.New("the drill continues without this command; 'ha drill' shows its result")
 	}
 	return d, err
 }
@@ -160,13 +160,13 @@ func listDrills(cmd *cobra.Command, asJSON bool) error {
 	case asJSON:
 		return printJSON(out, all)
 	case len(all) == 0:
-		fmt.Fprintln(out, "there has been no drill; 'ha drill SERVICE' makes one")
+		fmt.Fprintln(out, "no drill has been run; start one with 'ha drill SERVICE'")
 		return nil
 	}
 	p, t := readyText{out, styleOf(out)}, &table{}
-	p.heading(t, "BEGUN", "SERVICE", "FROM", "TO", "EXPECTED", "AWAY", "BY", "RESULT")
+	p.heading(t, "BEGUN", "SERVICE", "FROM", "TO", "EXPECTED", "DOWNTIME", "BY", "RESULT")
 	for _, d := range all {
-		away, result := "", "under way"
+		away, result := "", "in progress"
 		switch d.Result {
 		case cluster.DrillPassed:
 			away, result = readiness.Length(d.Outage), p.good("passed")

@@ -22,23 +22,23 @@ import (
 func newEvents() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "events",
-		Short: "Show what happened, with the stages of each failover",
+		Short: "Show the event log, with the stages of each failover",
 		Example: `  ha events                  the last 50
-  ha events --last 1000      more of them
+  ha events --last 1000      the last 1000
   ha events --since 8h --node beta --resource site
-  ha events --follow         and what happens from now on`,
+  ha events --follow         keep printing new events`,
 		Args: cobra.NoArgs,
 	}
 	asJSON := addJSON(cmd)
-	follow := cmd.Flags().BoolP("follow", "f", false, "go on with what happens from now on")
-	last := cmd.Flags().IntP("last", "n", 50, "how many of the past events to show")
+	follow := cmd.Flags().BoolP("follow", "f", false, "keep printing new events")
+	last := cmd.Flags().IntP("last", "n", 50, "number of past events to show")
 	sinceText := cmd.Flags().String("since", "", "all events since a time (14:30, 2026-07-01, '2026-07-01 14:30'), or of the last 30m, 8h, 2d")
-	after := cmd.Flags().Uint64("after", 0, "all events after the one with this number, to resume")
+	after := cmd.Flags().Uint64("after", 0, "all events after this event number, to resume")
 	node := cmd.Flags().String("node", "", "only events of this node")
 	resource := cmd.Flags().String("resource", "", "only events of this resource")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *last < 0 {
-			return usage("--last wants a number of events, not %d", *last)
+			return usage("--last needs a number of events, not %d", *last)
 		}
 		since, err := parseSince(*sinceText, time.Now())
 		if err != nil {
@@ -78,7 +78,7 @@ func newEvents() *cobra.Command {
 		var past []*cluster.Event
 		err = connect().Events(ctx, next, false, func(e *cluster.Event) error {
 			if next == 0 && e.Number > 1 && !since.IsZero() && e.Time.After(since) {
-				fmt.Fprintf(cmd.ErrOrStderr(), "events before %s are not kept any more\n", e.Time.Local().Format(time.DateTime))
+				fmt.Fprintf(cmd.ErrOrStderr(), "events before %s are no longer stored\n", e.Time.Local().Format(time.DateTime))
 			}
 			if ofNode(e) { // what was removed is still known by its events
 				noNode = nil
@@ -157,7 +157,7 @@ func parseSince(text string, now time.Time) (time.Time, error) {
 			return t, nil
 		}
 	}
-	return time.Time{}, usage("--since wants a duration such as 30s, 8h or 2d, or a time such as 14:30 or '2026-07-01 14:30', not %q", text)
+	return time.Time{}, usage("--since needs a duration such as 30s, 8h or 2d, or a time such as 14:30 or '2026-07-01 14:30', not %q", text)
 }
 
 // goOnPause is the time between two attempts to reach a daemon that has ended.
@@ -181,7 +181,7 @@ func goOn(ctx context.Context, messages io.Writer, follow func(written func(erro
 			return err
 		}
 		if !told {
-			fmt.Fprintln(messages, "ha: the connection to the daemon has ended; this goes on when one answers:", cmp.Or(err, io.EOF))
+			fmt.Fprintln(messages, "ha: lost the connection to the daemon; reconnecting:", cmp.Or(err, io.EOF))
 			told = true
 		}
 		select {

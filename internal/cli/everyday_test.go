@@ -82,7 +82,7 @@ func bans(h *host) {
 	h.say(0, "banned from host1|site is started on host2", "resource ban site")
 	h.say(1, "nothing was changed|--force", "resource ban site host2")
 	h.say(0, "site is banned from host1", "status")
-	h.say(0, "'ha resource clear site host1' ends that", "plan /tmp/site.hcl")
+	h.say(0, "'ha resource clear site host1' ends it", "plan /tmp/site.hcl")
 	h.say(0, "site is stopped", "resource ban site host2 --force")
 	h.say(2, "HA CRITICAL|site-ip should run and does not", check)
 	h.say(0, "site may run on host2 again", "resource clear site host2")
@@ -99,7 +99,7 @@ func agentTests(h *host) {
 	h.say(0, "success", "resource test site-ip")
 	h.say(2, "site is a group", "resource test site")
 	h.say(1, "ha resource maintenance door", "resource test door stop")
-	h.say(0, "door is left alone until", "resource maintenance door")
+	h.say(0, "door is in maintenance until", "resource maintenance door")
 	h.say(0, "", "wait")
 	h.say(1, "would make a second one", "resource test door start --node host2")
 	h.say(0, "stop of door on host1: success", "resource test door stop")
@@ -108,7 +108,7 @@ func agentTests(h *host) {
 	h.say(0, "", "wait door started --on host2")
 	h.at("host2").shell("rm /run/switch-door")
 	h.say(0, "door is stopped (in maintenance)", "resource probe door")
-	h.say(0, "looked after again", "resource ready door")
+	h.say(0, "managed again", "resource ready door")
 	h.say(0, "", "wait door started --on host1")
 	h.say(0, "site-web is started on host1", "resource probe site")
 }
@@ -124,7 +124,7 @@ func configurations(h *host) {
 	h.say(0, "back to revision", "config history")
 	h.say(2, "no revision 99999", "config rollback 99999")
 	h.write("/tmp/editor", `! grep hunter "$1" && sed -i 's/= 2$/= 100/' "$1" && $MEANWHILE`)
-	if out := h.shell(`MEANWHILE="ha config set -y cluster.batch_limit=9" EDITOR="sh /tmp/editor" ha config edit -y 2>&1 || true`); !strings.Contains(out, "another configuration meanwhile") {
+	if out := h.shell(`MEANWHILE="ha config set -y cluster.batch_limit=9" EDITOR="sh /tmp/editor" ha config edit -y 2>&1 || true`); !strings.Contains(out, "was applied in the meantime") {
 		h.t.Errorf("an edit replaces what somebody has applied meanwhile:\n%s", out)
 	}
 	h.shell(`ha config unset -y cluster.batch_limit; EDITOR="sh /tmp/editor" ha config edit -y`)
@@ -156,7 +156,7 @@ func reportAndBackup(h *host) {
 	if all := h.shell("tar xzOf /tmp/r.tar.gz"); strings.Contains(all, "hunter") || strings.Contains(all, "sesame") || !strings.Contains(all, "has logged ********") {
 		h.t.Error("the report has a secret, or lacks the log of the other node")
 	}
-	h.say(0, "taken back", "config rollback -y")
+	h.say(0, "rolled back", "config rollback -y")
 	h.run("resource", "stop", "door")
 	h.run("resource", "ban", "site", "host1")
 	before := h.run("config", "show")
@@ -169,14 +169,14 @@ func reportAndBackup(h *host) {
 	h.shell("sed s/1.100/1.101/ /tmp/b.json > /tmp/other.json")
 	h.say(2, "checksum", "restore /tmp/other.json")
 	h.say(2, "damaged", "restore /tmp/cut.json")
-	h.say(2, "is for 'ha apply'", "restore /tmp/site.hcl")
+	h.say(2, "use 'ha apply' for", "restore /tmp/site.hcl")
 
 	h.run("cluster", "stop", "-y")
 	const ended = "flock /var/lib/ha/state.db true"
 	h.shell(ended)
 	h.say(3, "HA UNKNOWN - no daemon", check)
 	h.say(3, "unknown", "is site stopped")
-	h.say(3, "lacks all that the daemon knows", "report /tmp")
+	h.say(3, "lacks the daemon's data", "report /tmp")
 	for _, on := range []*host{h, other} {
 		on.shell(ended + "; rm -r /var/lib/ha/* /etc/ha/*")
 	}
@@ -196,9 +196,9 @@ func TestDeadlinesOutliveTheLeader(t *testing.T) {
 	h := withSite(t, lab.Spec{Nodes: 3, Links: 1})
 	h.say(0, "HA OK|nodes_online=3", check)
 	h.say(1, "no configuration waits", "config confirm")
-	h.say(0, "unless you say 'ha config confirm'", "config set -y --confirm-within 1h cluster.batch_limit=7")
-	h.say(1, "not confirmed yet", "apply -y /tmp/site.hcl")
-	h.say(0, "left alone until 2", "maintenance on --for 1d")
+	h.say(0, "unless you run 'ha config confirm'", "config set -y --confirm-within 1h cluster.batch_limit=7")
+	h.say(1, "is unconfirmed", "apply -y /tmp/site.hcl")
+	h.say(0, "in maintenance until 2", "maintenance on --for 1d")
 	h.say(0, "is taken back in|the maintenance of the cluster ends in", "status")
 	h.say(1, "HA WARNING|[unconfirmed]", check)
 	h.at("host2").say(0, "confirmed", "config confirm")

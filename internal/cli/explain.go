@@ -16,8 +16,8 @@ import (
 func newExplain() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "explain RESOURCE",
-		Short:   "Say why a resource is where it is",
-		Long:    "Say where a resource belongs as things are now, and which constraints and scores decide it.\nFor a failed systemd unit, an admin also sees its last journal lines (not with --json).",
+		Short:   "Explain the placement of a resource",
+		Long:    "Show where the scheduler places a resource now, and which constraints and scores decide it.\nFor a failed systemd unit, an admin also sees its last journal lines (not with --json).",
 		Example: "  ha explain site",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeResources,
 	}
@@ -62,7 +62,7 @@ func printReasons(out io.Writer, st style, r *client.Resource, reasons []cluster
 	case "failed":
 		fmt.Fprintf(out, "%s has failed%s\n", st.bold(r.ID), on(where))
 	case "unknown":
-		fmt.Fprintf(out, "nobody knows whether %s runs on %s\n", st.bold(r.ID), cmp.Or(where, "another node"))
+		fmt.Fprintf(out, "it is unknown whether %s runs on %s\n", st.bold(r.ID), cmp.Or(where, "another node"))
 	default:
 		fmt.Fprintf(out, "%s is %s\n", st.bold(r.ID), stateAndNodes(r))
 	}

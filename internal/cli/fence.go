@@ -17,20 +17,21 @@ import (
 func newFence() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "fence NODE",
-		Short: "Cut a node off, or say that it is off",
-		Long: "Cut a node off by its fence device, and wait until that has answered. What ran there is then recovered elsewhere.\n" +
-			"If there is no device, or all fail, a node with a watchdog resets itself. A watchdog cannot leave it off.",
-		Example: `  ha fence beta                power it off and on again
+		Short: "Fence a node, or confirm that it is off",
+		Long: `Fence a node with its fence device, and wait for the result. Its services are then recovered on
+other nodes. If there is no device, or all devices fail, a node with a watchdog resets itself. A
+watchdog cannot leave the node off.`,
+		Example: `  ha fence beta                power-cycle it
   ha fence beta --off          leave it off
-  ha fence confirm beta        you made sure yourself that it is off
-  ha fence devices             who can be fenced by what, and whether it works
+  ha fence confirm beta        you have verified that it is off
+  ha fence devices             the devices, their targets and their status
   ha fence history`,
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeNodes,
 	}
 	flags := addOrderFlags(cmd)
 	off := cmd.Flags().Bool("off", false, "leave it off")
-	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
-	wait := cmd.Flags().Duration("wait", 5*time.Minute, "how long to wait for the end of the fencing; 0: do not wait")
+	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
+	wait := cmd.Flags().Duration("wait", 5*time.Minute, "how long to wait for the result; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		node := args[0]
 		order := client.Order{Do: "fence", Node: node, Off: *off}
@@ -41,7 +42,7 @@ func newFence() *cobra.Command {
 			return flags.show(order)
 		}
 		if !*yes {
-			if err := confirm(cmd, fmt.Sprintf("%s loses power at once. Go on?", node)); err != nil {
+			if err := confirm(cmd, fmt.Sprintf("%s loses power at once. Continue?", node)); err != nil {
 				return err
 			}
 		}
@@ -62,14 +63,14 @@ func newFence() *cobra.Command {
 			if *flags.asJSON {
 				return printJSON(out, map[string]any{"node": node, "action": action, "took_ms": time.Since(begin).Milliseconds()})
 			}
-			fmt.Fprintf(out, "%s is being fenced (%s); 'ha fence history' shows how that ends\n", node, action)
+			fmt.Fprintf(out, "%s is being fenced (%s); 'ha fence history' shows the result\n", node, action)
 			return nil
 		}
 		f, err := endOfFencing(cmd.Context(), *wait, func(f *cluster.Fencing) bool {
 			return f.ID >= before.State.NextFence && f.Target.Node == node && f.Requested != ""
 		})
 		if err != nil {
-			return fmt.Errorf("the fencing of %s has begun, and how it ends is not known yet: %w; see 'ha fence history'", node, err)
+			return fmt.Errorf("the fencing of %s has begun, but its result is not known yet: %w; see 'ha fence history'", node, err)
 		}
 		if m := before.State.Member(node); f.Result == cluster.FencingFailed && m != nil && before.State.WatchdogFences(m, action) {
 			reset, err := awaitReset(cmd.Context(), *wait-time.Since(begin), f)
@@ -86,7 +87,7 @@ func newFence() *cobra.Command {
 		}
 		if f.Result != cluster.FencingOK && f.Result != cluster.FencingConfirmed {
 			return fmt.Errorf("%s is not fenced: %s\n"+
-				"'ha fence devices' shows what is wrong with a device; if you have made sure that %s is off: ha fence confirm %s", node, cmp.Or(f.Error, string(f.Result)), node, node)
+				"'ha fence devices' shows device errors; if you have verified that %s is off: ha fence confirm %s", node, cmp.Or(f.Error, string(f.Result)), node, node)
 		}
 		if !*flags.asJSON {
 			if f.Error != "" { // of the devices that were tried first
@@ -151,14 +152,15 @@ func awaitReset(ctx context.Context, limit time.Duration, failed *cluster.Fencin
 func newFenceConfirm() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "confirm NODE",
-		Short: "Say that a lost node is off, so that its resources are recovered",
-		Long: "Say that a lost node is off. The cluster believes you: if the node still runs, its resources will run twice and data may be lost.\n" +
-			"Make sure first: look at the machine, or pull its plug. It is refused while any node hears the lost one.",
+		Short: "Confirm that a lost node is off, so that its resources are recovered",
+		Long: `Confirm that a lost node is off. The cluster cannot verify this: if the node is still running, its
+resources will run twice and data may be lost. First check the machine, or disconnect its power. The
+command is refused while any node receives heartbeats from the lost one.`,
 		Example: "  ha fence confirm beta",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeNodes,
 	}
 	f := addOrderFlags(cmd)
-	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
+	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := knownNode(cmd.Context(), args[0]); err != nil {
 			return err
@@ -168,7 +170,7 @@ func newFenceConfirm() *cobra.Command {
 			return f.show(order)
 		}
 		if !*yes {
-			if err := confirm(cmd, fmt.Sprintf("have you made sure that %s is off? Data may be lost if it is not.", args[0])); err != nil {
+			if err := confirm(cmd, fmt.Sprintf("have you verified that %s is off? Data may be lost if it is not.", args[0])); err != nil {
 				return err
 			}
 		}
@@ -178,7 +180,7 @@ func newFenceConfirm() *cobra.Command {
 		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]string{"confirmed": args[0]})
 		}
-		fmt.Fprintf(cmd.OutOrStdout(), "%s counts as off; its resources are being recovered\n", args[0])
+		fmt.Fprintf(cmd.OutOrStdout(), "%s is confirmed off; its resources are being recovered\n", args[0])
 		return nil
 	}
 	return cmd
@@ -186,10 +188,11 @@ func newFenceConfirm() *cobra.Command {
 
 func newFenceDevices() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "devices", Short: "Show the fence devices: whom they can fence, and whether they work", Args: cobra.NoArgs,
-		Long: "Show the fence devices: whom they can fence, who watches them, and whether they work. A device says itself what its agent can and,\n" +
-			"where its hosts are not configured, whom it can fence; a node with ? has not been told yet, and is tried last.\n" +
-			"An unsafe device (fence_sbd, or one BMC for several hosts) is never used to fence.",
+		Use: "devices", Short: "List the fence devices with their targets and status", Args: cobra.NoArgs,
+		Long: `List the fence devices with their targets, the node that monitors each, and their status. If a
+device's hosts are not configured, the device is queried for them. A node marked with ? has not been
+listed by the device yet, and is tried last. An unsafe device (fence_sbd, or one BMC for several
+hosts) is never used.`,
 		Example: "  ha fence devices",
 	}
 	asJSON := addJSON(cmd)
@@ -203,12 +206,12 @@ func newFenceDevices() *cobra.Command {
 			return printJSON(out, append([]client.Device{}, s.Devices...))
 		}
 		if len(s.Devices) == 0 {
-			fmt.Fprintln(out, "there is no fence device; add a fence_device block to the configuration and apply it")
+			fmt.Fprintln(out, "no fence device is configured; add a fence_device block to the configuration and apply it")
 			return nil
 		}
 		st := styleOf(out)
 		t := &table{}
-		t.add(st.bold("DEVICE"), st.bold("AGENT"), st.bold("STATE"), st.bold("WATCHED ON"), st.bold("FENCES"), st.bold("KNOWN BY"), st.bold("NOTES"))
+		t.add(st.bold("DEVICE"), st.bold("AGENT"), st.bold("STATE"), st.bold("MONITORED ON"), st.bold("FENCES"), st.bold("KNOWN BY"), st.bold("NOTES"))
 		for i := range s.Devices {
 			d := &s.Devices[i]
 			state := st.warn(d.State)

@@ -20,9 +20,10 @@ import (
 func newConfigHistory() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "history",
-		Short: "List the newest configurations, to see what was changed or to go back",
-		Long: "List the newest 50 configurations that were applied while this node was there, with what each changed. What was set by a\n" +
-			"command (standby, maintenance, bans) is in none of them. --json also names the file that this node keeps of each.",
+		Short: "List recent configuration revisions",
+		Long: `List the last 50 configurations that were applied while this node was online, with the changes of
+each. Overrides (standby, maintenance, bans) are not included. --json also shows the file in which
+this node stores each one.`,
 		Example: "  ha config history\n  ha config diff 348\n  ha config rollback 348",
 		Args:    cobra.NoArgs,
 	}
@@ -67,11 +68,11 @@ func readRevision(ctx context.Context, number string) (doc *config.Document, nam
 			return nil, "", err
 		}
 		if len(kept) < 2 {
-			return nil, "", errors.New("this node knows no configuration before the running one; an older node may")
+			return nil, "", errors.New("this node has no earlier configuration; a longer-standing member may have one")
 		}
 		revision = kept[len(kept)-2].Revision
 	} else if err != nil {
-		return nil, "", usage("%q is no revision; 'ha config history' lists them", number)
+		return nil, "", usage("%q is not a revision; 'ha config history' lists them", number)
 	}
 	f, err := connect().Former(ctx, revision)
 	if r, ok := errors.AsType[*client.Refusal](err); ok && r.Kind == cluster.RefusedNotFound {
@@ -88,10 +89,10 @@ func readRevision(ctx context.Context, number string) (doc *config.Document, nam
 func newConfigRollback() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rollback [REVISION]",
-		Short: "Go back to an older configuration",
-		Long: "Apply a configuration of 'ha config history' again, with the checks, the plan and the question of 'ha apply'. Without\n" +
-			"REVISION it is the one before the running one, so a second rollback undoes the first; or, while something waits to be\n" +
-			"confirmed, the last confirmed one. What was set by a command stays.",
+		Short: "Roll back to an earlier configuration",
+		Long: `Apply a revision from 'ha config history' again, with the same checks, plan and confirmation as
+'ha apply'. The default is the previous revision, so a second rollback undoes the first. While a
+change is unconfirmed, the default is the last confirmed revision. Overrides are kept.`,
 		Example: "  ha config rollback\n  ha config rollback 348 --dry-run",
 		Args:    cobra.MaximumNArgs(1),
 	}
@@ -124,8 +125,9 @@ func newConfigDiff() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "diff [REVISION|FILE] [REVISION|FILE]",
 		Short: "Show how two configurations differ",
-		Long: "Compare two configurations block by block. Layout, comments and what was set by a command do not count, and secrets are\n" +
-			"hidden. A number is a revision of 'ha config history'. Two files are compared without a cluster.",
+		Long: `Compare two configurations block by block. Layout, comments and overrides are ignored, and secrets
+are hidden. A number is a revision from 'ha config history'. Two files can be compared without a
+cluster.`,
 		Example: `  ha config diff                           the last change
   ha config diff 348                       from that revision to the running configuration
   ha config diff 348 412
@@ -147,7 +149,7 @@ func newConfigDiff() *cobra.Command {
 		case *asJSON:
 			err = printJSON(out, map[string]any{"from": names[0], "to": names[1], "changes": changes})
 		case len(changes) == 0:
-			fmt.Fprintf(out, "%s and %s say the same\n", names[0], names[1])
+			fmt.Fprintf(out, "%s and %s are equivalent\n", names[0], names[1])
 		default:
 			fmt.Fprintf(out, "from %s to %s\n", names[0], names[1])
 			printChanges(out, styleOf(out), changes, true)

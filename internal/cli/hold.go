@@ -17,8 +17,8 @@ import (
 )
 
 // deadlineHelp ends the help of each command that has --for.
-const deadlineHelp = "With --for it ends by itself. The cluster keeps that deadline, whatever becomes of this terminal, this host or the leader.\n" +
-	"Repeat the command to set another deadline, or without --for to have none."
+const deadlineHelp = `With --for it ends automatically, even if this terminal, this host or the leader fails. Repeat the
+command to change the deadline, or without --for to remove it.`
 
 // period is the value of a flag that sets a deadline. It is never 0 once it is given: a
 // script's mistake must not turn "for a while" into "for good".
@@ -36,7 +36,7 @@ func (p *period) String() string {
 func (p *period) Set(text string) error {
 	d, err := parseDays(text)
 	if err != nil || d < time.Second || d > cluster.MaxDeadline {
-		return errors.New("write a time from 1s to 366d, such as 30m or 2h")
+		return errors.New("use a duration from 1s to 366d, such as 30m or 2h")
 	}
 	*p = period(d)
 	return nil

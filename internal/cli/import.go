@@ -18,7 +18,7 @@ import (
 func newImport() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import FILE",
-		Short: "Turn a configuration of Pacemaker, keepalived or Heartbeat into one of ours",
+		Short: "Convert a Pacemaker, keepalived or Heartbeat configuration",
 		Long: "Read a Pacemaker CIB (XML, as 'cibadmin --query' prints it; - is standard input), a keepalived.conf, or Heartbeat's haresources or ha.cf, and\n" +
 			"print the configuration in the language of 'ha apply'. It means the same here, but for what is listed on standard error:\n" +
 			"  left out      it has no counterpart, and is not in the text\n" +
@@ -116,7 +116,7 @@ func importFile(file string, o importOptions, shown func(*cluster.Config) (*clus
 	name := cmp.Or(o.name, cib.Config.Name)
 	if name == "" {
 		name = "cluster"
-		x.Remarks = append(x.Remarks, config.Remark{Kind: config.SpelledOut, At: "cluster " + name, Text: "the CIB names no cluster; say it with --name"})
+		x.Remarks = append(x.Remarks, config.Remark{Kind: config.SpelledOut, At: "cluster " + name, Text: "the CIB names no cluster; specify it with --name"})
 	}
 	sbdSettings, err := readSBDSettings(o.sbd)
 	if err != nil {

@@ -22,7 +22,7 @@ type nodeFlags struct {
 func (f *nodeFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.node, "node", daemon.DefaultNode(), "name of this node")
 	cmd.Flags().Lookup("node").DefValue = "the host's" // shown alike everywhere
-	cmd.Flags().StringArrayVar(&f.links, "link", nil, "this host's address on a link; give it once for each network, the most important first")
+	cmd.Flags().StringArrayVar(&f.links, "link", nil, "this host's address on a link; repeat for each network, the most important first")
 	cmd.Flags().Uint16Var(&f.port, "port", daemon.DefaultPort, "UDP and TCP port of this node")
 	cmd.Flags().BoolVar(&f.background, "daemon", false, "run the daemon in the background, without systemd")
 }
@@ -42,7 +42,7 @@ func notBroughtUp(cmd *cobra.Command, asJSON bool, err error) error {
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the daemon is not running; start it with 'systemctl start ha' or '%s'\n", haCommand("daemon"))
 	}
 	if node.Unconfirmed {
-		fmt.Fprintln(cmd.ErrOrStderr(), "warning: no other node with quorum has answered, so it is unknown whether this node is still a member")
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning: no other node with quorum has responded, so it is unknown whether this node is still a member")
 	}
 	if asJSON {
 		return printJSON(cmd.OutOrStdout(), map[string]any{"cluster": node.Cluster, "node": node.Node, "links": node.Links, "started": running, "changed": false})
@@ -68,7 +68,7 @@ func (f *nodeFlags) start(cmd *cobra.Command) (bool, error) {
 	if err != nil || started {
 		return started, err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "the daemon is not started, since systemd does not run this node; start it with: %s\n", haCommand("daemon"))
+	fmt.Fprintf(cmd.ErrOrStderr(), "the daemon was not started, because systemd does not manage this node; start it with: %s\n", haCommand("daemon"))
 	return false, nil
 }
 
@@ -84,25 +84,25 @@ func haCommand(args ...string) string {
 func newInit() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init --name CLUSTER --link ADDRESS...",
-		Short: "Make a new cluster with this host as its first node",
-		Long: `Make a new cluster with this host as its first node: its certificate authority,
-its keys, its first configuration. Where systemd runs the host, the daemon is
-started, now and at every boot. The command for the next node is printed.
+		Short: "Create a cluster with this host as its first node",
+		Long: `Create a cluster with this host as its first node, including its certificate authority (CA), keys
+and initial configuration. On a host with systemd, the daemon is started and enabled at boot. The
+join command for the next node is printed.
 
-Does it take the place of a former cluster? Then stop ha on all hosts of that one
-first, and empty /var/lib/ha and /etc/ha there: they still know its services.` + repeatHelp,
+If it replaces a former cluster, first stop ha on all hosts of that cluster, and empty /var/lib/ha
+and /etc/ha there. Otherwise they may start its services again.` + repeatHelp,
 		Example: "  ha init --name web --link 10.0.0.1 --link 10.1.0.1",
 		Args:    cobra.NoArgs,
 	}
 	var flags nodeFlags
 	flags.add(cmd)
 	name := cmd.Flags().String("name", "", "name of the cluster")
-	detection := cmd.Flags().String("detection", "normal", "how fast failures are noticed: extreme, fast, normal, patient")
+	detection := cmd.Flags().String("detection", "normal", "failure detection: extreme, fast, normal or patient")
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		preset, ok := cluster.Presets[*detection]
 		if !ok {
-			return usage("--detection %q: it is one of extreme, fast, normal, patient", *detection)
+			return usage("--detection %q: use extreme, fast, normal or patient", *detection)
 		}
 		invitation, err := daemon.Init(daemon.Root(rootDir), daemon.InitOptions{
 			Cluster: *name, Node: flags.node, Links: flags.links, Port: flags.port, Version: Version, Detection: cluster.Detection{Preset: preset.Preset},
@@ -117,8 +117,8 @@ first, and empty /var/lib/ha and /etc/ha there: they still know its services.` +
 		if *asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]any{"cluster": *name, "node": flags.node, "token": invitation.Token, "join": invitation.Join, "started": started, "changed": true})
 		}
-		fmt.Fprintf(cmd.OutOrStdout(), "cluster %s was made, %s is its first node\n\n", *name, flags.node)
-		fmt.Fprintf(cmd.OutOrStdout(), "to add a node, within %s, type there:\n  %s\n\n'%s' makes a token for each further node\n", daemon.TokenValid, invitation.Join, haCommand("token"))
+		fmt.Fprintf(cmd.OutOrStdout(), "cluster %s was created, %s is its first node\n\n", *name, flags.node)
+		fmt.Fprintf(cmd.OutOrStdout(), "to add a node, run this on it within %s:\n  %s\n\n'%s' creates a token for each further node\n", daemon.TokenValid, invitation.Join, haCommand("token"))
 		return nil
 	}
 	return cmd

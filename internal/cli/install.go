@@ -10,14 +10,14 @@ import (
 
 func newInstallFiles() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "install-files", Short: "Write the files that go with the program ('make install' does it)",
+		Use: "install-files", Short: "Install the files that accompany the binary (used by 'make install')",
 		Hidden: true, Args: cobra.NoArgs,
 	}
-	destination := cmd.Flags().String("destdir", "", "directory that stands for /")
-	prefix := cmd.Flags().String("prefix", "/usr", "the program is PREFIX/sbin/ha")
+	destination := cmd.Flags().String("destdir", "", "directory to use as /")
+	prefix := cmd.Flags().String("prefix", "/usr", "the binary is PREFIX/sbin/ha")
 	cmd.RunE = func(*cobra.Command, []string) error {
 		if !filepath.IsAbs(*prefix) {
-			return usage("--prefix %q: give a path that begins with /", *prefix)
+			return usage("--prefix %q: use an absolute path", *prefix)
 		}
 		return install.Write(*destination, *prefix, Version, wholeTree())
 	}

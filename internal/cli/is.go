@@ -34,10 +34,10 @@ type verdict struct {
 func newIs() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "is NAME STATE",
-		Short: "Tell a script whether a resource or a node is in a state",
-		Long: "A resource may be: " + strings.Join(resourceStates, ", ") + ". It is started where all of it runs, in any role, and\n" +
-			"stopped where nothing of it does. A node may be: " + strings.Join(nodeStates, ", ") + ".\n\n" +
-			"Exit codes: 0 yes; 1 no; 2 no such name or state; 3 not known, since no daemon answers, this node has no quorum, or the\n" +
+		Short: "Test whether a resource or node is in a state, for scripts",
+		Long: "A resource may be: " + strings.Join(resourceStates, ", ") + ". It is started if all its members run, in any role, and\n" +
+			"stopped if none does. A node may be: " + strings.Join(nodeStates, ", ") + ".\n\n" +
+			"Exit codes: 0 yes; 1 no; 2 no such name or state; 3 unknown: the daemon does not respond, this node has no quorum, or the\n" +
 			"answer depends on a node that is lost.",
 		Example: `  ha is site started
   ha is -q db promoted --on "$(hostname)" && run-the-nightly-dump
@@ -45,8 +45,8 @@ func newIs() *cobra.Command {
 		Args: cobra.ExactArgs(2),
 	}
 	asJSON := addJSON(cmd)
-	node := cmd.Flags().String("on", "", "ask about this node only")
-	quiet := cmd.Flags().BoolP("quiet", "q", false, "answer by the exit code alone")
+	node := cmd.Flags().String("on", "", "test on this node only")
+	quiet := cmd.Flags().BoolP("quiet", "q", false, "print nothing; only set the exit code")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if cmd.Flags().Changed("on") && *node == "" {
 			return usage("--on needs the name of a node")

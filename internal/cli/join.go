@@ -14,13 +14,12 @@ import (
 func newJoin() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "join ADDRESS --token TOKEN [--link ADDRESS...]",
-		Short: "Make this host a node of the cluster that a member belongs to",
-		Long: `Make this host a node of the cluster to which the node at ADDRESS belongs. The
-token comes from 'ha init' or 'ha token' on a member; it admits one node and says
-by itself which cluster it is for, so there is nothing to confirm.
+		Short: "Join this host to an existing cluster",
+		Long: `Join this host to the cluster of the node at ADDRESS. The token comes from 'ha init' or 'ha token'
+on a member. It admits one node and identifies the cluster, so there is no fingerprint to confirm.
 
-Without --link this host gets the links of that node: on each one it takes its own
-address in the same network.` + repeatHelp,
+Without --link, this host uses the same links as that node, each with its own address in that
+network.` + repeatHelp,
 		Example: `  ha join 10.0.0.1 --token ha1-...
   ha join 10.0.0.1 --token ha1-... --link 10.0.0.2 --link 10.1.0.2`,
 		Args: cobra.ExactArgs(1),
@@ -31,7 +30,7 @@ address in the same network.` + repeatHelp,
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if *text == "" {
-			return usage("a join token is needed: 'ha token' on a member prints the whole command")
+			return usage("a join token is required: 'ha token' on a member prints the whole command")
 		}
 		joined, err := daemon.Join(cmd.Context(), daemon.Root(rootDir), daemon.JoinOptions{
 			Member: args[0], Token: *text, Node: flags.node, Links: flags.links, Port: flags.port, Version: Version,
@@ -41,7 +40,7 @@ address in the same network.` + repeatHelp,
 		}
 		if m := joined.Missing; m != nil {
 			fmt.Fprintf(cmd.ErrOrStderr(), "warning: this host has no address in the network of %s, which is link %d of the members: it joins with %s alone\n"+
-				"  --link names a host's addresses at a join; once this one is connected, say 'ha link add %s=ADDRESS'\n",
+				"  --link sets the addresses when joining; once this one is connected, run 'ha link add %s=ADDRESS'\n",
 				m.Member, m.Number, strings.Join(joined.Links, ", "), joined.Node)
 		}
 		if joined.CheckFencing {
@@ -58,7 +57,7 @@ address in the same network.` + repeatHelp,
 		if *asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]any{"cluster": joined.Cluster, "node": joined.Node, "links": joined.Links, "started": started, "changed": true})
 		}
-		fmt.Fprintf(cmd.OutOrStdout(), "%s is a node of cluster %s now (links: %s)\n", joined.Node, joined.Cluster, strings.Join(joined.Links, ", "))
+		fmt.Fprintf(cmd.OutOrStdout(), "%s has joined cluster %s (links: %s)\n", joined.Node, joined.Cluster, strings.Join(joined.Links, ", "))
 		return nil
 	}
 	return cmd
@@ -67,15 +66,15 @@ address in the same network.` + repeatHelp,
 func newToken() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "token",
-		Short:   "Make a token that admits one more node, and print the command to type there",
+		Short:   "Create a join token for one node, and print the command to run there",
 		Example: "  ha token --valid 10m",
 		Args:    cobra.NoArgs,
 	}
-	valid := addLifetime(cmd, "valid", daemon.TokenValid, "how long the token is good for")
+	valid := addLifetime(cmd, "valid", daemon.TokenValid, "how long the token is valid")
 	f := addOrderFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *valid <= 0 || *valid > ops.MaxTokenValid {
-			return usage("--valid %s: a token is good for up to 7 days (168h)", *valid)
+			return usage("--valid %s: a token can be valid for up to 7 days (168h)", *valid)
 		}
 		invitation, err := daemon.Invite(daemon.Root(rootDir), *valid)
 		if err != nil {
@@ -87,7 +86,7 @@ func newToken() *cobra.Command {
 		}
 		answer, err := give(cmd.Context(), order)
 		if err != nil {
-			return fmt.Errorf("make a join token: %w", err)
+			return fmt.Errorf("create a join token: %w", err)
 		}
 		if problem := answer.Result.Problem; problem != "" {
 			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", problem)

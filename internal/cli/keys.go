@@ -14,14 +14,14 @@ import (
 )
 
 func newKeys() *cobra.Command {
-	cmd := &cobra.Command{Use: "keys", Short: "Replace the secrets that the nodes share"}
+	cmd := &cobra.Command{Use: "keys", Short: "Rotate the keys that the nodes share"}
 	cmd.AddCommand(newRotate())
 	return cmd
 }
 
 func newRotate() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "rotate", Short: "Replace the cluster key and the authority, while everything goes on running",
+		Use: "rotate", Short: "Rotate the cluster key and the CA without downtime",
 		Long: `Replace the heartbeat key and the cluster's certificate authority (CA). Services are unaffected. A host that was removed
 before has no valid key afterwards. Join tokens end; tokens and certificates of 'ha access' stay valid. If the command is
 interrupted, run it again.
@@ -37,18 +37,18 @@ Until step 4, a stolen host can impersonate a node to API clients. --revoke-ca r
 once, and its clients fail until they have the new file.`,
 		Example: `  ha keys rotate
   ha keys rotate --finish                              the API clients have the new CA
-  ha keys rotate --away gamma                          gamma is off, and in safe hands
+  ha keys rotate --away gamma                          gamma is offline, and still trusted
   ha node remove gamma && ha keys rotate --revoke-ca   gamma was stolen`,
 		Args: cobra.NoArgs,
 	}
 	f := addOrderFlags(cmd)
 	away := cmd.Flags().StringSlice("away", nil, "members that are not online, and may fetch the new keys when they return")
 	cmd.RegisterFlagCompletionFunc("away", completeNodes)
-	finish := cmd.Flags().Bool("finish", false, "make no new keys; switch the API to the CA of the last rotation")
+	finish := cmd.Flags().Bool("finish", false, "create no new keys; switch the API to the CA of the last rotation")
 	revoke := cmd.Flags().Bool("revoke-ca", false, "switch the API to the new CA at once; clients with the previous one fail")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *finish && *revoke {
-			return usage("--finish makes no new keys and --revoke-ca does: use only one of them")
+			return usage("--finish creates no new keys and --revoke-ca does: use only one of them")
 		}
 		for _, node := range *away {
 			if err := knownNode(cmd.Context(), node); err != nil {
@@ -56,7 +56,7 @@ once, and its clients fail until they have the new file.`,
 			}
 		}
 		if len(*away) > 0 && !*f.asJSON && !*f.dryRun {
-			fmt.Fprintln(cmd.ErrOrStderr(), "each step tries those who are away as well: this takes up to 20s")
+			fmt.Fprintln(cmd.ErrOrStderr(), "each step also tries the offline nodes, which takes up to 20s")
 		}
 		if !*finish && !*revoke {
 			warnOfOtherVersions(cmd)
@@ -96,7 +96,7 @@ func warnOfOtherVersions(cmd *cobra.Command) {
 func printRotationPlan(out io.Writer, plan *client.Rotated, finish bool) {
 	fmt.Fprintln(out, dryRunHeading)
 	if !finish {
-		fmt.Fprintf(out, "%s would get new keys, and join tokens would end\n", strings.Join(plan.Nodes, ", "))
+		fmt.Fprintf(out, "%s would get new keys, and join tokens would be revoked\n", strings.Join(plan.Nodes, ", "))
 	}
 	for _, node := range plan.Away {
 		fmt.Fprintf(out, "%s would fetch the keys when it returns\n", node)

@@ -31,17 +31,17 @@ func newLab() *cobra.Command {
 	o := &labOptions{}
 	cmd := &cobra.Command{
 		Use:   "lab",
-		Short: "Run real hosts on this one machine, and break them",
+		Short: "Run a test cluster on this machine, and inject failures",
 		Long: `A lab is a set of hosts on this one machine, each with its own network
 interfaces, processes, directories, boot id and power switch. They are named
 host1, host2, ... and have the addresses 10.77.LINK.N; the host "client" is on
-the first link only. Nothing of a lab shows in the machine's own network.`,
+the first link only. A lab is isolated from the machine's own network.`,
 		Example: `  ha lab up                          three hosts, two links, a cluster
   ha lab exec host1 -- ha status
   ha lab crash host1                 cut its power
-  ha lab down                        leave nothing behind`,
+  ha lab down                        remove the lab`,
 	}
-	cmd.PersistentFlags().StringVar(&o.name, "name", "lab", "the lab's name; several may stand side by side")
+	cmd.PersistentFlags().StringVar(&o.name, "name", "lab", "name of the lab; several can run at once")
 	cmd.PersistentFlags().BoolVar(&o.json, "json", false, "print JSON")
 	cmd.AddCommand(
 		newLabUp(o), newLabStatus(o), newLabExec(o), newLabCrash(o), newLabStart(o), newLabCut(o), newLabLoss(o),
@@ -56,15 +56,15 @@ func newLabUp(o *labOptions) *cobra.Command {
 	detection := "normal"
 	cmd := &cobra.Command{
 		Use:   "up",
-		Short: "Boot a lab's hosts and make a cluster of them",
+		Short: "Boot the hosts of a lab, and form a cluster",
 		Example: `  ha lab up
   ha lab up --name big --nodes 5 --links 3 --detection fast
-  ha lab up --watchdog               no fence device: hosts that are cut off reset themselves
+  ha lab up --watchdog               no fence device: partitioned hosts reset themselves
   ha lab up --fence-time 5s --boot-time 20s      as slow as real BMCs and hosts
-  ha lab up --witness                a pair, and host3 that only votes
+  ha lab up --witness                two nodes, and host3 as a witness
   ha lab up --tiebreaker witness     two nodes with watchdogs, and a witness server
   ha lab up --tiebreaker disk --disks 3
-  ha lab up --systemd                hosts that systemd runs: units, packages, reboot
+  ha lab up --systemd                hosts with systemd: units, packages, reboot
   ha lab up --kernel --nodes 2       each boots a kernel of its own: DRBD, NFS, softdog
   ha lab up --bare                   hosts without a cluster`,
 		Args: cobra.NoArgs,
@@ -84,7 +84,7 @@ func newLabUp(o *labOptions) *cobra.Command {
 			}
 			binary, err := os.Executable()
 			if err != nil {
-				return fmt.Errorf("find this program's file: %w", err)
+				return fmt.Errorf("find this executable: %w", err)
 			}
 			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 			defer stop()
@@ -109,17 +109,17 @@ func newLabUp(o *labOptions) *cobra.Command {
 			if o.json {
 				return printJSON(cmd.OutOrStdout(), status)
 			}
-			fmt.Fprintf(cmd.ErrOrStderr(), "%d hosts and a client stand after %v; their disks are below %s (%s)\n",
+			fmt.Fprintf(cmd.ErrOrStderr(), "%d hosts and a client are up after %v; their disks are in %s (%s)\n",
 				spec.Nodes, booted.Round(time.Millisecond), status.Dir, status.Filesystem)
 			if !bare {
 				which := ""
 				if o.name != cmd.Flag("name").DefValue {
 					which = " --name " + o.name
 				}
-				fmt.Fprintf(cmd.ErrOrStderr(), "they are a cluster after %v: 'ha lab%s exec host1 -- ha status' shows it\n", time.Since(begun).Round(time.Millisecond), which)
+				fmt.Fprintf(cmd.ErrOrStderr(), "the cluster has formed after %v: 'ha lab%s exec host1 -- ha status' shows it\n", time.Since(begun).Round(time.Millisecond), which)
 			}
 			if status.Filesystem == "tmpfs" {
-				fmt.Fprintln(cmd.ErrOrStderr(), "that is memory: set HA_LAB_DIR to a directory on a disk, else synced writes cost nothing here")
+				fmt.Fprintln(cmd.ErrOrStderr(), "that is in memory, so syncs take no time: set HA_LAB_DIR to a directory on a disk")
 			}
 			return printLabStatus(cmd.OutOrStdout(), status)
 		},
@@ -128,7 +128,7 @@ func newLabUp(o *labOptions) *cobra.Command {
 	cmd.Flags().StringVar(&spec.Kernel, "kernel", "", "each host boots User-Mode Linux from this `directory`; detection is then patient by default")
 	cmd.Flag("kernel").NoOptDefVal = lab.DefaultKernel
 	cmd.Flags().BoolVar(&spec.KernelClient, "kernel-client", false, "the client boots that kernel too, and can mount NFS")
-	cmd.Flags().IntVar(&spec.Links, "links", 2, "how many links between them")
+	cmd.Flags().IntVar(&spec.Links, "links", 2, "number of links")
 	cmd.Flags().StringVar(&detection, "detection", detection, "failure detection: extreme, fast, normal or patient")
 	cmd.Flags().BoolVar(&spec.Systemd, "systemd", false, "systemd is process 1 of each host (needs root)")
 	cmd.Flags().BoolVar(&spec.HostFaults, "host-faults", false, "prepare the hosts for the disk, log, CPU and memory faults of 'ha lab fault'")
@@ -138,9 +138,9 @@ func newLabUp(o *labOptions) *cobra.Command {
 
 // setUpFlags are those that say what cluster a lab is to have.
 func setUpFlags(cmd *cobra.Command, spec *lab.Spec) {
-	cmd.Flags().IntVar(&spec.Nodes, "nodes", 3, "how many hosts besides the client")
+	cmd.Flags().IntVar(&spec.Nodes, "nodes", 3, "number of hosts besides the client")
 	cmd.Flags().BoolVar(&spec.Watchdog, "watchdog", false, "rely on the hosts' watchdogs instead of a fence device")
-	cmd.Flags().BoolVar(&spec.Witness, "witness", false, "the last host votes and runs nothing")
+	cmd.Flags().BoolVar(&spec.Witness, "witness", false, "make the last host a witness")
 	cmd.Flags().StringVar((*string)(&spec.Tiebreaker), "tiebreaker", "", "two nodes with watchdogs, no fence device, and a tie-breaker of this `kind`: witness, disk or s3")
 	cmd.Flags().IntVar(&spec.Disks, "disks", 0, "with --tiebreaker disk: 1 or 3 shared disks (default 1)")
 	cmd.Flags().BoolVar(&spec.FenceDevice, "fence-device", false, "with --tiebreaker: use the fence device too; --fence-time implies it")
@@ -231,7 +231,7 @@ func describeCables(links []lab.LinkStatus) string {
 			faults = append(faults, fmt.Sprintf("blocks outgoing TCP to port %d", link.TCPOut))
 		}
 		if len(link.DeafTo) > 0 {
-			faults = append(faults, "does not hear "+strings.Join(link.DeafTo, ", "))
+			faults = append(faults, "cannot reach "+strings.Join(link.DeafTo, ", "))
 		}
 		if len(faults) > 0 {
 			parts = append(parts, fmt.Sprintf("link %d %s", link.Link, strings.Join(faults, ", ")))
@@ -313,7 +313,7 @@ func newLabCrash(o *labOptions) *cobra.Command {
 	withDevice := false
 	cmd := labAction(o, &cobra.Command{
 		Use:     "crash HOST",
-		Short:   "Cut a host's power; return when it is off for certain",
+		Short:   "Cut a host's power, and wait until it is off",
 		Example: "  ha lab crash host1\n  ha lab crash host1 --with-fence-device",
 		Args:    cobra.ExactArgs(1),
 	}, func(l *lab.Lab, args []string) (string, error) {
@@ -340,7 +340,7 @@ func newLabStart(o *labOptions) *cobra.Command {
 func newLabPause(o *labOptions) *cobra.Command {
 	return labAction(o, &cobra.Command{
 		Use:     "pause HOST",
-		Short:   "Stop all of a host's processes and silence its network",
+		Short:   "Freeze a host's processes and its network",
 		Example: "  ha lab pause host1",
 		Args:    cobra.ExactArgs(1),
 	}, func(l *lab.Lab, args []string) (string, error) {
@@ -351,11 +351,11 @@ func newLabPause(o *labOptions) *cobra.Command {
 func newLabResume(o *labOptions) *cobra.Command {
 	return labAction(o, &cobra.Command{
 		Use:     "resume HOST",
-		Short:   "Let a paused host go on",
+		Short:   "Resume a paused host",
 		Example: "  ha lab resume host1",
 		Args:    cobra.ExactArgs(1),
 	}, func(l *lab.Lab, args []string) (string, error) {
-		return args[0] + " goes on", l.Resume(args[0])
+		return args[0] + " is resumed", l.Resume(args[0])
 	})
 }
 
@@ -364,9 +364,9 @@ func newLabCut(o *labOptions) *cobra.Command {
 	direction := string(lab.Both)
 	cmd := labAction(o, &cobra.Command{
 		Use:   "cut HOST",
-		Short: "Lose what a host hears or says, on one link or on all",
+		Short: "Drop a host's packets, on one link or on all",
 		Example: `  ha lab cut host1 --link 1
-  ha lab cut host1 --direction in    it hears nobody, all hear it
+  ha lab cut host1 --direction in    drop only incoming packets
   ha lab cut host1 --peer host2      only between these two
   ha lab cut host1 --peer gateway    it no longer reaches the gateway
   ha lab cut host1 --unplug          its interfaces lose their carrier too
@@ -376,7 +376,7 @@ func newLabCut(o *labOptions) *cobra.Command {
 	}, func(l *lab.Lab, args []string) (string, error) {
 		c.Host, c.Direction = args[0], lab.Direction(direction)
 		if c.Peer != "" && c.Unplug {
-			return "", &ExitError{ExitUsage, errors.New("--unplug takes the whole cable: use it without --peer")}
+			return "", &ExitError{ExitUsage, errors.New("--unplug affects the whole link: use it without --peer")}
 		}
 		c.Tiebreaker = c.Tiebreaker || c.Disk != 0
 		which := "every link"
@@ -398,8 +398,8 @@ func newLabCut(o *labOptions) *cobra.Command {
 	})
 	cmd.Flags().IntVar(&c.Link, "link", 0, "the link, counted from 1 (default: every link)")
 	cmd.Flags().StringVar(&direction, "direction", direction, "in, out or both, as the host sees it")
-	cmd.Flags().StringVar(&c.Peer, "peer", "", "cut only what passes between the host and this one")
-	cmd.Flags().BoolVar(&c.Unplug, "unplug", false, "take the carrier away too")
+	cmd.Flags().StringVar(&c.Peer, "peer", "", "cut only the traffic between the host and this peer")
+	cmd.Flags().BoolVar(&c.Unplug, "unplug", false, "also drop the carrier")
 	cmd.Flags().BoolVar(&c.Tiebreaker, "tiebreaker", false, "cut the path to the tie-breaker instead of the links")
 	cmd.Flags().IntVar(&c.Disk, "disk", 0, "like --tiebreaker, for one of the shared disks, counted from 1")
 	return cmd
@@ -427,14 +427,14 @@ func newLabLoss(o *labOptions) *cobra.Command {
 func newLabHeal(o *labOptions) *cobra.Command {
 	return labAction(o, &cobra.Command{
 		Use:     "heal [HOST]",
-		Short:   "End all cuts, losses and faults, of one host or of all",
+		Short:   "End all cuts, packet loss and faults, on one host or on all",
 		Example: "  ha lab heal",
 		Args:    cobra.MaximumNArgs(1),
 	}, func(l *lab.Lab, args []string) (string, error) {
 		if len(args) == 0 {
-			return "every cable is whole, and every fault has ended", l.Heal("")
+			return "all links are restored, and all faults have ended", l.Heal("")
 		}
-		return "the cables of " + args[0] + " are whole, and its faults have ended", l.Heal(args[0])
+		return "the links of " + args[0] + " are restored, and its faults have ended", l.Heal(args[0])
 	})
 }
 
@@ -445,8 +445,8 @@ func newLabProbe(o *labOptions) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "probe ADDRESS:PORT",
 		Short: "Measure the outage of a service as a client sees it",
-		Long: fmt.Sprintf(`Ask a service again and again from the host "client": a new TCP connection,
-or a datagram, every %v on schedule, each with its own time-out of %v. A gap is
+		Long: fmt.Sprintf(`Send requests to a service from the host "client": a new TCP connection,
+or a datagram, every %v on schedule, each with its own timeout of %v. A gap is
 the time between two consecutive successes. It runs until it is interrupted.`, lab.ProbeInterval, lab.ProbeTimeout),
 		Example: `  ha lab probe 10.77.1.100:80
   ha lab probe 10.77.1.100:80 --http --for 10s --json`,
@@ -493,7 +493,7 @@ the time between two consecutive successes. It runs until it is interrupted.`, l
 	cmd.Flags().BoolVar(&udp, "udp", false, "send datagrams, and count answers")
 	cmd.Flags().BoolVar(&http, "http", false, "count only requests that are answered with status 200")
 	cmd.Flags().DurationVar(&limit, "for", 0, "how long (default: until interrupted)")
-	cmd.Flags().StringVar(&from, "from", from, "the host that asks")
+	cmd.Flags().StringVar(&from, "from", from, "the host that sends the requests")
 	return cmd
 }
 
@@ -510,10 +510,10 @@ func printProbe(w io.Writer, r lab.ProbeResult) error {
 func newLabDown(o *labOptions) *cobra.Command {
 	return labAction(o, &cobra.Command{
 		Use:     "down",
-		Short:   "End a lab and leave nothing behind",
+		Short:   "Stop and remove a lab",
 		Example: "  ha lab down --name big",
 		Args:    cobra.NoArgs,
 	}, func(l *lab.Lab, _ []string) (string, error) {
-		return "lab " + l.Spec.Name + " is gone", l.Down(context.Background())
+		return "lab " + l.Spec.Name + " is removed", l.Down(context.Background())
 	})
 }

@@ -16,11 +16,11 @@ import (
 
 func newLabAgents(l *labOptions) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "agents [NAME...]", Short: "Play the life of each installed OCF agent on lab hosts, and print a table",
+		Use: "agents [NAME...]", Short: "Test each installed OCF agent on lab hosts, and print a table",
 		Long: `Each agent gets a cluster of two hosts, where its resource is started, promoted if it can be,
 monitored, broken, recovered, moved and stopped. Agents that cannot run there, or would
 call addresses outside, are listed with the reason. It needs root. The exit code is 1 if an agent failed,
-unless by a known fault of its own.`,
+unless through a known bug in the agent.`,
 		Example: "  ha lab agents > agents.md\n  ha lab agents nginx ocf:pacemaker:ping\n  ha lab agents --keep IPaddr2",
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return conformance.Installed(), cobra.ShellCompDirectiveNoFileComp
@@ -28,7 +28,7 @@ unless by a known fault of its own.`,
 	}
 	var o conformance.Options
 	cmd.Flags().DurationVar(&o.Patience, "wait", 3*time.Minute, "how long each step may take")
-	cmd.Flags().BoolVar(&o.Keep, "keep", false, "end at the first failure, and leave its lab standing")
+	cmd.Flags().BoolVar(&o.Keep, "keep", false, "stop at the first failure, and keep its lab")
 	cmd.RunE = func(cmd *cobra.Command, names []string) error {
 		agents, err := installedAgents(names)
 		switch wrong := (lab.Spec{Name: l.name, Nodes: 2, Links: 1}).Validate(); {
@@ -37,9 +37,9 @@ unless by a known fault of its own.`,
 		case wrong != nil:
 			return &ExitError{ExitUsage, wrong}
 		case o.Patience <= 0:
-			return usage("--wait wants a time above 0, such as 3m")
+			return usage("--wait needs a duration above 0, such as 3m")
 		case os.Getuid() != 0:
-			return usage("services with users of their own need a lab that root has made: become root")
+			return usage("services with their own users need a lab created by root: run this as root")
 		}
 		o.Lab = l.name
 		results, err := playAgents(cmd, agents, o)
@@ -64,7 +64,7 @@ func installedAgents(names []string) (agents []string, err error) {
 	all := conformance.Installed()
 	switch {
 	case len(all) == 0:
-		return nil, usage("no OCF agent is installed: the package resource-agents has them")
+		return nil, usage("no OCF agent is installed: the package resource-agents provides them")
 	case len(names) == 0:
 		return all, nil
 	}
@@ -85,7 +85,7 @@ func playAgents(cmd *cobra.Command, agents []string, o conformance.Options) (res
 		return nil, err
 	}
 	if o.Binary, err = os.Executable(); err != nil {
-		return nil, fmt.Errorf("find this program's file: %w", err)
+		return nil, fmt.Errorf("find this executable: %w", err)
 	}
 	ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
@@ -105,7 +105,7 @@ func playAgents(cmd *cobra.Command, agents []string, o conformance.Options) (res
 		}
 		fmt.Fprintf(talk, "%-7s %6s  %s\n", r.Outcome, span(time.Since(began)), r.Reason)
 		if results = append(results, r); o.Keep && r.Outcome == conformance.Failed {
-			fmt.Fprintf(talk, "its lab stands: ha lab --name %s exec host1 -- ha status\n", o.Lab)
+			fmt.Fprintf(talk, "its lab is kept: ha lab --name %s exec host1 -- ha status\n", o.Lab)
 			break
 		}
 	}

@@ -32,9 +32,9 @@ func newLabBench(o *labOptions) *cobra.Command {
 		Use:   "bench",
 		Short: "Measure failover on this machine, as a client sees it",
 		Long: `Form clusters of three nodes in a lab and measure how long a client gets no
-answer from an address and a server when a host crashes, is cut off, loses the
+answer from an address and a server when a host crashes, is partitioned, loses the
 server, or hands it over. State is on disk, with every write synced. It takes
-several minutes, and wants a machine that does nothing else.
+several minutes, and needs an otherwise idle machine.
 
 --peers does the same to keepalived and to Pacemaker, at their defaults and
 tuned, and compares. That needs root, and Debian's packages as
@@ -85,11 +85,11 @@ one of two hosts that have watchdogs and no fence device.`,
 			return err
 		},
 	}
-	cmd.Flags().IntVar(&f.runs, "runs", 0, "how often each thing is measured, at least 7 (default 7, and fewer for slow peers)")
+	cmd.Flags().IntVar(&f.runs, "runs", 0, "number of runs of each measurement, at least 7 (default 7, and fewer for slow peers)")
 	cmd.Flags().BoolVar(&f.sizes, "sizes", false, "measure instead, once each, how long 100 to 3,000 resources take to start")
 	cmd.Flags().BoolVar(&f.peers, "peers", false, "also measure detection extreme, keepalived and Pacemaker, and compare")
 	cmd.Flags().StringSliceVar(&f.only, "only", nil, "measure only these `rows` of the table of --peers")
-	cmd.Flags().IntVar(&f.hosts, "hosts", 0, "compare instead a crash among so many hosts with one among three")
+	cmd.Flags().IntVar(&f.hosts, "hosts", 0, "instead, compare a crash in a cluster of this size with one in a cluster of three")
 	_ = cmd.RegisterFlagCompletionFunc("only", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) { // the flag exists
 		return contenderNames(), cobra.ShellCompDirectiveNoFileComp
 	})
@@ -129,7 +129,7 @@ func (f *benchFlags) contenders(given func(flag string) bool) ([]bench.Contender
 func (f *benchFlags) measure(cmd *cobra.Command, name string, contenders []bench.Contender) (*bench.Bench, error) {
 	binary, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("find this program's file: %w", err)
+		return nil, fmt.Errorf("find this executable: %w", err)
 	}
 	ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
@@ -199,7 +199,7 @@ func printComparison(out io.Writer, results []bench.Result) {
 			medians[1] = "no"
 		}
 		if !r.Fences && r.Version != "" {
-			notes.WriteString("  It does not fence: a host that is cut off keeps the address and its server.\n")
+			notes.WriteString("  It does not fence: a partitioned host keeps the address and its server.\n")
 		}
 		if r.Mistakes > 0 {
 			fmt.Fprintf(&notes, "\n%s was not stable here. Healthy hosts fenced: %d.\n", medians[0], r.Mistakes)

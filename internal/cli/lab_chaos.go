@@ -24,12 +24,12 @@ func newLabChaos(l *labOptions) *cobra.Command {
 	var minutes float64
 	cmd := &cobra.Command{
 		Use:   "chaos",
-		Short: "Break a cluster at random, and check that it keeps its promises",
-		Long: `Make a cluster on a lab of its own, let a client write through a service that it
-protects, have a guest migrate live, and break one thing after the other at
+		Short: "Inject random faults into a cluster, and check its guarantees",
+		Long: `Form a cluster in a new lab, let a client write through a service that it
+protects, have a guest migrate live, and inject faults at
 random: crashes, cuts (one-way too), pauses, loss, killed daemons, slow disks,
-load. Ownership is looked at 100 times a second on
-the hosts themselves. The exit code is 0 only if there never were two owners, no
+load. Ownership is sampled 100 times a second on
+the hosts themselves. The exit code is 0 only if there was no split brain, no
 acknowledged write was lost, all recovered, and the status on every node then
 matched the hosts and the client.
 
@@ -52,15 +52,15 @@ after 4 minutes. By default the fence device takes 5 s, and there is a gateway.`
 		Args: cobra.NoArgs,
 	}
 	setUpFlags(cmd, &spec)
-	cmd.Flags().Float64Var(&minutes, "minutes", 10, "for how long")
-	cmd.Flags().Uint64Var(&o.Seed, "seed", 1, "which faults, when, where")
+	cmd.Flags().Float64Var(&minutes, "minutes", 10, "duration of the run")
+	cmd.Flags().Uint64Var(&o.Seed, "seed", 1, "seed for the kind, time and place of the faults")
 	cmd.Flags().StringVar(&o.Detection, "detection", "normal", "failure detection: extreme, fast, normal or patient")
-	cmd.Flags().StringVar(&o.Plant, "plant", "", "spoil the service, to show that the checks see it: double-owner or lost-write; with --ride-out also restart or fencing")
-	cmd.Flags().BoolVar(&o.RideOut, "ride-out", false, "inject only faults that must cost no host and stop no service")
+	cmd.Flags().StringVar(&o.Plant, "plant", "", "plant a defect to verify that the checks detect it: double-owner or lost-write; with --ride-out also restart or fencing")
+	cmd.Flags().BoolVar(&o.RideOut, "ride-out", false, "inject only faults that must cause no fencing and no downtime")
 	cmd.Flags().BoolVar(&o.VRRP, "vrrp", false, "also run a stateless service whose virtual IP moves by VRRP (needs root)")
 	cmd.Flags().BoolVar(&o.Balance, "balance", false, "like --vrrp, and balance that service over all hosts (needs nft)")
 	cmd.Flags().BoolVar(&o.IPv6, "ipv6", false, "like --vrrp, with an IPv6 address")
-	keep := cmd.Flags().Bool("keep", false, "leave the lab standing if something went wrong")
+	keep := cmd.Flags().Bool("keep", false, "keep the lab if the run fails")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		spec.Name = l.name
 		if err := checkLab(spec, o.Detection); err != nil {
@@ -81,7 +81,7 @@ after 4 minutes. By default the fence device takes 5 s, and there is a gateway.`
 			plants = append(plants, "restart", "fencing")
 		}
 		if o.Plant != "" && !slices.Contains(plants, o.Plant) {
-			return usage("there is nothing called %q to plant; use %s", o.Plant, strings.Join(plants, " or "))
+			return usage("cannot plant %q; use %s", o.Plant, strings.Join(plants, " or "))
 		}
 		o.For = time.Duration(minutes * float64(time.Minute))
 		ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
@@ -102,7 +102,7 @@ after 4 minutes. By default the fence device takes 5 s, and there is a gateway.`
 			printChaos(cmd.OutOrStdout(), report)
 		}
 		if !report.Clean() {
-			return &ExitError{Code: ExitFailure, Err: fmt.Errorf("the cluster broke its promises (seed %d)", o.Seed)}
+			return &ExitError{Code: ExitFailure, Err: fmt.Errorf("the cluster violated its guarantees (seed %d)", o.Seed)}
 		}
 		return nil
 	}
@@ -113,7 +113,7 @@ after 4 minutes. By default the fence device takes 5 s, and there is a gateway.`
 func runChaos(ctx context.Context, spec lab.Spec, o chaos.Options, keep bool, tell func(string)) (report *chaos.Report, err error) {
 	binary, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("find this program's file: %w", err)
+		return nil, fmt.Errorf("find this executable: %w", err)
 	}
 	spec.Temporary = !keep
 	l, err := lab.Up(ctx, spec, binary)
@@ -153,7 +153,7 @@ func printChaos(out io.Writer, r *chaos.Report) {
 	if r.RideOut {
 		fmt.Fprintf(out, "\nharm          %d fencings and stops", len(r.Harm))
 	} else {
-		fmt.Fprintf(out, "\nmigrations    %d came to an end", r.Migrations)
+		fmt.Fprintf(out, "\nmigrations    %d completed", r.Migrations)
 	}
 	fmt.Fprintf(out, "\nwrites        %d acknowledged, %.0f a second outside outages, %d lost\n", r.Acknowledged, r.Rate, len(r.Lost))
 	fmt.Fprintf(out, "ownership     %d violations in %d samples, at most %.0f ms apart\n", len(r.Violations), r.Samples, r.SlowestMS)

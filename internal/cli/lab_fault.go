@@ -37,16 +37,16 @@ type faultCommand struct {
 }
 
 var faultCommands = []faultCommand{
-	{kind: lab.SlowDisk, time: "200ms", short: "Make each sync of a host's cluster state take so long"},
+	{kind: lab.SlowDisk, time: "200ms", short: "Delay each sync of a host's cluster state"},
 	{kind: lab.StalledDisk, short: "Make the syncs of a host's cluster state hang"},
 	{kind: lab.FailedDisk, short: "Make the syncs of a host's cluster state fail with an I/O error"},
 	{kind: lab.BlockedLog, short: "Make the daemon's writes to its log hang"},
-	{kind: lab.BusyCPU, number: "tasks", means: "how many tasks spin", short: "Leave a host one CPU, and keep that busy"},
+	{kind: lab.BusyCPU, number: "tasks", means: "number of busy tasks", short: "Limit a host to one CPU, and overload it"},
 	{kind: lab.MemoryLeak, short: "Leak a host's memory until the OOM killer acts, again and again"},
-	{kind: lab.Readers, number: "clients", means: "how many clients", short: "Have many clients read a host's API at once, each every second"},
+	{kind: lab.Readers, number: "clients", means: "number of clients", short: "Have many clients read a host's API at once, each every second"},
 	{kind: lab.MTUHole, number: "size", means: "the largest packet that passes, in bytes", network: true, short: "Drop a host's large packets without notice"},
 	{kind: lab.BlockedTCP, number: "port", means: "the destination port; the default is the cluster's", network: true, short: "Drop a host's TCP to one port, as a firewall does"},
-	{kind: lab.CarrierLoss, time: "300ms", network: true, short: "Take a host's carrier away for so long, and return when it is back"},
+	{kind: lab.CarrierLoss, time: "300ms", network: true, short: "Drop a host's carrier for a time, and wait until it is back"},
 }
 
 func (c faultCommand) build(o *labOptions) *cobra.Command {

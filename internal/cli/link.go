@@ -63,7 +63,7 @@ func linkEnds(hosts []client.HostView) []linkEnd {
 }
 
 func newLinkList() *cobra.Command {
-	cmd := &cobra.Command{Use: "list", Short: "Show each node's address on each link, and whom it hears there", Example: "  ha link list", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "list", Short: "Show each node's address and connectivity on each link", Example: "  ha link list", Args: cobra.NoArgs}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return showLinks(cmd, *asJSON) }
 	return cmd
@@ -79,7 +79,7 @@ func showLinks(cmd *cobra.Command, asJSON bool) error {
 		return printJSON(out, linkEnds(hosts))
 	}
 	t, st := &table{}, styleOf(out)
-	t.add(st.bold("LINK"), st.bold("NODE"), st.bold("ADDRESS"), st.bold("STATE"), st.bold("LOSS"), st.bold("DOES NOT HEAR"))
+	t.add(st.bold("LINK"), st.bold("NODE"), st.bold("ADDRESS"), st.bold("STATE"), st.bold("LOSS"), st.bold("CANNOT REACH"))
 	for _, e := range linkEnds(hosts) {
 		paint, loss := st.bad, ""
 		if e.State == "up" {
@@ -99,13 +99,14 @@ func showLinks(cmd *cobra.Command, asJSON bool) error {
 	return nil
 }
 
-const addressesHelp = "Name a network, in which each node takes its own address, or addresses as NODE=ADDRESS. The hosts must have them already.\n" +
-	"The exit code is 3 if the link is set up, and some nodes do not hear each other on it."
+const addressesHelp = `Give a network, in which each node uses its own address, or addresses as NODE=ADDRESS. The hosts
+must already have these addresses. The exit code is 3 if the link is configured but some nodes
+cannot reach each other on it.`
 
 func newLinkAdd() *cobra.Command {
 	return relinkCommand(&cobra.Command{
 		Use: "add NETWORK | NODE=ADDRESS...", Short: "Add a link to the running cluster", Args: cobra.MinimumNArgs(1),
-		Long:    "Add a link, or give nodes one that only the others have.\n" + addressesHelp,
+		Long:    "Add a link, or extend an existing link to nodes that lack it.\n" + addressesHelp,
 		Example: "  ha link add 10.0.2.0/24\n  ha link add alpha=10.0.2.1 beta=10.0.2.2 gamma=10.8.2.3",
 	}, func(ctx context.Context, hosts []client.HostView, args []string) (*relinking, error) {
 		given, err := addressesByNode(hosts, args)
@@ -124,8 +125,8 @@ func newLinkAdd() *cobra.Command {
 
 func newLinkChange() *cobra.Command {
 	return relinkCommand(&cobra.Command{
-		Use: "change LINK NETWORK | NODE=ADDRESS...", Short: "Give nodes other addresses on a link", Args: cobra.MinimumNArgs(2),
-		Long:    "Give some or all nodes other addresses on a link. To change the only link, add the new one and remove the old one.\n" + addressesHelp,
+		Use: "change LINK NETWORK | NODE=ADDRESS...", Short: "Change the addresses of nodes on a link", Args: cobra.MinimumNArgs(2),
+		Long:    "Change the addresses of some or all nodes on a link. To change the only link, add the new one and remove the old one.\n" + addressesHelp,
 		Example: "  ha link change 2 10.0.3.0/24\n  ha link change 1 beta=10.0.1.22",
 	}, func(ctx context.Context, hosts []client.HostView, args []string) (*relinking, error) {
 		k, _, err := linkNumbered(hosts, args[0])
@@ -142,8 +143,8 @@ func newLinkChange() *cobra.Command {
 
 func newLinkRemove() *cobra.Command {
 	return relinkCommand(&cobra.Command{
-		Use: "remove LINK", Short: "Take a link out of the running cluster", Args: cobra.ExactArgs(1),
-		Long:    "Take a link out of the running cluster. The last link gets its number.",
+		Use: "remove LINK", Short: "Remove a link from the running cluster", Args: cobra.ExactArgs(1),
+		Long:    "Remove a link from the running cluster. The last link takes over its number.",
 		Example: "  ha link remove 2",
 	}, func(_ context.Context, hosts []client.HostView, args []string) (*relinking, error) {
 		k, last, err := linkNumbered(hosts, args[0])
@@ -167,7 +168,7 @@ func newLinkRemove() *cobra.Command {
 			drop = append(drop, linkStep{h.Node, both, both[:last]})
 		}
 		if len(double) > 0 && slices.ContainsFunc(hosts, func(h client.HostView) bool { return k < len(h.Addresses) && len(h.Addresses) <= last }) {
-			return nil, fmt.Errorf("some node lacks link %d, which is to take the place of link %d: first give it that one with 'ha link add'", last+1, k+1)
+			return nil, fmt.Errorf("a node lacks link %d, which would replace link %d: first add it with 'ha link add'", last+1, k+1)
 		}
 		if len(double) == 0 {
 			k = last

@@ -36,11 +36,14 @@ const (
 
 // relinkCommand completes a command that changes links as plan says.
 func relinkCommand(cmd *cobra.Command, plan func(context.Context, []client.HostView, []string) (*relinking, error)) *cobra.Command {
-	cmd.Long += "\n\nOne daemon after the other starts anew, as by 'systemctl reload ha'; services go on. All nodes have to be online, and to\n" +
-		"hear each other on another link. If the command is interrupted, the cluster works on; repeat it to do the rest."
+	cmd.Long += `
+
+The daemons restart one at a time, as with 'systemctl reload ha'. Services are unaffected. All nodes
+must be online, and reach each other on another link. If the command is interrupted, the cluster
+keeps working; run it again to finish.`
 	asJSON := addJSON(cmd)
-	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
-	dryRun := cmd.Flags().Bool("dry-run", false, "show what it would do, and change nothing")
+	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
+	dryRun := cmd.Flags().Bool("dry-run", false, "show the plan, and change nothing")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		hosts, err := connect().Hosts(cmd.Context())
 		if err != nil {
@@ -68,15 +71,15 @@ func relinkCommand(cmd *cobra.Command, plan func(context.Context, []client.HostV
 			}
 		}
 		for i, step := range r.steps {
-			fmt.Fprintf(cmd.ErrOrStderr(), "[%d/%d] the daemon of %s starts anew\n", i+1, len(r.steps), step.node)
+			fmt.Fprintf(cmd.ErrOrStderr(), "[%d/%d] the daemon of %s is restarting\n", i+1, len(r.steps), step.node)
 			if err := step.take(cmd); err != nil {
-				return fmt.Errorf("%w\n%d of %d steps are done: see 'ha link list', and repeat the command for the rest", err, i, len(r.steps))
+				return fmt.Errorf("%w\n%d of %d steps are done: see 'ha link list', and run the command again to finish", err, i, len(r.steps))
 			}
 		}
 		var silent error
 		if !r.removes {
 			if _, err := waitFor(cmd, newLinkTime, r.unheard); err != nil {
-				silent = &ExitError{ExitTrouble, fmt.Errorf("link %d is set up, and does not work everywhere: look at cables, routes and firewalls (UDP and TCP)", r.link+1)}
+				silent = &ExitError{ExitTrouble, fmt.Errorf("link %d is configured, but does not work between all nodes: check cables, routes and firewalls (UDP and TCP)", r.link+1)}
 			}
 		}
 		return cmp.Or(showLinks(cmd, *asJSON), silent)
@@ -98,7 +101,7 @@ func readdress(ctx context.Context, hosts []client.HostView, k int, given map[st
 			continue
 		}
 		if len(h.Addresses) < k {
-			return nil, usage("%s lacks link %d: first give it that one with 'ha link add'", h.Node, len(h.Addresses)+1)
+			return nil, usage("%s lacks link %d: first add it with 'ha link add'", h.Node, len(h.Addresses)+1)
 		}
 		to := slices.Replace(slices.Clone(h.Addresses), k, min(k+1, len(h.Addresses)), given[h.Node])
 		v, err := connect().AskHost(ctx, h.Node, client.HostQuestion{Links: &client.LinkChange{From: h.Addresses, To: to, DryRun: true}})
@@ -185,14 +188,14 @@ func (s linkStep) unsettled(ctx context.Context) ([]string, error) {
 	hosts, err := connect().Hosts(ctx)
 	for _, h := range hosts {
 		if h.Index < status.Index {
-			return []string{h.Node + " to learn of the change"}, nil
+			return []string{h.Node + " to apply the change"}, nil
 		}
 		for _, peer := range hosts {
 			// A link with two numbers has to work under the new one before it loses the old one.
 			k, last := slices.Index(h.Addresses, h.Addresses[len(h.Addresses)-1]), len(h.Addresses)-1
 			renumbered := len(peer.Addresses) > last && peer.Addresses[k] == peer.Addresses[last] && h.Up(peer.Node, last)
 			if h.Watches(&peer) && (renumbered && !h.Up(peer.Node, k) || !slices.ContainsFunc(h.Hears[peer.Node], func(l client.Link) bool { return l.Up })) {
-				return []string{h.Node + " to hear " + peer.Node}, nil
+				return []string{h.Node + " to reach " + peer.Node}, nil
 			}
 		}
 	}

@@ -13,8 +13,8 @@ import (
 
 func newMaintenance() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "maintenance", Short: "Leave all resources alone, for a while or until further notice",
-		Long: "Leave all resources alone. For less than all there are 'ha node maintenance' and 'ha resource maintenance'.",
+		Use: "maintenance", Short: "Put the whole cluster in maintenance",
+		Long: "Stop monitoring, starting and stopping all resources. See also 'ha node maintenance' and 'ha resource maintenance'.",
 	}
 	cmd.AddCommand(maintenanceSwitch("maintenance", "on", true), maintenanceSwitch("maintenance", "off", false))
 	return cmd
@@ -30,7 +30,7 @@ func maintenanceSwitch(parent, use string, on bool) *cobra.Command {
 	}
 	cmd.Short = "End the maintenance of " + whom
 	if on {
-		cmd.Short = "Leave " + whom + " alone: no monitor, no start, no stop"
+		cmd.Short = "Put " + whom + " in maintenance: no monitoring, starts or stops"
 		cmd.Example += "\n" + cmd.Example + " --for 30m"
 	}
 	f, lasts := addOrderFlags(cmd), addFor(cmd, on)
@@ -60,7 +60,7 @@ func maintenanceSwitch(parent, use string, on bool) *cobra.Command {
 		case *f.asJSON:
 			return printJSON(out, result)
 		case on:
-			fmt.Fprintln(out, subject, "left alone", lasting(h, until))
+			fmt.Fprintln(out, subject, "in maintenance", lasting(h, until))
 			return nil
 		}
 		s, err := connect().Status(ctx)
@@ -74,12 +74,12 @@ func maintenanceSwitch(parent, use string, on bool) *cobra.Command {
 		}
 		others := slices.DeleteFunc(s.Holds, func(d cluster.Deadline) bool { return d.Kind != cluster.HoldMaintenance })
 		if len(others) == 0 {
-			fmt.Fprintln(out, subject, "looked after again")
+			fmt.Fprintln(out, subject, "managed again")
 			return nil
 		}
 		fmt.Fprintln(out, h, "has ended")
 		for _, d := range others {
-			fmt.Fprintf(out, "%s goes on: '%s' ends that\n", d.Hold, d.Undo())
+			fmt.Fprintf(out, "%s continues: '%s' ends it\n", d.Hold, d.Undo())
 		}
 		return nil
 	}

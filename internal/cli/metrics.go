@@ -18,8 +18,8 @@ import (
 func newMetrics() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "metrics", Short: "Print the cluster's metrics for Prometheus", Args: cobra.NoArgs,
-		Long: "Prints what this node serves at /metrics, without the go_ and process_ metrics, which would clash with those of node_exporter.\n" +
-			"If the daemon does not answer it prints 'ha_up 0', and the exit code is 1.",
+		Long: "Print this node's /metrics, without the go_ and process_ metrics, which would clash with those of node_exporter.\n" +
+			"If the daemon does not respond, the output is 'ha_up 0', and the exit code is 1.",
 		Example: "  ha metrics | grep ha_resource_up\n  ha metrics > ha.tmp; mv ha.tmp /var/lib/prometheus/node-exporter/ha.prom",
 	}
 	asJSON := addJSON(cmd)

@@ -15,13 +15,13 @@ import (
 )
 
 func newNode() *cobra.Command {
-	cmd := &cobra.Command{Use: "node", Short: "List nodes, drain them and take them back"}
+	cmd := &cobra.Command{Use: "node", Short: "List, drain and remove nodes"}
 	cmd.AddCommand(
 		newNodeList(),
 		alias(newStandby(), "drain"),
 		alias(nodeSwitch("online", "online", config.Standby, "", "Let a node in standby run resources again", "may run resources"), "unstandby"),
-		nodeSwitch("maintenance", "maintenance", config.Maintenance, "true", "Leave a node's resources alone, whatever happens to them", "is in maintenance"),
-		nodeSwitch("ready", "maintenance-off", config.Maintenance, "", "End a node's maintenance", "is not in maintenance any more"),
+		nodeSwitch("maintenance", "maintenance", config.Maintenance, "true", "Put a node in maintenance: its resources are not monitored or recovered", "is in maintenance"),
+		nodeSwitch("ready", "maintenance-off", config.Maintenance, "", "End a node's maintenance", "is no longer in maintenance"),
 		newNodeRemove(),
 	)
 	return cmd
@@ -109,8 +109,8 @@ func completeNodes(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.Sh
 
 func newNodeRemove() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "remove NODE", Short: "Take a node out of the cluster for good", Example: "  ha node remove gamma",
-		Long: "Take a node out of the cluster for good. It must be off: stop its daemon first, or fence it.",
+		Use: "remove NODE", Short: "Remove a node from the cluster permanently", Example: "  ha node remove gamma",
+		Long: "Remove a node from the cluster permanently. It must be offline: first stop its daemon, or fence it.",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeNodes,
 	}
 	f := addOrderFlags(cmd)

@@ -21,7 +21,7 @@ type orderFlags struct {
 }
 
 func addOrderFlags(cmd *cobra.Command) orderFlags {
-	return orderFlags{cmd, addJSON(cmd), cmd.Flags().Bool("dry-run", false, "show what it would do, and change nothing")}
+	return orderFlags{cmd, addJSON(cmd), cmd.Flags().Bool("dry-run", false, "show the plan, and change nothing")}
 }
 
 const dryRunHeading = "dry run: nothing was changed"
@@ -51,7 +51,7 @@ func printConsequences(out io.Writer, st style, v *client.Consequences) {
 	var problems []string
 	for _, node := range v.Fences {
 		if slices.Contains(v.PendingFences, node) {
-			problems = append(problems, node+" has yet to be fenced or confirmed off, with or without this command; what may run there starts nowhere else until then")
+			problems = append(problems, node+" has yet to be fenced or confirmed off, with or without this command; its services cannot start elsewhere until then")
 		} else {
 			fmt.Fprintln(out, st.bad("this will fence "+node))
 		}
@@ -64,7 +64,7 @@ func printConsequences(out io.Writer, st style, v *client.Consequences) {
 		fmt.Fprintln(out)
 		readyText{out, st}.effects(v.Effects)
 	case len(v.Fences) == len(v.PendingFences):
-		fmt.Fprintln(out, "no service is touched")
+		fmt.Fprintln(out, "no service is affected")
 	}
 	if len(own) < len(v.Moves) {
 		problems = append(problems, "the cluster has other starts or stops pending, with or without this command; 'ha wait' lists them")

@@ -63,7 +63,7 @@ func dryRuns(h *host) {
 	for line, words := range map[string]string{
 		"resource restart app": "restart  app  on host2", "resource move app": "host2 -> host1", "resource ban app": "host2 -> host1",
 		"resource stop app": "stop  app", "node standby host2": "host2 -> host1", "fence host2": "app", "cluster stop": "stop  app",
-		"resource cleanup": "no service is touched", "maintenance on": "no service is touched", "token": "no service is touched",
+		"resource cleanup": "no service is affected", "maintenance on": "no service is affected", "token": "no service is affected",
 		"access grant bob --token": "token bob is viewer", "access revoke anna": "user anna would be revoked", "access open health": "health is open",
 	} {
 		h.say(0, "nothing was changed|"+words, line+" --dry-run")
@@ -72,7 +72,7 @@ func dryRuns(h *host) {
 		h.t.Errorf("a dry run has changed something: %+v", s)
 	}
 	h.say(0, "app already runs on host2", "resource move app host2")
-	h.say(0, "need not stay on host2", "resource clear app")
+	h.say(0, "no longer has to stay on host2", "resource clear app")
 }
 
 func drillOfACrash(h *host) {

@@ -13,7 +13,7 @@ import (
 
 // addJSON gives a command its --json flag.
 func addJSON(cmd *cobra.Command) *bool {
-	return cmd.Flags().Bool("json", false, "print JSON for programs")
+	return cmd.Flags().Bool("json", false, "print JSON")
 }
 
 // printJSON prints v indented.

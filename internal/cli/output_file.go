@@ -39,7 +39,7 @@ func (o *outputFile) write(args []string, name string, data []byte, what string,
 	switch info, err := os.Lstat(path); {
 	case err != nil:
 	case !info.Mode().IsRegular():
-		return usage(`%s is no plain file: name another one, or "-" for standard output`, path)
+		return usage(`%s is not a regular file: name another one, or "-" for standard output`, path)
 	case !*o.force:
 		return usage("%s exists: name another file, or add --force", path)
 	}
@@ -64,11 +64,11 @@ func (o *outputFile) write(args []string, name string, data []byte, what string,
 
 func writeStandardOutput(data []byte) error {
 	if term.IsTerminal(int(os.Stdout.Fd())) {
-		return usage("this is not for a terminal: name a file, or pipe it on")
+		return usage("refusing to write this to a terminal: name a file, or use a pipe")
 	}
 	if info, err := os.Stdout.Stat(); err == nil && info.Mode().IsRegular() {
 		if err := os.Stdout.Chmod(info.Mode().Perm() &^ 0o077); err != nil {
-			return fmt.Errorf("others could read this file: %w", err)
+			return fmt.Errorf("cannot restrict access to this file: %w", err)
 		}
 	}
 	_, err := os.Stdout.Write(data)

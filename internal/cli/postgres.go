@@ -37,13 +37,14 @@ func newRebuild() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rebuild DATABASE NODE",
 		Short: "Replace a replica's data with a new copy of the primary",
-		Long: "Replace a replica's data with a new copy of the primary, for example after damage to its disk. The cluster does this by itself\n" +
-			"for a replica that cannot catch up. The copy goes on if this command is interrupted; 'ha status' shows its progress.",
+		Long: `Replace a replica's data with a new copy of the primary, for example after disk damage. The cluster
+does this automatically for a replica that cannot catch up. The rebuild continues if this command is
+interrupted; 'ha status' shows its progress.`,
 		Example: "  ha postgres rebuild db beta",
 		Args:    cobra.ExactArgs(2), ValidArgsFunction: completeMove,
 	}
 	f := addOrderFlags(cmd)
-	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
+	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
 	wait := cmd.Flags().Duration("wait", 24*time.Hour, "how long to wait until the replica streams again; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		order := client.Order{Do: "rebuild", Resource: args[0], Node: args[1]}
@@ -71,7 +72,7 @@ func newPromote() *cobra.Command {
 	}
 	f := addOrderFlags(cmd)
 	accept := cmd.Flags().Bool("accept-loss", false, "accept that acknowledged commits may be lost")
-	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
+	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
 	wait := cmd.Flags().Duration("wait", 5*time.Minute, "how long to wait until it is the primary; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		order := client.Order{Do: "promote-with-loss", Resource: args[0], Node: args[1]}

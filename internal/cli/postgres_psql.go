@@ -19,8 +19,8 @@ import (
 func newPsql() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "psql DATABASE [-- ARGUMENT...]",
-		Short: "Open a superuser's session on the primary",
-		Long: "Run psql as the superuser on the primary, with the arguments after --. Run it as root on any node that keeps a copy.\n" +
+		Short: "Open a superuser session on the primary",
+		Long: "Run psql as the superuser on the primary, with the arguments after --. Run it as root on any node that has a replica or the primary.\n" +
 			"It waits while the database is being created or promoted. The exit code is that of psql.",
 		Example: `  ha postgres psql db
   ha postgres psql db -- -d app -c 'select count(*) from orders'`,

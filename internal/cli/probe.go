@@ -16,15 +16,16 @@ func newResourceProbe() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "probe [RESOURCE]",
 		Aliases: []string{"refresh"},
-		Short:   "Ask the agents anew what runs where",
-		Long: "Forget what is known of a resource (without RESOURCE: of all), failures included, and ask its agent on each node whether it\n" +
-			"runs there. Use it after something was started or stopped by hand. The cluster acts on what it finds, except in maintenance.",
+		Short:   "Probe again where resources are running",
+		Long: `Clear the history and failures of a resource (default: all), and probe it on each node. Use this
+after you have started or stopped something manually. The cluster acts on the results, except in
+maintenance.`,
 		Example: "  ha resource probe nginx\n  ha resource probe --node beta",
 		Args:    cobra.MaximumNArgs(1),
 	}
 	f := addOrderFlags(cmd)
 	node := cmd.Flags().String("node", "", "only on this node")
-	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait for the answers; 0: do not wait")
+	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait for the results; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
 		order := client.Order{Do: "probe", Resource: strings.Join(args, ""), Node: *node}
@@ -53,7 +54,7 @@ func newResourceProbe() *cobra.Command {
 			return printJSON(out, map[string]any{"resources": append([]*client.Resource{}, found...)})
 		}
 		if *wait <= 0 {
-			fmt.Fprintln(out, "the agents are asked; see 'ha status'")
+			fmt.Fprintln(out, "the probes were requested; see 'ha status'")
 		}
 		for _, r := range found {
 			fmt.Fprintln(out, whereabouts(r))
@@ -66,16 +67,17 @@ func newResourceProbe() *cobra.Command {
 func newResourceTest() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "test RESOURCE [ACTION]",
-		Short: "Run one action of a resource's agent, and show all that it prints",
-		Long: `Run one action of a resource's agent with the parameters and the time-out that the cluster would give it, and show the last
-64 KiB of what it prints, without secrets. It runs where the resource does, or else on this node. If the action fails
-for a systemd unit, it shows the unit's last journal lines.
+		Short: "Run one action of a resource's agent, and show its output",
+		Long: `Run one action of a resource's agent with the configured parameters and timeout, and show the last
+64 KiB of its output, without secrets. It runs on the resource's node, or else on this one. If the
+action fails for a systemd unit, the unit's last journal lines are shown.
 
-monitor (the default) and validate-all only look. start, stop, promote and demote act as if you called the agent by hand,
-without regard to constraints or to what depends on the resource. They need the resource or the cluster in maintenance, and
-nothing is started or promoted that another node may have. The cluster probes the resource afterwards.
+monitor (the default) and validate-all change nothing. start, stop, promote and demote act as if you
+called the agent manually, ignoring constraints and dependent resources. They require the resource
+or the cluster to be in maintenance, and never start or promote a resource that may be active on
+another node. The cluster probes the resource afterwards.
 
-The exit code is 0 if the action succeeds, which for monitor means that the resource runs, and 1 otherwise.`,
+The exit code is 0 if the action succeeds (for monitor: the resource is running), and 1 otherwise.`,
 		Example: `  ha resource test db
   ha resource maintenance db --for 30m
   ha resource test db start --node beta --trace`,

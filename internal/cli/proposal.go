@@ -30,11 +30,11 @@ func addProposal(cmd *cobra.Command) *proposal {
 	f := cmd.Flags()
 	o := &proposal{
 		cmd: cmd, question: "apply this?", asJSON: addJSON(cmd),
-		yes:          f.BoolP("yes", "y", false, "do not ask"),
+		yes:          f.BoolP("yes", "y", false, "do not ask for confirmation"),
 		dryRun:       f.Bool("dry-run", false, "show the plan, and change nothing"),
-		allowRemoval: f.Bool("allow-removal", false, "let it remove the last fence device, the tie-breaker, or a third or more of what runs"),
-		base:         f.Uint64("base", 0, "refuse if the running configuration has another revision than this"),
-		within:       addPeriod(cmd, "confirm-within", "take it back after this time, unless 'ha config confirm' comes first"),
+		allowRemoval: f.Bool("allow-removal", false, "allow removing the last fence device, the tie-breaker, or a third or more of the services"),
+		base:         f.Uint64("base", 0, "fail unless the running configuration has this revision"),
+		within:       addPeriod(cmd, "confirm-within", "roll back after this time unless 'ha config confirm' is run"),
 	}
 	o.show = o.showPlan
 	return o
@@ -65,10 +65,10 @@ func (o *proposal) apply(name string, doc *config.Document, running *client.Conf
 	switch {
 	case *o.dryRun:
 	case len(p.Removes) > 0 && !*o.allowRemoval:
-		return usage("nothing was changed: %s; if that is meant, add --allow-removal", removes(name, p))
+		return usage("nothing was changed: %s; if that is intended, add --allow-removal", removes(name, p))
 	case p.Trial != nil && !prolongs:
-		return fmt.Errorf("nothing was changed: what %s has applied is not confirmed yet, and this would be taken back with it;\n"+
-			"first say 'ha config confirm' or 'ha config rollback', or add --confirm-within", p.Trial.By)
+		return fmt.Errorf("nothing was changed: the change by %s is unconfirmed, and this one would be rolled back with it;\n"+
+			"first run 'ha config confirm' or 'ha config rollback', or add --confirm-within", p.Trial.By)
 	case len(p.Config) > 0 || prolongs:
 		if err := o.commit(doc.Config, p); err != nil {
 			return err
@@ -78,7 +78,7 @@ func (o *proposal) apply(name string, doc *config.Document, running *client.Conf
 	case *o.asJSON:
 		return printJSON(out, p)
 	case p.Applied && p.Trial != nil:
-		fmt.Fprintf(out, "applied; it is taken back at %s unless you say 'ha config confirm'\n", p.Trial.Until.Local().Format(time.DateTime))
+		fmt.Fprintf(out, "applied; it will be rolled back at %s unless you run 'ha config confirm'\n", p.Trial.Until.Local().Format(time.DateTime))
 	case p.Applied:
 		fmt.Fprintln(out, "applied")
 	}
@@ -98,7 +98,7 @@ func (o *proposal) restore(name string, doc *config.Document, running *client.Co
 
 func (o *proposal) checkBase(running *client.ConfigView) error {
 	if o.cmd.Flags().Changed("base") && *o.base != running.Revision {
-		return fmt.Errorf("nothing was changed: the running configuration has revision %d, not %d; see 'ha plan' and repeat", running.Revision, *o.base)
+		return fmt.Errorf("nothing was changed: the running configuration has revision %d, not %d; run 'ha plan' and try again", running.Revision, *o.base)
 	}
 	return nil
 }
@@ -129,7 +129,7 @@ func newConfigConfirm() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "confirm",
 		Short:   "Keep a configuration that was applied with --confirm-within",
-		Long:    "Keep a configuration that was applied with --confirm-within. Any node takes the word. The exit code is 1 if it comes too late.",
+		Long:    "Keep a configuration that was applied with --confirm-within. Run it on any node. The exit code is 1 if the deadline has passed.",
 		Example: "  ha apply --yes --confirm-within 5m cluster.hcl && ha wait && ha check && ha config confirm",
 		Args:    cobra.NoArgs,
 	}
@@ -145,7 +145,7 @@ func newConfigConfirm() *cobra.Command {
 		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]bool{"confirmed": true})
 		}
-		fmt.Fprintln(cmd.OutOrStdout(), "confirmed: the configuration stays")
+		fmt.Fprintln(cmd.OutOrStdout(), "confirmed: the configuration is kept")
 		return nil
 	}
 	return cmd
@@ -156,10 +156,10 @@ func (o *proposal) abandon(t *cluster.Trial, running *client.ConfigView) error {
 	if err := o.checkBase(running); err != nil {
 		return err
 	}
-	what := fmt.Sprintf("what %s has applied, and nobody has confirmed", t.By)
-	said := "this would take back " + what
+	what := fmt.Sprintf("the unconfirmed change by %s", t.By)
+	said := "this would roll back " + what
 	if !*o.dryRun {
-		if err := o.ask("take back " + what + "?"); err != nil {
+		if err := o.ask("roll back " + what + "?"); err != nil {
 			return err
 		}
 		if _, err := give(o.cmd.Context(), client.Order{Do: "take-back"}); err != nil {
@@ -168,14 +168,14 @@ func (o *proposal) abandon(t *cluster.Trial, running *client.ConfigView) error {
 		_, err := waitFor(o.cmd, time.Minute, func(ctx context.Context) ([]string, error) {
 			s, err := connect().Status(ctx)
 			if err == nil && (s.Trial != nil || !s.Quorate) {
-				return []string{"the leader to take it back"}, nil
+				return []string{"the leader to roll it back"}, nil
 			}
 			return nil, err
 		})
 		if err != nil {
 			return err
 		}
-		said = "taken back: " + what
+		said = "rolled back: " + what
 	}
 	if *o.asJSON {
 		return printJSON(o.cmd.OutOrStdout(), filePlan{Applied: !*o.dryRun, Plan: &client.Plan{Base: running.Revision, Config: []client.Change{}, Actions: []client.PlanAction{}, Moves: []client.PlanMove{}}})

@@ -56,7 +56,7 @@ func newProtect() *cobra.Command {
 			return usage("--takeover is fence or vrrp, not %q", r.Takeover)
 		}
 		if *o.within > 0 {
-			return usage("--confirm-within cannot be used here: taking the change back would stop the unit")
+			return usage("--confirm-within cannot be used here: a rollback would stop the unit")
 		}
 		return o.protect(r)
 	}
@@ -85,7 +85,7 @@ func (o *proposal) protect(r adoption.Request) error {
 	if p.Takeover == adoption.VRRP && r.Takeover == "" && !*o.dryRun {
 		if *o.yes || !onTerminal() {
 			return usage("nothing was changed: the cluster cannot fence every node. --takeover vrrp gives a failover without fencing, " +
-				"but nodes that cannot hear each other then both answer for the address. Add that flag, or a fence device")
+				"but nodes that cannot reach each other then both answer for the address. Add that flag, or a fence device")
 		}
 		o.question = "use VRRP, and apply this?"
 	}

@@ -14,7 +14,7 @@ import (
 func newQuorum() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "quorum",
-		Short: "Go on without the majority of the voters, at your own risk",
+		Short: "Continue without a majority of the voters, at your own risk",
 		Example: `  ha quorum force
   ha quorum force --help       what it means`,
 	}
@@ -29,25 +29,23 @@ const forceTime = 45 * time.Second
 func newQuorumForce() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "force",
-		Short: "Make this node the only voter, since the others are gone for good",
-		Long: `Make this node the only voter and go on, when the majority of the voters is gone.
+		Short: "Make this node the only voter when the others are permanently lost",
+		Long: `Make this node the only voter and continue, when a majority of the voters is lost.
 
-Members that this node hears go on with it, and get votes again. Every other one is
-asked for a sign of life first, at each of its addresses. The command is
-refused while one gives any: start ha there, or cut its power. Whoever gives none
-is switched off by a fence device, where there is one; where there is none you say
-by this command that it is off. The cluster believes you:
+Reachable members stay in the cluster, and become voters again. Every other member is
+first probed at each of its addresses. The command is refused while one responds: start
+ha there, or power it off. The rest are powered off by their fence devices. For a node
+without one, this command confirms that it is off, which the cluster cannot verify:
 - If one of them still runs, services run twice and data may be destroyed.
-- What the absent ones had agreed on among themselves, and what services have
-  written there since this node left or was lost, is gone. The command says since
-  when.
-Make sure first that they are off: look at the machines, or pull their plugs. Give
-the order on the node that knows most; another one refuses, and names it. It stays
-in the cluster's events, with your name.
+- Changes that the excluded nodes committed, and data that services wrote there, since
+  this node left or was lost are discarded. The command shows since when.
+First verify that they are off: check the machines, or disconnect their power. Run the
+command on the node with the newest log; any other node refuses, and names that one.
+The event log records it with your user name.
 
-When the absent ones return they find the new history, drop their own and join
-afresh; one that has agreed to more than this node knew keeps its own, does
-nothing, and says so. Start them only where they reach this node.
+When the excluded nodes return, they discard their logs and rejoin. One that has a
+newer log than this node had keeps it, stays inactive, and reports that. Start them
+only where they can reach this node.
 
 With a tie-breaker, this node writes a new record, which keeps the other node from
 continuing alone after a boot. While the store is unreachable that write is missing:
@@ -57,7 +55,7 @@ off until 'ha status' here shows that only this node may continue alone.`,
 		Args:    cobra.NoArgs,
 	}
 	f := addOrderFlags(cmd)
-	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
+	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		before, err := connect().Status(cmd.Context())
 		if err != nil {
@@ -74,8 +72,8 @@ off until 'ha status' here shows that only this node may continue alone.`,
 			}
 			if len(off) > 0 {
 				warnOfOldRecord(cmd, before)
-				if err := confirm(cmd, fmt.Sprintf("No sign of life from %s. If any of them still runs, services will run twice and data may be destroyed.\n"+
-					"Lost with them: %s.\nHave you made sure yourself that they are off?", strings.Join(off, ", "), lost)); err != nil {
+				if err := confirm(cmd, fmt.Sprintf("No response from %s. If any of them is still running, services will run twice and data may be destroyed.\n"+
+					"Lost with them: %s.\nHave you verified that they are off?", strings.Join(off, ", "), lost)); err != nil {
 					return err
 				}
 			}
@@ -92,12 +90,12 @@ off until 'ha status' here shows that only this node may continue alone.`,
 		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]any{"node": after.Node, "off": append([]string{}, off...), "lineage": after.Lineage, "may_be_lost": lost})
 		}
-		fmt.Fprintf(cmd.OutOrStdout(), "%s goes on alone\n", after.Node)
+		fmt.Fprintf(cmd.OutOrStdout(), "%s continues as the only voter\n", after.Node)
 		if len(after.Nodes) > len(off)+1 {
-			fmt.Fprintln(cmd.OutOrStdout(), "the members that are up join it by themselves")
+			fmt.Fprintln(cmd.OutOrStdout(), "members that are running rejoin automatically")
 		}
 		if len(off) > 0 {
-			fmt.Fprintf(cmd.OutOrStdout(), "left out: %s\nlost with them: %s\nstart the others only where they reach %s\n", strings.Join(off, ", "), lost, after.Node)
+			fmt.Fprintf(cmd.OutOrStdout(), "excluded: %s\nlost with them: %s\nstart the others only where they can reach %s\n", strings.Join(off, ", "), lost, after.Node)
 		}
 		return nil
 	}
@@ -125,7 +123,7 @@ func showForce(f orderFlags, node string) error {
 	}
 	fmt.Fprintf(out, "%s\n%s would become the only voter\n", dryRunHeading, node)
 	if len(off) > 0 {
-		fmt.Fprintf(out, "left out, and taken to be off: %s\nlost with them: %s\n", strings.Join(off, ", "), lost)
+		fmt.Fprintf(out, "excluded, and assumed to be off: %s\nlost with them: %s\n", strings.Join(off, ", "), lost)
 	}
 	return nil
 }
@@ -139,7 +137,7 @@ func awaitQuorum(ctx context.Context, lineage string) (*client.Status, error) {
 			return s, nil
 		}
 		if time.Now().After(deadline) {
-			return nil, fmt.Errorf("force quorum: it was begun, but there is still none after %v: see ha status and ha events", forceTime)
+			return nil, fmt.Errorf("force quorum: the request was accepted, but there is still no quorum after %v; see 'ha status' and 'ha events'", forceTime)
 		}
 		select {
 		case <-ctx.Done():

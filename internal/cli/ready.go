@@ -16,13 +16,13 @@ import (
 func newReady() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ready [SERVICE]",
-		Short: "Say whether a failover would succeed now, and how long it would take",
-		Long: `Work out what would become of each service if a node, a cable, a network, a fence device, the
-tie-breaker or a process failed now. Nothing is changed. With SERVICE, list every failure and every
-pair of failures that it would notice.
+		Short: "Predict whether a failover would succeed now, and how long it would take",
+		Long: `Predict what would happen to each service if a node, cable, network, fence device, process or the
+tie-breaker failed now. Nothing is changed. With SERVICE, list every single and double failure that
+would affect it.
 
-Times come from the configuration and from what fencing, stopping and starting took the last time.
-One with "~" is partly a guess; 'ha drill' measures it.
+Times come from the configuration and from the last measured fencing, stop and start. A time with
+"~" is partly estimated; 'ha drill' measures it.
 
 The exit code is 3 if a service is down, unmanaged or in a crash loop, has a stray instance, or
 would stay down after one failure.`,
@@ -35,19 +35,19 @@ would stay down after one failure.`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	asJSON := addJSON(cmd)
-	pairs := cmd.Flags().Bool("pairs", false, "also list two failures at once")
-	gone := cmd.Flags().StringSlice("without", nil, "what fails at once: nodes, fence devices, tiebreaker, primitives, network:LINK, cable:NODE:LINK")
+	pairs := cmd.Flags().Bool("pairs", false, "also list double failures")
+	gone := cmd.Flags().StringSlice("without", nil, "simultaneous failures: nodes, fence devices, tiebreaker, primitives, network:LINK, cable:NODE:LINK")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
 		if *pairs && cmd.Flags().Changed("without") {
-			return usage("--without asks for one case, and --pairs for all: leave one of them out")
+			return usage("--without and --pairs cannot be combined")
 		}
 		service, err := serviceNamed(ctx, args)
 		if err != nil {
 			return err
 		}
 		slow := time.AfterFunc(progressPause, func() {
-			fmt.Fprintln(cmd.ErrOrStderr(), "asking nodes and fence devices, and working out each failure")
+			fmt.Fprintln(cmd.ErrOrStderr(), "querying nodes and fence devices, and simulating each failure")
 		})
 		defer slow.Stop()
 		text := readyText{out, styleOf(out)}
@@ -106,7 +106,7 @@ func serviceNamed(ctx context.Context, args []string) (string, error) {
 		return "", err
 	}
 	if slices.ContainsFunc(s.Devices, func(d client.Device) bool { return d.ID == r.ID }) {
-		return "", usage("%s is a fence device, not a service; what depends on it: ha ready --without %[1]s,NODE", r.ID)
+		return "", usage("%s is a fence device, not a service; to see what depends on it: ha ready --without %[1]s,NODE", r.ID)
 	}
 	top := slices.IndexFunc(s.Resources, func(top client.Resource) bool { return contains(&top, r.ID) })
 	return s.Resources[top].ID, nil

@@ -53,9 +53,9 @@ func expected(e *readiness.Effect) string {
 func (p readyText) cell(e *readiness.Effect) string {
 	switch {
 	case e == nil, e.Outcome == readiness.Fewer:
-		return "serves on"
+		return "unaffected"
 	case e.Outcome == readiness.Waits:
-		return p.warn("waits for you")
+		return p.warn("manual recovery")
 	case e.Outcome == readiness.Stops:
 		return p.warn("stops")
 	case e.Outcome == readiness.Moves:
@@ -67,14 +67,14 @@ func (p readyText) cell(e *readiness.Effect) string {
 func (p readyText) overview(r *client.Readiness) {
 	p.verdict(&r.Verdict)
 	if r.Unknown != "" {
-		fmt.Fprintf(p.out, "\nNothing can be foreseen: %s.\n", r.Unknown)
+		fmt.Fprintf(p.out, "\nNo forecast is possible: %s.\n", r.Unknown)
 		return
 	}
 	p.matrix(r)
 	p.reserves(r)
 	if len(r.Pairs) > 0 {
 		t := &table{}
-		p.heading(t, "TWO AT ONCE", "THEN")
+		p.heading(t, "DOUBLE FAILURE", "THEN")
 		for _, s := range r.Pairs {
 			t.add(s.Text, p.summary(&s))
 		}
@@ -147,11 +147,11 @@ func (p readyText) reserves(r *client.Readiness) {
 		add("Quorum", "%s", p.warn(r.Quorum.Risk))
 	}
 	for _, f := range r.Fencing {
-		takes, proven := expected(&readiness.Effect{Outage: f.Takes, Guess: f.Basis == readiness.Guessed}), "never proven"
+		takes, proven := expected(&readiness.Effect{Outage: f.Takes, Guess: f.Basis == readiness.Guessed}), "never tested"
 		if !f.Proven.IsZero() {
-			proven = "proven " + ago(time.Now(), f.Proven)
+			proven = "tested " + ago(time.Now(), f.Proven)
 		} else if !f.Replaced.IsZero() {
-			proven = p.warn(fmt.Sprintf("never proven: the host was replaced %s; check the device, then test it with 'ha fence %s'", ago(time.Now(), f.Replaced), f.Node))
+			proven = p.warn(fmt.Sprintf("never tested: the host was replaced %s; check the device, then test it with 'ha fence %s'", ago(time.Now(), f.Replaced), f.Node))
 		}
 		switch {
 		case !f.Works:
@@ -164,7 +164,7 @@ func (p readyText) reserves(r *client.Readiness) {
 	}
 	if r.Stateless && len(r.Fencing) == 0 {
 		add("Fencing", "not needed: all services are stateless")
-		add("Fencing", "nodes that cannot hear each other both answer for a VRRP address")
+		add("Fencing", "nodes that cannot reach each other both answer for a VRRP address")
 	}
 	for _, n := range r.Links {
 		if len(n.Down) == 0 {
@@ -194,7 +194,7 @@ func (p readyText) summary(s *readiness.Scenario) string {
 	}
 	switch {
 	case names == nil:
-		return "all serves on"
+		return "all unaffected"
 	case s.Outcome.Lasting():
 		return p.warn("down until fixed: ") + readiness.List(names)
 	}
@@ -213,10 +213,10 @@ func (p readyText) notes(r *client.Readiness) {
 		fmt.Fprintln(p.out, "\n"+p.faint(strings.Replace(readiness.NeedsCarrier, ". ", ".\n", 1)))
 	}
 	if slices.ContainsFunc(r.Singles, func(s readiness.Scenario) bool { return guesses(s.Effects) }) {
-		fmt.Fprintln(p.out, p.faint("\n~ is partly a guess. 'ha drill SERVICE' measures it, with --fence the fencing too."))
+		fmt.Fprintln(p.out, p.faint("\nTimes with ~ are partly estimated. 'ha drill SERVICE' measures them; --fence includes the fencing."))
 	}
 	if n := r.Skipped + r.SkippedPairs; n > 0 {
-		fmt.Fprintln(p.out, p.faint(fmt.Sprintf("\nA cluster of this size leaves no time for %d more cases; --without answers any of them.", n)))
+		fmt.Fprintln(p.out, p.faint(fmt.Sprintf("\n%d more cases were skipped because of the cluster's size; --without evaluates any of them.", n)))
 	}
 }
 
@@ -236,7 +236,7 @@ func (p readyText) columns(first string, e *readiness.Effect) []string {
 	}
 	switch e.Outcome {
 	case readiness.Fewer:
-		return []string{first, "serves on", "with fewer instances"}
+		return []string{first, "unaffected", "with fewer instances"}
 	case readiness.Restarts:
 		return []string{first, "restarts", away}
 	case readiness.Moves:
@@ -255,7 +255,7 @@ func (p readyText) effects(effects []readiness.Effect) {
 
 func (p readyText) scenario(s *readiness.Scenario, service string) {
 	if len(s.Effects) == 0 {
-		fmt.Fprintf(p.out, "If %s, %s stays as it is.\n", s.Text, cmp.Or(service, "every service"))
+		fmt.Fprintf(p.out, "If %s, %s is unaffected.\n", s.Text, cmp.Or(service, "every service"))
 	} else {
 		fmt.Fprintf(p.out, "If %s:\n", s.Text)
 		p.effects(s.Effects)
@@ -279,9 +279,9 @@ func (p readyText) service(r *client.Readiness) {
 		fmt.Fprintf(p.out, "%s is %s; to see why: ha explain %[1]s\n", s.ID, s.State)
 		return
 	case s.Ready:
-		fmt.Fprintf(p.out, "%s serves on %s, and is %s.\n", s.ID, readiness.List(s.On), p.good("ready"))
+		fmt.Fprintf(p.out, "%s runs on %s, and is %s.\n", s.ID, readiness.List(s.On), p.good("ready"))
 	default:
-		fmt.Fprintf(p.out, "%s serves on %s, and is %s.\n", s.ID, readiness.List(s.On), p.warn("not ready"))
+		fmt.Fprintf(p.out, "%s runs on %s, and is %s.\n", s.ID, readiness.List(s.On), p.warn("not ready"))
 		if s.Worst != nil && s.Worst.Mend != nil {
 			fmt.Fprintln(p.out, "  try: "+p.bold(s.Worst.Mend.Command))
 		}
@@ -297,9 +297,9 @@ func (p readyText) service(r *client.Readiness) {
 			pairs.add(p.columns("  "+x.Text, &x.Effects[0])...)
 		}
 	}
-	fmt.Fprintln(p.out, "\n"+p.bold("One failure")+" (it notices no other)")
+	fmt.Fprintln(p.out, "\n"+p.bold("Single failures")+" (no others affect it)")
 	if singles.print(p.out); pairs.rows != nil {
-		fmt.Fprintln(p.out, "\n"+p.bold("Two at once")+" (other pairs do no more than one of the two)")
+		fmt.Fprintln(p.out, "\n"+p.bold("Double failures")+" (the others are no worse than a single failure)")
 		pairs.print(p.out)
 	}
 	p.notes(r)

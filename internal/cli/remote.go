@@ -25,7 +25,7 @@ func refuseRemote(cmd *cobra.Command, _ []string) error {
 	switch cmd.CommandPath() {
 	case "ha init", "ha join", "ha token", "ha tiebreaker init", "ha witness serve", "ha witness add", "ha witness list", "ha witness remove":
 		if os.Getenv("HA_SERVER") != "" {
-			return usage("'%s' works on the host where it is typed: unset HA_SERVER", cmd.CommandPath())
+			return usage("'%s' works only on the local host: unset HA_SERVER", cmd.CommandPath())
 		}
 	}
 	return nil

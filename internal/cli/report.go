@@ -32,21 +32,23 @@ const reportTime = 20 * time.Second
 func newReport() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "report [FILE]",
-		Short: "Collect what somebody needs to help you, without secrets",
-		Long: `Write a tar.gz with the status, the events, the configuration and its history, the links, the fencings, and of each node its
-own view, its system, the last 4 MiB of its log and the last 200 journal lines of up to 20 units, failed ones first.
-It needs no ssh and no quorum. Without a daemon it has what is on this host.
+		Short: "Collect diagnostics for a support request, without secrets",
+		Long: `Write a tar.gz with the status, events, configuration and its history, links and fencing history.
+For each node it includes its own view, system information, the last 4 MiB of its log, and the last
+200 journal lines of up to 20 units, failed ones first. Neither ssh nor quorum is needed. Without a
+daemon, only this host's files are collected.
 
-Keys are never read. Whatever is hidden from viewers is hidden here, also in the logs: parameters and attributes that might hold
-a secret, alert recipients, join tokens, and what follows words like "password=". Names and addresses stay, and so does a
-secret that nothing marks as one: look through the files before you pass them on.
+Keys are never read. Everything that is hidden from viewers is redacted, also in logs: parameters
+and attributes that might hold a secret, alert recipients, join tokens, and values after words like
+"password=". Names, addresses and unrecognized secrets remain, so review the files before you share
+them.
 
-The exit code is 3 if the report is written and something is missing from it.`,
+The exit code is 3 if the report was written but is incomplete.`,
 		Example: "  ha report\n  ha report --last 2h /tmp/failover.tar.gz",
 		Args:    cobra.MaximumNArgs(1),
 	}
 	o := addOutputFile(cmd)
-	last := addPeriod(cmd, "last", "how far back events and systemd's journal go (default 7d)")
+	last := addPeriod(cmd, "last", "period of events and journal entries to include (default 7d)")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := needAdmin(cmd.Context()); err != nil {
 			return err
@@ -56,7 +58,7 @@ The exit code is 3 if the report is written and something is missing from it.`,
 		name := stamped("ha-report")
 		data, err := r.archive(cmd.Context(), name)
 		if err == nil {
-			err = o.write(args, name+".tar.gz", data, fmt.Sprintf("%d files, %d KiB; look through them before you pass them on", len(r.files), len(data)>>10+1), r.missing)
+			err = o.write(args, name+".tar.gz", data, fmt.Sprintf("%d files, %d KiB; review them before you share them", len(r.files), len(data)>>10+1), r.missing)
 		}
 		if err == nil && len(r.missing) > 0 {
 			err = &ExitError{Code: ExitTrouble}
@@ -116,7 +118,7 @@ func (r *supportReport) addHost(node string, files map[string]string) {
 
 func (r *supportReport) collect(ctx context.Context, progress io.Writer) {
 	s, err := connect().Status(ctx)
-	if !r.got("all that the daemon knows", err) || len(s.Nodes) == 0 && !r.got("the other nodes", errors.New("this one has no state")) {
+	if !r.got("the daemon's data", err) || len(s.Nodes) == 0 && !r.got("the other nodes", errors.New("this one has no state")) {
 		root := daemon.Root(rootDir)
 		r.addHost(daemon.DefaultNode(), daemon.HostFiles(ctx, root, Version, r.since))
 		if doc, err := readConfig(root.Configuration(), variableFlags{}); r.got("the configuration", err) {
@@ -124,7 +126,7 @@ func (r *supportReport) collect(ctx context.Context, progress io.Writer) {
 		}
 		return
 	}
-	fmt.Fprintf(progress, "asking %d nodes\n", len(s.Nodes))
+	fmt.Fprintf(progress, "querying %d nodes\n", len(s.Nodes))
 	var text strings.Builder
 	printStatus(&text, style{}, s)
 	r.files["status.txt"] = text.String()

@@ -19,9 +19,9 @@ func newResource() *cobra.Command {
 	cmd := &cobra.Command{Use: "resource", Short: "Move, restart, stop and clean up resources"}
 	cmd.AddCommand(newMove(), newClear(), newRestart(), newCleanup(),
 		alias(resourceSwitch("stop", "Stopped", "Stop a resource and keep it stopped"), "disable"),
-		alias(resourceSwitch("start", "", "Let a stopped resource run again"), "enable"),
-		newManage("unmanage", "Leave a resource alone, whatever happens to it", "%[1]s is left alone until 'ha resource manage %[1]s'"),
-		newManage("manage", "Look after a resource again that was left alone", "%s is looked after"))
+		alias(resourceSwitch("start", "", "Allow a stopped resource to run again"), "enable"),
+		newManage("unmanage", "Keep monitoring a resource, but do not start, stop or recover it", "%[1]s is unmanaged until 'ha resource manage %[1]s'"),
+		newManage("manage", "Manage an unmanaged resource again", "%s is managed"))
 	cmd.AddCommand(newBan(), newResourceProbe(), newResourceTest(), newResourceLogs(), maintenanceSwitch("resource", "maintenance", true), maintenanceSwitch("resource", "ready", false))
 	return cmd
 }
@@ -29,11 +29,14 @@ func newResource() *cobra.Command {
 func newMove() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "move RESOURCE [NODE]",
-		Short: "Move a resource to a node or away from where it is",
-		Long: "Move a resource to a node, or without NODE away from where it is. It stays there, whatever other node is preferred, until it has to\n" +
-			"leave (its node is lost, drained or stopped, or it fails there) or 'ha resource clear' frees it. No constraint is left behind.\n\n" +
-			"Of a promotable clone the promoted role moves, and only to an instance that its agent finds fit. The switchover of a postgres\n" +
-			"block is refused, before anything stops, unless the target is a replica that confirms commits.",
+		Short: "Move a resource to another node (switchover)",
+		Long: `Move a resource to NODE, or without NODE off its current node. It stays there, regardless of
+preferences, until it has to leave (the node is lost, drained or stopped, or the resource fails
+there) or you run 'ha resource clear'. No constraint is left behind.
+
+For a promotable clone the promoted role moves, and only to an instance that its agent considers
+eligible. The switchover of a postgres block is refused, before anything stops, unless the target is
+a replica that confirms commits.`,
 		Example: `  ha resource move site beta
   ha resource move site`,
 		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: completeMove,
@@ -68,7 +71,7 @@ func newMove() *cobra.Command {
 			if already {
 				fmt.Fprintf(out, "%s already runs on %s\n", r.ID, order.Node)
 			} else {
-				fmt.Fprintf(out, "%s is to move\n", r.ID)
+				fmt.Fprintf(out, "the move of %s was requested\n", r.ID)
 				warnOf(cmd, a.Result)
 			}
 			return nil
@@ -124,7 +127,7 @@ func newMove() *cobra.Command {
 }
 
 // errRemoved says that somebody else has removed what a command waits for.
-var errRemoved = errors.New("it is not configured any more")
+var errRemoved = errors.New("it is no longer configured")
 
 // whyNot returns a line on what keeps a move from taking effect now, if anything does.
 func whyNot(ctx context.Context, o client.Order) string {
@@ -173,9 +176,9 @@ func findResource(s *client.Status, id string) (*client.Resource, error) {
 		return nil, usage("there is no resource %q; did you mean %q?", id, near)
 	}
 	if len(known) == 0 {
-		return nil, usage("there is no resource %q, nor any other yet: 'ha apply FILE' configures them", id)
+		return nil, usage("there is no resource %q, and none is configured yet; see 'ha apply'", id)
 	}
-	return nil, usage("there is no resource %q; 'ha status' shows those that there are", id)
+	return nil, usage("there is no resource %q; 'ha status' lists all resources", id)
 }
 
 // runsOn lists the nodes where a resource, or any member of it, is active.
@@ -240,7 +243,7 @@ func untouched(r *client.Resource) string {
 func newCleanup() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cleanup [RESOURCE]",
-		Short: "Forget failures, so that a resource may run again where it failed",
+		Short: "Reset fail counts, so that a resource may run again where it failed",
 		Example: `  ha resource cleanup nginx
   ha resource cleanup --node beta`,
 		Args: cobra.MaximumNArgs(1), ValidArgsFunction: completeResources,
@@ -258,7 +261,7 @@ func newCleanup() *cobra.Command {
 		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), cluster.HistoryForget{Node: order.Node, Resource: order.Resource, Failcount: true})
 		}
-		fmt.Fprintln(cmd.OutOrStdout(), "failures forgotten")
+		fmt.Fprintln(cmd.OutOrStdout(), "fail counts reset")
 		return nil
 	}
 	return cmd
@@ -292,7 +295,7 @@ func resourceSwitch(use, role, short string) *cobra.Command {
 		if role == "" {
 			fmt.Fprintf(cmd.OutOrStdout(), "%s may run again\n", r.ID)
 		} else {
-			fmt.Fprintf(cmd.OutOrStdout(), "%s is to stop, and to stay so until 'ha resource start %s'\n", r.ID, r.ID)
+			fmt.Fprintf(cmd.OutOrStdout(), "%s will stop, and stay stopped until 'ha resource start %s'\n", r.ID, r.ID)
 		}
 		return nil
 	}

@@ -25,20 +25,23 @@ const restartMargin = 15 * time.Second
 func newRestart() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restart RESOURCE",
-		Short: "Stop a resource and what depends on it, and start it again",
-		Long: "Stop a resource and what depends on it, and start it again on the same node. The cluster completes the restart by itself,\n" +
-			"even if this command, this host or the leader dies. If the stop takes longer than --wait, the resource may start again.\n" +
-			"A clone is restarted one instance at a time, unless it is promotable or unique. That halts at the first failed start or check.\n" +
-			"The replicas of a postgres block restart one at a time too, followed by one switchover and the former primary.",
+		Short: "Restart a resource and its dependents",
+		Long: `Stop a resource and its dependents, and start them again on the same node. The cluster completes the
+restart even if this command, this host or the leader fails. If the stop takes longer than --wait,
+the resource may start again.
+
+A clone gets a rolling restart, unless it is promotable or unique. That halts at the first failed
+start or health check. The replicas of a postgres block also restart one at a time, followed by one
+switchover and the former primary.`,
 		Example: "  ha resource restart nginx",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeResources,
 	}
 	f := addOrderFlags(cmd)
-	wait := cmd.Flags().Duration("wait", ops.RestartLimit, "how long each half may take; 0: do not wait")
+	wait := cmd.Flags().Duration("wait", ops.RestartLimit, "how long to wait for the stop, and then for the start; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
 		if *wait < 0 {
-			return usage("--wait wants a time such as 2m, or 0, not %s", *wait)
+			return usage("--wait needs a duration such as 2m, or 0, not %s", *wait)
 		}
 		order := client.Order{Do: "restart", Resource: args[0], For: *wait}
 		if *f.dryRun {
@@ -66,7 +69,7 @@ func newRestart() *cobra.Command {
 			case *wait == 0 && *f.asJSON:
 				return printJSON(out, map[string]any{"resource": r.ID})
 			case *wait == 0:
-				fmt.Fprintf(out, "%s is restarting; 'ha wait' waits for the end of that\n", r.ID)
+				fmt.Fprintf(out, "%s is restarting; 'ha wait' waits until it is complete\n", r.ID)
 				return nil
 			}
 			if a.Result.Rolling != nil {
@@ -113,7 +116,7 @@ func newRestart() *cobra.Command {
 			return fmt.Errorf("%s could not be stopped: the stop has failed, timed out or was cancelled; it is now %s\n"+
 				"if that stop is still running, it completes first, and more downtime follows: see 'ha wait'", r.ID, stateAndNodes(now))
 		case !again(now):
-			return fmt.Errorf("%s was stopped, and does not run again: it is %s; see 'ha status'", r.ID, now.State)
+			return fmt.Errorf("%s was stopped, but has not started again: it is %s; see 'ha status'", r.ID, now.State)
 		case !*f.asJSON:
 			fmt.Fprintf(out, "%s restarted on %s\n", r.ID, orNone(on))
 		}

@@ -19,14 +19,14 @@ func printable(cmd *cobra.Command, cfg *cluster.Config) (*cluster.Config, error)
 	if !ok || bytes.Equal(config.Format(shown), config.Format(cfg)) {
 		return cfg, nil
 	}
-	const better = `better keep them apart: password = file("/etc/ha/NAME")`
+	const better = `consider keeping them in files: password = file("/etc/ha-secrets/NAME")`
 	if out.terminal {
-		fmt.Fprintf(cmd.ErrOrStderr(), "secrets are shown as %s; a file gets them ('%s > FILE'); %s\n", cluster.HiddenValue, cmd.CommandPath(), better)
+		fmt.Fprintf(cmd.ErrOrStderr(), "secrets are shown as %s; redirect the output to include them ('%s > FILE'); %s\n", cluster.HiddenValue, cmd.CommandPath(), better)
 		return shown, nil
 	}
 	changed, err := keepPrivate(cmd)
 	if changed {
-		fmt.Fprintf(cmd.ErrOrStderr(), "the file has passwords: only its owner may read it now; %s\n", better)
+		fmt.Fprintf(cmd.ErrOrStderr(), "the file contains passwords, and is now readable only by its owner; %s\n", better)
 	}
 	return cfg, err
 }
@@ -47,7 +47,7 @@ func keepPrivate(cmd *cobra.Command) (bool, error) {
 		return false, err
 	}
 	if err := file.Chmod(info.Mode().Perm() &^ 0o077); err != nil {
-		return false, fmt.Errorf("others could read the secrets in this file: %w", err)
+		return false, fmt.Errorf("cannot restrict access to the secrets in this file: %w", err)
 	}
 	return true, nil
 }

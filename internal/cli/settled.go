@@ -23,7 +23,7 @@ type notDone struct{ error }
 
 // waitStatus waits until done says so, at most for limit. It follows the daemon across a reload.
 func waitStatus(ctx context.Context, limit time.Duration, done func(*client.Status) bool) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, notDone{fmt.Errorf("not done after %s; the cluster goes on with it, as 'ha status' shows", limit)})
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, notDone{fmt.Errorf("not complete after %s; the cluster continues, see 'ha status'", limit)})
 	defer cancel()
 	errDone := errors.New("done")
 	var index uint64
@@ -44,7 +44,7 @@ func waitStatus(ctx context.Context, limit time.Duration, done func(*client.Stat
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
 		case !answered && (again || err == nil):
-			return errors.New("the daemon here has ended; see 'ha status' on another node")
+			return errors.New("the local daemon has exited; run 'ha status' on another node")
 		case !answered:
 			return err
 		}

@@ -20,23 +20,23 @@ func newSim() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:    "sim",
 		Hidden: true,
-		Short:  "Run the core through simulated, hostile worlds",
-		Long: `Runs the real core in simulated worlds: clocks, networks, disks, power, fence
-devices, agents and administrators that fail as a seed says. Each run is checked
-against what really happened in its world. The same seed makes the same run.`,
+		Short:  "Test the core in a deterministic simulation with faults",
+		Long: `Run the real core in a simulation whose clocks, networks, disks, power, fence devices, agents and
+administrators fail as a seed determines. Each run is checked against what really happened in the
+simulation. The same seed gives the same run.`,
 		Example: "  ha sim --seeds 500 --minutes 10\n  ha sim --seed 17 --trace\n  ha sim --seed 17 --shrink",
 		Args:    cobra.NoArgs,
 	}
-	seeds := cmd.Flags().Int("seeds", 100, "how many seeds to run")
-	first := cmd.Flags().Uint64("first", 1, "the first of them")
+	seeds := cmd.Flags().Int("seeds", 100, "number of seeds to run")
+	first := cmd.Flags().Uint64("first", 1, "the first seed")
 	seed := cmd.Flags().Uint64("seed", 0, "run this seed only")
-	minutes := cmd.Flags().Float64("minutes", 10, "simulated minutes of trouble in each run")
+	minutes := cmd.Flags().Float64("minutes", 10, "simulated minutes of faults in each run")
 	trace := cmd.Flags().Bool("trace", false, "with --seed: print what happens")
-	shrink := cmd.Flags().Bool("shrink", false, "make every failed run small, by leaving out faults as long as it still fails (one of each kind is always)")
+	shrink := cmd.Flags().Bool("shrink", false, "minimize every failed run by removing faults while it still fails (always done for one failure of each kind)")
 	limit := cmd.Flags().Duration("for", 0, "begin no further seed after this time (0: all seeds)")
 	rideOut := cmd.Flags().Bool("ride-out", false, "inject only faults that the cluster must ride out; any fencing or stop of a service fails the run")
-	database := cmd.Flags().Bool("database", false, "give each world a replicated database, and check that no acknowledged commit is lost")
-	tiebreaker := cmd.Flags().Bool("tiebreaker", false, "give each world two nodes and a tie-breaker, whose store fails too")
+	database := cmd.Flags().Bool("database", false, "give each run a replicated database, and check that no acknowledged commit is lost")
+	tiebreaker := cmd.Flags().Bool("tiebreaker", false, "give each run two nodes and a tie-breaker, whose store fails too")
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *minutes <= 0 || *seeds <= 0 {

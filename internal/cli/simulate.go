@@ -31,10 +31,11 @@ func newSimulate() *cobra.Command {
 	o := &simulateOptions{}
 	cmd := &cobra.Command{
 		Use:   "simulate [FILE]",
-		Short: "Show what the cluster would do in a recorded or imagined situation",
-		Long: "Show what the cluster would do, and why. The situation is that of this cluster now, or what a file describes: a Pacemaker CIB (XML), a\n" +
-			"situation that --save wrote, or a configuration (HCL) with the status that --status names (without one, all nodes are up and nothing\n" +
-			"runs). Every action is pretended to succeed. Nothing is changed.",
+		Short: "Show what the cluster would do in a recorded or hypothetical situation",
+		Long: `Show what the cluster would do, and why. The input is the current state of this cluster, or a file:
+a Pacemaker CIB (XML), a situation written by --save, or a configuration (HCL) with the status from
+--status (default: all nodes are online and nothing runs). Every action is assumed to succeed.
+Nothing is changed.`,
 		Example: "  ha simulate --fail alpha\n" +
 			"  ha simulate --fail alpha --op db_monitor_10s@beta=1 cib.xml\n" +
 			"  ha simulate --save now.json; ha simulate --status now.json new.hcl\n" +
@@ -51,16 +52,16 @@ func newSimulate() *cobra.Command {
 	}
 	o.vars.add(cmd)
 	f := cmd.Flags()
-	f.StringVar(&o.at, "at", "", "the moment to pretend it is, such as \"2026-07-01 12:00\" (default: the one recorded in the file, else now)")
-	f.StringVar(&o.status, "status", "", "situation that --save wrote, whose status goes with a configuration")
+	f.StringVar(&o.at, "at", "", "the simulated time, such as \"2026-07-01 12:00\" (default: the one recorded in the file, else now)")
+	f.StringVar(&o.status, "status", "", "situation written by --save, to use as the status for a configuration")
 	f.StringVar(&o.save, "save", "", "write this cluster's situation to a file, and do nothing else")
-	f.StringArrayVar(&o.fail, "fail", nil, "let this cluster node be lost first (may be repeated)")
-	f.StringArrayVar(&o.ops, "op", nil, "let this operation result come in first: RESOURCE_OPERATION_INTERVAL@NODE=RC (may be repeated)")
-	f.StringArrayVar(&o.failing, "op-fail", nil, "let this operation of the plan have that result: RESOURCE_OPERATION_INTERVAL@NODE=RC (may be repeated)")
+	f.StringArrayVar(&o.fail, "fail", nil, "simulate the loss of this node (repeatable)")
+	f.StringArrayVar(&o.ops, "op", nil, "inject this operation result first: RESOURCE_OPERATION_INTERVAL@NODE=RC (repeatable)")
+	f.StringArrayVar(&o.failing, "op-fail", nil, "give an operation of the plan this result: RESOURCE_OPERATION_INTERVAL@NODE=RC (repeatable)")
 	f.StringVar(&o.format, "format", "text", "text, or judge: neutral JSON for comparing schedulers")
-	f.BoolVar(&o.json, "json", false, "print JSON for programs")
+	f.BoolVar(&o.json, "json", false, "print JSON")
 	f.BoolVar(&o.scores, "scores", false, "show placement and promotion scores")
-	f.BoolVar(&o.steps, "steps", false, "show every step, in an order in which they can be done")
+	f.BoolVar(&o.steps, "steps", false, "show every step in execution order")
 	f.BoolVar(&o.dot, "dot", false, "print the action graph for graphviz")
 	f.BoolVar(&o.svg, "svg", false, "print the action graph as an SVG picture")
 	cmd.MarkFlagsMutuallyExclusive("json", "dot", "svg", "format")
@@ -97,7 +98,7 @@ func (o *simulateOptions) run(ctx context.Context, stdout, stderr io.Writer, fil
 	defer out.Flush()
 	if o.save != "" {
 		if file != "" {
-			return usage("--save writes this cluster's situation; it goes with no FILE")
+			return usage("--save writes this cluster's situation; it takes no FILE")
 		}
 		return saveSituation(ctx, o.save)
 	}
@@ -143,7 +144,7 @@ func (o *simulateOptions) situation(ctx context.Context, file string) (*simulati
 	if o.at != "" {
 		at, ok := rehearsal.Moment(o.at, s.At)
 		if !ok {
-			return nil, usage("--at %q is no time like \"2026-07-01 12:00\" or 2026-07-01T12:00:00Z", o.at)
+			return nil, usage("--at %q is not a time such as \"2026-07-01 12:00\" or 2026-07-01T12:00:00Z", o.at)
 		}
 		s.At = at.Local()
 	}
@@ -179,7 +180,7 @@ func (o *simulateOptions) read(ctx context.Context, s *simulation, file string) 
 		}
 		s.of(state)
 		if s.status.Quorate = now.Quorate; !now.Quorate {
-			s.Warnings = append(s.Warnings, fmt.Sprintf("%s has no quorum: what other nodes do is as of %s", now.Node, now.AsOf.Format(time.DateTime)))
+			s.Warnings = append(s.Warnings, fmt.Sprintf("%s has no quorum: the state of the other nodes is as of %s", now.Node, now.AsOf.Format(time.DateTime)))
 			for _, n := range now.Nodes {
 				if n.State == "unclean" {
 					_ = s.lose(n.Name) // it is a member
@@ -215,7 +216,7 @@ func (o *simulateOptions) read(ctx context.Context, s *simulation, file string) 
 			cfg.Nodes = append(cfg.Nodes, cluster.Node{ID: name, Name: name})
 		}
 		if len(names) > 0 {
-			s.Warnings = append(s.Warnings, fmt.Sprintf("%s has no node blocks: the nodes that it names elsewhere are taken, %s", file, strings.Join(names, ", ")))
+			s.Warnings = append(s.Warnings, fmt.Sprintf("%s has no node blocks: using the nodes that it names elsewhere: %s", file, strings.Join(names, ", ")))
 		} else {
 			s.Warnings = append(s.Warnings, fmt.Sprintf("%s names no nodes, so nothing can run: add for example node \"alpha\" {}", file))
 		}
@@ -234,7 +235,7 @@ func (o *simulateOptions) read(ctx context.Context, s *simulation, file string) 
 // readCluster takes a CIB, with what is wrong with it as warnings.
 func (o *simulateOptions) readCluster(s *simulation, file, text string) error {
 	if o.status != "" {
-		return usage("--status goes with a configuration; %s has its status inside", file)
+		return usage("--status is only for a configuration; %s contains its own status", file)
 	}
 	cib, err := pacemaker.Parse(text, pacemaker.Options{Lenient: true})
 	if err != nil {

@@ -131,11 +131,11 @@ func TestSimulateRefusesBadInput(t *testing.T) {
 		{[]string{"--op", "web", shop}, `--op: "web" is not RESOURCE_OPERATION_INTERVAL@NODE=RC`},
 		{[]string{"--op", "mail_start_0@beta=1", shop}, "no resource mail is configured"},
 		{[]string{"--format", "yaml", shop}, `--format can be text or judge, not "yaml"`},
-		{[]string{"--at", "noon", shop}, `--at "noon" is no time`},
+		{[]string{"--at", "noon", shop}, `--at "noon" is not a time`},
 		{[]string{"--save", "x.json", shop}, "--save writes this cluster's situation"},
 		{[]string{broken[:len(broken)-4]}, "no such file"},
 		{[]string{"--status", shop, "testdata/simulate/small.hcl"}, "read situation from"},
-		{[]string{"--status", "x.json", shop}, "--status goes with a configuration"},
+		{[]string{"--status", "x.json", shop}, "--status is only for a configuration"},
 	}
 	for _, tt := range tests {
 		_, err := simulate(t, tt.args...)

@@ -27,7 +27,7 @@ func (o *simulateOptions) print(out io.Writer, st style, s *simulation) {
 		printScores(out, st, s.Plan)
 	}
 	if !s.Plan.Recheck.IsZero() {
-		fmt.Fprintf(out, "\ntime alone may change this at %s\n", s.Plan.Recheck.Local().Format("2006-01-02 15:04:05 MST"))
+		fmt.Fprintf(out, "\na time-based rule or timeout may change this at %s\n", s.Plan.Recheck.Local().Format("2006-01-02 15:04:05 MST"))
 	}
 }
 
@@ -94,7 +94,7 @@ func printMoves(out io.Writer, st style, s *simulation) {
 		t.add("  "+st.bold(m.What), m.Instance, where, st.faint(strings.TrimPrefix(m.Reason, "on "+m.To+": ")))
 	}
 	if len(t.rows) == 0 {
-		fmt.Fprintln(out, "\nno service is touched")
+		fmt.Fprintln(out, "\nno service is affected")
 		return
 	}
 	fmt.Fprintln(out, "\nthe cluster would")
@@ -186,18 +186,18 @@ func printIdle(out io.Writer, st style, s *simulation) {
 	for _, p := range s.Plan.Placements {
 		switch {
 		case lost[p.Instance] != "":
-			t.add("  "+p.Instance, st.bad("unknown"), st.faint("it was on "+lost[p.Instance]+", and is recovered only when that is off for sure"))
+			t.add("  "+p.Instance, st.bad("unknown"), st.faint("it was on "+lost[p.Instance]+", and is recovered only once that node is known to be off"))
 		case p.Blocked && len(p.Current) > 0:
-			t.add("  "+p.Instance, st.warn("left alone"), st.faint(why[p.Instance]))
+			t.add("  "+p.Instance, st.warn("unmanaged"), st.faint(why[p.Instance]))
 		case there[p.Resource+" on "+p.Node]: // maybe under another number, that of what has been found there since
 		case p.Node != "" && !active[p.Instance]:
-			t.add("  "+p.Instance, st.warn("not running"), st.faint("would be on "+p.Node+", but has to wait for something that cannot happen"))
+			t.add("  "+p.Instance, st.warn("not running"), st.faint("would be on "+p.Node+", but depends on an action that cannot run"))
 		case !active[p.Instance]:
 			t.add("  "+p.Instance, st.warn("not running"), st.faint(why[p.Instance]))
 		}
 	}
 	if len(t.rows) > 0 {
-		fmt.Fprintln(out, "\nin the end")
+		fmt.Fprintln(out, "\nfinal placement")
 		t.print(out)
 	}
 }

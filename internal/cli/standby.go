@@ -18,7 +18,7 @@ import (
 func newStandby() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "standby NODE",
-		Short: "Move everything off a node and keep it empty",
+		Short: "Drain a node, and keep it empty",
 		Long: "Move everything off a node, keep it empty, and wait until its services run elsewhere. A service that no other node can run\n" +
 			"stops: on a terminal the command asks first, and with --if-safe it refuses. Use --if-safe for rolling updates.\n\n" +
 			"The exit code is 3 if the node is in standby and a service has failed to start on its new node.",
@@ -27,7 +27,7 @@ func newStandby() *cobra.Command {
 	}
 	f, lasts := addOrderFlags(cmd), addFor(cmd, true)
 	ifSafe := cmd.Flags().Bool("if-safe", false, "refuse if a service would be left down, and fail unless all have started in time")
-	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
+	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
 	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait for the stops, and then for the starts; 0: do not wait"+waitsForMigrations)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out, node := cmd.Context(), cmd.OutOrStdout(), args[0]

@@ -18,15 +18,15 @@ import (
 func newStatus() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
-		Short: "Show nodes, resources and troubles",
-		Example: `  ha status             what is now
-  ha status --watch     and whenever it changes
-  ha status --json      for programs
+		Short: "Show nodes, resources and problems",
+		Example: `  ha status             the current state
+  ha status --watch     update on every change
+  ha status --json      for scripts
   ha status --exit-code for monitoring`,
 		Args: cobra.NoArgs,
 	}
 	asJSON := addJSON(cmd)
-	watch := cmd.Flags().BoolP("watch", "w", false, "go on, and show every change")
+	watch := cmd.Flags().BoolP("watch", "w", false, "keep running, and show every change")
 	check := cmd.Flags().Bool("exit-code", false, "exit with 3 if there is a problem for which 'ha check' is CRITICAL")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		out := cmd.OutOrStdout()
@@ -333,11 +333,11 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 	}
 	switch {
 	case r.Maintenance && r.State == "unknown":
-		state += st.warn(" (not watched)")
+		state += st.warn(" (not monitored)")
 	case r.State == "unknown" && len(runsOn(r)) == 0:
 		state += st.faint(" (not running here)")
 	case r.Maintenance:
-		state = st.warn(r.State + " when last seen (maintenance: not watched)")
+		state = st.warn(r.State + " when last seen (maintenance: not monitored)")
 	case !r.Managed:
 		state += st.warn(" (unmanaged)")
 	}

@@ -15,16 +15,17 @@ import (
 
 func newTicket() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "ticket", Short: "Show, grant and revoke the tickets that say which site may run what",
-		Long: "A ticket says which of several clusters (sites) may run the resources that a ticket constraint names: they run only where it is granted.\n" +
-			"Nothing here makes sure that only one site has it: revoke it on one, see that its resources have stopped, then grant it on the other.",
+		Use: "ticket", Short: "Show, grant and revoke the tickets of a multi-site cluster",
+		Long: `Resources with a ticket constraint run only at the site (cluster) where the ticket is granted.
+Nothing ensures that only one site has it: revoke it at one site, check that its resources have
+stopped, then grant it at the other.`,
 	}
 	cmd.AddCommand(newTicketList(),
-		ticketSwitch("grant", "Let the resources that depend on a ticket run on this site", "is granted",
-			"is TICKET revoked on every other site, and has what depends on it stopped there? Data may be lost if not."),
-		ticketSwitch("revoke", "Take a ticket away: what depends on it follows its loss_policy", "is revoked", ""),
-		ticketSwitch("standby", "Stop what depends on a ticket in good order, and keep the ticket", "is in standby", ""),
-		ticketSwitch("activate", "End a ticket's standby", "is not in standby any more", ""))
+		ticketSwitch("grant", "Allow the resources that depend on a ticket to run at this site", "is granted",
+			"is TICKET revoked at every other site, and have its resources stopped there? Data may be lost if not."),
+		ticketSwitch("revoke", "Revoke a ticket; its resources follow their loss_policy", "is revoked", ""),
+		ticketSwitch("standby", "Stop a ticket's resources gracefully, and keep the ticket", "is in standby", ""),
+		ticketSwitch("activate", "End a ticket's standby", "is no longer in standby", ""))
 	return cmd
 }
 
@@ -111,7 +112,7 @@ func ticketSwitch(use, short, done, question string) *cobra.Command {
 		ValidArgsFunction: completeTickets,
 	}
 	f := addOrderFlags(cmd)
-	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
+	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
 	if question == "" {
 		cmd.Flags().Lookup("yes").Hidden = true
 	}

@@ -74,7 +74,7 @@ func TestTopThroughAFailover(t *testing.T) {
 
 func TestTopGivesTheTerminalBack(t *testing.T) {
 	p := newPane(t, 1)
-	if code, _, said := p.try("top"); code != 2 || !strings.Contains(said, "needs a terminal") {
+	if code, _, said := p.try("top"); code != 2 || !strings.Contains(said, "needs an interactive terminal") {
 		t.Errorf("without a terminal: exit code %d, %s", code, said)
 	}
 	// Unlike bash, sh does not mend the terminal's modes after a job.

@@ -85,7 +85,7 @@ location "home" {
 	h.screen(0, "db restarted on host2", "resource", "restart", "db")
 
 	everywhere("touch /run/start-db")
-	h.screen(1, "no login with ********|does not run again", "resource", "restart", "db")
+	h.screen(1, "no login with ********|has not started again", "resource", "restart", "db")
 	h.screen(3, "failed|no login with ********", "status", "--exit-code")
 	h.screen(0, "restarts db|no login with ********", "events", "-n", "20")
 	h.screen(0, "db", "explain", "db")

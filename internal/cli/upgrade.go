@@ -17,8 +17,8 @@ import (
 
 func newUpgrade() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "upgrade", Short: "Check an upgrade of ha beforehand, and follow it from node to node",
-		Example: `  ./ha upgrade check           the new program, before it is installed
+		Use: "upgrade", Short: "Check and follow a rolling upgrade of ha",
+		Example: `  ./ha upgrade check           the new binary, before it is installed
   ha upgrade wait              after it is installed on a node`,
 	}
 	cmd.AddCommand(newUpgradeCheck(), newUpgradeWait())
@@ -28,14 +28,13 @@ func newUpgrade() *cobra.Command {
 func newUpgradeCheck() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check",
-		Short: "Say what stands in the way of an upgrade to this program's version",
-		Long: `Say which nodes run which version, and what stands in the way of an upgrade to this
-program's: no quorum, a node that is lost or on its way in or out, a service that is
-starting, one that this version would stop, restart or move, or a fence device that this
-version would not use.
+		Short: "Check whether anything blocks an upgrade to this binary's version",
+		Long: `Show each node's version, and anything that blocks an upgrade to this binary's version: no quorum; a
+node that is lost, joining or leaving; a service that is starting, or that this version would stop,
+restart or move; or a fence device that this version would not use.
 
-Run the new program for it, as root on any node; it need not be installed. Nothing is changed.
-The exit code is 3 if something stands in the way.`,
+Run the new binary as root on any node; it need not be installed. Nothing is changed. The exit code
+is 3 if the upgrade is blocked.`,
 		Example: "  ./ha upgrade check", Args: cobra.NoArgs,
 	}
 	asJSON := addJSON(cmd)
@@ -55,7 +54,7 @@ The exit code is 3 if something stands in the way.`,
 func newUpgradeWait() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "wait",
-		Short:   "Wait until this node runs this program's version, and the next may follow",
+		Short:   "Wait until this node runs this binary's version, and the next can be upgraded",
 		Example: "  apt install ./linux-ha_*.deb && ha upgrade wait", Args: cobra.NoArgs,
 	}
 	asJSON := addJSON(cmd)
@@ -100,7 +99,7 @@ func upgradeAwaits(r *upgrade.Report) error {
 		return errors.New(r.Obstacles[0].Text)
 	}
 	if slices.Contains(r.Left(), r.Node) {
-		return fmt.Errorf("%s does not run version %s; install it, say 'systemctl reload ha', and see 'journalctl -u ha'", r.Node, r.Version)
+		return fmt.Errorf("%s does not run version %s; install it, run 'systemctl reload ha', and see 'journalctl -u ha'", r.Node, r.Version)
 	}
 	return nil
 }
@@ -122,13 +121,13 @@ func printUpgrade(out io.Writer, r *upgrade.Report, asJSON bool) error {
 		fmt.Fprintf(out, "%s %s\n  %s\n", st.warn("note:"), f.Text, f.Hint)
 	}
 	for _, f := range r.Obstacles {
-		fmt.Fprintf(out, "%s %s\n  %s\n", st.bad("in the way:"), f.Text, f.Hint)
+		fmt.Fprintf(out, "%s %s\n  %s\n", st.bad("blocker:"), f.Text, f.Hint)
 	}
 	switch left := r.Left(); {
 	case len(left) == 0:
 		fmt.Fprintln(out, st.good("every node runs "+r.Version))
 	case len(r.Obstacles) == 0:
-		fmt.Fprintf(out, "%s; still to upgrade, one at a time: %s\n", st.good("nothing stands in the way"), strings.Join(left, ", "))
+		fmt.Fprintf(out, "%s; still to upgrade, one at a time: %s\n", st.good("nothing blocks the upgrade"), strings.Join(left, ", "))
 	}
 	return nil
 }

@@ -18,31 +18,33 @@ import (
 func newWait() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "wait [NAME STATE]",
-		Short: "Wait until the cluster has nothing left to do, or until something is in a state",
-		Long: "Wait until the cluster has quorum and nothing left to do. That does not say that all is well: 'ha check' does. With NAME and\n" +
-			"STATE, wait until 'ha is' would say yes. It goes on waiting while the daemon here starts, or starts anew.\n\n" +
-			"The exit code is 1 if the time runs out.",
+		Short: "Wait until the cluster is idle, or a resource or node is in a state",
+		Long: `Wait until the cluster has quorum and no pending actions. That does not mean that it is healthy; use
+'ha check' for that. With NAME and STATE, wait until 'ha is' would succeed. The command keeps
+waiting while the local daemon starts or restarts.
+
+The exit code is 1 on timeout.`,
 		Example: `  ha apply --yes cluster.hcl && ha wait
   ha wait site started --on beta --timeout 30s
   ha wait gamma online`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 0 && len(args) != 2 {
-				return errors.New("type 'ha wait', or 'ha wait NAME STATE'")
+				return errors.New("usage: 'ha wait', or 'ha wait NAME STATE'")
 			}
 			return nil
 		},
 	}
 	asJSON := addJSON(cmd)
 	node := cmd.Flags().String("on", "", "the resource has to be in the state on this node")
-	timeout := cmd.Flags().Duration("timeout", 5*time.Minute, "how long to wait; 0: without end")
+	timeout := cmd.Flags().Duration("timeout", 5*time.Minute, "how long to wait; 0: no limit")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if *timeout < 0 {
-			return usage("--timeout %s lies in the past", *timeout)
+			return usage("--timeout %s is negative", *timeout)
 		}
 		if *node != "" && len(args) == 0 {
 			return usage("--on needs a resource and a state: ha wait RESOURCE started --on %s", *node)
 		}
-		look, said := pendingWork(), "the cluster has nothing left to do"
+		look, said := pendingWork(), "the cluster has no pending actions"
 		if len(args) > 0 {
 			look = func(ctx context.Context) ([]string, error) {
 				v, err := verdictOn(ctx, args[0], args[1], *node)
@@ -80,7 +82,7 @@ const progressPause = 3 * time.Second
 func waitFor(cmd *cobra.Command, limit time.Duration, look outstanding) ([]string, error) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), cmp.Or(limit, math.MaxInt64))
 	defer cancel()
-	waits, said, saidAt := []string{"an answer of the daemon"}, "", time.Now()
+	waits, said, saidAt := []string{"a response from the daemon"}, "", time.Now()
 	for {
 		began := time.Now()
 		now, err := look(ctx)

@@ -26,13 +26,15 @@ import (
 func newWeb() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "web",
-		Short: "Print an address that opens the cluster's web page and signs you in",
-		Long: "Print an address that opens the cluster's web page and signs you in, with your own role or a lower one. It works once, within\n" +
-			"ten minutes. Every node serves the page, on port 694.\n\n" +
-			"With --relay this command serves the page on 127.0.0.1 until it is interrupted, and passes requests on to the nodes. Use that\n" +
-			"behind ssh, or on your own machine with HA_SERVER: the browser then needs no way to the nodes, and warns of no certificate.",
+		Short: "Print a sign-in URL for the web UI",
+		Long: `Print a URL that opens the web UI and signs you in, with your own role or a lower one. It works
+once, within ten minutes. Every node serves the web UI on port 694.
+
+With --relay, this command serves the web UI on 127.0.0.1 until it is interrupted, and forwards
+requests to the nodes. Use that through ssh, or on your own machine with HA_SERVER. The browser then
+needs no route to the nodes, and shows no certificate warning.`,
 		Example: `  ha web
-  ha web --role viewer --for 30d                            for a screen on the wall
+  ha web --role viewer --for 30d                            for a wall display
   ssh -t -L 6940:127.0.0.1:6940 alpha sudo ha web --relay
   ha web --lab lab                                          the cluster of 'ha lab up'`,
 		Args: cobra.NoArgs,
@@ -40,16 +42,16 @@ func newWeb() *cobra.Command {
 	asJSON := addJSON(cmd)
 	role := cmd.Flags().String("role", "", "viewer, operator or admin (default: your own)")
 	lasts := addPeriod(cmd, "for", "end the session after this time, at most 30d (default 12h)")
-	relay := cmd.Flags().Bool("relay", false, "serve the page on 127.0.0.1 until interrupted")
-	port := cmd.Flags().Uint16("port", relayPort, "of the relay; 0: any that is free")
-	labName := cmd.Flags().String("lab", "", "relay the page of the lab with this `name`")
+	relay := cmd.Flags().Bool("relay", false, "serve the web UI on 127.0.0.1 until interrupted")
+	port := cmd.Flags().Uint16("port", relayPort, "port of the relay; 0: any free port")
+	labName := cmd.Flags().String("lab", "", "relay the web UI of the lab with this `name`")
 	cmd.RegisterFlagCompletionFunc("role", cobra.FixedCompletions([]string{"viewer", "operator", "admin"}, cobra.ShellCompDirectiveNoFileComp))
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
 		ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 		defer stop()
 		asked := client.SignIn{Role: cluster.AccessRole(*role), For: *lasts}
 		if asked.Role != "" && !slices.Contains(cluster.AccessRoles, asked.Role) {
-			return usage("there is no role %q: take viewer, operator or admin", *role)
+			return usage("there is no role %q; use viewer, operator or admin", *role)
 		}
 		var e *entrance
 		if *labName != "" {
@@ -150,7 +152,7 @@ func (e *entrance) print(cmd *cobra.Command, asJSON bool, explain func(io.Writer
 		return printJSON(cmd.OutOrStdout(), e)
 	}
 	fmt.Fprintln(cmd.OutOrStdout(), e.URL)
-	fmt.Fprintf(cmd.ErrOrStderr(), "\nThis address works once, within %.0f minutes. It signs you in as %s (%s) until %s.\n",
+	fmt.Fprintf(cmd.ErrOrStderr(), "\nThis URL works once, within %.0f minutes. It signs you in as %s (%s) until %s.\n",
 		api.CodeTime.Minutes(), e.Person, e.Role, e.Expires.Local().Format(time.DateTime))
 	explain(cmd.ErrOrStderr())
 	return nil
@@ -158,7 +160,7 @@ func (e *entrance) print(cmd *cobra.Command, asJSON bool, explain func(io.Writer
 
 func (e *entrance) explainCertificate(w io.Writer) {
 	if e.Fingerprint != "" {
-		fmt.Fprintf(w, "\nA browser warns of a certificate that the cluster has made itself. Go on if it shows this SHA-256 fingerprint:\n  %s\n", e.Fingerprint)
+		fmt.Fprintf(w, "\nThe browser will warn about the cluster's own certificate. Continue if it shows this SHA-256 fingerprint:\n  %s\n", e.Fingerprint)
 	}
-	fmt.Fprintf(w, "\nWithout that warning, or if you reach %[1]s by ssh only:\n  ssh -t -L %[2]d:127.0.0.1:%[2]d %[1]s sudo ha web --relay\n", e.Node, relayPort)
+	fmt.Fprintf(w, "\nTo avoid that warning, or if you reach %[1]s only by ssh:\n  ssh -t -L %[2]d:127.0.0.1:%[2]d %[1]s sudo ha web --relay\n", e.Node, relayPort)
 }

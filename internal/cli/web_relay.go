@@ -39,7 +39,7 @@ func labEntrance(ctx context.Context, name string, asked client.SignIn) (*entran
 		}
 		return e, json.Unmarshal([]byte(stdout), &e.Code)
 	}
-	return nil, fmt.Errorf("no node of lab %s signs you in: %s", name, said)
+	return nil, fmt.Errorf("cannot sign in to any node of lab %s: %s", name, said)
 }
 
 // listen takes a port on the loopback address only: what passes there is not encrypted.
@@ -65,9 +65,9 @@ func (e *entrance) relay() *page.Relay {
 
 func explainRelay(w io.Writer, l net.Listener) {
 	if os.Getenv("SSH_CONNECTION") != "" {
-		fmt.Fprintf(w, "Your ssh has to forward the port: -L %d:%s\n", l.Addr().(*net.TCPAddr).Port, l.Addr())
+		fmt.Fprintf(w, "Forward the port with ssh: -L %d:%s\n", l.Addr().(*net.TCPAddr).Port, l.Addr())
 	}
-	fmt.Fprintln(w, "The page is served until you press Ctrl-C, which also signs you out.")
+	fmt.Fprintln(w, "The web UI is served until you press Ctrl-C, which also signs you out.")
 }
 
 // showLab relays the page of a lab until ctx ends, and returns when somebody has opened it.
@@ -82,7 +82,7 @@ func showLab(ctx context.Context, name string, w io.Writer) error {
 			return err
 		}
 	}
-	fmt.Fprintf(w, "\nOpen this address; the failures begin when you have:\n\n  %s\n\n", e.URL)
+	fmt.Fprintf(w, "\nOpen this URL to start the failures:\n\n  %s\n\n", e.URL)
 	explainRelay(w, l)
 	r, ended := e.relay(), make(chan error, 2)
 	r.Opened = sync.OnceFunc(func() { ended <- nil })

@@ -42,7 +42,7 @@ func TestPlanAsksTheNodes(t *testing.T) {
 }
 `
 	said, code := nodes[1].plan(bad)
-	for _, want := range []string{"site.hcl:3:38: resource web: parameter user: ", "site.hcl:6:3: resource db: agent ocf:heartbeat:none-of-this-name is not installed", "(2 wrong), nothing was changed"} {
+	for _, want := range []string{"site.hcl:3:38: resource web: parameter user: ", "site.hcl:6:3: resource db: agent ocf:heartbeat:none-of-this-name is not installed", "(errors: 2); nothing was changed"} {
 		if code != 2 || !strings.Contains(said, want) {
 			t.Errorf("a file that cannot run: exit code %d, want %q\n%s", code, want, said)
 		}

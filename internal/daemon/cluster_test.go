@@ -508,7 +508,7 @@ func TestRefusedBringUp(t *testing.T) {
 		want string
 		args []string
 	}{
-		{"a join token is needed", []string{"join", member, "--link", host.links[0]}},
+		{"a join token is required", []string{"join", member, "--link", host.links[0]}},
 		{"not a whole join token", []string{"join", member, "--token", good[:20]}},
 		{"is not an address", []string{"join", "somewhere", "--token", good}},
 		{"belongs to another cluster", []string{"join", member, "--token", foreign.Token, "--node", "a", "--link", host.links[0]}},
@@ -520,7 +520,7 @@ func TestRefusedBringUp(t *testing.T) {
 		{"connection refused", []string{"join", "127.77.0.99:17712", "--token", good, "--node", "a", "--link", host.links[0]}},
 		{"needs a name", []string{"init", "--link", host.links[0]}},
 		{"1 to 8 links", []string{"init", "--name", "web"}},
-		{"one of extreme", []string{"init", "--name", "web", "--link", host.links[0], "--detection", "quick"}},
+		{"use extreme", []string{"init", "--name", "web", "--link", host.links[0], "--detection", "quick"}},
 		{"belongs to no cluster", []string{"daemon"}},
 	} {
 		out, err := host.run(test.args...)

@@ -85,7 +85,7 @@ func (m *model) outageList() list {
 	if past == nil {
 		return list{empty: m.past.missing()}
 	}
-	l := list{intro: m.unrecorded(), head: [][]line{headings("BEGAN", "SERVICE", "AWAY", "WHY"+m.dated(m.past.index))}, empty: soft.say("No outage is recorded for the last 30 days.")}
+	l := list{intro: m.unrecorded(), head: [][]line{headings("BEGAN", "SERVICE", "DOWNTIME", "WHY"+m.dated(m.past.index))}, empty: soft.say("No outage is recorded for the last 30 days.")}
 	for _, o := range slices.Backward(past.Outages) {
 		away, why := plain.say(lasting(o.Took)), plain.say(o.Why)
 		switch {
