@@ -1,25 +1,24 @@
 package vm
 
 import (
+	"time"
+
 	"github.com/digitalocean/go-libvirt"
 
 	"linuxha/internal/core/event"
 )
 
 // followEvents has guests monitored whenever libvirt reports a change, goes away or returns. It
-// ends with the agent, or when there is neither a guest nor a libvirt.
+// runs from the first guest until the agent is closed, and connects only while there is a guest.
 func (a *Agent) followEvents() {
-	for {
+	all := func(*guest) bool { return true }
+	for again := true; again; again = sleep(a.life, time.Second) {
+		if a.watched(all) == nil {
+			continue
+		}
 		if s, err := a.connect(a.life); err == nil {
 			a.follow(s)
-			a.noticeAll("the connection to libvirt has ended")
-		}
-		a.mu.Lock()
-		a.subscribed = a.life.Err() == nil && len(a.watched()) > 0
-		again := a.subscribed
-		a.mu.Unlock()
-		if !again || !sleep(a.life, 4*retryPause) {
-			return
+			a.notice("the connection to libvirt has ended", all)
 		}
 	}
 }
@@ -38,51 +37,51 @@ func (a *Agent) follow(s *session) {
 			}
 		}()
 	}
-	a.noticeAll("libvirt is available")
+	a.notice("libvirt is back", func(g *guest) bool { return g.condition.Unwatched != "" })
 	<-s.ctx.Done()
 }
 
 func (a *Agent) handle(e any) {
-	var domain libvirt.Domain
-	var failure string
 	switch e := e.(type) {
 	case *libvirt.DomainEventCallbackWatchdogMsg:
-		domain, failure = e.Msg.Dom, watchdogFired
+		a.fail(e.Msg.Dom, watchdogFired)
 	case *libvirt.DomainEventCallbackLifecycleMsg:
-		if domain = e.Msg.Dom; e.Msg.Event == int32(libvirt.DomainEventCrashed) {
-			failure = crashed
+		switch libvirt.DomainEventType(e.Msg.Event) {
+		case libvirt.DomainEventCrashed:
+			a.fail(e.Msg.Dom, crashed)
+		case libvirt.DomainEventSuspended, libvirt.DomainEventPmsuspended:
+			a.notice("the guest was paused", func(g *guest) bool { return g.is(e.Msg.Dom) && !g.starting && !g.ending })
+		case libvirt.DomainEventResumed, libvirt.DomainEventStarted:
+			a.notice("the guest was resumed", func(g *guest) bool { return g.is(e.Msg.Dom) && g.condition.Paused })
 		}
-	}
-	a.mu.Lock()
-	watched := a.watched()
-	a.mu.Unlock()
-	for g, q := range watched {
-		if domainOf(q.uuid).UUID != domain.UUID {
-			continue
-		}
-		if failure != "" {
-			a.amend(g, func(rec *record) { rec.Failure = failure })
-		}
-		a.host.Notices(event.ResourceNotice{Name: g.name, Reason: "libvirt reports a change"})
 	}
 }
 
-func (a *Agent) noticeAll(reason string) {
-	a.mu.Lock()
-	watched := a.watched()
-	a.mu.Unlock()
-	for g := range watched {
+// fail makes a guest's monitors fail until it is stopped.
+func (a *Agent) fail(domain libvirt.Domain, reason string) {
+	for _, g := range a.watched(func(g *guest) bool { return g.is(domain) }) {
+		a.amend(g, func(rec *record) { rec.Failure = reason })
 		a.host.Notices(event.ResourceNotice{Name: g.name, Reason: reason})
 	}
 }
 
-// watched returns the guests that have a process. The caller holds the mutex.
-func (a *Agent) watched() map[*guest]*qemu {
-	all := map[*guest]*qemu{}
+// notice has the matching guests monitored at once.
+func (a *Agent) notice(reason string, match func(*guest) bool) {
+	for _, g := range a.watched(match) {
+		a.host.Notices(event.ResourceNotice{Name: g.name, Reason: reason})
+	}
+}
+
+// watched returns the matching guests among those that have a process.
+func (a *Agent) watched(match func(*guest) bool) (found []*guest) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	for _, g := range a.guests {
-		if g.qemu != nil && a.life.Err() == nil {
-			all[g] = g.qemu
+		if g.qemu != nil && a.life.Err() == nil && match(g) {
+			found = append(found, g)
 		}
 	}
-	return all
+	return found
 }
+
+func (g *guest) is(domain libvirt.Domain) bool { return domainOf(g.qemu.uuid).UUID == domain.UUID }

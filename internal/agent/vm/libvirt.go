@@ -63,7 +63,15 @@ func (a *Agent) ask(ctx context.Context, exchange func(*session) error) error {
 	if err != nil {
 		return err
 	}
+	defer s.end()
 	return explain(exchange(s))
+}
+
+// end closes a session gracefully. libvirt logs an error for one that is simply cut.
+func (s *session) end() {
+	defer time.AfterFunc(time.Second, s.close).Stop()
+	s.ConnectClose()
+	s.close()
 }
 
 // newSession takes over a connection to libvirt's socket.

@@ -38,6 +38,7 @@ type migration struct {
 
 	source, destination *session
 	tunnel              *tunnel
+	performed           chan struct{}             // closed when libvirt's call has returned
 	resume              bool                      // the guest was running, and not paused by an administrator
 	pausedAt            atomic.Pointer[time.Time] // when the source paused it for the handover
 }
@@ -62,9 +63,8 @@ func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, par
 	attempt, cancel := context.WithTimeoutCause(ctx, op.Timeout-min(settleTimeout, op.Timeout/2),
 		fmt.Errorf("the migration would exceed its timeout of %s", settings.DurationText(op.Timeout)))
 	defer cancel()
-	sessions, disconnect := context.WithCancel(ctx)
-	defer disconnect()
-	if err := m.connect(sessions, op.Resource); err != nil {
+	defer m.endSessions()
+	if err := m.connect(ctx, op.Resource); err != nil {
 		return declined(q, err) // libvirt was not asked to migrate
 	}
 	defer m.tunnel.close()
@@ -72,7 +72,7 @@ func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, par
 	a.expectEnd(g, true)
 	if err := m.transfer(attempt); err != nil {
 		m.tunnel.close()
-		disconnect()
+		m.endSessions()
 		a.expectEnd(g, false)
 		if context.Cause(ctx) == plugin.ErrDaemonStops {
 			return failed(err) // the next daemon calls Conclude
@@ -82,6 +82,10 @@ func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, par
 	a.amend(g, func(rec *record) { rec.MigratedBy = op.ID })
 	result := &cluster.MigrationResult{Target: m.target, Pause: m.release(), Ended: time.Now(), Duration: time.Since(began)}
 	a.report(g, func(c *cluster.ResourceCondition) { c.Migrated = result })
+	select { // libvirt still cleans up, and would log errors if its connections ended
+	case <-m.performed:
+	case <-time.After(patience):
+	}
 	return event.Result{}
 }
 
@@ -111,6 +115,14 @@ func (m *migration) connect(ctx context.Context, resource string) (err error) {
 	}
 	m.tunnel, err = openTunnel(filepath.Join(m.host.Run, "vm"), data)
 	return err
+}
+
+func (m *migration) endSessions() {
+	for _, s := range []*session{m.destination, m.source} {
+		if s != nil {
+			s.end()
+		}
+	}
 }
 
 func (m *migration) prepareSource() error {
@@ -150,10 +162,11 @@ func (m *migration) transfer(ctx context.Context) error {
 	if m.params.MigrationUnsafe {
 		flags |= libvirt.MigrateUnsafe
 	}
-	done := make(chan error, 1)
+	var err error
+	m.performed = make(chan struct{})
 	go func() {
-		_, err := m.source.DomainMigratePerform3Params(domainOf(m.q.uuid), libvirt.OptString{m.tunnel.uri()}, nil, nil, flags)
-		done <- err
+		defer close(m.performed)
+		_, err = m.source.DomainMigratePerform3Params(domainOf(m.q.uuid), libvirt.OptString{m.tunnel.uri()}, nil, nil, flags)
 	}()
 	ctx, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
@@ -171,12 +184,14 @@ func (m *migration) transfer(ctx context.Context) error {
 			m.tunnel.close()
 			defer time.AfterFunc(patience, m.source.close).Stop()
 			go m.source.DomainAbortJob(domainOf(m.q.uuid))
-		case err := <-done:
+		case <-m.performed:
 			if err != nil {
 				return m.why(ctx, err)
 			}
 			// libvirt has ended the process, or at least tried to.
-			return m.powerOff(m.life, m.g, m.q, 0)
+			ending, cancel := context.WithTimeout(m.life, settleTimeout)
+			defer cancel()
+			return m.powerOff(ending, m.g, m.q, 0)
 		}
 	}
 }

@@ -111,10 +111,7 @@ func (a *Agent) watch(g *guest, q *qemu, rec record) error {
 			a.host.Notices(event.ResourceNotice{Name: g.name, Reason: ended(q.PID)})
 		}
 	})
-	if !a.subscribed {
-		a.subscribed = true
-		a.watchers.Go(a.followEvents)
-	}
+	a.subscribe.Do(func() { a.watchers.Go(a.followEvents) })
 	return nil
 }
 

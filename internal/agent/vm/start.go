@@ -35,6 +35,8 @@ func (a *Agent) start(ctx context.Context, g *guest, params builtin.VMParams) ev
 }
 
 func (a *Agent) boot(ctx context.Context, g *guest, uuid, definition string) error {
+	a.setStarting(g, true)
+	defer a.setStarting(g, false)
 	definition, err := withMark(definition, mark{Resource: g.name, ResumeOn: a.host.Node})
 	if err != nil {
 		return err
@@ -43,7 +45,7 @@ func (a *Agent) boot(ctx context.Context, g *guest, uuid, definition string) err
 	if err != nil {
 		return err
 	}
-	defer s.close()
+	defer s.end()
 	// libvirt takes a moment to notice that the previous process has ended.
 	for deadline := time.Now().Add(patience); time.Now().Before(deadline); {
 		if active, err := s.DomainIsActive(domainOf(uuid)); err != nil || active == 0 || !sleep(ctx, 10*time.Millisecond) {
@@ -70,4 +72,10 @@ func (a *Agent) awaitLibvirt(ctx context.Context) (*session, error) {
 			return s, err
 		}
 	}
+}
+
+func (a *Agent) setStarting(g *guest, starting bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	g.starting = starting
 }

@@ -32,13 +32,13 @@ type Agent struct {
 	libvirt string                 // libvirt's run directory
 	records *records.Store[record] // by resource
 
-	life     context.Context // ends with Close
-	close    context.CancelFunc
-	watchers sync.WaitGroup
+	life      context.Context // ends with Close
+	close     context.CancelFunc
+	watchers  sync.WaitGroup
+	subscribe sync.Once // starts followEvents
 
-	mu         sync.Mutex
-	guests     map[string]*guest // by resource
-	subscribed bool              // a goroutine follows libvirt's events
+	mu     sync.Mutex
+	guests map[string]*guest // by resource
 }
 
 // guest is what is known of one resource.
@@ -48,6 +48,7 @@ type guest struct {
 
 	// The rest is guarded by Agent.mu, as are changes to its record.
 	qemu      *qemu // nil: none is watched
+	starting  bool  // a start is under way
 	ending    bool  // the end of its process is expected
 	condition cluster.ResourceCondition
 }

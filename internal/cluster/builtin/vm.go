@@ -9,7 +9,7 @@ import (
 
 // VM describes ha:vm.
 var VM = declare(Description{
-	Capabilities: Capabilities{IgnoresState: true, ReportsFailure: true, ProvidesNothing: true, Takes: time.Second, StartFile: "definition"},
+	Capabilities: Capabilities{IgnoresState: true, ReportsFailure: true, ProvidesNothing: true, Takes: time.Second, StartFile: "definition", Migrations: 2},
 	AgentMetadata: cluster.AgentMetadata{
 		Agent:   cluster.VMAgent,
 		Version: "1.1",
