@@ -116,6 +116,17 @@ func printMigrated(out io.Writer, done map[string]*client.Migrated) {
 	}
 }
 
+// declined reports whether a migration of a guest in r has been declined since the command began:
+// one to target, or with "" any.
+func (m *migrations) declined(r *client.Resource, target string) bool {
+	return slices.ContainsFunc(primitivesOf(r), func(p *client.Resource) bool {
+		old := m.before[p.ID]
+		return old != nil && slices.ContainsFunc(p.Declined, func(d client.DeclinedMigration) bool {
+			return (target == "" || d.Target == target) && !slices.Contains(old.Declined, d)
+		})
+	})
+}
+
 // observing returns a picker that also observes each status.
 func (m *migrations) observing(pick picker) picker {
 	return func(s *client.Status) *client.Resource {
@@ -152,15 +163,11 @@ func (m *migrations) awaitEmpty(ctx context.Context, limit time.Duration, node s
 		}
 		return left
 	})
-	declinedNow := func(p client.Resource) bool {
-		old := m.before[p.ID]
-		return old != nil && len(p.Declined) > 0 && !slices.Equal(p.Declined, old.Declined)
-	}
 	isEmpty := false
 	err := m.outlast(func() error {
 		err := waitStatus(ctx, limit, func(s *client.Status) bool {
 			isEmpty = empty(s, node)
-			return slices.ContainsFunc(onNode(s).Members, declinedNow) || isEmpty
+			return m.declined(onNode(s), "") || isEmpty
 		})
 		if err == nil && !isEmpty { // there may be another target
 			_, _, err = settle(ctx, limit, onNode, func(r *client.Resource) bool { return len(r.Members) == 0 })
@@ -182,8 +189,8 @@ func notMoved(r *client.Resource) string {
 	for _, p := range primitivesOf(r) {
 		reasons := make([]string, len(p.Declined))
 		for i, d := range p.Declined {
-			if reasons[i] = d.Reason; !strings.Contains(d.Reason, d.Target) {
-				reasons[i] = fmt.Sprintf("%s (target %s)", d.Reason, d.Target)
+			if reasons[i] = d.Reason; len(reasons) > 1 {
+				reasons[i] = fmt.Sprintf("to %s (%s)", d.Target, d.Reason)
 			}
 		}
 		if len(reasons) > 0 {

@@ -84,7 +84,9 @@ a replica that confirms commits.`,
 		var now *client.Resource
 		guests := followMigrations(cmd, primitivesOf(r))
 		err = guests.outlast(func() (err error) {
-			last, now, err = settle(cmd.Context(), *wait, guests.observing(named(r.ID)), moved)
+			last, now, err = settle(cmd.Context(), *wait, guests.observing(named(r.ID)), func(r *client.Resource) bool {
+				return moved(r) || order.Node != "" && guests.declined(r, order.Node)
+			})
 			return err
 		})
 		if err != nil || now == nil {
