@@ -191,7 +191,7 @@ func refusalIn(resp *http.Response) error {
 // than one that has just started waits for its first state.
 var answerTime = 20 * time.Second
 
-var errSilent = errors.New("the daemon here does not answer: it stands still, or its host has no time for it; look at its process and its log, and at the cluster from another node")
+var errSilent = errors.New("the local daemon is not responding (hung or overloaded); check 'journalctl -u ha', and run 'ha status' on another node")
 
 // get reads one answer.
 func (c *Client) get(ctx context.Context, path string, v any) error {
@@ -213,9 +213,9 @@ func (c *Client) explain(err error) error {
 		if note, _ := os.ReadFile(ExitNote(c.socket)); len(note) > 0 {
 			return fmt.Errorf("no daemon is running here: %s; repair that disk, and run 'ha status' on another node", bytes.TrimSpace(note))
 		}
-		return fmt.Errorf("no daemon is running here (%s); start it with 'systemctl start ha' or 'ha daemon', or make a cluster with 'ha init'", c.socket)
+		return fmt.Errorf("no daemon is running here (%s); start it with 'systemctl start ha' or 'ha daemon', or create a cluster with 'ha init'", c.socket)
 	case errors.Is(err, os.ErrPermission):
-		return fmt.Errorf("you may not talk to the daemon (%s); become root", c.socket)
+		return fmt.Errorf("permission denied for the daemon's socket (%s); run this as root", c.socket)
 	}
 	return err
 }

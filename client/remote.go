@@ -75,11 +75,11 @@ func (r Remote) dial(ctx context.Context, last *atomic.Int64, protocols ...strin
 			return conn, nil
 		}
 		if _, is := errors.AsType[x509.UnknownAuthorityError](err); is {
-			err = errors.New("its certificate is of an unknown authority: set HA_AUTHORITY to a fresh copy of a node's /etc/ha/authority.crt")
+			err = errors.New("its certificate is from an unknown CA: set HA_AUTHORITY to a fresh copy of a node's /etc/ha/authority.crt")
 		}
 		errs = append(errs, fmt.Errorf("%s: %w", node, err))
 	}
-	return nil, fmt.Errorf("no node is reached: %w", errors.Join(errs...))
+	return nil, fmt.Errorf("no node is reachable: %w", errors.Join(errs...))
 }
 
 func (r Remote) handshake(ctx context.Context, address string, config *tls.Config) (net.Conn, error) {
@@ -108,10 +108,10 @@ func (r Remote) config() (*tls.Config, error) {
 	if r.Authority != "" {
 		text, err := os.ReadFile(r.Authority)
 		if err != nil {
-			return nil, fmt.Errorf("read the cluster's authority: %w", err)
+			return nil, fmt.Errorf("read the cluster's CA: %w", err)
 		}
 		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(text) {
-			return nil, fmt.Errorf("%s holds no certificate: copy a node's /etc/ha/authority.crt", r.Authority)
+			return nil, fmt.Errorf("%s contains no certificate: copy a node's /etc/ha/authority.crt", r.Authority)
 		}
 	}
 	if r.Certificate != "" {

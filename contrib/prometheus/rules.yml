@@ -23,7 +23,7 @@ groups:
         expr: max by (job, resource) (ha_resource_wanted > ha_resource_up and on (job, instance) ha_quorate == 1)
         for: 30s
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.resource }} should run and does not"}
+        annotations: {summary: "{{ $labels.resource }} should be running but is not"}
       - alert: HAServiceDownWithoutQuorum
         expr: max by (job, object) (ha_problem{code=~"service-down|no-holder"}) unless on (job) ha_quorate == 1
         for: 30s
@@ -77,7 +77,7 @@ groups:
         expr: max by (job) (ha_warning{code="last-node"} and on (job, instance) ha_quorate == 1)
         for: 2m
         labels: {severity: warning}
-        annotations: {summary: "One node is left to run services, and nothing takes over from it"}
+        annotations: {summary: "One node is left to run services, so there is no failover"}
       - alert: HALinkDown
         expr: ha_link_up == 0 and on (job, instance, peer) ha_link_up == 1
         for: 1m

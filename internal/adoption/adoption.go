@@ -70,7 +70,7 @@ func Propose(r Request, hosts []Host, running *cluster.Config) (*Proposal, error
 	resources := r.resources(p, active.Check)
 	for _, id := range []string{r.id(), p.Address, p.Service} {
 		if running.FindResource(id) != nil {
-			return nil, fmt.Errorf("there is a resource called %s already; rename it, or write the configuration by hand", id)
+			return nil, fmt.Errorf("there is a resource called %s already; rename it, or write the configuration manually", id)
 		}
 	}
 	p.Text = string(config.Format(&cluster.Config{Resources: resources}))
@@ -141,7 +141,7 @@ func (r Request) choose(unfenced []string) (Takeover, error) {
 		return VRRP, nil
 	}
 	return "", fmt.Errorf("the cluster cannot fence %s, so %s would not fail over after a crash; first add a fence device, or watchdogs (two nodes also need a tie-breaker). "+
-		"If it keeps no data, add --stateless; to go on without that failover, add --takeover fence", readiness.List(unfenced), r.Unit)
+		"If it keeps no data, add --stateless; to continue without that failover, add --takeover fence", readiness.List(unfenced), r.Unit)
 }
 
 var notInIDs = regexp.MustCompile(`^[^A-Za-z_]|[^A-Za-z0-9._-]`)
@@ -203,7 +203,7 @@ func (r Request) summary(p *Proposal, hosts []Host, active Host, unfenced []stri
 	switch free := fmt.Sprintf("%s is free on %s.", r.Address, active.Interface); {
 	case p.Takeover == VRRP:
 		say("%s The nodes elect its holder by VRRP, which needs no fence device.", free)
-		say("If they cannot hear each other on that network, more than one answers for it.")
+		say("If they cannot reach each other on that network, more than one answers for it.")
 	case unfenced != nil:
 		say("%s If %s crashes, it moves only after 'ha fence confirm'.", free, strings.Join(unfenced, " or "))
 	default:

@@ -22,7 +22,7 @@ func (s *server) ask(ctx context.Context, state *cluster.State, cfg *cluster.Con
 	}
 	var out []config.Problem
 	silent := func(node, why string) {
-		out = append(out, config.Problem{At: "node " + node, Remark: true, Text: why + ": whether it could run all this was not checked"})
+		out = append(out, config.Problem{At: "node " + node, Remark: true, Text: why + ": it was not checked whether it can run these resources"})
 	}
 	questions := map[string][]cluster.AgentUse{}
 	for i := range state.Members {
@@ -49,7 +49,7 @@ func (s *server) ask(ctx context.Context, state *cluster.State, cfg *cluster.Con
 		switch {
 		case !asked:
 		case answer.Err != nil:
-			silent(node, fmt.Sprintf("it does not answer (%v)", answer.Err))
+			silent(node, fmt.Sprintf("it does not respond (%v)", answer.Err))
 		default:
 			said[node], zones[node] = answer.Problems, answer.Zone
 		}

@@ -120,10 +120,10 @@ func TestRemovals(t *testing.T) {
 		{"two of four", power + services(4), power + services(2), ""},
 		{"three of nine", power + services(9), power + services(6), "3 of 9 running services (r7, r8, r9)"},
 		{"three of ten", power + services(10), power + services(7), ""},
-		{"all", power + services(2), power, "everything that runs (r1, r2)"},
+		{"all", power + services(2), power, "all running services (r1, r2)"},
 		{"the fence device", power + services(1), services(1), "the last fence device, power"},
-		{"a file of another cluster", power + services(20), "cluster \"c\" {}\n", "the last fence device, power (nothing will be recovered from a lost node then, until you say that it is off) " +
-			"and everything that runs (r1, r2, r3, r4, r5, r6, r7, r8 and 12 more)"},
+		{"a file of another cluster", power + services(20), "cluster \"c\" {}\n", "the last fence device, power (a lost node is then recovered only after 'ha fence confirm') " +
+			"and all running services (r1, r2, r3, r4, r5, r6, r7, r8 and 12 more)"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			d := &running{state: situation(t, tt.old)}

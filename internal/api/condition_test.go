@@ -36,7 +36,7 @@ func TestStoredCondition(t *testing.T) {
 	s := (&cluster.State{Members: []cluster.Member{{Name: "alpha", State: cluster.NodeOnline}}}).WithConfig(stored)
 	v := health.Of(status.Of(s, &event.Local{Quorate: true}, time.Unix(1_700_000_000, 0)), nil).Status()
 	if !slices.ContainsFunc(v.Warnings, func(w client.Warning) bool {
-		return w.Code == "condition" && strings.Contains(w.Text, "the safest value holds")
+		return w.Code == "condition" && strings.Contains(w.Text, "the safest value applies")
 	}) {
 		t.Errorf("no warning of it: %+v", v.Warnings)
 	}

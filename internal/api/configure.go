@@ -20,7 +20,7 @@ func (s *server) config(w http.ResponseWriter, _ *http.Request) {
 // putConfig replaces the configuration, if it is still the one that the caller has read.
 func (s *server) putConfig(w http.ResponseWriter, r *http.Request) {
 	if r.Header.Get("If-Match") == "" {
-		refuse(w, refusal(client.RefusedUnmatched, "say which configuration this replaces: send If-Match with the ETag of GET /v1/config, or with * for any"))
+		refuse(w, refusal(client.RefusedUnmatched, "specify which configuration this replaces: send If-Match with the ETag of GET /v1/config, or with * for any"))
 		return
 	}
 	var body struct {
@@ -30,7 +30,7 @@ func (s *server) putConfig(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case !decode(w, r, &body):
 	case body.Config == nil:
-		refuse(w, refusal(cluster.RefusedInvalid, `the request has no "config": send what GET /v1/config answers, with your changes`))
+		refuse(w, refusal(cluster.RefusedInvalid, `the request has no "config": send the result of GET /v1/config, with your changes`))
 	default:
 		s.carryOut(w, r, client.Request{AllowRemoval: r.FormValue("allow_removal") == "1", Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: *body.Config}}}})
 	}
@@ -54,5 +54,5 @@ func ifMatch(r *http.Request, req *client.Request) (uint64, *client.Refusal) {
 			return revision, nil
 		}
 	}
-	return 0, refusal(cluster.RefusedInvalid, "If-Match goes with a change of the configuration only")
+	return 0, refusal(cluster.RefusedInvalid, "If-Match applies only to a change of the configuration")
 }

@@ -44,9 +44,9 @@ func TestAStallWarningSaysWhatFollows(t *testing.T) {
 		{"three voters", "the services of alpha move", func(*cluster.State, *event.Local) {}},
 		{"a witness", "it runs no services", func(s *cluster.State, _ *event.Local) { s.Members[0].Witness = true }},
 		{"two voters", "beta fences alpha", pair},
-		{"both of two disks", "can decide nothing", func(s *cluster.State, l *event.Local) { pair(s, l); l.Disk = slowWrite }},
-		{"two of three disks", "can decide nothing", func(_ *cluster.State, l *event.Local) { l.Disk = slowWrite }},
-		{"two voters without a device", "can decide nothing", func(s *cluster.State, l *event.Local) { pair(s, l); *s = *s.WithConfig(cluster.Config{}) }},
+		{"both of two disks", "cannot commit decisions", func(s *cluster.State, l *event.Local) { pair(s, l); l.Disk = slowWrite }},
+		{"two of three disks", "cannot commit decisions", func(_ *cluster.State, l *event.Local) { l.Disk = slowWrite }},
+		{"two voters without a device", "cannot commit decisions", func(s *cluster.State, l *event.Local) { pair(s, l); *s = *s.WithConfig(cluster.Config{}) }},
 	} {
 		d := newForeseen(t)
 		d.disk = slowWrite

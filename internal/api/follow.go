@@ -151,6 +151,6 @@ func eventsFrom(kept []cluster.Event, next uint64) []cluster.Event {
 		return kept[min(next-oldest.Number, uint64(len(kept))):]
 	}
 	gap := cluster.Event{Number: oldest.Number - 1, Time: oldest.Time, Kind: client.Gap, Severity: "warning",
-		Text: fmt.Sprintf("events %d to %d are not kept any more", next, oldest.Number-1)}
+		Text: fmt.Sprintf("events %d to %d are no longer stored", next, oldest.Number-1)}
 	return append([]cluster.Event{gap}, kept...)
 }

@@ -150,7 +150,7 @@ func TestConsentIsForWhatWasShown(t *testing.T) {
 	}
 	missing := cluster.AgentProblem{Resource: "web", Text: "no such program", Remark: true, Lacks: cluster.FromResource}
 	d.problems = map[string]NodeAnswer{shown.Drill.To: {HostAnswer: cluster.HostAnswer{Problems: []cluster.AgentProblem{missing}}}}
-	if _, err := f.Drill(t.Context(), consent); err == nil || !strings.Contains(err.Error(), "something else") {
+	if _, err := f.Drill(t.Context(), consent); err == nil || !strings.Contains(err.Error(), "has changed since") {
 		t.Errorf("it goes elsewhere now: %v", err)
 	}
 }

@@ -76,15 +76,15 @@ func (s *server) refuses(route *route, c Caller, state *cluster.State) *client.R
 	case c.Role != "":
 		return c.lacks(route.role, "this")
 	case state.Lineage.ID == "":
-		return refusal(cluster.RefusedNoLeader, "this node has no state yet, and so knows nobody's rights: try again, or ask another node")
+		return refusal(cluster.RefusedNoLeader, "this node has no state yet, so it cannot check permissions: try again, or ask another node")
 	case c.Kind == cluster.UserRight:
 		return refusal(client.RefusedForbidden, "user %s has no access to this cluster: become root, or ask an administrator for 'ha access grant %[1]s'", c.Name)
 	case c.Kind == cluster.SessionRight:
-		return refusal(client.RefusedUnknown, "this session has ended, or its address was used or is too old: 'ha web' prints a new one")
+		return refusal(client.RefusedUnknown, "this session has ended, or its sign-in URL was used or has expired: 'ha web' prints a new one")
 	case c.Kind != "":
-		return refusal(client.RefusedUnknown, "this %s is unknown, revoked or expired: an administrator gives access with 'ha access grant'", c.Kind)
+		return refusal(client.RefusedUnknown, "this %s is unknown, revoked or expired: an administrator grants access with 'ha access grant'", c.Kind)
 	}
-	return refusal(client.RefusedUnknown, "send 'Authorization: Bearer TOKEN' or a certificate: an administrator makes a token with 'ha access grant NAME --token'")
+	return refusal(client.RefusedUnknown, "send 'Authorization: Bearer TOKEN' or a certificate: an administrator creates a token with 'ha access grant NAME --token'")
 }
 
 func (c Caller) lacks(role cluster.AccessRole, what string) *client.Refusal {

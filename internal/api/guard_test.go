@@ -296,7 +296,7 @@ func TestEventsThatAreGoneAreNamed(t *testing.T) {
 	g.apply(slices.Repeat([]cluster.Command{{Event: &cluster.Event{}}}, cluster.EventLimit)...)
 	for query, gap := range map[string]bool{"after=2": true, "from=3": true, "after=4": false, "from=0": false} {
 		text := g.expect(200, "viewer", "GET /v1/events?"+query, nil)
-		if strings.Contains(text, "events 3 to 4 are not kept") != gap || strings.Count(text, `"kind":""`) != cluster.EventLimit {
+		if strings.Contains(text, "events 3 to 4 are no longer stored") != gap || strings.Count(text, `"kind":""`) != cluster.EventLimit {
 			t.Errorf("%s: %.200s", query, text)
 		}
 	}

@@ -29,7 +29,7 @@ func (s *server) health(w http.ResponseWriter, _ *http.Request) {
 
 func (s *server) leads(w http.ResponseWriter, _ *http.Request) {
 	_, local := s.State()
-	answerHealth(w, local.Quorate && local.Leader == local.Node, "this node leads", "this node does not lead")
+	answerHealth(w, local.Quorate && local.Leader == local.Node, "this node is the leader", "this node is not the leader")
 }
 
 // here tells whether a resource runs on this node. It does not ask for quorum: the survivor of

@@ -52,7 +52,7 @@ func (s *server) former(revision string, back int) (*client.Former, error) {
 		f.Text = string(text)
 		return &f, nil
 	}
-	return nil, refusal(cluster.RefusedNotFound, "this node has kept no revision %.20s; 'ha config history' lists those that it has", revision)
+	return nil, refusal(cluster.RefusedNotFound, "this node does not have revision %.20s; 'ha config history' lists its revisions", revision)
 }
 
 func (s *server) readFormer(revision string, back int) (*config.Document, error) {

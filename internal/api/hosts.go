@@ -25,7 +25,7 @@ func refusalOf(node string, err error) *client.Refusal {
 	if r, ok := errors.AsType[*client.Refusal](err); ok {
 		return r
 	}
-	return &client.Refusal{Kind: cluster.RefusedTimeout, Text: fmt.Sprintf("%s does not answer: %v", node, err)}
+	return &client.Refusal{Kind: cluster.RefusedTimeout, Text: fmt.Sprintf("%s does not respond: %v", node, err)}
 }
 
 // views asks all members at once that are not known to be off.

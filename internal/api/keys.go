@@ -15,7 +15,7 @@ func (s *server) rotateKeys(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if asked.Finish && asked.RevokeCA {
-		refuse(w, refusal(cluster.RefusedInvalid, "finish makes no new keys and revoke_ca does: set only one of them"))
+		refuse(w, refusal(cluster.RefusedInvalid, "finish creates no new keys and revoke_ca does: set only one of them"))
 		return
 	}
 	if reply := s.Request(r.Context(), client.Request{Barrier: true}); reply.Err != nil { // it has to be known who is a member

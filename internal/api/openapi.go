@@ -60,8 +60,8 @@ func (route *route) operation(types schemas) object {
 		return object{cmp.Or(media, "application/json"): object{"schema": types.of(reflect.TypeOf(v))}}
 	}
 	responses := object{
-		"200":     object{"description": "The answer", "content": content(route.media, route.out)},
-		"default": object{"description": "Why it is refused", "content": content("", client.Answer{})},
+		"200":     object{"description": "The response", "content": content(route.media, route.out)},
+		"default": object{"description": "The reason for the refusal", "content": content("", client.Answer{})},
 	}
 	if _, is := route.out.(client.Health); is {
 		responses["503"] = object{"description": "The answer is no", "content": content("", route.out)}

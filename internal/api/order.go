@@ -104,7 +104,7 @@ func (s *server) checkerOf(ctx context.Context, c *ops.Change) ops.Checker {
 // consequences adds the nodes' checks and the forecast to what the scheduler would do.
 func (s *server) consequences(ctx context.Context, o client.Order) (*client.Consequences, error) {
 	if _, local := s.State(); !local.Quorate { // its state may be out of date, and so would be any other answer
-		return nil, refusal(cluster.RefusedNoQuorum, "nothing can be foreseen: %s has no quorum; see 'ha status'", local.Node)
+		return nil, refusal(cluster.RefusedNoQuorum, "no forecast is possible: %s has no quorum; see 'ha status'", local.Node)
 	}
 	o.Consent = ""
 	c, err := ops.Prepare(s.env(ctx), o)

@@ -23,7 +23,7 @@ func (s *server) waits(ctx context.Context) (out []string) {
 	// A plan does not show an operation that a former plan has begun.
 	views := s.views(ctx)
 	if reply := s.Request(ctx, client.Request{Barrier: true}); reply.Err != nil {
-		return []string{"an answer of the leader"}
+		return []string{"a response from the leader"}
 	}
 	add := func(format string, args ...any) {
 		if text := fmt.Sprintf(format, args...); !slices.Contains(out, text) {

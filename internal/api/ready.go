@@ -63,7 +63,7 @@ func (s *server) whatIf(w http.ResponseWriter, r *http.Request) {
 	state, _ := s.State()
 	names := r.URL.Query()["fail"]
 	if len(names) == 0 || len(names) > mostFaults {
-		refuse(w, refusal(cluster.RefusedInvalid, "name 1 to %d things that fail, such as node:NAME", mostFaults))
+		refuse(w, refusal(cluster.RefusedInvalid, "name 1 to %d components that fail, such as node:NAME", mostFaults))
 		return
 	}
 	var faults []readiness.Fault

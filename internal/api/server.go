@@ -112,7 +112,7 @@ func (s *server) settled(h http.HandlerFunc) http.HandlerFunc {
 		case Await(ctx, s, func(state *cluster.State, _ *event.Local) bool { return state != nil && state.Lineage.ID != "" }):
 			h(w, r)
 		case r.Context().Err() == nil:
-			text := "this daemon has no state yet: no member that has one is reached; look at its log, or try again"
+			text := "this daemon has no state yet, and has reached no member that has one; check its log, or try again"
 			for _, x := range s.Warnings() {
 				if x.Code == health.NoState {
 					text = x.Text + "\n" + x.Hint

@@ -78,9 +78,9 @@ func (s *server) makeCode(w http.ResponseWriter, r *http.Request) {
 	role := cmp.Or(asked.Role, c.Role)
 	switch {
 	case c.Kind == cluster.SessionRight:
-		refuse(w, refusal(client.RefusedForbidden, "a session cannot begin another one: type 'ha web' on a node"))
+		refuse(w, refusal(client.RefusedForbidden, "a session cannot create another one: run 'ha web' on a node"))
 	case !slices.Contains(cluster.AccessRoles, role):
-		refuse(w, refusal(cluster.RefusedInvalid, "there is no role %.40q: take viewer, operator or admin", role))
+		refuse(w, refusal(cluster.RefusedInvalid, "there is no role %.40q; use viewer, operator or admin", role))
 	case !c.Role.Includes(role):
 		refuse(w, c.lacks(role, "such a session"))
 	case asked.For < 0 || asked.For > MaxSessionTime:
@@ -135,7 +135,7 @@ func (s *server) endSession(w http.ResponseWriter, r *http.Request) {
 	c := callerOf(r)
 	var no *client.Refusal
 	if c.Kind != cluster.SessionRight {
-		no = refusal(cluster.RefusedInvalid, "this is no session: 'ha access revoke' ends other rights")
+		no = refusal(cluster.RefusedInvalid, "this is not a session; use 'ha access revoke' for other permissions")
 	} else if _, limited := s.signIns.take(c.right); !limited {
 		no = s.changeSession(r.Context(), c, cluster.AccessChange{Revoke: &cluster.Right{Kind: c.Kind, Name: c.right.Name}})
 	}

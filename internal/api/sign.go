@@ -23,7 +23,7 @@ func (s *server) Request(ctx context.Context, r client.Request) event.Reply {
 func (s *server) submit(ctx context.Context, r client.Request, audit func(by string) []cluster.Command) event.Reply {
 	c := callerIn(ctx)
 	if r.ForceQuorum && !c.proof.root {
-		return event.Reply{Err: refusal(client.RefusedForbidden, "only root on the node itself can force quorum: without quorum nobody knows whether a right still holds")}
+		return event.Reply{Err: refusal(client.RefusedForbidden, "only root on the node itself can force quorum: permissions cannot be verified without quorum")}
 	}
 	if no := s.stillEntitled(ctx, c); no != nil {
 		return event.Reply{Err: no}
@@ -43,7 +43,7 @@ func (s *server) submit(ctx context.Context, r client.Request, audit func(by str
 	reply := s.Daemon.Request(ctx, r)
 	if e := ops.AuditWithoutCommand(&r); e != nil && reply.Err == nil {
 		if told := s.Daemon.Request(ctx, client.Request{By: r.By, Commands: []cluster.Command{{Event: e}}}); told.Err != nil {
-			s.log.Warn("an order is missing from the events", "order", e.Text, "error", told.Err)
+			s.log.Warn("a request is missing from the event log", "order", e.Text, "error", told.Err)
 		}
 	}
 	return reply
@@ -59,7 +59,7 @@ func (s *server) stillEntitled(ctx context.Context, c Caller) *client.Refusal {
 		return reply.Err
 	}
 	if state, _ := s.State(); !c.proof.caller(state).Role.Includes(c.Role) {
-		return refusal(client.RefusedForbidden, "%s %s is no %s any more", c.Kind, c.Name, c.Role)
+		return refusal(client.RefusedForbidden, "%s %s no longer has the role %s", c.Kind, c.Name, c.Role)
 	}
 	return nil
 }

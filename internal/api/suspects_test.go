@@ -29,7 +29,7 @@ func TestStatusNamesTheCause(t *testing.T) {
 		{"node-lost", "alpha is suspect (no heartbeat): it keeps its services if it returns, and is otherwise fenced within 3s",
 			func(s *cluster.State, _ *event.Local) { lose(s, "alpha", time.Second) }},
 		{"node-lost", "fenced within 28s", func(s *cluster.State, _ *event.Local) { lose(s, "gamma", time.Second) }},
-		{"node-lost", "what it runs is unknown", func(s *cluster.State, _ *event.Local) { lose(s, "alpha", time.Minute) }},
+		{"node-lost", "the state of its services is unknown", func(s *cluster.State, _ *event.Local) { lose(s, "alpha", time.Minute) }},
 		{"disk-stalled", "disk of beta is stalled", func(_ *cluster.State, l *event.Local) { l.Disk.Writing = 3 * time.Second }},
 		{"disk-stalled", "disk of alpha has failed", func(_ *cluster.State, l *event.Local) { l.Peers[0].Disk.Failed = true }},
 		{"tcp-blocked", "alpha is unreachable from beta: TCP", func(_ *cluster.State, l *event.Local) { l.Peers[0].Blocked, l.Peers[0].Reason = true, "TCP" }},

@@ -113,11 +113,11 @@ func TestExplanationsOfTheTiebreaker(t *testing.T) {
 		{"the forecast has the watchdog", "ready site", withTiebreaker(), "fence 10.2 s", "not ready"},
 		{"no watchdog is armed", "ready", withTiebreaker(func(w *world) {
 			w.change(func(s *cluster.State) { s.Member("alpha").WatchdogTimeout = 0 })
-		}), "alpha cannot be fenced: its watchdog is not armed", "any one node may fail"},
+		}), "alpha cannot be fenced: its watchdog is not armed", "tolerates the failure"},
 		{"the spare cannot take over", "ready", withTiebreaker((*world).peerLosesStore), "beta cannot continue alone: the tie-breaker is unusable from beta", "either may fail"},
 		{"it fails alone", "ready --without tiebreaker", withTiebreaker(), "every service is unaffected", "stops"},
 		{"it fails with the spare", "ready --without tiebreaker,beta", withTiebreaker(), "site stops the tie-breaker has failed", "moves"},
-		{"it is inactive", "ready", withTiebreaker((*world).deactivateTiebreaker), "alpha cannot be fenced: the tie-breaker is inactive", "watchdogs do not help"},
+		{"it is inactive", "ready", withTiebreaker((*world).deactivateTiebreaker), "alpha cannot be fenced: the tie-breaker is inactive", "watchdogs alone"},
 		{"the survivor waits for the watchdog", "status", withTiebreaker(takeRecord(cluster.NodeLost)), "beta is lost: the wait for its watchdog ends within", "satellite"},
 		{"the other node may be up", "status", withTiebreaker(takeRecord(cluster.NodeOffline)), "beta is offline and has not rejoined", "is off and"},
 		{"the other node continued alone", "status", withTiebreaker(bootAlone(time.Second, "beta")), "so it has the newest state: repair the links to beta", "needs no action"},

@@ -47,7 +47,7 @@ func newCheck() *cobra.Command {
     1 WARNING    for example: a link is down, a node was shut down or is in standby, something is
                  in maintenance, a failure is not cleaned up, a spare could not start a service,
                  a planned start, move or restart is under way
-    2 CRITICAL   for example: a resource should run and does not, no quorum, a node is lost or
+    2 CRITICAL   for example: a resource is down, no quorum, a node is lost or
                  unexpectedly off, a fence device fails
     3 UNKNOWN    the daemon does not respond in time, or the command line is invalid
 

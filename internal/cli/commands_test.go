@@ -316,7 +316,7 @@ func importOnACluster(t *testing.T, h *host) {
 	}
 	text := h.run("import", "--name", now.Cluster, "/tmp/cib.xml")
 	h.write("/tmp/imported.hcl", text)
-	if code, _, stderr := h.try("apply", "--yes", "/tmp/imported.hcl"); code != 2 || !strings.Contains(stderr, "removes everything that runs (site-") {
+	if code, _, stderr := h.try("apply", "--yes", "/tmp/imported.hcl"); code != 2 || !strings.Contains(stderr, "removes all running services (site-") {
 		t.Errorf("a file without anything that runs: exit code %d, %s", code, stderr)
 	}
 	h.run("apply", "--yes", "--allow-removal", "/tmp/imported.hcl")

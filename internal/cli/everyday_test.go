@@ -84,12 +84,12 @@ func bans(h *host) {
 	h.say(0, "site is banned from host1", "status")
 	h.say(0, "'ha resource clear site host1' ends it", "plan /tmp/site.hcl")
 	h.say(0, "site is stopped", "resource ban site host2 --force")
-	h.say(2, "HA CRITICAL|site-ip should run and does not", check)
+	h.say(2, "HA CRITICAL|site-ip should be running but is not", check)
 	h.say(0, "site may run on host2 again", "resource clear site host2")
 	h.say(0, "", "wait site started --on host2")
 	h.say(0, "site may run on host1 again", "resource clear site")
 	h.say(0, "", "wait")
-	h.say(2, "no promotable clone", "resource ban site host1 --promoted")
+	h.say(2, "not a promotable clone", "resource ban site host1 --promoted")
 	h.say(2, "from 1s to 366d", "resource ban site --for 0")
 }
 
@@ -122,7 +122,7 @@ func configurations(h *host) {
 	h.shell("for n in 1 2 3; do ha config set -y location.here.score=$n; done; ha config rollback -y")
 	h.say(3, "-  score    = 3|+  score    = 2", "config diff --exit-code")
 	h.say(0, "back to revision", "config history")
-	h.say(2, "no revision 99999", "config rollback 99999")
+	h.say(2, "revision 99999", "config rollback 99999")
 	h.write("/tmp/editor", `! grep hunter "$1" && sed -i 's/= 2$/= 100/' "$1" && $MEANWHILE`)
 	if out := h.shell(`MEANWHILE="ha config set -y cluster.batch_limit=9" EDITOR="sh /tmp/editor" ha config edit -y 2>&1 || true`); !strings.Contains(out, "was applied in the meantime") {
 		h.t.Errorf("an edit replaces what somebody has applied meanwhile:\n%s", out)
@@ -199,7 +199,7 @@ func TestDeadlinesOutliveTheLeader(t *testing.T) {
 	h.say(0, "unless you run 'ha config confirm'", "config set -y --confirm-within 1h cluster.batch_limit=7")
 	h.say(1, "is unconfirmed", "apply -y /tmp/site.hcl")
 	h.say(0, "in maintenance until 2", "maintenance on --for 1d")
-	h.say(0, "is taken back in|the maintenance of the cluster ends in", "status")
+	h.say(0, "will be rolled back in|the maintenance of the cluster ends in", "status")
 	h.say(1, "HA WARNING|[unconfirmed]", check)
 	h.at("host2").say(0, "confirmed", "config confirm")
 	h.say(0, "", "resource ban site host3 --for 1h")
@@ -217,7 +217,7 @@ func TestDeadlinesOutliveTheLeader(t *testing.T) {
 	h.await("only what has no deadline is left", func(s *client.Status) bool { return s.Trial == nil && slices.Equal(s.Holds, forGood) })
 	h.say(0, "", "wait site started")
 	h.say(0, "batch_limit = 7", "config show")
-	h.say(0, "the maintenance of the cluster has run out|what was not confirmed is taken back", "events --last 200")
+	h.say(0, "the maintenance of the cluster has expired|the unconfirmed change is rolled back", "events --last 200")
 }
 
 // A pair is the hardest case: either node would fence the other if they lost each other.

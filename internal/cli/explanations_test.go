@@ -39,7 +39,7 @@ func TestExplanations(t *testing.T) {
 		{"the peer went on alone", "status", func(w *world) {
 			w.loseQuorum()
 			w.change(func(s *cluster.State) { s.Member("alpha").Voter = false })
-		}, "may have a newer state than this node, even if it has no power", "all voters are heard"},
+		}, "may have a newer state than this node, even if it has no power", "all voters are reachable"},
 		{"a node was just rebooted", "status", rebooted(time.Second), "beta should be rebooting", "has not come back"},
 		{"a reboot is overdue", "status", rebooted(time.Hour), "beta is off and has not come back", "rebooting"},
 		{"a fencing has failed", "fence devices", failed(cluster.FenceReboot), "it has failed to fence beta", "unsafe"},

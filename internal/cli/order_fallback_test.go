@@ -67,14 +67,14 @@ func TestStandbyAsksIfItsPreviewFails(t *testing.T) {
 	mux.Handle("/", daemon)
 	mux.HandleFunc("/v1/orders/preview", func(out http.ResponseWriter, _ *http.Request) {
 		out.WriteHeader(http.StatusServiceUnavailable)
-		io.WriteString(out, `{"error": {"kind": "no-quorum", "text": "nothing can be foreseen"}}`)
+		io.WriteString(out, `{"error": {"kind": "no-quorum", "text": "no forecast is possible"}}`)
 	})
 	ask := func(handler http.Handler, node string) (string, error) {
 		defer func(was string) { rootDir = was }(rootDir)
 		rootDir = serveWorld(t, handler).root
 		return standbyQuestion(t.Context(), client.Order{Do: "standby", Node: node})
 	}
-	if question, err := ask(mux, "alpha"); err != nil || !strings.Contains(question, "nothing can be foreseen") {
+	if question, err := ask(mux, "alpha"); err != nil || !strings.Contains(question, "no forecast is possible") {
 		t.Errorf("after a failed preview: %q, %v", question, err)
 	}
 	if question, err := ask(mux, "delta"); err == nil {

@@ -77,7 +77,7 @@ func TestRemovedNodeSaysSo(t *testing.T) {
 	gone.start()
 	until(t, "it says that it was removed", func() error {
 		text, err := warns(gone, "removed")
-		if err == nil && !strings.Contains(text, "was removed from the cluster, says node") {
+		if err == nil && !strings.Contains(text, "was removed from the cluster, according to node") {
 			err = fmt.Errorf("it says %q", text)
 		}
 		return err

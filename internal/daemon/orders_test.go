@@ -88,7 +88,7 @@ func TestOrdersDoWhatTheirPreviewsSay(t *testing.T) {
 		{admin, client.Order{Do: "fence-confirm", Node: n.name}, "409"},
 		{admin, client.Order{Do: "stop"}, "400 stop needs the field"},
 		{admin, client.Order{Do: "standby", Node: "nobody"}, "404"},
-		{admin, client.Order{Do: "dance"}, "400 there is no order"},
+		{admin, client.Order{Do: "dance"}, "400 there is no operation"},
 		{operator, client.Order{Do: "ban", Resource: "job"}, "409 nothing was changed"},
 		{operator, client.Order{Do: "standby", Node: n.name, IfSafe: true}, "409 nothing was changed"},
 		{operator, client.Order{Do: "apply", Draft: &draft}, "403"},

@@ -44,7 +44,7 @@ func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	case q.Watch < 0 || q.Watch > longestWatch:
 		return nil, refusal(cluster.RefusedInvalid, "a drill can watch its service for up to %v, not for %v", longestWatch, q.Watch)
 	case open != nil:
-		return nil, refusal(cluster.RefusedConflict, "a drill of %s is under way: wait for its end", open.Service)
+		return nil, refusal(cluster.RefusedConflict, "a drill of %s is in progress: wait until it has ended", open.Service)
 	}
 	if is := Services(status.Of(state, &event.Local{Quorate: true}, facts.Now))[at].State; is != readiness.Serving {
 		return nil, refusal(cluster.RefusedConflict, "no drill of %s: it is %s", v.ID, is)
@@ -72,18 +72,18 @@ func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	slices.Sort(consequences)
 	plan := &client.DrillPlan{Drill: d, Effects: effects, Afterwards: afterwards, Consent: fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, d.From, d.Fence, consequences)))}
 	if q.Fence && model.OnlyWatchdogFences(d.From) {
-		plan.Risk = fmt.Sprintf("A fencing cannot be taken back. %s has no fence device, so it resets itself, and the others wait for its watchdog.", d.From)
+		plan.Risk = fmt.Sprintf("A fencing cannot be undone. %s has no fence device, so it resets itself, and the others wait for its watchdog.", d.From)
 	} else if q.Fence {
-		plan.Risk = fmt.Sprintf("A fencing cannot be taken back. If the device fails, all this stays down until you have switched %s off by hand.", d.From)
+		plan.Risk = fmt.Sprintf("A fencing cannot be undone. If the device fails, these services stay down until you have powered %s off manually.", d.From)
 		if proof, _ := state.ProvenFencing(d.From); proof == nil {
-			plan.Risk += fmt.Sprintf("\nIt has never fenced %s. To try that while nothing runs there: ha node standby %[1]s; ha fence %[1]s", d.From)
+			plan.Risk += fmt.Sprintf("\nIt has never fenced %s. To test that without downtime: ha node standby %[1]s; ha fence %[1]s", d.From)
 		}
 	}
 	if loss := model.IfFenced(d.From); loss.On(v.ID) != nil && loss.On(v.ID).Outcome.Lasting() {
 		plan.Risk = fmt.Sprintf("This tests only a switchover. If %s fails, %s is not recovered: %s.", d.From, v.ID, loss.On(v.ID).Why)
 	}
 	if q.Consent != "" && q.Consent != plan.Consent {
-		return nil, refusal(cluster.RefusedConflict, "the cluster has changed, and the drill would do something else than was shown: look again")
+		return nil, refusal(cluster.RefusedConflict, "the cluster has changed since the plan was shown: run the drill again")
 	}
 	return plan, nil
 }

@@ -155,7 +155,7 @@ func (f *Forecaster) work(ctx context.Context, how Depth, do func(*status.View, 
 	view := f.daemon.View()
 	state, local := view.State, view.Local
 	if why := unforeseeable(state, local); why != "" {
-		return &event.Refusal{Kind: cluster.RefusedNoQuorum, Text: "nothing can be foreseen: " + why}
+		return &event.Refusal{Kind: cluster.RefusedNoQuorum, Text: "no forecast is possible: " + why}
 	}
 	do(view, readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Holders: byAddress(state, view.Holders), Unfit: byAddress(state, view.WithoutLink), CannotTake: cannotTake(view), Pause: pause})
 	return nil
@@ -239,7 +239,7 @@ func unforeseeable(state *cluster.State, local *event.Local) string {
 	case !local.Quorate || len(state.Members) == 0:
 		return local.Node + " has no quorum"
 	case local.Forked != "":
-		return "the cluster has two histories"
+		return "the nodes' logs have diverged (split brain)"
 	case state.Stop != nil:
 		return state.Stop.String()
 	}

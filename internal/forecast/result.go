@@ -30,7 +30,7 @@ func present(view *status.View, c *forecast, pairs bool) *Result {
 	switch {
 	case r.Unknown != "":
 	case c == nil:
-		r.Unknown, r.Stale = "it is being worked out", true
+		r.Unknown, r.Stale = "it is still being computed", true
 	default:
 		r.Report, r.Stale = *c.Report, !c.fits(view, pairs)
 		if r.Foreseen = c.adopt(view, services); !pairs {
@@ -56,7 +56,7 @@ func stalled(v *status.View) string {
 // WhatIf forecasts what would follow if all of faults happened at once.
 func (f *Forecaster) WhatIf(ctx context.Context, how Depth, faults []readiness.Fault) (s readiness.Scenario, err error) {
 	if why := stalled(f.daemon.View()); why != "" {
-		return s, &client.Refusal{Kind: cluster.RefusedConflict, Text: "nothing can be foreseen: " + why + "; see 'ha status'"}
+		return s, &client.Refusal{Kind: cluster.RefusedConflict, Text: "no forecast is possible: " + why + "; see 'ha status'"}
 	}
 	err = f.With(ctx, how, func(facts readiness.Facts) { s = readiness.New(facts).WhatIf(faults...) })
 	return s, err

@@ -121,13 +121,13 @@ func (c *causes) awaitsFencing(h *headline, m *cluster.Member) {
 	case awaitsWatchdog:
 		h.after, h.detail = " failing over.", node+" is lost: the recovery begins "+c.watchdogEnd(m)+", when the wait for its watchdog ends"
 	case beingFenced:
-		h.after, h.detail = " failing over.", node+" is lost: the others make sure that it is off"
+		h.after, h.detail = " failing over.", node+" is lost: the other nodes are fencing it"
 	case returned:
 		h.after, h.detail = " failing over.", node+stageTexts[stage]
 	case fencingOverdue:
-		h.after, h.detail = " down: the fencing of "+node+" is overdue.", "look at its fence device; or switch "+node+" off by hand, then confirm that"
+		h.after, h.detail = " down: the fencing of "+node+" is overdue.", "check its fence device; or power "+node+" off manually, then confirm that"
 	default:
-		h.after, h.detail = " down until you act.", node+stageTexts[stage]+": make sure that it is off, then confirm that"
+		h.after, h.detail = " down until you intervene.", node+stageTexts[stage]+": verify that it is off, then confirm that"
 	}
 }
 

@@ -22,7 +22,7 @@ func (f *facts) eachFinding(visit func(id, node string, x cluster.Finding)) {
 
 func findUnhealthy(f *facts) (out []problem) {
 	f.eachFinding(func(id, node string, x cluster.Finding) {
-		p := problem{object: id, resource: id, hint: "look at the service's log on " + node + "; this ends when its checks pass"}
+		p := problem{object: id, resource: id, hint: "check the service's log on " + node + "; this ends when its checks pass"}
 		switch x.State {
 		case cluster.CheckFailed:
 			p.text = fmt.Sprintf("%s on %s is unhealthy: %s", id, node, x.Reason)

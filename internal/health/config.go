@@ -28,7 +28,7 @@ func findMaintenance(f *facts) []problem {
 }
 
 func findStopAll(f *facts) []problem {
-	return when(f.State.Config.At(f.Time).Cluster().StopAll, problem{text: "all resources are to be stopped (stop_all_resources)"})
+	return when(f.State.Config.At(f.Time).Cluster().StopAll, problem{text: "all resources are stopped by stop_all_resources"})
 }
 
 func findUnconfirmed(f *facts) []problem {
@@ -36,8 +36,8 @@ func findUnconfirmed(f *facts) []problem {
 		return nil
 	}
 	return []problem{{
-		text: fmt.Sprintf("the configuration that %s has applied is taken back %s", f.Trial.By, f.due(f.Trial.Until)),
-		hint: "to keep it: ha config confirm; to take it back now: ha config rollback", fix: command("ha config confirm"),
+		text: fmt.Sprintf("the unconfirmed change by %s will be rolled back %s", f.Trial.By, f.due(f.Trial.Until)),
+		hint: "to keep it: ha config confirm; to roll it back now: ha config rollback", fix: command("ha config confirm"),
 	}}
 }
 
@@ -83,7 +83,7 @@ func findDeadlines(f *facts) (out []problem) {
 
 func findConditions(f *facts) (out []problem) {
 	for _, p := range config.OnCondition(&f.State.Config) {
-		out = append(out, problem{text: p.At + ": " + p.Text + "; the safest value holds", hint: p.Hint})
+		out = append(out, problem{text: p.At + ": " + p.Text + "; the safest value applies", hint: p.Hint})
 	}
 	return out
 }
@@ -116,6 +116,6 @@ func findFailingAlerts(f *facts) (out []problem) {
 
 func findWaitingAlerts(f *facts) []problem {
 	return when(len(f.State.Config.Alerts) > 0 && !f.State.Alerting(), problem{
-		text: "no alert will be sent before every node runs a version of ha that knows alerts", hint: "upgrade the others",
+		text: "no alerts are sent until every node runs a version of ha that supports them", hint: "upgrade the other nodes",
 	})
 }

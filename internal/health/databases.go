@@ -40,7 +40,7 @@ func findBlockedDatabases(f *facts) (out []problem) {
 			hints = append(hints, fmt.Sprintf("to continue without waiting, which %s: ha postgres promote %s %s --accept-loss", status.LossText(loss), d.ID, node))
 		}
 		if hints == nil && record.Verdict(context).Reason == replication.CopiesLost {
-			hints = append(hints, "put a copy's data back; a new or restored database needs a block with another name")
+			hints = append(hints, "restore the data of a replica; a new or restored database needs a block with another name")
 		}
 		p.hint = strings.Join(hints, "; ")
 		out = append(out, p)

@@ -28,7 +28,7 @@ func findNoFenceDevice(f *facts) []problem {
 		hint += ", or configure a watchdog: the tie-breaker does not fence"
 	}
 	return when(s.Agreed().Fencing && len(f.Devices) == 0 && f.needsFencing() && s.Config.Watchdog == nil, problem{
-		text: "there is no fence device: nothing will be recovered from a lost node", hint: hint,
+		text: "no fence device is configured: nothing will be recovered from a lost node", hint: hint,
 	})
 }
 
@@ -49,7 +49,7 @@ func findUnfenceable(f *facts) []problem {
 			return slices.Contains(d.Fences, n.Name) || slices.Contains(d.Maybe, n.Name)
 		}
 		return when(!n.Witness && !slices.ContainsFunc(f.Devices, covers), problem{
-			text: fmt.Sprintf("no fence device is for %s: nothing will be recovered from it if it is lost", n.Name),
+			text: fmt.Sprintf("no fence device covers %s: its services will not be recovered if it is lost", n.Name),
 			hint: "add a fence_device for its BMC, or add it to the hosts of a PDU or hypervisor device; see: ha fence devices", fix: listDevices,
 		})
 	})
@@ -73,8 +73,8 @@ func findUnsafeDevices(f *facts) (out []problem) {
 func findLyingDevices(f *facts) (out []problem) {
 	for _, d := range f.devices("lies") {
 		out = append(out, problem{
-			object: d.ID, text: fmt.Sprintf("fence device %s is not to be trusted: %s", d.ID, d.Error), fix: listDevices,
-			hint: "services may run twice when a node is lost: find out what it really switches, and correct its settings; this message goes when they have changed",
+			object: d.ID, text: fmt.Sprintf("fence device %s reported a false success: %s", d.ID, d.Error), fix: listDevices,
+			hint: "services may run twice when a node is lost: check which machine it really controls, and correct its settings, which clears this message",
 		})
 	}
 	return out
@@ -84,7 +84,7 @@ func findFailingDevices(f *facts) (out []problem) {
 	for _, d := range f.devices("fails") {
 		out = append(out, problem{
 			object: d.ID, text: fmt.Sprintf("fence device %s does not work: %s", d.ID, d.Error), fix: listDevices,
-			hint: "what it is for cannot be fenced if that is needed now; see: ha fence devices",
+			hint: "its targets cannot be fenced now; see: ha fence devices",
 		})
 	}
 	return out
@@ -113,7 +113,7 @@ func findFailedUnfencings(f *facts) []problem {
 		for _, x := range slices.Backward(f.State.Fencings) {
 			if x.Action == cluster.FenceOn && x.Target == m.Incarnation && !x.Open() {
 				return when(x.Result == cluster.FencingFailed && m.State == cluster.NodeOnline && f.State.Agreed().Fencing, problem{
-					text: fmt.Sprintf("%s could not be unfenced: %s", m.Name, x.Error), hint: "what requires that does not start there; it is tried again by itself",
+					text: fmt.Sprintf("%s could not be unfenced: %s", m.Name, x.Error), hint: "resources that require unfencing do not start there; it is retried automatically",
 				})
 			}
 		}
@@ -131,8 +131,8 @@ func findUnarmedWatchdogs(f *facts) []problem {
 	}
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
 		return when(m.State == cluster.NodeOnline && m.WatchdogTimeout == 0, problem{
-			text: fmt.Sprintf("the watchdog of %s is not armed: nothing will be recovered from it if it is lost", m.Name),
-			hint: fmt.Sprintf("see the daemon's log on %s: is there %s, and does nothing else hold it? Policies other than stop and fence do not use it", m.Name, f.State.Config.Watchdog.Device),
+			text: fmt.Sprintf("the watchdog of %s is not armed: its services will not be recovered if it is lost", m.Name),
+			hint: fmt.Sprintf("check the daemon's log on %s, and that %s exists and no other process has it open; no_quorum must be stop or fence", m.Name, f.State.Config.Watchdog.Device),
 		})
 	})
 }
@@ -145,6 +145,6 @@ func findWatchdogPair(f *facts) []problem {
 	}
 	// A tie-breaker that does not work has its own problem.
 	return when(f.reliesOnWatchdogs() && f.voters() == 2 && (f.Tiebreaker == nil || f.tiebreakerIs(client.TiebreakerUnused)), problem{
-		text: "watchdogs do not help two voters: neither knows whether the other gives up first", hint: "add a tiebreaker block, a fence_device or a third node",
+		text: "watchdogs alone cannot decide between two voters: neither can tell whether the other has stopped", hint: "add a tiebreaker block, a fence_device or a third node",
 	})
 }

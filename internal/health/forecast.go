@@ -39,24 +39,24 @@ func (f *Forecast) allWell() client.Trouble {
 	}
 	switch {
 	case len(f.Services) == 0:
-		t.Text, t.Detail = "No service is configured.", "'ha apply FILE' says what is to run."
+		t.Text, t.Detail = "No service is configured.", "Add one with 'ha protect' or 'ha apply FILE'."
 	case stopping != nil:
-		t.Text = subject(stopping, "is", "are") + " stopping, as was asked for."
+		t.Text = subject(stopping, "is", "are") + " stopping, as requested."
 	case serving == 0:
-		t.Text = "All services are stopped, as was asked for."
+		t.Text = "All services are stopped, as requested."
 	case !f.Applies:
-		t.Code, t.Text, t.Detail = unknown, "Everything runs.", "What a failure would do is being worked out."
+		t.Code, t.Text, t.Detail = unknown, "All services are running.", "The failure forecast is being computed."
 	default:
-		t.Text, t.Forecast = "Everything runs, and any one node may fail.", true
+		t.Text, t.Forecast = "Healthy. The cluster tolerates the failure of any one node.", true
 		if e := longest.Worst; e != nil {
-			t.Detail = fmt.Sprintf("The longest outage would be that of %s if %s: about %s", longest.ID, longest.WorstIf.Text(), readiness.Length(e.Outage))
+			t.Detail = fmt.Sprintf("The longest downtime would be that of %s if %s: about %s", longest.ID, longest.WorstIf.Text(), readiness.Length(e.Outage))
 			if e.Guess {
-				t.Detail += ", partly a guess"
+				t.Detail += ", partly estimated"
 			}
 			t.Detail += "."
 		}
 		if i := slices.IndexFunc(f.Singles, func(s readiness.Scenario) bool { return s.Outcome.Lasting() }); i >= 0 {
-			t.Detail += fmt.Sprintf(" No failover helps %s if %s.", f.Singles[i].Effects[0].Service, f.Singles[i].Text)
+			t.Detail += fmt.Sprintf(" Single point of failure: %s stays down if %s.", f.Singles[i].Effects[0].Service, f.Singles[i].Text)
 		}
 	}
 	return t
@@ -79,7 +79,7 @@ func foreseeCutOff(f *Forecast) (out []problem) {
 	for _, x := range f.Services {
 		if x.Stuck != nil && len(x.On) > 0 {
 			out = append(out, problem{resource: x.ID, headline: &headline{
-				one: "is", many: "are", after: " probably out of the clients' reach on " + x.On[0] + ".", detail: x.Stuck.Why, fix: x.Stuck.Mend,
+				one: "is", many: "are", after: " probably unreachable for clients on " + x.On[0] + ".", detail: x.Stuck.Why, fix: x.Stuck.Mend,
 			}})
 		}
 	}
@@ -100,7 +100,7 @@ func atRisk(x readiness.Service) bool { return x.Worst != nil && x.Worst.Outcome
 func risk(x readiness.Service, when string) problem {
 	h := &headline{before: "If " + x.WorstIf.Text() + " " + when + ", ", one: "stays", many: "stay", after: " down.", detail: x.Worst.Why, fix: x.Worst.Mend}
 	if x.Worst.Outcome == readiness.Waits {
-		h.after = " down until you act."
+		h.after = " down until you intervene."
 	}
 	return problem{resource: x.ID, headline: h}
 }

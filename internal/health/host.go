@@ -110,14 +110,14 @@ func findOutside(h *Host) []problem {
 		return nil
 	}
 	p := problem{
-		text: "this node takes no part, and asks to be let in again: " + o.Reason,
-		hint: "start ha on members that have their state. If none has: stop ha on all nodes, empty /var/lib/ha and /etc/ha there, form the cluster anew (ha init, ha join), and apply the last configuration",
+		text: "this node is not participating, and is asking to rejoin: " + o.Reason,
+		hint: "start ha on members that have their state. If none has: stop ha on all nodes, empty /var/lib/ha and /etc/ha there, recreate the cluster (ha init, ha join), and apply the last configuration",
 	}
 	if o.Refusal != "" {
 		p.text += "; so far: " + o.Refusal
 	}
 	if len(o.Running) > 0 {
-		p.text += "; it goes on running " + strings.Join(o.Running, ", ")
+		p.text += "; it keeps running " + strings.Join(o.Running, ", ")
 	}
 	if o.ConfigCopy != "" {
 		p.hint += ", of which this node has a copy: save " + o.ConfigCopy + " first"
@@ -125,9 +125,9 @@ func findOutside(h *Host) []problem {
 	return []problem{p}
 }
 
-func findSlowDisk(h *Host) []problem { return h.slow("a sync of the state", h.SyncDelay, 0) }
+func findSlowDisk(h *Host) []problem { return h.slow("an fsync of the state", h.SyncDelay, 0) }
 
-func findSlowLoop(h *Host) []problem { return h.slow("waking up", h.LoopDelay, 0) }
+func findSlowLoop(h *Host) []problem { return h.slow("waking the event loop", h.LoopDelay, 0) }
 
 func findSlowHeartbeats(h *Host) []problem {
 	return h.slow("sending a heartbeat", h.HeartbeatDelay, h.State.Config.Detection.Resolve().Interval)
@@ -139,12 +139,12 @@ func (h *Host) slow(what string, took, harmless time.Duration) []problem {
 	name, limit := cmp.Or(times.Preset, fmt.Sprintf("%s / %s", times.Interval, times.DeadTime)), max(harmless, times.DeadTime/4)
 	return when(took > limit, problem{
 		text: fmt.Sprintf("detection %q is too tight for %s: %s repeatedly took %s or more (limit %s)", name, h.Node, what, took.Round(time.Millisecond), limit),
-		hint: "choose slower detection times, or find out what slows the machine",
+		hint: "choose a slower detection setting, or find the cause of the delays",
 	})
 }
 
 func findDroppedHeartbeats(h *Host) []problem {
-	return when(h.DropsHeartbeats, problem{text: "the daemon on " + h.Node + " has repeatedly stalled and dropped heartbeats", hint: "find out what slows the machine"})
+	return when(h.DropsHeartbeats, problem{text: "the daemon on " + h.Node + " has repeatedly stalled and dropped heartbeats", hint: "find the cause of the delays on that host"})
 }
 
 func findWatchdogTimeout(h *Host) []problem {
@@ -153,14 +153,14 @@ func findWatchdogTimeout(h *Host) []problem {
 		return nil
 	}
 	return []problem{{
-		text: fmt.Sprintf("the watchdog %s does not take the timeout %s: it has %s, and the recovery of what runs here may wait that long", wanted.Device, wanted.Timeout, h.WatchdogTimeout),
-		hint: "configure the timeout that it has, or use another watchdog",
+		text: fmt.Sprintf("the watchdog %s does not accept the timeout %s: it uses %s, which can delay the recovery of this node's services", wanted.Device, wanted.Timeout, h.WatchdogTimeout),
+		hint: "configure that timeout, or use another watchdog",
 	}}
 }
 
 func findFullDisk(h *Host) []problem {
 	return when(h.DiskFree < min(64<<20, h.DiskSize/10), problem{
-		text: fmt.Sprintf("the disk that holds %s on %s is full but for %d MiB of %d", stateDirectory, h.Node, h.DiskFree>>20, h.DiskSize>>20),
+		text: fmt.Sprintf("the disk that holds %s on %s is almost full: %d of %d MiB are free", stateDirectory, h.Node, h.DiskFree>>20, h.DiskSize>>20),
 		hint: "free space there: a node that cannot write its state loses its services, and is then fenced",
 	})
 }
@@ -169,7 +169,7 @@ func findClockOffset(h *Host) []problem {
 	apart := h.Local.Apart.Abs()
 	return when(apart > 5*time.Second, problem{
 		text: fmt.Sprintf("the clocks of %s and %s are %s apart", h.Node, h.Local.Leader, apart.Round(time.Second)),
-		hint: "let all hosts follow one source of time (chrony, systemd-timesyncd): events and failures have wrong times until then, and join tokens and rules with dates end early or late",
+		hint: "synchronize all hosts with one time source (chrony, systemd-timesyncd); until then, events have wrong times, and join tokens and date rules expire early or late",
 	})
 }
 
@@ -179,8 +179,8 @@ func findOtherAddress(h *Host) []problem {
 		return nil
 	}
 	return []problem{{
-		text: fmt.Sprintf("%s uses %s, but the other nodes look for it at %s", h.Node, strings.Join(h.Links, ", "), strings.Join(m.Links, ", ")),
-		hint: "let at least one of these addresses work again until the node is back: others learn new ones from it",
+		text: fmt.Sprintf("%s uses %s, but the other nodes expect it at %s", h.Node, strings.Join(h.Links, ", "), strings.Join(m.Links, ", ")),
+		hint: "keep at least one of these addresses working until the node has rejoined: the others learn its new addresses from it",
 	}}
 }
 
@@ -189,14 +189,14 @@ func findRefusedNode(h *Host) []problem {
 	if r == nil {
 		return nil
 	}
-	return []problem{{text: fmt.Sprintf("%s at %s asks to be let in and is refused: %s", r.Node, r.Address, r.Why), hint: "'ha status' on that host says what it goes on running"}}
+	return []problem{{text: fmt.Sprintf("%s at %s is asking to join and is refused: %s", r.Node, r.Address, r.Why), hint: "'ha status' on that host shows which services it is still running"}}
 }
 
 func findStrangers(h *Host) (out []problem) {
 	for _, x := range h.Strangers {
 		p := problem{
 			text: fmt.Sprintf("the host at %s takes %s for a member of another cluster", x.Address, h.Node),
-			hint: "if that cluster is no more: stop ha there, empty /var/lib/ha and /etc/ha, and let the host join this one",
+			hint: "if that cluster no longer exists: stop ha there, empty /var/lib/ha and /etc/ha, and let the host join this one",
 		}
 		if x.Cluster != "" {
 			p.text += fmt.Sprintf(", called %q", x.Cluster)
@@ -204,7 +204,7 @@ func findStrangers(h *Host) (out []problem) {
 		if x.Heartbeats {
 			p.severity = critical
 			p.text += ": both may run the same services"
-			p.hint += "; if 'ha init' was typed on " + h.Node + " instead of 'ha join': do that on " + h.Node + ", and let it join that cluster"
+			p.hint += "; if 'ha init' was run on " + h.Node + " instead of 'ha join': do that on " + h.Node + ", and let it join that cluster"
 		}
 		out = append(out, p)
 	}
@@ -251,7 +251,7 @@ func findUnstartable(h *Host) []problem {
 		ids = append(ids, o.Resource)
 		found = append(found, cluster.CannotStart(h.Node, o.Resource)+o.Why)
 	}
-	return when(found != nil, problem{resources: ids, text: firstFew(found), hint: "fix that on " + h.Node + ", or keep the resource away with 'ha resource ban'"})
+	return when(found != nil, problem{resources: ids, text: firstFew(found), hint: "fix that on " + h.Node + ", or exclude the node with 'ha resource ban'"})
 }
 
 // mostListed keeps a list short enough for the event log.
@@ -280,7 +280,7 @@ func findCertificateFault(h *Host) (out []problem) {
 }
 
 func findUnfinishedRotation(h *Host) []problem {
-	return when(h.RotatingKeys, problem{text: "a rotation of the keys has not ended: the old ones still count", hint: "if none is under way: ha keys rotate"})
+	return when(h.RotatingKeys, problem{text: "a key rotation is unfinished: the old keys are still accepted", hint: "if none is in progress: ha keys rotate"})
 }
 
 func findPreviousCA(h *Host) []problem {

@@ -66,13 +66,13 @@ func (f *facts) isBack(m *cluster.Member) bool {
 // stageTexts follow the name of the node. The text of a suspect has a deadline.
 var stageTexts = map[lossStage]string{
 	beingFenced:     " is lost and being fenced",
-	returned:        " is reachable again, and cannot join while a call of its fence device may be under way",
+	returned:        " is reachable again, and cannot join while a call of its fence device may be in progress",
 	awaitsWatchdog:  " is lost",
 	fencingOverdue:  " is lost, and its fencing is overdue",
 	fencingFailed:   " is lost, and every attempt to fence it has failed so far",
 	fencingNotBegun: " is lost and not fenced yet",
 	unfenceable:     " is lost and cannot be fenced",
-	cutOnly:         " was cut off from its storage or network only",
+	cutOnly:         " was fenced only from its storage or network",
 }
 
 func findLostNodes(f *facts) []problem {
@@ -93,9 +93,9 @@ func findLostNodes(f *facts) []problem {
 		case stage == awaitsWatchdog:
 			p.text += fmt.Sprintf(": the wait for its watchdog ends %s, and then any services that it ran are recovered", f.watchdogEnd(m))
 		case p.fix != nil:
-			p.text, p.hint = p.text+": what it runs is unknown", "once you made sure that it is off: "+p.fix.Command
+			p.text, p.hint = p.text+": the state of its services is unknown", "once you have verified that it is off: "+p.fix.Command
 			if stage == fencingNotBegun {
-				p.hint = "fencing_max_nodes may hold that up; to fence it now: ha fence " + m.Name + "; or, " + p.hint
+				p.hint = "fencing_max_nodes may delay that; to fence it now: ha fence " + m.Name + "; or, " + p.hint
 			}
 		}
 		return []problem{p}
@@ -206,11 +206,11 @@ func findFailedFencings(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
 		failed := func(x *cluster.Fencing) string { return fmt.Sprintf("fencing %s failed: %s", m.Name, x.Error) }
 		if call != nil && call.Target.Node == m.Name {
-			return []problem{{text: failed(call), hint: "check the device; if you have made sure that " + m.Name + " is off, run: ha quorum force"}}
+			return []problem{{text: failed(call), hint: "check the device; if you have verified that " + m.Name + " is off, run: ha quorum force"}}
 		}
 		for _, x := range slices.Backward(f.State.Fencings) {
 			if x.Result == cluster.FencingFailed && x.Action != cluster.FenceOn && m.State == cluster.NodeLost && m.Incarnation == x.Target && !x.Void {
-				return []problem{{text: failed(&x), hint: "check the device, or make sure that it is off, then run: ha fence confirm " + m.Name, fix: f.confirmation(m)}}
+				return []problem{{text: failed(&x), hint: "check the device, or verify that it is off, then run: ha fence confirm " + m.Name, fix: f.confirmation(m)}}
 			}
 		}
 		return nil

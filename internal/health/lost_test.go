@@ -28,9 +28,9 @@ func TestALostNodeHasOneStory(t *testing.T) {
 		node, service       string // the service's is the same if it is empty
 		confirm             bool
 	}{
-		{"first attempt", "abc", device, 0, []cluster.Fencing{open}, "and being fenced", "the others make sure", false},
-		{"after a failed unfencing", "abc", device, 0, []cluster.Fencing{unfencing, open}, "and being fenced", "the others make sure", false},
-		{"overdue", "abc", device, 0, []cluster.Fencing{overdue}, "is overdue", "look at its fence device", true},
+		{"first attempt", "abc", device, 0, []cluster.Fencing{open}, "and being fenced", "the other nodes are fencing it", false},
+		{"after a failed unfencing", "abc", device, 0, []cluster.Fencing{unfencing, open}, "and being fenced", "the other nodes are fencing it", false},
+		{"overdue", "abc", device, 0, []cluster.Fencing{overdue}, "is overdue", "check its fence device", true},
 		{"between attempts", "abc", device, 0, []cluster.Fencing{failed}, "has failed so far", "", true},
 		{"second attempt", "abc", device, 0, []cluster.Fencing{failed, open}, "has failed so far", "", true},
 		{"not begun", "abc", device, 0, nil, "not fenced yet", "", true},

@@ -48,7 +48,7 @@ func findLinksDown(f *facts) (out []problem) {
 			out = append(out, problem{
 				object: fmt.Sprint("link ", link+1), fix: listLinks,
 				text: fmt.Sprintf("link %d does not work between %s and %s: clients on that network may not reach services", link+1, f.Node, strings.Join(silent, ", ")),
-				hint: "look at cable, switch and firewall, or repeat an interrupted 'ha link change'; 'ha node standby NODE' moves services away; a virtual IP without a balancer moves by itself only if the node loses the carrier or its gateway",
+				hint: "check the cable, switch and firewall, or repeat an interrupted 'ha link change'; 'ha node standby NODE' moves services away; a virtual IP without a balancer moves automatically only if the node loses the carrier or its gateway",
 			})
 		}
 	}
@@ -64,7 +64,7 @@ func findFewLinks(f *facts) []problem {
 	}
 	return f.eachNode(func(m *cluster.Member, n *client.Node) []problem {
 		return when(len(m.Links) > 0 && len(m.Links) < most && !n.Witness, problem{
-			text: fmt.Sprintf("%s uses %d of %d links: it may be lost, and fenced, by a failure that other nodes survive", m.Name, len(m.Links), most),
+			text: fmt.Sprintf("%s uses %d of %d links: it may be fenced after a link failure that other nodes survive", m.Name, len(m.Links), most),
 			hint: "connect it to the other networks, then run for each: ha link add " + m.Name + "=ADDRESS; if 'ha link add' or 'ha link remove' was interrupted, repeat it", fix: listLinks,
 		})
 	})
@@ -75,7 +75,7 @@ func findDoubleLinks(f *facts) []problem {
 		for k, address := range m.Links {
 			if first := slices.Index(m.Links, address); first < k {
 				out = append(out, problem{
-					text: fmt.Sprintf("links %d and %d of %s are one and the same: the removal of a link is not finished", first+1, k+1, m.Name),
+					text: fmt.Sprintf("links %d and %d of %s are identical: the removal of a link is not finished", first+1, k+1, m.Name),
 					hint: fmt.Sprintf("if that command was interrupted, repeat it: ha link remove %d", first+1),
 				})
 			}

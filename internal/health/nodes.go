@@ -41,7 +41,7 @@ func findNodesOff(f *facts) []problem {
 			}
 		}
 		if f.rebooting(m) {
-			p.text, p.hint = fmt.Sprintf("%s should be rebooting: %s", m.Name, why), "it rejoins by itself; check it if it is not back within a few minutes"
+			p.text, p.hint = fmt.Sprintf("%s should be rebooting: %s", m.Name, why), "it rejoins automatically; check it if it is not back within a few minutes"
 		}
 		if m.State == cluster.NodeFenced && f.Peer(m.Name).Heard {
 			p.text = fmt.Sprintf("%s is up and has not rejoined yet: %s", m.Name, why)
@@ -93,7 +93,7 @@ func (f *facts) leftBehind(node string) bool {
 func findLeftBehind(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
 		return when(f.leftBehind(m.Name), problem{
-			text: m.Name + " is up and cannot join: quorum was forced without it, and it knows of changes that this cluster lacks",
+			text: m.Name + " is up and cannot join: quorum was forced without it, and it has committed changes that this cluster lacks",
 			hint: fmt.Sprintf("on %s: save what you need of 'ha config show', systemctl stop ha, empty %s and /etc/ha, then ha join with a new token (ha token here)", m.Name, stateDirectory),
 		})
 	})
@@ -175,7 +175,7 @@ func findLastNode(f *facts) []problem {
 	if !f.active() || len(p.missing) == 0 || len(p.usable) != 1 {
 		return nil
 	}
-	last := p.problem(fmt.Sprintf("only %s may run services, and nothing takes over if it is lost", p.usable[0]))
+	last := p.problem(fmt.Sprintf("only %s may run services, so there is no failover if it is lost", p.usable[0]))
 	if !p.unplanned { // routine maintenance of two nodes must not page anybody
 		last.severity = warning
 	}
@@ -214,7 +214,7 @@ func (f *facts) ifStallLasts(node string) string {
 	case voters == 2 && len(writing) == 1 && f.Member(node).Voter && fencing.TakesOverFromStalled(f.State, writing[0], node):
 		return fmt.Sprintf("if the stall lasts, %s fences %s and takes over its services", writing[0], node)
 	}
-	return "while the stall lasts, the cluster can decide nothing, so no failure is recovered"
+	return "while the stall lasts, the cluster cannot commit decisions, so no failure is recovered"
 }
 
 func findAvoidedNodes(f *facts) []problem {
@@ -240,7 +240,7 @@ func (f *facts) endOfAvoidance(node string) string {
 	if slices.Contains(f.State.Quarantined(f.Time), node) {
 		ends = append(ends, "when the first of its last three fencings is an hour old (see 'ha fence history')")
 	}
-	return "this ends by itself " + cmp.Or(strings.Join(ends, ", and "), "when the cause has passed")
+	return "this ends automatically " + cmp.Or(strings.Join(ends, ", and "), "when the cause has passed")
 }
 
 func findDetached(f *facts) []problem {
@@ -249,8 +249,8 @@ func findDetached(f *facts) []problem {
 			return nil
 		}
 		p := problem{
-			text: fmt.Sprintf("ha was stopped on %s and has left %s running there: nothing watches that, or starts it elsewhere", n.Name, strings.Join(n.Running, ", ")),
-			hint: fmt.Sprintf("start it there: systemctl start ha; to go on without that host: ha fence %[1]s, or if it is off: ha fence confirm %[1]s", n.Name),
+			text: fmt.Sprintf("ha was stopped on %s and has left %s running there: there is no monitoring and no failover", n.Name, strings.Join(n.Running, ", ")),
+			hint: fmt.Sprintf("start it there: systemctl start ha; to continue without that host: ha fence %[1]s, or if it is off: ha fence confirm %[1]s", n.Name),
 		}
 		if len(f.State.LeftAlone(n.Name, f.Time).Instances) == 0 { // the cluster is expected to manage them again
 			p.severity = critical

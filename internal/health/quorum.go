@@ -19,15 +19,15 @@ const stateDirectory = "/var/lib/ha"
 func findTwoHistories(f *facts) []problem {
 	return when(f.Local.Forked != "", problem{
 		text: f.Local.Forked,
-		hint: "decide which side counts; on every node of the other one: systemctl stop ha (its services stop with it), empty " + stateDirectory +
-			" and /etc/ha, then ha join with a token of the side that stays (ha token there)",
+		hint: "split brain: choose the side to keep; on every node of the other one: systemctl stop ha (its services stop with it), empty " + stateDirectory +
+			" and /etc/ha, then ha join with a token of the side that you keep (ha token there)",
 	})
 }
 
 func findRemoved(f *facts) []problem {
 	return when(f.Local.Removed != "", problem{
-		object: f.Node, text: fmt.Sprintf("%s was removed from the cluster, says %s", f.Node, f.Local.Removed),
-		hint: "to take part again: systemctl stop ha, empty " + stateDirectory + " and /etc/ha, then ha join with a new token (ha token on a member)",
+		object: f.Node, text: fmt.Sprintf("%s was removed from the cluster, according to %s", f.Node, f.Local.Removed),
+		hint: "to rejoin: systemctl stop ha, empty " + stateDirectory + " and /etc/ha, then ha join with a new token (ha token on a member)",
 	})
 }
 
@@ -58,7 +58,7 @@ func findNoQuorum(f *facts) []problem {
 		text += " except stateless services"
 	}
 	if !f.AsOf.IsZero() && len(f.Nodes) > 1 {
-		text += ", and what other nodes do is shown as of " + f.AsOf.Format(time.DateTime)
+		text += ", and the other nodes are shown as of " + f.AsOf.Format(time.DateTime)
 	}
 	return []problem{{text: text, hint: f.quorumHint()}}
 }
@@ -127,9 +127,9 @@ func (f *facts) quorumHint() string {
 	s, self := f.State, f.State.Member(f.Node)
 	switch {
 	case f.Local.Forked != "":
-		return "it does not come back by itself while there are two histories"
+		return "quorum does not return automatically after a split brain"
 	case self != nil && self.State == cluster.NodeLost && (s.OpenFencing(self.Name) != nil || s.FencingFailed(self)):
-		return "the others are fencing it: it takes part again when it has rebooted, or when that fails and it has stopped its services"
+		return "the others are fencing it: it rejoins when it has rebooted, or when that fails and it has stopped its services"
 	case f.Local.Suspect != "" && f.failedCall() == nil:
 		return "quorum returns automatically when " + f.Local.Suspect + " is back or has been fenced"
 	case f.tiebreakerHint() != "":
@@ -137,7 +137,7 @@ func (f *facts) quorumHint() string {
 	case len(missing) == 0 && len(f.Local.Awaited) > 0:
 		return f.awaitedHint()
 	case len(missing) == 0:
-		return "all voters are heard: it should come back by itself in a moment"
+		return "all voters are reachable: quorum should return in a moment"
 	}
 	if self != nil && !self.Voter && voters == 1 {
 		return "bring back " + missing[0] + ": it is the only voter, and may have a newer state than this node, even if it has no power now; if that is impossible, see 'ha quorum force --help'"
@@ -176,22 +176,22 @@ func findAwaited(f *facts) (out []problem) {
 		if (f.needsNoQuorum() || f.State.Tiebreaker != nil) && a.Sign == event.SignNone && a.Power == "" && !a.OtherHistory && !f.Peer(a.Node).Heard {
 			continue // no-quorum names the node, and no service waits or the tie-breaker decides
 		}
-		p := problem{object: a.Node, text: fmt.Sprintf("since it booted %s waits for others before it decides anything: %s", f.Node, a.Why)}
+		p := problem{object: a.Node, text: fmt.Sprintf("%s has booted, and waits for other nodes before it makes decisions: %s", f.Node, a.Why)}
 		switch {
 		case a.OtherHistory:
-			p.hint = "decide which history counts; on every node of the other one: systemctl stop ha, empty " + stateDirectory + ", systemctl start ha"
+			p.hint = "split brain: choose the side to keep; on every node of the other one: systemctl stop ha, empty " + stateDirectory + ", systemctl start ha"
 		case f.Peer(a.Node).Ahead:
-			p.hint = fmt.Sprintf("%s has the newer state, so look at 'ha status' there; if it needs this node's vote, as after a restore from a backup, switch this node off and see 'ha quorum force --help' there", a.Node)
+			p.hint = fmt.Sprintf("%s has the newer state, so check 'ha status' there; if it needs this node's vote, as after a restore from a backup, power this node off and see 'ha quorum force --help' there", a.Node)
 		case a.Sign == event.SignRefuses:
 			p.hint = "start it there: systemctl start ha"
 		case a.Sign == event.SignIdle:
-			p.hint = fmt.Sprintf("let the heartbeats of %s pass the firewall, or stop ha there", a.Node)
+			p.hint = fmt.Sprintf("allow the heartbeats of %s through the firewall, or stop ha there", a.Node)
 		case a.Sign == event.SignForeign:
-			p.hint = "if that cluster has taken the place of this one, empty " + stateDirectory + " and /etc/ha here, and let this host join"
+			p.hint = "if that cluster has replaced this one, empty " + stateDirectory + " and /etc/ha here, and let this host join"
 		case a.Sign == event.SignNone && a.Power == "on":
-			p.hint = fmt.Sprintf("look at the cables and switches between the two, and at 'ha status' on %s: it may be serving", a.Node)
+			p.hint = fmt.Sprintf("check the cables and switches between the two nodes, and 'ha status' on %s: it may be serving", a.Node)
 		case a.Sign == event.SignNone:
-			p.hint = fmt.Sprintf("switch %s on; if it is gone permanently, see 'ha quorum force --help'", a.Node)
+			p.hint = fmt.Sprintf("power %s on; if it is gone permanently, see 'ha quorum force --help'", a.Node)
 		}
 		out = append(out, p)
 	}
@@ -203,7 +203,7 @@ func findMayBeStale(f *facts) []problem {
 	return when(f.Quorate && f.State.Member(peer) != nil, problem{
 		object: peer,
 		text:   fmt.Sprintf("%s has not reached %s since it booted: if quorum was forced on %s while %s was down, the configuration and data here are out of date", f.Node, peer, peer, f.Node),
-		hint:   fmt.Sprintf("switch %s on; if it is gone permanently: ha node remove %s", peer, peer),
+		hint:   fmt.Sprintf("power %s on; if it is gone permanently: ha node remove %s", peer, peer),
 	})
 }
 
@@ -213,7 +213,7 @@ func findClusterStop(f *facts) []problem {
 	}
 	hint := RestartHint(&f.Status)
 	if f.Stop.Waits != "" {
-		hint = "it waits: " + f.Stop.Waits
+		hint = "still waiting: " + f.Stop.Waits
 	}
 	return []problem{{text: f.State.Stop.String(), hint: hint}}
 }

@@ -128,7 +128,7 @@ func TestStagesOfARestart(t *testing.T) {
 		{"online without a lease", cluster.NodeOnline, 2, dead / 2, -1, true, "warning", calm},
 		{"a lease without a leader", cluster.NodeOnline, 1, dead / 2, 0, true, "warning", calm},
 		{"the peer is lost after the restart", cluster.NodeOnline, 2, dead + 1, dead, false, "error", lost},
-		{"no leader for long", cluster.NodeOnline, 2, time.Minute, -1, true, "error", "all voters are heard"},
+		{"no leader for long", cluster.NodeOnline, 2, time.Minute, -1, true, "error", "all voters are reachable"},
 	} {
 		s := &cluster.State{Members: []cluster.Member{
 			{Name: "a", Voter: true, State: tt.state, Incarnation: cluster.Incarnation{Node: "a", Counter: tt.logged, Boot: "one"}}, {Name: "b", Voter: true, State: cluster.NodeOnline},

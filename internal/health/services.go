@@ -44,7 +44,7 @@ func findServicesDown(f *facts) (out []problem) {
 		}
 		switch state {
 		case "stopped":
-			x.text = p.ID + " should run and does not" + causes.missingNodes
+			x.text = p.ID + " should be running but is not" + causes.missingNodes
 		case "starting":
 			x.text = p.ID + causes.startingText(x.severity == warning) + strings.Join(p.Starting, ", ")
 		case "demoting":
@@ -52,13 +52,13 @@ func findServicesDown(f *facts) (out []problem) {
 		case "stopping":
 			x.text = p.ID + " is stopping" + onNodes(p.On)
 		case "failed", "blocked", "unknown":
-			x.text, x.checkCode = p.ID+" should run and is "+p.State+onNodes(p.On), instanceFails
+			x.text, x.checkCode = p.ID+" should be running but is "+p.State+onNodes(p.On), instanceFails
 		case "partial":
 			x.checkCode = instanceFails
 			fallthrough
 		default:
-			if x.text = p.ID + " has no instance that works"; p.WantsPrimary {
-				x.text = p.ID + " has no promoted instance that works"
+			if x.text = p.ID + " has no working instance"; p.WantsPrimary {
+				x.text = p.ID + " has no working promoted instance"
 			}
 		}
 		out = append(out, x)
@@ -95,7 +95,7 @@ func findBlocked(f *facts) (out []problem) {
 			if f.NeedsFencing(i.Node) {
 				text += fmt.Sprintf("; no resource on %s is managed until it is fenced, or %s is cleaned up", i.Node, p.ID)
 			}
-			out = append(out, problem{object: p.ID, resource: p.ID, text: text, hint: "stop it by hand, then run: ha resource cleanup " + p.ID, fix: cleanup(p.ID)})
+			out = append(out, problem{object: p.ID, resource: p.ID, text: text, hint: "stop it manually, then run: ha resource cleanup " + p.ID, fix: cleanup(p.ID)})
 		}
 	}
 	return out
@@ -115,7 +115,7 @@ func findFailedInstances(f *facts) (out []problem) {
 			}
 		}
 		if len(p.On) == 0 && p.State == "failed" && !p.Wanted { // unmanaged, so nothing will start it
-			faults = append(faults, "has failed and does not run")
+			faults = append(faults, "has failed and is not running")
 		}
 		if faults != nil {
 			out = append(out, problem{object: p.ID, resource: p.ID, text: p.ID + " " + readiness.List(faults), fix: explain(p.ID)})
@@ -136,19 +136,19 @@ func findUnpromoted(f *facts) (out []problem) {
 		if f.causes().planned(p) { // between the demotion and the promotion of a switchover
 			continue
 		}
-		why := "its agent finds none fit"
+		why := "its agent finds no instance eligible"
 		var scores []string
 		for _, i := range p.On {
 			score := f.State.PromotionScore(p.ID, i.Node)
 			if score != "" && !strings.HasPrefix(score, "-") {
-				why = "its agent finds one fit, but a constraint or another operation holds it back"
+				why = "its agent finds an instance eligible, but a constraint or another operation prevents the promotion"
 			}
 			scores = append(scores, cmp.Or(score, "none")+" on "+i.Node)
 		}
 		out = append(out, problem{
 			object: p.Service, resource: p.ID, fix: explain(p.Service),
 			text: fmt.Sprintf("no instance of %s is promoted: %s (promotion scores: %s)", p.ID, why, strings.Join(scores, ", ")),
-			hint: "agents may take some monitors to choose; if it lasts: ha explain " + p.Service +
+			hint: "the agent may need several monitors to choose; if this persists: ha explain " + p.Service +
 				"; the agent's own reasons are in its node attributes (/run/ha/sbin/crm_mon -1A) and in the system log of each node",
 		})
 	}
@@ -229,7 +229,7 @@ func findPartlyStopped(f *facts) (out []problem) {
 		if f.active() && len(x.On) > 0 && len(x.StoppedMembers) > 0 {
 			first := x.StoppedMembers[0]
 			out = append(out, problem{
-				object: x.ID, resource: x.ID, text: fmt.Sprintf("%s runs only in part: %s stopped on request", x.ID, subject(x.StoppedMembers, "is", "are")),
+				object: x.ID, resource: x.ID, text: fmt.Sprintf("%s is partly running: %s stopped on request", x.ID, subject(x.StoppedMembers, "is", "are")),
 				hint: "a stopped member stops those after it; to start it: ha resource start " + first, fix: command("ha resource start " + first),
 			})
 		}
@@ -242,7 +242,7 @@ func findDegraded(f *facts) (out []problem) {
 		for i := range m.History {
 			if h := &m.History[i]; h.Newest() != nil && h.Newest().Degraded() {
 				id := cluster.ConfiguredID(h.ID)
-				out = append(out, problem{object: id, resource: id, text: fmt.Sprintf("%s on %s runs, but not as it should: %s", h.ID, m.Name, h.Newest().Outcome())})
+				out = append(out, problem{object: id, resource: id, text: fmt.Sprintf("%s on %s is degraded: %s", h.ID, m.Name, h.Newest().Outcome())})
 			}
 		}
 	}

@@ -121,9 +121,9 @@ func (f *facts) downWithoutQuorum() (out []problem) {
 		case f.Member(f.Node).Standby:
 			why, hint = "is kept stopped by the standby", "the standby cannot be ended without quorum"
 		case finding.Withdrawn():
-			why, hint = "fails its health check", "look at the service's log on "+f.Node+": "+finding.Reason
+			why, hint = "fails its health check", "check the service's log on "+f.Node+": "+finding.Reason
 		case i >= 0 && p.On[i].Failed != "":
-			why, hint = "has failed", "look at the service's log on "+f.Node
+			why, hint = "has failed", "check the service's log on "+f.Node
 		}
 		out = append(out, problem{object: p.ID, resource: p.ID, text: fmt.Sprintf("%s is down: it %s on %s, and no other node is known to run it", p.ID, why, f.Node), hint: hint})
 	}

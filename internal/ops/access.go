@@ -21,7 +21,7 @@ func grant(c *Change) error {
 	if g.Kind == cluster.CertificateRight {
 		certificate, err := x509.ParseCertificate(FirstCertificate([]byte(g.Certificate)).Bytes)
 		if err != nil {
-			return refusal(cluster.RefusedInvalid, "this is no certificate in PEM form, which begins with -----BEGIN CERTIFICATE----- (%v)", err)
+			return refusal(cluster.RefusedInvalid, "this is not a PEM certificate, which begins with -----BEGIN CERTIFICATE----- (%v)", err)
 		}
 		r.Hash = hashOf(certificate.RawSubjectPublicKeyInfo)
 		if r.Expires.IsZero() || r.Expires.After(certificate.NotAfter) {
@@ -53,7 +53,7 @@ func revoke(c *Change) error {
 		switch {
 		case r.Name != g.Name || g.Kind != "" && r.Kind != g.Kind:
 		case r.By == "":
-			c.Result.Problem = fmt.Sprintf("%s %s is still %s by the configuration: remove its block there, and apply that", r.Kind, r.Name, r.Role)
+			c.Result.Problem = fmt.Sprintf("%s %s is still %s in the configuration: remove its block, and apply the change", r.Kind, r.Name, r.Role)
 		default:
 			c.Result.Rights = append(c.Result.Rights, r)
 			c.add(cluster.Command{Access: &cluster.AccessChange{Revoke: &cluster.Right{Kind: r.Kind, Name: r.Name}}})
@@ -65,14 +65,14 @@ func revoke(c *Change) error {
 	case c.Result.Problem != "":
 		return refusal(cluster.RefusedConflict, "%s", c.Result.Problem)
 	}
-	return refusal(cluster.RefusedNotFound, "there is no %.40s called %.255q; 'ha access list' shows those that there are", cmp.Or(g.Kind, "right"), g.Name)
+	return refusal(cluster.RefusedNotFound, "there is no %.40s called %.255q; 'ha access list' lists all permissions", cmp.Or(g.Kind, "right"), g.Name)
 }
 
 func setOpen(open bool) func(*Change) error {
 	return func(c *Change) error {
 		part := c.order.Part
 		if !slices.Contains(client.Openable(), part) {
-			return refusal(cluster.RefusedInvalid, "%.40q is nothing that can be open to everybody: take %s", part, strings.Join(client.Openable(), " or "))
+			return refusal(cluster.RefusedInvalid, "%.40q cannot be opened without authentication; use %s", part, strings.Join(client.Openable(), " or "))
 		}
 		change := &cluster.AccessChange{Open: part}
 		if !open {

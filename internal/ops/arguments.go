@@ -51,7 +51,7 @@ func argumentsOf(o *client.Order) []given {
 		{force, o.Force, "Ban the resource even if it then stops"},
 		{ifSafe, o.IfSafe, "Refuse if a service would be left down"},
 		{off, o.Off, "Power the node off instead of rebooting it"},
-		{tokenHash, o.TokenHash != "", "The hash of a join token, which `ha token` makes on a node; or the SHA-256, in hex, of a token that gets a role"},
+		{tokenHash, o.TokenHash != "", "The hash of a join token, which `ha token` creates on a node; or the SHA-256, in hex, of a token that gets a role"},
 		{right, o.Right != nil, "A permission, as for `POST /v1/access/rights`. To revoke, only its `name` and optionally its `kind`."},
 		{part, o.Part != "", "A part of the API: `health` or `metrics`"},
 		{draft, o.Draft != nil, "A configuration as text, as returned by `GET /v1/config/text`"},
@@ -113,7 +113,7 @@ func (op *operation) checkResource(s *cluster.State, id string) *client.Refusal 
 	}
 	walk(s.Config.Resources)
 	if len(known) == 0 {
-		return unknown("resource", id, nil, "'ha apply FILE' configures the first")
+		return unknown("resource", id, nil, "none is configured yet; see 'ha apply'")
 	}
 	return unknown("resource", id, known, "'ha status' lists them")
 }

@@ -65,9 +65,9 @@ func AuditWithoutCommand(r *client.Request) *cluster.Event {
 	case r.Refresh != nil:
 		return auditAs(r.By, client.Order{Do: "probe", Resource: r.Refresh.Resource, Node: r.Refresh.Node})
 	case r.Transfer != nil:
-		return auditEvent(r.By, "quorum", client.Order{Node: *r.Transfer}, "hands the lead to "+cmp.Or(*r.Transfer, "another node"))
+		return auditEvent(r.By, "quorum", client.Order{Node: *r.Transfer}, "transfers leadership to "+cmp.Or(*r.Transfer, "another node"))
 	case r.Confirm != "":
-		return auditEvent(r.By, "fencing", client.Order{Node: r.Confirm}, "says that "+r.Confirm+" is off")
+		return auditEvent(r.By, "fencing", client.Order{Node: r.Confirm}, "confirms that "+r.Confirm+" is off")
 	}
 	return nil
 }

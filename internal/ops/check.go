@@ -52,7 +52,7 @@ func (k Checker) Admit(r *client.Request) error {
 			return Invalid(wrong)
 		}
 		if gone := Removals(k.State, cfg); len(gone) > 0 && !r.AllowRemoval {
-			return refusal(cluster.RefusedUnsafe, "this removes %s; set AllowRemoval if that is meant", strings.Join(gone, " and "))
+			return refusal(cluster.RefusedUnsafe, "this removes %s; set AllowRemoval if that is intended", strings.Join(gone, " and "))
 		}
 		c.Config.Note = cmp.Or(c.Config.Note, summarise(&k.State.Config, cfg))
 	}
@@ -156,6 +156,6 @@ func Unmeasured(p *cluster.Plan) []config.Problem {
 	if len(p.Reasons) <= measuredSize { // there is one for each instance
 		return nil
 	}
-	return []config.Problem{{At: "cluster", Remark: true, Text: fmt.Sprintf("it has %d instances of resources, and no more than about 3,000 were measured", len(p.Reasons)),
-		Hint: `try it on hosts that serve nobody first, and consider detection = "patient"`}}
+	return []config.Problem{{At: "cluster", Remark: true, Text: fmt.Sprintf("it has %d resource instances; only up to about 3,000 have been tested", len(p.Reasons)),
+		Hint: `test it outside production first, and consider detection = "patient"`}}
 }

@@ -44,7 +44,7 @@ func (c *Change) replace() error {
 	case o.For != 0:
 		change.Trial = &cluster.TrialChange{Within: o.For}
 	case s.Trial != nil:
-		return refusal(cluster.RefusedConflict, "what %s has applied is not confirmed yet: first confirm it or take it back", s.Trial.By)
+		return refusal(cluster.RefusedConflict, "the change by %s is unconfirmed: first confirm it or roll it back", s.Trial.By)
 	}
 	for _, r := range records {
 		if r.Outcome != config.RecordKept || r.Ignored != "" {
@@ -79,7 +79,7 @@ func readDraft(s *cluster.State, d *client.Draft) (*config.Document, error) {
 	if masked, of := Editable(s); d.Of == of {
 		source.Text = []byte(masked.Unmask(d.Text))
 	} else if d.Of != "" {
-		return nil, refusal(cluster.RefusedConflict, "somebody has applied another configuration since you began: merge that into your draft")
+		return nil, refusal(cluster.RefusedConflict, "another configuration was applied since you began editing: merge it into your draft")
 	}
 	if err := config.CheckMarks(source); err != nil {
 		return nil, err

@@ -105,7 +105,7 @@ func (c *Change) markPending(v *client.Consequences) {
 func (c *Change) checkConsent() error {
 	v, _, err := c.Consequences()
 	if err == nil && v.Consent != c.order.Consent {
-		return refusal(client.RefusedChanged, "nothing was done: the cluster has changed since the preview, and this would now do something else")
+		return refusal(client.RefusedChanged, "nothing was done: the cluster has changed since the preview, and the effects would now differ")
 	}
 	return err
 }

@@ -14,13 +14,13 @@ func Due(s *cluster.State, now time.Time) []cluster.Command {
 	change := &cluster.ConfigChange{Base: s.Revision, By: "the cluster"}
 	if t := s.Trial; t != nil && !now.Before(t.Until) {
 		change.Config, change.Trial = *config.TakeBack(&s.Config, t.Before), &cluster.TrialChange{End: true}
-		change.Note = "what was not confirmed is taken back"
+		change.Note = "the unconfirmed change is rolled back"
 		return []cluster.Command{{Config: change}}
 	}
 	for _, d := range s.Deadlines {
 		if !now.Before(d.Until) && s.Config.Has(d.Hold) {
 			change.Config, change.Deadline = *config.Editable(&s.Config), &cluster.DeadlineChange{Hold: d.Hold}
-			change.Note = d.Hold.String() + " has run out"
+			change.Note = d.Hold.String() + " has expired"
 			config.SetHold(&change.Config, d.Hold, false)
 			return []cluster.Command{{Config: change}}
 		}

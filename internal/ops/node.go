@@ -18,7 +18,7 @@ func (c *Change) setHold(h cluster.Hold, on bool) (*cluster.ConfigChange, error)
 		change.Deadline = &cluster.DeadlineChange{Hold: h, For: c.order.For}
 	}
 	if config.SetHold(&change.Config, h, on); change.Config.Has(h) != on {
-		return nil, refusal(cluster.RefusedConflict, "another block of the configuration decides on %s: change that with 'ha config edit'", h)
+		return nil, refusal(cluster.RefusedConflict, "another block of the configuration sets %s: change that with 'ha config edit'", h)
 	}
 	return change, nil
 }
@@ -153,7 +153,7 @@ func supposeFenced(c *Change) (*cluster.State, error) {
 	var commands []cluster.Command
 	switch f := c.Request.Fence; {
 	case f != nil && !s.Agreed().Fencing:
-		return nil, refusal(cluster.RefusedUnsafe, "fencing is switched off in the configuration")
+		return nil, refusal(cluster.RefusedUnsafe, "fencing is disabled in the configuration")
 	case f != nil && len(fencing.Routes(s, m.Name, f.Action)) == 0 && !s.WatchdogFences(m, f.Action):
 		return nil, refusal(cluster.RefusedNotFound, "no fence device can %s %s", f.Action, m.Name)
 	case f == nil && m.State != cluster.NodeLost && !m.Cut && !m.Detached:

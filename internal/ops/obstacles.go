@@ -20,13 +20,13 @@ func (c *Change) stuckOn(node string, r *cluster.Resource, next *cluster.State, 
 	}
 	for _, p := range plan.Placements {
 		if p.Blocked && slices.Contains(p.Current, node) && (r == nil || r.Contains(p.Resource)) && hasFailed(next, p.Resource) {
-			return fmt.Sprintf("%s is blocked on %s; stop it by hand, and run 'ha resource cleanup %[1]s'", p.Resource, node)
+			return fmt.Sprintf("%s is blocked on %s; stop it manually, and run 'ha resource cleanup %[1]s'", p.Resource, node)
 		}
 	}
 	m := next.Member(node)
 	if n := outcomeOf(plan, node); m.State == cluster.NodeOnline && n.State == "unclean" &&
 		!slices.ContainsFunc(plan.Actions, func(a cluster.Action) bool { return a.Kind == cluster.ActionFence && a.Node == node }) {
-		return fmt.Sprintf("a failure on %s calls for a fencing that is not possible; see 'ha status', and then run 'ha resource cleanup --node %[1]s'", node)
+		return fmt.Sprintf("a failure on %s requires fencing, which is not possible; see 'ha status', and then run 'ha resource cleanup --node %[1]s'", node)
 	}
 	return ""
 }

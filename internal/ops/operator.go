@@ -19,11 +19,11 @@ import (
 // clients need it: the role of an order is in the table.
 func LimitToOperator(c Caller, state *cluster.State, r *client.Request) *client.Refusal {
 	if !reflect.DeepEqual(*r, client.Request{By: r.By, Commands: r.Commands, Barrier: r.Barrier, Refresh: r.Refresh}) {
-		return c.Lacks(cluster.Admin, "this order")
+		return c.Lacks(cluster.Admin, "this request")
 	}
 	for _, x := range r.Commands {
 		if x != (cluster.Command{Move: x.Move, MoveDone: x.MoveDone, Forget: x.Forget, Config: x.Config}) {
-			return c.Lacks(cluster.Admin, "this order")
+			return c.Lacks(cluster.Admin, "this request")
 		}
 		if x.Config == nil {
 			continue
@@ -130,5 +130,5 @@ func attributesOf(cfg *cluster.Config, node string) []cluster.AttrSet {
 
 // ChangedMeanwhile refuses a change that is based on an earlier revision.
 func ChangedMeanwhile(kind cluster.RefusalKind, state *cluster.State) *client.Refusal {
-	return refusal(kind, "the configuration was changed meanwhile, and is at revision %d: look at it again and repeat", state.Revision)
+	return refusal(kind, "the configuration has changed in the meantime, and is at revision %d: review it and try again", state.Revision)
 }

@@ -64,7 +64,7 @@ type Change struct {
 func Prepare(env Env, o client.Order) (*Change, error) {
 	op := find(o.Do)
 	if op == nil {
-		return nil, refusal(cluster.RefusedInvalid, "there is no order %.40q: GET /v1/operations lists them", o.Do)
+		return nil, refusal(cluster.RefusedInvalid, "there is no operation %.40q: GET /v1/operations lists them", o.Do)
 	}
 	if !env.Caller.Role.Includes(op.role) {
 		return nil, env.Caller.Lacks(op.role, "'"+op.command+"'")

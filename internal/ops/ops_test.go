@@ -167,7 +167,7 @@ var examples = []struct {
 	{client.Order{Do: "fence", Node: "b", Off: true}, ""},
 	{client.Order{Do: "fence-confirm", Node: "lost"}, ""},
 	{client.Order{Do: "remove", Node: "off"}, "anna removes off"},
-	{client.Order{Do: "token", TokenHash: "h", For: time.Hour}, "anna makes a token"},
+	{client.Order{Do: "token", TokenHash: "h", For: time.Hour}, "anna creates a join token"},
 	{client.Order{Do: "cluster-stop"}, "asked for by anna"},
 	{client.Order{Do: "cluster-start"}, "asked for by anna"},
 	{client.Order{Do: "ticket-grant", Ticket: "west"}, "anna grants ticket west"},
@@ -254,13 +254,13 @@ func TestEveryFieldIsAnArgument(t *testing.T) {
 func TestBadOrders(t *testing.T) {
 	w := newWorld(t, cluster.Format, "")
 	for text, o := range map[string]client.Order{
-		"there is no order":     {Do: "dance"},
+		"there is no operation":     {Do: "dance"},
 		`needs the field "node`: {Do: "standby"},
 		`not take the field`:    {Do: "stop", Resource: "web", For: time.Hour},
 		"not for both":          {Do: "maintenance", Resource: "web", Node: "a"},
 		"at most 366 days":      {Do: "standby", Node: "a", For: -1},
 		"control character":     {Do: "cleanup", Resource: "a\nb"},
-		"no promotable clone":   {Do: "ban", Resource: "web", Promoted: true},
+		"not a promotable clone":   {Do: "ban", Resource: "web", Promoted: true},
 		"runs on 2 nodes":       {Do: "ban", Resource: "db"},
 		"runs on 0 nodes":       {Do: "move", Resource: "far"},
 		"only a token has":      {Do: "access-grant", Right: &client.Grant{Kind: cluster.TokenRight, Name: "bob"}},
@@ -314,7 +314,7 @@ clone "site" { resource = "nginx" }`)
 	w.result("b", "nginx", "monitor", cluster.CodeOK)
 	w.attribute("b", "#check-nginx", "failed GET / returned 500")
 	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "no node could run site;")
-	w.refused(client.Order{Do: "ban", Resource: "site", Node: "a"}, cluster.RefusedUnsafe, "no other node would take site")
+	w.refused(client.Order{Do: "ban", Resource: "site", Node: "a"}, cluster.RefusedUnsafe, "no other node can run site")
 	w.attribute("a", "#check-nginx", "failed GET / returned 500")
 	w.give(client.Order{Do: "standby", Node: "a", IfSafe: true})
 }
@@ -322,7 +322,7 @@ clone "site" { resource = "nginx" }`)
 func TestAnUnhealthyReplicaIsNoSuccessor(t *testing.T) {
 	w := newWorld(t, cluster.Format, "")
 	w.attribute("b", "#check-db", "failed refused")
-	w.refused(client.Order{Do: "ban", Resource: "dbs", Node: "a", Promoted: true}, cluster.RefusedUnsafe, "no other node would take dbs")
+	w.refused(client.Order{Do: "ban", Resource: "dbs", Node: "a", Promoted: true}, cluster.RefusedUnsafe, "no other node can run dbs")
 }
 
 func TestAReplicaMayLeaveAnUnhealthyPrimaryUnlessItIsTheLast(t *testing.T) {
@@ -436,7 +436,7 @@ order "o" {
 	w.s = well
 	w.give(restart)
 	w.refused(restart, cluster.RefusedConflict, "under way")
-	w.refused(client.Order{Do: "move", Resource: "web"}, cluster.RefusedConflict, "under way")
+	w.refused(client.Order{Do: "move", Resource: "web"}, cluster.RefusedConflict, "in progress")
 
 	open := w.s
 	if w.give(client.Order{Do: "start", Resource: "web"}); len(w.s.Restarts) > 0 {

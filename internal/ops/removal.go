@@ -22,7 +22,7 @@ func Removals(state *cluster.State, cfg *cluster.Config) []string {
 		if len(devices) > 1 {
 			what = fmt.Sprintf("all %d fence devices", len(devices))
 		}
-		out = append(out, what+" (nothing will be recovered from a lost node then, until you say that it is off)")
+		out = append(out, what+" (a lost node is then recovered only after 'ha fence confirm')")
 	}
 	if state.Config.Tiebreaker != nil && cfg.Tiebreaker == nil {
 		out = append(out, "the tie-breaker")
@@ -32,7 +32,7 @@ func Removals(state *cluster.State, cfg *cluster.Config) []string {
 	switch {
 	case len(gone) == 0:
 	case len(gone) == len(running):
-		out = append(out, "everything that runs ("+someOf(gone)+")")
+		out = append(out, "all running services ("+someOf(gone)+")")
 	case len(gone) > fewServices && 3*len(gone) >= len(running):
 		out = append(out, fmt.Sprintf("%d of %d running services (%s)", len(gone), len(running), someOf(gone)))
 	}

@@ -13,7 +13,7 @@ import (
 func move(c *Change) error {
 	s, r, o := c.env.State, c.resource(), &c.order
 	if s.Restarting(r.ID) {
-		return refusal(cluster.RefusedConflict, "a restart is under way in the service of %s: wait for its end with 'ha wait'", r.ID)
+		return refusal(cluster.RefusedConflict, "a restart is in progress in the service of %s: run 'ha wait', then try again", r.ID)
 	}
 	if s.Config.UsesVRRP(r) {
 		return refusal(cluster.RefusedInvalid, "%s is not moved: VRRP elects its holder; to take it off a node, run 'ha resource ban %[1]s NODE', "+
@@ -73,7 +73,7 @@ func ban(c *Change) error {
 	}
 	if o.Promoted {
 		if !r.LegacyPromotable && !s.Config.At(c.env.Now).Resource([]*cluster.Resource{r}).Promotable {
-			return refusal(cluster.RefusedInvalid, "%s is no promotable clone: leave out --promoted", r.ID)
+			return refusal(cluster.RefusedInvalid, "%s is not a promotable clone: omit --promoted", r.ID)
 		}
 		is, c.Result.From = "is promoted", s.PromotedOn(r)
 	}
@@ -97,7 +97,7 @@ func keepsANode(c *Change) error {
 		return nil
 	}
 	if !o.Promoted && starves(c.env.State, c.database(), o.Node) {
-		return refusal(cluster.RefusedUnsafe, commitsWouldWait+"; if that is meant, add --force", o.Node, r.ID)
+		return refusal(cluster.RefusedUnsafe, commitsWouldWait+"; if that is intended, add --force", o.Node, r.ID)
 	}
 	_, plan, err := c.outcome()
 	if err != nil {
@@ -110,7 +110,7 @@ func keepsANode(c *Change) error {
 		!some(func(p cluster.Placement) bool { return losesHealth(c.env.State, plan, p.Resource, o.Node) }) {
 		return nil
 	}
-	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node would take %s ('ha explain %[1]s' shows why); if that is meant, add --force", r.ID)
+	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node can run %s ('ha explain %[1]s' shows why); if that is intended, add --force", r.ID)
 }
 
 // losesHealth reports whether a primitive passes its checks on a node, and on none of those that a

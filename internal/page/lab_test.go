@@ -150,7 +150,7 @@ func (v visit) factsAndForecasts() {
 	v.killMail()
 	v.sees(servicesRow, `^mail ha:process degraded host\d 1 on host\d mail: `)
 	v.sees("h1", "^Degraded$")
-	v.sees(".forecast", "any one node may fail")
+	v.sees(".forecast", "tolerates the failure of any one node")
 	v.lacks("[aria-label=Risks]")
 	v.press("mail")
 	v.press("Reset fail counts…")

@@ -118,7 +118,7 @@ func (m *Model) quorum(r *Report) Quorum {
 	q.MayFail = max(0, q.Present-quorum.Majority(q.Voters))
 	switch {
 	case q.Voters == 2 && !slices.ContainsFunc(r.Singles, func(s Scenario) bool { return s.Faults[0].Kind() == NodeFault && !s.Quorate }):
-		q.MayFail, q.Text = 1, "one may fail: the other fences it and goes on"
+		q.MayFail, q.Text = 1, "one may fail: the other fences it and continues alone"
 		if m.State.Tiebreaker != nil {
 			q.Text = "either may fail: the other takes the tie-breaker and continues alone"
 		}
@@ -126,7 +126,7 @@ func (m *Model) quorum(r *Report) Quorum {
 			q.Risk = "if all links fail, " + cut.Effects[0].Why
 		}
 	case q.MayFail == 0 && m.agreed.OnlyStateless():
-		q.Text = "it ends with any failure, but only changes need it: all services are stateless"
+		q.Text = "any failure ends it, but only changes need it: all services are stateless"
 	case q.MayFail == 0:
 		q.Text = "none may fail"
 	case q.MayFail == 1:
@@ -150,9 +150,9 @@ func (m *Model) spare(r *Report) Spare {
 			needed = append(needed, node)
 		}
 	}
-	s := Spare{Fits: needed == nil, Text: "what any one node runs fits on the others"}
+	s := Spare{Fits: needed == nil, Text: "the services of any one node fit on the others"}
 	if !s.Fits {
-		s.Text = "not all that runs on " + List(needed) + " has another place"
+		s.Text = "some services on " + List(needed) + " fit on no other node"
 	}
 	for _, n := range m.survey.Nodes {
 		for _, name := range slices.Sorted(maps.Keys(n.Capacity)) {

@@ -34,9 +34,9 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 	case v.VRRP:
 		return d, nil, nil, errors.New("VRRP elects its holder, so a drill cannot move it: put the holder in standby instead")
 	case len(m.Pending) > 0 || len(on) == 0:
-		return d, nil, nil, errors.New("the cluster is moving services just now: 'ha wait' waits for the end of that")
+		return d, nil, nil, errors.New("the cluster is moving services: run 'ha wait', then try again")
 	case len(on) > 1:
-		return d, nil, nil, fmt.Errorf("it serves on %s at once, so nothing fails over", List(on))
+		return d, nil, nil, fmt.Errorf("it runs on %s at once, so there is no failover", List(on))
 	}
 	s := m.IfFenced(on[0])
 	own := s.On(v.ID)
@@ -64,7 +64,7 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 		return d, nil, nil, hopeless("after it", &s.Effects[0])
 	}
 	if own = s.On(v.ID); own == nil || own.Outcome != Moves {
-		return d, nil, nil, fmt.Errorf("a constraint holds it on %s as long as that is up (ha explain %s); --fence takes the node away", d.From, v.ID)
+		return d, nil, nil, fmt.Errorf("a constraint keeps it on %s while that node is up (ha explain %s); use --fence", d.From, v.ID)
 	}
 	d.Expected = own.Outage
 	for _, e := range s.Effects {
@@ -104,7 +104,7 @@ func (m *Model) swapScores(v *cluster.Service, a, b string) {
 
 func hopeless(when string, e *Effect) error {
 	if e == nil {
-		return errors.New("the daemon of its node does not run")
+		return errors.New("the daemon of its node is not running")
 	}
 	text := fmt.Sprintf("%s, %s stays down: %s", when, e.Service, e.Why)
 	if e.Mend != nil {

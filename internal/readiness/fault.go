@@ -52,7 +52,7 @@ func ParseFault(s *cluster.State, text string) (Fault, error) {
 	} else if near := cluster.Nearest(fmt.Sprintf("%.100s", text), names); near != "" {
 		hint = "did you mean " + near + "?"
 	}
-	return "", fmt.Errorf("%.100q is nothing that can fail here; %s", text, hint)
+	return "", fmt.Errorf("%.100q is not a component that can fail; %s", text, hint)
 }
 
 // failure is several faults at once.

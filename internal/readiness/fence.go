@@ -95,7 +95,7 @@ func (m *Model) examine(step fencing.Step, barred map[Place]string) string {
 		failure, watched = learnt.Error, false
 	}
 	if m.State.FalseReport(id, digest) != nil {
-		failure, watched = "it has called a node off that was not", false
+		failure, watched = "it has reported a running node as off", false
 	}
 	if failure == "" || watched {
 		return ""
@@ -162,11 +162,11 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 	case n.WatchdogTimeout > 0 && m.State.Config.Tiebreaker != nil:
 		p.Why = "the tie-breaker is inactive"
 	case n.WatchdogTimeout > 0:
-		p.Why = "watchdogs do not help two voters"
+		p.Why = "watchdogs alone cannot decide between two voters"
 	case m.State.Config.Watchdog != nil:
 		p.Why = "its watchdog is not armed"
 	case !m.agreed.Fencing:
-		p.Why = "fencing is switched off"
+		p.Why = "fencing is disabled"
 	case len(fencesafety.Check(&m.State.Config, m.State.Members)) > 0:
 		p.Why = "it has no safe fence device"
 	default:
@@ -235,7 +235,7 @@ func (m *Model) fence(d *damage, lost []string, failed []string, pair bool) {
 		l := loss{node: node}
 		switch {
 		case !p.Works:
-			l.unknown = fmt.Sprintf("nobody can make sure that %s is off: %s", node, p.Why)
+			l.unknown = fmt.Sprintf("%s cannot be confirmed off: %s", node, p.Why)
 		case p.way != nil:
 			l.cut = !p.way.EndsBoot()
 			if i >= limit {

@@ -157,6 +157,6 @@ func (s site) play() {
 			labtest.Shell(s.T, s.Lab, node, `f=$(which fence_lab); rm $f; printf '#!/bin/sh\nexit 1\n' >$f; chmod +x $f`)
 		}
 	}
-	s.fails("ready", "If "+owner+" fails now, site stays down until you act.")
+	s.fails("ready", "If "+owner+" fails now, site stays down until you intervene.")
 	s.fails("drill site --fence --yes", "cannot call fence device power")
 }

@@ -18,7 +18,7 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 	maintained := MendLeftAlone(r.m.State, v, on)
 	if e.Why != "" {
 		if e.Mend == nil && maintained != nil {
-			e.Why, e.Mend = "nothing watches it during maintenance", maintained
+			e.Why, e.Mend = "it is not monitored during maintenance", maintained
 		}
 		return e
 	}
@@ -32,7 +32,7 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 		e.Why, e.Mend = r.stuck, mendFencing
 		return e
 	case len(cut) > 0 && len(cut) == len(r.survivors):
-		e.Outcome, e.Why = Stops, fmt.Sprintf("clients reach %s by link %d, which no node has then", part, cut[0].link)
+		e.Outcome, e.Why = Stops, fmt.Sprintf("clients reach %s by link %d, which is then down on every node", part, cut[0].link)
 		return e
 	case reason == nil && r.unhealthy(v) != "":
 		e.Outcome, e.Why = Stops, r.unhealthy(v)
@@ -42,11 +42,11 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 	case reason != nil:
 		e.Why = part + " " + reason.Summary
 	case v.Promotable:
-		e.Why = "no instance is left that may be promoted, by its agent's word or by a constraint"
+		e.Why = "no instance is left that its agent and the constraints allow to be promoted"
 	case slices.ContainsFunc(r.dead, func(x death) bool { return slices.Contains(v.Parts, x.Resource) }):
-		e.Why = "its on_fail does not have it restarted"
+		e.Why = "its on_fail setting prevents a restart"
 	default:
-		return Effect{Service: v.ID, Outcome: Stops, Why: "something that has to start before it cannot", Mend: &Mend{Command: "ha explain " + v.ID}}
+		return Effect{Service: v.ID, Outcome: Stops, Why: "a resource that it depends on cannot start", Mend: &Mend{Command: "ha explain " + v.ID}}
 	}
 	e.Outcome, e.Mend = Stops, mendPlace(r.m.State, v, r.survivors)
 	for _, node := range r.survivors {

@@ -122,7 +122,7 @@ func (m *Model) brokenCables() *failure {
 }
 
 func (a address) cutOff(node string) string {
-	return fmt.Sprintf("%s lies in the network of link %d, where nobody hears %s; nothing moves for that while the link has its carrier, unless a gateway that used to answer stops", a.resource, a.link, node)
+	return fmt.Sprintf("%s is in the network of link %d, where no node reaches %s; it does not move while the link has a carrier, unless the gateway stops answering", a.resource, a.link, node)
 }
 
 // findCutOff marks the services whose address stays behind a broken cable.
@@ -138,7 +138,7 @@ func (m *Model) findCutOff(services map[string]*Service) {
 }
 
 // NeedsCarrier is what every forecast depends on in which an address leaves a failed link.
-const NeedsCarrier = "An address moves if its link loses the carrier. If the link just drops packets, only ha:ip moves, and only if its gateway answers pings."
+const NeedsCarrier = "A virtual IP moves if its link loses the carrier. If the link only drops packets, only ha:ip moves, and only if its gateway answers pings."
 
 // unplug adds what lost links do to addresses on the nodes that go on.
 func (m *Model) unplug(d *damage, f *failure) {
@@ -154,7 +154,7 @@ func (m *Model) unplug(d *damage, f *failure) {
 			case m.broken.unplugs(node, a.link):
 				d.dead = append(d.dead, death{Place: at, unnoticed: a.cutOff(node)})
 			case a.watcher == "":
-				d.dead = append(d.dead, death{Place: at, unnoticed: fmt.Sprintf("clients reach %s by link %d, and its agent does not notice that this is gone", a.resource, a.link)})
+				d.dead = append(d.dead, death{Place: at, unnoticed: fmt.Sprintf("clients reach %s by link %d, and its agent does not detect the loss of that link", a.resource, a.link)})
 			default:
 				x := m.death(at, a.watcher)
 				x.detect += builtin.CarrierGrace + m.State.Config.Detection.Resolve().DeadTime/2 // the news may wait until its stream has changed links

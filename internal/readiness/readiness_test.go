@@ -156,7 +156,7 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"the last link", 3, power + web, func(f *Facts) { f.Deaf = map[Path]bool{{"n1", "n2", 2}: true, {"n3", "n1", 2}: true} }, "cable:n1:1", "moves|detect 5s"},
 		{"the clients' cable", 2, address("ha:ip", `address = "10.0.1.100/24"`), nil, "cable:n1:1", "moves [n2]"},
 		{"the clients' network", 2, address("ha:ip", `address = "10.0.1.100/24"`), nil, "network:1", "stops|by link 1"},
-		{"a cable that nothing watches", 2, address("ocf:heartbeat:IPaddr2", `ip = "10.0.1.100"`), nil, "cable:n1:1", "waits|does not notice"},
+		{"a cable that nothing watches", 2, address("ocf:heartbeat:IPaddr2", `ip = "10.0.1.100"`), nil, "cable:n1:1", "waits|does not detect"},
 		{"process", 2, power + web, nil, "process:web", "restarts [n1]|detect 10s"},
 		{"threshold", 2, power + `resource "web" {; agent = "ocf:x:web"; meta = { migration_threshold = 1 }; };` + prefers, nil, "process:web", "moves [n2]"},
 		{"a stateless spare in standby", 2, vrrp + `node "n2" { standby = true }`, nil, "node:n1", "stops|in standby|ha node online n2"},
@@ -170,7 +170,7 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"a sync group whose other service cannot follow", 2, syncGroup("") + `location "l" {; resource = "apis"; node = "n2"; score = -infinity; }`, nil, "node:n1", "stops"},
 		{"an unnoticed death elsewhere in a sync group", 2, strings.Replace(syncGroup(""), `{ agent = "systemd:api" }`, `{; agent = "systemd:api"; op "stop" { timeout = 9 }; }`, 1), nil, "process:api", "<nil>"},
 		{"a sync group with a stopped member", 2, syncGroup(`target_role = "stopped"`), nil, "node:n1", "moves [n2]"},
-		{"an unfit VRRP backup", 2, vrrp, func(f *Facts) { f.Unfit = map[string][]string{"web": {"n2"}} }, "node:n1", "stops|n2 is unfit"},
+		{"an unfit VRRP backup", 2, vrrp, func(f *Facts) { f.Unfit = map[string][]string{"web": {"n2"}} }, "node:n1", "stops|n2 is not eligible"},
 		{"a VRRP holder beside an isolated one", 3, vrrp, isolate("n2", "n1", "n3"), "node:n1", "moves [n3]"},
 		{"a VRRP holder whose peer does not hear it", 2, vrrp, isolate("n2", "n1"), "node:n1", "stops|clients may not reach n2"},
 		{"measured times", 3, power + web, func(f *Facts) {

@@ -130,7 +130,7 @@ func (r *recovery) lose(l loss) {
 		case l.unknown != "":
 			f.waits, f.mend = l.unknown, mendFencing
 		case l.cut && !r.m.State.CutBy(at.Resource):
-			f.waits, f.mend = fmt.Sprintf("%s may run on: its fence device cuts only storage or network", l.node), mendFencing
+			f.waits, f.mend = fmt.Sprintf("%s may keep running: its fence device cuts only storage or network", l.node), mendFencing
 		}
 	}
 	for _, g := range r.m.State.Grants { // the other instances of clones are told of it

@@ -34,7 +34,7 @@ func (m *Model) WhatIf(faults ...Fault) Scenario {
 	case len(m.voters()) == 1:
 		m.standStill(&s, f, alive, m.agreed.NoQuorum, Stops, m.voters()[0]+" is the only voter")
 	default:
-		m.standStill(&s, f, alive, m.agreed.NoQuorum, Stops, "too few voters hear each other, so there is no quorum")
+		m.standStill(&s, f, alive, m.agreed.NoQuorum, Stops, "too few voters reach each other, so there is no quorum")
 	}
 	m.joinDatabases(&s)
 	sum(&s)
@@ -185,7 +185,7 @@ func (m *Model) pairParts(s *Scenario, f *failure, alive []string) {
 		isolated, otherIsolated := m.isolated(node, f) && !own.Irreplaceable(others), m.isolated(other, f) && !others.Irreplaceable(own)
 		switch p := m.fencePath(other, []string{node}, f.devices, true); {
 		case !p.Works:
-			why = fmt.Sprintf("%s cannot go on alone, since it cannot fence %s: %s", node, other, p.Why)
+			why = fmt.Sprintf("%s cannot continue alone, because it cannot fence %s: %s", node, other, p.Why)
 		case winner == "", otherIsolated && !isolated, otherIsolated == isolated && own.Outranks(others):
 			winner = node
 		}
@@ -205,7 +205,7 @@ func (m *Model) standStill(s *Scenario, f *failure, alive []string, policy setti
 		s.Then = "Then only stateless services start until there is quorum again."
 	}
 	if len(alive) == 0 {
-		outcome, why, s.Then = Stops, "no other node is there", "Then no node is left."
+		outcome, why, s.Then = Stops, "no other node is left", "Then no node is left."
 	}
 	d := &damage{survivors: alive}
 	m.unplug(d, f)
@@ -267,7 +267,7 @@ func (m *Model) death(at Place, watcher string) death {
 		x.detect = 0
 	}
 	if x.interval == 0 {
-		x.unnoticed = "no monitor watches " + at.Resource + " on " + at.Node
+		x.unnoticed = "no monitor checks " + at.Resource + " on " + at.Node
 		if m.up[at] == cluster.Primary {
 			x.unnoticed += `: a primary needs an op "monitor" of its own, with role = "promoted" and another interval`
 		}

@@ -50,7 +50,7 @@ func (m *Model) cutOff(v *cluster.Service, node string, left []string) string {
 	case unplugged(node), slices.ContainsFunc(holders, deafTo):
 		return "clients may not reach " + node
 	case slices.Contains(m.Unfit[v.ID], node):
-		return node + " is unfit to hold it"
+		return node + " is not eligible to hold it"
 	}
 	return ""
 }

@@ -10,7 +10,7 @@ var AlertOptions = &Table{}
 
 var (
 	alertTimeout    = newSpan(AlertOptions, 30*time.Second, Option{Name: "timeout", Meaning: "How long the delivery of one message may take."})
-	alertEnabled    = newFlag(AlertOptions, true, Option{Name: "enabled", Meaning: "Whether messages are sent. Those of a time in which it is false are dropped."})
+	alertEnabled    = newFlag(AlertOptions, true, Option{Name: "enabled", Meaning: "Whether messages are sent. While it is false, they are dropped."})
 	timestampFormat = newText(AlertOptions, Option{Name: "timestamp-format", Default: "%H:%M:%S.%06N",
 		Meaning: "How a script gets the time in `CRM_alert_timestamp`, as a format of date(1)."})
 )

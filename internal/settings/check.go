@@ -140,15 +140,15 @@ func (c Check) Validate() (field string, err error) {
 		return "", errors.New("set exactly one of http, tcp, command and path; several checks need a block each")
 	}
 	if len(c.HTTP+c.TCP+c.Command+c.Path+c.Status+c.Contains+c.Host+c.CA+c.User) > maxCheckText {
-		return "", fmt.Errorf("its texts may have %d bytes together", maxCheckText)
+		return "", fmt.Errorf("its strings are limited to %d bytes in total", maxCheckText)
 	}
 	if field, err := c.validateTarget(); err != nil {
 		return field, err
 	}
 	c = c.WithDefaults()
 	_, badStatus := c.Accepts(0)
-	const onlyHTTP, duration = "only an http check has it", "it is from 100ms to 1h"
-	count := fmt.Sprintf("it is from 1 to %d", MaxCheckCount)
+	const onlyHTTP, duration = "it applies only to an http check", "it must be between 100ms and 1h"
+	count := fmt.Sprintf("it must be between 1 and %d", MaxCheckCount)
 	for _, rule := range []struct {
 		field  string
 		broken bool
@@ -159,9 +159,9 @@ func (c Check) Validate() (field string, err error) {
 		{"contains", c.Contains != "" && c.HTTP == "", onlyHTTP},
 		{"host", c.Host != "" && c.HTTP == "", onlyHTTP},
 		{"host", strings.ContainsFunc(c.Host, func(r rune) bool { return r <= ' ' || r > '~' || r == '/' }), `write a host name, such as "www.example.org"`},
-		{"ca", c.CA != "" && !strings.HasPrefix(strings.ToLower(c.HTTP), "https:"), "only the check of an https URL has it"},
+		{"ca", c.CA != "" && !strings.HasPrefix(strings.ToLower(c.HTTP), "https:"), "it applies only to the check of an https URL"},
 		{"ca", c.CA != "" && !path.IsAbs(c.CA), "write the absolute path of a PEM file"},
-		{"user", c.User != "" && c.Command == "", "only a command check has it"},
+		{"user", c.User != "" && c.Command == "", "it applies only to a command check"},
 		{"role", c.Role != "" && c.Role != "promoted" && c.Role != "unpromoted", `write "promoted" or "unpromoted"`},
 		{"on_fail", c.OnFail != CheckRestarts && c.OnFail != CheckWithdraws, `write "restart" or "withdraw"`},
 		{"role", c.Role == "unpromoted" && c.Restarts(), `add on_fail = "withdraw": replicas fail such a check when their primary is lost, and restarting them would prevent the promotion`},

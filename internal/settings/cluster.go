@@ -55,7 +55,7 @@ const (
 // When services stop, and what is fenced.
 var (
 	NoQuorum = newChoice(ClusterOptions, QuorumStop, Option{Name: "no-quorum-policy", Also: []string{"no-quorum"}, Shown: "no_quorum", Fixed: true, Safest: "stop", By: Both,
-		Meaning: "What a node does with its resources when it is without quorum; it starts none until quorum is back.",
+		Meaning: "What a node does with its resources without quorum. It starts none until quorum returns.",
 		Choices: []Choice{
 			{"stop", "stops them all, after 30 s unless a watchdog or a ticket is configured"},
 			{"freeze", "leaves them running"},
@@ -67,16 +67,16 @@ var (
 	Fencing = newFlag(ClusterOptions, true, Option{Name: "fencing-enabled", Also: []string{"fencing", "stonith-enabled"}, Shown: "fencing", Fixed: true, Safest: "true", By: Both,
 		Meaning: "Lost nodes are fenced, and then their resources are recovered; if false, recovery waits for `ha fence confirm`."})
 	fenceAction = newChoice(ClusterOptions, FenceReboot, Option{Name: "fencing-action", Also: []string{"stonith-action"}, Fixed: true, By: Both,
-		Meaning: "What is done to a lost node.",
-		Choices: []Choice{{"reboot", "it is switched off and on again"}, {"off", "it stays off"}, {"poweroff", "the old name of off"}}})
+		Meaning: "The fencing action for a lost node.",
+		Choices: []Choice{{"reboot", "it is power-cycled"}, {"off", "it stays off"}, {"poweroff", "the old name of off"}}})
 	fenceTimeout = newSpan(ClusterOptions, 60*time.Second, Option{Name: "fencing-timeout", Also: []string{"stonith-timeout"}, Fixed: true, By: Both,
 		Meaning: "How long a fence device may take, unless the device has a `pcmk_ACTION_timeout`."})
 	fenceWait = newSpan(ClusterOptions, AutomaticWait, Option{Name: "fencing-wait", Fixed: true, By: Core, Default: "automatic",
 		Meaning: "How long a lost node may return before its fencing begins; by default that depends on what it runs. With 0 it is fenced at once."})
 	fenceLimit = newNumber(ClusterOptions, 0, 1, Option{Name: "fencing-max-nodes", Fixed: true, By: Core, Default: "a minority, at least 1",
-		Meaning: "How many nodes may be fenced before the membership is smaller; beyond it the cluster waits and alarms."})
+		Meaning: "The most nodes that may be fenced before the membership shrinks. Beyond that, the cluster waits and raises an alarm."})
 	priorityDelay = newSpan(ClusterOptions, 0, Option{Name: "priority-fencing-delay", Fixed: true, By: Both,
-		Meaning: "In a cluster of two, how much later the node is fenced whose resources have the higher `priority` in total."})
+		Meaning: "In a two-node cluster, the fencing delay for the node whose resources have the higher total `priority`."})
 	startFailureFatal = newFlag(ClusterOptions, true, Option{Name: "start-failure-is-fatal", Fixed: true, By: Core,
 		Meaning: "A resource that fails to start on a node is not started there again until `ha resource cleanup` or `failure_timeout`; if false, `migration_threshold` decides."})
 )
@@ -90,50 +90,50 @@ var (
 	StopAll = newFlag(ClusterOptions, false, Option{Name: "stop-all-resources", By: Scheduler,
 		Meaning: "All resources are stopped."})
 	stopRemoved = newFlag(ClusterOptions, true, Option{Name: "stop-removed-resources", Also: []string{"stop-orphan-resources"}, By: Scheduler,
-		Meaning: "A resource that is taken out of the configuration is stopped; if false, it is left running."})
+		Meaning: "A resource that is removed from the configuration is stopped; if false, it is left running."})
 	cancelRemoved = newFlag(ClusterOptions, true, Option{Name: "cancel-removed-actions", Also: []string{"stop-orphan-actions"}, By: Scheduler,
-		Meaning: "A monitor that is taken out of the configuration ends."})
+		Meaning: "A monitor that is removed from the configuration is cancelled."})
 	startupProbes = newFlag(ClusterOptions, true, Option{Name: "enable-startup-probes", By: Scheduler,
-		Meaning: "Before a resource is first started, every node is asked whether it runs there already."})
+		Meaning: "Before a resource is first started, it is probed on every node."})
 	placement = newChoice(ClusterOptions, PlaceDefault, Option{Name: "placement-strategy", By: Scheduler,
 		Meaning: "Whether the `utilization` of nodes and resources counts.",
 		Choices: []Choice{
-			{"default", "it does not; each resource goes where the fewest run"},
-			{"utilization", "nodes without enough capacity are left out"},
+			{"default", "ignored; each resource goes to the node with the fewest resources"},
+			{"utilization", "nodes without enough capacity are excluded"},
 			{"minimal", "as utilization, and as few nodes as possible are used"},
 			{"balanced", "as utilization, and nodes with more free capacity are preferred"},
 		}})
 	healthStrategy = newChoice(ClusterOptions, HealthNone, Option{Name: "node-health-strategy", By: Scheduler,
 		Meaning: "How node attributes whose names begin with `#health` count; each is green, yellow, red or a score.",
 		Choices: []Choice{
-			{"none", "not at all"},
+			{"none", "they are ignored"},
 			{"migrate-on-red", "resources leave a node with a red one"},
 			{"only-green", "resources leave a node with a yellow or red one"},
 			{"progressive", "their scores, and `node_health_base`, are added to those of the node"},
 			{"custom", "their scores are added to those of the node"},
 		}})
 	healthBase = newScore(ClusterOptions, 0, Option{Name: "node-health-base", By: Scheduler,
-		Meaning: "What every node has to begin with, for the strategy progressive."})
+		Meaning: "The base score of every node, for the strategy progressive."})
 	healthGreen = newScore(ClusterOptions, 0, Option{Name: "node-health-green", By: Scheduler,
-		Meaning: "What green stands for, for the strategies progressive and custom."})
+		Meaning: "The score of green, for the strategies progressive and custom."})
 	healthYellow = newScore(ClusterOptions, 0, Option{Name: "node-health-yellow", By: Scheduler,
-		Meaning: "What yellow stands for, for the strategies progressive and custom."})
+		Meaning: "The score of yellow, for the strategies progressive and custom."})
 	healthRed = newScore(ClusterOptions, -Infinity, Option{Name: "node-health-red", By: Scheduler,
-		Meaning: "What red stands for, for the strategies progressive and custom."})
-	clusterName = newText(ClusterOptions, Option{Name: "cluster-name", By: Scheduler, Default: "that of the block",
-		Meaning: "The name that `cluster_name` in a rule stands for."})
+		Meaning: "The score of red, for the strategies progressive and custom."})
+	clusterName = newText(ClusterOptions, Option{Name: "cluster-name", By: Scheduler, Default: "the name of the block",
+		Meaning: "The value of `cluster_name` in rules."})
 	haveWatchdog = newFlag(ClusterOptions, false, Option{Name: "have-watchdog", By: Scheduler,
-		Meaning: "Pacemaker's own note that its hosts have watchdogs; here `watchdog` says it."})
+		Meaning: "Pacemaker's record that its hosts have watchdogs. Use `watchdog` instead."})
 )
 
 // How much is done at once.
 var (
 	batchLimit = newNumber(ClusterOptions, 0, 1, Option{Name: "batch-limit", Fixed: true, By: Core, Default: "no limit",
-		Meaning: "How many operations the whole cluster works on at once."})
+		Meaning: "The most concurrent operations in the cluster."})
 	nodeActionLimit = newNumber(ClusterOptions, 20, 1, Option{Name: "node-action-limit", Fixed: true, By: Core,
-		Meaning: "How many operations one node works on at once."})
+		Meaning: "The most concurrent operations on one node."})
 	migrationLimit = newNumber(ClusterOptions, 0, 1, Option{Name: "migration-limit", Fixed: true, By: Core, Default: "no limit",
-		Meaning: "How many live migrations one node takes part in at once."})
+		Meaning: "The most concurrent live migrations on one node."})
 	MigrationBandwidth = newNumber(ClusterOptions, 500, 1, Option{Name: "migration-bandwidth", Fixed: true, By: Core,
 		Meaning: "How many Mbit/s all live migrations of `ha:vm` on one node may use together. Keep it well below the speed of the first link, which carries heartbeats too."})
 )
@@ -142,24 +142,24 @@ var (
 // cluster never is in that situation.
 var (
 	ShutdownLock = newFlag(ClusterOptions, false, Option{Name: "shutdown-lock", By: Scheduler,
-		Instead: "what a node ran starts elsewhere once that node has left"})
+		Instead: "a node's resources start elsewhere once it has left"})
 	shutdownLockLimit = newSpan(ClusterOptions, 0, Option{Name: "shutdown-lock-limit", By: Scheduler,
-		Instead: "what a node ran starts elsewhere once that node has left"})
+		Instead: "a node's resources start elsewhere once it has left"})
 	startupFencing = newFlag(ClusterOptions, true, Option{Name: "startup-fencing", By: Scheduler,
 		Instead: "a configured node that has never joined runs nothing, and is not fenced"})
 	pendingTimeout = newSpan(ClusterOptions, 0, Option{Name: "node-pending-timeout", By: Scheduler,
 		Instead: joinsAtLeisure})
 	concurrentFencing = newFlag(ClusterOptions, true, Option{Name: "concurrent-fencing", By: Scheduler,
-		Instead: "nodes that are lost are fenced at once, side by side"})
+		Instead: "lost nodes are fenced concurrently"})
 	fenceRemote = newFlag(ClusterOptions, false, Option{Name: "fence-remote-without-quorum", By: Scheduler,
-		Instead: "remote nodes are not acted on, and without quorum nothing is fenced"})
+		Instead: "remote nodes are not supported, and without quorum nothing is fenced"})
 )
 
 const (
-	joinsAtLeisure = "a node that joins is waited for as long as it is heard"
-	byDetection    = "detection says how long a silent node is waited for"
-	bySimulate     = "'ha simulate --save' keeps a situation"
-	pacemakersNote = "it is a note of Pacemaker's tools"
+	joinsAtLeisure = "the cluster waits for a joining node as long as it is reachable"
+	byDetection    = "detection sets how long the cluster waits for an unreachable node"
+	bySimulate     = "'ha simulate --save' saves a situation"
+	pacemakersNote = "only Pacemaker's tools use it"
 )
 
 // PacemakersOwn are the options that Pacemaker itself writes for others to read.
@@ -170,28 +170,28 @@ var SiteName = ClusterOptions.add(Option{Name: "site-name", Instead: "site_name 
 
 // WatchdogTimeout says of a configuration of Pacemaker's that it relies on watchdogs.
 var WatchdogTimeout = ClusterOptions.add(Option{Name: "fencing-watchdog-timeout", Also: []string{"stonith-watchdog-timeout"}, Kind: Duration,
-	Instead: "watchdogs count by watchdog = { timeout = ... }"})
+	Instead: "watchdogs are configured with watchdog = { timeout = ... }"})
 
 // What tunes parts of Pacemaker that do not exist here.
 var _ = []*Option{
 	ClusterOptions.add(Option{Name: "cluster-delay", Kind: Duration, Instead: byDetection}),
 	ClusterOptions.add(Option{Name: "cluster-recheck-interval", Kind: Duration,
-		Instead: "the cluster looks again at the moment at which a rule or a time-out may change something"}),
+		Instead: "the cluster replans exactly when a rule or a timeout may change something"}),
 	ClusterOptions.add(Option{Name: "dc-deadtime", Kind: Duration, Instead: byDetection}),
-	ClusterOptions.add(Option{Name: "enable-acl", Kind: Boolean, Instead: "access is always limited to root and to those who have a role"}),
+	ClusterOptions.add(Option{Name: "enable-acl", Kind: Boolean, Instead: "access is always limited to root and to users with a role"}),
 	ClusterOptions.add(Option{Name: "election-timeout", Kind: Duration, Instead: byDetection}),
 	ClusterOptions.add(Option{Name: "join-finalization-timeout", Also: []string{"crmd-finalization-timeout"}, Kind: Duration, Instead: joinsAtLeisure}),
 	ClusterOptions.add(Option{Name: "join-integration-timeout", Also: []string{"crmd-integration-timeout"}, Kind: Duration, Instead: joinsAtLeisure}),
 	ClusterOptions.add(Option{Name: "fencing-max-attempts", Also: []string{"stonith-max-attempts"}, Kind: Integer,
-		Instead: "a fencing that failed is tried again until it succeeds or 'ha fence confirm' ends it"}),
+		Instead: "a failed fencing is retried until it succeeds or 'ha fence confirm' ends it"}),
 	ClusterOptions.add(Option{Name: "fencing-reaction", Also: []string{"fence-reaction"}, Choices: []Choice{{"stop", ""}, {"panic", ""}},
 		Instead: "a node that learns that it was fenced resets its host"}),
-	ClusterOptions.add(Option{Name: "load-threshold", Kind: Percent, Instead: "batch_limit and node_action_limit bound what is done at once"}),
+	ClusterOptions.add(Option{Name: "load-threshold", Kind: Percent, Instead: "batch_limit and node_action_limit limit concurrent operations"}),
 	ClusterOptions.add(Option{Name: "pe-error-series-max", Kind: Integer, Instead: bySimulate}),
 	ClusterOptions.add(Option{Name: "pe-input-series-max", Kind: Integer, Instead: bySimulate}),
 	ClusterOptions.add(Option{Name: "pe-warn-series-max", Kind: Integer, Instead: bySimulate}),
 	ClusterOptions.add(Option{Name: "shutdown-escalation", Kind: Duration, Instead: "a node that leaves stops everything first, however long that takes"}),
-	ClusterOptions.add(Option{Name: "transition-delay", Also: []string{"crmd-transition-delay"}, Kind: Duration, Instead: "what is decided is done at once"}),
+	ClusterOptions.add(Option{Name: "transition-delay", Also: []string{"crmd-transition-delay"}, Kind: Duration, Instead: "a plan is carried out without delay"}),
 	ClusterOptions.add(Option{Name: "cluster-infrastructure", Instead: pacemakersNote}),
 	ClusterOptions.add(Option{Name: "dc-version", Instead: pacemakersNote}),
 	ClusterOptions.add(Option{Name: "last-lrm-refresh", Instead: pacemakersNote}),

@@ -33,31 +33,31 @@ var (
 	Timeout = newSpan(OperationOptions, OperationTimeout, Option{Name: "timeout", By: Both,
 		Meaning: "How long it may take before it counts as failed. The start and stop of a systemd unit default to the unit's own timeouts instead."})
 	OnFailure = newChoice(OperationOptions, OnFail(""), Option{Name: "on-fail", By: Scheduler, Default: "restart; for a stop: fence, or block if fencing is off",
-		Meaning: "What is done when it fails.",
+		Meaning: "The response to a failure.",
 		Choices: []Choice{
 			{"ignore", "nothing"},
 			{"restart", "the resource is stopped and started again, on another node after `migration_threshold` failures"},
 			{"stop", "the resource is stopped and stays stopped"},
-			{"block", "the resource is left as it is until a person has looked"},
+			{"block", "the resource is left as it is until an administrator intervenes"},
 			{"fence", "the node is fenced"},
 			{"standby", "the node is put in standby, and everything on it moves"},
 			{"demote", "the promoted instance is demoted"},
 			{"restart-container", "the container that it runs in is restarted"},
 		}})
 	MonitorRole = newChoice(OperationOptions, "", Option{Name: "role", By: Scheduler, Default: "any but promoted",
-		Meaning: "Of a monitor: in which role the resource must be for it to run.",
+		Meaning: "For a monitor: the role in which it runs.",
 		Choices: []Choice{
-			{"Stopped", "it runs on the other nodes, to find what should not run there"},
+			{"Stopped", "it runs on the other nodes, to detect stray instances"},
 			{"Started", "it runs where the resource runs, if that cannot be promoted"},
 			{"Unpromoted", "it runs where an instance runs that is not promoted"},
 			{"Promoted", "it runs where an instance is promoted"},
 		}})
 	Enabled = newFlag(OperationOptions, true, Option{Name: "enabled", By: Scheduler,
-		Meaning: "Of a monitor: if false, it does not run."})
-	_ = newText(OperationOptions, Option{Name: "description", By: Nobody, Default: "none", Meaning: "A note for people."})
+		Meaning: "For a monitor: if false, it does not run."})
+	_ = newText(OperationOptions, Option{Name: "description", By: Nobody, Default: "none", Meaning: "A free-text description."})
 	_ = OperationOptions.add(Option{Name: "start-delay", Kind: Duration, Instead: "an operation begins as soon as it may"})
 	_ = OperationOptions.add(Option{Name: "interval-origin", Instead: "a recurring operation begins when its resource has started"})
-	_ = OperationOptions.add(Option{Name: "record-pending", Kind: Boolean, Instead: "what is under way is always shown"})
+	_ = OperationOptions.add(Option{Name: "record-pending", Kind: Boolean, Instead: "pending operations are always shown"})
 )
 
 // ForStop tells whether it can follow the failure of a stop.

@@ -37,7 +37,7 @@ func FromPOSIX(text string) (string, error) {
 			end := bracketEnd(rest)
 			list := rest[:end]
 			if strings.Contains(list[1:], "[=") || strings.Contains(list[1:], "[.") {
-				return "", fmt.Errorf("pattern %q: there are no classes such as [=a=] and [.a.] here; name the characters", text)
+				return "", fmt.Errorf("pattern %q: classes such as [=a=] and [.a.] are not supported; list the characters", text)
 			}
 			b.WriteString(strings.ReplaceAll(list, `\`, `\\`)) // between brackets it means itself
 			rest = rest[end:]
@@ -52,9 +52,9 @@ func FromPOSIX(text string) (string, error) {
 			case c == '\'':
 				b.WriteString(`\z`)
 			case '0' <= c && c <= '9':
-				return "", fmt.Errorf(`pattern %q: \%c, which repeats what matched before, is not possible here`, text, c)
+				return "", fmt.Errorf(`pattern %q: the backreference \%c is not supported`, text, c)
 			case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z':
-				return "", fmt.Errorf(`pattern %q: Pacemaker takes \%c for the letter %c; if digits are meant, write [0-9]`, text, c, c)
+				return "", fmt.Errorf(`pattern %q: Pacemaker reads \%c as the letter %c; for digits, write [0-9]`, text, c, c)
 			default:
 				b.WriteString(rest[:2])
 			}
@@ -63,7 +63,7 @@ func FromPOSIX(text string) (string, error) {
 			b.WriteString("{0")
 			rest = rest[1:]
 		case strings.HasPrefix(rest, "(?"):
-			return "", fmt.Errorf("pattern %q: nothing stands before the ? that could be left out", text)
+			return "", fmt.Errorf("pattern %q: nothing precedes the ?", text)
 		default:
 			b.WriteByte(rest[0])
 			rest = rest[1:]

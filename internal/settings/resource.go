@@ -35,11 +35,11 @@ const (
 // Of every resource.
 var (
 	priority = newScore(MetaAttributes, 0, Option{Name: "priority", By: Both,
-		Meaning: "Where not everything can run, resources of higher priority are placed first."})
+		Meaning: "If not all resources can run, those with a higher priority are placed first."})
 	Stickiness = newScore(MetaAttributes, 0, Option{Name: "resource-stickiness", By: Scheduler, Default: "1",
-		Meaning: "How much a resource prefers to stay where it runs; it moves only for more than that."})
+		Meaning: "The score that a resource adds to its current node. It moves only for a higher score elsewhere."})
 	TargetRole = newChoice(MetaAttributes, "", Option{Name: "target-role", By: Scheduler, Default: "started",
-		Meaning: "What is wanted of it; `ha resource stop` and `start` set it.",
+		Meaning: "The desired state; `ha resource stop` and `start` set it.",
 		Choices: []Choice{
 			{"Stopped", "it is kept stopped"},
 			{"Started", "it runs, and may be promoted"},
@@ -49,56 +49,56 @@ var (
 	Managed = newFlag(MetaAttributes, true, Option{Name: "is-managed", By: Scheduler,
 		Meaning: "The cluster starts, stops and moves it; if false, it is monitored only."})
 	maintenance = newFlag(MetaAttributes, false, Option{Name: "maintenance", By: Scheduler,
-		Meaning: "The cluster leaves it alone and does not monitor it either."})
+		Meaning: "The cluster does not start, stop or monitor it."})
 	MigrationThreshold = newScore(MetaAttributes, Infinity, Option{Name: "migration-threshold", By: Scheduler, Default: "only in a crash loop",
 		Meaning: "After how many failures on a node it moves to another; a failed start moves it at once, unless `start_failure_is_fatal` is false. " +
 			"If it is not set, three failures within a minute move it for ten minutes, or delay its restarts if no other node can run it; `infinity` always restarts it in place."})
 	FailureTimeout = newSpan(MetaAttributes, 0, Option{Name: "failure-timeout", By: Scheduler, Default: "never",
-		Meaning: "After how long without a new failure its failures are forgotten."})
+		Meaning: "The time without a new failure after which its fail count is reset."})
 	critical = newFlag(MetaAttributes, true, Option{Name: "critical", By: Scheduler,
-		Meaning: "What it must run with, its group for example, moves along when it has to move; if false, the others stay and it is stopped."})
+		Meaning: "When it has to move, the resources that it is colocated with (its group, for example) move too; if false, they stay and it is stopped."})
 	Requires = newChoice(MetaAttributes, Requirement(""), Option{Name: "requires", Fixed: true, Safest: "fencing", By: Both, Default: "fencing; quorum if fencing is off",
-		Meaning: "What must hold before it is started or promoted.",
+		Meaning: "The condition for starting or promoting it.",
 		Choices: []Choice{
 			{"nothing", "as quorum"},
 			{"quorum", "its node has quorum, and no lost node may still run it"},
 			{"fencing", "also, every lost node was fenced, whatever it ran"},
-			{"unfencing", "also, its node has back what fencing cuts; a device that cuts only storage or network is then enough to recover it"},
+			{"unfencing", "also, its node was unfenced; a device that cuts only storage or network is then enough to recover it"},
 		}})
 	multipleActive = newChoice(MetaAttributes, MultipleStopStart, Option{Name: "multiple-active", By: Scheduler,
-		Meaning: "What is done when it is found running on more nodes than it should.",
+		Meaning: "The response when it is found running on more nodes than it should.",
 		Choices: []Choice{
-			{"block", "nothing, until a person has looked"},
+			{"block", "nothing, until an administrator intervenes"},
 			{"stop_only", "it is stopped everywhere and stays stopped"},
 			{"stop_start", "it is stopped everywhere and started on one node"},
 			{"stop_unexpected", "it is stopped where it should not run"},
 		}})
 	AllowMigrate = newFlag(MetaAttributes, false, Option{Name: "allow-migrate", By: Scheduler,
-		Meaning: "It moves by live migration, which its agent must be able to do."})
+		Meaning: "It moves by live migration, which its agent must support."})
 	allowUnhealthy = newFlag(MetaAttributes, false, Option{Name: "allow-unhealthy-nodes", By: Scheduler,
 		Meaning: "It stays on nodes whose health is bad (`node_health_strategy`)."})
-	Provides = newText(MetaAttributes, Option{Name: "provides", By: Both, Default: "what its agent says",
-		Meaning: "Of a fence device: `unfencing` says that a node needs its action on before it may run what requires unfencing."})
+	Provides = newText(MetaAttributes, Option{Name: "provides", By: Both, Default: "from the agent's metadata",
+		Meaning: "For a fence device: `unfencing` means that a node must be unfenced by it before it runs resources that require unfencing."})
 )
 
 // Of clones.
 var (
 	CloneMax = newNumber(MetaAttributes, -1, 0, Option{Name: "clone-max", By: Scheduler, Default: "one for each node",
-		Meaning: "How many instances there are."})
+		Meaning: "The number of instances."})
 	CloneNodeMax = newNumber(MetaAttributes, 1, 0, Option{Name: "clone-node-max", Fixed: true, Safest: "2", By: Both,
 		Meaning: "How many instances one node may run; more than one needs `globally_unique`."})
 	cloneMin = newNumber(MetaAttributes, 0, 0, Option{Name: "clone-min", By: Scheduler, Default: "all",
-		Meaning: "How many instances must run before what is ordered after the clone starts."})
+		Meaning: "The number of instances that must run before resources ordered after the clone start."})
 	GloballyUnique = newFlag(MetaAttributes, false, Option{Name: "globally-unique", Fixed: true, Safest: "true", By: Both, Default: "true if `clone_node_max` is above 1",
-		Meaning: "Each instance differs from the others, and runs in one place only; if false, they are copies of which a node has one."})
+		Meaning: "Each instance is distinct, and runs on one node only; if false, the instances are identical, with at most one per node."})
 	interleave = newFlag(MetaAttributes, false, Option{Name: "interleave", By: Scheduler,
-		Meaning: "Where the clone follows another clone, an instance looks only at the other's instance on its own node, not at all of them."})
+		Meaning: "If the clone depends on another clone, an instance depends only on the other's instance on its own node."})
 	Ordered = newFlag(MetaAttributes, false, Option{Name: "ordered", By: Scheduler, Default: "clones: false, groups: true",
 		Meaning: "Instances or members are started one after the other."})
 	collocated = newFlag(MetaAttributes, true, Option{Name: "collocated", By: Scheduler,
 		Meaning: "The members of a group run on one node."})
 	notify = newFlag(MetaAttributes, false, Option{Name: "notify", By: Scheduler,
-		Meaning: "Instances are told before and after others start, stop, are promoted or demoted."})
+		Meaning: "Instances are notified before and after others start, stop, are promoted or demoted."})
 	Stateless = newFlag(MetaAttributes, false, Option{Name: "stateless", Fixed: true, Safest: "false", By: Both,
 		Meaning: "The instances of this clone keep no data and are independent of each other, so they run and restart without quorum or fencing."})
 	Promotable = newFlag(MetaAttributes, false, Option{Name: "promotable", By: Scheduler,
@@ -111,10 +111,10 @@ var (
 
 // Container is the one option of contents.
 var Container = newText(MetaAttributes, Option{Name: "container", By: Scheduler, Default: "none",
-	Meaning: "The resource that this one runs inside: it starts after that and stops before it, and if it fails, that is restarted."})
+	Meaning: "The resource that this one runs inside: it starts after that and stops before it, and if it fails, the container is restarted."})
 
 // Of guests and remote nodes, which only a recorded situation of Pacemaker's has.
-const noRemote = "remote and guest nodes are not acted on"
+const noRemote = "remote and guest nodes are not supported"
 
 var (
 	RemoteNode           = newText(MetaAttributes, Option{Name: "remote-node", Instead: noRemote})

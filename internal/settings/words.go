@@ -19,7 +19,7 @@ func Words(line string) ([]string, error) {
 	for _, r := range line {
 		switch {
 		case r == 0:
-			return nil, errors.New("a command line cannot hold a zero byte")
+			return nil, errors.New("a command line cannot contain a zero byte")
 		case slash:
 			// Within double quotes a backslash is special before a few only.
 			if quote == '"' && !strings.ContainsRune("\"\\$`\n", r) {
@@ -52,7 +52,7 @@ func Words(line string) ([]string, error) {
 	case quote != 0:
 		return nil, fmt.Errorf("quote %c is not closed", quote)
 	case slash:
-		return nil, errors.New("a backslash stands at the end")
+		return nil, errors.New("it ends with a backslash")
 	}
 	if open {
 		words = append(words, word.String())

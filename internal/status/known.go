@@ -24,7 +24,7 @@ func Known(s *cluster.State, l *event.Local) *cluster.State {
 	self = known.Member(l.Node)
 	if rebooted {
 		self.History, self.Unsure, self.State, self.Detached = l.Own, nil, cluster.NodeJoining, false
-		self.Since, self.Reason = time.Time{}, "it has booted, and the cluster has not taken it back yet"
+		self.Since, self.Reason = time.Time{}, "it has booted, and has not rejoined yet"
 	} else {
 		self.History, self.Unsure = l.Own, nil
 	}

@@ -132,7 +132,7 @@ func (v *View) node(m *cluster.Member) client.Node {
 	case unreached:
 		v.markUnclean(&n, p)
 	case v.expected(m.Name):
-		n.State, n.Since, n.Reason = "pending", time.Time{}, l.Node+" does not hear it, and it is not taken for lost yet"
+		n.State, n.Since, n.Reason = "pending", time.Time{}, l.Node+" cannot reach it, but it is not declared lost yet"
 	case m.Off() && n.Reachable && !l.Quorate:
 		n.State, n.Since, n.Reason = "pending", time.Time{}, "it is up, and cannot join without quorum"
 	case !m.Off() && p != nil && p.Restarting:
@@ -152,12 +152,12 @@ func (v *View) expected(node string) bool {
 
 // markUnclean describes a member that a node without quorum does not reach. p may be nil.
 func (v *View) markUnclean(n *client.Node, p *event.PeerView) {
-	n.State, n.Reason = "unclean", fmt.Sprintf("%s has no quorum and does not hear it", v.Node)
+	n.State, n.Reason = "unclean", fmt.Sprintf("%s has no quorum and cannot reach it", v.Node)
 	if !v.neverInContact() {
 		n.Since = v.AsOf
 	}
 	if n.Unwatched {
-		n.Reason = fmt.Sprintf("%s has no quorum, and only voters watch it", v.Node)
+		n.Reason = fmt.Sprintf("%s has no quorum, and only voters monitor it", v.Node)
 	}
 	if p != nil && p.Reason != "" {
 		n.Reason += ": " + p.Reason

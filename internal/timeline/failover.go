@@ -85,13 +85,13 @@ func (f *Failover) stage(s *cluster.State, events []cluster.Event, now time.Time
 	}
 
 	add("decide", over, said["decide"].Took, said["decide"].Text)
-	back, text := over, "what it ran was started elsewhere"
+	back, text := over, "its services were started on other nodes"
 	for _, o := range f.Outages {
 		if end := o.Began.Add(o.Took); end.After(back) {
 			back = end
 		}
 		if o.Open {
-			f.Open, text = true, o.Service+" has not come back"
+			f.Open, text = true, o.Service+" has not recovered"
 		}
 	}
 	if back.After(over) {
@@ -119,11 +119,11 @@ func endOfLoss(node *cluster.Record, lost time.Time) (at time.Time, ended bool) 
 func (f *Failover) waitsFor(s *cluster.State) string {
 	switch m := s.Member(f.Node); {
 	case !f.Open:
-		return "nobody knew whether " + f.Node + " was off"
+		return "it was unknown whether " + f.Node + " was off"
 	case m != nil && s.Suspect(m) && s.Agreed().Fencing && len(s.Config.FenceDevices()) > 0:
 		return f.Node + " is suspect: it is fenced unless it returns"
 	case m != nil && m.WatchdogTimeout > 0:
-		return "waits until the watchdog of " + f.Node + " must have reset it"
+		return "waiting until the watchdog of " + f.Node + " must have reset it"
 	}
-	return "waits for you: make sure that " + f.Node + " is off, then say: ha fence confirm " + f.Node
+	return "waiting for an administrator: verify that " + f.Node + " is off, then run: ha fence confirm " + f.Node
 }

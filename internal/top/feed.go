@@ -201,9 +201,9 @@ func (a *answer[T]) set(value *T, index uint64, err error) {
 // missing says why there is no value.
 func (a answer[T]) missing() line {
 	if a.err != nil {
-		return warn.sayf("The daemon does not tell: %v", a.err)
+		return warn.sayf("The daemon returned an error: %v", a.err)
 	}
-	return soft.say("Asking the daemon…")
+	return soft.say("Querying the daemon…")
 }
 
 // rest waits so long or until it is woken, and tells whether to go on.

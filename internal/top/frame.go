@@ -78,12 +78,12 @@ func (m *model) title() line {
 // banner is the verdict, or says that nothing on the screen is the present.
 func (m *model) banner() []line {
 	if !m.live() {
-		why := "The daemon stands still, or the way to it does."
+		why := "The daemon or the connection to it is stalled."
 		if m.lost != nil {
 			why = m.lost.Error()
 		}
 		return wrap(m.columns,
-			alarm.say(" NOT LIVE ").and(bad.sayf(" No answer for %s. Below is the past. Still trying.", m.now.Sub(m.heard).Round(time.Second))),
+			alarm.say(" NOT LIVE ").and(bad.sayf(" No response for %s. The data below is outdated. Retrying.", m.now.Sub(m.heard).Round(time.Second))),
 			plain.say("  "+why))
 	}
 	all := m.troubles()
@@ -161,7 +161,7 @@ func (m *model) body(height int) ([]line, string) {
 	l, chosen := m.list()
 	switch {
 	case m.opened && chosen < 0:
-		return []line{soft.say("It is not in the list any more.")}, ""
+		return []line{soft.say("It is no longer in the list.")}, ""
 	case m.opened:
 		return m.scrolled(height, l.rows[chosen].detail())
 	}
@@ -170,7 +170,7 @@ func (m *model) body(height int) ([]line, string) {
 	width := m.columns - side
 	lines := m.table(l, chosen, width, height)
 	if room := height - len(lines) - 2; room > 0 && m.view == mapView {
-		lines = append(append(lines, nil, rule(width, strong.say("Lately "))), m.lately(room)...)
+		lines = append(append(lines, nil, rule(width, strong.say("Recent "))), m.lately(room)...)
 	}
 	if len(l.rows) == 0 {
 		return lines, ""
@@ -238,22 +238,22 @@ func section(title string, lines []line) []line {
 }
 
 func helpLines() (lines []line) {
-	for text := range strings.SplitSeq(`1 Map       what runs where; Enter says why, and what a failure would do
-2 Nodes     links and fencing; Enter says what stops without the node
-3 Ready     each single failure, with the outage to expect
-4 Outages   what was down in 30 days; Enter shows the stages of a failover
-5 Events    what happened, the newest first
-6 Troubles  all that needs a look, and what to do
+	for text := range strings.SplitSeq(`1 Map       resource placement; Enter shows why, and the effect of a failure
+2 Nodes     links and fencing; Enter shows what stops without the node
+3 Ready     each single failure, with the expected downtime
+4 Outages   downtime in the last 30 days; Enter shows the stages of a failover
+5 Events    the event log, newest first
+6 Problems  current problems, and how to fix them
 
 Tab, Left, Right     another view
 Up, Down, j, k       choose; PgUp, PgDn, Home, End (b, Space, g, G) go further
 /                    show only rows with all these words; Esc clears
-q, Ctrl-C            quit; Ctrl-Z suspends, Ctrl-L draws anew
+q, Ctrl-C            quit; Ctrl-Z suspends, Ctrl-L redraws
 
 ● runs here, or works      ○ a replica, or a VRRP backup
 → would go here next       ? may still run here
-▲ needs a look             ■ is down, or has failed
-~ partly a guess           ( ) foreseen before the last change
+▲ warning                  ■ is down, or has failed
+~ partly estimated         ( ) forecast from before the last change
 
 No key changes the cluster.`, "\n") {
 		lines = append(lines, plain.say(text))

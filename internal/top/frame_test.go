@@ -82,7 +82,7 @@ func TestAThousandResources(t *testing.T) {
 	expect(t, m, "/R77 started\rj", "2 of 11", "r500")
 	expect(t, m, "\r", "r770 (a)", "r771")
 	m.status.Resources = m.status.Resources[:100]
-	expect(t, m, "", "not in the list", "r77")
+	expect(t, m, "", "no longer in the list", "r77")
 }
 
 func TestThePastIsNotShownAsThePresent(t *testing.T) {
@@ -92,7 +92,7 @@ func TestThePastIsNotShownAsThePresent(t *testing.T) {
 	expect(t, m, "", "(down 1.0 s)", "NOT LIVE")
 	m.status.Quorate = false
 	expect(t, m, "", "no quorum", "down ")
-	expect(t, m, "5", "nothing is recorded", "NOT LIVE")
+	expect(t, m, "5", "Nothing is recorded", "NOT LIVE")
 	m.now = m.now.Add(liveTime)
 	expect(t, m, "", "NOT LIVE", "verdict")
 }

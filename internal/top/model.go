@@ -22,7 +22,7 @@ const (
 	views
 )
 
-var viewNames = [views]string{"Map", "Nodes", "Ready", "Outages", "Events", "Troubles"}
+var viewNames = [views]string{"Map", "Nodes", "Ready", "Outages", "Events", "Problems"}
 
 // maxFilter bounds the filter, in bytes.
 const maxFilter = 200

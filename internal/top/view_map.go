@@ -27,7 +27,7 @@ func (m *model) resourceList() list {
 	}
 	l.head[0] = append(l.head[0], strong.say("IF A NODE FAILS"))
 	if nodes != nil && m.status.Quorate && m.ready.err == nil && !m.foreseen() {
-		l.head[1] = append(l.head[1], soft.say("(being renewed)"))
+		l.head[1] = append(l.head[1], soft.say("(updating)"))
 	}
 	risks, nexts := m.nodeRisks(), map[string]string{}
 	if m.foreseen() {
@@ -205,7 +205,7 @@ func placeMark(on []client.Instance, node, next string) line {
 	case isCopy && node == next:
 		return plain.say("○ next")
 	case isCopy:
-		return plain.say("○ copy")
+		return plain.say("○ replica")
 	case len(roles) > 0:
 		return good.say("● ").and(plain.say("runs"))
 	case node == next:
@@ -240,15 +240,15 @@ func (m *model) why(r *client.Resource, service string) []line {
 		}
 	}
 	return slices.Concat([]line{title}, section("Health checks", failedChecks(r)), section("Backends", m.backends(r)), section("Failures", failures), section("Why"+m.dated(m.plan.index), m.reasons(r)),
-		section("What may happen"+m.datedForecast(), risks), m.eventsOf(func(e *cluster.Event) bool { return holds(r, e.Resource) }))
+		section("Failure forecast"+m.datedForecast(), risks), m.eventsOf(func(e *cluster.Event) bool { return holds(r, e.Resource) }))
 }
 
 func (m *model) reasons(r *client.Resource) (lines []line) {
 	switch {
 	case !m.status.Quorate && m.stateless(r):
-		return []line{plain.sayf("%s has no quorum. It runs stateless services by itself, and does not know what the others do.", m.status.Node)}
+		return []line{plain.sayf("%s has no quorum. It runs stateless services by itself, and does not know the state of the other nodes.", m.status.Node)}
 	case !m.status.Quorate:
-		return []line{plain.sayf("%s has no quorum, so it starts nothing, and does not know what the others do.", m.status.Node)}
+		return []line{plain.sayf("%s has no quorum, so it starts nothing, and does not know the state of the other nodes.", m.status.Node)}
 	case r.Takeover != "":
 		return []line{plain.say("VRRP elects its holder by health and priority.")}
 	case m.plan.value == nil || m.plan.value.Plan == nil:

@@ -88,15 +88,15 @@ func (m *model) fencePath(node string) line {
 		case !p.Works:
 			return warn.say("▲ " + p.Why)
 		case p.Proven.IsZero():
-			return plain.say(listed(by)).and(soft.say(", never proven"))
+			return plain.say(listed(by)).and(soft.say(", never tested"))
 		default:
-			return plain.say(listed(by)).and(soft.sayf(", proven %s ago", lasting(m.status.Time.Sub(p.Proven))))
+			return plain.say(listed(by)).and(soft.sayf(", tested %s ago", lasting(m.status.Time.Sub(p.Proven))))
 		}
 	}
 	if services := m.status.Services; services != nil && !slices.ContainsFunc(services, func(x client.ServiceStatus) bool { return !x.Stateless }) {
 		return soft.say("not needed")
 	}
-	return soft.say("not known")
+	return soft.say("unknown")
 }
 
 func (m *model) nodeDetail(n client.Node) []line {
@@ -122,6 +122,6 @@ func (m *model) nodeDetail(n client.Node) []line {
 			without = consequences(s)
 		}
 	}
-	return slices.Concat(lines, section("As "+m.status.Node+" hears it", links), section("If it fails"+m.datedForecast(), without),
+	return slices.Concat(lines, section("As "+m.status.Node+" reaches it", links), section("If it fails"+m.datedForecast(), without),
 		m.eventsOf(func(e *cluster.Event) bool { return e.Node == n.Name }))
 }

@@ -34,7 +34,7 @@ func (m *model) eventList() list {
 			for _, name := range slices.Sorted(maps.Keys(e.Details)) {
 				lines = append(lines, soft.sayf("  %s: %s", name, e.Details[name]))
 			}
-			return append(lines, section("Of the same cause", m.latest(50, func(other *cluster.Event) bool { return e.Cause != "" && other.Cause == e.Cause }))...)
+			return append(lines, section("Related events", m.latest(50, func(other *cluster.Event) bool { return e.Cause != "" && other.Cause == e.Cause }))...)
 		}})
 	}
 	return l
@@ -45,7 +45,7 @@ func (m *model) unrecorded() []line {
 	if m.status.Quorate {
 		return nil
 	}
-	return []line{bad.say("■ ").and(plain.say("Without quorum nothing is recorded: losses and stops since are missing here."))}
+	return []line{bad.say("■ ").and(plain.say("Nothing is recorded without quorum, so later failures and stops are missing here."))}
 }
 
 // lately returns the newest events in so many lines. Many starts and stops in a row take one, or they would hide their cause.

@@ -41,21 +41,21 @@ func (m *model) readyList() list {
 	r := m.report()
 	switch {
 	case !m.status.Quorate:
-		return list{empty: warn.say("Nothing can be foreseen without quorum.")}
+		return list{empty: warn.say("No forecast is possible without quorum.")}
 	case m.ready.value == nil:
 		return list{empty: m.ready.missing()}
 	case r.Unknown != "":
-		return list{empty: warn.say("Nothing can be foreseen: " + r.Unknown)}
+		return list{empty: warn.say("No forecast is possible: " + r.Unknown)}
 	}
 	l := list{head: [][]line{headings("IF", "THEN"+m.datedForecast())}, intro: []line{
 		plain.sayf("  Quorum: %d of %d votes, %s", r.Quorum.Present, r.Quorum.Voters, r.Quorum.Text), plain.say("  Spare:  " + r.Spare.Text), nil,
 	}}
 	if r.Skipped > 0 {
-		l.intro[2] = soft.sayf("  %d more failures were not worked out: see 'ha ready --help'.", r.Skipped)
+		l.intro[2] = soft.sayf("  %d more failures were not simulated: see 'ha ready --help'.", r.Skipped)
 	}
 	var harmless []row
 	for _, s := range r.Singles {
-		then := soft.say("no service notices")
+		then := soft.say("no service is affected")
 		var services []string
 		for _, e := range s.Effects {
 			services = append(services, e.Service)
@@ -63,7 +63,7 @@ func (m *model) readyList() list {
 		if len(s.Effects) == 1 {
 			then = effect(s.Effects[0])
 		} else if len(s.Effects) > 1 {
-			then = plain.say(services[0]+" ").and(outage(s.Effects[0]), plain.say("; also hits "+readiness.List(services[1:])))
+			then = plain.say(services[0]+" ").and(outage(s.Effects[0]), plain.say("; also affects "+readiness.List(services[1:])))
 		}
 		next := row{s.Text, []line{plain.say(s.Text), then}, listed(services), func() []line {
 			return append([]line{strong.say("If " + s.Text + m.datedForecast())}, consequences(s)...)
@@ -84,7 +84,7 @@ func outage(e readiness.Effect) line {
 	case e.Outcome.Lasting():
 		return warn.say("▲ stays down")
 	case e.Outage == 0:
-		return plain.say("serves on")
+		return plain.say("unaffected")
 	case e.Guess:
 		return plain.say("down ~" + lasting(e.Outage))
 	}
@@ -94,11 +94,11 @@ func outage(e readiness.Effect) line {
 func effect(e readiness.Effect) line {
 	switch e.Outcome {
 	case readiness.Waits:
-		return warn.sayf("▲ %s stays down until you act", e.Service)
+		return warn.sayf("▲ %s stays down until you intervene", e.Service)
 	case readiness.Stops:
 		return warn.sayf("▲ %s stops", e.Service)
 	case readiness.Fewer:
-		return plain.sayf("%s serves on with fewer instances", e.Service)
+		return plain.sayf("%s keeps running with fewer instances", e.Service)
 	case readiness.Moves:
 		return plain.sayf("%s moves to %s, ", e.Service, listed(e.To)).and(outage(e))
 	}
@@ -107,7 +107,7 @@ func effect(e readiness.Effect) line {
 
 func consequences(s readiness.Scenario) (lines []line) {
 	if len(s.Effects) == 0 {
-		lines = append(lines, plain.say("No service notices."))
+		lines = append(lines, plain.say("No service is affected."))
 	}
 	for _, e := range s.Effects {
 		lines = append(lines, effect(e))

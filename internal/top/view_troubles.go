@@ -14,7 +14,7 @@ func (m *model) troubles() (all []client.Trouble) {
 		return append([]client.Trouble{v.Trouble}, v.Others...)
 	}
 	if all = health.Lines(m.problems()); len(all) == 0 {
-		return []client.Trouble{{Text: "The daemon has given no verdict yet."}}
+		return []client.Trouble{{Text: "The daemon has not reported a health status yet."}}
 	}
 	return all
 }
@@ -33,7 +33,7 @@ func (m *model) problems() []client.Warning {
 }
 
 func (m *model) troubleList() list {
-	l := list{empty: soft.say("No trouble is known.")}
+	l := list{empty: soft.say("No problems.")}
 	seen := map[string]int{}
 	for _, t := range m.troubles() {
 		if !health.IsProblem(t) {

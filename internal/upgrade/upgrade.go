@@ -46,13 +46,13 @@ func Check(version string, state *cluster.State, status *client.Status) *Report 
 		Nodes: []Node{}, Obstacles: []Finding{}, Notes: []Finding{},
 	}
 	if r.FormatInUse > r.Format {
-		r.obstacle("too-old", "keep the version that runs: there is no way back", "the cluster uses format %d, which version %s cannot read", r.FormatInUse, version)
+		r.obstacle("too-old", "keep the running version: a downgrade is not possible", "the cluster uses format %d, which version %s cannot read", r.FormatInUse, version)
 	}
 	if !status.Quorate || status.Leader == "" {
-		r.obstacle("no-quorum", "'ha status' says for whom it waits", "%s has no quorum", status.Node)
+		r.obstacle("no-quorum", "'ha status' shows which nodes are missing", "%s has no quorum", status.Node)
 	}
 	if status.Stop != nil {
-		r.obstacle("stopping", "let it end, or say 'ha cluster start'", "the whole cluster stops")
+		r.obstacle("stopping", "wait for the shutdown, or run 'ha cluster start'", "the whole cluster is stopping")
 	}
 	for _, n := range status.Nodes {
 		if m := state.Member(n.Name); m != nil {
@@ -94,12 +94,12 @@ func (r *Report) checkNode(n client.Node, m *cluster.Member) {
 	switch {
 	case m.Off():
 		if !upgraded {
-			r.note("node-off", fmt.Sprintf("upgrade and start it, or say 'ha node remove %s'", n.Name), "%s is off, and the upgrade is not complete without it", n.Name)
+			r.note("node-off", fmt.Sprintf("upgrade and start it, or run 'ha node remove %s'", n.Name), "%s is off, and the upgrade is not complete without it", n.Name)
 		}
 	case n.State == "unclean":
 		r.obstacle("node-unclean", "wait until it is fenced or back", "%s is lost", n.Name)
 	case m.State != cluster.NodeOnline || !m.Reported || !n.Reachable:
-		r.obstacle("node-changing", "wait for it", "the daemon of %s is starting, stopping or silent", n.Name)
+		r.obstacle("node-changing", "wait for it", "the daemon of %s is starting, stopping or unreachable", n.Name)
 	case len(n.Starting) > 0:
 		r.obstacle("starting", "wait until it runs", "%s is starting on %s", n.Starting[0], n.Name)
 	}
@@ -119,7 +119,7 @@ func (r *Report) checkPlan(state *cluster.State, status *client.Status) {
 		return
 	}
 	for _, m := range ops.NewPlan(state, &state.Config, plan).Moves {
-		r.obstacle("would-act", "if that is under way, wait; else this version's 'ha simulate' says why", "version %s would %s %s", r.Version, m.What, m.Instance)
+		r.obstacle("would-act", "if that is in progress, wait; otherwise this version's 'ha simulate' shows why", "version %s would %s %s", r.Version, m.What, m.Instance)
 	}
 }
 
@@ -132,7 +132,7 @@ func (r *Report) noteLastNode() {
 		}
 	}
 	if r.Format > r.FormatInUse && len(holding) == 1 {
-		r.note("last-node", "try the new version on the others first", "once %s is upgraded, no node can go back to %s", holding[0].Name, holding[0].Version)
+		r.note("last-node", "test the new version on the other nodes first", "once %s is upgraded, no node can be downgraded to %s", holding[0].Name, holding[0].Version)
 	}
 }
 

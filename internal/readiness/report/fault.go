@@ -58,7 +58,7 @@ func (f Fault) Text() string {
 	case StoreFault:
 		return "the tie-breaker fails"
 	case ProcessFault:
-		return name + " dies"
+		return name + " crashes"
 	default:
 		return name + " fails"
 	}

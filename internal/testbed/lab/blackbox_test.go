@@ -88,8 +88,8 @@ func TestBlackBox(t *testing.T) {
 	t.Run("the last usable node cannot be banned by the API either", func(t *testing.T) {
 		l := formWithCodeAgent(t, app+locationOf("app", "node ne host2", `score = "-infinity"`))
 		labtest.Output(t, l, "host1", "ha", "wait", "app", "started")
-		prints(t, l, 0, "host1", "ha resource ban app host2; echo exit=$?", "no other node would take app.* exit=[^0]")
-		prints(t, l, 0, "host1", curl+`/v1/orders -d '{"do": "ban", "resource": "app", "node": "host2"}'`, `no other node would take app.* HTTP 4\d\d$`)
+		prints(t, l, 0, "host1", "ha resource ban app host2; echo exit=$?", "no other node can run app.* exit=[^0]")
+		prints(t, l, 0, "host1", curl+`/v1/orders -d '{"do": "ban", "resource": "app", "node": "host2"}'`, `no other node can run app.* HTTP 4\d\d$`)
 		labtest.Output(t, l, "host1", "sh", "-ec", "ha wait; ha is app started")
 	})
 }

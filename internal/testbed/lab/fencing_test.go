@@ -204,7 +204,7 @@ func TestAFailedFencingIsRemembered(t *testing.T) {
 		})
 		labtest.Eventually(t, patience, "ha ready agrees", func() bool {
 			stdout, _, err := l.Output(t.Context(), node, "ha", "ready")
-			return (err != nil) == doubted && strings.Contains(stdout, "any one node may fail") != doubted
+			return (err != nil) == doubted && strings.Contains(stdout, "tolerates the failure of any one node") != doubted
 		})
 	}
 	node := fail()
