@@ -29,6 +29,8 @@ type Plan struct {
 	Removes []string `json:"removes,omitempty"`
 	// Remarks are what is accepted, and worth knowing.
 	Remarks []ConfigProblem `json:"remarks,omitempty"`
+	// Images are the references with digests for the containers that have only a tag, by resource.
+	Images map[string]string `json:"images,omitempty"`
 }
 
 // PlanMove is what happens to one primitive instance.

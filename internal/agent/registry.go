@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 
+	"linuxha/internal/agent/container"
 	"linuxha/internal/agent/ip"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/postgres"
@@ -25,6 +26,7 @@ var registry = []struct {
 	{builtin.IP, ip.Open},
 	{builtin.Process, process.Open},
 	{builtin.Web, web.Open},
+	{builtin.Container, container.Open},
 	{builtin.Postgres, postgres.Open},
 	{builtin.VM, vm.Open},
 }

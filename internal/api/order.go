@@ -82,7 +82,8 @@ func (s *server) env(ctx context.Context) ops.Env {
 			}
 			return down, nil
 		},
-		Former: func(revision uint64) (*config.Document, error) { return s.readFormer(fmt.Sprint(revision), 0) },
+		Resolve: s.resolver(ctx, state),
+		Former:  func(revision uint64) (*config.Document, error) { return s.readFormer(fmt.Sprint(revision), 0) },
 	}
 }
 
@@ -90,6 +91,7 @@ func (s *server) checker(ctx context.Context, state *cluster.State) ops.Checker 
 	return ops.Checker{
 		State: state, Restores: client.IsRestoring(ctx),
 		Ask:       func(cfg *cluster.Config, uses []config.Use) []config.Problem { return s.ask(ctx, state, cfg, uses) },
+		Resolve:   s.resolver(ctx, state),
 		TestStore: func(store *tiebreaker.Store) []client.TiebreakerTest { return s.testStore(ctx, store) },
 	}
 }

@@ -41,6 +41,14 @@ func (s *server) waits(ctx context.Context) (out []string) {
 	for _, x := range state.Restarts {
 		add("the restart of %s", x.Resource)
 	}
+	for _, r := range state.Config.Containers() {
+		nodes, reports := state.ImageReports(r)
+		for i, report := range reports {
+			if report.Pending() {
+				add("the pull of %s on %s", cluster.ShortImage(report.Image), nodes[i])
+			}
+		}
+	}
 	plan, err := s.Plan(ctx, &state.Config)
 	if err != nil {
 		return append(out, "a plan: "+err.Error())

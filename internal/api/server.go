@@ -215,8 +215,10 @@ func (s *server) plan(w http.ResponseWriter, r *http.Request) {
 		}
 		cfg = *whole
 	}
+	pins := ops.PinImages(state, &cfg, s.resolver(r.Context(), state))
+	cfg = *cfg.WithImages(pins.Images)
 	wrong, remarks := s.checker(r.Context(), state).Check(&cfg, c.Role == cluster.Admin)
-	wrong = append(ops.TooNew(state, &cfg), wrong...)
+	wrong, remarks = slices.Concat(ops.TooNew(state, &cfg), pins.Wrong, wrong), append(pins.Remarks, remarks...)
 	if bad := ops.Invalid(wrong); bad != nil {
 		refuseOrder(w, bad)
 		return
@@ -227,6 +229,7 @@ func (s *server) plan(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	plan := ops.NewPlan(state, &cfg, p)
+	plan.Images = pins.Images
 	plan.Removes, plan.Remarks = ops.Removals(state, &cfg), append(remarks, ops.Unmeasured(p)...)
 	if c.Role != cluster.Admin { // these are texts, which quote parameters
 		plan.Config, plan.Remarks = differenceFor(c, &state.Config, &cfg), nil

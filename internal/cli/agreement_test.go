@@ -109,6 +109,19 @@ func crash(w *world, times int) {
 	}
 }
 
+func failedPull(w *world) {
+	const first, second = "r.example/shop:1", "r.example/shop:2"
+	w.configure("resource \"shop\" {\nagent = \"ha:container\"\nparams = { image = \"" + first + "\" }\n}")
+	for _, m := range w.state.Members {
+		for _, c := range m.SetImages([]cluster.ImageReport{{Resource: "shop", Image: first, Present: true}, {Resource: "shop", Image: second, Problem: "no space"}}) {
+			w.apply(c)
+		}
+	}
+	w.settle()
+	w.text = strings.Replace(w.text, first, second, 1)
+	w.add("")
+}
+
 var situations = []situation{
 	{name: "all is well", cause: func(*world) {}, grade: healthy, site: "ok here", primary: true},
 	{name: "two nodes are well", pair: true, cause: func(*world) {}, grade: healthy, site: "ok here", primary: true},
@@ -287,6 +300,7 @@ var situations = []situation{
 	{name: "a spare's unit is masked", cause: func(w *world) {
 		w.report(&health.Host{Node: "gamma", State: w.state, Local: &event.Local{Quorate: true}, CannotStart: []health.Obstacle{{Resource: "b", Why: "b.service is masked"}}})
 	}, grade: warning, problems: "cannot-start", alerts: "cannot-start", site: "degraded here", primary: true},
+	{name: "a container's new image cannot be pulled", cause: failedPull, grade: warning, problems: "update-incomplete", alerts: "update-incomplete", site: "ok here", primary: true},
 	{name: "a spare runs a second copy", cause: stray, grade: critical, problems: "stray-instance", alerts: "stray-instance", site: "degraded here", primary: true, unready: true},
 	{name: "a spare runs a service that is stopped on request", cause: func(w *world) {
 		w.extend(`members = ["a", "b", "c"]`, `meta = { target_role = "stopped" }`)

@@ -144,6 +144,7 @@ cluster.`,
 			return err
 		}
 		out := cmd.OutOrStdout()
+		sides[0], sides[1] = config.WithDigestsOf(sides[0], sides[1]), config.WithDigestsOf(sides[1], sides[0])
 		changes := append([]config.Change{}, config.Diff(sides[0].WithoutSecrets(nil), sides[1].WithoutSecrets(sides[0]))...)
 		switch {
 		case *asJSON:

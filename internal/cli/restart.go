@@ -16,7 +16,6 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/ops"
 )
 
 // restartMargin is for the leader to end a step that has timed out.
@@ -37,7 +36,7 @@ switchover and the former primary.`,
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeResources,
 	}
 	f := addOrderFlags(cmd)
-	wait := cmd.Flags().Duration("wait", ops.RestartLimit, "how long to wait for the stop, and then for the start; 0: do not wait")
+	wait := cmd.Flags().Duration("wait", cluster.RestartLimit, "how long to wait for the stop, and then for the start; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
 		if *wait < 0 {
@@ -59,7 +58,7 @@ switchover and the former primary.`,
 		if err != nil {
 			return err
 		}
-		limit, stopped := cmp.Or(order.For, ops.RestartLimit), false
+		limit, stopped := cmp.Or(order.For, cluster.RestartLimit), false
 		var halted error
 		if inCluster {
 			a, err := give(ctx, order)

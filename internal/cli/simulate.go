@@ -227,7 +227,7 @@ func (o *simulateOptions) read(ctx context.Context, s *simulation, file string) 
 		if err != nil {
 			return err
 		}
-		s.of(state.WithConfig(*cfg))
+		s.of(state.WithConfig(*cfg).AfterRollouts(&state.Config))
 	}
 	return nil
 }

@@ -17,12 +17,25 @@ type AgentUse struct {
 	// the resource is active there.
 	Checks []Check `json:"checks,omitempty"`
 	Try    bool    `json:"try,omitempty"`
+	// Resolve asks only for the digest of a container's tag. It is set on all uses of a question, or on none.
+	Resolve bool `json:"resolve,omitempty"`
 }
 
 // HostAnswer is what a node says of itself when it is asked about uses of agents.
 type HostAnswer struct {
 	Problems []AgentProblem `json:"problems,omitempty"`
 	Zone     string         `json:"zone"` // what its local time is ahead of UTC: "+02:00"
+
+	Images []ImageAnswer `json:"images,omitempty"`
+}
+
+// ImageAnswer is what a container's tag stands for, as one node sees it.
+type ImageAnswer struct {
+	Resource string    `json:"resource"`
+	Digest   string    `json:"digest,omitempty"`   // in the registry
+	Problem  string    `json:"problem,omitempty"`  // why there is no Digest
+	LocalID  string    `json:"local_id,omitempty"` // of the node's own image with that tag, if there is no Digest
+	Created  time.Time `json:"created,omitzero"`   // of that image
 }
 
 // AgentProblem is what a node finds wrong with a use, or worth knowing of it.

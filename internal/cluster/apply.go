@@ -65,6 +65,7 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 	a.followMaintenance(s)
 	a.chronicle(s, e, rejections)
 	a.followRestarts(e, rejections) // after the chronicle, which names a restart as the reason of a stop
+	a.followRollouts()
 	return a.s, rejections
 }
 
@@ -315,6 +316,7 @@ func (a *applier) config(c *ConfigChange) *Rejection {
 	a.reclassify(&old, agreed)
 	a.redefined(&old)
 	a.removed(&old)
+	a.beginRollouts(&old)
 	a.trimOutbox()
 	text := configChanged
 	if c.By != "" {

@@ -15,5 +15,8 @@ func DefaultTimeout(a Agent, action string) time.Duration {
 	if limit, own := vmTimeouts[action]; own && a == VMAgent {
 		return limit
 	}
+	if a == ContainerAgent && (action == "start" || action == "stop") { // podman is slow when a whole node fails over
+		return time.Minute
+	}
 	return settings.OperationTimeout
 }

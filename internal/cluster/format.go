@@ -76,6 +76,8 @@ func (c *Command) Needs() (format int, refusal string) {
 	switch {
 	case c.Tiebreaker != nil, c.Config != nil && c.Config.Config.Tiebreaker != nil:
 		return FormatTiebreaker, "some node runs an older version of ha, which has no tie-breaker: upgrade it first"
+	case c.Config != nil && len(c.Config.Config.Containers()) > 0:
+		return FormatGuests, "some node runs an older version of ha, which has no ha:container: upgrade it first"
 	case c.History != nil && c.History.Declined:
 		return FormatGuests, upgradeFirst
 	case c.Config != nil && c.Config.Config.usesVMs():

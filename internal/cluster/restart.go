@@ -43,6 +43,20 @@ const (
 	RestartFailedIn = "failed_step" // absent if it has succeeded
 )
 
+// RestartLimit is how long each step of a restart may take, unless its request specifies a limit.
+const RestartLimit = 2 * time.Minute
+
+// RestartStepLimit adds to a limit the time for which balancers drain an instance of a resource.
+func (s *State) RestartStepLimit(id string, limit time.Duration) time.Duration {
+	var drain time.Duration
+	for _, b := range s.Balancers() {
+		if s.Agreed().ServiceOf(b.Serves) == s.Agreed().ServiceOf(id) {
+			drain = max(drain, b.Drain)
+		}
+	}
+	return limit + drain
+}
+
 // Restarting reports whether a restart is under way in the service that a resource belongs to.
 func (s *State) Restarting(id string) bool { return s.restartOf(s.Agreed().ServiceOf(id)) != nil }
 
@@ -187,6 +201,7 @@ func (x Restart) failureIn(e *Entry, rejections []*Rejection) string {
 
 func (a *applier) endRestart(x Restart, failure string) {
 	a.s.Restarts = slices.DeleteFunc(slices.Clone(a.s.Restarts), x.is)
+	a.noteRestartEnd(x, failure)
 	e := Event{Kind: "resource", Resource: x.Resource, Text: "the restart of " + x.Resource + " is complete", Details: map[string]string{RestartEnded: strconv.FormatUint(x.ID, 10)}}
 	if failure != "" {
 		e.Severity, e.Text = "warning", fmt.Sprintf("the restart of %s has failed: %s", x.Resource, failure)
@@ -238,7 +253,7 @@ func withStopped(resources []Resource, id string, inside bool) []Resource {
 	return resources
 }
 
-// SameRestarts reports whether two states ask the same of the scheduler by their restarts.
+// SameRestarts reports whether two states ask the same of the scheduler by their restarts and rollouts.
 func SameRestarts(a, b *State) bool {
-	return slices.EqualFunc(a.Restarts, b.Restarts, func(x, y Restart) bool { return x.is(y) && x.Step == y.Step && x.Node == y.Node })
+	return sameRollouts(a, b) && slices.EqualFunc(a.Restarts, b.Restarts, func(x, y Restart) bool { return x.is(y) && x.Step == y.Step && x.Node == y.Node })
 }

@@ -32,14 +32,18 @@ func (s *State) RollingOrder(id string) []string {
 	if v != nil && len(v.Parts) == 1 && s.Agreed().IsReplicated(v.Parts[0]) {
 		return s.replicasFirst(v.Parts[0])
 	}
-	if s.FormatInUse() < FormatBalancer || v == nil || v.Kind != Clone || v.Promotable || s.Exclusive(v.Parts[0]) ||
-		slices.ContainsFunc(v.Parts, func(part string) bool { return !r.Contains(part) }) {
+	if !s.rolls(v) || slices.ContainsFunc(v.Parts, func(part string) bool { return !r.Contains(part) }) {
 		return nil
 	}
 	if active := s.ActiveOn(r); len(active) > 1 {
 		return s.ailingFirst(active, v.Parts)
 	}
 	return nil
+}
+
+// rolls reports whether a service has instances that can be restarted one at a time.
+func (s *State) rolls(v *Service) bool {
+	return s.FormatInUse() >= FormatBalancer && v != nil && v.Kind == Clone && !v.Promotable && !s.Exclusive(v.Parts[0])
 }
 
 // replicasFirst returns the order for a replicated resource. The primary's turn is the one

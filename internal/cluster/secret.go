@@ -34,6 +34,9 @@ func SecretName(name string) bool {
 // MayBeSecret is the wider rule for readers who are no admins. Passwords also stand inside
 // command lines, options and URLs, so they see plain words only.
 func MayBeSecret(p NVPair) bool {
+	if p.Name == ImageParam && imagePattern.MatchString(p.Value) {
+		return false
+	}
 	named := func(part string) bool { return strings.Contains(strings.ToLower(p.Name), part) }
 	return SecretName(p.Name) || slices.ContainsFunc([]string{"pass", "pw", "psk", "auth", "community", "cookie", "digest"}, named) ||
 		strings.ContainsAny(p.Value, " \t\n=@?\"") || strings.Contains(p.Value, "://") || strings.HasPrefix(p.Value, "-p")

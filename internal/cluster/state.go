@@ -30,6 +30,7 @@ type State struct {
 	Removed  []Removed     `json:"removed,omitempty"`  // Raft ids that must never be heard again
 	Moves    []Move        `json:"moves,omitempty"`    // where people want resources to be
 	Restarts []Restart     `json:"restarts,omitempty"` // under way, oldest first (format 8)
+	Rollouts []Rollout     `json:"rollouts,omitempty"` // of containers (format 16)
 
 	Reclassified *Reclassified `json:"reclassified,omitempty"` // format 13
 

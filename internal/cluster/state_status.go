@@ -20,6 +20,7 @@ func (s *State) Status(now time.Time) *Status {
 
 		DemotionsKeepDigests: true,
 		SoftBans:             s.softBans(now),
+		StartBans:            s.imageBans(),
 		PlansDuringProbes:    true,
 
 		RoleChangesEndMonitors: s.FormatInUse() >= FormatRoleMonitors,
@@ -125,7 +126,7 @@ func (s *State) SchedulerConfig() *Config {
 	if s.Stop != nil {
 		c.Options = append([]AttrSet{{ID: "the-cluster-stops", Score: maxScore, Pairs: []NVPair{settings.StopAll.As("true")}}}, c.Options...)
 	}
-	c.Resources = s.adaptResources(c.Resources)
+	c.Resources = s.withRollouts(s.adaptResources(c.Resources))
 	c.Locations = slices.Concat(c.Locations, c.syncGroupLocations())
 	s.withRestarts(&c)
 	s.banFailedStops(&c)

@@ -162,7 +162,7 @@ func (s *State) Alone(self Incarnation, now time.Time) (*Config, *Status) {
 	config, status := bare.SchedulerConfig(), bare.Status(now)
 	config.Resources = slices.DeleteFunc(slices.Clone(config.Resources), func(r Resource) bool { return !s.Agreed().Stateless(WrittenID(r.ID)) })
 	s.Agreed().narrowLocations(config)
-	status.Quorate, status.SoftBans = true, nil
+	status.Quorate, status.SoftBans, status.StartBans = true, nil, nil
 	return config, status
 }
 

@@ -25,7 +25,8 @@ type Status struct {
 	Tickets []TicketStatus `json:"tickets,omitempty"`
 	Untold  []End          `json:"untold,omitempty"` // of which the other instances have yet to be notified
 
-	SoftBans []SoftBan `json:"soft_bans,omitempty"` // native clusters only; the last is lifted first
+	SoftBans  []SoftBan  `json:"soft_bans,omitempty"`  // native clusters only; the last is lifted first
+	StartBans []StartBan `json:"start_bans,omitempty"` // native clusters only
 
 	// Replicated are the primitives whose promotion depends on no other instance's start or stop.
 	Replicated []string `json:"replicated,omitempty"`

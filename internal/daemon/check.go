@@ -53,6 +53,9 @@ func (d *Daemon) checkHere(ctx context.Context, uses []cluster.AgentUse) (a clus
 	if l == nil {
 		return a, errors.New("it is not taking part in the cluster just now")
 	}
+	if len(uses) > 0 && uses[0].Resolve {
+		return cluster.HostAnswer{Images: l.runner.ResolveImages(ctx, uses)}, nil
+	}
 	return cluster.HostAnswer{Problems: l.runner.Check(ctx, uses), Zone: time.Now().Format("-07:00")}, nil
 }
 

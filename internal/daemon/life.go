@@ -152,6 +152,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	go l.watchGateways()
 	go l.watchSpare()
 	go l.readDefinitions()
+	go l.keepImages()
 	exit := l.loop(ctx)
 	if exit != nil && exit.Reset {
 		d.reset(exit.Reason)

@@ -54,7 +54,7 @@ func (s *scheduling) run(l *life) {
 // Plan schedules the present state as if cfg were its configuration.
 func (d *Daemon) Plan(ctx context.Context, cfg *cluster.Config) (*cluster.Plan, error) {
 	state, local := d.State()
-	return foresee(state.WithConfig(*cfg), local, time.Now())
+	return foresee(state.WithConfig(*cfg).AfterRollouts(&state.Config), local, time.Now())
 }
 
 // Foresee schedules a state that the cluster might come to have.

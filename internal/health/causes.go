@@ -94,6 +94,8 @@ func (c *causes) explain(service string) *headline {
 		}
 	case c.State.Restarting(service):
 		h.after = " being restarted."
+	case c.missingImage(service) != "":
+		h.detail = c.missingImage(service)
 	case c.Database(service) != nil && c.Database(service).Why != "":
 		h.detail = c.Database(service).Why
 	default:

@@ -58,6 +58,11 @@ func (c *causes) servicesUnderWay() map[string]bool {
 	for _, r := range c.Restarts {
 		add(c.serviceOf(r.Resource))
 	}
+	for _, x := range c.State.Rollouts {
+		if x.New { // it waits for its first pull
+			add(c.serviceOf(x.Resource))
+		}
+	}
 	change := c.lastChange()
 	justChanged := change != nil && c.Time.Sub(change.Time) < probeTime
 	for _, p := range c.Primitives {

@@ -33,6 +33,8 @@ type Checker struct {
 	Restores bool
 	// Ask has the nodes check the agents that they would run.
 	Ask func(*cluster.Config, []config.Use) []config.Problem
+	// Resolve has the nodes look up the tags of images.
+	Resolve Resolver
 	// TestStore has the nodes test a tie-breaker's store.
 	TestStore func(*tiebreaker.Store) []client.TiebreakerTest
 }
@@ -48,6 +50,11 @@ func (k Checker) Admit(r *client.Request) error {
 			return rejected(no)
 		}
 		cfg := &c.Config.Config
+		pins := PinImages(k.State, cfg, k.Resolve)
+		if len(pins.Wrong) > 0 {
+			return Invalid(pins.Wrong)
+		}
+		*cfg = *cfg.WithImages(pins.Images)
 		if wrong, _ := k.Check(cfg, false); len(wrong) > 0 {
 			return Invalid(wrong)
 		}
@@ -63,14 +70,19 @@ func (k Checker) Admit(r *client.Request) error {
 // are left out: they would hide those that matter.
 func (k Checker) Review(doc *config.Document) (warnings []*config.Error, err error) {
 	wrong, remarks := k.Check(doc.Config, false)
-	for _, p := range wrong {
-		err = errors.Join(err, doc.Locate(p))
-	}
 	known := Problems(k.State, &k.State.Config)
 	for _, p := range slices.DeleteFunc(remarks, func(p config.Problem) bool { return slices.Contains(known, p) }) {
 		warnings = append(warnings, doc.Locate(p))
 	}
-	return slices.Concat(doc.Warnings, warnings), err
+	return slices.Concat(doc.Warnings, warnings), locate(doc, wrong)
+}
+
+// locate returns problems as the mistakes of a document, or nil.
+func locate(doc *config.Document, wrong []config.Problem) (err error) {
+	for _, p := range wrong {
+		err = errors.Join(err, doc.Locate(p))
+	}
+	return err
 }
 
 // Check returns what is wrong with a configuration, and what is worth knowing of it.

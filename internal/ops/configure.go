@@ -51,6 +51,9 @@ func (c *Change) replace() error {
 			doc.Warnings = append(doc.Warnings, doc.Locate(r.Problem()))
 		}
 	}
+	if err := c.pinImages(); err != nil {
+		return err
+	}
 	change.Config, c.Request.AllowRemoval = *doc.Config, o.AllowRemoval
 	c.add(cluster.Command{Config: change})
 	return nil

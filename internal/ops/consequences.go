@@ -30,6 +30,7 @@ func (c *Change) outcome() (next *cluster.State, plan *cluster.Plan, err error) 
 	if err != nil {
 		return nil, nil, err
 	}
+	next = next.AfterRollouts(&c.env.State.Config)
 	if plan, err = c.env.Schedule(next); err != nil {
 		return nil, nil, refusal(cluster.RefusedInvalid, "%v", err)
 	}

@@ -25,6 +25,8 @@ type Env struct {
 	Unable func(*cluster.State) ([]string, error)
 	// Former reads an earlier revision of the configuration. Only a rollback needs it.
 	Former func(revision uint64) (*config.Document, error)
+	// Resolve looks up the tags of images. It is nil in a client.
+	Resolve Resolver
 	// InClient is set where the client carries out what the cluster is too old for.
 	InClient bool
 }

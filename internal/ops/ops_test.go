@@ -443,10 +443,10 @@ order "o" {
 		t.Error("a start does not cancel it")
 	}
 	w.s = open
-	if Due(w.s, w.now.Add(RestartLimit)) != nil {
+	if Due(w.s, w.now.Add(cluster.RestartLimit)) != nil {
 		t.Error("it times out early")
 	}
-	if w.must(Due(w.s, w.now.Add(RestartLimit+1))...); len(w.s.Restarts) > 0 {
+	if w.must(Due(w.s, w.now.Add(cluster.RestartLimit+1))...); len(w.s.Restarts) > 0 {
 		t.Error("it does not time out")
 	}
 }

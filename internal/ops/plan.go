@@ -48,6 +48,9 @@ func NewPlan(state *cluster.State, cfg *cluster.Config, p *cluster.Plan) *client
 		if m.What == "restart" || m.What == "reload" || m.What == "promote" || m.What == "demote" {
 			m.Reason = cmp.Or(cause(pl.Instance, actions[pl.Instance]), m.Reason)
 		}
+		if m.What == "restart" {
+			m.Reason += updateNote(state, cfg, pl.Resource)
+		}
 		if node := unconfirmedHolder(state, &pl); node != "" {
 			m.Reason = "only after 'ha fence confirm " + node + "': that node is lost, and fencing is disabled"
 		}

@@ -4,27 +4,17 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 )
 
-// RestartLimit is how long each step of a restart may take, unless the order specifies a limit.
-const RestartLimit = 2 * time.Minute
-
 func restart(c *Change) error {
 	c.Result.From = c.env.State.ActiveOn(c.resource())
 	s := c.env.State
 	x := &cluster.Restart{Resource: c.order.Resource, Rolling: s.RollingOrder(c.order.Resource)}
-	var drain time.Duration
-	for _, b := range s.Balancers() {
-		if s.Agreed().ServiceOf(b.Serves) == s.Agreed().ServiceOf(x.Resource) {
-			drain = max(drain, b.Drain)
-		}
-	}
-	x.Limit, c.Result.Rolling = cmp.Or(c.order.For, RestartLimit)+drain, x.Rolling
+	x.Limit, c.Result.Rolling = s.RestartStepLimit(x.Resource, cmp.Or(c.order.For, cluster.RestartLimit)), x.Rolling
 	c.add(cluster.Command{Restart: x})
 	return nil
 }

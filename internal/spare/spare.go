@@ -120,7 +120,7 @@ func runsOn(s *cluster.State, resource string) (nodes []string) {
 // planAlone returns what the cluster would start on a node that is the last one, and has had no failure.
 func planAlone(s *cluster.State, m *cluster.Member, now time.Time) (*cluster.Plan, error) {
 	status := s.Status(now)
-	status.Quorate, status.SoftBans = true, nil
+	status.Quorate, status.SoftBans, status.StartBans = true, nil, nil
 	for i := range status.Nodes {
 		bare := cluster.Member{Name: status.Nodes[i].Name, State: cluster.NodeOffline}
 		if bare.Name == m.Name {

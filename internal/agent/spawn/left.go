@@ -119,3 +119,11 @@ func (parent Group) Tidy() {
 		}
 	}
 }
+
+// ServiceOf returns the service in whose cgroup a process is, "" if in none, and whether it is alive.
+func ServiceOf(pid int) (service string, alive bool) {
+	mounts, _ := os.ReadFile("/proc/self/mountinfo") // without it no cgroup is known
+	service = groupOf(pid, mounts).service()
+	s, err := readStat(pid)
+	return service, err == nil && !s.dead()
+}

@@ -34,6 +34,7 @@ func (rn *Input) applyNodeCriteria() {
 		rn.applyExclusiveDiscovery(r)
 	}
 	rn.applySoftBans()
+	rn.applyStartBans()
 }
 
 // applyShutdownLock keeps a resource on the node that it was on when that node

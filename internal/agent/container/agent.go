@@ -1,0 +1,127 @@
+// Package container is the built-in agent ha:container. It has ha:process run 'podman run' in the
+// foreground, so exits, logs, stops and daemon restarts work as for any process. What it adds is
+// the images: it resolves tags, and pulls in the background.
+package container
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/core/event"
+)
+
+// Agent runs the operations of ha:container.
+type Agent struct {
+	process plugin.Agent
+	run     string // directory of the files that podman is given
+	log     *slog.Logger
+	podman  podman
+	images  *store
+
+	removals sync.Map // by container name, a channel that is closed when 'podman rm' has ended
+}
+
+// Open returns the agent of a daemon.
+func Open(host plugin.Host) (plugin.Agent, error) {
+	a := &Agent{process: host.Agent(builtin.Process.Agent), run: filepath.Join(host.Run, "container"), log: host.Log, podman: podman{program: "podman"}}
+	a.images = newStore(a.podman, host.Log)
+	return a, nil
+}
+
+// Close ends the pulls. The containers keep running.
+func (a *Agent) Close() { a.images.close() }
+
+// Repair has nothing to do: ha:process keeps the records.
+func (*Agent) Repair() (int, error) { return 0, nil }
+
+// Run performs one operation.
+func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
+	result := a.perform(ctx, op)
+	result.Output = "" // every role can read a result, but only admins may read logs
+	result.Reason = processNumber.ReplaceAllString(result.Reason, "the container")
+	return result
+}
+
+// processNumber matches how ha:process names podman, whose exit status is the container's.
+var processNumber = regexp.MustCompile(`^process \d+`)
+
+func (a *Agent) perform(ctx context.Context, op event.Operation) event.Result {
+	spec, err := parse(op.Params)
+	switch {
+	case op.Action == "stop":
+		return a.stop(ctx, op, spec)
+	case op.Action == "monitor" && op.Interval == 0 && len(op.Params) == 0: // it was adopted
+		return a.process.Run(ctx, op)
+	case err != nil:
+		return event.Result{Code: cluster.CodeNotConfigured, Reason: err.Error()}
+	case op.Action == "start":
+		return a.start(ctx, op, spec)
+	}
+	return a.process.Run(ctx, asProcess(op, "podman"))
+}
+
+// Adopt takes over a 'podman run' of an earlier daemon.
+func (a *Agent) Adopt(l spawn.Left) (bool, error) {
+	if !slices.Contains(l.Args, "--name="+nameOf(l.Service)) {
+		return false, nil
+	}
+	return a.process.(plugin.Adopter).Adopt(l)
+}
+
+// Prepare checks the parameters, the engine, the volumes and the image. It pulls nothing, because
+// it is also called for configurations that are only proposed.
+func (a *Agent) Prepare(ctx context.Context, op event.Operation) (problems []cluster.AgentProblem) {
+	spec, err := parse(op.Params)
+	if err != nil {
+		return plugin.Invalid(err)
+	}
+	if err := a.podman.usable(); err != nil {
+		return []cluster.AgentProblem{{Text: err.Error()}}
+	}
+	if why := a.images.lacks(ctx, op.Resource, spec.Image); why != "" {
+		problems = append(problems, cluster.AgentProblem{Parameter: cluster.ImageParam, Text: "it lacks its image (" + why + ")", Remark: true, Lacks: cluster.FromAdministrator})
+	}
+	for _, volume := range spec.Volumes {
+		if source, _, _ := strings.Cut(volume, ":"); filepath.IsAbs(source) && !exists(source) {
+			problems = append(problems, cluster.AgentProblem{Parameter: "volumes", Text: fmt.Sprintf("%q does not exist", source), Remark: true, Lacks: plugin.SourceOf(source),
+				Hint: "create it, unless a resource that starts earlier mounts it"})
+		}
+	}
+	for _, name := range spec.NamedVolumes() {
+		problems = append(problems, cluster.AgentProblem{Parameter: "volumes", Text: fmt.Sprintf("the named volume %q stays on its node: its data does not follow a failover", name), Remark: true,
+			Hint: "use a path on shared or replicated storage"})
+	}
+	return append(problems, a.process.Prepare(ctx, asProcess(op, "podman"))...)
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+func parse(params []cluster.NVPair) (builtin.ContainerSpec, error) {
+	values := map[string]string{}
+	for _, p := range params {
+		values[p.Name] = p.Value
+	}
+	spec, bad := builtin.ParseContainer(values)
+	if names := slices.Sorted(maps.Keys(bad)); len(names) > 0 {
+		return spec, plugin.BadParam(names[0], "%w", bad[names[0]])
+	}
+	if values[cluster.ImageParam] == "" {
+		return spec, plugin.MissingParam(cluster.ImageParam)
+	}
+	return spec, nil
+}

@@ -1,0 +1,79 @@
+package container
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/core/event"
+)
+
+const (
+	// registryTime leaves time for an answer within the 10 s that a node has for a question.
+	registryTime = 7 * time.Second
+	maxLookups   = 8
+)
+
+// source is an image, and the means to get it.
+type source struct {
+	image cluster.Image
+	login login
+}
+
+func sourceOf(spec builtin.ContainerSpec) source {
+	return source{spec.Image, login{file: spec.AuthFile, registry: spec.Image.Registry, user: spec.RegistryUser, password: spec.RegistryPassword}}
+}
+
+// Resolve tells what the tags of containers stand for, in their registries or else on this node.
+// It pulls nothing.
+func (a *Agent) Resolve(ctx context.Context, ops []event.Operation) (answers []cluster.ImageAnswer) {
+	registries, cancel := context.WithTimeout(ctx, registryTime)
+	defer cancel()
+	resources := map[source][]string{}
+	for _, op := range ops {
+		spec, err := parse(op.Params)
+		if err == nil {
+			err = a.podman.usable()
+		}
+		if err != nil {
+			answers = append(answers, cluster.ImageAnswer{Resource: op.Resource, Problem: err.Error()})
+			continue
+		}
+		resources[sourceOf(spec)] = append(resources[sourceOf(spec)], op.Resource)
+	}
+	var mu sync.Mutex
+	var asking sync.WaitGroup
+	turns := make(chan struct{}, maxLookups)
+	for from, ids := range resources {
+		asking.Go(func() {
+			turns <- struct{}{}
+			answer := a.resolve(ctx, registries, from)
+			<-turns
+			mu.Lock()
+			defer mu.Unlock()
+			for _, answer.Resource = range ids {
+				answers = append(answers, answer)
+			}
+		})
+	}
+	asking.Wait()
+	return answers
+}
+
+func (a *Agent) resolve(ctx, registries context.Context, from source) (answer cluster.ImageAnswer) {
+	answer.Problem = "no node has it"
+	if !from.image.Local() {
+		digest, err := a.podman.lookUp(registries, from.image, from.login)
+		if err == nil {
+			return cluster.ImageAnswer{Digest: digest}
+		}
+		answer.Problem = err.Error()
+	}
+	// Its manifest's digest would not survive 'podman save' and 'podman load'; its ID does.
+	if local, err := a.podman.inspect(ctx, from.image.Name()); err == nil {
+		answer.LocalID, answer.Created = "sha256:"+local.ID, local.Created
+	}
+	return answer
+}

@@ -1,0 +1,169 @@
+package container
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/core/event"
+	"linuxha/internal/settings"
+)
+
+// nameOf returns podman's name for an instance. No two instances get the same one.
+func nameOf(instance string) string {
+	name := []byte("ha-")
+	for _, c := range []byte(instance) {
+		if c == '-' || c == '_' || '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z' {
+			name = append(name, c)
+		} else {
+			name = fmt.Appendf(name, ".%02x", c)
+		}
+	}
+	return string(name)
+}
+
+// asProcess returns the operation of ha:process that has a command line.
+func asProcess(op event.Operation, command ...string) event.Operation {
+	op.Params = slices.DeleteFunc(slices.Clone(op.Params), func(p cluster.NVPair) bool {
+		return p.Name != "log" && p.Name != "stop_signal" && p.Name != "stop_timeout"
+	})
+	op.Params = append(op.Params, cluster.NVPair{Name: "command", Value: settings.Quote(command...)}, cluster.NVPair{Name: "ready_notify", Value: "true"})
+	return op
+}
+
+// start returns when the container's first process runs.
+func (a *Agent) start(ctx context.Context, op event.Operation, spec builtin.ContainerSpec) event.Result {
+	if err := a.podman.usable(); err != nil {
+		return event.Result{Code: cluster.CodeNotInstalled, Reason: err.Error()}
+	}
+	if id := a.images.knownID(spec.Image); id != "" {
+		result := a.launch(ctx, op, spec, id)
+		if result.Code == cluster.CodeOK || ctx.Err() != nil {
+			return result
+		}
+		if a.images.refresh(ctx, 0); a.images.knownID(spec.Image) != "" {
+			return result
+		}
+	}
+	id, err := a.images.obtain(ctx, sourceOf(spec))
+	if err != nil {
+		return event.Result{Code: cluster.CodeNotInstalled, Reason: fmt.Sprintf("this node lacks the image %s: %v", cluster.ShortImage(spec.Image.String()), err)}
+	}
+	return a.launch(ctx, op, spec, id)
+}
+
+// podmanFailed matches the exit codes by which podman reports that no container ran.
+var podmanFailed = regexp.MustCompile(`exited with status 12[567]\b`)
+
+// launch runs the image that has an ID.
+func (a *Agent) launch(ctx context.Context, op event.Operation, spec builtin.ContainerSpec, id string) event.Result {
+	name := nameOf(op.Name)
+	if removal, pending := a.removals.LoadAndDelete(name); pending { // it would remove the new container
+		<-removal.(chan struct{})
+	}
+	files := filepath.Join(a.run, name)
+	err := os.MkdirAll(a.run, 0o700)
+	if err == nil {
+		// Every user of the host can read a command line.
+		err = os.WriteFile(files+".env", []byte(strings.Join(spec.Environment, "\n")), 0o600)
+	}
+	if err != nil {
+		return event.Result{Code: cluster.CodeError, Status: cluster.StatusError, Reason: err.Error()}
+	}
+	result := a.process.Run(ctx, asProcess(op, runCommand(spec, id, name, files, a.podman.hasInit())...))
+	if result.Code != cluster.CodeOK {
+		if line := lastLine(result.Output); podmanFailed.MatchString(result.Reason) && strings.HasPrefix(line, "Error: ") {
+			result.Reason = "podman: " + condense(line)
+		}
+		return result
+	}
+	if pid, escaped := outsideGroup(files+".pid", op.Name); escaped {
+		reason := fmt.Sprintf("the container's process %d is outside the resource's cgroup, where a stop would not find it; check containers.conf", pid)
+		if err := a.podman.remove(name); err != nil {
+			reason += "; " + err.Error()
+		}
+		return event.Result{Code: cluster.CodeError, Reason: reason}
+	}
+	return result
+}
+
+// runCommand returns the command line that runs a container in the foreground and in the caller's cgroup.
+func runCommand(spec builtin.ContainerSpec, id, name, files string, hasInit bool) []string {
+	args := []string{
+		"podman", "--runtime=crun", "run", "--rm", "--replace", "--name=" + name, "--pull=never", "--cgroups=disabled",
+		"--sdnotify=conmon", // podman reports READY=1 when the container has started
+		"--log-driver=none", // its output is podman's own
+		"--no-healthcheck",  // systemd would run the image's check outside the cgroup
+		"--pidfile=" + files + ".pid", "--env-file=" + files + ".env",
+	}
+	if !spec.Options.Has("network") {
+		args = append(args, "--network=host")
+	}
+	if hasInit && !spec.Options.Has("init") && !spec.Options.Has("pid") { // process 1 ignores the signals that it has no handler for
+		args = append(args, "--init")
+	}
+	if spec.User != "" {
+		args = append(args, "--user="+spec.User)
+	}
+	for _, volume := range spec.Volumes {
+		args = append(args, "--volume="+volume)
+	}
+	return slices.Concat(args, spec.Options.Args, []string{id}, spec.Command)
+}
+
+// outsideGroup reports whether a container runs in another cgroup than its resource's. One that
+// has exited already does not.
+func outsideGroup(pidFile, instance string) (pid int, escaped bool) {
+	text, _ := os.ReadFile(pidFile)
+	pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
+	if err != nil {
+		return 0, false
+	}
+	service, alive := spawn.ServiceOf(pid)
+	return pid, alive && service != instance
+}
+
+// stop returns when the resource's cgroup is empty. It does not depend on podman.
+func (a *Agent) stop(ctx context.Context, op event.Operation, spec builtin.ContainerSpec) event.Result {
+	value := func(name string) string { return cluster.Value([]cluster.AttrSet{{Pairs: op.Params}}, name) }
+	signal := cmp.Or(value("stop_signal"), a.images.stopSignal(spec.Image), "TERM")
+	patience, _ := settings.ParseSeconds(cmp.Or(value("stop_timeout"), builtin.Container.Parameter("stop_timeout").Default))
+	op.Params = append(slices.Clone(op.Params), cluster.NVPair{Name: "stop_signal", Value: signal})
+	began := time.Now()
+	result := a.process.Run(ctx, asProcess(op, "podman"))
+	if result.Code != cluster.CodeOK {
+		return result
+	}
+	name := nameOf(op.Name)
+	os.Remove(filepath.Join(a.run, name+".env"))
+	os.Remove(filepath.Join(a.run, name+".pid"))
+	if time.Since(began) >= patience || ctx.Err() != nil || strings.HasSuffix(strings.ToUpper(signal), "KILL") || signal == "9" {
+		a.removeLater(name)
+	}
+	return result
+}
+
+// removeLater has podman forget a container that was killed together with it.
+func (a *Agent) removeLater(name string) {
+	done := make(chan struct{})
+	earlier, pending := a.removals.Swap(name, done)
+	go func() {
+		defer close(done)
+		if pending {
+			<-earlier.(chan struct{})
+		}
+		if err := a.podman.remove(name); err != nil {
+			a.log.Warn("podman still lists a container that was killed; the next start replaces it", "container", name, "error", err)
+		}
+	}()
+}

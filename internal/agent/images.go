@@ -1,0 +1,47 @@
+package agent
+
+import (
+	"context"
+	"slices"
+
+	"linuxha/internal/agent/container"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// WantedImage is a container of the running configuration.
+type WantedImage struct {
+	Use   cluster.AgentUse
+	InUse string // its image on this node, which is the former one during a rollout
+	Pull  bool   // this node may run it
+}
+
+func (r *Runner) containers() *container.Agent {
+	return r.builtins[cluster.ContainerAgent].(*container.Agent)
+}
+
+// KeepImages has the images pulled in the background, and reports which ones are here.
+func (r *Runner) KeepImages(ctx context.Context, images []WantedImage) (reports []cluster.ImageReport) {
+	var wanted []container.Wanted
+	for _, w := range images {
+		op, err := operationOf(w.Use, "prepare")
+		if err != nil {
+			op.Params = w.Use.Params
+		}
+		wanted = append(wanted, container.Wanted{Operation: op, Unreadable: err, InUse: w.InUse, Pull: w.Pull})
+	}
+	return r.containers().Keep(ctx, wanted)
+}
+
+// ResolveImages answers the uses that ask for the digest of a tag.
+func (r *Runner) ResolveImages(ctx context.Context, uses []cluster.AgentUse) (answers []cluster.ImageAnswer) {
+	var ops []event.Operation
+	for _, use := range uses {
+		if op, err := operationOf(use, "prepare"); err != nil {
+			answers = append(answers, cluster.ImageAnswer{Resource: use.Resource, Problem: err.Error()})
+		} else {
+			ops = append(ops, op)
+		}
+	}
+	return slices.Concat(answers, r.containers().Resolve(ctx, ops))
+}

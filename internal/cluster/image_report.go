@@ -1,0 +1,120 @@
+package cluster
+
+import (
+	"slices"
+	"strings"
+)
+
+// imagePrefix begins the transient attributes by which a node reports on the images of containers.
+// There is none for an image that the node has yet to look for, or is pulling for the first time.
+const imagePrefix = "#image-"
+
+const (
+	imagePresent = "present"
+	imageMissing = "missing: " // and the reason
+)
+
+// BanNoImage is the cause of a StartBan, as 'ha explain' shows it.
+const BanNoImage = "image not pulled"
+
+// StartBan keeps a primitive from starting on a node, even if no other node can run it. It does
+// not affect an instance that runs there.
+type StartBan struct {
+	Resource string `json:"resource"`
+	Node     string `json:"node"`
+	Cause    string `json:"cause"`
+}
+
+// ImageReport is what a node knows of an image that a container needs.
+type ImageReport struct {
+	Resource string
+	Image    string
+	Present  bool
+	Problem  string // why it is missing
+}
+
+// Pending reports whether the first attempt to get the image has yet to end.
+func (r ImageReport) Pending() bool { return !r.Present && r.Problem == "" }
+
+func imageKey(resource, image string) string {
+	return resource + "-" + ParamsDigest([]NVPair{{Name: ImageParam, Value: image}}, nil)[:12]
+}
+
+// Image returns what m has reported of a container's image.
+func (m *Member) Image(resource, image string) ImageReport {
+	r, value := ImageReport{Resource: resource, Image: image}, m.Attribute(imagePrefix+imageKey(resource, image))
+	if r.Present = value == imagePresent; !r.Present {
+		r.Problem = strings.TrimPrefix(value, imageMissing)
+	}
+	return r
+}
+
+// SetImages returns the commands after which m has made these reports, and no others.
+func (m *Member) SetImages(reports []ImageReport) []Command {
+	values := map[string]string{}
+	for _, r := range reports {
+		if key := imageKey(r.Resource, r.Image); r.Present {
+			values[key] = imagePresent
+		} else if !r.Pending() {
+			values[key] = imageMissing + r.Problem
+		}
+	}
+	return m.setPrefixed(imagePrefix, values)
+}
+
+// ImageOn returns the image with which a node would start a container now.
+func (s *State) ImageOn(r *Resource, node string) string {
+	if held := s.Rollout(r.ID).heldOn(node); held != nil {
+		return imageIn(held.Params)
+	}
+	return s.Config.ImageOf(r)
+}
+
+// ImageReports returns the reports of the online nodes on a container's configured image, by node.
+func (s *State) ImageReports(r *Resource) (nodes []string, reports []ImageReport) {
+	image := s.Config.ImageOf(r)
+	for i := range s.Members {
+		if m := &s.Members[i]; m.State == NodeOnline && !s.IsWitness(m) {
+			nodes, reports = append(nodes, m.Name), append(reports, m.Image(r.ID, image))
+		}
+	}
+	return nodes, reports
+}
+
+// imageBans keeps containers from the nodes that lack their images. A new container waits for
+// every node's first pull: otherwise the fastest node would attract it, and its group with it.
+func (s *State) imageBans() (bans []StartBan) {
+	for _, r := range s.Config.Containers() {
+		x := s.Rollout(r.ID)
+		nodes, _ := s.ImageReports(r)
+		for _, node := range nodes {
+			if x != nil && x.New || !s.Member(node).Image(r.ID, s.ImageOn(r, node)).Present {
+				bans = append(bans, StartBan{Resource: r.ID, Node: node, Cause: BanNoImage})
+			}
+		}
+	}
+	return bans
+}
+
+// AfterRollouts returns s as it will be when the containers that differ from before have been
+// pulled and updated everywhere. A plan shows that outcome, not the first step towards it.
+func (s *State) AfterRollouts(before *Config) *State {
+	next := *s
+	var pulled []AttributeChange
+	for _, r := range s.Config.Containers() {
+		if !s.Config.ChangesContainer(before, r.ID) {
+			continue
+		}
+		if x := s.Rollout(r.ID); x != nil {
+			next.Rollouts = slices.DeleteFunc(slices.Clone(next.Rollouts), x.is)
+			next.Restarts = slices.DeleteFunc(slices.Clone(next.Restarts), func(restart Restart) bool { return s.covers(restart, r.ID) })
+		}
+		for i := range s.Members {
+			pulled = append(pulled, AttributeChange{Node: s.Members[i].Name, Name: imagePrefix + imageKey(r.ID, s.Config.ImageOf(r)), Value: imagePresent})
+		}
+	}
+	if pulled == nil {
+		return s
+	}
+	return next.WithAttributes(pulled)
+}

@@ -1,0 +1,68 @@
+package daemon
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"linuxha/internal/agent"
+	"linuxha/internal/cadence"
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+	"linuxha/internal/core/event"
+)
+
+// imagePause is the least time between two rounds of keepImages, and the time between rounds
+// while a pull is awaited.
+const imagePause = 100 * time.Millisecond
+
+// keepImages has this node pull the images of the configured containers, and tells the cluster
+// which ones it has. The scheduler starts a container only after that.
+func (l *life) keepImages() {
+	ctx, cancel := l.context()
+	defer cancel()
+	var uses []config.Use
+	var revision uint64
+	for ctx.Err() == nil {
+		changed := l.d.Changed()
+		state, local := l.d.State()
+		if state.Revision != revision {
+			revision, uses = state.Revision, containerUses(&state.Config)
+		}
+		var reports []cluster.ImageReport
+		if m := state.Member(l.d.settings.Node); m != nil && m.State == cluster.NodeOnline && !state.IsWitness(m) {
+			reports = l.runner.KeepImages(ctx, wantedImages(state, m.Name, uses))
+			if commands := m.SetImages(reports); len(commands) > 0 && local.Quorate && ctx.Err() == nil {
+				limited, done := context.WithTimeout(ctx, tellTime)
+				l.d.Request(limited, event.Request{Commands: commands}) // else the next time
+				done()
+			}
+		}
+		if !slices.ContainsFunc(reports, cluster.ImageReport.Pending) {
+			var recheck <-chan time.Time
+			if len(uses) > 0 {
+				recheck = cadence.Next(tellPause)
+			}
+			select {
+			case <-ctx.Done():
+			case <-changed:
+			case <-recheck:
+			}
+		}
+		time.Sleep(imagePause)
+	}
+}
+
+func containerUses(cfg *cluster.Config) []config.Use {
+	if len(cfg.Containers()) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(config.Uses(cfg), func(u config.Use) bool { return u.Agent != cluster.ContainerAgent })
+}
+
+func wantedImages(s *cluster.State, node string, uses []config.Use) (wanted []agent.WantedImage) {
+	for _, use := range uses {
+		wanted = append(wanted, agent.WantedImage{Use: use.AgentUse, InUse: s.ImageOn(s.Config.FindResource(use.Resource), node), Pull: use.MayRun(node)})
+	}
+	return wanted
+}

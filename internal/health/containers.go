@@ -1,0 +1,50 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+
+	"linuxha/internal/cluster"
+)
+
+// findIncompleteUpdates finds the rollouts that wait for an administrator.
+func findIncompleteUpdates(f *facts) (out []problem) {
+	for _, x := range f.State.Rollouts {
+		r := f.State.Config.FindResource(x.Resource)
+		p := problem{object: r.ID, resource: r.ID}
+		if x.Halted != "" {
+			p.text = fmt.Sprintf("the update of %s has halted, and the remaining nodes keep the former version: %s", r.ID, x.Halted)
+			p.hint = fmt.Sprintf("go back with 'ha config rollback', or fix the cause and run 'ha resource restart %s'", f.State.Agreed().ServiceOf(r.ID).ID)
+		}
+		nodes, reports := f.State.ImageReports(r)
+		for i, report := range reports {
+			if p.text == "" && report.Problem != "" && x.Holds(nodes[i]) && f.State.Presence(f.State.Member(nodes[i]), r.ID) != cluster.Absent {
+				p.text = fmt.Sprintf("%s keeps running its former version, because %s lacks %s: %s", r.ID, nodes[i], cluster.ShortImage(report.Image), report.Problem)
+				p.hint = "the update continues when the image is there; 'ha config rollback' cancels it"
+			}
+		}
+		if p.text != "" {
+			out = append(out, p)
+		}
+	}
+	return out
+}
+
+// missingImage explains why a container of a service cannot start for lack of its image, or returns "".
+func (c *causes) missingImage(service string) string {
+	for _, r := range c.State.Config.Containers() {
+		if c.serviceOf(r.ID) != service {
+			continue
+		}
+		nodes, reports := c.State.ImageReports(r)
+		x := c.State.Rollout(r.ID)
+		if len(nodes) == 0 || x != nil && !x.New || x == nil && slices.ContainsFunc(reports, func(r cluster.ImageReport) bool { return r.Present }) {
+			continue
+		}
+		if i := slices.IndexFunc(reports, cluster.ImageReport.Pending); i >= 0 {
+			return fmt.Sprintf("%s is pulling %s", nodes[i], cluster.ShortImage(reports[i].Image))
+		}
+		return fmt.Sprintf("no node has the image of %s (%s: %s)", r.ID, nodes[0], reports[0].Problem)
+	}
+	return ""
+}
