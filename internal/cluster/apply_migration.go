@@ -94,3 +94,29 @@ func (m *Member) knownHistory() []ResourceHistory {
 	}
 	return slices.DeleteFunc(slices.Clone(m.History), doubt)
 }
+
+// withoutPastMigrations returns histories in which a migration names no other node once its own
+// node has a later result; from then on Arriving alone says what is unknown. The scheduler would
+// take such a migration for unfinished as soon as a probe has replaced the stop or start after it.
+func withoutPastMigrations(histories []ResourceHistory) []ResourceHistory {
+	shared := true
+	for i, h := range histories {
+		for k, e := range h.Operations {
+			if e.MigrateSource == "" || e.Operation == "migrate_from" && !e.Failed() || !slices.ContainsFunc(h.Operations, e.precedes) {
+				continue
+			}
+			if shared {
+				histories, shared = slices.Clone(histories), false
+			}
+			operations := slices.Clone(histories[i].Operations)
+			operations[k].MigrateSource, operations[k].MigrateTarget = "", ""
+			histories[i].Operations = operations
+		}
+	}
+	return histories
+}
+
+// precedes tells whether later is a single operation that has succeeded after e.
+func (e *HistoryEntry) precedes(later HistoryEntry) bool {
+	return later.CallID > e.CallID && later.IntervalMS == 0 && !later.Failed()
+}

@@ -74,7 +74,7 @@ func (c *Config) node(name string) *Node {
 
 // NodeStatus expresses a member's life in Pacemaker's terms (SCHEDULER.md 7).
 func (s *State) NodeStatus(m *Member) NodeStatus {
-	st := NodeStatus{ID: m.Name, Name: m.Name, Detached: m.Detached, History: s.blockedHistory(s.leftRunning(m, m.knownHistory()))}
+	st := NodeStatus{ID: m.Name, Name: m.Name, Detached: m.Detached, History: s.blockedHistory(s.leftRunning(m, withoutPastMigrations(m.knownHistory())))}
 	if n := s.Config.node(m.Name); n != nil && n.ID != "" {
 		st.ID = n.ID
 	}

@@ -186,3 +186,26 @@ func TestALongMigrationDelaysNoFailover(t *testing.T) {
 		})
 	}
 }
+
+// TestADeclineAfterEarlierMigrations: the probe on the target replaces the stop that completed an
+// earlier migration from there.
+func TestADeclineAfterEarlierMigrations(t *testing.T) {
+	play(t, guestWorld(2), func(s *stage) {
+		home := s.host(s.runs("r1"))
+		other := s.host(s.next(home.index + 1))
+		for _, h := range []*Host{other, home} {
+			s.wish(s.leader(), moveTo(h.name))
+			s.pass(8)
+		}
+		end := s.declineMigrations(home)
+		s.undisturbed(func() {
+			s.wish(s.leader(), moveTo(other.name))
+			s.pass(20)
+		})
+		s.wish(s.leader(), standby(home.name))
+		s.await(30, "it is declined again", s.declines(2))
+		end()
+		s.await(60, "it migrates", func() bool { return s.stats["migrated"] == 3 })
+		s.wish(s.leader(), online(home.name))
+	})
+}
