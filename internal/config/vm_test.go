@@ -78,3 +78,14 @@ func TestVMDefaults(t *testing.T) {
 		}
 	}
 }
+
+func TestVMsNeedUpgradedNodes(t *testing.T) {
+	doc, err := readSite(guest("", "", ""))
+	if err != nil {
+		t.Fatal(err)
+	}
+	old := &cluster.State{Format: cluster.FormatGuests - 1}
+	if no := old.TooNew(&cluster.Command{Config: &cluster.ConfigChange{Config: *doc.Config}}); no == nil || !strings.Contains(no.Text, "has no ha:vm") {
+		t.Errorf("got %v", no)
+	}
+}
