@@ -10,7 +10,13 @@ import (
 )
 
 // Receive implements plugin.Receiver: the source of a migration talks to this node's libvirt.
-func (a *Agent) Receive(ctx context.Context, _ string) (net.Conn, error) { return a.dial(ctx) }
+func (a *Agent) Receive(ctx context.Context, _ string) (net.Conn, error) {
+	conn, err := a.dial(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("%w on %s", err, a.host.Node)
+	}
+	return conn, nil
+}
 
 // migrateFrom takes over a guest, and resumes it unless the source has. The cluster runs it only
 // after migrate_to has succeeded, so the source's process is gone.

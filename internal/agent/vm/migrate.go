@@ -95,7 +95,7 @@ func (m *migration) connect(ctx context.Context, resource string) (err error) {
 		return errors.New("a migration needs the cluster's daemon")
 	}
 	if m.source, err = m.Agent.connect(ctx); err != nil {
-		return fmt.Errorf("%s: %w", m.host.Node, err)
+		return fmt.Errorf("%w on %s", err, m.host.Node)
 	}
 	dialing, cancel := context.WithTimeout(ctx, 3*patience)
 	defer cancel()
@@ -104,10 +104,10 @@ func (m *migration) connect(ctx context.Context, resource string) (err error) {
 		return err
 	}
 	if m.destination, err = newSession(ctx, control); err != nil {
-		return fmt.Errorf("%s: %w", m.target, err)
+		return fmt.Errorf("%w on %s", err, m.target)
 	}
 	if err := m.source.briefly(m.prepareSource); err != nil {
-		return fmt.Errorf("%s: %w", m.host.Node, err)
+		return fmt.Errorf("%w on %s", err, m.host.Node)
 	}
 	data, err := m.host.DialTarget(dialing, resource, m.target)
 	if err != nil {
@@ -220,7 +220,7 @@ func (m *migration) why(ctx context.Context, err error) error {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case explain(err) == errNotResponding:
-		return fmt.Errorf("%s: %w", m.host.Node, errNotResponding)
+		return fmt.Errorf("%w on %s", errNotResponding, m.host.Node)
 	case m.tunnel.lost.Load():
 		return fmt.Errorf("the connection to libvirt on %s was lost", m.target)
 	case refusal.Code == uint32(libvirt.ErrMigrateUnsafe):
