@@ -70,7 +70,7 @@ func (c *Core) countdown(m *cluster.Member) {
 		if end.Result == cluster.FencingOK && !end.Cut {
 			return // that is about to be committed
 		}
-		if busy, _ := c.fences.Busy(f.ID); busy && c.steps(f) > 1 { // Waiting for a device that hangs would delay the failover.
+		if c.fences.CallsOneOfSeveral(f.ID) { // Waiting for a device that hangs would delay the failover.
 			c.alarm(fencedKey(f.ID), m.Name, fmt.Sprintf(
 				"the watchdog of %s ended its fencing during the call of the first of several devices, which may stay off: check its power supplies", m.Name))
 		}

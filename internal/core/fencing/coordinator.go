@@ -347,6 +347,12 @@ func (f *Coordinator) Halfway(id uint64) bool {
 	return j != nil && j.phase != ended && j.done > 0
 }
 
+// CallsOneOfSeveral tells whether a call is under way for a level that has more than one device.
+func (f *Coordinator) CallsOneOfSeveral(id uint64) bool {
+	j := f.job(id)
+	return j != nil && j.phase == calling && len(j.routes[j.route].Steps) > 1
+}
+
 // Outcome returns the result of a fencing that is given up for a reason, unless it has one already.
 func (f *Coordinator) Outcome(id uint64, reason string) cluster.FenceEnd {
 	j := f.job(id)
