@@ -45,7 +45,9 @@ func (a *applier) declined(m *Member, c *HistoryChange) {
 	d := Decline{Resource: c.Resource, Target: c.Entry.MigrateTarget, Reason: c.Entry.ExitReason, At: a.time, Count: 1}
 	m.Declined = slices.Clone(m.Declined)
 	if i := slices.IndexFunc(m.Declined, func(o Decline) bool { return o.Resource == d.Resource && o.Target == d.Target }); i >= 0 {
-		d.Count += m.Declined[i].Count
+		if d.At.Sub(m.Declined[i].BannedUntil()) < declineBan {
+			d.Count += m.Declined[i].Count
+		}
 		m.Declined = slices.Delete(m.Declined, i, i+1)
 	}
 	m.Declined = append(m.Declined, d)

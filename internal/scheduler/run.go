@@ -43,7 +43,6 @@ func Decide(config *cluster.Config, status *cluster.Status, now time.Time, opts 
 		plan, observer = decide(config, part, now, opts)
 		markPartial(plan, now)
 	}
-	postponeMigrations(plan, status, now)
 	return plan, observer, nil
 }
 

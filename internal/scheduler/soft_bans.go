@@ -20,7 +20,8 @@ func liftBans(status *cluster.Status, schedule func(*cluster.Status) *cluster.Pl
 
 	trial.SoftBans = slices.Clone(status.SoftBans)
 	for i := range trial.SoftBans {
-		trial.SoftBans[i].RestartAt = time.Time{} // a backoff is meant to leave it stopped
+		b := &trial.SoftBans[i]
+		b.RestartAt, b.MigrateAt = time.Time{}, time.Time{} // a backoff is meant to keep it from that node
 	}
 	for {
 		short := shortfall(possible, placed(schedule(&trial)))
@@ -33,7 +34,8 @@ func liftBans(status *cluster.Status, schedule func(*cluster.Status) *cluster.Pl
 		}
 	}
 	for i := range trial.SoftBans {
-		trial.SoftBans[i].RestartAt = status.SoftBans[i].RestartAt
+		b := &trial.SoftBans[i]
+		b.RestartAt, b.MigrateAt = status.SoftBans[i].RestartAt, status.SoftBans[i].MigrateAt
 	}
 	return &trial
 }

@@ -21,7 +21,7 @@ type checks struct {
 // CheckUnmonitored runs the checks that are due, until EndChecks. monitors is called once.
 func (x *Executor) CheckUnmonitored(now event.Time, monitors func() map[string]cluster.Monitor) {
 	for _, r := range x.resources {
-		active := r.role >= started && (r.last.Action != "migrate_to" || r.declined)
+		active := r.role >= started && r.last.Action != "migrate_to"
 		if !active || x.monitorsRest(r) || len(r.recurring)+len(r.running)+len(r.queue) > 0 {
 			continue
 		}

@@ -244,7 +244,6 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 	r := run.resource
 	r.running = slices.DeleteFunc(r.running, func(o *running) bool { return o == run })
 	x.noteCheck(now, run, result)
-	r.declined = r.declined && run.op.Action == "monitor" || result.Declined
 	switch {
 	case result.Declined: // the resource is as it was, and so are its monitors and its history
 		result.Status = cluster.StatusCancelled
@@ -307,7 +306,7 @@ func (x *Executor) Notice(now event.Time, name, reason string) {
 		m.due = now.Mono
 		m.again = len(r.running) > 0
 	}
-	if r.awaits() || r.declined && len(r.recurring) == 0 { // no plan orders a monitor where a resource has to leave
+	if r.awaits() {
 		r.queue = append(r.queue, &job{kind: noticed, op: r.derive("monitor", 0)})
 	}
 	x.next(now, r)

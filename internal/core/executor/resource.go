@@ -32,7 +32,6 @@ type resource struct {
 	params    []cluster.NVPair // that it runs with: a demotion or notification may have edited ones
 	role      role
 	unable    bool   // nothing runs: its agent has said that it cannot even begin
-	declined  bool   // its last migration has left it running here
 	answered  bool   // this daemon has had a result for it
 	ownCall   int    // number of the newest result of an autonomous operation
 	startedAs uint64 // which start on this node it was, 0: not started here

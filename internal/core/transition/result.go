@@ -53,7 +53,7 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 		Incarnation: from, Resource: op.Name, Instance: op.Instance, Agent: op.Agent, Entry: r.Entry, Cancelled: op.Action == "cancel", Waited: r.Waited,
 	}
 	c.Reload = r.Entry.Operation == "promote" && op.Action != "promote" && e.state.FormatInUse() >= cluster.FormatReloads
-	c.Declined = r.Result.Declined && e.state.FormatInUse() >= cluster.FormatGuests
+	c.Declined = r.Result.Declined && e.state.FormatInUse() >= cluster.FormatGuests // as is the only agent that declines
 	probe := op.Action == "monitor" && op.Interval == 0
 	if r.Entry.Failed() && !probe && op.Action != "notify" {
 		c.FailCount = true

@@ -295,7 +295,7 @@ func (rn *transition) canMigrate(r *model.Resource, current *model.Node) bool {
 	}
 	// A node that shuts down cannot wait for another attempt.
 	return !current.Shutdown || !slices.ContainsFunc(rn.Status.SoftBans, func(b cluster.SoftBan) bool {
-		return b.Resource == r.ID && b.Node == r.Assigned.Name && !b.MigrateAt.IsZero()
+		return b.Resource == r.ID && b.Node == r.Assigned.Name && rn.Now.Before(b.MigrateAt)
 	})
 }
 

@@ -27,6 +27,7 @@ type Node struct {
 	Unclean     bool // must be fenced before what may run there is taken over
 	Unseen      bool // no status at all, or history not to be trusted
 	Standby     bool
+	KeepsGuest  bool // although it is in standby: the guest could not migrate
 	Maintenance bool
 	Avoided     bool // it gets a resource only if no other node may run that
 	Pending     bool // joining: nothing may run there yet, nor is it fenced
@@ -108,7 +109,7 @@ func (n *Node) Container() *Resource {
 // Available tells whether the node may run resources at all (SCHEDULER.md 7).
 // Guests that are not online yet count separately: see mayRun.
 func (n *Node) Available() bool {
-	return n.Online && !n.Shutdown && !n.Unclean && !n.Standby && !n.Maintenance && !n.Pending
+	return n.Online && !n.Shutdown && !n.Unclean && (!n.Standby || n.KeepsGuest) && !n.Maintenance && !n.Pending
 }
 
 // sortNodes sorts by name naturally: without case, digit runs as numbers.

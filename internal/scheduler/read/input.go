@@ -58,6 +58,7 @@ func (rn *Input) Read() {
 	rn.readOrders()
 	rn.readTickets()
 
+	rn.holdGuests()
 	rn.applyNodeCriteria()
 	rn.builtinColocations()
 	rn.builtinOrders()

@@ -30,7 +30,7 @@ func (s *stage) declines(n int) func() bool {
 // guestDiesOn checks that the guest's death is noticed.
 func (s *stage) guestDiesOn(h *Host) {
 	s.t.Helper()
-	h.agents.die("r1")
+	h.agents.dieSilently("r1")
 	s.await(12, "it is recovered", func() bool { return len(s.truth.Owners("r1")) == 1 })
 }
 
@@ -106,7 +106,48 @@ func TestAStandbyWaitsForItsGuest(t *testing.T) {
 	})
 }
 
-// TestAWaitingGuestIsWatched, although no plan orders a monitor on a node in standby.
+// TestWhatBelongsWithAWaitingGuestRuns between the attempts, on the guest's node if it has to.
+func TestWhatBelongsWithAWaitingGuestRuns(t *testing.T) {
+	with := func(a, b string) []cluster.Colocation {
+		return []cluster.Colocation{{ID: "with", Resource: a, With: b, Score: "INFINITY"}}
+	}
+	after := []cluster.Order{{ID: "after", First: "r1", Then: "r2"}}
+	for name, c := range map[string]cluster.Config{
+		"with and after it": {Colocations: with("r2", "r1"), Orders: after},
+		"after it":          {Orders: after},
+		"with it":           {Colocations: with("r2", "r1")},
+		"it follows":        {Colocations: with("r1", "r2")},
+	} {
+		for nodes, why := range map[int]string{2: "ban", 3: "standby"} {
+			t.Run(name+", "+why, func(t *testing.T) {
+				x := guestWorld(nodes)
+				x.Resources = 2
+				perhaps(t, x, 1, func(s *stage) {
+					s.configure(func(n *cluster.Config) { n.Colocations, n.Orders = c.Colocations, c.Orders })
+					s.pass(5)
+					source := s.host(s.runs("r1"))
+					end := s.declineMigrations(source)
+					if why == "standby" {
+						s.wish(s.leader(), standby(source.name))
+					} else {
+						s.configure(func(n *cluster.Config) {
+							n.Locations = []cluster.Location{{ID: "ban", Resource: "r1", Node: source.name, Score: "-INFINITY"}}
+						})
+					}
+					s.never(30, "the guest leaves", func() bool { return source.agents.active["r1"] == nil })
+					if on := s.runs("r2"); on == 0 || c.Colocations != nil && on != source.index+1 {
+						s.t.Errorf("%v: r2 runs on host %d", s, on)
+					}
+					end()
+					s.await(40, "it migrates", func() bool { return s.stats["migrated"] == 1 })
+					s.wish(s.leader(), online(source.name))
+				})
+			})
+		}
+	}
+}
+
+// TestAWaitingGuestIsWatched, also after a restart of the daemon.
 func TestAWaitingGuestIsWatched(t *testing.T) {
 	play(t, guestWorld(2), func(s *stage) {
 		source := s.host(s.runs("r1"))
@@ -129,6 +170,19 @@ func TestAShutdownDoesNotWaitForAMigration(t *testing.T) {
 		s.declineMigrations(s.host(source))
 		s.leave(source)
 		s.await(10, "it is restarted on the other node", func() bool { return slices.Equal(s.truth.Owners("r1"), []string{s.host(s.next(source)).name}) })
+	})
+}
+
+func TestAShutdownLongAfterADeclineMigrates(t *testing.T) {
+	play(t, guestWorld(2), func(s *stage) {
+		source := s.runs("r1")
+		end := s.declineMigrations(s.host(source))
+		s.wish(s.leader(), moveTo(s.host(s.next(source)).name))
+		s.await(10, "it is declined", s.declines(1))
+		end()
+		s.pass(20)
+		s.leave(source)
+		s.await(10, "it migrates", func() bool { return s.stats["migrated"] == 1 })
 	})
 }
 
