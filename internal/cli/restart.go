@@ -126,9 +126,18 @@ switchover and the former primary.`,
 
 // awaitRestartStop waits for the end of a restart's first step, and reports whether it has succeeded.
 func awaitRestartStop(ctx context.Context, limit time.Duration, id uint64, d *diary) (stopped bool, err error) {
-	err = waitStatus(ctx, limit+restartMargin, func(s *client.Status) bool {
-		return s.Index >= id && !slices.ContainsFunc(s.Restarts, func(x client.Restart) bool { return x.ID == id && x.Step == cluster.RestartStopping })
-	})
+	granted := limit // the cluster adds the time for drains and for guests to shut down
+	done := func(s *client.Status) bool {
+		i := slices.IndexFunc(s.Restarts, func(x client.Restart) bool { return x.ID == id && x.Step == cluster.RestartStopping })
+		if i >= 0 {
+			granted = s.Restarts[i].Limit
+		}
+		return s.Index >= id && i < 0
+	}
+	err = waitStatus(ctx, limit+restartMargin, done)
+	if _, late := errors.AsType[notDone](err); late && granted > limit {
+		err = waitStatus(ctx, granted-limit, done)
+	}
 	if err != nil {
 		return false, err
 	}

@@ -46,8 +46,14 @@ const (
 // RestartLimit is how long each step of a restart may take, unless its request specifies a limit.
 const RestartLimit = 2 * time.Minute
 
-// RestartStepLimit adds to a limit the time for which balancers drain an instance of a resource.
+// RestartStepLimit adds to a limit the time for which balancers drain an instance of a resource, and
+// that in which its guests may shut down.
 func (s *State) RestartStepLimit(id string, limit time.Duration) time.Duration {
+	for _, vm := range s.Agreed().VMs() {
+		if s.Agreed().ServiceOf(vm) == s.Agreed().ServiceOf(id) {
+			limit += s.Config.VMTimeout(s.Config.FindResource(vm), "stop")
+		}
+	}
 	var drain time.Duration
 	for _, b := range s.Balancers() {
 		if s.Agreed().ServiceOf(b.Serves) == s.Agreed().ServiceOf(id) {

@@ -452,6 +452,18 @@ order "o" {
 }
 
 // The other instances would stay stopped until the restart times out.
+func TestARestartLetsAGuestShutDown(t *testing.T) {
+	w := newWorld(t, cluster.Format, `resource "mail" {
+  agent  = "ha:vm"
+  params = { definition = file("/srv/mail.xml"), shutdown_timeout = "10min" }
+}`)
+	w.result("a", "mail", "monitor", cluster.CodeOK)
+	w.give(client.Order{Do: "restart", Resource: "mail"})
+	if len(w.s.Restarts) != 1 || Due(w.s, w.now.Add(11*time.Minute)) != nil {
+		t.Error("it times out before the stop does")
+	}
+}
+
 func TestRestartOfACloneWithABlockedInstance(t *testing.T) {
 	w := newWorld(t, cluster.Format, `resource "copy" {
   agent = "ocf:test:web"
