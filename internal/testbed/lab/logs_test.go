@@ -63,7 +63,9 @@ location "app-on-host2" {
 	onHost1("ha resource move app host1")
 	shows(followed, "-- app has stopped on host2\n")
 	shows(followed, "-- app now runs on host1 (/run/ha/process/app.log)\nstarted on host1\n")
-	onHost1("ha resource move app host2; ha resource stop app; ha wait")
+	onHost1("ha resource move app host2")
+	shows(logs+" -n 1", "started on host2")
+	onHost1("ha resource stop app; ha wait")
 	shows(logs+" -n 2", "-- app is not running on host2 (/run/ha/process/app.log)\nafter rotation\nstarted on host2\n")
 	shows(logs+" --node host1", "started on host1")
 
