@@ -77,15 +77,16 @@ type Options struct {
 // Runner runs operations and fence calls. Its methods may be called from any
 // goroutine.
 type Runner struct {
-	o        Options
-	records  *records.Store[record] // of what is in flight
-	active   *records.Store[record] // of what is active, by resource
-	lost     bool                   // what a former daemon of this boot had recorded is gone
-	orphans  []event.Operation
-	builtins map[cluster.Agent]plugin.Agent
-	systemd  *systemd.Agent
-	metadata metadataCache
-	learnt   atomic.Uint64 // revision of the configuration whose agents are known
+	o         Options
+	records   *records.Store[record] // of what is in flight
+	active    *records.Store[record] // of what is active, by resource
+	lost      bool                   // what a former daemon of this boot had recorded is gone
+	orphans   []event.Operation
+	builtins  map[cluster.Agent]plugin.Agent
+	systemd   *systemd.Agent
+	metadata  metadataCache
+	validated sync.Map      // of verdict, by resource
+	learnt    atomic.Uint64 // revision of the configuration whose agents are known
 
 	mu        sync.Mutex
 	working   sync.WaitGroup // operations and fence calls, up to their report

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"linuxha/internal/agent/fence"
@@ -174,10 +173,7 @@ func (r *Runner) metadataSource(agent cluster.Agent) (path string, read func(con
 func told(c *exec.Cmd, agent cluster.Agent) (*cluster.AgentMetadata, error) {
 	out := &bounded{limit: metadata.MaxSize + 1} // so that Parse reports the excess
 	c.Stdout = out
-	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
-	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
-	c.WaitDelay = time.Second
-	err := c.Run()
+	err := runInSession(c)
 	m, bad := metadata.Parse(agent, out.kept)
 	if bad != nil && err != nil {
 		return nil, err

@@ -29,8 +29,12 @@ func operationOf(use cluster.AgentUse, action string) (op event.Operation, err e
 	return op, err
 }
 
-// Prepare reports what would keep a built-in agent or a systemd unit from starting a resource here.
+// Prepare reports what would keep a built-in agent, a systemd unit or an OCF agent with a harmless
+// validation from starting a resource here.
 func (r *Runner) Prepare(ctx context.Context, use cluster.AgentUse) []cluster.AgentProblem {
+	if v, harmless := validations[use.Agent]; harmless {
+		return r.validate(ctx, use, v)
+	}
 	agent := r.preparerOf(use.Agent)
 	if agent == nil {
 		return nil

@@ -216,6 +216,12 @@ func (a *Agent) Has(ctx context.Context, name string) bool {
 	return err == nil && state != "not-found" || err != nil && ctx.Err() != nil
 }
 
+// Active tells whether the unit is active.
+func (a *Agent) Active(ctx context.Context, name string) bool {
+	state, err := a.property(ctx, Unit(name), "ActiveState")
+	return err == nil && state == "active"
+}
+
 // Enabled tells whether systemd starts the unit at boot.
 func (a *Agent) Enabled(ctx context.Context, name string) bool {
 	state, err := a.property(ctx, Unit(name), "UnitFileState")

@@ -1,0 +1,152 @@
+package agent
+
+import (
+	"context"
+	"fmt"
+	"os/exec"
+	"slices"
+	"syscall"
+	"time"
+
+	"linuxha/internal/agent/ocf"
+	"linuxha/internal/agent/said"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/protect"
+)
+
+// validateTime bounds the validation of one resource.
+const validateTime = 5 * time.Second
+
+// validation is how an OCF agent is asked whether it could start a resource.
+type validation struct {
+	required string // the parameter without which there is nothing to validate
+	run      func(*Runner, context.Context, event.Operation) *cluster.AgentProblem
+}
+
+// validations lists the OCF agents whose validate-all pulls, starts and configures nothing, by
+// their source in resource-agents 4.12. That of other agents may: some create directories or
+// mount file systems.
+var validations = map[cluster.Agent]validation{
+	cluster.PodmanAgent:        {"image", (*Runner).validateAll},
+	cluster.VirtualDomainAgent: {"config", (*Runner).validateDomain},
+}
+
+// validate reports what would keep one of those agents from starting a resource. These are
+// remarks, so a configuration can be applied before its image or guest is installed.
+func (r *Runner) validate(ctx context.Context, use cluster.AgentUse, v validation) []cluster.AgentProblem {
+	op, err := operationOf(use, "validate-all")
+	if err != nil {
+		return []cluster.AgentProblem{{Resource: use.Resource, Text: err.Error()}}
+	}
+	if paramOf(op, v.required) == "" { // a rule may set it
+		return nil
+	}
+	// A caller that runs out of time would lose its findings about all other resources.
+	if end, ok := ctx.Deadline(); ok && time.Until(end) < validateTime+time.Second {
+		if last, known := r.validated.Load(use.Resource); known && slices.Equal(last.(verdict).params, use.Params) {
+			return slices.Clone(last.(verdict).problems)
+		}
+		return []cluster.AgentProblem{{Resource: use.Resource, Remark: true, Text: "it was not validated, because the other resources took too long"}}
+	}
+	ctx, cancel := context.WithTimeout(ctx, validateTime)
+	defer cancel()
+	var problems []cluster.AgentProblem
+	if p := v.run(r, ctx, op); p != nil {
+		p.Resource, p.Remark = use.Resource, true
+		p.Text = said.Why(said.Without(said.Secrets(use.Params, op.Params), p.Text), "")
+		problems = append(problems, *p)
+	}
+	r.validated.Store(use.Resource, verdict{use.Params, problems})
+	return slices.Clone(problems)
+}
+
+// verdict is the result of a resource's last validation.
+type verdict struct {
+	params   []cluster.NVPair
+	problems []cluster.AgentProblem
+}
+
+func paramOf(op event.Operation, name string) string {
+	return cluster.Value([]cluster.AttrSet{{Pairs: op.Params}}, name)
+}
+
+// validateAll runs the agent's action of that name. It needs no record, because it changes nothing.
+func (r *Runner) validateAll(ctx context.Context, op event.Operation) *cluster.AgentProblem {
+	p := &cluster.AgentProblem{Lacks: cluster.FromAdministrator}
+	host := r.ocfHost()
+	host.Syslog = false // it would log the same line at every inspection
+	op.Timeout = validateTime
+	path, err := ocf.Path(r.o.OCFRoot, op.Agent)
+	if err != nil {
+		p.Text = err.Error()
+		return p
+	}
+	c := protect.Command(ctx, path, op.Action)
+	if c.Env, err = ocf.Environment(host, op); err != nil {
+		p.Text = err.Error()
+		return p
+	}
+	output, err := outputOf(c)
+	reason, _ := ocf.Output(output) // the rest has timestamps, which would make each finding a new one
+	switch {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil:
+		p.Text, p.Lacks = fmt.Sprintf("it was not validated: %s took more than %v", op.Agent, validateTime), "" // the host may just be busy
+	case reason == "":
+		p.Text = fmt.Sprintf("validate-all of %s failed: %v", op.Agent, err)
+	default:
+		p.Text = reason
+	}
+	if op.Agent == cluster.VirtualDomainAgent && c.ProcessState.ExitCode() == cluster.CodeNotInstalled {
+		p.Lacks = cluster.FromResource // its XML file may be on a file system that the cluster mounts
+	}
+	return p
+}
+
+// validateDomain also asks libvirt, because VirtualDomain's validate-all passes without it.
+func (r *Runner) validateDomain(ctx context.Context, op event.Operation) *cluster.AgentProblem {
+	if !r.libvirtStartsOnDemand(ctx) {
+		args := []string{"--quiet", "uri"}
+		if uri := paramOf(op, "hypervisor"); uri != "" {
+			args = slices.Insert(args, 0, "--connect="+uri)
+		}
+		c := protect.Command(ctx, "virsh", args...)
+		c.Env = append(r.environ(), "LC_ALL=C")
+		if output, err := outputOf(c); err != nil {
+			if ctx.Err() != nil {
+				output = fmt.Sprint("no answer within ", validateTime)
+			} else if output == "" {
+				output = err.Error()
+			}
+			return &cluster.AgentProblem{Lacks: cluster.FromAdministrator, Text: "libvirt is not available: " + output, Hint: "check 'systemctl status libvirtd' on that node"}
+		}
+	}
+	if paramOf(op, "hypervisor") == "" { // or the agent would connect to libvirt, for a value that validate-all does not use
+		op.Params = append(op.Params, cluster.NVPair{Name: "hypervisor", Value: "qemu:///system"})
+	}
+	return r.validateAll(ctx, op)
+}
+
+// libvirtStartsOnDemand reports whether a connection would make systemd start libvirt's daemon.
+func (r *Runner) libvirtStartsOnDemand(ctx context.Context) bool {
+	return slices.ContainsFunc([]string{"libvirtd", "virtqemud"}, func(name string) bool {
+		return r.systemd.Active(ctx, name+".socket") && !r.systemd.Active(ctx, name+".service")
+	})
+}
+
+// outputOf runs a program, and kills all its processes when its context ends.
+func outputOf(c *exec.Cmd) (string, error) {
+	out := &bounded{limit: maxOutput}
+	c.Stdout, c.Stderr = out, out
+	err := runInSession(c)
+	return string(out.kept), err
+}
+
+func runInSession(c *exec.Cmd) error {
+	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
+	c.WaitDelay = time.Second
+	return c.Run()
+}
