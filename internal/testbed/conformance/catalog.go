@@ -33,6 +33,7 @@ type Case struct {
 	Agent  string
 	Needs  []string // programs
 	Kernel bool     // it touches disks or modules, so hosts need a kernel of their own
+	Engine string   // podman or libvirt: hosts get it, with the image localhost/it:1 or the guest "it"
 	Params map[string]string
 	Note   string
 	// FailsAt is the step at which a fault of the agent itself, which Note explains, is known to show.

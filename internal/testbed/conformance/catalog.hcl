@@ -497,6 +497,31 @@ agent "ocf:pacemaker:Stateful" {
   break    = "rm /run/it.state"
 }
 
+# Containers and guests.
+
+agent "ocf:heartbeat:podman" {
+  note   = "a local image without `/bin/true`, which therefore needs `monitor_cmd`; no cgroups"
+  needs  = ["podman", "crun", "busybox"]
+  engine = "podman"
+  params = {
+    image       = "localhost/it:1"
+    run_opts    = "--pull never --network host --cgroups disabled --stop-signal KILL"
+    monitor_cmd = "sleep 0"
+  }
+  runs  = "listens 80"
+  break = "kill -9 $(pgrep -x httpd)"
+}
+
+agent "ocf:heartbeat:VirtualDomain" {
+  note    = "an emulated guest, moved by a shutdown and a start; see its [known faults](#podman-and-virtualdomain)"
+  needs   = ["libvirtd", "virsh", "qemu-system-x86_64", "nasm"]
+  engine  = "libvirt"
+  params  = { config = "/srv/shared/it.xml" }
+  prepare = "libvirtd --daemon </dev/null >/var/log/libvirtd.log 2>&1; virsh domcapabilities"
+  runs    = "pgrep -f '[g]uest=it,'"
+  break   = "kill -9 $(pgrep -f '[g]uest=it,')"
+}
+
 # Agents that are not played.
 
 skip "It calls a cloud's API or metadata address, or serves a cloud's load balancer, and is never run." {
@@ -504,7 +529,7 @@ skip "It calls a cloud's API or metadata address, or serves a cloud's load balan
 }
 
 skip "It would fetch images from outside the lab, and needs a container engine." {
-  agents = ["docker", "docker-compose", "podman", "rkt"]
+  agents = ["docker", "docker-compose", "rkt"]
 }
 
 skip "Its [recipe](../recipes/README.md) is played instead, with a client that writes." {
@@ -520,7 +545,7 @@ skip "It needs hardware that lab hosts lack: a RAID controller, a SCSI or SMART 
 }
 
 skip "It needs a hypervisor, or containers inside the host." {
-  agents = ["ManageVE", "VirtualDomain", "Xen", "lxc", "lxd-info", "machine-info"]
+  agents = ["ManageVE", "Xen", "lxc", "lxd-info", "machine-info"]
 }
 
 skip "It needs a module that the lab's kernel lacks." {

@@ -85,6 +85,9 @@ type life struct {
 }
 
 func (l *life) prepare(ctx context.Context) error {
+	if err := l.prepareEngine(ctx); err != nil {
+		return err
+	}
 	// The machine's name server is none of the lab's, so services are not to ask it.
 	const ownResolver = "rm -f /etc/resolv.conf; echo nameserver 127.0.0.1 >/etc/resolv.conf\n"
 	for _, node := range l.hosts.Nodes() {
@@ -93,6 +96,25 @@ func (l *life) prepare(ctx context.Context) error {
 		}
 	}
 	return l.onlyOn(ctx, l.Runs) // a check that cannot fail shows nothing
+}
+
+func (l *life) prepareEngine(ctx context.Context) (err error) {
+	switch l.Engine {
+	case "":
+	case "podman":
+		err = l.hosts.ConfigurePodman(ctx)
+		for _, node := range l.hosts.Nodes() {
+			err = errors.Join(err, l.hosts.BuildImage(ctx, node, "localhost/"+resource+":1", node))
+		}
+	case "libvirt":
+		_, err = l.hosts.NewVM(ctx, resource)
+		for _, node := range l.hosts.Nodes() {
+			err = errors.Join(err, l.hosts.ConfigureLibvirt(ctx, node))
+		}
+	default:
+		err = fmt.Errorf("there is no engine %q", l.Engine)
+	}
+	return err
 }
 
 func (l *life) start(ctx context.Context) error {

@@ -37,7 +37,7 @@ func Load() (*Catalog, error) {
 		} else {
 			c := Case{Agent: block.Labels[0]}
 			err = decode(block.Body, map[string]any{
-				"needs": &c.Needs, "kernel": &c.Kernel, "params": &c.Params, "note": &c.Note, "fails_at": &c.FailsAt,
+				"needs": &c.Needs, "kernel": &c.Kernel, "engine": &c.Engine, "params": &c.Params, "note": &c.Note, "fails_at": &c.FailsAt,
 				"prepare": &c.Prepare, "runs": &c.Runs, "effect": &c.Effect, "promoted": &c.Promoted, "break": &c.Break,
 			}, "runs", "break")
 			catalog.Cases = append(catalog.Cases, c)
