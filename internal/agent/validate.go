@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os/exec"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -88,7 +89,14 @@ func (r *Runner) validateAll(ctx context.Context, op event.Operation) *cluster.A
 		return p
 	}
 	output, err := outputOf(c)
-	reason, _ := ocf.Output(output) // the rest has timestamps, which would make each finding a new one
+	// The first reason is the cause: VirtualDomain adds "environment is invalid" to each. The other
+	// lines have timestamps, which would make each finding a new one.
+	var reason string
+	for line := range strings.Lines(output) {
+		if reason, _ = ocf.Output(line); reason != "" {
+			break
+		}
+	}
 	switch {
 	case err == nil:
 		return nil

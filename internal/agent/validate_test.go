@@ -15,7 +15,7 @@ func TestValidation(t *testing.T) {
 	f := newFixture(t)
 	calls, secret := filepath.Join(f.dir, "calls"), filepath.Join(f.dir, "secret")
 	script := `echo "$OCF_RESOURCE_TYPE $1" >>` + calls + `
-test "$OCF_RESKEY_image" = present || { echo "ocf-exit-reason:no image $OCF_RESKEY_image"; exit 6; }`
+test "$OCF_RESKEY_image" = present || { echo "ocf-exit-reason:no image $OCF_RESKEY_image"; echo ocf-exit-reason:invalid; exit 6; }`
 	f.program("ocf/resource.d/heartbeat/podman", script)
 	f.program("ocf/resource.d/heartbeat/docker", script)
 	if err := os.WriteFile(secret, []byte("hunter22"), 0o600); err != nil {
