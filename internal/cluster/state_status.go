@@ -159,6 +159,9 @@ func (s *State) adaptResources(resources []Resource) []Resource {
 		for _, h := range s.Grants[i].Holders {
 			if m := s.Member(h.Node); m != nil && m.Cut && m.Incarnation.Boot == h.Boot {
 				set[s.Grants[i].Resource] = settings.Managed.As("false")
+			} else if m != nil && m.State == NodeJoining && len(s.Grants[i].Holders) > 1 && s.Exclusive(s.Grants[i].Instance) {
+				// Until that end of the migration has reported, any plan would restart a healthy guest.
+				set[s.Grants[i].Resource] = settings.Maintenance.As("true")
 			}
 		}
 	}

@@ -48,7 +48,7 @@ var (
 		}})
 	Managed = newFlag(MetaAttributes, true, Option{Name: "is-managed", By: Scheduler,
 		Meaning: "The cluster starts, stops and moves it; if false, it is monitored only."})
-	maintenance = newFlag(MetaAttributes, false, Option{Name: "maintenance", By: Scheduler,
+	Maintenance = newFlag(MetaAttributes, false, Option{Name: "maintenance", By: Scheduler,
 		Meaning: "The cluster does not start, stop or monitor it."})
 	MigrationThreshold = newScore(MetaAttributes, Infinity, Option{Name: "migration-threshold", By: Scheduler, Default: "only in a crash loop",
 		Meaning: "After how many failures on a node it moves to another; a failed start moves it at once, unless `start_failure_is_fatal` is false. " +
@@ -190,7 +190,7 @@ func ReadResource(v Values, sort Sort) *Resource {
 	r := &Resource{
 		Ownership: ReadOwnership(v),
 		Priority:  priority.of(v), Stickiness: Stickiness.of(v), Target: ParseRole(v[TargetRole.Name]), Managed: Managed.strictly(v),
-		Maintenance: maintenance.of(v), MigrationThreshold: min(Infinity, int(IntOr(v[MigrationThreshold.Name], Infinity, 0))),
+		Maintenance: Maintenance.of(v), MigrationThreshold: min(Infinity, int(IntOr(v[MigrationThreshold.Name], Infinity, 0))),
 		FailureTimeout: time.Duration(Seconds(FailureTimeout.of(v).Milliseconds())) * time.Second, Critical: critical.strictly(v),
 		MultipleActive: multipleActive.of(v), AllowMigrate: AllowMigrate.of(v), AllowUnhealthy: allowUnhealthy.of(v),
 		ProvidesUnfencing: strings.EqualFold(v[Provides.Name], string(RequireUnfencing)),

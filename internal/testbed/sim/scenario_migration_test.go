@@ -66,3 +66,33 @@ func TestAMigrationFromALostNodeIsShown(t *testing.T) {
 		s.heal(source)
 	})
 }
+
+// TestADaemonRestartAfterTheHandover: the guest runs on the target, and is not restarted.
+func TestADaemonRestartAfterTheHandover(t *testing.T) {
+	for _, who := range []string{"source", "target"} {
+		for _, during := range []string{"migrate_to", "migrate_from"} {
+			t.Run(who+" during "+during, func(t *testing.T) {
+				play(t, guestWorld(3), func(s *stage) {
+					source := s.host(s.runs("r1"))
+					target := s.host(s.next(source.index + 1))
+					s.holdNext(during, source, target)
+					s.wish(s.leader(), moveTo(target.name))
+					end := map[string]*Host{"migrate_to": source, "migrate_from": target}[during]
+					s.await(10, "it is under way", func() bool { return end.running(during) != nil })
+					run := end.running(during)
+					run.result = end.agents.effect(run.op, agentWell, run.peer)
+					victim := map[string]*Host{"source": source, "target": target}[who]
+					victim.kill()
+					s.after(seconds(0.2), victim.start)
+					s.after(seconds(0.3), func() { end.agents.end(run) })
+					s.agent = nil
+					guest := target.agents.active["r1"]
+					s.never(30, "the guest is stopped", func() bool { return target.agents.active["r1"] != guest })
+					if g := s.agreedState().GrantFor("r1", target.name); g == nil || len(g.Holders) != 1 {
+						s.t.Errorf("%v: its grant is %v", s, g)
+					}
+				})
+			})
+		}
+	}
+}
