@@ -71,6 +71,9 @@ func (s *store) refresh(ctx context.Context, maxAge time.Duration) {
 	}
 	began := time.Now()
 	images, err := s.podman.list(ctx)
+	if err != nil && ctx.Err() == nil { // it fails if an image is removed meanwhile
+		images, err = s.podman.list(ctx)
+	}
 	if ctx.Err() != nil {
 		return
 	}
@@ -129,6 +132,8 @@ func (s *store) lacks(ctx context.Context, resource string, image cluster.Image)
 	defer s.mu.Unlock()
 	i := slices.IndexFunc(s.wanted, func(w want) bool { return w.resource == resource && w.image == image })
 	switch {
+	case s.listErr != nil:
+		return s.problem(want{})
 	case s.find(image) != nil, s.listedAt.IsZero(), !image.Local() && (i < 0 || !s.wanted[i].pull):
 		return ""
 	case i < 0:

@@ -37,7 +37,7 @@ func (l *Lab) BuildImage(ctx context.Context, host, name, word string, changes .
 	for _, change := range append([]string{"CMD " + command}, changes...) {
 		flags += " --change '" + change + "'"
 	}
-	_, err := l.Shell(ctx, host, fmt.Sprintf(`root=$(mktemp -d); chmod 755 $root; mkdir $root/bin $root/www
+	_, err := l.Shell(ctx, host, fmt.Sprintf(`root=$(mktemp -d -p /run); chmod 755 $root; mkdir $root/bin $root/www
 cp "$(command -v busybox)" $root/bin
 for program in sh httpd sleep; do ln -s busybox $root/bin/$program; done
 echo %s >$root/www/index.html

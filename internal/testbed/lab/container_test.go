@@ -130,7 +130,7 @@ func TestContainerRecovers(t *testing.T) {
 ` + shopOnHost1)
 			c.apply(`on host3: "/srv/shop" does not exist`)
 			c.await("host1", askShop, "one")
-			c.shows("cat /run/ha/process/shop.log", "says a b")
+			c.await("host3", "ha resource logs shop", "says a b")
 			if out := c.shows("ps -eo args"); strings.Contains(out, "WORD=") {
 				t.Error("the environment is in a command line")
 			}
@@ -198,6 +198,9 @@ func TestContainerImages(t *testing.T) {
 	c.shows("ha config show", shopImage+"@sha256:")
 	c.shows("ha config diff --exit-code "+containerConfig+" && ha config show >/root/shown.hcl && ha apply --yes /root/shown.hcl", "no change")
 	c.apply("no change")
+	c.on(lab.Client, "kill -STOP $(cat /run/registry.pid)")
+	c.apply("no change", "keeps its digest")
+	c.on(lab.Client, "kill -CONT $(cat /run/registry.pid)")
 
 	// No spare has the image: that is reported, and a failover starts nothing until one has it.
 	c.await("host1", "ha status", "host3 could not start shop: it lacks its image (unauthorized")
@@ -256,6 +259,10 @@ func TestLocalContainerImage(t *testing.T) {
 	c.await("host3", "podman images", "ha-previous")
 	c.on("host3", "podman image prune --force; ha config rollback --yes; ha wait")
 	c.serve("- - one")
+
+	c.on("host2", "cp /etc/containers/storage.conf /root; echo broken >/etc/containers/storage.conf")
+	c.await("host1", "ha status", "podman fails")
+	c.on("host2", "cp /root/storage.conf /etc/containers")
 
 	c.shows("ha config set resource.shop.params.command=/none --yes; ha wait; ha events", "start of shop failed")
 	c.shows("ha config set resource.shop.params.options=-d --yes", "-d is not allowed", "exit 2")
