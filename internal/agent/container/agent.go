@@ -61,7 +61,7 @@ func (a *Agent) perform(ctx context.Context, op event.Operation) event.Result {
 	spec, err := parse(op.Params)
 	switch {
 	case op.Action == "stop":
-		return a.stop(ctx, op, spec)
+		return a.stop(ctx, op)
 	case op.Action == "monitor" && op.Interval == 0 && len(op.Params) == 0: // it was adopted
 		return a.process.Run(ctx, op)
 	case err != nil:

@@ -92,7 +92,11 @@ func (s *store) keep(ctx context.Context, wanted []want) (reports []cluster.Imag
 		return nil
 	}
 	s.refresh(ctx, maxAge)
-	s.learnSignals(ctx, wanted)
+	for _, w := range wanted { // so that a start need not ask
+		if id := s.knownID(w.image); id != "" {
+			s.stopSignal(ctx, id)
+		}
+	}
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -113,24 +117,6 @@ func (s *store) keep(ctx context.Context, wanted []want) (reports []cluster.Imag
 	}
 	s.maybeTag()
 	return reports
-}
-
-// learnSignals reads the stop signals beforehand, so that a stop need not call podman.
-func (s *store) learnSignals(ctx context.Context, wanted []want) {
-	for _, w := range wanted {
-		s.mu.Lock()
-		_, known := s.signals[w.image]
-		s.mu.Unlock()
-		if id := s.knownID(w.image); id != "" && !known {
-			d, err := s.podman.inspect(ctx, id)
-			if err != nil {
-				s.log.Warn("cannot read the stop signal of an image; TERM is used", "image", w.image, "error", err)
-			}
-			s.mu.Lock()
-			s.signals[w.image] = d.Config.StopSignal
-			s.mu.Unlock()
-		}
-	}
 }
 
 // maybePull begins an attempt if one is due. The caller holds mu.

@@ -70,7 +70,7 @@ func (p podman) output(ctx context.Context, l login, args ...string) ([]byte, er
 		cmd.ExtraFiles, l.file = []*os.File{file}, "/proc/self/fd/3"
 	}
 	if l.file != "" {
-		cmd.Env = append(cmd.Env, "REGISTRY_AUTH_FILE="+l.file)
+		cmd.Args = append(cmd.Args, "--authfile="+l.file)
 	}
 	var stderr bytes.Buffer
 	cmd.Stderr, cmd.WaitDelay = &stderr, time.Second
@@ -181,8 +181,11 @@ func (p podman) inspect(ctx context.Context, name string) (details, error) {
 // a client of our own, this follows the host's mirrors, certificates and credential helpers.
 func (p podman) lookUp(ctx context.Context, image cluster.Image, l login) (string, error) {
 	list := "localhost/ha-lookup:" + rand.Text()
-	defer p.local(context.WithoutCancel(ctx), "manifest", "rm", list) // a failed command leaves it too
-	if _, err := p.output(ctx, l, "manifest", "create", list, "docker://"+image.Name()); err != nil {
+	defer p.local(context.WithoutCancel(ctx), "manifest", "rm", list)
+	if _, err := p.local(ctx, "manifest", "create", list); err != nil { // it could add the image, but takes no auth file
+		return "", err
+	}
+	if _, err := p.output(ctx, l, "manifest", "add", list, "docker://"+image.Name()); err != nil {
 		if ctx.Err() != nil {
 			err = fmt.Errorf("%s did not answer in time", image.Registry)
 		}

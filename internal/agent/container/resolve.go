@@ -74,6 +74,9 @@ func (a *Agent) resolve(ctx, registries context.Context, from source) (answer cl
 	// Its manifest's digest would not survive 'podman save' and 'podman load'; its ID does.
 	if local, err := a.podman.inspect(ctx, from.image.Name()); err == nil {
 		answer.LocalID, answer.Created = "sha256:"+local.ID, local.Created
+		if a.images.knownID(cluster.Image{Digest: answer.LocalID}) == "" { // it was built just now, and Prepare comes next
+			a.images.refresh(ctx, 0)
+		}
 	}
 	return answer
 }

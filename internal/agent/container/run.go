@@ -3,6 +3,7 @@ package container
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -74,8 +75,10 @@ func (a *Agent) launch(ctx context.Context, op event.Operation, spec builtin.Con
 	files := filepath.Join(a.run, name)
 	err := os.MkdirAll(a.run, 0o700)
 	if err == nil {
-		// Every user of the host can read a command line.
-		err = os.WriteFile(files+".env", []byte(strings.Join(spec.Environment, "\n")), 0o600)
+		err = errors.Join(
+			os.WriteFile(files+".env", []byte(strings.Join(spec.Environment, "\n")), 0o600), // every user can read a command line
+			os.WriteFile(files+".signal", []byte(a.images.stopSignal(ctx, id)), 0o600),      // the stop may be a later daemon's
+		)
 	}
 	if err != nil {
 		return event.Result{Code: cluster.CodeError, Status: cluster.StatusError, Reason: err.Error()}
@@ -134,9 +137,12 @@ func outsideGroup(pidFile, instance string) (pid int, escaped bool) {
 }
 
 // stop returns when the resource's cgroup is empty. It does not depend on podman.
-func (a *Agent) stop(ctx context.Context, op event.Operation, spec builtin.ContainerSpec) event.Result {
+func (a *Agent) stop(ctx context.Context, op event.Operation) event.Result {
+	name := nameOf(op.Name)
+	files := filepath.Join(a.run, name)
+	own, _ := os.ReadFile(files + ".signal") // there is none if the container never started
 	value := func(name string) string { return cluster.Value([]cluster.AttrSet{{Pairs: op.Params}}, name) }
-	signal := cmp.Or(value("stop_signal"), a.images.stopSignal(spec.Image), "TERM")
+	signal := cmp.Or(value("stop_signal"), string(own), "TERM")
 	patience, _ := settings.ParseSeconds(cmp.Or(value("stop_timeout"), builtin.Container.Parameter("stop_timeout").Default))
 	op.Params = append(slices.Clone(op.Params), cluster.NVPair{Name: "stop_signal", Value: signal})
 	began := time.Now()
@@ -144,9 +150,9 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, spec builtin.Conta
 	if result.Code != cluster.CodeOK {
 		return result
 	}
-	name := nameOf(op.Name)
-	os.Remove(filepath.Join(a.run, name+".env"))
-	os.Remove(filepath.Join(a.run, name+".pid"))
+	for _, suffix := range []string{".env", ".signal", ".pid"} {
+		os.Remove(files + suffix)
+	}
 	if time.Since(began) >= patience || ctx.Err() != nil || strings.HasSuffix(strings.ToUpper(signal), "KILL") || signal == "9" {
 		a.removeLater(name)
 	}

@@ -28,6 +28,7 @@ type store struct {
 	working sync.WaitGroup
 	turns   chan struct{} // limits the concurrent pulls
 	reading chan struct{} // held while podman lists the images
+	signals sync.Map      // the images' own stop signals, by ID
 
 	mu       sync.Mutex
 	images   []storedImage
@@ -35,13 +36,12 @@ type store struct {
 	listErr  error     // of that attempt
 	wanted   []want
 	pulls    map[source]*pull
-	signals  map[cluster.Image]string // the images' own stop signals
 	tagging  bool
 	taggedAt time.Time // listedAt, when the tags were last compared
 }
 
 func newStore(p podman, log *slog.Logger) *store {
-	s := &store{podman: p, log: log, turns: make(chan struct{}, maxPulls), reading: make(chan struct{}, 1), pulls: map[source]*pull{}, signals: map[cluster.Image]string{}}
+	s := &store{podman: p, log: log, turns: make(chan struct{}, maxPulls), reading: make(chan struct{}, 1), pulls: map[source]*pull{}}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	return s
 }
@@ -115,11 +115,18 @@ func (s *store) obtain(ctx context.Context, from source) (string, error) {
 	return s.knownID(from.image), nil
 }
 
-// stopSignal returns the one that an image specifies, or "". It does not call podman.
-func (s *store) stopSignal(image cluster.Image) string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.signals[image]
+// stopSignal returns the one that an image specifies, or "". It asks podman once.
+func (s *store) stopSignal(ctx context.Context, id string) string {
+	if signal, known := s.signals.Load(id); known {
+		return signal.(string)
+	}
+	d, err := s.podman.inspect(ctx, id)
+	if err != nil {
+		s.log.Debug("cannot read the stop signal of an image", "image", id, "error", err)
+		return ""
+	}
+	s.signals.Store(id, d.Config.StopSignal)
+	return d.Config.StopSignal
 }
 
 // lacks returns why a container's image is missing. It returns "" if the image is there, or if it

@@ -102,7 +102,7 @@ func (c containerLab) answers() string {
 }
 
 func shop(params string) string {
-	return "resource \"shop\" {\n agent = \"ha:container\"\n params = { " + params + " }\n check { http = \"/\" }\n}\n"
+	return "resource \"shop\" {\n agent = \"ha:container\"\n params = { " + params + " }\n op \"start\" { timeout = \"20s\" }\n op \"monitor\" { interval = \"10s\" }\n check { http = \"/\" }\n}\n"
 }
 
 const shopOnHost1 = "location \"home\" {\n resource = \"shop\"\n node = \"host1\"\n score = 100\n}\n"
@@ -291,9 +291,9 @@ func TestContainerRollingUpdate(t *testing.T) {
 	}
 
 	c.must(c.PushImage(ctx, "shop:1", "broken"))
-	c.apply()
+	c.shows("ha apply --yes " + containerConfig)
+	c.await("host1", "ha status", "the update of shop has halted")
 	c.serve("- two two")
-	c.shows("ha status; ha check", "the update of shop has halted", "ha config rollback")
 	before := c.on("host3", "p=$(pgrep -x httpd); kill -9 $p; echo $p")
 	c.await("host3", "pgrep -x httpd | grep -vx "+before+" && "+askShop, "two")
 
@@ -301,7 +301,7 @@ func TestContainerRollingUpdate(t *testing.T) {
 	before = c.on("host2", "pgrep -x httpd")
 	c.shows("ha config rollback --yes")
 	c.await("host1", askShop, "two")
-	c.shows("ha wait; ha status")
+	c.shows("ha wait; ha status; ha events")
 	if c.serve("two two two"); c.on("host2", "pgrep -x httpd") != before {
 		t.Error("the rollback has restarted an instance that was never updated")
 	}
