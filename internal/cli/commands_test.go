@@ -132,7 +132,7 @@ func TestCommandsOnACluster(t *testing.T) {
 
 	// What is accepted and not acted on is said wherever somebody may look.
 	h.write("/tmp/remote.hcl", "template \"link\" { agent = \"ocf:pacemaker:remote\" }\n"+config)
-	const where, noNode = "/tmp/remote.hcl:1:19: template link: ", "there will be no node"
+	const where, noNode = "/tmp/remote.hcl:1:19: template link: ", "no node will run"
 	for _, args := range [][]string{{"config", "check"}, {"plan"}, {"apply", "--yes"}} {
 		code, stdout, stderr := h.try(append(args, "/tmp/remote.hcl")...)
 		if code != 0 || !strings.Contains(stderr, where+noNode) {
@@ -147,7 +147,7 @@ func TestCommandsOnACluster(t *testing.T) {
 		}
 	}
 	if out := h.run("status"); !strings.Contains(out, noNode) {
-		t.Errorf("the status does not say that there will be no node:\n%s", out)
+		t.Errorf("the status does not say that no node will run:\n%s", out)
 	}
 	h.run("apply", "--yes", "/tmp/site.hcl")
 	if out := h.run("status"); strings.Contains(out, noNode) {

@@ -120,7 +120,7 @@ func badName(at, link, label string) *Problem {
 	link, _, _ = strings.Cut(link, ":") // which the agents leave out, too
 	switch {
 	case link != "" && !cluster.IsInterfaceName(link):
-		return &Problem{At: at, Member: ParamMember("nic"), Text: fmt.Sprintf("no interface can be called %q: a name has 1 to %d characters, and no blank or slash", link, cluster.MaxInterfaceName)}
+		return &Problem{At: at, Member: ParamMember("nic"), Text: fmt.Sprintf("%q is not an interface name: it must have 1 to %d characters, and no space or slash", link, cluster.MaxInterfaceName)}
 	case label != "" && len(link+":"+label) > cluster.MaxInterfaceName:
 		return &Problem{At: at, Member: ParamMember("iflabel"), Text: fmt.Sprintf("the label %s:%s is too long: with the interface's name it has at most %d characters", link, label, cluster.MaxInterfaceName)}
 	}
@@ -141,7 +141,7 @@ func CheckAddresses(cfg *cluster.Config) []Problem {
 		switch {
 		case !h.addr.IsValid():
 			out = append(out, Problem{At: h.at, Member: h.member, Text: fmt.Sprintf("%q is not an address", h.value),
-				Hint: "write it like 10.0.0.100; the length of the network's prefix is a parameter of its own, cidr_netmask = 24"})
+				Hint: "write for example 10.0.0.100; the prefix length is a separate parameter, cidr_netmask = 24"})
 		case !taken:
 			first[h.addr] = h
 		case !h.apart(other):

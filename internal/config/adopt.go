@@ -130,7 +130,7 @@ func (a *adopter) config(name string) *cluster.Config {
 		a.remark(NoEffect, p.At, "%s", p.Text)
 	}
 	if !cluster.Agree(c).Fencing {
-		a.remark(Differs, "cluster "+name, "with stonith-enabled=false Pacemaker takes over from a silent node at once; %s. With a device or watchdogs, remove fencing = false", WithoutFencing)
+		a.remark(Differs, "cluster "+name, "with stonith-enabled=false Pacemaker takes over from an unreachable node at once; %s. With a device or watchdogs, remove fencing = false", WithoutFencing)
 	} else if len(c.FenceDevices()) == 0 && c.Watchdog == nil {
 		a.remark(Differs, "cluster "+name, "fencing is on and there is no fence device: Pacemaker would start nothing; here services run, and those of a "+
 			"lost node wait for 'ha fence confirm'; for automatic failover add a fence device, or watchdogs (two nodes also need a tie-breaker)")
@@ -226,14 +226,14 @@ func (a *adopter) spellOutStickiness(c *cluster.Config) {
 	} else {
 		c.ResourceDefaults = addPlain(c.ResourceDefaults, zero)
 	}
-	a.remark(SpelledOut, "defaults", "resource_stickiness = 0 (clones: 1) as with Pacemaker; leave it out, and what runs stays where it is (1)")
+	a.remark(SpelledOut, "defaults", "resource_stickiness = 0 (clones: 1) as in Pacemaker; remove it to keep running resources in place (default 1)")
 	for i := range c.Resources {
 		r := &c.Resources[i]
 		if r.Kind != cluster.Clone || slices.ContainsFunc(r.Meta, saysStickiness) {
 			continue
 		}
 		if conditional {
-			a.remark(Differs, title(r), "its stickiness is 0, not 1, while no rule of the defaults says otherwise")
+			a.remark(Differs, title(r), "its stickiness is 0, not 1, while no rule of the defaults overrides it")
 		} else {
 			r.Meta = addPlain(r.Meta, cluster.NVPair{Name: stickiness, Value: "1"})
 		}

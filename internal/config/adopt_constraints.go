@@ -89,7 +89,7 @@ func (a *adopter) value(at, name, value string, kind settings.Kind) string {
 	}
 	v, err := kind.Loosely(value)
 	if err != nil {
-		a.remark(LeftOut, at, "%s: %v; the default holds", name, err)
+		a.remark(LeftOut, at, "%s: %v; the default applies", name, err)
 	}
 	return v
 }

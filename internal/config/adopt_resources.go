@@ -43,7 +43,7 @@ func (a *adopter) primitive(at string, from *cluster.Resource) cluster.Resource 
 		r.Agent = t.Agent // fence devices have a block of their own
 	}
 	if r.Agent.Class == "heartbeat" { // the language has these words for the OCF agents that came after
-		a.remark(Differs, at, "a script of Heartbeat 1 (resource.d/%s) becomes the agent ocf:heartbeat:%s: look at its parameters", r.Agent.Type, r.Agent.Type)
+		a.remark(Differs, at, "a script of Heartbeat 1 (resource.d/%s) becomes the agent ocf:heartbeat:%s: check its parameters", r.Agent.Type, r.Agent.Type)
 		r.Agent = cluster.Agent{Class: "ocf", Provider: "heartbeat", Type: r.Agent.Type}
 	}
 	if needsCorosync(r.Agent) {
@@ -64,7 +64,7 @@ func (a *adopter) primitive(at string, from *cluster.Resource) cluster.Resource 
 			every = "60s"
 		}
 		r.Operations = []cluster.Operation{{Name: "monitor", Interval: every, Attrs: []cluster.NVPair{settings.Enabled.As("false")}}}
-		a.remark(SpelledOut, at, `its monitor is disabled, since it has none; leave the op block out to have it looked at every %s`, every)
+		a.remark(SpelledOut, at, `its monitor is disabled, because it has none; remove the op block to monitor it every %s`, every)
 	}
 	return r
 }
@@ -92,7 +92,7 @@ func (a *adopter) operation(at string, from *cluster.Operation) (cluster.Operati
 	op.Attrs = slices.DeleteFunc(op.Attrs, func(p cluster.NVPair) bool {
 		wrong := op.Name == "stop" && p.Name == settings.OnFailure.Name && !settings.OnFail(p.Value).ForStop()
 		if wrong {
-			a.remark(LeftOut, what, "on-fail = %q is not possible for stop; the default holds", p.Value)
+			a.remark(LeftOut, what, "on-fail = %q is not possible for stop; the default applies", p.Value)
 		}
 		return wrong
 	})
@@ -112,7 +112,7 @@ func (a *adopter) onlyFirst(at string, ops []cluster.Operation) []cluster.Operat
 		if !recurs && slices.ContainsFunc(kept, func(o cluster.Operation) bool {
 			return o.Name == op.Name && settings.Milliseconds(o.Interval) == 0
 		}) {
-			a.remark(LeftOut, at+" op "+op.Name, "it is there twice, and the first counts")
+			a.remark(LeftOut, at+" op "+op.Name, "it is defined twice, and the first applies")
 			continue
 		}
 		kept = append(kept, op)

@@ -71,7 +71,7 @@ func (a *adopter) pairs(at, what string, pairs []cluster.NVPair, known *settings
 		}
 		p.ID = ""
 		if slices.ContainsFunc(out, func(o cluster.NVPair) bool { return o.Name == p.Name }) {
-			a.remark(LeftOut, at, "%s = %q: it is set before, and the first counts", p.Name, p.Value)
+			a.remark(LeftOut, at, "%s = %q: it is already set, and the first value applies", p.Name, p.Value)
 			continue
 		}
 		if p.Value == "#default" { // which is the same as not to say it
@@ -85,7 +85,7 @@ func (a *adopter) pairs(at, what string, pairs []cluster.NVPair, known *settings
 			}
 			v, err := o.Loosely(p.Value)
 			if err != nil {
-				a.remark(LeftOut, at, "%s: %v; the default holds", p.Name, err)
+				a.remark(LeftOut, at, "%s: %v; the default applies", p.Name, err)
 				continue
 			}
 			p.Value = v

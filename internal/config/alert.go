@@ -22,7 +22,7 @@ func (r *reader) alert(b *hcl.Block) {
 	}
 	for _, s := range a.Select {
 		if !slices.Contains(cluster.AlertTopics, s) {
-			r.errorf(b.DefRange, "select among "+strings.Join(cluster.AlertTopics, ", "), "%s: there is nothing called %q to select", c.at, s)
+			r.errorf(b.DefRange, "select among "+strings.Join(cluster.AlertTopics, ", "), "%s: %q cannot be selected", c.at, s)
 		}
 	}
 	a.Params = c.attrSets("params", "params_set", (*body).param)
@@ -88,9 +88,9 @@ func (v *validator) alerts() {
 			case strings.Contains(r.Value, cluster.HiddenValue):
 				v.add(at, "recipients", "write it in full: 'ha config show > FILE' does", "a part of %q is hidden", a.Shown(r.Value))
 			case a.Path == cluster.AlertMail && !isMailAddress(r.Value):
-				v.add(at, "recipients", "write NAME@DOMAIN", "%q is no mail address", a.Shown(r.Value))
+				v.add(at, "recipients", "write NAME@DOMAIN", "%q is not a mail address", a.Shown(r.Value))
 			case a.Path != cluster.AlertMail && !isWebAddress(r.Value):
-				v.add(at, "recipients", "write https://HOST/PATH or http://HOST:PORT", "%q is no URL", a.Shown(r.Value))
+				v.add(at, "recipients", "write https://HOST/PATH or http://HOST:PORT", "%q is not a URL", a.Shown(r.Value))
 			case a.Path == cluster.AlertPagerDuty && !slices.ContainsFunc(slices.Concat(a.Params, r.Params), hasRoutingKey):
 				v.add(at, "params", `write params = { routing_key = file("PATH") }, with the integration key of the service`, "routing_key is missing")
 			}
@@ -109,9 +109,9 @@ func (v *validator) alertParams(at string, sets []cluster.AttrSet, known []strin
 			case p.Name == "tls" && !slices.Contains([]string{"starttls", "implicit", "none"}, p.Value):
 				v.add(at, "params", "write starttls, implicit or none", "tls cannot be %q", p.Value)
 			case p.Name == "from" && !isMailAddress(p.Value):
-				v.add(at, "params", "write NAME@DOMAIN", "from: %q is no mail address", p.Value)
+				v.add(at, "params", "write NAME@DOMAIN", "from: %q is not a mail address", p.Value)
 			case p.Name == "server" && (strings.ContainsAny(p.Value, "/@?#") || !isWebAddress("http://"+p.Value)):
-				v.add(at, "params", "write HOST or HOST:PORT", "server is no address")
+				v.add(at, "params", "write HOST or HOST:PORT", "server is not an address")
 			}
 		}
 	}

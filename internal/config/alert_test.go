@@ -18,12 +18,12 @@ func TestWrongAlerts(t *testing.T) {
 		`agent = "ha:sms"`:                                          "no alert agent",
 		`agent = "ha:mail"`:                                         "no recipient",
 		mail + `params = { sever = "x" }`:                           `no parameter "sever"`,
-		mail + `params = { server = "x:70000" }`:                    "server is no address",
+		mail + `params = { server = "x:70000" }`:                    "server is not an address",
 		mail + `params = { tls = "yes" }`:                           "tls cannot be",
-		mail + `select = ["all"]`:                                   "nothing called",
-		`agent = "ha:mail"; recipients = ["joe"]`:                   "no mail address",
+		mail + `select = ["all"]`:                                   "cannot be selected",
+		`agent = "ha:mail"; recipients = ["joe"]`:                   "not a mail address",
 		`agent = "ha:pagerduty"; recipients = ["https://x"]`:        "routing_key is missing",
-		`agent = "ha:webhook"; recipients = ["example.org"]`:        "no URL",
+		`agent = "ha:webhook"; recipients = ["example.org"]`:        "not a URL",
 		`agent = "ha:webhook"; recipients = ["https://x/********"]`: "is hidden",
 	} {
 		if _, err := readAlert(body); !strings.Contains(fmt.Sprint(err), want) {

@@ -60,7 +60,7 @@ func (f checkField) set(text string) (hint string) {
 	switch value := f.value.(type) {
 	case *string:
 		if *value = text; text == "" {
-			return "leave it out instead"
+			return "omit it instead"
 		}
 	case *int:
 		if *value, _ = strconv.Atoi(text); *value <= 0 {
@@ -126,7 +126,7 @@ func (v *validator) checksOf(r *cluster.Resource, service *cluster.Service, opti
 		case r.Kind != cluster.Primitive || service == nil:
 			v.add(at, checkMember(i, ""), "put it into a resource block", "it cannot have a check")
 		case c.Role != "" && !isPromotable(v.resources[service.ID]):
-			v.add(at, checkMember(i, "role"), "leave role out", "check: only the instances of a promotable clone have a role")
+			v.add(at, checkMember(i, "role"), "remove role", "check: only the instances of a promotable clone have a role")
 		case c.Restarts() && !options.Monitored(r):
 			v.add(at, checkMember(i, ""), `add op "monitor" { interval = "10s" }, or set on_fail = "withdraw"`, "a failed check counts as a failed monitor, and the resource has none")
 		}

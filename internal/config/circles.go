@@ -18,7 +18,7 @@ func CheckOrders(cfg *cluster.Config) []Problem {
 	if len(cfg.Orders) == 0 {
 		return nil // groups alone make no circle
 	}
-	return circles(cfg, readWaits(cfg, false), "it closes a circle, in which nothing can begin: ")
+	return circles(cfg, readWaits(cfg, false), "it creates a cycle in which nothing can start: ")
 }
 
 // CheckOptionalOrders remarks on circles that need an optional order. That holds whenever both
@@ -27,7 +27,7 @@ func CheckOptionalOrders(cfg *cluster.Config) []Problem {
 	if len(cfg.Orders) == 0 {
 		return nil
 	}
-	out := circles(cfg, readWaits(cfg, true), "it closes a circle, in which nothing begins when all are to start or stop together, be an order optional or not: ")
+	out := circles(cfg, readWaits(cfg, true), "it creates a cycle that blocks starting or stopping these resources together, even with optional orders: ")
 	if len(out) > 0 && len(CheckOrders(cfg)) > 0 {
 		return nil // the worse ones first
 	}
@@ -143,13 +143,13 @@ func (w *waits) remedy(cfg *cluster.Config, circle []int) string {
 			groups = append(groups, k.group)
 		}
 	}
-	remedy := "leave this order out, or turn it round"
+	remedy := "remove or reverse this order"
 	if len(orders) > 1 {
 		slices.Sort(orders)
 		if more := len(orders) - maxNamed; more > 0 {
 			orders = append(orders[:maxNamed:maxNamed], fmt.Sprintf("%d others", more))
 		}
-		remedy = "leave one of these orders out, or turn it round: " + strings.Join(orders, ", ")
+		remedy = "remove or reverse one of these orders: " + strings.Join(orders, ", ")
 	}
 	if len(groups) > 0 {
 		return fmt.Sprintf("the group %s waits for its members, and each of them for the one before: %s", strings.Join(groups, ", like "), remedy)

@@ -32,8 +32,8 @@ resource "www" { agent = "ocf:heartbeat:Dummy" }
 	}{
 		{"a line", []string{order("o", "a", "b"), order("p", "b", "c"), order("q", "a", "c")}, nil},
 		{"two", []string{order("o", "a", "b"), order("p", "b", "a")},
-			[]string{"order p: it closes a circle, in which nothing can begin: a waits for b, which waits for a; leave one of these orders out, or turn it round: o, p"}},
-		{"three", []string{order("o", "a", "b"), order("p", "b", "c"), order("q", "c", "a")}, []string{"order q: it closes a circle, in which nothing can begin: a waits for c, which waits for b, which waits for a"}},
+			[]string{"order p: it creates a cycle in which nothing can start: a waits for b, which waits for a; remove or reverse one of these orders: o, p"}},
+		{"three", []string{order("o", "a", "b"), order("p", "b", "c"), order("q", "c", "a")}, []string{"order q: it creates a cycle in which nothing can start: a waits for c, which waits for b, which waits for a"}},
 		{"two circles", []string{order("o", "a", "b"), order("p", "b", "a"), order("q", "c", "d"), order("r", "d", "c")}, []string{"order p", "order r"}},
 		{"optional", []string{order("o", "a", "b"), order("p", "b", "a", `kind = "Optional"`)}, nil},
 		{"optional as of old", []string{order("o", "a", "b"), order("p", "b", "a", `score = 0`)}, nil},
@@ -41,9 +41,9 @@ resource "www" { agent = "ocf:heartbeat:Dummy" }
 		{"one way", []string{order("o", "a", "b"), order("p", "b", "a", `symmetrical = false`)}, []string{"order p"}},
 		{"start one way, stop the other", []string{order("o", "a", "b", `symmetrical = false`), order("p", "a", "b", `first_action = "stop"`, `symmetrical = false`)}, nil},
 		{"stops only", []string{order("o", "a", "b"), order("p", "a", "b", `first_action = "stop"`, `symmetrical = false`)},
-			[]string{"order p: it closes a circle, in which nothing can begin: the stop of b waits for the stop of a, which waits for the stop of b"}},
+			[]string{"order p: it creates a cycle in which nothing can start: the stop of b waits for the stop of a, which waits for the stop of b"}},
 		{"against a group", []string{site, order("o", "www", "vip")},
-			[]string{"order o: it closes a circle, in which nothing can begin: vip waits for www, which waits for vip; the group site waits for its members, and each of them for the one before: leave this order out, or turn it round"}},
+			[]string{"order o: it creates a cycle in which nothing can start: vip waits for www, which waits for vip; the group site waits for its members, and each of them for the one before: remove or reverse this order"}},
 		{"with a group", []string{site, order("o", "vip", "www")}, nil},
 		{"against a group without order", []string{`group "site" {
  members = ["vip", "www"]
@@ -51,14 +51,14 @@ resource "www" { agent = "ocf:heartbeat:Dummy" }
 }`, order("o", "www", "vip")}, nil},
 		{"a member before its group", []string{site, order("o", "www", "site")}, []string{"order o"}},
 		{"a group before its member", []string{site, order("o", "site", "www")},
-			[]string{"order o: it closes a circle, in which nothing can begin: the stop of site waits for the stop of www, which waits for the stop of site"}},
+			[]string{"order o: it creates a cycle in which nothing can start: the stop of site waits for the stop of www, which waits for the stop of site"}},
 		{"a group before its member, starts only", []string{site, order("o", "site", "www", "symmetrical = false")}, nil},
-		{"around a group", []string{site, order("o", "site", "a"), order("p", "a", "www")}, []string{"order p: it closes a circle, in which nothing can begin: www waits for a, which waits for site, which waits for www"}},
+		{"around a group", []string{site, order("o", "site", "a"), order("p", "a", "www")}, []string{"order p: it creates a cycle in which nothing can start: www waits for a, which waits for site, which waits for www"}},
 		{"into a group and out", []string{site, order("o", "a", "site"), order("p", "www", "b")}, nil},
 		{"between a group's members", []string{site, order("o", "vip", "a"), order("p", "a", "www")}, nil},
 		{"clone", []string{site, farm, order("o", "farm", "a"), order("p", "a", "farm")}, []string{"order p"}},
 		{"in a clone", []string{site, farm, order("o", "www", "vip")}, nil},
-		{"through what is in a clone", []string{site, farm, order("o", "vip", "a"), order("p", "a", "www")}, []string{"order p: it closes a circle, in which nothing can begin: farm waits for a, which waits for farm"}},
+		{"through what is in a clone", []string{site, farm, order("o", "vip", "a"), order("p", "a", "www")}, []string{"order p: it creates a cycle in which nothing can start: farm waits for a, which waits for farm"}},
 		{"start, then promote", []string{`clone "db" {
  resource = "b"
  promotable = true
@@ -67,7 +67,7 @@ resource "www" { agent = "ocf:heartbeat:Dummy" }
  resource = "b"
  promotable = true
 }`, order("o", "db", "a", `first_action = "promote"`, `then_action = "start"`), order("p", "a", "db")},
-			[]string{"order p: it closes a circle, in which nothing can begin: db waits for a, which waits for the promote of db, which waits for db"}},
+			[]string{"order p: it creates a cycle in which nothing can start: db waits for a, which waits for the promote of db, which waits for db"}},
 		{"set", []string{set("o", `resources = ["a", "b", "c"]`), order("p", "c", "a")}, []string{"order p"}},
 		{"set without order", []string{set("o", "resources = [\"a\", \"b\", \"c\"]\n sequential = false"), order("p", "c", "a")}, nil},
 		{"sets", []string{set("o", `resources = ["a", "b"]`, `resources = ["c", "d"]`), order("p", "d", "a")}, []string{"order p"}},

@@ -57,7 +57,7 @@ func Read(sources ...Source) (*Document, error) { return ReadWith(Inputs{}, sour
 func ReadWith(in Inputs, sources ...Source) (*Document, error) {
 	for _, s := range slices.Concat(sources, in.Files) {
 		if len(s.Text) > MaxSource {
-			return nil, fmt.Errorf("%s: %d bytes, at most %d are read", s.Name, len(s.Text), MaxSource)
+			return nil, fmt.Errorf("%s: %d bytes; the limit is %d", s.Name, len(s.Text), MaxSource)
 		}
 	}
 	r := newReader()
@@ -71,7 +71,7 @@ func ReadWith(in Inputs, sources ...Source) (*Document, error) {
 		if r.root(bodies, in) == 0 && len(sources) > 0 {
 			// A failed command leaves an empty file; to apply that would stop everything.
 			r.errorf(hcl.Range{Filename: sources[0].Name, Start: hcl.InitialPos}, `a cluster without resources is written: cluster "NAME" {}`,
-				"there is nothing in it")
+				"the configuration is empty")
 		}
 		if over := r.budget.exceeded; over != nil {
 			r.diags = hcl.Diagnostics{over} // the values that are missing after it are no errors

@@ -24,7 +24,7 @@ func OnCondition(cfg *cluster.Config) []Problem {
 				if o := table.Find(p.Name); o != nil && o.Fixed {
 					out = append(out, Problem{
 						At: at, Member: block + " " + set.ID,
-						Text: fmt.Sprintf("%s cannot depend on a condition: all nodes must agree on it at any moment, also one that hears no other", o.Label()),
+						Text: fmt.Sprintf("%s cannot depend on a condition: all nodes must agree on it at all times, even during a partition", o.Label()),
 						Hint: "set it outside of " + block + " " + set.ID,
 					})
 				}

@@ -31,7 +31,7 @@ func CheckZones(cfg *cluster.Config, zones map[string]string) []Problem {
 		differ = append(differ, fmt.Sprintf("UTC%s on %s", zone, strings.Join(nodes[zone], ", ")))
 	}
 	return []Problem{{At: at, Member: "rule", Remark: true, Text: "it follows the local time of the leader's host, which differs: " + strings.Join(differ, "; "),
-		Hint: "give all hosts one time zone: timedatectl set-timezone"}}
+		Hint: "set the same time zone on all hosts: timedatectl set-timezone"}}
 }
 
 // neverHolds lists conditions in cfg that can never be met, so that what depends on
@@ -40,7 +40,7 @@ func neverHolds(cfg *cluster.Config) []Problem {
 	var out []Problem
 	rules(cfg, func(at string, r *cluster.Rule) {
 		for _, text := range unreadTimes(r) {
-			out = append(out, Problem{At: at, Member: "rule", Text: fmt.Sprintf("%q is no time that can be read, so the condition never holds", text),
+			out = append(out, Problem{At: at, Member: "rule", Text: fmt.Sprintf("%q is not a valid time, so the condition is never true", text),
 				Hint: `write for example "2026-07-01 12:00"`})
 		}
 	})
@@ -62,7 +62,7 @@ func unscored(cfg *cluster.Config) []Problem {
 		c := &cfg.Colocations[i]
 		if c.Score == "" && !slices.ContainsFunc(c.Sets, func(s cluster.ResourceSet) bool { return s.Score != "" || s.Ref != "" }) {
 			out = append(out, Problem{At: "colocation " + c.ID, Text: "it has no effect: it has no score, which is the same as 0",
-				Hint: "write score = infinity if they must run together, or a number if they rather should"})
+				Hint: "write score = infinity if they must run together, or a number for a preference"})
 		}
 	}
 	return out

@@ -54,7 +54,7 @@ func CheckMarks(s Source) error {
 	before, _, found := strings.Cut(string(s.Text), `= "`+cluster.HiddenValue)
 	if line := before[strings.LastIndexByte(before, '\n')+1:]; found && !strings.Contains(line, "#") {
 		return &Error{File: s.Name, Line: strings.Count(before, "\n") + 1, Column: len(line) + 3,
-			Summary: "this is how a secret is hidden, and not the secret", Hint: `write the secret itself, or file("PATH")`}
+			Summary: "this is the placeholder for a hidden secret, not the secret", Hint: `write the secret itself, or file("PATH")`}
 	}
 	return nil
 }

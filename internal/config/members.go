@@ -112,7 +112,7 @@ func (c *memberCheck) node(at, member, name string) {
 	}
 	hint := c.meant(name)
 	if hint == "" {
-		hint = fmt.Sprintf("there are %s; of one that joins later say so: node %q {}", strings.Join(c.names, ", "), name)
+		hint = fmt.Sprintf("there are %s; declare a node that joins later with: node %q {}", strings.Join(c.names, ", "), name)
 	}
 	p := Problem{At: at, Member: member, Text: fmt.Sprintf("there is no node %q", name), Hint: hint, Remark: len(c.members) == 1}
 	if !slices.Contains(c.problems, p) {
@@ -161,8 +161,8 @@ func linkOwners(members []cluster.Member) map[netip.Addr]string {
 func (c *memberCheck) ownAddresses(owner map[netip.Addr]string) {
 	for _, h := range heldAddresses(c.cfg) {
 		if m := owner[h.addr]; m != "" {
-			c.problems = append(c.problems, Problem{At: h.at, Member: h.member, Text: fmt.Sprintf("%v is the address by which %s takes part in the cluster", h.addr, m),
-				Hint: "a service needs an address of its own, that no host has"})
+			c.problems = append(c.problems, Problem{At: h.at, Member: h.member, Text: fmt.Sprintf("%v is the cluster link address of %s", h.addr, m),
+				Hint: "a virtual IP must be an address that no host has"})
 		}
 	}
 }

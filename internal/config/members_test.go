@@ -72,11 +72,11 @@ location "rule" {
 	}
 	check(members("alpha", "beta"),
 		`remark t.hcl:2:1: node delta: no node of this name has joined`,
-		`error t.hcl:22:3: location there: there is no node "gamma"; there are alpha, beta, delta; of one that joins later say so: node "gamma" {}`,
+		`error t.hcl:22:3: location there: there is no node "gamma"; there are alpha, beta, delta; declare a node that joins later with: node "gamma" {}`,
 		`error t.hcl:25:1: location rule: there is no node "alhpa"; did you mean "alpha"?`,
 		`error t.hcl:5:3: fence_device power: there is no node "bteta"; did you mean "beta"?`,
-		`error t.hcl:9:14: resource vip: 10.1.0.2 is the address by which beta takes part`,
-		`error t.hcl:13:14: resource six: fd00::2 is the address by which beta takes part`)
+		`error t.hcl:9:14: resource vip: 10.1.0.2 is the cluster link address of beta`,
+		`error t.hcl:13:14: resource six: fd00::2 is the cluster link address of beta`)
 	// Of a cluster that has just begun, the others are likely to join later.
 	check(members("alpha"),
 		`remark t.hcl:2:1: node delta`, `remark t.hcl:22:3: location there`, `remark t.hcl:25:1: location rule`, `remark t.hcl:5:3: fence_device power`)
@@ -103,7 +103,7 @@ func TestOneAddressInTwoResources(t *testing.T) {
 		{"on two links", ip("a", "10.0.0.9/24", `, link = "e0"`) + ip("b", "10.0.0.9/24", `, link = "e1"`), ""},
 		{"behind a load balancer", ip("a", "10.0.0.9/24", "") + ipaddr2, ""},
 		{"by two agents", strings.Replace(ipaddr2, `, nic = "lo"`, "", 1) + ip("a", "10.0.0.9/24", ""), "resource old has the address 10.0.0.9 already"},
-		{"an interface that cannot be", strings.Replace(ipaddr2, `"lo"`, `"an-interface-of-17"`, 1), `no interface can be called "an-interface-of-17"`},
+		{"an interface that cannot be", strings.Replace(ipaddr2, `"lo"`, `"an-interface-of-17"`, 1), `"an-interface-of-17" is not an interface name`},
 		{"a label that cannot be", strings.Replace(ipaddr2, `"lo"`, `"eth0", iflabel = "web-servers"`, 1), "the label eth0:web-servers is too long"},
 		{"a label", strings.Replace(ipaddr2, `"lo"`, `"eth0:0", iflabel = "webserver1"`, 1), ""},
 	} {

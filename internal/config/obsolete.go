@@ -33,9 +33,9 @@ func agentError(s string) error {
 }
 
 var (
-	noUpstart = unacted{"agents `upstart:...`", "nothing of it will be started: there is no Upstart any more", "use the service's systemd unit: systemd:NAME"}
-	noWatch   = unacted{"the agent `fence_watchdog`", "it can fence nobody: this agent works inside Pacemaker only",
-		`leave the device out, and write watchdog = { device = "/dev/watchdog" } in the cluster block; two nodes also need a tie-breaker`}
+	noUpstart = unacted{"agents `upstart:...`", "nothing of it will be started: Upstart is not supported", "use the service's systemd unit: systemd:NAME"}
+	noWatch   = unacted{"the agent `fence_watchdog`", "it cannot fence: this agent works only inside Pacemaker",
+		`remove the device, and write watchdog = { device = "/dev/watchdog" } in the cluster block; two nodes also need a tie-breaker`}
 )
 
 // obsolete tells whether an agent cannot run here, whatever is installed.

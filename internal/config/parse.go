@@ -83,10 +83,10 @@ func unreadable(s Source) *hcl.Diagnostic {
 		}}
 		switch {
 		case r == utf8.RuneError && size == 1:
-			d.Summary, d.Detail = "this letter is not UTF-8", "save the file with the encoding UTF-8"
+			d.Summary, d.Detail = "this character is not valid UTF-8", "save the file with the encoding UTF-8"
 			return d
 		case r == '\x1b':
-			d.Summary, d.Detail = "there is a terminal's control code here", "copy the text without colours"
+			d.Summary, d.Detail = "this is a terminal control code", "copy the text without colours"
 			return d
 		case r == '\n':
 			line, start = line+1, i+1

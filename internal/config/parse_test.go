@@ -5,12 +5,12 @@ import "testing"
 // A person who saved or copied a file in an unusual way is told that, where it is.
 func TestUnreadableTextIsNamed(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
-		{"c.hcl", "cluster \"c\" {}\nresource \"a\" {\n  agent = \"ocf:x:Stra\xdfe\"\n}\n", "c.hcl:3:22: this letter is not UTF-8; save the file with the encoding UTF-8"},
-		{"c.hcl.json", "{\"cluster\": {\"c\xfc\": {}}}", "c.hcl.json:1:16: this letter is not UTF-8; save the file with the encoding UTF-8"},
-		{"c.hcl", "\x1b[1mcluster\x1b[0m \"c\" {}\n", "c.hcl:1:1: there is a terminal's control code here; copy the text without colours"},
+		{"c.hcl", "cluster \"c\" {}\nresource \"a\" {\n  agent = \"ocf:x:Stra\xdfe\"\n}\n", "c.hcl:3:22: this character is not valid UTF-8; save the file with the encoding UTF-8"},
+		{"c.hcl.json", "{\"cluster\": {\"c\xfc\": {}}}", "c.hcl.json:1:16: this character is not valid UTF-8; save the file with the encoding UTF-8"},
+		{"c.hcl", "\x1b[1mcluster\x1b[0m \"c\" {}\n", "c.hcl:1:1: this is a terminal control code; copy the text without colours"},
 		{"c.hcl.json", "{\"cluster\": {\"c\": {}},}", "c.hcl.json:1:22: Trailing comma in object; JSON does not permit a trailing comma after the final property in an object."},
 		{"c.hcl", "# a\u00a0b\ncluster\u00a0\"c\" {}\n", "c.hcl:2:8: this is a special space (U+00A0), as in text copied from a web page; replace each with a normal space"},
-		{"c.hcl.json", " \n", `c.hcl.json:1:1: there is nothing in it; a cluster without resources is written: cluster "NAME" {}`},
+		{"c.hcl.json", " \n", `c.hcl.json:1:1: the configuration is empty; a cluster without resources is written: cluster "NAME" {}`},
 	} {
 		_, err := Parse(Source{Name: c.name, Text: []byte(c.text)})
 		if err == nil || err.Error() != c.want {

@@ -18,7 +18,7 @@ func checkServerOptions(at string, cfg *cluster.Config, r *cluster.Resource) (ou
 			// Any failure ends the primary's epoch, and only a restart lets its copy take part again.
 			if after == settings.FailIgnore || after == settings.FailDemote || after == settings.FailBlock && action == "monitor" {
 				out = append(out, Problem{At: at, Member: "op on_fail", Text: fmt.Sprintf("on_fail = %s is not possible for the %s of ha:postgres", after, action),
-					Hint: "leave it out, also in the defaults for operations"})
+					Hint: "remove it, also from the operation defaults"})
 			}
 		}
 	}
@@ -36,13 +36,13 @@ func checkServerOptions(at string, cfg *cluster.Config, r *cluster.Resource) (ou
 	case !clone.Promotable:
 		return refuse("ha:postgres runs only as the one resource of a promotable clone", "use a postgres block")
 	case clone.PromotedMax != 1:
-		return refuse("a database has one primary, so promoted_max must be 1", "leave it out")
+		return refuse("a database has one primary, so promoted_max must be 1", "remove it")
 	case clone.Unique || clone.CloneNodeMax != 1:
-		return refuse("a node keeps one copy of a database, so globally_unique and clone_node_max are not possible", "leave them out")
+		return refuse("a node keeps one copy of a database, so globally_unique and clone_node_max are not possible", "remove them")
 	case clone.CloneMax >= 0:
 		return refuse("every node with a copy runs an instance, so clone_max is not possible", "list the nodes in nodes")
 	case clone.Notify:
-		return refuse("ha:postgres takes no notifications", "leave notify out")
+		return refuse("ha:postgres takes no notifications", "remove notify")
 	}
 	return out
 }

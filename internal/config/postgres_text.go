@@ -83,7 +83,7 @@ func (c *body) postgresValue(attr string) string {
 // checkPostgres reports what the checks of the expanded resources would miss.
 func (c *body) checkPostgres(b *postgresBlock) {
 	if c.has("nodes") && len(b.nodes) == 0 {
-		c.errorf(c.where[c.at+".nodes"], "leave nodes out to use all nodes", "%s: nodes is empty", c.at)
+		c.errorf(c.where[c.at+".nodes"], "omit nodes to use all nodes", "%s: nodes is empty", c.at)
 	}
 	if len(b.nodes) == 0 {
 		return

@@ -152,7 +152,7 @@ func (b *body) text(name string) string {
 	}
 	s, file := b.valueText(v, a.Expr.Range())
 	if file != "" {
-		b.errorf(a.Expr.Range(), "file(...) can stand for an agent's parameter only", "%s must be text", name)
+		b.errorf(a.Expr.Range(), "file(...) is allowed only for an agent's parameter", "%s must be text", name)
 	}
 	return s
 }
@@ -195,7 +195,7 @@ func (r *reader) value(e hcl.Expression) (cty.Value, bool) {
 		return v, false
 	}
 	if !v.IsWhollyKnown() || v.IsNull() {
-		r.errorf(e.Range(), "leave the name out instead", "a value is missing")
+		r.errorf(e.Range(), "omit the name instead", "a value is missing")
 		return v, false
 	}
 	return v, true

@@ -90,9 +90,9 @@ func (r *reader) place() {
 			case r.found[part] == nil:
 				r.errorf(r.where[string(at)+" "+id], nearest(part, r.ids()), "%s %q names %q, which is not defined", at, id, part)
 			case taken != "":
-				r.errorf(r.where[string(at)+" "+id], "a resource can be in one of them only", "%s %q names %q, which is already part of %q", at, id, part, taken)
+				r.errorf(r.where[string(at)+" "+id], "a resource can be in only one of them", "%s %q names %q, which is already part of %q", at, id, part, taken)
 			case !mayHold(at, r.found[part].Kind):
-				r.errorf(r.where[string(at)+" "+id], "", "%s %q cannot hold the %s %q", at, id, r.found[part].Kind, part)
+				r.errorf(r.where[string(at)+" "+id], "", "%s %q cannot contain the %s %q", at, id, r.found[part].Kind, part)
 			default:
 				r.owner[part] = id
 			}
@@ -159,7 +159,7 @@ func (b *body) known(e entry, table *settings.Table) (cluster.NVPair, bool) {
 		return cluster.NVPair{}, false
 	}
 	if e.file != "" {
-		b.errorf(e.rng, "file(...) can stand for an agent's parameter only", "%s: %s must be a plain value", b.at, e.name)
+		b.errorf(e.rng, "file(...) is allowed only for an agent's parameter", "%s: %s must be a plain value", b.at, e.name)
 		return cluster.NVPair{}, false
 	}
 	v, err := o.Canonical(e.value)
@@ -198,7 +198,7 @@ func (b *body) detection() cluster.Detection {
 		}
 	}
 	if d.Interval < 5*time.Millisecond || d.DeadTime < 3*d.Interval || d.DeadTime > 10*time.Minute {
-		b.errorf(a.Range, "interval must be at least 5ms, dead_time at least 3 intervals and at most 10m", "these detection times cannot work")
+		b.errorf(a.Range, "interval must be at least 5ms, dead_time at least 3 intervals and at most 10m", "these detection times are invalid")
 	}
 	return d
 }
@@ -236,7 +236,7 @@ func (r *reader) node(b *hcl.Block) {
 	case "remote":
 		n.Kind = cluster.NodeRemote
 	default:
-		r.errorf(c.rng, "use remote, or leave kind out", "%s: there is no kind %q", c.at, kind)
+		r.errorf(c.rng, "use remote, or omit kind", "%s: there is no kind %q", c.at, kind)
 	}
 	var pairs []cluster.NVPair
 	for _, name := range []string{"standby", "maintenance"} {

@@ -114,9 +114,9 @@ func edit(text []byte, path, expression string) ([]byte, error) {
 		return nil, errNoPath
 	case expression == "" && rest != "":
 		if near := cluster.Nearest(path, Paths(text)); near != "" {
-			return nil, fmt.Errorf("no file has set this; did you mean %s?", near)
+			return nil, fmt.Errorf("this is not set in the configuration; did you mean %s?", near)
 		}
-		return nil, errors.New("no file has set this")
+		return nil, errors.New("this is not set in the configuration")
 	case expression == "":
 		return replace(at.whole.Start.Byte, at.whole.End.Byte, ""), nil
 	case rest == "" && at.block:
@@ -137,7 +137,7 @@ func edit(text []byte, path, expression string) ([]byte, error) {
 	return replace(end, end, "\n"+added+"\n"), err
 }
 
-var errNoPath = errors.New("that is no path: write it like resource.NAME.params.KEY or cluster.OPTION")
+var errNoPath = errors.New("that is not a path: write for example resource.NAME.params.KEY or cluster.OPTION")
 
 // spellBlock writes the block that a path begins with, and in it the rest of the path.
 func spellBlock(path, expression string) (string, error) {

@@ -48,9 +48,9 @@ func TestSetByPath(t *testing.T) {
 		"resource.db.params.tokn":                  "did you mean resource.db.params.token?",
 		"resource.db=1":                            "that is a block",
 		"resource.db.agent.x=1":                    "has no parts",
-		"resource..x=1":                            "no path",
-		"port=1":                                   "no path",
-		"=1":                                       "no path",
+		"resource..x=1":                            "not a path",
+		"port=1":                                   "not a path",
+		"=1":                                       "not a path",
 	} {
 		before := Format(parsedText(t, toEdit))
 		path, value, set := strings.Cut(line, "=")

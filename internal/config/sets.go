@@ -106,7 +106,7 @@ func scoreNumber(text string) int {
 // free takes any name and value as written.
 func (b *body) free(e entry) (cluster.NVPair, bool) {
 	if e.file != "" {
-		b.errorf(e.rng, "file(...) can stand for an agent's parameter only", "%s: %s must be a plain value", b.at, e.name)
+		b.errorf(e.rng, "file(...) is allowed only for an agent's parameter", "%s: %s must be a plain value", b.at, e.name)
 	}
 	return cluster.NVPair{Name: e.name, Value: e.value}, true
 }

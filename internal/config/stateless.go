@@ -114,7 +114,7 @@ func (v *validator) takeover(at string, r *cluster.Resource, template bool) {
 
 func (v *validator) vrrpAddress(r, top *cluster.Resource, agreed *cluster.Agreed) {
 	if r != top {
-		v.add(title(r), "", fmt.Sprintf("take it out of %s; serves = \"CLONE\" ties it to a stateless clone", top.ID),
+		v.add(title(r), "", fmt.Sprintf("remove it from %s; serves = \"CLONE\" ties it to a stateless clone", top.ID),
 			"an address with takeover = \"vrrp\" cannot be in a %s: it moves by itself, without the other members", top.Kind)
 		return
 	}

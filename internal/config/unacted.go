@@ -18,11 +18,11 @@ type unacted struct {
 
 var (
 	noAccess = unacted{"`role`, and a `user` or `user_group` that names one",
-		"this gives nobody access: rules for parts of the configuration are kept, and not applied",
+		"this grants no access: Pacemaker ACLs are not supported",
 		`remove the role block, and write roles = ["viewer"], ["operator"] or ["admin"] in user and user_group`}
 	noNode = unacted{"`node` with `kind = \"remote\"`, `remote_node` in `meta`, the agent `ocf:pacemaker:remote`",
-		"there will be no node behind this connection, and what names it in a constraint does not wait for it: remote and guest nodes are kept, and not acted on yet",
-		"install ha there and let it join: beyond the voters a node is a satellite"}
+		"no node will run behind this connection, and constraints that name it do not wait for it: remote and guest nodes are not supported",
+		"install ha there and join it to the cluster; nodes beyond the voters are satellites"}
 	noBundle = unacted{"`bundle`",
 		"nothing of this bundle will be started, and what names it in a constraint does not wait for it: bundles are kept, and not acted on yet",
 		"run the container as a resource of its own, by an agent such as ocf:heartbeat:podman"}

@@ -131,7 +131,7 @@ func Judge(uses []Use, said map[string][]cluster.AgentProblem) []Problem {
 			if asked := slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return !u.MayRun(n) }); len(by[s]) < len(asked) {
 				p.Text, p.Remark = fmt.Sprintf("on %s: %s", strings.Join(by[s], ", "), s.Text), !s.Unsafe
 				if !s.Remark && !s.Unsafe {
-					p.Hint = "it runs on the others; mend that, or keep it away from there by a location with score = -infinity"
+					p.Hint = "it runs on the other nodes; fix that, or exclude the node with a location that has score = -infinity"
 				}
 			}
 			out = append(out, p)

@@ -68,7 +68,7 @@ location "power" {
 		{At: "resource db", Member: "agent", Text: "not installed", Hint: "did you mean X?"},
 		{At: "resource web", Member: "agent", Text: "enabled", Remark: true},
 		{At: "resource rep", Member: "params.minor", Text: "on alpha: no", Remark: true,
-			Hint: "it runs on the others; mend that, or keep it away from there by a location with score = -infinity"},
+			Hint: "it runs on the other nodes; fix that, or exclude the node with a location that has score = -infinity"},
 	}
 	if !slices.Equal(problems, wantProblems) {
 		t.Errorf("problems\n%+v, want\n%+v", problems, wantProblems)

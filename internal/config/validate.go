@@ -112,7 +112,7 @@ func identifier(id string, host bool) bool {
 func (v *validator) name(at, id string) {
 	switch node := strings.HasPrefix(at, "node "); {
 	case verbs[id]:
-		v.add(at, "", "choose another name", "%q is a word of the command line", id)
+		v.add(at, "", "choose another name", "%q is reserved by the command line", id)
 	case node && (len(id) > 255 || !identifier(id, true)):
 		v.add(at, "", "a name begins with a letter or digit and has letters, digits, '.', '_' and '-'", "%q cannot be a name", id)
 	case !node && (len(id) > 255 || !identifier(id, false)):
@@ -127,7 +127,7 @@ func (v *validator) resource(r *cluster.Resource) {
 		v.primitive(strings.Fields(at)[0], r)
 	}
 	if len(r.Children) == 0 && (r.Kind == cluster.Group || r.Kind == cluster.Clone) {
-		v.add(at, "", "", "it holds no resource")
+		v.add(at, "", "", "it contains no resource")
 	}
 	if r.Kind == cluster.Bundle {
 		v.bundle(at, r)
@@ -153,7 +153,7 @@ func (v *validator) primitive(kind string, r *cluster.Resource) {
 	for _, set := range r.Params {
 		for _, p := range set.Pairs {
 			if strings.HasPrefix(p.Value, cluster.HiddenValue) {
-				v.add(at, p.Name, `write the secret itself, or file("/etc/ha/NAME")`, "%s is %q, which is only shown in place of a secret", p.Name, p.Value)
+				v.add(at, p.Name, `write the secret itself, or file("/etc/ha-secrets/NAME")`, "%s is %q, which is only shown in place of a secret", p.Name, p.Value)
 			}
 		}
 	}
@@ -169,11 +169,11 @@ func (v *validator) primitive(kind string, r *cluster.Resource) {
 		ms := settings.Milliseconds(op.Interval)
 		k := key{op.Name, ms}
 		if seen[k] {
-			v.add(at, "", "give them different intervals", "operation %s with interval %q is there twice", op.Name, op.Interval)
+			v.add(at, "", "give them different intervals", "operation %s with interval %q is defined twice", op.Name, op.Interval)
 		}
 		seen[k] = true
 		if ms > 0 && op.Name != "monitor" && op.Name != "status" {
-			v.add(at, "", "leave interval out", "operation %s cannot recur", op.Name)
+			v.add(at, "", "remove interval", "operation %s cannot recur", op.Name)
 		}
 		if after := op.Attr(settings.OnFailure.Name); op.Name == "stop" && !settings.OnFail(after).ForStop() {
 			v.add(at, "", "use fence, block, ignore or restart-container", "on_fail = %q is not possible for stop", after)
@@ -205,7 +205,7 @@ func (v *validator) nodes() {
 		at := "node " + n.Name
 		v.name(at, n.Name)
 		if seen[strings.ToLower(n.Name)] {
-			v.add(at, "", "names differ in more than case", "there are two nodes of this name")
+			v.add(at, "", "names must differ in more than case", "there are two nodes of this name")
 		}
 		seen[strings.ToLower(n.Name)] = true
 		if n.Witness && n.NoVote {
@@ -251,7 +251,7 @@ func (v *validator) fencing() {
 		at := fmt.Sprintf("fencing_level %s level %d", target, l.Index)
 		if l.Attribute == "" {
 			if k := (key{target, l.Index}); seen[k] {
-				v.add(at, "", "", "the level is there twice")
+				v.add(at, "", "", "the level is defined twice")
 			} else {
 				seen[k] = true
 			}
@@ -284,7 +284,7 @@ func (v *validator) fenceDevice(d *cluster.Resource) {
 	}
 	hosts, _ := cluster.ParseFenceDevice(params)
 	if hosts.Check == settings.HostStatic && len(hosts.Hosts) == 0 && len(hosts.Map) == 0 {
-		v.add(title(d), "hosts", `write for example hosts = ["alpha", "beta"]`, "it fences nobody: pcmk_host_check is static-list, and there are no hosts")
+		v.add(title(d), "hosts", `write for example hosts = ["alpha", "beta"]`, "it has no targets: pcmk_host_check is static-list, and there are no hosts")
 	}
 }
 
@@ -296,7 +296,7 @@ func (v *validator) access() {
 	for _, t := range v.cfg.ACLTargets {
 		for _, r := range t.Roles {
 			if !roles[r] && !v.cfg.IsAccessRole(r) {
-				v.add(targetTitle(t), "roles", "take viewer, operator or admin", "role %q is not defined", r)
+				v.add(targetTitle(t), "roles", "use viewer, operator or admin", "role %q is not defined", r)
 			}
 		}
 	}

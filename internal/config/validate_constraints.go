@@ -44,7 +44,7 @@ func (v *validator) locationConstraint(l *cluster.Location) {
 	case l.Node == "" && len(l.Rules) == 0:
 		v.add(at, "", `write node = "name" or rule = "..."`, "it names neither a node nor a rule")
 	case l.Node != "" && len(l.Rules) > 0:
-		v.add(at, "rule", `say the node in the rule: "node eq name"`, "it names a node and a rule")
+		v.add(at, "rule", `name the node in the rule: "node eq name"`, "it names a node and a rule")
 	case l.Node != "" && l.Score == "" && l.Discovery == "":
 		v.add(at, "", "write for example score = 100", "score is missing")
 	}

@@ -100,7 +100,7 @@ func TestWrongVariablesAndLocals(t *testing.T) {
 			t.Errorf("%.80s: %.300v; want only %q", c.text, err, c.want)
 		}
 	}
-	if _, err := Parse(hclSource("a.hcl", x)); !strings.Contains(fmt.Sprint(err), "nothing in it") {
+	if _, err := Parse(hclSource("a.hcl", x)); !strings.Contains(fmt.Sprint(err), "is empty") {
 		t.Errorf("variables alone: %v", err)
 	}
 	const ten = "[0,1,2,3,4,5,6,7,8,9]"

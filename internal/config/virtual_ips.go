@@ -38,11 +38,11 @@ func (v *validator) virtualIPs() {
 		case served == nil:
 			v.add(at, ParamMember("serves"), nearest(ip.Serves, v.copyNames()), "serves: there is no resource, group or clone %q", ip.Serves)
 		case served == own:
-			v.add(at, ParamMember("serves"), "leave serves out: the members of a group run together", "serves: the address is a part of %s", served.ID)
+			v.add(at, ParamMember("serves"), "remove serves: the members of a group run together", "serves: the address is a part of %s", served.ID)
 		case served.Kind == cluster.Clone && served.ID != ip.Serves:
 			v.add(at, ParamMember("serves"), `write serves = "`+served.ID+`"`, "serves: %s is in a clone", ip.Serves)
 		case !ip.VRRP && own != nil && own.Kind == cluster.Clone:
-			v.add(at, ParamMember("serves"), "take the address out of "+own.ID, "serves: the address is in a clone")
+			v.add(at, ParamMember("serves"), "remove the address from "+own.ID, "serves: the address is in a clone")
 		case served.Kind == cluster.Clone && ip.Balance == "":
 			v.checksAreLocal(served, ip)
 		}
@@ -70,7 +70,7 @@ func (v *validator) balancer(at string, ip cluster.VirtualIP, agreed *cluster.Ag
 	balance, drain := ParamMember(cluster.BalanceParam), ParamMember(cluster.DrainParam)
 	if ip.Balance == "" {
 		if ip.Drain != "" {
-			v.add(at, drain, `add balance = "80 443", or leave drain out`, "drain has no effect without balance")
+			v.add(at, drain, `add balance = "80 443", or remove drain`, "drain has no effect without balance")
 		}
 		return
 	}
@@ -87,7 +87,7 @@ func (v *validator) balancer(at string, ip cluster.VirtualIP, agreed *cluster.Ag
 	}
 	switch served := agreed.ServiceOf(ip.Serves); {
 	case ip.Link == "lo":
-		v.add(at, balance, "leave link out", "an address on lo cannot be balanced")
+		v.add(at, balance, "remove link", "an address on lo cannot be balanced")
 	case ip.Serves == "" || served != nil && (served.Kind != cluster.Clone || served.Promotable || served.VRRP):
 		v.add(at, balance, "set serves to the clone of the servers", "balance needs serves to name a clone that is not promotable")
 	}

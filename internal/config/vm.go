@@ -29,7 +29,7 @@ func (v *validator) vms() {
 		}
 		limit, _ := options.Timeout(r, "stop")
 		if needed := v.cfg.VMTimeout(r, "stop"); limit < needed {
-			v.add(at, "", "leave the timeout out, or lower shutdown_timeout",
+			v.add(at, "", "remove the timeout, or lower shutdown_timeout",
 				"the stop's timeout is %s, but shutdown_timeout and powering off need %s", settings.DurationText(limit), settings.DurationText(needed))
 		}
 	})

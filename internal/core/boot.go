@@ -213,9 +213,9 @@ func (c *Core) awaits(m *cluster.Member) string {
 	case v.Heard && v.Packet.Lineage != c.identity.Lineage.ID:
 		return m.Name + " has another history of this cluster"
 	case v.Heard && !c.follows(&v.Packet):
-		return m.Name + " knows more than this node"
+		return m.Name + " has a newer log than this node"
 	case v.Heard:
-		return m.Name + " does not hear this node"
+		return m.Name + " does not receive this node's heartbeats"
 	case apart:
 		return m.Name + " is up with another history of this cluster, and its heartbeats do not arrive"
 	case s.Sign == event.SignOurs, s.Sign == event.SignIdle:
@@ -227,15 +227,15 @@ func (c *Core) awaits(m *cluster.Member) string {
 	case s.Sign == event.SignRefuses:
 		return m.Name + " is up, ha is not running there"
 	case s.Sign == event.SignForeign && s.Cluster == c.state.Config.Name:
-		return fmt.Sprintf("at the address of %s a node of another cluster called %s answers, too: was it made anew without this node?", m.Name, s.Cluster)
+		return fmt.Sprintf("at the address of %s a node of another cluster called %s answers, too: was it recreated without this node?", m.Name, s.Cluster)
 	case s.Sign == event.SignForeign:
 		return fmt.Sprintf("at the address of %s a node of the cluster %s answers", m.Name, s.Cluster)
 	case power == "off":
 		return m.Name + " has no power"
 	case power == "on":
-		return m.Name + " has power, and gives no sign of life"
+		return m.Name + " has power, but does not respond"
 	}
-	return m.Name + " gives no sign of life"
+	return m.Name + " does not respond"
 }
 
 // canEnd tells whether a fence device surely ends a member's boot.

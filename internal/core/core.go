@@ -119,7 +119,7 @@ func New(o Options) (*Core, error) {
 	}
 	id := o.Stored.Identity
 	if id.Node != "" && id.Node != o.Node {
-		return nil, fmt.Errorf("start core: the stored state is that of node %s, this is %s: put the right disk or file in its place, or remove it, and this node joins afresh", id.Node, o.Node)
+		return nil, fmt.Errorf("start core: the stored state is that of node %s, this is %s: put the right disk or file in its place, or remove it, so that this node rejoins", id.Node, o.Node)
 	}
 	if o.Format == 0 {
 		o.Format = cluster.Format

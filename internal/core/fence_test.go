@@ -97,7 +97,7 @@ func TestHeardThoughOff(t *testing.T) {
 // TestWordsToAHelperMayBeLost: each is repeated until it is answered, so that nobody
 // waits for as long as the call could last.
 func TestWordsToAHelperMayBeLost(t *testing.T) {
-	for _, lost := range []string{"the question", "the word to go", "the answer"} {
+	for _, lost := range []string{"the question", "the permission to call", "the answer"} {
 		t.Run(lost, func(t *testing.T) {
 			calls := 0
 			var w *world
@@ -126,7 +126,7 @@ func TestWordsToAHelperMayBeLost(t *testing.T) {
 				return slices.ContainsFunc(w.log, func(l string) bool { return strings.Contains(l, "reboot c, attempt 1 b") })
 			})
 			switch lost {
-			case "the word to go":
+			case "the permission to call":
 				w.run(4500 * time.Microsecond) // b is ready, and a majority has confirmed
 				fallthrough
 			case "the question":

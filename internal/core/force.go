@@ -40,7 +40,7 @@ type order struct {
 func (c *Core) forceQuorum(id uint64, r *event.Request) {
 	refusal := c.mayNotForce()
 	if refusal == nil && c.order != nil {
-		refusal = refuse(cluster.RefusedConflict, "it is under way")
+		refusal = refuse(cluster.RefusedConflict, "it is already in progress")
 	}
 	if refusal != nil {
 		c.out.Replies = append(c.out.Replies, event.Reply{ID: id, Err: refusal})
@@ -71,18 +71,18 @@ func (c *Core) askSilent(o *order) bool {
 func (c *Core) mayNotForce() *event.Refusal {
 	switch {
 	case c.lead.active || c.leaderHeard():
-		return refuse(cluster.RefusedConflict, "there is quorum: nothing has to be forced")
+		return refuse(cluster.RefusedConflict, "the cluster has quorum: there is nothing to force")
 	case c.boot.removed != "" || c.removed(c.identity.RaftID) || c.state.Member(c.self.Node) == nil:
-		return refuse(cluster.RefusedConflict, "%s is no member any more: empty its state and let it join", c.self.Node)
+		return refuse(cluster.RefusedConflict, "%s is no longer a member: empty its state, and join it again", c.self.Node)
 	case c.fork != nil:
-		return refuse(cluster.RefusedConflict, "it is under way")
+		return refuse(cluster.RefusedConflict, "it is already in progress")
 	case !c.hearsPossibleVoter():
 		return refuse(cluster.RefusedUnsafe, "%s has vote = false and reaches no node that may vote: force quorum on one of those; if all are gone permanently, form a new cluster and restore a backup", c.self.Node)
 	case c.frozen():
 		return refuse(cluster.RefusedUnsafe, "%s; decide which one to keep, and stop the other first", c.partedWhy)
 	}
 	if who := c.knowsMore(); who != "" {
-		return refuse(cluster.RefusedConflict, "%s knows more than %s: force quorum there", who, c.self.Node)
+		return refuse(cluster.RefusedConflict, "%s has a newer log than %s: force quorum there", who, c.self.Node)
 	}
 	return nil
 }
@@ -190,7 +190,7 @@ func (c *Core) leftOut(o *order) (done bool, refusal *event.Refusal) {
 			continue // it will vote, or be let in
 		}
 		if who := c.hearer(name); who != "" {
-			return true, refuse(cluster.RefusedUnsafe, "%s still hears %s: it is not off; cut its power and repeat", who, name)
+			return true, refuse(cluster.RefusedUnsafe, "%s still receives heartbeats from %s, so it is not off; power it off and try again", who, name)
 		}
 		s := c.boot.signs[name]
 		if s == nil || s.at < o.since {
@@ -204,11 +204,11 @@ func (c *Core) leftOut(o *order) (done bool, refusal *event.Refusal) {
 		case event.SignAsks:
 			continue // it is up, and wants to be let in: what it holds stays its own until it has reported
 		case event.SignRefuses:
-			return true, refuse(cluster.RefusedUnsafe, "%s is up, and ha is not running there: start it there first, it may know more than %s; or switch it off, and repeat", name, c.self.Node)
+			return true, refuse(cluster.RefusedUnsafe, "%s is up, and ha is not running there: start it there first, it may have a newer log than %s; or power it off, and try again", name, c.self.Node)
 		case event.SignForeign:
-			return true, refuse(cluster.RefusedUnsafe, "at the address of %s a node of another cluster answers, called %s: if the cluster was made anew, empty the state of %s and let it join; if not, switch that node off, or give it another address, and repeat", name, s.Cluster, c.self.Node)
+			return true, refuse(cluster.RefusedUnsafe, "at the address of %s a node of another cluster answers, called %s: if the cluster was recreated, empty the state of %s and let it join; if not, power that node off, or give it another address, and try again", name, s.Cluster, c.self.Node)
 		case event.SignOurs, event.SignIdle:
-			return true, refuse(cluster.RefusedUnsafe, "%s answers on its port: it is not off; cut its power and repeat", name)
+			return true, refuse(cluster.RefusedUnsafe, "%s responds on its port, so it is not off; power it off and try again", name)
 		}
 		o.off = append(o.off, name)
 	}
@@ -218,7 +218,7 @@ func (c *Core) leftOut(o *order) (done bool, refusal *event.Refusal) {
 	if slices.ContainsFunc(c.state.Members, func(m cluster.Member) bool { return c.signOf(m.Name).Sign == event.SignAsks }) {
 		return done, nil
 	}
-	return done, refuse(cluster.RefusedConflict, "every member is heard: they will elect a leader by themselves")
+	return done, refuse(cluster.RefusedConflict, "every member is reachable: they will elect a leader automatically")
 }
 
 // mayBeLost says what people give up with those who are left out.
@@ -231,7 +231,7 @@ func (c *Core) mayBeLost(off []string) string {
 	if self != nil && (self.State == cluster.NodeOffline || self.State == cluster.NodeLeaving) {
 		since = fmt.Sprintf("since %s left at %s", c.self.Node, self.Since.Format(time.DateTime))
 	}
-	return fmt.Sprintf("what %s agreed to, and what services wrote there, %s", strings.Join(off, " and "), since)
+	return fmt.Sprintf("the changes that %s committed, and the data that services wrote there, %s", strings.Join(off, " and "), since)
 }
 
 // lastKnown is the time of the newest thing that this node's state knows of.

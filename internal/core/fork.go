@@ -88,7 +88,7 @@ func (c *Core) forkCommands() []cluster.Command {
 	if f.Tiebreaker { // That proves nothing about the other node: the leader declares it lost like any other.
 		return append(commands, c.tiebreakerEvent(f))
 	}
-	reason := cmp.Or(f.Reason, "lost by the other of two voters")
+	reason := cmp.Or(f.Reason, "the other node of two lost its heartbeats")
 	if f.Result == cluster.FencingConfirmed {
 		reason = "quorum was forced"
 		commands = append(commands, cluster.Command{Event: &cluster.Event{Kind: "quorum", Severity: "error", Node: c.self.Node,
@@ -121,7 +121,7 @@ func (c *Core) forkCommands() []cluster.Command {
 		}
 		if f.Result != cluster.FencingConfirmed {
 			commands = append(commands, cluster.Command{Event: &cluster.Event{Kind: "fencing", Node: name, Cause: m.Incarnation.Cause(), Stage: "fence", Took: f.Took,
-				Text: fmt.Sprintf("%s was fenced: that was the vote, %s goes on alone", name, c.self.Node)}})
+				Text: fmt.Sprintf("%s was fenced, so %s has quorum and continues alone", name, c.self.Node)}})
 		}
 	}
 	return commands

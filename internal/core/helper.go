@@ -23,7 +23,7 @@ func (c *Core) orderedCall(m *event.Message) {
 	}
 	switch {
 	case call.Caller != c.self.Node || call.Target.Node == c.self.Node && call.Action != "on" && !call.Asks():
-		refuse("nobody cuts himself off")
+		refuse("a node cannot fence itself")
 	case call.Asks() && i < 0:
 		c.helping = append(c.helping, &help{call: call, from: m.From, term: m.Term, begun: true})
 		c.out.Fences = append(c.out.Fences, call)
@@ -39,7 +39,7 @@ func (c *Core) orderedCall(m *event.Message) {
 		// repeated, or of before: nothing is called twice
 	case c.helping[i].term != m.Term || c.now.Boot-c.helping[i].ready > 2*c.detector.Times().Dead:
 		c.helping[i].answer, c.helping[i].done = &answer, c.now.Boot
-		refuse("the word to go came too late")
+		refuse("the permission to call the device came too late")
 	default:
 		c.helping[i].begun = true
 		c.trace("calls %s to %s %s for %s", call.Device, call.Action, call.Target.Node, m.From.Node)

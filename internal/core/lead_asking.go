@@ -29,7 +29,7 @@ func (c *Core) asksAgain(a *cluster.Admit) *event.Refusal {
 	if m.Off() || m.State == cluster.NodeLost {
 		return nil
 	}
-	return refuse(cluster.RefusedConflict, "%s counts as online still: if its state is lost it is let in shortly; if another host has its name, or a copy of its disk, stop that one", m.Name)
+	return refuse(cluster.RefusedConflict, "%s is still considered online: if it has lost its state, it rejoins shortly; if another host has its name or a copy of its disk, stop that host", m.Name)
 }
 
 // asks tells whether a member has asked to be let in a moment ago, this leader or, before it
@@ -68,10 +68,10 @@ func (c *Core) reviewOff(m *cluster.Member, v heartbeat.View) {
 	}
 	alarm := cluster.Event{
 		Kind: "alarm", Severity: "error", Node: m.Name,
-		Text: fmt.Sprintf("%s was confirmed off, yet it is heard in the same boot: who confirmed that is not to be trusted", m.Name),
+		Text: fmt.Sprintf("%s was confirmed off, but is still running in the same boot: the confirmation was wrong", m.Name),
 	}
 	if strings.HasPrefix(m.Reason, cluster.WatchdogWaited) { // A node that has stopped everything in time is not reset.
-		alarm.Severity, alarm.Text = "warning", fmt.Sprintf("%s was recovered after its watchdog's waiting time, and is heard again without a reboot: it resets itself now", m.Name)
+		alarm.Severity, alarm.Text = "warning", fmt.Sprintf("%s was recovered after its watchdog's waiting time, and is reachable again without a reboot: it resets itself now", m.Name)
 	}
 	for i := range c.state.Fencings {
 		f := &c.state.Fencings[i]

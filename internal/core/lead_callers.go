@@ -84,7 +84,7 @@ func (c *Core) mayHelp(m *cluster.Member, device string) bool {
 func (c *Core) orderCall(call event.FenceCall) {
 	m := c.state.Member(call.Caller)
 	if m == nil {
-		c.fenceOrdered(call, event.FenceResult{Error: call.Caller + " is no member"})
+		c.fenceOrdered(call, event.FenceResult{Error: call.Caller + " is not a member"})
 		return
 	}
 	o := &deviceCall{call: call, to: m.Incarnation, until: c.now.Mono + 2*c.detector.Times().Dead}
@@ -112,7 +112,7 @@ func (c *Core) keepOrders() {
 		case gone:
 			text = o.call.Caller + " is gone"
 		case !o.begun && (m.Incarnation != o.to || !c.peer(m.Name).Reachable):
-			text = o.call.Caller + " is not heard"
+			text = o.call.Caller + " is unreachable"
 		case c.now.Mono >= o.until:
 			text = o.call.Caller + " did not answer in time"
 		default:

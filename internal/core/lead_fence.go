@@ -53,7 +53,7 @@ func (c *Core) tooMany(node string) bool {
 		return true // the membership is about to get smaller
 	}
 	c.alarm("too many fencings", node, fmt.Sprintf(
-		"%s is not fenced: at most %d nodes are fenced before the membership is smaller (fencing_max_nodes); look for a common cause, or fence it yourself: ha fence %s", node, limit, node))
+		"%s is not fenced: at most %d nodes are fenced before the membership shrinks (fencing_max_nodes); look for a common cause, or fence it yourself: ha fence %s", node, limit, node))
 	return true
 }
 
@@ -89,7 +89,7 @@ func (c *Core) leadFencing() {
 			}
 			if m.WatchdogTimeout == 0 && !c.state.Agreed().OnlyStateless() && (!c.state.Agreed().Fencing || len(fencing.Routes(c.state, m.Name, c.fenceAction())) == 0) {
 				c.alarm("unfenceable/"+m.Incarnation.Cause(), m.Name, fmt.Sprintf(
-					"%s is lost and no device can fence it: what it ran is not recovered; make sure that it is off, then say: ha fence confirm %s", m.Name, m.Name))
+					"%s is lost and no device can fence it, so its services are not recovered; verify that it is off, then run: ha fence confirm %s", m.Name, m.Name))
 			}
 		}
 	}

@@ -48,7 +48,7 @@ func (c *Core) offline(m *cluster.Member) {
 			break
 		}
 		list := strings.Join(held, ", ")
-		why = fmt.Sprintf("%s cannot leave: it still holds %s, which did not stop; stop it by hand there, then say: ha resource cleanup", m.Name, list)
+		why = fmt.Sprintf("%s cannot leave: it still holds %s, which did not stop; stop it manually there, then run: ha resource cleanup", m.Name, list)
 	case !c.mayLeave(m):
 		return
 	case c.raft.IsVoter(m.RaftID) && len(c.raft.Conf().GetVoters()) > 1:

@@ -167,7 +167,7 @@ func (c *Core) reviewSameLife(m *cluster.Member, v heartbeat.View) {
 		}
 	case cluster.NodeOffline:
 		if !v.Packet.Leaving {
-			c.join(m.Incarnation, "heard again after it had stopped everything")
+			c.join(m.Incarnation, "reachable again after it had stopped all services")
 		}
 	case cluster.NodeJoining:
 		c.askFor(m)

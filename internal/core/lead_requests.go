@@ -76,7 +76,7 @@ func (c *Core) carryOut(p proposal) *event.Refusal {
 		c.confirmThen(func() { c.answer(p, event.Reply{Index: index}) })
 		return nil
 	}
-	return refuse(cluster.RefusedInvalid, "the request asks for nothing")
+	return refuse(cluster.RefusedInvalid, "the request is empty")
 }
 
 // proposeFor proposes commands in the name of who asked.
@@ -99,7 +99,7 @@ func (c *Core) proposeFor(p proposal, asked ...cluster.Command) *event.Refusal {
 		err = c.raft.Propose(data)
 	}
 	if err != nil {
-		return refuse(cluster.RefusedNoLeader, "the change was not taken: %v; repeat it", err)
+		return refuse(cluster.RefusedNoLeader, "the change was not accepted: %v; try again", err)
 	}
 	return nil
 }
@@ -120,7 +120,7 @@ func (c *Core) carryOutCommands(p proposal) *event.Refusal {
 		case x.Outbox != nil:
 		case x.Replication != nil && x.Replication.Doubt == "" && x.Replication.From == p.from:
 		case c.state.Stop != nil && x.Stop == nil && x.Forget == nil && x.Event == nil && x.Attribute == nil:
-			return refuse(cluster.RefusedConflict, "%s: nothing is changed until it has started again (to take that back: ha cluster start)", c.state.Stop)
+			return refuse(cluster.RefusedConflict, "%s: nothing is changed until it has started again (to cancel that: ha cluster start)", c.state.Stop)
 		case x.Config != nil, x.Admit != nil, x.Remove != nil, x.Forget != nil, x.Attribute != nil, x.Access != nil, x.Keys != nil, x.Drill != nil,
 			x.Ticket != nil, x.TicketAttribute != nil, x.Token != nil, x.Move != nil, x.MoveDone != nil, x.Event != nil, x.Called != nil, x.Restart != nil,
 			x.Replication != nil && x.Replication.Doubt == "" && (x.Replication.Forget || x.Replication.Change.ByAdministrator()):
@@ -162,7 +162,7 @@ func (c *Core) mayGrow(name string) *event.Refusal {
 	if !quorum.Reached(len(away), voted) {
 		return nil
 	}
-	return refuse(cluster.RefusedUnsafe, "most nodes are away (%s) and would not know of %s: bring them back first, or say that they are gone for good: ha node remove %s",
+	return refuse(cluster.RefusedUnsafe, "most nodes are offline (%s) and would not know of %s: bring them back first, or remove those that are gone permanently: ha node remove %s",
 		strings.Join(away, ", "), name, away[0])
 }
 
@@ -178,13 +178,13 @@ func (c *Core) carryOutFence(p proposal) *event.Refusal {
 	case m == nil:
 		return refuse(cluster.RefusedNotFound, "there is no node %s", f.Node)
 	case !c.state.Agreed().Fencing:
-		return refuse(cluster.RefusedUnsafe, "fencing is switched off in the configuration")
+		return refuse(cluster.RefusedUnsafe, "fencing is disabled in the configuration")
 	case !byDevice && !c.state.WatchdogFences(m, action):
-		return refuse(cluster.RefusedNotFound, "no fence device can %s %s: configure one, or cut its power by hand and say: ha fence confirm %s", action, f.Node, f.Node)
+		return refuse(cluster.RefusedNotFound, "no fence device can %s %s: configure one, or power it off manually and run: ha fence confirm %s", action, f.Node, f.Node)
 	case f.Node == c.self.Node:
 		// The next leader is asked anew.
 		if !c.transferToAny() {
-			return refuse(cluster.RefusedConflict, "%s leads and nobody can take over: it cannot fence itself", f.Node)
+			return refuse(cluster.RefusedConflict, "%s is the leader, and no other node can take over: it cannot fence itself", f.Node)
 		}
 		return nil
 	}
@@ -215,7 +215,7 @@ func (c *Core) carryOutConfirm(p proposal) *event.Refusal {
 	case m.Off() && !m.Cut && !m.Detached:
 		return refuse(cluster.RefusedConflict, "%s is %s already", name, m.State)
 	case name == c.self.Node:
-		return refuse(cluster.RefusedUnsafe, "%s is up: it answers this", name)
+		return refuse(cluster.RefusedUnsafe, "%s is up: it is handling this request", name)
 	}
 	if who := c.hearer(name); who != "" {
 		return stillHeard(who, name)
@@ -236,7 +236,7 @@ func (c *Core) carryOutConfirm(p proposal) *event.Refusal {
 }
 
 func stillHeard(who, name string) *event.Refusal {
-	return refuse(cluster.RefusedUnsafe, "%s still hears %s: it is not off; cut its power and repeat", who, name)
+	return refuse(cluster.RefusedUnsafe, "%s still receives heartbeats from %s, so it is not off; power it off and try again", who, name)
 }
 
 func (c *Core) carryOutTransfer(p proposal) *event.Refusal {
@@ -255,7 +255,7 @@ func (c *Core) carryOutTransfer(p proposal) *event.Refusal {
 			return nil
 		}
 		if !c.canLead(m.RaftID) {
-			return refuse(cluster.RefusedConflict, "%s cannot lead: it must vote, be heard and have the whole log", name)
+			return refuse(cluster.RefusedConflict, "%s cannot become the leader: it must be a reachable voter with the complete log", name)
 		}
 		c.raft.Transfer(m.RaftID)
 	}

@@ -106,13 +106,13 @@ func (c *Core) keepLeaving() {
 	case c.hasLeft() && c.detached():
 		// The next daemon has to find that on the disk, or it would stop the services.
 		if commit, _ := c.raft.Synced(); commit >= l.left {
-			c.end("left the cluster; what is in maintenance or unmanaged runs on")
+			c.end("left the cluster; unmanaged resources and those in maintenance keep running")
 		}
 	case l.restart:
 		if c.raft.Leads() && c.lead.active && c.now.Mono-l.at < c.detector.Times().Dead && c.nodeCanLead(nil) {
 			return
 		}
-		c.exit(event.Exit{Reason: "restart: services go on"})
+		c.exit(event.Exit{Reason: "restarting; services keep running"})
 	case (c.lead.active || c.leaderHeard() && !c.raft.Leads()) && !c.frozen() && !l.unled: // then no leader has anything stopped
 		l.led = c.now.Mono
 		if l.alone {
@@ -123,13 +123,13 @@ func (c *Core) keepLeaving() {
 	case c.now.Mono-l.led < max(leaveAlone, 5*c.detector.Times().Dead) && !l.unled:
 	case !l.alone:
 		l.alone = true
-		c.trace("no leader can let this node go: it stops everything by itself")
+		c.trace("no leader is reachable: this node stops its services by itself")
 		c.restrain()
 		c.takeExecutor()
 	case c.nothingRuns() && c.executor.Idle():
-		c.exit(event.Exit{Reason: "stopped everything, but no leader could be told"})
+		c.exit(event.Exit{Reason: "stopped all services, but could not notify a leader"})
 	case c.executor.Idle() && c.executor.Lost(): // nobody is there who could say what to look for
-		c.exit(event.Exit{Reason: "stopped what is known here; the records of this boot were lost, so more may go on running"})
+		c.exit(event.Exit{Reason: "stopped what is known here; the records of this boot were lost, so more may still be running"})
 	}
 }
 
@@ -161,7 +161,7 @@ func (c *Core) followLife() {
 	}
 	if m.State == cluster.NodeFenced && m.Incarnation.Boot == c.self.Boot {
 		// What this node ran may run elsewhere: only another boot takes part again.
-		c.exit(event.Exit{Code: 1, Reset: true, Reason: fmt.Sprintf("the cluster holds this boot of %s for off (%s)", c.self.Node, m.Reason)})
+		c.exit(event.Exit{Code: 1, Reset: true, Reason: fmt.Sprintf("the cluster considers this boot of %s to be off (%s)", c.self.Node, m.Reason)})
 		return
 	}
 	if c.state.MustReset(m) && m.Incarnation.Boot == c.self.Boot {

@@ -73,7 +73,7 @@ func (c *Core) meet(p *heartbeat.Packet) {
 	why, over := c.compare(p)
 	switch {
 	case over:
-		c.exit(event.Exit{Code: 1, Rejoin: true, History: p.Lineage, Reason: "the cluster went on without this node, led by " + p.Node})
+		c.exit(event.Exit{Code: 1, Rejoin: true, History: p.Lineage, Reason: "the cluster continued without this node, led by " + p.Node})
 	case why != "":
 		c.part(p.Node, parting{lineage: p.Lineage, why: why})
 	}
@@ -160,7 +160,7 @@ func (c *Core) sayParted() {
 	if first.told {
 		what = fmt.Sprintf("%s hears a node that has another history of this cluster", nodes[0])
 	}
-	c.partedWhy = what + ": each side has gone on without the other; what runs goes on, but this side starts, moves and fences nothing as long as it hears the other"
+	c.partedWhy = what + ": split brain, each side has continued without the other; services keep running, but this side starts, moves and fences nothing while it can reach the other"
 }
 
 // reunite ends that, once the other history is heard no more.

@@ -141,7 +141,7 @@ func (c *Core) refuseHeard() {
 
 // unanswered is what is known of a request that a leader has taken and not answered.
 func unanswered() *event.Refusal {
-	return &event.Refusal{Kind: cluster.RefusedTimeout, Text: "the leader did not answer in time: the outcome is unknown, look at the state and repeat if needed"}
+	return &event.Refusal{Kind: cluster.RefusedTimeout, Text: "the leader did not respond in time, so the outcome is unknown: check the status, and try again if needed"}
 }
 
 // expireRequests gives up those that took too long.
@@ -155,7 +155,7 @@ func (c *Core) expireRequests() {
 		if q.leader == 0 {
 			refusal = &event.Refusal{Kind: cluster.RefusedNoLeader, Text: "there is no leader: is a majority of the voters up and connected? See: ha status"}
 			if q.wish.Confirm != "" {
-				refusal.Text += "; to go on without a majority, as the last one of a pair: ha quorum force"
+				refusal.Text += "; to continue without a majority, as the last node of two: ha quorum force"
 			}
 		}
 		c.out.Replies = append(c.out.Replies, event.Reply{ID: q.id, Err: refusal})
@@ -166,7 +166,7 @@ func (c *Core) expireRequests() {
 // dropRequests answers all that are left when the core ends.
 func (c *Core) dropRequests(reason string) {
 	for _, q := range c.requests.list {
-		c.out.Replies = append(c.out.Replies, event.Reply{ID: q.id, Err: refuse(cluster.RefusedTimeout, "this node's daemon ends (%s): the outcome is unknown, ask again on another node", reason)})
+		c.out.Replies = append(c.out.Replies, event.Reply{ID: q.id, Err: refuse(cluster.RefusedTimeout, "this node's daemon is exiting (%s), so the outcome is unknown: try again on another node", reason)})
 	}
 	c.requests.list = nil
 }

@@ -141,7 +141,7 @@ func TestConfirmIsRefusedWithoutALeader(t *testing.T) {
 	w.cut[[2]string{"a", "d"}], w.cut[[2]string{"d", "a"}] = true, true
 	w.run(3 * time.Second)
 	r := w.request("a", event.Request{Confirm: "d"})
-	if r.Err == nil || r.Err.Kind != cluster.RefusedUnsafe || !strings.Contains(r.Err.Text, "c still hears d") {
+	if r.Err == nil || r.Err.Kind != cluster.RefusedUnsafe || !strings.Contains(r.Err.Text, "c still receives heartbeats from d") {
 		t.Errorf("a confirms d, which c hears: %v", r.Err)
 	}
 }

@@ -84,7 +84,7 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	if !api.Await(ctx, d, led) {
-		return nil, errors.New("this node knows no leader just now: ask another member, or try again")
+		return nil, errors.New("this node knows no leader at the moment: ask another member, or try again")
 	}
 	state, _ := d.State()
 	if err := keys.CheckName(request.Node); err != nil {
@@ -113,7 +113,7 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 	case peer == request.Node:
 		known := state.Member(peer)
 		if hash := keys.Hash(conn.ConnectionState().PeerCertificates[0]); known == nil || (known.CertHash != "" && known.CertHash != hash) {
-			return nil, fmt.Errorf("%s is no member any more: 'ha token' on a member makes a token to join anew", peer)
+			return nil, fmt.Errorf("%s is no longer a member: run 'ha token' on a member to get a token for rejoining", peer)
 		}
 	default:
 		return nil, errors.New("a node joins with a token, or with its own certificate")
@@ -206,7 +206,7 @@ func (d *Daemon) newMember(request *joinRequest, addresses []netip.Addr, state *
 		known = known || (t.Hash == token.Hash() && t.Expires.After(time.Now()))
 	}
 	if !known {
-		return errors.New("the token is unknown, used or too old: 'ha token' on a member makes a new one")
+		return errors.New("the token is unknown, used or expired: 'ha token' on a member creates a new one")
 	}
 	for _, m := range state.Members {
 		if m.Name != request.Node && strings.EqualFold(m.Name, request.Node) {

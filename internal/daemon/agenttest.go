@@ -28,7 +28,7 @@ func (d *Daemon) testAgent(ctx context.Context, by string, t *client.AgentTest) 
 	case l == nil:
 		return nil, stopped()
 	case !d.testing.TryLock():
-		return nil, errors.New("another test runs there")
+		return nil, errors.New("another test is running there")
 	}
 	defer d.testing.Unlock()
 	state, _ := d.State()
@@ -159,10 +159,10 @@ func mayTest(s *cluster.State, local *event.Local, op *event.Operation, now time
 		return h.Resource == "" || (&cluster.Config{Resources: []cluster.Resource{*s.Config.FindResource(h.Resource)}}).FindResource(op.Resource) != nil
 	}
 	if !slices.ContainsFunc(s.Config.Holds(), covers) {
-		return refusal(cluster.RefusedUnsafe, "the cluster has to leave %s alone for the %s that a %s may take: first say 'ha resource maintenance %[1]s'", op.Resource, op.Timeout, op.Action)
+		return refusal(cluster.RefusedUnsafe, "the cluster must not manage %s for the %s that a %s may take: first run 'ha resource maintenance %[1]s'", op.Resource, op.Timeout, op.Action)
 	}
 	if slices.ContainsFunc(local.InFlight, func(o string) bool { return strings.HasPrefix(o, op.Name+"_") && strings.HasSuffix(o, "_0") }) {
-		return fmt.Errorf("the cluster still works on %s: say 'ha wait', and repeat", op.Resource)
+		return fmt.Errorf("the cluster is still working on %s: run 'ha wait', and try again", op.Resource)
 	}
 	if op.Action == "stop" || op.Action == "demote" {
 		return nil
@@ -173,7 +173,7 @@ func mayTest(s *cluster.State, local *event.Local, op *event.Operation, now time
 			continue
 		}
 		if m.State != cluster.NodeOnline && !m.Off() {
-			return refusal(cluster.RefusedUnsafe, "%s is %s, so nobody knows whether %s runs there", m.Name, m.State, op.Resource)
+			return refusal(cluster.RefusedUnsafe, "%s is %s, so it is unknown whether %s runs there", m.Name, m.State, op.Resource)
 		}
 		exclusive := s.Exclusive(op.Instance)
 		granted := slices.ContainsFunc(s.Grants, func(g cluster.Grant) bool {

@@ -536,7 +536,7 @@ func TestRefusedBringUp(t *testing.T) {
 		t.Errorf("a node joined twice: %v", err)
 	}
 	third := newNode(t, 17712, 3)
-	if _, err := third.run("join", member, "--token", good, "--node", third.name, "--link", third.links[0]); err == nil || !strings.Contains(err.Error(), "unknown, used or too old") {
+	if _, err := third.run("join", member, "--token", good, "--node", third.name, "--link", third.links[0]); err == nil || !strings.Contains(err.Error(), "token is unknown, used or") {
 		t.Errorf("a token was used twice: %v", err)
 	}
 }

@@ -79,7 +79,7 @@ func (l *life) copyConfiguration() {
 		changed := l.d.Changed()
 		err := l.d.copies.write(l.d.root)
 		if err != nil && !failed {
-			l.d.log.Error("the configuration is not written down", "error", err)
+			l.d.log.Error("cannot save the copy of the configuration", "error", err)
 		}
 		failed = err != nil
 		select {

@@ -58,10 +58,10 @@ func readCredentials(root Root, node string) (*credentials, error) {
 		err = errors.Join(err, readJSON(root.key(clusterKeys), set.Ring))
 	}
 	if errors.Is(missing, fs.ErrPermission) {
-		return nil, fmt.Errorf("read the node's keys: %w; become root", missing)
+		return nil, fmt.Errorf("read the node's keys: %w; run this as root", missing)
 	}
 	if missing != nil {
-		return nil, fmt.Errorf("read the node's keys: %w; bring them back from a copy, or empty %s and %s and join anew ('ha token' on a member)", missing, filepath.Dir(root.settings()), filepath.Dir(root.state()))
+		return nil, fmt.Errorf("read the node's keys: %w; restore them from a copy, or empty %s and %s and join again ('ha token' on a member)", missing, filepath.Dir(root.settings()), filepath.Dir(root.state()))
 	}
 	c.authority.Store(authority)
 	c.shared.Store(set)

@@ -142,7 +142,7 @@ type diskFault struct{ error }
 func (d *Daemon) noteDiskFault(cause error) {
 	text := fmt.Sprintf("it ended at %s because it cannot use the disk that holds %s: %v\n", time.Now().Format(time.DateTime), d.root.path("var/lib/ha"), cause)
 	if err := errors.Join(os.MkdirAll(d.root.run(), 0o755), writeFile(client.ExitNote(d.root.Socket()), []byte(text), 0o644)); err != nil {
-		d.log.Warn("clients cannot learn why this daemon ends", "error", err)
+		d.log.Warn("cannot record for clients why this daemon exits", "error", err)
 	}
 }
 

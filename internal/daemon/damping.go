@@ -73,7 +73,7 @@ func (d *Daemon) countDamped(ctx context.Context, s *cluster.State, seen map[str
 		wait := delays[name] - now.Sub(seen[name].since)
 		if wait <= 0 {
 			if reply := d.Request(ctx, event.Request{Commands: changes[name], By: "damping"}); reply.Err != nil {
-				d.log.Warn("a damped attribute does not count yet", "attribute", name, "error", reply.Err)
+				d.log.Warn("a damped attribute is not in effect yet", "attribute", name, "error", reply.Err)
 			}
 			wait = attributePause // until the state shows it
 		}

@@ -47,7 +47,7 @@ type Settings struct {
 }
 
 // ErrNoCluster says that the host belongs to no cluster yet.
-var ErrNoCluster = errors.New("this host belongs to no cluster: 'ha init' makes a new one, 'ha join' adds the host to one")
+var ErrNoCluster = errors.New("this host belongs to no cluster: 'ha init' creates one, 'ha join' adds the host to one")
 
 // ReadSettings reads the node's settings.
 func ReadSettings(root Root) (*Settings, error) {

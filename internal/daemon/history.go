@@ -88,7 +88,7 @@ func (d *Daemon) reportGaps(ctx context.Context, seen time.Time) {
 		} else if lacked = true; long && (!noted || slack > 0) {
 			noted, slack = true, 0
 			if err := os.WriteFile(path, []byte(seen.UTC().Format(time.RFC3339Nano)), 0o600); err != nil {
-				d.log.Warn("the time without quorum will not outlast this daemon", "error", err)
+				d.log.Warn("cannot save the time without quorum", "error", err)
 			}
 		}
 		select {

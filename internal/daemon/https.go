@@ -18,7 +18,7 @@ func (r Root) Authority() string { return r.path("etc/ha", authorityCertificate)
 // publishAuthority writes that file. The cluster works without it.
 func (d *Daemon) publishAuthority() {
 	if err := writeFile(d.root.Authority(), d.credentials.shared.Load().Bundle(), 0o644); err != nil {
-		d.log.Warn("clients of the API find no certificate of the cluster's authority here", "error", err)
+		d.log.Warn("cannot write the CA certificate for API clients", "error", err)
 	}
 }
 

@@ -176,7 +176,7 @@ func Join(ctx context.Context, root Root, o JoinOptions) (*Joined, error) {
 // token pins.
 func checkPin(token keys.Token, shown []*x509.Certificate) error {
 	if len(shown) < 2 {
-		return errors.New("it is no member of a cluster")
+		return errors.New("it is not a member of a cluster")
 	}
 	authority := shown[len(shown)-1]
 	if !token.Pinned(authority) {

@@ -32,7 +32,7 @@ func warns(n *node, code string) (string, error) {
 // cluster again.
 func TestClusterStop(t *testing.T) {
 	nodes := makeCluster(t, 17715, 3)
-	if out, err := nodes[1].run("cluster", "stop", "--yes"); err != nil || !strings.Contains(out, "everything has stopped") {
+	if out, err := nodes[1].run("cluster", "stop", "--yes"); err != nil || !strings.Contains(out, "all services have stopped") {
 		t.Errorf("ha cluster stop: %q, %v", out, err)
 	}
 	for _, n := range nodes {
@@ -82,7 +82,7 @@ func TestRemovedNodeSaysSo(t *testing.T) {
 		}
 		return err
 	})
-	if _, err := gone.run("quorum", "force", "--yes"); err == nil || !strings.Contains(err.Error(), "is no member any more") {
+	if _, err := gone.run("quorum", "force", "--yes"); err == nil || !strings.Contains(err.Error(), "is no longer a member") {
 		t.Errorf("ha quorum force on a removed node: %v", err)
 	}
 	if err := online(nodes[:2]...); err != nil {

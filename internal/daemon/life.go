@@ -301,7 +301,7 @@ func (l *life) watchCarriers() {
 			l.post(event.LinkChanged{Link: i, Carrier: up})
 		})
 		if err != nil {
-			l.d.log.Error("carriers are not watched for a while", "error", err)
+			l.d.log.Error("carrier monitoring is interrupted", "error", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -363,7 +363,7 @@ func (l *life) writeDown() {
 
 func (l *life) writeMembers(members []cluster.Member) {
 	if err := writeMembers(l.d.root, members); err != nil {
-		l.d.log.Error("the members are not written down", "error", err)
+		l.d.log.Error("cannot save the list of members", "error", err)
 	}
 }
 

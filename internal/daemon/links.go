@@ -28,13 +28,13 @@ func (d *Daemon) changeLinks(ctx context.Context, by string, c *client.LinkChang
 		return settings.Links, nil
 	}
 	if err := d.CheckSuccessor(ctx, d.options.Program); err != nil {
-		return nil, fmt.Errorf("its daemon could not start anew: %w", err)
+		return nil, fmt.Errorf("its daemon could not restart: %w", err)
 	}
 	if err := d.mayUse(settings.Links); err != nil || c.DryRun {
 		return settings.Links, err
 	}
 	if !slices.Equal(c.From, d.settings.Links) || !d.relinking.CompareAndSwap(false, true) {
-		return nil, errors.New("somebody else changes its links: see 'ha link list'")
+		return nil, errors.New("another change of its links is in progress: see 'ha link list'")
 	}
 	err = d.announce(ctx, cluster.Event{Kind: "node", Details: cluster.Ordered(by), Text: fmt.Sprintf("%s changes the links of %s to %s", by, settings.Node, strings.Join(settings.Links, ", "))})
 	if err == nil {
@@ -68,7 +68,7 @@ func (d *Daemon) mayUse(links []string) error {
 			stays = stays || links[k] == view.Addresses[k] && view.Up(m.Name, k)
 		}
 		if !stays {
-			return refusal(cluster.RefusedUnsafe, "no other link works between %s and %s, so one of them would be fenced: mend one first, or add one with 'ha link add'", view.Node, m.Name)
+			return refusal(cluster.RefusedUnsafe, "no other link works between %s and %s, so one of them would be fenced: repair one first, or add one with 'ha link add'", view.Node, m.Name)
 		}
 	}
 	known := config.CheckMembers(&state.Config, state.Members)

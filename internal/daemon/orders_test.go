@@ -81,7 +81,7 @@ func TestOrdersDoWhatTheirPreviewsSay(t *testing.T) {
 		order client.Order
 		want  string
 	}{
-		{admin, client.Order{Do: "apply", Draft: &draft}, "409 somebody has applied"},
+		{admin, client.Order{Do: "apply", Draft: &draft}, "409 another configuration was applied"},
 		{admin, client.Order{Do: "apply", Draft: &client.Draft{Text: "\nresource {"}}, "400 cluster.hcl:2"},
 		{admin, client.Order{Do: "apply"}, "400 apply needs a draft"},
 		{admin, client.Order{Do: "rollback", Revision: 9999}, "404"},

@@ -45,7 +45,7 @@ func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit)
 		d.log.Warn("the last configuration that this node knew is kept", "file", d.root.Configuration())
 	}
 	if len(now.running) > 0 {
-		d.log.Warn("services go on meanwhile", "resources", now.running)
+		d.log.Warn("services keep running in the meantime", "resources", now.running)
 	}
 	request := joinRequest{Node: d.settings.Node, Links: d.settings.Links, Version: d.options.Version, Format: cluster.Format, Boot: d.boot, History: exit.History}
 	gaveUp := false
@@ -71,7 +71,7 @@ func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit)
 		}
 		if policy, lease := d.alone(members); !gaveUp && policy != "" && time.Since(now.since) > lease {
 			gaveUp = true
-			d.log.Error("nobody has let this node in: it does what a node without quorum does", "policy", policy)
+			d.log.Error("no member has admitted this node: applying the no_quorum policy", "policy", policy)
 			if policy == "fence" && len(now.running) > 0 {
 				d.reset("quorum is lost, and the policy is to fence")
 			}
@@ -108,7 +108,7 @@ func (d *Daemon) stopServices(ctx context.Context) (left []string) {
 		Results: func(r event.Result) { results <- r }, Fenced: func(event.FenceCalled) {},
 	})
 	if err != nil {
-		d.log.Error("services go on: what runs cannot be read", "error", err)
+		d.log.Error("services keep running: their records cannot be read", "error", err)
 		return agent.OnFile(d.root.run(), d.boot)
 	}
 	defer runner.Close()
@@ -140,7 +140,7 @@ func (d *Daemon) stopServices(ctx context.Context) (left []string) {
 			result = wait(op.ID)
 		}
 		if result.ID != op.ID || result.Code != cluster.CodeOK || result.Status != cluster.StatusDone {
-			d.log.Error("a service goes on: it did not stop", "resource", op.Name, "reason", result.Reason)
+			d.log.Error("a service did not stop, and keeps running", "resource", op.Name, "reason", result.Reason)
 			left = append(left, op.Name)
 			continue
 		}

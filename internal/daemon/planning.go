@@ -42,10 +42,10 @@ func (s *scheduling) run(l *life) {
 		began := time.Now()
 		plan, err := scheduler.Schedule(r.Config, r.Status, r.Now.Local(), scheduler.Options{}) // rules read the clock on this wall
 		if err != nil {
-			l.d.log.Error("no plan could be made", "error", err)
+			l.d.log.Error("planning failed", "error", err)
 		}
 		if took := time.Since(began); took > time.Second {
-			l.d.log.Warn("planning took long", "took", took)
+			l.d.log.Warn("planning was slow", "took", took)
 		}
 		l.post(event.Scheduled{ID: r.ID, Plan: plan, Err: err})
 	}

@@ -44,7 +44,7 @@ func (d *Daemon) request(ctx context.Context, r event.Request) event.Reply {
 }
 
 func stopped() *event.Refusal {
-	return &event.Refusal{Kind: cluster.RefusedNoLeader, Text: "this node is not taking part in the cluster just now: try again, or ask another node"}
+	return &event.Refusal{Kind: cluster.RefusedNoLeader, Text: "this node is not participating in the cluster at the moment: try again, or ask another node"}
 }
 
 // ask gives the core a request.

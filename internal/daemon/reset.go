@@ -50,5 +50,5 @@ func resetBySysrq(proc string) error {
 	if _, err := trigger.WriteString("b"); err != nil {
 		return fmt.Errorf("reset by sysrq: %w", err)
 	}
-	return errors.New("reset by sysrq: the kernel goes on")
+	return errors.New("reset by sysrq: the kernel is still running")
 }

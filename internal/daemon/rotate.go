@@ -112,7 +112,7 @@ func checkAbsent(members []cluster.Member, away []string) error {
 	for _, m := range members {
 		if absent(m) && !slices.Contains(away, m.Name) {
 			return refusal(cluster.RefusedUnsafe, "%s is %s, and as a member it would get the new keys when it returns\n"+
-				"if it is in safe hands: ha keys rotate --away %[1]s\nif it was stolen or is gone for good, first: ha node remove %[1]s", m.Name, m.State)
+				"if it is still trusted: ha keys rotate --away %[1]s\nif it was stolen or is gone permanently, first run: ha node remove %[1]s", m.Name, m.State)
 		}
 	}
 	return nil

@@ -34,7 +34,7 @@ func (d *Daemon) serveAPI() (func() error, error) {
 	serve := func(socket net.Listener) {
 		serving.Go(func() {
 			if err := server.Serve(socket); !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) {
-				d.log.Error("the API is not served any more", "error", err)
+				d.log.Error("the API server has stopped", "error", err)
 			}
 		})
 	}
@@ -91,12 +91,12 @@ func (d *Daemon) keepSocket(socket net.Listener, serve func(net.Listener), ended
 		next, err := d.listenAPI()
 		if err != nil {
 			if !failed {
-				d.log.Error("the API's socket has vanished and cannot be made anew", "error", err)
+				d.log.Error("the API's socket was deleted and cannot be recreated", "error", err)
 			}
 			failed = true
 			continue
 		}
-		d.log.Warn("the API's socket had vanished and is made anew", "path", d.root.Socket())
+		d.log.Warn("the API's socket was deleted and has been recreated", "path", d.root.Socket())
 		serve(next)
 		socket.Close()
 		socket, failed = next, false

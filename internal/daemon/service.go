@@ -91,9 +91,9 @@ func StartBackground(ctx context.Context, root Root) error {
 		}
 		select {
 		case err := <-ended:
-			return fmt.Errorf("the daemon ended at once (%v); see %s", err, root.Log())
+			return fmt.Errorf("the daemon exited at once (%v); see %s", err, root.Log())
 		case <-ctx.Done():
-			return fmt.Errorf("the daemon does not answer; see %s", root.Log())
+			return fmt.Errorf("the daemon does not respond; see %s", root.Log())
 		case <-time.After(20 * time.Millisecond):
 		}
 	}

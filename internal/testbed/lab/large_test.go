@@ -35,7 +35,7 @@ func TestSeventeenNodes(t *testing.T) {
 	})
 	labtest.Eventually(t, patience, "a satellite objects", func() bool {
 		said := ha("fence", "confirm", "--yes", lost)
-		return strings.Contains(said, "still hears "+lost) && !slices.ContainsFunc(voters(s), func(v string) bool { return strings.Contains(said, v+" still") })
+		return strings.Contains(said, "still receives heartbeats from "+lost) && !slices.ContainsFunc(voters(s), func(v string) bool { return strings.Contains(said, v+" still") })
 	})
 	must(t, l.Crash(lost))
 	labtest.Eventually(t, patience, "the word is taken", func() bool {

@@ -56,13 +56,13 @@ func TestLastHostOfAStoppedCluster(t *testing.T) {
 	var out string
 	labtest.Eventually(t, patience, "quorum is forced where most is known", func() bool {
 		stdout, stderr, err := l.Output(t.Context(), "host1", "ha", "quorum", "force", "--yes")
-		if err != nil && strings.Contains(stderr, "host2 knows more than host1") {
+		if err != nil && strings.Contains(stderr, "host2 has a newer log than host1") {
 			stdout, _, err = l.Output(t.Context(), "host2", "ha", "quorum", "force", "--yes")
 		}
 		out = stdout
 		return err == nil
 	})
-	if !strings.Contains(out, "left out: host3") || !strings.Contains(out, "what host3 agreed to") {
+	if !strings.Contains(out, "left out: host3") || !strings.Contains(out, "the changes that host3 committed") {
 		t.Errorf("ha quorum force says %q", out)
 	}
 	await(t, l, "the service runs on one of them", func(s *client.Status) bool { return slices.Contains([]string{"host1", "host2"}, lab.ServedBy(s)) })

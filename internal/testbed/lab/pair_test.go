@@ -147,7 +147,7 @@ func TestPairWithoutWorkingFenceDevice(t *testing.T) {
 	}
 	labtest.Output(t, l, other, "ha", "quorum", "force", "--yes")
 	await(t, l, "the service runs on "+other, func(s *client.Status) bool { return lab.ServedBy(s) == other })
-	if _, stderr, err := l.Output(t.Context(), other, "ha", "quorum", "force", "--yes"); err == nil || !strings.Contains(stderr, "there is quorum") {
+	if _, stderr, err := l.Output(t.Context(), other, "ha", "quorum", "force", "--yes"); err == nil || !strings.Contains(stderr, "has quorum") {
 		t.Errorf("quorum was forced where there is: %s", stderr)
 	}
 	if events := labtest.Output(t, l, other, "ha", "events", "--last", "100"); !strings.Contains(events, "forced quorum on "+other) {

@@ -113,7 +113,7 @@ func TestNoQuorumPolicies(t *testing.T) {
 func TestForcedQuorum(t *testing.T) {
 	l := formWith(t, 3, "", powerOfEach([]string{"host1", "host2", "host3"}, nil))
 	before := awaitWhole(t, l)
-	if _, stderr, err := l.Output(t.Context(), "host1", "ha", "quorum", "force", "--yes"); err == nil || !strings.Contains(stderr, "there is quorum") {
+	if _, stderr, err := l.Output(t.Context(), "host1", "ha", "quorum", "force", "--yes"); err == nil || !strings.Contains(stderr, "has quorum") {
 		t.Fatalf("quorum was forced where there is: %s", stderr)
 	}
 	must(t, l.Crash("host2"))
@@ -242,7 +242,7 @@ func TestFencingLevels(t *testing.T) {
 		t.Fatalf("the service is on %v though %s is not known to be off", found, active)
 	}
 	third := otherThan(l, active, other)
-	if _, stderr, err := l.Output(t.Context(), other, "ha", "fence", "confirm", third, "--yes"); err == nil || !strings.Contains(stderr, "still hears "+third) {
+	if _, stderr, err := l.Output(t.Context(), other, "ha", "fence", "confirm", third, "--yes"); err == nil || !strings.Contains(stderr, "still receives heartbeats from "+third) {
 		t.Errorf("%s, which is heard, was confirmed to be off: %v, %s", third, err, stderr)
 	}
 	labtest.Output(t, l, other, "ha", "fence", "confirm", active, "--yes")

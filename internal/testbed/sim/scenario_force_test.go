@@ -26,11 +26,11 @@ func lastNeverReturns(s *stage) {
 	s.crash(3)
 	s.begin(1, 2)
 	s.never(30, "they go on by themselves", func() bool { return s.leader() > 0 })
-	if r := s.wish(1, event.Request{ForceQuorum: true}); r.Err == nil || !strings.Contains(r.Err.Text, "n2 knows more") {
+	if r := s.wish(1, event.Request{ForceQuorum: true}); r.Err == nil || !strings.Contains(r.Err.Text, "n2 has a newer log") {
 		t.Errorf("%v: force quorum on n1: %+v", s, r)
 	}
 	r := s.wish(2, event.Request{ForceQuorum: true, Ask: true})
-	if r.Err != nil || len(r.Off) != 1 || !strings.Contains(r.Text, "what n3 agreed to") || !strings.Contains(r.Text, "since n2 left at") {
+	if r.Err != nil || len(r.Off) != 1 || !strings.Contains(r.Text, "the changes that n3 committed") || !strings.Contains(r.Text, "since n2 left at") {
 		t.Errorf("%v: what would be lost: %+v", s, r)
 	}
 	s.force(2)

@@ -113,7 +113,7 @@ func TestForceOnANodeWithoutVote(t *testing.T) {
 		s.crash(1, 2)
 		s.heal(3)
 		s.pass(10)
-		s.refused(s.wish(3, event.Request{ForceQuorum: true}), cluster.RefusedConflict, "n4 knows more")
+		s.refused(s.wish(3, event.Request{ForceQuorum: true}), cluster.RefusedConflict, "n4 has a newer log")
 		s.force(4)
 		s.await(60, "n3 is the only voter", func() bool { return s.alone(3) && s.served() })
 	})

@@ -42,7 +42,7 @@ func (s *stage) cutFrom(n int, others ...int) {
 // stillHeard checks that people's word was refused since one host hears another.
 func (s *stage) stillHeard(r event.Reply, by, n int) {
 	s.t.Helper()
-	if want := s.host(by).name + " still hears " + s.host(n).name; r.Err == nil || !strings.Contains(r.Err.Text, want) {
+	if want := s.host(by).name + " still receives heartbeats from " + s.host(n).name; r.Err == nil || !strings.Contains(r.Err.Text, want) {
 		s.t.Errorf("%v: the answer is %v, want: %s", s, r.Err, want)
 	}
 }
