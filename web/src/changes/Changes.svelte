@@ -14,7 +14,7 @@
 <h1>Changes</h1>
 <p class="soft">
   {live.caller?.role === 'admin'
-    ? 'Nothing is applied before you have seen what it would do.'
+    ? 'Every change is previewed before it is applied.'
     : 'Only an admin changes the configuration. Values that may be secret are hidden.'}
 </p>
 <div class="columns">

@@ -74,7 +74,7 @@
 {#if draft}
   <p class="bar" onclickcapture={() => (mistakes = [])}>
     {#if draft.of !== running.of}
-      <span class="note warn" role="alert">Somebody has applied another change since you began.</span>
+      <span class="note warn" role="alert">Another change was applied since you began editing.</span>
       <button class="primary" onclick={catchUp}>Merge it into my draft</button>
     {:else if live.status.trial}
       First confirm or roll back the last change.
@@ -85,7 +85,7 @@
 {/if}
 {#if admin}
   <small>
-    Edit it here, or paste a file. Numbered marks stand for secrets, and keep them. Comments are not kept. If you keep a
+    Edit it here, or paste a file. Secrets appear as numbered placeholders. Comments are not kept. If you keep a
     cluster.hcl, put the change there as well.
   </small>
 {/if}

@@ -18,7 +18,7 @@
   <details bind:open>
     <summary>
       <b>{former.revision}</b>
-      {former.note || former.change || 'the oldest that is kept'}
+      {former.note || former.change || 'the oldest stored revision'}
       <small>{moment(former.time)}{former.by ? `, by ${former.by}` : ''}</small>
     </summary>
     {#if open}<Answer to={changes}>{#snippet children(changes)}<Diff {changes} first={2} />{/snippet}</Answer>{/if}

@@ -61,7 +61,7 @@
         <screen.View />
         {#snippet failed(error, retry)}
           <p class="note bad" role="alert">
-            This screen cannot be drawn: {error.message} <button onclick={retry}>Try again</button>
+            This screen cannot be displayed: {error.message} <button onclick={retry}>Try again</button>
           </p>
         {/snippet}
       </svelte:boundary>

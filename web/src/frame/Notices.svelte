@@ -25,7 +25,7 @@
 <section aria-label="Notices" class:doubt={live.stale || !quorate}>
   {#if live.stale}
     <p class="lost" role="alert">
-      <b>Not live.</b> This is how it was at {moment(live.time)}, when {node} last answered. Trying all nodes…
+      <b>Not live.</b> The data is from {moment(live.time)}, when {node} last answered. Trying all nodes…
       {#if relayed}Does <code>ha web</code> still run?{:else}<a href={href({ about: 'session' })}>
           Your browser may have to accept their certificates.
         </a>{/if}

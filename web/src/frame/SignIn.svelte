@@ -17,7 +17,7 @@
 <main>
   <b class="soft">Linux-HA</b>
   {#if session.token || session.busy}
-    <h1>{live.stale ? 'No node answers yet. Trying on…' : 'Connecting…'}</h1>
+    <h1>{live.stale ? 'No node responds yet. Retrying…' : 'Connecting…'}</h1>
   {:else}
     <h1>Sign in</h1>
     {#if session.notice}<p class="note" role="alert">{session.notice}</p>{/if}

@@ -25,7 +25,7 @@ export async function signIn(secret) {
     localStorage.setItem(key, JSON.stringify({ token, limited }));
     Object.assign(session, stored());
   } catch (error) {
-    session.notice = error instanceof Refusal ? error.message : 'This node does not answer.';
+    session.notice = error instanceof Refusal ? error.message : 'This node does not respond.';
     if (!secret && error.status === 401) session.notice = 'Paste an address or a token first.';
   }
   session.busy = false;

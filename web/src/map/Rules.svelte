@@ -27,10 +27,10 @@
       <section>
         <h2>What depends on what</h2>
         {#if arrows > MOST_ARROWS}
-          <p class="soft">These are too many to draw. Find a service to see its own.</p>
+          <p class="soft">There are too many rules to draw. Search for a service to see its rules.</p>
         {:else}
           {#await import('./Graph.svelte') then { default: Graph }}<Graph {rules} />{:catch}<p class="soft">
-              The node that has the drawing does not answer.
+              The node that draws the diagram does not respond.
             </p>{/await}
         {/if}
       </section>

@@ -64,7 +64,7 @@
 <section>
   <h3>Afterwards</h3>
   {#if plan.drill}
-    <Effects effects={plan.afterwards} none="It stays where the drill has taken it." />
+    <Effects effects={plan.afterwards} none="It stays on its new node." />
   {:else if plan.risks}
     <Some items={plan.risks} first={3} children={warnings} />
   {:else}
@@ -74,7 +74,7 @@
 
 {#if plan.warnings}
   <section>
-    <h3>Worth knowing</h3>
+    <h3>Notes</h3>
     <Some items={plan.warnings} first={3} children={warnings} />
   </section>
 {/if}

@@ -27,7 +27,7 @@
     try {
       plan = await preview(order);
     } catch (error) {
-      trouble = error instanceof Refusal ? error.message : 'The node does not answer. Nothing was done.';
+      trouble = error instanceof Refusal ? error.message : 'The node does not respond. Nothing was done.';
       if (onmistakes && error.mistakes?.length) {
         dialog?.close();
         onmistakes(error.mistakes);
@@ -47,7 +47,7 @@
       trouble =
         error instanceof Refusal
           ? error.message
-          : 'No answer has come. It may have been done: look at the timeline before you repeat it.';
+          : 'No response. The request may have succeeded: check the timeline before you repeat it.';
       [plan, busy] = [undefined, false];
       cancel?.focus();
       if (error.status === 412) look(trouble);
@@ -71,7 +71,7 @@
   {#if kind.means}<p class="soft">{kind.means}</p>{/if}
   {#if trouble}<p class="note bad" role="alert">{trouble}</p>{/if}
   <div aria-live="polite" aria-busy={busy}>
-    {#if plan}<Consequences {plan} />{:else if busy}<p class="soft">Working out what this would do…</p>{/if}
+    {#if plan}<Consequences {plan} />{:else if busy}<p class="soft">Computing the preview…</p>{/if}
   </div>
   <div class="bar buttons">
     {#if plan && kind.deadline}

@@ -11,7 +11,7 @@ class Desk {
 
 export const desk = new Desk();
 
-const hold = { label: 'Ends by itself', flag: '--for', times: [30 * MINUTE, 2 * HOUR, 8 * HOUR, 24 * HOUR] };
+const hold = { label: 'Ends automatically', flag: '--for', times: [30 * MINUTE, 2 * HOUR, 8 * HOUR, 24 * HOUR] };
 const trial = {
   label: 'Roll back unless confirmed',
   flag: '--confirm-within',
@@ -31,7 +31,7 @@ export function describe(order) {
     ban: {
       title: `Ban ${resource} from ${node}`,
       command: `resource ban ${resource} ${node}`,
-      means: 'It is refused if no other node would take the resource.',
+      means: 'It is refused if no other node can run the resource.',
       deadline: hold,
     },
     clear: {
@@ -88,7 +88,7 @@ export function describe(order) {
     'maintenance-off': {
       title: `End maintenance of ${whom}`,
       command: scope ? `${scope} ready ${whom}` : 'maintenance off',
-      means: 'What was started or stopped by hand meanwhile is not known yet, and is put right as well.',
+      means: 'The preview omits manual starts and stops during the maintenance. The cluster corrects those too.',
     },
     fence: {
       title: `Fence ${node}`,
@@ -100,7 +100,8 @@ export function describe(order) {
     'fence-confirm': {
       title: `Confirm that ${node} is off`,
       command: `fence confirm ${node}`,
-      means: 'The cluster believes you. If the node still runs, its services will run twice, and data may be lost.',
+      means:
+        'The cluster cannot verify this. If the node is still running, its services will run twice, and data may be lost.',
       oath: `I have made sure that ${node} is off`,
       admin: true,
       danger: true,

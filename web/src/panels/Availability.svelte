@@ -25,7 +25,7 @@
         <span class="grow">
           Last drill{#if drill}<small>{moment(drill.begun)} {drill.error}</small>{/if}
         </span>
-        {drill ? (drill.result ? `${drill.result}, ${span(drill.outage)}` : 'under way') : 'none'}
+        {drill ? (drill.result ? `${drill.result}, ${span(drill.outage)}` : 'in progress') : 'none'}
       </li>
     </ul>
   </section>

@@ -13,7 +13,7 @@
 <p>
   <Mark is={{ works: 'ok', unknown: 'off' }[device.state] ?? 'warn'} />
   {device.state}{device.error ? `: ${device.error}` : ''}
-  <small>{device.agent}{device.watched_on ? `, watched on ${list(device.watched_on)}` : ''}</small>
+  <small>{device.agent}{device.watched_on ? `, monitored on ${list(device.watched_on)}` : ''}</small>
 </p>
 <Failures resource={device.id} failures={failuresOf(live.status, [device.id])} />
 <Without fault="device:{device.id}" />

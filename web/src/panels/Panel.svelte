@@ -51,7 +51,7 @@
   {:else if kind === 'session'}
     <Session />
   {:else}
-    <p class="soft">The cluster has nothing of this name now.</p>
+    <p class="soft">Nothing in the cluster has this name.</p>
   {/if}
 </svelte:element>
 

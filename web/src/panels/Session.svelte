@@ -38,13 +38,13 @@
     {#each live.status.nodes as { name }}
       <li>
         {#if !reached.has(name)}
-          <Mark is="busy" /><span><b>{name}</b> is being asked…</span>
+          <Mark is="busy" /><span><b>{name}</b> is being contacted…</span>
         {:else if reached.get(name)}
           <Mark is="ok" /><span><b>{name}</b> answers</span>
         {:else}
           <Mark is="warn" />
           <span class="grow">
-            <b>{name}</b> is not reached{#each relayed ? [] : ways(name) as url}<a
+            <b>{name}</b> is unreachable{#each relayed ? [] : ways(name) as url}<a
                 class="way"
                 href={url}
                 target="_blank"

@@ -14,7 +14,7 @@
     {#if path.works}Yes, by {list(path.devices) || 'its watchdog'}, in {path.basis === 'guessed' ? '≈ ' : ''}{span(
         path.takes,
       )}{:else}No: {path.why}{/if}
-    <small>{path.proven ? `Last proven ${distance(path.proven)} ago` : 'Never proven by a real fencing'}</small>
+    <small>{path.proven ? `Last tested ${distance(path.proven)} ago` : 'Never tested by a real fencing'}</small>
   {:else if cluster.stateless}
     <span class="soft">Not needed: all services are stateless</span>
   {:else}

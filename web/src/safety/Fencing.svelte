@@ -41,8 +41,8 @@
   </ul>
 </section>
 <section>
-  <h2>Fencings lately</h2>
-  <Events events={live.events.filter((e) => e.kind === 'fencing')} first={6} none="None is among the kept events." />
+  <h2>Recent fencing actions</h2>
+  <Events events={live.events.filter((e) => e.kind === 'fencing')} first={6} none="None in the event log." />
 </section>
 
 <style>

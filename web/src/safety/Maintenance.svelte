@@ -18,7 +18,7 @@
     const stuck = scenario?.effects?.filter(lasting) ?? [];
     if (node.state !== 'online') return ['off', `It is ${nodeState(node).text}.`, node.reason];
     if (!scenario || cluster.readiness.behind) return ['off', 'Not known now.'];
-    if (!scenario.quorate) return ['warn', 'Better not: the others need its vote.', scenario.then];
+    if (!scenario.quorate) return ['warn', 'No: quorum needs its vote.', scenario.then];
     if (stuck.length)
       return [
         'warn',

@@ -13,7 +13,7 @@
   </header>
   {#if outages.length > 1}
     {#await import('./Plot.svelte') then { default: Plot }}<Plot {outages} {from} />{:catch}<p class="soft">
-        The node that has the plot does not answer.
+        The node that draws the plot does not respond.
       </p>{/await}
   {/if}
   <Some items={outages.toReversed()} first={6} none="No service was down in this period.">

@@ -60,7 +60,7 @@
       <div>
         <section>
           <h2>Failovers from lost nodes</h2>
-          <Some items={failovers?.toReversed()} first={5} none="No node was lost in this time.">
+          <Some items={failovers?.toReversed()} first={5} none="No node was lost in this period.">
             {#snippet children(failovers)}
               {#each failovers as failover, i (failover.cause + failover.began)}<Failover
                   {failover}
@@ -78,7 +78,7 @@
         </section>
         <section>
           <h2>Events{suffix}</h2>
-          <Events events={upToMoment(live.events)} first={14} none="None is kept of this time." />
+          <Events events={upToMoment(live.events)} first={14} none="No events are stored for this period." />
         </section>
       </div>
     </div>

@@ -36,7 +36,7 @@
         {/snippet}
       </Some>
       {#if skipped}<small>
-          {skipped} cases are left out in a cluster of this size. The map simulates any that you choose.
+          {skipped} cases were skipped because of the cluster's size. The map simulates any that you choose.
         </small>{/if}
     {/snippet}
   </Answer>

@@ -38,7 +38,7 @@
           ? 'all services are stateless'
           : broken.length
             ? `not ${list(broken)}`
-            : `${proven || 'none'} proven by a real fencing`,
+            : `${proven || 'none'} tested by a real fencing`,
       },
     ];
   }
