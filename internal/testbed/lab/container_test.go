@@ -196,10 +196,10 @@ func TestContainerImages(t *testing.T) {
 	c.apply()
 	c.serve("one - -")
 	c.shows("ha config show", shopImage+"@sha256:")
-	c.shows("ha config diff --exit-code "+containerConfig+" && ha config show >/root/shown.hcl && ha apply --yes /root/shown.hcl", "no change")
-	c.apply("no change")
+	c.shows("ha config diff --exit-code "+containerConfig+" && ha config show >/root/shown.hcl && ha apply --yes /root/shown.hcl", "no configuration changes")
+	c.apply("no configuration changes")
 	c.on(lab.Client, "kill -STOP $(cat /run/registry.pid)")
-	c.apply("no change", "keeps its digest")
+	c.apply("no configuration changes", "keeps its digest")
 	c.on(lab.Client, "kill -CONT $(cat /run/registry.pid)")
 
 	// No spare has the image: that is reported, and a failover starts nothing until one has it.
@@ -209,7 +209,7 @@ func TestContainerImages(t *testing.T) {
 	c.await("host1", "ha status", "host2 could not start shop: it lacks its image (dial tcp")
 	c.await("host1", "ha ready || echo unready", "unready")
 	c.shows("ha ready", "lacks its image", "exit 3")
-	c.apply("no change", "keeps its digest")
+	c.apply("no configuration changes", "keeps its digest")
 	c.shows("ha node standby host1; ha wait; ha status", "no node has")
 	c.serve("- - -")
 	c.must(c.StartRegistry(ctx, password))
