@@ -221,7 +221,7 @@ func (m *migration) why(ctx context.Context, err error) error {
 		return context.Cause(ctx)
 	case explain(err) == errNotResponding:
 		return fmt.Errorf("%w on %s", errNotResponding, m.host.Node)
-	case m.tunnel.lost.Load():
+	case m.destination.briefly(func() error { _, err := m.destination.ConnectGetLibVersion(); return err }) != nil:
 		return fmt.Errorf("the connection to libvirt on %s was lost", m.target)
 	case refusal.Code == uint32(libvirt.ErrMigrateUnsafe):
 		return fmt.Errorf("%w; if all nodes do share its disks, set migration_unsafe = true", err)

@@ -18,7 +18,6 @@ type tunnel struct {
 	listener *net.UnixListener
 	remote   net.Conn
 	local    atomic.Pointer[net.UnixConn]
-	lost     atomic.Bool // the target's side has ended the connection
 	closing  atomic.Bool
 	copying  sync.WaitGroup
 }
@@ -47,11 +46,9 @@ func (t *tunnel) serve() {
 	}
 	t.copying.Go(func() {
 		io.Copy(t.remote, local)
-		t.closing.Store(true)
 		t.remote.Close()
 	})
 	io.Copy(local, t.remote)
-	t.lost.Store(!t.closing.Load())
 }
 
 // uri is libvirt's name for the target.
