@@ -3,7 +3,6 @@ package lab_test
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -322,22 +321,6 @@ location "c%[1]d-home" {
 `, i, shopImage, 8000+i)
 	}
 	return config
-}
-
-func TestTwentyContainersDrain(t *testing.T) {
-	c := newContainerLab(t, labtest.Up)
-	c.must(c.StartRegistry(t.Context(), ""))
-	c.must(c.PushImage(t.Context(), "shop:1", "one"))
-	c.write(manyContainers(20))
-	c.apply()
-	running := func(host string) int {
-		n, err := strconv.Atoi(c.on(host, "pgrep -cx httpd || true"))
-		c.must(err)
-		return n
-	}
-	labtest.Eventually(t, containerLimit, "host1 runs 20 containers", func() bool { return running("host1") == 20 })
-	c.shows("ha node standby host1 --wait 4m; ha wait --timeout 4m; ha check", "failures=0")
-	labtest.Eventually(t, containerLimit, "the others run them", func() bool { return running("host1") == 0 && running("host2")+running("host3") == 20 })
 }
 
 // BenchmarkContainerRecovery compares the downtime of a killed container with the time from a

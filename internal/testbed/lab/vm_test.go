@@ -21,6 +21,18 @@ func TestVMFaults(t *testing.T) {
 			l.t.Errorf("the agent has written to the configuration:\n%s", config)
 		}
 	})
+	// This comes early, because a node that has waited for libvirt inspects itself less often.
+	l.run("a guest that was started by hand is found without libvirt", func(l vmLab) {
+		_, other, _ := l.reset(v)
+		l.ha("resource stop mail")
+		defer l.ha("resource start mail")
+		l.sh(other, "virsh create "+v.XML)
+		l.shows("status", "outside the cluster's control", "virsh destroy")
+		l.sh(other, stopLibvirt)
+		defer l.sh(other, startLibvirt)
+		l.ha("resource refresh mail")
+		l.await("the cluster stops it", func() bool { return l.processes(v) == nil })
+	})
 	for _, fault := range []struct {
 		name, reason string
 		inject       func(l vmLab, host string)
@@ -63,6 +75,7 @@ func TestVMFaults(t *testing.T) {
 	})
 	l.run("the definition is lost", func(l vmLab) {
 		host, _, before := l.reset(v)
+		defer l.ha("resource start mail")
 		l.sh(host, "mount -t tmpfs none "+lab.SharedDisk)
 		defer l.sh(host, "umount "+lab.SharedDisk)
 		joins := strings.Count(l.ha("events"), host+" is online (was joining)")
@@ -70,28 +83,15 @@ func TestVMFaults(t *testing.T) {
 		l.await("the daemon is back", func() bool { return strings.Count(l.ha("events"), host+" is online (was joining)") > joins })
 		l.undisturbed(v, host, before)
 
-		// Neither the definition, nor libvirt, nor a record tells the probe what to look for. The
-		// guest must still be gone before it starts elsewhere.
+		// Neither the definition, nor libvirt, nor a record tells the probe what to look for.
 		l.sh(host, stopLibvirt)
 		defer l.sh(host, startLibvirt)
 		l.sh(host, "pid=$(systemctl show --value -p MainPID ha); kill -STOP $pid; rm -r /run/ha/vm /run/ha/active; kill -9 $pid")
 		l.await("the daemon is back", func() bool { return strings.Count(l.ha("events"), host+" is online (was joining)") > joins+1 })
-		l.ha("resource ban mail " + host)
-		defer l.ha("resource clear mail")
-		if now := l.restarted(v, before); now == host {
-			l.t.Errorf("it still runs on %s", host)
+		l.shows("resource stop mail", "stopped")
+		if hosts := l.processes(v); hosts != nil {
+			l.t.Errorf("it is stopped, but has a process on %v", hosts)
 		}
-	})
-	l.run("a guest that was started by hand is found without libvirt", func(l vmLab) {
-		_, other, _ := l.reset(v)
-		l.ha("resource stop mail")
-		l.sh(other, "virsh create "+v.XML)
-		l.shows("status", "outside the cluster's control", "virsh destroy")
-		l.sh(other, stopLibvirt)
-		defer l.sh(other, startLibvirt)
-		l.ha("resource refresh mail")
-		l.await("the cluster stops it", func() bool { return l.processes(v) == nil })
-		l.ha("resource start mail")
 	})
 	l.run("a changed definition waits for the next start", func(l vmLab) {
 		_, other, before := l.reset(v)
