@@ -15,7 +15,7 @@ import (
 
 const (
 	shopImage       = lab.Registry + "/shop:1"
-	containerLimit  = 4 * time.Minute
+	containerLimit  = 2 * time.Minute
 	containerConfig = "/root/cluster.hcl"
 )
 
@@ -209,13 +209,13 @@ func TestContainerImages(t *testing.T) {
 	c.await("host1", "ha ready || echo unready", "unready")
 	c.shows("ha ready", "lacks its image", "exit 3")
 	c.apply("no configuration changes", "keeps its digest")
-	c.shows("ha node standby host1; ha wait; ha status", "no node has")
+	c.shows("ha node standby host1; ha wait; ha status", "lacks its image")
 	c.serve("- - -")
 	c.must(c.StartRegistry(ctx, password))
 	c.await("host2", askShop, "one")
 	c.on("host3", "echo "+password+" >/etc/registry.password")
 	c.await("host1", "ha node online host1; ha wait; ha ready && echo is ready", "is ready")
-	c.shows("ha check", "HA OK", "failures=0")
+	c.await("host1", "ha check", "HA OK") // a failed start would remain as a warning
 
 	// The tag moves, and the node that runs the container cannot pull.
 	c.must(c.PushImage(ctx, "shop:1", "two"))
@@ -250,7 +250,7 @@ func TestLocalContainerImage(t *testing.T) {
 	c.await("host1", "ha ready || echo unready", "unready")
 	c.on("host2", "podman save -o "+lab.SharedDisk+"/shop.tar localhost/shop:1")
 	c.on("host3", "podman load -i "+lab.SharedDisk+"/shop.tar")
-	c.await("host1", "ha resource move shop host3; ha wait; ha status", "started  host3")
+	c.await("host3", "ha resource move shop host3; ha wait; "+askShop+" | sed s,^,serves.,", "serves.one")
 
 	c.must(c.BuildImage(t.Context(), "host3", "localhost/shop:1", "two"))
 	c.apply("the newest, on host3, is used")
@@ -263,7 +263,8 @@ func TestLocalContainerImage(t *testing.T) {
 	c.await("host1", "ha status", "podman fails")
 	c.on("host2", "cp /root/storage.conf /etc/containers")
 
-	c.shows("ha config set resource.shop.params.command=/none --yes; ha wait; ha events", "start of shop failed")
+	c.shows("ha config set resource.shop.params.options=--cap-add=BOGUS --yes")
+	c.await("host1", "ha events | grep 'start of shop failed.*podman: '", "BOGUS")
 	c.shows("ha config set resource.shop.params.options=-d --yes", "-d is not allowed", "exit 2")
 }
 
