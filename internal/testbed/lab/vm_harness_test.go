@@ -164,6 +164,18 @@ func (l vmLab) restarted(v *lab.VM, before lab.VMDisk) string {
 	return host
 }
 
+// stop has the cluster stop a guest, and checks that no process is left once that is on record.
+func (l vmLab) stop(v *lab.VM) {
+	l.t.Helper()
+	stops := func() int { return strings.Count(l.ha("events"), v.Name+" stopped on") }
+	before := stops()
+	l.ha("resource stop " + v.Name)
+	l.await(v.Name+" is stopped", func() bool { return stops() > before })
+	if hosts := l.processes(v); hosts != nil {
+		l.t.Fatalf("%s is stopped, but has a process on %v", v.Name, hosts)
+	}
+}
+
 // reset removes what a test has left, and returns the guest's host and another one.
 func (l vmLab) reset(v *lab.VM) (host, other string, d lab.VMDisk) {
 	l.t.Helper()

@@ -24,7 +24,7 @@ func TestVMFaults(t *testing.T) {
 	// This comes early, because a node that has waited for libvirt inspects itself less often.
 	l.run("a guest that was started by hand is found without libvirt", func(l vmLab) {
 		_, other, _ := l.reset(v)
-		l.ha("resource stop mail")
+		l.stop(v)
 		defer l.ha("resource start mail")
 		l.sh(other, "virsh create "+v.XML)
 		l.shows("status", "outside the cluster's control", "virsh destroy")
@@ -88,10 +88,8 @@ func TestVMFaults(t *testing.T) {
 		defer l.sh(host, startLibvirt)
 		l.sh(host, "pid=$(systemctl show --value -p MainPID ha); kill -STOP $pid; rm -r /run/ha/vm /run/ha/active; kill -9 $pid")
 		l.await("the daemon is back", func() bool { return strings.Count(l.ha("events"), host+" is online (was joining)") > joins+1 })
-		l.shows("resource stop mail", "stopped")
-		if hosts := l.processes(v); hosts != nil {
-			l.t.Errorf("it is stopped, but has a process on %v", hosts)
-		}
+		l.running(v)
+		l.stop(v)
 	})
 	l.run("a changed definition waits for the next start", func(l vmLab) {
 		_, other, before := l.reset(v)
@@ -110,9 +108,8 @@ func TestVMFaults(t *testing.T) {
 	l.run("it ignores the power button", func(l vmLab) {
 		_, _, before := l.reset(v)
 		l.must(v.Tell(lab.VMIgnorePowerButton))
-		l.shows("resource stop mail", "stopped")
-		if hosts := l.processes(v); hosts != nil || l.disk(v).Shutdowns != before.Shutdowns {
-			l.t.Errorf("processes on %v, disk %+v", hosts, l.disk(v))
+		if l.stop(v); l.disk(v).Shutdowns != before.Shutdowns {
+			l.t.Error("it has obeyed the power button")
 		}
 	})
 	if n := l.fencings(); n > 0 {
