@@ -141,7 +141,7 @@ func planDocument(ctx context.Context, path string, doc *config.Document, runnin
 		return nil, fmt.Errorf("plan %s: %w", path, err)
 	}
 	*cfg = *cfg.WithImages(p.Images) // a tag may move again before this is applied
-	p.Base = running.Revision // what was changed since is not in cfg
+	p.Base = running.Revision        // what was changed since is not in cfg
 	out := &filePlan{Plan: p, Kept: kept, Records: records, Warnings: doc.Warnings, Trial: status.Trial}
 	for _, r := range p.Remarks {
 		out.Warnings = append(out.Warnings, doc.Locate(r))

@@ -138,7 +138,7 @@ func TestErrors(t *testing.T) {
 		"fence parameter":      {"fence_device \"p\" {\n agent = \"fence_ipmilan\"\n params = { pcmk_of_timeout = \"9s\" }\n}", `fence_device p: pcmk_of_timeout: is not known; the parameters that begin with pcmk_ are the cluster's own; did you mean "pcmk_off_timeout"?`},
 		"fence host check":     {"fence_device \"p\" {\n agent = \"fence_ipmilan\"\n params = { pcmk_host_check = \"always\" }\n}", `"always" is none of static-list, dynamic-list, status, none`},
 		"fence action limit":   {"fence_device \"p\" {\n agent = \"fence_ipmilan\"\n params = { pcmk_action_limit = 0 }\n}", `"0" is neither 1 or more nor -1`},
-		"has no targets":        {"fence_device \"p\" {\n agent = \"fence_ipmilan\"\n params = { pcmk_host_check = \"static-list\" }\n}", `it has no targets`},
+		"has no targets":       {"fence_device \"p\" {\n agent = \"fence_ipmilan\"\n params = { pcmk_host_check = \"static-list\" }\n}", `it has no targets`},
 		"conditional policy": {"cluster \"a\" {\n options_set \"night\" {\n  rule = \"date spec hours=0-6\"\n  values = { no_quorum = \"freeze\" }\n }\n}",
 			`2:2: cluster a: no_quorum cannot depend on a condition: all nodes must agree on it at all times, even during a partition; set it outside of options_set night`},
 		"conditional owner": {"resource \"x\" {\n agent = \"ha:process\"\n}\nclone \"c\" {\n resource = \"x\"\n meta_set \"n\" {\n  rule = \"date spec hours=0-6\"\n  values = { globally_unique = true }\n }\n}",

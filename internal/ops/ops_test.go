@@ -254,20 +254,20 @@ func TestEveryFieldIsAnArgument(t *testing.T) {
 func TestBadOrders(t *testing.T) {
 	w := newWorld(t, cluster.Format, "")
 	for text, o := range map[string]client.Order{
-		"there is no operation":     {Do: "dance"},
-		`needs the field "node`: {Do: "standby"},
-		`not take the field`:    {Do: "stop", Resource: "web", For: time.Hour},
-		"not for both":          {Do: "maintenance", Resource: "web", Node: "a"},
-		"at most 366 days":      {Do: "standby", Node: "a", For: -1},
-		"control character":     {Do: "cleanup", Resource: "a\nb"},
-		"not a promotable clone":   {Do: "ban", Resource: "web", Promoted: true},
-		"runs on 2 nodes":       {Do: "ban", Resource: "db"},
-		"runs on 0 nodes":       {Do: "move", Resource: "far"},
-		"only a token has":      {Do: "access-grant", Right: &client.Grant{Kind: cluster.TokenRight, Name: "bob"}},
-		"there is no role":      {Do: "access-grant", Right: &client.Grant{Kind: cluster.UserRight, Name: "bob", Role: "king"}},
-		"only its name":         {Do: "access-revoke", Right: &client.Grant{Name: "bob", Role: cluster.Admin}},
-		"metrics or health":     {Do: "access-open", Part: "state"},
-		"and not both":          {Do: "apply"},
+		"there is no operation":  {Do: "dance"},
+		`needs the field "node`:  {Do: "standby"},
+		`not take the field`:     {Do: "stop", Resource: "web", For: time.Hour},
+		"not for both":           {Do: "maintenance", Resource: "web", Node: "a"},
+		"at most 366 days":       {Do: "standby", Node: "a", For: -1},
+		"control character":      {Do: "cleanup", Resource: "a\nb"},
+		"not a promotable clone": {Do: "ban", Resource: "web", Promoted: true},
+		"runs on 2 nodes":        {Do: "ban", Resource: "db"},
+		"runs on 0 nodes":        {Do: "move", Resource: "far"},
+		"only a token has":       {Do: "access-grant", Right: &client.Grant{Kind: cluster.TokenRight, Name: "bob"}},
+		"there is no role":       {Do: "access-grant", Right: &client.Grant{Kind: cluster.UserRight, Name: "bob", Role: "king"}},
+		"only its name":          {Do: "access-revoke", Right: &client.Grant{Name: "bob", Role: cluster.Admin}},
+		"metrics or health":      {Do: "access-open", Part: "state"},
+		"and not both":           {Do: "apply"},
 	} {
 		w.refused(o, cluster.RefusedInvalid, text)
 	}
