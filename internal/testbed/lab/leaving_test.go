@@ -62,7 +62,7 @@ func TestLastHostOfAStoppedCluster(t *testing.T) {
 		out = stdout
 		return err == nil
 	})
-	if !strings.Contains(out, "left out: host3") || !strings.Contains(out, "the changes that host3 committed") {
+	if !strings.Contains(out, "excluded: host3") || !strings.Contains(out, "the changes that host3 committed") {
 		t.Errorf("ha quorum force says %q", out)
 	}
 	await(t, l, "the service runs on one of them", func(s *client.Status) bool { return slices.Contains([]string{"host1", "host2"}, lab.ServedBy(s)) })
