@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/config/guests"
 	"linuxha/internal/config/sbd"
 	"linuxha/internal/document"
 	"linuxha/internal/pacemaker"
@@ -22,7 +23,7 @@ func newImport() *cobra.Command {
 		Long: "Read a Pacemaker CIB (XML, as 'cibadmin --query' prints it; - is standard input), a keepalived.conf, or Heartbeat's haresources or ha.cf, and\n" +
 			"print the configuration in the language of 'ha apply'. It means the same here, but for what is listed on standard error:\n" +
 			"  left out      it has no counterpart, and is not in the text\n" +
-			"  to mend       it is in the text, and 'ha config check' refuses it until you have mended it\n" +
+			"  to mend       it is in the text, and 'ha config check' refuses it until you have fixed it\n" +
 			"  differs       it is in the text, but does something else here, or nothing\n" +
 			"  no effect     it is in the text, and tunes a part of Pacemaker that does not exist here\n" +
 			"  spelled out   the text says what the old software does without being told, or what the import assumed\n" +
@@ -34,6 +35,8 @@ func newImport() *cobra.Command {
 			"sbd (external/sbd, fence_sbd or diskless) becomes a watchdog and, with two nodes, a tie-breaker on sbd's disks. The CIB often\n" +
 			"lacks the devices and timeouts, so give sbd's settings file with --sbd. For a corosync.conf, the command prints how to form the\n" +
 			"cluster and what replaces its qdevice, and exits with 2.\n\n" +
+			"A bundle becomes ha:container, a remote node becomes a member without a vote, and a guest node becomes ha:vm with a health check.\n" +
+			"A bundle with a primitive inside, and a guest node that runs resources, are not converted; they are listed with advice.\n\n" +
 			"keepalived's instances become virtual IPs with takeover = \"vrrp\", which work together with hosts that still run keepalived.\n" +
 			"Includes are followed. Each host has its own priority, so give the other hosts' files with --peer; their includes below\n" +
 			"/etc/keepalived are read from the directory of the copy. Heartbeat's two files are read together if they are in one directory.",
@@ -123,6 +126,7 @@ func importFile(file string, o importOptions, shown func(*cluster.Config) (*clus
 		return nil, err
 	}
 	x.Remarks = append(x.Remarks, sbd.Convert(&cib.Config, sbdSettings)...)
+	x.Remarks = append(x.Remarks, guests.Convert(&cib.Config, &cib.Status)...)
 	cfg, err := shown(&cib.Config)
 	if err != nil {
 		return nil, err

@@ -44,6 +44,7 @@ func TestImport(t *testing.T) {
 		{"shop", shop, ExitOK},
 		{"everything", "../pacemaker/testdata/everything.xml", ExitFailure},
 		{"old", "testdata/import/old.xml", ExitFailure},
+		{"guests", "testdata/import/guests.xml", ExitFailure},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -170,7 +170,7 @@ func (a *adopter) options() []cluster.AttrSet {
 
 func (a *adopter) node(n *cluster.Node) cluster.Node {
 	at := "node " + n.Name
-	out := cluster.Node{Name: n.Name, Kind: n.Kind, Score: a.value(at, "score", n.Score, settings.Score), Utilization: a.sets(at, "", n.Utilization, nil)}
+	out := cluster.Node{Name: n.Name, Kind: n.Kind, NoVote: n.NoVote, Score: a.value(at, "score", n.Score, settings.Score), Utilization: a.sets(at, "", n.Utilization, nil)}
 	out.Attributes = a.sets(at, "", n.Attributes, nil)
 	if len(out.Attributes) == 0 || !simple(out.Attributes[0]) {
 		return out

@@ -210,7 +210,7 @@ user_group "staff" { roles = ["reader"] }
 		"t.hcl:12:5: resource web: start_delay has no effect: ",
 		"t.hcl:17:3: resource guest: no node will run behind this connection",
 		"t.hcl:19:19: template link: no node will run behind this connection",
-		"t.hcl:20:1: bundle box: nothing of this bundle will be started",
+		"t.hcl:20:1: bundle box: this bundle will not be started",
 		"t.hcl:25:1: role reader: this grants no access",
 		"t.hcl:28:1: user joe: this grants no access",
 		"t.hcl:29:1: user_group staff: this grants no access",

@@ -22,10 +22,10 @@ var (
 		`remove the role block, and write roles = ["viewer"], ["operator"] or ["admin"] in user and user_group`}
 	noNode = unacted{"`node` with `kind = \"remote\"`, `remote_node` in `meta`, the agent `ocf:pacemaker:remote`",
 		"no node will run behind this connection, and constraints that name it do not wait for it: remote and guest nodes are not supported",
-		"install ha there and join it to the cluster; nodes beyond the voters are satellites"}
+		"install ha there, join it with a fence device for it, and set vote = false in its node block; for a guest that runs no resources, use ha:vm with a check"}
 	noBundle = unacted{"`bundle`",
-		"nothing of this bundle will be started, and what names it in a constraint does not wait for it: bundles are kept, and not acted on yet",
-		"run the container as a resource of its own, by an agent such as ocf:heartbeat:podman"}
+		"this bundle will not be started, and constraints that name it have no effect: bundles are not supported",
+		"use ha:container with the service as the image's command, or run the agent of the resource inside the bundle on the host"}
 	allUnacted = []unacted{noAccess, noNode, noBundle, noUpstart, noWatch}
 )
 

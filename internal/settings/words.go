@@ -3,6 +3,7 @@ package settings
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -67,4 +68,15 @@ func Quote(words ...string) string {
 		quoted[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 	}
 	return strings.Join(quoted, " ")
+}
+
+// QuoteIfNeeded is Quote, but leaves plain words readable.
+func QuoteIfNeeded(argv ...string) string {
+	words := slices.Clone(argv)
+	for i, word := range words {
+		if strings.ContainsAny(word, " \t\r\n'\"\\") || strings.Trim(word, "|&") == "" {
+			words[i] = Quote(word)
+		}
+	}
+	return strings.Join(words, " ")
 }

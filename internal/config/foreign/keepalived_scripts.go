@@ -139,7 +139,7 @@ func (h *host) process(s *keepalived.Statement, _ defaults) (cluster.Check, bool
 		h.leftOut(s, "vrrp_track_process %q names no process", s.Words[1])
 		return check, false
 	}
-	check.Command = commandLine("pgrep", "-x", "--", regexp.QuoteMeta(name))
+	check.Command = settings.QuoteIfNeeded("pgrep", "-x", "--", regexp.QuoteMeta(name))
 	h.remark(config.SpelledOut, s.Position.String(), "the process is checked once a second with pgrep, which must be installed")
 	return check, true
 }
@@ -176,7 +176,7 @@ func (h *host) command(s *keepalived.Statement) (string, []string) {
 	case slices.ContainsFunc(argv, isShellSyntax):
 		h.differs(s, "%s has shell syntax, which keepalived 1 ran in a shell; keepalived 2 and ha pass it as arguments. If it needs a shell, write sh -c '...'", s.Words[0])
 	}
-	return commandLine(argv...), rest
+	return settings.QuoteIfNeeded(argv...), rest
 }
 
 // isOpenTest recognises "</dev/tcp/HOST/PORT", which only bash understands. Nothing but a plain
@@ -191,17 +191,6 @@ func isShellSyntax(word string) bool {
 	begins := func(prefix string) bool { return strings.HasPrefix(strings.TrimLeft(word, "12"), prefix) }
 	return !strings.ContainsAny(word, " \t") &&
 		(slices.ContainsFunc([]string{"&", "|", "<", ">", "$(", "`"}, begins) || strings.HasSuffix(word, ";"))
-}
-
-// commandLine is settings.Quote, but leaves plain words readable.
-func commandLine(argv ...string) string {
-	words := slices.Clone(argv)
-	for i, word := range words {
-		if strings.ContainsAny(word, " \t'\"\\") || strings.Trim(word, "|&") == "" {
-			words[i] = settings.Quote(word)
-		}
-	}
-	return strings.Join(words, " ")
 }
 
 // hook is a notify script, and the parameter that it goes into.
@@ -241,9 +230,9 @@ func (h *host) finish(r *router) {
 		case !mixed:
 			r.params["vrrp_notify_user"] = k.user
 		case group != "":
-			k.command = commandLine("runuser", "-u", user, "-g", group, "--") + " " + k.command
+			k.command = settings.QuoteIfNeeded("runuser", "-u", user, "-g", group, "--") + " " + k.command
 		case user != "":
-			k.command = commandLine("runuser", "-u", user, "--") + " " + k.command
+			k.command = settings.QuoteIfNeeded("runuser", "-u", user, "--") + " " + k.command
 		}
 		r.params[k.param] = strings.TrimPrefix(r.params[k.param]+"\n"+k.command, "\n")
 	}

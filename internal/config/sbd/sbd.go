@@ -65,7 +65,7 @@ func Convert(cfg *cluster.Config, file *Settings) []config.Remark {
 		c.reportDevice(d)
 	}
 	c.reportCoverage(devices)
-	c.remove(devices)
+	c.remove()
 	c.watchdog(wait, withDisks)
 	switch {
 	case len(c.nodes) > 2 && withDisks:

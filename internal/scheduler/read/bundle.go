@@ -20,12 +20,8 @@ func (rn *Input) readBundle(r *model.Resource) bool {
 	b := &model.BundleData{Spec: spec}
 	r.Bundle = b
 	b.PromotedMax = int(settings.IntOr(spec.PromotedMax, 0, 0))
-	defaultReplicas := int64(1)
-	if b.PromotedMax > 0 {
-		defaultReplicas = int64(b.PromotedMax)
-	}
-	replicas := int(settings.IntOr(spec.Replicas, defaultReplicas, 1))
-	b.PerHost = int(settings.IntOr(spec.ReplicasPerHost, 1, 1))
+	replicas := spec.ReplicaCount()
+	b.PerHost = spec.PerHost()
 	hasChild := len(r.Config.Children) > 0
 	if hasChild && spec.IPRangeStart == "" && spec.ControlPort != "" {
 		b.PerHost = 1 // two on one host could not listen on the same port
@@ -45,12 +41,8 @@ func (rn *Input) readBundle(r *model.Resource) bool {
 		r.Promotable = inner.Promotable
 		inner.Notify = inner.Children[0].Notify
 	}
-	address := spec.IPRangeStart
-	for i := range replicas {
+	for i, address := range spec.Addresses() {
 		rep := &model.Replica{Number: i, Addr: address}
-		if address != "" {
-			address = nextAddress(address)
-		}
 		if hasChild && i < len(b.Inner.Children) {
 			rep.Child = b.Inner.Children[i]
 		}
@@ -234,47 +226,9 @@ func bundleMounts(r *model.Resource, inside bool) []cluster.StorageMapping {
 }
 
 func bundlePorts(spec *cluster.BundleSpec, inside bool, control string) []cluster.PortMapping {
-	var ports []cluster.PortMapping
-	for _, p := range spec.Ports {
-		switch {
-		case p.Port == "":
-			p.Port, p.InternalPort = p.Range, p.Range
-		case p.InternalPort == "":
-			p.InternalPort = p.Port
-		}
-		ports = append(ports, p)
-	}
+	ports := spec.PublishedPorts()
 	if inside {
 		ports = append(ports, cluster.PortMapping{Port: control, InternalPort: control})
 	}
 	return ports
-}
-
-// nextAddress counts an IPv4 address up: the last octet to 254, then the third.
-// "" where there is none.
-func nextAddress(address string) string {
-	parts := strings.Split(address, ".")
-	if len(parts) != 4 {
-		return ""
-	}
-	var octets [4]int64
-	for i, p := range parts {
-		octets[i] = settings.IntOr(p, -1, 0)
-		if octets[i] < 0 || octets[i] > 255 {
-			return ""
-		}
-	}
-	switch {
-	case octets[3] < 254:
-		octets[3]++
-	case octets[2] < 253:
-		octets[2]++
-		octets[3] = 1
-	default:
-		return ""
-	}
-	for i := range octets {
-		parts[i] = strconv.FormatInt(octets[i], 10)
-	}
-	return strings.Join(parts, ".")
 }
