@@ -29,9 +29,3 @@ func (c *Config) TiebreakerUnused(members []Member) string {
 	}
 	return ""
 }
-
-// HasVoted reports whether a member counts among those that have ever voted (SAFETY.md 7). One that
-// has given up its vote by vote = false does not, since it cannot continue without the others.
-func (s *State) HasVoted(m *Member) bool {
-	return m.Voted && (m.Voter || s.Config.MayVote(m.Name))
-}

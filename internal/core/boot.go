@@ -91,7 +91,7 @@ func (c *Core) makeSure() {
 			continue
 		}
 		here := c.meets(m)
-		if c.state.HasVoted(m) {
+		if m.Voted {
 			voted++
 			if here {
 				met++
@@ -106,7 +106,7 @@ func (c *Core) makeSure() {
 		met = voted
 	} else if voted == 2 && met == 1 && c.state.Tiebreaker == nil {
 		for _, m := range silent {
-			if c.state.HasVoted(m) && c.powerOf(m.Name) == "off" {
+			if m.Voted && c.powerOf(m.Name) == "off" {
 				met, unheard = 2, m.Name
 			}
 		}
@@ -206,7 +206,7 @@ func (c *Core) awaits(m *cluster.Member) string {
 		return ""
 	case c.boot.many && s.Sign == event.SignNone && !c.canEnd(m.Name) && c.boot.signs[m.Name] != nil && c.boot.signs[m.Name].at > 0:
 		return "" // it was looked for: the log has to do
-	case !c.boot.many && !c.state.HasVoted(m):
+	case !c.boot.many && !m.Voted:
 		return ""
 	}
 	switch {

@@ -76,8 +76,8 @@ func (c *Core) mayNotForce() *event.Refusal {
 		return refuse(cluster.RefusedConflict, "%s is no longer a member: empty its state, and join it again", c.self.Node)
 	case c.fork != nil:
 		return refuse(cluster.RefusedConflict, "it is already in progress")
-	case !c.hearsPossibleVoter():
-		return refuse(cluster.RefusedUnsafe, "%s has vote = false and reaches no node that may vote: force quorum on one of those; if all are gone permanently, form a new cluster and restore a backup", c.self.Node)
+	case !c.state.Config.MayVote(c.self.Node) && !c.hearsFormerVoter():
+		return refuse(cluster.RefusedUnsafe, "%s has vote = false and reaches no node that has voted: force quorum on one of those; if all are gone permanently, form a new cluster with a node that may vote, and restore a backup", c.self.Node)
 	case c.frozen():
 		return refuse(cluster.RefusedUnsafe, "%s; decide which one to keep, and stop the other first", c.partedWhy)
 	}
@@ -87,12 +87,11 @@ func (c *Core) mayNotForce() *event.Refusal {
 	return nil
 }
 
-// hearsPossibleVoter tells whether this node, or one that it reaches, votes or may vote. A booted
-// voter does not wait for nodes with vote = false, so these must not continue without any voter.
-// Beside one they may, because they can have the newest log, and then pass the vote on.
-func (c *Core) hearsPossibleVoter() bool {
+// hearsFormerVoter tells whether this node, or one that it reaches, has ever voted. A booted voter
+// waits only for those.
+func (c *Core) hearsFormerVoter() bool {
 	return slices.ContainsFunc(c.state.Members, func(m cluster.Member) bool {
-		return (m.Voter || c.state.Config.MayVote(m.Name)) && (m.Name == c.self.Node || c.peer(m.Name).Reachable)
+		return m.Voted && (m.Name == c.self.Node || c.peer(m.Name).Reachable)
 	})
 }
 

@@ -80,7 +80,7 @@ func (c *Core) reviewOff(m *cluster.Member, v heartbeat.View) {
 		}
 		if device := c.state.Config.FindResource(f.Device); device != nil {
 			alarm.Resource, alarm.Details = f.Device, map[string]string{cluster.Belied: cluster.FenceDigest(c.state.Config.FenceParams(device))}
-			alarm.Text = fmt.Sprintf("fence device %s said that %s was off, yet it is heard in the same boot", f.Device, m.Name)
+			alarm.Text = fmt.Sprintf("fence device %s said that %s was off, yet it is reachable in the same boot", f.Device, m.Name)
 		}
 	}
 	c.lead.alarmed[key] = true

@@ -93,7 +93,7 @@ func (c *Core) majorityStays() bool {
 		if !m.Off() {
 			up++
 		}
-		if c.state.HasVoted(m) {
+		if m.Voted {
 			voted++
 			if m.State == cluster.NodeOnline {
 				stay++

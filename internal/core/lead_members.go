@@ -134,7 +134,7 @@ func (c *Core) reviewNewLife(m *cluster.Member, heard cluster.Incarnation, v hea
 	reason := "its daemon was started again"
 	if otherBoot {
 		reason = "booted"
-	} else if !m.Voter && c.soleVoter() && m.Reason != cluster.HasLeft && !m.Detached { // adopting this lineage also begins an incarnation
+	} else if !m.Voter && c.state.Config.MayVote(m.Name) && c.soleVoter() && m.Reason != cluster.HasLeft && !m.Detached { // adopting this lineage also begins an incarnation
 		reason = "reachable again, after " + c.self.Node + " continued alone"
 	}
 	c.join(heard, reason)

@@ -152,7 +152,7 @@ func (c *Core) mayGrow(name string) *event.Refusal {
 	voted := 0
 	var away []string
 	for i := range c.state.Members {
-		if m := &c.state.Members[i]; c.state.HasVoted(m) {
+		if m := &c.state.Members[i]; m.Voted {
 			voted++
 			if m.Name != c.self.Node && !c.peer(m.Name).Reachable {
 				away = append(away, m.Name)

@@ -106,7 +106,7 @@ func (c *Core) votesAreBack() bool {
 	}
 	var left []uint64
 	for i := range c.state.Members {
-		if m := &c.state.Members[i]; m.State == cluster.NodeOffline && c.state.HasVoted(m) && !m.Voter && !c.state.IsWitness(m) {
+		if m := &c.state.Members[i]; m.State == cluster.NodeOffline && m.Voted && !m.Voter && c.state.Config.MayVote(m.Name) && !c.state.IsWitness(m) {
 			left = append(left, m.RaftID)
 		}
 	}

@@ -75,7 +75,7 @@ func (r *Result) withdraw(why string) {
 func (c *forecast) adopt(v *status.View, services []readiness.Service) (all bool) {
 	state := v.State
 	all = len(services) == len(c.Services) && c.facts.State.Revision == state.Revision && maps.Equal(c.facts.CannotTake, cannotTake(v)) &&
-		slices.EqualFunc(c.facts.State.Members, state.Members, func(a, b cluster.Member) bool { return a.State == b.State })
+		slices.EqualFunc(c.facts.State.Members, state.Members, func(a, b cluster.Member) bool { return a.State == b.State && a.Voter == b.Voter })
 	for i := range min(len(services), len(c.Services)) {
 		if is, was := &services[i], &c.Services[i]; is.ID == was.ID && is.State == was.State && slices.Equal(is.On, was.On) {
 			is.Next, is.Ready, is.Worst, is.WorstIf, is.Stuck = was.Next, was.Ready, was.Worst, was.WorstIf, was.Stuck

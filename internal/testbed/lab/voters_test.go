@@ -2,7 +2,6 @@ package lab_test
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 )
 
 // awaitVoters waits until just these nodes vote and the service runs.
@@ -123,9 +123,7 @@ func TestSatellite(t *testing.T) {
 // A node with vote = false gives up its vote and keeps running services, and the plan, the status
 // and the readiness show what that means.
 func TestNodeWithoutVote(t *testing.T) {
-	if os.Getenv("HA_RELEASE_CHECK") == "" {
-		t.Skip("slow: set HA_RELEASE_CHECK=1")
-	}
+	releasetest.Only(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 2})
 	must(t, l.Form(t.Context(), "normal"))
 	base := clusterBlock(l, "") + powerOfEach(l.Nodes(), nil) + lab.ServiceConfig(lab.ProcessServer)

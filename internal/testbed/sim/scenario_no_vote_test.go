@@ -58,7 +58,7 @@ func TestALeaderGivesUpItsVote(t *testing.T) {
 }
 
 // TestASatelliteIsNoPeer: of two nodes, the one with vote = false neither fences the voter nor
-// continues alone, and the voter does not wait for it after a boot.
+// continues alone.
 func TestASatelliteIsNoPeer(t *testing.T) {
 	play(t, shape(2), func(s *stage) {
 		s.setNoVote(2)
@@ -69,11 +69,35 @@ func TestASatelliteIsNoPeer(t *testing.T) {
 		s.never(60, "n2 leads", s.leads(2))
 		s.noShots(since, 1, 2)
 		s.idle(2)
-		s.refused(s.wish(2, event.Request{ForceQuorum: true}), cluster.RefusedUnsafe, "vote = false")
-		s.isolate(2)
 		s.boot(1)
-		s.await(60, "n1 serves without n2", func() bool { return s.alone(1) && s.owns(1) })
-		s.heal(2)
+		s.await(60, "n1 is the only voter again", func() bool { return s.alone(1) && s.served() })
+	})
+}
+
+// TestForceOnANodeThatMissedItsSetting: n2 gets vote = false while it is down, so it accepts forced
+// quorum. n1 must therefore wait for it after a boot.
+func TestForceOnANodeThatMissedItsSetting(t *testing.T) {
+	play(t, shape(2), func(s *stage) {
+		s.noVote() // waits for the format
+		s.crash(2)
+		s.await(30, "n1 continues alone", func() bool { return s.alone(1) && s.owns(1) })
+		s.setNoVote(2)
+		s.pass(1)
+		s.crash(1)
+		s.boot(2)
+		s.pass(12)
+		s.force(2)
+		s.await(30, "n2 continues alone", func() bool { return s.alone(2) && s.owns(2) })
+		since := s.boots()
+		s.isolate(1)
+		s.boot(1)
+		s.never(60, "n1 acts on its old state", func() bool { return s.leader() == 1 || s.owns(1) })
+		s.noShots(since, 2)
+		s.host(1).switchOff()
+		s.host(1).disk.wipe()
+		s.heal(1)
+		s.host(1).switchOn()
+		s.pass(10)
 	})
 }
 
@@ -97,24 +121,27 @@ func TestPartitionWhileAVoteIsGivenUp(t *testing.T) {
 	}
 }
 
-// TestForceOnANodeWithoutVote: it has the newest log, so quorum can be forced only there. It then
-// passes the vote on.
+// TestForceOnANodeWithoutVote: it has the newest log, so quorum can be forced only there, and only
+// beside a voter. It then passes the vote on.
 func TestForceOnANodeWithoutVote(t *testing.T) {
 	play(t, noFencing(shape(4)), func(s *stage) {
-		s.setNoVote(4)
-		s.await(20, "three vote", s.votersAre(1, 2, 3))
-		s.wish(s.leader(), event.Request{Transfer: &s.host(1).name})
-		s.await(10, "n1 leads", s.leads(1))
+		x := 1 + slices.IndexFunc(s.hosts, func(h *Host) bool { return !s.member(h.index + 1).Voted })
+		a, b, c := s.next(x), s.next(s.next(x)), s.next(s.next(s.next(x)))
+		s.setNoVote(x)
+		s.wish(s.leader(), event.Request{Transfer: &s.host(a).name})
+		s.await(10, "a voter leads", s.leads(a))
 		s.pass(2)
-		s.isolate(3)
+		s.isolate(c)
 		s.pass(0.1)
-		s.wish(1, online("n1"))
+		s.wish(a, online("n1"))
 		s.pass(0.1)
-		s.crash(1, 2)
-		s.heal(3)
+		s.crash(a, b)
 		s.pass(10)
-		s.refused(s.wish(3, event.Request{ForceQuorum: true}), cluster.RefusedConflict, "n4 has a newer log")
-		s.force(4)
-		s.await(60, "n3 is the only voter", func() bool { return s.alone(3) && s.served() })
+		s.refused(s.wish(x, event.Request{ForceQuorum: true}), cluster.RefusedUnsafe, "vote = false")
+		s.heal(c)
+		s.pass(10)
+		s.refused(s.wish(c, event.Request{ForceQuorum: true}), cluster.RefusedConflict, s.host(x).name+" has a newer log")
+		s.force(x)
+		s.await(60, "the lagging node is the only voter", func() bool { return s.alone(c) && s.served() })
 	})
 }

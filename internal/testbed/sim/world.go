@@ -341,7 +341,7 @@ func (w *World) sole(h *Host, s *cluster.State) {
 	voted, met, missing := 1, 1, ""
 	for i := range s.Members {
 		m := &s.Members[i]
-		if !s.HasVoted(m) || m.Name == h.name {
+		if !m.Voted || m.Name == h.name {
 			continue
 		}
 		voted++
