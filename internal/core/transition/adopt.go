@@ -145,6 +145,9 @@ func (e *Engine) engaged(s *step) bool {
 	if e.awaitsUnnamed(e.at(s.Node, s.Instance)) {
 		return true
 	}
+	if s.Kind == cluster.ActionProbe && e.state.Member(s.Node).Awaits(s.Name) && e.migrationInFlight(s.Name) {
+		return true // it would find a guest that has half arrived
+	}
 	for _, o := range e.orders {
 		if o.action == 0 && o.to.Node == s.Node && o.sent.Operation.Name == s.Name && o.changes() {
 			return true

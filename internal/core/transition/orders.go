@@ -221,6 +221,7 @@ func (e *Engine) Decorate(st *cluster.Status) {
 		e.rewind(st, &e.deeds[i])
 	}
 	e.showEnds(st)
+	e.showMigrations(st)
 }
 
 // pend adds a pending operation to one node's history.

@@ -133,7 +133,7 @@ func (r *Relay) Serve(ctx context.Context, conn net.Conn, source string) error {
 	remote.Close()
 	copying.Wait()
 	if revoked {
-		return fmt.Errorf("the grant to migrate %s has ended", q.Resource)
+		return fmt.Errorf("the grant to migrate %s has ended, or this node is shutting down", q.Resource)
 	}
 	return nil
 }
@@ -167,7 +167,10 @@ func (r *Relay) leave(resource string) {
 func (r *Relay) await(ctx context.Context, resource, source string, granted bool) bool {
 	for {
 		state, changed := r.o.State()
-		if from, to := state.MigrationOf(resource); (from == source && to == r.o.Node) == granted {
+		from, to := state.MigrationOf(resource)
+		self := state.Member(r.o.Node)
+		leaving := self != nil && self.State == cluster.NodeLeaving // it would stop the guest on arrival
+		if (from == source && to == r.o.Node && !leaving) == granted {
 			return true
 		}
 		select {

@@ -27,7 +27,7 @@ type Node struct {
 	Unclean     bool // must be fenced before what may run there is taken over
 	Unseen      bool // no status at all, or history not to be trusted
 	Standby     bool
-	KeepsGuest  bool // although it is in standby: the guest could not migrate
+	KeepsGuest  bool // although it is in standby: the guest could not migrate, or is arriving
 	Maintenance bool
 	Avoided     bool // it gets a resource only if no other node may run that
 	Pending     bool // joining: nothing may run there yet, nor is it fenced

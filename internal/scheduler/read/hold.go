@@ -1,35 +1,46 @@
 package read
 
 import (
+	"maps"
 	"slices"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/scheduler/model"
 )
 
-// holdGuests keeps a guest on the node that it should leave while the migration to its last eligible
-// target waits for the next attempt. What belongs with the guest stays too (SCHEDULER.md 21).
+// holdGuests keeps a guest on the target of a migration that has begun, or on the node that it should
+// leave while the migration to its last eligible target waits for the next attempt. What belongs with
+// the guest stays too (SCHEDULER.md 21).
 func (rn *Input) holdGuests() {
 	staying := map[*model.Node]map[*model.Resource]bool{}
-	for _, ban := range rn.Status.SoftBans {
-		r := rn.ByID[ban.Resource]
-		if ban.Cause != "" || !rn.Now.Before(ban.MigrateAt) || r == nil || r.Failed || len(r.Active) != 1 {
-			continue
+	held := map[*model.Resource]bool{}
+	hold := func(r *model.Resource, on *model.Node, cause string) bool {
+		if r == nil || r.Failed || held[r.Top()] && !staying[on][r.Top()] || on == nil || !on.Online || on.Unclean || on.Shutdown || on.Maintenance {
+			return false
 		}
-		source := r.Active[0]
-		if !source.Online || source.Unclean || source.Shutdown {
-			continue
+		if staying[on] == nil {
+			staying[on] = map[*model.Resource]bool{}
 		}
-		if staying[source] == nil {
-			staying[source] = map[*model.Resource]bool{}
-		}
-		rn.addCompanions(staying[source], r.Top())
+		rn.addCompanions(staying[on], r.Top())
+		maps.Copy(held, staying[on])
 		for _, n := range rn.Nodes {
-			if n != source {
-				rn.Ban(r, n, -model.Infinity, cluster.BanDeclined)
+			if n != on {
+				rn.Ban(r, n, -model.Infinity, cause)
 			}
 		}
-		rn.Eval.RecheckAt(ban.MigrateAt)
+		return true
+	}
+	for _, m := range rn.Status.Migrations {
+		if hold(rn.ByID[m.Resource], rn.Node(m.Target), "live migration") {
+			rn.Plan.Partial = true
+		}
+	}
+	for _, ban := range rn.Status.SoftBans {
+		r := rn.ByID[ban.Resource]
+		if ban.Cause == "" && rn.Now.Before(ban.MigrateAt) && r != nil && len(r.Active) == 1 {
+			hold(r, r.Active[0], cluster.BanDeclined)
+			rn.Eval.RecheckAt(ban.MigrateAt)
+		}
 	}
 	for _, n := range rn.Nodes {
 		if staying[n] != nil {
@@ -68,11 +79,13 @@ func (rn *Input) addCompanions(set map[*model.Resource]bool, top *model.Resource
 	}
 }
 
-// admit exempts top-level resources from a node's standby, and what still runs there from its bans.
+// admit exempts top-level resources from a node's standby, and what runs or arrives there from its bans.
 func (rn *Input) admit(set map[*model.Resource]bool, n *model.Node) {
 	for _, l := range rn.Locations {
 		runsThere := false
-		l.Resource.Primitives(func(r *model.Resource) { runsThere = runsThere || r.ActiveOn(n) })
+		l.Resource.Primitives(func(r *model.Resource) {
+			runsThere = runsThere || r.ActiveOn(n) || slices.Contains(rn.Status.Migrations, cluster.Migration{Resource: r.ID, Target: n.Name})
+		})
 		if runsThere && set[l.Resource.Top()] {
 			l.Scores = slices.DeleteFunc(slices.Clone(l.Scores), func(s model.NodeScore) bool { return s.Node == n && s.Score < 0 })
 		}

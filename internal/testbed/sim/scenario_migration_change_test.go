@@ -1,0 +1,61 @@
+package sim
+
+import (
+	"slices"
+	"testing"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// TestARequestDuringAMigration never restarts the guest: the migration is completed first.
+func TestARequestDuringAMigration(t *testing.T) {
+	for _, action := range []string{"migrate_to", "migrate_from"} {
+		for _, request := range []string{"move back", "move on", "standby of the target", "refresh"} {
+			t.Run(action+", "+request, func(t *testing.T) {
+				x := guestWorld(3)
+				x.Clone = true
+				play(t, x, func(s *stage) { s.requestDuring(action, request) })
+			})
+		}
+	}
+}
+
+func (s *stage) requestDuring(action, request string) {
+	s.configure(func(c *cluster.Config) {
+		c.Orders = append(c.Orders, cluster.Order{ID: "storage-first", First: "c", Then: "r1"})
+		c.Colocations = append(c.Colocations, cluster.Colocation{ID: "with-storage", Resource: "r1", With: "c", Score: "INFINITY"})
+	})
+	s.pass(5)
+	source := s.runs("r1")
+	target := s.next(source)
+	third := s.next(target)
+	busy := s.host(map[string]int{"migrate_to": source, "migrate_from": target}[action])
+	s.holdNext(action, busy)
+	s.wish(s.leader(), moveTo(s.host(target).name))
+	s.await(10, "it migrates", func() bool { return busy.running(action) != nil })
+	s.onOperation = func(h *Host, op *event.Operation) {
+		// ha:vm's probe removes a guest that has not fully arrived.
+		probesArrival := op.Action == "monitor" && h == s.host(target) && s.host(source).running("migrate_to") != nil
+		if op.Name == "r1" && (probesArrival || op.Action == "start" || op.Action == "stop" && h.agents.active["r1"] != nil) {
+			s.t.Errorf("%v: %s of r1 on %s", s, op.Action, h.name)
+		}
+	}
+	tt := map[string]struct {
+		event.Request
+		want []int
+	}{
+		"move back":             {moveTo(s.host(source).name), []int{source}},
+		"move on":               {moveTo(s.host(third).name), []int{third}},
+		"standby of the target": {standby(s.host(target).name), []int{source, third}},
+		"refresh":               {event.Request{Refresh: &cluster.HistoryForget{Resource: "r1"}}, []int{target}},
+	}[request]
+	s.wish(s.leader(), tt.Request)
+	s.pass(8)
+	s.release(busy, action)
+	s.pass(15)
+	if s.onOperation = nil; !slices.Contains(tt.want, s.runs("r1")) {
+		s.t.Errorf("%v: r1 runs on host %d, want one of %v", s, s.runs("r1"), tt.want)
+	}
+	s.wish(s.leader(), online(s.host(target).name))
+}
