@@ -8,7 +8,7 @@ PACKAGES ?= ./...
 # Lab tests form whole clusters; a package may take minutes on a small machine.
 TESTFLAGS ?= -timeout 35m
 
-.PHONY: install package build check formatted test race release-check acceptance conformance web demo demo-web bench bench-postgres clean
+.PHONY: install package build check formatted test race release-check acceptance conformance web demo demo-web bench bench-postgres bench-guests clean
 build: # one static binary, bin/ha
 	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/ha ./cmd/ha
 
@@ -67,6 +67,11 @@ bench-postgres: build # as root, on Debian: the built-in PostgreSQL and Patroni 
 	scripts/test-deps
 	scripts/lab-peers patroni
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -timeout 0 -run TestBenchmarkOfPostgres ./internal/testbed/acceptance
+
+bench-guests: export HA_RELEASE_CHECK = 1
+bench-guests: build # as root, on Debian: the recovery of a container, and the live migration of a guest
+	scripts/test-deps
+	HA_BINARY=$(CURDIR)/bin/ha go test -run XXX -bench 'ContainerRecovery|VM' -benchtime $(ROUNDS)x -timeout 0 ./internal/testbed/lab
 
 conformance: build # prints the tables of docs/reference/ocf-agents.md
 	scripts/test-deps conformance

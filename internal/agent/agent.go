@@ -446,7 +446,11 @@ func resolve(op event.Operation) ([]cluster.NVPair, error) {
 		if params[i].File == "" {
 			continue
 		}
-		content, err := ReadSecret(params[i].File)
+		read := ReadSecret
+		if params[i].Name == startFile {
+			read = func(path string) (string, error) { return readStartFile(op, path) }
+		}
+		content, err := read(params[i].File)
 		if err == nil {
 			params[i].Value, params[i].File = content, ""
 			continue

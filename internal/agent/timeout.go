@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/agent/lsb"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 )
 
@@ -23,6 +24,9 @@ func (r *Runner) timeoutOf(op event.Operation) (least time.Duration, byUnit bool
 	// A stop that no leader planned (without quorum, for example) has inherited the timeout
 	// of another action.
 	unplanned := op.TransitionKey == ""
+	if unplanned && op.Action == "stop" && op.Agent == cluster.VMAgent {
+		least = builtin.ParseVMParams(op.Params).ShutdownTimeout + cluster.VMPowerOffTime
+	}
 	return least, r.mayBeUnit(op.Agent) && (op.Action == "start" && marked || op.Action == "stop" && (marked || unplanned))
 }
 

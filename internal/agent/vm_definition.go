@@ -3,13 +3,14 @@ package agent
 import (
 	"crypto/sha256"
 	"fmt"
+	"os"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 )
 
 // VMDefinition reads the XML of a guest as this node has it. It returns the zero value if there is
-// no valid one; Prepare reports why. A dead network file system can block it.
+// no valid one; Prepare reports why.
 func VMDefinition(use cluster.AgentUse) cluster.VMDefinition {
 	if use.Agent != cluster.VMAgent {
 		return cluster.VMDefinition{}
@@ -24,7 +25,10 @@ func VMDefinition(use cluster.AgentUse) cluster.VMDefinition {
 		return cluster.VMDefinition{}
 	}
 	sum := sha256.Sum256([]byte(text))
-	return cluster.VMDefinition{UUID: d.UUID, Name: fmt.Sprintf("%.255s", d.Name), CPUs: d.VCPUs, MemoryMiB: int(d.MemoryBytes >> 20), Digest: fmt.Sprintf("%x", sum[:4])}
+	_, err = os.Stat("/etc/libvirt/qemu/autostart/" + d.Name + ".xml")
+	return cluster.VMDefinition{
+		Autostart: err == nil, UUID: d.UUID, Name: fmt.Sprintf("%.255s", d.Name), CPUs: d.VCPUs, MemoryMiB: int(d.MemoryBytes >> 20), Digest: fmt.Sprintf("%x", sum[:4]),
+	}
 }
 
 // duplicateVMs refuses resources that define the same guest.

@@ -20,7 +20,7 @@ func (s *State) Status(now time.Time) *Status {
 
 		DemotionsKeepDigests: true,
 		SoftBans:             s.softBans(now),
-		StartBans:            s.imageBans(),
+		StartBans:            append(s.imageBans(), s.duplicateGuestBans()...),
 		PlansDuringProbes:    true,
 
 		RoleChangesEndMonitors: s.FormatInUse() >= FormatRoleMonitors,

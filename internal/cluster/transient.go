@@ -74,9 +74,6 @@ func (c *Config) Watches(attribute string) bool {
 	if strings.HasPrefix(attribute, findingPrefix) { // a needless plan in the middle of a restart could move the resource
 		return slices.ContainsFunc(c.VirtualIPs(), func(ip VirtualIP) bool { return ip.Serves != "" })
 	}
-	if strings.HasPrefix(attribute, definitionPrefix) {
-		return slices.ContainsFunc(c.Nodes, func(n Node) bool { return len(n.Utilization) > 0 })
-	}
 	for _, prefix := range []string{"#", "master-", "fail-count-", "last-failure-"} {
 		if strings.HasPrefix(attribute, prefix) {
 			return true

@@ -9,7 +9,8 @@ type VMDefinition struct {
 	Name      string `json:"name"`
 	CPUs      int    `json:"cpus"`
 	MemoryMiB int    `json:"memory"`
-	Digest    string `json:"digest"` // of the whole text
+	Digest    string `json:"digest"`              // of the whole text
+	Autostart bool   `json:"autostart,omitempty"` // libvirt starts a guest of that name at boot
 }
 
 // definitionPrefix begins the transient attribute with the VMDefinition of the resource whose id follows.
@@ -55,4 +56,23 @@ func (d VMDefinition) Shared(other VMDefinition) string {
 		return fmt.Sprintf("the name %q", d.Name)
 	}
 	return ""
+}
+
+// BanDuplicateGuest is the cause of a StartBan, as 'ha explain' shows it.
+const BanDuplicateGuest = "duplicate guest"
+
+// duplicateGuestBans keeps a guest from starting where its file has another guest's UUID, and so
+// probably its disks. Neither starts there: nothing shows which of the two files is the right one.
+func (s *State) duplicateGuestBans() (bans []StartBan) {
+	for i := range s.Members {
+		m, users := &s.Members[i], map[string]string{} // by UUID
+		for _, id := range s.Agreed().VMs() {
+			uuid := m.VMDefinition(id).UUID
+			if other := users[uuid]; other != "" && uuid != "" {
+				bans = append(bans, StartBan{Resource: id, Node: m.Name, Cause: BanDuplicateGuest}, StartBan{Resource: other, Node: m.Name, Cause: BanDuplicateGuest})
+			}
+			users[uuid] = id
+		}
+	}
+	return bans
 }

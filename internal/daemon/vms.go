@@ -11,8 +11,8 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// readDefinitions keeps up with the XML of the guests. A dead network file system can block it for
-// good, so the daemon does not wait for its end.
+// readDefinitions keeps up with the XML of the guests. A dead network file system delays it for
+// each guest, so the daemon does not wait for its end.
 func (l *life) readDefinitions() {
 	var revision uint64
 	for due := false; ; {

@@ -116,3 +116,13 @@ func findDuplicateGuests(f *facts) (out []problem) {
 	})
 	return out
 }
+
+func findAutostartedGuests(f *facts) (out []problem) {
+	f.eachDefinition(func(id, node string, d cluster.VMDefinition) {
+		out = append(out, when(d.Autostart, problem{
+			object: id + " on " + node, resource: id, text: fmt.Sprintf("libvirt on %s starts %s at boot, so it could run on two nodes", node, id),
+			hint: fmt.Sprintf("on %s run: virsh autostart --disable %s", node, d.UUID),
+		})...)
+	})
+	return out
+}

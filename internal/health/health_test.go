@@ -86,7 +86,7 @@ func TestUnactedWarnings(t *testing.T) {
 			got = append(got, w.Text)
 		}
 	}
-	if len(got) != 2 || !strings.HasPrefix(got[0], "bundle a, bundle b: nothing of this bundle will be started") || !strings.HasPrefix(got[1], "role reader: this grants no access: ") {
+	if len(got) != 2 || !strings.HasPrefix(got[0], "bundle a, bundle b: this bundle will not be started") || !strings.HasPrefix(got[1], "role reader: this grants no access: ") {
 		t.Errorf("warned of %q", got)
 	}
 }

@@ -133,7 +133,7 @@ var (
 	nodeActionLimit = newNumber(ClusterOptions, 20, 1, Option{Name: "node-action-limit", Fixed: true, By: Core,
 		Meaning: "The most concurrent operations on one node."})
 	migrationLimit = newNumber(ClusterOptions, 0, 1, Option{Name: "migration-limit", Fixed: true, By: Core, Default: "no limit",
-		Meaning: "The most concurrent live migrations on one node."})
+		Meaning: "The most concurrent live migrations on one node. If it is not set, `ha:vm` sends two guests at a time from each node."})
 	MigrationBandwidth = newNumber(ClusterOptions, 500, 1, Option{Name: "migration-bandwidth", Fixed: true, By: Core,
 		Meaning: "How many Mbit/s all live migrations of `ha:vm` on one node may use together. Keep it well below the speed of the first link, which carries heartbeats too."})
 )

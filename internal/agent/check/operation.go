@@ -52,7 +52,7 @@ func (s *Supervisor) change(ctx context.Context, op event.Operation, perform fun
 	}
 	i := s.update(op, limit, func(i *instance) {
 		reloads := op.Action == "reload" || op.Action == "reload-agent"
-		i.busy, i.active, i.ended = false, ok && !leaves || reloads && i.active, time.Now()
+		i.busy, i.active, i.ended = false, ok && !leaves || result.Declined || reloads && i.active, time.Now()
 		i.promoted = ok && (op.Action == "promote" || reloads && i.promoted)
 	})
 	if ok && op.Action == "start" {

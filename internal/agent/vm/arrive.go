@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net"
 
+	"github.com/digitalocean/go-libvirt"
+
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -30,7 +32,7 @@ func (a *Agent) migrateFrom(ctx context.Context, g *guest) event.Result {
 			return event.Result{Code: cluster.CodeError, Reason: "the migrated guest has no process on this node"}
 		}
 		s, err := a.inspect(ctx, q)
-		if !a.held(s) {
+		if known := err == nil || s.DomainState != libvirt.DomainNostate; known && !a.held(s) {
 			return event.Result{}
 		}
 		if err == nil {
@@ -40,7 +42,7 @@ func (a *Agent) migrateFrom(ctx context.Context, g *guest) event.Result {
 			return event.Result{}
 		}
 		if !sleep(ctx, retryPause) {
-			return failed(fmt.Errorf("the guest has arrived, but is still paused: %w", err))
+			return failed(fmt.Errorf("the guest has arrived, but may still be paused: %w", err))
 		}
 	}
 }

@@ -229,7 +229,7 @@ func (m *migration) why(ctx context.Context, err error) error {
 	return err
 }
 
-// supervise reports the progress, and aborts a migration that has stalled.
+// supervise reports the progress, and aborts a migration that has stalled or whose guest has failed.
 func (m *migration) supervise(ctx context.Context, abort context.CancelCauseFunc) {
 	samples := make(chan jobStats)
 	go func() { // apart, because the question can hang together with the migration
@@ -261,6 +261,8 @@ func (m *migration) supervise(ctx context.Context, abort context.CancelCauseFunc
 			abort(fmt.Errorf("%s did not take over the paused guest within %s", m.target, settings.DurationText(handoverTimeout)))
 		} else if err := p.stalled(time.Now()); err != nil {
 			abort(err)
+		} else if rec, _ := m.records.Get(m.g.name); rec.Failure != "" { // the target would not know of it
+			abort(errors.New(rec.Failure))
 		}
 	}
 }

@@ -28,13 +28,15 @@ func (a *Agent) search(resource, definition string) ([]record, error) {
 	}
 	if domain, err := builtin.ParseDomain(definition); err == nil {
 		uuids = append(uuids, domain.UUID)
+		a.lastUUIDs.Store(resource, domain.UUID)
 	}
+	last, _ := a.lastUUIDs.Load(resource)
 	saved, err := a.savedStates()
 	if err != nil {
 		return nil, err
 	}
 	for uuid, s := range saved {
-		if s.mark.Resource == resource {
+		if s.mark.Resource == resource || s.mark.Resource == "" && uuid == last {
 			uuids = append(uuids, uuid)
 		}
 	}

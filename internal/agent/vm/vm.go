@@ -31,6 +31,8 @@ type Agent struct {
 	host    plugin.Host
 	libvirt string                 // libvirt's run directory
 	records *records.Store[record] // by resource
+	// lastUUIDs, by resource, identify a guest that was started by hand while its definition is unreadable.
+	lastUUIDs sync.Map
 
 	life      context.Context // ends with Close
 	close     context.CancelFunc

@@ -329,6 +329,15 @@ func TestStopAll(t *testing.T) {
 		h.log = nil
 		return h
 	}
+	t.Run("a guest's migration is aborted", func(t *testing.T) {
+		h := setup(t)
+		migration := op("web", "migrate_to", 0)
+		migration.Agent = cluster.VMAgent
+		h.order(1, 60, migration)
+		h.x.StopAll(h.now, "stop")
+		h.take()
+		h.want("web.migrate_to cancel " + h.ids["web.migrate_to"])
+	})
 	t.Run("stop", func(t *testing.T) {
 		h := setup(t)
 		h.order(1, 60, op("vip", "start", 0))

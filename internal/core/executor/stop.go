@@ -1,6 +1,9 @@
 package executor
 
-import "linuxha/internal/core/event"
+import (
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
 
 // stopping is what a node without quorum does to itself.
 type stopping struct {
@@ -65,6 +68,12 @@ func (x *Executor) restrain(now event.Time, s *stopping) {
 			}
 		}
 		r.queue = nil
+		for _, run := range r.running {
+			// It may take hours, and the stops would wait. This agent leaves the guest where it was.
+			if run.op.Action == "migrate_to" && run.op.Agent == cluster.VMAgent && s.last(r) == "stop" {
+				x.out.Cancels = append(x.out.Cancels, run.op.ID)
+			}
+		}
 		if s.action != "stop" {
 			continue
 		}

@@ -12,8 +12,6 @@ import (
 
 // BenchmarkVM measures how soon the cluster has a dead guest's failure on record, and the longest
 // gap between two of the guest's writes during a live migration. The guest writes every 10 ms.
-//
-//	HA_RELEASE_CHECK=1 go test ./internal/testbed/lab -run XXX -bench BenchmarkVM -benchtime 10x
 func BenchmarkVM(b *testing.B) {
 	l := upWithLibvirt(b, 3)
 	v := l.newVM("mail")

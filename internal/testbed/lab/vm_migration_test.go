@@ -72,15 +72,17 @@ type migrationStage struct {
 
 func until(condition string) string { return "until " + condition + "; do sleep 0.02; done" }
 
+var copying = until("virsh domjobinfo mail | grep -q 'Data processed.*MiB'")
+
 var migrationStages = []migrationStage{
 	{name: "preparing", onTarget: until("test -e /run/preparing"),
 		hold: func(l vmLab, _ *lab.VM, _, target string) func() {
 			l.sh(target, "rm -f /run/preparing; touch /run/hold")
 			return func() { l.Shell(l.t.Context(), target, "rm -f /run/hold") }
 		}},
-	{name: "copying", onSource: until("virsh domjobinfo mail | grep -q 'Data processed.*MiB'")},
+	{name: "copying", onSource: copying},
 	{name: "paused", // with this allowance, QEMU pauses the guest and then copies most of its memory
-		onSource: until("virsh domjobinfo mail | grep -q 'Data processed.*MiB'") + "; virsh migrate-setmaxdowntime mail 100000; " +
+		onSource: copying + "; virsh migrate-setmaxdowntime mail 100000; " +
 			until("virsh domstate mail | grep -q paused")},
 	{name: "complete on both", onTarget: until("virsh domstate --reason mail | grep -q 'paused (user)'"),
 		hold: func(l vmLab, v *lab.VM, source, _ string) func() {

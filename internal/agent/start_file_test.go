@@ -1,0 +1,32 @@
+package agent
+
+import (
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+func TestAProbeDoesNotWaitForAHungDefinition(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "mail.xml")
+	if err := syscall.Mkfifo(path, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	defer os.WriteFile(path, nil, 0) // releases the reader
+	params, err := resolve(event.Operation{Agent: cluster.VMAgent, Action: "monitor", Params: []cluster.NVPair{{Name: cluster.DefinitionParam, File: path}}})
+	if err != nil || len(params) > 0 {
+		t.Errorf("got %v, %v", params, err)
+	}
+}
+
+func TestAnUnplannedStopLetsAGuestShutDown(t *testing.T) {
+	op := event.Operation{Agent: cluster.VMAgent, Action: "stop", Timeout: 20 * time.Second, Params: []cluster.NVPair{{Name: cluster.ShutdownTimeoutParam, Value: "5min"}}}
+	if got, _ := new(Runner).timeoutOf(op); got != 5*time.Minute+cluster.VMPowerOffTime {
+		t.Errorf("got %v", got)
+	}
+}

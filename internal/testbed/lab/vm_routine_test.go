@@ -1,0 +1,58 @@
+package lab_test
+
+import (
+	"strings"
+	"testing"
+)
+
+// TestVMRoutine checks that an administrator's ordinary work does not restart a guest.
+func TestVMRoutine(t *testing.T) {
+	l := upWithLibvirt(t, 3)
+	v := l.newVM("mail")
+	l.configure(slowMigration, v.Resource())
+	reboot := func(l vmLab, host string) {
+		const bootID = "cat /proc/sys/kernel/random/boot_id"
+		before := l.sh(host, bootID)
+		l.Shell(l.t.Context(), host, "systemctl reboot") // it may end the shell
+		l.await(host+" is back", func() bool {
+			now, err := l.Shell(l.t.Context(), host, "ha status >/dev/null && "+bootID)
+			return err == nil && strings.TrimSpace(now) != before
+		})
+	}
+	for name, act := range map[string]func(l vmLab, source, target string) (want string){
+		"a move back": func(l vmLab, source, _ string) string {
+			l.t.Log(l.ha("resource move mail " + source))
+			return source
+		},
+		"a move to the third node": func(l vmLab, source, target string) string {
+			third := otherThan(l.Lab, source, target)
+			l.t.Log(l.ha("resource move mail " + third))
+			return third
+		},
+		"a refresh":              func(l vmLab, _, target string) string { l.ha("resource refresh mail"); return target },
+		"a reboot of the target": func(l vmLab, source, target string) string { reboot(l, target); return source },
+	} {
+		l.run(name+" during a migration", func(l vmLab) {
+			source, target, before := l.reset(v)
+			defer l.ha("resource clear mail")
+			l.ha("resource move mail " + target + " --wait 0")
+			l.within(source, copying)
+			l.undisturbed(v, act(l, source, target), before)
+		})
+	}
+	l.run("a reboot of its host", func(l vmLab) {
+		host, _, before := l.reset(v)
+		l.sh(host, "systemctl start libvirt-guests")
+		reboot(l, host)
+		now, _ := l.running(v)
+		l.undisturbed(v, now, before)
+	})
+	if n := l.fencings(); n > 0 {
+		t.Errorf("%d nodes were fenced", n)
+	}
+	l.run("the test guest notices a second writer", func(l vmLab) {
+		_, other, _ := l.reset(v)
+		l.sh(other, "virsh create "+v.XML)
+		l.await("it is on record", func() bool { d, err := v.Disk(); return err == nil && d.Conflict })
+	})
+}
