@@ -90,7 +90,7 @@ groups:
       - alert: HAOperationSlow
         expr: max by (job, resource, operation) (ha_operation_duration_seconds / ignoring (node) group_left ha_operation_timeout_seconds > 0.8 and on (job, instance) ha_quorate == 1)
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.operation }} of {{ $labels.resource }} took more than 80% of its time-out"}
+        annotations: {summary: "{{ $labels.operation }} of {{ $labels.resource }} took more than 80% of its timeout"}
       - alert: HANodeSetAside
         expr: max by (job, node, mode) (ha_node_mode == 1 and on (job, instance) ha_quorate == 1)
         for: 4h

@@ -85,7 +85,7 @@ func (r *Runner) noteResult(op event.Operation, result event.Result) {
 			return
 		}
 		if err := r.active.Put(op.Name, record{Operation: &op, Boot: r.o.Boot}); err != nil {
-			r.o.Log.Error("what a probe has found is not on file: a restart of the daemon would not know of it", "resource", op.Name, "error", err)
+			r.o.Log.Error("cannot record a probe's result; a restarted daemon would not know that the resource runs", "resource", op.Name, "error", err)
 		}
 	}
 }
@@ -93,7 +93,7 @@ func (r *Runner) noteResult(op event.Operation, result event.Result) {
 // forgetActive removes the record of what is not active any more.
 func (r *Runner) forgetActive(name string) {
 	if err := r.active.Remove(name); err != nil {
-		r.o.Log.Error("the record of a stopped resource stays: a restart of the daemon would look at it once more", "resource", name, "error", err)
+		r.o.Log.Error("cannot remove the record of a stopped resource; a restarted daemon would check it again", "resource", name, "error", err)
 	}
 }
 
@@ -105,7 +105,7 @@ func (r *Runner) amend(op event.Operation, change func(*record)) {
 	}
 	change(&rec)
 	if err := r.active.Put(op.Name, rec); err != nil {
-		r.o.Log.Error("what came of an operation is not on file: the next stop may use other parameters", "resource", op.Name, "action", op.Action, "error", err)
+		r.o.Log.Error("cannot record an operation's result; the next stop may use other parameters", "resource", op.Name, "action", op.Action, "error", err)
 	}
 }
 

@@ -121,12 +121,12 @@ func New(o Options) (*Runner, error) {
 	if gone {
 		if err := r.findLeft(); err != nil {
 			r.Close()
-			return nil, fmt.Errorf("find what runs without a record: %w", err)
+			return nil, fmt.Errorf("find unrecorded processes: %w", err)
 		}
 	}
 	if err := r.adopt(); err != nil {
 		r.Close()
-		return nil, fmt.Errorf("take over what was in flight: %w", err)
+		return nil, fmt.Errorf("resume pending operations: %w", err)
 	}
 	r.working.Go(r.watchRecords)
 	return r, nil
@@ -154,7 +154,7 @@ func (r *Runner) open(gone bool) (err error) {
 // forget removes the record of an operation that was reported.
 func (r *Runner) forget(id string) {
 	if err := r.records.Remove(id); err != nil {
-		r.o.Log.Error("a restarted daemon would take an operation that has ended for one in flight", "operation", id, "error", err)
+		r.o.Log.Error("a restarted daemon would treat a completed operation as pending", "operation", id, "error", err)
 	}
 }
 
@@ -340,7 +340,7 @@ func (r *Runner) Close() {
 	select {
 	case <-ended:
 	case <-time.After(closePatience):
-		r.o.Log.Error("agents do not let go; what they do is left to the next daemon")
+		r.o.Log.Error("some agents have not exited; the next daemon takes over their operations")
 	}
 	for _, a := range r.builtins {
 		a.Close()

@@ -110,7 +110,7 @@ func (c *checker) use(ctx context.Context, use *cluster.AgentUse) {
 		c.add(use, cluster.AgentProblem{Text: text, Hint: c.runner.meant(ctx, use.Agent)})
 		return
 	case t.err != nil:
-		c.add(use, cluster.AgentProblem{Text: fmt.Sprintf("%s does not tell what parameters it has, so they are not checked: %v", use.Agent, t.err), Remark: true})
+		c.add(use, cluster.AgentProblem{Text: fmt.Sprintf("%s provides no metadata, so its parameters are not checked: %v", use.Agent, t.err), Remark: true})
 		return
 	}
 	if t.enabled {
@@ -156,7 +156,7 @@ func (c *checker) timeouts(use *cluster.AgentUse, m *cluster.AgentMetadata) {
 		}
 	}
 	if len(short) > 0 {
-		c.add(use, cluster.AgentProblem{Text: fmt.Sprintf("it gets less time than %s advises: %s", use.Agent, strings.Join(short, ", ")),
+		c.add(use, cluster.AgentProblem{Text: fmt.Sprintf("its timeouts are shorter than %s advises: %s", use.Agent, strings.Join(short, ", ")),
 			Hint: "if it can be slow, write" + hint, Remark: true})
 	}
 }

@@ -63,7 +63,7 @@ END
 		{"nearly a number", thing, "datadir=/srv port=60s", []string{`remark port: parameter port of ocf:test:thing: "60s" is not`}},
 		{"neither true nor false", thing, "datadir=/srv ssl=perhaps", []string{`error ssl: parameter ssl of ocf:test:thing: "perhaps" is neither`}},
 		{"none of the choices", thing, "datadir=/srv mode=fats", []string{`error mode: parameter mode of ocf:test:thing: "fats" is none of fast, safe`}},
-		{"no metadata", silent, "x=1", []string{"remark : ocf:test:silent does not tell what parameters it has"}},
+		{"no metadata", silent, "x=1", []string{"remark : ocf:test:silent provides no metadata"}},
 		{"no agent", cluster.Agent{Class: "ocf", Provider: "test", Type: "thign"}, "", []string{"error : agent ocf:test:thign is not installed"}},
 		{"no provider", cluster.Agent{Class: "ocf", Provider: "tset", Type: "thing"}, "", []string{"error : agent ocf:tset:thing is not installed"}},
 		{"device", box, "ip=192.0.2.1 pcmk_host_list=a", nil},
@@ -128,7 +128,7 @@ END
 `)
 	use := cluster.AgentUse{Resource: "r", Agent: slow, Timeouts: map[string]time.Duration{"start": 20 * time.Second, "stop": 20 * time.Second, "monitor": time.Minute}}
 	got := f.runner.Check(t.Context(), []cluster.AgentUse{use})
-	want := cluster.AgentProblem{Resource: "r", Text: "it gets less time than ocf:test:thing advises: start 20s instead of 60s",
+	want := cluster.AgentProblem{Resource: "r", Text: "its timeouts are shorter than ocf:test:thing advises: start 20s instead of 60s",
 		Hint: `if it can be slow, write op "start" { timeout = "60s" }`, Remark: true}
 	if len(got) != 1 || got[0] != want {
 		t.Errorf("%+v, want %+v", got, want)

@@ -107,7 +107,7 @@ func (r *Runner) callDevice(ctx context.Context, id string, answer *event.FenceC
 		if answer.OK = d.metadata != nil; answer.OK {
 			answer.Actions = d.metadata.Actions
 		} else {
-			answer.Error = call.Agent.Type + " does not tell about itself (metadata)"
+			answer.Error = call.Agent.Type + " provides no metadata"
 		}
 		return
 	}
@@ -143,7 +143,7 @@ func (r *Runner) openDevice(ctx context.Context, agent cluster.Agent, params []c
 	}
 	d := &device{path: path}
 	if d.settings, err = cluster.ParseFenceDevice(params); err != nil {
-		r.o.Log.Warn("a fence device has parameters that do not count", "agent", agent.Type, "error", err)
+		r.o.Log.Warn("a fence device has parameters that are ignored", "agent", agent.Type, "error", err)
 	}
 	if d.params, err = resolve(event.Operation{Name: agent.Type, Params: params}); err != nil {
 		return nil, err

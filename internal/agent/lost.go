@@ -47,7 +47,7 @@ func OnFile(run, boot string) []string {
 }
 
 // ErrNotKnown says that nobody can tell what runs on this host. Only another boot helps.
-var ErrNotKnown = errors.New("what runs here is not known: the records of this boot are gone from the run directory, and there are no control groups to find processes by")
+var ErrNotKnown = errors.New("the state of this node's services is unknown: the records of this boot are gone from the run directory, and there are no cgroups to find processes by")
 
 // Left tells which services run that a daemon of this run directory has started.
 func Left(run, boot string) (services []string) {
@@ -85,14 +85,14 @@ func (r *Runner) findLeft() error {
 		var err error
 		switch {
 		case l.Service != "":
-			r.o.Log.Warn("found a service that is not on file", "resource", l.Service, "process", l.PID)
+			r.o.Log.Warn("found an unrecorded service", "resource", l.Service, "process", l.PID)
 			err = r.adoptService(l)
 		case isOCF:
-			r.o.Log.Warn("found an agent that is not on file", "resource", op.Name, "action", op.Action, "process", l.PID)
+			r.o.Log.Warn("found an unrecorded agent", "resource", op.Name, "action", op.Action, "process", l.PID)
 			op.ID, op.Timeout = "found "+op.Name+" "+op.Action, cmp.Or(op.Timeout, defaultTimeout)
 			err = errors.Join(r.noteActive(op), r.records.Put(op.ID, record{Operation: &op, Boot: r.o.Boot, Process: &l.ID, Deadline: bootClock() + op.Timeout}))
 		default: // a fence agent or an init script: whoever wanted that does not know of it any more
-			r.o.Log.Warn("end a program of an earlier daemon that is not on file", "program", strings.Join(l.Args[:min(len(l.Args), 1)], ""), "process", l.PID)
+			r.o.Log.Warn("terminate an unrecorded program of an earlier daemon", "program", strings.Join(l.Args[:min(len(l.Args), 1)], ""), "process", l.PID)
 			err = l.Kill()
 		}
 		if err != nil {
@@ -144,10 +144,10 @@ func (r *Runner) repair() {
 	for _, repair := range repairs {
 		n, err := repair()
 		if n > 0 {
-			r.o.Log.Warn("records had vanished from the run directory; they are written anew", "directory", r.o.Run, "records", n)
+			r.o.Log.Warn("records had vanished from the run directory; they are being recreated", "directory", r.o.Run, "records", n)
 		}
 		if err != nil {
-			r.o.Log.Error("records have vanished from the run directory: a restart of the daemon would not know what runs", "directory", r.o.Run, "error", err)
+			r.o.Log.Error("records have vanished from the run directory: a restarted daemon would not know which services run", "directory", r.o.Run, "error", err)
 		}
 	}
 	if r.lost {

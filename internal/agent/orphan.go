@@ -40,7 +40,7 @@ func (r *Runner) endFencing(id string, rec *record, p *spawn.Process) {
 	if rec.Process != nil {
 		r.o.Log.Warn("end a fence agent of the previous daemon", "fencing", rec.Fence)
 		if err := rec.Process.Kill(); err != nil {
-			r.o.Log.Error("a fence agent cannot be ended", "error", err)
+			r.o.Log.Error("a fence agent cannot be killed", "error", err)
 		}
 		rec.Process.Collect()
 	}

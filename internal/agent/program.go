@@ -82,7 +82,7 @@ func (r *Runner) await(ctx context.Context, p *spawn.Process, out output) ending
 			default:
 			}
 			if err := p.Kill(); err != nil {
-				r.o.Log.Error("an agent cannot be ended", "process", p.PID, "error", err)
+				r.o.Log.Error("an agent cannot be killed", "process", p.PID, "error", err)
 				e.output = out.text()
 				r.linger(out)
 				return e

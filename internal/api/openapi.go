@@ -43,8 +43,8 @@ func openAPI() object {
 // Reference is the table of routes as a page of the manual.
 func Reference() string {
 	var b strings.Builder
-	b.WriteString("# Routes of the API\n\nMade from the server's table by `go test ./internal/cli -run Reference -update`. [How to use them](api.md).\n\n")
-	b.WriteString("| route | least role | what |\n|---|---|---|\n")
+	b.WriteString("# Routes of the API\n\nGenerated from the server's table by `go test ./internal/cli -run Reference -update`. [How to use them](api.md).\n\n")
+	b.WriteString("| route | minimum role | description |\n|---|---|---|\n")
 	for _, r := range routes() {
 		fmt.Fprintf(&b, "| `%s` | %s | %s", r.pattern, r.role, r.summary)
 		for _, p := range r.query {

@@ -20,18 +20,18 @@ func newImport() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import FILE",
 		Short: "Convert a Pacemaker, keepalived or Heartbeat configuration",
-		Long: "Read a Pacemaker CIB (XML, as 'cibadmin --query' prints it; - is standard input), a keepalived.conf, or Heartbeat's haresources or ha.cf, and\n" +
-			"print the configuration in the language of 'ha apply'. It means the same here, but for what is listed on standard error:\n" +
-			"  left out      it has no counterpart, and is not in the text\n" +
-			"  to mend       it is in the text, and 'ha config check' refuses it until you have fixed it\n" +
-			"  differs       it is in the text, but does something else here, or nothing\n" +
-			"  no effect     it is in the text, and tunes a part of Pacemaker that does not exist here\n" +
-			"  spelled out   the text says what the old software does without being told, or what the import assumed\n" +
+		Long: "Convert a Pacemaker CIB (XML from 'cibadmin --query'; - is standard input), a keepalived.conf, or Heartbeat's haresources\n" +
+			"or ha.cf, and print a configuration for 'ha apply'. Differences from the original are listed on standard error:\n" +
+			"  left out      the setting has no equivalent, and is omitted\n" +
+			"  to mend       the setting is converted, but 'ha config check' rejects it until you fix it\n" +
+			"  differs       the setting is converted, but behaves differently or is not supported\n" +
+			"  no effect     the setting is kept, but tunes a part of Pacemaker that ha does not have\n" +
+			"  spelled out   a default of the old software, or an assumption of the import, is written explicitly\n" +
 			"  handed over   an agent's record of which replica is current; only the first 'ha apply' uses it, so import just before that\n" +
-			"Status and history in the CIB are not taken over, nor what Pacemaker writes into its options itself (dc-version and the like).\n" +
-			"Nothing is changed, and no cluster is needed. The exit code is 1 if something is left out, to mend, or differs.\n" +
-			"The file may be compressed (.bz2, .gz, .xz), and have other text around the CIB.\n\n" +
-			"Nodes are known by their names: let all hosts join under the names that they have in the CIB before you apply it.\n\n" +
+			"The CIB's status, its history and the options that Pacemaker sets itself (such as dc-version) are not imported.\n" +
+			"Nothing is changed, and no cluster is needed. The exit code is 1 if 'left out', 'to mend' or 'differs' has an entry.\n" +
+			"The file may be compressed (.bz2, .gz, .xz), and may contain other text around the CIB.\n\n" +
+			"Before you apply the result, join all hosts under the node names that they have in the CIB.\n\n" +
 			"sbd (external/sbd, fence_sbd or diskless) becomes a watchdog and, with two nodes, a tie-breaker on sbd's disks. The CIB often\n" +
 			"lacks the devices and timeouts, so give sbd's settings file with --sbd. For a corosync.conf, the command prints how to form the\n" +
 			"cluster and what replaces its qdevice, and exits with 2.\n\n" +
@@ -49,7 +49,7 @@ func newImport() *cobra.Command {
 	}
 	asJSON := addJSON(cmd)
 	var o importOptions
-	cmd.Flags().StringVar(&o.name, "name", "", "name of the cluster that it is for (default: the one in the CIB)")
+	cmd.Flags().StringVar(&o.name, "name", "", "name of the target cluster (default: the one in the CIB)")
 	cmd.Flags().StringVar(&o.node, "node", "", "node that a keepalived.conf is from (default: this host); NODE@ID if keepalived runs with --config-id ID")
 	cmd.Flags().StringArrayVar(&o.peers, "peer", nil, "another host's keepalived.conf, as `NODE[@ID][=FILE]`; without FILE it has the same file (repeatable)")
 	cmd.Flags().StringVar(&o.sbd, "sbd", "", "sbd's settings `FILE` from one of the CIB's nodes: /etc/sysconfig/sbd or /etc/default/sbd")

@@ -52,7 +52,7 @@ func importForeign(file, text string, o importOptions, shown func(*cluster.Confi
 		return nil, usage("read %s: %w", file, err)
 	}
 	if o.name == "" {
-		remarks = append(remarks, config.Remark{Kind: config.SpelledOut, At: "cluster " + in.Cluster, Text: "the file names no cluster; use --name with the name that 'ha init' gets"})
+		remarks = append(remarks, config.Remark{Kind: config.SpelledOut, At: "cluster " + in.Cluster, Text: "the file names no cluster; use --name with the name given to 'ha init'"})
 	}
 	if cfg, err = shown(cfg); err != nil {
 		return nil, err

@@ -108,7 +108,7 @@ func TestImportAsPeopleSaveIt(t *testing.T) {
 
 func TestImportRefusesWhatIsNoCIB(t *testing.T) {
 	for file, want := range map[string]string{
-		"testdata/simulate/small.hcl": "it is neither a CIB nor a file of other software",
+		"testdata/simulate/small.hcl": "it is neither a CIB nor another supported format",
 		"testdata/none.xml":           "no such file",
 		"testdata":                    "is a directory",
 	} {

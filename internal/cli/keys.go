@@ -23,7 +23,7 @@ func newRotate() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "rotate", Short: "Rotate the cluster key and the CA without downtime",
 		Long: `Replace the heartbeat key and the cluster's certificate authority (CA). Services are unaffected. A host that was removed
-before has no valid key afterwards. Join tokens end; tokens and certificates of 'ha access' stay valid. If the command is
+before has no valid key afterwards. Join tokens expire; tokens and certificates of 'ha access' stay valid. If the command is
 interrupted, run it again.
 
 The API keeps using the previous CA, without a deadline, so that load balancers and Prometheus keep working:

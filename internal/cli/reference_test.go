@@ -56,9 +56,9 @@ func TestHelpIsComplete(t *testing.T) {
 
 func commandReference() string {
 	var b strings.Builder
-	b.WriteString("# Commands\n\nMade from the program's own help by `go test ./internal/cli -run Reference -update`.\n\n" +
+	b.WriteString("# Commands\n\nGenerated from the program's own help by `go test ./internal/cli -run Reference -update`.\n\n" +
 		exitCodes + "\n\nWith `--json` the standard output is JSON alone; progress and errors go to standard error. Later versions add fields, and neither remove\n" +
-		"nor rename any. Times are RFC 3339, durations nanoseconds. `ha completion --help` says how a shell learns to complete commands and names.\n")
+		"nor rename any. Times are RFC 3339, durations nanoseconds. `ha completion --help` explains how to set up shell completion.\n")
 	var walk func(c *cobra.Command)
 	walk = func(c *cobra.Command) {
 		if c.Hidden || c.Name() == "help" || c.Name() == "completion" {
@@ -100,7 +100,7 @@ func outdent(s string) string {
 
 func agentReference() string {
 	var b strings.Builder
-	b.WriteString("# Built-in agents\n\nMade from the agents' own tables by `go test ./internal/cli -run Reference -update`.\n")
+	b.WriteString("# Built-in agents\n\nGenerated from the agents' own tables by `go test ./internal/cli -run Reference -update`.\n")
 	for _, m := range builtin.All() {
 		fmt.Fprintf(&b, "\n## %s\n\n%s. %s\n\n| parameter | type | default | meaning |\n|---|---|---|---|\n", m.Agent, m.Short, m.Long)
 		for _, p := range m.Parameters {

@@ -71,7 +71,7 @@ type AccessChange struct {
 }
 
 // AccessTooNew says why rights and keys cannot be changed before format 4 is in use.
-const AccessTooNew = "some member has an older version of ha, which knows nothing of rights and of changing keys: update or remove it first"
+const AccessTooNew = "some node runs an older version of ha, which supports neither permissions nor key rotation: upgrade or remove it first"
 
 // Limits of what is granted.
 const (
@@ -147,19 +147,19 @@ func (r *Right) check(others []Right, now time.Time) *Rejection {
 	twin := slices.IndexFunc(others, func(o Right) bool { return hashed && o.Hash == r.Hash })
 	switch {
 	case !hashed && r.Kind != UserRight && r.Kind != GroupRight:
-		return reject(RefusedInvalid, "a right is for a user, group, token or certificate, not for %.40q", r.Kind)
+		return reject(RefusedInvalid, "a permission is for a user, group, token or certificate, not for %.40q", r.Kind)
 	case r.Name == "" || len(r.Name) > maxRightName || strings.ContainsAny(r.Name, ":/") || strings.ContainsFunc(r.Name, unicode.IsControl) || r.Name[0] == '.':
 		return reject(RefusedInvalid, "%.40q cannot be a name here: use 1 to %d bytes without ':', '/', control characters or a leading '.'", r.Name, maxRightName)
 	case !slices.Contains(AccessRoles, r.Role):
-		return reject(RefusedInvalid, "there is no role %.40q: take viewer, operator or admin", r.Role)
+		return reject(RefusedInvalid, "there is no role %.40q: use viewer, operator or admin", r.Role)
 	case hashed != (len(r.Hash) == 64):
 		return reject(RefusedInvalid, "tokens and certificates, and only they, need a hash of 64 hex digits")
 	case r.Expired(now):
-		return reject(RefusedInvalid, "this right would have expired already, at %s", r.Expires.UTC().Format(time.RFC3339))
+		return reject(RefusedInvalid, "this permission would have expired already, at %s", r.Expires.UTC().Format(time.RFC3339))
 	case twin >= 0:
-		return reject(RefusedConflict, "this %s has a right already, under the name %s: revoke that first", r.Kind, others[twin].Name)
+		return reject(RefusedConflict, "this %s already has a permission, under the name %s: revoke that first", r.Kind, others[twin].Name)
 	case len(others) >= maxRights:
-		return reject(RefusedConflict, "there are %d rights, and no more are possible: revoke some", maxRights)
+		return reject(RefusedConflict, "the limit of %d permissions is reached: revoke some", maxRights)
 	}
 	return nil
 }

@@ -67,11 +67,11 @@ func (s *State) CheckDeadlines(c *ConfigChange) *Rejection {
 	case s.FormatInUse() < FormatDeadlines:
 		return reject(RefusedConflict, noDeadlines)
 	case d != nil && outside(d.For), t != nil && outside(t.Within):
-		return reject(RefusedInvalid, "a deadline lies in the future, by at most %d days", MaxDeadline/(24*time.Hour))
+		return reject(RefusedInvalid, "a deadline must be in the future, by at most %d days", MaxDeadline/(24*time.Hour))
 	case d != nil && d.For > 0 && !c.Config.Has(d.Hold):
 		return reject(RefusedInvalid, "%s is not in force in this configuration, so it cannot have a deadline", d.Hold)
 	case t != nil && (t.End || t.Within == 0) && s.Trial == nil:
-		return reject(RefusedNotFound, "no configuration waits to be confirmed; 'ha config history' shows whether one was taken back")
+		return reject(RefusedNotFound, "no configuration waits to be confirmed; 'ha config history' shows whether one was rolled back")
 	}
 	return nil
 }

@@ -91,7 +91,7 @@ func (a *applier) drill(c *Drill) *Rejection {
 	case open != nil:
 		return reject(RefusedConflict, "a drill of %s is under way: wait for its end", open.Service)
 	case !slices.Equal(recordIn(a.s.Chronicle.Services, c.Service).Now().On, []string{c.From}):
-		return reject(RefusedConflict, "%s does not serve on %s any more: look again", c.Service, c.From)
+		return reject(RefusedConflict, "%s no longer runs on %s: run the drill again", c.Service, c.From)
 	}
 	d := Drill{ID: a.s.Index, Service: c.Service, Fence: c.Fence, By: c.By, From: c.From, To: c.To, Expected: c.Expected, With: c.With, Watch: c.Watch, Begun: a.time}
 	if !d.Fence {

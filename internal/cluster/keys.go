@@ -10,7 +10,7 @@ type KeyStep struct {
 
 func (a *applier) keys(c *KeyStep) *Rejection {
 	if c.Base != a.s.KeySerial || c.Serial <= c.Base {
-		return reject(RefusedConflict, "somebody else rotates the keys just now: see 'ha events'")
+		return reject(RefusedConflict, "another key rotation is in progress: see 'ha events'")
 	}
 	a.s.KeySerial = c.Serial
 	a.s.Tokens = nil // they pin the authority that goes

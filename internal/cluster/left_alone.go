@@ -66,12 +66,12 @@ func (l *LeftAlone) Why() string {
 	if len(l.Instances) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s cannot leave, and its daemon does not end: the cluster was told to leave alone what still runs there (%s)", l.Node, strings.Join(l.Instances, ", "))
+	return fmt.Sprintf("%s cannot leave, and its daemon keeps running: resources there are unmanaged or in maintenance (%s)", l.Node, strings.Join(l.Instances, ", "))
 }
 
 // Remedy says what people can do.
 func (l *LeftAlone) Remedy() string {
-	return fmt.Sprintf("to have it stopped or moved: %s; to let it run on: send the daemon SIGHUP (see 'ha daemon --help'). Do not kill the daemon: %s would be fenced",
+	return fmt.Sprintf("to stop or move them: %s; to keep them running: send the daemon SIGHUP (see 'ha daemon --help'). Do not kill the daemon: %s would be fenced",
 		strings.Join(l.Undo, ", "), l.Node)
 }
 
@@ -83,7 +83,7 @@ func (s *State) CannotStop(now time.Time) *Rejection {
 			return reject(RefusedConflict, "services were left running on %s, and nothing can stop them: start ha there first", m.Name)
 		}
 		if alone := s.LeftAlone(m.Name, now); !m.Off() && len(alone.Instances) > 0 {
-			return reject(RefusedConflict, "the cluster was told to leave alone what runs on %s (%s); to have it stopped, first say: %s; to let it run on, stop the daemons instead: systemctl stop ha",
+			return reject(RefusedConflict, "resources on %s are unmanaged or in maintenance (%s); to stop them, first run: %s; to keep them running, stop the daemons instead: systemctl stop ha",
 				m.Name, strings.Join(alone.Instances, ", "), strings.Join(alone.Undo, ", "))
 		}
 	}

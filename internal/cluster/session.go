@@ -15,7 +15,7 @@ type Session struct {
 }
 
 // SessionsTooNew says why the cluster keeps no session before format 5 is in use.
-const SessionsTooNew = "some member has an older version of ha, which knows nothing of sessions: update or remove it first"
+const SessionsTooNew = "some node runs an older version of ha, which does not support sessions: upgrade or remove it first"
 
 // MaxSessions is how many sessions one person has. A further one ends the oldest.
 const MaxSessions = 16

@@ -33,7 +33,7 @@ func agentError(s string) error {
 }
 
 var (
-	noUpstart = unacted{"agents `upstart:...`", "nothing of it will be started: Upstart is not supported", "use the service's systemd unit: systemd:NAME"}
+	noUpstart = unacted{"agents `upstart:...`", "it will not be started: Upstart is not supported", "use the service's systemd unit: systemd:NAME"}
 	noWatch   = unacted{"the agent `fence_watchdog`", "it cannot fence: this agent works only inside Pacemaker",
 		`remove the device, and write watchdog = { device = "/dev/watchdog" } in the cluster block; two nodes also need a tie-breaker`}
 )

@@ -17,17 +17,17 @@ func Reference() string {
 	var b strings.Builder
 	b.WriteString(`# The configuration language
 
-Made from the reader's own tables by ` + "`go test ./internal/cli -run Reference -update`" + `; the HOWTO has examples.
+Generated from the parser's tables by ` + "`go test ./internal/cli -run Reference -update`" + `; the HOWTO has examples.
 
 A configuration is one file or a directory of ` + "`*.hcl`" + ` (or ` + "`*.hcl.json`" + `) files. Options have Pacemaker's names with ` + "`_`" + ` for
-` + "`-`" + `, its meanings and its defaults, but for ` + "`resource_stickiness`" + `, which is 1 where nothing else is said.
+` + "`-`" + `, and the same meanings and defaults, except for ` + "`resource_stickiness`" + `, which defaults to 1.
 Durations are written "150ms", "5s", "30 seconds", "1h30m" or as ISO 8601 ("PT5M"); scores are whole numbers, infinity or -infinity.
 file("PATH") as an agent's parameter stays a reference: the file is read on the node that runs the agent, when it runs.
 
 ## Blocks
 
 `)
-	b.WriteString("| block | what it says |\n|---|---|\n")
+	b.WriteString("| block | fields |\n|---|---|\n")
 	fields := map[string][]string{}
 	for _, t := range topLevel {
 		blockReference(&b, fields, t.name, t.labels, t.read)
@@ -51,9 +51,9 @@ resource "app" {
 }
 ` + "```" + `
 
-Among the blocks of one parent the one with the highest score wins, name by name; of equal ones the later.
+If several blocks of one parent set a value, the one with the highest score wins; with equal scores, the last one.
 
-No condition can stand on ` + fixed() + `: all nodes must agree on them at any moment, also one that hears no other.
+Conditions are not allowed for ` + fixed() + `: all nodes must agree on them at all times, even during a partition.
 
 `)
 	constraintReference(&b, fields)
@@ -86,10 +86,10 @@ func unactedReference(b *strings.Builder) {
 	b.WriteString(`
 ## Accepted, and not acted on
 
-So that a configuration of Pacemaker's can be taken over as it is, some of what it may say is kept, though this cluster does not act on it. ` +
-		"`ha config check`,\n`ha plan`, `ha apply` and `ha simulate`" + ` warn of it, with the place; of the first table ` + "`ha status`" + ` does so, too.
+For compatibility with Pacemaker configurations, these settings are accepted but have no effect. ` +
+		"`ha config check`,\n`ha plan`, `ha apply` and `ha simulate`" + ` warn about them, with their location. For those in the first table, ` + "`ha status`" + ` also warns.
 
-| what | what to know |
+| setting | consequence and alternative |
 |---|---|
 `)
 	for _, u := range allUnacted {

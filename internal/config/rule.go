@@ -24,8 +24,8 @@ operand   = "attr." name | "node" | "node_id" | "kind" | "is_dc" | "cluster_name
 operator  = "eq" | "ne" | "lt" | "lte" | "gt" | "gte"
 type      = "string" | "integer" | "number" | "version"
 value     = word | "param." name | "meta." name
-Words with blanks or brackets stand in double quotes.
-Dates and times are ISO 8601, and those of the leader's host where they name no zone.
+Put words with spaces or brackets in double quotes.
+Dates and times are ISO 8601; the default time zone is that of the leader's host.
 `
 
 // special operands and the attribute names that they stand for.

@@ -190,7 +190,7 @@ func (d *Daemon) commitAdmit(admit *cluster.Admit) (*cluster.Member, error) {
 			case reply.Admitted != nil:
 				return reply.Admitted, nil
 			}
-			return nil, errors.New("the cluster did not say as what it admitted the node")
+			return nil, errors.New("the cluster did not confirm the node's membership")
 		}
 	}
 }

@@ -94,7 +94,7 @@ func (d *Daemon) tellOfDeath(ctx context.Context, node, cause string, dead time.
 	}
 	e := &cluster.Event{
 		Kind: "node", Node: node, Cause: cause, Details: map[string]string{cluster.DeadBy: dead.Format(time.RFC3339Nano)},
-		Text: fmt.Sprintf("%s was silent from %s on, which could not be recorded without quorum", node, dead.Format(time.RFC3339)),
+		Text: fmt.Sprintf("%s was unreachable since %s, which could not be recorded without quorum", node, dead.Format(time.RFC3339)),
 	}
 	if reply := d.request(ctx, event.Request{Commands: []cluster.Command{{Event: e}}}); reply.Err != nil {
 		d.log.Warn("the last outage is recorded as shorter than it was", "error", reply.Err)

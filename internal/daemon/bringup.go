@@ -188,7 +188,7 @@ func checkBringUp(node string, links []netip.AddrPort) error {
 	for i, address := range links {
 		for j := range i {
 			if links[j].Addr() == address.Addr() {
-				return badInput("links %d and %d have one address, %s: each link is a network of its own", j, i, address.Addr())
+				return badInput("links %d and %d have the same address, %s: each link needs a separate network", j, i, address.Addr())
 			}
 		}
 		conn, err := net.ListenUDP("udp", net.UDPAddrFromAddrPort(address))

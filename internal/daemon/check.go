@@ -128,6 +128,6 @@ func (d *Daemon) serveCheck(conn *tls.Conn, peer string) {
 		err = json.NewEncoder(conn).Encode(answer)
 	}
 	if err != nil {
-		d.log.Debug("a question about agents is not answered", "from", peer, "error", err)
+		d.log.Debug("cannot answer a query about agents", "from", peer, "error", err)
 	}
 }

@@ -516,7 +516,7 @@ func TestRefusedBringUp(t *testing.T) {
 		{"this host cannot use", []string{"join", member, "--token", good, "--node", "a", "--link", "192.0.2.1"}},
 		{"is a member and online", []string{"join", member, "--token", good, "--node", nodes[0].name, "--link", host.links[0]}},
 		{"differ in more than case", []string{"join", member, "--token", good, "--node", strings.ToUpper(nodes[0].name), "--link", host.links[0]}},
-		{"have one address", []string{"join", member, "--token", good, "--node", "a", "--link", host.links[0], "--link", host.links[0]}},
+		{"have the same address", []string{"join", member, "--token", good, "--node", "a", "--link", host.links[0], "--link", host.links[0]}},
 		{"connection refused", []string{"join", "127.77.0.99:17712", "--token", good, "--node", "a", "--link", host.links[0]}},
 		{"needs a name", []string{"init", "--link", host.links[0]}},
 		{"1 to 8 links", []string{"init", "--name", "web"}},

@@ -91,7 +91,7 @@ func New(o Options) (*Daemon, error) {
 		return nil, err
 	}
 	if d.credentials.identity.Node != settings.Node {
-		return nil, fmt.Errorf("the certificate is of node %s, the settings are of %s", d.credentials.identity.Node, settings.Node)
+		return nil, fmt.Errorf("the certificate belongs to node %s, but the settings belong to %s", d.credentials.identity.Node, settings.Node)
 	}
 	if d.local, err = link.ParseAddresses(settings.Links); err != nil {
 		return nil, err
@@ -222,7 +222,7 @@ func (d *Daemon) run(ctx context.Context) error {
 			orderly = true
 			return nil
 		}
-		d.log.Warn("this node joins afresh", "reason", exit.Reason)
+		d.log.Warn("this node is rejoining", "reason", exit.Reason)
 		// A counter is never used twice: it is part of what heartbeats are sealed with.
 		stored.Identity.Counter = max(stored.Identity.Counter, d.identity.Counter)
 		stored.Identity.Calls = d.identity.Calls

@@ -60,7 +60,7 @@ func (d *Daemon) serveHost(conn *tls.Conn, peer string) {
 	answer := d.answerHost(context.Background(), q) // each part has its own time limit
 	conn.SetDeadline(time.Now().Add(checkTime))
 	if err := json.NewEncoder(conn).Encode(answer); err != nil {
-		d.log.Debug("a question about this host is not answered", "from", peer, "error", err)
+		d.log.Debug("cannot answer a query about this host", "from", peer, "error", err)
 	}
 }
 
@@ -72,7 +72,7 @@ func (d *Daemon) readQuestion(conn *tls.Conn, peer string, question any) bool {
 	}
 	err := json.NewDecoder(io.LimitReader(conn, maxCheck)).Decode(question)
 	if err != nil {
-		d.log.Debug("a question cannot be read", "from", peer, "error", err)
+		d.log.Debug("cannot read a query", "from", peer, "error", err)
 	}
 	return err == nil
 }

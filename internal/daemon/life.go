@@ -314,7 +314,7 @@ func (l *life) watchCarriers() {
 func (d *Daemon) allowed(peer string, certificate *x509.Certificate) error {
 	state, _ := d.State()
 	if m := state.Member(peer); m != nil && m.CertHash != "" && m.CertHash != keys.Hash(certificate) {
-		return fmt.Errorf("%s shows another key than it joined with", peer)
+		return fmt.Errorf("%s presents a key that differs from the one it joined with", peer)
 	}
 	return nil
 }

@@ -55,7 +55,7 @@ func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit)
 			return d.begin(old, answer)
 		}
 		if text := err.Error(); text != now.refusal { // the same answer again and again is one line
-			d.log.Error("this node cannot join afresh yet", "error", err)
+			d.log.Error("this node cannot rejoin yet", "error", err)
 			now.refusal = text
 			d.outside.Store(new(now))
 		}

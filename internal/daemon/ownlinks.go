@@ -49,7 +49,7 @@ func fitLinks(member []netip.AddrPort, asked, source netip.AddrPort) ([]netip.Ad
 	if member[0].Addr().WithZone("") != asked.Addr().WithZone("") {
 		local, err := sourceAddress(member[0])
 		if err != nil {
-			return nil, nil, fmt.Errorf("this host has no address in the network of %s, which is link 1 of the members, and no way there (%w): connect it, or give its address on each link with --link", missing.Member, err)
+			return nil, nil, fmt.Errorf("this host has no address in the network of %s, which is link 1 of the members, and no route to it (%w): connect it, or give its address on each link with --link", missing.Member, err)
 		}
 		source = netip.AddrPortFrom(local, source.Port())
 	}

@@ -71,6 +71,6 @@ func (d *Daemon) serveReach(conn *tls.Conn, peer string) {
 	_, local := d.State()
 	answer := reachAnswer{Gateways: l.gateways.Steady(q.Gateways), Disks: len(q.Disks) > 0 && !local.Disk.Stalled() && check.Read(ctx, q.Disks)}
 	if err := json.NewEncoder(conn).Encode(answer); err != nil {
-		d.log.Debug("a question about gateways or disks is not answered", "from", peer, "error", err)
+		d.log.Debug("cannot answer a query about gateways or disks", "from", peer, "error", err)
 	}
 }

@@ -65,7 +65,7 @@ func (d *Daemon) knownKeys() []string {
 // checkKey refuses a peer that has not shown the key that m joined with.
 func checkKey(m *cluster.Member, shown []*x509.Certificate) error {
 	if len(shown) == 0 || keys.Hash(shown[0]) != m.CertHash {
-		return errors.New("it shows another key than it joined with")
+		return errors.New("it presents a key that differs from the one it joined with")
 	}
 	return nil
 }

@@ -79,7 +79,7 @@ func TestReadRefuses(t *testing.T) {
 		{"too long", long, "more than 1000 bytes"},
 		{"too long once unpacked", packed(t, func(w io.Writer) (io.WriteCloser, error) { return gzip.NewWriter(w), nil }, long), "unpack gzip: more than 1000 bytes"},
 		{"cut off", packed(t, func(w io.Writer) (io.WriteCloser, error) { return xz.NewWriter(w) }, long)[:40], "unpack xz"},
-		{"unknown encoding", `<?xml version="1.0" encoding="EBCDIC-X"?><a/>`, `"EBCDIC-X" is not known here`},
+		{"unknown encoding", `<?xml version="1.0" encoding="EBCDIC-X"?><a/>`, `"EBCDIC-X" is not supported`},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

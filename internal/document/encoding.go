@@ -96,7 +96,7 @@ func named(name string) (encoding.Encoding, error) {
 			return m, nil
 		}
 	}
-	return nil, fmt.Errorf("its encoding %q is not known here: save it as UTF-8", name)
+	return nil, fmt.Errorf("its encoding %q is not supported: save it as UTF-8", name)
 }
 
 // plain drops what encodings are spelled with or without: "ISO-8859-1", "iso8859_1".

@@ -71,11 +71,11 @@ func (p *page) commonToAll() {
 	p.item("0", "Done.")
 	p.item("1", "Understood, but not done.")
 	p.item("2", "The command line or the input is wrong. Nothing was changed.")
-	p.item("3", "Done, and the answer tells of trouble.")
+	p.item("3", "The command succeeded and found a problem.")
 	p.section("FILES")
 	p.item("/etc/ha", "This node's settings and keys.")
 	p.item("/var/lib/ha", "The cluster's state, and a copy of its configuration.")
-	p.item("/run/ha", "The daemon's socket, and its records of what runs.")
+	p.item("/run/ha", "The daemon's socket, and its records of running services.")
 	p.item("/usr/share/doc/linux-ha", "The manual. Begin with start/HOWTO.md.")
 }
 

@@ -14,7 +14,7 @@ func (s *scrape) daemon(v Vitals) {
 	s.gauge("ha_build_info", "The version of this daemon.", "version")(1, v.Version)
 	s.gauge("ha_info", "The names of the cluster and of the node that answers.", "name", "node")(1, s.status.Cluster, s.status.Node)
 	s.gauge("ha_clock_offset_seconds", "By how much the leader's clock is ahead of this node's.")(s.local.Apart.Seconds())
-	expiry := s.gauge("ha_certificate_expiry_timestamp_seconds", "When the certificate of this node, of the cluster's authority, or /etc/ha/api.crt (api) expires.", "certificate")
+	expiry := s.gauge("ha_certificate_expiry_timestamp_seconds", "When the certificate of this node, of the cluster's CA, or /etc/ha/api.crt (api) expires.", "certificate")
 	for name, t := range v.Certificates {
 		expiry(float64(t.Unix()), name)
 	}
@@ -26,13 +26,13 @@ func (s *scrape) daemon(v Vitals) {
 
 func (s *scrape) cluster() {
 	v := s.status
-	s.gauge("ha_quorate", "Whether this node has quorum. Without it, what it says of other nodes may be old.")(truth(v.Quorate))
-	s.gauge("ha_leader", "Whether this node leads.")(truth(v.Quorate && v.Leader == v.Node))
+	s.gauge("ha_quorate", "Whether this node has quorum. Without it, its metrics about other nodes may be outdated.")(truth(v.Quorate))
+	s.gauge("ha_leader", "Whether this node is the leader.")(truth(v.Quorate && v.Leader == v.Node))
 	s.gauge("ha_term", "The Raft term, which grows with each election.")(float64(s.local.Term))
 	s.gauge("ha_config_revision", "The revision of the configuration.")(float64(v.Revision))
 	s.gauge("ha_maintenance", "Whether the whole cluster is in maintenance.")(truth(s.options.Cluster().Maintenance))
-	s.gauge("ha_dead_time_seconds", "After how much silence a node is lost.")(s.state.Config.Detection.Resolve().DeadTime.Seconds())
-	device := s.gauge("ha_fence_device_up", "Whether a fence device works; absent until it was asked.", "device")
+	s.gauge("ha_dead_time_seconds", "The time without heartbeats after which a node is lost.")(s.state.Config.Detection.Resolve().DeadTime.Seconds())
+	device := s.gauge("ha_fence_device_up", "Whether a fence device works; absent until it has been queried.", "device")
 	for _, d := range v.Devices {
 		if d.State != "unknown" {
 			device(truth(d.State == "works"), d.ID)
@@ -94,8 +94,8 @@ func (s *scrape) nodes() {
 		state  = s.gauge("ha_node_state", "1 for the state of a node: online, pending, unclean or offline.", "node", "state")
 		mode   = s.gauge("ha_node_mode", "Whether a node is in standby, or in maintenance.", "node", "mode")
 		info   = s.gauge("ha_node_info", "The version that a node runs.", "node", "version")
-		up     = s.gauge("ha_link_up", "Whether this node and a peer hear each other on a link.", "node", "peer", "link")
-		loss   = s.gauge("ha_link_loss_ratio", "The share of heartbeats that a link has lost of late.", "node", "peer", "link")
+		up     = s.gauge("ha_link_up", "Whether this node and a peer reach each other on a link.", "node", "peer", "link")
+		loss   = s.gauge("ha_link_loss_ratio", "The share of heartbeats that a link has lost recently.", "node", "peer", "link")
 		places = 0
 	)
 	for _, n := range s.status.Nodes {
@@ -115,7 +115,7 @@ func (s *scrape) nodes() {
 	}
 	s.gauge("ha_spare_nodes", "How many nodes that may run services can be lost before none is left.")(float64(max(places-1, 0)))
 	all, silent := s.view.Voters()
-	voters := s.gauge("ha_voters", "How many voters this node hears (heard), itself included, and does not hear (silent).", "state")
+	voters := s.gauge("ha_voters", "How many voters this node reaches (heard), itself included, and does not reach (silent).", "state")
 	voters(float64(len(all)-len(silent)), "heard")
 	voters(float64(len(silent)), "silent")
 }

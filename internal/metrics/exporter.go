@@ -18,7 +18,7 @@ import (
 
 // exporter adds the metrics of ha_cluster_exporter 1.4, for the panels and rules that people have.
 func (s *scrape) exporter() {
-	success := s.gauge("ha_cluster_scrape_success", "Whether the daemon has a state to tell of.", "collector")
+	success := s.gauge("ha_cluster_scrape_success", "Whether the daemon has loaded the cluster's state.", "collector")
 	took := s.gauge("ha_cluster_scrape_duration_seconds", "How long collecting took.", "collector")
 	for name, collect := range map[string]func(){"pacemaker": s.pacemaker, "corosync": s.corosync} {
 		began := time.Now()
@@ -102,12 +102,12 @@ func (s *scrape) corosync() {
 	s.gauge("ha_cluster_corosync_quorate", "Whether this node has quorum.")(truth(s.status.Quorate))
 	voters, silent := s.view.Voters()
 	all, heard := len(voters), len(voters)-len(silent)
-	votes := s.gauge("ha_cluster_corosync_quorum_votes", "The votes that there are, that are heard, and that quorum takes.", "type")
+	votes := s.gauge("ha_cluster_corosync_quorum_votes", "The expected votes, the reachable votes, and the votes needed for quorum.", "type")
 	for name, n := range map[string]int{"expected_votes": all, "highest_expected": all, "total_votes": heard, "quorum": quorum.Majority(all)} {
 		votes(float64(n), name)
 	}
-	member := s.gauge("ha_cluster_corosync_member_votes", "The votes of each node that is heard.", "node_id", "node", "local")
-	ring := s.gauge("ha_cluster_corosync_rings", "Whether a link of this node reaches every node that is heard.", "ring_id", "node_id", "number", "address")
+	member := s.gauge("ha_cluster_corosync_member_votes", "The votes of each reachable node.", "node_id", "node", "local")
+	ring := s.gauge("ha_cluster_corosync_rings", "Whether a link of this node works to every reachable node.", "ring_id", "node_id", "number", "address")
 	var own []string
 	faulty := map[int]bool{}
 	for _, n := range s.status.Nodes {

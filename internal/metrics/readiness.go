@@ -14,8 +14,8 @@ func (s *scrape) readiness(r readiness.Report) {
 	var (
 		ready     = s.gauge("ha_service_ready", "Whether a service comes back by itself after any single failure; absent unless it serves, is managed, and this node has quorum.", "service")
 		outage    = s.gauge("ha_service_expected_outage_seconds", "The longest outage of a service that is ready, after a single failure.", "service")
-		fenceable = s.gauge("ha_node_fenceable", "Whether the others could make sure that a node is off.", "node")
-		proven    = s.gauge("ha_fence_proven_timestamp_seconds", "When a node was last fenced by its device as that is set up now; 0: never.", "node")
+		fenceable = s.gauge("ha_node_fenceable", "Whether the others could fence a node.", "node")
+		proven    = s.gauge("ha_fence_proven_timestamp_seconds", "When a node was last fenced by its device with the current settings; 0: never.", "node")
 	)
 	for _, x := range r.Services {
 		if foreseen := x.Ready || x.Worst != nil || x.Problem != ""; foreseen && x.State == readiness.Serving {

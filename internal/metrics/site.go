@@ -8,7 +8,7 @@ import (
 func (s *scrape) site() {
 	var (
 		healthy = s.gauge("ha_resource_healthy", "Whether the health checks of a resource pass on a node; absent where it has none, they are paused by maintenance, or it is not known to be active or starting.", "resource", "node")
-		holders = s.gauge("ha_vrrp_holders", "How many of the nodes that this node hears, itself included, hold a VRRP address.", "resource")
+		holders = s.gauge("ha_vrrp_holders", "How many of the nodes that this node reaches, itself included, hold a VRRP address.", "resource")
 		backups = s.gauge("ha_vrrp_backups", "How many of them do not hold it, and could serve it.", "resource")
 		backend = s.gauge("ha_backend_state", "1 for the state of a node in the balancer of a virtual IP, such as serving, draining or unhealthy.", "resource", "node", "state")
 		share   = s.gauge("ha_backend_share_ratio", "The share of a balancer's new connections that a node gets.", "resource", "node")

@@ -79,7 +79,7 @@ func Parse(text string, opts Options) (*CIB, error) {
 	}
 	r := reader{doc: doc}
 	for _, pos := range doc.strays {
-		r.fault(pos, "text that means nothing: something may be missing here")
+		r.fault(pos, "unexpected text: something may be missing here")
 	}
 	r.cib(doc.root())
 	r.resolveOperations(r.config.Resources)

@@ -46,7 +46,7 @@ func TestSoftBans(t *testing.T) {
 		{name: "loops everywhere", constraints: notN3, loops: []string{"n1", "n2"}, after: backoff, want: "n2", recheck: ban},
 		{name: "has recovered", loops: []string{"n2"}, recovered: true, want: "n2"},
 		{name: "passes an unprepared node", loops: []string{"n2"}, unprepared: []string{"n1"}, want: "n3"},
-		{name: "names the problem of such a node", constraints: prefersN2 + notN3, unprepared: []string{"n2"}, want: "n1", why: "because of cannot-start"},
+		{name: "names the problem of such a node", constraints: prefersN2 + notN3, unprepared: []string{"n2"}, want: "n1", why: "decided by cannot-start"},
 		{name: "prefers a loop to an unprepared node", constraints: notN3, loops: []string{"n2"}, unprepared: []string{"n1"}, after: backoff, want: "n2"},
 		{name: "tries the last node although unprepared", constraints: withDB + dbOnN2, unprepared: []string{"n2"}, want: "n2"},
 		{name: "is not stopped where it runs", unprepared: []string{"n2"}, recovered: true, want: "n2"},

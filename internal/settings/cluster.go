@@ -72,7 +72,7 @@ var (
 	fenceTimeout = newSpan(ClusterOptions, 60*time.Second, Option{Name: "fencing-timeout", Also: []string{"stonith-timeout"}, Fixed: true, By: Both,
 		Meaning: "How long a fence device may take, unless the device has a `pcmk_ACTION_timeout`."})
 	fenceWait = newSpan(ClusterOptions, AutomaticWait, Option{Name: "fencing-wait", Fixed: true, By: Core, Default: "automatic",
-		Meaning: "How long a lost node may return before its fencing begins; by default that depends on what it runs. With 0 it is fenced at once."})
+		Meaning: "How long a lost node has to return before its fencing begins; by default that depends on what it runs. With 0 it is fenced at once."})
 	fenceLimit = newNumber(ClusterOptions, 0, 1, Option{Name: "fencing-max-nodes", Fixed: true, By: Core, Default: "a minority, at least 1",
 		Meaning: "The most nodes that may be fenced before the membership shrinks. Beyond that, the cluster waits and raises an alarm."})
 	priorityDelay = newSpan(ClusterOptions, 0, Option{Name: "priority-fencing-delay", Fixed: true, By: Both,

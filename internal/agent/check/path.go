@@ -63,7 +63,7 @@ func (p Prober) probePath(ctx context.Context, c cluster.Check, report func(outc
 	}
 }
 
-var errNotRun = errors.New("the process that does it could not run")
+var errNotRun = errors.New("the check's process could not run")
 
 // helper runs Helper, and delivers nil, the errno of its I/O, or errNotRun.
 func helper(ctx context.Context, stdout *output, args ...string) <-chan error {

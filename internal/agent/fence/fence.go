@@ -16,7 +16,7 @@ import (
 // Path finds the program of a fence agent in dirs.
 func Path(dirs []string, agent cluster.Agent) (string, error) {
 	if !strings.HasPrefix(agent.Type, "fence_") || strings.ContainsAny(agent.Type, "/\x00") {
-		return "", fmt.Errorf("%q is no name of a fence agent: they begin with fence_", agent.Type)
+		return "", fmt.Errorf("%q is not a fence agent: the name must begin with fence_", agent.Type)
 	}
 	for _, dir := range dirs {
 		path := filepath.Join(dir, agent.Type)
@@ -47,7 +47,7 @@ func Input(device *cluster.FenceDevice, metadata *cluster.AgentMetadata, action,
 	var b bytes.Buffer
 	write := func(name, value string) error {
 		if name == "" || strings.ContainsAny(name, "=\n\r\x00# ") || strings.ContainsAny(value, "\n\r\x00") {
-			return fmt.Errorf("parameter %q cannot be passed to a fence agent: neither name nor value may hold a line end", name)
+			return fmt.Errorf("parameter %q cannot be passed to a fence agent: neither name nor value may contain a line break", name)
 		}
 		fmt.Fprintf(&b, "%s=%s\n", name, value)
 		return nil
@@ -133,7 +133,7 @@ func Answer(action string, status int) (ok bool, power string) {
 func Meaning(status int) string {
 	switch status {
 	case 1:
-		return "the device could not do it, or could not confirm it"
+		return "the device could not perform or confirm the action"
 	case 2:
 		return "the agent was called with bad arguments"
 	case 3:
@@ -147,7 +147,7 @@ func Meaning(status int) string {
 	case 7:
 		return "the power did not go off in time"
 	case 8:
-		return "the device did not tell its status"
+		return "the device did not report its status"
 	case 10:
 		return "no password was given"
 	case 11:

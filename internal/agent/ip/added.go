@@ -61,7 +61,7 @@ func (a *Agent) isService(addr netip.Addr) bool {
 // forget ends the record of what a start has added.
 func (a *Agent) forget(resource string) {
 	if err := a.added.Remove(resource); err != nil {
-		a.o.Log.Error("a later stop would remove the address once more, whoever has added it by then", "resource", resource, "error", err)
+		a.o.Log.Error("a later stop would remove the address again, even if another program has added it", "resource", resource, "error", err)
 	}
 }
 

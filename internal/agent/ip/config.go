@@ -55,7 +55,7 @@ func parseConfig(params []cluster.NVPair) (config, error) {
 		case "arp_rate":
 			c.rate, err = strconv.Atoi(p.Value)
 			if err != nil || c.rate < 0 || c.rate == 1 { // one to ask, one to tell
-				err = fmt.Errorf("%q is neither 0 nor a whole number from 2 on", p.Value)
+				err = fmt.Errorf("%q is neither 0 nor a whole number of at least 2", p.Value)
 			}
 		}
 		if err != nil {

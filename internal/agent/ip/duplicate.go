@@ -89,7 +89,7 @@ func (a *Agent) duplicate(ctx context.Context, p *place, c config) (net.Hardware
 	}
 	conn, err := packet.Listen(p.inter(), packet.Raw, protocol, nil)
 	if err != nil {
-		return nil, fmt.Errorf("ask who has %v: %w", addr, err)
+		return nil, fmt.Errorf("check whether %v is in use: %w", addr, err)
 	}
 	defer closeLater(conn)
 
@@ -101,14 +101,14 @@ func (a *Agent) duplicate(ctx context.Context, p *place, c config) (net.Hardware
 	for i, until := range []time.Time{end.Add(duplicateSecond - duplicateWait), end.Add(-duplicateLast), end} {
 		if i == 0 || i == 1 && (addr.Is6() || a.limit.take(time.Now(), forRepeats(c.rate)) == 0) {
 			if _, err := conn.WriteTo(question, &packet.Addr{HardwareAddr: to}); err != nil {
-				return nil, fmt.Errorf("ask who has %v: %w", addr, err)
+				return nil, fmt.Errorf("check whether %v is in use: %w", addr, err)
 			}
 		}
 		if soon := time.Now().Add(duplicateLast); until.Before(soon) {
 			until = soon
 		}
 		if err := conn.SetReadDeadline(until); err != nil {
-			return nil, fmt.Errorf("ask who has %v: %w", addr, err)
+			return nil, fmt.Errorf("check whether %v is in use: %w", addr, err)
 		}
 		for {
 			n, _, err := conn.ReadFrom(buffer)
@@ -116,7 +116,7 @@ func (a *Agent) duplicate(ctx context.Context, p *place, c config) (net.Hardware
 				break
 			}
 			if err != nil {
-				return nil, fmt.Errorf("ask who has %v: %w", addr, err)
+				return nil, fmt.Errorf("check whether %v is in use: %w", addr, err)
 			}
 			if owner := answer(buffer[:n], p.mac, addr); owner != nil && !isLocal(owner) {
 				return owner, nil

@@ -81,8 +81,8 @@ func (a *Agent) promoteSecondaries(p *place) {
 	settings.AddRtAttr(number, nl.Uint32Attr(1))
 	request.AddData(families)
 	if _, err := request.Execute(unix.NETLINK_ROUTE, 0); err != nil {
-		a.o.Log.Warn("other addresses of the network may go with a service address when it is removed", "link", p.name, "setting", setting, "error", err)
+		a.o.Log.Warn("other addresses of the network may be removed together with a virtual IP", "link", p.name, "setting", setting, "error", err)
 		return
 	}
-	a.o.Log.Info("the kernel keeps the other addresses of a network when one is removed, from now on", "link", p.name, "setting", setting)
+	a.o.Log.Info("enabled promote_secondaries, so that removing an address keeps the others of its network", "link", p.name, "setting", setting)
 }

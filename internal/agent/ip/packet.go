@@ -47,7 +47,7 @@ func hardwareOf(p *place) (hardware, error) {
 	request.AddData(question)
 	answers, err := request.Execute(unix.NETLINK_ROUTE, unix.RTM_NEWLINK)
 	if err != nil || len(answers) == 0 {
-		return hardware{}, fmt.Errorf("ask for the kind of the link: %w", err)
+		return hardware{}, fmt.Errorf("query the link type: %w", err)
 	}
 	info := nl.DeserializeIfInfomsg(answers[0])
 	h := hardware{kind: info.Type}

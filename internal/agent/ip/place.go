@@ -104,7 +104,7 @@ func find(c config, mine added) (*place, error) {
 			continue
 		}
 		if err != nil {
-			return nil, fmt.Errorf("look at the link of %v: %w", c.addr, err)
+			return nil, fmt.Errorf("query the link of %v: %w", c.addr, err)
 		}
 		if m := meaning(l, c, mine); m > best {
 			best, found = m, placeOn(l, prefix)

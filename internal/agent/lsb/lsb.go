@@ -15,7 +15,7 @@ import (
 func Path(root string, agent cluster.Agent) (string, error) {
 	name := agent.Type
 	if name == "" || strings.HasPrefix(name, ".") || strings.ContainsAny(name, "/\x00") {
-		return "", fmt.Errorf("agent %s: %q is no name of a script", agent, name)
+		return "", fmt.Errorf("agent %s: %q is not a valid script name", agent, name)
 	}
 	path := filepath.Join(root, name)
 	if err := spawn.CheckProgram(path); err != nil {

@@ -35,7 +35,7 @@ type Host struct {
 func Path(root string, agent cluster.Agent) (string, error) {
 	for _, part := range []string{agent.Provider, agent.Type} {
 		if part == "" || strings.HasPrefix(part, ".") || strings.ContainsAny(part, "/\x00") {
-			return "", fmt.Errorf("agent %s: %q is no name of a provider or type", agent, part)
+			return "", fmt.Errorf("agent %s: %q is not a valid provider or type name", agent, part)
 		}
 	}
 	path := filepath.Join(root, "resource.d", agent.Provider, agent.Type)

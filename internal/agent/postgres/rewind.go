@@ -37,7 +37,7 @@ func (db database) rewind(ctx context.Context, order replication.Order) error {
 		return err
 	}
 	if path := db.Dir.Foreign(db.Version); path != "" {
-		return fmt.Errorf("pg_rewind would delete %s, which is not this database's; the data is copied anew instead", path)
+		return fmt.Errorf("pg_rewind would delete %s, which is not this database's; the replica is rebuilt instead", path)
 	}
 	if lagging {
 		// pg_rewind 15 takes the last checkpoint's timeline for the copy's. A crash recovery writes one.

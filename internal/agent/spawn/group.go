@@ -96,7 +96,7 @@ func delegated(path string) bool {
 func (parent Group) New(service string) (Group, error) {
 	g := Group(filepath.Join(string(parent), groupPrefix+service+"-"+rand.Text()[:randomLength]))
 	if err := os.Mkdir(string(g), 0o755); err != nil {
-		return "", fmt.Errorf("make a control group for %s: %w", service, err)
+		return "", fmt.Errorf("create a cgroup for %s: %w", service, err)
 	}
 	return g, nil
 }
@@ -166,7 +166,7 @@ func (g Group) Remove() error {
 			return nil
 		}
 		if time.Now().After(deadline) {
-			return fmt.Errorf("remove control group %s: %w", g, failed)
+			return fmt.Errorf("remove cgroup %s: %w", g, failed)
 		}
 	}
 }

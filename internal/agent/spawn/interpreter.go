@@ -31,7 +31,7 @@ func checkInterpreter(path string) error {
 		return nil
 	}
 	if len(words) == 1 && bytes.HasSuffix(line, []byte("\r")) {
-		return fmt.Errorf("%s has the line ends of another system (CR LF): no interpreter is called %q", path, words[0]+"\r")
+		return fmt.Errorf("%s has Windows line endings (CR LF): no interpreter is called %q", path, words[0]+"\r")
 	}
 	if _, err := os.Stat(words[0]); errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s needs %s, which is not installed", path, words[0])

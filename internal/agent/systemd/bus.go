@@ -14,7 +14,7 @@ import (
 
 var (
 	errNoSystemd = errors.New("connect to systemd: this host does not run systemd")
-	errClosed    = errors.New("connect to systemd: the daemon stops")
+	errClosed    = errors.New("connect to systemd: the daemon is stopping")
 )
 
 // pollPause is the time between two questions to systemd.
@@ -101,11 +101,11 @@ func (a *Agent) connect(ctx context.Context) (*dbus.Conn, error) {
 func (a *Agent) property(ctx context.Context, unit, name string) (string, error) {
 	p, err := call(ctx, a, func(conn *dbus.Conn) (*dbus.Property, error) { return conn.GetUnitPropertyContext(ctx, unit, name) })
 	if err != nil {
-		return "", fmt.Errorf("look at unit %s: %w", unit, err)
+		return "", fmt.Errorf("query unit %s: %w", unit, err)
 	}
 	text, ok := p.Value.Value().(string)
 	if !ok {
-		return "", fmt.Errorf("look at unit %s: %s is no text", unit, name)
+		return "", fmt.Errorf("query unit %s: %s is not a string", unit, name)
 	}
 	return text, nil
 }
@@ -114,7 +114,7 @@ func (a *Agent) property(ctx context.Context, unit, name string) (string, error)
 func (a *Agent) properties(ctx context.Context, unit string) (map[string]any, error) {
 	all, err := call(ctx, a, func(conn *dbus.Conn) (map[string]any, error) { return conn.GetAllPropertiesContext(ctx, unit) })
 	if err != nil {
-		return nil, fmt.Errorf("look at unit %s: %w", unit, err)
+		return nil, fmt.Errorf("query unit %s: %w", unit, err)
 	}
 	return all, nil
 }

@@ -101,7 +101,7 @@ func Unit(name string) string {
 func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	unit := Unit(op.Agent.Type)
 	if strings.ContainsAny(unit, "/\x00") || strings.HasPrefix(unit, ".") {
-		return notInstalled(fmt.Errorf("%q is no name of a unit", unit))
+		return notInstalled(fmt.Errorf("%q is not a valid unit name", unit))
 	}
 	switch op.Action {
 	case "start":

@@ -36,7 +36,7 @@ func Serve(ctx context.Context, o Options) error {
 	}
 	server := &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}
 	if err := notifyReady(); err != nil {
-		return fmt.Errorf("serve: tell that it is ready: %w", err)
+		return fmt.Errorf("serve: report readiness: %w", err)
 	}
 	stop := context.AfterFunc(ctx, func() { server.Close() })
 	defer stop()

@@ -9,7 +9,7 @@ var Web = declare(Description{
 		Agent:   cluster.Agent{Class: "ha", Type: "web"},
 		Version: "1.1",
 		Short:   "A small web server for static files",
-		Long:    "Serves the files below a directory, or one fixed text. It listens before its address is there, so it may start before or after it.",
+		Long:    "Serves the files below a directory, or one fixed text. It can listen on an address that is not assigned yet, so it may start before or after its virtual IP.",
 		Parameters: append([]cluster.AgentParameter{
 			{Name: "directory", Type: "string", Short: "Directory to serve"},
 			{Name: "content", Type: "string", Short: "Text to serve instead, at every path"},

@@ -52,7 +52,7 @@ func formCluster(root *statement, name string) string {
 	if first == "" {
 		return noNodes
 	}
-	return "nodes and links are not imported; form the cluster anew by" + b.String() +
+	return "nodes and links are not imported; create the cluster with these commands:" + b.String() +
 		"\n'ha init' and 'ha token' print the TOKEN; links are given as addresses of the host"
 }
 

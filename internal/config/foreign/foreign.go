@@ -54,7 +54,7 @@ const (
 	keepalivedMark = `(?m)^\s*([@~$][^#!\n]*[\s=])?(vrrp_(instance|script|sync_group|track_process)|virtual_server|global_defs)\b`
 )
 
-var errUnknown = errors.New("it is neither a CIB nor a file of other software that is known here")
+var errUnknown = errors.New("it is neither a CIB nor another supported format")
 
 // Order counts: what is more particular comes first.
 var formats = []format{
@@ -140,7 +140,7 @@ func checkHosts(files []File) error {
 }
 
 func cibInstead(string) string {
-	return "save that of 'cibadmin --query' instead, which has everything"
+	return "save the output of 'cibadmin --query' instead, which has everything"
 }
 
 // takeover collects a configuration while files are read.

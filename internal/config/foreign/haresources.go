@@ -63,7 +63,7 @@ func (t *takeover) haresources(f File) {
 		t.config.Resources = append(t.config.Resources, r)
 		t.config.Locations = append(t.config.Locations, cluster.Location{ID: t.unused(r.ID + "-prefers-" + node), Resource: r.ID, Node: node, Score: "100"})
 	}
-	t.remark(config.Differs, f.Name, "Heartbeat takes over from a silent node even without fencing; %s", config.WithoutFencing)
+	t.remark(config.Differs, f.Name, "Heartbeat takes over from an unreachable node even without fencing; %s", config.WithoutFencing)
 }
 
 // positional has the parameters of the OCF agents that Heartbeat's scripts wrap, in the order of

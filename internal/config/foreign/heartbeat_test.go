@@ -7,7 +7,7 @@ import (
 
 const (
 	haresources = "# the old pair\nalpha IPaddr::10.0.1.5/24/eth0:0/10.0.1.255 \\\n  Filesystem::/dev/drbd0::/srv::ext3 mysql\nbeta 10.0.1.6 IPv6addr::2001:db8::6/64/eth1 apache2 mysql\n"
-	noFencing   = "differs main: Heartbeat takes over from a silent node even without fencing; ha recovers"
+	noFencing   = "differs main: Heartbeat takes over from an unreachable node even without fencing; ha recovers"
 )
 
 func TestHaresources(t *testing.T) {

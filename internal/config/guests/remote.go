@@ -31,7 +31,7 @@ func (c *converter) remoteNodes() {
 			n := c.node(name)
 			n.Attributes = with(n.Attributes, remoteAttribute, "true")
 		}
-		c.remark(config.SpelledOut, "cluster", "rules that told remote nodes by #kind now use the node attribute %q", remoteAttribute)
+		c.remark(config.SpelledOut, "cluster", "rules that identified remote nodes by #kind now use the node attribute %q", remoteAttribute)
 	}
 	var members []cluster.Member
 	for _, n := range c.cfg.Nodes {

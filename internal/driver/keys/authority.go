@@ -72,7 +72,7 @@ func ReadAuthority(certificatePEM, keyPEM []byte) (*Authority, error) {
 		return nil, err
 	}
 	if public, ok := certificate.PublicKey.(*ecdsa.PublicKey); !ok || !public.Equal(key.Public()) {
-		return nil, errors.New("the authority's key does not belong to its certificate")
+		return nil, errors.New("the CA's key does not belong to its certificate")
 	}
 	return &Authority{Certificate: certificate, key: key}, nil
 }

@@ -99,7 +99,7 @@ func (s Set) Bundle() []byte {
 // its own key, by which members know it whatever authority has signed it.
 func (s Set) Open(node string, keyPEM []byte) (*Authority, *Identity, error) {
 	if s.Ring == nil || len(s.Authorities) == 0 {
-		return nil, nil, errors.New("the cluster key or the authority is missing")
+		return nil, nil, errors.New("the cluster key or the CA is missing")
 	}
 	authority, err := ReadAuthority(s.Authorities[0].Certificate, s.Authorities[0].Key)
 	if err != nil {

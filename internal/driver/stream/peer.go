@@ -166,7 +166,7 @@ func (p *peer) end() {
 }
 
 var (
-	errMoved   = errors.New("its link is not heard any more")
+	errMoved   = errors.New("its link no longer receives heartbeats")
 	errStalled = errors.New("no answer on this link")
 	errEnded   = errors.New("the stream was ended")
 )
@@ -287,7 +287,7 @@ func (p *peer) readAcks(conn *connection) {
 	for {
 		k, body, err := readFrame(conn.reader)
 		if err == nil && k != kindAck {
-			err = errors.New("a frame that is no acknowledgement")
+			err = errors.New("a frame that is not an acknowledgement")
 		}
 		var number uint64
 		if err == nil {

@@ -31,7 +31,7 @@ func setUp(file *os.File, timeout time.Duration) (time.Duration, error) {
 	fd := int(file.Fd())
 	info, err := unix.IoctlGetWatchdogInfo(fd)
 	if err != nil {
-		return 0, fmt.Errorf("ask what it can do: %w", err)
+		return 0, fmt.Errorf("query its capabilities: %w", err)
 	}
 	if info.Options&unix.WDIOF_MAGICCLOSE == 0 && !staysArmed(file) {
 		return 0, errors.New("its driver stops it when the daemon dies; load the driver with nowayout=1")
@@ -62,7 +62,7 @@ func staysArmed(file *os.File) bool {
 func setTimeout(timeout time.Duration, get func() (int, error), set func(seconds int) error) (int, error) {
 	had, err := get()
 	if err != nil {
-		return 0, fmt.Errorf("ask for its time-out: %w", err)
+		return 0, fmt.Errorf("query its timeout: %w", err)
 	}
 	for seconds := int((timeout + time.Second - 1) / time.Second); ; seconds++ {
 		err := set(seconds)

@@ -83,7 +83,7 @@ func (rn *Placement) reasonFor(r *model.Resource) cluster.Reason {
 	case r.Assigned == nil:
 		out.Decision, out.Summary = cluster.DecisionUnplaced, "cannot run anywhere"+rn.obstacles(r)
 	case decided > 0:
-		out.Summary = "on " + r.Assigned.Name + " because of " + strings.Join(causes, ", ")
+		out.Summary = "on " + r.Assigned.Name + ": placement decided by " + strings.Join(causes, ", ")
 	default:
 		out.Summary = "on " + r.Assigned.Name + ": " + rn.tieBreak(r)
 	}
@@ -328,11 +328,11 @@ func (rn *Placement) tieBreak(r *model.Resource) string {
 	}
 	switch {
 	case possible <= 1:
-		return "no other node may run it"
+		return "groups, constraints or node states exclude the other nodes"
 	case equal <= 1:
-		return "no other node has as high a score"
+		return "this node has the highest score"
 	case r.ActiveOn(r.Assigned):
-		return "as good as any other node, and it is there already"
+		return "it already runs there, and no node has a higher score"
 	}
-	return "of the equally good nodes the one with the fewest resources, then the first by name"
+	return "equal scores; chosen by fewest resources, then by node name"
 }

@@ -35,7 +35,7 @@ func FailNode(status *cluster.Status, name string) (*cluster.Status, error) {
 		return nil, err
 	}
 	if n.Remote {
-		return nil, fmt.Errorf("%s is no cluster node; let an operation of its connection fail instead", name)
+		return nil, fmt.Errorf("%s is not a cluster node; inject a failure of its connection resource instead", name)
 	}
 	n.InCCM, n.Crmd, n.Join, n.Expected = "false", "offline", "down", "member"
 	return w.status, nil
