@@ -446,11 +446,7 @@ func resolve(op event.Operation) ([]cluster.NVPair, error) {
 		if params[i].File == "" {
 			continue
 		}
-		read := ReadSecret
-		if params[i].Name == startFile {
-			read = func(path string) (string, error) { return readStartFile(op, path) }
-		}
-		content, err := read(params[i].File)
+		content, err := readParam(op, params[i])
 		if err == nil {
 			params[i].Value, params[i].File = content, ""
 			continue

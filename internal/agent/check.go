@@ -17,6 +17,7 @@ import (
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/core/event"
 	"linuxha/internal/settings"
 )
 
@@ -130,7 +131,7 @@ func (c *checker) use(ctx context.Context, use *cluster.AgentUse) {
 		if p.File == "" {
 			continue
 		}
-		if _, err := ReadSecret(p.File); err != nil {
+		if _, err := readParam(event.Operation{Agent: use.Agent}, p); err != nil {
 			readable = false
 			c.add(use, cluster.AgentProblem{Parameter: p.Name, Text: err.Error()})
 		}

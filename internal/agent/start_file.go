@@ -6,6 +6,8 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 )
 
@@ -15,8 +17,13 @@ const startFilePatience = 5 * time.Second
 // startFileReads keeps a hung file system from blocking more than one thread for each file.
 var startFileReads singleflight.Group
 
-// readStartFile reads a file that is usually on shared storage. Only a start waits long for it.
-func readStartFile(op event.Operation, path string) (string, error) {
+// readParam reads a parameter's file. An agent's StartFile is usually on shared storage, which may
+// hang, so only a start waits long for it.
+func readParam(op event.Operation, p cluster.NVPair) (string, error) {
+	path := p.File
+	if p.Name != builtin.CapabilitiesOf(op.Agent).StartFile {
+		return ReadSecret(path)
+	}
 	limit := startFilePatience
 	if op.Action == "start" {
 		limit = max(limit, op.Timeout)

@@ -183,6 +183,13 @@ func (m *migrations) awaitEmpty(ctx context.Context, limit time.Duration, node s
 	return err
 }
 
+// inTransit reports whether a guest in r is migrating, or may be on either end of a migration.
+func inTransit(r *client.Resource) bool {
+	return slices.ContainsFunc(primitivesOf(r), func(p *client.Resource) bool {
+		return p.Migration != nil || p.Agent == cluster.VMAgent.String() && len(p.On) > 1
+	})
+}
+
 // notMoved has a line for each guest in r whose migration was declined, and is "" if there is none.
 func notMoved(r *client.Resource) string {
 	var lines []string

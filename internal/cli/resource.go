@@ -62,7 +62,7 @@ a replica that confirms commits.`,
 			return err
 		}
 		where, from := placeToMove(r), a.Result.From
-		already := slices.Contains(where(r), order.Node)
+		already := slices.Contains(where(r), order.Node) && !inTransit(r)
 		out, st := cmd.OutOrStdout(), styleOf(cmd.OutOrStdout())
 		if *wait <= 0 {
 			if *f.asJSON {
@@ -78,7 +78,7 @@ a replica that confirms commits.`,
 		}
 		moved := func(r *client.Resource) bool {
 			to := where(r)
-			return allRunning(r) && len(to) > 0 && (slices.Contains(to, order.Node) || order.Node == "" && !slices.Contains(to, from[0]))
+			return allRunning(r) && !inTransit(r) && len(to) > 0 && (slices.Contains(to, order.Node) || order.Node == "" && !slices.Contains(to, from[0]))
 		}
 		var last *client.Status
 		var now *client.Resource

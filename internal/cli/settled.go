@@ -77,7 +77,7 @@ func settle(ctx context.Context, limit time.Duration, pick picker, done func(*cl
 		if r = pick(s); r == nil || done(r) {
 			return true
 		}
-		if time.Since(asked) < quietPause || slices.ContainsFunc(primitivesOf(r), func(p *client.Resource) bool { return p.Migration != nil }) {
+		if time.Since(asked) < quietPause || slices.ContainsFunc(primitivesOf(r), func(p *client.Resource) bool { return p.Migration != nil || arriving(p) }) {
 			return false
 		}
 		if nothingToDo(ctx, s, r) {

@@ -310,6 +310,9 @@ func (a *applier) config(c *ConfigChange) *Rejection {
 	if r := a.s.CheckDeadlines(c); r != nil {
 		return r
 	}
+	if r := a.s.removesMigrating(&c.Config); r != nil {
+		return r
+	}
 	old, agreed := a.s.Config, a.s.Agreed()
 	a.s.setConfig(c.Config)
 	a.s.Revision = a.s.Index

@@ -15,3 +15,14 @@ func (s *State) MigrationOf(resource string) (source, target string) {
 	}
 	return "", ""
 }
+
+// removesMigrating rejects a configuration that lacks a resource in the middle of a migration. The
+// scheduler does not probe for removed resources, so it would stay on the target, unmanaged.
+func (s *State) removesMigrating(next *Config) *Rejection {
+	for _, g := range s.Grants {
+		if len(g.Holders) == 2 && s.FormatInUse() >= FormatGuests && s.Config.FindResource(g.Resource) != nil && next.FindResource(g.Resource) == nil {
+			return reject(RefusedConflict, "%s cannot be removed while it migrates from %s to %s; run 'ha wait', and try again", g.Resource, g.Holders[0].Node, g.Holders[1].Node)
+		}
+	}
+	return nil
+}

@@ -27,7 +27,7 @@ type Status struct {
 
 	SoftBans  []SoftBan  `json:"soft_bans,omitempty"`  // native clusters only; the last is lifted first
 	StartBans []StartBan `json:"start_bans,omitempty"` // native clusters only
-	// Migrations are completed before their resources are placed again. Only a native leader sets them.
+	// Migrations are completed before their resources are placed again. Native clusters only.
 	Migrations []Migration `json:"migrations,omitempty"`
 
 	// Replicated are the primitives whose promotion depends on no other instance's start or stop.

@@ -30,3 +30,25 @@ func TestVirtualDomainFaultsAreRemarkedOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckLiveMigration(t *testing.T) {
+	const resources = `resource "ip" { agent = "ocf:heartbeat:IPaddr2" }
+resource "mail" {
+  agent  = "ha:vm"
+  params = { definition = file("/mail.xml") }
+}
+`
+	for text, want := range map[string]int{
+		`group "g" { members = ["ip", "mail"] }`:                                                    1,
+		`group "g" { members = ["mail", "ip"] }`:                                                    0,
+		"clone \"ips\" { resource = \"ip\" }\norder \"o\" {\n first = \"ips\"\n then = \"mail\"\n}": 0,
+	} {
+		cfg, err := Parse(Source{Name: "t.hcl", Text: []byte(resources + text)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := CheckLiveMigration(cfg); len(got) != want {
+			t.Errorf("%s: %v", text, got)
+		}
+	}
+}

@@ -44,3 +44,21 @@ func WithAllVMs(some, all []Use) []Use {
 	others := slices.DeleteFunc(slices.Clone(some), isVM)
 	return append(others, slices.DeleteFunc(slices.Clone(all), func(u Use) bool { return !isVM(u) })...)
 }
+
+// CheckLiveMigration remarks on guests that start after a resource that has to stop when it moves.
+func CheckLiveMigration(cfg *cluster.Config) (out []Problem) {
+	cfg.EachVM(func(path []*cluster.Resource) {
+		guest := path[len(path)-1]
+		for _, id := range startsBefore(cfg, guest.ID) {
+			cloned := slices.ContainsFunc(cfg.Resources, func(top cluster.Resource) bool { return top.Kind == cluster.Clone && top.Contains(id) })
+			if r := cfg.FindResource(id); r != nil && r.Kind == cluster.Primitive && !cloned && !cfg.IsVM(r) {
+				out = append(out, Problem{
+					At: title(guest), Remark: true, Text: "it is rebooted, not migrated, whenever " + id + " moves, because it starts after that",
+					Hint: "for live migration, use a colocation without an order or group, or make " + id + " a clone",
+				})
+				return
+			}
+		}
+	})
+	return out
+}

@@ -124,10 +124,12 @@ func inability(ctx context.Context, d Source, state *cluster.State, uses []confi
 	}
 	answers := d.CheckAgents(ctx, questions)
 	// What a node objects to in the parameters of something that runs there keeps it from no other node.
+	// A guest's definition is the exception, since only a start reads it.
 	harmless := map[cluster.AgentProblem]bool{}
 	for node, a := range answers {
 		for _, p := range a.Problems {
-			harmless[p] = harmless[p] || !p.Remark && p.Parameter != "" && state.Presence(state.Member(node), p.Resource) != cluster.Absent
+			harmless[p] = harmless[p] || !p.Remark && p.Parameter != "" && !slices.Contains(state.Agreed().VMs(), p.Resource) &&
+				state.Presence(state.Member(node), p.Resource) != cluster.Absent
 		}
 	}
 	unable := map[readiness.Place]string{}
@@ -144,7 +146,7 @@ func inability(ctx context.Context, d Source, state *cluster.State, uses []confi
 // factsAfter returns the facts of a state that is not there yet. Nodes are asked about what it defines anew.
 func factsAfter(ctx context.Context, d Source, facts readiness.Facts, next *cluster.State) readiness.Facts {
 	changed := config.Changed(config.Uses(&next.Config), config.Uses(&facts.State.Config))
-	if facts.State = next; len(changed) == 0 {
+	if facts.State, facts.Proposed = next, true; len(changed) == 0 {
 		return facts
 	}
 	facts.Redefined, facts.Unfit = map[string]bool{}, maps.Clone(facts.Unfit)

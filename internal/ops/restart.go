@@ -37,7 +37,7 @@ func canRestart(c *Change) error {
 	if err := canStop(c); err != nil {
 		return err
 	}
-	return cmp.Or(canStart(c), sparesTheLast(c))
+	return cmp.Or(canStart(c), guestsCanBoot(c), sparesTheLast(c))
 }
 
 // sparesTheLast refuses to restart the only healthy instance behind a virtual IP after others have

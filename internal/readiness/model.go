@@ -22,6 +22,8 @@ type Facts struct {
 	CannotTake map[string]string
 	// Redefined are primitives with new parameters: that one runs on a node does not show that it can.
 	Redefined map[string]bool
+	// Proposed: State is that after a request, whose migrations are expected to succeed.
+	Proposed bool
 	// Pause is called before each run of the scheduler, so that more urgent work can go first. It may be nil.
 	Pause func()
 }
@@ -77,10 +79,29 @@ func New(f Facts) *Model {
 		}
 		m.ways[n.Name] = m.waysTo(n.Name)
 	}
+	m.holdGuests()
 	m.findAddresses()
 	m.broken = m.brokenCables()
 	m.settle()
 	return m
+}
+
+// holdGuests leaves a guest where it runs while its migration is under way or waits for another
+// attempt. Either can last for hours, and until then it is that node's failure that matters.
+func (m *Model) holdGuests() {
+	if m.Proposed {
+		return
+	}
+	for _, id := range m.agreed.VMs() {
+		source, target := m.State.MigrationOf(id)
+		for i := range m.State.Members {
+			n := &m.State.Members[i]
+			waits := slices.ContainsFunc(n.Declines(m.Now), func(d cluster.Decline) bool { return d.Resource == id })
+			if waits || n.Name == source && m.State.Member(target).Awaits(id) {
+				m.status.Migrations = append(m.status.Migrations, cluster.Migration{Resource: id, Target: n.Name})
+			}
+		}
+	}
 }
 
 // settle lets the cluster do what it has to by its state.

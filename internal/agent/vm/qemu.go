@@ -95,7 +95,7 @@ func (a *Agent) watch(g *guest, q *qemu, rec record) error {
 		// A stop must work with a full run directory, and the mark identifies the guest as well.
 		a.host.Log.Error("cannot record the process of a guest", "resource", g.name, "error", err)
 	}
-	g.qemu, g.ending = q, false
+	g.qemu, g.ending, g.condition.Migrated = q, false, nil
 	a.watchers.Go(func() {
 		select {
 		case <-a.life.Done():

@@ -28,6 +28,10 @@ func StakeOf(s *cluster.State, node string) (stake Stake) {
 		if v == nil || v.Stateless || seen[v] { // nil is a fence device, or was removed: the plan tells if that is waited for
 			continue
 		}
+		if len(g.Holders) == 2 && s.Member(node).Awaits(g.Instance) { // the source of the migration still serves
+			stake.Awaited = true
+			continue
+		}
 		exclusive := s.Exclusive(g.Instance) || g.Role == cluster.GrantPromoted
 		if seen[v] = exclusive; exclusive {
 			stake.Exclusive, stake.Starts = true, max(stake.Starts, startTime(s, v))

@@ -3,6 +3,8 @@ package lab_test
 import (
 	"strings"
 	"testing"
+
+	"linuxha/internal/testbed/lab"
 )
 
 // TestVMRoutine checks that an administrator's ordinary work does not restart a guest.
@@ -29,6 +31,14 @@ func TestVMRoutine(t *testing.T) {
 			l.t.Log(l.ha("resource move mail " + third))
 			return third
 		},
+		"maintenance": func(l vmLab, source, target string) string {
+			l.ha("maintenance on")
+			l.within(source, until("! "+qemuOf(v)))
+			l.ha("wait")
+			l.t.Log(l.ha("status"))
+			l.ha("maintenance off")
+			return target
+		},
 		"a refresh":              func(l vmLab, _, target string) string { l.ha("resource refresh mail"); return target },
 		"a reboot of the target": func(l vmLab, source, target string) string { reboot(l, target); return source },
 	} {
@@ -40,9 +50,35 @@ func TestVMRoutine(t *testing.T) {
 			l.undisturbed(v, act(l, source, target), before)
 		})
 	}
+	l.run("a panic during a migration", func(l vmLab) {
+		source, target, before := l.reset(v)
+		l.ha("resource move mail " + target + " --wait 0")
+		l.within(source, copying)
+		l.must(v.Tell(lab.VMPanic))
+		l.restarted(v, before)
+	})
+	l.run("a lost definition", func(l vmLab) {
+		l.reset(v)
+		l.sh("host1", "mv "+v.XML+" "+v.XML+".away")
+		l.shows("ready", "no such file", "exit 3")
+		l.shows("resource restart mail --dry-run", "would not start again")
+		l.sh("host1", "mv "+v.XML+".away "+v.XML)
+		l.shows("check", "HA OK")
+	})
+	l.run("a copied definition", func(l vmLab) {
+		wiki := l.newVM("wiki")
+		l.configure(slowMigration, v.Resource()+wiki.Resource())
+		l.running(wiki)
+		l.stop(wiki)
+		host, _, before := l.reset(v)
+		l.sh("host1", "cp "+v.XML+" "+wiki.XML)
+		l.shows("resource start wiki --dry-run", "guest-duplicate")
+		l.ha("resource start wiki")
+		l.undisturbed(v, host, before)
+		l.configure(slowMigration, v.Resource())
+	})
 	l.run("a reboot of its host", func(l vmLab) {
 		host, _, before := l.reset(v)
-		l.sh(host, "systemctl start libvirt-guests")
 		reboot(l, host)
 		now, _ := l.running(v)
 		l.undisturbed(v, now, before)

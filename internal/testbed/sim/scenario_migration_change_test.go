@@ -59,3 +59,38 @@ func (s *stage) requestDuring(action, request string) {
 	}
 	s.wish(s.leader(), online(s.host(target).name))
 }
+
+// heldMigration begins a migration that lasts until it is released.
+func (s *stage) heldMigration() (source, target int) {
+	source = s.runs("r1")
+	target = s.next(source)
+	s.holdNext("migrate_to", s.host(source))
+	s.wish(s.leader(), moveTo(s.host(target).name))
+	s.await(10, "it migrates", func() bool { return s.host(source).running("migrate_to") != nil })
+	return source, target
+}
+
+func TestAMigratingResourceIsNotRemoved(t *testing.T) {
+	play(t, guestWorld(3), func(s *stage) {
+		s.pass(5)
+		source, _ := s.heldMigration()
+		c := s.agreedState().Config
+		c.Resources = slices.DeleteFunc(slices.Clone(c.Resources), func(r cluster.Resource) bool { return r.ID == "r1" })
+		s.refused(s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: c}}}}), cluster.RefusedConflict, "the removal")
+		s.release(s.host(source), "migrate_to")
+	})
+}
+
+// TestTheSourceOfAMigrationWinsASplit, although the target holds the grant too and has the first name.
+func TestTheSourceOfAMigrationWinsASplit(t *testing.T) {
+	play(t, guestWorld(2), func(s *stage) {
+		s.wish(s.leader(), moveTo("n2"))
+		s.pass(8)
+		source, target := s.heldMigration()
+		since := s.boots()
+		s.isolate(target)
+		s.await(15, "the source continues alone", func() bool { return s.alone(source) })
+		s.noShots(since, source)
+		s.heal(target)
+	})
+}
