@@ -120,6 +120,8 @@ a replica that confirms commits.`,
 			return &ExitError{Code: ExitFailure, Err: fmt.Errorf("%s has not moved: it is %s%s%s", r.ID, now.State, on(strings.Join(to, ", ")), whyNot(cmd.Context(), order))}
 		case !*f.asJSON && already:
 			fmt.Fprintf(out, "%s already runs on %s; it stays there until it has to leave, or 'ha resource clear %[1]s'\n", r.ID, order.Node)
+		case !*f.asJSON && slices.Equal(from, to):
+			fmt.Fprintf(out, "%s is back on %s; it stays there until it has to leave, or 'ha resource clear %[1]s'\n", r.ID, orNone(to))
 		case !*f.asJSON:
 			fmt.Fprintf(out, "%s moved from %s to %s in %s; it stays there until it has to leave, or 'ha resource clear %s'\n", r.ID, orNone(from), orNone(to), span(took), r.ID)
 		}

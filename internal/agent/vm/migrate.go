@@ -70,7 +70,11 @@ func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, par
 	defer m.tunnel.close()
 
 	a.expectEnd(g, true)
-	if err := m.transfer(attempt); err != nil {
+	err = m.transfer(attempt)
+	if rec, _ := a.records.Get(g.name); rec.Failure != "" {
+		return event.Result{Code: cluster.CodeError, Reason: rec.Failure}
+	}
+	if err != nil {
 		m.tunnel.close()
 		m.endSessions()
 		a.expectEnd(g, false)
@@ -149,10 +153,34 @@ func (m *migration) prepareSource() error {
 			}
 		}
 	}()
+	if err := m.watchForPanic(); err != nil {
+		return err
+	}
 	if err := m.source.DomainMigrateSetMaxDowntime(domain, uint64(m.params.MigrationPause.Milliseconds()), 0); err != nil {
 		return err
 	}
 	return m.source.setMark(m.q.uuid, next)
+}
+
+// watchForPanic follows QEMU's own events. libvirt would report a panic only after the migration,
+// when the guest has left.
+func (m *migration) watchForPanic() error {
+	domain, err := m.source.DomainLookupByUUID(domainOf(m.q.uuid).UUID)
+	if err != nil {
+		return err
+	}
+	events, err := m.source.SubscribeQEMUEvents(m.source.ctx, domain.Name)
+	if err != nil {
+		return err
+	}
+	go func() {
+		for e := range events {
+			if e.Event == "GUEST_PANICKED" {
+				m.amend(m.g, func(rec *record) { rec.Failure = crashed })
+			}
+		}
+	}()
+	return nil
 }
 
 // transfer returns nil when the target has the whole guest, paused, and the source's process is gone.

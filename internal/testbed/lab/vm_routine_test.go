@@ -35,7 +35,6 @@ func TestVMRoutine(t *testing.T) {
 			l.ha("maintenance on")
 			l.within(source, until("! "+qemuOf(v)))
 			l.ha("wait")
-			l.t.Log(l.ha("status"))
 			l.ha("maintenance off")
 			return target
 		},
