@@ -33,6 +33,9 @@ func (r *Runner) KeepImages(ctx context.Context, images []WantedImage) (reports 
 	return r.containers().Keep(ctx, wanted)
 }
 
+// PullEnded signals that KeepImages has something new to report.
+func (r *Runner) PullEnded() <-chan struct{} { return r.containers().PullEnded() }
+
 // ResolveImages answers the uses that ask for the digest of a tag.
 func (r *Runner) ResolveImages(ctx context.Context, uses []cluster.AgentUse) (answers []cluster.ImageAnswer) {
 	var ops []event.Operation

@@ -47,6 +47,9 @@ func (r *Runner) openBuiltins() error {
 		Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
 		Replicated: func(name string) { r.o.Replicated(event.ReplicaChanged{Name: name}) },
 	}
+	if r.o.Checks != nil {
+		host.Exited = r.o.Checks.Exited
+	}
 	for _, entry := range registry {
 		a, err := entry.open(host)
 		if err != nil {

@@ -144,7 +144,7 @@ func (c *chronicler) failedCheck(v *Service) *Span {
 }
 
 // unhealthyStarts returns a ban for each recent start that never passed its checks, oldest first.
-// It needs no backoff: each such start has waited for its whole timeout.
+// It needs no backoff: the node draws out such starts itself.
 func (s *State) unhealthyStarts(now time.Time) (bans []SoftBan) {
 	unhealthy := func(e HistoryEntry) bool { return e.Operation == "start" && e.RC == CodeUnhealthy }
 	for i := range s.Members {

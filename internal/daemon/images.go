@@ -12,8 +12,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// imagePause is the least time between two rounds of keepImages, and the time between rounds
-// while a pull is awaited.
+// imagePause is the least time between two rounds of keepImages.
 const imagePause = 100 * time.Millisecond
 
 // keepImages has this node pull the images of the configured containers, and tells the cluster
@@ -29,25 +28,23 @@ func (l *life) keepImages() {
 		if state.Revision != revision {
 			revision, uses = state.Revision, containerUses(&state.Config)
 		}
-		var reports []cluster.ImageReport
 		if m := state.Member(l.d.settings.Node); m != nil && m.State == cluster.NodeOnline && !state.IsWitness(m) {
-			reports = l.runner.KeepImages(ctx, wantedImages(state, m.Name, uses))
+			reports := l.runner.KeepImages(ctx, wantedImages(state, m.Name, uses))
 			if commands := m.SetImages(reports); len(commands) > 0 && local.Quorate && ctx.Err() == nil {
 				limited, done := context.WithTimeout(ctx, tellTime)
 				l.d.Request(limited, event.Request{Commands: commands}) // else the next time
 				done()
 			}
 		}
-		if !slices.ContainsFunc(reports, cluster.ImageReport.Pending) {
-			var recheck <-chan time.Time
-			if len(uses) > 0 {
-				recheck = cadence.Next(tellPause)
-			}
-			select {
-			case <-ctx.Done():
-			case <-changed:
-			case <-recheck:
-			}
+		var recheck <-chan time.Time
+		if len(uses) > 0 {
+			recheck = cadence.Next(tellPause)
+		}
+		select {
+		case <-ctx.Done():
+		case <-changed:
+		case <-l.runner.PullEnded():
+		case <-recheck:
 		}
 		time.Sleep(imagePause)
 	}

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -43,7 +44,7 @@ func (s *Supervisor) update(op event.Operation, startLimit time.Duration, change
 // change suspends the checks during an operation that changes the resource.
 func (s *Supervisor) change(ctx context.Context, op event.Operation, perform func(context.Context) event.Result) event.Result {
 	began, leaves := time.Now(), op.Action == "stop" || op.Action == "migrate_to"
-	s.update(op, 0, func(i *instance) { i.busy, i.active = true, i.active && !leaves })
+	s.update(op, 0, func(i *instance) { i.busy, i.active, i.exit = true, i.active && !leaves, "" })
 	result := perform(ctx)
 	ok := result.Status == cluster.StatusDone && result.Code == cluster.CodeOK
 	var limit time.Duration
@@ -63,16 +64,31 @@ func (s *Supervisor) change(ctx context.Context, op event.Operation, perform fun
 	return result
 }
 
-// awaitPass waits until each check that restarts a new instance has passed once. If ctx ends
-// first, the instance is unhealthy, and it returns why.
+// Exited records that an instance's process has ended, so that its start need not time out.
+func (s *Supervisor) Exited(name, how string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if i := s.instances[cluster.ConfiguredID(name)][name]; i != nil {
+		i.exit = "it " + how + " before its checks had passed"
+	}
+}
+
+// maxBackoff is the longest that a start is drawn out after an exit.
+const maxBackoff = 30 * time.Second
+
+// awaitPass waits until each check that restarts a new instance has passed once. If it exits or ctx
+// ends first, the instance is unhealthy, and it returns why. The cluster repeats such a start at
+// once, so each further exit is reported later.
 func (s *Supervisor) awaitPass(ctx context.Context, i *instance) (reason string) {
+	began := time.Now()
 	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
 		s.mu.Lock()
 		w := i.find(func(w *watch) bool { return w.Restarts() && !w.healthy() })
-		if w != nil && ctx.Err() != nil {
-			if reason = w.latest; reason == "" {
-				reason = "a check has not answered"
-			}
+		if w == nil {
+			i.backoff = 0
+		} else if ctx.Err() != nil || i.exit != "" && time.Since(began) >= i.backoff {
+			reason = cmp.Or(i.exit, w.latest, "a check has not answered")
+			i.backoff = min(2*i.backoff+time.Second, maxBackoff)
 			w.find(cluster.CheckFailed, reason)
 			s.o.Changed()
 		}

@@ -49,6 +49,8 @@ type instance struct {
 	last             cluster.Finding // stands while nothing watches it
 	ended            time.Time       // its last operation other than a monitor
 	interrupt        func()          // ends the recurring monitor in progress
+	exit             string          // how its process has ended since the last operation began
+	backoff          time.Duration   // the least duration of its next start that fails by an exit
 }
 
 // watch is one check of one instance.

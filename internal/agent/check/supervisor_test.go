@@ -119,6 +119,21 @@ func TestAFailedCheckFailsOnlyTheRecurringMonitor(t *testing.T) {
 	}
 }
 
+func TestAnExitEndsTheStart(t *testing.T) {
+	s := newSite(t, cluster.Check{}, cluster.Finding{})
+	s.code.Store(502)
+	s.afterProbes(func() { s.Exited("web", "exited with status 3") })
+	if r := s.do(t.Context(), "start", 0); r.Code != cluster.CodeUnhealthy || r.Reason != "it exited with status 3 before its checks had passed" {
+		t.Errorf("got %+v", r)
+	}
+	s.want("stop", 0, 0)
+	if s.Refresh(); s.instances["web"]["web"].backoff == 0 {
+		t.Error("the next start would fail as fast")
+	}
+	s.afterProbes(func() { s.code.Store(200) })
+	s.want("start", 0, 0)
+}
+
 func TestAStartThatNeverPasses(t *testing.T) {
 	s := newSite(t, cluster.Check{}, cluster.Finding{})
 	s.code.Store(502)

@@ -16,6 +16,7 @@ import (
 	"sync"
 
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/process"
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
@@ -24,18 +25,20 @@ import (
 
 // Agent runs the operations of ha:container.
 type Agent struct {
-	process plugin.Agent
+	process *process.Agent
+	boot    string
 	run     string // directory of the files that podman is given
 	log     *slog.Logger
 	podman  podman
 	images  *store
 
 	removals sync.Map // by container name, a channel that is closed when 'podman rm' has ended
+	conmons  sync.Map // by instance, an *atomic.Bool that is set if its conmon has died
 }
 
 // Open returns the agent of a daemon.
 func Open(host plugin.Host) (plugin.Agent, error) {
-	a := &Agent{process: host.Agent(builtin.Process.Agent), run: filepath.Join(host.Run, "container"), log: host.Log, podman: podman{program: "podman"}}
+	a := &Agent{process: host.Agent(builtin.Process.Agent).(*process.Agent), boot: host.Boot, run: filepath.Join(host.Run, "container"), log: host.Log, podman: podman{program: "podman"}}
 	a.images = newStore(a.podman, host.Log)
 	return a, nil
 }
@@ -50,12 +53,15 @@ func (*Agent) Repair() (int, error) { return 0, nil }
 func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	result := a.perform(ctx, op)
 	result.Output = "" // every role can read a result, but only admins may read logs
-	result.Reason = processNumber.ReplaceAllString(result.Reason, "the container")
-	return result
+	result.Reason = processNumber.ReplaceAllString(podmanKilled.ReplaceAllString(result.Reason, "podman$1"), "the container")
+	return a.followConmon(op, result)
 }
 
-// processNumber matches how ha:process names podman, whose exit status is the container's.
-var processNumber = regexp.MustCompile(`^process \d+`)
+// These match how ha:process names podman. Its exit status is the container's, but a signal is its own.
+var (
+	processNumber = regexp.MustCompile(`^process \d+`)
+	podmanKilled  = regexp.MustCompile(`^process \d+( .*signal)`)
+)
 
 func (a *Agent) perform(ctx context.Context, op event.Operation) event.Result {
 	spec, err := parse(op.Params)
@@ -77,7 +83,7 @@ func (a *Agent) Adopt(l spawn.Left) (bool, error) {
 	if !slices.Contains(l.Args, "--name="+nameOf(l.Service)) {
 		return false, nil
 	}
-	return a.process.(plugin.Adopter).Adopt(l)
+	return a.process.Adopt(l)
 }
 
 // Prepare checks the parameters, the engine, the volumes and the image. It pulls nothing, because

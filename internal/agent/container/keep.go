@@ -41,7 +41,8 @@ type want struct {
 	source
 	resource string
 	pull     bool
-	former   bool // it is needed only until a rollout ends
+	former   bool   // it is needed only until a rollout ends
+	obstacle string // why it is not pulled: a parameter is unreadable or invalid
 }
 
 // pull is the attempts to get one image.
@@ -55,29 +56,39 @@ type pull struct {
 // Keep starts the pulls that are due, ends those that are no longer wanted, and reports on the
 // images. It does not wait for a pull. The daemon calls it every few seconds, from one goroutine.
 func (a *Agent) Keep(ctx context.Context, containers []Wanted) (reports []cluster.ImageReport) {
-	var wanted []want
-	var unusable error
-	if len(containers) > 0 {
-		unusable = a.podman.usable()
+	wanted := wantsOf(containers)
+	if len(wanted) > 0 {
+		if err := a.podman.usable(); err != nil {
+			for _, w := range wanted {
+				reports = append(reports, cluster.ImageReport{Resource: w.resource, Image: w.image.String(), Problem: err.Error()})
+			}
+			return reports
+		}
 	}
+	return a.images.keep(ctx, wanted)
+}
+
+func wantsOf(containers []Wanted) (wanted []want) {
 	for _, c := range containers {
 		spec, err := parse(c.Params)
 		if err != nil { // it may quote a secret
 			err = errors.New(plugin.Invalid(err)[0].Public())
 		}
-		if err = cmp.Or(c.Unreadable, err, unusable); err != nil {
-			reports = append(reports, cluster.ImageReport{Resource: c.Resource, Image: spec.Image.String(), Problem: err.Error()})
-			continue
+		w := want{source: sourceOf(spec), resource: c.Resource, pull: c.Pull}
+		if err = cmp.Or(c.Unreadable, err); err != nil {
+			w.pull, w.obstacle = false, err.Error()
 		}
-		wanted = append(wanted, want{source: sourceOf(spec), resource: c.Resource, pull: c.Pull})
+		wanted = append(wanted, w)
 		if former, err := cluster.ParseImage(c.InUse); err == nil && former != spec.Image {
-			w := wanted[len(wanted)-1]
 			w.image, w.former = former, true
 			wanted = append(wanted, w)
 		}
 	}
-	return append(reports, a.images.keep(ctx, wanted)...)
+	return wanted
 }
+
+// PullEnded signals that Keep has something new to report.
+func (a *Agent) PullEnded() <-chan struct{} { return a.images.pullEnded }
 
 func (s *store) keep(ctx context.Context, wanted []want) (reports []cluster.ImageReport) {
 	s.mu.Lock()
@@ -146,6 +157,10 @@ func (s *store) maybePull(w want) {
 		}
 		p.pause = min(max(2*p.pause, firstRetry), lastRetry)
 		p.cancel, p.err, p.next = nil, err, time.Now().Add(p.pause)
+		select {
+		case s.pullEnded <- struct{}{}:
+		default:
+		}
 	})
 }
 
@@ -213,7 +228,13 @@ func retag(images []storedImage, wanted []want) (commands [][]string) {
 		if w.former || i < 0 || slices.Contains(images[i].Names, current) {
 			continue
 		}
-		if k := slices.IndexFunc(images, func(x storedImage) bool { return slices.Contains(x.Names, current) }); k >= 0 {
+		k := slices.IndexFunc(images, func(x storedImage) bool { // the one in use: that with the tag may never have run
+			return slices.ContainsFunc(wanted, func(o want) bool { return o.former && o.resource == w.resource && x.is(o.image) })
+		})
+		if k < 0 {
+			k = slices.IndexFunc(images, func(x storedImage) bool { return slices.Contains(x.Names, current) })
+		}
+		if k >= 0 {
 			commands = append(commands, []string{"tag", images[k].ID, previous})
 		}
 		id, byDigest := images[i].ID, w.image.Repository()+"@"+w.image.Digest

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
@@ -69,8 +68,12 @@ var podmanFailed = regexp.MustCompile(`exited with status 12[567]\b`)
 // launch runs the image that has an ID.
 func (a *Agent) launch(ctx context.Context, op event.Operation, spec builtin.ContainerSpec, id string) event.Result {
 	name := nameOf(op.Name)
-	if removal, pending := a.removals.LoadAndDelete(name); pending { // it would remove the new container
-		<-removal.(chan struct{})
+	if removal, pending := a.removals.Load(name); pending { // it would remove the new container
+		select {
+		case <-removal.(chan struct{}):
+		case <-ctx.Done():
+			return event.Result{Code: cluster.CodeError, Status: cluster.StatusError, Reason: "podman is still removing the former container"}
+		}
 	}
 	files := filepath.Join(a.run, name)
 	err := os.MkdirAll(a.run, 0o700)
@@ -127,25 +130,27 @@ func runCommand(spec builtin.ContainerSpec, id, name, files string, hasInit bool
 // outsideGroup reports whether a container runs in another cgroup than its resource's. One that
 // has exited already does not.
 func outsideGroup(pidFile, instance string) (pid int, escaped bool) {
+	pid, service, alive := firstProcess(pidFile)
+	return pid, alive && service != instance
+}
+
+// firstProcess returns that of a container, and the resource in whose cgroup it is.
+func firstProcess(pidFile string) (pid int, service string, alive bool) {
 	text, _ := os.ReadFile(pidFile)
 	pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
-	if err != nil {
-		return 0, false
+	if err == nil {
+		service, alive = spawn.ServiceOf(pid)
 	}
-	service, alive := spawn.ServiceOf(pid)
-	return pid, alive && service != instance
+	return pid, service, alive
 }
 
 // stop returns when the resource's cgroup is empty. It does not depend on podman.
 func (a *Agent) stop(ctx context.Context, op event.Operation) event.Result {
 	name := nameOf(op.Name)
 	files := filepath.Join(a.run, name)
-	own, _ := os.ReadFile(files + ".signal") // there is none if the container never started
-	value := func(name string) string { return cluster.Value([]cluster.AttrSet{{Pairs: op.Params}}, name) }
-	signal := cmp.Or(value("stop_signal"), string(own), "TERM")
-	patience, _ := settings.ParseSeconds(cmp.Or(value("stop_timeout"), builtin.Container.Parameter("stop_timeout").Default))
+	own, err := os.ReadFile(files + ".signal") // there is none if the container never started
+	signal := cmp.Or(cluster.Value([]cluster.AttrSet{{Pairs: op.Params}}, "stop_signal"), string(own), "TERM")
 	op.Params = append(slices.Clone(op.Params), cluster.NVPair{Name: "stop_signal", Value: signal})
-	began := time.Now()
 	result := a.process.Run(ctx, asProcess(op, "podman"))
 	if result.Code != cluster.CodeOK {
 		return result
@@ -153,10 +158,15 @@ func (a *Agent) stop(ctx context.Context, op event.Operation) event.Result {
 	for _, suffix := range []string{".env", ".signal", ".pid"} {
 		os.Remove(files + suffix)
 	}
-	if time.Since(began) >= patience || ctx.Err() != nil || strings.HasSuffix(strings.ToUpper(signal), "KILL") || signal == "9" {
+	if err == nil && !exitedByItself(a.process.Latest(op.Name)) {
 		a.removeLater(name)
 	}
 	return result
+}
+
+// exitedByItself reports whether podman is known to have had the time to remove its container.
+func exitedByItself(p *spawn.Process) bool {
+	return p != nil && !p.Alive() && p.Exit().Known && p.Exit().Signal == 0
 }
 
 // removeLater has podman forget a container that was killed together with it.
@@ -164,6 +174,7 @@ func (a *Agent) removeLater(name string) {
 	done := make(chan struct{})
 	earlier, pending := a.removals.Swap(name, done)
 	go func() {
+		defer a.removals.CompareAndDelete(name, done)
 		defer close(done)
 		if pending {
 			<-earlier.(chan struct{})

@@ -30,6 +30,8 @@ type store struct {
 	reading chan struct{} // held while podman lists the images
 	signals sync.Map      // the images' own stop signals, by ID
 
+	pullEnded chan struct{}
+
 	mu       sync.Mutex
 	images   []storedImage
 	listedAt time.Time // when the last attempt to list them began
@@ -41,7 +43,7 @@ type store struct {
 }
 
 func newStore(p podman, log *slog.Logger) *store {
-	s := &store{podman: p, log: log, turns: make(chan struct{}, maxPulls), reading: make(chan struct{}, 1), pulls: map[source]*pull{}}
+	s := &store{podman: p, log: log, turns: make(chan struct{}, maxPulls), reading: make(chan struct{}, 1), pullEnded: make(chan struct{}, 1), pulls: map[source]*pull{}}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	return s
 }
@@ -159,6 +161,8 @@ func (s *store) problem(w want) string {
 		return "podman fails: " + s.listErr.Error()
 	case w.image.Local():
 		return cluster.ShortImage(w.image.String()) + " is in no registry: copy it with 'podman save' and 'podman load'"
+	case w.obstacle != "":
+		return w.obstacle
 	case !w.pull:
 		return "the resource is banned from this node"
 	case p != nil && p.err != nil:

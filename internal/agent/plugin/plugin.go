@@ -83,6 +83,8 @@ type Host struct {
 	DialTarget DialTarget
 	// Notices has a resource monitored at once.
 	Notices func(event.ResourceNotice)
+	// Exited fails a start that still waits for the checks of a process that has ended. It may be nil.
+	Exited func(name, how string)
 	// Replicated has a Replicator's copy inspected at once. It does not block for long.
 	Replicated func(name string)
 	// Holds reports that a VRRP speaker has taken or given up its address, for the status. It does not block for long.

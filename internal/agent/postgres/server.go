@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/datadir"
@@ -87,7 +88,9 @@ func (in *instance) process(action, command string) event.Operation {
 }
 
 func (in *instance) probe(ctx context.Context) event.Result {
-	return in.agent.servers.Run(ctx, in.process("monitor", "postgres"))
+	op := in.process("monitor", "postgres")
+	op.Interval = time.Second // a recurring monitor asks for the postmaster alone, not for what it has left
+	return in.agent.servers.Run(ctx, op)
 }
 
 func (in *instance) alive(ctx context.Context) bool {

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -33,16 +34,30 @@ type config struct {
 	readyNotify  bool
 }
 
+// parseConfig returns the valid settings of a stop even with an error.
 func parseConfig(params []cluster.NVPair) (config, error) {
 	c := config{directory: "/", stopSignal: syscall.SIGTERM, stopTimeout: 10 * time.Second}
 	values := make(map[string]string, len(params))
 	for _, p := range params {
 		values[p.Name] = p.Value
 	}
-	if err := c.parseCommon(values); err != nil {
-		return config{}, err
+	err := cmp.Or(
+		parseInto(&c.stopSignal, values, "stop_signal", signalNamed),
+		parseInto(&c.stopTimeout, values, "stop_timeout", settings.ParseSeconds),
+		c.parseCommon(values), c.parseProcess(values))
+	return c, err
+}
+
+// parseInto replaces a default with a parameter that is given and valid.
+func parseInto[T any](into *T, values map[string]string, name string, parse func(string) (T, error)) error {
+	if text, ok := values[name]; ok {
+		value, err := parse(text)
+		if err != nil {
+			return plugin.BadParam(name, "%w", err)
+		}
+		*into = value
 	}
-	return c, c.parseProcess(values)
+	return nil
 }
 
 func (c *config) parseCommon(values map[string]string) (err error) {
@@ -54,16 +69,6 @@ func (c *config) parseCommon(values map[string]string) (err error) {
 			if name, _, ok := strings.Cut(pair, "="); !ok || name == "" {
 				return plugin.BadParam("environment", "%q is not of the form NAME=value", pair)
 			}
-		}
-	}
-	if text, ok := values["stop_signal"]; ok {
-		if c.stopSignal, err = signalNamed(text); err != nil {
-			return plugin.BadParam("stop_signal", "%w", err)
-		}
-	}
-	if text, ok := values["stop_timeout"]; ok {
-		if c.stopTimeout, err = settings.ParseSeconds(text); err != nil {
-			return plugin.BadParam("stop_timeout", "%w", err)
 		}
 	}
 	if c.log = values["log"]; c.log != "" && !filepath.IsAbs(c.log) {
@@ -136,12 +141,22 @@ func tcpAddress(text string) (string, error) {
 	return net.JoinHostPort(host, port), nil
 }
 
+// The real-time signals, as glibc and podman number them.
+const rtMin, rtMax = 34, 64
+
 func signalNamed(text string) (syscall.Signal, error) {
-	if n, err := strconv.Atoi(text); err == nil && n > 0 && n < 65 {
+	if n, err := strconv.Atoi(text); err == nil && n > 0 && n <= rtMax {
 		return syscall.Signal(n), nil
 	}
-	if s := unix.SignalNum("SIG" + strings.TrimPrefix(strings.ToUpper(text), "SIG")); s != 0 {
+	name := strings.TrimPrefix(strings.ToUpper(text), "SIG")
+	if s := unix.SignalNum("SIG" + name); s != 0 {
 		return s, nil
+	}
+	for prefix, base := range map[string]int{"RTMIN": rtMin, "RTMAX": rtMax} {
+		offset, found := strings.CutPrefix(name, prefix)
+		if n, err := strconv.Atoi(cmp.Or(offset, "0")); found && err == nil && rtMin <= base+n && base+n <= rtMax {
+			return syscall.Signal(base + n), nil
+		}
 	}
 	return 0, fmt.Errorf("%q is no signal", text)
 }

@@ -12,7 +12,6 @@ import (
 	"log/slog"
 	"path/filepath"
 	"sync"
-	"syscall"
 	"time"
 
 	"linuxha/internal/agent/plugin"
@@ -28,6 +27,7 @@ type Options struct {
 	Run     string // directory of records and logs
 	Boot    string // this boot's id
 	Notices func(event.ResourceNotice)
+	Exited  func(name, how string) // see plugin.Host; may be nil
 	Log     *slog.Logger
 }
 
@@ -50,6 +50,7 @@ type service struct {
 	// The rest is guarded by Agent.mu.
 	process  *spawn.Process // nil: none is known to run
 	notify   *notifySocket  // hears the process; nil: it tells nothing
+	latest   *spawn.Process // the same, but it stays after its end
 	stopping bool           // its end is wanted
 	last     string         // how the last process ended
 	said     string         // what it printed last, if it failed
@@ -67,7 +68,7 @@ type record struct {
 
 // Open returns the agent of a daemon.
 func Open(host plugin.Host) (plugin.Agent, error) {
-	return New(Options{Run: filepath.Join(host.Run, "process"), Boot: host.Boot, Notices: host.Notices, Log: host.Log})
+	return New(Options{Run: filepath.Join(host.Run, "process"), Boot: host.Boot, Notices: host.Notices, Exited: host.Exited, Log: host.Log})
 }
 
 // New returns the agent. Records of other boots are dropped.
@@ -120,10 +121,7 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	if op.Action == "monitor" && op.Interval == 0 && len(op.Params) == 0 {
 		err = nil // what was found by its process has no parameters, and a probe needs none
 	}
-	if op.Action == "stop" {
-		if err != nil { // a stop must work whatever the parameters have become
-			c = config{stopSignal: syscall.SIGTERM, stopTimeout: 10 * time.Second}
-		}
+	if op.Action == "stop" { // it must work whatever the parameters have become
 		return a.stop(ctx, op, c)
 	}
 	if err != nil {
@@ -188,6 +186,16 @@ func (a *Agent) running(resource string, s *service) (*spawn.Process, error) {
 	return p, nil
 }
 
+// Latest returns the last process of a resource that this daemon has watched, or nil. It may have ended.
+func (a *Agent) Latest(resource string) *spawn.Process {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if s := a.services[resource]; s != nil {
+		return s.latest
+	}
+	return nil
+}
+
 // supervise tells of the process's end, keeps its log within bounds, and hears it until
 // then.
 func (a *Agent) supervise(resource string, s *service, p *spawn.Process, log string, notify *notifySocket) {
@@ -198,7 +206,7 @@ func (a *Agent) supervise(resource string, s *service, p *spawn.Process, log str
 		notify.end()
 		return
 	}
-	s.process, s.notify, s.stopping = p, notify, false
+	s.process, s.latest, s.notify, s.stopping = p, p, notify, false
 	go func() {
 		defer notify.end()
 		for {
@@ -231,6 +239,9 @@ func (a *Agent) ended(resource string, s *service, p *spawn.Process, log string)
 	}
 	a.mu.Unlock()
 	if news {
+		if a.o.Exited != nil {
+			a.o.Exited(resource, p.Exit().String())
+		}
 		a.o.Notices(event.ResourceNotice{Name: resource, Reason: how})
 	}
 }
@@ -243,6 +254,10 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, c config) event
 		return failed(err)
 	}
 	if p == nil {
+		// No stop follows a probe that finds nothing, so another node could start a second copy.
+		if rec, known := a.records.Get(op.Name); known && op.Interval == 0 && rec.Process.Rest() > 0 {
+			return event.Result{Code: cluster.CodeError, Reason: "its main process has ended, but others still run"}
+		}
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		return event.Result{Code: cluster.CodeNotRunning, Reason: s.last, Output: s.said}

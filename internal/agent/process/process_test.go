@@ -248,6 +248,15 @@ func TestForeignBootIsForgotten(t *testing.T) {
 	f.expect("monitor", cluster.CodeNotRunning, params)
 }
 
+func TestStopSettings(t *testing.T) {
+	for name, want := range map[string]syscall.Signal{"SIGRTMIN+3": 37, "rtmax-1": 63, "RTMIN": 34, "RTMAX+1": syscall.SIGTERM, "BOGUS": syscall.SIGTERM} {
+		c, _ := parseConfig([]cluster.NVPair{{Name: "stop_signal", Value: name}, {Name: "stop_timeout", Value: "50s"}})
+		if c.stopSignal != want || c.stopTimeout != 50*time.Second {
+			t.Errorf("%s: signal %d, timeout %v", name, c.stopSignal, c.stopTimeout)
+		}
+	}
+}
+
 func TestStop(t *testing.T) {
 	t.Run("stubborn", func(t *testing.T) {
 		f := newFixture(t)
@@ -292,6 +301,9 @@ func TestStop(t *testing.T) {
 			t.Fatal("the child died with its parent; the test tests nothing")
 		}
 		f.restart()
+		if r := f.run("monitor", 0, params); r.Code != cluster.CodeError {
+			t.Errorf("a probe overlooks the child: %+v", r)
+		}
 		f.expect("stop", cluster.CodeOK, params)
 		if alive(child) {
 			t.Error("the child lives")

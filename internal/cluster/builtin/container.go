@@ -14,7 +14,7 @@ import (
 
 // Container describes ha:container.
 var Container = declare(Description{
-	Capabilities: Capabilities{IgnoresState: true, ReportsFailure: true, ProvidesNothing: true, Logs: true, Takes: 500 * time.Millisecond},
+	Capabilities: Capabilities{IgnoresState: true, ReportsFailure: true, ProvidesNothing: true, Logs: true, StartFile: "registry_password", Takes: 500 * time.Millisecond},
 	AgentMetadata: cluster.AgentMetadata{
 		Agent:   cluster.ContainerAgent,
 		Version: "1.1",

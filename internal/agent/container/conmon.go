@@ -1,0 +1,58 @@
+package container
+
+import (
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"syscall"
+
+	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// followConmon has conmon watched from the first result that shows its container running, and names
+// it in a failure that its death has caused.
+func (a *Agent) followConmon(op event.Operation, result event.Result) event.Result {
+	died, watched := a.conmons.Load(op.Name)
+	switch ok := result.Code == cluster.CodeOK; {
+	case op.Action == "stop":
+		a.conmons.Delete(op.Name)
+	case ok && (op.Action == "start" || op.Action == "monitor" && !watched):
+		died := new(atomic.Bool)
+		a.conmons.Store(op.Name, died)
+		go a.watchConmon(op.Name, a.process.Latest(op.Name), died)
+	case !ok && op.Action == "monitor" && watched && died.(*atomic.Bool).Load():
+		result.Reason = "conmon, which supervises the container, has died"
+	}
+	return result
+}
+
+// watchConmon kills podman if conmon ends before the container. podman would wait 20 s for an exit
+// status that nobody writes any more. The stop that follows ends the container in the usual way.
+func (a *Agent) watchConmon(instance string, client *spawn.Process, died *atomic.Bool) {
+	conmon := a.findConmon(instance)
+	if conmon == nil {
+		return
+	}
+	defer conmon.Forget()
+	select {
+	case <-a.images.ctx.Done():
+	case <-conmon.Done():
+		if _, service, alive := firstProcess(filepath.Join(a.run, nameOf(instance)+".pid")); alive && service == instance && client != nil {
+			died.Store(true)
+			client.Signal(syscall.SIGKILL) // otherwise it exits by itself
+		}
+	}
+}
+
+// findConmon returns that of an instance, or nil. Those of 'podman exec' are in other cgroups.
+func (a *Agent) findConmon(instance string) *spawn.Process {
+	for _, id := range spawn.Search(a.boot, func(name string) bool { return name == "conmon" }, func(args []string) bool { return slices.Contains(args, nameOf(instance)) }) {
+		if service, _ := spawn.ServiceOf(id.PID); service == instance {
+			p, _ := spawn.Find(id, a.boot) // without it, podman's own exit reports the failure
+			return p
+		}
+	}
+	return nil
+}
