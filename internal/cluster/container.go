@@ -74,10 +74,7 @@ func (c *Config) Containers() (found []*Resource) {
 	walk = func(resources []Resource) {
 		for i := range resources {
 			r := &resources[i]
-			if walk(r.Children); r.Kind != Primitive || r.Agent != ContainerAgent && r.Template == "" {
-				continue
-			}
-			if agent, _ := c.FenceParams(r); agent == ContainerAgent {
+			if walk(r.Children); r.Agent == ContainerAgent {
 				found = append(found, r)
 			}
 		}
@@ -86,16 +83,8 @@ func (c *Config) Containers() (found []*Resource) {
 	return found
 }
 
-// ImageOf returns the configured image of a container.
-func (c *Config) ImageOf(r *Resource) string { return imageIn(c.paramSets(r)) }
-
-// paramSets returns the parameters of a primitive, followed by those of its template.
-func (c *Config) paramSets(r *Resource) []AttrSet {
-	if i := slices.IndexFunc(c.Templates, func(t Resource) bool { return t.ID == r.Template }); i >= 0 {
-		return slices.Concat(r.Params, c.Templates[i].Params)
-	}
-	return r.Params
-}
+// Image returns the configured image of a container.
+func (r *Resource) Image() string { return imageIn(r.Params) }
 
 func imageIn(sets []AttrSet) string {
 	for _, set := range sets {
@@ -106,33 +95,24 @@ func imageIn(sets []AttrSet) string {
 	return ""
 }
 
-// WithImages returns c with other images for some containers, by their ids. An image that comes
-// from a template is replaced there.
+// WithImages returns c with other images for some containers, by their ids.
 func (c *Config) WithImages(images map[string]string) *Config {
 	if len(images) == 0 {
 		return c
-	}
-	holders := map[string]string{}
-	for _, r := range c.Containers() {
-		if image, changes := images[r.ID]; changes && imageIn(r.Params) != "" {
-			holders[r.ID] = image
-		} else if changes {
-			holders[r.Template] = image
-		}
 	}
 	var replace func([]Resource) []Resource
 	replace = func(resources []Resource) []Resource {
 		resources = slices.Clone(resources)
 		for i := range resources {
 			r := &resources[i]
-			if r.Children = replace(r.Children); holders[r.ID] != "" {
-				r.Params = withImage(r.Params, holders[r.ID])
+			if r.Children = replace(r.Children); images[r.ID] != "" {
+				r.Params = withImage(r.Params, images[r.ID])
 			}
 		}
 		return resources
 	}
 	out := *c
-	out.index, out.Resources, out.Templates = nil, replace(c.Resources), replace(c.Templates)
+	out.index, out.Resources = nil, replace(c.Resources)
 	return &out
 }
 

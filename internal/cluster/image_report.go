@@ -67,12 +67,12 @@ func (s *State) ImageOn(r *Resource, node string) string {
 	if held := s.Rollout(r.ID).heldOn(node); held != nil {
 		return imageIn(held.Params)
 	}
-	return s.Config.ImageOf(r)
+	return r.Image()
 }
 
 // ImageReports returns the reports of the online nodes on a container's configured image, by node.
 func (s *State) ImageReports(r *Resource) (nodes []string, reports []ImageReport) {
-	image := s.Config.ImageOf(r)
+	image := r.Image()
 	for i := range s.Members {
 		if m := &s.Members[i]; m.State == NodeOnline && !s.IsWitness(m) {
 			nodes, reports = append(nodes, m.Name), append(reports, m.Image(r.ID, image))
@@ -88,7 +88,7 @@ func (s *State) imageBans() (bans []StartBan) {
 		x := s.Rollout(r.ID)
 		nodes, _ := s.ImageReports(r)
 		for _, node := range nodes {
-			if x != nil && x.New || !s.Member(node).Image(r.ID, s.ImageOn(r, node)).Present {
+			if x != nil && x.New && !slices.Contains(x.Interrupted, node) || !s.Member(node).Image(r.ID, s.ImageOn(r, node)).Present {
 				bans = append(bans, StartBan{Resource: r.ID, Node: node, Cause: BanNoImage})
 			}
 		}
@@ -110,7 +110,7 @@ func (s *State) AfterRollouts(before *Config) *State {
 			next.Restarts = slices.DeleteFunc(slices.Clone(next.Restarts), func(restart Restart) bool { return s.covers(restart, r.ID) })
 		}
 		for i := range s.Members {
-			pulled = append(pulled, AttributeChange{Node: s.Members[i].Name, Name: imagePrefix + imageKey(r.ID, s.Config.ImageOf(r)), Value: imagePresent})
+			pulled = append(pulled, AttributeChange{Node: s.Members[i].Name, Name: imagePrefix + imageKey(r.ID, r.Image()), Value: imagePresent})
 		}
 	}
 	if pulled == nil {

@@ -14,11 +14,15 @@ type Rollout struct {
 	New      bool          `json:"new,omitempty"` // the container has yet to start for the first time
 	Held     []HeldVersion `json:"held,omitempty"`
 
+	// Interrupted are the nodes on which a new container waits for no other node's pull.
+	Interrupted []string `json:"interrupted,omitempty"`
+
 	// Halted is why the rolling restart has failed. Another change or a restart resumes the rollout.
 	Halted string `json:"halted,omitempty"`
 	// First is the node at which a rolling restart ended early. Its instance must recover before
-	// another one is stopped.
-	First string `json:"first,omitempty"`
+	// another one is stopped, unless the other nodes run as many Instances as that restart had.
+	First     string `json:"first,omitempty"`
+	Instances int    `json:"instances,omitempty"`
 }
 
 // HeldVersion is the former parameters that a node still uses.
@@ -72,21 +76,43 @@ func sameVersion(a, b []AttrSet) bool {
 // ChangesContainer reports whether a container of c is new, or needs a restart to get there from before.
 func (c *Config) ChangesContainer(before *Config, id string) bool {
 	old := before.FindResource(id)
-	return old == nil || !sameVersion(before.paramSets(old), c.paramSets(c.FindResource(id)))
+	return old == nil || old.Agent != ContainerAgent || !sameVersion(old.Params, c.FindResource(id).Params)
+}
+
+// InterruptedBy returns the nodes on which a service may be down until a new container of c starts:
+// they run its group, or a resource that it may replace.
+func (s *State) InterruptedBy(c *Config, id string) (nodes []string) {
+	service := pathTo(c.Resources, id)[0]
+	for i := range s.Members {
+		if slices.ContainsFunc(s.Members[i].History, func(h ResourceHistory) bool {
+			other := ConfiguredID(h.ID)
+			return h.Active() && (service.Contains(other) || c.FindResource(other) == nil)
+		}) {
+			nodes = append(nodes, s.Members[i].Name)
+		}
+	}
+	return nodes
+}
+
+// wants reports whether a primitive is meant to run.
+func (a *Agreed) wants(id string) bool {
+	v := a.ServiceOf(id)
+	return v != nil && !v.Stopped && slices.Contains(v.Parts, id)
 }
 
 // beginRollouts follows a change of the configuration.
-func (a *applier) beginRollouts(old *Config) {
+func (a *applier) beginRollouts(old *Config, agreed *Agreed) {
 	var rollouts []Rollout
 	var superseded []Restart
-	former := old.Containers()
 	for _, r := range a.s.Config.Containers() {
 		was, x := old.FindResource(r.ID), a.s.Rollout(r.ID)
 		switch {
-		case !slices.ContainsFunc(former, func(c *Resource) bool { return c.ID == r.ID }):
-			rollouts = append(rollouts, Rollout{Resource: r.ID, New: true})
+		case was == nil || was.Agent != ContainerAgent:
+			rollouts = append(rollouts, Rollout{Resource: r.ID, New: true, Interrupted: a.s.InterruptedBy(&a.s.Config, r.ID)})
 		case a.s.Config.ChangesContainer(old, r.ID):
-			rollouts = append(rollouts, a.s.nextRollout(r, x, old.paramSets(was)))
+			if agreed.wants(r.ID) && a.s.Agreed().wants(r.ID) { // what is stopped for an update must not start in its former version
+				rollouts = append(rollouts, a.s.nextRollout(r, x, was.Params))
+			}
 			for _, restart := range a.s.Restarts {
 				if restart.Rolling != nil && a.s.covers(restart, r.ID) && !slices.ContainsFunc(superseded, restart.is) {
 					superseded = append(superseded, restart)
@@ -103,24 +129,32 @@ func (a *applier) beginRollouts(old *Config) {
 	}
 }
 
-// nextRollout holds each node at the parameters that it uses now. Where a clone has no instance
-// there is nothing to protect, and the new parameters may be the repair.
+// nextRollout holds each node at the parameters that it uses now. Where a clone's instance has
+// failed to start there is nothing to protect, and the new parameters may be the repair.
 func (s *State) nextRollout(r *Resource, last *Rollout, former []AttrSet) Rollout {
-	x, active, v := Rollout{Resource: r.ID}, s.ActiveOn(r), s.Agreed().ServiceOf(r.ID)
+	x, active, cloned := Rollout{Resource: r.ID}, s.ActiveOn(r), s.Agreed().ServiceOf(r.ID).Kind == Clone
 	if last != nil {
-		x.New, x.First = last.New, last.First
+		x = *last
+		x.Held, x.Halted = nil, ""
 	}
+	x.New = x.New && !s.mayRunAnywhere(r)
 	for i := range s.Members {
-		held := HeldVersion{Node: s.Members[i].Name, Params: former}
-		if older := last.heldOn(held.Node); older != nil {
+		m := &s.Members[i]
+		held := HeldVersion{Node: m.Name, Params: former}
+		if older := last.heldOn(m.Name); older != nil {
 			held = *older
 		}
-		needed := slices.Contains(active, held.Node) || v != nil && v.Kind != Clone && !x.New
-		if needed && !sameVersion(held.Params, s.Config.paramSets(r)) {
+		broken := cloned && (m.Name == x.First || m.failedToStart(r.ID)) && !slices.Contains(active, m.Name) && !m.unsureOf(r)
+		if !x.New && !broken && !sameVersion(held.Params, r.Params) {
 			x.Held = append(x.Held, held)
 		}
 	}
 	return x
+}
+
+func (m *Member) failedToStart(id string) bool {
+	h := m.HistoryOf(id)
+	return h != nil && slices.ContainsFunc(h.Operations, func(e HistoryEntry) bool { return e.Operation == "start" && e.Failed() })
 }
 
 // covers reports whether a restart includes a primitive.
@@ -149,7 +183,7 @@ func (a *applier) noteRestartEnd(restart Restart, failure string) {
 		case failure == "":
 			x.Halted = ""
 		case rolling:
-			x.Halted, x.First = failure, restart.Node
+			x.Halted, x.First, x.Instances = failure, restart.Node, len(restart.Rolling)
 		}
 	})
 }
@@ -161,34 +195,39 @@ func (a *applier) followRollouts() {
 	}
 	for _, restart := range a.s.Restarts {
 		if restart.Rolling != nil && restart.Step != RestartStopping {
-			a.changeRollouts(restart, func(x *Rollout) { a.s.release(x, restart) })
+			a.changeRollouts(restart, func(x *Rollout) { a.s.release(x, restart.Node) })
 		}
 	}
+	var open []Rollout
 	for _, x := range a.s.Rollouts {
-		if a.advanceRollout(x) {
-			a.s.Rollouts = slices.DeleteFunc(slices.Clone(a.s.Rollouts), x.is)
+		if over := a.advanceRollout(&x); !over {
+			open = append(open, x)
 		}
 	}
+	a.s.Rollouts = open
 }
 
-// release gives the new parameters to the node on which a rolling restart has stopped the
-// container, if that node has the image.
-func (s *State) release(x *Rollout, restart Restart) {
-	image := s.Config.ImageOf(s.Config.FindResource(x.Resource))
+// release gives the new parameters to a node, or with "" to each one, if it has the image.
+func (s *State) release(x *Rollout, node string) {
+	image := s.Config.FindResource(x.Resource).Image()
 	x.Held = slices.DeleteFunc(slices.Clone(x.Held), func(held HeldVersion) bool {
 		m := s.Member(held.Node)
-		return m != nil && m.Name == restart.Node && m.Image(x.Resource, image).Present
+		return m == nil || (node == "" || m.Name == node) && m.Image(x.Resource, image).Present
 	})
 }
 
 // advanceRollout begins the rolling restart of a rollout when that is due. It reports whether the
 // rollout is over, which leaves any remaining restart to the scheduler.
-func (a *applier) advanceRollout(x Rollout) (over bool) {
+func (a *applier) advanceRollout(x *Rollout) (over bool) {
 	s := a.s
 	r, v := s.Config.FindResource(x.Resource), s.Agreed().ServiceOf(x.Resource)
 	switch {
-	case v == nil || v.Stopped || !slices.Contains(v.Parts, r.ID):
-		return true
+	case slices.ContainsFunc(s.Members, func(m Member) bool { return x.Holds(m.Name) && m.unsureOf(r) }):
+		return false // its probe would record the new parameters for the former version
+	case !s.Agreed().wants(r.ID):
+		x.Halted, x.First = "", ""
+		s.release(x, "")
+		return len(x.Held) == 0
 	case s.restartOf(v) != nil:
 		return false
 	case x.Halted != "":
@@ -200,8 +239,13 @@ func (a *applier) advanceRollout(x Rollout) (over bool) {
 		return true
 	case slices.ContainsFunc(v.Parts, func(id string) bool { return s.Rollout(id) != nil && !s.pulled(id) }):
 		return false // the containers of a group change together
+	case s.UpdatePaused(r):
+		return false
+	case len(s.ActiveOn(r)) == 0: // a node without the new image may be the only one that can start it
+		s.release(x, "")
+		return len(x.Held) == 0
 	}
-	restart, rolls := s.rollingUpdate(v, x.First)
+	restart, rolls := s.rollingUpdate(v, s.RecoversFirst(x))
 	if rolls && (restart.Step == RestartStarting || !s.stopsTheLast(restart)) {
 		restart.ID, restart.By, restart.Limit = s.Index, "the cluster", s.RestartStepLimit(v.ID, RestartLimit)
 		restart.Until = a.time.Add(restart.Limit)
@@ -209,6 +253,25 @@ func (a *applier) advanceRollout(x Rollout) (over bool) {
 		a.event(Event{Kind: "resource", Resource: v.ID, Text: "the rolling update of " + v.ID + " begins"})
 	}
 	return !rolls
+}
+
+// UpdatePaused reports whether a maintenance keeps the cluster from restarting a container.
+func (s *State) UpdatePaused(r *Resource) bool {
+	v := s.Agreed().ServiceOf(r.ID)
+	return v != nil && slices.ContainsFunc(v.Parts, func(id string) bool { return !s.Agreed().resources[id].managed }) ||
+		slices.ContainsFunc(s.ActiveOn(r), func(node string) bool { return s.inMaintenance(s.Member(node)) })
+}
+
+// RecoversFirst returns the node whose instance must be healthy before a rollout stops another one, or "".
+func (s *State) RecoversFirst(x *Rollout) string {
+	m := s.Member(x.First)
+	if m == nil || m.State != NodeOnline || s.Vacates(m.Name, x.Resource) {
+		return ""
+	}
+	if active := s.ActiveOn(s.Config.FindResource(x.Resource)); len(active) >= x.Instances && !slices.Contains(active, m.Name) {
+		return ""
+	}
+	return m.Name
 }
 
 // pulled reports whether every node has tried to pull a container's image, and the nodes that run
@@ -243,7 +306,7 @@ func (s *State) rollingUpdate(v *Service, first string) (Restart, bool) {
 	if len(due) == 0 {
 		return restart, false
 	}
-	if m := s.Member(first); m != nil && m.State == NodeOnline && !slices.Contains(due, first) {
+	if first != "" && !slices.Contains(due, first) {
 		due, restart.Step = slices.Insert(due, 0, first), RestartStarting
 	}
 	restart.Rolling, restart.Node = append(done, due...), due[0]

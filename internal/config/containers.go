@@ -11,6 +11,12 @@ import (
 
 // checkContainers checks the values that are known here. The nodes check those from files.
 func checkContainers(cfg *cluster.Config) (out []Problem) {
+	// A rollout could not keep a template's changes from the nodes that it holds back.
+	for at, r := range primitives(cfg) {
+		if r.Agent == cluster.ContainerAgent && (r.Template != "" || cfg.FindResource(r.ID) == nil) {
+			out = append(out, Problem{At: at, Member: "agent", Text: "ha:container cannot be used with a template", Hint: "set the agent and its parameters in each resource"})
+		}
+	}
 	for _, r := range cfg.Containers() {
 		add := func(parameter, text, hint string) {
 			out = append(out, Problem{At: title(r), Member: ParamMember(parameter), Text: text, Hint: hint})
@@ -53,9 +59,8 @@ func ImageOf(cfg *cluster.Config, id string) (cluster.Image, bool) {
 	if r == nil {
 		return cluster.Image{}, false
 	}
-	image, err := cluster.ParseImage(cfg.ImageOf(r))
-	agent, _ := cfg.FenceParams(r)
-	return image, err == nil && agent == cluster.ContainerAgent
+	image, err := cluster.ParseImage(r.Image())
+	return image, err == nil && r.Agent == cluster.ContainerAgent
 }
 
 // WithDigestsOf returns cfg with the digests that another configuration has for the same tags, so
@@ -63,7 +68,7 @@ func ImageOf(cfg *cluster.Config, id string) (cluster.Image, bool) {
 func WithDigestsOf(cfg, other *cluster.Config) *cluster.Config {
 	images := map[string]string{}
 	for _, r := range cfg.Containers() {
-		if pinned, ok := ImageOf(other, r.ID); ok && pinned.Name() == cfg.ImageOf(r) {
+		if pinned, ok := ImageOf(other, r.ID); ok && pinned.Name() == r.Image() {
 			images[r.ID] = pinned.String()
 		}
 	}

@@ -45,3 +45,15 @@ func TestContainerParameters(t *testing.T) {
 		}
 	}
 }
+
+func TestContainersHaveNoTemplate(t *testing.T) {
+	_, err := Parse(Source{Text: []byte(`cluster "c" {}
+template "base" {
+  agent  = "ha:container"
+  params = { image = "localhost/shop:1" }
+}
+resource "shop" { template = "base" }`)})
+	if !strings.Contains(fmt.Sprint(err), "cannot be used with a template") {
+		t.Errorf("got %v", err)
+	}
+}

@@ -14,7 +14,7 @@ func findIncompleteUpdates(f *facts) (out []problem) {
 		p := problem{object: r.ID, resource: r.ID}
 		if x.Halted != "" {
 			p.text = fmt.Sprintf("the update of %s has halted, and the remaining nodes keep the former version: %s", r.ID, x.Halted)
-			p.hint = fmt.Sprintf("go back with 'ha config rollback', or fix the cause and run 'ha resource restart %s'", f.State.Agreed().ServiceOf(r.ID).ID)
+			p.hint = fmt.Sprintf("go back with 'ha config rollback', or fix the cause and run 'ha resource cleanup %s' and 'ha resource restart %[1]s'", f.State.Agreed().ServiceOf(r.ID).ID)
 		}
 		nodes, reports := f.State.ImageReports(r)
 		for i, report := range reports {
@@ -22,6 +22,10 @@ func findIncompleteUpdates(f *facts) (out []problem) {
 				p.text = fmt.Sprintf("%s keeps running its former version, because %s lacks %s: %s", r.ID, nodes[i], cluster.ShortImage(report.Image), report.Problem)
 				p.hint = "the update continues when the image is there; 'ha config rollback' cancels it"
 			}
+		}
+		if p.text == "" && len(x.Held) > 0 && f.State.UpdatePaused(r) {
+			p.text = fmt.Sprintf("%s keeps its former version, because it is unmanaged or in maintenance on a node", r.ID)
+			p.hint = "the update continues when the cluster manages all its instances again"
 		}
 		if p.text != "" {
 			out = append(out, p)

@@ -3,6 +3,7 @@ package ops
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
@@ -133,4 +134,17 @@ func updateNote(state *cluster.State, cfg *cluster.Config, id string) (note stri
 		note += "; one instance at a time"
 	}
 	return note
+}
+
+// firstPullNote warns that a running service waits for a new container's image, as the end of a sentence.
+func firstPullNote(state *cluster.State, cfg *cluster.Config, id string) string {
+	image, exists := config.ImageOf(cfg, id)
+	if _, existed := config.ImageOf(&state.Config, id); existed || !exists || image.Local() {
+		return ""
+	}
+	nodes := state.InterruptedBy(cfg, id)
+	if nodes == nil {
+		return ""
+	}
+	return "; down until its image is pulled: to shorten that, first run 'podman pull' on " + strings.Join(nodes, ", ")
 }

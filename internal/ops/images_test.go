@@ -138,6 +138,9 @@ func (f *fleet) run() string {
 		switch version := value("command"); a.Kind {
 		case cluster.ActionProbe, cluster.ActionMonitor:
 			f.monitors[a.Node] = a
+			if a.Kind == cluster.ActionProbe && slices.Contains(f.s.Member(a.Node).Unsure, "shop") {
+				a.ExpectRC = cluster.CodeOK
+			}
 			f.report(a, "monitor", a.ExpectRC)
 		case cluster.ActionStop:
 			done = append(done, "stop "+a.Node)
@@ -243,11 +246,91 @@ func TestHaltedUpdate(t *testing.T) {
 	t.Run("repair and restart", func(t *testing.T) {
 		f := halted(t)
 		f.broken = ""
+		if _, err := f.try(client.Order{Do: "restart", Resource: "site"}); !strings.Contains(fmt.Sprint(err), "ha resource cleanup shop") {
+			t.Fatalf("a restart before the cleanup: %v", err)
+		}
 		f.give(client.Order{Do: "cleanup", Resource: "shop"})
 		f.does("start a2")
 		f.give(client.Order{Do: "restart", Resource: "site"})
 		f.does("stop a, start a2, stop b, start b2, stop c, start c2")
 	})
+}
+
+func TestWaitingUpdate(t *testing.T) {
+	for name, disturb := range map[string]func(*fleet){
+		"refresh": func(f *fleet) {
+			f.give(client.Order{Do: "refresh", Resource: "shop"})
+			f.does("")
+		},
+		"crash": func(f *fleet) {
+			f.crash("a")
+			f.does("stop a, start a1")
+		},
+		"stop and start": func(f *fleet) {
+			f.give(client.Order{Do: "stop", Resource: "shop"})
+			f.does("stop a")
+			f.give(client.Order{Do: "start", Resource: "shop"})
+			f.does("start a1")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFleet(t, "")
+			f.version("2")
+			f.give(client.Order{Do: "standby", Node: "b"})
+			f.pull("2", "no space", "a", "c")
+			f.pull("2", "", "b")
+			disturb(f)
+			f.pull("2", "", "a")
+			f.does("stop a, start a2")
+		})
+	}
+}
+
+func TestUpdateOfAStoppedContainer(t *testing.T) {
+	f := newFleet(t, "")
+	f.give(client.Order{Do: "stop", Resource: "shop"})
+	f.does("stop a")
+	f.version("2") // without the target role
+	f.does("")
+	f.pull("2", "", "a")
+	f.does("start a2")
+}
+
+func TestUpdateHoldsTheSpareOfAClone(t *testing.T) {
+	f := newFleet(t, "clone \"site\" {\n resource = \"shop\"\n meta = { clone-max = 2 }\n}")
+	f.broken = "2"
+	f.version("2")
+	f.pull("2", "", "a", "b", "c")
+	f.does("stop a, start a2, stop a, start c1")
+	f.version("3")
+	f.pull("3", "", "a", "b", "c")
+	if f.does("stop b, start b3, stop c, start c3"); len(f.s.Rollouts) > 0 {
+		t.Errorf("afterwards: %+v", f.s.Rollouts)
+	}
+}
+
+func TestUpdateWaitsForTheEndOfAMaintenance(t *testing.T) {
+	f := newFleet(t, clonedShop)
+	f.version("2")
+	f.give(client.Order{Do: "maintenance", Node: "b"})
+	f.pull("2", "", "a", "b", "c")
+	f.does("")
+	f.give(client.Order{Do: "ready", Node: "b"})
+	f.does("stop a, start a2, stop b, start b2, stop c, start c2")
+}
+
+func TestReplacementWaitsOnlyForItsOwnNode(t *testing.T) {
+	f := newFleet(t, "")
+	cfg := withShop(t, `image = "`+pinned("1")+`"`, "")
+	cfg.Resources[0].Agent = cluster.Agent{Class: "ocf", Provider: "heartbeat", Type: "podman"}
+	f.must(cluster.Command{Config: &cluster.ConfigChange{Config: *cfg}})
+	f.run()
+	if note := firstPullNote(f.s, withShop(t, `image = "`+pinned("2")+`"`, ""), "shop"); !strings.HasSuffix(note, "'podman pull' on a") {
+		t.Errorf("the plan notes %q", note)
+	}
+	f.version("2")
+	f.pull("2", "", "b", "a")
+	f.does("stop a, start a2")
 }
 
 func TestContainersNeedTheirFormat(t *testing.T) {

@@ -51,6 +51,9 @@ func NewPlan(state *cluster.State, cfg *cluster.Config, p *cluster.Plan) *client
 		if m.What == "restart" {
 			m.Reason += updateNote(state, cfg, pl.Resource)
 		}
+		if m.What != "stop" {
+			m.Reason += firstPullNote(state, cfg, pl.Resource)
+		}
 		if node := unconfirmedHolder(state, &pl); node != "" {
 			m.Reason = "only after 'ha fence confirm " + node + "': that node is lost, and fencing is disabled"
 		}

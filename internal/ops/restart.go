@@ -37,7 +37,19 @@ func canRestart(c *Change) error {
 	if err := canStop(c); err != nil {
 		return err
 	}
-	return cmp.Or(canStart(c), guestsCanBoot(c), sparesTheLast(c))
+	return cmp.Or(sparesFormerVersion(c), canStart(c), guestsCanBoot(c), sparesTheLast(c))
+}
+
+// sparesFormerVersion refuses to give a healthy instance the version at which an update has halted.
+func sparesFormerVersion(c *Change) error {
+	s := c.env.State
+	for _, x := range s.Rollouts {
+		if node := s.RecoversFirst(&x); node != "" && c.resource().Contains(x.Resource) && !slices.Contains(c.Result.From, node) {
+			return refusal(cluster.RefusedConflict, "nothing was changed: the update of %s has failed on %s; "+
+				"repair that instance and run 'ha resource cleanup %[1]s', or go back with 'ha config rollback'", x.Resource, node)
+		}
+	}
+	return nil
 }
 
 // sparesTheLast refuses to restart the only healthy instance behind a virtual IP after others have

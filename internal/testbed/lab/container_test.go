@@ -111,7 +111,7 @@ func TestContainerRecovers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := newContainerLab(t, up)
 			c.must(c.StartRegistry(t.Context(), ""))
-			c.must(c.PushImage(t.Context(), "shop:1", "one", "STOPSIGNAL SIGUSR1"))
+			c.must(c.PushImage(t.Context(), "shop:1", "one", "STOPSIGNAL SIGRTMIN+3"))
 			c.on("host1", "mkdir /srv/shop")
 			c.on("host2", "mkdir /srv/shop")
 			// The image has no /bin/true, and neither a monitor nor a check is due during the test.
@@ -119,7 +119,7 @@ func TestContainerRecovers(t *testing.T) {
   agent = "ha:container"
   params = {
     image        = "` + shopImage + `"
-    command      = "sh -c 'trap \"echo got USR1 >/data/signal\" USR1; echo says $WORD; httpd -f -h /www & while kill -0 $!; do wait; done; exit 9'"
+    command      = "sh -c 'trap \"echo got 37 >/data/signal\" 37; echo says $WORD; httpd -f -h /www & while kill -0 $!; do wait; done; exit 9'"
     volumes      = "/srv/shop:/data"
     environment  = "WORD='a b'"
     stop_timeout = "2s"
@@ -144,23 +144,26 @@ func TestContainerRecovers(t *testing.T) {
 				}
 				c.shows("ha resource cleanup shop; ha wait")
 			}
-			if events := c.shows("ha events", "the container exited with status"); strings.Contains(events, "says a b") {
+			if events := c.shows("ha events", "the container exited with status", "podman was ended by signal 9", "conmon, which supervises the container, has died"); strings.Contains(events, "says a b") {
 				t.Error("the container's output is in the replicated state")
 			}
 
 			before, daemon := pid(), c.on("host1", "pgrep -f '^/usr/sbin/ha daemon'")
+			const daemons = "{ cat /var/log/ha.log || true; journalctl -u ha; } 2>&1 | grep -c 'this node takes part'"
+			starts := c.on("host1", daemons)
 			if name == "systemd" {
 				c.on("host1", "systemctl reload ha; ha wait; systemctl kill --kill-whom=main --signal=KILL ha")
 			} else {
 				c.on("host1", "kill -HUP "+daemon)
 			}
+			c.await("host1", "test $("+daemons+") -gt "+starts+" && echo replaced", "replaced")
 			c.await("host1", "ha wait && ha status", "started  host1  ha:container")
 			if pid() != before {
 				t.Error("a restart of the daemon has restarted the container")
 			}
 
 			// The container ignores its stop signal, and podman hangs.
-			c.on("host1", "rm -f /srv/shop/signal; ha resource restart shop; grep USR1 /srv/shop/signal; kill -STOP $(pgrep -f '^/usr/bin/podman .*name=ha-shop')")
+			c.on("host1", "rm -f /srv/shop/signal; ha resource restart shop; grep 37 /srv/shop/signal; kill -STOP $(pgrep -f '^/usr/bin/podman .*name=ha-shop')")
 			c.shows("ha resource move shop host2 && ha wait && echo moved", "moved")
 			c.await("host2", askShop, "one")
 			c.await("host1", "echo left: $(pgrep -x 'httpd|conmon') $(podman ps -aq).", "left: .")
@@ -278,10 +281,10 @@ func TestContainerRollingUpdate(t *testing.T) {
 	c.must(c.PushImage(ctx, "shop:1", "two"))
 	c.apply("one instance at a time")
 	c.serve("two two two")
-	down := 0
+	down, stops := 0, 0
 	for line := range strings.Lines(c.shows("ha events | sed -n '/rolling update of site begins/,$p'", "the restart of site is complete")) {
 		if strings.Contains(line, " stopped on ") {
-			down++
+			down, stops = down+1, stops+1
 		} else if strings.Contains(line, " started on ") {
 			down--
 		}
@@ -289,10 +292,14 @@ func TestContainerRollingUpdate(t *testing.T) {
 			t.Fatal("two instances were down at once")
 		}
 	}
+	if stops != 3 {
+		t.Fatalf("the events show %d stops, want 3", stops)
+	}
 
 	c.must(c.PushImage(ctx, "shop:1", "broken"))
 	c.shows("ha apply --yes " + containerConfig)
 	c.await("host1", "ha status", "the update of shop has halted")
+	c.await("host1", "ha events", "exited with status 3 before")
 	c.serve("- two two")
 	before := c.on("host3", "p=$(pgrep -x httpd); kill -9 $p; echo $p")
 	c.await("host3", "pgrep -x httpd | grep -vx "+before+" && "+askShop, "two")
