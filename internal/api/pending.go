@@ -54,7 +54,7 @@ func (s *server) waits(ctx context.Context) (out []string) {
 		return append(out, "a plan: "+err.Error())
 	}
 	for _, i := range plan.InOrder() {
-		if a := &plan.Actions[i]; !a.Internal && !a.Implied && a.Name != "" && a.Kind != cluster.ActionPoint && a.Kind != cluster.ActionMonitor {
+		if a := &plan.Actions[i]; !a.Internal && !a.Implied && a.Name != "" && a.Kind != cluster.ActionPoint && a.Kind != cluster.ActionMonitor && !slices.Contains(retried(state, a.Node), a.Name) {
 			add("%s of %s on %s", a.Kind, a.Name, a.Node)
 		}
 	}
@@ -63,10 +63,22 @@ func (s *server) waits(ctx context.Context) (out []string) {
 	}
 	for _, v := range views {
 		for _, operation := range v.InFlight {
-			if name, once := strings.CutSuffix(operation, "_0"); once {
+			name, once := strings.CutSuffix(operation, "_0")
+			if once && !slices.ContainsFunc(retried(state, v.Node), func(id string) bool { return name == id+"_start" || name == id+"_stop" }) {
 				add("%s on %s", name, v.Node)
 			}
 		}
 	}
 	return out
+}
+
+// retried returns the primitives that a node keeps starting after their update has halted there.
+// That has no end to wait for.
+func retried(s *cluster.State, node string) (ids []string) {
+	for _, x := range s.Rollouts {
+		if v := s.Agreed().ServiceOf(x.Resource); v != nil && x.Halted != "" && s.StartsInVain(node, x.Resource) {
+			ids = append(ids, v.Parts...)
+		}
+	}
+	return ids
 }

@@ -84,7 +84,11 @@ func newStandby() *cobra.Command {
 			if failed, late = awaitTakeover(ctx, *wait, before, ran, a.Result.Down); late != nil && *ifSafe {
 				return fmt.Errorf("%s is in standby, but its services have not started elsewhere yet: %w", node, late)
 			}
-			if troubles = append(d.read(ctx), homeless(ctx, ran)...); late != nil {
+			outages := homeless(ctx, ran)
+			if len(outages) == 0 && len(a.Result.Down) > 0 { // it has a place, but does not work there
+				outages = []string{"no other node can serve " + strings.Join(a.Result.Down, ", ") + "; see 'ha status'"}
+			}
+			if troubles = append(d.read(ctx), outages...); late != nil {
 				troubles = append(troubles, "its services have not started elsewhere yet: "+late.Error())
 			}
 			result["troubles"], result["down"] = troubles, slices.Concat([]string{}, a.Result.Down, failed)

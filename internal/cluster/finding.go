@@ -143,16 +143,26 @@ func (c *chronicler) failedCheck(v *Service) *Span {
 	return nil
 }
 
+// StartsInVain reports whether a primitive fails its checks on a node although it was started anew
+// there. The cluster keeps trying, but nothing should count on the next attempt.
+func (s *State) StartsInVain(node, id string) bool {
+	m := s.Member(node)
+	return m != nil && s.Finding(m, id).State == CheckFailed && m.HistoryOf(id).startedUnhealthy()
+}
+
+func (h *ResourceHistory) startedUnhealthy() bool {
+	return h != nil && slices.ContainsFunc(h.Operations, func(e HistoryEntry) bool { return e.Operation == "start" && e.RC == CodeUnhealthy })
+}
+
 // unhealthyStarts returns a ban for each recent start that never passed its checks, oldest first.
 // It needs no backoff: the node draws out such starts itself.
 func (s *State) unhealthyStarts(now time.Time) (bans []SoftBan) {
-	unhealthy := func(e HistoryEntry) bool { return e.Operation == "start" && e.RC == CodeUnhealthy }
 	for i := range s.Members {
 		m := &s.Members[i]
 		for _, a := range m.Attributes {
 			key, isFailure := strings.CutPrefix(a.Name, "last-failure-")
 			name, isStart := strings.CutSuffix(key, "#start_0")
-			if !isFailure || !isStart || m.HistoryOf(name) == nil || !slices.ContainsFunc(m.HistoryOf(name).Operations, unhealthy) {
+			if !isFailure || !isStart || !m.HistoryOf(name).startedUnhealthy() {
 				continue
 			}
 			last, _ := strconv.ParseInt(a.Value, 10, 64)

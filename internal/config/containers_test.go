@@ -57,3 +57,15 @@ resource "shop" { template = "base" }`)})
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestATimeoutKeepsTheMonitorOfAContainer(t *testing.T) {
+	cfg, err := Parse(Source{Text: []byte(`cluster "c" {}
+resource "shop" {
+  agent  = "ha:container"
+  params = { image = "localhost/shop:1" }
+  op "stop" { timeout = "2m" }
+}`)})
+	if err != nil || CheckMonitors(cfg) != nil {
+		t.Errorf("got %+v, %v", cfg, err)
+	}
+}

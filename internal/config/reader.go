@@ -225,7 +225,7 @@ func (r *reader) valueText(v cty.Value, at hcl.Range) (s, file string) {
 		}
 		r.errorf(at, "", "%v", err)
 	default:
-		r.errorf(at, "", "text, a number or true/false is needed here, not a %s", v.Type().FriendlyName())
+		r.errorf(at, `write several values as one text, such as "a b" or "A=1 B=2"`, "text, a number or true/false is needed here, not a list or a map")
 	}
 	return "", ""
 }

@@ -80,8 +80,13 @@ func (l *life) health(id string) plugin.Health {
 // noteFinding has what this node has found reported at once.
 func (l *life) noteFinding() {
 	l.d.view.set(func() {}) // without quorum no commit would wake those who watch the status
+	wake(l.found)
+}
+
+// wake signals a loop without waiting for it.
+func wake(loop chan<- struct{}) {
 	select {
-	case l.found <- struct{}{}:
+	case loop <- struct{}{}:
 	default:
 	}
 }

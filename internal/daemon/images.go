@@ -34,6 +34,9 @@ func (l *life) keepImages() {
 				limited, done := context.WithTimeout(ctx, tellTime)
 				l.d.Request(limited, event.Request{Commands: commands}) // else the next time
 				done()
+				if slices.ContainsFunc(reports, func(r cluster.ImageReport) bool { return r.Problem != "" }) {
+					wake(l.inspectNow) // 'ha wait' ends with this report, and 'ha check' comes next
+				}
 			}
 		}
 		var recheck <-chan time.Time

@@ -61,6 +61,8 @@ type life struct {
 	quorumLost   atomic.Pointer[time.Time]                       // nil while this node has quorum
 	definitions  atomic.Pointer[map[string]cluster.VMDefinition] // of the guests; nil until they are read
 	found        chan struct{}                                   // a finding or a lost gateway has changed
+	inspectNow   chan struct{}                                   // wakes watchSpare
+	tellNow      chan struct{}                                   // wakes tellTroubles
 
 	// The loop's own:
 	incarnation cluster.Incarnation
@@ -101,6 +103,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 		events: make(chan event.Event, eventQueue), heartbeats: make(chan event.HeartbeatReceived, heartbeatQueue),
 		saves: make(chan *event.Persist, 1), work: make(chan func(), workQueue), members: make(chan []cluster.Member, 1),
 		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), found: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
+		inspectNow: make(chan struct{}, 1), tellNow: make(chan struct{}, 1),
 	}
 	l.checks, l.tiebreaker, l.relay = l.newSupervisor(), caller.New(), l.newRelay()
 	l.core, err = core.New(core.Options{

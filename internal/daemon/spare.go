@@ -30,6 +30,8 @@ func (l *life) watchSpare() {
 		case <-l.ended:
 			return
 		case <-cadence.Next(tellPause):
+		case <-l.inspectNow:
+			due = time.Time{}
 		}
 		state, _ := l.d.State()
 		last, began := l.spare.Load(), time.Now()
@@ -42,6 +44,9 @@ func (l *life) watchSpare() {
 		done()
 		if err == nil {
 			l.spare.Store(&found)
+			if due.IsZero() {
+				wake(l.tellNow)
+			}
 		} else if ctx.Err() == nil {
 			l.d.log.Warn("cannot inspect the resources that this node does not run", "error", err)
 		}

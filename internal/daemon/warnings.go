@@ -85,6 +85,7 @@ func (l *life) tellTroubles() {
 		case <-l.ended:
 			return
 		case <-cadence.Next(tellPause):
+		case <-l.tellNow:
 		}
 		// A restarted daemon cannot report a problem as resolved before it has looked.
 		premature := l.spare.Load() == nil && time.Since(began) < time.Minute

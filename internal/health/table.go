@@ -122,7 +122,7 @@ var table = []kind{
 	{code: cannotStart, severity: warning, flags: shared | stableText, onHost: findUnstartable,
 		meaning: "A spare node could not start a resource, for example because its unit is masked.", action: "Repair that node."},
 	{code: "update-incomplete", severity: warning, delay: failover, find: findIncompleteUpdates,
-		meaning: "A [container](../concepts/containers.md#updates) still runs its former version, because a pull or the rolling update has failed.", action: "Fix the cause that it names, or run `ha config rollback`."},
+		meaning: "A [container](../concepts/containers.md#updates) still runs its former version, because of a maintenance, or because a pull or the rolling update has failed.", action: "Fix the cause that it names, or run `ha config rollback`."},
 	{code: "failure", severity: warning, flags: tabled | minor, find: findFailures,
 		meaning: "An operation has failed, and its fail count is in force.", action: "Fix the cause, then run `ha resource cleanup`."},
 

@@ -169,6 +169,8 @@ func (r *Reader) read(ctx context.Context, at place, l *log, running bool) (entr
 	}
 	switch {
 	case l.announced && (l.running || !running):
+	case running && l.failing && l.cursor != "":
+		note("the log of %s on %s continues (%s)", part.Source)
 	case running && (l.announced || l.late || l.cursor != ""):
 		note("%s now runs on %s (%s)", part.Source)
 	case part.Missing:

@@ -306,3 +306,13 @@ func BenchmarkAssess(b *testing.B) {
 		})
 	}
 }
+
+func TestAnInstanceThatNeverPassesItsChecksIsNoSpare(t *testing.T) {
+	f := started(factsOf(t, 2, power+`resource "app" { agent = "ocf:x:app" }; clone "web" { resource = "app" };`))
+	h := f.State.Member("n1").HistoryOf("app")
+	h.Operations = []cluster.HistoryEntry{{Operation: "start", CallID: 9, RC: cluster.CodeUnhealthy, TransitionKey: cluster.TransitionKey(1, 1, 0, "l")}}
+	f.State = f.State.WithFindings("n1", map[string]cluster.Finding{"app": {State: cluster.CheckFailed, Reason: "refused"}})
+	if s := New(f).WhatIf("node:n2"); s.Outcome != Stops || !strings.Contains(s.Effects[0].Why, "fails its health check on n1") {
+		t.Errorf("got %+v", s)
+	}
+}

@@ -80,6 +80,9 @@ func (r *recovery) stepsOf(a *cluster.Action, begin, end moment) (steps []step) 
 	case cluster.ActionDemote:
 		return []step{{begin, at, cluster.Present}}
 	case cluster.ActionStart, cluster.ActionMigrateFrom:
+		if r.m.State.StartsInVain(a.Node, a.Resource) && !r.m.Redefined[a.Resource] {
+			return nil
+		}
 		return []step{{end, at, cluster.Present}}
 	case cluster.ActionPromote:
 		return []step{{end, at, cluster.Primary}}

@@ -74,7 +74,7 @@ func (s *Supervisor) Exited(name, how string) {
 }
 
 // maxBackoff is the longest that a start is drawn out after an exit.
-const maxBackoff = 30 * time.Second
+const maxBackoff = 10 * time.Second
 
 // awaitPass waits until each check that restarts a new instance has passed once. If it exits or ctx
 // ends first, the instance is unhealthy, and it returns why. The cluster repeats such a start at

@@ -110,7 +110,7 @@ func (l login) inMemory() (*os.File, error) {
 }
 
 func lastLine(text string) string {
-	text = strings.TrimSpace(text)
+	text = strings.TrimSuffix(strings.TrimSpace(text), "\nSee 'podman run --help'")
 	return text[strings.LastIndexByte(text, '\n')+1:]
 }
 

@@ -101,7 +101,7 @@ func (c containerLab) answers() string {
 }
 
 func shop(params string) string {
-	return "resource \"shop\" {\n agent = \"ha:container\"\n params = { " + params + " }\n op \"start\" { timeout = \"20s\" }\n op \"monitor\" { interval = \"10s\" }\n check { http = \"/\" }\n}\n"
+	return "resource \"shop\" {\n agent = \"ha:container\"\n params = { " + params + " }\n op \"start\" { timeout = \"20s\" }\n check { http = \"/\" }\n}\n"
 }
 
 const shopOnHost1 = "location \"home\" {\n resource = \"shop\"\n node = \"host1\"\n score = 100\n}\n"
@@ -196,6 +196,7 @@ func TestContainerImages(t *testing.T) {
 		t.Error("a plan has left an image")
 	}
 	c.apply()
+	c.shows("ha check")
 	c.serve("one - -")
 	c.shows("ha config show", shopImage+"@sha256:")
 	c.shows("ha config diff --exit-code "+containerConfig+" && ha config show >/root/shown.hcl && ha apply --yes /root/shown.hcl", "no configuration changes")
@@ -266,7 +267,7 @@ func TestLocalContainerImage(t *testing.T) {
 	c.await("host1", "ha status", "podman fails")
 	c.on("host2", "cp /root/storage.conf /etc/containers")
 
-	c.shows("ha config set resource.shop.params.options=--cap-add=BOGUS --yes")
+	c.shows("ha config set resource.shop.params.options=--BOGUS=1 --yes")
 	c.await("host1", "ha events | grep 'start of shop failed.*podman: '", "BOGUS")
 	c.shows("ha config set resource.shop.params.options=-d --yes", "-d is not allowed", "exit 2")
 }
@@ -297,7 +298,7 @@ func TestContainerRollingUpdate(t *testing.T) {
 	}
 
 	c.must(c.PushImage(ctx, "shop:1", "broken"))
-	c.shows("ha apply --yes " + containerConfig)
+	c.apply()
 	c.await("host1", "ha status", "the update of shop has halted")
 	c.await("host1", "ha events", "exited with status 3 before")
 	c.serve("- two two")
@@ -312,6 +313,12 @@ func TestContainerRollingUpdate(t *testing.T) {
 	if c.serve("two two two"); c.on("host2", "pgrep -x httpd") != before {
 		t.Error("the rollback has restarted an instance that was never updated")
 	}
+
+	// An instance that keeps failing is no spare.
+	c.must(c.StartRegistry(ctx, ""))
+	c.apply()
+	c.serve("- two two")
+	c.shows("ha node standby host3; ha node standby host2", "no other node can serve site")
 }
 
 // manyContainers returns n containers that prefer host1, and serve on ports from 8001.
