@@ -259,7 +259,7 @@ func TestHaltedUpdate(t *testing.T) {
 func TestWaitingUpdate(t *testing.T) {
 	for name, disturb := range map[string]func(*fleet){
 		"refresh": func(f *fleet) {
-			f.give(client.Order{Do: "refresh", Resource: "shop"})
+			f.must(cluster.Command{Forget: &cluster.HistoryForget{Resource: "shop"}})
 			f.does("")
 		},
 		"crash": func(f *fleet) {
@@ -315,7 +315,7 @@ func TestUpdateWaitsForTheEndOfAMaintenance(t *testing.T) {
 	f.give(client.Order{Do: "maintenance", Node: "b"})
 	f.pull("2", "", "a", "b", "c")
 	f.does("")
-	f.give(client.Order{Do: "ready", Node: "b"})
+	f.give(client.Order{Do: "maintenance-off", Node: "b"})
 	f.does("stop a, start a2, stop b, start b2, stop c, start c2")
 }
 
@@ -324,7 +324,6 @@ func TestReplacementWaitsOnlyForItsOwnNode(t *testing.T) {
 	cfg := withShop(t, `image = "`+pinned("1")+`"`, "")
 	cfg.Resources[0].Agent = cluster.Agent{Class: "ocf", Provider: "heartbeat", Type: "podman"}
 	f.must(cluster.Command{Config: &cluster.ConfigChange{Config: *cfg}})
-	f.run()
 	if note := firstPullNote(f.s, withShop(t, `image = "`+pinned("2")+`"`, ""), "shop"); !strings.HasSuffix(note, "'podman pull' on a") {
 		t.Errorf("the plan notes %q", note)
 	}
