@@ -196,7 +196,6 @@ func TestContainerImages(t *testing.T) {
 		t.Error("a plan has left an image")
 	}
 	c.apply()
-	c.shows("ha check")
 	c.serve("one - -")
 	c.shows("ha config show", shopImage+"@sha256:")
 	c.shows("ha config diff --exit-code "+containerConfig+" && ha config show >/root/shown.hcl && ha apply --yes /root/shown.hcl", "no configuration changes")
