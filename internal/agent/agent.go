@@ -451,7 +451,9 @@ func resolve(op event.Operation) ([]cluster.NVPair, error) {
 			params[i].Value, params[i].File = content, ""
 			continue
 		}
-		if op.Action != "stop" && (op.Action != "monitor" || params[i].Name != startFile) {
+		// A container's file is the registry's password, and its image is normally there already.
+		dispensable := params[i].Name == startFile && (op.Action == "monitor" || op.Action == "start" && op.Agent == cluster.ContainerAgent)
+		if op.Action != "stop" && !dispensable {
 			return nil, fmt.Errorf("parameter %s of %s: %w", params[i].Name, op.Name, err)
 		}
 		params = slices.Delete(params, i, i+1)

@@ -30,3 +30,12 @@ func TestAnUnplannedStopLetsAGuestShutDown(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 }
+
+func TestOnlyAContainerStartsWithoutItsStartFile(t *testing.T) {
+	for agent, name := range map[cluster.Agent]string{cluster.ContainerAgent: "registry_password", cluster.VMAgent: cluster.DefinitionParam} {
+		_, err := resolve(event.Operation{Agent: agent, Action: "start", Params: []cluster.NVPair{{Name: name, File: filepath.Join(t.TempDir(), "none")}}})
+		if (err == nil) != (agent == cluster.ContainerAgent) {
+			t.Errorf("%s: %v", agent, err)
+		}
+	}
+}

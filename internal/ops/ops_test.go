@@ -458,6 +458,8 @@ func TestARestartLetsAGuestShutDown(t *testing.T) {
   params = { definition = file("/srv/mail.xml"), shutdown_timeout = "10min" }
 }`)
 	w.result("a", "mail", "monitor", cluster.CodeOK)
+	w.refused(client.Order{Do: "restart", Resource: "mail"}, cluster.RefusedConflict, "no node can read a valid definition")
+	w.must(w.s.Member("a").SetVMDefinitions(map[string]cluster.VMDefinition{"mail": {UUID: "1"}})...)
 	w.give(client.Order{Do: "restart", Resource: "mail"})
 	if len(w.s.Restarts) != 1 || Due(w.s, w.now.Add(11*time.Minute)) != nil {
 		t.Error("it times out before the stop does")

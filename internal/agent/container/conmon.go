@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync/atomic"
 	"syscall"
+	"time"
 
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
@@ -28,9 +29,15 @@ func (a *Agent) followConmon(op event.Operation, result event.Result) event.Resu
 	return result
 }
 
-// watchConmon kills podman if conmon ends before the container. podman would wait 20 s for an exit
-// status that nobody writes any more. The stop that follows ends the container in the usual way.
+// exitTime is how long podman may take to exit after conmon and the container have.
+const exitTime = 2 * time.Second
+
+// watchConmon kills podman if conmon has died. podman would wait 20 s for an exit status that
+// nobody writes any more. The stop that follows ends the container in the usual way.
 func (a *Agent) watchConmon(instance string, client *spawn.Process, died *atomic.Bool) {
+	if client == nil {
+		return
+	}
 	conmon := a.findConmon(instance)
 	if conmon == nil {
 		return
@@ -38,11 +45,19 @@ func (a *Agent) watchConmon(instance string, client *spawn.Process, died *atomic
 	defer conmon.Forget()
 	select {
 	case <-a.images.ctx.Done():
+		return
 	case <-conmon.Done():
-		if _, service, alive := firstProcess(filepath.Join(a.run, nameOf(instance)+".pid")); alive && service == instance && client != nil {
-			died.Store(true)
-			client.Signal(syscall.SIGKILL) // otherwise it exits by itself
-		}
+	}
+	patience := exitTime
+	if _, service, alive := firstProcess(filepath.Join(a.run, nameOf(instance)+".pid")); alive && service == instance {
+		patience = 0
+	}
+	select {
+	case <-a.images.ctx.Done():
+	case <-client.Done():
+	case <-time.After(patience):
+		died.Store(true)
+		client.Signal(syscall.SIGKILL) // otherwise it exits by itself
 	}
 }
 
