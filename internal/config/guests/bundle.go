@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
@@ -54,6 +55,11 @@ func (c *converter) obstacle(r *cluster.Resource) string {
 		return fmt.Sprintf("each replica needs a group of its own, and the import writes at most %d", maxGroups)
 	case b.IPRangeStart != "" && slices.Contains(b.Addresses(), ""):
 		return fmt.Sprintf("ip-range-start %s does not begin a range of %d IPv4 addresses", b.IPRangeStart, b.ReplicaCount())
+	}
+	for _, l := range c.cfg.Locations {
+		if re, err := settings.CompilePattern(strings.TrimPrefix(l.Pattern, "!")); err == nil && re.MatchString(r.ID) != re.MatchString(replicaName(r, 0)) {
+			return "the pattern of location " + l.ID + " tells the bundle from its groups, such as " + replicaName(r, 0) + "; name the bundle there, and import again"
+		}
 	}
 	if at := c.dependentOn(r.ID); at != "" {
 		return "each replica needs a group of its own, and " + at + " would then need all of them instead of any one; remove it from the CIB, and import again"

@@ -23,6 +23,9 @@ type container struct {
 // isFlag does not match a negative number.
 var isFlag = regexp.MustCompile(`^--?[A-Za-z]`)
 
+// attachedValue matches the beginning of -v/data:/data.
+var attachedValue = regexp.MustCompile(`^(-[epuv])([^=])`)
+
 // userOptions returns a bundle's options, each joined to its value with "=".
 func userOptions(b *cluster.BundleSpec) (options []string, err error) {
 	words, err := settings.Words(*cmp.Or(b.Options, new(string)))
@@ -30,7 +33,7 @@ func userOptions(b *cluster.BundleSpec) (options []string, err error) {
 		if last := len(options) - 1; last >= 0 && !isFlag.MatchString(word) && !strings.Contains(options[last], "=") {
 			options[last] += "=" + word
 		} else {
-			options = append(options, word)
+			options = append(options, attachedValue.ReplaceAllString(word, "$1=$2"))
 		}
 	}
 	return options, err

@@ -48,6 +48,11 @@ func TestConvert(t *testing.T) {
 		{"too many replicas", bundle(`replicas="100000"`, addresses), "", "", "at most 64"},
 		{"an open quote", bundle(`options="-e 'A=b"`, ""), "", "", "not converted: options"},
 		{"a resource limit", bundle(`options="-m 1g"`, ""), "", "", "resource limits are not supported"},
+		{"an attached value", bundle(`options="-v/a:/b"`, ""), "", "", `volumes = "/a:/b"`},
+		{"a pattern", bundle(`replicas="2"`, addresses), `<rsc_location id="l" rsc-pattern="^b$" node="n1" score="-INFINITY"/>`, "", "the pattern of location l"},
+		{"a connection in a group", `<group id="g">` + guest + remote + `</group>`, "", "", "no longer drained"},
+		{"a resource that only the guest may run", guest, `<rsc_location id="l1" rsc="app" node="n1" score="-INFINITY"/>
+			<rsc_location id="l2" rsc="app" node="n2" score="-INFINITY"/>`, "", "inner is not converted"},
 		{"a satellite", remote, "", "", "vote = false"},
 		{"two voters", remote, "", "", "only n1 and n2 vote"},
 		{"a dependent of a connection", remote, `<rsc_order id="o" first="edge" then="app"/>`, "", "left out order o"},

@@ -40,6 +40,9 @@ func (c *converter) remoteNodes() {
 		}
 	}
 	for _, p := range config.CheckVotes(c.cfg, members) {
+		if c.cfg.Watchdog != nil {
+			p.Text += "; to fail over with sbd's watchdogs, remove vote = false until three nodes vote, and remove any tiebreaker block"
+		}
 		c.remark(config.Differs, p.At, "%s", p.Text)
 	}
 }
@@ -53,6 +56,11 @@ func (c *converter) satellite(connection *cluster.Resource) {
 	n.Kind, n.NoVote = cluster.NodeCluster, true
 	c.remark(config.Differs, "node "+name, "the remote node becomes a member without a vote, which holds the cluster's keys and configuration; "+
 		"disable pacemaker_remote there, install ha, and run 'ha join' with --node %s", name)
+	for _, top := range c.cfg.Resources {
+		if len(top.Children) > 1 && top.Contains(name) {
+			c.remark(config.LeftOut, "group "+top.ID, "the connection to %s; that node is no longer drained before the group stops, so run 'ha node standby %[1]s' first", name)
+		}
+	}
 	if strings.EqualFold(valueIn(connection.Meta, settings.TargetRole.Name), "stopped") {
 		n.Attributes = with(n.Attributes, "standby", "true")
 		c.remark(config.SpelledOut, "node "+name, "it is in standby, because its connection was stopped")

@@ -34,7 +34,12 @@ func (c *converter) runsResources(node string, status *cluster.Status) bool {
 	selects := func(e *cluster.AttrExpr) bool {
 		return e.Value == node || e.Attribute == "#kind" || n != nil && valueIn(n.Attributes, e.Attribute) != ""
 	}
-	return slices.ContainsFunc(c.cfg.Locations, prefers) || slices.ContainsFunc(c.expressions(), selects) || hasRun(node, status)
+	homeless := func(r cluster.Resource) bool {
+		allows := func(host cluster.Node) bool { return host.Kind == cluster.NodeCluster && !c.cfg.Bans(r.ID, host.Name) }
+		return !c.cfg.Bans(r.ID, node) && !slices.ContainsFunc(c.cfg.Nodes, allows)
+	}
+	return slices.ContainsFunc(c.cfg.Locations, prefers) || slices.ContainsFunc(c.expressions(), selects) || hasRun(node, status) ||
+		slices.ContainsFunc(c.cfg.Resources, homeless)
 }
 
 // hasRun reports whether a node's history has a successful operation. A probe that finds nothing is none.
@@ -58,7 +63,7 @@ func (c *converter) vm(r *cluster.Resource, node string) {
 		host = "[" + host + "]"
 	}
 	address := host + ":" + cmp.Or(valueIn(r.Meta, settings.RemotePort.Name), "3121")
-	c.remark(config.Differs, at, "it becomes ha:vm, and %s is no longer a node; its check connects to pacemaker_remote at %s, "+
+	c.remark(config.Differs, at, "it becomes ha:vm, and %s is no longer a node, so no resource or clone instance runs there; its check connects to pacemaker_remote at %s, "+
 		"so point the check at the guest's own service before you remove that", node, address)
 	for _, set := range r.Params {
 		for _, p := range set.Pairs {

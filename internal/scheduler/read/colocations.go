@@ -1,6 +1,7 @@
 package read
 
 import (
+	"cmp"
 	"linuxha/internal/cluster"
 	"linuxha/internal/scheduler/model"
 	"linuxha/internal/settings"
@@ -85,12 +86,12 @@ func (rn *Input) colocateWithin(c *cluster.Colocation, total model.Score, s *clu
 		case i == 0:
 		case total < 0:
 			for _, earlier := range members[:i] {
-				rn.colocateMembers(c, s.ID, total, m, s.Role, earlier, s.Role)
+				rn.colocateMembers(c, cmp.Or(s.ID, c.ID), total, m, s.Role, earlier, s.Role)
 			}
 		case s.Ordering == "" || s.Ordering == "group":
-			rn.colocateMembers(c, s.ID, total, m, s.Role, members[i-1], s.Role)
+			rn.colocateMembers(c, cmp.Or(s.ID, c.ID), total, m, s.Role, members[i-1], s.Role)
 		default:
-			rn.colocateMembers(c, s.ID, total, members[i-1], s.Role, m, s.Role)
+			rn.colocateMembers(c, cmp.Or(s.ID, c.ID), total, members[i-1], s.Role, m, s.Role)
 		}
 	}
 }
