@@ -97,7 +97,7 @@ func (m *Model) holdGuests() {
 		for i := range m.State.Members {
 			n := &m.State.Members[i]
 			waits := slices.ContainsFunc(n.Declines(m.Now), func(d cluster.Decline) bool { return d.Resource == id })
-			if waits || n.Name == source && m.State.Member(target).Awaits(id) {
+			if waits && m.State.Vacates(n.Name, id) || n.Name == source && m.State.Member(target).Awaits(id) {
 				m.status.Migrations = append(m.status.Migrations, cluster.Migration{Resource: id, Target: n.Name})
 			}
 		}

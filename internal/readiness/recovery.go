@@ -82,6 +82,7 @@ func (m *Model) recover(d *damage) *recovery {
 	}
 	r.loseDatabases()
 	for _, u := range d.unplugged {
+		status.Migrations = nil // holding a guest would lift this ban
 		config.Locations = append(config.Locations, ban(fmt.Sprintf("the loss of link %d", u.link), u.Place))
 	}
 	for _, x := range d.dead {

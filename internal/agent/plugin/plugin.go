@@ -79,6 +79,8 @@ type Host struct {
 	// Secrets returns what all nodes derive for a purpose from each cluster key in use, that of the
 	// active key first. A rotation of the keys changes them. It is nil outside a daemon.
 	Secrets func(purpose string) [][32]byte
+	// Configured tells whether the configuration has a resource. It is nil outside a daemon.
+	Configured func(id string) bool
 	// DialTarget reaches the target of a migration. It is nil outside a daemon.
 	DialTarget DialTarget
 	// Notices has a resource monitored at once.

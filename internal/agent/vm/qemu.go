@@ -40,6 +40,11 @@ func (a *Agent) search(resource, definition string) ([]record, error) {
 			uuids = append(uuids, uuid)
 		}
 	}
+	// A copied definition must not claim another resource's guest. A renamed resource does take its own.
+	uuids = slices.DeleteFunc(uuids, func(uuid string) bool {
+		owner := saved[uuid].mark.Resource
+		return owner != resource && a.host.Configured != nil && a.host.Configured(owner)
+	})
 	slices.Sort(uuids)
 	var found []record
 	for _, uuid := range slices.Compact(uuids) {

@@ -329,6 +329,21 @@ func TestStopAll(t *testing.T) {
 		h.log = nil
 		return h
 	}
+	t.Run("guests shut down together", func(t *testing.T) {
+		h := setup(t)
+		for i, name := range []string{"mail", "wiki"} {
+			start := op(name, "start", 0)
+			start.Agent = cluster.VMAgent
+			h.order(1, uint64(60+i), start)
+			h.done(name+".start", 0)
+		}
+		h.x.StopAll(h.now, "stop")
+		h.take()
+		h.done("mail.stop", 0)
+		h.want("mail.start wiki.start wiki.stop mail.stop")
+		h.done("wiki.stop", 0)
+		h.want("mail.start wiki.start wiki.stop mail.stop web.stop")
+	})
 	t.Run("a guest's migration is aborted", func(t *testing.T) {
 		h := setup(t)
 		migration := op("web", "migrate_to", 0)

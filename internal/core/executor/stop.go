@@ -123,7 +123,7 @@ func (x *Executor) GivesUp() bool {
 // One that cannot be stopped does not keep the others from it.
 func (x *Executor) stopNext(now event.Time) {
 	s := x.stopping
-	if s == nil || x.GivesUp() {
+	if s == nil {
 		return
 	}
 	var next *resource
@@ -137,7 +137,7 @@ func (x *Executor) stopNext(now event.Time) {
 			next = r
 		}
 	}
-	if next == nil {
+	if next == nil || x.awaitsAStop(next) {
 		return
 	}
 	if len(next.running) > 0 {
@@ -149,7 +149,20 @@ func (x *Executor) stopNext(now event.Time) {
 	}
 	s.failed[next.name] = action == s.last(next) // once; a success makes it irrelevant
 	next.queue = append(next.queue, &job{kind: giving, op: next.derive(action, 0)})
-	x.next(now, next)
+	if x.next(now, next); next.last.Agent == cluster.VMAgent {
+		x.stopNext(now)
+	}
+}
+
+// awaitsAStop tells whether r has to wait for what is being given up. Guests shut down together,
+// since each may take minutes.
+func (x *Executor) awaitsAStop(r *resource) bool {
+	for _, run := range x.inflight {
+		if run.kind == giving && (run.op.Agent != cluster.VMAgent || r.last.Agent != cluster.VMAgent) {
+			return true
+		}
+	}
+	return false
 }
 
 // stopsBefore orders what is given up: first the speakers, so that clients move on, then the last started.

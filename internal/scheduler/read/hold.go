@@ -28,6 +28,11 @@ func (rn *Input) holdGuests() {
 				rn.Ban(r, n, -model.Infinity, cause)
 			}
 		}
+		for _, c := range r.Top().ThisWith {
+			if c.Score <= -model.Infinity { // it would drive the guest away, so it comes here only as a last resort
+				rn.Ban(c.Primary, on, 1-model.Infinity, cause)
+			}
+		}
 		return true
 	}
 	for _, m := range rn.Status.Migrations {

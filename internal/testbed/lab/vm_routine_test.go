@@ -72,6 +72,8 @@ func TestVMRoutine(t *testing.T) {
 		host, _, before := l.reset(v)
 		l.sh("host1", "cp "+v.XML+" "+wiki.XML)
 		l.shows("resource start wiki --dry-run", "guest-duplicate")
+		l.ha("resource refresh wiki")
+		l.undisturbed(v, host, before)
 		l.ha("resource start wiki")
 		l.undisturbed(v, host, before)
 		l.configure(slowMigration, v.Resource())

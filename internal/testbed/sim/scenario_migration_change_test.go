@@ -94,3 +94,29 @@ func TestTheSourceOfAMigrationWinsASplit(t *testing.T) {
 		s.heal(target)
 	})
 }
+
+// TestNothingDrivesAGuestFromItsTarget: r2, which the guest must avoid, comes to prefer the target.
+func TestNothingDrivesAGuestFromItsTarget(t *testing.T) {
+	x := guestWorld(3)
+	x.Resources = 2
+	play(t, x, func(s *stage) {
+		place := func(host int) {
+			s.configure(func(c *cluster.Config) {
+				c.Colocations = []cluster.Colocation{{ID: "apart", Resource: "r1", With: "r2", Score: "-INFINITY"}}
+				c.Locations = []cluster.Location{{ID: "home", Resource: "r2", Node: s.host(host).name, Score: "5000"}}
+			})
+			s.pass(5)
+		}
+		place(s.next(s.next(s.runs("r1"))))
+		source, target := s.heldMigration()
+		s.onOperation = func(h *Host, op *event.Operation) {
+			if op.Name == "r1" && op.Action == "start" {
+				s.t.Errorf("%v: r1 is restarted on %s", s, h.name)
+			}
+		}
+		place(target)
+		s.release(s.host(source), "migrate_to")
+		s.pass(15)
+		s.onOperation = nil
+	})
+}
