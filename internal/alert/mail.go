@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"mime"
@@ -17,6 +18,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/settings"
@@ -24,7 +26,7 @@ import (
 
 // sendMail hands a message to a mail server.
 func sendMail(ctx context.Context, to string, params settings.Values, m message) error {
-	self, err := os.Hostname()
+	self, err := mailName(ctx, params)
 	if err != nil {
 		return err
 	}
@@ -79,6 +81,24 @@ func sendMail(ctx context.Context, to string, params settings.Values, m message)
 	return submit(c, cmp.Or(params["from"], "ha@"+self), to, m)
 }
 
+// mailName is this host's name for EHLO and the default sender. It is fully qualified
+// (RFC 5321 2.3.5) if the resolver knows such a name.
+func mailName(ctx context.Context, params settings.Values) (string, error) {
+	if name := params["ehlo"]; name != "" {
+		return name, nil
+	}
+	name, err := os.Hostname()
+	if err != nil || strings.Contains(name, ".") {
+		return name, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Second) // an alert must not wait for a failed name server
+	defer cancel()
+	if full, _ := net.DefaultResolver.LookupCNAME(ctx, name); strings.HasPrefix(full, name+".") {
+		return strings.TrimSuffix(full, "."), nil
+	}
+	return name, nil
+}
+
 // login is the mechanism LOGIN, the only one with a password that Microsoft's servers offer.
 type login struct {
 	plain   smtp.Auth // refuses a connection that is not fit for a password
@@ -102,6 +122,10 @@ func (l *login) Next(_ []byte, more bool) (answer []byte, err error) {
 }
 
 func submit(c *smtp.Client, from, to string, m message) error {
+	// Mail requests SMTPUTF8 whenever the server offers it.
+	if offered, _ := c.Extension("SMTPUTF8"); !offered && utf8.RuneCountInString(from+to) != len(from+to) {
+		return errors.New("the sender or recipient has a non-ASCII address, and the server does not offer SMTPUTF8")
+	}
 	if err := c.Mail(from); err != nil {
 		return fmt.Errorf("sender %s: %w", from, err)
 	}
@@ -132,7 +156,7 @@ func letter(from, to string, m message) []byte {
 	id := func(id string) string { return "<" + id + "@ha.invalid>" }
 	header("From", from)
 	header("To", to)
-	header("Subject", strings.ReplaceAll(mime.QEncoding.Encode("utf-8", m.Text), "?= =?", "?=\r\n =?"))
+	header("Subject", encodeSubject(m.Text))
 	header("Date", m.Time.Format(time.RFC1123Z))
 	header("Message-ID", id(m.ID))
 	if m.Trouble != "" {
@@ -158,4 +182,22 @@ func letter(from, to string, m message) []byte {
 	}
 	body.Close()
 	return b.Bytes()
+}
+
+// encodeSubject keeps encoded lines within 76 characters (RFC 2047). Package mime leaves no room
+// for the header's name.
+func encodeSubject(text string) string {
+	if mime.QEncoding.Encode("utf-8", text) == text {
+		return text
+	}
+	const wordBytes = (76 - len("Subject: =?utf-8?b??=")) / 4 * 3
+	var words []string
+	for text = strings.ToValidUTF8(text, "?"); text != ""; {
+		n := min(wordBytes, len(text))
+		for n < len(text) && !utf8.RuneStart(text[n]) {
+			n--
+		}
+		words, text = append(words, "=?utf-8?b?"+base64.StdEncoding.EncodeToString([]byte(text[:n]))+"?="), text[n:]
+	}
+	return strings.Join(words, "\r\n ")
 }

@@ -50,7 +50,7 @@ func (b *body) alertMeta(e entry) (cluster.NVPair, bool) {
 
 // alertParams has the parameters of each built-in agent.
 var alertParams = map[string][]string{
-	cluster.AlertMail:      {"server", "from", "tls", "user", "password", "ca_file"},
+	cluster.AlertMail:      {"server", "from", "ehlo", "tls", "user", "password", "ca_file"},
 	cluster.AlertWebhook:   {"token", "user", "password", "ca_file"},
 	cluster.Alertmanager:   {"token", "user", "password", "ca_file"},
 	cluster.AlertSlack:     {"ca_file"},
