@@ -27,5 +27,6 @@ const (
 	RefusedForbidden RefusalKind = "forbidden"
 	RefusedChanged   RefusalKind = "changed"     // If-Match names another revision
 	RefusedUnmatched RefusalKind = "no-if-match" // it is needed, and missing
+	RefusedNoRoute   RefusalKind = "no-route"    // this version has no such path or method
 	RefusedBusy      RefusalKind = "busy"        // nothing was done; the request can be repeated
 )

@@ -177,7 +177,7 @@ func refusalIn(resp *http.Response) error {
 	var a Answer
 	data, _ := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
 	switch refused := json.Unmarshal(data, &a) == nil && a.Error != nil; {
-	case !refused && resp.StatusCode == http.StatusNotFound:
+	case (!refused || a.Error.Kind == RefusedNoRoute) && resp.StatusCode == http.StatusNotFound:
 		return ErrNoRoute
 	case !refused:
 		return fmt.Errorf("the daemon answered %s", resp.Status)

@@ -32,9 +32,12 @@ func wantsEventStream(r *http.Request) bool {
 	return strings.Contains(r.Header.Get("Accept"), eventStream)
 }
 
-func wantsToFollow(r *http.Request) bool {
-	follow := r.FormValue("follow")
-	return follow != "" && follow != "0" && follow != "false"
+func wantsToFollow(r *http.Request) bool { return isOn(r, "follow") }
+
+// isOn reads a query parameter that is a switch.
+func isOn(r *http.Request, name string) bool {
+	value := r.FormValue(name)
+	return value != "" && value != "0" && value != "false"
 }
 
 func newFeed(w http.ResponseWriter, r *http.Request) feed {
@@ -87,7 +90,7 @@ func (s *server) follow(f feed, r *http.Request, write func() error) {
 
 // status answers once, or with ?watch=1 whenever something changed.
 func (s *server) status(w http.ResponseWriter, r *http.Request) {
-	if r.FormValue("watch") == "" && !wantsEventStream(r) {
+	if !isOn(r, "watch") && !wantsEventStream(r) {
 		answer(w, http.StatusOK, s.view())
 		return
 	}

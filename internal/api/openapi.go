@@ -23,6 +23,12 @@ func (s *server) openAPI(w http.ResponseWriter, _ *http.Request) { answer(w, htt
 func openAPI() object {
 	types, paths := schemas{}, map[string]object{}
 	for _, r := range routes() {
+		types.of(reflect.TypeOf(r.in))
+	}
+	for _, schema := range types { // a request may leave out any member
+		delete(schema, "required")
+	}
+	for _, r := range routes() {
 		method, path, _ := strings.Cut(r.pattern, " ")
 		if paths[path] == nil {
 			paths[path] = object{}
@@ -136,6 +142,9 @@ func (s schemas) of(t reflect.Type) object {
 		if name := schemaName(t); s[name] == nil {
 			s[name] = object{"type": "object"} // before its members, which may be of this type
 			s[name]["properties"] = s.properties(t)
+			if names := alwaysSent(t); len(names) > 0 {
+				s[name]["required"] = names
+			}
 		}
 		return object{"$ref": "#/components/schemas/" + schemaName(t)}
 	}
@@ -157,4 +166,17 @@ func (s schemas) properties(t reflect.Type) object {
 		}
 	}
 	return out
+}
+
+// alwaysSent lists the struct's own members that encoding/json never omits.
+func alwaysSent(t reflect.Type) (names []string) {
+	if reflect.PointerTo(t).Implements(reflect.TypeFor[json.Marshaler]()) {
+		return nil
+	}
+	for f := range t.Fields() {
+		if name, options, _ := strings.Cut(f.Tag.Get("json"), ","); f.IsExported() && !f.Anonymous && name != "-" && options == "" {
+			names = append(names, cmp.Or(name, f.Name))
+		}
+	}
+	return names
 }

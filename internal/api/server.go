@@ -96,7 +96,7 @@ func (s *server) handler() http.Handler {
 		mux.HandleFunc(route.pattern, s.guard(route))
 	}
 	page.Mount(mux, s.originURLs)
-	return forBrowsers(forLoadBalancers(mux))
+	return forBrowsers(forLoadBalancers(refuseUnrouted(mux)))
 }
 
 // stateTime is how long a client of a daemon that has just started waits for the
