@@ -14,3 +14,12 @@ var corosyncAgents = []string{"clvm", "controld", "corosync-qnetd", "lvmlockd", 
 func needsCorosync(a cluster.Agent) bool {
 	return a.Class == "ocf" && slices.Contains(corosyncAgents, a.Type)
 }
+
+// corosyncFilesystem returns the type of the cluster file system that r mounts, if any.
+func corosyncFilesystem(cfg *cluster.Config, r *cluster.Resource) string {
+	agent, _ := cfg.FenceParams(r)
+	if fs := cfg.Param(r, "fstype"); agent.Type == "Filesystem" && (fs == "gfs2" || fs == "ocfs2") {
+		return fs
+	}
+	return ""
+}
