@@ -2,12 +2,14 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/user"
+	"slices"
 	"strings"
 	"time"
 
@@ -40,7 +42,8 @@ func newGrant() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "grant NAME", Short: "Grant a role to a local user or group, a new token, or a certificate",
 		Long: `Grant a role to a local user or group, a new token, or a certificate. It applies on every node, and
-replaces any previous role. A token is printed once, and cannot be shown again.`,
+replaces any previous role. A token is printed once, and cannot be shown again. A former token of
+the same name stops working.`,
 		Example: `  ha access grant anna
   ha access grant oncall --group --role operator
   ha access grant prometheus --token > prometheus.token
@@ -86,9 +89,13 @@ replaces any previous role. A token is printed once, and cannot be shown again.`
 		if *f.dryRun {
 			return showGrant(f, g)
 		}
+		replaces := *token && hasToken(cmd.Context(), g.Name)
 		made, err := connect().Grant(cmd.Context(), g)
 		if err != nil {
 			return err
+		}
+		if replaces {
+			fmt.Fprintf(cmd.ErrOrStderr(), "warning: the former token %q no longer works; give its users the new one\n", g.Name)
 		}
 		if *f.asJSON {
 			return printJSON(cmd.OutOrStdout(), made)
@@ -97,6 +104,12 @@ replaces any previous role. A token is printed once, and cannot be shown again.`
 		return nil
 	}
 	return cmd
+}
+
+// hasToken reports whether a token of this name is known to exist.
+func hasToken(ctx context.Context, name string) bool {
+	access, err := connect().Access(ctx)
+	return err == nil && slices.ContainsFunc(access.Rights, func(r client.Right) bool { return r.Kind == cluster.TokenRight && r.Name == name })
 }
 
 func showGrant(f orderFlags, g client.Grant) error {

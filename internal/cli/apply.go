@@ -201,7 +201,8 @@ func printChanges(out io.Writer, st style, changes []config.Change, whole bool) 
 			continue
 		}
 		fmt.Fprintf(out, "%s %s %s\n", signs[c.What], c.Kind, c.Name)
-		if c.What != "changed" && !whole {
+		addsNode := c.What == "added" && c.Kind == "node" // it may set standby or maintenance
+		if c.What != "changed" && !whole && !addsNode {
 			continue
 		}
 		for _, l := range lineDiff(c.Old, c.New) {
@@ -294,23 +295,28 @@ func lineDiff(old, new string) []string {
 		name, value, _ := strings.Cut(line, "=")
 		return strings.TrimRight(name, " ") + "=" + value
 	}
-	count := map[string]int{}
-	for _, l := range strings.Split(old, "\n") {
-		count[unaligned(l)]++
-	}
-	var added []string
-	for _, l := range strings.Split(new, "\n") {
-		if count[unaligned(l)] > 0 {
-			count[unaligned(l)]--
-		} else {
-			added = append(added, "+"+l)
+	isBreak := func(r rune) bool { return r == '\n' }
+	a, b := strings.FieldsFunc(old, isBreak), strings.FieldsFunc(new, isBreak)
+	// Lines are matched in sequence, because all closing braces look alike.
+	common := make([][]int32, len(a)+1) // how many lines a[i:] and b[j:] share
+	for i := len(a); i >= 0; i-- {
+		common[i] = make([]int32, len(b)+1)
+		for j := len(b) - 1; j >= 0 && i < len(a); j-- {
+			common[i][j] = max(common[i+1][j], common[i][j+1])
+			if unaligned(a[i]) == unaligned(b[j]) {
+				common[i][j] = common[i+1][j+1] + 1
+			}
 		}
 	}
-	var out []string
-	for _, l := range strings.Split(old, "\n") {
-		if count[unaligned(l)] > 0 {
-			count[unaligned(l)]--
-			out = append(out, "-"+l)
+	var out, added []string
+	for i, j := 0, 0; i < len(a) || j < len(b); {
+		switch {
+		case i < len(a) && j < len(b) && unaligned(a[i]) == unaligned(b[j]):
+			i, j = i+1, j+1
+		case i < len(a) && common[i+1][j] == common[i][j]:
+			out, i = append(out, "-"+a[i]), i+1
+		default:
+			added, j = append(added, "+"+b[j]), j+1
 		}
 	}
 	return append(out, added...)

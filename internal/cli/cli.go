@@ -161,10 +161,13 @@ func unknownCommand(root *cobra.Command, args []string) error {
 		}
 	}
 	name := rest[0]
+	if name == "status" {
+		return usage("there is no command '%s status'; did you mean 'ha status'?", cmd.CommandPath())
+	}
 	if near := cluster.Nearest(name, known); near != "" {
 		return usage("there is no command '%s %s'; did you mean '%s %s'?", cmd.CommandPath(), name, cmd.CommandPath(), near)
 	}
-	return usage("there is no command '%s %s'; there are %s", cmd.CommandPath(), name, strings.Join(known, ", "))
+	return usage("there is no command '%s %s'; available commands: %s", cmd.CommandPath(), name, strings.Join(known, ", "))
 }
 
 // markUsage makes wrong arguments of every command usage errors.

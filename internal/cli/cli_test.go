@@ -18,8 +18,8 @@ func TestCommandsAreBuiltByTheirNames(t *testing.T) {
 func TestWrongCommandLines(t *testing.T) {
 	for line, want := range map[string]string{
 		"statsu":                    "did you mean 'ha status'?",
-		"frobnicate bar":            "there is no command 'ha frobnicate'; there are a",
-		"node evacuate":             "there is no command 'ha node evacuate'; there are list, maintenance,",
+		"frobnicate bar":            "there is no command 'ha frobnicate'; available commands: a",
+		"node evacuate":             "there is no command 'ha node evacuate'; available commands: list, maintenance,",
 		"node standy":               "did you mean 'ha node standby'?",
 		"--root /tmp/x node standy": "did you mean 'ha node standby'?",
 		"lab --name x upp":          "did you mean 'ha lab up'?",

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"sort"
+	"strings"
 
 	"linuxha/internal/config"
 	"linuxha/internal/document"
@@ -26,18 +26,16 @@ func loadConfig(path string) ([]config.Source, error) {
 	}
 	names := []string{path}
 	if info.IsDir() {
-		names = nil
-		for _, pattern := range []string{"*.hcl", "*.hcl.json"} {
-			found, err := filepath.Glob(filepath.Join(path, pattern))
-			if err != nil {
-				return nil, fmt.Errorf("read configuration: %w", err)
-			}
-			names = append(names, found...)
+		var skipped []string
+		if names, skipped, err = configFiles(path); err != nil {
+			return nil, fmt.Errorf("read configuration: %w", err)
+		}
+		for _, dir := range skipped {
+			fmt.Fprintf(os.Stderr, "warning: %s contains configuration files, but subdirectories are not read\n", dir)
 		}
 		if len(names) == 0 {
 			return nil, fmt.Errorf("read configuration: %s contains no *.hcl file", path)
 		}
-		sort.Strings(names)
 	}
 	var sources []config.Source
 	for _, name := range names {
@@ -53,4 +51,21 @@ func loadConfig(path string) ([]config.Source, error) {
 		sources = append(sources, config.Source{Name: name, Text: []byte(text)})
 	}
 	return sources, nil
+}
+
+// configFiles lists the configuration files of a directory by name, and the visible
+// subdirectories that have some too.
+func configFiles(dir string) (files, skipped []string, err error) {
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		switch path := filepath.Join(dir, e.Name()); {
+		case strings.HasSuffix(path, ".hcl"), strings.HasSuffix(path, ".hcl.json"):
+			files = append(files, path)
+		case e.IsDir() && !strings.HasPrefix(e.Name(), "."):
+			if inner, deeper, _ := configFiles(path); len(inner)+len(deeper) > 0 {
+				skipped = append(skipped, path)
+			}
+		}
+	}
+	return files, skipped, err
 }
