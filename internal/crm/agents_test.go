@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/ops"
 )
 
 func hostWithClone(t *testing.T) *host {
@@ -105,4 +106,33 @@ func TestToleranceSparesANodeThatWasJustFenced(t *testing.T) {
 		{"stonith_admin --tolerance 1h --fence gamma", "", exitUnsafe},
 		{"stonith_admin --tolerance soon --fence beta", "", exitUsage},
 	})
+}
+
+func TestLocateThePrimitiveOfABundle(t *testing.T) {
+	started := func(id, provider, agent string) string {
+		return fmt.Sprintf(`<lrm_resource id="%s" class="ocf" provider="%s" type="%s"><lrm_rsc_op id="%[1]s_last_0" operation="start" call-id="1" rc-code="0" op-status="0" interval="0"/></lrm_resource>`, id, provider, agent)
+	}
+	var status string
+	for i := range 2 {
+		guest := fmt.Sprint("b-", i)
+		status += fmt.Sprintf(`<node_state id="n%d" uname="n%[1]d" in_ccm="true" crmd="online" join="member" expected="member"><lrm><lrm_resources>%s</lrm_resources></lrm></node_state>
+<node_state id="%s" uname="%[3]s" remote_node="true"><lrm><lrm_resources>%s</lrm_resources></lrm></node_state>`,
+			i, started(fmt.Sprint("b-podman-", i), "heartbeat", "podman")+started(guest, "pacemaker", "remote"), guest, started("db", "heartbeat", "Dummy"))
+	}
+	file := fileWith(t, `<cib have-quorum="1"><configuration><nodes><node id="n0" uname="n0"/><node id="n1" uname="n1"/></nodes>
+<resources><bundle id="b"><podman image="db" replicas="2"/><network control-port="3121"/>
+<primitive id="db" class="ocf" provider="heartbeat" type="Dummy"/></bundle></resources></configuration><status>`+status+`</status></cib>`)
+	(&host{}).play(t, []step{{"CIB_file=" + file + " crm_resource -W -r db -Q", "b-0\nb-1\n", 0}})
+}
+
+func TestAnOperatorMayDrainAndBan(t *testing.T) {
+	h := hostWithClone(t)
+	operator := ops.Caller{Role: cluster.Operator, Sees: func(c *cluster.Config) *cluster.Config { return c }}
+	for _, line := range []string{"crm_standby -N beta -v on", "crm_standby -N beta -v off", "crm_resource --ban -r db -N beta", "crm_resource --clear -r db"} {
+		before := h.state
+		_, code := h.tool(t, line)
+		if allowed, ok := ops.Switched(operator, before, &h.state.Config); code != 0 || !ok {
+			t.Errorf("%s exits with %d and makes\n%+v\nbut an operator may make\n%+v", line, code, h.state.Config, *allowed)
+		}
+	}
 }
