@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -137,6 +138,9 @@ func awaitQuorum(ctx context.Context, lineage string) (*client.Status, error) {
 			return s, nil
 		}
 		if time.Now().After(deadline) {
+			if err == nil && s.Quorate {
+				return nil, errors.New("force quorum: cancelled, because an excluded node has returned; the cluster has quorum again")
+			}
 			return nil, fmt.Errorf("force quorum: the request was accepted, but there is still no quorum after %v; see 'ha status' and 'ha events'", forceTime)
 		}
 		select {

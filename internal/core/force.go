@@ -137,6 +137,11 @@ func (c *Core) keepOrder() {
 		}
 		return
 	}
+	if c.overtaken(o) {
+		c.trace("quorum is not forced after all: an excluded node or a leader is reachable")
+		c.order = nil
+		return
+	}
 	if len(o.targets) > 0 && c.now.Mono-o.since < switchTime || c.revokesRecord(o) {
 		return // the devices, or the store, are at work
 	}
@@ -157,6 +162,12 @@ func (c *Core) keepOrder() {
 		return
 	}
 	c.fork = &forking{reason: reason}
+}
+
+// overtaken tells whether the cluster has come back while the order waited for a device or the store.
+func (c *Core) overtaken(o *order) bool {
+	isBack := func(name string) bool { return c.peer(name).Reachable }
+	return slices.ContainsFunc(o.off, isBack) || c.leaderHeard() && !c.raft.Leads()
 }
 
 // beginForcing has whoever is left out switched off, where a fence device can.

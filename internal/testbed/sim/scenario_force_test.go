@@ -3,6 +3,7 @@ package sim
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -149,5 +150,19 @@ func TestForceSwitchesOff(t *testing.T) {
 		s.heal(3)
 		s.startAfresh(1)
 		s.startAfresh(2)
+	})
+}
+
+// TestForceEndsWhenAnExcludedNodeReturns while the request waits for a fence device.
+func TestForceEndsWhenAnExcludedNodeReturns(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		s.crash(2, 3)
+		s.pass(10)
+		lineage := s.host(1).disk.stored.Identity.Lineage.ID
+		s.devices[0].fails, s.devices[0].hangs = s.now+25*time.Second, true
+		s.force(1)
+		s.boot(2)
+		s.boot(3)
+		s.never(60, "n1 continues alone", func() bool { return s.host(1).disk.stored.Identity.Lineage.ID != lineage })
 	})
 }
