@@ -20,6 +20,8 @@ type Status struct {
 	RoleChangesEndMonitors bool `json:"role_changes_end_monitors,omitempty"`
 	// FailuresHoldDependents: in native clusters a failed start or promotion satisfies no ordering, even if it is unmanaged.
 	FailuresHoldDependents bool `json:"failures_hold_dependents,omitempty"`
+	// BlockedInstancesStay: in native clusters a failed and blocked instance keeps its place, even without a fail count.
+	BlockedInstancesStay bool `json:"blocked_instances_stay,omitempty"`
 
 	Nodes   []NodeStatus   `json:"nodes,omitempty"`
 	Tickets []TicketStatus `json:"tickets,omitempty"`

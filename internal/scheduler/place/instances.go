@@ -20,6 +20,12 @@ func (rn *Placement) placeInstances(collective *model.Resource, instances []*mod
 
 	assigned := 0
 	for _, i := range instances {
+		// Placed last like other failed instances, it would share its node with a new one.
+		if rn.Status.BlockedInstancesStay && !i.Placed && i.Failed && model.AnyBlocked(i) && rn.placeInstance(i, nil, perNode) != nil {
+			assigned++
+		}
+	}
+	for _, i := range instances {
 		if assigned >= total {
 			break
 		}

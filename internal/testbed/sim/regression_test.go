@@ -127,6 +127,13 @@ func TestRegressionLateLeader(t *testing.T) {
 	replayIn(t, shapeOf, []failed{{12274004152, "the checker forgot the device's answer"}}, planFaults)
 }
 
+func TestRegressionLateEvents(t *testing.T) {
+	replayIn(t, shapeOf, []failed{
+		{1228170044, "a clone gets a second instance beside one whose stop failed across a daemon restart"},
+		{1228170080, "forced quorum takes effect after the excluded node has rejoined"},
+	}, planFaults)
+}
+
 // failed is a seed of three minutes that once broke a rule, and what was wrong then.
 type failed struct {
 	seed uint64
