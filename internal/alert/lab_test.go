@@ -155,7 +155,7 @@ func TestMailOverTLS(t *testing.T) {
 		{starttls, "starttls", "right", "", "unknown authority"},
 		{clear, "starttls", "right", certificate, "does not offer STARTTLS"},
 	} {
-		params := map[string]string{"server": "127.0.0.1:" + c.port, "tls": c.tls, "user": "joe", "password": c.password, "ca_file": c.ca}
+		params := map[string]string{"server": "127.0.0.1:" + c.port, "ehlo": "a.example.org", "tls": c.tls, "user": "joe", "password": c.password, "ca_file": c.ca}
 		err := sendMail(t.Context(), "ops@example.org", params, compose("c", &cluster.Notice{Summary: strings.Repeat("größer ", 500)}))
 		if !strings.Contains(fmt.Sprint(err), c.want) {
 			t.Errorf("%+v: %v", c, err)

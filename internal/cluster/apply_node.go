@@ -243,3 +243,7 @@ func (a *applier) format(c *FormatChange) *Rejection {
 	a.event(Event{Kind: "config", Text: fmt.Sprintf("every node knows format %d: it is used from now on, older versions of ha cannot take part any more", c.Format)})
 	return nil
 }
+
+// StillOnline is part of the refusal for a host that has the name of an online member. That host
+// recognises the case by this text.
+const StillOnline = "is still considered online"

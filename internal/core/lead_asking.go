@@ -29,7 +29,7 @@ func (c *Core) asksAgain(a *cluster.Admit) *event.Refusal {
 	if m.Off() || m.State == cluster.NodeLost {
 		return nil
 	}
-	return refuse(cluster.RefusedConflict, "%s is still considered online: if it has lost its state, it rejoins shortly; if another host has its name or a copy of its disk, stop that host", m.Name)
+	return refuse(cluster.RefusedConflict, "%s "+cluster.StillOnline+": if it has lost its state, it rejoins shortly; if another host has its name or a copy of its disk, stop that host", m.Name)
 }
 
 // asks tells whether a member has asked to be let in a moment ago, this leader or, before it

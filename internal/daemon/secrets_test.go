@@ -51,7 +51,7 @@ alert "mail" {
   agent      = "ha:mail"
   recipients = ["zzmail@example.org"]
   select     = ["attributes", "troubles", "failures"]
-  params     = { server = "%s" }
+  params     = { server = "%s", ehlo = "a.example.org" }
 }
 alert "hook" {
   agent      = "ha:webhook"
