@@ -44,6 +44,10 @@ func (s *State) Agreed() *Agreed {
 func (s *State) WithConfig(c Config) *State {
 	next := *s
 	next.setConfig(c)
+	next.Rollouts = slices.DeleteFunc(slices.Clone(s.Rollouts), func(x Rollout) bool {
+		r := next.Config.FindResource(x.Resource)
+		return r == nil || r.Agent != ContainerAgent
+	})
 	return &next
 }
 

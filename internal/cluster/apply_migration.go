@@ -56,8 +56,10 @@ func (a *applier) arrived(m *Member, c *HistoryChange) {
 	if e.Status == StatusCancelled || e.Operation == "notify" {
 		return
 	}
+	// The transition that fences a source also starts the resource, so no later result may follow.
+	started := e.Operation == "start" && !e.Failed() && a.s.FormatInUse() >= FormatGuests
 	m.Arriving = slices.DeleteFunc(slices.Clone(m.Arriving), func(x Arrival) bool {
-		return x.Resource == c.Resource && (e.Operation == "migrate_from" || x.After != underWay && e.transition() > x.After)
+		return x.Resource == c.Resource && (e.Operation == "migrate_from" || x.After != underWay && (started || e.transition() > x.After))
 	})
 }
 

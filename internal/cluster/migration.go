@@ -26,3 +26,12 @@ func (s *State) removesMigrating(next *Config) *Rejection {
 	}
 	return nil
 }
+
+// MigratedTo returns the target if the newest result is a successful migrate_to, and otherwise "".
+// h may be nil.
+func (h *ResourceHistory) MigratedTo() string {
+	if h == nil || !h.Active() || h.Newest().Operation != "migrate_to" || h.Newest().Failed() {
+		return ""
+	}
+	return h.Newest().MigrateTarget
+}

@@ -129,7 +129,7 @@ var table = []kind{
 	// Guests.
 	{code: "guest-duplicate", severity: critical, find: findDuplicateGuests,
 		meaning: "The XML files of two guests have the same UUID or name. With the same UUID, neither is started on that node.", action: "Correct the file on every node."},
-	{code: "guest-autostart", severity: critical, find: findAutostartedGuests,
+	{code: "guest-autostart", severity: critical, flags: unready, find: findAutostartedGuests,
 		meaning: "libvirt starts a guest at a node's boot, so it could run twice.", action: "Run `virsh autostart --disable` there."},
 	{code: "guest-paused", severity: warning, find: findPausedGuests,
 		meaning: "An administrator has paused a guest.", action: "Run `virsh resume` on its node."},

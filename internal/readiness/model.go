@@ -73,7 +73,11 @@ func New(f Facts) *Model {
 			m.present = append(m.present, n.Name)
 		}
 		for j := range n.History {
-			if id := cluster.ConfiguredID(n.History[j].ID); n.History[j].Active() {
+			id := cluster.ConfiguredID(n.History[j].ID)
+			if target := s.Member(n.History[j].MigratedTo()); target != nil && s.Presence(target, id) != cluster.Absent {
+				continue // during maintenance, no stop follows on the source
+			}
+			if n.History[j].Active() {
 				m.up[Place{id, n.Name}] = s.Presence(n, id)
 			}
 		}

@@ -3,7 +3,7 @@ package status
 import "linuxha/internal/cluster"
 
 // handedOver returns, by resource and source, the targets of the migrations whose migrate_to has
-// succeeded and whose migrate_from has not ended. The resource is on the target by then, and the second
+// succeeded and whose source has not been stopped. The resource is on the target by then, and the second
 // half can wait long, as for a fencing. A node without quorum cannot know how such a migration went on.
 func (v *View) handedOver() map[place]string {
 	targets := map[place]string{}
@@ -15,21 +15,20 @@ func (v *View) handedOver() map[place]string {
 		if source == nil || target == nil {
 			continue
 		}
-		if left, arrived := source.HistoryOf(g.Instance), target.HistoryOf(g.Instance); hasLeft(left) && (arrived == nil || !arrived.Active()) && target.MayReceive(g.Instance) {
+		if source.HistoryOf(g.Instance).MigratedTo() == target.Name && target.MayRun(g.Instance) {
 			targets[place{g.Instance, source.Name}] = target.Name
 		}
 	}
 	return targets
 }
 
-func hasLeft(h *cluster.ResourceHistory) bool {
-	return h != nil && h.Active() && h.Newest().Operation == "migrate_to" && !h.Newest().Failed()
-}
-
 // whereIs returns the node that runs what a node's history shows as active, or "" if none does.
 // The source of a migration that has failed may still have it.
 func (v *View) whereIs(h *cluster.ResourceHistory, node string) string {
 	if target := v.targets[place{h.ID, node}]; target != "" {
+		if v.knowsOf(target, h.ID) {
+			return ""
+		}
 		return target
 	}
 	if !h.Active() || !h.Newest().Failed() && marked(v.survey.dangling, h.ID, node) {
@@ -41,7 +40,7 @@ func (v *View) whereIs(h *cluster.ResourceHistory, node string) string {
 // presence is State.Presence, with migrations taken into account.
 func (v *View) presence(m *cluster.Member, part string) cluster.Presence {
 	for from, target := range v.targets {
-		if from.resource == part && target == m.Name && m.State != cluster.NodeLost {
+		if from.resource == part && target == m.Name && m.State != cluster.NodeLost && !v.knowsOf(target, part) {
 			return cluster.Present
 		}
 	}
@@ -49,4 +48,10 @@ func (v *View) presence(m *cluster.Member, part string) cluster.Presence {
 		return cluster.Absent
 	}
 	return v.State.Presence(m, part)
+}
+
+// knowsOf tells whether the target of a migration has a result of its own that shows the resource.
+func (v *View) knowsOf(target, resource string) bool {
+	h := v.State.Member(target).HistoryOf(resource)
+	return h != nil && h.Active()
 }

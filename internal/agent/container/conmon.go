@@ -38,18 +38,20 @@ func (a *Agent) watchConmon(instance string, client *spawn.Process, died *atomic
 	if client == nil {
 		return
 	}
-	conmon := a.findConmon(instance)
-	if conmon == nil {
-		return
-	}
-	defer conmon.Forget()
-	select {
-	case <-a.images.ctx.Done():
-		return
-	case <-conmon.Done():
+	conmon := a.findConmon(instance) // nil if it has died while no daemon was running
+	if conmon != nil {
+		defer conmon.Forget()
+		select {
+		case <-a.images.ctx.Done():
+			return
+		case <-conmon.Done():
+		}
 	}
 	patience := exitTime
-	if _, service, alive := firstProcess(filepath.Join(a.run, nameOf(instance)+".pid")); alive && service == instance {
+	switch pid, service, alive := firstProcess(filepath.Join(a.run, nameOf(instance)+".pid")); {
+	case conmon == nil && (alive || pid == 0):
+		return // nothing shows a failure
+	case alive && service == instance:
 		patience = 0
 	}
 	select {

@@ -162,6 +162,12 @@ func TestContainerRecovers(t *testing.T) {
 				t.Error("a restart of the daemon has restarted the container")
 			}
 
+			if name == "systemd" {
+				c.on("host1", "ha resource cleanup shop; ha wait; kill -9 $(systemctl show -P MainPID ha) $(pgrep -x conmon) $(pgrep -x httpd)")
+				c.await("host1", "ha events | grep -c 'conmon, which'", "2")
+				c.await("host1", "ha wait && "+askShop, "one")
+			}
+
 			// The container ignores its stop signal, and podman hangs.
 			c.on("host1", "rm -f /srv/shop/signal; ha resource restart shop; grep 37 /srv/shop/signal; kill -STOP $(pgrep -f '^/usr/bin/podman .*name=ha-shop')")
 			c.shows("ha resource move shop host2 && ha wait && echo moved", "moved")
@@ -317,6 +323,8 @@ func TestContainerRollingUpdate(t *testing.T) {
 	c.must(c.StartRegistry(ctx, ""))
 	c.apply()
 	c.serve("- two two")
+	c.write("")
+	c.shows("ha plan "+containerConfig, "- clone site")
 	c.shows("ha node standby host3; ha node standby host2", "no other node can serve site")
 }
 

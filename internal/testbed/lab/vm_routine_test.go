@@ -35,6 +35,10 @@ func TestVMRoutine(t *testing.T) {
 			l.ha("maintenance on")
 			l.within(source, until("! "+qemuOf(v)))
 			l.ha("wait")
+			if out := l.ha("ready --without " + target); strings.Contains(out, "unaffected") {
+				l.t.Error(out)
+			}
+			l.undisturbed(v, target, l.disk(v))
 			l.ha("maintenance off")
 			return target
 		},
@@ -63,6 +67,12 @@ func TestVMRoutine(t *testing.T) {
 		l.shows("resource restart mail --dry-run", "would not start again")
 		l.sh("host1", "mv "+v.XML+".away "+v.XML)
 		l.shows("check", "HA OK")
+	})
+	l.run("autostart is enabled later", func(l vmLab) {
+		host, _, _ := l.reset(v)
+		l.sh(host, "virsh define "+v.XML+"; virsh autostart mail")
+		defer l.sh(host, "virsh undefine mail")
+		l.shows("ready", "virsh autostart --disable", "exit 3")
 	})
 	l.run("a copied definition", func(l vmLab) {
 		wiki := l.newVM("wiki")

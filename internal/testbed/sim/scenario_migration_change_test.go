@@ -120,3 +120,16 @@ func TestNothingDrivesAGuestFromItsTarget(t *testing.T) {
 		s.onOperation = nil
 	})
 }
+
+// TestARestartEndsALostMigration: otherwise the guest would be shown as starting indefinitely.
+func TestARestartEndsALostMigration(t *testing.T) {
+	play(t, guestWorld(2), func(s *stage) {
+		s.pass(5)
+		source, target := s.heldMigration()
+		s.crash(source)
+		s.await(30, "it runs on the target, and nothing arrives there", func() bool {
+			return s.alone(target) && s.owns(target) && !s.member(target).MayReceive("r1")
+		})
+		s.boot(source)
+	})
+}
