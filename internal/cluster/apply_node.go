@@ -244,6 +244,9 @@ func (a *applier) format(c *FormatChange) *Rejection {
 	return nil
 }
 
-// StillOnline is part of the refusal for a host that has the name of an online member. That host
-// recognises the case by this text.
-const StillOnline = "is still considered online"
+// These are parts of the refusals for a host that has another member's name. That host recognises
+// the case by them.
+const (
+	StillOnline = "is still considered online"
+	IsAClone    = "is a clone"
+)

@@ -163,7 +163,7 @@ func unusable(o *Options) string {
 		return "the stored state is damaged: " + o.Stored.Torn
 	case o.Stored.Fresh || id.RaftID == 0 || id.Lineage.ID == "":
 		return "there is no stored identity"
-	case id.Machine != "" && o.Machine != "" && id.Machine != o.Machine:
+	case id.CopiedTo(o.Machine):
 		return "the stored state was copied from another machine"
 	}
 	return ""

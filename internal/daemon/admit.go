@@ -115,6 +115,16 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 		if hash := keys.Hash(conn.ConnectionState().PeerCertificates[0]); known == nil || (known.CertHash != "" && known.CertHash != hash) {
 			return nil, fmt.Errorf("%s is no longer a member: run 'ha token' on a member to get a token for rejoining", peer)
 		}
+		// The fence device would still switch the original. At the same addresses, it is taken for
+		// that host with new hardware.
+		if request.Copied && !slices.Equal(known.Links, admit.Member.Links) {
+			return nil, fmt.Errorf("this host %s of %s at other addresses, and needs a join token", cluster.IsAClone, peer)
+		}
+		if request.Copied {
+			if _, err := d.recordReplacement(state, peer); err != nil {
+				return nil, err
+			}
+		}
 	default:
 		return nil, errors.New("a node joins with a token, or with its own certificate")
 	}

@@ -40,6 +40,7 @@ type joinRequest struct {
 	Boot    string   `json:"boot,omitempty"`   // of a node that was a member before
 	// History is the lineage that it wants to take part in; "": any.
 	History string `json:"history,omitempty"`
+	Copied  bool   `json:"copied,omitempty"` // its state was stored on another machine
 }
 
 // joinAnswer is all that the new node needs, or why it is refused.

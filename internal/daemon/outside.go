@@ -48,6 +48,7 @@ func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit)
 		d.log.Warn("services keep running in the meantime", "resources", now.running)
 	}
 	request := joinRequest{Node: d.settings.Node, Links: d.settings.Links, Version: d.options.Version, Format: cluster.Format, Boot: d.boot, History: exit.History}
+	request.Copied = old.Identity.CopiedTo(machineID())
 	gaveUp := false
 	for {
 		answer, err := rejoin(ctx, d.credentials, d.settings, members, request)

@@ -119,8 +119,11 @@ func findOutside(h *Host) []problem {
 	if len(o.Running) > 0 {
 		p.text += "; it keeps running " + strings.Join(o.Running, ", ")
 	}
-	if strings.Contains(o.Refusal, cluster.StillOnline) { // the cluster works; a refusal arrives as text only
-		p.hint = "if this host is a clone of a node: stop ha, empty /var/lib/ha and /etc/ha on this host only, and join it under a new name (ha join). Otherwise wait for it to rejoin"
+	const forClones = "stop ha, empty /var/lib/ha and /etc/ha on this host only, and join it under a new name (ha join)"
+	if strings.Contains(o.Refusal, cluster.IsAClone) {
+		p.hint = forClones
+	} else if strings.Contains(o.Refusal, cluster.StillOnline) { // the cluster works; a refusal arrives as text only
+		p.hint = "if this host is a clone of a node: " + forClones + ". Otherwise wait for it to rejoin"
 	} else if o.ConfigCopy != "" {
 		p.hint += ", of which this node has a copy: save " + o.ConfigCopy + " first"
 	}

@@ -350,3 +350,8 @@ func (l *Local) Unwatched(s *cluster.State, m *cluster.Member) bool {
 
 // OnlyVoters tells whether m is a satellite of a large cluster.
 func (l *Local) OnlyVoters(m *cluster.Member) bool { return l.Large && m != nil && !m.Voter }
+
+// CopiedTo reports whether the identity is known to have been stored on another machine than this one.
+func (id *Identity) CopiedTo(machine string) bool {
+	return id.Machine != "" && machine != "" && id.Machine != machine
+}

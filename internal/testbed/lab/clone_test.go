@@ -1,0 +1,26 @@
+package lab_test
+
+import (
+	"strings"
+	"testing"
+
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+)
+
+// host3 becomes a copy of host2 at its own addresses. If it took host2's place, fencing that node
+// would switch the wrong machine.
+func TestACloneDoesNotReplaceItsOriginal(t *testing.T) {
+	l := formWith(t, 3, "", powerOfEach([]string{"host1", "host2", "host3"}, nil))
+	stopDaemons(t, l, "host3", "host2")
+	const archive = lab.SharedDisk + "/host2.tar"
+	labtest.Shell(t, l, "host2", "tar -cPf "+archive+" /etc/ha /var/lib/ha")
+	labtest.Shell(t, l, "host3", `rm -r /etc/ha/* /var/lib/ha/*; tar -xPf `+archive+`; sed -i 's/\.2\([:"]\)/.3\1/g' /etc/ha/node.json`)
+	startDaemon(t, l, "host3")
+	labtest.Eventually(t, patience, "the clone is refused", func() bool {
+		stdout, stderr, _ := l.Output(t.Context(), "host3", "ha", "status")
+		return strings.Contains(stdout+stderr, "is a clone of host2")
+	})
+	startDaemon(t, l, "host2")
+	labtest.Output(t, l, "host1", "ha", "wait", "host2", "online")
+}
