@@ -61,7 +61,7 @@ var guestSituations = []situation{
 	{name: "a guest's files differ", cause: definitions(cluster.VMDefinition{UUID: "1", Name: "mail", Digest: "other"}),
 		grade: warning, problems: "guest-definition", alerts: "guest-definition", site: "ok here", primary: true},
 	{name: "libvirt starts a guest at boot", cause: definitions(cluster.VMDefinition{UUID: "1", Name: "mail", Autostart: true}),
-		grade: critical, problems: "guest-autostart", alerts: "guest-autostart", site: "ok here", primary: true},
+		grade: critical, problems: "guest-autostart", alerts: "guest-autostart", site: "ok here", primary: true, unready: true},
 	{name: "a guest's file has another's UUID", cause: definitions(cluster.VMDefinition{UUID: "2", Name: "mail", Digest: "other"}),
 		grade: critical, problems: "guest-definition guest-duplicate", alerts: "guest-definition guest-duplicate", site: "ok here", primary: true},
 }

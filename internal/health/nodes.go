@@ -133,6 +133,8 @@ func (f *facts) places() (p places) {
 			remedy := "start " + n.Name
 			if n.Reachable {
 				remedy = "wait until " + n.Name + " has joined"
+			} else if m.State == cluster.NodeOffline && m.Reason != cluster.HasLeft && m.Reason != cluster.StoppedWithAll {
+				remedy = "reconnect or start " + n.Name // it was not fenced, so it may be up
 			}
 			p.missing, p.remedies = append(p.missing, n.Name+" is "+n.State), append(p.remedies, remedy)
 			p.joining = p.joining || m.State == cluster.NodeJoining && n.Reachable && !n.Standby && f.Time.Sub(m.Since).Abs() <= event.UsualRestart

@@ -68,12 +68,10 @@ func findInvalidTiebreaker(f *facts) []problem {
 	if !f.tiebreakerIs(client.TiebreakerInvalid) {
 		return nil
 	}
-	p := problem{text: "no node can take the tie-breaker: " + f.Tiebreaker.Invalid, hint: "a leader with quorum writes a new record; if this lasts, run: ha tiebreaker test", fix: testTiebreaker}
-	switch {
-	case f.Tiebreaker.Error != "":
-		p.hint = "such a record is never overwritten: configure a store of this cluster's own, or upgrade this node if the record is of a newer version"
-	case !f.Quorate: // the other node may hold a record that this node's log does not name yet
-		p.text = f.Node + " cannot take the tie-breaker: " + f.Tiebreaker.Invalid
+	// The other node may read another record: a newer one, or its own by other credentials.
+	p := problem{text: f.Node + " cannot take the tie-breaker: " + f.Tiebreaker.Invalid, hint: "a leader with quorum writes a new record; if this lasts, run: ha tiebreaker test", fix: testTiebreaker}
+	if f.Tiebreaker.Error != "" {
+		p.hint = "check that both nodes use this cluster's own store and credentials: ha tiebreaker test; a record of another cluster or a newer version is never overwritten"
 	}
 	return []problem{p}
 }

@@ -150,11 +150,14 @@ func mendByMove(service, node string) *Mend {
 	return &Mend{Command: "ha resource move " + service + " " + node, Order: "move", Resource: service, Node: node}
 }
 
-func mendStandstill(outcome Outcome) *Mend {
-	if outcome == Waits {
-		return mendFencing
+func (m *Model) mendStandstill(outcome Outcome) *Mend {
+	switch cfg := &m.State.Config; {
+	case outcome != Waits:
+		return nil
+	case cfg.Tiebreaker != nil && len(cfg.FenceDevices()) == 0:
+		return mendTiebreaker
 	}
-	return nil
+	return mendFencing
 }
 
 // shield offers to move a service from a node that cannot be fenced to one that can.

@@ -234,7 +234,7 @@ func (m *Model) standStill(s *Scenario, f *failure, alive []string, policy setti
 		case len(on) > 0 && len(to) == 0 && v.Stateless && len(alive) > 0:
 			s.Effects = append(s.Effects, m.unplaced(v, d))
 		case len(on) > 0 && len(to) == 0:
-			s.Effects = append(s.Effects, Effect{Service: v.ID, Outcome: outcome, Why: why, Mend: mendStandstill(outcome)})
+			s.Effects = append(s.Effects, Effect{Service: v.ID, Outcome: outcome, Why: why, Mend: m.mendStandstill(outcome)})
 		case v.VRRP && len(on) > 0 && !slices.Equal(on, to):
 			s.Effects = append(s.Effects, m.takeover(v, to))
 		case len(on) > 0 && len(to)+len(copiesLeft) < len(on)+len(copies):
