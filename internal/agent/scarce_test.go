@@ -68,4 +68,5 @@ func spareThreads(n int) {
 		})
 	}
 	done.Wait()
+	runtime.GC() // stopping the world waits for threads that the runtime has requested but not yet created
 }
