@@ -130,7 +130,6 @@ func (s *State) SchedulerConfig() *Config {
 	c.Resources = s.withRollouts(s.adaptResources(c.Resources))
 	c.Locations = slices.Concat(c.Locations, c.syncGroupLocations())
 	s.withRestarts(&c)
-	s.banFailedStops(&c)
 	s.banBrokenSyncGroups(&c)
 	s.Agreed().adaptStateless(&c)
 	s.Agreed().adaptVMs(&c, s.vmSize)

@@ -125,23 +125,6 @@ func (e *Evaluation) withoutFencing(r Resource) Resource {
 	return r
 }
 
-// banFailedStops keeps a second instance from a node where a stateless one has failed to stop. A
-// fail count would do that, but a failure that spans a restart of the daemon has none.
-func (s *State) banFailedStops(c *Config) {
-	if !s.Agreed().HasStateless() {
-		return
-	}
-	for i := range s.Members {
-		m := &s.Members[i]
-		for j := range m.History {
-			h := &m.History[j]
-			if e := h.Newest(); e != nil && e.Operation == "stop" && e.Failed() && s.Agreed().Stateless(h.ID) && m.Attribute("fail-count-"+h.ID+"#stop_0") == "" {
-				c.Locations = append(slices.Clip(c.Locations), Location{ID: "failed-stop-" + h.ID + "-" + m.Name, Resource: s.Agreed().ServiceOf(h.ID).ID, Node: m.Name, Score: "-" + Infinity})
-			}
-		}
-	}
-}
-
 func overriding(pairs ...NVPair) []AttrSet { return []AttrSet{{Score: maxScore, Pairs: pairs}} }
 
 // Alone returns the scheduler's input for a node without quorum: only the stateless resources,
