@@ -244,10 +244,20 @@ func (m *Model) fence(d *damage, lost []string, failed []string, pair bool) {
 				p.Takes += busy[devices]
 				busy[devices] += p.way.takes
 			}
+			if n := m.State.Member(node); m.watchdogIsFirst(n, p) {
+				p.Takes, p.Basis = n.WatchdogWait(), Configured
+			}
 		}
 		if p.Works && p.Takes >= d.fence.Takes {
 			d.fence = Stage{Name: "fence", Takes: p.Takes, Basis: p.Basis}
 		}
 		d.lost = append(d.lost, l)
 	}
+}
+
+// watchdogIsFirst reports whether the wait for a lost node's watchdog ends before its device has
+// fenced it. Such a device may never be measured, but the history shows that it was too slow.
+func (m *Model) watchdogIsFirst(n *cluster.Member, p path) bool {
+	tooSlow := func(f cluster.Fencing) bool { return f.Target.Node == n.Name && f.Error == cluster.WatchdogFirst }
+	return CountsOnWatchdog(m.State, n) && (p.Takes > n.WatchdogWait() || p.Basis == Guessed && slices.ContainsFunc(m.State.Fencings, tooSlow))
 }

@@ -214,6 +214,33 @@ func TestARequestedFencingDoesNotWait(t *testing.T) {
 	}
 }
 
+func TestRecoveryDoesNotWaitForADeviceSlowerThanTheWatchdog(t *testing.T) {
+	for name, c := range map[string]struct {
+		took                 time.Duration
+		superseded, watchdog bool
+	}{
+		"untried":       {},
+		"fast":          {took: time.Second},
+		"slow":          {took: time.Minute, watchdog: true},
+		"never in time": {superseded: true, watchdog: true},
+		"late once":     {took: time.Second, superseded: true},
+	} {
+		f := factsOf(t, 3, power+web)
+		watchdogs(&f)
+		if c.took > 0 {
+			f.State.Chronicle.Nodes = []*cluster.Record{{Name: "n1", Fenced: &cluster.FenceProof{Device: "power", Took: c.took}}}
+		}
+		if c.superseded {
+			f.State.Fencings = []cluster.Fencing{{Target: cluster.Incarnation{Node: "n1"}, Result: cluster.FencingFailed, Error: cluster.WatchdogFirst}}
+		}
+		d := &damage{survivors: []string{"n2", "n3"}}
+		New(started(f)).fence(d, []string{"n1"}, nil, false)
+		if (d.fence.Takes == f.State.Member("n1").WatchdogWait()) != c.watchdog {
+			t.Errorf("%s: %+v", name, d.fence)
+		}
+	}
+}
+
 func TestADrillFencesByWatchdog(t *testing.T) {
 	for config, allowed := range map[string]bool{"": true, `cluster "c" { fencing_action = "off" };`: false} {
 		f := factsOf(t, 3, config+web)
