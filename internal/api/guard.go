@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net/http"
+	"runtime/debug"
 	"slices"
 	"time"
 
@@ -60,7 +61,20 @@ func (s *server) guard(route route) http.HandlerFunc {
 				cancel()
 			}()
 		}
+		if c.Role != "" {
+			defer s.logPanic(&route)
+		}
 		serve(w, r.WithContext(ctx))
+	}
+}
+
+// logPanic makes a handler's panic visible: the HTTP server's own messages are logged at debug level only.
+func (s *server) logPanic(route *route) {
+	if cause := recover(); cause != nil {
+		if cause != http.ErrAbortHandler {
+			s.log.Error("internal error in a request; please report it", "route", route.pattern, "panic", cause, "stack", string(debug.Stack()))
+		}
+		panic(http.ErrAbortHandler)
 	}
 }
 
