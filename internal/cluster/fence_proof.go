@@ -11,7 +11,7 @@ func joinOf(node string) string { return "join of " + node }
 // Replacement returns the event that records a join by token under a name that the cluster
 // has known before. It is an order, so the chronicle keeps it longer than other events.
 func Replacement(node string) *Event {
-	text := node + " joins again with a token or on another machine: check that its fence device controls the new host"
+	text := node + " joins again and may be another machine: check that its fence device controls the new host"
 	return &Event{Kind: "node", Severity: "warning", Node: node, Text: text, Details: Ordered(joinOf(node))}
 }
 

@@ -117,10 +117,11 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 		}
 		// The fence device would still switch the original. At the same addresses, it is taken for
 		// that host with new hardware.
-		if request.Copied && !slices.Equal(known.Links, admit.Member.Links) {
+		moved := !slices.Equal(known.Links, admit.Member.Links)
+		if request.Copied && moved {
 			return nil, fmt.Errorf("this host %s of %s at other addresses, and needs a join token", cluster.IsAClone, peer)
 		}
-		if request.Copied {
+		if request.Copied || moved { // without its stored state, a host cannot tell that it is a copy
 			if _, err := d.recordReplacement(state, peer); err != nil {
 				return nil, err
 			}
