@@ -192,7 +192,9 @@ func newFenceDevices() *cobra.Command {
 		Long: `List the fence devices with their targets, the node that monitors each, and their status. If a
 device's hosts are not configured, the device is queried for them. A node marked with ? has not been
 listed by the device yet, and is tried last. An unsafe device (fence_sbd, or one BMC for several
-hosts) is never used.`,
+hosts) is never used.
+
+The status is the result of the last monitor, which runs every minute by default.`,
 		Example: "  ha fence devices",
 	}
 	asJSON := addJSON(cmd)
