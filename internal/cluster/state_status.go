@@ -26,6 +26,7 @@ func (s *State) Status(now time.Time) *Status {
 		RoleChangesEndMonitors: s.FormatInUse() >= FormatRoleMonitors,
 		FailuresHoldDependents: true,
 		BlockedInstancesStay:   true,
+		RemovalsComeFirst:      true,
 	}
 	for i := range s.Members {
 		if m := &s.Members[i]; !s.IsWitness(m) {

@@ -22,6 +22,8 @@ type Status struct {
 	FailuresHoldDependents bool `json:"failures_hold_dependents,omitempty"`
 	// BlockedInstancesStay: in native clusters a failed and blocked instance keeps its place, even without a fail count.
 	BlockedInstancesStay bool `json:"blocked_instances_stay,omitempty"`
+	// RemovalsComeFirst: in native clusters a new resource waits for the stop of what may be its former name.
+	RemovalsComeFirst bool `json:"removals_come_first,omitempty"`
 
 	Nodes   []NodeStatus   `json:"nodes,omitempty"`
 	Tickets []TicketStatus `json:"tickets,omitempty"`

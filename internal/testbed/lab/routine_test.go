@@ -80,6 +80,17 @@ systemctl daemon-reload`)
 		await(t, "a cleanup ends the warning", func(s *client.Status) bool { return !warns(health.CrashLoop, "")(s) })
 	})
 
+	t.Run("a rename", func(t *testing.T) {
+		must(t, apply(vip+app))
+		ha(t, "wait")
+		must(t, apply(strings.NewReplacer(`"vip"`, `"address"`, `"app"`, `"shop"`).Replace(vip+app)))
+		ha(t, "wait; ha wait shop started; ha wait address started")
+		labtest.Shell(t, l, "host2", "systemctl is-active app")
+		if status := ha(t, "status"); strings.Contains(status, "FAILED") {
+			t.Error(status)
+		}
+	})
+
 	t.Run("a slow stop", func(t *testing.T) {
 		releasetest.Only(t)
 		must(t, apply(vip+app+`resource "slow" { agent = "systemd:slow" }`+"\n"))
