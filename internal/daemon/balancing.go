@@ -65,6 +65,8 @@ func (b *balancing) goals() (goals []balancer.Goal, known bool) {
 		if served == nil {
 			continue
 		}
+		// This is read before the health: a probe that ends in between must not make the instance look absent.
+		unprobed := slices.ContainsFunc(served.Parts, func(part string) bool { _, found := b.found.Load(part); return !found })
 		g := balancer.Goal{
 			Balancer: c, Health: b.l.health(c.Serves), Vacated: state.Vacates(self.Name, served.Parts[0]), CutOff: lost != nil && (*lost)[c.ID] != "",
 			Peers: map[string]cluster.Backend{},
@@ -72,8 +74,7 @@ func (b *balancing) goals() (goals []balancer.Goal, known bool) {
 		if self.Incarnation.Boot == b.l.d.boot {
 			g.Unreached = self.Backend(c.ID).Unreached
 		}
-		unprobed := func(part string) bool { _, found := b.found.Load(part); return !found }
-		if age < plugin.ProbeGrace && self.Incarnation.Boot == b.l.d.boot && slices.ContainsFunc(served.Parts, unprobed) {
+		if age < plugin.ProbeGrace && self.Incarnation.Boot == b.l.d.boot && unprobed {
 			g.Unprobed = self.Backend(c.ID).State
 		}
 		for i := range state.Members {
