@@ -10,14 +10,14 @@ import (
 	"linuxha/internal/testbed/lab/labtest"
 )
 
-// PAF does not rejoin a former primary, so it gets one failover, at the end. Pacemaker's tools
+// PAF does not rejoin a former primary, so the administrator rebuilds it. Pacemaker's tools
 // drive the rest, as its users' scripts would.
 func TestPAF(t *testing.T) {
 	Long(t)
 	Need(t, "resource-agents-paf")
 	s := postgreSQL(t)
 	s.Logs = []string{"/var/lib/postgresql/paf/data/log/*"}
-	a := &admin{trial{Service: s, t: t, lab: labtest.Up(t, twoHosts)}}
+	a := &admin{trial{Service: s, t: t, lab: labtest.UpWithSystemd(t, twoHosts)}}
 	defer a.explainFailure()
 	succeeds := func(host, commands string) {
 		a.await(commands, func() error {
@@ -56,4 +56,9 @@ func TestPAF(t *testing.T) {
 		t.Fatal(err)
 	}
 	writesOn("host1", "")
+
+	succeeds("host2", "systemctl is-active multi-user.target && ! systemctl is-active ha")
+	a.types("host2", "su - postgres -c 'rm -r paf/data && pg_basebackup -h 10.77.1.1 -U replicator -c fast -D paf/data && touch paf/data/standby.signal'")
+	a.types("host2", "systemctl start ha")
+	writesOn("host1", "host2")
 }
