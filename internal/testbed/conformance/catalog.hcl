@@ -437,7 +437,8 @@ agent "ocf:pacemaker:ifspeed" {
 }
 
 agent "ocf:pacemaker:HealthCPU" {
-  params = { state = "/run/it.state" }
+  # The value counts only after 30 s without a change, so it must not follow the machine's load.
+  params = { state = "/run/it.state", red_limit = "0", yellow_limit = "0" }
   runs   = "test -e /run/it.state"
   effect = "attribute '#health-cpu'"
   break  = "rm /run/it.state"
@@ -533,7 +534,7 @@ skip "It would fetch images from outside the lab, and needs a container engine."
 }
 
 skip "Its [recipe](../recipes/README.md) is played instead, with a client that writes." {
-  agents = ["mariadb", "drbd", "nfsserver", "exportfs"]
+  agents = ["mariadb", "drbd", "nfsserver", "exportfs", "pgsqlms"]
 }
 
 skip "It manages proprietary software." {

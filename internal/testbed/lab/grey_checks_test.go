@@ -174,6 +174,7 @@ func (g *grey) lookFor(pattern string, long time.Duration) func(goal time.Durati
 		after time.Duration
 	}
 	ctx, cancel := context.WithTimeout(g.t.Context(), long)
+	g.t.Cleanup(cancel)
 	cause, begin, seen := regexp.MustCompile(pattern), time.Now(), make(chan sighting, g.lab.Spec.Nodes)
 	for _, node := range g.lab.Nodes() {
 		go func() {
@@ -181,6 +182,7 @@ func (g *grey) lookFor(pattern string, long time.Duration) func(goal time.Durati
 				texts := problems(ctx, g.lab, node)
 				if i := slices.IndexFunc(texts, cause.MatchString); i >= 0 {
 					seen <- sighting{node + ": " + texts[i], time.Since(begin)}
+					cancel()
 					return
 				}
 			}
@@ -188,7 +190,7 @@ func (g *grey) lookFor(pattern string, long time.Duration) func(goal time.Durati
 	}
 	return func(goal time.Duration) {
 		g.t.Helper()
-		cancel()
+		<-ctx.Done()
 		select {
 		case s := <-seen:
 			g.figure(fmt.Sprintf("named (%s) after", s.text), s.after, goal)
@@ -198,7 +200,7 @@ func (g *grey) lookFor(pattern string, long time.Duration) func(goal time.Durati
 	}
 }
 
-// problems returns the warnings and the nodes' reasons in a node's status, if it answers.
+// problems returns the warnings, the failures and the nodes' reasons in a node's status, if it answers.
 func problems(ctx context.Context, l *lab.Lab, node string) (texts []string) {
 	var s client.Status
 	if text, _, _ := l.Output(ctx, node, "ha", "status", "--json"); json.Unmarshal([]byte(text), &s) != nil {
@@ -206,6 +208,9 @@ func problems(ctx context.Context, l *lab.Lab, node string) (texts []string) {
 	}
 	for _, w := range s.Warnings {
 		texts = append(texts, w.Text)
+	}
+	for _, f := range s.Failures { // a warning can end between two looks
+		texts = append(texts, f.Reason)
 	}
 	for _, n := range s.Nodes {
 		texts = append(texts, n.Reason)

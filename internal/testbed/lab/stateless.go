@@ -58,7 +58,7 @@ func (l *Lab) AskServer(ctx context.Context, addr netip.Addr) string {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	answer, _, _ := l.Output(ctx, Client, "bash", "-c", // A failure leaves no answer.
-		fmt.Sprintf(`exec 3<>/dev/tcp/%s/%d && printf 'GET / HTTP/1.0\r\n\r\n' >&3 && tail -n 1 <&3`, addr, ServiceTarget.Port()))
+		fmt.Sprintf(`exec 3<>/dev/tcp/%s/%d && printf 'GET / HTTP/1.0\r\n\r\n' >&3 && grep . <&3 | tail -n 1`, addr, ServiceTarget.Port()))
 	return strings.TrimSpace(answer)
 }
 
