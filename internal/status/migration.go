@@ -44,7 +44,7 @@ func (v *View) presence(m *cluster.Member, part string) cluster.Presence {
 			return cluster.Present
 		}
 	}
-	if at := (place{part, m.Name}); v.targets[at] != "" || v.survey.dangling[at] {
+	if at := (place{part, m.Name}); v.targets[at] != "" || v.survey.dangling[at] || v.mayHaveLeft(m.HistoryOf(part)) {
 		return cluster.Absent
 	}
 	return v.State.Presence(m, part)
@@ -54,4 +54,9 @@ func (v *View) presence(m *cluster.Member, part string) cluster.Presence {
 func (v *View) knowsOf(target, resource string) bool {
 	h := v.State.Member(target).HistoryOf(resource)
 	return h != nil && h.Active()
+}
+
+// mayHaveLeft tells whether only the target of a migration could say where the resource is.
+func (v *View) mayHaveLeft(h *cluster.ResourceHistory) bool {
+	return !v.Quorate && h != nil && h.Newest() != nil && h.Newest().Operation == "migrate_to"
 }

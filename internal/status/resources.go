@@ -141,8 +141,7 @@ func (d *resourceReader) readNode(m *cluster.Member, n *client.Node) {
 		if node == "" {
 			continue
 		}
-		i, last := client.Instance{Node: node, Role: "started", Unknown: d.uncertain[node]}, h.Newest()
-		i.Unknown = i.Unknown || !d.Quorate && last.Operation == "migrate_to" // only the target can tell whether it has arrived
+		i, last := client.Instance{Node: node, Role: "started", Unknown: d.uncertain[node] || d.mayHaveLeft(h)}, h.Newest()
 		if marked(d.survey.promoted, h.ID, m.Name) {
 			i.Role = "promoted"
 		}

@@ -184,10 +184,9 @@ func (x *Executor) Knows() bool { return x.begun && x.opening == 0 }
 // under way or not committed yet, and what was found stopped or failed without an order to look.
 func (x *Executor) Endings() (endings []event.Ending) {
 	add := func(op *event.Operation, after int) {
-		i := x.Instance(op.Name)
 		endings = append(endings, event.Ending{
 			Node: x.self.Node, Counter: x.self.Counter, After: after, Name: op.Name, Action: op.Action, Ordered: op.Order != 0 && ends(op),
-			Over: ends(op) && i.Known && !i.Active && !i.Busy,
+			Over: ends(op) && x.hasStopped(op.Name),
 		})
 	}
 	for i := range x.results {
@@ -210,6 +209,14 @@ func (x *Executor) Endings() (endings []event.Ending) {
 		}
 	}
 	return endings
+}
+
+// hasStopped tells whether a resource is stopped, with nothing but monitors under way or queued.
+func (x *Executor) hasStopped(name string) bool {
+	r := x.resource(name, false)
+	return r != nil && r.answered && r.role == stopped &&
+		!slices.ContainsFunc(r.queue, func(j *job) bool { return j.op.Action != "monitor" }) &&
+		!slices.ContainsFunc(r.running, func(run *running) bool { return run.op.Action != "monitor" })
 }
 
 func ends(op *event.Operation) bool { return op.Action == "stop" || op.Action == "demote" }
