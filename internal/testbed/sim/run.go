@@ -323,7 +323,7 @@ func (w *World) changing() bool {
 // seesJoining tells whether a member has yet to report, as h's state says.
 func (h *Host) seesJoining() bool {
 	s := h.daemon.state
-	return s == nil || slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return m.State == cluster.NodeJoining })
+	return s == nil || slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return m.State != cluster.NodeOnline })
 }
 
 // quiet tells whether nothing is left of the faults that ended at a moment: all
