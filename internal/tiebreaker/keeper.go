@@ -202,6 +202,12 @@ func (k *Keeper) succeed(v *View, c *call) {
 
 func (k *Keeper) excluded(v *View) bool { return v.Active != "" && !k.seen.admits(v) }
 
+// abandoned tells whether the record excludes this leader, and its follower has stopped writing it
+// (T6). The follower may be the only one to know that the record is an older copy.
+func (k *Keeper) abandoned(v *View) bool {
+	return v.Create && v.Share && k.seen.invalid == "" && !k.seen.admits(v) && v.Now-max(k.watching, k.changed) >= refreshInterval
+}
+
 // read takes the record, and opens the write that follows from it.
 func (k *Keeper) read(v *View, c *call, a *Answer) {
 	before := k.seen.record
@@ -212,6 +218,9 @@ func (k *Keeper) read(v *View, c *call, a *Answer) {
 	}
 	if k.watching == 0 {
 		k.watching = v.Now
+	}
+	if k.abandoned(v) {
+		k.seen.invalid = "the record listed only the other node, which did not use it"
 	}
 	if k.seen.invalid == "" || v.Active == "" {
 		k.invalidAt = 0

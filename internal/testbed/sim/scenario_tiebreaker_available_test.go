@@ -212,7 +212,23 @@ func TestStorageFencingWithATiebreaker(t *testing.T) {
 
 // TestAStatelessServiceOnACutOffNode is not reported as down while the other node is in standby.
 func TestAStatelessServiceOnACutOffNode(t *testing.T) {
-	for _, b := range Run(1228062151, Options{Length: 3 * time.Minute, Tiebreaker: true}).Breaches {
-		t.Error(b)
+	replayTied(t, 1228062151)
+}
+
+// TestARestoredRecordThatExcludesTheLeader: only the follower can tell that the record is an older copy.
+func TestARestoredRecordThatExcludesTheLeader(t *testing.T) {
+	replayTied(t, 1228230720, 1228231565, 1228232278, 1228232321)
+}
+
+// TestTheStatusOfInterruptedOperations: a migration without quorum, and stops across a daemon restart.
+func TestTheStatusOfInterruptedOperations(t *testing.T) {
+	replayTied(t, 1228231093, 1228231858, 1228232177)
+}
+
+func replayTied(t *testing.T, seeds ...uint64) {
+	for _, seed := range seeds {
+		for _, b := range Run(seed, Options{Length: 3 * time.Minute, Tiebreaker: true}).Breaches {
+			t.Errorf("seed %d: %v", seed, b)
+		}
 	}
 }
