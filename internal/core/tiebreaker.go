@@ -93,6 +93,9 @@ func (c *Core) tiebreakerView() tiebreaker.View {
 	v.Self, v.Voters, v.Steady, v.Applied = c.identity.RaftID, c.raft.Conf().GetVoters(), !c.votersPending(), c.state.Index
 	v.LastIndex, _ = c.raft.Last()
 	v.Take, v.Share, v.Create = v.Active != "" && c.needsTiebreaker(), c.peerHasAll(), c.mayCreateRecord()
+	if m := c.other(); m != nil && c.peer(m.Name).Reachable {
+		v.PeerExcluded = c.peer(m.Name).Packet.Tiebreaker.Excluded
+	}
 	v.Force, v.NewID = c.order != nil && c.order.begun, c.random.id
 	return v
 }

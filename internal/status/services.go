@@ -149,7 +149,7 @@ func (v *View) assumedPresence(uncertain map[string]bool) map[place]cluster.Pres
 	}
 	for _, p := range v.Primitives {
 		for _, i := range p.On {
-			if uncertain[i.Node] || i.Unknown || i.Failed == "stop" || slices.Contains(v.State.AwaitedFor(p.ID), i.Node) {
+			if i.Unknown || i.Failed == "stop" || slices.Contains(v.State.AwaitedFor(p.ID), i.Node) {
 				note(p.ID, i.Node, i.Role == "promoted")
 			}
 		}

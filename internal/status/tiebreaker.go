@@ -30,7 +30,7 @@ func (v *View) tiebreaker() *client.Tiebreaker {
 		if name == v.Node {
 			reach = r.Self
 		}
-		if reach.Excluded && slices.Contains(r.Listed, name) { // It has read something else than this node.
+		if reach.Good && reach.Excluded && slices.Contains(r.Listed, name) { // It has read something else than this node.
 			reach = tiebreaker.Reach{}
 		}
 		t.Nodes = append(t.Nodes, storeAccess(name, reach))

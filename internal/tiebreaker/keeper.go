@@ -129,7 +129,7 @@ func (k *Keeper) follow(v *View) {
 
 // readAnew discards the last reading, and the open request, whose answer would bring it back.
 func (k *Keeper) readAnew() {
-	k.seen, k.invalidAt, k.call, k.answer, k.again = reading{}, 0, nil, nil, true
+	k.seen, k.watching, k.invalidAt, k.call, k.answer, k.again = reading{}, 0, 0, nil, nil, true
 }
 
 // pause is the time between two reads.
@@ -202,10 +202,10 @@ func (k *Keeper) succeed(v *View, c *call) {
 
 func (k *Keeper) excluded(v *View) bool { return v.Active != "" && !k.seen.admits(v) }
 
-// abandoned tells whether the record excludes this leader, and its follower has stopped writing it
-// (T6). The follower may be the only one to know that the record is an older copy.
+// abandoned tells whether neither this leader nor its follower can use the record (T6). The follower
+// may be the only one to know that it is an older copy. The wait covers the delay of its report.
 func (k *Keeper) abandoned(v *View) bool {
-	return v.Create && v.Share && k.seen.invalid == "" && !k.seen.admits(v) && v.Now-max(k.watching, k.changed) >= refreshInterval
+	return v.Create && v.PeerExcluded && k.seen.invalid == "" && !k.seen.admits(v) && v.Now-max(k.watching, k.changed) >= refreshInterval
 }
 
 // read takes the record, and opens the write that follows from it.
@@ -220,7 +220,7 @@ func (k *Keeper) read(v *View, c *call, a *Answer) {
 		k.watching = v.Now
 	}
 	if k.abandoned(v) {
-		k.seen.invalid = "the record listed only the other node, which did not use it"
+		k.seen.invalid = "the record listed only the other node, which could not use it"
 	}
 	if k.seen.invalid == "" || v.Active == "" {
 		k.invalidAt = 0
@@ -236,6 +236,7 @@ func (k *Keeper) read(v *View, c *call, a *Answer) {
 		k.send(v, &call{Request: Request{Action: Check}})
 	case p == none && k.invalidAt > 0 && v.Now-k.invalidAt > 2*refreshInterval:
 		k.fail(k.seen.invalid) // A leader that read the same would have replaced it by now.
+		k.reach.Excluded = true
 	case p == none, p == refresh && !due:
 		k.succeed(v, c)
 	default:

@@ -227,3 +227,24 @@ func TestWhenAStoreIsGivenUp(t *testing.T) {
 		}
 	}
 }
+
+func TestALeaderReplacesARecordThatItsFollowerRejects(t *testing.T) {
+	for name, c := range map[string]struct{ rejects, writes, replaced bool }{
+		"restored":                {rejects: true, replaced: true},
+		"the holder has no store": {},
+		"its report is outdated":  {rejects: true, writes: true},
+	} {
+		a, b := pair()
+		b.Take = true
+		b.round()
+		a.Create, a.PeerExcluded = true, c.rejects
+		for range 4 {
+			if a.round(); c.writes {
+				b.round()
+			}
+		}
+		if id, _ := a.Created(); (id != "") != c.replaced {
+			t.Errorf("%s: the record lists %v", name, a.listed(t))
+		}
+	}
+}

@@ -28,6 +28,8 @@ type View struct {
 	Create bool // it leads with quorum, and may replace a record that is of no use
 	Force  bool // an administrator is forcing quorum on it
 
+	PeerExcluded bool // the other voter reports Reach.Excluded
+
 	NewID func() string
 }
 

@@ -256,8 +256,8 @@ func (w *World) recover() time.Duration {
 	began, tidy, resumed, early := w.now, -tidyEvery, time.Duration(0), false
 	ok := w.until(max(recoveryLimit, w.shape.bound(len(w.hosts)-1), w.shape.bound(len(w.hosts)-2)), 100*time.Millisecond, func() bool {
 		// People look after what failed, and once more when nodes have reported what failed there.
-		if l := w.leader(); l != nil && (w.now-tidy > tidyEvery || early && !l.seesJoining()) {
-			tidy, early = w.now, l.seesJoining()
+		if l := w.leader(); l != nil && (w.now-tidy > tidyEvery || early && !l.awaitsReport()) {
+			tidy, early = w.now, l.awaitsReport()
 			w.ask(l, event.Request{Refresh: &cluster.HistoryForget{}}, func(reply event.Reply) {
 				if reply.Err != nil {
 					tidy = w.now - tidyEvery // they try again
@@ -320,8 +320,8 @@ func (w *World) changing() bool {
 	})
 }
 
-// seesJoining tells whether a member has yet to report, as h's state says.
-func (h *Host) seesJoining() bool {
+// awaitsReport tells whether a member has yet to report, as h's state says.
+func (h *Host) awaitsReport() bool {
 	s := h.daemon.state
 	return s == nil || slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return m.State != cluster.NodeOnline })
 }
