@@ -85,22 +85,27 @@ func (m *migrations) outlast(wait func() error) error {
 // resultTime is how long a source may take to report the figures of a migration that has ended.
 const resultTime = 3 * time.Second
 
-// results returns the migrations that have succeeded since the command began, by resource.
+// results returns the migrations that have succeeded since the command began, by resource. It warns
+// of guests that began one and have left their source without that success.
 func (m *migrations) results(ctx context.Context) map[string]*client.Migrated {
 	done := map[string]*client.Migrated{}
+	var unconfirmed []string
 	collect := func(s *client.Status) (complete bool) {
-		complete = true
+		unconfirmed = nil
 		for _, p := range m.followed(s) {
 			if old := m.before[p.ID]; p.Migrated != nil && slices.Contains(runsOn(old), p.Migrated.Source) && !slices.Contains(runsOn(old), p.Migrated.Target) {
 				done[p.ID] = p.Migrated
 			} else if m.shown[p.ID] != "" && !slices.Equal(runsOn(p), runsOn(old)) {
-				complete = false
+				unconfirmed = append(unconfirmed, p.ID)
 			}
 		}
-		return complete
+		return unconfirmed == nil
 	}
 	if len(m.before) > 0 {
 		_ = waitStatus(ctx, resultTime, collect) // the move does not depend on its figures
+	}
+	for _, id := range unconfirmed {
+		fmt.Fprintf(m.progress, "%s  the source has not confirmed the live migration, so the guest may have rebooted; see 'ha events'\n", id)
 	}
 	return done
 }

@@ -97,6 +97,15 @@ func TestVMRoutine(t *testing.T) {
 	if n := l.fencings(); n > 0 {
 		t.Errorf("%d nodes were fenced", n)
 	}
+	l.run("a move reports the crash of its source", func(l vmLab) {
+		l.ha("resource move mail host2")
+		source, target, before := l.reset(v)
+		l.sh("host1", "ha resource move mail "+target+" >/run/move 2>&1 </dev/null &")
+		l.within("host1", until("grep -q migrating /run/move"))
+		l.must(l.Crash(source))
+		l.restarted(v, before)
+		l.within("host1", until("grep -q 'may have rebooted' /run/move"))
+	})
 	l.run("the test guest notices a second writer", func(l vmLab) {
 		_, other, _ := l.reset(v)
 		l.sh(other, "virsh create "+v.XML)
