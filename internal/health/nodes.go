@@ -133,7 +133,7 @@ func (f *facts) places() (p places) {
 			remedy := "start " + n.Name
 			if n.Reachable {
 				remedy = "wait until " + n.Name + " has joined"
-			} else if m.State == cluster.NodeOffline && m.Reason != cluster.HasLeft && m.Reason != cluster.StoppedWithAll {
+			} else if m.State == cluster.NodeLost || m.State == cluster.NodeOffline && m.Reason != cluster.HasLeft && m.Reason != cluster.StoppedWithAll {
 				remedy = "reconnect or start " + n.Name // it was not fenced, so it may be up
 			}
 			p.missing, p.remedies = append(p.missing, n.Name+" is "+n.State), append(p.remedies, remedy)

@@ -257,7 +257,8 @@ func (m *Model) fence(d *damage, lost []string, failed []string, pair bool) {
 
 // watchdogIsFirst reports whether the wait for a lost node's watchdog ends before its device has
 // fenced it. Such a device may never be measured, but the history shows that it was too slow.
+// The leader may wait longer for several devices, to switch them on again.
 func (m *Model) watchdogIsFirst(n *cluster.Member, p path) bool {
 	tooSlow := func(f cluster.Fencing) bool { return f.Target.Node == n.Name && f.Error == cluster.WatchdogFirst }
-	return CountsOnWatchdog(m.State, n) && (p.Takes > n.WatchdogWait() || p.Basis == Guessed && slices.ContainsFunc(m.State.Fencings, tooSlow))
+	return CountsOnWatchdog(m.State, n) && len(p.Devices) == 1 && (p.Takes > n.WatchdogWait() || p.Basis == Guessed && slices.ContainsFunc(m.State.Fencings, tooSlow))
 }
