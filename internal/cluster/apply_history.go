@@ -71,9 +71,9 @@ func (a *applier) report(c *Report) *Rejection {
 	before := *m
 	m.History = slices.Clone(c.History)
 	for i := range m.History { // a daemon does not know how to stop what was removed
-		m.History[i].Stop = nil
+		m.History[i].Stop, m.History[i].Dependencies = nil, nil
 		if h := before.HistoryOf(m.History[i].ID); h != nil {
-			m.History[i].Stop, m.History[i].Stale = h.Stop, h.Stale && !m.History[i].Active()
+			m.History[i].Stop, m.History[i].Dependencies, m.History[i].Stale = h.Stop, h.Dependencies, h.Stale && !m.History[i].Active()
 		}
 	}
 	slices.SortStableFunc(m.History, func(x, y ResourceHistory) int { return compareText(x.ID, y.ID) })

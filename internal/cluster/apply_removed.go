@@ -8,7 +8,7 @@ import (
 )
 
 // removed keeps how each resource is stopped that a change has removed from the
-// configuration: its time limit, and what follows if it fails. That stands in the histories
+// configuration: its order, its time limit, and what follows if it fails. That stands in the histories
 // of the resource, also where it does not run, since its start may be under way there, and
 // goes with them.
 func (a *applier) removed(old *Config) {
@@ -16,6 +16,7 @@ func (a *applier) removed(old *Config) {
 		return
 	}
 	var references *References
+	var dependencies map[string][]Dependency
 	for i := range a.s.Members {
 		for k := range a.s.Members[i].History {
 			id := ConfiguredID(a.s.Members[i].History[k].ID)
@@ -24,12 +25,15 @@ func (a *applier) removed(old *Config) {
 				continue
 			}
 			if references == nil {
-				references = NewReferences(old)
+				references, dependencies = NewReferences(old), old.dependencies()
 			}
 			if old.IsVM(was) {
 				was = new(old.At(time.Time{}).withVMTimeouts(*was))
 			}
-			a.histories(a.member(a.s.Members[i].Name))[k].Stop = references.stopOf(was)
+			h := &a.histories(a.member(a.s.Members[i].Name))[k]
+			if h.Stop = references.stopOf(was); a.s.FormatInUse() >= FormatStopOrder {
+				h.Dependencies = dependencies[id]
+			}
 		}
 	}
 }

@@ -64,6 +64,7 @@ const (
 	FormatTiebreaker      = 16 // two nodes can have a tie-breaker
 	FormatReloads         = 16 // the reload of a promoted instance is not reported as a promotion
 	FormatWatchdogFencing = 16 // a node that no device fences resets itself
+	FormatStopOrder       = 16 // a removed resource keeps its place in the order of stops
 	FormatGuests          = 16 // containers and virtual machines
 )
 

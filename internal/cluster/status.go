@@ -119,6 +119,8 @@ type ResourceHistory struct {
 	// Stop is how the resource is to be stopped that is not configured any more: as was said
 	// when it was removed (format 3). Nil: nothing was.
 	Stop *Operation `json:"stop,omitempty"`
+	// Dependencies are those that it had when it was removed (format 16).
+	Dependencies []Dependency `json:"dependencies,omitempty"`
 	// Stale: the resource was inactive here, but may have been started by hand since (format 12).
 	Stale bool `json:"stale,omitempty"`
 }

@@ -64,7 +64,8 @@ func (c *causes) servicesUnderWay() map[string]bool {
 		}
 	}
 	change := c.lastChange()
-	justChanged := change != nil && c.Time.Sub(change.Time) < probeTime
+	removing := slices.ContainsFunc(c.OrderedToStop(), func(id string) bool { return c.State.Config.FindResource(id) == nil })
+	justChanged := removing || change != nil && c.Time.Sub(change.Time) < probeTime // probes may wait for a removal
 	for _, p := range c.Primitives {
 		if p.Wanted && (slices.ContainsFunc(p.On, c.beingDrained) || justChanged && !p.Up() && c.awaitsProbe(p)) {
 			add(p.Service)

@@ -239,7 +239,6 @@ func (rn *transition) orderProbes() {
 	}
 	rn.probesBeforeStopFollowers()
 	rn.probesBeforeDependentStops()
-	rn.probesAfterRemovals()
 }
 
 // probesBeforeStopFollowers: what is ordered after a stop is also ordered after

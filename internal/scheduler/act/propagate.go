@@ -27,6 +27,7 @@ func (rn *transition) evaluateOrders() {
 	rn.propagateAll()
 	rn.connectRealStarts()
 	rn.dropInvalid()
+	rn.orderRemovals()
 }
 
 func (rn *transition) propagateAll() {

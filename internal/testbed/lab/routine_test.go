@@ -1,6 +1,7 @@
 package lab_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -88,6 +89,37 @@ systemctl daemon-reload`)
 		labtest.Shell(t, l, "host2", "systemctl is-active app")
 		if status := ha(t, "status"); strings.Contains(status, "FAILED") {
 			t.Error(status)
+		}
+	})
+
+	t.Run("removed resources stop in order", func(t *testing.T) {
+		// Like a mount, the first member cannot stop while the second one runs.
+		const agent = `#!/bin/sh
+me=${0##*/}
+case $1 in
+meta-data) echo "<resource-agent name='$me'><parameters/><actions/></resource-agent>" ;;
+start) touch /run/$me.up ;;
+monitor) [ -e /run/$me.up ] || exit 7 ;;
+stop) if [ $me = user ]; then sleep 1; else [ ! -e /run/user.up ]; fi && rm -f /run/$me.up ;;
+esac
+`
+		for _, host := range l.Nodes() {
+			must(t, l.WriteFile(t.Context(), host, "/run/agent", agent))
+			labtest.Shell(t, l, host, "for a in mount user; do install -D /run/agent /usr/lib/ocf/resource.d/lab/$a; done")
+		}
+		const pair = "resource %[1]q { agent = \"ocf:lab:mount\" }\nresource %[2]q { agent = \"ocf:lab:user\" }\n"
+		for _, tie := range []string{
+			"group \"g\" { members = [%[1]q, %[2]q] }\n",
+			"order \"o\" {\n first = %[1]q\n then = %[2]q\n}\ncolocation \"c\" {\n resource = %[2]q\n with = %[1]q\n score = infinity\n}\n",
+		} {
+			for _, names := range [][2]string{{"fs", "web"}, {"fs2", "web"}, {"fs2", "web2"}, {"fs3", "web3"}} {
+				must(t, apply(fmt.Sprintf(pair+tie, names[0], names[1])))
+				ha(t, "wait; ha wait "+names[1]+" started")
+			}
+			must(t, apply(""))
+			if events := ha(t, "wait; ha events"); strings.Contains(events, " of fs") || strings.Contains(events, " of web") {
+				t.Fatal(events)
+			}
 		}
 	})
 

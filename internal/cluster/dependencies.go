@@ -1,0 +1,80 @@
+package cluster
+
+import (
+	"cmp"
+	"strings"
+
+	"linuxha/internal/settings"
+)
+
+// Dependency says that the primitive Then starts after First, and stops before it.
+type Dependency struct {
+	First string `json:"first"`
+	Then  string `json:"then"`
+}
+
+// dependencies returns the direct ones that groups and symmetrical start orders give each primitive,
+// on either side. Apply stores them, so a change needs a new format.
+func (c *Config) dependencies() map[string][]Dependency {
+	primitives := map[string][]string{} // by any name that a constraint can use
+	all := map[string][]Dependency{}
+	link := func(first, then string) {
+		for _, a := range primitives[first] {
+			for _, b := range primitives[then] {
+				all[a], all[b] = append(all[a], Dependency{a, b}), append(all[b], Dependency{a, b})
+			}
+		}
+	}
+	var walk func(r *Resource)
+	walk = func(r *Resource) {
+		for _, p := range r.Primitives() {
+			primitives[r.ID] = append(primitives[r.ID], p.ID)
+		}
+		if r.Template != "" {
+			primitives[r.Template] = append(primitives[r.Template], r.ID)
+		}
+		for i := range r.Children {
+			if walk(&r.Children[i]); i > 0 && r.Kind == Group {
+				link(r.Children[i-1].ID, r.Children[i].ID)
+			}
+		}
+	}
+	for i := range c.Resources {
+		walk(&c.Resources[i])
+	}
+	for _, tag := range c.Tags {
+		for _, id := range tag.References {
+			primitives[tag.ID] = append(primitives[tag.ID], primitives[id]...)
+		}
+	}
+	for i := range c.Orders {
+		c.Orders[i].eachDependency(link)
+	}
+	return all
+}
+
+func (o *Order) eachDependency(link func(first, then string)) {
+	if !settings.IsTrue(cmp.Or(o.Symmetrical, "true")) || strings.EqualFold(o.Kind, "Serialize") {
+		return
+	}
+	starts := func(action string) bool { return action != "stop" && action != "demote" }
+	if starts(o.FirstAction) && starts(o.ThenAction) {
+		link(o.First, o.Then)
+	}
+	var previous []string
+	for _, set := range o.Sets {
+		if !starts(set.Action) {
+			previous = nil
+			continue
+		}
+		for i, id := range set.Resources {
+			for _, first := range previous {
+				link(first, id)
+			}
+			if i > 0 && settings.IsTrue(cmp.Or(set.Sequential, "true")) {
+				link(set.Resources[i-1], id)
+			}
+		}
+		previous = set.Resources
+	}
+}
