@@ -8,7 +8,7 @@ import (
 // joinOf is who has ordered a Replacement. It is stored, so it must not change.
 func joinOf(node string) string { return "join of " + node }
 
-// Replacement returns the event that records a join by token under a name that the cluster
+// Replacement returns the event that records the join of a new host under a name that the cluster
 // has known before. It is an order, so the chronicle keeps it longer than other events.
 func Replacement(node string) *Event {
 	text := node + " joins again and may be another machine: check that its fence device controls the new host"

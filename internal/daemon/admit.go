@@ -165,6 +165,9 @@ func (d *Daemon) recordReplacement(state *cluster.State, node string) (bool, err
 	known := slices.ContainsFunc(state.Removed, func(r cluster.Removed) bool { return r.Node == node })
 	if m := state.Member(node); m != nil {
 		known = m.Off() || m.State == cluster.NodeLost // otherwise the admission is rejected
+		if _, replaced := state.ProvenFencing(node); known && replaced.After(m.Since) {
+			return true, nil // a host that is refused asks every second
+		}
 	}
 	if !known || len(state.Config.FenceDevices()) == 0 {
 		return false, nil
