@@ -16,12 +16,13 @@ func (a *applier) removed(old *Config) {
 		return
 	}
 	var references *References
-	var dependencies map[string][]Dependency
+	var dependencies dependencyGraph
+	kept := func(id string) bool { return a.s.Config.FindResource(id) != nil }
 	for i := range a.s.Members {
 		for k := range a.s.Members[i].History {
 			id := ConfiguredID(a.s.Members[i].History[k].ID)
 			was := old.FindResource(id)
-			if was == nil || a.s.Config.FindResource(id) != nil {
+			if was == nil || kept(id) {
 				continue
 			}
 			if references == nil {
@@ -32,7 +33,7 @@ func (a *applier) removed(old *Config) {
 			}
 			h := &a.histories(a.member(a.s.Members[i].Name))[k]
 			if h.Stop = references.stopOf(was); a.s.FormatInUse() >= FormatStopOrder {
-				h.Dependencies = dependencies[id]
+				h.Dependencies = dependencies.of(id, kept)
 			}
 		}
 	}

@@ -13,11 +13,37 @@ type Dependency struct {
 	Then  string `json:"then"`
 }
 
-// dependencies returns the direct ones that groups and symmetrical start orders give each primitive,
-// on either side. Apply stores them, so a change needs a new format.
-func (c *Config) dependencies() map[string][]Dependency {
+// dependencyGraph has the direct dependencies of each primitive, on either side.
+type dependencyGraph map[string][]Dependency
+
+// of returns the dependencies of a removed primitive. They extend past the primitives that are kept,
+// because those may have no stop that would pass the order on.
+func (g dependencyGraph) of(id string, kept func(id string) bool) (found []Dependency) {
+	for _, d := range g[id] {
+		if d.Then == id {
+			found = append(found, d)
+		}
+	}
+	seen := map[string]bool{id: true}
+	for queue := []string{id}; len(queue) > 0; queue = queue[1:] {
+		for _, d := range g[queue[0]] {
+			if seen[d.Then] {
+				continue
+			}
+			seen[d.Then], found = true, append(found, Dependency{id, d.Then})
+			if kept(d.Then) {
+				queue = append(queue, d.Then)
+			}
+		}
+	}
+	return found
+}
+
+// dependencies returns those of groups and of orders that apply to stops.
+// Apply stores them, so a change needs a new format.
+func (c *Config) dependencies() dependencyGraph {
 	primitives := map[string][]string{} // by any name that a constraint can use
-	all := map[string][]Dependency{}
+	all := dependencyGraph{}
 	link := func(first, then string) {
 		for _, a := range primitives[first] {
 			for _, b := range primitives[then] {
@@ -54,6 +80,9 @@ func (c *Config) dependencies() map[string][]Dependency {
 }
 
 func (o *Order) eachDependency(link func(first, then string)) {
+	if o.FirstAction == "stop" && cmp.Or(o.ThenAction, "stop") == "stop" {
+		link(o.Then, o.First)
+	}
 	if !settings.IsTrue(cmp.Or(o.Symmetrical, "true")) || strings.EqualFold(o.Kind, "Serialize") {
 		return
 	}

@@ -203,7 +203,7 @@ func (k *Keeper) succeed(v *View, c *call) {
 func (k *Keeper) excluded(v *View) bool { return v.Active != "" && !k.seen.admits(v) }
 
 // abandoned tells whether neither this leader nor its follower can use the record (T6). The follower
-// may be the only one to know that it is an older copy. The wait covers the delay of its report.
+// may be the only one to know that it is an older copy. Its report may predate a recent write.
 func (k *Keeper) abandoned(v *View) bool {
 	return v.Create && v.PeerExcluded && k.seen.invalid == "" && !k.seen.admits(v) && v.Now-max(k.watching, k.changed) >= refreshInterval
 }

@@ -117,9 +117,13 @@ esac
 				ha(t, "wait; ha wait "+names[1]+" started")
 			}
 			must(t, apply(""))
-			if events := ha(t, "wait; ha events"); strings.Contains(events, " of fs") || strings.Contains(events, " of web") {
-				t.Fatal(events)
-			}
+			ha(t, "wait")
+		}
+		must(t, apply(fmt.Sprintf(pair, "fs", "web")+vip+`group "g" { members = ["fs", "vip", "web"] }`))
+		ha(t, "wait; ha wait web started")
+		must(t, apply(vip+`group "g" { members = ["vip"] }`))
+		if events := ha(t, "wait; ha events"); strings.Contains(events, " of fs") || strings.Contains(events, " of web") {
+			t.Error(events)
 		}
 	})
 
