@@ -53,6 +53,9 @@ func (c *Core) takeExecutor() {
 	s.version, s.newest = c.executor.ResultsVersion(), results[len(results)-1].Entry.CallID
 	results = c.withWaits(results)
 	if leader == c.identity.RaftID {
+		if c.missed(c.self, &event.Results{After: after}) { // one came before this node's report was committed
+			results = c.withWaits(c.executor.Results())
+		}
 		// What follows is proposed at once: others' results come with an event that has
 		// the leader's duties done after it, its own come after them.
 		c.results(c.self, results)
