@@ -283,15 +283,19 @@ func (x *Executor) repeated(now event.Time, run *running, result event.Result) {
 	if m.again {
 		m.due = now.Mono
 	}
-	// A failure that was cleared before its recovery is news again, or the resource would count as working.
-	cleared := m.failed && !slices.ContainsFunc(run.resource.history.Operations, func(e cluster.HistoryEntry) bool { return e.Failed() })
-	if m.order == 0 && m.code == result.Code && m.status == result.Status && !cleared {
+	if m.order == 0 && m.code == result.Code && m.status == result.Status && !run.resource.cleared(m) {
 		return
 	}
 	order := m.order
 	m.order, m.code, m.status = 0, result.Code, result.Status
 	x.report(now, order, m.op, result)
 	m.failed = x.results[len(x.results)-1].Entry.Failed()
+}
+
+// cleared tells whether a monitor's failure was cleared before its recovery. It is then news again,
+// or the resource would count as working.
+func (r *resource) cleared(m *recurring) bool {
+	return m.failed && !slices.ContainsFunc(r.history.Operations, func(e cluster.HistoryEntry) bool { return e.Failed() })
 }
 
 // Notice looks at a resource at once: something about it changed by itself.

@@ -139,6 +139,11 @@ func (x *Executor) forgetToo(m *cluster.Member) {
 		r.history.Operations, r.history.Stale = nil, false
 		if h := m.HistoryOf(r.name); h != nil {
 			r.history.Operations, r.history.Stale = h.Operations, h.Stale
+			for _, monitor := range r.recurring {
+				if r.cleared(monitor) {
+					monitor.due = 1 // at once; to Deadline, 0 is never
+				}
+			}
 		}
 	}
 }
