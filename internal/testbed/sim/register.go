@@ -145,7 +145,12 @@ func (w *World) shared() string {
 
 // awaitShared lets the tie-breaker recover, which it does only after it has worked for a while.
 func (w *World) awaitShared() bool {
-	ok := w.until(tiebreaker.RecoverAfter+30*time.Second, 100*time.Millisecond, func() bool { return w.shared() == "" })
+	ok := w.until(tiebreaker.RecoverAfter+30*time.Second, 100*time.Millisecond, func() bool {
+		if l := w.leader(); l != nil && w.healed && w.shape.Tiebreaker && l.daemon.state != nil && l.daemon.state.Config.Tiebreaker == nil {
+			w.ask(l, apply(w.shape.config())) // its removal was committed late, and people undo it
+		}
+		return w.shared() == ""
+	})
 	if !ok && len(w.truth.Breaches) == 0 {
 		w.truth.Stuck(w.now, "%s", w.shared())
 	}

@@ -225,6 +225,12 @@ func TestTheStatusOfInterruptedOperations(t *testing.T) {
 	replayTied(t, 1228231093, 1228231858, 1228232177)
 }
 
+func TestALeaderKeepsAResultFromBeforeItsReport(t *testing.T) { replayTied(t, 1228252807) }
+
+func TestAFailureThatExpiresBeforeItsRecovery(t *testing.T) { replayTied(t, 1228252800) }
+
+func TestTheTiebreakerIsRemovedLate(t *testing.T) { replayTied(t, 1228250667) }
+
 func replayTied(t *testing.T, seeds ...uint64) {
 	for _, seed := range seeds {
 		for _, b := range Run(seed, Options{Length: 3 * time.Minute, Tiebreaker: true}).Breaches {
