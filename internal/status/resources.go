@@ -168,7 +168,7 @@ func (d *resourceReader) readErased(m *cluster.Member) map[string]bool {
 	for _, name := range m.Unsure {
 		id, h := cluster.ConfiguredID(name), m.HistoryOf(name)
 		presence := d.State.Presence(m, id)
-		if presence == cluster.Absent || d.agreed.ServiceOf(id) == nil || h != nil && h.Active() {
+		if presence == cluster.Absent || d.agreed.ServiceOf(id) == nil || h != nil && h.Active() || d.beingUnfenced(m) {
 			continue
 		}
 		i := client.Instance{Node: m.Name, Role: "started", Unknown: d.uncertain[m.Name]}
@@ -181,6 +181,14 @@ func (d *resourceReader) readErased(m *cluster.Member) map[string]bool {
 		presumed[id], d.on[id] = true, append(d.on[id], i)
 	}
 	return presumed
+}
+
+// beingUnfenced tells whether a node's probes wait for its unfencing. What it ran before it was
+// fenced is not presumed to run meanwhile.
+func (v *View) beingUnfenced(m *cluster.Member) bool {
+	return slices.ContainsFunc(v.State.Fencings, func(f cluster.Fencing) bool {
+		return f.Open() && f.Action == cluster.FenceOn && f.Target.Node == m.Name
+	})
 }
 
 // describe fills in out for the last resource of a path, which begins at the top.

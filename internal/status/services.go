@@ -33,7 +33,7 @@ func (v *View) services() (out []client.ServiceStatus) {
 	s, uncertain, unmonitored, members := v.State, v.uncertain(), v.unmonitored(), v.primitivesByService()
 	ending := v.endingPrimitives()
 	known := func(m *cluster.Member, part string) cluster.Presence {
-		if uncertain[m.Name] || ending[place{part, m.Name}] {
+		if uncertain[m.Name] || ending[place{part, m.Name}] || slices.Contains(m.Unsure, part) && v.beingUnfenced(m) {
 			return cluster.Absent
 		}
 		return v.presence(m, part)
@@ -68,11 +68,11 @@ func (v *View) services() (out []client.ServiceStatus) {
 	return out
 }
 
-// cutOff returns the members that a fence device has cut off and left running. They keep their
-// stateless services, and clients may still reach them.
+// cutOff returns the members that are lost, or that a fence device has cut off and left running. They
+// keep their stateless services, and clients may still reach them.
 func cutOff(members []cluster.Member) (nodes []string) {
 	for i := range members {
-		if members[i].Cut {
+		if members[i].Cut || members[i].State == cluster.NodeLost {
 			nodes = append(nodes, members[i].Name)
 		}
 	}

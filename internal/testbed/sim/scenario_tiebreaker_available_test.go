@@ -212,7 +212,7 @@ func TestStorageFencingWithATiebreaker(t *testing.T) {
 
 // TestAStatelessServiceOnACutOffNode is not reported as down while the other node is in standby.
 func TestAStatelessServiceOnACutOffNode(t *testing.T) {
-	replayTied(t, 1228062151)
+	replayTied(t, 1228062151, 1228261139)
 }
 
 // TestARestoredRecordThatExcludesTheLeader: only the follower can tell that the record is an older copy.
@@ -230,6 +230,8 @@ func TestALeaderKeepsAResultFromBeforeItsReport(t *testing.T) { replayTied(t, 12
 func TestAFailureThatExpiresBeforeItsRecovery(t *testing.T) { replayTied(t, 1228252800) }
 
 func TestTheTiebreakerIsRemovedLate(t *testing.T) { replayTied(t, 1228250667) }
+
+func TestTheStatusDuringASlowUnfencing(t *testing.T) { replayTied(t, 1228261510) }
 
 func replayTied(t *testing.T, seeds ...uint64) {
 	for _, seed := range seeds {
