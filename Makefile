@@ -8,7 +8,7 @@ PACKAGES ?= ./...
 # Lab tests form whole clusters; a package may take minutes on a small machine.
 TESTFLAGS ?= -timeout 35m
 
-.PHONY: install package build check formatted test race release-check acceptance conformance web demo demo-web bench bench-postgres bench-guests clean
+.PHONY: install package build check formatted test race release-check seeds acceptance conformance web demo demo-web bench bench-postgres bench-guests clean
 build: # one static binary, bin/ha
 	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/ha ./cmd/ha
 
@@ -46,12 +46,15 @@ race:
 # What is too slow for CI. Each run takes new simulator seeds; a failure prints its seed.
 SEEDS ?= 5000
 release-check: export HA_RELEASE_CHECK = 1
-release-check: build
-	$(MAKE) test TESTFLAGS='-count 1 -timeout 0'
+release-check: # installs first, because the parts can run side by side (-j)
+	scripts/test-deps
+	scripts/test-deps acceptance
+	scripts/test-deps conformance
+	$(MAKE) test acceptance conformance seeds TESTFLAGS='-count 1 -timeout 0'
+
+seeds: build
 	bin/ha sim --minutes 3 --seeds $(SEEDS) --first $$(date +%s)0000
 	bin/ha sim --minutes 3 --seeds $(SEEDS) --first $$(date +%s)0000 --tiebreaker
-	$(MAKE) acceptance
-	$(MAKE) conformance
 
 # The recipes with real services, each fault ROUNDS times; SERVICES selects tests by name.
 ROUNDS   ?= 10
