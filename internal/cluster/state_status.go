@@ -20,7 +20,7 @@ func (s *State) Status(now time.Time) *Status {
 
 		DemotionsKeepDigests: true,
 		SoftBans:             s.softBans(now),
-		StartBans:            append(s.imageBans(), s.duplicateGuestBans()...),
+		StartBans:            slices.Concat(s.imageBans(), s.duplicateGuestBans(), s.renameBans()),
 		PlansDuringProbes:    true,
 
 		RoleChangesEndMonitors: s.FormatInUse() >= FormatRoleMonitors,

@@ -121,6 +121,8 @@ type ResourceHistory struct {
 	Stop *Operation `json:"stop,omitempty"`
 	// Dependencies are those that it had when it was removed (format 16).
 	Dependencies []Dependency `json:"dependencies,omitempty"`
+	// RenamedTo is the resource with the same definition that replaced it (format 16).
+	RenamedTo string `json:"renamed_to,omitempty"`
 	// Stale: the resource was inactive here, but may have been started by hand since (format 12).
 	Stale bool `json:"stale,omitempty"`
 }

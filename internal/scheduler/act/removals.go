@@ -8,6 +8,47 @@ import (
 	"linuxha/internal/scheduler/model"
 )
 
+// strict also holds an action back while the one before it cannot run, as on a node whose daemon restarts.
+const strict = model.RelSeq | model.RelBlock
+
+// afterStop is strict, except for a node that awaits fencing, which may never come.
+func afterStop(stop *model.Action) model.RelKind {
+	if stop.Node == nil || stop.Node.Unclean {
+		return model.RelSeq
+	}
+	return strict
+}
+
+// restartRenamed restarts a resource that was found running under its new name, as happens in
+// maintenance mode. The stop under its former name is going to end the service.
+func (rn *transition) restartRenamed() {
+	rn.eachRename(func(old, r *model.Resource) {
+		if r.Managed && slices.ContainsFunc(old.Active, r.ActiveOn) {
+			because(rn.StartAction(r, r.Assigned, false), cluster.Cause{Redefined: true}, "renamed from "+old.ID)
+		}
+	})
+}
+
+// eachRename visits the removed resources that are to stop, with each instance under their new name.
+func (rn *transition) eachRename(visit func(old, r *model.Resource)) {
+	former := map[string]*model.Resource{}
+	for _, r := range rn.Resources {
+		if r.Removed && r.Managed && !r.IsFence && len(r.Active) > 0 {
+			for _, h := range r.History {
+				former[h.Source.RenamedTo] = r
+			}
+		}
+	}
+	if len(former) == 0 {
+		return
+	}
+	for _, r := range rn.All {
+		if old := former[cluster.ConfiguredID(r.ID)]; old != nil && r.Assigned != nil {
+			visit(old, r)
+		}
+	}
+}
+
 // orderRemovals orders the stops of resources that are no longer configured (SCHEDULER.md 18). It
 // must follow all other relations, so that it can avoid cycles.
 func (rn *transition) orderRemovals() {
@@ -17,7 +58,14 @@ func (rn *transition) orderRemovals() {
 	if rn.Status.RemovalsComeFirst && len(removed) > 0 {
 		rn.keepStopOrder(removed)
 		rn.probesAfterRemovals(removed)
+		rn.eachRename(rn.startAfterFormerName)
 	}
+}
+
+// startAfterFormerName keeps a service from running under two names. Its grants do not, since each
+// name has its own.
+func (rn *transition) startAfterFormerName(old, r *model.Resource) {
+	rn.relateAcyclic(old.ActionsOf(model.TaskStop), r.ActionsOf(model.TaskStart))
 }
 
 // keepStopOrder applies the order that the former configuration had. Otherwise a file system could
@@ -46,7 +94,7 @@ func (rn *transition) relateAcyclic(firsts, thens []*model.Action) {
 	for _, then := range thens {
 		for _, first := range firsts {
 			if !earlier[then] {
-				rn.Relate(first, then, model.RelSeq)
+				rn.Relate(first, then, afterStop(first))
 			}
 		}
 	}
@@ -62,7 +110,7 @@ func (rn *transition) probesAfterRemovals(removed []*model.Resource) {
 			stopped[r.Agent] = rn.GlobalPoint("removed_" + r.ID)
 		}
 		for _, stop := range r.ActionsOf(model.TaskStop) {
-			rn.Relate(stop, stopped[r.Agent], model.RelSeq)
+			rn.Relate(stop, stopped[r.Agent], afterStop(stop))
 		}
 	}
 	earlier := ancestors(slices.Collect(maps.Values(stopped)))
@@ -75,10 +123,12 @@ func (rn *transition) probesAfterRemovals(removed []*model.Resource) {
 		for _, o := range probe.After {
 			if earlier[o.Then] { // a dependent has to stop, whatever the probe finds
 				o.Kind = model.RelNone
+			} else if o.Kind == model.RelSeq && o.Then.Task == model.TaskStart {
+				o.Kind = strict
 			}
 		}
 		point.Optional = false
-		rn.Relate(point, probe, model.RelSeq)
+		rn.Relate(point, probe, strict)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 func (rn *transition) createActions() {
 	rn.createProbes()
 	rn.clearRemovedFailures()
+	rn.restartRenamed()
 	for _, r := range rn.Resources {
 		rn.actionsFor(r)
 	}

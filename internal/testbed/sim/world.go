@@ -234,7 +234,7 @@ func (w *World) show(h *Host, s *cluster.State) {
 	}
 	for i := range s.Grants {
 		g := &s.Grants[i]
-		if len(a.Holders[g.Resource]) > 0 && s.Exclusive(g.Instance) && !w.grantedAsStateless(s, g.Resource) {
+		if len(a.Holders[g.Resource]) > 0 && s.Exclusive(g.Instance) && !w.grantedAsStateless(s, g.Resource) && !w.ofRemovedClone(s, g) {
 			a.Twice = append(a.Twice, g.Resource)
 		}
 		for _, holder := range g.Holders {
@@ -434,4 +434,10 @@ func (h *digest) text(list ...string) {
 			h.numbers(uint64(s[i]))
 		}
 	}
+}
+
+// ofRemovedClone tells whether a grant is of an instance of a clone that is no longer configured. The
+// state takes every unknown resource for exclusive, but these grants last until their stops.
+func (w *World) ofRemovedClone(s *cluster.State, g *cluster.Grant) bool {
+	return w.truth.Declared(g.Resource).Anywhere && s.Config.FindResource(g.Resource) == nil
 }

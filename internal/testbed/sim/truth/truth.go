@@ -123,6 +123,9 @@ func (t *Truth) breach(at time.Duration, rule, format string, args ...any) {
 // Declare makes a service known.
 func (t *Truth) Declare(s Service) { t.services[s.Name] = s }
 
+// Declared returns what was declared of a service.
+func (t *Truth) Declared(name string) Service { return t.services[name] }
+
 // Witness says that nothing may ever run on a host.
 func (t *Truth) Witness(name string) { t.hosts[name] = &host{witness: true} }
 
