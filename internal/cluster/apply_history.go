@@ -71,10 +71,9 @@ func (a *applier) report(c *Report) *Rejection {
 	before := *m
 	m.History = slices.Clone(c.History)
 	for i := range m.History { // a daemon does not know how to stop what was removed
-		h := &m.History[i]
-		h.Stop, h.Dependencies, h.RenamedTo = nil, nil, ""
-		if was := before.HistoryOf(h.ID); was != nil {
-			h.Stop, h.Dependencies, h.RenamedTo, h.Stale = was.Stop, was.Dependencies, was.RenamedTo, was.Stale && !h.Active()
+		m.History[i].Stop, m.History[i].Dependencies = nil, nil
+		if h := before.HistoryOf(m.History[i].ID); h != nil {
+			m.History[i].Stop, m.History[i].Dependencies, m.History[i].Stale = h.Stop, h.Dependencies, h.Stale && !m.History[i].Active()
 		}
 	}
 	slices.SortStableFunc(m.History, func(x, y ResourceHistory) int { return compareText(x.ID, y.ID) })

@@ -17,14 +17,10 @@ func (a *applier) removed(old *Config) {
 	}
 	var references *References
 	var dependencies dependencyGraph
-	renames := a.s.Config.renames(old)
 	kept := func(id string) bool { return a.s.Config.FindResource(id) != nil }
 	for i := range a.s.Members {
 		for k := range a.s.Members[i].History {
 			id := ConfiguredID(a.s.Members[i].History[k].ID)
-			if again := renames[a.s.Members[i].History[k].RenamedTo]; again != "" {
-				a.histories(a.member(a.s.Members[i].Name))[k].RenamedTo = again
-			}
 			was := old.FindResource(id)
 			if was == nil || kept(id) {
 				continue
@@ -37,7 +33,7 @@ func (a *applier) removed(old *Config) {
 			}
 			h := &a.histories(a.member(a.s.Members[i].Name))[k]
 			if h.Stop = references.stopOf(was); a.s.FormatInUse() >= FormatStopOrder {
-				h.Dependencies, h.RenamedTo = dependencies.of(id, kept), renames[id]
+				h.Dependencies = dependencies.of(id, kept)
 			}
 		}
 	}

@@ -27,6 +27,7 @@ func (s *State) Status(now time.Time) *Status {
 		FailuresHoldDependents: true,
 		BlockedInstancesStay:   true,
 		RemovalsComeFirst:      true,
+		Renames:                s.pendingRenames(),
 	}
 	for i := range s.Members {
 		if m := &s.Members[i]; !s.IsWitness(m) {

@@ -24,6 +24,8 @@ type Status struct {
 	BlockedInstancesStay bool `json:"blocked_instances_stay,omitempty"`
 	// RemovalsComeFirst: in native clusters a new resource waits for the stop of what may be its former name.
 	RemovalsComeFirst bool `json:"removals_come_first,omitempty"`
+	// Renames has the new names of the removed primitives that may still be active.
+	Renames map[string]string `json:"renames,omitempty"`
 
 	Nodes   []NodeStatus   `json:"nodes,omitempty"`
 	Tickets []TicketStatus `json:"tickets,omitempty"`
@@ -121,8 +123,6 @@ type ResourceHistory struct {
 	Stop *Operation `json:"stop,omitempty"`
 	// Dependencies are those that it had when it was removed (format 16).
 	Dependencies []Dependency `json:"dependencies,omitempty"`
-	// RenamedTo is the resource with the same definition that replaced it (format 16).
-	RenamedTo string `json:"renamed_to,omitempty"`
 	// Stale: the resource was inactive here, but may have been started by hand since (format 12).
 	Stale bool `json:"stale,omitempty"`
 }

@@ -31,20 +31,20 @@ func (rn *transition) restartRenamed() {
 
 // eachRename visits the removed resources that are to stop, with each instance under their new name.
 func (rn *transition) eachRename(visit func(old, r *model.Resource)) {
-	former := map[string]*model.Resource{}
-	for _, r := range rn.Resources {
-		if r.Removed && r.Managed && !r.IsFence && len(r.Active) > 0 {
-			for _, h := range r.History {
-				former[h.Source.RenamedTo] = r
-			}
-		}
-	}
-	if len(former) == 0 {
+	if len(rn.Status.Renames) == 0 {
 		return
 	}
+	former := map[string][]*model.Resource{}
+	for _, r := range rn.Resources {
+		if name := rn.Status.Renames[cluster.ConfiguredID(r.ID)]; name != "" && r.Managed {
+			former[name] = append(former[name], r)
+		}
+	}
 	for _, r := range rn.All {
-		if old := former[cluster.ConfiguredID(r.ID)]; old != nil && r.Assigned != nil {
-			visit(old, r)
+		for _, old := range former[cluster.ConfiguredID(r.ID)] {
+			if r.Assigned != nil {
+				visit(old, r)
+			}
 		}
 	}
 }

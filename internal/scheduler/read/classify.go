@@ -171,7 +171,7 @@ func (u *historyReader) hardError(e *event, expired bool) {
 // pending takes in an operation in flight.
 func (u *historyReader) pending(e *event) {
 	r := u.resource
-	if e.UnderWay {
+	if e.UnderWay && (!r.Removed || r.RemovedInstance) { // a removed resource needs a stop that others can wait for
 		// It is planned as if it were still to be done, in the same place: so what has to
 		// come after it waits, and whoever is to be told of it is told.
 		r.UnderWay, r.PendingTask, r.PendingNode = true, e.Operation, u.node

@@ -180,7 +180,7 @@ func (a *agents) run(op event.Operation) {
 		return
 	}
 	a.plan(op.Timeout, func() {
-		if op.Action == "start" && w.chance(0.5) {
+		if op.Action == "start" && w.chance(0.5) && !r.ended {
 			a.effect(op, agentWell, r.peer) // it had done it, and then hung
 		}
 		r.result = event.Result{Code: 1, Status: 2, Reason: "timed out"}

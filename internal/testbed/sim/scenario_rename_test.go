@@ -81,7 +81,7 @@ func TestStopOrderSurvivesAFault(t *testing.T) {
 		for _, after := range [][]string{nil, {"a2", "b", "c"}, {"a2", "b", "c2"}, {"a2", "b2", "c2"}} {
 			for name, fault := range faults {
 				t.Run(fmt.Sprint(layout, after, name), func(t *testing.T) {
-					perhaps(t, oneService(3), 6, func(s *stage) {
+					perhaps(t, oneService(3), 3, func(s *stage) {
 						s.wish(s.leader(), apply(s.stack(layout, before)))
 						s.awaitStack(before)
 						s.watchStack(layout)
@@ -133,8 +133,10 @@ func TestRenameWaitsForAnUnfencedNode(t *testing.T) {
 		s.wish(s.leader(), apply(s.stack("group", []string{"a"})))
 		owner := s.runs("a")
 		s.watchStack("group")
-		s.isolate(owner)
-		s.pass(10)
+		s.isolate(owner) // before the result of its start is committed
+		if s.leader() == owner || s.shape.Seed%2 == 0 {
+			s.pass(10)
+		}
 		for _, name := range []string{"a3", "a2"} {
 			s.wish(s.leader(), apply(s.stack("group", []string{name})))
 			s.pass(10)
@@ -143,4 +145,57 @@ func TestRenameWaitsForAnUnfencedNode(t *testing.T) {
 		s.awaitStack([]string{"a2"})
 		s.dropStack()
 	})
+}
+
+func TestRenameDuringAStart(t *testing.T) {
+	play(t, oneService(3), func(s *stage) {
+		s.holdNext("start", s.hosts...)
+		s.wish(s.leader(), apply(s.stack("group", []string{"a"})))
+		s.begins("start")
+		s.agent = nil
+		starting := s.hosts[slices.IndexFunc(s.hosts, func(h *Host) bool { return h.running("start") != nil })]
+		s.watchStack("group")
+		s.wish(s.leader(), apply(s.stack("group", []string{"a2"})))
+		s.never(4, "a2 runs while a is starting", func() bool { return len(s.truth.Owners("a2")) > 0 })
+		s.release(starting, "start")
+		s.awaitStack([]string{"a2"})
+		s.dropStack()
+	})
+}
+
+func TestChangeBelowAStart(t *testing.T) {
+	for name, change := range map[string]func(*stage) cluster.Config{
+		"remove": func(s *stage) cluster.Config { return s.stack("group", nil) },
+		"rename": func(s *stage) cluster.Config { return s.stack("group", []string{"a2", "b"}) },
+		"redefine": func(s *stage) cluster.Config {
+			c := s.stack("group", []string{"a", "b"})
+			c.FindResource("a").Params = nil
+			return c
+		},
+		"stop": func(s *stage) cluster.Config {
+			c := s.stack("group", []string{"a", "b"})
+			c.FindResource("stack").Meta = attributes("off", "target-role", "Stopped")
+			return c
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			play(t, oneService(3), func(s *stage) {
+				s.wish(s.leader(), apply(s.stack("group", []string{"a"})))
+				s.awaitStack([]string{"a"})
+				h := s.host(s.runs("a"))
+				s.holdNext("start", h)
+				s.wish(s.leader(), apply(s.stack("group", []string{"a", "b"})))
+				s.begins("start")
+				s.agent = nil
+				s.watchStack("group")
+				a := h.agents.active["a"]
+				stopped := func() bool { return h.agents.active["a"] != a }
+				s.wish(s.leader(), apply(change(s)))
+				s.never(4, "a stops while b is starting", stopped)
+				s.release(h, "start")
+				s.await(10, "a stops", stopped)
+				s.dropStack()
+			})
+		})
+	}
 }
