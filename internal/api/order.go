@@ -89,6 +89,7 @@ func (s *server) env(ctx context.Context) ops.Env {
 
 func (s *server) checker(ctx context.Context, state *cluster.State) ops.Checker {
 	return ops.Checker{
+		Now:   time.Now(),
 		State: state, Restores: client.IsRestoring(ctx),
 		Ask:       func(cfg *cluster.Config, uses []config.Use) []config.Problem { return s.ask(ctx, state, cfg, uses) },
 		Resolve:   s.resolver(ctx, state),

@@ -319,7 +319,7 @@ func (a *applier) config(c *ConfigChange) *Rejection {
 	a.reclassify(&old, agreed)
 	a.redefined(&old)
 	a.removed(&old)
-	a.renamed(&old)
+	a.noteRemovals(&old)
 	a.beginRollouts(&old, agreed)
 	a.trimOutbox()
 	text := configChanged

@@ -1,87 +1,94 @@
 package cluster
 
-import (
-	"cmp"
-	"fmt"
-	"slices"
-)
+import "slices"
 
-// renamed notes the new name in the grants of a renamed resource, which last as long as it may run.
-func (a *applier) renamed(old *Config) {
+// BanFormerName is the cause of a StartBan, as 'ha explain' shows it.
+const BanFormerName = "former name on an absent node"
+
+// Removal is what a grant knows of its resource once that is no longer configured.
+type Removal struct {
+	Definition string `json:"definition"`           // digest of its agent and parameters
+	RenamedTo  string `json:"renamed_to,omitempty"` // a resource with that definition that was added since
+}
+
+// noteRemovals updates the grants after a change from the configuration old.
+func (a *applier) noteRemovals(old *Config) {
 	if a.s.FormatInUse() < FormatStopOrder {
 		return
 	}
-	renames := a.s.Config.renames(old)
+	removals := RemovalsOf(a.s.Grants, old, &a.s.Config)
 	for i, g := range a.s.Grants {
-		name := cmp.Or(renames[g.Resource], renames[g.RenamedTo], g.RenamedTo)
-		if a.s.Config.FindResource(g.Resource) != nil {
-			name = ""
-		}
-		if name != g.RenamedTo {
-			a.grants()[i].RenamedTo = name
+		if removals[g.Resource] != g.Removal {
+			a.grants()[i].Removal = removals[g.Resource]
 		}
 	}
 }
 
+// RemovalsOf returns the removal of each granted resource that next lacks. Apply stores the
+// result, so a change needs a new format.
+func RemovalsOf(grants []Grant, old, next *Config) map[string]Removal {
+	added := map[string][]string{} // by definition
+	for i := range next.Resources {
+		for _, r := range next.Resources[i].Primitives() {
+			if old.FindResource(r.ID) == nil && !r.Agent.IsFence() {
+				definition := next.definitionOf(r)
+				added[definition] = append(added[definition], r.ID)
+			}
+		}
+	}
+	removals := map[string]Removal{}
+	for _, g := range grants {
+		if _, seen := removals[g.Resource]; seen || next.FindResource(g.Resource) != nil {
+			continue
+		}
+		r := g.Removal
+		if was := old.FindResource(g.Resource); was != nil {
+			r = Removal{Definition: old.definitionOf(was)}
+		}
+		if ids := added[r.Definition]; len(ids) > 0 && next.FindResource(r.RenamedTo) == nil {
+			r.RenamedTo, added[r.Definition] = ids[0], append(ids[1:], ids[0]) // several former names can share one
+		}
+		removals[g.Resource] = r
+	}
+	return removals
+}
+
+func (c *Config) definitionOf(r *Resource) string {
+	agent, params := c.FenceParams(r)
+	slices.SortFunc(params, func(a, b NVPair) int { return compareText(a.Name, b.Name) })
+	return FenceDigest(agent, params)
+}
+
 func (s *State) pendingRenames() (renames map[string]string) {
 	for i := range s.Grants {
-		if g := &s.Grants[i]; g.RenamedTo != "" {
+		if g := &s.Grants[i]; g.Removal.RenamedTo != "" {
 			if renames == nil {
 				renames = map[string]string{}
 			}
-			renames[g.Resource] = g.RenamedTo
+			renames[g.Resource] = g.Removal.RenamedTo
 		}
 	}
 	return renames
 }
 
-// renames maps each primitive that c no longer has to a new one with the same agent and parameters.
-// Apply stores the result, so a change needs a new format.
-func (c *Config) renames(old *Config) map[string]string {
-	renamed, added := map[string]string{}, c.definitionsNotIn(old)
-	for definition, removed := range old.definitionsNotIn(c) {
-		for i := range min(len(removed), len(added[definition])) {
-			renamed[removed[i]] = added[definition][i]
+// BlocksRename returns the absent holder of g that keeps its resource from starting under a new name, or "".
+func (s *State) BlocksRename(g *Grant, name string) string {
+	if name == "" || !s.Exclusive(name) && g.Role != GrantPromoted {
+		return ""
+	}
+	for _, h := range g.Holders {
+		if m := s.Member(h.Node); m != nil && (m.State == NodeLost || m.Detached) {
+			return m.Name
 		}
 	}
-	return renamed
+	return ""
 }
 
-// definitionsNotIn lists the primitives that other lacks, by their agent and parameters.
-func (c *Config) definitionsNotIn(other *Config) map[string][]string {
-	ids := map[string][]string{}
-	for i := range c.Resources {
-		for _, r := range c.Resources[i].Primitives() {
-			if other.FindResource(r.ID) != nil || r.Agent.IsFence() {
-				continue
-			}
-			agent, params := c.FenceParams(r)
-			var pairs []string
-			for _, p := range params {
-				pairs = append(pairs, p.Name+"="+cmp.Or(p.File, p.Value))
-			}
-			slices.Sort(pairs)
-			definition := fmt.Sprintf("%v %q", agent, pairs)
-			ids[definition] = append(ids[definition], r.ID)
-		}
-	}
-	return ids
-}
-
-// BanFormerName is the cause of a StartBan, as 'ha explain' shows it.
-const BanFormerName = "former name on an absent node"
-
-// renameBans keeps a resource from starting while an absent node may run it under its former name.
 func (s *State) renameBans() (bans []StartBan) {
-	away := func(h Incarnation) bool {
-		m := s.Member(h.Node)
-		return m != nil && (m.State == NodeLost || m.Detached)
-	}
 	for i := range s.Grants {
-		g := &s.Grants[i]
-		if g.RenamedTo != "" && slices.ContainsFunc(g.Holders, away) && (s.Exclusive(g.RenamedTo) || g.Role == GrantPromoted) {
+		if g := &s.Grants[i]; s.BlocksRename(g, g.Removal.RenamedTo) != "" {
 			for k := range s.Members {
-				bans = append(bans, StartBan{Resource: g.RenamedTo, Node: s.Members[k].Name, Cause: BanFormerName})
+				bans = append(bans, StartBan{Resource: g.Removal.RenamedTo, Node: s.Members[k].Name, Cause: BanFormerName})
 			}
 		}
 	}

@@ -157,8 +157,8 @@ type Grant struct {
 	Holders  []Incarnation `json:"holders"` // one, or source and target of a migration
 	// WasStateless: it dates from before its resource ceased to be stateless.
 	WasStateless bool `json:"was_stateless,omitempty"`
-	// RenamedTo is the resource with the same definition that has replaced this one (format 16).
-	RenamedTo string `json:"renamed_to,omitempty"`
+	// Removal is set once its resource is no longer configured (format 16).
+	Removal Removal `json:"removal,omitzero"`
 }
 
 // FencingAction is what fence devices do to a node.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -29,6 +30,7 @@ func Invalid(wrong []config.Problem) *client.Invalid {
 // Checker checks configurations against a state.
 type Checker struct {
 	State *cluster.State
+	Now   time.Time
 	// Restores: the configuration was in force before, so an unsafe fence device in it is only a remark.
 	Restores bool
 	// Ask has the nodes check the agents that they would run.
@@ -109,6 +111,7 @@ func (k Checker) Check(cfg *cluster.Config, remarked bool) (wrong, remarks []con
 		}
 		take(p, slices.Contains(running, p))
 	}
+	wrong = append(wrong, renameProblems(state, cfg, k.Now)...)
 	for _, p := range config.CheckFenceDevices(cfg, state.Members) {
 		if k.Restores || !addsUnsafeDevice(state, cfg, strings.TrimPrefix(p.At, "fence_device ")) {
 			p.Text, p.Remark = "it is unsafe and is never used: "+p.Text, true

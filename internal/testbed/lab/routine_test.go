@@ -121,6 +121,11 @@ esac
 		}
 		must(t, apply(fmt.Sprintf(pair, "fs", "web")+vip+`group "g" { members = ["fs", "vip", "web"] }`))
 		ha(t, "wait; ha wait web started")
+		ha(t, "resource maintenance g")
+		if err := apply(fmt.Sprintf(pair, "fs2", "web") + vip + `group "g" { members = ["fs2", "vip", "web"] }`); err == nil || !strings.Contains(err.Error(), "first run: ha resource ready g") {
+			t.Fatalf("a rename in maintenance: %v", err)
+		}
+		ha(t, "resource ready g; ha wait")
 		must(t, apply(vip+`group "g" { members = ["vip"] }`))
 		if events := ha(t, "wait; ha events"); strings.Contains(events, " of fs") || strings.Contains(events, " of web") {
 			t.Error(events)

@@ -137,8 +137,8 @@ func TestRenameWaitsForAnUnfencedNode(t *testing.T) {
 		if s.leader() == owner || s.shape.Seed%2 == 0 {
 			s.pass(10)
 		}
-		for _, name := range []string{"a3", "a2"} {
-			s.wish(s.leader(), apply(s.stack("group", []string{name})))
+		for _, names := range [][]string{{"a3"}, nil, {"a2"}} {
+			s.wish(s.leader(), apply(s.stack("group", names)))
 			s.pass(10)
 		}
 		s.heal(owner)
