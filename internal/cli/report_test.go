@@ -15,8 +15,12 @@ import (
 func TestAReportHasNoDigests(t *testing.T) {
 	r := &supportReport{files: map[string]string{}, values: map[string]any{}}
 	r.addJSON("events.json", []cluster.Event{{Text: "the device lies", Details: map[string]string{cluster.Belied: "0123abcd"}}}, nil)
+	r.addJSON("grants.json", []cluster.Grant{{Removal: cluster.Removal{Definition: "0123abcd", RenamedTo: "db2"}}}, nil)
 	if _, err := r.archive(t.Context(), "report"); err != nil {
 		t.Fatal(err)
+	}
+	if text := r.files["grants.json"]; !strings.Contains(text, "db2") || strings.Contains(text, "0123abcd") {
+		t.Error(text)
 	}
 	if text := r.files["events.json"]; !strings.Contains(text, "the device lies") || strings.Contains(text, "0123abcd") {
 		t.Error(text)

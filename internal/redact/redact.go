@@ -195,6 +195,8 @@ func Drop(part any) {
 		x.OpDigest, x.RestartDigest, x.SecureDigest = "", "", ""
 	case *cluster.DeviceState:
 		x.Digest = ""
+	case *cluster.Removal:
+		x.Definition = ""
 	case *cluster.FailedDevice:
 		x.Digest = ""
 	case *cluster.Event:
