@@ -39,6 +39,19 @@ func (g dependencyGraph) of(id string, kept func(id string) bool) (found []Depen
 	return found
 }
 
+// Dependents returns a lookup of the primitives that stop before a given one, directly or not.
+func (c *Config) Dependents() func(id string) []string {
+	graph := c.dependencies()
+	return func(id string) (ids []string) {
+		for _, d := range graph.of(id, func(string) bool { return true }) {
+			if d.First == id {
+				ids = append(ids, d.Then)
+			}
+		}
+		return ids
+	}
+}
+
 // dependencies returns those of groups and of orders that apply to stops.
 // Apply stores them, so a change needs a new format.
 func (c *Config) dependencies() dependencyGraph {

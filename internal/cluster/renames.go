@@ -28,13 +28,9 @@ func (a *applier) noteRemovals(old *Config) {
 // result, so a change needs a new format.
 func RemovalsOf(grants []Grant, old, next *Config) map[string]Removal {
 	added := map[string][]string{} // by definition
-	for i := range next.Resources {
-		for _, r := range next.Resources[i].Primitives() {
-			if old.FindResource(r.ID) == nil && !r.Agent.IsFence() {
-				definition := next.definitionOf(r)
-				added[definition] = append(added[definition], r.ID)
-			}
-		}
+	for _, r := range next.AddedSince(old) {
+		definition := next.definitionOf(r)
+		added[definition] = append(added[definition], r.ID)
 	}
 	removals := map[string]Removal{}
 	for _, g := range grants {
@@ -51,6 +47,18 @@ func RemovalsOf(grants []Grant, old, next *Config) map[string]Removal {
 		removals[g.Resource] = r
 	}
 	return removals
+}
+
+// AddedSince returns the primitives that old lacks, without fence devices.
+func (c *Config) AddedSince(old *Config) (added []*Resource) {
+	for i := range c.Resources {
+		for _, r := range c.Resources[i].Primitives() {
+			if old.FindResource(r.ID) == nil && !r.Agent.IsFence() {
+				added = append(added, r)
+			}
+		}
+	}
+	return added
 }
 
 func (c *Config) definitionOf(r *Resource) string {

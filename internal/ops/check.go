@@ -111,7 +111,9 @@ func (k Checker) Check(cfg *cluster.Config, remarked bool) (wrong, remarks []con
 		}
 		take(p, slices.Contains(running, p))
 	}
-	wrong = append(wrong, renameProblems(state, cfg, k.Now)...)
+	for _, p := range renameProblems(state, cfg, k.Now) {
+		take(p, false)
+	}
 	for _, p := range config.CheckFenceDevices(cfg, state.Members) {
 		if k.Restores || !addsUnsafeDevice(state, cfg, strings.TrimPrefix(p.At, "fence_device ")) {
 			p.Text, p.Remark = "it is unsafe and is never used: "+p.Text, true

@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,34 +12,70 @@ import (
 )
 
 // renameProblems rejects the renames whose restart the cluster could not complete. The former
-// name would stop below its dependents, or those would stop and stay down.
+// name would stop below its dependents, or those would stop and stay down. A new resource with
+// the same agent but other parameters may be a rename too.
 func renameProblems(s *cluster.State, cfg *cluster.Config, now time.Time) (problems []config.Problem) {
 	if !cfg.At(now).Cluster().StopRemoved {
 		return nil
 	}
 	next := s.WithConfig(*cfg)
-	removals := cluster.RemovalsOf(s.Grants, &s.Config, &next.Config)
-	alone := map[string]*cluster.LeftAlone{}
+	removals, added := cluster.RemovalsOf(s.Grants, &s.Config, &next.Config), addedByAgent(&s.Config, &next.Config)
+	if len(removals) == 0 || len(added) == 0 {
+		return nil
+	}
+	alone, dependents, reported := leftAlone(now, next, s), s.Config.Dependents(), map[string]bool{}
 	for _, g := range s.Grants {
-		name, node := removals[g.Resource].RenamedTo, g.Holders[0].Node
+		removal, removed := removals[g.Resource]
+		if !removed || reported[g.Resource] {
+			continue
+		}
+		name, exact := removal.RenamedTo, removal.RenamedTo != ""
+		if h := s.Member(g.Holders[0].Node).HistoryOf(g.Resource); h != nil {
+			name = cmp.Or(name, added[h.Agent])
+		}
 		if name == "" || name == g.Removal.RenamedTo {
 			continue
 		}
-		if alone[node] == nil {
-			alone[node] = s.LeftAlone(node, now)
+		restarted := slices.DeleteFunc(dependents(g.Resource), func(id string) bool { return next.Config.FindResource(id) == nil })
+		if exact || len(restarted) > 0 {
+			restarted = slices.Insert(restarted, 0, g.Resource)
 		}
 		p := config.Problem{At: "resource " + name}
-		if absent := next.BlocksRename(&g, name); absent != "" {
-			p.Text = fmt.Sprintf("it has the agent and parameters of %s, which may still run on %s", g.Resource, absent)
+		if i := slices.IndexFunc(restarted, func(id string) bool { return alone[id] != nil }); i >= 0 {
+			held := alone[restarted[i]]
+			p.Text = fmt.Sprintf("replacing %s needs a restart, but %s is unmanaged or in maintenance on %s", g.Resource, restarted[i], held.Node)
+			p.Hint = "keep the name, or first run: " + strings.Join(held.Undo, ", ")
+		} else if absent := next.BlocksRename(&g, name); absent != "" {
+			p.Text, p.Remark = fmt.Sprintf("if it is the same service as %s, it could run twice: that may still run on %s", g.Resource, absent), !exact
 			p.Hint = fmt.Sprintf("wait until %s is online or fenced; if it is powered off, run 'ha fence confirm %[1]s'", absent)
-		} else if slices.Contains(alone[node].Instances, g.Instance) {
-			p.Text = fmt.Sprintf("renaming %s needs a restart, but it is unmanaged or in maintenance on %s", g.Resource, node)
-			p.Hint = "keep the name, or first run: " + strings.Join(alone[node].Undo, ", ")
 		} else {
 			continue
 		}
-		problems = append(problems, p)
-		delete(removals, g.Resource) // one problem for all instances
+		problems, reported[g.Resource] = append(problems, p), true
 	}
 	return problems
+}
+
+// addedByAgent returns the first primitive of each agent that old lacks.
+func addedByAgent(old, next *cluster.Config) map[cluster.Agent]string {
+	added := map[cluster.Agent]string{}
+	for _, r := range next.AddedSince(old) {
+		agent, _ := next.FenceParams(r)
+		added[agent] = cmp.Or(added[agent], r.ID)
+	}
+	return added
+}
+
+// leftAlone returns the active primitives that are unmanaged or in maintenance in any of the states.
+func leftAlone(now time.Time, states ...*cluster.State) map[string]*cluster.LeftAlone {
+	found := map[string]*cluster.LeftAlone{}
+	for _, s := range states {
+		for i := range s.Members {
+			alone := s.LeftAlone(s.Members[i].Name, now)
+			for _, instance := range alone.Instances {
+				found[cluster.ConfiguredID(instance)] = alone
+			}
+		}
+	}
+	return found
 }
