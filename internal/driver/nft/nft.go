@@ -28,7 +28,14 @@ const patience = 10 * time.Second
 var ErrNoProgram = errors.New("the program nft is not installed")
 
 // Install creates or replaces a table. To change its link, remove it first.
-func Install(r *Rules) error { return run(r.script()) }
+func Install(r *Rules) error {
+	if err := run(r.script()); err != nil || !r.Forgets {
+		return err
+	}
+	// The sets are emptied only once no rule reads them. During a flush, a rule still finds an element
+	// but fails to delete it, so this node would take over a peer's connection that reuses the port.
+	return run(fmt.Sprintf("flush set netdev %s recent\nflush set netdev %[1]s opening\n", tableOf(r.Address)))
+}
 
 // Check returns why this host could not install a table for an address. It changes nothing.
 func Check(address netip.Addr) error {

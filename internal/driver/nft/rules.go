@@ -71,9 +71,6 @@ func (r *Rules) script() string {
 	set := fmt.Sprintf("type %s . inet_service . inet_service; size %d; flags dynamic", addressType, maxFlows)
 	for _, name := range []string{"recent", "opening"} { // opening: the client has sent only a SYN
 		line("add set %s %s { %s, timeout; timeout %ds; }", table, name, set, Memory/time.Second)
-		if r.Forgets {
-			line("flush set %s %s", table, name)
-		}
 	}
 	line("add set %s kept { %s; }\nflush set %[1]s kept", table, set)
 	if kept := r.Kept[:min(len(r.Kept), maxFlows/2)]; len(kept) > 0 {
@@ -111,9 +108,12 @@ func (r *Rules) script() string {
 		}
 		return target(route.Next, "visit", "take")
 	}), "drop") // a lookup can miss while the rules are replaced; the local stack would reset the connection
-	if r.Accepts {
+	switch {
+	case r.Forgets:
+		chain("here", "goto pass")
+	case r.Accepts:
 		chain("here", syn+" goto take")
-	} else {
+	default:
 		// A retransmitted SYN must stay here, or two servers would answer it. Any other SYN of a known
 		// connection means that the client reuses its port.
 		chain("here", syn+" "+flow+" @opening goto take", fmt.Sprintf("%s delete @recent { %s } delete @kept { %[2]s } goto pass", syn, flow))
