@@ -46,6 +46,14 @@ func (s *State) rolls(v *Service) bool {
 	return s.FormatInUse() >= FormatBalancer && v != nil && v.Kind == Clone && !v.Promotable && !s.Exclusive(v.Parts[0])
 }
 
+// RollsAt returns the node whose turn it is in a rolling restart of a service, or "".
+func (s *State) RollsAt(v *Service) string {
+	if x := s.restartOf(v); x != nil && x.Rolling != nil {
+		return x.Node
+	}
+	return ""
+}
+
 // replicasFirst returns the order for a replicated resource. The primary's turn is the one
 // switchover. It returns nil without a primary, or if no other instance may ever take its place.
 func (s *State) replicasFirst(id string) []string {

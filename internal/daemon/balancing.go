@@ -82,6 +82,13 @@ func (b *balancing) goals() (goals []balancer.Goal, known bool) {
 				g.Peers[m.Name] = status.Backend(state, local, m, c.ID, age < 2*state.Config.Detection.Resolve().DeadTime)
 			}
 		}
+		// Packets keep visiting a node whose instance restarts. A table without it could take effect
+		// after it has accepted new connections, and would reset them.
+		node := state.RollsAt(served)
+		if p := g.Peers[node]; p.State == cluster.BackendIdle && !p.Gone {
+			p.State = cluster.BackendDraining
+			g.Peers[node] = p
+		}
 		goals = append(goals, g)
 	}
 	return goals, true

@@ -190,6 +190,21 @@ func TestBalancerNamesAClosedPort(t *testing.T) {
 	s.servedBy(allThree...)
 }
 
+// A table that skips a peer takes effect on the holder only when that peer serves again.
+func TestBalancerRestartsBehindASlowHolder(t *testing.T) {
+	releaseCheckOnly(t)
+	s := upSite(t, front4)
+	s.configure("fence", lab.BalanceParams)
+	s.servedBy(allThree...)
+	must(t, s.lab.WriteFile(t.Context(), s.holder(), "/root/slow", `#!/bin/bash
+rules=$(cat) delay=1
+[[ $rules = flush* || $rules = *'goto visit0'* && $rules = *'goto visit1'* ]] && delay=0
+sleep $delay; /root/nft "$@" <<<"$rules" && sleep $delay
+`))
+	s.sh(s.holder(), fmt.Sprintf("cp %s /root/nft; chmod +x /root/slow; mount --bind /root/slow %[1]s", lab.NftProgram))
+	s.losesNothing("rolling restarts", func() { s.sh("host1", "ha resource restart front; ha resource restart front") })
+}
+
 func TestBalancerWithoutNft(t *testing.T) {
 	releaseCheckOnly(t)
 	s := upSite(t, front4)
