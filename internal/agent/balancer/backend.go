@@ -51,6 +51,7 @@ type backend struct {
 	rules            nft.Rules
 	examined, pruned time.Time
 
+	stop    time.Time  // when that of its instance began; zero without one
 	awaited []nft.Flow // by the drain
 	until   time.Time
 }
@@ -65,8 +66,8 @@ type layout struct {
 }
 
 // sync makes the host agree with a goal, and returns what the other nodes should know.
-func (b *backend) sync(g Goal) cluster.Backend {
-	b.goal = g
+func (b *backend) sync(g Goal, stop time.Time) cluster.Backend {
+	b.goal, b.stop = g, stop
 	due := time.Since(b.examined) >= hostPoll
 	if b.err != nil && !due {
 		return b.report
@@ -109,7 +110,7 @@ func (b *backend) watchPorts(due bool) {
 }
 
 func (b *backend) wantedState() cluster.BackendState {
-	stopping := !b.set.stopOf(b.goal.Serves).IsZero()
+	stopping := !b.stop.IsZero()
 	switch g := b.goal; {
 	case g.CutOff:
 		return cluster.BackendIdle
@@ -161,7 +162,7 @@ func (b *backend) apply(due bool) (err error) {
 	case b.state != cluster.BackendDraining:
 		b.awaited = nil
 	case before != cluster.BackendDraining:
-		b.until = b.set.stopOf(g.Serves).Add(g.Drain)
+		b.until = b.stop.Add(g.Drain)
 		b.awaited, err = connections(g.Balancer)
 	case len(b.awaited) > 0:
 		b.awaited = stillOpen(g.Balancer, b.awaited)

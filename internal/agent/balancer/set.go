@@ -98,6 +98,8 @@ func (s *Set) Backends() (map[string]cluster.Backend, bool) {
 func (s *Set) Sync() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	// This is read first: a stop that ends in between must not make its instance look like a serving one.
+	stops := s.stopsByClone()
 	goals, known := s.o.Goals()
 	if !known {
 		return false
@@ -114,7 +116,7 @@ func (s *Set) Sync() bool {
 		if b == nil || b.goal.Address != g.Address {
 			b = &backend{set: s}
 		}
-		backends[g.ID], report[g.ID] = b, b.sync(g)
+		backends[g.ID], report[g.ID] = b, b.sync(g, stops[g.Serves])
 	}
 	s.backends = backends
 	s.reportMu.Lock()
@@ -178,12 +180,12 @@ func (s *Set) waitsFor(clone string) bool {
 	return false
 }
 
-// stopOf returns when the stop of a clone's instance began, or the zero time.
-func (s *Set) stopOf(clone string) time.Time {
+// stopsByClone returns when the stops of the clones' instances began.
+func (s *Set) stopsByClone() map[string]time.Time {
+	began := map[string]time.Time{}
 	for _, value := range s.stops.Range {
-		if x := value.(stop); x.clone == clone {
-			return x.began
-		}
+		x := value.(stop)
+		began[x.clone] = x.began
 	}
-	return time.Time{}
+	return began
 }
