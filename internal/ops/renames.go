@@ -3,6 +3,7 @@ package ops
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -19,10 +20,11 @@ func renameProblems(s *cluster.State, cfg *cluster.Config, now time.Time) (probl
 		return nil
 	}
 	next := s.WithConfig(*cfg)
-	removals, added := cluster.RemovalsOf(s.Grants, &s.Config, &next.Config), addedByAgent(&s.Config, &next.Config)
-	if len(removals) == 0 || len(added) == 0 {
+	removals := cluster.RemovalsOf(s.Grants, &s.Config, &next.Config)
+	if len(removals) == 0 {
 		return nil
 	}
+	added := addedByAgent(&s.Config, &next.Config, removals)
 	alone, dependents, reported := leftAlone(now, next, s), s.Config.Dependents(), map[string]bool{}
 	for _, g := range s.Grants {
 		removal, removed := removals[g.Resource]
@@ -30,7 +32,8 @@ func renameProblems(s *cluster.State, cfg *cluster.Config, now time.Time) (probl
 			continue
 		}
 		name, exact := removal.RenamedTo, removal.RenamedTo != ""
-		if h := s.Member(g.Holders[0].Node).HistoryOf(g.Resource); h != nil {
+		holder := s.Member(g.Holders[0].Node)
+		if h := cmp.Or(holder.HistoryOf(g.Instance), holder.HistoryOf(g.Resource)); h != nil {
 			name = cmp.Or(name, added[h.Agent])
 		}
 		if name == "" || name == g.Removal.RenamedTo {
@@ -44,7 +47,7 @@ func renameProblems(s *cluster.State, cfg *cluster.Config, now time.Time) (probl
 		if i := slices.IndexFunc(restarted, func(id string) bool { return alone[id] != nil }); i >= 0 {
 			held := alone[restarted[i]]
 			p.Text = fmt.Sprintf("replacing %s needs a restart, but %s is unmanaged or in maintenance on %s", g.Resource, restarted[i], held.Node)
-			p.Hint = "keep the name, or first run: " + strings.Join(held.Undo, ", ")
+			p.Hint = "keep the name, or rename it outside maintenance; to end that, first run: " + strings.Join(held.Undo, ", ")
 		} else if absent := next.BlocksRename(&g, name); absent != "" {
 			p.Text, p.Remark = fmt.Sprintf("if it is the same service as %s, it could run twice: that may still run on %s", g.Resource, absent), !exact
 			p.Hint = fmt.Sprintf("wait until %s is online or fenced; if it is powered off, run 'ha fence confirm %[1]s'", absent)
@@ -56,12 +59,17 @@ func renameProblems(s *cluster.State, cfg *cluster.Config, now time.Time) (probl
 	return problems
 }
 
-// addedByAgent returns the first primitive of each agent that old lacks.
-func addedByAgent(old, next *cluster.Config) map[cluster.Agent]string {
+// addedByAgent returns the first primitive of each agent that old lacks, apart from the known renames.
+func addedByAgent(old, next *cluster.Config, removals map[string]cluster.Removal) map[cluster.Agent]string {
+	renamed := map[string]bool{}
+	for _, id := range slices.Sorted(maps.Keys(removals)) {
+		renamed[removals[id].RenamedTo] = true
+	}
 	added := map[cluster.Agent]string{}
 	for _, r := range next.AddedSince(old) {
-		agent, _ := next.FenceParams(r)
-		added[agent] = cmp.Or(added[agent], r.ID)
+		if agent, _ := next.FenceParams(r); !renamed[r.ID] {
+			added[agent] = cmp.Or(added[agent], r.ID)
+		}
 	}
 	return added
 }
