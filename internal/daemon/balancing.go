@@ -69,7 +69,7 @@ func (b *balancing) goals() (goals []balancer.Goal, known bool) {
 		unprobed := slices.ContainsFunc(served.Parts, func(part string) bool { _, found := b.found.Load(part); return !found })
 		g := balancer.Goal{
 			Balancer: c, Health: b.l.health(c.Serves), Vacated: state.Vacates(self.Name, served.Parts[0]), CutOff: lost != nil && (*lost)[c.ID] != "",
-			Peers: map[string]cluster.Backend{},
+			Peers: map[string]cluster.Backend{}, RollsAt: state.RollsAt(served),
 		}
 		if self.Incarnation.Boot == b.l.d.boot {
 			g.Unreached = self.Backend(c.ID).Unreached
@@ -81,13 +81,6 @@ func (b *balancing) goals() (goals []balancer.Goal, known bool) {
 			if m := &state.Members[i]; m != self {
 				g.Peers[m.Name] = status.Backend(state, local, m, c.ID, age < 2*state.Config.Detection.Resolve().DeadTime)
 			}
-		}
-		// Packets keep visiting a node whose instance restarts. A table without it could take effect
-		// after it has accepted new connections, and would reset them.
-		node := state.RollsAt(served)
-		if p := g.Peers[node]; p.State == cluster.BackendIdle && !p.Gone {
-			p.State = cluster.BackendDraining
-			g.Peers[node] = p
 		}
 		goals = append(goals, g)
 	}

@@ -248,14 +248,21 @@ func (b *backend) layout() layout {
 		}
 	}
 	add(b.set.o.Node, b.state)
+	restarts := false
 	for _, name := range slices.Sorted(maps.Keys(b.goal.Peers)) {
 		p := b.goal.Peers[name]
 		if mac, _ := net.ParseMAC(p.MAC); len(mac) == len(b.at.mac) && p.Address.Is4() == b.goal.Address.Is4() && p.Address.Zone() == "" {
 			l.peers[name] = nft.Peer{MAC: mac, Address: p.Address}
 			if !slices.Contains(b.unreached, name) {
 				add(name, p.State)
+				restarts = restarts || name == b.goal.RollsAt && p.State == cluster.BackendIdle && !p.Gone
 			}
 		}
+	}
+	// Packets keep visiting a node whose instance restarts: a table without it could take effect after
+	// it has accepted new connections. But if no node accepts any, it would get a share without a server.
+	if restarts && slices.ContainsFunc(l.nodes, func(n balance.Node) bool { return n.Accepts }) {
+		add(b.goal.RollsAt, cluster.BackendDraining)
 	}
 	return l
 }

@@ -35,6 +35,7 @@ type Goal struct {
 	CutOff   bool                 // only other nodes reach the gateway
 	// Peers are the other nodes. One that cannot be reached is idle.
 	Peers     map[string]cluster.Backend
+	RollsAt   string // the node whose turn it is in a rolling restart
 	Unreached string // as this node has last reported
 }
 
@@ -128,14 +129,14 @@ func (s *Set) Sync() bool {
 	return len(goals)+len(s.records.Names()) > 0
 }
 
-// Close removes the balancers that have no instance here. The others go on without the daemon.
+// Close removes the balancers whose packets do not visit this node. The others go on without the daemon.
 func (s *Set) Close() {
 	s.Sync()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	wait := linger
 	for id, b := range s.backends {
-		if b.goal.Health == plugin.Absent && !b.state.HasConnections() {
+		if b.goal.Health == plugin.Absent && !b.state.HasConnections() && (b.goal.RollsAt != s.o.Node || b.goal.Vacated) {
 			time.Sleep(wait)
 			wait = 0
 			s.remove(id)

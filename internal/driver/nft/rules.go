@@ -110,7 +110,7 @@ func (r *Rules) script() string {
 	}), "drop") // a lookup can miss while the rules are replaced; the local stack would reset the connection
 	switch {
 	case r.Forgets:
-		chain("here", "goto pass")
+		chain("here", "goto pass") // before the lookups below: see Install
 	case r.Accepts:
 		chain("here", syn+" goto take")
 	default:
