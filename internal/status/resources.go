@@ -185,11 +185,7 @@ func (d *resourceReader) readErased(m *cluster.Member) map[string]bool {
 
 // beingUnfenced tells whether a node's probes wait for its unfencing. What it ran before it was
 // fenced is not presumed to run meanwhile.
-func (v *View) beingUnfenced(m *cluster.Member) bool {
-	return slices.ContainsFunc(v.State.Fencings, func(f cluster.Fencing) bool {
-		return f.Open() && f.Action == cluster.FenceOn && f.Target.Node == m.Name
-	})
-}
+func (v *View) beingUnfenced(m *cluster.Member) bool { return v.State.OpenOn(m.Name) != nil }
 
 // describe fills in out for the last resource of a path, which begins at the top.
 func (d *resourceReader) describe(out *client.Resource, path []*cluster.Resource) {
