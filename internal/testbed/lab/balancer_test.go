@@ -196,12 +196,12 @@ func TestBalancerRestartsBehindASlowHolder(t *testing.T) {
 	s := upSite(t, front4)
 	s.configure("fence", lab.BalanceParams)
 	s.servedBy(allThree...)
-	must(t, s.lab.WriteFile(t.Context(), s.holder(), "/root/slow", `#!/bin/bash
+	must(t, s.lab.WriteFile(t.Context(), s.holder(), "/usr/sbin/nft.slow", `#!/bin/bash
 rules=$(cat) delay=1
 [[ $rules = flush* || $rules = *'goto visit0'* && $rules = *'goto visit1'* ]] && delay=0
-sleep $delay; /root/nft "$@" <<<"$rules" && sleep $delay
+sleep $delay; /usr/sbin/nft.real "$@" <<<"$rules" && sleep $delay
 `))
-	s.sh(s.holder(), fmt.Sprintf("cp %s /root/nft; chmod +x /root/slow; mount --bind /root/slow %[1]s", lab.NftProgram))
+	s.sh(s.holder(), fmt.Sprintf("cp %s /usr/sbin/nft.real; chmod +x /usr/sbin/nft.slow; mount --bind /usr/sbin/nft.slow %[1]s", lab.NftProgram))
 	s.losesNothing("rolling restarts", func() { s.sh("host1", "ha resource restart front; ha resource restart front") })
 }
 
