@@ -225,17 +225,12 @@ func (p *initProcess) stopAll() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.stopped = true
-	if err := signalAll(syscall.SIGSTOP); err != nil {
-		return err
-	}
-	return awaitStopped()
-}
-
-// awaitStopped waits until no thread of the host runs any more: the kernel gives
-// the signal to one thread of a process, and the others go on until that one was
-// given a processor.
-func awaitStopped() error {
+	// One thread of a process gets the signal, and the others run until that one is scheduled. If
+	// one of them calls execve meanwhile, the stop is lost, so the signal is repeated.
 	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
+		if err := signalAll(syscall.SIGSTOP); err != nil {
+			return err
+		}
 		running, err := runningThread()
 		if err != nil || running == "" {
 			return err
