@@ -86,7 +86,11 @@ func (d *database) use() {
 }
 
 func (d *database) query(address, sql string) (string, error) {
-	said, err := shell(d.t.Context(), d.lab, lab.Client, "timeout 30 "+postgresBin+`psql -XqtA "$1" -c "$2"`, "host="+address+" connect_timeout=2 "+login, sql)
+	limit := "timeout 30 "
+	if d.lab.Spec.Kernel != "" { // emulated hosts
+		limit = "timeout 300 "
+	}
+	said, err := shell(d.t.Context(), d.lab, lab.Client, limit+postgresBin+`psql -XqtA "$1" -c "$2"`, "host="+address+" connect_timeout=2 "+login, sql)
 	return strings.TrimSpace(said), err
 }
 
