@@ -34,6 +34,11 @@ func (a *Agent) settle(g *guest, q *qemu, why error) event.Result {
 	defer cancel()
 	for {
 		err := a.ask(ctx, func(s *session) error { return s.reclaim(q.uuid, g.name) })
+		a.report(g, func(c *cluster.ResourceCondition) { // no monitor runs meanwhile
+			if c.Unwatched = ""; errors.Is(err, errNotRunning) || errors.Is(err, errNotResponding) {
+				c.Unwatched = err.Error()
+			}
+		})
 		if err == nil || !q.Alive() {
 			return declined(q, why)
 		}
