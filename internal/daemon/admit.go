@@ -102,12 +102,10 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 		Incarnation: cluster.Incarnation{Node: request.Node, Boot: request.Boot},
 	}}
 	answer := &joinAnswer{Cluster: state.Config.Name, Lineage: state.Lineage}
+	newHost := true
 	switch {
 	case request.Token != "":
 		if err := d.newMember(request, addressesOf(links), state, admit, answer); err != nil {
-			return nil, err
-		}
-		if answer.CheckFencing, err = d.recordReplacement(state, request.Node); err != nil {
 			return nil, err
 		}
 	case peer == request.Node:
@@ -121,17 +119,27 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 		if request.Copied && moved {
 			return nil, fmt.Errorf("this host %s of %s at other addresses, and needs a join token", cluster.IsAClone, peer)
 		}
-		if request.Copied || moved { // without its stored state, a host cannot tell that it is a copy
-			if _, err := d.recordReplacement(state, peer); err != nil {
-				return nil, err
-			}
-		}
+		newHost = request.Copied || moved // without its stored state, a host cannot tell that it is a copy
 	default:
 		return nil, errors.New("a node joins with a token, or with its own certificate")
+	}
+	// The proof of fencing is withdrawn first, so that a crash in between leaves no false one. An
+	// active member keeps it: its name is refused, unless this node's state lags behind the leader's.
+	former := state.Member(request.Node)
+	active := former != nil && !former.Off() && former.State != cluster.NodeLost
+	if newHost && !active {
+		if answer.CheckFencing, err = d.recordReplacement(state, request.Node); err != nil {
+			return nil, err
+		}
 	}
 	admitted, err := d.commitAdmit(admit)
 	if err != nil {
 		return nil, err
+	}
+	if newHost && active {
+		if answer.CheckFencing, err = d.recordReplacement(state, request.Node); err != nil {
+			d.log.Warn("cannot mark the fencing of a replaced host as untested", "node", request.Node, "error", err)
+		}
 	}
 	answer.Admitted = *admitted
 	state, local := d.State()
@@ -160,12 +168,12 @@ func withMember(state *cluster.State, m *cluster.Member) []cluster.Member {
 }
 
 // recordReplacement withdraws the proof of fencing from a name that a new host takes over, and
-// tells whether it did. It precedes the admission, so that a crash in between leaves no false proof.
+// tells whether it did.
 func (d *Daemon) recordReplacement(state *cluster.State, node string) (bool, error) {
 	known := slices.ContainsFunc(state.Removed, func(r cluster.Removed) bool { return r.Node == node })
 	if m := state.Member(node); m != nil {
-		known = m.Off() || m.State == cluster.NodeLost // otherwise the admission is rejected
-		if _, replaced := state.ProvenFencing(node); known && replaced.After(m.Since) {
+		known = true
+		if _, replaced := state.ProvenFencing(node); replaced.After(m.Since) {
 			return true, nil // a host that is refused asks every second
 		}
 	}
