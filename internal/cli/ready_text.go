@@ -167,10 +167,15 @@ func (p readyText) reserves(r *client.Readiness) {
 		add("Fencing", "nodes that cannot reach each other both answer for a VRRP address")
 	}
 	for _, n := range r.Links {
-		if len(n.Down) == 0 {
-			add("Links", "link %d is up", n.Link)
-		} else {
+		switch {
+		case len(n.Down) > 0:
 			add("Links", "link %d is %s on %s", n.Link, p.warn("down"), readiness.List(n.Down))
+		case len(n.Up) == 1:
+			add("Links", "link %d is not tested: no other node is online", n.Link)
+		case r.Quorum.Present < r.Quorum.Voters:
+			add("Links", "link %d is up between the online nodes", n.Link)
+		default:
+			add("Links", "link %d is up", n.Link)
 		}
 	}
 	add("Spare", "%s", r.Spare.Text)

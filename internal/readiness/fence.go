@@ -193,12 +193,16 @@ func (m *Model) cannotReset(node string, others []string) string {
 func (m *Model) fenceNow(n *cluster.Member) FencePath {
 	survivors, pair := without(m.present, n.Name), n.Voter && len(m.voters()) == 2
 	if pair && m.State.Tiebreaker != nil {
-		if why := m.CannotTake[without(m.voters(), n.Name)[0]]; why != "" {
-			return FencePath{Node: n.Name, Why: why}
+		if other := without(m.voters(), n.Name)[0]; m.CannotTake[other] != "" {
+			return FencePath{Node: n.Name, Why: other + " would have no quorum, because " + m.CannotTake[other]}
 		}
 		pair = false
 	}
-	return m.fencePath(n.Name, survivors, nil, pair).FencePath
+	p := m.fencePath(n.Name, survivors, nil, pair)
+	if p.way != nil && m.watchdogIsFirst(n, p) {
+		p.Watchdog, p.Takes, p.Basis = true, n.WatchdogWait(), Configured
+	}
+	return p.FencePath
 }
 
 // obstacle says what keeps survivors from going a way, "" if nothing does.
