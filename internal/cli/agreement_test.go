@@ -109,11 +109,14 @@ func crash(w *world, times int) {
 	}
 }
 
-func failedPull(w *world) {
+func failedPull(w *world) { newImage(w, "no space") }
+
+// newImage changes a container's image. Without a problem, the nodes are still pulling it.
+func newImage(w *world, problem string) {
 	const first, second = "r.example/shop:1", "r.example/shop:2"
 	w.configure("resource \"shop\" {\nagent = \"ha:container\"\nparams = { image = \"" + first + "\" }\n}")
 	for _, m := range w.state.Members {
-		for _, c := range m.SetImages([]cluster.ImageReport{{Resource: "shop", Image: first, Present: true}, {Resource: "shop", Image: second, Problem: "no space"}}) {
+		for _, c := range m.SetImages([]cluster.ImageReport{{Resource: "shop", Image: first, Present: true}, {Resource: "shop", Image: second, Problem: problem}}) {
 			w.apply(c)
 		}
 	}
@@ -258,6 +261,12 @@ var situations = []situation{
 	}, grade: outage, problems: "node-lost resource service-down", alerts: "node-down resource service-down", site: "failing", primary: true, unready: true},
 	{name: "a service is unmanaged", cause: func(w *world) { w.extend(`members = ["a", "b", "c"]`, `meta = { is_managed = false }`) },
 		grade: warning, problems: "unmanaged", site: "degraded here", primary: true, unready: true},
+	{name: "a resource is removed in maintenance", cause: func(w *world) {
+		const extra = `resource "extra" { agent = "ocf:heartbeat:Dummy" }`
+		w.add(extra)
+		w.text = strings.Replace(w.text, extra, "", 1)
+		w.extend(`cluster "web" {`, `maintenance_mode = true`)
+	}, grade: warning, problems: "maintenance removed-running unmanaged", alerts: "maintenance", site: "degraded here", primary: true, unready: true},
 	{name: "the cluster is in maintenance", cause: func(w *world) { w.extend(`cluster "web" {`, `maintenance_mode = true`) },
 		grade: warning, problems: "maintenance unmanaged", alerts: "maintenance", site: "degraded here", primary: true, unready: true},
 
@@ -300,6 +309,7 @@ var situations = []situation{
 	{name: "a spare's unit is masked", cause: func(w *world) {
 		w.report(&health.Host{Node: "gamma", State: w.state, Local: &event.Local{Quorate: true}, CannotStart: []health.Obstacle{{Resource: "b", Why: "b.service is masked"}}})
 	}, grade: warning, problems: "cannot-start", alerts: "cannot-start", site: "degraded here", primary: true},
+	{name: "a container's new image is being pulled", cause: func(w *world) { newImage(w, "") }, grade: warning, problems: "image-pulling", site: "ok here", primary: true},
 	{name: "a container's new image cannot be pulled", cause: failedPull, grade: warning, problems: "update-incomplete", alerts: "update-incomplete", site: "ok here", primary: true},
 	{name: "a spare runs a second copy", cause: stray, grade: critical, problems: "stray-instance", alerts: "stray-instance", site: "degraded here", primary: true, unready: true},
 	{name: "a spare runs a service that is stopped on request", cause: func(w *world) {

@@ -89,3 +89,18 @@ func (s *State) CannotStop(now time.Time) *Rejection {
 	}
 	return nil
 }
+
+// RemovedInMaintenance returns the resources that are no longer configured, and that keep running
+// on a member because of its maintenance or the cluster's.
+func (s *State) RemovedInMaintenance(m *Member, now time.Time) (ids []string) {
+	if !s.inMaintenance(m) && !s.Config.At(now).Cluster().Maintenance {
+		return nil
+	}
+	for i := range m.History {
+		h := &m.History[i]
+		if id := ConfiguredID(h.ID); h.Active() && h.Agent.Class != "stonith" && s.Config.FindResource(id) == nil && !slices.Contains(ids, id) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}

@@ -34,6 +34,26 @@ func findIncompleteUpdates(f *facts) (out []problem) {
 	return out
 }
 
+// findAwaitedPulls finds the updates that wait for an image. A new container is reported as down instead.
+func findAwaitedPulls(f *facts) (out []problem) {
+	for _, x := range f.State.Rollouts {
+		r := f.State.Config.FindResource(x.Resource)
+		nodes, reports := f.State.ImageReports(r)
+		var pulling []string
+		for i, report := range reports {
+			if report.Pending() {
+				pulling = append(pulling, nodes[i])
+			}
+		}
+		out = append(out, when(f.active() && len(x.Held) > 0 && pulling != nil, problem{
+			object: r.ID, resource: r.ID,
+			text: fmt.Sprintf("the update of %s waits: %s pulling %s", r.ID, subject(pulling, "is", "are"), cluster.ShortImage(r.Image())),
+			hint: "if this lasts, check the registry; 'ha config rollback' cancels the update",
+		})...)
+	}
+	return out
+}
+
 // missingImage explains why a container of a service cannot start for lack of its image, or returns "".
 func (c *causes) missingImage(service string) string {
 	for _, r := range c.State.Config.Containers() {

@@ -224,6 +224,16 @@ func findUnmanaged(f *facts) (out []problem) {
 	return out
 }
 
+func findRemovedButRunning(f *facts) []problem {
+	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
+		ids := f.State.RemovedInMaintenance(m, f.Time)
+		return when(ids != nil, problem{
+			text: fmt.Sprintf("%s removed from the configuration, but not stopped on %s", subject(ids, "was", "were"), m.Name),
+			hint: "the cluster stops nothing during maintenance",
+		})
+	})
+}
+
 func findPartlyStopped(f *facts) (out []problem) {
 	for _, x := range f.Services {
 		if f.active() && len(x.On) > 0 && len(x.StoppedMembers) > 0 {

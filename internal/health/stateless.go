@@ -17,10 +17,13 @@ func elects(p status.Primitive) bool { return !p.Up() && len(p.Backups)+len(p.Un
 func findNoHolder(f *facts) (out []problem) {
 	for _, p := range f.Primitives {
 		unwatched := slices.ContainsFunc(p.Unheard, func(node string) bool { return f.Member(node).Unwatched })
-		if !p.Wanted || !elects(p) || unwatched {
+		if !elects(p) || unwatched || !f.Service(p.ID).Wanted { // heartbeats name the holder in maintenance too
 			continue
 		}
 		x := problem{object: p.ID, resource: p.ID, text: "no node holds " + p.ID}
+		if f.Service(p.ID).Unmanaged {
+			x.severity = warning
+		}
 		if p.Unheard != nil {
 			x.text = "no reachable node holds " + p.ID
 		}

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -35,6 +36,27 @@ func TestAPlannedOutagePrecedesARiskButNoCriticalProblem(t *testing.T) {
 	} {
 		if got := Of(view, problems).Verdict(forecast).Text; got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAFailedDrillIsNamedUntilItIsRepeated(t *testing.T) {
+	failed, passed := cluster.Drill{Service: "web", Result: cluster.DrillFailed}, cluster.Drill{Service: "web", Result: cluster.DrillPassed}
+	for _, tt := range []struct {
+		drills []cluster.Drill
+		named  bool
+	}{
+		{[]cluster.Drill{passed, failed}, true},
+		{[]cluster.Drill{failed, passed}, false},
+		{[]cluster.Drill{{Service: "removed", Result: cluster.DrillFailed}}, false},
+	} {
+		s := &cluster.State{Members: []cluster.Member{{Name: "a", State: cluster.NodeOnline}}, Chronicle: cluster.Chronicle{Drills: tt.drills}}
+		s.Config.Resources = []cluster.Resource{{ID: "web", Kind: cluster.Primitive}}
+		r := Of(status.Of(s, quorate, time.Now()), nil)
+		r.problems = nil
+		got := r.Verdict(&Forecast{Applies: true, Report: &readiness.Report{Services: []readiness.Service{{ID: "web", State: readiness.Serving}}}}).Text
+		if strings.Contains(got, "last drill") != tt.named {
+			t.Errorf("after %+v: %q", tt.drills, got)
 		}
 	}
 }

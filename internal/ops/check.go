@@ -111,7 +111,7 @@ func (k Checker) Check(cfg *cluster.Config, remarked bool) (wrong, remarks []con
 		}
 		take(p, slices.Contains(running, p))
 	}
-	for _, p := range renameProblems(state, cfg, k.Now) {
+	for _, p := range append(renameProblems(state, cfg, k.Now), deferredStops(state, cfg, k.Now)...) {
 		take(p, false)
 	}
 	for _, p := range config.CheckFenceDevices(cfg, state.Members) {

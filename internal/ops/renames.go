@@ -59,6 +59,19 @@ func renameProblems(s *cluster.State, cfg *cluster.Config, now time.Time) (probl
 	return problems
 }
 
+// deferredStops warns of the removed resources that a maintenance keeps running.
+func deferredStops(s *cluster.State, cfg *cluster.Config, now time.Time) (remarks []config.Problem) {
+	next := s.WithConfig(*cfg)
+	for i := range next.Members {
+		m := &next.Members[i]
+		if ids := next.RemovedInMaintenance(m, now); ids != nil {
+			remarks = append(remarks, config.Problem{At: "node " + m.Name, Remark: true,
+				Text: "removed resources keep running during maintenance: " + strings.Join(ids, ", ")})
+		}
+	}
+	return remarks
+}
+
 // addedByAgent returns the first primitive of each agent that old lacks, apart from the known renames.
 func addedByAgent(old, next *cluster.Config, removals map[string]cluster.Removal) map[cluster.Agent]string {
 	renamed := map[string]bool{}

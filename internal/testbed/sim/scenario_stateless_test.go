@@ -422,6 +422,21 @@ func TestTheHoldersOfAnAddress(t *testing.T) {
 	})
 }
 
+func TestAnAddressWithoutHolderInMaintenance(t *testing.T) {
+	play(t, site(1), func(s *stage) {
+		before := s.agreedState().Config
+		config := before
+		leftAlone["node"](&config, "n1")
+		s.wish(1, apply(config))
+		s.pass(6)
+		s.host(1).daemonStep(event.AddressHeld{Resource: addressName})
+		s.pass(6)
+		s.wantHealth(1, client.LevelFailing, "no-holder")
+		s.host(1).daemonStep(event.AddressHeld{Resource: addressName, Holds: true})
+		s.wish(1, apply(before))
+	})
+}
+
 // Nothing waits for a node that runs only stateless resources, even if they fail on the other one.
 func TestASiteIsNoReasonToFence(t *testing.T) {
 	for _, nodes := range []int{2, 3} {
