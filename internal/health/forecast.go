@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"linuxha/client"
-	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
 )
 
@@ -154,17 +153,4 @@ func Ready(r *readiness.Report) bool {
 	return r.Unknown == "" && !slices.ContainsFunc(r.Services, func(x readiness.Service) bool {
 		return x.Problem != "" || !x.Ready && x.State != readiness.Stopped && x.State != readiness.Stopping
 	})
-}
-
-// failedDrill returns the last drill of a wanted service if it has failed, which casts doubt on a
-// good forecast. Otherwise it returns nil.
-func (f *facts) failedDrill() *cluster.Drill {
-	repeated := map[string]bool{}
-	for _, d := range slices.Backward(f.State.Chronicle.Drills) {
-		if x := f.Service(d.Service); d.Result == cluster.DrillFailed && !repeated[d.Service] && x != nil && x.Wanted {
-			return &d
-		}
-		repeated[d.Service] = true
-	}
-	return nil
 }

@@ -64,10 +64,6 @@ func (r *Report) Verdict(forecast *Forecast) client.Verdict {
 	lines := troubles(all)
 	if len(lines) == 0 {
 		first := forecast.allWell()
-		if d := r.facts.failedDrill(); d != nil && first.Forecast {
-			first.Text = "All services are running, but the last drill of " + d.Service + " failed: " + d.Error
-			first.Mend = command("ha drill " + d.Service)
-		}
 		first.Level = r.Level
 		lines = append(lines, first)
 	}

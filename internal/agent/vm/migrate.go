@@ -24,6 +24,8 @@ const (
 	// handoverTimeout is how long a guest may stay paused beyond migration_pause before its
 	// migration is aborted, which resumes it on the source.
 	handoverTimeout = 10 * time.Second
+	// releaseTimeout is how long the source waits for the target once its own process is gone.
+	releaseTimeout = 1500 * time.Millisecond
 	// settleTimeout is how long libvirt gets to return, and to end the job of a failed migration.
 	settleTimeout = 30 * time.Second
 )
@@ -68,6 +70,7 @@ func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, par
 		return declined(q, err) // libvirt was not asked to migrate
 	}
 	defer m.tunnel.close()
+	go m.limitRelease(attempt)
 
 	a.expectEnd(g, true)
 	err = m.transfer(attempt)
@@ -119,6 +122,19 @@ func (m *migration) connect(ctx context.Context, resource string) (err error) {
 	}
 	m.tunnel, err = openTunnel(filepath.Join(m.host.Run, "vm"), data)
 	return err
+}
+
+// limitRelease cuts the connections to a target that stops responding at the handover, because the
+// guest counts as running here until the operation ends. A slow target resumes it in migrate_from.
+func (m *migration) limitRelease(ctx context.Context) {
+	select {
+	case <-ctx.Done():
+	case <-m.q.Done():
+		if sleep(ctx, releaseTimeout) {
+			m.destination.close()
+			m.tunnel.close()
+		}
+	}
 }
 
 func (m *migration) endSessions() {

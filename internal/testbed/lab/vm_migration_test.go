@@ -51,14 +51,15 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 			l.undisturbed(v, source, before)
 		})
 	}
-	l.run("the source's libvirt stops meanwhile", func(l vmLab) {
+	l.run("the source's libvirt hangs meanwhile", func(l vmLab) {
 		source, target, before := l.reset(v)
 		defer l.ha("resource clear mail")
 		l.ha("resource move mail " + target + " --wait 0")
-		l.within(source, copying)
-		l.sh(source, "systemctl stop --no-block 'libvirtd*.socket' libvirtd.service; systemctl kill --kill-who=main -s KILL libvirtd || true")
-		l.shows("check", "libvirt is not running")
-		l.sh(source, startLibvirt)
+		const signal = "systemctl kill --kill-who=main libvirtd -s "
+		defer l.sh(source, signal+"CONT")
+		l.within(source, copying+"; "+signal+"STOP")
+		l.shows("check", "libvirt is not responding")
+		l.sh(source, signal+"CONT")
 		l.shows("status", "it could not migrate")
 		l.undisturbed(v, source, before)
 	})
