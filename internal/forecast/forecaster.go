@@ -188,6 +188,7 @@ func byAddress(s *cluster.State, nodes func(id string) []string) map[string][]st
 func (f *Forecaster) assess(view *status.View, facts readiness.Facts, pairs bool) *forecast {
 	c := &forecast{facts: facts, pairs: pairs, own: f.hosts.own}
 	if old := f.kept(); old != nil && old.facts.State == facts.State && (old.pairs || !pairs) && time.Since(old.Time) < checkAgain &&
+		facts.State.CrashLoops(old.Time) == nil && // backoffs and bans end without a commit
 		old.adopt(view, Services(view)) && // services also change without a commit
 		!slices.ContainsFunc(facts.State.Fencings, func(x cluster.Fencing) bool { return x.Open() }) && // it may be overdue by now
 		maps.Equal(old.facts.Deaf, facts.Deaf) && maps.Equal(old.facts.Unable, facts.Unable) && maps.Equal(old.facts.CannotTake, facts.CannotTake) &&
