@@ -77,7 +77,7 @@ func (a *applier) admit(c *Admit) *Rejection {
 	if old == nil && token < 0 {
 		return reject(RefusedUnsafe, "%s is no member: it needs a join token", m.Name)
 	}
-	if old != nil && !old.Off() && old.State != NodeLost {
+	if old != nil && !old.Replaceable() {
 		return reject(RefusedConflict, "a node called %s is a member and %s: stop it first, or use another name", m.Name, old.State)
 	}
 	if token >= 0 {
@@ -250,3 +250,6 @@ const (
 	StillOnline = "is still considered online"
 	IsAClone    = "is a clone"
 )
+
+// Replaceable reports whether a host may be admitted under the member's name.
+func (m *Member) Replaceable() bool { return m.Off() || m.State == NodeLost }

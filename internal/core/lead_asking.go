@@ -26,7 +26,7 @@ func (c *Core) asksAgain(a *cluster.Admit) *event.Refusal {
 	if boot := a.Member.Incarnation.Boot; boot != "" && boot == m.Incarnation.Boot {
 		c.lead.asks[m.Incarnation] = c.now.Mono
 	}
-	if m.Off() || m.State == cluster.NodeLost {
+	if m.Replaceable() {
 		return nil
 	}
 	return refuse(cluster.RefusedConflict, "%s "+cluster.StillOnline+": if it has lost its state, it rejoins shortly; if another host has its name or a copy of its disk, stop that host", m.Name)

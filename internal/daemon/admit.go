@@ -126,7 +126,7 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 	// The proof of fencing is withdrawn first, so that a crash in between leaves no false one. An
 	// active member keeps it: its name is refused, unless this node's state lags behind the leader's.
 	former := state.Member(request.Node)
-	active := former != nil && !former.Off() && former.State != cluster.NodeLost
+	active := former != nil && !former.Replaceable()
 	if newHost && !active {
 		if answer.CheckFencing, err = d.recordReplacement(state, request.Node); err != nil {
 			return nil, err
@@ -139,6 +139,7 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 	if newHost && active {
 		if answer.CheckFencing, err = d.recordReplacement(state, request.Node); err != nil {
 			d.log.Warn("cannot mark the fencing of a replaced host as untested", "node", request.Node, "error", err)
+			answer.CheckFencing = true
 		}
 	}
 	answer.Admitted = *admitted
