@@ -198,11 +198,7 @@ func (m *Model) fenceNow(n *cluster.Member) FencePath {
 		}
 		pair = false
 	}
-	p := m.fencePath(n.Name, survivors, nil, pair)
-	if p.way != nil && m.watchdogIsFirst(n, p) {
-		p.Watchdog, p.Takes, p.Basis = true, n.WatchdogWait(), Configured
-	}
-	return p.FencePath
+	return m.cappedByWatchdog(n, m.fencePath(n.Name, survivors, nil, pair)).FencePath
 }
 
 // obstacle says what keeps survivors from going a way, "" if nothing does.
@@ -248,9 +244,7 @@ func (m *Model) fence(d *damage, lost []string, failed []string, pair bool) {
 				p.Takes += busy[devices]
 				busy[devices] += p.way.takes
 			}
-			if n := m.State.Member(node); m.watchdogIsFirst(n, p) {
-				p.Takes, p.Basis = n.WatchdogWait(), Configured
-			}
+			p = m.cappedByWatchdog(m.State.Member(node), p)
 		}
 		if p.Works && p.Takes >= d.fence.Takes {
 			d.fence = Stage{Name: "fence", Takes: p.Takes, Basis: p.Basis}
@@ -259,10 +253,13 @@ func (m *Model) fence(d *damage, lost []string, failed []string, pair bool) {
 	}
 }
 
-// watchdogIsFirst reports whether the wait for a lost node's watchdog ends before its device has
+// cappedByWatchdog shortens p if the wait for a lost node's watchdog ends before its device has
 // fenced it. Such a device may never be measured, but the history shows that it was too slow.
 // The leader may wait longer for several devices, to switch them on again.
-func (m *Model) watchdogIsFirst(n *cluster.Member, p path) bool {
+func (m *Model) cappedByWatchdog(n *cluster.Member, p path) path {
 	tooSlow := func(f cluster.Fencing) bool { return f.Target.Node == n.Name && f.Error == cluster.WatchdogFirst }
-	return CountsOnWatchdog(m.State, n) && len(p.Devices) == 1 && (p.Takes > n.WatchdogWait() || p.Basis == Guessed && slices.ContainsFunc(m.State.Fencings, tooSlow))
+	if CountsOnWatchdog(m.State, n) && len(p.Devices) == 1 && (p.Takes > n.WatchdogWait() || p.Basis == Guessed && slices.ContainsFunc(m.State.Fencings, tooSlow)) {
+		p.Takes, p.Basis = n.WatchdogWait(), Configured
+	}
+	return p
 }
