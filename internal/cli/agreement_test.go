@@ -261,6 +261,8 @@ var situations = []situation{
 	}, grade: outage, problems: "node-lost resource service-down", alerts: "node-down resource service-down", site: "failing", primary: true, unready: true},
 	{name: "a service is unmanaged", cause: func(w *world) { w.extend(`members = ["a", "b", "c"]`, `meta = { is_managed = false }`) },
 		grade: warning, problems: "unmanaged", site: "degraded here", primary: true, unready: true},
+	{name: "a host was replaced", cause: func(w *world) { w.apply(cluster.Command{Event: cluster.Replacement("gamma")}) },
+		grade: warning, problems: "host-replaced", alerts: "host-replaced", site: "ok here", primary: true},
 	{name: "a resource is removed in maintenance", cause: func(w *world) {
 		const extra = `resource "extra" { agent = "ocf:heartbeat:Dummy" }`
 		w.add(extra)

@@ -93,7 +93,7 @@ func (s *State) CannotStop(now time.Time) *Rejection {
 // RemovedInMaintenance returns the resources that are no longer configured, and that keep running
 // on a member because of its maintenance or the cluster's.
 func (s *State) RemovedInMaintenance(m *Member, now time.Time) (ids []string) {
-	if !s.inMaintenance(m) && !s.Config.At(now).Cluster().Maintenance {
+	if options := s.Config.At(now).Cluster(); !options.StopRemoved || !options.Maintenance && !s.inMaintenance(m) {
 		return nil
 	}
 	for i := range m.History {

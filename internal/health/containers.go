@@ -47,7 +47,7 @@ func findAwaitedPulls(f *facts) (out []problem) {
 		}
 		out = append(out, when(f.active() && len(x.Held) > 0 && pulling != nil, problem{
 			object: r.ID, resource: r.ID,
-			text: fmt.Sprintf("the update of %s waits: %s pulling %s", r.ID, subject(pulling, "is", "are"), cluster.ShortImage(r.Image())),
+			text: fmt.Sprintf("%s pulling %s for the update of %s", subject(pulling, "is", "are"), cluster.ShortImage(r.Image()), r.ID),
 			hint: "if this lasts, check the registry; 'ha config rollback' cancels the update",
 		})...)
 	}

@@ -108,6 +108,19 @@ func findDoubtfulFencings(f *facts) (out []problem) {
 	return out
 }
 
+func findReplacedHosts(f *facts) []problem {
+	if !f.State.Agreed().Fencing || !f.needsFencing() || len(f.Devices) == 0 {
+		return nil
+	}
+	return f.eachNode(func(m *cluster.Member, n *client.Node) []problem {
+		_, replaced := f.State.ProvenFencing(m.Name)
+		return when(!replaced.IsZero() && m.State == cluster.NodeOnline && !n.Witness, problem{
+			text: m.Name + " was replaced, and its fence device may still control the former host",
+			hint: "its services could then run twice; correct the device, and test it: ha fence " + m.Name, fix: listDevices,
+		})
+	})
+}
+
 func findFailedUnfencings(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
 		for _, x := range slices.Backward(f.State.Fencings) {

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"linuxha/client"
+	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
 )
 
@@ -75,7 +77,7 @@ func (f *Forecast) explained(p problem) problem {
 	return p
 }
 
-func foreseeCutOff(f *Forecast) (out []problem) {
+func foreseeCutOff(_ *facts, f *Forecast) (out []problem) {
 	for _, x := range f.Services {
 		if x.Stuck != nil && len(x.On) > 0 {
 			out = append(out, problem{resource: x.ID, headline: &headline{
@@ -86,11 +88,29 @@ func foreseeCutOff(f *Forecast) (out []problem) {
 	return out
 }
 
-func foreseeRisks(f *Forecast) (out []problem) {
+func foreseeRisks(_ *facts, f *Forecast) (out []problem) {
 	for _, x := range f.Services {
 		if f.Applies && x.State == readiness.Serving && x.Stuck == nil && atRisk(x) {
 			out = append(out, risk(x, "now"))
 		}
+	}
+	return out
+}
+
+// doubtedFor is how long a failed drill casts doubt on the forecast, unless it is repeated.
+const doubtedFor = 24 * time.Hour
+
+func foreseeFailedDrills(f *facts, _ *Forecast) (out []problem) {
+	repeated := map[string]bool{}
+	for _, d := range slices.Backward(f.State.Chronicle.Drills) {
+		again := "ha drill " + d.Service
+		if d.Fence {
+			again += " --fence"
+		}
+		if d.Result == cluster.DrillFailed && !repeated[again] && f.Time.Sub(d.Ended) < doubtedFor && f.Service(d.Service) != nil {
+			out = append(out, problem{resource: d.Service, text: fmt.Sprintf("the last drill of %s failed: %s", d.Service, d.Error), fix: command(again)})
+		}
+		repeated[again], repeated["ha drill "+d.Service] = true, true // one with fencing covers one without
 	}
 	return out
 }

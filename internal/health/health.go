@@ -51,7 +51,7 @@ type kind struct {
 	// One of these finds it: in the status, on the daemon's host, or in the forecast.
 	find    func(*facts) []problem
 	onHost  func(*Host) []problem
-	foresee func(*Forecast) []problem
+	foresee func(*facts, *Forecast) []problem
 }
 
 // aliases are the released codes of a problem in the outputs that do not use its own.

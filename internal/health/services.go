@@ -227,7 +227,7 @@ func findUnmanaged(f *facts) (out []problem) {
 func findRemovedButRunning(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
 		ids := f.State.RemovedInMaintenance(m, f.Time)
-		return when(ids != nil, problem{
+		return when(ids != nil && f.Quorate && m.State != cluster.NodeLost, problem{
 			text: fmt.Sprintf("%s removed from the configuration, but not stopped on %s", subject(ids, "was", "were"), m.Name),
 			hint: "the cluster stops nothing during maintenance",
 		})

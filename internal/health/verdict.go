@@ -50,11 +50,13 @@ func (r *Report) Verdict(forecast *Forecast) client.Verdict {
 	}
 	for i := range table {
 		if k := &table[i]; k.foresee != nil && r.facts.Quorate {
-			foreseen = append(foreseen, k.own(k.foresee(forecast))...)
+			foreseen = append(foreseen, k.own(k.foresee(r.facts, forecast))...)
 		}
 	}
 	for _, p := range foreseen {
-		p.headline.omitCause(others)
+		if p.headline != nil {
+			p.headline.omitCause(others)
+		}
 	}
 	all := slices.Concat(urgent, foreseen, others)
 	if slices.ContainsFunc(others, func(p problem) bool { return p.code == ServiceDown }) {

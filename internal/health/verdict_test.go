@@ -48,11 +48,13 @@ func TestAFailedDrillIsNamedUntilItIsRepeated(t *testing.T) {
 	}{
 		{[]cluster.Drill{passed, failed}, true},
 		{[]cluster.Drill{failed, passed}, false},
+		{[]cluster.Drill{{Service: "web", Fence: true, Result: cluster.DrillFailed}, passed}, true},
+		{[]cluster.Drill{{Service: "web", Result: cluster.DrillFailed, Ended: time.Time{}.Add(-doubtedFor)}}, false},
 		{[]cluster.Drill{{Service: "removed", Result: cluster.DrillFailed}}, false},
 	} {
 		s := &cluster.State{Members: []cluster.Member{{Name: "a", State: cluster.NodeOnline}}, Chronicle: cluster.Chronicle{Drills: tt.drills}}
 		s.Config.Resources = []cluster.Resource{{ID: "web", Kind: cluster.Primitive}}
-		r := Of(status.Of(s, quorate, time.Now()), nil)
+		r := Of(status.Of(s, quorate, time.Time{}.Add(time.Hour)), nil)
 		r.problems = nil
 		got := r.Verdict(&Forecast{Applies: true, Report: &readiness.Report{Services: []readiness.Service{{ID: "web", State: readiness.Serving}}}}).Text
 		if strings.Contains(got, "last drill") != tt.named {
