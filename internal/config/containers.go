@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/settings"
 )
 
 // checkContainers checks the values that are known here. The nodes check those from files.
@@ -42,6 +44,19 @@ func checkContainers(cfg *cluster.Config) (out []Problem) {
 			add("registry_user", "registry_user and registry_password must be set together", "")
 		case given["registry_user"] && given["auth_file"]:
 			add("auth_file", "auth_file cannot be combined with registry_user", "")
+		}
+	}
+	return out
+}
+
+// CheckStopTimeouts warns of the containers whose stop times out before their stop_timeout has passed.
+func CheckStopTimeouts(cfg *cluster.Config) (out []Problem) {
+	options := cfg.At(time.Time{})
+	for _, r := range cfg.Containers() {
+		grace, err := settings.ParseSeconds(cfg.Param(r, "stop_timeout"))
+		if limit, _ := options.Timeout(r, "stop"); err == nil && grace >= limit {
+			out = append(out, Problem{At: title(r), Member: ParamMember("stop_timeout"), Remark: true, Hint: `set a longer timeout in op "stop"`,
+				Text: "the container is killed before its stop_timeout, because the stop times out after " + settings.DurationText(limit)})
 		}
 	}
 	return out

@@ -69,3 +69,19 @@ resource "shop" {
 		t.Errorf("got %+v, %v", cfg, err)
 	}
 }
+
+func TestStopTimeoutBeyondThatOfTheStop(t *testing.T) {
+	for limit, warns := range map[string]bool{"60s": true, "120s": false} {
+		doc, err := Read(Source{Text: []byte(`resource "shop" {
+  agent  = "ha:container"
+  params = { image = "localhost/shop:1", stop_timeout = "90s" }
+  op "stop" { timeout = "` + limit + `" }
+}`)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := CheckStopTimeouts(doc.Config); (len(got) == 1 && got[0].Remark) != warns {
+			t.Errorf("with %s: %+v", limit, got)
+		}
+	}
+}
