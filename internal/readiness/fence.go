@@ -257,7 +257,9 @@ func (m *Model) fence(d *damage, lost []string, failed []string, pair bool) {
 // fenced it. Such a device may never be measured, but the history shows that it was too slow.
 // The leader may wait longer for several devices, to switch them on again.
 func (m *Model) cappedByWatchdog(n *cluster.Member, p path) path {
-	tooSlow := func(f cluster.Fencing) bool { return f.Target.Node == n.Name && f.Error == cluster.WatchdogFirst }
+	tooSlow := func(f cluster.Fencing) bool {
+		return f.Error == cluster.WatchdogFirst && slices.ContainsFunc(m.ways[f.Target.Node], func(w way) bool { return slices.Equal(w.devices, p.Devices) })
+	}
 	if CountsOnWatchdog(m.State, n) && len(p.Devices) == 1 && (p.Takes > n.WatchdogWait() || p.Basis == Guessed && slices.ContainsFunc(m.State.Fencings, tooSlow)) {
 		p.Takes, p.Basis = n.WatchdogWait(), Configured
 	}
