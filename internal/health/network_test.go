@@ -55,3 +55,17 @@ func TestANewDaemonHasNotHeardEveryLink(t *testing.T) {
 		}
 	}
 }
+
+func TestAWatchdogDoesNotProveThatANodeIsOff(t *testing.T) {
+	s := &cluster.State{Members: []cluster.Member{
+		{Name: "a", State: cluster.NodeOnline},
+		{Name: "b", State: cluster.NodeFenced, Reason: cluster.WatchdogWaited, Incarnation: cluster.Incarnation{Node: "b", Counter: 1}},
+	}}
+	var said string
+	for _, w := range warningsOf(s, &event.Local{Node: "a", Quorate: true, Age: time.Minute}) {
+		said += w.Text + "\n"
+	}
+	if !strings.Contains(said, "b is offline and has not rejoined") {
+		t.Errorf("the status says:\n%s", said)
+	}
+}

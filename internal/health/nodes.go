@@ -34,7 +34,7 @@ func findNodesOff(f *facts) []problem {
 			text: fmt.Sprintf("%s is off and has not come back: %s", m.Name, why),
 			hint: "if it is running, check the links to it; otherwise power it on and start ha; if it is gone permanently: ha node remove " + m.Name,
 		}
-		if m.State == cluster.NodeOffline { // it was not fenced, and may be up behind a broken link
+		if mayBeUp(m) {
 			p.text = fmt.Sprintf("%s is offline and has not rejoined: %s", m.Name, why)
 			if m.Reason != cluster.StoppedWithAll {
 				p.hint = "it may be running but partitioned: check the links to it ('ha link list'), then its power; if it is gone permanently: ha node remove " + m.Name
@@ -49,6 +49,11 @@ func findNodesOff(f *facts) []problem {
 		}
 		return when(why != "" && f.active() && !f.leftBehind(m.Name), p)
 	})
+}
+
+// mayBeUp reports whether an absent member may run behind a broken link, since no device has cut its power.
+func mayBeUp(m *cluster.Member) bool {
+	return m.State == cluster.NodeLost || m.State == cluster.NodeOffline || m.Cut || strings.HasPrefix(m.Reason, cluster.WatchdogWaited)
 }
 
 // usualBoot is how long a server may take to come back after a fencing.
@@ -133,8 +138,8 @@ func (f *facts) places() (p places) {
 			remedy := "start " + n.Name
 			if n.Reachable {
 				remedy = "wait until " + n.Name + " has joined"
-			} else if m.State == cluster.NodeLost || m.State == cluster.NodeOffline && m.Reason != cluster.HasLeft && m.Reason != cluster.StoppedWithAll {
-				remedy = "reconnect or start " + n.Name // it was not fenced, so it may be up
+			} else if mayBeUp(m) && m.Reason != cluster.HasLeft && m.Reason != cluster.StoppedWithAll {
+				remedy = "reconnect or start " + n.Name
 			}
 			p.missing, p.remedies = append(p.missing, n.Name+" is "+n.State), append(p.remedies, remedy)
 			p.joining = p.joining || m.State == cluster.NodeJoining && n.Reachable && !n.Standby && f.Time.Sub(m.Since).Abs() <= event.UsualRestart
