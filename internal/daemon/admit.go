@@ -116,7 +116,7 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 		// The fence device would still switch the original. At the same addresses, it is taken for
 		// that host with new hardware.
 		moved := !slices.Equal(known.Links, admit.Member.Links)
-		if request.Copied && moved {
+		if request.Copied && (moved || request.Elsewhere) {
 			return nil, fmt.Errorf("this host %s of %s at other addresses, and needs a join token", cluster.IsAClone, peer)
 		}
 		newHost = request.Copied || moved // without its stored state, a host cannot tell that it is a copy

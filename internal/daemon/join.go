@@ -41,6 +41,8 @@ type joinRequest struct {
 	// History is the lineage that it wants to take part in; "": any.
 	History string `json:"history,omitempty"`
 	Copied  bool   `json:"copied,omitempty"` // its state was stored on another machine
+	// Elsewhere: it has none of the addresses in Links, as after an unchanged copy of /etc/ha.
+	Elsewhere bool `json:"elsewhere,omitempty"`
 }
 
 // joinAnswer is all that the new node needs, or why it is refused.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"net"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -51,6 +53,7 @@ func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit)
 	request.Copied = old.Identity.CopiedTo(machineID())
 	gaveUp := false
 	for {
+		request.Elsewhere = request.Copied && !slices.ContainsFunc(d.linkAddresses(), isOwnAddress)
 		answer, err := rejoin(ctx, d.credentials, d.settings, members, request)
 		if err == nil {
 			return d.begin(old, answer)
@@ -185,4 +188,13 @@ func (o *outside) describe(root Root) *health.Outside {
 		out.ConfigCopy = root.Configuration()
 	}
 	return out
+}
+
+// isOwnAddress reports whether an interface of this host has an address.
+func isOwnAddress(a netip.Addr) bool {
+	all, _ := net.InterfaceAddrs() // the next request tries again
+	return a.IsLoopback() || slices.ContainsFunc(all, func(own net.Addr) bool {
+		prefix, _ := netip.ParsePrefix(own.String())
+		return prefix.Addr() == a.WithZone("")
+	})
 }

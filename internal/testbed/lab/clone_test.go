@@ -11,11 +11,16 @@ import (
 // host3 becomes a copy of host2 at its own addresses. If it took host2's place, fencing that node
 // would switch the wrong machine.
 func TestACloneDoesNotReplaceItsOriginal(t *testing.T) {
+	t.Run("with its own links", func(t *testing.T) { refusesClone(t, `sed -i 's/\.2\([:"]\)/.3\1/g' /etc/ha/node.json`) })
+	t.Run("unchanged", func(t *testing.T) { refusesClone(t, "true") })
+}
+
+func refusesClone(t *testing.T, adapt string) {
 	l := formWith(t, 3, "", powerOfEach([]string{"host1", "host2", "host3"}, nil))
 	stopDaemons(t, l, "host3", "host2")
 	const archive = lab.SharedDisk + "/host2.tar"
 	labtest.Shell(t, l, "host2", "tar -cPf "+archive+" /etc/ha /var/lib/ha")
-	labtest.Shell(t, l, "host3", `rm -r /etc/ha/* /var/lib/ha/*; tar -xPf `+archive+`; sed -i 's/\.2\([:"]\)/.3\1/g' /etc/ha/node.json`)
+	labtest.Shell(t, l, "host3", `rm -r /etc/ha/* /var/lib/ha/*; tar -xPf `+archive+"; "+adapt)
 	startDaemon(t, l, "host3")
 	labtest.Eventually(t, patience, "the clone is refused", func() bool {
 		stdout, stderr, _ := l.Output(t.Context(), "host3", "ha", "status")
