@@ -120,7 +120,9 @@ func (c *chronicler) result(h *HistoryChange) {
 		}
 	case e.Operation == "stop", e.Operation == "demote":
 		gone := c.stopped(v, node, e)
-		if !e.unordered() {
+		if lost := c.lostWithTarget(was, h.Resource); lost != nil {
+			gone = lost
+		} else if !e.unordered() {
 			gone.From = gone.From.Add(-h.Waited)
 		}
 		c.left(v, node, gone)
@@ -136,7 +138,28 @@ func (c *chronicler) result(h *HistoryChange) {
 
 // failure is the outage that a failed operation begins.
 func (c *chronicler) failure(id, node string, e *HistoryEntry) *Span {
-	return &Span{From: c.time.Add(-e.Took()), State: SpanUnplanned, Why: shortened(fmt.Sprintf("%s of %s failed on %s: %s", e.Operation, id, node, e.Outcome()))}
+	return &Span{From: c.time.Add(c.servedDuring(e) - e.Took()), State: SpanUnplanned, Why: shortened(fmt.Sprintf("%s of %s failed on %s: %s", e.Operation, id, node, e.Outcome()))}
+}
+
+// servedDuring is the part of a failed operation that was no outage: a resource runs while it migrates.
+func (c *chronicler) servedDuring(e *HistoryEntry) time.Duration {
+	if e.Operation == "migrate_to" && c.s.FormatInUse() >= FormatGuests {
+		return e.Took()
+	}
+	return 0
+}
+
+// lostWithTarget returns the outage of a resource that a source has handed over to a node that was
+// then lost, or nil. The records have it on the source until its stop there.
+func (c *chronicler) lostWithTarget(source *Member, resource string) *Span {
+	if source == nil || c.Upset == nil || c.s.FormatInUse() < FormatGuests {
+		return nil
+	}
+	target := c.s.Member(source.HistoryOf(resource).MigratedTo())
+	if target == nil || target.State == NodeOnline || c.Upset.Cause != target.Incarnation.Cause() {
+		return nil
+	}
+	return new(*c.Upset)
 }
 
 // inTransit reports whether a service is being restarted, moved or evacuated. If its start has
@@ -271,7 +294,9 @@ func (c *chronicler) foundDown(v *Service, m *Member) *Span {
 				found.Why = c.failure(part, m.Name, e).Why
 			}
 			c.Upset = new(*found)
-			found.From = c.began(e)
+			if from := c.began(e).Add(c.servedDuring(e)); from.Before(c.time) {
+				found.From = from
+			}
 			break
 		}
 	}

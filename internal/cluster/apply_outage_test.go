@@ -207,3 +207,30 @@ func TestAStoppedServiceOutlastsAFailedFencing(t *testing.T) {
 		}
 	}
 }
+
+func TestTheOutageOfAMigration(t *testing.T) {
+	a, b := inc("a", 1, "b1"), inc("b", 1, "b1")
+	migrate := func(rc int) *world {
+		w := newWorld(t, "a", "b", "c")
+		w.inFormat(FormatGuests)
+		w.ok(grant("web", GrantStarted, a))
+		w.ok(result(a, 1, "web", "start", 0))
+		to := result(a, 2, "web", "migrate_to", rc)
+		to.History.Entry.MigrateTarget, to.History.Entry.ExecTime, to.History.Entry.TransitionKey = "b", "30000", TransitionKey(1, 1, 0, "l1")
+		w.ok(to)
+		return w
+	}
+	downSince := func(w *world, want time.Time) {
+		t.Helper()
+		if now := w.s.Chronicle.Service(w.s.Agreed().ServiceOf("web")).Now(); now.State != SpanUnplanned || !now.From.Equal(want) {
+			t.Errorf("%+v, want an outage since %v", now, want)
+		}
+	}
+	w := migrate(CodeError)
+	downSince(w, w.s.Events[len(w.s.Events)-1].Time)
+
+	w = migrate(CodeOK)
+	w.ok(change(b, NodeLost))
+	w.ok(orderedStop(a, 3))
+	downSince(w, w.s.Member("b").Since)
+}
