@@ -44,7 +44,7 @@ const (
 // gather asks the nodes what is not known, or too old. Who does not answer is taken to be well.
 func (h *hostFacts) gather(ctx context.Context, d Source, how Depth) {
 	state, local := d.State()
-	of, own := fmt.Sprint(state.Revision), ownDeafness(state, local)
+	of, own := fmt.Sprint(state.Revision, len(state.Rollouts)), ownDeafness(state, local)
 	var online []string
 	for _, m := range state.Members {
 		if m.State == cluster.NodeOnline {
@@ -135,12 +135,18 @@ func inability(ctx context.Context, d Source, state *cluster.State, uses []confi
 	unable := map[readiness.Place]string{}
 	for node, a := range answers {
 		for _, p := range slices.Backward(a.Problems) {
-			if !harmless[p] && config.PreventsStart(&state.Config, p) {
+			if !harmless[p] && !startsFormerImage(state, node, p) && config.PreventsStart(&state.Config, p) {
 				unable[readiness.Place{Resource: p.Resource, Node: node}] = p.Public()
 			}
 		}
 	}
 	return unable
+}
+
+// startsFormerImage reports whether p is about a new image, while the node would start the former one.
+func startsFormerImage(s *cluster.State, node string, p cluster.AgentProblem) bool {
+	return p.Parameter == cluster.ImageParam && s.Rollout(p.Resource).Holds(node) &&
+		s.Member(node).Image(p.Resource, s.ImageOn(s.Config.FindResource(p.Resource), node)).Present
 }
 
 // factsAfter returns the facts of a state that is not there yet. Nodes are asked about what it defines anew.
