@@ -309,6 +309,9 @@ func TestVRRPWithKeepalived(t *testing.T) {
 			must(t, f.lab.WriteFile(t.Context(), "host2", "/etc/keepalived.conf", fmt.Sprintf(
 				"vrrp_instance site {\nversion %d\ninterface link1\nvirtual_router_id 51\npriority 100\nadvert_int %g\n%svirtual_ipaddress {\n%v\n%v\n}\n}\n",
 				c.version, interval.Seconds(), theirs, c.addr, c.addr.Next())))
+			labtest.Eventually(t, 20*time.Second, "keepalived has a link-local address to advertise from", func() bool {
+				return c.addr.Is4() || strings.Contains(f.sh("host2", "ip -6 address show dev link1 scope link -tentative"), "fe80")
+			})
 			labtest.Serve(t, f.lab, "host2", lab.ServerProgram, "80")
 			labtest.Serve(t, f.lab, "host2", "sh", "-c", "LD_LIBRARY_PATH=$(echo "+peers+"/lib/*-linux-* "+peers+"/usr/lib/*-linux-* | tr ' ' :) exec "+
 				peers+"/usr/sbin/keepalived --use-file /etc/keepalived.conf --vrrp --dont-fork --log-console --no-syslog")
