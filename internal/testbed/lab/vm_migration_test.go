@@ -3,6 +3,7 @@ package lab_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -20,6 +21,7 @@ func TestVMDeclinedMigration(t *testing.T) {
 	l := upWithLibvirt(t, 3)
 	v := l.newVM("mail")
 	l.configure(slowMigration, v.Resource(`migration_stall_timeout = "5s"`))
+	const signalLibvirt = "systemctl kill --kill-who=main libvirtd -s "
 	const hook = "/etc/libvirt/hooks/qemu"
 	for _, tt := range []struct {
 		name, reason string
@@ -55,13 +57,27 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 		source, target, before := l.reset(v)
 		defer l.ha("resource clear mail")
 		l.ha("resource move mail " + target + " --wait 0")
-		const signal = "systemctl kill --kill-who=main libvirtd -s "
-		defer l.sh(source, signal+"CONT")
-		l.within(source, copying+"; "+signal+"STOP")
+		defer l.sh(source, signalLibvirt+"CONT")
+		l.within(source, copying+"; "+signalLibvirt+"STOP")
 		l.shows("check", "libvirt is not responding")
-		l.sh(source, signal+"CONT")
+		l.sh(source, signalLibvirt+"CONT")
 		l.shows("status", "it could not migrate")
 		l.undisturbed(v, source, before)
+	})
+	l.run("the target's libvirt stalls at the handover", func(l vmLab) {
+		source, target, before := l.reset(v)
+		defer l.ha("resource clear mail")
+		stage := migrationStages[slices.IndexFunc(migrationStages, func(s migrationStage) bool { return s.name == "complete on both" })]
+		release := stage.hold(l, v, source, target)
+		defer release()
+		l.ha("resource move mail " + target + " --wait 0")
+		l.within(target, stage.onTarget)
+		l.sh(target, signalLibvirt+"STOP")
+		defer l.sh(target, signalLibvirt+"CONT")
+		release()
+		l.within(source, until("journalctl -u ha | grep -q 'its new node will'"))
+		l.sh(target, signalLibvirt+"CONT")
+		l.undisturbed(v, target, before)
 	})
 	l.run("the next one succeeds", func(l vmLab) {
 		_, target, before := l.reset(v)
