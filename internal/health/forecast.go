@@ -107,8 +107,8 @@ func foreseeFailedDrills(f *facts, _ *Forecast) (out []problem) {
 		if d.Fence {
 			again += " --fence"
 		}
-		if d.Result == cluster.DrillFailed && !repeated[again] && f.Time.Sub(d.Ended) < doubtedFor && f.Service(d.Service) != nil {
-			out = append(out, problem{resource: d.Service, text: fmt.Sprintf("the last drill of %s failed: %s", d.Service, d.Error), fix: command(again)})
+		if d.Result == cluster.DrillFailed && !repeated[again] && f.Time.Sub(d.Ended) < doubtedFor && f.Service(d.Service) != nil && f.Service(d.Service).Wanted {
+			out = append(out, problem{object: d.Service, resource: d.Service, text: fmt.Sprintf("the last drill of %s failed: %s", d.Service, d.Error), fix: command(again)})
 		}
 		repeated[again], repeated["ha drill "+d.Service] = true, true // one with fencing covers one without
 	}
