@@ -18,13 +18,8 @@ func Replacement(node string) *Event {
 // ProvenFencing returns the last fencing of a node if it says something about the host that
 // has this name now. Otherwise replaced is the time at which that host joined, if it is known.
 func (s *State) ProvenFencing(node string) (proof *FenceProof, replaced time.Time) {
-	r, orders := s.Chronicle.Node(node), s.Chronicle.Orders
-	for _, e := range orders {
-		if e.Node == node && e.Details[OrderedBy] == shortened(joinOf(node)) {
-			replaced = e.Time
-		}
-	}
-	if r == nil || r.Fenced == nil {
+	r, orders, replaced := s.Chronicle.Node(node), s.Chronicle.Orders, s.lastReplaced(node)
+	if r == nil || r.Fenced == nil || s.lastSurvived(node).After(r.Fenced.Time) {
 		return nil, replaced
 	}
 	proof = r.Fenced
@@ -36,4 +31,43 @@ func (s *State) ProvenFencing(node string) (proof *FenceProof, replaced time.Tim
 		return nil, replaced
 	}
 	return proof, time.Time{}
+}
+
+// UntestedReplacement reports whether a host has joined under a known name, and has not returned
+// from a fencing since. Until then, nothing shows which machine its device switches.
+func (s *State) UntestedReplacement(m *Member) bool {
+	replaced := s.lastReplaced(m.Name)
+	if replaced.IsZero() {
+		return false
+	}
+	if proof, _ := s.ProvenFencing(m.Name); proof != nil && m.State != NodeFenced {
+		return false
+	}
+	// Any change of the device ends its proof, and one that is slower than the watchdog gives none.
+	survived := s.lastSurvived(m.Name)
+	return !slices.ContainsFunc(s.Fencings, func(f Fencing) bool {
+		return f.Target.Node == m.Name && f.Target.Boot != m.Incarnation.Boot && f.ends() && f.Begun.After(replaced) && f.Begun.After(survived) &&
+			!f.Watchdog && (f.Result == FencingOK || f.Error == WatchdogFirst && len(f.Failed) == 0)
+	})
+}
+
+func (s *State) lastReplaced(node string) (at time.Time) {
+	for _, e := range s.Chronicle.Orders {
+		if e.Node == node && e.Details[OrderedBy] == shortened(joinOf(node)) {
+			at = e.Time
+		}
+	}
+	return at
+}
+
+// lastSurvived returns the time of the last alarm about a device that has left a node running.
+func (s *State) lastSurvived(node string) (at time.Time) {
+	for _, events := range [][]Event{s.FalseReports, s.Events} {
+		for i := range events {
+			if e := &events[i]; e.Node == node && e.Details[Belied] != "" {
+				at = e.Time
+			}
+		}
+	}
+	return at
 }

@@ -22,21 +22,27 @@ func TestProvenFencing(t *testing.T) {
 	rejoin := func(w *world) { w.ok(Command{Admit: &Admit{Member: Member{Name: "b", RaftID: 9, Format: Format}}}) }
 	remove := func(w *world) { w.ok(Command{Remove: &Remove{Node: "b", RaftID: 2}}) }
 	boot := func(w *world) { w.online(inc("b", 2, "b2")) }
+	bootAgain := func(w *world) { w.online(inc("b", 3, "b3")) }
+	belie := func(w *world) { w.ok(Command{Event: &Event{Node: "b", Details: map[string]string{Belied: "x"}}}) }
 	manyOrders := func(w *world) {
 		w.ok(slices.Repeat([]Command{{Event: &Event{Details: Ordered("anna")}}}, mostOrders)...)
 	}
 	for _, test := range []struct {
-		name             string
-		steps            []func(*world)
-		proven, replaced bool
+		name                       string
+		steps                      []func(*world)
+		proven, replaced, untested bool
 	}{
-		{"same host", []func(*world){begin, end, boot, manyOrders}, true, false},
-		{"rejoined with its own certificate", []func(*world){begin, end, rejoin, boot}, true, false},
-		{"replaced", []func(*world){begin, end, replace, boot}, false, true},
-		{"replaced while it was fenced", []func(*world){begin, replace, end, boot}, false, true},
-		{"replaced long ago", []func(*world){begin, end, replace, boot, manyOrders}, false, false},
-		{"removed and added by an older version", []func(*world){begin, end, remove, admit, boot}, false, false},
-		{"replaced and fenced again", []func(*world){begin, end, replace, boot, begin, end}, true, false},
+		{"same host", []func(*world){begin, end, boot, manyOrders}, true, false, false},
+		{"rejoined with its own certificate", []func(*world){begin, end, rejoin, boot}, true, false, false},
+		{"replaced", []func(*world){begin, end, replace, boot}, false, true, true},
+		{"replaced while it was fenced", []func(*world){begin, replace, end, boot}, false, true, true},
+		{"replaced long ago", []func(*world){begin, end, replace, boot, manyOrders}, false, false, false},
+		{"removed and added by an older version", []func(*world){begin, end, remove, admit, boot}, false, false, false},
+		{"replaced and fenced again", []func(*world){begin, end, replace, boot, begin, end}, true, false, true},
+		{"replaced, fenced and back", []func(*world){begin, end, replace, boot, begin, end, bootAgain}, true, false, false},
+		{"replaced, tested and fenced", []func(*world){begin, end, replace, boot, begin, end, bootAgain, begin, end}, true, false, false},
+		{"replaced, and it survived", []func(*world){begin, end, replace, boot, begin, end, bootAgain, belie}, false, true, true},
+		{"it survived an earlier one", []func(*world){begin, end, boot, belie, begin, end}, true, false, false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			w := newWorld(t, "a", "b", "c")
@@ -46,6 +52,9 @@ func TestProvenFencing(t *testing.T) {
 			}
 			for _, step := range test.steps {
 				step(w)
+			}
+			if got := w.s.UntestedReplacement(w.s.Member("b")); got != test.untested {
+				t.Errorf("an untested replacement: %t", got)
 			}
 			if proof, replaced := w.s.ProvenFencing("b"); (proof != nil) != test.proven || !replaced.IsZero() != test.replaced {
 				t.Errorf("proof %v, replaced at %v", proof, replaced)

@@ -88,7 +88,7 @@ func TestHeardThoughOff(t *testing.T) {
 		}
 		w.until(10*time.Second, "fenced", func() bool { return w.member(leader, victim) == cluster.NodeFenced })
 		w.run(10 * time.Second)
-		if got := w.hasEvent("yet it is reachable"); got != lies {
+		if got := w.hasEvent("but it kept running"); got != lies {
 			t.Errorf("its device lies: %t, alarm: %t", lies, got)
 		}
 	}

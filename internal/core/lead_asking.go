@@ -73,15 +73,8 @@ func (c *Core) reviewOff(m *cluster.Member, v heartbeat.View) {
 	if strings.HasPrefix(m.Reason, cluster.WatchdogWaited) { // A node that has stopped everything in time is not reset.
 		alarm.Severity, alarm.Text = "warning", fmt.Sprintf("%s was recovered after its watchdog's waiting time, and is reachable again without a reboot: it resets itself now", m.Name)
 	}
-	for i := range c.state.Fencings {
-		f := &c.state.Fencings[i]
-		if f.Target != m.Incarnation || f.Result != cluster.FencingOK || f.Action == cluster.FenceOn {
-			continue
-		}
-		if device := c.state.Config.FindResource(f.Device); device != nil {
-			alarm.Resource, alarm.Details = f.Device, map[string]string{cluster.Belied: cluster.FenceDigest(c.state.Config.FenceParams(device))}
-			alarm.Text = fmt.Sprintf("fence device %s said that %s was off, yet it is reachable in the same boot", f.Device, m.Name)
-		}
+	if ofDevice := c.state.SurvivedFencing(m); ofDevice != nil {
+		alarm = *ofDevice
 	}
 	c.lead.alarmed[key] = true
 	c.trace("ALARM: %s", alarm.Text)

@@ -161,7 +161,8 @@ func (c *Core) followLife() {
 	}
 	if m.State == cluster.NodeFenced && m.Incarnation.Boot == c.self.Boot {
 		// What this node ran may run elsewhere: only another boot takes part again.
-		c.exit(event.Exit{Code: 1, Reset: true, Reason: fmt.Sprintf("the cluster considers this boot of %s to be off (%s)", c.self.Node, m.Reason)})
+		c.exit(event.Exit{Code: 1, Reset: true, FalseReport: c.state.SurvivedFencing(m),
+			Reason: fmt.Sprintf("the cluster considers this boot of %s to be off (%s)", c.self.Node, m.Reason)})
 		return
 	}
 	if c.state.MustReset(m) && m.Incarnation.Boot == c.self.Boot {

@@ -157,8 +157,12 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	go l.watchSpare()
 	go l.readDefinitions()
 	go l.keepImages()
+	go l.raiseFalseReport()
 	exit := l.loop(ctx)
 	if exit != nil && exit.Reset {
+		if exit.FalseReport != nil {
+			d.saveFalseReport(exit.FalseReport)
+		}
 		d.reset(exit.Reason)
 	}
 	d.life.Store(nil)

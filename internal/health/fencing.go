@@ -8,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
+	"linuxha/internal/core/fencing"
 )
 
 var listDevices = command("ha fence devices")
@@ -74,7 +75,7 @@ func findLyingDevices(f *facts) (out []problem) {
 	for _, d := range f.devices("lies") {
 		out = append(out, problem{
 			object: d.ID, text: fmt.Sprintf("fence device %s reported a false success: %s", d.ID, d.Error), fix: listDevices,
-			hint: "services may run twice when a node is lost: check which machine it really controls, and correct its settings, which clears this message",
+			hint: "services may run twice when a node is lost: check that it, and any other device of its level, controls the right machine and answers only when that is off; changing its settings clears this message",
 		})
 	}
 	return out
@@ -109,14 +110,13 @@ func findDoubtfulFencings(f *facts) (out []problem) {
 }
 
 func findReplacedHosts(f *facts) []problem {
-	if !f.State.Agreed().Fencing || !f.needsFencing() || len(f.Devices) == 0 {
+	if !f.State.Agreed().Fencing || !f.needsFencing() {
 		return nil
 	}
 	return f.eachNode(func(m *cluster.Member, n *client.Node) []problem {
-		_, replaced := f.State.ProvenFencing(m.Name)
-		return when(!replaced.IsZero() && m.State == cluster.NodeOnline && !n.Witness, problem{
-			text: m.Name + " was replaced, and its fence device may still control the former host",
-			hint: "its services could then run twice; correct the device, and test it: ha fence " + m.Name, fix: listDevices,
+		return when(!n.Witness && f.State.UntestedReplacement(m) && len(fencing.Configured(f.State, m.Name)) > 0, problem{
+			text: m.Name + " has rejoined as a new host, and its fence device may still control the former one",
+			hint: "its services could then run twice; check the device, and test it: ha fence " + m.Name,
 		})
 	})
 }

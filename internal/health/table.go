@@ -198,7 +198,7 @@ var table = []kind{
 	{code: "last-fencing-failed", severity: warning, find: findDoubtfulFencings,
 		meaning: "The last attempt to fence a node failed, and nothing shows a repair since.", action: checkDevice},
 	{code: "host-replaced", severity: warning, find: findReplacedHosts,
-		meaning: "A host has joined under the name of a former one, and has not been fenced since.", action: "Point its fence device at the new host, and test it with `ha fence NODE`."},
+		meaning: "A host has joined under the name of a former one, and has not returned from a fencing since.", action: "Point its fence device at the new host, and test it with `ha fence NODE`."},
 	{code: "unfencing", severity: critical, find: findFailedUnfencings,
 		meaning: "A node could not be unfenced.", action: checkDevice},
 	{code: "no-watchdog", severity: critical, find: findUnarmedWatchdogs,

@@ -340,6 +340,8 @@ type Exit struct {
 	Reset   bool // the host is to be reset at once, without a clean stop (no_quorum = fence, or held for off)
 	// DiskFailed: a write to the state disk returned an error.
 	DiskFailed bool
+	// FalseReport is the alarm to raise after the reset, if a fence device has left this host running.
+	FalseReport *cluster.Event
 }
 
 // Unwatched tells whether this node and m are two satellites of a large cluster. They exchange

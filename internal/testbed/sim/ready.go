@@ -179,6 +179,9 @@ func (h *Host) exited(e *event.Exit) {
 	w.note("%s: daemon exits: %s", h.name, e.Reason)
 	if e.Reset {
 		w.count("reset by the core")
+		if e.FalseReport != nil {
+			w.count("false report saved")
+		}
 		w.harm("%s resets itself: %s", h.name, e.Reason)
 		w.crash(h, w.between(2*time.Second, 15*time.Second))
 		return

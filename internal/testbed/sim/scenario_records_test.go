@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 // A daemon dies, /run/ha is emptied, and the daemon starts again in the same boot.
@@ -104,4 +105,22 @@ func TestADeviceThatLies(t *testing.T) {
 			return l > 0 && slices.ContainsFunc(s.host(l).daemon.state.Events, func(e cluster.Event) bool { return e.Details[cluster.Belied] != "" })
 		})
 	})
+}
+
+// A connected node resets itself before the leader could notice that it has survived.
+func TestTheTargetOfADeviceThatLiesSavesTheAlarm(t *testing.T) {
+	for _, lies := range []bool{false, true} {
+		world := shape(3)
+		world.Lying = lies
+		play(t, world, func(s *stage) {
+			for i := range s.devices {
+				s.devices[i].lies = lies
+			}
+			s.wish(s.leader(), event.Request{Fence: &event.FenceRequest{Node: s.host(s.leader()%3 + 1).name}})
+			s.pass(20)
+			if saved := s.stats["false report saved"] > 0; saved != lies {
+				t.Errorf("%v: the device lies: %t, but an alarm is saved: %t", s, lies, saved)
+			}
+		})
+	}
 }
