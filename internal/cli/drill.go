@@ -88,6 +88,9 @@ The exit code is 1 if the drill is refused or fails.`,
 			return fmt.Errorf("the drill failed: %s\nrun 'ha ready' for the next steps", d.Error)
 		}
 		fmt.Fprintf(text.out, "%s %s took %s over. It was down for %s; %s was expected.\n", text.good("Passed:"), d.To, d.Service, readiness.Length(d.Outage), readiness.Length(d.Expected))
+		if d.Fence {
+			fmt.Fprintf(text.out, "Run 'ha check' when %s is back: only then can it report a wrong fence device.\n", d.From)
+		}
 		if len(plan.Afterwards) > 0 {
 			fmt.Fprintln(text.out, "The failback has begun and causes a second outage; 'ha wait' waits until it is complete.")
 		}

@@ -50,6 +50,8 @@ func (a *applier) chronicle(before *State, e *Entry, rejections []*Rejection) {
 			c.Nodes = withoutLongGone(c.Nodes)
 		case x.Event != nil && x.Event.Details[DeadBy] != "":
 			c.backdate(x.Event)
+		case x.Event != nil && x.Event.Details[Belied] != "":
+			c.drillBelied(x.Event)
 		case x.Event != nil && x.Event.Details[gapFrom] != "":
 			c.gap(x.Event)
 		}

@@ -143,6 +143,13 @@ func (c *chronicler) followDrill() {
 	}
 }
 
+// drillBelied fails the open drill if its node has survived the fencing.
+func (c *chronicler) drillBelied(alarm *Event) {
+	if d := c.OpenDrill(); d != nil && d.Fence && d.From == alarm.Node && c.s.FormatInUse() >= FormatGuests {
+		c.endDrill(alarm.Text)
+	}
+}
+
 // overridden names what an administrator has just asked of a service of the open drill, or is "".
 func (c *chronicler) overridden(v *Service) string {
 	requested := func(m Move) bool {

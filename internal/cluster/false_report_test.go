@@ -21,3 +21,16 @@ func TestAFalseReportOutlastsTheEventLog(t *testing.T) {
 		}
 	}
 }
+
+func TestAFalseReportFailsADrill(t *testing.T) {
+	w := newWorld(t, "a", "b", "c")
+	w.inFormat(FormatGuests)
+	a := inc("a", 1, "b1")
+	w.ok(grant("web", GrantStarted, a))
+	w.ok(result(a, 1, "web", "start", 0))
+	w.ok(Command{Drill: &Drill{Service: "web", Fence: true, From: "a", To: "b"}})
+	w.ok(Command{Event: &Event{Node: "a", Text: "it kept running", Details: map[string]string{Belied: "settings"}}})
+	if d := w.s.Chronicle.Drills[0]; d.Result != DrillFailed || d.Error != "it kept running" {
+		t.Errorf("%+v", d)
+	}
+}

@@ -76,7 +76,7 @@ func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	} else if q.Fence {
 		plan.Risk = fmt.Sprintf("A fencing cannot be undone. If the device fails, these services stay down until you have powered %s off manually.", d.From)
 		if proof, _ := state.ProvenFencing(d.From); proof == nil {
-			plan.Risk += fmt.Sprintf("\nIt has never fenced %s. To test that without downtime: ha node standby %[1]s; ha fence %[1]s", d.From)
+			plan.Risk += fmt.Sprintf("\nIt has never fenced %s with these settings. To test that without downtime: ha node standby %[1]s; ha fence %[1]s", d.From)
 		}
 	}
 	if loss := model.IfFenced(d.From); loss.On(v.ID) != nil && loss.On(v.ID).Outcome.Lasting() {
