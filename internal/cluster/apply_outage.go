@@ -152,14 +152,22 @@ func (c *chronicler) servedDuring(e *HistoryEntry) time.Duration {
 // lostWithTarget returns the outage of a resource that a source has handed over to a node that was
 // then lost, or nil. The records have it on the source until its stop there.
 func (c *chronicler) lostWithTarget(source *Member, resource string) *Span {
-	if source == nil || c.Upset == nil || c.s.FormatInUse() < FormatGuests {
+	if source == nil || c.s.FormatInUse() < FormatGuests {
 		return nil
 	}
 	target := c.s.Member(source.HistoryOf(resource).MigratedTo())
-	if target == nil || target.State == NodeOnline || c.Upset.Cause != target.Incarnation.Cause() {
+	if target == nil || target.State == NodeOnline || c.Node(target.Name) == nil {
 		return nil
 	}
-	return new(*c.Upset)
+	for _, s := range slices.Backward(c.Node(target.Name).Spans) {
+		if s.State == string(NodeOnline) {
+			break
+		}
+		if s.Cause != "" {
+			return &Span{From: s.From, State: SpanUnplanned, Why: target.Name + " was lost", Cause: s.Cause}
+		}
+	}
+	return nil
 }
 
 // inTransit reports whether a service is being restarted, moved or evacuated. If its start has

@@ -231,6 +231,7 @@ func TestTheOutageOfAMigration(t *testing.T) {
 
 	w = migrate(CodeOK)
 	w.ok(change(b, NodeLost))
+	w.ok(change(inc("c", 1, "b1"), NodeLost))
 	w.ok(orderedStop(a, 3))
 	downSince(w, w.s.Member("b").Since)
 }

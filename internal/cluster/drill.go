@@ -143,10 +143,22 @@ func (c *chronicler) followDrill() {
 	}
 }
 
-// drillBelied fails the open drill if its node has survived the fencing.
+// drillBelied fails the drill whose node has survived the fencing. The alarm follows a boot, so
+// the drill may have passed by then.
 func (c *chronicler) drillBelied(alarm *Event) {
-	if d := c.OpenDrill(); d != nil && d.Fence && d.From == alarm.Node && c.s.FormatInUse() >= FormatGuests {
-		c.endDrill(alarm.Text)
+	node := c.Node(alarm.Node)
+	if node == nil || node.Fenced == nil || c.s.FormatInUse() < FormatGuests {
+		return
+	}
+	for i, d := range c.Drills {
+		switch {
+		case !d.Fence || d.From != alarm.Node || node.Fenced.Time.Before(d.Begun):
+		case d.Result == "":
+			c.endDrill(alarm.Text)
+		case d.Result == DrillPassed && !node.Fenced.Time.After(d.Ended):
+			c.Drills = slices.Clone(c.Drills)
+			c.Drills[i].Result, c.Drills[i].Error = DrillFailed, shortened(alarm.Text)
+		}
 	}
 }
 

@@ -23,14 +23,23 @@ func TestAFalseReportOutlastsTheEventLog(t *testing.T) {
 }
 
 func TestAFalseReportFailsADrill(t *testing.T) {
-	w := newWorld(t, "a", "b", "c")
-	w.inFormat(FormatGuests)
-	a := inc("a", 1, "b1")
-	w.ok(grant("web", GrantStarted, a))
-	w.ok(result(a, 1, "web", "start", 0))
-	w.ok(Command{Drill: &Drill{Service: "web", Fence: true, From: "a", To: "b"}})
-	w.ok(Command{Event: &Event{Node: "a", Text: "it kept running", Details: map[string]string{Belied: "settings"}}})
-	if d := w.s.Chronicle.Drills[0]; d.Result != DrillFailed || d.Error != "it kept running" {
-		t.Errorf("%+v", d)
+	a, b := inc("a", 1, "b1"), inc("b", 1, "b1")
+	for _, before := range []DrillResult{"", DrillPassed} {
+		w := newWorld(t, "a", "b", "c")
+		w.inFormat(FormatGuests)
+		w.ok(grant("web", GrantStarted, a))
+		w.ok(result(a, 1, "web", "start", 0))
+		w.ok(Command{Drill: &Drill{Service: "web", Fence: true, From: "a", To: "b"}})
+		w.ok(change(a, NodeLost), Command{Fence: &FenceBegin{Target: a, Action: FenceReboot}})
+		w.ok(Command{FenceDone: &FenceEnd{Target: a, Result: FencingOK, Device: "power"}})
+		if before == DrillPassed {
+			w.ok(grant("web", GrantStarted, b))
+			w.ok(result(b, 1, "web", "start", 0))
+		}
+		was := w.s.Chronicle.Drills
+		w.ok(Command{Event: &Event{Node: "a", Text: "it kept running", Details: map[string]string{Belied: "settings"}}})
+		if d := w.s.Chronicle.Drills[0]; was[0].Result != before || d.Result != DrillFailed || d.Error != "it kept running" {
+			t.Errorf("%+v became %+v", was[0], d)
+		}
 	}
 }
