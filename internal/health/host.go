@@ -194,7 +194,7 @@ func findRefusedNode(h *Host) []problem {
 	if r == nil {
 		return nil
 	}
-	return []problem{{text: fmt.Sprintf("%s at %s is asking to join and is refused: %s", r.Node, r.Address, r.Why), hint: "'ha status' on that host shows which services it is still running"}}
+	return []problem{{text: fmt.Sprintf("%s at %s asked to join and was refused: %s", r.Node, r.Address, r.Why), hint: "'ha status' on that host shows which services it is still running"}}
 }
 
 func findStrangers(h *Host) (out []problem) {

@@ -16,6 +16,9 @@ import (
 // usualFencing is about what the management board of a server takes to cut its power.
 const usualFencing = 5 * time.Second
 
+// StillBelieved is the fault of a device whose next false success would cause a split brain.
+const StillBelieved = "it has reported a running node as off, and the cluster still relies on it"
+
 // way is a route of fencing with what is known of its devices.
 type way struct {
 	fencing.Route
@@ -95,7 +98,7 @@ func (m *Model) examine(step fencing.Step, barred map[Place]string) string {
 		failure, watched = learnt.Error, false
 	}
 	if m.State.FalseReport(id, digest) != nil {
-		failure, watched = "it has reported a running node as off", false
+		failure, watched = StillBelieved, false
 	}
 	if failure == "" || watched {
 		return ""
