@@ -228,8 +228,7 @@ func (k *Keeper) read(v *View, c *call, a *Answer) {
 		k.invalidAt = v.Now
 	}
 	p := choose(v, k.seen, k.holds, k.created != "")
-	// A routine write could collide with the other node's take, and cost that node its head start.
-	due := k.reach.Failing || k.holds || !v.Waiting && (k.refreshed == 0 || v.Now-k.refreshed >= refreshInterval-retryInterval)
+	due := k.refreshed == 0 || k.reach.Failing || k.holds || v.Now-k.refreshed >= refreshInterval-retryInterval
 	switch {
 	case k.seen.foreign:
 		k.fail(k.seen.invalid)
