@@ -98,7 +98,7 @@ func (s *State) RemovedInMaintenance(m *Member, now time.Time) (ids []string) {
 	}
 	for i := range m.History {
 		h := &m.History[i]
-		if id := ConfiguredID(h.ID); h.Active() && h.Agent.Class != "stonith" && s.Config.FindResource(id) == nil && !slices.Contains(ids, id) {
+		if id := ConfiguredID(h.ID); h.Active() && !h.Agent.IsFence() && s.Config.FindResource(id) == nil && !slices.Contains(ids, id) {
 			ids = append(ids, id)
 		}
 	}
