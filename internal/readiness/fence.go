@@ -125,7 +125,7 @@ type path struct {
 func (m *Model) fencePath(node string, survivors, failed []string, pair bool) path {
 	p := path{FencePath: FencePath{Node: node}}
 	proof, replaced := m.State.ProvenFencing(node)
-	if m.State.UntestedReplacement(m.State.Member(node)) {
+	if !replaced.IsZero() && m.State.UntestedReplacement(m.State.Member(node)) {
 		p.Replaced = replaced
 	}
 	if f := m.State.LastFencing(node); f != nil && f.Result == cluster.FencingFailed { // a failure undoes the proof
