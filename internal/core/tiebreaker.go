@@ -96,6 +96,7 @@ func (c *Core) tiebreakerView() tiebreaker.View {
 	if m := c.other(); m != nil && c.peer(m.Name).Reachable {
 		v.PeerExcluded = c.peer(m.Name).Packet.Tiebreaker.Excluded
 	}
+	v.Waiting = c.now.Mono < c.tie.due
 	v.Force, v.NewID = c.order != nil && c.order.begun, c.random.id
 	return v
 }

@@ -228,7 +228,8 @@ func (k *Keeper) read(v *View, c *call, a *Answer) {
 		k.invalidAt = v.Now
 	}
 	p := choose(v, k.seen, k.holds, k.created != "")
-	due := k.refreshed == 0 || k.reach.Failing || k.holds || v.Now-k.refreshed >= refreshInterval-retryInterval
+	// A routine write could collide with the other node's take, and cost that node its head start.
+	due := k.reach.Failing || k.holds || !v.Waiting && (k.refreshed == 0 || v.Now-k.refreshed >= refreshInterval-retryInterval)
 	switch {
 	case k.seen.foreign:
 		k.fail(k.seen.invalid)
@@ -261,6 +262,7 @@ func (k *Keeper) written(v *View, c *call) {
 	default:
 		k.created, k.checked, k.replaced = c.record.ID, false, cmp.Or(k.seen.invalid, "the record listed no voter")
 		k.seen = judge(v, c.Data, k.memory)
+		k.refreshed = v.Now // or both nodes would write at the moment of the activation
 	}
 	k.succeed(v, c)
 }

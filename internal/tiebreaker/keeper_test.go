@@ -248,3 +248,13 @@ func TestALeaderReplacesARecordThatItsFollowerRejects(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeThatWaitsForItsTurnDoesNotWrite(t *testing.T) {
+	for _, waiting := range []bool{false, true} {
+		a, _ := pair()
+		a.Waiting = waiting
+		if actions := a.round(); slices.Contains(actions, Swap) == waiting {
+			t.Errorf("waiting: %t, requests: %v", waiting, actions)
+		}
+	}
+}

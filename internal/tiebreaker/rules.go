@@ -23,10 +23,12 @@ type View struct {
 	LastIndex uint64   // of this node's log
 	Applied   uint64
 
-	Take   bool // it needs the record for itself
-	Share  bool // the other voter has synced all that is committed
-	Create bool // it leads with quorum, and may replace a record that is of no use
-	Force  bool // an administrator is forcing quorum on it
+	Take bool // it needs the record for itself
+	// Waiting: this node will take the record shortly, unless the other one does so first.
+	Waiting bool
+	Share   bool // the other voter has synced all that is committed
+	Create  bool // it leads with quorum, and may replace a record that is of no use
+	Force   bool // an administrator is forcing quorum on it
 
 	PeerExcluded bool // the other voter reports Reach.Excluded
 
