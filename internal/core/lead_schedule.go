@@ -128,7 +128,8 @@ const reportTime = 10 * time.Second
 // prerequisiteInDoubt reports whether the state of a resource that others are ordered after is
 // about to be known, so that planning waits. A member that is unreachable, but not lost yet, may
 // have stopped it for lack of quorum; a daemon that restarts stops nothing. On a joining member
-// the scheduler takes it for unavailable, and would stop what depends on it.
+// the scheduler takes it for unavailable, and would stop what depends on it. If it is a primary,
+// the scheduler would announce a second one, whose grant is then refused.
 func (c *Core) prerequisiteInDoubt() bool {
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
@@ -136,7 +137,7 @@ func (c *Core) prerequisiteInDoubt() bool {
 		unreachable := active && m.Name != c.self.Node && !c.peer(m.Name).Reachable && !c.restarts(m.Name)
 		joins := m.State == cluster.NodeJoining && c.now.Wall.Sub(m.Since).Abs() < reportTime
 		ends := m.Name == c.self.Node && c.executor.GivesUp() // the others are asked, see recounted
-		if (unreachable || joins || ends) && transition.HoldsPrerequisite(c.state, m) {
+		if (unreachable || joins || ends) && transition.HoldsPrerequisite(c.state, m) || joins && transition.HoldsPrimary(c.state, m) {
 			return true
 		}
 	}

@@ -196,3 +196,18 @@ func TestASlowNotificationIsNotRepeated(t *testing.T) {
 		}
 	})
 }
+
+// TestADaemonRestartAnnouncesNoPromotion: until the primary's node has reported, a plan would replace it.
+func TestADaemonRestartAnnouncesNoPromotion(t *testing.T) {
+	play(t, withDatabase(), func(s *stage) {
+		primary := s.settledPrimary()
+		s.onOperation = func(h *Host, op *event.Operation) {
+			if op.Action == "notify" {
+				t.Errorf("%v: %s is notified", s, h.name)
+			}
+		}
+		s.host(primary).daemonStep(event.Stopping{Restart: true})
+		s.pass(10)
+		s.onOperation = nil
+	})
+}
