@@ -43,6 +43,10 @@ func (a *Agent) settle(g *guest, q *qemu, why error) event.Result {
 			return declined(q, why)
 		}
 		if !sleep(ctx, retryPause) {
+			// libvirt saves the pause that precedes a handover, and the job cannot get there without its tunnel.
+			if saved, _ := a.savedStates(); saved[q.uuid].running() {
+				return declined(q, why)
+			}
 			return event.Result{Code: cluster.CodeError, Reason: fmt.Sprintf("%v, and the guest's state is unknown: %v", why, err)}
 		}
 	}

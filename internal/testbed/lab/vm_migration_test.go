@@ -64,6 +64,23 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 		l.shows("status", "it could not migrate")
 		l.undisturbed(v, source, before)
 	})
+	for name, tt := range map[string]struct{ fault, mend string }{
+		"hangs":   {signalLibvirt + "STOP", signalLibvirt + "CONT"},
+		"is dead": {"systemctl mask --runtime --no-reload libvirtd; " + signalLibvirt + "STOP; systemctl daemon-reload; " + signalLibvirt + "KILL", "systemctl unmask --runtime libvirtd; " + startLibvirt},
+	} {
+		l.run("the source's libvirt "+name+" for long", func(l vmLab) {
+			source, target, before := l.reset(v)
+			defer l.ha("resource clear mail")
+			l.ha("resource move mail " + target + " --wait 0")
+			l.within(source, copying+"; "+tt.fault)
+			func() {
+				defer l.sh(source, tt.mend)
+				l.shows("check", "libvirt is not")
+				l.shows("status", "it could not migrate")
+			}()
+			l.undisturbed(v, source, before)
+		})
+	}
 	l.run("the target's libvirt stalls at the handover", func(l vmLab) {
 		source, target, before := l.reset(v)
 		defer l.ha("resource clear mail")
