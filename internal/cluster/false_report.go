@@ -25,10 +25,10 @@ func (s *State) SurvivedFencing(m *Member) *Event {
 }
 
 // FalseReport returns the newest such alarm about a device with its present settings, or nil.
-func (s *State) FalseReport(device, digest string) *Event {
+func (s *State) FalseReport(device string) *Event {
 	for _, events := range [][]Event{s.Events, s.FalseReports} {
 		for i := len(events) - 1; i >= 0; i-- {
-			if e := &events[i]; e.Resource == device && e.Details[Belied] == digest {
+			if e := &events[i]; e.Resource == device && e.Details[Belied] != "" && e.Details[Belied] == s.Config.fenceDigest(device) {
 				return e
 			}
 		}

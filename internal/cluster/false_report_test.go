@@ -6,17 +6,19 @@ func TestAFalseReportOutlastsTheEventLog(t *testing.T) {
 	for format, kept := range map[int]bool{FormatFalseReports - 1: false, FormatFalseReports: true} {
 		w := newWorld(t, "a", "b")
 		w.s.Format = format
-		w.ok(Command{Event: &Event{Kind: "alarm", Resource: "power", Details: map[string]string{Belied: "settings"}}})
-		if w.s.FalseReport("power", "settings") == nil {
+		w.s.Config.Resources = []Resource{{ID: "power", Kind: Primitive}, {ID: "other", Kind: Primitive}}
+		w.ok(Command{Event: &Event{Kind: "alarm", Resource: "power", Details: map[string]string{Belied: w.s.Config.fenceDigest("power")}}})
+		if w.s.FalseReport("power") == nil {
 			t.Fatalf("format %d: the alarm does not count", format)
 		}
 		for range EventLimit {
 			w.ok(Command{Event: &Event{Kind: "node"}})
 		}
-		if got := w.s.FalseReport("power", "settings") != nil; got != kept {
+		if got := w.s.FalseReport("power") != nil; got != kept {
 			t.Errorf("format %d: it is kept: %v", format, got)
 		}
-		if w.s.FalseReport("power", "other settings") != nil || w.s.FalseReport("other", "settings") != nil {
+		w.s.Config.Resources[0].Agent.Type = "fence_other"
+		if w.s.FalseReport("power") != nil || w.s.FalseReport("other") != nil {
 			t.Errorf("format %d: it counts for other settings or another device", format)
 		}
 	}

@@ -180,7 +180,7 @@ func (c *Core) carryOutFence(p proposal) *event.Refusal {
 	case !c.state.Agreed().Fencing:
 		return refuse(cluster.RefusedUnsafe, "fencing is disabled in the configuration")
 	case !byDevice && !c.state.WatchdogFences(m, action):
-		return refuse(cluster.RefusedNotFound, "no fence device can %s %s: configure one, or power it off manually and run: ha fence confirm %s", action, f.Node, f.Node)
+		return refuse(cluster.RefusedNotFound, "%s", fencing.NoRoute(c.state, f.Node, action))
 	case f.Node == c.self.Node:
 		// The next leader is asked anew.
 		if !c.transferToAny() {

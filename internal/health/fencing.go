@@ -41,7 +41,7 @@ func findFencingDisabled(f *facts) []problem {
 
 func findUnfenceable(f *facts) []problem {
 	s := f.State
-	// The problem of an unsafe device names the cause and the remedy.
+	// The problem of an unsafe or distrusted device names the cause and the remedy.
 	if !s.Agreed().Fencing || len(f.Devices) == 0 || !f.needsFencing() || s.Config.Watchdog != nil || len(f.devices("unsafe")) > 0 {
 		return nil
 	}
@@ -49,7 +49,7 @@ func findUnfenceable(f *facts) []problem {
 		covers := func(d client.Device) bool {
 			return slices.Contains(d.Fences, n.Name) || slices.Contains(d.Maybe, n.Name)
 		}
-		return when(!n.Witness && !slices.ContainsFunc(f.Devices, covers), problem{
+		return when(!n.Witness && !slices.ContainsFunc(f.Devices, covers) && fencing.Distrust(s, n.Name) == "", problem{
 			text: fmt.Sprintf("no fence device covers %s: its services will not be recovered if it is lost", n.Name),
 			hint: "add a fence_device for its BMC, or add it to the hosts of a PDU or hypervisor device; see: ha fence devices", fix: listDevices,
 		})
@@ -74,8 +74,8 @@ func findUnsafeDevices(f *facts) (out []problem) {
 func findLyingDevices(f *facts) (out []problem) {
 	for _, d := range f.devices("lies") {
 		out = append(out, problem{
-			object: d.ID, text: fmt.Sprintf("fence device %s reported a false success: %s", d.ID, d.Error), fix: listDevices,
-			hint: "services may run twice when a node is lost: check that it, and any other device of its level, controls the right machine and answers only when that is off; changing its settings clears this message",
+			object: d.ID, text: fmt.Sprintf("fence device %s reported a false success and is not used: %s", d.ID, d.Error), fix: listDevices,
+			hint: "check that it, and any other device of its level, controls the right machine and answers only when that is off; it is used again after you change its settings or its name",
 		})
 	}
 	return out

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"linuxha/client"
@@ -120,9 +119,7 @@ func atRisk(x readiness.Service) bool { return x.Worst != nil && x.Worst.Outcome
 
 func risk(x readiness.Service, when string) problem {
 	h := &headline{before: "If " + x.WorstIf.Text() + " " + when + ", ", one: "stays", many: "stay", after: " down.", detail: x.Worst.Why, fix: x.Worst.Mend}
-	if strings.Contains(x.Worst.Why, readiness.StillBelieved) {
-		h.one, h.many, h.after = "may", "may", " run twice or stay down."
-	} else if x.Worst.Outcome == readiness.Waits {
+	if x.Worst.Outcome == readiness.Waits {
 		h.after = " down until you intervene."
 	}
 	return problem{resource: x.ID, headline: h}

@@ -192,7 +192,7 @@ var table = []kind{
 	{code: "fence-device-unsafe", severity: critical, find: findUnsafeDevices,
 		meaning: "A device's success would prove nothing, so it is not used.", action: "[Replace it](../concepts/fencing.md#unsafe-devices)."},
 	{code: "fence-device-lies", severity: critical, find: findLyingDevices,
-		meaning: "A node kept running after a successful fencing.", action: "Correct the device, and check the services' data."},
+		meaning: "A node kept running after a successful fencing, so the device is not used.", action: "Correct the device, and check the services' data."},
 	{code: "fence-device", severity: critical, find: findFailingDevices,
 		meaning: "A fence device fails its monitor, or has failed to fence a node that is still lost.", action: checkDevice},
 	{code: "last-fencing-failed", severity: warning, find: findDoubtfulFencings,

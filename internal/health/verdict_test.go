@@ -62,10 +62,3 @@ func TestAFailedDrillIsNamedUntilItIsRepeated(t *testing.T) {
 		}
 	}
 }
-
-func TestADeviceThatLiesPromisesNoWaiting(t *testing.T) {
-	worst := &readiness.Effect{Outcome: readiness.Waits, Why: "power (" + readiness.StillBelieved + ")"}
-	if got := Risks(nil, []readiness.Service{{ID: "web", WorstIf: "node:b", Worst: worst}})[0].Text; !strings.Contains(got, "web may run twice") {
-		t.Error(got)
-	}
-}

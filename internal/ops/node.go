@@ -155,7 +155,7 @@ func supposeFenced(c *Change) (*cluster.State, error) {
 	case f != nil && !s.Agreed().Fencing:
 		return nil, refusal(cluster.RefusedUnsafe, "fencing is disabled in the configuration")
 	case f != nil && len(fencing.Routes(s, m.Name, f.Action)) == 0 && !s.WatchdogFences(m, f.Action):
-		return nil, refusal(cluster.RefusedNotFound, "no fence device can %s %s", f.Action, m.Name)
+		return nil, refusal(cluster.RefusedNotFound, "%s", fencing.NoRoute(s, m.Name, f.Action))
 	case f == nil && m.State != cluster.NodeLost && !m.Cut && !m.Detached:
 		return nil, refusal(cluster.RefusedConflict, "%s is %s, not lost: there is nothing to confirm", m.Name, m.State)
 	case s.OpenFencing(m.Name) == nil:

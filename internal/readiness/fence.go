@@ -16,9 +16,6 @@ import (
 // usualFencing is about what the management board of a server takes to cut its power.
 const usualFencing = 5 * time.Second
 
-// StillBelieved is the fault of a device whose next false success would cause a split brain.
-const StillBelieved = "it has reported a running node as off, and the cluster still relies on it"
-
 // way is a route of fencing with what is known of its devices.
 type way struct {
 	fencing.Route
@@ -97,9 +94,6 @@ func (m *Model) examine(step fencing.Step, barred map[Place]string) string {
 	if learnt := m.State.Device(id, digest); learnt != nil && learnt.Error != "" {
 		failure, watched = learnt.Error, false
 	}
-	if m.State.FalseReport(id, digest) != nil {
-		failure, watched = StillBelieved, false
-	}
 	if failure == "" || watched {
 		return ""
 	}
@@ -172,6 +166,8 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 		p.Why = "its watchdog is not armed"
 	case !m.agreed.Fencing:
 		p.Why = "fencing is disabled"
+	case fencing.Distrust(m.State, node) != "":
+		p.Why = fencing.Distrust(m.State, node)
 	case len(fencesafety.Check(&m.State.Config, m.State.Members)) > 0:
 		p.Why = "it has no safe fence device"
 	default:

@@ -54,8 +54,9 @@ func Devices(s *cluster.State) []client.Device {
 		case learnt != nil || len(d.Watched) > 0:
 			d.State = "works"
 		}
-		if e := s.FalseReport(r.ID, cluster.FenceDigest(agent, params)); e != nil {
+		if e := s.FalseReport(r.ID); e != nil {
 			d.State, d.Error = "lies", fmt.Sprintf("at %s %s", e.Time.Format(time.DateTime), e.Text)
+			d.Fences, d.Maybe = nil, nil
 		}
 		if f, found := unsafe[r.ID]; found {
 			d.State, d.Error, d.Fences, d.Maybe = "unsafe", f.Reason, nil, nil

@@ -24,6 +24,9 @@ func TestAFencingTestExposesAWrongDevice(t *testing.T) {
 				stdout, _, _ := l.Output(t.Context(), "host1", "ha", "check")
 				return strings.Contains(stdout, "fence device wrong reported a false success")
 			})
+			if out := labtest.Shell(t, l, "host1", "ha fence host2 --yes 2>&1 || echo refused"); !strings.Contains(out, "false success") || !strings.Contains(out, "refused") {
+				t.Errorf("the device is used again: %s", out)
+			}
 		})
 	}
 }

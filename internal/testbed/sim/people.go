@@ -269,8 +269,8 @@ func (w *World) joinAgain() {
 }
 
 // undoLies is what people do after a fence device has lied, when the alarm tells
-// them: who is held for off is switched off indeed, and of two histories one is
-// given up.
+// them: who is held for off is switched off indeed, of two histories one is
+// given up, and the device's settings are corrected.
 func (w *World) undoLies() {
 	leader := w.leader()
 	if leader == nil || leader.daemon.state == nil {
@@ -288,6 +288,13 @@ func (w *World) undoLies() {
 		if other || m.State == cluster.NodeFenced && m.Incarnation == h.daemon.self {
 			w.crash(h, 5*time.Second)
 		}
+	}
+	if slices.ContainsFunc(w.shape.devices(), func(id string) bool { return leader.daemon.state.FalseReport(id) != nil }) {
+		c := w.shape.config()
+		for _, d := range c.FenceDevices() {
+			d.Params = append(d.Params, attributes(d.ID+"-corrected", "corrected", w.now.String())...)
+		}
+		w.ask(leader, apply(c))
 	}
 }
 

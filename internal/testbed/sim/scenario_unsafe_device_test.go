@@ -46,3 +46,29 @@ func TestUnsafeDeviceIsNotUsed(t *testing.T) {
 		}
 	}
 }
+
+// TestADeviceIsNotUsedAfterAFalseSuccess partitions the serving node after such an alarm.
+func TestADeviceIsNotUsedAfterAFalseSuccess(t *testing.T) {
+	for _, nodes := range []int{2, 3} {
+		play(t, shape(nodes), func(s *stage) {
+			c := s.shape.config()
+			digest := cluster.FenceDigest(c.FenceParams(c.FindResource(devicePower)))
+			alarm := cluster.Event{Kind: "alarm", Node: "n1", Resource: devicePower, Details: map[string]string{cluster.Belied: digest}}
+			s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Event: &alarm}}})
+			s.pass(2)
+
+			s.shape.Lying, s.devices[0].lies = true, true
+			owner := s.owner()
+			s.isolate(owner)
+			s.never(30, "the device is called", func() bool { return s.stats["fence device called"] > 0 })
+
+			s.shape.Lying, s.devices[0].lies = false, false
+			s.heal(owner)
+			s.await(60, "the services run", func() bool { return s.leader() > 0 && s.served() })
+			s.undoLies()
+			s.pass(10)
+			s.crash(s.owner())
+			s.await(60, "the corrected device allows a failover", s.served)
+		})
+	}
+}
