@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -194,16 +195,18 @@ func NothingLeft(t testing.TB, name string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	const end = `(\D|$)` // lab 1 is not lab 10
+	mounted, named := regexp.MustCompile(regexp.QuoteMeta(filepath.Base(dir))+end), regexp.MustCompile(regexp.QuoteMeta(dir)+end)
 	for _, entry := range entries {
 		// Every process of a lab sees the lab's mounts, as long as its mount
 		// namespace exists.
 		mounts, err := os.ReadFile(filepath.Join("/proc", entry.Name(), "mountinfo"))
-		if err == nil && strings.Contains(string(mounts), filepath.Base(dir)) {
+		if err == nil && mounted.Match(mounts) {
 			command, _ := os.ReadFile(filepath.Join("/proc", entry.Name(), "cmdline"))
 			t.Errorf("process %s (%q) with mounts of the lab is left", entry.Name(), command)
 		}
 		command, err := os.ReadFile(filepath.Join("/proc", entry.Name(), "cmdline"))
-		if err == nil && strings.Contains(string(command), dir) {
+		if err == nil && named.Match(command) {
 			t.Errorf("process %s (%q) of the lab is left", entry.Name(), command)
 		}
 	}
