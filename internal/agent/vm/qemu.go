@@ -3,6 +3,8 @@ package vm
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -17,6 +19,19 @@ import (
 type qemu struct {
 	*spawn.Process
 	uuid string
+}
+
+// activity returns a text that changes whenever a virtual CPU has run. QEMU can pause a guest
+// while libvirt is not there to notice it.
+func (q *qemu) activity() (text string) {
+	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*", q.PID)) // the pattern is valid
+	for _, thread := range threads {
+		if name, _ := os.ReadFile(thread + "/comm"); strings.Contains(string(name), "CPU") { // such as "CPU 0/KVM"
+			times, _ := os.ReadFile(thread + "/schedstat") // if unknown, the guest counts as paused
+			text += string(times)
+		}
+	}
+	return text
 }
 
 // search returns the records for the QEMU processes that may be a resource's: those with the UUID

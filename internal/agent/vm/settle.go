@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/digitalocean/go-libvirt"
 
@@ -32,6 +33,7 @@ func (a *Agent) Conclude(op event.Operation) event.Result {
 func (a *Agent) settle(g *guest, q *qemu, why error) event.Result {
 	ctx, cancel := context.WithTimeout(a.life, settleTimeout) // also after the operation was cancelled
 	defer cancel()
+	activity, ran := q.activity(), time.Time{}
 	for {
 		err := a.ask(ctx, func(s *session) error { return s.reclaim(q.uuid, g.name) })
 		a.report(g, func(c *cluster.ResourceCondition) { // no monitor runs meanwhile
@@ -42,9 +44,12 @@ func (a *Agent) settle(g *guest, q *qemu, why error) event.Result {
 		if err == nil || !q.Alive() {
 			return declined(q, why)
 		}
+		if now := q.activity(); now != activity {
+			activity, ran = now, time.Now()
+		}
 		if !sleep(ctx, retryPause) {
-			// libvirt saves the pause that precedes a handover, and the job cannot get there without its tunnel.
-			if saved, _ := a.savedStates(); saved[q.uuid].running() {
+			// A guest that runs has not reached the handover, and cannot get there without the tunnel.
+			if saved, _ := a.savedStates(); saved[q.uuid].running() && time.Since(ran) < settleTimeout/2 {
 				return declined(q, why)
 			}
 			return event.Result{Code: cluster.CodeError, Reason: fmt.Sprintf("%v, and the guest's state is unknown: %v", why, err)}
