@@ -290,6 +290,8 @@ func newFenceHistory() *cobra.Command {
 				}
 				if f.Error == cluster.WatchdogFirst && len(f.Failed) == 0 {
 					result = st.warn("superseded")
+				} else if f.Error == cluster.Survived {
+					result = st.bad("false success")
 				}
 			}
 			reason := f.Reason

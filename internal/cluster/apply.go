@@ -169,6 +169,7 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.called(*c.Called)
 	case c.Event != nil:
 		a.event(*c.Event)
+		a.markSurvived(c.Event)
 		return nil
 	}
 	return reject(RefusedInvalid, noApplier)

@@ -36,15 +36,20 @@ func (s *State) ProvenFencing(node string) (proof *FenceProof, replaced time.Tim
 // UntestedReplacement reports whether a host has joined under a known name, and has not returned
 // from a fencing since. Until then, nothing shows which machine its device switches.
 func (s *State) UntestedReplacement(m *Member) bool {
-	replaced := s.lastReplaced(m.Name)
-	if replaced.IsZero() {
-		return false
-	}
+	return !s.lastReplaced(m.Name).IsZero() && s.untested(m)
+}
+
+// UntestedRepair reports the same of a host that a device has left running.
+func (s *State) UntestedRepair(m *Member) bool {
+	return !s.lastSurvived(m.Name).IsZero() && s.untested(m)
+}
+
+func (s *State) untested(m *Member) bool {
 	if proof, _ := s.ProvenFencing(m.Name); proof != nil && m.State != NodeFenced {
 		return false
 	}
 	// Any change of the device ends its proof, and one that is slower than the watchdog gives none.
-	survived := s.lastSurvived(m.Name)
+	replaced, survived := s.lastReplaced(m.Name), s.lastSurvived(m.Name)
 	return !slices.ContainsFunc(s.Fencings, func(f Fencing) bool {
 		return f.Target.Node == m.Name && f.Target.Boot != m.Incarnation.Boot && f.ends() && f.Begun.After(replaced) && f.Begun.After(survived) &&
 			!f.Watchdog && (f.Result == FencingOK || f.Error == WatchdogFirst && len(f.Failed) == 0)

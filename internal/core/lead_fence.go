@@ -109,7 +109,7 @@ func (c *Core) leadFencing() {
 			if f == nil || !f.Open() || c.ending(id) {
 				return
 			}
-			if c.spares(f) {
+			if c.spares(f) || c.reportBackfire(f) {
 				c.fences.Hold(id, c.now.Mono+c.detector.Times().Interval)
 				return
 			}
@@ -148,6 +148,17 @@ func (c *Core) leadFencing() {
 		}
 	}
 	c.learnDevices()
+}
+
+// reportBackfire raises the alarm about a device that resets this node instead of its target. After
+// each boot this node would inherit the fencing, and call the device again.
+func (c *Core) reportBackfire(f *cluster.Fencing) bool {
+	target, alarm := c.peer(f.Target.Node), c.state.Backfired(f, c.fences.Relies(f.ID), c.self.Node)
+	if alarm == nil || !target.Reachable || target.Packet.Boot != f.Target.Boot {
+		return false
+	}
+	c.want("backfire/"+alarm.Resource, cluster.Command{Event: alarm})
+	return true
 }
 
 // storable returns the failed devices of a fencing, if the format in use has a place for them.

@@ -47,6 +47,8 @@ func (c *Core) reviewSelf(m *cluster.Member) {
 		switch open, sameBoot := c.state.OpenFencing(m.Name), m.Incarnation.Boot == c.self.Boot; {
 		case open != nil && !sameBoot: // there may be no other voter to hand this over to
 			c.endNeedless(open, rebooted)
+		case open == nil && !sameBoot && m.Incarnation.Boot != "":
+			c.join(c.self, cluster.Booted)
 		case open == nil && !(sameBoot && c.state.LossIsFinal(m)):
 			c.join(c.self, "started")
 		}
@@ -133,7 +135,7 @@ func (c *Core) reviewNewLife(m *cluster.Member, heard cluster.Incarnation, v hea
 	}
 	reason := "its daemon was started again"
 	if otherBoot {
-		reason = "booted"
+		reason = cluster.Booted
 	} else if !m.Voter && c.state.Config.MayVote(m.Name) && c.soleVoter() && m.Reason != cluster.HasLeft && !m.Detached { // adopting this lineage also begins an incarnation
 		reason = "reachable again, after " + c.self.Node + " continued alone"
 	}

@@ -122,7 +122,7 @@ func (c *Core) allReported() bool {
 	return all
 }
 
-// reportTime is how long planning waits for the report of a joining member that holds a prerequisite.
+// reportTime is how long planning waits for the report of a joining member that holds a prerequisite or a primary.
 const reportTime = 10 * time.Second
 
 // prerequisiteInDoubt reports whether the state of a resource that others are ordered after is

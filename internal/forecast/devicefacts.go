@@ -22,7 +22,7 @@ const (
 // unreachedDevices has nodes call the monitor of each fence device, and returns which could not.
 // The recurring monitor is up to a minute old, and may run on the very node that will be lost.
 func unreachedDevices(ctx context.Context, d Source, state *cluster.State, nodes []string) map[readiness.Place]string {
-	all := slices.DeleteFunc(status.Devices(state), func(d client.Device) bool { return d.State == "unsafe" || d.State == "fails" }) // the state has these
+	all := slices.DeleteFunc(status.Devices(state), func(d client.Device) bool { return !status.InUse(d) || d.State == "fails" }) // the state has these
 	found := make(chan map[readiness.Place]string)
 	for _, device := range all {
 		callers := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {

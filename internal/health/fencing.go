@@ -9,6 +9,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/core/fencing"
+	"linuxha/internal/status"
 )
 
 var listDevices = command("ha fence devices")
@@ -74,7 +75,7 @@ func findUnsafeDevices(f *facts) (out []problem) {
 func findLyingDevices(f *facts) (out []problem) {
 	for _, d := range f.devices("lies") {
 		out = append(out, problem{
-			object: d.ID, text: fmt.Sprintf("fence device %s reported a false success and is not used: %s", d.ID, d.Error), fix: listDevices,
+			object: d.ID, text: fmt.Sprintf("fence device %s %s: %s", d.ID, fencing.Distrusted, d.Error), fix: listDevices,
 			hint: "check that it, and any other device of its level, controls the right machine and answers only when that is off; it is used again after you change its settings or its name",
 		})
 	}
@@ -121,6 +122,16 @@ func findReplacedHosts(f *facts) []problem {
 	})
 }
 
+func findUntestedRepairs(f *facts) []problem {
+	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
+		s := f.State
+		return when(s.Agreed().Fencing && s.UntestedRepair(m) && fencing.Distrust(s, m.Name) == "" && len(fencing.Configured(s, m.Name)) > 0, problem{
+			text: "a fence device has left " + m.Name + " running, and the correction is not tested",
+			hint: "its services could still run twice; put it in standby, and run: ha fence " + m.Name,
+		})
+	})
+}
+
 func findFailedUnfencings(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
 		for _, x := range slices.Backward(f.State.Fencings) {
@@ -135,7 +146,7 @@ func findFailedUnfencings(f *facts) []problem {
 }
 
 func (f *facts) reliesOnWatchdogs() bool {
-	return f.State.Config.Watchdog != nil && !fencesafety.Usable(&f.State.Config, f.State.Members)
+	return f.State.Config.Watchdog != nil && !slices.ContainsFunc(f.Devices, status.InUse)
 }
 
 func findUnarmedWatchdogs(f *facts) []problem {

@@ -156,6 +156,8 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 	case p.Why != "":
 	case len(m.voters()) == 1 && n.Voter:
 		p.Why = "it is the only voter"
+	case m.agreed.Fencing && fencing.Distrust(m.State, node) != "":
+		p.Why = fencing.Distrust(m.State, node)
 	case n.WatchdogTimeout > 0 && !m.State.Config.AllMayVote(m.State.Members):
 		p.Why = "watchdogs need three voters"
 	case n.WatchdogTimeout > 0 && m.State.Config.Tiebreaker != nil:
@@ -166,8 +168,6 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 		p.Why = "its watchdog is not armed"
 	case !m.agreed.Fencing:
 		p.Why = "fencing is disabled"
-	case fencing.Distrust(m.State, node) != "":
-		p.Why = fencing.Distrust(m.State, node)
 	case len(fencesafety.Check(&m.State.Config, m.State.Members)) > 0:
 		p.Why = "it has no safe fence device"
 	default:
@@ -181,7 +181,7 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 func (m *Model) cannotReset(node string, others []string) string {
 	switch left := m.votersAmong(others); {
 	case !m.State.WatchdogFences(m.State.Member(node), cluster.FenceReboot):
-		return "it has no fence device"
+		return cmp.Or(fencing.Distrust(m.State, node), "it has no fence device")
 	case quorum.Reached(len(left), len(m.voters())):
 		return ""
 	case len(left) == 1 && m.State.Tiebreaker != nil:

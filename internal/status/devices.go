@@ -71,6 +71,9 @@ func Devices(s *cluster.State) []client.Device {
 	return out
 }
 
+// InUse reports whether the cluster would fence with a device.
+func InUse(d client.Device) bool { return d.State != "unsafe" && d.State != "lies" }
+
 // forgetWorkingDevices withdraws what only an outdated log says: the device may be why quorum does not return.
 func (v *View) forgetWorkingDevices() {
 	if !v.outdated() || v.JustRestarted() {

@@ -66,8 +66,11 @@ func Check(version string, state *cluster.State, status *client.Status) *Report 
 	for _, d := range state.Config.FenceDevices() {
 		if f, found := unsafe[d.ID]; found {
 			r.obstacle("unsafe-fence-device", f.Hint, "version %s never uses fence device %s: %s", version, d.ID, f.Reason)
-		} else if alarm := state.FalseReport(d.ID); alarm != nil {
-			r.obstacle("unsafe-fence-device", "correct the device, then change its settings or its name", "version %s does not use a device after a false success: %s", version, alarm.Text)
+		}
+	}
+	for _, d := range status.Devices {
+		if d.State == "lies" {
+			r.obstacle("unsafe-fence-device", "correct the device, then change its settings or its name", "version %s does not use a device that has left its target running: %s", version, d.Error)
 		}
 	}
 	for _, p := range ops.Problems(state, &state.Config) {

@@ -116,6 +116,9 @@ func (f *Coordinator) Review(now time.Duration, s *cluster.State, routes func(*c
 		trace = append(trace, fmt.Sprintf("fencing %d of %s: %d ways, begins in %v", j.id, j.target.Node, len(j.routes), j.until-now))
 		f.jobs = append(f.jobs, j)
 	}
+	for _, j := range f.jobs {
+		j.skipDistrusted(s)
+	}
 	return trace
 }
 
@@ -259,7 +262,7 @@ func (j *job) current() Step { return j.routes[j.route].Steps[j.step] }
 
 // next goes to the step after a success, or after one that may fail.
 func (j *job) next() {
-	device, r := j.current().Call.Device, j.routes[j.route]
+	r := j.routes[j.route]
 	j.step, j.chosen = j.step+1, false
 	if j.step < len(r.Steps) {
 		return
@@ -270,7 +273,7 @@ func (j *job) next() {
 	}
 	j.phase = ended
 	j.result = &cluster.FenceEnd{
-		ID: j.id, Target: j.target, Result: cluster.FencingOK, Device: device, Attempts: j.calls, Error: strings.Join(j.errors, "; "), Caller: j.helper,
+		ID: j.id, Target: j.target, Result: cluster.FencingOK, Device: r.decisive(), Attempts: j.calls, Error: strings.Join(j.errors, "; "), Caller: j.helper,
 		Cut: j.action != cluster.FenceOn && !r.EndsBoot(), Failed: j.failed,
 	}
 }

@@ -54,37 +54,9 @@ func (r Route) EndsBoot() bool {
 
 // Routes returns the ways to carry out action (off, reboot, on) on the node
 // called target, in the order in which they are tried; none if no device can.
-// No route uses an unsafe device. One that has reported a false success may only switch on.
+// No route uses an unsafe or distrusted device.
 func Routes(s *cluster.State, target string, action cluster.FencingAction) []Route {
-	return slices.DeleteFunc(safe(s, allRoutes(s, target, action)), func(r Route) bool { return action != cluster.FenceOn && r.distrusted(s) != "" })
-}
-
-// Distrust explains that a false success has cost a node one of its routes, or returns "".
-func Distrust(s *cluster.State, node string) string {
-	for _, r := range allRoutes(s, node, Action(s)) {
-		if device := r.distrusted(s); device != "" {
-			return "fence device " + device + " reported a false success and is not used"
-		}
-	}
-	return ""
-}
-
-// NoRoute is the answer to a request to fence a node that has no route.
-func NoRoute(s *cluster.State, node string, action cluster.FencingAction) string {
-	remedy := "configure one"
-	if why := Distrust(s, node); why != "" {
-		remedy = why + "; correct its settings"
-	}
-	return fmt.Sprintf("no fence device can %s %s: %s, or power the host off manually and run: ha fence confirm %[2]s", action, node, remedy)
-}
-
-func (r Route) distrusted(s *cluster.State) (device string) {
-	for _, step := range r.Steps {
-		if s.FalseReport(step.Call.Device) != nil {
-			return step.Call.Device
-		}
-	}
-	return ""
+	return slices.DeleteFunc(safe(s, allRoutes(s, target, action)), func(r Route) bool { return r.distrusted(s) != "" })
 }
 
 // safe removes the routes with a device whose success would prove nothing.

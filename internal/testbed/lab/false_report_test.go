@@ -22,10 +22,13 @@ func TestAFencingTestExposesAWrongDevice(t *testing.T) {
 			labtest.Shell(t, l, "host1", "ha node standby host2; ha fence host2 --yes")
 			labtest.Eventually(t, patience, "the device is reported", func() bool {
 				stdout, _, _ := l.Output(t.Context(), "host1", "ha", "check")
-				return strings.Contains(stdout, "fence device wrong reported a false success")
+				return strings.Contains(stdout, "fence device wrong left its target running")
 			})
-			if out := labtest.Shell(t, l, "host1", "ha fence host2 --yes 2>&1 || echo refused"); !strings.Contains(out, "false success") || !strings.Contains(out, "refused") {
+			if out := labtest.Shell(t, l, "host1", "ha fence host2 --yes 2>&1 || echo refused"); !strings.Contains(out, "no longer used") || !strings.Contains(out, "refused") {
 				t.Errorf("the device is used again: %s", out)
+			}
+			if out := labtest.Shell(t, l, "host1", "ha fence history"); !strings.Contains(out, "false success") {
+				t.Errorf("history: %s", out)
 			}
 		})
 	}

@@ -10,8 +10,9 @@ import (
 
 // fenceDevice is the condition of a fence device.
 type fenceDevice struct {
-	lies  bool // whenever it can, in a world where they do
-	bare  bool // its agent has no metadata
+	lies  bool  // whenever it can, in a world where they do
+	wired *Host // it switches this host, whatever the target
+	bare  bool  // its agent has no metadata
 	id    string
 	apart map[int]bool  // hosts that do not reach it
 	fails time.Duration // until then it fails
@@ -148,6 +149,10 @@ func (h *Host) fence(call event.FenceCall) {
 					cut = true
 					if w.shape.Lying && !w.healed && (d.lies || w.chance(0.3)) {
 						w.count("fence device lied")
+						return
+					}
+					if d.wired != nil {
+						w.crash(d.wired, 3*time.Second)
 						return
 					}
 					w.shoot(target, call)

@@ -170,6 +170,7 @@ func (w *World) lookAfter() {
 		w.joinAgain()
 		if w.shape.Lying {
 			w.undoLies()
+			w.correctDevices()
 		}
 	}
 	w.after(2*time.Second, w.lookAfter)
@@ -269,8 +270,8 @@ func (w *World) joinAgain() {
 }
 
 // undoLies is what people do after a fence device has lied, when the alarm tells
-// them: who is held for off is switched off indeed, of two histories one is
-// given up, and the device's settings are corrected.
+// them: who is held for off is switched off indeed, and of two histories one is
+// given up.
 func (w *World) undoLies() {
 	leader := w.leader()
 	if leader == nil || leader.daemon.state == nil {
@@ -289,7 +290,12 @@ func (w *World) undoLies() {
 			w.crash(h, 5*time.Second)
 		}
 	}
-	if slices.ContainsFunc(w.shape.devices(), func(id string) bool { return leader.daemon.state.FalseReport(id) != nil }) {
+}
+
+// correctDevices changes the devices' settings if the cluster distrusts one of them.
+func (w *World) correctDevices() {
+	leader := w.leader()
+	if leader != nil && leader.daemon.state != nil && slices.ContainsFunc(w.shape.devices(), func(id string) bool { return leader.daemon.state.FalseReport(id) != nil }) {
 		c := w.shape.config()
 		for _, d := range c.FenceDevices() {
 			d.Params = append(d.Params, attributes(d.ID+"-corrected", "corrected", w.now.String())...)

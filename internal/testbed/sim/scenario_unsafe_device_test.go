@@ -65,10 +65,27 @@ func TestADeviceIsNotUsedAfterAFalseSuccess(t *testing.T) {
 			s.shape.Lying, s.devices[0].lies = false, false
 			s.heal(owner)
 			s.await(60, "the services run", func() bool { return s.leader() > 0 && s.served() })
-			s.undoLies()
+			s.correctDevices()
 			s.pass(10)
 			s.crash(s.owner())
 			s.await(60, "the corrected device allows a failover", s.served)
 		})
 	}
+}
+
+// TestADeviceResetsItsCaller tests the fencing of a pair whose ports are swapped.
+func TestADeviceResetsItsCaller(t *testing.T) {
+	play(t, shape(2), func(s *stage) {
+		caller, target := s.host(s.leader()), s.host(s.next(s.leader()))
+		before := caller.boots
+		s.devices[0].wired = caller
+		s.ask(caller, event.Request{Fence: &event.FenceRequest{Node: target.name}})
+		s.pass(120)
+		if resets := caller.boots - before; resets < 2 || resets > 3 {
+			t.Fatalf("%v: %s was reset %d times", s, caller.name, resets)
+		}
+		s.devices[0].wired, before = nil, target.boots
+		s.correctDevices()
+		s.await(60, "the corrected device fences", func() bool { return target.boots > before && s.served() })
+	})
 }
