@@ -210,11 +210,15 @@ func TestAStoppedServiceOutlastsAFailedFencing(t *testing.T) {
 
 func TestTheOutageOfAMigration(t *testing.T) {
 	a, b := inc("a", 1, "b1"), inc("b", 1, "b1")
+	var frozenAfter time.Duration
 	migrate := func(rc int) *world {
 		w := newWorld(t, "a", "b", "c")
 		w.inFormat(FormatGuests)
 		w.ok(grant("web", GrantStarted, a))
 		w.ok(result(a, 1, "web", "start", 0))
+		for _, c := range w.s.Member("a").SetConditions(map[string]ResourceCondition{"web": {FrozenAfter: frozenAfter}}) {
+			w.ok(c)
+		}
 		to := result(a, 2, "web", "migrate_to", rc)
 		to.History.Entry.MigrateTarget, to.History.Entry.ExecTime, to.History.Entry.TransitionKey = "b", "30000", TransitionKey(1, 1, 0, "l1")
 		w.ok(to)
@@ -234,4 +238,8 @@ func TestTheOutageOfAMigration(t *testing.T) {
 	w.ok(change(inc("c", 1, "b1"), NodeLost))
 	w.ok(orderedStop(a, 3))
 	downSince(w, w.s.Member("b").Since)
+
+	frozenAfter = 29500 * time.Millisecond
+	w = migrate(CodeError)
+	downSince(w, w.s.Events[len(w.s.Events)-1].Time.Add(-500*time.Millisecond))
 }

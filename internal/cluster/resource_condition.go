@@ -12,6 +12,8 @@ type ResourceCondition struct {
 	Unwatched string `json:"unwatched,omitempty"`
 	// Migrating is the migration from this node that is under way.
 	Migrating *MigrationProgress `json:"migrating,omitempty"`
+	// FrozenAfter is how far into a migration the resource stopped running, if its handover is overdue.
+	FrozenAfter time.Duration `json:"frozen_after,omitempty"`
 	// Migrated is the last successful migration from this node. It outlasts the resource's stop.
 	Migrated *MigrationResult `json:"migrated,omitempty"`
 }

@@ -138,7 +138,7 @@ var table = []kind{
 	{code: "guest-autostart", severity: critical, flags: unready, find: findAutostartedGuests,
 		meaning: "libvirt starts a guest at a node's boot, so it could run twice.", action: "Run `virsh autostart --disable` there."},
 	{code: "guest-paused", severity: warning, find: findPausedGuests,
-		meaning: "An administrator has paused a guest.", action: "Run `virsh resume` on its node."},
+		meaning: "An administrator has paused a guest. Critical if a migration has paused it for too long.", action: "Run `virsh resume` on its node, unless it is migrating."},
 	{code: "guest-unwatched", severity: warning, delay: failover, find: findUnwatchedGuests,
 		meaning: "libvirt does not respond on a node with guests. They keep running, but cannot migrate.", action: "Restart libvirt there."},
 	{code: "migration-declined", severity: warning, find: findDeclinedMigrations,

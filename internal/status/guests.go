@@ -24,7 +24,7 @@ func (v *View) describeGuest(r *client.Resource, now time.Time) {
 		if here < 0 {
 			continue
 		}
-		r.On[here].Paused, r.On[here].Unwatched = c.Paused, c.Unwatched
+		r.On[here].Paused, r.On[here].Unwatched = c.Paused || c.FrozenAfter > 0, c.Unwatched
 		if x := c.Migrating; x != nil && v.Quorate && m.Name == source && x.Target == target {
 			r.Migration = &client.Migration{Source: source, Target: target, Done: x.Done, Total: x.Total}
 			r.Migration.Summary = progress(r.Migration)

@@ -45,7 +45,7 @@ type migration struct {
 	pausedAt            atomic.Pointer[time.Time] // when the source paused it for the handover
 }
 
-func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, params builtin.VMParams) event.Result {
+func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, params builtin.VMParams) (outcome event.Result) {
 	began := time.Now()
 	q, err := a.find(g, "")
 	if err != nil {
@@ -59,7 +59,11 @@ func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, par
 		m.target = op.Meta[i].Value
 	}
 	a.report(g, func(c *cluster.ResourceCondition) { c.Migrating = m.progressOf(jobStats{}) })
-	defer a.report(g, func(c *cluster.ResourceCondition) { c.Migrating = nil })
+	defer a.report(g, func(c *cluster.ResourceCondition) {
+		if c.Migrating = nil; outcome.Declined {
+			c.FrozenAfter = 0
+		}
+	})
 
 	// The operation's own timeout must leave time to find out what an abort has led to.
 	attempt, cancel := context.WithTimeoutCause(ctx, op.Timeout-min(settleTimeout, op.Timeout/2),
@@ -70,6 +74,7 @@ func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, par
 		return declined(q, err) // libvirt was not asked to migrate
 	}
 	defer m.tunnel.close()
+	defer m.observe(began)()
 	go m.limitRelease(attempt)
 
 	a.expectEnd(g, true)

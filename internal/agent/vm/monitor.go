@@ -46,6 +46,8 @@ func (a *Agent) monitor(ctx context.Context, g *guest, params builtin.VMParams, 
 		c.Paused = s.DomainState == libvirt.DomainPmsuspended || s.pausedFor(libvirt.DomainPausedUser) || s.pausedFor(libvirt.DomainPausedUnknown)
 		if c.Unwatched = ""; unwatched != nil {
 			c.Unwatched = unwatched.Error()
+		} else {
+			c.FrozenAfter = 0
 		}
 	})
 	if unwatched == nil && (s.mark.Resource == "" || s.mark.ResumeOn != "") {

@@ -126,7 +126,7 @@ func (a *Agent) watch(g *guest, q *qemu, rec record) error {
 		a.mu.Lock()
 		news := g.qemu == q && !g.ending
 		if g.qemu == q {
-			g.qemu, g.condition.Paused, g.condition.Unwatched = nil, false, ""
+			g.qemu, g.condition.Paused, g.condition.Unwatched, g.condition.FrozenAfter = nil, false, "", 0
 		}
 		a.mu.Unlock()
 		if news {

@@ -36,11 +36,7 @@ func (a *Agent) settle(g *guest, q *qemu, why error) event.Result {
 	activity, ran := q.activity(), time.Time{}
 	for {
 		err := a.ask(ctx, func(s *session) error { return s.reclaim(q.uuid, g.name) })
-		a.report(g, func(c *cluster.ResourceCondition) { // no monitor runs meanwhile
-			if c.Unwatched = ""; errors.Is(err, errNotRunning) || errors.Is(err, errNotResponding) {
-				c.Unwatched = err.Error()
-			}
-		})
+		a.reportLibvirt(g, err)
 		if err == nil || !q.Alive() {
 			return declined(q, why)
 		}
@@ -49,7 +45,7 @@ func (a *Agent) settle(g *guest, q *qemu, why error) event.Result {
 		}
 		if !sleep(ctx, retryPause) {
 			// A guest that runs has not reached the handover, and cannot get there without the tunnel.
-			if saved, _ := a.savedStates(); saved[q.uuid].running() && time.Since(ran) < settleTimeout/2 {
+			if saved, _ := a.savedStates(); saved[q.uuid].running() && time.Since(ran) < longestIdle {
 				return declined(q, why)
 			}
 			return event.Result{Code: cluster.CodeError, Reason: fmt.Sprintf("%v, and the guest's state is unknown: %v", why, err)}

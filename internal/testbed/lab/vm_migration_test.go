@@ -96,6 +96,16 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 		l.sh(target, signalLibvirt+"CONT")
 		l.undisturbed(v, target, before)
 	})
+	l.run("the source's libvirt hangs while the guest is paused", func(l vmLab) {
+		source, target, _ := l.reset(v)
+		defer l.ha("resource clear mail")
+		stage := migrationStages[slices.IndexFunc(migrationStages, func(s migrationStage) bool { return s.name == "paused" })]
+		l.ha("resource move mail " + target + " --wait 0")
+		defer l.sh(source, signalLibvirt+"CONT")
+		l.within(source, stage.onSource+"; "+signalLibvirt+"STOP")
+		l.shows("check", "CRITICAL", "handover that is overdue")
+		l.shows("status", "libvirt is not responding")
+	})
 	l.run("the next one succeeds", func(l vmLab) {
 		_, target, before := l.reset(v)
 		l.shows("resource move mail "+target, "migrated to "+target, "paused for")
