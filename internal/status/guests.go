@@ -37,6 +37,11 @@ func (v *View) describeGuest(r *client.Resource, now time.Time) {
 	}
 }
 
+// frozen reports whether a guest stands still in a migration.
+func (p Primitive) frozen() bool {
+	return p.Migration != nil && slices.ContainsFunc(p.On, func(i client.Instance) bool { return i.Paused })
+}
+
 func progress(x *client.Migration) string {
 	if x.Total == 0 {
 		return "migrating to " + x.Target

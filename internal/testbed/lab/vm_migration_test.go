@@ -104,6 +104,7 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 		defer l.sh(source, signalLibvirt+"CONT")
 		l.within(source, stage.onSource+"; "+signalLibvirt+"STOP")
 		l.shows("check", "CRITICAL", "handover that is overdue")
+		l.shows("metrics", `ha_resource_up{resource="mail"} 0`)
 		l.shows("status", "libvirt is not responding")
 	})
 	l.run("the next one succeeds", func(l vmLab) {
