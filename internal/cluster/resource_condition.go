@@ -3,7 +3,7 @@ package cluster
 import "time"
 
 // ResourceCondition is what a built-in agent knows of a resource here, beyond the results of its
-// operations. It is only displayed: no decision depends on it.
+// operations. It is only displayed and recorded: no decision depends on it.
 type ResourceCondition struct {
 	// Paused: an administrator has paused the resource.
 	Paused bool `json:"paused,omitempty"`

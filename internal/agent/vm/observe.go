@@ -31,13 +31,10 @@ func (m *migration) observe(began time.Time) (stop func()) {
 
 // reportFreeze reports a guest that stands still for longer than its handover should take.
 func (m *migration) reportFreeze(ctx context.Context, began time.Time) {
-	activity, ran := m.q.activity(), time.Now()
-	for activity != "" && sleep(ctx, progressInterval) {
-		if now := m.q.activity(); now != activity {
-			activity, ran = now, time.Now()
-		}
-		limit := longestIdle
-		if m.pausedAt.Load() != nil {
+	lastRun := m.q.lastRun()
+	for sleep(ctx, progressInterval) {
+		ran, limit := lastRun(), longestIdle
+		if at := m.pausedAt.Load(); at != nil && ran.Sub(*at) < time.Second { // and not resumed since
 			limit = m.params.MigrationPause + time.Second
 		}
 		m.report(m.g, func(c *cluster.ResourceCondition) {

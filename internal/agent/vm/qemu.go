@@ -27,11 +27,23 @@ func (q *qemu) activity() (text string) {
 	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*", q.PID)) // the pattern is valid
 	for _, thread := range threads {
 		if name, _ := os.ReadFile(thread + "/comm"); strings.Contains(string(name), "CPU") { // such as "CPU 0/KVM"
-			times, _ := os.ReadFile(thread + "/schedstat") // if unknown, the guest counts as paused
+			times, _ := os.ReadFile(thread + "/schedstat")
 			text += string(times)
 		}
 	}
 	return text
+}
+
+// lastRun returns a function that samples the activity, and tells when it last changed. Where the
+// kernel does not tell, the guest counts as running.
+func (q *qemu) lastRun() func() time.Time {
+	activity, ran := q.activity(), time.Now()
+	return func() time.Time {
+		if now := q.activity(); now != activity || now == "" {
+			activity, ran = now, time.Now()
+		}
+		return ran
+	}
 }
 
 // search returns the records for the QEMU processes that may be a resource's: those with the UUID

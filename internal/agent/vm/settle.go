@@ -33,19 +33,16 @@ func (a *Agent) Conclude(op event.Operation) event.Result {
 func (a *Agent) settle(g *guest, q *qemu, why error) event.Result {
 	ctx, cancel := context.WithTimeout(a.life, settleTimeout) // also after the operation was cancelled
 	defer cancel()
-	activity, ran := q.activity(), time.Time{}
+	lastRun := q.lastRun()
 	for {
 		err := a.ask(ctx, func(s *session) error { return s.reclaim(q.uuid, g.name) })
 		a.reportLibvirt(g, err)
 		if err == nil || !q.Alive() {
 			return declined(q, why)
 		}
-		if now := q.activity(); now != activity {
-			activity, ran = now, time.Now()
-		}
-		if !sleep(ctx, retryPause) {
+		if ran := lastRun(); !sleep(ctx, retryPause) {
 			// A guest that runs has not reached the handover, and cannot get there without the tunnel.
-			if saved, _ := a.savedStates(); saved[q.uuid].running() && time.Since(ran) < longestIdle {
+			if saved, _ := a.savedStates(); saved[q.uuid].running() && time.Since(ran) < longestIdle && a.life.Err() == nil {
 				return declined(q, why)
 			}
 			return event.Result{Code: cluster.CodeError, Reason: fmt.Sprintf("%v, and the guest's state is unknown: %v", why, err)}
