@@ -10,12 +10,17 @@ import (
 // Its value is the device's FenceDigest at that time.
 const Belied = "belied"
 
+// survivor is the detail of such an alarm that names the incarnation which was reported as off.
+const survivor = "survivor"
+
 // SurvivedFencing returns that alarm for a fenced member that is found running in the same boot.
 // It is nil unless a device has claimed to have ended that boot.
 func (s *State) SurvivedFencing(m *Member) *Event {
 	for _, f := range slices.Backward(s.Fencings) {
 		if device := s.Config.FindResource(f.Device); device != nil && f.Target == m.Incarnation && f.Result == FencingOK && f.ends() && !f.Cut {
-			return s.deviceAlarm(f.Device, m.Name, fmt.Sprintf("fence device %s said that %s was off, but it kept running", f.Device, m.Name))
+			alarm := s.deviceAlarm(f.Device, m.Name, fmt.Sprintf("fence device %s said that %s was off, but it kept running", f.Device, m.Name))
+			alarm.Details[survivor] = f.Target.Cause()
+			return alarm
 		}
 	}
 	return nil
@@ -53,11 +58,11 @@ const Survived = "the node kept running"
 
 // markSurvived corrects the history of fencings after such an alarm.
 func (a *applier) markSurvived(e *Event) {
-	if e.Details[Belied] == "" || a.s.FormatInUse() < FormatGuests || a.s.OpenFencing(e.Node) != nil {
+	if e.Details[survivor] == "" || a.s.FormatInUse() < FormatGuests {
 		return
 	}
 	for i, f := range slices.Backward(a.s.Fencings) {
-		if f.Target.Node == e.Node && f.ends() && f.Result == FencingOK && f.Device == e.Resource {
+		if f.Target.Cause() == e.Details[survivor] && f.ends() && f.Result == FencingOK && f.Device == e.Resource {
 			a.fencings()[i].Error = Survived
 			return
 		}

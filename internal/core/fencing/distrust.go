@@ -41,7 +41,7 @@ func (r Route) distrusted(s *cluster.State) (device string) {
 // skipDistrusted gives up the routes that have lost their trust since the fencing began.
 func (j *job) skipDistrusted(s *cluster.State) {
 	for j.phase == delaying && j.step == 0 && j.routes[j.route].distrusted(s) != "" {
-		j.failStep(j.current(), Distrust(s, j.target.Node))
+		j.failStep(j.current(), j.routes[j.route].distrusted(s)+" "+Distrusted)
 	}
 }
 
