@@ -36,15 +36,6 @@ func (a *applier) histories(m *Member) []ResourceHistory {
 	return m.History
 }
 
-// HistoryOf returns what m knows of a resource by the name that agents use, or nil.
-func (m *Member) HistoryOf(resource string) *ResourceHistory {
-	i, found := slices.BinarySearchFunc(m.History, resource, func(h ResourceHistory, id string) int { return compareText(h.ID, id) })
-	if !found {
-		return nil
-	}
-	return &m.History[i]
-}
-
 // report takes what a joining incarnation found: history, and with it grants.
 func (a *applier) report(c *Report) *Rejection {
 	m := a.member(c.Incarnation.Node)
@@ -161,11 +152,6 @@ func (a *applier) reportedRoles(before, m *Member) {
 	}
 }
 
-// foundDead tells whether a node has probed a resource by itself, and found it stopped.
-func (e *HistoryEntry) foundDead() bool {
-	return e.Operation == "monitor" && e.IntervalMS == 0 && e.unordered() && e.Status == StatusDone && e.RC == CodeNotRunning
-}
-
 // shouldRun tells whether nothing explains the end of a resource: no order, no maintenance and no migration.
 func (a *applier) shouldRun(m *Member, h *ResourceHistory) bool {
 	id := ConfiguredID(h.ID)
@@ -252,118 +238,6 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	return nil
 }
 
-// Failed tells whether e is a result that was not expected. A probe may find
-// whatever it finds.
-func (e *HistoryEntry) Failed() bool {
-	if e.Status != StatusDone {
-		return e.Status > StatusCancelled
-	}
-	expected := e.Expected()
-	if e.Operation == "monitor" && e.IntervalMS == 0 {
-		switch e.RC {
-		case CodeOK, CodeNotRunning, CodePromoted, CodeDegraded, CodeDegradedPromoted:
-			return false
-		}
-	}
-	if e.RC == CodeDegraded && expected == CodeOK || e.RC == CodeDegradedPromoted && expected == CodePromoted {
-		return false
-	}
-	return e.RC != expected
-}
-
-// FoundDown tells whether a monitor or a probe has failed, or found its resource stopped.
-func (e *HistoryEntry) FoundDown() bool {
-	return e.Operation == "monitor" && (e.Failed() || e.Status == StatusDone && e.RC == CodeNotRunning)
-}
-
-// Degraded tells whether a success is one that people have to know of.
-func (e *HistoryEntry) Degraded() bool {
-	return e.Status == StatusDone && (e.RC == CodeDegraded || e.RC == CodeDegradedPromoted)
-}
-
-// Expected is the result that the transition expected: the third part of the
-// transition key, 0 if there is none.
-func (e *HistoryEntry) Expected() int {
-	parts := strings.SplitN(e.TransitionKey, ":", 4)
-	if len(parts) < 3 {
-		return 0
-	}
-	n, err := strconv.Atoi(parts[2])
-	if err != nil {
-		return 0
-	}
-	return n
-}
-
-// TransitionOf returns the number of the transition in a transition key, or 0.
-func TransitionOf(key string) uint64 {
-	_, rest, _ := strings.Cut(key, ":")
-	text, _, _ := strings.Cut(rest, ":")
-	number, _ := strconv.ParseUint(text, 10, 64)
-	return number
-}
-
-// PromotedBefore reports whether the history proves that the instance has been promoted since
-// before a transition. A probe replaces the entry of the promotion; then the monitor counts.
-func (m *Member) PromotedBefore(instance string, transition uint64) bool {
-	return m.byHistory(instance, func(h *ResourceHistory) bool { return h.promotedBefore(transition) })
-}
-
-func (h *ResourceHistory) promotedBefore(transition uint64) bool {
-	i := slices.IndexFunc(h.Operations, func(e HistoryEntry) bool { return e.Operation == "promote" && !e.Failed() })
-	if i < 0 {
-		i = slices.IndexFunc(h.Operations, func(e HistoryEntry) bool { return e.RC == CodePromoted && !e.Failed() })
-	}
-	if i < 0 {
-		return false
-	}
-	promoted := TransitionOf(h.Operations[i].TransitionKey)
-	return promoted > 0 && promoted < transition
-}
-
-// Record keeps e where Pacemaker keeps it: the last single operation, the last
-// failure, each recurring operation and each half of a migration by itself. What
-// was cancelled, and notifications, leave no trace.
-func (h *ResourceHistory) Record(e HistoryEntry) {
-	if e.Status == StatusCancelled || e.Operation == "notify" {
-		return
-	}
-	if e.Operation == "reload" || e.Operation == "reload-agent" {
-		e.Operation = "start"
-	}
-	if h.Stale && !h.refresh(&e) {
-		return
-	}
-	e.Key = fmt.Sprintf("%s_%s_%d", h.ID, e.Operation, e.IntervalMS)
-	if e.Operation == "stop" && !e.Failed() {
-		h.Operations = slices.DeleteFunc(h.Operations, func(o HistoryEntry) bool { return o.IntervalMS > 0 && o.CallID < e.CallID && !o.Failed() })
-	}
-	if e.Failed() {
-		failure := e
-		failure.ID = h.ID + "_last_failure_0"
-		h.put(failure)
-		if e.IntervalMS > 0 {
-			return
-		}
-	}
-	switch {
-	case e.IntervalMS > 0, e.Operation == "migrate_to", e.Operation == "migrate_from":
-		e.ID = e.Key
-	default:
-		e.ID = h.ID + "_last_0"
-	}
-	h.put(e)
-}
-
-func (h *ResourceHistory) put(e HistoryEntry) {
-	i := slices.IndexFunc(h.Operations, func(o HistoryEntry) bool { return o.ID == e.ID })
-	if i < 0 {
-		h.Operations = append(h.Operations, e)
-		return
-	}
-	h.Operations[i] = e
-}
-
 // countFailure sets the attributes that count failures.
 func (a *applier) countFailure(m *Member, c *HistoryChange) {
 	key := fmt.Sprintf("%s#%s_%d", c.Resource, c.Entry.Operation, c.Entry.IntervalMS)
@@ -433,108 +307,6 @@ func (a *applier) historyEvent(m *Member, c *HistoryChange) {
 	if ok && e.Status == StatusDone {
 		a.event(Event{Kind: "resource", Node: m.Name, Resource: name, Details: details, Text: fmt.Sprintf("%s %s %s", name, done, m.Name)})
 	}
-}
-
-// MayRun tells whether by its history an instance is, or may be, active on m.
-func (m *Member) MayRun(instance string) bool {
-	if m.MayReceive(instance) {
-		return true
-	}
-	if slices.Contains(m.Unsure, instance) || slices.Contains(m.Unsure, ConfiguredID(instance)) {
-		return true
-	}
-	return m.byHistory(instance, (*ResourceHistory).Active)
-}
-
-// byHistory tells whether something is so of an instance by the history that goes by its
-// name, or by that which stands for all instances of its clone.
-func (m *Member) byHistory(instance string, is func(*ResourceHistory) bool) bool {
-	if h := m.HistoryOf(instance); h != nil && is(h) {
-		return true
-	}
-	id := ConfiguredID(instance)
-	if id == instance {
-		return false
-	}
-	h := m.HistoryOf(id)
-	return h != nil && is(h)
-}
-
-// MayBePromoted tells whether by its history an instance is, or may be, promoted on m.
-func (m *Member) MayBePromoted(instance string) bool {
-	if slices.Contains(m.Unsure, instance) || slices.Contains(m.Unsure, ConfiguredID(instance)) {
-		return true
-	}
-	return m.byHistory(instance, (*ResourceHistory).promoted)
-}
-
-// ShownUnpromoted tells whether some operation has shown that an instance is not promoted on m.
-// A history of nothing but failed monitors, as after a restart of the daemon, shows no role.
-func (m *Member) ShownUnpromoted(instance string) bool {
-	return !m.MayBePromoted(instance) && m.byHistory(instance, func(h *ResourceHistory) bool {
-		_, known := h.promotion()
-		return known
-	})
-}
-
-func (h *ResourceHistory) promoted() bool {
-	promoted, _ := h.promotion()
-	return promoted
-}
-
-// promotion tells whether the resource is, or may be, promoted by its newest operation.
-// What did not stop, or was not demoted, is what it was before: anything, where a
-// daemon that was started again knows no more. known is false if no operation tells.
-func (h *ResourceHistory) promotion() (promoted, known bool) {
-	operations := slices.Clone(h.Operations)
-	slices.SortStableFunc(operations, func(x, y HistoryEntry) int { return x.CallID - y.CallID })
-	for i := range operations {
-		e := &operations[i]
-		switch {
-		case e.Status == StatusCancelled || e.Operation == "notify":
-			continue // cancelled, or only told: says nothing
-		case e.Operation == "promote":
-			promoted = true
-		case e.Operation == "start", e.Operation == "migrate_from":
-			promoted = false
-		case e.Operation == "stop", e.Operation == "demote":
-			promoted = (promoted || !known) && e.Failed()
-		case e.Operation == "monitor" && e.Status == StatusDone && (e.RC == CodePromoted || e.RC == CodeFailedPromoted || e.RC == CodeDegradedPromoted):
-			promoted = true
-		case e.Operation == "monitor" && e.Status == StatusDone && (e.RC == CodeOK || e.RC == CodeNotRunning || e.RC == CodeDegraded):
-			promoted = false
-		default:
-			continue
-		}
-		known = true
-	}
-	return promoted, known
-}
-
-// Active tells whether the resource is, or may be, active by its newest operation.
-func (h *ResourceHistory) Active() bool {
-	newest := -1
-	active := false
-	for i := range h.Operations {
-		e := &h.Operations[i]
-		if e.CallID < newest && e.CallID >= 0 || e.Operation == "notify" {
-			continue
-		}
-		newest = e.CallID
-		switch {
-		case e.Operation == "stop":
-			active = e.Failed()
-		case e.Operation == "monitor" && e.Status == StatusDone && e.RC == CodeNotRunning:
-			active = false
-		case e.Operation == "monitor" && e.IntervalMS == 0 && (e.RC == CodeNotInstalled || e.RC == CodeArgs || e.Status == StatusNotInstalled):
-			active = false
-		case e.Status == StatusCancelled:
-			// cancelled: says nothing
-		default:
-			active = true
-		}
-	}
-	return active
 }
 
 // forget erases history, or with Failcount only failures.
