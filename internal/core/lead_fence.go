@@ -153,8 +153,11 @@ func (c *Core) leadFencing() {
 // reportBackfire raises the alarm about a device that resets this node instead of its target. After
 // each boot this node would inherit the fencing, and call the device again.
 func (c *Core) reportBackfire(f *cluster.Fencing) bool {
-	target, alarm := c.peer(f.Target.Node), c.state.Backfired(f, c.fences.Relies(f.ID), c.self.Node)
-	if alarm == nil || !target.Reachable || target.Packet.Boot != f.Target.Boot {
+	if target := c.peer(f.Target.Node); !target.Reachable || target.Packet.Boot != f.Target.Boot {
+		return false
+	}
+	alarm := c.state.Backfired(f, c.fences.Relies(f.ID), c.self.Node)
+	if alarm == nil {
 		return false
 	}
 	c.want("backfire/"+alarm.Resource, cluster.Command{Event: alarm})
