@@ -136,6 +136,7 @@ func (c *Core) reviewNewLife(m *cluster.Member, heard cluster.Incarnation, v hea
 	reason := "its daemon was started again"
 	if otherBoot {
 		reason = cluster.Booted
+		c.fences.Forgive(m.Name)
 	} else if !m.Voter && c.state.Config.MayVote(m.Name) && c.soleVoter() && m.Reason != cluster.HasLeft && !m.Detached { // adopting this lineage also begins an incarnation
 		reason = "reachable again, after " + c.self.Node + " continued alone"
 	}

@@ -59,7 +59,7 @@ func (c *Core) readmit(m *cluster.Member, heard cluster.Incarnation) {
 	c.want(lifeKey(heard, cluster.NodeJoining), cluster.Command{Node: &cluster.NodeChange{
 		Incarnation: heard, State: cluster.NodeJoining, Readmit: true, Reason: "it could not be fenced, and has stopped its services itself",
 	}})
-	c.fences.Succeeded(m.Name, c.fenceAction()) // its next loss is not held up by these failures
+	c.fences.Forgive(m.Name)
 }
 
 // reviewAvoided keeps services away from nodes that are online but not to be relied on, while

@@ -45,6 +45,9 @@ func (c *Core) keepSolo() {
 	s := &c.solo
 	targets := c.soloTargets()
 	c.withdrawSolo(targets)
+	if m := c.other(); m != nil && targets == nil && c.peer(m.Name).Reachable {
+		s.calls.Forgive(m.Name)
+	}
 	for _, end := range c.fences.Ended() {
 		// One that was committed while there still was a majority is as good a vote.
 		f := c.fencingByID(end.ID)

@@ -308,6 +308,9 @@ func (f *Coordinator) Succeeded(node string, action cluster.FencingAction) {
 	delete(f.failures, failureKey(node, action))
 }
 
+// Forgive ends the back-off for a node that has returned, which would delay the failover after its next loss.
+func (f *Coordinator) Forgive(node string) { f.Succeeded(node, cluster.FenceOff) }
+
 // Busy tells whether a device works on the fencing now, and whether one was ever
 // called for it by this leader.
 func (f *Coordinator) Busy(id uint64) (now, ever bool) {

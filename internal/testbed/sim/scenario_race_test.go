@@ -294,6 +294,51 @@ func TestACallEndsWhenThePeerIsBack(t *testing.T) {
 	})
 }
 
+// TestEarlierFencingsDelayNoFailover: the owner has returned from a fencing that failed or was
+// cancelled, and crashes soon afterwards.
+func TestEarlierFencingsDelayNoFailover(t *testing.T) {
+	failing := func(s *stage, leave, come func()) {
+		s.devices[0].fails = s.now + time.Hour
+		leave()
+		s.pass(100)
+		calling := func() bool { return slices.ContainsFunc(s.hosts, func(h *Host) bool { return len(h.calls) > 0 }) }
+		s.await(90, "a call is under way", calling)
+		s.await(90, "it has failed", func() bool { return !calling() })
+		s.pass(10)
+		come()
+		s.devices[0].fails = 0
+	}
+	for _, x := range []struct {
+		name    string
+		nodes   int
+		earlier func(s *stage, owner int)
+	}{
+		{"a partition of two", 2, func(s *stage, owner int) { failing(s, func() { s.isolate(owner) }, func() { s.heal(owner) }) }},
+		{"a crash among three", 3, func(s *stage, owner int) { failing(s, func() { s.crash(owner) }, func() { s.boot(owner) }) }},
+		{"a reboot during the call", 2, func(s *stage, owner int) {
+			s.crash(owner)
+			s.await(10, "the other calls", func() bool { return len(s.host(s.next(owner)).calls) > 0 })
+			s.boot(owner)
+			s.pass(12)
+		}},
+	} {
+		t.Run(x.name, func(t *testing.T) {
+			world := oneService(x.nodes)
+			world.FenceTime = 5 * time.Second
+			perhaps(t, world, 3, func(s *stage) {
+				owner := s.owner()
+				x.earlier(s, owner)
+				s.await(60, "all have a vote", func() bool { return s.served() && s.voters() == x.nodes && s.member(owner).State == cluster.NodeOnline })
+				s.wish(s.leader(), moveTo(s.host(owner).name))
+				s.await(20, "it serves again", func() bool { return s.owns(owner) })
+				s.pass(1)
+				s.crash(owner)
+				s.await(11, "another node serves", s.served)
+			})
+		})
+	}
+}
+
 // TestCallsAreRecordedAfterBothHaveRebooted, and so is the call of the one that lost the race.
 func TestCallsAreRecordedAfterBothHaveRebooted(t *testing.T) {
 	for _, both := range []bool{true, false} {
