@@ -177,7 +177,7 @@ func (k *Keeper) finish(v *View, c *call, a *Answer) {
 		k.checked, k.again = true, true
 		k.reach, k.failure = Reach{Good: true}, ""
 	case a.Conflict:
-		k.again = c.purpose != refresh
+		k.again = true // also a refresh, or the same node could lose every time
 	default:
 		k.written(v, c)
 	}

@@ -188,6 +188,18 @@ func TestARefreshThatLosesAConflictEndsTheExclusion(t *testing.T) {
 	}
 }
 
+func TestARefreshThatLosesAConflictIsRepeated(t *testing.T) {
+	a, b := pair()
+	swap := a.carryOut(a.Step(&a.View))
+	b.round()
+	for q := a.carryOut(swap); q != nil; {
+		q = a.carryOut(q)
+	}
+	if a.Memory().Count <= b.Memory().Count {
+		t.Errorf("its last write is %+v, and the other's %+v", a.Memory(), b.Memory())
+	}
+}
+
 // With another token, one node may never see the record that the leader finds valid.
 func TestARecordThatStaysInvalidIsAFailure(t *testing.T) {
 	a, _ := pair()
