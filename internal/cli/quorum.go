@@ -141,7 +141,7 @@ func awaitQuorum(ctx context.Context, lineage string) (*client.Status, error) {
 			if err == nil && s.Quorate {
 				return nil, errors.New("force quorum: cancelled, because an excluded node has returned; the cluster has quorum again")
 			}
-			return nil, fmt.Errorf("force quorum: the request was accepted, but there is still no quorum after %v; see 'ha status' and 'ha events'", forceTime)
+			return nil, fmt.Errorf("force quorum: the request was accepted, but there is still no quorum after %v; an excluded node that returns cancels it; see 'ha status'", forceTime)
 		}
 		select {
 		case <-ctx.Done():
