@@ -147,7 +147,7 @@ func (c *chronicler) followDrill() {
 // the drill may have passed by then.
 func (c *chronicler) drillBelied(alarm *Event) {
 	node := c.Node(alarm.Node)
-	if node == nil || node.Fenced == nil || c.s.FormatInUse() < FormatGuests || c.s.OpenFencing(alarm.Node) != nil {
+	if node == nil || node.Fenced == nil || c.s.FormatInUse() < FormatGuests || alarm.Details[survivor] == "" {
 		return
 	}
 	for i, d := range c.Drills {

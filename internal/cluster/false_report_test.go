@@ -39,7 +39,7 @@ func TestAFalseReportFailsADrill(t *testing.T) {
 			w.ok(result(b, 1, "web", "start", 0))
 		}
 		was := w.s.Chronicle.Drills
-		w.ok(Command{Event: &Event{Node: "a", Text: "it kept running", Details: map[string]string{Belied: "settings"}}})
+		w.ok(Command{Event: &Event{Node: "a", Text: "it kept running", Details: map[string]string{Belied: "settings", survivor: a.Cause()}}})
 		if d := w.s.Chronicle.Drills[0]; was[0].Result != before || d.Result != DrillFailed || d.Error != "it kept running" {
 			t.Errorf("%+v became %+v", was[0], d)
 		}
