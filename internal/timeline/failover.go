@@ -117,12 +117,11 @@ func endOfLoss(node *cluster.Record, lost time.Time) (at time.Time, ended bool) 
 }
 
 func (f *Failover) waitsFor(s *cluster.State) string {
-	trusted := func(d *cluster.Resource) bool { return s.FalseReport(d.ID) == nil }
 	switch m := s.Member(f.Node); {
 	case !f.Open:
 		return "it was unknown whether " + f.Node + " was off"
-	case m != nil && s.Suspect(m) && s.Agreed().Fencing && slices.ContainsFunc(s.Config.FenceDevices(), trusted):
-		return f.Node + " is suspect: it is fenced unless it returns"
+	case m != nil && s.Suspect(m) && s.Agreed().Fencing && len(s.Config.FenceDevices()) > 0: // not necessarily a usable one for this node
+		return f.Node + " is suspect, and may return; the health status shows whether and when it is fenced"
 	case m != nil && m.WatchdogTimeout > 0:
 		return "waiting until the watchdog of " + f.Node + " must have reset it"
 	}
