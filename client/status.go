@@ -140,12 +140,15 @@ type Instance struct {
 	Degraded  bool   `json:"degraded,omitempty"`  // its agent reports OCF_DEGRADED
 	Stopping  bool   `json:"stopping,omitempty"`  // it is being stopped or, if it is promoted, demoted
 	Unhealthy string `json:"unhealthy,omitempty"` // why a health check fails
-	Paused    bool   `json:"paused,omitempty"`    // an administrator has paused the guest
+	Paused    bool   `json:"paused,omitempty"`    // the guest is paused, by an administrator or for an overdue handover
 	Unwatched string `json:"unwatched,omitempty"` // why only the guest's process is watched
 }
 
 // FailedCheck is Instance.Failed if a health check fails, but no operation has.
 const FailedCheck = "check"
+
+// FailedHandover is Instance.Failed while a migration that has not failed yet keeps a guest paused for too long.
+const FailedHandover = "handover"
 
 // ServiceStatus is a top-level resource as a whole, as its clients see it. Fence devices are not services.
 type ServiceStatus struct {

@@ -46,6 +46,8 @@ func definitions(mail cluster.VMDefinition) func(*world) {
 var guestSituations = []situation{
 	{name: "a guest is paused", cause: condition("beta", cluster.ResourceCondition{Paused: true}),
 		grade: warning, problems: "guest-paused", alerts: "guest-paused", site: "ok here", primary: true},
+	{name: "a guest is frozen in a migration", cause: condition("beta", cluster.ResourceCondition{FrozenSince: time.Unix(1, 0)}),
+		grade: outage, problems: "guest-paused service-down", alerts: "guest-paused service-down", site: "ok here", primary: true, unready: true},
 	{name: "a guest was paused on its former node", cause: condition("gamma", cluster.ResourceCondition{Paused: true}),
 		grade: healthy, site: "ok here", primary: true},
 	{name: "libvirt is down", cause: condition("beta", cluster.ResourceCondition{Unwatched: "libvirt is not responding"}),

@@ -41,6 +41,7 @@ func (a *applier) chronicle(before *State, e *Entry, rejections []*Rejection) {
 			c.result(x.History.asRun())
 		case x.Attribute != nil:
 			c.finding(x.Attribute)
+			c.condition(x.Attribute)
 		case x.Report != nil:
 			c.reported(a.s.Member(x.Report.Incarnation.Node))
 		case x.FenceDone != nil:

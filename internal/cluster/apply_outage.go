@@ -138,17 +138,13 @@ func (c *chronicler) result(h *HistoryChange) {
 
 // failure is the outage that a failed operation begins.
 func (c *chronicler) failure(id, node string, e *HistoryEntry) *Span {
-	return &Span{From: c.time.Add(c.servedDuring(id, node, e) - e.Took()), State: SpanUnplanned, Why: shortened(fmt.Sprintf("%s of %s failed on %s: %s", e.Operation, id, node, e.Outcome()))}
+	return &Span{From: c.time.Add(c.servedDuring(e) - e.Took()), State: SpanUnplanned, Why: shortened(fmt.Sprintf("%s of %s failed on %s: %s", e.Operation, id, node, e.Outcome()))}
 }
 
 // servedDuring is the part of a failed operation that was no outage: a resource runs while it migrates.
-func (c *chronicler) servedDuring(id, node string, e *HistoryEntry) time.Duration {
-	m := c.s.Member(node)
-	if e.Operation != "migrate_to" || c.s.FormatInUse() < FormatGuests || m == nil {
+func (c *chronicler) servedDuring(e *HistoryEntry) time.Duration {
+	if e.Operation != "migrate_to" || c.s.FormatInUse() < FormatGuests {
 		return 0
-	}
-	if after := m.Condition(id).FrozenAfter; after > 0 {
-		return min(after, e.Took())
 	}
 	return e.Took()
 }
@@ -306,7 +302,7 @@ func (c *chronicler) foundDown(v *Service, m *Member) *Span {
 				found.Why = c.failure(part, m.Name, e).Why
 			}
 			c.Upset = new(*found)
-			if from := c.began(e).Add(c.servedDuring(part, m.Name, e)); from.Before(c.time) {
+			if from := c.began(e).Add(c.servedDuring(e)); from.Before(c.time) {
 				found.From = from
 			}
 			break

@@ -210,15 +210,18 @@ func TestAStoppedServiceOutlastsAFailedFencing(t *testing.T) {
 
 func TestTheOutageOfAMigration(t *testing.T) {
 	a, b := inc("a", 1, "b1"), inc("b", 1, "b1")
-	var frozenAfter time.Duration
+	freeze := func(w *world, since time.Time) {
+		for _, c := range w.s.Member("a").SetConditions(map[string]ResourceCondition{"web": {FrozenSince: since}}) {
+			w.ok(c)
+		}
+	}
+	meanwhile := func(*world) {}
 	migrate := func(rc int) *world {
 		w := newWorld(t, "a", "b", "c")
 		w.inFormat(FormatGuests)
 		w.ok(grant("web", GrantStarted, a))
 		w.ok(result(a, 1, "web", "start", 0))
-		for _, c := range w.s.Member("a").SetConditions(map[string]ResourceCondition{"web": {FrozenAfter: frozenAfter}}) {
-			w.ok(c)
-		}
+		meanwhile(w)
 		to := result(a, 2, "web", "migrate_to", rc)
 		to.History.Entry.MigrateTarget, to.History.Entry.ExecTime, to.History.Entry.TransitionKey = "b", "30000", TransitionKey(1, 1, 0, "l1")
 		w.ok(to)
@@ -239,7 +242,18 @@ func TestTheOutageOfAMigration(t *testing.T) {
 	w.ok(orderedStop(a, 3))
 	downSince(w, w.s.Member("b").Since)
 
-	frozenAfter = 29500 * time.Millisecond
-	w = migrate(CodeError)
-	downSince(w, w.s.Events[len(w.s.Events)-1].Time.Add(-500*time.Millisecond))
+	var paused time.Time
+	meanwhile = func(w *world) {
+		w.ok(Command{Config: &ConfigChange{Config: Config{Resources: []Resource{{ID: "web", Kind: Primitive, Agent: VMAgent}}}}})
+		paused = start.Add(time.Duration(w.s.Index)*time.Second - 500*time.Millisecond)
+		freeze(w, paused)
+		downSince(w, paused)
+	}
+	downSince(migrate(CodeError), paused)
+
+	w = migrate(CodeOK)
+	freeze(w, time.Time{})
+	if now := w.s.Chronicle.Service(w.s.Agreed().ServiceOf("web")).Now(); now.State != SpanServing {
+		t.Errorf("after a late handover: %+v", now)
+	}
 }

@@ -1,9 +1,13 @@
 package cluster
 
-import "time"
+import (
+	"fmt"
+	"strings"
+	"time"
+)
 
 // ResourceCondition is what a built-in agent knows of a resource here, beyond the results of its
-// operations. It is only displayed and recorded: no decision depends on it.
+// operations. It is only displayed and recorded: no recovery depends on it.
 type ResourceCondition struct {
 	// Paused: an administrator has paused the resource.
 	Paused bool `json:"paused,omitempty"`
@@ -12,8 +16,9 @@ type ResourceCondition struct {
 	Unwatched string `json:"unwatched,omitempty"`
 	// Migrating is the migration from this node that is under way.
 	Migrating *MigrationProgress `json:"migrating,omitempty"`
-	// FrozenAfter is how far into a migration the resource stopped running, if its handover is overdue.
-	FrozenAfter time.Duration `json:"frozen_after,omitempty"`
+	// FrozenSince is when a migration paused the resource, if its handover is overdue. It stays
+	// until the resource runs again or is stopped.
+	FrozenSince time.Time `json:"frozen_since,omitzero"`
 	// Migrated is the last successful migration from this node. It outlasts the resource's stop.
 	Migrated *MigrationResult `json:"migrated,omitempty"`
 }
@@ -40,6 +45,28 @@ const conditionPrefix = PrivateAttribute + "#condition-"
 // Condition returns what m has reported of a resource.
 func (m *Member) Condition(id string) ResourceCondition {
 	return decodeAttribute[ResourceCondition](m, conditionPrefix+id)
+}
+
+// Frozen reports whether a guest on m is paused for a handover that is overdue.
+func (s *State) Frozen(m *Member, id string) bool {
+	return len(s.Agreed().vms) > 0 && !m.Condition(id).FrozenSince.IsZero()
+}
+
+// condition records the beginning and the end of a freeze as those of an outage.
+func (c *chronicler) condition(x *AttributeChange) {
+	id, is := strings.CutPrefix(x.Name, conditionPrefix)
+	m := c.s.Member(x.Node)
+	if !is || m == nil || c.s.FormatInUse() < FormatGuests {
+		return
+	}
+	var away *Span
+	if c.s.Frozen(m, id) {
+		away = &Span{From: c.time, State: SpanUnplanned, Why: fmt.Sprintf("%s was paused on %s for a handover that became overdue", id, m.Name)}
+		if since := m.Condition(id).FrozenSince.UTC(); since.Before(c.time) { // by the clock of that node
+			away.From = since
+		}
+	}
+	c.left(c.s.Agreed().ServiceOf(id), m.Name, away)
 }
 
 // SetConditions returns the commands after which m has reported these conditions and no others.

@@ -14,12 +14,12 @@ import (
 func findPausedGuests(f *facts) (out []problem) {
 	for _, p := range f.Primitives {
 		for _, i := range p.On {
-			if i.Paused && f.State.Member(i.Node).Condition(p.ID).FrozenAfter > 0 {
+			if i.Failed == client.FailedHandover {
 				out = append(out, problem{
 					object: p.ID, resource: p.ID, severity: critical, text: fmt.Sprintf("%s is not running: it is paused on %s for a handover that is overdue", p.ID, i.Node),
 					hint: "the cluster resumes or restarts it within a minute; check libvirt on both nodes",
 				})
-			} else if i.Paused {
+			} else if i.Paused && i.Failed == "" {
 				name := f.State.Member(i.Node).VMDefinition(p.ID).Name
 				if name == "" || strings.ContainsAny(name, " '\"$`;&|") {
 					name = "DOMAIN"

@@ -34,6 +34,9 @@ func (v *View) failuresOn(m *cluster.Member) (out []client.Failure) {
 			listed[c] = e.CallID
 			f := v.failure(m, c)
 			f.RC, f.Reason, f.Outcome, f.Time = e.RC, e.ExitReason, e.Outcome(), time.Unix(e.LastRCChange, 0).UTC()
+			if e.Operation == "migrate_to" { // it can work for hours before it fails
+				f.Time = f.Time.Add(e.Took()).Truncate(time.Second)
+			}
 			out = append(out, f)
 		}
 	}

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -24,10 +25,14 @@ func (v *View) describeGuest(r *client.Resource, now time.Time) {
 		if here < 0 {
 			continue
 		}
-		r.On[here].Paused, r.On[here].Unwatched = c.Paused || c.FrozenAfter > 0, c.Unwatched
+		guest := &r.On[here]
+		guest.Paused, guest.Unwatched = c.Paused, c.Unwatched
+		if v.State.Frozen(m, r.ID) {
+			guest.Paused, guest.Failed = true, cmp.Or(guest.Failed, client.FailedHandover)
+		}
 		if x := c.Migrating; x != nil && v.Quorate && m.Name == source && x.Target == target {
 			r.Migration = &client.Migration{Source: source, Target: target, Done: x.Done, Total: x.Total}
-			r.Migration.Summary = progress(r.Migration)
+			r.Migration.Summary = progress(r.Migration, c.Unwatched != "")
 		}
 		for _, d := range m.Declines(now) {
 			if d.Resource == r.ID {
@@ -37,14 +42,13 @@ func (v *View) describeGuest(r *client.Resource, now time.Time) {
 	}
 }
 
-// frozen reports whether a guest stands still in a migration.
-func (p Primitive) frozen() bool {
-	return p.Migration != nil && slices.ContainsFunc(p.On, func(i client.Instance) bool { return i.Paused })
-}
-
-func progress(x *client.Migration) string {
-	if x.Total == 0 {
+// progress describes a migration. Its data passes through libvirt, so it stalls with that.
+func progress(x *client.Migration, stalled bool) string {
+	switch {
+	case x.Total == 0:
 		return "migrating to " + x.Target
+	case stalled:
+		return fmt.Sprintf("migrating to %s: stalled at %d %% of %s", x.Target, x.Percent(), Size(x.Total))
 	}
 	return fmt.Sprintf("migrating to %s: %d %% of %s", x.Target, x.Percent(), Size(x.Total))
 }

@@ -59,11 +59,7 @@ func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, par
 		m.target = op.Meta[i].Value
 	}
 	a.report(g, func(c *cluster.ResourceCondition) { c.Migrating = m.progressOf(jobStats{}) })
-	defer a.report(g, func(c *cluster.ResourceCondition) {
-		if c.Migrating = nil; outcome.Declined {
-			c.FrozenAfter = 0
-		}
-	})
+	defer func() { a.reportEnd(g, outcome) }()
 
 	// The operation's own timeout must leave time to find out what an abort has led to.
 	attempt, cancel := context.WithTimeoutCause(ctx, op.Timeout-min(settleTimeout, op.Timeout/2),
@@ -74,7 +70,7 @@ func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, par
 		return declined(q, err) // libvirt was not asked to migrate
 	}
 	defer m.tunnel.close()
-	defer m.observe(began)()
+	defer a.observe(g, q, m.resume, m.longestPause)()
 	go m.limitRelease(attempt)
 
 	a.expectEnd(g, true)
@@ -127,6 +123,14 @@ func (m *migration) connect(ctx context.Context, resource string) (err error) {
 	}
 	m.tunnel, err = openTunnel(filepath.Join(m.host.Run, "vm"), data)
 	return err
+}
+
+// longestPause returns for how long a guest that last ran at a time may stand still.
+func (m *migration) longestPause(ran time.Time) time.Duration {
+	if at := m.pausedAt.Load(); at != nil && ran.Sub(*at) < time.Second { // and not resumed since
+		return m.params.MigrationPause + time.Second
+	}
+	return longestIdle
 }
 
 // limitRelease cuts the connections to a target that stops responding at the handover, because the

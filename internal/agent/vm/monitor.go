@@ -47,7 +47,7 @@ func (a *Agent) monitor(ctx context.Context, g *guest, params builtin.VMParams, 
 		if c.Unwatched = ""; unwatched != nil {
 			c.Unwatched = unwatched.Error()
 		} else {
-			c.FrozenAfter = 0
+			c.FrozenSince = time.Time{}
 		}
 	})
 	if unwatched == nil && (s.mark.Resource == "" || s.mark.ResumeOn != "") {

@@ -7,42 +7,47 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 // longestIdle is more than the CPUs of a running guest ever sleep.
 const longestIdle = 15 * time.Second
 
-// observe reports the guest's condition until stop is called, because no monitor runs during a migration.
-func (m *migration) observe(began time.Time) (stop func()) {
-	ctx, cancel := context.WithCancel(m.life)
+// observe reports a guest's condition until stop is called, because no monitor runs during a migration.
+// If the guest should run, it counts as frozen once it stands still for longer than longestPause allows.
+func (a *Agent) observe(g *guest, q *qemu, shouldRun bool, longestPause func(ran time.Time) time.Duration) (stop func()) {
+	ctx, cancel := context.WithCancel(a.life)
 	var observers sync.WaitGroup
 	observers.Go(func() {
 		for sleep(ctx, patience) {
-			if err := m.ask(ctx, func(*session) error { return nil }); ctx.Err() == nil {
-				m.reportLibvirt(m.g, err)
+			if err := a.ask(ctx, func(*session) error { return nil }); ctx.Err() == nil {
+				a.reportLibvirt(g, err)
 			}
 		}
 	})
-	if m.resume {
-		observers.Go(func() { m.reportFreeze(ctx, began) })
-	}
+	observers.Go(func() {
+		lastRun := q.lastRun()
+		for shouldRun && sleep(ctx, progressInterval) {
+			ran := lastRun()
+			if !q.Alive() {
+				return // it stays frozen until the target has resumed it, or it is stopped
+			}
+			if time.Since(ran) <= longestPause(ran) {
+				ran = time.Time{}
+			}
+			a.report(g, func(c *cluster.ResourceCondition) { c.FrozenSince = ran })
+		}
+	})
 	return func() { cancel(); observers.Wait() }
 }
 
-// reportFreeze reports a guest that stands still for longer than its handover should take.
-func (m *migration) reportFreeze(ctx context.Context, began time.Time) {
-	lastRun := m.q.lastRun()
-	for sleep(ctx, progressInterval) {
-		ran, limit := lastRun(), longestIdle
-		if at := m.pausedAt.Load(); at != nil && ran.Sub(*at) < time.Second { // and not resumed since
-			limit = m.params.MigrationPause + time.Second
+// reportEnd reports that a migration is over. After a failure, a frozen guest stays so.
+func (a *Agent) reportEnd(g *guest, outcome event.Result) {
+	a.report(g, func(c *cluster.ResourceCondition) {
+		if c.Migrating = nil; outcome.Declined || outcome.Code == cluster.CodeOK {
+			c.FrozenSince = time.Time{}
 		}
-		m.report(m.g, func(c *cluster.ResourceCondition) {
-			if c.FrozenAfter = 0; time.Since(ran) > limit && m.q.Alive() {
-				c.FrozenAfter = ran.Sub(began)
-			}
-		})
-	}
+	})
 }
 
 // reportLibvirt reports whether the error of an exchange means that libvirt is unavailable.

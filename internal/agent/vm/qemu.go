@@ -127,7 +127,7 @@ func (a *Agent) watch(g *guest, q *qemu, rec record) error {
 		// A stop must work with a full run directory, and the mark identifies the guest as well.
 		a.host.Log.Error("cannot record the process of a guest", "resource", g.name, "error", err)
 	}
-	g.qemu, g.ending, g.condition.Migrated = q, false, nil
+	g.qemu, g.ending, g.condition.Migrated, g.condition.FrozenSince = q, false, nil, time.Time{}
 	a.watchers.Go(func() {
 		select {
 		case <-a.life.Done():
@@ -138,7 +138,7 @@ func (a *Agent) watch(g *guest, q *qemu, rec record) error {
 		a.mu.Lock()
 		news := g.qemu == q && !g.ending
 		if g.qemu == q {
-			g.qemu, g.condition.Paused, g.condition.Unwatched, g.condition.FrozenAfter = nil, false, "", 0
+			g.qemu, g.condition.Paused, g.condition.Unwatched = nil, false, ""
 		}
 		a.mu.Unlock()
 		if news {
@@ -192,5 +192,6 @@ func (a *Agent) powerOff(ctx context.Context, g *guest, q *qemu, flushTime time.
 func (a *Agent) forget(g *guest) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	g.condition.FrozenSince = time.Time{}
 	return a.records.Remove(g.name)
 }

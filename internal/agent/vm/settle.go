@@ -14,7 +14,7 @@ import (
 
 // Conclude implements plugin.Concluder. The daemon's end has cut the tunnel, so the migration has
 // either succeeded before, or fails.
-func (a *Agent) Conclude(op event.Operation) event.Result {
+func (a *Agent) Conclude(op event.Operation) (outcome event.Result) {
 	g := a.lock(op.Name)
 	defer g.busy.Unlock()
 	if rec, _ := a.records.Get(g.name); rec.MigratedBy == op.ID {
@@ -25,6 +25,9 @@ func (a *Agent) Conclude(op event.Operation) event.Result {
 	if err != nil || q == nil {
 		return failed(errors.Join(why, err))
 	}
+	defer func() { a.reportEnd(g, outcome) }()
+	saved, _ := a.savedStates() // without them, no freeze is reported
+	defer a.observe(g, q, saved[q.uuid].mark.ResumeOn != "", func(time.Time) time.Duration { return longestIdle })()
 	return a.settle(g, q, why)
 }
 
