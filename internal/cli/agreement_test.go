@@ -263,6 +263,8 @@ var situations = []situation{
 		grade: warning, problems: "unmanaged", site: "degraded here", primary: true, unready: true},
 	{name: "a host was replaced", cause: func(w *world) { w.apply(cluster.Command{Event: cluster.Replacement("gamma")}) },
 		grade: warning, problems: "host-replaced", alerts: "host-replaced", site: "ok here", primary: true},
+	{name: "the serving host was replaced", cause: func(w *world) { w.apply(cluster.Command{Event: cluster.Replacement("alpha")}) },
+		grade: warning, problems: "host-replaced", alerts: "host-replaced", site: "degraded here", primary: true, unready: true},
 	{name: "a wrong device was changed", cause: func(w *world) {
 		w.apply(cluster.Command{Event: &cluster.Event{Node: "gamma", Resource: "power", Details: map[string]string{cluster.Belied: "former settings"}}})
 	}, grade: warning, problems: "fence-repair-untested", alerts: "fence-repair-untested", site: "ok here", primary: true},

@@ -89,6 +89,10 @@ var tiebreakerSituations = []situation{
 		grade: critical, problems: "tiebreaker-invalid", alerts: "tiebreaker-invalid", site: "ok here", primary: true, unready: true},
 	{name: "the tie-breaker is inactive", pair: true, cause: withTiebreaker((*world).deactivateTiebreaker),
 		grade: critical, problems: "tiebreaker-inactive", alerts: "tiebreaker-inactive", site: "ok here", primary: true, unready: true},
+	{name: "one of two nodes has only a watchdog", pair: true, cause: func(w *world) {
+		w.text = strings.Replace(w.text, `hosts = ["alpha", "beta", "gamma"]`, `hosts = ["beta"]`, 1)
+		w.extend(`cluster "web" {`, `watchdog = { device = "/dev/watchdog", timeout = "5s" }`)
+	}, grade: critical, problems: "no-watchdog watchdog-pair", alerts: "no-watchdog watchdog-pair", site: "ok here", primary: true, unready: true},
 	{name: "a fence device replaces an inactive tie-breaker", pair: true, cause: func(w *world) { w.add(witnessBlock) },
 		grade: warning, problems: "tiebreaker-inactive", alerts: "tiebreaker-inactive", site: "ok here", primary: true},
 	{name: "one of the tie-breaker's disks fails", pair: true, cause: withTiebreaker(func(w *world) {

@@ -24,8 +24,8 @@ would affect it.
 Times come from the configuration and from the last measured fencing, stop and start. A time with
 "~" is partly estimated; 'ha drill' measures it.
 
-The exit code is 3 if a service is down, unmanaged or in a crash loop, has a stray instance, or
-would stay down after one failure.`,
+The exit code is 3 if a service is down, unmanaged or in a crash loop, has a stray instance, runs on
+a node whose fencing must be tested again, or would stay down after one failure.`,
 		Example: `  ha ready
   ha ready site
   ha ready --pairs

@@ -129,7 +129,7 @@ func (c *causes) awaitsFencing(h *headline, m *cluster.Member) {
 	case fencingOverdue:
 		h.after, h.detail = " down: the fencing of "+node+" is overdue.", "check its fence device; or power "+node+" off manually, then confirm that"
 	default:
-		h.after, h.detail = " down until you intervene.", node+stageTexts[stage]+": verify that it is off, then confirm that"
+		h.after, h.detail = " presumed down, and not recovered until you intervene.", node+stageTexts[stage]+": verify that it is off, then confirm that"
 	}
 }
 

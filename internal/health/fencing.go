@@ -110,13 +110,23 @@ func findDoubtfulFencings(f *facts) (out []problem) {
 	return out
 }
 
+// statefulOn returns the services on a node whose recovery relies on its fencing.
+func (f *facts) statefulOn(node string) (ids []string) {
+	for _, x := range f.Services {
+		if slices.Contains(x.On, node) && !x.Stateless && !f.State.Agreed().ServiceOf(x.ID).VRRP {
+			ids = append(ids, x.ID)
+		}
+	}
+	return ids
+}
+
 func findReplacedHosts(f *facts) []problem {
 	if !f.State.Agreed().Fencing || !f.needsFencing() {
 		return nil
 	}
 	return f.eachNode(func(m *cluster.Member, n *client.Node) []problem {
 		return when(!n.Witness && f.State.UntestedReplacement(m) && len(fencing.Configured(f.State, m.Name)) > 0, problem{
-			text: m.Name + " has rejoined as a new host, and its fence device may still control the former one",
+			resources: f.statefulOn(m.Name), text: m.Name + " has rejoined as a new host, and its fence device may still control the former one",
 			hint: "its services could then run twice; check the device, and test it: ha fence " + m.Name,
 		})
 	})
@@ -126,7 +136,7 @@ func findUntestedRepairs(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
 		s := f.State
 		return when(s.Agreed().Fencing && s.UntestedRepair(m) && fencing.Distrust(s, m.Name) == "" && len(fencing.Configured(s, m.Name)) > 0, problem{
-			text: "a fence device has left " + m.Name + " running, and the correction is not tested",
+			resources: f.statefulOn(m.Name), text: "a fence device has left " + m.Name + " running, and the correction is not tested",
 			hint: "its services could still run twice; put it in standby, and run: ha fence " + m.Name,
 		})
 	})
@@ -145,16 +155,21 @@ func findFailedUnfencings(f *facts) []problem {
 	})
 }
 
-func (f *facts) reliesOnWatchdogs() bool {
-	return f.State.Config.Watchdog != nil && !slices.ContainsFunc(f.Devices, status.InUse)
+// reliesOnWatchdog reports whether only its watchdog can fence a member. A witness runs no services,
+// and counts only in a cluster without usable devices.
+func (f *facts) reliesOnWatchdog(m cluster.Member) bool {
+	if f.State.IsWitness(&m) {
+		return !slices.ContainsFunc(f.Devices, status.InUse)
+	}
+	return len(fencing.Configured(f.State, m.Name)) == 0
 }
 
 func findUnarmedWatchdogs(f *facts) []problem {
-	if !f.reliesOnWatchdogs() {
+	if f.State.Config.Watchdog == nil {
 		return nil
 	}
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
-		return when(m.State == cluster.NodeOnline && m.WatchdogTimeout == 0, problem{
+		return when(m.State == cluster.NodeOnline && m.WatchdogTimeout == 0 && f.reliesOnWatchdog(*m), problem{
 			text: fmt.Sprintf("the watchdog of %s is not armed: its services will not be recovered if it is lost", m.Name),
 			hint: fmt.Sprintf("check the daemon's log on %s, and that %s exists and no other process has it open; no_quorum must be stop or fence", m.Name, f.State.Config.Watchdog.Device),
 		})
@@ -162,13 +177,16 @@ func findUnarmedWatchdogs(f *facts) []problem {
 }
 
 func findWatchdogPair(f *facts) []problem {
+	if f.State.Config.Watchdog == nil || f.voters() > 2 || !slices.ContainsFunc(f.State.Members, f.reliesOnWatchdog) {
+		return nil
+	}
 	if members := f.State.Members; len(members) > 2 && !f.State.Config.AllMayVote(members) {
-		return when(f.reliesOnWatchdogs() && f.voters() < 3, problem{
-			text: "watchdogs need three voters in this cluster: nothing will be recovered from a lost node", hint: "add a fence_device, or let three nodes vote",
-		})
+		return []problem{{
+			text: "watchdogs need three voters in this cluster: nothing will be recovered from a lost node without a fence device", hint: "add a fence_device for each node, or let three nodes vote",
+		}}
 	}
 	// A tie-breaker that does not work has its own problem.
-	return when(f.reliesOnWatchdogs() && f.voters() == 2 && (f.Tiebreaker == nil || f.tiebreakerIs(client.TiebreakerUnused)), problem{
-		text: "watchdogs alone cannot decide between two voters: neither can tell whether the other has stopped", hint: "add a tiebreaker block, a fence_device or a third node",
+	return when(f.voters() == 2 && (f.Tiebreaker == nil || f.tiebreakerIs(client.TiebreakerUnused)), problem{
+		text: "watchdogs alone cannot decide between two voters: neither can tell whether the other has stopped", hint: "add a tiebreaker block, a fence_device for each node, or a third node",
 	})
 }

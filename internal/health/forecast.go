@@ -24,8 +24,8 @@ const (
 	unknown = "unknown"
 )
 
-func (f *Forecast) allWell() client.Trouble {
-	t, serving := client.Trouble{Code: ready}, 0
+func (f *Forecast) allWell(level client.Level) client.Trouble {
+	t, serving := client.Trouble{Code: ready, Level: level}, 0
 	var longest readiness.Service
 	var stopping []string
 	for _, x := range f.Services {
@@ -50,6 +50,9 @@ func (f *Forecast) allWell() client.Trouble {
 		t.Code, t.Text, t.Detail = unknown, "All services are running.", "The failure forecast is being computed."
 	default:
 		t.Text, t.Forecast = "Healthy. The cluster tolerates the failure of any one node.", true
+		if level != client.LevelOK { // a minor problem follows, such as a recent crash
+			t.Text = "The services are running. The cluster tolerates the failure of any one node."
+		}
 		if e := longest.Worst; e != nil {
 			t.Detail = fmt.Sprintf("The longest downtime would be that of %s if %s: about %s", longest.ID, longest.WorstIf.Text(), readiness.Length(e.Outage))
 			if e.Guess {

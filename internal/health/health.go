@@ -224,10 +224,12 @@ func (r *Report) servicesOf(i int) (services []string) {
 	if w.Service != "" {
 		services = append(services, w.Service)
 	}
+	resources := r.problems[i].resources
 	if r.problems[i].has(shared) {
-		for _, id := range reportedResources(r.facts.State, w) {
-			services = append(services, r.facts.serviceOf(id))
-		}
+		resources = reportedResources(r.facts.State, w)
+	}
+	for _, id := range resources {
+		services = append(services, r.facts.serviceOf(id))
 	}
 	return services
 }

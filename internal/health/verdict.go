@@ -65,9 +65,7 @@ func (r *Report) Verdict(forecast *Forecast) client.Verdict {
 	}
 	lines := troubles(all)
 	if len(lines) == 0 {
-		first := forecast.allWell()
-		first.Level = r.Level
-		lines = append(lines, first)
+		lines = append(lines, forecast.allWell(r.Level))
 	}
 	return client.Verdict{Trouble: lines[0], Others: append(lines[1:], troubles(minors)...)}
 }
