@@ -41,6 +41,14 @@ func (p readyText) verdict(v *client.Verdict) {
 	}
 }
 
+// stateWord is a service's state as the other commands call it. JSON keeps the released name.
+func stateWord(s readiness.State) string {
+	if s == readiness.Away {
+		return "down"
+	}
+	return string(s)
+}
+
 // expected is the length of an outage, marked if it is partly a guess.
 func expected(e *readiness.Effect) string {
 	if e.Guess {
@@ -108,7 +116,7 @@ func (p readyText) matrix(r *client.Readiness) {
 	p.heading(t, "SERVICE", "ON", "IF A NODE FAILS", "A PROCESS", "A CABLE", "A NETWORK")
 	for _, s := range services {
 		if len(s.On) == 0 {
-			t.add(s.ID, string(s.State))
+			t.add(s.ID, stateWord(s.State))
 			continue
 		}
 		row := []string{s.ID, s.On[0]}
@@ -281,7 +289,7 @@ func (p readyText) service(r *client.Readiness) {
 		p.overview(r)
 		return
 	case len(s.On) == 0:
-		fmt.Fprintf(p.out, "%s is %s; to see why: ha explain %[1]s\n", s.ID, s.State)
+		fmt.Fprintf(p.out, "%s is %s; to see why: ha explain %[1]s\n", s.ID, stateWord(s.State))
 		return
 	case s.Ready:
 		fmt.Fprintf(p.out, "%s runs on %s, and is %s.\n", s.ID, readiness.List(s.On), p.good("ready"))

@@ -105,7 +105,7 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 		l.within(source, stage.onSource+"; "+signalLibvirt+"STOP")
 		l.shows("check", "CRITICAL", "handover that is overdue")
 		l.shows("metrics", `ha_resource_up{resource="mail"} 0`)
-		l.shows("ready", "mail is down")
+		l.shows("ready", "mail is down.\n  mail was paused", "mail     down")
 		l.shows("availability mail", "handover that became overdue")
 		l.shows("status", "libvirt is not responding")
 	})
