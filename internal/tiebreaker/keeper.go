@@ -177,7 +177,8 @@ func (k *Keeper) finish(v *View, c *call, a *Answer) {
 		k.checked, k.again = true, true
 		k.reach, k.failure = Reach{Good: true}, ""
 	case a.Conflict:
-		k.again = true // also a refresh, or the same node could lose every time
+		// Otherwise the same node could lose every refresh. On a slow store it would lose every retry.
+		k.again = c.purpose != refresh || !k.tooSlow(v)
 	default:
 		k.written(v, c)
 	}
