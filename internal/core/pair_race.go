@@ -55,7 +55,7 @@ func (c *Core) hasTurn(m *cluster.Member) bool {
 		return true
 	}
 	x, e := c.suspect(m, v, c.needsCommit())
-	e.Rebooting = x.Follows(c.solo.hitAt, c.now.Mono, e.Device)
+	e.Rebooting = c.solo.hitAt > 0 && c.now.Mono-c.solo.hitAt < suspicion.IdleWait
 	self, peer := c.contender(c.self.Node, m.Name), c.contender(m.Name, c.self.Node)
 	race := suspicion.Race{
 		Self: self, Peer: peer,

@@ -25,12 +25,6 @@ func (c *Case) Facts(s *cluster.State, node string) (stake Stake, proven time.Du
 	return c.stake, c.proven
 }
 
-// Follows reports whether the silence may be the reboot that a call has caused which ended at a
-// time; 0: none has. A node that was heard for longer than the device takes has survived that call.
-func (c *Case) Follows(call, now, device time.Duration) bool {
-	return call > 0 && now-call < IdleWait && c.Began < call+device+time.Second
-}
-
 // Cases are the open suspicions of one observer. The zero value is ready for use.
 type Cases struct {
 	open      map[string]*Case

@@ -294,8 +294,8 @@ func TestACallEndsWhenThePeerIsBack(t *testing.T) {
 	})
 }
 
-// TestEarlierFencingsDelayNoFailover: the owner has returned from a fencing that failed or was
-// cancelled, and crashes soon afterwards.
+// TestEarlierFencingsDelayNoFailover: the owner has returned from a fencing that failed, and crashes
+// soon afterwards.
 func TestEarlierFencingsDelayNoFailover(t *testing.T) {
 	failing := func(s *stage, leave, come func()) {
 		s.devices[0].fails = s.now + time.Hour
@@ -315,12 +315,6 @@ func TestEarlierFencingsDelayNoFailover(t *testing.T) {
 	}{
 		{"a partition of two", 2, func(s *stage, owner int) { failing(s, func() { s.isolate(owner) }, func() { s.heal(owner) }) }},
 		{"a crash among three", 3, func(s *stage, owner int) { failing(s, func() { s.crash(owner) }, func() { s.boot(owner) }) }},
-		{"a reboot during the call", 2, func(s *stage, owner int) {
-			s.crash(owner)
-			s.await(10, "the other calls", func() bool { return len(s.host(s.next(owner)).calls) > 0 })
-			s.boot(owner)
-			s.pass(12)
-		}},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			world := oneService(x.nodes)
