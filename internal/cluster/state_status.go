@@ -170,29 +170,22 @@ func (s *State) adaptResources(resources []Resource) []Resource {
 	if len(set) == 0 && len(s.Culprits) == 0 {
 		return resources
 	}
-	return editResources(resources, func(r *Resource) {
-		r.override(set)
-		if known := s.Culprit(r.ID); known != nil {
-			s.spare(known, r)
+	var adapt func(resources []Resource) []Resource
+	adapt = func(resources []Resource) []Resource {
+		resources = slices.Clone(resources)
+		for i := range resources {
+			r := &resources[i]
+			if pair, ok := set[r.ID]; ok {
+				r.Meta = append([]AttrSet{{Score: maxScore, Pairs: []NVPair{pair}}}, r.Meta...)
+			}
+			if known := s.Culprit(r.ID); known != nil {
+				s.spare(known, r)
+			}
+			r.Children = adapt(r.Children)
 		}
-	})
-}
-
-// editResources returns a copy of resources and their children, each changed by edit.
-func editResources(resources []Resource, edit func(*Resource)) []Resource {
-	resources = slices.Clone(resources)
-	for i := range resources {
-		edit(&resources[i])
-		resources[i].Children = editResources(resources[i].Children, edit)
+		return resources
 	}
-	return resources
-}
-
-// override gives r the meta attribute that byID has for it, above all others.
-func (r *Resource) override(byID map[string]NVPair) {
-	if pair, ok := byID[r.ID]; ok {
-		r.Meta = append([]AttrSet{{Score: maxScore, Pairs: []NVPair{pair}}}, r.Meta...)
-	}
+	return adapt(resources)
 }
 
 // maxScore makes a block of attributes count before all others.

@@ -98,7 +98,7 @@ func (c *Core) askSchedule() {
 	status.Quorate, status.Coordinator = true, c.self.Node
 	c.engine.Decorate(status)
 	c.engine.ShowHandovers(c.state, status, c.now.Wall)
-	c.out.Schedule = &event.ScheduleRequest{ID: s.id, Config: c.state.SparingJoins(c.state.SchedulerConfig()), Status: status, Now: c.now.Wall}
+	c.out.Schedule = &event.ScheduleRequest{ID: s.id, Config: c.state.SchedulerConfig(), Status: status, Now: c.now.Wall}
 }
 
 // allReported tells whether every online member that is heard has told this
@@ -122,21 +122,27 @@ func (c *Core) allReported() bool {
 	return all
 }
 
-// reportTime is how long planning waits for the report of a joining member that holds a prerequisite.
-const reportTime = 10 * time.Second
+// reportTime is how long planning waits for the report of a joining member that holds a prerequisite or a primary.
+func (c *Core) reportTime() time.Duration {
+	if c.ticketIsLost() {
+		return 10 * time.Second
+	}
+	return 30 * time.Second // outlasts a probe that hangs until the default timeout
+}
 
 // prerequisiteInDoubt reports whether the state of a resource that others are ordered after is
 // about to be known, so that planning waits. A member that is unreachable, but not lost yet, may
 // have stopped it for lack of quorum; a daemon that restarts stops nothing. On a joining member
-// the scheduler takes it for unavailable.
+// the scheduler takes it for unavailable, and would stop what depends on it. If it is a primary,
+// the scheduler would announce a second one, whose grant is then refused.
 func (c *Core) prerequisiteInDoubt() bool {
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
 		active := m.State == cluster.NodeOnline || m.State == cluster.NodeLeaving
 		unreachable := active && m.Name != c.self.Node && !c.peer(m.Name).Reachable && !c.restarts(m.Name)
-		joins := m.State == cluster.NodeJoining && c.now.Wall.Sub(m.Since).Abs() < reportTime
+		joins := m.State == cluster.NodeJoining && c.now.Wall.Sub(m.Since).Abs() < c.reportTime()
 		ends := m.Name == c.self.Node && c.executor.GivesUp() // the others are asked, see recounted
-		if (unreachable || joins || ends) && transition.HoldsPrerequisite(c.state, m) {
+		if (unreachable || joins || ends) && transition.HoldsPrerequisite(c.state, m) || joins && transition.HoldsPrimary(c.state, m) {
 			return true
 		}
 	}

@@ -15,11 +15,9 @@ func (c *Core) fencingIsDue(m *cluster.Member, v heartbeat.View) bool {
 }
 
 // suspectMayReturn tells whether a suspect that matters to other services still has time. A plan
-// takes it for dead, and would stop what depends on it, so none is carried out meanwhile. Only the
-// loss of a ticket cannot wait: another site counts on those stops.
+// takes it for dead, and would stop what depends on it, so none is carried out meanwhile.
 func (c *Core) suspectMayReturn() bool {
-	lost := func(t cluster.Ticket) bool { return !t.Granted || t.Standby }
-	if slices.ContainsFunc(c.state.Tickets, lost) {
+	if c.ticketIsLost() {
 		return false
 	}
 	for i := range c.state.Members {
@@ -32,6 +30,11 @@ func (c *Core) suspectMayReturn() bool {
 		}
 	}
 	return false
+}
+
+// ticketIsLost tells whether plans are urgent, because another site may count on their stops.
+func (c *Core) ticketIsLost() bool {
+	return slices.ContainsFunc(c.state.Tickets, func(t cluster.Ticket) bool { return !t.Granted || t.Standby })
 }
 
 // returns tells whether a member whose fencing has begun is reachable in the same boot, and has

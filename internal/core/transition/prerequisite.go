@@ -24,6 +24,11 @@ func HoldsPrerequisite(s *cluster.State, m *cluster.Member) bool {
 	return false
 }
 
+// HoldsPrimary reports whether a member holds the promoted role of any clone.
+func HoldsPrimary(s *cluster.State, m *cluster.Member) bool {
+	return slices.ContainsFunc(s.Grants, func(g cluster.Grant) bool { return g.Role == cluster.GrantPromoted && g.Holders[0].Node == m.Name })
+}
+
 // contains reports whether r is the resource id, or a group or clone around it.
 func contains(r *cluster.Resource, id string) bool {
 	return r.ID == id || slices.ContainsFunc(r.Children, func(child cluster.Resource) bool { return contains(&child, id) })

@@ -213,41 +213,25 @@ func TestADaemonRestartAnnouncesNoPromotion(t *testing.T) {
 }
 
 // TestASlowReportDisturbsNothing: a probe hangs after the daemon of the primary's node has restarted.
-// Other services are recovered meanwhile.
 func TestASlowReportDisturbsNothing(t *testing.T) {
 	world := withDatabase()
-	world.After, world.Resources = afterPromotion, 1
+	world.After = afterPromotion
 	play(t, world, func(s *stage) {
 		primary := s.settledPrimary()
-		h, other := s.host(primary), s.host(s.next(primary))
+		h := s.host(primary)
 		s.configure(func(c *cluster.Config) {
-			for _, id := range []string{"after", "r1"} {
-				c.Locations = append(c.Locations, cluster.Location{ID: id + "-home", Resource: id, Node: other.name, Score: "INFINITY"})
-			}
-			c.Resources = world.config().Resources // a copy, since the state shares its own
-			for i := range c.Resources {
-				for _, r := range c.Resources[i].Primitives() {
-					r.Operations = append(r.Operations, cluster.Operation{ID: r.ID + "-probe", Name: "monitor", Interval: "0", Attrs: []cluster.NVPair{{Name: "timeout", Value: "60s"}}})
-				}
-			}
+			c.Locations = append(c.Locations, cluster.Location{ID: "apart", Resource: "after", Node: h.name, Score: "-INFINITY"})
 		})
 		s.pass(10)
-		restarted := false
 		s.onOperation = func(h *Host, op *event.Operation) {
-			if op.Name == "r1" {
-				restarted = restarted || op.Action == "start"
-			} else if op.Action != "monitor" {
+			if op.Action != "monitor" {
 				t.Errorf("%v: %s of %s on %s", s, op.Action, op.Name, h.name)
 			}
 		}
 		h.daemonStep(event.Stopping{Restart: true})
 		s.holdNext("monitor", h)
 		s.await(10, "the daemon joins", func() bool { return s.member(primary).State == cluster.NodeJoining })
-		other.agents.die("r1")
-		s.pass(17)
-		if state := s.member(primary).State; state != cluster.NodeJoining || !restarted {
-			t.Errorf("%v: the node is %s; r1 was restarted: %t", s, state, restarted)
-		}
+		s.never(17, "it has reported", func() bool { return s.member(primary).State != cluster.NodeJoining })
 		s.release(h, "monitor")
 		s.pass(5)
 		s.onOperation = nil
