@@ -123,6 +123,10 @@ func TestExplanationsOfTheTiebreaker(t *testing.T) {
 		{"it fails with the spare", "ready --without tiebreaker,beta", withTiebreaker(), "site stops the tie-breaker has failed", "moves"},
 		{"it is inactive", "ready", withTiebreaker((*world).deactivateTiebreaker), "alpha cannot be fenced: the tie-breaker is inactive", "watchdogs alone"},
 		{"the survivor waits for the watchdog", "status", withTiebreaker(takeRecord(cluster.NodeLost)), "beta is lost: the wait for its watchdog ends within", "satellite"},
+		{"a restarted leader waits again", "status", withTiebreaker(takeRecord(cluster.NodeLost), func(w *world) {
+			w.change(func(s *cluster.State) { s.Member("beta").Since = time.Now().Add(-time.Minute) })
+			w.apply(cluster.Command{Event: &cluster.Event{Kind: "quorum", Node: "alpha", Text: "alpha leads (term 3)"}})
+		}), "the wait for its watchdog ends within", "shortly"},
 		{"the other node may be up", "status", withTiebreaker(takeRecord(cluster.NodeOffline)), "beta is offline and has not rejoined", "is off and"},
 		{"the other node continued alone", "status", withTiebreaker(bootAlone(time.Second, "beta")), "so it has the newest state: repair the links to beta", "needs no action"},
 		{"a listed node has booted", "status", withTiebreaker(bootAlone(time.Second, "alpha", "beta")), "alpha takes the tie-breaker and continues alone", "quorum force"},

@@ -145,7 +145,13 @@ func (f *facts) within(until time.Time) string {
 
 // watchdogEnd words when the wait for the watchdog of a lost member ends.
 func (f *facts) watchdogEnd(m *cluster.Member) string {
-	return f.within(m.Since.Add(m.WatchdogWait()))
+	since := m.Since
+	for _, e := range slices.Backward(f.State.Events) { // A new leader, or its restarted daemon, starts the wait again.
+		if e.Kind == "quorum" && e.Node == f.Leader && e.Time.After(since) {
+			since = e.Time
+		}
+	}
+	return f.within(since.Add(m.WatchdogWait()))
 }
 
 // limitMayDelay reports whether other nodes exhaust fencing_max_nodes, or would if they were fenced first.
