@@ -41,9 +41,7 @@ as uptime, because an outage may have gone unrecorded.`,
 		if err != nil {
 			return err
 		}
-		if !status.Quorate {
-			fmt.Fprintf(cmd.ErrOrStderr(), "%s has no quorum: the history since it lost quorum is missing\n", status.Node)
-		}
+		warnOfMissingHistory(cmd, status)
 		var v struct {
 			Services []timeline.Availability `json:"services"`
 			Outages  []timeline.Outage       `json:"outages,omitempty"`

@@ -57,6 +57,7 @@ func newEvents() *cobra.Command {
 		if err != nil {
 			return err
 		}
+		warnOfMissingHistory(cmd, now)
 		var noNode, noResource error
 		of := &client.Resource{ID: *resource}
 		if *node != "" {
@@ -124,6 +125,13 @@ func newEvents() *cobra.Command {
 		})
 	}
 	return cmd
+}
+
+// warnOfMissingHistory says that nothing is recorded without quorum.
+func warnOfMissingHistory(cmd *cobra.Command, s *client.Status) {
+	if !s.Quorate {
+		fmt.Fprintf(cmd.ErrOrStderr(), "%s has no quorum: the history since it lost quorum is missing\n", s.Node)
+	}
 }
 
 // placeStages moves the stages of a failover that were recorded at its end back to their time.
