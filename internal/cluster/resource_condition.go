@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -47,9 +48,11 @@ func (m *Member) Condition(id string) ResourceCondition {
 	return decodeAttribute[ResourceCondition](m, conditionPrefix+id)
 }
 
-// Frozen reports whether a guest on m is paused for a handover that is overdue.
-func (s *State) Frozen(m *Member, id string) bool {
-	return len(s.Agreed().vms) > 0 && !m.Condition(id).FrozenSince.IsZero()
+// Frozen reports whether either end of a migration has a guest paused for a handover that is overdue.
+func (s *State) Frozen(id string) bool {
+	return slices.Contains(s.Agreed().vms, id) && slices.ContainsFunc(s.Members, func(m Member) bool {
+		return m.State != NodeLost && !m.Off() && !m.Condition(id).FrozenSince.IsZero()
+	})
 }
 
 // condition records the beginning and the end of a freeze as those of an outage.
@@ -59,14 +62,18 @@ func (c *chronicler) condition(x *AttributeChange) {
 	if !is || m == nil || c.s.FormatInUse() < FormatGuests {
 		return
 	}
-	var away *Span
-	if c.s.Frozen(m, id) {
-		away = &Span{From: c.time, State: SpanUnplanned, Why: fmt.Sprintf("%s was paused on %s for a handover that became overdue", id, m.Name)}
-		if since := m.Condition(id).FrozenSince.UTC(); since.Before(c.time) { // by the clock of that node
-			away.From = since
-		}
+	v, since := c.s.Agreed().ServiceOf(id), m.Condition(id).FrozenSince.UTC()
+	if since.IsZero() {
+		c.look(v, nil)
+		return
 	}
-	c.left(c.s.Agreed().ServiceOf(id), m.Name, away)
+	away := &Span{From: c.time, State: SpanUnplanned, Why: fmt.Sprintf("%s was paused on %s for a handover that became overdue", id, m.Name)}
+	if since.Before(c.time) { // by the clock of that node
+		away.From = since
+	}
+	for _, node := range c.Service(v).Now().On { // the source, until its stop
+		c.left(v, node, away)
+	}
 }
 
 // SetConditions returns the commands after which m has reported these conditions and no others.

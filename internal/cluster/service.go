@@ -101,7 +101,7 @@ func (s *State) Serving(v *Service) (on, copies []string) { return v.Where(s.Mem
 // Presence tells how far a primitive is up on a member. While its history is erased and the
 // probe has not answered, it is taken to be what it was granted.
 func (s *State) Presence(m *Member, id string) Presence {
-	if m.State == NodeLost || s.Finding(m, id).State == CheckFailed || s.Frozen(m, id) {
+	if m.State == NodeLost || s.Finding(m, id).State == CheckFailed || s.Frozen(id) {
 		return Absent
 	}
 	if i := slices.IndexFunc(m.Unsure, func(name string) bool { return matchesResource(name, id) }); i >= 0 {

@@ -17,7 +17,7 @@ func findPausedGuests(f *facts) (out []problem) {
 			if i.Failed == client.FailedHandover {
 				out = append(out, problem{
 					object: p.ID, resource: p.ID, severity: critical, text: fmt.Sprintf("%s is not running: it is paused on %s for a handover that is overdue", p.ID, i.Node),
-					hint: "the cluster resumes or restarts it within a minute; check libvirt on both nodes",
+					hint: "check libvirt on both nodes; the cluster keeps trying to resume it, and restarts it if that fails",
 				})
 			} else if i.Paused && i.Failed == "" {
 				name := f.State.Member(i.Node).VMDefinition(p.ID).Name

@@ -78,7 +78,8 @@ func (r *recovery) unhealthy(v *cluster.Service) string {
 func (m *Model) explainAway(services []Service) {
 	d, stuck := &damage{survivors: m.present}, map[*cluster.Service]*Service{}
 	for i, v := range m.agreed.Services() {
-		if on, _ := m.Serving(v); services[i].State == Away && len(on) == 0 && !m.frozen(v) {
+		// A frozen guest waits for the end of its migration, of which a plan knows nothing.
+		if on, _ := m.Serving(v); services[i].State == Away && len(on) == 0 && !slices.ContainsFunc(v.Parts, m.State.Frozen) {
 			d.missed, stuck[v] = append(d.missed, v), &services[i]
 		}
 	}
@@ -91,13 +92,6 @@ func (m *Model) explainAway(services []Service) {
 			s.Stuck = new(r.explain(v, f))
 		}
 	}
-}
-
-// frozen reports whether v waits for the end of a migration, of which a plan knows nothing.
-func (m *Model) frozen(v *cluster.Service) bool {
-	return slices.ContainsFunc(m.State.Members, func(n cluster.Member) bool {
-		return n.State != cluster.NodeLost && slices.ContainsFunc(v.Parts, func(id string) bool { return m.State.Frozen(&n, id) })
-	})
 }
 
 // obstacle returns the first part of a service that the last plan leaves alone or finds no

@@ -12,6 +12,7 @@ import (
 // describeGuest adds what the nodes have reported about a guest and its migrations.
 func (v *View) describeGuest(r *client.Resource, now time.Time) {
 	source, target := v.State.MigrationOf(r.ID)
+	frozen := v.State.Frozen(r.ID)
 	instanceOn := func(node string) int {
 		return slices.IndexFunc(r.On, func(i client.Instance) bool { return i.Node == node && !i.Unknown })
 	}
@@ -27,7 +28,7 @@ func (v *View) describeGuest(r *client.Resource, now time.Time) {
 		}
 		guest := &r.On[here]
 		guest.Paused, guest.Unwatched = c.Paused, c.Unwatched
-		if v.State.Frozen(m, r.ID) {
+		if frozen {
 			guest.Paused, guest.Failed = true, cmp.Or(guest.Failed, client.FailedHandover)
 		}
 		if x := c.Migrating; x != nil && v.Quorate && m.Name == source && x.Target == target {

@@ -40,7 +40,7 @@ func (v *View) whereIs(h *cluster.ResourceHistory, node string) string {
 // presence is State.Presence, with migrations taken into account.
 func (v *View) presence(m *cluster.Member, part string) cluster.Presence {
 	for from, target := range v.targets {
-		if from.resource == part && target == m.Name && m.State != cluster.NodeLost && !v.knowsOf(target, part) {
+		if from.resource == part && target == m.Name && m.State != cluster.NodeLost && !v.knowsOf(target, part) && !v.State.Frozen(part) {
 			return cluster.Present
 		}
 	}

@@ -3,6 +3,7 @@ package vm
 import (
 	"context"
 	"fmt"
+	"time"
 	"net"
 
 	"github.com/digitalocean/go-libvirt"
@@ -22,8 +23,9 @@ func (a *Agent) Receive(ctx context.Context, _ string) (net.Conn, error) {
 
 // migrateFrom takes over a guest, and resumes it unless the source has. The cluster runs it only
 // after migrate_to has succeeded, so the source's process is gone.
-func (a *Agent) migrateFrom(ctx context.Context, g *guest) event.Result {
-	for {
+func (a *Agent) migrateFrom(ctx context.Context, g *guest) (outcome event.Result) {
+	defer func() { a.reportEnd(g, outcome) }()
+	for began := time.Now(); ; {
 		q, err := a.find(g, "")
 		if err != nil {
 			return failed(err)
@@ -31,7 +33,12 @@ func (a *Agent) migrateFrom(ctx context.Context, g *guest) event.Result {
 		if q == nil {
 			return event.Result{Code: cluster.CodeError, Reason: "the migrated guest has no process on this node"}
 		}
+		// The source resumes it unless this libvirt fails, which inspect takes seconds to find out.
+		if saved, _ := a.savedStates(); a.held(saved[q.uuid]) {
+			a.report(g, func(c *cluster.ResourceCondition) { c.FrozenSince = began })
+		}
 		s, err := a.inspect(ctx, q)
+		a.reportLibvirt(g, err)
 		if known := err == nil || s.DomainState != libvirt.DomainNostate; known && !a.held(s) {
 			return event.Result{}
 		}

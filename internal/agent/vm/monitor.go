@@ -58,6 +58,7 @@ func (a *Agent) monitor(ctx context.Context, g *guest, params builtin.VMParams, 
 }
 
 func (a *Agent) notRunning(g *guest, probe bool) event.Result {
+	a.report(g, func(c *cluster.ResourceCondition) { c.FrozenSince = time.Time{} }) // no stop may follow
 	result := event.Result{Code: cluster.CodeNotRunning}
 	if rec, known := a.records.Get(g.name); known && !probe {
 		if result.Reason = rec.Failure; result.Reason == "" {

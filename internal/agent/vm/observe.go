@@ -30,7 +30,7 @@ func (a *Agent) observe(g *guest, q *qemu, shouldRun bool, longestPause func(ran
 		for shouldRun && sleep(ctx, progressInterval) {
 			ran := lastRun()
 			if !q.Alive() {
-				return // it stays frozen until the target has resumed it, or it is stopped
+				return // it stays frozen until the operation succeeds, or it is stopped
 			}
 			if time.Since(ran) <= longestPause(ran) {
 				ran = time.Time{}

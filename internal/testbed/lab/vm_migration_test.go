@@ -93,6 +93,8 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 		defer l.sh(target, signalLibvirt+"CONT")
 		release()
 		l.within(source, until("journalctl -u ha | grep -q 'its new node will'"))
+		l.shows("ready", "mail is down", "paused on "+target)
+		l.shows("availability mail", "so far")
 		l.sh(target, signalLibvirt+"CONT")
 		l.undisturbed(v, target, before)
 	})
