@@ -1,0 +1,104 @@
+package ops
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+)
+
+func TestAStandbyThatLeavesAServiceDown(t *testing.T) {
+	w := newWorld(t, cluster.Format, "")
+	w.give(client.Order{Do: "ban", Resource: "dbs", Node: "b", Promoted: true})
+	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "no node could run dbs;")
+	w.give(client.Order{Do: "standby", Node: "b", IfSafe: true})
+	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "web, dbs")
+	if r := w.give(client.Order{Do: "standby", Node: "a"}); !slices.Equal(r.Down, []string{"web", "dbs"}) {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestAnUnhealthyInstanceIsNoReplacement(t *testing.T) {
+	w := newWorld(t, cluster.Format, `resource "nginx" { agent = "ocf:test:web" }
+clone "site" { resource = "nginx" }`)
+	w.result("a", "nginx", "monitor", cluster.CodeOK)
+	w.result("b", "nginx", "monitor", cluster.CodeOK)
+	w.attribute("b", "#check-nginx", "failed GET / returned 500")
+	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "no node could run site;")
+	w.refused(client.Order{Do: "ban", Resource: "site", Node: "a"}, cluster.RefusedUnsafe, "no other node can run site")
+	w.attribute("a", "#check-nginx", "failed GET / returned 500")
+	w.give(client.Order{Do: "standby", Node: "a", IfSafe: true})
+}
+
+func TestAnUnhealthyReplicaIsNoSuccessor(t *testing.T) {
+	w := newWorld(t, cluster.Format, "")
+	w.attribute("b", "#check-db", "failed refused")
+	w.refused(client.Order{Do: "ban", Resource: "dbs", Node: "a", Promoted: true}, cluster.RefusedUnsafe, "no other node can run dbs")
+}
+
+func TestAReplicaMayLeaveAnUnhealthyPrimaryUnlessItIsTheLast(t *testing.T) {
+	w, standby := newWorld(t, cluster.Format, ""), client.Order{Do: "standby", Node: "b", IfSafe: true}
+	w.attribute("a", "#check-db", "starting")
+	w.refused(standby, cluster.RefusedUnsafe, "no node could run dbs")
+	w.s.Members = append(w.s.Members, cluster.Member{Name: "c", RaftID: 3, State: cluster.NodeOnline, Reported: true, Incarnation: cluster.Incarnation{Node: "c", Counter: 1}})
+	w.result("c", "db", "monitor", cluster.CodeOK)
+	w.give(standby)
+}
+
+func TestAnUnhealthyServiceElsewhereAllowsAStandby(t *testing.T) {
+	w := newWorld(t, cluster.Format, "")
+	w.attribute("a", "#check-web", "failed GET / returned 500")
+	w.give(client.Order{Do: "standby", Node: "b", IfSafe: true})
+}
+
+func TestASafeStandbyNeedsTheCheckOfTheNextNode(t *testing.T) {
+	w, standby := newWorld(t, cluster.FormatPrepare-1, ""), client.Order{Do: "standby", Node: "a", IfSafe: true}
+	w.refused(standby, cluster.RefusedConflict, "b runs an older version")
+	w.s.Member("b").Format, w.inClient = cluster.FormatPrepare, true
+	w.refused(standby, cluster.RefusedConflict, "this daemon runs an older version")
+	w.inClient, w.unable = false, []string{"web"}
+	w.refused(standby, cluster.RefusedUnsafe, "no node could run web;")
+	w.unable = []string{"far"} // it is down anyway
+	w.give(standby)
+}
+
+// An older daemon refuses an operator's whole request if it touches a transient attribute.
+func TestAnOperatorsOnlineBesideAnOlderDaemon(t *testing.T) {
+	w := newWorld(t, cluster.FormatSatellites, "")
+	w.role, w.inClient = cluster.Operator, true
+	w.give(client.Order{Do: "standby", Node: "b"})
+	w.attribute("b", "standby", "on")
+	c, err := w.try(client.Order{Do: "online", Node: "b"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(c.Request.Commands) != 1 || w.s.Config.Standby("b") || !strings.Contains(c.Result.Problem, "transient attribute") {
+		t.Errorf("%d commands, %+v", len(c.Request.Commands), c.Result)
+	}
+	w.role = cluster.Admin
+	if r := w.give(client.Order{Do: "online", Node: "b"}); w.s.Standby("b") || r.Problem != "" {
+		t.Errorf("an admin leaves the transient standby: %+v", r)
+	}
+}
+
+func TestOnlineEndsEveryStandbyThatItCan(t *testing.T) {
+	w := newWorld(t, cluster.Format, `resource "app" {
+  agent = "ocf:test:web"
+  op "start" { on_fail = "standby" }
+}`)
+	w.role = cluster.Operator
+	w.attribute("b", "standby", "on")
+	if r := w.give(client.Order{Do: "online", Node: "b"}); w.s.Standby("b") || r.Problem != "" {
+		t.Errorf("a transient standby is left: %+v", r)
+	}
+	w.attribute("b", "standby", "off")
+	if w.give(client.Order{Do: "standby", Node: "b"}); w.s.Member("b").Attribute("standby") != "" {
+		t.Error("a transient attribute overrides the standby")
+	}
+	w.result("b", "app", "start", 1)
+	if r := w.give(client.Order{Do: "online", Node: "b"}); !strings.Contains(r.Problem, "ha resource cleanup --node b") {
+		t.Errorf("a standby by a failure is not reported: %+v", r)
+	}
+}
