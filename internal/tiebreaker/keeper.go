@@ -41,6 +41,7 @@ type Keeper struct {
 	replaced  string // why the record before it was of no use
 	checked   bool   // the store has passed a check since the last failure
 	refreshed time.Duration
+	retried   bool // the last refresh lost a conflict, and is being repeated
 
 	seen      reading
 	watching  time.Duration // since when every read has succeeded; 0: the last one failed
@@ -176,10 +177,14 @@ func (k *Keeper) finish(v *View, c *call, a *Answer) {
 	case c.Action == Check:
 		k.checked, k.again = true, true
 		k.reach, k.failure = Reach{Good: true}, ""
+	case a.Conflict && c.purpose == refresh:
+		// One retry keeps the same node from losing every time. On a slow store it would lose that too.
+		k.retried = !k.retried && !k.tooSlow(v)
+		k.again = k.retried
 	case a.Conflict:
-		// Otherwise the same node could lose every refresh. On a slow store it would lose every retry.
-		k.again = c.purpose != refresh || !k.tooSlow(v)
+		k.again = true
 	default:
+		k.retried = false
 		k.written(v, c)
 	}
 }

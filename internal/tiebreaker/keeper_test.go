@@ -200,6 +200,20 @@ func TestARefreshThatLosesAConflictIsRepeated(t *testing.T) {
 	}
 }
 
+func TestARefreshIsRepeatedOnlyOnce(t *testing.T) {
+	a, b := pair()
+	swaps := 0
+	for q := a.Step(&a.View); q != nil && swaps < 5; q = a.carryOut(q) {
+		if q.Action == Swap {
+			swaps++
+			b.round()
+		}
+	}
+	if swaps != 2 {
+		t.Errorf("%d attempts", swaps)
+	}
+}
+
 // With another token, one node may never see the record that the leader finds valid.
 func TestARecordThatStaysInvalidIsAFailure(t *testing.T) {
 	a, _ := pair()
