@@ -101,7 +101,14 @@ func (s *State) Serving(v *Service) (on, copies []string) { return v.Where(s.Mem
 // Presence tells how far a primitive is up on a member. While its history is erased and the
 // probe has not answered, it is taken to be what it was granted.
 func (s *State) Presence(m *Member, id string) Presence {
-	if m.State == NodeLost || s.Finding(m, id).State == CheckFailed || s.Frozen(id) {
+	if p := s.recordedPresence(m, id); p != Absent && !s.Frozen(id) { // last, because it visits every member
+		return p
+	}
+	return Absent
+}
+
+func (s *State) recordedPresence(m *Member, id string) Presence {
+	if m.State == NodeLost || s.Finding(m, id).State == CheckFailed {
 		return Absent
 	}
 	if i := slices.IndexFunc(m.Unsure, func(name string) bool { return matchesResource(name, id) }); i >= 0 {

@@ -3,8 +3,8 @@ package vm
 import (
 	"context"
 	"fmt"
-	"time"
 	"net"
+	"time"
 
 	"github.com/digitalocean/go-libvirt"
 
