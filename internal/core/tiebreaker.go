@@ -91,7 +91,8 @@ func (c *Core) tiebreakerView() tiebreaker.View {
 	}
 	v.Store, v.Cluster, v.Slot = store, c.state.Origin(), c.recordSlot()
 	v.Self, v.Voters, v.Steady, v.Applied = c.identity.RaftID, c.raft.Conf().GetVoters(), !c.votersPending(), c.state.Index
-	v.LastIndex, _ = c.raft.Last()
+	v.LastIndex, v.LastTerm = c.raft.Last()
+	_, v.AppliedTerm, _ = c.raft.Committed(v.Applied)
 	v.Take, v.Share, v.Create = v.Active != "" && c.needsTiebreaker(), c.peerHasAll(), c.mayCreateRecord()
 	if m := c.other(); m != nil && c.peer(m.Name).Reachable {
 		v.PeerExcluded = c.peer(m.Name).Packet.Tiebreaker.Excluded
@@ -102,7 +103,8 @@ func (c *Core) tiebreakerView() tiebreaker.View {
 }
 
 // peerHasAll tells whether the other of two voters has synced all that is committed (T4). What was
-// committed after it got its vote needed its disk anyway.
+// committed after it got its vote needed its disk anyway. The record's index and term cover the entries
+// that were committed together with that change.
 func (c *Core) peerHasAll() bool {
 	m := c.other()
 	if m == nil {

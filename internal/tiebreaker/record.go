@@ -18,6 +18,7 @@ type Record struct {
 	// Count grows with every write. That also keeps an ETag, which hashes the content, from recurring.
 	Count uint64 `json:"count"`
 	Index uint64 `json:"index"` // of the newest log entry that a writer had applied
+	Term  uint64 `json:"term"`  // of that entry
 	// Listed has Raft IDs and not names, which excludes removed hosts and old disk images.
 	Listed []uint64  `json:"listed"`
 	Since  time.Time `json:"since"` // when Listed last changed; for display only
@@ -49,11 +50,12 @@ func (r *Record) Encode() []byte {
 func (r *Record) lists(id uint64) bool { return slices.Contains(r.Listed, id) }
 
 // next returns the record that a write puts in the place of r.
-func (r *Record) next(listed []uint64, applied uint64, now time.Time) *Record {
+func (r *Record) next(listed []uint64, v *View) *Record {
 	n := *r
-	n.Count, n.Index, n.Listed = r.Count+1, max(r.Index, applied), slices.Sorted(slices.Values(listed))
+	n.Index, n.Term = max(r.Index, v.Applied), max(r.Term, v.AppliedTerm)
+	n.Count, n.Listed = r.Count+1, slices.Sorted(slices.Values(listed))
 	if !slices.Equal(n.Listed, r.Listed) {
-		n.Since = now.UTC().Truncate(time.Second)
+		n.Since = v.Wall.UTC().Truncate(time.Second)
 	}
 	return &n
 }

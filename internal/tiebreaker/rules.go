@@ -23,6 +23,8 @@ type View struct {
 	LastIndex uint64   // of this node's log
 	Applied   uint64
 
+	LastTerm, AppliedTerm uint64 // of those two entries
+
 	Take bool // it needs the record for itself
 	// Waiting: this node will take the record shortly, unless the other one does so first.
 	Waiting bool
@@ -90,7 +92,7 @@ func choose(v *View, read reading, holds, created bool) purpose {
 		return none
 	case v.Create && !useful:
 		return create
-	case !read.admits(v), v.LastIndex < r.Index:
+	case !read.admits(v), v.LastIndex < r.Index, v.LastTerm < r.Term:
 		return none
 	case v.Take && !holds:
 		// Even if it alone is listed: an earlier write of its own could still list the other node.
@@ -114,5 +116,5 @@ func write(v *View, p purpose, read reading) *Record {
 	if p == create {
 		old = &Record{Format: recordFormat, Cluster: v.Cluster, ID: v.NewID()}
 	}
-	return old.next(listed, v.Applied, v.Wall)
+	return old.next(listed, v)
 }

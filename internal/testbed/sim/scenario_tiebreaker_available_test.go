@@ -220,6 +220,12 @@ func TestARestoredRecordThatExcludesTheLeader(t *testing.T) {
 	replayTied(t, 1228230720, 1228231565, 1228232278, 1228232321)
 }
 
+// TestAnEntryThatTheOtherVoterLacks: a sole voter crashes just after it has given the second vote.
+// After its boot it commits one entry alone, where the other's log has an uncommitted one.
+func TestAnEntryThatTheOtherVoterLacks(t *testing.T) { replayTied(t, 1229172967) }
+
+func TestATornWriteOfTheWinner(t *testing.T) { replayTied(t, 1229170884) }
+
 // TestTheStatusOfInterruptedOperations: a migration without quorum, and stops across a daemon restart.
 func TestTheStatusOfInterruptedOperations(t *testing.T) {
 	replayTied(t, 1228231093, 1228231858, 1228232177)
