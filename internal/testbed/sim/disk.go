@@ -131,7 +131,7 @@ func (h *Host) restore(image *event.Stored) {
 // only one to hold something is beyond repair: only one of several is lost at a
 // time, while all has been well for a while.
 func (w *World) maySpoil() bool {
-	if !w.settled() {
+	if !w.settled() || len(w.listed()) == 1 { // the state shows a tie-breaker's winner only after its fork
 		return false
 	}
 	w.spoilt = nil
