@@ -74,6 +74,7 @@ func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, par
 	go m.limitRelease(attempt)
 
 	a.expectEnd(g, true)
+	a.amend(g, func(rec *record) { rec.Resumed = false })
 	err = m.transfer(attempt)
 	if rec, _ := a.records.Get(g.name); rec.Failure != "" {
 		return event.Result{Code: cluster.CodeError, Reason: rec.Failure}

@@ -52,6 +52,7 @@ func (a *Agent) monitor(ctx context.Context, g *guest, params builtin.VMParams, 
 	})
 	if unwatched == nil && (s.mark.Resource == "" || s.mark.ResumeOn != "") {
 		// It was started by hand, or an operation could not finish. The next monitor tries again.
+		a.amend(g, func(rec *record) { rec.Resumed = false })
 		a.ask(ctx, func(s *session) error { return s.setMark(q.uuid, mark{Resource: g.name}) })
 	}
 	return event.Result{}
@@ -92,6 +93,9 @@ func (a *Agent) inspect(ctx context.Context, q *qemu) (current state, unwatched 
 	if unwatched != nil {
 		saved, _ := a.savedStates() // without them, nothing is known
 		current = saved[q.uuid]
+		if rec, _ := a.records.Get(current.mark.Resource); rec.Resumed && current.DomainState == libvirt.DomainPaused {
+			current.DomainState = libvirt.DomainRunning
+		}
 	}
 	return current, unwatched
 }

@@ -44,13 +44,29 @@ func (a *Agent) settle(g *guest, q *qemu, why error) event.Result {
 			return declined(q, why)
 		}
 		if ran := lastRun(); !sleep(ctx, retryPause) {
-			// A guest that runs has not reached the handover, and cannot get there without the tunnel.
-			if saved, _ := a.savedStates(); saved[q.uuid].running() && time.Since(ran) < longestIdle && a.life.Err() == nil {
+			if a.life.Err() == nil && a.isAsBefore(g, q, time.Since(ran) < longestIdle) {
 				return declined(q, why)
 			}
 			return event.Result{Code: cluster.CodeError, Reason: fmt.Sprintf("%v, and the guest's state is unknown: %v", why, err)}
 		}
 	}
+}
+
+// isAsBefore decides without libvirt whether a failed migration has left a guest as it was. No
+// handover can follow, because the tunnel is closed. active: its CPUs have run lately, or that is unknown.
+func (a *Agent) isAsBefore(g *guest, q *qemu, active bool) bool {
+	saved, _ := a.savedStates()
+	switch s := saved[q.uuid]; {
+	case s.running():
+		return active
+	case s.DomainState != libvirt.DomainPaused:
+	case s.mark.ResumeOn == "": // an administrator has paused it
+		return true
+	case active && q.activity() != "":
+		a.amend(g, func(rec *record) { rec.Resumed = true })
+		return true
+	}
+	return false
 }
 
 // reclaim returns nil once a guest has no migration job, and is not paused by one.

@@ -63,6 +63,8 @@ type record struct {
 	Failure string `json:"failure,omitempty"`
 	// MigratedBy is the operation that has handed the guest over to its target.
 	MigratedBy string `json:"migrated_by,omitempty"`
+	// Resumed: QEMU has resumed the guest after its last migration failed, and libvirt has not seen that.
+	Resumed bool `json:"resumed,omitempty"`
 	// Stop is the operation that waits for the guest's shutdown until PowerOff, a time since boot.
 	Stop     string        `json:"stop,omitempty"`
 	PowerOff time.Duration `json:"power_off,omitempty"`

@@ -64,15 +64,18 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 		l.shows("status", "it could not migrate")
 		l.undisturbed(v, source, before)
 	})
-	for name, tt := range map[string]struct{ fault, mend string }{
-		"hangs":   {signalLibvirt + "STOP", signalLibvirt + "CONT"},
-		"is dead": {"systemctl mask --runtime --no-reload libvirtd; " + signalLibvirt + "STOP; systemctl daemon-reload; " + signalLibvirt + "KILL", "systemctl unmask --runtime libvirtd; " + startLibvirt},
+	const kill = "systemctl mask --runtime --no-reload libvirtd; " + signalLibvirt + "STOP; systemctl daemon-reload; " + signalLibvirt + "KILL"
+	const revive = "systemctl unmask --runtime libvirtd; " + startLibvirt
+	for name, tt := range map[string]struct{ stage, fault, mend string }{
+		"hangs":                       {copying, signalLibvirt + "STOP", signalLibvirt + "CONT"},
+		"is dead":                     {copying, kill, revive},
+		"is dead, from the pause on,": {pausing, kill, revive}, // QEMU resumes the guest by itself
 	} {
 		l.run("the source's libvirt "+name+" for long", func(l vmLab) {
 			source, target, before := l.reset(v)
 			defer l.ha("resource clear mail")
 			l.ha("resource move mail " + target + " --wait 0")
-			l.within(source, copying+"; "+tt.fault)
+			l.within(source, tt.stage+"; "+tt.fault)
 			func() {
 				defer l.sh(source, tt.mend)
 				l.shows("check", "libvirt is not")
@@ -81,6 +84,19 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 			l.undisturbed(v, source, before)
 		})
 	}
+	l.run("the source's libvirt is dead, and an administrator has paused the guest", func(l vmLab) {
+		source, target, before := l.reset(v)
+		defer l.ha("resource clear mail")
+		l.sh(source, "virsh suspend mail")
+		l.ha("resource move mail " + target + " --wait 0")
+		l.within(source, copying+"; "+kill)
+		func() {
+			defer l.sh(source, revive)
+			l.shows("status", "it could not migrate")
+		}()
+		l.within(source, until("virsh resume mail"))
+		l.undisturbed(v, source, before)
+	})
 	l.run("the target's libvirt stalls at the handover", func(l vmLab) {
 		source, target, before := l.reset(v)
 		defer l.ha("resource clear mail")
@@ -101,10 +117,9 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 	l.run("the source's libvirt hangs while the guest is paused", func(l vmLab) {
 		source, target, _ := l.reset(v)
 		defer l.ha("resource clear mail")
-		stage := migrationStages[slices.IndexFunc(migrationStages, func(s migrationStage) bool { return s.name == "paused" })]
 		l.ha("resource move mail " + target + " --wait 0")
 		defer l.sh(source, signalLibvirt+"CONT")
-		l.within(source, stage.onSource+"; "+signalLibvirt+"STOP")
+		l.within(source, pausing+"; "+signalLibvirt+"STOP")
 		l.shows("check", "CRITICAL", "handover that is overdue")
 		l.shows("metrics", `ha_resource_up{resource="mail"} 0`)
 		l.shows("ready", "mail is down.\n  mail was paused", "mail     down")
@@ -134,6 +149,9 @@ func until(condition string) string { return "until " + condition + "; do sleep 
 
 var copying = until("virsh domjobinfo mail | grep -q 'Data processed.*MiB'")
 
+// With this allowance, QEMU pauses the guest and then copies most of its memory.
+var pausing = copying + "; virsh migrate-setmaxdowntime mail 100000; " + until("virsh domstate mail | grep -q paused")
+
 var migrationStages = []migrationStage{
 	{name: "preparing", onTarget: until("test -e /run/preparing"),
 		hold: func(l vmLab, _ *lab.VM, _, target string) func() {
@@ -141,9 +159,7 @@ var migrationStages = []migrationStage{
 			return func() { l.Shell(l.t.Context(), target, "rm -f /run/hold") }
 		}},
 	{name: "copying", onSource: copying},
-	{name: "paused", // with this allowance, QEMU pauses the guest and then copies most of its memory
-		onSource: copying + "; virsh migrate-setmaxdowntime mail 100000; " +
-			until("virsh domstate mail | grep -q paused")},
+	{name: "paused", onSource: pausing},
 	{name: "complete on both", onTarget: until("virsh domstate --reason mail | grep -q 'paused (user)'"),
 		hold: func(l vmLab, v *lab.VM, source, _ string) func() {
 			pid := l.sh(source, qemuOf(v))
