@@ -12,7 +12,8 @@ import (
 
 const (
 	// sparePause is the least time between two routine inspections. A long inspection stretches
-	// it to spareRest times its duration, up to maxSparePause.
+	// it to spareRest times its duration, up to maxSparePause, unless it has found a problem: that
+	// may be the very cause of the delay, and its end has to show soon.
 	sparePause    = 10 * time.Second
 	maxSparePause = 5 * time.Minute
 	spareRest     = 100
@@ -35,7 +36,7 @@ func (l *life) watchSpare() {
 		}
 		state, _ := l.d.State()
 		last, began := l.spare.Load(), time.Now()
-		outdated := last != nil && len(last.Strays)+len(last.CannotStart) > 0 && state != inspected
+		outdated := hasFindings(last) && state != inspected
 		if state.Member(l.d.settings.Node) == nil || began.Before(due) && !outdated {
 			continue
 		}
@@ -50,10 +51,16 @@ func (l *life) watchSpare() {
 		} else if ctx.Err() == nil {
 			l.d.log.Warn("cannot inspect the resources that this node does not run", "error", err)
 		}
+		pause := sparePause
+		if !hasFindings(&found) {
+			pause = min(max(pause, spareRest*time.Since(began)), maxSparePause)
+		}
 		// Half a tick early, or the next inspection would just miss its tick.
-		inspected, due = state, began.Add(min(max(sparePause, spareRest*time.Since(began)), maxSparePause)-tellPause/2)
+		inspected, due = state, began.Add(pause-tellPause/2)
 	}
 }
+
+func hasFindings(f *spare.Findings) bool { return f != nil && len(f.Strays)+len(f.CannotStart) > 0 }
 
 // unpreparedChanges returns the commands that tell the scheduler what this node could not start.
 func (l *life) unpreparedChanges(s *cluster.State) []cluster.Command {
