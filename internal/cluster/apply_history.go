@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // Infinity is the text form of the largest score and fail count.
@@ -305,7 +306,11 @@ func (a *applier) historyEvent(m *Member, c *HistoryChange) {
 		"migrate_from": "migrated to", "reload": "reloaded on", "reload-agent": "reloaded on",
 	}[e.Operation]
 	if ok && e.Status == StatusDone {
-		a.event(Event{Kind: "resource", Node: m.Name, Resource: name, Details: details, Text: fmt.Sprintf("%s %s %s", name, done, m.Name)})
+		text := fmt.Sprintf("%s %s %s", name, done, m.Name)
+		if began := time.Unix(e.LastRun, 0).UTC(); e.unordered() && e.LastRun > 0 && a.s.FormatInUse() >= FormatGuests {
+			text += began.Format(" at 15:04:05 MST") + ", without a leader" // the event has the later time of its commit
+		}
+		a.event(Event{Kind: "resource", Node: m.Name, Resource: name, Details: details, Text: text})
 	}
 }
 
