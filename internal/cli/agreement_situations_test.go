@@ -263,6 +263,8 @@ var situations = []situation{
 		grade: critical, problems: "fencing-disabled", alerts: "fencing-disabled", site: "ok here", primary: true, unready: true},
 	{name: "a link is down", cause: func(w *world) { w.peer("beta").Links[1].Up = false },
 		grade: warning, problems: "link-down", alerts: "link-down", site: "ok here", primary: true},
+	{name: "a fence device has recovered", cause: func(w *world) { w.monitor("power", cluster.CodeOK, cluster.CodeError); w.settle() },
+		grade: warning, problems: "failure", site: "ok here", primary: true},
 	{name: "a state disk is stalled", cause: func(w *world) { w.peer("beta").Disk.Writing = time.Minute },
 		grade: warning, problems: "disk-stalled", alerts: "disk-stalled", site: "ok here", primary: true, unready: true},
 	{name: "a spare's unit is masked", cause: func(w *world) {

@@ -149,8 +149,11 @@ func watch(d *client.Device, m *cluster.Member) (failed string) {
 			failed = fmt.Sprintf("%s on %s: %s", e.Operation, m.Name, e.Outcome())
 		}
 	}
-	if watches && failed == "" && h.Active() {
+	if !h.Active() || h.Newest().Failed() {
+		return failed
+	}
+	if watches {
 		d.Watched = append(d.Watched, m.Name)
 	}
-	return failed
+	return "" // the history keeps the last failure, but the device has answered since
 }
