@@ -34,6 +34,7 @@ func TestExplanations(t *testing.T) {
 		cause         func(*world)
 		want, not     string
 	}{
+		{"a replaced host serves", "ready", func(w *world) { w.apply(cluster.Command{Event: cluster.Replacement("alpha")}) }, "Not ready, because of the problems above: site", "Healthy"},
 		{"services ended without quorum", "status", (*world).loseQuorum, "no longer serve here", "has stopped"},
 		{"services are down while the peer is suspect", "status", func(w *world) { w.loseQuorum(); w.local.Suspect = "beta" }, "stay down until then", "needs no action"},
 		{"the peer went on alone", "status", func(w *world) {

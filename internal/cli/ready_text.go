@@ -79,6 +79,7 @@ func (p readyText) overview(r *client.Readiness) {
 		return
 	}
 	p.matrix(r)
+	p.doubted(r)
 	p.reserves(r)
 	if len(r.Pairs) > 0 {
 		t := &table{}
@@ -136,6 +137,19 @@ func (p readyText) matrix(r *client.Readiness) {
 	t.print(p.out)
 	if more := len(r.Services) - len(services); more > 0 {
 		fmt.Fprintf(p.out, "and %d more: ha ready SERVICE, or --json\n", more)
+	}
+}
+
+// doubted names the services that a problem makes not ready, whatever their row shows.
+func (p readyText) doubted(r *client.Readiness) {
+	var ids []string
+	for _, s := range r.Services {
+		if s.Problem != "" && len(s.On) > 0 {
+			ids = append(ids, s.ID)
+		}
+	}
+	if ids != nil {
+		fmt.Fprintln(p.out, p.warn("Not ready, because of the problems above: "+readiness.List(ids)))
 	}
 }
 
