@@ -58,7 +58,7 @@ func (c *Core) viewLocal() {
 	if m := c.other(); m != nil && c.races() && !l.Disk.Stalled() { // the record of a call is synced first
 		l.Suspect, l.Unmet = m.Name, c.two.unmet
 	}
-	if !g.quorate && c.executor.Knows() {
+	if l.Behind = g.quorate && c.fallsBehind(); (!g.quorate || l.Behind) && c.executor.Knows() {
 		l.Own = append([]cluster.ResourceHistory{}, c.executor.Observed()...) // not nil
 	}
 	for i := range c.state.Members {

@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
+	"linuxha/internal/core/heartbeat"
 )
 
 // A slow or stalled state disk delays decisions and costs the lead. Heartbeats and leases go on,
@@ -75,6 +76,14 @@ func (c *Core) lostToItsDisk(name string, d event.Disk) bool {
 // It cannot apply those entries, so another voter has to lead.
 func (c *Core) writesLast() bool {
 	return c.diskOf(c.self.Node).Stalled() && c.raft.Commit() > c.raft.Applied()
+}
+
+// fallsBehind tells whether this node's disk stalls while another node has committed more.
+func (c *Core) fallsBehind() bool {
+	ahead := func(v heartbeat.View) bool {
+		return v.Heard && v.Packet.Lineage == c.identity.Lineage.ID && v.Packet.Commit > c.state.Index
+	}
+	return c.diskOf(c.self.Node).Stalled() && slices.ContainsFunc(c.detector.Peers(c.now.Mono), ahead)
 }
 
 // diskFailed takes a write error. The batch stays unanswered, as if the disk had stalled, so that

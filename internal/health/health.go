@@ -99,9 +99,9 @@ type facts struct {
 	knownCauses *causes // nil until a problem needs them
 }
 
-// active reports whether the cluster is expected to run its services. Otherwise the lack of quorum
-// or the shutdown is the one problem, and explains the rest.
-func (f *facts) active() bool { return f.Quorate && f.State.Stop == nil }
+// active reports whether the cluster is expected to run its services. Otherwise the lack of quorum,
+// this node's disk or the shutdown is the one problem, and explains the rest.
+func (f *facts) active() bool { return f.Current() && f.State.Stop == nil }
 
 func (f *facts) serviceOf(resource string) string {
 	if resource == "" {
@@ -148,7 +148,7 @@ func (f *facts) allows(k *kind) bool {
 	case len(f.State.Members) == 0:
 		return k.code == NoState || k.code == diskStalled
 	}
-	return f.Quorate || !k.has(tabled)
+	return f.Current() || !k.has(tabled)
 }
 
 // own completes what a kind's function has found.
@@ -211,7 +211,7 @@ func (r *Report) Status() *client.Status {
 	s.Services = slices.Clone(s.Services)
 	for i := range s.Services {
 		x := &s.Services[i]
-		if x.Level = cmp.Or(worst[x.ID], client.LevelOK); !s.Quorate && x.Level == client.LevelOK {
+		if x.Level = cmp.Or(worst[x.ID], client.LevelOK); !r.facts.Current() && x.Level == client.LevelOK {
 			x.Level = client.LevelUnknown // most of its problems are not looked for
 		}
 	}

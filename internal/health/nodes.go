@@ -198,10 +198,13 @@ func findStalledDisks(f *facts) (out []problem) {
 		p := problem{object: node, hint: "check the disk that holds " + stateDirectory + " there; "}
 		if f.Peer(node).Disk.Failed {
 			p.severity, p.text = critical, fmt.Sprintf("the state disk of %s has failed: a write returned an error", node)
-			p.hint += "its daemon restarts to try again, and the node is lost if the disk still fails"
+			p.hint += "it may be full; its daemon restarts to try again, and the node is lost if that cannot start"
 		} else {
 			p.text = fmt.Sprintf("the state disk of %s is stalled: a write has been waiting for more than %v", node, event.DiskStall)
 			p.hint += f.ifStallLasts(node)
+		}
+		if node == f.Node && f.Local.Behind {
+			p.hint += "; this node does not see the cluster's latest decisions, so run 'ha status' on another one"
 		}
 		out = append(out, p)
 	}

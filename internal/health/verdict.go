@@ -49,7 +49,7 @@ func (r *Report) Verdict(forecast *Forecast) client.Verdict {
 		}
 	}
 	for i := range table {
-		if k := &table[i]; k.foresee != nil && r.facts.Quorate {
+		if k := &table[i]; k.foresee != nil && r.facts.Current() {
 			foreseen = append(foreseen, k.own(k.foresee(r.facts, forecast))...)
 		}
 	}

@@ -66,6 +66,8 @@ func (d *database) state() (state client.DatabaseState, why string, needs []stri
 	switch {
 	case !d.Quorate:
 		return client.DatabaseUnknown, "this node has no quorum", nil
+	case d.Local.Behind:
+		return client.DatabaseUnknown, "this node's state is outdated", nil
 	case d.record.IsOpen() && (d.Primitive.Maintenance || !d.Primitive.Managed):
 		return client.DatabaseUnknown, "it is unmanaged or in maintenance", nil
 	case promoted && d.Primitive.Writes != replication.WritesWork:
@@ -115,7 +117,7 @@ func (d *database) copyOn(node string) client.Copy {
 	member, reported := d.record.Member(node), d.reports[node]
 	c, report := client.Copy{Node: node, Problem: cmp.Or(reported.Report.Problem, reported.Problem), RestartDue: reported.Report.RestartDue}, reported.Report
 	switch presence, stream := d.context.Presence[node], d.streamOf(member); {
-	case !d.Quorate || presence == replication.Lost && d.Member(node).State != "online": // else it is in maintenance
+	case !d.Current() || presence == replication.Lost && d.Member(node).State != "online": // else it is in maintenance
 		return client.Copy{Node: node, State: client.CopyUnknown}
 	case d.Primitive.Maintenance && presence != replication.Off:
 		return client.Copy{Node: node, State: client.CopyUnknown}
@@ -173,7 +175,7 @@ func (v *View) markDatabases() {
 	for _, d := range v.Databases {
 		switch x := v.Service(d.ID); {
 		case x == nil || len(x.On) == 0:
-		case !v.Quorate: // the primary cannot drop a lost replica, so its commits may wait
+		case !v.Current(): // the primary cannot drop a lost replica, so its commits may wait
 			x.State = client.ServiceUnknown
 		case d.State == client.DatabaseWaiting || d.State == client.DatabasePromoting:
 			x.State = client.ServiceDown

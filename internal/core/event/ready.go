@@ -265,13 +265,14 @@ type Local struct {
 	Peers       []PeerView
 	Large       bool                      // satellites exchange heartbeats with voters only
 	InFlight    []string                  // operations running now
-	Own         []cluster.ResourceHistory // without quorum: what this node knows of its resources, which nobody can commit; else nil
+	Own         []cluster.ResourceHistory // without quorum, or Behind: what this node knows of its resources, which its state lacks; else nil
 	Forked      string                    // why nothing is granted: a node is heard whose history and ours have parted; "" if not
 	Awaited     []Awaited                 // for whom this node waits since it booted, before it may lead
 	Removed     string                    // the member that says that this node was removed; "" if none does
 	Expected    []string                  // members that only the log holds for up: this daemon is too new to tell, or the leader does not hear them either
 	Unheard     string                    // see Identity
 	Disk        Disk
+	Behind      bool                // it has quorum, but its disk keeps it from applying what others have committed
 	Calls       []cluster.Fencing   // that this node began without a commit, and that the log lacks
 	Isolated    bool                // it has lost the other of two voters, and does not reach the clients' network
 	Holds       []heartbeat.Address // the VRRP addresses that this node holds

@@ -2,10 +2,12 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -132,5 +134,24 @@ func TestAFailedDiskIsRemembered(t *testing.T) {
 			t.Errorf("lost because %s", reason)
 		}
 		h.disk.fail--
+	})
+}
+
+// TestANodeThatCannotWriteShowsNoOldPlacement: it keeps its lease, but applies no entry.
+func TestANodeThatCannotWriteShowsNoOldPlacement(t *testing.T) {
+	play(t, oneService(3), func(s *stage) {
+		from := s.leader()
+		to, stalled := s.next(from), s.next(s.next(from))
+		s.wish(from, moveTo(s.host(from).name))
+		s.await(10, "the leader serves", func() bool { return s.owns(from) })
+		s.pass(2)
+		s.World.begin(Fault{Kind: "disk stall", Host: stalled - 1, For: 15 * time.Second})
+		s.wish(from, moveTo(s.host(to).name))
+		s.pass(5)
+		if x := s.host(stalled).view().Service("r1"); !s.owns(to) || x.State != client.ServiceUnknown {
+			t.Errorf("%v: r1 runs on n%d, and is shown as %+v", s, s.runs("r1"), x)
+		}
+		s.wantHealth(stalled, client.LevelDegraded, "disk-stalled")
+		s.await(15, "it has caught up", func() bool { return slices.Equal(s.host(stalled).view().Service("r1").On, []string{s.host(to).name}) })
 	})
 }
