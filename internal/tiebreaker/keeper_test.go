@@ -112,7 +112,9 @@ func TestRecordsThatAreNoVote(t *testing.T) {
 		"restored":        {func(a *node, r *Record) { a.memory = Memory{"r", r.Count + 1} }, true},
 		"no voter listed": {func(_ *node, r *Record) { r.Listed = []uint64{9} }, true},
 		"damaged":         {func(_ *node, r *Record) { r.Cluster = "" }, true},
-		"a newer log":     {func(_ *node, r *Record) { r.Index = 9 }, false},
+		"a newer log":     {func(_ *node, r *Record) { r.Index = 9 }, true},
+		"a newer term":    {func(_ *node, r *Record) { r.Term = 9 }, true},
+		"the peer's fork": {func(_ *node, r *Record) { r.Index, r.Listed = 9, []uint64{2} }, false},
 		"another cluster": {func(_ *node, r *Record) { r.Cluster = "other" }, false},
 		"a newer format":  {func(_ *node, r *Record) { r.Format++ }, false},
 	} {

@@ -82,7 +82,8 @@ const (
 // choose returns the write that the rules allow and the node wants after a read.
 func choose(v *View, read reading, holds, created bool) purpose {
 	r, counts := read.record, read.invalid == ""
-	useful := counts && slices.ContainsFunc(v.Voters, r.lists)
+	tooNew := read.admits(v) && (v.LastIndex < r.Index || v.LastTerm < r.Term) // for a leader: only after forced quorum
+	useful := counts && slices.ContainsFunc(v.Voters, r.lists) && !tooNew
 	switch {
 	case read.foreign, created:
 		return none
@@ -92,7 +93,7 @@ func choose(v *View, read reading, holds, created bool) purpose {
 		return none
 	case v.Create && !useful:
 		return create
-	case !read.admits(v), v.LastIndex < r.Index, v.LastTerm < r.Term:
+	case !read.admits(v), tooNew:
 		return none
 	case v.Take && !holds:
 		// Even if it alone is listed: an earlier write of its own could still list the other node.

@@ -220,6 +220,30 @@ func TestARestoredRecordThatExcludesTheLeader(t *testing.T) {
 	replayTied(t, 1228230720, 1228231565, 1228232278, 1228232321)
 }
 
+// TestForcedQuorumOnAnOldDiskImage while the store is unreachable: the old record lists the forced
+// node, but names a term that its log may never reach.
+func TestForcedQuorumOnAnOldDiskImage(t *testing.T) {
+	playTied(t, tied(), func(s *stage) {
+		image := s.host(2).disk.stored
+		for range 4 {
+			s.restart(s.leader(), time.Second)
+			s.pass(20)
+		}
+		s.pass(25)
+		s.crash(1, 2)
+		s.host(2).restore(&image)
+		heal := s.cutStore(2)
+		s.boot(2)
+		s.pass(20)
+		s.force(2)
+		s.await(60, "n2 leads", s.leads(2))
+		heal()
+		s.await(20, "n2 has a record of its own", s.lists("n2"))
+		s.startAfresh(1)
+		s.await(60, "both vote", func() bool { return s.voters() == 2 })
+	})
+}
+
 // TestAnEntryThatTheOtherVoterLacks: a sole voter crashes just after it has given the second vote.
 // After its boot it commits one entry alone, where the other's log has an uncommitted one.
 func TestAnEntryThatTheOtherVoterLacks(t *testing.T) { replayTied(t, 1229172967) }
