@@ -12,11 +12,12 @@ import (
 
 const (
 	// sparePause is the least time between two routine inspections. A long inspection stretches
-	// it to spareRest times its duration, up to maxSparePause, unless it has found a problem: that
-	// may be the very cause of the delay, and its end has to show soon.
+	// it to spareRest times its duration, up to maxSparePause. After a finding, problemRest applies:
+	// the problem may be the very cause of the delay, and its end has to show soon.
 	sparePause    = 10 * time.Second
 	maxSparePause = 5 * time.Minute
 	spareRest     = 100
+	problemRest   = 3
 )
 
 // watchSpare repeatedly inspects the resources that this node does not run. A dead network file
@@ -51,12 +52,12 @@ func (l *life) watchSpare() {
 		} else if ctx.Err() == nil {
 			l.d.log.Warn("cannot inspect the resources that this node does not run", "error", err)
 		}
-		pause := sparePause
-		if !hasFindings(&found) {
-			pause = min(max(pause, spareRest*time.Since(began)), maxSparePause)
+		rest := spareRest * time.Since(began)
+		if hasFindings(&found) {
+			rest = problemRest * time.Since(began)
 		}
 		// Half a tick early, or the next inspection would just miss its tick.
-		inspected, due = state, began.Add(pause-tellPause/2)
+		inspected, due = state, began.Add(min(max(sparePause, rest), maxSparePause)-tellPause/2)
 	}
 }
 
