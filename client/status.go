@@ -14,7 +14,8 @@ type Status struct {
 	Index    uint64    `json:"index"`    // of the last entry applied there
 	Revision uint64    `json:"revision"` // of the configuration
 	Quorate  bool      `json:"quorate"`
-	AsOf     time.Time `json:"as_of,omitzero"` // without quorum: when what is shown of other nodes was last known to be true
+	Behind   bool      `json:"behind,omitempty"` // it has quorum, but its state disk keeps it from applying the latest decisions
+	AsOf     time.Time `json:"as_of,omitzero"`   // without quorum: when what is shown of other nodes was last known to be true
 	Leader   string    `json:"leader,omitempty"`
 	Lineage  string    `json:"lineage"`
 

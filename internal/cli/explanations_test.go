@@ -15,6 +15,8 @@ func (w *world) loseQuorum() {
 	w.local.Quorate, w.local.Leader, w.local.Contact, w.local.Peers, w.local.Own = false, "", time.Hour, nil, []cluster.ResourceHistory{}
 }
 
+func behind(w *world) { w.local.Behind, w.local.Disk.Failed = true, true }
+
 func TestExplanations(t *testing.T) {
 	rebooted := func(ago time.Duration) func(*world) {
 		return func(w *world) {
@@ -35,6 +37,9 @@ func TestExplanations(t *testing.T) {
 		want, not     string
 	}{
 		{"a replaced host serves", "ready", func(w *world) { w.apply(cluster.Command{Event: cluster.Replacement("alpha")}) }, "Not ready, because of the problems above: site", "Healthy"},
+		{"a node that is behind gives no answer", "is site started", behind, "is behind the cluster", "yes"},
+		{"nor does it raise an outage", "metrics", behind, `ha_resource_wanted{resource="a"} 1`, "ha_resource_up{"},
+		{"its status says so", "status", behind, "this node's view is outdated", "should be running"},
 		{"services ended without quorum", "status", (*world).loseQuorum, "no longer serve here", "has stopped"},
 		{"services are down while the peer is suspect", "status", func(w *world) { w.loseQuorum(); w.local.Suspect = "beta" }, "stay down until then", "needs no action"},
 		{"the peer went on alone", "status", func(w *world) {

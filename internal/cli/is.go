@@ -91,6 +91,9 @@ func judgeState(s *client.Status, name, state, node string) (verdict, error) {
 	if !s.Quorate {
 		return verdict{answerUnknown, s.Node + " has no quorum"}, nil
 	}
+	if s.Behind {
+		return verdict{answerUnknown, s.Node + " is behind the cluster, because its state disk is stalled"}, nil
+	}
 	if len(s.Nodes) == 0 {
 		return verdict{answerUnknown, s.Node + " has not received the cluster's state yet"}, nil
 	}

@@ -87,6 +87,9 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 	if !s.Quorate {
 		quorum = st.bad("no quorum")
 	}
+	if s.Behind {
+		quorum += st.bad(" (this node's view is outdated)")
+	}
 	if !s.AsOf.IsZero() {
 		quorum += st.bad(" (other nodes as of " + ago(s.Time, s.AsOf) + ")")
 	}

@@ -203,7 +203,7 @@ func findStalledDisks(f *facts) (out []problem) {
 			p.text = fmt.Sprintf("the state disk of %s is stalled: a write has been waiting for more than %v", node, event.DiskStall)
 			p.hint += f.ifStallLasts(node)
 		}
-		if node == f.Node && f.Local.Behind {
+		if node == f.Node && f.Behind {
 			p.hint += "; this node does not see the cluster's latest decisions, so run 'ha status' on another one"
 		}
 		out = append(out, p)

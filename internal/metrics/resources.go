@@ -27,7 +27,9 @@ func (s *scrape) resources() {
 			continue
 		}
 		info(1, x.ID, x.Agent, x.Group, x.Clone)
-		up(truth(x.Serves()), x.ID)
+		if !s.view.Behind { // queries trust every node with quorum
+			up(truth(x.Serves()), x.ID)
+		}
 		wanted(truth(x.Wanted), x.ID)
 		managed(truth(x.Managed), x.ID)
 		for _, i := range x.On {

@@ -66,7 +66,7 @@ func (d *database) state() (state client.DatabaseState, why string, needs []stri
 	switch {
 	case !d.Quorate:
 		return client.DatabaseUnknown, "this node has no quorum", nil
-	case d.Local.Behind:
+	case d.Behind:
 		return client.DatabaseUnknown, "this node's state is outdated", nil
 	case d.record.IsOpen() && (d.Primitive.Maintenance || !d.Primitive.Managed):
 		return client.DatabaseUnknown, "it is unmanaged or in maintenance", nil

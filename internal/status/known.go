@@ -60,10 +60,10 @@ func Outdated(s *cluster.State, l *event.Local) bool {
 	return !l.Quorate && (l.Contact < 0 || l.Contact > s.Lease())
 }
 
-func (v *View) outdated() bool { return Outdated(v.State, v.Local) || v.Local.Behind }
+func (v *View) outdated() bool { return Outdated(v.State, v.Local) || v.Behind }
 
 // Current reports whether the answering node follows the cluster's decisions.
-func (v *View) Current() bool { return v.Quorate && !v.Local.Behind }
+func (v *View) Current() bool { return v.Quorate && !v.Behind }
 
 // neverInContact reports whether the answering daemon has been without quorum since it started.
 func (v *View) neverInContact() bool { return !v.Local.Quorate && v.Local.Contact < 0 }
