@@ -9,9 +9,16 @@ import (
 // HoldsPrerequisite reports whether a member holds a resource that an ordering constraint may
 // make others wait for. Resource sets, tags and templates are not resolved: with a constraint
 // that uses them, any resource counts.
-func HoldsPrerequisite(s *cluster.State, m *cluster.Member) bool {
+func HoldsPrerequisite(s *cluster.State, m *cluster.Member) bool { return holdsFirst(s, m, false) }
+
+// HoldsExclusivePrerequisite leaves out the instances of clones, for which others can stand in.
+func HoldsExclusivePrerequisite(s *cluster.State, m *cluster.Member) bool {
+	return holdsFirst(s, m, true)
+}
+
+func holdsFirst(s *cluster.State, m *cluster.Member, exclusive bool) bool {
 	holds := func(g *cluster.Grant) bool {
-		return slices.ContainsFunc(g.Holders, func(h cluster.Incarnation) bool { return h.Node == m.Name })
+		return (!exclusive || s.Exclusive(g.Instance)) && slices.ContainsFunc(g.Holders, func(h cluster.Incarnation) bool { return h.Node == m.Name })
 	}
 	for i := range s.Config.Orders {
 		first := s.Config.FindResource(s.Config.Orders[i].First)
