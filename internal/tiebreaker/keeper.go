@@ -267,6 +267,9 @@ func (k *Keeper) written(v *View, c *call) {
 	case v.Active == "" && !v.Force && k.tooSlow(v): // The cluster is better off without this store.
 	default:
 		k.created, k.checked, k.replaced = c.record.ID, false, cmp.Or(k.seen.invalid, "the record listed no voter")
+		if k.seen.admits(v) && !v.Force {
+			k.replaced = "the record named a newer state of the cluster than the leader has"
+		}
 		k.seen = judge(v, c.Data, k.memory)
 		k.refreshed = v.Now // or both nodes would write at the moment of the activation
 	}

@@ -82,7 +82,7 @@ const (
 // choose returns the write that the rules allow and the node wants after a read.
 func choose(v *View, read reading, holds, created bool) purpose {
 	r, counts := read.record, read.invalid == ""
-	tooNew := read.admits(v) && (v.LastIndex < r.Index || v.LastTerm < r.Term) // for a leader: only after forced quorum
+	tooNew := read.admits(v) && (v.LastIndex < r.Index || v.LastTerm < r.Term) // for a leader: after forced quorum or a restore
 	useful := counts && slices.ContainsFunc(v.Voters, r.lists) && !tooNew
 	switch {
 	case read.foreign, created:
