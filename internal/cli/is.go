@@ -37,8 +37,8 @@ func newIs() *cobra.Command {
 		Short: "Test whether a resource or node is in a state, for scripts",
 		Long: "A resource may be: " + strings.Join(resourceStates, ", ") + ". It is started if all its members run, in any role, and\n" +
 			"stopped if none does. A node may be: " + strings.Join(nodeStates, ", ") + ".\n\n" +
-			"Exit codes: 0 yes; 1 no; 2 no such name or state; 3 unknown: the daemon does not respond, this node has no quorum, or the\n" +
-			"answer depends on a node that is lost.",
+			"Exit codes: 0 yes; 1 no; 2 no such name or state; 3 unknown: the daemon does not respond, this node has no quorum or is\n" +
+			"behind because of its state disk, or the answer depends on a node that is lost.",
 		Example: `  ha is site started
   ha is -q db promoted --on "$(hostname)" && run-the-nightly-dump
   ha is beta standby`,
