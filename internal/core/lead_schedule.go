@@ -124,7 +124,7 @@ func (c *Core) allReported() bool {
 
 // reportTime is how long planning waits for the report of a joining member that holds a prerequisite or a primary.
 func (c *Core) reportTime(m *cluster.Member) time.Duration {
-	if !c.ticketIsLost() && (transition.HoldsPrimary(c.state, m) || transition.HoldsExclusivePrerequisite(c.state, m)) {
+	if !c.ticketIsLost() && (transition.HoldsPrimary(c.state, m) || transition.HoldsSolePrerequisite(c.state, m)) {
 		return 30 * time.Second // A plan would stop healthy dependents, so outlast a probe's default timeout.
 	}
 	return 10 * time.Second

@@ -11,19 +11,22 @@ import (
 // that uses them, any resource counts.
 func HoldsPrerequisite(s *cluster.State, m *cluster.Member) bool { return holdsFirst(s, m, false) }
 
-// HoldsExclusivePrerequisite leaves out the instances of clones, for which others can stand in.
-func HoldsExclusivePrerequisite(s *cluster.State, m *cluster.Member) bool {
+// HoldsSolePrerequisite leaves out the instances of clones that also run on another member.
+func HoldsSolePrerequisite(s *cluster.State, m *cluster.Member) bool {
 	return holdsFirst(s, m, true)
 }
 
-func holdsFirst(s *cluster.State, m *cluster.Member, exclusive bool) bool {
-	holds := func(g *cluster.Grant) bool {
-		return (!exclusive || s.Exclusive(g.Instance)) && slices.ContainsFunc(g.Holders, func(h cluster.Incarnation) bool { return h.Node == m.Name })
+func holdsFirst(s *cluster.State, m *cluster.Member, sole bool) bool {
+	here := func(g cluster.Grant) bool {
+		return slices.ContainsFunc(g.Holders, func(h cluster.Incarnation) bool { return h.Node == m.Name })
+	}
+	hasStandIn := func(g *cluster.Grant) bool {
+		return !s.Exclusive(g.Instance) && slices.ContainsFunc(s.Grants, func(o cluster.Grant) bool { return o.Resource == g.Resource && !here(o) })
 	}
 	for i := range s.Config.Orders {
 		first := s.Config.FindResource(s.Config.Orders[i].First)
 		for k := range s.Grants {
-			if g := &s.Grants[k]; holds(g) && (first == nil || contains(first, g.Resource)) {
+			if g := &s.Grants[k]; here(*g) && (first == nil || contains(first, g.Resource)) && !(sole && hasStandIn(g)) {
 				return true
 			}
 		}

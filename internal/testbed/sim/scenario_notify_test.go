@@ -212,28 +212,40 @@ func TestADaemonRestartAnnouncesNoPromotion(t *testing.T) {
 	})
 }
 
-// TestASlowReportDisturbsNothing: a probe hangs after the daemon of the primary's node has restarted.
+// TestASlowReportDisturbsNothing: a probe hangs after a daemon has restarted, on the node of the
+// primary, or of the only instance of a clone.
 func TestASlowReportDisturbsNothing(t *testing.T) {
-	world := withDatabase()
-	world.After = afterPromotion
-	play(t, world, func(s *stage) {
-		primary := s.settledPrimary()
-		h := s.host(primary)
-		s.configure(func(c *cluster.Config) {
-			c.Locations = append(c.Locations, cluster.Location{ID: "apart", Resource: "after", Node: h.name, Score: "-INFINITY"})
-		})
-		s.pass(10)
-		s.onOperation = func(h *Host, op *event.Operation) {
-			if op.Action != "monitor" {
-				t.Errorf("%v: %s of %s on %s", s, op.Action, op.Name, h.name)
+	for _, after := range []string{afterPromotion, afterStart} {
+		world := withDatabase()
+		world.After, world.Clone = after, after == afterStart
+		play(t, world, func(s *stage) {
+			n := s.settledPrimary()
+			if after == afterStart {
+				n = s.next(n)
 			}
-		}
-		h.daemonStep(event.Stopping{Restart: true})
-		s.holdNext("monitor", h)
-		s.await(10, "the daemon joins", func() bool { return s.member(primary).State == cluster.NodeJoining })
-		s.never(17, "it has reported", func() bool { return s.member(primary).State != cluster.NodeJoining })
-		s.release(h, "monitor")
-		s.pass(5)
-		s.onOperation = nil
-	})
+			h := s.host(n)
+			s.configure(func(c *cluster.Config) {
+				c.Locations = append(c.Locations, cluster.Location{ID: "apart", Resource: "after", Node: h.name, Score: "-INFINITY"})
+				for _, other := range s.hosts {
+					if other != h && after == afterStart {
+						c.Locations = append(c.Locations, cluster.Location{ID: "not-" + other.name, Resource: c.Orders[len(c.Orders)-1].First, Node: other.name, Score: "-INFINITY"})
+					}
+				}
+			})
+			s.pass(10)
+			s.onOperation = func(h *Host, op *event.Operation) {
+				if op.Action != "monitor" {
+					t.Errorf("%v: %s of %s on %s", s, op.Action, op.Name, h.name)
+				}
+			}
+			h.daemonStep(event.Stopping{Restart: true})
+			s.holdNext("monitor", h)
+			s.await(10, "the daemon joins", func() bool { return s.member(n).State == cluster.NodeJoining })
+			s.never(17, "it has reported", func() bool { return s.member(n).State != cluster.NodeJoining })
+			s.release(h, "monitor")
+			s.pass(5)
+			s.onOperation = nil
+			s.configure(func(c *cluster.Config) { c.Locations = world.config().Locations })
+		})
+	}
 }
