@@ -213,39 +213,59 @@ func TestADaemonRestartAnnouncesNoPromotion(t *testing.T) {
 }
 
 // TestASlowReportDisturbsNothing: a probe hangs after a daemon has restarted, on the node of the
-// primary, or of the only instance of a clone.
+// primary, or on every node that runs an instance of a clone.
 func TestASlowReportDisturbsNothing(t *testing.T) {
-	for _, after := range []string{afterPromotion, afterStart} {
-		world := withDatabase()
-		world.After, world.Clone = after, after == afterStart
-		play(t, world, func(s *stage) {
-			n := s.settledPrimary()
-			if after == afterStart {
-				n = s.next(n)
-			}
-			h := s.host(n)
-			s.configure(func(c *cluster.Config) {
-				c.Locations = append(c.Locations, cluster.Location{ID: "apart", Resource: "after", Node: h.name, Score: "-INFINITY"})
-				for _, other := range s.hosts {
-					if other != h && after == afterStart {
-						c.Locations = append(c.Locations, cluster.Location{ID: "not-" + other.name, Resource: c.Orders[len(c.Orders)-1].First, Node: other.name, Score: "-INFINITY"})
+	for _, x := range []struct {
+		name, after string
+		holders     int
+	}{
+		{"a primary", afterPromotion, 1},
+		{"a clone's only instance", afterStart, 1},
+		{"both instances of a clone", afterStart, 2},
+	} {
+		t.Run(x.name, func(t *testing.T) {
+			world := withDatabase()
+			world.After, world.Clone = x.after, x.after == afterStart
+			play(t, world, func(s *stage) {
+				holders := []int{s.settledPrimary()}
+				if world.Clone {
+					holders = []int{s.next(holders[0]), s.next(s.next(holders[0]))}[:x.holders]
+				}
+				s.configure(func(c *cluster.Config) {
+					for i, h := range s.hosts {
+						banned := cluster.Location{ID: "not-" + h.name, Node: h.name, Score: "-INFINITY"}
+						switch {
+						case slices.Contains(holders, i+1):
+							banned.Resource = "after"
+						case world.Clone:
+							banned.Resource = c.Orders[len(c.Orders)-1].First
+						default:
+							continue
+						}
+						c.Locations = append(c.Locations, banned)
+					}
+				})
+				s.pass(10)
+				s.onOperation = func(h *Host, op *event.Operation) {
+					if op.Action != "monitor" {
+						t.Errorf("%v: %s of %s on %s", s, op.Action, op.Name, h.name)
 					}
 				}
-			})
-			s.pass(10)
-			s.onOperation = func(h *Host, op *event.Operation) {
-				if op.Action != "monitor" {
-					t.Errorf("%v: %s of %s on %s", s, op.Action, op.Name, h.name)
+				for _, n := range holders {
+					s.host(n).daemonStep(event.Stopping{Restart: true})
+					s.holdNext("monitor", s.host(n))
+					s.await(10, "the daemon joins", func() bool { return s.member(n).State == cluster.NodeJoining })
 				}
-			}
-			h.daemonStep(event.Stopping{Restart: true})
-			s.holdNext("monitor", h)
-			s.await(10, "the daemon joins", func() bool { return s.member(n).State == cluster.NodeJoining })
-			s.never(17, "it has reported", func() bool { return s.member(n).State != cluster.NodeJoining })
-			s.release(h, "monitor")
-			s.pass(5)
-			s.onOperation = nil
-			s.configure(func(c *cluster.Config) { c.Locations = world.config().Locations })
+				s.never(17, "one has reported", func() bool {
+					return slices.ContainsFunc(holders, func(n int) bool { return s.member(n).State != cluster.NodeJoining })
+				})
+				for _, n := range holders {
+					s.release(s.host(n), "monitor")
+				}
+				s.pass(5)
+				s.onOperation = nil
+				s.configure(func(c *cluster.Config) { c.Locations = world.config().Locations })
+			})
 		})
 	}
 }
