@@ -123,8 +123,8 @@ func (c *Core) allReported() bool {
 }
 
 // reportTime is how long planning waits for the report of a joining member that holds a prerequisite or a primary.
-func (c *Core) reportTime() time.Duration {
-	if c.ticketIsLost() {
+func (c *Core) reportTime(m *cluster.Member) time.Duration {
+	if c.ticketIsLost() || !transition.DependedOn(c.state, m) {
 		return 10 * time.Second
 	}
 	return 30 * time.Second // outlasts a probe that hangs until the default timeout
@@ -140,7 +140,7 @@ func (c *Core) prerequisiteInDoubt() bool {
 		m := &c.state.Members[i]
 		active := m.State == cluster.NodeOnline || m.State == cluster.NodeLeaving
 		unreachable := active && m.Name != c.self.Node && !c.peer(m.Name).Reachable && !c.restarts(m.Name)
-		joins := m.State == cluster.NodeJoining && c.now.Wall.Sub(m.Since).Abs() < c.reportTime()
+		joins := m.State == cluster.NodeJoining && c.now.Wall.Sub(m.Since).Abs() < c.reportTime(m)
 		ends := m.Name == c.self.Node && c.executor.GivesUp() // the others are asked, see recounted
 		if (unreachable || joins || ends) && transition.HoldsPrerequisite(c.state, m) || joins && transition.HoldsPrimary(c.state, m) {
 			return true

@@ -10,15 +10,24 @@ import (
 // make others wait for. Resource sets, tags and templates are not resolved: with a constraint
 // that uses them, any resource counts.
 func HoldsPrerequisite(s *cluster.State, m *cluster.Member) bool {
+	return slices.ContainsFunc(s.Config.Orders, func(o cluster.Order) bool { return holdsFirst(s, m, &o) })
+}
+
+// DependedOn reports whether a plan without a member may stop resources elsewhere. Unlike
+// HoldsPrerequisite, it leaves out the replicas of a clone if others wait only for its promotion.
+func DependedOn(s *cluster.State, m *cluster.Member) bool {
+	return HoldsPrimary(s, m) ||
+		slices.ContainsFunc(s.Config.Orders, func(o cluster.Order) bool { return o.FirstAction != "promote" && holdsFirst(s, m, &o) })
+}
+
+func holdsFirst(s *cluster.State, m *cluster.Member, o *cluster.Order) bool {
 	holds := func(g *cluster.Grant) bool {
 		return slices.ContainsFunc(g.Holders, func(h cluster.Incarnation) bool { return h.Node == m.Name })
 	}
-	for i := range s.Config.Orders {
-		first := s.Config.FindResource(s.Config.Orders[i].First)
-		for k := range s.Grants {
-			if g := &s.Grants[k]; holds(g) && (first == nil || first.Contains(g.Resource)) {
-				return true
-			}
+	first := s.Config.FindResource(o.First)
+	for k := range s.Grants {
+		if g := &s.Grants[k]; holds(g) && (first == nil || first.Contains(g.Resource)) {
+			return true
 		}
 	}
 	return false
