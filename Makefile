@@ -47,10 +47,10 @@ race:
 SEEDS ?= 5000
 release-check: export HA_RELEASE_CHECK = 1
 release-check: # installs first, because the parts can run side by side (-j)
-	scripts/test-deps
+	scripts/test-deps race
 	scripts/test-deps acceptance
 	scripts/test-deps conformance
-	$(MAKE) test acceptance conformance seeds TESTFLAGS='-count 1 -timeout 0'
+	$(MAKE) test acceptance conformance race seeds TESTFLAGS='-count 1 -timeout 0'
 
 seeds: build
 	bin/ha sim --minutes 3 --seeds $(SEEDS) --first $$(date +%s)0000

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/releasetest"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
@@ -72,6 +73,7 @@ func TestManualPageShowsHelpAsItIs(t *testing.T) {
 }
 
 func TestLintian(t *testing.T) {
+	releasetest.Only(t)
 	need(t, "lintian")
 	run(t, "lintian", "--fail-on", "error,warning", labtest.Package(t, "deb"))
 }

@@ -35,16 +35,14 @@ func TestFromEachRelease(t *testing.T) {
 	}
 	for _, r := range releases {
 		t.Run(r.version, func(t *testing.T) {
+			if r != releases[0] && r != releases[len(releases)-1] {
+				releasetest.Only(t)
+			}
 			source := r.build(t)
 			old := filepath.Join(source, "old")
 			t.Run("commands and flags", func(t *testing.T) { sameCommands(t, old) })
 			t.Run("files", func(t *testing.T) { sameFiles(t, old, source) })
-			t.Run("node by node", func(t *testing.T) {
-				if r != releases[0] && r != releases[len(releases)-1] {
-					releasetest.Only(t)
-				}
-				r.nodeByNode(t, old)
-			})
+			t.Run("node by node", func(t *testing.T) { r.nodeByNode(t, old) })
 		})
 	}
 }

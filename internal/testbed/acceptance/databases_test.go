@@ -13,9 +13,13 @@ import (
 
 var twoHosts = lab.Spec{Nodes: 2, Links: 2}
 
-func TestPostgreSQL(t *testing.T) { survives(t, postgreSQL(t)) }
-func TestRedis(t *testing.T)      { survives(t, redis(t)) }
-func TestMariaDB(t *testing.T)    { survives(t, mariaDB(t)) }
+func TestPostgreSQL(t *testing.T) {
+	Long(t)
+	survives(t, postgreSQL(t))
+}
+
+func TestRedis(t *testing.T)   { survives(t, redis(t)) }
+func TestMariaDB(t *testing.T) { survives(t, mariaDB(t)) }
 
 func survives(t *testing.T, s Service) {
 	t.Parallel()

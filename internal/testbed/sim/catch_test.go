@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/mutation"
+	"linuxha/internal/testbed/releasetest"
 )
 
 const needsOverlay = "needs the binary that scripts/test-mutations builds"
@@ -54,9 +55,7 @@ func needMutations(t *testing.T) []mutation.Mutation {
 
 // TestMutationsAreDetected runs the tests that need the mutations, except the long searches.
 func TestMutationsAreDetected(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the tests again")
-	}
+	releasetest.Only(t)
 	if mutation.Compiled {
 		t.Skip("this binary runs those tests itself")
 	}

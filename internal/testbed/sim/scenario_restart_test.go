@@ -50,8 +50,10 @@ func TestARestartCompletesWhoeverDies(t *testing.T) {
 	}{{group, "g", []string{"g1", "g2"}}, {withDatabase(), "database", []string{"database"}}} {
 		for _, victim := range []string{"client", "leader", "owner", "the leader's daemon"} {
 			t.Run(c.resource+"/"+victim, func(t *testing.T) {
-				step, stride := 0, 1
-				if testing.Short() {
+				step, stride := 0, 3
+				if releaseCheck {
+					stride = 1
+				} else if testing.Short() {
 					stride = 7
 				}
 				for more := true; more && !t.Failed(); step += stride {

@@ -19,10 +19,10 @@ import (
 // releaseCheck asks for what takes too long for CI.
 var releaseCheck = releasetest.Running()
 
-// TestSeeds runs 80 seeds of ten minutes, and 200 in a release check. HA_SIM_SEEDS,
+// TestSeeds runs 30 seeds of ten minutes, and 200 in a release check. HA_SIM_SEEDS,
 // HA_SIM_FIRST and HA_SIM_MINUTES change that.
 func TestSeeds(t *testing.T) {
-	seeds, first, minutes := 80, uint64(1), 10.0
+	seeds, first, minutes := 30, uint64(1), 10.0
 	if releaseCheck {
 		seeds = 200
 	}
