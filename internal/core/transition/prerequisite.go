@@ -14,10 +14,12 @@ func HoldsPrerequisite(s *cluster.State, m *cluster.Member) bool {
 }
 
 // DependedOn reports whether a plan without a member may stop resources elsewhere. Unlike
-// HoldsPrerequisite, it leaves out the replicas of a clone if others wait only for its promotion.
+// HoldsPrerequisite, it leaves out the replicas of a clone if others wait only for its primary.
 func DependedOn(s *cluster.State, m *cluster.Member) bool {
-	return HoldsPrimary(s, m) ||
-		slices.ContainsFunc(s.Config.Orders, func(o cluster.Order) bool { return o.FirstAction != "promote" && holdsFirst(s, m, &o) })
+	return HoldsPrimary(s, m) || slices.ContainsFunc(s.Config.Orders, func(o cluster.Order) bool {
+		primaryOnly := len(o.Sets) == 0 && (o.FirstAction == "promote" || o.FirstAction == "demote")
+		return !primaryOnly && holdsFirst(s, m, &o)
+	})
 }
 
 func holdsFirst(s *cluster.State, m *cluster.Member, o *cluster.Order) bool {
