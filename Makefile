@@ -41,7 +41,7 @@ test: build
 CONCURRENT := agent alert api daemon driver logqueue
 race:
 	scripts/test-deps race
-	CGO_ENABLED=1 GORACE='atexit_sleep_ms=0 halt_on_error=1' go test -race -short -p 4 -skip '^TestDamage$$' $(CONCURRENT:%=./internal/%/...)
+	HA_RELEASE_CHECK= CGO_ENABLED=1 GORACE='atexit_sleep_ms=0 halt_on_error=1' go test -race -short -p 4 -skip '^TestDamage$$' $(CONCURRENT:%=./internal/%/...)
 
 # What is too slow for CI. Each run takes new simulator seeds; a failure prints its seed.
 SEEDS ?= 5000
