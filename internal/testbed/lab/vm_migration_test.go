@@ -64,8 +64,10 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 		l.shows("status", "it could not migrate")
 		l.undisturbed(v, source, before)
 	})
-	const kill = "systemctl mask --runtime --no-reload libvirtd; " + signalLibvirt + "STOP; systemctl daemon-reload; " + signalLibvirt + "KILL"
-	const revive = "systemctl unmask --runtime libvirtd; " + startLibvirt
+	// The kill has to be immediate: once the copy is complete, QEMU no longer resumes the guest.
+	l.keepLibvirtDownWhile("/run/dead")
+	const kill = "touch /run/dead; " + signalLibvirt + "KILL"
+	const revive = "rm /run/dead; " + startLibvirt
 	for name, tt := range map[string]struct{ stage, fault, mend string }{
 		"hangs":                       {copying, signalLibvirt + "STOP", signalLibvirt + "CONT"},
 		"is dead":                     {copying, kill, revive},
@@ -133,6 +135,14 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 	})
 	if n := l.fencings(); n > 0 {
 		t.Errorf("%d nodes were fenced", n)
+	}
+}
+
+// keepLibvirtDownWhile makes systemd refuse to start libvirt on a node that has the file.
+func (l vmLab) keepLibvirtDownWhile(file string) {
+	for _, host := range l.Nodes() {
+		l.sh(host, `cd /run/systemd/system; mkdir -p libvirtd.service.d
+printf '[Service]\nExecStartPre=test ! -e `+file+`\n' >libvirtd.service.d/down.conf; systemctl daemon-reload`)
 	}
 }
 
