@@ -64,14 +64,14 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 		l.shows("status", "it could not migrate")
 		l.undisturbed(v, source, before)
 	})
-	// The kill has to be immediate: once the copy is complete, QEMU no longer resumes the guest.
-	l.keepLibvirtDownWhile("/run/dead")
-	const kill = "touch /run/dead; " + signalLibvirt + "KILL"
-	const revive = "rm /run/dead; " + startLibvirt
+	const kill = "systemctl mask --runtime --no-reload libvirtd; " + signalLibvirt + "STOP; systemctl daemon-reload; " + signalLibvirt + "KILL"
+	const revive = "systemctl unmask --runtime libvirtd; " + startLibvirt
+	// Until libvirt has reconnected to QEMU, which takes a while on a busy host, it reports the pause.
+	reviveSlowly := fmt.Sprintf("kill -STOP $(%[1]s); (sleep 4; kill -CONT $(%[1]s)) & %[2]s; wait", qemuOf(v), revive)
 	for name, tt := range map[string]struct{ stage, fault, mend string }{
 		"hangs":                       {copying, signalLibvirt + "STOP", signalLibvirt + "CONT"},
 		"is dead":                     {copying, kill, revive},
-		"is dead, from the pause on,": {pausing, kill, revive}, // QEMU resumes the guest by itself
+		"is dead, from the pause on,": {pausing, kill, reviveSlowly}, // QEMU resumes the guest by itself
 	} {
 		l.run("the source's libvirt "+name+" for long", func(l vmLab) {
 			source, target, before := l.reset(v)
@@ -82,6 +82,8 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 				defer l.sh(source, tt.mend)
 				l.shows("check", "libvirt is not")
 				l.shows("status", "it could not migrate")
+				ticks := l.disk(v).Ticks
+				l.await("the guest writes without libvirt", func() bool { return l.disk(v).Ticks > ticks })
 			}()
 			l.undisturbed(v, source, before)
 		})
@@ -135,14 +137,6 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 	})
 	if n := l.fencings(); n > 0 {
 		t.Errorf("%d nodes were fenced", n)
-	}
-}
-
-// keepLibvirtDownWhile makes systemd refuse to start libvirt on a node that has the file.
-func (l vmLab) keepLibvirtDownWhile(file string) {
-	for _, host := range l.Nodes() {
-		l.sh(host, `cd /run/systemd/system; mkdir -p libvirtd.service.d
-printf '[Service]\nExecStartPre=test ! -e `+file+`\n' >libvirtd.service.d/down.conf; systemctl daemon-reload`)
 	}
 }
 
