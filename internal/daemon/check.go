@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"slices"
 	"sync"
 	"time"
 
@@ -56,7 +57,11 @@ func (d *Daemon) checkHere(ctx context.Context, uses []cluster.AgentUse) (a clus
 	if len(uses) > 0 && uses[0].Resolve {
 		return cluster.HostAnswer{Images: l.runner.ResolveImages(ctx, uses)}, nil
 	}
-	return cluster.HostAnswer{Problems: l.runner.Check(ctx, uses), Zone: time.Now().Format("-07:00")}, nil
+	problems := l.runner.Check(ctx, uses)
+	if slices.ContainsFunc(problems, func(p cluster.AgentProblem) bool { return !p.Remark }) {
+		wake(l.inspectNow) // or 'ha status' could show it minutes after 'ha ready'
+	}
+	return cluster.HostAnswer{Problems: problems, Zone: time.Now().Format("-07:00")}, nil
 }
 
 // AgentMetadata returns an agent's metadata if this node has read it, else nil.

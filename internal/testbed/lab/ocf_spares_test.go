@@ -50,12 +50,11 @@ location "site-on-host1" {
   score    = 100
 }
 `))
-	// Each is repeated, because a busy machine may exceed the time of a validation. It also stretches
-	// the pause between two inspections, which 'ha status' depends on, to as much as five minutes.
+	// Each is repeated, because a busy machine may exceed the time of a validation.
 	shows := func(args string, want ...string) {
 		t.Helper()
 		var out string
-		_, err := l.AwaitEvery(t.Context(), 7*time.Minute, time.Second, strings.Join(want, ", "), func(*client.Status) bool {
+		_, err := l.AwaitEvery(t.Context(), 2*time.Minute, time.Second, strings.Join(want, ", "), func(*client.Status) bool {
 			out = labtest.Shell(t, l, "host1", "ha "+args+" 2>&1 && echo exit 0 || echo exit $?")
 			return !slices.ContainsFunc(want, func(w string) bool { return !strings.Contains(out, w) })
 		})
