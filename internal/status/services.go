@@ -42,7 +42,7 @@ func (v *View) services() (out []client.ServiceStatus) {
 	possible := func(m *cluster.Member, part string) cluster.Presence {
 		return max(known(m, part), assumed[place{part, m.Name}])
 	}
-	elsewhere, cut := v.mayRunElsewhere(), cutOff(s.Members)
+	elsewhere, unseen := v.mayRunElsewhere(), mayServeUnseen(s)
 	for _, service := range s.Agreed().Services() {
 		var x client.ServiceStatus
 		if x.On, x.Replicas = service.Where(s.Members, known); len(assumed) > 0 {
@@ -59,8 +59,8 @@ func (v *View) services() (out []client.ServiceStatus) {
 			x.State = client.ServiceDegraded
 		case x.State == client.ServiceStopped && stopsSome(members[service.ID], unmonitored):
 			x.State = client.ServiceStopping
-		case x.State == client.ServiceDown && (service.Stateless || service.VRRP) && len(cut) > 0:
-			x.State, x.MaybeOn = client.ServiceUnknown, cut
+		case x.State == client.ServiceDown && (service.Stateless || service.VRRP) && len(unseen) > 0:
+			x.State, x.MaybeOn = client.ServiceUnknown, unseen
 		}
 		out = append(out, x)
 	}
@@ -68,12 +68,12 @@ func (v *View) services() (out []client.ServiceStatus) {
 	return out
 }
 
-// cutOff returns the members that are lost, or that a fence device has cut off and left running. They
-// keep their stateless services, and clients may still reach them.
-func cutOff(members []cluster.Member) (nodes []string) {
-	for i := range members {
-		if members[i].Cut || members[i].State == cluster.NodeLost {
-			nodes = append(nodes, members[i].Name)
+// mayServeUnseen returns the members that may serve clients without the cluster's knowledge. One that is
+// lost or cut off keeps its stateless services, and one that is off starts them when it boots.
+func mayServeUnseen(s *cluster.State) (nodes []string) {
+	for i := range s.Members {
+		if m := &s.Members[i]; (m.Cut || m.State == cluster.NodeLost || m.Off()) && !s.IsWitness(m) {
+			nodes = append(nodes, m.Name)
 		}
 	}
 	return nodes
