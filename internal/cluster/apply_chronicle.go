@@ -188,7 +188,7 @@ func (c *chronicler) nodeChanged(was, m *Member) {
 
 // wasStarting tells whether a service that is down had been granted to a node, as during a move.
 func (c *chronicler) wasStarting(v *Service, node string) bool {
-	granted := func(g Grant) bool { return g.heldBy(node) && c.s.Agreed().ServiceOf(g.Resource) == v }
+	granted := func(g Grant) bool { return g.HeldBy(node) && c.s.Agreed().ServiceOf(g.Resource) == v }
 	return c.s.FormatInUse() >= FormatLossReports && v != nil && !v.Stopped && slices.ContainsFunc(c.before.Grants, granted)
 }
 

@@ -5,7 +5,7 @@ import "slices"
 // MayDetach tells whether a member can go offline while its services run on (SAFETY.md 5).
 // An end of a migration cannot: the other end waits for its word.
 func (s *State) MayDetach(m *Member) bool {
-	migrates := func(g Grant) bool { return len(g.Holders) > 1 && g.heldBy(m.Name) }
+	migrates := func(g Grant) bool { return len(g.Holders) > 1 && g.HeldBy(m.Name) }
 	return s.FormatInUse() >= FormatDetach && m.State == NodeLeaving && len(m.Arriving) == 0 && !slices.ContainsFunc(s.Grants, migrates)
 }
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// heldBy tells whether node holds a part of g, in whichever incarnation.
-func (g *Grant) heldBy(node string) bool {
+// HeldBy tells whether node holds a part of g, in whichever incarnation.
+func (g *Grant) HeldBy(node string) bool {
 	return slices.ContainsFunc(g.Holders, func(i Incarnation) bool { return i.Node == node })
 }
 
@@ -33,7 +33,7 @@ func (s *State) GrantsOf(resource string) iter.Seq2[int, *Grant] {
 func (s *State) GrantFor(instance, node string) *Grant {
 	exclusive := s.Exclusive(instance)
 	for _, g := range s.GrantsOf(ConfiguredID(instance)) {
-		if (g.Instance == instance || !exclusive) && g.heldBy(node) {
+		if (g.Instance == instance || !exclusive) && g.HeldBy(node) {
 			return g
 		}
 	}
@@ -112,7 +112,7 @@ func (a *applier) grantOne(g Grant) *Rejection {
 	promoted := 0
 	existing := -1
 	for i, o := range a.s.GrantsOf(g.Resource) {
-		if o.Role == GrantPromoted && !o.heldBy(g.Holders[len(g.Holders)-1].Node) {
+		if o.Role == GrantPromoted && !o.HeldBy(g.Holders[len(g.Holders)-1].Node) {
 			promoted++
 		}
 		if exclusive && o.Instance != g.Instance {

@@ -126,7 +126,7 @@ func (a *applier) remove(c *Remove) *Rejection {
 		return reject(RefusedUnsafe, "services were left running on %s: start ha there and end the maintenance, or power it off and say so: ha fence confirm %s", c.Node, c.Node)
 	case a.s.OpenFencing(c.Node) != nil:
 		return reject(RefusedUnsafe, "%s is being fenced: wait for the end of that", c.Node)
-	case slices.ContainsFunc(a.s.Grants, func(g Grant) bool { return g.heldBy(c.Node) }):
+	case slices.ContainsFunc(a.s.Grants, func(g Grant) bool { return g.HeldBy(c.Node) }):
 		return reject(RefusedUnsafe, "%s still holds resources", c.Node)
 	case m.Voter:
 		return reject(RefusedConflict, "%s still votes: it must leave the voters first", c.Node)

@@ -68,7 +68,7 @@ func (s *State) PriorityDelay(caller, target string) time.Duration {
 func (s *State) priorityOf(node string) int {
 	sum := 0
 	for _, g := range s.Grants {
-		if !g.heldBy(node) {
+		if !g.HeldBy(node) {
 			continue
 		}
 		sum += s.Agreed().Priority(g.Resource)

@@ -144,7 +144,7 @@ func (s *State) outlivedItsClone(instance string) bool {
 // stateless one. That covers the copy that a probe finds there.
 func (s *State) heldAsStateless(instance, node string) bool {
 	for _, g := range s.GrantsOf(ConfiguredID(instance)) {
-		if g.heldBy(node) {
+		if g.HeldBy(node) {
 			return s.Withheld(instance)
 		}
 	}

@@ -115,7 +115,7 @@ func (s *State) recordedPresence(m *Member, id string) Presence {
 		if r := s.Chronicle.Service(s.Agreed().ServiceOf(id)); r != nil && r.Now().State != SpanServing {
 			return Absent // a cleanup mends nothing by itself
 		}
-		if slices.ContainsFunc(s.Grants, func(g Grant) bool { return g.Resource == id && g.Role == GrantPromoted && g.heldBy(m.Name) }) {
+		if slices.ContainsFunc(s.Grants, func(g Grant) bool { return g.Resource == id && g.Role == GrantPromoted && g.HeldBy(m.Name) }) {
 			return Primary
 		}
 		return Present

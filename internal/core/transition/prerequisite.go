@@ -23,12 +23,9 @@ func DependedOn(s *cluster.State, m *cluster.Member) bool {
 }
 
 func holdsFirst(s *cluster.State, m *cluster.Member, o *cluster.Order) bool {
-	holds := func(g *cluster.Grant) bool {
-		return slices.ContainsFunc(g.Holders, func(h cluster.Incarnation) bool { return h.Node == m.Name })
-	}
 	first := s.Config.FindResource(o.First)
 	for k := range s.Grants {
-		if g := &s.Grants[k]; holds(g) && (first == nil || first.Contains(g.Resource)) {
+		if g := &s.Grants[k]; g.HeldBy(m.Name) && (first == nil || first.Contains(g.Resource)) {
 			return true
 		}
 	}
