@@ -250,6 +250,10 @@ func TestAnEntryThatTheOtherVoterLacks(t *testing.T) { replayTied(t, 1229172967)
 
 func TestATornWriteOfTheWinner(t *testing.T) { replayTied(t, 1229170884) }
 
+func TestAnOfflineNodeBootsOutOfReach(t *testing.T) { replayTied(t, 1229222870) }
+
+func TestAFailedStopIsReportedAfterTheCleanup(t *testing.T) { replayTied(t, 1229221758) }
+
 // TestTheStatusOfInterruptedOperations: a migration without quorum, and stops across a daemon restart.
 func TestTheStatusOfInterruptedOperations(t *testing.T) {
 	replayTied(t, 1228231093, 1228231858, 1228232177)

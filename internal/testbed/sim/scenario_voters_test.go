@@ -47,7 +47,7 @@ func TestDeathAtEveryStep(t *testing.T) {
 			for turn, fate := range []string{"crashes", "is cut off"} {
 				t.Run(fmt.Sprintf("%s, %s %s", c.name, who, fate), func(t *testing.T) {
 					t.Parallel()
-					stride := 7 // every seventh step, and other ones for each victim and fate
+					stride := 3 // every third step, and other ones for each victim and fate
 					if releaseCheck {
 						stride = 1
 					}
