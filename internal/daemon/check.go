@@ -7,13 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/config"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/stream"
 )
@@ -58,7 +59,8 @@ func (d *Daemon) checkHere(ctx context.Context, uses []cluster.AgentUse) (a clus
 		return cluster.HostAnswer{Images: l.runner.ResolveImages(ctx, uses)}, nil
 	}
 	problems := l.runner.Check(ctx, uses)
-	if slices.ContainsFunc(problems, func(p cluster.AgentProblem) bool { return !p.Remark }) {
+	state, _ := d.State()
+	if slices.ContainsFunc(problems, func(p cluster.AgentProblem) bool { return config.PreventsStart(&state.Config, p) }) {
 		wake(l.inspectNow) // or 'ha status' could show it minutes after 'ha ready'
 	}
 	return cluster.HostAnswer{Problems: problems, Zone: time.Now().Format("-07:00")}, nil

@@ -63,17 +63,18 @@ location "site-on-host1" {
 	}
 	onSpare := func(script string) string { return labtest.Shell(t, l, "host2", script) }
 	const noImage = "base image, localhost/shop:1, could not be found"
+	const statusAfterReady = "ready >/dev/null; ha status" // which triggers an inspection
 
 	shows("plan /root/cluster.hcl", "on host2: "+noImage, "run twice on one disk", "get that node fenced", "paused guest", `"ha:vm"`)
 	shows("apply --yes /root/cluster.hcl && ha wait site started", "exit 0")
 	shows("ready", noImage, "exit 3")
-	shows("status", "host2 could not start shop: "+noImage)
+	shows(statusAfterReady, "host2 could not start shop: "+noImage)
 	must(t, l.BuildImage(t.Context(), "host2", "localhost/shop:1", "shop"))
 	shows("ready", "exit 0")
 
 	onSpare("systemctl stop 'libvirtd*.socket' libvirtd.service")
 	shows("ready", "libvirt is not available", "exit 3")
-	shows("status", "host2 could not start mail: libvirt is not available")
+	shows(statusAfterReady, "host2 could not start mail: libvirt is not available")
 	onSpare("systemctl start libvirtd.socket")
 	shows("ready", "exit 0")
 	if state := onSpare("systemctl is-active libvirtd.service || true; podman ps --all --quiet"); state != "inactive" {
