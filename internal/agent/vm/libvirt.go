@@ -134,7 +134,7 @@ type state struct {
 	libvirt.DomainState
 	reason int32
 	mark   mark
-	// migrating: it is paused for a migration that is still under way. Only inspect sets it.
+	// migrating: it is paused for a migration that is still under way. Only confirmedState sets it.
 	migrating bool
 }
 
@@ -153,6 +153,22 @@ func (s *session) state(uuid string) (state, error) {
 	}
 	current, reason, err := s.DomainGetState(domainOf(uuid), 0)
 	return state{DomainState: libvirt.DomainState(current), reason: reason, mark: m}, err
+}
+
+// confirmedState is state for callers that treat a pause of the cluster's making as a failure. A
+// libvirt that has just started answers with the state that it had saved, although QEMU may have
+// resumed the guest since. The question about the job waits until it has reconnected to QEMU.
+func (s *session) confirmedState(uuid string) (state, error) {
+	current, err := s.state(uuid)
+	migrated := current.pausedFor(libvirt.DomainPausedMigration)
+	if awaitsResume := current.DomainState == libvirt.DomainPaused && current.mark.ResumeOn != ""; err != nil || !migrated && !awaitsResume {
+		return current, err
+	}
+	if busy, err := s.hasJob(uuid); err != nil || busy {
+		current.migrating = migrated && busy
+		return current, err
+	}
+	return s.state(uuid)
 }
 
 // hasJob reports whether a migration or another long job is under way.

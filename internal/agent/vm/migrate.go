@@ -156,7 +156,7 @@ func (m *migration) endSessions() {
 }
 
 func (m *migration) prepareSource() error {
-	s, err := m.source.state(m.q.uuid)
+	s, err := m.source.confirmedState(m.q.uuid)
 	if err != nil {
 		return err
 	}

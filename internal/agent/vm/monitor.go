@@ -82,13 +82,7 @@ func (a *Agent) inspect(ctx context.Context, q *qemu) (current state, unwatched 
 		}
 	}()
 	unwatched = a.ask(ctx, func(s *session) (err error) {
-		if current, err = s.state(q.uuid); err == nil && current.pausedFor(libvirt.DomainPausedMigration) {
-			if current.migrating, err = s.hasJob(q.uuid); err == nil && !current.migrating {
-				// A libvirt that has just started answers with the state that it had saved. The question
-				// about the job has waited until it was reconnected to QEMU, which may have resumed the guest.
-				current, err = s.state(q.uuid)
-			}
-		}
+		current, err = s.confirmedState(q.uuid)
 		return err
 	})
 	if libvirt.IsNotFound(unwatched) || unwatched == nil && current.DomainState == libvirt.DomainShutoff {
