@@ -164,7 +164,7 @@ type ServiceStatus struct {
 
 	On             []string `json:"on,omitempty"`              // nodes where it runs; of a promotable clone, the primaries
 	Replicas       []string `json:"replicas,omitempty"`        // nodes with an unpromoted instance
-	MaybeOn        []string `json:"maybe_on,omitempty"`        // nodes where it may still run
+	MaybeOn        []string `json:"maybe_on,omitempty"`        // nodes where it may run unseen
 	StoppedMembers []string `json:"stopped_members,omitempty"` // at the end of a group, stopped by an administrator
 }
 

@@ -73,9 +73,18 @@ function servicesFromResources({ resources, devices }: Status): ServiceStatus[] 
     });
 }
 
+/** A node that is off may have booted unseen and run a stateless service. The page does not count on that. */
+function withoutNodesOff(service: ServiceStatus, { nodes, quorate }: Status): ServiceStatus {
+  if (!quorate || !service.stateless || service.state !== 'unknown' || !service.maybe_on) return service;
+  const off = nodes.filter(({ state }) => state === 'offline' || state === 'fenced').map(({ name }) => name);
+  const rest = service.maybe_on.filter((name) => !off.includes(name));
+  return { ...service, maybe_on: rest, state: rest.length ? 'unknown' : 'down' };
+}
+
 export function servicesOf(status: Status): ServiceView[] {
   const resources = new Map(status.resources.flatMap(partsOf).map((resource) => [resource.id, resource]));
-  return (status.services ?? servicesFromResources(status)).map((service) => {
+  return (status.services ?? servicesFromResources(status)).map((reported) => {
+    const service = withoutNodesOff(reported, status);
     const resource = resources.get(service.id)!;
     const parts = partsOf(resource);
     const names = parts.map((part) => part.id);
