@@ -254,11 +254,11 @@ func (w *World) recover() time.Duration {
 	w.until(2*time.Minute, 100*time.Millisecond, func() bool { return w.quiet(healed) })
 	w.note("=== nothing of them is left")
 	began, tidy, resumed, early := w.now, -tidyEvery, time.Duration(0), false
-	calm, cleanedAgain := w.now, false
+	calm, blocked := w.now, w.blocksResource()
 	ok := w.until(max(recoveryLimit, w.shape.bound(len(w.hosts)-1), w.shape.bound(len(w.hosts)-2)), 100*time.Millisecond, func() bool {
 		// The report of a stop that failed just before can arrive after their first cleanup.
-		if l := w.leader(); l != nil && !cleanedAgain && w.now > calm && w.now-calm < time.Second && l.blocksResource() {
-			cleanedAgain, tidy = true, -tidyEvery
+		if !blocked && w.now-calm < time.Second && w.blocksResource() {
+			blocked, tidy = true, -tidyEvery
 		}
 		// People look after what failed, and once more when nodes have reported what failed there.
 		if l := w.leader(); l != nil && (w.now-tidy > tidyEvery || early && !l.awaitsReport()) {
@@ -331,10 +331,10 @@ func (h *Host) awaitsReport() bool {
 	return s == nil || slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return m.State != cluster.NodeOnline })
 }
 
-// blocksResource reports whether h knows of a resource that waits for a cleanup.
-func (h *Host) blocksResource() bool {
-	s := h.daemon.state
-	return s != nil && slices.ContainsFunc(s.Culprits, func(c cluster.Culprit) bool { return c.Blocked != "" })
+// blocksResource reports whether the leader knows of a resource that waits for a cleanup.
+func (w *World) blocksResource() bool {
+	l := w.leader()
+	return l != nil && l.daemon.state != nil && slices.ContainsFunc(l.daemon.state.Culprits, func(c cluster.Culprit) bool { return c.Blocked != "" })
 }
 
 // quiet tells whether nothing is left of the faults that ended at a moment: all

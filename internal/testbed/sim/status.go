@@ -204,8 +204,8 @@ func (w *World) falseResources(v *status.View) (wrong []string) {
 }
 
 // serving reports whether clients are served: all members run, and of a database a primary.
-// Nothing monitors a node in maintenance, so there the status counts as true.
-func (w *World) serving(v *status.View, x *client.ServiceStatus) bool {
+// Nothing monitors a node in maintenance, so there the status counts as true. It ignores the hosts in except.
+func (w *World) serving(v *status.View, x *client.ServiceStatus, except ...string) bool {
 	return !slices.ContainsFunc(x.Members, func(id string) bool {
 		roles := w.roles(v, id)
 		maps.DeleteFunc(roles, func(host string, _ bool) bool { n := v.Member(host); return n != nil && n.Maintenance })
@@ -214,8 +214,8 @@ func (w *World) serving(v *status.View, x *client.ServiceStatus) bool {
 				roles[i.Node] = i.Role == "promoted"
 			}
 		}
-		for _, promoted := range roles {
-			if promoted && !w.commitsWait() || id != databaseName {
+		for host, promoted := range roles {
+			if !slices.Contains(except, host) && (promoted && !w.commitsWait() || id != databaseName) {
 				return false
 			}
 		}
@@ -249,6 +249,8 @@ func (w *World) falseServices(v *status.View) (wrong []string) {
 		case x.State == client.ServiceUnknown:
 			if v.Quorate && len(x.MaybeOn) == 0 {
 				wrong = append(wrong, x.ID+" is unknown without a reason")
+			} else if v.Quorate && x.Stateless && w.serving(v, x, x.MaybeOn...) && !unverifiable(v, x) {
+				wrong = append(wrong, fmt.Sprintf("service %s may only run on %v, but serves elsewhere", x.ID, x.MaybeOn))
 			}
 		case up != w.serving(v, x) && !unverifiable(v, x):
 			wrong = append(wrong, fmt.Sprintf("service %s is %s, but serves: %t", x.ID, x.State, !up))
