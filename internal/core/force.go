@@ -26,6 +26,7 @@ type order struct {
 	since time.Duration
 
 	asked    bool          // the silent members are tried at their addresses
+	up       []string      // the members that were reachable then
 	sought   []string      // those of them that the others have yet to listen for
 	soughtAt time.Duration // since when they do so for the first ones
 
@@ -57,11 +58,13 @@ func (c *Core) askSilent(o *order) bool {
 	}
 	o.asked, o.since, o.soughtAt = true, c.now.Mono, c.now.Mono
 	for _, name := range c.appendPeers(nil) {
-		if !c.peer(name).Reachable {
-			c.lookAt(name)
-			if c.large() {
-				o.sought = append(o.sought, name)
-			}
+		if c.peer(name).Reachable {
+			o.up = append(o.up, name)
+			continue
+		}
+		c.lookAt(name)
+		if c.large() {
+			o.sought = append(o.sought, name)
 		}
 	}
 	return true
@@ -219,6 +222,9 @@ func (c *Core) leftOut(o *order) (done bool, refusal *event.Refusal) {
 			return true, refuse(cluster.RefusedUnsafe, "at the address of %s a node of another cluster answers, called %s: if the cluster was recreated, empty the state of %s and let it join; if not, power that node off, or give it another address, and try again", name, s.Cluster, c.self.Node)
 		case event.SignOurs, event.SignIdle:
 			return true, refuse(cluster.RefusedUnsafe, "%s responds on its port, so it is not off; power it off and try again", name)
+		}
+		if slices.Contains(o.up, name) { // nobody has vouched for it, and it was not tried at its addresses
+			return true, refuse(cluster.RefusedUnsafe, "%s was reachable when this command began, so it may still be running; reconnect it or power it off, and try again", name)
 		}
 		o.off = append(o.off, name)
 	}

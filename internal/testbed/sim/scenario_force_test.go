@@ -166,3 +166,17 @@ func TestForceEndsWhenAnExcludedNodeReturns(t *testing.T) {
 		s.never(60, "n1 continues alone", func() bool { return s.host(1).disk.stored.Identity.Lineage.ID != lineage })
 	})
 }
+
+// The administrator saw n2 running, and has vouched only for the others.
+func TestANodeFallsSilentWhileQuorumIsForced(t *testing.T) {
+	play(t, noFencing(shape(5)), func(s *stage) {
+		s.crash(3, 4, 5)
+		s.pass(10)
+		n, other := 1, 2
+		if s.host(2).lastIndex() > s.host(1).lastIndex() {
+			n, other = 2, 1
+		}
+		s.after(100*time.Millisecond, func() { s.isolate(other) })
+		s.refused(s.wish(n, event.Request{ForceQuorum: true}), cluster.RefusedUnsafe, "forcing quorum")
+	})
+}
