@@ -117,9 +117,14 @@ func findFailedInstances(f *facts) (out []problem) {
 		if len(p.On) == 0 && p.State == "failed" && !p.Wanted { // unmanaged, so nothing will start it
 			faults = append(faults, "has failed and is not running")
 		}
-		if faults != nil {
-			out = append(out, problem{object: p.ID, resource: p.ID, text: p.ID + " " + readiness.List(faults), fix: explain(p.ID)})
+		if faults == nil {
+			continue
 		}
+		x := problem{object: p.ID, resource: p.ID, text: p.ID + " " + readiness.List(faults), fix: explain(p.ID)}
+		if v := f.Service(p.ID); f.active() && p.Maintenance && v.State == client.ServiceDown && !v.Unmanaged {
+			x.severity = outage // it has failed on a node in maintenance, and nothing recovers it
+		}
+		out = append(out, x)
 	}
 	return out
 }
