@@ -45,10 +45,10 @@ func (a *applier) tiebreaker(c *TiebreakerChange) *Rejection {
 	return nil
 }
 
-// TiebreakerStore returns the store that the nodes use now, or nil. New credentials and a new
-// timeout apply at once; a new address only after the active tie-breaker was deactivated.
+// TiebreakerStore returns the store that the nodes use now, or nil. New S3 keys and a new timeout
+// apply at once; a new address or witness token only after the active tie-breaker was deactivated.
 func (s *State) TiebreakerStore() *tiebreaker.Store {
-	if t := s.Tiebreaker; t != nil && !t.Store.SameAddress(s.Config.Tiebreaker) {
+	if t := s.Tiebreaker; t != nil && !t.Store.SameRecord(s.Config.Tiebreaker) {
 		return &t.Store
 	}
 	return s.Config.Tiebreaker

@@ -26,6 +26,8 @@ func (c *Core) deactivation() *cluster.TiebreakerChange {
 		return &cluster.TiebreakerChange{Reason: "it was removed from the configuration"}
 	case !active.Store.SameAddress(configured):
 		return &cluster.TiebreakerChange{Reason: "another store is configured"}
+	case !active.Store.SameRecord(configured):
+		return &cluster.TiebreakerChange{Reason: "another token is configured"}
 	case len(c.state.Members) > 2:
 		return &cluster.TiebreakerChange{Reason: "the cluster has more than two members"}
 	case !c.state.Config.AllMayVote(c.state.Members):

@@ -146,7 +146,7 @@ func (f *Forecaster) Preview(ctx context.Context, next *cluster.State) (*Change,
 func withTiebreaker(facts readiness.Facts, before *cluster.State) readiness.Facts {
 	next, store := *facts.State, facts.State.Config.Tiebreaker
 	unused := next.Config.TiebreakerUnused(next.Members)
-	if (store == before.Config.Tiebreaker || store.SameAddress(before.Config.Tiebreaker)) && unused == before.Config.TiebreakerUnused(before.Members) {
+	if (store == before.Config.Tiebreaker || store.SameRecord(before.Config.Tiebreaker)) && unused == before.Config.TiebreakerUnused(before.Members) {
 		return facts
 	}
 	if next.Tiebreaker = nil; store != nil && unused == "" {

@@ -123,6 +123,11 @@ func (s *Store) SameAddress(o *Store) bool {
 	return s != nil && o != nil && s.Kind() == o.Kind() && s.Address() == o.Address()
 }
 
+// SameRecord tells whether o leads to the same record. A witness keeps one for each token.
+func (s *Store) SameRecord(o *Store) bool {
+	return s.SameAddress(o) && (s.Witness == nil || *s.Witness == *o.Witness)
+}
+
 // RequestTimeout limits one request.
 func (s *Store) RequestTimeout() time.Duration {
 	if s.Timeout > 0 {

@@ -274,3 +274,26 @@ func replayTied(t *testing.T, seeds ...uint64) {
 		}
 	}
 }
+
+// A witness has no record under a new token, so neither node could take one until it is written.
+func TestANodeFailsAfterATokenChange(t *testing.T) {
+	playTied(t, tied(), func(s *stage) {
+		c := s.shape.config()
+		c.Tiebreaker = c.Tiebreaker.WithSecret("new")
+		used := false
+		s.troubleStore(func(_ *Host, q *tiebreaker.Request, _ *fate) {
+			if token, _ := q.Store.Secret(); token == "new" && !used {
+				used, s.store.data = true, nil
+				s.after(2*time.Millisecond, func() { s.crash(2) })
+			}
+		})
+		s.wish(1, apply(c))
+		s.await(5, "the new token is used", func() bool { return used })
+		s.pass(20)
+		if !s.owns(1) {
+			t.Errorf("%v: n1 has stopped its service", s)
+		}
+	})
+}
+
+func TestAProbeFailsOnANodeInMaintenance(t *testing.T) { replayTied(t, 1229240607, 1229240912) }
