@@ -456,6 +456,8 @@ func (w *World) well() string {
 			return h.name + " is not up"
 		case len(h.daemon.state.Members) != len(w.hosts):
 			return fmt.Sprintf("%s knows %d members", h.name, len(h.daemon.state.Members))
+		case !h.daemon.local.Quorate:
+			return h.name + " has no quorum"
 		}
 		for i := range h.daemon.state.Members {
 			m := &h.daemon.state.Members[i]
