@@ -34,8 +34,8 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 	case len(cut) > 0 && len(cut) == len(r.survivors):
 		e.Outcome, e.Why = Stops, fmt.Sprintf("clients reach %s by link %d, which is then down on every node", part, cut[0].link)
 		return e
-	case reason == nil && r.unhealthy(v) != "":
-		e.Outcome, e.Why = Stops, r.unhealthy(v)
+	case reason == nil && r.m.unhealthy(v, r.survivors...) != "":
+		e.Outcome, e.Why = Stops, r.m.unhealthy(v, r.survivors...)
 		return e
 	case reason != nil && reason.Decision == cluster.DecisionStopped:
 		e.Why = part + " is stopped: " + reason.Why
@@ -59,14 +59,14 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 	return e
 }
 
-// unhealthy names a check that fails on a survivor, of a service or of the one behind its address.
-func (r *recovery) unhealthy(v *cluster.Service) string {
+// unhealthy names a check that fails on one of some nodes, of a service or of the one behind its address.
+func (m *Model) unhealthy(v *cluster.Service, nodes ...string) string {
 	if v.VRRP {
-		v = cmp.Or(r.m.served(v), v)
+		v = cmp.Or(m.served(v), v)
 	}
-	for _, node := range r.survivors {
+	for _, node := range nodes {
 		for _, part := range v.Parts {
-			if f := r.m.State.Finding(r.m.State.Member(node), part); f.Withdrawn() {
+			if f := m.State.Finding(m.State.Member(node), part); f.Withdrawn() {
 				return fmt.Sprintf("%s fails its health check on %s: %s", part, node, f.Reason)
 			}
 		}

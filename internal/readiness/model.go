@@ -139,7 +139,21 @@ func (m *Model) where(v *cluster.Service, up map[Place]cluster.Presence) (on, co
 	if v.VRRP {
 		return m.holder(v, up), nil
 	}
-	return v.Where(m.State.Members, presenceIn(up))
+	on, copies = v.Where(m.State.Members, presenceIn(up))
+	if v.Stateless {
+		on = without(on, m.unhealthySpares(v)...)
+	}
+	return on, copies
+}
+
+// unhealthySpares returns the nodes whose instance of a service fails its checks, if another one passes them.
+func (m *Model) unhealthySpares(v *cluster.Service) []string {
+	all := m.instances(v, m.up)
+	failing := slices.DeleteFunc(slices.Clone(all), func(node string) bool { return m.unhealthy(v, node) == "" })
+	if len(failing) == len(all) {
+		return nil
+	}
+	return failing
 }
 
 func presenceIn(up map[Place]cluster.Presence) func(*cluster.Member, string) cluster.Presence {

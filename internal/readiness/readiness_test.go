@@ -343,3 +343,17 @@ func TestAnInstanceThatNeverPassesItsChecksIsNoSpare(t *testing.T) {
 		t.Errorf("got %+v", s)
 	}
 }
+
+func TestABackupThatFailsItsChecksIsNoSpare(t *testing.T) {
+	for _, devices := range []string{"", power} {
+		f := started(factsOf(t, 2, devices+vrrp))
+		f.Holders = map[string][]string{"web": {"n1"}}
+		f.State = f.State.WithFindings("n2", map[string]cluster.Finding{"nginx": {State: cluster.CheckFailed, Reason: "500"}})
+		s := New(f).WhatIf("node:n1")
+		for _, id := range []string{"web", "pool"} {
+			if e := s.On(id); e == nil || !e.Outcome.Lasting() || !strings.Contains(e.Why, "fails its health check on n2") {
+				t.Errorf("%s, with %q: %+v", id, devices, e)
+			}
+		}
+	}
+}

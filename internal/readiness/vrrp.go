@@ -49,6 +49,8 @@ func (m *Model) cutOff(v *cluster.Service, node string, left []string) string {
 		return node + " cannot hold it: " + m.Unable[Place{v.ID, node}]
 	case unplugged(node), slices.ContainsFunc(holders, deafTo):
 		return "clients may not reach " + node
+	case m.unhealthy(v, node) != "":
+		return m.unhealthy(v, node)
 	case slices.Contains(m.Unfit[v.ID], node):
 		return node + " is not eligible to hold it"
 	}
