@@ -99,8 +99,14 @@ func (l *life) confirmLostGateways(ctx context.Context) {
 	}
 }
 
-// silentGateways returns the lost gateways that no other node has confirmed.
-func (l *life) silentGateways() (gateways []string) {
+// silentGateways returns the lost gateways that no other node has confirmed. A node without
+// quorum also reports one that has never answered, because it may have booted cut off from everything.
+func (l *life) silentGateways(quorate bool) (gateways []string) {
+	if !quorate {
+		for _, address := range l.gateways.Silent() {
+			gateways = append(gateways, address.String())
+		}
+	}
 	confirmed := l.lostGateways.Load()
 	for id, address := range l.gateways.Lost() {
 		if confirmed != nil && (*confirmed)[id] == "" {

@@ -65,7 +65,7 @@ func (l *life) addHostFacts(h *health.Host) {
 		h.WatchdogTimeout = device.Timeout()
 	}
 	h.OwnAddresses = l.ownAddresses(&h.State.Config)
-	h.SilentGateways = l.silentGateways()
+	h.SilentGateways = l.silentGateways(h.Local != nil && h.Local.Quorate)
 	l.addSpareFacts(h)
 }
 

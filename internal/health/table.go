@@ -170,7 +170,7 @@ var table = []kind{
 	{code: "no-gateway", severity: critical, find: findLostGateways,
 		meaning: "A node gets no answer from the [gateway of a virtual IP](../concepts/resources.md#virtual-ip), although another node did.", action: "Check its cable, switch port and firewall."},
 	{code: "gateway-down", severity: warning, flags: shared | stableText, onHost: findSilentGateways,
-		meaning: "The gateway of a virtual IP has stopped answering a node, and no other node is known to reach it. Nothing moves.", action: "Check that router."},
+		meaning: "The gateway of a virtual IP has stopped answering a node, or has never answered one that lacks quorum. No other node is known to reach it, and nothing moves.", action: "Check that router."},
 	{code: "node-avoided", severity: warning, find: findAvoidedNodes,
 		meaning: "A node [gets no services](../concepts/fencing.md#avoided-nodes) while another can run them.", action: "Fix its disk, or the cause of its fencings."},
 	{code: Detached, severity: warning, find: findDetached,

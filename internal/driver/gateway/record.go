@@ -31,7 +31,10 @@ func (r *Record) Add(now time.Time, answered bool) {
 }
 
 // Lost tells whether the gateway used to answer, and no longer does.
-func (r Record) Lost() bool { return r.Known() && r.misses >= lostAfter }
+func (r Record) Lost() bool { return r.Known() && r.Silent() }
+
+// Silent tells whether the last probes got no answer.
+func (r Record) Silent() bool { return r.misses >= lostAfter }
 
 // Steady tells whether the gateway has answered every probe for a while, up to now.
 func (r Record) Steady(now time.Time) bool {

@@ -134,6 +134,18 @@ func (g *Gateways) Lost() map[string]netip.Addr {
 	return lost
 }
 
+// Silent returns the gateways that do not answer, including those that never have.
+func (g *Gateways) Silent() (silent []netip.Addr) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for x, r := range g.records {
+		if r.Silent() {
+			silent = append(silent, x.Address)
+		}
+	}
+	return silent
+}
+
 // Steady returns those of the virtual IPs whose gateways answer reliably.
 func (g *Gateways) Steady(ids []string) []string {
 	g.mu.Lock()
