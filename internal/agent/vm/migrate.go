@@ -1,6 +1,7 @@
 package vm
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,6 +44,7 @@ type migration struct {
 	performed           chan struct{}             // closed when libvirt's call has returned
 	resume              bool                      // the guest was running, and not paused by an administrator
 	pausedAt            atomic.Pointer[time.Time] // when the source paused it for the handover
+	foundPaused         *time.Time                // the same, if no event has told; only longestPause uses it
 }
 
 func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, params builtin.VMParams) (outcome event.Result) {
@@ -128,8 +130,14 @@ func (m *migration) connect(ctx context.Context, resource string) (err error) {
 
 // longestPause returns for how long a guest that last ran at a time may stand still.
 func (m *migration) longestPause(ran time.Time) time.Duration {
-	if at := m.pausedAt.Load(); at != nil && ran.Sub(*at) < time.Second { // and not resumed since
-		return m.params.MigrationPause + time.Second
+	limit, at := m.params.MigrationPause+time.Second, cmp.Or(m.pausedAt.Load(), m.foundPaused)
+	if at == nil && time.Since(ran) > limit { // libvirt saves the pause first, and can die before its event arrives
+		if saved, _ := m.savedStates(); saved[m.q.uuid].DomainState == libvirt.DomainPaused {
+			at, m.foundPaused = &ran, &ran
+		}
+	}
+	if at != nil && ran.Sub(*at) < time.Second { // and not resumed since
+		return limit
 	}
 	return longestIdle
 }

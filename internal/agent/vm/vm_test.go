@@ -257,3 +257,17 @@ func TestTunnelKnowsThatLibvirtHasLeft(t *testing.T) {
 		t.Error("it accepts a second connection")
 	}
 }
+
+func TestAPauseWhoseEventWasLost(t *testing.T) {
+	f := newFixture(t)
+	m, stopped := &migration{Agent: f.agent, q: &qemu{uuid: f.uuid}}, time.Now().Add(-5*time.Second)
+	if f.save("running", "there"); m.longestPause(stopped) != longestIdle {
+		t.Error("an idle guest counts as frozen")
+	}
+	if f.save("paused", "there"); m.longestPause(stopped) != time.Second {
+		t.Error("a paused guest counts as idle")
+	}
+	if m.longestPause(stopped.Add(2*time.Second)) != longestIdle {
+		t.Error("a guest that QEMU has resumed counts as frozen")
+	}
+}
