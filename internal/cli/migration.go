@@ -86,7 +86,7 @@ func (m *migrations) outlast(wait func() error) error {
 const resultTime = 3 * time.Second
 
 // results returns the migrations that have succeeded since the command began, by resource. It warns
-// of guests that began one and have left their source without that success.
+// of guests that began one and have neither that success nor a failure that left them running.
 func (m *migrations) results(ctx context.Context) map[string]*client.Migrated {
 	done := map[string]*client.Migrated{}
 	var unconfirmed []string
@@ -95,7 +95,7 @@ func (m *migrations) results(ctx context.Context) map[string]*client.Migrated {
 		for _, p := range m.followed(s) {
 			if old := m.before[p.ID]; p.Migrated != nil && slices.Contains(runsOn(old), p.Migrated.Source) && !slices.Contains(runsOn(old), p.Migrated.Target) {
 				done[p.ID] = p.Migrated
-			} else if m.shown[p.ID] != "" && !slices.Equal(runsOn(p), runsOn(old)) {
+			} else if m.shown[p.ID] != "" && (!slices.Equal(runsOn(p), runsOn(old)) || p.Migration == nil && !m.declined(p, "")) {
 				unconfirmed = append(unconfirmed, p.ID)
 			}
 		}
