@@ -26,9 +26,9 @@ type order struct {
 	since time.Duration
 
 	asked    bool          // the silent members are tried at their addresses
-	up       []string      // the members that were reachable then
 	sought   []string      // those of them that the others have yet to listen for
 	soughtAt time.Duration // since when they do so for the first ones
+	up       []string      // the members that have been reachable meanwhile
 
 	begun    bool                  // nobody gave a sign: the rest is switched off where a device can
 	off      []string              // who is left out
@@ -58,13 +58,11 @@ func (c *Core) askSilent(o *order) bool {
 	}
 	o.asked, o.since, o.soughtAt = true, c.now.Mono, c.now.Mono
 	for _, name := range c.appendPeers(nil) {
-		if c.peer(name).Reachable {
-			o.up = append(o.up, name)
-			continue
-		}
-		c.lookAt(name)
-		if c.large() {
-			o.sought = append(o.sought, name)
+		if !c.peer(name).Reachable {
+			c.lookAt(name)
+			if c.large() {
+				o.sought = append(o.sought, name)
+			}
 		}
 	}
 	return true
@@ -200,6 +198,9 @@ func (c *Core) leftOut(o *order) (done bool, refusal *event.Refusal) {
 	for _, name := range c.appendPeers(nil) {
 		v, _ := c.detector.Peer(c.now.Mono, name)
 		if c.peer(name).Reachable || v.Heard && c.follows(&v.Packet) {
+			if !slices.Contains(o.up, name) {
+				o.up = append(o.up, name)
+			}
 			continue // it will vote, or be let in
 		}
 		if who := c.hearer(name); who != "" {
@@ -223,8 +224,8 @@ func (c *Core) leftOut(o *order) (done bool, refusal *event.Refusal) {
 		case event.SignOurs, event.SignIdle:
 			return true, refuse(cluster.RefusedUnsafe, "%s responds on its port, so it is not off; power it off and try again", name)
 		}
-		if slices.Contains(o.up, name) { // nobody has vouched for it, and it was not tried at its addresses
-			return true, refuse(cluster.RefusedUnsafe, "%s was reachable when this command began, so it may still be running; reconnect it or power it off, and try again", name)
+		if slices.Contains(o.up, name) { // nobody has vouched for it
+			return true, refuse(cluster.RefusedUnsafe, "%s was reachable a moment ago, so it may still be running; reconnect it or power it off, and try again", name)
 		}
 		o.off = append(o.off, name)
 	}
