@@ -14,9 +14,10 @@ import (
 type tiebreaking struct {
 	keeper  *tiebreaker.Keeper
 	monitor tiebreaker.Monitor
-	lostAt  time.Duration // since when the other voter is lost; 0: it is not
-	proof   uint64        // the first disk batch that was handed out after that
-	due     time.Duration // when this node will take the record; 0: it does not plan to
+	store   *tiebreaker.Store // that monitor follows
+	lostAt  time.Duration     // since when the other voter is lost; 0: it is not
+	proof   uint64            // the first disk batch that was handed out after that
+	due     time.Duration     // when this node will take the record; 0: it does not plan to
 }
 
 // holdsTiebreaker tells whether this node has taken the active record for itself.
@@ -41,8 +42,10 @@ func (c *Core) keepTiebreaker() {
 	if memory := t.keeper.Memory(); memory != c.identity.Tiebreaker {
 		c.identity.Tiebreaker, c.disk.identity = memory, true
 	}
-	if v.Store == nil {
+	if t.store != v.Store && !t.store.SameRecord(v.Store) {
 		t.monitor = tiebreaker.Monitor{}
+	}
+	if t.store = v.Store; v.Store == nil {
 		return
 	}
 	if peer := c.partner(); peer != nil && c.peer(peer.Name).Reachable {

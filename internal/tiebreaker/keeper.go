@@ -110,7 +110,7 @@ func (k *Keeper) Step(v *View) *Request {
 
 // follow forgets what belongs to another store or another record (T5).
 func (k *Keeper) follow(v *View) {
-	if k.store != v.Store && !k.store.SameAddress(v.Store) {
+	if k.store != v.Store && !k.store.SameRecord(v.Store) {
 		*k = Keeper{serial: k.serial, memory: k.memory, again: true}
 	}
 	if k.store != v.Store && !reflect.DeepEqual(k.store, v.Store) { // Other credentials may open another record.
