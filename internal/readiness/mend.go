@@ -66,7 +66,7 @@ func (m *Model) unhealthy(v *cluster.Service, nodes ...string) string {
 	}
 	for _, node := range nodes {
 		for _, part := range v.Parts {
-			if f := m.State.Finding(m.State.Member(node), part); f.Withdrawn() {
+			if f := m.State.Finding(m.State.Member(node), part); f.Withdrawn() && !m.Redefined[part] {
 				return fmt.Sprintf("%s fails its health check on %s: %s", part, node, f.Reason)
 			}
 		}

@@ -148,9 +148,8 @@ func (m *Model) where(v *cluster.Service, up map[Place]cluster.Presence) (on, co
 
 // unhealthySpares returns the nodes whose instance of a service fails its checks, if another one passes them.
 func (m *Model) unhealthySpares(v *cluster.Service) []string {
-	all := m.instances(v, m.up)
-	failing := slices.DeleteFunc(slices.Clone(all), func(node string) bool { return m.unhealthy(v, node) == "" })
-	if len(failing) == len(all) {
+	failing := slices.DeleteFunc(slices.Clone(m.present), func(node string) bool { return m.unhealthy(v, node) == "" })
+	if len(failing) == 0 || len(without(m.instances(v, m.up), failing...)) == 0 {
 		return nil
 	}
 	return failing

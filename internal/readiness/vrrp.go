@@ -15,8 +15,13 @@ import (
 // first node with a speaker and an instance of all that its sync group serves. Priorities may choose another.
 func (m *Model) holder(v *cluster.Service, up map[Place]cluster.Presence) []string {
 	fit := m.instances(v, up)
+	_, balanced := m.State.Behind(v.ID)
 	for _, served := range m.needs(v) {
-		fit = without(fit, without(fit, m.instances(served, up)...)...)
+		serving, _ := m.where(served, up)
+		if balanced && len(serving) > 0 { // an unhealthy holder forwards to the others
+			serving = m.instances(served, up)
+		}
+		fit = without(fit, without(fit, serving...)...)
 	}
 	left := slices.Clone(fit)
 	fit = slices.DeleteFunc(fit, func(node string) bool { return m.cutOff(v, node, left) != "" })
@@ -49,8 +54,6 @@ func (m *Model) cutOff(v *cluster.Service, node string, left []string) string {
 		return node + " cannot hold it: " + m.Unable[Place{v.ID, node}]
 	case unplugged(node), slices.ContainsFunc(holders, deafTo):
 		return "clients may not reach " + node
-	case m.unhealthy(v, node) != "":
-		return m.unhealthy(v, node)
 	case slices.Contains(m.Unfit[v.ID], node):
 		return node + " is not eligible to hold it"
 	}
