@@ -168,6 +168,9 @@ func (m *migration) prepareSource() error {
 	if err != nil {
 		return err
 	}
+	if s.migrating {
+		return errors.New("another migration of the guest is under way")
+	}
 	if reason := m.failure(m.g, s); reason != "" {
 		return errors.New(reason)
 	}
