@@ -103,7 +103,7 @@ func (l *life) confirmLostGateways(ctx context.Context) {
 // quorum also reports one that has never answered, because it may have booted cut off from everything.
 func (l *life) silentGateways(quorate bool) (gateways []string) {
 	if !quorate {
-		for _, address := range l.gateways.Silent() {
+		for _, address := range l.gateways.NeverAnswered() {
 			gateways = append(gateways, address.String())
 		}
 	}

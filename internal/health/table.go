@@ -102,7 +102,7 @@ var table = []kind{
 	{code: Blocked, severity: critical, find: findBlocked,
 		meaning: "A stop failed.", action: "[Stop it by hand](../operate/troubleshooting.md#a-service-is-blocked)."},
 	{code: instanceFails, severity: critical, delay: failover, flags: tabled, find: findFailedInstances,
-		meaning: "An instance has failed or is on a lost node, while another one works, none is required, or the resource is unmanaged.", action: diagnose},
+		meaning: "An instance has failed or is on a lost node, while another one works, none is required, or the resource is unmanaged. An outage if the only one has failed on a node in maintenance.", action: diagnose},
 	{code: "unhealthy", severity: critical, flags: quietWarning | unready, find: findUnhealthy,
 		meaning: "A [health check](../concepts/checks.md) fails. A warning without an alert while a start waits for the first pass.", action: "Check the service's log on that node."},
 	{code: "storage", severity: warning, find: findStorageWarnings,

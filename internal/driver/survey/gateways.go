@@ -134,12 +134,12 @@ func (g *Gateways) Lost() map[string]netip.Addr {
 	return lost
 }
 
-// Silent returns the gateways that do not answer, including those that never have.
-func (g *Gateways) Silent() (silent []netip.Addr) {
+// NeverAnswered returns the gateways that have answered none of several probes.
+func (g *Gateways) NeverAnswered() (silent []netip.Addr) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for x, r := range g.records {
-		if r.Silent() {
+		if r.Silent() && !r.Known() {
 			silent = append(silent, x.Address)
 		}
 	}
