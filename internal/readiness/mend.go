@@ -16,6 +16,9 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 	e := Effect{Service: v.ID, Outcome: Waits, Why: f.waits, Mend: f.mend}
 	on, _ := r.m.Serving(v)
 	maintained := MendLeftAlone(r.m.State, v, on)
+	if why := r.m.unhealthy(v, r.survivors...); why != "" && v.Stateless && len(r.lost) > 0 { // it waits for no fencing
+		return Effect{Service: v.ID, Outcome: Stops, Why: why}
+	}
 	if e.Why != "" {
 		if e.Mend == nil && maintained != nil {
 			e.Why, e.Mend = "it is not monitored during maintenance", maintained

@@ -345,14 +345,18 @@ func TestAnInstanceThatNeverPassesItsChecksIsNoSpare(t *testing.T) {
 }
 
 func TestABackupThatFailsItsChecksIsNoSpare(t *testing.T) {
-	for _, devices := range []string{"", power} {
-		f := started(factsOf(t, 2, devices+vrrp))
-		f.Holders = map[string][]string{"web": {"n1"}}
-		f.State = f.State.WithFindings("n2", map[string]cluster.Finding{"nginx": {State: cluster.CheckFailed, Reason: "500"}})
-		s := New(f).WhatIf("node:n1")
-		for _, id := range []string{"web", "pool"} {
-			if e := s.On(id); e == nil || !e.Outcome.Lasting() || !strings.Contains(e.Why, "fails its health check on n2") {
-				t.Errorf("%s, with %q: %+v", id, devices, e)
+	for _, backups := range [][]string{{"n2"}, {"n2", "n3"}} {
+		for _, devices := range []string{"", power} {
+			f := started(factsOf(t, 1+len(backups), devices+vrrp))
+			f.Holders = map[string][]string{"web": {"n1"}}
+			for _, node := range backups {
+				f.State = f.State.WithFindings(node, map[string]cluster.Finding{"nginx": {State: cluster.CheckFailed, Reason: "500"}})
+			}
+			s := New(f).WhatIf("node:n1")
+			for _, id := range []string{"web", "pool"} {
+				if e := s.On(id); e == nil || !e.Outcome.Lasting() || !strings.Contains(e.Why, "fails its health check on n2") {
+					t.Errorf("%s, with %v and %q: %+v", id, backups, devices, e)
+				}
 			}
 		}
 	}
