@@ -118,3 +118,10 @@ func (c *Client) ForceQuorum(ctx context.Context, by string, ask bool) (off []st
 	err = c.do(ctx, "POST", "/v1/request", Request{By: by, ForceQuorum: true, Ask: ask}, into(&a))
 	return a.Off, a.Lost, err
 }
+
+// ForceQuorumWithout is ForceQuorum, but is refused if it would leave out a node that is not in vouched.
+func (c *Client) ForceQuorumWithout(ctx context.Context, by string, vouched []string) (off []string, lost string, err error) {
+	var a Answer
+	err = c.do(ctx, "POST", "/v1/request", Request{By: by, ForceQuorum: true, Vouched: append([]string{}, vouched...)}, into(&a))
+	return a.Off, a.Lost, err
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -67,12 +66,25 @@ off until 'ha status' here shows that only this node may continue alone.`,
 			warnOfOldRecord(cmd, before)
 			return showForce(f, before.Node)
 		}
+		var off []string
+		var lost string
 		if !*yes {
-			if err := confirmOff(cmd, before); err != nil {
-				return err
+			if off, lost, err = connect().ForceQuorum(cmd.Context(), whoami(), true); err != nil {
+				return fmt.Errorf("force quorum: %w", err)
+			}
+			if len(off) > 0 {
+				warnOfOldRecord(cmd, before)
+				if err := confirm(cmd, fmt.Sprintf("No response from %s. If any of them is still running, services will run twice and data may be destroyed.\n"+
+					"Lost with them: %s.\nHave you verified that they are off?", strings.Join(off, ", "), lost)); err != nil {
+					return err
+				}
 			}
 		}
-		off, lost, err := connect().ForceQuorum(cmd.Context(), whoami(), false)
+		if *yes || isOlderDaemon(cmd.Context()) {
+			off, lost, err = connect().ForceQuorum(cmd.Context(), whoami(), false)
+		} else { // another node may have fallen silent during the question
+			off, lost, err = connect().ForceQuorumWithout(cmd.Context(), whoami(), off)
+		}
 		if err != nil {
 			return fmt.Errorf("force quorum: %w", err)
 		}
@@ -141,26 +153,5 @@ func awaitQuorum(ctx context.Context, lineage string) (*client.Status, error) {
 			return nil, ctx.Err()
 		case <-time.After(50 * time.Millisecond):
 		}
-	}
-}
-
-// confirmOff has the administrator vouch for every node that forced quorum would exclude. It checks
-// again after each answer, because another node may have fallen silent during the question.
-func confirmOff(cmd *cobra.Command, s *client.Status) error {
-	var confirmed []string
-	for {
-		off, lost, err := connect().ForceQuorum(cmd.Context(), whoami(), true)
-		if err != nil {
-			return fmt.Errorf("force quorum: %w", err)
-		}
-		if !slices.ContainsFunc(off, func(node string) bool { return !slices.Contains(confirmed, node) }) {
-			return nil
-		}
-		warnOfOldRecord(cmd, s)
-		if err := confirm(cmd, fmt.Sprintf("No response from %s. If any of them is still running, services will run twice and data may be destroyed.\n"+
-			"Lost with them: %s.\nHave you verified that they are off?", strings.Join(off, ", "), lost)); err != nil {
-			return err
-		}
-		confirmed = off
 	}
 }

@@ -25,6 +25,8 @@ type order struct {
 	only  bool // they only ask what it would mean
 	since time.Duration
 
+	vouched []string // the only members that it may leave out; nil: any
+
 	asked    bool          // the silent members are tried at their addresses
 	sought   []string      // those of them that the others have yet to listen for
 	soughtAt time.Duration // since when they do so for the first ones
@@ -47,7 +49,7 @@ func (c *Core) forceQuorum(id uint64, r *event.Request) {
 		c.out.Replies = append(c.out.Replies, event.Reply{ID: id, Err: refusal})
 		return
 	}
-	c.order = &order{id: id, by: r.By, only: r.Ask, since: c.now.Mono}
+	c.order = &order{id: id, by: r.By, only: r.Ask, vouched: r.Vouched, since: c.now.Mono}
 }
 
 // askSilent asks the silent members for a sign of life, and tells whether it has. A satellite
@@ -224,7 +226,7 @@ func (c *Core) leftOut(o *order) (done bool, refusal *event.Refusal) {
 		case event.SignOurs, event.SignIdle:
 			return true, refuse(cluster.RefusedUnsafe, "%s responds on its port, so it is not off; power it off and try again", name)
 		}
-		if slices.Contains(o.up, name) { // nobody has vouched for it
+		if slices.Contains(o.up, name) || o.vouched != nil && !slices.Contains(o.vouched, name) {
 			return true, refuse(cluster.RefusedUnsafe, "%s was reachable a moment ago, so it may still be running; reconnect it or power it off, and try again", name)
 		}
 		o.off = append(o.off, name)

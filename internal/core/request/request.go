@@ -24,6 +24,8 @@ type Request struct {
 	// done: the reply says who is left out, and what may be lost.
 	ForceQuorum bool
 	Ask         bool `json:",omitempty"`
+	// Vouched are the only nodes that ForceQuorum may leave out; nil: any that is silent.
+	Vouched []string `json:",omitzero"`
 	// Refresh probes a resource again ("" all) on a node ("" all).
 	Refresh *cluster.HistoryForget
 	// Transfer hands leadership to a node ("": any caught-up voter).

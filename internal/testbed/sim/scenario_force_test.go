@@ -167,16 +167,36 @@ func TestForceEndsWhenAnExcludedNodeReturns(t *testing.T) {
 	})
 }
 
-// The administrator saw n2 running, and has vouched only for the others.
-func TestANodeFallsSilentWhileQuorumIsForced(t *testing.T) {
+// twoOfFive plays a script with two survivors that lack quorum, of which n has the newest log.
+func twoOfFive(t *testing.T, script func(s *stage, n, other int)) {
 	play(t, noFencing(shape(5)), func(s *stage) {
 		s.crash(3, 4, 5)
 		s.pass(10)
-		n, other := 1, 2
 		if s.host(2).lastIndex() > s.host(1).lastIndex() {
-			n, other = 2, 1
+			script(s, 2, 1)
+		} else {
+			script(s, 1, 2)
 		}
+	})
+}
+
+func TestANodeFallsSilentWhileQuorumIsForced(t *testing.T) {
+	twoOfFive(t, func(s *stage, n, other int) {
 		s.after(100*time.Millisecond, func() { s.isolate(other) })
 		s.refused(s.wish(n, event.Request{ForceQuorum: true}), cluster.RefusedUnsafe, "forcing quorum")
+	})
+}
+
+func TestANodeFallsSilentDuringTheQuestion(t *testing.T) {
+	twoOfFive(t, func(s *stage, n, other int) {
+		force := event.Request{ForceQuorum: true, Vouched: s.wish(n, event.Request{ForceQuorum: true, Ask: true}).Off}
+		s.isolate(other)
+		s.pass(5)
+		s.refused(s.wish(n, force), cluster.RefusedUnsafe, "forcing quorum")
+		s.heal(other)
+		s.pass(5)
+		if r := s.wish(n, force); r.Err != nil {
+			t.Errorf("%v: once it is back: %v", s, r.Err)
+		}
 	})
 }
