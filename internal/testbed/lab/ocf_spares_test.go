@@ -63,7 +63,7 @@ location "site-on-host1" {
 	}
 	onSpare := func(script string) string { return labtest.Shell(t, l, "host2", script) }
 	const noImage = "base image, localhost/shop:1, could not be found"
-	const statusAfterReady = "ready >/dev/null; ha status" // which triggers an inspection
+	const statusAfterReady = "ready >/dev/null || :; ha status" // which triggers an inspection
 
 	shows("plan /root/cluster.hcl", "on host2: "+noImage, "run twice on one disk", "get that node fenced", "paused guest", `"ha:vm"`)
 	shows("apply --yes /root/cluster.hcl && ha wait site started", "exit 0")
@@ -76,6 +76,8 @@ location "site-on-host1" {
 	shows("ready", "libvirt is not available", "exit 3")
 	shows(statusAfterReady, "host2 could not start mail: libvirt is not available")
 	onSpare("systemctl start libvirtd.socket")
+	shows("ready", "Healthy")
+	onSpare("systemctl stop libvirtd.service") // a validation that was under way may have met the new socket
 	shows("ready", "exit 0")
 	if state := onSpare("systemctl is-active libvirtd.service || true; podman ps --all --quiet"); state != "inactive" {
 		t.Errorf("the validation has started something: %s", state)
