@@ -297,7 +297,7 @@ func (w *World) recover() time.Duration {
 	if ok && w.awaitShared() {
 		rested := w.now
 		ok = w.until(recoveryLimit, 100*time.Millisecond, func() bool {
-			if w.changing() {
+			if w.changing() || w.fences() { // a cancelled call can reset a host as late as this
 				rested = w.now
 			}
 			return w.now-rested >= 2*time.Second
@@ -329,6 +329,12 @@ func (w *World) changing() bool {
 func (h *Host) awaitsReport() bool {
 	s := h.daemon.state
 	return s == nil || slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return m.State != cluster.NodeOnline })
+}
+
+// fences reports whether the leader has a fencing under way.
+func (w *World) fences() bool {
+	l := w.leader()
+	return l != nil && l.daemon.state != nil && slices.ContainsFunc(w.hosts, func(h *Host) bool { return l.daemon.state.OpenFencing(h.name) != nil })
 }
 
 // blocksResource reports whether the leader knows of a resource that waits for a cleanup.
