@@ -114,14 +114,17 @@ func (c *Client) Request(ctx context.Context, r Request) (uint64, error) {
 // ForceQuorum makes the answering node the only voter, and tells who is left out and what
 // may be lost with them. With ask it only tells.
 func (c *Client) ForceQuorum(ctx context.Context, by string, ask bool) (off []string, lost string, err error) {
-	var a Answer
-	err = c.do(ctx, "POST", "/v1/request", Request{By: by, ForceQuorum: true, Ask: ask}, into(&a))
-	return a.Off, a.Lost, err
+	return c.forceQuorum(ctx, Request{By: by, Ask: ask})
 }
 
 // ForceQuorumWithout is ForceQuorum, but is refused if it would leave out a node that is not in vouched.
 func (c *Client) ForceQuorumWithout(ctx context.Context, by string, vouched []string) (off []string, lost string, err error) {
+	return c.forceQuorum(ctx, Request{By: by, Vouched: append([]string{}, vouched...)}) // nil would vouch for every node
+}
+
+func (c *Client) forceQuorum(ctx context.Context, r Request) (off []string, lost string, err error) {
 	var a Answer
-	err = c.do(ctx, "POST", "/v1/request", Request{By: by, ForceQuorum: true, Vouched: append([]string{}, vouched...)}, into(&a))
+	r.ForceQuorum = true
+	err = c.do(ctx, "POST", "/v1/request", r, into(&a))
 	return a.Off, a.Lost, err
 }
