@@ -16,8 +16,9 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 	e := Effect{Service: v.ID, Outcome: Waits, Why: f.waits, Mend: f.mend}
 	on, _ := r.m.Serving(v)
 	maintained := MendLeftAlone(r.m.State, v, on)
-	if why := r.m.unhealthy(v, r.survivors...); why != "" && v.Stateless && len(r.lost) > 0 { // it waits for no fencing
-		return Effect{Service: v.ID, Outcome: Stops, Why: why}
+	failing := r.m.unhealthy(v, r.survivors...)
+	if failing != "" && v.Stateless && len(r.lost) > 0 { // it waits for no fencing
+		return Effect{Service: v.ID, Outcome: Stops, Why: failing}
 	}
 	if e.Why != "" {
 		if e.Mend == nil && maintained != nil {
@@ -37,8 +38,8 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 	case len(cut) > 0 && len(cut) == len(r.survivors):
 		e.Outcome, e.Why = Stops, fmt.Sprintf("clients reach %s by link %d, which is then down on every node", part, cut[0].link)
 		return e
-	case reason == nil && r.m.unhealthy(v, r.survivors...) != "":
-		e.Outcome, e.Why = Stops, r.m.unhealthy(v, r.survivors...)
+	case reason == nil && failing != "":
+		e.Outcome, e.Why = Stops, failing
 		return e
 	case reason != nil && reason.Decision == cluster.DecisionStopped:
 		e.Why = part + " is stopped: " + reason.Why
