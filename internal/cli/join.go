@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -10,6 +12,9 @@ import (
 	"linuxha/internal/daemon"
 	"linuxha/internal/ops"
 )
+
+// joinWait limits how long 'ha join' waits for the node to come online.
+const joinWait = 10 * time.Second
 
 func newJoin() *cobra.Command {
 	cmd := &cobra.Command{
@@ -19,7 +24,10 @@ func newJoin() *cobra.Command {
 on a member. It admits one node and identifies the cluster, so there is no fingerprint to confirm.
 
 Without --link, this host uses the same links as that node, each with its own address in that
-network.` + repeatHelp,
+network.
+
+After starting the daemon, the command waits up to ` + joinWait.String() + ` for the node to come online. If it does
+not, the command warns and still succeeds, because the host is a member.` + repeatHelp,
 		Example: `  ha join 10.0.0.1 --token ha1-...
   ha join 10.0.0.1 --token ha1-... --link 10.0.0.2 --link 10.1.0.2`,
 		Args: cobra.ExactArgs(1),
@@ -54,6 +62,9 @@ network.` + repeatHelp,
 		if err != nil {
 			return err
 		}
+		if started {
+			defer awaitOnline(cmd, joined.Node) // after the result, which holds even if the wait is interrupted
+		}
 		if *asJSON {
 			return printJSON(cmd.OutOrStdout(), map[string]any{"cluster": joined.Cluster, "node": joined.Node, "links": joined.Links, "started": started, "changed": true})
 		}
@@ -61,6 +72,20 @@ network.` + repeatHelp,
 		return nil
 	}
 	return cmd
+}
+
+// awaitOnline lets the next command of a script, such as 'ha apply', count on the new node.
+func awaitOnline(cmd *cobra.Command, node string) {
+	err := waitStatus(cmd.Context(), joinWait, func(s *client.Status) bool {
+		v, err := judgeState(s, node, "online", "")
+		return err == nil && v.Answer == answerYes
+	})
+	if _, late := errors.AsType[notDone](err); late {
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s is not online after %s; run 'ha status' on another node\n"+
+			"  if its links are down, allow the cluster's port (%d by default) for UDP and TCP in every node's firewall\n", node, joinWait, daemon.DefaultPort)
+	} else if err != nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: it is unknown whether %s is online: %v\n", node, err)
+	}
 }
 
 func newToken() *cobra.Command {

@@ -51,3 +51,22 @@ func TestJoinWithoutLinks(t *testing.T) {
 	labtest.Output(t, l, "host3", "ip", "address", "add", "10.77.1.3/24", "dev", "link1")
 	first.say(0, "[1/1] the daemon of host3", "link add -y 10.77.1.0/24")
 }
+
+// A node joins over TCP, but comes online only when its heartbeats pass too.
+func TestJoinWaitsForTheNode(t *testing.T) {
+	labtest.NeedPrograms(t, "nft")
+	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1})
+	first, second, third := &host{t, l, "host1"}, &host{t, l, "host2"}, &host{t, l, "host3"}
+	first.run("init", "--name", "web", "--link", "10.77.1.1", "--daemon")
+	join := func() []string { return append(strings.Fields(first.run("token"))[1:], "--daemon") }
+
+	if text := second.screen(0, "host2 has joined", join()...); strings.Contains(text, "warning") {
+		t.Error("a healthy join warns")
+	}
+	second.run("is", "host2", "online")
+
+	labtest.Output(t, l, "host3", "nft", "table inet firewall { chain input { type filter hook input priority 0; udp dport 694 drop; }; }")
+	third.screen(0, "host3 is not online after 10s|(694 by default) for UDP and TCP|host3 has joined", join()...)
+	labtest.Output(t, l, "host3", "nft", "delete table inet firewall")
+	first.run("wait", "host3", "online")
+}
