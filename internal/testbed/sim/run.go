@@ -303,7 +303,7 @@ func (w *World) recover() time.Duration {
 			return w.now-rested >= 2*time.Second
 		})
 		if !ok {
-			w.stuck("agents never come to rest")
+			w.stuck("agents or a fencing never come to rest")
 		}
 		w.truth.Settled(w.now)
 		if w.well() == "" { // else a shutdown that was requested earlier has just taken effect
