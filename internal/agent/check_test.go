@@ -72,7 +72,7 @@ END
 		{"device, a slip", box, "ip=192.0.2.1 plgu=3", []string{`error plgu: stonith:fence_box has no parameter "plgu"; did you mean "plug"?`}},
 		{"no device", cluster.Agent{Class: "stonith", Type: "fence_bxo"}, "", []string{"error : fence agent fence_bxo is not installed"}},
 		{"built in", cluster.Agent{Class: "ha", Type: "process"}, "command=/bin/true", nil},
-		{"built in, exactly", cluster.Agent{Class: "ha", Type: "process"}, "command=/bin/true stop_signal=HUPP", []string{`error stop_signal: parameter stop_signal: "HUPP" is no signal`}},
+		{"built in, exactly", cluster.Agent{Class: "ha", Type: "process"}, "command=/bin/true stop_signal=HUPP", []string{`error stop_signal: parameter stop_signal: "HUPP" is not a signal`}},
 		{"built in, user", cluster.Agent{Class: "ha", Type: "web"}, "content=x user=none-of-this-name", []string{"error user: parameter user: "}},
 		{"built in, missing", cluster.Agent{Class: "ha", Type: "web"}, "", []string{"error : exactly one of the parameters directory and content"}},
 	} {

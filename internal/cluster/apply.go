@@ -306,7 +306,7 @@ func (e *Event) ChangesConfig() bool {
 
 func (a *applier) config(c *ConfigChange) *Rejection {
 	if c.Base != 0 && c.Base != a.s.Revision {
-		return reject(RefusedConflict, "the configuration was changed meanwhile (revision %d, yours was made from %d): look at it again and repeat", a.s.Revision, c.Base)
+		return reject(RefusedConflict, "the configuration was changed meanwhile (revision %d, yours was made from %d): review it and try again", a.s.Revision, c.Base)
 	}
 	if r := a.s.CheckDeadlines(c); r != nil {
 		return r

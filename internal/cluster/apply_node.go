@@ -75,7 +75,7 @@ func (a *applier) admit(c *Admit) *Rejection {
 	}
 	old := a.member(m.Name)
 	if old == nil && token < 0 {
-		return reject(RefusedUnsafe, "%s is no member: it needs a join token", m.Name)
+		return reject(RefusedUnsafe, "%s is not a member: it needs a join token", m.Name)
 	}
 	if old != nil && !old.Replaceable() {
 		return reject(RefusedConflict, "a node called %s is a member and %s: stop it first, or use another name", m.Name, old.State)
@@ -121,11 +121,11 @@ func (a *applier) remove(c *Remove) *Rejection {
 	case !m.Off():
 		return reject(RefusedUnsafe, "%s is %s: only a node that is confirmed off can be removed; stop it, or fence it first", c.Node, m.State)
 	case m.Cut:
-		return reject(RefusedUnsafe, "%s may still run, only its storage or network was cut: power it off and say so: ha fence confirm %s", c.Node, c.Node)
+		return reject(RefusedUnsafe, "%s may still be running because only its storage or network was cut: power it off, then run: ha fence confirm %s", c.Node, c.Node)
 	case m.Detached:
-		return reject(RefusedUnsafe, "services were left running on %s: start ha there and end the maintenance, or power it off and say so: ha fence confirm %s", c.Node, c.Node)
+		return reject(RefusedUnsafe, "services were left running on %s: start ha there and end the maintenance, or power it off, then run: ha fence confirm %s", c.Node, c.Node)
 	case a.s.OpenFencing(c.Node) != nil:
-		return reject(RefusedUnsafe, "%s is being fenced: wait for the end of that", c.Node)
+		return reject(RefusedUnsafe, "%s is being fenced: wait until the fencing has finished", c.Node)
 	case slices.ContainsFunc(a.s.Grants, func(g Grant) bool { return g.HeldBy(c.Node) }):
 		return reject(RefusedUnsafe, "%s still holds resources", c.Node)
 	case m.Voter:

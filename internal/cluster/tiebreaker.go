@@ -35,7 +35,7 @@ func (a *applier) tiebreaker(c *TiebreakerChange) *Rejection {
 		a.s.Tiebreaker = &Tiebreaker{ID: c.ID, Store: c.Store, Since: a.time}
 		e.Text = fmt.Sprintf("the tie-breaker is active (%s %s)", c.Store.Kind(), c.Store.Address())
 		if was != nil {
-			e.Text = "the tie-breaker's record was written anew, because " + c.Reason
+			e.Text = "the tie-breaker's record was rewritten because " + c.Reason
 		}
 	}
 	if c.Fault {

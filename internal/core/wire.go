@@ -220,7 +220,7 @@ func (c *Core) receivedRaft(m *event.Message) (news bool) {
 	}
 	if last, _ := c.raft.Last(); r.GetType() == raftpb.MsgHeartbeat && r.GetTerm() >= c.raft.Term() && r.GetCommit() > last {
 		// The leader has had our word for more than this disk holds.
-		c.exit(event.Exit{Code: 1, Rejoin: true, Reason: fmt.Sprintf("the stored log ends at %d, but this node once had what it has no more (%d is known to %s)", last, r.GetCommit(), m.From.Node)})
+		c.exit(event.Exit{Code: 1, Rejoin: true, Reason: fmt.Sprintf("the stored log ends at %d, but this node has lost later entries (%d is known to %s)", last, r.GetCommit(), m.From.Node)})
 		return true
 	}
 	if t := r.GetType(); t != raftpb.MsgHeartbeat && t != raftpb.MsgHeartbeatResp {

@@ -158,5 +158,5 @@ func signalNamed(text string) (syscall.Signal, error) {
 			return syscall.Signal(base + n), nil
 		}
 	}
-	return 0, fmt.Errorf("%q is no signal", text)
+	return 0, fmt.Errorf("%q is not a signal", text)
 }

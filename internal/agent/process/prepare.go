@@ -20,7 +20,7 @@ func (a *Agent) Prepare(_ context.Context, op event.Operation) (problems []clust
 	program := func(parameter, name string) {
 		if _, err := findProgram(name, c.directory); err != nil {
 			problems = append(problems, cluster.AgentProblem{Parameter: parameter, Text: err.Error(), Remark: true, Lacks: plugin.SourceOf(name),
-				Hint: "install it, unless something that starts before brings it"})
+				Hint: "install it, unless a resource that starts earlier provides it"})
 		}
 	}
 	program("command", c.args[0])
@@ -40,5 +40,5 @@ func CheckDirectory(parameter, path string) []cluster.AgentProblem {
 		return nil
 	}
 	return []cluster.AgentProblem{{Parameter: parameter, Text: fmt.Sprintf("there is no directory %q", path), Remark: true, Lacks: plugin.SourceOf(path),
-		Hint: "create it, unless something that starts before brings it"}}
+		Hint: "create it, unless a resource that starts earlier provides it"}}
 }

@@ -124,7 +124,7 @@ func (a *Agent) newGroup(resource string) spawn.Group {
 	}
 	g, err := a.groups.New(url.PathEscape(resource))
 	if err != nil {
-		a.o.Log.Warn("a service runs without a control group of its own", "resource", resource, "error", err)
+		a.o.Log.Warn("a service runs without its own cgroup", "resource", resource, "error", err)
 	}
 	return g
 }
@@ -140,7 +140,7 @@ func (a *Agent) end(id spawn.ID) error {
 
 func (a *Agent) removeGroup(g spawn.Group) {
 	if err := g.Remove(); err != nil { // it is empty: nothing waits for it
-		a.o.Log.Warn("an empty control group is left", "error", err)
+		a.o.Log.Warn("cannot remove an empty cgroup", "error", err)
 	}
 }
 

@@ -167,7 +167,7 @@ func (s *Store[T]) Repair() (int, error) {
 			continue
 		}
 		if err := s.write(name, record); err != nil {
-			return written, fmt.Errorf("record %s anew: %w", name, err)
+			return written, fmt.Errorf("recreate the record of %s: %w", name, err)
 		}
 		written++
 	}

@@ -37,13 +37,13 @@ func (f *Forced) Say() string {
 	unchecked := slices.DeleteFunc(slices.Clone(f.Off), func(name string) bool { return slices.Contains(f.Switched, name) })
 	var parts []string
 	if len(f.Off) == 0 {
-		parts = append(parts, "nobody is left out")
+		parts = append(parts, "no node is excluded")
 	}
 	if len(f.Switched) > 0 {
 		parts = append(parts, "a fence device switched off "+strings.Join(f.Switched, ", "))
 	}
 	if len(unchecked) > 0 {
-		parts = append(parts, "nobody checked that "+strings.Join(unchecked, ", ")+" is off")
+		parts = append(parts, "not verified to be off: "+strings.Join(unchecked, ", "))
 	}
 	return strings.Join(parts, "; ")
 }

@@ -162,7 +162,7 @@ func (l *Links) noteForeign(from func() netip.AddrPort) {
 // receive reads the links until they are closed.
 func (l *Links) receive() {
 	if err := l.poller.readAll(l.sockets, l.take); !l.closed.Load() {
-		l.options.Log.Error("heartbeats are not received any more", "error", err)
+		l.options.Log.Error("heartbeats are no longer received", "error", err)
 	}
 }
 

@@ -70,7 +70,7 @@ func setTimeout(timeout time.Duration, get func() (int, error), set func(seconds
 		case err == nil, errors.Is(err, unix.ENOTSUP), errors.Is(err, unix.ENOTTY), errors.Is(err, unix.EINVAL) && seconds >= had:
 			return get()
 		case !errors.Is(err, unix.EINVAL):
-			return 0, fmt.Errorf("set its time-out: %w", err)
+			return 0, fmt.Errorf("set its timeout: %w", err)
 		}
 	}
 }
