@@ -26,22 +26,22 @@ func crmAttribute(c *call) error {
 	const none = "-" // stands for no value where there may be one
 	var w attributeWish
 	kind := c.flags.StringP("type", "t", "", "section: crm_config, nodes, status, rsc_defaults, op_defaults, tickets")
-	lifetime := c.flags.StringP("lifetime", "l", "", "of a node's attribute: reboot, forever")
-	promotion := c.flags.StringP("promotion", "p", "", "promotion score of this resource, or of the one whose agent calls")
+	lifetime := c.flags.StringP("lifetime", "l", "", "node attribute lifetime: reboot, forever")
+	promotion := c.flags.StringP("promotion", "p", "", "use the promotion score of this resource (default: the calling agent's)")
 	c.flags.Lookup("promotion").NoOptDefVal = none
-	pattern := c.flags.StringP("pattern", "P", "", "all attributes whose names match")
+	pattern := c.flags.StringP("pattern", "P", "", "select all attributes whose names match this pattern")
 	update := c.flags.StringP("update", "v", "", "set this value")
 	c.flags.BoolP("query", "G", false, "print the value")
 	remove := c.flags.BoolP("delete", "D", false, "remove the attribute")
-	otherwise := c.flags.StringP("default", "d", "", "what to print if there is none")
-	quiet := c.flags.BoolP("quiet", "q", false, "print the value alone")
+	otherwise := c.flags.StringP("default", "d", "", "value to print if the attribute is not set")
+	quiet := c.flags.BoolP("quiet", "q", false, "print only the value")
 	format := c.flags.String("output-as", "text", "text or xml")
-	c.flags.BoolP("wait", "W", false, "has no effect: a change is committed when this returns")
-	c.flags.StringVarP(&w.node, "node", "N", "", "node, by default the one that this runs on")
+	c.flags.BoolP("wait", "W", false, "has no effect: changes are committed before the tool exits")
+	c.flags.StringVarP(&w.node, "node", "N", "", "node name (default: the local node)")
 	c.flags.StringVarP(&w.name, "name", "n", "", "name of the attribute")
-	c.flags.StringVarP(&w.set, "set-name", "s", "", "id of the set that the attribute is in")
-	c.flags.StringVarP(&w.id, "id", "i", "", "id of the attribute")
-	c.flags.BoolVarP(&w.usage, "utilization", "z", false, "a capacity of a node")
+	c.flags.StringVarP(&w.set, "set-name", "s", "", "ID of the attribute set")
+	c.flags.StringVarP(&w.id, "id", "i", "", "ID of the attribute")
+	c.flags.BoolVarP(&w.usage, "utilization", "z", false, "use a node utilization attribute")
 	c.alias("node", "uname", "U")
 	c.alias("node", "node-uname", "")
 	c.alias("name", "attr-name", "")
@@ -68,14 +68,14 @@ func crmAttribute(c *call) error {
 		w.name = "master-" + resource
 	}
 	if len(rest) > 0 {
-		return fail(exitUsage, "%q is no option", rest[0])
+		return fail(exitUsage, "unexpected argument %q", rest[0])
 	}
 	if w.section, err = attributeSection(*kind, *lifetime, c.given("promotion"), w.node != ""); err != nil {
 		return err
 	}
 	if *pattern != "" {
 		if w.name != "" {
-			return fail(exitUsage, "--name and --pattern exclude each other")
+			return fail(exitUsage, "--name and --pattern are mutually exclusive")
 		}
 		if w.pattern, err = regexp.Compile(*pattern); err != nil {
 			return fail(exitUsage, "--pattern: %v", err)
@@ -83,7 +83,7 @@ func crmAttribute(c *call) error {
 	}
 	changes := *remove || c.given("update")
 	if changes && w.name == "" && w.id == "" && w.pattern == nil {
-		return fail(exitUsage, "name the attribute that is to be changed: --name")
+		return fail(exitUsage, "specify the attribute to change with --name")
 	}
 
 	s, err := c.open(false)
@@ -131,7 +131,7 @@ func attributeSection(kind, lifetime string, promotion, node bool) (string, erro
 	case "crm_config", "rsc_defaults", "op_defaults", "tickets":
 		return strings.ToLower(kind), nil
 	}
-	return "", fail(exitUsage, "there is no section %q", kind)
+	return "", fail(exitUsage, "unknown section %q", kind)
 }
 
 // printAttributes prints what was found as the originals do.

@@ -24,24 +24,24 @@ type cibWish struct {
 // cibadmin reads and changes the CIB.
 func cibadmin(c *call) error {
 	var w cibWish
-	query := c.flags.BoolP("query", "Q", false, "print the CIB, or what --scope or --xpath names")
+	query := c.flags.BoolP("query", "Q", false, "print the CIB, or the part selected by --scope or --xpath")
 	create := c.flags.BoolP("create", "C", false, "add an element")
-	modify := c.flags.BoolP("modify", "M", false, "change attributes of an element, and what is in it")
-	replace := c.flags.BoolP("replace", "R", false, "put an element in the place of the one with its id")
+	modify := c.flags.BoolP("modify", "M", false, "change an element's attributes and children")
+	replace := c.flags.BoolP("replace", "R", false, "replace the element that has the same ID")
 	remove := c.flags.BoolP("delete", "D", false, "remove an element")
 	c.flags.BoolVarP(&w.all, "delete-all", "d", false, "remove everything that --xpath selects")
-	patch := c.flags.BoolP("patch", "P", false, "make the changes that crm_diff has printed, all or none")
-	bump := c.flags.BoolP("bump", "B", false, "count the epoch up")
+	patch := c.flags.BoolP("patch", "P", false, "apply a patch from crm_diff atomically")
+	bump := c.flags.BoolP("bump", "B", false, "increment the epoch")
 	empty := c.flags.BoolP("empty", "a", false, "print an empty CIB")
-	text := c.flags.StringP("xml-text", "X", "", "the element")
-	file := c.flags.StringP("xml-file", "x", "", "file with the element")
-	pipe := c.flags.BoolP("xml-pipe", "p", false, "the element comes on standard input")
+	text := c.flags.StringP("xml-text", "X", "", "read the element from this string")
+	file := c.flags.StringP("xml-file", "x", "", "read the element from this file")
+	pipe := c.flags.BoolP("xml-pipe", "p", false, "read the element from standard input")
 	c.flags.StringVarP(&w.scope, "scope", "o", "", "section: configuration, nodes, resources, constraints, crm_config, rsc_defaults, op_defaults, status, ...")
 	c.alias("scope", "obj_type", "")
 	c.flags.StringVarP(&w.path, "xpath", "A", "", "XPath of the elements")
-	nodePath := c.flags.BoolP("node-path", "e", false, "print only where the elements are")
-	noChildren := c.flags.BoolP("no-children", "n", false, "print elements without what is in them")
-	c.flags.BoolVarP(&w.create, "allow-create", "c", false, "--modify adds what is missing")
+	nodePath := c.flags.BoolP("node-path", "e", false, "print only the paths of the elements")
+	noChildren := c.flags.BoolP("no-children", "n", false, "print elements without their children")
+	c.flags.BoolVarP(&w.create, "allow-create", "c", false, "let --modify create missing elements")
 	for _, x := range [][2]string{{"local", "l"}, {"sync-call", "s"}, {"force", "f"}} {
 		c.flags.BoolP(x[0], x[1], false, "has no effect")
 	}
@@ -53,12 +53,12 @@ func cibadmin(c *call) error {
 	case err != nil:
 		return err
 	case len(rest) > 0:
-		return fail(exitUsage, "%q is no option", rest[0])
+		return fail(exitUsage, "unexpected argument %q", rest[0])
 	case *empty:
 		_, err := io.WriteString(c.out, emptyCIB)
 		return err
 	case !*query && !*create && !*modify && !*replace && !*remove && !w.all && !*bump && !*patch:
-		return fail(exitUsage, "say what to do:\n%s", c.flags.FlagUsages())
+		return fail(exitUsage, "specify an action:\n%s", c.flags.FlagUsages())
 	}
 	if w.given, err = c.element(*text, *file, *pipe); err != nil {
 		return err
@@ -140,7 +140,7 @@ func (c *call) element(text, file string, pipe bool) (*pacemaker.Tree, error) {
 	}
 	e, err := pacemaker.ParseTree(text)
 	if err != nil {
-		return nil, fail(exitData, "the element cannot be read: %v", err)
+		return nil, fail(exitData, "cannot read the element: %v", err)
 	}
 	return e, nil
 }
@@ -211,7 +211,7 @@ func (w *cibWish) same(cib *pacemaker.Tree, given *pacemaker.Tree) *pacemaker.Tr
 	return nil
 }
 
-var errNoElement = fail(exitUsage, "the element is missing: --xml-text, --xml-file or --xml-pipe")
+var errNoElement = fail(exitUsage, "specify the element with --xml-text, --xml-file or --xml-pipe")
 
 // add adds the given element to its scope, or to what --xpath selects.
 func (w *cibWish) add(cib *pacemaker.Tree) error {
@@ -221,7 +221,7 @@ func (w *cibWish) add(cib *pacemaker.Tree) error {
 	if id := w.given.Get("id"); id != "" {
 		for e := range cib.All() {
 			if e.Name == w.given.Name && e.Get("id") == id {
-				return fail(exitExists, "Call failed: File exists\n%s %s is there already", e.Name, id)
+				return fail(exitExists, "Call failed: File exists\n%s %s already exists", e.Name, id)
 			}
 		}
 	}
@@ -237,7 +237,7 @@ func (w *cibWish) add(cib *pacemaker.Tree) error {
 		}
 		in = found[0]
 	case in == cib:
-		return fail(exitUsage, "say where it belongs: --scope constraints, for one")
+		return fail(exitUsage, "specify the target section, for example --scope constraints")
 	case in == nil:
 		in = cib.At("configuration", w.scope)
 	}
@@ -337,7 +337,7 @@ func (w *cibWish) remove(cib *pacemaker.Tree) error {
 	}
 	for _, e := range found {
 		if e.Parent == nil {
-			return fail(exitUsage, "the whole CIB is not removed")
+			return fail(exitUsage, "cannot delete the entire CIB")
 		}
 		e.Remove()
 	}

@@ -27,7 +27,7 @@ func cmapctl(c *call) error {
 	for _, x := range [][2]string{{"m", "map"}, {"p", "file"}} {
 		c.flags.StringP(x[1], x[0], "", "has no effect")
 	}
-	get := c.flags.BoolP("get", "g", false, "print the keys that are named")
+	get := c.flags.BoolP("get", "g", false, "print the specified keys")
 	names, err := c.parse()
 	if err != nil {
 		return err
@@ -75,9 +75,9 @@ func cmapctl(c *call) error {
 
 // quorumtool tells of votes as corosync does.
 func quorumtool(c *call) error {
-	list := c.flags.BoolP("list", "l", false, "nodes with their votes only")
+	list := c.flags.BoolP("list", "l", false, "list only the nodes and their votes")
 	for _, x := range [][2]string{{"status", "s"}, {"ids", "i"}, {"parseable", "p"}, {"numeric", "n"}} {
-		c.flags.BoolP(x[0], x[1], false, "has no effect: it is always so")
+		c.flags.BoolP(x[0], x[1], false, "has no effect: always enabled")
 	}
 	if _, err := c.parse(); err != nil {
 		return err
@@ -129,8 +129,8 @@ func quorumtool(c *call) error {
 
 // cfgtool tells of links as corosync does.
 func cfgtool(c *call) error {
-	c.flags.BoolP("status", "s", false, "links of this node; the default")
-	c.flags.BoolP("nodes", "n", false, "the same")
+	c.flags.BoolP("status", "s", false, "show the local node's links (default)")
+	c.flags.BoolP("nodes", "n", false, "same as --status")
 	c.flags.BoolP("brief", "b", false, "has no effect")
 	if _, err := c.parse(); err != nil {
 		return err

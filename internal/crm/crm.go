@@ -81,27 +81,27 @@ type tool struct {
 // tools are what there is, by name. It is made when it is needed: every start of ha would pay for it.
 func tools() map[string]tool {
 	return map[string]tool{
-		"attrd_updater":       {attrdUpdater, "reads and sets attributes of nodes that last until the node's next boot"},
-		"cibadmin":            {cibadmin, "reads and changes the CIB, the form that Pacemaker's configuration and status have"},
-		"corosync-cfgtool":    {cfgtool, "tells of this node's links"},
-		"corosync-cmapctl":    {cmapctl, "prints names, ids and addresses of the nodes"},
-		"corosync-quorumtool": {quorumtool, "tells of votes and quorum; without quorum it ends with 2"},
-		"crm_attribute":       {crmAttribute, "reads and sets attributes of nodes, promotion scores and cluster options"},
-		"crm_diff":            {crmDiff, "prints the patch between two CIBs for `cibadmin --patch`; it ends with 1 if they differ"},
-		"crm_failcount":       {crmFailcount, "tells how often a resource has failed on a node, and forgets it"},
-		"crm_master":          {crmMaster, "is `crm_attribute` for the promotion score of the resource whose agent calls"},
+		"attrd_updater":       {attrdUpdater, "reads and sets transient node attributes, which last until the node reboots"},
+		"cibadmin":            {cibadmin, "reads and changes the CIB, Pacemaker's representation of configuration and status"},
+		"corosync-cfgtool":    {cfgtool, "shows the local node's links"},
+		"corosync-cmapctl":    {cmapctl, "prints node names, IDs and addresses"},
+		"corosync-quorumtool": {quorumtool, "shows votes and quorum, and exits with code 2 without quorum"},
+		"crm_attribute":       {crmAttribute, "reads and sets node attributes, promotion scores and cluster options"},
+		"crm_diff":            {crmDiff, "prints the patch between two CIBs for `cibadmin --patch`, and exits with 1 if they differ"},
+		"crm_failcount":       {crmFailcount, "shows or clears a resource's fail count on a node"},
+		"crm_master":          {crmMaster, "runs `crm_attribute` on the promotion score of the calling agent's resource"},
 		"crm_mon":             {crmMon, "shows nodes, resources, attributes, operations and failures"},
-		"crm_node":            {crmNode, "tells of the cluster's nodes"},
-		"crm_report":          {crmReport, "writes what the other tools print into a directory"},
-		"crm_resource":        {crmResource, "tells of resources, sets their parameters, moves them and forgets their failures"},
-		"crm_simulate":        {crmSimulate, "shows what would be done now, and the scores that decide it"},
-		"crm_standby":         {crmStandby, "is `crm_attribute` for whether a node runs resources"},
-		"crm_ticket":          {crmTicket, "tells of tickets, grants and revokes them"},
-		"crm_verify":          {crmVerify, "tells what is wrong with a CIB"},
-		"crmadmin":            {crmadmin, "tells which node decides, and how nodes are"},
-		"ha_logger":           {haLogger, "writes a line to the system's log"},
-		"pacemakerd":          {pacemakerd, "says which release of Pacemaker the tools are like"},
-		"stonith_admin":       {stonithAdmin, "fences nodes, and tells of fence devices and fencings"},
+		"crm_node":            {crmNode, "shows information about cluster nodes"},
+		"crm_report":          {crmReport, "saves the output of the other tools in a directory"},
+		"crm_resource":        {crmResource, "shows resources, sets their parameters, moves them and clears their failures"},
+		"crm_simulate":        {crmSimulate, "shows the actions that the cluster would take now, and the scores behind them"},
+		"crm_standby":         {crmStandby, "runs `crm_attribute` on a node's standby setting"},
+		"crm_ticket":          {crmTicket, "shows, grants and revokes tickets"},
+		"crm_verify":          {crmVerify, "reports errors in a CIB"},
+		"crmadmin":            {crmadmin, "shows the leader and the state of nodes"},
+		"ha_logger":           {haLogger, "writes a line to the system log"},
+		"pacemakerd":          {pacemakerd, "prints the Pacemaker version that the tools emulate"},
+		"stonith_admin":       {stonithAdmin, "fences nodes, and shows fence devices and fencing history"},
 	}
 }
 
@@ -156,15 +156,15 @@ var errAnswered = errors.New("answered")
 // originals take what follows an option for its value whatever it looks like, and the
 // value of an option that may go without one from the next word: that is in the rest.
 func (c *call) parse() (rest []string, err error) {
-	version := c.flags.BoolP("version", "$", false, "say which release this is like")
-	help := c.flags.BoolP("help", "?", false, "say what options there are")
+	version := c.flags.BoolP("version", "$", false, "print the emulated Pacemaker version")
+	help := c.flags.BoolP("help", "?", false, "list the options")
 	c.flags.CountP("verbose", "V", "has no effect")
 	if err := c.flags.Parse(c.args); err != nil {
 		return nil, fail(exitUsage, "%v; the options are:\n%s", err, c.flags.FlagUsages())
 	}
 	switch {
 	case *help:
-		fmt.Fprintf(c.out, "%s, answered by ha. Options:\n%s", c.name, c.flags.FlagUsages())
+		fmt.Fprintf(c.out, "%s, provided by ha. Options:\n%s", c.name, c.flags.FlagUsages())
 		return nil, errAnswered
 	case *version:
 		fmt.Fprintf(c.out, "Pacemaker %s\nanswered by ha, which stands in for it here\n", release)
@@ -240,7 +240,7 @@ func (c *call) requester() string {
 
 // pacemakerd tells agents that the names of nodes are the cluster's, not the hosts'.
 func pacemakerd(c *call) error {
-	features := c.flags.BoolP("features", "F", false, "say which release this is like")
+	features := c.flags.BoolP("features", "F", false, "print the emulated Pacemaker version")
 	if _, err := c.parse(); err != nil {
 		return err
 	}
@@ -248,13 +248,13 @@ func pacemakerd(c *call) error {
 		fmt.Fprintf(c.out, "Pacemaker %s\n", release)
 		return nil
 	}
-	return fail(exitError, "this host's cluster is run by ha: 'systemctl start ha'")
+	return fail(exitError, "ha manages the cluster on this host; run 'systemctl start ha'")
 }
 
 // haLogger writes a line to the system's log.
 func haLogger(c *call) error {
-	tag := c.flags.StringP("tag", "t", "ha", "name of who writes")
-	c.flags.StringP("debug", "D", "", "kind of message: ha-log, ha-debug")
+	tag := c.flags.StringP("tag", "t", "ha", "tag that identifies the sender")
+	c.flags.StringP("debug", "D", "", "message type: ha-log, ha-debug")
 	words, err := c.parse()
 	if err != nil {
 		return err

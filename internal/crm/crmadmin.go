@@ -11,10 +11,10 @@ import (
 
 // crmadmin tells who leads, and how nodes are.
 func crmadmin(c *call) error {
-	leader := c.flags.BoolP("dc_lookup", "D", false, "the node that decides")
-	nodes := c.flags.BoolP("nodes", "N", false, "all nodes")
-	status := c.flags.StringP("status", "S", "", "how this node is")
-	quiet := c.flags.BoolP("quiet", "q", false, "print names and states alone")
+	leader := c.flags.BoolP("dc_lookup", "D", false, "show the leader")
+	nodes := c.flags.BoolP("nodes", "N", false, "list all nodes")
+	status := c.flags.StringP("status", "S", "", "show the state of this node")
+	quiet := c.flags.BoolP("quiet", "q", false, "print only names and states")
 	c.flags.StringP("timeout", "t", "", "has no effect")
 	if _, err := c.parse(); err != nil {
 		return err
@@ -44,7 +44,7 @@ func crmadmin(c *call) error {
 	case *status != "":
 		m := known.Member(strings.TrimSpace(*status))
 		if m == nil {
-			return fail(exitNone, "there is no node %s", *status)
+			return fail(exitNone, "unknown node %s", *status)
 		}
 		if m.State != cluster.NodeOnline {
 			return fail(exitDisconnected, "%s is %s", m.Name, m.State)
@@ -57,7 +57,7 @@ func crmadmin(c *call) error {
 		}
 		say(state, "Controller on %s in state %s: ok", m.Name, state)
 	default:
-		return fail(exitUsage, "say what you want to know:\n%s", c.flags.FlagUsages())
+		return fail(exitUsage, "specify a query:\n%s", c.flags.FlagUsages())
 	}
 	return nil
 }
@@ -75,7 +75,7 @@ func (c *call) leaderState(leader string) (string, error) {
 	}
 	s, err := c.openLive(false)
 	if err == nil && (s.seen.Leader != leader || !s.seen.Quorate) {
-		err = fail(exitDisconnected, "%s no longer leads", leader)
+		err = fail(exitDisconnected, "%s is no longer the leader", leader)
 	}
 	return "S_TRANSITION_ENGINE", err
 }

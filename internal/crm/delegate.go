@@ -28,7 +28,7 @@ func limitFlag(flag, timeout string) ([]string, error) {
 	}
 	limit, err := settings.ParseSeconds(timeout)
 	if err != nil || limit <= 0 {
-		return nil, fail(exitUsage, "--timeout wants a time such as 60s, not %q", timeout)
+		return nil, fail(exitUsage, "--timeout requires a duration such as 60s, not %q", timeout)
 	}
 	return []string{flag, limit.String()}, nil
 }
@@ -54,7 +54,7 @@ func (c *call) restart(w *resourceWish, timeout string) error {
 	case w.resource == "":
 		return errNoResource
 	case w.node != "":
-		return fail(exitUsage, "--restart does not take --node: a clone is restarted whole")
+		return fail(exitUsage, "--restart does not accept --node: it restarts all instances of a clone")
 	}
 	return c.delegate(exitError, append(append([]string{"resource", "restart"}, limit...), "--", w.resource)...)
 }

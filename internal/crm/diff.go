@@ -12,12 +12,12 @@ var versionAttributes = []string{"admin_epoch", "epoch", "num_updates"}
 
 // crmDiff prints the patch from one CIB to another, or what a patch makes of one.
 func crmDiff(c *call) error {
-	oldFile := c.flags.StringP("original", "o", "", "file with the CIB before")
-	oldText := c.flags.StringP("original-string", "O", "", "the CIB before")
-	newFile := c.flags.StringP("new", "n", "", "file with the CIB after")
-	newText := c.flags.StringP("new-string", "N", "", "the CIB after")
-	patchFile := c.flags.StringP("patch", "p", "", "file with a patch: print the CIB after it")
-	anyVersion := c.flags.BoolP("no-version", "u", false, "make a patch that fits any version of the CIB")
+	oldFile := c.flags.StringP("original", "o", "", "read the original CIB from this file")
+	oldText := c.flags.StringP("original-string", "O", "", "read the original CIB from this string")
+	newFile := c.flags.StringP("new", "n", "", "read the new CIB from this file")
+	newText := c.flags.StringP("new-string", "N", "", "read the new CIB from this string")
+	patchFile := c.flags.StringP("patch", "p", "", "apply the patch in this file and print the resulting CIB")
+	anyVersion := c.flags.BoolP("no-version", "u", false, "create a patch that applies to any CIB version")
 	c.flags.BoolP("cib", "c", false, "has no effect")
 	if _, err := c.parse(); err != nil {
 		return err
@@ -34,14 +34,14 @@ func crmDiff(c *call) error {
 	case err != nil:
 		return err
 	case before == nil || given == nil:
-		return fail(exitUsage, "name what to compare: --original, and --new or --patch")
+		return fail(exitUsage, "specify --original, and either --new or --patch")
 	case *patchFile != "":
 		if err := applyPatch(before, given); err != nil {
 			return err
 		}
 		return before.Write(c.out)
 	case !sameElement(before, given):
-		return fail(exitData, "%s and %s are not two versions of one element", place(before), place(given))
+		return fail(exitData, "%s and %s are not versions of the same element", place(before), place(given))
 	}
 	patch := element("diff", "format", "2")
 	for _, name := range versionAttributes {

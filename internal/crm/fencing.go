@@ -16,14 +16,14 @@ import (
 // stonithAdmin fences nodes, and tells of fence devices and of what was fenced.
 func stonithAdmin(c *call) error {
 	reboot := c.flags.StringP("reboot", "B", "", "reset this node")
-	off := c.flags.StringP("fence", "F", "", "switch this node off")
-	confirm := c.flags.StringP("confirm", "C", "", "this node is off: say so only after you have made sure")
-	history := c.flags.StringP("history", "H", "", "fencings of this node, * for all")
-	last := c.flags.StringP("last", "h", "", "when this node was last fenced")
-	list := c.flags.StringP("list", "l", "", "devices that can fence this node")
-	registered := c.flags.BoolP("list-registered", "L", false, "all devices")
+	off := c.flags.StringP("fence", "F", "", "power off this node")
+	confirm := c.flags.StringP("confirm", "C", "", "confirm that this node is off; verify that first")
+	history := c.flags.StringP("history", "H", "", "show the fencing history of this node (* for all nodes)")
+	last := c.flags.StringP("last", "h", "", "show when this node was last fenced")
+	list := c.flags.StringP("list", "l", "", "list the devices that can fence this node")
+	registered := c.flags.BoolP("list-registered", "L", false, "list all fence devices")
 	format := c.flags.String("output-as", "text", "text or xml")
-	tolerance := c.flags.String("tolerance", "0", "skip it if the same succeeded within this time, and the node is not back")
+	tolerance := c.flags.String("tolerance", "0", "skip if the same action succeeded within this time and the node has not rejoined")
 	c.flags.BoolP("quiet", "q", false, "has no effect")
 	for _, x := range [][2]string{{"timeout", "t"}, {"tag", "T"}, {"delay", "y"}} {
 		c.flags.StringP(x[0], x[1], "", "has no effect")
@@ -64,7 +64,7 @@ func stonithAdmin(c *call) error {
 		fmt.Fprintf(c.out, "%s found\n", plural(count, "fence device"))
 		return nil
 	case *history == "" && *last == "":
-		return fail(exitUsage, "say what to do:\n%s", c.flags.FlagUsages())
+		return fail(exitUsage, "specify an action:\n%s", c.flags.FlagUsages())
 	}
 	s, err := c.openLive(false)
 	if err != nil {

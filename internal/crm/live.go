@@ -96,7 +96,7 @@ func (c *call) commit(s *source) error {
 		}
 	}
 	if !reflect.DeepEqual(read[0].Status, read[1].Status) {
-		return fail(exitUsage, "the status is what the cluster has seen: it is not written to; see crm_resource --cleanup, crm_attribute --lifetime reboot, crm_ticket")
+		return fail(exitUsage, "the status section is read-only because it reports observed state; use crm_resource --cleanup, crm_attribute --lifetime reboot or crm_ticket")
 	}
 	if err := lostInAdoption(read[1]); err != nil {
 		return err
@@ -111,7 +111,7 @@ func (c *call) commit(s *source) error {
 	return err
 }
 
-var errNotInCIB = fail(exitUsage, "alerts and access rights are not part of the CIB here, and nothing was changed; see 'ha config edit' and 'ha access'")
+var errNotInCIB = fail(exitUsage, "ha does not store alerts or ACLs in the CIB; no changes made; use 'ha config edit' or 'ha access'")
 
 // lostInAdoption refuses a changed CIB of which only a part would become the configuration.
 func lostInAdoption(cib *pacemaker.CIB) error {

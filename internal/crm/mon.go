@@ -73,7 +73,7 @@ func (m *monitor) choose(list string, show bool) error {
 		}
 		names := sectionsOf(name)
 		if names == nil {
-			return fail(exitUsage, "there is no section %q; there are all, none, default, summary, fencing, %s", name, strings.Join(sectionsOf("all"), ", "))
+			return fail(exitUsage, "unknown section %q; valid sections: all, none, default, summary, fencing, %s", name, strings.Join(sectionsOf("all"), ", "))
 		}
 		for _, n := range names {
 			m.sections[n] = show
@@ -85,37 +85,37 @@ func (m *monitor) choose(list string, show bool) error {
 // crmMon shows the cluster.
 func crmMon(c *call) error {
 	m := &monitor{sections: map[string]bool{}}
-	c.flags.BoolP("one-shot", "1", false, "show it once; else it is shown again after each --interval")
+	c.flags.BoolP("one-shot", "1", false, "show the status once instead of at every --interval")
 	format := c.flags.String("output-as", "text", "text, xml, html, none")
 	to := c.flags.String("output-to", "-", "file to write to")
-	old := c.flags.BoolP("as-xml", "X", false, "the same as --output-as=xml, with another root element")
-	html := c.flags.StringP("as-html", "h", "", "the same as --output-as=html --output-to=FILE")
-	interval := c.flags.StringP("interval", "i", "5s", "time between two looks")
-	daemon := c.flags.BoolP("daemonize", "d", false, "go on in the background")
-	pidFile := c.flags.StringP("pid-file", "p", "/tmp/ClusterMon.pid", "where its process id is kept")
-	c.flags.BoolVarP(&m.inactive, "inactive", "r", false, "resources that run nowhere, too")
-	c.flags.BoolVarP(&m.byNode, "group-by-node", "n", false, "resources under their nodes")
-	c.flags.BoolVarP(&m.timing, "timing-details", "t", false, "operations with their times")
-	c.flags.BoolVarP(&m.detail, "show-detail", "R", false, "more of nodes and instances")
-	c.flags.StringVar(&m.node, "node", "", "this node only")
-	c.flags.StringVar(&m.resource, "resource", "", "this resource only")
-	include := c.flags.StringArrayP("include", "I", nil, "sections to show, with commas between")
+	old := c.flags.BoolP("as-xml", "X", false, "same as --output-as=xml, with a different root element")
+	html := c.flags.StringP("as-html", "h", "", "same as --output-as=html --output-to=FILE")
+	interval := c.flags.StringP("interval", "i", "5s", "time between refreshes")
+	daemon := c.flags.BoolP("daemonize", "d", false, "run in the background")
+	pidFile := c.flags.StringP("pid-file", "p", "/tmp/ClusterMon.pid", "PID file of the background process")
+	c.flags.BoolVarP(&m.inactive, "inactive", "r", false, "also show inactive resources")
+	c.flags.BoolVarP(&m.byNode, "group-by-node", "n", false, "list resources under their nodes")
+	c.flags.BoolVarP(&m.timing, "timing-details", "t", false, "show operations with their timing")
+	c.flags.BoolVarP(&m.detail, "show-detail", "R", false, "show more detail about nodes and instances")
+	c.flags.StringVar(&m.node, "node", "", "show only this node")
+	c.flags.StringVar(&m.resource, "resource", "", "show only this resource")
+	include := c.flags.StringArrayP("include", "I", nil, "sections to show, comma-separated")
 	exclude := c.flags.StringArrayP("exclude", "U", nil, "sections to hide")
 	sections := map[string]*bool{}
 	for _, x := range []struct{ name, letter, section, text string }{
-		{"show-node-attributes", "A", "attributes", "attributes of nodes"}, {"failcounts", "f", "failcounts", "fail counts"}, {"operations", "o", "operations", "operations"},
-		{"tickets", "c", "tickets", "tickets"}, {"neg-locations", "L", "bans", "constraints that keep resources from nodes"},
+		{"show-node-attributes", "A", "attributes", "show node attributes"}, {"failcounts", "f", "failcounts", "show fail counts"}, {"operations", "o", "operations", "show operations"},
+		{"tickets", "c", "tickets", "show tickets"}, {"neg-locations", "L", "bans", "show constraints that ban resources from nodes"},
 	} {
 		sections[x.section] = c.flags.BoolP(x.name, x.letter, false, x.text)
 	}
 	c.flags.Lookup("neg-locations").NoOptDefVal = "true"
-	fencing := c.flags.StringP("fence-history", "m", "1", "0 none, 1 failed and pending, 2 and 3 all fencings")
+	fencing := c.flags.StringP("fence-history", "m", "1", "fencing events to show: 0 none, 1 failed and pending, 2 or 3 all")
 	c.flags.Lookup("fence-history").NoOptDefVal = "2"
-	hide := c.flags.BoolP("hide-headers", "D", false, "no summary")
-	quiet := c.flags.BoolP("quiet", "Q", false, "no times")
-	c.flags.BoolP("disable-ncurses", "N", false, "has no effect: the screen is never taken over")
+	hide := c.flags.BoolP("hide-headers", "D", false, "hide the summary")
+	quiet := c.flags.BoolP("quiet", "Q", false, "hide timestamps")
+	c.flags.BoolP("disable-ncurses", "N", false, "has no effect: there is no full-screen mode")
 	c.flags.BoolP("brief", "b", false, "has no effect")
-	c.flags.BoolP("pending", "j", false, "has no effect: operations under way are shown")
+	c.flags.BoolP("pending", "j", false, "has no effect: pending operations are always shown")
 	c.flags.BoolP("web-cgi", "w", false, "has no effect")
 	if _, err := c.parse(); err != nil {
 		return err

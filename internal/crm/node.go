@@ -10,20 +10,20 @@ import (
 
 // crmNode tells of the cluster's nodes.
 func crmNode(c *call) error {
-	name := c.flags.BoolP("name", "n", false, "name of this node")
-	id := c.flags.BoolP("cluster-id", "i", false, "id of this node")
-	list := c.flags.BoolP("list", "l", false, "all nodes: id, name, state")
-	partition := c.flags.BoolP("partition", "p", false, "names of the nodes that are members now")
-	quorum := c.flags.BoolP("quorum", "q", false, "1 if this node has quorum, 0 if not")
-	byID := c.flags.StringP("name-for-id", "N", "", "name of the node with this id")
-	remove := c.flags.StringP("remove", "R", "", "not done here: 'ha node remove'")
+	name := c.flags.BoolP("name", "n", false, "print the local node's name")
+	id := c.flags.BoolP("cluster-id", "i", false, "print the local node's ID")
+	list := c.flags.BoolP("list", "l", false, "list the ID, name and state of every node")
+	partition := c.flags.BoolP("partition", "p", false, "print the names of the current members")
+	quorum := c.flags.BoolP("quorum", "q", false, "print 1 if the local node has quorum, otherwise 0")
+	byID := c.flags.StringP("name-for-id", "N", "", "print the name of the node with this ID")
+	remove := c.flags.StringP("remove", "R", "", "not supported: use 'ha node remove'")
 	c.flags.BoolP("force", "f", false, "has no effect")
 	c.flags.BoolP("quiet", "Q", false, "has no effect")
 	if _, err := c.parse(); err != nil {
 		return err
 	}
 	if *remove != "" {
-		return fail(exitUsage, "a node is removed by: ha node remove %s", *remove)
+		return fail(exitUsage, "--remove is not supported; run 'ha node remove %s'", *remove)
 	}
 	s, err := c.openLive(false)
 	if err != nil {
@@ -54,13 +54,13 @@ func crmNode(c *call) error {
 	case *byID != "":
 		i := slices.IndexFunc(known.Members, func(m cluster.Member) bool { return known.NodeID(m.Name) == *byID })
 		if i < 0 {
-			return fail(exitNone, "there is no node with the id %s", *byID)
+			return fail(exitNone, "unknown node ID %s", *byID)
 		}
 		fmt.Fprintln(c.out, known.Members[i].Name)
 	case *name:
 		fmt.Fprintln(c.out, s.seen.Node)
 	default:
-		return fail(exitUsage, "say what you want to know:\n%s", c.flags.FlagUsages())
+		return fail(exitUsage, "specify a query:\n%s", c.flags.FlagUsages())
 	}
 	return nil
 }

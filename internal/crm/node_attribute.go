@@ -99,7 +99,7 @@ func (c *call) pairs(s *source, w *attributeWish) (found []*pacemaker.Tree, plac
 			in = cib.At("status").Identified("node_state", node).Identified("transient_attributes", node)
 		}
 	case w.section == "tickets":
-		return nil, nil, fail(exitNone, "attributes of tickets: use crm_ticket")
+		return nil, nil, fail(exitNone, "use crm_ticket for ticket attributes")
 	case w.section == "crm_config":
 		sets, id = "cluster_property_set", "cib-bootstrap-options"
 		fallthrough
@@ -132,7 +132,7 @@ func (w *attributeWish) one(found []*pacemaker.Tree) error {
 	if len(found) < 2 || w.pattern != nil {
 		return nil
 	}
-	text := fmt.Sprintf("%s is there %d times; choose one by --id:", w.name, len(found))
+	text := fmt.Sprintf("%s has %d matches; select one with --id:", w.name, len(found))
 	for _, e := range found {
 		text += fmt.Sprintf("\n  --id %s: %s, in the set %s", e.Get("id"), e.Get("value"), e.Parent.Get("id"))
 	}

@@ -15,7 +15,7 @@ func applyPatch(cib, patch *pacemaker.Tree) error {
 		return errNoElement
 	}
 	if patch.Name != "diff" || patch.Get("format") != "2" {
-		return fail(exitData, `a patch begins with <diff format="2">, as crm_diff prints it`)
+		return fail(exitData, `a patch must begin with <diff format="2">, as crm_diff prints it`)
 	}
 	if err := checkPatchVersion(cib, patch); err != nil {
 		return err
@@ -38,7 +38,7 @@ func applyPatch(cib, patch *pacemaker.Tree) error {
 		case len(found) == 0 && operation == "delete":
 			continue
 		case len(found) == 0:
-			return fail(exitNone, "the patch does not fit: there is no %s", path)
+			return fail(exitNone, "cannot apply the patch: %s does not exist", path)
 		}
 		at, result := found[0], change.Child("change-result")
 		position, err := strconv.Atoi(change.Get("position"))
@@ -78,7 +78,7 @@ func checkPatchVersion(cib, patch *pacemaker.Tree) error {
 	}
 	for _, name := range []string{"admin_epoch", "epoch"} {
 		if was, is := version.Child("source").Get(name), cib.Get(name); was != "" && was != is {
-			return fail(exitOld, "Call failed: Update was older than existing configuration\nthe patch is for %s %s, the CIB has %s: make it anew", name, was, is)
+			return fail(exitOld, "Call failed: Update was older than existing configuration\nthe patch is for %s %s, the CIB has %s: regenerate the patch", name, was, is)
 		}
 	}
 	return nil

@@ -12,15 +12,15 @@ import (
 // state of nodes and resources, votes and links, each as the tool for it prints it, and
 // without passwords.
 func crmReport(c *call) error {
-	to := c.flags.String("dest", "crm_report", "directory to make")
-	c.flags.Bool("sos-mode", false, "has no effect: it never asks other hosts")
+	to := c.flags.String("dest", "crm_report", "directory to create")
+	c.flags.Bool("sos-mode", false, "has no effect: other hosts are never contacted")
 	for _, x := range [][2]string{{"single-node", "S"}, {"as-directory", "d"}} {
-		c.flags.BoolP(x[0], x[1], false, "has no effect: it is always so")
+		c.flags.BoolP(x[0], x[1], false, "has no effect: always enabled")
 	}
 	for _, x := range [][2]string{{"from", "f"}, {"to", "t"}, {"nodes", "n"}, {"cluster", ""}} {
-		c.flags.StringP(x[0], x[1], "", "has no effect: the state is that of now")
+		c.flags.StringP(x[0], x[1], "", "has no effect: the report covers the current state")
 	}
-	secret := c.flags.StringArrayP("sanitize", "p", nil, "names of values that are left out, beside passw.*")
+	secret := c.flags.StringArrayP("sanitize", "p", nil, "names of values to redact, in addition to passw.*")
 	if _, err := c.parse(); err != nil {
 		return err
 	}

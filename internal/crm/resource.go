@@ -26,55 +26,55 @@ var errNoResource = fail(exitUsage, "Must supply a resource id with -r")
 // crmResource tells of resources, and changes them.
 func crmResource(c *call) error {
 	var w resourceWish
-	c.flags.BoolP("list", "L", false, "all resources with their state; the default")
-	raw := c.flags.BoolP("list-raw", "l", false, "ids of all primitive instances")
-	some := c.flags.BoolP("list-operations", "O", false, "operations of active resources")
-	all := c.flags.BoolP("list-all-operations", "o", false, "all operations")
-	locate := c.flags.BoolP("locate", "W", false, "where a resource runs")
-	text := c.flags.BoolP("query-xml", "q", false, "the resource in the CIB")
-	c.flags.BoolP("query-xml-raw", "w", false, "the same")
-	get := c.flags.StringP("get-parameter", "g", "", "value of a parameter")
+	c.flags.BoolP("list", "L", false, "list all resources and their state (default)")
+	raw := c.flags.BoolP("list-raw", "l", false, "list the IDs of all primitive instances")
+	some := c.flags.BoolP("list-operations", "O", false, "list the operations of active resources")
+	all := c.flags.BoolP("list-all-operations", "o", false, "list all operations")
+	locate := c.flags.BoolP("locate", "W", false, "show where the resource runs")
+	text := c.flags.BoolP("query-xml", "q", false, "print the resource's CIB definition")
+	c.flags.BoolP("query-xml-raw", "w", false, "same as --query-xml")
+	get := c.flags.StringP("get-parameter", "g", "", "print the value of a parameter")
 	set := c.flags.StringP("set-parameter", "p", "", "set a parameter to --parameter-value")
 	remove := c.flags.StringP("delete-parameter", "d", "", "remove a parameter")
-	value := c.flags.StringP("parameter-value", "v", "", "the value")
-	meta := c.flags.BoolP("meta", "m", false, "a meta-attribute instead of a parameter")
-	usage := c.flags.BoolP("utilization", "z", false, "a capacity that the resource needs")
-	move := c.flags.BoolP("move", "M", false, "make a constraint that moves the resource")
-	ban := c.flags.BoolP("ban", "B", false, "make a constraint that keeps the resource away from a node")
-	clear := c.flags.BoolP("clear", "U", false, "remove these constraints")
-	cleanup := c.flags.BoolP("cleanup", "C", false, "forget failures")
-	refresh := c.flags.BoolP("refresh", "R", false, "forget all history, and look anew")
-	wait := c.flags.Bool("wait", false, "wait until the cluster has nothing left to do, as 'ha wait' does")
+	value := c.flags.StringP("parameter-value", "v", "", "value for --set-parameter")
+	meta := c.flags.BoolP("meta", "m", false, "use a meta-attribute instead of a parameter")
+	usage := c.flags.BoolP("utilization", "z", false, "use a utilization attribute instead of a parameter")
+	move := c.flags.BoolP("move", "M", false, "create a constraint that moves the resource")
+	ban := c.flags.BoolP("ban", "B", false, "create a constraint that bans the resource from a node")
+	clear := c.flags.BoolP("clear", "U", false, "remove the constraints created by --move and --ban")
+	cleanup := c.flags.BoolP("cleanup", "C", false, "clear failures")
+	refresh := c.flags.BoolP("refresh", "R", false, "clear all history and probe again")
+	wait := c.flags.Bool("wait", false, "wait until no actions are pending, as 'ha wait' does")
 	restart := c.flags.Bool("restart", false, "restart the resource, as 'ha resource restart' does")
 	why := c.flags.BoolP("why", "Y", false, "explain where the resource runs, as 'ha explain' does")
-	timeout := c.flags.StringP("timeout", "T", "", "how long --wait and --restart may take")
+	timeout := c.flags.StringP("timeout", "T", "", "timeout for --wait and --restart")
 	format := c.flags.String("output-as", "text", "text, or xml with --list")
 	c.flags.StringVarP(&w.resource, "resource", "r", "", "resource")
 	c.flags.StringVarP(&w.node, "node", "N", "", "node")
-	c.flags.StringVarP(&w.lifetime, "lifetime", "u", "", "how long the constraint counts: PT5M")
-	c.flags.BoolVar(&w.promoted, "promoted", false, "it is about the promoted role")
+	c.flags.StringVarP(&w.lifetime, "lifetime", "u", "", "lifetime of the constraint, such as PT5M")
+	c.flags.BoolVar(&w.promoted, "promoted", false, "apply to the promoted role")
 	c.alias("promoted", "master", "")
 	c.flags.BoolVarP(&w.quiet, "quiet", "Q", false, "print only values")
-	c.flags.BoolVarP(&w.force, "force", "f", false, "move the resource away from where it is, too")
+	c.flags.BoolVarP(&w.force, "force", "f", false, "also move the resource away from its current node")
 	for _, name := range []string{"operation", "interval"} {
-		c.flags.String(name, "", "has no effect: all operations are meant")
+		c.flags.String(name, "", "has no effect: all operations are included")
 	}
 	rest, err := c.parse()
 	if err != nil {
 		return err
 	}
 	if len(rest) > 0 {
-		return fail(exitUsage, "%q is no option", rest[0])
+		return fail(exitUsage, "unexpected argument %q", rest[0])
 	}
 	commands := slices.DeleteFunc([]string{"list-raw", "list-operations", "list-all-operations", "locate", "query-xml", "get-parameter", "set-parameter",
 		"delete-parameter", "move", "ban", "clear", "cleanup", "refresh", "wait", "restart", "why"}, func(name string) bool { return !c.given(name) })
 	switch {
 	case len(commands) > 1 && (*wait || *restart || *why):
-		return fail(exitUsage, "--%s and --%s exclude each other", commands[0], commands[1])
+		return fail(exitUsage, "--%s and --%s are mutually exclusive", commands[0], commands[1])
 	case *format != "text" && (*format != "xml" || len(commands) > 0):
 		return fail(exitUsage, "--output-as takes text, and xml with --list")
 	case (*wait || *restart || *why) && c.getenv("CIB_file") != "":
-		return fail(exitUsage, "--wait, --restart and --why need the running cluster, and CIB_file is set")
+		return fail(exitUsage, "--wait, --restart and --why require a running cluster; unset CIB_file")
 	case *cleanup || *refresh:
 		return c.forget(&w, *cleanup)
 	case *wait:
@@ -389,7 +389,7 @@ func (c *call) constrain(s *source, w *resourceWish, m *monitor, r *surveyed, mo
 	node := w.node
 	if node == "" || move {
 		if len(on) != 1 {
-			return fail(exitUsage, "%s is active on %d nodes: name the node that is meant (--node)", r.Name, len(on))
+			return fail(exitUsage, "%s is active on %d nodes; specify one with --node", r.Name, len(on))
 		}
 		node = on[0]
 	}
@@ -397,7 +397,7 @@ func (c *call) constrain(s *source, w *resourceWish, m *monitor, r *surveyed, mo
 		return nil
 	}
 	if !w.quiet {
-		fmt.Fprintf(c.err, "WARNING: the constraint %s keeps %s away from %s until it is removed (--clear), also if no other node is left\n", banned(node), r.Name, node)
+		fmt.Fprintf(c.err, "WARNING: the constraint %s bans %s from %s until it is removed (--clear), even if no other node is available\n", banned(node), r.Name, node)
 	}
 	drop(func(x string) bool { return x == banned(node) || !move && x == prefer })
 	return add(banned(node), node, "-INFINITY")

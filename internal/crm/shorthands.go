@@ -37,23 +37,23 @@ func crmStandby(c *call) error {
 
 // crmFailcount tells how often a resource has failed on a node, or forgets it.
 func crmFailcount(c *call) error {
-	query := c.flags.BoolP("query", "G", false, "print the number; the default")
+	query := c.flags.BoolP("query", "G", false, "print the fail count (default)")
 	c.alias("query", "get-value", "")
-	remove := c.flags.BoolP("delete", "D", false, "forget the failures")
+	remove := c.flags.BoolP("delete", "D", false, "clear the failures")
 	c.alias("delete", "delete-attr", "")
-	resource := c.flags.StringP("resource", "r", c.getenv("OCF_RESOURCE_INSTANCE"), "resource")
-	node := c.flags.StringP("node", "N", "", "node, by default the one that this runs on")
+	resource := c.flags.StringP("resource", "r", c.getenv("OCF_RESOURCE_INSTANCE"), "resource (default: $OCF_RESOURCE_INSTANCE)")
+	node := c.flags.StringP("node", "N", "", "node name (default: the local node)")
 	c.alias("node", "uname", "U")
-	quiet := c.flags.BoolP("quiet", "q", false, "print the number alone")
+	quiet := c.flags.BoolP("quiet", "q", false, "print only the fail count")
 	c.alias("quiet", "Quiet", "Q")
 	for _, x := range [][2]string{{"operation", "n"}, {"interval", "I"}} {
-		c.flags.StringP(x[0], x[1], "", "has no effect: all operations are meant")
+		c.flags.StringP(x[0], x[1], "", "has no effect: all operations are included")
 	}
 	if _, err := c.parse(); err != nil {
 		return err
 	}
 	if *resource == "" {
-		return fail(exitUsage, "name the resource: --resource")
+		return fail(exitUsage, "specify the resource with --resource")
 	}
 	s, err := c.open(true)
 	if err != nil {
@@ -91,10 +91,10 @@ func crmFailcount(c *call) error {
 
 // crmVerify tells what is wrong with a CIB.
 func crmVerify(c *call) error {
-	file := c.flags.StringP("xml-file", "x", "", "file with the CIB")
-	text := c.flags.StringP("xml-text", "X", "", "the CIB")
-	pipe := c.flags.BoolP("xml-pipe", "p", false, "the CIB comes on standard input")
-	c.flags.BoolP("live-check", "L", false, "that of the cluster, or of CIB_file")
+	file := c.flags.StringP("xml-file", "x", "", "read the CIB from this file")
+	text := c.flags.StringP("xml-text", "X", "", "read the CIB from this string")
+	pipe := c.flags.BoolP("xml-pipe", "p", false, "read the CIB from standard input")
+	c.flags.BoolP("live-check", "L", false, "use the cluster's CIB, or CIB_file if set")
 	if _, err := c.parse(); err != nil {
 		return err
 	}

@@ -10,11 +10,11 @@ import (
 
 // crmSimulate shows what the scheduler would do, with the scores that it goes by.
 func crmSimulate(c *call) error {
-	file := c.flags.StringP("xml-file", "x", "", "file with the CIB")
-	c.flags.BoolP("live-check", "L", false, "that of the cluster, or of CIB_file; the default")
+	file := c.flags.StringP("xml-file", "x", "", "read the CIB from this file")
+	c.flags.BoolP("live-check", "L", false, "use the cluster's CIB, or CIB_file if set (default)")
 	scores := c.flags.BoolP("show-scores", "s", false, "print scores")
-	simulate := c.flags.BoolP("simulate", "S", false, "print what would be done")
-	run := c.flags.BoolP("run", "R", false, "the same")
+	simulate := c.flags.BoolP("simulate", "S", false, "print the planned actions")
+	run := c.flags.BoolP("run", "R", false, "same as --simulate")
 	if _, err := c.parse(); err != nil {
 		return err
 	}

@@ -42,7 +42,7 @@ func (c *call) openLive(history bool) (*source, error) {
 func openFile(name string) (*source, error) {
 	f, err := os.Open(name)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fail(exitNone, "there is no file %s (CIB_file)", name)
+		return nil, fail(exitNone, "file %s does not exist (CIB_file)", name)
 	}
 	if err != nil {
 		return nil, fail(exitNoInput, "CIB_file: %v", err)
@@ -57,7 +57,7 @@ func openFile(name string) (*source, error) {
 		return nil, fail(exitData, "%s: %v", name, err)
 	}
 	if tree.Name != "cib" {
-		return nil, fail(exitData, "%s is no CIB: it begins with <%s>", name, tree.Name)
+		return nil, fail(exitData, "%s is not a CIB: its root element is <%s>", name, tree.Name)
 	}
 	return &source{file: name, cib: tree, text: text}, nil
 }

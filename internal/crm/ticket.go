@@ -14,19 +14,19 @@ import (
 // crmTicket tells of tickets, and grants and revokes them.
 func crmTicket(c *call) error {
 	id := c.flags.StringP("ticket", "t", "", "ticket")
-	c.flags.BoolP("info", "l", false, "tickets with their state; the default")
-	c.flags.BoolP("details", "L", false, "the same")
-	raw := c.flags.BoolP("raw", "w", false, "ids of tickets")
-	text := c.flags.BoolP("query-xml", "q", false, "the state of a ticket as XML")
-	get := c.flags.StringP("get-attr", "G", "", "one attribute of that state")
-	grant := c.flags.BoolP("grant", "g", false, "grant it")
-	revoke := c.flags.BoolP("revoke", "r", false, "revoke it")
-	standby := c.flags.BoolP("standby", "s", false, "stop what depends on it, and keep it")
-	activate := c.flags.BoolP("activate", "a", false, "end that")
+	c.flags.BoolP("info", "l", false, "list tickets and their state (default)")
+	c.flags.BoolP("details", "L", false, "same as --info")
+	raw := c.flags.BoolP("raw", "w", false, "list ticket IDs")
+	text := c.flags.BoolP("query-xml", "q", false, "print the ticket's state as XML")
+	get := c.flags.StringP("get-attr", "G", "", "print one attribute of the ticket's state")
+	grant := c.flags.BoolP("grant", "g", false, "grant the ticket")
+	revoke := c.flags.BoolP("revoke", "r", false, "revoke the ticket")
+	standby := c.flags.BoolP("standby", "s", false, "stop dependent resources but keep the ticket")
+	activate := c.flags.BoolP("activate", "a", false, "take the ticket out of standby")
 	c.flags.Bool("quiet", false, "has no effect")
-	force := c.flags.BoolP("force", "f", false, "grant a ticket that the cluster has never heard of, too")
-	otherwise := c.flags.StringP("default", "d", "", "what to print if there is no such attribute")
-	names := c.flags.StringArrayP("set-attr", "S", nil, "set an attribute; a ticket has up to 64, of 1024 bytes each")
+	force := c.flags.BoolP("force", "f", false, "allow granting a ticket that is unknown to the cluster")
+	otherwise := c.flags.StringP("default", "d", "", "value to print if the attribute is not set")
+	names := c.flags.StringArrayP("set-attr", "S", nil, "set an attribute (up to 64 per ticket, 1024 bytes each)")
 	values := c.flags.StringArrayP("attr-value", "v", nil, "value for each --set-attr")
 	removed := c.flags.StringArrayP("delete-attr", "D", nil, "remove an attribute")
 	if _, err := c.parse(); err != nil {
@@ -56,7 +56,7 @@ func crmTicket(c *call) error {
 	change := switched || len(commands) > 0
 	switch {
 	case *id != "" && at < 0 && *grant && !*force: // booth tries that out when it starts
-		return fail(exitNotAllowed, "nothing depends on a ticket %s; --force grants it all the same", *id)
+		return fail(exitNotAllowed, "no resource depends on ticket %s; use --force to grant it anyway", *id)
 	case *id == "", at < 0 && change:
 	case at < 0:
 		return fail(exitNone, "Could not query ticket XML: No such device or address")
@@ -64,12 +64,12 @@ func crmTicket(c *call) error {
 		all = all[at : at+1]
 	}
 	if (change || *text || *get != "") && *id == "" {
-		return fail(exitUsage, "name the ticket: --ticket")
+		return fail(exitUsage, "specify the ticket with --ticket")
 	}
 	switch {
 	case change:
 		if s.file != "" {
-			return fail(exitUsage, "tickets of a file are not changed: unset CIB_file")
+			return fail(exitUsage, "cannot change tickets in a file; unset CIB_file")
 		}
 		known := cluster.Ticket{ID: *id}
 		for _, t := range s.seen.State.Tickets {

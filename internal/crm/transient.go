@@ -26,7 +26,7 @@ func (c *call) setTransient(s *source, w *attributeWish, x transientChange) erro
 		return err
 	}
 	if w.usage {
-		return fail(exitUsage, "capacities of a node are permanent here: --lifetime forever")
+		return fail(exitUsage, "node utilization attributes are always permanent; use --lifetime forever")
 	}
 	m := s.seen.State.Member(node)
 	names := []string{w.name}

@@ -14,29 +14,29 @@ func attrdUpdater(c *call) error {
 	name := c.flags.StringP("name", "n", "", "name of the attribute")
 	update := c.flags.StringP("update", "U", "", "set this value")
 	both := c.flags.StringP("update-both", "B", "", "set this value, after --delay")
-	delay := c.flags.StringP("delay", "d", "", "how long to wait for newer values before this one counts")
-	onlyDelay := c.flags.BoolP("update-delay", "Y", false, "has no effect: --delay counts for one value")
+	delay := c.flags.StringP("delay", "d", "", "time to wait for newer values before this one takes effect")
+	onlyDelay := c.flags.BoolP("update-delay", "Y", false, "has no effect: --delay applies to a single value")
 	query := c.flags.BoolP("query", "Q", false, "print the value")
 	remove := c.flags.BoolP("delete", "D", false, "remove the attribute")
-	refresh := c.flags.BoolP("refresh", "R", false, "has no effect: every value is with all nodes")
-	node := c.flags.StringP("node", "N", "", "node, by default the one that this runs on")
-	all := c.flags.BoolP("all", "A", false, "values of all nodes")
-	private := c.flags.BoolP("private", "p", false, "the cluster decides nothing by it")
-	pattern := c.flags.StringP("pattern", "P", "", "all attributes whose names match")
+	refresh := c.flags.BoolP("refresh", "R", false, "has no effect: every value is replicated to all nodes")
+	node := c.flags.StringP("node", "N", "", "node name (default: the local node)")
+	all := c.flags.BoolP("all", "A", false, "show the values of all nodes")
+	private := c.flags.BoolP("private", "p", false, "exclude the attribute from cluster decisions")
+	pattern := c.flags.StringP("pattern", "P", "", "select all attributes whose names match this pattern")
 	format := c.flags.String("output-as", "text", "text or xml")
 	c.flags.BoolP("quiet", "q", false, "has no effect")
-	c.flags.StringP("lifetime", "l", "", "has no effect: until the node boots")
-	c.flags.StringP("set", "s", "", "has no effect: there is one set")
+	c.flags.StringP("lifetime", "l", "", "has no effect: attributes last until the node reboots")
+	c.flags.StringP("set", "s", "", "has no effect: there is only one set")
 	c.flags.StringP("section", "S", "", "has no effect")
-	usage := c.flags.BoolP("utilization", "z", false, "is refused for changes: capacities of a node are permanent")
-	c.flags.BoolP("wait", "W", false, "has no effect: a change is committed when this returns")
+	usage := c.flags.BoolP("utilization", "z", false, "rejected for changes: node utilization attributes are permanent")
+	c.flags.BoolP("wait", "W", false, "has no effect: changes are committed before the tool exits")
 	c.alias("update", "attr-value", "v")
 	rest, err := c.parse()
 	switch {
 	case err != nil:
 		return err
 	case len(rest) > 0:
-		return fail(exitUsage, "%q is no option", rest[0])
+		return fail(exitUsage, "unexpected argument %q", rest[0])
 	case *refresh || *onlyDelay:
 		return nil
 	case *name == "" && *pattern == "":
@@ -59,7 +59,7 @@ func attrdUpdater(c *call) error {
 	switch {
 	case *remove:
 	case !c.given("update") && !c.given("update-both"):
-		return fail(exitUsage, "say what to do: --query, --update, --delete")
+		return fail(exitUsage, "specify an action: --query, --update or --delete")
 	case *delay != "":
 		if x.delay, err = settings.ParseSeconds(*delay); err != nil {
 			return fail(exitUsage, "--delay: %v", err)
