@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/settings"
 )
 
@@ -134,8 +135,19 @@ func (a *adopter) config(name string) *cluster.Config {
 	} else if len(c.FenceDevices()) == 0 && c.Watchdog == nil {
 		a.remark(Differs, "cluster "+name, "fencing is on and there is no fence device: Pacemaker would start nothing; here services run, and those of a "+
 			"lost node wait for 'ha fence confirm'; for automatic failover add a fence device, or watchdogs (two nodes also need a tie-breaker)")
+	} else if len(c.Nodes) == 2 && c.Tiebreaker == nil && lacksPowerFencing(c) {
+		a.remark(Differs, "cluster "+name, "no fence device cuts power, and storage or network fencing cannot decide between two nodes; "+
+			"for automatic failover add a power fence device, or watchdogs and a tie-breaker (a shared disk, S3 or a witness server)")
 	}
 	return c
+}
+
+// lacksPowerFencing reports whether there are fence devices, and none can power a running host off.
+func lacksPowerFencing(c *cluster.Config) bool {
+	devices := c.FenceDevices()
+	return len(devices) > 0 && !slices.ContainsFunc(devices, func(d *cluster.Resource) bool {
+		return !fencesafety.LeavesRunning(d.Agent.Type) && d.Agent.Type != "fence_kdump" && !cluster.Agree(c).Unfences(d.ID)
+	})
 }
 
 // unitTimeouts names the units whose default timeouts change. Pacemaker's default is not spelled

@@ -49,8 +49,8 @@ func (a *adopter) primitive(at string, from *cluster.Resource) cluster.Resource 
 	if needsCorosync(r.Agent) {
 		a.remark(Differs, at, "%s needs Corosync or Pacemaker's daemons, so it cannot start under ha; keep this cluster on Pacemaker, or remove the resource and what depends on it", r.Agent)
 	}
-	if fs := corosyncFilesystem(a.from, from); fs != "" {
-		a.remark(Differs, at, "the file system %s needs Corosync for its locks under Pacemaker, and ha has no replacement; keep this cluster on Pacemaker", fs)
+	if storage := corosyncStorage(a.from, from); storage != "" {
+		a.remark(Differs, at, "%s needs Corosync for its locks under Pacemaker, and ha has no replacement; keep this cluster on Pacemaker", storage)
 	}
 	a.common(at, &r, from)
 	r.Utilization = a.sets(at, "", from.Utilization, nil)

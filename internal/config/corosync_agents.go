@@ -2,6 +2,7 @@ package config
 
 import (
 	"slices"
+	"strings"
 
 	"linuxha/internal/cluster"
 )
@@ -10,16 +11,25 @@ import (
 // provider differs between distributions.
 var corosyncAgents = []string{"clvm", "controld", "corosync-qnetd", "lvmlockd", "o2cb", "pingd"}
 
+// corosyncServices are the systemd units and init scripts that need Corosync.
+var corosyncServices = []string{"clvmd", "cmirrord", "corosync-notifyd", "corosync-qdevice", "dlm"}
+
 // needsCorosync reports whether an agent cannot work under ha.
 func needsCorosync(a cluster.Agent) bool {
-	return a.Class == "ocf" && slices.Contains(corosyncAgents, a.Type)
+	if a.Class == "ocf" {
+		return slices.Contains(corosyncAgents, a.Type)
+	}
+	return slices.Contains(corosyncServices, strings.TrimSuffix(a.Type, ".service"))
 }
 
-// corosyncFilesystem returns the type of the cluster file system that r mounts, if any.
-func corosyncFilesystem(cfg *cluster.Config, r *cluster.Resource) string {
+// corosyncStorage names the cluster file system or shared volume group that r uses, if any.
+func corosyncStorage(cfg *cluster.Config, r *cluster.Resource) string {
 	agent, _ := cfg.FenceParams(r)
 	if fs := cfg.Param(r, "fstype"); agent.Type == "Filesystem" && (fs == "gfs2" || fs == "ocfs2") {
-		return fs
+		return "the file system " + fs
+	}
+	if mode := cfg.Param(r, "vg_access_mode"); agent.Type == "LVM-activate" && (mode == "lvmlockd" || mode == "clvmd") {
+		return "a volume group with " + mode
 	}
 	return ""
 }

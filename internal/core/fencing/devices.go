@@ -282,19 +282,12 @@ func (d device) step(target string, action cluster.FencingAction) Step {
 // String names a step for the trace.
 func (s Step) String() string { return fmt.Sprintf("%s %s", s.Call.Device, s.Call.Action) }
 
-// cutting are agents that cut storage or network, or nothing at all: known by
-// name, for as long as they have not told about themselves.
-var cutting = []string{
-	"fence_scsi", "fence_mpath", "fence_sanbox2", "fence_brocade", "fence_ifmib", "fence_cisco_mds", "fence_hds_cb", "fence_compute", "fence_evacuate",
-	"fence_heuristics_ping",
-}
-
 // endsBoot tells whether the device's success surely ends the target's boot. One
 // that can cut and not reboot, or that nodes are unfenced by, cuts storage or
 // network only. A message of fence_kdump comes from another kernel.
 func (d device) endsBoot() bool {
 	switch {
-	case slices.Contains(cutting, d.agent.Type) || d.unfences():
+	case fencesafety.LeavesRunning(d.agent.Type) || d.unfences():
 		return false
 	case d.agent.Type == "fence_kdump":
 		return true
