@@ -36,7 +36,7 @@ func crmAttribute(c *call) error {
 	otherwise := c.flags.StringP("default", "d", "", "value to print if the attribute is not set")
 	quiet := c.flags.BoolP("quiet", "q", false, "print only the value")
 	format := c.flags.String("output-as", "text", "text or xml")
-	c.flags.BoolP("wait", "W", false, "has no effect: changes are committed before the tool exits")
+	c.flags.BoolP("wait", "W", false, "has no effect: with a leader, the tool always waits for the commit")
 	c.flags.StringVarP(&w.node, "node", "N", "", "node name (default: the local node)")
 	c.flags.StringVarP(&w.name, "name", "n", "", "name of the attribute")
 	c.flags.StringVarP(&w.set, "set-name", "s", "", "ID of the attribute set")

@@ -214,6 +214,8 @@ func TestTransientAttributes(t *testing.T) {
 		{"attrd_updater -n b -Q", "name=\"b\" host=\"alpha\" value=\"7\"\n", 0},
 		{"attrd_updater -n b -Q -A", "name=\"b\" host=\"alpha\" value=\"7\"\nname=\"b\" host=\"beta\" value=\"8\"\n", 0},
 		{"attrd_updater -n b -D", "", 0},
+		{"attrd_updater -n b --update-delay --delay 0", "", 0},
+		{"attrd_updater -n b --update-delay --delay 5", "", exitUsage},
 		{"attrd_updater -n b -Q", "", exitNone},
 		{"attrd_updater -Q", "", exitUsage},
 	})

@@ -73,7 +73,7 @@ file specifies that setting.
 		text string
 	}{
 		{exitOK, "Success"}, {exitError, "Failure not covered by another code"}, {exitNotAllowed, "The operation requires `--force`"}, {exitUsage, "Invalid options"}, {exitData, "Invalid input data"},
-		{exitNoInput, "A file cannot be read"}, {exitConfig, "Invalid CIB"}, {exitDisconnected, "The local daemon is not running"}, {exitOld, "The configuration has changed since the patch was created"},
+		{exitNoInput, "A file cannot be read"}, {exitConfig, "Invalid CIB"}, {exitDisconnected, "The local daemon, or the node that was queried, does not respond"}, {exitOld, "The configuration has changed since the patch was created"},
 		{exitNone, "The attribute, node or object does not exist"},
 		{exitQuorum, "The cluster has no leader"}, {exitUnsafe, "The operation was rejected as unsafe"}, {exitExists, "The object already exists"},
 		{exitMultiple, "Multiple objects match; specify one"}, {exitTimeout, "Timed out waiting for a response"},

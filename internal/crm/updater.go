@@ -15,7 +15,7 @@ func attrdUpdater(c *call) error {
 	update := c.flags.StringP("update", "U", "", "set this value")
 	both := c.flags.StringP("update-both", "B", "", "set this value, after --delay")
 	delay := c.flags.StringP("delay", "d", "", "time to wait for newer values before this one takes effect")
-	onlyDelay := c.flags.BoolP("update-delay", "Y", false, "has no effect: --delay applies to a single value")
+	onlyDelay := c.flags.BoolP("update-delay", "Y", false, "accepted only with --delay 0: a delay applies to a single update")
 	query := c.flags.BoolP("query", "Q", false, "print the value")
 	remove := c.flags.BoolP("delete", "D", false, "remove the attribute")
 	refresh := c.flags.BoolP("refresh", "R", false, "has no effect: every value is replicated to all nodes")
@@ -29,7 +29,7 @@ func attrdUpdater(c *call) error {
 	c.flags.StringP("set", "s", "", "has no effect: there is only one set")
 	c.flags.StringP("section", "S", "", "has no effect")
 	usage := c.flags.BoolP("utilization", "z", false, "rejected for changes: node utilization attributes are permanent")
-	c.flags.BoolP("wait", "W", false, "has no effect: changes are committed before the tool exits")
+	c.flags.BoolP("wait", "W", false, "has no effect: with a leader, the tool always waits for the commit")
 	c.alias("update", "attr-value", "v")
 	rest, err := c.parse()
 	switch {
@@ -37,7 +37,12 @@ func attrdUpdater(c *call) error {
 		return err
 	case len(rest) > 0:
 		return fail(exitUsage, "unexpected argument %q", rest[0])
-	case *refresh || *onlyDelay:
+	case *refresh:
+		return nil
+	case *onlyDelay: // DRBD's drbd-attr resets the delay to 0, which it always is between updates
+		if d, err := settings.ParseSeconds(*delay); err != nil || d != 0 {
+			return fail(exitUsage, "--update-delay accepts only --delay 0, because an attribute stores no delay; pass --delay with each update")
+		}
 		return nil
 	case *name == "" && *pattern == "":
 		return fail(exitUsage, "Command requires --name or --pattern argument")
