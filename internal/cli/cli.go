@@ -164,6 +164,9 @@ func unknownCommand(root *cobra.Command, args []string) error {
 	if name == "status" {
 		return usage("there is no command '%s status'; did you mean 'ha status'?", cmd.CommandPath())
 	}
+	if cmd.Name() == "node" && name == "rename" { // the nearest spelling would end a maintenance
+		return usage("a node cannot be renamed in place: remove it with 'ha node remove', and add it again with 'ha join --node NEW'")
+	}
 	if near := cluster.Nearest(name, known); near != "" {
 		return usage("there is no command '%s %s'; did you mean '%s %s'?", cmd.CommandPath(), name, cmd.CommandPath(), near)
 	}

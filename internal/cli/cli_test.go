@@ -20,6 +20,7 @@ func TestWrongCommandLines(t *testing.T) {
 		"statsu":                    "did you mean 'ha status'?",
 		"frobnicate bar":            "there is no command 'ha frobnicate'; available commands: a",
 		"node evacuate":             "there is no command 'ha node evacuate'; available commands: list, maintenance,",
+		"node rename a b":           "add it again with 'ha join --node NEW'",
 		"node standy":               "did you mean 'ha node standby'?",
 		"--root /tmp/x node standy": "did you mean 'ha node standby'?",
 		"lab --name x upp":          "did you mean 'ha lab up'?",

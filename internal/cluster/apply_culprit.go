@@ -118,7 +118,8 @@ func (a *applier) stopFailed(m *Member, resource string) {
 	blocked := &culprits[slices.IndexFunc(culprits, func(c Culprit) bool { return c.Resource == resource })]
 	blocked.Blocked = m.Name
 	a.s.Culprits = culprits
-	a.event(Event{Kind: "alarm", Severity: "error", Node: m.Name, Resource: resource, Text: blocked.Text() + "; " + blocked.Remedy()})
+	// Released versions store this text too, so rewording it needs a new format.
+	a.event(Event{Kind: "alarm", Severity: "error", Node: m.Name, Resource: resource, Text: blocked.Text() + "; mend what keeps it from stopping, then: ha resource cleanup " + blocked.Resource})
 }
 
 // Text says why a resource is blocked.
@@ -127,11 +128,6 @@ func (c *Culprit) Text() string {
 		return fmt.Sprintf("%s is blocked: after its failure %s would have to be fenced or rebooted, and no device can do that", c.Resource, c.Blocked)
 	}
 	return fmt.Sprintf("%s is blocked: it could not be stopped on %s, after %s had been fenced for it", c.Resource, c.Blocked, c.Fenced)
-}
-
-// Remedy says what people do about it.
-func (c *Culprit) Remedy() string {
-	return fmt.Sprintf("mend what keeps it from stopping, then: ha resource cleanup %s", c.Resource)
 }
 
 // cleanedUp acquits what people have cleaned up, once no failure to stop is left.
