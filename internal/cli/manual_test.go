@@ -11,8 +11,8 @@ import (
 
 var (
 	hclExample = regexp.MustCompile("(?sm)^```hcl\n(.*?)^```")
-	// The first line of a common block, such as: resource "vip" {
-	hclBlock = regexp.MustCompile(`(?m)^[ \t]*(cluster|node|fence_device|fencing_level|resource|group|clone|location|colocation|order|ticket|alert|user) "[^"]*" *\{`)
+	// The first line of a block, such as: resource "vip" {
+	hclBlock = regexp.MustCompile(`(?m)^[ \t]*[a-z_]+ "[^"]*" *\{|^[ \t]*(tiebreaker|defaults|locals) *\{`)
 )
 
 // TestManualExamples checks that every configuration example in the manual passes

@@ -57,7 +57,7 @@ var (
 	NoQuorum = newChoice(ClusterOptions, QuorumStop, Option{Name: "no-quorum-policy", Also: []string{"no-quorum"}, Shown: "no_quorum", Fixed: true, Safest: "stop", By: Both,
 		Meaning: "What a node does with its resources without quorum. It starts none until quorum returns.",
 		Choices: []Choice{
-			{"stop", "stops them all, after 30 s unless a watchdog or a ticket is configured"},
+			{"stop", "stops them all: after 30 s, or at once with a watchdog, a tie-breaker or a ticket"},
 			{"freeze", "leaves them running"},
 			{"ignore", "the same as freeze"},
 			{"demote", "demotes promoted instances and leaves everything running"},
