@@ -47,7 +47,7 @@ func sameCommands(t *testing.T, old string, path ...string) {
 func intended(command string, output []byte) bool {
 	reasons := map[string][]string{
 		"config": {"controls a single machine"},
-		"import": {"a systemd unit's own timeouts apply", "with stonith-enabled=false"},
+		"import": {"a systemd unit's own timeouts apply", "with stonith-enabled=false", "no fence device cuts power"},
 	}
 	return slices.ContainsFunc(reasons[command], func(reason string) bool { return strings.Contains(string(output), reason) })
 }
