@@ -178,6 +178,9 @@ func (v visit) rollbackOffer() {
 	v.sees(servicesRow, "^mail ha:process healthy")
 
 	v.ha("host1", "config", "set", "--yes", "resource.mail.params.directory=/run/missing")
+	// Each further failed start would outdate the preview.
+	v.sees(servicesRow, "^mail ha:process down .*INFINITY.*INFINITY.*INFINITY")
+	v.atRest()
 	v.sees(".failing button", "^Roll back to revision")
 	rollback := v.eval("() => document.querySelector('.failing button').textContent.trim()")
 	v.press(rollback)
