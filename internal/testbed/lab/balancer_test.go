@@ -30,7 +30,7 @@ func upSite(t *testing.T, addr netip.Addr) site {
 
 func (s site) configure(takeover, params string) {
 	s.Helper()
-	server := fmt.Sprintf("agent = \"ha:process\"\nparams = { command = %q }\n", lab.NginxCommand) +
+	server := fmt.Sprintf("agent = \"ha:process\"\nparams = { command = %q, ready_tcp = 80 }\n", lab.NginxCommand) +
 		"check {\nhttp = \"/\"\non_fail = \"withdraw\"\ninterval = \"200ms\"\n}\nop \"start\" { timeout = \"5s\" }\n"
 	s.apply(strings.Replace(lab.FrontConfig(server, s.addr, params), `"vrrp"`, `"`+takeover+`"`, 1))
 }
