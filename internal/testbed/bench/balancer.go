@@ -75,6 +75,9 @@ func (b balanced) measure(ctx context.Context, t *trial) error {
 			if err != nil || traffic.Requests == 0 {
 				return fmt.Errorf("%s: %w", change.name, cmp.Or(err, errors.New("no request was answered")))
 			}
+			if traffic.Failed > 0 {
+				t.options.Say(change.name + ": requests failed\n" + traffic.Report)
+			}
 			requests, failed = requests+traffic.Requests, failed+traffic.Failed
 		}
 		t.record(change.key+"-failed", fmt.Sprintf("%s, failed of %d", change.name, requests), "requests", []float64{float64(failed)})

@@ -21,7 +21,7 @@ func TestContendersFailOver(t *testing.T) {
 				t.Skip(err)
 			}
 			t.Parallel()
-			o := Options{Name: labtest.Name(), Binary: labtest.Binary(t), Runs: 1, Say: func(string) {}, Tell: func(m Measurement) { t.Log(m.Name, m.Samples) }}
+			o := Options{Name: labtest.Name(), Binary: labtest.Binary(t), Runs: 1, Say: func(text string) { t.Log(text) }, Tell: func(m Measurement) { t.Log(m.Name, m.Samples) }}
 			bench := New()
 			if err := bench.Measure(t.Context(), o, []Contender{c}); err != nil {
 				t.Fatal(err)
@@ -47,7 +47,7 @@ func TestWebServersFailOver(t *testing.T) {
 				t.Skip(err)
 			}
 			t.Parallel()
-			o := Options{Name: labtest.Name(), Binary: labtest.Binary(t), Runs: 1, Say: func(string) {}, Tell: func(m Measurement) { t.Log(m.Name, m.Samples) }}
+			o := Options{Name: labtest.Name(), Binary: labtest.Binary(t), Runs: 1, Say: func(text string) { t.Log(text) }, Tell: func(m Measurement) { t.Log(m.Name, m.Samples) }}
 			bench := New()
 			if err := bench.Measure(t.Context(), o, []Contender{c}); err != nil {
 				t.Fatal(err)
