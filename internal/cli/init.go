@@ -39,7 +39,7 @@ func notBroughtUp(cmd *cobra.Command, asJSON bool, err error) error {
 	}
 	running := daemon.Running(daemon.Root(rootDir))
 	if !running {
-		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the daemon is not running; start it with 'systemctl start ha' or '%s'\n", haCommand("daemon"))
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the daemon is not running; start it with 'systemctl enable --now ha' or '%s'\n", haCommand("daemon"))
 	}
 	if node.Unconfirmed {
 		fmt.Fprintln(cmd.ErrOrStderr(), "warning: no other node with quorum has responded, so it is unknown whether this node is still a member")

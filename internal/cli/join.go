@@ -27,7 +27,8 @@ Without --link, this host uses the same links as that node, each with its own ad
 network.
 
 After starting the daemon, the command waits up to ` + joinWait.String() + ` for the node to come online. If it does
-not, the command warns and still succeeds, because the host is a member.` + repeatHelp,
+not, the command warns and still succeeds, because the host is a member. A script that needs the
+node online runs 'ha wait NODE online' next.` + repeatHelp,
 		Example: `  ha join 10.0.0.1 --token ha1-...
   ha join 10.0.0.1 --token ha1-... --link 10.0.0.2 --link 10.1.0.2`,
 		Args: cobra.ExactArgs(1),
