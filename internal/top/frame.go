@@ -89,9 +89,10 @@ func (m *model) banner() []line {
 	all := m.troubles()
 	lines := wrap(m.columns, troubleLines(all[0])...)
 	if first := all[0]; len(lines) > bannerRows && health.IsProblem(first) {
-		// The command is shown whole or not at all.
+		// The command is shown whole or not at all. A confirmation is unsafe without its condition,
+		// which may be cut off.
 		var mend []line
-		if first.Mend != nil && command(first.Mend.Command).width() <= m.columns {
+		if first.Mend != nil && first.Mend.Order != "fence-confirm" && command(first.Mend.Command).width() <= m.columns {
 			mend = []line{command(first.Mend.Command)}
 		}
 		first.Mend = nil

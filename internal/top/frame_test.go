@@ -105,6 +105,18 @@ func TestAWarningEndsAGoodVerdict(t *testing.T) {
 	expect(t, m, "", "b is lost", "all is well")
 }
 
+func TestAConfirmationIsNotShownWithoutItsCondition(t *testing.T) {
+	m := example("a", 1)
+	m.status.Level = client.LevelFailing
+	m.verdict.set(&client.Verdict{Trouble: client.Trouble{
+		Level: client.LevelFailing, Text: "b is lost", Detail: strings.Repeat("fencing has failed; ", 9) + "verify that it is off",
+		Mend: &readiness.Mend{Command: "ha fence confirm b", Order: "fence-confirm"},
+	}}, 1, nil)
+	expect(t, m, "", "(key 6)", "ha fence confirm")
+	expect(t, m, "6\r", "verify that it is off", "NOT LIVE")
+	expect(t, m, "", "ha fence confirm b", "NOT LIVE")
+}
+
 func TestManyStartsDoNotHideTheirCause(t *testing.T) {
 	m := example("a", 1)
 	m.events = append([]cluster.Event{{Text: "b is lost"}}, slices.Repeat([]cluster.Event{{Kind: "resource", Severity: "info"}}, 300)...)
