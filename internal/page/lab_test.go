@@ -177,8 +177,9 @@ func (v visit) rollbackOffer() {
 	v.give("Reset the fail counts of mail")
 	v.sees(servicesRow, "^mail ha:process healthy")
 
-	v.ha("host1", "config", "set", "--yes", "resource.mail.params.directory=/run/missing")
-	// Each further failed start would outdate the preview.
+	// A further failed start, or a late finding of a spare, would outdate the preview. So the fault
+	// is one that spares cannot foresee.
+	v.ha("host1", "config", "set", "--yes", "resource.mail.params.command=test -e /run/missing", "resource.mail.params.ready_command=test -e /run/missing")
 	v.sees(servicesRow, "^mail ha:process down .*INFINITY.*INFINITY.*INFINITY")
 	v.atRest()
 	v.sees(".failing button", "^Roll back to revision")
