@@ -41,9 +41,6 @@ func withSite(t *testing.T, spec lab.Spec) *host {
 	return h
 }
 
-// check leaves out what only tells of a busy machine.
-const check = "check --ignore slow-disk,slow-loop,slow-heartbeat,heartbeats-dropped"
-
 func TestEverydayCommands(t *testing.T) {
 	if _, err := os.Stat("/usr/lib/ocf/lib/heartbeat/ocf-shellfuncs"); err != nil {
 		t.Skip("the shell library of OCF agents is not installed: resource-agents")
@@ -84,7 +81,7 @@ func bans(h *host) {
 	h.say(0, "site is banned from host1", "status")
 	h.say(0, "'ha resource clear site host1' ends it", "plan /tmp/site.hcl")
 	h.say(0, "site is stopped", "resource ban site host2 --force")
-	h.say(2, "HA CRITICAL|site-ip should be running but is not", check)
+	h.say(2, "HA CRITICAL|site-ip should be running but is not", labtest.Check)
 	h.say(0, "site may run on host2 again", "resource clear site host2")
 	h.say(0, "", "wait site started --on host2")
 	h.say(0, "site may run on host1 again", "resource clear site")
@@ -174,7 +171,7 @@ func reportAndBackup(h *host) {
 	h.run("cluster", "stop", "-y")
 	const ended = "flock /var/lib/ha/state.db true"
 	h.shell(ended)
-	h.say(3, "HA UNKNOWN - no daemon", check)
+	h.say(3, "HA UNKNOWN - no daemon", labtest.Check)
 	h.say(3, "unknown", "is site stopped")
 	h.say(3, "lacks the daemon's data", "report /tmp")
 	for _, on := range []*host{h, other} {
@@ -194,13 +191,13 @@ func reportAndBackup(h *host) {
 // The commands are typed on the leader, and its host loses power.
 func TestDeadlinesOutliveTheLeader(t *testing.T) {
 	h := withSite(t, lab.Spec{Nodes: 3, Links: 1})
-	h.say(0, "HA OK|nodes_online=3", check)
+	h.say(0, "HA OK|nodes_online=3", labtest.Check)
 	h.say(1, "no configuration waits", "config confirm")
 	h.say(0, "unless you run 'ha config confirm'", "config set -y --confirm-within 1h cluster.batch_limit=7")
 	h.say(1, "is unconfirmed", "apply -y /tmp/site.hcl")
 	h.say(0, "in maintenance until 2", "maintenance on --for 1d")
 	h.say(0, "will be rolled back in|the maintenance of the cluster ends in", "status")
-	h.say(1, "HA WARNING|[unconfirmed]", check)
+	h.say(1, "HA WARNING|[unconfirmed]", labtest.Check)
 	h.at("host2").say(0, "confirmed", "config confirm")
 	h.say(0, "", "resource ban site host3 --for 1h")
 	h.say(0, `"until": null`, "resource ban site host3 --json")

@@ -26,7 +26,7 @@ func TestContainerRecipe(t *testing.T) {
 	if err := l.StopRegistry(ctx); err != nil {
 		t.Fatal(err)
 	}
-	labtest.Shell(t, l, "host1", "ha apply --yes /root/cluster.hcl; ha config rollback --yes; ha wait; ha check")
+	labtest.Shell(t, l, "host1", "ha apply --yes /root/cluster.hcl; ha config rollback --yes; ha wait; ha "+labtest.Check)
 	serves("one")
 	s, err := l.ClusterStatus(ctx)
 	if err != nil {

@@ -14,12 +14,19 @@ import (
 )
 
 // labShell bridges what differs between a lab's host and a real one: it has the machine's
-// packages already. Most also have no systemd, which would have started their daemons.
+// packages already, and shares its load. Most also have no systemd, which would have started their daemons.
 const labShell = `cd /root
 apt-get() { for word; do case $word in install | -*) ;; *) dpkg -s "$word" >/dev/null ;; esac; done; }
+ha() {
+	case $1 in
+	init | join) command ha "$@" $daemon_flag ;;
+	check) command ha ` + labtest.Check + ` "${@:2}" ;;
+	*) command ha "$@" ;;
+	esac
+}
 if [ ! -d /run/systemd/system ]; then
 	systemctl() { [ "$1" = disable ]; }
-	ha() { case $1 in init | join) command ha "$@" --daemon ;; *) command ha "$@" ;; esac; }
+	daemon_flag=--daemon
 fi
 `
 

@@ -67,7 +67,7 @@ func TestProtect(t *testing.T) {
 			t.Errorf("on %s, nginx is still enabled or lacks the drop-in: %s", host, got)
 		}
 	}
-	says("ha check", "HA OK")
+	says("ha "+labtest.Check, "HA OK")
 	holder := awaitSite(t, l, "nginx-ip", lab.ServiceTarget.Addr(), "none")
 	if err := l.Crash(holder); err != nil {
 		t.Fatal(err)

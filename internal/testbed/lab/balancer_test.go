@@ -276,7 +276,7 @@ func TestBalancerDrainsAndHalts(t *testing.T) {
 	if strings.Count(answers, "host") != 30 || !strings.Contains(answers, "host2") {
 		t.Errorf("the idle connections got:\n%s", answers)
 	}
-	s.sh("host1", "ha wait --timeout 10s; ha node online host2; ha wait --timeout 30s; ha check")
+	s.sh("host1", "ha wait --timeout 10s; ha node online host2; ha wait --timeout 30s; ha "+labtest.Check)
 	s.servedBy(allThree...)
 
 	t.Log("an unhealthy instance gets no connections, and halts a rolling restart")

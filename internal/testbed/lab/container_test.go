@@ -224,7 +224,7 @@ func TestContainerImages(t *testing.T) {
 	c.await("host2", askShop, "one")
 	c.on("host3", "echo "+password+" >/etc/registry.password")
 	c.await("host1", "ha node online host1; ha wait; ha ready && echo is ready", "is ready")
-	c.await("host1", "ha check", "HA OK") // a failed start would remain as a warning
+	c.await("host1", "ha "+labtest.Check, "HA OK") // a failed start would remain as a warning
 
 	// The tag moves, and the node that runs the container cannot pull.
 	c.must(c.PushImage(ctx, "shop:1", "two"))

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"linuxha/internal/testbed/lab/labtest"
 )
 
 // TestVMCommands checks what an administrator sees of guests, always on host1, which runs none.
@@ -47,7 +49,7 @@ location "home" {
 		l.shows("status", "host2 (paused)", "virsh resume mail")
 		prints(l, "check", "mail is paused on host2", "exit 1")
 		l.sh("host2", "virsh resume mail")
-		l.shows("check", "OK")
+		l.shows(labtest.Check, "OK")
 	})
 	l.run("move", func(l vmLab) {
 		done := make(chan struct{})
@@ -81,7 +83,7 @@ location "home" {
 		l.shows("status", "host3 could not start mail")
 		prints(l, "resource move mail host3", "mail was not moved and still runs on host2: host3 could not start mail: libvirt", "exit 1")
 		l.sh("host3", startLibvirt)
-		l.shows("check", "OK")
+		l.shows(labtest.Check, "OK")
 	})
 	l.run("a standby that takes longer than its default wait", func(l vmLab) {
 		l.configure(strings.Replace(options, "15", "2", 1), nodes+mail.Resource(`migration_pause = "5s"`))

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 )
 
 // TestVMRoutine checks that an administrator's ordinary work does not restart a guest.
@@ -66,7 +67,7 @@ func TestVMRoutine(t *testing.T) {
 		l.shows("ready", "no such file", "exit 3")
 		l.shows("resource restart mail --dry-run", "would not start again")
 		l.sh("host1", "mv "+v.XML+".away "+v.XML)
-		l.shows("check", "HA OK")
+		l.shows(labtest.Check, "HA OK")
 	})
 	l.run("autostart is enabled later", func(l vmLab) {
 		host, _, _ := l.reset(v)

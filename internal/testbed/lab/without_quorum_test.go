@@ -21,7 +21,7 @@ func TestSiteWithoutQuorum(t *testing.T) {
 	lost := f.heldBy("host1", "host2")
 	survivor := otherOf(lost)
 	shows(survivor, "ha status", "backup: "+survivor)
-	shows(survivor, "ha check", "HA OK")
+	shows(survivor, "ha "+labtest.Check, "HA OK")
 
 	must(t, f.lab.Crash(lost))
 	f.heldBy(survivor)
@@ -45,7 +45,7 @@ func TestSiteWithoutQuorum(t *testing.T) {
 	before := f.sh(survivor, operations)
 	must(t, f.lab.Start(lost))
 	shows(survivor, "ha status", "backup: "+lost)
-	shows(survivor, "ha check", "HA OK")
+	shows(survivor, "ha "+labtest.Check, "HA OK")
 	shows(lost, "ha availability "+lab.FrontAddress, ">= ")
 	if after := f.sh(survivor, operations); after != before {
 		t.Errorf("%s had run %s starts and stops, and now %s", survivor, before, after)
