@@ -160,11 +160,10 @@ func (v visit) factsAndForecasts() {
 
 func (v visit) rollbackOffer() {
 	v.signIn("host1")
-	for _, node := range v.lab.Nodes() {
+	v.ha("host1", "config", "set", "--yes", "resource.site-web.meta.priority=5")
+	for _, node := range v.lab.Nodes() { // the next monitor fails, and then every start
 		must(v.t, v.lab.WriteFile(v.t.Context(), node, "/run/mail-is-broken", ""))
 	}
-	v.ha("host1", "config", "set", "--yes", "resource.site-web.meta.priority=5")
-	v.killMail()
 	v.sees(servicesRow, "^mail ha:process down .*INFINITY.*INFINITY.*INFINITY")
 	v.sees(".failing button", "^Reset the fail counts of mail")
 	if text := v.eval("() => document.body.innerText"); strings.Contains(text, "Roll") || strings.Contains(text, "rollback") {
