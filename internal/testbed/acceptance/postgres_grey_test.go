@@ -71,7 +71,10 @@ var greyMishaps = []mishap{
 		return d.run(replica, `ha postgres psql db -- -c "copy (select) to program 'kill -KILL \$(head -1 postmaster.pid)'" || true`)
 	}},
 	{name: "all connections are in use", inject: func(d *database, primary, _ string) error {
-		hold := "for i in $(seq 110); do " + postgresBin + "psql -c 'select pg_sleep(15)' 'host=" + writeAddress + " " + login + "' & done 2>&1 | grep 'too many clients'"
+		// The clients stay connected until their input ends, however long they take to start.
+		hold := `: >/run/refusals
+			{ until grep -q 'too many clients' /run/refusals; do sleep 0.2; done; sleep 15; } |
+			{ for i in $(seq 110); do ` + postgresBin + "psql 'host=" + writeAddress + " " + login + `' <&0 2>>/run/refusals & done; wait; }`
 		d.must(d.run(lab.Client, hold))
 		if now := d.settle(); now != primary {
 			return fmt.Errorf("the primary has moved to %s", now)
