@@ -103,7 +103,7 @@ location "home" {
 	h.run("apply", "--yes", "--allow-removal", "/tmp/none.hcl")
 	everywhere("rm -f /run/stop-db")
 	h.run("resource", "cleanup", "db") // also when it is not configured any more
-	h.await("db is gone", func(s *client.Status) bool { return len(s.Failures)+len(s.Warnings) == 0 })
+	h.await("db is gone", func(s *client.Status) bool { return len(s.Failures)+len(labtest.Warnings(s)) == 0 })
 	h.run("apply", "--yes", "/tmp/db.hcl")
 	h.await("db goes on", func(s *client.Status) bool { return state(s, "db") == "started" })
 	h.screen(0, "host1 is in standby", "node", "standby", "host1")

@@ -14,7 +14,8 @@ import (
 )
 
 // labShell bridges what differs between a lab's host and a real one: it has the machine's
-// packages already, and shares its load. Most also have no systemd, which would have started their daemons.
+// packages already, and shares its load. Most also have no systemd, which would have started
+// their daemons.
 const labShell = `cd /root
 apt-get() { for word; do case $word in install | -*) ;; *) dpkg -s "$word" >/dev/null ;; esac; done; }
 ha() {

@@ -76,7 +76,7 @@ location "site-on-host1" {
 	shows("ready", "libvirt is not available", "exit 3")
 	shows(statusAfterReady, "host2 could not start mail: libvirt is not available")
 	onSpare("systemctl start libvirtd.socket")
-	shows("ready", "Healthy")
+	shows("ready", "tolerates the failure of any one node")
 	onSpare("systemctl stop libvirtd.service") // a validation that was under way may have met the new socket
 	shows("ready", "exit 0")
 	if state := onSpare("systemctl is-active libvirtd.service || true; podman ps --all --quiet"); state != "inactive" {

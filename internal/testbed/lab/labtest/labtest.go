@@ -21,9 +21,6 @@ import (
 	"linuxha/internal/testbed/lab"
 )
 
-// Check is the subcommand "check" without the warnings that other tests cause by loading the machine.
-const Check = "check --ignore slow-disk,slow-loop,slow-heartbeat,heartbeats-dropped"
-
 var (
 	buildOnce sync.Once
 	built     string
