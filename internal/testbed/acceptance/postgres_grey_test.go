@@ -7,6 +7,15 @@ import (
 	"linuxha/internal/testbed/lab"
 )
 
+// useAllConnections connects clients until one is refused, and keeps them for 15 s: their input ends
+// with the shell. They connect one at a time, because a hundred logins at once starve other labs.
+const useAllConnections = `exec 3< <(tail --pid $$ -f /dev/null)
+client() { ` + postgresBin + `psql 'host=` + writeAddress + ` ` + login + `' -Atc "select 'connected'" -f - <&3 2>&1; }
+while read -r answer < <(client) && [ "$answer" = connected ]; do :; done
+echo "$answer"
+[[ $answer = *'too many clients'* ]]
+sleep 15`
+
 // onPrimary runs SQL as the superuser.
 func (d *database) onPrimary(primary, sql string) error {
 	_, err := shell(d.t.Context(), d.lab, primary, `ha postgres psql db -- -v ON_ERROR_STOP=1 -c "$1"`, sql)
@@ -71,11 +80,7 @@ var greyMishaps = []mishap{
 		return d.run(replica, `ha postgres psql db -- -c "copy (select) to program 'kill -KILL \$(head -1 postmaster.pid)'" || true`)
 	}},
 	{name: "all connections are in use", inject: func(d *database, primary, _ string) error {
-		// The clients stay connected until their input ends, however long they take to start.
-		hold := `: >/run/refusals
-			{ until grep -q 'too many clients' /run/refusals; do sleep 0.2; done; sleep 15; } |
-			{ for i in $(seq 110); do ` + postgresBin + "psql 'host=" + writeAddress + " " + login + `' <&0 2>>/run/refusals & done; wait; }`
-		d.must(d.run(lab.Client, hold))
+		d.must(d.run(lab.Client, useAllConnections))
 		if now := d.settle(); now != primary {
 			return fmt.Errorf("the primary has moved to %s", now)
 		}
