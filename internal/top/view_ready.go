@@ -55,7 +55,7 @@ func (m *model) readyList() list {
 	}
 	var harmless []row
 	for _, s := range r.Singles {
-		then := soft.say("no service is affected")
+		then := soft.say("no running service is affected")
 		var services []string
 		for _, e := range s.Effects {
 			services = append(services, e.Service)
@@ -107,7 +107,7 @@ func effect(e readiness.Effect) line {
 
 func consequences(s readiness.Scenario) (lines []line) {
 	if len(s.Effects) == 0 {
-		lines = append(lines, plain.say("No service is affected."))
+		lines = append(lines, plain.say("No running service is affected."))
 	}
 	for _, e := range s.Effects {
 		lines = append(lines, effect(e))
