@@ -216,7 +216,7 @@ func findFailedFencings(f *facts) []problem {
 		}
 		for _, x := range slices.Backward(f.State.Fencings) {
 			if x.Result == cluster.FencingFailed && x.Action != cluster.FenceOn && m.State == cluster.NodeLost && m.Incarnation == x.Target && !x.Void {
-				return []problem{{text: failed(&x), hint: "check the device, or verify that it is off, then run: ha fence confirm " + m.Name, fix: f.confirmation(m)}}
+				return []problem{{text: failed(&x), hint: fmt.Sprintf("check the device; if you have verified that %[1]s is off, run: ha fence confirm %[1]s", m.Name), fix: f.confirmation(m)}}
 			}
 		}
 		return nil
