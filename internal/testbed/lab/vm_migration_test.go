@@ -20,7 +20,8 @@ const slowMigration = "migration_bandwidth = 40"
 func TestVMDeclinedMigration(t *testing.T) {
 	l := upWithLibvirt(t, 3)
 	v := l.newVM("mail")
-	l.configure(slowMigration, v.Resource(`migration_stall_timeout = "5s"`))
+	const stallTimeout = "15s" // includes the start of the target's QEMU
+	l.configure(slowMigration, v.Resource(fmt.Sprintf("migration_stall_timeout = %q", stallTimeout)))
 	const signalLibvirt = "systemctl kill --kill-who=main libvirtd -s "
 	const hook = "/etc/libvirt/hooks/qemu"
 	for _, tt := range []struct {
@@ -60,7 +61,7 @@ chmod +x %[1]s; systemctl restart libvirtd; virsh list`, hook, qemuOf(v)), "echo
 		defer l.sh(source, signalLibvirt+"CONT")
 		l.within(source, copying+"; "+signalLibvirt+"STOP")
 		l.shows("check", "libvirt is not responding")
-		l.sh(source, signalLibvirt+"CONT")
+		l.sh(source, "sleep "+stallTimeout+"; "+signalLibvirt+"CONT") // a shorter hang only delays the migration
 		l.shows("status", "it could not migrate")
 		l.undisturbed(v, source, before)
 	})
