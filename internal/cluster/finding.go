@@ -36,6 +36,10 @@ func (f Finding) Worse(other Finding) bool {
 // Withdrawn tells whether the instance should get no traffic.
 func (f Finding) Withdrawn() bool { return f.State == CheckStarting || f.State == CheckFailed }
 
+func (f Finding) describe(id, node string) string {
+	return fmt.Sprintf("%s on %s is unhealthy: %s", id, node, f.Reason)
+}
+
 func parseFinding(value string) Finding {
 	state, reason, _ := strings.Cut(value, " ")
 	return Finding{CheckState(state), reason}
@@ -84,7 +88,7 @@ func (a *applier) findingEvent(m *Member, c *AttributeChange) {
 	case now.State == was.State || now.State == CheckStarting:
 		return
 	case now.State == CheckFailed:
-		e.Severity, e.Text = "warning", fmt.Sprintf("%s on %s is unhealthy: %s", id, m.Name, now.Reason)
+		e.Severity, e.Text = "warning", now.describe(id, m.Name)
 	case now.State == CheckWarns:
 		e.Severity, e.Text = "warning", fmt.Sprintf("%s on %s: %s", id, m.Name, now.Reason)
 	case was.State == CheckStarting:
@@ -110,7 +114,7 @@ func (c *chronicler) finding(x *AttributeChange) {
 }
 
 func (c *chronicler) unhealthy(id string, m *Member, f Finding) *Span {
-	return &Span{From: c.time, State: SpanUnplanned, Why: fmt.Sprintf("%s on %s is unhealthy: %s", id, m.Name, f.Reason)}
+	return &Span{From: c.time, State: SpanUnplanned, Why: f.describe(id, m.Name)}
 }
 
 // followChecks makes the planned outage of a stateless service, or of its VRRP address, unplanned

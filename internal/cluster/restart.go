@@ -87,6 +87,9 @@ func (a *applier) restart(c *Restart) *Rejection {
 			return nil
 		}
 		failure := fmt.Sprintf("it was still %s after %v", c.Step, a.s.Restarts[i].Limit)
+		if cause := a.s.stillUnhealthy(a.s.Restarts[i]); cause != "" {
+			failure += "; " + cause
+		}
 		if c.By != "" {
 			failure = c.By + " has cancelled it"
 		}

@@ -150,11 +150,26 @@ func (x Restart) failedCheckIn(e *Entry) string {
 	for _, c := range e.Commands {
 		for _, id := range x.Parts {
 			if c := c.Attribute; c != nil && c.Name == findingPrefix+id && slices.Contains(restarted, c.Node) && parseFinding(c.Value).State == CheckFailed {
-				return fmt.Sprintf("%s on %s is unhealthy: %s", id, c.Node, parseFinding(c.Value).Reason)
+				return parseFinding(c.Value).describe(id, c.Node)
 			}
 			if h := c.History; h != nil && ConfiguredID(h.Resource) == id && slices.Contains(restarted, h.Incarnation.Node) && h.Entry.Failed() {
 				return fmt.Sprintf("%s of %s failed on %s", h.Entry.Operation, id, h.Incarnation.Node)
 			}
+		}
+	}
+	return ""
+}
+
+// stillUnhealthy describes a failed check of the instance that a rolling restart waits for. One that
+// fails as it did before the restart is in no entry, so only the time limit ends that wait.
+func (s *State) stillUnhealthy(x Restart) string {
+	m := s.Member(x.Node)
+	if m == nil || x.Rolling == nil || x.Step != RestartStarting {
+		return ""
+	}
+	for _, id := range x.Parts {
+		if f := s.Finding(m, id); f.State == CheckFailed && m.MayRun(id) {
+			return f.describe(id, m.Name)
 		}
 	}
 	return ""

@@ -66,6 +66,17 @@ func TestRollingRestartHalts(t *testing.T) {
 	}
 }
 
+func TestRollingRestartNamesACheckThatKeepsFailing(t *testing.T) {
+	w, a, _ := rolling(t)
+	w.finds("a", CheckFailed)
+	w.ok(result(a, 2, "dlm", "stop", 0))
+	w.ok(result(a, 3, "dlm", "start", 0))
+	w.ok(Command{Restart: &Restart{ID: w.s.Restarts[0].ID, Step: RestartStarting}})
+	if text := w.lastEvent().Text; !strings.Contains(text, "still starting") || !strings.HasSuffix(text, "; dlm on a is unhealthy: 500") {
+		t.Errorf("the last event is %q", text)
+	}
+}
+
 func TestRollingRestartSparesTheLastInstance(t *testing.T) {
 	w, a, _ := rolling(t)
 	w.ok(result(a, 2, "dlm", "stop", 0))
