@@ -94,4 +94,5 @@ resource "svc" {
 		t.Errorf("%v: %s", err, &said)
 	}
 	n.must("resource", "stop", "svc") // it would outlive the daemon
+	n.must("wait", "svc", "stopped")
 }
