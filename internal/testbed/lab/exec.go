@@ -11,6 +11,7 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 	"golang.org/x/term"
@@ -346,9 +347,13 @@ func openTerminal() (master, slave *os.File, err error) {
 	return master, slave, nil
 }
 
+// shellTimeout ends a script that hangs. It leaves room for a rolling restart under traffic, in
+// which each of three instances may drain for 30 s.
+const shellTimeout = 3 * time.Minute
+
 // Shell runs a script on a host until a command fails, and returns what it wrote, trimmed.
 func (l *Lab) Shell(ctx context.Context, host, script string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, ServiceTimeout)
+	ctx, cancel := context.WithTimeout(ctx, shellTimeout)
 	defer cancel()
 	stdout, stderr, err := l.Output(ctx, host, "sh", "-ec", script)
 	if err != nil {
