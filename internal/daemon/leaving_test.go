@@ -165,4 +165,5 @@ location "here" {
 		t.Errorf("svc has not just run on:\n%s", events)
 	}
 	nodes[0].must("resource", "stop", "svc") // it would outlive the test
+	nodes[0].must("wait", "svc", "stopped")
 }

@@ -65,4 +65,5 @@ resource "svc" {
 	}
 	runs("second")
 	n.must("resource", "stop", "svc") // it would outlive the test
+	n.must("wait", "svc", "stopped")
 }
