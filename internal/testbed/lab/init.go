@@ -99,11 +99,12 @@ func serveHost(spec initSpec, control, listener *os.File) int {
 		if err != nil {
 			return 0
 		}
+		var kernelEnded <-chan syscall.WaitStatus
 		switch line {
 		case "go\n":
 			switch {
 			case host.chassis:
-				err = host.startKernel(spec.hostID)
+				kernelEnded, err = host.startKernel(spec.hostID)
 			case spec.Store.networked():
 				err = host.startLogged(spec.Store.server()...)
 			default:
@@ -120,6 +121,10 @@ func serveHost(spec initSpec, control, listener *os.File) int {
 			fmt.Fprintln(control, err)
 		} else {
 			fmt.Fprintln(control, "ok")
+		}
+		// Only after the reply, which would otherwise be lost if the kernel exits at once.
+		if kernelEnded != nil {
+			go endWithKernel(kernelEnded)
 		}
 	}
 }

@@ -112,28 +112,28 @@ func (m *mounter) chassisFiles(spec initSpec, dir hostDirectory) {
 	m.write(chassisSpec, string(text), 0o600)
 }
 
-// startKernel boots the host's kernel. When that ends, so does the chassis.
-func (p *initProcess) startKernel(host hostID) error {
+// startKernel boots the host's kernel. Its exit status is sent to the channel.
+func (p *initProcess) startKernel(host hostID) (<-chan syscall.WaitStatus, error) {
 	null, err := os.Open(os.DevNull)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer null.Close()
 	console, err := os.OpenFile(chassisConsole, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer console.Close()
 	files := [3]uintptr{null.Fd(), console.Fd(), console.Fd()}
 	if err := p.makeDisks(files); err != nil {
-		return fmt.Errorf("make its disks: %w", err)
+		return nil, fmt.Errorf("make its disks: %w", err)
 	}
 	if err := wireChassis(host); err != nil {
-		return fmt.Errorf("make its network cards: %w", err)
+		return nil, fmt.Errorf("make its network cards: %w", err)
 	}
 	power, err := net.Listen("tcp", servicePower.String())
 	if err != nil {
-		return err
+		return nil, err
 	}
 	go forward(power, "unix", defaultPowerSocket)
 	pid, ended, err := p.start(commandRequest{
@@ -141,17 +141,19 @@ func (p *initProcess) startKernel(host hostID) error {
 		Env: []string{"LD_LIBRARY_PATH=" + chassisKernel, "TMPDIR=/dev/shm"},
 	}, files)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	pin(pid, host.Number)
-	go func() {
-		how, status := unix.LINUX_REBOOT_CMD_POWER_OFF, <-ended
-		if _, err := os.Stat(chassisBooted); err == nil && status != 0 {
-			how = unix.LINUX_REBOOT_CMD_RESTART // It was reset, or has panicked.
-		}
-		_ = unix.Reboot(how) // This ends the process namespace of the chassis, and does not return.
-	}()
-	return nil
+	return ended, nil
+}
+
+// endWithKernel ends the chassis when its kernel exits.
+func endWithKernel(ended <-chan syscall.WaitStatus) {
+	how, status := unix.LINUX_REBOOT_CMD_POWER_OFF, <-ended
+	if _, err := os.Stat(chassisBooted); err == nil && status != 0 {
+		how = unix.LINUX_REBOOT_CMD_RESTART // It was reset, or has panicked.
+	}
+	_ = unix.Reboot(how) // This ends the process namespace of the chassis, and does not return.
 }
 
 // kernelResetMain is what a kernel becomes at a reset, when it runs its argv[0] again. A
