@@ -387,3 +387,18 @@ func (a *applier) forgetHistories(m *Member, resource string) {
 func matchesResource(name, wanted string) bool {
 	return wanted == "" || name == wanted || ConfiguredID(name) == wanted
 }
+
+// Remembers reports whether the state has a history or a failure of a resource or instance, which
+// need not be configured any more.
+func (s *State) Remembers(id string) bool {
+	counts := func(p NVPair) bool {
+		rest, is := strings.CutPrefix(p.Name, "fail-count-")
+		name, _, _ := strings.Cut(rest, "#")
+		return is && matchesResource(name, id)
+	}
+	return slices.ContainsFunc(s.Culprits, func(c Culprit) bool { return matchesResource(c.Resource, id) }) ||
+		slices.ContainsFunc(s.Members, func(m Member) bool {
+			return slices.ContainsFunc(m.Attributes, counts) ||
+				slices.ContainsFunc(m.History, func(h ResourceHistory) bool { return matchesResource(h.ID, id) })
+		})
+}

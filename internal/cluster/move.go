@@ -18,6 +18,11 @@ type Move struct {
 // Stays tells whether the move has come true.
 func (m Move) Stays() bool { return m.Node != "" && m.Node == m.Away }
 
+// ClearedBy reports whether clearing a resource's overrides for a node ("": all nodes) ends the move.
+func (m Move) ClearedBy(resource, node string) bool {
+	return m.Resource == resource && (node == "" || node == m.Node || node == m.Away)
+}
+
 // isMoving reports whether m is a move of a part of v that is not complete.
 func (s *State) isMoving(m Move, v *Service) bool {
 	return !m.Stays() && s.Agreed().ServiceOf(m.Resource) == v

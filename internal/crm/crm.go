@@ -198,6 +198,14 @@ func (c *call) connected(f func(context.Context, *client.Client) error) error {
 	return explained(f(ctx, c.daemon()))
 }
 
+// request has the cluster carry out commands.
+func (c *call) request(commands ...cluster.Command) error {
+	return c.connected(func(ctx context.Context, daemon *client.Client) error {
+		_, err := daemon.Request(ctx, client.Request{By: c.requester(), Commands: commands})
+		return err
+	})
+}
+
 func (c *call) daemon() *client.Client {
 	return client.NewClient(client.SocketPath(c.getenv("HA_ROOT"))).AsAgent()
 }

@@ -29,6 +29,8 @@ A program that calls a tool by its full path, such as a SAPHanaSR hook, needs a 
 For interactive use, prefer ` + "`ha status`" + `, ` + "`ha explain`" + ` and ` + "`ha plan`" + `.
 
 If ` + "`CIB_file`" + ` is set, tools that read or change the CIB use that file and do not contact the daemon.
+Commands that need a running cluster, such as a cleanup, then fail. Tools that use no CIB, such as
+` + "`attrd_updater`" + ` and ` + "`stonith_admin`" + `, ignore the variable.
 
 ` + "`ha apply`" + ` preserves a permanent change made by a tool, such as a node attribute, unless the applied
 file specifies that setting.

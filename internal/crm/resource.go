@@ -2,12 +2,9 @@ package crm
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
-	"strings"
 
-	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/scheduler"
@@ -41,7 +38,7 @@ func crmResource(c *call) error {
 	usage := c.flags.BoolP("utilization", "z", false, "use a utilization attribute instead of a parameter")
 	move := c.flags.BoolP("move", "M", false, "create a constraint that moves the resource")
 	ban := c.flags.BoolP("ban", "B", false, "create a constraint that bans the resource from a node")
-	clear := c.flags.BoolP("clear", "U", false, "remove the constraints created by --move and --ban")
+	clear := c.flags.BoolP("clear", "U", false, "end the moves and bans, also those of ha")
 	cleanup := c.flags.BoolP("cleanup", "C", false, "clear failures")
 	refresh := c.flags.BoolP("refresh", "R", false, "clear all history and probe again")
 	wait := c.flags.Bool("wait", false, "wait until no actions are pending, as 'ha wait' does")
@@ -66,17 +63,21 @@ func crmResource(c *call) error {
 	if len(rest) > 0 {
 		return fail(exitUsage, "unexpected argument %q", rest[0])
 	}
-	commands := slices.DeleteFunc([]string{"list-raw", "list-operations", "list-all-operations", "locate", "query-xml", "get-parameter", "set-parameter",
-		"delete-parameter", "move", "ban", "clear", "cleanup", "refresh", "wait", "restart", "why"}, func(name string) bool { return !c.given(name) })
+	given := func(names ...string) []string {
+		return slices.DeleteFunc(names, func(name string) bool { return !c.given(name) })
+	}
+	// Only one command is carried out, and dropping one of these would be a false success.
+	exclusive := given("set-parameter", "delete-parameter", "move", "ban", "clear", "cleanup", "refresh", "wait", "restart", "why")
+	commands := append(exclusive, given("list-raw", "list-operations", "list-all-operations", "locate", "query-xml", "get-parameter")...)
 	switch {
-	case len(commands) > 1 && (*wait || *restart || *why):
+	case len(commands) > 1 && len(exclusive) > 0:
 		return fail(exitUsage, "--%s and --%s are mutually exclusive", commands[0], commands[1])
+	case c.given("set-parameter") && !c.given("parameter-value"):
+		return fail(exitUsage, "--set-parameter requires a value; add --parameter-value")
 	case *format != "text" && (*format != "xml" || len(commands) > 0):
 		return fail(exitUsage, "--output-as takes text, and xml with --list")
 	case (*wait || *restart || *why) && c.getenv("CIB_file") != "":
 		return fail(exitUsage, "--wait, --restart and --why require a running cluster; unset CIB_file")
-	case *cleanup || *refresh:
-		return c.forget(&w, *cleanup)
 	case *wait:
 		return c.awaitIdle(*timeout)
 	case *restart:
@@ -87,6 +88,9 @@ func crmResource(c *call) error {
 	s, err := c.open(true)
 	if err != nil {
 		return err
+	}
+	if *cleanup || *refresh {
+		return c.forget(s, &w, *cleanup)
 	}
 	sets := "instance_attributes"
 	if *meta {
@@ -126,15 +130,13 @@ func crmResource(c *call) error {
 		}
 	}
 	switch {
-	case *move || *ban || *clear:
-		if r == nil {
-			return errNoResource
-		}
-		return c.edit(s, func(s *source) error { return c.constrain(s, &w, m, r, *move, *clear) })
+	case r == nil && (*move || *ban || *clear || *locate):
+		return errNoResource
+	case *move || *ban:
+		return c.edit(s, func(s *source) error { return c.constrain(s, &w, m, r, *move) })
+	case *clear:
+		return c.clear(s, r.Name, w.node)
 	case *locate:
-		if r == nil {
-			return errNoResource
-		}
 		c.locate(m, &w)
 		return nil
 	case *some || *all:
@@ -159,13 +161,15 @@ func (w *resourceWish) notFound() error {
 }
 
 // forget erases failures of resources, or all their history.
-func (c *call) forget(w *resourceWish, failures bool) error {
-	return c.connected(func(ctx context.Context, daemon *client.Client) error {
-		_, err := daemon.Request(ctx, client.Request{By: c.requester(), Commands: []cluster.Command{
-			{Forget: &cluster.HistoryForget{Node: w.node, Resource: w.resource, Failcount: failures}},
-		}})
-		return err
-	})
+func (c *call) forget(s *source, w *resourceWish, failures bool) error {
+	if s.file != "" {
+		return fail(exitUsage, "cannot clear failures or history in a file; unset CIB_file")
+	}
+	state := s.seen.State
+	if w.resource != "" && state.Config.FindResource(cluster.ConfiguredID(w.resource)) == nil && !state.Remembers(w.resource) {
+		return w.notFound()
+	}
+	return c.request(cluster.Command{Forget: &cluster.HistoryForget{Node: w.node, Resource: w.resource, Failcount: failures}})
 }
 
 // resourceIn finds a configured resource in a CIB.
@@ -319,86 +323,4 @@ func activeSince(ops []cluster.HistoryEntry) int {
 		return len(ops)
 	}
 	return max(start, 0)
-}
-
-// constrain makes, or removes, the location constraints that move a resource or keep it away.
-func (c *call) constrain(s *source, w *resourceWish, m *monitor, r *surveyed, move, clear bool) error {
-	cib, err := s.tree()
-	if err != nil {
-		return err
-	}
-	id, constraints := r.Name, cib.At("configuration", "constraints")
-	drop := func(is func(id string) bool) {
-		for _, e := range slices.Clone(constraints.Children) {
-			if e.Name == "rsc_location" && is(e.Get("id")) {
-				e.Remove()
-				if clear {
-					fmt.Fprintln(c.out, "Removing constraint:", e.Get("id"))
-				}
-			}
-		}
-	}
-	banned := func(node string) string { return "cli-ban-" + id + "-on-" + node }
-	prefer := "cli-prefer-" + id
-	if clear {
-		drop(func(x string) bool {
-			return x == prefer || w.node == "" && strings.HasPrefix(x, banned("")) || w.node != "" && x == banned(w.node)
-		})
-		return nil
-	}
-	var on []string
-	primitives([]*surveyed{r}, func(p *surveyed) {
-		for _, n := range p.Nodes {
-			if (!w.promoted && !r.Promotable || m.role(p) == "Promoted") && !slices.Contains(on, n.Name) {
-				on = append(on, n.Name)
-			}
-		}
-	})
-	role := "Started"
-	if w.promoted {
-		role = "Promoted"
-	}
-	add := func(id, node, score string) error {
-		e := pacemaker.NewTree("rsc_location", "id", id, "rsc", r.Name, "role", role)
-		if w.lifetime == "" {
-			e.Set("node", node)
-			e.Set("score", score)
-			constraints.Add(e)
-			return nil
-		}
-		end, err := lifetimeEnd(w.lifetime)
-		if err != nil {
-			return err
-		}
-		fmt.Fprintln(c.out, "Migration will take effect until:", end)
-		rule := e.Add(pacemaker.NewTree("rule", "id", id+"-rule", "score", score, "boolean-op", "and"))
-		rule.Add(pacemaker.NewTree("expression", "id", id+"-expr", "attribute", "#uname", "operation", "eq", "value", node, "type", "string"))
-		rule.Add(pacemaker.NewTree("date_expression", "id", id+"-lifetime", "operation", "lt", "end", end))
-		constraints.Add(e)
-		return nil
-	}
-	if move && w.node != "" {
-		if slices.Contains(on, w.node) && !w.force {
-			return fail(exitExists, "%s is already active on %s", r.Name, w.node)
-		}
-		drop(func(x string) bool { return x == prefer || x == banned(w.node) })
-		if err := add(prefer, w.node, "INFINITY"); err != nil || !w.force {
-			return err
-		}
-	}
-	node := w.node
-	if node == "" || move {
-		if len(on) != 1 {
-			return fail(exitUsage, "%s is active on %d nodes; specify one with --node", r.Name, len(on))
-		}
-		node = on[0]
-	}
-	if move && node == w.node {
-		return nil
-	}
-	if !w.quiet {
-		fmt.Fprintf(c.err, "WARNING: the constraint %s bans %s from %s until it is removed (--clear), even if no other node is available\n", banned(node), r.Name, node)
-	}
-	drop(func(x string) bool { return x == banned(node) || !move && x == prefer })
-	return add(banned(node), node, "-INFINITY")
 }

@@ -64,7 +64,7 @@ func crmFailcount(c *call) error {
 		return err
 	}
 	if *remove && !*query {
-		return c.forget(&resourceWish{resource: *resource, node: name}, true)
+		return c.forget(s, &resourceWish{resource: *resource, node: name}, true)
 	}
 	m := &monitor{sections: map[string]bool{}}
 	if err := m.see(s); err != nil {

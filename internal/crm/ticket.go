@@ -1,11 +1,9 @@
 package crm
 
 import (
-	"context"
 	"fmt"
 	"slices"
 
-	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/settings"
@@ -82,10 +80,7 @@ func crmTicket(c *call) error {
 		if switched {
 			commands = append(commands, cluster.Command{Ticket: &known})
 		}
-		return c.connected(func(ctx context.Context, daemon *client.Client) error {
-			_, err := daemon.Request(ctx, client.Request{By: c.requester(), Commands: commands})
-			return err
-		})
+		return c.request(commands...)
 	case *text:
 		fmt.Fprintf(c.out, "State XML:\n\n%s", ticketXML(&all[0]))
 		return nil

@@ -1,13 +1,11 @@
 package crm
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
-	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -40,10 +38,7 @@ func (c *call) setTransient(s *source, w *attributeWish, x transientChange) erro
 	if len(commands) == 0 {
 		return nil
 	}
-	return c.connected(func(ctx context.Context, daemon *client.Client) error {
-		_, err := daemon.Request(ctx, client.Request{Commands: commands, By: c.requester()})
-		return err
-	})
+	return c.request(commands...)
 }
 
 // attributeNames are the names by which agents know the transient attributes of a node.

@@ -100,7 +100,7 @@ func (op *operation) checkArguments(s *cluster.State, o *client.Order) *client.R
 }
 
 func (op *operation) checkResource(s *cluster.State, id string) *client.Refusal {
-	if id == "" || s.Config.FindResource(id) != nil || op.mayBeGone == resource && isLeft(s, id) {
+	if id == "" || s.Config.FindResource(id) != nil || op.mayBeGone == resource && (s.Remembers(id) || recordOf(s, id) != nil) {
 		return nil
 	}
 	var known []string
@@ -116,14 +116,6 @@ func (op *operation) checkResource(s *cluster.State, id string) *client.Refusal 
 		return unknown("resource", id, nil, "none is configured yet; see 'ha apply'")
 	}
 	return unknown("resource", id, known, "'ha status' lists them")
-}
-
-// isLeft reports whether the state knows a name that is not configured: an instance, or a resource that was removed.
-func isLeft(s *cluster.State, id string) bool {
-	is := func(name string) bool { return name == id || cluster.ConfiguredID(name) == id }
-	return s.Culprit(id) != nil || recordOf(s, id) != nil || slices.ContainsFunc(failing(s), is) || slices.ContainsFunc(s.Members, func(m cluster.Member) bool {
-		return slices.ContainsFunc(m.History, func(h cluster.ResourceHistory) bool { return is(h.ID) })
-	})
 }
 
 func (op *operation) checkNode(s *cluster.State, o *client.Order) *client.Refusal {

@@ -137,7 +137,7 @@ func placed(p cluster.Placement, promoted bool) bool {
 func clearResource(c *Change) error {
 	s, o := c.env.State, &c.order
 	for _, m := range s.Moves {
-		if m.Resource == o.Resource && slices.Contains([]string{"", m.Node, m.Away}, o.Node) {
+		if m.ClearedBy(o.Resource, o.Node) {
 			c.add(cluster.Command{MoveDone: &m})
 			c.Result.Move = &m
 		}

@@ -1,0 +1,137 @@
+package crm
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/pacemaker"
+)
+
+func banID(resource, node string) string { return "cli-ban-" + resource + "-on-" + node }
+func preferID(resource string) string    { return "cli-prefer-" + resource }
+
+// dropLocations removes the location constraints with these ids.
+func dropLocations(constraints *pacemaker.Tree, ids ...string) {
+	for _, e := range slices.Clone(constraints.Children) {
+		if e.Name == "rsc_location" && slices.Contains(ids, e.Get("id")) {
+			e.Remove()
+		}
+	}
+}
+
+// namesNode reports whether a constraint is for a node. One with a lifetime names it in a rule.
+func namesNode(location *pacemaker.Tree, node string) bool {
+	for e := range location.All() {
+		if e.Get("node") == node || e.Get("attribute") == "#uname" && e.Get("value") == node {
+			return true
+		}
+	}
+	return false
+}
+
+// clear ends a resource's bans and its move for a node ("": all nodes), whether crm_resource or ha
+// made them.
+func (c *call) clear(s *source, resource, node string) error {
+	var removed []string
+	err := c.edit(s, func(s *source) error {
+		constraints := s.cib.At("configuration", "constraints")
+		removed = nil
+		for _, e := range constraints.Children {
+			id := e.Get("id")
+			banned := id == banID(resource, node) || node == "" && strings.HasPrefix(id, banID(resource, ""))
+			if e.Name == "rsc_location" && (banned || id == preferID(resource) && (node == "" || namesNode(e, node))) {
+				removed = append(removed, id)
+			}
+		}
+		dropLocations(constraints, removed...)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	for _, id := range removed {
+		fmt.Fprintln(c.out, "Removing constraint:", id)
+	}
+	if s.file == "" {
+		for _, m := range s.seen.State.Moves {
+			if m.ClearedBy(resource, node) {
+				return c.request(cluster.Command{MoveDone: &m})
+			}
+		}
+	}
+	if node != "" && len(removed) == 0 { // a constraint may outlive its node
+		_, _, err = c.node(s, node)
+	}
+	return err
+}
+
+// constrain adds the location constraints that move a resource, or ban it from a node.
+func (c *call) constrain(s *source, w *resourceWish, m *monitor, r *surveyed, move bool) (err error) {
+	if w.node != "" {
+		if w.node, _, err = c.node(s, w.node); err != nil {
+			return err
+		}
+	}
+	constraints, prefer := s.cib.At("configuration", "constraints"), preferID(r.Name)
+	banned := func(node string) string { return banID(r.Name, node) }
+	var on []string
+	primitives([]*surveyed{r}, func(p *surveyed) {
+		for _, n := range p.Nodes {
+			if (!w.promoted && !r.Promotable || m.role(p) == "Promoted") && !slices.Contains(on, n.Name) {
+				on = append(on, n.Name)
+			}
+		}
+	})
+	role := "Started"
+	if w.promoted {
+		role = "Promoted"
+	}
+	add := func(id, node, score string) error {
+		e := pacemaker.NewTree("rsc_location", "id", id, "rsc", r.Name, "role", role)
+		if w.lifetime == "" {
+			e.Set("node", node)
+			e.Set("score", score)
+			constraints.Add(e)
+			return nil
+		}
+		end, err := lifetimeEnd(w.lifetime)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintln(c.out, "Migration will take effect until:", end)
+		rule := e.Add(pacemaker.NewTree("rule", "id", id+"-rule", "score", score, "boolean-op", "and"))
+		rule.Add(pacemaker.NewTree("expression", "id", id+"-expr", "attribute", "#uname", "operation", "eq", "value", node, "type", "string"))
+		rule.Add(pacemaker.NewTree("date_expression", "id", id+"-lifetime", "operation", "lt", "end", end))
+		constraints.Add(e)
+		return nil
+	}
+	if move && w.node != "" {
+		if slices.Contains(on, w.node) && !w.force {
+			return fail(exitExists, "%s is already active on %s", r.Name, w.node)
+		}
+		dropLocations(constraints, prefer, banned(w.node))
+		if err := add(prefer, w.node, "INFINITY"); err != nil || !w.force {
+			return err
+		}
+	}
+	node := w.node
+	if node == "" || move {
+		if len(on) != 1 {
+			return fail(exitUsage, "%s is active on %d nodes; specify one with --node", r.Name, len(on))
+		}
+		node = on[0]
+	}
+	if move && node == w.node {
+		return nil
+	}
+	if !w.quiet {
+		fmt.Fprintf(c.err, "WARNING: the constraint %s bans %s from %s until it is removed (--clear), even if no other node is available\n", banned(node), r.Name, node)
+	}
+	dropLocations(constraints, banned(node))
+	if !move {
+		dropLocations(constraints, prefer)
+	}
+	return add(banned(node), node, "-INFINITY")
+}
