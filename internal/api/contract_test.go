@@ -4,6 +4,10 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
 	"testing"
 
 	"linuxha/client"
@@ -34,5 +38,27 @@ func TestOpenAPIRequiresOnlyOfResponses(t *testing.T) {
 	types := openAPI()["components"].(object)["schemas"].(schemas)
 	if status, order := types["api.Status"]["required"], types["api.Order"]["required"]; status == nil || order != nil {
 		t.Error(status, order)
+	}
+}
+
+func TestOpenAPIEnumsAreComplete(t *testing.T) {
+	files, err := filepath.Glob("../../client/*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	constant, declared := regexp.MustCompile(`(?m)^\t\w+ +(\w+) += "(.*?)"`), map[string][]string{}
+	for _, file := range files {
+		source, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range constant.FindAllStringSubmatch(string(source), -1) {
+			declared[m[1]] = append(declared[m[1]], m[2])
+		}
+	}
+	for typ := range enums() {
+		if got, _ := (schemas{}).of(typ)["enum"].([]string); len(got) == 0 || !slices.Equal(got, declared[typ.Name()]) {
+			t.Errorf("the schema of %v lists %q, but the client declares %q", typ, got, declared[typ.Name()])
+		}
 	}
 }

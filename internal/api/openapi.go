@@ -105,6 +105,20 @@ func schemaName(t reflect.Type) string {
 	return cmp.Or(released[pkg], pkg) + "." + name
 }
 
+// enums lists the values of the string types that clients branch on. Reflection cannot find constants.
+func enums() map[reflect.Type][]string {
+	return map[reflect.Type][]string{
+		reflect.TypeFor[client.Level]():           {"ok", "degraded", "failing", "unknown"},
+		reflect.TypeFor[client.ServiceState]():    {"up", "degraded", "down", "stopped", "stopping", "unknown"},
+		reflect.TypeFor[client.DatabaseState]():   {"serving", "waiting", "creating", "promoting", "blocked", "stopped", "unknown"},
+		reflect.TypeFor[client.TiebreakerState](): {"ready", "taken", "unreachable", "invalid", "unknown", "inactive", "unused"},
+		reflect.TypeFor[client.CopyState](): {
+			"primary", "streaming", "connecting", "sealed", "starting", "creating", "rewinding", "rebuilding",
+			"empty", "unusable", "full", "stopped", "offline", "unknown",
+		},
+	}
+}
+
 // schemas are the JSON schemas of named structs, by schemaName.
 type schemas map[string]object
 
@@ -126,6 +140,9 @@ func (s schemas) of(t reflect.Type) object {
 	}
 	switch t.Kind() {
 	case reflect.String:
+		if values := enums()[t]; values != nil {
+			return object{"type": "string", "enum": values}
+		}
 		return object{"type": "string"}
 	case reflect.Bool:
 		return object{"type": "boolean"}
