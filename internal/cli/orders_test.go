@@ -52,8 +52,17 @@ func TestOrdersOnACluster(t *testing.T) {
 	h.run("apply", "-y", "/tmp/app.hcl")
 	h.say(0, "", "wait app started --on host2")
 	h.say(0, "", "wait")
-	for _, part := range []func(*host){dryRuns, drillOfACrash, standbyOutcomes, restartOutlivesItsClient} {
+	for _, part := range []func(*host){dryRuns, replacedToken, drillOfACrash, standbyOutcomes, restartOutlivesItsClient} {
 		part(h)
+	}
+}
+
+func replacedToken(h *host) {
+	for _, replaces := range []bool{false, true} {
+		code, _, stderr := h.try("access", "grant", "prom", "--token")
+		if code != 0 || strings.Contains(stderr, `the former token "prom" no longer works`) != replaces {
+			h.t.Errorf("a grant that replaces a token (%v) exits with %d: %s", replaces, code, stderr)
+		}
 	}
 }
 
