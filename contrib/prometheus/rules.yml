@@ -18,7 +18,7 @@ groups:
         expr: sum by (job) (ha_leader) > 1
         for: 2m
         labels: {severity: critical}
-        annotations: {summary: "Two nodes lead, so services may have two owners"}
+        annotations: {summary: "Split brain: two nodes lead, so a service may run twice"}
       - alert: HAServiceDown
         expr: max by (job, resource) (ha_resource_wanted > ha_resource_up and on (job, instance) ha_quorate == 1)
         for: 30s

@@ -107,7 +107,7 @@ func (s *State) Unstopped(detaching ...string) string {
 		switch {
 		case m.Off(), keeps[m.Name]:
 		case m.State == NodeJoining, !m.Reported:
-			return fmt.Sprintf("%s has not said yet what runs there", m.Name)
+			return fmt.Sprintf("%s has not reported its resources yet", m.Name)
 		case len(m.Arriving) > 0, len(m.Unsure) > 0:
 			return fmt.Sprintf("it is not known yet what runs on %s", m.Name)
 		}

@@ -24,7 +24,7 @@ func TestClusterStop(t *testing.T) {
 	w.ok(fence(b))
 	w.ok(fenced(0, b, FencingOK))
 	w.ok(change(inc("c", 2, "b1"), NodeJoining))
-	w.rejected("c has not said yet what runs there", step(StopDone))
+	w.rejected("c has not reported its resources yet", step(StopDone))
 	w.online(inc("c", 3, "b1"))
 	w.ok(step(StopDone))
 	w.state("a", NodeOffline)

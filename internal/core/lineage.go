@@ -158,7 +158,7 @@ func (c *Core) sayParted() {
 	first := c.parted[nodes[0]]
 	what := fmt.Sprintf("%s has another history of this cluster (lineage %.8s, ours %.8s; %s)", nodes[0], first.lineage, c.identity.Lineage.ID, first.why)
 	if first.told {
-		what = fmt.Sprintf("%s hears a node that has another history of this cluster", nodes[0])
+		what = fmt.Sprintf("%s can reach a node that has another history of this cluster", nodes[0])
 	}
 	c.partedWhy = what + ": split brain, each side has continued without the other; services keep running, but this side starts, moves and fences nothing while it can reach the other"
 }
