@@ -9,8 +9,11 @@ import (
 	"linuxha/internal/pacemaker"
 )
 
-func banID(resource, node string) string { return "cli-ban-" + resource + "-on-" + node }
-func preferID(resource string) string    { return "cli-prefer-" + resource }
+func banID(resource, node string) string {
+	return cluster.Hold{Resource: resource, Node: node}.Constraint()
+}
+
+func preferID(resource string) string { return "cli-prefer-" + resource }
 
 // dropLocations removes the location constraints with these ids.
 func dropLocations(constraints *pacemaker.Tree, ids ...string) {
@@ -31,21 +34,31 @@ func namesNode(location *pacemaker.Tree, node string) bool {
 	return false
 }
 
+// checkNode fails for a name that no constraint could apply to. The node need not have joined yet,
+// and a remote or guest node may appear only as a resource or in its meta-attribute.
+func checkNode(cib *pacemaker.Tree, node string) error {
+	for e := range cib.All() {
+		remote := e.Get("type") == "remote" && e.Get("id") == node || e.Get("name") == "remote-node" && e.Get("value") == node
+		if e.Get("uname") == node || remote {
+			return nil
+		}
+	}
+	return fail(exitNone, "Node '%s' not found\nError performing operation: No such object", node)
+}
+
 // clear ends a resource's bans and its move for a node ("": all nodes), whether crm_resource or ha
 // made them.
 func (c *call) clear(s *source, resource, node string) error {
 	var removed []string
-	err := c.edit(s, func(s *source) error {
-		constraints := s.cib.At("configuration", "constraints")
-		removed = nil
-		for _, e := range constraints.Children {
-			id := e.Get("id")
-			banned := id == banID(resource, node) || node == "" && strings.HasPrefix(id, banID(resource, ""))
-			if e.Name == "rsc_location" && (banned || id == preferID(resource) && (node == "" || namesNode(e, node))) {
-				removed = append(removed, id)
+	err := c.edit(s, func(latest *source) error {
+		s, removed = latest, overrides(latest.cib, resource, node)
+		// 'ha resource ban' bans the whole clone of a member.
+		for r := resourceIn(s.cib, resource); r != nil; r = r.Parent {
+			if (r.Name == "clone" || r.Name == "master") && r.Get("id") != resource {
+				removed = append(removed, overrides(s.cib, r.Get("id"), node)...)
 			}
 		}
-		dropLocations(constraints, removed...)
+		dropLocations(s.cib.At("configuration", "constraints"), removed...)
 		return nil
 	})
 	if err != nil {
@@ -62,15 +75,29 @@ func (c *call) clear(s *source, resource, node string) error {
 		}
 	}
 	if node != "" && len(removed) == 0 { // a constraint may outlive its node
-		_, _, err = c.node(s, node)
+		return checkNode(s.cib, node)
 	}
-	return err
+	return nil
+}
+
+// overrides returns the ids of the constraints that ban a resource from a node ("": any node), or
+// move it there.
+func overrides(cib *pacemaker.Tree, resource, node string) (ids []string) {
+	for _, e := range cib.At("configuration", "constraints").Children {
+		id := e.Get("id")
+		banned := id == banID(resource, node) || node == "" && strings.HasPrefix(id, banID(resource, ""))
+		preferred := id == preferID(resource) && (node == "" || namesNode(e, node))
+		if e.Name == "rsc_location" && e.Get("rsc") == resource && (banned || preferred) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 // constrain adds the location constraints that move a resource, or ban it from a node.
-func (c *call) constrain(s *source, w *resourceWish, m *monitor, r *surveyed, move bool) (err error) {
+func (c *call) constrain(s *source, w *resourceWish, m *monitor, r *surveyed, move bool) error {
 	if w.node != "" {
-		if w.node, _, err = c.node(s, w.node); err != nil {
+		if err := checkNode(s.cib, w.node); err != nil {
 			return err
 		}
 	}

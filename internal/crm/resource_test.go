@@ -62,6 +62,7 @@ func TestIncompleteResourceCommandsChangeNothing(t *testing.T) {
 		{"crm_resource -r pg -p port -v 1 --ban -N beta", "", exitUsage},
 		{"crm_resource -r pg -g port -d port", "", exitUsage},
 		{"crm_resource -r db --ban -N typo", "", exitNone},
+		{"crm_resource -r db --ban -N localhost", "", exitNone},
 		{"crm_resource -r db --move -N typo", "", exitNone},
 		{"crm_resource -r db --clear -N typo", "", exitNone},
 	})
@@ -90,4 +91,14 @@ func TestClearEndsOnlyTheMoveForItsNode(t *testing.T) {
 	if h.play(t, []step{{"crm_resource -r ip -U", "", 0}}); len(h.state.Moves) != 0 {
 		t.Errorf("the move is left: %+v", h.state.Moves)
 	}
+}
+
+func TestClearOfAMemberEndsTheBanOfItsClone(t *testing.T) {
+	h := hostWithClone(t)
+	h.state.Config.Nodes = []cluster.Node{{Name: "delta"}} // it has not joined yet
+	h.play(t, []step{
+		{"crm_resource -r db -B -N delta", "", 0},
+		{"crm_resource -r pg -B -N beta", "", 0},
+		{"crm_resource -r pg -U", "Removing constraint: cli-ban-pg-on-beta\nRemoving constraint: cli-ban-db-on-delta\n", 0},
+	})
 }
