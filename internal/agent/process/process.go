@@ -227,11 +227,16 @@ func (a *Agent) supervise(resource string, s *service, p *spawn.Process, log str
 	}()
 }
 
-func (a *Agent) ended(resource string, s *service, p *spawn.Process, log string) {
-	how, said := fmt.Sprintf("process %d %v", p.PID, p.Exit()), ""
-	if exit := p.Exit(); exit.Code != 0 && log != "" { // it may have said why
+// endOf returns how a process has ended and, if it failed, its last output, which may give the cause.
+func endOf(p *spawn.Process, log string) (how, said string) {
+	if p.Exit().Code != 0 && log != "" {
 		said = tail(log)
 	}
+	return fmt.Sprintf("process %d %v", p.PID, p.Exit()), said
+}
+
+func (a *Agent) ended(resource string, s *service, p *spawn.Process, log string) {
+	how, said := endOf(p, log)
 	a.mu.Lock()
 	news := s.process == p && !s.stopping && !a.closed
 	if s.process == p {
@@ -255,12 +260,17 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, c config) event
 	}
 	if p == nil {
 		// No stop follows a probe that finds nothing, so another node could start a second copy.
-		if rec, known := a.records.Get(op.Name); known && op.Interval == 0 && rec.Process.Rest() > 0 {
+		rec, known := a.records.Get(op.Name)
+		if known && op.Interval == 0 && rec.Process.Rest() > 0 {
 			return event.Result{Code: cluster.CodeError, Reason: "its main process has ended, but others still run"}
 		}
 		a.mu.Lock()
-		defer a.mu.Unlock()
-		return event.Result{Code: cluster.CodeNotRunning, Reason: s.last, Output: s.said}
+		dead, how, said := s.process, s.last, s.said
+		a.mu.Unlock()
+		if dead != nil { // its supervisor has not recorded the end yet
+			how, said = endOf(dead, rec.Log)
+		}
+		return event.Result{Code: cluster.CodeNotRunning, Reason: how, Output: said}
 	}
 	if op.Interval == 0 {
 		return event.Result{} // a probe asks what is there, not how it does
