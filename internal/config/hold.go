@@ -45,7 +45,7 @@ func ClearLocations(cfg *cluster.Config, resource, node string) (cleared []strin
 	ban := cluster.Hold{Resource: resource, Node: node}.Constraint()
 	cfg.Locations = slices.DeleteFunc(cfg.Locations, func(l cluster.Location) bool {
 		banned := l.ID == ban || node == "" && strings.HasPrefix(l.ID, ban)
-		preferred := l.ID == "cli-prefer-"+resource && (node == "" || l.Node == node)
+		preferred := l.ID == "cli-prefer-"+resource && (node == "" || locatesOn(&l, node))
 		if l.Resource != resource || !banned && !preferred {
 			return false
 		}
@@ -54,6 +54,14 @@ func ClearLocations(cfg *cluster.Config, resource, node string) (cleared []strin
 	})
 	MarkLocations(cfg, func(*cluster.Location) bool { return false })
 	return cleared
+}
+
+// locatesOn reports whether a constraint is for a node. One with a lifetime names it in a rule.
+func locatesOn(l *cluster.Location, node string) bool {
+	names := func(c cluster.Condition) bool {
+		return c.Attribute != nil && c.Attribute.Attribute == "#uname" && c.Attribute.Value == node
+	}
+	return l.Node == node || slices.ContainsFunc(l.Rules, func(r cluster.Rule) bool { return slices.ContainsFunc(r.Conditions, names) })
 }
 
 // TakeBack returns the configuration before a trial, with what commands and agents have set
