@@ -32,7 +32,7 @@ func crmAttribute(c *call) error {
 	pattern := c.flags.StringP("pattern", "P", "", "select all attributes whose names match this pattern")
 	update := c.flags.StringP("update", "v", "", "set this value")
 	c.flags.BoolP("query", "G", false, "print the value")
-	remove := c.flags.BoolP("delete", "D", false, "remove the attribute")
+	remove := c.flags.BoolP("delete", "D", false, "remove the attribute, even if a value is given")
 	otherwise := c.flags.StringP("default", "d", "", "value to print if the attribute is not set")
 	quiet := c.flags.BoolP("quiet", "q", false, "print only the value")
 	format := c.flags.String("output-as", "text", "text or xml")

@@ -49,6 +49,13 @@ func cibadmin(c *call) error {
 		c.flags.StringP(x[0], x[1], "", "has no effect")
 	}
 	rest, err := c.parse()
+	if err == nil {
+		removal := "delete"
+		if w.all { // it may accompany --delete
+			removal = "delete-all"
+		}
+		err = c.oneCommand([]string{"create", "modify", "replace", removal, "patch", "bump"}, "query", "empty")
+	}
 	switch {
 	case err != nil:
 		return err

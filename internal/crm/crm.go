@@ -70,6 +70,7 @@ type call struct {
 	err    io.Writer
 	getenv func(string) string
 	flags  *pflag.FlagSet
+	values map[pflag.Value][]string // every value on the command line, by option
 }
 
 // tool is one of the commands, with what it is for.
@@ -159,7 +160,12 @@ func (c *call) parse() (rest []string, err error) {
 	version := c.flags.BoolP("version", "$", false, "print the emulated Pacemaker version")
 	help := c.flags.BoolP("help", "?", false, "list the options")
 	c.flags.CountP("verbose", "V", "has no effect")
-	if err := c.flags.Parse(c.args); err != nil {
+	c.values = map[pflag.Value][]string{}
+	err = c.flags.ParseAll(c.args, func(f *pflag.Flag, value string) error {
+		c.values[f.Value] = append(c.values[f.Value], value)
+		return c.flags.Set(f.Name, value)
+	})
+	if err != nil {
 		return nil, fail(exitUsage, "%v; the options are:\n%s", err, c.flags.FlagUsages())
 	}
 	switch {
@@ -182,11 +188,10 @@ func (c *call) alias(flag, name, letter string) {
 }
 
 // given tells whether an option is there, by whichever name.
-func (c *call) given(flag string) (is bool) {
-	value := c.flags.Lookup(flag).Value
-	c.flags.Visit(func(f *pflag.Flag) { is = is || f.Value == value })
-	return is
-}
+func (c *call) given(flag string) bool { return len(c.valuesOf(flag)) > 0 }
+
+// valuesOf returns the values that an option was given, by whichever name.
+func (c *call) valuesOf(flag string) []string { return c.values[c.flags.Lookup(flag).Value] }
 
 // patience is how long a tool waits for the daemon: longer than that waits for a leader.
 const patience = 15 * time.Second

@@ -105,6 +105,15 @@ func newHost(t *testing.T, cfg cluster.Config) *host {
 // and returns what it prints and its exit code.
 func (h *host) tool(t *testing.T, line string) (string, int) {
 	t.Helper()
+	out, errs, code := h.output(line)
+	if errs != "" {
+		t.Logf("%s: %s", line, errs)
+	}
+	return out, code
+}
+
+// output is like tool, and also returns the standard error.
+func (h *host) output(line string) (string, string, int) {
 	env := map[string]string{"HA_ROOT": h.root}
 	words := strings.Fields(line)
 	for {
@@ -119,10 +128,7 @@ func (h *host) tool(t *testing.T, line string) (string, int) {
 	}
 	var out, errs bytes.Buffer
 	code := run(&call{name: words[0], args: words[1:], in: strings.NewReader(""), out: &out, err: &errs, getenv: func(name string) string { return env[name] }})
-	if errs.Len() > 0 {
-		t.Logf("%s: %s", line, &errs)
-	}
-	return out.String(), code
+	return out.String(), errs.String(), code
 }
 
 // step is a command line, with what it prints and its exit code.

@@ -1,6 +1,7 @@
 package crm
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -29,6 +30,10 @@ func stonithAdmin(c *call) error {
 		c.flags.StringP(x[0], x[1], "", "has no effect")
 	}
 	if _, err := c.parse(); err != nil {
+		return err
+	}
+	actions := []string{"reboot", "fence", "confirm"}
+	if err := cmp.Or(c.oneCommand(actions), c.oneValue(actions...)); err != nil {
 		return err
 	}
 	recent, err := settings.ParseSeconds(*tolerance)

@@ -1,9 +1,11 @@
 package crm
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -56,8 +58,24 @@ var errUnchanged = errors.New("nothing is changed")
 const retryStep = 50 * time.Millisecond
 
 // edit changes the configuration: change is called once more, with what is there then,
-// when somebody else was faster.
+// when somebody else was faster. What change prints appears only if its attempt succeeds.
 func (c *call) edit(s *source, change func(*source) error) error {
+	var said, warned bytes.Buffer
+	out, errs := c.out, c.err
+	c.out, c.err = &said, &warned
+	err := c.retryEdit(s, func(s *source) error {
+		said.Reset()
+		warned.Reset()
+		return change(s)
+	})
+	if c.out, c.err = out, errs; err == nil {
+		fmt.Fprint(errs, &warned)
+		fmt.Fprint(out, &said)
+	}
+	return err
+}
+
+func (c *call) retryEdit(s *source, change func(*source) error) error {
 	for attempt, end := 1, time.Now().Add(patience); ; attempt++ {
 		cib, err := s.tree()
 		if err != nil {
@@ -99,6 +117,9 @@ func (c *call) commit(s *source) error {
 		return fail(exitUsage, "the status section is read-only because it reports observed state; use crm_resource --cleanup, crm_attribute --lifetime reboot or crm_ticket")
 	}
 	if err := lostInAdoption(read[1]); err != nil {
+		return err
+	}
+	if err := checkNewValues(s); err != nil {
 		return err
 	}
 	config := s.seen.State.Config

@@ -59,6 +59,7 @@ func (c *call) clear(s *source, resource, node string) error {
 			}
 		}
 		dropLocations(s.cib.At("configuration", "constraints"), removed...)
+		c.warnOfRelatives(s, resource, node)
 		return nil
 	})
 	if err != nil {
@@ -78,6 +79,28 @@ func (c *call) clear(s *source, resource, node string) error {
 		return checkNode(s.cib, node)
 	}
 	return nil
+}
+
+// warnOfRelatives names the bans and moves of the other resources in the same group or clone. They
+// place this resource too, and only a command with their own id ends them.
+func (c *call) warnOfRelatives(s *source, resource, node string) {
+	top := resourceIn(s.cib, resource)
+	if top == nil {
+		return
+	}
+	for isResource(top.Parent) {
+		top = top.Parent
+	}
+	for e := range top.All() {
+		id := e.Get("id")
+		if !isResource(e) || id == resource {
+			continue
+		}
+		moved := s.file == "" && slices.ContainsFunc(s.seen.State.Moves, func(m cluster.Move) bool { return m.ClearedBy(id, node) })
+		if moved || len(overrides(s.cib, id, node)) > 0 {
+			fmt.Fprintf(c.err, "WARNING: a ban or move of %[1]s is still in effect, and also applies to %[2]s; to end it: crm_resource --clear --resource %[1]s\n", id, resource)
+		}
+	}
 }
 
 // overrides returns the ids of the constraints that ban a resource from a node ("": any node), or
@@ -103,10 +126,15 @@ func (c *call) constrain(s *source, w *resourceWish, m *monitor, r *surveyed, mo
 	}
 	constraints, prefer := s.cib.At("configuration", "constraints"), preferID(r.Name)
 	banned := func(node string) string { return banID(r.Name, node) }
+	instances, promotable := m.findAll(w.resource), r.Promotable
+	primitives(instances, func(p *surveyed) { promotable = promotable || m.promotable[p] })
+	if w.promoted && !promotable {
+		return fail(exitUsage, "%s is not promotable; omit --promoted", r.Name)
+	}
 	var on []string
-	primitives([]*surveyed{r}, func(p *surveyed) {
+	primitives(instances, func(p *surveyed) {
 		for _, n := range p.Nodes {
-			if (!w.promoted && !r.Promotable || m.role(p) == "Promoted") && !slices.Contains(on, n.Name) {
+			if (!promotable || m.role(p) == "Promoted") && !slices.Contains(on, n.Name) {
 				on = append(on, n.Name)
 			}
 		}
@@ -139,6 +167,7 @@ func (c *call) constrain(s *source, w *resourceWish, m *monitor, r *surveyed, mo
 			return fail(exitExists, "%s is already active on %s", r.Name, w.node)
 		}
 		dropLocations(constraints, prefer, banned(w.node))
+		c.warnOfRelatives(s, r.Name, "")
 		if err := add(prefer, w.node, "INFINITY"); err != nil || !w.force {
 			return err
 		}

@@ -49,6 +49,9 @@ file specifies that setting.
 | Node utilization attributes | Permanent, or until the node reboots | Permanent |
 | Alerts and ACLs | Stored in the CIB | Not in the CIB. Changes to them are rejected, as are changes with an unknown element or attribute |
 | ` + "`crm_resource --wait`" + `, ` + "`--restart`" + `, ` + "`--why`" + ` | Have their own output | Print the output of ` + "`ha wait`" + `, ` + "`ha resource restart`" + ` and ` + "`ha explain`" + ` |
+| Conflicting options | The last one applies | A change that is combined with another command is rejected, as is a change by ` + "`crm_resource`" + ` or ` + "`stonith_admin`" + ` with two different nodes, resources or parameters |
+| Invalid values of cluster options and meta-attributes | Stored, and ignored | Rejected on a running cluster |
+| ` + "`crm_resource --clear`" + ` | Removes the constraints of the named resource | Also ends its ` + "`ha resource move`" + ` and the bans of its clone. Warns of bans and moves that remain in the same group or clone |
 | CIB status section | Writable | Read-only; reports the observed state |
 | ` + "`crm_simulate`" + ` | Also prints intermediate scores of groups and clones | Prints the final scores of primitives, and the promotion scores of those assigned to a node. Each step of a move is on a separate line |
 `)

@@ -63,18 +63,23 @@ func crmResource(c *call) error {
 	if len(rest) > 0 {
 		return fail(exitUsage, "unexpected argument %q", rest[0])
 	}
-	given := func(names ...string) []string {
-		return slices.DeleteFunc(names, func(name string) bool { return !c.given(name) })
+	actions := []string{"set-parameter", "delete-parameter", "move", "ban", "clear", "cleanup", "refresh", "wait", "restart", "why"}
+	queries := []string{"list-raw", "list-operations", "list-all-operations", "locate", "query-xml", "get-parameter"}
+	if err := c.oneCommand(actions, queries...); err != nil {
+		return err
 	}
-	// Only one command is carried out, and dropping one of these would be a false success.
-	exclusive := given("set-parameter", "delete-parameter", "move", "ban", "clear", "cleanup", "refresh", "wait", "restart", "why")
-	commands := append(exclusive, given("list-raw", "list-operations", "list-all-operations", "locate", "query-xml", "get-parameter")...)
+	if len(c.allGiven(actions...)) > 0 {
+		if err := c.oneValue("resource", "node", "set-parameter", "parameter-value", "delete-parameter"); err != nil {
+			return err
+		}
+	}
+	lists := len(c.allGiven(slices.Concat(actions, queries)...)) == 0
 	switch {
-	case len(commands) > 1 && len(exclusive) > 0:
-		return fail(exitUsage, "--%s and --%s are mutually exclusive", commands[0], commands[1])
+	case lists && c.given("parameter-value"):
+		return fail(exitUsage, "--parameter-value requires a name; add --set-parameter")
 	case c.given("set-parameter") && !c.given("parameter-value"):
 		return fail(exitUsage, "--set-parameter requires a value; add --parameter-value")
-	case *format != "text" && (*format != "xml" || len(commands) > 0):
+	case *format != "text" && (*format != "xml" || !lists):
 		return fail(exitUsage, "--output-as takes text, and xml with --list")
 	case (*wait || *restart || *why) && c.getenv("CIB_file") != "":
 		return fail(exitUsage, "--wait, --restart and --why require a running cluster; unset CIB_file")
@@ -179,14 +184,15 @@ func resourceIn(cib *pacemaker.Tree, id string) *pacemaker.Tree {
 		return nil
 	}
 	for e := range in.All() {
-		switch e.Name {
-		case "primitive", "group", "clone", "master", "bundle", "template":
-			if e.Get("id") == id || e.Get("id") == cluster.ConfiguredID(id) {
-				return e
-			}
+		if isResource(e) && (e.Get("id") == id || e.Get("id") == cluster.ConfiguredID(id)) {
+			return e
 		}
 	}
 	return nil
+}
+
+func isResource(e *pacemaker.Tree) bool {
+	return slices.Contains([]string{"primitive", "group", "clone", "master", "bundle", "template"}, e.Name)
 }
 
 // parameter finds a value of a resource, nil if it is not set.

@@ -3,9 +3,11 @@ package crm
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/config"
 )
 
 // failed gives beta a fail count for each resource, and returns a function that counts those left.
@@ -101,4 +103,49 @@ func TestClearOfAMemberEndsTheBanOfItsClone(t *testing.T) {
 		{"crm_resource -r pg -B -N beta", "", 0},
 		{"crm_resource -r pg -U", "Removing constraint: cli-ban-pg-on-beta\nRemoving constraint: cli-ban-db-on-delta\n", 0},
 	})
+}
+
+func TestBanOfAMemberConsidersAllInstances(t *testing.T) {
+	h := hostWithClone(t)
+	h.play(t, []step{
+		{"crm_resource -r pg -B", "", exitUsage},
+		{"crm_resource -r pg -M", "", exitUsage},
+		{"crm_resource -r pg -M -N alpha", "", exitExists},
+		{"crm_resource -r pg -M -N beta", "", exitExists},
+		{"crm_resource -r pg -B -N beta --promoted", "", exitUsage},
+	})
+	if l := h.state.Config.Locations; len(l) != 0 {
+		t.Errorf("constraints were made: %+v", l)
+	}
+}
+
+func TestWarningOfBansAndMovesThatRemain(t *testing.T) {
+	h := hostWithClone(t)
+	warns := func(line, of string) {
+		t.Helper()
+		_, warning, code := h.output(line)
+		if code != 0 || (warning == "") != (of == "") || of != "" && !strings.HasSuffix(warning, "--clear --resource "+of+"\n") {
+			t.Errorf("%s exits with %d and warns %q, want a warning of %q", line, code, warning, of)
+		}
+	}
+	warns("crm_resource -r pg -B -N gamma -Q", "")
+	warns("crm_resource -r db -U", "pg")
+	warns("crm_resource -r db -U -N beta", "")
+	warns("crm_resource -r db -M -N gamma", "pg")
+	warns("crm_resource -r pg -U", "")
+
+	h.state.Moves = []cluster.Move{{Resource: "db", Node: "beta", Away: "beta"}}
+	warns("crm_resource -r pg -U", "db")
+}
+
+func TestOrderClearsAMoveWithALifetime(t *testing.T) {
+	h := hostWithClone(t)
+	if _, code := h.tool(t, "crm_resource -r db -M -N gamma --lifetime PT5M"); code != 0 {
+		t.Fatalf("the move exits with %d", code)
+	}
+	for node, want := range map[string]int{"beta": 0, "gamma": 1} {
+		if cleared := config.ClearLocations(config.Editable(&h.state.Config), "db", node); len(cleared) != want {
+			t.Errorf("clearing %s removes %v", node, cleared)
+		}
+	}
 }

@@ -37,7 +37,7 @@ func crmStandby(c *call) error {
 
 // crmFailcount tells how often a resource has failed on a node, or forgets it.
 func crmFailcount(c *call) error {
-	query := c.flags.BoolP("query", "G", false, "print the fail count (default)")
+	c.flags.BoolP("query", "G", false, "print the fail count (default)")
 	c.alias("query", "get-value", "")
 	remove := c.flags.BoolP("delete", "D", false, "clear the failures")
 	c.alias("delete", "delete-attr", "")
@@ -52,6 +52,9 @@ func crmFailcount(c *call) error {
 	if _, err := c.parse(); err != nil {
 		return err
 	}
+	if err := c.oneCommand([]string{"delete"}, "query"); err != nil {
+		return err
+	}
 	if *resource == "" {
 		return fail(exitUsage, "specify the resource with --resource")
 	}
@@ -63,7 +66,7 @@ func crmFailcount(c *call) error {
 	if err != nil {
 		return err
 	}
-	if *remove && !*query {
+	if *remove {
 		return c.forget(s, &resourceWish{resource: *resource, node: name}, true)
 	}
 	m := &monitor{sections: map[string]bool{}}

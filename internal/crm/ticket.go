@@ -1,6 +1,7 @@
 package crm
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -28,6 +29,9 @@ func crmTicket(c *call) error {
 	values := c.flags.StringArrayP("attr-value", "v", nil, "value for each --set-attr")
 	removed := c.flags.StringArrayP("delete-attr", "D", nil, "remove an attribute")
 	if _, err := c.parse(); err != nil {
+		return err
+	}
+	if err := cmp.Or(c.oneCommand([]string{"grant", "revoke"}), c.oneCommand([]string{"standby", "activate"})); err != nil {
 		return err
 	}
 	if len(*names) != len(*values) {

@@ -1,6 +1,7 @@
 package crm
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 
@@ -17,7 +18,7 @@ func attrdUpdater(c *call) error {
 	delay := c.flags.StringP("delay", "d", "", "time to wait for newer values before this one takes effect")
 	onlyDelay := c.flags.BoolP("update-delay", "Y", false, "accepted only with --delay 0: a delay applies to a single update")
 	query := c.flags.BoolP("query", "Q", false, "print the value")
-	remove := c.flags.BoolP("delete", "D", false, "remove the attribute")
+	remove := c.flags.BoolP("delete", "D", false, "remove the attribute, even if a value is given")
 	refresh := c.flags.BoolP("refresh", "R", false, "has no effect: every value is replicated to all nodes")
 	node := c.flags.StringP("node", "N", "", "node name (default: the local node)")
 	all := c.flags.BoolP("all", "A", false, "show the values of all nodes")
@@ -32,6 +33,9 @@ func attrdUpdater(c *call) error {
 	c.flags.BoolP("wait", "W", false, "has no effect: with a leader, the tool always waits for the commit")
 	c.alias("update", "attr-value", "v")
 	rest, err := c.parse()
+	if err == nil {
+		err = cmp.Or(c.oneCommand([]string{"update", "update-both"}, "query"), c.oneCommand([]string{"delete"}, "query"))
+	}
 	switch {
 	case err != nil:
 		return err

@@ -1,0 +1,70 @@
+package crm
+
+import (
+	"fmt"
+	"slices"
+
+	"linuxha/internal/pacemaker"
+	"linuxha/internal/settings"
+)
+
+// checkNewValues refuses a change that gives an option a value which the cluster would ignore.
+// Values that were invalid before must not block the changes of agents.
+func checkNewValues(s *source) error {
+	invalid := invalidValues(s.cib)
+	if len(invalid) == 0 {
+		return nil
+	}
+	before, err := pacemaker.ParseTree(s.text)
+	if err != nil {
+		return err
+	}
+	known := invalidValues(before)
+	for _, text := range invalid {
+		if !slices.Contains(known, text) {
+			return fail(exitData, "nothing was changed: %s", text)
+		}
+	}
+	return nil
+}
+
+// invalidValues describes each cluster option and meta-attribute whose value is not valid.
+func invalidValues(cib *pacemaker.Tree) (invalid []string) {
+	for p := range cib.All() {
+		if p.Name != "nvpair" {
+			continue
+		}
+		table, owner := optionsOf(p.Parent)
+		value := p.Get("value")
+		if table == nil || value == "" || value == "#default" {
+			continue
+		}
+		o := table.Find(p.Get("name"))
+		if o == nil || o.Instead != "" {
+			continue
+		}
+		if o.Name == settings.TargetRole.Name {
+			value = settings.ModernRole(value)
+		}
+		if _, err := o.Loosely(value); err != nil {
+			invalid = append(invalid, fmt.Sprintf("%s of %s: %v", o.Name, owner, err))
+		}
+	}
+	return invalid
+}
+
+// optionsOf returns the options that an attribute set may hold, and a name for its owner. The table
+// is nil for a set of free-form values.
+func optionsOf(set *pacemaker.Tree) (table *settings.Table, owner string) {
+	switch {
+	case set.Name == "cluster_property_set":
+		return settings.ClusterOptions, "the cluster"
+	case set.Name != "meta_attributes":
+		return nil, ""
+	case set.Parent.Name == "rsc_defaults":
+		return settings.MetaAttributes, "the resource defaults"
+	case isResource(set.Parent):
+		return settings.MetaAttributes, set.Parent.Get("id")
+	}
+	return nil, ""
+}
