@@ -45,7 +45,7 @@ func findNodesOff(f *facts) []problem {
 		}
 		if m.State == cluster.NodeFenced && f.Peer(m.Name).Heard {
 			p.text = fmt.Sprintf("%s is up and has not rejoined yet: %s", m.Name, why)
-			p.hint = "it rejoins once every call of its fence device has ended, and a late call may reset it again; otherwise see its log"
+			p.hint = "check that the cause of the fencing is gone, and see its log; it also waits until every call of its fence device has ended, and a late call may reset it again"
 		}
 		return when(why != "" && f.active() && !f.leftBehind(m.Name), p)
 	})
