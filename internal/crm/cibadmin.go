@@ -1,6 +1,7 @@
 package crm
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -80,6 +81,9 @@ func cibadmin(c *call) error {
 			return err
 		}
 		return c.printElements(found, *nodePath, *noChildren, w.path != "")
+	}
+	if err := cmp.Or(c.oneValue("xml-text", "xml-file", "xpath"), c.oneCommand([]string{"xml-text", "xml-file"})); err != nil {
+		return err
 	}
 	if s.file == "" && w.namesAlertsOrRights() {
 		return errNotInCIB

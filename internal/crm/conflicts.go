@@ -20,8 +20,11 @@ func (c *call) oneCommand(changes []string, queries ...string) error {
 // oneValue fails if one of the options is repeated with another value.
 func (c *call) oneValue(options ...string) error {
 	for _, name := range options {
-		if values := slices.Compact(slices.Clone(c.valuesOf(name))); len(values) > 1 {
-			return fail(exitUsage, "--%s is given as both %q and %q; run the command once for each", name, values[0], values[1])
+		last := c.flags.Lookup(name).Value
+		for _, o := range c.parsed {
+			if o.flag == last && o.text != last.String() {
+				return fail(exitUsage, "--%s is given as both %q and %q; run the command once for each", name, o.text, last)
+			}
 		}
 	}
 	return nil

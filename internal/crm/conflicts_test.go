@@ -13,6 +13,11 @@ func TestConflictingOptionsChangeNothing(t *testing.T) {
 		"crm_failcount -r pg -N beta -G -D",
 		"crm_ticket -t west -f -g -r",
 		"crm_ticket -t west -s -a",
+		"crm_ticket -t west -t east -f -g",
+		"crm_failcount -r pg -N alpha -N beta -D",
+		"crm_resource -r pg -m -z -p cpu -v 1",
+		"attrd_updater -n a -U 1 -R",
+		"cibadmin -D -A //clone -A //primitive",
 		"stonith_admin -F beta -F gamma",
 		"stonith_admin -B beta -C gamma",
 		"attrd_updater -n a -v 1 -Q",
@@ -35,5 +40,7 @@ func TestRedundantOptionsAreAccepted(t *testing.T) {
 		{"crm_resource -r pg -d port -v 1", "", 0},
 		{"cibadmin -D -d -A //rsc_location", "", 0},
 		{"attrd_updater -n a -v 1 -D", "", 0},
+		{"attrd_updater -p -n evacuate -Q -N beta -U yes", "", 0},
+		{"attrd_updater -p -n evacuate -Q -N beta", `name="evacuate" host="beta" value="yes"` + "\n", 0},
 	})
 }

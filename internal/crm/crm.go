@@ -70,7 +70,13 @@ type call struct {
 	err    io.Writer
 	getenv func(string) string
 	flags  *pflag.FlagSet
-	values map[pflag.Value][]string // every value on the command line, by option
+	parsed []option // in the order of the command line
+}
+
+// option is one occurrence of an option on a command line.
+type option struct {
+	flag pflag.Value // shared by the option's aliases
+	text string
 }
 
 // tool is one of the commands, with what it is for.
@@ -160,9 +166,8 @@ func (c *call) parse() (rest []string, err error) {
 	version := c.flags.BoolP("version", "$", false, "print the emulated Pacemaker version")
 	help := c.flags.BoolP("help", "?", false, "list the options")
 	c.flags.CountP("verbose", "V", "has no effect")
-	c.values = map[pflag.Value][]string{}
 	err = c.flags.ParseAll(c.args, func(f *pflag.Flag, value string) error {
-		c.values[f.Value] = append(c.values[f.Value], value)
+		c.parsed = append(c.parsed, option{f.Value, value})
 		return c.flags.Set(f.Name, value)
 	})
 	if err != nil {
@@ -188,10 +193,12 @@ func (c *call) alias(flag, name, letter string) {
 }
 
 // given tells whether an option is there, by whichever name.
-func (c *call) given(flag string) bool { return len(c.valuesOf(flag)) > 0 }
+func (c *call) given(flag string) bool { return c.position(flag) >= 0 }
 
-// valuesOf returns the values that an option was given, by whichever name.
-func (c *call) valuesOf(flag string) []string { return c.values[c.flags.Lookup(flag).Value] }
+// position returns the index in c.parsed of an option's first occurrence, or -1.
+func (c *call) position(flag string) int {
+	return slices.IndexFunc(c.parsed, func(o option) bool { return o.flag == c.flags.Lookup(flag).Value })
+}
 
 // patience is how long a tool waits for the daemon: longer than that waits for a leader.
 const patience = 15 * time.Second

@@ -29,7 +29,7 @@ func crmResource(c *call) error {
 	all := c.flags.BoolP("list-all-operations", "o", false, "list all operations")
 	locate := c.flags.BoolP("locate", "W", false, "show where the resource runs")
 	text := c.flags.BoolP("query-xml", "q", false, "print the resource's CIB definition")
-	c.flags.BoolP("query-xml-raw", "w", false, "same as --query-xml")
+	c.flags.BoolVarP(text, "query-xml-raw", "w", false, "same as --query-xml")
 	get := c.flags.StringP("get-parameter", "g", "", "print the value of a parameter")
 	set := c.flags.StringP("set-parameter", "p", "", "set a parameter to --parameter-value")
 	remove := c.flags.StringP("delete-parameter", "d", "", "remove a parameter")
@@ -69,7 +69,8 @@ func crmResource(c *call) error {
 		return err
 	}
 	if len(c.allGiven(actions...)) > 0 {
-		if err := c.oneValue("resource", "node", "set-parameter", "parameter-value", "delete-parameter"); err != nil {
+		repeated := c.oneValue("resource", "node", "set-parameter", "parameter-value", "delete-parameter")
+		if err := cmp.Or(repeated, c.oneCommand([]string{"meta", "utilization"})); err != nil {
 			return err
 		}
 	}
@@ -199,7 +200,7 @@ func isResource(e *pacemaker.Tree) bool {
 func parameter(r *pacemaker.Tree, sets, name string) *pacemaker.Tree {
 	for _, set := range r.Children {
 		for _, p := range set.Children {
-			if set.Name == sets && p.Name == "nvpair" && p.Get("name") == name {
+			if set.Name == sets && p.Name == "nvpair" && isNamed(p, name) {
 				return p
 			}
 		}

@@ -119,6 +119,23 @@ func TestBanOfAMemberConsidersAllInstances(t *testing.T) {
 	}
 }
 
+func TestBanOfAPromotableMemberIsOfItsPrimary(t *testing.T) {
+	h := hostWithClone(t)
+	config.SetMeta(h.state.Config.FindResource("db"), "promotable", config.ByHand("true"))
+	h.state.Member("beta").History[0].Record(cluster.HistoryEntry{Operation: "promote", CallID: 2})
+	h.play(t, []step{
+		{"crm_resource -r pg -M -N beta --promoted", "", exitExists},
+		{"crm_resource -r pg -B --promoted", "", 0},
+		{"crm_resource -r pg -U", "Removing constraint: cli-ban-pg-on-beta\n", 0},
+	})
+}
+
+func TestQueryOfRawXML(t *testing.T) {
+	h := hostWithClone(t)
+	definition, _ := h.tool(t, "crm_resource -r pg -q")
+	h.play(t, []step{{"crm_resource -r pg -w", definition, 0}, {"crm_resource -r pg -w -C", "", exitUsage}})
+}
+
 func TestWarningOfBansAndMovesThatRemain(t *testing.T) {
 	h := hostWithClone(t)
 	warns := func(line, of string) {
@@ -138,7 +155,7 @@ func TestWarningOfBansAndMovesThatRemain(t *testing.T) {
 	warns("crm_resource -r pg -U", "db")
 }
 
-func TestOrderClearsAMoveWithALifetime(t *testing.T) {
+func TestClearLocationsFindsTheToolsMoveWithALifetime(t *testing.T) {
 	h := hostWithClone(t)
 	if _, code := h.tool(t, "crm_resource -r db -M -N gamma --lifetime PT5M"); code != 0 {
 		t.Fatalf("the move exits with %d", code)

@@ -67,6 +67,9 @@ func crmFailcount(c *call) error {
 		return err
 	}
 	if *remove {
+		if err := c.oneValue("resource", "node"); err != nil {
+			return err
+		}
 		return c.forget(s, &resourceWish{resource: *resource, node: name}, true)
 	}
 	m := &monitor{sections: map[string]bool{}}

@@ -70,6 +70,9 @@ func crmTicket(c *call) error {
 	}
 	switch {
 	case change:
+		if err := c.oneValue("ticket"); err != nil {
+			return err
+		}
 		if s.file != "" {
 			return fail(exitUsage, "cannot change tickets in a file; unset CIB_file")
 		}

@@ -1,7 +1,6 @@
 package crm
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 
@@ -34,13 +33,19 @@ func attrdUpdater(c *call) error {
 	c.alias("update", "attr-value", "v")
 	rest, err := c.parse()
 	if err == nil {
-		err = cmp.Or(c.oneCommand([]string{"update", "update-both"}, "query"), c.oneCommand([]string{"delete"}, "query"))
+		err = c.oneCommand([]string{"update", "update-both"})
+	}
+	change := max(c.position("update"), c.position("update-both"), c.position("delete"))
+	if change > c.position("query") { // fence_compute and fence_evacuate pass -Q before -U
+		*query = false
 	}
 	switch {
 	case err != nil:
 		return err
 	case len(rest) > 0:
 		return fail(exitUsage, "unexpected argument %q", rest[0])
+	case change >= 0 && (*query || *refresh || *onlyDelay):
+		return fail(exitUsage, "--query, --refresh and --update-delay would cancel the change; run them as separate commands")
 	case *refresh:
 		return nil
 	case *onlyDelay: // DRBD's drbd-attr resets the delay to 0, which it always is between updates

@@ -43,14 +43,42 @@ func invalidValues(cib *pacemaker.Tree) (invalid []string) {
 		if o == nil || o.Instead != "" {
 			continue
 		}
-		if o.Name == settings.TargetRole.Name {
-			value = settings.ModernRole(value)
-		}
-		if _, err := o.Loosely(value); err != nil {
+		if err := checkValue(o, value); err != nil {
 			invalid = append(invalid, fmt.Sprintf("%s of %s: %v", o.Name, owner, err))
 		}
 	}
 	return invalid
+}
+
+// checkValue checks a boolean or a keyword, in the spellings that take effect. Numbers and durations
+// pass, because the scheduler gives almost any text the meaning that it has in Pacemaker.
+func checkValue(o *settings.Option, value string) error {
+	if o.Choices == nil && o.Kind != settings.Boolean {
+		return nil
+	}
+	if o.Name == settings.TargetRole.Name {
+		if value = settings.ModernRole(value); value == "default" {
+			return nil
+		}
+	}
+	spelling, err := o.Canonical(value)
+	anyCase := o.Kind == settings.Boolean || o.Name == settings.NoQuorum.Name
+	if err == nil && !anyCase && spelling != value {
+		return fmt.Errorf("%q must be written %q", value, spelling)
+	}
+	return err
+}
+
+// isNamed reports whether an nvpair has a name, or is the same option under its current or former
+// name. The cluster stores one spelling, whichever a tool was given.
+func isNamed(pair *pacemaker.Tree, name string) bool {
+	own := pair.Get("name")
+	table, _ := optionsOf(pair.Parent)
+	if own == name || table == nil {
+		return own == name
+	}
+	o := table.Find(own)
+	return o != nil && (o.Name == name || slices.Contains(o.Also, name))
 }
 
 // optionsOf returns the options that an attribute set may hold, and a name for its owner. The table

@@ -12,7 +12,7 @@ func TestInvalidValuesAreRefused(t *testing.T) {
 		{"crm_resource -r pg -m -p target-role -v Stoped", "", exitData},
 		{"crm_resource -r db -m -p is-managed -v maybe", "", exitData},
 		{"crm_attribute -n no-quorum-policy -v stopp", "", exitData},
-		{"crm_attribute -t rsc_defaults -n resource-stickiness -v high", "", exitData},
+		{"crm_attribute -t rsc_defaults -n multiple-active -v BLOCK", "", exitData},
 	})
 	if h.state.Revision != 9 {
 		t.Errorf("the configuration has revision %d now", h.state.Revision)
@@ -29,6 +29,34 @@ func TestValuesThatPacemakerTakesAreAccepted(t *testing.T) {
 		{"crm_resource -Q -r db -m -p priority -v #default", "", 0},
 		{"crm_resource -Q -r db -m -p of-my-own -v anything", "", 0},
 		{"crm_resource -Q -r pg -p target-role -v anything", "", 0},
-		{"crm_attribute -n maintenance-mode -v on", "", 0},
+		{"crm_resource -Q -r db -m -p target-role -v STOPPED", "", 0},
+		{"crm_resource -Q -r db -m -p target-role -v default", "", 0},
+		{"crm_attribute -n maintenance-mode -v On", "", 0},
+		{"crm_attribute -n batch-limit -v INFINITY", "", 0},
+		{"crm_attribute -n no-quorum-policy -v Suicide", "", 0},
 	})
+}
+
+// The cluster stores an option under its current name, which the former name must find again.
+func TestFormerNamesOfOptions(t *testing.T) {
+	h := hostWithClone(t)
+	h.play(t, []step{
+		{"crm_resource -Q -r db -m -p master-max -v 2", "", 0},
+		{"crm_resource -Q -r db -m -p master-max -v 1", "", 0},
+		{"crm_resource -r db -m -g master-max", "1\n", 0},
+		{"crm_resource -r db -m -g promoted-max", "1\n", 0},
+		{"crm_resource -Q -r db -m -d master-max", "", 0},
+		{"crm_resource -r db -m -g promoted-max", "", 0},
+	})
+	for _, option := range []string{"-n stonith-timeout", "-n fencing-timeout", "-n crmd-transition-delay", "-t rsc_defaults -n master-max"} {
+		h.play(t, []step{
+			{"crm_attribute -v 20 " + option, "", 0},
+			{"crm_attribute -v 30 " + option, "", 0},
+			{"crm_attribute -G -q " + option, "30\n", 0},
+		})
+		if _, code := h.tool(t, "crm_attribute -D "+option); code != 0 {
+			t.Errorf("deleting %s exits with %d", option, code)
+		}
+		h.play(t, []step{{"crm_attribute -G -q " + option, "", exitNone}})
+	}
 }
