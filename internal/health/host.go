@@ -111,7 +111,7 @@ func findOutside(h *Host) []problem {
 	}
 	p := problem{
 		text: "this node is not participating, and is asking to rejoin: " + o.Reason,
-		hint: "start ha on members that have their state. If none has: stop ha on all nodes, empty /var/lib/ha and /etc/ha there, recreate the cluster (ha init, ha join), and apply the last configuration",
+		hint: "check that ha runs on the other members, and that no firewall blocks the cluster's TCP and UDP port. Only if no member has its state: stop ha on all nodes, empty /var/lib/ha and /etc/ha there, recreate the cluster (ha init, ha join), and apply the last configuration",
 	}
 	if o.Refusal != "" {
 		p.text += "; so far: " + o.Refusal
