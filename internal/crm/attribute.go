@@ -90,6 +90,12 @@ func crmAttribute(c *call) error {
 	if err != nil {
 		return err
 	}
+	switch { // the cluster keeps one spelling of an option that was renamed
+	case s.file == "" && w.section == "crm_config":
+		w.name = pacemaker.WrittenOptionName(w.name)
+	case s.file == "" && w.section == "rsc_defaults":
+		w.name = pacemaker.WrittenMetaName(w.name)
+	}
 	switch {
 	case *remove:
 		return c.deleteAttribute(s, &w)

@@ -195,9 +195,14 @@ func (c *call) alias(flag, name, letter string) {
 // given tells whether an option is there, by whichever name.
 func (c *call) given(flag string) bool { return c.position(flag) >= 0 }
 
-// position returns the index in c.parsed of an option's first occurrence, or -1.
+// position returns the index in c.parsed of an option's last occurrence, or -1.
 func (c *call) position(flag string) int {
-	return slices.IndexFunc(c.parsed, func(o option) bool { return o.flag == c.flags.Lookup(flag).Value })
+	for i, o := range slices.Backward(c.parsed) {
+		if o.flag == c.flags.Lookup(flag).Value {
+			return i
+		}
+	}
+	return -1
 }
 
 // patience is how long a tool waits for the daemon: longer than that waits for a leader.

@@ -54,15 +54,6 @@ func (w *attributeWish) matches(id, name string) bool {
 	return w.name == "" || w.name == name
 }
 
-// selects is matches for an nvpair of the CIB, which may be an option under another of its names.
-func (w *attributeWish) selects(pair *pacemaker.Tree) bool {
-	name := pair.Get("name")
-	if w.name != "" && isNamed(pair, w.name) {
-		name = w.name
-	}
-	return w.matches(pair.Get("id"), name)
-}
-
 // attributes finds what w names.
 func (c *call) attributes(s *source, w *attributeWish) (found []pacemaker.Attribute, err error) {
 	if s.transient(w) {
@@ -119,7 +110,7 @@ func (c *call) pairs(s *source, w *attributeWish) (found []*pacemaker.Tree, plac
 		id = w.set
 	}
 	for e := range in.All() {
-		if e.Name == "nvpair" && e.Parent.Name == sets && (w.set == "" || e.Parent.Get("id") == w.set) && w.selects(e) {
+		if e.Name == "nvpair" && e.Parent.Name == sets && (w.set == "" || e.Parent.Get("id") == w.set) && w.matches(e.Get("id"), e.Get("name")) {
 			found = append(found, e)
 		}
 	}

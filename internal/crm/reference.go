@@ -49,8 +49,9 @@ file specifies that setting.
 | Node utilization attributes | Permanent, or until the node reboots | Permanent |
 | Alerts and ACLs | Stored in the CIB | Not in the CIB. Changes to them are rejected, as are changes with an unknown element or attribute |
 | ` + "`crm_resource --wait`" + `, ` + "`--restart`" + `, ` + "`--why`" + ` | Have their own output | Print the output of ` + "`ha wait`" + `, ` + "`ha resource restart`" + ` and ` + "`ha explain`" + ` |
-| Conflicting options | The last one applies | Rejected if a change would be dropped. Only in ` + "`crm_attribute`" + ` and ` + "`attrd_updater`" + `, whose command lines agents build from parts, a repeated option overrides the earlier one |
-| An invalid boolean or keyword in a cluster option or a resource's meta-attribute | Stored, and ignored | Rejected on a running cluster. Numbers and durations are not checked |
+| Conflicting commands | The last one applies | Rejected if a change would be dropped. A deletion of an attribute ignores a value |
+| A change that names two resources, nodes, tickets, parameters or XML inputs | The last one applies | Rejected, except by ` + "`crm_attribute`" + `, its wrappers and ` + "`attrd_updater`" + `, whose command lines agents build from parts |
+| An invalid boolean or keyword in a cluster option or a resource's meta-attribute | Stored | Rejected on a running cluster, also if a keyword's case would make it ineffective. Numbers, durations, unknown names and the options of operations and nodes are not checked. Correct them if ` + "`ha config check`" + ` rejects the output of ` + "`ha config show`" + ` |
 | ` + "`crm_resource --promoted`" + ` for a resource that is not promotable | Ignored, or makes a ban without effect | Rejected |
 | ` + "`crm_resource --clear`" + ` | Removes the constraints of the named resource | Also ends its ` + "`ha resource move`" + ` and the bans of its clone. Warns of bans and moves that remain in the same group or clone |
 | CIB status section | Writable | Read-only; reports the observed state |

@@ -104,6 +104,10 @@ func crmResource(c *call) error {
 	} else if *usage {
 		sets = "utilization"
 	}
+	name := cmp.Or(*get, *set, *remove)
+	if *meta && s.file == "" { // the cluster keeps one spelling of a meta-attribute that was renamed
+		name = pacemaker.WrittenMetaName(name)
+	}
 	if c.given("get-parameter") || c.given("set-parameter") || c.given("delete-parameter") || *text {
 		cib, err := s.tree()
 		if err != nil {
@@ -116,13 +120,13 @@ func crmResource(c *call) error {
 		case *text:
 			return r.Write(c.out)
 		case c.given("get-parameter"):
-			return c.printParameter(cib, r, sets, *get)
+			return c.printParameter(cib, r, sets, name)
 		}
 		return c.edit(s, func(s *source) error {
 			if c.given("set-parameter") {
-				return c.setParameter(resourceIn(s.cib, w.resource), sets, *set, *value, s.file != "", w.quiet)
+				return c.setParameter(resourceIn(s.cib, w.resource), sets, name, *value, s.file != "", w.quiet)
 			}
-			return c.deleteParameter(resourceIn(s.cib, w.resource), sets, *remove, w.quiet)
+			return c.deleteParameter(resourceIn(s.cib, w.resource), sets, name, w.quiet)
 		})
 	}
 	m := &monitor{sections: map[string]bool{}, inactive: true, resource: w.resource, node: w.node, plain: true}
@@ -200,7 +204,7 @@ func isResource(e *pacemaker.Tree) bool {
 func parameter(r *pacemaker.Tree, sets, name string) *pacemaker.Tree {
 	for _, set := range r.Children {
 		for _, p := range set.Children {
-			if set.Name == sets && p.Name == "nvpair" && isNamed(p, name) {
+			if set.Name == sets && p.Name == "nvpair" && p.Get("name") == name {
 				return p
 			}
 		}

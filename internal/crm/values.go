@@ -69,18 +69,6 @@ func checkValue(o *settings.Option, value string) error {
 	return err
 }
 
-// isNamed reports whether an nvpair has a name, or is the same option under its current or former
-// name. The cluster stores one spelling, whichever a tool was given.
-func isNamed(pair *pacemaker.Tree, name string) bool {
-	own := pair.Get("name")
-	table, _ := optionsOf(pair.Parent)
-	if own == name || table == nil {
-		return own == name
-	}
-	o := table.Find(own)
-	return o != nil && (o.Name == name || slices.Contains(o.Also, name))
-}
-
 // optionsOf returns the options that an attribute set may hold, and a name for its owner. The table
 // is nil for a set of free-form values.
 func optionsOf(set *pacemaker.Tree) (table *settings.Table, owner string) {

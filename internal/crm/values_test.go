@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"linuxha/internal/config"
+	"linuxha/internal/settings"
 )
 
 func TestInvalidValuesAreRefused(t *testing.T) {
@@ -58,5 +59,19 @@ func TestFormerNamesOfOptions(t *testing.T) {
 			t.Errorf("deleting %s exits with %d", option, code)
 		}
 		h.play(t, []step{{"crm_attribute -G -q " + option, "", exitNone}})
+	}
+}
+
+// These spellings of the configuration language have no effect in a CIB.
+func TestAMisspeltNameDoesNotHideTheOption(t *testing.T) {
+	h := hostWithClone(t)
+	h.play(t, []step{
+		{"crm_resource -Q -r db -m -p target_role -v Stopped", "", 0},
+		{"crm_resource -Q -r db -m -p target-role -v Stopped", "", 0},
+		{"crm_attribute -n maintenance_mode -v true", "", 0},
+		{"crm_attribute -n maintenance-mode -v true", "", 0},
+	})
+	if c := &h.state.Config; !settings.Says(c.FindResource("db").Meta, "target-role") || !settings.Says(c.Options, "maintenance-mode") {
+		t.Errorf("the options are not stored under their names: %+v", c)
 	}
 }

@@ -1,6 +1,7 @@
 package pacemaker
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 	"strings"
@@ -53,6 +54,15 @@ func metaSpelling(p cluster.NVPair) cluster.NVPair {
 	}
 	return p
 }
+
+// WrittenOptionName returns the name under which Format writes a cluster option that Parse has read.
+func WrittenOptionName(name string) string {
+	modern := optionSpelling(cluster.NVPair{Name: name}).Name
+	return cmp.Or(legacyOptions[modern], modern)
+}
+
+// WrittenMetaName is WrittenOptionName for a resource's meta-attribute.
+func WrittenMetaName(name string) string { return metaSpelling(cluster.NVPair{Name: name}).Name }
 
 func operationSpelling(p cluster.NVPair) cluster.NVPair {
 	switch p.Name {
