@@ -102,3 +102,15 @@ func TestOnlineEndsEveryStandbyThatItCan(t *testing.T) {
 		t.Errorf("a standby by a failure is not reported: %+v", r)
 	}
 }
+
+// No check runs where a service is stopped, so the node's last finding stays after a repair.
+func TestACleanupEndsTheDoubtAboutASpareNode(t *testing.T) {
+	w, standby := newWorld(t, cluster.Format, ""), client.Order{Do: "standby", Node: "a", IfSafe: true}
+	w.attribute("b", "#check-web", "failed GET / returned 500")
+	w.attribute("b", "fail-count-web#monitor_10000", "1")
+	w.refused(standby, cluster.RefusedUnsafe, "no node could run web;")
+	w.give(client.Order{Do: "cleanup", Resource: "web"})
+	if r := w.give(standby); len(r.Down) > 0 {
+		t.Errorf("%v is taken to be down", r.Down)
+	}
+}

@@ -123,7 +123,12 @@ func losesHealth(s *cluster.State, plan *cluster.Plan, id, node string) bool {
 	promoted := slices.Contains(s.PromotedOn(r), node)
 	healthy := func(node string) bool {
 		m := s.Member(node)
-		return m == nil || !s.Finding(m, id).Withdrawn()
+		if m == nil || !s.Finding(m, id).Withdrawn() {
+			return true
+		}
+		// Only a start renews the finding of a stopped instance, so it counts until a cleanup.
+		failed := slices.ContainsFunc(failingOn(m), func(name string) bool { return cluster.ConfiguredID(name) == id })
+		return !failed && !m.MayRun(id) && !slices.Contains(runsOn(s, r), node)
 	}
 	left := slices.DeleteFunc(slices.Clone(plan.Placements), func(p cluster.Placement) bool { return p.Resource != id || !placed(p, promoted) })
 	return healthy(node) && len(left) > 0 && !slices.ContainsFunc(left, func(p cluster.Placement) bool { return healthy(p.Node) })
