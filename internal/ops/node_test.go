@@ -28,6 +28,8 @@ clone "site" { resource = "nginx" }`)
 	w.attribute("b", "#check-nginx", "failed GET / returned 500")
 	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "no node could run site;")
 	w.refused(client.Order{Do: "ban", Resource: "site", Node: "a"}, cluster.RefusedUnsafe, "no other node can run site")
+	w.result("b", "nginx", "stop", cluster.CodeOK) // as in a restart
+	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "no node could run site;")
 	w.attribute("a", "#check-nginx", "failed GET / returned 500")
 	w.give(client.Order{Do: "standby", Node: "a", IfSafe: true})
 }

@@ -123,15 +123,17 @@ func losesHealth(s *cluster.State, plan *cluster.Plan, id, node string) bool {
 	promoted := slices.Contains(s.PromotedOn(r), node)
 	healthy := func(node string) bool {
 		m := s.Member(node)
-		if m == nil || !s.Finding(m, id).Withdrawn() {
-			return true
-		}
-		// Only a start renews the finding of a stopped instance, so it counts until a cleanup.
-		failed := slices.ContainsFunc(failingOn(m), func(name string) bool { return cluster.ConfiguredID(name) == id })
-		return !failed && !m.MayRun(id) && !slices.Contains(runsOn(s, r), node)
+		return m == nil || !s.Finding(m, id).Withdrawn() || isCleanSpare(s, m, r)
 	}
 	left := slices.DeleteFunc(slices.Clone(plan.Placements), func(p cluster.Placement) bool { return p.Resource != id || !placed(p, promoted) })
 	return healthy(node) && len(left) > 0 && !slices.ContainsFunc(left, func(p cluster.Placement) bool { return healthy(p.Node) })
+}
+
+// isCleanSpare reports whether a primitive is stopped on a node and has no failure there. Its last
+// finding is then out of date, since only a start renews it. A clone has no spare nodes: an
+// instance that is stopped may be in the middle of a restart.
+func isCleanSpare(s *cluster.State, m *cluster.Member, r *cluster.Resource) bool {
+	return placedAs(&s.Config, r.ID).Kind != cluster.Clone && !slices.Contains(runsOn(s, r), m.Name) && !slices.Contains(failingOn(m), r.ID)
 }
 
 // placed reports whether an instance will run, in the promoted role if that is asked for.
