@@ -1,0 +1,28 @@
+package readiness
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"linuxha/internal/cluster"
+)
+
+func TestASpareWhoseStartHasFailedIsNotCountedOn(t *testing.T) {
+	for _, c := range []struct {
+		nodes        int
+		failed, want string
+	}{
+		{2, "n2", "n2 cannot run web: its start has failed there"},
+		{3, "n2", "moves [n3]"},
+		{3, "n3", "moves [n2]"},
+		{2, "n1", "moves [n2]"}, // it has started there since
+	} {
+		f := started(factsOf(t, c.nodes, power+web))
+		m := f.State.Member(c.failed)
+		m.Attributes = append(m.Attributes, cluster.NVPair{Name: "fail-count-web#start_0", Value: "1"})
+		if s := New(f).WhatIf("node:n1"); !strings.Contains(fmt.Sprint(s.On("web")), c.want) {
+			t.Errorf("%+v: got %v", c, s.On("web"))
+		}
+	}
+}
