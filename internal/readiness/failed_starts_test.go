@@ -26,3 +26,22 @@ func TestASpareWhoseStartHasFailedIsNotCountedOn(t *testing.T) {
 		}
 	}
 }
+
+func TestPendingMovesToASpareWhoseStartHasFailed(t *testing.T) {
+	pending := func(change func(*cluster.State)) string {
+		f := started(factsOf(t, 2, power+web))
+		m := f.State.Member("n2")
+		m.Attributes = append(m.Attributes, cluster.NVPair{Name: "fail-count-web#start_0", Value: "1"})
+		change(f.State)
+		return fmt.Sprint(New(f).Pending)
+	}
+	if got := pending(func(s *cluster.State) { s.Moves = []cluster.Move{{Resource: "web", Node: "n2", Away: "n1"}} }); !strings.Contains(got, "moves [n2]") {
+		t.Errorf("a move on request: %s", got)
+	}
+	if got := pending(func(s *cluster.State) {
+		m := s.Member("n1")
+		m.Attributes = append(m.Attributes, cluster.NVPair{Name: "standby", Value: "true"})
+	}); !strings.Contains(got, "n2 cannot run web") {
+		t.Errorf("a standby: %s", got)
+	}
+}

@@ -64,7 +64,6 @@ const unable = "what the host lacks"
 
 // New makes the model of a cluster that has quorum.
 func New(f Facts) *Model {
-	f.Unable = withFailedStarts(f)
 	s := f.State
 	m := &Model{Facts: f, agreed: s.Agreed(), status: s.Status(f.Now), up: map[Place]cluster.Presence{}, ways: map[string][]way{}, syncGroups: s.Config.SyncGroups()}
 	m.status.Quorate, m.status.Coordinator = true, f.Leader
@@ -87,7 +86,7 @@ func New(f Facts) *Model {
 	m.holdGuests()
 	m.findAddresses()
 	m.broken = m.brokenCables()
-	m.settle()
+	m.settleWithoutFailedSpares()
 	return m
 }
 
