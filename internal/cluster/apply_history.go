@@ -392,9 +392,8 @@ func matchesResource(name, wanted string) bool {
 // need not be configured any more.
 func (s *State) Remembers(id string) bool {
 	counts := func(p NVPair) bool {
-		rest, is := strings.CutPrefix(p.Name, "fail-count-")
-		name, _, _ := strings.Cut(rest, "#")
-		return is && matchesResource(name, id)
+		c, is := parseFailCount(p)
+		return is && matchesResource(c.Instance, id)
 	}
 	return slices.ContainsFunc(s.Culprits, func(c Culprit) bool { return matchesResource(c.Resource, id) }) ||
 		slices.ContainsFunc(s.Members, func(m Member) bool {

@@ -127,11 +127,10 @@ func (e *Event) isMonitorFailure() bool {
 func (s *State) monitorFailCounts() map[resourceOnNode]int {
 	counts := map[resourceOnNode]int{}
 	for i := range s.Members {
-		for _, a := range s.Members[i].Attributes {
-			key, isCount := strings.CutPrefix(a.Name, "fail-count-")
-			if resource, _, isMonitor := strings.Cut(key, "#monitor_"); isCount && isMonitor {
-				n, _ := strconv.Atoi(a.Value) // INFINITY bans the node anyway
-				counts[resourceOnNode{s.historyName(resource), s.Members[i].Name}] += max(n, 0)
+		for c := range s.Members[i].FailCounts() {
+			if c.Operation == "monitor" {
+				n, _ := strconv.Atoi(c.Value) // INFINITY bans the node anyway
+				counts[resourceOnNode{s.historyName(c.Instance), s.Members[i].Name}] += max(n, 0)
 			}
 		}
 	}

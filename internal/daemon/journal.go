@@ -54,11 +54,8 @@ func lastFailures(m *cluster.Member) map[string]time.Time {
 	if m == nil {
 		return ended
 	}
-	for _, a := range m.Attributes {
-		if rest, ok := strings.CutPrefix(a.Name, "fail-count-"); ok {
-			instance, _, _ := strings.Cut(rest, "#")
-			ended[cluster.ConfiguredID(instance)] = time.Time{}
-		}
+	for c := range m.FailCounts() {
+		ended[cluster.ConfiguredID(c.Instance)] = time.Time{}
 	}
 	for _, h := range m.History {
 		for _, e := range h.Operations {

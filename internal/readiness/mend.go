@@ -123,9 +123,8 @@ func (r *recovery) obstacle(v *cluster.Service) (part string, reason *cluster.Re
 // mendPlace returns what may give a service a place on one of nodes.
 func mendPlace(s *cluster.State, v *cluster.Service, nodes []string) *Mend {
 	for _, node := range nodes {
-		for _, a := range s.Member(node).Attributes {
-			rest, counts := strings.CutPrefix(a.Name, "fail-count-")
-			if instance, _, _ := strings.Cut(rest, "#"); counts && s.Agreed().ServiceOf(instance) == v && s.Presence(s.Member(node), cluster.ConfiguredID(instance)) == cluster.Absent {
+		for c := range s.Member(node).FailCounts() {
+			if s.Agreed().ServiceOf(c.Instance) == v && s.Presence(s.Member(node), cluster.ConfiguredID(c.Instance)) == cluster.Absent {
 				return &Mend{Command: "ha resource cleanup " + v.ID, Order: "cleanup", Resource: v.ID}
 			}
 		}

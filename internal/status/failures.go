@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"linuxha/client"
@@ -41,9 +40,9 @@ func (v *View) failuresOn(m *cluster.Member) (out []client.Failure) {
 		}
 	}
 	// A history keeps only the last failure, and a restarted daemon reports none. The counts stay in force.
-	for _, a := range m.Attributes {
-		c, ok := parseCounter(a.Name)
-		if _, has := listed[c]; ok && !has && settings.ScoreOr(a.Value, 0) > 0 && v.State.Config.FindResource(cluster.ConfiguredID(c.instance)) != nil {
+	for count := range m.FailCounts() {
+		c := counter{count.Instance, count.Operation, count.IntervalMS}
+		if _, has := listed[c]; c.operation != "" && !has && settings.ScoreOr(count.Value, 0) > 0 && v.State.Config.FindResource(cluster.ConfiguredID(c.instance)) != nil {
 			out = append(out, v.failure(m, c))
 		}
 	}
@@ -72,9 +71,8 @@ func (v *View) bars(m *cluster.Member, c counter) bool {
 		return false
 	}
 	infinite := func(count string) bool { return settings.ScoreOr(count, 0) >= settings.Infinity }
-	return infinite(m.Attribute("fail-count-"+c.String())) || !slices.ContainsFunc(m.Attributes, func(a cluster.NVPair) bool {
-		other, ok := parseCounter(a.Name)
-		return ok && other.instance == c.instance && infinite(a.Value)
+	return infinite(m.Attribute("fail-count-"+c.String())) || !slices.ContainsFunc(slices.Collect(m.FailCounts()), func(other cluster.FailCount) bool {
+		return other.Operation != "" && other.Instance == c.instance && infinite(other.Value)
 	})
 }
 
@@ -83,13 +81,13 @@ func failCounts(s *cluster.State) map[string]map[string]int {
 	counts := map[string]map[string]int{}
 	for i := range s.Members {
 		m := &s.Members[i]
-		for _, a := range m.Attributes {
-			if c, ok := parseCounter(a.Name); ok {
-				id := cluster.ConfiguredID(c.instance)
+		for c := range m.FailCounts() {
+			if c.Operation != "" {
+				id := cluster.ConfiguredID(c.Instance)
 				if counts[id] == nil {
 					counts[id] = map[string]int{}
 				}
-				counts[id][m.Name] = min(counts[id][m.Name]+settings.ScoreOr(a.Value, 0), settings.Infinity)
+				counts[id][m.Name] = min(counts[id][m.Name]+settings.ScoreOr(c.Value, 0), settings.Infinity)
 			}
 		}
 	}
@@ -104,15 +102,4 @@ type counter struct {
 
 func (c counter) String() string {
 	return fmt.Sprintf("%s#%s_%d", c.instance, c.operation, c.intervalMS)
-}
-
-// parseCounter reads the name of an attribute: fail-count-INSTANCE#OPERATION_INTERVAL.
-func parseCounter(attribute string) (c counter, ok bool) {
-	name, ok := strings.CutPrefix(attribute, "fail-count-")
-	hash, underscore := strings.LastIndexByte(name, '#'), strings.LastIndexByte(name, '_')
-	if !ok || hash < 0 || underscore < hash {
-		return c, false
-	}
-	interval, err := strconv.ParseInt(name[underscore+1:], 10, 64)
-	return counter{name[:hash], name[hash+1 : underscore], interval}, err == nil
 }

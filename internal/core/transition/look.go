@@ -2,7 +2,6 @@ package transition
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -104,11 +103,9 @@ func (e *Engine) forgotten(s *step, onlyFailures bool) bool {
 	if m == nil {
 		return true
 	}
-	for _, p := range m.Attributes {
-		if rest, ok := strings.CutPrefix(p.Name, "fail-count-"); ok {
-			if name, _, _ := strings.Cut(rest, "#"); name == s.Name || cluster.ConfiguredID(name) == s.Name {
-				return false
-			}
+	for c := range m.FailCounts() {
+		if c.Instance == s.Name || cluster.ConfiguredID(c.Instance) == s.Name {
+			return false
 		}
 	}
 	h := m.HistoryOf(s.Name)
