@@ -61,6 +61,8 @@ type Result struct {
 	From      []string `json:"from,omitempty"`      // where the resource of a move, ban or restart was
 	Rolling   []string `json:"rolling,omitempty"`   // the nodes of a rolling restart, in its order
 	Down      []string `json:"down,omitempty"`      // services that a standby leaves without a node
+	// Retried are those of Down that the cluster still tries on a node where their start has failed.
+	Retried []string `json:"retried,omitempty"`
 	// Problem says why the order does not have the effect that its name suggests.
 	Problem     string   `json:"problem,omitempty"`
 	Loss        string   `json:"loss,omitempty"`        // what a forced promotion gives up

@@ -69,8 +69,11 @@ func printConsequences(out io.Writer, st style, v *client.Consequences) {
 	if len(own) < len(v.Moves) {
 		problems = append(problems, "the cluster has other starts or stops pending, with or without this command; 'ha wait' lists them")
 	}
-	if len(v.Result.Down) > 0 {
-		problems = append(problems, "no other node can run "+strings.Join(v.Result.Down, ", "))
+	if down := hopeless(v.Result); len(down) > 0 {
+		problems = append(problems, "no other node can run "+strings.Join(down, ", "))
+	}
+	if len(v.Result.Retried) > 0 {
+		problems = append(problems, onlyFailedSpares(v.Result))
 	}
 	if v.Result.Problem != "" {
 		problems = append(problems, v.Result.Problem)

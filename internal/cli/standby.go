@@ -81,17 +81,18 @@ func newStandby() *cobra.Command {
 				result["migrated"] = migrated
 			}
 			var late error
-			if failed, late = awaitTakeover(ctx, *wait, before, ran, a.Result.Down); late != nil && *ifSafe {
+			down := hopeless(a.Result)
+			if failed, late = awaitTakeover(ctx, *wait, before, ran, down); late != nil && *ifSafe {
 				return fmt.Errorf("%s is in standby, but its services have not started elsewhere yet: %w", node, late)
 			}
 			outages := homeless(ctx, ran)
-			if len(outages) == 0 && len(a.Result.Down) > 0 { // it has a place, but does not work there
-				outages = []string{"no other node can serve " + strings.Join(a.Result.Down, ", ") + "; see 'ha status'"}
+			if len(outages) == 0 && len(down) > 0 { // it has a place, but does not work there
+				outages = []string{"no other node can serve " + strings.Join(down, ", ") + "; see 'ha status'"}
 			}
 			if troubles = append(d.read(ctx), outages...); late != nil {
 				troubles = append(troubles, "its services have not started elsewhere yet: "+late.Error())
 			}
-			result["troubles"], result["down"] = troubles, slices.Concat([]string{}, a.Result.Down, failed)
+			result["troubles"], result["down"] = troubles, slices.Concat([]string{}, down, failed)
 		}
 		if *f.asJSON {
 			err = printJSON(out, result)
@@ -119,10 +120,21 @@ func standbyQuestion(ctx context.Context, o client.Order) (string, error) {
 		return "", err
 	case err != nil:
 		return fmt.Sprintf("The preview has failed: %v\nIt is unknown whether the standby of %s causes an outage. Continue?", err, o.Node), nil
-	case len(v.Result.Down) > 0:
+	case len(hopeless(v.Result)) > 0:
 		return fmt.Sprintf("No other node can run %s, so the standby of %s causes an outage. Continue?", strings.Join(v.Result.Down, ", "), o.Node), nil
+	case len(v.Result.Retried) > 0:
+		return fmt.Sprintf("Warning: %s.\nUnless that was repaired, the standby of %s causes an outage. Continue?", onlyFailedSpares(v.Result), o.Node), nil
 	}
 	return "", nil
+}
+
+// hopeless returns the services that a standby leaves down without another attempt to start them.
+func hopeless(r client.Result) []string {
+	return slices.DeleteFunc(slices.Clone(r.Down), func(id string) bool { return slices.Contains(r.Retried, id) })
+}
+
+func onlyFailedSpares(r client.Result) string {
+	return strings.Join(r.Retried, ", ") + " can only move to a node on which a start has failed; see 'ha status'"
 }
 
 // awaitTakeover waits until the instances that ran on a node run elsewhere, and returns the

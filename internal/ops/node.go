@@ -47,7 +47,7 @@ func setMode(kind cluster.HoldKind, on bool) func(*Change) error {
 func keepsServices(c *Change) error {
 	next, plan, err := c.outcome()
 	if err == nil {
-		c.Result.Down = leftDown(c.env.State, c.order.Node, plan)
+		err = c.noteDown(plan)
 		if why := c.stuckOn(c.order.Node, nil, next, plan); why != "" {
 			c.Result.Problem = c.order.Node + " cannot be drained: " + why
 		}
@@ -70,6 +70,20 @@ func keepsServices(c *Change) error {
 		return refusal(cluster.RefusedUnsafe, "nothing was changed: with %s in standby, no node could run %s; 'ha ready' shows why", c.order.Node, someOf(c.Result.Down))
 	}
 	return err
+}
+
+// noteDown notes the services that a standby leaves down, and which of them its plan still tries to start.
+func (c *Change) noteDown(plan *cluster.Plan) error {
+	cautious, err := c.planWithoutFailedSpares()
+	if err != nil {
+		return err
+	}
+	s, node := c.env.State, c.order.Node
+	c.Result.Down = leftDown(s, cautious, func(id string) bool { return losesHealth(s, cautious, id, node) || starves(s, id, node) })
+	nothingElse := func(string) bool { return false }
+	nowhere := leftDown(s, plan, nothingElse)
+	c.Result.Retried = slices.DeleteFunc(leftDown(s, cautious, nothingElse), func(id string) bool { return slices.Contains(nowhere, id) })
+	return nil
 }
 
 // unableToStart lists the services of the order's node that their next node could not start. It
@@ -95,8 +109,9 @@ func (c *Change) unableToStart(next *cluster.State, plan *cluster.Plan) ([]strin
 	}), err
 }
 
-// leftDown lists the services of which a plan stops a part, or the primary, on a node without a replacement.
-func leftDown(s *cluster.State, node string, plan *cluster.Plan) (down []string) {
+// leftDown lists the services of which a plan stops a part, or the primary, without a replacement,
+// or of which a part is useless afterwards.
+func leftDown(s *cluster.State, plan *cluster.Plan, useless func(id string) bool) (down []string) {
 	ran, runs := map[string]bool{}, map[string]bool{}
 	for _, g := range s.Grants { // also of what is still starting
 		v := s.Agreed().ServiceOf(g.Resource)
@@ -107,9 +122,7 @@ func leftDown(s *cluster.State, node string, plan *cluster.Plan) (down []string)
 		runs[p.Resource] = runs[p.Resource] || v != nil && placed(p, v.Promotable)
 	}
 	for _, v := range s.Agreed().Services() {
-		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool {
-			return ran[id] && (!runs[id] || losesHealth(s, plan, id, node) || starves(s, id, node))
-		}) {
+		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool { return ran[id] && (!runs[id] || useless(id)) }) {
 			down = append(down, v.ID)
 		}
 	}

@@ -116,3 +116,37 @@ func TestACleanupEndsTheDoubtAboutASpareNode(t *testing.T) {
 		t.Errorf("%v is taken to be down", r.Down)
 	}
 }
+
+// A restart of the daemon leaves only the fail count of a start that never passed its checks.
+func TestGuardsDoNotCountOnASpareWhoseStartHasFailed(t *testing.T) {
+	const clone = `resource "nginx" { agent = "ocf:test:web" }
+clone "site" { resource = "nginx" }`
+	for service, primitive := range map[string]string{"web": "web", "site": "nginx"} {
+		w := newWorld(t, cluster.Format, clone)
+		w.result("a", "nginx", "monitor", cluster.CodeOK)
+		w.attribute("b", "fail-count-"+primitive+"#start_0", "1")
+		ban, standby := client.Order{Do: "ban", Resource: service, Node: "a"}, client.Order{Do: "standby", Node: "a"}
+		w.refused(ban, cluster.RefusedUnsafe, "the start of "+primitive+" has failed on b")
+		c, err := w.try(standby)
+		if err != nil || !slices.Equal(c.Result.Down, []string{service}) || !slices.Equal(c.Result.Retried, c.Result.Down) {
+			t.Fatalf("%s: %+v, %v", service, c, err)
+		}
+		w.give(client.Order{Do: "cleanup", Resource: service})
+		if r := w.give(standby); len(r.Down)+len(r.Retried) > 0 {
+			t.Errorf("%s after a cleanup: %+v", service, r)
+		}
+	}
+}
+
+func TestAFailedSpareDoesNotHideAGoodOne(t *testing.T) {
+	for _, failed := range []string{"b", "c"} {
+		w := newWorld(t, cluster.Format, "")
+		w.s.Members = append(w.s.Members, cluster.Member{Name: "c", RaftID: 3, State: cluster.NodeOnline, Reported: true, Incarnation: cluster.Incarnation{Node: "c", Counter: 1}})
+		w.attribute(failed, "fail-count-web#start_0", "1")
+		w.attribute(failed, "#check-web", "failed GET / returned 500")
+		if c, err := w.try(client.Order{Do: "standby", Node: "a"}); err != nil || len(c.Result.Down) > 0 {
+			t.Errorf("with %s failed: %+v, %v", failed, c, err)
+		}
+		w.give(client.Order{Do: "ban", Resource: "web", Node: "a"})
+	}
+}

@@ -1,8 +1,9 @@
 package ops
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
-	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -99,7 +100,7 @@ func keepsANode(c *Change) error {
 	if !o.Promoted && starves(c.env.State, c.database(), o.Node) {
 		return refusal(cluster.RefusedUnsafe, commitsWouldWait+"; if that is intended, add --force", o.Node, r.ID)
 	}
-	_, plan, err := c.outcome()
+	plan, err := c.planWithoutFailedSpares()
 	if err != nil {
 		return err
 	}
@@ -110,7 +111,8 @@ func keepsANode(c *Change) error {
 		!some(func(p cluster.Placement) bool { return losesHealth(c.env.State, plan, p.Resource, o.Node) }) {
 		return nil
 	}
-	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node can run %s ('ha explain %[1]s' shows why); if that is intended, add --force", r.ID)
+	why := cmp.Or(c.failedSpareOf(r.ID), fmt.Sprintf("'ha explain %s' shows why", r.ID))
+	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node can run %s (%s); if that is intended, add --force", r.ID, why)
 }
 
 // losesHealth reports whether a primitive passes its checks on a node, and on none of those that a
@@ -207,11 +209,8 @@ func failingOn(m *cluster.Member) (names []string) {
 			names = append(names, h.ID)
 		}
 	}
-	for _, p := range m.Attributes {
-		if rest, is := strings.CutPrefix(p.Name, "fail-count-"); is {
-			name, _, _ := strings.Cut(rest, "#")
-			names = append(names, name)
-		}
+	for c := range m.FailCounts() {
+		names = append(names, c.Instance)
 	}
 	return names
 }
