@@ -304,6 +304,15 @@ func (r *Runner) noteAnnounced(resource string, at time.Time) {
 	r.announced[resource] = at
 }
 
+// AnnounceAgain has the built-in agents repeat where their resources are.
+func (r *Runner) AnnounceAgain() {
+	for _, a := range r.builtins {
+		if announcer, ok := a.(plugin.Announcer); ok {
+			announcer.AnnounceAgain()
+		}
+	}
+}
+
 // closePatience bounds how long Close waits for what is just ending.
 const closePatience = 10 * time.Second
 

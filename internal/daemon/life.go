@@ -152,6 +152,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	l.working.Go(l.followChecks)
 	l.working.Go(l.reportFindings)
 	l.working.Go(l.reportVMs)
+	l.working.Go(l.announceAfterSurvivors)
 	l.working.Go(l.balancing.keep)
 	go l.watchGateways()
 	go l.watchSpare()

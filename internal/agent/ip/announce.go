@@ -39,10 +39,21 @@ func (a *Agent) tell(h *holding) {
 	a.goOn(h, 1, h.config.pauseBefore(1))
 }
 
+// AnnounceAgain implements plugin.Announcer. VRRP speakers settle their conflicts themselves.
+func (a *Agent) AnnounceAgain() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, h := range a.held {
+		if !h.config.vrrp && !h.untold && h.broken == "" && h.place.hasNeighbours() {
+			a.goOn(h, 1, h.config.pauseBefore(1))
+		}
+	}
+}
+
 // goOn announces from the given round on. The caller holds the mutex.
 func (a *Agent) goOn(h *holding, round int, wait time.Duration) {
 	close(h.stop)
-	h.stop = make(chan struct{})
+	h.stop, h.untold = make(chan struct{}), round == 0
 	if wait > 0 {
 		go a.repeat(h, round, wait, h.stop)
 	}
@@ -85,6 +96,7 @@ func (a *Agent) sendUnlessStopped(h *holding, round int, stop <-chan struct{}) (
 	if wait := a.send(h.resource, &h.place, &h.config, round); wait > 0 {
 		return round, wait
 	}
+	h.untold = false
 	return round + 1, h.config.pauseBefore(round + 1)
 }
 

@@ -68,6 +68,25 @@ func TestNewHardwareAddress(t *testing.T) {
 	}
 }
 
+func TestAnnounceAgain(t *testing.T) {
+	for _, address := range []string{"10.9.0.100/24", "fd09::100/64"} {
+		t.Run(address, func(t *testing.T) {
+			w := newWorld(t)
+			w.neighbourErrs(address)
+			w.expect("start", address, cluster.CodeOK, param("announce_interval", "0"))
+			w.neighbourKnows(address)
+			w.agent.mu.Lock()
+			for _, h := range w.agent.held {
+				w.agent.goOn(h, 1, 0) // ends the first burst
+			}
+			w.agent.mu.Unlock()
+			w.neighbourErrs(address)
+			w.agent.AnnounceAgain()
+			w.neighbourKnows(address)
+		})
+	}
+}
+
 // TestRouterFlag: an advertisement tells whether the host is a router.
 func TestRouterFlag(t *testing.T) {
 	w := newWorld(t)

@@ -69,6 +69,7 @@ type holding struct {
 	config   config
 	place    place
 	stop     chan struct{} // closed to end the announcements
+	untold   bool          // the first announcement has yet to leave
 	broken   string        // what was last noticed to be wrong
 
 	contested string // who else was found to have the address

@@ -16,7 +16,10 @@ import (
 	"linuxha/internal/core/event"
 )
 
-var _ plugin.Finder = (*Agent)(nil)
+var (
+	_ plugin.Finder    = (*Agent)(nil)
+	_ plugin.Announcer = (*Agent)(nil)
+)
 
 // Open returns the agent of a daemon.
 func Open(host plugin.Host) (plugin.Agent, error) {

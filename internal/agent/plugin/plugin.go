@@ -46,6 +46,12 @@ type Finder interface {
 	Find(ctx context.Context, op event.Operation) (stop string, err error)
 }
 
+// Announcer is an Agent that tells the network where its resources are.
+type Announcer interface {
+	// AnnounceAgain repeats that for those that are started here. It does not block.
+	AnnounceAgain()
+}
+
 // Replicator is an Agent that keeps a copy of a database on each node, as package replication
 // directs. The daemon makes one call at a time for a resource, and only while its instance is
 // started. Execute never overlaps a start, stop, promotion or demotion; Inspect and monitors may

@@ -4,21 +4,25 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
 
-// The device of host2 switches something else. host2 reboots all the same, because it resets itself.
-func TestAFencingTestExposesAWrongDevice(t *testing.T) {
-	labtest.NeedPrograms(t, "/usr/sbin/fence_dummy")
-	const wrong = `fence_device "wrong" {
+// wrongDevice switches something else than host2.
+const wrongDevice = `fence_device "wrong" {
   agent  = "fence_dummy"
   hosts  = ["host2"]
   params = { status_file = "/run/elsewhere" }
 }`
+
+// host2 reboots all the same, because it resets itself.
+func TestAFencingTestExposesAWrongDevice(t *testing.T) {
+	labtest.NeedPrograms(t, "/usr/sbin/fence_dummy")
 	for _, others := range [][]string{{"host1"}, {"host1", "host3"}} {
 		t.Run(fmt.Sprint(len(others)+1, " nodes"), func(t *testing.T) {
-			l := formWith(t, len(others)+1, "", powerOfEach(others, nil)+wrong)
+			l := formWith(t, len(others)+1, "", powerOfEach(others, nil)+wrongDevice)
 			labtest.Shell(t, l, "host1", "ha node standby host2; ha fence host2 --yes")
 			labtest.Eventually(t, patience, "the device is reported", func() bool {
 				stdout, _, _ := l.Output(t.Context(), "host1", "ha", "check")
@@ -30,6 +34,34 @@ func TestAFencingTestExposesAWrongDevice(t *testing.T) {
 			if out := labtest.Shell(t, l, "host1", "ha fence history"); !strings.Contains(out, "false success") {
 				t.Errorf("history: %s", out)
 			}
+		})
+	}
+}
+
+// A host that survives its fencing answers for the virtual IP until it resets itself.
+func TestClientsLeaveAHostThatSurvivedItsFencing(t *testing.T) {
+	labtest.NeedPrograms(t, "/usr/sbin/fence_dummy")
+	for _, others := range [][]string{{"host1"}, {"host1", "host3"}} {
+		t.Run(fmt.Sprint(len(others)+1, " nodes"), func(t *testing.T) {
+			l := formWith(t, len(others)+1, "", powerOfEach(others, nil)+wrongDevice)
+			labtest.Shell(t, l, "host1", `ha config show | sed 's|\(address *= "10.77.1.100/24"\)|\1\nannounce_interval = "0"|' >/tmp/c.hcl && ha apply -y /tmp/c.hcl && ha resource move site host2`)
+			macOf := func(host string) string {
+				return strings.TrimSpace(labtest.Shell(t, l, host, "cat /sys/class/net/link1/address"))
+			}
+			survivor := macOf("host2")
+			must(t, l.Pause("host2"))
+			var holder string
+			labtest.Eventually(t, patience, "the service has failed over", func() bool {
+				if s, err := l.StatusOn(t.Context(), "host1"); err == nil {
+					holder = lab.ServedBy(s)
+				}
+				return holder != "" && holder != "host2"
+			})
+			time.Sleep(5 * time.Second) // the start's own announcements take 4 s, and would hide a fault
+			entry := fmt.Sprint(lab.ServiceTarget.Addr(), " dev link1")
+			labtest.Shell(t, l, lab.Client, "ip neigh replace "+entry+" nud stale lladdr "+survivor)
+			must(t, l.Resume("host2"))
+			prints(t, l, patience, lab.Client, "ip neigh show "+entry, macOf(holder))
 		})
 	}
 }

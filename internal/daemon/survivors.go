@@ -1,0 +1,27 @@
+package daemon
+
+import "linuxha/internal/cluster"
+
+// announceAfterSurvivors announces this node's addresses again when a fenced node is heard again.
+// A host that has survived its fencing resets itself then, but it has answered for its former
+// addresses meanwhile, and clients would keep its MAC address until the next periodic announcement.
+// Proof that it has survived can take until its next boot, so every return counts.
+func (l *life) announceAfterSurvivors() {
+	silent := map[string]bool{} // since it was fenced
+	for {
+		changed := l.d.Changed()
+		state, local := l.d.State()
+		for _, p := range local.Peers {
+			if p.Heard && silent[p.Node] {
+				l.runner.AnnounceAgain()
+			}
+			m := state.Member(p.Node)
+			silent[p.Node] = !p.Heard && (silent[p.Node] || m != nil && m.State == cluster.NodeFenced)
+		}
+		select {
+		case <-l.ended:
+			return
+		case <-changed:
+		}
+	}
+}
