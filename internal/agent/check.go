@@ -139,8 +139,19 @@ func (c *checker) use(ctx context.Context, use *cluster.AgentUse) {
 	if readable {
 		c.problems = append(c.problems, c.runner.Prepare(ctx, *use)...)
 	}
+	if use.New {
+		c.runsAlready(ctx, use)
+	}
 	if use.Agent.Class == "ocf" || use.Agent.IsFence() {
 		c.parameters(use, t)
+	}
+}
+
+// runsAlready warns that a plan is made before the probes, and so takes a new resource to be stopped.
+func (c *checker) runsAlready(ctx context.Context, use *cluster.AgentUse) {
+	if stop, _ := c.runner.Stray(ctx, *use); stop != "" {
+		c.add(use, cluster.AgentProblem{Remark: true, Text: "it is already running, although the plan shows a start",
+			Hint: "the cluster adopts it where it runs, and stops any instance that the configuration does not allow"})
 	}
 }
 

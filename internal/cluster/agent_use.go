@@ -17,6 +17,8 @@ type AgentUse struct {
 	// the resource is active there.
 	Checks []Check `json:"checks,omitempty"`
 	Try    bool    `json:"try,omitempty"`
+	// New: the running configuration does not have the resource, so no node has probed it.
+	New bool `json:"new,omitempty"`
 	// Resolve asks only for the digest of a container's tag. It is set on all uses of a question, or on none.
 	Resolve bool `json:"resolve,omitempty"`
 }

@@ -95,6 +95,7 @@ func Changed(uses, running []Use) []Use {
 			use.Timeouts = old.Timeouts
 		}
 		if old == nil || !reflect.DeepEqual(*old, use) {
+			u.New = old == nil
 			out = append(out, u)
 		}
 	}
