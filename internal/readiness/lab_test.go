@@ -51,16 +51,19 @@ func ask[T any](s site, host, command string) (v T) {
 	return v
 }
 
-// atRest returns the node that serves, and another one, once the service is ready.
+// atRest returns the node that serves, and another one, once the service is ready. Each node has to
+// say so: one that has just booted learns of its own vote and quorum later than the leader does.
 func (s site) atRest() (owner, other string) {
 	s.Helper()
 	var r client.Readiness
-	labtest.Eventually(s.T, 2*time.Minute, "all is ready", func() bool {
-		out, _, err := s.Lab.Output(s.Context(), "host1", "sh", "-c", "ha wait >&2 && ha ready --json")
-		r = client.Readiness{}
-		return err == nil && json.Unmarshal([]byte(out), &r) == nil && r.Quorum.Present == len(s.Nodes()) &&
-			!slices.ContainsFunc(r.Links, func(n readiness.Network) bool { return n.Down != nil })
-	})
+	for _, node := range s.Nodes() {
+		labtest.Eventually(s.T, 2*time.Minute, "all is ready on "+node, func() bool {
+			out, _, err := s.Lab.Output(s.Context(), node, "sh", "-c", "ha wait >&2 && ha ready --json")
+			r = client.Readiness{}
+			return err == nil && json.Unmarshal([]byte(out), &r) == nil && r.Quorum.Present == len(s.Nodes()) &&
+				!slices.ContainsFunc(r.Links, func(n readiness.Network) bool { return n.Down != nil })
+		})
+	}
 	return r.Services[0].On[0], r.Services[0].Next
 }
 
@@ -145,7 +148,8 @@ func (s site) play() {
 	}
 	labtest.Eventually(s.T, time.Minute, "the nodes in standby have handed over", func() bool {
 		status := ask[client.Status](s, "host1", "status")
-		return status.Quorate && status.Leader == owner
+		_, _, err := s.Lab.Output(s.Context(), "host1", "ha", "wait") // for the heartbeats of the new term
+		return status.Quorate && status.Leader == owner && err == nil
 	})
 	s.fails("ready", "If "+owner+" fails now, site stays down.")
 	s.fails("drill site --yes", "ha node online")
