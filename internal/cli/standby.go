@@ -82,7 +82,7 @@ func newStandby() *cobra.Command {
 			}
 			var late error
 			down := hopeless(a.Result)
-			if failed, late = awaitTakeover(ctx, *wait, before, ran, down); late != nil && *ifSafe {
+			if failed, late = awaitTakeover(ctx, *wait, before, ran, down); late != nil && *ifSafe && len(failed) == 0 {
 				return fmt.Errorf("%s is in standby, but its services have not started elsewhere yet: %w", node, late)
 			}
 			outages := homeless(ctx, ran)
@@ -92,7 +92,7 @@ func newStandby() *cobra.Command {
 			if troubles = append(d.read(ctx), outages...); late != nil {
 				troubles = append(troubles, "its services have not started elsewhere yet: "+late.Error())
 			}
-			result["troubles"], result["down"] = troubles, slices.Concat([]string{}, down, failed)
+			result["troubles"], result["down"] = troubles, append([]string{}, slices.Concat(down, failed)...)
 		}
 		if *f.asJSON {
 			err = printJSON(out, result)
@@ -121,7 +121,7 @@ func standbyQuestion(ctx context.Context, o client.Order) (string, error) {
 	case err != nil:
 		return fmt.Sprintf("The preview has failed: %v\nIt is unknown whether the standby of %s causes an outage. Continue?", err, o.Node), nil
 	case len(hopeless(v.Result)) > 0:
-		return fmt.Sprintf("No other node can run %s, so the standby of %s causes an outage. Continue?", strings.Join(v.Result.Down, ", "), o.Node), nil
+		return fmt.Sprintf("No other node can run %s, so the standby of %s causes an outage. Continue?", strings.Join(hopeless(v.Result), ", "), o.Node), nil
 	case len(v.Result.Retried) > 0:
 		return fmt.Sprintf("Warning: %s.\nUnless that was repaired, the standby of %s causes an outage. Continue?", onlyFailedSpares(v.Result), o.Node), nil
 	}
@@ -138,7 +138,8 @@ func onlyFailedSpares(r client.Result) string {
 }
 
 // awaitTakeover waits until the instances that ran on a node run elsewhere, and returns the
-// services for which the cluster has given that up. Those in down are not expected to run.
+// services for which the cluster has given that up, or at the limit those whose start has failed
+// meanwhile. Those in down are not expected to run.
 func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Status, ran, down []string) (failed []string, err error) {
 	type need struct {
 		service  string
@@ -160,8 +161,10 @@ func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Stat
 	if len(needs) == 0 {
 		return nil, nil
 	}
+	latest := before
 	awaited := func(s *client.Status) *client.Resource {
 		all := &client.Resource{}
+		latest = s
 		for i := range s.Resources {
 			stopped := strings.EqualFold(s.Resources[i].Target, "stopped")
 			for _, p := range primitivesOf(&s.Resources[i]) {
@@ -184,8 +187,19 @@ func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Stat
 		return slices.Compact(services)
 	}
 	last, err := settleForGood(ctx, limit, awaited, func(all *client.Resource) bool { return len(missing(all)) == 0 })
-	if err != nil {
-		return nil, err
+	if err != nil { // a start that fails its health checks is repeated without end
+		all := awaited(latest)
+		all.Members = slices.DeleteFunc(all.Members, func(p client.Resource) bool { return !startFailedSince(before, latest, p.ID) })
+		return missing(all), err
 	}
 	return missing(last), nil
+}
+
+func startFailedSince(before, now *client.Status, id string) bool {
+	return slices.ContainsFunc(now.Failures, func(f client.Failure) bool {
+		known := func(old client.Failure) bool {
+			return old.Resource == f.Resource && old.Node == f.Node && old.Operation == f.Operation && old.Count == f.Count
+		}
+		return cluster.ConfiguredID(f.Resource) == id && f.Operation == "start" && !slices.ContainsFunc(before.Failures, known)
+	})
 }

@@ -86,6 +86,21 @@ func TestAnUnhealthyServiceMovesAndRecovers(t *testing.T) {
 	wantOutput(t, l, "availability site", "test exited with 1")
 }
 
+// The cluster repeats such a start without end, so the command cannot wait for it to give up.
+func TestAStandbyReportsAStartThatNeverPassesItsChecks(t *testing.T) {
+	t.Parallel()
+	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 2})
+	must(t, l.Form(t.Context(), "normal"))
+	must(t, l.Apply(t.Context(), l.BaseConfig("normal")+lab.ServiceConfig(checkedServer("restart"))))
+	holder := lab.ServedBy(awaitWhole(t, l))
+	breakOn(t, l, slices.DeleteFunc(l.Nodes(), func(node string) bool { return node == holder })...)
+	wantOutput(t, l, "node standby --wait 15s "+holder, "site did not start on another node", "exit 3")
+
+	labtest.Shell(t, l, "host1", "ha node online "+holder)
+	await(t, l, "it is back", func(s *client.Status) bool { return lab.ServedBy(s) == holder })
+	wantOutput(t, l, "resource ban site", "the start of site-web has failed on", "exit 1")
+}
+
 // TestAnAddressFollowsHealthAndGateway: it moves only if another node is better.
 func TestAnAddressFollowsHealthAndGateway(t *testing.T) {
 	t.Parallel()
