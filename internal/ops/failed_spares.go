@@ -23,17 +23,12 @@ func (c *Change) planWithoutFailedSpares() (*cluster.Plan, error) {
 	return c.env.Schedule(next.WithConfig(cfg))
 }
 
-// failedSpareOf names a failed spare on which the change's own plan counts, with the remedy, or returns "".
-func (c *Change) failedSpareOf(service string) (why string) {
-	s, plan := c.env.State, c.plan
+// failedSpareOf names a failed spare of a resource's service, with the remedy, or returns "".
+func failedSpareOf(s *cluster.State, id string) string {
 	for _, x := range s.FailedSpares() {
-		if !slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool { return p.Resource == x.Resource && p.Node == x.Node }) {
-			continue
-		}
-		why = fmt.Sprintf("the start of %s has failed on %s; after a repair, run 'ha resource cleanup %[1]s'", x.Resource, x.Node)
-		if s.Agreed().ServiceOf(x.Resource) == s.Agreed().ServiceOf(service) { // otherwise one that it may depend on
-			break
+		if s.Agreed().ServiceOf(x.Resource) == s.Agreed().ServiceOf(id) {
+			return fmt.Sprintf("the start of %s has failed on %s; after a repair, run 'ha resource cleanup %[1]s'", x.Resource, x.Node)
 		}
 	}
-	return why
+	return ""
 }

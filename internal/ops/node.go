@@ -80,9 +80,8 @@ func (c *Change) noteDown(plan *cluster.Plan) error {
 	}
 	s, node := c.env.State, c.order.Node
 	c.Result.Down = leftDown(s, cautious, func(id string) bool { return losesHealth(s, cautious, id, node) || starves(s, id, node) })
-	nothingElse := func(string) bool { return false }
-	nowhere := leftDown(s, plan, nothingElse)
-	c.Result.Retried = slices.DeleteFunc(leftDown(s, cautious, nothingElse), func(id string) bool { return slices.Contains(nowhere, id) })
+	nowhere := leftDown(s, plan, nil)
+	c.Result.Retried = slices.DeleteFunc(leftDown(s, cautious, nil), func(id string) bool { return slices.Contains(nowhere, id) })
 	return nil
 }
 
@@ -122,7 +121,7 @@ func leftDown(s *cluster.State, plan *cluster.Plan, useless func(id string) bool
 		runs[p.Resource] = runs[p.Resource] || v != nil && placed(p, v.Promotable)
 	}
 	for _, v := range s.Agreed().Services() {
-		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool { return ran[id] && (!runs[id] || useless(id)) }) {
+		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool { return ran[id] && (!runs[id] || useless != nil && useless(id)) }) {
 			down = append(down, v.ID)
 		}
 	}

@@ -150,3 +150,17 @@ func TestAFailedSpareDoesNotHideAGoodOne(t *testing.T) {
 		w.give(client.Order{Do: "ban", Resource: "web", Node: "a"})
 	}
 }
+
+func TestABanNeedsANodeForEveryMemberOfAGroup(t *testing.T) {
+	for _, count := range []string{"1", cluster.Infinity} {
+		w := newWorld(t, cluster.Format, `resource "vip" { agent = "ocf:test:web" }
+resource "nginx" { agent = "ocf:test:web" }
+group "site" { members = ["vip", "nginx"] }`)
+		w.result("a", "vip", "monitor", cluster.CodeOK)
+		w.result("a", "nginx", "monitor", cluster.CodeOK)
+		w.attribute("b", "fail-count-nginx#start_0", count)
+		for _, id := range []string{"site", "vip", "nginx"} {
+			w.refused(client.Order{Do: "ban", Resource: id, Node: "a"}, cluster.RefusedUnsafe, "no other node can run "+id)
+		}
+	}
+}

@@ -104,14 +104,17 @@ func keepsANode(c *Change) error {
 	if err != nil {
 		return err
 	}
+	s := c.env.State
 	some := func(is func(cluster.Placement) bool) bool {
 		return slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool { return r.Contains(p.Resource) && is(p) })
 	}
-	if some(func(p cluster.Placement) bool { return placed(p, o.Promoted) }) &&
-		!some(func(p cluster.Placement) bool { return losesHealth(c.env.State, plan, p.Resource, o.Node) }) {
+	// The first members of a group find a node even if a later one does not.
+	incomplete := slices.ContainsFunc(leftDown(s, plan, nil), func(id string) bool { return s.Agreed().ServiceOf(id) == s.Agreed().ServiceOf(r.ID) })
+	if !incomplete && some(func(p cluster.Placement) bool { return placed(p, o.Promoted) }) &&
+		!some(func(p cluster.Placement) bool { return losesHealth(s, plan, p.Resource, o.Node) }) {
 		return nil
 	}
-	why := cmp.Or(c.failedSpareOf(r.ID), fmt.Sprintf("'ha explain %s' shows why", r.ID))
+	why := cmp.Or(failedSpareOf(s, r.ID), fmt.Sprintf("'ha explain %s' shows why", r.ID))
 	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node can run %s (%s); if that is intended, add --force", r.ID, why)
 }
 
