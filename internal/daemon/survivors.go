@@ -12,7 +12,7 @@ func (l *life) announceAfterSurvivors() {
 		changed := l.d.Changed()
 		state, local := l.d.State()
 		for _, p := range local.Peers {
-			if p.Heard && silent[p.Node] {
+			if p.Heard && silent[p.Node] && local.Quorate {
 				l.runner.AnnounceAgain()
 			}
 			m := state.Member(p.Node)
