@@ -150,7 +150,7 @@ func (c *checker) use(ctx context.Context, use *cluster.AgentUse) {
 // runsAlready warns that a plan is made before the probes, and so takes a new resource to be stopped.
 func (c *checker) runsAlready(ctx context.Context, use *cluster.AgentUse) {
 	if stop, _ := c.runner.Stray(ctx, *use); stop != "" {
-		c.add(use, cluster.AgentProblem{Remark: true, Text: "it is already running, although the plan shows a start",
+		c.add(use, cluster.AgentProblem{Remark: true, Text: "it is already running, which the plan does not take into account",
 			Hint: "the cluster adopts it where it runs, and stops any instance that the configuration does not allow"})
 	}
 }

@@ -148,7 +148,6 @@ func WithNewChecks(uses []Use, cfg, running *cluster.Config, try bool) (all, wit
 			return old != nil && slices.Contains(running.ChecksOf(old), c)
 		})
 		if len(u.Checks) > 0 {
-			u.New = old == nil
 			u.Try = try && (old == nil || !slices.ContainsFunc(changed, same))
 			uses, withChecks = append(slices.DeleteFunc(slices.Clone(uses), same), u), append(withChecks, u)
 		}

@@ -95,7 +95,6 @@ func Changed(uses, running []Use) []Use {
 			use.Timeouts = old.Timeouts
 		}
 		if old == nil || !reflect.DeepEqual(*old, use) {
-			u.New = old == nil
 			out = append(out, u)
 		}
 	}

@@ -132,6 +132,9 @@ func (k Checker) Check(cfg *cluster.Config, remarked bool) (wrong, remarks []con
 	}
 	uses, tried := config.WithNewChecks(uses, cfg, &state.Config, !k.Restores)
 	changed = append(changed, tried...)
+	for i := range uses {
+		uses[i].New = state.Config.FindResource(uses[i].Resource) == nil
+	}
 	for _, p := range k.Ask(cfg, uses) {
 		if slices.ContainsFunc(wrong, func(w config.Problem) bool { return w.At == p.At && w.Member == p.Member }) {
 			continue // nodes say again what was seen without them
