@@ -23,12 +23,11 @@ func (c *Change) planWithoutFailedSpares() (*cluster.Plan, error) {
 	return c.env.Schedule(next.WithConfig(cfg))
 }
 
-// failedSpareOf names a failed spare of a resource's service, with the remedy, or returns "".
+// failedSpareOf names one of the state's failed spares, with the remedy: one of the resource's own
+// service, or else another, on which it may depend.
 func failedSpareOf(s *cluster.State, id string) string {
-	for _, x := range s.FailedSpares() {
-		if s.Agreed().ServiceOf(x.Resource) == s.Agreed().ServiceOf(id) {
-			return fmt.Sprintf("the start of %s has failed on %s; after a repair, run 'ha resource cleanup %[1]s'", x.Resource, x.Node)
-		}
-	}
-	return ""
+	spares := s.FailedSpares()
+	own := slices.IndexFunc(spares, func(x cluster.FailedSpare) bool { return s.Agreed().ServiceOf(x.Resource) == s.Agreed().ServiceOf(id) })
+	x := spares[max(own, 0)]
+	return fmt.Sprintf("the start of %s has failed on %s; after a repair, run 'ha resource cleanup %[1]s'", x.Resource, x.Node)
 }

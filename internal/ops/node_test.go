@@ -164,3 +164,11 @@ group "site" { members = ["vip", "nginx"] }`)
 		}
 	}
 }
+
+func TestOnlyABanOfThePrimaryNeedsASuccessor(t *testing.T) {
+	w := newWorld(t, cluster.Format, "")
+	w.attribute("b", "master-db", "-INFINITY")
+	w.refused(client.Order{Do: "ban", Resource: "dbs", Node: "a"}, cluster.RefusedUnsafe, "no other node can run dbs")
+	w.attribute("a", "master-db", "-INFINITY")
+	w.give(client.Order{Do: "ban", Resource: "dbs", Node: "b"})
+}

@@ -1,7 +1,6 @@
 package ops
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -100,22 +99,29 @@ func keepsANode(c *Change) error {
 	if !o.Promoted && starves(c.env.State, c.database(), o.Node) {
 		return refusal(cluster.RefusedUnsafe, commitsWouldWait+"; if that is intended, add --force", o.Node, r.ID)
 	}
-	plan, err := c.planWithoutFailedSpares()
-	if err != nil {
+	cautious, err := c.planWithoutFailedSpares()
+	if err != nil || c.survivesBan(cautious) {
 		return err
 	}
-	s := c.env.State
+	why := fmt.Sprintf("'ha explain %s' shows why", r.ID)
+	if c.survivesBan(c.plan) {
+		why = failedSpareOf(c.env.State, r.ID)
+	}
+	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node can run %s (%s); if that is intended, add --force", r.ID, why)
+}
+
+// survivesBan reports whether a plan has the banned resource, and the rest of its service, work elsewhere.
+func (c *Change) survivesBan(plan *cluster.Plan) bool {
+	s, o, r := c.env.State, &c.order, c.resource()
+	// The first members of a group find a node even if a later one does not.
+	if v := s.Agreed().ServiceOf(r.ID); v != nil && (!v.Promotable || slices.Contains(s.PromotedOn(r), o.Node)) && slices.Contains(leftDown(s, plan, nil), v.ID) {
+		return false
+	}
 	some := func(is func(cluster.Placement) bool) bool {
 		return slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool { return r.Contains(p.Resource) && is(p) })
 	}
-	// The first members of a group find a node even if a later one does not.
-	incomplete := slices.ContainsFunc(leftDown(s, plan, nil), func(id string) bool { return s.Agreed().ServiceOf(id) == s.Agreed().ServiceOf(r.ID) })
-	if !incomplete && some(func(p cluster.Placement) bool { return placed(p, o.Promoted) }) &&
-		!some(func(p cluster.Placement) bool { return losesHealth(s, plan, p.Resource, o.Node) }) {
-		return nil
-	}
-	why := cmp.Or(failedSpareOf(s, r.ID), fmt.Sprintf("'ha explain %s' shows why", r.ID))
-	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node can run %s (%s); if that is intended, add --force", r.ID, why)
+	return some(func(p cluster.Placement) bool { return placed(p, o.Promoted) }) &&
+		!some(func(p cluster.Placement) bool { return losesHealth(s, plan, p.Resource, o.Node) })
 }
 
 // losesHealth reports whether a primitive passes its checks on a node, and on none of those that a
