@@ -138,8 +138,8 @@ func onlyFailedSpares(r client.Result) string {
 }
 
 // awaitTakeover waits until the instances that ran on a node run elsewhere, and returns the
-// services for which the cluster has given that up, or at the limit those whose start has failed
-// meanwhile. Those in down are not expected to run.
+// services for which the cluster has given that up, or at the limit those that are missing
+// and have a failed start. Those in down are not expected to run.
 func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Status, ran, down []string) (failed []string, err error) {
 	type need struct {
 		service  string
@@ -187,19 +187,15 @@ func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Stat
 		return slices.Compact(services)
 	}
 	last, err := settleForGood(ctx, limit, awaited, func(all *client.Resource) bool { return len(missing(all)) == 0 })
-	if err != nil { // a start that fails its health checks is repeated without end
+	if _, late := errors.AsType[notDone](err); late { // a start that fails its health checks is repeated without end
 		all := awaited(latest)
-		all.Members = slices.DeleteFunc(all.Members, func(p client.Resource) bool { return !startFailedSince(before, latest, p.ID) })
+		all.Members = slices.DeleteFunc(all.Members, func(p client.Resource) bool {
+			return !slices.ContainsFunc(latest.Failures, func(f client.Failure) bool { return cluster.ConfiguredID(f.Resource) == p.ID && f.Operation == "start" })
+		})
 		return missing(all), err
 	}
+	if err != nil {
+		return nil, err
+	}
 	return missing(last), nil
-}
-
-func startFailedSince(before, now *client.Status, id string) bool {
-	return slices.ContainsFunc(now.Failures, func(f client.Failure) bool {
-		known := func(old client.Failure) bool {
-			return old.Resource == f.Resource && old.Node == f.Node && old.Operation == f.Operation && old.Count == f.Count
-		}
-		return cluster.ConfiguredID(f.Resource) == id && f.Operation == "start" && !slices.ContainsFunc(before.Failures, known)
-	})
 }
