@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"iter"
-	"slices"
 	"strconv"
 	"strings"
 )
@@ -39,31 +38,4 @@ func parseFailCount(a NVPair) (FailCount, bool) {
 		}
 	}
 	return c, true
-}
-
-// FailedSpare is a node on which the start of a service's primitive has failed without banning the
-// node, as one does that never passes its health checks. The cluster would try there again, but
-// no forecast or guard may count on that.
-type FailedSpare struct {
-	Resource, Node string
-	Holders        []string // the nodes that run it now
-}
-
-// FailedSpares returns those of the primitives that run elsewhere. The fail count is the evidence,
-// since a node's finding and history do not outlast a restart of its daemon.
-func (s *State) FailedSpares() (spares []FailedSpare) {
-	for i := range s.Members {
-		m := &s.Members[i]
-		for c := range m.FailCounts() {
-			id := ConfiguredID(c.Instance)
-			r := s.Config.FindResource(id)
-			if c.Operation != "start" || c.Value == "0" || c.Value == Infinity || r == nil || s.Agreed().ServiceOf(id) == nil {
-				continue
-			}
-			if on := s.ActiveOn(r); len(on) > 0 && !slices.Contains(on, m.Name) {
-				spares = append(spares, FailedSpare{id, m.Name, on})
-			}
-		}
-	}
-	return spares
 }

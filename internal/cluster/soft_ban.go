@@ -1,6 +1,9 @@
 package cluster
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Causes of a SoftBan. 'ha explain' shows them, so they are terms of the manual.
 const (
@@ -34,7 +37,8 @@ func (s *State) softBans(now time.Time) (bans []SoftBan) {
 	for _, l := range s.CrashLoops(now) {
 		failed = append(failed, SoftBan{Resource: l.Resource, Node: l.Node, Cause: BanCrashLoop, Until: l.BannedUntil, RestartAt: l.RestartAt})
 	}
-	for _, b := range append(failed, s.unhealthyStarts(now)...) {
+	recent := s.unhealthyStarts(now)
+	for _, b := range slices.Concat(failed, recent, s.earlierUnhealthyStarts(recent)) {
 		if s.runsCutOff(ConfiguredID(b.Resource)) { // a node where it once failed is better than one that no client reaches
 			b.Cause = ""
 		}
