@@ -190,7 +190,10 @@ func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Stat
 	if _, late := errors.AsType[notDone](err); late { // a start that fails its health checks is repeated without end
 		all := awaited(latest)
 		all.Members = slices.DeleteFunc(all.Members, func(p client.Resource) bool {
-			return !slices.ContainsFunc(latest.Failures, func(f client.Failure) bool { return cluster.ConfiguredID(f.Resource) == p.ID && f.Operation == "start" })
+			return !slices.ContainsFunc(latest.Failures, func(f client.Failure) bool {
+				elsewhere := len(p.Starting) > 0 && !slices.Contains(p.Starting, f.Node)
+				return cluster.ConfiguredID(f.Resource) == p.ID && f.Operation == "start" && !elsewhere
+			})
 		})
 		return missing(all), err
 	}
