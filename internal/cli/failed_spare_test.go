@@ -23,6 +23,11 @@ func TestAFailedSpareIsTheLastResort(t *testing.T) {
 		bad, good := spares[failed], spares[1-failed]
 		w.attribute(bad, "fail-count-app#start_0", "1")
 
+		w.change(func(s *cluster.State) { s.Moves = []cluster.Move{{Resource: "app", Node: bad}} })
+		if w.settle(); holder() != first {
+			t.Fatalf("a move has taken it to %s", holder())
+		}
+		w.change(func(s *cluster.State) { s.Moves = nil })
 		w.attribute(first, "standby", "on")
 		if w.settle(); holder() != good {
 			t.Fatalf("it went to %s although %s is free", holder(), good)
@@ -39,12 +44,41 @@ func TestAFailedSpareIsTheLastResort(t *testing.T) {
 		if bans := w.state.Status(time.Now()).SoftBans; len(bans) > 0 {
 			t.Errorf("a restart would move it: %+v", bans)
 		}
+	}
+}
+
+// withFailedSpare returns a pair with a group, and its spare, on which the member app has failed long ago.
+func withFailedSpare(t *testing.T) (w *world, holder, spare string) {
+	w = newWorld(t, "alpha", "beta")
+	w.add(`resource "ip" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.9" }
+}
+resource "app" {
+  agent = "systemd:app"
+  check { tcp = 80 }
+}
+resource "proxy" { agent = "systemd:proxy" }
+group "shop" { members = ["ip", "app", "proxy"] }`)
+	holder = w.state.ActiveOn(w.state.Config.FindResource("shop"))[0]
+	spare = map[string]string{"alpha": "beta", "beta": "alpha"}[holder]
+	w.attribute(spare, "fail-count-app#start_0", "1")
+	return w, holder, spare
+}
+
+func TestAFailedSpareIsBetterThanAFailingHolder(t *testing.T) {
+	for name, fault := range map[string]func(w *world, node string){
+		"gateway": func(w *world, node string) { w.attribute(node, "#no-gateway-ip", "10.0.0.254") },
+		"later member": func(w *world, node string) {
+			w.result(&cluster.Action{Name: "proxy", Instance: "proxy", Node: node, Agent: w.state.Config.FindResource("proxy").Agent}, "start", cluster.CodeUnhealthy)
+			w.attribute(node, "fail-count-proxy#start_0", "1")
+		},
+	} {
+		w, holder, spare := withFailedSpare(t)
+		fault(w, holder)
 		w.settle()
-		for _, to := range []string{good, bad} {
-			w.change(func(s *cluster.State) { s.Moves = []cluster.Move{{Resource: "app", Node: to}} })
-			if w.settle(); holder() != good {
-				t.Errorf("after a move to %s it is on %s", to, holder())
-			}
+		if on := w.state.ActiveOn(w.state.Config.FindResource("shop")); !slices.Equal(on, []string{spare}) {
+			t.Errorf("%s: it is on %v, not on %s", name, on, spare)
 		}
 	}
 }

@@ -44,33 +44,30 @@ func (s *State) failedSpares() (spares []FailedSpare) {
 	return spares
 }
 
-// earlierUnhealthyStarts returns a ban for each failed spare of a primitive with health checks that
-// has none among the recent ones: another attempt there could cost a whole start timeout. The oldest
-// failure comes last, so that it is tried first if no other node is left.
-func (s *State) earlierUnhealthyStarts(recent []SoftBan) (bans []SoftBan) {
+// failedSpareBans returns a weak ban for each failed spare of a primitive with health checks, newest
+// first: another attempt there could cost a whole start timeout.
+func (s *State) failedSpareBans() (bans []SoftBan) {
 	spares := s.failedSpares()
 	slices.SortStableFunc(spares, func(a, b FailedSpare) int { return cmp.Compare(b.failed, a.failed) })
 	for _, x := range spares {
-		r := s.Config.FindResource(x.Resource)
-		agent, _ := s.Config.FenceParams(r)
-		banned := func(b SoftBan) bool { return b.Resource == x.instance && b.Node == x.Node }
-		// A virtual IP has to follow the health of what it serves.
-		if len(s.Config.ChecksOf(r)) > 0 && agent != VirtualIPAgent && !slices.ContainsFunc(recent, banned) && !s.hasRecoveredOn(x) {
-			bans = append(bans, SoftBan{Resource: x.instance, Node: x.Node, Cause: BanUnhealthy})
+		if s.avoids(x) {
+			bans = append(bans, SoftBan{Resource: x.instance, Node: x.Node, Cause: BanUnhealthy, Weak: true})
 		}
 	}
 	return bans
 }
 
-// hasRecoveredOn reports whether a service last served on that node, and after the failure. It is
-// then only stopped for a restart, which should not move it.
-func (s *State) hasRecoveredOn(x FailedSpare) bool {
-	if r := s.Chronicle.Service(s.Agreed().ServiceOf(x.Resource)); r != nil {
-		for _, span := range slices.Backward(r.Spans) {
-			if span.State == SpanServing {
-				return slices.Contains(span.On, x.Node) && span.From.Unix() >= x.failed
-			}
-		}
+func (s *State) avoids(x FailedSpare) bool {
+	r, v := s.Config.FindResource(x.Resource), s.Agreed().ServiceOf(x.Resource)
+	if len(s.Config.ChecksOf(r)) == 0 || !s.Agreed().StartFailureFatal || v.Kind == Clone {
+		return false
 	}
-	return false
+	// A node where it once failed is better than one that does not serve its clients.
+	if slices.ContainsFunc(s.Members, func(m Member) bool { return m.Name != x.Node && s.drivenOff(&m, v) != "" }) {
+		return false
+	}
+	record := s.Chronicle.Service(v)
+	return record == nil || !slices.ContainsFunc(record.Spans, func(span Span) bool { // it has not served there since
+		return span.State == SpanServing && span.From.Unix() >= x.failed && slices.Contains(span.On, x.Node)
+	})
 }

@@ -1,9 +1,6 @@
 package cluster
 
-import (
-	"slices"
-	"time"
-)
+import "time"
 
 // Causes of a SoftBan. 'ha explain' shows them, so they are terms of the manual.
 const (
@@ -18,6 +15,8 @@ type SoftBan struct {
 	Resource string `json:"resource"` // by its name in histories
 	Node     string `json:"node"`
 	Cause    string `json:"cause,omitempty"` // "": lifted
+	// Weak: it only decides among the nodes that the other bans leave, and comes after them.
+	Weak bool `json:"weak,omitempty"`
 
 	Until     time.Time `json:"until,omitzero"`      // zero: as long as its cause lasts
 	RestartAt time.Time `json:"restart_at,omitzero"` // even if lifted, it does not start there earlier
@@ -37,12 +36,11 @@ func (s *State) softBans(now time.Time) (bans []SoftBan) {
 	for _, l := range s.CrashLoops(now) {
 		failed = append(failed, SoftBan{Resource: l.Resource, Node: l.Node, Cause: BanCrashLoop, Until: l.BannedUntil, RestartAt: l.RestartAt})
 	}
-	recent := s.unhealthyStarts(now)
-	for _, b := range slices.Concat(failed, recent, s.earlierUnhealthyStarts(recent)) {
+	for _, b := range append(failed, s.unhealthyStarts(now)...) {
 		if s.runsCutOff(ConfiguredID(b.Resource)) { // a node where it once failed is better than one that no client reaches
 			b.Cause = ""
 		}
 		bans = append(bans, b)
 	}
-	return bans
+	return append(bans, s.failedSpareBans()...)
 }

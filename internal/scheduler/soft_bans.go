@@ -1,7 +1,6 @@
 package scheduler
 
 import (
-	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -17,23 +16,32 @@ func liftBans(status *cluster.Status, schedule func(*cluster.Status) *cluster.Pl
 	trial := *status
 	trial.SoftBans = nil
 	possible := placed(schedule(&trial))
+	harmless := func() bool { return len(shortfall(possible, placed(schedule(&trial)))) == 0 }
 
-	trial.SoftBans = slices.Clone(status.SoftBans)
-	for i := range trial.SoftBans {
-		b := &trial.SoftBans[i]
+	var weak []cluster.SoftBan
+	for _, b := range status.SoftBans {
 		b.RestartAt, b.MigrateAt = time.Time{}, time.Time{} // a backoff is meant to keep it from that node
+		if b.Weak {
+			weak = append(weak, b)
+		} else {
+			trial.SoftBans = append(trial.SoftBans, b)
+		}
 	}
-	for {
+	firm := len(trial.SoftBans)
+	for firm > 0 {
 		short := shortfall(possible, placed(schedule(&trial)))
 		if len(short) == 0 {
 			break
 		}
 		if !liftNewest(trial.SoftBans, short) { // the bans hurt other resources than their own
-			keepHarmless(trial.SoftBans, func() bool { return len(shortfall(possible, placed(schedule(&trial)))) == 0 })
+			keepHarmless(trial.SoftBans, harmless)
 			break
 		}
 	}
-	for i := range trial.SoftBans {
+	if trial.SoftBans = append(trial.SoftBans, weak...); weak != nil && !harmless() {
+		keepHarmless(trial.SoftBans[firm:], harmless)
+	}
+	for i := range firm {
 		b := &trial.SoftBans[i]
 		b.RestartAt, b.MigrateAt = status.SoftBans[i].RestartAt, status.SoftBans[i].MigrateAt
 	}
