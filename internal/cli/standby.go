@@ -189,16 +189,25 @@ func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Stat
 	last, err := settleForGood(ctx, limit, awaited, func(all *client.Resource) bool { return len(missing(all)) == 0 })
 	if _, late := errors.AsType[notDone](err); late { // a start that fails its health checks is repeated without end
 		all := awaited(latest)
-		all.Members = slices.DeleteFunc(all.Members, func(p client.Resource) bool {
-			return !slices.ContainsFunc(latest.Failures, func(f client.Failure) bool {
-				elsewhere := len(p.Starting) > 0 && !slices.Contains(p.Starting, f.Node)
-				return cluster.ConfiguredID(f.Resource) == p.ID && f.Operation == "start" && !elsewhere
-			})
-		})
+		all.Members = slices.DeleteFunc(all.Members, func(p client.Resource) bool { return !keepsFailing(latest, needs[p.ID].service, p.ID) })
 		return missing(all), err
 	}
 	if err != nil {
 		return nil, err
 	}
 	return missing(last), nil
+}
+
+// keepsFailing reports whether the start of a primitive has failed, unless its service is now
+// starting on another node than that.
+func keepsFailing(s *client.Status, service, id string) bool {
+	var starting []string
+	if top, _ := findResource(s, service); top != nil {
+		for _, p := range primitivesOf(top) {
+			starting = append(starting, p.Starting...)
+		}
+	}
+	return slices.ContainsFunc(s.Failures, func(f client.Failure) bool {
+		return cluster.ConfiguredID(f.Resource) == id && f.Operation == "start" && (starting == nil || slices.Contains(starting, f.Node))
+	})
 }
