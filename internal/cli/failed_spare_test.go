@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 )
 
@@ -69,6 +70,12 @@ group "shop" { members = ["ip", "app", "proxy"] }`)
 func TestAFailedSpareIsBetterThanAFailingHolder(t *testing.T) {
 	for name, fault := range map[string]func(w *world, node string){
 		"gateway": func(w *world, node string) { w.attribute(node, "#no-gateway-ip", "10.0.0.254") },
+		"clone": func(w *world, node string) {
+			w.add(`resource "cache" { agent = "systemd:cache" }
+clone "caches" { resource = "cache" }`)
+			w.attribute(node, "#check-cache", "failed refused")
+			w.change(func(s *cluster.State) { s.Moves = []cluster.Move{{Resource: "shop", Away: node}} })
+		},
 		"later member": func(w *world, node string) {
 			w.result(&cluster.Action{Name: "proxy", Instance: "proxy", Node: node, Agent: w.state.Config.FindResource("proxy").Agent}, "start", cluster.CodeUnhealthy)
 			w.attribute(node, "fail-count-proxy#start_0", "1")
@@ -79,6 +86,47 @@ func TestAFailedSpareIsBetterThanAFailingHolder(t *testing.T) {
 		w.settle()
 		if on := w.state.ActiveOn(w.state.Config.FindResource("shop")); !slices.Equal(on, []string{spare}) {
 			t.Errorf("%s: it is on %v, not on %s", name, on, spare)
+		}
+	}
+}
+
+func TestAFailedSpareDoesNotChooseThePrimary(t *testing.T) {
+	w := newWorld(t, "alpha", "beta", "gamma")
+	w.add(`resource "store" { agent = "ocf:test:store" }
+clone "stores" {
+  resource   = "store"
+  promotable = true
+}
+resource "app" {
+  agent = "systemd:app"
+  check { tcp = 80 }
+}
+colocation "app-with-store" {
+  resource  = "app"
+  with      = "stores"
+  with_role = "Promoted"
+  score     = infinity
+}`)
+	w.attribute("alpha", "master-store", "1000")
+	w.settle()
+	w.attribute("beta", "master-store", "100")
+	w.attribute("gamma", "master-store", "10")
+	w.attribute("beta", "fail-count-app#start_0", "1")
+	w.attribute("alpha", "standby", "on")
+	w.settle()
+	if on := w.state.PromotedOn(w.state.Config.FindResource("stores")); !slices.Equal(on, []string{"beta"}) {
+		t.Errorf("the primary is on %v", on)
+	}
+}
+
+func TestAStandbyBlamesOnlyTheNodeThatIsStarting(t *testing.T) {
+	for starting, want := range map[string]bool{"beta": true, "gamma": false} {
+		s := &client.Status{
+			Resources: []client.Resource{{ID: "shop", Members: []client.Resource{{ID: "fs", Kind: "primitive", Starting: []string{starting}}, {ID: "app", Kind: "primitive"}}}},
+			Failures:  []client.Failure{{Resource: "app", Node: "beta", Operation: "start"}},
+		}
+		if got := keepsFailing(s, "shop", "app"); got != want {
+			t.Errorf("starting on %s: %v", starting, got)
 		}
 	}
 }

@@ -62,12 +62,24 @@ func (s *State) avoids(x FailedSpare) bool {
 	if len(s.Config.ChecksOf(r)) == 0 || !s.Agreed().StartFailureFatal || v.Kind == Clone {
 		return false
 	}
-	// A node where it once failed is better than one that does not serve its clients.
-	if slices.ContainsFunc(s.Members, func(m Member) bool { return m.Name != x.Node && s.drivenOff(&m, v) != "" }) {
+	// A node where it once failed is better than one where it has a place, but cannot serve.
+	if slices.ContainsFunc(s.Members, func(m Member) bool { return m.Name != x.Node && s.impaired(&m) }) {
 		return false
 	}
 	record := s.Chronicle.Service(v)
 	return record == nil || !slices.ContainsFunc(record.Spans, func(span Span) bool { // it has not served there since
 		return span.State == SpanServing && span.From.Unix() >= x.failed && slices.Contains(span.On, x.Node)
 	})
+}
+
+// impaired reports whether a node that runs resources has a fault that placement does not see: it
+// has lost the network of a virtual IP, or an instance of a clone fails its checks.
+func (s *State) impaired(m *Member) bool {
+	if m.State != NodeOnline || s.Standby(m.Name) {
+		return false
+	}
+	return slices.ContainsFunc(s.Config.VirtualIPs(), func(ip VirtualIP) bool { return s.LostItsClients(m, ip.ID) }) ||
+		slices.ContainsFunc(s.Agreed().Services(), func(v *Service) bool {
+			return v.Kind == Clone && slices.ContainsFunc(v.Parts, func(id string) bool { return s.Finding(m, id).State == CheckFailed })
+		})
 }

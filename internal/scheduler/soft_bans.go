@@ -1,6 +1,8 @@
 package scheduler
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -13,39 +15,65 @@ func liftBans(status *cluster.Status, schedule func(*cluster.Status) *cluster.Pl
 	if len(status.SoftBans) == 0 {
 		return status
 	}
-	trial := *status
-	trial.SoftBans = nil
-	possible := placed(schedule(&trial))
-	harmless := func() bool { return len(shortfall(possible, placed(schedule(&trial)))) == 0 }
-
-	var weak []cluster.SoftBan
-	for _, b := range status.SoftBans {
-		b.RestartAt, b.MigrateAt = time.Time{}, time.Time{} // a backoff is meant to keep it from that node
-		if b.Weak {
-			weak = append(weak, b)
-		} else {
-			trial.SoftBans = append(trial.SoftBans, b)
-		}
+	trial, bans := *status, slices.Clone(status.SoftBans)
+	planWith := func(n int) *cluster.Plan {
+		trial.SoftBans = bans[:n]
+		return schedule(&trial)
 	}
-	firm := len(trial.SoftBans)
-	for firm > 0 {
-		short := shortfall(possible, placed(schedule(&trial)))
-		if len(short) == 0 {
-			break
-		}
-		if !liftNewest(trial.SoftBans, short) { // the bans hurt other resources than their own
-			keepHarmless(trial.SoftBans, harmless)
-			break
-		}
+	for i := range bans {
+		bans[i].RestartAt, bans[i].MigrateAt = time.Time{}, time.Time{} // a backoff is meant to keep it from that node
 	}
-	if trial.SoftBans = append(trial.SoftBans, weak...); weak != nil && !harmless() {
-		keepHarmless(trial.SoftBans[firm:], harmless)
+	firm := len(bans)
+	for firm > 0 && bans[firm-1].Weak {
+		firm--
 	}
-	for i := range firm {
-		b := &trial.SoftBans[i]
-		b.RestartAt, b.MigrateAt = status.SoftBans[i].RestartAt, status.SoftBans[i].MigrateAt
+	if firm > 0 {
+		liftFirm(bans[:firm], placed(planWith(0)), func() *cluster.Plan { return planWith(firm) })
 	}
+	if firm < len(bans) {
+		liftWeak(bans[firm:], planWith(firm), func() *cluster.Plan { return planWith(len(bans)) })
+	}
+	for i := range bans {
+		bans[i].RestartAt, bans[i].MigrateAt = status.SoftBans[i].RestartAt, status.SoftBans[i].MigrateAt
+	}
+	trial.SoftBans = bans
 	return &trial
+}
+
+// liftFirm lifts bans until the plan has as many instances as are possible.
+func liftFirm(bans []cluster.SoftBan, possible map[resourceInRole]int, plan func() *cluster.Plan) {
+	for {
+		short := shortfall(possible, placed(plan()))
+		if len(short) == 0 {
+			return
+		}
+		if !liftNewest(bans, short) { // the bans hurt other resources than their own
+			keepHarmless(bans, func() bool { return len(shortfall(possible, placed(plan()))) == 0 })
+			return
+		}
+	}
+}
+
+// liftWeak lifts the bans that cost the plan without them an instance, or change a primary: another
+// copy may have older data.
+func liftWeak(bans []cluster.SoftBan, without *cluster.Plan, plan func() *cluster.Plan) {
+	harmless := func() bool {
+		with := plan()
+		return len(shortfall(placed(without), placed(with))) == 0 && maps.Equal(primaries(without), primaries(with))
+	}
+	if !harmless() {
+		keepHarmless(bans, harmless)
+	}
+}
+
+func primaries(plan *cluster.Plan) map[[2]string]bool {
+	on := map[[2]string]bool{}
+	for _, p := range plan.Placements {
+		if p.Role == "Promoted" {
+			on[[2]string{p.Resource, p.Node}] = true
+		}
+	}
+	return on
 }
 
 // liftNewest lifts the newest ban of each of the resources, and reports whether there was any.
@@ -58,7 +86,7 @@ func liftNewest(bans []cluster.SoftBan, resources map[string]bool) (lifted bool)
 	return lifted
 }
 
-// keepHarmless lifts all bans, and restores each one, oldest first, with which harmless still holds.
+// keepHarmless lifts all bans, and restores each one, in order, with which harmless still holds.
 func keepHarmless(bans []cluster.SoftBan, harmless func() bool) {
 	causes := make([]string, len(bans))
 	for i := range bans {
