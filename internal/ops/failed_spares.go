@@ -23,11 +23,16 @@ func (c *Change) planWithoutFailedSpares() (*cluster.Plan, error) {
 	return c.env.Schedule(next.WithConfig(cfg))
 }
 
-// failedSpareOf names one of the state's failed spares, with the remedy: one of the resource's own
-// service, or else another, on which it may depend.
-func failedSpareOf(s *cluster.State, id string) string {
-	spares := s.FailedSpares()
-	own := slices.IndexFunc(spares, func(x cluster.FailedSpare) bool { return s.Agreed().ServiceOf(x.Resource) == s.Agreed().ServiceOf(id) })
-	x := spares[max(own, 0)]
-	return fmt.Sprintf("the start of %s has failed on %s; after a repair, run 'ha resource cleanup %[1]s'", x.Resource, x.Node)
+// blameFailedSpare names a failed spare that the ban's own plan counts on, with the remedy, or returns
+// "". One of another service is to blame only if the ban would pass with it.
+func (c *Change) blameFailedSpare() (why string) {
+	s := c.env.State
+	for _, x := range s.FailedSpares() {
+		used := slices.ContainsFunc(c.plan.Placements, func(p cluster.Placement) bool { return p.Resource == x.Resource && p.Node == x.Node })
+		own := s.Agreed().ServiceOf(x.Resource) == s.Agreed().ServiceOf(c.order.Resource)
+		if used && (own || why == "" && c.survivesBan(c.plan)) {
+			why = fmt.Sprintf("the start of %s has failed on %s; after a repair, run 'ha resource cleanup %[1]s'", x.Resource, x.Node)
+		}
+	}
+	return why
 }

@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -103,10 +104,7 @@ func keepsANode(c *Change) error {
 	if err != nil || c.survivesBan(cautious) {
 		return err
 	}
-	why := fmt.Sprintf("'ha explain %s' shows why", r.ID)
-	if c.survivesBan(c.plan) {
-		why = failedSpareOf(c.env.State, r.ID)
-	}
+	why := cmp.Or(c.blameFailedSpare(), fmt.Sprintf("'ha explain %s' shows why", r.ID))
 	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node can run %s (%s); if that is intended, add --force", r.ID, why)
 }
 
