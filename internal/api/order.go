@@ -76,7 +76,7 @@ func (s *server) env(ctx context.Context) ops.Env {
 				return nil, err
 			}
 			for _, v := range p.After {
-				if v.State == readiness.Away {
+				if v.State == readiness.Away || v.Stuck != nil {
 					down = append(down, v.ID)
 				}
 			}

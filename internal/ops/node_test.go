@@ -172,3 +172,12 @@ func TestOnlyABanOfThePrimaryNeedsASuccessor(t *testing.T) {
 	w.attribute("a", "master-db", "-INFINITY")
 	w.give(client.Order{Do: "ban", Resource: "dbs", Node: "b"})
 }
+
+func TestGuardsDoNotCountOnASpareWithoutItsGateway(t *testing.T) {
+	w := newWorld(t, cluster.Format, "")
+	w.attribute("b", "#no-gateway-web", "10.0.0.254")
+	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "no node could run web;")
+	w.refused(client.Order{Do: "ban", Resource: "web", Node: "a"}, cluster.RefusedUnsafe, "no other node can run web")
+	w.attribute("a", "#no-gateway-web", "10.0.0.254") // it is the gateway that has failed
+	w.give(client.Order{Do: "standby", Node: "a", IfSafe: true})
+}

@@ -122,8 +122,8 @@ func (c *Change) survivesBan(plan *cluster.Plan) bool {
 		!some(func(p cluster.Placement) bool { return losesHealth(s, plan, p.Resource, o.Node) })
 }
 
-// losesHealth reports whether a primitive passes its checks on a node, and on none of those that a
-// plan leaves it. A primary is replaced only by another primary.
+// losesHealth reports whether a primitive passes its checks and reaches its clients on a node, and on
+// none of those that a plan leaves it. A primary is replaced only by another primary.
 func losesHealth(s *cluster.State, plan *cluster.Plan, id, node string) bool {
 	r := s.Config.FindResource(id)
 	if r == nil || !slices.Contains(runsOn(s, r), node) {
@@ -132,7 +132,7 @@ func losesHealth(s *cluster.State, plan *cluster.Plan, id, node string) bool {
 	promoted := slices.Contains(s.PromotedOn(r), node)
 	healthy := func(node string) bool {
 		m := s.Member(node)
-		return m == nil || !s.Finding(m, id).Withdrawn() || isCleanSpare(s, m, r)
+		return m == nil || !s.LostItsClients(m, id) && (!s.Finding(m, id).Withdrawn() || isCleanSpare(s, m, r))
 	}
 	left := slices.DeleteFunc(slices.Clone(plan.Placements), func(p cluster.Placement) bool { return p.Resource != id || !placed(p, promoted) })
 	return healthy(node) && len(left) > 0 && !slices.ContainsFunc(left, func(p cluster.Placement) bool { return healthy(p.Node) })

@@ -86,7 +86,7 @@ func New(f Facts) *Model {
 	m.holdGuests()
 	m.findAddresses()
 	m.broken = m.brokenCables()
-	m.settleWithoutFailedSpares()
+	m.settleWithoutDoubtfulSpares()
 	return m
 }
 

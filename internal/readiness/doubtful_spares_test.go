@@ -45,3 +45,34 @@ func TestPendingMovesToASpareWhoseStartHasFailed(t *testing.T) {
 		t.Errorf("a standby: %s", got)
 	}
 }
+
+func TestASpareThatMayNotReachTheClientsIsNotCountedOn(t *testing.T) {
+	loseGateway := func(nodes ...string) func(*Facts) {
+		return func(f *Facts) {
+			for _, node := range nodes {
+				m := f.State.Member(node)
+				m.Attributes = append(m.Attributes, cluster.NVPair{Name: "#no-gateway-web", Value: "10.0.1.254"})
+			}
+		}
+	}
+	loseLink := func(link int) func(*Facts) {
+		return func(f *Facts) { f.Deaf = map[Path]bool{{"n1", "n2", link}: true} }
+	}
+	for i, c := range []struct {
+		nodes int
+		fault func(*Facts)
+		want  string
+	}{
+		{2, loseGateway("n2"), "n2 cannot run web: it has lost the clients' network"},
+		{3, loseGateway("n2"), "moves [n3]"},
+		{2, loseGateway("n1", "n2"), "moves [n2]"},
+		{2, loseLink(1), "link 1 is down between the nodes"},
+		{2, loseLink(2), "moves [n2]"},
+	} {
+		f := started(factsOf(t, c.nodes, power+`resource "web" {; agent = "ha:ip"; params = { address = "10.0.1.100/24" }; };`+prefers))
+		c.fault(&f)
+		if s := New(f).WhatIf("node:n1"); !strings.Contains(fmt.Sprint(s.On("web")), c.want) {
+			t.Errorf("case %d: got %v", i, s.On("web"))
+		}
+	}
+}
