@@ -53,8 +53,10 @@ func (m *Model) failedSpares() (doubts []doubt) {
 func (m *Model) cutOffSpares() (doubts []doubt) {
 	s, networks := m.State, m.networks()
 	deadLinks := map[string]int{} // by address
+	// Silence on all links is a daemon that restarts, and a link of a single node is being added.
+	heard := slices.ContainsFunc(networks, func(n Network) bool { return len(n.Up) > 0 })
 	for _, a := range m.addresses {
-		if a.link <= len(networks) && len(networks[a.link-1].Up) == 0 {
+		if heard && a.link <= len(networks) && len(networks[a.link-1].Up) == 0 && len(networks[a.link-1].Down) > 1 {
 			deadLinks[a.resource] = a.link
 		}
 	}

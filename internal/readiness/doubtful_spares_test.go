@@ -76,3 +76,11 @@ func TestASpareThatMayNotReachTheClientsIsNotCountedOn(t *testing.T) {
 		}
 	}
 }
+
+func TestASpareThatIsSilentOnAllLinksIsNotBlamedForOne(t *testing.T) {
+	f := started(factsOf(t, 2, power+`resource "web" {; agent = "ha:ip"; params = { address = "10.0.1.100/24" }; };`+prefers))
+	f.Deaf = map[Path]bool{{"n1", "n2", 1}: true, {"n1", "n2", 2}: true}
+	if unable := New(f).Unable; len(unable) > 0 {
+		t.Error(unable)
+	}
+}
