@@ -57,15 +57,21 @@ func clearAbandoned(ctx context.Context) {
 	}
 	for _, path := range found {
 		l := &Lab{dir: directory(path)}
-		text, err := os.ReadFile(l.dir.spec())
-		if err != nil || json.Unmarshal(text, &l.Spec) != nil || !l.Spec.Temporary || !ownedByCaller(path) {
+		temporary := func() bool {
+			l.Spec = Spec{}
+			text, err := os.ReadFile(l.dir.spec())
+			return err == nil && json.Unmarshal(text, &l.Spec) == nil && l.Spec.Temporary && ownedByCaller(path)
+		}
+		if !temporary() {
 			continue
 		}
 		lock, err := lockDirectory(l.dir)
 		if err != nil {
 			continue
 		}
-		_ = l.clear(ctx)
+		if temporary() { // a new lab may have taken the name meanwhile
+			_ = l.clear(ctx)
+		}
 		lock.Close()
 	}
 }

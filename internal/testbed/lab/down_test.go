@@ -238,3 +238,12 @@ func TestOrdinaryUser(t *testing.T) {
 	run("crash", "host1")
 	run("start", "host2")
 }
+
+func TestUpThatFailsHalfWayLeavesNothing(t *testing.T) {
+	labtest.Need(t)
+	spec := lab.Spec{Name: labtest.Name(), Nodes: 2, Links: 1, Temporary: true}
+	if _, err := lab.Up(t.Context(), spec, "/nonexistent/ha"); err == nil || !strings.Contains(err.Error(), "copy the program") {
+		t.Errorf("got %v", err)
+	}
+	labtest.NothingLeft(t, spec.Name)
+}

@@ -22,7 +22,7 @@ const upTimeout = 60 * time.Second
 
 // Up makes a lab and boots its hosts with the given ha binary. What fails
 // half-way is taken down again, and so is what others have left of temporary labs.
-func Up(ctx context.Context, spec Spec, binary string) (l *Lab, err error) {
+func Up(ctx context.Context, spec Spec, binary string) (_ *Lab, err error) {
 	if err := spec.Validate(); err != nil {
 		return nil, err
 	}
@@ -36,14 +36,14 @@ func Up(ctx context.Context, spec Spec, binary string) (l *Lab, err error) {
 	} else if err != nil {
 		return nil, fmt.Errorf("make the lab's directory: %w", err)
 	}
-	l = &Lab{Spec: spec, dir: dir}
+	l := &Lab{Spec: spec, dir: dir}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, l.Down(context.WithoutCancel(ctx)))
 		}
 	}()
 	// Before the description: whoever finds that finds the lock held, or nobody left.
-	lock, err := lockDirectory(dir)
+	lock, err := awaitLock(ctx, dir) // clearAbandoned may hold it for a moment
 	if err != nil {
 		return nil, err
 	}
