@@ -80,7 +80,10 @@ func (c *Change) noteDown(plan *cluster.Plan) error {
 	}
 	s, node := c.env.State, c.order.Node
 	c.Result.Down = leftDown(s, cautious, func(id string) bool { return losesHealth(s, cautious, id, node) || starves(s, id, node) })
-	nowhere := leftDown(s, plan, nil)
+	// An unhealthy instance of a clone is down already, whether or not it is between two starts just now.
+	nowhere := leftDown(s, plan, func(id string) bool {
+		return placedAs(&s.Config, id).Kind == cluster.Clone && losesHealth(s, plan, id, node)
+	})
 	c.Result.Retried = slices.DeleteFunc(leftDown(s, cautious, nil), func(id string) bool { return slices.Contains(nowhere, id) })
 	return nil
 }

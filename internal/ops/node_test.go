@@ -30,6 +30,11 @@ clone "site" { resource = "nginx" }`)
 	w.refused(client.Order{Do: "ban", Resource: "site", Node: "a"}, cluster.RefusedUnsafe, "no other node can run site")
 	w.result("b", "nginx", "stop", cluster.CodeOK) // as in a restart
 	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "no node could run site;")
+	w.attribute("b", "fail-count-nginx#start_0", "1")
+	if c, err := w.try(client.Order{Do: "standby", Node: "a"}); err != nil || !slices.Equal(c.Result.Down, []string{"site"}) || len(c.Result.Retried) > 0 {
+		t.Errorf("between two starts: %+v, %v", c, err)
+	}
+	w.attribute("b", "fail-count-nginx#start_0", "0")
 	w.attribute("a", "#check-nginx", "failed GET / returned 500")
 	w.give(client.Order{Do: "standby", Node: "a", IfSafe: true})
 }
