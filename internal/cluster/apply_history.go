@@ -241,7 +241,7 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 
 // countFailure sets the attributes that count failures.
 func (a *applier) countFailure(m *Member, c *HistoryChange) {
-	key := fmt.Sprintf("%s#%s_%d", c.Resource, c.Entry.Operation, c.Entry.IntervalMS)
+	key := Counter{c.Resource, c.Entry.Operation, c.Entry.IntervalMS}.key()
 	count := Infinity
 	if old := m.Attribute("fail-count-" + key); !c.Fatal && old != Infinity {
 		n, _ := strconv.Atoi(old)

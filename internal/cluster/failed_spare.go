@@ -1,9 +1,8 @@
 package cluster
 
 import (
-	"cmp"
 	"slices"
-	"strconv"
+	"time"
 )
 
 // FailedSpare is a node on which the start of a service's primitive has failed without banning the
@@ -14,7 +13,7 @@ type FailedSpare struct {
 	Holders        []string // the nodes that run it now
 
 	instance string // by its name in histories
-	failed   int64  // when, in Unix time
+	failed   time.Time
 }
 
 // FailedSpares returns those of the primitives that run elsewhere.
@@ -36,8 +35,7 @@ func (s *State) failedSpares() (spares []FailedSpare) {
 				continue
 			}
 			if on := s.ActiveOn(r); !slices.Contains(on, m.Name) {
-				failed, _ := strconv.ParseInt(m.Attribute("last-failure-"+c.Instance+"#start_0"), 10, 64)
-				spares = append(spares, FailedSpare{r.ID, m.Name, on, c.Instance, failed})
+				spares = append(spares, FailedSpare{r.ID, m.Name, on, c.Instance, m.LastFailure(c.Counter)})
 			}
 		}
 	}
@@ -47,10 +45,15 @@ func (s *State) failedSpares() (spares []FailedSpare) {
 // failedSpareBans returns a weak ban for each failed spare of a primitive with health checks, newest
 // first: another attempt there could cost a whole start timeout.
 func (s *State) failedSpareBans() (bans []SoftBan) {
-	spares := s.failedSpares()
-	slices.SortStableFunc(spares, func(a, b FailedSpare) int { return cmp.Compare(b.failed, a.failed) })
+	spares := slices.DeleteFunc(s.failedSpares(), func(x FailedSpare) bool { return !s.avoids(x) })
+	if len(spares) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(spares, func(a, b FailedSpare) int { return b.failed.Compare(a.failed) })
+	impaired := s.impairedNodes()
 	for _, x := range spares {
-		if s.avoids(x) {
+		// A node where it once failed is better than one where it has a place, but cannot serve.
+		if !slices.ContainsFunc(impaired, func(node string) bool { return node != x.Node }) {
 			bans = append(bans, SoftBan{Resource: x.instance, Node: x.Node, Cause: BanUnhealthy, Weak: true})
 		}
 	}
@@ -62,24 +65,28 @@ func (s *State) avoids(x FailedSpare) bool {
 	if len(s.Config.ChecksOf(r)) == 0 || !s.Agreed().StartFailureFatal || v.Kind == Clone {
 		return false
 	}
-	// A node where it once failed is better than one where it has a place, but cannot serve.
-	if slices.ContainsFunc(s.Members, func(m Member) bool { return m.Name != x.Node && s.impaired(&m) }) {
-		return false
-	}
 	record := s.Chronicle.Service(v)
 	return record == nil || !slices.ContainsFunc(record.Spans, func(span Span) bool { // it has not served there since
-		return span.State == SpanServing && span.From.Unix() >= x.failed && slices.Contains(span.On, x.Node)
+		return span.State == SpanServing && !span.From.Before(x.failed) && slices.Contains(span.On, x.Node)
 	})
 }
 
-// impaired reports whether a node that runs resources has a fault that placement does not see: it
-// has lost the network of a virtual IP, or an instance of a clone fails its checks.
-func (s *State) impaired(m *Member) bool {
-	if m.State != NodeOnline || s.Standby(m.Name) {
-		return false
-	}
-	return slices.ContainsFunc(s.Config.VirtualIPs(), func(ip VirtualIP) bool { return s.LostItsClients(m, ip.ID) }) ||
-		slices.ContainsFunc(s.Agreed().Services(), func(v *Service) bool {
+// impairedNodes returns the nodes that run resources and have a fault that placement does not see:
+// they have lost the network of a virtual IP, or an instance of a clone fails its checks.
+func (s *State) impairedNodes() (nodes []string) {
+	addresses := s.Config.VirtualIPs()
+	for i := range s.Members {
+		m := &s.Members[i]
+		if m.State != NodeOnline || s.Standby(m.Name) {
+			continue
+		}
+		lost := func(ip VirtualIP) bool { return s.LostItsClients(m, ip.ID) }
+		unhealthy := func(v *Service) bool {
 			return v.Kind == Clone && slices.ContainsFunc(v.Parts, func(id string) bool { return s.Finding(m, id).State == CheckFailed })
-		})
+		}
+		if slices.ContainsFunc(addresses, lost) || slices.ContainsFunc(s.Agreed().Services(), unhealthy) {
+			nodes = append(nodes, m.Name)
+		}
+	}
+	return nodes
 }

@@ -3,7 +3,6 @@ package cluster
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -163,15 +162,12 @@ func (h *ResourceHistory) startedUnhealthy() bool {
 func (s *State) unhealthyStarts(now time.Time) (bans []SoftBan) {
 	for i := range s.Members {
 		m := &s.Members[i]
-		for _, a := range m.Attributes {
-			key, isFailure := strings.CutPrefix(a.Name, "last-failure-")
-			name, isStart := strings.CutSuffix(key, "#start_0")
-			if !isFailure || !isStart || !m.HistoryOf(name).startedUnhealthy() {
+		for c := range m.FailCounts() {
+			if c.Operation != "start" || !m.HistoryOf(c.Instance).startedUnhealthy() {
 				continue
 			}
-			last, _ := strconv.ParseInt(a.Value, 10, 64)
-			if until := time.Unix(last, 0).Add(loopBan); now.Before(until) {
-				bans = append(bans, SoftBan{Resource: name, Node: m.Name, Cause: BanUnhealthy, Until: until})
+			if until := m.LastFailure(c.Counter).Add(loopBan); now.Before(until) {
+				bans = append(bans, SoftBan{Resource: c.Instance, Node: m.Name, Cause: BanUnhealthy, Until: until})
 			}
 		}
 	}

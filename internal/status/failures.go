@@ -3,7 +3,6 @@ package status
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"linuxha/client"
@@ -21,12 +20,12 @@ func (v *View) failures() (out []client.Failure) {
 }
 
 func (v *View) failuresOn(m *cluster.Member) (out []client.Failure) {
-	listed := map[counter]int{} // the call that failed
+	listed := map[cluster.Counter]int{} // the call that failed
 	for i := range m.History {
 		h := &m.History[i]
 		for j := range h.Operations {
 			e := &h.Operations[j]
-			c := counter{h.ID, e.Operation, e.IntervalMS}
+			c := cluster.Counter{Instance: h.ID, Operation: e.Operation, IntervalMS: e.IntervalMS}
 			if call, has := listed[c]; !e.Failed() || has && call == e.CallID { // the last operation may also be the last failure
 				continue
 			}
@@ -41,8 +40,8 @@ func (v *View) failuresOn(m *cluster.Member) (out []client.Failure) {
 	}
 	// A history keeps only the last failure, and a restarted daemon reports none. The counts stay in force.
 	for count := range m.FailCounts() {
-		c := counter{count.Instance, count.Operation, count.IntervalMS}
-		if _, has := listed[c]; c.operation != "" && !has && settings.ScoreOr(count.Value, 0) > 0 && v.State.Config.FindResource(cluster.ConfiguredID(c.instance)) != nil {
+		c := count.Counter
+		if _, has := listed[c]; c.Operation != "" && !has && settings.ScoreOr(count.Value, 0) > 0 && v.State.Config.FindResource(cluster.ConfiguredID(c.Instance)) != nil {
 			out = append(out, v.failure(m, c))
 		}
 	}
@@ -50,29 +49,26 @@ func (v *View) failuresOn(m *cluster.Member) (out []client.Failure) {
 }
 
 // failure describes a failure by its node attributes alone.
-func (v *View) failure(m *cluster.Member, c counter) client.Failure {
+func (v *View) failure(m *cluster.Member, c cluster.Counter) client.Failure {
 	f := client.Failure{
-		Resource: c.instance, Node: m.Name, Operation: c.operation, RC: client.UnknownRC, Outcome: "see 'ha events'",
-		Count: m.Attribute("fail-count-" + c.String()), Bars: v.bars(m, c),
+		Resource: c.Instance, Node: m.Name, Operation: c.Operation, RC: client.UnknownRC, Outcome: "see 'ha events'",
+		Count: m.FailCount(c), Time: m.LastFailure(c).UTC(), Bars: v.bars(m, c),
 	}
-	if c.intervalMS > 0 {
-		f.Operation += fmt.Sprintf(" every %s", time.Duration(c.intervalMS)*time.Millisecond)
-	}
-	if last, err := strconv.ParseInt(m.Attribute("last-failure-"+c.String()), 10, 64); err == nil {
-		f.Time = time.Unix(last, 0).UTC()
+	if c.IntervalMS > 0 {
+		f.Operation += fmt.Sprintf(" every %s", time.Duration(c.IntervalMS)*time.Millisecond)
 	}
 	return f
 }
 
 // bars reports whether a fail count keeps its instance off a node. The counts of all operations add
 // up to the threshold, but beside an infinite one the others make no difference.
-func (v *View) bars(m *cluster.Member, c counter) bool {
-	if !marked(v.survey.barred, c.instance, m.Name) {
+func (v *View) bars(m *cluster.Member, c cluster.Counter) bool {
+	if !marked(v.survey.barred, c.Instance, m.Name) {
 		return false
 	}
 	infinite := func(count string) bool { return settings.ScoreOr(count, 0) >= settings.Infinity }
-	return infinite(m.Attribute("fail-count-"+c.String())) || !slices.ContainsFunc(slices.Collect(m.FailCounts()), func(other cluster.FailCount) bool {
-		return other.Operation != "" && other.Instance == c.instance && infinite(other.Value)
+	return infinite(m.FailCount(c)) || !slices.ContainsFunc(slices.Collect(m.FailCounts()), func(other cluster.FailCount) bool {
+		return other.Operation != "" && other.Instance == c.Instance && infinite(other.Value)
 	})
 }
 
@@ -92,14 +88,4 @@ func failCounts(s *cluster.State) map[string]map[string]int {
 		}
 	}
 	return counts
-}
-
-// counter is an operation whose failures are counted.
-type counter struct {
-	instance, operation string
-	intervalMS          int64
-}
-
-func (c counter) String() string {
-	return fmt.Sprintf("%s#%s_%d", c.instance, c.operation, c.intervalMS)
 }
