@@ -20,7 +20,7 @@ const (
 // Assess works out every single failure, and with pairs every two at once. The services are
 // those of the cluster as they do now.
 func (m *Model) Assess(services []Service, pairs bool) *Report {
-	r := &Report{Time: m.Now.UTC(), Index: m.State.Index, Services: services, Singles: []Scenario{}, Fencing: []FencePath{}, Links: m.networks()}
+	r := &Report{Time: m.Now.UTC(), Index: m.State.Index, Services: services, Singles: []Scenario{}, Fencing: []FencePath{}, Links: m.links}
 	faults := Faults(m.State)
 	allowed := effort / ((len(faults) + 20) * (len(m.State.Members) + 8))
 	limit := m.runs + allowed

@@ -51,7 +51,7 @@ func (m *Model) failedSpares() (doubts []doubt) {
 // cutOffSpares returns the nodes that may not reach the clients of a virtual IP, unless its holder is
 // known not to reach them either. With three nodes, brokenCables tells whose link is down.
 func (m *Model) cutOffSpares() (doubts []doubt) {
-	s, networks := m.State, m.networks()
+	s, networks := m.State, m.links
 	deadLinks := map[string]int{} // by address
 	// Silence on all links is a daemon that restarts, and a link of a single node is being added.
 	heard := slices.ContainsFunc(networks, func(n Network) bool { return len(n.Up) > 0 })

@@ -53,6 +53,7 @@ type Model struct {
 
 	ways       map[string][]way // to fence each node
 	addresses  []address
+	links      []Network
 	syncGroups map[string][]string
 	broken     *failure            // cables
 	known      map[string][]Effect // by what is left to recover from
@@ -85,6 +86,7 @@ func New(f Facts) *Model {
 	}
 	m.holdGuests()
 	m.findAddresses()
+	m.links = m.networks()
 	m.broken = m.brokenCables()
 	m.settleWithoutDoubtfulSpares()
 	return m

@@ -111,7 +111,7 @@ func (m *Model) linkOf(ip, length string) int {
 // pair nobody can tell whose cable it is.
 func (m *Model) brokenCables() *failure {
 	f := &failure{}
-	for _, n := range m.networks() {
+	for _, n := range m.links {
 		for _, node := range n.Down {
 			if len(n.Up) > 0 {
 				f.cables = append(f.cables, cable{node, n.Link})
