@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
@@ -40,7 +39,7 @@ func TestAFencingTestExposesAWrongDevice(t *testing.T) {
 
 // A host that survives its fencing answers for the virtual IP until it resets itself.
 func TestClientsLeaveAHostThatSurvivedItsFencing(t *testing.T) {
-	labtest.NeedPrograms(t, "/usr/sbin/fence_dummy")
+	labtest.NeedPrograms(t, "/usr/sbin/fence_dummy", "/usr/sbin/nft")
 	for _, others := range [][]string{{"host1"}, {"host1", "host3"}} {
 		t.Run(fmt.Sprint(len(others)+1, " nodes"), func(t *testing.T) {
 			l := formWith(t, len(others)+1, "", powerOfEach(others, nil)+wrongDevice)
@@ -49,6 +48,8 @@ func TestClientsLeaveAHostThatSurvivedItsFencing(t *testing.T) {
 				return strings.TrimSpace(labtest.Shell(t, l, host, "cat /sys/class/net/link1/address"))
 			}
 			survivor := macOf("host2")
+			labtest.Shell(t, l, lab.Client, fmt.Sprintf(`nft 'add table arp seen; add chain arp seen in { type filter hook input priority 0; }
+				add rule arp seen in arp saddr ip %s arp daddr ip %[1]s arp saddr ether != %s counter'`, lab.ServiceTarget.Addr(), survivor))
 			must(t, l.Pause("host2"))
 			var holder string
 			labtest.Eventually(t, patience, "the service has failed over", func() bool {
@@ -57,7 +58,8 @@ func TestClientsLeaveAHostThatSurvivedItsFencing(t *testing.T) {
 				}
 				return holder != "" && holder != "host2"
 			})
-			time.Sleep(5 * time.Second) // the start's own announcements take 4 s, and would hide a fault
+			// The nine announcements of the start would hide a fault.
+			prints(t, l, patience, lab.Client, "nft list table arp seen", `packets (9|\d\d+) `)
 			entry := fmt.Sprint(lab.ServiceTarget.Addr(), " dev link1")
 			labtest.Shell(t, l, lab.Client, "ip neigh replace "+entry+" nud stale lladdr "+survivor)
 			must(t, l.Resume("host2"))
