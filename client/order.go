@@ -63,6 +63,8 @@ type Result struct {
 	Down      []string `json:"down,omitempty"`      // services that a standby leaves without a node
 	// Retried are those of Down that the cluster still tries on a node where their start has failed.
 	Retried []string `json:"retried,omitempty"`
+	// Stranded are the services that are still down when a standby is repeated.
+	Stranded []string `json:"stranded,omitempty"`
 	// Problem says why the order does not have the effect that its name suggests.
 	Problem     string   `json:"problem,omitempty"`
 	Loss        string   `json:"loss,omitempty"`        // what a forced promotion gives up

@@ -186,3 +186,27 @@ func TestGuardsDoNotCountOnASpareWithoutItsGateway(t *testing.T) {
 	w.attribute("a", "#no-gateway-web", "10.0.0.254") // it is the gateway that has failed
 	w.give(client.Order{Do: "standby", Node: "a", IfSafe: true})
 }
+
+func TestARepeatedStandbyAnswersForWhatItHasStopped(t *testing.T) {
+	w, standby := newWorld(t, cluster.Format, ""), client.Order{Do: "standby", Node: "a", IfSafe: true}
+	stranded := func(want ...string) {
+		t.Helper()
+		if r := w.give(standby); !slices.Equal(r.Stranded, want) {
+			t.Errorf("stranded: %v, want %v", r.Stranded, want)
+		}
+	}
+	stranded()
+	w.result("a", "web", "stop", cluster.CodeOK)
+	stranded("web")
+
+	w.result("b", "web", "start", 1)
+	w.result("b", "web", "stop", cluster.CodeOK)
+	w.attribute("b", "fail-count-web#start_0", cluster.Infinity)
+	w.refused(standby, cluster.RefusedUnsafe, "no node could run web;")
+
+	w.give(client.Order{Do: "cleanup", Resource: "web"})
+	w.result("b", "web", "start", cluster.CodeOK)
+	stranded()
+	w.result("b", "web", "stop", cluster.CodeOK) // another outage
+	stranded()
+}
