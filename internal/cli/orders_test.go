@@ -102,8 +102,8 @@ func standbyOutcomes(h *host) {
 
 	h.shell("touch /run/broken")
 	h.say(3, "host2 is in standby|app did not start on another node", "node standby host2 --if-safe")
-	h.say(1, "no node could run app", "node standby host2 --if-safe")
-	h.say(0, "no other node can serve app", "node standby host2")
+	h.say(1, "no other node has taken over app", "node standby host2 --if-safe")
+	h.say(0, "no other node has taken over app", "node standby host2")
 	h.shell("rm /run/broken")
 	h.say(0, "", "node online host2")
 	h.say(0, "", "wait app started --on host2")

@@ -82,17 +82,24 @@ func newStandby() *cobra.Command {
 			}
 			var late error
 			down := hopeless(a.Result)
-			if failed, late = awaitTakeover(ctx, *wait, before, ran, a.Result); late != nil && *ifSafe && len(failed) == 0 {
+			if failed, late = awaitTakeover(ctx, *wait, before, ran, down); late != nil && *ifSafe && len(failed) == 0 {
 				return fmt.Errorf("%s is in standby, but its services have not started elsewhere yet: %w", node, late)
 			}
 			outages := homeless(ctx, ran)
 			if len(outages) == 0 && len(down) > 0 { // it has a place, but does not work there
 				outages = []string{"no other node can serve " + strings.Join(down, ", ") + "; see 'ha status'"}
 			}
+			stranded := a.Result.Stranded
+			if len(ran) > 0 { // it was still being drained, and the wait has a newer answer
+				stranded = nil
+			}
+			if len(stranded) > 0 {
+				outages = append(outages, "no other node has taken over "+strings.Join(stranded, ", ")+" yet; see 'ha status'")
+			}
 			if troubles = append(d.read(ctx), outages...); late != nil {
 				troubles = append(troubles, "its services have not started elsewhere yet: "+late.Error())
 			}
-			result["troubles"], result["down"] = troubles, append([]string{}, slices.Concat(down, failed)...)
+			result["troubles"], result["down"] = troubles, append([]string{}, slices.Concat(down, failed, stranded)...)
 		}
 		if *f.asJSON {
 			err = printJSON(out, result)
@@ -137,15 +144,14 @@ func onlyFailedSpares(r client.Result) string {
 	return strings.Join(r.Retried, ", ") + " can only move to a node on which a start has failed; see 'ha status'"
 }
 
-// awaitTakeover waits until the instances that ran on a node, and the stranded services, run
-// elsewhere. It returns the services for which the cluster has given that up, or at the limit those
-// that are missing and have a failed start. The hopeless ones are not expected to run.
-func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Status, ran []string, r client.Result) (failed []string, err error) {
+// awaitTakeover waits until the instances that ran on a node run elsewhere, and returns the
+// services for which the cluster has given that up, or at the limit those that are missing
+// and have a failed start. Those in down are not expected to run.
+func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Status, ran, down []string) (failed []string, err error) {
 	type need struct {
 		service  string
 		promoted bool
 	}
-	down := hopeless(r)
 	needs, moved := map[string]need{}, map[string]bool{} // by primitive
 	for _, instance := range ran {
 		moved[cluster.ConfiguredID(instance)] = true
@@ -156,13 +162,6 @@ func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Stat
 			isDevice := slices.ContainsFunc(before.Devices, func(d client.Device) bool { return d.ID == p.ID })
 			if moved[p.ID] && !isDevice && !slices.Contains(down, top.ID) {
 				needs[p.ID] = need{top.ID, len(p.PromotedOn()) > 0}
-			}
-		}
-	}
-	for _, v := range before.Services {
-		if slices.Contains(r.Stranded, v.ID) && !slices.Contains(down, v.ID) {
-			for _, id := range v.Members {
-				needs[id] = need{v.ID, v.Kind == "promotable"}
 			}
 		}
 	}

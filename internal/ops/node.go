@@ -46,6 +46,10 @@ func setMode(kind cluster.HoldKind, on bool) func(*Change) error {
 // keepsServices notes the services that a standby leaves down, and with IfSafe refuses it for them.
 func keepsServices(c *Change) error {
 	c.Result.Stranded = c.env.State.StrandedBy(c.order.Node)
+	if c.order.IfSafe && len(c.Result.Stranded) > 0 {
+		return refusal(cluster.RefusedUnsafe, "%s is already in standby, but no other node has taken over %s yet; see 'ha status', or undo the standby with 'ha node online %[1]s'",
+			c.order.Node, someOf(c.Result.Stranded))
+	}
 	next, plan, err := c.outcome()
 	if err == nil {
 		err = c.noteDown(plan)
@@ -80,12 +84,12 @@ func (c *Change) noteDown(plan *cluster.Plan) error {
 		return err
 	}
 	s, node := c.env.State, c.order.Node
-	c.Result.Down = c.leftDown(cautious, func(id string) bool { return losesHealth(s, cautious, id, node) || starves(s, id, node) })
+	c.Result.Down = leftDown(s, cautious, func(id string) bool { return losesHealth(s, cautious, id, node) || starves(s, id, node) })
 	// An unhealthy instance of a clone is down already, whether or not it is between two starts just now.
-	nowhere := c.leftDown(plan, func(id string) bool {
+	nowhere := leftDown(s, plan, func(id string) bool {
 		return placedAs(&s.Config, id).Kind == cluster.Clone && losesHealth(s, plan, id, node)
 	})
-	c.Result.Retried = slices.DeleteFunc(c.leftDown(cautious, nil), func(id string) bool { return slices.Contains(nowhere, id) })
+	c.Result.Retried = slices.DeleteFunc(leftDown(s, cautious, nil), func(id string) bool { return slices.Contains(nowhere, id) })
 	return nil
 }
 
@@ -113,9 +117,9 @@ func (c *Change) unableToStart(next *cluster.State, plan *cluster.Plan) ([]strin
 }
 
 // leftDown lists the services of which a plan stops a part, or the primary, without a replacement,
-// or of which a part is useless afterwards. A stranded service counts as if it still ran.
-func (c *Change) leftDown(plan *cluster.Plan, useless func(id string) bool) (down []string) {
-	s, ran, runs := c.env.State, map[string]bool{}, map[string]bool{}
+// or of which a part is useless afterwards.
+func leftDown(s *cluster.State, plan *cluster.Plan, useless func(id string) bool) (down []string) {
+	ran, runs := map[string]bool{}, map[string]bool{}
 	for _, g := range s.Grants { // also of what is still starting
 		v := s.Agreed().ServiceOf(g.Resource)
 		ran[g.Resource] = ran[g.Resource] || v != nil && (!v.Promotable || g.Role == cluster.GrantPromoted)
@@ -125,8 +129,7 @@ func (c *Change) leftDown(plan *cluster.Plan, useless func(id string) bool) (dow
 		runs[p.Resource] = runs[p.Resource] || v != nil && placed(p, v.Promotable)
 	}
 	for _, v := range s.Agreed().Services() {
-		stranded := slices.Contains(c.Result.Stranded, v.ID)
-		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool { return (ran[id] || stranded) && (!runs[id] || useless != nil && useless(id)) }) {
+		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool { return ran[id] && (!runs[id] || useless != nil && useless(id)) }) {
 			down = append(down, v.ID)
 		}
 	}

@@ -188,25 +188,22 @@ func TestGuardsDoNotCountOnASpareWithoutItsGateway(t *testing.T) {
 }
 
 func TestARepeatedStandbyAnswersForWhatItHasStopped(t *testing.T) {
-	w, standby := newWorld(t, cluster.Format, ""), client.Order{Do: "standby", Node: "a", IfSafe: true}
-	stranded := func(want ...string) {
-		t.Helper()
-		if r := w.give(standby); !slices.Equal(r.Stranded, want) {
-			t.Errorf("stranded: %v, want %v", r.Stranded, want)
-		}
-	}
-	stranded()
+	w, safe := newWorld(t, cluster.Format, ""), client.Order{Do: "standby", Node: "a", IfSafe: true}
+	w.give(safe)
 	w.result("a", "web", "stop", cluster.CodeOK)
-	stranded("web")
+	w.result("a", "db", "demote", cluster.CodeOK)
+	w.refused(safe, cluster.RefusedUnsafe, "no other node has taken over web, dbs yet")
 
+	w.result("b", "db", "promote", cluster.CodeOK)
 	w.result("b", "web", "start", 1)
 	w.result("b", "web", "stop", cluster.CodeOK)
-	w.attribute("b", "fail-count-web#start_0", cluster.Infinity)
-	w.refused(standby, cluster.RefusedUnsafe, "no node could run web;")
+	if r := w.give(client.Order{Do: "standby", Node: "a"}); !slices.Equal(r.Stranded, []string{"web"}) {
+		t.Errorf("after a failed start: %+v", r)
+	}
 
 	w.give(client.Order{Do: "cleanup", Resource: "web"})
 	w.result("b", "web", "start", cluster.CodeOK)
-	stranded()
+	w.give(safe)
 	w.result("b", "web", "stop", cluster.CodeOK) // another outage
-	stranded()
+	w.give(safe)
 }

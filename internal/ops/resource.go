@@ -112,7 +112,7 @@ func keepsANode(c *Change) error {
 func (c *Change) survivesBan(plan *cluster.Plan) bool {
 	s, o, r := c.env.State, &c.order, c.resource()
 	// The first members of a group find a node even if a later one does not.
-	if v := s.Agreed().ServiceOf(r.ID); v != nil && (!v.Promotable || slices.Contains(s.PromotedOn(r), o.Node)) && slices.Contains(c.leftDown(plan, nil), v.ID) {
+	if v := s.Agreed().ServiceOf(r.ID); v != nil && (!v.Promotable || slices.Contains(s.PromotedOn(r), o.Node)) && slices.Contains(leftDown(s, plan, nil), v.ID) {
 		return false
 	}
 	some := func(is func(cluster.Placement) bool) bool {

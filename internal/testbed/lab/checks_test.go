@@ -95,7 +95,7 @@ func TestAStandbyReportsAStartThatNeverPassesItsChecks(t *testing.T) {
 	holder := lab.ServedBy(awaitWhole(t, l))
 	breakOn(t, l, slices.DeleteFunc(l.Nodes(), func(node string) bool { return node == holder })...)
 	wantOutput(t, l, "node standby --wait 15s "+holder, "site did not start on another node", "exit 3")
-	wantOutput(t, l, "node standby --if-safe --wait 2s "+holder, "site did not start on another node", "exit 3")
+	wantOutput(t, l, "node standby --if-safe "+holder, "no other node has taken over site", "exit 1")
 
 	labtest.Shell(t, l, "host1", "ha node online "+holder)
 	await(t, l, "it is back", func(s *client.Status) bool { return lab.ServedBy(s) == holder })
