@@ -34,7 +34,7 @@ func SecretName(name string) bool {
 // MayBeSecret is the wider rule for readers who are no admins. Passwords also stand inside
 // command lines, options and URLs, so they see plain words only.
 func MayBeSecret(p NVPair) bool {
-	if p.Name == ImageParam && imagePattern.MatchString(p.Value) {
+	if p.Name == AvoidAttribute || p.Name == ImageParam && imagePattern.MatchString(p.Value) {
 		return false
 	}
 	named := func(part string) bool { return strings.Contains(strings.ToLower(p.Name), part) }

@@ -99,3 +99,11 @@ func TestNodeAttributes(t *testing.T) {
 		t.Errorf("%v allocations for %d resources", n, len(cfg.Resources))
 	}
 }
+
+func TestTheReasonForAvoidingANodeIsNoSecret(t *testing.T) {
+	const why = "it was fenced three times within an hour"
+	members := []cluster.Member{{Name: "a", Attributes: []cluster.NVPair{{Name: cluster.AvoidAttribute, Value: why}, {Name: "login", Value: "anna s3cret"}}}}
+	if got := New(nothingPrivate, members).Text(why + "; anna s3cret"); got != why+"; "+cluster.HiddenValue {
+		t.Errorf("got %q", got)
+	}
+}
