@@ -72,6 +72,9 @@ func printConsequences(out io.Writer, st style, v *client.Consequences) {
 	if down := hopeless(v.Result); len(down) > 0 {
 		problems = append(problems, "no other node can run "+strings.Join(down, ", "))
 	}
+	if len(v.Result.Stranded) > 0 {
+		problems = append(problems, notTakenOver(v.Result))
+	}
 	if len(v.Result.Retried) > 0 {
 		problems = append(problems, onlyFailedSpares(v.Result))
 	}

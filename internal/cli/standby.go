@@ -26,7 +26,7 @@ func newStandby() *cobra.Command {
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeNodes,
 	}
 	f, lasts := addOrderFlags(cmd), addFor(cmd, true)
-	ifSafe := cmd.Flags().Bool("if-safe", false, "refuse if a service would be left down, and fail unless all have started in time")
+	ifSafe := cmd.Flags().Bool("if-safe", false, "refuse if a service would be left down or still is, and fail unless all have started in time")
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
 	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait for the stops, and then for the starts; 0: do not wait"+waitsForMigrations)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -70,6 +70,10 @@ func newStandby() *cobra.Command {
 			return err
 		}
 		result := map[string]any{"node": node, "standby": "true", "until": until}
+		if len(a.Result.Stranded) > 0 {
+			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", notTakenOver(a.Result))
+			result["stranded"] = a.Result.Stranded
+		}
 		var troubles, failed []string
 		var migrated map[string]*client.Migrated
 		if *wait > 0 {
@@ -85,21 +89,17 @@ func newStandby() *cobra.Command {
 			if failed, late = awaitTakeover(ctx, *wait, before, ran, down); late != nil && *ifSafe && len(failed) == 0 {
 				return fmt.Errorf("%s is in standby, but its services have not started elsewhere yet: %w", node, late)
 			}
+			if len(ran) == 0 {
+				failed = failedTakeovers(before, a.Result.Stranded)
+			}
 			outages := homeless(ctx, ran)
 			if len(outages) == 0 && len(down) > 0 { // it has a place, but does not work there
 				outages = []string{"no other node can serve " + strings.Join(down, ", ") + "; see 'ha status'"}
 			}
-			stranded := a.Result.Stranded
-			if len(ran) > 0 { // it was still being drained, and the wait has a newer answer
-				stranded = nil
-			}
-			if len(stranded) > 0 {
-				outages = append(outages, "no other node has taken over "+strings.Join(stranded, ", ")+" yet; see 'ha status'")
-			}
 			if troubles = append(d.read(ctx), outages...); late != nil {
 				troubles = append(troubles, "its services have not started elsewhere yet: "+late.Error())
 			}
-			result["troubles"], result["down"] = troubles, append([]string{}, slices.Concat(down, failed, stranded)...)
+			result["troubles"], result["down"] = troubles, append([]string{}, slices.Concat(down, failed)...)
 		}
 		if *f.asJSON {
 			err = printJSON(out, result)
@@ -138,6 +138,10 @@ func standbyQuestion(ctx context.Context, o client.Order) (string, error) {
 // hopeless returns the services that a standby leaves down without another attempt to start them.
 func hopeless(r client.Result) []string {
 	return slices.DeleteFunc(slices.Clone(r.Down), func(id string) bool { return slices.Contains(r.Retried, id) })
+}
+
+func notTakenOver(r client.Result) string {
+	return "no other node has taken over " + strings.Join(r.Stranded, ", ") + " yet; see 'ha status'"
 }
 
 func onlyFailedSpares(r client.Result) string {
@@ -203,6 +207,16 @@ func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Stat
 		return nil, err
 	}
 	return missing(last), nil
+}
+
+// failedTakeovers returns those of the stranded services that have a failed start.
+func failedTakeovers(s *client.Status, stranded []string) (failed []string) {
+	for _, v := range s.Services {
+		if slices.Contains(stranded, v.ID) && slices.ContainsFunc(v.Members, func(id string) bool { return keepsFailing(s, v.ID, id) }) {
+			failed = append(failed, v.ID)
+		}
+	}
+	return failed
 }
 
 // keepsFailing reports whether the start of a primitive has failed, unless its service is now

@@ -223,7 +223,7 @@ func (c *chronicler) stopped(v *Service, node string, e *HistoryEntry) *Span {
 	case slices.ContainsFunc(c.before.Moves, moves):
 		s.Why = "it was moved"
 	case c.s.Config.Standby(node):
-		s.Why = wentIntoStandby(node)
+		s.Why = node + " went into standby"
 	case m != nil && m.State == NodeLeaving:
 		s.Why = node + " left"
 	case fault != "":

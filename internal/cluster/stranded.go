@@ -2,33 +2,33 @@ package cluster
 
 import "slices"
 
-// wentIntoStandby is the cause of an outage by a standby. Released versions store this text.
-func wentIntoStandby(node string) string { return node + " went into standby" }
-
-// StrandedBy returns the services that should run, and have been down since the standby of a node
-// stopped them.
+// StrandedBy returns the services that should run, last ran on a node that is in standby, and are down.
 func (s *State) StrandedBy(node string) (services []string) {
 	if !s.Standby(node) {
 		return nil
 	}
 	for _, v := range s.Agreed().Services() {
-		if !v.Stopped && s.Chronicle.Service(v).outageCause() == wentIntoStandby(node) {
+		if behind, _ := s.Behind(v.ID); v.Stopped || behind != nil && behind.Stopped {
+			continue
+		}
+		// A service that follows a stopped one is not meant to run either.
+		if on, why := s.Chronicle.Service(v).outageOrigin(); slices.Contains(on, node) && why != Reconfigured {
 			services = append(services, v.ID)
 		}
 	}
 	return services
 }
 
-// outageCause returns why the current outage began, "" if there is none.
-func (r *Record) outageCause() (why string) {
-	if r == nil {
-		return ""
+// outageOrigin returns where a service ran before its current outage, and why that began. Both are
+// empty if there is none.
+func (r *Record) outageOrigin() (on []string, why string) {
+	if !r.Now().Away() {
+		return nil, ""
 	}
-	for _, span := range slices.Backward(r.Spans) {
+	for i, span := range slices.Backward(r.Spans) {
 		if !span.Away() {
-			break
+			return span.On, r.Spans[i+1].Why
 		}
-		why = span.Why
 	}
-	return why
+	return nil, ""
 }

@@ -201,6 +201,9 @@ func TestARepeatedStandbyAnswersForWhatItHasStopped(t *testing.T) {
 		t.Errorf("after a failed start: %+v", r)
 	}
 
+	w.give(client.Order{Do: "stop", Resource: "web"})
+	w.give(safe)
+	w.give(client.Order{Do: "start", Resource: "web"})
 	w.give(client.Order{Do: "cleanup", Resource: "web"})
 	w.result("b", "web", "start", cluster.CodeOK)
 	w.give(safe)
