@@ -372,7 +372,7 @@ func (r *Runner) perform(ctx context.Context, op event.Operation, record *record
 	if r.o.Checks == nil || record.Test {
 		result = r.carryOut(ctx, op, record)
 	} else {
-		result = r.o.Checks.Around(ctx, op, func(ctx context.Context) event.Result { return r.carryOut(ctx, op, record) })
+		result = r.carryOutChecked(ctx, op, record)
 	}
 	// Secrets go first: what is cut out of a text could hold a half of one.
 	reason, output := said.Without(secrets, said.Plain(result.Reason)), said.Without(secrets, said.Plain(result.Output))

@@ -222,6 +222,18 @@ func (a *Agent) Active(ctx context.Context, name string) bool {
 	return err == nil && state == "active"
 }
 
+// AwaitExit reports whether the unit goes down before ctx ends. It polls, because a signal can
+// come before the start has returned, or belong to the previous stop. A unit that is still
+// deactivating does not count: an administrator may be restarting it.
+func (a *Agent) AwaitExit(ctx context.Context, name string) bool {
+	for pause(ctx) {
+		if state, err := a.property(ctx, Unit(name), "ActiveState"); err == nil && (state == "inactive" || state == "failed") {
+			return true
+		}
+	}
+	return false
+}
+
 // Enabled tells whether systemd starts the unit at boot.
 func (a *Agent) Enabled(ctx context.Context, name string) bool {
 	state, err := a.property(ctx, Unit(name), "UnitFileState")

@@ -102,6 +102,20 @@ func TestAStandbyReportsAStartThatNeverPassesItsChecks(t *testing.T) {
 	wantOutput(t, l, "resource ban site", "the start of site-web has failed on", "exit 1")
 }
 
+func TestAUnitThatDiesBeforeItsChecksPassFailsItsStart(t *testing.T) {
+	t.Parallel()
+	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 1, Links: 1})
+	must(t, l.Form(t.Context(), "normal"))
+	labtest.Shell(t, l, "host1", `printf '[Service]\nExecStart=/bin/sleep infinity\nTimeoutStartSec=1h\n' >/etc/systemd/system/app.service; systemctl daemon-reload`)
+	must(t, l.Apply(t.Context(), l.BaseConfig("normal")+`resource "app" {
+  agent = "systemd:app"
+  check { tcp = 81 }
+}`))
+	prints(t, l, patience, "host1", "ha status", "waits for its checks to pass")
+	labtest.Shell(t, l, "host1", "systemctl kill -s KILL app")
+	prints(t, l, patience, "host1", "ha events", "start of app failed.*exited before its checks had passed")
+}
+
 // TestAnAddressFollowsHealthAndGateway: it moves only if another node is better.
 func TestAnAddressFollowsHealthAndGateway(t *testing.T) {
 	t.Parallel()
