@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"linuxha/client"
@@ -41,7 +42,8 @@ const (
 	AskDevices              // that, and whether they reach the fence devices
 )
 
-// gather asks the nodes what is not known, or too old. Who does not answer is taken to be well.
+// gather asks the nodes what is not known, or too old. One that does not answer is taken to be
+// as it last reported.
 func (h *hostFacts) gather(ctx context.Context, d Source, how Depth) {
 	state, local := d.State()
 	of, own := fmt.Sprint(state.Revision, len(state.Rollouts)), ownDeafness(state, local)
@@ -134,6 +136,11 @@ func inability(ctx context.Context, d Source, state *cluster.State, uses []confi
 	}
 	unable := map[readiness.Place]string{}
 	for node, a := range answers {
+		if a.Err != nil {
+			for _, id := range state.Member(node).Unprepared() {
+				unable[readiness.Place{Resource: id, Node: node}] = strings.TrimPrefix(state.WhyUnprepared(node, id), cluster.CannotStart(node, id))
+			}
+		}
 		for _, p := range slices.Backward(a.Problems) {
 			if !harmless[p] && !startsFormerImage(state, node, p) && config.PreventsStart(&state.Config, p) {
 				unable[readiness.Place{Resource: p.Resource, Node: node}] = p.Public()
