@@ -11,7 +11,7 @@ func (s *State) StrandedBy(node string) (services []string) {
 		if behind, _ := s.Behind(v.ID); v.Stopped || behind != nil && behind.Stopped {
 			continue
 		}
-		// A service that follows a stopped one is not meant to run either.
+		// Reconfigured is the cause if it depends on a service that was stopped on purpose.
 		if on, why := s.Chronicle.Service(v).outageOrigin(); slices.Contains(on, node) && why != Reconfigured {
 			services = append(services, v.ID)
 		}

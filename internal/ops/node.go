@@ -74,7 +74,10 @@ func keepsServices(c *Change) error {
 	if err == nil && len(c.Result.Down) > 0 {
 		return refusal(cluster.RefusedUnsafe, "nothing was changed: with %s in standby, no node could run %s; 'ha ready' shows why", c.order.Node, someOf(c.Result.Down))
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return c.keepsAnInstance()
 }
 
 // noteDown notes the services that a standby leaves down, and which of them its plan still tries to start.
