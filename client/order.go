@@ -65,6 +65,8 @@ type Result struct {
 	Retried []string `json:"retried,omitempty"`
 	// Stranded are the services that are still down when a standby is repeated.
 	Stranded []string `json:"stranded,omitempty"`
+	// Gap names an instance that has to take over from a node in standby, and is not ready to.
+	Gap string `json:"gap,omitempty"`
 	// Problem says why the order does not have the effect that its name suggests.
 	Problem     string   `json:"problem,omitempty"`
 	Loss        string   `json:"loss,omitempty"`        // what a forced promotion gives up

@@ -75,6 +75,9 @@ func printConsequences(out io.Writer, st style, v *client.Consequences) {
 	if len(v.Result.Stranded) > 0 {
 		problems = append(problems, notTakenOver(v.Result))
 	}
+	if v.Result.Gap != "" {
+		problems = append(problems, notReady(v.Result))
+	}
 	if len(v.Result.Retried) > 0 {
 		problems = append(problems, onlyFailedSpares(v.Result))
 	}

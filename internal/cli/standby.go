@@ -74,6 +74,10 @@ func newStandby() *cobra.Command {
 			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", notTakenOver(a.Result))
 			result["stranded"] = a.Result.Stranded
 		}
+		if a.Result.Gap != "" {
+			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", notReady(a.Result))
+			result["gap"] = a.Result.Gap
+		}
 		var troubles, failed []string
 		var migrated map[string]*client.Migrated
 		if *wait > 0 {
@@ -131,6 +135,8 @@ func standbyQuestion(ctx context.Context, o client.Order) (string, error) {
 		return fmt.Sprintf("No other node can run %s, so the standby of %s causes an outage. Continue?", strings.Join(hopeless(v.Result), ", "), o.Node), nil
 	case len(v.Result.Retried) > 0:
 		return fmt.Sprintf("Warning: %s.\nUnless that was repaired, the standby of %s causes an outage. Continue?", onlyFailedSpares(v.Result), o.Node), nil
+	case v.Result.Gap != "":
+		return fmt.Sprintf("Warning: %s. Continue?", notReady(v.Result)), nil
 	}
 	return "", nil
 }
@@ -142,6 +148,10 @@ func hopeless(r client.Result) []string {
 
 func notTakenOver(r client.Result) string {
 	return "no other node has taken over " + strings.Join(r.Stranded, ", ") + " yet; see 'ha status'"
+}
+
+func notReady(r client.Result) string {
+	return r.Gap + ", so the standby causes an outage"
 }
 
 func onlyFailedSpares(r client.Result) string {

@@ -58,7 +58,8 @@ func keepsServices(c *Change) error {
 		}
 	}
 	if !c.order.IfSafe {
-		return nil // a node can be drained even if no plan can be made
+		c.Result.Gap, _ = c.gap(c.order.Node) // a node can be drained even if no plan can be made
+		return nil
 	}
 	if c.Result.Problem != "" {
 		return refusal(cluster.RefusedUnsafe, "nothing was changed: %s", c.Result.Problem)
@@ -77,7 +78,7 @@ func keepsServices(c *Change) error {
 	if err != nil {
 		return err
 	}
-	return c.keepsAnInstance()
+	return c.leavesNoGap(c.order.Node, "")
 }
 
 // noteDown notes the services that a standby leaves down, and which of them its plan still tries to start.

@@ -211,22 +211,3 @@ func TestARepeatedStandbyAnswersForWhatItHasStopped(t *testing.T) {
 	w.result("b", "web", "stop", cluster.CodeOK) // another outage
 	w.give(safe)
 }
-
-func TestAnInstanceThatHasYetToStartIsNoReplacement(t *testing.T) {
-	const nginx = `resource "nginx" { agent = "ocf:test:web" }` + "\n"
-	w, safe := newWorld(t, cluster.Format, nginx+`clone "site" { resource = "nginx" }`), client.Order{Do: "standby", Node: "a", IfSafe: true}
-	w.result("a", "nginx", "monitor", cluster.CodeOK)
-	w.refused(safe, cluster.RefusedUnsafe, "nginx runs only on a, and has not started on b yet")
-	w.s.Member("b").Unsure = []string{"nginx"} // after a cleanup, until its probe answers
-	w.refused(safe, cluster.RefusedUnsafe, "nginx runs only on a")
-	w.s.Member("b").Unsure = nil
-	w.result("b", "nginx", "start", cluster.CodeOK)
-	w.give(safe)
-
-	w = newWorld(t, cluster.Format, nginx+`clone "site" {
-  resource = "nginx"
-  meta     = { clone_max = 1 }
-}`)
-	w.result("a", "nginx", "monitor", cluster.CodeOK)
-	w.give(safe) // its one instance has to move
-}

@@ -101,8 +101,11 @@ func keepsANode(c *Change) error {
 		return refusal(cluster.RefusedUnsafe, commitsWouldWait+"; if that is intended, add --force", o.Node, r.ID)
 	}
 	cautious, err := c.planWithoutFailedSpares()
-	if err != nil || c.survivesBan(cautious) {
+	if err != nil {
 		return err
+	}
+	if c.survivesBan(cautious) {
+		return c.leavesNoGap(o.Node, "; to accept the outage, add --force")
 	}
 	why := cmp.Or(c.blameFailedSpare(), fmt.Sprintf("'ha explain %s' shows why", r.ID))
 	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node can run %s (%s); if that is intended, add --force", r.ID, why)

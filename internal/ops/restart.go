@@ -37,7 +37,7 @@ func canRestart(c *Change) error {
 	if err := canStop(c); err != nil {
 		return err
 	}
-	return cmp.Or(sparesFormerVersion(c), canStart(c), guestsCanBoot(c), sparesTheLast(c))
+	return cmp.Or(sparesFormerVersion(c), canStart(c), guestsCanBoot(c), sparesTheLast(c), keepsClients(c))
 }
 
 // sparesFormerVersion refuses to give a healthy instance the version at which an update has halted.

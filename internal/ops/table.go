@@ -47,7 +47,7 @@ func operations() []operation {
 			audit: func(o *client.Order) string { return moveText(&cluster.Move{Resource: o.Resource, Node: o.Node}) }},
 		{name: "ban", command: "ha resource ban", role: operator, needs: list{resource}, takes: list{node, lasts, promoted, force},
 			summary: "Keep a resource, or its promoted role, off a node",
-			build:   ban, guard: keepsANode, refuses: "if no other node can run it, unless `force` is set",
+			build:   ban, guard: keepsANode, refuses: "if no other node can run it, or has an instance ready to take over, unless `force` is set",
 			note: says("the ban of RESOURCE from NODE begins")},
 		{name: "clear", command: "ha resource clear", role: operator, needs: list{resource}, takes: list{node}, mayBeGone: node,
 			summary: "End the bans and the move of a resource",

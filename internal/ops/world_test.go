@@ -93,9 +93,14 @@ func (w *world) result(node, id, operation string, rc int) {
 	if operation == "monitor" {
 		expected = cluster.CodeNotRunning
 	}
+	r := w.s.Config.FindResource(id)
+	var params []cluster.NVPair // without their digest, every plan would restart the resource
+	for _, set := range r.Params {
+		params = append(params, set.Pairs...)
+	}
 	w.must(cluster.Command{History: &cluster.HistoryChange{
-		Incarnation: m.Incarnation, Resource: id, Instance: instance, Agent: w.s.Config.FindResource(id).Agent, FailCount: operation != "monitor" && rc != 0,
-		Entry: cluster.HistoryEntry{Operation: operation, CallID: m.LastCall + 1, RC: rc, TransitionKey: cluster.TransitionKey(1, 1, expected, "l")},
+		Incarnation: m.Incarnation, Resource: id, Instance: instance, Agent: r.Agent, FailCount: operation != "monitor" && rc != 0,
+		Entry: cluster.HistoryEntry{Operation: operation, CallID: m.LastCall + 1, RC: rc, OpDigest: cluster.ParamsDigest(params, nil), TransitionKey: cluster.TransitionKey(1, 1, expected, "l")},
 	}})
 }
 

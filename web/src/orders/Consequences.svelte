@@ -49,6 +49,7 @@
   <h3>Effects and expected downtime</h3>
   {#if plan.fences}<p class="note bad">This fences {list(plan.fences)}.</p>{/if}
   {#if plan.result?.down}<p class="note bad">No node would run {list(plan.result.down)}.</p>{/if}
+  {#if plan.result?.gap}<p class="note bad">{plan.result.gap}, so the standby causes an outage.</p>{/if}
   {#if plan.result?.problem}<p class="note warn">{plan.result.problem}</p>{/if}
   <Effects effects={plan.effects} none={plan.moves ? '' : 'Nothing starts, stops or moves.'} />
   <Some items={untold} first={6} children={steps} />

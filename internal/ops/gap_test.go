@@ -1,0 +1,91 @@
+package ops
+
+import (
+	"fmt"
+	"testing"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+)
+
+var (
+	safeStandby = client.Order{Do: "standby", Node: "a", IfSafe: true}
+	banSite     = client.Order{Do: "ban", Resource: "site", Node: "a"}
+	banAddress  = client.Order{Do: "ban", Resource: "front", Node: "a"}
+)
+
+// frontEnd returns a world in which a clone of nginx and its virtual IP run on a. b has at most a VRRP speaker.
+func frontEnd(t *testing.T, meta string, vrrp bool) *world {
+	takeover := ""
+	if vrrp {
+		takeover = `takeover = "vrrp"`
+	}
+	w := newWorld(t, cluster.Format, fmt.Sprintf(`resource "nginx" { agent = "ocf:test:web" }
+clone "site" {
+  resource = "nginx"
+  meta     = { stateless = true, %s }
+}
+resource "front" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.9", serves = "site", %s }
+}`, meta, takeover))
+	w.result("a", "nginx", "monitor", cluster.CodeOK)
+	w.result("a", "front", "monitor", cluster.CodeOK)
+	if vrrp {
+		w.result("b", "front", "monitor", cluster.CodeOK)
+	}
+	return w
+}
+
+func TestAnInstanceThatHasYetToStartIsNoReplacement(t *testing.T) {
+	const last, unserved = "nginx works only on a, and is not ready on b", "front would move to b, where site is not ready"
+	for _, c := range []struct {
+		order client.Order
+		vrrp  bool
+		want  string
+	}{
+		{safeStandby, false, last},
+		{safeStandby, true, last},
+		{banSite, false, last},
+		{client.Order{Do: "restart", Resource: "site"}, false, last},
+		{client.Order{Do: "move", Resource: "front"}, false, unserved},
+		{banAddress, false, unserved},
+		{banAddress, true, unserved},
+	} {
+		w := frontEnd(t, "", c.vrrp)
+		w.refused(c.order, cluster.RefusedUnsafe, c.want)
+		w.s.Member("b").Unsure = []string{"nginx"} // after a cleanup, until its probe answers
+		w.refused(c.order, cluster.RefusedUnsafe, c.want)
+		w.s.Member("b").Unsure = nil
+		w.result("b", "nginx", "start", cluster.CodeOK)
+		w.give(c.order)
+	}
+	if gap := frontEnd(t, "", false).give(client.Order{Do: "standby", Node: "a"}).Gap; gap != last {
+		t.Errorf("a plain standby warns of %q", gap)
+	}
+}
+
+func TestAnInstanceThatIsAboutToStopIsNoReplacement(t *testing.T) {
+	w := frontEnd(t, "", false)
+	w.s.Members = append(w.s.Members, cluster.Member{Name: "c", RaftID: 3, State: cluster.NodeOnline, Reported: true, Incarnation: cluster.Incarnation{Node: "c", Counter: 1}})
+	w.result("b", "nginx", "start", cluster.CodeOK)
+	w.attribute("b", "fail-count-nginx#monitor_10000", cluster.Infinity)
+	w.refused(safeStandby, cluster.RefusedUnsafe, "nginx works only on a, and is not ready on c")
+	w.refused(banSite, cluster.RefusedUnsafe, "nginx works only on a, and is not ready on c")
+}
+
+func TestAVRRPAddressStaysWithItsOnlyServer(t *testing.T) {
+	w := frontEnd(t, "", true)
+	w.give(client.Order{Do: "ban", Resource: "site", Node: "b"})
+	w.refused(banAddress, cluster.RefusedUnsafe, "where site is not ready")
+}
+
+func TestOrdersThatNeedNoSecondInstance(t *testing.T) {
+	for _, vrrp := range []bool{false, true} {
+		frontEnd(t, "clone_max = 1", vrrp).give(safeStandby) // its one instance has to move
+		frontEnd(t, "clone_max = 1", vrrp).give(banSite)
+		frontEnd(t, "", vrrp).give(client.Order{Do: "ban", Resource: "site", Node: "a", Force: true})
+		frontEnd(t, "", vrrp).give(client.Order{Do: "ban", Resource: "web", Node: "a"})
+		frontEnd(t, "", vrrp).give(client.Order{Do: "restart", Resource: "web"})
+	}
+}
