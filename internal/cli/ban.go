@@ -19,7 +19,8 @@ func newBan() *cobra.Command {
 		Short: "Prevent a resource from running on a node",
 		Long: `Prevent a resource from running on NODE (default: its current node). Unlike a move, a ban applies
 even if no other node can run the resource. It is listed by 'ha status', survives 'ha apply', and
-ends with 'ha resource clear'. A ban that would stop the resource requires --force.`,
+ends with 'ha resource clear'. A ban that would stop the resource, or leave its clients without a
+ready instance, requires --force.`,
 		Example: `  ha resource ban site alpha
   ha resource ban site --for 2h
   ha resource ban db alpha --promoted     it may run there, but not as primary`,
@@ -27,7 +28,7 @@ ends with 'ha resource clear'. A ban that would stop the resource requires --for
 	}
 	f, lasts := addOrderFlags(cmd), addFor(cmd, true)
 	promoted := cmd.Flags().Bool("promoted", false, "ban only the promoted role of a promotable clone")
-	force := cmd.Flags().Bool("force", false, "ban it even if no other node can run it")
+	force := cmd.Flags().Bool("force", false, "ban it even if no other node can take over")
 	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait until it has left the node; 0: do not wait"+waitsForMigrations)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()

@@ -169,8 +169,8 @@ func (s *State) IsolatedBy(m *Member, id string) (n int) {
 	return n
 }
 
-// balancersSkip reports whether a balancer of a clone may give m no share, whatever its health.
-func (s *State) balancersSkip(m *Member, clone string) bool {
+// BalancersSkip reports whether a balancer of a clone may give m no share, whatever its health.
+func (s *State) BalancersSkip(m *Member, clone string) bool {
 	return slices.ContainsFunc(s.Balancers(), func(b Balancer) bool {
 		return b.Serves == clone && (m.Backend(b.ID).State == BackendBroken || s.IsolatedBy(m, b.ID) > 0)
 	})

@@ -136,7 +136,7 @@ func (s *State) stopsTheLast(x Restart) bool {
 		return m != nil && m.State == NodeOnline && s.ServesAll(m, x.Parts) && !s.Vacates(m.Name, x.Parts[0]) && s.mayTakeOver(m.Name, x.Parts[0])
 	}
 	return healthy(s.Member(x.Node)) && !slices.ContainsFunc(s.Members, func(m Member) bool {
-		return m.Name != x.Node && healthy(&m) && !s.balancersSkip(&m, s.Agreed().ServiceOf(x.Parts[0]).ID)
+		return m.Name != x.Node && healthy(&m) && !s.BalancersSkip(&m, s.Agreed().ServiceOf(x.Parts[0]).ID)
 	})
 }
 

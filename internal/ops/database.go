@@ -54,7 +54,7 @@ func canMove(c *Change) error {
 	if err := wouldMove(c); err != nil || slices.Contains(c.Result.From, to) {
 		return err
 	}
-	if err := cmp.Or(targetIsPrepared(c), keepsClients(c)); err != nil || id == "" {
+	if err := cmp.Or(targetIsPrepared(c), movesWithoutGap(c)); err != nil || id == "" {
 		return err
 	}
 	record, context := c.env.State.Replicated(id), c.env.State.ReplicationContext(id)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"linuxha/internal/cluster"
 )
@@ -14,20 +15,33 @@ func (c *Change) leavesNoGap(node, override string) error {
 	if gap == "" {
 		return err
 	}
-	return refusal(cluster.RefusedUnsafe, "nothing was changed: %s; run 'ha wait' and try again, or see 'ha status'%s", gap, override)
+	return refusal(cluster.RefusedUnsafe, "nothing was changed: %s; see 'ha status', and run 'ha wait' if a start is pending%s", gap, override)
 }
 
-// keepsClients refuses a move or restart that leaves a gap. These orders have no --force and usually
-// cause downtime, so it does that only for a virtual IP and the service behind it.
-func keepsClients(c *Change) error {
-	s := c.env.State
-	v := s.Agreed().ServiceOf(c.order.Resource)
-	if v == nil || v.Promotable || len(c.Result.From) != 1 || !slices.ContainsFunc(s.Config.VirtualIPs(), func(ip cluster.VirtualIP) bool {
-		return ip.Serves != "" && (s.Agreed().ServiceOf(ip.ID) == v || s.Agreed().ServiceOf(ip.Serves) == v)
-	}) {
+// movesWithoutGap leaves a move for which no plan can be made to the log, as wouldMove does.
+func movesWithoutGap(c *Change) error {
+	if _, _, err := c.outcome(); err != nil {
 		return nil
 	}
-	return c.leavesNoGap(c.Result.From[0], "")
+	for _, node := range c.Result.From {
+		if err := c.leavesNoGap(node, ""); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// restartsWithoutGap checks the first step of a restart behind a virtual IP. Other restarts are
+// expected to cause downtime.
+func restartsWithoutGap(c *Change) error {
+	switch r := &c.Result; {
+	case c.frontEnd() == nil:
+	case r.Rolling != nil:
+		return c.leavesNoGap(r.Rolling[0], "")
+	case len(r.From) == 1:
+		return c.leavesNoGap(r.From[0], "")
+	}
+	return nil
 }
 
 // gap names an instance that has to serve the clients of a node after the order and does not work
@@ -45,7 +59,7 @@ func (c *Change) gap(node string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	d := departure{s, node, before, after}
+	d := departure{s, node, before, after, c.Restarts()}
 	return cmp.Or(d.lastInstance(), d.unservedAddress()), nil
 }
 
@@ -56,6 +70,7 @@ type departure struct {
 	s             *cluster.State
 	node          string
 	before, after *cluster.Plan
+	restart       bool // after is only the first step
 }
 
 // lastInstance finds a clone that loses its only working instance. One that has no second instance
@@ -67,7 +82,7 @@ func (d departure) lastInstance() string {
 			if !hasInstances(v) || !d.leaves(id) || v.Promotable && d.s.Presence(d.s.Member(d.node), id) != cluster.Primary {
 				continue
 			}
-			if peers := d.peers(d.before, id); len(peers) > 0 && !d.worksOnOneOf(peers, id) {
+			if peers := d.peers(id); len(peers) > 0 && !d.worksOnOneOf(peers, id) {
 				return fmt.Sprintf("%s works only on %s, and is not ready on %s", id, d.node, someOf(peers))
 			}
 		}
@@ -75,22 +90,39 @@ func (d departure) lastInstance() string {
 	return ""
 }
 
-// unservedAddress finds a virtual IP that goes to a node on which the service behind it does not work.
+// unservedAddress finds a virtual IP that is left without a node on which the clone behind it works.
 func (d departure) unservedAddress() string {
 	for _, ip := range d.s.Config.VirtualIPs() {
 		served, balanced := d.s.Behind(ip.ID)
-		if served == nil || served.Promotable || balanced || !d.leaves(ip.ID) || !d.s.ServesAll(d.s.Member(d.node), served.Parts) {
+		if served == nil || served.Kind != cluster.Clone || served.Promotable || !d.endsServing(ip.ID, served.Parts) {
 			continue
 		}
-		holders, needs := d.peers(d.after, ip.ID), served.Parts
+		holders, peers, needs := d.others(plannedOn(d.after, ip.ID)), d.peers(served.Parts[0]), served.Parts
+		awaited := slices.ContainsFunc(peers, func(node string) bool { return !d.worksOn(node, served.Parts...) })
+		reached := func(node string) bool {
+			return d.worksOn(node, served.Parts...) && !d.s.BalancersSkip(d.s.Member(node), served.ID)
+		}
 		if ip.VRRP {
 			needs = append(slices.Clip(needs), ip.ID)
 		}
-		if len(holders) > 0 && !d.movesToOneOf(holders, served.Parts[0]) && !d.worksOnOneOf(holders, needs...) {
-			return fmt.Sprintf("%s would move to %s, where %s is not ready", ip.ID, someOf(holders), served.ID)
+		switch {
+		case d.restart && (len(peers) == 0 || len(holders) == 0 && !awaited): // waiting would not avoid this downtime
+		case len(holders) == 0:
+			return "no other node can hold " + ip.ID
+		case d.movesAlone(served.Parts[0], holders):
+		case !d.worksOnOneOf(holders, needs...):
+			return fmt.Sprintf("%s would move to %s, which is not ready to serve %s", ip.ID, strings.Join(holders, " or "), served.ID)
+		case balanced && !d.leaves(ip.ID) && !slices.ContainsFunc(peers, reached):
+			return fmt.Sprintf("the balancer of %s reaches no other instance of %s", ip.ID, served.ID)
 		}
 	}
 	return ""
+}
+
+// endsServing reports whether the node can serve the clients of an address, and the order ends that.
+func (d departure) endsServing(address string, parts []string) bool {
+	all := append(slices.Clip(parts), address)
+	return d.worksOn(d.node, all...) && slices.ContainsFunc(all, d.leaves)
 }
 
 // leaves reports whether it is the order that takes a working primitive off the node.
@@ -99,21 +131,27 @@ func (d departure) leaves(id string) bool {
 		slices.Contains(plannedOn(d.before, id), d.node) && !slices.Contains(plannedOn(d.after, id), d.node)
 }
 
-// movesToOneOf reports whether the order gives a primitive a new place among some nodes.
-func (d departure) movesToOneOf(nodes []string, id string) bool {
-	return slices.ContainsFunc(plannedOn(d.after, id), func(node string) bool {
-		return slices.Contains(nodes, node) && !slices.Contains(plannedOn(d.before, id), node)
-	})
+// movesAlone reports whether a primitive has a single instance, which goes to one of the nodes.
+func (d departure) movesAlone(id string, nodes []string) bool {
+	return len(d.peers(id)) == 0 && slices.ContainsFunc(plannedOn(d.after, id), func(node string) bool { return slices.Contains(nodes, node) })
 }
 
-func (d departure) peers(plan *cluster.Plan, id string) []string {
-	return slices.DeleteFunc(plannedOn(plan, id), func(node string) bool { return node == d.node })
+// peers lists the other nodes that have an instance, or get one without the order.
+func (d departure) peers(id string) []string {
+	return d.others(append(plannedOn(d.before, id), d.s.ActiveOn(d.s.Config.FindResource(id))...))
+}
+
+func (d departure) others(nodes []string) []string {
+	slices.Sort(nodes)
+	return slices.DeleteFunc(slices.Compact(nodes), func(node string) bool { return node == d.node })
 }
 
 func (d departure) worksOnOneOf(nodes []string, ids ...string) bool {
-	return slices.ContainsFunc(nodes, func(node string) bool {
-		return !slices.ContainsFunc(ids, func(id string) bool { return !d.keepsWorking(node, id) })
-	})
+	return slices.ContainsFunc(nodes, func(node string) bool { return d.worksOn(node, ids...) })
+}
+
+func (d departure) worksOn(node string, ids ...string) bool {
+	return !slices.ContainsFunc(ids, func(id string) bool { return !d.keepsWorking(node, id) })
 }
 
 // keepsWorking reports whether a primitive is known to work on a node, and is not about to stop or restart there.
@@ -123,7 +161,7 @@ func (d departure) keepsWorking(node, id string) bool {
 		return a.Kind == cluster.ActionStop && a.Node == node && cluster.ConfiguredID(a.Resource) == id
 	}
 	return slices.Contains(s.ActiveOn(s.Config.FindResource(id)), node) && s.Presence(m, id) != cluster.Absent &&
-		!s.Finding(m, id).Withdrawn() && !s.Vacates(node, id) && !slices.ContainsFunc(d.before.Actions, stops)
+		!s.Finding(m, id).Withdrawn() && !s.LostItsClients(m, id) && !s.Vacates(node, id) && !slices.ContainsFunc(d.before.Actions, stops)
 }
 
 // plannedOn lists the nodes on which a primitive runs once a plan is carried out.
@@ -137,6 +175,5 @@ func plannedOn(plan *cluster.Plan, id string) (nodes []string) {
 			nodes = append(nodes, p.Node)
 		}
 	}
-	slices.Sort(nodes)
-	return slices.Compact(nodes)
+	return nodes
 }

@@ -2,6 +2,7 @@ package ops
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"linuxha/client"
@@ -11,14 +12,14 @@ import (
 var (
 	safeStandby = client.Order{Do: "standby", Node: "a", IfSafe: true}
 	banSite     = client.Order{Do: "ban", Resource: "site", Node: "a"}
+	restartSite = client.Order{Do: "restart", Resource: "site"}
 	banAddress  = client.Order{Do: "ban", Resource: "front", Node: "a"}
 )
 
 // frontEnd returns a world in which a clone of nginx and its virtual IP run on a. b has at most a VRRP speaker.
-func frontEnd(t *testing.T, meta string, vrrp bool) *world {
-	takeover := ""
+func frontEnd(t *testing.T, meta string, vrrp bool, params ...string) *world {
 	if vrrp {
-		takeover = `takeover = "vrrp"`
+		params = append(params, `takeover = "vrrp"`)
 	}
 	w := newWorld(t, cluster.Format, fmt.Sprintf(`resource "nginx" { agent = "ocf:test:web" }
 clone "site" {
@@ -28,7 +29,7 @@ clone "site" {
 resource "front" {
   agent  = "ha:ip"
   params = { address = "10.0.0.9", serves = "site", %s }
-}`, meta, takeover))
+}`, meta, strings.Join(params, ", ")))
 	w.result("a", "nginx", "monitor", cluster.CodeOK)
 	w.result("a", "front", "monitor", cluster.CodeOK)
 	if vrrp {
@@ -38,7 +39,7 @@ resource "front" {
 }
 
 func TestAnInstanceThatHasYetToStartIsNoReplacement(t *testing.T) {
-	const last, unserved = "nginx works only on a, and is not ready on b", "front would move to b, where site is not ready"
+	const last, unserved = "nginx works only on a, and is not ready on b", "front would move to b, which is not ready to serve site"
 	for _, c := range []struct {
 		order client.Order
 		vrrp  bool
@@ -47,7 +48,7 @@ func TestAnInstanceThatHasYetToStartIsNoReplacement(t *testing.T) {
 		{safeStandby, false, last},
 		{safeStandby, true, last},
 		{banSite, false, last},
-		{client.Order{Do: "restart", Resource: "site"}, false, last},
+		{restartSite, false, last},
 		{client.Order{Do: "move", Resource: "front"}, false, unserved},
 		{banAddress, false, unserved},
 		{banAddress, true, unserved},
@@ -67,25 +68,71 @@ func TestAnInstanceThatHasYetToStartIsNoReplacement(t *testing.T) {
 
 func TestAnInstanceThatIsAboutToStopIsNoReplacement(t *testing.T) {
 	w := frontEnd(t, "", false)
-	w.s.Members = append(w.s.Members, cluster.Member{Name: "c", RaftID: 3, State: cluster.NodeOnline, Reported: true, Incarnation: cluster.Incarnation{Node: "c", Counter: 1}})
+	w.addThirdNode()
 	w.result("b", "nginx", "start", cluster.CodeOK)
 	w.attribute("b", "fail-count-nginx#monitor_10000", cluster.Infinity)
-	w.refused(safeStandby, cluster.RefusedUnsafe, "nginx works only on a, and is not ready on c")
-	w.refused(banSite, cluster.RefusedUnsafe, "nginx works only on a, and is not ready on c")
+	w.refused(safeStandby, cluster.RefusedUnsafe, "nginx works only on a, and is not ready on b, c")
+	w.refused(restartSite, cluster.RefusedUnsafe, "nginx works only on a")
+	w.refused(banSite, cluster.RefusedUnsafe, "nginx works only on a, and is not ready on b, c")
 }
 
 func TestAVRRPAddressStaysWithItsOnlyServer(t *testing.T) {
 	w := frontEnd(t, "", true)
 	w.give(client.Order{Do: "ban", Resource: "site", Node: "b"})
-	w.refused(banAddress, cluster.RefusedUnsafe, "where site is not ready")
+	w.refused(banAddress, cluster.RefusedUnsafe, "which is not ready to serve site")
 }
 
 func TestOrdersThatNeedNoSecondInstance(t *testing.T) {
 	for _, vrrp := range []bool{false, true} {
 		frontEnd(t, "clone_max = 1", vrrp).give(safeStandby) // its one instance has to move
 		frontEnd(t, "clone_max = 1", vrrp).give(banSite)
+		frontEnd(t, "clone_max = 1", vrrp).give(restartSite)
 		frontEnd(t, "", vrrp).give(client.Order{Do: "ban", Resource: "site", Node: "a", Force: true})
 		frontEnd(t, "", vrrp).give(client.Order{Do: "ban", Resource: "web", Node: "a"})
 		frontEnd(t, "", vrrp).give(client.Order{Do: "restart", Resource: "web"})
 	}
+}
+
+func TestAnInstanceWithoutTheAddressIsNoReplacement(t *testing.T) {
+	for _, vrrp := range []bool{false, true} {
+		w := frontEnd(t, "", vrrp)
+		w.result("b", "nginx", "start", cluster.CodeOK)
+		if vrrp {
+			w.result("b", "front", "stop", cluster.CodeOK)
+			w.refused(banSite, cluster.RefusedUnsafe, "front would move to b")
+			w.refused(restartSite, cluster.RefusedUnsafe, "front would move to b")
+		}
+		w.give(client.Order{Do: "ban", Resource: "front", Node: "b"})
+		w.refused(banSite, cluster.RefusedUnsafe, "no other node can hold front")
+		w.give(restartSite)
+	}
+}
+
+func TestAnAddressDoesNotPassOverAReadyInstance(t *testing.T) {
+	w := frontEnd(t, "clone_max = 2", false)
+	w.addThirdNode()
+	w.result("c", "nginx", "start", cluster.CodeOK)
+	w.refused(safeStandby, cluster.RefusedUnsafe, "front would move to b")
+	w.give(client.Order{Do: "move", Resource: "front", Node: "c"})
+	w.give(safeStandby)
+}
+
+func TestARestartWaitsForTheOnlyOtherHolder(t *testing.T) {
+	w := frontEnd(t, "", false)
+	w.addThirdNode()
+	w.result("c", "nginx", "start", cluster.CodeOK)
+	w.give(client.Order{Do: "ban", Resource: "front", Node: "c"})
+	w.refused(restartSite, cluster.RefusedUnsafe, "no other node can hold front")
+	w.result("b", "nginx", "start", cluster.CodeOK)
+	w.give(restartSite)
+}
+
+func TestAnInstanceThatTheBalancerSkipsIsNoReplacement(t *testing.T) {
+	w := frontEnd(t, "", true, `balance = "80"`)
+	w.must(w.s.Member("b").SetBackends(map[string]cluster.Backend{"front": {State: cluster.BackendBroken}})...)
+	w.refused(banAddress, cluster.RefusedUnsafe, "front would move to b")
+	w.result("b", "nginx", "start", cluster.CodeOK)
+	w.refused(banSite, cluster.RefusedUnsafe, "reaches no other instance")
+	w.must(w.s.Member("b").SetBackends(nil)...)
+	w.give(banSite)
 }

@@ -58,8 +58,10 @@ func keepsServices(c *Change) error {
 		}
 	}
 	if !c.order.IfSafe {
-		c.Result.Gap, _ = c.gap(c.order.Node) // a node can be drained even if no plan can be made
-		return nil
+		if len(c.Result.Down) == 0 {
+			c.Result.Gap, _ = c.gap(c.order.Node)
+		}
+		return nil // a node can be drained even if no plan can be made
 	}
 	if c.Result.Problem != "" {
 		return refusal(cluster.RefusedUnsafe, "nothing was changed: %s", c.Result.Problem)

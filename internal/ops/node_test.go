@@ -50,7 +50,7 @@ func TestAReplicaMayLeaveAnUnhealthyPrimaryUnlessItIsTheLast(t *testing.T) {
 	w, standby := newWorld(t, cluster.Format, ""), client.Order{Do: "standby", Node: "b", IfSafe: true}
 	w.attribute("a", "#check-db", "starting")
 	w.refused(standby, cluster.RefusedUnsafe, "no node could run dbs")
-	w.s.Members = append(w.s.Members, cluster.Member{Name: "c", RaftID: 3, State: cluster.NodeOnline, Reported: true, Incarnation: cluster.Incarnation{Node: "c", Counter: 1}})
+	w.addThirdNode()
 	w.result("c", "db", "monitor", cluster.CodeOK)
 	w.give(standby)
 }
@@ -147,7 +147,7 @@ clone "site" { resource = "nginx" }`
 func TestAFailedSpareDoesNotHideAGoodOne(t *testing.T) {
 	for _, failed := range []string{"b", "c"} {
 		w := newWorld(t, cluster.Format, "")
-		w.s.Members = append(w.s.Members, cluster.Member{Name: "c", RaftID: 3, State: cluster.NodeOnline, Reported: true, Incarnation: cluster.Incarnation{Node: "c", Counter: 1}})
+		w.addThirdNode()
 		w.attribute(failed, "fail-count-web#start_0", "1")
 		w.attribute(failed, "#check-web", "failed GET / returned 500")
 		if c, err := w.try(client.Order{Do: "standby", Node: "a"}); err != nil || len(c.Result.Down) > 0 {

@@ -37,7 +37,7 @@ func canRestart(c *Change) error {
 	if err := canStop(c); err != nil {
 		return err
 	}
-	return cmp.Or(sparesFormerVersion(c), canStart(c), guestsCanBoot(c), sparesTheLast(c), keepsClients(c))
+	return cmp.Or(sparesFormerVersion(c), canStart(c), guestsCanBoot(c), sparesTheLast(c), restartsWithoutGap(c))
 }
 
 // sparesFormerVersion refuses to give a healthy instance the version at which an update has halted.
@@ -52,13 +52,23 @@ func sparesFormerVersion(c *Change) error {
 	return nil
 }
 
+// frontEnd returns the service of the order's resource if it is a plain clone behind a virtual IP.
+func (c *Change) frontEnd() *cluster.Service {
+	s := c.env.State
+	v := s.Agreed().ServiceOf(c.order.Resource)
+	if v == nil || v.Kind != cluster.Clone || v.Promotable ||
+		!slices.ContainsFunc(s.Config.VirtualIPs(), func(ip cluster.VirtualIP) bool { return s.Agreed().ServiceOf(ip.Serves) == v }) {
+		return nil
+	}
+	return v
+}
+
 // sparesTheLast refuses to restart the only healthy instance behind a virtual IP after others have
 // failed. Repeating a halted rolling restart would do that, and the cause of the halt would take the site down.
 func sparesTheLast(c *Change) error {
 	s, on := c.env.State, c.Result.From
-	v := s.Agreed().ServiceOf(c.order.Resource)
-	if v == nil || v.Kind != cluster.Clone || v.Promotable || len(on) != 1 || !s.ServesAll(s.Member(on[0]), v.Parts) ||
-		!slices.ContainsFunc(s.Config.VirtualIPs(), func(ip cluster.VirtualIP) bool { return s.Agreed().ServiceOf(ip.Serves) == v }) {
+	v := c.frontEnd()
+	if v == nil || len(on) != 1 || !s.ServesAll(s.Member(on[0]), v.Parts) {
 		return nil
 	}
 	for i := range s.Members {

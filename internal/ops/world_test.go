@@ -64,6 +64,10 @@ func newWorld(t *testing.T, format int, more string) *world {
 	return w
 }
 
+func (w *world) addThirdNode() {
+	w.s.Members = append(w.s.Members, cluster.Member{Name: "c", RaftID: 3, State: cluster.NodeOnline, Reported: true, Incarnation: cluster.Incarnation{Node: "c", Counter: 1}})
+}
+
 func (w *world) commit(commands ...cluster.Command) error {
 	next, no := w.s.Suppose(w.now, commands...)
 	if w.s = next; no != nil {
@@ -98,6 +102,7 @@ func (w *world) result(node, id, operation string, rc int) {
 	for _, set := range r.Params {
 		params = append(params, set.Pairs...)
 	}
+	slices.SortFunc(params, func(a, b cluster.NVPair) int { return strings.Compare(a.Name, b.Name) })
 	w.must(cluster.Command{History: &cluster.HistoryChange{
 		Incarnation: m.Incarnation, Resource: id, Instance: instance, Agent: r.Agent, FailCount: operation != "monitor" && rc != 0,
 		Entry: cluster.HistoryEntry{Operation: operation, CallID: m.LastCall + 1, RC: rc, OpDigest: cluster.ParamsDigest(params, nil), TransitionKey: cluster.TransitionKey(1, 1, expected, "l")},
