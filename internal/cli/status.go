@@ -387,6 +387,9 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 	if r.Takeover != "" {
 		agent += ", " + r.Takeover
 	}
+	if more := slices.DeleteFunc(slices.Clone(r.Starting), func(node string) bool { return slices.Contains(runsOn(r), node) }); len(r.On) > 0 && len(more) > 0 && r.Migration == nil {
+		agent += "; starting: " + someNodes(more)
+	}
 	if len(r.Backups) > 0 {
 		agent += "; backup: " + someNodes(r.Backups)
 	}
