@@ -127,10 +127,8 @@ func (s *State) placeVirtualIPs(c *Config) {
 			with.WithRole, after.FirstAction = settings.RolePromoted.String(), "promote"
 		case served.Kind == Clone:
 			with.Influence = "false" // another instance can have it; a single one has to follow it
-			// The start of an unhealthy instance may take minutes, so the address then waits for no
-			// start. It prefers the instances that run already instead.
-			if s.prefer(c, ip.ID, "healthy", healthScore, func(m *Member) bool { return !s.withdrawn(m, served.Parts) }) {
-				s.prefer(c, ip.ID, "running", runningScore, func(m *Member) bool { return s.ServesAll(m, served.Parts) })
+			// The order would wait for the start of every instance, which may take minutes.
+			if s.preferReadyInstances(c, ip.ID, served) {
 				after.FirstAction, after.ThenAction, after.Symmetrical = "stop", "stop", "false"
 				after.First, after.Then = after.Then, after.First
 			}
@@ -147,6 +145,44 @@ func (s *State) placeVirtualIPs(c *Config) {
 			c.Orders = append(slices.Clip(c.Orders), after)
 		}
 	}
+}
+
+// preferReadyInstances steers an address to the instances of a clone that work now. It reports
+// whether it has, so that the address need not wait for the others.
+func (s *State) preferReadyInstances(c *Config, address string, served *Service) bool {
+	ready := func(m *Member) bool { return s.ServesAll(m, served.Parts) }
+	if s.prefer(c, address, "healthy", healthScore, func(m *Member) bool { return !s.withdrawn(m, served.Parts) }) {
+		s.prefer(c, address, "running", runningScore, ready)
+		return true
+	}
+	// On their first start, addresses go where the configuration wants them, and not all to the fastest node.
+	record := s.Chronicle.Service(s.Agreed().ServiceOf(address))
+	if origin, _ := record.outageOrigin(); len(origin) == 0 && len(record.Now().On) == 0 {
+		return false
+	}
+	eligible := func(m *Member) bool {
+		return m.State == NodeOnline && !s.IsWitness(m) && !s.LostItsClients(m, address) && !s.Vacates(m.Name, address) && !s.Vacates(m.Name, served.Parts[0])
+	}
+	if !slices.ContainsFunc(s.Members, func(m Member) bool { return eligible(&m) && ready(&m) }) {
+		return false
+	}
+	// This chooses where the address goes. It is no reason to leave its holder.
+	return s.prefer(c, address, "running", runningScore, func(m *Member) bool {
+		return eligible(m) && ready(m) || s.Presence(m, address) != Absent && !s.LostItsClients(m, address)
+	})
+}
+
+// AttractsAddress reports whether a plan starts an instance of a clone that a virtual IP may prefer afterwards.
+func (s *State) AttractsAddress(plan *Plan) bool {
+	served := map[*Service]bool{}
+	for _, ip := range s.Config.VirtualIPs() {
+		if v := s.Agreed().ServiceOf(ip.Serves); !ip.VRRP && v != nil && v.Kind == Clone && !v.Promotable {
+			served[v] = true
+		}
+	}
+	return len(served) > 0 && slices.ContainsFunc(plan.Actions, func(a Action) bool {
+		return a.Kind == ActionStart && served[s.Agreed().ServiceOf(a.Resource)]
+	})
 }
 
 // prefer gives a resource a score on the good members that may run it, if any is bad.

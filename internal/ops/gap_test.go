@@ -2,6 +2,7 @@ package ops
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -108,13 +109,31 @@ func TestAnInstanceWithoutTheAddressIsNoReplacement(t *testing.T) {
 	}
 }
 
-func TestAnAddressDoesNotPassOverAReadyInstance(t *testing.T) {
-	w := frontEnd(t, "clone_max = 2", false)
-	w.addThirdNode()
-	w.result("c", "nginx", "start", cluster.CodeOK)
-	w.refused(safeStandby, cluster.RefusedUnsafe, "front would move to b")
-	w.give(client.Order{Do: "move", Resource: "front", Node: "c"})
-	w.give(safeStandby)
+func TestAnAddressGoesToAReadyInstanceWithoutWaitingForOthers(t *testing.T) {
+	for _, meta := range []string{"", "clone_max = 2"} {
+		w := frontEnd(t, meta, false)
+		w.addThirdNode()
+		w.result("c", "nginx", "start", cluster.CodeOK)
+		w.give(safeStandby)
+		for _, stopped := range []string{"front", "nginx"} {
+			w.result("a", stopped, "stop", cluster.CodeOK)
+			env, _ := w.env()
+			plan, err := env.Schedule(w.s)
+			if err != nil {
+				t.Fatal(err)
+			}
+			i := slices.IndexFunc(plan.Actions, func(a cluster.Action) bool { return a.Kind == cluster.ActionStart && a.Resource == "front" })
+			if i < 0 || plan.Actions[i].Node != "c" || awaitsStartOf(plan, i+1, "nginx") {
+				t.Errorf("%q: after the stop of %s, front does not start on c at once", meta, stopped)
+			}
+		}
+	}
+}
+
+func awaitsStartOf(plan *cluster.Plan, action int, id string) bool {
+	a := plan.Actions[action-1]
+	return a.Kind == cluster.ActionStart && a.Resource == id ||
+		slices.ContainsFunc(a.After, func(first int) bool { return awaitsStartOf(plan, first, id) })
 }
 
 func TestARestartWaitsForTheOnlyOtherHolder(t *testing.T) {

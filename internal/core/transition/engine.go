@@ -83,7 +83,7 @@ type Outcome struct {
 	// Forgot: failures were erased; the plan was made while they still counted.
 	Forgot bool
 	// Pinned: the plan left in its place what was under way, which is over and may belong elsewhere;
-	// or it was partial, and has got somewhere.
+	// or it was partial, and has got somewhere; or a virtual IP may prefer an instance that it started.
 	Pinned bool
 }
 

@@ -35,22 +35,23 @@ func (s *step) mere() bool { return s.Implied || s.Internal || s.Kind == cluster
 // walk is one plan under way. Plans may have thousands of steps: nothing here looks at
 // all of them but its begin and its end.
 type walk struct {
-	number  uint64
-	basis   *cluster.State // that the plan was made for
-	steps   []step
-	states  [4]int // how many steps are in each state
-	queue   queue  // steps that wait for their turn
-	grants  wants  // and those that lack a grant
-	looked  looks  // those that are done when the State shows it
-	moves   []cluster.Move
-	aborted string
-	failure bool
-	refused bool // a node obeys no orders just now
-	forgot  bool // it had failures erased, which had kept resources from their places
-	begun   bool // the begin of the transition was proposed
-	pinned  bool // the plan had to leave a start or promotion where it was under way
-	half    bool // the plan leaves some work to the next one
-	partial bool // the daemon of a node was starting, or has come back since: the plan tells that node nothing
+	number   uint64
+	basis    *cluster.State // that the plan was made for
+	steps    []step
+	states   [4]int // how many steps are in each state
+	queue    queue  // steps that wait for their turn
+	grants   wants  // and those that lack a grant
+	looked   looks  // those that are done when the State shows it
+	moves    []cluster.Move
+	aborted  string
+	failure  bool
+	refused  bool // a node obeys no orders just now
+	forgot   bool // it had failures erased, which had kept resources from their places
+	begun    bool // the begin of the transition was proposed
+	pinned   bool // the plan had to leave a start or promotion where it was under way
+	half     bool // the plan leaves some work to the next one
+	attracts bool // the plan starts an instance that a virtual IP may prefer afterwards
+	partial  bool // the daemon of a node was starting, or has come back since: the plan tells that node nothing
 
 	// What the plan holds, by what it is looked for.
 	kinds    map[cluster.ActionKind]int
@@ -96,6 +97,7 @@ func newWalk(number uint64, plan *cluster.Plan, s *cluster.State) *walk {
 	w.states[waiting] = len(w.steps)
 	w.partial = someoneJoins(s)
 	w.half = plan.Partial && (len(plan.Actions) > 0 || w.partial) // otherwise the next plan would be the same
+	w.attracts = s.AttractsAddress(plan)
 	for i := range plan.Actions {
 		a := &plan.Actions[i]
 		w.steps[i].Action = a
@@ -292,7 +294,7 @@ func (e *Engine) end(result, reason string) {
 	}
 	e.leaveDeeds((result == "complete" || result == "blocked") && !w.partial)
 	e.releaseUnused()
-	out.Pinned = (w.pinned || w.half && w.begun) && len(e.deeds) == 0
+	out.Pinned = (w.pinned || (w.half || w.attracts) && w.begun) && len(e.deeds) == 0
 	e.out.Done = out
 }
 
