@@ -156,7 +156,8 @@ func (s *State) preferReadyInstances(c *Config, address string, served *Service)
 		return true
 	}
 	// On their first start, addresses go where the configuration wants them, and not all to the fastest node.
-	record := s.Chronicle.Service(s.Agreed().ServiceOf(address))
+	own := s.Agreed().ServiceOf(address)
+	record := s.Chronicle.Service(own)
 	if origin, _ := record.outageOrigin(); len(origin) == 0 && len(record.Now().On) == 0 {
 		return false
 	}
@@ -167,9 +168,17 @@ func (s *State) preferReadyInstances(c *Config, address string, served *Service)
 		return false
 	}
 	// This chooses where the address goes. It is no reason to leave its holder.
-	return s.prefer(c, address, "running", runningScore, func(m *Member) bool {
+	good := func(m *Member) bool {
 		return eligible(m) && ready(m) || s.Presence(m, address) != Absent && !s.LostItsClients(m, address)
-	})
+	}
+	// No score outweighs INFINITY, so a preference for a node counts only once its instance is ready.
+	c.Locations = slices.Clone(c.Locations)
+	for i, l := range c.Locations {
+		if m := s.Member(l.Node); m != nil && !ready(m) && !good(m) && !l.Ranks && settings.ScoreOr(l.Score, 0) > 0 && s.Agreed().ServiceOf(l.Resource) == own {
+			c.Locations[i].Score = "0"
+		}
+	}
+	return s.prefer(c, address, "running", runningScore, good)
 }
 
 // AttractsAddress reports whether a plan starts an instance of a clone that a virtual IP may prefer afterwards.

@@ -7,11 +7,11 @@ import (
 )
 
 func TestAnAddressFailsBackOnceItsInstanceHasStarted(t *testing.T) {
-	for _, nodes := range []int{2, 3} {
+	for nodes, score := range map[int]string{2: cluster.Infinity, 3: "5000"} {
 		perhaps(t, site(nodes), 3, func(s *stage) {
 			config := s.shape.config()
 			config.FindResource(addressName).Params = attributes("vip-params", "address", "10.0.0.9/24", cluster.ServesParam, "w")
-			config.Locations = []cluster.Location{{ID: "home", Resource: addressName, Node: "n1", Score: "5000"}}
+			config.Locations = []cluster.Location{{ID: "home", Resource: addressName, Node: "n1", Score: score}}
 			s.wish(1, apply(config))
 			s.pass(15)
 			s.wish(1, standby("n1"))
