@@ -66,6 +66,18 @@ func findServicesDown(f *facts) (out []problem) {
 	return out
 }
 
+func findMisplacedAddresses(f *facts) (out []problem) {
+	for _, x := range f.Misplaced {
+		p := problem{object: x.Address, resource: x.Address, hint: "to see why: ha explain " + x.Address, fix: explain(x.Address),
+			text: fmt.Sprintf("%s is on %s, where %s is not ready to serve its clients", x.Address, x.Node, x.Clone)}
+		if f.Service(x.Address).Unmanaged || f.Service(x.Clone).Unmanaged {
+			p.severity = warning
+		}
+		out = append(out, p)
+	}
+	return out
+}
+
 func onNodes(instances []client.Instance) string {
 	var nodes []string
 	for _, i := range instances {

@@ -79,6 +79,8 @@ var table = []kind{
 		meaning: "A resource should run and no instance works, or a promotable clone has no primary. Without quorum, only stateless resources are judged. A warning without an alert during a planned start, stop, move or restart. If it has failed, `ha check` reports `resource`.", action: diagnose},
 	{code: "no-holder", severity: outage, flags: quietWarning, find: findNoHolder,
 		meaning: "Speakers run for a VRRP address, but no reachable node holds it. A warning if the address is unmanaged or the cluster is in maintenance, and for 5 s after a speaker has started, stopped or resigned.", action: "Check the links, the checks, and the clone that the address serves."},
+	{code: "address-unserved", severity: outage, delay: failover, flags: quietWarning, find: findMisplacedAddresses,
+		meaning: "A virtual IP is on a node where the clone that it serves is starting or has failed, while another instance works. A warning if either is unmanaged.", action: "If it lasts, see what keeps the address there with `ha explain`."},
 	{code: "vrrp-unfit", severity: warning, find: findUnfitSpeakers,
 		meaning: "A node cannot take over a VRRP address, because an interface is missing or down.", action: "Check its interfaces, also the tracked ones and those of the sync group."},
 	{code: "held-outside", severity: warning, find: findOutsideHolders,

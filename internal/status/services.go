@@ -65,6 +65,7 @@ func (v *View) services() (out []client.ServiceStatus) {
 		out = append(out, x)
 	}
 	v.markEmptyAddresses(out)
+	v.markMisplacedAddresses(out)
 	return out
 }
 

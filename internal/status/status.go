@@ -21,6 +21,7 @@ type View struct {
 	Primitives []Primitive // in the order of the configuration, without those in bundles
 	// FailedFencings concern the nodes that do not wait to be fenced any more.
 	FailedFencings []FailedFencing
+	Misplaced      []Misplaced
 
 	survey  *survey
 	targets map[place]string // see handedOver
