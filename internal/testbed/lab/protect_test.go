@@ -27,7 +27,7 @@ func TestOnlyTheDaemonIsProtected(t *testing.T) {
 }
 resource "web" {
   agent  = "ha:process"
-  params = { command = "/usr/sbin/ha-lab-server 80", ready_command = "sh -c 'nice >/tmp/check-nice'" }
+  params = { command = "/usr/sbin/ha-lab-server 80", ready_command = "sh -c 'nice >>/tmp/check-nice'" }
 }`))
 	const daemon = `$(pgrep -ofx '(/usr/sbin/)?ha daemon')`
 	check := func(when string) {
@@ -35,7 +35,7 @@ resource "web" {
 		niceness := func(pid string) string { // of all threads
 			return sh(`cut -d' ' -f19 /proc/` + pid + `/task/*/stat 2>/dev/null | sort -u`)
 		}
-		if own, service, ready := niceness(daemon), niceness("$(pgrep -fx '/usr/sbin/ha-lab-server 80')"), sh("cat /tmp/check-nice"); own != "-20" || service != "0" || ready != "0" {
+		if own, service, ready := niceness(daemon), niceness("$(pgrep -fx '/usr/sbin/ha-lab-server 80')"), sh("sort -u /tmp/check-nice"); own != "-20" || service != "0" || ready != "0" {
 			t.Errorf("%s the daemon has niceness %q, the service %q, and its check %q", when, own, service, ready)
 		}
 		if locked := sh("grep VmLck /proc/" + daemon + "/status"); strings.HasSuffix(locked, " 0 kB") {
