@@ -84,6 +84,7 @@ func TestOrderAndAge(t *testing.T) {
 	authority := keystest.NewAuthority(t)
 	alpha := startNode(t, authority, "alpha", 1, "127.0.0.1:17695")
 	beta := startNode(t, authority, "beta", 1, "127.0.0.2:17695")
+	alpha.SetDeadTime(time.Hour) // or a busy machine drops messages as stale
 	alpha.SetPeer("beta", []netip.AddrPort{netip.MustParseAddrPort("127.0.0.2:17695")}, 1)
 	const count = 1000
 	for i := range uint64(count) {
@@ -98,17 +99,15 @@ func TestOrderAndAge(t *testing.T) {
 	beta.send("alpha", 1)
 	alpha.expect(t, 1)
 
-	// A message larger than any buffer. A busy machine may take so long over it that it is dropped as stale.
+	// A message larger than any buffer.
 	big := event.Message{To: "beta", From: alpha.options.Self, Number: count + 1, Raft: bytes.Repeat([]byte{7}, 5<<20)}
-	until(t, "a large message arrives", func() bool {
-		if len(beta.received) == 0 && alpha.Age("beta") == 0 {
-			alpha.Send(big)
-		}
-		return len(beta.received) > 0
-	})
+	alpha.Send(big)
+	until(t, "a large message arrives", func() bool { return len(beta.received) > 0 })
 	if got := <-beta.received; !bytes.Equal(got.Raft, big.Raft) {
 		t.Error("a large message came out different")
 	}
+
+	alpha.SetDeadTime(alpha.options.DeadTime)
 
 	// To a node that does not answer, an answer is owed.
 	alpha.SetPeer("gamma", []netip.AddrPort{netip.MustParseAddrPort("127.0.0.3:17695")}, 0)
