@@ -43,7 +43,7 @@ func (s *State) RollingOrder(id string) []string {
 
 // rolls reports whether a service has instances that can be restarted one at a time.
 func (s *State) rolls(v *Service) bool {
-	return s.FormatInUse() >= FormatBalancer && v != nil && v.Kind == Clone && !v.Promotable && !s.Exclusive(v.Parts[0])
+	return s.FormatInUse() >= FormatBalancer && v.IsPlainClone() && !s.Exclusive(v.Parts[0])
 }
 
 // RollsAt returns the node whose turn it is in a rolling restart of a service, or "".

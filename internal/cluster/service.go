@@ -21,6 +21,9 @@ type Service struct {
 	VRRP       bool // a virtual IP with a speaker on every node; it is stateless too
 }
 
+// IsPlainClone reports whether v, which may be nil, is a clone of which every instance serves.
+func (v *Service) IsPlainClone() bool { return v != nil && v.Kind == Clone && !v.Promotable }
+
 // Presence is how far a primitive is up on one node.
 type Presence uint8
 

@@ -185,7 +185,7 @@ func (s *State) preferReadyInstances(c *Config, address string, served *Service)
 func (s *State) AttractsAddress(plan *Plan) bool {
 	served := map[*Service]bool{}
 	for _, ip := range s.Config.VirtualIPs() {
-		if v := s.Agreed().ServiceOf(ip.Serves); !ip.VRRP && v != nil && v.Kind == Clone && !v.Promotable {
+		if v := s.Agreed().ServiceOf(ip.Serves); !ip.VRRP && v.IsPlainClone() {
 			served[v] = true
 		}
 	}

@@ -88,7 +88,7 @@ func (v *validator) balancer(at string, ip cluster.VirtualIP, agreed *cluster.Ag
 	switch served := agreed.ServiceOf(ip.Serves); {
 	case ip.Link == "lo":
 		v.add(at, balance, "remove link", "an address on lo cannot be balanced")
-	case ip.Serves == "" || served != nil && (served.Kind != cluster.Clone || served.Promotable || served.VRRP):
+	case ip.Serves == "" || served != nil && (!served.IsPlainClone() || served.VRRP):
 		v.add(at, balance, "set serves to the clone of the servers", "balance needs serves to name a clone that is not promotable")
 	}
 }

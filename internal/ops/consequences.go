@@ -38,6 +38,14 @@ func (c *Change) outcome() (next *cluster.State, plan *cluster.Plan, err error) 
 	return next, plan, nil
 }
 
+// baseline returns the plan without the order.
+func (c *Change) baseline() (plan *cluster.Plan, err error) {
+	if c.base == nil {
+		c.base, err = c.env.Schedule(c.env.State)
+	}
+	return c.base, err
+}
+
 // Restarts reports whether the order is a restart, whose next state is only its first step.
 func (c *Change) Restarts() bool {
 	return len(c.Request.Commands) > 0 && c.Request.Commands[0].Restart != nil && c.Request.Commands[0].Restart.ID == 0

@@ -55,7 +55,7 @@ func (c *Change) gap(node string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	before, err := c.env.Schedule(s)
+	before, err := c.baseline()
 	if err != nil {
 		return "", err
 	}
@@ -94,7 +94,7 @@ func (d departure) lastInstance() string {
 func (d departure) unservedAddress() string {
 	for _, ip := range d.s.Config.VirtualIPs() {
 		served, balanced := d.s.Behind(ip.ID)
-		if served == nil || served.Kind != cluster.Clone || served.Promotable || !d.endsServing(ip.ID, served.Parts) {
+		if !served.IsPlainClone() || !d.endsServing(ip.ID, served.Parts) {
 			continue
 		}
 		holders, peers, needs := d.others(plannedOn(d.after, ip.ID)), d.peers(served.Parts[0]), served.Parts

@@ -67,6 +67,15 @@ func TestAnInstanceThatHasYetToStartIsNoReplacement(t *testing.T) {
 	}
 }
 
+func TestACloneWithoutAnAddressKeepsAnInstance(t *testing.T) {
+	w := newWorld(t, cluster.Format, `resource "nginx" { agent = "ocf:test:web" }
+clone "site" { resource = "nginx" }`)
+	w.result("a", "nginx", "monitor", cluster.CodeOK)
+	w.refused(safeStandby, cluster.RefusedUnsafe, "nginx works only on a, and is not ready on b")
+	w.result("b", "nginx", "start", cluster.CodeOK)
+	w.give(safeStandby)
+}
+
 func TestAnInstanceThatIsAboutToStopIsNoReplacement(t *testing.T) {
 	w := frontEnd(t, "", false)
 	w.addThirdNode()

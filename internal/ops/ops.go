@@ -60,6 +60,7 @@ type Change struct {
 
 	next *cluster.State // computed once, by outcome
 	plan *cluster.Plan
+	base *cluster.Plan // computed once, by baseline
 }
 
 // Prepare checks an order and works out its commands. It changes nothing.

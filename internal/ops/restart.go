@@ -56,7 +56,7 @@ func sparesFormerVersion(c *Change) error {
 func (c *Change) frontEnd() *cluster.Service {
 	s := c.env.State
 	v := s.Agreed().ServiceOf(c.order.Resource)
-	if v == nil || v.Kind != cluster.Clone || v.Promotable ||
+	if !v.IsPlainClone() ||
 		!slices.ContainsFunc(s.Config.VirtualIPs(), func(ip cluster.VirtualIP) bool { return s.Agreed().ServiceOf(ip.Serves) == v }) {
 		return nil
 	}
@@ -88,7 +88,7 @@ func canStart(c *Change) error {
 	if !slices.ContainsFunc(c.resource().Primitives(), func(part *cluster.Resource) bool { return hasFailed(s, part.ID) }) {
 		return nil
 	}
-	plan, err := c.env.Schedule(s)
+	plan, err := c.baseline()
 	if err != nil {
 		return refusal(cluster.RefusedInvalid, "%v", err)
 	}
