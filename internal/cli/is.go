@@ -125,6 +125,11 @@ func judgeState(s *client.Status, name, state, node string) (verdict, error) {
 		}))
 	}
 	text := whereabouts(r)
+	if slices.ContainsFunc(s.Services, func(x client.ServiceStatus) bool {
+		return x.State == client.ServiceDown && len(x.On) > 0 && (x.ID == r.ID || slices.Contains(x.Members, r.ID))
+	}) {
+		text += ", but its service is down; see 'ha status'"
+	}
 	switch state {
 	case "maintenance":
 		return decide(r.Maintenance, false, text), nil

@@ -33,6 +33,10 @@ func TestVerdicts(t *testing.T) {
 			}
 		}
 	}
+	s.Services = []client.ServiceStatus{{ID: "db", State: client.ServiceDown, On: []string{"a"}}}
+	if v, _ := judgeState(s, "db", "started", ""); v.Answer != answerYes || !strings.Contains(v.Text, "its service is down") {
+		t.Errorf("while it runs and does not serve: %v", v)
+	}
 	s.Quorate = false
 	if v, _ := judgeState(s, "db", "promoted", "a"); v.Answer != answerUnknown {
 		t.Errorf("without quorum: %v", v)

@@ -67,6 +67,9 @@ func (a *applier) chronicle(before *State, e *Entry, rejections []*Rejection) {
 	if a.s.FormatInUse() >= FormatHalts {
 		c.followHalts()
 	}
+	if a.s.FormatInUse() >= FormatMisplaced {
+		c.followMisplaced()
+	}
 	c.followDrill()
 }
 

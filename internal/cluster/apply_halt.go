@@ -7,8 +7,9 @@ import (
 	"linuxha/internal/replication"
 )
 
-// A halt is a time in which a database has a primary that takes no commits (FormatHalts). The
-// chronicle keeps halts apart from the spans of the service, whose instances run all the while.
+// A halt is a time in which a database has a primary that takes no commits (FormatHalts), or a
+// virtual IP is misplaced (FormatMisplaced). The chronicle keeps halts apart from the spans of the
+// service, whose instances run all the while.
 
 // reconnectTime is how long after a switchover a halt is still a part of it.
 const reconnectTime = 3 * time.Second
@@ -40,10 +41,14 @@ func (c *chronicler) followHalts() {
 		// A planned halt outlasts its reason while the replica reconnects, so only a fault ends it early.
 		was := c.HaltsOf(v).Now()
 		if now, fault := c.halt(v, d); now.Away() != was.Away() || fault && was.State == SpanPlanned {
-			c.Halts = slices.Clone(c.Halts)
-			editRecord(&c.Halts, v.ID).begin(now, c.spansEach())
+			c.beginHalt(v.ID, now)
 		}
 	}
+}
+
+func (c *chronicler) beginHalt(service string, s Span) {
+	c.Halts = slices.Clone(c.Halts)
+	editRecord(&c.Halts, service).begin(s, c.spansEach())
 }
 
 // halt returns the span that a database is in now, and whether a known fault causes it.

@@ -15,7 +15,7 @@ type Chronicle struct {
 	Orders   []Event   `json:"orders,omitempty"`   // each with the detail OrderedBy, oldest first
 	Drills   []Drill   `json:"drills,omitempty"`   // oldest first; only the last can be under way
 	Gaps     []Gap     `json:"gaps,omitempty"`     // oldest first (format 13)
-	Halts    []*Record `json:"halts,omitempty"`    // of databases, by the name of the service (format 15)
+	Halts    []*Record `json:"halts,omitempty"`    // of databases and virtual IPs, by the name of the service (format 15)
 	// Upset is the last failure. What depends on its victim is stopped for it, which is no planned outage.
 	Upset *Span `json:"upset,omitempty"`
 }

@@ -12,7 +12,7 @@ import (
 func (s *scrape) resources() {
 	var (
 		info     = s.gauge("ha_resource_info", "The agent of a resource, and the group and clone that it is in.", "resource", "agent", "group", "clone")
-		up       = s.gauge("ha_resource_up", "Whether an instance of a resource works; of a promotable one, a promoted instance; of a database, a primary that takes commits.", "resource")
+		up       = s.gauge("ha_resource_up", "Whether an instance of a resource works; of a promotable one, a promoted instance; of a database, a primary that takes commits; of a virtual IP, one that is not reported as unserved.", "resource")
 		wanted   = s.gauge("ha_resource_wanted", "Whether the cluster is to keep a resource running.", "resource")
 		managed  = s.gauge("ha_resource_managed", "Whether the cluster may start and stop a resource.", "resource")
 		state    = s.gauge("ha_resource_state", "1 where a resource is active; role is started, promoted, unpromoted, stopping, failed or unknown.", "resource", "node", "role")

@@ -64,8 +64,6 @@ func (v *View) services() (out []client.ServiceStatus) {
 		}
 		out = append(out, x)
 	}
-	v.markEmptyAddresses(out)
-	v.markMisplacedAddresses(out)
 	return out
 }
 

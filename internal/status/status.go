@@ -21,7 +21,7 @@ type View struct {
 	Primitives []Primitive // in the order of the configuration, without those in bundles
 	// FailedFencings concern the nodes that do not wait to be fenced any more.
 	FailedFencings []FailedFencing
-	Misplaced      []Misplaced
+	Misplaced      []cluster.Misplaced
 
 	survey  *survey
 	targets map[place]string // see handedOver
@@ -81,6 +81,7 @@ func derive(s *cluster.State, l *event.Local, survey *survey, now time.Time) *Vi
 	v.Failures = v.failures()
 	v.addResources(now)
 	v.Services, v.Databases = v.services(), v.databases()
+	v.markUnservedAddresses()
 	v.markDatabases()
 	v.addFencings()
 	v.Devices, v.Trial = Devices(s), s.Trial.Shown()

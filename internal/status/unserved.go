@@ -7,27 +7,34 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// Misplaced is a virtual IP on a node where the clone behind it does not work, although it works
-// on another. Both resources run, and clients still get no answer.
-type Misplaced struct{ Address, Node, Clone string }
-
-// markMisplacedAddresses notes such addresses, and marks their services as down.
-func (v *View) markMisplacedAddresses(services []client.ServiceStatus) {
-	if !v.Current() || v.State.Stop != nil {
+// markUnservedAddresses marks the virtual IPs as down that run, but whose clients get no answer.
+func (v *View) markUnservedAddresses() {
+	mark := func(id string) { v.Service(id).State, v.Primitive(id).Unserved = client.ServiceDown, true }
+	for _, address := range v.State.Agreed().Services() {
+		if address.VRRP && v.failsBehindHolders(address.ID) {
+			mark(address.ID)
+		}
+	}
+	if !v.Current() {
 		return
 	}
-	agreed := v.State.Agreed()
-	statusOf := func(id string) *client.ServiceStatus {
-		return &services[slices.Index(agreed.Services(), agreed.ServiceOf(id))]
-	}
-	for _, ip := range v.State.Config.VirtualIPs() {
-		served := agreed.ServiceOf(ip.Serves)
-		if ip.VRRP || ip.Balance != "" || served == nil || served.Kind != cluster.Clone || served.Promotable || agreed.ServiceOf(ip.ID) == nil {
-			continue
-		}
-		if x, working := statusOf(ip.ID), statusOf(ip.Serves).On; x.Wanted && len(x.On) == 1 && len(working) > 0 && !slices.Contains(working, x.On[0]) {
-			x.State = client.ServiceDown
-			v.Misplaced = append(v.Misplaced, Misplaced{ip.ID, x.On[0], served.ID})
+	for _, x := range v.State.MisplacedAddresses(func(s *cluster.Service) []string { return v.Service(s.ID).On }) {
+		if v.Service(x.Address).Wanted && len(v.Service(x.Clone).On) > 0 { // otherwise the clone is reported
+			mark(x.Address)
+			v.Misplaced = append(v.Misplaced, x)
 		}
 	}
+}
+
+// failsBehindHolders reports whether the checks fail behind a VRRP address. It is held even then,
+// if no node is better.
+func (v *View) failsBehindHolders(id string) bool {
+	holders := v.Service(id).On
+	served, balanced := v.State.Behind(id)
+	if len(holders) == 0 || served == nil || balanced && len(v.Service(served.ID).On) > 0 {
+		return false
+	}
+	return !slices.ContainsFunc(holders, func(node string) bool {
+		return !v.Quorate && node != v.Node || !v.State.FailsBehind(v.State.Member(node), id)
+	})
 }

@@ -5,9 +5,10 @@ import (
 	"testing"
 
 	"linuxha/client"
+	"linuxha/internal/cluster"
 )
 
-func TestAnAddressIsDownUntilItsOwnInstanceWorks(t *testing.T) {
+func misplacedAddress(t *testing.T, format int) *example {
 	x := newExample(t, exampleConfig+`
 resource "nginx" { agent = "ocf:test:web" }
 clone "pool" { resource = "nginx" }
@@ -15,13 +16,48 @@ resource "front" {
   agent  = "ha:ip"
   params = { address = "10.9.0.9", serves = "pool" }
 }`)
+	x.state.Format = format
 	x.result("a", "nginx", "start", 0, 0)
 	x.result("b", "front", "start", 0, 0)
-	if v := x.view(); v.Service("front").State != client.ServiceDown || !slices.Equal(v.Misplaced, []Misplaced{{"front", "b", "pool"}}) {
+	return x
+}
+
+func TestAMisplacedAddressHasAnOutage(t *testing.T) {
+	halt := func(x *example) string {
+		return x.state.Chronicle.HaltsOf(x.state.Agreed().ServiceOf("front")).Now().State
+	}
+	if got := halt(misplacedAddress(t, cluster.FormatMisplaced-1)); got != "" {
+		t.Errorf("an older format records %q", got)
+	}
+	x := misplacedAddress(t, cluster.FormatMisplaced)
+	x.result("b", "front", "stop", 0, 0)
+	if x.result("c", "front", "start", 0, 0); halt(x) != cluster.SpanPlanned {
+		t.Errorf("after a planned move: %q", halt(x))
+	}
+	for _, node := range []string{"c", "a"} {
+		if x.result(node, "nginx", "start", 1, 0); halt(x) != cluster.SpanUnplanned {
+			t.Errorf("after a failure on %s: %q", node, halt(x))
+		}
+	}
+	for name, end := range map[string]func(*example){
+		"the instance starts": func(x *example) { x.result("b", "nginx", "start", 0, 0) },
+		"the address leaves":  func(x *example) { x.result("b", "front", "stop", 0, 0) },
+	} {
+		x := misplacedAddress(t, cluster.FormatMisplaced)
+		before := halt(x)
+		if end(x); before != cluster.SpanUnplanned || halt(x) != cluster.SpanServing {
+			t.Errorf("%s: from %q to %q", name, before, halt(x))
+		}
+	}
+}
+
+func TestAnAddressIsDownUntilItsOwnInstanceWorks(t *testing.T) {
+	x := misplacedAddress(t, cluster.Format)
+	if v := x.view(); v.Service("front").State != client.ServiceDown || !slices.Equal(v.Misplaced, []cluster.Misplaced{{Address: "front", Node: "b", Clone: "pool"}}) || v.Primitive("front").Serves() {
 		t.Errorf("%+v, %+v", v.Service("front"), v.Misplaced)
 	}
 	x.result("b", "nginx", "start", 0, 0)
-	if v := x.view(); v.Service("front").State != client.ServiceUp || v.Misplaced != nil {
+	if v := x.view(); v.Service("front").State != client.ServiceUp || v.Misplaced != nil || !v.Primitive("front").Serves() {
 		t.Errorf("%+v, %+v", v.Service("front"), v.Misplaced)
 	}
 }

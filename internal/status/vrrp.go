@@ -83,24 +83,3 @@ func placeAddress(x *client.ServiceStatus, p Primitive) {
 		x.MaybeOn = p.Unheard
 	}
 }
-
-// markEmptyAddresses marks a VRRP address as down if the checks fail behind it. It is held even
-// then, if no node is better.
-func (v *View) markEmptyAddresses(services []client.ServiceStatus) {
-	for i, address := range v.State.Agreed().Services() {
-		x := &services[i]
-		if !address.VRRP || len(x.On) == 0 {
-			continue
-		}
-		served, balanced := v.State.Behind(address.ID)
-		if served == nil || balanced && len(services[slices.Index(v.State.Agreed().Services(), served)].On) > 0 {
-			continue
-		}
-		mayWork := func(node string) bool {
-			return !v.Quorate && node != v.Node || !v.State.FailsBehind(v.State.Member(node), address.ID)
-		}
-		if !slices.ContainsFunc(x.On, mayWork) {
-			x.State = client.ServiceDown
-		}
-	}
-}

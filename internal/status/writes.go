@@ -8,8 +8,9 @@ import (
 	"linuxha/internal/replication"
 )
 
-// Serves reports whether a primitive is up and, if it is a database, takes commits.
-func (p Primitive) Serves() bool { return p.Up() && p.Writes == replication.WritesWork }
+// Serves reports whether a primitive is up and of use to clients: a database takes commits, and a
+// virtual IP is not unserved.
+func (p Primitive) Serves() bool { return p.Up() && !p.Unserved && p.Writes == replication.WritesWork }
 
 // Unserved returns why a load balancer should avoid a resource that runs on a node in a role, or "".
 // A primary's pause is no reason: no other node could serve, and the balancer would close the waiting sessions.

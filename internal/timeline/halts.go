@@ -6,8 +6,7 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// withHalts returns the record of a database, or of its address, in which the times without commits
-// are outages.
+// withHalts returns the record of a database, or of an address, in which the halts are outages.
 func withHalts(r, halts *cluster.Record) *cluster.Record {
 	if halts == nil {
 		return r
@@ -39,4 +38,20 @@ func withHalts(r, halts *cluster.Record) *cluster.Record {
 		}
 	}
 	return &out
+}
+
+// joined makes one outage of the halt of an address and the move before or after it. The later one
+// has the fuller reason.
+func joined(spans []Span) (out []Span) {
+	for _, s := range spans {
+		n := len(out) - 1
+		if n > 0 && out[n].State == cluster.SpanServing && out[n].From.Equal(s.From) { // it arrived, and never served
+			n--
+		}
+		if n >= 0 && s.Away() && s.State == out[n].State && s.Cause == out[n].Cause {
+			s.From, out = out[n].From, out[:n]
+		}
+		out = append(out, s)
+	}
+	return out
 }

@@ -65,3 +65,21 @@ func TestTheAddressOfADatabaseSharesItsHalts(t *testing.T) {
 		t.Errorf("the outages are those of %v, want %v", got, want)
 	}
 }
+
+func TestAHaltAndAMoveAreOneOutage(t *testing.T) {
+	span := func(from int, state, why string, on ...string) Span {
+		return Span{From: second(from), State: state, Why: why, On: on}
+	}
+	const up, down = cluster.SpanServing, cluster.SpanUnplanned
+	s := (&cluster.State{Format: cluster.Format}).WithConfig(cluster.Config{Resources: []cluster.Resource{{ID: "front", Kind: cluster.Primitive, Agent: cluster.VirtualIPAgent}}})
+	s.Chronicle.Services = []*cluster.Record{{Name: "front", Since: second(0), Spans: []Span{span(0, up, "", "a"), span(12, down, "nginx failed"), span(14, up, "", "b")}}}
+	s.Chronicle.Halts = []*cluster.Record{{Name: "front", Spans: []Span{span(10, down, "not ready"), span(13, up, "")}}}
+	got := Read(s, second(0), second(100), second(100), time.Time{}).Outages
+	if len(got) != 1 || got[0].Took != 4*time.Second || got[0].Why != "nginx failed" || !slices.Equal(slices.Concat(got[0].From, got[0].To), []string{"a", "b"}) {
+		t.Errorf("%+v", got)
+	}
+	s.Chronicle.Halts[0].Spans = []Span{span(14, down, "not ready"), span(20, up, "")}
+	if got = Read(s, second(0), second(100), second(100), time.Time{}).Outages; len(got) != 1 || got[0].Took != 8*time.Second {
+		t.Errorf("with the halt after the move: %+v", got)
+	}
+}

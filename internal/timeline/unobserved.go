@@ -22,6 +22,9 @@ func observed(s *cluster.State, r *cluster.Record, asOf time.Time) *cluster.Reco
 		return r
 	}
 	out := *withHalts(r, s.Chronicle.HaltsOf(cmp.Or(s.DatabaseBehind(v), v)))
+	if !v.Promotable && s.Chronicle.HaltsOf(v) != nil {
+		out.Spans = joined(out.Spans)
+	}
 	if s.HasHiddenOutages(v) {
 		for _, g := range s.Chronicle.Gaps {
 			// The log learns of the new holder of an address only after the gap, so its outage proves nothing.
