@@ -20,6 +20,7 @@ type Agreed struct {
 	stateless int // how many of them are
 
 	replicated, vms []string // ids of primitives
+	directAddresses []VirtualIP
 }
 
 type agreedResource struct {
@@ -110,6 +111,7 @@ func agree(c *Config, format int) *Agreed {
 	for i := range c.Resources {
 		a.add([]*Resource{&c.Resources[i]})
 	}
+	a.directAddresses = a.findDirectAddresses(c)
 	return a.Agreed
 }
 

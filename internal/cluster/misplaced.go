@@ -5,17 +5,23 @@ import "slices"
 // Misplaced is a virtual IP on a node where the clone behind it does not work.
 type Misplaced struct{ Address, Node, Clone string }
 
-// MisplacedAddresses returns such addresses, given the nodes on which each service works. A balanced
-// address forwards to other nodes, and the holder of a VRRP address is not chosen by the cluster.
+// findDirectAddresses returns the virtual IPs that can be misplaced. A balanced address forwards to
+// other nodes, and the holder of a VRRP address is not chosen by the cluster.
+func (a *Agreed) findDirectAddresses(c *Config) []VirtualIP {
+	return slices.DeleteFunc(c.VirtualIPs(), func(ip VirtualIP) bool {
+		own := a.ServiceOf(ip.ID)
+		return ip.VRRP || ip.Balance != "" || own == nil || own.Stopped || !slices.Contains(own.Parts, ip.ID) || !a.ServiceOf(ip.Serves).IsPlainClone()
+	})
+}
+
+// MisplacedAddresses returns those that are misplaced, given the nodes on which each service works.
 func (s *State) MisplacedAddresses(nodesOf func(*Service) []string) (out []Misplaced) {
-	if s.Stop != nil || !slices.ContainsFunc(s.Agreed().services, (*Service).IsPlainClone) {
+	if s.Stop != nil {
 		return nil
 	}
-	for _, ip := range s.Config.VirtualIPs() {
-		own, served := s.Agreed().ServiceOf(ip.ID), s.Agreed().ServiceOf(ip.Serves)
-		if ip.VRRP || ip.Balance != "" || own == nil || own.Stopped || !slices.Contains(own.Parts, ip.ID) || !served.IsPlainClone() {
-			continue
-		}
+	a := s.Agreed()
+	for _, ip := range a.directAddresses {
+		own, served := a.ServiceOf(ip.ID), a.ServiceOf(ip.Serves)
 		if on := nodesOf(own); len(on) == 1 && s.Member(on[0]) != nil && !slices.Contains(nodesOf(served), on[0]) {
 			out = append(out, Misplaced{ip.ID, on[0], served.ID})
 		}
@@ -32,7 +38,9 @@ func (c *chronicler) followMisplaced() {
 		now, fault := c.misplacement(v, served, c.s.Member(x.Node))
 		switch was := c.HaltsOf(v).Now(); {
 		case !was.Away() && len(c.Service(served).Now().On) > 0: // otherwise it is the clone's own outage
-			now.From = later(c.Service(v).Now().From, c.Service(served).Now().From)
+			if slices.Contains(c.before.Chronicle.Service(served).Now().On, x.Node) { // the end of an instance is backdated
+				now.From = later(c.Service(v).Now().From, c.Service(served).Now().From)
+			}
 			c.beginHalt(v.ID, now)
 		case was.State == SpanPlanned && fault:
 			c.beginHalt(v.ID, now)

@@ -3,6 +3,7 @@ package status
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -48,6 +49,15 @@ func TestAMisplacedAddressHasAnOutage(t *testing.T) {
 		if end(x); before != cluster.SpanUnplanned || halt(x) != cluster.SpanServing {
 			t.Errorf("%s: from %q to %q", name, before, halt(x))
 		}
+	}
+}
+
+func TestTheOutageOfAnAddressBeginsNoEarlierThanItsCause(t *testing.T) {
+	x, tomorrow := misplacedAddress(t, cluster.FormatMisplaced-1), noon.Add(24*time.Hour)
+	x.state.Format = cluster.FormatMisplaced // like a new "serves", this changes no instance
+	s, _ := x.state.Apply(x.state.Index+1, &cluster.Entry{Time: tomorrow})
+	if halt := s.Chronicle.HaltsOf(s.Agreed().ServiceOf("front")).Now(); !halt.From.Equal(tomorrow) {
+		t.Errorf("%+v", halt)
 	}
 }
 
