@@ -19,6 +19,8 @@ type Database struct {
 
 	Copies     []Copy `json:"copies"`
 	Connection string `json:"connection,omitempty"` // a libpq connection string for clients, without a user
+	// AddressDown names the virtual IP in Connection if that does not work although the primary does.
+	AddressDown string `json:"address_down,omitempty"`
 }
 
 // DatabaseState is whether a database takes commits. Only DatabaseServing does.

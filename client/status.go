@@ -161,6 +161,7 @@ type ServiceStatus struct {
 	Wanted    bool         `json:"wanted"`              // it should run
 	Stateless bool         `json:"stateless,omitempty"` // it needs neither quorum nor fencing
 	Unmanaged bool         `json:"unmanaged,omitempty"` // or in maintenance: it is not recovered, and State may be outdated
+	Unserved  string       `json:"unserved,omitempty"`  // why the clients of its virtual IP are not served, although that runs
 
 	On             []string `json:"on,omitempty"`              // nodes where it runs; of a promotable clone, the primaries
 	Replicas       []string `json:"replicas,omitempty"`        // nodes with an unpromoted instance
@@ -174,7 +175,7 @@ type ServiceState string
 const (
 	ServiceUp       ServiceState = "up"
 	ServiceDegraded ServiceState = "degraded" // it runs, but an instance is degraded, unknown, failed or missing after failures
-	ServiceDown     ServiceState = "down"     // it should run, and does not
+	ServiceDown     ServiceState = "down"     // it should serve its clients, and does not
 	ServiceStopped  ServiceState = "stopped"  // on purpose: by a target role, a ticket or a stop of the cluster
 	ServiceStopping ServiceState = "stopping" // likewise, and that has not ended
 	ServiceUnknown  ServiceState = "unknown"  // it may run where the node that answers cannot see it

@@ -23,7 +23,7 @@ groups:
         expr: max by (job, resource) (ha_resource_wanted > ha_resource_up and on (job, instance) ha_quorate == 1)
         for: 30s
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.resource }} should be running but is not"}
+        annotations: {summary: "{{ $labels.resource }} should be serving but is not"}
       - alert: HAServiceDownWithoutQuorum
         expr: max by (job, object) (ha_problem{code=~"service-down|no-holder"}) unless on (job) ha_quorate == 1
         for: 30s

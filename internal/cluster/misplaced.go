@@ -14,7 +14,8 @@ func (a *Agreed) findDirectAddresses(c *Config) []VirtualIP {
 	})
 }
 
-// MisplacedAddresses returns those that are misplaced, given the nodes on which each service works.
+// MisplacedAddresses returns the virtual IPs whose node has no working instance of their clone.
+// nodesOf returns the nodes on which a service works.
 func (s *State) MisplacedAddresses(nodesOf func(*Service) []string) (out []Misplaced) {
 	if s.Stop != nil {
 		return nil

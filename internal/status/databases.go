@@ -45,7 +45,7 @@ func (v *View) databases() (out []client.Database) {
 }
 
 func (d *database) describe() client.Database {
-	x := client.Database{ID: d.Primitive.Service, Resource: d.Primitive.ID, Epoch: d.record.Epoch, Timeline: d.record.History.Timeline(), Copies: []client.Copy{}, Connection: d.connection()}
+	x := client.Database{ID: d.Primitive.Service, Resource: d.Primitive.ID, Epoch: d.record.Epoch, Timeline: d.record.History.Timeline(), Copies: []client.Copy{}}
 	if x.State, x.Why, x.Needs = d.state(); d.record.IsOpen() {
 		x.Primary, x.Confirmations = d.record.Primary.Node, d.record.Set().K
 		for _, set := range d.record.Sets { // during a change, the weakest may be in force
@@ -53,6 +53,10 @@ func (d *database) describe() client.Database {
 		}
 		confirmed := x.State == client.DatabaseServing || x.State == client.DatabaseWaiting && d.Primitive.Writes.Fails()
 		x.Protected = confirmed && d.record.Forecast(x.Primary, d.context).Safe()
+	}
+	var address *Primitive
+	if x.Connection, address = d.connection(); x.State == client.DatabaseServing && address != nil && !address.Up() {
+		x.AddressDown = address.ID
 	}
 	for _, node := range d.context.Nodes {
 		x.Copies = append(x.Copies, d.copyOn(node))
@@ -158,19 +162,18 @@ func (d *database) copyOn(node string) client.Copy {
 const clientTimeouts = "connect_timeout=2 keepalives_idle=1 keepalives_interval=1 keepalives_count=3 tcp_user_timeout=4000"
 
 // connection names the virtual IP that follows the primary, or else all hosts.
-func (d *database) connection() string {
+func (d *database) connection() (text string, virtualIP *Primitive) {
 	config := &d.State.Config
 	port := cmp.Or(config.Param(d.Primitive.Configured, "port"), builtin.Postgres.Parameter("port").Default)
 	for _, ip := range config.VirtualIPs() {
 		if address, _, _ := strings.Cut(ip.Address, "/"); ip.Serves == d.Primitive.Service {
-			return fmt.Sprintf("host=%s port=%s %s", address, port, clientTimeouts)
+			return fmt.Sprintf("host=%s port=%s %s", address, port, clientTimeouts), d.View.Primitive(ip.ID)
 		}
 	}
-	return fmt.Sprintf("host=%s port=%s target_session_attrs=read-write %s", strings.Join(d.context.Nodes, ","), port, clientTimeouts)
+	return fmt.Sprintf("host=%s port=%s target_session_attrs=read-write %s", strings.Join(d.context.Nodes, ","), port, clientTimeouts), nil
 }
 
 // markDatabases corrects the services whose primary runs, but takes no commits or lacks replicas.
-// The address of a primary serves no better than that primary.
 func (v *View) markDatabases() {
 	for _, d := range v.Databases {
 		switch x := v.Service(d.ID); {
@@ -181,11 +184,6 @@ func (v *View) markDatabases() {
 			x.State = client.ServiceDown
 		case d.State == client.DatabaseServing && !d.Protected && len(d.Copies) > 1:
 			x.State = client.ServiceDegraded
-		}
-	}
-	for i, address := range v.State.Agreed().Services() {
-		if db, x := v.State.DatabaseBehind(address), &v.Services[i]; db != nil && len(x.On) > 0 && v.Service(db.ID).State == client.ServiceDown {
-			x.State = client.ServiceDown
 		}
 	}
 }

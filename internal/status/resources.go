@@ -25,7 +25,8 @@ type Primitive struct {
 	Wanted       bool               // the cluster is to keep it running
 	WantsPrimary bool               // it is to have a promoted instance
 	Writes       replication.Writes // of a database
-	Unserved     bool               // a virtual IP that runs, but whose clients get no answer
+	Unserved     string             // why the clients of a running virtual IP get no answer
+	brief        bool               // that reason is only a pause of the primary behind it
 	FailCounts   map[string]int     // by node
 	Unheard      []string           // of a VRRP address: the nodes with a speaker whose heartbeats do not arrive here
 }

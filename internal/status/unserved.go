@@ -1,29 +1,64 @@
 package status
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/replication"
 )
 
 // markUnservedAddresses marks the virtual IPs as down that run, but whose clients get no answer.
+// It needs the result of markDatabases.
 func (v *View) markUnservedAddresses() {
-	mark := func(id string) { v.Service(id).State, v.Primitive(id).Unserved = client.ServiceDown, true }
-	for _, address := range v.State.Agreed().Services() {
-		if address.VRRP && v.failsBehindHolders(address.ID) {
-			mark(address.ID)
+	if v.Current() {
+		for _, x := range v.State.MisplacedAddresses(func(s *cluster.Service) []string { return v.Service(s.ID).On }) {
+			if v.Service(x.Address).Wanted && len(v.Service(x.Clone).On) > 0 { // otherwise the problem is the clone's
+				v.Primitive(x.Address).Unserved = x.Clone + " is not ready on " + x.Node
+				v.Misplaced = append(v.Misplaced, x)
+			}
 		}
 	}
-	if !v.Current() {
-		return
-	}
-	for _, x := range v.State.MisplacedAddresses(func(s *cluster.Service) []string { return v.Service(s.ID).On }) {
-		if v.Service(x.Address).Wanted && len(v.Service(x.Clone).On) > 0 { // otherwise the clone is reported
-			mark(x.Address)
-			v.Misplaced = append(v.Misplaced, x)
+	for _, ip := range v.State.Config.VirtualIPs() {
+		if served := v.Service(ip.Serves); served != nil {
+			if p := v.Primitive(ip.ID); p != nil && p.Up() && len(v.Service(ip.ID).On) > 0 && p.Unserved == "" {
+				p.Unserved, p.brief = v.faultBehind(ip, served)
+			}
 		}
 	}
+	for _, p := range v.Primitives {
+		if p.Unserved != "" {
+			x := v.Service(p.ID)
+			x.State, x.Unserved = client.ServiceDown, cmp.Or(x.Unserved, p.Unserved)
+		}
+	}
+}
+
+// faultBehind returns what is wrong with the service behind a running virtual IP, or "".
+func (v *View) faultBehind(ip cluster.VirtualIP, served *client.ServiceStatus) (why string, brief bool) {
+	switch d := v.Database(served.ID); {
+	case d != nil && served.State == client.ServiceDown:
+		return served.ID + " takes no commits", v.Primitive(d.Resource).Writes == replication.WritesPause
+	case ip.VRRP && v.failsBehindHolders(ip.ID):
+		return served.ID + " is unhealthy on " + strings.Join(v.Service(ip.ID).On, ", "), false
+	case !ip.VRRP && v.Current() && served.Wanted && !served.Unmanaged && len(served.On) == 0:
+		if p := v.Primitive(ip.Serves); p == nil || !p.Up() { // a member can work without the rest of its group
+			return ip.Serves + " is not ready on any online node", false
+		}
+	}
+	return "", false
+}
+
+// unservedAddress is Unserved for a virtual IP or its group.
+func (v *View) unservedAddress(id string) string {
+	for _, p := range v.Primitives {
+		if (p.ID == id || p.Group == id) && p.Unserved != "" && !p.brief {
+			return p.Unserved
+		}
+	}
+	return ""
 }
 
 // failsBehindHolders reports whether the checks fail behind a VRRP address. It is held even then,
@@ -31,7 +66,7 @@ func (v *View) markUnservedAddresses() {
 func (v *View) failsBehindHolders(id string) bool {
 	holders := v.Service(id).On
 	served, balanced := v.State.Behind(id)
-	if len(holders) == 0 || served == nil || balanced && len(v.Service(served.ID).On) > 0 {
+	if served == nil || balanced && len(v.Service(served.ID).On) > 0 {
 		return false
 	}
 	return !slices.ContainsFunc(holders, func(node string) bool {

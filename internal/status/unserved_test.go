@@ -71,3 +71,46 @@ func TestAnAddressIsDownUntilItsOwnInstanceWorks(t *testing.T) {
 		t.Errorf("%+v, %+v", v.Service("front"), v.Misplaced)
 	}
 }
+
+func TestBalancersAvoidAnAddressWithoutAnInstance(t *testing.T) {
+	x := misplacedAddress(t, cluster.Format)
+	expect := func(when, want string) {
+		t.Helper()
+		v, up := x.view(), want == ""
+		if got := v.Unserved("front", "b", ""); got != want {
+			t.Errorf("%s: got %q, want %q", when, got, want)
+		}
+		if s := v.Service("front"); s.Unserved != want || (s.State == client.ServiceUp) != up || v.Primitive("front").Serves() != up {
+			t.Errorf("%s: %+v", when, s)
+		}
+	}
+	expect("the clone works elsewhere", "pool is not ready on b")
+	x.result("a", "nginx", "stop", 0, 0)
+	expect("the clone works nowhere", "pool is not ready on any online node")
+	x.result("b", "nginx", "start", 0, 0)
+	expect("the clone works here", "")
+}
+
+func TestOnlyTheUnservedAddressOfAGroupIsAvoided(t *testing.T) {
+	x := newExample(t, exampleConfig+`
+resource "nginx" { agent = "ocf:test:web" }
+resource "logger" { agent = "ocf:test:web" }
+resource "front" {
+  agent  = "ha:ip"
+  params = { address = "10.9.0.9", serves = "nginx" }
+}
+resource "stats" { agent = "ocf:test:web" }
+group "back" { members = ["nginx", "stats"] }
+group "edge" { members = ["front", "logger"] }`)
+	x.result("b", "front", "start", 0, 0)
+	x.result("b", "logger", "start", 0, 0)
+	for id, avoided := range map[string]bool{"front": true, "edge": true, "logger": false} {
+		if why := x.view().Unserved(id, "b", ""); (why != "") != avoided {
+			t.Errorf("%s: %q", id, why)
+		}
+	}
+	x.result("b", "nginx", "start", 0, 0)
+	if why := x.view().Unserved("front", "b", ""); why != "" {
+		t.Errorf("nginx works without the rest of its group: %q", why)
+	}
+}

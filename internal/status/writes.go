@@ -10,14 +10,16 @@ import (
 
 // Serves reports whether a primitive is up and of use to clients: a database takes commits, and a
 // virtual IP is not unserved.
-func (p Primitive) Serves() bool { return p.Up() && !p.Unserved && p.Writes == replication.WritesWork }
+func (p Primitive) Serves() bool {
+	return p.Up() && p.Unserved == "" && p.Writes == replication.WritesWork
+}
 
 // Unserved returns why a load balancer should avoid a resource that runs on a node in a role, or "".
 // A primary's pause is no reason: no other node could serve, and the balancer would close the waiting sessions.
 func (v *View) Unserved(id, node, role string) string {
 	d := v.Database(id)
 	if d == nil {
-		return ""
+		return v.unservedAddress(id)
 	}
 	closed := func(r event.Replica) bool {
 		return r.Node == node && cluster.ConfiguredID(r.Resource) == d.Resource && r.Report.Data != "" &&
