@@ -118,7 +118,7 @@ func TestOutputsAgreeOnWrites(t *testing.T) {
 			c.change(&w.local.Replicas[0].Report)
 			o := serveWorld(t, api.NewHandler(w))
 			metrics := o.request("GET", "/metrics", "").Body.String()
-			for _, sample := range []string{`ha_resource_up{resource="orders-server"} 1`, `ha_database_writable{database="orders"} 1`} {
+			for _, sample := range []string{`ha_resource_up{resource="orders-server"} 1`, `ha_resource_up{resource="orders-address"} 1`, `ha_database_writable{database="orders"} 1`} {
 				if strings.Contains(metrics, sample) != c.up {
 					t.Errorf("%s: want %t", sample, c.up)
 				}
@@ -130,12 +130,37 @@ func TestOutputsAgreeOnWrites(t *testing.T) {
 					t.Errorf("'ha ready' has %s as %s", x.ID, x.State)
 				}
 			}
-			for path, want := range map[string]bool{"orders/here?role=promoted": c.here, "orders-server/here?role=promoted": c.here, "orders/here": c.reads} {
+			for path, want := range map[string]bool{"orders/here?role=promoted": c.here, "orders-server/here?role=promoted": c.here, "orders-address/here": c.here, "orders/here": c.reads} {
 				if answer := o.request("GET", "/v1/resources/"+path, ""); (answer.Code == http.StatusOK) != want {
 					t.Errorf("%s answers %d: %s", path, answer.Code, answer.Body)
 				}
 			}
 		})
+	}
+}
+
+func TestADatabaseWithoutItsAddressSaysSo(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.database("", "beta")
+	w.change(func(s *cluster.State) {
+		m := s.Member("alpha")
+		m.History = slices.DeleteFunc(slices.Clone(m.History), func(h cluster.ResourceHistory) bool { return h.ID == "orders-address" })
+	})
+	w.shows("database orders: the primary runs, but its virtual IP orders-address is down", "connect, once orders-address is up:")
+	if v, _ := judgeState(&w.View().Status, "orders", "promoted", ""); v.Answer != answerYes || !strings.HasSuffix(v.Text, "orders-address is down") {
+		t.Errorf("'ha is': %+v", v)
+	}
+}
+
+func TestExplainNamesTheFaultBehindAnAddress(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.database("", "beta")
+	w.local.Replicas[0].Report.Stalled = true
+	var out bytes.Buffer
+	v := w.View()
+	printReasons(&out, style{}, &v.Status, v.Resource("orders-address"), nil)
+	if want := "orders-address is started on alpha, but its service is down: orders takes no commits\n"; out.String() != want {
+		t.Errorf("got %q, want %q", &out, want)
 	}
 }
 

@@ -48,7 +48,7 @@ func newExplain() *cobra.Command {
 		if *asJSON {
 			return printJSON(cmd.OutOrStdout(), reasons)
 		}
-		printReasons(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), r, reasons)
+		printReasons(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), now, r, reasons)
 		printTroubles(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), known(now, r))
 		printJournals(cmd.Context(), cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), now, r)
 		return nil
@@ -56,7 +56,7 @@ func newExplain() *cobra.Command {
 	return cmd
 }
 
-func printReasons(out io.Writer, st style, r *client.Resource, reasons []cluster.Reason) {
+func printReasons(out io.Writer, st style, now *client.Status, r *client.Resource, reasons []cluster.Reason) {
 	where := strings.Join(runsOn(r), ", ")
 	switch r.State {
 	case "failed":
@@ -64,7 +64,7 @@ func printReasons(out io.Writer, st style, r *client.Resource, reasons []cluster
 	case "unknown":
 		fmt.Fprintf(out, "it is unknown whether %s runs on %s\n", st.bold(r.ID), cmp.Or(where, "another node"))
 	default:
-		fmt.Fprintf(out, "%s is %s\n", st.bold(r.ID), stateAndNodes(r))
+		fmt.Fprintf(out, "%s is %s%s\n", st.bold(r.ID), stateAndNodes(r), outageNote(now, r))
 	}
 	for _, reason := range reasons {
 		if reason.Node == "" {

@@ -23,7 +23,7 @@ func TestExplain(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		printReasons(&out, style{}, r, status.ReasonsOf(r, plan))
+		printReasons(&out, style{}, &client.Status{}, r, status.ReasonsOf(r, plan))
 		out.WriteString("\n")
 	}
 	golden(t, "explain.txt", out.String())
@@ -33,7 +33,7 @@ func TestExplainNamesOnlyThePrimaryAsPromoted(t *testing.T) {
 	db := client.Resource{ID: "db", Kind: "primitive", State: "promoted", On: []client.Instance{{Node: "a", Role: "unpromoted"}, {Node: "b", Role: "promoted"}, {Node: "c", Role: "unpromoted"}}}
 	for _, r := range []client.Resource{db, {ID: "dbs", Kind: "clone", State: "promoted", Members: []client.Resource{db}}} {
 		var out bytes.Buffer
-		printReasons(&out, style{}, &r, nil)
+		printReasons(&out, style{}, &client.Status{}, &r, nil)
 		if want := r.ID + " is promoted on b and unpromoted on a, c\n"; out.String() != want {
 			t.Errorf("got %q, want %q", &out, want)
 		}

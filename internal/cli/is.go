@@ -124,12 +124,7 @@ func judgeState(s *client.Status, name, state, node string) (verdict, error) {
 			return f.Node == node && cluster.ConfiguredID(f.Resource) == p.ID
 		}))
 	}
-	text := whereabouts(r)
-	if slices.ContainsFunc(s.Services, func(x client.ServiceStatus) bool {
-		return x.State == client.ServiceDown && len(x.On) > 0 && (x.ID == r.ID || slices.Contains(x.Members, r.ID))
-	}) {
-		text += ", but its service is down; see 'ha status'"
-	}
+	text := whereabouts(r) + outageNote(s, r)
 	switch state {
 	case "maintenance":
 		return decide(r.Maintenance, false, text), nil
@@ -186,6 +181,23 @@ func whereabouts(r *client.Resource) string {
 		text += " (in maintenance)"
 	}
 	return text
+}
+
+// outageNote continues a sentence about a resource that runs, if its clients are not served.
+func outageNote(s *client.Status, r *client.Resource) string {
+	i := slices.IndexFunc(s.Services, func(x client.ServiceStatus) bool { return x.ID == r.ID || slices.Contains(x.Members, r.ID) })
+	if i < 0 || len(s.Services[i].On) == 0 {
+		return ""
+	}
+	switch x, d := s.Services[i], s.Database(r.ID); {
+	case x.Unserved != "":
+		return ", but its service is down: " + x.Unserved
+	case x.State == client.ServiceDown:
+		return ", but its service is down; see 'ha status'"
+	case d != nil && d.AddressDown != "":
+		return ", but its virtual IP " + d.AddressDown + " is down"
+	}
+	return ""
 }
 
 // stateAndNodes returns the state of a resource with its nodes, by role if it has a primary.

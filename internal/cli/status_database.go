@@ -33,13 +33,19 @@ func printDatabases(out io.Writer, st style, databases []client.Database) {
 			t.add("  "+c.Node, paint(text), confirms, lag)
 		}
 		t.print(out)
-		fmt.Fprintln(out, st.faint("  connect: "+d.Connection))
+		if d.AddressDown == "" {
+			fmt.Fprintln(out, st.faint("  connect: "+d.Connection))
+		} else {
+			fmt.Fprintln(out, st.faint("  connect, once "+d.AddressDown+" is up: "+d.Connection))
+		}
 	}
 }
 
 func databaseText(st style, d *client.Database) string {
 	state := string(d.State)
 	switch {
+	case d.AddressDown != "":
+		return st.bad("the primary runs, but its virtual IP " + d.AddressDown + " is down")
 	case d.State == client.DatabaseServing && d.Confirmations == 0:
 		return st.warn(state + " without a synchronous replica")
 	case d.State == client.DatabaseServing && d.Confirmations == 1:
