@@ -88,6 +88,7 @@ export interface ServiceStatus {
   level?: string;
   stateless?: boolean;
   unmanaged?: boolean;
+  unserved?: string;
   on?: string[];
   replicas?: string[];
   maybe_on?: string[];
@@ -102,6 +103,7 @@ export interface Database {
   confirmations: number;
   copies: Copy[];
   connection?: string;
+  address_down?: string;
 }
 
 export interface Copy {

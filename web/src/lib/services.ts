@@ -27,6 +27,7 @@ export interface ServiceView extends Omit<Resource, 'on'> {
   /** Those of all balanced addresses in the service. */
   backends: Backend[];
   database?: Database;
+  unserved?: string;
 }
 
 /** Returns the word and the mark for a service's state and level. */
@@ -125,6 +126,7 @@ export function servicesOf(status: Status): ServiceView[] {
         : [resource.agent, resource.takeover?.toUpperCase()].filter(Boolean).join(', '),
       movable: kind !== 'clone' && !resource.takeover,
       restarting,
+      unserved: service.unserved,
       stateless: Boolean(service.stateless),
       unhealthy: primitives
         .flatMap((p) => p.on ?? [])

@@ -41,11 +41,12 @@
   }
 
   const summary = $derived.by(() => {
-    const { state, why, confirmations } = database;
+    const { state, why, confirmations, address_down: address } = database;
     if (state !== 'serving') {
       const tone = state === 'blocked' || state === 'waiting' ? 'bad' : '';
       return { tone, text: `${state[0].toUpperCase()}${state.slice(1)}${why ? `: ${why}` : ''}.` };
     }
+    if (address) return { tone: 'bad', text: `The primary runs, but its virtual IP ${address} is down.` };
     if (!confirmations) return { tone: 'warn', text: 'The primary commits without a replica.' };
     return { text: `${confirmations === 1 ? '1 replica confirms' : `${confirmations} replicas confirm`} each commit.` };
   });

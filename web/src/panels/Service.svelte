@@ -23,6 +23,7 @@
 </script>
 
 <p><Mark is={service.mark} /> {service.text}<small>{service.kind}: {service.madeOf}</small></p>
+{#if service.unserved}<p class="bad">Its clients are not served: {service.unserved}.</p>{/if}
 <ServiceOrders {service} />
 <Traffic {service} />
 {#if service.database}<Replication database={service.database} />{/if}
