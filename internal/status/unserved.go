@@ -41,10 +41,14 @@ func (v *View) faultBehind(ip cluster.VirtualIP, served *client.ServiceStatus) (
 	switch d := v.Database(served.ID); {
 	case d != nil && served.State == client.ServiceDown:
 		return served.ID + " takes no commits", v.Primitive(d.Resource).Writes == replication.WritesPause
-	case ip.VRRP && v.failsBehindHolders(ip.ID):
+	case ip.VRRP && v.failsBehindHolders(ip, served):
 		return served.ID + " is unhealthy on " + strings.Join(v.Service(ip.ID).On, ", "), false
-	case !ip.VRRP && v.Current() && served.Wanted && !served.Unmanaged && len(served.On) == 0:
-		if p := v.Primitive(ip.Serves); p == nil || !p.Up() { // a member can work without the rest of its group
+	case !ip.VRRP && v.Current() && len(served.On) == 0:
+		missing := served.Wanted && !served.Unmanaged
+		if p := v.Primitive(ip.Serves); p != nil { // a member can work, or be managed, without the rest of its group
+			missing = p.Wanted && !p.Up()
+		}
+		if missing {
 			return ip.Serves + " is not ready on any online node", false
 		}
 	}
@@ -63,13 +67,11 @@ func (v *View) unservedAddress(id string) string {
 
 // failsBehindHolders reports whether the checks fail behind a VRRP address. It is held even then,
 // if no node is better.
-func (v *View) failsBehindHolders(id string) bool {
-	holders := v.Service(id).On
-	served, balanced := v.State.Behind(id)
-	if served == nil || balanced && len(v.Service(served.ID).On) > 0 {
+func (v *View) failsBehindHolders(ip cluster.VirtualIP, served *client.ServiceStatus) bool {
+	if ip.Balance != "" && len(served.On) > 0 {
 		return false
 	}
-	return !slices.ContainsFunc(holders, func(node string) bool {
-		return !v.Quorate && node != v.Node || !v.State.FailsBehind(v.State.Member(node), id)
+	return !slices.ContainsFunc(v.Service(ip.ID).On, func(node string) bool {
+		return !v.Quorate && node != v.Node || !v.State.FailsBehind(v.State.Member(node), ip.ID)
 	})
 }
