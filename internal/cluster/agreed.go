@@ -20,7 +20,7 @@ type Agreed struct {
 	stateless int // how many of them are
 
 	replicated, vms []string // ids of primitives
-	directAddresses []VirtualIP
+	placedAddresses []VirtualIP
 }
 
 type agreedResource struct {
@@ -111,7 +111,7 @@ func agree(c *Config, format int) *Agreed {
 	for i := range c.Resources {
 		a.add([]*Resource{&c.Resources[i]})
 	}
-	a.directAddresses = a.findDirectAddresses(c)
+	a.placedAddresses = a.findPlacedAddresses(c)
 	return a.Agreed
 }
 

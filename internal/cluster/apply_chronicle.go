@@ -67,8 +67,8 @@ func (a *applier) chronicle(before *State, e *Entry, rejections []*Rejection) {
 	if a.s.FormatInUse() >= FormatHalts {
 		c.followHalts()
 	}
-	if a.s.FormatInUse() >= FormatMisplaced {
-		c.followMisplaced()
+	if a.s.FormatInUse() >= FormatUnserved {
+		c.followUnserved()
 	}
 	c.followDrill()
 }

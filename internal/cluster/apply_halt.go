@@ -8,7 +8,7 @@ import (
 )
 
 // A halt is a time in which a database has a primary that takes no commits (FormatHalts), or a
-// virtual IP is misplaced (FormatMisplaced). The chronicle keeps halts apart from the spans of the
+// virtual IP is unserved (FormatUnserved). The chronicle keeps halts apart from the spans of the
 // service, whose instances run all the while.
 
 // reconnectTime is how long after a switchover a halt is still a part of it.

@@ -66,7 +66,7 @@ const (
 	FormatWatchdogFencing = 16 // a node that no device fences resets itself
 	FormatStopOrder       = 16 // a removed resource keeps its place in the order of stops
 	FormatGuests          = 16 // containers and virtual machines
-	FormatMisplaced       = 16 // the availability history has the times in which a virtual IP is misplaced
+	FormatUnserved        = 16 // the availability history has the times in which a virtual IP is unserved
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.

@@ -45,13 +45,15 @@ func (a *Agreed) Replicated() []string { return a.replicated }
 // IsReplicated reports whether a resource or an instance is replicated.
 func (a *Agreed) IsReplicated(id string) bool { return slices.Contains(a.replicated, ConfiguredID(id)) }
 
-// DatabaseBehind returns the database whose primary a virtual IP follows, or nil.
+// DatabaseBehind returns the database whose primary a virtual IP or its group follows, or nil.
 func (s *State) DatabaseBehind(address *Service) *Service {
-	if len(s.Agreed().replicated) == 0 || address.Kind != Primitive {
+	if len(s.Agreed().replicated) == 0 || address.Kind != Primitive && address.Kind != Group {
 		return nil
 	}
-	if served, _ := s.Behind(address.ID); served != nil && slices.ContainsFunc(served.Parts, s.Agreed().IsReplicated) {
-		return served
+	for _, id := range address.Parts {
+		if served, _ := s.Behind(ConfiguredID(id)); served != nil && slices.ContainsFunc(served.Parts, s.Agreed().IsReplicated) {
+			return served
+		}
 	}
 	return nil
 }

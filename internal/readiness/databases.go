@@ -57,7 +57,7 @@ func (m *Model) joinDatabases(s *Scenario) {
 			if on, _ := m.Serving(address); len(on) > 0 {
 				share(s, *own, db, address)
 			}
-		case its == nil:
+		case its == nil, address.Kind == cluster.Group: // a group can fail without its address
 		case its.Outcome.Lasting(), own != nil && own.Outcome == its.Outcome && its.Outage > own.Outage:
 			share(s, *its, db, address)
 		}

@@ -27,10 +27,10 @@ func TestAMisplacedAddressHasAnOutage(t *testing.T) {
 	halt := func(x *example) string {
 		return x.state.Chronicle.HaltsOf(x.state.Agreed().ServiceOf("front")).Now().State
 	}
-	if got := halt(misplacedAddress(t, cluster.FormatMisplaced-1)); got != "" {
+	if got := halt(misplacedAddress(t, cluster.FormatUnserved-1)); got != "" {
 		t.Errorf("an older format records %q", got)
 	}
-	x := misplacedAddress(t, cluster.FormatMisplaced)
+	x := misplacedAddress(t, cluster.FormatUnserved)
 	x.result("b", "front", "stop", 0, 0)
 	if x.result("c", "front", "start", 0, 0); halt(x) != cluster.SpanPlanned {
 		t.Errorf("after a planned move: %q", halt(x))
@@ -44,7 +44,7 @@ func TestAMisplacedAddressHasAnOutage(t *testing.T) {
 		"the instance starts": func(x *example) { x.result("b", "nginx", "start", 0, 0) },
 		"the address leaves":  func(x *example) { x.result("b", "front", "stop", 0, 0) },
 	} {
-		x := misplacedAddress(t, cluster.FormatMisplaced)
+		x := misplacedAddress(t, cluster.FormatUnserved)
 		before := halt(x)
 		if end(x); before != cluster.SpanUnplanned || halt(x) != cluster.SpanServing {
 			t.Errorf("%s: from %q to %q", name, before, halt(x))
@@ -53,8 +53,8 @@ func TestAMisplacedAddressHasAnOutage(t *testing.T) {
 }
 
 func TestTheOutageOfAnAddressBeginsNoEarlierThanItsCause(t *testing.T) {
-	x, tomorrow := misplacedAddress(t, cluster.FormatMisplaced-1), noon.Add(24*time.Hour)
-	x.state.Format = cluster.FormatMisplaced // like a new "serves", this changes no instance
+	x, tomorrow := misplacedAddress(t, cluster.FormatUnserved-1), noon.Add(24*time.Hour)
+	x.state.Format = cluster.FormatUnserved // like a new "serves", this changes no instance
 	s, _ := x.state.Apply(x.state.Index+1, &cluster.Entry{Time: tomorrow})
 	if halt := s.Chronicle.HaltsOf(s.Agreed().ServiceOf("front")).Now(); !halt.From.Equal(tomorrow) {
 		t.Errorf("%+v", halt)
@@ -99,7 +99,10 @@ resource "front" {
   agent  = "ha:ip"
   params = { address = "10.9.0.9", serves = "nginx" }
 }
-resource "stats" { agent = "ocf:test:web" }
+resource "stats" {
+  agent = "ocf:test:web"
+  meta  = { is_managed = false }
+}
 group "back" { members = ["nginx", "stats"] }
 group "edge" { members = ["front", "logger"] }`)
 	x.result("b", "front", "start", 0, 0)
@@ -112,5 +115,67 @@ group "edge" { members = ["front", "logger"] }`)
 	x.result("b", "nginx", "start", 0, 0)
 	if why := x.view().Unserved("front", "b", ""); why != "" {
 		t.Errorf("nginx works without the rest of its group: %q", why)
+	}
+}
+
+func TestAnAddressSharesTheOutageOfWhatItServes(t *testing.T) {
+	for name, c := range map[string]struct{ serves, parent string }{
+		"a primitive":    {"nginx", ""},
+		"a clone":        {"pool", `clone "pool" { resource = "nginx" }`},
+		"a group member": {"nginx", `group "back" { members = ["nginx", "stats"] }`},
+	} {
+		x := newExample(t, exampleConfig+`
+resource "nginx" { agent = "ocf:test:web" }
+resource "stats" { agent = "ocf:test:web" }
+resource "front" {
+  agent  = "ha:ip"
+  params = { address = "10.9.0.9", serves = "`+c.serves+`" }
+}
+`+c.parent)
+		x.state.Format = cluster.Format
+		for _, id := range []string{"nginx", "stats", "front"} {
+			x.result("b", id, "start", 0, 0)
+		}
+		expect := func(when string, want ...string) {
+			t.Helper()
+			var got []string
+			if r := x.state.Chronicle.HaltsOf(x.state.Agreed().ServiceOf("front")); r != nil {
+				for _, s := range r.Spans {
+					got = append(got, s.State)
+				}
+			}
+			if !slices.Equal(got, want) {
+				t.Errorf("%s, %s: got %q, want %q", name, when, got, want)
+			}
+		}
+		x.result("b", "stats", "stop", 0, 0)
+		expect("another resource stops")
+		x.result("b", "nginx", "stop", 0, 0)
+		expect("it stops", cluster.SpanPlanned)
+		x.result("b", "nginx", "start", 1, 0)
+		x.result("b", "nginx", "stop", 0, 0)
+		expect("its start fails", cluster.SpanPlanned, cluster.SpanUnplanned)
+		x.result("b", "nginx", "start", 0, 0)
+		expect("it recovers", cluster.SpanPlanned, cluster.SpanUnplanned, cluster.SpanServing)
+	}
+}
+
+func TestAFirstStartBehindAnAddressIsAnOutageOnlyIfItFails(t *testing.T) {
+	x := newExample(t, exampleConfig+`
+resource "nginx" { agent = "ocf:test:web" }
+resource "front" {
+  agent  = "ha:ip"
+  params = { address = "10.9.0.9", serves = "nginx" }
+}`)
+	x.state.Format = cluster.Format
+	for _, step := range []struct {
+		id, operation string
+		code          int
+		down          bool
+	}{{"front", "start", 0, false}, {"nginx", "start", 1, true}, {"nginx", "stop", 0, true}, {"nginx", "start", 0, false}} {
+		x.result("b", step.id, step.operation, step.code, 0)
+		if halt := x.state.Chronicle.HaltsOf(x.state.Agreed().ServiceOf("front")).Now(); halt.Away() != step.down {
+			t.Errorf("after %v: %+v", step, halt)
+		}
 	}
 }

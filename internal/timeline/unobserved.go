@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -21,7 +20,10 @@ func observed(s *cluster.State, r *cluster.Record, asOf time.Time) *cluster.Reco
 	if v == nil || len(r.Spans) == 0 {
 		return r
 	}
-	out := *withHalts(r, s.Chronicle.HaltsOf(cmp.Or(s.DatabaseBehind(v), v)))
+	out := *withHalts(r, s.Chronicle.HaltsOf(v))
+	if db := s.DatabaseBehind(v); db != nil {
+		out = *withHalts(&out, s.Chronicle.HaltsOf(db))
+	}
 	if !v.Promotable && s.Chronicle.HaltsOf(v) != nil {
 		out.Spans = joined(out.Spans)
 	}

@@ -5,12 +5,11 @@ import "slices"
 // Misplaced is a virtual IP on a node where the clone behind it does not work.
 type Misplaced struct{ Address, Node, Clone string }
 
-// findDirectAddresses returns the virtual IPs that can be misplaced. A balanced address forwards to
-// other nodes, and the holder of a VRRP address is not chosen by the cluster.
-func (a *Agreed) findDirectAddresses(c *Config) []VirtualIP {
+// findPlacedAddresses returns the virtual IPs that serve another service, and whose node the cluster chooses.
+func (a *Agreed) findPlacedAddresses(c *Config) []VirtualIP {
 	return slices.DeleteFunc(c.VirtualIPs(), func(ip VirtualIP) bool {
-		own := a.ServiceOf(ip.ID)
-		return ip.VRRP || ip.Balance != "" || own == nil || own.Stopped || !slices.Contains(own.Parts, ip.ID) || !a.ServiceOf(ip.Serves).IsPlainClone()
+		own, served := a.ServiceOf(ip.ID), a.ServiceOf(ip.Serves)
+		return ip.VRRP || own == nil || own.Stopped || !slices.Contains(own.Parts, ip.ID) || served == nil || served == own
 	})
 }
 
@@ -21,8 +20,11 @@ func (s *State) MisplacedAddresses(nodesOf func(*Service) []string) (out []Mispl
 		return nil
 	}
 	a := s.Agreed()
-	for _, ip := range a.directAddresses {
+	for _, ip := range a.placedAddresses {
 		own, served := a.ServiceOf(ip.ID), a.ServiceOf(ip.Serves)
+		if ip.Balance != "" || !served.IsPlainClone() { // a balanced address forwards to other nodes
+			continue
+		}
 		if on := nodesOf(own); len(on) == 1 && s.Member(on[0]) != nil && !slices.Contains(nodesOf(served), on[0]) {
 			out = append(out, Misplaced{ip.ID, on[0], served.ID})
 		}
@@ -30,15 +32,27 @@ func (s *State) MisplacedAddresses(nodesOf func(*Service) []string) (out []Mispl
 	return out
 }
 
-// followMisplaced records the time in which an address is misplaced as a halt. Its own spans go on
-// saying where it runs, because placement and fencing read them.
-func (c *chronicler) followMisplaced() {
+// followUnserved records a halt while the service behind an address is down, or the address is
+// misplaced. Its own spans go on saying where it runs, because placement and fencing read them.
+func (c *chronicler) followUnserved() {
 	halted := map[string]bool{}
+	for _, ip := range c.s.Agreed().placedAddresses {
+		v := c.s.Agreed().ServiceOf(ip.ID)
+		if now := c.outageBehind(v, ip.Serves); now.Away() && !halted[v.ID] {
+			halted[v.ID] = true
+			if now.State != c.HaltsOf(v).Now().State {
+				c.beginHalt(v.ID, now)
+			}
+		}
+	}
 	for _, x := range c.s.MisplacedAddresses(func(v *Service) []string { return c.Service(v).Now().On }) {
 		v, served := c.s.Agreed().ServiceOf(x.Address), c.s.Agreed().ServiceOf(x.Clone)
+		if halted[v.ID] {
+			continue
+		}
 		now, fault := c.misplacement(v, served, c.s.Member(x.Node))
 		switch was := c.HaltsOf(v).Now(); {
-		case !was.Away() && len(c.Service(served).Now().On) > 0: // otherwise it is the clone's own outage
+		case !was.Away() && len(c.Service(served).Now().On) > 0: // otherwise the clone is yet to start
 			if slices.Contains(c.before.Chronicle.Service(served).Now().On, x.Node) { // the end of an instance is backdated
 				now.From = later(c.Service(v).Now().From, c.Service(served).Now().From)
 			}
@@ -59,6 +73,36 @@ func (c *chronicler) followMisplaced() {
 		}
 		c.beginHalt(r.Name, end)
 	}
+}
+
+// outageBehind returns the outage of the resource that the running address v serves, if it has one.
+func (c *chronicler) outageBehind(v *Service, resource string) Span {
+	served := c.s.Agreed().ServiceOf(resource)
+	own, outage := c.Service(v).Now(), c.Service(served).Now()
+	if len(own.On) == 0 || outage.State == SpanServing {
+		return Span{}
+	}
+	m, halted := c.s.Member(own.On[0]), c.HaltsOf(v).Now().Away()
+	if m == nil {
+		return Span{}
+	}
+	if served.Kind == Group && resource != served.ID { // a member can work without the rest of its group
+		on, _ := c.s.Serving(&Service{ID: resource, Kind: Primitive, Parts: []string{resource}})
+		if len(on) > 0 || !halted && slices.Contains(m.Unsure, resource) { // a cleanup is no outage
+			return Span{}
+		}
+	}
+	if !outage.Away() { // it has never served, and its first start is no outage unless it fails
+		if now, fault := c.misplacement(v, served, m); fault {
+			return now
+		}
+		return c.HaltsOf(v).Now()
+	}
+	if c.before.Chronicle.Service(served).Now().Away() { // it has not concerned the address so far
+		outage.From = c.time
+	}
+	outage.From = later(own.From, outage.From)
+	return outage
 }
 
 // misplacement returns the halt of an address on m, and whether the instance there has failed.
