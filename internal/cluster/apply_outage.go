@@ -207,7 +207,7 @@ const Reconfigured = "the configuration asked for it"
 // stopped says why a part of a service was stopped or demoted, and since when it has not served.
 func (c *chronicler) stopped(v *Service, node string, e *HistoryEntry) *Span {
 	s := &Span{From: c.time.Add(-e.Took()), State: SpanPlanned}
-	moves := func(m Move) bool { return c.s.isMoving(m, v) }
+	moves := func(m Move) bool { return c.s.isMoving(m, v) || c.s.takesAlong(m, v) }
 	m := c.s.Member(node)
 	switch d, fault := c.OpenDrill(), c.s.drivenOff(m, v); {
 	case e.unordered():

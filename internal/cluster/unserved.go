@@ -32,6 +32,14 @@ func (s *State) MisplacedAddresses(nodesOf func(*Service) []string) (out []Mispl
 	return out
 }
 
+// takesAlong reports whether m moves the service behind an address, which has to follow it.
+func (s *State) takesAlong(m Move, address *Service) bool {
+	a := s.Agreed()
+	return s.FormatInUse() >= FormatUnserved && slices.ContainsFunc(a.placedAddresses, func(ip VirtualIP) bool {
+		return a.ServiceOf(ip.ID) == address && s.isMoving(m, a.ServiceOf(ip.Serves))
+	})
+}
+
 // followUnserved records a halt while the service behind an address is down, or the address is
 // misplaced. Its own spans go on saying where it runs, because placement and fencing read them.
 func (c *chronicler) followUnserved() {
@@ -96,7 +104,7 @@ func (c *chronicler) outageBehind(v *Service, resource string) Span {
 		if now, fault := c.misplacement(v, served, m); fault {
 			return now
 		}
-		return c.HaltsOf(v).Now()
+		return c.HaltsOf(v).Now() // an open halt lasts through the retries
 	}
 	if c.before.Chronicle.Service(served).Now().Away() { // it has not concerned the address so far
 		outage.From = c.time

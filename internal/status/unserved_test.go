@@ -179,3 +179,13 @@ resource "front" {
 		}
 	}
 }
+
+func TestAnAddressThatFollowsAMoveIsNotBlamedOnAnEarlierFailure(t *testing.T) {
+	x := misplacedAddress(t, cluster.Format)
+	x.result("c", "nginx", "start", 1, 0)
+	x.state.Moves = []cluster.Move{{Resource: "pool"}}
+	x.result("b", "front", "stop", 0, 0)
+	if got := x.state.Chronicle.Service(x.state.Agreed().ServiceOf("front")).Now(); got.State != cluster.SpanPlanned {
+		t.Errorf("%+v", got)
+	}
+}

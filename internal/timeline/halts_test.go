@@ -82,4 +82,9 @@ func TestAHaltAndAMoveAreOneOutage(t *testing.T) {
 	if got = Read(s, second(0), second(100), second(100), time.Time{}).Outages; len(got) != 1 || got[0].Took != 8*time.Second {
 		t.Errorf("with the halt after the move: %+v", got)
 	}
+	s.Chronicle.Halts[0].Spans = []Span{span(10, down, "not ready"), span(12, up, "")}
+	s.Chronicle.Services[0].Spans[1].Cause = "a/1"
+	if got = Read(s, second(0), second(100), second(100), time.Time{}).Outages; len(got) != 1 || got[0].Took != 4*time.Second {
+		t.Errorf("with a node lost during the halt: %+v", got)
+	}
 }
