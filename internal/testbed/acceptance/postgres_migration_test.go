@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// These tests follow "From Patroni or the pgsql agent" in docs/concepts/postgresql.md, while a client writes.
+// These tests follow "From Patroni or the pgsql agent" in docs/start/postgresql.md, while a client writes.
 
 func TestBuiltinPostgresAfterPatroni(t *testing.T) {
 	Long(t)

@@ -6,7 +6,7 @@ import (
 	"linuxha/internal/testbed/lab"
 )
 
-// It follows the steps in docs/concepts/postgresql.md.
+// It follows the steps in docs/operate/postgresql.md.
 func TestBuiltinPostgresPointInTimeRecovery(t *testing.T) {
 	Long(t)
 	const archive, restored = lab.SharedDisk + "/archive", "/var/lib/postgresql/15/restored"
