@@ -41,11 +41,11 @@ test: build
 CONCURRENT := agent alert api daemon driver logqueue
 race:
 	scripts/test-deps race
-	HA_RELEASE_CHECK= CGO_ENABLED=1 GORACE='atexit_sleep_ms=0 halt_on_error=1' go test -race -short -p 4 -skip '^TestDamage$$' $(CONCURRENT:%=./internal/%/...)
+	CGO_ENABLED=1 GORACE='atexit_sleep_ms=0 halt_on_error=1' go test -race -short -p 4 -skip '^TestDamage$$' $(CONCURRENT:%=./internal/%/...)
 
 # What is too slow for CI. Each run takes new simulator seeds; a failure prints its seed.
 SEEDS ?= 5000
-release-check: export HA_RELEASE_CHECK = 1
+release-check: export HA_TIER = release
 release-check: # installs first, because the parts can run side by side (-j)
 	scripts/test-deps race
 	scripts/test-deps acceptance
@@ -71,7 +71,7 @@ bench-postgres: build # as root, on Debian: the built-in PostgreSQL and Patroni 
 	scripts/lab-peers patroni
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -timeout 0 -run TestBenchmarkOfPostgres ./internal/testbed/acceptance
 
-bench-guests: export HA_RELEASE_CHECK = 1
+bench-guests: export HA_TIER = release
 bench-guests: build # as root, on Debian: the recovery of a container, and the live migration of a guest
 	scripts/test-deps
 	HA_BINARY=$(CURDIR)/bin/ha go test -run XXX -bench 'ContainerRecovery|VM' -benchtime $(ROUNDS)x -timeout 0 ./internal/testbed/lab

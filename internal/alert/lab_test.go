@@ -17,6 +17,7 @@ import (
 	"linuxha/internal/health"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
@@ -40,6 +41,7 @@ alert "log" {
 // A mail server, Alertmanager and Pacemaker's sample script are told once of each thing, also
 // of one that a leader could not deliver before it lost its power.
 func TestOneMessageAnEvent(t *testing.T) {
+	tier.CI(t)
 	const sample, patience = "/usr/share/pacemaker/alerts/alert_file.sh.sample", 3 * time.Minute
 	labtest.NeedPrograms(t, "aiosmtpd", "prometheus-alertmanager", "curl")
 	if _, err := os.Stat(sample); err != nil || os.Getuid() != 0 {
@@ -136,6 +138,7 @@ func TestOneMessageAnEvent(t *testing.T) {
 
 // A real server is reached over both kinds of TLS with both kinds of login, and never without them.
 func TestMailOverTLS(t *testing.T) {
+	tier.CI(t)
 	labtest.NeedPrograms(t, "aiosmtpd", "openssl")
 	dir := t.TempDir()
 	certificate, key := filepath.Join(dir, "crt"), filepath.Join(dir, "key")

@@ -8,10 +8,12 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // Monitoring learns that nodes are away, whether people or a crash took them.
 func TestMonitoringOfNodesAway(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1})
 	if err := l.Form(t.Context(), "normal"); err != nil {
 		t.Fatal(err)

@@ -15,6 +15,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
@@ -96,6 +97,7 @@ func (h *host) await(what string, done func(*client.Status) bool) {
 
 // Every command of an administrator on a cluster of three, as text and as JSON.
 func TestCommandsOnACluster(t *testing.T) {
+	tier.Quick(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 2})
 	ctx := context.Background()
 	if err := l.Form(ctx, "normal"); err != nil {
@@ -346,6 +348,7 @@ func importOnACluster(t *testing.T, h *host) {
 
 // status --watch goes on and shows changes; events --follow likewise.
 func TestFollowing(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()

@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // say is screen for a command line whose words have no blanks.
@@ -42,6 +43,7 @@ func withSite(t *testing.T, spec lab.Spec) *host {
 }
 
 func TestEverydayCommands(t *testing.T) {
+	tier.CI(t)
 	if _, err := os.Stat("/usr/lib/ocf/lib/heartbeat/ocf-shellfuncs"); err != nil {
 		t.Skip("the shell library of OCF agents is not installed: resource-agents")
 	}
@@ -190,6 +192,7 @@ func reportAndBackup(h *host) {
 
 // The commands are typed on the leader, and its host loses power.
 func TestDeadlinesOutliveTheLeader(t *testing.T) {
+	tier.CI(t)
 	h := withSite(t, lab.Spec{Nodes: 3, Links: 1})
 	h.say(0, "HA OK|nodes_online=3", labtest.Check)
 	h.say(1, "no configuration waits", "config confirm")
@@ -219,6 +222,7 @@ func TestDeadlinesOutliveTheLeader(t *testing.T) {
 
 // A pair is the hardest case: either node would fence the other if they lost each other.
 func TestLinksOfARunningCluster(t *testing.T) {
+	tier.CI(t)
 	h := withSite(t, lab.Spec{Nodes: 2, Links: 2})
 	before := h.run("events", "--last", "1000")
 	h.say(2, "no address in 10.77.9.0/24", "link add -y 10.77.9.0/24")

@@ -8,11 +8,13 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // The printed command gives a node all links of the member, numbered as there, and says
 // what is missing.
 func TestJoinWithoutLinks(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 4, Links: 2})
 	first := &host{t, l, "host1"}
 	first.run("init", "--name", "web", "--link", "fd00:77:0:2::1", "--link", "10.77.1.1", "--daemon")
@@ -54,6 +56,7 @@ func TestJoinWithoutLinks(t *testing.T) {
 
 // A node joins over TCP, but comes online only when its heartbeats pass too.
 func TestJoinWaitsForTheNode(t *testing.T) {
+	tier.CI(t)
 	labtest.NeedPrograms(t, "nft")
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1})
 	first, second, third := &host{t, l, "host1"}, &host{t, l, "host2"}, &host{t, l, "host3"}

@@ -8,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // The agent's stop waits while /run/hold exists, and its start fails while /run/broken does.
@@ -39,6 +40,7 @@ location "never" {
 `
 
 func TestOrdersOnACluster(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1})
 	if err := l.Form(t.Context(), "normal"); err != nil {
 		t.Fatal(err)

@@ -6,10 +6,12 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // The commands run on host1, and must notice what is wrong on host2.
 func TestTiebreakerCommands(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 1, Tiebreaker: lab.WitnessStore})
 	if err := l.Form(t.Context(), "patient"); err != nil {
 		t.Fatal(err)

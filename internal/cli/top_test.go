@@ -8,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // pane is a shell in a real terminal, that of tmux, on a lab's host.
@@ -50,6 +51,7 @@ func (p pane) signal(name, command string) {
 
 // A viewer watches from the client, through the very host that is cut off.
 func TestTopThroughAFailover(t *testing.T) {
+	tier.CI(t)
 	p := newPane(t, 3)
 	p.write("/tmp/site.hcl", p.lab.BaseConfig("normal")+lab.ServiceConfig(lab.WebServer))
 	p.run("apply", "--yes", "/tmp/site.hcl")
@@ -73,6 +75,7 @@ func TestTopThroughAFailover(t *testing.T) {
 }
 
 func TestTopGivesTheTerminalBack(t *testing.T) {
+	tier.CI(t)
 	p := newPane(t, 1)
 	if code, _, said := p.try("top"); code != 2 || !strings.Contains(said, "needs an interactive terminal") {
 		t.Errorf("without a terminal: exit code %d, %s", code, said)

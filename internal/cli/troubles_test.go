@@ -12,6 +12,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // screen returns what a command prints on either output, whatever its exit code, and
@@ -37,6 +38,7 @@ func (h *host) screen(exit int, words string, args ...string) string {
 
 // What goes wrong is said as it is, by every command that has to do with it.
 func TestTroublesOnACluster(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 2})
 	ctx := context.Background()
 	if err := l.Form(ctx, "normal"); err != nil {

@@ -11,7 +11,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 // packageOf builds a deb of this source with another version number.
@@ -24,7 +24,7 @@ func packageOf(t *testing.T, version string) string {
 }
 
 func TestAnsibleRole(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	need(t, "ansible-playbook")
 	older, newer := labtest.Package(t, "deb"), packageOf(t, "99.0.0")
 	l, dir := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1}), t.TempDir()

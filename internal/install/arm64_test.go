@@ -5,11 +5,11 @@ import (
 	"path/filepath"
 	"testing"
 
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestPackageForARM64(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	dir := t.TempDir()
 	run(t, "env", "CGO_ENABLED=0", "go", "build", "-o", dir+"/host", "linuxha/cmd/ha")
 	run(t, "env", "CGO_ENABLED=0", "GOARCH=arm64", "go", "build", "-o", dir+"/ha", "linuxha/cmd/ha")

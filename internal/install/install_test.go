@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
@@ -73,12 +73,13 @@ func TestManualPageShowsHelpAsItIs(t *testing.T) {
 }
 
 func TestLintian(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	need(t, "lintian")
 	run(t, "lintian", "--fail-on", "error,warning", labtest.Package(t, "deb"))
 }
 
 func TestRpmlint(t *testing.T) {
+	tier.Release(t)
 	need(t, "rpmlint")
 	rpm := labtest.Package(t, "rpm")
 	// nfpm stores absolute paths, and rpmlint unpacks them with a plain "cpio -id". That would

@@ -9,6 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // services are one of each kind: a mount, a child of the daemon, a unit, and what an agent leaves running.
@@ -38,6 +39,7 @@ type hosts struct {
 }
 
 func TestPackageUnderSystemd(t *testing.T) {
+	tier.Quick(t)
 	need(t, "dpkg")
 	need(t, "/usr/lib/ocf/resource.d/heartbeat/Dummy")
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 3, Links: 1})

@@ -5,12 +5,12 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 // The service runs as a dynamic user, and root's commands share its file, whichever comes first.
 func TestWitnessUnderSystemd(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})
 	for node, first := range map[string]string{"host1": "ha witness add web; systemctl start ha-witness", "host2": "systemctl start ha-witness; ha witness add web"} {
 		if err := l.WriteFile(t.Context(), node, "/etc/systemd/system/ha-witness.service", witnessUnit); err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
@@ -31,6 +32,7 @@ func read(t *testing.T, path string) string {
 }
 
 func TestRules(t *testing.T) {
+	tier.CI(t)
 	labtest.NeedPrograms(t, "promtool")
 	for _, args := range [][]string{{"check", "rules", "--lint-fatal", rules}, {"test", "rules", "../../contrib/prometheus/rules_test.yml"}} {
 		if out, err := exec.Command("promtool", args...).CombinedOutput(); err != nil {
@@ -41,6 +43,7 @@ func TestRules(t *testing.T) {
 
 // Prometheus is set up as the manual says, and runs the rules and the dashboard's queries as they are shipped.
 func TestPrometheusScrapesALab(t *testing.T) {
+	tier.CI(t)
 	labtest.NeedPrograms(t, "prometheus", "promtool", "curl")
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 2})
 	must(t, l.Form(t.Context(), "normal"))

@@ -11,12 +11,12 @@ import (
 	"linuxha/internal/testbed/acceptance"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 // With -artifacts, the test keeps a screenshot of each state.
 func TestADatabaseInABrowser(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	chromium(t)
 	acceptance.Need(t, "postgresql-15")
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 2, Witness: true})

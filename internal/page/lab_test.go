@@ -15,6 +15,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 const services = `
@@ -43,6 +44,7 @@ type visit struct {
 }
 
 func TestInABrowser(t *testing.T) {
+	tier.CI(t)
 	chromium(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 2})
 	must(t, l.Form(t.Context(), "normal"))
@@ -436,6 +438,7 @@ func (v visit) accessibility() {
 }
 
 func TestAThousandResourcesOnASlowLine(t *testing.T) {
+	tier.Release(t)
 	chromium(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1})
 	must(t, l.Form(t.Context(), "patient"))

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 func freeAddress(t *testing.T) string {
@@ -37,8 +38,9 @@ func background(t *testing.T, address, program string, args ...string) {
 
 // TestBehindNginx uses the configuration from the manual, below two paths and at the root.
 func TestBehindNginx(t *testing.T) {
+	tier.CI(t)
 	nginx, err := exec.LookPath("nginx")
-	if err != nil || testing.Short() {
+	if err != nil {
 		t.Skip("needs nginx and a browser")
 	}
 	chromium(t)

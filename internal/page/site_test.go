@@ -6,12 +6,12 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 // Two hosts without a fence device, with a balanced VRRP address.
 func TestASiteInABrowser(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	chromium(t)
 	labtest.NeedPrograms(t, "nft")
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 1})

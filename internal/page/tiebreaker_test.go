@@ -5,12 +5,12 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 // With -artifacts, the test keeps a screenshot of each state.
 func TestATiebreakerInABrowser(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	chromium(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 2, Tiebreaker: lab.WitnessStore})
 	must(t, l.Form(t.Context(), "normal"))

@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/readiness"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 	"linuxha/internal/timeline"
 )
 
@@ -99,6 +100,7 @@ func (s site) compare(asked, fault string, cause func() error) {
 }
 
 func TestForecastsAndDrillsOnHosts(t *testing.T) {
+	tier.Quick(t)
 	for name, nodes := range map[string]int{"pair": 2, "three": 3} {
 		t.Run(name, func(t *testing.T) { site{t, labtest.Up(t, lab.Spec{Nodes: nodes, Links: 2})}.play() })
 	}

@@ -11,7 +11,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
@@ -30,13 +30,11 @@ var releases = []release{
 }
 
 func TestFromEachRelease(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds every earlier release")
-	}
+	tier.CI(t)
 	for _, r := range releases {
 		t.Run(r.version, func(t *testing.T) {
 			if r != releases[0] && r != releases[len(releases)-1] {
-				releasetest.Only(t)
+				tier.Release(t)
 			}
 			source := r.build(t)
 			old := filepath.Join(source, "old")
@@ -183,7 +181,7 @@ func (r release) nodeByNode(t *testing.T, old string) {
 	t.Logf("%d of %d requests were answered, the longest gap was %.0f ms", seen.Succeeded, seen.Sent, 1000*seen.LongestGap)
 	s.sameFields(answers)
 	s.sameOrders()
-	if r == releases[len(releases)-1] && releasetest.Running() {
+	if r == releases[len(releases)-1] && tier.IsRelease() {
 		s.sh("host1", "ha apply --yes database.hcl")
 		s.until("host1", "ha status | grep 'database orders: serving, 1 replica' && ha postgres psql orders -- -c 'create table t ()'")
 	}

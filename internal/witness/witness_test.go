@@ -20,7 +20,7 @@ import (
 	"linuxha/internal/driver/register/httpstore"
 	"linuxha/internal/driver/register/registertest"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 	"linuxha/internal/tiebreaker"
 )
 
@@ -109,7 +109,7 @@ func TestLimits(t *testing.T) {
 }
 
 func TestMemoryWith200Clusters(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	ctx, root := t.Context(), t.TempDir()
 	store := must(OpenOrCreate(root + Directory))
 	server := exec.CommandContext(ctx, labtest.Binary(t), "--root", root, "witness", "serve", "--listen", "127.0.0.1:0")

@@ -8,11 +8,11 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/replication"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestTheArchiveHasNoGapInItsTimelines(t *testing.T) {
-	releasetest.Only(t)
+	tier.CI(t)
 	archive := sharedTempDir(t) // it outlasts the server
 	f := newFixture(t)
 	a := f.a

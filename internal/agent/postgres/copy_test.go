@@ -8,10 +8,12 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/replication"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestReplicaOfAnAbandonedTimeline(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, b, c := f.a, f.b, f.c
 	c.seal()
 	f.must(f.outcome(a.insert(1)))
@@ -44,7 +46,8 @@ func TestReplicaOfAnAbandonedTimeline(t *testing.T) {
 }
 
 func TestDivergedReplicaIsRewound(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, b, c := f.a, f.b, f.c
 	b.seal()
 	a.fill(2)
@@ -67,7 +70,8 @@ func TestDivergedReplicaIsRewound(t *testing.T) {
 }
 
 func TestSlotsKeepWALUpToTheLimit(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, b, c := f.a, f.b, f.c
 	a.params["max_wal_kept"] = "128MB"
 	a.configure("min_wal_size = 32MB", "max_wal_size = 32MB", "wal_keep_size = 0")
@@ -109,7 +113,8 @@ func TestSlotsKeepWALUpToTheLimit(t *testing.T) {
 }
 
 func TestInterruptedRebuildLeavesNoCopy(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, b := f.a, f.b
 	thaw := a.freeze("checkpointer") // the backup waits for it
 	b.id = 4
@@ -135,7 +140,8 @@ func TestInterruptedRebuildLeavesNoCopy(t *testing.T) {
 }
 
 func TestRebuildKeepsTablespacesAndTheWALDirectory(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	b := f.b
 	b.run("stop", cluster.CodeOK)
 	f.must(os.Rename(b.dir+"/data/pg_wal", b.dir+"/wal"))
@@ -167,7 +173,8 @@ func TestRebuildKeepsTablespacesAndTheWALDirectory(t *testing.T) {
 }
 
 func TestRewindSparesOtherFilesBesideATablespace(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, b := f.a, f.b
 	b.seal()
 	f.must(f.outcome(a.insert(1)))

@@ -23,7 +23,6 @@ import (
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 	"linuxha/internal/replication"
-	"linuxha/internal/testbed/releasetest"
 )
 
 const resource = "db-server"
@@ -146,12 +145,6 @@ func newCluster(t *testing.T) *fixture {
 	}
 	f.a.require(1, f.b, f.c)
 	return f
-}
-
-// newTrial is newCluster for a test that only a release needs.
-func newTrial(t *testing.T) *fixture {
-	releasetest.Only(t)
-	return newCluster(t)
 }
 
 func (f *fixture) must(err error) {

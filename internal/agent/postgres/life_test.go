@@ -8,9 +8,11 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/replication"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestLifeCycle(t *testing.T) {
+	tier.Quick(t)
 	f := newCluster(t)
 	a, b, c := f.a, f.b, f.c
 	f.must(f.outcome(a.insert(1)))

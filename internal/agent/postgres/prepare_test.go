@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/replication"
+	"linuxha/internal/testbed/tier"
 )
 
 func (n *node) put(path, content string) {
@@ -27,6 +28,7 @@ func (n *node) foreign(dir string) {
 }
 
 func TestPrepare(t *testing.T) {
+	tier.Quick(t)
 	debian := func(n *node, data, start string) {
 		n.put("etc/postgresql/15/main/postgresql.conf", fmt.Sprintf("data_directory = '%s/%s' # here\nport = %s\n", n.dir, data, n.params["port"]))
 		n.put("etc/postgresql/15/main/start.conf", "# auto or manual\n"+start+"\n")
@@ -102,6 +104,7 @@ func TestPrepare(t *testing.T) {
 }
 
 func TestForeignDataIsNeverTouched(t *testing.T) {
+	tier.Quick(t)
 	f := newFixture(t)
 	f.system = "4711"
 	f.a.foreign("data")

@@ -11,10 +11,12 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/replication"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestSetsComeIntoForce(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, b, c := f.a, f.b, f.c
 	b.seal()
 	a.require(2, b, c)
@@ -40,7 +42,8 @@ func TestSetsComeIntoForce(t *testing.T) {
 }
 
 func TestDemotionBesideASilentReplica(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a := f.a
 	a.configure("wal_sender_timeout = 0")
 	a.require(2, f.b, f.c)
@@ -62,7 +65,8 @@ func TestDemotionBesideASilentReplica(t *testing.T) {
 }
 
 func TestHungPrimaryIsNotWaitedFor(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	f.must(syscall.Kill(f.a.postmaster(), syscall.SIGSTOP))
 	f.a.agent.instance(resource).disconnect()
 	monitor, demote := f.a.op("monitor"), f.a.op("demote")
@@ -77,7 +81,8 @@ func TestHungPrimaryIsNotWaitedFor(t *testing.T) {
 }
 
 func TestUsedUpConnectionsAreNoFailure(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	for _, n := range []*node{f.a, f.b} {
 		in := n.agent.instance(resource)
 		in.disconnect()
@@ -100,7 +105,8 @@ func TestUsedUpConnectionsAreNoFailure(t *testing.T) {
 }
 
 func TestPrimaryIsFoundAfterTheRecordsAreLost(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, pid := f.a, f.a.postmaster()
 	a.agent.Close()
 	f.must(os.RemoveAll(a.host.Run))
@@ -119,7 +125,8 @@ func TestPrimaryIsFoundAfterTheRecordsAreLost(t *testing.T) {
 }
 
 func TestDroppingTheUsualDatabaseIsNoFailure(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, b := f.a, f.b
 	login, err := a.agent.instance(resource).login()
 	f.must(err)

@@ -5,10 +5,12 @@ import (
 
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/cluster"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestSealReplaysAllThatWasConfirmed(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, b, c := f.a, f.b, f.c
 	a.require(2, b, c)
 	f.must(f.outcome(a.insert(1)))
@@ -28,7 +30,8 @@ func TestSealReplaysAllThatWasConfirmed(t *testing.T) {
 }
 
 func TestSealEndsAQueryThatBlocksReplay(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, b := f.a, f.b
 	b.configure("max_standby_streaming_delay = -1")
 	f.must(f.outcome(a.insert(1)))
@@ -45,7 +48,8 @@ func TestSealEndsAQueryThatBlocksReplay(t *testing.T) {
 }
 
 func TestBusyBackendOutlivesItsPostmaster(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	busy := f.a.send("do 'begin loop null; end loop; end'")
 	f.until("it runs", func() bool {
 		return f.a.sql("select count(*) from pg_stat_activity where query like 'set%loop%' and pid <> pg_backend_pid()") == "1"
@@ -58,7 +62,8 @@ func TestBusyBackendOutlivesItsPostmaster(t *testing.T) {
 // While a transaction with more than 64 subtransactions is open, a replica that has restarted accepts
 // no connection, and without a source it never learns of that transaction's end.
 func TestRestartDuringATransactionWithManySavepoints(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, b, c := f.a, f.b, f.c
 	long := a.connect()
 	defer long.Close()

@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/replication"
+	"linuxha/internal/testbed/tier"
 )
 
 func (n *node) accepts(statement string) bool {
@@ -19,7 +20,8 @@ func (n *node) accepts(statement string) bool {
 }
 
 func TestAlterSystemCannotWeakenReplication(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a := f.a
 	f.b.seal()
 	f.c.seal()
@@ -57,7 +59,8 @@ func TestAlterSystemCannotWeakenReplication(t *testing.T) {
 }
 
 func TestSettingsAreReloadedOrDue(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, b := f.a, f.b
 	a.configure("work_mem = 7MB", `log_line_prefix = it's \ %m `, "max_locks_per_transaction = 200")
 	f.until("a restart is due", func() bool { return slices.Equal(a.report().RestartDue, []string{"max_locks_per_transaction"}) })
@@ -86,7 +89,8 @@ func TestSettingsAreReloadedOrDue(t *testing.T) {
 }
 
 func TestOwnCertificateRepointsReplicas(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	file := f.b.dir + "/data.ha/server.pem"
 	f.b.configure("ssl_cert_file = "+file, "ssl_key_file = "+file)
 	if r := f.b.report(); r.Source != "" {
@@ -97,7 +101,8 @@ func TestOwnCertificateRepointsReplicas(t *testing.T) {
 }
 
 func TestRotationOfTheClustersKeys(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	f.mu.Lock()
 	f.secrets = [][32]byte{{2}}
 	f.mu.Unlock()
@@ -119,7 +124,8 @@ func TestRotationOfTheClustersKeys(t *testing.T) {
 }
 
 func TestLimitsFallAtAPromotion(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, b := f.a, f.b
 	switchTo := func(from, to *node, timeline uint32, connections string) {
 		for _, n := range []*node{a, b} {
@@ -149,7 +155,8 @@ func TestLimitsFallAtAPromotion(t *testing.T) {
 }
 
 func TestAReadOnlyDefaultIsReported(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a := f.a
 	reports := func(want string) {
 		t.Helper()
@@ -163,7 +170,8 @@ func TestAReadOnlyDefaultIsReported(t *testing.T) {
 }
 
 func TestSettingsThatCannotStartAreLeftOut(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, b := f.a, f.b
 	good := b.params["settings"]
 	restart := func() {
@@ -206,7 +214,8 @@ func TestSettingsThatCannotStartAreLeftOut(t *testing.T) {
 }
 
 func TestTheUsersNameStaysText(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	const name = `it's 100%s`
 	f.a.sql(`drop role ha_admin; create role "` + name + `"`)
 	db, err := f.a.agent.instance(resource).database(t.Context(), f.a.op("start"))

@@ -7,6 +7,7 @@ import (
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestGaveUp(t *testing.T) {
@@ -35,7 +36,8 @@ func TestGaveUp(t *testing.T) {
 }
 
 func TestAnInterruptedStartIsNotBlamedOnTheSettings(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	b := f.b
 	b.configure("wal_buffers = 1MB")
 	db, err := b.agent.instance(resource).database(t.Context(), b.op("start"))
@@ -50,7 +52,8 @@ func TestAnInterruptedStartIsNotBlamedOnTheSettings(t *testing.T) {
 }
 
 func TestARevertedSettingNeedsNoRestart(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	a, good := f.a, f.a.params["settings"]
 	a.configure("huge_pages = on")
 	f.until("a restart is due", func() bool { return slices.Equal(a.report().RestartDue, []string{"huge_pages"}) })
@@ -60,7 +63,8 @@ func TestARevertedSettingNeedsNoRestart(t *testing.T) {
 }
 
 func TestAdoptedFilesCannotCutOffReplication(t *testing.T) {
-	f := newTrial(t)
+	tier.CI(t)
+	f := newCluster(t)
 	b := f.b
 	dir := b.agent.instance(resource).state().Dir
 	b.run("stop", cluster.CodeOK)

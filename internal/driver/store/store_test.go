@@ -16,6 +16,7 @@ import (
 
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/store/storetest"
+	"linuxha/internal/testbed/tier"
 )
 
 type onDisk struct {
@@ -113,6 +114,7 @@ func saveForever(path string) {
 // TestDamage changes bytes of the file: what is then read is either what was
 // written, or torn.
 func TestDamage(t *testing.T) {
+	tier.Quick(t)
 	path := filepath.Join(t.TempDir(), "state.db")
 	s, _, err := Open(path)
 	if err != nil {

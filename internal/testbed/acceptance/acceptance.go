@@ -57,14 +57,6 @@ func Need(t *testing.T, packages ...string) {
 // roundsVariable says how often each fault is played; 'make acceptance' sets it.
 const roundsVariable = "HA_ACCEPTANCE_ROUNDS"
 
-// Long skips a test that only 'make acceptance' has the time for.
-func Long(t *testing.T) {
-	t.Helper()
-	if os.Getenv(roundsVariable) == "" {
-		t.Skip("it takes long: make acceptance")
-	}
-}
-
 func rounds(t *testing.T) int { return setting(t, roundsVariable, 1) }
 
 // setting returns the number in an environment variable, or else standard.

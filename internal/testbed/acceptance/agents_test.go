@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // admin works at a cluster of two hosts.
@@ -58,6 +59,7 @@ END
 chmod +x noting`
 
 func TestLifeOfAPromotableClone(t *testing.T) {
+	tier.CI(t)
 	Need(t, "pacemaker-resource-agents")
 	t.Parallel()
 	a := newAdmin(t)
@@ -123,7 +125,7 @@ clone "db" {
 
 // What ping, SysInfo and HealthCPU say of a node decides where a service runs.
 func TestAttributesOfNodes(t *testing.T) {
-	Long(t) // HealthCPU holds each value back for 30 s
+	tier.Release(t)
 	Need(t, "pacemaker-resource-agents", "iputils-ping", "procps")
 	t.Parallel()
 	a := newAdmin(t)

@@ -6,11 +6,11 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestContainerRecipe(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	Need(t, "podman", "crun", "catatonit", "busybox-static", "docker-registry", "apache2-utils")
 	t.Parallel()
 	l, ctx := labtest.UpWithSystemd(t, lab.Spec{Nodes: 3, Links: 1}), t.Context()

@@ -9,17 +9,25 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 var twoHosts = lab.Spec{Nodes: 2, Links: 2}
 
 func TestPostgreSQL(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	survives(t, postgreSQL(t))
 }
 
-func TestRedis(t *testing.T)   { survives(t, redis(t)) }
-func TestMariaDB(t *testing.T) { survives(t, mariaDB(t)) }
+func TestRedis(t *testing.T) {
+	tier.Release(t)
+	survives(t, redis(t))
+}
+
+func TestMariaDB(t *testing.T) {
+	tier.Release(t)
+	survives(t, mariaDB(t))
+}
 
 func survives(t *testing.T, s Service) {
 	t.Parallel()
@@ -29,7 +37,7 @@ func survives(t *testing.T, s Service) {
 // A database keeps its data over a stop of the whole cluster and over a blackout, and ends
 // when it is taken out of the configuration.
 func TestDatabasesStopAndReturn(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	for process, service := range map[string]func(*testing.T) Service{"postgres": postgreSQL, "redis-server": redis, "mariadbd": mariaDB} {
 		t.Run(process, func(t *testing.T) {
 			a := &admin{trial{Service: service(t), t: t, lab: labtest.Up(t, twoHosts)}}
@@ -112,7 +120,6 @@ func redis(t *testing.T) Service {
 }
 
 func mariaDB(t *testing.T) Service {
-	Long(t)
 	Need(t, "mariadb-server", "bc", "resource-agents")
 	const remote = "mariadb -h 10.77.1.100 -u app -pAPP-PASSWORD app -Ne "
 	return Service{

@@ -8,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // awaitSite waits until a resource is on another node than not, and the client gets a page from its address.
@@ -30,6 +31,7 @@ func awaitSite(t *testing.T, l *lab.Lab, resource string, address netip.Addr, no
 
 // TestProtect follows the README: two hosts with nginx, no fence device, and three commands.
 func TestProtect(t *testing.T) {
+	tier.Quick(t)
 	Need(t, "nginx-light")
 	t.Parallel()
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})
@@ -76,7 +78,7 @@ func TestProtect(t *testing.T) {
 }
 
 func TestHAProxy(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	Need(t, "haproxy")
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})
 	labtest.Serve(t, l, lab.Client, lab.ServerProgram, "8080")
@@ -94,7 +96,7 @@ func TestHAProxy(t *testing.T) {
 }
 
 func TestBIRD(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	Need(t, "bird2", "nginx-light")
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 2})
 	Follow(t, l, "bird.md")

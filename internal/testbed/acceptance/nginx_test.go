@@ -7,10 +7,11 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestNginx(t *testing.T) {
+	tier.CI(t)
 	labtest.NeedPrograms(t, "/usr/sbin/nginx")
 	t.Parallel()
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})
@@ -29,7 +30,7 @@ func TestNginx(t *testing.T) {
 		return holder
 	}
 	holder := servedBy("none")
-	if releasetest.Running() { // systemd takes its time to stop workers that hang
+	if tier.IsRelease() { // systemd takes its time to stop workers that hang
 		hung := holder
 		labtest.Shell(t, l, hung, "pkill -STOP -P $(cat /run/nginx.pid)")
 		holder = servedBy(hung)
@@ -48,7 +49,7 @@ func TestNginx(t *testing.T) {
 }
 
 func TestBalancedSite(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	labtest.NeedPrograms(t, lab.NginxProgram, lab.NftProgram, lab.WrkProgram)
 	t.Parallel()
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 3, Links: 1})

@@ -8,12 +8,13 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // PAF does not rejoin a former primary, so the administrator rebuilds it. Pacemaker's tools
 // drive the rest, as its users' scripts would.
 func TestPAF(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	Need(t, "resource-agents-paf")
 	s := postgreSQL(t)
 	s.Logs = []string{"/var/lib/postgresql/paf/data/log/*"}

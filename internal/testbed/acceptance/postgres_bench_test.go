@@ -10,11 +10,12 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // TestBenchmarkOfPostgres measures the gaps between commits beside pgbench. It needs an idle machine.
 func TestBenchmarkOfPostgres(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	all := []mishap{primaryCrashes, primaryKilled, switchover, replicaCrashes}
 	for _, row := range []struct {
 		name   string

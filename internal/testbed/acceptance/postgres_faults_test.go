@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/tier"
 )
 
 const dataDirectory = "/var/lib/postgresql/15/ha-db"
@@ -83,6 +84,7 @@ func blackout(d *database, _, _ string) (err error) {
 
 // TestBuiltinPostgres follows the recipe, and is the part that every run has time for.
 func TestBuiltinPostgres(t *testing.T) {
+	tier.Quick(t)
 	t.Parallel()
 	d := databaseOn(t, twoHosts)
 	Follow(t, d.lab, "postgresql.md")
@@ -105,7 +107,7 @@ var layouts = []struct {
 }
 
 func TestBuiltinPostgresMatrix(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	for _, layout := range layouts {
 		t.Run(layout.name, func(t *testing.T) {
 			d := newDatabase(t, layout.spec, "")
@@ -118,7 +120,7 @@ func TestBuiltinPostgresMatrix(t *testing.T) {
 // TestBuiltinPostgresRandomFaults injects 20 faults a round. Half of them are followed by the next
 // as soon as commits resume, while copies are still rejoining.
 func TestBuiltinPostgresRandomFaults(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	d := newDatabase(t, threeHosts, "")
 	for left := setting(t, faultsVariable, 20*rounds(t)); left > 0; left-- {
 		m := mishaps[d.random.IntN(len(mishaps))]

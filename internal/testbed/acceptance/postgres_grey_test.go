@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/tier"
 )
 
 // useAllConnections connects clients until one is refused, and keeps them for 15 s: their input ends
@@ -109,7 +110,7 @@ var greyMishaps = []mishap{
 }
 
 func TestBuiltinPostgresGreyFailures(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	for _, layout := range layouts {
 		if layout.spec.FenceTime == 0 {
 			t.Run(layout.name, func(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/tier"
 )
 
 var threeHosts = lab.Spec{Nodes: 3, Links: 2}
@@ -29,7 +30,7 @@ func (d *database) must(err error) {
 
 // A primary that has committed alone is waited for, unless an administrator gives its commits up.
 func TestBuiltinPostgresWithoutTheLastPrimary(t *testing.T) {
-	Long(t)
+	tier.CI(t)
 	d := newDatabase(t, lab.Spec{Nodes: 3, Links: 2, Witness: true}, "")
 	block := func() (primary, replica string) {
 		primary = d.settle()
@@ -66,7 +67,7 @@ func TestBuiltinPostgresWithoutTheLastPrimary(t *testing.T) {
 }
 
 func TestBuiltinPostgresSettings(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	d := newDatabase(t, threeHosts, "")
 	allShow := func(setting, want string) {
 		for _, node := range d.copies {
@@ -98,7 +99,7 @@ func TestBuiltinPostgresSettings(t *testing.T) {
 }
 
 func TestBuiltinPostgresReplicasComeAndGo(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	const readAddress, lines = "10.77.1.101", "read_address = \"10.77.1.101/24\"\n"
 	d := newDatabase(t, threeHosts, lines+`nodes = ["host1", "host2"]`)
 	d.copies = d.copies[:2]
@@ -133,7 +134,7 @@ func TestBuiltinPostgresReplicasComeAndGo(t *testing.T) {
 
 // The hosts are as Debian's package leaves them, and main has data on one of them.
 func TestBuiltinPostgresAdoptsDebiansCluster(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	d := databaseOn(t, twoHosts)
 	d.form()
 	d.must(d.lab.WriteFile(t.Context(), "host1", "/tmp/db.hcl", d.lab.BaseConfig("normal")+`postgres "db" {}`))

@@ -4,12 +4,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"linuxha/internal/testbed/tier"
 )
 
 // These tests follow "From Patroni or the pgsql agent" in docs/start/postgresql.md, while a client writes.
 
 func TestBuiltinPostgresAfterPatroni(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	d := newPatroni(t)
 	primary := d.settle()
 	d.checkCopies()
@@ -26,7 +28,7 @@ func TestBuiltinPostgresAfterPatroni(t *testing.T) {
 }
 
 func TestBuiltinPostgresAfterThePgsqlAgent(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	d := databaseOn(t, twoHosts)
 	d.Service = postgreSQL(t)
 	Follow(t, d.lab, d.Page)

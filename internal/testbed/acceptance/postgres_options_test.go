@@ -3,11 +3,13 @@ package acceptance
 import (
 	"testing"
 	"time"
+
+	"linuxha/internal/testbed/tier"
 )
 
 // TestBuiltinPostgresHungPrimary uses the manual's setting for a shorter timeout.
 func TestBuiltinPostgresHungPrimary(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	d := newDatabase(t, twoHosts, `}
 defaults {
   operation_set "hung-primary" {
@@ -23,7 +25,7 @@ defaults {
 }
 
 func TestBuiltinPostgresIsForgotten(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	d := databaseOn(t, twoHosts)
 	for _, node := range d.copies {
 		d.types(node, "pg_dropcluster 15 main")

@@ -6,11 +6,12 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // Ordinary lab hosts keep unsynced writes over a crash. These do not.
 func TestBuiltinPostgresPowerCuts(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	d := newDatabase(t, lab.Spec{Nodes: 2, Links: 2, Kernel: labtest.Kernel(t)}, "")
 	d.measure([]mishap{
 		primaryCrashes, replicaCrashes, powerFails,

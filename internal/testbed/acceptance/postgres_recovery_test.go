@@ -4,11 +4,12 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/tier"
 )
 
 // It follows the steps in docs/operate/postgresql.md.
 func TestBuiltinPostgresPointInTimeRecovery(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	const archive, restored = lab.SharedDisk + "/archive", "/var/lib/postgresql/15/restored"
 	d := newDatabase(t, twoHosts, `settings = {
 		archive_mode    = "on"
@@ -63,7 +64,7 @@ func TestBuiltinPostgresPointInTimeRecovery(t *testing.T) {
 
 // No plan can tell that these settings fail: the directory for the socket is missing.
 func TestBuiltinPostgresSettingsThatCannotStart(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	d := newDatabase(t, twoHosts, "")
 	primary := d.settle()
 	d.must(d.lab.WriteFile(t.Context(), "host1", "/tmp/db.hcl", d.lab.BaseConfig("normal")+`postgres "db" { settings = { shared_buffers = "7TB" } }`))

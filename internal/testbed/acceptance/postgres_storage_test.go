@@ -5,11 +5,12 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // The full disk is that of a tablespace, so that no server ends by itself for want of WAL.
 func TestBuiltinPostgresYieldsToAReplicaWithRoom(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	const fill = "cat /dev/zero >/srv/space/filler || true"
 	d := newDatabase(t, threeHosts, "")
 	for _, node := range d.copies {
@@ -40,7 +41,7 @@ func TestBuiltinPostgresYieldsToAReplicaWithRoom(t *testing.T) {
 }
 
 func TestBuiltinPostgresOnDisksWithoutAFreeByte(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	const (
 		disk  = "/var/lib/postgresql/15"
 		fill  = "cat /dev/zero >" + disk + "/filler || true"
@@ -119,7 +120,7 @@ func (d *database) checkTablespace() {
 }
 
 func TestBuiltinPostgresCopiesTablespaces(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	d := newDatabase(t, twoHosts, "")
 	d.addTablespace()
 	d.survive(mishap{name: "the daemon is killed during a copy", repair: powerOn,
@@ -132,7 +133,7 @@ func TestBuiltinPostgresCopiesTablespaces(t *testing.T) {
 }
 
 func TestBuiltinPostgresLosesPowerAroundACopy(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	d := newDatabase(t, lab.Spec{Nodes: 2, Links: 2, Kernel: labtest.Kernel(t)}, "")
 	d.addTablespace()
 	d.survive(mishap{name: "power fails during a copy", repair: powerOn,

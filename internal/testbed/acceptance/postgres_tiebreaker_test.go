@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/tier"
 )
 
 // Two hosts with watchdogs and no fence device. A crashed host stays off until commits have
 // resumed, so the other one must be promoted without it, and without an administrator.
 func TestBuiltinPostgresWithTiebreaker(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	for _, store := range lab.Stores() {
 		t.Run(string(store), func(t *testing.T) {
 			if err := store.Check(); err != nil {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/tier"
 )
 
 // awaitOutputs waits until every output on a host says that the primary there takes commits, or none does.
@@ -27,7 +28,7 @@ func (d *database) awaitOutputs(primary string, writable bool) {
 
 // The primary runs, and takes no commits.
 func TestBuiltinPostgresWithoutWrites(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	Need(t, "curl")
 	const disk = "/var/lib/postgresql/15"
 	d := databaseOn(t, lab.Spec{Nodes: 3, Links: 2, Witness: true})

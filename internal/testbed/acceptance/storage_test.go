@@ -8,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 const (
@@ -20,7 +21,6 @@ const (
 // onDRBD returns two hosts that have followed drbd.md.
 func onDRBD(t *testing.T, spec lab.Spec, packages ...string) *lab.Lab {
 	t.Helper()
-	Long(t)
 	Need(t, append(packages, "drbd-utils", "resource-agents", "psmisc")...)
 	spec.Nodes, spec.Links, spec.Kernel = 2, 2, labtest.Kernel(t)
 	l := labtest.Up(t, spec)
@@ -29,6 +29,7 @@ func onDRBD(t *testing.T, spec lab.Spec, packages ...string) *lab.Lab {
 }
 
 func TestDRBDStack(t *testing.T) {
+	tier.Release(t)
 	const psql = "/usr/lib/postgresql/15/bin/psql -XqtA 'host=10.77.1.100 user=app password=APP-PASSWORD sslmode=disable' -c "
 	Run(t, onDRBD(t, lab.Spec{}, "postgresql-15"), Service{
 		Page:      "drbd-postgresql.md",
@@ -44,6 +45,7 @@ func TestDRBDStack(t *testing.T) {
 }
 
 func TestNFS(t *testing.T) {
+	tier.Release(t)
 	Run(t, onDRBD(t, lab.Spec{KernelClient: true}, "nfs-kernel-server"), Service{
 		Page: "nfs.md",
 		Logs: []string{"/proc/drbd"},
@@ -64,6 +66,7 @@ func TestNFS(t *testing.T) {
 // Only DRBD's link breaks, so the cluster sees two healthy nodes while one copy falls
 // behind. That copy must not be served, whatever happens to the other.
 func TestDRBDStaleCopy(t *testing.T) {
+	tier.Release(t)
 	l := onDRBD(t, lab.Spec{})
 	r := &trial{t: t, lab: l, Service: Service{IsPrimary: drbdIsPrimary, Redundant: drbdRedundant, Logs: []string{"/proc/drbd"}}}
 	defer r.explainFailure()

@@ -7,12 +7,13 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // TestTimesOfTheTools logs how long the calls take that agents make most, on a node that
 // does not lead, beside a running database. It fails only if a call does.
 func TestTimesOfTheTools(t *testing.T) {
-	Long(t)
+	tier.Release(t)
 	a := &admin{trial{Service: postgreSQL(t), t: t, lab: labtest.Up(t, twoHosts)}}
 	Follow(t, a.lab, a.Page)
 	a.awaitRedundancy()

@@ -6,11 +6,11 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestVirtualMachine(t *testing.T) {
-	releasetest.Only(t)
+	tier.CI(t)
 	labtest.NeedPrograms(t, append(lab.VMPrograms, "qemu-nbd")...)
 	t.Parallel()
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})

@@ -31,7 +31,7 @@ var mayImport = map[string][]string{
 	"settings":     {},      // what can be set, and what it means: below the data that carries it
 	"cluster":      {"settings", "replication", "tiebreaker", "quorum"},
 	"recordedtest": {}, // finds what conformance tests compare with
-	"releasetest":  {}, // tells which tests are too slow for CI
+	"tier":         {}, // tells which tests run when
 	"mutation":     {}, // only tests may import it
 	"config":       {"cluster", "settings", "replication", "tiebreaker"},
 	"document":     {}, // reads files, knows nothing of what is in them
@@ -75,7 +75,7 @@ var mayImport = map[string][]string{
 	"api":    {"logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "timeline", "protect", "redact", "tiebreaker"},
 	"daemon": {"ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
 	// The API checks and compares configurations.
-	"lab": {"client"},                                               // a client of the clusters that it forms
+	"lab": {"client", "tier"},                                       // a client of the clusters that it forms
 	"top": {"client", "cluster", "health", "readiness", "timeline"}, // shows what the API answers
 	// These run on labs.
 	"bench":       {"client", "lab"},

@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 // TestContendersFailOver plays each fault once. A round ends well only if another host
 // serves, and if a contender that claims to fence has made the lost host boot.
 func TestContendersFailOver(t *testing.T) {
+	tier.Release(t)
 	labtest.Need(t)
 	for _, c := range Field() {
 		if !slices.Contains([]string{"normal", "keepalived", "pacemaker"}, c.Name) {
@@ -39,7 +40,7 @@ func TestContendersFailOver(t *testing.T) {
 
 // Only keepalived may leave two holders, which also shows that the count can see them.
 func TestWebServersFailOver(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	labtest.Need(t)
 	for _, c := range append(webServers(), balancers()...) {
 		t.Run(c.Name, func(t *testing.T) {

@@ -8,10 +8,12 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // The guest that migrates while chaos is thrown really moves live.
 func TestChaosGuestMigrates(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 1})
 	ctx := context.Background()
 	if err := l.Form(ctx, "normal"); err != nil {
@@ -40,6 +42,7 @@ func TestChaosGuestMigrates(t *testing.T) {
 // The checks of a chaos run see what they are there for: a second owner started
 // behind the cluster's back, and a line taken out of the ledger.
 func TestChaosSeesWhatIsPlanted(t *testing.T) {
+	tier.Release(t)
 	for _, plant := range []string{"", "double-owner", "lost-write"} {
 		t.Run("plant "+plant, func(t *testing.T) {
 			l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 1})

@@ -7,10 +7,12 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // No disturbance is thrown here: this is about the checks of the mode.
 func TestRideOutSeesHarm(t *testing.T) {
+	tier.Release(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1})
 	if err := l.Form(t.Context(), "patient"); err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 // failoverWindow is how long a test watches for a failover or a stop that must not come: the lease,
@@ -120,12 +120,8 @@ var tiebreakerCases = []struct {
 	}},
 }
 
-func needReleaseCheck(t *testing.T) {
-	releasetest.Only(t)
-}
-
 func TestTiebreaker(t *testing.T) {
-	needReleaseCheck(t)
+	tier.Release(t)
 	for _, store := range lab.Stores() {
 		for _, c := range tiebreakerCases {
 			t.Run(string(store)+"/"+c.name, func(t *testing.T) {
@@ -139,7 +135,7 @@ func TestTiebreaker(t *testing.T) {
 
 // Two of three disks decide, also if each node lacks another one. One disk does not.
 func TestTiebreakerOnThreeDisks(t *testing.T) {
-	needReleaseCheck(t)
+	tier.Release(t)
 	p := newPair(t, lab.Spec{Tiebreaker: lab.DiskStore, Disks: 3})
 	cut := func(host string, disk int) {
 		p.must(p.lab.Cut(lab.Cut{Host: host, Direction: lab.Both, Tiebreaker: true, Disk: disk}))
@@ -165,6 +161,7 @@ func TestTiebreakerOnThreeDisks(t *testing.T) {
 
 // The case that every run has time for: with a fence device, no watchdog is waited for.
 func TestTiebreakerDecides(t *testing.T) {
+	tier.Quick(t)
 	p := newPair(t, lab.Spec{Tiebreaker: lab.WitnessStore, FenceDevice: true})
 	p.crash(p.serving)
 	p.awaitServed(p.idle)

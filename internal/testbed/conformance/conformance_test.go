@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
@@ -42,6 +43,7 @@ func TestCloudAndUnknownAgentsAreNotPlayed(t *testing.T) {
 
 // The run passes a sound agent, and fails one that does not start or whose check shows nothing.
 func TestPlay(t *testing.T) {
+	tier.CI(t)
 	labtest.Need(t)
 	sound, _ := load(t).Find("ocf:pacemaker:Stateful")
 	if os.Getuid() != 0 || !slices.Contains(Installed(), sound.Agent) {

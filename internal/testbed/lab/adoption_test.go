@@ -6,9 +6,11 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestAPlanWarnsOfANewResourceThatAlreadyRuns(t *testing.T) {
+	tier.CI(t)
 	t.Parallel()
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 2})
 	must(t, l.Form(t.Context(), "normal"))

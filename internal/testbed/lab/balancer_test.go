@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 var allThree = []string{"host1", "host2", "host3"}
@@ -104,6 +105,7 @@ func (s site) plannedChanges(takeover string) {
 }
 
 func TestBalancer(t *testing.T) {
+	tier.Quick(t)
 	s := upSite(t, front4)
 	s.configure("vrrp", lab.BalanceParams)
 	s.servedBy(allThree...)
@@ -121,7 +123,7 @@ func TestBalancer(t *testing.T) {
 }
 
 func TestBalancerVariants(t *testing.T) {
-	releaseCheckOnly(t)
+	tier.Release(t)
 	t.Run("vrrp", func(t *testing.T) { upSite(t, front4).plannedChanges("vrrp") })
 	t.Run("fence", func(t *testing.T) { upSite(t, front4).plannedChanges("fence") })
 	t.Run("fence, IPv6", func(t *testing.T) { upSite(t, front6).plannedChanges("fence") })
@@ -129,7 +131,7 @@ func TestBalancerVariants(t *testing.T) {
 }
 
 func TestBalancerSkipsANodeWithoutAPath(t *testing.T) {
-	releaseCheckOnly(t)
+	tier.Release(t)
 	for _, addr := range []netip.Addr{front4, front6} {
 		t.Run(addr.String(), func(t *testing.T) {
 			s := upSite(t, addr)
@@ -155,7 +157,7 @@ func TestBalancerSkipsANodeWithoutAPath(t *testing.T) {
 }
 
 func TestBalancerKeepsARetransmittedSYN(t *testing.T) {
-	releaseCheckOnly(t)
+	tier.Release(t)
 	s := upSite(t, front4)
 	s.configure("vrrp", lab.BalanceParams)
 	s.servedBy(allThree...)
@@ -179,7 +181,7 @@ func TestBalancerKeepsARetransmittedSYN(t *testing.T) {
 }
 
 func TestBalancerNamesAClosedPort(t *testing.T) {
-	releaseCheckOnly(t)
+	tier.Release(t)
 	s := upSite(t, front4)
 	s.configure("vrrp", `balance = "80 443"`)
 	s.shows("no server listens: port 443 on host1, host2, host3")
@@ -192,7 +194,7 @@ func TestBalancerNamesAClosedPort(t *testing.T) {
 
 // A table that skips a peer takes effect on the holder only when that peer serves again.
 func TestBalancerRestartsBehindASlowHolder(t *testing.T) {
-	releaseCheckOnly(t)
+	tier.Release(t)
 	s := upSite(t, front4)
 	s.configure("fence", lab.BalanceParams)
 	s.servedBy(allThree...)
@@ -206,7 +208,7 @@ sleep $delay; /usr/sbin/nft.real "$@" <<<"$rules" && sleep $delay
 }
 
 func TestBalancerWithoutNft(t *testing.T) {
-	releaseCheckOnly(t)
+	tier.Release(t)
 	s := upSite(t, front4)
 	s.configure("vrrp", lab.BalanceParams)
 	s.servedBy(allThree...)
@@ -220,7 +222,7 @@ func TestBalancerWithoutNft(t *testing.T) {
 }
 
 func TestAnotherProgramAddsAVRRPAddress(t *testing.T) {
-	releaseCheckOnly(t)
+	tier.Release(t)
 	s := upSite(t, front4)
 	s.configure("vrrp", lab.BalanceParams)
 	s.servedBy(allThree...)
@@ -232,7 +234,7 @@ func TestAnotherProgramAddsAVRRPAddress(t *testing.T) {
 }
 
 func TestBalancerAndDaemons(t *testing.T) {
-	releaseCheckOnly(t)
+	tier.Release(t)
 	s := upSite(t, front4)
 	s.configure("vrrp", lab.BalanceParams)
 	s.servedBy(allThree...)
@@ -257,7 +259,7 @@ func TestBalancerAndDaemons(t *testing.T) {
 }
 
 func TestBalancerDrainsAndHalts(t *testing.T) {
-	releaseCheckOnly(t)
+	tier.Release(t)
 	s := upSite(t, front4)
 	s.configure("vrrp", lab.BalanceParams+"\ndrain = \"100s\"")
 	s.servedBy(allThree...)

@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // codeAgent keeps the exit code of its monitor in /run/RESOURCE and its starts in /run/starts.
@@ -28,6 +29,7 @@ esac`
 // TestBlackBox uses only commands, routes and configuration that release 0.4 has, so that
 // HA_BINARY can name that release or any later one. Each subtest has its own lab.
 func TestBlackBox(t *testing.T) {
+	tier.Quick(t)
 	labtest.NeedPrograms(t, "curl")
 	const (
 		curl = `curl -s -w ' HTTP %{http_code}' --unix-socket /run/ha/ha.sock http://localhost`

@@ -13,6 +13,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // checkedServer is a server whose check fails on a host while that has the file /run/broken.
@@ -51,6 +52,7 @@ func wantOutput(t *testing.T, l *lab.Lab, args string, want ...string) {
 
 // TestAnUnhealthyServiceMovesAndRecovers: a restart does not help on one node, and then on none.
 func TestAnUnhealthyServiceMovesAndRecovers(t *testing.T) {
+	tier.Quick(t)
 	t.Parallel()
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 2})
 	must(t, l.Form(t.Context(), "normal"))
@@ -88,6 +90,7 @@ func TestAnUnhealthyServiceMovesAndRecovers(t *testing.T) {
 
 // The cluster repeats such a start without end, so the command cannot wait for it to give up.
 func TestAStandbyReportsAStartThatNeverPassesItsChecks(t *testing.T) {
+	tier.CI(t)
 	t.Parallel()
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 2})
 	must(t, l.Form(t.Context(), "normal"))
@@ -103,6 +106,7 @@ func TestAStandbyReportsAStartThatNeverPassesItsChecks(t *testing.T) {
 }
 
 func TestAUnitThatDiesBeforeItsChecksPassFailsItsStart(t *testing.T) {
+	tier.CI(t)
 	t.Parallel()
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 1, Links: 1})
 	must(t, l.Form(t.Context(), "normal"))
@@ -118,6 +122,7 @@ func TestAUnitThatDiesBeforeItsChecksPassFailsItsStart(t *testing.T) {
 
 // TestAnAddressFollowsHealthAndGateway: it moves only if another node is better.
 func TestAnAddressFollowsHealthAndGateway(t *testing.T) {
+	tier.CI(t)
 	t.Parallel()
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 2, Gateway: true})
 	must(t, l.Form(t.Context(), "normal"))

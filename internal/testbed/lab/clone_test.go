@@ -6,11 +6,13 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // host3 becomes a copy of host2 at its own addresses. If it took host2's place, fencing that node
 // would switch the wrong machine.
 func TestACloneDoesNotReplaceItsOriginal(t *testing.T) {
+	tier.CI(t)
 	t.Run("with its own links", func(t *testing.T) { refusesClone(t, `sed -i 's/\.2\([:"]\)/.3\1/g' /etc/ha/node.json`) })
 	t.Run("unchanged", func(t *testing.T) { refusesClone(t, "true") })
 }

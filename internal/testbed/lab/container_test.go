@@ -10,7 +10,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 const (
@@ -26,9 +26,6 @@ type containerLab struct {
 }
 
 func newContainerLab(t testing.TB, up func(testing.TB, lab.Spec) *lab.Lab) containerLab {
-	if _, isTest := t.(*testing.T); isTest {
-		releasetest.Only(t)
-	}
 	labtest.NeedPrograms(t, lab.ContainerPrograms...)
 	c := containerLab{t, up(t, lab.Spec{Nodes: 3, Links: 1})}
 	c.must(c.ConfigurePodman(t.Context()))
@@ -107,6 +104,7 @@ func shop(params string) string {
 const shopOnHost1 = "location \"home\" {\n resource = \"shop\"\n node = \"host1\"\n score = 100\n}\n"
 
 func TestContainerRecovers(t *testing.T) {
+	tier.CI(t)
 	for name, up := range map[string]func(testing.TB, lab.Spec) *lab.Lab{"plain": labtest.Up, "systemd": labtest.UpWithSystemd} {
 		t.Run(name, func(t *testing.T) {
 			c := newContainerLab(t, up)
@@ -184,6 +182,7 @@ func TestContainerRecovers(t *testing.T) {
 }
 
 func TestContainerImages(t *testing.T) {
+	tier.Release(t)
 	c, ctx := newContainerLab(t, labtest.Up), t.Context()
 	const password = "open-sesame-7"
 	c.must(c.StartRegistry(ctx, password))
@@ -250,6 +249,7 @@ func TestContainerImages(t *testing.T) {
 }
 
 func TestLocalContainerImage(t *testing.T) {
+	tier.Release(t)
 	c := newContainerLab(t, labtest.Up)
 	c.write(shop(`image = "localhost/shop:1", volumes = "data:/data"`))
 	c.shows("ha plan "+containerConfig, "no node has it", "podman load", "exit 2")
@@ -278,6 +278,7 @@ func TestLocalContainerImage(t *testing.T) {
 }
 
 func TestContainerRollingUpdate(t *testing.T) {
+	tier.Release(t)
 	c, ctx := newContainerLab(t, labtest.Up), t.Context()
 	c.must(c.StartRegistry(ctx, ""))
 	c.must(c.PushImage(ctx, "shop:1", "one"))

@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // callDevice runs the fence agent on the client, and returns what it printed.
@@ -16,6 +17,7 @@ func callDevice(t *testing.T, l *lab.Lab, action, host string) string {
 }
 
 func TestSlowFenceDeviceAndBoot(t *testing.T) {
+	tier.CI(t)
 	t.Parallel()
 	spec := lab.Spec{Nodes: 1, Links: 1, FenceTime: time.Second, BootTime: 3 * time.Second}
 	l := labtest.Up(t, spec)
@@ -38,6 +40,7 @@ func TestSlowFenceDeviceAndBoot(t *testing.T) {
 }
 
 func TestDeadFenceDevice(t *testing.T) {
+	tier.CI(t)
 	t.Parallel()
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 1})
 	expect := func(action, host, want string) {
@@ -59,6 +62,7 @@ func TestDeadFenceDevice(t *testing.T) {
 }
 
 func TestGatewayAnswers(t *testing.T) {
+	tier.CI(t)
 	t.Parallel()
 	labtest.NeedPrograms(t, "ip", "ping")
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 2, Gateway: true})

@@ -13,9 +13,11 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestDownLeavesNothing(t *testing.T) {
+	tier.CI(t)
 	labtest.Need(t)
 	spec := lab.Spec{Name: labtest.Name(), Nodes: 2, Links: 2, Temporary: true}
 	l, err := lab.Up(t.Context(), spec, labtest.Binary(t))
@@ -33,6 +35,7 @@ func TestDownLeavesNothing(t *testing.T) {
 }
 
 func TestFailedUpLeavesNothing(t *testing.T) {
+	tier.CI(t)
 	labtest.Need(t)
 	spec := lab.Spec{Name: labtest.Name(), Nodes: 2, Links: 1}
 	if _, err := lab.Up(t.Context(), spec, "/bin/false"); err == nil {
@@ -57,6 +60,7 @@ func TestFailedUpLeavesNothing(t *testing.T) {
 // A temporary lab does not outlive the process that made it, however that ends; one
 // whose supervisor was killed as well is cleared away by the next lab.
 func TestTemporaryLabEndsWithItsMaker(t *testing.T) {
+	tier.CI(t)
 	labtest.Need(t)
 	binary := labtest.Binary(t)
 	make := func() (*exec.Cmd, *lab.Lab) {
@@ -118,6 +122,7 @@ func TestTemporaryLabEndsWithItsMaker(t *testing.T) {
 }
 
 func TestDownAfterTheSupervisorWasKilled(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 2})
 	background(t, l, "host1", "tcp")
 	pid := supervisorPID(t, l)
@@ -130,6 +135,7 @@ func TestDownAfterTheSupervisorWasKilled(t *testing.T) {
 }
 
 func TestDownAfterTheSupervisorHung(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})
 	must(t, syscall.Kill(supervisorPID(t, l), syscall.SIGSTOP))
 }
@@ -163,6 +169,7 @@ func supervisorPID(t *testing.T, l *lab.Lab) int {
 
 // Whenever the command that makes a lab is killed, 'ha lab down' clears it away.
 func TestDownAfterUpWasKilled(t *testing.T) {
+	tier.CI(t)
 	labtest.Need(t)
 	binary := labtest.Binary(t)
 	for _, after := range []time.Duration{2, 8, 16, 30, 60} {
@@ -194,6 +201,7 @@ func TestDownOfALabThatWasHardlyBegun(t *testing.T) {
 }
 
 func TestOrdinaryUser(t *testing.T) {
+	tier.CI(t)
 	if os.Getuid() != 0 {
 		t.Skip("the other tests run as an ordinary user already")
 	}
@@ -240,6 +248,7 @@ func TestOrdinaryUser(t *testing.T) {
 }
 
 func TestUpThatFailsHalfWayLeavesNothing(t *testing.T) {
+	tier.CI(t)
 	labtest.Need(t)
 	spec := lab.Spec{Name: labtest.Name(), Nodes: 2, Links: 1, Temporary: true}
 	if _, err := lab.Up(t.Context(), spec, "/nonexistent/ha"); err == nil || !strings.Contains(err.Error(), "copy the program") {

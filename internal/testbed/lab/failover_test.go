@@ -14,6 +14,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // patience bounds waits for a cluster on a busy machine.
@@ -157,6 +158,7 @@ func movedFrom(t *testing.T, l *lab.Lab, lost string, before map[string]int) {
 }
 
 func TestHostCrash(t *testing.T) {
+	tier.Quick(t)
 	l := formCluster(t, "normal")
 	for _, leader := range []bool{true, false} {
 		s := awaitWhole(t, l)
@@ -208,6 +210,7 @@ func stagesOf(t *testing.T, l *lab.Lab, lost string) map[string]time.Duration {
 }
 
 func TestPartitions(t *testing.T) {
+	tier.CI(t)
 	l := formCluster(t, "normal")
 	for _, direction := range []lab.Direction{lab.In, lab.Out, lab.Both} {
 		for _, leader := range []bool{true, false} {
@@ -228,6 +231,7 @@ func TestPartitions(t *testing.T) {
 // Two nodes that do not hear each other, while the third hears both, are no
 // reason to fence anybody.
 func TestNodesThatDoNotHearEachOther(t *testing.T) {
+	tier.CI(t)
 	l := formCluster(t, "normal")
 	s := awaitWhole(t, l)
 	active := lab.ServedBy(s)
@@ -248,6 +252,7 @@ func TestNodesThatDoNotHearEachOther(t *testing.T) {
 }
 
 func TestCutOfOneLinkIsNotNoticed(t *testing.T) {
+	tier.CI(t)
 	l := formCluster(t, "normal")
 	active := lab.ServedBy(awaitWhole(t, l))
 	before := boots(t, l)
@@ -277,6 +282,7 @@ func killDaemon(t *testing.T, l *lab.Lab, host string) {
 }
 
 func TestDaemonKilledAndBackAtOnce(t *testing.T) {
+	tier.CI(t)
 	l := formCluster(t, "patient") // so that it is back in time on a busy machine too
 	active := lab.ServedBy(awaitWhole(t, l))
 	before, pid := boots(t, l), serverPID(t, l, active)
@@ -303,6 +309,7 @@ func TestDaemonKilledAndBackAtOnce(t *testing.T) {
 }
 
 func TestDaemonKilledForGood(t *testing.T) {
+	tier.CI(t)
 	l := formCluster(t, "normal")
 	active := lab.ServedBy(awaitWhole(t, l))
 	before := boots(t, l)
@@ -311,6 +318,7 @@ func TestDaemonKilledForGood(t *testing.T) {
 }
 
 func TestWholeClusterRestarts(t *testing.T) {
+	tier.CI(t)
 	l := formCluster(t, "normal")
 	config := labtest.Output(t, l, "host1", "ha", "config", "show")
 	for _, node := range l.Nodes() {
@@ -331,6 +339,7 @@ func TestWholeClusterRestarts(t *testing.T) {
 // The leader dies after it has sent a start and before it learns the result: the
 // start counts, and is not done twice.
 func TestLeaderDiesBetweenDispatchAndResult(t *testing.T) {
+	tier.CI(t)
 	l := formCluster(t, "normal")
 	s := awaitWhole(t, l)
 	runner := otherThan(l, s.Leader)
@@ -373,6 +382,7 @@ location "slow-there" {
 }
 
 func TestDemo(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 2})
 	var steps []lab.DemoStep
 	must(t, l.PrepareDemo(t.Context(), "normal", func(text string) { t.Log(text) }))

@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // wrongDevice switches something else than host2.
@@ -18,6 +19,7 @@ const wrongDevice = `fence_device "wrong" {
 
 // host2 reboots all the same, because it resets itself.
 func TestAFencingTestExposesAWrongDevice(t *testing.T) {
+	tier.CI(t)
 	labtest.NeedPrograms(t, "/usr/sbin/fence_dummy")
 	for _, others := range [][]string{{"host1"}, {"host1", "host3"}} {
 		t.Run(fmt.Sprint(len(others)+1, " nodes"), func(t *testing.T) {
@@ -39,6 +41,7 @@ func TestAFencingTestExposesAWrongDevice(t *testing.T) {
 
 // A host that survives its fencing answers for the virtual IP until it resets itself.
 func TestClientsLeaveAHostThatSurvivedItsFencing(t *testing.T) {
+	tier.CI(t)
 	labtest.NeedPrograms(t, "/usr/sbin/fence_dummy", "/usr/sbin/nft")
 	for _, others := range [][]string{{"host1"}, {"host1", "host3"}} {
 		t.Run(fmt.Sprint(len(others)+1, " nodes"), func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // begin runs a script on a host, and sends what it wrote once it has ended.
@@ -35,6 +36,7 @@ func hangsUntilHealed(t *testing.T, l *lab.Lab, ended chan string) {
 }
 
 func TestDiskAndLogFaults(t *testing.T) {
+	tier.CI(t)
 	t.Parallel()
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 1, HostFaults: true})
 	const syncState = "dd if=/dev/zero of=/var/lib/ha/file count=1 conv=fdatasync status=none"
@@ -76,6 +78,7 @@ func upForPressure(t *testing.T) *lab.Lab {
 }
 
 func TestBusyCPU(t *testing.T) {
+	tier.Release(t)
 	l := upForPressure(t)
 	// The kernel counts how long a process has run, and how long it has waited for a CPU.
 	const work = `i=0; while [ $i -lt 10000 ]; do i=$((i+1)); done; read ran waited _ </proc/$$/schedstat; echo $((waited / ran))`
@@ -100,6 +103,7 @@ func TestBusyCPU(t *testing.T) {
 }
 
 func TestMemoryLeak(t *testing.T) {
+	tier.Release(t)
 	t.Parallel()
 	l := upForPressure(t)
 	resident := func(host string) (kib int) {
@@ -144,6 +148,7 @@ func countClients() error {
 }
 
 func TestReaders(t *testing.T) {
+	tier.CI(t)
 	t.Parallel()
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})
 	background(t, l, "host1", "crowd")
@@ -158,6 +163,7 @@ func TestReaders(t *testing.T) {
 }
 
 func TestNetworkFaults(t *testing.T) {
+	tier.CI(t)
 	t.Parallel()
 	labtest.NeedPrograms(t, "ping")
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})

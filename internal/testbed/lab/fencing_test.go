@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // program puts an agent on a host.
@@ -66,6 +67,7 @@ func warned(s *client.Status, code, text string) bool {
 // by that; a device that lists its hosts needs none configured; nodes are unfenced
 // before they get what needs it.
 func TestFencingInFull(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1})
 	must(t, l.Form(t.Context(), "normal"))
 
@@ -184,6 +186,7 @@ fence_device "far" {
 
 // A device with a wrong plug passes its monitor. Its failure stays in view after the node is back.
 func TestAFailedFencingIsRemembered(t *testing.T) {
+	tier.CI(t)
 	device := func(prefix string) string {
 		return fmt.Sprintf("\nfence_device \"power\" {\n agent = \"fence_lab\"\n hosts = { host1 = \"%[1]s1\", host2 = \"%[1]s2\", host3 = \"%[1]s3\" }\n}\n", prefix)
 	}
@@ -222,6 +225,7 @@ func TestAFailedFencingIsRemembered(t *testing.T) {
 
 // In a pair, the fencing is committed only afterwards.
 func TestAPairRemembersTheLevelThatFailed(t *testing.T) {
+	tier.CI(t)
 	config := ""
 	for level, plug := range []string{"nosuch", "host"} {
 		config += fmt.Sprintf("\nfence_device %q {\n agent = \"fence_lab\"\n hosts = { host1 = \"%[1]s1\", host2 = \"%[1]s2\" }\n}\n", plug)

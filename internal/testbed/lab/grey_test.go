@@ -11,7 +11,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 // greyCase is one way to a row of the table of faults that are no clean crash.
@@ -149,7 +149,7 @@ func stall(d lab.Disturbance) func(*grey) {
 // wrong host is fenced, the service is stopped needlessly or stays down, or the status does
 // not name the cause. Times depend on the machine: it prints them beside their goals.
 func TestGreyFailures(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	runs, err := strconv.Atoi(cmp.Or(os.Getenv("HA_GREY_RUNS"), "1"))
 	if err != nil || runs < 1 {
 		t.Fatalf("HA_GREY_RUNS=%s: want a number above 0", os.Getenv("HA_GREY_RUNS"))

@@ -8,7 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 // formWatched makes a lab of three nodes without a fence device, whose watchdogs
@@ -54,6 +54,7 @@ func awaitFreed(t *testing.T, l *lab.Lab, victim string, cut time.Time) {
 // A node that is cut off stops what it runs within its lease; the others wait for
 // the committed time, and only then recover.
 func TestWatchdogCutOff(t *testing.T) {
+	tier.Quick(t)
 	l := formWatched(t, lab.Spec{Nodes: 3, Links: 2})
 	for _, leader := range []bool{true, false} {
 		s := awaitWhole(t, l)
@@ -76,6 +77,7 @@ func TestWatchdogCutOff(t *testing.T) {
 
 // A node that cannot stop what it runs when it is cut off is reset.
 func TestWatchdogResetsWhoCannotStop(t *testing.T) {
+	tier.CI(t)
 	l := formWatched(t, lab.Spec{Nodes: 3, Links: 2})
 	// A server that its stop only asks to go on, with more time for it than anybody
 	// waits.
@@ -102,6 +104,7 @@ func TestWatchdogResetsWhoCannotStop(t *testing.T) {
 // A daemon that is killed and does not come back cannot feed: its host is reset,
 // and is a member again after its boot.
 func TestWatchdogDaemonKilled(t *testing.T) {
+	tier.CI(t)
 	l := formWatched(t, lab.Spec{Nodes: 3, Links: 2})
 	active := lab.ServedBy(awaitWhole(t, l))
 	begin := time.Now()
@@ -116,6 +119,7 @@ func TestWatchdogDaemonKilled(t *testing.T) {
 // A daemon that is killed and is back in time takes over its watchdog, and its
 // services are not touched.
 func TestWatchdogDaemonKilledAndBack(t *testing.T) {
+	tier.CI(t)
 	l := formWatched(t, lab.Spec{Nodes: 3, Links: 2})
 	active := lab.ServedBy(awaitWhole(t, l))
 	before, pid := boots(t, l), serverPID(t, l, active)
@@ -135,6 +139,7 @@ func TestWatchdogDaemonKilledAndBack(t *testing.T) {
 // A daemon that is stopped in an orderly way stops its services first, and then
 // leaves a host that nothing resets.
 func TestWatchdogReleasedByStop(t *testing.T) {
+	tier.CI(t)
 	l := formWatched(t, lab.Spec{Nodes: 3, Links: 2})
 	active := lab.ServedBy(awaitWhole(t, l))
 	labtest.Output(t, l, active, "sh", "-c", lab.SignalDaemon("TERM"))
@@ -151,6 +156,7 @@ func TestWatchdogReleasedByStop(t *testing.T) {
 
 // A paused host does not feed: it is reset while it stands still.
 func TestWatchdogPaused(t *testing.T) {
+	tier.CI(t)
 	l := formWatched(t, lab.Spec{Nodes: 3, Links: 2})
 	active := lab.ServedBy(awaitWhole(t, l))
 	must(t, l.Pause(active))
@@ -161,6 +167,7 @@ func TestWatchdogPaused(t *testing.T) {
 // A pair and a witness, without a fence device: the witness makes the majority,
 // and never runs anything.
 func TestWatchdogWithWitness(t *testing.T) {
+	tier.CI(t)
 	l := formWatched(t, lab.Spec{Nodes: 3, Links: 2, Witness: true})
 	for range 2 {
 		s := await(t, l, "two nodes and the witness vote", func(s *client.Status) bool {
@@ -182,7 +189,7 @@ func TestWatchdogWithWitness(t *testing.T) {
 
 // Without a fence device, a node that is to be fenced resets itself.
 func TestWatchdogFences(t *testing.T) {
-	releasetest.Only(t)
+	tier.CI(t)
 	l := formWatched(t, lab.Spec{Nodes: 3, Links: 2})
 	for _, leader := range []bool{true, false} {
 		victim := awaitWhole(t, l).Leader

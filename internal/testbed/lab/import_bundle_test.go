@@ -6,11 +6,13 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // TestImportedBundle runs a bundle with addresses and a bridge network, and fails a replica over to a
 // former remote node.
 func TestImportedBundle(t *testing.T) {
+	tier.Release(t)
 	c := newContainerLab(t, labtest.Up)
 	labtest.NeedPrograms(t, "iptables")
 	c.must(c.StartRegistry(t.Context(), ""))

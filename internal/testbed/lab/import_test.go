@@ -12,7 +12,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 // typicalFile is a directory of testdata/keepalived. Its script fails while /run/broken exists.
@@ -26,7 +26,7 @@ type typicalFile struct {
 // the steps of docs/start/keepalived.md, and under ha alone. The holders and the calls of the
 // notify scripts must be the same.
 func TestImportedKeepalived(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	if _, err := os.Stat(unpackedPeers + "/usr/sbin/keepalived"); err != nil || os.Getuid() != 0 {
 		t.Skip("needs root, and keepalived from scripts/lab-peers")
 	}

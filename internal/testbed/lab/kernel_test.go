@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"linuxha/client"
-	"linuxha/internal/testbed/acceptance"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // kernelPatience allows for the preset "patient" and a boot.
@@ -27,6 +27,7 @@ func TestKernelIsChecked(t *testing.T) {
 }
 
 func TestKernelThatDoesNotBoot(t *testing.T) {
+	tier.Release(t)
 	labtest.Kernel(t)
 	spec := lab.Spec{Name: labtest.Name(), Nodes: 1, Links: 1, Kernel: t.TempDir(), Temporary: true}
 	must(t, os.Mkdir(spec.Kernel+"/modules", 0o755))
@@ -38,6 +39,7 @@ func TestKernelThatDoesNotBoot(t *testing.T) {
 }
 
 func TestKernelHost(t *testing.T) {
+	tier.Release(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1, Kernel: labtest.Kernel(t)})
 	const host = "host1"
 	sh := func(t *testing.T, script string) string { return labtest.Output(t, l, host, "sh", "-ec", script) }
@@ -102,7 +104,7 @@ func TestKernelHost(t *testing.T) {
 
 // The two ways in which a real host ends itself: the kernel's console tells which it was.
 func TestKernelResets(t *testing.T) {
-	acceptance.Long(t)
+	tier.Release(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1, Witness: true, Watchdog: true, Kernel: labtest.Kernel(t)})
 	must(t, l.Form(t.Context(), "patient"))
 	awaitServed := func(t *testing.T) string {

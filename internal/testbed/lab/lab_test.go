@@ -18,6 +18,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // helperVariable makes the test binary one of the programs of runHelper, so that
@@ -210,6 +211,7 @@ func must(t *testing.T, err error) {
 }
 
 func TestHostsAreHosts(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 2})
 	bootIDs := map[string]string{}
 	machine, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
@@ -240,6 +242,7 @@ func TestHostsAreHosts(t *testing.T) {
 }
 
 func TestClusterToolsOfTheMachineAreHidden(t *testing.T) {
+	tier.CI(t)
 	found, err := filepath.Glob("/usr/sbin/crm_*")
 	must(t, err)
 	if len(found) == 0 {
@@ -261,6 +264,7 @@ func TestClusterToolsOfTheMachineAreHidden(t *testing.T) {
 }
 
 func TestDiskStaysAndMemoryGoesInACrash(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 1})
 	kept := []string{"/var/lib/ha/f", "/etc/ha/f", "/etc/f", "/var/lib/f"}
 	lost := []string{"/run/f", "/tmp/f", "/dev/shm/f"}
@@ -293,6 +297,7 @@ func TestDiskStaysAndMemoryGoesInACrash(t *testing.T) {
 
 // A connection that is open at the crash is what makes a namespace linger.
 func TestCrashedHostIsGoneWhenCrashReturns(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 2})
 	target := serveTCP(t, l, "host1", 1)
 	background(t, l, "host2", "hold", lab.Address(1, 1).String())
@@ -321,6 +326,7 @@ func TestCrashedHostIsGoneWhenCrashReturns(t *testing.T) {
 }
 
 func TestRebootFromInside(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})
 	background(t, l, "host1", "reboot")
 	labtest.Eventually(t, 10*time.Second, "host1 is back", func() bool {
@@ -333,6 +339,7 @@ func TestRebootFromInside(t *testing.T) {
 // A fence agent's reboot is over when the host is off; it then comes back, unless
 // somebody switches it off for good meanwhile.
 func TestFencingFromAHost(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1})
 	fence := func(action, host string) int {
 		var exit *lab.ExitError
@@ -405,6 +412,7 @@ func deliver(t *testing.T, l *lab.Lab, from, to string, number, link int, text s
 }
 
 func TestCutInEachDirection(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 2})
 	for _, host := range l.Nodes() {
 		background(t, l, host, "udp")
@@ -464,6 +472,7 @@ func TestCutInEachDirection(t *testing.T) {
 }
 
 func TestUnpluggedInterfaceLosesItsCarrier(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 2})
 	carrier := func(link string) string {
 		return labtest.Output(t, l, "host1", "cat", "/sys/class/net/"+link+"/carrier")
@@ -485,6 +494,7 @@ func TestUnpluggedInterfaceLosesItsCarrier(t *testing.T) {
 }
 
 func TestCutsStayOverACrash(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})
 	target := serveTCP(t, l, "host1", 1)
 	must(t, l.Cut(lab.Cut{Host: "host1", Direction: lab.Both}))
@@ -499,6 +509,7 @@ func TestCutsStayOverACrash(t *testing.T) {
 }
 
 func TestLoss(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 1})
 	background(t, l, "host1", "udp")
 	deliver(t, l, "host2", "host1", 1, 1, "hello")
@@ -513,6 +524,7 @@ func TestLoss(t *testing.T) {
 }
 
 func TestPauseStopsProcessesAndSilencesTheNetwork(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})
 	target := serveTCP(t, l, "host1", 1)
 	background(t, l, "host1", "tick")
@@ -549,6 +561,7 @@ func TestPauseStopsProcessesAndSilencesTheNetwork(t *testing.T) {
 }
 
 func TestProbeMeasuresAKnownOutage(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})
 	target := serveTCP(t, l, "host1", 1)
 	p, err := l.StartProbe(t.Context(), lab.Client, target, lab.ProbeTCP, 0)
@@ -572,6 +585,7 @@ func TestProbeMeasuresAKnownOutage(t *testing.T) {
 }
 
 func TestProbeByDatagrams(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})
 	target := netip.AddrPortFrom(lab.Address(1, 1), 7000)
 	succeeded := func() int {
@@ -589,6 +603,7 @@ func TestProbeByDatagrams(t *testing.T) {
 }
 
 func TestExec(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})
 	var exit *lab.ExitError
 	if err := l.Run(t.Context(), lab.Command{Host: "host1", Args: []string{"sh", "-c", "exit 7"}}); !errors.As(err, &exit) || exit.Code != 7 {
@@ -634,6 +649,7 @@ func TestExec(t *testing.T) {
 }
 
 func TestTwoLabsDoNotMeet(t *testing.T) {
+	tier.CI(t)
 	a := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})
 	b := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})
 	target := serveTCP(t, a, "host1", 1)

@@ -8,11 +8,13 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // Among 17 nodes satellites do not hear each other. No command takes that for a fault, and
 // they still object when people call one of them off.
 func TestSeventeenNodes(t *testing.T) {
+	tier.Release(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 17, Links: 1})
 	must(t, l.Form(t.Context(), "patient"))
 	must(t, l.Apply(t.Context(), strings.Replace(clusterBlock(l, ""), "normal", "patient", 1)+lab.ServiceConfig(lab.ProcessServer)))

@@ -9,6 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // stopDaemons stops daemons in good order, one after the other.
@@ -37,6 +38,7 @@ func startDaemon(t *testing.T, l *lab.Lab, host string) {
 // alone: it waits, says for whom, and shoots nobody. Then it dies for good, and people make
 // the others go on.
 func TestLastHostOfAStoppedCluster(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 3, "", powerOfEach([]string{"host1", "host2", "host3"}, nil))
 	before := boots(t, l)
 	stopDaemons(t, l, "host1", "host2", "host3")
@@ -70,6 +72,7 @@ func TestLastHostOfAStoppedCluster(t *testing.T) {
 
 // One command stops all, and any two hosts start the cluster again, without a shot.
 func TestStopTheCluster(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 3, "", powerOfEach([]string{"host1", "host2", "host3"}, nil))
 	labtest.Output(t, l, "host2", "ha", "cluster", "stop", "--yes")
 	for _, host := range l.Nodes() {
@@ -95,6 +98,7 @@ func TestStopTheCluster(t *testing.T) {
 // A cluster is made anew on two of three hosts, and then the third one returns with its old
 // state, in which it was the last one left: it does nothing, and the new cluster names it.
 func TestHostOfAFormerCluster(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 3, "", powerOfEach([]string{"host1", "host2", "host3"}, nil))
 	stopDaemons(t, l, "host1", "host2", "host3")
 	must(t, l.Crash("host3"))

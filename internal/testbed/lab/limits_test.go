@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // sharedLines returns the lines of a file on the disk that all hosts share.
@@ -51,6 +52,7 @@ exit $code;;`)
 // action limit allows; and with fencing_max_nodes the second one is not fenced before
 // the membership is smaller, unless an administrator says so.
 func TestFencingLimits(t *testing.T) {
+	tier.CI(t)
 	t.Parallel() // it waits most of the time
 	l := labtest.Up(t, lab.Spec{Nodes: 5, Links: 1})
 	must(t, l.Form(t.Context(), "normal"))
@@ -127,6 +129,7 @@ fence_device "slow" {
 // seen it since they booted, so it is fenced before what it ran is recovered. The
 // device knows its hosts by its status action.
 func TestFencingOfNodesNeverSeen(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 3, "  fencing_action = \"off\"\n", `
 fence_device "power" {
   agent  = "fence_lab"
@@ -166,6 +169,7 @@ fence_device "power" {
 // A node with two power supplies is off only when both are: so both are switched off
 // before one is switched on again. The first attempt at one of them fails.
 func TestTwoPowerSupplies(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 3, "", powerOfEach([]string{"host1", "host2", "host3"}, nil))
 	for _, host := range l.Nodes() {
 		for _, strip := range []string{"a", "b"} {
@@ -204,6 +208,7 @@ printf 'action=on\nplug=%s\n' $plug | fence_lab;;`))
 // A host whose kernel has crashed and saves its memory says so: that is known to be
 // off, and is left to finish. One that says nothing in the time it has is switched off.
 func TestKdump(t *testing.T) {
+	tier.CI(t)
 	const sender = "/usr/libexec/fence-agents/fence_kdump_send"
 	for _, program := range []string{"/usr/sbin/fence_kdump", sender} {
 		if _, err := os.Stat(program); err != nil {

@@ -7,10 +7,12 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // TestResourceLogs reads and follows the log of a process from another node.
 func TestResourceLogs(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 1})
 	for _, host := range l.Nodes() {
 		labtest.Shell(t, l, host, "mkfifo /run/say")

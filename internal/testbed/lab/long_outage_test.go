@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 	"linuxha/internal/timeline"
 )
 
@@ -17,7 +18,7 @@ var backendServer = lab.ProcessServer + "  check { command = \"test ! -e /run/br
 
 // TestASiteRecoversFromALongOutage: its checks fail on all nodes for five minutes, and every output says so.
 func TestASiteRecoversFromALongOutage(t *testing.T) {
-	releaseCheckOnly(t)
+	tier.Release(t)
 	t.Parallel()
 	upVRRP := func(t *testing.T) *front {
 		f := upFront(t, lab.Spec{Nodes: 2, Links: 1}, 2, 1, front4)

@@ -9,12 +9,12 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 // TestOCFSpares takes from the spare what ocf:heartbeat:podman and VirtualDomain need, and asks 'ha ready'.
 func TestOCFSpares(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	labtest.NeedPrograms(t, slices.Concat(lab.ContainerPrograms, lab.VMPrograms)...)
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})
 	guest, err := l.NewVM(t.Context(), "mail")

@@ -10,6 +10,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // powerOfEach is a fence device for each node, each with attributes of its own.
@@ -76,6 +77,7 @@ func voters(s *client.Status) []string {
 // Fencing is the vote of two: whoever is left goes on in a history of its own, and
 // the other joins that one afresh when it has booted.
 func TestPairCrash(t *testing.T) {
+	tier.Quick(t)
 	l := formWith(t, 2, "", powerOfEach([]string{"host1", "host2"}, nil))
 	for _, victim := range []string{"host1", "host2"} {
 		moveTo(t, l, victim)
@@ -98,6 +100,7 @@ func TestPairCrash(t *testing.T) {
 // A fixed delay for one target gives it a head start: it is never the one that is
 // fenced when all links are cut.
 func TestPairDelay(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 2, "", powerOfEach([]string{"host1", "host2"}, map[string]string{"host2": "  delay = \"2s\"\n"}))
 	for range 2 {
 		if fenced := cutPair(t, l); fenced != "host1" {
@@ -108,6 +111,7 @@ func TestPairDelay(t *testing.T) {
 
 // With a random delay one of the two is fenced, and not both.
 func TestPairDelayMax(t *testing.T) {
+	tier.CI(t)
 	attributes := "  delay_max = \"6s\"\n"
 	l := formWith(t, 2, "", powerOfEach([]string{"host1", "host2"}, map[string]string{"host1": attributes, "host2": attributes}))
 	t.Logf("%s was fenced", cutPair(t, l))
@@ -115,6 +119,7 @@ func TestPairDelayMax(t *testing.T) {
 
 // The node that runs what matters more wins, wherever that is.
 func TestPairPriorityFencingDelay(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 2, "  priority_fencing_delay = \"3s\"\n",
 		powerOfEach([]string{"host1", "host2"}, nil))
 	must(t, l.Apply(t.Context(), clusterBlock(l, "  priority_fencing_delay = \"3s\"\n")+powerOfEach(l.Nodes(), nil)+
@@ -130,6 +135,7 @@ func TestPairPriorityFencingDelay(t *testing.T) {
 // A fence device that does not work: what the lost node ran waits, and everybody
 // is told so, until an administrator goes on by his own word.
 func TestPairWithoutWorkingFenceDevice(t *testing.T) {
+	tier.CI(t)
 	broken := "  params = { socket = \"/nowhere\" }\n"
 	l := formWith(t, 2, "", powerOfEach([]string{"host1", "host2"}, map[string]string{"host1": broken, "host2": broken}))
 	active := lab.ServedBy(awaitWhole(t, l))
@@ -159,6 +165,7 @@ func TestPairWithoutWorkingFenceDevice(t *testing.T) {
 
 // A voter that boots without the other waits: it does not know who went on.
 func TestPairBootsAlone(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 2, "", powerOfEach([]string{"host1", "host2"}, nil))
 	must(t, l.Crash("host1"))
 	await(t, l, "the service runs on host2", func(s *client.Status) bool { return lab.ServedBy(s) == "host2" })
@@ -177,6 +184,7 @@ func TestPairBootsAlone(t *testing.T) {
 // two histories of one cluster. The second one says so and does nothing, until it is
 // joined anew.
 func TestPairTwoHistories(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 2, "  fencing_action = \"off\"\n", powerOfEach([]string{"host1", "host2"}, nil))
 	must(t, l.Crash("host1"))
 	await(t, l, "the service runs on host2", func(s *client.Status) bool { return lab.ServedBy(s) == "host2" })

@@ -7,12 +7,14 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // An agent that nobody has changed says by crm_attribute which instance is fit to lead:
 // one is promoted, and another one when its host dies. The tools that it calls answer in
 // the middle of its operations.
 func TestPromotableAgent(t *testing.T) {
+	tier.Quick(t)
 	if _, err := os.Stat("/usr/lib/ocf/resource.d/pacemaker/Stateful"); err != nil {
 		t.Skip("the agent ocf:pacemaker:Stateful is not installed: pacemaker-resource-agents")
 	}

@@ -7,13 +7,12 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // The daemon is protected and its service is not, also after a reload, and it works while its log is blocked.
 func TestOnlyTheDaemonIsProtected(t *testing.T) {
-	if testing.Short() {
-		t.Skip("forms a cluster")
-	}
+	tier.CI(t)
 	t.Parallel()
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1, HostFaults: true})
 	sh := func(script string) string { return labtest.Shell(t, l, "host1", script) }

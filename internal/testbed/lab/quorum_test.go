@@ -10,6 +10,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // statefulAgent is a promotable resource that only keeps its role in a file.
@@ -61,6 +62,7 @@ location "states-here" {
 // Each policy without quorum, on the host that is left of three: what it keeps,
 // what it gives up, and that nothing starts there.
 func TestNoQuorumPolicies(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 3, "", powerOfEach([]string{"host1", "host2", "host3"}, nil))
 	installStateful(t, l)
 	for _, policy := range []struct {
@@ -111,6 +113,7 @@ func TestNoQuorumPolicies(t *testing.T) {
 // Two of three are gone for good: an administrator goes on with the third, and
 // those who return after all join it afresh.
 func TestForcedQuorum(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 3, "", powerOfEach([]string{"host1", "host2", "host3"}, nil))
 	before := awaitWhole(t, l)
 	if _, stderr, err := l.Output(t.Context(), "host1", "ha", "quorum", "force", "--yes"); err == nil || !strings.Contains(stderr, "has quorum") {
@@ -147,6 +150,7 @@ func TestForcedQuorum(t *testing.T) {
 // A node that hangs for longer than its lease, or only its daemon does, keeps its service: no
 // other node counts on that time, and none has run the service meanwhile.
 func TestPausedNodeKeepsItsService(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 3, "", "")
 	signal := func(name string) func(string) error {
 		return func(host string) error {
@@ -188,6 +192,7 @@ func pausedKeeps(t *testing.T, l *lab.Lab, pause, resume func(host string) error
 // A restart of the daemon, as for an upgrade, is announced: nobody takes it for a
 // failure, however short the dead time.
 func TestGracefulRestart(t *testing.T) {
+	tier.CI(t)
 	l := formCluster(t, "fast")
 	lives := func(node string) int {
 		text, err := os.ReadFile(l.HostDir(node, "disk", "var-log", "ha.log"))
@@ -217,6 +222,7 @@ func TestGracefulRestart(t *testing.T) {
 // The second level fences when the first fails; with neither, recovery waits
 // loudly until an administrator says that the node is off.
 func TestFencingLevels(t *testing.T) {
+	tier.CI(t)
 	broken := func(name string) string {
 		return fmt.Sprintf("\nfence_device %q {\n  agent = \"fence_lab\"\n  params = { socket = \"/nowhere\" }\n  hosts = [\"host1\", \"host2\", \"host3\"]\n}\n", name)
 	}

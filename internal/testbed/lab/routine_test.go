@@ -11,11 +11,12 @@ import (
 	"linuxha/internal/health"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 // TestRoutineWork: what happens to a healthy cluster of units in any month costs no host.
 func TestRoutineWork(t *testing.T) {
+	tier.CI(t)
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})
 	for _, host := range l.Nodes() {
 		labtest.Shell(t, l, host, `cd /etc/systemd/system
@@ -133,7 +134,7 @@ esac
 	})
 
 	t.Run("a slow stop", func(t *testing.T) {
-		releasetest.Only(t)
+		tier.Release(t)
 		must(t, apply(vip+app+`resource "slow" { agent = "systemd:slow" }`+"\n"))
 		ha(t, "wait slow started; ha resource stop slow; ha wait slow stopped")
 		if events := ha(t, "events"); strings.Contains(events, "stop of slow") {

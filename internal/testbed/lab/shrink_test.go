@@ -8,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // longestGap is the longest time between two of them.
@@ -22,6 +23,7 @@ func longestGap(times []time.Time) (gap time.Duration) {
 // stop, until the last one is alone, and gets them all back. The service on that
 // one runs throughout, and nothing that was acknowledged is lost.
 func TestShrinkToOneAndGrowBack(t *testing.T) {
+	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 5, Links: 2})
 	must(t, l.Form(t.Context(), "normal"))
 	must(t, l.Apply(t.Context(), clusterBlock(l, "  fencing_action = \"off\"\n")+powerOfEach(l.Nodes(), nil)+lab.ServiceConfig(lab.LedgerServer)))

@@ -9,10 +9,12 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // TestSpareAndJournal breaks a unit on the passive node in three ways, and reads the active node's outputs.
 func TestSpareAndJournal(t *testing.T) {
+	tier.CI(t)
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})
 	for _, host := range l.Nodes() {
 		labtest.Shell(t, l, host, `cat >/usr/sbin/app <<'END'

@@ -5,9 +5,11 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestSystemdHostKeepsToItself(t *testing.T) {
+	tier.CI(t)
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 1, Links: 1})
 	for _, act := range []func(string) error{l.Pause, l.Resume, l.Crash, l.Start} {
 		if err := act("host1"); err != nil {

@@ -6,10 +6,12 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // TestVMCommands checks what an administrator sees of guests, always on host1, which runs none.
 func TestVMCommands(t *testing.T) {
+	tier.Release(t)
 	l := upWithLibvirt(t, 3)
 	mail, wiki := l.newVM("mail"), l.newVM("wiki")
 	nodes := `

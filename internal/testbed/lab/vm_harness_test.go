@@ -10,7 +10,6 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
 )
 
 // vmPatience is generous, because software emulation on a busy machine is slow.
@@ -23,7 +22,6 @@ type vmLab struct {
 }
 
 func upWithLibvirt(t testing.TB, nodes int) vmLab {
-	releasetest.Only(t)
 	labtest.NeedPrograms(t, lab.VMPrograms...)
 	l := vmLab{labtest.UpWithSystemd(t, lab.Spec{Nodes: nodes, Links: 1}), t}
 	for _, host := range l.Nodes() {

@@ -11,6 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // slowMigration lets the test guest's memory take about four seconds.
@@ -18,6 +19,7 @@ const slowMigration = "migration_bandwidth = 40"
 
 // TestVMDeclinedMigration fails migrations in ways that must leave the guest alone.
 func TestVMDeclinedMigration(t *testing.T) {
+	tier.Release(t)
 	l := upWithLibvirt(t, 3)
 	v := l.newVM("mail")
 	const stallTimeout = "15s" // includes the start of the target's QEMU
@@ -178,6 +180,7 @@ var migrationStages = []migrationStage{
 // TestVMMigrationLosesAnEnd ends either host, its daemon or its libvirt at each stage of a migration.
 // QEMU's image lock is off, so only the cluster prevents two writers.
 func TestVMMigrationLosesAnEnd(t *testing.T) {
+	tier.Release(t)
 	l := upWithLibvirt(t, 3)
 	for _, host := range l.Nodes() {
 		l.sh(host, `mkdir -p /etc/libvirt/hooks; cat >/etc/libvirt/hooks/qemu <<'END'
@@ -253,6 +256,7 @@ func (l vmLab) within(host, script string) {
 
 // TestVMDrain puts a node with 4 guests and 20 containers in standby.
 func TestVMDrain(t *testing.T) {
+	tier.Release(t)
 	labtest.NeedPrograms(t, "podman", "docker-registry", "busybox")
 	l := upWithLibvirt(t, 3)
 	l.must(l.ConfigurePodman(t.Context()))

@@ -6,10 +6,12 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // TestVMRoutine checks that an administrator's ordinary work does not restart a guest.
 func TestVMRoutine(t *testing.T) {
+	tier.Release(t)
 	l := upWithLibvirt(t, 3)
 	v := l.newVM("mail")
 	l.configure(slowMigration, v.Resource())

@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/tier"
 )
 
 // TestVMFaults injects the faults of a guest that stays on its node.
 func TestVMFaults(t *testing.T) {
+	tier.Release(t)
 	l := upWithLibvirt(t, 3)
 	v := l.newVM("mail")
 	l.configure("", v.Resource(`shutdown_timeout = "15s"`))
@@ -119,6 +121,7 @@ func TestVMFaults(t *testing.T) {
 
 // TestVMPlan checks what 'ha plan' and 'ha ready' report of a guest that a node cannot run.
 func TestVMPlan(t *testing.T) {
+	tier.Release(t)
 	l := upWithLibvirt(t, 3)
 	v := l.newVM("mail")
 	l.sh("host1", "cp "+v.XML+" /root/mail.xml")

@@ -9,7 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 // awaitVoters waits until just these nodes vote and the service runs.
@@ -23,6 +23,7 @@ func awaitVoters(t *testing.T, l *lab.Lab, want ...string) *client.Status {
 // A witness votes while the nodes are even in number, runs nothing, and is in
 // nobody's way: with one node of two gone for good that one is enough.
 func TestWitness(t *testing.T) {
+	tier.CI(t)
 	t.Parallel() // it waits most of the time
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 2, Witness: true})
 	must(t, l.Form(t.Context(), "normal"))
@@ -60,6 +61,7 @@ func TestWitness(t *testing.T) {
 
 // A cluster of one node needs nobody: it goes on by itself when it has booted.
 func TestOneNode(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 1, "", "")
 	for range 2 {
 		must(t, l.Crash("host1"))
@@ -70,6 +72,7 @@ func TestOneNode(t *testing.T) {
 
 // Of nine nodes seven vote, and others take the places of those that are lost.
 func TestNineNodes(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 9, "  fencing_action = \"off\"\n", `
 fence_device "power" {
   agent = "fence_lab"
@@ -98,6 +101,7 @@ fence_device "power" {
 // Of four nodes three vote. The fourth runs services like any other, and votes in
 // place of one that is lost.
 func TestSatellite(t *testing.T) {
+	tier.CI(t)
 	l := formWith(t, 4, "  fencing_action = \"off\"\n", powerOfEach([]string{"host1", "host2", "host3", "host4"}, nil))
 	s := await(t, l, "three of four vote", func(s *client.Status) bool { return l.AllOnline(s) && len(voters(s)) == 3 })
 	satellite := otherThan(l, voters(s)...)
@@ -123,7 +127,7 @@ func TestSatellite(t *testing.T) {
 // A node with vote = false gives up its vote and keeps running services, and the plan, the status
 // and the readiness show what that means.
 func TestNodeWithoutVote(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 2, Links: 2})
 	must(t, l.Form(t.Context(), "normal"))
 	base := clusterBlock(l, "") + powerOfEach(l.Nodes(), nil) + lab.ServiceConfig(lab.ProcessServer)

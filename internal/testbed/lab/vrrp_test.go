@@ -12,7 +12,7 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 var front4, front6 = lab.ServiceTarget.Addr(), lab.ServiceAddress6
@@ -22,10 +22,6 @@ type front struct {
 	*testing.T
 	lab     *lab.Lab
 	holders map[netip.Addr]*lab.Holders
-}
-
-func releaseCheckOnly(t *testing.T) {
-	releasetest.Only(t)
 }
 
 // upFront forms a cluster of the first hosts of a lab, on one link. The test fails if two hosts
@@ -121,6 +117,7 @@ func otherOf(host string) string { return map[string]string{"host1": "host2", "h
 
 // With nothing but address, serves and takeover, also for IPv6 in a cluster with IPv4 links.
 func TestVRRP(t *testing.T) {
+	tier.Quick(t)
 	t.Parallel()
 	f := upFront(t, lab.Spec{Nodes: 2, Links: 1}, 2, 1, front4, front6)
 	f.apply(lab.FrontConfig(lab.CheckedServer, front4, "") + lab.VRRPConfig("six", front6, ""))
@@ -170,7 +167,7 @@ func TestVRRP(t *testing.T) {
 
 // A peer may have announced the address during the stall.
 func TestAStalledHolderAnnouncesAgain(t *testing.T) {
-	releaseCheckOnly(t)
+	tier.Release(t)
 	f := upFront(t, lab.Spec{Nodes: 1, Links: 1}, 1, 1)
 	f.apply(lab.FrontConfig(lab.CheckedServer, front4, ""))
 	served := func() bool { return f.lab.AskServer(t.Context(), front4) == "host1" }
@@ -185,7 +182,7 @@ func TestAStalledHolderAnnouncesAgain(t *testing.T) {
 }
 
 func TestVRRPServiceFaults(t *testing.T) {
-	releaseCheckOnly(t)
+	tier.Release(t)
 	for _, addr := range []netip.Addr{front4, front6} {
 		t.Run(addr.String(), func(t *testing.T) {
 			f := upFront(t, lab.Spec{Nodes: 2, Links: 2, Gateway: true}, 2, 2, addr) // the cluster's link is in another network
@@ -236,7 +233,7 @@ func TestVRRPServiceFaults(t *testing.T) {
 }
 
 func TestVRRPGroupsAndNotifications(t *testing.T) {
-	releaseCheckOnly(t)
+	tier.Release(t)
 	more := front4.Next()
 	f := upFront(t, lab.Spec{Nodes: 3, Links: 2}, 3, 1, front4, more, front6)
 	for _, host := range f.lab.Nodes() {
@@ -280,6 +277,7 @@ func TestVRRPGroupsAndNotifications(t *testing.T) {
 
 // host1 runs ha, and host2 keepalived.
 func TestVRRPWithKeepalived(t *testing.T) {
+	tier.CI(t)
 	const peers = "/opt/ha-lab-peers"
 	labtest.NeedPrograms(t, peers+"/usr/sbin/keepalived")
 	for i, c := range []struct {
@@ -293,7 +291,7 @@ func TestVRRPWithKeepalived(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint("version ", c.version, " ", c.addr, " ", c.unicast), func(t *testing.T) {
 			if i > 0 {
-				releaseCheckOnly(t)
+				tier.Release(t)
 			}
 			t.Parallel()
 			f := upFront(t, lab.Spec{Nodes: 2, Links: 1}, 1, 1, c.addr)

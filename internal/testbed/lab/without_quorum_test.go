@@ -7,11 +7,12 @@ import (
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
 )
 
 // Safety rule 14, with real speakers and heartbeats.
 func TestSiteWithoutQuorum(t *testing.T) {
-	releaseCheckOnly(t)
+	tier.CI(t)
 	f := upFront(t, lab.Spec{Nodes: 2, Links: 1}, 2, 1, front4)
 	f.apply(lab.FrontConfig(lab.CheckedServer, front4, ""))
 	shows := func(host, command, want string) {

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/mutation"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
 
 const needsOverlay = "needs the binary that scripts/test-mutations builds"
@@ -55,7 +55,7 @@ func needMutations(t *testing.T) []mutation.Mutation {
 
 // TestMutationsAreDetected runs the tests that need the mutations, except the long searches.
 func TestMutationsAreDetected(t *testing.T) {
-	releasetest.Only(t)
+	tier.Release(t)
 	if mutation.Compiled {
 		t.Skip("this binary runs those tests itself")
 	}

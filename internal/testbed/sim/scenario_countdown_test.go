@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/testbed/tier"
 )
 
 // TestTimeCountsAnewAfterAPair: a node is lost for a moment, its fencing fails, and its
@@ -81,7 +82,7 @@ func TestLostAtEveryStep(t *testing.T) {
 			t.Run(fmt.Sprintf("%s, %s", change, fate), func(t *testing.T) {
 				t.Parallel()
 				for k := range 32 {
-					if testing.Short() && k > 0 {
+					if tier.IsQuick() && k > 0 {
 						return
 					}
 					sprung := false

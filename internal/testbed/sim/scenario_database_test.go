@@ -15,6 +15,7 @@ import (
 	"linuxha/internal/replication"
 	"linuxha/internal/testbed/dbmodel"
 	"linuxha/internal/testbed/mutation"
+	"linuxha/internal/testbed/tier"
 )
 
 // replicated is a world that runs only the model database, with an instant fence device.
@@ -76,7 +77,7 @@ func atEachStep(t *testing.T, world Shape, steps int, script func(s *stage)) {
 	for step := range steps {
 		for i, mishap := range slices.Sorted(maps.Keys(mishaps)) {
 			for j, victim := range victims {
-				if !releaseCheck && (i != step%len(mishaps) || j != step%len(victims)) {
+				if !tier.IsRelease() && (i != step%len(mishaps) || j != step%len(victims)) {
 					continue
 				}
 				t.Run(fmt.Sprintf("%s %s at %d", victim, mishap, step), func(t *testing.T) {
@@ -266,7 +267,7 @@ func TestReplicationRules(t *testing.T) {
 func TestDatabaseSeeds(t *testing.T) {
 	seeds, _ := strconv.Atoi(os.Getenv("HA_SIM_SEEDS"))
 	first, _ := strconv.ParseUint(os.Getenv("HA_SIM_FIRST"), 10, 64)
-	if releaseCheck {
+	if tier.IsRelease() {
 		seeds = cmp.Or(seeds, 200)
 	}
 	s := Many(cmp.Or(first, 1), cmp.Or(seeds, 10), Options{Length: 2 * time.Minute, Database: true}, nil)

@@ -6,6 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/testbed/tier"
 )
 
 // Traces that would fork the history of a cluster, and what excludes each.
@@ -118,9 +119,7 @@ func TestPairWithoutFencing(t *testing.T) {
 // TestFiveToOne: a cluster shrinks to its last node, which then loses power;
 // whichever of the others boot without it, they know that they do not know.
 func TestFiveToOne(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes long")
-	}
+	tier.CI(t)
 	play(t, fast(shape(5)), func(s *stage) {
 		for n := 5; n > 1; n-- {
 			s.crash(n)

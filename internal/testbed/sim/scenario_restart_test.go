@@ -9,6 +9,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/testbed/sim/truth"
+	"linuxha/internal/testbed/tier"
 )
 
 // processes returns the running processes of some services. Each start makes a new one.
@@ -51,9 +52,9 @@ func TestARestartCompletesWhoeverDies(t *testing.T) {
 		for _, victim := range []string{"client", "leader", "owner", "the leader's daemon"} {
 			t.Run(c.resource+"/"+victim, func(t *testing.T) {
 				step, stride := 0, 3
-				if releaseCheck {
+				if tier.IsRelease() {
 					stride = 1
-				} else if testing.Short() {
+				} else if tier.IsQuick() {
 					stride = 7
 				}
 				for more := true; more && !t.Failed(); step += stride {

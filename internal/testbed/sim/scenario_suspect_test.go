@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/testbed/tier"
 )
 
 // oneService is a cluster in which all hosts but one are idle, with a fence device like a BMC.
@@ -45,7 +46,7 @@ func (s *stage) eventsOf(n int, from uint64) (texts []string) {
 // TestRideOut runs seeds of only the faults that must cost nothing.
 func TestRideOut(t *testing.T) {
 	seeds := 40
-	if testing.Short() {
+	if tier.IsQuick() {
 		seeds = 4
 	}
 	s := Many(1, seeds, Options{Length: 4 * time.Minute, RideOut: true}, nil)
@@ -53,7 +54,7 @@ func TestRideOut(t *testing.T) {
 		t.Errorf("seed %d: %v (see it: ha sim --ride-out --seed %[1]d --minutes 4 --trace)", r.Shape.Seed, r.Breaches[0])
 	}
 	for _, f := range rideOutKinds {
-		if s.Stats["fault "+f.Kind] == 0 && !testing.Short() {
+		if s.Stats["fault "+f.Kind] == 0 && !tier.IsQuick() {
 			t.Errorf("no seed had the fault %q", f.Kind)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/testbed/tier"
 )
 
 // TestDeathAtEveryStep: voters change, and at the k-th step of that (entry
@@ -48,7 +49,7 @@ func TestDeathAtEveryStep(t *testing.T) {
 				t.Run(fmt.Sprintf("%s, %s %s", c.name, who, fate), func(t *testing.T) {
 					t.Parallel()
 					stride := 3 // every third step, and other ones for each victim and fate
-					if releaseCheck {
+					if tier.IsRelease() {
 						stride = 1
 					}
 					if n, err := strconv.Atoi(os.Getenv("HA_SIM_EVERY")); err == nil {
@@ -56,7 +57,7 @@ func TestDeathAtEveryStep(t *testing.T) {
 					}
 					first := (len(who) + turn) % stride
 					for k := first; k < 200; k += stride {
-						if testing.Short() && k > first {
+						if tier.IsQuick() && k > first {
 							return
 						}
 						done := false

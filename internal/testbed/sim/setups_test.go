@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"linuxha/internal/core/event"
+	"linuxha/internal/testbed/tier"
 )
 
 var update = flag.Bool("update", false, "write the table of docs/concepts/overview.md anew")
@@ -215,9 +216,7 @@ func (s *stage) forceOn() int {
 // TestSetups plays every failure in every set-up, and compares what comes of it
 // with the table in docs/concepts/overview.md.
 func TestSetups(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes long")
-	}
+	tier.CI(t)
 	list := setups()
 	table := make([][]int, len(list))
 	var mu sync.Mutex

@@ -13,20 +13,17 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 )
-
-// releaseCheck asks for what takes too long for CI.
-var releaseCheck = releasetest.Running()
 
 // TestSeeds runs 30 seeds of ten minutes, and 200 in a release check. HA_SIM_SEEDS,
 // HA_SIM_FIRST and HA_SIM_MINUTES change that.
 func TestSeeds(t *testing.T) {
 	seeds, first, minutes := 30, uint64(1), 10.0
-	if releaseCheck {
+	if tier.IsRelease() {
 		seeds = 200
 	}
-	if testing.Short() {
+	if tier.IsQuick() {
 		seeds, minutes = 10, 2
 	}
 	if n, err := strconv.Atoi(os.Getenv("HA_SIM_SEEDS")); err == nil {

@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"linuxha/internal/testbed/tier"
 )
 
 // peers is where scripts/lab-peers unpacks keepalived.
@@ -17,9 +19,10 @@ const peers = "/opt/ha-lab-peers"
 
 // TestAgreesWithKeepalived compares the parser with the configuration dump of real keepalived.
 func TestAgreesWithKeepalived(t *testing.T) {
+	tier.CI(t)
 	program := peers + "/usr/sbin/keepalived"
-	if _, err := os.Stat(program); err != nil || os.Geteuid() != 0 || testing.Short() {
-		t.Skip("needs root, keepalived from scripts/lab-peers, and no -short")
+	if _, err := os.Stat(program); err != nil || os.Geteuid() != 0 {
+		t.Skip("needs root, and keepalived from scripts/lab-peers")
 	}
 	file, words, commands := sample(t)
 	libraries, _ := filepath.Glob(peers + "/usr/lib/*-linux-*")

@@ -13,7 +13,7 @@ import (
 	"linuxha/internal/driver/register/registertest"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/testbed/releasetest"
+	"linuxha/internal/testbed/tier"
 	"linuxha/internal/tiebreaker"
 )
 
@@ -23,11 +23,11 @@ func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
 
 // The test runs itself on a lab node, because only those reach the lab's server.
 func TestSeaweedFS(t *testing.T) {
+	tier.CI(t)
 	if os.Getenv(storeVariable) != "" {
 		testS3(t)
 		return
 	}
-	releasetest.Only(t)
 	if err := lab.S3Store.Check(); err != nil {
 		t.Skip(err)
 	}

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/tier"
 )
 
 var (
@@ -99,12 +100,10 @@ func makeBuildDir() (err error) {
 	return os.Rename(buildLock.Name(), filepath.Join(buildDir, lock))
 }
 
-// Need skips the test under -short, and where this user cannot make hosts on this machine.
+// Need requires a tier of the test, and skips it where this user cannot make hosts on this machine.
 func Need(t testing.TB) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("needs a lab")
-	}
+	tier.Require(t)
 	cmd := exec.Command("/proc/self/exe", "-test.run=^$")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWNET}
 	if uid := os.Getuid(); uid != 0 {

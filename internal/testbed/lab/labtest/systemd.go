@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/tier"
 )
 
 // UpWithSystemd is Up for hosts that systemd runs. It shows their journals if the test fails.
@@ -57,9 +58,7 @@ func Share(t testing.TB, l *lab.Lab, path string) string {
 // HA_DEB and HA_RPM name those that are made already.
 func Package(t testing.TB, kind string) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("builds a package")
-	}
+	tier.Require(t)
 	if made := os.Getenv("HA_" + strings.ToUpper(kind)); made != "" {
 		return made
 	}
