@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +20,7 @@ func TestMain(m *testing.M) {
 		fmt.Fprintln(os.Stderr, "HA_SIM_BREAK:", err)
 		os.Exit(2)
 	}
+	debug.SetGCPercent(800) // worlds are small, and most of what they allocate is short-lived
 	os.Exit(m.Run())
 }
 
