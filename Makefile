@@ -5,10 +5,10 @@ VERSION  ?= $(shell git describe --tags --dirty 2>/dev/null | sed 's/^v//')
 LDFLAGS  := -s -w $(if $(VERSION),-X linuxha/internal/cli.Version=$(VERSION))
 PREFIX   ?= /usr
 PACKAGES ?= ./...
-# Lab tests form whole clusters; a package may take minutes on a small machine.
-TESTFLAGS ?= -timeout 35m
+TESTFLAGS ?=
+export PACKAGES TESTFLAGS
 
-.PHONY: install package build check formatted test race release-check seeds acceptance conformance web demo demo-web bench bench-postgres bench-guests clean
+.PHONY: install package build check formatted test race release-check release-parts release-deps seeds acceptance conformance web demo demo-web bench bench-postgres bench-guests clean
 build: # one static binary, bin/ha
 	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/ha ./cmd/ha
 
@@ -24,45 +24,61 @@ package: build # a .deb and an .rpm, in dist; ARCH is amd64 or arm64
 	CGO_ENABLED=0 GOARCH=$(ARCH) go build -trimpath -ldflags '$(LDFLAGS)' -o bin/$(ARCH)/ha ./cmd/ha
 	HOST_PROGRAM=bin/ha packaging/build bin/$(ARCH)/ha dist
 
-# Fast feedback: everything that needs no lab. Much of it waits, hence four packages at once.
-check: build formatted
-	CGO_ENABLED=0 go vet ./...
-	CGO_ENABLED=0 HA_BINARY=$(CURDIR)/bin/ha go test -short -p 4 $(PACKAGES)
+check: build formatted # fast feedback: needs no lab, and installs nothing
+	CGO_ENABLED=0 go vet -trimpath ./...
+	scripts/test unit
 
 formatted:
 	@files=$$(gofmt -l client cmd internal) && [ -z "$$files" ] || { echo "run gofmt -w on: $$files"; exit 1; }
 
-test: build
-	scripts/test-deps
-	CGO_ENABLED=0 scripts/test $(TESTFLAGS) $(PACKAGES)
+# The unit tests, and one end-to-end test of each main feature. CONTRIBUTING.md describes the tiers.
+STEPS := unit marked
+test:
+	@scripts/test-deps $(HA_TIER)
+	$(MAKE) build
+	scripts/test $(STEPS)
 
-# Tests run their own binary as daemons and commands: a race has to end those, and no exit may sleep.
-# TestDamage is sequential, and takes minutes under the race detector.
-CONCURRENT := agent alert api daemon driver logqueue
 race:
-	scripts/test-deps race
-	CGO_ENABLED=1 GORACE='atexit_sleep_ms=0 halt_on_error=1' go test -race -short -p 4 -skip '^TestDamage$$' $(CONCURRENT:%=./internal/%/...)
+	@scripts/test-deps race
+	scripts/test race
 
-# What is too slow for CI. Each run takes new simulator seeds; a failure prints its seed.
+# Every test, in parts of at most 40 minutes. 'make release-check-PART' runs one.
+SEED_PARTS := 1 2 3 4 5
+PARTS := unit $(shell scripts/release-part) conformance $(SEED_PARTS:%=seeds-%)
+release-check: $(PARTS:%=release-check-%)
+
+release-parts:
+	@printf '%s\n' $(PARTS)
+
+release-deps: # installs once, because the parts can run side by side (-j)
+	@scripts/test-deps release
+
+release-check-unit: release-deps
+	HA_TIER=release scripts/test unit race
+
+release-check-conformance: release-deps build
+	$(MAKE) -o build conformance
+
+release-check-seeds-%: build
+	$(MAKE) -o build seeds SEEDS=$$((($(SEEDS) - 1) / $(words $(SEED_PARTS)) + 1)) FIRST=$$(date +%s)$*0000
+
+release-check-postgres-random: export HA_ACCEPTANCE_FAULTS ?= 60
+release-check-%: release-deps
+	scripts/release-part $*
+
+# Each run takes new simulator seeds; a failure prints its seed.
 SEEDS ?= 5000
-release-check: export HA_TIER = release
-release-check: # installs first, because the parts can run side by side (-j)
-	scripts/test-deps race
-	scripts/test-deps acceptance
-	scripts/test-deps conformance
-	$(MAKE) test acceptance conformance race seeds TESTFLAGS='-count 1 -timeout 0'
-
+FIRST ?= $$(date +%s)0000
 seeds: build
-	bin/ha sim --minutes 3 --seeds $(SEEDS) --first $$(date +%s)0000
-	bin/ha sim --minutes 3 --seeds $(SEEDS) --first $$(date +%s)0000 --tiebreaker
+	bin/ha sim --minutes 3 --seeds $(SEEDS) --first $(FIRST)
+	bin/ha sim --minutes 3 --seeds $(SEEDS) --first $(FIRST) --tiebreaker
 
 # The recipes with real services, each fault ROUNDS times; SERVICES selects tests by name.
 ROUNDS   ?= 10
 SERVICES ?= .
+acceptance bench-postgres: export HA_TIER = release
 acceptance: build
 	scripts/test-deps acceptance
-	-scripts/lab-kernel
-	-scripts/lab-peers patroni
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -parallel 1 -timeout 0 -run '$(SERVICES)' ./internal/testbed/acceptance
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -timeout 0 -run '^TestKernel.*($(SERVICES))' ./internal/testbed/lab
 
@@ -71,9 +87,8 @@ bench-postgres: build # as root, on Debian: the built-in PostgreSQL and Patroni 
 	scripts/lab-peers patroni
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -timeout 0 -run TestBenchmarkOfPostgres ./internal/testbed/acceptance
 
-bench-guests: export HA_TIER = release
 bench-guests: build # as root, on Debian: the recovery of a container, and the live migration of a guest
-	scripts/test-deps
+	scripts/test-deps ci
 	HA_BINARY=$(CURDIR)/bin/ha go test -run XXX -bench 'ContainerRecovery|VM' -benchtime $(ROUNDS)x -timeout 0 ./internal/testbed/lab
 
 conformance: build # prints the tables of docs/reference/ocf-agents.md
@@ -92,6 +107,7 @@ web:
 
 bench: build # as root, on Debian; 'ha lab bench' alone needs neither
 	scripts/test-deps
+	-scripts/lab-peers
 	bin/ha lab bench --name bench --peers
 	bin/ha lab bench --name bench --hosts 16
 	bin/ha lab bench --name bench --sizes

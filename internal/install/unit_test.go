@@ -39,7 +39,7 @@ type hosts struct {
 }
 
 func TestPackageUnderSystemd(t *testing.T) {
-	tier.Quick(t)
+	tier.CI(t)
 	need(t, "dpkg")
 	need(t, "/usr/lib/ocf/resource.d/heartbeat/Dummy")
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 3, Links: 1})

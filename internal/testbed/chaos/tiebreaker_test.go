@@ -121,10 +121,14 @@ var tiebreakerCases = []struct {
 }
 
 func TestTiebreaker(t *testing.T) {
-	tier.Release(t)
+	tier.CI(t)
 	for _, store := range lab.Stores() {
 		for _, c := range tiebreakerCases {
 			t.Run(string(store)+"/"+c.name, func(t *testing.T) {
+				// CI takes each store through a failover by watchdog, and through the race for the record.
+				if c.name != "serving host crashes" && c.name != "links fail" {
+					tier.Release(t)
+				}
 				p := newPair(t, lab.Spec{Tiebreaker: store, FenceDevice: c.device})
 				c.run(p)
 				p.finish()

@@ -10,7 +10,7 @@ import (
 
 // Dir returns the directory of the cases: pacemaker-scheduler, in the directory
 // that HA_SHARED names, or else in "shared" beside the checkout. Without them the
-// test is skipped; scripts/test says so at its end, and .ci/run fails.
+// test is skipped, which 'make test' and .ci/run report at their end.
 func Dir(t testing.TB) string {
 	t.Helper()
 	dir := filepath.Join(Shared(t), "pacemaker-scheduler")
