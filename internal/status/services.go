@@ -59,8 +59,8 @@ func (v *View) services() (out []client.ServiceStatus) {
 			x.State = client.ServiceDegraded
 		case x.State == client.ServiceStopped && stopsSome(members[service.ID], unmonitored):
 			x.State = client.ServiceStopping
-		case x.State == client.ServiceDown && (service.Stateless || service.VRRP) && len(unseen) > 0:
-			x.State, x.MaybeOn = client.ServiceUnknown, unseen
+		case len(x.On) == 0 && x.Wanted && service.Stateless && len(unseen) > 0:
+			x.State, x.MaybeOn = client.ServiceUnknown, slices.Compact(slices.Sorted(slices.Values(slices.Concat(x.MaybeOn, unseen))))
 		}
 		out = append(out, x)
 	}

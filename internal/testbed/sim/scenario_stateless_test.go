@@ -626,3 +626,23 @@ func TestAChangeOfTakeoverWaitsForAStartingSpeaker(t *testing.T) {
 		s.wish(1, apply(s.shape.config()))
 	})
 }
+
+// The status must name every node that may serve, and not only those on which the log has an instance.
+func TestAnAbsentNodeMayServeBesideALostOne(t *testing.T) {
+	play(t, site(5), func(s *stage) {
+		for _, node := range []string{"n3", "n4", "n5"} {
+			s.wish(1, event.Request{Commands: []cluster.Command{{Attribute: &cluster.AttributeChange{Node: node, Name: "standby", Value: "on"}}}})
+		}
+		s.stopInOrder(2)
+		s.await(60, "n2 has left", s.ended(2))
+		s.isolate(2)
+		s.begin(2)
+		s.await(60, "n2 serves without quorum", s.servesSite(2))
+		s.crash(1)
+		s.pass(2 * settleTime.Seconds())
+		if got := s.host(3).view().Service(siteName).MaybeOn; !slices.Equal(got, []string{"n1", "n2"}) {
+			s.t.Errorf("%v: the site may run on %v, want n1 and n2", s, got)
+		}
+		s.heal(2)
+	})
+}
