@@ -4,9 +4,9 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config/finding"
 	"linuxha/internal/core/request"
+	"linuxha/internal/history/timeline"
 	"linuxha/internal/readiness/report"
 	"linuxha/internal/tiebreaker"
-	"linuxha/internal/timeline"
 )
 
 // Another module cannot import internal packages, so every type of theirs that this package

@@ -295,5 +295,9 @@ func (c *Client) Situation(ctx context.Context, history bool) (*Situation, error
 // State returns the whole replicated state.
 func (c *Client) State(ctx context.Context) (*State, error) {
 	var s State
-	return &s, c.get(ctx, "/v1/state", &s)
+	err := c.get(ctx, "/v1/state", &s)
+	if err == nil && s.Facts.LastEvent.IsZero() { // an older daemon sends none
+		s.DeriveFacts()
+	}
+	return &s, err
 }

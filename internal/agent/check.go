@@ -116,7 +116,7 @@ func (c *checker) use(ctx context.Context, use *cluster.AgentUse) {
 	}
 	if t.enabled {
 		unit := systemd.Unit(use.Agent.Type)
-		c.add(use, cluster.AgentProblem{Text: unit + " is enabled: systemd starts it at boot, whatever the cluster decides", Hint: "systemctl disable " + unit, Remark: true})
+		c.add(use, cluster.AgentProblem{Text: unit + " is enabled: systemd starts it at boot, whatever the cluster decides", Hint: "systemctl disable " + unit, Remark: true, Code: cluster.UnitEnabled})
 	}
 	if use.Promotable && t.metadata.Action("promote") == nil {
 		c.add(use, cluster.AgentProblem{Text: fmt.Sprintf("%s cannot be promoted", use.Agent), Hint: "leave promotable out"})

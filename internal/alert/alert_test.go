@@ -20,6 +20,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/history"
 )
 
 func must(t *testing.T, err error) {
@@ -93,7 +94,7 @@ func (*world) AgentMetadata(cluster.Agent) *cluster.AgentMetadata {
 
 func (w *world) Request(_ context.Context, r event.Request) (reply event.Reply) {
 	var rejections []*cluster.Rejection
-	if w.state, rejections = w.state.Apply(w.state.Index+1, &cluster.Entry{Time: w.now, Atomic: true, Commands: r.Commands}); rejections[0] != nil {
+	if w.state, rejections = history.Apply(w.state, w.state.Index+1, &cluster.Entry{Time: w.now, Atomic: true, Commands: r.Commands}); rejections[0] != nil {
 		reply.Err = &event.Refusal{Text: rejections[0].Text}
 	}
 	return reply
@@ -329,9 +330,7 @@ func TestAWarningEscalatesToAnError(t *testing.T) {
 	w := newWorld(t)
 	var troubles tracker
 	for _, severity := range []string{"warning", "error", "warning"} {
-		w.Request(t.Context(), event.Request{Commands: []cluster.Command{{Event: &cluster.Event{
-			Kind: "node", Node: "b", Severity: severity, Text: "expiry", Details: map[string]string{cluster.Trouble: "api-certificate"},
-		}}}})
+		w.Request(t.Context(), event.Request{Commands: []cluster.Command{{Event: cluster.HostProblem{Code: "api-certificate", Severity: severity, Text: "expiry"}.Event("b")}}})
 		for range 10 {
 			w.now = w.now.Add(time.Second)
 			state, local := node{w, "a"}.State()

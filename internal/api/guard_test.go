@@ -18,6 +18,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
+	"linuxha/internal/history"
 	"linuxha/internal/status"
 )
 
@@ -88,7 +89,7 @@ func (g *guarded) Request(_ context.Context, r client.Request) event.Reply {
 func (g *guarded) apply(commands ...cluster.Command) event.Reply {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	next, rejections := g.state.Apply(g.state.Index+1, &cluster.Entry{Time: time.Now(), Atomic: true, Commands: slices.Concat(g.unheard, commands)})
+	next, rejections := history.Apply(g.state, g.state.Index+1, &cluster.Entry{Time: time.Now(), Atomic: true, Commands: slices.Concat(g.unheard, commands)})
 	close(g.changed)
 	g.state, g.changed, g.unheard = next, make(chan struct{}), nil
 	if len(rejections) > 0 && rejections[0] != nil {

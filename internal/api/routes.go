@@ -5,8 +5,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/history/timeline"
 	"linuxha/internal/readiness"
-	"linuxha/internal/timeline"
 )
 
 // route is one thing that the API answers. The server, its check of rights and the OpenAPI

@@ -15,7 +15,7 @@ func (s *server) situation(w http.ResponseWriter, r *http.Request) {
 	uncommitted := s.Uncommitted() // first, or a change that commits in between would be in neither
 	state, local := s.State()
 	known := *status.Partition(state, local).WithAttributes(uncommitted) // agents wait until they read what they wrote
-	known.Outbox, known.Chronicle = cluster.Outbox{}, cluster.Chronicle{}
+	known.Outbox, known.Chronicle, known.Facts = cluster.Outbox{}, cluster.Chronicle{}, cluster.Facts{}
 	known.Events, known.Tokens, known.Trial = nil, nil, state.Trial.Shown()
 	if r.FormValue("history") == "0" {
 		known.Members = slices.Clone(known.Members)

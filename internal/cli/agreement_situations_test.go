@@ -218,7 +218,7 @@ var situations = []situation{
 	{name: "the serving host was replaced", cause: func(w *world) { w.apply(cluster.Command{Event: cluster.Replacement("alpha")}) },
 		grade: warning, problems: "host-replaced", alerts: "host-replaced", site: "degraded here", primary: true, unready: true},
 	{name: "a wrong device was changed", cause: func(w *world) {
-		w.apply(cluster.Command{Event: &cluster.Event{Node: "gamma", Resource: "power", Details: map[string]string{cluster.Belied: "former settings"}}})
+		w.apply(cluster.Command{Event: &cluster.Event{Node: "gamma", Resource: "power", Details: map[string]string{cluster.FalseReportDigest: "former settings"}}})
 	}, grade: warning, problems: "fence-repair-untested", alerts: "fence-repair-untested", site: "ok here", primary: true},
 	{name: "a resource is removed in maintenance", cause: func(w *world) {
 		const extra = `resource "extra" { agent = "ocf:heartbeat:Dummy" }`
@@ -283,6 +283,15 @@ var situations = []situation{
 		w.host.Certificate.NotAfter = time.Now().Add(-time.Hour)
 		w.report(w.hostFacts())
 	}, grade: critical, problems: "api-certificate", alerts: "api-certificate", site: "ok here", primary: true},
+	{name: "the scheduler has hit a bug", cause: func(w *world) {
+		w.host.PlanningError = "internal error"
+		w.report(w.hostFacts())
+	}, grade: critical, problems: "scheduler-failed", alerts: "scheduler-failed", site: "ok here", primary: true, unready: true},
+	{name: "the history has hit a bug", cause: func(w *world) {
+		w.change(func(s *cluster.State) {
+			s.Chronicle.Skipped = &cluster.SkippedEntry{Time: time.Now(), Error: "internal error"}
+		})
+	}, grade: warning, problems: "history-incomplete", alerts: "history-incomplete", site: "ok here", primary: true},
 	{name: "the disk is repeatedly slow", cause: func(w *world) { w.host.SyncDelay = time.Minute },
 		grade: warning, problems: "slow-disk", site: "ok here", primary: true},
 }

@@ -16,6 +16,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
 	"linuxha/internal/health"
+	"linuxha/internal/history"
 	"linuxha/internal/metrics"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/status"
@@ -141,7 +142,7 @@ func (w *world) Request(_ context.Context, r event.Request) (reply event.Reply) 
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var rejections []*cluster.Rejection
-	w.state, rejections = w.state.Apply(w.state.Index+1, &cluster.Entry{Time: time.Now(), Commands: r.Commands})
+	w.state, rejections = history.Apply(w.state, w.state.Index+1, &cluster.Entry{Time: time.Now(), Commands: r.Commands})
 	for _, no := range rejections {
 		if no != nil {
 			reply.Err = &event.Refusal{Text: no.Text}

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/history/timeline"
 	"linuxha/internal/readiness"
-	"linuxha/internal/timeline"
 )
 
 func newAvailability() *cobra.Command {

@@ -98,7 +98,7 @@ func (o *proposal) protect(r adoption.Request) error {
 			printPlanMoves(out, styleOf(out), others)
 		}
 		printWarnings(o.cmd.ErrOrStderr(), slices.DeleteFunc(slices.Clone(plan.Warnings), func(w *config.Error) bool {
-			return strings.HasPrefix(w.Hint, "systemctl disable")
+			return w.Code == cluster.UnitEnabled
 		}))
 	}
 	if err := o.apply(name, doc, running); err != nil || *o.dryRun {

@@ -14,7 +14,7 @@ import (
 // Guesses of a fence device's password could be tried against the digest of its parameters.
 func TestAReportHasNoDigests(t *testing.T) {
 	r := &supportReport{files: map[string]string{}, values: map[string]any{}}
-	r.addJSON("events.json", []cluster.Event{{Text: "the device lies", Details: map[string]string{cluster.Belied: "0123abcd"}}}, nil)
+	r.addJSON("events.json", []cluster.Event{{Text: "the device lies", Details: map[string]string{cluster.FalseReportDigest: "0123abcd"}}}, nil)
 	r.addJSON("grants.json", []cluster.Grant{{Removal: cluster.Removal{Definition: "0123abcd", RenamedTo: "db2"}}}, nil)
 	if _, err := r.archive(t.Context(), "report"); err != nil {
 		t.Fatal(err)

@@ -15,6 +15,7 @@ import (
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 	"linuxha/internal/health"
+	"linuxha/internal/history"
 	"linuxha/internal/status"
 )
 
@@ -75,7 +76,7 @@ resource "spare" {
 	apply := func(at time.Duration, commands ...cluster.Command) {
 		t.Helper()
 		index++
-		next, rejected := s.Apply(index, &cluster.Entry{Time: begin.Add(at), Commands: commands})
+		next, rejected := history.Apply(s, index, &cluster.Entry{Time: begin.Add(at), Commands: commands})
 		for i, r := range rejected {
 			if r != nil {
 				t.Fatalf("command %d: %v", i, r)

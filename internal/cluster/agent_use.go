@@ -50,7 +50,12 @@ type AgentProblem struct {
 	Unsafe    bool   `json:"unsafe,omitempty"` // it is refused even if other nodes could run it
 	// Lacks marks a remark about a prerequisite without which a start would fail now.
 	Lacks Prerequisite `json:"lacks,omitempty"`
+	// Code identifies the problems that a command handles itself.
+	Code string `json:"code,omitempty"`
 }
+
+// UnitEnabled is the Code of the remark that systemd starts a unit at boot.
+const UnitEnabled = "unit-enabled"
 
 // Prerequisite tells who could supply what a node lacks.
 type Prerequisite string

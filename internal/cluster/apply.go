@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sort"
@@ -52,7 +53,7 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 		if rejections[i] == nil {
 			a.followDatabases(&e.Commands[i])
 		}
-		a.ordered(&e.Commands[i], first)
+		a.nameRequester(&e.Commands[i], first)
 	}
 	if e.Atomic && failed >= 0 {
 		a = newApplier(s, index, e.Time)
@@ -63,8 +64,8 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 		}
 	}
 	a.followMaintenance(s)
-	a.chronicle(s, e, rejections)
-	a.followRestarts(e, rejections) // after the chronicle, which names a restart as the reason of a stop
+	a.followServices(s, e, rejections)
+	a.followRestarts(e, rejections)
 	a.followRollouts()
 	return a.s, rejections
 }
@@ -79,6 +80,7 @@ type applier struct {
 	ownHistory  map[string]bool // members whose History was copied
 	ownGrants   bool
 	ownFencings bool
+	ownServices bool
 }
 
 func newApplier(s *State, index uint64, now time.Time) *applier {
@@ -170,6 +172,7 @@ func (a *applier) command(c *Command) *Rejection {
 	case c.Event != nil:
 		a.event(*c.Event)
 		a.markSurvived(c.Event)
+		a.s.Facts.learn(c.Event, cmp.Or(c.Event.Time, a.time))
 		return nil
 	}
 	return reject(RefusedInvalid, noApplier)
@@ -252,58 +255,6 @@ func (a *applier) fencings() []Fencing {
 	return a.s.Fencings
 }
 
-// eventTail lets one state after the other append to the same array of events:
-// only the newest, whose next event is the array's next, may do so without a
-// copy. Events are never changed once written.
-type eventTail struct{ next uint64 }
-
-// event appends to the event log.
-func (a *applier) event(e Event) {
-	s := a.s
-	s.NextEvent = max(s.NextEvent, 1)
-	e.Number = s.NextEvent
-	s.NextEvent++
-	if e.Time.IsZero() {
-		e.Time = a.time
-	}
-	if e.Severity == "" {
-		e.Severity = "info"
-	}
-	if s.eventTail == nil || s.eventTail.next != e.Number {
-		s.Events = slices.Clone(s.Events)
-		s.eventTail = &eventTail{}
-	}
-	s.Events = append(s.Events, e)
-	s.eventTail.next = s.NextEvent
-	if extra := len(s.Events) - EventLimit; extra > 0 {
-		s.keepFalseReports(s.Events[:extra])
-		s.Events = s.Events[extra:]
-	}
-}
-
-// configChanged begins the text of the event of each change. It is stored, so it must not be reworded.
-const configChanged = "configuration changed"
-
-// DecodeConfigEvent reads the author and the note from the text of such an event. Released formats
-// store them nowhere else, and have no field that marks a change. No other code may parse this text.
-func DecodeConfigEvent(text string) (by, note string, ok bool) {
-	rest, ok := strings.CutPrefix(text, configChanged)
-	if !ok {
-		return "", "", false
-	}
-	if rest, named := strings.CutPrefix(rest, " by "); named {
-		by, note, _ = strings.Cut(rest, ": ")
-		return by, note, true
-	}
-	return "", strings.TrimLeft(rest, ": "), true
-}
-
-// ChangesConfig reports whether e records a change of the configuration.
-func (e *Event) ChangesConfig() bool {
-	_, _, ok := DecodeConfigEvent(e.Text)
-	return ok && e.Kind == "config"
-}
-
 func (a *applier) config(c *ConfigChange) *Rejection {
 	if c.Base != 0 && c.Base != a.s.Revision {
 		return reject(RefusedConflict, "the configuration was changed meanwhile (revision %d, yours was made from %d): review it and try again", a.s.Revision, c.Base)
@@ -321,6 +272,7 @@ func (a *applier) config(c *ConfigChange) *Rejection {
 	a.redefined(&old)
 	a.removed(&old)
 	a.noteRemovals(&old)
+	a.devicesChanged(&old)
 	a.beginRollouts(&old, agreed)
 	a.trimOutbox()
 	text := configChanged

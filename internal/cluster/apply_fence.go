@@ -121,6 +121,9 @@ func (a *applier) fenceEnd(c *FenceEnd) *Rejection {
 	a.event(e)
 	a.notifyOfFencing(&ended, e)
 	m := a.member(c.Target.Node)
+	if m != nil && ended.ends() {
+		a.noteFencing(m, &ended, c.Device)
+	}
 	if !success || m == nil || !m.Incarnation.Same(c.Target) {
 		return nil
 	}

@@ -17,10 +17,9 @@ func (w *databaseWorld) halt() string {
 
 func TestAPrimaryReportsAHalt(t *testing.T) {
 	w := newDatabaseWorld(t)
-	if w.s.TooNew(new(w.halted("a", "full"))) == nil {
+	if (&State{Format: FormatSatellites}).TooNew(new(w.halted("a", "full"))) == nil {
 		t.Error("an older format takes the report")
 	}
-	w.inFormat(FormatHalts)
 	w.rejected("does not come from its primary", w.halted("b", "full"))
 	w.ok(w.halted("a", "full"))
 	w.want("the halt", w.halt(), "unplanned full")
@@ -32,17 +31,12 @@ func TestAPrimaryReportsAHalt(t *testing.T) {
 }
 
 func TestTheLossOfTheOnlyReplicaIsAHalt(t *testing.T) {
-	for format, want := range map[int]string{FormatReplication: " ", FormatHalts: "unplanned commits waited for the replica on b, which was lost"} {
-		w := newDatabaseWorld(t)
-		if format > w.s.FormatInUse() {
-			w.inFormat(format)
-		}
-		w.ok(change(w.life("b"), NodeLost))
-		w.want("the halt", w.halt(), want)
-		w.ok(w.proposal("a", replication.Change{Kind: replication.ChangePropose, Set: replication.Set{Serial: w.s.Replicated("pg").Set().Serial}}))
-		if w.s.Chronicle.HaltsOf(w.s.Agreed().ServiceOf("pg")).Now().Away() {
-			t.Error("the halt outlasts the set")
-		}
+	w := newDatabaseWorld(t)
+	w.ok(change(w.life("b"), NodeLost))
+	w.want("the halt", w.halt(), "unplanned commits waited for the replica on b, which was lost")
+	w.ok(w.proposal("a", replication.Change{Kind: replication.ChangePropose, Set: replication.Set{Serial: w.s.Replicated("pg").Set().Serial}}))
+	if w.s.Chronicle.HaltsOf(w.s.Agreed().ServiceOf("pg")).Now().Away() {
+		t.Error("the halt outlasts the set")
 	}
 }
 
@@ -56,7 +50,6 @@ func TestAFaultDuringAPlannedHalt(t *testing.T) {
 		},
 	} {
 		w := newDatabaseWorld(t)
-		w.inFormat(FormatHalts)
 		config := databaseConfig()
 		config.Nodes = []Node{{ID: "b", Name: "b", Attributes: []AttrSet{{Pairs: []NVPair{{Name: "standby", Value: "true"}}}}}}
 		w.ok(Command{Config: &ConfigChange{Config: config}})

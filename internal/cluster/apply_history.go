@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -125,9 +126,8 @@ func (a *applier) reportedFailures(before, m *Member) {
 			same := func(o HistoryEntry) bool { return o.CallID == e.CallID && o.LastRun == e.LastRun }
 			if e.Failed() && !slices.ContainsFunc(seen, same) {
 				failed := &HistoryChange{Incarnation: m.Incarnation, Resource: h.ID, Agent: h.Agent, Entry: e}
-				if a.historyEvent(m, failed); a.s.FormatInUse() >= FormatLateResults {
-					a.notifyOfResult(failed)
-				}
+				a.historyEvent(m, failed)
+				a.notifyOfResult(failed)
 				seen = append(seen, e)
 			}
 		}
@@ -144,7 +144,7 @@ func (a *applier) reportedRoles(before, m *Member) {
 		if old == nil || old.presence() == h.presence() || h.Newest() == nil || h.Newest().Failed() {
 			continue
 		}
-		if a.s.FormatInUse() >= FormatLateResults && h.Newest().foundDead() && a.shouldRun(m, old) {
+		if h.Newest().FoundDead() && a.shouldRun(m, old) {
 			a.tellOfDeath(m, h.ID)
 			continue
 		}
@@ -223,6 +223,7 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	a.arrived(m, c)
 	h := a.historyOf(m, c.Resource, true)
 	h.Agent = c.Agent
+	a.noteCrash(m, h, c)
 	known := h.ConfirmedBy(&c.Entry)
 	if h.Record(c.Entry); known {
 		return nil
@@ -234,8 +235,8 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 		a.stopFailed(m, ConfiguredID(c.Resource))
 	}
 	a.historyGrants(m, c)
-	a.historyEvent(m, c.asRun())
-	a.notifyOfResult(c.asRun())
+	a.historyEvent(m, c.AsRun())
+	a.notifyOfResult(c.AsRun())
 	return nil
 }
 
@@ -257,7 +258,7 @@ func (a *applier) historyGrants(m *Member, c *HistoryChange) {
 	e := &c.Entry
 	switch {
 	case c.Instance == "":
-	case e.Operation == "start" && e.unordered() && a.s.FormatInUse() >= FormatStateless: // by safety rule 14; even a failed one needs a stop
+	case e.Operation == "start" && e.Unordered() && a.s.FormatInUse() >= FormatStateless: // by safety rule 14; even a failed one needs a stop
 		a.adopt(m, c.Instance, GrantStarted)
 	case e.Status != StatusDone:
 	case e.Operation == "demote" && e.RC == CodeOK:
@@ -272,6 +273,14 @@ func (a *applier) historyGrants(m *Member, c *HistoryChange) {
 	}
 }
 
+func (c *HistoryChange) failureText() string {
+	verb := "failed"
+	if c.Entry.Status == StatusTimeout {
+		verb = "timed out"
+	}
+	return fmt.Sprintf("%s of %s %s on %s: %s", c.Entry.Operation, cmp.Or(c.Instance, c.Resource), verb, c.Incarnation.Node, c.Entry.Outcome())
+}
+
 // historyEvent tells people of what changed a resource, and of failures.
 func (a *applier) historyEvent(m *Member, c *HistoryChange) {
 	e := &c.Entry
@@ -279,19 +288,9 @@ func (a *applier) historyEvent(m *Member, c *HistoryChange) {
 	if name == "" {
 		name = c.Resource
 	}
-	var details map[string]string
-	if a.s.FormatInUse() >= FormatEventOperations {
-		details = map[string]string{OfOperation: e.Operation}
-	}
+	details := map[string]string{OfOperation: e.Operation}
 	if e.Failed() {
-		verb := "failed"
-		if e.Status == StatusTimeout {
-			verb = "timed out"
-		}
-		failed := Event{
-			Kind: "resource", Severity: "warning", Node: m.Name, Resource: name, Details: details,
-			Text: fmt.Sprintf("%s of %s %s on %s: %s", e.Operation, name, verb, m.Name, e.Outcome()),
-		}
+		failed := Event{Kind: "resource", Severity: "warning", Node: m.Name, Resource: name, Details: details, Text: c.failureText()}
 		if c.Agent.IsFence() { // told long before the device is needed
 			failed.Kind, failed.Severity, failed.Text = "fencing", "error", fmt.Sprintf("fence device %s does not work: %s", name, failed.Text)
 		}
@@ -307,7 +306,7 @@ func (a *applier) historyEvent(m *Member, c *HistoryChange) {
 	}[e.Operation]
 	if ok && e.Status == StatusDone {
 		text := fmt.Sprintf("%s %s %s", name, done, m.Name)
-		if began := time.Unix(e.LastRun, 0).UTC(); e.unordered() && e.LastRun > 0 && a.s.FormatInUse() >= FormatGuests {
+		if began := time.Unix(e.LastRun, 0).UTC(); e.Unordered() && e.LastRun > 0 {
 			text += began.Format(" at 15:04:05 MST") + ", without a leader" // the event has the later time of its commit
 		}
 		a.event(Event{Kind: "resource", Node: m.Name, Resource: name, Details: details, Text: text})

@@ -58,8 +58,10 @@ func (a *applier) node(c *NodeChange) *Rejection {
 	if c.State == NodeLost && a.s.FormatInUse() >= FormatSuspects {
 		m.Silent = true
 	}
-	moves := a.s.Moves
-	a.enter(m, c.State, c.Reason)
+	moves, wasLost := a.s.Moves, m.State == NodeLost
+	if a.enter(m, c.State, c.Reason); wasLost && m.Off() {
+		a.s.Facts.editNode(name).WatchdogWaited = true
+	}
 	if reloaded && a.s.FormatInUse() >= FormatInterruptions { // the node is about to be online again
 		a.s.Moves = moves
 	}
@@ -81,6 +83,7 @@ func (a *applier) newLife(m *Member, c *NodeChange) *Rejection {
 		}
 	} else {
 		// Another boot id: nothing of the former boot is left.
+		a.noteBoot(m)
 		a.releaseBoot(m.Name, m.Incarnation.Boot)
 		m.Attributes, m.History, m.Unsure, m.Cut, m.Silent = nil, nil, nil, false, false
 	}
@@ -176,6 +179,9 @@ func (a *applier) enter(m *Member, state NodeState, reason string) {
 	case NodeOffline:
 		m.History, m.Unsure, m.Arriving, m.Reported = nil, nil, nil, false
 		m.WatchdogTimeout, m.Lease = 0, 0
+	}
+	if a.s.Facts.Node(m.Name).WatchdogWaited {
+		a.s.Facts.editNode(m.Name).WatchdogWaited = false
 	}
 	a.unblock(m)
 	// A suspect that returns must not lose a service to the node from which that was moved.

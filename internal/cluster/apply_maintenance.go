@@ -1,10 +1,6 @@
 package cluster
 
-import (
-	"slices"
-
-	"linuxha/internal/settings"
-)
+import "slices"
 
 // followMaintenance marks the inactive histories of what the cluster takes over again after a
 // maintenance, so that the next plan probes before it starts a second copy. Erasing them would also
@@ -42,10 +38,10 @@ func (a *applier) managedAgain(before *State) (resources, nodes map[string]bool)
 	for i := range before.Members {
 		was := &before.Members[i]
 		m := a.s.memberAt(i, was.Name)
-		if m != nil && !configured && sameSlice(m.History, was.History) && sameSlice(m.Attributes, was.Attributes) || !before.inMaintenance(was) {
+		if m != nil && !configured && sameSlice(m.History, was.History) && sameSlice(m.Attributes, was.Attributes) || !before.InMode(was.Name, HoldMaintenance) {
 			continue
 		}
-		ended := m == nil || !a.s.inMaintenance(m)
+		ended := m == nil || !a.s.InMode(m.Name, HoldMaintenance)
 		if ended {
 			nodes[was.Name] = true
 		}
@@ -60,11 +56,6 @@ func (a *applier) managedAgain(before *State) (resources, nodes map[string]bool)
 
 // sameSlice tells whether two slices are one. States share what an entry has not changed.
 func sameSlice[T any](x, y []T) bool { return len(x) == len(y) && (len(x) == 0 || &x[0] == &y[0]) }
-
-// inMaintenance tells whether a member is in maintenance, by the configuration or until its next boot.
-func (s *State) inMaintenance(m *Member) bool {
-	return s.Config.inMode(m.Name, string(HoldMaintenance)) || settings.IsTrue(m.Attribute(string(HoldMaintenance)))
-}
 
 // ConfirmedBy tells whether a probe only confirms a stale history. It must not replace a stop: to the
 // scheduler, that completes a migration and keeps the consequences of a failure.

@@ -133,6 +133,7 @@ func (a *applier) remove(c *Remove) *Rejection {
 	}
 	a.forgetRaftID(m.RaftID, m.Name)
 	a.s.Members = slices.DeleteFunc(a.s.Members, func(o Member) bool { return o.Name == c.Node })
+	a.s.Facts.Nodes = slices.DeleteFunc(slices.Clone(a.s.Facts.Nodes), func(n *NodeFacts) bool { return n.Name == c.Node })
 	a.event(Event{Kind: "node", Node: c.Node, Text: fmt.Sprintf("%s left the cluster for good", c.Node)})
 	return nil
 }
@@ -238,18 +239,13 @@ func (a *applier) format(c *FormatChange) *Rejection {
 	if a.s.FormatInUse() < FormatFailedDevices && c.Format >= FormatFailedDevices {
 		a.nameFailedDevices()
 	}
-	a.s.Format = c.Format
+	if a.s.Format = c.Format; c.Facts != nil {
+		a.s.Facts, a.s.FalseReports = *c.Facts, nil
+	}
 	a.s.setConfig(a.s.Config) // is read anew
 	a.event(Event{Kind: "config", Text: fmt.Sprintf("every node knows format %d: it is used from now on, older versions of ha cannot take part any more", c.Format)})
 	return nil
 }
-
-// These are parts of the refusals for a host that has another member's name. That host recognises
-// the case by them.
-const (
-	StillOnline = "is still considered online"
-	IsAClone    = "is a clone"
-)
 
 // Replaceable reports whether a host may be admitted under the member's name.
 func (m *Member) Replaceable() bool { return m.Off() || m.State == NodeLost }

@@ -26,21 +26,19 @@ func TestALossMakesAPlannedOutageUnplanned(t *testing.T) {
 		w.ok(Command{Config: &ConfigChange{Config: config, Base: w.s.Revision}})
 	}
 	for name, x := range map[string]struct {
-		format int
-		begin  func(*world)
-		want   string
+		begin func(*world)
+		want  string
 	}{
-		"restart":      {FormatInterruptions, func(w *world) { w.ok(restartOf("web")) }, "unplanned: c was lost"},
-		"move":         {FormatInterruptions, func(w *world) { w.ok(Command{Move: &Move{Resource: "web", Node: "b"}}) }, "unplanned: c was lost"},
-		"standby":      {FormatInterruptions, standby, "unplanned: c was lost"},
-		"uninvolved":   {FormatInterruptions, func(w *world) { w.ok(result(c, 1, "web", "monitor", CodeNotRunning)); w.ok(restartOf("web")) }, "planned: a restart by anna"},
-		"no start due": {FormatInterruptions, func(*world) {}, "planned: " + Reconfigured},
-		"older format": {FormatInterruptions - 1, func(w *world) { w.ok(restartOf("web")) }, "planned: a restart by anna"},
+		"restart":      {func(w *world) { w.ok(restartOf("web")) }, "unplanned: c was lost"},
+		"move":         {func(w *world) { w.ok(Command{Move: &Move{Resource: "web", Node: "b"}}) }, "unplanned: c was lost"},
+		"standby":      {standby, "unplanned: c was lost"},
+		"uninvolved":   {func(w *world) { w.ok(result(c, 1, "web", "monitor", CodeNotRunning)); w.ok(restartOf("web")) }, "planned: a restart by anna"},
+		"no start due": {func(*world) {}, "planned: the configuration asked for it"},
 	} {
 		for order, commands := range map[string][]Command{"stop first": {orderedStop(a, 2), change(c, NodeLost)}, "loss first": {change(c, NodeLost), orderedStop(a, 2)}} {
 			t.Run(name+", "+order, func(t *testing.T) {
 				w := newWorld(t, "a", "b", "c")
-				w.inFormat(x.format)
+				w.inFormat(Format)
 				w.ok(grant("web", GrantStarted, a))
 				w.ok(result(a, 1, "web", "start", 0))
 				x.begin(w)
@@ -76,9 +74,9 @@ func TestAMoveSurvivesAReloadOfItsTarget(t *testing.T) {
 		boot   string
 		kept   bool
 	}{{FormatInterruptions, "b1", true}, {FormatInterruptions, "b2", false}, {FormatInterruptions - 1, "b1", false}} {
-		w, _ := drilled(t, x.format, time.Minute)
+		w, _ := drilled(t, x.format, 0)
 		w.ok(change(inc("b", 2, x.boot), NodeJoining))
-		if kept := len(w.s.Moves) == 1 && w.s.Moves[0].Next(w.s) != nil && w.s.Chronicle.OpenDrill() != nil; kept != x.kept {
+		if kept := len(w.s.Moves) == 1 && w.s.Moves[0].Next(w.s) != nil && w.s.OpenDrill() != nil; kept != x.kept {
 			t.Errorf("%+v: moves %v, drills %+v", x, w.s.Moves, w.s.Chronicle.Drills)
 		}
 	}
@@ -117,7 +115,8 @@ func TestAStopAcrossARestartHasOneEvent(t *testing.T) {
 }
 
 func TestAFailedStopOfAStoppedServiceIsNoUnplannedOutage(t *testing.T) {
-	for format, want := range map[int]string{FormatStoppedOutages - 1: "unplanned: stop of web failed", FormatStoppedOutages: "planned: " + toldToStop} {
+	const want = "planned: it was told to stop"
+	for _, format := range []int{FormatChronicle, Format} {
 		w, a := newWorld(t, "a", "b"), inc("a", 1, "b1")
 		w.inFormat(format)
 		w.ok(grant("web", GrantStarted, a))
@@ -133,7 +132,7 @@ func TestAFailedStopOfAStoppedServiceIsNoUnplannedOutage(t *testing.T) {
 		if format < Format {
 			w.inFormat(Format)
 		}
-		if got := w.webNow(); got != "planned: "+toldToStop {
+		if got := w.webNow(); got != want {
 			t.Errorf("after the upgrade from format %d: %s", format, got)
 		}
 	}
@@ -142,7 +141,7 @@ func TestAFailedStopOfAStoppedServiceIsNoUnplannedOutage(t *testing.T) {
 func TestOnlyASuccessfulStopAcrossARestartIsPlanned(t *testing.T) {
 	for rc, want := range map[int]string{CodeOK: "planned", CodeError: "unplanned: stop of web failed on a"} {
 		w, a := newWorld(t, "a", "b"), inc("a", 1, "b1")
-		w.inFormat(FormatStoppedOutages)
+		w.inFormat(Format)
 		w.ok(grant("web", GrantStarted, a))
 		w.ok(result(a, 1, "web", "start", 0))
 		a.Counter++
@@ -191,7 +190,7 @@ func TestADeathThatNoMonitorSawIsAnAlert(t *testing.T) {
 }
 
 func TestAStoppedServiceOutlastsAFailedFencing(t *testing.T) {
-	for format, want := range map[int]string{FormatStoppedFencings: SpanPlanned, FormatStoppedFencings - 1: SpanUnplanned} {
+	for _, format := range []int{FormatChronicle, Format} {
 		w, a := newWorld(t, "a", "b", "c"), inc("a", 1, "b1")
 		w.inFormat(format)
 		w.ok(grant("web", GrantStarted, a))
@@ -202,7 +201,7 @@ func TestAStoppedServiceOutlastsAFailedFencing(t *testing.T) {
 		config.Resources = []Resource{stopped}
 		w.ok(Command{Config: &ConfigChange{Config: config, Base: w.s.Revision}})
 		w.ok(fenced(w.s.OpenFencing("a").ID, a, FencingFailed))
-		if got := w.s.Chronicle.Service(w.s.Agreed().ServiceOf("web")).Now(); got.State != want {
+		if got := w.s.Chronicle.Service(w.s.Agreed().ServiceOf("web")).Now(); got.State != SpanPlanned {
 			t.Errorf("format %d: %+v", format, got)
 		}
 	}

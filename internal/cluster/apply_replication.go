@@ -183,3 +183,13 @@ func (s *State) endsPrimary(c *Command, id, node string) bool {
 	}
 	return false
 }
+
+// reportHalt stores what a primary says about its commits.
+func (a *applier) reportHalt(c *ReplicationChange, d Database) *Rejection {
+	if m := a.s.Member(d.Record.Primary.Node); !d.Record.IsOpen() || m == nil || m.Incarnation != c.From {
+		return reject(RefusedConflict, "%s: the report does not come from its primary", c.Resource)
+	}
+	d.Halted, d.Refuses = Shortened(*c.Halted), c.Refuses
+	a.putDatabase(d, d.Record)
+	return nil
+}

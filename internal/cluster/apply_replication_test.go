@@ -193,12 +193,6 @@ func TestARecordSurvivesASnapshot(t *testing.T) {
 func TestOnlyARemovedDatabaseIsForgotten(t *testing.T) {
 	w := newDatabaseWorld(t)
 	forget := Command{Replication: &ReplicationChange{Resource: "pg", Forget: true, By: "root"}}
-	w.rejected("upgrade it first", forget)
-	before := w.s.Replicated("pg")
-	w.inFormat(FormatForget)
-	if !reflect.DeepEqual(w.s.Replicated("pg"), before) {
-		t.Errorf("the new format has changed the record to %+v", w.s.Replicated("pg"))
-	}
 	w.rejected("still configured", forget)
 	w.ok(Command{Config: &ConfigChange{}})
 	w.rejected("may still be running", forget)
@@ -216,16 +210,15 @@ func TestTheReloadOfAPrimaryIsNoPromotion(t *testing.T) {
 	w := newDatabaseWorld(t)
 	reload := w.did("a", "promote", CodeOK)
 	reload.History.Reload, reload.History.Entry.ExecTime = true, "7"
-	if w.s.TooNew(&reload) == nil {
+	if (&State{Format: FormatSatellites}).TooNew(&reload) == nil {
 		t.Error("an older format takes the result")
 	}
-	w.inFormat(FormatReloads)
 	w.ok(reload)
 	w.want("the event", w.s.Events[len(w.s.Events)-1].Text, "pg reloaded on a")
 	if w.s.Presence(w.s.Member("a"), "pg") != Primary || !w.s.IsPrimary("pg", "a") {
 		t.Error("a is no longer the primary")
 	}
-	if took := w.s.Chronicle.Service(w.s.Agreed().ServiceOf("pg")).Took; took["pg promote"] != 0 {
+	if took := w.s.Facts.Service(w.s.Agreed().ServiceOf("pg")).Took; took["pg promote"] != 0 {
 		t.Errorf("the reload counts as the time of a promotion: %v", took)
 	}
 }

@@ -178,6 +178,6 @@ func (s *State) BalancersSkip(m *Member, clone string) bool {
 
 // StopIsPlanned reports whether an administrator has asked for the stop of a primitive on a node.
 func (s *State) StopIsPlanned(node, id string) bool {
-	x := s.restartOf(s.Agreed().ServiceOf(id))
+	x := s.RestartOf(s.Agreed().ServiceOf(id))
 	return s.Vacates(node, id) || x != nil && x.Step == RestartStopping && (x.Rolling == nil || x.Node == node)
 }

@@ -37,12 +37,13 @@ type NodeChecks struct {
 }
 
 // ChecksOn returns the checks of a node at the moment now, by resource.
-func (c *Config) ChecksOn(node string, now time.Time) map[string]NodeChecks {
+func (s *State) ChecksOn(self Incarnation, now time.Time) map[string]NodeChecks {
+	c := &s.Config
 	if !c.HasChecks() {
 		return nil
 	}
 	options, checks := c.At(now), map[string]NodeChecks{}
-	paused := options.Cluster().Maintenance || c.inMode(node, "maintenance")
+	paused := options.Cluster().Maintenance || s.InMaintenance(self)
 	c.eachPath(func(path []*Resource) {
 		r := path[len(path)-1]
 		if own := c.ChecksOf(r); len(own) > 0 {
@@ -63,7 +64,7 @@ func (s *State) Vacates(node, id string) bool {
 		return true
 	}
 	leaves := func(x Move) bool {
-		return v.Kind != Clone && s.isMoving(x, v) && x.Node != node && (x.Node != "" || x.Away == node)
+		return v.Kind != Clone && s.IsMoving(x, v) && x.Node != node && (x.Node != "" || x.Away == node)
 	}
 	return slices.ContainsFunc(s.Moves, leaves) ||
 		slices.ContainsFunc(pathTo(s.Config.Resources, id), func(r *Resource) bool { return s.Config.Bans(r.ID, node) })

@@ -5,43 +5,35 @@ import (
 	"time"
 )
 
-// Chronicle is what the cluster remembers of its past beyond the newest events (format 5).
-// Applying the log writes it, so it costs no commit and is the same on every node. No safety
-// rule reads it.
+// Chronicle is the stored form of the availability history (format 5). Package history writes it
+// after each Apply. It is for display: nodes may differ in it, and decisions read Facts instead.
 type Chronicle struct {
 	Services []*Record `json:"services,omitempty"` // by name
 	Nodes    []*Record `json:"nodes,omitempty"`    // by name
 	Stages   []Event   `json:"stages,omitempty"`   // of fail-overs, oldest first
 	Orders   []Event   `json:"orders,omitempty"`   // each with the detail OrderedBy, oldest first
 	Drills   []Drill   `json:"drills,omitempty"`   // oldest first; only the last can be under way
-	Gaps     []Gap     `json:"gaps,omitempty"`     // oldest first (format 13)
-	Halts    []*Record `json:"halts,omitempty"`    // of databases and virtual IPs, by the name of the service (format 15)
+	Gaps     []Gap     `json:"gaps,omitempty"`     // oldest first (format 16)
+	Halts    []*Record `json:"halts,omitempty"`    // of databases and virtual IPs, by the name of the service (format 16)
 	// Upset is the last failure. What depends on its victim is stopped for it, which is no planned outage.
 	Upset *Span `json:"upset,omitempty"`
+	// Skipped is the last log entry that could not be recorded.
+	Skipped *SkippedEntry `json:"skipped,omitempty"`
 }
 
-// What a Chronicle keeps at most. These are part of the format: all nodes must drop the same.
-const (
-	spansInAll  = 10_000 // shared evenly by the services, within the next two
-	mostSpans   = 400
-	fewestSpans = 4
-	mostRemoved = 50 // records of services, and of nodes, that are gone
-	mostStages  = 700
-	mostOrders  = 500
-	mostDrills  = 200
-	longestText = 200 // characters of a reason or an order
-)
+// SkippedEntry is a log entry that is missing from the history because of a bug.
+type SkippedEntry struct {
+	Index uint64    `json:"index"`
+	Time  time.Time `json:"time"`
+	Error string    `json:"error"`
+}
 
-// Details of events that the chronicle reads.
+// The limits of a Chronicle that its readers have to know.
 const (
-	// OrderedBy names who gave the order that an event tells of.
-	OrderedBy = "by"
-	// DeadBy is when the incarnation in an event's Cause had surely ended, as a node tells later.
-	DeadBy = "dead_by"
+	MostOrders  = 500
+	MostGaps    = 200
+	MostRemoved = 50 // services, and nodes, that are no longer configured
 )
-
-// Ordered returns the details of an event that tells of somebody's order.
-func Ordered(by string) map[string]string { return map[string]string{OrderedBy: by} }
 
 // Record is the past of one service or node. Once in a State it does not change.
 type Record struct {
@@ -50,10 +42,9 @@ type Record struct {
 	Spans []Span    `json:"spans,omitempty"` // oldest first; none until a service has served
 	// Sums have the outages whose spans are not kept any more, oldest first.
 	Sums []OutageSum `json:"sums,omitempty"`
-	// Took is how long each operation of a service took when it last succeeded, by "PRIMITIVE OPERATION".
-	Took map[string]time.Duration `json:"took,omitempty"`
-	// Fenced is the last fencing of a node, if its device has not been redefined since.
-	Fenced *FenceProof `json:"fenced,omitempty"`
+	// Took and Fenced repeat the facts of that name, for the API and the snapshots of older formats.
+	Took   map[string]time.Duration `json:"took,omitempty"`
+	Fenced *FenceProof              `json:"fenced,omitempty"`
 }
 
 // Span is a time in which nothing changed. It ends where the next one begins.
@@ -65,7 +56,14 @@ type Span struct {
 	Copies []string `json:"copies,omitempty"` // nodes of instances that are not promoted
 	Why    string   `json:"why,omitempty"`    // a service is away
 	Cause  string   `json:"cause,omitempty"`  // of the fail-over, as in its events
+	Code   string   `json:"code,omitempty"`   // identifies some kinds of Why
 }
+
+// The codes of outages.
+const (
+	OutageReconfigured = "reconfigured" // it was stopped for no other known reason
+	OutageUnanswered   = "unanswered"   // the holder of a VRRP address has given it up
+)
 
 // The states of a service's spans.
 const (
@@ -110,13 +108,6 @@ func (s OutageSum) Plus(later OutageSum) OutageSum {
 	return OutageSum{s.From, later.To, add(s.Planned, later.Planned), add(s.Unplanned, later.Unplanned)}
 }
 
-// FenceProof is a fencing that a device has really carried out.
-type FenceProof struct {
-	Time   time.Time     `json:"time"`
-	Device string        `json:"device"` // the last of its level
-	Took   time.Duration `json:"took"`   // with the device's delay
-}
-
 // Service returns the record of a service, or nil.
 func (c *Chronicle) Service(v *Service) *Record {
 	if v == nil {
@@ -129,13 +120,14 @@ func (c *Chronicle) Service(v *Service) *Record {
 func (c *Chronicle) Node(name string) *Record { return recordIn(c.Nodes, name) }
 
 func recordIn(records []*Record, name string) *Record {
-	if i, found := findRecord(records, name); found {
+	if i, found := FindRecord(records, name); found {
 		return records[i]
 	}
 	return nil
 }
 
-func findRecord(records []*Record, name string) (int, bool) {
+// FindRecord searches records that are sorted by name.
+func FindRecord(records []*Record, name string) (int, bool) {
 	return slices.BinarySearchFunc(records, name, func(r *Record, name string) int { return compareText(r.Name, name) })
 }
 
@@ -147,33 +139,6 @@ func (r *Record) Now() Span {
 	return r.Spans[len(r.Spans)-1]
 }
 
-// begin adds a span and keeps at most limit of them.
-func (r *Record) begin(s Span, limit int) {
-	s.From = later(s.From, r.Now().From) // leaders' clocks differ
-	if len(r.Spans) == 0 || r.Now().State == SpanRemoved {
-		r.Since, r.Sums = s.From, nil
-	}
-	r.Spans = append(slices.Clip(r.Spans), s)
-	r.trim(limit)
-}
-
-// trim folds the oldest outages into a sum for each day, and the oldest days into one.
-func (r *Record) trim(limit int) {
-	for ; len(r.Spans) > limit; r.Spans = r.Spans[1:] {
-		if !r.Spans[0].Away() || r.Spans[0].From.Before(r.Since) {
-			continue
-		}
-		sum, n := r.Spans[0].Sum(r.Spans[1].From), len(r.Sums)
-		if n > 0 && sum.From.Sub(r.Sums[n-1].From) < 24*time.Hour {
-			sum, n = r.Sums[n-1].Plus(sum), n-1
-		}
-		r.Sums = append(r.Sums[:n:n], sum)
-	}
-	for len(r.Sums) > limit {
-		r.Sums = append([]OutageSum{r.Sums[0].Plus(r.Sums[1])}, r.Sums[2:]...)
-	}
-}
-
 func later(a, b time.Time) time.Time {
 	if a.Before(b) {
 		return b
@@ -181,8 +146,5 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-// appendWithin returns a new list with x at its end, and without the oldest beyond limit.
-func appendWithin[T any](list []T, limit int, x ...T) []T {
-	list = append(slices.Clip(list), x...)
-	return list[max(0, len(list)-limit):]
-}
+// HaltsOf returns the halts of a service, or nil. The spans between them are SpanServing.
+func (c *Chronicle) HaltsOf(v *Service) *Record { return recordIn(c.Halts, v.ID) }

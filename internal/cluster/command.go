@@ -17,7 +17,7 @@ import (
 // Format 1 is that of version 0.1.0. Whatever a daemon of 0.1.0 would not read, or
 // would apply in another way, has no effect before the format that introduced it
 // is in use; format.go has a constant for each such feature.
-const Format = 16
+const Format = 17
 
 // ErrFormat is what was written by a newer version in a format that this one does
 // not know.
@@ -72,11 +72,11 @@ type Command struct {
 	TicketAttribute *TicketAttribute `json:"ticket_attribute,omitempty"`
 	Block           *Block           `json:"block,omitempty"`   // in place of a fencing that nothing can carry out (format 4)
 	Drill           *Drill           `json:"drill,omitempty"`   // one begins, or ends (format 5)
-	Called          *Fencing         `json:"called,omitempty"`  // a fencing without a commit has ended (format 7)
-	Restart         *Restart         `json:"restart,omitempty"` // one begins, or times out (format 8)
-	Applied         *AppliedByAll    `json:"applied,omitempty"` // ends State.Reclassified (format 13)
+	Called          *Fencing         `json:"called,omitempty"`  // a fencing without a commit has ended (format 16)
+	Restart         *Restart         `json:"restart,omitempty"` // one begins, or times out (format 16)
+	Applied         *AppliedByAll    `json:"applied,omitempty"` // ends State.Reclassified (format 16)
 
-	Replication *ReplicationChange `json:"replication,omitempty"` // format 14
+	Replication *ReplicationChange `json:"replication,omitempty"` // format 16
 	Tiebreaker  *TiebreakerChange  `json:"tiebreaker,omitempty"`  // format 16
 }
 
@@ -112,7 +112,7 @@ type NodeChange struct {
 	WatchdogTimeout time.Duration `json:"watchdog_timeout,omitempty"`
 	Lease           time.Duration `json:"lease,omitempty"`
 	Detached        bool          `json:"detached,omitempty"` // it goes offline with what it holds (format 4)
-	Readmit         bool          `json:"readmit,omitempty"`  // it joins in the boot that a fencing has failed to end (format 7)
+	Readmit         bool          `json:"readmit,omitempty"`  // it joins in the boot that a fencing has failed to end (format 16)
 }
 
 // Report is what a new incarnation found running, in flight or waiting. It
@@ -192,8 +192,8 @@ type HistoryChange struct {
 	Declined bool `json:"declined,omitempty"`
 }
 
-// asRun returns the change under the name of the operation that has run.
-func (c *HistoryChange) asRun() *HistoryChange {
+// AsRun returns the change under the name of the operation that has run.
+func (c *HistoryChange) AsRun() *HistoryChange {
 	if !c.Reload {
 		return c
 	}
@@ -229,7 +229,7 @@ type FenceBegin struct {
 	Device    string        `json:"device,omitempty"`
 	// For are the resources whose failure there asks for it (format 2).
 	For []string `json:"for,omitempty"`
-	// Begun is when one of two voters began it, before it could commit that (format 7).
+	// Begun is when one of two voters began it, before it could commit that (format 16).
 	Begun time.Time `json:"begun,omitzero"`
 	// Watchdog is that of Fencing (format 16).
 	Watchdog bool `json:"watchdog,omitempty"`
@@ -248,7 +248,7 @@ type FenceEnd struct {
 	Caller   string        `json:"caller,omitempty"` // node whose call succeeded, if it is another than the leader
 	Cut      bool          `json:"cut,omitempty"`    // only storage or network was cut
 
-	Failed []FailedDevice `json:"failed_devices,omitempty"` // format 10
+	Failed []FailedDevice `json:"failed_devices,omitempty"` // format 16
 }
 
 // TransitionChange records the begin and end of a transition.
@@ -261,11 +261,16 @@ type TransitionChange struct {
 // FormatChange makes all members use a newer format.
 type FormatChange struct {
 	Format int `json:"format"`
+	// Facts are the leader's as of the previous entry, if this one is the first to store them.
+	Facts *Facts `json:"facts,omitempty"`
 }
 
 // EncodeEntry returns the stored form of e.
 func EncodeEntry(e *Entry) ([]byte, error) {
 	e.Version = max(e.Version, 1)
+	if len(e.Commands) > 0 && e.Commands[0].Format != nil && e.Commands[0].Format.Facts != nil {
+		e.Version = FormatFacts // so that a daemon that was downgraded just now names the reason
+	}
 	data, err := json.Marshal(e)
 	if err != nil {
 		return nil, fmt.Errorf("encode log entry: %w", err)

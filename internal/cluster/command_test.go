@@ -13,12 +13,10 @@ var commandFormats = map[string]int{
 	"Ticket": 1, "Token": 1, "Move": 1, "MoveDone": 1, "Transition": 1, "Event": 1, "Device": 1, "Format": 1,
 	"Stop":   3,
 	"Access": 4, "Keys": 4, "Outbox": 4, "TicketAttribute": 4, "Block": 4,
-	"Drill":   5,
-	"Called":  7,
-	"Restart": 8,
-	"Applied": 13,
+	"Drill":  5,
+	"Called": 16, "Restart": 16, "Applied": 16,
 
-	"Replication": 14, "Tiebreaker": 16,
+	"Replication": 16, "Tiebreaker": 16,
 }
 
 // forEachKind runs a subtest for each member of Command, with a command that has only that member.

@@ -20,13 +20,13 @@ const (
 	maxBackoff   = time.Minute
 )
 
-// CrashLoop is a resource that keeps failing on one node soon after its start. It is derived from
-// events and fail counts, so it needs no state of its own, and a cleanup ends it.
+// CrashLoop is a resource that keeps failing on one node soon after its start. A cleanup ends it.
 type CrashLoop struct {
 	Resource string // by its name in histories
 	Node     string
 	Failures int
 	Last     time.Time // failure
+	Text     string    // describes that
 
 	RestartAt   time.Time // it does not start there earlier
 	BannedUntil time.Time // till then it starts there only if no other node can run it
@@ -37,12 +37,13 @@ func (l CrashLoop) Ongoing(now time.Time) bool { return now.Sub(l.RestartAt) <= 
 
 // CrashLoops returns those that have an effect at the moment now, oldest first.
 func (s *State) CrashLoops(now time.Time) (loops []CrashLoop) {
-	for at, failures := range s.crashes() {
-		loop := lastLoop(failures)
-		// A failure in the future means that the clock was set back; waiting for it could take any time.
-		if now.Before(loop.BannedUntil) && loop.Last.Sub(now) < loopWindow {
-			loop.Resource, loop.Node = at.resource, at.node
-			loops = append(loops, loop)
+	for _, n := range s.Facts.Nodes {
+		for _, c := range n.Crashes {
+			// A failure in the future means that the clock was set back; waiting for it could take any time.
+			loop := c.loop(n.Name)
+			if now.Before(loop.BannedUntil) && loop.Last.Sub(now) < loopWindow && s.monitorFailCounts(s.Member(n.Name))[c.Resource] >= loopFailures {
+				loops = append(loops, loop)
+			}
 		}
 	}
 	if loops == nil {
@@ -56,82 +57,60 @@ func (s *State) CrashLoops(now time.Time) (loops []CrashLoop) {
 	return loops
 }
 
-// LastCrash returns the text of the event of a loop's last failure.
-func (s *State) LastCrash(l CrashLoop) string {
-	for _, e := range slices.Backward(s.Events) {
-		if e.isMonitorFailure() && e.Node == l.Node && s.historyName(e.Resource) == l.Resource {
-			return e.Text
-		}
-	}
-	return ""
+// Crashes are the recent crashes of a resource on one node.
+type Crashes struct {
+	Resource string      `json:"resource"` // by its name in histories
+	Times    []time.Time `json:"times"`    // at most loopFailures, oldest first
+	Text     string      `json:"text"`     // describes the newest
+	// LoopFailures and LoopLast are those of its last crash loop.
+	LoopFailures int       `json:"loop_failures,omitempty"`
+	LoopLast     time.Time `json:"loop_last,omitzero"`
 }
 
-// lastLoop finds the last crash loop in the times of failures, which are in order. The zero value
-// is none.
-func lastLoop(failures []time.Time) (loop CrashLoop) {
-	for i, at := range failures {
-		switch {
-		case loop.Failures > 0 && at.Sub(loop.RestartAt) <= loopWindow:
-			loop.Failures++
-		case i+1 >= loopFailures && at.Sub(failures[i+1-loopFailures]) <= loopWindow:
-			loop.Failures = loopFailures
-		default:
-			continue
-		}
-		backoff := min(firstBackoff<<min(loop.Failures-loopFailures, 8), maxBackoff)
-		loop.Last, loop.RestartAt, loop.BannedUntil = at, at.Add(backoff), at.Add(loopBan)
+// loop returns the last crash loop. The zero value is none.
+func (c Crashes) loop(node string) CrashLoop {
+	if c.LoopFailures < loopFailures {
+		return CrashLoop{}
 	}
-	return loop
+	backoff := min(firstBackoff<<min(c.LoopFailures-loopFailures, 8), maxBackoff)
+	return CrashLoop{c.Resource, node, c.LoopFailures, c.LoopLast, c.Text, c.LoopLast.Add(backoff), c.LoopLast.Add(loopBan)}
 }
 
-type resourceOnNode struct{ resource, node string }
-
-// crashes returns when monitors have failed, oldest first, as far as the fail counts still include it.
-func (s *State) crashes() map[resourceOnNode][]time.Time {
-	counts := s.monitorFailCounts()
-	if len(counts) == 0 {
-		return nil
+func (n *NodeFacts) addCrash(resource string, at time.Time, text string) {
+	i := slices.IndexFunc(n.Crashes, func(c Crashes) bool { return c.Resource == resource })
+	if n.Crashes = slices.Clone(n.Crashes); i < 0 {
+		i, n.Crashes = len(n.Crashes), append(n.Crashes, Crashes{Resource: resource})
 	}
-	crashes := map[resourceOnNode][]time.Time{}
-	failing := map[resourceOnNode]bool{} // by the next event; several monitors can report one crash
-	for i := len(s.Events) - 1; i >= 0; i-- {
-		e := &s.Events[i]
-		if e.Kind != "resource" {
-			continue
-		}
-		at := resourceOnNode{s.historyName(e.Resource), e.Node}
-		if counts[at] == 0 {
-			continue
-		}
-		failed := e.isMonitorFailure()
-		if failed {
-			counts[at]--
-			if !failing[at] {
-				crashes[at] = append(crashes[at], e.Time)
-			}
-		}
-		failing[at] = failed
+	c := &n.Crashes[i]
+	c.Times, c.Text = append(slices.Clone(c.Times[max(0, len(c.Times)+1-loopFailures):]), at), text
+	switch {
+	case c.loop(n.Name).Ongoing(at):
+		c.LoopFailures, c.LoopLast = c.LoopFailures+1, at
+	case len(c.Times) == loopFailures && at.Sub(c.Times[0]) <= loopWindow:
+		c.LoopFailures, c.LoopLast = loopFailures, at
 	}
-	for _, times := range crashes {
-		slices.Reverse(times)
-	}
-	return crashes
 }
 
-// isMonitorFailure recognizes what historyEvent writes for a failed monitor.
-func (e *Event) isMonitorFailure() bool {
-	return e.Severity == "warning" && e.Details[OfOperation] == "monitor"
+// noteCrash records a failed monitor, before the history and the fail counts have it.
+func (a *applier) noteCrash(m *Member, h *ResourceHistory, c *HistoryChange) {
+	crashed := func(e *HistoryEntry) bool { return e != nil && e.Operation == "monitor" && e.Failed() }
+	if !c.FailCount || c.Agent.IsFence() || !crashed(&c.Entry) {
+		return
+	}
+	n, counts, name := a.s.Facts.editNode(m.Name), a.s.monitorFailCounts(m), a.s.historyName(c.Resource)
+	n.Crashes = slices.DeleteFunc(slices.Clone(n.Crashes), func(o Crashes) bool { return counts[o.Resource] == 0 })
+	if counts[name] == 0 || !crashed(h.Newest()) { // several monitors can report one crash
+		n.addCrash(name, a.time, c.failureText())
+	}
 }
 
-// monitorFailCounts sums up what countFailure has counted for monitors.
-func (s *State) monitorFailCounts() map[resourceOnNode]int {
-	counts := map[resourceOnNode]int{}
-	for i := range s.Members {
-		for c := range s.Members[i].FailCounts() {
-			if c.Operation == "monitor" {
-				n, _ := strconv.Atoi(c.Value) // INFINITY bans the node anyway
-				counts[resourceOnNode{s.historyName(c.Instance), s.Members[i].Name}] += max(n, 0)
-			}
+// monitorFailCounts sums up by resource what countFailure has counted for monitors. m may be nil.
+func (s *State) monitorFailCounts(m *Member) map[string]int {
+	counts := map[string]int{}
+	for c := range cmp.Or(m, &Member{}).FailCounts() {
+		if c.Operation == "monitor" {
+			n, _ := strconv.Atoi(c.Value) // INFINITY bans the node anyway
+			counts[s.historyName(c.Instance)] += max(n, 0)
 		}
 	}
 	return counts

@@ -18,11 +18,11 @@ func TestLastLoop(t *testing.T) {
 		"it ran for over a minute": {[]int{0, 1, 2, 68}, 3, 7},
 		"another loop begins anew": {[]int{0, 1, 2, 8, 500, 501, 502}, 3, 507},
 	} {
-		var failures []time.Time
+		var n NodeFacts
 		for _, s := range c.seconds {
-			failures = append(failures, start.Add(time.Duration(s)*time.Second))
+			n.addCrash("web", start.Add(time.Duration(s)*time.Second), "")
 		}
-		loop := lastLoop(failures)
+		loop := n.Crashes[0].loop("a")
 		if loop.Failures != c.failures || c.failures > 0 && loop.RestartAt.Sub(start) != time.Duration(c.restart)*time.Second {
 			t.Errorf("%s: %+v", name, loop)
 		}
@@ -31,7 +31,6 @@ func TestLastLoop(t *testing.T) {
 
 // crash has a resource start on node a, and then fail by a number of monitors.
 func (w *world) crash(instance string, monitors int) {
-	w.s.Format = Format
 	a := inc("a", 1, "b1")
 	report := func(operation string, rc int, interval int64) {
 		c := result(a, w.s.Member("a").LastCall+1, w.s.historyName(instance), operation, rc)

@@ -162,3 +162,11 @@ func (a *applier) device(d *DeviceState) *Rejection {
 	a.s.Devices = slices.Insert(devices, i, now)
 	return nil
 }
+
+// fenceDigest returns the digest of a device's definition, "" if there is none.
+func (c *Config) fenceDigest(id string) string {
+	if r := c.FindResource(id); r != nil {
+		return FenceDigest(c.FenceParams(r))
+	}
+	return ""
+}

@@ -15,7 +15,7 @@ type encodedState struct {
 
 // EncodeState returns the stored form of s, as snapshots carry it.
 func EncodeState(s *State) ([]byte, error) {
-	data, err := json.Marshal(encodedState{s.FormatInUse(), s})
+	data, err := json.Marshal(encodedState{s.FormatInUse(), s.stored()})
 	if err != nil {
 		return nil, fmt.Errorf("encode state: %w", err)
 	}
@@ -45,5 +45,6 @@ func DecodeState(data []byte, knows int) (*State, error) {
 		return nil, fmt.Errorf("decode state: there is none")
 	}
 	e.State.setConfig(e.State.Config)
+	e.State.DeriveFacts()
 	return e.State, nil
 }

@@ -1,4 +1,7 @@
 package cluster
 
-// HoldsUp is for tests that import the scheduler, and so cannot be in this package.
-var HoldsUp = (*State).holdsUp
+// Above has the functions of the packages that import this one, so that a test can follow an entry
+// through them. above_test.go fills it in.
+var Above struct {
+	Apply func(*State, uint64, *Entry) (*State, []*Rejection) // with the history
+}

@@ -65,10 +65,8 @@ func (s *State) avoids(x FailedSpare) bool {
 	if len(s.Config.ChecksOf(r)) == 0 || !s.Agreed().StartFailureFatal || v.Kind == Clone {
 		return false
 	}
-	record := s.Chronicle.Service(v)
-	return record == nil || !slices.ContainsFunc(record.Spans, func(span Span) bool { // it has not served there since
-		return span.State == SpanServing && !span.From.Before(x.failed) && slices.Contains(span.On, x.Node)
-	})
+	served, ever := s.Facts.Service(v).Served[x.Node]
+	return !ever || served.Before(x.failed)
 }
 
 // impairedNodes returns the nodes that run resources and have a fault that placement does not see:

@@ -3,12 +3,12 @@ package cluster
 import (
 	"fmt"
 	"slices"
-	"strings"
+	"time"
 )
 
-// Belied is the detail of an alarm about a fence device that has left its target running.
+// FalseReportDigest is the detail of an alarm about a fence device that has left its target running.
 // Its value is the device's FenceDigest at that time.
-const Belied = "belied"
+const FalseReportDigest = "belied"
 
 // survivor is the detail of such an alarm that names the incarnation which was reported as off.
 const survivor = "survivor"
@@ -35,22 +35,28 @@ func (s *State) Backfired(f *Fencing, device, caller string) *Event {
 	if proof, _ := s.ProvenFencing(f.Target.Node); device == "" || !f.ends() || proof != nil && proof.Device == device {
 		return nil
 	}
-	boots := 0
-	for _, e := range slices.Backward(s.Events) {
-		switch {
-		case e.Kind == "fencing" && e.Node == f.Target.Node, e.ChangesConfig(), e.Details[Belied] != "":
-			return nil
-		case e.Kind == "node" && e.Node == caller && strings.HasSuffix(e.Text, ": "+Booted):
-			if boots++; boots == 2 {
-				return s.deviceAlarm(device, f.Target.Node, fmt.Sprintf("%s was reset twice while it fenced %s, so fence device %s probably controls %[1]s instead", caller, f.Target.Node, device))
-			}
+	if s.Facts.Node(f.Target.Node).Boots[caller] < 2 {
+		return nil
+	}
+	return s.deviceAlarm(device, f.Target.Node, fmt.Sprintf("%s was reset twice while it fenced %s, so fence device %s probably controls %[1]s instead", caller, f.Target.Node, device))
+}
+
+func (f *Facts) countBoot(target, node string) {
+	n := f.editNode(target)
+	n.Boots = withEntry(n.Boots, node, n.Boots[node]+1)
+}
+
+// resetBoots starts the counts again, because the next call may go to another device.
+func (f *Facts) resetBoots() {
+	for _, n := range f.Nodes {
+		if n.Boots != nil {
+			f.editNode(n.Name).Boots = nil
 		}
 	}
-	return nil
 }
 
 func (s *State) deviceAlarm(device, target, text string) *Event {
-	return &Event{Kind: "alarm", Severity: "error", Node: target, Resource: device, Text: text, Details: map[string]string{Belied: s.Config.fenceDigest(device)}}
+	return &Event{Kind: "alarm", Severity: "error", Node: target, Resource: device, Text: text, Details: map[string]string{FalseReportDigest: s.Config.fenceDigest(device)}}
 }
 
 // Survived is the error of a successful fencing that has turned out to be false (format 16).
@@ -58,7 +64,7 @@ const Survived = "the node kept running"
 
 // markSurvived corrects the history of fencings after such an alarm.
 func (a *applier) markSurvived(e *Event) {
-	if e.Details[survivor] == "" || a.s.FormatInUse() < FormatGuests {
+	if e.Details[survivor] == "" || a.s.FormatInUse() < FormatFalseReports {
 		return
 	}
 	for i, f := range slices.Backward(a.s.Fencings) {
@@ -69,28 +75,29 @@ func (a *applier) markSurvived(e *Event) {
 	}
 }
 
-// FalseReport returns the newest such alarm about a device with its present settings, or nil.
-func (s *State) FalseReport(device string) *Event {
-	for _, events := range [][]Event{s.Events, s.FalseReports} {
-		for i := len(events) - 1; i >= 0; i-- {
-			if e := &events[i]; e.Resource == device && e.Details[Belied] != "" && e.Details[Belied] == s.Config.fenceDigest(device) {
-				return e
-			}
+// FalseReport is the fact that a fence device, in one definition, has left its target running.
+type FalseReport struct {
+	Device string    `json:"device"`
+	Digest string    `json:"digest"`
+	Time   time.Time `json:"time"`
+	Text   string    `json:"text"`
+}
+
+// FalseReport returns that of a device with its present settings, or nil.
+func (s *State) FalseReport(device string) *FalseReport {
+	for i, r := range s.Facts.FalseReports {
+		if r.Device == device && r.Digest == s.Config.fenceDigest(device) {
+			return &s.Facts.FalseReports[i]
 		}
 	}
 	return nil
 }
 
-// keepFalseReports saves those alarms among events that leave the log, the newest of each device and node:
-// a device does not become trustworthy because other things have happened since.
-func (s *State) keepFalseReports(dropped []Event) {
-	for _, e := range dropped {
-		if e.Details[Belied] == "" || s.FormatInUse() < FormatFalseReports {
-			continue
-		}
-		outdated := func(o Event) bool {
-			return o.Resource == e.Resource && (o.Node == e.Node || s.FormatInUse() < FormatGuests) || s.Config.FindResource(o.Resource) == nil
-		}
-		s.FalseReports = append(slices.DeleteFunc(slices.Clone(s.FalseReports), outdated), e)
-	}
+// noteFalseReport also keeps those of former definitions, to which a rollback may return.
+func (f *Facts) noteFalseReport(alarm *Event, at time.Time) {
+	r := FalseReport{alarm.Resource, alarm.Details[FalseReportDigest], at, alarm.Text}
+	f.FalseReports = append(slices.DeleteFunc(slices.Clone(f.FalseReports), func(o FalseReport) bool { return o.Device == r.Device && o.Digest == r.Digest }), r)
+	f.resetBoots()
+	n := f.editNode(alarm.Node)
+	n.Survived, n.Proven, n.TestedBoot = at, false, ""
 }

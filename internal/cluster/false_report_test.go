@@ -3,17 +3,16 @@ package cluster
 import "testing"
 
 func TestAFalseReportOutlastsTheEventLog(t *testing.T) {
-	for format, kept := range map[int]bool{FormatFalseReports - 1: false, FormatFalseReports: true} {
+	for format, kept := range map[int]bool{FormatFalseReports - 1: false, FormatFalseReports: true, FormatFacts: true} {
 		w := newWorld(t, "a", "b")
 		w.s.Format = format
 		w.s.Config.Resources = []Resource{{ID: "power", Kind: Primitive}, {ID: "other", Kind: Primitive}}
-		w.ok(Command{Event: &Event{Kind: "alarm", Resource: "power", Details: map[string]string{Belied: w.s.Config.fenceDigest("power")}}})
+		w.ok(Command{Event: &Event{Kind: "alarm", Resource: "power", Details: map[string]string{FalseReportDigest: w.s.Config.fenceDigest("power")}}})
 		if w.s.FalseReport("power") == nil {
 			t.Fatalf("format %d: the alarm does not count", format)
 		}
-		for range EventLimit {
-			w.ok(Command{Event: &Event{Kind: "node"}})
-		}
+		w.floodHistory()
+		w.restore()
 		if got := w.s.FalseReport("power") != nil; got != kept {
 			t.Errorf("format %d: it is kept: %v", format, got)
 		}
@@ -39,7 +38,7 @@ func TestAFalseReportFailsADrill(t *testing.T) {
 			w.ok(result(b, 1, "web", "start", 0))
 		}
 		was := w.s.Chronicle.Drills
-		w.ok(Command{Event: &Event{Node: "a", Text: "it kept running", Details: map[string]string{Belied: "settings", survivor: a.Cause()}}})
+		w.ok(Command{Event: &Event{Node: "a", Text: "it kept running", Details: map[string]string{FalseReportDigest: "settings", survivor: a.Cause()}}})
 		if d := w.s.Chronicle.Drills[0]; was[0].Result != before || d.Result != DrillFailed || d.Error != "it kept running" {
 			t.Errorf("%+v became %+v", was[0], d)
 		}

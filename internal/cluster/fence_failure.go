@@ -93,7 +93,7 @@ func (s *State) presumedFailed(f *Fencing) (failed []FailedDevice) {
 	return failed
 }
 
-// nameFailedDevices stores that for the last fencing of each node, when format 10 begins. No
+// nameFailedDevices stores that for the last fencing of each node, when format 16 begins. No
 // record has failed devices yet, so LastFencing returns no copy.
 func (a *applier) nameFailedDevices() {
 	a.fencings()

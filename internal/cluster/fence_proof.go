@@ -1,78 +1,86 @@
 package cluster
 
-import (
-	"slices"
-	"time"
-)
+import "time"
 
 // joinOf is who has ordered a Replacement. It is stored, so it must not change.
 func joinOf(node string) string { return "join of " + node }
 
 // Replacement returns the event that records the join of a new host under a name that the cluster
-// has known before. It is an order, so the chronicle keeps it longer than other events.
+// has known before.
 func Replacement(node string) *Event {
 	text := node + " joins again and may be another machine: check that its fence device controls the new host"
 	return &Event{Kind: "node", Severity: "warning", Node: node, Text: text, Details: Ordered(joinOf(node))}
 }
 
+func (e *Event) isReplacement() bool { return e.Details[OrderedBy] == joinOf(e.Node) }
+
+// FenceProof is a fencing that a device has really carried out.
+type FenceProof struct {
+	Time   time.Time     `json:"time"`
+	Device string        `json:"device"` // the last of its level
+	Took   time.Duration `json:"took"`   // with the device's delay
+}
+
 // ProvenFencing returns the last fencing of a node if it says something about the host that
-// has this name now. Otherwise replaced is the time at which that host joined, if it is known.
+// has this name now. Otherwise replaced is the time at which that host joined, if it is untested.
 func (s *State) ProvenFencing(node string) (proof *FenceProof, replaced time.Time) {
-	r, orders, replaced := s.Chronicle.Node(node), s.Chronicle.Orders, s.lastReplaced(node)
-	if r == nil || r.Fenced == nil || s.lastSurvived(node).After(r.Fenced.Time) {
-		return nil, replaced
+	n := s.Facts.Node(node)
+	if n.Proven {
+		return n.Fenced, time.Time{}
 	}
-	proof = r.Fenced
-	// A fencing that was pending at the join ends later, but it is still one of the old host.
-	tookPart := func(x Span) bool { return x.From.After(replaced) && x.From.Before(proof.Time) }
-	// The event of a replacement may have been dropped since.
-	forgotten := len(orders) == mostOrders && orders[0].Time.After(proof.Time) && slices.ContainsFunc(s.Removed, func(x Removed) bool { return x.Node == node })
-	if forgotten || r.Since.After(proof.Time) || !replaced.IsZero() && !slices.ContainsFunc(r.Spans, tookPart) {
-		return nil, replaced
-	}
-	return proof, time.Time{}
+	return nil, n.Replaced
 }
 
 // UntestedReplacement reports whether a host has joined under a known name, and has not returned
 // from a fencing since. Until then, nothing shows which machine its device switches.
-func (s *State) UntestedReplacement(m *Member) bool {
-	return !s.lastReplaced(m.Name).IsZero() && s.untested(m)
-}
+func (s *State) UntestedReplacement(m *Member) bool { return !s.Facts.Node(m.Name).Replaced.IsZero() }
 
 // UntestedRepair reports the same of a host that a device has left running.
-func (s *State) UntestedRepair(m *Member) bool {
-	return !s.lastSurvived(m.Name).IsZero() && s.untested(m)
+func (s *State) UntestedRepair(m *Member) bool { return !s.Facts.Node(m.Name).Survived.IsZero() }
+
+// testsDevice reports whether the return of its target would show that a device works. One that is
+// slower than the watchdog never gets to succeed.
+func (f *Fencing) testsDevice() bool {
+	return f.ends() && !f.Watchdog && (f.Result == FencingOK || f.Error == WatchdogFirst && len(f.Failed) == 0)
 }
 
-func (s *State) untested(m *Member) bool {
-	if proof, _ := s.ProvenFencing(m.Name); proof != nil && m.State != NodeFenced {
-		return false
+// noteFencing records what the end of a fencing proves. m is its target, which is not off yet.
+func (a *applier) noteFencing(m *Member, f *Fencing, device string) {
+	n := a.s.Facts.editNode(m.Name)
+	n.Boots = nil
+	// A fencing that was due before a replacement may end after it, but is still one of the old host.
+	current := m.Since.After(n.Replaced)
+	if f.Result == FencingOK && device != "" {
+		n.Fenced, n.Proven = &FenceProof{Time: a.time, Device: device, Took: f.Ended.Sub(f.Begun)}, current
 	}
-	// Any change of the device ends its proof, and one that is slower than the watchdog gives none.
-	replaced, survived := s.lastReplaced(m.Name), s.lastSurvived(m.Name)
-	return !slices.ContainsFunc(s.Fencings, func(f Fencing) bool {
-		return f.Target.Node == m.Name && f.Target.Boot != m.Incarnation.Boot && f.ends() && f.Begun.After(replaced) && f.Begun.After(survived) &&
-			!f.Watchdog && (f.Result == FencingOK || f.Error == WatchdogFirst && len(f.Failed) == 0)
-	})
+	if current && f.testsDevice() {
+		n.TestedBoot = f.Target.Boot
+	}
 }
 
-func (s *State) lastReplaced(node string) (at time.Time) {
-	for _, e := range s.Chronicle.Orders {
-		if e.Node == node && e.Details[OrderedBy] == shortened(joinOf(node)) {
-			at = e.Time
+// noteBoot records that m is about to join in a new boot.
+func (a *applier) noteBoot(m *Member) {
+	if m.Incarnation.Boot == "" {
+		return
+	}
+	if a.s.Facts.Node(m.Name).TestedBoot == m.Incarnation.Boot {
+		n := a.s.Facts.editNode(m.Name)
+		n.Replaced, n.Survived, n.TestedBoot = time.Time{}, time.Time{}, ""
+	}
+	for _, f := range a.s.Fencings {
+		if f.Open() && f.ends() {
+			a.s.Facts.countBoot(f.Target.Node, m.Name)
 		}
 	}
-	return at
 }
 
-// lastSurvived returns the time of the last alarm about a device that has left a node running.
-func (s *State) lastSurvived(node string) (at time.Time) {
-	for _, events := range [][]Event{s.FalseReports, s.Events} {
-		for i := range events {
-			if e := &events[i]; e.Node == node && e.Details[Belied] != "" {
-				at = e.Time
-			}
+// devicesChanged drops the proof of each device that has another definition than in old.
+func (a *applier) devicesChanged(old *Config) {
+	a.s.Facts.resetBoots()
+	for _, n := range a.s.Facts.Nodes {
+		if n.Fenced != nil && old.fenceDigest(n.Fenced.Device) != a.s.Config.fenceDigest(n.Fenced.Device) {
+			n = a.s.Facts.editNode(n.Name)
+			n.Fenced, n.Proven = nil, false
 		}
 	}
-	return at
 }

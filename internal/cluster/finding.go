@@ -35,7 +35,8 @@ func (f Finding) Worse(other Finding) bool {
 // Withdrawn tells whether the instance should get no traffic.
 func (f Finding) Withdrawn() bool { return f.State == CheckStarting || f.State == CheckFailed }
 
-func (f Finding) describe(id, node string) string {
+// Describe words a failed check of a resource on a node.
+func (f Finding) Describe(id, node string) string {
 	return fmt.Sprintf("%s on %s is unhealthy: %s", id, node, f.Reason)
 }
 
@@ -77,7 +78,7 @@ func (s *State) WithFindings(node string, findings map[string]Finding) *State {
 
 // findingEvent records that a resource has become unhealthy, or healthy again, before c is applied.
 func (a *applier) findingEvent(m *Member, c *AttributeChange) {
-	id, is := strings.CutPrefix(c.Name, findingPrefix)
+	id, is := c.OfFinding()
 	if !is || a.s.FormatInUse() < FormatChecks {
 		return
 	}
@@ -87,7 +88,7 @@ func (a *applier) findingEvent(m *Member, c *AttributeChange) {
 	case now.State == was.State || now.State == CheckStarting:
 		return
 	case now.State == CheckFailed:
-		e.Severity, e.Text = "warning", now.describe(id, m.Name)
+		e.Severity, e.Text = "warning", now.Describe(id, m.Name)
 	case now.State == CheckWarns:
 		e.Severity, e.Text = "warning", fmt.Sprintf("%s on %s: %s", id, m.Name, now.Reason)
 	case was.State == CheckStarting:
@@ -96,54 +97,6 @@ func (a *applier) findingEvent(m *Member, c *AttributeChange) {
 		e.Text = fmt.Sprintf("the checks of %s on %s no longer report a problem", id, m.Name)
 	}
 	a.event(e)
-}
-
-// finding records what a changed finding does to its service.
-func (c *chronicler) finding(x *AttributeChange) {
-	id, is := strings.CutPrefix(x.Name, findingPrefix)
-	m := c.s.Member(x.Node)
-	if !is || m == nil || c.s.FormatInUse() < FormatChecks {
-		return
-	}
-	var away *Span
-	if f := c.s.Finding(m, id); f.State == CheckFailed {
-		away = c.unhealthy(id, m, f)
-	}
-	c.look(c.s.Agreed().ServiceOf(id), away)
-}
-
-func (c *chronicler) unhealthy(id string, m *Member, f Finding) *Span {
-	return &Span{From: c.time, State: SpanUnplanned, Why: f.describe(id, m.Name)}
-}
-
-// followChecks makes the planned outage of a stateless service, or of its VRRP address, unplanned
-// if an instance that should serve instead fails its check.
-func (c *chronicler) followChecks() {
-	for _, v := range c.s.Agreed().services {
-		if !v.Stateless && !v.VRRP || v.Stopped || c.s.FormatInUse() < FormatSiteOutages || c.Service(v).Now().State != SpanPlanned {
-			continue
-		}
-		checked := v
-		if v.VRRP {
-			checked, _ = c.s.Behind(v.ID)
-		}
-		if failure := c.failedCheck(checked); failure != nil {
-			c.begin(v.ID, *failure)
-		}
-	}
-}
-
-// failedCheck returns the first failure of a check of v, on a node that should run it.
-func (c *chronicler) failedCheck(v *Service) *Span {
-	for i := 0; v != nil && i < len(c.s.Members); i++ {
-		m := &c.s.Members[i]
-		for _, id := range v.Parts {
-			if f := c.s.Finding(m, id); f.State == CheckFailed && m.State == NodeOnline && !c.s.Vacates(m.Name, id) {
-				return c.unhealthy(id, m, f)
-			}
-		}
-	}
-	return nil
 }
 
 // StartsInVain reports whether a primitive fails its checks on a node although it was started anew
@@ -173,4 +126,9 @@ func (s *State) unhealthyStarts(now time.Time) (bans []SoftBan) {
 	}
 	slices.SortStableFunc(bans, func(a, b SoftBan) int { return a.Until.Compare(b.Until) })
 	return bans
+}
+
+// OfFinding returns the resource whose finding c reports, if it reports one.
+func (c *AttributeChange) OfFinding() (id string, is bool) {
+	return strings.CutPrefix(c.Name, findingPrefix)
 }

@@ -28,45 +28,35 @@ const (
 
 	FormatSatellites = 6 // they watch only the voters
 
-	FormatSuspects = 7 // readmission, a suspect keeps its moves, two-node fence calls are recorded
-
-	FormatRestarts    = 8 // the cluster completes a restart by itself
-	FormatDrillWatch  = 8 // a drill watches its service before it passes
-	FormatLossReports = 8 // a fencing that nobody asked for is an error, and a loss ends a planned outage
-	FormatPrepare     = 8 // a node can tell whether it could start a service that runs elsewhere
-
-	FormatFalseReports    = 9 // the alarm about a fence device's false report outlasts the event log
-	FormatEventOperations = 9 // the event of a result names its operation
-	FormatInterruptions   = 9 // what a daemon restart, another request or a loss does to a planned action
-
-	FormatFailedDevices = 10 // a fencing names the devices that were called in vain
-	FormatReportedRoles = 10 // a start, stop or promotion that is first known from a report has an event
-	FormatUniqueProbes  = 10 // the availability history knows the probes of a unique clone's instances
-
-	FormatStoppedOutages = 11 // the outage of a service that is to be stopped, or of a demotion across a daemon restart, is planned
-	FormatLateResults    = 11 // a result says how long it has waited, and a death that no monitor saw is an alert
-
-	FormatStaleHistory    = 12 // the end of a maintenance is followed by probes
-	FormatFoundCopies     = 12 // a copy that was found elsewhere gets the grant when that ends
-	FormatStoppedFencings = 12 // the outage of a service that is to be stopped stays planned if a fencing fails
-
-	FormatStateless = 13 // stateless clones and VRRP addresses
-	FormatChecks    = 13 // health checks, and the parameters serves and gateway of a virtual IP
-	FormatBalancer  = 13 // the balancer, and rolling restarts
-
-	FormatReplication = 14 // the records of replicated resources
-
-	FormatSiteOutages   = 15 // the kind of a stateless service's outage follows its checks and its speaker's stop
-	FormatForget        = 15 // the record of a removed database can be deleted
-	FormatAlertServices = 15 // alerts to Slack, Teams, Discord and PagerDuty
-	FormatHalts         = 15 // the availability history has the times in which a primary takes no commits
-
+	// Formats 7 to 15 were never released.
+	FormatSuspects        = 16 // readmission, a suspect keeps its moves, two-node fence calls are recorded
+	FormatRestarts        = 16 // the cluster completes a restart by itself
+	FormatDrillWatch      = 16 // a drill watches its service before it passes
+	FormatLossReports     = 16 // a fencing that nobody asked for is an error
+	FormatPrepare         = 16 // a node can tell whether it could start a service that runs elsewhere
+	FormatFalseReports    = 16 // the alarm about a fence device's false report outlasts the event log
+	FormatInterruptions   = 16 // what a daemon restart, another request or a loss does to a planned action
+	FormatFailedDevices   = 16 // a fencing names the devices that were called in vain
+	FormatReportedRoles   = 16 // a start, stop or promotion that is first known from a report has an event
+	FormatLateResults     = 16 // a result says how long it has waited, and a death that no monitor saw is an alert
+	FormatStaleHistory    = 16 // the end of a maintenance is followed by probes
+	FormatFoundCopies     = 16 // a copy that was found elsewhere gets the grant when that ends
+	FormatStateless       = 16 // stateless clones and VRRP addresses
+	FormatChecks          = 16 // health checks, and the parameters serves and gateway of a virtual IP
+	FormatBalancer        = 16 // the balancer, and rolling restarts
+	FormatReplication     = 16 // the records of replicated resources
+	FormatForget          = 16 // the record of a removed database can be deleted
+	FormatAlertServices   = 16 // alerts to Slack, Teams, Discord and PagerDuty
+	FormatHalts           = 16 // a primary reports when it takes no commits
 	FormatTiebreaker      = 16 // two nodes can have a tie-breaker
 	FormatReloads         = 16 // the reload of a promoted instance is not reported as a promotion
 	FormatWatchdogFencing = 16 // a node that no device fences resets itself
 	FormatStopOrder       = 16 // a removed resource keeps its place in the order of stops
 	FormatGuests          = 16 // containers and virtual machines
-	FormatUnserved        = 16 // the availability history has the times in which a virtual IP is unserved
+
+	FormatFacts           = 17 // State.Facts are stored
+	FormatNodeModes       = 17 // a transient standby or maintenance counts everywhere
+	FormatRestartResource = 17 // the command that ends a step of a restart names its resource
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // HistoryOf returns what m knows of a resource by the name that agents use, or nil.
@@ -16,9 +17,9 @@ func (m *Member) HistoryOf(resource string) *ResourceHistory {
 	return &m.History[i]
 }
 
-// foundDead tells whether a node has probed a resource by itself, and found it stopped.
-func (e *HistoryEntry) foundDead() bool {
-	return e.Operation == "monitor" && e.IntervalMS == 0 && e.unordered() && e.Status == StatusDone && e.RC == CodeNotRunning
+// FoundDead tells whether a node has probed a resource by itself, and found it stopped.
+func (e *HistoryEntry) FoundDead() bool {
+	return e.Operation == "monitor" && e.IntervalMS == 0 && e.Unordered() && e.Status == StatusDone && e.RC == CodeNotRunning
 }
 
 // Failed tells whether e is a result that was not expected. A probe may find
@@ -233,4 +234,18 @@ func (h *ResourceHistory) Active() bool {
 		}
 	}
 	return active
+}
+
+// Took is how long the operation ran.
+func (e *HistoryEntry) Took() time.Duration {
+	ms, _ := strconv.ParseInt(e.ExecTime, 10, 32)
+	return time.Duration(ms) * time.Millisecond
+}
+
+// Unordered tells whether a node has run the operation by itself, as it does without quorum.
+func (e *HistoryEntry) Unordered() bool { return e.TransitionKey == "" }
+
+// Failure describes a failed operation of a resource on a node.
+func (e *HistoryEntry) Failure(id, node string) string {
+	return Shortened(fmt.Sprintf("%s of %s failed on %s: %s", e.Operation, id, node, e.Outcome()))
 }

@@ -64,7 +64,7 @@ func (c *Config) Holds() (out []Hold) {
 	}
 	for i := range c.Nodes {
 		for _, kind := range []HoldKind{HoldMaintenance, HoldStandby} {
-			if c.inMode(c.Nodes[i].Name, string(kind)) {
+			if c.setsMode(c.Nodes[i].Name, kind) {
 				out = append(out, Hold{Kind: kind, Node: c.Nodes[i].Name})
 			}
 		}

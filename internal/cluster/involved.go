@@ -2,10 +2,10 @@ package cluster
 
 import "slices"
 
-// involved returns the top-level resources that a member may run, and all that constraints tie to
+// Involved returns the top-level resources that a member may run, and all that constraints tie to
 // those, directly or not. No other resource has to wait for its fencing. ok is false if that cannot
 // be told: the member has not reported, or a name is not that of a configured resource.
-func (s *State) involved(m *Member) (ids []string, ok bool) {
+func (s *State) Involved(m *Member) (ids []string, ok bool) {
 	top := map[string]string{}
 	var index func(r *Resource, id string)
 	index = func(r *Resource, id string) {
@@ -55,23 +55,13 @@ func (s *State) involved(m *Member) (ids []string, ok bool) {
 	return ids, m.Reported && !seen[""] && ties[""] == nil
 }
 
-// holdsUp tells whether the start of a service waits for the fencing of a member, if that is lost.
-// It restates the scheduler's sparedBy. Apply stores its result, so a change needs a new format.
-func (s *State) holdsUp(m *Member, v *Service) bool {
-	if v.Stateless {
-		return false
-	}
-	ids, ok := s.involved(m)
-	return !ok || slices.Contains(ids, v.ID) || slices.ContainsFunc(v.Parts, func(id string) bool { return s.Unprobed(m, id) })
-}
-
 // Unprobed tells whether a member has no history of a primitive that can be trusted.
 func (s *State) Unprobed(m *Member, id string) bool {
 	if h := m.HistoryOf(id); h != nil {
 		return h.Stale
 	}
 	instance := func(h ResourceHistory) bool { return ConfiguredID(h.ID) == id && !h.Stale }
-	return s.FormatInUse() < FormatUniqueProbes || !slices.ContainsFunc(m.History, instance)
+	return !slices.ContainsFunc(m.History, instance)
 }
 
 // TestedAttribute is the transient attribute that names the resource which an administrator tests

@@ -29,7 +29,7 @@ func (s *State) LeftAlone(node string, now time.Time) *LeftAlone {
 		return l
 	}
 	options := s.Config.At(now)
-	everywhere, here := options.Cluster().Maintenance, s.Config.inMode(node, "maintenance")
+	everywhere, here := options.Cluster().Maintenance, s.inModeForLog(node, HoldMaintenance)
 	if everywhere {
 		l.Undo = append(l.Undo, "ha cluster ready")
 	}
@@ -93,7 +93,7 @@ func (s *State) CannotStop(now time.Time) *Rejection {
 // RemovedInMaintenance returns the resources that are no longer configured, and that keep running
 // on a member because of its maintenance or the cluster's.
 func (s *State) RemovedInMaintenance(m *Member, now time.Time) (ids []string) {
-	if options := s.Config.At(now).Cluster(); !options.StopRemoved || !options.Maintenance && !s.inMaintenance(m) {
+	if options := s.Config.At(now).Cluster(); !options.StopRemoved || !options.Maintenance && !s.InMode(m.Name, HoldMaintenance) {
 		return nil
 	}
 	for i := range m.History {

@@ -3,8 +3,6 @@ package cluster
 import (
 	"slices"
 	"strings"
-
-	"linuxha/internal/settings"
 )
 
 // FindResource returns the configured resource id, wherever it is nested, or nil.
@@ -88,21 +86,6 @@ func ConfiguredID(instance string) string {
 		return instance
 	}
 	return instance[:i]
-}
-
-// Standby tells whether an administrator has drained a node.
-func (c *Config) Standby(node string) bool { return c.inMode(node, "standby") }
-
-// inMode tells whether an administrator has set an attribute of a node that is on or off.
-func (c *Config) inMode(node, mode string) bool {
-	n := c.node(node)
-	return n != nil && settings.IsTrue(Value(n.Attributes, mode))
-}
-
-// Standby tells whether a node is in standby, by the configuration or until its next boot.
-func (s *State) Standby(node string) bool {
-	m := s.Member(node)
-	return s.Config.Standby(node) || m != nil && settings.IsTrue(m.Attribute("standby"))
 }
 
 // eachPath visits every resource after its members, with the path that leads to it from the top.

@@ -78,7 +78,7 @@ func (a *applier) stateEvent(m *Member, was NodeState, since time.Time) Event {
 		return Event{} // its return was the event
 	}
 	if m.Reason != "" {
-		e.Text += ": " + m.Reason // Backfired reads this
+		e.Text += ": " + m.Reason
 	}
 	return e
 }

@@ -14,9 +14,9 @@ type Monitor struct {
 
 // Monitors returns the most frequent enabled monitor of each primitive that is monitored on a
 // node. Maintenance suspends monitors.
-func (e *Evaluation) Monitors(node string) map[string]Monitor {
-	monitors := map[string]Monitor{}
-	if e.Cluster().Maintenance || e.config.inMode(node, "maintenance") {
+func (s *State) Monitors(self Incarnation, now time.Time) map[string]Monitor {
+	e, monitors := s.Config.At(now), map[string]Monitor{}
+	if e.Cluster().Maintenance || s.InMaintenance(self) {
 		return monitors
 	}
 	e.config.eachPath(func(path []*Resource) {

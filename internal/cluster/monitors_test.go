@@ -18,11 +18,11 @@ func TestMonitors(t *testing.T) {
 		{ID: "held", Kind: Group, Meta: maintenance, Children: []Resource{{ID: "mail", Kind: Primitive, Operations: []Operation{monitor("1s")}}}},
 	}}
 	want := map[string]Monitor{"db": {5 * time.Second, 2 * time.Minute, true}, "web": {time.Minute, 20 * time.Second, false}}
-	if got := c.At(time.Time{}).Monitors("a"); !maps.Equal(got, want) {
+	if got := (&State{Config: *c}).Monitors(Incarnation{Node: "a"}, time.Time{}); !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	c.Options = []AttrSet{{Pairs: []NVPair{{Name: "maintenance-mode", Value: "true"}}}}
-	if got := c.At(time.Time{}).Monitors("a"); len(got) > 0 {
+	if got := (&State{Config: *c}).Monitors(Incarnation{Node: "a"}, time.Time{}); len(got) > 0 {
 		t.Errorf("in maintenance: %v", got)
 	}
 }

@@ -23,8 +23,8 @@ func (m Move) ClearedBy(resource, node string) bool {
 	return m.Resource == resource && (node == "" || node == m.Node || node == m.Away)
 }
 
-// isMoving reports whether m is a move of a part of v that is not complete.
-func (s *State) isMoving(m Move, v *Service) bool {
+// IsMoving reports whether m is a move of a part of v that is not complete.
+func (s *State) IsMoving(m Move, v *Service) bool {
 	return !m.Stays() && s.Agreed().ServiceOf(m.Resource) == v
 }
 

@@ -120,7 +120,7 @@ func (s *State) replicationPolicy(id string) (p replication.Policy) {
 
 func (s *State) replicaPresence(m *Member, id string) replication.Presence {
 	switch {
-	case s.Config.inMode(m.Name, "maintenance") && !s.IsPrimary(id, m.Name):
+	case s.inModeForLog(m.Name, HoldMaintenance) && !s.IsPrimary(id, m.Name):
 		return replication.Lost // it would not seal, so no failover may depend on it
 	case m.State == NodeJoining && !m.Silent && s.Presence(m, id) != Absent:
 		return replication.Up // only its daemon has restarted: a boot erases the history
@@ -137,5 +137,5 @@ func (s *State) replicaPresence(m *Member, id string) replication.Presence {
 // Steers reports whether the cluster may give orders to a node's copy of a replicated resource.
 // It may not in maintenance, or while the resource is unmanaged.
 func (s *State) Steers(node, id string) bool {
-	return s.Agreed().IsReplicated(id) && s.Agreed().resources[id].managed && !s.Config.inMode(node, "maintenance")
+	return s.Agreed().IsReplicated(id) && s.Agreed().resources[id].managed && !s.inModeForLog(node, HoldMaintenance)
 }

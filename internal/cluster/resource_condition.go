@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -55,27 +54,6 @@ func (s *State) Frozen(id string) bool {
 	})
 }
 
-// condition records the beginning and the end of a freeze as those of an outage.
-func (c *chronicler) condition(x *AttributeChange) {
-	id, is := strings.CutPrefix(x.Name, conditionPrefix)
-	m := c.s.Member(x.Node)
-	if !is || m == nil || c.s.FormatInUse() < FormatGuests {
-		return
-	}
-	v, since := c.s.Agreed().ServiceOf(id), m.Condition(id).FrozenSince.UTC()
-	if since.IsZero() {
-		c.look(v, nil)
-		return
-	}
-	away := &Span{From: c.time, State: SpanUnplanned, Why: fmt.Sprintf("%s was paused on %s for a handover that became overdue", id, m.Name)}
-	if since.Before(c.time) { // by the clock of that node
-		away.From = since
-	}
-	for _, node := range c.Service(v).Now().On { // the source, until its stop
-		c.left(v, node, away)
-	}
-}
-
 // SetConditions returns the commands after which m has reported these conditions and no others.
 func (m *Member) SetConditions(conditions map[string]ResourceCondition) []Command {
 	values := map[string]string{}
@@ -85,4 +63,9 @@ func (m *Member) SetConditions(conditions map[string]ResourceCondition) []Comman
 		}
 	}
 	return m.setPrefixed(conditionPrefix, values)
+}
+
+// OfCondition returns the resource whose condition c reports, if it reports one.
+func (c *AttributeChange) OfCondition() (id string, is bool) {
+	return strings.CutPrefix(c.Name, conditionPrefix)
 }

@@ -64,9 +64,10 @@ func (s *State) RestartStepLimit(id string, limit time.Duration) time.Duration {
 }
 
 // Restarting reports whether a restart is under way in the service that a resource belongs to.
-func (s *State) Restarting(id string) bool { return s.restartOf(s.Agreed().ServiceOf(id)) != nil }
+func (s *State) Restarting(id string) bool { return s.RestartOf(s.Agreed().ServiceOf(id)) != nil }
 
-func (s *State) restartOf(v *Service) *Restart {
+// RestartOf returns the restart that is under way in a service, or nil.
+func (s *State) RestartOf(v *Service) *Restart {
 	for i := range s.Restarts {
 		if v != nil && s.Agreed().ServiceOf(s.Restarts[i].Resource) == v {
 			return &s.Restarts[i]
@@ -78,7 +79,10 @@ func (s *State) restartOf(v *Service) *Restart {
 // restart begins a restart. With an ID it ends one that has timed out, or that somebody cancels.
 func (a *applier) restart(c *Restart) *Rejection {
 	if c.ID != 0 {
-		i := slices.IndexFunc(a.s.Restarts, func(x Restart) bool { return x.ID == c.ID && x.Step == c.Step })
+		i := slices.IndexFunc(a.s.Restarts, func(x Restart) bool {
+			// One entry can begin several. Older versions name no resource, and take the first.
+			return x.ID == c.ID && x.Step == c.Step && (x.Resource == c.Resource || c.Resource == "" || a.s.FormatInUse() < FormatRestartResource)
+		})
 		if i < 0 {
 			return reject(RefusedNotFound, "restart %d is not %s any more", c.ID, c.Step)
 		}

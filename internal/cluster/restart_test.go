@@ -47,13 +47,7 @@ func TestRestartSteps(t *testing.T) {
 	w.want("the outage", w.s.Chronicle.Service(w.s.Agreed().ServiceOf("web")).Now().Why, "a restart by anna")
 	w.rejected("not stopping any more", Command{Restart: &Restart{ID: w.s.Restarts[0].ID, Step: RestartStopping}})
 
-	data, err := EncodeState(w.s)
-	if err == nil {
-		w.s, err = DecodeState(data, Format)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	w.restore()
 	w.ok(result(a, 3, "web", "start", 0))
 	w.want("afterwards", w.scheduled("web")+w.lastEvent().Text, "the restart of web is complete")
 	if w.s.Revision != revision {
@@ -126,7 +120,7 @@ func drilled(t *testing.T, format int, watch time.Duration) (w *world, takeOver 
 func TestADrillWatchesItsService(t *testing.T) {
 	w, takeOver := drilled(t, FormatDrillWatch, time.Minute)
 	takeOver()
-	d := w.s.Chronicle.OpenDrill()
+	d := w.s.OpenDrill()
 	if d == nil || !d.Deadline().Equal(d.Recovered.Add(time.Minute)) {
 		t.Fatalf("after the takeover: %+v", w.s.Chronicle.Drills)
 	}

@@ -48,7 +48,7 @@ func (s *State) rolls(v *Service) bool {
 
 // RollsAt returns the node whose turn it is in a rolling restart of a service, or "".
 func (s *State) RollsAt(v *Service) string {
-	if x := s.restartOf(v); x != nil && x.Rolling != nil {
+	if x := s.RestartOf(v); x != nil && x.Rolling != nil {
 		return x.Node
 	}
 	return ""
@@ -150,7 +150,7 @@ func (x Restart) failedCheckIn(e *Entry) string {
 	for _, c := range e.Commands {
 		for _, id := range x.Parts {
 			if c := c.Attribute; c != nil && c.Name == findingPrefix+id && slices.Contains(restarted, c.Node) && parseFinding(c.Value).State == CheckFailed {
-				return parseFinding(c.Value).describe(id, c.Node)
+				return parseFinding(c.Value).Describe(id, c.Node)
 			}
 			if h := c.History; h != nil && ConfiguredID(h.Resource) == id && slices.Contains(restarted, h.Incarnation.Node) && h.Entry.Failed() {
 				return fmt.Sprintf("%s of %s failed on %s", h.Entry.Operation, id, h.Incarnation.Node)
@@ -169,7 +169,7 @@ func (s *State) stillUnhealthy(x Restart) string {
 	}
 	for _, id := range x.Parts {
 		if f := s.Finding(m, id); f.State == CheckFailed && m.MayRun(id) {
-			return f.describe(id, m.Name)
+			return f.Describe(id, m.Name)
 		}
 	}
 	return ""

@@ -228,7 +228,7 @@ func (a *applier) advanceRollout(x *Rollout) (over bool) {
 		x.Halted, x.First = "", ""
 		s.release(x, "")
 		return len(x.Held) == 0
-	case s.restartOf(v) != nil:
+	case s.RestartOf(v) != nil:
 		return false
 	case x.Halted != "":
 		return len(x.Held) == 0
@@ -259,7 +259,7 @@ func (a *applier) advanceRollout(x *Rollout) (over bool) {
 func (s *State) UpdatePaused(r *Resource) bool {
 	v := s.Agreed().ServiceOf(r.ID)
 	return v != nil && slices.ContainsFunc(v.Parts, func(id string) bool { return !s.Agreed().resources[id].managed }) ||
-		slices.ContainsFunc(s.ActiveOn(r), func(node string) bool { return s.inMaintenance(s.Member(node)) })
+		slices.ContainsFunc(s.ActiveOn(r), func(node string) bool { return s.InMode(node, HoldMaintenance) })
 }
 
 // RecoversFirst returns the node whose instance must be healthy before a rollout stops another one, or "".

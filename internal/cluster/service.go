@@ -115,7 +115,7 @@ func (s *State) recordedPresence(m *Member, id string) Presence {
 		return Absent
 	}
 	if i := slices.IndexFunc(m.Unsure, func(name string) bool { return matchesResource(name, id) }); i >= 0 {
-		if r := s.Chronicle.Service(s.Agreed().ServiceOf(id)); r != nil && r.Now().State != SpanServing {
+		if f := s.Facts.Service(s.Agreed().ServiceOf(id)); f.Name != "" && !f.Serving() {
 			return Absent // a cleanup mends nothing by itself
 		}
 		if slices.ContainsFunc(s.Grants, func(g Grant) bool { return g.Resource == id && g.Role == GrantPromoted && g.HeldBy(m.Name) }) {

@@ -5,8 +5,8 @@ import (
 )
 
 // State is what the cluster has agreed on: the result of applying every
-// committed entry of the log in order. It is equal on every node at an equal
-// index, and everything that a person can see is derived from it.
+// committed entry of the log in order. Apart from Events and Chronicle, which are for
+// display, it is equal on every node at an equal index.
 type State struct {
 	Lineage  Lineage   `json:"lineage"`
 	Former   []Lineage `json:"former,omitempty"` // that Lineage came from, newest first
@@ -29,12 +29,12 @@ type State struct {
 	Tokens   []Token       `json:"tokens,omitempty"`   // join tokens not yet used
 	Removed  []Removed     `json:"removed,omitempty"`  // Raft ids that must never be heard again
 	Moves    []Move        `json:"moves,omitempty"`    // where people want resources to be
-	Restarts []Restart     `json:"restarts,omitempty"` // under way, oldest first (format 8)
+	Restarts []Restart     `json:"restarts,omitempty"` // under way, oldest first (format 16)
 	Rollouts []Rollout     `json:"rollouts,omitempty"` // of containers (format 16)
 
-	Reclassified *Reclassified `json:"reclassified,omitempty"` // format 13
+	Reclassified *Reclassified `json:"reclassified,omitempty"` // format 16
 
-	Databases []Database `json:"databases,omitempty"` // of the replicated resources (format 14)
+	Databases []Database `json:"databases,omitempty"` // of the replicated resources (format 16)
 
 	Tiebreaker *Tiebreaker `json:"tiebreaker,omitempty"` // nil: none is active (format 16)
 
@@ -49,10 +49,11 @@ type State struct {
 	NextGrant  uint64  `json:"next_grant"`
 	NextFence  uint64  `json:"next_fence"`
 
-	FalseReports []Event `json:"false_reports,omitempty"` // alarms about fence devices that have left Events (format 9)
+	FalseReports []Event `json:"false_reports,omitempty"` // alarms about fence devices that have left Events (only in format 16)
 
 	Outbox Outbox `json:"outbox,omitzero"` // of alerts (format 4)
 
+	Facts     Facts     `json:"facts,omitzero"`     // format 17
 	Chronicle Chronicle `json:"chronicle,omitzero"` // format 5
 
 	eventTail *eventTail // who may append to Events in place
@@ -118,7 +119,7 @@ type Member struct {
 	// Detached: offline, but services that people had told the cluster to leave alone go on
 	// there. It keeps its grants and its history (format 4).
 	Detached bool `json:"detached,omitempty"`
-	// Silent: it was lost only because it became unreachable, and has not been online since (format 7).
+	// Silent: it was lost only because it became unreachable, and has not been online since (format 16).
 	Silent bool `json:"silent,omitempty"`
 
 	// What this incarnation reported of its watchdog: safety rule 8's arithmetic uses it.
@@ -198,9 +199,9 @@ type Fencing struct {
 	// not require unfencing is still held by it (SAFETY.md 3).
 	Cut bool `json:"cut,omitempty"`
 	// Void: it says nothing about the target's present state. The target was readmitted after it
-	// had failed, or it was recorded afterwards (format 7).
+	// had failed, or it was recorded afterwards (format 16).
 	Void bool `json:"void,omitempty"`
-	// Failed are the devices that were called in vain, also if another one then succeeded (format 10).
+	// Failed are the devices that were called in vain, also if another one then succeeded (format 16).
 	Failed []FailedDevice `json:"failed_devices,omitempty"`
 	// Watchdog: there is no device, so the target resets itself, or its watchdog does (format 16).
 	Watchdog bool `json:"watchdog,omitempty"`
@@ -230,35 +231,6 @@ type Removed struct {
 	RaftID uint64 `json:"raft_id"`
 	Node   string `json:"node"`
 }
-
-// Event is something that happened, for people. Failovers record their stages
-// (detect, elect, lost, fence, decide, start, announce) under one Cause.
-type Event struct {
-	Number   uint64            `json:"number"`
-	Time     time.Time         `json:"time"`
-	Kind     string            `json:"kind"`     // node, fencing, resource, quorum, config, transition, alarm
-	Severity string            `json:"severity"` // info, warning, error
-	Node     string            `json:"node,omitempty"`
-	Resource string            `json:"resource,omitempty"`
-	Text     string            `json:"text"`
-	Cause    string            `json:"cause,omitempty"` // what ties the events of one failover together
-	Stage    string            `json:"stage,omitempty"`
-	Took     time.Duration     `json:"took,omitempty"` // of the stage
-	Details  map[string]string `json:"details,omitempty"`
-}
-
-// Details of an event by which a node tells of a trouble that only it can see: the code, and
-// what to do about it. The trouble is over with the next event of that code that is none.
-const (
-	Trouble = "trouble"
-	Remedy  = "remedy"
-)
-
-// OfOperation is the detail that names the operation whose result an event reports (format 9).
-const OfOperation = "operation"
-
-// Announced is the detail of a failover's last stage that says which address was announced, and when.
-const Announced = "announced"
 
 // Member returns the member called name, or nil.
 func (s *State) Member(name string) *Member {

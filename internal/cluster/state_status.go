@@ -97,7 +97,7 @@ func (s *State) NodeStatus(m *Member) NodeStatus {
 		if !s.Agreed().Fencing {
 			st.InCCM = "true"
 		}
-		st.Involved, st.Confined = s.involved(m)
+		st.Involved, st.Confined = s.Involved(m)
 	default:
 		st.InCCM, st.Crmd, st.Join, st.Expected = "false", "offline", "down", "down"
 	}

@@ -123,7 +123,7 @@ type ResourceHistory struct {
 	Stop *Operation `json:"stop,omitempty"`
 	// Dependencies are those that it had when it was removed (format 16).
 	Dependencies []Dependency `json:"dependencies,omitempty"`
-	// Stale: the resource was inactive here, but may have been started by hand since (format 12).
+	// Stale: the resource was inactive here, but may have been started by hand since (format 16).
 	Stale bool `json:"stale,omitempty"`
 }
 

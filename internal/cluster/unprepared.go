@@ -1,9 +1,8 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
-	"strings"
 )
 
 // unpreparedPrefix begins the transient attribute by which a node says that it could not start the
@@ -21,19 +20,9 @@ func (m *Member) Unprepared() (resources []string) {
 // CannotStart begins the text of a node's problem with a resource; the reason follows.
 func CannotStart(node, id string) string { return fmt.Sprintf("%s could not start %s: ", node, id) }
 
-// WhyUnprepared returns the problem that a node has last reported about an unprepared resource.
+// WhyUnprepared returns the reason that a node has reported for an unprepared resource.
 func (s *State) WhyUnprepared(node, id string) string {
-	for _, e := range slices.Backward(s.Events) {
-		if e.Node != node || e.Details[Trouble] != BanUnprepared {
-			continue
-		}
-		if _, rest, found := strings.Cut(e.Text, CannotStart(node, id)); found {
-			why, _, _ := strings.Cut(rest, "; "+node+" could not start ")
-			return CannotStart(node, id) + why
-		}
-		break
-	}
-	return CannotStart(node, id) + "'ha plan' shows why"
+	return cmp.Or(s.Facts.Node(node).Problem(BanUnprepared).Reasons[id], "'ha plan' shows why")
 }
 
 // SetUnprepared returns the commands after which Unprepared returns these resources.

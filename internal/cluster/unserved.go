@@ -5,7 +5,9 @@ import "slices"
 // Misplaced is a virtual IP on a node where the clone behind it does not work.
 type Misplaced struct{ Address, Node, Clone string }
 
-// findPlacedAddresses returns the virtual IPs that serve another service, and whose node the cluster chooses.
+// PlacedAddresses returns the virtual IPs that serve another service, and whose node the cluster chooses.
+func (a *Agreed) PlacedAddresses() []VirtualIP { return a.placedAddresses }
+
 func (a *Agreed) findPlacedAddresses(c *Config) []VirtualIP {
 	return slices.DeleteFunc(c.VirtualIPs(), func(ip VirtualIP) bool {
 		own, served := a.ServiceOf(ip.ID), a.ServiceOf(ip.Serves)
@@ -30,109 +32,4 @@ func (s *State) MisplacedAddresses(nodesOf func(*Service) []string) (out []Mispl
 		}
 	}
 	return out
-}
-
-// takesAlong reports whether m moves the service behind an address, which has to follow it.
-func (s *State) takesAlong(m Move, address *Service) bool {
-	a := s.Agreed()
-	return s.FormatInUse() >= FormatUnserved && slices.ContainsFunc(a.placedAddresses, func(ip VirtualIP) bool {
-		return a.ServiceOf(ip.ID) == address && s.isMoving(m, a.ServiceOf(ip.Serves))
-	})
-}
-
-// followUnserved records a halt while the service behind an address is down, or the address is
-// misplaced. Its own spans go on saying where it runs, because placement and fencing read them.
-func (c *chronicler) followUnserved() {
-	halted := map[string]bool{}
-	for _, ip := range c.s.Agreed().placedAddresses {
-		v := c.s.Agreed().ServiceOf(ip.ID)
-		if now := c.outageBehind(v, ip.Serves); now.Away() && !halted[v.ID] {
-			halted[v.ID] = true
-			if now.State != c.HaltsOf(v).Now().State {
-				c.beginHalt(v.ID, now)
-			}
-		}
-	}
-	for _, x := range c.s.MisplacedAddresses(func(v *Service) []string { return c.Service(v).Now().On }) {
-		v, served := c.s.Agreed().ServiceOf(x.Address), c.s.Agreed().ServiceOf(x.Clone)
-		if halted[v.ID] {
-			continue
-		}
-		now, fault := c.misplacement(v, served, c.s.Member(x.Node))
-		switch was := c.HaltsOf(v).Now(); {
-		case !was.Away() && len(c.Service(served).Now().On) > 0: // otherwise the clone is yet to start
-			if slices.Contains(c.before.Chronicle.Service(served).Now().On, x.Node) { // the end of an instance is backdated
-				now.From = later(c.Service(v).Now().From, c.Service(served).Now().From)
-			}
-			c.beginHalt(v.ID, now)
-		case was.State == SpanPlanned && fault:
-			c.beginHalt(v.ID, now)
-		}
-		halted[v.ID] = true
-	}
-	for _, r := range c.Halts {
-		v := c.s.Agreed().ServiceOf(r.Name)
-		if !r.Now().Away() || halted[r.Name] || v != nil && slices.ContainsFunc(v.Parts, c.s.Agreed().IsReplicated) {
-			continue
-		}
-		end := Span{From: c.time, State: SpanServing}
-		if own := c.Service(v).Now(); own.Away() { // it is backdated, and the two must not overlap
-			end.From = own.From
-		}
-		c.beginHalt(r.Name, end)
-	}
-}
-
-// outageBehind returns the outage of the resource that the running address v serves, if it has one.
-func (c *chronicler) outageBehind(v *Service, resource string) Span {
-	served := c.s.Agreed().ServiceOf(resource)
-	own, outage := c.Service(v).Now(), c.Service(served).Now()
-	if len(own.On) == 0 || outage.State == SpanServing {
-		return Span{}
-	}
-	m, halted := c.s.Member(own.On[0]), c.HaltsOf(v).Now().Away()
-	if m == nil {
-		return Span{}
-	}
-	if served.Kind == Group && resource != served.ID { // a member can work without the rest of its group
-		on, _ := c.s.Serving(&Service{ID: resource, Kind: Primitive, Parts: []string{resource}})
-		if len(on) > 0 || !halted && slices.Contains(m.Unsure, resource) { // a cleanup is no outage
-			return Span{}
-		}
-	}
-	if !outage.Away() { // it has never served, and its first start is no outage unless it fails
-		if now, fault := c.misplacement(v, served, m); fault {
-			return now
-		}
-		return c.HaltsOf(v).Now() // an open halt lasts through the retries
-	}
-	if c.before.Chronicle.Service(served).Now().Away() { // it has not concerned the address so far
-		outage.From = c.time
-	}
-	outage.From = later(own.From, outage.From)
-	return outage
-}
-
-// misplacement returns the halt of an address on m, and whether the instance there has failed.
-func (c *chronicler) misplacement(v, served *Service, m *Member) (now Span, fault bool) {
-	now = Span{From: c.time, State: SpanUnplanned, Why: shortened(served.ID + " was not ready on " + m.Name)}
-	var stop *HistoryEntry
-	for _, id := range served.Parts {
-		h := m.HistoryOf(id)
-		switch {
-		case h == nil || h.Newest() == nil:
-		case h.Newest().Failed() || c.s.Finding(m, id).State == CheckFailed:
-			return now, true
-		case h.Newest().Operation == "stop":
-			stop = h.Newest()
-		}
-	}
-	spans := c.Service(v).Spans
-	switch n := len(spans); {
-	case n > 1 && spans[n-2].Away() && spans[n-1].From.Equal(c.time): // the outage of its move goes on
-		now.State, now.Cause, now.Why = spans[n-2].State, spans[n-2].Cause, shortened(spans[n-2].Why+", and "+now.Why)
-	case stop != nil:
-		now.State = c.stopped(served, m.Name, stop).State
-	}
-	return now, false
 }

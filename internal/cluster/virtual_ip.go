@@ -47,25 +47,8 @@ func (s *State) withdrawn(m *Member, parts []string) bool {
 	return slices.ContainsFunc(parts, func(id string) bool { return s.Finding(m, id).Withdrawn() })
 }
 
-// drivenOff returns the fault on m that makes a service with a virtual IP leave it, or "".
-func (s *State) drivenOff(m *Member, v *Service) string {
-	if m == nil || s.FormatInUse() < FormatChecks {
-		return ""
-	}
-	if s.runsBehindLostGateway(m, v) || slices.ContainsFunc(v.Parts, func(id string) bool { return s.LostItsClients(m, id) }) {
-		return m.Name + " lost the clients' network"
-	}
-	for _, id := range v.Parts {
-		if s.FailsBehind(m, id) {
-			served, _ := s.Behind(id)
-			return served.ID + " was unhealthy on " + m.Name
-		}
-	}
-	return ""
-}
-
-// runsBehindLostGateway reports whether m has lost the gateway of a virtual IP that is part of a service, or serves it.
-func (s *State) runsBehindLostGateway(m *Member, v *Service) bool {
+// RunsBehindLostGateway reports whether m has lost the gateway of a virtual IP that is part of a service, or serves it.
+func (s *State) RunsBehindLostGateway(m *Member, v *Service) bool {
 	return slices.ContainsFunc(m.LostGateways(), func(lost NVPair) bool {
 		r := s.Config.FindResource(lost.Name)
 		return r != nil && (s.Agreed().ServiceOf(r.ID) == v || s.Agreed().ServiceOf(s.Config.Param(r, ServesParam)) == v)
@@ -76,7 +59,7 @@ func (s *State) runsBehindLostGateway(m *Member, v *Service) bool {
 // and has to move with that address.
 func (s *State) runsCutOff(id string) bool {
 	v := s.Agreed().ServiceOf(id)
-	return v != nil && slices.ContainsFunc(s.Members, func(m Member) bool { return s.runsBehindLostGateway(&m, v) && s.Presence(&m, id) != Absent })
+	return v != nil && slices.ContainsFunc(s.Members, func(m Member) bool { return s.RunsBehindLostGateway(&m, v) && s.Presence(&m, id) != Absent })
 }
 
 // VirtualIP is a resource of the agent ha:ip, with its unconditional parameters.
@@ -157,8 +140,7 @@ func (s *State) preferReadyInstances(c *Config, address string, served *Service)
 	}
 	// On their first start, addresses go where the configuration wants them, and not all to the fastest node.
 	own := s.Agreed().ServiceOf(address)
-	record := s.Chronicle.Service(own)
-	if origin, _ := record.outageOrigin(); len(origin) == 0 && len(record.Now().On) == 0 {
+	if f := s.Facts.Service(own); !f.Serving() && !f.Down() {
 		return false
 	}
 	eligible := func(m *Member) bool {

@@ -3,6 +3,7 @@ package cluster
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -46,9 +47,12 @@ func inc(node string, counter uint64, boot string) Incarnation {
 func (w *world) apply(commands ...Command) []*Rejection {
 	w.t.Helper()
 	before := encode(w.t, w.s)
-	next, rejections := w.s.Apply(w.s.Index+1, &Entry{Time: start.Add(time.Duration(w.s.Index) * time.Second), Commands: commands})
+	next, rejections := Above.Apply(w.s, w.s.Index+1, &Entry{Time: start.Add(time.Duration(w.s.Index) * time.Second), Commands: commands})
 	if after := encode(w.t, w.s); after != before {
 		w.t.Fatalf("Apply changed the state that it was given:\n%s\n%s", before, after)
+	}
+	if x := next.Chronicle.Skipped; x != nil {
+		w.t.Fatal(x.Error)
 	}
 	w.s = next
 	return rejections
@@ -136,4 +140,21 @@ func (w *world) want(what, got, want string) {
 func (w *world) state(node string, want NodeState) {
 	w.t.Helper()
 	w.want("state of "+node, string(w.s.Member(node).State), string(want))
+}
+
+// restore replaces the state by its snapshot.
+func (w *world) restore() {
+	w.t.Helper()
+	data, err := EncodeState(w.s)
+	if err == nil {
+		w.s, err = DecodeState(data, Format)
+	}
+	if err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+// floodHistory pushes all events and requests so far out of the state.
+func (w *world) floodHistory() {
+	w.ok(slices.Repeat([]Command{{Event: &Event{Kind: "node", Details: Ordered("anna")}}}, EventLimit)...)
 }

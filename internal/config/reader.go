@@ -80,7 +80,7 @@ func (r *reader) rangeOf(p Problem) hcl.Range {
 // locate is the problem as an error at its place.
 func (r *reader) locate(p Problem) *Error {
 	at := r.rangeOf(p)
-	return &Error{File: at.Filename, Line: at.Start.Line, Column: at.Start.Column, Summary: cmp.Or(r.partOf[p.At], p.At) + ": " + p.Text, Hint: p.Hint}
+	return &Error{File: at.Filename, Line: at.Start.Line, Column: at.Start.Column, Summary: cmp.Or(r.partOf[p.At], p.At) + ": " + p.Text, Hint: p.Hint, Code: p.Code}
 }
 
 // maxErrors is how many errors are listed.

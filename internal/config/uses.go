@@ -124,7 +124,7 @@ func Judge(uses []Use, said map[string][]cluster.AgentProblem) []Problem {
 	for i := range uses {
 		u := &uses[i]
 		for _, s := range of[u.Resource] {
-			p := Problem{At: u.At, Text: s.Text, Hint: s.Hint, Remark: s.Remark, Member: "agent"}
+			p := Problem{At: u.At, Text: s.Text, Hint: s.Hint, Code: s.Code, Remark: s.Remark, Member: "agent"}
 			if s.Parameter != "" {
 				p.Member = ParamMember(s.Parameter)
 			}

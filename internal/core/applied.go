@@ -21,6 +21,7 @@ func (c *Core) changed(old *cluster.State, entry *cluster.Entry, rejections []*c
 	c.executor.Follow(c.now, c.state.Agreed())
 	c.wishesOf(entry)
 	c.replies(entry, rejections)
+	c.forgetEndedFailover(entry)
 	c.followLife()
 	c.followContact(old)
 	if c.identity.Forced != nil && c.state.Lineage.ID == c.identity.Lineage.ID {

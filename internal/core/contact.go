@@ -193,14 +193,14 @@ func (c *Core) noQuorumPolicy() string {
 // not lost.
 func (c *Core) withoutQuorum() string {
 	k := &c.contact
-	if k.had && c.leased() || len(c.state.Members) < 2 || len(c.state.Events) == 0 {
+	if k.had && c.leased() || len(c.state.Members) < 2 || c.state.Facts.LastEvent.IsZero() {
 		return ""
 	}
 	if k.had {
 		return fmt.Sprintf("after %v without quorum", (c.now.Boot - k.since).Round(time.Second))
 	}
 	// This daemon knows only when the newest thing happened that is on its disk.
-	since := c.now.Wall.Sub(c.state.Events[len(c.state.Events)-1].Time)
+	since := c.now.Wall.Sub(c.state.Facts.LastEvent)
 	if since < c.lease() {
 		return ""
 	}

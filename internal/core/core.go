@@ -24,6 +24,7 @@ import (
 	"linuxha/internal/core/replica"
 	"linuxha/internal/core/suspicion"
 	"linuxha/internal/core/transition"
+	"linuxha/internal/history"
 	"linuxha/internal/tiebreaker"
 )
 
@@ -41,6 +42,8 @@ type Options struct {
 	Peers   []cluster.Member // whom a joining node may talk to before it has a State
 	// FullMesh lets small simulated clusters behave like large ones; 0: fullMesh.
 	FullMesh int
+	// History lets the simulator replace the availability history; nil: history.Follow.
+	History history.Follower
 }
 
 // Core is one node.
@@ -121,6 +124,9 @@ func New(o Options) (*Core, error) {
 	if id.Node != "" && id.Node != o.Node {
 		return nil, fmt.Errorf("start core: the stored state is that of node %s, this is %s: put the right disk or file in its place, or remove it, so that this node rejoins", id.Node, o.Node)
 	}
+	if o.History == nil {
+		o.History = history.Follow
+	}
 	if o.Format == 0 {
 		o.Format = cluster.Format
 	}
@@ -194,7 +200,7 @@ func (c *Core) restore() error {
 func (c *Core) encodeState() ([]byte, error) { return cluster.EncodeState(c.state) }
 
 func (c *Core) monitors() map[string]cluster.Monitor {
-	return c.state.Config.At(c.now.Wall).Monitors(c.self.Node)
+	return c.state.Monitors(c.self, c.now.Wall)
 }
 
 // times returns the detection times in force.
@@ -248,7 +254,7 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 	case event.FenceCalled:
 		c.fenceCalled(e)
 	case event.Scheduled:
-		if c.keeper == nil || !c.keeper.Answered(now, e, c.self.Node) {
+		if !c.two.work.Answered(now, e) && (c.keeper == nil || !c.keeper.Answered(now, e, c.self)) {
 			c.scheduled(e)
 		}
 	case event.AddressHeld:

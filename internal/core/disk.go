@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/core/consensus"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/history"
 )
 
 const (
@@ -233,7 +234,7 @@ func (c *Core) apply(e *raftpb.Entry) {
 		entry = decoded
 	}
 	old := c.state
-	next, rejections := old.Apply(e.GetIndex(), entry)
+	next, rejections := c.options.History.Apply(old, e.GetIndex(), entry)
 	c.state = next
 	if uses := next.FormatInUse(); uses > c.options.Format {
 		c.exit(event.Exit{Code: 1, Reason: fmt.Sprintf("the cluster uses format %d, this daemon knows %d: install a newer version of ha here", uses, c.options.Format)})
@@ -271,7 +272,7 @@ func Bootstrap(id event.Identity, first *cluster.Entry) (*event.Persist, error) 
 	if len(first.Commands) == 0 || first.Commands[0].Init == nil {
 		return nil, fmt.Errorf("begin a cluster: the first command must be init")
 	}
-	state, rejections := (&cluster.State{}).Apply(1, first)
+	state, rejections := history.Apply(&cluster.State{}, 1, first)
 	for _, r := range rejections {
 		if r != nil {
 			return nil, fmt.Errorf("begin a cluster: %w", r)

@@ -255,10 +255,7 @@ func (c *Core) mayBeLost(off []string) string {
 
 // lastKnown is the time of the newest thing that this node's state knows of.
 func (c *Core) lastKnown() time.Time {
-	var newest time.Time
-	if n := len(c.state.Events); n > 0 {
-		newest = c.state.Events[n-1].Time
-	}
+	newest := c.state.Facts.LastEvent
 	for i := range c.state.Members {
 		if since := c.state.Members[i].Since; since.After(newest) {
 			newest = since

@@ -158,8 +158,7 @@ func (c *Core) assume() {
 	c.engine.Applied(c.now, c.state)
 	c.fences.Lead()
 	c.reports = reporting{}
-	ended := func(e cluster.Event) bool { return e.Stage == "announce" && e.Cause == c.failover.cause }
-	if c.failover.settled || slices.ContainsFunc(c.state.Chronicle.Stages, ended) { // another leader may have seen its end
+	if c.failover.settled { // another leader may have seen its end
 		c.failover = failover{}
 	}
 	c.schedule = scheduling{dirty: true}
@@ -275,8 +274,21 @@ func (c *Core) doLead() {
 
 // reviewFormat takes a newer format into use when every member knows it.
 func (c *Core) reviewFormat() {
-	if known := min(c.state.FormatKnown(), c.options.Format); known > c.state.FormatInUse() {
-		c.want("format", cluster.Command{Format: &cluster.FormatChange{Format: known}})
+	inUse, known := c.state.FormatInUse(), min(c.state.FormatKnown(), c.options.Format)
+	if known <= inUse {
+		return
+	}
+	change := &cluster.FormatChange{Format: known}
+	if inUse >= cluster.FormatFacts || known < cluster.FormatFacts {
+		c.want("format", cluster.Command{Format: change})
+		return
+	}
+	// The facts are those of the applied state, so no other entry may come between.
+	if last, _ := c.raft.Last(); last == c.state.Index && !c.raft.HasOutput() && !c.raft.Transferring() {
+		change.Facts = &c.state.Facts
+		if _, err := c.propose([]cluster.Command{{Format: change}}, false); err != nil {
+			c.trace("propose: %v", err)
+		}
 	}
 }
 
@@ -295,8 +307,8 @@ func (c *Core) shouldHandOver() bool {
 		return true
 	case c.state.IsWitness(m), !c.state.Config.MayVote(m.Name): // it leads only until a regular voter can
 		return c.nodeCanLead(nil)
-	case c.state.Config.Standby(c.self.Node): // a drained leader makes way
-		return c.nodeCanLead(c.state.Config.Standby)
+	case c.state.Standby(c.self.Node): // a drained leader makes way
+		return c.nodeCanLead(c.state.Standby)
 	}
 	return false
 }

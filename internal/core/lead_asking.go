@@ -2,7 +2,6 @@ package core
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -29,7 +28,7 @@ func (c *Core) asksAgain(a *cluster.Admit) *event.Refusal {
 	if m.Replaceable() {
 		return nil
 	}
-	return refuse(cluster.RefusedConflict, "%s "+cluster.StillOnline+": if it has lost its state, it rejoins shortly; if another host has its name or a copy of its disk, stop that host", m.Name)
+	return refuse(cluster.RefusedConflict, "%s is still considered online: if it has lost its state, it rejoins shortly; if another host has its name or a copy of its disk, stop that host", m.Name)
 }
 
 // asks tells whether a member has asked to be let in a moment ago, this leader or, before it
@@ -70,7 +69,7 @@ func (c *Core) reviewOff(m *cluster.Member, v heartbeat.View) {
 		Kind: "alarm", Severity: "error", Node: m.Name,
 		Text: fmt.Sprintf("%s was confirmed off, but is still running in the same boot: the confirmation was wrong", m.Name),
 	}
-	if strings.HasPrefix(m.Reason, cluster.WatchdogWaited) { // A node that has stopped everything in time is not reset.
+	if c.state.Facts.Node(m.Name).WatchdogWaited { // A node that has stopped everything in time is not reset.
 		alarm.Severity, alarm.Text = "warning", fmt.Sprintf("%s was recovered after its watchdog's waiting time, and is reachable again without a reboot: it resets itself now", m.Name)
 	}
 	if ofDevice := c.state.SurvivedFencing(m); ofDevice != nil {

@@ -103,7 +103,7 @@ func (c *Core) stageRecovered() {
 	f := c.failover
 	down := func(resource string) bool {
 		v := c.state.Agreed().ServiceOf(resource)
-		return v != nil && !v.Stopped && c.state.Chronicle.Service(v).Now().Away()
+		return v != nil && !v.Stopped && c.state.Facts.Service(v).Down()
 	}
 	if !f.settled {
 		return
@@ -149,6 +149,17 @@ func (c *Core) noteStages(old *cluster.State) {
 		c.failover = failover{} // it is back, with what it runs
 	}
 	c.stageRecovered()
+}
+
+// forgetEndedFailover drops the failover whose end another leader has recorded in an entry, or may
+// have in a snapshot (nil).
+func (c *Core) forgetEndedFailover(entry *cluster.Entry) {
+	ends := func(x cluster.Command) bool {
+		return x.Event != nil && x.Event.Stage == "announce" && x.Event.Cause == c.failover.cause
+	}
+	if c.failover.cause != "" && (entry == nil || slices.ContainsFunc(entry.Commands, ends)) {
+		c.failover = failover{}
+	}
 }
 
 // startsFirst is how long the starts after a fencing have disks and processors to themselves.

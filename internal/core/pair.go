@@ -26,6 +26,7 @@ type pairing struct {
 
 	why     string // what keeps this node from voting, as last traced
 	surveys suspicion.Surveys
+	work    suspicion.PendingWork
 }
 
 // position is the end of a log.

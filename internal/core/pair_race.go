@@ -92,9 +92,11 @@ func (c *Core) needsCommit() bool {
 		c.lead.term != 0 && c.engine.Active() || c.servicesWait()
 }
 
-// servicesWait tells whether a service was down, and not on purpose, when the log last moved.
+// servicesWait reports whether a leader would now recover a service that is down.
 func (c *Core) servicesWait() bool {
-	return slices.ContainsFunc(c.state.Agreed().Services(), func(v *cluster.Service) bool {
-		return !v.Stopped && !v.Stateless && c.state.Chronicle.Service(v).Now().Away()
-	})
+	if request := c.two.work.Ask(c.now, c.state, c.self.Node, c.number+1); request != nil {
+		c.number++
+		c.out.Preview = request
+	}
+	return c.two.work.Waits()
 }

@@ -41,7 +41,8 @@ func (d *Daemon) admit(conn *tls.Conn, peer string) {
 	}
 	if err != nil {
 		d.log.Warn("a node was not admitted", "node", request.Node, "from", conn.RemoteAddr().String(), "reason", err)
-		answer = &joinAnswer{Error: err.Error()}
+		cause, _ := errors.AsType[refusalCause](err)
+		answer = &joinAnswer{Error: err.Error(), Cause: cause}
 		if peer != "" {
 			d.turnAway(peer, conn.RemoteAddr().String(), err.Error())
 		}
@@ -117,7 +118,7 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 		// that host with new hardware.
 		moved := !slices.Equal(known.Links, admit.Member.Links)
 		if request.Copied && (moved || request.Elsewhere) {
-			return nil, fmt.Errorf("this host %s of %s at other addresses, and needs a join token", cluster.IsAClone, peer)
+			return nil, joinRefusal{errClone, "this host is a clone of " + peer + " at other addresses, and needs a join token"}
 		}
 		newHost = request.Copied || moved // without its stored state, a host cannot tell that it is a copy
 	default:
@@ -133,6 +134,9 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 		}
 	}
 	admitted, err := d.commitAdmit(admit)
+	if no, refused := errors.AsType[*event.Refusal](err); refused && active && no.Kind == cluster.RefusedConflict {
+		return nil, joinRefusal{errNameInUse, no.Text}
+	}
 	if err != nil {
 		return nil, err
 	}

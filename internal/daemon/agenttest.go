@@ -123,7 +123,7 @@ func operationFor(s *cluster.State, node string, t *client.AgentTest, now time.T
 	case r.Kind != cluster.Primitive:
 		return nil, refusal(cluster.RefusedInvalid, "%s is a %s and has no agent: test a resource in it", r.ID, r.Kind)
 	}
-	unknown, _ := s.Apply(s.Index+1, &cluster.Entry{Time: now, Commands: []cluster.Command{{Forget: &cluster.HistoryForget{Node: node, Resource: r.ID}}}})
+	unknown, _ := s.Suppose(now, cluster.Command{Forget: &cluster.HistoryForget{Node: node, Resource: r.ID}})
 	cfg, status := unknown.SchedulerConfig(), unknown.Status(now)
 	cfg.Options, cfg.Locations, cfg.Orders, status.Quorate = nil, nil, nil, true // each can keep a probe from being planned
 	plan, err := scheduler.Schedule(cfg, status, now, scheduler.Options{})

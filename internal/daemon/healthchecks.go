@@ -58,7 +58,7 @@ func (l *life) checksNow() map[string]cluster.NodeChecks {
 	state, _ := l.d.State()
 	c := l.configured.Load()
 	if c == nil || c.revision != state.Revision || time.Since(c.at) > tellPause {
-		c = &configuredChecks{state.Revision, time.Now(), state.Config.ChecksOn(l.d.settings.Node, time.Now())}
+		c = &configuredChecks{state.Revision, time.Now(), state.ChecksOn(cluster.Incarnation{Node: l.d.settings.Node, Boot: l.d.boot}, time.Now())}
 		l.configured.Store(c)
 	}
 	return c.checks

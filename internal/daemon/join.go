@@ -45,9 +45,29 @@ type joinRequest struct {
 	Elsewhere bool `json:"elsewhere,omitempty"`
 }
 
+// refusalCause marks the refusals for which the refused host gives advice of its own.
+type refusalCause string
+
+const (
+	errClone     refusalCause = "clone"
+	errNameInUse refusalCause = "name-in-use"
+)
+
+func (c refusalCause) Error() string { return string(c) }
+
+// joinRefusal is why a member has not admitted a host.
+type joinRefusal struct {
+	cause refusalCause
+	text  string
+}
+
+func (r joinRefusal) Error() string { return r.text }
+func (r joinRefusal) Unwrap() error { return r.cause }
+
 // joinAnswer is all that the new node needs, or why it is refused.
 type joinAnswer struct {
 	Error        string           `json:"error,omitempty"`
+	Cause        refusalCause     `json:"cause,omitempty"` // of Error
 	Cluster      string           `json:"cluster,omitempty"`
 	Certificate  []byte           `json:"certificate,omitempty"`
 	Authority    []byte           `json:"authority,omitempty"`
@@ -320,7 +340,7 @@ func dialFirst(ctx context.Context, addresses []netip.AddrPort, protocol string,
 func askToJoin(ctx context.Context, conn *tls.Conn, request *joinRequest) (*joinAnswer, error) {
 	answer, err := exchange(ctx, conn, request)
 	if err == nil && answer.Error != "" {
-		return nil, errors.New(answer.Error)
+		return nil, joinRefusal{answer.Cause, answer.Error}
 	}
 	return answer, err
 }

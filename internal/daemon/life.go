@@ -73,6 +73,7 @@ type life struct {
 	nextRequest uint64
 	asks        chan ask
 	schedule    scheduling
+	preview     scheduling
 	released    bool // the core wants the watchdog released
 	exit        *event.Exit
 	deadline    time.Duration // of the core, on Mono; 0: none

@@ -198,6 +198,9 @@ func (l *life) act(r *event.Ready) {
 	for _, name := range r.Looks {
 		l.look(name)
 	}
+	if r.Preview != nil {
+		l.preview.begin(l, r.Preview)
+	}
 	if r.Schedule != nil {
 		l.schedule.begin(l, r.Schedule)
 	}

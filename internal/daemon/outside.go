@@ -21,7 +21,7 @@ import (
 // again, and says so; what it runs goes on, as long as a node without quorum may keep it.
 type outside struct {
 	reason  string // why it has no state
-	refusal string // what came of the last request; "": nothing yet
+	refusal error  // what came of the last request; nil: nothing yet
 	running []string
 	since   time.Time
 }
@@ -58,9 +58,9 @@ func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit)
 		if err == nil {
 			return d.begin(old, answer)
 		}
-		if text := err.Error(); text != now.refusal { // the same answer again and again is one line
+		if now.refusal == nil || err.Error() != now.refusal.Error() { // the same answer again and again is one line
 			d.log.Error("this node cannot rejoin yet", "error", err)
-			now.refusal = text
+			now.refusal = err
 			d.outside.Store(new(now))
 		}
 		select {
@@ -183,7 +183,10 @@ func sameAnswers(refusal string) string {
 }
 
 func (o *outside) describe(root Root) *health.Outside {
-	out := &health.Outside{Reason: o.reason, Refusal: sameAnswers(o.refusal), Running: o.running}
+	out := &health.Outside{Reason: o.reason, Running: o.running}
+	if err := o.refusal; err != nil {
+		out.Refusal, out.Clone, out.NameInUse = sameAnswers(err.Error()), errors.Is(err, errClone), errors.Is(err, errNameInUse)
+	}
 	if exists(root.Configuration()) {
 		out.ConfigCopy = root.Configuration()
 	}

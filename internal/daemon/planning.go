@@ -16,6 +16,33 @@ type scheduling struct {
 	mu      sync.Mutex
 	running bool
 	next    *event.ScheduleRequest // only the newest one matters
+
+	failure string // of the last run
+	ended   time.Time
+}
+
+// failureLasts is well above the pause after which the core asks again. A former leader never does.
+const failureLasts = 10 * time.Second
+
+// recentFailure returns the error of the last run, or "".
+func (s *scheduling) recentFailure() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.running && time.Since(s.ended) > failureLasts {
+		return ""
+	}
+	return s.failure
+}
+
+// noteResult records how a run has ended, and reports whether that differs from the last one.
+func (s *scheduling) noteResult(err error) (changed bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	last := s.failure
+	if s.failure, s.ended = "", time.Now(); err != nil {
+		s.failure = err.Error()
+	}
+	return s.failure != last
 }
 
 func (s *scheduling) begin(l *life, r *event.ScheduleRequest) {
@@ -41,7 +68,7 @@ func (s *scheduling) run(l *life) {
 		}
 		began := time.Now()
 		plan, err := scheduler.Schedule(r.Config, r.Status, r.Now.Local(), scheduler.Options{}) // rules read the clock on this wall
-		if err != nil {
+		if s.noteResult(err) && err != nil {
 			l.d.log.Error("planning failed", "error", err)
 		}
 		if took := time.Since(began); took > time.Second {
@@ -77,7 +104,7 @@ func foresee(state *cluster.State, local *event.Local, now time.Time) (*cluster.
 	if err != nil {
 		return nil, err
 	}
-	forget := &cluster.Entry{Time: now}
+	var forget []cluster.Command
 	for i := range plan.Actions {
 		a := &plan.Actions[i]
 		m := state.Member(a.Node)
@@ -86,14 +113,14 @@ func foresee(state *cluster.State, local *event.Local, now time.Time) (*cluster.
 			return plan, nil // that is done for those failures all the same
 		case a.Implied, m == nil:
 		case a.Kind == cluster.ActionClearFailcount, a.Kind == cluster.ActionCleanup && !m.MayRun(a.Name):
-			forget.Commands = append(forget.Commands, cluster.Command{Forget: &cluster.HistoryForget{
+			forget = append(forget, cluster.Command{Forget: &cluster.HistoryForget{
 				Node: a.Node, Resource: a.Name, Failcount: a.Kind == cluster.ActionClearFailcount,
 			}})
 		}
 	}
-	if len(forget.Commands) == 0 {
+	if len(forget) == 0 {
 		return plan, nil
 	}
-	next, _ := state.Apply(state.Index+1, forget) // without events, which next shares with state
+	next, _ := state.Suppose(now, forget...)
 	return schedule(next)
 }

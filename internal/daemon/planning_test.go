@@ -2,11 +2,13 @@ package daemon
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/scheduler"
 )
 
 // TestPlanOfACorrection: what has failed to start, and gets another definition, is planned
@@ -66,5 +68,15 @@ func TestPlanOfACorrection(t *testing.T) {
 	}
 	if starts("better", "wrong") == nil {
 		t.Error("it is not planned to start, though it has another agent")
+	}
+}
+
+func TestAPanicOfTheSchedulerIsAFailureUntilTheNextPlan(t *testing.T) {
+	var s scheduling
+	for _, config := range []*cluster.Config{nil, {}} {
+		_, err := scheduler.Schedule(config, &cluster.Status{}, time.Now(), scheduler.Options{})
+		if s.noteResult(err); strings.Contains(s.recentFailure(), "nil pointer") != (config == nil) {
+			t.Errorf("with the configuration %v, the failure is %q", config, s.recentFailure())
+		}
 	}
 }

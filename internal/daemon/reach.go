@@ -35,7 +35,7 @@ func (l *life) askPeers(ctx context.Context, limit time.Duration, q reachQuestio
 	defer cancel()
 	state, _ := l.d.State()
 	peers := slices.DeleteFunc(slices.Clone(state.Members), func(m cluster.Member) bool {
-		return m.Name == l.d.settings.Node || m.State != cluster.NodeOnline || state.IsWitness(&m) || state.Config.Standby(m.Name)
+		return m.Name == l.d.settings.Node || m.State != cluster.NodeOnline || state.IsWitness(&m) || state.Standby(m.Name)
 	})
 	var mu sync.Mutex
 	var asking sync.WaitGroup

@@ -34,7 +34,7 @@ func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	state := facts.State
 	v := state.Agreed().ServiceOf(q.Service)
 	at := slices.Index(state.Agreed().Services(), v)
-	switch open := state.Chronicle.OpenDrill(); {
+	switch open := state.OpenDrill(); {
 	case at < 0:
 		return nil, refusal(cluster.RefusedNotFound, "there is no service %.60q: 'ha ready' lists them", q.Service)
 	case v.VRRP:

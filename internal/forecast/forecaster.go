@@ -12,6 +12,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/panics"
 	"linuxha/internal/readiness"
 	"linuxha/internal/status"
 )
@@ -157,8 +158,8 @@ func (f *Forecaster) work(ctx context.Context, how Depth, do func(*status.View, 
 	if why := unforeseeable(state, local); why != "" {
 		return &event.Refusal{Kind: cluster.RefusedNoQuorum, Text: "no forecast is possible: " + why}
 	}
-	do(view, readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Holders: byAddress(state, view.Holders), Unfit: byAddress(state, view.WithoutLink), CannotTake: cannotTake(view), Pause: pause})
-	return nil
+	facts := readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Holders: byAddress(state, view.Holders), Unfit: byAddress(state, view.WithoutLink), CannotTake: cannotTake(view), Pause: pause}
+	return panics.Catch(func() { do(view, facts) })
 }
 
 // cannotTake returns why nodes could not take the active tie-breaker.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"linuxha/client"
@@ -53,10 +52,9 @@ func (h *hostFacts) gather(ctx context.Context, d Source, how Depth) {
 			online, of = append(online, m.Name), of+fmt.Sprint(m.Incarnation)
 		}
 	}
-	for _, e := range slices.Backward(state.Events) {
-		if e.Details[cluster.Trouble] != "" { // a host has changed, so its last answer may be wrong
-			of += e.Time.String()
-			break
+	for _, n := range state.Facts.Nodes {
+		for _, p := range n.Problems { // if they change, the last answer of that host may be wrong
+			of += p.Time.String()
 		}
 	}
 	fresh := how > AskOld || of != h.of
@@ -138,7 +136,7 @@ func inability(ctx context.Context, d Source, state *cluster.State, uses []confi
 	for node, a := range answers {
 		if a.Err != nil {
 			for _, id := range state.Member(node).Unprepared() {
-				unable[readiness.Place{Resource: id, Node: node}] = strings.TrimPrefix(state.WhyUnprepared(node, id), cluster.CannotStart(node, id))
+				unable[readiness.Place{Resource: id, Node: node}] = state.WhyUnprepared(node, id)
 			}
 		}
 		for _, p := range slices.Backward(a.Problems) {

@@ -29,6 +29,8 @@ func present(view *status.View, c *forecast, pairs bool) *Result {
 	services := Services(view)
 	switch {
 	case r.Unknown != "":
+	case view.SurveyError() != nil:
+		r.Unknown = view.SurveyError().Error()
 	case c == nil:
 		r.Unknown, r.Stale = "it is still being computed", true
 	default:

@@ -136,7 +136,7 @@ func (c *causes) awaitsFencing(h *headline, m *cluster.Member) {
 // stoppedByLastChange reports whether the last change of the configuration has stopped a service,
 // which has not run since.
 func (c *causes) stoppedByLastChange(r *cluster.Record) bool {
-	if r == nil || len(r.Spans) < 2 || r.Spans[len(r.Spans)-2].Why != cluster.Reconfigured {
+	if r == nil || len(r.Spans) < 2 || r.Spans[len(r.Spans)-2].Code != cluster.OutageReconfigured {
 		return false
 	}
 	e := c.lastChange()

@@ -84,8 +84,9 @@ type problem struct {
 	*kind
 	severity   severity // 0: that of the kind
 	object     string
-	resource   string   // any part of the service that it concerns
-	resources  []string // in place of resource, for a problem of a host
+	resource   string            // any part of the service that it concerns
+	resources  []string          // in place of resource, for a problem of a host
+	reasons    map[string]string // for the first mostListed of resources
 	text, hint string
 	fix        *client.Mend
 	checkCode  string    // replaces the kind's alias in 'ha check'
@@ -226,7 +227,7 @@ func (r *Report) servicesOf(i int) (services []string) {
 	}
 	resources := r.problems[i].resources
 	if r.problems[i].has(shared) {
-		resources = reportedResources(r.facts.State, w)
+		resources = r.facts.State.Facts.Node(w.Object).Problem(w.Code).Resources
 	}
 	for _, id := range resources {
 		services = append(services, r.facts.serviceOf(id))

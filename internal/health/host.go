@@ -39,13 +39,15 @@ type Host struct {
 	Strays         []Stray
 	SilentGateways []string // of virtual IPs: lost here, and reached by no other node
 	CannotStart    []Obstacle
+	PlanningError  string // of a recent run of the scheduler
 }
 
 // Outside describes a daemon without state.
 type Outside struct {
-	Reason, Refusal string
-	Running         []string
-	ConfigCopy      string // the file, if it exists
+	Reason, Refusal  string
+	Clone, NameInUse bool // a member has refused it for that
+	Running          []string
+	ConfigCopy       string // the file, if it exists
 }
 
 // Certificate describes the administrator's own certificate for the API. It is zero without one.
@@ -120,9 +122,9 @@ func findOutside(h *Host) []problem {
 		p.text += "; it keeps running " + strings.Join(o.Running, ", ")
 	}
 	const forClones = "stop ha, empty /var/lib/ha and /etc/ha on this host only, and join it under a new name (ha join)"
-	if strings.Contains(o.Refusal, cluster.IsAClone) {
+	if o.Clone {
 		p.hint = forClones
-	} else if strings.Contains(o.Refusal, cluster.StillOnline) { // the cluster works; a refusal arrives as text only
+	} else if o.NameInUse { // the cluster works
 		p.hint = "if this host is a clone of a node: " + forClones + ". Otherwise wait for it to rejoin"
 	} else if o.ConfigCopy != "" {
 		p.hint += ", of which this node has a copy: save " + o.ConfigCopy + " first"
@@ -252,11 +254,14 @@ func findStrays(h *Host) []problem {
 
 func findUnstartable(h *Host) []problem {
 	var found, ids []string
+	reasons := map[string]string{}
 	for _, o := range h.CannotStart {
-		ids = append(ids, o.Resource)
+		if ids = append(ids, o.Resource); len(ids) <= mostListed && o.Why != "" {
+			reasons[o.Resource] = o.Why
+		}
 		found = append(found, cluster.CannotStart(h.Node, o.Resource)+o.Why)
 	}
-	return when(found != nil, problem{resources: ids, text: firstFew(found), hint: "fix that on " + h.Node + ", or exclude the node with 'ha resource ban'"})
+	return when(found != nil, problem{resources: ids, reasons: reasons, text: firstFew(found), hint: "fix that on " + h.Node + ", or exclude the node with 'ha resource ban'"})
 }
 
 // mostListed keeps a list short enough for the event log.

@@ -61,6 +61,7 @@ func TestAWatchdogDoesNotProveThatANodeIsOff(t *testing.T) {
 		{Name: "a", State: cluster.NodeOnline},
 		{Name: "b", State: cluster.NodeFenced, Reason: cluster.WatchdogWaited, Incarnation: cluster.Incarnation{Node: "b", Counter: 1}},
 	}}
+	s.DeriveFacts()
 	var said string
 	for _, w := range warningsOf(s, &event.Local{Node: "a", Quorate: true, Age: time.Minute}) {
 		said += w.Text + "\n"

@@ -34,7 +34,7 @@ func findNodesOff(f *facts) []problem {
 			text: fmt.Sprintf("%s is off and has not come back: %s", m.Name, why),
 			hint: "if it is running, check the links to it; otherwise power it on and start ha; if it is gone permanently: ha node remove " + m.Name,
 		}
-		if mayBeUp(m) {
+		if f.mayBeUp(m) {
 			p.text = fmt.Sprintf("%s is offline and has not rejoined: %s", m.Name, why)
 			if m.Reason != cluster.StoppedWithAll {
 				p.hint = "it may be running but partitioned: check the links to it ('ha link list'), then its power; if it is gone permanently: ha node remove " + m.Name
@@ -52,8 +52,8 @@ func findNodesOff(f *facts) []problem {
 }
 
 // mayBeUp reports whether an absent member may run behind a broken link, since no device has cut its power.
-func mayBeUp(m *cluster.Member) bool {
-	return m.State == cluster.NodeLost || m.State == cluster.NodeOffline || m.Cut || strings.HasPrefix(m.Reason, cluster.WatchdogWaited)
+func (f *facts) mayBeUp(m *cluster.Member) bool {
+	return m.State == cluster.NodeLost || m.State == cluster.NodeOffline || m.Cut || f.State.Facts.Node(m.Name).WatchdogWaited
 }
 
 // usualBoot is how long a server may take to come back after a fencing.
@@ -138,13 +138,13 @@ func (f *facts) places() (p places) {
 			remedy := "start " + n.Name
 			if n.Reachable {
 				remedy = "wait until " + n.Name + " has joined"
-			} else if mayBeUp(m) && m.Reason != cluster.HasLeft && m.Reason != cluster.StoppedWithAll {
+			} else if f.mayBeUp(m) && m.Reason != cluster.HasLeft && m.Reason != cluster.StoppedWithAll {
 				remedy = "reconnect or start " + n.Name
 			}
 			p.missing, p.remedies = append(p.missing, n.Name+" is "+n.State), append(p.remedies, remedy)
 			p.joining = p.joining || m.State == cluster.NodeJoining && n.Reachable && !n.Standby && f.Time.Sub(m.Since).Abs() <= event.UsualRestart
 			failed := m.State == cluster.NodeLost || f.unplannedOff(m) != ""
-			p.unplanned = p.unplanned || failed && !f.State.Config.Standby(n.Name) // else it was no spare anyway
+			p.unplanned = p.unplanned || failed && !f.State.Standby(n.Name) // else it was no spare anyway
 		case n.Standby:
 			standby := f.standby(n.Name)
 			p.missing, p.remedies = append(p.missing, standby.text), append(p.remedies, standby.fix.Command)

@@ -6,7 +6,7 @@ import (
 )
 
 func TestHintForAClonedHost(t *testing.T) {
-	hint := findOutside(&Host{Outside: &Outside{Refusal: "alpha: beta is still considered online"}})[0].hint
+	hint := findOutside(&Host{Outside: &Outside{Refusal: "alpha: beta is still considered online", NameInUse: true}})[0].hint
 	if !strings.Contains(hint, "this host only") || strings.Contains(hint, "all nodes") {
 		t.Error(hint)
 	}

@@ -15,13 +15,9 @@ func (c *causes) planned(p status.Primitive) bool {
 	if slices.ContainsFunc(p.On, status.Broken) || p.State == "unknown" || c.State.FormatInUse() < cluster.FormatChronicle {
 		return false
 	}
-	switch c.State.Chronicle.Service(c.State.Agreed().ServiceOf(p.ID)).Now().State {
-	case cluster.SpanUnplanned:
+	neverServed := c.State.Facts.Service(c.State.Agreed().ServiceOf(p.ID)).State == ""
+	if downUnplanned(c.State, p.ID) || neverServed && c.failed[p.Service] != nil {
 		return false
-	case "": // it has never served, so the chronicle has no outage of it
-		if c.failed[p.Service] != nil {
-			return false
-		}
 	}
 	if c.underWay == nil {
 		c.underWay = c.servicesUnderWay()
@@ -124,4 +120,11 @@ func (c *causes) successors() map[string][]string {
 		}
 	}
 	return after
+}
+
+// downUnplanned reports whether the service of a resource is down, and not known to be so on purpose.
+// The history can thus excuse an outage, but its loss hides none.
+func downUnplanned(s *cluster.State, id string) bool {
+	v := s.Agreed().ServiceOf(id)
+	return s.Facts.Service(v).Down() && s.Chronicle.Service(v).Now().State != cluster.SpanPlanned
 }

@@ -68,7 +68,7 @@ func findNoQuorum(f *facts) []problem {
 // reports without quorum.
 func (f *facts) awaitedRestart() (node string) {
 	failed := func(p status.Primitive) bool {
-		return p.Wanted && f.State.Chronicle.Service(f.State.Agreed().ServiceOf(p.ID)).Now().State == cluster.SpanUnplanned
+		return p.Wanted && downUnplanned(f.State, p.ID)
 	}
 	if slices.ContainsFunc(f.Primitives, failed) || f.givenUp() != nil {
 		return ""
@@ -114,7 +114,7 @@ func (f *facts) withoutQuorumFor() time.Duration {
 func (f *facts) givenUp() (names []string) {
 	for _, x := range f.Services {
 		v := f.State.Agreed().ServiceOf(x.ID)
-		if !v.VRRP && slices.Contains(f.State.Chronicle.Service(v).Now().On, f.Node) && !slices.Contains(x.On, f.Node) {
+		if !v.VRRP && slices.Contains(f.State.Facts.Service(v).On, f.Node) && !slices.Contains(x.On, f.Node) {
 			names = append(names, x.ID)
 		}
 	}

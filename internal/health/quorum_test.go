@@ -34,7 +34,7 @@ func TestNoQuorum(t *testing.T) {
 		}
 		s.Members[0].History = []cluster.ResourceHistory{{ID: "web", Operations: []cluster.HistoryEntry{{Operation: "start", CallID: 1}}}}
 		if tt.name == duringOutage {
-			s.Chronicle.Services = []*cluster.Record{{Name: "web", Spans: []cluster.Span{{State: cluster.SpanUnplanned}}}}
+			s.Facts.Services = []*cluster.ServiceFacts{{Name: "web", State: cluster.ServiceDown}}
 		}
 		found := false
 		for _, w := range warningsOf(s, &event.Local{Node: "a", Contact: 10 * time.Second, Peers: tt.peers}) {
@@ -73,7 +73,7 @@ func TestARestartHidesNoServiceThatWasGivenUp(t *testing.T) {
 		{Name: "a", Voter: true, State: cluster.NodeOnline, Incarnation: cluster.Incarnation{Node: "a", Counter: 1, Boot: "one"}, History: running},
 		{Name: "b", Voter: true, State: cluster.NodeOnline},
 	}}
-	s.Chronicle.Services = []*cluster.Record{{Name: "web", Spans: []cluster.Span{{State: cluster.SpanServing, On: []string{"a"}}}}}
+	s.Facts.Services = []*cluster.ServiceFacts{{Name: "web", State: cluster.ServiceServing, On: []string{"a"}}}
 	for severity, own := range map[string][]cluster.ResourceHistory{"warning": running, "error": {}} {
 		w := noQuorumOf(t, s, &event.Local{Node: "a", Contact: -1, Restarted: true, Incarnation: cluster.Incarnation{Node: "a", Counter: 2, Boot: "one"}, Own: own})
 		if w.Severity != severity {

@@ -188,7 +188,7 @@ func findCrashLoops(f *facts) (out []problem) {
 			p.text += fmt.Sprintf("; restarts there back off until %s", clock(l.RestartAt))
 		}
 		if f.Database(id) != nil { // a stopped copy reports nothing, not even a full disk
-			p.text += "; " + f.State.LastCrash(l)
+			p.text += "; " + l.Text
 		}
 		if f.stillCrashing(id, loops) {
 			p.severity = critical

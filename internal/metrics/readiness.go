@@ -6,8 +6,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/history/timeline"
 	"linuxha/internal/readiness"
-	"linuxha/internal/timeline"
 )
 
 func (s *scrape) readiness(r readiness.Report) {

@@ -25,16 +25,16 @@ func Due(s *cluster.State, now time.Time) []cluster.Command {
 			return []cluster.Command{{Config: change}}
 		}
 	}
-	if d := s.Chronicle.OpenDrill(); d != nil && now.After(d.Deadline()) {
+	if d := s.OpenDrill(); d != nil && now.After(d.Deadline()) {
 		return []cluster.Command{d.AtDeadline()}
 	}
-	if d := s.Chronicle.OpenDrill(); d != nil && neverFenced(s, d, now) {
+	if d := s.OpenDrill(); d != nil && neverFenced(s, d, now) {
 		why := "the daemon that began it did not request the fencing of " + d.From + ", so nothing was interrupted; repeat the drill"
 		return []cluster.Command{{Drill: &cluster.Drill{ID: d.ID, Error: why}}}
 	}
 	for _, x := range s.Restarts {
 		if now.After(x.Until) {
-			return []cluster.Command{{Restart: &cluster.Restart{ID: x.ID, Step: x.Step}}}
+			return []cluster.Command{{Restart: &cluster.Restart{ID: x.ID, Resource: x.Resource, Step: x.Step}}}
 		}
 	}
 	return nil

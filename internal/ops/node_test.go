@@ -82,7 +82,7 @@ func TestAnOperatorsOnlineBesideAnOlderDaemon(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(c.Request.Commands) != 1 || w.s.Config.Standby("b") || !strings.Contains(c.Result.Problem, "transient attribute") {
+	if len(c.Request.Commands) != 1 || w.s.Config.Has(cluster.Hold{Kind: cluster.HoldStandby, Node: "b"}) || !strings.Contains(c.Result.Problem, "transient attribute") {
 		t.Errorf("%d commands, %+v", len(c.Request.Commands), c.Result)
 	}
 	w.role = cluster.Admin

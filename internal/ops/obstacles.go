@@ -89,7 +89,7 @@ func targetIsPrepared(c *Change) error {
 	}
 	for _, id := range m.Unprepared() {
 		if r.Contains(id) {
-			return refusal(cluster.RefusedConflict, "%s was not moved%s: %s", r.ID, stillOn(c.Result.From), s.WhyUnprepared(m.Name, id))
+			return refusal(cluster.RefusedConflict, "%s was not moved%s: %s", r.ID, stillOn(c.Result.From), cluster.CannotStart(m.Name, id)+s.WhyUnprepared(m.Name, id))
 		}
 	}
 	return nil

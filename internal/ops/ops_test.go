@@ -203,12 +203,12 @@ func TestADrillEndsIfItsFencingIsNeverRequested(t *testing.T) {
 	if Due(w.s, w.now.Add(drillFenceTime)) != nil {
 		t.Error("it ends early")
 	}
-	if w.must(Due(w.s, late)...); !strings.Contains(w.s.Chronicle.Drills[0].Error, "nothing was interrupted") {
-		t.Errorf("%+v", w.s.Chronicle.Drills)
+	if w.must(Due(w.s, late)...); !strings.Contains(w.s.Facts.Drill.Error, "nothing was interrupted") {
+		t.Errorf("%+v", w.s.Facts.Drill)
 	}
 	w.s = begun
 	w.must(cluster.Command{Fence: &cluster.FenceBegin{Target: w.s.Member("a").Incarnation, Action: cluster.FenceReboot, Requested: "anna", Caller: "b"}})
-	if w.s.Chronicle.OpenDrill() == nil || Due(w.s, late) != nil {
+	if w.s.OpenDrill() == nil || Due(w.s, late) != nil {
 		t.Error("it ends while a slow device fences")
 	}
 }
@@ -308,10 +308,9 @@ func TestNoMoveToAnUnpreparedNode(t *testing.T) {
 	w, move := newShop(t), client.Order{Do: "move", Resource: "shop", Node: "b"}
 	w.must(w.s.Member("b").SetUnprepared([]string{"nginx"})...)
 	w.refused(move, cluster.RefusedConflict, "shop was not moved and still runs on a: b could not start nginx: 'ha plan' shows why")
-	w.must(cluster.Command{Event: &cluster.Event{
-		Kind: "node", Node: "b", Severity: "warning", Details: map[string]string{cluster.Trouble: cluster.BanUnprepared},
-		Text: cluster.CannotStart("b", "far") + "no image; " + cluster.CannotStart("b", "nginx") + "no memory",
-	}})
+	w.must(cluster.Command{Event: cluster.HostProblem{
+		Code: cluster.BanUnprepared, Severity: "warning", Resources: []string{"far", "nginx"}, Reasons: map[string]string{"far": "no image", "nginx": "no memory"},
+	}.Event("b")})
 	w.refused(move, cluster.RefusedConflict, "still runs on a: b could not start nginx: no memory")
 	w.must(w.s.Member("b").SetUnprepared([]string{"far"})...)
 	w.give(move)

@@ -134,7 +134,7 @@ func cancelRestart(c *Change) {
 	for _, x := range c.env.State.Restarts {
 		r := c.env.State.Config.FindResource(x.Resource)
 		if x.Step == cluster.RestartStopping && r != nil && r.Contains(c.order.Resource) {
-			c.add(cluster.Command{Restart: &cluster.Restart{ID: x.ID, Step: x.Step}})
+			c.add(cluster.Command{Restart: &cluster.Restart{ID: x.ID, Resource: x.Resource, Step: x.Step}})
 		}
 	}
 }

@@ -68,8 +68,8 @@ func Overdue(s *cluster.State, node string, now time.Time) bool {
 	}
 	delay, random := fencing.Delay(s, fencing.Routes(s, node, f.Action), node)
 	usual := delay + random
-	if r := s.Chronicle.Node(node); r != nil && r.Fenced != nil {
-		usual = max(usual, r.Fenced.Took)
+	if fenced := s.Facts.Node(node).Fenced; fenced != nil {
+		usual = max(usual, fenced.Took)
 	}
 	return now.Sub(f.Begun) > usual+4*usualFencing
 }
@@ -119,7 +119,7 @@ type path struct {
 func (m *Model) fencePath(node string, survivors, failed []string, pair bool) path {
 	p := path{FencePath: FencePath{Node: node}}
 	proof, replaced := m.State.ProvenFencing(node)
-	if !replaced.IsZero() && m.State.UntestedReplacement(m.State.Member(node)) {
+	if !replaced.IsZero() {
 		p.Replaced = replaced
 	}
 	if f := m.State.LastFencing(node); f != nil && f.Result == cluster.FencingFailed { // a failure undoes the proof

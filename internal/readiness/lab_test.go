@@ -11,11 +11,11 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/history/timeline"
 	"linuxha/internal/readiness"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
-	"linuxha/internal/timeline"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }

@@ -174,8 +174,8 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"a VRRP holder beside an isolated one", 3, vrrp, isolate("n2", "n1", "n3"), "node:n1", "moves [n3]"},
 		{"a VRRP holder whose peer does not hear it", 2, vrrp, isolate("n2", "n1"), "node:n1", "stops|clients may not reach n2"},
 		{"measured times", 3, power + web, func(f *Facts) {
-			f.State.Chronicle.Nodes = []*cluster.Record{{Name: "n3", Fenced: &cluster.FenceProof{Device: "power", Took: 3 * time.Second}}}
-			f.State.Chronicle.Services = []*cluster.Record{{Name: "web", Took: map[string]time.Duration{"web start": 7 * time.Second}}}
+			f.State.Facts.Nodes = []*cluster.NodeFacts{{Proven: true, Name: "n3", Fenced: &cluster.FenceProof{Device: "power", Took: 3 * time.Second}}}
+			f.State.Facts.Services = []*cluster.ServiceFacts{{Name: "web", Took: map[string]time.Duration{"web start": 7 * time.Second}}}
 		}, "node:n1", "11.003s false|fence 3s measured"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -228,7 +228,7 @@ func TestRecoveryDoesNotWaitForADeviceSlowerThanTheWatchdog(t *testing.T) {
 		f := factsOf(t, 3, power+web)
 		watchdogs(&f)
 		if c.took > 0 {
-			f.State.Chronicle.Nodes = []*cluster.Record{{Name: "n1", Fenced: &cluster.FenceProof{Device: "power", Took: c.took}}}
+			f.State.Facts.Nodes = []*cluster.NodeFacts{{Proven: true, Name: "n1", Fenced: &cluster.FenceProof{Device: "power", Took: c.took}}}
 		}
 		if c.superseded {
 			f.State.Fencings = []cluster.Fencing{{Target: cluster.Incarnation{Node: "n1"}, Result: cluster.FencingFailed, Error: cluster.WatchdogFirst}}

@@ -129,7 +129,7 @@ func (m *Model) hiddenFromSpeaker(x death) bool {
 	if x.unnoticed == "" {
 		return false
 	}
-	checks, has := m.State.Config.ChecksOn(x.Node, m.Now)[x.Resource]
+	checks, has := m.State.ChecksOn(m.State.Member(x.Node).Incarnation, m.Now)[x.Resource]
 	return !has || checks.Paused
 }
 
@@ -174,7 +174,7 @@ func (m *Model) unplaced(v *cluster.Service, d *damage) Effect {
 		rest.lost = append(rest.lost, loss{node: node})
 	}
 	e := Effect{Service: v.ID, Outcome: Stops, Why: "it does not run on " + List(d.survivors), Mend: mendPlace(m.State, v, d.survivors)}
-	if !slices.ContainsFunc(d.survivors, func(node string) bool { return !m.State.Config.Standby(node) }) {
+	if !slices.ContainsFunc(d.survivors, func(node string) bool { return !m.State.Standby(node) }) {
 		e.Why = "only nodes in standby are left: " + List(d.survivors)
 	} else if i := slices.IndexFunc(d.survivors, func(node string) bool { return v.VRRP && m.cutOff(v, node, d.survivors) != "" }); i >= 0 {
 		e.Why, e.Mend = m.cutOff(v, d.survivors[i], d.survivors), &Mend{Command: "ha status"}

@@ -147,12 +147,10 @@ func (m *Model) operationTime(a *cluster.Action) moment {
 	return moment{guess, guess}
 }
 
-// measured looks in the chronicle, and for what is older than that in the nodes' histories.
+// measured looks in the facts, and for what is older than those in the nodes' histories.
 func (m *Model) measured(id string, kind cluster.ActionKind) (time.Duration, bool) {
-	if r := m.State.Chronicle.Service(m.agreed.ServiceOf(id)); r != nil {
-		if took, ok := r.Took[id+" "+string(kind)]; ok {
-			return took, true
-		}
+	if took, ok := m.State.Facts.Service(m.agreed.ServiceOf(id)).Took[id+" "+string(kind)]; ok {
+		return took, true
 	}
 	for i := range m.State.Members {
 		for _, e := range cmp.Or(m.State.Members[i].HistoryOf(id), &cluster.ResourceHistory{}).Operations {

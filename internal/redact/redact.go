@@ -199,8 +199,10 @@ func Drop(part any) {
 		x.Definition = ""
 	case *cluster.FailedDevice:
 		x.Digest = ""
+	case *cluster.FalseReport:
+		x.Digest = ""
 	case *cluster.Event:
-		delete(x.Details, cluster.Belied)
+		delete(x.Details, cluster.FalseReportDigest)
 	case *cluster.State:
 		x.Tokens, x.Access = nil, cluster.Access{}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/panics"
 	"linuxha/internal/scheduler/act"
 	"linuxha/internal/scheduler/model"
 	"linuxha/internal/scheduler/place"
@@ -21,9 +22,11 @@ import (
 type Options = model.Options
 
 // Schedule decides what should run where at the moment now, and the actions
-// that lead there. It changes neither config nor status.
-func Schedule(config *cluster.Config, status *cluster.Status, now time.Time, opts Options) (*cluster.Plan, error) {
-	plan, _, err := Decide(config, status, now, opts)
+// that lead there. It changes neither config nor status, and returns a panic as an error.
+func Schedule(config *cluster.Config, status *cluster.Status, now time.Time, opts Options) (plan *cluster.Plan, err error) {
+	if bug := panics.Catch(func() { plan, _, err = Decide(config, status, now, opts) }); bug != nil {
+		return nil, bug
+	}
 	return plan, err
 }
 

@@ -74,8 +74,5 @@ func lastContact(s *cluster.State, l *event.Local, now time.Time) time.Time {
 	if l.Contact >= 0 {
 		return now.Add(-l.Contact)
 	}
-	if len(s.Events) > 0 {
-		return s.Events[len(s.Events)-1].Time
-	}
-	return time.Time{}
+	return s.Facts.LastEvent
 }

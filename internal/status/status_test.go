@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
+	"linuxha/internal/history"
 )
 
 var noon = time.Date(2026, 3, 2, 12, 0, 0, 0, time.UTC)
@@ -75,7 +76,7 @@ func with(id, more string) string {
 
 func (x *example) apply(c cluster.Command) {
 	x.Helper()
-	next, rejected := x.state.Apply(x.state.Index+1, &cluster.Entry{Time: noon, Commands: []cluster.Command{c}})
+	next, rejected := history.Apply(x.state, x.state.Index+1, &cluster.Entry{Time: noon, Commands: []cluster.Command{c}})
 	if len(rejected) > 0 && rejected[0] != nil {
 		x.Fatal(rejected[0])
 	}

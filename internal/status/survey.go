@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/panics"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/settings"
 )
@@ -20,7 +21,11 @@ type survey struct {
 	cloneMax             map[string]int
 
 	from, until time.Time // until is zero if no time rule is due
+	err         error     // a bug has left it empty
 }
+
+// SurveyError returns the bug because of which the view lacks what the scheduler reads, or nil.
+func (v *View) SurveyError() error { return v.survey.err }
 
 // place is a resource or an instance on a node.
 type place struct{ resource, node string }
@@ -34,8 +39,10 @@ func newSurvey(s *cluster.State, now time.Time) *survey {
 		n := &input.Nodes[i]
 		n.InCCM, n.Crmd, n.Join, n.Expected, n.Detached = "true", "online", "member", "member", false
 	}
-	seen := scheduler.Look(s.SchedulerConfig(), input, now)
+	seen := &scheduler.Survey{}
+	err := panics.Catch(func() { seen = scheduler.Look(s.SchedulerConfig(), input, now) })
 	v := &survey{
+		err:     err,
 		standby: map[string]bool{}, maintenance: map[string]bool{}, promoted: map[place]bool{}, barred: map[place]bool{}, cloneMax: map[string]int{},
 		standbyByFailure: map[string]bool{}, unclean: map[string]bool{}, dangling: map[place]bool{}, from: now, until: seen.Recheck,
 	}

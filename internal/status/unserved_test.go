@@ -7,9 +7,10 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/history"
 )
 
-func misplacedAddress(t *testing.T, format int) *example {
+func misplacedAddress(t *testing.T) *example {
 	x := newExample(t, exampleConfig+`
 resource "nginx" { agent = "ocf:test:web" }
 clone "pool" { resource = "nginx" }
@@ -17,7 +18,7 @@ resource "front" {
   agent  = "ha:ip"
   params = { address = "10.9.0.9", serves = "pool" }
 }`)
-	x.state.Format = format
+	x.state.Format = cluster.Format
 	x.result("a", "nginx", "start", 0, 0)
 	x.result("b", "front", "start", 0, 0)
 	return x
@@ -27,10 +28,7 @@ func TestAMisplacedAddressHasAnOutage(t *testing.T) {
 	halt := func(x *example) string {
 		return x.state.Chronicle.HaltsOf(x.state.Agreed().ServiceOf("front")).Now().State
 	}
-	if got := halt(misplacedAddress(t, cluster.FormatUnserved-1)); got != "" {
-		t.Errorf("an older format records %q", got)
-	}
-	x := misplacedAddress(t, cluster.FormatUnserved)
+	x := misplacedAddress(t)
 	x.result("b", "front", "stop", 0, 0)
 	if x.result("c", "front", "start", 0, 0); halt(x) != cluster.SpanPlanned {
 		t.Errorf("after a planned move: %q", halt(x))
@@ -44,7 +42,7 @@ func TestAMisplacedAddressHasAnOutage(t *testing.T) {
 		"the instance starts": func(x *example) { x.result("b", "nginx", "start", 0, 0) },
 		"the address leaves":  func(x *example) { x.result("b", "front", "stop", 0, 0) },
 	} {
-		x := misplacedAddress(t, cluster.FormatUnserved)
+		x := misplacedAddress(t)
 		before := halt(x)
 		if end(x); before != cluster.SpanUnplanned || halt(x) != cluster.SpanServing {
 			t.Errorf("%s: from %q to %q", name, before, halt(x))
@@ -53,16 +51,16 @@ func TestAMisplacedAddressHasAnOutage(t *testing.T) {
 }
 
 func TestTheOutageOfAnAddressBeginsNoEarlierThanItsCause(t *testing.T) {
-	x, tomorrow := misplacedAddress(t, cluster.FormatUnserved-1), noon.Add(24*time.Hour)
-	x.state.Format = cluster.FormatUnserved // like a new "serves", this changes no instance
-	s, _ := x.state.Apply(x.state.Index+1, &cluster.Entry{Time: tomorrow})
+	x, tomorrow := misplacedAddress(t), noon.Add(24*time.Hour)
+	x.state.Chronicle.Halts = nil // like a new "serves", this changes no instance
+	s, _ := history.Apply(x.state, x.state.Index+1, &cluster.Entry{Time: tomorrow})
 	if halt := s.Chronicle.HaltsOf(s.Agreed().ServiceOf("front")).Now(); !halt.From.Equal(tomorrow) {
 		t.Errorf("%+v", halt)
 	}
 }
 
 func TestAnAddressIsDownUntilItsOwnInstanceWorks(t *testing.T) {
-	x := misplacedAddress(t, cluster.Format)
+	x := misplacedAddress(t)
 	if v := x.view(); v.Service("front").State != client.ServiceDown || !slices.Equal(v.Misplaced, []cluster.Misplaced{{Address: "front", Node: "b", Clone: "pool"}}) || v.Primitive("front").Serves() {
 		t.Errorf("%+v, %+v", v.Service("front"), v.Misplaced)
 	}
@@ -73,7 +71,7 @@ func TestAnAddressIsDownUntilItsOwnInstanceWorks(t *testing.T) {
 }
 
 func TestBalancersAvoidAnAddressWithoutAnInstance(t *testing.T) {
-	x := misplacedAddress(t, cluster.Format)
+	x := misplacedAddress(t)
 	expect := func(when, want string) {
 		t.Helper()
 		v, up := x.view(), want == ""
@@ -181,7 +179,7 @@ resource "front" {
 }
 
 func TestAnAddressThatFollowsAMoveIsNotBlamedOnAnEarlierFailure(t *testing.T) {
-	x := misplacedAddress(t, cluster.Format)
+	x := misplacedAddress(t)
 	x.result("c", "nginx", "start", 1, 0)
 	x.state.Moves = []cluster.Move{{Resource: "pool"}}
 	x.result("b", "front", "stop", 0, 0)

@@ -60,7 +60,7 @@ func (d *resourceReader) describeAddress(p *Primitive) {
 			p.Backups = append(p.Backups, i.Node)
 		}
 	}
-	since := min(d.Time.Sub(d.State.Chronicle.Service(d.agreed.ServiceOf(p.ID)).Now().From).Abs(), d.Time.Sub(d.State.LastOperation(p.ID)).Abs())
+	since := min(d.Time.Sub(d.State.Facts.Service(d.agreed.ServiceOf(p.ID)).Since).Abs(), d.Time.Sub(d.State.LastOperation(p.ID)).Abs())
 	switch {
 	case len(holders) > 0:
 		p.Starting = nil // another speaker, which leaves the address where it is

@@ -8,7 +8,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/timeline"
+	"linuxha/internal/history/timeline"
 )
 
 const (

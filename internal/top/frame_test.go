@@ -12,8 +12,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/history/timeline"
 	"linuxha/internal/readiness"
-	"linuxha/internal/timeline"
 )
 
 // example is a cluster in which every name and message holds text.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/timeline"
+	"linuxha/internal/history/timeline"
 )
 
 func (m *model) eventCells(e *cluster.Event) []line {

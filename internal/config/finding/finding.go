@@ -13,6 +13,7 @@ type Problem struct {
 	Member string `json:"member,omitempty"` // its attribute, where one is to blame
 	Text   string `json:"text"`
 	Hint   string `json:"hint,omitempty"`
+	Code   string `json:"code,omitempty"` // as in cluster.AgentProblem
 	// Remark: it can be meant, but is worth knowing, and refuses nothing.
 	Remark bool `json:"remark,omitempty"`
 }
@@ -32,6 +33,7 @@ type Error struct {
 	Column  int    `json:"column,omitempty"`
 	Summary string `json:"summary"`
 	Hint    string `json:"hint,omitempty"` // what to do
+	Code    string `json:"code,omitempty"` // as in Problem
 }
 
 func (e *Error) Error() string {

@@ -56,7 +56,7 @@ func (k *Keeper) Ask(now event.Time, s *cluster.State, self cluster.Incarnation,
 }
 
 // Answered takes the scheduler's answer, and reports whether it was to the question of Ask.
-func (k *Keeper) Answered(now event.Time, e event.Scheduled, node string) bool {
+func (k *Keeper) Answered(now event.Time, e event.Scheduled, self cluster.Incarnation) bool {
 	if k.request == 0 || e.ID != k.request {
 		return false
 	}
@@ -68,7 +68,7 @@ func (k *Keeper) Answered(now event.Time, e event.Scheduled, node string) bool {
 	if !e.Plan.Recheck.IsZero() {
 		k.recheck = now.Mono + max(e.Plan.Recheck.Sub(now.Wall), time.Millisecond)
 	}
-	k.recipes = recipesOf(e.Plan, k.state, node, now.Wall)
+	k.recipes = recipesOf(e.Plan, k.state, self, now.Wall)
 	return true
 }
 

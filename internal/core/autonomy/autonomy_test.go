@@ -43,7 +43,7 @@ func keeperOf(t *testing.T, text string) *Keeper {
 	k, now := &Keeper{}, event.Time{Wall: time.Unix(1e9, 0)}
 	q := k.Ask(now, state, cluster.Incarnation{Node: "alpha"}, 7)
 	plan, err := scheduler.Schedule(q.Config, q.Status, q.Now, scheduler.Options{})
-	if !k.Answered(now, event.Scheduled{ID: q.ID, Plan: plan, Err: err}, "alpha") || k.Ask(now, state, cluster.Incarnation{Node: "alpha"}, 8) != nil {
+	if !k.Answered(now, event.Scheduled{ID: q.ID, Plan: plan, Err: err}, cluster.Incarnation{Node: "alpha"}) || k.Ask(now, state, cluster.Incarnation{Node: "alpha"}, 8) != nil {
 		t.Fatal("the answer was not taken")
 	}
 	return k

@@ -29,8 +29,9 @@ func (r *recipe) restarts() bool {
 
 // recipesOf reads the plan for State.Alone. The recipes are in the order in which resources stop:
 // the speakers, then the others from last to first. Unmanaged resources have none.
-func recipesOf(plan *cluster.Plan, s *cluster.State, node string, now time.Time) []*recipe {
-	if s.Config.Has(cluster.Hold{Kind: cluster.HoldMaintenance, Node: node}) ||
+func recipesOf(plan *cluster.Plan, s *cluster.State, self cluster.Incarnation, now time.Time) []*recipe {
+	node := self.Node
+	if s.InMaintenance(self) ||
 		slices.ContainsFunc(plan.Nodes, func(n cluster.NodeOutcome) bool { return n.Name == node && n.State == "maintenance" }) {
 		return nil
 	}

@@ -26,6 +26,7 @@ type Ready struct {
 	Tiebreaker   *tiebreaker.Request // see TiebreakerAnswered
 	Looks        []string            // members that are not heard: what answers at their addresses? See Looked
 	Schedule     *ScheduleRequest
+	Preview      *ScheduleRequest // a plan that is only read; it does not supersede Schedule
 	Replies      []Reply
 	Heartbeat    *Heartbeat // new content for the heartbeat thread; nil: unchanged
 	Watchdog     WatchdogAction

@@ -133,8 +133,8 @@ func Delay(s *cluster.State, routes []Route, target string) (base, extra time.Du
 // Took returns how long a route last took without its delay, for this node or else for another
 // one; proven is false if it has never fenced.
 func Took(s *cluster.State, node string, r Route) (took time.Duration, proven bool) {
-	var like *cluster.Record
-	for _, n := range s.Chronicle.Nodes {
+	var like *cluster.NodeFacts
+	for _, n := range s.Facts.Nodes {
 		if n.Fenced != nil && r.Uses(n.Fenced.Device) && (like == nil || n.Name == node) {
 			like = n
 		}

@@ -43,16 +43,12 @@ func StakeOf(s *cluster.State, node string) (stake Stake) {
 
 // startTime is how long it last took to bring a service up on another node.
 func startTime(s *cluster.State, v *cluster.Service) (took time.Duration) {
-	r := s.Chronicle.Service(v)
-	if r == nil {
-		return 0
-	}
 	operation := " start"
 	if v.Promotable {
 		operation = " promote"
 	}
 	for _, part := range v.Parts {
-		took += r.Took[part+operation]
+		took += s.Facts.Service(v).Took[part+operation]
 	}
 	return took
 }
@@ -78,15 +74,19 @@ func Awaited(p *cluster.Plan) (nodes []string) {
 	blocks := make([]bool, len(p.Actions))
 	for _, i := range slices.Backward(p.InOrder()) {
 		a := &p.Actions[i]
-		fence := a.Kind == cluster.ActionFence
-		if fence && blocks[i] {
+		if a.Kind == cluster.ActionFence && blocks[i] {
 			nodes = append(nodes, a.Node)
 		}
-		if work := !fence && !a.Implied && !a.Internal && a.Kind != cluster.ActionPoint && !a.Agent.IsFence(); work || blocks[i] {
+		if isWork(a) || blocks[i] {
 			for _, id := range a.After {
 				blocks[id-1] = true
 			}
 		}
 	}
 	return nodes
+}
+
+// isWork reports whether an action is an operation of a service.
+func isWork(a *cluster.Action) bool {
+	return a.Kind != cluster.ActionFence && a.Kind != cluster.ActionPoint && !a.Implied && !a.Internal && !a.Agent.IsFence()
 }

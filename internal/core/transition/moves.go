@@ -36,7 +36,7 @@ func (w *walk) changes(r *cluster.Resource) bool {
 
 // materialMoves tells whether people wish for another place, or free a resource.
 func materialMoves(old, new *cluster.State) bool {
-	if old.Chronicle.OpenDrill() != nil && new.Chronicle.OpenDrill() == nil { // it has taken its move back
+	if old.OpenDrill() != nil && new.OpenDrill() == nil { // it has taken its move back
 		return true
 	}
 	lacks := func(s *cluster.State, m cluster.Move) bool {

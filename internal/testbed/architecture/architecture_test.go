@@ -35,13 +35,15 @@ var mayImport = map[string][]string{
 	"mutation":     {}, // only tests may import it
 	"config":       {"cluster", "settings", "replication", "tiebreaker"},
 	"document":     {}, // reads files, knows nothing of what is in them
+	"panics":       {},
+	"replay":       {},
 	"cadence":      {},
 	"logqueue":     {},
 	"protect":      {},
 	"page":         {}, // serves files, knows nothing of the cluster
-	"scheduler":    {"cluster", "settings"},
+	"scheduler":    {"panics", "cluster", "settings"},
 	"pacemaker":    {"cluster", "settings"},
-	"core":         {"cluster", "settings", "replication", "tiebreaker", "quorum"},
+	"core":         {"history", "cluster", "settings", "replication", "tiebreaker", "quorum"},
 	"cibtest":      {"cluster", "pacemaker", "scheduler"}, // random problems for the scheduler's tests
 	"vrrp":         {},
 	"balance":      {},
@@ -55,40 +57,40 @@ var mayImport = map[string][]string{
 	"witness":      {"driver", "tiebreaker"},
 	"install":      {"crm", "daemon"},
 	"upgrade":      {"client", "cluster", "ops", "scheduler"},
-	"sim":          {"dbmodel", "cluster", "core", "scheduler", "client", "health", "status", "replication", "tiebreaker"},
+	"sim":          {"history", "dbmodel", "cluster", "core", "scheduler", "client", "health", "status", "replication", "tiebreaker"},
 	// What would happen, and what has happened.
 	"readiness": {"cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
 	"spare":     {"cluster", "config", "scheduler"},
-	"timeline":  {"cluster"},
+	"history":   {"cluster", "panics"},
 	"logs":      {"client", "cluster", "core"},
 	// The public package. TestDependencies there checks what it links.
-	"client": {"cluster", "config", "core", "readiness", "timeline", "tiebreaker"},
+	"client": {"cluster", "config", "core", "readiness", "history", "tiebreaker"},
 	"redact": {"client", "cluster", "tiebreaker"},
 	// What is, and the cached forecast of what would be.
-	"status":   {"balance", "client", "cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
+	"status":   {"panics", "balance", "client", "cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
 	"health":   {"client", "cluster", "config", "core", "readiness", "status", "replication", "tiebreaker", "quorum"},
-	"forecast": {"client", "cluster", "config", "core", "readiness", "status", "tiebreaker"},
+	"forecast": {"panics", "client", "cluster", "config", "core", "readiness", "status", "tiebreaker"},
 	// What a request comes to in a state.
 	"ops":      {"client", "cluster", "config", "core", "redact", "settings", "replication", "status", "tiebreaker"},
 	"adoption": {"client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
-	"api":    {"logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "timeline", "protect", "redact", "tiebreaker"},
+	"api":    {"logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "history", "protect", "redact", "tiebreaker"},
 	"daemon": {"ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
 	// The API checks and compares configurations.
-	"lab": {"client", "tier"},                                       // a client of the clusters that it forms
-	"top": {"client", "cluster", "health", "readiness", "timeline"}, // shows what the API answers
+	"lab": {"client", "tier"},                                      // a client of the clusters that it forms
+	"top": {"client", "cluster", "health", "readiness", "history"}, // shows what the API answers
 	// These run on labs.
 	"bench":       {"client", "lab"},
 	"chaos":       {"client", "lab"},
 	"conformance": {"client", "cluster", "lab"},
 	// Monitoring displays status and health. It does not depend on the API.
 	"alert":   {"cadence", "redact", "health", "status", "cluster", "core", "settings", "protect"},
-	"metrics": {"forecast", "health", "status", "client", "cluster", "core", "readiness", "redact", "settings", "timeline", "tiebreaker", "quorum"},
+	"metrics": {"forecast", "health", "status", "client", "cluster", "core", "readiness", "redact", "settings", "history", "tiebreaker", "quorum"},
 	// Pacemaker's tools: clients of the API that read and write CIBs.
 	"crm": {"client", "cluster", "config", "document", "pacemaker", "scheduler", "settings", "quorum"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"witness", "diskinit", "adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "timeline", "top", "upgrade", "logqueue", "protect", "redact", "tiebreaker", "quorum"},
+	"cli": {"witness", "diskinit", "adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "history", "top", "upgrade", "logqueue", "protect", "redact", "tiebreaker", "quorum"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader
@@ -99,7 +101,7 @@ var rooms = map[string][]string{
 
 // deterministic packages get time and seeds with their events: no goroutine,
 // clock, randomness or I/O of their own.
-var deterministic = []string{"quorum", "adoption", "settings", "cluster", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance", "replication", "tiebreaker"}
+var deterministic = []string{"quorum", "adoption", "settings", "cluster", "history", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance", "replication", "tiebreaker"}
 
 // forbidden imports of deterministic packages, with everything below them.
 var forbidden = []string{

@@ -3,11 +3,16 @@ package architecture
 import (
 	"fmt"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"linuxha/internal/cluster"
 )
+
+// releasedFormats are those that stored data can have.
+var releasedFormats = []int{1, 2, 3, 4, 5, 6, 16}
 
 var bareFormat = regexp.MustCompile(`(Format(InUse|Known)\(\)|\.Format) [<>]=? [1-9]`)
 
@@ -27,9 +32,25 @@ func TestFormatsAreDocumented(t *testing.T) {
 	const page = "docs/internals/PROTOCOL.md"
 	_, versions, _ := strings.Cut(read(t, moduleRoot(t), ".md")[page], "\n## Versions\n")
 	versions, _, _ = strings.Cut(versions, "\n## ")
-	for format := 1; format <= cluster.Format; format++ {
+	for _, format := range append(slices.Clip(releasedFormats), cluster.Format) {
 		if !strings.Contains(versions, fmt.Sprintf("\n| %d | ", format)) {
 			t.Errorf("%s has no row for format %d under \"Versions\"", page, format)
+		}
+	}
+}
+
+// Each format is a behaviour that all later versions must keep, so a release adds at most one.
+func TestAtMostOneFormatIsUnreleased(t *testing.T) {
+	if next := slices.Max(releasedFormats) + 1; cluster.Format > next {
+		t.Errorf("cluster.Format is %d, but %d is not released yet: change that one", cluster.Format, next)
+	}
+	features := regexp.MustCompile(`(Format\w+) += (\d+)`).FindAllStringSubmatch(read(t, moduleRoot(t), ".go")["internal/cluster/format.go"], -1)
+	if len(features) == 0 {
+		t.Error("the pattern finds no constant")
+	}
+	for _, feature := range features {
+		if format, _ := strconv.Atoi(feature[2]); format != cluster.Format && !slices.Contains(releasedFormats, format) {
+			t.Errorf("%s is %d, which is neither released nor the newest", feature[1], format)
 		}
 	}
 }

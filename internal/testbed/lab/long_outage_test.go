@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/internal/history/timeline"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
-	"linuxha/internal/timeline"
 )
 
 // backendServer has the default timeouts and recovery. Its backend is down while /run/broken exists.

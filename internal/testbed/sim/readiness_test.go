@@ -118,7 +118,7 @@ func (s *stage) beginDrill(service string) cluster.Drill {
 
 func (s *stage) drillEnds() cluster.Drill {
 	s.t.Helper()
-	s.await(60, "the drill ends", func() bool { return s.leader() > 0 && s.agreedState().Chronicle.OpenDrill() == nil })
+	s.await(60, "the drill ends", func() bool { return s.leader() > 0 && s.agreedState().OpenDrill() == nil })
 	drills := s.agreedState().Chronicle.Drills
 	return drills[len(drills)-1]
 }

@@ -20,7 +20,13 @@ func (h *Host) ready() {
 	if w.readies != nil {
 		h.record(&r)
 	}
+	if w.observe != nil {
+		w.observe(h, &r)
+	}
 	if r.State != nil {
+		if x := r.State.Chronicle.Skipped; x != nil && w.history == nil {
+			panic(x.Error) // a daemon survives it, but it is a bug
+		}
 		d.state = r.State
 		w.leavesAlone(r.State)
 		w.show(h, r.State)
@@ -68,6 +74,9 @@ func (h *Host) ready() {
 	}
 	for _, name := range r.Looks {
 		h.look(w.byName[name])
+	}
+	if r.Preview != nil {
+		h.schedule(r.Preview)
 	}
 	if r.Schedule != nil {
 		h.schedule(r.Schedule)
@@ -160,7 +169,10 @@ func (w *World) leavesAlone(s *cluster.State) {
 func (h *Host) schedule(s *event.ScheduleRequest) {
 	h.inLife(h.w.between(time.Millisecond, 8*time.Millisecond), func() {
 		plan, err := scheduler.Schedule(s.Config, s.Status, s.Now, scheduler.Options{})
-		h.daemonStep(event.Scheduled{ID: s.ID, Plan: plan, Err: err})
+		if err != nil {
+			panic(err) // a daemon survives it, but it is a bug
+		}
+		h.daemonStep(event.Scheduled{ID: s.ID, Plan: plan})
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core"
 	"linuxha/internal/core/event"
+	"linuxha/internal/history"
 	"linuxha/internal/testbed/sim/truth"
 )
 
@@ -36,6 +37,9 @@ type Options struct {
 	Tiebreaker bool          // give each world two nodes and a tie-breaker
 	Trace      io.Writer
 	Readies    func([]byte) // gets every Ready of every core, encoded
+
+	history history.Follower          // replaces history.Follow
+	observe func(*Host, *event.Ready) // gets every Ready of every core
 }
 
 // Run makes the run of a seed.
@@ -59,7 +63,7 @@ func Run(seed uint64, o Options) *Result {
 // RunFaults makes the run of a world with the faults given.
 func RunFaults(s Shape, faults []Fault, o Options) (r *Result) {
 	w := newWorld(s, o.Trace)
-	w.readies, w.watch.seeded = o.Readies, true
+	w.readies, w.history, w.observe, w.watch.seeded = o.Readies, o.history, o.observe, true
 	r = &Result{Shape: s, Faults: faults, Stats: w.stats, Bound: s.bound(0)}
 	defer func() {
 		if fault := recover(); fault != nil {

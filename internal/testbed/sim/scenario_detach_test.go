@@ -128,3 +128,20 @@ func TestAPrimaryFailsItsProbe(t *testing.T) {
 		s.await(60, "there is a primary after the maintenance", func() bool { return s.primary() > 0 })
 	})
 }
+
+// A maintenance until the next boot, as crm_attribute -l reboot sets it, counts like a configured one.
+func TestDetachInATransientMaintenance(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		n := s.runs("r1")
+		maintenance := func(value string) event.Request {
+			return event.Request{Commands: []cluster.Command{{Attribute: &cluster.AttributeChange{Node: s.host(n).name, Name: "maintenance", Value: value}}}}
+		}
+		s.wish(n, maintenance("true"))
+		s.pass(2)
+		s.leave(n)
+		s.await(15, "the daemon ends", s.ended(n))
+		s.begin(n)
+		s.never(10, "r1 was disturbed", func() bool { return s.runs("r1") != n })
+		s.wish(n, maintenance("false"))
+	})
+}

@@ -254,6 +254,51 @@ func TestAPairWaitsForAnIdleHostThatIsAway(t *testing.T) {
 	}
 }
 
+// A service that is down is a reason to hurry only if a plan would start it.
+func TestADependentOfAStoppedServiceHurriesNoFencing(t *testing.T) {
+	world := oneService(2)
+	world.Resources, world.FenceTime, world.Gateway = 3, 20*time.Millisecond, true
+	for owner := 1; owner <= 2; owner++ { // the leader, and the follower
+		play(t, world, func(s *stage) {
+			config := s.shape.config()
+			config.Orders = []cluster.Order{{ID: "o", First: "r2", Then: "r3", Kind: "Mandatory"}}
+			config.Locations = append(config.Locations, cluster.Location{ID: "l", Resource: "r1", Node: s.host(owner).name, Score: "100"})
+			config.FindResource("r2").Meta = attributes("stop", "target-role", "Stopped")
+			s.wish(1, apply(config))
+			s.pass(12)
+			s.clock.stop = true
+			s.pass(2)
+			s.World.begin(Fault{Kind: "suspend", Host: 2 - owner, Link: -1, For: 10 * time.Second})
+			s.never(15, "the idle host is fenced", func() bool { return s.stats["fence device called"] > 0 })
+			s.wish(1, apply(s.shape.config()))
+		})
+	}
+}
+
+// Only the state tells the follower that a start is due: the leader is lost before it has sent that.
+func TestAStartThatIsDueHurriesTheFencing(t *testing.T) {
+	world := oneService(2)
+	world.FenceTime, world.Gateway = 20*time.Millisecond, true
+	play(t, world, func(s *stage) {
+		leader := s.leader()
+		follower := s.host(s.next(leader))
+		withRole := func(role string) event.Request {
+			config := s.shape.config()
+			config.Locations = append(config.Locations, cluster.Location{ID: "l", Resource: "r1", Node: follower.name, Score: "100"})
+			config.FindResource("r1").Meta = attributes("role", "target-role", role)
+			return apply(config)
+		}
+		s.wish(leader, withRole("Stopped"))
+		s.clock.stop = true
+		s.pass(12)
+		s.ask(s.host(leader), withRole("Started"))
+		s.until(time.Second, 100*time.Microsecond, func() bool { return !follower.daemon.state.Agreed().ServiceOf("r1").Stopped })
+		s.World.begin(Fault{Kind: "suspend", Host: leader - 1, Link: -1, For: time.Minute})
+		s.never(0.5, "r1 starts without the leader", s.served)
+		s.await(12, "r1 runs", s.served)
+	})
+}
+
 // TestAPairSitsOutASwitchReboot: a host without carrier gains nothing by fencing.
 func TestAPairSitsOutASwitchReboot(t *testing.T) {
 	world := oneService(2)

@@ -102,7 +102,7 @@ func TestADeviceThatLies(t *testing.T) {
 		s.heal(n)
 		s.await(10, "the device is called a liar", func() bool {
 			l := s.leader()
-			return l > 0 && slices.ContainsFunc(s.host(l).daemon.state.Events, func(e cluster.Event) bool { return e.Details[cluster.Belied] != "" })
+			return l > 0 && slices.ContainsFunc(s.host(l).daemon.state.Events, func(e cluster.Event) bool { return e.Details[cluster.FalseReportDigest] != "" })
 		})
 	})
 }

@@ -53,7 +53,7 @@ func TestADeviceIsNotUsedAfterAFalseSuccess(t *testing.T) {
 		play(t, shape(nodes), func(s *stage) {
 			c := s.shape.config()
 			digest := cluster.FenceDigest(c.FenceParams(c.FindResource(devicePower)))
-			alarm := cluster.Event{Kind: "alarm", Node: "n1", Resource: devicePower, Details: map[string]string{cluster.Belied: digest}}
+			alarm := cluster.Event{Kind: "alarm", Node: "n1", Resource: devicePower, Details: map[string]string{cluster.FalseReportDigest: digest}}
 			s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Event: &alarm}}})
 			s.pass(2)
 

@@ -14,6 +14,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/history"
 	"linuxha/internal/testbed/sim/truth"
 )
 
@@ -64,6 +65,8 @@ type World struct {
 	trace   io.Writer    // nil: none
 	told    uint64       // number of the first event not traced
 	readies func([]byte) // gets every Ready, encoded; nil: none
+	history history.Follower
+	observe func(*Host, *event.Ready)
 
 	onOperation func(*Host, *event.Operation) // lets a scenario see what agents begin; may be nil
 	slowStops   bool                          // stops and demotions take seconds

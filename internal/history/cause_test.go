@@ -1,4 +1,4 @@
-package cluster_test
+package history
 
 import (
 	"slices"
@@ -62,7 +62,7 @@ func TestHoldsUpAgreesWithTheScheduler(t *testing.T) {
 				probe(id, cluster.CodeNotRunning)
 			}
 			service := s.Agreed().ServiceOf("x")
-			if waits, held := startWaits(t, s, service), cluster.HoldsUp(s, lost, service); waits != tt.waits || held != waits {
+			if waits, held := startWaits(t, s, service), waitsForFencing(s, lost, service); waits != tt.waits || held != waits {
 				t.Errorf("waits by the scheduler: %t, by holdsUp: %t, want %t", waits, held, tt.waits)
 			}
 		})

@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/history"
 )
 
 var epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -46,7 +47,7 @@ func begin(t *testing.T) *story {
 
 func (s *story) at(n int, commands ...cluster.Command) {
 	s.Helper()
-	next, rejections := s.state.Apply(s.state.Index+1, &cluster.Entry{Time: second(n), Commands: commands})
+	next, rejections := history.Apply(s.state, s.state.Index+1, &cluster.Entry{Time: second(n), Commands: commands})
 	for _, r := range rejections {
 		if r != nil {
 			s.Fatal(r)

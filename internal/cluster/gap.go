@@ -11,9 +11,6 @@ const (
 	gapTo   = "no_quorum_to"
 )
 
-// mostGaps is part of the format, like the other limits of a Chronicle.
-const mostGaps = 200
-
 // Gap is a time in which the cluster had no quorum, and recorded nothing.
 type Gap struct {
 	From time.Time `json:"from"`
@@ -36,20 +33,15 @@ func (s *State) HasHiddenOutages(v *Service) bool {
 
 // GapsKeptSince returns from when on no gap has been dropped.
 func (c *Chronicle) GapsKeptSince() time.Time {
-	if len(c.Gaps) < mostGaps {
+	if len(c.Gaps) < MostGaps {
 		return time.Time{}
 	}
 	return c.Gaps[0].From
 }
 
-// gap records the gap that an event reports. Two reports may overlap.
-func (c *chronicler) gap(e *Event) {
+// Gap returns the gap that an event reports, if it reports one.
+func (e *Event) Gap() (g Gap, ok bool) {
 	from, badFrom := time.Parse(time.RFC3339, e.Details[gapFrom])
 	to, badTo := time.Parse(time.RFC3339, e.Details[gapTo])
-	if n := len(c.Gaps); n > 0 {
-		from = later(from, c.Gaps[n-1].To)
-	}
-	if badFrom == nil && badTo == nil && to.After(from) && c.s.FormatInUse() >= FormatStateless {
-		c.Gaps = appendWithin(c.Gaps, mostGaps, Gap{from, to})
-	}
+	return Gap{from, to}, badFrom == nil && badTo == nil
 }

@@ -1,0 +1,89 @@
+package history
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/replication"
+)
+
+// A halt is a time in which a database has a primary that takes no commits, or a
+// virtual IP is unserved. The history keeps halts apart from the spans of the
+// service, whose instances run all the while.
+
+// reconnectTime is how long after a switchover a halt is still a part of it.
+const reconnectTime = 3 * time.Second
+
+// followHalts records the beginning and the end of halts.
+func (c *recorder) followHalts() {
+	gone := func(r *cluster.Record) bool { return c.Service(&cluster.Service{ID: r.Name}) == nil }
+	if slices.ContainsFunc(c.Halts, gone) {
+		c.Halts = slices.DeleteFunc(slices.Clone(c.Halts), gone)
+	}
+	for _, d := range c.s.Databases {
+		v := c.s.Agreed().ServiceOf(d.Resource)
+		if c.Service(v) == nil {
+			continue
+		}
+		// A planned halt outlasts its reason while the replica reconnects, so only a fault ends it early.
+		was := c.HaltsOf(v).Now()
+		if now, fault := c.halt(v, d); now.Away() != was.Away() || fault && was.State == cluster.SpanPlanned {
+			c.beginHalt(v.ID, now)
+		}
+	}
+}
+
+func (c *recorder) beginHalt(service string, s cluster.Span) {
+	c.Halts = slices.Clone(c.Halts)
+	editRecord(&c.Halts, service).begin(s, c.spansEach())
+}
+
+// halt returns the span that a database is in now, and whether a known fault causes it.
+func (c *recorder) halt(v *cluster.Service, d cluster.Database) (now cluster.Span, fault bool) {
+	if d.Record.Phase != replication.Serving {
+		return cluster.Span{From: c.time, State: cluster.SpanServing}, false
+	}
+	if loss := c.lostConfirmation(d.Record.Set()); loss != nil {
+		return *loss, true
+	}
+	if d.Halted == "" {
+		return cluster.Span{From: c.time, State: cluster.SpanServing}, false
+	}
+	if d.Refuses {
+		return cluster.Span{From: c.time, State: cluster.SpanUnplanned, Why: d.Halted}, true
+	}
+	spans := c.Service(v).Spans
+	switched := len(spans) > 1 && spans[len(spans)-2].State == cluster.SpanPlanned && c.time.Sub(spans[len(spans)-1].From) < reconnectTime
+	drained := slices.ContainsFunc(d.Record.Set().Nodes(), func(node string) bool { return c.s.Standby(node) })
+	if switched || drained || c.restartOf(v) != nil {
+		return cluster.Span{From: c.time, State: cluster.SpanPlanned, Why: d.Halted}, false
+	}
+	return cluster.Span{From: c.time, State: cluster.SpanUnplanned, Why: d.Halted}, false
+}
+
+// lostConfirmation returns the halt since the loss of a member without which a set cannot confirm,
+// or nil. One of two nodes cannot report that before it has fenced the other.
+func (c *recorder) lostConfirmation(set replication.Set) (halt *cluster.Span) {
+	left := len(set.Members)
+	for _, node := range set.Nodes() {
+		if m := c.s.Member(node); m == nil || m.State != cluster.NodeLost && m.State != cluster.NodeFenced {
+			continue
+		}
+		loss := cluster.Span{From: c.time, State: cluster.SpanUnplanned, Why: "commits waited for the replica on " + node + ", which was lost"}
+		if r := c.Node(node); r != nil {
+			for _, s := range r.Spans[max(0, len(r.Spans)-2):] { // lost, and then perhaps fenced
+				if s.State == string(cluster.NodeLost) {
+					loss.From, loss.Cause = s.From, s.Cause
+				}
+			}
+		}
+		if left--; halt == nil || loss.From.After(halt.From) {
+			halt = &loss
+		}
+	}
+	if left >= set.K {
+		return nil
+	}
+	return halt
+}

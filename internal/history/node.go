@@ -1,0 +1,88 @@
+package history
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"linuxha/internal/cluster"
+)
+
+// nodeChanged records the state of a node, and the end of what it has served.
+func (c *recorder) nodeChanged(was, m *cluster.Member) {
+	up := !was.Off() && was.State != cluster.NodeLost
+	gone := cluster.Span{From: c.time, State: cluster.SpanUnplanned, Cause: was.Incarnation.Cause()}
+	switch f := c.s.OpenFencing(m.Name); {
+	case up && m.State == cluster.NodeLost && f != nil && f.Requested != "":
+		gone.State, gone.Why = cluster.SpanPlanned, fmt.Sprintf("%s had %s fenced", f.Requested, m.Name)
+	case up && (m.State == cluster.NodeLost || m.State == cluster.NodeFenced):
+		// One of a pair can commit the loss only when it has fenced the other.
+		gone.From, gone.Why = c.time.Add(-c.took(m.Name, "detect")-c.took(m.Name, "fence")), m.Name+" was lost"
+	case up && m.Incarnation.Boot != was.Incarnation.Boot:
+		gone.Why = m.Name + " went down, and has booted"
+	case was.Detached && !m.Detached:
+		gone = cluster.Span{From: c.time, State: cluster.SpanPlanned, Why: m.Name + " went down during maintenance"}
+	}
+	if gone.Why != "" {
+		if up {
+			c.Upset = &gone
+			c.editNode(m.Name).begin(cluster.Span{From: gone.From, State: string(cluster.NodeLost), Cause: gone.Cause}, mostSpans)
+		}
+		for _, r := range c.past.Services {
+			switch now, v := r.Now(), c.s.Agreed().ServiceOf(r.Name); {
+			case slices.Contains(now.On, m.Name):
+				c.instanceEnded(v, m.Name, &gone)
+			case slices.Contains(now.Copies, m.Name): // that is no reason for an outage
+				c.update(v, nil)
+			case now.State == cluster.SpanPlanned && gone.State == cluster.SpanUnplanned && (c.wasStarting(v, m.Name) || m.State != cluster.NodeJoining && c.inTransit(v) && waitsForFencing(c.before, was, v)):
+				c.begin(v.ID, gone)
+			}
+		}
+	}
+	if m.State == cluster.NodeOnline {
+		c.endAftermath()
+	}
+	c.nodeState(m)
+}
+
+// nodeState records the state and the mode of a node, and its last fencing.
+func (c *recorder) nodeState(m *cluster.Member) {
+	state := string(m.State)
+	for _, mode := range []cluster.HoldKind{cluster.HoldStandby, cluster.HoldMaintenance} {
+		if m.State == cluster.NodeOnline && c.s.InMode(m.Name, mode) {
+			state = string(mode)
+		}
+	}
+	if c.Node(m.Name).Now().State != state {
+		c.editNode(m.Name).begin(cluster.Span{From: c.time, State: state}, mostSpans)
+	}
+	if fenced := c.s.Facts.Node(m.Name).Fenced; fenced != cmp.Or(c.Node(m.Name), &cluster.Record{}).Fenced {
+		c.editNode(m.Name).Fenced = fenced
+	}
+}
+
+// wasStarting reports whether a service that is down had been granted to a node, as during a move.
+func (c *recorder) wasStarting(v *cluster.Service, node string) bool {
+	granted := func(g cluster.Grant) bool { return g.HeldBy(node) && c.s.Agreed().ServiceOf(g.Resource) == v }
+	return v != nil && !v.Stopped && slices.ContainsFunc(c.before.Grants, granted)
+}
+
+// fencingEnded notes that a device has proven itself, or has failed.
+func (c *recorder) fencingEnded(end *cluster.FenceEnd) {
+	node := end.Target.Node
+	switch was := c.before.OpenOn(node); {
+	case was != nil && was.ID == end.ID:
+	case end.Result == cluster.FencingOK && c.s.Member(node) != nil:
+		c.nodeState(c.s.Member(node))
+	case end.Result == cluster.FencingFailed:
+		for _, r := range c.Services { // nobody has planned this
+			if v := c.s.Agreed().ServiceOf(r.Name); v != nil && v.Stopped {
+				continue // no recovery would end an unplanned outage
+			}
+			if now := r.Now(); now.State == cluster.SpanPlanned && now.Cause == end.Target.Cause() {
+				now.State, now.Why = cluster.SpanUnplanned, now.Why+", and that failed"
+				c.editService(r.Name).Spans = append(slices.Clone(r.Spans[:len(r.Spans)-1]), now)
+			}
+		}
+	}
+}

@@ -1,0 +1,32 @@
+// Package panics turns a panic in a pure function into an error. Every node computes the same from
+// the same input, so an uncontained bug would end all daemons of a cluster.
+package panics
+
+import (
+	"fmt"
+	"runtime"
+	"strings"
+)
+
+// Catch calls f. If that panics, it returns the cause and its place in the source.
+func Catch(f func()) (err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("internal error at %s: %v", origin(), cause)
+		}
+	}()
+	f()
+	return nil
+}
+
+// origin returns the innermost function of this module on the stack of a panic.
+func origin() string {
+	var callers [64]uintptr
+	frames := runtime.CallersFrames(callers[:runtime.Callers(3, callers[:])])
+	for {
+		frame, more := frames.Next()
+		if name, ours := strings.CutPrefix(frame.Function, "linuxha/internal/"); ours || !more {
+			return fmt.Sprintf("%s:%d", name, frame.Line)
+		}
+	}
+}

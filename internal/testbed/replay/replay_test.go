@@ -1,0 +1,94 @@
+// Package replay tests that this version applies the logs of released versions as those did, so that
+// the nodes of a cluster agree during an upgrade. scripts/record-release makes the recordings.
+package replay
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/ulikunitz/xz"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/history"
+)
+
+// step is one recorded call of State.Apply. From and To name states.
+type step struct {
+	From, To string
+	Snapshot json.RawMessage // of From, unless an earlier step has led there
+	Index    uint64
+	Entry    *cluster.Entry
+	Want     string // the digest of To
+}
+
+func TestReleasedLogsGiveTheSameState(t *testing.T) {
+	for _, release := range []string{"0.4", "0.5"} {
+		t.Run(release, func(t *testing.T) {
+			states, steps := map[string]*cluster.State{}, 0
+			for recording := json.NewDecoder(open(t, release+".jsonl.xz")); recording.More(); steps++ {
+				var x step
+				if err := recording.Decode(&x); err != nil {
+					t.Fatal(err)
+				}
+				s := states[x.From]
+				if x.Snapshot == nil && steps%10 == 0 { // as after a restart of the daemon
+					x.Snapshot, _ = cluster.EncodeState(s)
+				}
+				if x.Snapshot != nil {
+					s = decode(t, x.Snapshot)
+					states[x.From] = s
+				}
+				next, _ := history.Apply(s, x.Index, x.Entry)
+				if states[x.To] = next; digest(*next) != x.Want || next.Chronicle.Skipped != nil {
+					entry, _ := json.Marshal(x.Entry)
+					t.Fatalf("line %d, format %d: another state follows from %s (history: %v)", steps+1, s.FormatInUse(), entry, next.Chronicle.Skipped)
+				}
+			}
+			if steps < 3000 {
+				t.Errorf("the recording has only %d steps", steps)
+			}
+		})
+	}
+}
+
+// digest covers the state without its events and history, and the facts that Apply reads.
+func digest(s cluster.State) string {
+	serving := map[string]any{}
+	for _, f := range s.Facts.Services {
+		serving[f.Name] = f.On
+	}
+	if d := s.OpenDrill(); d != nil {
+		serving[""] = []any{d.ID, d.To}
+	}
+	s.Events, s.Chronicle, s.Facts = nil, cluster.Chronicle{}, cluster.Facts{}
+	data, _ := json.Marshal([]any{s, serving})
+	return fmt.Sprintf("%.6x", sha256.Sum256(data))
+}
+
+func decode(t *testing.T, snapshot []byte) *cluster.State {
+	t.Helper()
+	s, err := cluster.DecodeState(snapshot, cluster.Format)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func open(t *testing.T, name string) io.Reader {
+	t.Helper()
+	data, err := os.ReadFile(filepath.Join("testdata", name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := xz.NewReader(bytes.NewReader(data))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
