@@ -12,6 +12,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
@@ -39,9 +40,9 @@ func newForeseen(t *testing.T) *foreseen {
 	}
 	s.Members[0].History = []cluster.ResourceHistory{{ID: "web", Agent: cfg.FindResource("web").Agent}}
 	s = s.WithConfig(*cfg)
-	input := s.Status(time.Now())
+	input := placement.Status(s, time.Now())
 	input.Quorate = true
-	plan, _ := scheduler.Schedule(s.SchedulerConfig(), input, time.Now(), scheduler.Options{})
+	plan, _ := scheduler.Schedule(placement.Config(s), input, time.Now(), scheduler.Options{})
 	start := slices.IndexFunc(plan.Actions, func(a cluster.Action) bool { return a.Resource == "web" && a.Kind == cluster.ActionStart })
 	s.Members[0].History[0].Record(cluster.HistoryEntry{Operation: "start", CallID: 1, OpDigest: plan.Actions[start].OpDigest})
 	s.Grants = []cluster.Grant{{Resource: "web", Instance: "web", Holders: []cluster.Incarnation{{Node: "alpha"}}}}

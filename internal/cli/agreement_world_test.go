@@ -12,6 +12,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
@@ -133,9 +134,9 @@ func (w *world) CheckAgents(context.Context, map[string][]cluster.AgentUse) map[
 
 func (w *world) Plan(_ context.Context, _ *cluster.Config) (*cluster.Plan, error) {
 	s, _ := w.State()
-	input := s.Status(time.Now())
+	input := placement.Status(s, time.Now())
 	input.Quorate = true
-	return scheduler.Schedule(s.SchedulerConfig(), input, time.Now(), scheduler.Options{})
+	return scheduler.Schedule(placement.Config(s), input, time.Now(), scheduler.Options{})
 }
 
 func (w *world) Request(_ context.Context, r event.Request) (reply event.Reply) {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"linuxha/client"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/health"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/status"
@@ -13,7 +14,7 @@ import (
 // TestExplain: what runs, and what is stopped because somebody said so.
 func TestExplain(t *testing.T) {
 	s, local, now := exampleState(t)
-	plan, err := scheduler.Schedule(s.SchedulerConfig(), s.Status(now), now, scheduler.Options{Scores: true, Reasons: true})
+	plan, err := scheduler.Schedule(placement.Config(s), placement.Status(s, now), now, scheduler.Options{Scores: true, Reasons: true})
 	if err != nil {
 		t.Fatal(err)
 	}

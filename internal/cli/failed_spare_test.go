@@ -7,6 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 )
 
 // After a restart of its daemon, or ten minutes, only the fail count tells of a node's failed start.
@@ -42,7 +43,7 @@ func TestAFailedSpareIsTheLastResort(t *testing.T) {
 			t.Errorf("it has left %s after a successful start", bad)
 		}
 		w.result(&cluster.Action{Name: "app", Instance: "app", Node: bad, Agent: w.state.Config.FindResource("app").Agent}, "stop", cluster.CodeOK)
-		if bans := w.state.Status(time.Now()).SoftBans; len(bans) > 0 {
+		if bans := placement.Status(w.state, time.Now()).SoftBans; len(bans) > 0 {
 			t.Errorf("a restart would move it: %+v", bans)
 		}
 	}

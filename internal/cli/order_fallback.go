@@ -7,6 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/ops"
 	"linuxha/internal/scheduler"
 )
@@ -24,9 +25,9 @@ func clientEnv(ctx context.Context) (ops.Env, error) {
 		env.Caller = ops.Caller{Name: string(me.Kind) + " " + me.Name, Role: me.Role}
 	}
 	env.Schedule = func(next *cluster.State) (*cluster.Plan, error) {
-		status := next.Status(env.Now)
+		status := placement.Status(next, env.Now)
 		status.Quorate = true // without quorum the request is refused
-		return scheduler.Schedule(next.SchedulerConfig(), status, env.Now, scheduler.Options{Reasons: true})
+		return scheduler.Schedule(placement.Config(next), status, env.Now, scheduler.Options{Reasons: true})
 	}
 	return env, nil
 }

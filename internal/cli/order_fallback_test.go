@@ -12,6 +12,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 	"linuxha/internal/scheduler"
@@ -25,9 +26,9 @@ type stuck struct {
 }
 
 func (w *stuck) Foresee(s *cluster.State) (*cluster.Plan, error) {
-	input := s.Status(time.Now())
+	input := placement.Status(s, time.Now())
 	input.Quorate = true
-	return scheduler.Schedule(s.SchedulerConfig(), input, time.Now(), scheduler.Options{})
+	return scheduler.Schedule(placement.Config(s), input, time.Now(), scheduler.Options{})
 }
 
 func (w *stuck) Request(ctx context.Context, r event.Request) event.Reply {

@@ -16,6 +16,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
 	"linuxha/internal/document"
 	"linuxha/internal/ops"
@@ -221,7 +222,7 @@ func (o *simulateOptions) read(ctx context.Context, s *simulation, file string) 
 			s.Warnings = append(s.Warnings, fmt.Sprintf("%s names no nodes, so nothing can run: add for example node \"alpha\" {}", file))
 		}
 	}
-	s.config, s.status, s.voters = cfg.ForScheduler(), freshStatus(cfg), votersOf(cfg)
+	s.config, s.status, s.voters = placement.OfflineConfig(cfg), freshStatus(cfg), votersOf(cfg)
 	if o.status != "" {
 		state, err := readSituation(o.status)
 		if err != nil {
@@ -255,7 +256,7 @@ func (o *simulateOptions) readCluster(s *simulation, file, text string) error {
 
 // of takes the situation of a replicated state, as its leader sees it.
 func (s *simulation) of(state *cluster.State) {
-	s.config, s.status = state.SchedulerConfig(), state.Status(s.At)
+	s.config, s.status = placement.Config(state), placement.Status(state, s.At)
 	s.status.Quorate, s.voters = true, nil
 	for _, m := range state.Members {
 		if m.Voter {

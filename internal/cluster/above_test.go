@@ -2,9 +2,10 @@ package cluster_test
 
 import (
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/history"
 )
 
 func init() {
-	cluster.Above.Apply = history.Apply
+	cluster.Above.Apply, cluster.Above.Config, cluster.Above.Status = history.Apply, placement.Config, placement.Status
 }

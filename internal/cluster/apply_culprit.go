@@ -5,8 +5,6 @@ import (
 	"reflect"
 	"slices"
 	"time"
-
-	"linuxha/internal/settings"
 )
 
 // Culprit is a resource whose failure has cost a node: most often it could not be
@@ -54,7 +52,7 @@ func (a *applier) blame(c *FenceBegin) *Rejection {
 		a.acquit(n.Resource)
 		a.s.Culprits = append(a.s.Culprits, n)
 		for i := range a.s.Members { // where it had failed as well, meanwhile
-			if m := &a.s.Members[i]; m.Name != c.Target.Node && !m.Off() && m.cannotStop(n.Resource) {
+			if m := &a.s.Members[i]; m.Name != c.Target.Node && !m.Off() && m.CannotStop(n.Resource) {
 				a.stopFailed(m, n.Resource)
 			}
 		}
@@ -92,8 +90,8 @@ func (a *applier) unblock(m *Member) {
 	}
 }
 
-// cannotStop tells whether a resource has failed to stop on m.
-func (m *Member) cannotStop(resource string) bool {
+// CannotStop tells whether a resource has failed to stop on m.
+func (m *Member) CannotStop(resource string) bool {
 	return slices.ContainsFunc(m.History, func(h ResourceHistory) bool {
 		return ConfiguredID(h.ID) == resource && slices.ContainsFunc(h.Operations, func(e HistoryEntry) bool { return e.Operation == "stop" && e.Failed() })
 	})
@@ -134,7 +132,7 @@ func (c *Culprit) Text() string {
 func (a *applier) cleanedUp(c *HistoryForget) {
 	a.cleanUpDevice(c.Resource)
 	for _, known := range a.s.Culprits {
-		left := slices.ContainsFunc(a.s.Members, func(m Member) bool { return !m.Off() && m.cannotStop(known.Resource) })
+		left := slices.ContainsFunc(a.s.Members, func(m Member) bool { return !m.Off() && m.CannotStop(known.Resource) })
 		if matchesResource(known.Resource, c.Resource) && !left {
 			a.acquit(known.Resource)
 		}
@@ -154,52 +152,4 @@ func (a *applier) redefined(old *Config) {
 		}
 		a.acquit(known.Resource)
 	}
-}
-
-// spare gives the scheduler a definition of r, which has cost a node, that costs no
-// other: what cannot be stopped is blocked, and other failures are recovered from by a
-// stop, on which a fencing was to follow.
-func (s *State) spare(c *Culprit, r *Resource) {
-	block := settings.OnFailure.As(string(settings.FailBlock))
-	operations := slices.Clone(r.Operations)
-	stops := false
-	for i := range operations {
-		op := &operations[i]
-		isStop, policy := op.Name == "stop", op.Attr(settings.OnFailure.Name)
-		stops = stops || isStop
-		if policy != string(settings.FailFence) && (policy != "" || !isStop) {
-			continue
-		}
-		op.Attrs = slices.DeleteFunc(slices.Clone(op.Attrs), func(p NVPair) bool { return p.Name == settings.OnFailure.Name })
-		if isStop {
-			op.Attrs = append(op.Attrs, block)
-		}
-	}
-	if !stops {
-		operations = append(operations, Operation{ID: r.ID + "-stop-0s", Name: "stop", Interval: "0s", Attrs: []NVPair{block}})
-	}
-	r.Operations = operations
-	if c.Blocked != "" && !s.blocksOneInstance(c) {
-		r.Meta = append([]AttrSet{{Score: maxScore, Pairs: []NVPair{settings.Managed.As("false")}}}, r.Meta...)
-	}
-}
-
-// blocksOneInstance tells whether the failed stop is block enough: the other instances of a clone
-// go on, since no node has been fenced for it.
-func (s *State) blocksOneInstance(c *Culprit) bool {
-	m, path := s.Member(c.Blocked), pathTo(s.Config.Resources, c.Resource)
-	return c.Fenced == "" && m != nil && m.cannotStop(c.Resource) && len(path) > 0 && path[0].Kind == Clone
-}
-
-// blockedHistory leaves out what is blocked and not configured any more: for the
-// scheduler it would be something to stop, and its failure a reason to fence.
-func (s *State) blockedHistory(histories []ResourceHistory) []ResourceHistory {
-	blocked := func(h ResourceHistory) bool {
-		known := s.Culprit(ConfiguredID(h.ID))
-		return known != nil && known.Blocked != "" && s.Config.FindResource(known.Resource) == nil
-	}
-	if !slices.ContainsFunc(histories, blocked) {
-		return histories
-	}
-	return slices.DeleteFunc(slices.Clone(histories), blocked)
 }

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// cannotStop has web fail to stop on a, which is fenced for it.
-func cannotStop(t *testing.T) *world {
+// CannotStop has web fail to stop on a, which is fenced for it.
+func CannotStop(t *testing.T) *world {
 	w := newWorld(t, "a", "b", "c", "d")
 	a := inc("a", 1, "b1")
 	w.ok(result(a, 1, "web", "stop", 1), fenceFor(a))
@@ -22,7 +22,7 @@ func fenceFor(i Incarnation) Command {
 
 // seen is what the scheduler gets to know of web.
 func (w *world) seen() (managed bool, stopFails string) {
-	r := w.s.SchedulerConfig().FindResource("web")
+	r := Above.Config(w.s).FindResource("web")
 	for i := range r.Operations {
 		if r.Operations[i].Name == "stop" {
 			stopFails = r.Operations[i].Attr("on-fail")
@@ -34,7 +34,7 @@ func (w *world) seen() (managed bool, stopFails string) {
 // TestOneNodeForOneCause: a resource that cannot be stopped costs one node. The next
 // one it does not cost: the resource is blocked, and people are called.
 func TestOneNodeForOneCause(t *testing.T) {
-	w := cannotStop(t)
+	w := CannotStop(t)
 	if managed, stopFails := w.seen(); !managed || stopFails != "block" {
 		t.Errorf("after the first node: managed %t, a failed stop means %q", managed, stopFails)
 	}
@@ -96,13 +96,13 @@ func TestEndOfABlock(t *testing.T) {
 		"another resource": {func(w *world) Command { return changed(w, func(r *Resource) {}) }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := cannotStop(t)
+			w := CannotStop(t)
 			w.ok(result(b, 1, "web", "stop", 1))
 			w.ok(c.command(w))
 			if managed, _ := w.seen(); managed != c.ends {
 				t.Errorf("blocked: %t", !managed)
 			}
-			if c.ends && (w.s.Member("b").cannotStop("web") || !w.s.Member("b").MayRun("web")) {
+			if c.ends && (w.s.Member("b").CannotStop("web") || !w.s.Member("b").MayRun("web")) {
 				t.Error("its failure to stop is not forgotten, or that it may run is")
 			}
 		})
@@ -112,12 +112,12 @@ func TestEndOfABlock(t *testing.T) {
 // TestBlockedAndRemoved: a blocked resource that is taken out of the configuration is
 // nothing to be stopped, else that would fail again.
 func TestBlockedAndRemoved(t *testing.T) {
-	w := cannotStop(t)
+	w := CannotStop(t)
 	w.ok(result(inc("b", 1, "b1"), 1, "web", "stop", 1))
 	c := w.s.Config
 	c.Resources = c.Resources[1:]
 	w.ok(Command{Config: &ConfigChange{Config: c}})
-	for _, n := range w.s.Status(start).Nodes {
+	for _, n := range Above.Status(w.s, start).Nodes {
 		if len(n.History) > 0 && n.Name == "b" {
 			t.Errorf("the scheduler sees %+v", n.History)
 		}
@@ -129,7 +129,7 @@ func TestBlockedAndRemoved(t *testing.T) {
 
 // TestAnotherDay: what failed long ago is another cause.
 func TestAnotherDay(t *testing.T) {
-	w := cannotStop(t)
+	w := CannotStop(t)
 	b := inc("b", 1, "b1")
 	next, rejections := w.s.Apply(w.s.Index+1, &Entry{Time: start.Add(25 * time.Hour), Commands: []Command{result(b, 1, "web", "stop", 1), fenceFor(b)}})
 	if rejections[0] != nil || rejections[1] != nil {

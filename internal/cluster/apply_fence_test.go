@@ -28,7 +28,7 @@ func TestWhatDevicesSay(t *testing.T) {
 	w.withDisk()
 	w.rejected("was changed meanwhile", w.device(func(d *DeviceState) { d.Digest = "old" }))
 	w.ok(w.device(func(d *DeviceState) { d.Known, d.Unfences = true, true }))
-	if c := w.s.SchedulerConfig(); Value(c.FindResource("disk").Meta, "provides") != "unfencing" {
+	if c := Above.Config(w.s); Value(c.FindResource("disk").Meta, "provides") != "unfencing" {
 		t.Error("the scheduler does not learn that nodes are unfenced by the device")
 	}
 	if Value(w.s.Config.FindResource("disk").Meta, "provides") != "" {
@@ -120,7 +120,7 @@ func TestCut(t *testing.T) {
 	if w.s.GrantFor("uni:0", "b") == nil {
 		t.Error("what needs no storage counts as ended")
 	}
-	if c := w.s.SchedulerConfig(); Value(c.FindResource("uni").Meta, "is-managed") != "false" || Value(c.FindResource("web").Meta, "is-managed") != "" {
+	if c := Above.Config(w.s); Value(c.FindResource("uni").Meta, "is-managed") != "false" || Value(c.FindResource("web").Meta, "is-managed") != "" {
 		t.Error("the scheduler does not leave alone what may still run there")
 	}
 	w.rejected("conflict", grant("uni:0", GrantStarted, inc("a", 1, "b1")))

@@ -139,7 +139,7 @@ func TestMigrationLeavesTheTargetInDoubt(t *testing.T) {
 	w.want("web", w.holders("web"), "b.1 Started")
 	w.ok(asked(result(b, 2, "web", "monitor", 7), 6)) // it may have been asked before
 	w.rejected(doubt, release)
-	if h := w.s.Status(start).Nodes[1].History; len(h) != 0 {
+	if h := Above.Status(w.s, start).Nodes[1].History; len(h) != 0 {
 		t.Fatalf("the scheduler is told that web is not on b: %+v", h)
 	}
 	w.ok(asked(result(b, 3, "web", "monitor", 7), 7), release)

@@ -85,9 +85,9 @@ func (m *Member) Awaits(instance string) bool {
 	})
 }
 
-// knownHistory is m's history without what it says of resources that may have
+// KnownHistory is m's history without what it says of resources that may have
 // arrived since: they have to be looked for anew.
-func (m *Member) knownHistory() []ResourceHistory {
+func (m *Member) KnownHistory() []ResourceHistory {
 	doubt := func(h ResourceHistory) bool {
 		return !h.Active() && slices.ContainsFunc(m.Arriving, func(x Arrival) bool { return x.After != underWay && x.Resource == h.ID })
 	}
@@ -95,30 +95,4 @@ func (m *Member) knownHistory() []ResourceHistory {
 		return m.History
 	}
 	return slices.DeleteFunc(slices.Clone(m.History), doubt)
-}
-
-// withoutPastMigrations returns histories in which a migration names no other node once its own
-// node has a later result; from then on Arriving alone says what is unknown. The scheduler would
-// take such a migration for unfinished as soon as a probe has replaced the stop or start after it.
-func withoutPastMigrations(histories []ResourceHistory) []ResourceHistory {
-	shared := true
-	for i, h := range histories {
-		for k, e := range h.Operations {
-			if e.MigrateSource == "" || e.Operation == "migrate_from" && !e.Failed() || !slices.ContainsFunc(h.Operations, e.precedes) {
-				continue
-			}
-			if shared {
-				histories, shared = slices.Clone(histories), false
-			}
-			operations := slices.Clone(histories[i].Operations)
-			operations[k].MigrateSource, operations[k].MigrateTarget = "", ""
-			histories[i].Operations = operations
-		}
-	}
-	return histories
-}
-
-// precedes tells whether later is a single operation that has succeeded after e.
-func (e *HistoryEntry) precedes(later HistoryEntry) bool {
-	return later.CallID > e.CallID && later.IntervalMS == 0 && !later.Failed()
 }

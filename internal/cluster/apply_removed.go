@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"slices"
 	"time"
 
 	"linuxha/internal/settings"
@@ -59,23 +58,4 @@ func (x *References) stopOf(r *Resource) *Operation {
 		return stop
 	}
 	return nil
-}
-
-// leftRunning shows the scheduler what has been removed, and failed to stop, once people
-// have cleaned that up: nothing but the name is known of it then, and nobody looks for what
-// is not configured. It counts as started, so that it is stopped.
-func (s *State) leftRunning(m *Member, histories []ResourceHistory) []ResourceHistory {
-	left := func(h ResourceHistory) bool {
-		return len(h.Operations) == 0 && slices.Contains(m.Unsure, h.ID) && s.Config.FindResource(ConfiguredID(h.ID)) == nil
-	}
-	if !slices.ContainsFunc(histories, left) {
-		return histories
-	}
-	histories = slices.Clone(histories)
-	for i := range histories {
-		if h := &histories[i]; left(*h) {
-			h.Record(HistoryEntry{Operation: "start", CallID: m.LastCall})
-		}
-	}
-	return histories
 }

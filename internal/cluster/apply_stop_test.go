@@ -15,7 +15,7 @@ func TestClusterStop(t *testing.T) {
 	w.ok(step(StopAsked))
 	w.rejected("stops already", step(StopAsked))
 	w.rejected("web has not stopped on a", step(StopDone))
-	if value := Value(w.s.SchedulerConfig().Options, "stop-all-resources"); value != "true" {
+	if value := Value(Above.Config(w.s).Options, "stop-all-resources"); value != "true" {
 		t.Errorf("the scheduler gets stop-all-resources = %q", value)
 	}
 	w.ok(Command{Release: &Release{IDs: []uint64{w.s.Grants[0].ID}}})
@@ -32,7 +32,7 @@ func TestClusterStop(t *testing.T) {
 	w.state("c", NodeOffline)
 	w.rejected("", grant("web", GrantStarted, a))
 	w.ok(step(StopOver))
-	if w.s.Stop != nil || Value(w.s.SchedulerConfig().Options, "stop-all-resources") != "" {
+	if w.s.Stop != nil || Value(Above.Config(w.s).Options, "stop-all-resources") != "" {
 		t.Error("the stop goes on")
 	}
 }

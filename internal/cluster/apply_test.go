@@ -221,7 +221,7 @@ func TestMovesAreNeverStored(t *testing.T) {
 	w := newWorld(t, "a", "b")
 	w.rejected("no resource", Command{Move: &Move{Resource: "nothing", Node: "b"}})
 	w.ok(Command{Move: &Move{Resource: "web", Node: "b"}}, Command{Move: &Move{Resource: "web", Away: "a"}})
-	c := w.s.SchedulerConfig()
+	c := Above.Config(w.s)
 	if len(c.Locations) != 1 || c.Locations[0].Node != "b" || c.Locations[0].Score != "500000" || len(w.s.Config.Locations) != 0 {
 		t.Fatalf("got %+v, stored %+v", c.Locations, w.s.Config.Locations)
 	}
@@ -229,7 +229,7 @@ func TestMovesAreNeverStored(t *testing.T) {
 		t.Fatalf("nodes: %+v", c.Nodes)
 	}
 	w.ok(Command{MoveDone: &Move{Resource: "web", Away: "a"}})
-	if len(w.s.SchedulerConfig().Locations) != 0 {
+	if len(Above.Config(w.s).Locations) != 0 {
 		t.Fatal("a move left something behind")
 	}
 	w.ok(Command{Move: &Move{Resource: "web", Node: "b"}}, change(inc("b", 1, "b1"), NodeLost))
@@ -264,7 +264,7 @@ func TestStatus(t *testing.T) {
 	w.ok(change(inc("b", 1, "b1"), NodeLost), change(inc("c", 1, "b1"), NodeLeaving), change(inc("d", 2, "b2"), NodeJoining))
 	w.ok(fence(inc("e", 1, "b1")), fenced(1, inc("e", 1, "b1"), FencingConfirmed))
 	got := map[string]string{}
-	for _, n := range w.s.Status(start).Nodes {
+	for _, n := range Above.Status(w.s, start).Nodes {
 		text := strings.Join([]string{n.InCCM, n.Crmd, n.Join, n.Expected}, " ")
 		if len(n.Attributes) > 0 {
 			text += " " + n.Attributes[0].Pairs[0].Name

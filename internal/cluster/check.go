@@ -44,7 +44,7 @@ func (s *State) ChecksOn(self Incarnation, now time.Time) map[string]NodeChecks 
 	}
 	options, checks := c.At(now), map[string]NodeChecks{}
 	paused := options.Cluster().Maintenance || s.InMaintenance(self)
-	c.eachPath(func(path []*Resource) {
+	c.EachPath(func(path []*Resource) {
 		r := path[len(path)-1]
 		if own := c.ChecksOf(r); len(own) > 0 {
 			checks[r.ID] = NodeChecks{own, paused || options.Resource(path).Maintenance}
@@ -67,7 +67,7 @@ func (s *State) Vacates(node, id string) bool {
 		return v.Kind != Clone && s.IsMoving(x, v) && x.Node != node && (x.Node != "" || x.Away == node)
 	}
 	return slices.ContainsFunc(s.Moves, leaves) ||
-		slices.ContainsFunc(pathTo(s.Config.Resources, id), func(r *Resource) bool { return s.Config.Bans(r.ID, node) })
+		slices.ContainsFunc(PathTo(s.Config.Resources, id), func(r *Resource) bool { return s.Config.Bans(r.ID, node) })
 }
 
 // MayHaveAwaitedChecks reports whether a slow start may have waited for the end of an outage, such

@@ -15,7 +15,7 @@ import (
 const (
 	loopFailures = 3
 	loopWindow   = time.Minute
-	loopBan      = 10 * time.Minute // after the last failure of the loop
+	FailureBan   = 10 * time.Minute // after the last failure of the loop
 	firstBackoff = 5 * time.Second  // keeps restarts below systemd's default start limit
 	maxBackoff   = time.Minute
 )
@@ -73,7 +73,7 @@ func (c Crashes) loop(node string) CrashLoop {
 		return CrashLoop{}
 	}
 	backoff := min(firstBackoff<<min(c.LoopFailures-loopFailures, 8), maxBackoff)
-	return CrashLoop{c.Resource, node, c.LoopFailures, c.LoopLast, c.Text, c.LoopLast.Add(backoff), c.LoopLast.Add(loopBan)}
+	return CrashLoop{c.Resource, node, c.LoopFailures, c.LoopLast, c.Text, c.LoopLast.Add(backoff), c.LoopLast.Add(FailureBan)}
 }
 
 func (n *NodeFacts) addCrash(resource string, at time.Time, text string) {
@@ -119,7 +119,7 @@ func (s *State) monitorFailCounts(m *Member) map[string]int {
 // recoversByDefault reports whether a primitive is configured, and the configuration sets nothing
 // about repeated failures: no migration threshold, and no other recovery than one in place.
 func (e *Evaluation) recoversByDefault(id string) bool {
-	path := pathTo(e.config.Resources, id)
+	path := PathTo(e.config.Resources, id)
 	return path != nil && e.recoversOnlyBy(path, settings.FailRestart, settings.FailDemote)
 }
 
@@ -136,18 +136,4 @@ func (e *Evaluation) recoversOnlyBy(path []*Resource, ways ...settings.OnFail) b
 		onFail := e.operation(r, said).OnFail
 		return onFail != "" && !slices.Contains(ways, onFail)
 	})
-}
-
-// pathTo returns a resource after those that contain it, or nil.
-func pathTo(resources []Resource, id string) []*Resource {
-	for i := range resources {
-		r := &resources[i]
-		if r.ID == id {
-			return []*Resource{r}
-		}
-		if rest := pathTo(r.Children, id); rest != nil {
-			return append([]*Resource{r}, rest...)
-		}
-	}
-	return nil
 }

@@ -65,15 +65,3 @@ func (a *applier) forgetDeclines(node string, matches func(resource string) bool
 		m.Declined = slices.DeleteFunc(slices.Clone(m.Declined), over)
 	}
 }
-
-// declineBans keeps resources off the nodes that they could not migrate to.
-func (s *State) declineBans(now time.Time) (bans []SoftBan) {
-	for i := range s.Members {
-		for _, d := range s.Members[i].Declines(now) {
-			bans = append(bans, SoftBan{Resource: d.Resource, Node: d.Target, Cause: BanDeclined, Until: d.BannedUntil(), MigrateAt: d.RetryAt()})
-		}
-	}
-	// The newest ban is lifted first, and the target that was tried longest ago deserves the next attempt.
-	slices.SortStableFunc(bans, func(a, b SoftBan) int { return b.Until.Compare(a.Until) })
-	return bans
-}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 )
 
 // findingPrefix begins the transient attribute in which a node reports on the checks of the
@@ -103,29 +102,12 @@ func (a *applier) findingEvent(m *Member, c *AttributeChange) {
 // there. The cluster keeps trying, but nothing should count on the next attempt.
 func (s *State) StartsInVain(node, id string) bool {
 	m := s.Member(node)
-	return m != nil && s.Finding(m, id).State == CheckFailed && m.HistoryOf(id).startedUnhealthy()
+	return m != nil && s.Finding(m, id).State == CheckFailed && m.HistoryOf(id).StartedUnhealthy()
 }
 
-func (h *ResourceHistory) startedUnhealthy() bool {
+// StartedUnhealthy reports whether h, which may be nil, has a start that never passed its checks.
+func (h *ResourceHistory) StartedUnhealthy() bool {
 	return h != nil && slices.ContainsFunc(h.Operations, func(e HistoryEntry) bool { return e.Operation == "start" && e.RC == CodeUnhealthy })
-}
-
-// unhealthyStarts returns a ban for each recent start that never passed its checks, oldest first.
-// It needs no backoff: the node draws out such starts itself.
-func (s *State) unhealthyStarts(now time.Time) (bans []SoftBan) {
-	for i := range s.Members {
-		m := &s.Members[i]
-		for c := range m.FailCounts() {
-			if c.Operation != "start" || !m.HistoryOf(c.Instance).startedUnhealthy() {
-				continue
-			}
-			if until := m.LastFailure(c.Counter).Add(loopBan); now.Before(until) {
-				bans = append(bans, SoftBan{Resource: c.Instance, Node: m.Name, Cause: BanUnhealthy, Until: until})
-			}
-		}
-	}
-	slices.SortStableFunc(bans, func(a, b SoftBan) int { return a.Until.Compare(b.Until) })
-	return bans
 }
 
 // OfFinding returns the resource whose finding c reports, if it reports one.

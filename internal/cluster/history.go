@@ -249,3 +249,17 @@ func (e *HistoryEntry) Unordered() bool { return e.TransitionKey == "" }
 func (e *HistoryEntry) Failure(id, node string) string {
 	return Shortened(fmt.Sprintf("%s of %s failed on %s: %s", e.Operation, id, node, e.Outcome()))
 }
+
+// TransitionKey is the text that results carry to say which action of which
+// transition they answer, and what that expected.
+func TransitionKey(action int, transition uint64, expectRC int, lineage string) string {
+	return fmt.Sprintf("%d:%d:%d:%s", action, transition, expectRC, formatUUID(lineage))
+}
+
+// formatUUID gives 32 hex digits the dashes that Pacemaker's tools expect.
+func formatUUID(id string) string {
+	if len(id) != 32 {
+		return id
+	}
+	return strings.Join([]string{id[:8], id[8:12], id[12:16], id[16:20], id[20:]}, "-")
+}

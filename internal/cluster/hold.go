@@ -89,7 +89,7 @@ func (c *Config) Holds() (out []Hold) {
 
 // Has tells whether a hold is in force.
 func (c *Config) Has(h Hold) bool {
-	if n := c.node(h.Node); n != nil && h.Kind != HoldBan {
+	if n := c.FindNode(h.Node); n != nil && h.Kind != HoldBan {
 		h.Node = n.Name // a node block may spell it in another case
 	}
 	return slices.Contains(c.Holds(), h)

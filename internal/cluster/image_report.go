@@ -81,21 +81,6 @@ func (s *State) ImageReports(r *Resource) (nodes []string, reports []ImageReport
 	return nodes, reports
 }
 
-// imageBans keeps containers from the nodes that lack their images. A new container waits for
-// every node's first pull: otherwise the fastest node would attract it, and its group with it.
-func (s *State) imageBans() (bans []StartBan) {
-	for _, r := range s.Config.Containers() {
-		x := s.Rollout(r.ID)
-		nodes, _ := s.ImageReports(r)
-		for _, node := range nodes {
-			if x != nil && x.New && !slices.Contains(x.Interrupted, node) || !s.Member(node).Image(r.ID, s.ImageOn(r, node)).Present {
-				bans = append(bans, StartBan{Resource: r.ID, Node: node, Cause: BanNoImage})
-			}
-		}
-	}
-	return bans
-}
-
 // AfterRollouts returns s as it will be when the containers that differ from before have been
 // pulled and updated everywhere. A plan shows that outcome, not the first step towards it.
 func (s *State) AfterRollouts(before *Config) *State {

@@ -36,7 +36,7 @@ func (s *State) LeftAlone(node string, now time.Time) *LeftAlone {
 	if here {
 		l.Undo = append(l.Undo, "ha node ready "+node)
 	}
-	s.Config.eachPath(func(path []*Resource) {
+	s.Config.EachPath(func(path []*Resource) {
 		r := path[len(path)-1]
 		if held[r.ID] == nil {
 			return

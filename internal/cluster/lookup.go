@@ -88,8 +88,8 @@ func ConfiguredID(instance string) string {
 	return instance[:i]
 }
 
-// eachPath visits every resource after its members, with the path that leads to it from the top.
-func (c *Config) eachPath(visit func(path []*Resource)) {
+// EachPath visits every resource after its members, with the path that leads to it from the top.
+func (c *Config) EachPath(visit func(path []*Resource)) {
 	var walk func(path []*Resource, resources []Resource)
 	walk = func(path []*Resource, resources []Resource) {
 		for i := range resources {
@@ -100,3 +100,39 @@ func (c *Config) eachPath(visit func(path []*Resource)) {
 	}
 	walk(nil, c.Resources)
 }
+
+// IsWitness tells whether m votes but runs no resources.
+func (s *State) IsWitness(m *Member) bool {
+	if m.Witness {
+		return true
+	}
+	n := s.Config.FindNode(m.Name)
+	return n != nil && n.Witness
+}
+
+// FindNode returns the configuration's entry for a node, or nil.
+func (c *Config) FindNode(name string) *Node {
+	for i := range c.Nodes {
+		if c.Nodes[i].Name == name {
+			return &c.Nodes[i]
+		}
+	}
+	return nil
+}
+
+// PathTo returns a resource after those that contain it, or nil.
+func PathTo(resources []Resource, id string) []*Resource {
+	for i := range resources {
+		r := &resources[i]
+		if r.ID == id {
+			return []*Resource{r}
+		}
+		if rest := PathTo(r.Children, id); rest != nil {
+			return append([]*Resource{r}, rest...)
+		}
+	}
+	return nil
+}
+
+// Overriding returns a block of attributes that counts before all others.
+func Overriding(pairs ...NVPair) []AttrSet { return []AttrSet{{Score: 1_000_000, Pairs: pairs}} }

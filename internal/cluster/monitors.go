@@ -19,7 +19,7 @@ func (s *State) Monitors(self Incarnation, now time.Time) map[string]Monitor {
 	if e.Cluster().Maintenance || s.InMaintenance(self) {
 		return monitors
 	}
-	e.config.eachPath(func(path []*Resource) {
+	e.config.EachPath(func(path []*Resource) {
 		r := path[len(path)-1]
 		if m := e.monitor(r); m.Interval > 0 && !e.Resource(path).Maintenance {
 			m.Restarts = e.Resource(path).Managed && e.recoversOnlyBy(path, settings.FailRestart)

@@ -33,6 +33,6 @@ func (s *State) InMaintenance(self Incarnation) bool {
 }
 
 func (c *Config) setsMode(node string, mode HoldKind) bool {
-	n := c.node(node)
+	n := c.FindNode(node)
 	return n != nil && settings.IsTrue(Value(n.Attributes, string(mode)))
 }

@@ -67,18 +67,6 @@ func (c *Config) definitionOf(r *Resource) string {
 	return FenceDigest(agent, params)
 }
 
-func (s *State) pendingRenames() (renames map[string]string) {
-	for i := range s.Grants {
-		if g := &s.Grants[i]; g.Removal.RenamedTo != "" {
-			if renames == nil {
-				renames = map[string]string{}
-			}
-			renames[g.Resource] = g.Removal.RenamedTo
-		}
-	}
-	return renames
-}
-
 // BlocksRename returns the absent holder of g that keeps its resource from starting under a new name, or "".
 func (s *State) BlocksRename(g *Grant, name string) string {
 	if name == "" || !s.Exclusive(name) && g.Role != GrantPromoted {
@@ -90,15 +78,4 @@ func (s *State) BlocksRename(g *Grant, name string) string {
 		}
 	}
 	return ""
-}
-
-func (s *State) renameBans() (bans []StartBan) {
-	for i := range s.Grants {
-		if g := &s.Grants[i]; s.BlocksRename(g, g.Removal.RenamedTo) != "" {
-			for k := range s.Members {
-				bans = append(bans, StartBan{Resource: g.Removal.RenamedTo, Node: s.Members[k].Name, Cause: BanFormerName})
-			}
-		}
-	}
-	return bans
 }

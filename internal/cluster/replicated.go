@@ -68,7 +68,7 @@ func (c *Config) replicates(r *Resource) bool {
 }
 
 func (c *Config) hasReplicated() (found bool) {
-	c.eachPath(func(path []*Resource) { found = found || c.replicates(path[len(path)-1]) })
+	c.EachPath(func(path []*Resource) { found = found || c.replicates(path[len(path)-1]) })
 	return found
 }
 

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"time"
-
-	"linuxha/internal/settings"
 )
 
 // Restart is the restart of a resource that is under way (FormatRestarts). Applying the log
@@ -231,39 +229,6 @@ func (s *State) mayRunAnywhere(r *Resource) bool {
 func (m *Member) unsureOf(r *Resource) bool {
 	return slices.ContainsFunc(m.Unsure, func(name string) bool { return r.Contains(ConfiguredID(name)) }) ||
 		slices.ContainsFunc(m.Arriving, func(x Arrival) bool { return r.Contains(ConfiguredID(x.Resource)) })
-}
-
-// withRestarts makes the scheduler stop what is in its first step, and start it where it ran:
-// a stopped resource has no stickiness. An administrator's move takes precedence.
-func (s *State) withRestarts(c *Config) {
-	for _, x := range s.Restarts {
-		if x.Rolling != nil {
-			s.withRolling(c, x)
-			continue
-		}
-		if x.Step == RestartStopping {
-			c.Resources = withStopped(c.Resources, x.Resource, false)
-		}
-		v := s.Agreed().ServiceOf(x.Resource)
-		moved := slices.ContainsFunc(s.Moves, func(m Move) bool { return s.Agreed().ServiceOf(m.Resource) == v })
-		if s.Member(x.Node) != nil && !moved {
-			c.Locations = append(c.Locations, Location{ID: "restart-" + x.Resource + "-" + x.Node, Resource: x.Resource, Node: x.Node, Score: moveScore})
-		}
-	}
-}
-
-// withStopped sets the target role of a resource and of its members, whose own would override it.
-func withStopped(resources []Resource, id string, inside bool) []Resource {
-	resources = slices.Clone(resources)
-	for i := range resources {
-		r := &resources[i]
-		stops := inside || r.ID == id
-		if stops {
-			r.Meta = append([]AttrSet{{Score: maxScore, Pairs: []NVPair{settings.TargetRole.As(settings.RoleStopped.String())}}}, r.Meta...)
-		}
-		r.Children = withStopped(r.Children, id, stops)
-	}
-	return resources
 }
 
 // SameRestarts reports whether two states ask the same of the scheduler by their restarts and rollouts.

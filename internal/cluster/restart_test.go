@@ -21,7 +21,7 @@ func restarting(t *testing.T) (*world, Incarnation) {
 
 // scheduled describes what the restarts ask of the scheduler.
 func (w *world) scheduled(id string) string {
-	c := w.s.SchedulerConfig()
+	c := Above.Config(w.s)
 	out := Value(c.FindResource(id).Meta, "target-role")
 	for _, l := range c.Locations {
 		out += " on " + l.Node
@@ -72,7 +72,7 @@ func TestAFailedRestartLeavesNothingBehind(t *testing.T) {
 		},
 		"starting: it was told to stop meanwhile": func(w *world, a Incarnation) {
 			w.ok(result(a, 2, "web", "stop", 0))
-			w.ok(Command{Config: &ConfigChange{Config: Config{Resources: withStopped(w.s.Config.Resources, "web", false)}}})
+			w.ok(Command{Config: &ConfigChange{Config: Config{Resources: []Resource{{ID: "web", Kind: Primitive, Meta: Overriding(NVPair{Name: "target-role", Value: "Stopped"})}}}}})
 		},
 	} {
 		w, a := restarting(t)

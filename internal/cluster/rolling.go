@@ -81,7 +81,7 @@ func (s *State) ailingFirst(nodes, parts []string) []string {
 
 // ServesAll reports whether all these primitives run on m, pass their checks, and have their data.
 func (s *State) ServesAll(m *Member, parts []string) bool {
-	return !s.withdrawn(m, parts) && !slices.ContainsFunc(parts, func(id string) bool { return s.Presence(m, id) == Absent || !s.inSync(m.Name, id) })
+	return !s.Withdrawn(m, parts) && !slices.ContainsFunc(parts, func(id string) bool { return s.Presence(m, id) == Absent || !s.inSync(m.Name, id) })
 }
 
 // Roll returns x as a rolling restart in its first step, or unchanged without an order.
@@ -173,16 +173,4 @@ func (s *State) stillUnhealthy(x Restart) string {
 		}
 	}
 	return ""
-}
-
-// withRolling bans the clone from the node whose instance is to stop, and from the nodes without
-// an instance, where it would start instead.
-func (s *State) withRolling(c *Config, x Restart) {
-	v := s.Agreed().ServiceOf(x.Resource)
-	for i := range s.Members {
-		m := &s.Members[i]
-		if v != nil && !s.IsWitness(m) && (!slices.Contains(x.Rolling, m.Name) || m.Name == x.Node && x.Step == RestartStopping) {
-			c.Locations = append(c.Locations, Location{ID: "restart-" + x.Resource + "-" + m.Name, Resource: v.ID, Node: m.Name, Score: "-" + Infinity})
-		}
-	}
 }

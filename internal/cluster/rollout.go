@@ -82,7 +82,7 @@ func (c *Config) ChangesContainer(before *Config, id string) bool {
 // InterruptedBy returns the nodes on which a service may be down until a new container of c starts:
 // they run its group, or a resource that it may replace.
 func (s *State) InterruptedBy(c *Config, id string) (nodes []string) {
-	service := pathTo(c.Resources, id)[0]
+	service := PathTo(c.Resources, id)[0]
 	for i := range s.Members {
 		if slices.ContainsFunc(s.Members[i].History, func(h ResourceHistory) bool {
 			other := ConfiguredID(h.ID)
@@ -311,40 +311,6 @@ func (s *State) rollingUpdate(v *Service, first string) (Restart, bool) {
 	}
 	restart.Rolling, restart.Node = append(done, due...), due[0]
 	return restart, len(restart.Rolling) > 1
-}
-
-// withRollouts gives the scheduler the former parameters for the nodes that are held.
-func (s *State) withRollouts(resources []Resource) []Resource {
-	if len(s.Rollouts) == 0 {
-		return resources
-	}
-	resources = slices.Clone(resources)
-	for i := range resources {
-		r := &resources[i]
-		r.Children = s.withRollouts(r.Children)
-		if x := s.Rollout(r.ID); x != nil {
-			var former []AttrSet
-			for _, held := range x.Held {
-				former = append(former, onlyWhere(held.Params, "eq", held.Node)...)
-				r.Params = onlyWhere(r.Params, "ne", held.Node)
-			}
-			r.Params = append(former, r.Params...)
-		}
-	}
-	return resources
-}
-
-// onlyWhere limits sets to the nodes whose name passes a comparison.
-func onlyWhere(sets []AttrSet, operation, node string) []AttrSet {
-	sets = slices.Clone(sets)
-	for i := range sets {
-		rule := &Rule{Conditions: []Condition{{Attribute: &AttrExpr{Attribute: "#uname", Operation: operation, Value: node}}}}
-		if sets[i].Rule != nil {
-			rule.Conditions = append(rule.Conditions, Condition{Rule: sets[i].Rule})
-		}
-		sets[i].Rule = rule
-	}
-	return sets
 }
 
 // sameRollouts reports whether two states ask the same of the scheduler by their rollouts.

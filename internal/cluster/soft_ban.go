@@ -22,25 +22,3 @@ type SoftBan struct {
 	RestartAt time.Time `json:"restart_at,omitzero"` // even if lifted, it does not start there earlier
 	MigrateAt time.Time `json:"migrate_at,omitzero"` // even if lifted, it does not migrate there earlier
 }
-
-// softBans returns them in the reverse of the order in which they are lifted: a node where a resource
-// keeps crashing is a better last resort than one where it would not start.
-func (s *State) softBans(now time.Time) (bans []SoftBan) {
-	for i := range s.Members {
-		for _, id := range s.Members[i].Unprepared() {
-			bans = append(bans, SoftBan{Resource: id, Node: s.Members[i].Name, Cause: BanUnprepared})
-		}
-	}
-	bans = append(bans, s.declineBans(now)...)
-	var failed []SoftBan
-	for _, l := range s.CrashLoops(now) {
-		failed = append(failed, SoftBan{Resource: l.Resource, Node: l.Node, Cause: BanCrashLoop, Until: l.BannedUntil, RestartAt: l.RestartAt})
-	}
-	for _, b := range append(failed, s.unhealthyStarts(now)...) {
-		if s.runsCutOff(ConfiguredID(b.Resource)) { // a node where it once failed is better than one that no client reaches
-			b.Cause = ""
-		}
-		bans = append(bans, b)
-	}
-	return append(bans, s.failedSpareBans()...)
-}

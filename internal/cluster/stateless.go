@@ -1,15 +1,13 @@
 package cluster
 
 import (
-	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"linuxha/internal/settings"
 )
 
-// This file decides which resources are stateless (SAFETY.md 14), and how the scheduler sees them.
+// This file decides which resources are stateless (SAFETY.md 14).
 
 // The parameters of ha:ip that decide how the cluster runs it.
 const (
@@ -68,51 +66,13 @@ func SpeakersOf(address string) string { return address + speakersSuffix }
 // WrittenID undoes SpeakersOf, and returns other ids unchanged.
 func WrittenID(id string) string { return strings.TrimSuffix(id, speakersSuffix) }
 
-// ForScheduler returns a configuration that no cluster has stored as the scheduler would get it.
-func (c *Config) ForScheduler() *Config {
-	out := c.ActedOn()
-	out.Locations = slices.Concat(out.Locations, out.syncGroupLocations())
-	agreed := Agree(c)
-	agreed.adaptStateless(out)
-	agreed.adaptVMs(out, func(string) VMDefinition { return VMDefinition{} })
-	return out
-}
-
-// adaptStateless turns each VRRP address of c into an anonymous clone, and frees all stateless
-// resources from fencing.
-func (a *Agreed) adaptStateless(c *Config) {
-	if !a.HasStateless() {
-		return
-	}
-	options := c.At(time.Time{})
-	resources, orders := slices.Clone(c.Resources), slices.Clone(c.Orders)
-	for i := range resources {
-		r := &resources[i]
-		if !a.Stateless(r.ID) {
-			continue
-		}
-		if *r = options.withoutFencing(*r); !a.ServiceOf(r.ID).VRRP {
-			continue
-		}
-		id := SpeakersOf(r.ID)
-		// The speaker follows the health of what it serves by itself. So the order is optional, and for stops only.
-		if served := a.ServiceOf(c.Param(r, ServesParam)); served != nil {
-			orders = append(orders, Order{ID: id, First: id, FirstAction: "stop", Then: served.ID, ThenAction: "stop", Kind: "Optional", Symmetrical: "false"})
-		}
-		*r = Resource{ID: id, Kind: Clone, Children: []Resource{*r}, Meta: overriding(
-			settings.GloballyUnique.As("false"), settings.Promotable.As("false"), settings.CloneMax.As("-1"),
-		)}
-	}
-	c.Resources, c.Orders = resources, orders
-}
-
-// withoutFencing returns r so that its starts wait for no fencing, and a failed stop causes none
+// WithoutFencing returns r so that its starts wait for no fencing, and a failed stop causes none
 // unless the configuration asks for it.
-func (e *Evaluation) withoutFencing(r Resource) Resource {
-	r.Meta = append(overriding(settings.Requires.As(string(settings.RequireNothing))), r.Meta...)
+func (e *Evaluation) WithoutFencing(r Resource) Resource {
+	r.Meta = append(Overriding(settings.Requires.As(string(settings.RequireNothing))), r.Meta...)
 	r.Children = slices.Clone(r.Children)
 	for i := range r.Children {
-		r.Children[i] = e.withoutFencing(r.Children[i])
+		r.Children[i] = e.WithoutFencing(r.Children[i])
 	}
 	if r.Kind != Primitive {
 		return r
@@ -123,55 +83,4 @@ func (e *Evaluation) withoutFencing(r Resource) Resource {
 		r.Operations = append(others, stop)
 	}
 	return r
-}
-
-func overriding(pairs ...NVPair) []AttrSet { return []AttrSet{{Score: maxScore, Pairs: pairs}} }
-
-// Alone returns the scheduler's input for a node without quorum: only the stateless resources,
-// and only that node, on which nothing has run or failed yet.
-func (s *State) Alone(self Incarnation, now time.Time) (*Config, *Status) {
-	bare := *s
-	bare.Restarts, bare.Culprits, bare.Grants = nil, nil, nil // only a leader could end them
-	bare.Members = make([]Member, len(s.Members))
-	for i, m := range s.Members {
-		bare.Members[i] = Member{Name: m.Name, Witness: m.Witness, State: NodeOffline}
-		if m.Name != self.Node {
-			continue
-		}
-		if bare.Members[i].State = NodeOnline; m.Incarnation.Boot == self.Boot {
-			bare.Members[i].Attributes = slices.DeleteFunc(slices.Clone(m.Attributes), func(p NVPair) bool { return strings.HasPrefix(p.Name, "fail-count-") })
-		}
-	}
-	config, status := bare.SchedulerConfig(), bare.Status(now)
-	config.Resources = slices.DeleteFunc(slices.Clone(config.Resources), func(r Resource) bool { return !s.Agreed().Stateless(WrittenID(r.ID)) })
-	s.Agreed().narrowLocations(config)
-	status.Quorate, status.SoftBans, status.StartBans = true, nil, nil
-	return config, status
-}
-
-// narrowLocations takes what is not stateless out of the tags and the location sets of c. The
-// scheduler would ignore every member after the first that it does not know.
-func (a *Agreed) narrowLocations(c *Config) {
-	kept := map[string]bool{} // templates and tags that still stand for something
-	c.eachPath(func(path []*Resource) { kept[path[len(path)-1].Template] = true })
-	narrow := func(ids []string) []string {
-		return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !kept[id] && !a.Stateless(id) })
-	}
-	c.Tags = slices.Clone(c.Tags)
-	for i := range c.Tags {
-		t := &c.Tags[i]
-		t.References = narrow(t.References)
-		kept[t.ID] = len(t.References) > 0
-	}
-	shared := NewReferences(c).ResourceSets
-	c.Locations = slices.Clone(c.Locations)
-	for i := range c.Locations {
-		l := &c.Locations[i]
-		l.Sets = slices.Clone(l.Sets)
-		for j := range l.Sets {
-			set := *cmp.Or(shared[l.Sets[j].Ref], &l.Sets[j])
-			set.Resources = narrow(set.Resources)
-			l.Sets[j] = set
-		}
-	}
 }

@@ -120,7 +120,7 @@ func (s *State) PromotionScore(id, node string) string {
 			return p.Value
 		}
 	}
-	if n := s.Config.node(node); n != nil {
+	if n := s.Config.FindNode(node); n != nil {
 		return Value(n.Attributes, "master-"+id)
 	}
 	return ""

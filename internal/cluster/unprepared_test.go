@@ -15,7 +15,7 @@ func TestAnUnpreparedNodeIsBanned(t *testing.T) {
 		for _, id := range resources {
 			want = append(want, SoftBan{Resource: id, Node: "a", Cause: BanUnprepared})
 		}
-		if got := w.s.Status(start).SoftBans; !slices.Equal(got, want) || w.s.Member("a").SetUnprepared(resources) != nil {
+		if got := Above.Status(w.s, start).SoftBans; !slices.Equal(got, want) || w.s.Member("a").SetUnprepared(resources) != nil {
 			t.Errorf("unprepared for %v: %+v", resources, got)
 		}
 	}

@@ -25,7 +25,7 @@ func TestUnreachedIsLeftOut(t *testing.T) {
 		{ID: "links", Kind: Clone, Children: []Resource{primitive("link4", "remote")}},
 	}
 	w.s.Config = c
-	got := w.s.SchedulerConfig()
+	got := Above.Config(w.s)
 	var ids []string
 	var walk func(rs []Resource)
 	walk = func(rs []Resource) {
@@ -47,7 +47,7 @@ func TestUnreachedIsLeftOut(t *testing.T) {
 	}
 
 	w.s.Config.Resources = c.Resources[:1]
-	if got := w.s.SchedulerConfig(); &got.Resources[0] != &w.s.Config.Resources[0] {
+	if got := Above.Config(w.s); &got.Resources[0] != &w.s.Config.Resources[0] {
 		t.Error("resources were copied for nothing")
 	}
 }

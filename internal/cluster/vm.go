@@ -42,7 +42,7 @@ func (c *Config) IsVM(r *Resource) bool {
 
 // EachVM calls visit with the path from the top to each resource of ha:vm.
 func (c *Config) EachVM(visit func(path []*Resource)) {
-	c.eachPath(func(path []*Resource) {
+	c.EachPath(func(path []*Resource) {
 		if c.IsVM(path[len(path)-1]) {
 			visit(path)
 		}
@@ -77,9 +77,9 @@ func (e *Evaluation) withVMTimeouts(r Resource) Resource {
 	return r
 }
 
-// adaptVMs gives each guest in c its timeouts, lets it migrate unless that is configured, and
+// AdaptVMs gives each guest in c its timeouts, lets it migrate unless that is configured, and
 // counts the size that definition returns as its utilization.
-func (a *Agreed) adaptVMs(c *Config, definition func(id string) VMDefinition) {
+func (a *Agreed) AdaptVMs(c *Config, definition func(id string) VMDefinition) {
 	if len(a.vms) == 0 {
 		return
 	}
@@ -95,7 +95,7 @@ func (a *Agreed) adaptVMs(c *Config, definition func(id string) VMDefinition) {
 				continue
 			}
 			if *r = options.withVMTimeouts(*r); !decided {
-				r.Meta = append(overriding(settings.AllowMigrate.As("true")), r.Meta...)
+				r.Meta = append(Overriding(settings.AllowMigrate.As("true")), r.Meta...)
 			}
 			d := definition(r.ID)
 			options.demand(r, "cpu", d.CPUs)

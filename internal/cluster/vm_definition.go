@@ -34,18 +34,6 @@ func (m *Member) SetVMDefinitions(definitions map[string]VMDefinition) []Command
 	return m.setPrefixed(definitionPrefix, values)
 }
 
-// vmSize returns the size of a guest where it runs, or else the largest that a node has read.
-func (s *State) vmSize(id string) (size VMDefinition) {
-	for i := range s.Members {
-		d := s.Members[i].VMDefinition(id)
-		if d.UUID != "" && s.Members[i].MayRun(id) {
-			return d
-		}
-		size.CPUs, size.MemoryMiB = max(size.CPUs, d.CPUs), max(size.MemoryMiB, d.MemoryMiB)
-	}
-	return size
-}
-
 // Shared returns what makes two definitions the same guest to libvirt, or "".
 func (d VMDefinition) Shared(other VMDefinition) string {
 	switch {
@@ -60,19 +48,3 @@ func (d VMDefinition) Shared(other VMDefinition) string {
 
 // BanDuplicateGuest is the cause of a StartBan, as 'ha explain' shows it.
 const BanDuplicateGuest = "duplicate guest"
-
-// duplicateGuestBans keeps a guest from starting where its file has another guest's UUID, and so
-// probably its disks. Neither starts there: nothing shows which of the two files is the right one.
-func (s *State) duplicateGuestBans() (bans []StartBan) {
-	for i := range s.Members {
-		m, users := &s.Members[i], map[string]string{} // by UUID
-		for _, id := range s.Agreed().VMs() {
-			uuid := m.VMDefinition(id).UUID
-			if other := users[uuid]; other != "" && uuid != "" {
-				bans = append(bans, StartBan{Resource: id, Node: m.Name, Cause: BanDuplicateGuest}, StartBan{Resource: other, Node: m.Name, Cause: BanDuplicateGuest})
-			}
-			users[uuid] = id
-		}
-	}
-	return bans
-}

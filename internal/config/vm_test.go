@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
 	"linuxha/internal/settings"
 )
@@ -58,7 +59,7 @@ func TestVMDefaults(t *testing.T) {
 		report := s.Members[0].SetVMDefinitions(map[string]cluster.VMDefinition{"mail": {UUID: "1", CPUs: 2, MemoryMiB: 512}})
 		s = s.WithAttributes([]cluster.AttributeChange{*report[0].Attribute}).WithConfig(*doc.Config)
 
-		planned := s.SchedulerConfig()
+		planned := placement.Config(s)
 		r := planned.FindResource("mail")
 		timeout := func(action string) time.Duration {
 			for _, op := range r.Operations {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/suspicion"
@@ -94,11 +95,11 @@ func (c *Core) askSchedule() {
 	s.dirty, s.urgent, s.waits, s.asked = false, false, true, c.now.Mono
 	c.number++
 	s.id = c.number
-	status := c.state.Status(c.now.Wall)
+	status := placement.Status(c.state, c.now.Wall)
 	status.Quorate, status.Coordinator = true, c.self.Node
 	c.engine.Decorate(status)
 	c.engine.ShowHandovers(c.state, status, c.now.Wall)
-	c.out.Schedule = &event.ScheduleRequest{ID: s.id, Config: c.state.SchedulerConfig(), Status: status, Now: c.now.Wall}
+	c.out.Schedule = &event.ScheduleRequest{ID: s.id, Config: placement.Config(c.state), Status: status, Now: c.now.Wall}
 }
 
 // allReported tells whether every online member that is heard has told this

@@ -13,6 +13,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/pacemaker"
 )
 
@@ -26,7 +27,7 @@ func liveCIB(seen *client.Situation) []byte {
 // for each node. The configuration is the stored one, or as the scheduler gets it.
 func model(seen *client.Situation, stored *cluster.Config) (*cluster.Config, *cluster.Status) {
 	s := seen.State
-	config, status := *stored, s.Status(time.Now())
+	config, status := *stored, placement.Status(s, time.Now())
 	config.Nodes = slices.Clone(config.Nodes)
 	for i := range s.Members {
 		name := s.Members[i].Name

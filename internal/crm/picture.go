@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/settings"
@@ -38,7 +39,7 @@ func (s *source) look() (*picture, error) {
 	now := time.Now()
 	if s.file == "" {
 		p := &picture{quorate: s.seen.Quorate, stack: "ha", features: featureSet, by: s.seen.ChangedBy, fencings: s.seen.State.Fencings}
-		p.config, p.status = model(s.seen, s.seen.State.SchedulerConfig())
+		p.config, p.status = model(s.seen, placement.Config(s.seen.State))
 		if m := s.seen.State.Member(s.seen.Leader); m != nil {
 			p.version = m.Version
 		}

@@ -11,6 +11,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
 	"linuxha/internal/scheduler"
@@ -124,7 +125,7 @@ func operationFor(s *cluster.State, node string, t *client.AgentTest, now time.T
 		return nil, refusal(cluster.RefusedInvalid, "%s is a %s and has no agent: test a resource in it", r.ID, r.Kind)
 	}
 	unknown, _ := s.Suppose(now, cluster.Command{Forget: &cluster.HistoryForget{Node: node, Resource: r.ID}})
-	cfg, status := unknown.SchedulerConfig(), unknown.Status(now)
+	cfg, status := placement.Config(unknown), placement.Status(unknown, now)
 	cfg.Options, cfg.Locations, cfg.Orders, status.Quorate = nil, nil, nil, true // each can keep a probe from being planned
 	plan, err := scheduler.Schedule(cfg, status, now, scheduler.Options{})
 	if err != nil {

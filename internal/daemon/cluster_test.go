@@ -26,6 +26,9 @@ import (
 // asCommand in the environment makes the test binary the command line tool.
 const asCommand = "HA_TEST_COMMAND"
 
+// program is what the nodes run as ha.
+var program = os.Args[0]
+
 func TestMain(m *testing.M) {
 	if os.Args[0] == protect.Launcher {
 		os.Exit(protect.Launch(os.Args))
@@ -84,7 +87,7 @@ func newNode(t *testing.T, port, n int) *node {
 }
 
 func (n *node) command(args ...string) *exec.Cmd {
-	cmd := exec.Command(os.Args[0], append([]string{"--root", n.root}, args...)...)
+	cmd := exec.Command(program, append([]string{"--root", n.root}, args...)...)
 	cmd.Env = append(os.Environ(), asCommand+"=1", "NOTIFY_SOCKET=")
 	return cmd
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
 	"linuxha/internal/scheduler"
 )
@@ -94,11 +95,11 @@ func (d *Daemon) Foresee(state *cluster.State) (*cluster.Plan, error) {
 // where it begins by forgetting failures, as it does with those of another definition.
 func foresee(state *cluster.State, local *event.Local, now time.Time) (*cluster.Plan, error) {
 	schedule := func(state *cluster.State) (*cluster.Plan, error) {
-		status := state.Status(now)
+		status := placement.Status(state, now)
 		if local != nil {
 			status.Quorate, status.Coordinator = local.Quorate, local.Leader
 		}
-		return scheduler.Schedule(state.SchedulerConfig(), status, now, scheduler.Options{Reasons: true, Scores: true})
+		return scheduler.Schedule(placement.Config(state), status, now, scheduler.Options{Reasons: true, Scores: true})
 	}
 	plan, err := schedule(state)
 	if err != nil {

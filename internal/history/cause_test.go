@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
 	"linuxha/internal/scheduler"
 )
@@ -72,9 +73,9 @@ func TestHoldsUpAgreesWithTheScheduler(t *testing.T) {
 // startWaits reports whether the scheduler orders a start of the service after a fencing.
 func startWaits(t *testing.T, s *cluster.State, service *cluster.Service) bool {
 	now := time.Now()
-	input := s.Status(now)
+	input := placement.Status(s, now)
 	input.Quorate = true
-	plan, err := scheduler.Schedule(s.SchedulerConfig(), input, now, scheduler.Options{})
+	plan, err := scheduler.Schedule(placement.Config(s), input, now, scheduler.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 )
 
 // planWithoutFailedSpares returns the plan of the change if no start succeeds on a node where one has
 // failed. Guards go by it, because the scheduler's own plan tries such a node again.
 func (c *Change) planWithoutFailedSpares() (*cluster.Plan, error) {
 	next, plan, err := c.outcome()
-	spares := c.env.State.FailedSpares()
+	spares := placement.FailedSpares(c.env.State)
 	if err != nil || len(spares) == 0 {
 		return plan, err
 	}
@@ -27,7 +28,7 @@ func (c *Change) planWithoutFailedSpares() (*cluster.Plan, error) {
 // "". One of another service is to blame only if the ban would pass with it.
 func (c *Change) blameFailedSpare() (why string) {
 	s := c.env.State
-	for _, x := range s.FailedSpares() {
+	for _, x := range placement.FailedSpares(s) {
 		used := slices.ContainsFunc(c.plan.Placements, func(p cluster.Placement) bool { return p.Resource == x.Resource && p.Node == x.Node })
 		own := s.Agreed().ServiceOf(x.Resource) == s.Agreed().ServiceOf(c.order.Resource)
 		if used && (own || why == "" && c.survivesBan(c.plan)) {

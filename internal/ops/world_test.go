@@ -10,6 +10,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
 	"linuxha/internal/scheduler"
 )
@@ -115,9 +116,9 @@ func (w *world) env() (Env, error) {
 		unable = nil
 	}
 	return Env{State: w.s, Now: w.now, Caller: Caller{Name: "user anna", Role: w.role}, InClient: w.inClient, Unable: unable, Schedule: func(s *cluster.State) (*cluster.Plan, error) {
-		status := s.Status(w.now)
+		status := placement.Status(s, w.now)
 		status.Quorate = true
-		return scheduler.Schedule(s.SchedulerConfig(), status, w.now, scheduler.Options{Reasons: true})
+		return scheduler.Schedule(placement.Config(s), status, w.now, scheduler.Options{Reasons: true})
 	}}, nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 )
 
 // doubt is a spare node that the cluster would use, but that a forecast must not count on.
@@ -41,7 +42,7 @@ func (m *Model) settleWithoutDoubtfulSpares() {
 }
 
 func (m *Model) failedSpares() (doubts []doubt) {
-	for _, x := range m.State.FailedSpares() {
+	for _, x := range placement.FailedSpares(m.State) {
 		why := fmt.Sprintf("its start has failed there; after a repair, run 'ha resource cleanup %s'", x.Resource)
 		doubts = append(doubts, doubt{Place{x.Resource, x.Node}, x.Holders, why})
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/scheduler"
 )
 
@@ -66,7 +67,7 @@ const unable = "what the host lacks"
 // New makes the model of a cluster that has quorum.
 func New(f Facts) *Model {
 	s := f.State
-	m := &Model{Facts: f, agreed: s.Agreed(), status: s.Status(f.Now), up: map[Place]cluster.Presence{}, ways: map[string][]way{}, syncGroups: s.Config.SyncGroups()}
+	m := &Model{Facts: f, agreed: s.Agreed(), status: placement.Status(s, f.Now), up: map[Place]cluster.Presence{}, ways: map[string][]way{}, syncGroups: s.Config.SyncGroups()}
 	m.status.Quorate, m.status.Coordinator = true, f.Leader
 	for i := range s.Members {
 		n := &s.Members[i]
@@ -112,7 +113,7 @@ func (m *Model) holdGuests() {
 
 // settle lets the cluster do what it has to by its state.
 func (m *Model) settle() {
-	m.config, m.known = m.State.SchedulerConfig(), map[string][]Effect{}
+	m.config, m.known = placement.Config(m.State), map[string][]Effect{}
 	for at := range m.Unable {
 		if (m.up[at] == cluster.Absent || m.Redefined[at.Resource]) && m.agreed.ServiceOf(at.Resource) != nil {
 			m.config.Locations = append(m.config.Locations, ban(unable, at))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/scheduler/rehearsal"
 )
@@ -146,10 +147,10 @@ func (r *recovery) lose(l loss) {
 		switch {
 		case n.Name != l.node:
 		case l.unknown == "":
-			r.status.Nodes[i] = r.m.State.NodeStatus(&cluster.Member{Name: n.Name, State: cluster.NodeFenced})
+			r.status.Nodes[i] = placement.NodeStatus(r.m.State, &cluster.Member{Name: n.Name, State: cluster.NodeFenced})
 		default:
 			r.stuck = l.unknown
-			r.status.Nodes[i] = r.m.State.NodeStatus(&cluster.Member{Name: n.Name, State: cluster.NodeLost})
+			r.status.Nodes[i] = placement.NodeStatus(r.m.State, &cluster.Member{Name: n.Name, State: cluster.NodeLost})
 			r.status.Nodes[i].History, r.status.Nodes[i].Attributes = n.History, n.Attributes
 		}
 	}

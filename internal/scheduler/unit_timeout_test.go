@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/scheduler"
@@ -56,9 +57,9 @@ func TestADatabaseHasTimeForItsCheckpoint(t *testing.T) {
 	history.Record(cluster.HistoryEntry{Operation: "monitor", CallID: 1})
 	config.SetMeta(cfg.FindResource("db"), config.TargetRole, config.ByHand("Stopped"))
 	s := &cluster.State{Config: *cfg, Members: []cluster.Member{{Name: "a", State: cluster.NodeOnline, Reported: true, History: []cluster.ResourceHistory{history}}}}
-	status := s.Status(time.Time{})
+	status := placement.Status(s, time.Time{})
 	status.Quorate = true
-	plan, err := scheduler.Schedule(s.SchedulerConfig(), status, time.Time{}, scheduler.Options{})
+	plan, err := scheduler.Schedule(placement.Config(s), status, time.Time{}, scheduler.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
 	"linuxha/internal/scheduler"
 )
@@ -119,7 +120,7 @@ func runsOn(s *cluster.State, resource string) (nodes []string) {
 
 // planAlone returns what the cluster would start on a node that is the last one, and has had no failure.
 func planAlone(s *cluster.State, m *cluster.Member, now time.Time) (*cluster.Plan, error) {
-	status := s.Status(now)
+	status := placement.Status(s, now)
 	status.Quorate, status.SoftBans, status.StartBans = true, nil, nil
 	for i := range status.Nodes {
 		bare := cluster.Member{Name: status.Nodes[i].Name, State: cluster.NodeOffline}
@@ -127,9 +128,9 @@ func planAlone(s *cluster.State, m *cluster.Member, now time.Time) (*cluster.Pla
 			bare.State = cluster.NodeOnline
 			bare.Attributes = slices.DeleteFunc(slices.Clone(m.Attributes), func(a cluster.NVPair) bool { return strings.HasPrefix(a.Name, "fail-count-") })
 		}
-		status.Nodes[i] = s.NodeStatus(&bare)
+		status.Nodes[i] = placement.NodeStatus(s, &bare)
 	}
-	return scheduler.Schedule(s.SchedulerConfig(), status, now, scheduler.Options{})
+	return scheduler.Schedule(placement.Config(s), status, now, scheduler.Options{})
 }
 
 // unmanaged reports whether an administrator has taken over a resource or the whole node.

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/panics"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/settings"
@@ -33,14 +34,14 @@ type place struct{ resource, node string }
 func newSurvey(s *cluster.State, now time.Time) *survey {
 	// The scheduler skips the history of some lost nodes, and treats a joining node as in standby and
 	// a detached one as in maintenance. Node states come from the members, so all are online here.
-	input := s.Status(now)
+	input := placement.Status(s, now)
 	input.Quorate = true
 	for i := range input.Nodes {
 		n := &input.Nodes[i]
 		n.InCCM, n.Crmd, n.Join, n.Expected, n.Detached = "true", "online", "member", "member", false
 	}
 	seen := &scheduler.Survey{}
-	err := panics.Catch(func() { seen = scheduler.Look(s.SchedulerConfig(), input, now) })
+	err := panics.Catch(func() { seen = scheduler.Look(placement.Config(s), input, now) })
 	v := &survey{
 		err:     err,
 		standby: map[string]bool{}, maintenance: map[string]bool{}, promoted: map[place]bool{}, barred: map[place]bool{}, cloneMax: map[string]int{},

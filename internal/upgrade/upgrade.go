@@ -8,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/ops"
 	"linuxha/internal/scheduler"
 )
@@ -116,9 +117,9 @@ func (r *Report) checkPlan(state *cluster.State, status *client.Status) {
 	upgraded := *state
 	upgraded.Format = r.Format
 	state = upgraded.WithConfig(state.Config) // a format may change what the configuration means
-	now := state.Status(status.Time)
+	now := placement.Status(state, status.Time)
 	now.Quorate, now.Coordinator = true, status.Leader
-	plan, err := scheduler.Schedule(state.SchedulerConfig(), now, status.Time, scheduler.Options{Reasons: true})
+	plan, err := scheduler.Schedule(placement.Config(state), now, status.Time, scheduler.Options{Reasons: true})
 	if err != nil {
 		r.obstacle("no-plan", "correct the configuration first", "version %s cannot plan for this cluster: %v", r.Version, err)
 		return

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
 )
 
@@ -51,7 +52,7 @@ func (k *Keeper) Ask(now event.Time, s *cluster.State, self cluster.Incarnation,
 		return nil
 	}
 	k.state, k.request, k.recheck, k.recipes = s, id, 0, nil
-	config, status := s.Alone(self, now.Wall)
+	config, status := placement.Alone(s, self, now.Wall)
 	return &event.ScheduleRequest{ID: id, Config: config, Status: status, Now: now.Wall}
 }
 

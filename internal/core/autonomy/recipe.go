@@ -27,7 +27,7 @@ func (r *recipe) restarts() bool {
 	})
 }
 
-// recipesOf reads the plan for State.Alone. The recipes are in the order in which resources stop:
+// recipesOf reads the plan for placement.Alone. The recipes are in the order in which resources stop:
 // the speakers, then the others from last to first. Unmanaged resources have none.
 func recipesOf(plan *cluster.Plan, s *cluster.State, self cluster.Incarnation, now time.Time) []*recipe {
 	node := self.Node

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
 )
 
@@ -30,9 +31,9 @@ func (w *PendingWork) Ask(now event.Time, s *cluster.State, self string, id uint
 	if !slices.ContainsFunc(s.Agreed().Services(), w.isDown) {
 		return nil
 	}
-	status := s.Status(now.Wall)
+	status := placement.Status(s, now.Wall)
 	w.request, status.Quorate, status.Coordinator = id, true, self
-	return &event.ScheduleRequest{ID: id, Config: s.SchedulerConfig(), Status: status, Now: now.Wall}
+	return &event.ScheduleRequest{ID: id, Config: placement.Config(s), Status: status, Now: now.Wall}
 }
 
 // Answered takes the scheduler's answer, and reports whether it was to the question of Ask.

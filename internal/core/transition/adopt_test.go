@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
 )
 
@@ -86,7 +87,7 @@ func TestAnOrderThatAnOlderNodeDoesNotName(t *testing.T) {
 		if slices.Contains(l.log, name) || l.e.Active() {
 			t.Fatalf("%s: the plan goes on without its result: %v", kind, l.log)
 		}
-		st := l.s.Status(l.now.Wall)
+		st := placement.Status(l.s, l.now.Wall)
 		l.e.Decorate(st)
 		if !slices.ContainsFunc(st.Nodes[0].History[0].Operations, func(e cluster.HistoryEntry) bool { return e.UnderWay && e.Operation == string(kind) }) {
 			t.Errorf("%s: the next plan would have no notification: %+v", kind, st.Nodes[0].History)
@@ -141,7 +142,7 @@ func TestEveryoneIsTold(t *testing.T) {
 			})
 			l.e.Reported(l.now, inc("b"), &event.NodeReport{Report: cluster.Report{LastCall: 1}})
 		}
-		st := l.s.Status(l.now.Wall)
+		st := placement.Status(l.s, l.now.Wall)
 		l.e.Decorate(st)
 		if h := st.Nodes[0].History; len(h) == 0 || !slices.ContainsFunc(h[0].Operations, func(e cluster.HistoryEntry) bool { return e.UnderWay }) {
 			t.Errorf("deposed: %v: the start that nobody was told of is not planned as if it were under way: %+v", deposed, h)
@@ -220,7 +221,7 @@ func TestErasedHistoryOfADeed(t *testing.T) {
 	l.answer("a:db.promote", 0)
 	l.abortFor("the state has changed")
 	l.commit(cluster.Command{Forget: &cluster.HistoryForget{Node: "a", Resource: "db"}})
-	st := l.s.Status(l.now.Wall)
+	st := placement.Status(l.s, l.now.Wall)
 	l.e.Decorate(st)
 	var known []string
 	for _, h := range st.Nodes[0].History {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
 )
 
@@ -97,7 +98,7 @@ func newWalk(number uint64, plan *cluster.Plan, s *cluster.State) *walk {
 	w.states[waiting] = len(w.steps)
 	w.partial = someoneJoins(s)
 	w.half = plan.Partial && (len(plan.Actions) > 0 || w.partial) // otherwise the next plan would be the same
-	w.attracts = s.AttractsAddress(plan)
+	w.attracts = placement.AttractsAddress(s, plan)
 	for i := range plan.Actions {
 		a := &plan.Actions[i]
 		w.steps[i].Action = a

@@ -77,7 +77,9 @@ func TestErasingTheHistoryChangesNoDecision(t *testing.T) {
 }
 
 func TestAPanicInTheHistoryStopsNoFailover(t *testing.T) {
-	s := newStage(t, shape(3))
+	world := shape(3)
+	world.Seed = 1000
+	s := newStage(t, world)
 	s.history = func(past cluster.Chronicle, step history.Step) cluster.Chronicle {
 		if len(step.After.Fencings) > 0 {
 			panic("planted")
@@ -105,7 +107,7 @@ func TestNoFactIsLostInTheUpgrade(t *testing.T) {
 	world.Format = cluster.FormatGuests
 	perhaps(t, world, 4, func(s *stage) {
 		var committed []string
-		for n := 0; s.agreedState().FormatInUse() < cluster.FormatFacts; n++ {
+		for n := 0; !s.host(1).answers() || s.host(1).daemon.state.FormatInUse() < cluster.FormatFacts; n++ {
 			if n == 1000 {
 				t.Fatalf("%v: the format is not raised", s)
 			} else if n%50 == 0 && n/50 < len(s.hosts) {

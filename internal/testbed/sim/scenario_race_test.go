@@ -278,13 +278,13 @@ func TestADependentOfAStoppedServiceHurriesNoFencing(t *testing.T) {
 // Only the state tells the follower that a start is due: the leader is lost before it has sent that.
 func TestAStartThatIsDueHurriesTheFencing(t *testing.T) {
 	world := oneService(2)
-	world.FenceTime, world.Gateway = 20*time.Millisecond, true
+	world.Resources, world.FenceTime, world.Gateway = 2, 20*time.Millisecond, true
 	play(t, world, func(s *stage) {
 		leader := s.leader()
 		follower := s.host(s.next(leader))
 		withRole := func(role string) event.Request {
 			config := s.shape.config()
-			config.Locations = append(config.Locations, cluster.Location{ID: "l", Resource: "r1", Node: follower.name, Score: "100"})
+			config.Locations = append(config.Locations, cluster.Location{ID: "l", Resource: "r2", Node: follower.name, Score: "100"})
 			config.FindResource("r1").Meta = attributes("role", "target-role", role)
 			return apply(config)
 		}

@@ -1,0 +1,57 @@
+package placement
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/settings"
+)
+
+// The promotion scores that stand for a copy's fitness.
+const (
+	incumbentScore = "1000"
+	candidateScore = "100"
+	unfitScore     = "-" + cluster.Infinity
+)
+
+// setPromotionScores gives each node the promotion scores that follow from the records. They override
+// any that an administrator has set, and no constraint outweighs that of an unfit copy.
+func setPromotionScores(s *cluster.State, st *cluster.Status, now time.Time) {
+	st.Replicated = s.Agreed().Replicated()
+	for _, id := range st.Replicated {
+		candidates := s.Candidates(id, now)
+		for i := range st.Nodes {
+			n, score := &st.Nodes[i], unfitScore
+			if s.IsPrimary(id, n.Name) {
+				score = incumbentScore
+			} else if slices.Contains(candidates, n.Name) {
+				score = candidateScore
+			}
+			n.SetPromotionScore(id, score)
+		}
+	}
+}
+
+// followPrimary returns the orders of a virtual IP that serves a replicated resource. The address
+// outlasts the demotion, so that clients are served during its checkpoint, and see their
+// connections end instead of waiting for a timeout.
+func followPrimary(ip cluster.VirtualIP) []cluster.Order {
+	order := func(name, first, then string) cluster.Order {
+		return cluster.Order{ID: ip.ID + name + ip.Serves, First: ip.Serves, FirstAction: first, Then: ip.ID, ThenAction: then, Kind: "Optional", Symmetrical: "false"}
+	}
+	return []cluster.Order{order("-after-", "promote", "start"), order("-outlasts-", "demote", "stop")}
+}
+
+// placeReadAddress keeps a virtual IP that is colocated with the replicas of a replicated resource
+// on a copy that can answer. A started instance may have no data yet, or be far behind.
+func placeReadAddress(s *cluster.State, c *cluster.Config, ip string) {
+	for _, id := range s.Agreed().Replicated() {
+		if !slices.ContainsFunc(c.Colocations, func(x cluster.Colocation) bool {
+			return x.Resource == ip && x.WithRole == settings.RoleUnpromoted.String() && s.Agreed().ServiceOf(x.With) == s.Agreed().ServiceOf(id)
+		}) {
+			continue
+		}
+		prefer(s, c, ip, "in-sync", healthScore, func(m *cluster.Member) bool { return s.HasData(m.Name, id) })
+	}
+}
