@@ -75,6 +75,8 @@ const (
 	quietWarning
 	// unready: the service is not ready, because forecasts assume that it runs once and stays up.
 	unready
+	// allServices: it concerns every service.
+	allServices
 )
 
 func (k *kind) has(f flags) bool { return k.flags&f != 0 }
@@ -228,6 +230,11 @@ func (r *Report) servicesOf(i int) (services []string) {
 	resources := r.problems[i].resources
 	if r.problems[i].has(shared) {
 		resources = r.facts.State.Facts.Node(w.Object).Problem(w.Code).Resources
+	}
+	if r.problems[i].has(allServices) {
+		for _, v := range r.facts.Services {
+			services = append(services, v.ID)
+		}
 	}
 	for _, id := range resources {
 		services = append(services, r.facts.serviceOf(id))

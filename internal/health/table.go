@@ -60,7 +60,7 @@ var table = []kind{
 		meaning: "One of two nodes has booted and serves without having reached the other, which has no power.", action: "Start the other node, or remove it."},
 	{code: "cluster-stops", severity: warning, find: findClusterStop,
 		meaning: "The whole cluster is being shut down.", action: "Start `ha` on the voters again."},
-	{code: "scheduler-failed", severity: critical, flags: shared | unready, find: findSurveyError, onHost: findPlanningError,
+	{code: "scheduler-failed", severity: critical, flags: shared | unready | allServices, find: findSurveyError, onHost: findPlanningError,
 		meaning: "The scheduler has hit a bug. Services keep running, but none is started, stopped or recovered.", action: "Undo the last change, and report the bug with the file from `ha report`."},
 	{code: "history-incomplete", severity: warning, find: findSkippedHistory,
 		meaning: "Because of a bug, an entry of the last 24 hours is missing from the availability history. No decision depends on it.", action: "Report the bug with the file from `ha report`."},

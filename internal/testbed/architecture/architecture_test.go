@@ -61,7 +61,7 @@ var mayImport = map[string][]string{
 	// What would happen, and what has happened.
 	"readiness": {"cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
 	"spare":     {"cluster", "config", "scheduler"},
-	"history":   {"cluster", "panics"},
+	"history":   {"cluster", "panics", "replication"},
 	"logs":      {"client", "cluster", "core"},
 	// The public package. TestDependencies there checks what it links.
 	"client": {"cluster", "config", "core", "readiness", "history", "tiebreaker"},

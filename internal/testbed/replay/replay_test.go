@@ -11,11 +11,13 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/ulikunitz/xz"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/history"
+	"linuxha/internal/history/timeline"
 )
 
 // step is one recorded call of State.Apply. From and To name states.
@@ -54,6 +56,23 @@ func TestReleasedLogsGiveTheSameState(t *testing.T) {
 				t.Errorf("the recording has only %d steps", steps)
 			}
 		})
+	}
+}
+
+// The file has the last snapshots of some recorded runs, each with what version 0.5 reported for it.
+func TestAReleasedSnapshotGivesTheSameAvailability(t *testing.T) {
+	var cases []struct {
+		Snapshot, Availability json.RawMessage
+		Now                    time.Time
+	}
+	if err := json.NewDecoder(open(t, "0.5-availability.json.xz")).Decode(&cases); err != nil || len(cases) == 0 {
+		t.Fatalf("%d cases: %v", len(cases), err)
+	}
+	for i, c := range cases {
+		got, _ := json.Marshal(timeline.Availabilities(decode(t, c.Snapshot), time.Time{}, c.Now, time.Time{}))
+		if !bytes.Equal(got, c.Availability) {
+			t.Errorf("case %d:\n%s\nwant\n%s", i, got, c.Availability)
+		}
 	}
 }
 
