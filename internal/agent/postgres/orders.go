@@ -44,6 +44,9 @@ func (db database) execute(ctx context.Context, order replication.Order) error {
 	case replication.Rebuild:
 		return db.begin(order, database.rebuild)
 	case replication.Label:
+		if err := db.checkUnlogged(content); err != nil && order.System == "" { // the plan may not have reached this node
+			return err
+		}
 		return db.label(order.Copy)
 	case replication.Seal:
 		return db.seal(ctx, order.Epoch, time.Now().Add(orderPatience))

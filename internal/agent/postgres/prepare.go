@@ -128,6 +128,9 @@ func (db database) checkData(ctx context.Context) []cluster.AgentProblem {
 	} else if control["wal_level setting"] == "minimal" {
 		return refuse(cluster.AgentProblem{Text: "the database in " + path + " has wal_level = minimal", Hint: "set wal_level = replica, then start and stop it once"})
 	}
+	if err := db.checkUnlogged(c); err != nil {
+		return refuse(cluster.AgentProblem{Text: err.Error(), Hint: unloggedHint})
+	}
 	return remark("the database in "+path+" is adopted with its postgresql.conf, but without its pg_hba.conf and its TLS certificate",
 		"copy the rules that clients need into hba, and set ssl_cert_file and ssl_key_file in settings to keep the certificate")
 }

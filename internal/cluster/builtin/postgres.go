@@ -25,6 +25,7 @@ var Postgres = declare(Description{
 			{Name: "synchronous_min", Type: "integer", Default: "0", Reloadable: true, Short: "Number of replicas below which commits wait; at 0 the primary continues alone"},
 			{Name: "max_wal_kept", Type: "string", Default: "8GB", Reloadable: true, Short: "WAL to keep for an absent replica, in MB, GB or TB; beyond that it is rebuilt"},
 			{Name: "adopt", Type: "string", Reloadable: true, Short: "Node whose existing data becomes the database"},
+			{Name: "discard_unlogged", Type: "boolean", Default: "false", Reloadable: true, Short: "Adopt a database that has unlogged tables, although the adoption and every later restart empty them"},
 			{Name: "port", Type: "integer", Default: "5432", Short: "TCP port"},
 			{Name: "version", Type: "integer", Short: "Major version; default that of the data, or the only one installed"},
 			{Name: "bin", Type: "string", Short: "Directory of the server's programs; default /usr/lib/postgresql/VERSION/bin or /usr/pgsql-VERSION/bin"},

@@ -7,6 +7,8 @@ import (
 	"path"
 	"strconv"
 	"strings"
+
+	"linuxha/internal/settings"
 )
 
 // The major versions of PostgreSQL that ha:postgres supports.
@@ -30,6 +32,8 @@ type PostgresParams struct {
 	Version        int // 0: not specified
 	Bin, Data      string
 	User           string
+
+	DiscardUnlogged bool
 }
 
 // ParsePostgres reads the parameters of ha:postgres. It returns an error for each bad one, by name.
@@ -66,6 +70,10 @@ func ParsePostgres(values map[string]string) (PostgresParams, map[string]error) 
 	}
 	if text("version") != "" {
 		p.Version = number("version", OldestPostgres, NewestPostgres)
+	}
+	var ok bool
+	if p.DiscardUnlogged, ok = settings.AgentBool(text("discard_unlogged")); !ok {
+		bad["discard_unlogged"] = fmt.Errorf("%q is neither true nor false", text("discard_unlogged"))
 	}
 	if p.SynchronousMin > p.Synchronous && bad["synchronous"] == nil {
 		bad["synchronous_min"] = fmt.Errorf("%d is more than synchronous, which is %d", p.SynchronousMin, p.Synchronous)

@@ -9,7 +9,8 @@ import (
 )
 
 // Import puts a configuration that was kept in another directory, as Debian does, into the data
-// directory, from where it reaches every copy. It does nothing once the data is the cluster's.
+// directory, from where it reaches every copy. A file that it replaces is kept under another name.
+// It does nothing once the data is the cluster's.
 func (d Dir) Import(from string, convert func(string) string) error {
 	return d.asOwner(func() error {
 		if _, err := os.Stat(d.file(labelFile)); err == nil || d.marked() {
@@ -26,6 +27,9 @@ func (d Dir) Import(from string, convert func(string) string) error {
 			}
 			text, err := readFile(filepath.Join(from, name))
 			if err != nil {
+				return err
+			}
+			if err := unlessMissing(os.Link(d.file(name), d.file(name+".before-ha"))); err != nil && !os.IsExist(err) {
 				return err
 			}
 			return replace(d.file(name), []byte(convert(string(text))), true)
