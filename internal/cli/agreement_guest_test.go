@@ -50,6 +50,8 @@ var guestSituations = []situation{
 		grade: outage, problems: "guest-paused service-down", alerts: "guest-paused service-down", site: "ok here", primary: true, unready: true},
 	{name: "a guest was paused on its former node", cause: condition("gamma", cluster.ResourceCondition{Paused: true}),
 		grade: healthy, site: "ok here", primary: true},
+	{name: "a container has an anonymous volume", cause: condition("beta", cluster.ResourceCondition{AnonymousVolumes: "/data in /volumes/1"}),
+		grade: warning, problems: "container-volume", alerts: "container-volume", site: "ok here", primary: true},
 	{name: "libvirt is down", cause: condition("beta", cluster.ResourceCondition{Unwatched: "libvirt is not responding"}),
 		grade: warning, problems: "guest-unwatched", alerts: "guest-unwatched", site: "ok here", primary: true},
 	{name: "a migration was declined", cause: func(w *world) {

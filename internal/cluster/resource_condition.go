@@ -21,6 +21,8 @@ type ResourceCondition struct {
 	FrozenSince time.Time `json:"frozen_since,omitzero"`
 	// Migrated is the last successful migration from this node. It outlasts the resource's stop.
 	Migrated *MigrationResult `json:"migrated,omitempty"`
+	// AnonymousVolumes lists those of a running container, each as "PATH in DIRECTORY".
+	AnonymousVolumes string `json:"anonymous_volumes,omitempty"`
 }
 
 // MigrationProgress describes a live migration that is under way.

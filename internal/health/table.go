@@ -133,6 +133,8 @@ var table = []kind{
 		meaning: "A spare node could not start a resource, for example because its unit is masked.", action: "Repair that node."},
 	{code: "image-pulling", severity: warning, flags: quietWarning, find: findAwaitedPulls,
 		meaning: "The update of a [container](../concepts/containers.md#updates) waits for a pull.", action: "Wait, or check the registry. A pull times out after 30 minutes."},
+	{code: "container-volume", severity: warning, find: findAnonymousVolumes,
+		meaning: "A container has data in an [anonymous volume](../concepts/containers.md#volumes), which its next start does not use.", action: "Stop it, copy the data into a directory of `volumes`, and start it."},
 	{code: "update-incomplete", severity: warning, delay: failover, find: findIncompleteUpdates,
 		meaning: "A [container](../concepts/containers.md#updates) still runs its former version, because of a maintenance, or because a pull or the rolling update has failed.", action: "Fix the cause that it names, or run `ha config rollback`."},
 	{code: "failure", severity: warning, flags: tabled | minor, find: findFailures,

@@ -34,6 +34,8 @@ type Agent struct {
 
 	removals sync.Map // by container name, a channel that is closed when 'podman rm' has ended
 	conmons  sync.Map // by instance, an *atomic.Bool that is set if its conmon has died
+	savings  sync.Map // by instance, the *saving of its running container
+	saveTurn sync.Mutex
 }
 
 // Open returns the agent of a daemon.
@@ -52,6 +54,9 @@ func (*Agent) Repair() (int, error) { return 0, nil }
 // Run performs one operation.
 func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	result := a.perform(ctx, op)
+	if result.Code == cluster.CodeOK && (op.Action == "start" || op.Action == "monitor") {
+		a.saveVolumes(op.Name)
+	}
 	result.Output = "" // every role can read a result, but only admins may read logs
 	result.Reason = processNumber.ReplaceAllString(podmanKilled.ReplaceAllString(result.Reason, "podman$1"), "the container")
 	return a.followConmon(op, result)
@@ -109,7 +114,26 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) (problems []clu
 		problems = append(problems, cluster.AgentProblem{Parameter: "volumes", Text: fmt.Sprintf("the named volume %q stays on its node: its data does not follow a failover", name), Remark: true,
 			Hint: "use a path on shared or replicated storage"})
 	}
-	return append(problems, a.process.Prepare(ctx, asProcess(op, "podman"))...)
+	return slices.Concat(problems, a.checkImageVolumes(ctx, op.Name, spec), a.process.Prepare(ctx, asProcess(op, "podman")))
+}
+
+// checkImageVolumes remarks on those that no configured volume covers, if this node has the image.
+func (a *Agent) checkImageVolumes(ctx context.Context, instance string, spec builtin.ContainerSpec) (problems []cluster.AgentProblem) {
+	id := a.images.knownID(spec.Image)
+	if id == "" {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, freshAge)
+	defer cancel()
+	image, _ := a.images.config(ctx, id) // a start reports the error
+	for _, v := range imageVolumes(spec, image) {
+		if !v.inside.Keeps {
+			problems = append(problems, cluster.AgentProblem{Parameter: cluster.ImageParam, Remark: true,
+				Text: fmt.Sprintf("the image's VOLUME %s stays on its node, in the volume %s: its data does not follow a failover", v.path, volumeName(nameOf(instance), v.path)),
+				Hint: "add it to volumes, with a path on shared or replicated storage; if the data is disposable, add --tmpfs=" + v.path + " to options"})
+		}
+	}
+	return problems
 }
 
 func exists(path string) bool {

@@ -17,13 +17,37 @@ import (
 
 func TestRunCommand(t *testing.T) {
 	for options, want := range map[string]string{
-		"":                                 "--env-file=/f.env --network=host --init --user=33 --volume=/a:/b ID serve -d",
-		"--net none --init=false -w /x -q": "--env-file=/f.env --user=33 --volume=/a:/b --network=none --init=false --workdir=/x --quiet ID serve -d",
-		"--label -d --pid=host":            "--env-file=/f.env --network=host --user=33 --volume=/a:/b --label=-d --pid=host ID serve -d",
+		"":                                 "--env-file=/f.env --network=host --user=33 --image-volume=ignore --volume=/a:/b ID serve -d",
+		"--net none --init=false -w /x -q": "--env-file=/f.env --user=33 --image-volume=ignore --volume=/a:/b --network=none --init=false --workdir=/x --quiet ID serve -d",
+		"--label -d --pid=host":            "--env-file=/f.env --network=host --user=33 --image-volume=ignore --volume=/a:/b --label=-d --pid=host ID serve -d",
 	} {
 		spec, bad := builtin.ParseContainer(map[string]string{"options": options, "user": "33", "volumes": "/a:/b", "command": "serve -d"})
-		if got := strings.Join(runCommand(spec, "ID", "ha-shop", "/f", true), " "); len(bad) > 0 || !strings.HasSuffix(got, want) {
+		if got := strings.Join(runCommand(spec, imageConfig{}, "ID", "ha-shop", "/f"), " "); len(bad) > 0 || !strings.HasSuffix(got, want) {
 			t.Errorf("%q: got %s %v, want it to end in %s", options, got, bad, want)
+		}
+	}
+}
+
+func TestWhichImageVolumesGetANamedVolume(t *testing.T) {
+	image := imageConfig{Volumes: map[string]struct{}{"/db/data/": {}}}
+	for _, c := range []struct {
+		volumes, options string
+		named            bool
+	}{
+		{"", "", true},
+		{"/a:/db/", "", false},
+		{"/a:/db/data:ro", "", false},
+		{"/a:/db:z,ro", "", true},
+		{"/a:/d /b:/db/data/x", "", true},
+		{"", "--tmpfs /db/data:size=1m", false},
+		{"", "--tmpfs /db", true},
+		{"", "--mount type=bind,src=/a,dst=/db", false},
+		{"", "--mount type=bind,source=/a,target=/db,ro", true},
+		{"", "--image-volume=tmpfs", false},
+	} {
+		spec, bad := builtin.ParseContainer(map[string]string{"volumes": c.volumes, "options": c.options})
+		if got := fmt.Sprint(volumeOptions(spec, image, "ha-x")); len(bad) > 0 || strings.Contains(got, "--volume=ha-x-") != c.named {
+			t.Errorf("%+v: got %s %v", c, got, bad)
 		}
 	}
 }

@@ -105,7 +105,7 @@ func (s *store) keep(ctx context.Context, wanted []want) (reports []cluster.Imag
 	s.refresh(ctx, maxAge)
 	for _, w := range wanted { // so that a start need not ask
 		if id := s.knownID(w.image); id != "" {
-			s.stopSignal(ctx, id)
+			s.config(ctx, id)
 		}
 	}
 

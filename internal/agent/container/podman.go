@@ -46,11 +46,6 @@ func (p podman) usable() error {
 	return nil
 }
 
-// hasInit reports whether 'podman run --init' would find its program.
-func (podman) hasInit() bool {
-	return slices.ContainsFunc([]string{"/usr/libexec/podman/catatonit", "/usr/local/libexec/podman/catatonit", "/usr/lib/podman/catatonit"}, exists)
-}
-
 // output runs a command. Its error is podman's own message.
 func (p podman) output(ctx context.Context, l login, args ...string) ([]byte, error) {
 	cmd := protect.Command(ctx, p.program, args...)
@@ -126,9 +121,9 @@ func condense(line string) string {
 	return strings.ToValidUTF8(line, "")
 }
 
-// remove removes a container, and kills it if it runs.
+// remove removes a container, and kills it if it runs. Its volumes stay.
 func (p podman) remove(name string) error {
-	_, err := p.local(context.Background(), "rm", "--force", "--ignore", "--volumes", "--time=0", name)
+	_, err := p.local(context.Background(), "rm", "--force", "--ignore", "--time=0", name)
 	return err
 }
 
@@ -161,7 +156,13 @@ func (p podman) list(ctx context.Context) (images []storedImage, err error) {
 type details struct {
 	ID      string
 	Created time.Time
-	Config  struct{ StopSignal string }
+	Config  imageConfig
+}
+
+// imageConfig is what an image specifies for its containers.
+type imageConfig struct {
+	StopSignal string
+	Volumes    map[string]struct{}
 }
 
 func (p podman) inspect(ctx context.Context, name string) (details, error) {

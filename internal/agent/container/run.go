@@ -75,18 +75,32 @@ func (a *Agent) launch(ctx context.Context, op event.Operation, spec builtin.Con
 			return event.Result{Code: cluster.CodeError, Status: cluster.StatusError, Reason: "podman is still removing the former container"}
 		}
 	}
+	image, err := a.images.config(ctx, id)
+	if err != nil { // its volumes are unknown
+		return event.Result{Code: cluster.CodeError, Reason: "podman: " + err.Error()}
+	}
+	for _, v := range imageVolumes(spec, image) {
+		if err := a.podman.provideDirectory(ctx, id, v); err != nil { // the container may do without, as on NFS with root_squash
+			a.log.Warn("cannot prepare the directory for an image's volume", "resource", op.Name, "volume", v.path, "error", err)
+		}
+	}
 	files := filepath.Join(a.run, name)
-	err := os.MkdirAll(a.run, 0o700)
+	err = os.MkdirAll(a.run, 0o700)
 	if err == nil {
 		err = errors.Join(
 			os.WriteFile(files+".env", []byte(strings.Join(spec.Environment, "\n")), 0o600), // every user can read a command line
-			os.WriteFile(files+".signal", []byte(a.images.stopSignal(ctx, id)), 0o600),      // the stop may be a later daemon's
+			os.WriteFile(files+".signal", []byte(image.StopSignal), 0o600),                  // the stop may be a later daemon's
 		)
 	}
 	if err != nil {
 		return event.Result{Code: cluster.CodeError, Status: cluster.StatusError, Reason: err.Error()}
 	}
-	result := a.process.Run(ctx, asProcess(op, runCommand(spec, id, name, files, a.podman.hasInit())...))
+	if !a.runs(op.Name) {
+		if a.savings.Delete(op.Name); placesVolumes(spec) && !spec.Options.Has("mount") {
+			a.needsNoSaving(op.Name)
+		}
+	}
+	result := a.process.Run(ctx, asProcess(op, runCommand(spec, image, id, name, files)...))
 	if result.Code != cluster.CodeOK {
 		if line := lastLine(result.Output); podmanFailed.MatchString(result.Reason) && strings.HasPrefix(line, "Error: ") {
 			result.Reason = "podman: " + condense(line)
@@ -104,7 +118,7 @@ func (a *Agent) launch(ctx context.Context, op event.Operation, spec builtin.Con
 }
 
 // runCommand returns the command line that runs a container in the foreground and in the caller's cgroup.
-func runCommand(spec builtin.ContainerSpec, id, name, files string, hasInit bool) []string {
+func runCommand(spec builtin.ContainerSpec, image imageConfig, id, name, files string) []string {
 	args := []string{
 		"podman", "--runtime=crun", "run", "--rm", "--replace", "--name=" + name, "--pull=never", "--cgroups=disabled",
 		"--sdnotify=conmon", // podman reports READY=1 when the container has started
@@ -115,16 +129,10 @@ func runCommand(spec builtin.ContainerSpec, id, name, files string, hasInit bool
 	if !spec.Options.Has("network") {
 		args = append(args, "--network=host")
 	}
-	if hasInit && !spec.Options.Has("init") && !spec.Options.Has("pid") { // process 1 ignores the signals that it has no handler for
-		args = append(args, "--init")
-	}
 	if spec.User != "" {
 		args = append(args, "--user="+spec.User)
 	}
-	for _, volume := range spec.Volumes {
-		args = append(args, "--volume="+volume)
-	}
-	return slices.Concat(args, spec.Options.Args, []string{id}, spec.Command)
+	return slices.Concat(args, volumeOptions(spec, image, name), spec.Options.Args, []string{id}, spec.Command)
 }
 
 // outsideGroup reports whether a container runs in another cgroup than its resource's. One that
@@ -151,10 +159,12 @@ func (a *Agent) stop(ctx context.Context, op event.Operation) event.Result {
 	own, err := os.ReadFile(files + ".signal") // there is none if the container never started
 	signal := cmp.Or(cluster.Value([]cluster.AttrSet{{Pairs: op.Params}}, "stop_signal"), string(own), "TERM")
 	op.Params = append(slices.Clone(op.Params), cluster.NVPair{Name: "stop_signal", Value: signal})
+	a.saveBeforeStop(op)
 	result := a.process.Run(ctx, asProcess(op, "podman"))
 	if result.Code != cluster.CodeOK {
 		return result
 	}
+	a.savings.Delete(op.Name)
 	for _, suffix := range []string{".env", ".signal", ".pid"} {
 		os.Remove(files + suffix)
 	}
@@ -162,6 +172,12 @@ func (a *Agent) stop(ctx context.Context, op event.Operation) event.Result {
 		a.removeLater(name)
 	}
 	return result
+}
+
+// runs reports whether the podman of an instance is alive.
+func (a *Agent) runs(instance string) bool {
+	p := a.process.Latest(instance)
+	return p != nil && p.Alive()
 }
 
 // exitedByItself reports whether podman is known to have had the time to remove its container.

@@ -28,7 +28,7 @@ type store struct {
 	working sync.WaitGroup
 	turns   chan struct{} // limits the concurrent pulls
 	reading chan struct{} // held while podman lists the images
-	signals sync.Map      // the images' own stop signals, by ID
+	configs sync.Map      // an imageConfig by image ID
 
 	pullEnded chan struct{}
 
@@ -117,18 +117,16 @@ func (s *store) obtain(ctx context.Context, from source) (string, error) {
 	return s.knownID(from.image), nil
 }
 
-// stopSignal returns the one that an image specifies, or "". It asks podman once.
-func (s *store) stopSignal(ctx context.Context, id string) string {
-	if signal, known := s.signals.Load(id); known {
-		return signal.(string)
+// config returns that of a stored image. It asks podman once.
+func (s *store) config(ctx context.Context, id string) (imageConfig, error) {
+	if config, known := s.configs.Load(id); known {
+		return config.(imageConfig), nil
 	}
 	d, err := s.podman.inspect(ctx, id)
-	if err != nil {
-		s.log.Debug("cannot read the stop signal of an image", "image", id, "error", err)
-		return ""
+	if err == nil {
+		s.configs.Store(id, d.Config)
 	}
-	s.signals.Store(id, d.Config.StopSignal)
-	return d.Config.StopSignal
+	return d.Config, err
 }
 
 // lacks returns why a container's image is missing. It returns "" if the image is there, or if it

@@ -29,7 +29,7 @@ func (l *Lab) ConfigurePodman(ctx context.Context) (err error) {
 // BuildImage makes an image on a host that serves a word on port 80, or exits if the word is "broken".
 // It has sh, httpd and sleep, but no /bin/true. Changes are lines of a Containerfile.
 func (l *Lab) BuildImage(ctx context.Context, host, name, word string, changes ...string) error {
-	command := `["httpd", "-f", "-h", "/www"]`
+	command := `["sh", "-c", "trap exit TERM; httpd -f -h /www & wait $!"]` // process 1 ignores a signal without a handler
 	if word == "broken" {
 		command = `["sh", "-c", "exit 3"]`
 	}

@@ -334,7 +334,7 @@ func manyContainers(n int) (config string) {
 	for i := 1; i <= n; i++ {
 		config += fmt.Sprintf(`resource "c%d" {
   agent  = "ha:container"
-  params = { image = %q, command = "httpd -f -h /www -p %d" }
+  params = { image = %q, command = "httpd -f -h /www -p %d", options = "--init" }
 }
 location "c%[1]d-home" {
   resource = "c%[1]d"

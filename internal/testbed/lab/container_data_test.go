@@ -1,0 +1,54 @@
+package lab_test
+
+import (
+	"fmt"
+	"testing"
+
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
+)
+
+func TestContainerKeepsData(t *testing.T) {
+	tier.CI(t)
+	labtest.NeedPrograms(t, "podman", "crun", "busybox")
+	c := containerLab{t, labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})}
+	c.must(c.ConfigurePodman(t.Context()))
+	c.must(c.Form(t.Context(), "patient"))
+	c.on("host1", `mkdir -p /srv/db /root/image; cd /root/image; mkdir -p bin db/data spool; chown 70 db/data spool
+cp "$(command -v busybox)" bin; for program in sh sleep cat; do ln -s busybox bin/$program; done
+cat >serve <<'END'
+trap exit TERM
+echo row >>/db/data/rows; echo job >>/spool/jobs
+echo process $$, data: $(cat /db/data/rows), spool: $(cat /spool/jobs).
+sleep 9999 & wait
+END
+tar -c . | podman import -q -c 'VOLUME /db/data' -c 'VOLUME /spool' -c 'USER 70' - localhost/app:1`)
+	const resource = "resource %q {\n agent = \"ha:container\"\n params = { image = \"localhost/app:1\", command = \"/bin/sh /serve\", %s }\n}\n"
+	// The option gives "old" anonymous volumes, as version 0.5 did for every container.
+	c.write(fmt.Sprintf(resource, "store", `volumes = "/srv/db:/db"`) + fmt.Sprintf(resource, "old", `options = "--image-volume=bind"`))
+	c.apply()
+	c.await("host1", "ha resource logs store", "data: row,")
+	c.await("host1", "ha resource logs old", "data: row,")
+	c.shows("ha resource restart store")
+	c.await("host1", "ha resource logs store | grep -c data:", "2")
+
+	run := func(name string, test func(containerLab)) {
+		t.Run(name, func(t *testing.T) { test(containerLab{t, c.Lab}) })
+	}
+	run("a VOLUME inside a configured volume is stored there", func(c containerLab) {
+		c.shows("cat /srv/db/data/rows", "row\nrow")
+	})
+	run("any other VOLUME is kept on the node", func(c containerLab) {
+		c.shows("ha resource logs store", "spool: job job.")
+		c.shows("sed 's,/srv/db:/db,&:rw,' "+containerConfig+" >/root/next.hcl; ha plan /root/next.hcl", "VOLUME /spool", "does not follow a failover")
+	})
+	run("the image's command is process 1", func(c containerLab) {
+		c.shows("ha resource logs store", "process 1,")
+	})
+	run("an anonymous volume outlasts its container", func(c containerLab) {
+		data := c.on("host1", `podman inspect ha-old --format '{{range .Mounts}}{{if eq .Destination "/db/data"}}{{.Source}}{{end}}{{end}}'`)
+		c.shows("ha resource restart old; podman volume prune -f; echo kept: $(cat "+data+"/rows)", "kept: row")
+		c.await("host1", "ha check", "anonymous volumes")
+	})
+}
