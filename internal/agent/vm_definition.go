@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"os"
+	"strings"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
@@ -28,6 +29,7 @@ func VMDefinition(use cluster.AgentUse) cluster.VMDefinition {
 	_, err = os.Stat("/etc/libvirt/qemu/autostart/" + d.Name + ".xml")
 	return cluster.VMDefinition{
 		Autostart: err == nil, UUID: d.UUID, Name: fmt.Sprintf("%.255s", d.Name), CPUs: d.VCPUs, MemoryMiB: int(d.MemoryBytes >> 20), Digest: fmt.Sprintf("%x", sum[:4]),
+		Images: strings.Join(d.Images(), "\n"),
 	}
 }
 

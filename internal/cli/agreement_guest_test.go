@@ -52,6 +52,18 @@ var guestSituations = []situation{
 		grade: healthy, site: "ok here", primary: true},
 	{name: "a container has an anonymous volume", cause: condition("beta", cluster.ResourceCondition{AnonymousVolumes: "/data in /volumes/1"}),
 		grade: warning, problems: "container-volume", alerts: "container-volume", site: "ok here", primary: true},
+	{name: "a guest's storage is full", cause: condition("beta", cluster.ResourceCondition{Paused: true, PausedFor: cluster.PausedForSpace}),
+		grade: critical, problems: "guest-paused", alerts: "guest-paused", site: "ok here", primary: true},
+	{name: "a guest has an external snapshot", cause: func(w *world) {
+		definitions(cluster.VMDefinition{UUID: "1", Name: "mail", Images: "/base"})(w)
+		w.change(func(s *cluster.State) {
+			s.GuestDisks = []cluster.GuestDisks{{UUID: "1", Disks: []cluster.GuestDisk{{Image: "/overlay", Former: []string{"/base"}}}}}
+		})
+	}, grade: warning, problems: "guest-disks", alerts: "guest-disks", site: "ok here", primary: true},
+	{name: "a guest's snapshot is not recorded", cause: func(w *world) {
+		definitions(cluster.VMDefinition{UUID: "1", Name: "mail"})(w)
+		w.applyAll(w.state.Member("beta").SetConditions(map[string]cluster.ResourceCondition{"mail": {DisksUnrecorded: true}}))
+	}, grade: critical, problems: "guest-disks", alerts: "guest-disks", site: "ok here", primary: true},
 	{name: "libvirt is down", cause: condition("beta", cluster.ResourceCondition{Unwatched: "libvirt is not responding"}),
 		grade: warning, problems: "guest-unwatched", alerts: "guest-unwatched", site: "ok here", primary: true},
 	{name: "a migration was declined", cause: func(w *world) {

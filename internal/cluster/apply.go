@@ -167,6 +167,8 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.replicationChange(c.Replication)
 	case c.Tiebreaker != nil:
 		return a.tiebreaker(c.Tiebreaker)
+	case c.GuestDisks != nil:
+		return a.guestDisks(c.GuestDisks)
 	case c.Called != nil:
 		return a.called(*c.Called)
 	case c.Event != nil:
@@ -189,6 +191,7 @@ func (c *Command) members() int {
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
 		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.TicketAttribute != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
 		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Block != nil, c.Stop != nil, c.Replication != nil, c.Tiebreaker != nil,
+		c.GuestDisks != nil,
 	} {
 		if set {
 			n++

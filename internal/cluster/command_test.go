@@ -16,7 +16,7 @@ var commandFormats = map[string]int{
 	"Drill":  5,
 	"Called": 16, "Restart": 16, "Applied": 16,
 
-	"Replication": 16, "Tiebreaker": 16,
+	"Replication": 16, "Tiebreaker": 16, "GuestDisks": 17,
 }
 
 // forEachKind runs a subtest for each member of Command, with a command that has only that member.

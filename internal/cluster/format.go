@@ -57,6 +57,7 @@ const (
 	FormatFacts           = 17 // State.Facts are stored
 	FormatNodeModes       = 17 // a transient standby or maintenance counts everywhere
 	FormatRestartResource = 17 // the command that ends a step of a restart names its resource
+	FormatGuestDisks      = 17 // a guest starts from the images that it used last
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
@@ -70,6 +71,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatTiebreaker, "some node runs an older version of ha, which has no tie-breaker: upgrade it first"
 	case c.Config != nil && len(c.Config.Config.Containers()) > 0:
 		return FormatGuests, "some node runs an older version of ha, which has no ha:container: upgrade it first"
+	case c.GuestDisks != nil:
+		return FormatGuestDisks, upgradeFirst
 	case c.History != nil && c.History.Declined:
 		return FormatGuests, upgradeFirst
 	case c.Config != nil && c.Config.Config.usesVMs():

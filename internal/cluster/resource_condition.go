@@ -9,8 +9,11 @@ import (
 // ResourceCondition is what a built-in agent knows of a resource here, beyond the results of its
 // operations. It is only displayed and recorded: no recovery depends on it.
 type ResourceCondition struct {
-	// Paused: an administrator has paused the resource.
-	Paused bool `json:"paused,omitempty"`
+	// Paused: the resource is paused, by an administrator unless PausedFor is set.
+	Paused    bool       `json:"paused,omitempty"`
+	PausedFor PauseCause `json:"paused_for,omitempty"`
+	// DisksUnrecorded: a guest has left an image of its definition, and State.GuestDisks lacks that.
+	DisksUnrecorded bool `json:"disks_unrecorded,omitempty"`
 	// Unwatched is why the agent sees only part of the running resource's state, such as "libvirt
 	// is not responding".
 	Unwatched string `json:"unwatched,omitempty"`
@@ -24,6 +27,15 @@ type ResourceCondition struct {
 	// AnonymousVolumes lists those of a running container, each as "PATH in DIRECTORY".
 	AnonymousVolumes string `json:"anonymous_volumes,omitempty"`
 }
+
+// PauseCause is a fault for which a guest is left paused, because a restart would discard its memory.
+type PauseCause string
+
+const (
+	PausedForSpace    PauseCause = "space"    // its storage is full
+	PausedForWatchdog PauseCause = "watchdog" // whose action is pause or dump
+	PausedForDump     PauseCause = "dump"     // it has crashed, and libvirt writes its core dump
+)
 
 // MigrationProgress describes a live migration that is under way.
 type MigrationProgress struct {

@@ -36,6 +36,8 @@ type State struct {
 
 	Databases []Database `json:"databases,omitempty"` // of the replicated resources (format 16)
 
+	GuestDisks []GuestDisks `json:"guest_disks,omitempty"` // format 17
+
 	Tiebreaker *Tiebreaker `json:"tiebreaker,omitempty"` // nil: none is active (format 16)
 
 	Stop *ClusterStop `json:"stop,omitempty"` // the whole cluster stops, or has stopped (format 3)

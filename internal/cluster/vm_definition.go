@@ -11,6 +11,7 @@ type VMDefinition struct {
 	MemoryMiB int    `json:"memory"`
 	Digest    string `json:"digest"`              // of the whole text
 	Autostart bool   `json:"autostart,omitempty"` // libvirt starts a guest of that name at boot
+	Images    string `json:"images,omitempty"`    // of its writable disks, one in each line
 }
 
 // definitionPrefix begins the transient attribute with the VMDefinition of the resource whose id follows.

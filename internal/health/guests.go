@@ -3,6 +3,7 @@ package health
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -24,12 +25,51 @@ func findPausedGuests(f *facts) (out []problem) {
 				if name == "" || strings.ContainsAny(name, " '\"$`;&|") {
 					name = "DOMAIN"
 				}
-				out = append(out, problem{
-					object: p.ID, resource: p.ID, text: fmt.Sprintf("%s is paused on %s, and the cluster does not resume it", p.ID, i.Node),
-					hint: fmt.Sprintf("on %s run: virsh resume %s", i.Node, name),
-				})
+				out = append(out, pausedGuest(p.ID, i.Node, name, f.State.Member(i.Node).Condition(p.ID).PausedFor))
 			}
 		}
+	}
+	return out
+}
+
+func pausedGuest(id, node, domain string, cause cluster.PauseCause) problem {
+	p := problem{object: id, resource: id, severity: critical, text: fmt.Sprintf("%s is paused on %s", id, node), hint: fmt.Sprintf("on %s run: virsh resume %s", node, domain)}
+	switch cause {
+	case cluster.PausedForSpace:
+		p.text, p.hint = p.text+", because its storage is full", "free some space, then "+p.hint
+	case cluster.PausedForWatchdog:
+		p.text, p.hint = p.text+" by the action of its watchdog", "when you no longer need its memory, run: ha resource restart "+id
+	case cluster.PausedForDump:
+		p.text, p.hint = p.text+" after a crash, while libvirt writes its core dump", "it is restarted afterwards; to do that now, run: ha resource restart "+id
+	default:
+		p.text, p.severity = p.text+", and the cluster does not resume it", warning
+	}
+	return p
+}
+
+// findMovedDisks reports each guest once whose definition names an image that it has left.
+func findMovedDisks(f *facts) (out []problem) {
+	found := map[string]problem{}
+	f.eachDefinition(func(id, node string, d cluster.VMDefinition) {
+		if f.State.Member(node).Condition(id).DisksUnrecorded {
+			found[id] = problem{
+				object: id, resource: id, severity: critical,
+				text: fmt.Sprintf("%s on %s writes to another image than its definition names, and its next start would lose those writes", id, node),
+				hint: fmt.Sprintf("put the disks from 'virsh dumpxml %s' into the XML file now; the cluster follows them by itself only with quorum, and once all nodes are upgraded", d.UUID),
+			}
+		}
+		for _, disk := range f.State.DisksOf(d.UUID) {
+			if old := disk.OutdatedIn(d); old != "" && found[id].text == "" {
+				found[id] = problem{
+					object: id, resource: id,
+					text: fmt.Sprintf("disk %s of %s has moved to %s and starts from there, but its definition on %s names %s", disk.Target, id, disk.Image, node, old),
+					hint: "merge the snapshot ('virsh blockcommit --active --pivot'), or update the XML file; to start from the definition's image instead, stop the guest and run: ha resource forget-disks " + id,
+				}
+			}
+		}
+	})
+	for _, id := range slices.Sorted(maps.Keys(found)) {
+		out = append(out, found[id])
 	}
 	return out
 }

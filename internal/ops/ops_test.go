@@ -32,6 +32,7 @@ var examples = []struct {
 	{client.Order{Do: "manage", Resource: "web"}, "by anna: web is managed again"},
 	{client.Order{Do: "cleanup"}, "anna cleans up all resources on all nodes"},
 	{client.Order{Do: "probe", Resource: "dbs", Node: "b"}, "anna probes dbs on b"},
+	{client.Order{Do: "forget-disks", Resource: "web"}, "anna deletes the record of the disks of web"},
 	{client.Order{Do: "rebuild", Resource: "pg", Node: "b"}, "anna rebuilds the replica of pg-server on b"},
 	{client.Order{Do: "promote-with-loss", Resource: "pg", Node: "b"}, "anna lets pg-server be promoted on b"},
 	{client.Order{Do: "forget-database", Resource: "pg"}, "anna deletes the record of pg-server"},
@@ -74,6 +75,11 @@ func TestEveryOperation(t *testing.T) {
 				w.losePrimary()
 			case "forget-database":
 				w.s.Databases = withDatabase(t).s.Databases
+			case "forget-disks":
+				w.refused(x.Order, client.RefusedNotFound, "no record")
+				w.s.GuestDisks = []cluster.GuestDisks{{UUID: "1", Resource: "web", Disks: []cluster.GuestDisk{{Image: "/overlay"}}}}
+				w.refused(x.Order, client.RefusedConflict, "stop it first")
+				w.s.Member("a").History = nil
 			case "fence-confirm":
 				w.s.Members = append(w.s.Members, cluster.Member{Name: "lost", State: cluster.NodeLost, Incarnation: cluster.Incarnation{Node: "lost", Counter: 1}})
 			case "remove":

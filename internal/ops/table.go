@@ -73,6 +73,9 @@ func operations() []operation {
 		{name: "probe", command: "ha resource probe", role: operator, takes: list{resource, node},
 			summary: "Erase the operation history, and probe again",
 			build:   forget(false), audit: forgetText("probes")},
+		{name: "forget-disks", command: "ha resource forget-disks", role: admin, needs: list{resource},
+			summary: "Let a guest start from the images in its definition", newCommand: &cluster.Command{GuestDisks: &cluster.GuestDisksChange{}},
+			build: forgetDisks, refuses: "while the guest may be running", audit: says("deletes the record of the disks of RESOURCE")},
 
 		{name: "rebuild", command: "ha postgres rebuild", role: admin, needs: list{resource, node},
 			summary: "Replace a replica's data with a new copy of the primary", newCommand: &cluster.Command{Replication: &cluster.ReplicationChange{}},

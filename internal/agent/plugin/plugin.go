@@ -89,6 +89,8 @@ type Host struct {
 	Configured func(id string) bool
 	// DialTarget reaches the target of a migration. It is nil outside a daemon.
 	DialTarget DialTarget
+	// Disks is nil outside a daemon.
+	Disks DiskRecords
 	// Notices has a resource monitored at once.
 	Notices func(event.ResourceNotice)
 	// Exited fails a start that still waits for the checks of a process that has ended. It may be nil.

@@ -13,7 +13,12 @@ import (
 )
 
 // Receive implements plugin.Receiver: the source of a migration talks to this node's libvirt.
-func (a *Agent) Receive(ctx context.Context, _ string) (net.Conn, error) {
+func (a *Agent) Receive(ctx context.Context, resource string) (net.Conn, error) {
+	if uuid, known := a.lastUUIDs.Load(resource); known {
+		if err, _ := within(ctx, func() error { return saveTPM(uuid.(string)) }); err != nil {
+			return nil, fmt.Errorf("cannot save the TPM state that the migration would overwrite on %s: %w", a.host.Node, err)
+		}
+	}
 	conn, err := a.dial(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("%w on %s", err, a.host.Node)

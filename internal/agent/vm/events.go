@@ -37,6 +37,9 @@ func (a *Agent) follow(s *session) {
 			}
 		}()
 	}
+	if err := a.followStatusFiles(s.ctx); err != nil {
+		a.host.Log.Warn("a guest's snapshot is noticed only by its next monitor", "error", err)
+	}
 	a.notice("libvirt is back", func(g *guest) bool { return g.condition.Unwatched != "" })
 	<-s.ctx.Done()
 }
@@ -44,11 +47,20 @@ func (a *Agent) follow(s *session) {
 func (a *Agent) handle(e any) {
 	switch e := e.(type) {
 	case *libvirt.DomainEventCallbackWatchdogMsg:
-		a.fail(e.Msg.Dom, watchdogFired)
+		switch libvirt.DomainEventWatchdogAction(e.Msg.Action) {
+		case libvirt.DomainEventWatchdogReset, libvirt.DomainEventWatchdogPoweroff, libvirt.DomainEventWatchdogPause:
+			a.fail(e.Msg.Dom, watchdogFired) // after a pause, that counts once the guest is resumed
+		default:
+			a.host.Log.Warn("a guest's watchdog has fired, and its action leaves the guest running", "guest", e.Msg.Dom.Name)
+		}
 	case *libvirt.DomainEventCallbackLifecycleMsg:
 		switch libvirt.DomainEventType(e.Msg.Event) {
 		case libvirt.DomainEventCrashed:
-			a.fail(e.Msg.Dom, crashed)
+			if e.Msg.Detail == int32(libvirt.DomainEventCrashedCrashloaded) {
+				a.host.Log.Warn("a guest has panicked, and runs its crash kernel", "guest", e.Msg.Dom.Name)
+			} else {
+				a.fail(e.Msg.Dom, crashed)
+			}
 		case libvirt.DomainEventSuspended, libvirt.DomainEventPmsuspended:
 			a.notice("the guest was paused", func(g *guest) bool { return g.is(e.Msg.Dom) && !g.starting && !g.ending })
 		case libvirt.DomainEventResumed, libvirt.DomainEventStarted:

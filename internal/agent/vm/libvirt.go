@@ -3,6 +3,7 @@ package vm
 import (
 	"context"
 	"encoding/hex"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +14,8 @@ import (
 	"time"
 
 	"github.com/digitalocean/go-libvirt"
+
+	"linuxha/internal/cluster"
 )
 
 const (
@@ -136,6 +139,8 @@ type state struct {
 	mark   mark
 	// migrating: it is paused for a migration that is still under way. Only confirmedState sets it.
 	migrating bool
+	// waits is the fault for which it is left paused. Only confirmedState sets it.
+	waits cluster.PauseCause
 }
 
 func (s state) running() bool { return s.DomainState == libvirt.DomainRunning }
@@ -160,6 +165,9 @@ func (s *session) state(uuid string) (state, error) {
 // resumed the guest since. The question about the job waits until it has reconnected to QEMU.
 func (s *session) confirmedState(uuid string) (state, error) {
 	current, err := s.state(uuid)
+	if err == nil {
+		current.waits, err = s.pauseCause(uuid, current)
+	}
 	migrated := current.pausedFor(libvirt.DomainPausedMigration)
 	if awaitsResume := current.DomainState == libvirt.DomainPaused && current.mark.ResumeOn != ""; err != nil || !migrated && !awaitsResume {
 		return current, err
@@ -169,6 +177,54 @@ func (s *session) confirmedState(uuid string) (state, error) {
 		return current, err
 	}
 	return s.state(uuid)
+}
+
+// pauseCause returns the fault for which a guest is left paused, or "".
+func (s *session) pauseCause(uuid string, current state) (cluster.PauseCause, error) {
+	switch {
+	case current.pausedFor(libvirt.DomainPausedWatchdog):
+		return cluster.PausedForWatchdog, nil
+	case current.pausedFor(libvirt.DomainPausedIoerror):
+		// Another node may have a working path to the storage, but has no more space on it.
+		if broken, err := s.hasBrokenDisk(uuid); err != nil || broken {
+			return "", err
+		}
+		return cluster.PausedForSpace, nil
+	case current.DomainState == libvirt.DomainCrashed:
+		if dumping, err := s.hasJob(uuid); err == nil && dumping {
+			return cluster.PausedForDump, nil
+		}
+	}
+	return "", nil
+}
+
+// hasBrokenDisk reports whether a disk has another error than a lack of space. It asks QEMU, because
+// the library cannot decode the answer of DomainGetDiskErrors.
+func (s *session) hasBrokenDisk(uuid string) (broken bool, err error) {
+	text, err := s.QEMUDomainMonitorCommand(domainOf(uuid), `{"execute": "query-block"}`, 0)
+	if err != nil {
+		return false, err
+	}
+	var answer struct {
+		Return []struct {
+			Status string `json:"io-status"`
+		}
+	}
+	err = json.Unmarshal([]byte(text), &answer)
+	for _, disk := range answer.Return {
+		broken = broken || disk.Status == "failed"
+	}
+	return broken, err
+}
+
+// awaitInactive reports whether libvirt notices in time that a guest's process has ended.
+func (s *session) awaitInactive(uuid string) bool {
+	for deadline := time.Now().Add(patience); ; {
+		active, err := s.DomainIsActive(domainOf(uuid))
+		if err != nil || active == 0 || time.Now().After(deadline) || !sleep(s.ctx, 10*time.Millisecond) {
+			return err == nil && active == 0 || libvirt.IsNotFound(err)
+		}
+	}
 }
 
 // hasJob reports whether a migration or another long job is under way.

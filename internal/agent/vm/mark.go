@@ -19,6 +19,8 @@ type mark struct {
 	// ResumeOn is the node on which the guest waits for the cluster to resume it. libvirt cannot
 	// tell that from an administrator's pause.
 	ResumeOn string `xml:"resume-on,attr,omitempty"`
+	// HoldsTPM marks the persistent definition that holdTPM has made.
+	HoldsTPM bool `xml:"holds-tpm,attr,omitempty"`
 }
 
 const markNamespace = "urn:linux-ha:vm"
@@ -58,6 +60,9 @@ func withMark(definition string, m mark) (string, error) {
 	xml.EscapeText(&element, []byte(m.Resource))
 	element.WriteString(`" resume-on="`)
 	xml.EscapeText(&element, []byte(m.ResumeOn))
+	if m.HoldsTPM {
+		element.WriteString(`" holds-tpm="true`)
+	}
 	element.WriteString(`"/>`)
 
 	d := xml.NewDecoder(strings.NewReader(definition))

@@ -174,6 +174,9 @@ func (m *migration) prepareSource() error {
 	if reason := m.failure(m.g, s); reason != "" {
 		return errors.New(reason)
 	}
+	if s.waits != "" {
+		return errors.New("the guest is paused after a fault")
+	}
 	next := mark{Resource: m.g.name}
 	if m.resume = s.running(); m.resume {
 		next.ResumeOn = m.target

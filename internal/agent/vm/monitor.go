@@ -25,8 +25,12 @@ func (a *Agent) monitor(ctx context.Context, g *guest, params builtin.VMParams, 
 		return failed(err)
 	}
 	if q == nil {
+		if probe {
+			a.releaseTPM(ctx, g.name)
+		}
 		return a.notRunning(g, probe)
 	}
+	g.mayHaveChanged()
 	s, unwatched := a.inspect(ctx, q)
 	if probe && a.held(s) {
 		// The remains of a start or migration that was not completed. Only the operation that
@@ -43,13 +47,16 @@ func (a *Agent) monitor(ctx context.Context, g *guest, params builtin.VMParams, 
 		return event.Result{Code: cluster.CodeError, Reason: reason}
 	}
 	a.report(g, func(c *cluster.ResourceCondition) {
-		c.Paused = s.DomainState == libvirt.DomainPmsuspended || s.pausedFor(libvirt.DomainPausedUser) || s.pausedFor(libvirt.DomainPausedUnknown)
+		c.Paused = s.waits != "" || s.DomainState == libvirt.DomainPmsuspended || s.pausedFor(libvirt.DomainPausedUser) || s.pausedFor(libvirt.DomainPausedUnknown)
 		if c.Unwatched = ""; unwatched != nil {
 			c.Unwatched = unwatched.Error()
 		} else {
-			c.FrozenSince = time.Time{}
+			c.FrozenSince, c.PausedFor = time.Time{}, s.waits
 		}
 	})
+	if s.waits == cluster.PausedForDump { // its end has no event
+		time.AfterFunc(time.Second, func() { a.notice(crashed, func(o *guest) bool { return o == g }) })
+	}
 	if unwatched == nil && (s.mark.Resource == "" || s.mark.ResumeOn != "") {
 		// It was started by hand, or an operation could not finish. The next monitor tries again.
 		a.amend(g, func(rec *record) { rec.Resumed = false })
@@ -102,12 +109,12 @@ func (a *Agent) inspect(ctx context.Context, q *qemu) (current state, unwatched 
 func (a *Agent) failure(g *guest, s state) string {
 	rec, _ := a.records.Get(g.name)
 	switch {
+	case s.waits != "":
+		return ""
 	case rec.Failure != "":
 		return rec.Failure
 	case s.DomainState == libvirt.DomainCrashed, s.pausedFor(libvirt.DomainPausedCrashed):
 		return crashed
-	case s.pausedFor(libvirt.DomainPausedWatchdog):
-		return watchdogFired
 	case s.pausedFor(libvirt.DomainPausedIoerror):
 		return "the guest was paused by an I/O error"
 	case a.held(s), s.pausedFor(libvirt.DomainPausedMigration) && !s.migrating:

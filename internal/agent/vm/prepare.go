@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"time"
+	"slices"
 
 	"github.com/digitalocean/go-libvirt"
 
@@ -18,7 +18,14 @@ import (
 
 // Prepare reports what would keep the guest from starting on this node.
 func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.AgentProblem {
-	domain, err := validate(builtin.ParseVMParams(op.Params))
+	params := builtin.ParseVMParams(op.Params)
+	domain, err := validate(params)
+	if err == nil {
+		params.Definition, err = a.complete(domain.UUID, params.Definition)
+	}
+	if err == nil {
+		domain, err = validate(params)
+	}
 	if err != nil {
 		return plugin.Invalid(err)
 	}
@@ -32,7 +39,7 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.Agent
 	if err != nil {
 		problems = []cluster.AgentProblem{{Text: err.Error(), Hint: "install and start it: systemctl enable --now libvirtd"}}
 	}
-	return append(problems, checkDevices(ctx, domain)...)
+	return slices.Concat(problems, checkDevices(ctx, domain), checkTPM(ctx, domain))
 }
 
 // check asks libvirt whether this host can run a guest.
@@ -42,7 +49,7 @@ func (s *session) check(domain *builtin.Domain) (problems []cluster.AgentProblem
 	}
 	if defined, err := s.DomainLookupByName(domain.Name); err == nil && defined.UUID != domainOf(domain.UUID).UUID {
 		if persistent, _ := s.DomainIsPersistent(defined); persistent != 0 { // or it is this guest, before its UUID was changed
-			add("virsh undefine "+domain.Name, "libvirt has another guest named %s", domain.Name)
+			add("rename one of them: virsh domrename "+domain.Name+" NEW_NAME", "libvirt has another guest named %s", domain.Name)
 		}
 	}
 	if autostart, _ := s.DomainGetAutostart(domainOf(domain.UUID)); autostart != 0 {
@@ -84,22 +91,17 @@ func checkDevices(ctx context.Context, domain *builtin.Domain) (problems []clust
 			}
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, storagePatience)
 	defer cancel()
 	for _, disk := range domain.Disks {
 		path := cmp.Or(disk.Source.File, disk.Source.Dev)
 		if path == "" || disk.Source.StartupPolicy == "optional" {
 			continue
 		}
-		found := make(chan error, 1)
-		go func() { _, err := os.Stat(path); found <- err }()
-		select {
-		case err := <-found:
-			if err != nil {
-				problems = append(problems, lacks(cluster.FromResource, hint, "there is no disk %s", path))
-			}
-		case <-ctx.Done():
+		if err, answered := within(ctx, func() error { _, err := os.Stat(path); return err }); !answered {
 			return append(problems, lacks(cluster.FromAdministrator, "", "the storage of %s is not responding", path))
+		} else if err != nil {
+			problems = append(problems, lacks(cluster.FromResource, hint, "there is no disk %s", path))
 		}
 	}
 	return problems

@@ -75,16 +75,21 @@ func (a *Agent) search(resource, definition string) ([]record, error) {
 	slices.Sort(uuids)
 	var found []record
 	for _, uuid := range slices.Compact(uuids) {
-		isQEMU := func(name string) bool { return strings.Contains(name, "qemu") || strings.Contains(name, "kvm") }
-		hasUUID := func(args []string) bool {
-			i := slices.Index(args, "-uuid")
-			return i >= 0 && i+1 < len(args) && args[i+1] == uuid
-		}
-		for _, id := range spawn.Search(a.host.Boot, isQEMU, hasUUID) {
+		for _, id := range a.processesOf(uuid) {
 			found = append(found, record{UUID: uuid, Process: id})
 		}
 	}
 	return found, nil
+}
+
+// processesOf returns the QEMU processes that have a UUID.
+func (a *Agent) processesOf(uuid string) []spawn.ID {
+	isQEMU := func(name string) bool { return strings.Contains(name, "qemu") || strings.Contains(name, "kvm") }
+	hasUUID := func(args []string) bool {
+		i := slices.Index(args, "-uuid")
+		return i >= 0 && i+1 < len(args) && args[i+1] == uuid
+	}
+	return spawn.Search(a.host.Boot, isQEMU, hasUUID)
 }
 
 // find returns a guest's process, or nil if it has none. From then on it is recorded and watched.
@@ -138,13 +143,14 @@ func (a *Agent) watch(g *guest, q *qemu, rec record) error {
 		a.mu.Lock()
 		news := g.qemu == q && !g.ending
 		if g.qemu == q {
-			g.qemu, g.condition.Paused, g.condition.Unwatched = nil, false, ""
+			g.qemu, g.condition.Paused, g.condition.PausedFor, g.condition.Unwatched = nil, false, "", ""
 		}
 		a.mu.Unlock()
 		if news {
 			a.host.Notices(event.ResourceNotice{Name: g.name, Reason: ended(q.PID)})
 		}
 	})
+	a.watchers.Go(func() { a.keepPreserving(g, q) })
 	a.subscribe.Do(func() { a.watchers.Go(a.followEvents) })
 	return nil
 }
@@ -192,6 +198,6 @@ func (a *Agent) powerOff(ctx context.Context, g *guest, q *qemu, flushTime time.
 func (a *Agent) forget(g *guest) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	g.condition.FrozenSince = time.Time{}
+	g.condition.FrozenSince, g.condition.DisksUnrecorded = time.Time{}, false
 	return a.records.Remove(g.name)
 }

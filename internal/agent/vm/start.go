@@ -37,7 +37,10 @@ func (a *Agent) start(ctx context.Context, g *guest, params builtin.VMParams) ev
 func (a *Agent) boot(ctx context.Context, g *guest, uuid, definition string) error {
 	a.setStarting(g, true)
 	defer a.setStarting(g, false)
-	definition, err := withMark(definition, mark{Resource: g.name, ResumeOn: a.host.Node})
+	definition, err := a.complete(uuid, definition)
+	if err == nil {
+		definition, err = withMark(definition, mark{Resource: g.name, ResumeOn: a.host.Node})
+	}
 	if err != nil {
 		return err
 	}
@@ -46,11 +49,8 @@ func (a *Agent) boot(ctx context.Context, g *guest, uuid, definition string) err
 		return err
 	}
 	defer s.end()
-	// libvirt takes a moment to notice that the previous process has ended.
-	for deadline := time.Now().Add(patience); time.Now().Before(deadline); {
-		if active, err := s.DomainIsActive(domainOf(uuid)); err != nil || active == 0 || !sleep(ctx, 10*time.Millisecond) {
-			break
-		}
+	if !s.awaitInactive(uuid) && len(a.processesOf(uuid)) == 0 {
+		s.DomainDestroy(domainOf(uuid)) // libvirt has missed the end; if this does not help, the next call fails
 	}
 	if _, err := s.DomainCreateXML(definition, libvirt.DomainStartPaused); err != nil {
 		return explain(err)

@@ -35,6 +35,9 @@ func (a *Agent) stop(ctx context.Context, g *guest, op event.Operation, params b
 			}
 			rec.Stop, rec.PowerOff = op.ID, deadline
 		})
+		limited, cancel := context.WithTimeout(ctx, min(stopPatience, reserve/6))
+		a.preserve(limited, g, q)
+		cancel()
 		if a.shutDown(ctx, g, q, deadline); ctx.Err() != nil {
 			return failed(context.Cause(ctx))
 		}
@@ -42,6 +45,9 @@ func (a *Agent) stop(ctx context.Context, g *guest, op event.Operation, params b
 			return failed(err)
 		}
 	}
+	limited, cancel := context.WithTimeout(ctx, reserve/6)
+	defer cancel()
+	a.releaseTPM(limited, g.name)
 	if err := a.forget(g); err != nil {
 		return failed(err)
 	}

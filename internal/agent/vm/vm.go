@@ -48,17 +48,24 @@ type guest struct {
 	name string
 	busy sync.Mutex // one operation at a time
 
+	preserving chan struct{} // held during preserve
+	changed    chan struct{} // asks for another preserve
+
 	// The rest is guarded by Agent.mu, as are changes to its record.
 	qemu      *qemu // nil: none is watched
 	starting  bool  // a start is under way
 	ending    bool  // the end of its process is expected
 	condition cluster.ResourceCondition
+
+	statusFile string // libvirt's; "" until it is known
 }
 
 // record is on file from the moment a guest's process is known until its stop.
 type record struct {
 	UUID    string   `json:"uuid"`
 	Process spawn.ID `json:"process"`
+	// Disks are those that the process had at the last look.
+	Disks []cluster.GuestDisk `json:"disks,omitempty"`
 	// Failure is an event that leaves no trace in the guest's state, such as a watchdog's reset.
 	Failure string `json:"failure,omitempty"`
 	// MigratedBy is the operation that has handed the guest over to its target.
@@ -164,7 +171,7 @@ func (a *Agent) lock(resource string) *guest {
 	a.mu.Lock()
 	g := a.guests[resource]
 	if g == nil {
-		g = &guest{name: resource}
+		g = &guest{name: resource, preserving: make(chan struct{}, 1), changed: make(chan struct{}, 1)}
 		a.guests[resource] = g
 	}
 	a.mu.Unlock()
@@ -198,5 +205,20 @@ func sleep(ctx context.Context, d time.Duration) bool {
 		return false
 	case <-time.After(d):
 		return true
+	}
+}
+
+// storagePatience is how long a question to a file system may take.
+const storagePatience = 2 * time.Second
+
+// within returns the result of a call that a network file system may block, unless ctx ends first.
+func within[T any](ctx context.Context, call func() T) (result T, answered bool) {
+	done := make(chan T, 1)
+	go func() { done <- call() }()
+	select {
+	case result = <-done:
+		return result, true
+	case <-ctx.Done():
+		return result, false
 	}
 }

@@ -14,7 +14,7 @@ var VM = declare(Description{
 		Agent:   cluster.VMAgent,
 		Version: "1.1",
 		Short:   "A QEMU/KVM virtual machine under libvirt, with live migration",
-		Long:    "Runs a transient libvirt guest, and watches its QEMU process and libvirt's events. A crash, the guest's watchdog and a pause for an I/O error are failures. An administrator's pause and a stopped libvirtd are warnings. The guest counts as stopped only when its process is gone. Live migration uses the cluster's own port. If it is refused or aborted, the guest keeps running where it was; losing the source, or either end during the handover, may restart the guest.",
+		Long:    "Runs a transient libvirt guest, and watches its QEMU process and libvirt's events. A crash, a reset by the guest's watchdog and a pause for an I/O error are failures. A guest whose storage is full stays paused. An administrator's pause and a stopped libvirtd are warnings. The guest counts as stopped only when its process is gone. Live migration uses the cluster's own port. If it is refused or aborted, the guest keeps running where it was; losing the source, or either end during the handover, may restart the guest.",
 		Parameters: []cluster.AgentParameter{
 			{Name: "definition", Type: "string", Required: true, Reloadable: true, Short: "The guest's libvirt XML, with a name and a UUID; usually file(\"/path/guest.xml\")",
 				Long: "A change takes effect at the next start, and not at a live migration."},

@@ -30,19 +30,21 @@ type Domain struct {
 		Model string `xml:"model"`
 		Inner string `xml:",innerxml"`
 	} `xml:"cpu"`
-	Emulator   string         `xml:"devices>emulator"`
-	Disks      []DomainDevice `xml:"devices>disk"`
-	Interfaces []DomainDevice `xml:"devices>interface"`
+	Emulator   string            `xml:"devices>emulator"`
+	Disks      []DomainDisk      `xml:"devices>disk"`
+	Interfaces []DomainInterface `xml:"devices>interface"`
+	TPM        struct {
+		Type   string    `xml:"type,attr"`
+		Source *struct{} `xml:"source"` // of its state, if that is not in libvirt's directory
+	} `xml:"devices>tpm>backend"`
 }
 
-// DomainDevice is a disk or network interface, with what it needs of its host.
-type DomainDevice struct {
+// DomainInterface is a network interface, with what it needs of its host.
+type DomainInterface struct {
 	Source struct {
-		File          string `xml:"file,attr"`
-		Dev           string `xml:"dev,attr"`
-		Bridge        string `xml:"bridge,attr"`
-		Network       string `xml:"network,attr"`
-		StartupPolicy string `xml:"startupPolicy,attr"`
+		Dev     string `xml:"dev,attr"`
+		Bridge  string `xml:"bridge,attr"`
+		Network string `xml:"network,attr"`
 	} `xml:"source"`
 }
 

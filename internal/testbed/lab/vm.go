@@ -27,6 +27,8 @@ END
 cat >/etc/libvirt/qemu.conf <<END
 user = "root"
 group = "root"
+swtpm_user = "root"
+swtpm_group = "root"
 security_driver = "none"
 dynamic_ownership = 0
 remember_owner = 0

@@ -1,0 +1,36 @@
+package daemon
+
+import (
+	"context"
+	"slices"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// diskRecords implements plugin.DiskRecords with the replicated state.
+type diskRecords struct{ life *life }
+
+func (r diskRecords) Recorded(uuid string) []cluster.GuestDisk {
+	state, _ := r.life.d.State()
+	return state.DisksOf(uuid)
+}
+
+func (r diskRecords) Record(ctx context.Context, g cluster.GuestDisks) bool {
+	state, local := r.life.d.State()
+	var outdated bool
+	if g.Disks, outdated = state.DisksToRecord(g); slices.EqualFunc(g.Disks, state.DisksOf(g.UUID), cluster.GuestDisk.Equal) {
+		return true
+	}
+	if !local.Quorate || state.FormatInUse() < cluster.FormatGuestDisks {
+		return !outdated
+	}
+	ctx, cancel := context.WithTimeout(ctx, tellTime)
+	defer cancel()
+	change := &cluster.GuestDisksChange{GuestDisks: g, Node: local.Node}
+	if r.life.d.Request(ctx, event.Request{Commands: []cluster.Command{{GuestDisks: change}}}).Err != nil {
+		return !outdated
+	}
+	r.life.awaitApplied(ctx, state.Index) // the next call compares with it
+	return true
+}
