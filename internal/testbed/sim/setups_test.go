@@ -216,7 +216,7 @@ func (s *stage) forceOn() int {
 // TestSetups plays every failure in every set-up, and compares what comes of it
 // with the table in docs/concepts/overview.md.
 func TestSetups(t *testing.T) {
-	tier.CI(t)
+	tier.Release(t)
 	list := setups()
 	table := make([][]int, len(list))
 	var mu sync.Mutex
