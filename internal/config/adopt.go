@@ -144,9 +144,10 @@ func (a *adopter) config(name string) *cluster.Config {
 
 // lacksPowerFencing reports whether there are fence devices, and none can power a running host off.
 func lacksPowerFencing(c *cluster.Config) bool {
-	devices := c.FenceDevices()
+	devices, agreed := c.FenceDevices(), cluster.Agree(c)
 	return len(devices) > 0 && !slices.ContainsFunc(devices, func(d *cluster.Resource) bool {
-		return !fencesafety.LeavesRunning(d.Agent.Type) && d.Agent.Type != "fence_kdump" && !cluster.Agree(c).Unfences(d.ID)
+		agent, params := c.FenceParams(d)
+		return !fencesafety.LeavesRunning(agent.Type, params, string(agreed.FenceAction)) && agent.Type != "fence_kdump" && !agreed.Unfences(d.ID)
 	})
 }
 

@@ -26,14 +26,13 @@ func Devices(s *cluster.State) []client.Device {
 			d.Asked, d.By = learnt.Learned, learnt.By
 			d.Unfences = d.Unfences || learnt.Unfences
 		}
-		failed := ""
+		failed, canFence := "", fencesafety.CanFence(&s.Config, s.Members, r, learnt)
 		for i := range s.Members {
 			m := &s.Members[i]
 			if s.IsWitness(m) {
 				continue
 			}
-			switch can, sure := settings.CanFence(learnt, m.Name); {
-			case fencesafety.Excludes(&s.Config, r, m.Name):
+			switch can, sure := canFence(m.Name); {
 			case can && sure:
 				d.Fences = append(d.Fences, m.Name)
 			case can:

@@ -24,29 +24,33 @@ var cableAgents = map[string]string{"fence_rcd_serial": "serial_port", "fence_cr
 // standardPorts all lead to the same BMC: SSH, Telnet, HTTP, HTTPS, IPMI and AMT.
 var standardPorts = []string{"22", "23", "80", "443", "623", "16992", "16993"}
 
-// controller is a device whose agent controls a single machine.
+// controller is a device that controls a single machine, by its agent or by a fixed plug.
 type controller struct {
 	id, agent string
 	params    []cluster.NVPair
 	settings  *cluster.FenceDevice
+	fixed     bool // the agent can control many machines, but plug selects one
+	plug      cluster.NVPair
 }
 
-func asController(id, agent string, params []cluster.NVPair) (controller, bool) {
-	if !slices.Contains(bmcAgents, agent) && cableAgents[agent] == "" {
-		return controller{}, false
+func asController(c *cluster.Config, r *cluster.Resource) (d controller, single bool) {
+	agent, params := c.FenceParams(r)
+	d = controller{id: r.ID, agent: agent.Type, params: params}
+	d.settings, _ = cluster.ParseFenceDevice(params)                                                                     // validation reports bad parameters
+	chassis := d.agent == "fence_drac5" && slices.Contains([]string{"DRAC CMC", "DRAC MC"}, d.value("", "drac_version")) // the plug selects the blade
+	if slices.Contains(bmcAgents, d.agent) && !chassis || cableAgents[d.agent] != "" {
+		return d, true
 	}
-	d := controller{id: id, agent: agent, params: params}
-	d.settings, _ = cluster.ParseFenceDevice(params) // validation reports bad parameters
-	if version := d.value("", "drac_version"); agent == "fence_drac5" && (version == "DRAC CMC" || version == "DRAC MC") {
-		return controller{}, false // a blade chassis, in which the plug selects the blade
+	if d.value("a", "ip", "ipaddr") == d.value("b", "ip", "ipaddr") { // else each node has a device of its own
+		d.plug, d.fixed = d.fixedPlug()
 	}
-	return d, true
+	return d, d.fixed
 }
 
 // needsLevel tells whether only a fencing level can say whose machine d controls: it has no
 // host list, and switches the same machine for every node.
 func (d controller) needsLevel() bool {
-	return d.settings.Check != settings.HostStatic && d.machine("a") == d.machine("b") && d.machine("a").maxHosts() == 1
+	return !d.fixed && d.settings.Check != settings.HostStatic && d.machine("a") == d.machine("b") && d.machine("a").maxHosts() == 1
 }
 
 // machine identifies what a call switches.
@@ -54,6 +58,7 @@ type machine struct {
 	address, port string
 	system        string // one of several behind the address: an IPMI bridge target or a Redfish system
 	device        string // set if the address cannot be compared with that of other devices
+	outlet        string // of a fixed plug
 	cable         bool
 }
 
@@ -70,6 +75,8 @@ func (m machine) String() string {
 	switch {
 	case m.cable:
 		return "one cable"
+	case m.outlet != "":
+		return "that machine"
 	case m.address == "":
 		return "one BMC"
 	}
@@ -78,6 +85,9 @@ func (m machine) String() string {
 
 // machine returns what the device switches when it is asked to fence node.
 func (d controller) machine(node string) machine {
+	if d.fixed {
+		return d.outlet()
+	}
 	if name := cableAgents[d.agent]; name != "" {
 		return machine{address: d.value(node, name), device: d.id, cable: true}
 	}
@@ -102,7 +112,7 @@ func (d controller) machine(node string) machine {
 // value returns what the agent receives for a parameter with the given names when it
 // is called for node: the configured value, or else the node's plug if it is passed there.
 func (d controller) value(node string, names ...string) string {
-	named := func(name string) bool { return slices.Contains(names, strings.ReplaceAll(name, "-", "_")) }
+	named := func(name string) bool { return slices.Contains(names, paramName(name)) }
 	value := ""
 	if named(cmp.Or(d.settings.Argument, "plug")) {
 		value = d.settings.Plug(node)
@@ -119,8 +129,18 @@ func (d controller) value(node string, names ...string) string {
 	return value
 }
 
+// subject names the device in a Finding.
+func (d controller) subject() string {
+	if d.fixed {
+		return d.agent + " with a fixed " + d.plug.Name
+	}
+	return d.agent
+}
+
 func (d controller) hint() string {
 	switch {
+	case d.fixed:
+		return `set hosts = ["NAME"] to the one node that it fences; or remove the parameter ` + d.plug.Name + ` and set hosts = { NAME = "PLUG", ... }`
 	case cableAgents[d.agent] != "":
 		return "a cable connects two hosts; use a BMC, PDU or hypervisor fence device for more"
 	case d.agent == "fence_drac5":

@@ -31,10 +31,9 @@ func Check(c *cluster.Config, members []cluster.Member) map[string]Finding {
 	unsafe := map[string]Finding{}
 	var controllers []controller
 	for _, r := range c.FenceDevices() {
-		agent, params := c.FenceParams(r)
-		if agent.Type == "fence_sbd" {
+		if d, single := asController(c, r); d.agent == "fence_sbd" {
 			unsafe[r.ID] = Finding{"fence_sbd only writes a message to a disk, and nothing shows that the target reads it (sbd runs only with Corosync)", WithoutSBD}
-		} else if d, ok := asController(r.ID, agent.Type, params); ok {
+		} else if single {
 			controllers = append(controllers, d)
 		}
 	}
@@ -45,10 +44,11 @@ func Check(c *cluster.Config, members []cluster.Member) map[string]Finding {
 	t := newTargets(c, members)
 	uses := map[machine][]use{}
 	for _, d := range controllers {
-		if _, inLevel := t.byLevel[d.id]; !inLevel && d.needsLevel() {
-			unsafe[d.id] = Finding{fmt.Sprintf("%s controls a single machine, but the device has no hosts, so it would be used for every node", d.agent), onePerHost}
+		nodes := t.of(c, d)
+		if _, inLevel := t.byLevel[d.id]; !inLevel && d.needsLevel() || d.fixed && len(nodes) == 0 {
+			unsafe[d.id] = Finding{fmt.Sprintf("%s controls a single machine, but the device has no hosts, so it would be used for every node", d.subject()), d.hint()}
 		}
-		for _, node := range t.of(d) {
+		for _, node := range nodes {
 			m := d.machine(node)
 			uses[m] = append(uses[m], use{d, t.identity(node)})
 		}
@@ -63,7 +63,7 @@ func Check(c *cluster.Config, members []cluster.Member) map[string]Finding {
 		}
 		names := strings.Join(slices.Sorted(maps.Keys(hosts)), ", ")
 		for _, u := range list {
-			f := Finding{fmt.Sprintf("%s controls a single machine, but %s is configured for %s: fencing one of them could switch off another", u.device.agent, m, names), u.device.hint()}
+			f := Finding{fmt.Sprintf("%s controls a single machine, but %s is configured for %s: fencing one of them could switch off another", u.device.subject(), m, names), u.device.hint()}
 			// A device can share several machines; the result must not depend on map order.
 			if old, ok := unsafe[u.device.id]; !ok || f.Reason < old.Reason {
 				unsafe[u.device.id] = f
@@ -78,13 +78,25 @@ func Usable(c *cluster.Config, members []cluster.Member) bool {
 	return len(c.FenceDevices()) > len(Check(c, members))
 }
 
-// Excludes tells whether a device must not be used for node although it has no host list:
-// it controls a single machine, and fencing levels tie it to other nodes only.
-func Excludes(c *cluster.Config, r *cluster.Resource, node string) bool {
-	agent, params := c.FenceParams(r)
-	if d, ok := asController(r.ID, agent.Type, params); !ok || !d.needsLevel() {
-		return false
+// CanFence returns the test of whether a safe device can fence a node. It is that of
+// cluster.FenceDevice, but confines a device for a single machine to that machine's node, whatever
+// the agent lists.
+func CanFence(c *cluster.Config, members []cluster.Member, r *cluster.Resource, learnt *cluster.DeviceState) func(node string) (can, sure bool) {
+	d, single := asController(c, r)
+	owner := d.inferredTarget(c, members)
+	return func(node string) (can, sure bool) {
+		switch {
+		case owner != "":
+			return strings.EqualFold(node, owner), true
+		case single && d.needsLevel() && inOtherLevels(c, r, node):
+			return false, true
+		}
+		return d.settings.CanFence(learnt, node)
 	}
+}
+
+// inOtherLevels tells whether fencing levels tie a device to other nodes only.
+func inOtherLevels(c *cluster.Config, r *cluster.Resource, node string) bool {
 	inLevel := false
 	for _, l := range c.FencingLevels {
 		if slices.Contains(l.Devices, r.ID) {
@@ -146,9 +158,12 @@ func newTargets(c *cluster.Config, members []cluster.Member) *targets {
 
 // of returns the nodes that d is configured for. A fencing level uses its devices
 // regardless of their host lists.
-func (t *targets) of(d controller) []string {
+func (t *targets) of(c *cluster.Config, d controller) []string {
+	if d.fixed {
+		return t.owners(c, d)
+	}
 	if levels, inLevel := t.byLevel[d.id]; inLevel && d.needsLevel() {
-		return levels // Excludes keeps it from the other nodes
+		return levels // CanFence keeps it from the other nodes
 	}
 	if d.settings.Check != settings.HostStatic && cableAgents[d.agent] != "" && len(t.unleveled) > 0 {
 		return slices.Collect(maps.Keys(t.nodes)) // nothing says which two of them the cable connects
@@ -156,11 +171,7 @@ func (t *targets) of(d controller) []string {
 	if d.settings.Check != settings.HostStatic {
 		return slices.Concat(t.byLevel[d.id], t.unleveled)
 	}
-	nodes := slices.Concat(t.byLevel[d.id], d.settings.Hosts)
-	for _, p := range d.settings.Map {
-		nodes = append(nodes, p.Node)
-	}
-	return nodes
+	return slices.Concat(t.byLevel[d.id], d.listed())
 }
 
 // identity maps the spellings of a host to one name: host lists often contain both the
@@ -173,6 +184,15 @@ func (t *targets) identity(name string) string {
 		return node
 	}
 	return shortName(name)
+}
+
+// identities returns the distinct hosts that the names stand for, sorted.
+func (t *targets) identities(names []string) (hosts []string) {
+	for _, name := range names {
+		hosts = append(hosts, t.identity(name))
+	}
+	slices.Sort(hosts)
+	return slices.Compact(hosts)
 }
 
 func shortName(name string) string {

@@ -12,11 +12,15 @@ import (
 )
 
 // config builds devices from "ID AGENT NAME=VALUE ..." (with + for a space), and levels
-// from "level TARGET DEVICE,DEVICE"; a target in slashes is a pattern.
+// from "level TARGET DEVICE,DEVICE"; a target in slashes is a pattern. "ban DEVICE NODE" is a location.
 func config(lines ...string) *cluster.Config {
 	c := &cluster.Config{}
 	for _, line := range lines {
 		f := strings.Fields(line)
+		if strings.HasSuffix(f[0], "ban") {
+			c.Locations = append(c.Locations, cluster.Location{ID: strings.Join(f, "-"), Resource: f[1], Node: f[2], Score: "-INFINITY"})
+			continue
+		}
 		if f[0] == "level" {
 			l := cluster.FencingLevel{Target: f[1], Index: 1, Devices: strings.Split(f[2], ",")}
 			if strings.HasPrefix(f[1], "/") {
@@ -133,11 +137,29 @@ func TestInstalledAgentsAreKnown(t *testing.T) {
 func TestACableWithoutHosts(t *testing.T) {
 	c := config("x fence_rcd_serial serial_port=/dev/ttyS0", "bmc fence_ipmilan ip=10.0.0.1 pcmk_host_list=b", "level a x")
 	members := []cluster.Member{{Name: "a"}, {Name: "b"}, {Name: "c"}}
-	if found := Check(c, members[:2]); len(found) > 0 || Excludes(c, &c.Resources[0], "b") {
+	if found := Check(c, members[:2]); len(found) > 0 || fenced(c, members[:2]) != "a b" {
 		t.Errorf("it does not fence both of two hosts: %v", found)
 	}
 	c.FencingLevels = append(c.FencingLevels, config("level b bmc").FencingLevels...)
 	if _, unsafe := Check(c, members)["x"]; !unsafe {
 		t.Error("it would be used for the third host")
+	}
+}
+
+func TestLeavesRunning(t *testing.T) {
+	for device, want := range map[string]bool{
+		"fence_aws":                             false,
+		"fence_aws_vpc_net onfence_poweroff=1":  true,
+		"fence_azure_arm network-fencing=on":    true,
+		"fence_azure_arm network_fencing=false": false,
+		"fence_heuristics_ping":                 true,
+		"fence_ipmilan pcmk_reboot_action=off":  false,
+		"fence_ipmilan pcmk_reboot_action=diag": true,
+		"fence_ipmilan pcmk_off_action=diag":    false,
+	} {
+		c := config("x " + device)
+		if agent, params := c.FenceParams(&c.Resources[0]); LeavesRunning(agent.Type, params, "reboot") != want {
+			t.Errorf("%s: want %t", device, want)
+		}
 	}
 }

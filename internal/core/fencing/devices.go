@@ -232,10 +232,7 @@ func open(s *cluster.State, r *cluster.Resource) device {
 }
 
 func (d device) canFence(target string) (can, sure bool) {
-	if fencesafety.Excludes(&d.state.Config, d.resource, target) {
-		return false, true
-	}
-	return d.settings.CanFence(d.learnt, target)
+	return fencesafety.CanFence(&d.state.Config, d.state.Members, d.resource, d.learnt)(target)
 }
 
 func (d device) param(name string) string {
@@ -275,7 +272,7 @@ func (d device) step(target string, action cluster.FencingAction) Step {
 		Limit:    d.settings.ActionLimit,
 		OnTarget: d.learnt != nil && slices.Contains(d.learnt.OnTarget, word),
 		Status:   d.learnt.Has(d.settings.Alias("status")),
-		Power:    d.endsBoot(),
+		Power:    d.endsBoot(action),
 	}
 }
 
@@ -285,9 +282,12 @@ func (s Step) String() string { return fmt.Sprintf("%s %s", s.Call.Device, s.Cal
 // endsBoot tells whether the device's success surely ends the target's boot. One
 // that can cut and not reboot, or that nodes are unfenced by, cuts storage or
 // network only. A message of fence_kdump comes from another kernel.
-func (d device) endsBoot() bool {
+func (d device) endsBoot(action cluster.FencingAction) bool {
+	if action == cluster.FenceOn { // it undoes what off did
+		action = cluster.FenceOff
+	}
 	switch {
-	case fencesafety.LeavesRunning(d.agent.Type) || d.unfences():
+	case fencesafety.LeavesRunning(d.agent.Type, d.params, string(action)) || d.unfences():
 		return false
 	case d.agent.Type == "fence_kdump":
 		return true
