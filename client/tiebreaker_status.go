@@ -18,7 +18,7 @@ type Tiebreaker struct {
 
 	Nodes    []TiebreakerNode `json:"nodes,omitempty"`    // absent if it is unused
 	Error    string           `json:"error,omitempty"`    // why the last request of the answering node failed
-	Degraded string           `json:"degraded,omitempty"` // the disks of three that failed in that request
+	Degraded string           `json:"degraded,omitempty"` // what failed although that request worked: a disk of three, or a lookup
 	Invalid  string           `json:"invalid,omitempty"`  // why the record does not count
 
 	// Listed are the nodes that may continue alone, as last read. It is absent without a valid record.

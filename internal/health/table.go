@@ -228,7 +228,7 @@ var table = []kind{
 	{code: "tiebreaker-inactive", severity: critical, delay: failover, find: findInactiveTiebreaker,
 		meaning: "A tie-breaker is configured, but not yet or no longer active, so the cluster behaves as without one. A warning if fence devices can power off both nodes, with one node, or if all services are stateless.", action: checkTiebreaker},
 	{code: "tiebreaker-degraded", severity: warning, flags: shared, onHost: findDegradedTiebreaker,
-		meaning: "One of the tie-breaker's three disks fails for a node.", action: checkTiebreaker},
+		meaning: "One of the tie-breaker's three disks fails for a node, or its server's name no longer resolves there.", action: checkTiebreaker},
 	{code: "tiebreaker-unused", severity: warning, flags: minor, find: findUnusedTiebreaker,
 		meaning: "A tie-breaker is configured, but the cluster has more than two nodes, or one with `vote = false`.", action: "Remove the `tiebreaker` block."},
 

@@ -111,7 +111,7 @@ func findDegradedTiebreaker(h *Host) []problem {
 	}
 	return []problem{{
 		text: fmt.Sprintf("the tie-breaker has lost its redundancy on %s: %s", h.Node, h.Local.Tiebreaker.Degraded),
-		hint: "it works until a second disk fails; check that disk and the path to it: ha tiebreaker test", fix: testTiebreaker,
+		hint: "it still works; repair that before anything else fails, then run: ha tiebreaker test", fix: testTiebreaker,
 	}}
 }
 

@@ -49,7 +49,7 @@ func (s *scrape) tiebreaker() {
 		state    = s.gauge("ha_tiebreaker_state", "1 for the state of the tie-breaker: ready, taken, unreachable, invalid, unknown, inactive or unused; absent without one.", "kind", "state")
 		up       = s.gauge("ha_tiebreaker_reachable", "Whether the last request of a node to the tie-breaker succeeded; absent if that is unknown.", "node")
 		latency  = s.gauge("ha_tiebreaker_latency_seconds", "How long that request took, in whole milliseconds; absent unless it succeeded.", "node")
-		degraded = s.gauge("ha_tiebreaker_degraded", "Whether one of the tie-breaker's three disks fails for this node.")
+		degraded = s.gauge("ha_tiebreaker_degraded", "Whether one of the tie-breaker's three disks, or the lookup of its name, fails for this node.")
 	)
 	t := s.status.Tiebreaker
 	if t == nil {

@@ -46,5 +46,5 @@ type Answer struct {
 	Version  string // Read: "" if there is no record
 	Conflict bool   // Swap: the record had another version, so this swap did not win
 	Error    string // for people
-	Degraded string // which disk of three is failing, and why; "" if none is
+	Degraded string // what fails although the store works: one disk of three, or the lookup of its name
 }

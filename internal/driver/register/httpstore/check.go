@@ -7,18 +7,24 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
 
 	"linuxha/internal/driver/register"
 )
 
-// Check tries both conditions on a scratch record, in tiebreaker.CheckRequests requests. The
-// record has a random name, because both nodes may check at once.
+// Check tries both conditions on a scratch record, first one write at a time and then in a race.
+// The record has a random name, because both nodes may check at once.
 func (r *Register) Check(ctx context.Context, name string) error {
 	scratch := name + register.ScratchMark + rand.Text()
 	if _, _, err := r.Read(ctx, scratch); err != nil {
 		return err
 	}
 	failed := r.tryConditions(ctx, scratch)
+	if _, foreign := r.protocol.(s3); foreign && failed == nil {
+		failed = r.tryRaces(ctx, scratch)
+	}
 	if _, err := r.call(ctx, http.MethodDelete, scratch, http.Header{}, nil); err != nil {
 		return cmp.Or(failed, fmt.Errorf("delete the test record: %w", err))
 	}
@@ -64,4 +70,37 @@ func (r *Register) tryConditions(ctx context.Context, name string) error {
 		return err
 	}
 	return mustLose(version, "If-Match")
+}
+
+// A server that tests the condition and then writes without a lock passes every sequential test.
+const (
+	racers = 4
+	races  = 20
+)
+
+// tryRaces fails if simultaneous swaps of one version have several winners. It ends early on a
+// slow server. That fits into tiebreaker.CheckRequests, because a usable server answers the other
+// requests in half of that time.
+func (r *Register) tryRaces(ctx context.Context, name string) error {
+	end := time.Now().Add(r.timeout)
+	for race := 0; race < races && time.Now().Before(end); race++ {
+		_, version, err := r.Read(ctx, name)
+		if err != nil {
+			return err
+		}
+		var winners atomic.Int32
+		var all sync.WaitGroup
+		for racer := range racers {
+			all.Go(func() {
+				// A server may also throttle the losers, or let them wait for a lock.
+				if r.Swap(ctx, name, version, fmt.Appendf(nil, "race %d, writer %d", race, racer)) == nil {
+					winners.Add(1)
+				}
+			})
+		}
+		if all.Wait(); winners.Load() > 1 {
+			return errors.New("the server accepts simultaneous writes with the same If-Match, so both nodes could win; upgrade it (SeaweedFS: to 4.18 or later) or use another store")
+		}
+	}
+	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"strings"
 	"time"
 
@@ -30,7 +31,10 @@ type Register struct {
 	identity  string
 }
 
-var _ register.Register = (*Register)(nil)
+var (
+	_ register.Register  = (*Register)(nil)
+	_ register.Redundant = (*Register)(nil)
+)
 
 // protocol is what differs between the two kinds of server.
 type protocol interface {
@@ -52,8 +56,12 @@ func newRegister(base string, timeout time.Duration, config *tls.Config, p proto
 	// a failover needs it, and net/http never resends on a new one. A bare Transport follows no
 	// redirect and uses no proxy.
 	transport := &http.Transport{TLSClientConfig: config, DisableKeepAlives: true, DisableCompression: true, MaxResponseHeaderBytes: maxBody}
-	// Without these, the Transport would go on connecting after the request has ended.
-	transport.DialContext, transport.TLSHandshakeTimeout = (&net.Dialer{Timeout: timeout}).DialContext, timeout
+	// Without these timeouts, the Transport would go on connecting after the request has ended.
+	transport.TLSHandshakeTimeout = timeout
+	transport.DialContext = func(ctx context.Context, _, address string) (net.Conn, error) {
+		host, port, _ := net.SplitHostPort(address) // the Transport has joined them
+		return serverNamed(host).dial(ctx, port, timeout)
+	}
 	return &Register{base: strings.TrimSuffix(base, "/"), timeout: timeout, transport: transport, protocol: p}
 }
 
@@ -89,6 +97,18 @@ func (r *Register) Swap(ctx context.Context, name, version string, data []byte) 
 // Identity is the hash of a witness token: each token has its own records.
 func (r *Register) Identity() string { return r.identity }
 
+// Degraded reports a name that no longer resolves: its addresses last only as long as the daemon.
+func (r *Register) Degraded() string {
+	base, err := url.Parse(r.base)
+	if err != nil {
+		return "" // every request reports that
+	}
+	if known, err := serverNamed(base.Hostname()).last(); known == nil || err == nil {
+		return ""
+	}
+	return fmt.Sprintf("the name %s does not resolve, so its last addresses are used until the daemon restarts", base.Hostname())
+}
+
 // Close has nothing to release.
 func (r *Register) Close() error { return nil }
 
@@ -108,6 +128,10 @@ func (r *Register) call(ctx context.Context, method, name string, header http.He
 	}
 	raw, err := r.transport.RoundTrip(request)
 	if err != nil {
+		host := request.URL.Hostname()
+		if known, _ := serverNamed(host).last(); known == nil && net.ParseIP(host) == nil {
+			return nil, fmt.Errorf("cannot resolve the name %s", host)
+		}
 		return nil, r.unreachable(cmp.Or(ctx.Err(), err))
 	}
 	defer raw.Body.Close()
@@ -129,9 +153,6 @@ func (r *Register) call(ctx context.Context, method, name string, header http.He
 func (r *Register) unreachable(err error) error {
 	if slow, ok := errors.AsType[net.Error](err); ok && slow.Timeout() {
 		return fmt.Errorf("no response within %v", r.timeout)
-	}
-	if lookup, ok := errors.AsType[*net.DNSError](err); ok {
-		return fmt.Errorf("cannot resolve the name %s", lookup.Name)
 	}
 	if op, ok := errors.AsType[*net.OpError](err); ok && op.Addr != nil {
 		return fmt.Errorf("%v: %w", op.Addr, op.Err)

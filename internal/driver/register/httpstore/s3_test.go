@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -29,7 +30,10 @@ func TestSignature(t *testing.T) {
 // ignoring is a server for one object that ignores one condition.
 func ignoring(condition string) http.HandlerFunc {
 	var object []byte
+	var mu sync.Mutex
 	return func(w http.ResponseWriter, r *http.Request) {
+		mu.Lock()
+		defer mu.Unlock()
 		etag, match := fmt.Sprintf("%x", md5.Sum(object)), r.Header.Get("If-Match")
 		broken := ""
 		switch {
@@ -62,6 +66,25 @@ func TestCheckRejectsIgnoredConditions(t *testing.T) {
 		if (err == nil) != (condition == "") || err != nil && !strings.Contains(err.Error(), "ignores "+condition+",") {
 			t.Errorf("a server that ignores %q: %v", condition, err)
 		}
+	}
+}
+
+// The server tests the condition, and takes a while to write without holding a lock.
+func TestCheckRejectsTwoWinners(t *testing.T) {
+	origin := ignoring("")
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		current := httptest.NewRecorder()
+		origin(current, httptest.NewRequest(http.MethodGet, "/", nil))
+		if current.Header().Get("ETag") == `"`+r.Header.Get("If-Match")+`"` {
+			r.Header.Del("If-Match")
+			time.Sleep(20 * time.Millisecond)
+		}
+		origin(w, r)
+	}))
+	defer server.Close()
+	err := OpenS3(tiebreaker.S3{URL: server.URL + "/votes"}, nil, time.Minute).Check(t.Context(), "r")
+	if err == nil || !strings.Contains(err.Error(), "simultaneous writes") {
+		t.Errorf("got %v", err)
 	}
 }
 
