@@ -27,10 +27,13 @@ func ProbeTime(s *tiebreaker.Store) time.Duration {
 func Probe(ctx context.Context, s *tiebreaker.Store, cluster string) (f Findings, err error) {
 	ctx, cancel := context.WithTimeout(ctx, ProbeTime(s))
 	defer cancel()
-	readCtx, cancelRead := context.WithTimeout(ctx, s.RequestTimeout())
-	defer cancelRead()
 	c := New()
 	defer c.Release()
+	if len(s.Disks) > 0 { // the start of their worker processes is not the disks' latency
+		c.Call(ctx, tiebreaker.Request{Action: tiebreaker.Read, Store: *s})
+	}
+	readCtx, cancelRead := context.WithTimeout(ctx, s.RequestTimeout())
+	defer cancelRead()
 	began := time.Now()
 	r, err := c.open(readCtx, s, 0)
 	if err != nil {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"sync"
 	"time"
 )
@@ -41,7 +40,6 @@ type device struct {
 	jobs chan job // only the newest job waits
 
 	// Owned by the goroutine.
-	open    func(path string) (file, error)
 	file    file
 	area    []byte
 	label   label
@@ -53,7 +51,7 @@ type device struct {
 }
 
 func (d *device) run(closed <-chan struct{}) {
-	defer d.close()
+	defer d.file.Release()
 	for {
 		select {
 		case <-closed:
@@ -67,7 +65,7 @@ func (d *device) run(closed <-chan struct{}) {
 			d.mu.Unlock()
 			im, err := d.do(j)
 			if err != nil {
-				d.close() // a disk that comes back can be another kernel device
+				_ = d.file.Close() // a disk that comes back can be another kernel device
 			}
 			d.finish(j, err)
 			j.results <- result{d, im, err}
@@ -147,15 +145,11 @@ func (d *device) do(j job) (image, error) {
 
 // read returns the disk's content, if the disk still has all that this node wrote to it.
 func (d *device) read() (image, error) {
-	if d.file != nil && !d.stillAtPath() {
-		d.close()
-	}
-	if d.file == nil {
-		f, err := d.open(d.path)
-		if err != nil {
+	if !d.file.Current() {
+		_ = d.file.Close()
+		if err := d.file.Open(); err != nil {
 			return image{}, err
 		}
-		d.file = f
 	}
 	im, err := readImage(d.file, d.area)
 	if err != nil {
@@ -172,17 +166,4 @@ func (d *device) read() (image, error) {
 		}
 	}
 	return im, nil
-}
-
-func (d *device) stillAtPath() bool {
-	opened, err1 := d.file.Stat()
-	named, err2 := os.Stat(d.path)
-	return err1 == nil && err2 == nil && os.SameFile(opened, named)
-}
-
-func (d *device) close() {
-	if d.file != nil {
-		_ = d.file.Close()
-		d.file = nil
-	}
 }

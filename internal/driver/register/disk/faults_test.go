@@ -22,7 +22,10 @@ type flaky struct {
 	late map[int64][]byte
 }
 
-func (f *flaky) Close() error { return nil }
+func (f *flaky) Open() error   { return nil }
+func (f *flaky) Current() bool { return true }
+func (f *flaky) Close() error  { return nil }
+func (f *flaky) Release()      {}
 
 func (f *flaky) ReadAt(b []byte, at int64) (int, error) {
 	time.Sleep(rand.N(200 * time.Microsecond)) // varies the order of the nodes' requests
@@ -69,7 +72,7 @@ func TestOneWinnerDespiteFaults(t *testing.T) {
 		for slot := range slots {
 			both.Go(func() {
 				for count := 0; count < 40; {
-					r, _ := open(paths, slot, func(path string) (file, error) { return disks[path], nil })
+					r, _ := open(paths, slot, func(path string) file { return disks[path] })
 					for range 3 {
 						data, version, err := r.Read(ctx, "")
 						if err != nil {

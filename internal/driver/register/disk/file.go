@@ -9,12 +9,17 @@ import (
 	"syscall"
 )
 
-// file is an open disk. Tests wrap it to delay and to drop requests.
+// file is the access to one disk. Tests replace it to delay and to drop requests.
 type file interface {
+	Open() error
+	// Current tells whether the disk is open, and its path still names it.
+	Current() bool
 	io.ReaderAt
 	io.WriterAt
+	// Close may be followed by another Open.
 	io.Closer
-	Stat() (fs.FileInfo, error)
+	// Release ends the access.
+	Release()
 }
 
 // openDirect opens a disk past the page cache, which would hide the other node's writes.

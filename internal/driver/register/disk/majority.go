@@ -17,9 +17,10 @@ const patience = 50 * time.Millisecond
 // majority of one set has. The caller holds the turn.
 func (r *Register) step(ctx context.Context, w *write, patience time.Duration) (set [16]byte, v view, err error) {
 	results := make(chan result, len(r.devices))
-	awaited := map[*device]bool{} // the disks that are not still busy with an earlier job
+	awaited := map[*device]bool{}
 	for _, d := range r.devices {
-		if d.submit(job{ctx, w, results}) {
+		// A check also waits for a busy disk, or it would end before that counts as hung.
+		if d.submit(job{ctx, w, results}) || patience >= slow {
 			awaited[d] = true
 		}
 	}

@@ -37,10 +37,10 @@ var (
 
 // Open does no I/O: a disk is opened when it is first needed, and again after every error.
 func Open(paths []string, slot int) (*Register, error) {
-	return open(paths, slot, func(path string) (file, error) { return openDirect(path, 0) })
+	return open(paths, slot, func(path string) file { return &worker{path: path} })
 }
 
-func open(paths []string, slot int, openFile func(string) (file, error)) (*Register, error) {
+func open(paths []string, slot int, access func(path string) file) (*Register, error) {
 	if err := checkCount(paths); err != nil {
 		return nil, err
 	}
@@ -50,7 +50,7 @@ func open(paths []string, slot int, openFile func(string) (file, error)) (*Regis
 	r := &Register{slot: slot, turn: make(chan struct{}, 1), excluded: map[*device]error{}}
 	r.closed, r.close = context.WithCancel(context.Background())
 	for _, path := range paths {
-		d := &device{path: path, jobs: make(chan job, 1), open: openFile, area: aligned(areaSize)}
+		d := &device{path: path, jobs: make(chan job, 1), file: access(path), area: make([]byte, areaSize)}
 		r.devices = append(r.devices, d)
 		go d.run(r.closed.Done())
 	}
@@ -64,7 +64,7 @@ func checkCount(paths []string) error {
 	return nil
 }
 
-// Close ends the requests. It does not wait for a hung disk, whose goroutine ends when the I/O does.
+// Close ends the requests. It does not wait for a hung disk, whose worker ends when the I/O does.
 func (r *Register) Close() error {
 	r.close()
 	return nil

@@ -129,17 +129,20 @@ func (h hung) ReadAt([]byte, int64) (int, error) { <-h.until; return 0, io.EOF }
 func TestHungDisk(t *testing.T) {
 	for _, n := range []int{1, 3} {
 		paths := newSet(t, n)
-		r, err := open(paths, 0, func(path string) (file, error) {
-			f, err := openDirect(path, 0)
+		r, err := open(paths, 0, func(path string) file {
+			f := &worker{path: path}
 			if path == paths[0] {
-				return hung{f, t.Context().Done()}, err
+				return hung{f, t.Context().Done()}
 			}
-			return f, err
+			return f
 		})
 		must(t, err)
 		defer r.Close()
 		if n == 3 {
 			must(t, r.Swap(t.Context(), "", "", []byte("one")))
+			if must(t, r.Check(t.Context(), "")); !strings.Contains(r.Degraded(), paths[0]+" does not respond") {
+				t.Errorf("a check reports %q", r.Degraded())
+			}
 			registertest.Expect(t, opened(t, paths, 1), []byte("one"))
 			continue
 		}
