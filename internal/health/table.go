@@ -16,6 +16,8 @@ const (
 	Detached    = "detached"
 	AlertFails  = "alert-fails"
 
+	TiebreakerDegraded = "tiebreaker-degraded"
+
 	removed       = "removed"
 	diskStalled   = "disk-stalled"
 	partlyStopped = "partly-stopped"
@@ -227,7 +229,7 @@ var table = []kind{
 		meaning: "The tie-breaker's record is missing, damaged, restored from an older copy, replaced, or of another cluster.", action: checkTiebreaker},
 	{code: "tiebreaker-inactive", severity: critical, delay: failover, find: findInactiveTiebreaker,
 		meaning: "A tie-breaker is configured, but not yet or no longer active, so the cluster behaves as without one. A warning if fence devices can power off both nodes, with one node, or if all services are stateless.", action: checkTiebreaker},
-	{code: "tiebreaker-degraded", severity: warning, flags: shared, onHost: findDegradedTiebreaker,
+	{code: TiebreakerDegraded, severity: warning, flags: shared, onHost: findDegradedTiebreaker,
 		meaning: "One of the tie-breaker's three disks fails for a node, or its server's name no longer resolves there.", action: checkTiebreaker},
 	{code: "tiebreaker-unused", severity: warning, flags: minor, find: findUnusedTiebreaker,
 		meaning: "A tie-breaker is configured, but the cluster has more than two nodes, or one with `vote = false`.", action: "Remove the `tiebreaker` block."},

@@ -27,13 +27,14 @@ var releases = []release{
 	{"0.2.0", "1cff03d", 4},
 	{"0.3.0", "4da76b5", 5},
 	{"0.4.0", "029015a", 6},
+	{"0.5.0", "37c86c3d", 16},
 }
 
 func TestFromEachRelease(t *testing.T) {
 	tier.CI(t)
 	for _, r := range releases {
 		t.Run(r.version, func(t *testing.T) {
-			if r != releases[0] && r != releases[len(releases)-1] {
+			if r != releases[len(releases)-1] {
 				tier.Release(t)
 			}
 			source := r.build(t)
@@ -41,6 +42,9 @@ func TestFromEachRelease(t *testing.T) {
 			t.Run("commands and flags", func(t *testing.T) { sameCommands(t, old) })
 			t.Run("files", func(t *testing.T) { sameFiles(t, old, source) })
 			t.Run("node by node", func(t *testing.T) { r.nodeByNode(t, old) })
+			if r.format >= databaseFormat {
+				t.Run("two nodes with a database", func(t *testing.T) { twoNodes(t, old) })
+			}
 		})
 	}
 }
@@ -106,8 +110,11 @@ func (s site) form() {
 }
 
 // newClient gives orders with the new program to the old daemons.
-func (s site) newClient() {
-	s.sh("host1", "./ha resource restart worker", "this command carries out the restart", "worker restarted")
+func (s site) newClient(r release) {
+	said := s.sh("host1", "./ha resource restart worker", "worker restarted")
+	if strings.Contains(said, "this command carries out the restart") != (r.format < databaseFormat) {
+		s.Errorf("only daemons before 0.5.0 leave a restart to the command:\n%s", said)
+	}
 	s.sh("host1", "./ha resource stop worker --dry-run", "stop  worker")
 	s.sh("host1", "./ha node maintenance host2; ./ha node ready host2; ./ha resource cleanup; ./ha apply --yes shown.hcl; ha config show | cmp - shown.hcl")
 }
@@ -115,7 +122,7 @@ func (s site) newClient() {
 // running tells each start of a service from any other, and each boot of a host.
 func (s site) running() (all string) {
 	for _, node := range s.lab.Nodes() {
-		all += s.sh(node, `hostname; cat /proc/sys/kernel/random/boot_id; pgrep -af 'sleep infinit[y]|agent-we[b]' || true
+		all += s.sh(node, `hostname; cat /proc/sys/kernel/random/boot_id; pgrep -af 'sleep infinit[y]|agent-we[b]|bin/postgre[s] ' || true
 			find /run/script.state /run/resource-agents -name '*.state' -printf '%p %i\n' 2>/dev/null || true
 			ip -4 -o address show link1 | grep -o 'inet [^ ]*'`) + "\n"
 	}
@@ -134,7 +141,7 @@ func (r release) nodeByNode(t *testing.T, old string) {
 	deb := labtest.Share(t, s.lab, labtest.Package(t, "deb"))
 	s.sh("host1", "dpkg-deb -x "+deb+" new; cp new/usr/sbin/ha .")
 	s.form()
-	s.newClient()
+	s.newClient(r)
 	answers, before := s.answers(), s.running()
 	if strings.Count(before, "infinity") != 2 || !strings.Contains(before, "agent-web") || !strings.Contains(before, "script.state") {
 		t.Fatalf("not all services run:\n%s", before)
@@ -151,7 +158,9 @@ func (r release) nodeByNode(t *testing.T, old string) {
 	s.sh("host2", forward, "one at a time: host3")
 	s.sh("host2", "ha ticket grant mixed --yes")
 	s.sh("host2", "ha resource restart worker --dry-run", "restart  worker")
-	s.refusesDatabase("host2")
+	if r.format < databaseFormat {
+		s.refusesDatabase("host2")
+	}
 	for _, node := range []string{"host2", "host1"} {
 		s.sh(node, put("old")+"systemctl reload ha")
 		s.until(node, "./ha upgrade check >said && grep '"+node+" *online *"+r.version+"' said")
@@ -181,7 +190,7 @@ func (r release) nodeByNode(t *testing.T, old string) {
 	t.Logf("%d of %d requests were answered, the longest gap was %.0f ms", seen.Succeeded, seen.Sent, 1000*seen.LongestGap)
 	s.sameFields(answers)
 	s.sameOrders()
-	if r == releases[len(releases)-1] && tier.IsRelease() {
+	if r.format < databaseFormat {
 		s.sh("host1", "ha apply --yes database.hcl")
 		s.until("host1", "ha status | grep 'database orders: serving, 1 replica' && ha postgres psql orders -- -c 'create table t ()'")
 	}

@@ -4,11 +4,14 @@ package upgrade
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/cluster/placement"
+	"linuxha/internal/health"
 	"linuxha/internal/ops"
 	"linuxha/internal/scheduler"
 )
@@ -63,17 +66,8 @@ func Check(version string, state *cluster.State, status *client.Status) *Report 
 	if len(r.Obstacles) == 0 { // else the plan is about those, and not about the version
 		r.checkPlan(state, status)
 	}
-	unsafe := fencesafety.Check(&state.Config, state.Members)
-	for _, d := range state.Config.FenceDevices() {
-		if f, found := unsafe[d.ID]; found {
-			r.obstacle("unsafe-fence-device", f.Hint, "version %s never uses fence device %s: %s", version, d.ID, f.Reason)
-		}
-	}
-	for _, d := range status.Devices {
-		if d.State == "lies" {
-			r.obstacle("unsafe-fence-device", "correct the device, then change its settings or its name", "version %s does not use a device that has left its target running: %s", version, d.Error)
-		}
-	}
+	r.checkFenceDevices(state, status)
+	r.checkTiebreaker(state, status)
 	for _, p := range ops.Problems(state, &state.Config) {
 		if !p.Remark {
 			r.note("configuration", "it stays in force, but a new cluster would refuse it", "%s: %s", p.At, p.Text)
@@ -108,6 +102,44 @@ func (r *Report) checkNode(n client.Node, m *cluster.Member) {
 		r.obstacle("node-changing", "wait for it", "the daemon of %s is starting, stopping or unreachable", n.Name)
 	case len(n.Starting) > 0:
 		r.obstacle("starting", "wait until it runs", "%s is starting on %s", n.Starting[0], n.Name)
+	}
+}
+
+func (r *Report) checkFenceDevices(state *cluster.State, status *client.Status) {
+	unsafe := fencesafety.Check(&state.Config, state.Members)
+	for _, d := range state.Config.FenceDevices() {
+		if f, found := unsafe[d.ID]; found {
+			r.obstacle("unsafe-fence-device", f.Hint, "version %s never uses fence device %s: %s", r.Version, d.ID, f.Reason)
+			continue
+		}
+		if node := fencesafety.InferredTarget(&state.Config, state.Members, d); node != "" {
+			r.note("fixed-plug", fmt.Sprintf("if that is right, set hosts = [%q]", node), "fence device %s has a fixed plug, so version %s uses it only for %s", d.ID, r.Version, node)
+		}
+		agent, params := state.Config.FenceParams(d)
+		if fencesafety.LeavesRunning(agent.Type, params, string(state.Agreed().FenceAction)) && !state.Agreed().Unfences(d.ID) {
+			r.note("not-power-fencing", "automatic failover also needs a power fence device or watchdogs", "version %s does not count fence device %s as power fencing", r.Version, d.ID)
+		}
+	}
+	for _, d := range status.Devices {
+		if d.State == "lies" {
+			r.obstacle("unsafe-fence-device", "correct the device, then change its settings or its name", "version %s does not use a device that has left its target running: %s", r.Version, d.Error)
+		}
+	}
+}
+
+// checkTiebreaker guards against two faults of 0.5.0: its daemon cannot restart while a disk hangs,
+// and it accepted S3 servers on which simultaneous writes all succeed.
+func (r *Report) checkTiebreaker(state *cluster.State, status *client.Status) {
+	store := state.Config.Tiebreaker
+	if store == nil || status.Tiebreaker == nil || !slices.ContainsFunc(r.Nodes, func(n Node) bool { return strings.HasPrefix(n.Version, "0.5.") }) {
+		return
+	}
+	degraded := slices.ContainsFunc(status.Warnings, func(w client.Warning) bool { return w.Code == health.TiebreakerDegraded })
+	switch {
+	case store.S3 != nil:
+		r.note("tiebreaker-test", "run 'ha tiebreaker test' after the upgrade", "version 0.5 did not test the S3 server with simultaneous writes")
+	case len(store.Disks) > 0 && (degraded || status.Tiebreaker.With(client.StoreUnreachable) != nil):
+		r.obstacle("tiebreaker-disk", "repair the disk first; 'ha tiebreaker test' names it", "a tie-breaker disk is failing; if it hangs, the restart of a 0.5 daemon gets its host reset")
 	}
 }
 

@@ -1,12 +1,14 @@
 package upgrade
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/tiebreaker"
 )
 
 func TestCheck(t *testing.T) {
@@ -27,6 +29,8 @@ func TestCheck(t *testing.T) {
 		"starting/":            func(_ *cluster.State, s *client.Status) { s.Nodes[1].Starting = []string{"db"} },
 		"would-act/":           configure(`resource "db" { agent = "systemd:db" }`),
 		"unsafe-fence-device/": configure("fence_device \"sbd\" {\nagent = \"fence_sbd\"\nmeta = { target_role = \"stopped\" }\n}"),
+		"/fixed-plug":          configure(device("fence_pve", `plug = "a"`)),
+		"/not-power-fencing":   configure(device("fence_aws_vpc_net", "")),
 		"/node-off":            func(s *cluster.State, _ *client.Status) { s.Members[1].State = cluster.NodeOffline },
 		"/last-node":           func(s *cluster.State, _ *client.Status) { s.Members[1].Format = cluster.Format },
 		"/configuration":       configure("fence_device \"power\" {\nagent = \"fence_lab\"\nhosts = [\"nobody\"]\nmeta = { target_role = \"stopped\" }\n}"),
@@ -40,6 +44,21 @@ func TestCheck(t *testing.T) {
 		change(state, status)
 		if r := Check("2", state, status); codes(r.Obstacles)+"/"+codes(r.Notes) != want {
 			t.Errorf("want %s, got %v and %v", want, r.Obstacles, r.Notes)
+		}
+	}
+}
+
+func device(agent, params string) string {
+	return fmt.Sprintf("fence_device \"d\" {\nagent = %q\nparams = { %s }\nmeta = { target_role = \"stopped\" }\n}", agent, params)
+}
+
+func TestAFailingDiskBlocksTheRestartOfAnOldDaemon(t *testing.T) {
+	state := &cluster.State{Config: cluster.Config{Tiebreaker: &tiebreaker.Store{Disks: []string{"/dev/a", "/dev/b", "/dev/c"}}}}
+	status := &client.Status{Tiebreaker: &client.Tiebreaker{}, Warnings: []client.Warning{{Code: "tiebreaker-degraded"}}}
+	for version, want := range map[string]string{"0.5.0": "tiebreaker-disk", "0.6.0": ""} {
+		r := &Report{Nodes: []Node{{Version: version}}}
+		if r.checkTiebreaker(state, status); codes(r.Obstacles) != want {
+			t.Errorf("from %s: %v", version, r.Obstacles)
 		}
 	}
 }
