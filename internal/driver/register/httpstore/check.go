@@ -74,15 +74,16 @@ func (r *Register) tryConditions(ctx context.Context, name string) error {
 
 // A server that tests the condition and then writes without a lock passes every sequential test.
 const (
-	racers = 4
-	races  = 20
+	racers   = 4
+	races    = 20
+	raceTime = 2 * time.Second
 )
 
 // tryRaces fails if simultaneous swaps of one version have several winners. It ends early on a
 // slow server. That fits into tiebreaker.CheckRequests, because a usable server answers the other
 // requests in half of that time.
 func (r *Register) tryRaces(ctx context.Context, name string) error {
-	end := time.Now().Add(r.timeout)
+	end := time.Now().Add(min(r.timeout, raceTime))
 	for race := 0; race < races && time.Now().Before(end); race++ {
 		_, version, err := r.Read(ctx, name)
 		if err != nil {
