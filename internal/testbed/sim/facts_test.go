@@ -27,8 +27,8 @@ func eraseHistory(past cluster.Chronicle, step history.Step) cluster.Chronicle {
 }
 
 // decisions returns all log entries, operations and fence calls of a run, and each node's problems
-// every few seconds.
-func decisions(seed uint64, follow history.Follower) (lines []string, r *Result) {
+// every few seconds. Outages are apart, because the history may excuse a planned one.
+func decisions(seed uint64, follow history.Follower) (lines, outages []string, r *Result) {
 	o := Options{Length: 2 * time.Minute, Database: seed%4 == 1, Tiebreaker: seed%5 == 2, history: follow}
 	due := map[*Host]time.Duration{}
 	o.observe = func(h *Host, ready *event.Ready) {
@@ -48,24 +48,31 @@ func decisions(seed uint64, follow history.Follower) (lines []string, r *Result)
 			due[h] = h.w.now + 5*time.Second
 			var problems []string
 			for _, p := range health.Of(h.view(), nil).Problems {
-				problems = append(problems, p.Code+" "+p.Object)
+				if p.Code == "service-down" || p.Code == "not-promoted" {
+					outages = append(outages, fmt.Sprintln(h.w.now, h.name, p.Code, p.Object))
+				} else {
+					problems = append(problems, p.Code+" "+p.Object)
+				}
 			}
 			slices.Sort(problems) // by severity otherwise, which is lower for an outage that is known to be planned
 			note(problems)
 		}
 	}
 	r = Run(seed, o)
-	return lines, r
+	return lines, outages, r
 }
 
 func TestErasingTheHistoryChangesNoDecision(t *testing.T) {
 	tier.Quick(t)
 	for seed := range tier.Pick[uint64](4, 20, 1000) {
-		want, r := decisions(seed, nil)
+		want, outages, r := decisions(seed, nil)
 		if r.Failed() {
 			t.Errorf("seed %d: %v", seed, r.Breaches[0])
 		}
-		got, _ := decisions(seed, eraseHistory)
+		got, shown, _ := decisions(seed, eraseHistory)
+		if i := slices.IndexFunc(outages, func(x string) bool { return !slices.Contains(shown, x) }); i >= 0 {
+			t.Errorf("seed %d: without history, this is not shown: %s", seed, outages[i])
+		}
 		got, want = append(got, "the end"), append(want, "the end")
 		for i := range want {
 			if got[i] != want[i] {
