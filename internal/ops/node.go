@@ -45,7 +45,7 @@ func setMode(kind cluster.HoldKind, on bool) func(*Change) error {
 
 // keepsServices notes the services that a standby leaves down, and with IfSafe refuses it for them.
 func keepsServices(c *Change) error {
-	c.Result.Stranded = c.stranded(c.order.Node)
+	c.Result.Stranded = stranded(c.env.State, c.order.Node)
 	if c.order.IfSafe && len(c.Result.Stranded) > 0 {
 		return refusal(cluster.RefusedUnsafe, "%s is already in standby, but no other node has taken over %s yet; see 'ha status', or undo the standby with 'ha node online %[1]s'",
 			c.order.Node, someOf(c.Result.Stranded))
