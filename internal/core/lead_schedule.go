@@ -95,11 +95,13 @@ func (c *Core) askSchedule() {
 	s.dirty, s.urgent, s.waits, s.asked = false, false, true, c.now.Mono
 	c.number++
 	s.id = c.number
-	status := placement.Status(c.state, c.now.Wall)
-	status.Quorate, status.Coordinator = true, c.self.Node
-	c.engine.Decorate(status)
-	c.engine.ShowHandovers(c.state, status, c.now.Wall)
-	c.out.Schedule = &event.ScheduleRequest{ID: s.id, Config: placement.Config(c.state), Status: status, Now: c.now.Wall}
+	c.out.Schedule = event.NewScheduleRequest(s.id, c.now.Wall, func() (*cluster.Config, *cluster.Status) {
+		status := placement.Status(c.state, c.now.Wall)
+		status.Quorate, status.Coordinator = true, c.self.Node
+		c.engine.Decorate(status)
+		c.engine.ShowHandovers(c.state, status, c.now.Wall)
+		return placement.Config(c.state), status
+	})
 }
 
 // allReported tells whether every online member that is heard has told this

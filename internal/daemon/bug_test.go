@@ -12,22 +12,25 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/settings"
 	"linuxha/internal/testbed/tier"
 )
 
-// buildWithBugs returns a binary whose scheduler and history panic while a resource "bug" is configured.
+// buildWithBugs returns a binary that panics in the packages read, placement and history while a
+// resource of that name is configured.
 func buildWithBugs(t *testing.T) string {
 	dir, replace := t.TempDir(), map[string]string{}
 	for path, x := range map[string]struct{ function, config string }{
-		"../scheduler/read/input.go": {"\nfunc New(", "config"},
-		"../history/history.go":      {"\nfunc Follow(", "step.After.Config"},
+		"../scheduler/read/input.go":     {"\nfunc New(", "config"},
+		"../cluster/placement/status.go": {"\nfunc Status(", "s.Config"},
+		"../history/history.go":          {"\nfunc Follow(", "step.After.Config"},
 	} {
 		source, err := os.ReadFile(path)
 		head, rest, found := strings.Cut(string(source), x.function)
 		if !found {
 			t.Fatalf("%s has no %q: %v", path, x.function, err)
 		}
-		rest = strings.Replace(rest, "{\n", "{ if "+x.config+`.FindResource("bug") != nil { panic("planted") };`+"\n", 1)
+		rest = strings.Replace(rest, "{\n", "{ if "+x.config+`.FindResource("`+filepath.Base(filepath.Dir(path))+`") != nil { panic("planted") };`+"\n", 1)
 		replace[path] = writeTemp(t, head+x.function+rest)
 	}
 	overlay, _ := json.Marshal(map[string]any{"Replace": replace})
@@ -50,17 +53,6 @@ func TestPlantedPanicsEndNoDaemon(t *testing.T) {
 	defer func(usual string) { program = usual }(program)
 	program = buildWithBugs(t)
 	nodes := makeCluster(t, 17746, 2)
-	c := nodes[0].client()
-	state, err := c.State(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	// Not by 'ha apply', whose plan would fail first.
-	state.Config.Resources = []cluster.Resource{{ID: "bug", Kind: cluster.Primitive, Agent: cluster.Agent{Class: "ha", Type: "process"},
-		Params: cluster.Overriding(cluster.NVPair{Name: "command", Value: "/bin/sleep 100"})}}
-	if _, err := c.Request(t.Context(), client.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: state.Config}}}}); err != nil {
-		t.Fatal(err)
-	}
 	reports := func(text string, want bool) {
 		for _, n := range nodes {
 			until(t, fmt.Sprintf("%s reports %q: %t", n.name, text, want), func() error {
@@ -72,12 +64,30 @@ func TestPlantedPanicsEndNoDaemon(t *testing.T) {
 			})
 		}
 	}
-	reports("the scheduler fails on", true)
-	reports("the availability history lacks", true)
-	t.Log(nodes[1].run("status"))
-	if out, err := nodes[1].run("ready"); err == nil {
-		t.Errorf("it is ready:\n%s", out)
+	for _, in := range []string{"read", "placement"} {
+		configureUnplanned(t, nodes[0], in)
+		reports("the scheduler fails on", true)
+		if out, err := nodes[1].run("ready"); err == nil {
+			t.Errorf("it is ready:\n%s", out)
+		}
+		nodes[0].must("config", "rollback", "--yes", "--allow-removal")
+		reports("the scheduler", false)
 	}
-	nodes[0].must("config", "rollback", "--yes", "--allow-removal")
-	reports("the scheduler", false)
+	configureUnplanned(t, nodes[0], "history")
+	reports("the availability history lacks", true)
+}
+
+// configureUnplanned adds a resource without 'ha apply', whose plan would fail first.
+func configureUnplanned(t *testing.T, n *node, id string) {
+	state, err := n.client().State(t.Context())
+	if err == nil {
+		state.Config.Resources = []cluster.Resource{{
+			ID: id, Kind: cluster.Primitive, Agent: cluster.Agent{Class: "ha", Type: "process"},
+			Params: cluster.Overriding(cluster.NVPair{Name: "command", Value: "/bin/true"}), Meta: cluster.Overriding(settings.TargetRole.As("Stopped")),
+		}}
+		_, err = n.client().Request(t.Context(), client.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: state.Config}}}})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 }

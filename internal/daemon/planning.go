@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
+	"linuxha/internal/panics"
 	"linuxha/internal/scheduler"
 )
 
@@ -68,7 +69,7 @@ func (s *scheduling) run(l *life) {
 			return
 		}
 		began := time.Now()
-		plan, err := scheduler.Schedule(r.Config, r.Status, r.Now.Local(), scheduler.Options{}) // rules read the clock on this wall
+		plan, err := planFor(r)
 		if s.noteResult(err) && err != nil {
 			l.d.log.Error("planning failed", "error", err)
 		}
@@ -77,6 +78,13 @@ func (s *scheduling) run(l *life) {
 		}
 		l.post(event.Scheduled{ID: r.ID, Plan: plan, Err: err})
 	}
+}
+
+func planFor(r *event.ScheduleRequest) (*cluster.Plan, error) {
+	if r.Err != nil {
+		return nil, r.Err
+	}
+	return scheduler.Schedule(r.Config, r.Status, r.Now.Local(), scheduler.Options{}) // rules read the clock on this wall
 }
 
 // Plan schedules the present state as if cfg were its configuration.
@@ -94,7 +102,8 @@ func (d *Daemon) Foresee(state *cluster.State) (*cluster.Plan, error) {
 // foresee plans for people: what the cluster does in a state, and also what it does next
 // where it begins by forgetting failures, as it does with those of another definition.
 func foresee(state *cluster.State, local *event.Local, now time.Time) (*cluster.Plan, error) {
-	schedule := func(state *cluster.State) (*cluster.Plan, error) {
+	schedule := func(state *cluster.State) (_ *cluster.Plan, err error) {
+		defer panics.Recover(&err)
 		status := placement.Status(state, now)
 		if local != nil {
 			status.Quorate, status.Coordinator = local.Quorate, local.Leader

@@ -4,6 +4,7 @@ package forecast
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"sync"
@@ -46,9 +47,10 @@ type Forecaster struct {
 	turn   chan struct{} // who works holds it
 	hosts  hostFacts     // belongs to who works
 
-	mu     sync.Mutex
-	newest *forecast
-	doing  chan struct{} // closed when the forecast under way is done; nil: none is
+	mu      sync.Mutex
+	newest  *forecast
+	doing   chan struct{} // closed when the forecast under way is done; nil: none is
+	failure error         // of the last one in the background
 }
 
 // forecast is a report with what it rests on. It does not change.
@@ -76,7 +78,14 @@ func (f *Forecaster) Current(ctx context.Context, pairs bool) *Result {
 		case <-time.After(forecastPatience):
 		}
 	}
-	return present(f.daemon.View(), f.kept(), pairs)
+	f.mu.Lock()
+	newest, failure := f.newest, f.failure
+	f.mu.Unlock()
+	r := present(f.daemon.View(), newest, pairs)
+	if newest == nil && failure != nil {
+		r.Unknown = failure.Error()
+	}
+	return r
 }
 
 // Fresh asks all nodes anew, and waits for the forecast. Its result has the view that the forecast
@@ -115,9 +124,13 @@ func (f *Forecaster) refresh(now *status.View, pairs bool) <-chan struct{} {
 		f.doing = make(chan struct{})
 		go func() {
 			f.rest(old)
-			_ = f.work(context.Background(), AskOld, func(view *status.View, facts readiness.Facts) { f.assess(view, facts, pairs) }) // present says why there is none
+			err := f.work(context.Background(), AskOld, func(view *status.View, facts readiness.Facts) { f.assess(view, facts, pairs) })
 			f.mu.Lock()
 			defer f.mu.Unlock()
+			f.failure = nil
+			if _, refused := errors.AsType[*event.Refusal](err); err != nil && !refused { // present explains a refusal
+				f.newest, f.failure = nil, err
+			}
 			close(f.doing)
 			f.doing = nil
 		}()

@@ -109,7 +109,7 @@ func (c *recorder) stopped(v *cluster.Service, node string, e *cluster.HistoryEn
 	return s
 }
 
-// aftermath is for how long a failure is unlessStopped for stops that nothing else explains.
+// aftermath is for how long a failure is blamed for stops that nothing else explains.
 const aftermath = 5 * time.Minute
 
 // endAftermath ends that earlier, when a node has come or the configuration has changed, unless a

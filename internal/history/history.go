@@ -1,6 +1,7 @@
 // Package history records what the log has done, for display: where each service ran, its outages
 // and their causes, the stages of failovers, requests and drills. It is advisory. No decision reads
-// it, so a correction needs no new format, and a bug in it stops no daemon.
+// it, so a correction needs no new format, and a bug in it stops no daemon. Only the newest span of
+// each service must agree with its facts, which older formats derive from that.
 package history
 
 import (
@@ -111,7 +112,11 @@ func catchUp(past cluster.Chronicle, step Step) cluster.Chronicle {
 	}
 	for _, v := range c.s.Agreed().Services() {
 		c.update(v, &cluster.Span{State: cluster.SpanUnplanned, Why: "the cause was not recorded"})
+		if took := c.s.Facts.Service(v).Took; took != nil {
+			c.editService(v.ID).Took = took
+		}
 	}
+	c.configured()
 	c.followDrill()
 	return c.Chronicle
 }

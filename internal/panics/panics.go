@@ -8,15 +8,18 @@ import (
 	"strings"
 )
 
-// Catch calls f. If that panics, it returns the cause and its place in the source.
+// Catch calls f, and returns its panic as an error.
 func Catch(f func()) (err error) {
-	defer func() {
-		if cause := recover(); cause != nil {
-			err = fmt.Errorf("internal error at %s: %v", origin(), cause)
-		}
-	}()
+	defer Recover(&err)
 	f()
 	return nil
+}
+
+// Recover must be deferred. It ends a panic, and stores the cause and its place in the source in *err.
+func Recover(err *error) {
+	if cause := recover(); cause != nil {
+		*err = fmt.Errorf("internal error at %s: %v", origin(), cause)
+	}
 }
 
 // origin returns the innermost function of this module on the stack of a panic.

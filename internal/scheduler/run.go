@@ -24,9 +24,8 @@ type Options = model.Options
 // Schedule decides what should run where at the moment now, and the actions
 // that lead there. It changes neither config nor status, and returns a panic as an error.
 func Schedule(config *cluster.Config, status *cluster.Status, now time.Time, opts Options) (plan *cluster.Plan, err error) {
-	if bug := panics.Catch(func() { plan, _, err = Decide(config, status, now, opts) }); bug != nil {
-		return nil, bug
-	}
+	defer panics.Recover(&err)
+	plan, _, err = Decide(config, status, now, opts)
 	return plan, err
 }
 

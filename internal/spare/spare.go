@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
+	"linuxha/internal/panics"
 	"linuxha/internal/scheduler"
 )
 
@@ -119,7 +120,8 @@ func runsOn(s *cluster.State, resource string) (nodes []string) {
 }
 
 // planAlone returns what the cluster would start on a node that is the last one, and has had no failure.
-func planAlone(s *cluster.State, m *cluster.Member, now time.Time) (*cluster.Plan, error) {
+func planAlone(s *cluster.State, m *cluster.Member, now time.Time) (_ *cluster.Plan, err error) {
+	defer panics.Recover(&err)
 	status := placement.Status(s, now)
 	status.Quorate, status.SoftBans, status.StartBans = true, nil, nil
 	for i := range status.Nodes {

@@ -31,7 +31,7 @@ func (v *View) SurveyError() error { return v.survey.err }
 // place is a resource or an instance on a node.
 type place struct{ resource, node string }
 
-func newSurvey(s *cluster.State, now time.Time) *survey {
+func readByScheduler(s *cluster.State, now time.Time) *scheduler.Survey {
 	// The scheduler skips the history of some lost nodes, and treats a joining node as in standby and
 	// a detached one as in maintenance. Node states come from the members, so all are online here.
 	input := placement.Status(s, now)
@@ -40,8 +40,12 @@ func newSurvey(s *cluster.State, now time.Time) *survey {
 		n := &input.Nodes[i]
 		n.InCCM, n.Crmd, n.Join, n.Expected, n.Detached = "true", "online", "member", "member", false
 	}
+	return scheduler.Look(placement.Config(s), input, now)
+}
+
+func newSurvey(s *cluster.State, now time.Time) *survey {
 	seen := &scheduler.Survey{}
-	err := panics.Catch(func() { seen = scheduler.Look(placement.Config(s), input, now) })
+	err := panics.Catch(func() { seen = readByScheduler(s, now) })
 	v := &survey{
 		err:     err,
 		standby: map[string]bool{}, maintenance: map[string]bool{}, promoted: map[place]bool{}, barred: map[place]bool{}, cloneMax: map[string]int{},

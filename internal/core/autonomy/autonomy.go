@@ -52,8 +52,7 @@ func (k *Keeper) Ask(now event.Time, s *cluster.State, self cluster.Incarnation,
 		return nil
 	}
 	k.state, k.request, k.recheck, k.recipes = s, id, 0, nil
-	config, status := placement.Alone(s, self, now.Wall)
-	return &event.ScheduleRequest{ID: id, Config: config, Status: status, Now: now.Wall}
+	return event.NewScheduleRequest(id, now.Wall, func() (*cluster.Config, *cluster.Status) { return placement.Alone(s, self, now.Wall) })
 }
 
 // Answered takes the scheduler's answer, and reports whether it was to the question of Ask.

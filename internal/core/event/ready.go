@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/panics"
 	"linuxha/internal/replication"
 	"linuxha/internal/tiebreaker"
 )
@@ -233,6 +234,14 @@ type ScheduleRequest struct {
 	Config *cluster.Config
 	Status *cluster.Status
 	Now    time.Time
+	Err    error // instead of Config and Status; the driver answers with it
+}
+
+// NewScheduleRequest returns a request with the result of input. If that panics, only this plan fails.
+func NewScheduleRequest(id uint64, now time.Time, input func() (*cluster.Config, *cluster.Status)) *ScheduleRequest {
+	r := &ScheduleRequest{ID: id, Now: now}
+	r.Err = panics.Catch(func() { r.Config, r.Status = input() })
+	return r
 }
 
 // WatchdogAction is what to do with the watchdog; the zero value is nothing.

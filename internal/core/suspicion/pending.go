@@ -31,9 +31,12 @@ func (w *PendingWork) Ask(now event.Time, s *cluster.State, self string, id uint
 	if !slices.ContainsFunc(s.Agreed().Services(), w.isDown) {
 		return nil
 	}
-	status := placement.Status(s, now.Wall)
-	w.request, status.Quorate, status.Coordinator = id, true, self
-	return &event.ScheduleRequest{ID: id, Config: placement.Config(s), Status: status, Now: now.Wall}
+	w.request = id
+	return event.NewScheduleRequest(id, now.Wall, func() (*cluster.Config, *cluster.Status) {
+		status := placement.Status(s, now.Wall)
+		status.Quorate, status.Coordinator = true, self
+		return placement.Config(s), status
+	})
 }
 
 // Answered takes the scheduler's answer, and reports whether it was to the question of Ask.

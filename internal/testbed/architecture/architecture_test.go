@@ -43,7 +43,7 @@ var mayImport = map[string][]string{
 	"page":         {}, // serves files, knows nothing of the cluster
 	"scheduler":    {"panics", "cluster", "settings"},
 	"pacemaker":    {"cluster", "settings"},
-	"core":         {"history", "cluster", "settings", "replication", "tiebreaker", "quorum"},
+	"core":         {"panics", "history", "cluster", "settings", "replication", "tiebreaker", "quorum"},
 	"cibtest":      {"cluster", "pacemaker", "scheduler"}, // random problems for the scheduler's tests
 	"vrrp":         {},
 	"balance":      {},
@@ -60,7 +60,7 @@ var mayImport = map[string][]string{
 	"sim":          {"history", "dbmodel", "cluster", "core", "scheduler", "client", "health", "status", "replication", "tiebreaker"},
 	// What would happen, and what has happened.
 	"readiness": {"cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
-	"spare":     {"cluster", "config", "scheduler"},
+	"spare":     {"panics", "cluster", "config", "scheduler"},
 	"history":   {"cluster", "panics", "replication"},
 	"logs":      {"client", "cluster", "core"},
 	// The public package. TestDependencies there checks what it links.
@@ -75,7 +75,7 @@ var mayImport = map[string][]string{
 	"adoption": {"client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
 	"api":    {"logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "history", "protect", "redact", "tiebreaker"},
-	"daemon": {"ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
+	"daemon": {"panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
 	// The API checks and compares configurations.
 	"lab": {"client", "tier"},                                      // a client of the clusters that it forms
 	"top": {"client", "cluster", "health", "readiness", "history"}, // shows what the API answers

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"time"
@@ -169,7 +170,7 @@ func (w *World) leavesAlone(s *cluster.State) {
 func (h *Host) schedule(s *event.ScheduleRequest) {
 	h.inLife(h.w.between(time.Millisecond, 8*time.Millisecond), func() {
 		plan, err := scheduler.Schedule(s.Config, s.Status, s.Now, scheduler.Options{})
-		if err != nil {
+		if err = cmp.Or(s.Err, err); err != nil {
 			panic(err) // a daemon survives it, but it is a bug
 		}
 		h.daemonStep(event.Scheduled{ID: s.ID, Plan: plan})
