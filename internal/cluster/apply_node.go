@@ -133,7 +133,7 @@ func (a *applier) remove(c *Remove) *Rejection {
 	}
 	a.forgetRaftID(m.RaftID, m.Name)
 	a.s.Members = slices.DeleteFunc(a.s.Members, func(o Member) bool { return o.Name == c.Node })
-	a.s.Facts.Nodes = slices.DeleteFunc(slices.Clone(a.s.Facts.Nodes), func(n *NodeFacts) bool { return n.Name == c.Node })
+	a.s.Facts.editNode(c.Node).retire()
 	a.event(Event{Kind: "node", Node: c.Node, Text: fmt.Sprintf("%s left the cluster for good", c.Node)})
 	return nil
 }

@@ -38,10 +38,14 @@ func (l CrashLoop) Ongoing(now time.Time) bool { return now.Sub(l.RestartAt) <= 
 // CrashLoops returns those that have an effect at the moment now, oldest first.
 func (s *State) CrashLoops(now time.Time) (loops []CrashLoop) {
 	for _, n := range s.Facts.Nodes {
+		if len(n.Crashes) == 0 {
+			continue
+		}
+		counts := s.monitorFailCounts(s.Member(n.Name))
 		for _, c := range n.Crashes {
 			// A failure in the future means that the clock was set back; waiting for it could take any time.
 			loop := c.loop(n.Name)
-			if now.Before(loop.BannedUntil) && loop.Last.Sub(now) < loopWindow && s.monitorFailCounts(s.Member(n.Name))[c.Resource] >= loopFailures {
+			if now.Before(loop.BannedUntil) && loop.Last.Sub(now) < loopWindow && counts[c.Resource] >= loopFailures {
 				loops = append(loops, loop)
 			}
 		}
@@ -91,16 +95,24 @@ func (n *NodeFacts) addCrash(resource string, at time.Time, text string) {
 	}
 }
 
-// noteCrash records a failed monitor, before the history and the fail counts have it.
+// noteCrash records a failed monitor, before the history has it.
 func (a *applier) noteCrash(m *Member, h *ResourceHistory, c *HistoryChange) {
 	crashed := func(e *HistoryEntry) bool { return e != nil && e.Operation == "monitor" && e.Failed() }
-	if !c.FailCount || c.Agent.IsFence() || !crashed(&c.Entry) {
-		return
+	if c.FailCount && !c.Agent.IsFence() && crashed(&c.Entry) && !crashed(h.Newest()) { // several monitors can report one crash
+		a.s.Facts.editNode(m.Name).addCrash(a.s.historyName(c.Resource), a.time, c.failureText())
 	}
-	n, counts, name := a.s.Facts.editNode(m.Name), a.s.monitorFailCounts(m), a.s.historyName(c.Resource)
-	n.Crashes = slices.DeleteFunc(slices.Clone(n.Crashes), func(o Crashes) bool { return counts[o.Resource] == 0 })
-	if counts[name] == 0 || !crashed(h.Newest()) { // several monitors can report one crash
-		n.addCrash(name, a.time, c.failureText())
+}
+
+// forgetCrashes drops the crashes whose fail counts an entry has ended, as a cleanup or a boot does.
+func (a *applier) forgetCrashes(before *State) {
+	for _, n := range a.s.Facts.Nodes {
+		if len(n.Crashes) == 0 {
+			continue
+		}
+		if was, m := before.Member(n.Name), a.s.Member(n.Name); was == nil || m == nil || !sameSlice(was.Attributes, m.Attributes) {
+			counts := a.s.monitorFailCounts(m)
+			a.s.Facts.editNode(n.Name).Crashes = slices.DeleteFunc(slices.Clone(n.Crashes), func(c Crashes) bool { return counts[c.Resource] == 0 })
+		}
 	}
 }
 

@@ -41,6 +41,9 @@ type NodeFacts struct {
 	Crashes  []Crashes     `json:"crashes,omitempty"`
 }
 
+// retire drops the facts of a node that is no member. Its fencing still shows how long that device takes.
+func (n *NodeFacts) retire() { *n = NodeFacts{Name: n.Name, Fenced: n.Fenced, Replaced: n.Replaced} }
+
 // Service returns the facts of a service, which may be nil. They are zero if there are none.
 func (f *Facts) Service(v *Service) ServiceFacts {
 	if v == nil {

@@ -62,6 +62,9 @@ func TestProvenFencing(t *testing.T) {
 			if got := w.s.UntestedReplacement(w.s.Member("b")); got != test.untested {
 				t.Errorf("an untested replacement: %t", got)
 			}
+			if test.name == "replaced, and it survived" && !w.s.UntestedRepair(w.s.Member("b")) {
+				t.Error("no warning takes the place of that about the replacement")
+			}
 			if proof, replaced := w.s.ProvenFencing("b"); (proof != nil) != test.proven || !replaced.IsZero() != test.replaced {
 				t.Errorf("proof %v, replaced at %v", proof, replaced)
 			}

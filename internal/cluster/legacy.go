@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -9,9 +10,9 @@ import (
 // Formats before FormatFacts store no facts. This file derives them from the events and the
 // availability history, which no other decision may read.
 
-// DeriveFacts completes a state that was decoded from such a format. What Apply itself reads comes
-// out the same on every node. The rest may not, so the entry that raises the format carries the
-// leader's facts.
+// DeriveFacts completes a state that was decoded from such a format. Where services serve and
+// the open drill, which Apply reads, come out the same on every node. The rest may not, so the entry
+// that raises the format carries the leader's facts.
 func (s *State) DeriveFacts() {
 	if s.FormatInUse() >= FormatFacts {
 		return
@@ -29,6 +30,13 @@ func (s *State) DeriveFacts() {
 		s.deriveProof(m, n)
 		s.deriveCrashes(m, n)
 		s.deriveBoots(m.Name)
+	}
+	for _, x := range s.Removed {
+		if s.Member(x.Node) == nil {
+			n := s.Facts.editNode(x.Node)
+			n.Fenced = cmp.Or(s.Chronicle.Node(x.Node), &Record{}).Fenced
+			n.retire()
+		}
 	}
 }
 
