@@ -286,7 +286,7 @@ var situations = []situation{
 	{name: "the scheduler has hit a bug", cause: func(w *world) {
 		w.host.PlanningError = "internal error"
 		w.report(w.hostFacts())
-	}, grade: critical, problems: "scheduler-failed", alerts: "scheduler-failed", site: "ok here", primary: true, unready: true},
+	}, grade: critical, problems: "scheduler-failed", alerts: "scheduler-failed", site: "degraded here", primary: true, unready: true},
 	{name: "the history has hit a bug", cause: func(w *world) {
 		w.change(func(s *cluster.State) {
 			s.Chronicle.Skipped = &cluster.SkippedEntry{Time: time.Now(), Error: "internal error"}
