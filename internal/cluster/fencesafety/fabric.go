@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
 )
 
 // LeavesRunning reports whether a device's definition shows that its target can still be running
@@ -28,9 +27,9 @@ var fabricAgents = []string{
 var powerlessActions = []string{"on", "status", "monitor", "list", "list-status", "metadata", "manpage", "validate-all", "diag"}
 
 // enablesNetworkFencing recognises the mode in which fence_azure_arm reports a machine as off once
-// its network is cut.
+// its network is cut. The agent tests only whether the parameter is there, so "false" enables it too.
 func enablesNetworkFencing(p cluster.NVPair) bool {
-	return paramName(p.Name) == "network_fencing" && (p.File != "" || settings.IsTrue(p.Value))
+	return paramName(p.Name) == "network_fencing" && (p.File != "" || p.Value != "")
 }
 
 // paramName normalises a parameter's name as the fence-agents library does.

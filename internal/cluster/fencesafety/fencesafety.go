@@ -45,8 +45,10 @@ func Check(c *cluster.Config, members []cluster.Member) map[string]Finding {
 	uses := map[machine][]use{}
 	for _, d := range controllers {
 		nodes := t.of(c, d)
-		if _, inLevel := t.byLevel[d.id]; !inLevel && d.needsLevel() || d.fixed && len(nodes) == 0 {
+		if _, inLevel := t.byLevel[d.id]; !inLevel && d.needsLevel() {
 			unsafe[d.id] = Finding{fmt.Sprintf("%s controls a single machine, but the device has no hosts, so it would be used for every node", d.subject()), d.hint()}
+		} else if d.fixed && len(nodes) == 0 {
+			unsafe[d.id] = Finding{d.subject() + " controls a single machine, but the configuration does not show which node that is", d.hint()}
 		}
 		for _, node := range nodes {
 			m := d.machine(node)

@@ -151,7 +151,7 @@ func TestLeavesRunning(t *testing.T) {
 		"fence_aws":                             false,
 		"fence_aws_vpc_net onfence_poweroff=1":  true,
 		"fence_azure_arm network-fencing=on":    true,
-		"fence_azure_arm network_fencing=false": false,
+		"fence_azure_arm network_fencing=false": true,
 		"fence_heuristics_ping":                 true,
 		"fence_ipmilan pcmk_reboot_action=off":  false,
 		"fence_ipmilan pcmk_reboot_action=diag": true,

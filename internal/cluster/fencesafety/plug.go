@@ -57,12 +57,35 @@ func (t *targets) owners(c *cluster.Config, d controller) []string {
 		}
 	}
 	if len(owners) == 0 && len(listed) != 1 {
-		owners = bannedNodes(c, d.id)
+		owners = d.ownBans(c)
 	}
 	if !slices.ContainsFunc(owners, func(node string) bool { return slices.Contains(listed, t.identity(node)) }) {
 		owners = append(owners, listed...)
 	}
+	if slices.ContainsFunc(owners, d.mapsToAnotherPlug) {
+		return nil
+	}
 	return t.identities(owners)
+}
+
+// mapsToAnotherPlug reports whether the host map contradicts the fixed plug, which the agent gets instead.
+func (d controller) mapsToAnotherPlug(node string) bool {
+	mapped := d.settings.Plug(node)
+	return mapped != node && d.plug.File == "" && !strings.EqualFold(mapped, d.plug.Value)
+}
+
+// ownBans is bannedNodes, unless another plug of the same agent shares a ban. That has another
+// reason then, such as a node that cannot reach the devices.
+func (d controller) ownBans(c *cluster.Config) []string {
+	nodes := bannedNodes(c, d.id)
+	for _, r := range c.FenceDevices() {
+		if o, _ := asController(c, r); o.fixed && o.agent == d.agent && o.plug.Value != d.plug.Value {
+			if slices.ContainsFunc(bannedNodes(c, o.id), func(node string) bool { return slices.Contains(nodes, node) }) {
+				return nil
+			}
+		}
+	}
+	return nodes
 }
 
 // bannedNodes follows the convention that a device is banned from the node that it fences. The ban
