@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/cluster/placement"
+	"linuxha/internal/core/fencing"
 	"linuxha/internal/health"
 	"linuxha/internal/ops"
 	"linuxha/internal/scheduler"
@@ -117,7 +118,11 @@ func (r *Report) checkFenceDevices(state *cluster.State, status *client.Status) 
 		}
 		agent, params := state.Config.FenceParams(d)
 		if fencesafety.LeavesRunning(agent.Type, params, string(state.Agreed().FenceAction)) && !state.Agreed().Unfences(d.ID) {
-			r.note("not-power-fencing", "automatic failover also needs a power fence device or watchdogs", "version %s does not count fence device %s as power fencing", r.Version, d.ID)
+			report := r.note
+			if state.Config.Watchdog == nil && state.FormatInUse() < cluster.FormatFacts && lacksPowerFencing(state, d.ID) {
+				report = r.obstacle // versions before 0.6 may have failed over by it
+			}
+			report("not-power-fencing", "automatic failover also needs a power fence device or watchdogs", "version %s does not count fence device %s as power fencing", r.Version, d.ID)
 		}
 	}
 	for _, d := range status.Devices {
@@ -125,6 +130,16 @@ func (r *Report) checkFenceDevices(state *cluster.State, status *client.Status) 
 			r.obstacle("unsafe-fence-device", "correct the device, then change its settings or its name", "version %s does not use a device that has left its target running: %s", r.Version, d.Error)
 		}
 	}
+}
+
+// lacksPowerFencing reports whether a device fences some node that no route can power off or unfence.
+func lacksPowerFencing(state *cluster.State, device string) bool {
+	unfences := slices.ContainsFunc(state.Devices, func(d cluster.DeviceState) bool { return d.ID == device && d.Unfences })
+	return !unfences && slices.ContainsFunc(state.Members, func(m cluster.Member) bool {
+		routes := fencing.Configured(state, m.Name)
+		return slices.ContainsFunc(routes, func(r fencing.Route) bool { return r.Uses(device) }) &&
+			!slices.ContainsFunc(routes, fencing.Route.EndsBoot)
+	})
 }
 
 // checkTiebreaker guards against two faults of 0.5.0: its daemon cannot restart while a disk hangs,

@@ -30,7 +30,7 @@ func TestCheck(t *testing.T) {
 		"would-act/":           configure(`resource "db" { agent = "systemd:db" }`),
 		"unsafe-fence-device/": configure("fence_device \"sbd\" {\nagent = \"fence_sbd\"\nmeta = { target_role = \"stopped\" }\n}"),
 		"/fixed-plug":          configure(device("fence_pve", `plug = "a"`)),
-		"/not-power-fencing":   configure(device("fence_aws_vpc_net", "")),
+		"not-power-fencing/":   configure(device("fence_aws_vpc_net", "")),
 		"/node-off":            func(s *cluster.State, _ *client.Status) { s.Members[1].State = cluster.NodeOffline },
 		"/last-node":           func(s *cluster.State, _ *client.Status) { s.Members[1].Format = cluster.Format },
 		"/configuration":       configure("fence_device \"power\" {\nagent = \"fence_lab\"\nhosts = [\"nobody\"]\nmeta = { target_role = \"stopped\" }\n}"),

@@ -56,7 +56,7 @@ var mayImport = map[string][]string{
 	"diskinit":     {"client", "driver", "tiebreaker"},
 	"witness":      {"driver", "tiebreaker"},
 	"install":      {"crm", "daemon"},
-	"upgrade":      {"client", "cluster", "health", "ops", "scheduler"},
+	"upgrade":      {"core", "client", "cluster", "health", "ops", "scheduler"},
 	"sim":          {"history", "dbmodel", "cluster", "core", "scheduler", "client", "health", "status", "replication", "tiebreaker"},
 	// What would happen, and what has happened.
 	"readiness": {"cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
