@@ -24,6 +24,7 @@ type Caller struct {
 	// By path, a channel that is held while the file is read. So a file that hangs blocks one
 	// thread only, and no other file.
 	reading sync.Map
+	unsafe  sync.Map // the URLs of the S3 servers on which two writers have won
 
 	mu    sync.Mutex
 	disks *disk.Register // nil: none are open
@@ -49,7 +50,7 @@ func (c *Caller) Call(ctx context.Context, q tiebreaker.Request) tiebreaker.Answ
 			a.Conflict, err = true, nil
 		}
 	case q.Action == tiebreaker.Check:
-		err = r.Check(ctx, q.Name)
+		err = c.check(ctx, r, &q)
 	default:
 		err = fmt.Errorf("unknown action %q", q.Action)
 	}
@@ -58,6 +59,20 @@ func (c *Caller) Call(ctx context.Context, q tiebreaker.Request) tiebreaker.Answ
 	}
 	a.Degraded = degraded(r)
 	return a
+}
+
+// check remembers an unsafe server, because the core repeats a failed check until one passes.
+func (c *Caller) check(ctx context.Context, r register.Register, q *tiebreaker.Request) error {
+	if q.Store.S3 == nil {
+		return r.Check(ctx, q.Name)
+	}
+	if _, known := c.unsafe.Load(q.Store.S3.URL); !known {
+		if err := r.Check(ctx, q.Name); !errors.Is(err, httpstore.ErrTwoWinners) {
+			return err
+		}
+		c.unsafe.Store(q.Store.S3.URL, true)
+	}
+	return fmt.Errorf("%w; after an upgrade, run 'systemctl reload ha'", httpstore.ErrTwoWinners)
 }
 
 func degraded(r register.Register) string {

@@ -1,7 +1,9 @@
 package caller
 
 import (
+	"context"
 	"encoding/pem"
+	"errors"
 	"io"
 	"log"
 	"net/http"
@@ -13,7 +15,9 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/internal/driver/register"
 	"linuxha/internal/driver/register/disk"
+	"linuxha/internal/driver/register/httpstore"
 	"linuxha/internal/tiebreaker"
 )
 
@@ -97,6 +101,27 @@ func TestS3OverTLS(t *testing.T) {
 		s := tiebreaker.Store{S3: &tiebreaker.S3{URL: server.URL + "/votes", CAFile: caFile}, Timeout: time.Minute}
 		if a := New().Call(t.Context(), tiebreaker.Request{Action: tiebreaker.Read, Store: s, Name: "r"}); !strings.Contains(string(a.Data)+a.Error, want) {
 			t.Errorf("ca_file %q: got %+v, want %q", caFile, a, want)
+		}
+	}
+}
+
+// checked is a register whose check has a given result.
+type checked struct {
+	register.Register
+	result error
+}
+
+func (r checked) Check(context.Context, string) error { return r.result }
+
+func TestALuckyCheckDoesNotClearAnUnsafeServer(t *testing.T) {
+	c := New()
+	for i, step := range []struct {
+		url          string
+		result, want error
+	}{{"a", io.EOF, io.EOF}, {"a", nil, nil}, {"a", httpstore.ErrTwoWinners, httpstore.ErrTwoWinners}, {"a", nil, httpstore.ErrTwoWinners}, {"b", nil, nil}} {
+		q := &tiebreaker.Request{Store: tiebreaker.Store{S3: &tiebreaker.S3{URL: step.url}}}
+		if err := c.check(t.Context(), checked{result: step.result}, q); !errors.Is(err, step.want) {
+			t.Errorf("step %d: %v", i, err)
 		}
 	}
 }

@@ -79,11 +79,14 @@ const (
 	raceTime = 2 * time.Second
 )
 
+// ErrTwoWinners is the result of a race that proves the server unsafe. The next race may not show it.
+var ErrTwoWinners = errors.New("the server accepts simultaneous writes with the same If-Match, so both nodes could win; upgrade it (SeaweedFS: to 4.18 or later) or use another store")
+
 // tryRaces fails if simultaneous swaps of one version have several winners. It ends early on a
 // slow server. That fits into tiebreaker.CheckRequests, because a usable server answers the other
 // requests in half of that time.
 func (r *Register) tryRaces(ctx context.Context, name string) error {
-	end := time.Now().Add(min(r.timeout, raceTime))
+	end, decided := time.Now().Add(min(r.timeout, raceTime)), false
 	for race := 0; race < races && time.Now().Before(end); race++ {
 		_, version, err := r.Read(ctx, name)
 		if err != nil {
@@ -100,8 +103,12 @@ func (r *Register) tryRaces(ctx context.Context, name string) error {
 			})
 		}
 		if all.Wait(); winners.Load() > 1 {
-			return errors.New("the server accepts simultaneous writes with the same If-Match, so both nodes could win; upgrade it (SeaweedFS: to 4.18 or later) or use another store")
+			return ErrTwoWinners
 		}
+		decided = decided || winners.Load() == 1
+	}
+	if !decided {
+		return errors.New("the server accepts none of several simultaneous writes; check its load and its rate limits")
 	}
 	return nil
 }

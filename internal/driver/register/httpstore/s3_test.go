@@ -83,7 +83,7 @@ func TestCheckRejectsTwoWinners(t *testing.T) {
 	}))
 	defer server.Close()
 	err := OpenS3(tiebreaker.S3{URL: server.URL + "/votes"}, nil, time.Minute).Check(t.Context(), "r")
-	if err == nil || !strings.Contains(err.Error(), "simultaneous writes") {
+	if !errors.Is(err, ErrTwoWinners) {
 		t.Errorf("got %v", err)
 	}
 }
