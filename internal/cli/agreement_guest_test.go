@@ -1,9 +1,11 @@
 package cli
 
 import (
+	"testing"
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
 )
 
 // guests runs mail and wiki on beta.
@@ -52,6 +54,10 @@ var guestSituations = []situation{
 		grade: healthy, site: "ok here", primary: true},
 	{name: "a container has an anonymous volume", cause: condition("beta", cluster.ResourceCondition{AnonymousVolumes: "/data in /volumes/1"}),
 		grade: warning, problems: "container-volume", alerts: "container-volume", site: "ok here", primary: true},
+	{name: "a container has left an anonymous volume on its former node", cause: condition("gamma", cluster.ResourceCondition{AnonymousVolumes: "/data in /volumes/1"}),
+		grade: warning, problems: "container-volume", alerts: "container-volume", site: "ok here", primary: true},
+	{name: "a guest runs its crash kernel", cause: condition("beta", cluster.ResourceCondition{Fault: "the guest has crashed"}),
+		grade: critical, problems: "guest-fault", alerts: "guest-fault", site: "ok here", primary: true},
 	{name: "a guest's storage is full", cause: condition("beta", cluster.ResourceCondition{Paused: true, PausedFor: cluster.PausedForSpace}),
 		grade: critical, problems: "guest-paused", alerts: "guest-paused", site: "ok here", primary: true},
 	{name: "a guest has an external snapshot", cause: func(w *world) {
@@ -63,7 +69,7 @@ var guestSituations = []situation{
 	{name: "a guest's snapshot is not recorded", cause: func(w *world) {
 		definitions(cluster.VMDefinition{UUID: "1", Name: "mail"})(w)
 		w.applyAll(w.state.Member("beta").SetConditions(map[string]cluster.ResourceCondition{"mail": {DisksUnrecorded: true}}))
-	}, grade: critical, problems: "guest-disks", alerts: "guest-disks", site: "ok here", primary: true},
+	}, grade: critical, problems: "guest-disks", alerts: "guest-disks", site: "ok here", primary: true, unready: true},
 	{name: "libvirt is down", cause: condition("beta", cluster.ResourceCondition{Unwatched: "libvirt is not responding"}),
 		grade: warning, problems: "guest-unwatched", alerts: "guest-unwatched", site: "ok here", primary: true},
 	{name: "a migration was declined", cause: func(w *world) {
@@ -80,4 +86,19 @@ var guestSituations = []situation{
 		grade: critical, problems: "guest-autostart", alerts: "guest-autostart", site: "ok here", primary: true, unready: true},
 	{name: "a guest's file has another's UUID", cause: definitions(cluster.VMDefinition{UUID: "2", Name: "mail", Digest: "other"}),
 		grade: critical, problems: "guest-definition guest-duplicate", alerts: "guest-definition guest-duplicate", site: "ok here", primary: true},
+}
+
+func TestAGuestStaysWithItsUnrecordedDisks(t *testing.T) {
+	w := newWorld(t, "alpha", "beta", "gamma")
+	w.guests()
+	for _, unrecorded := range []bool{true, false} {
+		w.applyAll(w.state.Member("beta").SetConditions(map[string]cluster.ResourceCondition{"mail": {DisksUnrecorded: unrecorded}}))
+		banned := map[string]bool{}
+		for _, ban := range placement.Status(w.state, time.Now()).StartBans {
+			banned[ban.Resource+" "+ban.Node] = true
+		}
+		if banned["mail gamma"] != unrecorded || banned["mail beta"] || banned["wiki gamma"] {
+			t.Errorf("unrecorded is %t, and the bans are %v", unrecorded, banned)
+		}
+	}
 }

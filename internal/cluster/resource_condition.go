@@ -7,13 +7,15 @@ import (
 )
 
 // ResourceCondition is what a built-in agent knows of a resource here, beyond the results of its
-// operations. It is only displayed and recorded: no recovery depends on it.
+// operations. No recovery depends on it, apart from DisksUnrecorded.
 type ResourceCondition struct {
 	// Paused: the resource is paused, by an administrator unless PausedFor is set.
 	Paused    bool       `json:"paused,omitempty"`
 	PausedFor PauseCause `json:"paused_for,omitempty"`
 	// DisksUnrecorded: a guest has left an image of its definition, and State.GuestDisks lacks that.
-	DisksUnrecorded bool `json:"disks_unrecorded,omitempty"`
+	DisksUnrecorded bool `json:"-"`
+	// Fault is why a guest is restarted unless it reboots by itself in time.
+	Fault string `json:"fault,omitempty"`
 	// Unwatched is why the agent sees only part of the running resource's state, such as "libvirt
 	// is not responding".
 	Unwatched string `json:"unwatched,omitempty"`
@@ -24,8 +26,10 @@ type ResourceCondition struct {
 	FrozenSince time.Time `json:"frozen_since,omitzero"`
 	// Migrated is the last successful migration from this node. It outlasts the resource's stop.
 	Migrated *MigrationResult `json:"migrated,omitempty"`
-	// AnonymousVolumes lists those of a running container, each as "PATH in DIRECTORY".
+	// AnonymousVolumes lists those that are kept for a container, each as "PATH in DIRECTORY".
 	AnonymousVolumes string `json:"anonymous_volumes,omitempty"`
+	// VolumeHolders are the containers that keep them, separated by blanks.
+	VolumeHolders string `json:"volume_holders,omitempty"`
 }
 
 // PauseCause is a fault for which a guest is left paused, because a restart would discard its memory.
@@ -58,7 +62,17 @@ const conditionPrefix = PrivateAttribute + "#condition-"
 
 // Condition returns what m has reported of a resource.
 func (m *Member) Condition(id string) ResourceCondition {
-	return decodeAttribute[ResourceCondition](m, conditionPrefix+id)
+	c := decodeAttribute[ResourceCondition](m, conditionPrefix+id)
+	c.DisksUnrecorded = m.Attribute(unrecordedPrefix+id) != ""
+	return c
+}
+
+// WithCondition returns the resources of which m has reported one.
+func (m *Member) WithCondition() (ids []string) {
+	for _, a := range m.prefixed(conditionPrefix) {
+		ids = append(ids, a.Name)
+	}
+	return ids
 }
 
 // Frozen reports whether either end of a migration has a guest paused for a handover that is overdue.
@@ -70,13 +84,16 @@ func (s *State) Frozen(id string) bool {
 
 // SetConditions returns the commands after which m has reported these conditions and no others.
 func (m *Member) SetConditions(conditions map[string]ResourceCondition) []Command {
-	values := map[string]string{}
+	values, unrecorded := map[string]string{}, map[string]string{}
 	for id, c := range conditions {
+		if c.DisksUnrecorded {
+			unrecorded[id] = "true"
+		}
 		if c != (ResourceCondition{}) {
 			values[id] = encodeAttribute(c)
 		}
 	}
-	return m.setPrefixed(conditionPrefix, values)
+	return append(m.setPrefixed(conditionPrefix, values), m.setPrefixed(unrecordedPrefix, unrecorded)...)
 }
 
 // OfCondition returns the resource whose condition c reports, if it reports one.

@@ -18,6 +18,8 @@ type GuestDisk struct {
 	Target string   `json:"target"` // such as vda
 	Image  string   `json:"image"`
 	Former []string `json:"former,omitempty"` // images that lack its newest writes
+	// Detached: the guest no longer had it, and Target may be another disk's.
+	Detached bool `json:"detached,omitempty"`
 
 	// What libvirt needs to open Image: the types of the disk and of its driver, and the other elements.
 	Type   string `json:"type"`
@@ -27,7 +29,7 @@ type GuestDisk struct {
 
 // Equal reports whether two disks are the same in every field.
 func (d GuestDisk) Equal(o GuestDisk) bool {
-	return d.Target == o.Target && d.Image == o.Image && d.Type == o.Type && d.Format == o.Format && d.XML == o.XML && slices.Equal(d.Former, o.Former)
+	return d.Target == o.Target && d.Detached == o.Detached && d.Image == o.Image && d.Type == o.Type && d.Format == o.Format && d.XML == o.XML && slices.Equal(d.Former, o.Former)
 }
 
 // OutdatedIn returns the former image that a definition still names, or "".
@@ -43,7 +45,7 @@ func (d GuestDisk) OutdatedIn(definition VMDefinition) string {
 // GuestDisksChange replaces the record of a guest. Without disks it deletes it.
 type GuestDisksChange struct {
 	GuestDisks
-	Node string `json:"node,omitempty"` // that runs the guest; "": an administrator's request
+	Node string `json:"node,omitempty"` // that ran the guest last; "": an administrator's request
 }
 
 // DisksOf returns the recorded disks of a guest.
@@ -74,9 +76,33 @@ func (s *State) DisksToRecord(g GuestDisks) (disks []GuestDisk, outdated bool) {
 	return disks, outdated
 }
 
+// BanUnrecordedDisks is the cause of a StartBan, as 'ha explain' shows it.
+const BanUnrecordedDisks = "disks not recorded"
+
+// unrecordedPrefix begins the transient attribute for ResourceCondition.DisksUnrecorded. Unlike the
+// rest of a condition it is not private, so that its change leads to a new plan.
+const unrecordedPrefix = "#disks-unrecorded-"
+
+// DisksKnownOnlyTo returns the node without which a guest would start from outdated images on m, or "".
+func (s *State) DisksKnownOnlyTo(id string, m *Member) string {
+	for i := range s.Members {
+		if last := &s.Members[i]; last.Attribute(unrecordedPrefix+id) != "" {
+			// An absent node cannot confirm that the file has been corrected.
+			d := m.VMDefinition(id)
+			if edited := d.UUID != "" && d.Digest != last.VMDefinition(id).Digest; last.State != NodeOffline || !edited {
+				return last.Name
+			}
+		}
+	}
+	return ""
+}
+
 func (a *applier) guestDisks(c *GuestDisksChange) *Rejection {
+	// A node may catch up after the guest's stop, unless another one runs it by then.
 	if c.Node != "" && a.s.GrantFor(c.Resource, c.Node) == nil {
-		return reject(RefusedConflict, "%s does not run %s", c.Node, c.Resource)
+		for range a.s.GrantsOf(ConfiguredID(c.Resource)) {
+			return reject(RefusedConflict, "%s does not run %s", c.Node, c.Resource)
+		}
 	}
 	var records []GuestDisks
 	for _, g := range a.s.GuestDisks {

@@ -22,15 +22,27 @@ func (r diskRecords) Record(ctx context.Context, g cluster.GuestDisks) bool {
 	if g.Disks, outdated = state.DisksToRecord(g); slices.EqualFunc(g.Disks, state.DisksOf(g.UUID), cluster.GuestDisk.Equal) {
 		return true
 	}
+	// Without the change, a start goes by the former record, or else by a file that may be unreadable now.
+	m := state.Member(local.Node)
+	harmless := !outdated && state.DisksOf(g.UUID) == nil && m != nil && m.VMDefinition(cluster.ConfiguredID(g.Resource)).UUID != ""
 	if !local.Quorate || state.FormatInUse() < cluster.FormatGuestDisks {
-		return !outdated
+		return harmless
 	}
 	ctx, cancel := context.WithTimeout(ctx, tellTime)
 	defer cancel()
 	change := &cluster.GuestDisksChange{GuestDisks: g, Node: local.Node}
 	if r.life.d.Request(ctx, event.Request{Commands: []cluster.Command{{GuestDisks: change}}}).Err != nil {
-		return !outdated
+		return harmless
 	}
 	r.life.awaitApplied(ctx, state.Index) // the next call compares with it
 	return true
+}
+
+func (r diskRecords) Available() bool {
+	state, local := r.life.d.State()
+	if !local.Quorate {
+		return false
+	}
+	m := state.Member(local.Node)
+	return m != nil && m.Incarnation == local.Incarnation
 }

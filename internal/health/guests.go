@@ -47,15 +47,37 @@ func pausedGuest(id, node, domain string, cause cluster.PauseCause) problem {
 	return p
 }
 
+func findFaultyGuests(f *facts) (out []problem) {
+	f.eachCondition(func(id, node string, c cluster.ResourceCondition) {
+		if c.Fault != "" && f.State.Member(node).MayRun(id) {
+			out = append(out, problem{
+				object: id, resource: id, text: fmt.Sprintf("%s on %s has not rebooted since %s", id, node, c.Fault),
+				hint: "it may be writing a dump, and is restarted unless it reboots in time; to do that now, run: ha resource restart " + id,
+			})
+		}
+	})
+	return out
+}
+
+// eachCondition calls visit for what each node has reported of each resource.
+func (f *facts) eachCondition(visit func(id, node string, c cluster.ResourceCondition)) {
+	for i := range f.State.Members {
+		m := &f.State.Members[i]
+		for _, id := range m.WithCondition() {
+			visit(id, m.Name, m.Condition(id))
+		}
+	}
+}
+
 // findMovedDisks reports each guest once whose definition names an image that it has left.
 func findMovedDisks(f *facts) (out []problem) {
 	found := map[string]problem{}
 	f.eachDefinition(func(id, node string, d cluster.VMDefinition) {
-		if f.State.Member(node).Condition(id).DisksUnrecorded {
+		if last := f.State.DisksKnownOnlyTo(id, f.State.Member(node)); last != "" {
 			found[id] = problem{
 				object: id, resource: id, severity: critical,
-				text: fmt.Sprintf("%s on %s writes to another image than its definition names, and its next start would lose those writes", id, node),
-				hint: fmt.Sprintf("put the disks from 'virsh dumpxml %s' into the XML file now; the cluster follows them by itself only with quorum, and once all nodes are upgraded", d.UUID),
+				text: fmt.Sprintf("%s has moved to a disk image that only %s knows: it cannot run elsewhere, and would start from an outdated image after a reboot or failure of that node", id, last),
+				hint: "put its current disks into the XML file now ('virsh dumpxml', or its log in /var/log/libvirt/qemu); the cluster records them only with quorum, and once all nodes are upgraded",
 			}
 		}
 		for _, disk := range f.State.DisksOf(d.UUID) {

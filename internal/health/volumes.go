@@ -1,22 +1,20 @@
 package health
 
-import "fmt"
+import (
+	"fmt"
+
+	"linuxha/internal/cluster"
+)
 
 func findAnonymousVolumes(f *facts) (out []problem) {
-	for _, p := range f.Primitives {
-		for _, i := range p.On {
-			m := f.State.Member(i.Node)
-			if m == nil || len(m.Attributes) == 0 {
-				continue
-			}
-			if volumes := m.Condition(p.ID).AnonymousVolumes; volumes != "" {
-				out = append(out, problem{
-					object: p.ID + " on " + i.Node, resource: p.ID,
-					text: fmt.Sprintf("%s on %s has anonymous volumes, which its next start does not use: %s", p.ID, i.Node, volumes),
-					hint: "they are kept when it stops; to use their data, stop it, copy the data into a directory that volumes mounts, and start it",
-				})
-			}
+	f.eachCondition(func(id, node string, c cluster.ResourceCondition) {
+		if c.AnonymousVolumes != "" {
+			out = append(out, problem{
+				object: id + " on " + node, resource: id,
+				text: fmt.Sprintf("%s has anonymous volumes on %s, which no later start uses: %s", id, node, c.AnonymousVolumes),
+				hint: fmt.Sprintf("to use their data, stop it, copy the data into a directory that volumes mounts, and start it; then delete them on %s: podman rm --volumes %s", node, c.VolumeHolders),
+			})
 		}
-	}
+	})
 	return out
 }

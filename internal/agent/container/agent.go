@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/process"
@@ -36,6 +37,7 @@ type Agent struct {
 	conmons  sync.Map // by instance, an *atomic.Bool that is set if its conmon has died
 	savings  sync.Map // by instance, the *saving of its running container
 	saveTurn sync.Mutex
+	holders  atomic.Pointer[holderList] // nil until they have been listed
 }
 
 // Open returns the agent of a daemon.

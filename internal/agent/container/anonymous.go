@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
 
@@ -23,8 +22,7 @@ var anonymousName = regexp.MustCompile(`^[0-9a-f]{64}$`)
 
 // saving is one attempt to save the anonymous volumes of a running container.
 type saving struct {
-	done    chan struct{}
-	volumes string // as ResourceCondition.AnonymousVolumes; set before done is closed
+	done chan struct{}
 }
 
 // saveVolumes begins that, once for each container. The channel is closed at its end.
@@ -36,12 +34,12 @@ func (a *Agent) saveVolumes(instance string) <-chan struct{} {
 			defer close(s.done)
 			a.saveTurn.Lock() // a restarted daemon finds all containers at once
 			defer a.saveTurn.Unlock()
-			var err error
-			if s.volumes, err = a.podman.holdAnonymous(a.images.ctx, nameOf(instance)); err != nil {
+			if volumes, err := a.podman.holdAnonymous(a.images.ctx, instance); err != nil {
 				a.log.Warn("cannot check a container for anonymous volumes", "resource", instance, "error", err)
 				a.savings.CompareAndDelete(instance, s) // the next monitor tries again
-			} else if s.volumes != "" {
-				a.log.Warn("a container has anonymous volumes; they are kept, but its next start does not use them", "resource", instance, "volumes", s.volumes)
+			} else if volumes != "" {
+				a.listHolders()
+				a.log.Warn("a container has anonymous volumes; they are kept, but its next start does not use them", "resource", instance, "volumes", volumes)
 			}
 		}()
 	}
@@ -64,24 +62,9 @@ func (a *Agent) saveBeforeStop(op event.Operation) {
 	}
 }
 
-// Conditions implements plugin.Reporter.
-func (a *Agent) Conditions() map[string]cluster.ResourceCondition {
-	all := map[string]cluster.ResourceCondition{}
-	for instance, entry := range a.savings.Range {
-		s := entry.(*saving)
-		select {
-		case <-s.done:
-			if s.volumes != "" {
-				all[cluster.ConfiguredID(instance.(string))] = cluster.ResourceCondition{AnonymousVolumes: s.volumes}
-			}
-		default:
-		}
-	}
-	return all
-}
-
 // holdAnonymous creates the container that refers to another's anonymous volumes, and lists them.
-func (p podman) holdAnonymous(ctx context.Context, name string) (string, error) {
+func (p podman) holdAnonymous(ctx context.Context, instance string) (string, error) {
+	name := nameOf(instance)
 	out, err := p.local(ctx, "container", "inspect", name)
 	if err != nil {
 		return "", err
@@ -105,8 +88,9 @@ func (p podman) holdAnonymous(ctx context.Context, name string) (string, error) 
 	if volumes == nil {
 		return "", nil
 	}
+	list := strings.Join(volumes, ", ")
 	if _, absent := p.local(ctx, "container", "exists", holder); absent != nil {
-		_, err = p.local(ctx, append(args, found[0].Image)...)
+		_, err = p.local(ctx, append(args, "--label="+instanceLabel+"="+instance, "--label="+volumesLabel+"="+list, found[0].Image)...)
 	}
-	return strings.Join(volumes, ", "), err
+	return list, err
 }

@@ -64,6 +64,7 @@ func (a *Agent) Keep(ctx context.Context, containers []Wanted) (reports []cluste
 			}
 			return reports
 		}
+		a.followHolders()
 	}
 	return a.images.keep(ctx, wanted)
 }

@@ -162,6 +162,7 @@ type details struct {
 // imageConfig is what an image specifies for its containers.
 type imageConfig struct {
 	StopSignal string
+	User       string
 	Volumes    map[string]struct{}
 }
 

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
@@ -80,7 +81,11 @@ func (a *Agent) launch(ctx context.Context, op event.Operation, spec builtin.Con
 		return event.Result{Code: cluster.CodeError, Reason: "podman: " + err.Error()}
 	}
 	for _, v := range imageVolumes(spec, image) {
-		if err := a.podman.provideDirectory(ctx, id, v); err != nil { // the container may do without, as on NFS with root_squash
+		err, _ := plugin.Within(ctx, func() error { return a.podman.provideDirectory(ctx, id, userOf(spec, image), v) })
+		if ctx.Err() != nil {
+			return event.Result{Code: cluster.CodeError, Status: cluster.StatusError, Reason: fmt.Sprintf("the volume %s was not prepared in time; its storage may hang", v.path)}
+		}
+		if err != nil { // the container may do without, as on NFS with root_squash
 			a.log.Warn("cannot prepare the directory for an image's volume", "resource", op.Name, "volume", v.path, "error", err)
 		}
 	}

@@ -1,16 +1,12 @@
 package container
 
 import (
-	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path"
 	"slices"
 	"strings"
-	"syscall"
 
 	"linuxha/internal/cluster/builtin"
 )
@@ -71,65 +67,4 @@ func volumeOptions(spec builtin.ContainerSpec, image imageConfig, container stri
 		}
 	}
 	return args
-}
-
-// provideDirectory creates that of a VOLUME inside a host's directory, which hides the image's own.
-// An empty one that belongs to root is the mount point of an earlier anonymous volume.
-func (p podman) provideDirectory(ctx context.Context, id string, v imageVolume) error {
-	if !path.IsAbs(v.inside.Source) {
-		return nil // podman fills a named volume from the image
-	}
-	host, err := os.OpenRoot(v.inside.Source) // the container may have planted links in it
-	if err != nil {
-		return err
-	}
-	defer host.Close()
-	name := strings.TrimPrefix(v.path, v.inside.Target+"/")
-	if !isVacant(host, name) {
-		return nil
-	}
-	if err := host.MkdirAll(name, 0o755); err != nil {
-		return err
-	}
-	model, err := p.statInImage(ctx, id, v.path)
-	if errors.Is(err, os.ErrNotExist) {
-		model, err = host.Stat(".")
-	}
-	if err != nil {
-		return err
-	}
-	owner := model.Sys().(*syscall.Stat_t)
-	return errors.Join(host.Lchown(name, int(owner.Uid), int(owner.Gid)), host.Chmod(name, model.Mode()))
-}
-
-// isVacant reports whether a directory is missing, or is empty and as a container runtime makes it.
-func isVacant(root *os.Root, name string) bool {
-	info, err := root.Lstat(name)
-	if err != nil {
-		return errors.Is(err, os.ErrNotExist)
-	}
-	if info.Sys().(*syscall.Stat_t).Uid != 0 || info.Mode().Perm() != 0o755 {
-		return false
-	}
-	dir, err := root.OpenFile(name, os.O_RDONLY|syscall.O_DIRECTORY, 0)
-	if err != nil {
-		return false
-	}
-	defer dir.Close()
-	names, _ := dir.Readdirnames(1)
-	return len(names) == 0
-}
-
-func (p podman) statInImage(ctx context.Context, id, file string) (os.FileInfo, error) {
-	out, err := p.local(ctx, "image", "mount", id)
-	if err != nil {
-		return nil, err
-	}
-	defer p.local(context.WithoutCancel(ctx), "image", "unmount", id)
-	image, err := os.OpenRoot(strings.TrimSpace(string(out)))
-	if err != nil {
-		return nil, err
-	}
-	defer image.Close()
-	return image.Stat("." + file)
 }

@@ -8,16 +8,23 @@ import (
 
 	"github.com/digitalocean/go-libvirt"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
 
 // Receive implements plugin.Receiver: the source of a migration talks to this node's libvirt.
 func (a *Agent) Receive(ctx context.Context, resource string) (net.Conn, error) {
-	if uuid, known := a.lastUUIDs.Load(resource); known {
-		if err, _ := within(ctx, func() error { return saveTPM(uuid.(string)) }); err != nil {
-			return nil, fmt.Errorf("cannot save the TPM state that the migration would overwrite on %s: %w", a.host.Node, err)
-		}
+	uuid := anyUUID // if this daemon has not read the definition yet
+	if last, known := a.lastUUIDs.Load(resource); known {
+		uuid = last.(string)
+	}
+	err, answered := plugin.Within(ctx, func() error { return saveTPMs(uuid) })
+	if !answered {
+		err = context.Cause(ctx)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot save the TPM state that the migration would overwrite on %s: %w", a.host.Node, err)
 	}
 	conn, err := a.dial(ctx)
 	if err != nil {

@@ -13,7 +13,8 @@ import (
 // notes that in the definition of a persistent guest. For a transient one the cluster has to, or the
 // next start would lose all writes since.
 
-// maxFormer bounds the images that are remembered of a disk, besides its backing chain.
+// maxFormer bounds the images that are remembered of a disk, besides its backing chain, and the
+// detached disks of a guest.
 const maxFormer = 32
 
 // takeImage returns a <disk> without the elements that describe its image, and those elements.
@@ -38,13 +39,14 @@ func replaceDisks(definition string, replace func(builtin.DomainDisk, string) st
 // currentDisks returns those of a running guest. seen are the same process's disks at the last look,
 // and recorded are the cluster's, which may be from before an edit of the definition.
 func currentDisks(live string, seen, recorded []cluster.GuestDisk) (disks []cluster.GuestDisk, err error) {
+	known := slices.Concat(seen, recorded)
 	_, err = replaceDisks(live, func(d builtin.DomainDisk, text string) string {
 		disk := cluster.GuestDisk{Target: d.Target.Dev, Image: d.Image(), Type: d.Type, Format: d.Driver.Type}
 		_, disk.XML = takeImage(text)
-		if i := slices.IndexFunc(seen, func(o cluster.GuestDisk) bool { return o.Target == disk.Target }); i >= 0 {
+		if i := slices.IndexFunc(seen, func(o cluster.GuestDisk) bool { return o.Target == disk.Target && !o.Detached }); i >= 0 {
 			disk.Former = append(slices.Clone(seen[i].Former), seen[i].Image)
-		} else if i := slices.IndexFunc(recorded, func(o cluster.GuestDisk) bool { return o.Image == disk.Image }); i >= 0 {
-			disk.Former = slices.Clone(recorded[i].Former)
+		} else if i := slices.IndexFunc(known, func(o cluster.GuestDisk) bool { return o.Image == disk.Image }); i >= 0 {
+			disk.Former = slices.Clone(known[i].Former)
 		}
 		chain := d.BackingChain()
 		disk.Former = slices.DeleteFunc(disk.Former, func(image string) bool { return image == disk.Image || slices.Contains(chain, image) })
@@ -55,9 +57,17 @@ func currentDisks(live string, seen, recorded []cluster.GuestDisk) (disks []clus
 		disks = append(disks, disk)
 		return ""
 	})
+	attached := len(disks)
+	for _, old := range known { // the definition may still have a disk that was detached
+		replaces := func(o cluster.GuestDisk) bool { return o.Image == old.Image || slices.Contains(o.Former, old.Image) }
+		if len(old.Former) > 0 && len(disks) < attached+maxFormer && !slices.ContainsFunc(disks, replaces) {
+			old.Detached, old.Former = true, slices.Clone(old.Former)
+			disks = append(disks, old)
+		}
+	}
 	for i := range disks { // an image may have been attached again as another disk
 		disks[i].Former = slices.DeleteFunc(disks[i].Former, func(image string) bool {
-			return slices.ContainsFunc(disks, func(o cluster.GuestDisk) bool { return o.Image == image })
+			return slices.ContainsFunc(disks[:attached], func(o cluster.GuestDisk) bool { return o.Image == image })
 		})
 	}
 	return disks, err
@@ -66,12 +76,17 @@ func currentDisks(live string, seen, recorded []cluster.GuestDisk) (disks []clus
 // withCurrentDisks returns a definition in which each image that the guest has left is replaced by
 // the one that it used last. Any other image is the administrator's choice.
 func withCurrentDisks(definition string, recorded []cluster.GuestDisk) (string, error) {
+	used := map[string]bool{} // two disks on one image would corrupt it
+	if _, err := replaceDisks(definition, func(d builtin.DomainDisk, _ string) string { used[d.Image()] = true; return "" }); err != nil {
+		return "", err
+	}
 	return replaceDisks(definition, func(d builtin.DomainDisk, text string) string {
 		i := slices.IndexFunc(recorded, func(o cluster.GuestDisk) bool { return slices.Contains(o.Former, d.Image()) })
-		if i < 0 {
+		if i < 0 || used[recorded[i].Image] {
 			return text
 		}
 		current := recorded[i]
+		used[current.Image] = true
 		driver := element{StartElement: xml.StartElement{Name: xml.Name{Local: "driver"}}}
 		text, _ = takeImage(text)
 		text, _ = replaceElements(text, "disk/driver", func(e element) string { driver = e; return "" })
@@ -81,14 +96,6 @@ func withCurrentDisks(definition string, recorded []cluster.GuestDisk) (string, 
 		})
 		return text
 	})
-}
-
-// recordedDisks returns what the cluster knows of a guest's disks.
-func (a *Agent) recordedDisks(uuid string) []cluster.GuestDisk {
-	if a.host.Disks == nil {
-		return nil
-	}
-	return a.host.Disks.Recorded(uuid)
 }
 
 // complete returns the XML from which a guest is started.

@@ -1,9 +1,12 @@
 package vm
 
 import (
+	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"linuxha/internal/cluster"
 )
@@ -11,6 +14,9 @@ import (
 // withChain returns a definition with one disk, whose images are separated by blanks.
 func withChain(chain, more string) string {
 	images := strings.Fields(chain)
+	if len(images) == 0 {
+		return "<domain/>"
+	}
 	text := fmt.Sprintf(`<domain><devices><disk type="file"><driver cache="none"/><target dev="vda"/>%s<source file=%q/>`, more, images[0])
 	for _, image := range images[1:] {
 		text += fmt.Sprintf(`<backingStore><source file=%q/>`, image)
@@ -32,6 +38,10 @@ func TestTheImageOfTheNextStart(t *testing.T) {
 		{"a block copy and many backups", backups, "", "a", "b"},
 		{"an edit of the file", "a,s a", "", "new", "new"},
 		{"an edit that is undone after a restart", "a,restart,b", "", "a", "a"},
+		{"a detached disk", "a,s a,,", "", "a", "s"},
+		{"a disk that one start has left out", "a,b,restart,", "", "a", "b"},
+		{"a disk that is attached again", "a,b,,b", "", "a", "b"},
+		{"another disk in the place of a detached one", "a,s a,,other", "", "a", "s"},
 		{"a transient disk", "s a", "<transient/>", "a", "a"},
 		{"a changed medium", "a,b", "<readonly/>", "a", "a"},
 	} {
@@ -49,4 +59,62 @@ func TestTheImageOfTheNextStart(t *testing.T) {
 			t.Errorf("%s: got %s, %v; want %s", c.name, got, err, c.want)
 		}
 	}
+}
+
+func TestTwoDisksNeverGetOneImage(t *testing.T) {
+	recorded, _ := currentDisks(withChain("top middle base", ""), nil, nil)
+	for _, second := range []string{"top", "middle"} {
+		both := strings.Replace(withChain("base", "")+withChain(second, ""), "</devices></domain><domain><devices>", "", 1)
+		if got, err := withCurrentDisks(both, recorded); err != nil || strings.Count(got, `"top"`) != 1 {
+			t.Errorf("got %s, %v", got, err)
+		}
+	}
+}
+
+// lateRecords is a cluster that records nothing until it works.
+type lateRecords struct {
+	works atomic.Bool
+	disks atomic.Value
+}
+
+func (r *lateRecords) Available() bool { return true }
+
+func (r *lateRecords) Recorded(string) []cluster.GuestDisk {
+	disks, _ := r.disks.Load().([]cluster.GuestDisk)
+	return disks
+}
+
+func (r *lateRecords) Record(_ context.Context, g cluster.GuestDisks) bool {
+	works := r.works.Load()
+	if works {
+		r.disks.Store(g.Disks)
+	}
+	return works
+}
+
+func TestDisksAreKeptUntilTheyAreRecorded(t *testing.T) {
+	f, records := newFixture(t), &lateRecords{}
+	f.disks = records
+	f.restart(f.agent.host.Run)
+	disks, _ := currentDisks(withChain("overlay base", ""), nil, nil)
+	process, ended := f.process(f.uuid)
+	f.expect("probe", cluster.CodeOK, f.definition())
+	f.must(process.Kill())
+	<-ended
+	f.agent.amend(f.agent.guest("mail"), func(rec *record) { rec.Disks = disks })
+	unrecorded := func() bool { return f.agent.Conditions()["mail"].DisksUnrecorded }
+	check := func(when string, want bool) {
+		if got, err := f.agent.complete(f.uuid, withChain("base", "")); !strings.Contains(got, "overlay") || unrecorded() != want {
+			t.Fatalf("%s: unrecorded is %t, and it starts from %s, %v", when, unrecorded(), got, err)
+		}
+	}
+	f.expect("stop", cluster.CodeOK, "")
+	check("after the stop", true)
+	f.restart(f.agent.host.Run)
+	check("after a restart", true)
+	records.works.Store(true)
+	for deadline := time.Now().Add(time.Minute); unrecorded() && time.Now().Before(deadline); {
+		time.Sleep(10 * time.Millisecond)
+	}
+	check("in the end", false)
 }

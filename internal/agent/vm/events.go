@@ -5,6 +5,7 @@ import (
 
 	"github.com/digitalocean/go-libvirt"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
 
@@ -26,7 +27,7 @@ func (a *Agent) followEvents() {
 // follow returns when the session ends.
 func (a *Agent) follow(s *session) {
 	defer s.close()
-	for _, kind := range []libvirt.DomainEventID{libvirt.DomainEventIDLifecycle, libvirt.DomainEventIDWatchdog} {
+	for _, kind := range []libvirt.DomainEventID{libvirt.DomainEventIDLifecycle, libvirt.DomainEventIDWatchdog, libvirt.DomainEventIDReboot} {
 		var events <-chan any
 		if s.briefly(func() (err error) { events, err = s.SubscribeEvents(s.ctx, kind, nil); return err }) != nil {
 			return
@@ -48,22 +49,29 @@ func (a *Agent) handle(e any) {
 	switch e := e.(type) {
 	case *libvirt.DomainEventCallbackWatchdogMsg:
 		switch libvirt.DomainEventWatchdogAction(e.Msg.Action) {
-		case libvirt.DomainEventWatchdogReset, libvirt.DomainEventWatchdogPoweroff, libvirt.DomainEventWatchdogPause:
-			a.fail(e.Msg.Dom, watchdogFired) // after a pause, that counts once the guest is resumed
+		case libvirt.DomainEventWatchdogReset, libvirt.DomainEventWatchdogPoweroff:
+			a.fail(e.Msg.Dom, watchdogFired)
+		case libvirt.DomainEventWatchdogPause: // the failure counts once the guest is resumed
+			a.note(e.Msg.Dom, watchdogFired, func(rec *record) { rec.Failure, rec.Waits = watchdogFired, cluster.PausedForWatchdog })
 		default:
-			a.host.Log.Warn("a guest's watchdog has fired, and its action leaves the guest running", "guest", e.Msg.Dom.Name)
+			a.expectReboot(e.Msg.Dom, watchdogFired)
 		}
+	case *libvirt.DomainEventCallbackRebootMsg:
+		a.note(e.Msg.Dom, "the guest has rebooted", func(rec *record) { rec.Fault = "" })
 	case *libvirt.DomainEventCallbackLifecycleMsg:
 		switch libvirt.DomainEventType(e.Msg.Event) {
 		case libvirt.DomainEventCrashed:
 			if e.Msg.Detail == int32(libvirt.DomainEventCrashedCrashloaded) {
-				a.host.Log.Warn("a guest has panicked, and runs its crash kernel", "guest", e.Msg.Dom.Name)
+				a.expectReboot(e.Msg.Dom, crashed)
 			} else {
 				a.fail(e.Msg.Dom, crashed)
 			}
 		case libvirt.DomainEventSuspended, libvirt.DomainEventPmsuspended:
 			a.notice("the guest was paused", func(g *guest) bool { return g.is(e.Msg.Dom) && !g.starting && !g.ending })
 		case libvirt.DomainEventResumed, libvirt.DomainEventStarted:
+			for _, g := range a.watched(func(g *guest) bool { return g.is(e.Msg.Dom) }) {
+				a.amend(g, func(rec *record) { rec.Waits = "" })
+			}
 			a.notice("the guest was resumed", func(g *guest) bool { return g.is(e.Msg.Dom) && g.condition.Paused })
 		}
 	}
@@ -71,8 +79,22 @@ func (a *Agent) handle(e any) {
 
 // fail makes a guest's monitors fail until it is stopped.
 func (a *Agent) fail(domain libvirt.Domain, reason string) {
+	a.note(domain, reason, func(rec *record) { rec.Failure = reason })
+}
+
+// expectReboot gives a guest time to handle a fault by itself. Another fault does not extend it.
+func (a *Agent) expectReboot(domain libvirt.Domain, reason string) {
+	a.note(domain, reason, func(rec *record) {
+		if rec.Fault == "" {
+			rec.Fault, rec.FaultAt = reason, sinceBoot()
+		}
+	})
+}
+
+// note changes a guest's record, and has it monitored at once.
+func (a *Agent) note(domain libvirt.Domain, reason string, change func(*record)) {
 	for _, g := range a.watched(func(g *guest) bool { return g.is(domain) }) {
-		a.amend(g, func(rec *record) { rec.Failure = reason })
+		a.amend(g, change)
 		a.host.Notices(event.ResourceNotice{Name: g.name, Reason: reason})
 	}
 }

@@ -141,6 +141,8 @@ type state struct {
 	migrating bool
 	// waits is the fault for which it is left paused. Only confirmedState sets it.
 	waits cluster.PauseCause
+	// unexplained: the question about that fault was not answered.
+	unexplained bool
 }
 
 func (s state) running() bool { return s.DomainState == libvirt.DomainRunning }
@@ -164,10 +166,7 @@ func (s *session) state(uuid string) (state, error) {
 // libvirt that has just started answers with the state that it had saved, although QEMU may have
 // resumed the guest since. The question about the job waits until it has reconnected to QEMU.
 func (s *session) confirmedState(uuid string) (state, error) {
-	current, err := s.state(uuid)
-	if err == nil {
-		current.waits, err = s.pauseCause(uuid, current)
-	}
+	current, err := s.explainedState(uuid)
 	migrated := current.pausedFor(libvirt.DomainPausedMigration)
 	if awaitsResume := current.DomainState == libvirt.DomainPaused && current.mark.ResumeOn != ""; err != nil || !migrated && !awaitsResume {
 		return current, err
@@ -179,6 +178,20 @@ func (s *session) confirmedState(uuid string) (state, error) {
 	return s.state(uuid)
 }
 
+// explainedState is state with the cause of a pause.
+func (s *session) explainedState(uuid string) (current state, err error) {
+	for range 2 { // a resume between the two questions clears the errors of the disks
+		if current, err = s.state(uuid); err != nil {
+			return current, err
+		}
+		current.waits, err = s.pauseCause(uuid, current)
+		if current.unexplained = err != nil; err != nil || current.waits != "" || !current.pausedFor(libvirt.DomainPausedIoerror) {
+			break
+		}
+	}
+	return current, nil
+}
+
 // pauseCause returns the fault for which a guest is left paused, or "".
 func (s *session) pauseCause(uuid string, current state) (cluster.PauseCause, error) {
 	switch {
@@ -186,21 +199,22 @@ func (s *session) pauseCause(uuid string, current state) (cluster.PauseCause, er
 		return cluster.PausedForWatchdog, nil
 	case current.pausedFor(libvirt.DomainPausedIoerror):
 		// Another node may have a working path to the storage, but has no more space on it.
-		if broken, err := s.hasBrokenDisk(uuid); err != nil || broken {
+		if full, err := s.lacksOnlySpace(uuid); err != nil || !full {
 			return "", err
 		}
 		return cluster.PausedForSpace, nil
 	case current.DomainState == libvirt.DomainCrashed:
-		if dumping, err := s.hasJob(uuid); err == nil && dumping {
-			return cluster.PausedForDump, nil
+		if dumping, err := s.hasJob(uuid); err != nil || !dumping {
+			return "", err
 		}
+		return cluster.PausedForDump, nil
 	}
 	return "", nil
 }
 
-// hasBrokenDisk reports whether a disk has another error than a lack of space. It asks QEMU, because
+// lacksOnlySpace reports whether a disk is full, and none has another error. It asks QEMU, because
 // the library cannot decode the answer of DomainGetDiskErrors.
-func (s *session) hasBrokenDisk(uuid string) (broken bool, err error) {
+func (s *session) lacksOnlySpace(uuid string) (full bool, err error) {
 	text, err := s.QEMUDomainMonitorCommand(domainOf(uuid), `{"execute": "query-block"}`, 0)
 	if err != nil {
 		return false, err
@@ -212,9 +226,12 @@ func (s *session) hasBrokenDisk(uuid string) (broken bool, err error) {
 	}
 	err = json.Unmarshal([]byte(text), &answer)
 	for _, disk := range answer.Return {
-		broken = broken || disk.Status == "failed"
+		if disk.Status == "failed" {
+			return false, nil
+		}
+		full = full || disk.Status == "nospace"
 	}
-	return broken, err
+	return full, err
 }
 
 // awaitInactive reports whether libvirt notices in time that a guest's process has ended.

@@ -177,6 +177,9 @@ func (m *migration) prepareSource() error {
 	if s.waits != "" {
 		return errors.New("the guest is paused after a fault")
 	}
+	if rec, _ := m.records.Get(m.g.name); rec.Fault != "" { // the target would take it for healthy
+		return errors.New("the guest has not rebooted after a fault")
+	}
 	next := mark{Resource: m.g.name}
 	if m.resume = s.running(); m.resume {
 		next.ResumeOn = m.target

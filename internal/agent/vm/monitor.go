@@ -17,6 +17,9 @@ const (
 	watchdogFired = "the guest's watchdog has fired"
 )
 
+// rebootPatience is the least time that a guest gets to write a dump and to reboot after a fault.
+const rebootPatience = 10 * time.Minute
+
 var errUnknownGuest = errors.New("libvirt does not know the guest")
 
 func (a *Agent) monitor(ctx context.Context, g *guest, params builtin.VMParams, probe bool) event.Result {
@@ -43,15 +46,23 @@ func (a *Agent) monitor(ctx context.Context, g *guest, params builtin.VMParams, 
 	if !q.Alive() {
 		return a.notRunning(g, probe)
 	}
+	rec, _ := a.records.Get(g.name)
+	if rec.Fault != "" && sinceBoot()-rec.FaultAt > max(rebootPatience, params.ShutdownTimeout) {
+		a.amend(g, func(r *record) { r.Failure = rec.Fault + ", and it has not rebooted" })
+	}
+	if unwatched == nil && rec.Waits != s.waits {
+		a.amend(g, func(r *record) { r.Waits = s.waits })
+	}
 	if reason := a.failure(g, s); reason != "" {
 		return event.Result{Code: cluster.CodeError, Reason: reason}
 	}
 	a.report(g, func(c *cluster.ResourceCondition) {
 		c.Paused = s.waits != "" || s.DomainState == libvirt.DomainPmsuspended || s.pausedFor(libvirt.DomainPausedUser) || s.pausedFor(libvirt.DomainPausedUnknown)
+		c.PausedFor, c.Fault = s.waits, rec.Fault
 		if c.Unwatched = ""; unwatched != nil {
 			c.Unwatched = unwatched.Error()
 		} else {
-			c.FrozenSince, c.PausedFor = time.Time{}, s.waits
+			c.FrozenSince = time.Time{}
 		}
 	})
 	if s.waits == cluster.PausedForDump { // its end has no event
@@ -101,6 +112,10 @@ func (a *Agent) inspect(ctx context.Context, q *qemu) (current state, unwatched 
 		if rec, _ := a.records.Get(current.mark.Resource); rec.Resumed && current.DomainState == libvirt.DomainPaused {
 			current.DomainState = libvirt.DomainRunning
 		}
+	}
+	if current.unexplained || unwatched != nil && !current.running() {
+		rec, _ := a.records.Get(current.mark.Resource)
+		current.waits = rec.Waits
 	}
 	return current, unwatched
 }

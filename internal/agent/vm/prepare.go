@@ -98,7 +98,7 @@ func checkDevices(ctx context.Context, domain *builtin.Domain) (problems []clust
 		if path == "" || disk.Source.StartupPolicy == "optional" {
 			continue
 		}
-		if err, answered := within(ctx, func() error { _, err := os.Stat(path); return err }); !answered {
+		if err, answered := plugin.Within(ctx, func() error { _, err := os.Stat(path); return err }); !answered {
 			return append(problems, lacks(cluster.FromAdministrator, "", "the storage of %s is not responding", path))
 		} else if err != nil {
 			problems = append(problems, lacks(cluster.FromResource, hint, "there is no disk %s", path))

@@ -19,12 +19,24 @@ const stopPatience = 2 * time.Second
 
 // preserve sees to it that the end of a guest's process loses neither its TPM nor its current disks.
 func (a *Agent) preserve(ctx context.Context, g *guest, q *qemu) {
+	g.inTurn(ctx, func() {
+		a.examine(ctx, g, q)
+		a.recordDisks(ctx, g)
+	})
+}
+
+// inTurn keeps an older view of the disks from replacing a newer one. It gives up when ctx ends.
+func (g *guest) inTurn(ctx context.Context, call func()) {
 	select {
-	case g.preserving <- struct{}{}: // an older view must not replace a newer one
+	case g.preserving <- struct{}{}:
 		defer func() { <-g.preserving }()
+		call()
 	case <-ctx.Done():
-		return
 	}
+}
+
+// examine notes the disks of a running guest, and holds its TPM.
+func (a *Agent) examine(ctx context.Context, g *guest, q *qemu) {
 	a.ask(ctx, func(s *session) error { // a monitor reports the error
 		live, err := s.DomainGetXMLDesc(domainOf(q.uuid), 0)
 		if err != nil || !q.Alive() { // libvirt then returns an inactive definition
@@ -36,7 +48,6 @@ func (a *Agent) preserve(ctx context.Context, g *guest, q *qemu) {
 		}
 		return nil
 	})
-	a.recordDisks(ctx, g)
 }
 
 // noteDisks brings the local record of a guest's disks up to date.
@@ -49,14 +60,6 @@ func (a *Agent) noteDisks(g *guest, q *qemu, live string) {
 	rec, _ := a.records.Get(g.name)
 	if disks, err := currentDisks(live, rec.Disks, a.recordedDisks(q.uuid)); err == nil && !slices.EqualFunc(disks, rec.Disks, cluster.GuestDisk.Equal) {
 		a.amend(g, func(rec *record) { rec.Disks = disks })
-	}
-}
-
-// recordDisks passes that record on to the cluster, unless the guest has migrated since.
-func (a *Agent) recordDisks(ctx context.Context, g *guest) {
-	if rec, _ := a.records.Get(g.name); rec.Disks != nil && rec.MigratedBy == "" && a.host.Disks != nil {
-		safe := a.host.Disks.Record(ctx, cluster.GuestDisks{Resource: g.name, UUID: rec.UUID, Disks: rec.Disks})
-		a.report(g, func(c *cluster.ResourceCondition) { c.DisksUnrecorded = !safe })
 	}
 }
 

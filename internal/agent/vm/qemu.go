@@ -143,7 +143,7 @@ func (a *Agent) watch(g *guest, q *qemu, rec record) error {
 		a.mu.Lock()
 		news := g.qemu == q && !g.ending
 		if g.qemu == q {
-			g.qemu, g.condition.Paused, g.condition.PausedFor, g.condition.Unwatched = nil, false, "", ""
+			g.qemu, g.condition.Paused, g.condition.PausedFor, g.condition.Unwatched, g.condition.Fault = nil, false, "", "", ""
 		}
 		a.mu.Unlock()
 		if news {
@@ -198,6 +198,6 @@ func (a *Agent) powerOff(ctx context.Context, g *guest, q *qemu, flushTime time.
 func (a *Agent) forget(g *guest) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	g.condition.FrozenSince, g.condition.DisksUnrecorded = time.Time{}, false
+	g.condition.FrozenSince = time.Time{}
 	return a.records.Remove(g.name)
 }

@@ -48,6 +48,10 @@ func (a *Agent) stop(ctx context.Context, g *guest, op event.Operation, params b
 	limited, cancel := context.WithTimeout(ctx, reserve/6)
 	defer cancel()
 	a.releaseTPM(limited, g.name)
+	limited, cancel = context.WithTimeout(limited, stopPatience)
+	defer cancel()
+	g.inTurn(limited, func() { a.recordDisks(limited, g) }) // QEMU may have ended before the stop
+	a.reportPending(g)
 	if err := a.forget(g); err != nil {
 		return failed(err)
 	}

@@ -8,11 +8,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 
 	"github.com/digitalocean/go-libvirt"
 	"golang.org/x/sys/unix"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 )
@@ -85,8 +87,16 @@ func (a *Agent) releaseTPM(ctx context.Context, resource string) {
 func sharesTPMs() bool {
 	const gfs2, gpfs = 0x01161970, 0x47504653
 	var info unix.Statfs_t
-	return unix.Statfs(tpmDirectory, &info) == nil && slices.Contains([]uint32{
-		unix.NFS_SUPER_MAGIC, unix.OCFS2_SUPER_MAGIC, unix.CEPH_SUPER_MAGIC, unix.CIFS_SUPER_MAGIC, unix.FUSE_SUPER_MAGIC, gfs2, gpfs,
+	var dir unix.Stat_t
+	if unix.Statfs(tpmDirectory, &info) != nil || unix.Stat(tpmDirectory, &dir) != nil {
+		return false
+	}
+	if info.Type == unix.FUSE_SUPER_MAGIC {
+		mounts, _ := os.ReadFile("/proc/self/mountinfo")
+		return regexp.MustCompile(fmt.Sprintf(`(?m)^\d+ \d+ %d:%d .* - fuse\.(glusterfs|quobyte) `, unix.Major(dir.Dev), unix.Minor(dir.Dev))).Match(mounts)
+	}
+	return slices.Contains([]uint32{
+		unix.NFS_SUPER_MAGIC, unix.OCFS2_SUPER_MAGIC, unix.CEPH_SUPER_MAGIC, unix.CIFS_SUPER_MAGIC, gfs2, gpfs,
 	}, uint32(info.Type))
 }
 
@@ -97,7 +107,7 @@ func checkTPM(ctx context.Context, domain *builtin.Domain) []cluster.AgentProble
 	}
 	ctx, cancel := context.WithTimeout(ctx, storagePatience)
 	defer cancel()
-	if shared, answered := within(ctx, sharesTPMs); shared || !answered {
+	if shared, answered := plugin.Within(ctx, sharesTPMs); shared || !answered {
 		return nil
 	}
 	return []cluster.AgentProblem{{Parameter: "definition", Remark: true,
@@ -105,26 +115,55 @@ func checkTPM(ctx context.Context, domain *builtin.Domain) []cluster.AgentProble
 		Hint: "mount shared storage on " + tpmDirectory + ", unless a resource that starts earlier does"}}
 }
 
-// saveTPM copies the state that an arriving guest is about to overwrite. If the guest has left this
+// anyUUID is the pattern that matches the state of every guest, but no copy.
+const anyUUID = "????????-????-????-????-????????????"
+
+// saveTPMs copies the state that an arriving guest is about to overwrite. If the guest has left this
 // node by a failover, it brings a new TPM, and the one here is the only one with its keys.
-func saveTPM(uuid string) error {
-	state := filepath.Join(tpmDirectory, uuid)
-	files, _ := filepath.Glob(state + "/*/*.permall") // the pattern is valid
-	if len(files) == 0 || sharesTPMs() {
+func saveTPMs(uuid string) error {
+	if sharesTPMs() {
 		return nil
 	}
-	info, err := os.Stat(files[0])
+	files, _ := filepath.Glob(filepath.Join(tpmDirectory, uuid, "*/*.permall")) // the pattern is valid
+	for _, file := range files {
+		info, err := os.Stat(file)
+		if err != nil {
+			return err
+		}
+		state := filepath.Dir(filepath.Dir(file))
+		if err := copyOnce(state, state+info.ModTime().UTC().Format(".saved-20060102T150405Z")); err != nil {
+			return fmt.Errorf("copy %s: %w", state, err)
+		}
+	}
+	return nil
+}
+
+// copyOnce copies a directory unless the copy exists. That gets its name only when it is complete on disk.
+func copyOnce(from, to string) error {
+	if _, err := os.Stat(to); err == nil {
+		return nil
+	}
+	partial, err := os.MkdirTemp(filepath.Dir(to), ".partial-")
 	if err != nil {
 		return err
 	}
-	saved := state + info.ModTime().UTC().Format(".saved-20060102T150405Z")
-	if err := os.Mkdir(saved, 0o700); errors.Is(err, fs.ErrExist) {
-		return nil
-	} else if err != nil {
+	defer os.RemoveAll(partial)
+	if err := os.CopyFS(partial, os.DirFS(from)); err != nil {
 		return err
 	}
-	if err := os.CopyFS(saved, os.DirFS(state)); err != nil {
-		return errors.Join(fmt.Errorf("copy %s: %w", state, err), os.RemoveAll(saved))
+	if err := filepath.WalkDir(partial, func(path string, _ fs.DirEntry, err error) error { return errors.Join(err, flush(path)) }); err != nil {
+		return err
 	}
-	return nil
+	if err := os.Rename(partial, to); err != nil && !errors.Is(err, fs.ErrExist) { // another arrival was faster
+		return err
+	}
+	return flush(filepath.Dir(to))
+}
+
+func flush(path string) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(file.Sync(), file.Close())
 }

@@ -31,6 +31,8 @@ type Agent struct {
 	host    plugin.Host
 	libvirt string                 // libvirt's run directory
 	records *records.Store[record] // by resource
+	// pending, by resource, are disks that the cluster has yet to record. They outlast the guest's stop.
+	pending *records.Store[cluster.GuestDisks]
 	// lastUUIDs, by resource, identify a guest that was started by hand while its definition is unreadable.
 	lastUUIDs sync.Map
 
@@ -48,12 +50,13 @@ type guest struct {
 	name string
 	busy sync.Mutex // one operation at a time
 
-	preserving chan struct{} // held during preserve
+	preserving chan struct{} // held while its disks are noted or recorded
 	changed    chan struct{} // asks for another preserve
 
 	// The rest is guarded by Agent.mu, as are changes to its record.
 	qemu      *qemu // nil: none is watched
 	starting  bool  // a start is under way
+	retrying  bool  // keepRecording runs
 	ending    bool  // the end of its process is expected
 	condition cluster.ResourceCondition
 
@@ -68,6 +71,11 @@ type record struct {
 	Disks []cluster.GuestDisk `json:"disks,omitempty"`
 	// Failure is an event that leaves no trace in the guest's state, such as a watchdog's reset.
 	Failure string `json:"failure,omitempty"`
+	// Fault is an event at FaultAt, a time since boot, that becomes a Failure unless the guest reboots.
+	Fault   string        `json:"fault,omitempty"`
+	FaultAt time.Duration `json:"fault_at,omitempty"`
+	// Waits is the last known cause of its present pause.
+	Waits cluster.PauseCause `json:"waits,omitempty"`
 	// MigratedBy is the operation that has handed the guest over to its target.
 	MigratedBy string `json:"migrated_by,omitempty"`
 	// Resumed: QEMU has resumed the guest after its last migration failed, and libvirt has not seen that.
@@ -92,12 +100,22 @@ func open(host plugin.Host, libvirt string) (*Agent, error) {
 	if err != nil {
 		return nil, err
 	}
+	if a.pending, err = records.Open(filepath.Join(host.Run, "vm-disks"), func(*cluster.GuestDisks) error { return nil }); err != nil {
+		return nil, err
+	}
 	a.life, a.close = context.WithCancel(context.Background())
+	for _, resource := range a.pending.Names() {
+		a.reportPending(a.guest(resource))
+	}
 	return a, nil
 }
 
 // Repair rewrites the records that have vanished, and returns their number.
-func (a *Agent) Repair() (int, error) { return a.records.Repair() }
+func (a *Agent) Repair() (int, error) {
+	processes, err := a.records.Repair()
+	disks, other := a.pending.Repair()
+	return processes + disks, errors.Join(err, other)
+}
 
 // Close ends all watching. The guests keep running.
 func (a *Agent) Close() {
@@ -168,14 +186,19 @@ func (a *Agent) amend(g *guest, change func(*record)) {
 
 // lock returns what is known of a resource, locked for an operation.
 func (a *Agent) lock(resource string) *guest {
+	g := a.guest(resource)
+	g.busy.Lock()
+	return g
+}
+
+func (a *Agent) guest(resource string) *guest {
 	a.mu.Lock()
+	defer a.mu.Unlock()
 	g := a.guests[resource]
 	if g == nil {
 		g = &guest{name: resource, preserving: make(chan struct{}, 1), changed: make(chan struct{}, 1)}
 		a.guests[resource] = g
 	}
-	a.mu.Unlock()
-	g.busy.Lock()
 	return g
 }
 
@@ -210,15 +233,3 @@ func sleep(ctx context.Context, d time.Duration) bool {
 
 // storagePatience is how long a question to a file system may take.
 const storagePatience = 2 * time.Second
-
-// within returns the result of a call that a network file system may block, unless ctx ends first.
-func within[T any](ctx context.Context, call func() T) (result T, answered bool) {
-	done := make(chan T, 1)
-	go func() { done <- call() }()
-	select {
-	case result = <-done:
-		return result, true
-	case <-ctx.Done():
-		return result, false
-	}
-}

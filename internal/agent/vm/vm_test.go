@@ -28,6 +28,7 @@ type fixture struct {
 	agent   *Agent
 	libvirt string
 	uuid    string
+	disks   plugin.DiskRecords
 	notices chan event.ResourceNotice
 }
 
@@ -53,7 +54,7 @@ func (f *fixture) restart(run string) {
 		f.agent.Close()
 	}
 	var err error
-	f.agent, err = open(plugin.Host{Node: "here", Run: run, Boot: "boot", Log: slog.New(slog.DiscardHandler),
+	f.agent, err = open(plugin.Host{Node: "here", Run: run, Boot: "boot", Disks: f.disks, Log: slog.New(slog.DiscardHandler),
 		Notices:    func(n event.ResourceNotice) { f.notices <- n },
 		DialTarget: func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed },
 	}, f.libvirt)
@@ -270,4 +271,16 @@ func TestAPauseWhoseEventWasLost(t *testing.T) {
 	if m.longestPause(stopped.Add(2*time.Second)) != longestIdle {
 		t.Error("a guest that QEMU has resumed counts as frozen")
 	}
+}
+
+func TestAGuestThatDoesNotRebootAfterAFaultFails(t *testing.T) {
+	f := newFixture(t)
+	f.process(f.uuid)
+	f.expect("probe", cluster.CodeOK, f.definition())
+	f.agent.expectReboot(domainOf(f.uuid), watchdogFired)
+	f.expect("monitor", cluster.CodeOK, f.definition())
+	f.agent.amend(f.agent.guest("mail"), func(rec *record) { rec.FaultAt -= rebootPatience })
+	f.agent.expectReboot(domainOf(f.uuid), watchdogFired)
+	f.restart(f.agent.host.Run)
+	f.expect("monitor", cluster.CodeError, f.definition())
 }

@@ -29,3 +29,16 @@ func duplicateGuestBans(s *cluster.State) (bans []cluster.StartBan) {
 	}
 	return bans
 }
+
+// unrecordedDiskBans keeps a guest on the only node that knows its current images.
+func unrecordedDiskBans(s *cluster.State) (bans []cluster.StartBan) {
+	for _, id := range s.Agreed().VMs() {
+		for i := range s.Members {
+			m := &s.Members[i]
+			if last := s.DisksKnownOnlyTo(id, m); last != "" && last != m.Name {
+				bans = append(bans, cluster.StartBan{Resource: id, Node: m.Name, Cause: cluster.BanUnrecordedDisks})
+			}
+		}
+	}
+	return bans
+}

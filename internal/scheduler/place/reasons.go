@@ -167,7 +167,7 @@ var subjects = map[string]string{
 	"failures": "its fail count", "failed": "a failure", "failed here": "a failure", "stop failed": "a failed stop", "probe failed": "a failed probe",
 	"hard error": "a hard error", "fatal error": "a fatal error", "agent not installed": "a missing agent",
 	cluster.BanCrashLoop: "a crash loop", cluster.BanUnprepared: "the problem cannot-start", cluster.BanNoImage: "a missing image", cluster.BanDeclined: "a declined migration",
-	cluster.BanDuplicateGuest: "the problem guest-duplicate", cluster.BanFormerName: "an absent node that may run it under its former name",
+	cluster.BanDuplicateGuest: "the problem guest-duplicate", cluster.BanUnrecordedDisks: "the problem guest-disks", cluster.BanFormerName: "an absent node that may run it under its former name",
 	"restart backoff": "the restart backoff", "active on several nodes": "being active on several nodes", "removed": "its removal",
 	"utilization": "a lack of capacity", instancesPerNode: "the limit of instances per node",
 }

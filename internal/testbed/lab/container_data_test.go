@@ -15,15 +15,17 @@ func TestContainerKeepsData(t *testing.T) {
 	c := containerLab{t, labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})}
 	c.must(c.ConfigurePodman(t.Context()))
 	c.must(c.Form(t.Context(), "patient"))
-	c.on("host1", `mkdir -p /srv/db /root/image; cd /root/image; mkdir -p bin db/data spool; chown 70 db/data spool
-cp "$(command -v busybox)" bin; for program in sh sleep cat; do ln -s busybox bin/$program; done
+	c.on("host1", `mkdir -p /srv/db /root/image; cd /root/image; mkdir -p bin etc db/data db/conf spool; echo default >db/conf/settings; chown 70 db/data spool db/conf/settings
+echo app:x:70:71::/:/bin/sh >etc/passwd
+cp "$(command -v busybox)" bin; for program in sh sleep cat stat; do ln -s busybox bin/$program; done
 cat >serve <<'END'
 trap exit TERM
 echo row >>/db/data/rows; echo job >>/spool/jobs
+echo seeded: $(cat /db/conf/settings; stat -c %u:%g /db/conf /db/conf/settings /db/absent).
 echo process $$, data: $(cat /db/data/rows), spool: $(cat /spool/jobs).
 sleep 9999 & wait
 END
-tar -c . | podman import -q -c 'VOLUME /db/data' -c 'VOLUME /spool' -c 'USER 70' - localhost/app:1`)
+tar -c . | podman import -q -c 'VOLUME /db/data' -c 'VOLUME /spool' -c 'VOLUME /db/conf' -c 'VOLUME /db/absent' -c 'USER app' - localhost/app:1`)
 	const resource = "resource %q {\n agent = \"ha:container\"\n params = { image = \"localhost/app:1\", command = \"/bin/sh /serve\", %s }\n}\n"
 	// The option gives "old" anonymous volumes, as version 0.5 did for every container.
 	c.write(fmt.Sprintf(resource, "store", `volumes = "/srv/db:/db"`) + fmt.Sprintf(resource, "old", `options = "--image-volume=bind"`))
@@ -39,6 +41,11 @@ tar -c . | podman import -q -c 'VOLUME /db/data' -c 'VOLUME /spool' -c 'USER 70'
 	run("a VOLUME inside a configured volume is stored there", func(c containerLab) {
 		c.shows("cat /srv/db/data/rows", "row\nrow")
 	})
+	run("it begins with the files and the owner that podman gives a volume", func(c containerLab) {
+		for _, id := range []string{"old", "store"} {
+			c.shows("ha resource logs "+id, "seeded: default 0:0 70:0 70:71.")
+		}
+	})
 	run("any other VOLUME is kept on the node", func(c containerLab) {
 		c.shows("ha resource logs store", "spool: job job.")
 		c.shows("sed 's,/srv/db:/db,&:rw,' "+containerConfig+" >/root/next.hcl; ha plan /root/next.hcl", "VOLUME /spool", "does not follow a failover")
@@ -48,7 +55,11 @@ tar -c . | podman import -q -c 'VOLUME /db/data' -c 'VOLUME /spool' -c 'USER 70'
 	})
 	run("an anonymous volume outlasts its container", func(c containerLab) {
 		data := c.on("host1", `podman inspect ha-old --format '{{range .Mounts}}{{if eq .Destination "/db/data"}}{{.Source}}{{end}}{{end}}'`)
-		c.shows("ha resource restart old; podman volume prune -f; echo kept: $(cat "+data+"/rows)", "kept: row")
-		c.await("host1", "ha check", "anonymous volumes")
+		c.shows("ha resource stop old; ha wait; podman volume prune -f; echo kept: $(cat "+data+"/rows)", "kept: row")
+		c.await("host1", "ha check", data)
+		if tier.IsRelease() {
+			c.on("host1", `$(ha status | grep -o 'podman rm --volumes ha-old-saved-[0-9a-f]*' | head -1); test ! -e `+data)
+			c.await("host1", "ha check | grep -q anonymous || echo ended", "ended")
+		}
 	})
 }

@@ -73,15 +73,28 @@ cat /dev/zero >/srv/small/ballast || true; virsh resume full`)
 		l.await("the problem ends", func() bool { return !strings.Contains(l.ha("check"), "is paused") })
 	})
 	const crashKernelLoaded, panicked, expireWatchdog = "o /b 0x505 2", "o /b 0x505 1", "o /b 0x443 15"
-	for guest, fault := range map[string]string{"kdump": crashKernelLoaded, "nmi": expireWatchdog, "pause": expireWatchdog} {
+	for _, c := range [][2]string{{"kdump", crashKernelLoaded}, {"nmi", expireWatchdog}, {"pause", expireWatchdog}} {
+		guest, fault := c[0], c[1]
 		l.run("it is not powered off: "+guest, func(l vmLab) {
 			defer l.ha("resource stop " + guest)
 			l.survives(guest, func() {
 				l.monitor("host2", guest, fault)
 				l.await("the cluster notices it", func() bool {
-					return l.hasFailed(guest) || strings.Contains(l.sh("host2", "journalctl -u ha"), "guest="+guest) || strings.Contains(l.ha("check"), guest+" is paused on host2 by")
+					check := l.ha("check")
+					return l.hasFailed(guest) || strings.Contains(check, guest+" on host2 has not rebooted") || strings.Contains(check, guest+" is paused on host2 by")
 				})
 			})
+			if guest == "pause" {
+				l.survives(guest, func() {
+					l.sh("host2", "systemctl stop libvirtd.service libvirtd.socket libvirtd-ro.socket libvirtd-admin.socket")
+				})
+				l.shows("check", "cannot migrate", "pause is paused on host2 by")
+				l.sh("host2", "systemctl start libvirtd")
+				l.await("libvirt is back", func() bool { return !strings.Contains(l.ha("check"), "cannot migrate") })
+				return
+			}
+			l.sh("host2", "virsh reset "+guest)
+			l.await("the reboot ends the problem", func() bool { return !strings.Contains(l.ha("check"), "has not rebooted") })
 		})
 	}
 	l.run("its core dump is completed", func(l vmLab) {
@@ -124,6 +137,25 @@ cat /dev/zero >/srv/small/ballast || true; virsh resume full`)
 		l.do("resource stop backup", "resource forget-disks --yes backup", "resource start backup")
 		wantByte("host1", "11")
 	})
+}
+
+func TestVMKeepsASnapshotWithoutQuorum(t *testing.T) {
+	tier.Release(t)
+	l := upWithLibvirt(t, 3)
+	v := l.newVM("mail")
+	l.sh("host1", "sed -i 's,<shareable/>,,' "+v.XML) // libvirt takes no snapshot of such a disk
+	l.configure("", v.Resource(`shutdown_timeout = "0s"`))
+	l.do("wait", "resource move mail host2")
+	l.must(l.Pause("host1"))
+	l.must(l.Pause("host3"))
+	l.sh("host2", "virsh snapshot-create-as mail late --disk-only --no-metadata")
+	l.awaitForgotten("mail")
+	l.sh("host2", "grep mail.late /run/ha/vm-disks/mail.json")
+	l.must(l.Resume("host1"))
+	l.must(l.Resume("host3"))
+	l.shows("check", "has moved to /srv/shared/mail.late")
+	l.do("wait", "resource stop mail", "resource ban mail host2", "resource ban mail host3", "resource start mail")
+	l.sh("host1", "virsh domblklist mail | grep mail.late")
 }
 
 // do runs commands of ha that must succeed, and waits for the outcome of each.
