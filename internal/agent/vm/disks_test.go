@@ -3,6 +3,9 @@ package vm
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -117,4 +120,26 @@ func TestDisksAreKeptUntilTheyAreRecorded(t *testing.T) {
 		time.Sleep(10 * time.Millisecond)
 	}
 	check("in the end", false)
+}
+
+func TestStatusFilesAreFollowedBetweenSessions(t *testing.T) {
+	f, records := newFixture(t), &lateRecords{}
+	records.works.Store(true)
+	f.disks = records
+	f.restart(f.agent.host.Run)
+	f.save("running", "")
+	f.process(f.uuid)
+	f.expect("probe", cluster.CodeOK, f.definition())
+	status := filepath.Join(f.libvirt, "qemu", "g.xml")
+	for i := range 5 { // more looks than the probe causes
+		disks, _ := currentDisks(withChain(fmt.Sprintf("overlay%d base", i), ""), nil, nil)
+		f.agent.amend(f.agent.guest("mail"), func(rec *record) { rec.Disks = disks })
+		f.must(os.WriteFile(status+".new", nil, 0o600))
+		f.must(os.Rename(status+".new", status))
+		for deadline := time.Now().Add(20 * time.Second); !slices.EqualFunc(records.Recorded(f.uuid), disks, cluster.GuestDisk.Equal); time.Sleep(10 * time.Millisecond) {
+			if time.Now().After(deadline) {
+				t.Fatalf("change %d was not noticed", i)
+			}
+		}
+	}
 }

@@ -13,11 +13,15 @@ import (
 // runs from the first guest until the agent is closed, and connects only while there is a guest.
 func (a *Agent) followEvents() {
 	all := func(*guest) bool { return true }
+	// This outlasts a session: a restarted libvirt takes snapshots before the next one begins.
+	unwatch := a.watchStatusFiles()
 	for again := true; again; again = sleep(a.life, time.Second) {
 		if a.watched(all) == nil {
 			continue
 		}
 		if s, err := a.connect(a.life); err == nil {
+			unwatch() // the directory may be a new one
+			unwatch = a.watchStatusFiles()
 			a.follow(s)
 			a.notice("the connection to libvirt has ended", all)
 		}
@@ -37,9 +41,6 @@ func (a *Agent) follow(s *session) {
 				a.handle(e)
 			}
 		}()
-	}
-	if err := a.followStatusFiles(s.ctx); err != nil {
-		a.host.Log.Warn("a guest's snapshot is noticed only by its next monitor", "error", err)
 	}
 	a.notice("libvirt is back", func(g *guest) bool { return g.condition.Unwatched != "" })
 	<-s.ctx.Done()

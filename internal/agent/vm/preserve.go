@@ -84,6 +84,15 @@ func (g *guest) mayHaveChanged() {
 	}
 }
 
+// watchStatusFiles follows them until it is canceled or the agent is closed.
+func (a *Agent) watchStatusFiles() context.CancelFunc {
+	ctx, cancel := context.WithCancel(a.life)
+	if err := a.followStatusFiles(ctx); err != nil {
+		a.host.Log.Warn("a guest's snapshot is noticed only by its next monitor", "error", err)
+	}
+	return cancel
+}
+
 // followStatusFiles notices when libvirt saves the state of a guest, because a snapshot has no event.
 // If that fails, the next monitor finds the change.
 func (a *Agent) followStatusFiles(ctx context.Context) error {
