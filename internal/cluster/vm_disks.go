@@ -97,12 +97,22 @@ func (s *State) DisksKnownOnlyTo(id string, m *Member) string {
 	return ""
 }
 
+// TakenOverFrom reports whether another node runs a guest, or has run it last. What node knows of its
+// disks is outdated then.
+func (s *State) TakenOverFrom(node, guest string) bool {
+	if s.GrantFor(guest, node) != nil {
+		return false
+	}
+	for range s.GrantsOf(ConfiguredID(guest)) {
+		return true
+	}
+	last := s.Facts.Service(s.Agreed().ServiceOf(guest)).LastOn
+	return len(last) > 0 && !slices.Contains(last, node)
+}
+
 func (a *applier) guestDisks(c *GuestDisksChange) *Rejection {
-	// A node may catch up after the guest's stop, unless another one runs it by then.
-	if c.Node != "" && a.s.GrantFor(c.Resource, c.Node) == nil {
-		for range a.s.GrantsOf(ConfiguredID(c.Resource)) {
-			return reject(RefusedConflict, "%s does not run %s", c.Node, c.Resource)
-		}
+	if c.Node != "" && a.s.TakenOverFrom(c.Node, c.Resource) { // until then it may catch up, also after the stop
+		return reject(RefusedConflict, "%s does not run %s", c.Node, c.Resource)
 	}
 	var records []GuestDisks
 	for _, g := range a.s.GuestDisks {

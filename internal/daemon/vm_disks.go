@@ -22,6 +22,10 @@ func (r diskRecords) Record(ctx context.Context, g cluster.GuestDisks) bool {
 	if g.Disks, outdated = state.DisksToRecord(g); slices.EqualFunc(g.Disks, state.DisksOf(g.UUID), cluster.GuestDisk.Equal) {
 		return true
 	}
+	if r.Available() && state.TakenOverFrom(local.Node, g.Resource) {
+		r.life.d.log.Warn("the disks that a guest used here are not recorded, because another node has run it since", "resource", g.Resource)
+		return true
+	}
 	// Without the change, a start goes by the former record, or else by a file that may be unreadable now.
 	m := state.Member(local.Node)
 	harmless := !outdated && state.DisksOf(g.UUID) == nil && m != nil && m.VMDefinition(cluster.ConfiguredID(g.Resource)).UUID != ""
