@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path"
 	"strconv"
@@ -74,6 +75,9 @@ func seed(ctx context.Context, image *os.Root, source string, host *os.Root, nam
 	if names, _ := from.Readdirnames(1); len(names) == 0 {
 		return nil
 	}
+	if err := fs.WalkDir(image.FS(), path.Clean(source), refusePrivileged); err != nil {
+		return err
+	}
 	partial := path.Join(path.Dir(name), ".ha-partial-"+rand.Text())
 	if err := host.Mkdir(partial, 0o700); err != nil {
 		return err
@@ -84,7 +88,7 @@ func seed(ctx context.Context, image *os.Root, source string, host *os.Root, nam
 		return err
 	}
 	defer to.Close()
-	cp := protect.Command(ctx, "cp", "-a", "/proc/self/fd/3/.", "/proc/self/fd/4/")
+	cp := protect.Command(ctx, "cp", "-dR", "--preserve=mode,ownership,timestamps", "/proc/self/fd/3/.", "/proc/self/fd/4/") // no file capabilities
 	cp.ExtraFiles = []*os.File{from, to}
 	if out, err := cp.CombinedOutput(); err != nil {
 		return fmt.Errorf("copy the image's files: %w: %s", err, lastLine(string(out)))
@@ -96,6 +100,19 @@ func seed(ctx context.Context, image *os.Root, source string, host *os.Root, nam
 		return err
 	}
 	return host.Rename(partial, name)
+}
+
+// refusePrivileged fails for a file that would give privileges to the host's users. Unlike podman's own
+// volumes, a host's directory may be open to them.
+func refusePrivileged(name string, entry fs.DirEntry, err error) error {
+	if err != nil || entry.IsDir() {
+		return err
+	}
+	info, err := entry.Info()
+	if err == nil && info.Mode()&(fs.ModeDevice|fs.ModeSetuid|fs.ModeSetgid) != 0 {
+		return fmt.Errorf("the image's %q is a device, setuid or setgid, so nothing is copied to the host: fill the directory yourself", "/"+name)
+	}
+	return err
 }
 
 func openDirectory(root *os.Root, name string) (*os.File, error) {
