@@ -63,7 +63,7 @@ func decisions(seed uint64, follow history.Follower) (lines, outages []string, r
 }
 
 func TestErasingTheHistoryChangesNoDecision(t *testing.T) {
-	tier.Quick(t)
+	tier.CI(t)
 	for seed := range tier.Pick[uint64](4, 20, 1000) {
 		want, outages, r := decisions(seed, nil)
 		if r.Failed() {
