@@ -160,6 +160,7 @@ func TestRecoveredMeansRunning(t *testing.T) {
 		if now := s.agreedState().Chronicle.Services[0].Now(); now.State != cluster.SpanUnplanned {
 			t.Errorf("%v: the outage is %s: %s", s, now.State, now.Why)
 		}
+		spare = s.leader() // it records the stages, and would hand over if it stayed in standby
 		s.wish(spare, online(s.host(spare).name))
 		s.await(10, "the failover is complete", s.recovered)
 		if !s.owns(spare) {
