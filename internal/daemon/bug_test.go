@@ -17,7 +17,7 @@ import (
 )
 
 // buildWithBugs returns a binary that panics in the packages read, placement and history while a
-// resource of that name is configured.
+// resource "bug-PACKAGE" is configured.
 func buildWithBugs(t *testing.T) string {
 	dir, replace := t.TempDir(), map[string]string{}
 	for path, x := range map[string]struct{ function, config string }{
@@ -30,7 +30,7 @@ func buildWithBugs(t *testing.T) string {
 		if !found {
 			t.Fatalf("%s has no %q: %v", path, x.function, err)
 		}
-		rest = strings.Replace(rest, "{\n", "{ if "+x.config+`.FindResource("`+filepath.Base(filepath.Dir(path))+`") != nil { panic("planted") };`+"\n", 1)
+		rest = strings.Replace(rest, "{\n", "{ if "+x.config+`.FindResource("bug-`+filepath.Base(filepath.Dir(path))+`") != nil { panic("planted") };`+"\n", 1)
 		replace[path] = writeTemp(t, head+x.function+rest)
 	}
 	overlay, _ := json.Marshal(map[string]any{"Replace": replace})
@@ -82,7 +82,7 @@ func configureUnplanned(t *testing.T, n *node, id string) {
 	state, err := n.client().State(t.Context())
 	if err == nil {
 		state.Config.Resources = []cluster.Resource{{
-			ID: id, Kind: cluster.Primitive, Agent: cluster.Agent{Class: "ha", Type: "process"},
+			ID: "bug-" + id, Kind: cluster.Primitive, Agent: cluster.Agent{Class: "ha", Type: "process"},
 			Params: cluster.Overriding(cluster.NVPair{Name: "command", Value: "/bin/true"}), Meta: cluster.Overriding(settings.TargetRole.As("Stopped")),
 		}}
 		_, err = n.client().Request(t.Context(), client.Request{Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: state.Config}}}})
