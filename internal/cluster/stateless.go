@@ -43,6 +43,10 @@ func (a *Agreed) Stateless(id string) bool {
 	return v != nil && v.Stateless
 }
 
+// RetriesStart reports whether a failed start of a resource or an instance counts as one failure,
+// and is tried again. An explicit start_failure_is_fatal keeps its meaning, whatever its value.
+func (a *Agreed) RetriesStart(id string) bool { return a.Stateless(id) && !a.StartFailureSet }
+
 // HasStateless reports whether any service is stateless.
 func (a *Agreed) HasStateless() bool { return a.stateless > 0 }
 

@@ -207,6 +207,7 @@ type Agreed struct {
 	FenceLimit        int           // 0: a minority
 	PriorityDelay     time.Duration
 	StartFailureFatal bool
+	StartFailureSet   bool // StartFailureFatal is configured, and not the default
 
 	BatchLimit      int // 0: none
 	NodeActionLimit int
@@ -261,7 +262,8 @@ func readAgreed(v Values) Agreed {
 	a := Agreed{
 		NoQuorum: readQuorumPolicy(v), Fencing: Fencing.of(v), FenceAction: fenceAction.of(v), FenceTimeout: fenceTimeout.of(v),
 		FenceWait: fenceWait.of(v), FenceLimit: fenceLimit.of(v), PriorityDelay: priorityDelay.of(v), StartFailureFatal: startFailureFatal.of(v),
-		BatchLimit: batchLimit.of(v), NodeActionLimit: nodeActionLimit.of(v), MigrationLimit: migrationLimit.of(v),
+		StartFailureSet: v[startFailureFatal.Name] != "",
+		BatchLimit:      batchLimit.of(v), NodeActionLimit: nodeActionLimit.of(v), MigrationLimit: migrationLimit.of(v),
 		MigrationBandwidth: MigrationBandwidth.of(v),
 	}
 	if a.FenceAction == "poweroff" {

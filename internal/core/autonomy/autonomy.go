@@ -29,7 +29,7 @@ func (i Instance) works() bool { return i.Known && i.Active && i.Failed == "" &&
 // That keeps them within systemd's default start limit.
 const (
 	firstBackoff = time.Second
-	maxBackoff   = 30 * time.Second
+	maxBackoff   = 15 * time.Second
 	stableAfter  = time.Minute // an attempt after that long is a first one again
 )
 

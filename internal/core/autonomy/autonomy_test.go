@@ -98,7 +98,7 @@ func TestBackoff(t *testing.T) {
 		}
 		return k.Deadline() - now
 	}
-	for _, want := range []time.Duration{1, 2, 4, 8, 16, 30, 30} {
+	for _, want := range []time.Duration{1, 2, 4, 8, 15, 15} {
 		if got := pause(); got != want*time.Second {
 			t.Fatalf("the pause is %v, want %d s", got, want)
 		}

@@ -58,7 +58,8 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 	if r.Entry.Failed() && !probe && op.Action != "notify" {
 		c.FailCount = true
 		ordered := op.TransitionKey != "" // a node repeats its own start, which may have succeeded since
-		c.Fatal = op.Action == "stop" || op.Action == "start" && ordered && e.state.Agreed().StartFailureFatal && r.Entry.RC != cluster.CodeUnhealthy
+		final := e.state.Agreed().StartFailureFatal && !e.state.Agreed().RetriesStart(op.Name)
+		c.Fatal = op.Action == "stop" || op.Action == "start" && ordered && final && r.Entry.RC != cluster.CodeUnhealthy
 	}
 	e.begin()
 	e.propose(cluster.Command{History: c})

@@ -217,7 +217,7 @@ func TestRestartsWithoutQuorumBackOff(t *testing.T) {
 			s.host(2).agents.die(siteName)
 			s.pass(0.1)
 		}
-		if n := len(slices.DeleteFunc(*ops, func(op string) bool { return op != "start site" })); n < 5 || n > 10 {
+		if n := len(slices.DeleteFunc(*ops, func(op string) bool { return op != "start site" })); n < 9 || n > 13 {
 			t.Errorf("%v: %d restarts in two minutes", s, n)
 		}
 		s.await(35, "it recovers by itself", s.servesSite(2))
