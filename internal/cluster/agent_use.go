@@ -21,6 +21,9 @@ type AgentUse struct {
 	New bool `json:"new,omitempty"`
 	// Resolve asks only for the digest of a container's tag. It is set on all uses of a question, or on none.
 	Resolve bool `json:"resolve,omitempty"`
+	// Validate asks only that the node runs the resource's configured validate command, and commits
+	// the result. It is set on all uses of a question, or on none.
+	Validate bool `json:"validate,omitempty"`
 }
 
 // HostAnswer is what a node says of itself when it is asked about uses of agents.
@@ -29,6 +32,7 @@ type HostAnswer struct {
 	Zone     string         `json:"zone"` // what its local time is ahead of UTC: "+02:00"
 
 	Images []ImageAnswer `json:"images,omitempty"`
+	Index  uint64        `json:"index,omitempty"` // of a state that has the results of the validate commands
 }
 
 // ImageAnswer is what a container's tag stands for, as one node sees it.

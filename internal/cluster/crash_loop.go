@@ -18,6 +18,8 @@ const (
 	FailureBan   = 10 * time.Minute // after the last failure of the loop
 	firstBackoff = 5 * time.Second  // keeps restarts below systemd's default start limit
 	maxBackoff   = time.Minute
+	// StatelessBackoff is the longest that a stateless instance waits for its next start.
+	StatelessBackoff = 10 * time.Second
 )
 
 // CrashLoop is a resource that keeps failing on one node soon after its start. A cleanup ends it.
@@ -45,6 +47,9 @@ func (s *State) CrashLoops(now time.Time) (loops []CrashLoop) {
 		for _, c := range n.Crashes {
 			// A failure in the future means that the clock was set back; waiting for it could take any time.
 			loop := c.loop(n.Name)
+			if latest := loop.Last.Add(StatelessBackoff); s.Agreed().Stateless(c.Resource) && loop.RestartAt.After(latest) {
+				loop.RestartAt = latest
+			}
 			if now.Before(loop.BannedUntil) && loop.Last.Sub(now) < loopWindow && counts[c.Resource] >= loopFailures {
 				loops = append(loops, loop)
 			}
@@ -54,7 +59,7 @@ func (s *State) CrashLoops(now time.Time) (loops []CrashLoop) {
 		return nil
 	}
 	options := s.Config.At(now)
-	loops = slices.DeleteFunc(loops, func(l CrashLoop) bool { return !options.recoversByDefault(ConfiguredID(l.Resource)) })
+	loops = slices.DeleteFunc(loops, func(l CrashLoop) bool { return !options.RecoversByDefault(ConfiguredID(l.Resource)) })
 	slices.SortFunc(loops, func(a, b CrashLoop) int {
 		return cmp.Or(a.Last.Compare(b.Last), strings.Compare(a.Resource, b.Resource), strings.Compare(a.Node, b.Node))
 	})
@@ -128,9 +133,9 @@ func (s *State) monitorFailCounts(m *Member) map[string]int {
 	return counts
 }
 
-// recoversByDefault reports whether a primitive is configured, and the configuration sets nothing
+// RecoversByDefault reports whether a primitive is configured, and the configuration sets nothing
 // about repeated failures: no migration threshold, and no other recovery than one in place.
-func (e *Evaluation) recoversByDefault(id string) bool {
+func (e *Evaluation) RecoversByDefault(id string) bool {
 	path := PathTo(e.config.Resources, id)
 	return path != nil && e.recoversOnlyBy(path, settings.FailRestart, settings.FailDemote)
 }

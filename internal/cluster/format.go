@@ -57,6 +57,7 @@ const (
 	FormatFacts           = 17 // State.Facts are stored
 	FormatNodeModes       = 17 // a transient standby or maintenance counts everywhere
 	FormatRestartResource = 17 // the command that ends a step of a restart names its resource
+	FormatValidate        = 17 // resources have a validate command
 	FormatGuestDisks      = 17 // a guest starts from the images that it used last
 )
 
@@ -67,6 +68,8 @@ const NoChronicle = "some node has an older version of ha, which keeps no record
 // it before that is in use.
 func (c *Command) Needs() (format int, refusal string) {
 	switch {
+	case c.Config != nil && c.Config.Config.usesValidate():
+		return FormatValidate, "some node runs an older version of ha, which does not know validate: upgrade it first"
 	case c.Tiebreaker != nil, c.Config != nil && c.Config.Config.Tiebreaker != nil:
 		return FormatTiebreaker, "some node runs an older version of ha, which has no tie-breaker: upgrade it first"
 	case c.Config != nil && len(c.Config.Config.Containers()) > 0:

@@ -24,7 +24,8 @@ type Resource struct {
 	Operations  []Operation `json:"operations,omitempty"`
 	OpsRef      string      `json:"ops_ref,omitempty"` // the operations of this other resource (operations id-ref)
 	Utilization []AttrSet   `json:"utilization,omitempty"`
-	Checks      []Check     `json:"checks,omitempty"` // format 16
+	Checks      []Check     `json:"checks,omitempty"`   // format 16
+	Validate    string      `json:"validate,omitempty"` // a command that tests its configuration; format 17
 
 	Meta   []AttrSet `json:"meta,omitempty"`
 	Params []AttrSet `json:"params,omitempty"` // agent parameters (instance attributes)

@@ -7,6 +7,7 @@ const (
 	BanUnprepared = "cannot-start"
 	BanCrashLoop  = "crash loop"
 	BanUnhealthy  = "failed check"
+	BanUnfit      = "unfit node"
 	BanDeclined   = "declined migration"
 )
 

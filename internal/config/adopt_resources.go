@@ -38,7 +38,7 @@ func (a *adopter) common(at string, r, from *cluster.Resource) {
 }
 
 func (a *adopter) primitive(at string, from *cluster.Resource) cluster.Resource {
-	r := cluster.Resource{ID: from.ID, Kind: from.Kind, Description: from.Description, Agent: from.Agent, Template: from.Template, OpsRef: from.OpsRef, Checks: from.Checks}
+	r := cluster.Resource{ID: from.ID, Kind: from.Kind, Description: from.Description, Agent: from.Agent, Template: from.Template, OpsRef: from.OpsRef, Checks: from.Checks, Validate: from.Validate}
 	if t := a.refs.Resources[r.Template]; t != nil && t.Agent.IsFence() {
 		r.Agent = t.Agent // fence devices have a block of their own
 	}

@@ -93,9 +93,12 @@ func (p *printer) check(c cluster.Check) {
 	p.end()
 }
 
-// checks validates the health checks of all resources and templates.
+// checks validates the health checks and validate commands of all resources and templates.
 func (v *validator) checks() {
 	for at, r := range primitives(v.cfg) {
+		if _, err := (cluster.Check{Command: r.Validate}).Validate(); r.Validate != "" && err != nil {
+			v.add(at, "validate", err.Error(), "validate is not a valid command")
+		}
 		for i, c := range r.Checks {
 			if field, err := c.Validate(); field != "" && err != nil {
 				v.add(at, checkMember(i, field), err.Error(), "check: %s is not valid", field)

@@ -134,6 +134,7 @@ func (p *printer) primitive(kind string, r *cluster.Resource) {
 		params = p.fenceParams(params)
 	}
 	p.str("agent", agent)
+	p.str("validate", r.Validate)
 	p.holder(params, r.Meta)
 	p.attrSets("utilization", "utilization_set", r.Utilization, freeKeys)
 	p.str("operations_of", r.OpsRef)

@@ -59,13 +59,13 @@ func (r *reader) template(b *hcl.Block) {
 }
 
 func (r *reader) primitive(b *hcl.Block) cluster.Resource {
-	c := r.open(b.Type+" "+b.Labels[0], b.DefRange, b.Body, primAttrs, append(slices.Clip(primBlocks), checkBlock)...)
+	c := r.open(b.Type+" "+b.Labels[0], b.DefRange, b.Body, append(slices.Clip(primAttrs), "validate"), append(slices.Clip(primBlocks), checkBlock)...)
 	if b.Type != "template" {
 		r.unique(c, b.Labels[0])
 	}
 	res := cluster.Resource{
 		ID: b.Labels[0], Kind: cluster.Primitive, Description: c.text("description"),
-		Template: c.text("template"), OpsRef: c.text("operations_of"),
+		Template: c.text("template"), OpsRef: c.text("operations_of"), Validate: c.text("validate"),
 	}
 	if c.has("agent") {
 		agent, err := ParseAgent(c.text("agent"))

@@ -92,6 +92,10 @@ func secretsIn(part any, metadata Metadata, found func(value *string)) {
 		}
 	case *cluster.Config:
 		secretByContext(x, metadata, found)
+	case *cluster.Resource:
+		if cluster.MayBeSecret(cluster.NVPair{Value: x.Validate}) {
+			found(&x.Validate)
+		}
 	case *cluster.Check:
 		for _, text := range []*string{&x.HTTP, &x.Command, &x.Contains} {
 			if cluster.MayBeSecret(cluster.NVPair{Value: *text}) {
