@@ -64,12 +64,13 @@ type Options struct {
 	Replicated func(event.ReplicaChanged)   // may be nil
 
 	Checks *check.Supervisor // nil: no health checks are run
-	// Health, GatewayLost, Members, Secrets, Configured, DialTarget and Disks are passed on to the built-in agents; they may be nil.
+	// Health, GatewayLost, Members, Secrets, Configured, Granted, DialTarget and Disks are passed on to the built-in agents; they may be nil.
 	Health      func(id string) plugin.Health
 	GatewayLost func(id string) bool
 	Members     func() []plugin.Member
 	Secrets     func(purpose string) [][32]byte
 	Configured  func(id string) bool
+	Granted     func(event.Operation) bool
 	DialTarget  plugin.DialTarget
 	Disks       plugin.DiskRecords
 

@@ -43,7 +43,7 @@ func (r *Runner) openBuiltins() error {
 		Node: r.o.Node, Run: r.o.Run, Boot: r.o.Boot, Program: r.o.Program, Links: r.o.Links, Active: active, Lost: r.lost,
 		Agent:  func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
 		Holds:  r.o.Holds,
-		Health: r.o.Health, GatewayLost: r.o.GatewayLost, Members: r.o.Members, Secrets: r.o.Secrets, Configured: r.o.Configured, DialTarget: r.o.DialTarget,
+		Health: r.o.Health, GatewayLost: r.o.GatewayLost, Members: r.o.Members, Secrets: r.o.Secrets, Configured: r.o.Configured, Granted: r.o.Granted, DialTarget: r.o.DialTarget,
 		Disks: r.o.Disks, Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
 		Replicated: func(name string) { r.o.Replicated(event.ReplicaChanged{Name: name}) },
 	}

@@ -130,6 +130,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 		Replicated: func(c event.ReplicaChanged) { l.post(c) },
 		Secrets:    func(purpose string) [][32]byte { return d.credentials.ring().Derive(purpose) },
 		Configured: func(id string) bool { state, _ := d.State(); return state.Config.FindResource(id) != nil },
+		Granted:    d.granted,
 		DialTarget: l.relay.Dial,
 		Disks:      diskRecords{l},
 		Members:    d.members, Checks: l.checks, Health: l.health, GatewayLost: func(id string) bool { return l.gateways.Lost()[id].IsValid() },

@@ -30,7 +30,7 @@ type Options struct {
 	Lost bool
 	// Links are this node's addresses on the cluster links, with or without a port.
 	Links []string
-	// Host serves the VRRP speakers.
+	// Host serves the VRRP speakers, and knows the grants.
 	Host plugin.Host
 
 	Notices   func(event.ResourceNotice)
@@ -73,6 +73,7 @@ type holding struct {
 	broken   string        // what was last noticed to be wrong
 
 	contested string // who else was found to have the address
+	restores  limiter
 }
 
 // New returns the agent, watching.
@@ -174,7 +175,7 @@ func (a *Agent) start(ctx context.Context, op event.Operation, c config) event.R
 // takeOver adds the address, unless somebody else answers for it. It returns false if
 // that is still to be asked.
 func (a *Agent) takeOver(ctx context.Context, op event.Operation, c config, p *place) (result *event.Result, asked bool) {
-	asked = !p.hasNeighbours() || len(p.mac) != len(broadcast) // there is nobody to ask
+	asked = !p.canAsk()
 	if !asked && !op.SkipDuplicateCheck {
 		var problem string
 		if problem, asked = a.checkFirst(ctx, p, c); problem != "" {
@@ -198,8 +199,15 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, c config) event
 		return failed(err)
 	}
 	if p == nil {
+		p, err = a.restore(ctx, op, c)
+	}
+	if p == nil {
 		a.release(op.Name)
-		return event.Result{Code: cluster.CodeNotRunning, Reason: fmt.Sprintf("address %v is not here", c.addr)}
+		reason := fmt.Sprintf("address %v is not here", c.addr)
+		if err != nil {
+			reason += ": " + err.Error()
+		}
+		return event.Result{Code: cluster.CodeNotRunning, Reason: reason}
 	}
 	a.adopt(op.Name, p)
 	contested := a.hold(op.Name, c, p)

@@ -40,6 +40,9 @@ func (p *place) hasNeighbours() bool {
 	return len(p.mac) > 0 && p.flags&(unix.IFF_LOOPBACK|unix.IFF_NOARP|unix.IFF_POINTOPOINT) == 0
 }
 
+// canAsk reports whether the link supports the check for a duplicate address.
+func (p *place) canAsk() bool { return p.hasNeighbours() && len(p.mac) == len(broadcast) }
+
 func (p *place) link() netlink.Link {
 	return &netlink.Device{LinkAttrs: netlink.LinkAttrs{Index: p.index, Name: p.name}}
 }

@@ -87,6 +87,9 @@ type Host struct {
 	Secrets func(purpose string) [][32]byte
 	// Configured tells whether the configuration has a resource. It is nil outside a daemon.
 	Configured func(id string) bool
+	// Granted reports whether this node may repair the instance of an operation in place: it holds the
+	// grant and a lease, and the resource is managed. It is nil outside a daemon.
+	Granted func(event.Operation) bool
 	// DialTarget reaches the target of a migration. It is nil outside a daemon.
 	DialTarget DialTarget
 	// Disks is nil outside a daemon.
