@@ -21,13 +21,16 @@ type Agreed struct {
 
 	replicated, vms []string // ids of primitives
 	placedAddresses []VirtualIP
+	endpoints       []*Endpoint
+	endpointsOf     map[*Service][]*Endpoint
 }
 
 type agreedResource struct {
 	settings.Ownership
-	// These three as they are under no condition.
+	// These as they are under no condition.
 	managed  bool // and not in maintenance, unless with its node
 	priority int
+	probed   bool // by its peers
 	unfences bool // a fence device: nodes need its "on" before they may run what requires that
 
 	service *Service // that it belongs to
@@ -112,6 +115,7 @@ func agree(c *Config, format int) *Agreed {
 		a.add([]*Resource{&c.Resources[i]})
 	}
 	a.placedAddresses = a.findPlacedAddresses(c)
+	a.findEndpoints()
 	return a.Agreed
 }
 
@@ -120,7 +124,7 @@ func (a *agreement) add(path []*Resource) {
 	r := path[len(path)-1]
 	if _, known := a.resources[r.ID]; !known {
 		says := a.Resource(path)
-		x := agreedResource{Ownership: says.Ownership, priority: says.Priority, unfences: says.ProvidesUnfencing, service: a.serve(path, says)}
+		x := agreedResource{Ownership: says.Ownership, priority: says.Priority, probed: says.PeerProbes, unfences: says.ProvidesUnfencing, service: a.serve(path, says)}
 		x.managed = says.Managed && !says.Maintenance && !a.maintenance
 		if a.format < FormatOwnership {
 			x.Ownership = a.ownedByFormat1(path)

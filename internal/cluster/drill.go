@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -25,10 +26,17 @@ type Drill struct {
 	// Recovered is when that time began (format 16).
 	Watch     time.Duration `json:"watch,omitempty"`
 	Recovered time.Time     `json:"recovered,omitzero"`
+	// VRRP: Service is such an address, and moves because its speaker on From stops (format 17).
+	VRRP bool `json:"vrrp,omitempty"`
+	// Addresses are the virtual IPs that answered before the drill. The node Observer probes them, and
+	// the drill passes only once it has Observed that they answer again (format 17).
+	Addresses []string `json:"addresses,omitempty"`
+	Observer  string   `json:"observer,omitempty"`
+	Observed  bool     `json:"observed,omitempty"`
 
 	Ended  time.Time     `json:"ended,omitzero"`
 	Result DrillResult   `json:"result,omitempty"`
-	Outage time.Duration `json:"outage,omitempty"` // as package history has measured it
+	Outage time.Duration `json:"outage,omitempty"` // as the observer has measured it, or else package history
 	Error  string        `json:"error,omitempty"`  // why it has failed
 }
 
@@ -40,8 +48,20 @@ const (
 	DrillFailed DrillResult = "failed"
 )
 
+// observeTime is how long after the takeover the observer may take to report.
+const observeTime = 30 * time.Second
+
+// drillAttribute marks the node that a drill takes a VRRP address from. Its change causes a new plan.
+const drillAttribute = "#drill"
+
+// Unobserved reports whether the drill still waits for its observer.
+func (d *Drill) Unobserved() bool { return d.Observer != "" && !d.Observed }
+
 // Deadline is when the leader ends the drill: it has passed if it has recovered, and otherwise failed.
 func (d *Drill) Deadline() time.Time {
+	if !d.Recovered.IsZero() && d.Unobserved() {
+		return d.Recovered.Add(max(d.Watch, observeTime))
+	}
 	if !d.Recovered.IsZero() {
 		return d.Recovered.Add(d.Watch)
 	}
@@ -79,10 +99,16 @@ func (a *applier) drill(c *Drill) *Rejection {
 	switch {
 	case c.ID != 0 && (open == nil || open.ID != c.ID):
 		return reject(RefusedNotFound, "drill %d is not under way", c.ID)
+	case c.ID != 0 && c.Observed:
+		d := a.editDrill()
+		d.Observed, d.Outage = true, c.Outage
+		return nil
 	case c.ID != 0 && !c.Recovered.IsZero() && !open.Recovered.IsZero():
 		failure := ""
 		if !a.s.Facts.service(open.Service).Serving() {
 			failure = open.Service + " was down at the end of the watch"
+		} else if open.Unobserved() {
+			failure = fmt.Sprintf("%s has not seen %s answer again", open.Observer, strings.Join(open.Addresses, ", "))
 		}
 		a.endDrill(failure)
 		return nil
@@ -95,7 +121,12 @@ func (a *applier) drill(c *Drill) *Rejection {
 		return reject(RefusedConflict, "%s no longer runs on %s: run the drill again", c.Service, c.From)
 	}
 	d := Drill{ID: a.s.Index, Service: c.Service, Fence: c.Fence, By: c.By, From: c.From, To: c.To, Expected: c.Expected, With: c.With, Watch: c.Watch, Begun: a.time}
-	if !d.Fence {
+	d.VRRP, d.Addresses, d.Observer = c.VRRP, c.Addresses, c.Observer
+	if d.VRRP {
+		if r := a.attribute(&AttributeChange{Node: d.From, Name: drillAttribute, Value: d.Service}); r != nil {
+			return r
+		}
+	} else if !d.Fence {
 		d.Kept = slices.ContainsFunc(a.s.Moves, func(m Move) bool { return m.Resource == d.Service })
 		if r := a.move(&Move{Resource: d.Service, Node: d.To}); r != nil {
 			return r
@@ -139,6 +170,7 @@ func (t *tracker) followDrill() {
 	case !back, !d.Recovered.IsZero(), slices.ContainsFunc(t.s.Moves, func(m Move) bool { return d.owns(m) && !m.Stays() }):
 	case !slices.Contains(t.s.Facts.service(d.Service).On, d.From):
 		t.drillRecovered()
+	case d.VRRP: // its speaker is yet to stop
 	case !d.Fence || t.s.Facts.service(d.Service).Since.After(d.Begun) && cmp.Or(t.s.Member(d.From), &Member{}).Since.After(d.Begun):
 		t.endDrill(fmt.Sprintf("no other node has taken over: %s serves on %s", d.Service, d.From))
 	}
@@ -202,6 +234,9 @@ func (a *applier) endDrill(failure string) {
 		e.Severity, e.Text = "", fmt.Sprintf("the drill of %s has passed", d.Service)
 	}
 	a.event(e)
+	if d.VRRP {
+		_ = a.attribute(&AttributeChange{Node: d.From, Name: drillAttribute, Delete: true}) // refused only if the node is gone
+	}
 	a.s.Moves = slices.DeleteFunc(slices.Clone(a.s.Moves), d.owns)
 	if d.Kept && !slices.ContainsFunc(a.s.Moves, func(m Move) bool { return m.Resource == d.Service }) {
 		_ = a.move(&Move{Resource: d.Service, Node: d.From}) // refused only if one of the two is gone

@@ -56,6 +56,7 @@ const (
 
 	FormatFacts           = 17 // State.Facts are stored
 	FormatNodeModes       = 17 // a transient standby or maintenance counts everywhere
+	FormatProbes          = 17 // nodes probe each other's ports; a drill has an observer, and can move a VRRP address
 	FormatRestartResource = 17 // the command that ends a step of a restart names its resource
 	FormatValidate        = 17 // resources have a validate command
 	FormatGuestDisks      = 17 // a guest starts from the images that it used last
@@ -106,6 +107,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatBalancer, upgradeFirst
 	case c.Restart != nil:
 		return FormatRestarts, "some node runs an older version of ha, so the cluster cannot complete a restart by itself: upgrade it, or use 'ha resource restart'"
+	case c.Drill != nil && (c.Drill.Observer != "" || c.Drill.Observed || len(c.Drill.Addresses) > 0 || c.Drill.VRRP):
+		return FormatProbes, upgradeFirst
 	case c.Drill != nil && (c.Drill.Watch != 0 || !c.Drill.Recovered.IsZero()):
 		return FormatDrillWatch, "some node runs an older version of ha, whose drills do not watch the service: upgrade it first"
 	case c.Called != nil, c.Node != nil && c.Node.Readmit, c.Fence != nil && !c.Fence.Begun.IsZero():

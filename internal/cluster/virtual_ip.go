@@ -6,6 +6,9 @@ import "slices"
 // virtual IP whose id follows answers other nodes, but not itself. Its value is the gateway.
 const gatewayPrefix = "#no-gateway-"
 
+// NoRoute stands for the gateway of a node whose default route has vanished.
+const NoRoute = "(no default route)"
+
 // LostGateways returns the gateways that m does not reach, by the id of their virtual IP.
 func (m *Member) LostGateways() []NVPair { return m.prefixed(gatewayPrefix) }
 

@@ -101,6 +101,8 @@ var (
 		Meaning: "Instances are notified before and after others start, stop, are promoted or demoted."})
 	Stateless = newFlag(MetaAttributes, false, Option{Name: "stateless", Fixed: true, Safest: "false", By: Both,
 		Meaning: "The instances of this clone keep no data and are independent of each other, so they run and restart without quorum or fencing."})
+	peerProbes = newFlag(MetaAttributes, true, Option{Name: "peer-probes", Fixed: true, By: Core,
+		Meaning: "Other nodes probe the ports of this service or virtual IP over the clients' network."})
 	Promotable = newFlag(MetaAttributes, false, Option{Name: "promotable", By: Scheduler,
 		Meaning: "Instances can be promoted, such as the primary of a database."})
 	PromotedMax = newNumber(MetaAttributes, 1, 0, Option{Name: "promoted-max", Also: []string{"master-max"}, Fixed: true, Safest: "1", By: Both,
@@ -141,6 +143,7 @@ type Resource struct {
 	Stickiness         int
 	Target             Role // RoleUnknown: nothing is said
 	Managed            bool
+	PeerProbes         bool
 	Maintenance        bool
 	MigrationThreshold int // Infinity: never; 0: never
 	ThresholdGiven     bool
@@ -197,7 +200,7 @@ func ReadResource(v Values, sort Sort) *Resource {
 
 		CloneMax: CloneMax.of(v), CloneNodeMax: CloneNodeMax.of(v), CloneMin: cloneMin.of(v),
 		Interleave: interleave.of(v), Ordered: Ordered.of(v), Collocated: collocated.of(v), Notify: notify.of(v),
-		Promotable: Promotable.of(v), Stateless: Stateless.of(v), PromotedNodeMax: promotedNodeMax.of(v),
+		Promotable: Promotable.of(v), Stateless: Stateless.of(v), PromotedNodeMax: promotedNodeMax.of(v), PeerProbes: peerProbes.of(v),
 
 		RemoteNode: v[RemoteNode.Name], Container: v[Container.Name], AttributeTarget: v[attributeTarget.Name],
 	}

@@ -47,6 +47,7 @@ var mayImport = map[string][]string{
 	"cibtest":      {"cluster", "pacemaker", "scheduler"}, // random problems for the scheduler's tests
 	"vrrp":         {},
 	"balance":      {},
+	"reach":        {"cluster"},
 	"quorum":       {},
 	"replication":  {},
 	"tiebreaker":   {},
@@ -68,14 +69,14 @@ var mayImport = map[string][]string{
 	"redact": {"client", "cluster", "tiebreaker"},
 	// What is, and the cached forecast of what would be.
 	"status":   {"panics", "balance", "client", "cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
-	"health":   {"client", "cluster", "config", "core", "readiness", "status", "replication", "tiebreaker", "quorum"},
-	"forecast": {"panics", "client", "cluster", "config", "core", "readiness", "status", "tiebreaker"},
+	"health":   {"reach", "client", "cluster", "config", "core", "readiness", "status", "replication", "tiebreaker", "quorum"},
+	"forecast": {"reach", "panics", "client", "cluster", "config", "core", "readiness", "status", "tiebreaker"},
 	// What a request comes to in a state.
 	"ops":      {"client", "cluster", "config", "core", "redact", "settings", "replication", "status", "tiebreaker"},
 	"adoption": {"client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
 	"api":    {"logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "history", "protect", "redact", "tiebreaker"},
-	"daemon": {"panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
+	"daemon": {"reach", "panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
 	// The API checks and compares configurations.
 	"lab": {"client", "tier"},                                      // a client of the clusters that it forms
 	"top": {"client", "cluster", "health", "readiness", "history"}, // shows what the API answers
@@ -101,7 +102,7 @@ var rooms = map[string][]string{
 
 // deterministic packages get time and seeds with their events: no goroutine,
 // clock, randomness or I/O of their own.
-var deterministic = []string{"quorum", "adoption", "settings", "cluster", "history", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance", "replication", "tiebreaker"}
+var deterministic = []string{"reach", "quorum", "adoption", "settings", "cluster", "history", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance", "replication", "tiebreaker"}
 
 // forbidden imports of deterministic packages, with everything below them.
 var forbidden = []string{

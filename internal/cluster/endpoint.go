@@ -1,0 +1,117 @@
+package cluster
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"linuxha/internal/settings"
+)
+
+// Endpoint is a virtual IP with the TCP ports of the service behind it. Package reach probes it.
+type Endpoint struct {
+	ID, Link    string
+	Address     netip.Addr
+	Ports       []uint16
+	Own, Served *Service // the same if the address is a member of a group
+	Balanced    bool
+	Managed     bool // all of Served is, and none of it is in maintenance
+	Index       int  // in Endpoints
+}
+
+// ProbeAttribute begins the transient attributes of package reach that a cleanup deletes. The id of
+// a virtual IP and "#" follow.
+const ProbeAttribute = PrivateAttribute + "#probe-"
+
+// DefaultPorts has the built-in agents that listen on their parameter "port".
+var DefaultPorts = map[Agent]string{PostgresAgent: "5432", {Class: "ha", Type: "web"}: "80"}
+
+// Endpoints returns those that have a known port, are not stopped, and may be probed.
+func (a *Agreed) Endpoints() []*Endpoint { return a.endpoints }
+
+// EndpointsOf returns those that belong to a service, or serve it.
+func (a *Agreed) EndpointsOf(v *Service) []*Endpoint { return a.endpointsOf[v] }
+
+func (a *agreement) findEndpoints() {
+	if a.format < FormatProbes {
+		return
+	}
+	a.endpointsOf = map[*Service][]*Endpoint{}
+	colocated := map[*Service]*Service{}
+	for _, x := range slices.Backward(a.config.Colocations) {
+		if with := a.ServiceOf(x.With); with != nil && settings.ScoreOr(x.Score, 0) == settings.ScoreOr(Infinity, 0) {
+			colocated[a.ServiceOf(x.Resource)] = with
+		}
+	}
+	for _, ip := range a.config.VirtualIPs() {
+		prefix, err := ParseAddress(ip.Address)
+		own := a.ServiceOf(ip.ID)
+		if err != nil || prefix.Addr().IsLoopback() || ip.Link == "lo" || own == nil || own.Kind == Clone || own.Stopped ||
+			!slices.Contains(own.Parts, ip.ID) || !a.resources[ip.ID].probed {
+			continue
+		}
+		e := &Endpoint{ID: ip.ID, Link: ip.Link, Address: prefix.Addr(), Own: own, Served: a.ServiceOf(ip.Serves), Balanced: ip.Balance != "", Index: len(a.endpoints)}
+		if e.Served == nil && own.Kind == Primitive {
+			e.Served = colocated[own]
+		}
+		e.Served = cmp.Or(e.Served, own)
+		e.Managed = !slices.ContainsFunc(e.Served.Parts, func(id string) bool { return !a.resources[id].managed })
+		if e.Ports = a.portsOf(e, ip.Balance); len(e.Ports) == 0 || e.Served.Stopped || !a.resources[e.Served.ID].probed {
+			continue
+		}
+		a.endpoints = append(a.endpoints, e)
+		for _, v := range slices.Compact([]*Service{own, e.Served}) {
+			a.endpointsOf[v] = append(a.endpointsOf[v], e)
+		}
+	}
+}
+
+// portsOf returns the ports that the balancer, the built-in agents and the checks of an endpoint name.
+func (a *agreement) portsOf(e *Endpoint, balanced string) []uint16 {
+	ports, _ := ParsePorts(balanced)
+	add := func(port string) {
+		parsed, _ := ParsePorts(port) // a value from a file is unknown here
+		ports = append(ports, parsed...)
+	}
+	for _, id := range e.Served.Parts {
+		r := a.references.Resources[id]
+		if r == nil || !a.resources[id].probed {
+			continue
+		}
+		if agent, _ := a.config.FenceParams(r); DefaultPorts[agent] != "" {
+			add(cmp.Or(a.config.Param(r, "port"), DefaultPorts[agent]))
+		}
+		for _, c := range a.config.ChecksOf(r) {
+			if host, _ := netip.ParseAddr(c.Target()); host.IsLoopback() || host == e.Address || c.Target() == "localhost" {
+				add(checkedPort(c))
+			}
+		}
+	}
+	slices.Sort(ports)
+	return slices.Compact(ports)
+}
+
+func checkedPort(c Check) string {
+	if u, err := c.URL(); err == nil {
+		return cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
+	}
+	address, _ := c.Address() // it is empty after an error
+	return address[strings.LastIndex(address, ":")+1:]
+}
+
+// forgetProbes deletes what the probes of a resource ("": all) have shown. It does so on every node,
+// since they copy from each other which ports used to work.
+func (a *applier) forgetProbes(resource string) {
+	endpoints := a.s.Agreed().EndpointsOf(a.s.Agreed().ServiceOf(resource))
+	if resource == "" {
+		endpoints = a.s.Agreed().Endpoints()
+	}
+	for i := 0; i < len(a.s.Members) && len(endpoints) > 0; i++ {
+		a.member(a.s.Members[i].Name).deleteAttributes(func(name string) bool {
+			rest, is := strings.CutPrefix(name, ProbeAttribute)
+			id, _, _ := strings.Cut(rest, "#")
+			return is && slices.ContainsFunc(endpoints, func(e *Endpoint) bool { return e.ID == id })
+		})
+	}
+}
