@@ -150,7 +150,7 @@ func (c *checker) use(ctx context.Context, use *cluster.AgentUse) {
 // runsAlready warns that a plan is made before the probes, and so takes a new resource to be stopped.
 func (c *checker) runsAlready(ctx context.Context, use *cluster.AgentUse) {
 	if stop, _ := c.runner.Stray(ctx, *use); stop != "" {
-		c.add(use, cluster.AgentProblem{Remark: true, Text: "it is already running, which the plan does not take into account",
+		c.add(use, cluster.AgentProblem{Remark: true, Code: cluster.AlreadyRuns, Text: "it is already running, which the plan does not take into account",
 			Hint: "the cluster adopts it where it runs, and stops any instance that the configuration does not allow"})
 	}
 }
@@ -187,7 +187,7 @@ func (c *checker) unitTimeouts(use *cluster.AgentUse, own map[string]systemd.Tim
 		if action == "stop" {
 			effect += ", and by default gets the node fenced"
 		}
-		c.add(use, cluster.AgentProblem{Remark: true,
+		c.add(use, cluster.AgentProblem{Remark: true, Code: cluster.ShortTimeout,
 			Text: fmt.Sprintf("the %s timeout of %s is shorter than %s=%s of %s: a slower %[1]s %[6]s", action, settings.DurationText(given), t.Setting, value, systemd.Unit(use.Agent.Type), effect),
 			Hint: fmt.Sprintf(`remove the timeout to use the unit's own, or write op %q { timeout = %q }`, action, settings.DurationText(t.Default))})
 	}

@@ -58,8 +58,13 @@ type AgentProblem struct {
 	Code string `json:"code,omitempty"`
 }
 
-// UnitEnabled is the Code of the remark that systemd starts a unit at boot.
-const UnitEnabled = "unit-enabled"
+// The codes of remarks.
+const (
+	UnitEnabled  = "unit-enabled"  // systemd starts a unit at boot
+	AlreadyRuns  = "already-runs"  // a new resource is active before the cluster has started it
+	ShortTimeout = "short-timeout" // an operation has less time than systemd would give the unit
+	VRRPCaveat   = "vrrp-caveat"   // a VRRP address may have several holders
+)
 
 // Prerequisite tells who could supply what a node lacks.
 type Prerequisite string

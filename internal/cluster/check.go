@@ -19,11 +19,15 @@ func (c *Config) ChecksOf(r *Resource) []Check {
 }
 
 // HasChecks tells whether any resource or template has a check.
-func (c *Config) HasChecks() bool { return hasChecks(c.Resources) || hasChecks(c.Templates) }
+func (c *Config) HasChecks() bool { return c.hasCheck(func(Check) bool { return true }) }
 
-func hasChecks(resources []Resource) bool {
+func (c *Config) hasCheck(match func(Check) bool) bool {
+	return hasCheck(c.Resources, match) || hasCheck(c.Templates, match)
+}
+
+func hasCheck(resources []Resource, match func(Check) bool) bool {
 	for i := range resources {
-		if len(resources[i].Checks) > 0 || hasChecks(resources[i].Children) {
+		if slices.ContainsFunc(resources[i].Checks, match) || hasCheck(resources[i].Children, match) {
 			return true
 		}
 	}

@@ -55,6 +55,7 @@ const (
 	FormatGuests          = 16 // containers and virtual machines
 
 	FormatFacts           = 17 // State.Facts are stored
+	FormatCheckVerify     = 17 // the option verify of a check
 	FormatNodeModes       = 17 // a transient standby or maintenance counts everywhere
 	FormatProbes          = 17 // nodes probe each other's ports; a drill has an observer, and can move a VRRP address
 	FormatRestartResource = 17 // the command that ends a step of a restart names its resource
@@ -71,6 +72,8 @@ func (c *Command) Needs() (format int, refusal string) {
 	switch {
 	case c.Config != nil && c.Config.Config.usesValidate():
 		return FormatValidate, "some node runs an older version of ha, which does not know validate: upgrade it first"
+	case c.Config != nil && c.Config.Config.hasCheck(func(c Check) bool { return c.Verify != "" }):
+		return FormatCheckVerify, "some node runs an older version of ha, whose checks have no option verify: upgrade it first"
 	case c.Tiebreaker != nil, c.Config != nil && c.Config.Config.Tiebreaker != nil:
 		return FormatTiebreaker, "some node runs an older version of ha, which has no tie-breaker: upgrade it first"
 	case c.Config != nil && len(c.Config.Config.Containers()) > 0:

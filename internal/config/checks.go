@@ -23,7 +23,7 @@ type checkField struct {
 func checkFields(c *cluster.Check) []checkField {
 	return []checkField{
 		{"http", &c.HTTP}, {"tcp", &c.TCP}, {"command", &c.Command}, {"path", &c.Path},
-		{"status", &c.Status}, {"contains", &c.Contains}, {"host", &c.Host}, {"ca", &c.CA}, {"user", &c.User}, {"role", &c.Role},
+		{"status", &c.Status}, {"contains", &c.Contains}, {"host", &c.Host}, {"ca", &c.CA}, {"verify", &c.Verify}, {"user", &c.User}, {"role", &c.Role},
 		{"interval", &c.Interval}, {"timeout", &c.Timeout}, {"fall", &c.Fall}, {"rise", &c.Rise}, {"on_fail", &c.OnFail},
 	}
 }

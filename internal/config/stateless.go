@@ -205,15 +205,15 @@ func CheckStateless(cfg *cluster.Config, s *cluster.State) (out []Problem) {
 				Hint: fmt.Sprintf("bring it back, or remove it permanently: ha node remove %s", m.Name),
 			})
 		case service.VRRP:
-			if !explained { // once for all addresses, or it would bury the other warnings
+			if was := s.Agreed().ServiceOf(service.ID); !explained && (was == nil || !was.VRRP) { // once for all new addresses, or it would bury the other warnings
 				out = append(out, Problem{
-					At: at, Remark: true,
+					At: at, Remark: true, Code: cluster.VRRPCaveat,
 					Text: "takeover = \"vrrp\" does not guarantee a single holder: nodes that cannot exchange VRRP advertisements both answer for the address, " +
 						"and any host on that network can claim it",
 					Hint: "use it only for services that keep no data, and let IP protocol 112 pass between the nodes",
 				})
+				explained = true
 			}
-			explained = true
 			if !slices.ContainsFunc(append([]string{service.ID}, groups[service.ID]...), func(id string) bool {
 				r := cfg.FindResource(id)
 				return cfg.Param(r, cluster.ServesParam) != "" || len(cfg.ChecksOf(r)) > 0

@@ -24,6 +24,7 @@ type Check struct {
 	Contains string `json:"contains,omitempty"`
 	Host     string `json:"host,omitempty"`
 	CA       string `json:"ca,omitempty"`
+	Verify   string `json:"verify,omitempty"`
 	User     string `json:"user,omitempty"` // NAME or NAME:GROUP
 
 	Role     string        `json:"role,omitempty"` // "promoted" or "unpromoted"; "": any
@@ -38,6 +39,14 @@ type Check struct {
 const (
 	CheckRestarts  = "restart"
 	CheckWithdraws = "withdraw"
+)
+
+// The values of Check.Verify: what an HTTPS check requires of the certificate.
+const (
+	VerifyFull  = "full"  // a trusted issuer, the name and the dates; the default
+	VerifyName  = "name"  // the name and the dates
+	VerifyDates = "dates" // only that it is valid now
+	VerifyNone  = "none"
 )
 
 // Limits of checks.
@@ -63,6 +72,9 @@ func (c Check) WithDefaults() Check {
 
 // Restarts tells whether a failure counts as a failed monitor.
 func (c Check) Restarts() bool { return c.OnFail != CheckWithdraws }
+
+// UsesTLS tells whether the check requests an https URL.
+func (c Check) UsesTLS() bool { return strings.HasPrefix(strings.ToLower(c.HTTP), "https:") }
 
 // AppliesTo tells whether the check runs on an instance in this role.
 func (c Check) AppliesTo(promoted bool) bool {
@@ -148,6 +160,7 @@ func (c Check) Validate() (field string, err error) {
 	c = c.WithDefaults()
 	_, badStatus := c.Accepts(0)
 	const onlyHTTP, duration = "it applies only to an http check", "it must be between 100ms and 1h"
+	const onlyHTTPS = "it applies only to the check of an https URL"
 	count := fmt.Sprintf("it must be between 1 and %d", MaxCheckCount)
 	for _, rule := range []struct {
 		field  string
@@ -159,8 +172,11 @@ func (c Check) Validate() (field string, err error) {
 		{"contains", c.Contains != "" && c.HTTP == "", onlyHTTP},
 		{"host", c.Host != "" && c.HTTP == "", onlyHTTP},
 		{"host", strings.ContainsFunc(c.Host, func(r rune) bool { return r <= ' ' || r > '~' || r == '/' }), `write a host name, such as "www.example.org"`},
-		{"ca", c.CA != "" && !strings.HasPrefix(strings.ToLower(c.HTTP), "https:"), "it applies only to the check of an https URL"},
+		{"ca", c.CA != "" && !c.UsesTLS(), onlyHTTPS},
 		{"ca", c.CA != "" && !path.IsAbs(c.CA), "write the absolute path of a PEM file"},
+		{"verify", c.Verify != "" && !c.UsesTLS(), onlyHTTPS},
+		{"verify", !slices.Contains([]string{"", VerifyFull, VerifyName, VerifyDates, VerifyNone}, c.Verify), `write "full", "name", "dates" or "none"`},
+		{"ca", c.CA != "" && cmp.Or(c.Verify, VerifyFull) != VerifyFull, `only verify = "full" tests the issuer`},
 		{"user", c.User != "" && c.Command == "", "it applies only to a command check"},
 		{"role", c.Role != "" && c.Role != "promoted" && c.Role != "unpromoted", `write "promoted" or "unpromoted"`},
 		{"on_fail", c.OnFail != CheckRestarts && c.OnFail != CheckWithdraws, `write "restart" or "withdraw"`},

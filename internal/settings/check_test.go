@@ -37,6 +37,8 @@ func TestCheckValidation(t *testing.T) {
 		{TCP: "80", Status: "200"}:              "status",
 		{TCP: "80", Contains: "x"}:              "contains",
 		{HTTP: "/", Host: "a b"}:                "host",
+		{HTTP: "/", Verify: "name"}:             "verify",
+		{HTTP: "https://a/", Verify: "no"}:      "verify",
 		{HTTP: "/", CA: "/etc/ca.pem"}:          "ca",
 		{HTTP: "/", User: "x"}:                  "user",
 		{HTTP: "/", Role: "master"}:             "role",

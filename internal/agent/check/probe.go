@@ -2,9 +2,9 @@ package check
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -88,32 +88,19 @@ func Lacks(c cluster.Check) (err error) {
 // maxBody is how much of a response is read, in bytes.
 const maxBody = 64 << 10
 
-// get uses a new connection each time, as a new client would. It uses no proxy and follows no redirect.
 func get(ctx context.Context, c cluster.Check) (subject string, err error) {
 	u, err := c.URL()
 	if err != nil {
 		return "the URL", fmt.Errorf("is not valid: %w", err)
 	}
-	subject = "GET /" + strings.TrimPrefix(u.EscapedPath(), "/")
-	request := (&http.Request{Method: http.MethodGet, URL: u, Host: c.Host, Header: http.Header{"User-Agent": {"ha-check"}}}).WithContext(ctx)
-	config := &tls.Config{ServerName: (&url.URL{Host: c.Host}).Hostname()}
-	if c.CA != "" {
-		if config.RootCAs, err = readCA(c.CA); err != nil {
-			return subject, fmt.Errorf("failed: %w", err)
-		}
+	subject = "GET "
+	if c.Host != "" || c.UsesTLS() { // a server may have many such checks, all of the same path
+		subject += Origin(c)
 	}
-	// The transport dials under a context of its own, which would outlive the probe.
-	dial := func(_ context.Context, network, address string) (net.Conn, error) {
-		conn, err := new(net.Dialer).DialContext(ctx, network, address)
-		if err == nil {
-			context.AfterFunc(ctx, func() { conn.Close() })
-		}
-		return conn, err
-	}
-	transport := &http.Transport{DialContext: dial, TLSClientConfig: config, DisableKeepAlives: true, MaxResponseHeaderBytes: maxBody}
-	response, err := transport.RoundTrip(request)
+	subject += "/" + strings.TrimPrefix(u.EscapedPath(), "/")
+	response, err := Request(ctx, c)
 	if err != nil {
-		return subject, networkError(err)
+		return subject, err
 	}
 	defer response.Body.Close()
 	if ok, _ := c.Accepts(response.StatusCode); !ok {
@@ -130,16 +117,42 @@ func get(ctx context.Context, c cluster.Check) (subject string, err error) {
 	return subject, nil
 }
 
-func readCA(file string) (*x509.CertPool, error) {
-	text, err := os.ReadFile(file)
+// Origin returns the scheme, host and port of a valid HTTP check, as a client would write them.
+func Origin(c cluster.Check) string {
+	u, _ := c.URL()
+	host := cmp.Or(c.Host, u.Host)
+	if u.Port() != "" && (&url.URL{Host: host}).Port() == "" {
+		host += ":" + u.Port()
+	}
+	return u.Scheme + "://" + host
+}
+
+// Request sends the request of an HTTP check on a new connection, as a new client would. It uses no
+// proxy and follows no redirect. The connection ends with ctx at the latest.
+func Request(ctx context.Context, c cluster.Check) (*http.Response, error) {
+	u, err := c.URL()
 	if err != nil {
 		return nil, err
 	}
-	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("%s has no PEM certificate", file)
+	request := (&http.Request{Method: http.MethodGet, URL: u, Host: c.Host, Header: http.Header{"User-Agent": {"ha-check"}}}).WithContext(ctx)
+	config, err := tlsConfig(c, (&url.URL{Host: cmp.Or(c.Host, u.Host)}).Hostname())
+	if err != nil {
+		return nil, fmt.Errorf("failed: %w", err)
 	}
-	return pool, nil
+	// The transport dials under a context of its own, which would outlive the probe.
+	dial := func(_ context.Context, network, address string) (net.Conn, error) {
+		conn, err := new(net.Dialer).DialContext(ctx, network, address)
+		if err == nil {
+			context.AfterFunc(ctx, func() { conn.Close() })
+		}
+		return conn, err
+	}
+	transport := &http.Transport{DialContext: dial, TLSClientConfig: config, DisableKeepAlives: true, MaxResponseHeaderBytes: maxBody}
+	response, err := transport.RoundTrip(request)
+	if err != nil {
+		return nil, networkError(err)
+	}
+	return response, nil
 }
 
 // networkError leaves out the ports of the connection, and whatever the server has sent.

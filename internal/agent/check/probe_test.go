@@ -71,7 +71,7 @@ func TestProbes(t *testing.T) {
 		{HTTP: plain.URL + "/hangs", Timeout: short}:               "GET /hangs timed out after 100ms",
 		{HTTP: plain.URL + "/long", Contains: "end"}:               "GET /long returned a body without the expected text",
 		{HTTP: "http://" + closed}:                                 "GET / failed: connection refused",
-		{HTTP: secure.URL}:                                         `GET / failed: "x509: certificate signed by unknown authority"`,
+		{HTTP: secure.URL}:                                         "GET " + secure.URL + `/ failed: "x509: certificate signed by unknown authority"`,
 		{TCP: plain.Listener.Addr().String()}:                      "",
 		{TCP: closed}:                                              "a connection to " + closed + " failed: connection refused",
 		{Command: `test "a b" = 'a b'`}:                            "",
