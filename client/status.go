@@ -192,6 +192,8 @@ type Failure struct {
 	Time      time.Time `json:"time"`
 	Count     string    `json:"count,omitempty"` // fail count
 	Bars      bool      `json:"bars,omitempty"`  // the resource's fail counts keep it off the node
+	// Checked: it is the monitor of a resource with health checks, whose failures count as its own.
+	Checked bool `json:"checked,omitempty"`
 }
 
 // UnknownRC is the exit code of a failure of which only the fail count is left.

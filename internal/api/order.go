@@ -28,6 +28,9 @@ func ordering[T any](do func(*server, context.Context, client.Order) (T, error))
 	return func(s *server, w http.ResponseWriter, r *http.Request) {
 		var o client.Order
 		if decode(w, r, &o) {
+			if ops.NeedsFitness(o) {
+				s.Forecaster().Validate(r.Context())
+			}
 			v, err := do(s, r.Context(), o)
 			answerUnless(w, v, err)
 		}

@@ -138,6 +138,11 @@ var situations = []situation{
 		grade: critical, problems: "unhealthy", alerts: "unhealthy", site: "ok here", primary: true, unready: true},
 	{name: "an instance that has stopped was unhealthy", cause: func(w *world) { w.attribute("beta", "#check-c", "failed GET / returned 500") },
 		grade: healthy, site: "ok here", primary: true},
+	{name: "validate fails on a spare", cause: func(w *world) {
+		w.add("resource \"proxy\" {\n agent = \"systemd:proxy\"\n validate = \"proxy -t\"\n}")
+		w.attribute("gamma", "#validate-proxy", "failed proxy exited with 1")
+	},
+		grade: warning, problems: "validate-failed", alerts: "validate-failed", site: "ok here", primary: true, unready: true},
 	{name: "a data disk is slow", cause: func(w *world) { w.attribute("alpha", "#check-a", "warning a write to /srv has taken more than 3s") },
 		grade: warning, problems: "storage", alerts: "storage", site: "degraded here", primary: true},
 	{name: "a spare has lost the gateway", cause: func(w *world) { w.attribute("beta", "#no-gateway-a", "10.0.0.254") },

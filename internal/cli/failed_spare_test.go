@@ -2,6 +2,7 @@ package cli
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -74,8 +75,9 @@ func TestAFailedSpareIsBetterThanAFailingHolder(t *testing.T) {
 		"clone": func(w *world, node string) {
 			w.add(`resource "cache" { agent = "systemd:cache" }
 clone "caches" { resource = "cache" }`)
+			w.text = strings.Replace(w.text, `"10.0.0.9"`, `"10.0.0.9", serves = "caches"`, 1)
+			w.add("")
 			w.attribute(node, "#check-cache", "failed refused")
-			w.change(func(s *cluster.State) { s.Moves = []cluster.Move{{Resource: "shop", Away: node}} })
 		},
 		"later member": func(w *world, node string) {
 			w.result(&cluster.Action{Name: "proxy", Instance: "proxy", Node: node, Agent: w.state.Config.FindResource("proxy").Agent}, "start", cluster.CodeUnhealthy)

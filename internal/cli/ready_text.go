@@ -80,6 +80,7 @@ func (p readyText) overview(r *client.Readiness) {
 	}
 	p.matrix(r)
 	p.doubted(r)
+	p.spares(r.Services)
 	p.reserves(r)
 	if len(r.Pairs) > 0 {
 		t := &table{}
@@ -313,6 +314,7 @@ func (p readyText) service(r *client.Readiness) {
 			fmt.Fprintln(p.out, "  try: "+p.bold(s.Worst.Mend.Command))
 		}
 	}
+	p.spares(r.Services)
 	alone := map[readiness.Fault]readiness.Outcome{}
 	singles, pairs := &table{}, &table{}
 	for _, x := range r.Singles {

@@ -121,6 +121,9 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 		printBalancers(out, s.Resources, s.Time)
 		printDatabases(out, st, s.Databases)
 	}
+	if slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.State == "unclean" }) {
+		fmt.Fprintln(out, st.faint("\nAn unclean node may still run services that the cluster cannot stop."))
+	}
 	if len(s.Fencings) > 0 {
 		fmt.Fprintln(out)
 		for _, f := range s.Fencings {
@@ -132,6 +135,9 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 		t.add(st.bold("FAILED"), st.bold("NODE"), st.bold("OPERATION"), st.bold("COUNT"), st.bold("WHEN"), st.bold("REASON"))
 		for _, f := range s.Failures {
 			count, when := f.Count, ""
+			if f.Checked {
+				f.Operation = "check or monitor"
+			}
 			if f.Bars {
 				count += st.bad(" (bans the node)")
 			}
@@ -394,7 +400,7 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 		agent += "; backup: " + someNodes(r.Backups)
 	}
 	if len(r.Unfit) > 0 {
-		agent += "; unfit: " + someNodes(r.Unfit)
+		agent += "; unfit: " + someNodes(r.Unfit) + " (see 'ha ready')"
 	}
 	if r.HeldOutside {
 		agent += "; held outside the cluster"

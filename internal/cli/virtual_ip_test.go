@@ -44,7 +44,7 @@ func TestALostGatewayOutweighsEarlierFailures(t *testing.T) {
 	w.result(start, "start", cluster.CodeUnhealthy)
 	w.attribute("beta", "fail-count-c#start_0", "1")
 	w.settle()
-	if bans := placement.Status(w.state, time.Now()).SoftBans; len(bans) != 1 || bans[0].Cause != cluster.BanUnhealthy {
+	if bans := placement.Status(w.state, time.Now()).SoftBans; !slices.ContainsFunc(bans, func(b cluster.SoftBan) bool { return b.Resource == "c" && b.Cause == cluster.BanUnhealthy }) {
 		t.Fatalf("bans: %+v", bans)
 	}
 	w.attribute("alpha", "#no-gateway-ip", "10.0.0.254")
@@ -81,7 +81,7 @@ func TestALostGatewayLiftsNoBanOfAnotherService(t *testing.T) {
 	w.attribute("beta", "fail-count-c#start_0", "1")
 	w.attribute("alpha", "#no-gateway-ip", "10.0.0.254")
 	w.settle()
-	if bans := placement.Status(w.state, time.Now()).SoftBans; len(bans) != 1 || bans[0].Cause != cluster.BanUnhealthy {
+	if bans := placement.Status(w.state, time.Now()).SoftBans; !slices.ContainsFunc(bans, func(b cluster.SoftBan) bool { return b.Resource == "c" && b.Cause == cluster.BanUnhealthy }) {
 		t.Errorf("bans: %+v", bans)
 	}
 }

@@ -68,7 +68,7 @@ func decodeAttribute[T any](m *Member, name string) (zero T) {
 // Watches tells whether anything can depend on a transient attribute: the scheduler's own
 // rules, or those of the configuration. What agents only keep there needs no new plan.
 func (c *Config) Watches(attribute string) bool {
-	if HeldAttribute(attribute) {
+	if HeldAttribute(attribute) || strings.HasPrefix(attribute, validationPrefix) { // that matters only to the next start
 		return false
 	}
 	if strings.HasPrefix(attribute, findingPrefix) { // a needless plan in the middle of a restart could move the resource

@@ -17,6 +17,9 @@ func (m *Member) Unprepared() (resources []string) {
 	return resources
 }
 
+// IsUnprepared reports whether Unprepared has a resource.
+func (m *Member) IsUnprepared(id string) bool { return m.Attribute(unpreparedPrefix+id) != "" }
+
 // CannotStart begins the text of a node's problem with a resource; the reason follows.
 func CannotStart(node, id string) string { return fmt.Sprintf("%s could not start %s: ", node, id) }
 

@@ -12,8 +12,8 @@ func TestAnUnpreparedNodeIsBanned(t *testing.T) {
 			w.ok(c)
 		}
 		var want []SoftBan
-		for _, id := range resources {
-			want = append(want, SoftBan{Resource: id, Node: "a", Cause: BanUnprepared})
+		if slices.Contains(resources, "web") { // db is a clone, which tries every node
+			want = append(want, SoftBan{Resource: "web", Node: "a", Cause: BanUnprepared})
 		}
 		if got := Above.Status(w.s, start).SoftBans; !slices.Equal(got, want) || w.s.Member("a").SetUnprepared(resources) != nil {
 			t.Errorf("unprepared for %v: %+v", resources, got)

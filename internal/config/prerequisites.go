@@ -12,15 +12,26 @@ func PreventsStart(cfg *cluster.Config, p cluster.AgentProblem) bool {
 	if p.Lacks != cluster.FromResource {
 		return !p.Remark || p.Lacks == cluster.FromAdministrator
 	}
-	provides := func(id string) bool {
+	providers, _ := Prerequisites(cfg, p.Resource)
+	return len(providers) == 0
+}
+
+// Prerequisites returns what starts before a resource and may provide its files or devices, and
+// the virtual IPs that start before it.
+func Prerequisites(cfg *cluster.Config, id string) (providers, addresses []string) {
+	for _, id := range startsBefore(cfg, id) {
 		r := cfg.FindResource(id)
 		if r == nil { // a tag or a template
-			return true
+			providers = append(providers, id)
+			continue
 		}
-		agent, _ := cfg.FenceParams(r)
-		return r.Kind == cluster.Primitive && !builtin.CapabilitiesOf(agent).ProvidesNothing
+		if agent, _ := cfg.FenceParams(r); agent == cluster.VirtualIPAgent {
+			addresses = append(addresses, id)
+		} else if r.Kind == cluster.Primitive && !builtin.CapabilitiesOf(agent).ProvidesNothing {
+			providers = append(providers, id)
+		}
 	}
-	return !slices.ContainsFunc(startsBefore(cfg, p.Resource), provides)
+	return providers, addresses
 }
 
 // startsBefore returns the ids of everything that groups and ordering constraints start before a

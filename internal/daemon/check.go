@@ -41,6 +41,9 @@ func (d *Daemon) CheckAgents(ctx context.Context, questions map[string][]cluster
 			} else {
 				a.Err = d.call(ctx, state.Member(node), stream.ProtocolCheck, uses, &a.HostAnswer)
 			}
+			if l := d.life.Load(); l != nil && a.Index > 0 {
+				l.awaitApplied(ctx, a.Index-1)
+			}
 			mu.Lock()
 			defer mu.Unlock()
 			answers[node] = a
@@ -57,6 +60,9 @@ func (d *Daemon) checkHere(ctx context.Context, uses []cluster.AgentUse) (a clus
 	}
 	if len(uses) > 0 && uses[0].Resolve {
 		return cluster.HostAnswer{Images: l.runner.ResolveImages(ctx, uses)}, nil
+	}
+	if len(uses) > 0 && uses[0].Validate {
+		return cluster.HostAnswer{Index: l.validateAndReport(ctx, uses)}, nil
 	}
 	problems := l.runner.Check(ctx, uses)
 	state, _ := d.State()

@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/fitness"
 )
 
 // configuredChecks are the checks that this node runs, as of one configuration and moment.
@@ -47,6 +48,7 @@ func (l *life) newSupervisor() *check.Supervisor {
 			// A change of the leader or a restart of the daemon is over sooner.
 			return state.Vacates(node, id) || lost != nil && time.Since(*lost) > state.Lease()
 		},
+		Decide:  l.decideRecovery,
 		Notices: func(n event.ResourceNotice) { l.post(n) },
 		Changed: l.noteFinding,
 		Log:     l.d.log,
@@ -66,15 +68,42 @@ func (l *life) checksNow() map[string]cluster.NodeChecks {
 
 // health returns that of the worst part of a resource, group or clone on this node.
 func (l *life) health(id string) plugin.Health {
-	state, _ := l.d.State()
+	state, local := l.d.State()
 	parts, health := []string{id}, plugin.Healthy
-	if v := state.Agreed().ServiceOf(id); v != nil && v.ID == id {
+	v := state.Agreed().ServiceOf(id)
+	if v != nil && v.ID == id {
 		parts = v.Parts
+	}
+	if local.Quorate && l.isUnreachable(state, v) {
+		health = plugin.Unhealthy
 	}
 	for _, part := range parts {
 		health = min(health, l.checks.Health(part))
 	}
 	return health
+}
+
+// ownFitness has the services whose clients should avoid this node in one state, by its peers' probes.
+type ownFitness struct {
+	state       *cluster.State
+	unreachable map[*cluster.Service]bool
+}
+
+// isUnreachable is the part of this node's fitness that only its peers know. VRRP and the balancer
+// get the rest, its checks and its gateway, without the delay of a commit, and without quorum.
+func (l *life) isUnreachable(state *cluster.State, v *cluster.Service) bool {
+	f := l.fitness.Load()
+	if f == nil || f.state != state {
+		f = &ownFitness{state, map[*cluster.Service]bool{}}
+		table := fitness.In(state)
+		for _, v := range state.Agreed().Services() {
+			if v.IsPlainClone() && table.Faults(v, l.d.settings.Node).Only(fitness.Probe).Diverts() {
+				f.unreachable[v] = true
+			}
+		}
+		l.fitness.Store(f)
+	}
+	return f.unreachable[v]
 }
 
 // noteFinding has what this node has found reported at once.
@@ -115,7 +144,7 @@ func (l *life) followChecks() {
 	}
 }
 
-// reportFindings keeps this node's findings, lost gateways and balancers in the replicated state.
+// reportFindings keeps this node's findings, validations, lost gateways and balancers in the replicated state.
 func (l *life) reportFindings() {
 	ctx, cancel := l.context()
 	defer cancel()
@@ -128,12 +157,13 @@ func (l *life) reportFindings() {
 			l.checks.Refresh()
 		}
 		state, local := l.d.State()
+		l.validator.Keep(validations(state, local.Node))
 		m := state.Member(local.Node)
 		// Before its report a restarted daemon has not found its resources.
 		if !local.Quorate || m == nil || m.Incarnation != local.Incarnation || !m.Reported || state.FormatInUse() < cluster.FormatChecks {
 			continue
 		}
-		commands := slices.Concat(m.SetFindings(l.checks.Findings()), l.balancing.commands(m))
+		commands := slices.Concat(m.SetFindings(l.checks.Findings()), l.validationChanges(m), l.balancing.commands(m))
 		if lost := l.lostGateways.Load(); lost != nil {
 			commands = append(commands, m.SetLostGateways(*lost)...)
 		}

@@ -54,6 +54,8 @@ type life struct {
 
 	tiebreaker   *caller.Caller
 	checks       *check.Supervisor
+	validator    *check.Validator
+	fitness      atomic.Pointer[ownFitness]
 	balancing    *balancing
 	configured   atomic.Pointer[configuredChecks]
 	gateways     survey.Gateways
@@ -106,6 +108,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), found: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
 		inspectNow: make(chan struct{}, 1), tellNow: make(chan struct{}, 1),
 	}
+	l.validator = check.NewValidator(l.noteFinding, d.log)
 	l.checks, l.tiebreaker, l.relay = l.newSupervisor(), caller.New(), l.newRelay()
 	l.core, err = core.New(core.Options{
 		Node: d.settings.Node, Boot: d.boot, Machine: machineID(), Version: d.options.Version, Links: d.settings.Links,

@@ -44,6 +44,9 @@ const (
 // gather asks the nodes what is not known, or too old. One that does not answer is taken to be
 // as it last reported.
 func (h *hostFacts) gather(ctx context.Context, d Source, how Depth) {
+	if how > AskOld {
+		Validate(ctx, d, "")
+	}
 	state, local := d.State()
 	of, own := fmt.Sprint(state.Revision, len(state.Rollouts)), ownDeafness(state, local)
 	var online []string

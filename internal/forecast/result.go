@@ -80,7 +80,7 @@ func (c *forecast) adopt(v *status.View, services []readiness.Service) (all bool
 		slices.EqualFunc(c.facts.State.Members, state.Members, func(a, b cluster.Member) bool { return a.State == b.State && a.Voter == b.Voter })
 	for i := range min(len(services), len(c.Services)) {
 		if is, was := &services[i], &c.Services[i]; is.ID == was.ID && is.State == was.State && slices.Equal(is.On, was.On) {
-			is.Next, is.Ready, is.Worst, is.WorstIf, is.Stuck = was.Next, was.Ready, was.Worst, was.WorstIf, was.Stuck
+			is.Next, is.Ready, is.Worst, is.WorstIf, is.Stuck, is.Spares = was.Next, was.Ready, was.Worst, was.WorstIf, was.Stuck, was.Spares
 		} else {
 			all = false
 		}

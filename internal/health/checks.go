@@ -2,11 +2,13 @@ package health
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/readiness"
+	"linuxha/internal/recovery"
 )
 
 // eachFinding calls visit for the findings about instances that are active or starting.
@@ -26,6 +28,9 @@ func findUnhealthy(f *facts) (out []problem) {
 		switch x.State {
 		case cluster.CheckFailed:
 			p.text = fmt.Sprintf("%s on %s is unhealthy: %s", id, node, x.Reason)
+			if why := f.notRestarted(id, node); why != "" {
+				p.hint = "it is not restarted: " + why + "; " + p.hint
+			}
 		case cluster.CheckStarting:
 			p.severity, p.text = warning, fmt.Sprintf("%s on %s has started, and waits for its checks to pass: %s", id, node, x.Reason)
 		default:
@@ -33,6 +38,32 @@ func findUnhealthy(f *facts) (out []problem) {
 		}
 		out = append(out, p)
 	})
+	return out
+}
+
+// notRestarted says why a failed check leaves an instance running, or returns "".
+func (f *facts) notRestarted(id, node string) string {
+	if !slices.ContainsFunc(f.State.Config.ChecksOf(f.State.Config.FindResource(id)), func(c cluster.Check) bool { return c.OnFail == "" }) {
+		return ""
+	}
+	return recovery.Decide(recovery.Situation{
+		Failure: recovery.Failure{Resource: id}, State: f.State, Now: f.Time, Node: node, Quorate: f.Quorate, Holders: f.Holders,
+		Invalid: f.State.Member(node).Validation(id).State == cluster.ValidationFailed,
+	}).Leave
+}
+
+func findInvalidConfigurations(f *facts) (out []problem) {
+	for _, id := range slices.Sorted(maps.Keys(f.State.Config.Validations())) {
+		for i := range f.State.Members {
+			m, v := &f.State.Members[i], f.State.Agreed().ServiceOf(id)
+			if x := m.Validation(id); x.State == cluster.ValidationFailed && m.State == cluster.NodeOnline && v != nil && !v.Stopped {
+				out = append(out, problem{
+					object: id, resource: id, text: fmt.Sprintf("%s would not start on %s, because validate fails: %s", id, m.Name, x.Reason),
+					hint: "correct its configuration there; 'journalctl -u ha' on " + m.Name + " has the command's output",
+				})
+			}
+		}
+	}
 	return out
 }
 

@@ -282,6 +282,8 @@ func findFailures(f *facts) (out []problem) {
 		p := problem{object: x.Resource, resource: id, text: fmt.Sprintf("%s of %s failed on %s", x.Operation, x.Resource, x.Node), fix: cleanup(id)}
 		if x.Bars {
 			p.text += ", so it may not run there"
+		} else if x.Operation == "start" && f.State.Agreed().RetriesStart(id) {
+			p.hint = "a failed start is retried; to retry now and clear this: ha resource cleanup " + id
 		}
 		out = append(out, p)
 	}

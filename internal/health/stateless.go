@@ -30,9 +30,9 @@ func findNoHolder(f *facts) (out []problem) {
 		if p.State == "starting" {
 			x.severity, x.text = warning, "the nodes are electing the holder of "+p.ID
 		}
-		x.hint = fmt.Sprintf("the speaker on %s is a backup or unfit: check its link, its checks and the service that it serves, and whether another VRRP router holds the address", readiness.List(slices.Concat(p.Backups, p.Unfit)))
+		x.hint = fmt.Sprintf("on %s, check the link, the health checks and the service behind the address, and whether another VRRP router holds it", readiness.List(slices.Concat(p.Backups, p.Unfit)))
 		if served, _ := f.State.Behind(p.ID); served != nil && len(f.Service(served.ID).On) == 0 {
-			x.hint = "it returns as soon as " + served.ID + " works on a node"
+			x.hint = "it returns as soon as " + served.ID + " works on a node; after a repair, 'ha resource cleanup " + served.ID + "' retries at once"
 		}
 		out = append(out, x)
 	}

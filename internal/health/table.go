@@ -113,6 +113,8 @@ var table = []kind{
 		meaning: "An instance has failed or is on a lost node, while another one works, none is required, or the resource is unmanaged. An outage if the only one has failed on a node in maintenance.", action: diagnose},
 	{code: "unhealthy", severity: critical, flags: quietWarning | unready, find: findUnhealthy,
 		meaning: "A [health check](../concepts/checks.md) fails. A warning without an alert while a start waits for the first pass.", action: "Check the service's log on that node."},
+	{code: "validate-failed", severity: warning, flags: unready, find: findInvalidConfigurations,
+		meaning: "A resource's [`validate` command](../concepts/fitness.md#validate) fails on a node, so it would not start there.", action: "Run that command on the node, and correct the service's configuration."},
 	{code: "storage", severity: warning, find: findStorageWarnings,
 		meaning: "The write of a [`path` check](../concepts/checks.md#data-disks) has taken more than 3 s, or the file system is full.", action: "Check the file system and its disks."},
 	{code: "not-promoted", severity: critical, find: findUnpromoted,

@@ -54,9 +54,19 @@ func canMove(c *Change) error {
 	if err := wouldMove(c); err != nil || slices.Contains(c.Result.From, to) {
 		return err
 	}
-	if err := cmp.Or(targetIsPrepared(c), movesWithoutGap(c)); err != nil || id == "" {
-		return err
+	if id != "" {
+		if err := canSwitchOver(c, id, to); err != nil {
+			return err
+		}
 	}
+	if c.order.Force {
+		return nil
+	}
+	return cmp.Or(targetIsFit(c), movesWithoutGap(c))
+}
+
+// canSwitchOver refuses a target that may not become the primary, also with force.
+func canSwitchOver(c *Change, id, to string) error {
 	record, context := c.env.State.Replicated(id), c.env.State.ReplicationContext(id)
 	fit := func(node string) bool {
 		return node != record.Primary.Node && record.Fitness(node, context) > replication.Unfit

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/fitness"
 )
 
 // leavesNoGap refuses an order that takes clients off a node before another one can serve them.
@@ -59,7 +60,7 @@ func (c *Change) gap(node string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	d := departure{s, node, before, after, c.Restarts()}
+	d := departure{s, fitness.In(s), node, before, after, c.Restarts()}
 	return cmp.Or(d.lastInstance(), d.unservedAddress()), nil
 }
 
@@ -68,6 +69,7 @@ func hasInstances(v *cluster.Service) bool { return v.Kind == cluster.Clone || v
 // departure compares what a node runs in the plans without and with an order.
 type departure struct {
 	s             *cluster.State
+	table         *fitness.Table
 	node          string
 	before, after *cluster.Plan
 	restart       bool // after is only the first step
@@ -161,7 +163,7 @@ func (d departure) keepsWorking(node, id string) bool {
 		return a.Kind == cluster.ActionStop && a.Node == node && cluster.ConfiguredID(a.Resource) == id
 	}
 	return slices.Contains(s.ActiveOn(s.Config.FindResource(id)), node) && s.Presence(m, id) != cluster.Absent &&
-		!s.Finding(m, id).Withdrawn() && !s.LostItsClients(m, id) && !s.Vacates(node, id) && !slices.ContainsFunc(d.before.Actions, stops)
+		!d.table.Faults(s.Agreed().ServiceOf(id), node).Unfit() && !s.Vacates(node, id) && !slices.ContainsFunc(d.before.Actions, stops)
 }
 
 // plannedOn lists the nodes on which a primitive runs once a plan is carried out.

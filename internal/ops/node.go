@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/fencing"
+	"linuxha/internal/fitness"
 	"linuxha/internal/settings"
 )
 
@@ -85,15 +86,16 @@ func keepsServices(c *Change) error {
 
 // noteDown notes the services that a standby leaves down, and which of them its plan still tries to start.
 func (c *Change) noteDown(plan *cluster.Plan) error {
-	cautious, err := c.planWithoutFailedSpares()
+	cautious, err := c.planWithoutUnfitSpares()
 	if err != nil {
 		return err
 	}
-	s, node := c.env.State, c.order.Node
-	c.Result.Down = leftDown(s, cautious, func(id string) bool { return losesHealth(s, cautious, id, node) || starves(s, id, node) })
+	s, node, table := c.env.State, c.order.Node, fitness.In(c.env.State)
+	c.Result.Down = leftDown(s, cautious, func(id string) bool { return losesFitness(s, table, cautious, id, node) || starves(s, id, node) })
 	// An unhealthy instance of a clone is down already, whether or not it is between two starts just now.
 	nowhere := leftDown(s, plan, func(id string) bool {
-		return placedAs(&s.Config, id).Kind == cluster.Clone && losesHealth(s, plan, id, node)
+		retries := func(node string) bool { return !table.Faults(s.Agreed().ServiceOf(id), node).Diverts() }
+		return placedAs(&s.Config, id).Kind == cluster.Clone && losesFitness(s, table, plan, id, node) && !slices.ContainsFunc(plannedOn(plan, id), retries)
 	})
 	c.Result.Retried = slices.DeleteFunc(leftDown(s, cautious, nil), func(id string) bool { return slices.Contains(nowhere, id) })
 	return nil

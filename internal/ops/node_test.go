@@ -132,7 +132,7 @@ clone "site" { resource = "nginx" }`
 		w.result("a", "nginx", "monitor", cluster.CodeOK)
 		w.attribute("b", "fail-count-"+primitive+"#start_0", "1")
 		ban, standby := client.Order{Do: "ban", Resource: service, Node: "a"}, client.Order{Do: "standby", Node: "a"}
-		w.refused(ban, cluster.RefusedUnsafe, "the start of "+primitive+" has failed on b")
+		w.refused(ban, cluster.RefusedUnsafe, "b is unfit: the start of "+primitive+" has failed there")
 		c, err := w.try(standby)
 		if err != nil || !slices.Equal(c.Result.Down, []string{service}) || !slices.Equal(c.Result.Retried, c.Result.Down) {
 			t.Fatalf("%s: %+v, %v", service, c, err)
@@ -180,11 +180,15 @@ func TestOnlyABanOfThePrimaryNeedsASuccessor(t *testing.T) {
 }
 
 func TestGuardsDoNotCountOnASpareWithoutItsGateway(t *testing.T) {
-	w := newWorld(t, cluster.Format, "")
-	w.attribute("b", "#no-gateway-web", "10.0.0.254")
-	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "no node could run web;")
-	w.refused(client.Order{Do: "ban", Resource: "web", Node: "a"}, cluster.RefusedUnsafe, "no other node can run web")
-	w.attribute("a", "#no-gateway-web", "10.0.0.254") // it is the gateway that has failed
+	w := newWorld(t, cluster.Format, `resource "ip" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.9" }
+}`)
+	w.result("a", "ip", "monitor", cluster.CodeOK)
+	w.attribute("b", "#no-gateway-ip", "10.0.0.254")
+	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "no node could run ip;")
+	w.refused(client.Order{Do: "ban", Resource: "ip", Node: "a"}, cluster.RefusedUnsafe, "no other node can run ip")
+	w.attribute("a", "#no-gateway-ip", "10.0.0.254") // it is the gateway that has failed
 	w.give(client.Order{Do: "standby", Node: "a", IfSafe: true})
 }
 

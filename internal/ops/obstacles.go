@@ -80,28 +80,6 @@ func wouldMove(c *Change) error {
 	return nil
 }
 
-// targetIsPrepared refuses a move that cannot happen because its target could not start the resource.
-func targetIsPrepared(c *Change) error {
-	s, r := c.env.State, c.resource()
-	m := s.Member(c.order.Node)
-	if m == nil || c.Result.Problem == "" {
-		return nil
-	}
-	for _, id := range m.Unprepared() {
-		if r.Contains(id) {
-			return refusal(cluster.RefusedConflict, "%s was not moved%s: %s", r.ID, stillOn(c.Result.From), cluster.CannotStart(m.Name, id)+s.WhyUnprepared(m.Name, id))
-		}
-	}
-	return nil
-}
-
-func stillOn(nodes []string) string {
-	if len(nodes) == 0 {
-		return ""
-	}
-	return " and still runs on " + strings.Join(nodes, ", ")
-}
-
 // forbids names what keeps a resource, or its promoted role, off a node.
 func forbids(plan *cluster.Plan, r *cluster.Resource, node string) string {
 	reasons := reasonsOf(plan, r)

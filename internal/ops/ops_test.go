@@ -313,11 +313,11 @@ func TestOrdersWithoutEffectSayWhy(t *testing.T) {
 func TestNoMoveToAnUnpreparedNode(t *testing.T) {
 	w, move := newShop(t), client.Order{Do: "move", Resource: "shop", Node: "b"}
 	w.must(w.s.Member("b").SetUnprepared([]string{"nginx"})...)
-	w.refused(move, cluster.RefusedConflict, "shop was not moved and still runs on a: b could not start nginx: 'ha plan' shows why")
+	w.refused(move, cluster.RefusedConflict, "shop was not moved and still runs on a: b is unfit: it could not start nginx: 'ha plan' shows why")
 	w.must(cluster.Command{Event: cluster.HostProblem{
 		Code: cluster.BanUnprepared, Severity: "warning", Resources: []string{"far", "nginx"}, Reasons: map[string]string{"far": "no image", "nginx": "no memory"},
 	}.Event("b")})
-	w.refused(move, cluster.RefusedConflict, "still runs on a: b could not start nginx: no memory")
+	w.refused(move, cluster.RefusedConflict, "still runs on a: b is unfit: it could not start nginx: no memory")
 	w.must(w.s.Member("b").SetUnprepared([]string{"far"})...)
 	w.give(move)
 }

@@ -8,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/fitness"
 	"linuxha/internal/settings"
 )
 
@@ -100,14 +101,14 @@ func keepsANode(c *Change) error {
 	if !o.Promoted && starves(c.env.State, c.database(), o.Node) {
 		return refusal(cluster.RefusedUnsafe, commitsWouldWait+"; if that is intended, add --force", o.Node, r.ID)
 	}
-	cautious, err := c.planWithoutFailedSpares()
+	cautious, err := c.planWithoutUnfitSpares()
 	if err != nil {
 		return err
 	}
 	if c.survivesBan(cautious) {
 		return c.leavesNoGap(o.Node, "; to accept the outage, add --force")
 	}
-	why := cmp.Or(c.blameFailedSpare(), fmt.Sprintf("'ha explain %s' shows why", r.ID))
+	why := cmp.Or(c.blameUnfitSpare(), fmt.Sprintf("'ha explain %s' shows why", r.ID))
 	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node can run %s (%s); if that is intended, add --force", r.ID, why)
 }
 
@@ -118,34 +119,12 @@ func (c *Change) survivesBan(plan *cluster.Plan) bool {
 	if v := s.Agreed().ServiceOf(r.ID); v != nil && (!v.Promotable || slices.Contains(s.PromotedOn(r), o.Node)) && slices.Contains(leftDown(s, plan, nil), v.ID) {
 		return false
 	}
+	table := fitness.In(s)
 	some := func(is func(cluster.Placement) bool) bool {
 		return slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool { return r.Contains(p.Resource) && is(p) })
 	}
 	return some(func(p cluster.Placement) bool { return placed(p, o.Promoted) }) &&
-		!some(func(p cluster.Placement) bool { return losesHealth(s, plan, p.Resource, o.Node) })
-}
-
-// losesHealth reports whether a primitive passes its checks and reaches its clients on a node, and on
-// none of those that a plan leaves it. A primary is replaced only by another primary.
-func losesHealth(s *cluster.State, plan *cluster.Plan, id, node string) bool {
-	r := s.Config.FindResource(id)
-	if r == nil || !slices.Contains(runsOn(s, r), node) {
-		return false
-	}
-	promoted := slices.Contains(s.PromotedOn(r), node)
-	healthy := func(node string) bool {
-		m := s.Member(node)
-		return m == nil || !s.LostItsClients(m, id) && (!s.Finding(m, id).Withdrawn() || isCleanSpare(s, m, r))
-	}
-	left := slices.DeleteFunc(slices.Clone(plan.Placements), func(p cluster.Placement) bool { return p.Resource != id || !placed(p, promoted) })
-	return healthy(node) && len(left) > 0 && !slices.ContainsFunc(left, func(p cluster.Placement) bool { return healthy(p.Node) })
-}
-
-// isCleanSpare reports whether a primitive is stopped on a node and has no failure there. Its last
-// finding is then out of date, since only a start renews it. A clone has no spare nodes: an
-// instance that is stopped may be in the middle of a restart.
-func isCleanSpare(s *cluster.State, m *cluster.Member, r *cluster.Resource) bool {
-	return placedAs(&s.Config, r.ID).Kind != cluster.Clone && !slices.Contains(runsOn(s, r), m.Name) && !slices.Contains(failingOn(m), r.ID)
+		!some(func(p cluster.Placement) bool { return losesFitness(s, table, plan, p.Resource, o.Node) })
 }
 
 // placed reports whether an instance will run, in the promoted role if that is asked for.

@@ -37,7 +37,7 @@ func canRestart(c *Change) error {
 	if err := canStop(c); err != nil {
 		return err
 	}
-	return cmp.Or(sparesFormerVersion(c), canStart(c), guestsCanBoot(c), sparesTheLast(c), restartsWithoutGap(c))
+	return cmp.Or(passesValidation(c), sparesFormerVersion(c), canStart(c), guestsCanBoot(c), sparesTheLast(c), restartsWithoutGap(c))
 }
 
 // sparesFormerVersion refuses to give a healthy instance the version at which an update has halted.

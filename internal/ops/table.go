@@ -41,9 +41,9 @@ func operations() []operation {
 	type list = []argument
 	const admin, operator = cluster.Admin, cluster.Operator
 	return []operation{
-		{name: "move", command: "ha resource move", role: operator, needs: list{resource}, takes: list{node},
+		{name: "move", command: "ha resource move", role: operator, needs: list{resource}, takes: list{node, force},
 			summary: "Move a resource to a node, or away from its node",
-			build:   move, guard: canMove, refuses: "during its restart; to a node that could not start it, or is not ready to serve its clients; for a VRRP address; without `node`, unless it runs on one node; for a database, unless the target is a replica that confirms commits",
+			build:   move, guard: canMove, refuses: "during its restart; to a node that is unfit, or not ready to serve its clients, unless `force` is set; for a VRRP address; without `node`, unless it runs on one node; for a database, unless the target is a replica that confirms commits",
 			audit: func(o *client.Order) string { return moveText(&cluster.Move{Resource: o.Resource, Node: o.Node}) }},
 		{name: "ban", command: "ha resource ban", role: operator, needs: list{resource}, takes: list{node, lasts, promoted, force},
 			summary: "Keep a resource, or its promoted role, off a node",
@@ -54,7 +54,7 @@ func operations() []operation {
 			build:   clearResource, audit: says("clears the bans and the move of RESOURCE")},
 		{name: "restart", command: "ha resource restart", role: operator, needs: list{resource}, takes: list{lasts},
 			summary: "Stop a resource and its dependents, and start them again", newCommand: &cluster.Command{Restart: &cluster.Restart{}},
-			build: restart, suppose: supposeRestart, guard: canRestart, refuses: "unless it runs and the cluster can stop it; if failures keep a part from starting, or have left one healthy instance behind a virtual IP; while no other instance there is ready; for a database, if a replica has failed, or none runs"},
+			build: restart, suppose: supposeRestart, guard: canRestart, refuses: "unless it runs and the cluster can stop it; if `validate` fails; if failures keep a part from starting, or have left one healthy instance behind a virtual IP; while no other instance there is ready; for a database, if a replica has failed, or none runs"},
 		{name: "stop", command: "ha resource stop", role: operator, needs: list{resource},
 			summary: "Stop a resource and keep it stopped",
 			build:   setMeta(config.TargetRole, "Stopped"), note: says("RESOURCE is to be stopped")},

@@ -105,6 +105,7 @@ func (m *Model) judge(r *Report) {
 	shielded := map[Fault]bool{} // one offer for each node is enough, and each costs runs of the scheduler
 	for i := range r.Services {
 		s := &r.Services[i]
+		s.Spares = m.spares(s)
 		s.Ready = s.State == Serving && (s.Worst == nil || !s.Worst.Outcome.Lasting())
 		if s.Worst != nil && s.Worst.Mend == mendFencing && !shielded[s.WorstIf] {
 			shielded[s.WorstIf] = true

@@ -63,24 +63,6 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 	return e
 }
 
-// unhealthy names a check that fails on one of some nodes, of a service or of those that its address needs.
-func (m *Model) unhealthy(v *cluster.Service, nodes ...string) string {
-	parts := v.Parts
-	if v.VRRP {
-		for _, served := range m.needs(v) {
-			parts = slices.Concat(served.Parts, parts)
-		}
-	}
-	for _, node := range nodes {
-		for _, part := range parts {
-			if f := m.State.Finding(m.State.Member(node), part); f.Withdrawn() && !m.Redefined[part] {
-				return fmt.Sprintf("%s fails its health check on %s: %s", part, node, f.Reason)
-			}
-		}
-	}
-	return ""
-}
-
 // explainAway says of the services that are away why they stay so, if they do.
 func (m *Model) explainAway(services []Service) {
 	d, stuck := &damage{survivors: m.present}, map[*cluster.Service]*Service{}

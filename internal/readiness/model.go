@@ -6,6 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/placement"
+	"linuxha/internal/fitness"
 	"linuxha/internal/scheduler"
 )
 
@@ -45,6 +46,7 @@ type Model struct {
 	// Pending is what the cluster is about to do to services, or does just now.
 	Pending []Effect
 
+	fitness *fitness.Table
 	agreed  *cluster.Agreed
 	config  *cluster.Config // as the scheduler gets it
 	status  *cluster.Status
@@ -67,7 +69,7 @@ const unable = "what the host lacks"
 // New makes the model of a cluster that has quorum.
 func New(f Facts) *Model {
 	s := f.State
-	m := &Model{Facts: f, agreed: s.Agreed(), status: placement.Status(s, f.Now), up: map[Place]cluster.Presence{}, ways: map[string][]way{}, syncGroups: s.Config.SyncGroups()}
+	m := &Model{Facts: f, agreed: s.Agreed(), fitness: fitness.In(s), status: placement.Status(s, f.Now), up: map[Place]cluster.Presence{}, ways: map[string][]way{}, syncGroups: s.Config.SyncGroups()}
 	m.status.Quorate, m.status.Coordinator = true, f.Leader
 	for i := range s.Members {
 		n := &s.Members[i]
@@ -89,7 +91,7 @@ func New(f Facts) *Model {
 	m.findAddresses()
 	m.links = m.networks()
 	m.broken = m.brokenCables()
-	m.settleWithoutDoubtfulSpares()
+	m.settleWithoutUnfitSpares()
 	return m
 }
 
@@ -149,7 +151,7 @@ func (m *Model) where(v *cluster.Service, up map[Place]cluster.Presence) (on, co
 	return on, copies
 }
 
-// unhealthySpares returns the nodes whose instance of a service fails its checks, if another one passes them.
+// unhealthySpares returns the nodes whose instance of a service is unfit, if another one is fit.
 func (m *Model) unhealthySpares(v *cluster.Service) []string {
 	failing := slices.DeleteFunc(slices.Clone(m.present), func(node string) bool { return m.unhealthy(v, node) == "" })
 	if len(failing) == 0 || len(without(m.instances(v, m.up), failing...)) == 0 {

@@ -160,7 +160,7 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"process", 2, power + web, nil, "process:web", "restarts [n1]|detect 10s"},
 		{"threshold", 2, power + `resource "web" {; agent = "ocf:x:web"; meta = { migration_threshold = 1 }; };` + prefers, nil, "process:web", "moves [n2]"},
 		{"a stateless spare in standby", 2, vrrp + `node "n2" { standby = true }`, nil, "node:n1", "stops|in standby|ha node online n2"},
-		{"an unhealthy spare", 2, vrrp, attribute("#check-nginx", "", "failed 500"), "node:n1", "stops|nginx fails its health check on n2: 500"},
+		{"an unhealthy spare", 2, vrrp, attribute("#check-nginx", "", "failed 500"), "node:n1", "stops|n2 is unfit: nginx fails its health check: 500"},
 		{"a banned VRRP backup", 2, vrrp + `location "cli-ban-web-on-n2" {; resource = "web"; node = "n2"; score = -infinity; }`, nil, "node:n1", "stops|ha resource clear web n2"},
 		{"the network of a VRRP address", 2, vrrp, nil, "network:1 network:2", "stops|by link 1"},
 		{"the instance behind a VRRP address", 2, vrrp, func(f *Facts) { f.Holders = map[string][]string{"web": {"n2"}} }, "process:nginx", "moves [n1]"},
@@ -339,7 +339,8 @@ func TestAnInstanceThatNeverPassesItsChecksIsNoSpare(t *testing.T) {
 	h := f.State.Member("n1").HistoryOf("app")
 	h.Operations = []cluster.HistoryEntry{{Operation: "start", CallID: 9, RC: cluster.CodeUnhealthy, TransitionKey: cluster.TransitionKey(1, 1, 0, "l")}}
 	f.State = f.State.WithFindings("n1", map[string]cluster.Finding{"app": {State: cluster.CheckFailed, Reason: "refused"}})
-	if s := New(f).WhatIf("node:n2"); s.Outcome != Stops || !strings.Contains(s.Effects[0].Why, "fails its health check on n1") {
+	f.State = f.State.WithAttributes([]cluster.AttributeChange{{Node: "n1", Name: "fail-count-app#start_0", Value: "1"}})
+	if s := New(f).WhatIf("node:n2"); s.Outcome != Stops || !strings.Contains(s.Effects[0].Why, "the start of app has failed there") {
 		t.Errorf("got %+v", s)
 	}
 }
@@ -354,7 +355,7 @@ func TestABackupThatFailsItsChecksIsNoSpare(t *testing.T) {
 			}
 			s := New(f).WhatIf("node:n1")
 			for _, id := range []string{"web", "pool"} {
-				if e := s.On(id); e == nil || !e.Outcome.Lasting() || !strings.Contains(e.Why, "fails its health check on n2") {
+				if e := s.On(id); e == nil || !e.Outcome.Lasting() || !strings.Contains(e.Why, "n2 is unfit: nginx fails its health check") {
 					t.Errorf("%s, with %v and %q: %+v", id, backups, devices, e)
 				}
 			}

@@ -8,6 +8,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/fitness"
 	"linuxha/internal/settings"
 )
 
@@ -37,7 +38,7 @@ func (m *Model) cutOff(v *cluster.Service, node string, left []string) string {
 	ip, bits, _ := strings.Cut(m.param(v, "address"), "/")
 	link, holders := m.linkOf(ip, bits), m.Holders[v.ID]
 	unplugged := func(node string) bool {
-		return m.broken.unplugs(node, link) || m.State.LostItsClients(m.State.Member(node), v.ID)
+		return m.broken.unplugs(node, link) || m.fitness.Faults(v, node).Only(fitness.Gateway).Unfit()
 	}
 	// A node that hears no advertisements also holds the address. Of several holders it is the one
 	// that reaches no other speaker; in a pair it may be either one.

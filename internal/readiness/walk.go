@@ -80,7 +80,7 @@ func (r *recovery) stepsOf(a *cluster.Action, begin, end moment) (steps []step) 
 	case cluster.ActionDemote:
 		return []step{{begin, at, cluster.Present}}
 	case cluster.ActionStart, cluster.ActionMigrateFrom:
-		if r.m.State.StartsInVain(a.Node, a.Resource) && !r.m.Redefined[a.Resource] {
+		if r.m.startFails(at) {
 			return nil
 		}
 		return []step{{end, at, cluster.Present}}

@@ -74,7 +74,7 @@ func Inspect(ctx context.Context, agents Agents, s *cluster.State, node string, 
 	if err != nil {
 		return Findings{}, fmt.Errorf("plan a failover to %s: %w", node, err)
 	}
-	f.Strays = slices.DeleteFunc(f.Strays, func(x Stray) bool { return unmanaged(plan, x.Resource, node) })
+	f.Strays = slices.DeleteFunc(f.Strays, func(x Stray) bool { return unmanaged(plan, x.Resource, node) || awaitsRetry(s, m, x.Resource) })
 	for _, use := range suspects {
 		i := slices.IndexFunc(plan.Actions, func(a cluster.Action) bool {
 			return a.Kind == cluster.ActionStart && a.Resource == use.Resource && a.Node == node
@@ -139,4 +139,11 @@ func planAlone(s *cluster.State, m *cluster.Member, now time.Time) (_ *cluster.P
 func unmanaged(plan *cluster.Plan, resource, node string) bool {
 	return slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool { return p.Resource == resource && p.Blocked }) ||
 		slices.ContainsFunc(plan.Nodes, func(n cluster.NodeOutcome) bool { return n.Name == node && n.State == "maintenance" })
+}
+
+// awaitsRetry reports whether the cluster is about to start a stateless instance on m again, which
+// adopts one that runs.
+func awaitsRetry(s *cluster.State, m *cluster.Member, id string) bool {
+	count := m.FailCount(cluster.Counter{Instance: id, Operation: "start"})
+	return s.Agreed().RetriesStart(id) && count != "" && count != cluster.Infinity && !s.Vacates(m.Name, id)
 }

@@ -56,6 +56,8 @@ func (v *View) failure(m *cluster.Member, c cluster.Counter) client.Failure {
 	}
 	if c.IntervalMS > 0 {
 		f.Operation += fmt.Sprintf(" every %s", time.Duration(c.IntervalMS)*time.Millisecond)
+		r := v.State.Config.FindResource(cluster.ConfiguredID(c.Instance))
+		f.Checked = r != nil && slices.ContainsFunc(v.State.Config.ChecksOf(r), cluster.Check.Restarts)
 	}
 	return f
 }

@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/recovery"
 )
 
 // Around performs an operation, and adds what the checks say to its result.
@@ -84,6 +85,7 @@ func (s *Supervisor) awaitPass(ctx context.Context, i *instance) (reason string)
 	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
 		s.mu.Lock()
 		w := i.find(func(w *watch) bool { return w.Restarts() && !w.healthy() })
+		var timedOut *recovery.Failure
 		if w == nil {
 			i.backoff = 0
 		} else if ctx.Err() != nil || i.exit != "" && time.Since(began) >= i.backoff {
@@ -91,8 +93,14 @@ func (s *Supervisor) awaitPass(ctx context.Context, i *instance) (reason string)
 			i.backoff = min(2*i.backoff+time.Second, maxBackoff)
 			w.find(cluster.CheckFailed, reason)
 			s.o.Changed()
+			if i.exit == "" {
+				timedOut = new(w.failure(i.resource, time.Now()))
+			}
 		}
 		s.mu.Unlock()
+		if timedOut != nil && s.o.Decide(ctx, *timedOut).Leave != "" { // a failed start would stop it
+			return ""
+		}
 		if w == nil || reason != "" || s.o.Vacated(i.resource) {
 			return reason
 		}

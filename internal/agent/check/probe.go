@@ -187,27 +187,34 @@ func connect(ctx context.Context, c cluster.Check) (subject string, err error) {
 }
 
 func runCommand(ctx context.Context, c cluster.Check) (subject string, err error) {
-	subject = "its command"
-	if words, _ := settings.Words(c.Command); len(words) > 0 {
-		subject = filepath.Base(words[0])
-	}
-	err = spawn.Retry(ctx, func() error {
+	return programOf(c.Command), commandError(spawn.Retry(ctx, func() error {
 		cmd, err := command(ctx, c)
 		if err != nil {
 			return err
 		}
 		return cmd.Run()
-	})
+	}))
+}
+
+func programOf(command string) string {
+	if words, _ := settings.Words(command); len(words) > 0 {
+		return filepath.Base(words[0])
+	}
+	return "its command"
+}
+
+// commandError words how a command has failed, to follow the name of its program.
+func commandError(err error) error {
 	exit, ran := errors.AsType[*exec.ExitError](err)
 	switch {
 	case ran && exit.Exited():
-		return subject, fmt.Errorf("exited with %d", exit.ExitCode())
+		return fmt.Errorf("exited with %d", exit.ExitCode())
 	case ran:
-		return subject, fmt.Errorf("ended by %v", exit)
+		return fmt.Errorf("ended by %v", exit)
 	case err != nil:
-		return subject, fmt.Errorf("cannot be run: %w", err)
+		return fmt.Errorf("cannot be run: %w", err)
 	}
-	return subject, nil
+	return nil
 }
 
 // command prepares the program of a check. A timeout kills its whole process group.

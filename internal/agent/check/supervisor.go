@@ -1,6 +1,6 @@
 // Package check runs the health checks of the resources that are active on this node. It follows
 // their operations, completes a start at the first pass, and turns a failed check into a failed
-// monitor. Checks never decide a probe or a stop, so they have no part in who owns a resource.
+// monitor where that can help. Checks never decide a probe or a stop, so they have no part in who owns a resource.
 package check
 
 import (
@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/recovery"
 )
 
 // Options connect a Supervisor to the daemon. All are required.
@@ -25,6 +26,8 @@ type Options struct {
 	Reported func(resource string) cluster.Finding
 	// Vacated tells whether a resource is about to be stopped here.
 	Vacated func(resource string) bool
+	// Decide tells whether stopping an instance can help. It may run validate until ctx ends.
+	Decide func(ctx context.Context, f recovery.Failure) recovery.Decision
 
 	Notices func(event.ResourceNotice) // has a resource monitored at once
 	Changed func()                     // Findings has changed; it must not block
@@ -214,16 +217,24 @@ func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, o outcome)
 		s.mu.Unlock()
 		return
 	}
-	before, failedBefore := w.finding, w.failsMonitor()
+	before := w.finding
 	w.add(time.Now(), o)
 	w.latest = o.reason
-	after, fails, interrupt := w.finding, w.failsMonitor() && !failedBefore, i.interrupt
+	after, undecided, failure := w.finding, o.verdict == failed && w.needsDecision(), w.failure(i.resource, time.Now())
 	s.mu.Unlock()
 
 	if after != before {
 		s.o.Log.Info("a health check has changed", "resource", i.name, "state", cmp.Or(after.State, "passing"), "reason", after.Reason)
 		s.o.Changed()
 	}
+	if !undecided {
+		return
+	}
+	decision := s.o.Decide(ctx, failure)
+	s.mu.Lock()
+	w.recovery.Add(time.Now(), decision)
+	fails, interrupt := w.failsMonitor() && ctx.Err() == nil, i.interrupt
+	s.mu.Unlock()
 	if fails {
 		if interrupt != nil {
 			interrupt()

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net/http"
@@ -12,6 +13,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/recovery"
 )
 
 // site is a resource "web" whose real server answers with the status in code.
@@ -21,6 +23,7 @@ type site struct {
 	code            atomic.Int32
 	asked           atomic.Int32
 	checks          atomic.Pointer[[]cluster.Check]
+	decision        atomic.Pointer[recovery.Decision]
 	vacated, paused atomic.Bool
 	notices         chan event.ResourceNotice
 }
@@ -42,8 +45,11 @@ func newSite(t *testing.T, c cluster.Check, reported cluster.Finding) *site {
 		},
 		Reported: func(string) cluster.Finding { return reported },
 		Vacated:  func(string) bool { return s.vacated.Load() },
-		Notices:  func(n event.ResourceNotice) { s.notices <- n },
-		Changed:  func() {}, Log: slog.New(slog.DiscardHandler),
+		Decide: func(context.Context, recovery.Failure) recovery.Decision {
+			return *cmp.Or(s.decision.Load(), &recovery.Decision{})
+		},
+		Notices: func(n event.ResourceNotice) { s.notices <- n },
+		Changed: func() {}, Log: slog.New(slog.DiscardHandler),
 	})
 	t.Cleanup(s.Close)
 	return s
@@ -207,5 +213,29 @@ func TestMaintenancePausesOnlyChecksThatPass(t *testing.T) {
 	s.awaitHealth(plugin.Healthy)
 	if s.Refresh(); len(s.instances["web"]["web"].watches) > 0 {
 		t.Error("it is still checked")
+	}
+}
+
+func TestAnInstanceThatIsLeftRunningIsWithdrawn(t *testing.T) {
+	s := newSite(t, cluster.Check{}, cluster.Finding{})
+	s.decision.Store(&recovery.Decision{Leave: "the cause is shared"})
+	s.want("start", 0, 0)
+	s.code.Store(500)
+	probed := make(chan struct{})
+	s.afterProbes(func() { close(probed) })
+	<-probed
+	s.awaitHealth(plugin.Unhealthy)
+	s.want("watch", 0, 0)
+
+	s.decision.Store(nil)
+	<-s.notices
+	s.want("watch", 0, cluster.CodeError)
+
+	s.decision.Store(&recovery.Decision{Leave: "a restart has not helped"})
+	s.want("stop", 0, 0)
+	ctx, timeOut := context.WithCancel(t.Context())
+	s.afterProbes(timeOut)
+	if r := s.do(ctx, "start", 0); r.Code != 0 || s.Findings()["web"].State != cluster.CheckFailed {
+		t.Errorf("the start: %+v, with %+v", r, s.Findings())
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/recovery"
 )
 
 // verdict is the kind of an outcome.
@@ -29,6 +30,9 @@ type tracker struct {
 	finding       cluster.Finding
 	passes, fails int  // in a row
 	inherited     bool // the finding is not from this tracker's outcomes
+	recovery      recovery.Confirmation
+	insists       bool // on_fail is set explicitly
+	unproven      bool // it has not passed since a start
 
 	// From a start to the first pass:
 	starting     bool
@@ -37,7 +41,7 @@ type tracker struct {
 
 // newTracker continues from what was last found of an instance.
 func newTracker(c cluster.Check, last cluster.Finding) tracker {
-	return tracker{Check: c.WithDefaults(), finding: last, inherited: true}
+	return tracker{Check: c.WithDefaults(), finding: last, inherited: true, insists: c.OnFail != ""}
 }
 
 // start expects a first pass within limit. A check that cannot fail the start gets only its usual time.
@@ -45,7 +49,7 @@ func (t *tracker) start(now time.Time, limit time.Duration) {
 	if !t.Restarts() {
 		limit = time.Duration(t.Fall) * t.Interval
 	}
-	t.starting, t.began, t.grace = true, now, now.Add(limit)
+	t.starting, t.unproven, t.began, t.grace = true, true, now, now.Add(limit)
 }
 
 func (t *tracker) add(now time.Time, o outcome) {
@@ -81,7 +85,7 @@ func (t *tracker) add(now time.Time, o outcome) {
 const quietStart = time.Second
 
 func (t *tracker) pass(o outcome) {
-	t.fails = 0
+	t.fails, t.unproven, t.recovery = 0, false, recovery.Confirmation{}
 	if t.passes++; t.finding.State == cluster.CheckFailed && !t.starting && t.passes < t.Rise {
 		return
 	}
@@ -103,7 +107,14 @@ func (t *tracker) find(state cluster.CheckState, reason string) {
 func (t *tracker) healthy() bool { return !t.starting && !t.finding.Withdrawn() }
 
 // failsMonitor tells whether the instance is to be recovered.
-func (t *tracker) failsMonitor() bool { return t.Restarts() && t.fails >= t.Fall }
+func (t *tracker) failsMonitor() bool { return t.recovery.Confirmed }
+
+// needsDecision tells whether the check has failed often enough for a recovery that has not begun.
+func (t *tracker) needsDecision() bool { return t.Restarts() && t.fails >= t.Fall && !t.failsMonitor() }
+
+func (t *tracker) failure(resource string, now time.Time) recovery.Failure {
+	return recovery.Failure{Resource: resource, Futile: t.unproven && now.Sub(t.grace) < recovery.RetryAfter, Insists: t.insists}
+}
 
 // pause returns the time from the beginning of a probe to the next one.
 func (t *tracker) pause(now time.Time) time.Duration {

@@ -37,7 +37,7 @@ func TestTracker(t *testing.T) {
 		for _, o := range c.outcomes {
 			x.add(now, outcome{map[rune]verdict{'w': warned, 'l': slow, 's': stalled, '-': failed}[o], "why"})
 			switch now = now.Add(time.Second); {
-			case x.failsMonitor():
+			case x.needsDecision():
 				got += "R"
 			case x.finding.State == "" && !x.healthy():
 				got += "?"

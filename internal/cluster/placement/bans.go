@@ -5,46 +5,25 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/fitness"
 )
 
-// softBans returns them in the reverse of the order in which they are lifted: a node where a resource
-// keeps crashing is a better last resort than one where it would not start.
-func softBans(s *cluster.State, now time.Time) (bans []cluster.SoftBan) {
-	for i := range s.Members {
-		for _, id := range s.Members[i].Unprepared() {
-			bans = append(bans, cluster.SoftBan{Resource: id, Node: s.Members[i].Name, Cause: cluster.BanUnprepared})
-		}
-	}
-	bans = append(bans, declineBans(s, now)...)
-	var failed []cluster.SoftBan
+// softBans makes unfit nodes the last resort. The bans are in the reverse of the order in which they
+// are lifted: a node where a resource has failed before is better than one that cannot serve it now.
+func softBans(s *cluster.State, now time.Time) []cluster.SoftBan {
+	table := fitness.In(s)
+	present, past := unfitBans(s, table, now)
+	var loops []cluster.SoftBan
 	for _, l := range s.CrashLoops(now) {
-		failed = append(failed, cluster.SoftBan{Resource: l.Resource, Node: l.Node, Cause: cluster.BanCrashLoop, Until: l.BannedUntil, RestartAt: l.RestartAt})
+		loops = append(loops, cluster.SoftBan{Resource: l.Resource, Node: l.Node, Cause: cluster.BanCrashLoop, Until: l.BannedUntil, RestartAt: l.RestartAt})
 	}
-	for _, b := range append(failed, unhealthyStarts(s, now)...) {
-		if runsWithoutGateway(s, cluster.ConfiguredID(b.Resource)) { // a node where it once failed is better than one that no client reaches
-			b.Cause = ""
-		}
-		bans = append(bans, b)
-	}
-	return append(bans, failedSpareBans(s)...)
-}
-
-// unhealthyStarts returns a ban for each recent start that never passed its checks, oldest first.
-// It needs no backoff: the node draws out such starts itself.
-func unhealthyStarts(s *cluster.State, now time.Time) (bans []cluster.SoftBan) {
-	for i := range s.Members {
-		m := &s.Members[i]
-		for c := range m.FailCounts() {
-			if c.Operation != "start" || !m.HistoryOf(c.Instance).StartedUnhealthy() {
-				continue
-			}
-			if until := m.LastFailure(c.Counter).Add(cluster.FailureBan); now.Before(until) {
-				bans = append(bans, cluster.SoftBan{Resource: c.Instance, Node: m.Name, Cause: cluster.BanUnhealthy, Until: until})
-			}
+	past = append(loops, past...)
+	for i, b := range past {
+		if mustLeave(s, table, cluster.ConfiguredID(b.Resource)) {
+			past[i].Cause = ""
 		}
 	}
-	slices.SortStableFunc(bans, func(a, b cluster.SoftBan) int { return a.Until.Compare(b.Until) })
-	return bans
+	return slices.Concat(retryBackoffs(s, now), present, declineBans(s, now), past)
 }
 
 // declineBans keeps resources off the nodes that they could not migrate to.

@@ -5,28 +5,32 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/fitness"
 	"linuxha/internal/settings"
 )
 
 // The promotion scores that stand for a copy's fitness.
 const (
-	incumbentScore = "1000"
-	candidateScore = "100"
-	unfitScore     = "-" + cluster.Infinity
+	incumbentScore  = "1000"
+	candidateScore  = "100"
+	lastResortScore = "10"
+	excludedScore   = "-" + cluster.Infinity
 )
 
 // setPromotionScores gives each node the promotion scores that follow from the records. They override
-// any that an administrator has set, and no constraint outweighs that of an unfit copy.
+// any that an administrator has set, and no constraint outweighs that of an excluded copy.
 func setPromotionScores(s *cluster.State, st *cluster.Status, now time.Time) {
 	st.Replicated = s.Agreed().Replicated()
 	for _, id := range st.Replicated {
-		candidates := s.Candidates(id, now)
+		candidates, table := s.Candidates(id, now), fitness.In(s)
 		for i := range st.Nodes {
-			n, score := &st.Nodes[i], unfitScore
+			n, score := &st.Nodes[i], excludedScore
 			if s.IsPrimary(id, n.Name) {
 				score = incumbentScore
 			} else if slices.Contains(candidates, n.Name) {
-				score = candidateScore
+				if score = candidateScore; table.Faults(s.Agreed().ServiceOf(id), n.Name).Unfit() {
+					score = lastResortScore
+				}
 			}
 			n.SetPromotionScore(id, score)
 		}

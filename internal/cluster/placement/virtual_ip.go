@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/fitness"
 	"linuxha/internal/settings"
 )
 
@@ -23,6 +24,7 @@ func placeVirtualIPs(s *cluster.State, c *cluster.Config) {
 	if s.FormatInUse() < cluster.FormatChecks {
 		return
 	}
+	table := fitness.In(s)
 	for _, ip := range c.VirtualIPs() {
 		if ip.VRRP {
 			continue
@@ -43,7 +45,7 @@ func placeVirtualIPs(s *cluster.State, c *cluster.Config) {
 		case served.Kind == cluster.Clone:
 			with.Influence = "false" // another instance can have it; a single one has to follow it
 			// The order would wait for the start of every instance, which may take minutes.
-			if preferReadyInstances(s, c, ip.ID, served) {
+			if preferReadyInstances(s, table, c, ip.ID, served) {
 				after.FirstAction, after.ThenAction, after.Symmetrical = "stop", "stop", "false"
 				after.First, after.Then = after.Then, after.First
 			}
@@ -64,9 +66,12 @@ func placeVirtualIPs(s *cluster.State, c *cluster.Config) {
 
 // preferReadyInstances steers an address to the instances of a clone that work now. It reports
 // whether it has, so that the address need not wait for the others.
-func preferReadyInstances(s *cluster.State, c *cluster.Config, address string, served *cluster.Service) bool {
+func preferReadyInstances(s *cluster.State, table *fitness.Table, c *cluster.Config, address string, served *cluster.Service) bool {
 	ready := func(m *cluster.Member) bool { return s.ServesAll(m, served.Parts) }
-	if prefer(s, c, address, "healthy", healthScore, func(m *cluster.Member) bool { return !s.Withdrawn(m, served.Parts) }) {
+	healthy := func(m *cluster.Member) bool {
+		return !table.Faults(served, m.Name).Only(fitness.Check, fitness.Probe).Diverts()
+	}
+	if prefer(s, c, address, "healthy", healthScore, healthy) {
 		prefer(s, c, address, "running", runningScore, ready)
 		return true
 	}
@@ -76,14 +81,14 @@ func preferReadyInstances(s *cluster.State, c *cluster.Config, address string, s
 		return false
 	}
 	eligible := func(m *cluster.Member) bool {
-		return m.State == cluster.NodeOnline && !s.IsWitness(m) && !s.LostItsClients(m, address) && !s.Vacates(m.Name, address) && !s.Vacates(m.Name, served.Parts[0])
+		return m.State == cluster.NodeOnline && !s.IsWitness(m) && !table.Faults(own, m.Name).Unfit() && !s.Vacates(m.Name, address) && !s.Vacates(m.Name, served.Parts[0])
 	}
 	if !slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return eligible(&m) && ready(&m) }) {
 		return false
 	}
 	// This chooses where the address goes. It is no reason to leave its holder.
 	good := func(m *cluster.Member) bool {
-		return eligible(m) && ready(m) || s.Presence(m, address) != cluster.Absent && !s.LostItsClients(m, address)
+		return eligible(m) && ready(m) || s.Presence(m, address) != cluster.Absent && !table.Faults(own, m.Name).Diverts()
 	}
 	// No score outweighs INFINITY, so a preference for a node counts only once its instance is ready.
 	c.Locations = slices.Clone(c.Locations)
@@ -122,13 +127,4 @@ func prefer(s *cluster.State, c *cluster.Config, id, why string, score int, good
 		c.Locations = append(slices.Clip(c.Locations), locations...)
 	}
 	return bad
-}
-
-// runsWithoutGateway tells whether a primitive runs on a node that has lost the gateway of a virtual IP,
-// and has to move with that address.
-func runsWithoutGateway(s *cluster.State, id string) bool {
-	v := s.Agreed().ServiceOf(id)
-	return v != nil && slices.ContainsFunc(s.Members, func(m cluster.Member) bool {
-		return s.RunsBehindLostGateway(&m, v) && s.Presence(&m, id) != cluster.Absent
-	})
 }

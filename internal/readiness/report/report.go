@@ -51,12 +51,24 @@ type Service struct {
 	Problem string `json:"problem,omitempty"`
 	// Unchecked are the members that have no health check, and whose monitor cannot see a hang.
 	Unchecked []string `json:"unchecked,omitempty"`
+	// Spares are the online nodes that may take it over. In a large cluster, only the unfit ones.
+	Spares []NodeFitness `json:"spares,omitempty"`
 	// Stuck says why a service that is away does not come back by itself, or why clients may
 	// not reach one that serves.
 	Stuck *Effect `json:"stuck,omitempty"`
 	// Worst is what the one of those failures does to it that harms it most, and WorstIf is that failure.
 	Worst   *Effect `json:"worst,omitempty"`
 	WorstIf Fault   `json:"worst_if,omitempty"`
+}
+
+// NodeFitness tells whether a node could serve a service, and what that rests on.
+type NodeFitness struct {
+	Node    string `json:"node"`
+	Verdict string `json:"verdict"` // fit, unverified or unfit
+	// Verified has some of: prerequisites, validate, start, checks, ports, data.
+	Verified   []string `json:"verified,omitempty"`
+	Unverified []string `json:"unverified,omitempty"`
+	Faults     []string `json:"faults,omitempty"`
 }
 
 // State is how a service does now.

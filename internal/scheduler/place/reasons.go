@@ -168,7 +168,7 @@ var subjects = map[string]string{
 	"hard error": "a hard error", "fatal error": "a fatal error", "agent not installed": "a missing agent",
 	cluster.BanCrashLoop: "a crash loop", cluster.BanUnprepared: "the problem cannot-start", cluster.BanNoImage: "a missing image", cluster.BanDeclined: "a declined migration",
 	cluster.BanDuplicateGuest: "the problem guest-duplicate", cluster.BanUnrecordedDisks: "the problem guest-disks", cluster.BanFormerName: "an absent node that may run it under its former name",
-	"restart backoff": "the restart backoff", "active on several nodes": "being active on several nodes", "removed": "its removal",
+	cluster.BanUnfit: "being unfit (see 'ha ready')", "restart backoff": "the restart backoff", "active on several nodes": "being active on several nodes", "removed": "its removal",
 	"utilization": "a lack of capacity", instancesPerNode: "the limit of instances per node",
 }
 

@@ -29,8 +29,9 @@ var mayImport = map[string][]string{
 	"architecture": {},
 	"acceptance":   {"lab"}, // tests the recipes on a lab's hosts
 	"settings":     {},      // what can be set, and what it means: below the data that carries it
-	"cluster":      {"settings", "replication", "tiebreaker", "quorum"},
+	"cluster":      {"fitness", "settings", "replication", "tiebreaker", "quorum"},
 	"recordedtest": {}, // finds what conformance tests compare with
+	"statetest":    {"cluster", "config"},
 	"tier":         {}, // tells which tests run when
 	"mutation":     {}, // only tests may import it
 	"config":       {"cluster", "settings", "replication", "tiebreaker"},
@@ -47,20 +48,22 @@ var mayImport = map[string][]string{
 	"cibtest":      {"cluster", "pacemaker", "scheduler"}, // random problems for the scheduler's tests
 	"vrrp":         {},
 	"balance":      {},
+	"fitness":      {"cluster", "reach"},
+	"recovery":     {"cluster"},
 	"reach":        {"cluster"},
 	"quorum":       {},
 	"replication":  {},
 	"tiebreaker":   {},
 	"dbmodel":      {"replication"},
-	"agent":        {"balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp", "replication"},
+	"agent":        {"recovery", "balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp", "replication"},
 	"driver":       {"balance", "cluster", "core", "protect", "tiebreaker"},
 	"diskinit":     {"client", "driver", "tiebreaker"},
 	"witness":      {"driver", "tiebreaker"},
 	"install":      {"crm", "daemon"},
 	"upgrade":      {"core", "client", "cluster", "health", "ops", "scheduler"},
-	"sim":          {"history", "dbmodel", "cluster", "core", "scheduler", "client", "health", "status", "replication", "tiebreaker"},
+	"sim":          {"recovery", "history", "dbmodel", "cluster", "core", "scheduler", "client", "health", "status", "replication", "tiebreaker"},
 	// What would happen, and what has happened.
-	"readiness": {"cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
+	"readiness": {"fitness", "cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
 	"spare":     {"panics", "cluster", "config", "scheduler"},
 	"history":   {"cluster", "panics", "replication"},
 	"logs":      {"client", "cluster", "core"},
@@ -69,14 +72,14 @@ var mayImport = map[string][]string{
 	"redact": {"client", "cluster", "tiebreaker"},
 	// What is, and the cached forecast of what would be.
 	"status":   {"panics", "balance", "client", "cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
-	"health":   {"reach", "client", "cluster", "config", "core", "readiness", "status", "replication", "tiebreaker", "quorum"},
+	"health":   {"recovery", "reach", "client", "cluster", "config", "core", "readiness", "status", "replication", "tiebreaker", "quorum"},
 	"forecast": {"reach", "panics", "client", "cluster", "config", "core", "readiness", "status", "tiebreaker"},
 	// What a request comes to in a state.
-	"ops":      {"client", "cluster", "config", "core", "redact", "settings", "replication", "status", "tiebreaker"},
+	"ops":      {"fitness", "client", "cluster", "config", "core", "redact", "settings", "replication", "status", "tiebreaker"},
 	"adoption": {"client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
 	"api":    {"logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "history", "protect", "redact", "tiebreaker"},
-	"daemon": {"reach", "panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
+	"daemon": {"fitness", "recovery", "reach", "panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
 	// The API checks and compares configurations.
 	"lab": {"client", "tier"},                                      // a client of the clusters that it forms
 	"top": {"client", "cluster", "health", "readiness", "history"}, // shows what the API answers
@@ -91,7 +94,7 @@ var mayImport = map[string][]string{
 	"crm": {"client", "cluster", "config", "document", "pacemaker", "scheduler", "settings", "quorum"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"witness", "diskinit", "adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "history", "top", "upgrade", "logqueue", "protect", "redact", "tiebreaker", "quorum"},
+	"cli": {"fitness", "witness", "diskinit", "adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "history", "top", "upgrade", "logqueue", "protect", "redact", "tiebreaker", "quorum"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader
@@ -102,7 +105,7 @@ var rooms = map[string][]string{
 
 // deterministic packages get time and seeds with their events: no goroutine,
 // clock, randomness or I/O of their own.
-var deterministic = []string{"reach", "quorum", "adoption", "settings", "cluster", "history", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance", "replication", "tiebreaker"}
+var deterministic = []string{"fitness", "recovery", "reach", "quorum", "adoption", "settings", "cluster", "history", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance", "replication", "tiebreaker"}
 
 // forbidden imports of deterministic packages, with everything below them.
 var forbidden = []string{

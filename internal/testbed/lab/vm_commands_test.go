@@ -83,7 +83,7 @@ location "home" {
 	l.run("unprepared", func(l vmLab) {
 		l.sh("host3", stopLibvirt)
 		l.shows("status", "host3 could not start mail")
-		prints(l, "resource move mail host3", "mail was not moved and still runs on host2: host3 could not start mail: libvirt", "exit 1")
+		prints(l, "resource move mail host3", "mail was not moved and still runs on host2: host3 is unfit: it could not start mail: libvirt", "exit 1")
 		l.sh("host3", startLibvirt)
 		l.shows(labtest.Check, "OK")
 	})

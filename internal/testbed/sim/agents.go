@@ -29,6 +29,7 @@ type process struct {
 	service  string
 	started  bool // here, and it did not arrive
 	promoted bool
+	check    siteCheck
 }
 
 // agentRun is one run of an agent.
@@ -265,11 +266,13 @@ func (a *agents) effect(op event.Operation, fault agentFault, peer target) event
 		if !a.stored(op.Resource) {
 			return failed("its storage cannot be reached")
 		}
-		if fault == agentFails && w.chance(0.5) {
+		if w.hasBadFile(op.Name) || fault == agentFails && w.chance(0.5) {
 			return failed("did not come up")
 		}
 		a.activate(op)
-		a.active[op.Name].started = true
+		if a.active[op.Name].started = true; w.common.checking {
+			a.active[op.Name].check.started = w.now
+		}
 		if fault == agentFails {
 			return failed("came up, but does not answer")
 		}
@@ -313,7 +316,7 @@ func (a *agents) effect(op event.Operation, fault agentFault, peer target) event
 		a.deactivate(op.Name)
 	case "monitor":
 		switch {
-		case fault == agentFails:
+		case fault == agentFails, p != nil && p.check.recovery.Confirmed && op.Interval > 0:
 			return failed("does not answer")
 		case p == nil:
 			return event.Result{Code: 7}

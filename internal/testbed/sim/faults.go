@@ -66,6 +66,8 @@ func (w *World) begin(f Fault) {
 	w.count("fault " + f.Kind)
 	end := func(do func()) { w.ending(f.For, do) }
 	switch f.Kind {
+	case badFile, deadBackend, siteHangs:
+		w.beginCommon(f)
 	case "crash leader":
 		if o := w.leader(); o != nil {
 			h = o

@@ -24,6 +24,7 @@ var epoch = time.Date(2026, 3, 1, 8, 0, 0, 0, time.UTC)
 // World is one simulated world.
 type World struct {
 	statelessGrants map[string]uint64 // by resource: State.NextGrant when it was last stateless
+	common          common
 
 	shape   Shape
 	rng     *rand.Rand

@@ -187,6 +187,15 @@ export interface Service {
   id: string;
   on?: string[];
   next?: string;
+  spares?: NodeFitness[];
+}
+
+export interface NodeFitness {
+  node: string;
+  verdict: string;
+  verified?: string[];
+  unverified?: string[];
+  faults?: string[];
 }
 
 export interface Scenario {

@@ -11,6 +11,7 @@
   import Reasons from './Reasons.svelte';
   import Replication from './Replication.svelte';
   import ServiceOrders from './ServiceOrders.svelte';
+  import Spares from './Spares.svelte';
   import Traffic from './Traffic.svelte';
 
   let { service } = $props();
@@ -28,6 +29,7 @@
 <Traffic {service} />
 {#if service.database}<Replication database={service.database} />{/if}
 <Failures resource={service.id} failures={service.failures} />
+<Spares spares={cluster.report?.services.find((s) => s.id === service.id)?.spares} />
 <Reasons {service} />
 <Availability {service} />
 {#if threats?.length}

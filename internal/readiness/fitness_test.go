@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/internal/cluster"
 )
@@ -13,7 +14,7 @@ func TestASpareWhoseStartHasFailedIsNotCountedOn(t *testing.T) {
 		nodes        int
 		failed, want string
 	}{
-		{2, "n2", "n2 cannot run web: its start has failed there"},
+		{2, "n2", "n2 cannot run web: the start of web has failed there"},
 		{3, "n2", "moves [n3]"},
 		{3, "n3", "moves [n2]"},
 		{2, "n1", "moves [n2]"}, // it has started there since
@@ -35,7 +36,9 @@ func TestPendingMovesToASpareWhoseStartHasFailed(t *testing.T) {
 		change(f.State)
 		return fmt.Sprint(New(f).Pending)
 	}
-	if got := pending(func(s *cluster.State) { s.Moves = []cluster.Move{{Resource: "web", Node: "n2", Away: "n1"}} }); !strings.Contains(got, "moves [n2]") {
+	if got := pending(func(s *cluster.State) {
+		s.Moves = []cluster.Move{{Resource: "web", Node: "n2", Away: "n1", Begun: time.Now()}}
+	}); !strings.Contains(got, "n2 is unfit") {
 		t.Errorf("a move on request: %s", got)
 	}
 	if got := pending(func(s *cluster.State) {
@@ -82,5 +85,17 @@ func TestASpareThatIsSilentOnAllLinksIsNotBlamedForOne(t *testing.T) {
 	f.Deaf = map[Path]bool{{"n1", "n2", 1}: true, {"n1", "n2", 2}: true}
 	if unable := New(f).Unable; len(unable) > 0 {
 		t.Error(unable)
+	}
+}
+
+func TestTheReportSaysWhatWasVerifiedOnEachSpare(t *testing.T) {
+	f := started(factsOf(t, 4, power+`resource "web" {; agent = "systemd:web"; validate = "web -t"; };`+prefers))
+	for node, result := range map[string]string{"n2": "failed web exited with 1", "n3": "passed"} {
+		f.State = f.State.WithAttributes([]cluster.AttributeChange{{Node: node, Name: "#validate-web", Value: result}})
+	}
+	const want = "[{n2 unfit [prerequisites] [] [validate fails for web: web exited with 1]} {n3 fit [prerequisites validate] [] []} " +
+		"{n4 unverified [prerequisites] [the configuration of web (validate has not run yet)] []}]"
+	if s := assess(New(f), false).Services[0]; fmt.Sprint(s.Spares) != want || s.Next != "n3" {
+		t.Errorf("next is %s, of %v", s.Next, s.Spares)
 	}
 }

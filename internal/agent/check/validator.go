@@ -1,0 +1,172 @@
+package check
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"maps"
+	"os/exec"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cluster"
+	"linuxha/internal/settings"
+)
+
+// The times of a validate command.
+const (
+	validateTimeout = 30 * time.Second
+	validateAgain   = 5 * time.Minute
+	invalidAgain    = 10 * time.Second // so that a repair shows soon
+	maxValidations  = 4                // at once
+	maxOutput       = 4096             // bytes that are kept
+)
+
+// Validation is the validate command of a resource, and the circumstances on this node. A change
+// of any of them has it run again.
+type Validation struct {
+	Command string
+	// Lacks is a resource that starts earlier and may provide its files, but does not run here.
+	Lacks string
+	// Addresses are the virtual IPs that start earlier but are not here, separated by spaces.
+	Addresses string
+	Failures  string // changes with each failed start
+}
+
+// Validator runs the validate commands of this node. Its methods may be called from any goroutine.
+type Validator struct {
+	changed func()
+	log     *slog.Logger
+	slots   chan struct{}
+
+	mu   sync.Mutex // guards runs and their fields
+	runs map[string]*validationRun
+}
+
+// validationRun is the newest run for one resource.
+type validationRun struct {
+	Validation
+	result cluster.Validation // of the newest that has ended
+	began  time.Time
+	done   chan struct{} // nil once it has ended
+}
+
+// NewValidator returns a Validator that calls changed, which must not block, when Results has changed.
+func NewValidator(changed func(), log *slog.Logger) *Validator {
+	return &Validator{changed: changed, log: log, slots: make(chan struct{}, maxValidations), runs: map[string]*validationRun{}}
+}
+
+// Keep starts the commands that are due, and forgets the resources that have none.
+func (v *Validator) Keep(configured map[string]Validation) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	maps.DeleteFunc(v.runs, func(id string, r *validationRun) bool { return configured[id].Command != r.Command })
+	for id, c := range configured {
+		r := v.runs[id]
+		if r == nil {
+			r = &validationRun{}
+			v.runs[id] = r
+		}
+		pause := validateAgain
+		if r.result.State == cluster.ValidationFailed {
+			pause = invalidAgain
+		}
+		if r.done == nil && (r.Validation != c || time.Since(r.began) >= pause) {
+			r.Validation = c
+			v.start(id, r)
+		}
+	}
+}
+
+// Renew waits for a run of a resource's command that began no earlier than since, or until ctx ends.
+func (v *Validator) Renew(ctx context.Context, id string, since time.Time) {
+	for ctx.Err() == nil {
+		v.mu.Lock()
+		r := v.runs[id]
+		if r == nil || r.done == nil && !r.began.Before(since) {
+			v.mu.Unlock()
+			return
+		}
+		if r.done == nil {
+			v.start(id, r)
+		}
+		done := r.done
+		v.mu.Unlock()
+		select {
+		case <-done:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// Results returns the newest result of each resource. It is zero until the first run has ended.
+func (v *Validator) Results() map[string]cluster.Validation {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	results := map[string]cluster.Validation{}
+	for id, r := range v.runs {
+		results[id] = r.result
+	}
+	return results
+}
+
+func (v *Validator) start(id string, r *validationRun) {
+	r.began, r.done = time.Now(), make(chan struct{})
+	go func(c Validation) {
+		v.slots <- struct{}{}
+		result, output := c.run()
+		<-v.slots
+		v.mu.Lock()
+		changed := r.result != result
+		close(r.done)
+		r.result, r.done = result, nil
+		v.mu.Unlock()
+		if changed {
+			// The output may quote a secret, so only this host's log gets it.
+			v.log.Info("validate has a new result", "resource", id, "state", result.State, "reason", result.Reason, "output", output)
+			v.changed()
+		}
+	}(r.Validation)
+}
+
+// run runs the command once. Its output is returned only after a failure.
+func (c Validation) run() (result cluster.Validation, output string) {
+	ctx, cancel := context.WithTimeout(context.Background(), validateTimeout)
+	defer cancel()
+	var out head
+	err := spawn.Retry(ctx, func() error {
+		cmd, err := command(ctx, cluster.Check{Command: c.Command})
+		if err != nil {
+			return err
+		}
+		cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &out, &out, time.Second
+		return cmd.Run()
+	})
+	if err == nil || errors.Is(err, exec.ErrWaitDelay) {
+		return cluster.Validation{State: cluster.ValidationPassed}, ""
+	}
+	output = strings.TrimSpace(string(out))
+	inconclusive := func(reason string) (cluster.Validation, string) {
+		return cluster.Validation{State: cluster.ValidationInconclusive, Reason: reason}, output
+	}
+	switch {
+	case ctx.Err() != nil:
+		return inconclusive("validate timed out after " + settings.DurationText(validateTimeout))
+	case c.Lacks != "":
+		return inconclusive("validate may need " + c.Lacks + ", which does not run there")
+	case slices.ContainsFunc(strings.Fields(c.Addresses), func(address string) bool { return strings.Contains(output, address) }):
+		return inconclusive("validate needs the virtual IP")
+	}
+	return cluster.Validation{State: cluster.ValidationFailed, Reason: programOf(c.Command) + " " + commandError(err).Error()}, output
+}
+
+// head keeps the beginning of what is written to it.
+type head []byte
+
+func (h *head) Write(p []byte) (int, error) {
+	*h = append(*h, p[:min(len(p), maxOutput-len(*h))]...)
+	return len(p), nil
+}

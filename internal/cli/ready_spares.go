@@ -1,0 +1,56 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+
+	"linuxha/internal/fitness"
+	"linuxha/internal/readiness"
+)
+
+// spares shows what was verified on each spare node, and what was not. Nodes with the same
+// evidence share a row.
+func (p readyText) spares(services []readiness.Service) {
+	t, shown, hidden := &table{}, 0, 0
+	p.heading(t, "SERVICE", "SPARE", "FITNESS", "EVIDENCE")
+	colours := map[fitness.Verdict]func(string) string{fitness.Fit: p.good, fitness.Unfit: p.warn}
+	for _, s := range services {
+		var rows []string // the verdict and the evidence, in lines
+		nodes := map[string][]string{}
+		for _, x := range s.Spares {
+			lines := append([]string{x.Verdict}, x.Faults...)
+			if x.Verified != nil {
+				lines = append(lines, "verified: "+strings.Join(x.Verified, ", "))
+			}
+			for _, text := range x.Unverified {
+				lines = append(lines, "not verified: "+text)
+			}
+			row := strings.Join(lines, "\n")
+			if nodes[row] = append(nodes[row], x.Node); len(nodes[row]) == 1 {
+				rows = append(rows, row)
+			}
+		}
+		for _, row := range rows {
+			verdict, evidence, _ := strings.Cut(row, "\n")
+			if shown++; shown > mostRows {
+				hidden++
+				continue
+			}
+			if colour := colours[fitness.Verdict(verdict)]; colour != nil {
+				verdict = colour(verdict)
+			}
+			cells := []string{s.ID, someNodes(nodes[row]), verdict}
+			for line := range strings.SplitSeq(evidence, "\n") {
+				t.add(append(cells, line)...)
+				cells = []string{"", "", ""}
+			}
+		}
+	}
+	if shown > 0 {
+		fmt.Fprintln(p.out)
+		t.print(p.out)
+	}
+	if hidden > 0 {
+		fmt.Fprintf(p.out, "and %d more: ha ready SERVICE, or --json\n", hidden)
+	}
+}

@@ -1,0 +1,83 @@
+package placement
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/fitness"
+)
+
+// unfitBans returns the bans for the present faults of nodes, and those for their failed starts.
+// A failed check bans nothing: it is recovered like a failed monitor.
+func unfitBans(s *cluster.State, table *fitness.Table, now time.Time) (present, starts []cluster.SoftBan) {
+	var network []cluster.SoftBan
+	for _, v := range s.Agreed().Services() {
+		if v.Kind == cluster.Clone || v.VRRP { // an instance is better than none there
+			continue
+		}
+		for i := range s.Members {
+			m := &s.Members[i]
+			for _, e := range table.Faults(v, m.Name) {
+				ban := cluster.SoftBan{Resource: e.Resource, Node: m.Name, Cause: cluster.BanUnfit}
+				switch {
+				case !slices.Contains(v.Parts, e.Resource), isSentTo(s, v, m.Name, e):
+				case e.Source == fitness.Prepare:
+					ban.Cause = cluster.BanUnprepared
+					fallthrough
+				case e.Source == fitness.Validate:
+					present = append(present, ban)
+				case e.Source == fitness.Start && (s.Agreed().StartFailureFatal || m.HistoryOf(e.Resource).StartedUnhealthy()):
+					if ban.Until = e.Failed.Add(cluster.FailureBan); m.HistoryOf(e.Resource).StartedUnhealthy() {
+						ban.Cause = cluster.BanUnhealthy
+					}
+					if m.FailCount(cluster.Counter{Instance: e.Resource, Operation: "start"}) != cluster.Infinity { // which excludes the node
+						starts = append(starts, ban)
+					}
+				case (e.Source == fitness.Gateway || e.Source == fitness.Probe) && !isAnchored(s, m, e.Resource):
+					network = append(network, ban)
+				}
+			}
+		}
+	}
+	return append(present, network...), inRetryOrder(starts, now)
+}
+
+// isSentTo reports whether an administrator is moving a service, or the one behind its address, to
+// a node in spite of a fault.
+func isSentTo(s *cluster.State, v *cluster.Service, node string, e fitness.Evidence) bool {
+	served, _ := s.Behind(e.Resource)
+	return slices.ContainsFunc(s.Moves, func(x cluster.Move) bool {
+		return x.Node == node && (s.IsMoving(x, v) || served != nil && s.IsMoving(x, served)) && e.Failed.Before(x.Begun.Truncate(time.Second))
+	})
+}
+
+// isAnchored reports whether something runs on m that would have to follow an address elsewhere.
+func isAnchored(s *cluster.State, m *cluster.Member, address string) bool {
+	served, _ := s.Behind(address)
+	if served != nil && !served.IsPlainClone() {
+		if on, _ := s.Serving(served); slices.Contains(on, m.Name) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(s.Agreed().ServiceOf(address).Parts, m.MayRun)
+}
+
+// inRetryOrder orders the bans of failed starts. A resource that fails everywhere stays on the node
+// that it tried last, until a ban has expired; the one that expired first is then lifted first.
+func inRetryOrder(bans []cluster.SoftBan, now time.Time) []cluster.SoftBan {
+	slices.SortStableFunc(bans, func(a, b cluster.SoftBan) int { return a.Until.Compare(b.Until) })
+	expired := 0
+	for ; expired < len(bans) && !now.Before(bans[expired].Until); expired++ {
+		bans[expired].Until, bans[expired].Weak = time.Time{}, true
+	}
+	slices.Reverse(bans[:expired])
+	return slices.Concat(bans[expired:], bans[:expired])
+}
+
+// mustLeave reports whether a primitive runs on a node that its clients should leave.
+func mustLeave(s *cluster.State, table *fitness.Table, id string) bool {
+	return slices.ContainsFunc(s.Members, func(m cluster.Member) bool {
+		return s.Presence(&m, id) != cluster.Absent && table.Faults(s.Agreed().ServiceOf(id), m.Name).Diverts()
+	})
+}

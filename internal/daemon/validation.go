@@ -1,0 +1,104 @@
+package daemon
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"linuxha/internal/agent/check"
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+	"linuxha/internal/forecast"
+	"linuxha/internal/recovery"
+)
+
+// validateWait is how long a request or a recovery waits for validate. After that, the former result stands.
+const validateWait = 5 * time.Second
+
+// validations returns the validate commands of the resources that this node may run.
+func validations(s *cluster.State, node string) map[string]check.Validation {
+	m, all := s.Member(node), map[string]check.Validation{}
+	if m == nil || s.IsWitness(m) {
+		return nil
+	}
+	for id, command := range s.Config.Validations() {
+		if slices.ContainsFunc(cluster.PathTo(s.Config.Resources, id), func(r *cluster.Resource) bool { return s.Config.Bans(r.ID, node) }) {
+			continue
+		}
+		v := check.Validation{Command: command, Failures: m.FailCount(cluster.Counter{Instance: id, Operation: "start"})}
+		if !m.MayRun(id) {
+			providers, addresses := config.Prerequisites(&s.Config, id)
+			v.Lacks = cmp.Or(slices.DeleteFunc(providers, m.MayRun)...)
+			for _, ip := range slices.DeleteFunc(addresses, m.MayRun) {
+				address, _, _ := strings.Cut(s.Config.Param(s.Config.FindResource(ip), "address"), "/")
+				v.Addresses += address + " "
+			}
+		}
+		all[id] = v
+	}
+	return all
+}
+
+// validationChanges returns the commands that report this node's results. A restarted daemon
+// leaves the former result until it has its own.
+func (l *life) validationChanges(m *cluster.Member) []cluster.Command {
+	results := l.validator.Results()
+	for id, r := range results {
+		if results[id] = cmp.Or(r, m.Validation(id)); results[id].State == "" {
+			delete(results, id)
+		}
+	}
+	return m.SetValidations(results)
+}
+
+// validate runs the commands of some resources now.
+func (l *life) validate(ctx context.Context, ids ...string) {
+	ctx, cancel := context.WithTimeout(ctx, validateWait)
+	defer cancel()
+	state, _ := l.d.State()
+	asked := time.Now()
+	l.validator.Keep(validations(state, l.d.settings.Node))
+	var running sync.WaitGroup
+	for _, id := range ids {
+		running.Go(func() { l.validator.Renew(ctx, id, asked) })
+	}
+	running.Wait()
+}
+
+// validateAndReport returns the index of a state that has the new results.
+func (l *life) validateAndReport(ctx context.Context, uses []cluster.AgentUse) (index uint64) {
+	var ids []string
+	for _, use := range uses {
+		ids = append(ids, use.Resource)
+	}
+	l.validate(ctx, ids...)
+	for {
+		state, local := l.d.State()
+		if m := state.Member(local.Node); m == nil || !local.Quorate || ctx.Err() != nil || l.d.life.Load() != l || len(l.validationChanges(m)) == 0 {
+			return state.Index
+		}
+		l.awaitApplied(ctx, state.Index)
+	}
+}
+
+// decideRecovery runs validate before it allows a restart: here, and if it fails, on the other nodes.
+func (l *life) decideRecovery(ctx context.Context, f recovery.Failure) recovery.Decision {
+	invalid := func() bool { return l.validator.Results()[f.Resource].State == cluster.ValidationFailed }
+	decide := func() recovery.Decision {
+		state, local := l.d.State()
+		return recovery.Decide(recovery.Situation{
+			Failure: f, State: state, Now: time.Now(), Node: local.Node, Quorate: local.Quorate, Invalid: invalid(),
+			Holders: func(address string) []string { return l.d.View().Holders(address) },
+		})
+	}
+	if d := decide(); d.Leave != "" {
+		return d
+	}
+	if l.validate(ctx, f.Resource); invalid() {
+		forecast.Validate(ctx, l.d, f.Resource)
+	}
+	return decide()
+}

@@ -1,0 +1,56 @@
+package fitness
+
+import (
+	"cmp"
+	"fmt"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/reach"
+)
+
+// assurances returns what each source that applies has verified on m, unless it has found a fault.
+func (t *Table) assurances(v *cluster.Service, m *cluster.Member) (f Fitness) {
+	add := func(source Source, id, doubt string) {
+		e := Evidence{Source: source, Resource: id, Verdict: Fit, Text: doubt}
+		if doubt != "" {
+			e.Verdict = Unverified
+		}
+		f = append(f, e)
+	}
+	for _, id := range t.parts(v) {
+		r, runs := t.s.Config.FindResource(id), t.runs(m, id)
+		agent, _ := t.s.Config.FenceParams(r)
+		switch {
+		case agent == cluster.VirtualIPAgent && len(t.parts(v)) > 1: // it says nothing of the service
+		case runs:
+			add(Start, id, "")
+		case t.s.Agreed().ServiceOf(id).Kind == cluster.Clone:
+			add(Start, id, id+" does not run there yet")
+		case agent.IsBuiltin() || agent.MayBeUnit():
+			add(Prepare, id, "")
+		}
+		switch x := m.Validation(id); {
+		case t.validations[id] != "" && x.State == cluster.ValidationPassed:
+			add(Validate, id, "")
+		case t.validations[id] != "":
+			add(Validate, id, fmt.Sprintf("the configuration of %s (%s)", id, cmp.Or(x.Reason, "validate has not run yet")))
+		case !runs && agent != cluster.VirtualIPAgent:
+			add(Validate, id, fmt.Sprintf("the configuration of %s (it has no validate)", id))
+		}
+		if runs && len(t.s.Config.ChecksOf(r)) > 0 {
+			add(Check, id, "")
+		}
+		if t.s.Agreed().IsReplicated(id) {
+			add(Copy, id, "")
+		}
+	}
+	if len(t.addresses[v]) > 0 {
+		switch r := reach.Node(t.s, v, m.Name); r.Verdict {
+		case reach.Open:
+			add(Probe, t.front(v), "")
+		default:
+			add(Probe, t.front(v), fmt.Sprintf("its ports (%s)", cmp.Or(r.Text, "no peer has probed them")))
+		}
+	}
+	return f
+}

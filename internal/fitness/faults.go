@@ -1,0 +1,118 @@
+package fitness
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/reach"
+)
+
+// Faults returns only the evidence against a node. That is all that a decision needs, and it is
+// cheap enough for every service and node in each plan.
+func (t *Table) Faults(v *cluster.Service, node string) (f Fitness) {
+	m := t.s.Member(node)
+	if v == nil || m == nil {
+		return nil
+	}
+	for _, id := range t.parts(v) {
+		if len(m.Attributes) > 0 {
+			f = append(f, t.startFaults(m, id)...)
+			if x := t.s.Finding(m, id); x.Withdrawn() && t.findingStands(m, id) {
+				f = append(f, fault(Check, id, "%s fails its health check: %s", id, x.Reason))
+			}
+		}
+		if t.s.Agreed().IsReplicated(id) && !t.s.HasData(node, id) {
+			e := fault(Copy, id, "its copy of %s is not in sync", id)
+			e.Advisory = true // the rules of replication decide where the primary is
+			f = append(f, e)
+		}
+	}
+	for _, id := range t.addresses[v] {
+		if t.s.LostItsClients(m, id) {
+			f = append(f, fault(Gateway, id, "it has lost the clients' network"))
+		}
+	}
+	if len(t.addresses[v]) > 0 {
+		if r := reach.Node(t.s, v, node); r.Verdict == reach.Closed {
+			f = append(f, Evidence{Source: Probe, Resource: t.front(v), Verdict: Unfit, Text: r.Text, Advisory: !r.Diverts})
+		}
+	}
+	return f
+}
+
+func fault(source Source, id, format string, args ...any) Evidence {
+	return Evidence{Source: source, Resource: id, Verdict: Unfit, Text: fmt.Sprintf(format, args...)}
+}
+
+// startFaults returns why a primitive would not start on m.
+func (t *Table) startFaults(m *cluster.Member, id string) (f Fitness) {
+	if m.IsUnprepared(id) {
+		f = append(f, fault(Prepare, id, "it could not start %s: %s", id, t.s.WhyUnprepared(m.Name, id)))
+	}
+	if t.validations[id] != "" && m.Validation(id).State == cluster.ValidationFailed {
+		f = append(f, fault(Validate, id, "validate fails for %s: %s", id, m.Validation(id).Reason))
+	}
+	if at, failed := t.failedStart(m, id); failed {
+		e := fault(Start, id, "the start of %s has failed there; after a repair, run 'ha resource cleanup %[1]s'", id)
+		e.Failed = at
+		f = append(f, e)
+	}
+	for i := range f {
+		f[i].Latent = t.runs(m, id)
+	}
+	return f
+}
+
+func (t *Table) runs(m *cluster.Member, id string) bool { return t.s.Presence(m, id) != cluster.Absent }
+
+// failedStart reports whether a start has failed on m, and the service has not worked there since.
+// It goes by the fail count, which outlasts a restart of the node's daemon.
+func (t *Table) failedStart(m *cluster.Member, id string) (at time.Time, failed bool) {
+	counter := cluster.Counter{Instance: id, Operation: "start"}
+	if count := m.FailCount(counter); count == "" || count == "0" || t.runs(m, id) {
+		return at, false
+	}
+	at = m.LastFailure(counter)
+	served := t.s.Facts.Service(t.s.Agreed().ServiceOf(id)).Served[m.Name]
+	return at, served.Before(at.Add(time.Second)) // a failure's time is in whole seconds
+}
+
+// findingStands reports whether the last result of the checks still counts. Only a start renews it
+// on a spare, so there it ends with the fail counts. A clone's instance may be between two starts.
+func (t *Table) findingStands(m *cluster.Member, id string) bool {
+	for c := range m.FailCounts() {
+		if c.Instance == id {
+			return true
+		}
+	}
+	return m.MayRun(id) || t.s.Agreed().ServiceOf(id).Kind == cluster.Clone ||
+		slices.ContainsFunc(t.s.Grants, func(g cluster.Grant) bool { return g.Resource == id && g.HeldBy(m.Name) })
+}
+
+// Spare is the evidence against a node that does not run the primitive.
+type Spare struct {
+	Evidence
+	Node string
+}
+
+// UnfitSpares returns the nodes on which no forecast or guard may count to take over a primitive
+// from a node without that fault. A new start supersedes the checks and the data of a stopped instance.
+func (t *Table) UnfitSpares() (spares []Spare) {
+	for _, v := range t.s.Agreed().Services() {
+		for i := range t.s.Members {
+			node := t.s.Members[i].Name
+			for _, e := range t.Faults(v, node) {
+				if e.Source == Check || e.Source == Copy || !slices.Contains(v.Parts, e.Resource) {
+					continue
+				}
+				better := func(holder string) bool { return !t.Faults(v, holder).Only(e.Source).Unfit() }
+				if on := t.s.ActiveOn(t.s.Config.FindResource(e.Resource)); !slices.Contains(on, node) && slices.ContainsFunc(on, better) {
+					spares = append(spares, Spare{e, node})
+				}
+			}
+		}
+	}
+	return spares
+}

@@ -1,0 +1,132 @@
+package readiness
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/fitness"
+	"linuxha/internal/readiness/report"
+)
+
+// settleWithoutUnfitSpares is settle, and adds the unfit spares to Unable. Unless a standby forces the
+// service there, it does so afterwards: a move that the cluster makes anyway is still shown.
+func (m *Model) settleWithoutUnfitSpares() {
+	lacks := m.Unable
+	m.Unable = map[Place]string{}
+	maps.Copy(m.Unable, lacks)
+	var later []fitness.Spare
+	for _, x := range append(m.fitness.UnfitSpares(), m.behindDeadLinks()...) {
+		switch at := (Place{x.Resource, x.Node}); {
+		case x.Source == fitness.Prepare: // the nodes' own answers are newer
+		case m.Redefined[x.Resource] || m.Unable[at] != "":
+		case slices.ContainsFunc(m.State.ActiveOn(m.State.Config.FindResource(x.Resource)), m.State.Standby):
+			m.Unable[at] = x.Text
+		default:
+			later = append(later, x)
+		}
+	}
+	m.settle()
+	for _, x := range later {
+		if at := (Place{x.Resource, x.Node}); m.up[at] == cluster.Absent && m.Unable[at] == "" {
+			m.Unable[at] = x.Text
+			m.config.Locations = append(m.config.Locations, ban(unable, at))
+		}
+	}
+}
+
+// behindDeadLinks returns the spares of the virtual IPs whose network is a link that is down between
+// all nodes, unless the holder is known to be at fault. With three nodes, brokenCables tells which is.
+func (m *Model) behindDeadLinks() (spares []fitness.Spare) {
+	// Silence on all links is a daemon that restarts, and a link of a single node is being added.
+	if !slices.ContainsFunc(m.links, func(n Network) bool { return len(n.Up) > 0 }) {
+		return nil
+	}
+	for _, a := range m.addresses {
+		v := m.agreed.ServiceOf(a.resource)
+		if v == nil || v.VRRP || a.link > len(m.links) || len(m.links[a.link-1].Up) > 0 || len(m.links[a.link-1].Down) < 2 {
+			continue
+		}
+		holders := slices.DeleteFunc(slices.Clone(m.present), func(node string) bool { return m.up[Place{a.resource, node}] == cluster.Absent })
+		if len(holders) != 1 || m.fitness.Faults(v, holders[0]).Only(fitness.Gateway).Unfit() {
+			continue
+		}
+		why := fmt.Sprintf("link %d is down between the nodes, so clients may not reach it there", a.link)
+		for _, node := range without(m.present, holders...) {
+			spares = append(spares, fitness.Spare{Node: node, Evidence: fitness.Evidence{Source: fitness.Gateway, Resource: a.resource, Verdict: fitness.Unfit, Text: why}})
+		}
+	}
+	return spares
+}
+
+// unhealthy names a fault that keeps a service from working on one of some nodes, or one of those
+// that its address needs.
+func (m *Model) unhealthy(v *cluster.Service, nodes ...string) string {
+	services := []*cluster.Service{v}
+	if v.VRRP {
+		services = append(m.needs(v), v)
+	}
+	for _, node := range nodes {
+		for _, v := range services {
+			for _, e := range m.fitness.Faults(v, node).Only(fitness.Validate, fitness.Start, fitness.Check, fitness.Probe) {
+				if !e.Latent && !m.Redefined[e.Resource] {
+					return node + " is unfit: " + e.Text
+				}
+			}
+		}
+	}
+	return ""
+}
+
+// startFails reports whether the start of a primitive on a node is expected to fail.
+func (m *Model) startFails(at Place) bool {
+	return !m.Redefined[at.Resource] && slices.ContainsFunc(m.fitness.Faults(m.agreed.ServiceOf(at.Resource), at.Node), func(e fitness.Evidence) bool {
+		return e.Resource == at.Resource && (e.Source == fitness.Validate || e.Source == fitness.Start)
+	})
+}
+
+// mostSpares is for how many services and nodes a report has the fitness. Beyond that, it has only
+// the unfit ones.
+const mostSpares = 2000
+
+// spares returns the fitness of the nodes that may take over a service.
+func (m *Model) spares(s *Service) (all []report.NodeFitness) {
+	v, evidence := m.agreed.ServiceOf(s.ID), m.fitness.Of
+	large := len(m.agreed.Services())*len(m.present) > mostSpares
+	if large {
+		evidence = m.fitness.Faults
+	}
+	for _, node := range without(m.present, s.On...) {
+		f := m.withAnswers(evidence(v, node), v, node)
+		if large && !f.Unfit() || m.State.IsWitness(m.State.Member(node)) || m.State.Vacates(node, v.Parts[0]) {
+			continue
+		}
+		x := report.NodeFitness{Node: node, Verdict: string(f.Verdict())}
+		for _, e := range f {
+			switch source := string(e.Source); {
+			case e.Verdict == fitness.Unfit:
+				x.Faults = append(x.Faults, e.Text)
+			case e.Verdict == fitness.Unverified:
+				x.Unverified = append(x.Unverified, e.Text)
+			case !slices.Contains(x.Verified, source) && !f.Only(e.Source).Unfit():
+				x.Verified = append(x.Verified, source)
+			}
+		}
+		all = append(all, x)
+	}
+	return all
+}
+
+// withAnswers adds the obstacles that the forecast has found by asking the nodes.
+func (m *Model) withAnswers(f fitness.Fitness, v *cluster.Service, node string) fitness.Fitness {
+	f = slices.DeleteFunc(f, func(e fitness.Evidence) bool {
+		return e.Source == fitness.Prepare && e.Verdict == fitness.Unfit && m.Unable[Place{e.Resource, node}] == ""
+	})
+	for _, id := range v.Parts {
+		if why := m.Unable[Place{id, node}]; why != "" && !f.Unfit() {
+			f = append(f, fitness.Evidence{Source: fitness.Prepare, Resource: id, Verdict: fitness.Unfit, Text: why})
+		}
+	}
+	return f
+}

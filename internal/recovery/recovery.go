@@ -1,0 +1,119 @@
+// Package recovery decides whether a failed health check may stop an instance: only if that can
+// help. Each node decides for its own instances, from the replicated state. It is pure.
+package recovery
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// Failure is a check that has failed often enough to count as a failed monitor.
+type Failure struct {
+	Resource string
+	// Futile: the check has not passed since the instance was started, less than RetryAfter ago.
+	Futile bool
+	// Insists: the check itself sets on_fail = "restart".
+	Insists bool
+}
+
+// RetryAfter is how long after a restart that did not help it is tried again, if no instance works.
+const RetryAfter = 5 * time.Minute
+
+// Situation is what a node knows when it decides.
+type Situation struct {
+	Failure
+	State   *cluster.State
+	Now     time.Time
+	Node    string
+	Quorate bool // otherwise State says nothing of the other nodes
+	Invalid bool // validate fails on this node
+	// Holders returns the nodes that hold a VRRP address.
+	Holders func(address string) []string
+}
+
+// Decision is what to do about a Failure. The zero value is to recover at once.
+type Decision struct {
+	// Leave says why the instance is left running. It gets no traffic while another one is healthy.
+	Leave string
+	// Tentative: other instances may be about to report the same failure. See Confirmation.
+	Tentative bool
+}
+
+// Decide applies the rules of docs/concepts/checks.md.
+func Decide(x Situation) Decision {
+	v := x.State.Agreed().ServiceOf(x.Resource)
+	others := x.otherNodes()
+	mayStart := func(m *cluster.Member) bool { return m.Validation(x.Resource).State != cluster.ValidationFailed }
+	switch {
+	case x.Invalid && (v.IsPlainClone() || !slices.ContainsFunc(others, mayStart)):
+		return Decision{Leave: "validate fails, so it would not start again"}
+	case !v.IsPlainClone() || x.Insists || !x.State.Config.At(x.Now).RecoversByDefault(x.Resource):
+		return Decision{}
+	}
+
+	var failing []*cluster.Member
+	healthy := false
+	for _, m := range others {
+		if x.State.Finding(m, x.Resource).Withdrawn() {
+			failing = append(failing, m)
+		} else if x.State.Presence(m, x.Resource) != cluster.Absent {
+			healthy = true
+		}
+	}
+	if x.Futile && !healthy {
+		return Decision{Leave: "a restart has not helped"}
+	}
+	for _, m := range failing {
+		if mayStart(m) && x.goesFirst(m, v) {
+			return Decision{Leave: fmt.Sprintf("it fails on %s too, so the cause is probably shared", m.Name)}
+		}
+	}
+	return Decision{Tentative: healthy || failing != nil}
+}
+
+// otherNodes returns the other nodes on which the cluster would recover the resource.
+func (x Situation) otherNodes() (others []*cluster.Member) {
+	s := x.State
+	for i := range s.Members {
+		m := &s.Members[i]
+		if x.Quorate && m.Name != x.Node && m.State == cluster.NodeOnline && !s.IsWitness(m) && !s.Vacates(m.Name, x.Resource) && !s.InMaintenance(m.Incarnation) {
+			others = append(others, m)
+		}
+	}
+	return others
+}
+
+// goesFirst reports whether the failing instance on m is restarted before this node's: one that is
+// being restarted already, then one that holds no address, then by name.
+func (x Situation) goesFirst(m *cluster.Member, v *cluster.Service) bool {
+	if mine, its := x.isRestarting(x.State.Member(x.Node)), x.isRestarting(m); mine != its {
+		return its
+	}
+	if mine, its := x.holds(x.Node, v), x.holds(m.Name, v); mine != its {
+		return mine
+	}
+	return m.Name < x.Node
+}
+
+func (x Situation) isRestarting(m *cluster.Member) bool {
+	return m != nil && !slices.ContainsFunc(m.History, func(h cluster.ResourceHistory) bool {
+		return cluster.ConfiguredID(h.ID) == x.Resource && h.Active() && !h.Newest().Failed()
+	})
+}
+
+// holds reports whether a node has a virtual IP that serves v.
+func (x Situation) holds(node string, v *cluster.Service) bool {
+	s := x.State
+	return slices.ContainsFunc(s.Config.VirtualIPs(), func(ip cluster.VirtualIP) bool {
+		switch {
+		case ip.Serves != "" && s.Agreed().ServiceOf(ip.Serves) != v: // one without serves may be colocated with it
+			return false
+		case ip.VRRP:
+			return slices.Contains(x.Holders(ip.ID), node)
+		}
+		return slices.Contains(s.ActiveOn(s.Config.FindResource(ip.ID)), node)
+	})
+}

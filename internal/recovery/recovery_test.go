@@ -1,0 +1,73 @@
+package recovery
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/internal/testbed/statetest"
+)
+
+func TestWhichInstancesAreRestarted(t *testing.T) {
+	const (
+		single  = `resource "web" {; agent = "systemd:web"; validate = "web -t"; check { tcp = 80 }; };`
+		address = `resource "ip" {; agent = "ha:ip"; params = { address = "10.0.0.9", serves = "site", takeover = "vrrp" }; };`
+		site    = single + address + `clone "site" {; resource = "web"; meta = { stateless = true }; };`
+	)
+	for _, c := range []struct {
+		name, config              string
+		running, failing, invalid string // nodes; a holds the address
+		failure                   Failure
+		noQuorum                  bool
+		want                      string
+	}{
+		{name: "one fails", config: site, running: "abc", failing: "a", want: "a"},
+		{name: "all fail", config: site, running: "abc", failing: "abc", want: "b"},
+		{name: "the first is cured", config: site, running: "abc", failing: "ac", want: "c"},
+		{name: "a restart is under way", config: site, running: "ab", failing: "abc", want: "c"},
+		{name: "a restart has not helped", config: site, running: "abc", failing: "abc", failure: Failure{Futile: true}},
+		{name: "it works elsewhere", config: site, running: "abc", failing: "b", failure: Failure{Futile: true}, want: "b"},
+		{name: "one would not start", config: site, running: "abc", failing: "abc", invalid: "b", want: "c"},
+		{name: "none would start", config: site, running: "abc", failing: "abc", invalid: "abc"},
+		{name: "the state is stale", config: site, running: "abc", failing: "ab", noQuorum: true, want: "ab"},
+		{name: "explicit on_fail", config: site, running: "abc", failing: "abc", failure: Failure{Insists: true}, want: "abc"},
+		{name: "explicit threshold", config: strings.Replace(site, "stateless", "migration_threshold = 2, stateless", 1), running: "abc", failing: "abc", want: "abc"},
+		{name: "single, with a spare", config: single, running: "a", failing: "a", invalid: "ab", want: "a"},
+		{name: "single, without one", config: single, running: "a", failing: "a", invalid: "abc"},
+	} {
+		var attributes []string
+		for _, node := range c.failing {
+			attributes = append(attributes, string(node)+" #check-web failed timed out")
+		}
+		for _, node := range c.invalid {
+			attributes = append(attributes, string(node)+" #validate-web failed typo")
+		}
+		x := Situation{Failure: c.failure, State: statetest.Web(t, c.config, c.running, attributes...), Quorate: !c.noQuorum, Holders: func(string) []string { return []string{"a"} }}
+		got := ""
+		for _, node := range strings.Split(c.failing, "") {
+			if x.Resource, x.Node, x.Invalid = "web", node, strings.Contains(c.invalid, node); Decide(x).Leave == "" {
+				got += node
+			}
+		}
+		if got != c.want {
+			t.Errorf("%s: restarted on %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestATentativeDecisionHasToHold(t *testing.T) {
+	decisions := map[rune]Decision{'!': {}, '?': {Tentative: true}, '-': {Leave: "shared"}}
+	for _, c := range []struct {
+		decisions string
+		interval  time.Duration
+		want      bool
+	}{{"!", time.Second, true}, {"??", time.Minute, false}, {"???", time.Second, true}, {"??-??", time.Second, false}, {"?????", 100 * time.Millisecond, false}} {
+		var x Confirmation
+		for i, d := range c.decisions {
+			x.Add(time.Unix(0, 0).Add(time.Duration(i)*c.interval), decisions[d])
+		}
+		if x.Confirmed != c.want {
+			t.Errorf("%+v: %v", c, x.Confirmed)
+		}
+	}
+}

@@ -1,0 +1,28 @@
+<!-- What was verified on each node that may take a service over, and what was not. -->
+<script lang="ts">
+  import type { NodeFitness } from '../lib/api.ts';
+  import Mark from '../parts/Mark.svelte';
+
+  let { spares = [] }: { spares?: NodeFitness[] } = $props();
+  const marks: Record<string, string> = { fit: 'ok', unfit: 'warn' };
+</script>
+
+{#if spares.length}
+  <section>
+    <h2>Spare nodes</h2>
+    <ul class="rows">
+      {#each spares as { node, verdict, verified, unverified = [], faults = [] }}
+        <li>
+          <Mark is={marks[verdict] ?? 'unknown'} />
+          <span class="grow">
+            {node}
+            {#each faults as fault}<small class="warn">{fault}</small>{/each}
+            {#if verified}<small>Verified: {verified.join(', ')}</small>{/if}
+            {#each unverified as text}<small>Not verified: {text}</small>{/each}
+          </span>
+          <b class:warn={verdict === 'unfit'}>{verdict}</b>
+        </li>
+      {/each}
+    </ul>
+  </section>
+{/if}
