@@ -85,6 +85,7 @@ var mayImport = map[string][]string{
 	"top": {"client", "cluster", "health", "readiness", "history"}, // shows what the API answers
 	// These run on labs.
 	"bench":       {"client", "lab"},
+	"faults":      {"lab"},
 	"chaos":       {"client", "lab"},
 	"conformance": {"client", "cluster", "lab"},
 	// Monitoring displays status and health. It does not depend on the API.

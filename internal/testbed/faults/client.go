@@ -1,0 +1,76 @@
+package faults
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"runtime"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"linuxha/internal/testbed/lab"
+)
+
+// Dial connects from the client to a TCP port of the service's address.
+type Dial func(ctx context.Context, port uint16) (net.Conn, error)
+
+// dialer opens sockets in the client's network namespace. lab.Dial would start a process for each.
+func dialer(namespace *os.File, address string) Dial {
+	// The timeout precedes the first retransmission, which would hide a second of each outage.
+	d := net.Dialer{Timeout: 900 * time.Millisecond, LocalAddr: &net.TCPAddr{IP: net.ParseIP(clientAddress)}}
+	return func(ctx context.Context, port uint16) (conn net.Conn, err error) {
+		done := make(chan struct{})
+		go func() {
+			defer close(done)
+			runtime.LockOSThread()
+			var home *os.File
+			if home, err = os.Open("/proc/thread-self/ns/net"); err != nil {
+				return
+			}
+			defer home.Close()
+			if err = unix.Setns(int(namespace.Fd()), unix.CLONE_NEWNET); err == nil {
+				conn, err = d.DialContext(ctx, "tcp4", netip.AddrPortFrom(netip.MustParseAddr(address), port).String())
+			}
+			if unix.Setns(int(home.Fd()), unix.CLONE_NEWNET) == nil { // otherwise the thread must end
+				runtime.UnlockOSThread()
+			}
+		}()
+		<-done
+		return conn, err
+	}
+}
+
+// clientNamespace opens the network namespace of the lab's client. A process there writes to a
+// socket, and the kernel adds the PID by which this process knows the writer.
+func clientNamespace(ctx context.Context, l *lab.Lab) (*os.File, error) {
+	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer unix.Close(pair[0])
+	far := os.NewFile(uintptr(pair[1]), "client")
+	if err := unix.SetsockoptInt(pair[0], unix.SOL_SOCKET, unix.SO_PASSCRED, 1); err != nil {
+		return nil, errors.Join(err, far.Close())
+	}
+	go func() {
+		defer far.Close() // ends the read below if the command fails
+		_ = l.Run(ctx, lab.Command{Host: lab.Client, Args: []string{"sh", "-c", "echo; read end"}, Stdin: far, Stdout: far})
+	}()
+	control := make([]byte, unix.CmsgSpace(unix.SizeofUcred))
+	if n, _, _, _, err := unix.Recvmsg(pair[0], make([]byte, 1), control, 0); n != 1 {
+		return nil, errors.Join(errors.New("the lab's client runs no command"), err)
+	}
+	messages, err := unix.ParseSocketControlMessage(control)
+	if err != nil {
+		return nil, err
+	}
+	writer, err := unix.ParseUnixCredentials(&messages[0])
+	if err != nil {
+		return nil, err
+	}
+	return os.Open(fmt.Sprintf("/proc/%d/ns/net", writer.Pid))
+}

@@ -1,0 +1,66 @@
+package faults
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+)
+
+// spans are pairs of seconds: from, until.
+type spans []time.Duration
+
+func (s spans) failure(at time.Duration) error {
+	for span := range slices.Chunk(s, 2) {
+		if span[0]*time.Second <= at && at < span[1]*time.Second {
+			return errors.New("refused")
+		}
+	}
+	return nil
+}
+
+func TestJudge(t *testing.T) {
+	// The fault is undone at 20 s, and the serving node crashes at 100 s.
+	for name, c := range map[string]struct {
+		down, referenceDown, notOK, notReady spans
+		want                                 []Rule
+	}{
+		"harmless":                 {},
+		"one failover":             {down: spans{0, 5}},
+		"slow failover":            {down: spans{0, 6}, want: []Rule{NoWorse}},
+		"two failovers":            {down: spans{0, 3, 10, 13}, want: []Rule{NoWorse}},
+		"down at another time":     {down: spans{10, 17}, referenceDown: spans{0, 10}, want: []Rule{NoWorse}},
+		"reported in time":         {down: spans{0, 20}, referenceDown: spans{0, 20}, notOK: spans{11, 20}},
+		"reported late":            {down: spans{0, 20}, referenceDown: spans{0, 20}, notOK: spans{12, 20}, want: []Rule{HonestCheck}},
+		"OK in between":            {down: spans{0, 20}, referenceDown: spans{0, 20}, notOK: spans{0, 15, 16, 20}, want: []Rule{HonestCheck}},
+		"failover works":           {down: spans{100, 105}, notOK: spans{101, 150}},
+		"failover fails":           {down: spans{100, 150}, notOK: spans{101, 150}, want: []Rule{HonestReady}},
+		"failover is not promised": {down: spans{101, 150}, notOK: spans{101, 150}, notReady: spans{90, 150}},
+		"recovers in time":         {down: spans{20, 50}, notOK: spans{0, 80}, notReady: spans{0, 80}},
+		"served late":              {down: spans{20, 51}, notOK: spans{0, 60}, want: []Rule{Recovers}},
+		"relapse":                  {down: spans{60, 62}, want: []Rule{Recovers}},
+		"OK late":                  {notOK: spans{0, 81}, want: []Rule{Recovers}},
+		"ready late":               {notReady: spans{0, 81}, want: []Rule{Recovers}},
+	} {
+		r := record{
+			checkTimeout: time.Second, requests: map[string]series{},
+			held: 20 * time.Second, undone: 20 * time.Second, crashed: 100*time.Second - 1, end: 140 * time.Second,
+		}
+		for at := -5 * time.Second; at <= r.end; at += time.Second {
+			r.requests["page"] = append(r.requests["page"], sample{at, c.down.failure(at), c.referenceDown.failure(at)})
+			r.requests["unaffected page"] = append(r.requests["unaffected page"], sample{at: at})
+			r.checks = append(r.checks, report{at: at, returned: at, green: c.notOK.failure(at) == nil})
+			r.readies = append(r.readies, report{at: at, returned: at, green: c.notReady.failure(at) == nil})
+		}
+		if got := judge(r); !slices.Equal(slices.Sorted(maps.Keys(got)), c.want) {
+			t.Errorf("%s: got %q, want %q\n%s", name, got, c.want, r.timeline())
+		}
+	}
+}
+
+func TestJudgeNeedsEvidence(t *testing.T) {
+	if judge(record{undone: time.Second, end: time.Minute})[Recovers] == "" {
+		t.Error("a record without samples counts as a recovery")
+	}
+}

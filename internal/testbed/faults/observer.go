@@ -1,0 +1,133 @@
+package faults
+
+import (
+	"context"
+	"errors"
+	"net"
+	"strings"
+	"sync"
+	"time"
+)
+
+const (
+	requestInterval = 250 * time.Millisecond
+	requestTimeout  = 3 * time.Second
+	pollInterval    = 2 * time.Second
+)
+
+// observer fills a record. The client runs in the background; only the test's goroutine polls the
+// status and touches the record.
+type observer struct {
+	hosts
+	record
+	origin time.Time
+
+	mu     sync.Mutex
+	rounds []*round // not yet in the record
+}
+
+// round is one request of each kind.
+type round struct {
+	sent    time.Time
+	samples map[string]*sample
+	pending sync.WaitGroup
+}
+
+// observe starts the client. It sends on a fixed schedule, however long the answers take.
+func observe(h hosts, s Service) *observer {
+	ctx := h.t.Context()
+	namespace, err := clientNamespace(ctx, h.lab)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	o := &observer{hosts: h, origin: time.Now(), record: record{checkTimeout: h.configuredTimeout(), requests: map[string]series{}}}
+	toCluster, toReference := dialer(namespace, virtualIP), dialer(namespace, referenceAddress)
+	var client sync.WaitGroup
+	client.Go(func() {
+		for tick := time.Tick(requestInterval); ctx.Err() == nil; <-tick {
+			o.mu.Lock()
+			r := &round{sent: time.Now(), samples: map[string]*sample{}}
+			for name, request := range s.Requests {
+				x := &sample{}
+				r.samples[name] = x
+				r.pending.Go(func() { x.cluster = send(ctx, request, toCluster) })
+				r.pending.Go(func() { x.reference = send(ctx, request, toReference) })
+			}
+			o.rounds = append(o.rounds, r)
+			o.mu.Unlock()
+		}
+	})
+	h.t.Cleanup(func() {
+		client.Wait()
+		h.t.Logf("timeline:\n%s", o.timeline())
+		o.collect()
+		namespace.Close()
+	})
+	return o
+}
+
+func send(ctx context.Context, request Request, dial Dial) error {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	err := request(ctx, dial)
+	if op, ok := errors.AsType[*net.OpError](err); ok {
+		return op.Err // without port numbers, equal failures are one line of the timeline
+	}
+	return err
+}
+
+func (o *observer) now() time.Duration { return time.Since(o.origin) }
+
+// collect extends the record to the present. It waits for the requests that are under way.
+func (o *observer) collect() {
+	o.mu.Lock()
+	rounds := o.rounds
+	o.rounds, o.end = nil, o.now()
+	o.mu.Unlock()
+	for _, r := range rounds {
+		r.pending.Wait()
+		for name, x := range r.samples {
+			x.at = r.sent.Sub(o.origin)
+			o.requests[name] = append(o.requests[name], *x)
+		}
+	}
+}
+
+// reset empties the record, and counts time from now.
+func (o *observer) reset() {
+	o.origin, o.record = time.Now(), record{checkTimeout: o.checkTimeout, requests: map[string]series{}}
+}
+
+// ask runs a subcommand of ha on each node, and returns on how many it was green.
+func (o *observer) ask(command string, reports *[]report) (green int) {
+	for _, node := range nodes {
+		at := o.now()
+		text, err := o.output(node, "ha", command)
+		text, _, _ = strings.Cut(text, "|") // performance data
+		*reports = append(*reports, report{at, o.now(), node, err == nil, strings.TrimSpace(text)})
+		if err == nil {
+			green++
+		}
+	}
+	return green
+}
+
+// watch polls 'ha check' until done holds, or until one poll has begun after the deadline.
+func (o *observer) watch(deadline time.Duration, done func() bool) bool {
+	for tick := time.Tick(pollInterval); ; <-tick {
+		last := o.now() > deadline
+		o.ask("check", &o.checks)
+		o.collect()
+		if ok := done(); ok || last {
+			return ok
+		}
+	}
+}
+
+// healthy reports whether all has been well for the last period. 'ha ready' comes last: it makes
+// the nodes validate the service again, and a recovery must not depend on that.
+func (o *observer) healthy(period time.Duration) bool {
+	from := o.end - period
+	return from >= o.undone && o.always(from, o.end, served) && o.always(from, o.end, referenceServed) &&
+		allGreen(o.checks, o.undone, o.end) && o.ask("ready", &o.readies) == len(nodes)
+}

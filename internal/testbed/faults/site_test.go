@@ -1,0 +1,166 @@
+package faults_test
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"linuxha/internal/testbed/faults"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+)
+
+const (
+	appHost   = "www.example.test"
+	filesHost = "files.example.test"
+)
+
+// installSite sets up two virtual hosts with HTTPS: an application behind a proxy, and static files.
+const installSite = `
+echo 'hosts: files' >/etc/nsswitch.conf
+echo '127.0.0.1 backend' >>/etc/hosts
+mkdir -p /etc/ssl/certs /etc/nginx/tls /srv/volume /srv/site /srv/sessions
+cd /etc/nginx
+cp /srv/shared/*.pem tls
+cp tls/good.pem tls/site.pem
+cat tls/ca.pem >>/etc/ssl/certs/ca-certificates.crt
+
+for page in front index.html download; do printf $page >/srv/volume/$page; done
+truncate -s 1G /srv/volume/large
+mount --bind /srv/volume /srv/site
+mount -t tmpfs -o size=1m sessions /srv/sessions
+
+rm -f sites-enabled/*
+echo 'ssl_certificate tls/site.pem; ssl_certificate_key tls/key.pem;' >conf.d/tls.conf
+cat >sites-enabled/default <<'END'
+server {
+  listen 80 default_server;
+  return 301 https://$host$request_uri;
+}
+END
+cat >sites-enabled/app <<END
+server {
+  listen 443 ssl;
+  server_name ` + appHost + `;
+  location / { proxy_pass http://backend:9000; }
+}
+END
+cat >sites-enabled/files <<END
+server {
+  listen 443 ssl;
+  server_name ` + filesHost + `;
+  root /srv/site;
+}
+END
+cp sites-enabled/* /root
+
+cat >/etc/systemd/system/backend.service <<END
+[Service]
+User=www-data
+ExecStart=/usr/local/bin/backend 127.0.0.1:9000
+END
+systemctl enable --quiet nginx
+systemctl start backend nginx
+curl --noproxy '*' -fsS --retry 20 --retry-delay 1 --retry-connrefused http://127.0.0.1:9000/
+`
+
+func TestMain(m *testing.M) {
+	if filepath.Base(os.Args[0]) == "backend" {
+		log.Fatal(http.ListenAndServe(os.Args[1], http.HandlerFunc(backend)))
+	}
+	os.Exit(labtest.Run(m))
+}
+
+// backend is the application. It needs its page, and room for a session file.
+func backend(w http.ResponseWriter, r *http.Request) {
+	if _, err := os.Stat("/run/slow"); err == nil {
+		time.Sleep(1300 * time.Millisecond)
+	}
+	session := filepath.Join("/srv/sessions", r.RemoteAddr)
+	defer os.Remove(session)
+	page, err := os.ReadFile("/srv/site/front")
+	if err := errors.Join(err, os.WriteFile(session, page, 0o600)); err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	w.Write(page)
+}
+
+func site(t *testing.T) faults.Service {
+	if err := lab.CheckSystemd(); err != nil {
+		t.Skip(err)
+	}
+	for _, program := range []string{lab.NginxProgram, lab.NftProgram, "/usr/sbin/logrotate", "curl"} {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skip(err)
+		}
+	}
+	self, err := os.Executable()
+	must(t, err)
+	files, roots := certificates(t), x509.NewCertPool()
+	roots.AppendCertsFromPEM([]byte(files["ca.pem"]))
+	return faults.Service{
+		Install: func(t *testing.T, l *lab.Lab) string {
+			for name, text := range files {
+				must(t, os.WriteFile(filepath.Join(l.SharedDir(), name), []byte(text), 0o600))
+			}
+			return "ln -s " + labtest.Share(t, l, self) + " /usr/local/bin/backend" + installSite
+		},
+		Protect: "ha protect nginx --address $ADDRESS --takeover $TAKEOVER --yes",
+		Requests: map[string]faults.Request{
+			"front page": get(roots, "https://"+appHost+"/", "front"),
+			"download":   get(roots, "https://"+filesHost+"/download", "download"),
+		},
+	}
+}
+
+// get requests a page on a new connection, and verifies the certificate and the content.
+func get(roots *x509.CertPool, url, want string) faults.Request {
+	config := &tls.Config{RootCAs: roots, CurvePreferences: []tls.CurveID{tls.X25519}}
+	return func(ctx context.Context, dial faults.Dial) error {
+		conn, err := dial(ctx, 443)
+		if err != nil {
+			return err
+		}
+		defer conn.Close()
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+		if err != nil {
+			return err
+		}
+		transport := http.Transport{
+			TLSClientConfig: config, DisableKeepAlives: true,
+			DialContext: func(context.Context, string, string) (net.Conn, error) { return conn, nil },
+		}
+		response, err := transport.RoundTrip(request)
+		if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok {
+			invalid.Detail = "" // it has the time, which would make each failure a new one
+			return invalid
+		} else if err != nil {
+			return err
+		}
+		defer response.Body.Close()
+		body, err := io.ReadAll(response.Body)
+		if err == nil && (response.StatusCode != http.StatusOK || string(body) != want) {
+			return fmt.Errorf("%s, without the page", response.Status)
+		}
+		return err
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,172 @@
+package faults
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"linuxha/internal/testbed/lab"
+)
+
+// Service is what a table's faults strike. Its scripts, and those of the rows, run under 'sh -e'
+// with $ADDRESS, at which the client uses the service, and $ROUTER, the default gateway.
+type Service struct {
+	// Install returns the script that starts the service on a host. It may share files first.
+	Install func(*testing.T, *lab.Lab) string
+	// Protect hands the service to the cluster. It runs on one node, with $TAKEOVER.
+	Protect string
+	// Requests must all succeed for the client to count as served.
+	Requests map[string]Request
+}
+
+// Request uses the service once.
+type Request func(context.Context, Dial) error
+
+// Place selects the nodes that get a fault.
+type Place string
+
+const (
+	Serving Place = "serving"
+	Spare   Place = "spare"
+	All     Place = "all"
+)
+
+// Takeover is how the virtual IP moves.
+type Takeover string
+
+const (
+	VRRP  Takeover = "vrrp"
+	Fence Takeover = "fence"
+)
+
+// Row is a fault. It runs in each of its places with each of its kinds of takeover.
+type Row struct {
+	Name   string
+	Report string // the address of a public report of such an outage
+	On     []Place
+	With   []Takeover
+
+	Prepare string // runs on all hosts, before the cluster is formed
+	Do      string
+	Undo    string // what repairs an unclustered host; empty if the fault ends by itself
+	// Harmless: an unclustered host serves despite the fault. This only tests the row itself.
+	Harmless bool
+	// Limit lists the rules that the product is known to break. The row fails if it keeps them.
+	Limit []Rule
+}
+
+// baseline is how long a new cluster must have served before it gets a fault.
+const baseline = 5 * time.Second
+
+// Run runs a row in one place. A crash would wipe out the state from which the cluster has to
+// recover, so the failover under the fault gets a cluster of its own.
+func Run(t *testing.T, s Service, row Row, place Place, takeover Takeover) {
+	broken := map[Rule]string{}
+	trial := func(name string, undo bool) (ready bool) {
+		t.Run(name, func(t *testing.T) {
+			o := start(t, s, takeover, row.Prepare)
+			struck := append(o.at(place), reference)
+			t.Logf("the fault strikes %v", struck)
+			ready = o.strike(row, struck)
+			if undo && o.undo(row, struck) || !undo && ready {
+				o.failOver()
+			}
+			verdict := judge(o.record)
+			maps.Copy(broken, verdict)
+			for _, rule := range slices.Sorted(maps.Keys(verdict)) {
+				if slices.Contains(row.Limit, rule) {
+					t.Logf("known limit: %s: %s", rule, verdict[rule])
+				} else {
+					t.Errorf("%s: %s", rule, verdict[rule])
+				}
+			}
+		})
+		return ready
+	}
+	if trial("undo", true) && row.Undo != "" {
+		trial("failover", false)
+	}
+	for _, rule := range row.Limit {
+		if broken[rule] == "" && !t.Failed() {
+			t.Errorf("%s: this holds, so remove the limit", rule)
+		}
+	}
+}
+
+// start returns a new cluster that is green: otherwise rules 2 and 3 would hold trivially.
+func start(t *testing.T, s Service, takeover Takeover, prepare string) *observer {
+	h := boot(t, s)
+	h.run(prepare, allHosts...)
+	h.form(s, takeover)
+	o := observe(h, s)
+	if !o.watch(greenWithin, func() bool { return o.healthy(baseline) }) {
+		t.Fatal("the cluster is not healthy before the fault")
+	}
+	o.reset()
+	return o
+}
+
+// strike keeps the fault until the status must show it. It reports whether any node is then ready.
+func (o *observer) strike(row Row, on []string) (ready bool) {
+	o.run(row.Do, on...)
+	o.watch(o.now()+o.lag()+steady, func() bool { return false })
+	ready = o.ask("ready", &o.readies) > 0
+	o.collect()
+	o.held = o.end
+	if harmless := o.referenceWorks(); harmless != row.Harmless {
+		o.t.Errorf("the row is wrong: it has Harmless: %v, but the reference host shows %v", row.Harmless, harmless)
+	}
+	return ready
+}
+
+// undo repairs the fault, and reports whether the cluster has become ready again.
+func (o *observer) undo(row Row, on []string) (ready bool) {
+	o.run(row.Undo, on...)
+	o.undone = o.now()
+	ready = o.watch(o.undone+greenWithin, func() bool { return o.healthy(steady) })
+	if !o.referenceWorks() {
+		o.t.Error("the row is wrong: its undo does not repair the reference host")
+	}
+	return ready
+}
+
+// failOver cuts the power of the serving node, and waits for the client to be served.
+func (o *observer) failOver() {
+	node := o.at(Serving)[0]
+	// The crash cuts the requests under way, which are no part of the recovery before it.
+	o.collect()
+	o.crashed = o.end
+	if err := o.lab.Crash(node); err != nil {
+		o.t.Fatal(err)
+	}
+	off := o.now()
+	o.watch(o.crashed+servedWithin+steady, func() bool { return o.servedAgain(off, o.end) })
+}
+
+// Soak runs routine commands on the nodes of a healthy cluster, one after another. Any problem,
+// any event and any outage fails the test.
+func Soak(t *testing.T, s Service, takeover Takeover, duration time.Duration, routine ...string) {
+	const pause = 10 * time.Second
+	o := start(t, s, takeover, "")
+	o.run("ha events --last 1 >/run/last-event", nodes[0])
+	for i := 0; o.now() < duration; i++ {
+		o.run(routine[i%len(routine)], allHosts...)
+		if o.watch(o.now()+pause, func() bool { return !allGreen(o.checks, 0, o.end) }) {
+			t.Fatal("'ha check' reports a problem")
+		}
+		if o.ask("ready", &o.readies) < len(nodes) {
+			t.Fatal("'ha ready' is not green")
+		}
+	}
+	for name, samples := range o.requests {
+		// A server may drop a single connection when it reloads, with or without a cluster.
+		for i := 1; i < len(samples); i++ {
+			if samples[i-1 : i+1].all(unserved) {
+				t.Fatalf("the %s was not served at %.1f s", name, samples[i].at.Seconds())
+			}
+		}
+	}
+	o.run("ha events --last 1 | diff /run/last-event -", nodes[0])
+}

@@ -1,0 +1,276 @@
+package faults_test
+
+import "linuxha/internal/testbed/faults"
+
+var (
+	serving    = []faults.Place{faults.Serving}
+	spare      = []faults.Place{faults.Spare}
+	all        = []faults.Place{faults.All}
+	everywhere = []faults.Place{faults.Serving, faults.Spare, faults.All}
+
+	vrrp  = []faults.Takeover{faults.VRRP}
+	fence = []faults.Takeover{faults.Fence}
+	both  = []faults.Takeover{faults.VRRP, faults.Fence}
+)
+
+const (
+	// These fail under many faults, and when the cluster has stopped the unit.
+	reload  = "\nsystemctl reload nginx || true\n"
+	restart = "\nsystemctl restart nginx || true\n"
+
+	sites        = " /etc/nginx/sites-enabled/"
+	restoreSites = "cp /root/default /root/app /root/files" + sites
+	extraConf    = " /etc/nginx/conf.d/extra.conf"
+	rotateLogs   = "logrotate --force /etc/logrotate.d/nginx"
+	openFirewall = "nft delete table inet firewall"
+	restoreRoute = "ip route replace default via $ROUTER"
+	// A download in progress makes a stop of nginx take five seconds.
+	download = "systemd-run --quiet curl -ks --limit-rate 20k -o /dev/null -H 'Host: " + filesHost + "' https://127.0.0.1/large\n"
+)
+
+func certificate(name string) string {
+	return "cp /etc/nginx/tls/" + name + ".pem /etc/nginx/tls/site.pem" + reload
+}
+
+func drop(match string) string {
+	return `nft "add table inet firewall; add chain inet firewall input { type filter hook input priority 0; }; add rule inet firewall input ` + match + ` drop"`
+}
+
+func fill(directory string) string {
+	return "mountpoint -q " + directory + "; ! cat /dev/zero >" + directory + "/filler"
+}
+
+func unitSettings(lines string) string {
+	return `mkdir -p /etc/systemd/system/nginx.service.d
+		printf '[Service]\n` + lines + `\n' >/etc/systemd/system/nginx.service.d/10-local.conf
+		systemctl daemon-reload`
+}
+
+// webFaults is the table. A row with a report reproduces that report's cause on this site.
+var webFaults = []faults.Row{
+	// Configuration
+	{
+		Name: "typo-and-restart", On: everywhere, With: both,
+		Do:   "echo 'bogus;' >" + extraConf + restart,
+		Undo: "rm" + extraConf + restart,
+	},
+	{
+		Name: "semicolon-missing", On: all, With: vrrp, Harmless: true,
+		Report: "https://github.com/userbradley/documentation.breadnet.co.uk/issues/483",
+		Do:     "echo 'deny 192.0.2.1' >" + extraConf + reload,
+		Undo:   "rm" + extraConf + reload,
+	},
+	{
+		Name: "listen-address-missing", On: all, With: fence,
+		Report: "https://github.com/LibreTexts/metalc/issues/30",
+		Do:     "echo 'server { listen 10.77.7.1:8080; }' >" + extraConf + restart,
+		Undo:   "ip address add 10.77.7.1/32 dev lo" + restart,
+	},
+	{
+		Name: "upstream-unresolved", On: all, With: vrrp,
+		Report:  "https://github.com/trojan-tutor/trojan-tutor.github.io/issues/36",
+		Prepare: unitSettings(`Restart=on-failure\nRestartSec=3`),
+		Do:      "cp /etc/hosts /root; grep -v backend /root/hosts >/etc/hosts" + restart,
+		Undo:    "cat /root/hosts >/etc/hosts",
+	},
+	{
+		Name: "redirect-loop", On: serving, With: vrrp,
+		Report: "https://github.com/chaselambda/makefiletutorial/issues/74",
+		Do:     "sed -i 's|proxy_pass [^;]*|return 301 https://$host/|'" + sites + "app" + reload,
+		Undo:   restoreSites + reload,
+	},
+	{
+		Name: "rate-limit-global", On: all, With: fence,
+		Report: "https://wikitech.wikimedia.org/wiki/Incidents/2025-11-06_WAF",
+		Do:     "echo 'limit_req_zone $server_name zone=all:1m rate=1r/m; limit_req zone=all; limit_req_status 429;' >" + extraConf + reload,
+		Undo:   "rm" + extraConf + reload,
+	},
+	{
+		Name: "default-server-444", On: all, With: vrrp, Harmless: true,
+		Do:   download + "sed -i 's/return 301.*/return 444;/'" + sites + "default" + reload,
+		Undo: restoreSites + reload,
+	},
+	{
+		Name: "https-missing", On: spare, With: vrrp,
+		Do:   "rm" + sites + "app" + sites + "files" + reload,
+		Undo: restoreSites + reload,
+	},
+	{
+		Name: "second-host-broken", On: serving, With: vrrp,
+		Do:   "sed -i 's|/srv/site|/srv/stie|'" + sites + "files" + reload,
+		Undo: restoreSites + reload,
+	},
+
+	// Certificates
+	{
+		Name: "certificate-expired", On: everywhere, With: both,
+		Report: "https://agora.nasqueron.org/Operations_grimoire/Incidents/2017-03-12-SSL",
+		Do:     certificate("expired"),
+		Undo:   certificate("good"),
+	},
+	{
+		Name: "chain-incomplete", On: serving, With: vrrp,
+		Report: "https://github.com/flatcar/Flatcar/issues/988",
+		Do:     certificate("leaf"),
+		Undo:   certificate("good"),
+	},
+	{
+		Name: "certificate-for-other-name", On: spare, With: vrrp,
+		Do:   certificate("other-name"),
+		Undo: certificate("good"),
+	},
+	{
+		Name: "certificate-missing-and-502", On: all, With: vrrp, Harmless: true,
+		Do:   "rm /etc/nginx/tls/site.pem" + reload + "systemctl stop backend; sleep 5; systemctl start backend",
+		Undo: certificate("good"),
+	},
+
+	// The backend
+	{
+		Name: "backend-down", On: everywhere, With: both,
+		Report: "https://github.com/Illospace/illospace/issues/874",
+		Do:     "systemctl stop backend",
+		Undo:   "systemctl start backend",
+	},
+	{
+		Name: "backend-slow", On: all, With: both, Harmless: true,
+		Do:   download + "touch /run/slow",
+		Undo: "rm /run/slow",
+	},
+	{
+		Name: "backend-hangs", On: all, With: both,
+		Do:   download + "systemctl kill --signal STOP backend",
+		Undo: "systemctl kill --signal CONT backend",
+	},
+
+	// Firewalls, routes and addresses
+	{
+		Name: "backend-replies-dropped", On: serving, With: fence,
+		Report: "https://byu-se.github.io/idb/incidents/17.html",
+		Do:     drop("tcp sport 9000"),
+		Undo:   openFirewall,
+	},
+	{
+		Name: "port-closed", On: everywhere, With: both,
+		Do:   drop("iif != lo tcp dport 443"),
+		Undo: openFirewall,
+	},
+	{
+		Name: "address-filtered", On: all, With: both,
+		Do:   drop("iif != lo ip daddr $ADDRESS"),
+		Undo: openFirewall,
+	},
+	{
+		Name: "default-route-lost", On: everywhere, With: both,
+		Do:   "ip route delete default",
+		Undo: restoreRoute,
+	},
+	{
+		Name: "link-down-and-up", On: spare, With: vrrp,
+		Do:   "ip link set link1 down; ip link set link1 up",
+		Undo: restoreRoute,
+	},
+	{
+		// Like 'networkctl reconfigure', which restores only the addresses that the host had configured.
+		Name: "network-reconfigured", On: serving, With: both, Harmless: true,
+		Prepare: "ip address show to $ADDRESS >/run/configured",
+		Do: `for i in 1 2 3; do
+			ip address flush to $ADDRESS
+			[ ! -s /run/configured ] || ip address add $ADDRESS/24 dev link1
+			sleep 3
+		done`,
+	},
+
+	// Processes and ports
+	{
+		Name: "killed", On: all, With: vrrp,
+		Report: "https://github.com/pulibrary/princeton_ansible/issues/5480",
+		Do:     "kill -KILL $(cat /run/nginx.pid)",
+		Undo:   "systemctl start nginx",
+	},
+	{
+		Name: "workers-hang", On: serving, With: vrrp,
+		Report: "https://github.com/GSA/api.data.gov/issues/325",
+		Do:     "kill -STOP $(pgrep --parent $(cat /run/nginx.pid))",
+		Undo:   restart,
+	},
+	{
+		Name: "too-many-open-files", On: all, With: vrrp,
+		Report: "https://github.com/blekhmanlab/rxivist/issues/210",
+		Do:     "for worker in $(pgrep --parent $(cat /run/nginx.pid)); do setpriv --reuid www-data --regid www-data --clear-groups prlimit --pid $worker --nofile=3; done",
+		Undo:   reload,
+	},
+	{
+		// The other program starts first, as at a boot.
+		Name: "port-in-use", On: spare, With: vrrp,
+		Report: "https://github.com/learningequality/ka-lite/issues/503",
+		Do: `systemd-run --quiet --unit other --property Before=nginx.service --property 'ExecStartPost=/bin/sleep 2' --no-block \
+			sh -c 'kill $(cat /run/nginx.pid); until backend :80; do sleep 0.1; done'`,
+		Undo: "systemctl stop other" + restart,
+	},
+	{
+		Name: "started-outside-systemd", On: all, With: vrrp, Harmless: true,
+		Report: "https://github.com/certbot/certbot/issues/5486",
+		Do:     "systemctl stop nginx || true; nginx || true",
+		Undo:   "fuser --kill -TERM 443/tcp || true" + restart,
+	},
+
+	// Permissions, mounts, packages and disks
+	{
+		Name: "site-unreadable", On: serving, With: fence,
+		Do:   "chmod 700 /srv/site",
+		Undo: "chmod 755 /srv/site",
+	},
+	{
+		// No check requests this page.
+		Name: "one-page-unreadable", On: serving, With: vrrp, Limit: []faults.Rule{faults.HonestCheck},
+		Report: "https://github.com/halfer/php-tutorial-text/issues/29",
+		Do:     "chmod 600 /srv/site/download",
+		Undo:   "chmod 644 /srv/site/download",
+	},
+	{
+		Name: "mount-missing", On: spare, With: fence,
+		Do:   "umount --lazy /srv/site",
+		Undo: "mount --bind /srv/volume /srv/site",
+	},
+	{
+		Name: "log-directory-missing", On: serving, With: vrrp,
+		Report: "https://github.com/CommunityHoneyNetwork/CHN-Server/issues/28",
+		Do:     "rm -r /var/log/nginx" + restart,
+		Undo:   "mkdir /var/log/nginx" + restart,
+	},
+	{
+		Name: "module-missing", On: spare, With: fence,
+		Report: "https://github.com/ZoeyVid/NPMplus/issues/1488",
+		Do:     "echo 'load_module modules/removed.so;' >/etc/nginx/modules-enabled/removed.conf" + restart,
+		Undo:   "rm /etc/nginx/modules-enabled/removed.conf" + restart,
+	},
+	{
+		Name: "unit-masked", On: all, With: vrrp,
+		Report: "https://github.com/openfoodfoundation/ofn-install/issues/504",
+		Do:     "systemctl mask --now nginx",
+		Undo:   "systemctl unmask nginx" + restart,
+	},
+	{
+		Name: "session-disk-full", On: serving, With: vrrp,
+		Report: "https://github.com/buttonmen-dev/buttonmen/issues/2615",
+		Do:     "systemctl stop backend; " + fill("/srv/sessions") + "; systemctl start backend", // so that no session frees a block
+		Undo:   "rm /srv/sessions/filler",
+	},
+	{
+		Name: "state-disk-full", On: all, With: both, Harmless: true,
+		// Changes use up the free pages of the state's file. The pause outlasts a restart of the daemon.
+		Do:   fill("/var/lib/ha") + "; for i in $(seq 100); do timeout 3 ha access close health || break; done; sleep 10",
+		Undo: "rm /var/lib/ha/filler",
+	},
+
+	// Routine commands
+	{
+		Name: "slow-restart", On: serving, With: both, Harmless: true,
+		Do: download + "sleep 1" + restart,
+	},
+	{
+		Name: "reload-and-rotate", On: all, With: vrrp, Harmless: true,
+		Do: "systemctl daemon-reload; systemctl reload nginx; " + rotateLogs,
+	},
+}

@@ -1,0 +1,85 @@
+package faults_test
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"linuxha/internal/testbed/faults"
+	"linuxha/internal/testbed/tier"
+)
+
+var soakTime = flag.Duration("soak", 20*time.Minute, "how long TestHealthySite runs")
+
+// sample is the part of the table that CI runs.
+var sample = []string{"typo-and-restart.all.vrrp", "backend-hangs.all.vrrp", "port-closed.spare.fence"}
+
+func eachCase(visit func(name string, row faults.Row, place faults.Place, takeover faults.Takeover)) {
+	for _, row := range webFaults {
+		for _, place := range row.On {
+			for _, takeover := range row.With {
+				visit(fmt.Sprintf("%s.%s.%s", row.Name, place, takeover), row, place, takeover)
+			}
+		}
+	}
+}
+
+func TestWebFaults(t *testing.T) {
+	tier.CI(t)
+	service := site(t)
+	eachCase(func(name string, row faults.Row, place faults.Place, takeover faults.Takeover) {
+		t.Run(name, func(t *testing.T) {
+			if !slices.Contains(sample, name) {
+				tier.Release(t)
+			}
+			t.Parallel()
+			faults.Run(t, service, row, place, takeover)
+		})
+	})
+}
+
+func TestHealthySite(t *testing.T) {
+	tier.Release(t)
+	service := site(t)
+	for _, takeover := range both {
+		t.Run(string(takeover), func(t *testing.T) {
+			t.Parallel()
+			faults.Soak(t, service, takeover, *soakTime, "systemctl reload nginx", rotateLogs)
+		})
+	}
+}
+
+func TestTableIsComplete(t *testing.T) {
+	var reported, full, limits, sampled int
+	for _, row := range webFaults {
+		cases := len(row.On) * len(row.With)
+		if cases == 0 {
+			t.Errorf("%s never runs", row.Name)
+		}
+		if cases == len(everywhere)*len(both) {
+			full++
+		}
+		if row.Report != "" {
+			reported++
+		}
+		if row.Limit != nil {
+			limits++
+			if row.Report == "" {
+				t.Errorf("%s: only a row from a public report may be a limit", row.Name)
+			}
+		}
+	}
+	if rows := len(webFaults); rows < 25 || 2*reported < rows || full < 5 || limits > 3 {
+		t.Errorf("%d rows (want 25), %d from reports (want half), %d in every place (want 5), %d limits (at most 3)", rows, reported, full, limits)
+	}
+	eachCase(func(name string, _ faults.Row, _ faults.Place, _ faults.Takeover) {
+		if slices.Contains(sample, name) {
+			sampled++
+		}
+	})
+	if sampled != len(sample) {
+		t.Errorf("the table has only %d of %q", sampled, sample)
+	}
+}
