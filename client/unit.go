@@ -1,14 +1,21 @@
 package client
 
-import "net/netip"
+import (
+	"net/netip"
+	"time"
+)
 
 // UnitQuestion asks a node about a systemd unit that is to be protected.
 type UnitQuestion struct {
-	Name    string `json:"name"`
-	Address string `json:"address,omitempty"` // its future virtual IP
-	Web     bool   `json:"web,omitempty"`     // HTTP requests may be sent to any of its ports, and not only to the usual ones
+	Name    string   `json:"name"`
+	Address string   `json:"address,omitempty"` // its future virtual IP; without one, only its state is read
+	Web     bool     `json:"web,omitempty"`     // HTTP requests may be sent to any of its ports, and not only to the usual ones
+	URLs    []string `json:"urls,omitempty"`    // to request in place of the front pages
 	// Disable keeps systemd from starting the unit at boot, instead. It must be a configured resource.
 	Disable bool `json:"disable,omitempty"`
+	// Release makes the removal of that resource leave the unit running, and enables the unit if it is
+	// active. Disable undoes it.
+	Release bool `json:"release,omitempty"`
 }
 
 // UnitFacts answer a UnitQuestion.
@@ -17,8 +24,28 @@ type UnitFacts struct {
 	Active    bool             `json:"active"`
 	Enabled   bool             `json:"enabled"`
 	Listens   []netip.AddrPort `json:"listens,omitempty"` // by TCP
-	Check     *Check           `json:"check,omitempty"`   // one that passes now
+	Check     *Check           `json:"check,omitempty"`   // one that passes now; Sites has more
+	Sites     []Site           `json:"sites,omitempty"`
+
+	Validate     string        `json:"validate,omitempty"` // the command that tests its configuration, if it is a known server
+	ValidateTook time.Duration `json:"validate_took,omitempty"`
+	Invalid      string        `json:"invalid,omitempty"` // why that test fails
 
 	Interface      string `json:"interface,omitempty"`       // that the address would use
 	AddressProblem string `json:"address_problem,omitempty"` // why it cannot be used here
+	NonlocalBind   bool   `json:"nonlocal_bind,omitempty"`   // programs may bind it while another node has it
+}
+
+// Site is a port or virtual host of a unit, and how it has answered a request from its own node.
+type Site struct {
+	Port uint16 `json:"port"`
+	Name string `json:"name,omitempty"` // of the virtual host
+	Path string `json:"path,omitempty"` // only if it is one of the question's URLs
+
+	Check   *Check        `json:"check,omitempty"`  // repeats the request, or only connects; nil if it was not reached
+	URL     string        `json:"url,omitempty"`    // as a client would write it
+	Status  int           `json:"status,omitempty"` // 0: no HTTP response
+	Took    time.Duration `json:"took,omitempty"`
+	Expires time.Time     `json:"expires,omitzero"`  // its certificate
+	Problem string        `json:"problem,omitempty"` // why there is no response, or why Check verifies less than all
 }

@@ -1,5 +1,6 @@
 // Package adoption writes the configuration with which 'ha protect' takes over a running systemd
-// unit. It is a pure function of the request and of what the nodes have reported.
+// unit, and removes it for 'ha unprotect'. It is a pure function of the request and of what the
+// nodes have reported.
 package adoption
 
 import (
@@ -8,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -29,6 +31,8 @@ type Request struct {
 	Unit, Address string
 	Stateless     bool
 	Takeover      Takeover // "": the safest one that gives a failover
+	Checks        []string // URLs to check in place of the front pages
+	Now           time.Time
 }
 
 // Host is a node that can run resources.
@@ -42,9 +46,19 @@ type Host struct {
 type Proposal struct {
 	Text             string
 	Service, Address string   // ids
+	Resources        []string // the primitives of the unit and the address
 	Summary          []string // sentences
 	Takeover         Takeover
 	Disable          []string // the nodes that would start the unit at boot
+	Warnings         []string
+
+	unchecked []string // sites
+}
+
+func (p *Proposal) warn(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(p.Warnings, text) {
+		p.Warnings = append(p.Warnings, text)
+	}
 }
 
 // KnownStateless tells whether a unit is a web server or proxy that keeps no data of its own.
@@ -67,14 +81,27 @@ func Propose(r Request, hosts []Host, running *cluster.Config) (*Proposal, error
 	if p.Takeover, err = r.choose(unfenced); err != nil {
 		return nil, err
 	}
-	resources := r.resources(p, active.Check)
+	if err := r.checkPorts(p, hosts); err != nil {
+		return nil, err
+	}
+	sites, err := r.commonSites(active)
+	if err != nil {
+		return nil, err
+	}
+	if sites, err = r.usableSites(p, sites); err != nil {
+		return nil, err
+	}
+	sites = selectSites(p, sites)
+	unit := r.unit(p, hosts, r.checks(sites))
+	resources := r.resources(p, unit)
 	for _, id := range []string{r.id(), p.Address, p.Service} {
 		if running.FindResource(id) != nil {
 			return nil, fmt.Errorf("there is a resource called %s already; rename it, or write the configuration manually", id)
 		}
 	}
+	p.Resources = []string{unit.ID, p.Address}
 	p.Text = string(config.Format(&cluster.Config{Resources: resources}))
-	p.Summary = r.summary(p, hosts, active, unfenced)
+	p.Summary = r.summary(p, active, r.describeChecks(sites, unit.Checks), unfenced)
 	return p, nil
 }
 
@@ -91,43 +118,38 @@ func (r Request) checkUnused(running *cluster.Config) error {
 	if r.Unit == "ha" {
 		return errors.New("ha is the cluster's own daemon; name the unit of your service")
 	}
-	for _, use := range config.Uses(running) {
-		if use.Agent.MayBeUnit() && strings.TrimSuffix(use.Agent.Type, ".service") == r.Unit {
-			return fmt.Errorf("the cluster runs %s already, as the resource %s; to change that: ha config edit", r.Unit, use.Resource)
-		}
+	if id := resourceOf(running, r.Unit); id != "" {
+		return fmt.Errorf("the cluster runs %s already, as the resource %s; to change that: ha config edit", r.Unit, id)
 	}
 	return nil
 }
 
-// checkHosts returns the first host on which the unit runs.
-func (r Request) checkHosts(hosts []Host) (first Host, err error) {
+// checkHosts returns the hosts on which the unit runs.
+func (r Request) checkHosts(hosts []Host) ([]Host, error) {
 	active := names(hosts, func(h Host) bool { return h.Active })
 	switch missing := names(hosts, func(h Host) bool { return !h.Installed }); {
 	case missing != nil:
-		return first, fmt.Errorf("%s is not installed, or is masked, on %s; every node needs it, with the same configuration", r.Unit, readiness.List(missing))
+		return nil, fmt.Errorf("%s is not installed, or is masked, on %s; every node needs it, with the same configuration", r.Unit, readiness.List(missing))
 	case active == nil:
-		return first, fmt.Errorf("%s runs on no node; start it on one: systemctl start %s", r.Unit, r.Unit)
+		return nil, fmt.Errorf("%s runs on no node; start it on one: systemctl start %s", r.Unit, r.Unit)
 	case len(active) > 1 && !r.Stateless:
-		return first, fmt.Errorf("%s runs on %s; stop it on all but one or, if it keeps no data, add --stateless", r.Unit, readiness.List(active))
-	}
-	address, _ := cluster.ParseAddress(r.Address)
-	var served []uint16 // by some host
-	for _, h := range hosts {
-		served = append(served, cluster.OpenPorts(h.Listens, address.Addr())...)
+		return nil, fmt.Errorf("%s runs on %s; stop it on all but one or, if it keeps no data, add --stateless", r.Unit, readiness.List(active))
 	}
 	for _, h := range hosts {
 		if h.AddressProblem != "" {
-			return first, fmt.Errorf("on %s: %s", h.Name, h.AddressProblem)
-		}
-		open := cluster.OpenPorts(h.Listens, address.Addr())
-		for _, l := range h.Listens {
-			if open == nil || slices.Contains(served, l.Port()) && !slices.Contains(open, l.Port()) {
-				return first, fmt.Errorf("on %s: %s listens on %v, so it would not answer at %v; make it listen on all addresses", h.Name, r.Unit, l, address.Addr())
-			}
+			return nil, fmt.Errorf("on %s: %s", h.Name, h.AddressProblem)
 		}
 	}
-	return hosts[slices.IndexFunc(hosts, func(h Host) bool { return h.Active })], nil
+	for _, h := range hosts {
+		if h.Invalid != "" {
+			return nil, fmt.Errorf("%s could not start on %s; fix its configuration until '%s' passes there\n  %s", r.Unit, h.Name, h.Validate, h.Invalid)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(hosts), func(h Host) bool { return !h.Active }), nil
 }
+
+// web tells whether the unit is a web server or proxy.
+func (r Request) web(h Host) bool { return KnownStateless(r.Unit) || h.Validate != "" }
 
 func (r Request) choose(unfenced []string) (Takeover, error) {
 	switch {
@@ -148,21 +170,41 @@ var notInIDs = regexp.MustCompile(`^[^A-Za-z_]|[^A-Za-z0-9._-]`)
 
 func (r Request) id() string { return notInIDs.ReplaceAllString(r.Unit, "_") }
 
-// testsBackends tells whether a check is answered by other servers, which no restart of the unit would help.
-func (r Request) testsBackends(c *cluster.Check) bool { return r.Unit == "haproxy" && c.HTTP != "" }
+// retry sets how long a failure counts, and so how soon a failed start is tried again.
+var retry = cluster.NVPair{Name: settings.FailureTimeout.Name, Value: "15s"}
 
-// resources also sets the ids of p.
-func (r Request) resources(p *Proposal, check *cluster.Check) []cluster.Resource {
-	unit := cluster.Resource{ID: r.id(), Kind: cluster.Primitive, Agent: cluster.Agent{Class: "systemd", Type: r.Unit}}
-	if check != nil {
-		if unit.Checks = []cluster.Check{*check}; r.testsBackends(check) {
-			unit.Checks[0].OnFail = settings.CheckWithdraws
+// unit returns the unit's resource, with settings under which it recovers without a cleanup.
+func (r Request) unit(p *Proposal, hosts []Host, checks []cluster.Check) cluster.Resource {
+	unit := cluster.Resource{ID: r.id(), Kind: cluster.Primitive, Agent: cluster.Agent{Class: "systemd", Type: r.Unit}, Checks: checks}
+	first := hosts[0]
+	if others := names(hosts, func(h Host) bool { return h.Validate != first.Validate }); others != nil {
+		p.warn("the unit on %s differs from that on %s, so the cluster will not test its configuration", readiness.List(others), first.Name)
+	} else {
+		unit.Validate = first.Validate
+	}
+	meta := []cluster.NVPair{retry}
+	if !r.Stateless {
+		// This replaces the rule for crash loops, whose ban would outlast a repair by minutes.
+		meta = append(meta, cluster.NVPair{Name: "migration-threshold", Value: "3"})
+	}
+	unit.Meta = []cluster.AttrSet{{Pairs: meta}}
+	if !r.Stateless && r.web(first) { // its start takes about as long as the test of its configuration
+		timeout := max(10*time.Second, 5*first.ValidateTook.Round(time.Second))
+		unit.Operations = []cluster.Operation{
+			{Name: "start", Interval: "0s", Attrs: []cluster.NVPair{{Name: "timeout", Value: settings.DurationText(timeout)}}},
+			{Name: "monitor", Interval: "10s"},
 		}
 	}
+	return unit
+}
+
+// resources also sets the ids of p.
+func (r Request) resources(p *Proposal, unit cluster.Resource) []cluster.Resource {
 	p.Address = r.id() + "-ip"
 	params := []cluster.NVPair{{Name: "address", Value: r.Address}}
 	address := func() cluster.Resource {
-		return cluster.Resource{ID: p.Address, Kind: cluster.Primitive, Agent: cluster.VirtualIPAgent, Params: []cluster.AttrSet{{Pairs: params}}}
+		return cluster.Resource{ID: p.Address, Kind: cluster.Primitive, Agent: cluster.VirtualIPAgent, Params: []cluster.AttrSet{{Pairs: params}},
+			Meta: []cluster.AttrSet{{Pairs: []cluster.NVPair{retry}}}}
 	}
 	if !r.Stateless {
 		p.Service = r.id() + "-group" // the unit comes first, or starting the address would restart it
@@ -176,34 +218,25 @@ func (r Request) resources(p *Proposal, check *cluster.Check) []cluster.Resource
 	return []cluster.Resource{{ID: p.Service, Kind: cluster.Clone, Meta: stateless, Children: []cluster.Resource{unit}}, address()}
 }
 
-func (r Request) summary(p *Proposal, hosts []Host, active Host, unfenced []string) (lines []string) {
+func (r Request) summary(p *Proposal, active []Host, checks, unfenced []string) (lines []string) {
 	say := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
-	say("%s runs on %s, and is not restarted there.", r.Unit, readiness.List(names(hosts, func(h Host) bool { return h.Active })))
+	say("%s runs on %s, and is not restarted there.", r.Unit, readiness.List(names(active, func(Host) bool { return true })))
 	if r.Stateless {
 		say("The cluster will run it on all nodes. Keep its configuration and content the same on them.")
 	} else {
 		say("The cluster will run it on one node at a time. Its data is not copied: put that on shared or replicated storage.")
-		if active.Check != nil {
+		if active[0].Sites != nil && !r.web(active[0]) {
 			say("If a restart does not pass its check, it moves only after the unit's start timeout, by default two minutes.")
 		}
 	}
 	if p.Disable != nil {
 		say("systemd will no longer start it at boot on %s.", readiness.List(p.Disable))
 	}
-	switch c := active.Check; {
-	case c == nil:
-		say("No health check was found for it, so a hang is not noticed.")
-	case r.testsBackends(c):
-		say("Its health check requests the front page, which passes now. A failure moves the address, and restarts nothing.")
-	case c.HTTP != "":
-		say("Its health check requests the front page, which passes now. Three errors or answers slower than 1 s in a row restart it.")
-	default:
-		say("Its health check is a TCP connection, which passes now but does not notice a hang.")
-	}
-	switch free := fmt.Sprintf("%s is free on %s.", r.Address, active.Interface); {
+	lines = append(lines, checks...)
+	switch free := fmt.Sprintf("%s is free on %s.", r.Address, active[0].Interface); {
 	case p.Takeover == VRRP:
 		say("%s The nodes elect its holder by VRRP, which needs no fence device.", free)
-		say("If they cannot reach each other on that network, more than one answers for it.")
+		say("Firewalls must pass IP protocol 112 on that network: nodes that cannot reach each other all answer for it.")
 	case unfenced != nil:
 		say("%s If %s crashes, it moves only after 'ha fence confirm'.", free, strings.Join(unfenced, " or "))
 	default:

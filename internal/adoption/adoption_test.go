@@ -1,14 +1,23 @@
 package adoption
 
 import (
+	"fmt"
 	"net/netip"
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 )
+
+var now = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+
+func page(name string, status int) site {
+	return site{Port: 443, Name: name, URL: "https://" + name + "/", Status: status, Expires: now.AddDate(0, 2, 0),
+		Check: &cluster.Check{HTTP: "https://127.0.0.1/", Host: name, Verify: "full"}}
+}
 
 func TestPropose(t *testing.T) {
 	type change func(r *Request, a, b *Host, running *cluster.Config)
@@ -28,10 +37,41 @@ func TestPropose(t *testing.T) {
 			running.Resources = []cluster.Resource{{ID: id, Kind: cluster.Primitive, Agent: cluster.Agent{Class: "systemd", Type: unit}}}
 		}
 	}
+	nginx := func(r *Request, a, b *Host, _ *cluster.Config) {
+		r.Unit, a.Validate, b.Validate = "nginx", "nginx -t", "nginx -t"
+	}
+	onA := func(all ...site) change { return func(_ *Request, a, _ *Host, _ *cluster.Config) { a.Sites = all } }
+	onB := func(all ...site) change {
+		return func(_ *Request, _, b *Host, _ *cluster.Config) { b.Active, b.Sites = true, all }
+	}
+	good, expiring, untrusted := page("a.test", 200), page("a.test", 200), page("a.test", 200)
+	expiring.Expires, untrusted.Check.Verify = now.AddDate(0, 0, 3), "name"
+	redirect := site{Port: 80, URL: "http://127.0.0.1/", Status: 301, Check: &cluster.Check{HTTP: "/"}}
+	many := []site{redirect}
+	for i := range MostChecks {
+		many = append(many, page(fmt.Sprint("n", i), 200))
+	}
 	for want, changes := range map[string][]change{
-		"once the node is fenced": {bothRun},
+		"pass now:\n  port 443":              {onA(redirect, good)},
+		"301, a redirect; only the conn":     {onA(redirect, good)},
+		"not checked: https://n9/\n":         {onA(many...)},
+		`"200-399, 403"`:                     {onA(page("a.test", 403))},
+		`"nginx -t"`:                         {nginx},
+		`op "start"`:                         {nginx, stateful},
+		"expires on 2030-01-04":              {onA(good), onB(expiring)},
+		"502, so it is not checked":          {onA(good, page("b.test", 502))},
+		"port 80 is not checked":             {listens("10.0.0.9:80"), func(_ *Request, a, b *Host, _ *cluster.Config) { a.NonlocalBind, b.NonlocalBind = true, true }},
+		"error: app@1 binds 10.0.0.9":        {listens("10.0.0.9:80")},
+		"error: the certificates of":         {onA(good), onB(untrusted)},
+		"error: b has https://b.test/":       {onA(good), onB(good, page("b.test", 200))},
+		"404 on a, but returns 200 on b":     {onA(page("a.test", 404)), onB(good)},
+		"error: https://a.test/ returns 502": {onA(redirect, page("a.test", 502))},
+		"port 443 on a, but not on b":        {nginx, bothRun, listens("0.0.0.0:443")},
+		"error: on a: nginx listens on":      {nginx, listens("10.0.0.1:80", "0.0.0.0:8080")},
+		"error: nginx could not start on b":  {nginx, func(_ *Request, _, b *Host, _ *cluster.Config) { b.Invalid = "a typo" }},
+		"once the node is fenced":            {bothRun},
 		`on_fail = "withdraw"`: {func(r *Request, a, _ *Host, _ *cluster.Config) {
-			r.Unit, a.Check = "haproxy", &cluster.Check{HTTP: "/"}
+			r.Unit, a.Sites = "haproxy", []site{page("a.test", 200)}
 		}},
 		`takeover = "vrrp"`:                     {noDevice},
 		"If b crashes, it moves only after":     {noDevice, takeover(Fence)},
@@ -49,8 +89,8 @@ func TestPropose(t *testing.T) {
 		"error: there is a resource called":  {has("app_1-ip", "other")},
 		"error: app@1 is not installed, or ": {func(_ *Request, _, b *Host, _ *cluster.Config) { b.Installed = false }},
 	} {
-		r, running := Request{Unit: "app@1.service", Address: "10.0.0.9", Stateless: true}, &cluster.Config{}
-		hosts := []Host{{"a", true, client.UnitFacts{Installed: true, Active: true, Check: &cluster.Check{TCP: "80"}}}, {"b", true, client.UnitFacts{Installed: true}}}
+		r, running := Request{Unit: "app@1.service", Address: "10.0.0.9", Stateless: true, Now: now}, &cluster.Config{}
+		hosts := []Host{{"a", true, client.UnitFacts{Installed: true, Active: true}}, {"b", true, client.UnitFacts{Installed: true}}}
 		for _, c := range changes {
 			c(&r, &hosts[0], &hosts[1], running)
 		}
@@ -60,10 +100,46 @@ func TestPropose(t *testing.T) {
 		} else if _, err := config.Parse(config.Source{Name: "new", Text: []byte(p.Text)}); err != nil {
 			got = err.Error()
 		} else {
-			got = p.Text + strings.Join(p.Summary, "\n")
+			got = p.Text + strings.Join(append(p.Summary, p.Warnings...), "\n")
 		}
 		if !strings.Contains(got, want) {
 			t.Errorf("%s\nlacks %q", got, want)
+		}
+	}
+}
+
+func TestRemove(t *testing.T) {
+	const resources = `
+resource "app" { agent = "systemd:app" }
+resource "data" { agent = "systemd:srv.mount" }
+resource "ip" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.9" }
+}
+location "l" {
+  resource = "app"
+  node     = "a"
+  score    = 1
+}
+`
+	for more, want := range map[string]string{
+		"":                                      "[app] leaves 2 and 0",
+		`group "g" { members = ["app", "ip"] }`: "[app ip] leaves 1 and 0",
+		`group "g" { members = ["data", "app", "ip"] }`:                                "the group g ties app to data",
+		"order \"o\" {\nfirst = \"data\"\nthen = \"app\"\n}":                           "the order o ties app to data",
+		"colocation \"c\" {\nresource = \"app\"\nwith = \"data\"\nscore = infinity\n}": "the colocation c ties app to data",
+	} {
+		cfg, err := config.Parse(config.Source{Name: "test", Text: []byte(resources + more)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := Remove(cfg, "app")
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = fmt.Sprintf("%v leaves %d and %d", r.Resources, len(cfg.Resources), len(cfg.Locations))
+		}
+		if !strings.HasPrefix(got, want) {
+			t.Errorf("%s: %s, want %s", more, got, want)
 		}
 	}
 }

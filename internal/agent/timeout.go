@@ -48,11 +48,6 @@ func (r *Runner) Unit(agent cluster.Agent) string {
 	return systemd.Unit(agent.Type)
 }
 
-// InspectUnit reads the state of a systemd unit.
-func (r *Runner) InspectUnit(ctx context.Context, name string) (systemd.State, error) {
-	return r.systemd.Inspect(ctx, name)
-}
-
 // UnitTimeout returns op's timeout, extended to what systemd allows the unit for a start or stop.
 func (r *Runner) UnitTimeout(ctx context.Context, op event.Operation) time.Duration {
 	if !r.mayBeUnit(op.Agent) {

@@ -245,6 +245,7 @@ var commands = []command{
 	{"events", newEvents},
 	{"config", newConfig},
 	{"protect", newProtect},
+	{"unprotect", newUnprotect},
 	{"plan", newPlan},
 	{"apply", newApply},
 	{"agent", newAgent},

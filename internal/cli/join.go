@@ -70,6 +70,7 @@ node online runs 'ha wait NODE online' next.` + repeatHelp,
 			return printJSON(cmd.OutOrStdout(), map[string]any{"cluster": joined.Cluster, "node": joined.Node, "links": joined.Links, "started": started, "changed": true})
 		}
 		fmt.Fprintf(cmd.OutOrStdout(), "%s has joined cluster %s (links: %s)\n", joined.Node, joined.Cluster, strings.Join(joined.Links, ", "))
+		fmt.Fprintln(cmd.OutOrStdout(), "to make a running service highly available: ha protect UNIT --address IP")
 		return nil
 	}
 	return cmd

@@ -23,6 +23,8 @@ type proposal struct {
 	note                              string // for the event log, in place of a list of changes
 	question                          string
 	show                              func(*filePlan)
+	review                            func(*filePlan)             // if set, it edits the plan before any output
+	prepare                           func(context.Context) error // if set, it runs between the confirmation and the change
 }
 
 // addProposal gives a command the flags for that.
@@ -57,6 +59,9 @@ func (o *proposal) apply(name string, doc *config.Document, running *client.Conf
 	}
 	if err := o.checkBase(running); err != nil {
 		return err
+	}
+	if o.review != nil {
+		o.review(p)
 	}
 	if !*o.asJSON {
 		o.show(p)
@@ -113,6 +118,11 @@ func (o *proposal) ask(question string) error {
 func (o *proposal) commit(cfg *cluster.Config, p *filePlan) error {
 	if err := o.ask(o.question); err != nil {
 		return err
+	}
+	if o.prepare != nil {
+		if err := o.prepare(o.cmd.Context()); err != nil {
+			return fmt.Errorf("the configuration was not changed: %w", err)
+		}
 	}
 	order := client.Order{Do: "apply", Config: cfg, Base: p.Base, Note: o.note, For: *o.within, AllowRemoval: *o.allowRemoval}
 	if *o.within > 0 {

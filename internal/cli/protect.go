@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
@@ -20,29 +21,40 @@ import (
 // protectTime is how long 'ha protect' waits for the cluster: more than a unit's default start timeout.
 const protectTime = 3 * time.Minute
 
+// verifyTime is how long it then waits for the election of a holder, and for the nodes' probes.
+const verifyTime = 20 * time.Second
+
+// leastVerifyTime is the least of that: nodes report only the checks that fail, and not at once.
+const leastVerifyTime = 3 * time.Second
+
 func newProtect() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "protect UNIT --address IP",
 		Short: "Make a running systemd unit highly available on a virtual IP",
-		Long: "Take over a running systemd unit without restarting it, and give it a virtual IP and a health check. The command prints the\n" +
+		Long: "Take over a running systemd unit without restarting it, and give it a virtual IP and health checks. The command prints the\n" +
 			"configuration that it adds, asks, applies it, and disables the unit at boot. Every node must be online and have the unit.\n\n" +
 			"A stateless unit runs on all nodes; nginx, apache2, httpd, haproxy and caddy count as stateless. Any other unit runs on one node\n" +
 			"at a time, and its data is not copied.\n\n" +
+			"For nginx, Apache and HAProxy it checks the front page and the certificate of each port and virtual host, at most 10 in all,\n" +
+			"and refuses nodes that answer differently. --check selects other pages; each node requests them from itself.\n\n" +
 			"If the cluster can fence every node, the address has only one holder at any time (--takeover fence). Otherwise the nodes can\n" +
 			"elect the holder by VRRP, for a stateless unit. That needs its own confirmation or --takeover vrrp; --yes does not imply it.\n\n" +
-			"The exit code is 3 if the configuration was applied, but the service is not up or the unit could not be disabled. If you\n" +
-			"interrupt the command after it has applied the configuration, run 'systemctl disable UNIT' on each node.",
-		Example: "  ha protect nginx --address 10.0.1.100\n  ha protect myapp --address 10.0.1.101 --stateless --takeover vrrp --yes",
-		Args:    cobra.ExactArgs(1),
+			"The exit code is 3 if the configuration was applied, but the address does not have exactly one holder and a fit backup, or\n" +
+			"does not answer the other nodes although the hosts' own addresses do, or the unit could not be disabled. If you interrupt the\n" +
+			"command after it has applied the configuration, run 'systemctl disable UNIT' on each node. 'ha unprotect' undoes it.",
+		Example: "  ha protect nginx --address 10.0.1.100\n  ha protect apache2 --address 10.0.1.100 --check https://www.example.org/healthz\n" +
+			"  ha protect myapp --address 10.0.1.101 --stateless --takeover vrrp --yes",
+		Args: cobra.ExactArgs(1),
 	}
 	o := addProposal(cmd)
 	address := cmd.Flags().String("address", "", "an unused address for the virtual IP")
 	stateless := cmd.Flags().Bool("stateless", false, "the unit keeps no data, and may run on all nodes; --stateless=false for the opposite")
 	takeover := cmd.Flags().String("takeover", "", "fence or vrrp")
+	checks := cmd.Flags().StringArray("check", nil, "check this `URL` in place of the front pages; can be repeated")
 	cmd.Flags().MarkHidden("allow-removal")
 	cmd.Flags().MarkHidden("confirm-within")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		r := adoption.Request{Unit: args[0], Address: *address, Takeover: adoption.Takeover(*takeover)}
+		r := adoption.Request{Unit: args[0], Address: *address, Takeover: adoption.Takeover(*takeover), Now: time.Now()}
 		if r.Stateless = *stateless; !cmd.Flags().Changed("stateless") {
 			r.Stateless = adoption.KnownStateless(r.Unit)
 		}
@@ -54,6 +66,14 @@ func newProtect() *cobra.Command {
 		}
 		if !slices.Contains([]adoption.Takeover{"", adoption.Fence, adoption.VRRP}, r.Takeover) {
 			return usage("--takeover is fence or vrrp, not %q", r.Takeover)
+		}
+		for _, text := range *checks {
+			if _, err := (cluster.Check{HTTP: text}).Validate(); err != nil {
+				return usage("--check needs a URL without a password, such as https://www.example.org/healthz, or a path on port 80")
+			}
+			if r.Checks = append(r.Checks, text); len(r.Checks) > adoption.MostChecks {
+				return usage("--check can be used at most %d times", adoption.MostChecks)
+			}
 		}
 		if *o.within > 0 {
 			return usage("--confirm-within cannot be used here: a rollback would stop the unit")
@@ -78,7 +98,7 @@ func (o *proposal) protect(r adoption.Request) error {
 		return fmt.Errorf("nothing was changed: %w", err)
 	}
 	const name = "the new configuration"
-	doc, err := config.Read(config.Source{Name: "the running configuration", Text: config.Format(config.OfFiles(&running.Config))}, config.Source{Name: name, Text: []byte(p.Text)})
+	doc, err := config.Read(runningSource(running), config.Source{Name: name, Text: []byte(p.Text)})
 	if err != nil {
 		return unusable(name, err)
 	}
@@ -92,22 +112,67 @@ func (o *proposal) protect(r adoption.Request) error {
 	o.show = func(plan *filePlan) {
 		out := o.cmd.OutOrStdout()
 		fmt.Fprintf(out, "%s\n%s\n", p.Text, strings.Join(p.Summary, "\n"))
-		// The plan does not know yet that the unit runs, and would announce its start.
-		others := slices.DeleteFunc(slices.Clone(plan.Moves), func(m client.PlanMove) bool { return m.What == "start" })
-		if printFences(out, styleOf(out), plan.Plan); len(others) > 0 {
-			printPlanMoves(out, styleOf(out), others)
-		}
-		printWarnings(o.cmd.ErrOrStderr(), slices.DeleteFunc(slices.Clone(plan.Warnings), func(w *config.Error) bool {
-			return w.Code == cluster.UnitEnabled
-		}))
+		printSideEffects(out, plan, p.Resources)
+		printWarnings(o.cmd.ErrOrStderr(), plan.Warnings)
 	}
+	o.review = func(plan *filePlan) { plan.Warnings = protectWarnings(plan.Warnings, p) }
 	if err := o.apply(name, doc, running); err != nil || *o.dryRun {
 		return err
 	}
-	if err := o.finishProtection(r.Unit, p); err != nil {
+	// In this order, a node that reboots after an interruption starts the unit in one way or the other.
+	outcome := o.awaitProtection(p)
+	if err = disableUnit(ctx, r.Unit, p.Disable); outcome.Problem != "" {
+		err = errors.Join(fmt.Errorf("%s is not protected: %s\n  see 'ha status' and 'ha ready'; 'ha unprotect %[1]s' undoes the change", r.Unit, outcome.Problem), err)
+	}
+	if err != nil {
 		return &ExitError{Code: ExitTrouble, Err: fmt.Errorf("the configuration was applied, but %w", err)}
 	}
+	for _, w := range outcome.Warnings {
+		fmt.Fprintln(o.cmd.ErrOrStderr(), "warning:", w)
+	}
+	if !*o.asJSON {
+		fmt.Fprintf(o.cmd.OutOrStdout(), "\n%s is protected: %s serves %s, and %s can take over.\n'ha drill %s' tests a failover; 'ha unprotect %[1]s' undoes this.\n",
+			r.Unit, outcome.Holder, r.Address, strings.Join(outcome.Backups, " or "), p.Address)
+	}
 	return nil
+}
+
+func runningSource(running *client.ConfigView) config.Source {
+	return config.Source{Name: "the running configuration", Text: config.Format(config.OfFiles(&running.Config))}
+}
+
+// printSideEffects shows what a plan does to other resources than these. It would announce the
+// start or stop of a unit that only changes hands.
+func printSideEffects(out io.Writer, plan *filePlan, own []string) {
+	others := slices.DeleteFunc(slices.Clone(plan.Moves), func(m client.PlanMove) bool { return slices.Contains(own, cluster.ConfiguredID(m.Instance)) })
+	if printFences(out, styleOf(out), plan.Plan); len(others) > 0 {
+		printPlanMoves(out, styleOf(out), others)
+	}
+}
+
+// protectWarnings omits the plan's warnings about what the command intends, and their positions in
+// a text that is no file.
+func protectWarnings(ofPlan []*config.Error, p *adoption.Proposal) (warnings []*config.Error) {
+	for _, w := range ofPlan {
+		if !slices.Contains([]string{cluster.UnitEnabled, cluster.AlreadyRuns, cluster.ShortTimeout, cluster.VRRPCaveat}, w.Code) {
+			warnings = append(warnings, &config.Error{Summary: w.Summary, Hint: w.Hint, Code: w.Code})
+		}
+	}
+	for _, text := range p.Warnings {
+		warnings = append(warnings, &config.Error{Summary: text})
+	}
+	return warnings
+}
+
+func askUnit(ctx context.Context, node string, q client.UnitQuestion) (*client.UnitFacts, error) {
+	v, err := connect().AskHost(ctx, node, client.HostQuestion{Unit: &q})
+	if err != nil {
+		return nil, err
+	}
+	if v.Unit == nil {
+		return nil, fmt.Errorf("%s runs an older version of ha; upgrade it first", node)
+	}
+	return v.Unit, nil
 }
 
 // inspectUnit asks each node that can run resources about the unit and the address.
@@ -115,7 +180,7 @@ func inspectUnit(cmd *cobra.Command, r adoption.Request) (hosts []adoption.Host,
 	ctx := cmd.Context()
 	status, err := awaitAllOnline(cmd)
 	if err != nil {
-		return nil, fmt.Errorf("nothing was changed: %w; see 'ha status'", err)
+		return nil, fmt.Errorf("nothing was changed: %w", err)
 	}
 	forecast, err := connect().Readiness(ctx, false)
 	if err != nil {
@@ -128,20 +193,17 @@ func inspectUnit(cmd *cobra.Command, r adoption.Request) (hosts []adoption.Host,
 		case n.Standby || n.Maintenance:
 			return nil, fmt.Errorf("nothing was changed: %s is in standby or maintenance; end that first", n.Name)
 		}
-		v, err := connect().AskHost(ctx, n.Name, client.HostQuestion{Unit: &client.UnitQuestion{Name: r.Unit, Address: r.Address, Web: adoption.KnownStateless(r.Unit)}})
+		facts, err := askUnit(ctx, n.Name, client.UnitQuestion{Name: r.Unit, Address: r.Address, Web: adoption.KnownStateless(r.Unit), URLs: r.Checks})
 		if err != nil {
 			return nil, fmt.Errorf("nothing was changed: %w", err)
 		}
-		if v.Unit == nil {
-			return nil, fmt.Errorf("nothing was changed: %s runs an older version of ha; upgrade it first", n.Name)
-		}
 		fenced := slices.ContainsFunc(forecast.Fencing, func(f readiness.FencePath) bool { return f.Node == n.Name && f.Works })
-		hosts = append(hosts, adoption.Host{Name: n.Name, CanFence: fenced, UnitFacts: *v.Unit})
+		hosts = append(hosts, adoption.Host{Name: n.Name, CanFence: fenced, UnitFacts: *facts})
 	}
 	return hosts, nil
 }
 
-// awaitAllOnline gives a node that has just joined some time.
+// awaitAllOnline gives a node that has just joined some time. An older node would misread the questions about a unit.
 func awaitAllOnline(cmd *cobra.Command) (status *client.Status, err error) {
 	_, err = waitFor(cmd, 15*time.Second, func(ctx context.Context) (waits []string, err error) {
 		if status, err = connect().Status(ctx); err != nil {
@@ -155,35 +217,50 @@ func awaitAllOnline(cmd *cobra.Command) (status *client.Status, err error) {
 		if waits == nil && !status.Quorate {
 			waits = []string{"quorum"}
 		}
-		return waits, nil
+		state, err := connect().State(ctx)
+		if err == nil && waits == nil && state.FormatInUse() < cluster.FormatCheckVerify {
+			waits = []string{"all nodes to be upgraded to this version of ha"}
+		}
+		return waits, err
 	})
-	return status, err
+	if err != nil {
+		return nil, fmt.Errorf("%w; see 'ha status'", err)
+	}
+	return status, nil
 }
 
-// finishProtection waits for the service, and then disables its unit. In that order, a node that
-// reboots after an interruption starts the unit in one way or the other.
-func (o *proposal) finishProtection(unit string, p *adoption.Proposal) (failures error) {
-	ctx := o.cmd.Context()
-	_, err := waitFor(o.cmd, protectTime, pendingWork())
-	var v verdict
-	if err == nil {
-		_, err = waitFor(o.cmd, 10*time.Second, func(ctx context.Context) ([]string, error) { // VRRP elects a holder by itself
-			for _, id := range []string{p.Service, p.Address} {
-				if v, err = verdictOn(ctx, id, "started", ""); err != nil || v.Answer != answerYes {
-					return []string{id + " to start"}, err
-				}
+// awaitProtection waits until the outcome is good and complete, or has had its time.
+func (o *proposal) awaitProtection(p *adoption.Proposal) (outcome adoption.Outcome) {
+	until := func(done func(context.Context) bool, what string) outstanding {
+		return func(ctx context.Context) ([]string, error) {
+			state, err := connect().State(ctx)
+			if err != nil {
+				return nil, err
 			}
-			return nil, nil
-		})
+			if outcome = p.Judge(state); done(ctx) {
+				return nil, nil
+			}
+			return []string{what}, nil
+		}
 	}
-	if err != nil {
-		failures = fmt.Errorf("the service is not up (%w); see 'ha status'", err)
-	} else if !*o.asJSON {
-		fmt.Fprintln(o.cmd.OutOrStdout(), v.Text)
-	}
-	for _, node := range p.Disable {
-		if _, err := connect().AskHost(ctx, node, client.HostQuestion{Unit: &client.UnitQuestion{Name: unit, Disable: true}}); err != nil {
-			failures = errors.Join(failures, fmt.Errorf("%s is still enabled on %s (%w); run there: systemctl disable %s", unit, node, err, unit))
+	// Only the outcome counts, and not how a wait has ended.
+	outcome.Problem = "the daemon does not respond"
+	pending := pendingWork()
+	waitFor(o.cmd, protectTime, until(func(ctx context.Context) bool {
+		waits, err := pending(ctx)
+		return err == nil && len(waits) == 0 || outcome.Failed
+	}, p.Service+" to start"))
+	started := time.Now()
+	waitFor(o.cmd, verifyTime, until(func(context.Context) bool {
+		return outcome.Problem == "" && !outcome.Pending && time.Since(started) > leastVerifyTime
+	}, "the checks on all nodes"))
+	return outcome
+}
+
+func disableUnit(ctx context.Context, unit string, nodes []string) (failures error) {
+	for _, node := range nodes {
+		if _, err := askUnit(ctx, node, client.UnitQuestion{Name: unit, Disable: true}); err != nil {
+			failures = errors.Join(failures, fmt.Errorf("%s may still be enabled on %s (%w); while the cluster runs it, run there: systemctl disable %[1]s", unit, node, err))
 		}
 	}
 	return failures

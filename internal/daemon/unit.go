@@ -4,16 +4,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
+	"os"
 	"slices"
+	"time"
 
 	"linuxha/client"
-	"linuxha/internal/agent/check"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/sites"
 )
 
-// answerUnit inspects or disables a systemd unit for 'ha protect'.
+// answerUnit inspects, claims or releases a systemd unit, for 'ha protect' and 'ha unprotect'.
 func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuestion) (*client.UnitFacts, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*checkTime)
 	defer cancel()
@@ -21,30 +24,73 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 	if l == nil {
 		return nil, errors.New("it is not taking part in the cluster just now")
 	}
-	if q.Disable {
-		return &client.UnitFacts{}, d.disableUnit(ctx, by, systemd.Unit(q.Name))
-	}
-	address, err := cluster.ParseAddress(q.Address)
-	if err != nil {
-		return nil, refusal(cluster.RefusedInvalid, "%v", err)
+	if q.Disable || q.Release {
+		return d.handOverUnit(ctx, l, by, systemd.Unit(q.Name), q.Release)
 	}
 	s, err := l.runner.InspectUnit(ctx, q.Name)
 	if err != nil {
 		return nil, err
 	}
 	facts := &client.UnitFacts{Installed: s.Loaded, Active: s.Active, Enabled: s.Enabled, Listens: s.Listens}
+	if q.Address == "" {
+		return facts, nil
+	}
+	address, err := cluster.ParseAddress(q.Address)
+	if err != nil {
+		return nil, refusal(cluster.RefusedInvalid, "%v", err)
+	}
 	facts.Interface, facts.AddressProblem = l.runner.VacantAddress(ctx, q.Address)
-	facts.Check = check.Suggest(ctx, s.Listens, address.Addr(), q.Web)
+	facts.NonlocalBind = bindsNonlocal(address.Addr())
+	survey := sites.Survey{Listens: s.Listens, Virtual: address.Addr(), Web: q.Web}
+	for _, text := range q.URLs {
+		u, err := cluster.Check{HTTP: text}.URL()
+		if err != nil {
+			return nil, refusal(cluster.RefusedInvalid, "%v", err)
+		}
+		survey.URLs = append(survey.URLs, u)
+	}
+	if server := sites.Recognize(s.Command); server != nil {
+		began := time.Now()
+		if survey.Hosts, err = server.VirtualHosts(ctx); err != nil {
+			facts.Invalid = err.Error()
+		}
+		survey.Web, facts.Validate, facts.ValidateTook = true, server.Validate(), time.Since(began)
+	}
+	if s.Active {
+		facts.Sites = survey.Run(ctx)
+	}
+	// An older client takes a single check, and does not know the option verify.
+	if i := slices.IndexFunc(facts.Sites, func(s client.Site) bool { return s.Check != nil && s.Status < 400 && !s.Check.UsesTLS() }); i >= 0 {
+		facts.Check = facts.Sites[i].Check
+	}
 	return facts, nil
 }
 
-func (d *Daemon) disableUnit(ctx context.Context, by, unit string) error {
+func bindsNonlocal(address netip.Addr) bool {
+	family := "ipv6"
+	if address.Is4() {
+		family = "ipv4"
+	}
+	value, _ := os.ReadFile("/proc/sys/net/" + family + "/ip_nonlocal_bind")
+	return string(value) == "1\n"
+}
+
+// handOverUnit gives a configured unit to the cluster or, with release, back to systemd.
+func (d *Daemon) handOverUnit(ctx context.Context, l *life, by, unit string, release bool) (*client.UnitFacts, error) {
 	state, _ := d.State()
 	if !slices.ContainsFunc(config.Uses(&state.Config), func(u config.Use) bool { return u.Agent.MayBeUnit() && systemd.Unit(u.Agent.Type) == unit }) {
-		return refusal(cluster.RefusedNotFound, "no resource runs the unit %.60q", unit)
+		return nil, refusal(cluster.RefusedNotFound, "no resource runs the unit %.60q", unit)
 	}
-	if err := d.announce(ctx, cluster.Event{Kind: "node", Text: fmt.Sprintf("%s disables %s at boot on %s", by, unit, d.settings.Node)}); err != nil {
-		return err
+	text := fmt.Sprintf("%s disables %s at boot on %s", by, unit, d.settings.Node)
+	if release {
+		text = fmt.Sprintf("%s hands %s back to systemd on %s", by, unit, d.settings.Node)
 	}
-	return systemd.Disable(ctx, unit)
+	if err := d.announce(ctx, cluster.Event{Kind: "node", Text: text}); err != nil {
+		return nil, err
+	}
+	if !release {
+		return &client.UnitFacts{}, systemd.Claim(ctx, unit)
+	}
+	active, err := l.runner.ReleaseUnit(ctx, unit)
+	return &client.UnitFacts{Active: active}, err
 }

@@ -29,8 +29,13 @@ func findNoFenceDevice(f *facts) []problem {
 	default:
 		hint += ", or configure a watchdog: the tie-breaker does not fence"
 	}
+	text := "no fence device is configured: nothing will be recovered from a lost node"
+	if len(s.Config.Resources) == 0 {
+		text = "no fence device is configured: only stateless services, such as web servers, can fail over"
+		hint = "for those, run 'ha protect UNIT --address IP'; for others, " + hint
+	}
 	return when(s.Agreed().Fencing && len(f.Devices) == 0 && f.needsFencing() && s.Config.Watchdog == nil, problem{
-		text: "no fence device is configured: nothing will be recovered from a lost node", hint: hint,
+		text: text, hint: hint,
 	})
 }
 

@@ -26,9 +26,10 @@ var witnessUnit string
 const firewalld = `<?xml version="1.0" encoding="utf-8"?>
 <service>
   <short>Linux-HA</short>
-  <description>Traffic of a Linux-HA cluster: heartbeats by UDP, everything else by TCP.</description>
+  <description>Traffic of a Linux-HA cluster: heartbeats by UDP, everything else by TCP, and VRRP for virtual IPs.</description>
   <port protocol="udp" port="%[1]d"/>
   <port protocol="tcp" port="%[1]d"/>
+  <protocol value="112"/>
 </service>
 `
 

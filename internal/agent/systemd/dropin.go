@@ -32,6 +32,7 @@ func starting(unit string) string {
 const order = "Before=ha.service\n"
 
 func writeDropIn(unit, text string) error {
+	os.Remove(releasePath(unit)) // the unit is the cluster's again
 	if err := os.MkdirAll(filepath.Dir(dropInPath(unit)), 0o755); err != nil {
 		return err
 	}

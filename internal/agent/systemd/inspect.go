@@ -19,6 +19,7 @@ import (
 type State struct {
 	Loaded, Active, Enabled bool
 	Listens                 []netip.AddrPort // the TCP sockets of its processes, by port
+	Command                 Command
 }
 
 // Inspect reads the state of a unit.
@@ -28,6 +29,7 @@ func (a *Agent) Inspect(ctx context.Context, name string) (State, error) {
 		return State{}, err
 	}
 	s := State{Loaded: p["LoadState"] == "loaded", Active: p["ActiveState"] == "active" || p["ActiveState"] == "reloading", Enabled: p["UnitFileState"] == "enabled"}
+	s.Command = commandOf(p)
 	if group, _ := p["ControlGroup"].(string); group != "" {
 		own := socketsOf(group)
 		if s.Listens, err = sockets.Listeners(func(x sockets.Socket) bool { return own[fmt.Sprint(x.Inode)] }); err != nil {
@@ -63,11 +65,10 @@ func socketsOf(group string) map[string]bool {
 	return inodes
 }
 
-// Disable keeps systemd from starting a unit at boot. Unlike the bus, systemctl also disables an
-// init script of the same name.
-func Disable(ctx context.Context, name string) error {
-	if out, err := protect.Command(ctx, "systemctl", "disable", "--", Unit(name)).CombinedOutput(); err != nil {
-		return fmt.Errorf("disable %s: %w: %.200q", Unit(name), err, strings.TrimSpace(string(out)))
+// systemctl enables or disables a unit. Unlike the bus, it includes an init script of the same name.
+func systemctl(ctx context.Context, verb, unit string) error {
+	if out, err := protect.Command(ctx, "systemctl", verb, "--", unit).CombinedOutput(); err != nil {
+		return fmt.Errorf("%s %s: %w: %.200q", verb, unit, err, strings.TrimSpace(string(out)))
 	}
 	return nil
 }

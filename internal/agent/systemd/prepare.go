@@ -54,12 +54,21 @@ type missingFile struct {
 	late          bool // one of the unit's own commands runs first, and may create it
 }
 
+// hasOwnFiles tells whether a unit sees other files than the daemon.
+func hasOwnFiles(properties map[string]any) bool {
+	return slices.ContainsFunc([]string{"RootDirectory", "RootImage", "BindPaths", "BindReadOnlyPaths", "MountImages", "ExtensionImages", "ExtensionDirectories", "ExecSearchPath"}, func(setting string) bool {
+		if binds, is := properties[setting].([][]any); is { // Debian's HAProxy binds only the socket of syslog
+			return slices.ContainsFunc(binds, func(bind []any) bool { return len(bind) > 0 && bind[0] != "/dev/log" })
+		}
+		value := fmt.Sprint(properties[setting])
+		return properties[setting] != nil && value != "" && value != "[]"
+	})
+}
+
 // missingFiles returns the files that a unit names and that cannot be used, except optional ones.
 func missingFiles(properties map[string]any) (missing []missingFile) {
-	for _, setting := range []string{"RootDirectory", "RootImage", "BindPaths", "BindReadOnlyPaths", "MountImages", "ExtensionImages", "ExtensionDirectories", "ExecSearchPath"} {
-		if value := fmt.Sprint(properties[setting]); properties[setting] != nil && value != "" && value != "[]" {
-			return nil // the unit sees other files than the daemon
-		}
+	if hasOwnFiles(properties) {
+		return nil
 	}
 	commands := 0
 	add := func(setting, path string, err error) {

@@ -125,6 +125,8 @@ func (a *Agent) start(ctx context.Context, op event.Operation, unit string) even
 	if err := writeDropIn(unit, starting(unit)); err != nil {
 		return failed(err)
 	}
+	// The cluster paces its own attempts, and systemd's start limit would refuse the one after a repair.
+	_, _ = call(ctx, a, func(conn *dbus.Conn) (any, error) { return nil, conn.ResetFailedUnitContext(ctx, unit) })
 	result := a.job(ctx, "start", unit, (*dbus.Conn).StartUnitContext)
 	if err := a.completeDropIn(ctx, unit); err != nil && result.Code == cluster.CodeOK {
 		return failed(err)

@@ -1,4 +1,4 @@
-// Package prune removes resources from an imported configuration, together with the references to them.
+// Package prune removes resources from a configuration, together with the references to them.
 package prune
 
 import (
@@ -17,10 +17,17 @@ func (r Set) Has(id string) bool { return r[id] }
 // Agents removes the resources and templates whose agent matches. The remarks report the
 // constraints that change, and call such a resource what.
 func Agents(cfg *cluster.Config, matches func(cluster.Agent) bool, what string) (Set, []config.Remark) {
+	return Resources(cfg, func(r *cluster.Resource) bool {
+		agent, _ := cfg.FenceParams(r)
+		return matches(agent)
+	}, what)
+}
+
+// Resources is like Agents, for any test of a resource or template.
+func Resources(cfg *cluster.Config, matches func(*cluster.Resource) bool, what string) (Set, []config.Remark) {
 	gone := Set{}
 	for id, r := range cluster.NewReferences(cfg).Resources {
-		agent, _ := cfg.FenceParams(r)
-		gone[id] = matches(agent)
+		gone[id] = matches(r)
 	}
 	cfg.Resources, cfg.Templates = gone.resources(cfg.Resources), gone.resources(cfg.Templates)
 	cfg.Tags = Filter(cfg.Tags, func(t *cluster.Tag) bool {

@@ -60,7 +60,7 @@ func TestProtect(t *testing.T) {
 
 	says("ha protect nginx --address 10.77.1.2 --takeover vrrp --yes", "10.77.1.2 is in use", "exit 1")
 	says(protect+" --yes", "--takeover vrrp gives a failover without fencing", "exit 2")
-	says(protect+" --takeover vrrp --yes; echo exit $?", `http = "/"`, `takeover = "vrrp"`, "nginx-ip is started on", "exit 0")
+	says(protect+" --takeover vrrp --yes; echo exit $?", "http://127.0.0.1/ returns", `takeover = "vrrp"`, "nginx is protected", "exit 0")
 	if after := run("host1", process); after != before {
 		t.Errorf("nginx was restarted: %s, then %s", before, after)
 	}

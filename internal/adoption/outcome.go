@@ -1,0 +1,93 @@
+package adoption
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/reach"
+	"linuxha/internal/readiness"
+)
+
+// Outcome is how far an applied proposal protects its unit.
+type Outcome struct {
+	Holder   string
+	Backups  []string // that could take over
+	Problem  string   // why the unit is not protected
+	Warnings []string
+	Pending  bool // more results are expected
+	Failed   bool // a start or check has failed, so the cluster may never come to rest
+}
+
+// Judge requires one holder that answers at the virtual IP, and a fit backup.
+func (p *Proposal) Judge(s *cluster.State) Outcome {
+	o := p.judge(s)
+	for i := range s.Members {
+		m, unit := &s.Members[i], p.Resources[0]
+		h := m.HistoryOf(unit)
+		o.Failed = o.Failed || s.Finding(m, unit).State == cluster.CheckFailed ||
+			h != nil && slices.ContainsFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.Operation == "start" && e.Failed() })
+	}
+	return o
+}
+
+func (p *Proposal) judge(s *cluster.State) (o Outcome) {
+	service, address := s.Agreed().ServiceOf(p.Service), s.Agreed().ServiceOf(p.Address)
+	if service == nil || address == nil {
+		return Outcome{Problem: "its resources are not in the configuration"}
+	}
+	holders := s.Facts.Service(address).On
+	switch {
+	case len(holders) == 0:
+		return Outcome{Problem: "no node serves it at the virtual IP"}
+	case len(holders) > 1:
+		return Outcome{Problem: readiness.List(holders) + " hold the virtual IP at once; let IP protocol 112 (VRRP) pass between them on its network"}
+	}
+	o.Holder = holders[0]
+	var unfit []string
+	for i := range s.Members {
+		m := &s.Members[i]
+		if s.IsWitness(m) {
+			continue
+		}
+		o.Pending = o.Pending || reach.Node(s, address, m.Name).Verdict == reach.Pending
+		switch why := whyUnfit(s, m, service, address); {
+		case m.Name != o.Holder && why == "":
+			o.Backups = append(o.Backups, m.Name)
+		case m.Name != o.Holder:
+			unfit = append(unfit, fmt.Sprintf("%s could not take over: %s", m.Name, why))
+		case why != "":
+			o.Problem = fmt.Sprintf("%s holds the virtual IP, but cannot serve it: %s", m.Name, why)
+		}
+	}
+	o.Warnings = slices.Clone(unfit)
+	switch probed := reach.Address(s, p.Address); probed.Verdict {
+	case reach.Closed:
+		o.Problem = probed.Text + "; check the firewalls, and that the network lets an address move between hosts, as cloud networks do not"
+	case reach.Pending:
+		o.Pending = true
+		fallthrough
+	case reach.Unverified:
+		o.Warnings = append(o.Warnings, "the virtual IP is not verified: "+probed.Text+"; test it from a client")
+	}
+	if o.Backups == nil {
+		o.Problem = cmp.Or(o.Problem, cmp.Or(unfit...), "the cluster has no other node that could take over; add one with 'ha join'")
+	}
+	return o
+}
+
+func whyUnfit(s *cluster.State, m *cluster.Member, service, address *cluster.Service) string {
+	if m.State != cluster.NodeOnline {
+		return "it is not online"
+	}
+	for _, v := range []*cluster.Service{service, address} {
+		if r := reach.Node(s, v, m.Name); r.Verdict == reach.Closed {
+			return r.Text
+		}
+		if v.Stateless && !s.ServesAll(m, v.Parts) {
+			return v.Parts[0] + " does not run there"
+		}
+	}
+	return ""
+}

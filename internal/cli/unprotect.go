@@ -1,0 +1,147 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/client"
+	"linuxha/internal/adoption"
+	"linuxha/internal/config"
+	"linuxha/internal/readiness"
+)
+
+func newUnprotect() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "unprotect UNIT",
+		Short: "Hand a unit back to systemd without stopping it",
+		Long: "Remove a systemd unit from the cluster, and leave it running. It is enabled at boot on the nodes where it runs. Its virtual\n" +
+			"IPs are removed, so first point its clients to a host's own address.\n\n" +
+			"Every node must be online. The command refuses a unit that a group, colocation or order ties to another resource, such as a\n" +
+			"file system. If you interrupt it, run it again.\n\n" +
+			"The exit code is 3 if the unit was removed, but is not running and enabled where it ran.",
+		Example: "  ha unprotect nginx",
+		Args:    cobra.ExactArgs(1),
+	}
+	o := addProposal(cmd)
+	cmd.Flags().MarkHidden("allow-removal")
+	cmd.Flags().MarkHidden("confirm-within")
+	cmd.RunE = func(_ *cobra.Command, args []string) error {
+		if *o.within > 0 {
+			return usage("--confirm-within cannot be used here: a rollback would leave the unit enabled")
+		}
+		*o.allowRemoval = true
+		return o.unprotect(args[0])
+	}
+	return cmd
+}
+
+// handover is the return of a unit to systemd.
+type handover struct {
+	unit          string
+	nodes, active []string
+	released      []string // the nodes that were asked to
+}
+
+func (o *proposal) unprotect(unit string) error {
+	ctx, out := o.cmd.Context(), o.cmd.OutOrStdout()
+	running, err := wholeConfig(ctx)
+	if err != nil {
+		return err
+	}
+	doc, err := config.Read(runningSource(running))
+	if err != nil {
+		return err
+	}
+	removal, err := adoption.Remove(doc.Config, unit)
+	if err != nil {
+		return fmt.Errorf("nothing was changed: %w", err)
+	}
+	h := &handover{unit: unit}
+	if err := h.inspect(o.cmd, removal); err != nil {
+		return fmt.Errorf("nothing was changed: %w", err)
+	}
+	o.show = func(plan *filePlan) {
+		printChanges(out, styleOf(out), plan.Config, false)
+		printSideEffects(out, plan, removal.Resources)
+		if h.active == nil {
+			fmt.Fprintf(out, "\n%s runs on no node, and will not be started or enabled.\n", unit)
+		} else {
+			fmt.Fprintf(out, "\n%s keeps running on %s, and systemd will start it there at boot.\n", unit, readiness.List(h.active))
+		}
+		for _, address := range removal.Addresses {
+			fmt.Fprintf(out, "The virtual IP %s goes away: clients must use a host's own address.\n", address)
+		}
+	}
+	o.prepare = h.release
+	if err := o.apply("the configuration without "+unit, doc, running); err != nil || *o.dryRun {
+		return errors.Join(err, disableUnit(context.WithoutCancel(ctx), unit, h.released))
+	}
+	if _, err = waitFor(o.cmd, protectTime, pendingWork()); err == nil {
+		err = h.verify(ctx)
+	}
+	if err != nil {
+		return &ExitError{Code: ExitTrouble, Err: fmt.Errorf("the configuration was applied, but %w", err)}
+	}
+	if !*o.asJSON {
+		fmt.Fprintf(out, "The cluster no longer manages %s.\n", unit)
+	}
+	return nil
+}
+
+func (h *handover) inspect(cmd *cobra.Command, removal *adoption.Removal) error {
+	status, err := awaitAllOnline(cmd)
+	if err != nil {
+		return err
+	}
+	for _, s := range status.Services {
+		if s.Unmanaged && slices.ContainsFunc(s.Members, func(id string) bool { return slices.Contains(removal.Resources, id) }) {
+			return fmt.Errorf("%s is unmanaged or in maintenance; end that first", s.ID)
+		}
+	}
+	for _, n := range status.Nodes {
+		if n.Witness {
+			continue
+		}
+		if n.Maintenance {
+			return fmt.Errorf("%s is in maintenance; end that first", n.Name)
+		}
+		facts, err := askUnit(cmd.Context(), n.Name, client.UnitQuestion{Name: h.unit})
+		if err != nil {
+			return err
+		}
+		if h.nodes = append(h.nodes, n.Name); facts.Active {
+			h.active = append(h.active, n.Name)
+		}
+	}
+	return nil
+}
+
+// release precedes the removal, which would otherwise stop the unit.
+func (h *handover) release(ctx context.Context) error {
+	for _, node := range h.nodes {
+		h.released = append(h.released, node)
+		facts, err := askUnit(ctx, node, client.UnitQuestion{Name: h.unit, Release: true})
+		if err != nil {
+			return err
+		}
+		if facts.Active != slices.Contains(h.active, node) {
+			return fmt.Errorf("%s has started or stopped on %s meanwhile; try again", h.unit, node)
+		}
+	}
+	return nil
+}
+
+func (h *handover) verify(ctx context.Context) (failures error) {
+	for _, node := range h.active {
+		facts, err := askUnit(ctx, node, client.UnitQuestion{Name: h.unit})
+		if err == nil && !(facts.Active && facts.Enabled) {
+			err = fmt.Errorf("%s is stopped or not enabled on %s; run there: systemctl enable --now %[1]s", h.unit, node)
+		}
+		failures = errors.Join(failures, err)
+	}
+	return failures
+}

@@ -1,0 +1,20 @@
+package sites
+
+import "strings"
+
+// apacheHosts reads the output of 'httpd -t -D DUMP_VHOSTS'.
+func apacheHosts(dump string) (hosts []VirtualHost) {
+	var address []string
+	for line := range strings.Lines(dump) {
+		switch words := strings.Fields(line); {
+		case len(words) < 3:
+		case words[len(words)-1] == "NameVirtualHost": // *:443 is a NameVirtualHost
+			address = words[:1]
+		case len(words) > 3 && words[2] == "namevhost": // port 443 namevhost NAME (FILE:LINE)
+			hosts = append(hosts, virtualHosts(address, words[3:4])...)
+		case strings.Contains(words[0], ":"): // *:443 NAME (FILE:LINE)
+			hosts = append(hosts, virtualHosts(words[:1], words[1:2])...)
+		}
+	}
+	return hosts
+}

@@ -1,0 +1,79 @@
+package sites
+
+import (
+	"crypto/x509"
+	"encoding/pem"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+// haproxyText joins the files that the options -f name.
+func haproxyText(options []string) string {
+	var all []string
+	for i := 1; i < len(options); i += 2 {
+		all = append(all, readAll(options[i], "*.cfg")...)
+	}
+	return strings.Join(all, "\n")
+}
+
+// readAll reads a file, or the matching files of a directory.
+func readAll(path, pattern string) (texts []string) {
+	files, _ := filepath.Glob(filepath.Join(path, pattern))
+	for _, file := range append(files, path) {
+		if text, err := os.ReadFile(file); err == nil {
+			texts = append(texts, string(text))
+		}
+	}
+	return texts
+}
+
+var (
+	haproxyComment = regexp.MustCompile(`#.*`)
+	haproxySection = regexp.MustCompile(`(?m)^\s*(?:frontend|listen|backend|peers)\s`)
+	haproxyBase    = regexp.MustCompile(`(?m)^\s*crt-base\s+(\S+)`)
+	haproxyBind    = regexp.MustCompile(`(?m)^\s*bind\s+(\S+).*`)
+	haproxyCrt     = regexp.MustCompile(`\scrt\s+(\S+)`)
+	haproxyName    = regexp.MustCompile(`(?i)(?:hdr(?:_dom)?\(host\)|ssl_fc_sni|req[._]ssl_sni)(?:,\S+)?(?: +-i| +-m +(?:str|dom))* +([\w-]+\.[\w.-]+)`)
+)
+
+// haproxyHosts returns the default site of each frontend, the names that its rules compare with
+// and, if there are none, those of its certificates. It does not read maps.
+func haproxyHosts(text string) (hosts []VirtualHost) {
+	text = strings.ReplaceAll(haproxyComment.ReplaceAllString(text, ""), "\t", " ")
+	for _, section := range haproxySection.Split(text, -1) {
+		rules := haproxyName.FindAllStringSubmatch(section, -1)
+		for _, bind := range haproxyBind.FindAllStringSubmatch(section, -1) {
+			sites := [][]string{nil}
+			for _, rule := range rules {
+				sites = append(sites, rule[1:])
+			}
+			for _, crt := range haproxyCrt.FindAllStringSubmatch(bind[0], -1) {
+				if base := haproxyBase.FindStringSubmatch(text); base != nil && !filepath.IsAbs(crt[1]) {
+					crt[1] = filepath.Join(base[1], crt[1])
+				}
+				if rules == nil {
+					sites = append(sites, certificateNames(crt[1])...)
+				}
+			}
+			for _, names := range sites {
+				hosts = append(hosts, virtualHosts(strings.Split(bind[1], ","), names)...)
+			}
+		}
+	}
+	return hosts
+}
+
+// certificateNames returns the names of each certificate in a file or directory.
+func certificateNames(path string) (names [][]string) {
+	for _, text := range readAll(path, "*") {
+		for block, rest := pem.Decode([]byte(text)); block != nil; block, rest = pem.Decode(rest) {
+			if c, err := x509.ParseCertificate(block.Bytes); err == nil {
+				names = append(names, c.DNSNames)
+				break
+			}
+		}
+	}
+	return names
+}

@@ -1,0 +1,76 @@
+// Package sites finds what a running server offers to clients, for 'ha protect': its ports, virtual
+// hosts and certificates, and a health check for each.
+package sites
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/internal/agent/systemd"
+	"linuxha/internal/protect"
+	"linuxha/internal/settings"
+)
+
+// Server is nginx, Apache or HAProxy, as a unit starts it.
+type Server struct {
+	command []string // with the options that select its configuration
+	test    []string // the arguments that test the configuration
+	list    []string // those that also print what read needs
+	read    func(output string) []VirtualHost
+}
+
+// Recognize returns nil for any other program.
+func Recognize(c systemd.Command) *Server {
+	if len(c.Words) == 0 {
+		return nil
+	}
+	with := func(letters string) []string {
+		return slices.Concat(c.Prefix, c.Words[:1], options(c.Words[1:], letters))
+	}
+	switch filepath.Base(c.Words[0]) {
+	case "nginx", "openresty":
+		return &Server{with("cpeg"), []string{"-t", "-q"}, []string{"-T"}, nginxHosts}
+	case "apachectl", "apache2ctl", "apache2", "httpd", "start_apache2":
+		return &Server{with("fdDCc"), []string{"-t"}, []string{"-t", "-D", "DUMP_VHOSTS"}, apacheHosts}
+	case "haproxy":
+		read := func(string) []VirtualHost { return haproxyHosts(haproxyText(options(c.Words[1:], "f"))) }
+		return &Server{with("fC"), []string{"-c"}, []string{"-c"}, read}
+	}
+	return nil
+}
+
+// options returns the options with one of these letters, each followed by its value.
+func options(arguments []string, letters string) (kept []string) {
+	for i, a := range arguments {
+		switch {
+		case len(a) < 2 || a[0] != '-' || !strings.Contains(letters, a[1:2]):
+		case len(a) > 2:
+			kept = append(kept, a[:2], a[2:])
+		case i+1 < len(arguments) && arguments[i+1] != "daemon on; master_process on;": // Debian repeats nginx's defaults
+			kept = append(kept, a, arguments[i+1])
+		}
+	}
+	return kept
+}
+
+// Validate returns the command line that tests the server's configuration.
+func (s *Server) Validate() string {
+	return settings.QuoteIfNeeded(slices.Concat(s.command, s.test)...)
+}
+
+// VirtualHosts tests the server's configuration, and returns the sites in it.
+func (s *Server) VirtualHosts(ctx context.Context) ([]VirtualHost, error) {
+	var complaints bytes.Buffer
+	cmd := protect.Command(ctx, s.command[0], slices.Concat(s.command[1:], s.list)...)
+	cmd.Dir, cmd.Stderr, cmd.WaitDelay = "/", &complaints, time.Second
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, fmt.Errorf("%w: %.400q", err, strings.Join(strings.Fields(complaints.String()), " "))
+	}
+	return s.read(string(out)), nil
+}

@@ -1,0 +1,93 @@
+package sites
+
+import (
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
+	"net/url"
+	"strings"
+	"testing"
+
+	"linuxha/internal/agent/systemd"
+)
+
+func TestVirtualHosts(t *testing.T) {
+	for want, hosts := range map[string][]VirtualHost{
+		"[{* 80 } {* 443 a.test} {::1 8443 a.test} {10.0.0.9 80 www.b.test}]": nginxHosts(`# configuration file /etc/nginx/nginx.conf:
+stream { server { listen 53; } }
+http { upstream u { server x:1; } include sites/*; }
+# configuration file /etc/nginx/sites/a:
+server { server_name _; return 200 "} # ;"; } # server { listen 1; }
+server { include /etc/nginx/tls; server_name ~^x *.a.test "A.test"; location / { return 301 /${uri}#x; } }
+server { listen 10.0.0.9; listen unix:/run/s; server_name *.b.test; }
+# configuration file /etc/nginx/tls:
+listen 443 ssl; listen [::1]:8443 ssl;
+`),
+		"[{* 80 } {* 443 a.test} {* 443 b.test}]": apacheHosts(`VirtualHost configuration:
+*:80                   127.0.1.1 (/etc/apache2/sites-enabled/000-default.conf:1)
+*:443                  is a NameVirtualHost
+         default server a.test (/etc/apache2/s.conf:5)
+         port 443 namevhost a.test (/etc/apache2/s.conf:5)
+                 alias www.a.test
+         port 443 namevhost b.test (/etc/apache2/s.conf:18)
+`),
+		"[{* 80 } {* 443 } {* 80 a.test} {* 443 a.test} {127.0.0.1 8404 }]": haproxyHosts(`frontend a
+	bind *:80,:::443
+	use_backend a if { req.hdr(Host),lower -i a.test } # hdr(host) b.test
+	acl c hdr(host) -f names.txt
+listen stats
+	bind 127.0.0.1:8404
+`),
+	} {
+		if got := strings.ReplaceAll(fmt.Sprint(hosts), "invalid IP", "*"); got != want {
+			t.Errorf("%s, want %s", got, want)
+		}
+	}
+}
+
+func TestValidate(t *testing.T) {
+	for start, want := range map[string]string{
+		"/opt/nginx -c /srv/n.conf":           "/opt/nginx -c /srv/n.conf -t -q",
+		"httpd -DSSL -k start":                "httpd -D SSL -t",
+		"haproxy -Ws -f /a -p /run/pid -f /b": "haproxy -f /a -f /b -c",
+	} {
+		if got := Recognize(systemd.Command{Words: strings.Fields(start)}).Validate(); got != want {
+			t.Errorf("%s: %s, want %s", start, got, want)
+		}
+	}
+}
+
+func TestSurvey(t *testing.T) {
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.Host == "away.test":
+			http.Redirect(w, r, "https://other.test/x", http.StatusFound)
+		case r.URL.Path == "/":
+			http.Redirect(w, r, "/login?session=1", http.StatusFound)
+		case r.Host == "broken.test":
+			w.WriteHeader(http.StatusBadGateway)
+		}
+	}))
+	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.StartTLS()
+	defer server.Close()
+	port := netip.MustParseAddrPort(server.Listener.Addr().String()).Port()
+	s := Survey{Listens: []netip.AddrPort{netip.AddrPortFrom(netip.IPv4Unspecified(), port)}, Virtual: netip.MustParseAddr("192.0.2.1"), Web: true,
+		Hosts: []VirtualHost{{Port: port}, {Port: port, Name: "away.test"}, {Port: port, Name: "broken.test"}}}
+	expect := func(want string) {
+		t.Helper()
+		var got string
+		for _, site := range s.Run(t.Context()) {
+			got += fmt.Sprintf("%s %d %s;", strings.Replace(site.URL, fmt.Sprint(":", port), "", 1), site.Status, site.Check.Verify)
+		}
+		if got != want {
+			t.Errorf("%s, want %s", got, want)
+		}
+	}
+	expect("https://example.com/login 200 name;https://away.test/ 302 dates;https://broken.test/login 502 dates;")
+	s.URLs = []*url.URL{{Scheme: "https", Host: fmt.Sprint("example.com:", port), Path: "/healthz"}}
+	expect("https://example.com/healthz 200 name;")
+}

@@ -1,0 +1,132 @@
+package sites
+
+import (
+	"cmp"
+	"context"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strconv"
+	"sync"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+)
+
+const (
+	mostRequested = 64 // named sites of one port
+	mostAtOnce    = 16
+)
+
+// usualSchemes are tried on any server. Other ports may log a request as an attack, or change at each start.
+var usualSchemes = map[uint16][]string{80: {"http"}, 8000: {"http"}, 8080: {"http"}, 443: {"https"}, 8443: {"https"}}
+
+// Survey describes a running server.
+type Survey struct {
+	Listens []netip.AddrPort // by port
+	Virtual netip.Addr       // where clients will connect
+	Web     bool             // any of its ports may get a request
+	Hosts   []VirtualHost
+	URLs    []*url.URL // to request in place of the front pages
+}
+
+// Run requests each site over the loopback interface.
+func (s Survey) Run(ctx context.Context) []client.Site {
+	targets := s.targets()
+	found, places := make([]client.Site, len(targets)), make(chan struct{}, mostAtOnce)
+	var requests sync.WaitGroup
+	for i, t := range targets {
+		places <- struct{}{}
+		requests.Go(func() {
+			found[i] = t.visit(ctx)
+			<-places
+		})
+	}
+	requests.Wait()
+	return found
+}
+
+func (s Survey) targets() (targets []target) {
+	for _, u := range s.URLs {
+		port, _ := strconv.ParseUint(cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme]), 10, 16)
+		t := target{at: s.local(uint16(port)), name: u.Hostname(), path: u.RequestURI(), schemes: []string{u.Scheme}}
+		if address, err := netip.ParseAddr(t.name); err == nil {
+			if t.name = ""; address.IsLoopback() {
+				t.at = netip.AddrPortFrom(address, t.at.Port())
+			}
+		}
+		targets = append(targets, t)
+	}
+	for _, port := range s.ports() {
+		t := target{at: s.local(port)}
+		if s.URLs != nil {
+			if !slices.ContainsFunc(targets, func(t target) bool { return t.at.Port() == port }) {
+				targets = append(targets, t)
+			}
+			continue
+		}
+		if t.schemes = usualSchemes[port]; s.Web && port != 80 {
+			t.schemes = []string{"https", "http"}
+		}
+		for i, name := range s.names(port) {
+			t.name, t.skip = name, i >= mostRequested || s.onlyAtVirtual(port, name)
+			targets = append(targets, t)
+		}
+	}
+	return targets
+}
+
+// ports returns the public ports that also answer on the loopback interface. A web server that has
+// none is asked on its private ones, which at least shows a hang.
+func (s Survey) ports() []uint16 {
+	local := slices.Compact(cluster.OpenPorts(s.Listens, s.loopback()))
+	public := slices.DeleteFunc(cluster.OpenPorts(s.Listens, s.Virtual), func(p uint16) bool { return !slices.Contains(local, p) })
+	public = slices.Compact(public)
+	usual := slices.DeleteFunc(slices.Clone(public), func(p uint16) bool { return usualSchemes[p] == nil })
+	switch {
+	case s.Web && len(public) == 0:
+		return local
+	case s.Web:
+		return public
+	case len(usual) > 0:
+		return usual
+	}
+	return public[:min(1, len(public))]
+}
+
+func (s Survey) loopback() netip.Addr {
+	if s.Virtual.Is4() {
+		return netip.AddrFrom4([4]byte{127, 0, 0, 1})
+	}
+	return netip.IPv6Loopback()
+}
+
+// local returns where to reach a port. A status page on 127.0.0.1 would hide the public sites there.
+func (s Survey) local(port uint16) netip.AddrPort {
+	has := func(a netip.Addr) bool {
+		return slices.ContainsFunc(s.Hosts, func(h VirtualHost) bool { return h.Port == port && h.Address == a })
+	}
+	if s.Virtual.Is4() && has(s.loopback()) && has(netip.Addr{}) {
+		return netip.AddrPortFrom(s.loopback().Next(), port)
+	}
+	return netip.AddrPortFrom(s.loopback(), port)
+}
+
+// names returns those of the public sites on a port, in the order of the configuration.
+func (s Survey) names(port uint16) (names []string) {
+	for _, h := range s.Hosts {
+		if h.Port == port && (!h.Address.IsValid() || h.Address == s.Virtual) && !slices.Contains(names, h.Name) {
+			names = append(names, h.Name)
+		}
+	}
+	if names == nil {
+		return []string{""}
+	}
+	return names
+}
+
+// onlyAtVirtual tells whether another site would answer a local request for this one.
+func (s Survey) onlyAtVirtual(port uint16, name string) bool {
+	at := func(a netip.Addr) bool { return slices.Contains(s.Hosts, VirtualHost{a, port, name}) }
+	return at(s.Virtual) && !at(netip.Addr{}) && !at(s.local(port).Addr())
+}

@@ -1,0 +1,57 @@
+package sites
+
+import (
+	"net"
+	"net/netip"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// VirtualHost is a site in a server's configuration.
+type VirtualHost struct {
+	Address netip.Addr // not valid: all addresses
+	Port    uint16
+	Name    string // "": it has none that clients of a virtual IP would use
+}
+
+// virtualHosts returns a site for each address, such as "443", "*:443" or "[::1]:443".
+func virtualHosts(addresses, names []string) (hosts []VirtualHost) {
+	for _, text := range addresses {
+		host, port := text, "80"
+		if i := strings.LastIndexAny(text, ":]"); i >= 0 && text[i] == ':' {
+			host, port = text[:i], text[i+1:]
+		} else if _, err := strconv.Atoi(text); err == nil {
+			port = text
+		}
+		address, _ := netip.ParseAddr(strings.Trim(strings.Replace(host, "localhost", "127.0.0.1", 1), "[]"))
+		if address.IsUnspecified() {
+			address = netip.Addr{}
+		}
+		if n, err := strconv.ParseUint(port, 10, 16); err == nil {
+			hosts = append(hosts, VirtualHost{address, uint16(n), publicName(names)})
+		}
+	}
+	return hosts
+}
+
+var hostName = regexp.MustCompile(`^[a-z0-9][a-z0-9_.-]*$`)
+
+// publicName picks one of a site's names, a wildcard last. This host's own name is of no use on other nodes.
+func publicName(names []string) string {
+	self, _ := os.Hostname()
+	self, _, _ = strings.Cut(strings.ToLower(self), ".")
+	candidates := slices.Clone(names)
+	for _, name := range names {
+		candidates = append(candidates, strings.Replace(strings.TrimPrefix(name, "."), "*.", "www.", 1))
+	}
+	for _, name := range candidates {
+		name = strings.ToLower(name)
+		if first, _, _ := strings.Cut(name, "."); hostName.MatchString(name) && net.ParseIP(name) == nil && first != self && first != "localhost" {
+			return name
+		}
+	}
+	return ""
+}

@@ -1,0 +1,86 @@
+package acceptance
+
+import (
+	"strings"
+	"testing"
+
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
+)
+
+// webServers configure a redirect on port 80, and the HTTPS sites a.test and b.test.
+var webServers = map[string]string{
+	"nginx": `{ echo 'server { listen 80; return 301 https://$host/; }'; for n in a b; do
+echo "server { listen 443 ssl; server_name $n.test; ssl_certificate /etc/site.pem; ssl_certificate_key /etc/site.pem; return 200; }"
+done; } >/etc/nginx/sites-enabled/default`,
+	"apache2": `a2enmod -q ssl; for n in a b; do echo "<VirtualHost *:80>
+ServerName $n.test
+Redirect / https://$n.test/
+</VirtualHost>
+<VirtualHost *:443>
+ServerName $n.test
+SSLEngine on
+SSLCertificateFile /etc/site.pem
+DocumentRoot /var/www/html
+</VirtualHost>"; done >/etc/apache2/sites-enabled/000-default.conf`,
+	"haproxy": `echo 'frontend site
+mode http
+bind :80
+bind :443 ssl crt /etc/site.pem
+http-request redirect scheme https unless { ssl_fc }
+http-request return status 200 if { hdr(host) -i a.test } || { hdr(host) -i b.test }' >/etc/haproxy/haproxy.cfg`,
+}
+
+func TestProtectHTTPS(t *testing.T) {
+	tier.Release(t)
+	Need(t, "nginx-light", "apache2", "haproxy", "openssl", "nftables")
+	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})
+	run := func(host, commands string, want ...string) string {
+		t.Helper()
+		out, err := shell(t.Context(), l, host, withToken(t, l, commands))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, w := range want {
+			if !strings.Contains(out, w) {
+				t.Fatalf("%s does not print %q:\n%s", commands, w, out)
+			}
+		}
+		return out
+	}
+	both := func(commands string, want ...string) string {
+		t.Helper()
+		return run("host1", commands, want...) + run("host2", commands, want...)
+	}
+	holds := func(host string) bool { return strings.Contains(run(host, "ip address"), "10.77.1.100") }
+	const issue = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout /etc/site.pem -out /etc/site.pem -subj /CN=site -addext subjectAltName=DNS:a.test"
+	const protect = "ha protect --address 10.77.1.100 --takeover vrrp --yes 2>&1 "
+	run("host1", "ha init --name web --link 10.77.1.1")
+	run("host2", "ha join 10.77.1.1 --token TOKEN")
+
+	for unit, configure := range webServers {
+		both("mkdir -p /var/log/nginx /var/log/apache2 /var/lib/haproxy; " + issue + ",DNS:b.test; " + configure + "; systemctl start " + unit)
+		process := "systemctl show --property MainPID --property DropInPaths " + unit
+		before := both(process)
+		if out := run("host1", protect+unit, "validate", "https://a.test/ returns 200", "https://b.test/ returns 200", "a redirect", "is protected"); strings.Contains(out, "warning") {
+			t.Errorf("a success has warnings:\n%s", out)
+		}
+		holder, spare := "host1", "host2"
+		if holds(spare) {
+			holder, spare = spare, holder
+		}
+		run(spare, issue+",DNS:b.test; systemctl reload "+unit)
+		run(holder, issue+"; systemctl reload "+unit)
+		labtest.Eventually(t, patience, "the address moves to the "+unit+" whose new certificate has both names", func() bool { return holds(spare) && !holds(holder) })
+
+		run("host1", "ha unprotect --yes "+unit, "10.77.1.100 goes away")
+		if after := both(process); after != before || holds(spare) {
+			t.Errorf("%s was not handed back as it was, or the address remains: %s, then %s", unit, before, after)
+		}
+		both("systemctl is-enabled "+unit+" && systemctl disable --now "+unit, "enabled")
+	}
+
+	both(issue + "; systemctl start nginx; nft 'add table inet f; add chain inet f i { type filter hook input priority 0; }; add rule inet f i meta l4proto 112 drop'")
+	run("host1", protect+"nginx || echo exit $?", "hold the virtual IP at once", "exit 3")
+}
