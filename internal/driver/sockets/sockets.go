@@ -17,6 +17,7 @@ import (
 type Socket struct {
 	Local, Remote netip.AddrPort
 	Inode         uint32
+	Full          bool // a listener whose accept queue is full, or nearly
 	only6         bool // an IPv6 listener that refuses IPv4
 }
 
@@ -38,7 +39,8 @@ func Each(states uint32, visit func(Socket)) error {
 		request.AddRawData(query)
 		err := request.ExecuteIter(unix.NETLINK_SOCK_DIAG, nl.SOCK_DIAG_BY_FAMILY, func(m []byte) bool {
 			if len(m) >= replySize {
-				visit(Socket{endpoint(m[8:], m[4:]), endpoint(m[24:], m[6:]), binary.NativeEndian.Uint32(m[68:]), m[1] == netlink.TCP_LISTEN && isOnly6(m[replySize:])})
+				listens, queued, backlog := m[1] == netlink.TCP_LISTEN, binary.NativeEndian.Uint32(m[56:]), binary.NativeEndian.Uint32(m[60:])
+				visit(Socket{endpoint(m[8:], m[4:]), endpoint(m[24:], m[6:]), binary.NativeEndian.Uint32(m[68:]), listens && queued > backlog*3/4, listens && isOnly6(m[replySize:])})
 			}
 			return true
 		})
