@@ -19,8 +19,9 @@ import (
 // Target is a virtual IP whose gateway is watched.
 type Target struct {
 	Address
-	Gateway netip.Addr // invalid: the default gateway of its interface
-	WasLost bool       // this node has reported that it alone has lost the gateway
+	Gateway     netip.Addr // invalid: the default gateway of its interface
+	WasLost     bool       // this node has reported that it alone has lost the gateway
+	WasUnrouted bool       // and that the cause is a vanished route
 }
 
 // Gateways follows the gateways of the virtual IPs. One goroutine calls Locate and Probe, and any
@@ -32,14 +33,16 @@ type Gateways struct {
 	targets map[string]Target
 	of      map[string]gateway.Gateway // by resource
 	records map[gateway.Gateway]gateway.Record
-	failing bool // the last attempt to probe has ended in an error
+	routes  map[string]route      // by resource
+	hops    map[netip.Addr]string // as Rerouted last saw them
+	failing bool                  // the last attempt to probe has ended in an error
 }
 
 // Locate finds the gateways of these virtual IPs, by resource. An interface without a carrier has
 // none: the address's own monitor deals with that. But a gateway that only this node has lost stays
 // so until it answers, even if its route expires.
 func (g *Gateways) Locate(targets map[string]Target) error {
-	of := map[string]gateway.Gateway{}
+	of, routes := map[string]gateway.Gateway{}, map[string]route{}
 	if len(targets) > 0 {
 		defaults, err := gateway.List()
 		if err != nil {
@@ -52,6 +55,13 @@ func (g *Gateways) Locate(targets map[string]Target) error {
 		for id, t := range targets {
 			device := named(t.Interface, interfaces)
 			u := uplinkOf(t.IP, device, defaults)
+			was := g.routes[id]
+			if g.routes == nil && t.WasUnrouted { // by an earlier daemon
+				was = route{device: t.Interface, state: vanished}
+			}
+			if r := was.next(t, u, time.Now()); r.state != neverRouted {
+				routes[id] = r
+			}
 			if device != nil && t.Gateway.IsValid() {
 				u.gateway = gateway.Gateway{Address: t.Gateway, Interface: device.Index}
 			}
@@ -68,13 +78,13 @@ func (g *Gateways) Locate(targets map[string]Target) error {
 		if old := g.targets[id]; !found && t.WasLost && t.Address == old.Address && t.Gateway == old.Gateway && g.records[g.of[id]].Lost() {
 			x, found, of[id] = g.of[id], true, g.of[id]
 		}
-		if r, known := g.records[x]; found && !known && t.WasLost && g.of == nil {
+		if r, known := g.records[x]; found && !known && t.WasLost && !t.WasUnrouted && g.of == nil {
 			records[x] = gateway.Lost(time.Now())
 		} else if found && !records[x].Lost() {
 			records[x] = r
 		}
 	}
-	g.targets, g.of, g.records = targets, of, records
+	g.targets, g.of, g.records, g.routes = targets, of, records, routes
 	return nil
 }
 
@@ -153,9 +163,9 @@ func (g *Gateways) Steady(ids []string) []string {
 	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !g.records[g.of[id]].Steady(time.Now()) })
 }
 
-// Any tells whether there is a gateway to probe.
+// Any tells whether there is a gateway or a route to watch.
 func (g *Gateways) Any() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return len(g.of) > 0
+	return len(g.of)+len(g.routes) > 0
 }
