@@ -33,6 +33,9 @@ the service stays on the new node unless the configuration prefers another one.
 After the takeover, the drill watches the service for the duration of --watch, and fails if the
 service fails. Choose a duration longer than the service's monitor interval.
 
+A drill of a clone moves its virtual IP. Another node measures the downtime at the virtual IP, and
+the drill fails if that answered before and does not afterwards.
+
 The exit code is 1 if the drill is refused or fails.`,
 		Example: `  ha drill site
   ha drill site --fence --dry-run
@@ -88,6 +91,11 @@ The exit code is 1 if the drill is refused or fails.`,
 			return fmt.Errorf("the drill failed: %s\nrun 'ha ready' for the next steps", d.Error)
 		}
 		fmt.Fprintf(text.out, "%s %s took %s over. It was down for %s; %s was expected.\n", text.good("Passed:"), d.To, d.Service, readiness.Length(d.Outage), readiness.Length(d.Expected))
+		if d.Observed {
+			fmt.Fprintf(text.out, "Measured from %s; %s answered before and after.\n", d.Observer, readiness.List(d.Addresses))
+		} else {
+			fmt.Fprintln(text.out, "No virtual IP answered probes before the drill, so it did not test whether clients reach the service.")
+		}
 		if d.Fence {
 			fmt.Fprintf(text.out, "Run 'ha check' when %s is back: only then can it report a wrong fence device.\n", d.From)
 		}
@@ -137,6 +145,9 @@ func awaitDrill(cmd *cobra.Command, d cluster.Drill) (cluster.Drill, error) {
 		}
 		if d.Result != "" {
 			return nil, nil
+		}
+		if !d.Recovered.IsZero() && d.Unobserved() {
+			return []string{readiness.List(d.Addresses) + " to answer on " + d.To}, err
 		}
 		if !d.Recovered.IsZero() {
 			return []string{fmt.Sprintf("%s to run on %s for %v", d.Service, d.To, d.Watch)}, err

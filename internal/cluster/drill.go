@@ -36,7 +36,7 @@ type Drill struct {
 
 	Ended  time.Time     `json:"ended,omitzero"`
 	Result DrillResult   `json:"result,omitempty"`
-	Outage time.Duration `json:"outage,omitempty"` // as the observer has measured it, or else package history
+	Outage time.Duration `json:"outage,omitempty"` // as the observer and package history have measured it
 	Error  string        `json:"error,omitempty"`  // why it has failed
 }
 
@@ -57,6 +57,12 @@ const drillAttribute = "#drill"
 // Unobserved reports whether the drill still waits for its observer.
 func (d *Drill) Unobserved() bool { return d.Observer != "" && !d.Observed }
 
+// StopsSpeaker reports whether the speaker on From has to be stopped. It returns as a backup as soon
+// as the takeover is certain.
+func (d *Drill) StopsSpeaker() bool {
+	return d.VRRP && d.Result == "" && (d.Recovered.IsZero() || d.Unobserved())
+}
+
 // Deadline is when the leader ends the drill: it has passed if it has recovered, and otherwise failed.
 func (d *Drill) Deadline() time.Time {
 	if !d.Recovered.IsZero() && d.Unobserved() {
@@ -64,6 +70,9 @@ func (d *Drill) Deadline() time.Time {
 	}
 	if !d.Recovered.IsZero() {
 		return d.Recovered.Add(d.Watch)
+	}
+	if d.VRRP { // nothing has to start, and the address may be down meanwhile
+		return d.Begun.Add(observeTime + 3*d.Expected)
 	}
 	return d.Begun.Add(5*time.Minute + 3*d.Expected)
 }
@@ -102,6 +111,7 @@ func (a *applier) drill(c *Drill) *Rejection {
 	case c.ID != 0 && c.Observed:
 		d := a.editDrill()
 		d.Observed, d.Outage = true, c.Outage
+		a.releaseSpeaker(d)
 		return nil
 	case c.ID != 0 && !c.Recovered.IsZero() && !open.Recovered.IsZero():
 		failure := ""
@@ -209,6 +219,7 @@ func (a *applier) drillRecovered() {
 		return
 	}
 	d.Recovered = a.time
+	a.releaseSpeaker(d)
 	a.event(Event{Kind: "resource", Resource: d.Service, Node: d.To, Text: fmt.Sprintf("%s has taken %s over; the drill watches it for %v", d.To, d.Service, d.Watch)})
 }
 
@@ -234,11 +245,15 @@ func (a *applier) endDrill(failure string) {
 		e.Severity, e.Text = "", fmt.Sprintf("the drill of %s has passed", d.Service)
 	}
 	a.event(e)
-	if d.VRRP {
-		_ = a.attribute(&AttributeChange{Node: d.From, Name: drillAttribute, Delete: true}) // refused only if the node is gone
-	}
+	a.releaseSpeaker(d)
 	a.s.Moves = slices.DeleteFunc(slices.Clone(a.s.Moves), d.owns)
 	if d.Kept && !slices.ContainsFunc(a.s.Moves, func(m Move) bool { return m.Resource == d.Service }) {
 		_ = a.move(&Move{Resource: d.Service, Node: d.From}) // refused only if one of the two is gone
+	}
+}
+
+func (a *applier) releaseSpeaker(d *Drill) {
+	if d.VRRP && !d.StopsSpeaker() {
+		_ = a.attribute(&AttributeChange{Node: d.From, Name: drillAttribute, Delete: true}) // refused only if the node is gone
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/gateway"
@@ -36,7 +37,7 @@ func (l *life) watchGateways() {
 		if l.lostGateways.Load() == nil {
 			l.inheritLostGateways(m)
 		}
-		if state.Revision != revision || time.Since(located) > relocatePause {
+		if l.gateways.Rerouted() || state.Revision != revision || time.Since(located) > relocatePause {
 			revision, located = state.Revision, time.Now()
 			if err := l.gateways.Locate(l.gatewayTargets(state)); err != nil {
 				l.d.log.Warn("cannot find the gateways of the virtual IPs", "error", err)
@@ -72,7 +73,10 @@ func (l *life) gatewayTargets(state *cluster.State) map[string]survey.Target {
 		}
 		if name, _ := l.runner.InterfaceFor(prefix.Addr(), ip.Link); name != "lo" {
 			configured, _ := netip.ParseAddr(ip.Gateway)
-			targets[ip.ID] = survey.Target{Address: survey.Address{IP: prefix.Addr(), Interface: name}, Gateway: configured, WasLost: lost[ip.ID] != ""}
+			targets[ip.ID] = survey.Target{
+				Address: survey.Address{IP: prefix.Addr(), Interface: name}, Gateway: configured,
+				WasLost: lost[ip.ID] != "", WasUnrouted: lost[ip.ID] == cluster.NoRoute,
+			}
 		}
 	}
 	return targets
@@ -81,14 +85,26 @@ func (l *life) gatewayTargets(state *cluster.State) map[string]survey.Target {
 // confirmLostGateways asks the other nodes about each gateway that is lost here. If none of them
 // reaches it, the gateway itself has failed, and moving an address would only interrupt its service.
 func (l *life) confirmLostGateways(ctx context.Context) {
-	lost, before := l.gateways.Lost(), *l.lostGateways.Load()
-	confirmed := maps.Clone(before)
-	maps.DeleteFunc(confirmed, func(id, _ string) bool { return !lost[id].IsValid() })
-	if open := slices.DeleteFunc(slices.Sorted(maps.Keys(lost)), func(id string) bool { return confirmed[id] != "" }); len(open) > 0 {
-		for _, answer := range l.askPeers(ctx, gateway.Interval, reachQuestion{Gateways: open}) {
+	lost, before := map[string]string{}, *l.lostGateways.Load()
+	for _, id := range l.gateways.Unrouted() {
+		lost[id] = cluster.NoRoute
+	}
+	for id, address := range l.gateways.Lost() {
+		lost[id] = address.String()
+	}
+	confirmed, open := map[string]string{}, reachQuestion{}
+	for id, what := range lost {
+		if before[id] != "" {
+			confirmed[id] = what
+		} else if open.Gateways = append(open.Gateways, id); what == cluster.NoRoute {
+			open.Routes = append(open.Routes, id)
+		}
+	}
+	if len(open.Gateways) > 0 {
+		for _, answer := range l.askPeers(ctx, gateway.Interval, open) {
 			for _, id := range answer.Gateways {
-				if lost[id].IsValid() {
-					confirmed[id] = lost[id].String()
+				if lost[id] != "" {
+					confirmed[id] = lost[id]
 				}
 			}
 		}
@@ -115,4 +131,19 @@ func (l *life) silentGateways(quorate bool) (gateways []string) {
 	}
 	slices.Sort(gateways)
 	return slices.Compact(gateways)
+}
+
+// gatewayLost tells a VRRP speaker to give way. A vanished route does not suggest that this node is
+// cut off, so without peers it keeps the address for the clients on its own network.
+func (l *life) gatewayLost(id string) bool {
+	if confirmed := l.lostGateways.Load(); confirmed != nil && (*confirmed)[id] == cluster.NoRoute {
+		return slices.ContainsFunc(l.d.members(), func(m plugin.Member) bool { return m.Heard })
+	}
+	return l.gateways.Lost()[id].IsValid()
+}
+
+// unroutedLikePeers reports whether a default route has vanished that no other node has confirmed.
+func (l *life) unroutedLikePeers() bool {
+	confirmed := l.lostGateways.Load()
+	return confirmed != nil && slices.ContainsFunc(l.gateways.Unrouted(), func(id string) bool { return (*confirmed)[id] == "" })
 }

@@ -136,7 +136,7 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 		Granted:    d.granted,
 		DialTarget: l.relay.Dial,
 		Disks:      diskRecords{l},
-		Members:    d.members, Checks: l.checks, Health: l.health, GatewayLost: func(id string) bool { return l.gateways.Lost()[id].IsValid() },
+		Members:    d.members, Checks: l.checks, Health: l.health, GatewayLost: l.gatewayLost,
 	})
 	if errors.Is(err, agent.ErrNotKnown) {
 		d.reset(err.Error())
@@ -161,6 +161,8 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	l.working.Go(l.announceAfterSurvivors)
 	l.working.Go(l.balancing.keep)
 	go l.watchGateways()
+	go l.probePeers()
+	go l.observeDrills()
 	go l.watchSpare()
 	go l.readDefinitions()
 	go l.keepImages()

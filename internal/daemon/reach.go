@@ -11,17 +11,21 @@ import (
 	"linuxha/internal/agent/check"
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/stream"
+	"linuxha/internal/reach"
 )
 
 // reachQuestion asks another node whether it reaches what this one does not.
 type reachQuestion struct {
 	Gateways []string     `json:"gateways,omitempty"` // of these virtual IPs
 	Disks    []check.Disk `json:"disks,omitempty"`
+	Routes   []string     `json:"routes,omitempty"`   // the default routes of these virtual IPs
+	Endpoint string       `json:"endpoint,omitempty"` // a virtual IP whose probe of that node has failed
 }
 
 type reachAnswer struct {
-	Gateways []string `json:"gateways,omitempty"`
-	Disks    bool     `json:"disks,omitempty"`
+	Gateways []string    `json:"gateways,omitempty"`
+	Disks    bool        `json:"disks,omitempty"`
+	Host     *reach.Host `json:"host,omitempty"`
 }
 
 const (
@@ -70,6 +74,7 @@ func (d *Daemon) serveReach(conn *tls.Conn, peer string) {
 	defer cancel()
 	_, local := d.State()
 	answer := reachAnswer{Gateways: l.gateways.Steady(q.Gateways), Disks: len(q.Disks) > 0 && !local.Disk.Stalled() && check.Read(ctx, q.Disks)}
+	answer.Gateways, answer.Host = append(answer.Gateways, l.gateways.Routed(q.Routes)...), l.describeHost(q.Endpoint)
 	if err := json.NewEncoder(conn).Encode(answer); err != nil {
 		d.log.Debug("cannot answer a query about gateways or disks", "from", peer, "error", err)
 	}

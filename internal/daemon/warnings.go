@@ -66,6 +66,7 @@ func (l *life) addHostFacts(h *health.Host) {
 	}
 	h.OwnAddresses = l.ownAddresses(&h.State.Config)
 	h.SilentGateways = l.silentGateways(h.Local != nil && h.Local.Quorate)
+	h.Unrouted = l.unroutedLikePeers()
 	h.PlanningError = l.schedule.recentFailure()
 	l.addSpareFacts(h)
 }

@@ -26,19 +26,20 @@ func (f *Forecaster) Drill(ctx context.Context, q client.DrillRequest) (plan *cl
 	if stalled := f.daemon.View().StalledDisks(); len(stalled) > 0 {
 		return nil, refusal(cluster.RefusedConflict, "no drill while the state disk of %s is stalled or has failed; see 'ha status'", stalled[0])
 	}
+	f.awaitProbes(ctx, q.Service)
 	err := f.With(ctx, AskDevices, func(facts readiness.Facts) { plan, no = planDrill(facts, q) })
 	return plan, cmp.Or(err, no, ctx.Err())
 }
 
 func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan, error) {
 	state := facts.State
-	v := state.Agreed().ServiceOf(q.Service)
+	v := drilled(state, q.Service)
 	at := slices.Index(state.Agreed().Services(), v)
 	switch open := state.OpenDrill(); {
 	case at < 0:
 		return nil, refusal(cluster.RefusedNotFound, "there is no service %.60q: 'ha ready' lists them", q.Service)
-	case v.VRRP:
-		return nil, refusal(cluster.RefusedInvalid, "no drill of %s: VRRP moves it, not the cluster; to test that, run 'ha resource ban %[1]s NODE --for 1m' for its holder", v.ID)
+	case v.VRRP && state.FormatInUse() < cluster.FormatProbes:
+		return nil, refusal(cluster.RefusedInvalid, "no drill of %s: a node runs an older version of ha; upgrade it, or run 'ha resource ban %[1]s NODE --for 1m' for its holder", v.ID)
 	case state.FormatInUse() < cluster.FormatChronicle:
 		return nil, refusal(cluster.RefusedConflict, cluster.NoChronicle)
 	case q.Watch < 0 || q.Watch > longestWatch:
@@ -58,6 +59,9 @@ func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	d, effects, afterwards, err := model.Drill(v, q.Fence)
 	if err != nil {
 		return nil, refusal(cluster.RefusedUnsafe, "no drill of %s: %v", v.ID, err)
+	}
+	if err := addObserver(state, &d); err != nil {
+		return nil, err
 	}
 	if d.Watch = q.Watch; q.Watch == 0 && state.FormatInUse() >= cluster.FormatDrillWatch {
 		d.Watch = drillWatch

@@ -81,7 +81,10 @@ func findLostGateways(f *facts) []problem {
 		var gateways []string
 		for _, x := range m.LostGateways() {
 			if m.State == cluster.NodeOnline && !slices.Contains(gateways, x.Value) {
-				gateways = append(gateways, x.Value)
+				if gateways = append(gateways, x.Value); x.Value == cluster.NoRoute {
+					out = append(out, vanishedRoute(m.Name, "virtual IPs on that network avoid it"))
+					continue
+				}
 				out = append(out, problem{
 					text: fmt.Sprintf("%s gets no answer from the gateway %s, although another node did: virtual IPs on that network avoid it", m.Name, x.Value),
 					hint: "check the cable, switch port and firewall of " + m.Name,

@@ -38,6 +38,7 @@ type Host struct {
 	OwnAddresses   []OwnAddress
 	Strays         []Stray
 	SilentGateways []string // of virtual IPs: lost here, and reached by no other node
+	Unrouted       bool     // the default route of a virtual IP has vanished, and no other node has one
 	CannotStart    []Obstacle
 	PlanningError  string // of a recent run of the scheduler
 }

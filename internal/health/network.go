@@ -28,6 +28,17 @@ func findIsolation(f *facts) []problem {
 	})
 }
 
+func vanishedRoute(node, effect string) problem {
+	return problem{
+		object: node, text: node + " has lost its default route: " + effect,
+		hint: "restore the route on " + node + `; if it is not needed, set gateway = "none" in the parameters of the virtual IP`,
+	}
+}
+
+func findVanishedRoutes(h *Host) []problem {
+	return when(h.Unrouted, vanishedRoute(h.Node, "it cannot answer clients in other networks, and knows no node that can"))
+}
+
 // findLinksDown reports links that do not work between this node and others that it still reaches.
 // Nothing moves for that, though clients may use the same cable.
 func findLinksDown(f *facts) (out []problem) {

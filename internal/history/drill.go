@@ -21,8 +21,9 @@ func (c *recorder) followDrill() {
 	switch {
 	case was.Result != "":
 		return
+	case d.Observed && d.VRRP: // the log learns of an election only afterwards
 	case !was.Recovered.IsZero():
-		d.Outage = was.Outage
+		d.Outage = max(d.Outage, was.Outage) // a port can be open before its service works
 	case !d.Recovered.IsZero() || d.Result != "":
 		d.Outage = c.downtimeSince(d.Service, d.Begun)
 	}

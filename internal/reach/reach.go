@@ -36,8 +36,9 @@ type Result struct {
 	Text    string // such as "port 443 does not answer host1"
 	// Diverts: it is Closed, and the address or share of this stateless service should leave the node.
 	Diverts bool
-	// Answering are the ports that are open.
-	Answering []uint16
+	// Answering are the ports that are open, and AnsweredTo the nodes that have seen that.
+	Answering  []uint16
+	AnsweredTo []string
 }
 
 // Node returns whether clients would reach a service on a node. v is the service, or its virtual IP.
@@ -47,14 +48,25 @@ func Node(s *cluster.State, v *cluster.Service, node string) (worst Result) {
 		return Result{}
 	}
 	for _, e := range s.Agreed().EndpointsOf(v) {
-		reports := reportsOn(s, e, m)
-		r := judgeNode(s, e, m, reports)
-		r.Diverts = r.Verdict == Closed && e.Served.Stateless && diverted(reports) && anotherPasses(s, e, m)
-		if r.Verdict > worst.Verdict || r.Diverts {
+		if r := At(s, e, m); r.Verdict > worst.Verdict || r.Diverts {
 			worst = r
 		}
 	}
 	return worst
+}
+
+// At is Node for one endpoint.
+func At(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) Result {
+	reports := reportsOn(s, e, m)
+	r := judgeNode(s, e, m, reports)
+	r.Diverts = r.Verdict == Closed && e.Served.Stateless && diverted(reports) && anotherPasses(s, e, m)
+	return r
+}
+
+// WorkingPorts returns the ports that have answered at a virtual IP, on any holder.
+func WorkingPorts(s *cluster.State, e *cluster.Endpoint) []uint16 {
+	worked := recall(s, e).Worked
+	return slices.DeleteFunc(slices.Clone(e.Ports), func(port uint16) bool { return worked[port]&atVirtual == 0 })
 }
 
 // Address returns whether a virtual IP answers on its present holder.
@@ -73,7 +85,7 @@ func Address(s *cluster.State, id string) Result {
 		}
 		return r.Virtual[port], true
 	})
-	r.Diverts = r.Verdict == Closed && Node(s, e.Own, m.Name).Diverts
+	r.Diverts = r.Verdict == Closed && At(s, e, m).Diverts
 	return r
 }
 
@@ -162,7 +174,7 @@ func judge(s *cluster.State, e *cluster.Endpoint, m *cluster.Member, reports []r
 			}
 		}
 	}
-	switch r.Answering = by[open].ports; {
+	switch r.Answering, r.AnsweredTo = by[open].ports, by[open].probers; {
 	case by[closed].ports != nil:
 		r.Verdict, r.Text = Closed, by[closed].text("does not answer", "do not answer")
 	case by[pending].ports != nil:

@@ -3,6 +3,7 @@ package readiness
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -31,12 +32,13 @@ func (m *Model) OnlyWatchdogFences(node string) bool {
 func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects, afterwards []Effect, err error) {
 	on, _ := m.Serving(v)
 	switch {
-	case v.VRRP:
-		return d, nil, nil, errors.New("VRRP elects its holder, so a drill cannot move it: put the holder in standby instead")
 	case len(m.Pending) > 0 || len(on) == 0:
 		return d, nil, nil, errors.New("the cluster is moving services: run 'ha wait', then try again")
 	case len(on) > 1:
 		return d, nil, nil, fmt.Errorf("it runs on %s at once, so there is no failover", List(on))
+	case v.VRRP && !fence:
+		d, effects, err = m.drillElection(v, on[0])
+		return d, effects, nil, err
 	}
 	s := m.IfFenced(on[0])
 	own := s.On(v.ID)
@@ -82,6 +84,30 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 		}
 	}
 	return d, s.Effects, afterwards, nil
+}
+
+// drillElection plans a drill that stops the holder's speakers of a VRRP address and its sync group.
+func (m *Model) drillElection(v *cluster.Service, from string) (d cluster.Drill, effects []Effect, err error) {
+	d, up := cluster.Drill{Service: v.ID, From: from, VRRP: true}, maps.Clone(m.up)
+	for _, id := range append([]string{v.ID}, without(m.syncGroups[v.ID], v.ID)...) {
+		member := m.agreed.ServiceOf(id)
+		if member.Stopped {
+			continue
+		}
+		delete(up, Place{id, from})
+		to := m.holder(member, up)
+		if len(to) == 0 {
+			return d, nil, fmt.Errorf("no other node could take %s over; see 'ha ready'", id)
+		}
+		if effects = append(effects, m.takeover(member, to)); member != v {
+			d.With = append(d.With, id)
+		}
+	}
+	for _, served := range m.needs(v) { // so that its failure fails the drill
+		d.With = append(d.With, served.ID)
+	}
+	d.To, d.Expected = effects[0].To[0], effects[0].Outage
+	return d, effects, nil
 }
 
 // swapScores exchanges the promotion scores of two nodes, as agents do who rate the primary highest.

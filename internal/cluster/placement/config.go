@@ -33,6 +33,7 @@ func Config(s *cluster.State) *cluster.Config {
 		c.Options = append(cluster.Overriding(settings.StopAll.As("true")), c.Options...)
 	}
 	c.Resources = withRollouts(s, adaptResources(s, c.Resources))
+	banDrilledSpeaker(s, &c)
 	c.Locations = slices.Concat(c.Locations, syncGroupLocations(&c))
 	withRestarts(s, &c)
 	banBrokenSyncGroups(s, &c)

@@ -43,7 +43,7 @@ func adaptStateless(a *cluster.Agreed, c *cluster.Config) {
 // and only that node, on which nothing has run or failed yet.
 func Alone(s *cluster.State, self cluster.Incarnation, now time.Time) (*cluster.Config, *cluster.Status) {
 	bare := *s
-	bare.Restarts, bare.Culprits, bare.Grants = nil, nil, nil // only a leader could end them
+	bare.Restarts, bare.Culprits, bare.Grants, bare.Facts.Drill = nil, nil, nil, nil // only a leader could end them
 	bare.Members = make([]cluster.Member, len(s.Members))
 	for i, m := range s.Members {
 		bare.Members[i] = cluster.Member{Name: m.Name, Witness: m.Witness, State: cluster.NodeOffline}

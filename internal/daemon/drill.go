@@ -1,0 +1,89 @@
+package daemon
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/driver/syn"
+	"linuxha/internal/reach"
+)
+
+// samplePause is the resolution of a drill's measurement.
+const samplePause = 20 * time.Millisecond
+
+// observeDrills follows each drill whose observer is this node.
+func (l *life) observeDrills() {
+	ctx, cancel := l.context()
+	defer cancel()
+	for {
+		changed := l.d.Changed()
+		state, _ := l.d.State()
+		if d := state.OpenDrill(); d != nil && d.Observer == l.d.settings.Node {
+			l.observeDrill(ctx, d.ID)
+		}
+		select {
+		case <-l.ended:
+			return
+		case <-changed:
+		}
+	}
+}
+
+// observeDrill measures the downtime of the drill's first address, and ends the drill if any becomes
+// unreachable. In a two-node cluster this node takes the address over and then answers its own samples,
+// so the verdict comes from the regular probes.
+func (l *life) observeDrill(ctx context.Context, id uint64) {
+	meter := downtimeMeter{l: l, last: time.Now()}
+	defer meter.scanner.Close()
+	for ticks := time.Tick(samplePause); ctx.Err() == nil; <-ticks {
+		state, _ := l.d.State()
+		d := state.OpenDrill()
+		if d == nil || d.ID != id {
+			return
+		}
+		var worst reach.Result
+		for _, address := range d.Addresses {
+			if r := reach.Address(state, address); r.Verdict > worst.Verdict {
+				worst = r
+			}
+		}
+		switch {
+		case worst.Verdict == reach.Closed:
+			l.commit(ctx, cluster.Command{Drill: &cluster.Drill{ID: id, Error: fmt.Sprintf("%s, although it did before the drill", worst.Text)}})
+		case d.Observed || len(d.Addresses) == 0:
+		case meter.sample(state, d.Addresses[0]) && !d.Recovered.IsZero() && worst.Verdict != reach.Pending:
+			l.commit(ctx, cluster.Command{Drill: &cluster.Drill{ID: id, Observed: true, Outage: meter.down}})
+		}
+	}
+}
+
+// downtimeMeter adds up the time for which a virtual IP accepts no connections.
+type downtimeMeter struct {
+	l       *life
+	scanner syn.Scanner
+	targets []syn.Target
+	last    time.Time
+	down    time.Duration
+}
+
+// sample reports whether the address answers now.
+func (m *downtimeMeter) sample(state *cluster.State, id string) bool {
+	if e := reach.EndpointOf(state, id); e != nil && m.targets == nil {
+		if source, _ := m.l.sourceFor(e); source.Address.IsValid() { // the next sample tries again
+			for _, port := range reach.WorkingPorts(state, e) {
+				m.targets = append(m.targets, syn.Target{From: source, To: netip.AddrPortFrom(e.Address, port), Via: e.Address, OneHop: e.Balanced})
+			}
+		}
+	}
+	replies, _ := m.scanner.Sample(m.targets, samplePause) // without any, the drill fails at its deadline
+	up, now := len(replies) > 0 && !slices.ContainsFunc(replies, func(r syn.Reply) bool { return r != syn.Accepted }), time.Now()
+	if !up {
+		m.down += now.Sub(m.last)
+	}
+	m.last = now
+	return up
+}

@@ -1,0 +1,194 @@
+package daemon
+
+import (
+	"context"
+	"net/netip"
+	"slices"
+	"time"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/cadence"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/driver/sockets"
+	"linuxha/internal/driver/stream"
+	"linuxha/internal/driver/syn"
+	"linuxha/internal/reach"
+)
+
+const (
+	// scanTime is how long a port may take to answer, and a node to explain why it did not.
+	scanTime = 800 * time.Millisecond
+	// sourcePause is how often this node looks up its own addresses again.
+	sourcePause = 10 * time.Second
+)
+
+var answerOf = [...]reach.Answer{syn.None: reach.NoAnswer, syn.Accepted: reach.Accepted, syn.Reset: reach.Reset, syn.NotSent: reach.NotSent}
+
+// probing sends this node's probes to its peers, and reports the changes.
+type probing struct {
+	l       *life
+	prober  reach.Prober
+	scanner syn.Scanner
+	sources map[*cluster.Endpoint]syn.Source
+	located time.Time
+	failing bool // the sockets could not be opened
+}
+
+func (l *life) probePeers() {
+	ctx, cancel := l.context()
+	defer cancel()
+	p := &probing{l: l, prober: reach.Prober{Node: l.d.settings.Node}}
+	defer p.scanner.Close()
+	for {
+		select {
+		case <-l.ended:
+			return
+		case <-cadence.Next(reach.Interval):
+			p.round(ctx)
+		}
+	}
+}
+
+// state returns the state, or nil if this node is in no position to judge others.
+func (p *probing) state() *cluster.State {
+	state, local := p.l.d.State()
+	if m := state.Member(local.Node); !local.Quorate || m == nil || m.Incarnation != local.Incarnation || m.State != cluster.NodeOnline || state.IsWitness(m) {
+		return nil
+	}
+	return state
+}
+
+func (p *probing) round(ctx context.Context) {
+	before := p.state()
+	if before == nil {
+		return
+	}
+	rounds := p.scan(before)
+	state := p.state()
+	if state == nil || state.ReconfiguredSince(before) {
+		return
+	}
+	changes := p.prober.Obsolete(state)
+	for _, r := range rounds {
+		r.Now, r.Ask = time.Now(), func(node string) *reach.Host { return p.ask(ctx, state.Member(node), r) }
+		changes = append(changes, p.prober.Record(state, r)...)
+	}
+	if len(changes) == 0 {
+		return
+	}
+	commands := make([]cluster.Command, len(changes))
+	for i := range changes {
+		commands[i].Attribute = &changes[i]
+	}
+	p.l.commit(ctx, commands...) // the next round repeats what has failed
+}
+
+// commit proposes commands, and waits until this node has applied them.
+func (l *life) commit(ctx context.Context, commands ...cluster.Command) {
+	ctx, cancel := context.WithTimeout(ctx, tellTime)
+	defer cancel()
+	reply := l.d.Request(ctx, event.Request{Commands: commands})
+	if reply.Err == nil && reply.Index > 0 {
+		l.awaitApplied(ctx, reply.Index-1)
+	}
+}
+
+// scan probes the endpoints that are due, all at once.
+func (p *probing) scan(state *cluster.State) (rounds []reach.Round) {
+	if time.Since(p.located) > sourcePause {
+		p.sources, p.located = map[*cluster.Endpoint]syn.Source{}, time.Now()
+	}
+	var targets []syn.Target
+	var record []func(reach.Answer)
+	for _, e := range p.prober.Next(state) {
+		if !p.sources[e].Address.IsValid() {
+			source, err := p.l.sourceFor(e)
+			if err != nil {
+				p.l.d.log.Debug("cannot find the source address for probes", "resource", e.ID, "error", err)
+				continue
+			}
+			p.sources[e] = source
+		}
+		r := reach.Round{Endpoint: e, Source: p.sources[e].Address, Answers: map[reach.Probe]reach.Answer{}}
+		if rounds = append(rounds, r); !r.Source.IsValid() {
+			continue
+		}
+		for _, x := range reach.Probes(state, e, p.prober.Node) {
+			targets = append(targets, syn.Target{From: p.sources[e], To: x.To, Via: x.Via, OneHop: e.Balanced})
+			record = append(record, func(a reach.Answer) { r.Answers[x] = a })
+		}
+	}
+	if len(targets) == 0 {
+		p.scanner.Close()
+		return rounds
+	}
+	replies, err := p.scanner.Scan(targets, scanTime)
+	if err != nil {
+		if replies = slices.Repeat([]syn.Reply{syn.NotSent}, len(targets)); !p.failing {
+			p.l.d.log.Warn("cannot probe the ports of other nodes", "error", err)
+		}
+	}
+	p.failing = err != nil
+	for i, reply := range replies {
+		record[i](answerOf[reply])
+	}
+	return rounds
+}
+
+func (l *life) sourceFor(e *cluster.Endpoint) (syn.Source, error) {
+	name, err := l.runner.InterfaceFor(e.Address, e.Link)
+	if err != nil {
+		return syn.Source{}, err
+	}
+	own, err := l.runner.OwnAddresses()
+	if err != nil {
+		return syn.Source{}, err
+	}
+	return syn.SourceOn(name, e.Address, func(a netip.Addr) bool { return own[a] != "" })
+}
+
+// ask returns what a node says about a failed probe, unless the cause is this node's own interface.
+func (p *probing) ask(ctx context.Context, m *cluster.Member, r reach.Round) *reach.Host {
+	if source, err := p.l.sourceFor(r.Endpoint); err != nil || source != p.sources[r.Endpoint] {
+		p.located = time.Time{}
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, scanTime)
+	defer cancel()
+	var answer reachAnswer
+	if p.l.d.call(ctx, m, stream.ProtocolReach, reachQuestion{Endpoint: r.Endpoint.ID}, &answer) != nil {
+		return nil
+	}
+	return answer.Host
+}
+
+// describeHost answers a peer whose probe of an endpoint has failed. It returns nil if that peer
+// has used an address that this node no longer has.
+func (l *life) describeHost(id string) *reach.Host {
+	state, local := l.d.State()
+	e, self := reach.EndpointOf(state, id), state.Member(local.Node)
+	if e == nil || self == nil {
+		return nil
+	}
+	source, err := l.sourceFor(e)
+	if err != nil || source.Address != reach.Source(e, self) {
+		return nil
+	}
+	h := &reach.Host{}
+	h.Listeners, err = sockets.Listeners(func(s sockets.Socket) bool {
+		probed := slices.Contains(e.Ports, s.Local.Port())
+		if probed && s.Full {
+			h.Busy = append(h.Busy, s.Local.Port())
+		}
+		return probed
+	})
+	if err != nil {
+		return nil
+	}
+	h.Runs = !slices.ContainsFunc(e.Served.Parts, func(part string) bool {
+		active, _ := l.checks.Runs(part)
+		return !active || l.checks.Health(part) != plugin.Healthy
+	})
+	return h
+}

@@ -1,0 +1,54 @@
+package health
+
+import (
+	"fmt"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/reach"
+)
+
+func ifIntended(e *cluster.Endpoint) string {
+	return fmt.Sprintf("; if the nodes are meant to have no access, run 'ha resource cleanup %s'", e.ID)
+}
+
+// probedEndpoints returns none without quorum, when the reports are no longer renewed.
+func (f *facts) probedEndpoints() []*cluster.Endpoint {
+	if !f.active() {
+		return nil
+	}
+	return f.State.Agreed().Endpoints()
+}
+
+func findUnreachableAddresses(f *facts) (out []problem) {
+	for _, e := range f.probedEndpoints() {
+		if r := reach.Address(f.State, e.ID); r.Verdict == reach.Closed {
+			holder := reach.Holder(f.State, e).Name
+			out = append(out, problem{
+				object: e.ID, resource: e.ID, text: fmt.Sprintf("%s is unreachable on %s: %s", e.ID, holder, r.Text),
+				hint: fmt.Sprintf("check the firewall of %s, that the service listens on %v, and that the network delivers that address to %[1]s", holder, e.Address) + ifIntended(e),
+			})
+		}
+	}
+	return out
+}
+
+// findUnreachablePorts leaves out the nodes that are not to run the service, and a holder that findUnreachableAddresses reports.
+func findUnreachablePorts(f *facts) (out []problem) {
+	s, seen := f.State, map[string]bool{}
+	for _, e := range f.probedEndpoints() {
+		out = append(out, f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
+			r, object := reach.At(s, e, m), e.Served.ID+" on "+m.Name
+			if r.Verdict != reach.Closed || seen[object] || s.Vacates(m.Name, e.Served.Parts[0]) ||
+				reach.Holder(s, e) == m && reach.Address(s, e.ID).Verdict == reach.Closed {
+				return nil
+			}
+			seen[object] = true
+			return []problem{{
+				object: object, resource: e.Served.Parts[0], text: fmt.Sprintf("clients may not reach %s: %s", object, r.Text),
+				hint: "check the firewall of " + m.Name + ", and the addresses that the service listens on" + ifIntended(e),
+			}}
+		})...)
+	}
+	return out
+}
