@@ -101,3 +101,29 @@ func (f *Facts) noteFalseReport(alarm *Event, at time.Time) {
 	n := f.editNode(alarm.Node)
 	n.Survived, n.Proven, n.TestedBoot = at, false, ""
 }
+
+// distrustRenamed extends a false report to each device that a change gives the same definition.
+// Devices that were renamed before format 17 keep their trust: that was how to confirm a repair.
+func (a *applier) distrustRenamed(old *Config) {
+	if a.s.FormatInUse() < FormatDeviceTrust {
+		return
+	}
+	for _, r := range a.s.Facts.FalseReports {
+		for _, d := range a.s.Config.FenceDevices() {
+			if a.s.Config.fenceDigest(d.ID) == r.Digest && old.fenceDigest(d.ID) != r.Digest && a.s.FalseReport(d.ID) == nil {
+				r.Device = d.ID
+				a.s.Facts.FalseReports = append(slices.Clip(a.s.Facts.FalseReports), r)
+			}
+		}
+	}
+}
+
+// trustAgain takes an administrator's word that a device was repaired, except while a node is lost:
+// the first call of the device would then decide a failover instead of a test.
+func (a *applier) trustAgain(device string) {
+	r := a.s.FalseReport(device)
+	if r == nil || a.s.FormatInUse() < FormatDeviceTrust || slices.ContainsFunc(a.s.Members, func(m Member) bool { return m.State == NodeLost }) {
+		return
+	}
+	a.s.Facts.FalseReports = slices.DeleteFunc(slices.Clone(a.s.Facts.FalseReports), func(o FalseReport) bool { return o.Digest == r.Digest })
+}

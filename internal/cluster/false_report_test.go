@@ -44,3 +44,27 @@ func TestAFalseReportFailsADrill(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyACleanupRestoresTheTrustInAnUnchangedDevice(t *testing.T) {
+	w := newWorld(t, "a", "b", "c")
+	w.s.Format = FormatDeviceTrust
+	name := func(id string) Command {
+		device := Resource{ID: id, Kind: Primitive, Agent: Agent{Class: "stonith", Type: "fence_apc"}}
+		return Command{Config: &ConfigChange{Config: Config{Name: w.s.Config.Name, Resources: []Resource{device}}}}
+	}
+	cleanup := func(id string) Command {
+		return Command{Forget: &HistoryForget{Resource: id, Failcount: true, Requested: "anna"}}
+	}
+	w.ok(name("power"))
+	alarm := func(id string) Command { return Command{Event: w.s.deviceAlarm(id, "a", "it kept running")} }
+	after := func(what string, trusted bool, commands ...Command) {
+		t.Helper()
+		if w.ok(commands...); (w.s.FalseReport("pdu") == nil) != trusted {
+			t.Errorf("after %s: %+v", what, w.s.Facts.FalseReports)
+		}
+	}
+	after("a rename", false, alarm("power"), name("pdu"))
+	after("a cleanup of everything", false, cleanup(""))
+	after("its cleanup", true, cleanup("pdu"))
+	after("a cleanup while a node is lost", false, alarm("pdu"), change(inc("a", 1, "b1"), NodeLost), cleanup("pdu"))
+}

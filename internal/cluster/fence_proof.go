@@ -76,6 +76,7 @@ func (a *applier) noteBoot(m *Member) {
 
 // devicesChanged drops the proof of each device that has another definition than in old.
 func (a *applier) devicesChanged(old *Config) {
+	a.distrustRenamed(old)
 	a.s.Facts.resetBoots()
 	for _, n := range a.s.Facts.Nodes {
 		if n.Fenced != nil && old.fenceDigest(n.Fenced.Device) != a.s.Config.fenceDigest(n.Fenced.Device) {

@@ -58,6 +58,7 @@ const (
 	FormatCheckVerify     = 17 // the option verify of a check
 	FormatNodeModes       = 17 // a transient standby or maintenance counts everywhere
 	FormatProbes          = 17 // nodes probe each other's ports; a drill has an observer, and can move a VRRP address
+	FormatDeviceTrust     = 17 // a false report follows a renamed device, and ends with its cleanup
 	FormatRestartResource = 17 // the command that ends a step of a restart names its resource
 	FormatValidate        = 17 // resources have a validate command
 	FormatGuestDisks      = 17 // a guest starts from the images that it used last

@@ -81,7 +81,8 @@ func findLyingDevices(f *facts) (out []problem) {
 	for _, d := range f.devices("lies") {
 		out = append(out, problem{
 			object: d.ID, text: fmt.Sprintf("fence device %s %s: %s", d.ID, fencing.Distrusted, d.Error), fix: listDevices,
-			hint: "check that it, and any other device of its level, controls the right machine and answers only when that is off; it is used again after you change its settings or its name",
+			hint: "check that it, and any other device of its level, controls the right machine and answers only when that is off; " +
+				"it is used again after you change its settings, or run 'ha resource cleanup " + d.ID + "' while no node is lost",
 		})
 	}
 	return out
