@@ -31,7 +31,7 @@ the resource may start again.
 
 A clone gets a rolling restart, unless it is promotable or unique. That halts at the first failed
 start or health check. The replicas of a postgres block also restart one at a time, followed by one
-switchover and the former primary.`,
+switchover and the former primary. A member of a cloned group is restarted with its whole group.`,
 		Example: "  ha resource restart nginx",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeResources,
 	}
@@ -75,6 +75,9 @@ switchover and the former primary.`,
 				progress := out
 				if stopped = true; *f.asJSON {
 					progress = io.Discard
+				}
+				if whole := a.Result.Resource; whole != "" && whole != r.ID {
+					fmt.Fprintf(progress, "%s restarts with all of %s, one node at a time\n", r.ID, whole)
 				}
 				halted, err = awaitRolling(ctx, progress, limit, a.Index, d)
 			} else {

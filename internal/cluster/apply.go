@@ -66,7 +66,7 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 	a.followMaintenance(s)
 	a.forgetCrashes(s)
 	a.followServices(s, e, rejections)
-	a.followRestarts(e, rejections)
+	a.followRestarts(s, e, rejections)
 	a.followRollouts()
 	return a.s, rejections
 }

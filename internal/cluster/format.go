@@ -59,6 +59,7 @@ const (
 	FormatNodeModes       = 17 // a transient standby or maintenance counts everywhere
 	FormatProbes          = 17 // nodes probe each other's ports; a drill has an observer, and can move a VRRP address
 	FormatDeviceTrust     = 17 // a false report follows a renamed device, and ends with its cleanup
+	FormatRestartFindings = 17 // a new reason for a failed check does not halt a rolling restart
 	FormatRestartResource = 17 // the command that ends a step of a restart names its resource
 	FormatValidate        = 17 // resources have a validate command
 	FormatGuestDisks      = 17 // a guest starts from the images that it used last

@@ -144,7 +144,7 @@ func (s *State) NewRestart(id string) (Restart, *Rejection) {
 }
 
 // followRestarts advances the restarts by what an entry has done.
-func (a *applier) followRestarts(e *Entry, rejections []*Rejection) {
+func (a *applier) followRestarts(before *State, e *Entry, rejections []*Rejection) {
 	for _, x := range a.s.Restarts {
 		r := a.s.Config.FindResource(x.Resource)
 		switch failure := x.failureIn(e, rejections); {
@@ -155,7 +155,7 @@ func (a *applier) followRestarts(e *Entry, rejections []*Rejection) {
 		case failure != "":
 			a.endRestart(x, failure)
 		case x.Rolling != nil:
-			a.followRolling(x, r, e)
+			a.followRolling(x, r, x.failedCheckIn(before, e))
 		case x.Step == RestartStopping && !a.s.mayRunAnywhere(r):
 			a.setStep(x, RestartStarting, x.Limit)
 		case x.Step == RestartStarting:

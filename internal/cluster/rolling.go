@@ -93,9 +93,9 @@ func (x Restart) Roll(order []string) Restart {
 }
 
 // followRolling advances a rolling restart by what an entry has done.
-func (a *applier) followRolling(x Restart, r *Resource, e *Entry) {
+func (a *applier) followRolling(x Restart, r *Resource, failure string) {
 	m, v := a.s.Member(x.Node), a.s.Agreed().ServiceOf(x.Resource)
-	switch failure := x.failedCheckIn(e); {
+	switch {
 	case failure != "":
 		a.endRestart(x, failure)
 	case m == nil || m.State == NodeLost || m.Off():
@@ -141,15 +141,20 @@ func (s *State) stopsTheLast(x Restart) bool {
 }
 
 // failedCheckIn describes a check or monitor that has failed in an entry, on a node whose instance
-// was already restarted.
-func (x Restart) failedCheckIn(e *Entry) string {
+// was already restarted. A check that failed before does not count: the new process may not listen yet.
+func (x Restart) failedCheckIn(before *State, e *Entry) string {
+	fails := func(c *AttributeChange, id string) bool {
+		m := before.Member(c.Node)
+		known := before.FormatInUse() >= FormatRestartFindings && m != nil && before.Finding(m, id).State == CheckFailed
+		return parseFinding(c.Value).State == CheckFailed && !known
+	}
 	restarted := x.Rolling[:slices.Index(x.Rolling, x.Node)+1]
 	if x.Step == RestartStopping {
 		restarted = restarted[:len(restarted)-1]
 	}
 	for _, c := range e.Commands {
 		for _, id := range x.Parts {
-			if c := c.Attribute; c != nil && c.Name == findingPrefix+id && slices.Contains(restarted, c.Node) && parseFinding(c.Value).State == CheckFailed {
+			if c := c.Attribute; c != nil && c.Name == findingPrefix+id && slices.Contains(restarted, c.Node) && fails(c, id) {
 				return parseFinding(c.Value).Describe(id, c.Node)
 			}
 			if h := c.History; h != nil && ConfiguredID(h.Resource) == id && slices.Contains(restarted, h.Incarnation.Node) && h.Entry.Failed() {
@@ -161,7 +166,7 @@ func (x Restart) failedCheckIn(e *Entry) string {
 }
 
 // stillUnhealthy describes a failed check of the instance that a rolling restart waits for. One that
-// fails as it did before the restart is in no entry, so only the time limit ends that wait.
+// failed before the restart has until the time limit to pass.
 func (s *State) stillUnhealthy(x Restart) string {
 	m := s.Member(x.Node)
 	if m == nil || x.Rolling == nil || x.Step != RestartStarting {

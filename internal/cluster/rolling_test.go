@@ -68,9 +68,13 @@ func TestRollingRestartHalts(t *testing.T) {
 
 func TestRollingRestartNamesACheckThatKeepsFailing(t *testing.T) {
 	w, a, _ := rolling(t)
-	w.finds("a", CheckFailed)
+	w.s.Format = FormatRestartFindings
+	w.ok(w.s.Member("a").SetFindings(map[string]Finding{"dlm": {CheckFailed, "timeout"}})...)
 	w.ok(result(a, 2, "dlm", "stop", 0))
 	w.ok(result(a, 3, "dlm", "start", 0))
+	if w.finds("a", CheckFailed); len(w.s.Restarts) == 0 {
+		t.Fatal("another reason for the same failure has halted the restart")
+	}
 	w.ok(Command{Restart: &Restart{ID: w.s.Restarts[0].ID, Step: RestartStarting}})
 	if text := w.lastEvent().Text; !strings.Contains(text, "still starting") || !strings.HasSuffix(text, "; dlm on a is unhealthy: 500") {
 		t.Errorf("the last event is %q", text)

@@ -11,8 +11,12 @@ import (
 )
 
 func restart(c *Change) error {
-	c.Result.From = c.env.State.ActiveOn(c.resource())
 	s := c.env.State
+	// A member of a cloned group cannot stop on one node without its group, and must not stop on all at once.
+	if id, v := c.order.Resource, s.Agreed().ServiceOf(c.order.Resource); v != nil && len(s.ActiveOn(c.resource())) > 1 && s.RollingOrder(id) == nil && s.RollingOrder(v.ID) != nil {
+		c.order.Resource, c.Result.Resource = v.ID, v.ID
+	}
+	c.Result.From = s.ActiveOn(c.resource())
 	x := &cluster.Restart{Resource: c.order.Resource, Rolling: s.RollingOrder(c.order.Resource)}
 	x.Limit, c.Result.Rolling = s.RestartStepLimit(x.Resource, cmp.Or(c.order.For, cluster.RestartLimit)), x.Rolling
 	c.add(cluster.Command{Restart: x})

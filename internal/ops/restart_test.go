@@ -104,3 +104,20 @@ func TestRestartBesideOlderNodes(t *testing.T) {
 		t.Error("something is left behind")
 	}
 }
+
+func TestAMemberOfAClonedGroupRestartsOneNodeAtATime(t *testing.T) {
+	w := newWorld(t, cluster.Format, `
+resource "php" { agent = "ocf:test:web" }
+resource "proxy" { agent = "ocf:test:web" }
+group "stack" { members = ["php", "proxy"] }
+clone "front" { resource = "stack" }
+`)
+	for _, node := range []string{"a", "b"} {
+		w.result(node, "php", "monitor", cluster.CodeOK)
+		w.result(node, "proxy", "monitor", cluster.CodeOK)
+	}
+	r := w.give(client.Order{Do: "restart", Resource: "php"})
+	if x := w.s.Restarts[0]; r.Resource != "front" || len(x.Rolling) != 2 || len(x.Parts) != 2 {
+		t.Errorf("%+v, %+v", r, x)
+	}
+}
