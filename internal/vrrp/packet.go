@@ -40,6 +40,8 @@ type Advert struct {
 	Interval  time.Duration
 	Addresses []netip.Addr // of the family of the packet
 	Password  string       // version 2 only
+	// BareChecksum makes Marshal omit the pseudo-header from version 3 over IPv4, as in RFC 9568.
+	BareChecksum bool
 }
 
 // Envelope holds the fields of the IP header that VRRP depends on.
@@ -72,7 +74,7 @@ func (a Advert) Marshal(from, to netip.Addr) []byte {
 		var password [MaxPassword]byte
 		copy(password[:], a.Password)
 		b = append(b, password[:]...)
-	} else {
+	} else if !a.BareChecksum || from.Is6() {
 		covered = pseudoHeader(from, to, len(b))
 	}
 	binary.BigEndian.PutUint16(b[6:], checksum(covered, b))

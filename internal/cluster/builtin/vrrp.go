@@ -16,6 +16,8 @@ var takeoverParameters = []cluster.AgentParameter{
 	{Name: "vrrp_id", Type: "integer", Short: "Virtual router ID, 1 to 255",
 		Long: "By default it is derived from the address. It is required unless vrrp_peers is members."},
 	{Name: "vrrp_version", Type: "select", Options: []string{"2", "3"}, Default: "3", Short: "VRRP version; 2 supports only IPv4"},
+	{Name: "vrrp_checksum", Type: "select", Options: []string{"rfc5798", "rfc9568"}, Default: "rfc5798", Short: "Checksum that version 3 sends over IPv4",
+		Long: "rfc5798 includes a pseudo-header, as keepalived does by default. Use rfc9568 if another router omits it, as keepalived does with v3_checksum_as_v2. Both are accepted."},
 	{Name: "vrrp_interval", Type: "second", Short: "Time between advertisements; default 100ms, or 1s with version 2",
 		Long: "Version 3 allows multiples of 10ms up to 40.95s, and version 2 whole seconds up to 255s. A backup takes over after three to four intervals."},
 	{Name: "vrrp_priority", Type: "string", Reloadable: true, Short: "Priority from 2 to 254, for all nodes or per node: \"100 alpha=150\"",

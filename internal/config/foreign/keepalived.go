@@ -136,18 +136,20 @@ type defaults struct {
 	group4, group6 string
 	refresh        int
 	strict         bool
+	bareChecksum   bool
 	link           string
 	user           string // of scripts: USER or USER:GROUP, "" for root
 }
 
 func (h *host) defaults() defaults {
 	d := defaults{
-		version: h.integer(h.globals, "vrrp_version", 2, 3, 2),
-		group4:  h.ip(h.globals, "vrrp_mcast_group4"),
-		group6:  h.ip(h.globals, "vrrp_mcast_group6"),
-		refresh: h.integer(h.globals, "vrrp_garp_master_refresh", 0, day, 0),
-		strict:  h.flag(h.globals, "vrrp_strict", false),
-		link:    cmp.Or(h.word(h.globals, "default_interface"), "eth0"),
+		version:      h.integer(h.globals, "vrrp_version", 2, 3, 2),
+		group4:       h.ip(h.globals, "vrrp_mcast_group4"),
+		group6:       h.ip(h.globals, "vrrp_mcast_group6"),
+		refresh:      h.integer(h.globals, "vrrp_garp_master_refresh", 0, day, 0),
+		bareChecksum: h.flag(h.globals, "v3_checksum_as_v2", false),
+		strict:       h.flag(h.globals, "vrrp_strict", false),
+		link:         cmp.Or(h.word(h.globals, "default_interface"), "eth0"),
 	}
 	if h.HasUser(ScriptUser) {
 		d.user = ScriptUser

@@ -86,6 +86,9 @@ func (h *host) protocol(r *router, d defaults, strict bool) {
 		version = 3
 	}
 	r.params["vrrp_version"] = strconv.Itoa(version)
+	if h.flag(b, "v3_checksum_as_v2", d.bareChecksum) && version == 3 && r.addresses[0].Addr().Is4() {
+		r.params["vrrp_checksum"] = "rfc9568"
+	}
 	// keepalived rounds to what the version can advertise.
 	interval := cmp.Or(h.seconds(b, "advert_int", 255, 1), 1)
 	if version == 2 {

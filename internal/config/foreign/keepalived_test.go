@@ -33,6 +33,8 @@ var conversions = []struct {
 	{"version 3", instance("advert_int 0.123\nauthentication {\nauth_type PASS\nauth_pass x\n}") + "global_defs {\nvrrp_version 3\nvrrp_mcast_group4 224.0.0.19\nvrrp_garp_master_refresh 20\n}",
 		[]string{`vrrp_version = 3 vrrp_interval = "120ms"`, "!password", `vrrp_peers = "224.0.0.19"`, `announce_interval = "20s"`}, nil},
 	{"IPv6", strings.Replace(instance(""), "10.0.0.7/24", "2001:db8::7/64", 1), []string{"vrrp_version = 3", `preferred_lft = "forever"`}, nil},
+	{"checksum", instance("version 3") + "global_defs { v3_checksum_as_v2 }", []string{`vrrp_checksum = "rfc9568"`}, nil},
+	{"checksum of an instance", instance("version 3\nv3_checksum_as_v2 false") + "global_defs { v3_checksum_as_v2 }", []string{"!checksum"}, nil},
 	{"a password without a type", instance("authentication { auth_pass x }"), []string{"!password"}, nil},
 	{"AH", instance("authentication {\nauth_type AH\nauth_pass x\n}"), []string{"!password"}, []string{"left out main:6: authentication by AH"}},
 	{"strict", instance("authentication {\nauth_type PASS\nauth_pass x\n}") + "global_defs { vrrp_strict }", []string{"!password"}, []string{"differs main:1: in strict mode"}},

@@ -63,6 +63,7 @@ func Parse(resource string, primary netip.Addr, params []cluster.NVPair) (Config
 		set  func(string) error
 	}{ // each may rely on those above it
 		{"vrrp_version", c.setVersion},
+		{"vrrp_checksum", c.setChecksum},
 		{"vrrp_interval", c.setInterval},
 		{"vrrp_password", c.setPassword},
 		{"vrrp_addresses", func(text string) error { return c.addAddresses(text, true) }},
@@ -106,6 +107,13 @@ func (c *Config) setVersion(text string) error {
 		return errors.New("version 2 does not support IPv6; use version 3")
 	default:
 		c.advert.Version = 2
+	}
+	return nil
+}
+
+func (c *Config) setChecksum(text string) error {
+	if c.advert.BareChecksum = text == "rfc9568"; !c.advert.BareChecksum && text != "" && text != "rfc5798" {
+		return fmt.Errorf("%q is neither rfc5798 nor rfc9568", text)
 	}
 	return nil
 }

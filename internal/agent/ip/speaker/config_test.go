@@ -143,3 +143,14 @@ func TestFitness(t *testing.T) {
 		}
 	}
 }
+
+func TestChecksum(t *testing.T) {
+	from, to := netip.MustParseAddr("10.0.0.1"), netip.MustParseAddr("10.0.0.2")
+	// The words of the message add up to 0x3b19, and those of the pseudo-header to 0x147f.
+	for value, want := range map[string]string{"": "\xb0\x67", "rfc5798": "\xb0\x67", "rfc9568": "\xc4\xe6", "none": ""} {
+		c, err := Parse("vip", netip.MustParseAddr("10.0.0.7"), []cluster.NVPair{{Name: "vrrp_checksum", Value: value}})
+		if got := c.advert.Marshal(from, to); (err != nil) != (want == "") || err == nil && string(got[6:8]) != want {
+			t.Errorf("%q: %x, %v", value, got, err)
+		}
+	}
+}
