@@ -78,6 +78,11 @@ func newStandby() *cobra.Command {
 			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", notReady(a.Result))
 			result["gap"] = a.Result.Gap
 		}
+		if down := hopeless(a.Result); *wait <= 0 && len(down) > 0 {
+			fmt.Fprintf(cmd.ErrOrStderr(), "warning: no other node can run %s, so the standby causes an outage\n", strings.Join(down, ", "))
+		} else if *wait <= 0 && *ifSafe && len(ran) > 0 {
+			fmt.Fprintf(cmd.ErrOrStderr(), "warning: with --wait 0, services may still run on %s or fail to start elsewhere; run 'ha wait' and 'ha check' before you reboot it\n", node)
+		}
 		var troubles, failed []string
 		var migrated map[string]*client.Migrated
 		if *wait > 0 {
@@ -90,7 +95,10 @@ func newStandby() *cobra.Command {
 			}
 			var late error
 			down := hopeless(a.Result)
-			if failed, late = awaitTakeover(ctx, *wait, before, ran, down); late != nil && *ifSafe && len(failed) == 0 {
+			if failed, late = awaitTakeover(ctx, *wait, before, ran, down); late == nil && *ifSafe && len(failed) == 0 {
+				_, late = waitFor(cmd, *wait, strandedBy(node))
+			}
+			if late != nil && *ifSafe && len(failed) == 0 {
 				return fmt.Errorf("%s is in standby, but its services have not started elsewhere yet: %w", node, late)
 			}
 			if len(ran) == 0 {
@@ -118,6 +126,18 @@ func newStandby() *cobra.Command {
 		return err
 	}
 	return cmd
+}
+
+// strandedBy lists the services that are down during a standby. That includes one which was between
+// two starts when the standby began, and so ran nowhere.
+func strandedBy(node string) outstanding {
+	return func(ctx context.Context) ([]string, error) {
+		v, err := preview(ctx, client.Order{Do: "standby", Node: node})
+		if err != nil {
+			return nil, err
+		}
+		return v.Result.Stranded, nil
+	}
 }
 
 // standbyQuestion returns what to ask before a standby, "" if it is known to leave no service down.

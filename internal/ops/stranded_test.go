@@ -17,6 +17,7 @@ func TestOnlyAStoppedPrerequisiteExcusesAStrandedService(t *testing.T) {
 		"order":          {cluster.Config{Orders: []cluster.Order{{First: "app", Then: "worker"}}}, false},
 		"optional order": {cluster.Config{Orders: []cluster.Order{{First: "app", Then: "worker", Kind: "Optional"}}}, true},
 		"colocation":     {cluster.Config{Colocations: []cluster.Colocation{{Resource: "worker", With: "app", Score: cluster.Infinity}}}, false},
+		"ticket":         {cluster.Config{TicketRules: []cluster.TicketRule{{Ticket: "west", Resource: "worker"}}}, false},
 		"preference":     {cluster.Config{Colocations: []cluster.Colocation{{Resource: "worker", With: "app", Score: "100"}}}, true},
 	} {
 		s := &cluster.State{Members: []cluster.Member{{Name: "a", Attributes: []cluster.NVPair{{Name: "standby", Value: "on"}}}}}
