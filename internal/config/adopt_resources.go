@@ -60,13 +60,12 @@ func (a *adopter) primitive(at string, from *cluster.Resource) cluster.Resource 
 		}
 	}
 	r.Operations = a.onlyFirst(at, r.Operations)
-	if len(r.Operations) == 0 && r.Template == "" && r.OpsRef == "" && at != "template "+r.ID {
-		// Without any operation, the language's default is a monitor.
+	if getsDefaultMonitor(&r) && at != "template "+r.ID {
 		every := advisedInterval(r.Agent)
 		if r.Agent.IsFence() {
 			every = "60s"
 		}
-		r.Operations = []cluster.Operation{{Name: "monitor", Interval: every, Attrs: []cluster.NVPair{settings.Enabled.As("false")}}}
+		r.Operations = append(r.Operations, cluster.Operation{Name: "monitor", Interval: every, Attrs: []cluster.NVPair{settings.Enabled.As("false")}})
 		a.remark(SpelledOut, at, `its monitor is disabled, because it has none; remove the op block to monitor it every %s`, every)
 	}
 	return r

@@ -6,8 +6,20 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// CheckMonitors remarks on resources that nothing watches because they name other operations:
-// only one without any gets a monitor by default.
+// getsDefaultMonitor reports whether a resource specifies no monitor, and can inherit none.
+func getsDefaultMonitor(r *cluster.Resource) bool {
+	return r.Template == "" && r.OpsRef == "" &&
+		!slices.ContainsFunc(r.Operations, func(op cluster.Operation) bool { return op.Name == "monitor" || op.Name == "status" || op.Ref != "" })
+}
+
+func addDefaultMonitor(r *cluster.Resource, interval string) {
+	if getsDefaultMonitor(r) {
+		r.Operations = append(r.Operations, cluster.Operation{Name: "monitor", Interval: interval})
+	}
+}
+
+// CheckMonitors remarks on resources that have operations but no monitor. They use a template, or
+// were stored by cibadmin or an older version.
 func CheckMonitors(cfg *cluster.Config) (out []Problem) {
 	references := cluster.NewReferences(cfg)
 	monitors := func(op cluster.Operation) bool {

@@ -34,12 +34,7 @@ func (r *reader) resource(b *hcl.Block) {
 	if res.Agent.Type == "" && res.Template == "" {
 		r.errorf(b.DefRange, `write for example agent = "systemd:nginx"`, "resource %q has no agent", res.ID)
 	}
-	// A container's or guest's timeouts often need op blocks, which must not turn off the report of its exit.
-	monitored := slices.ContainsFunc(res.Operations, func(op cluster.Operation) bool { return op.Name == "monitor" })
-	always := res.Agent == cluster.ContainerAgent || res.Agent == cluster.VMAgent
-	if (len(res.Operations) == 0 || always && !monitored) && res.Template == "" && res.OpsRef == "" {
-		res.Operations = append(res.Operations, cluster.Operation{Name: "monitor", Interval: advisedInterval(res.Agent)})
-	}
+	addDefaultMonitor(&res, advisedInterval(res.Agent))
 	r.add(res)
 }
 

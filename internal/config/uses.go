@@ -56,6 +56,9 @@ func Uses(cfg *cluster.Config) []Use {
 				if agent.Class == "ocf" || agent.MayBeUnit() {
 					use.Timeouts = timeouts(now, r, promotable)
 				}
+				if agent.MayBeUnit() && slices.ContainsFunc(cfg.ChecksOf(r), cluster.Check.Restarts) {
+					delete(use.Timeouts, "start") // it limits the wait for the checks, so it is short on purpose
+				}
 				out = append(out, Use{At: title(r), banned: banned, only: only, AgentUse: use})
 			}
 			walk(r.Children, banned, only, promotable)

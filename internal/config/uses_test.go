@@ -118,3 +118,12 @@ func TestUnsafeUseIsRefusedForOneNode(t *testing.T) {
 		t.Errorf("%+v, want %+v", got, want)
 	}
 }
+
+func TestAShortStartTimeoutIsIntendedWithACheck(t *testing.T) {
+	for check, want := range map[string]bool{"": true, `check { http = "/" }`: false} {
+		cfg := parseText(t, "site.hcl", "resource \"web\" {\n agent = \"systemd:nginx\"\n op \"start\" { timeout = \"20s\" }\n"+check+"\n}\n")
+		if _, compared := Uses(cfg)[0].Timeouts["start"]; compared != want {
+			t.Errorf("with %q, the timeout is compared with the unit's: %v", check, compared)
+		}
+	}
+}
