@@ -27,8 +27,9 @@ func newConfigShow() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "show",
 		Short: "Print the running configuration",
-		Long: `Print the running configuration. Overrides with a deadline (--for) are omitted; 'ha status' shows
-them. Agents' records of which replica is current are omitted too; --json and 'ha plan' show them.`,
+		Long: `Print the running configuration. Overrides (standby, maintenance, bans, stopped or unmanaged
+resources) and agents' records of which replica is current are omitted, so that a saved copy cannot
+bring them back. --json and 'ha plan' show them.`,
 		Example: `  ha config show > cluster.hcl      keep it in version control
   ha apply cluster.hcl              changes nothing`,
 		Args: cobra.NoArgs,
@@ -47,12 +48,7 @@ them. Agents' records of which replica is current are omitted too; --json and 'h
 		if *asJSON {
 			return printJSON(cmd.OutOrStdout(), v)
 		}
-		s, err := connect().Status(cmd.Context())
-		if err != nil {
-			return err
-		}
-		dropTimed(&v.Config, s)
-		_, err = cmd.OutOrStdout().Write(config.Format(config.WithoutAgentRecords(&v.Config)))
+		_, err = cmd.OutOrStdout().Write(config.Format(config.WithoutOverrides(&v.Config)))
 		return err
 	}
 	return cmd

@@ -76,3 +76,20 @@ func TestSetMetaBack(t *testing.T) {
 		}
 	}
 }
+
+func TestASavedConfigurationHasNoOverrides(t *testing.T) {
+	cfg := parseText(t, "site.hcl", replicated+`node "b" { standby = true }`)
+	SetOption(cfg, "batch-limit", ByHand("7"))
+	want := string(Format(cfg))
+	for _, h := range []cluster.Hold{{Kind: cluster.HoldStandby, Node: "a"}, {Kind: cluster.HoldMaintenance}, {Kind: cluster.HoldBan, Resource: "db", Node: "a"}} {
+		SetHold(cfg, h, true)
+	}
+	SetMeta(cfg.FindResource("db"), TargetRole, ByHand("Stopped"))
+	saved := string(Format(WithoutOverrides(cfg)))
+	if saved != want {
+		t.Errorf("got\n%s\nwant\n%s", saved, want)
+	}
+	if again, _ := applyText(t, cfg, saved); len(Diff(cfg, again)) > 0 {
+		t.Errorf("applying it changes %+v", Diff(cfg, again))
+	}
+}

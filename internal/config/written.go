@@ -19,6 +19,20 @@ func OfFiles(cfg *cluster.Config) *cluster.Config {
 	return out
 }
 
+// WithoutOverrides returns cfg without the standbys, maintenances, bans, stops and unmanaged states
+// that commands have set. Unlike OfFiles, it keeps the options and constraints of Pacemaker's tools.
+func WithoutOverrides(cfg *cluster.Config) *cluster.Config {
+	cfg = Editable(WithoutAgentRecords(cfg))
+	for _, h := range cfg.Holds() {
+		if h.Kind == cluster.HoldBan && marked(cfg, h.Constraint()) {
+			SetHold(cfg, h, false)
+		}
+	}
+	return without(cfg, func(p cluster.NVPair) bool {
+		return p.ID == cluster.ByHand && slices.Contains([]string{Standby, Maintenance, MaintenanceMode, TargetRole, Managed}, p.Name)
+	})
+}
+
 // without returns cfg without the values that gone holds for, and what is empty then.
 func without(cfg *cluster.Config, gone func(cluster.NVPair) bool) *cluster.Config {
 	prune := func(sets []cluster.AttrSet) []cluster.AttrSet { return pruned(sets, gone) }
