@@ -154,6 +154,7 @@ func KeepAgentRecords(running, cfg *cluster.Config) []AgentRecord {
 	}
 
 	for _, l := range fences {
+		l = followDRBDRename(l, running, next)
 		outcome := RecordRemoved
 		if l.Resource == "" || next.FindResource(l.Resource) != nil {
 			next.Locations, outcome = append(next.Locations, l), RecordKept
@@ -193,7 +194,7 @@ func (r AgentRecord) Problem() Problem {
 		p.Text += " is ignored: the agent maintains it, and the cluster has no such record now"
 	case RecordRemoved:
 		p.Text += " is removed with its resource"
-		p.Hint = "if the resource is only renamed, wait until the replicas are in sync: without the constraint, an outdated one can be promoted"
+		p.Hint = "if you will add the resource again, wait until the replicas are in sync: without the constraint, an outdated one can be promoted"
 	case RecordKept:
 		if p.Text += " is kept"; r.Ignored != "" {
 			p.Text += "; the file's value " + r.Ignored + " is ignored"

@@ -119,3 +119,15 @@ func TestOtherAttributesFollowTheFile(t *testing.T) {
 		t.Errorf("attributes %+v, records %+v", a, records)
 	}
 }
+
+func TestFenceConstraintFollowsARename(t *testing.T) {
+	text := strings.Replace(replicated, `{ agent = "ocf:x:pg" }`, "{\n agent = \"ocf:linbit:drbd\"\n params = { drbd_resource = \"r0\" }\n}", 1)
+	running := parseText(t, "site.hcl", text+drbdFence("a"))
+	renamed, _ := applyText(t, running, strings.NewReplacer(`"db"`, `"data"`, `"pg"`, `"disk"`).Replace(text))
+	KeepAgentRecords(running, renamed) // the daemon repeats what the client did
+	for name, cfg := range map[string]*cluster.Config{"data": renamed, "db": TakeBack(renamed, running)} {
+		if l := cfg.Locations; len(l) != 1 || l[0].Resource != name || l[0].ID != "drbd-fence-by-handler-r0-"+name || l[0].Node != "a" {
+			t.Errorf("as %s: %+v", name, l)
+		}
+	}
+}
