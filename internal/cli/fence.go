@@ -245,6 +245,21 @@ The status is the result of the last monitor, which runs every minute by default
 	return cmd
 }
 
+// fencingOutcome returns the result of a fencing as corrected by what happened later, and its colour.
+func fencingOutcome(f *cluster.Fencing, st style) (string, func(string) string) {
+	switch {
+	case f.Open():
+		return "running", st.warn
+	case f.Error == cluster.WatchdogFirst && len(f.Failed) == 0:
+		return "superseded", st.warn
+	case f.Error == cluster.Survived:
+		return "false success", st.bad
+	case f.Result == cluster.FencingFailed || f.Result == cluster.FencingAbandoned:
+		return string(f.Result), st.bad
+	}
+	return string(f.Result), st.good
+}
+
 func newFenceHistory() *cobra.Command {
 	cmd := &cobra.Command{Use: "history", Short: "Show fencing actions, and recoveries by watchdog", Example: "  ha fence history", Args: cobra.NoArgs}
 	asJSON := addJSON(cmd)
@@ -271,7 +286,16 @@ func newFenceHistory() *cobra.Command {
 		slices.SortStableFunc(fencings, func(a, b cluster.Fencing) int { return a.Begun.Compare(b.Begun) })
 		out := cmd.OutOrStdout()
 		if *asJSON {
-			return printJSON(out, fencings)
+			type entry struct {
+				cluster.Fencing
+				Outcome string `json:"outcome"`
+			}
+			entries := []entry{}
+			for _, f := range fencings {
+				outcome, _ := fencingOutcome(&f, styleOf(out))
+				entries = append(entries, entry{f, outcome})
+			}
+			return printJSON(out, entries)
 		}
 		if len(fencings) == 0 {
 			fmt.Fprintln(out, "no node has been fenced")
@@ -282,17 +306,10 @@ func newFenceHistory() *cobra.Command {
 		t.add(st.bold("WHEN"), st.bold("NODE"), st.bold("ACTION"), st.bold("RESULT"), st.bold("TOOK"), st.bold("BY"), st.bold("REASON"))
 		for i := range fencings {
 			f := &fencings[i]
-			result, took := st.warn("running"), ""
+			outcome, paint := fencingOutcome(f, st)
+			result, took := paint(outcome), ""
 			if !f.Open() {
 				took = span(f.Ended.Sub(f.Begun))
-				if result = st.good(string(f.Result)); f.Result == cluster.FencingFailed || f.Result == cluster.FencingAbandoned {
-					result = st.bad(string(f.Result))
-				}
-				if f.Error == cluster.WatchdogFirst && len(f.Failed) == 0 {
-					result = st.warn("superseded")
-				} else if f.Error == cluster.Survived {
-					result = st.bad("false success")
-				}
 			}
 			reason := f.Reason
 			if f.Error != "" {

@@ -5,6 +5,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/config"
 )
 
 // isFenceDevice reports whether r is a fence device, or contains one.
@@ -70,4 +71,12 @@ func limitRequest(c Caller, s *cluster.State, r *client.Request) *client.Refusal
 		}
 	}
 	return nil
+}
+
+// stopResource warns that a fence device stays in use, unlike under Pacemaker.
+func stopResource(c *Change) error {
+	if namesDevice(c.env.State, c.order.Resource) {
+		c.Result.Problem = "only the monitor of " + c.order.Resource + " stops, and the device still fences nodes; to prevent that, remove it with 'ha config edit'"
+	}
+	return setMeta(config.TargetRole, "Stopped")(c)
 }

@@ -356,3 +356,12 @@ func TestAPreviewTellsPendingWorkApart(t *testing.T) {
 		}
 	}
 }
+
+func TestStoppingAFenceDeviceWarns(t *testing.T) {
+	w := newWorld(t, cluster.Format, "")
+	for id, warns := range map[string]bool{"power": true, "web": false} {
+		if r := w.give(client.Order{Do: "stop", Resource: id}); (r.Problem != "") != warns {
+			t.Errorf("%s: %+v", id, r)
+		}
+	}
+}

@@ -57,7 +57,7 @@ func operations() []operation {
 			build: restart, suppose: supposeRestart, guard: canRestart, refuses: "unless it runs and the cluster can stop it; if `validate` fails; if failures keep a part from starting, or have left one healthy instance behind a virtual IP; while no other instance there is ready; for a database, if a replica has failed, or none runs"},
 		{name: "stop", command: "ha resource stop", role: operator, needs: list{resource},
 			summary: "Stop a resource and keep it stopped",
-			build:   setMeta(config.TargetRole, "Stopped"), note: says("RESOURCE is to be stopped")},
+			build:   stopResource, note: says("RESOURCE is to be stopped")},
 		{name: "start", command: "ha resource start", role: operator, needs: list{resource},
 			summary: "Let a stopped resource run again, and cancel a restart that is still stopping it",
 			build:   start, guard: wouldStart, note: says("RESOURCE is to be started")},
