@@ -16,6 +16,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
+	"linuxha/internal/redact"
 	"linuxha/internal/status"
 )
 
@@ -40,6 +41,7 @@ func (d *running) Changed() <-chan struct{}               { return make(chan str
 func (d *running) Uncommitted() []cluster.AttributeChange { return nil }
 func (d *running) Warnings() []client.Warning             { return nil }
 func (d *running) Excluded() bool                         { return false }
+func (d *running) PastSecrets() *redact.Past              { return new(redact.Past) }
 func (d *running) AgentMetadata(cluster.Agent) *cluster.AgentMetadata {
 	return &cluster.AgentMetadata{}
 }

@@ -59,7 +59,7 @@ func (s *server) filter() *redact.Filter {
 	last.mu.Lock()
 	defer last.mu.Unlock()
 	if state, _ := s.State(); state != last.state || time.Since(last.made) > filterTime {
-		last.state, last.filter, last.made = state, redact.New(s.AgentMetadata, state), time.Now()
+		last.state, last.filter, last.made = state, redact.New(s.AgentMetadata, state, s.PastSecrets()), time.Now()
 	}
 	return last.filter
 }

@@ -20,6 +20,7 @@ import (
 	"linuxha/internal/health"
 	"linuxha/internal/ops"
 	"linuxha/internal/page"
+	"linuxha/internal/redact"
 	"linuxha/internal/status"
 )
 
@@ -45,6 +46,8 @@ type Daemon interface {
 	CheckAgents(ctx context.Context, questions map[string][]cluster.AgentUse) map[string]NodeAnswer
 	// RotateKeys replaces the secrets that all members share, without those who are away.
 	RotateKeys(ctx context.Context, by string, r client.Rotation) (*client.Rotated, error)
+	// PastSecrets returns the secrets of former configurations. It does not wait for the disk.
+	PastSecrets() *redact.Past
 	// AgentMetadata returns an agent's metadata if this node has read it, else nil. It does not wait.
 	AgentMetadata(cluster.Agent) *cluster.AgentMetadata
 	// Excluded reports whether this node has evidence that the cluster goes on without it.

@@ -19,6 +19,7 @@ import (
 	"linuxha/internal/health"
 	"linuxha/internal/history"
 	"linuxha/internal/metrics"
+	"linuxha/internal/redact"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/status"
 )
@@ -292,4 +293,5 @@ func (w *world) report(h *health.Host) {
 	}
 }
 
+func (w *world) PastSecrets() *redact.Past                          { return new(redact.Past) }
 func (w *world) AgentMetadata(cluster.Agent) *cluster.AgentMetadata { return nil }

@@ -13,6 +13,7 @@ import (
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/redact"
 )
 
 // Each node keeps the last configuration that it knew as a file that people can read and
@@ -32,6 +33,8 @@ func (r Root) Configuration() string { return r.path("var/lib/ha/cluster.hcl") }
 // however soon the next follows: people go back to the one before the last.
 type copies struct {
 	writing sync.Mutex
+	secrets redact.Past
+	recall  func() // adds the secrets of the history on disk
 
 	mu       sync.Mutex // guards what follows, and is never held while the disk works
 	lineage  string
@@ -49,13 +52,22 @@ func (c *copies) note(s *cluster.State) {
 	}
 }
 
+// pending returns the states that wait, after it has noted their secrets.
+func (c *copies) pending() []*cluster.State {
+	c.mu.Lock()
+	states := slices.Clone(c.waiting)
+	c.mu.Unlock()
+	for _, s := range states {
+		c.secrets.Add(config.OfPeople(&s.Config))
+	}
+	return states
+}
+
 // write writes down what waits. After an error it goes on waiting.
 func (c *copies) write(root Root) error {
 	c.writing.Lock()
 	defer c.writing.Unlock()
-	c.mu.Lock()
-	states := slices.Clone(c.waiting)
-	c.mu.Unlock()
+	states := c.pending()
 	if len(states) == 0 {
 		return nil
 	}

@@ -100,6 +100,7 @@ func New(o Options) (*Daemon, error) {
 		return nil, err
 	}
 	d.view.init(settings)
+	d.copies.recall = d.recallSecrets()
 	d.metrics, d.forecaster = metrics.Handler(d), forecast.New(d)
 	return d, nil
 }

@@ -25,10 +25,14 @@ type Filter struct {
 }
 
 // New returns a filter that also hides the secrets of the sources in messages. A source is a
-// configuration, a state, or a part of one.
+// configuration, a state, a part of one, or a *Past.
 func New(metadata Metadata, sources ...any) *Filter {
 	var values, public []string
 	for _, source := range sources {
+		if past, is := source.(*Past); is {
+			values = append(values, past.secrets(metadata)...)
+			continue
+		}
 		walk(reflect.ValueOf(source), func(part any) {
 			switch x := part.(type) {
 			case *cluster.Resource:
@@ -157,7 +161,7 @@ func secretByContext(cfg *cluster.Config, metadata Metadata, found func(*string)
 			if i := slices.IndexFunc(cfg.Templates, func(t cluster.Resource) bool { return t.ID == x.Template }); i >= 0 {
 				agent = cfg.Templates[i].Agent
 			}
-			if agent.Class != "ocf" && !agent.IsFence() { // no other kind can declare it
+			if !declaresPrivate(agent) {
 				return
 			}
 			if _, asked := declared[agent]; !asked {
