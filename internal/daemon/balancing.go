@@ -70,6 +70,10 @@ func (b *balancing) goals() (goals []balancer.Goal, known bool) {
 		g := balancer.Goal{
 			Balancer: c, Health: b.l.health(c.Serves), Vacated: state.Vacates(self.Name, served.Parts[0]), CutOff: lost != nil && (*lost)[c.ID] != "",
 			Peers: map[string]cluster.Backend{}, RollsAt: state.RollsAt(served),
+			Monitored: func() bool {
+				monitors := state.Monitors(local.Incarnation, time.Now())
+				return !slices.ContainsFunc(served.Parts, func(part string) bool { return monitors[part].Interval == 0 })
+			},
 		}
 		if self.Incarnation.Boot == b.l.d.boot {
 			g.Unreached = self.Backend(c.ID).Unreached

@@ -44,8 +44,9 @@ type backend struct {
 	paths     paths
 	unreached []string
 
-	closed    []uint16 // balanced ports without a server
-	closedFor int      // examinations in a row
+	closed        []uint16 // balanced ports without a server
+	closedFor     int      // examinations in a row
+	stoppedByHand bool     // no balanced port has a server, and no monitor will report that
 
 	installed        layout
 	rules            nft.Rules
@@ -98,7 +99,7 @@ func (b *backend) sync(g Goal, stop time.Time) cluster.Backend {
 
 // watchPorts counts the examinations in a row at which a serving instance has a closed port.
 func (b *backend) watchPorts(due bool) {
-	if b.state != cluster.BackendServing {
+	if b.state != cluster.BackendServing && !b.stoppedByHand {
 		b.closedFor = 0
 	} else if due {
 		var err error
@@ -106,6 +107,7 @@ func (b *backend) watchPorts(due bool) {
 		if b.closed, err = closedPorts(b.goal.Balancer); err != nil || len(b.closed) == 0 {
 			b.closedFor = 0
 		}
+		b.stoppedByHand = err == nil && len(b.closed) == len(b.goal.Ports) && b.goal.Health == plugin.Healthy && !b.goal.Monitored()
 	}
 }
 
@@ -114,7 +116,7 @@ func (b *backend) wantedState() cluster.BackendState {
 	switch g := b.goal; {
 	case g.CutOff:
 		return cluster.BackendIdle
-	case g.Health == plugin.Unhealthy:
+	case g.Health == plugin.Unhealthy, b.stoppedByHand && !stopping:
 		return cluster.BackendUnhealthy
 	case stopping && (g.Health == plugin.Healthy || b.state.HasConnections()): // a graceful stop finishes its requests
 		return cluster.BackendDraining

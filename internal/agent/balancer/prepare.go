@@ -30,5 +30,10 @@ func Prepare(address netip.Addr, link string) (problems []cluster.AgentProblem) 
 	if _, err := locate(link, address); err != nil && link != "" {
 		add(err, "", true)
 	}
+	if path := nft.SavedIn(); path != "" {
+		problems = append(problems, cluster.AgentProblem{Parameter: cluster.BalanceParam, Remark: true,
+			Text: path + " contains a balancer's table, so the whole firewall fails to load if the interface is missing at boot",
+			Hint: "delete the blocks 'table netdev ha_...' from that file"})
+	}
 	return problems
 }

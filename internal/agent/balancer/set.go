@@ -33,6 +33,8 @@ type Goal struct {
 	Unprobed cluster.BackendState // what the previous daemon reported, until this one has probed the instance
 	Vacated  bool                 // no instance is going to start here
 	CutOff   bool                 // only other nodes reach the gateway
+	// Monitored reports whether the cluster would notice that the instance has stopped. In maintenance it would not.
+	Monitored func() bool
 	// Peers are the other nodes. One that cannot be reached is idle.
 	Peers     map[string]cluster.Backend
 	RollsAt   string // the node whose turn it is in a rolling restart

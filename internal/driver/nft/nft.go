@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -46,6 +47,17 @@ func Check(address netip.Addr) error {
 	}
 	r := Rules{Address: trial, Ports: []uint16{1}, Link: "lo", MAC: mac, Peers: map[string]Peer{"peer": {mac, trial}}, Table: balance.NewTable("", nil)}
 	return run(r.script(), "--check")
+}
+
+// SavedIn returns a ruleset that is loaded at boot and contains a balancer's table, or "".
+func SavedIn() string {
+	for _, path := range []string{"/etc/nftables.conf", "/etc/sysconfig/nftables.conf"} {
+		text, _ := os.ReadFile(path) // each distribution has at most one
+		if strings.Contains("\n"+string(text), "\ntable netdev "+tablePrefix) {
+			return path
+		}
+	}
+	return ""
 }
 
 // Installed reports whether the table of an address still has its rules. It starts no program.

@@ -19,7 +19,8 @@ const (
 	// maxFlows bounds each set of connections. One that does not fit is treated as forgotten.
 	maxFlows = 262144
 
-	entryChain = "ingress"
+	tablePrefix = "ha_"
+	entryChain  = "ingress"
 )
 
 // Flow identifies a connection to the virtual IP.
@@ -49,7 +50,7 @@ type Rules struct {
 }
 
 func tableOf(address netip.Addr) string {
-	return "ha_" + strings.NewReplacer(".", "_", ":", "_").Replace(address.String())
+	return tablePrefix + strings.NewReplacer(".", "_", ":", "_").Replace(address.String())
 }
 
 // script returns the input for nft. It replaces the rules atomically, and keeps the recent connections.

@@ -290,3 +290,21 @@ func TestBalancerDrainsAndHalts(t *testing.T) {
 		t.Errorf("the restart did not halt:\n%s", out)
 	}
 }
+
+func TestBalancerSkipsAServerStoppedInMaintenance(t *testing.T) {
+	tier.Release(t)
+	s := upSite(t, front4)
+	s.configure("vrrp", lab.BalanceParams)
+	s.servedBy(allThree...)
+	s.sh("host2", "ha node maintenance host2; ha wait; kill $(cat /run/site.pid)")
+	s.shows("host2 unhealthy")
+	s.servedBy("host1", "host3")
+	s.losesNothing("with the server stopped", func() { s.sh("host1", "ha wait") })
+	s.sh("host2", lab.NginxCommand+" >/dev/null 2>&1 </dev/null &")
+	s.servedBy(allThree...)
+
+	s.sh("host3", "nft list ruleset >/etc/nftables.conf")
+	if out := s.sh("host1", "ha config show >/run/c.hcl; ha plan /run/c.hcl 2>&1"); !strings.Contains(out, "/etc/nftables.conf contains") {
+		t.Errorf("no warning of the saved table:\n%s", out)
+	}
+}
