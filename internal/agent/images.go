@@ -11,9 +11,10 @@ import (
 
 // WantedImage is a container of the running configuration.
 type WantedImage struct {
-	Use   cluster.AgentUse
-	InUse string // its image on this node, which is the former one during a rollout
-	Pull  bool   // this node may run it
+	Use    cluster.AgentUse
+	InUse  string // its image on this node, which is the former one during a rollout
+	Pull   bool   // this node may run it
+	Proven bool   // the configured image has served for a while
 }
 
 func (r *Runner) containers() *container.Agent {
@@ -28,7 +29,7 @@ func (r *Runner) KeepImages(ctx context.Context, images []WantedImage) (reports 
 		if err != nil {
 			op.Params = w.Use.Params
 		}
-		wanted = append(wanted, container.Wanted{Operation: op, Unreadable: err, InUse: w.InUse, Pull: w.Pull})
+		wanted = append(wanted, container.Wanted{Operation: op, Unreadable: err, InUse: w.InUse, Pull: w.Pull, Proven: w.Proven})
 	}
 	return r.containers().Keep(ctx, wanted)
 }

@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -22,6 +23,7 @@ func (l *life) keepImages() {
 	defer cancel()
 	var uses []config.Use
 	var revision uint64
+	var serving servingSince
 	for ctx.Err() == nil {
 		changed := l.d.Changed()
 		state, local := l.d.State()
@@ -29,7 +31,9 @@ func (l *life) keepImages() {
 			revision, uses = state.Revision, containerUses(&state.Config)
 		}
 		if m := state.Member(l.d.settings.Node); m != nil && m.State == cluster.NodeOnline && !state.IsWitness(m) {
-			reports := l.runner.KeepImages(ctx, wantedImages(state, m.Name, uses))
+			wanted := wantedImages(state, m.Name, uses)
+			serving = serving.markProven(state, wanted, time.Now())
+			reports := l.runner.KeepImages(ctx, wanted)
 			if commands := m.SetImages(reports); len(commands) > 0 && local.Quorate && ctx.Err() == nil {
 				limited, done := context.WithTimeout(ctx, tellTime)
 				l.d.Request(limited, event.Request{Commands: commands}) // else the next time
@@ -65,4 +69,25 @@ func wantedImages(s *cluster.State, node string, uses []config.Use) (wanted []ag
 		wanted = append(wanted, agent.WantedImage{Use: use.AgentUse, InUse: s.ImageOn(s.Config.FindResource(use.Resource), node), Pull: use.MayRun(node)})
 	}
 	return wanted
+}
+
+// provenAfter is how long an image must serve without interruption to count as good.
+const provenAfter = time.Minute
+
+type containerVersion struct{ resource, image string }
+
+// servingSince is when each version began to serve, on any node.
+type servingSince map[containerVersion]time.Time
+
+// markProven marks the images that have served long enough, and returns the times for the next call.
+func (since servingSince) markProven(s *cluster.State, wanted []agent.WantedImage, now time.Time) servingSince {
+	next := servingSince{}
+	for i, w := range wanted {
+		v := containerVersion{w.Use.Resource, w.InUse}
+		if s.Rollout(v.resource) == nil && slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return s.ServesAll(&m, []string{v.resource}) }) {
+			next[v] = cmp.Or(since[v], now)
+			wanted[i].Proven = now.Sub(next[v]) >= provenAfter
+		}
+	}
+	return next
 }

@@ -142,8 +142,14 @@ func firstPullNote(state *cluster.State, cfg *cluster.Config, id string) string 
 	if _, existed := config.ImageOf(&state.Config, id); existed || !exists || image.Local() {
 		return ""
 	}
-	nodes := state.InterruptedBy(cfg, id)
-	if nodes == nil {
+	// Its group keeps running meanwhile, but a resource that it replaces does not.
+	nodes := slices.DeleteFunc(state.InterruptedBy(cfg, id), func(node string) bool {
+		return !slices.ContainsFunc(state.Member(node).History, func(h cluster.ResourceHistory) bool {
+			other := cluster.ConfiguredID(h.ID)
+			return h.Active() && (other == id || cfg.FindResource(other) == nil)
+		})
+	})
+	if len(nodes) == 0 {
 		return ""
 	}
 	return "; down until its image is pulled: to shorten that, first run 'podman pull' on " + strings.Join(nodes, ", ")

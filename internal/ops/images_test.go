@@ -338,3 +338,33 @@ func TestContainersNeedTheirFormat(t *testing.T) {
 		t.Errorf("got %v", wrong)
 	}
 }
+
+func TestAGroupRunsWhileTheImageOfANewMemberIsPulled(t *testing.T) {
+	for _, members := range []string{`"shop", "web"`, `"web", "shop"`} {
+		f := &fleet{world: newWorld(t, cluster.Format, ""), pulled: map[string][]cluster.ImageReport{}}
+		cfg, err := config.Parse(config.Source{Name: "site.hcl", Text: fmt.Appendf(nil,
+			"%sresource \"shop\" {\n agent = \"ha:container\"\n params = { image = %q }\n}\ngroup \"g\" { members = [%s] }", site, pinned("1"), members)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		f.must(cluster.Command{Config: &cluster.ConfigChange{Config: *cfg}})
+		plans := func(kind cluster.ActionKind, name string) bool {
+			env, _ := f.env()
+			plan, err := env.Schedule(f.s)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return slices.ContainsFunc(plan.Actions, func(a cluster.Action) bool { return a.Kind == kind && a.Name == name })
+		}
+		if f.pull("1", "", "b"); plans(cluster.ActionStop, "web") || plans(cluster.ActionStart, "shop") {
+			t.Errorf("%s: the group does not wait for the pull", members)
+		}
+		f.pull("1", "no route", "a", "b")
+		if plans(cluster.ActionStop, "web") {
+			t.Errorf("%s: a failed pull stops the group", members)
+		}
+		if f.pull("1", "", "a"); !plans(cluster.ActionStart, "shop") {
+			t.Errorf("%s: the container does not start", members)
+		}
+	}
+}

@@ -143,3 +143,13 @@ func TestStartPullsARemovedImage(t *testing.T) {
 		t.Errorf("got %q, %v", id, err)
 	}
 }
+
+func TestTheGoodTagMovesOnlyToAProvenImage(t *testing.T) {
+	images := []storedImage{{ID: "old", Digest: "d1", Names: []string{goodImages + "a"}}, {ID: "new", Digest: "d3", Names: []string{currentImages + "a"}}}
+	for proven, commands := range map[bool]string{false: "[]", true: "[[tag new localhost/ha-good:a]]"} {
+		w := want{resource: "a", proven: proven, source: source{image: cluster.Image{Registry: "r", Path: "shop", Digest: "d3"}}}
+		if got := fmt.Sprint(retag(images, []want{w})); got != commands {
+			t.Errorf("got %s, want %s", got, commands)
+		}
+	}
+}

@@ -26,6 +26,7 @@ const (
 const (
 	currentImages  = "localhost/ha-current:"
 	previousImages = "localhost/ha-previous:"
+	goodImages     = "localhost/ha-good:" // it outlasts any number of failed updates
 )
 
 // Wanted is a container of the running configuration.
@@ -34,6 +35,7 @@ type Wanted struct {
 	Unreadable error  // of a parameter's file
 	InUse      string // its image on this node, which is the former one during a rollout
 	Pull       bool   // this node may run it
+	Proven     bool   // the configured image has served for a while
 }
 
 // want is one image of a container.
@@ -41,6 +43,7 @@ type want struct {
 	source
 	resource string
 	pull     bool
+	proven   bool
 	former   bool   // it is needed only until a rollout ends
 	obstacle string // why it is not pulled: a parameter is unreadable or invalid
 }
@@ -75,7 +78,7 @@ func wantsOf(containers []Wanted) (wanted []want) {
 		if err != nil { // it may quote a secret
 			err = errors.New(plugin.Invalid(err)[0].Public())
 		}
-		w := want{source: sourceOf(spec), resource: c.Resource, pull: c.Pull}
+		w := want{source: sourceOf(spec), resource: c.Resource, pull: c.Pull, proven: c.Proven}
 		if err = cmp.Or(c.Unreadable, err); err != nil {
 			w.pull, w.obstacle = false, err.Error()
 		}
@@ -215,7 +218,7 @@ func (s *store) maybeTag() {
 	})
 }
 
-// retag returns the commands after which the current and the previous image of each container have
+// retag returns the commands after which the current, previous and last good image of each container have
 // our tags. Older images lose their names, so that 'podman image prune' removes them.
 func retag(images []storedImage, wanted []want) (commands [][]string) {
 	tags := map[string][]string{} // to add, by image ID
@@ -223,9 +226,12 @@ func retag(images []storedImage, wanted []want) (commands [][]string) {
 	needed := map[string]bool{}
 	for _, w := range wanted {
 		tag := strings.TrimPrefix(nameOf(w.resource), "ha-")
-		current, previous := currentImages+tag, previousImages+tag
-		needed[current], needed[previous] = true, true
+		current, previous, good := currentImages+tag, previousImages+tag, goodImages+tag
+		needed[current], needed[previous], needed[good] = true, true, true
 		i := slices.IndexFunc(images, func(x storedImage) bool { return x.is(w.image) })
+		if w.proven && !w.former && i >= 0 && !slices.Contains(images[i].Names, good) {
+			commands = append(commands, []string{"tag", images[i].ID, good})
+		}
 		if w.former || i < 0 || slices.Contains(images[i].Names, current) {
 			continue
 		}
@@ -249,7 +255,7 @@ func retag(images []storedImage, wanted []want) (commands [][]string) {
 	}
 	for _, x := range images {
 		names := slices.DeleteFunc(slices.Clone(x.Names), func(name string) bool {
-			return needed[name] || !strings.HasPrefix(name, currentImages) && !strings.HasPrefix(name, previousImages)
+			return needed[name] || !strings.HasPrefix(name, currentImages) && !strings.HasPrefix(name, previousImages) && !strings.HasPrefix(name, goodImages)
 		})
 		if len(names) > 0 {
 			unused = append(unused, append([]string{"untag", x.ID}, names...))

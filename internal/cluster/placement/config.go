@@ -35,6 +35,7 @@ func Config(s *cluster.State) *cluster.Config {
 	c.Resources = withRollouts(s, adaptResources(s, c.Resources))
 	banDrilledSpeaker(s, &c)
 	c.Locations = slices.Concat(c.Locations, syncGroupLocations(&c))
+	deferNewContainers(s, &c)
 	withRestarts(s, &c)
 	banBrokenSyncGroups(s, &c)
 	adaptStateless(s.Agreed(), &c)
