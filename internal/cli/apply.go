@@ -99,6 +99,8 @@ type filePlan struct {
 	Warnings []*config.Error      `json:"warnings,omitempty"`
 	Applied  bool                 `json:"applied"`
 	Trial    *cluster.Trial       `json:"trial,omitempty"` // the running configuration is yet to be confirmed
+
+	TiebreakerPending bool `json:"tiebreaker_pending,omitempty"` // a new one was applied, and is not ready
 }
 
 // removes says what a file takes away that one has to allow.

@@ -78,6 +78,9 @@ func (o *proposal) apply(name string, doc *config.Document, running *client.Conf
 		if err := o.commit(doc.Config, p); err != nil {
 			return err
 		}
+		if store := doc.Config.Tiebreaker; store != nil && !store.SameRecord(running.Config.Tiebreaker) {
+			o.awaitTiebreaker(p)
+		}
 	}
 	switch {
 	case *o.asJSON:
@@ -88,6 +91,34 @@ func (o *proposal) apply(name string, doc *config.Document, running *client.Conf
 		fmt.Fprintln(out, "applied")
 	}
 	return nil
+}
+
+// tiebreakerWait covers the change to a store that works.
+const tiebreakerWait = 30 * time.Second
+
+// awaitTiebreaker waits until a new tie-breaker protects the cluster, and otherwise warns. It leaves
+// most of the time of an unconfirmed change for the confirmation.
+func (o *proposal) awaitTiebreaker(p *filePlan) {
+	_, err := waitFor(o.cmd, min(tiebreakerWait, cmp.Or(*o.within/4, tiebreakerWait)), func(ctx context.Context) ([]string, error) {
+		state, err := connect().State(ctx)
+		if err != nil {
+			return nil, err
+		}
+		s, err := connect().Status(ctx)
+		if err != nil {
+			return nil, err
+		}
+		t, current := s.Tiebreaker, state.Tiebreaker != nil && state.Tiebreaker.Store.SameRecord(state.Config.Tiebreaker)
+		switch {
+		case state.Revision == p.Base: // this node has yet to apply the change
+		case t == nil, t.State == client.TiebreakerUnused, len(s.Nodes) < 2, current && t.State == client.TiebreakerReady:
+			return nil, nil
+		}
+		return []string{"the new tie-breaker"}, nil
+	})
+	if p.TiebreakerPending = err != nil; err != nil {
+		fmt.Fprintf(o.cmd.ErrOrStderr(), "warning: %v; it does not protect the cluster yet: see 'ha status' and 'ha tiebreaker test'\n", err)
+	}
 }
 
 // restore applies a configuration that was in force before: a backup or an earlier revision.

@@ -27,7 +27,7 @@ any of them. Run it, and these commands, on a machine that does not fail togethe
 Its data is in ` + witness.Directory + `.`,
 		Example: "  ha witness serve\n  ha witness add web",
 	}
-	cmd.AddCommand(newWitnessServe(), newWitnessAdd(), newWitnessList(), newWitnessRemove())
+	cmd.AddCommand(newWitnessServe(), newWitnessAdd(), newWitnessRotate(), newWitnessList(), newWitnessRemove())
 	return cmd
 }
 
@@ -100,19 +100,65 @@ CLUSTER is a label of your choice. Give each cluster its own token.`,
 		}
 		token, err := store.Add(cmd.Context(), name)
 		if errors.Is(err, witness.ErrExists) {
-			return fmt.Errorf("%s has a token already; to replace it, first run 'ha witness remove %[1]s'", name)
+			return fmt.Errorf("%s has a token already; to replace it, run 'ha witness rotate %[1]s'", name)
 		} else if err != nil {
 			return err
 		}
-		if *asJSON {
-			err = printJSON(cmd.OutOrStdout(), map[string]string{"name": name, "token": token})
-		} else {
-			_, err = fmt.Fprintln(cmd.OutOrStdout(), token)
-		}
-		if err != nil { // the token is lost
+		if err := printWitnessToken(cmd, name, token, *asJSON); err != nil { // the token is lost
 			return errors.Join(err, store.Remove(cmd.Context(), name))
 		}
 		return nil
+	}
+	return cmd
+}
+
+func printWitnessToken(cmd *cobra.Command, name, token string, asJSON bool) error {
+	if asJSON {
+		return printJSON(cmd.OutOrStdout(), map[string]string{"name": name, "token": token})
+	}
+	_, err := fmt.Fprintln(cmd.OutOrStdout(), token)
+	return err
+}
+
+func witnessError(name string, err error) error {
+	if errors.Is(err, witness.ErrUnknown) {
+		return usage("there is no cluster %.80q; see 'ha witness list'", name)
+	}
+	return err
+}
+
+func newWitnessRotate() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "rotate CLUSTER",
+		Short: "Replace a cluster's token without interrupting its tie-breaker",
+		Long: `Print a new token for the same records. Replace the token file on both nodes with it, then run this
+command with --finish. Until then, the old token works too.`,
+		Example: "  ha witness rotate web > web.token\n  ha witness rotate web --finish",
+		Args:    cobra.ExactArgs(1),
+	}
+	asJSON := addJSON(cmd)
+	finish := cmd.Flags().Bool("finish", false, "revoke all tokens of the cluster but the newest")
+	cmd.MarkFlagsMutuallyExclusive("json", "finish")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		name := args[0]
+		store, err := openWitness(witness.Open)
+		if err != nil {
+			return err
+		}
+		if *finish {
+			if err = store.FinishRotation(cmd.Context(), name); err == nil {
+				fmt.Fprintf(cmd.OutOrStdout(), "revoked the older tokens of %s\n", name)
+			}
+			return witnessError(name, err)
+		}
+		if _, err := keepPrivate(cmd); err != nil {
+			return err
+		}
+		token, err := store.Rotate(cmd.Context(), name)
+		if err != nil {
+			return witnessError(name, err)
+		}
+		return printWitnessToken(cmd, name, token, *asJSON)
 	}
 	return cmd
 }
@@ -164,10 +210,8 @@ loses its tie-breaker, as if this server had failed.`,
 			if err != nil {
 				return err
 			}
-			if err := store.Remove(cmd.Context(), args[0]); errors.Is(err, witness.ErrUnknown) {
-				return usage("there is no cluster %.80q; see 'ha witness list'", args[0])
-			} else if err != nil {
-				return err
+			if err := store.Remove(cmd.Context(), args[0]); err != nil {
+				return witnessError(args[0], err)
 			}
 			fmt.Fprintf(cmd.OutOrStdout(), "removed %s\n", args[0])
 			return nil

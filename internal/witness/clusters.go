@@ -35,7 +35,7 @@ func (s *Store) Add(ctx context.Context, name string) (string, error) {
 		switch {
 		case records.Bucket([]byte(name)) != nil:
 			return ErrExists
-		case clusters.Stats().KeyN >= MaxClusters:
+		case records.Stats().BucketN > MaxClusters: // it counts itself
 			return fmt.Errorf("a witness server takes at most %d clusters", MaxClusters)
 		}
 		_, err := records.CreateBucket([]byte(name))
@@ -43,17 +43,59 @@ func (s *Store) Add(ctx context.Context, name string) (string, error) {
 	})
 }
 
-// Remove revokes a cluster's token and deletes its records.
-func (s *Store) Remove(ctx context.Context, name string) error {
-	return s.update(ctx, func(tx *bolt.Tx) error {
-		c := tx.Bucket(clustersBucket).Cursor()
-		for hash, owner := c.First(); hash != nil; hash, owner = c.Next() {
-			if string(owner) == name {
-				return errors.Join(c.Delete(), tx.Bucket(recordsBucket).DeleteBucket([]byte(name)))
-			}
-		}
-		return ErrUnknown
+// Rotate returns another token for a cluster's records. The older ones work until FinishRotation.
+func (s *Store) Rotate(ctx context.Context, name string) (string, error) {
+	token := keys.NewToken(s.certificate.Leaf)
+	return token.String(), s.updateCluster(ctx, name, func(tx *bolt.Tx) error {
+		hash := []byte(token.Hash())
+		return errors.Join(tx.Bucket(clustersBucket).Put(hash, []byte(name)), tx.Bucket(serverBucket).Put(rotationKey(name), hash))
 	})
+}
+
+// FinishRotation revokes all tokens of a cluster but the newest.
+func (s *Store) FinishRotation(ctx context.Context, name string) error {
+	return s.updateCluster(ctx, name, func(tx *bolt.Tx) error {
+		newest := tx.Bucket(serverBucket).Get(rotationKey(name))
+		if newest == nil {
+			return fmt.Errorf("%s has only one token; first run 'ha witness rotate %[1]s'", name)
+		}
+		return revoke(tx, name, string(newest))
+	})
+}
+
+// Remove revokes a cluster's tokens and deletes its records.
+func (s *Store) Remove(ctx context.Context, name string) error {
+	return s.updateCluster(ctx, name, func(tx *bolt.Tx) error {
+		return errors.Join(revoke(tx, name, ""), tx.Bucket(recordsBucket).DeleteBucket([]byte(name)))
+	})
+}
+
+func (s *Store) updateCluster(ctx context.Context, name string, f func(*bolt.Tx) error) error {
+	return s.update(ctx, func(tx *bolt.Tx) error {
+		if tx.Bucket(recordsBucket).Bucket([]byte(name)) == nil {
+			return ErrUnknown
+		}
+		return f(tx)
+	})
+}
+
+// rotationKey has the hash of a cluster's newest token during a rotation.
+func rotationKey(name string) []byte { return []byte("rotation/" + name) }
+
+// revoke deletes the tokens of a cluster, except the one with the hash keep.
+func revoke(tx *bolt.Tx, name, keep string) error {
+	var hashes []string
+	clusters := tx.Bucket(clustersBucket)
+	err := clusters.ForEach(func(hash, owner []byte) error {
+		if string(owner) == name && string(hash) != keep {
+			hashes = append(hashes, string(hash))
+		}
+		return nil
+	})
+	for _, hash := range hashes {
+		err = errors.Join(err, clusters.Delete([]byte(hash)))
+	}
+	return errors.Join(err, tx.Bucket(serverBucket).Delete(rotationKey(name)))
 }
 
 // List returns the clusters by name.

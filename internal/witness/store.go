@@ -27,7 +27,7 @@ const lockTime = 5 * time.Second
 
 // The layout of the file.
 var (
-	serverBucket   = []byte("server")   // formatKey, certificateKey and privateKey
+	serverBucket   = []byte("server")   // formatKey, certificateKey, privateKey and each rotationKey
 	clustersBucket = []byte("clusters") // the name by the token's hash
 	recordsBucket  = []byte("records")  // a bucket for each cluster, with its records as JSON
 

@@ -148,3 +148,22 @@ func TestMemoryWith200Clusters(t *testing.T) {
 		t.Error("that is not under 50 MiB")
 	}
 }
+
+func TestRotationKeepsTheRecord(t *testing.T) {
+	ctx := t.Context()
+	store, address, _ := serve(t, t.TempDir())
+	first := connect(address, must(store.Add(ctx, "web")))
+	expect(t, store.FinishRotation(ctx, "web"), "only one token")
+	second := connect(address, must(store.Rotate(ctx, "web")))
+	expect(t, first.Swap(ctx, registertest.Name, "", []byte("both")), "")
+	expect(t, store.FinishRotation(ctx, "web"), "")
+	registertest.Expect(t, second, []byte("both"))
+	expect(t, first.Check(ctx, registertest.Name), "revoked")
+
+	third := connect(address, must(store.Rotate(ctx, "web")))
+	expect(t, store.Remove(ctx, "web"), "")
+	expect(t, second.Check(ctx, registertest.Name), "revoked")
+	expect(t, third.Check(ctx, registertest.Name), "revoked")
+	_, err := store.Rotate(ctx, "web")
+	expect(t, err, ErrUnknown.Error())
+}
