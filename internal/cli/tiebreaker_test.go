@@ -25,6 +25,24 @@ func TestTiebreakerCommands(t *testing.T) {
 	}
 	h.json("tiebreaker", "test")
 
+	install := func(command, file string) {
+		token := labtest.Shell(t, l, lab.TiebreakerHost, command)
+		for _, node := range l.Nodes() {
+			labtest.Shell(t, l, node, "umask 077; echo "+token+" >"+file)
+		}
+	}
+	install("ha witness add next", "/etc/next")
+	install("ha witness rotate "+l.Spec.Name, "/etc/tiebreaker-secret")
+	labtest.Shell(t, l, lab.TiebreakerHost, "ha witness rotate --finish "+l.Spec.Name)
+	h.json("tiebreaker", "test")
+	for i, file := range []string{"/etc/next", "/etc/tiebreaker-secret"} {
+		h.write("/tmp/next.hcl", strings.Replace(l.BaseConfig("patient"), "/etc/tiebreaker-secret", file, 1))
+		h.run("apply", "--yes", "/tmp/next.hcl")
+		if events := h.run("events", "--last", "1000"); strings.Count(events, "the tie-breaker is active") != i+2 || strings.Contains(events, "rewritten") {
+			t.Errorf("after the change to %s:\n%s", file, events)
+		}
+	}
+
 	token := labtest.Shell(t, l, lab.TiebreakerHost, "ha witness add other")
 	labtest.Shell(t, l, "host2", "echo "+token+" >/etc/tiebreaker-secret")
 	fails(3, "host2: failed: its token differs", "tiebreaker", "test")

@@ -199,6 +199,21 @@ func TestViewersAndReportsGetNoSecrets(t *testing.T) {
 		}
 	}
 	checkReport(10)
+
+	n.must("config", "set", "fence_device.power.params.pin=zzother", "fence_device.power.params.community=zzsecond", "--yes")
+	for _, when := range []string{"after a change of the secrets", "after a restart"} {
+		until(t, "an old event quotes the former secret", func() error {
+			if _, text := n.ask(tokens[cluster.Admin], "GET /v1/events"); !strings.Contains(text, "zzprivate") {
+				return fmt.Errorf("it has %s", text)
+			}
+			return nil
+		})
+		_, text := n.ask(tokens[cluster.Viewer], "GET /v1/events")
+		search("the event log "+when, text)
+		n.must("config", "history") // writes it
+		n.kill()
+		n.start()
+	}
 	n.kill()
 	checkReport(3)
 }

@@ -377,3 +377,19 @@ kill $!; wait`
 	b.ReportMetric(median(plain), "ms/podman-run")
 	b.ReportMetric(median(killed)/median(plain), "ratio")
 }
+
+func TestContainerKeepsItsLastGoodImage(t *testing.T) {
+	tier.Release(t)
+	c := newContainerLab(t, labtest.Up)
+	c.write(shop(`image = "localhost/shop:1"`))
+	for i, version := range []string{"one", "two", "three"} {
+		c.must(c.BuildImage(t.Context(), "host1", "localhost/shop:1", version))
+		c.apply()
+		if c.serve(version + " - -"); i == 0 {
+			c.on("host1", "ha config show >/root/good.hcl")
+			labtest.Eventually(t, 3*time.Minute, "the image is proven", func() bool { return strings.Contains(c.on("host1", "sleep 2; podman images"), "ha-good") })
+		}
+	}
+	c.on("host1", "podman image prune --force; ha apply --yes /root/good.hcl; ha wait")
+	c.serve("one - -")
+}
