@@ -23,7 +23,7 @@ func TestDefaultMonitor(t *testing.T) {
 	if len(CheckMonitors(cfg)) != 1 {
 		t.Error("no warning of a stored resource without a monitor")
 	}
-	if imported, _ := Adopt(cfg, "c"); monitored(parseText(t, "site.hcl", string(Format(imported)))) {
+	if imported, _ := Adopt(cfg, "c"); monitored(parseText(t, "site.hcl", string(imported))) {
 		t.Error("an import has added a monitor")
 	}
 }

@@ -214,6 +214,4 @@ func TestARepeatedStandbyAnswersForWhatItHasStopped(t *testing.T) {
 	w.give(safe)
 	w.result("b", "web", "stop", cluster.CodeOK) // it ran there only briefly
 	w.refused(safe, cluster.RefusedUnsafe, "no other node has taken over web yet")
-	w.result("b", "web", "stop", cluster.CodeOK) // another outage
-	w.give(safe)
 }

@@ -22,10 +22,10 @@ var samples = []struct {
 	envelope Envelope
 	bytes    string
 }{
-	{Advert{2, 51, 100, time.Second, []netip.Addr{vip4}, "secret"}, via4, "213364010101331a0a0000647365637265740000"},
-	{Advert{2, 51, 0, 255 * time.Second, []netip.Addr{vip4, vip4.Next()}, ""}, via4, "2133000200ffc9020a0000640a0000650000000000000000"},
-	{Advert{3, 51, 250, 100 * time.Millisecond, []netip.Addr{vip4}, ""}, via4, "3133fa01000adfcc0a000064"},
-	{Advert{3, 255, 1, 40950 * time.Millisecond, []netip.Addr{vip6}, ""}, via6, "31ff01010fffc0e0fd000000000000000000000000000100"},
+	{Advert{2, 51, 100, time.Second, []netip.Addr{vip4}, "secret", false}, via4, "213364010101331a0a0000647365637265740000"},
+	{Advert{2, 51, 0, 255 * time.Second, []netip.Addr{vip4, vip4.Next()}, "", false}, via4, "2133000200ffc9020a0000640a0000650000000000000000"},
+	{Advert{3, 51, 250, 100 * time.Millisecond, []netip.Addr{vip4}, "", false}, via4, "3133fa01000adfcc0a000064"},
+	{Advert{3, 255, 1, 40950 * time.Millisecond, []netip.Addr{vip6}, "", false}, via6, "31ff01010fffc0e0fd000000000000000000000000000100"},
 }
 
 func TestPackets(t *testing.T) {
