@@ -202,6 +202,13 @@ func TestViewersAndReportsGetNoSecrets(t *testing.T) {
 
 	n.must("config", "set", "fence_device.power.params.pin=zzother", "fence_device.power.params.community=zzsecond", "--yes")
 	for _, when := range []string{"after a change of the secrets", "after a restart"} {
+		until(t, "the API listens", func() error {
+			response, err := n.https(t.Context(), tokens[cluster.Viewer], "GET /v1/events")
+			if err != nil {
+				return err
+			}
+			return response.Body.Close()
+		})
 		until(t, "an old event quotes the former secret", func() error {
 			if _, text := n.ask(tokens[cluster.Admin], "GET /v1/events"); !strings.Contains(text, "zzprivate") {
 				return fmt.Errorf("it has %s", text)
