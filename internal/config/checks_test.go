@@ -55,7 +55,7 @@ func TestWrongChecksAndAddresses(t *testing.T) {
 		nginxWith("check {\n\n http = \"healthz\"\n}"):                          "site.hcl:5:2: resource nginx: check: http is not valid",
 		nginxWith(`check { htp = "/" }`):                                        `Did you mean "http"`,
 		nginxWith("check {\n tcp = 80\n role = \"promoted\"\n}"):                "only the instances of a promotable clone",
-		nginxWith("check { tcp = 80 }\nop \"monitor\" { enabled = false }"):            "the resource has none",
+		nginxWith("check { tcp = 80 }\nop \"monitor\" { enabled = false }"):     "the resource has none",
 		nginxWith(strings.Repeat("check { tcp = 80 }\n", 17)):                   "the limit is 16",
 		address(`serves = "ngnix"`):                                             `there is no resource, group or clone "ngnix"`,
 		address(`serves = file("/x")`):                                          "cannot depend on a rule or come from a file",

@@ -164,7 +164,7 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"a banned VRRP backup", 2, vrrp + `location "cli-ban-web-on-n2" {; resource = "web"; node = "n2"; score = -infinity; }`, nil, "node:n1", "stops|ha resource clear web n2"},
 		{"the network of a VRRP address", 2, vrrp, nil, "network:1 network:2", "stops|by link 1"},
 		{"the instance behind a VRRP address", 2, vrrp, func(f *Facts) { f.Holders = map[string][]string{"web": {"n2"}} }, "process:nginx", "moves [n1]"},
-		{"that instance without a monitor", 2, strings.Replace(vrrp, `{ agent = "systemd:nginx" }`, `{; agent = "systemd:nginx"; op "stop" { timeout = 9 }; }`, 1), nil, "process:nginx", "waits|no monitor"},
+		{"that instance without a monitor", 2, strings.Replace(vrrp, `{ agent = "systemd:nginx" }`, `{; agent = "systemd:nginx"; op "monitor" { enabled = false }; }`, 1), nil, "process:nginx", "waits|no monitor"},
 		{"that instance with only a check", 2, strings.Replace(vrrp, `{ agent = "systemd:nginx" }`,
 			`{; agent = "systemd:nginx"; op "monitor" { enabled = false }; check {; tcp = 80; on_fail = "withdraw"; }; }`, 1), nil, "process:nginx", "moves [n2]"},
 		{"a sync group whose other service cannot follow", 2, syncGroup("") + `location "l" {; resource = "apis"; node = "n2"; score = -infinity; }`, nil, "node:n1", "stops"},
