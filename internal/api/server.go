@@ -226,7 +226,7 @@ func (s *server) plan(w http.ResponseWriter, r *http.Request) {
 		refuseOrder(w, bad)
 		return
 	}
-	p, err := s.planFor(r.Context(), c, &cfg)
+	p, err := s.planFor(r.Context(), c, pins.ForPlan(cfg))
 	if err != nil {
 		refuse(w, &event.Refusal{Kind: cluster.RefusedInvalid, Text: err.Error()})
 		return

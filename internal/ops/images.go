@@ -17,6 +17,15 @@ type Resolver func([]config.Use) map[string]map[string]cluster.ImageAnswer
 type Pins struct {
 	Images         map[string]string // by container, where the configuration has only a tag
 	Wrong, Remarks []config.Problem
+
+	lacking []cluster.Location // bans from the nodes that cannot get the image of a container that is yet to start
+}
+
+// ForPlan returns cfg with bans for the nodes that lack a local image. A plan otherwise assumes that
+// every pull succeeds.
+func (pins *Pins) ForPlan(cfg cluster.Config) *cluster.Config {
+	cfg.Locations = slices.Concat(cfg.Locations, pins.lacking)
+	return &cfg
 }
 
 // PinImages finds a digest for each image of cfg that has none, so that a failover never changes
@@ -101,6 +110,14 @@ func (pins *Pins) choose(state *cluster.State, cfg *cluster.Config, id string, a
 		remark("the tag %s has moved from %.19s to %.19s", image.Name(), running.Digest, image.Digest)
 	}
 	pins.Images[id] = image.String()
+	if image.Digest != local.LocalID || state.InterruptedBy(cfg, id) != nil { // a service that runs does not move for an image
+		return
+	}
+	for _, node := range slices.Sorted(maps.Keys(answers)) {
+		if answers[node].LocalID != image.Digest {
+			pins.lacking = append(pins.lacking, cluster.Location{ID: "no-image-" + id + "-" + node, Resource: id, Node: node, Score: "-" + cluster.Infinity})
+		}
+	}
 }
 
 // pinImages pins the images of the document. Its remarks become warnings.

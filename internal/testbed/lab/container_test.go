@@ -384,7 +384,7 @@ func TestContainerKeepsItsLastGoodImage(t *testing.T) {
 	c.write(shop(`image = "localhost/shop:1"`))
 	for i, version := range []string{"one", "two", "three"} {
 		c.must(c.BuildImage(t.Context(), "host1", "localhost/shop:1", version))
-		c.apply()
+		c.apply("start  shop  on host1") // the only node with the image
 		if c.serve(version + " - -"); i == 0 {
 			c.on("host1", "ha config show >/root/good.hcl")
 			labtest.Eventually(t, 3*time.Minute, "the image is proven", func() bool { return strings.Contains(c.on("host1", "sleep 2; podman images"), "ha-good") })
