@@ -53,6 +53,7 @@ type Proposal struct {
 	Warnings         []string
 
 	unchecked []string // sites
+	unfenced  []string // nodes
 }
 
 func (p *Proposal) warn(format string, args ...any) {
@@ -77,8 +78,8 @@ func Propose(r Request, hosts []Host, running *cluster.Config) (*Proposal, error
 		return nil, err
 	}
 	p := &Proposal{Disable: names(hosts, func(h Host) bool { return h.Enabled })}
-	unfenced := names(hosts, func(h Host) bool { return !h.CanFence })
-	if p.Takeover, err = r.choose(unfenced); err != nil {
+	p.unfenced = names(hosts, func(h Host) bool { return !h.CanFence })
+	if p.Takeover, err = r.choose(p.unfenced); err != nil {
 		return nil, err
 	}
 	if err := r.checkPorts(p, hosts); err != nil {
@@ -88,9 +89,10 @@ func Propose(r Request, hosts []Host, running *cluster.Config) (*Proposal, error
 	if err != nil {
 		return nil, err
 	}
-	if sites, err = r.usableSites(p, sites); err != nil {
+	if sites, err = usableSites(p, sites); err != nil {
 		return nil, err
 	}
+	r.warnOfExpiry(p, sites)
 	sites = selectSites(p, sites)
 	unit := r.unit(p, hosts, r.checks(sites))
 	resources := r.resources(p, unit)
@@ -101,7 +103,7 @@ func Propose(r Request, hosts []Host, running *cluster.Config) (*Proposal, error
 	}
 	p.Resources = []string{unit.ID, p.Address}
 	p.Text = string(config.Format(&cluster.Config{Resources: resources}))
-	p.Summary = r.summary(p, active, r.describeChecks(sites, unit.Checks), unfenced)
+	p.Summary = r.summary(p, active, r.describeChecks(sites, unit.Checks))
 	return p, nil
 }
 
@@ -191,7 +193,7 @@ func (r Request) unit(p *Proposal, hosts []Host, checks []cluster.Check) cluster
 	if !r.Stateless && r.web(first) { // its start takes about as long as the test of its configuration
 		timeout := max(10*time.Second, 5*first.ValidateTook.Round(time.Second))
 		unit.Operations = []cluster.Operation{
-			{Name: "start", Interval: "0s", Attrs: []cluster.NVPair{{Name: "timeout", Value: settings.DurationText(timeout)}}},
+			{Name: "start", Attrs: []cluster.NVPair{{Name: "timeout", Value: settings.DurationText(timeout)}}},
 			{Name: "monitor", Interval: "10s"},
 		}
 	}
@@ -218,7 +220,7 @@ func (r Request) resources(p *Proposal, unit cluster.Resource) []cluster.Resourc
 	return []cluster.Resource{{ID: p.Service, Kind: cluster.Clone, Meta: stateless, Children: []cluster.Resource{unit}}, address()}
 }
 
-func (r Request) summary(p *Proposal, active []Host, checks, unfenced []string) (lines []string) {
+func (r Request) summary(p *Proposal, active []Host, checks []string) (lines []string) {
 	say := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	say("%s runs on %s, and is not restarted there.", r.Unit, readiness.List(names(active, func(Host) bool { return true })))
 	if r.Stateless {
@@ -237,8 +239,8 @@ func (r Request) summary(p *Proposal, active []Host, checks, unfenced []string) 
 	case p.Takeover == VRRP:
 		say("%s The nodes elect its holder by VRRP, which needs no fence device.", free)
 		say("Firewalls must pass IP protocol 112 on that network: nodes that cannot reach each other all answer for it.")
-	case unfenced != nil:
-		say("%s If %s crashes, it moves only after 'ha fence confirm'.", free, strings.Join(unfenced, " or "))
+	case p.unfenced != nil:
+		say("%s If %s crashes, it moves only after 'ha fence confirm'.", free, strings.Join(p.unfenced, " or "))
 	default:
 		say("%s After a crash it moves once the node is fenced.", free)
 	}

@@ -46,7 +46,7 @@ func selectSites(p *Proposal, sites []site) []site {
 		p.unchecked = append(p.unchecked[:5], fmt.Sprintf("and %d more", more))
 	}
 	if p.unchecked != nil {
-		p.warn("not checked: %s\n  at most %d sites are, over the loopback interface; choose them with --check URL", strings.Join(p.unchecked, ", "), MostChecks)
+		p.warn("not checked: %s\n  at most %d sites are checked, and only over the loopback interface; choose them with --check URL", strings.Join(p.unchecked, ", "), MostChecks)
 	}
 	return sites[:n]
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/fitness"
 	"linuxha/internal/reach"
 	"linuxha/internal/readiness"
 )
@@ -62,6 +63,9 @@ func (p *Proposal) judge(s *cluster.State) (o Outcome) {
 		}
 	}
 	o.Warnings = slices.Clone(unfit)
+	if p.unfenced != nil && p.Takeover == Fence {
+		o.Warnings = append(o.Warnings, "the cluster cannot fence "+readiness.List(p.unfenced)+", so a failover after a crash waits for 'ha fence confirm'")
+	}
 	switch probed := reach.Address(s, p.Address); probed.Verdict {
 	case reach.Closed:
 		o.Problem = probed.Text + "; check the firewalls, and that the network lets an address move between hosts, as cloud networks do not"
@@ -82,8 +86,8 @@ func whyUnfit(s *cluster.State, m *cluster.Member, service, address *cluster.Ser
 		return "it is not online"
 	}
 	for _, v := range []*cluster.Service{service, address} {
-		if r := reach.Node(s, v, m.Name); r.Verdict == reach.Closed {
-			return r.Text
+		if f := fitness.Of(s, v, m.Name); f.Unfit() {
+			return f.Reason()
 		}
 		if v.Stateless && !s.ServesAll(m, v.Parts) {
 			return v.Parts[0] + " does not run there"

@@ -78,7 +78,7 @@ func merge(a *site, first string, b site, second string) error {
 }
 
 // usableSites returns the sites that are worth a check, and warns of the others.
-func (r Request) usableSites(p *Proposal, all []site) (usable []site, err error) {
+func usableSites(p *Proposal, all []site) (usable []site, err error) {
 	for _, s := range all {
 		onPort := func(sites []site, match func(site) bool) bool {
 			return slices.ContainsFunc(sites, func(o site) bool { return o.Port == s.Port && match(o) })
@@ -103,7 +103,7 @@ func (r Request) usableSites(p *Proposal, all []site) (usable []site, err error)
 			}
 		case answers(s):
 			usable = append(usable, s)
-			r.judgeCertificate(p, s)
+			warnOfRefusal(p, s)
 		case onPort(all, answers):
 			p.warn("%s %s, so it is not checked", title(s), outcome(s))
 		case s.Status != 0:
@@ -115,17 +115,20 @@ func (r Request) usableSites(p *Proposal, all []site) (usable []site, err error)
 	return usable, nil
 }
 
-func (r Request) judgeCertificate(p *Proposal, s site) {
+func warnOfRefusal(p *Proposal, s site) {
 	switch {
-	case !s.Check.UsesTLS():
-		return
 	case s.Check.Verify == settings.VerifyNone:
 		p.warn("clients will refuse %s: %s; its check ignores the certificate", s.URL, s.Problem)
-		return
 	case s.Check.Verify == settings.VerifyDates && s.Name != "":
 		p.warn("clients will refuse %s: %.200q; its check ignores the name", s.URL, s.Problem)
 	}
-	if s.Expires.Sub(r.Now) < expiresSoon {
-		p.warn("the certificate of %s expires on %s; renew it on every node", s.URL, s.Expires.UTC().Format(time.DateOnly))
+}
+
+// warnOfExpiry names each certificate once, although many sites may share it.
+func (r Request) warnOfExpiry(p *Proposal, sites []site) {
+	for i, s := range sites {
+		if left := s.Expires.Sub(r.Now); left > 0 && left < expiresSoon && !slices.ContainsFunc(sites[:i], func(o site) bool { return o.Expires.Equal(s.Expires) }) {
+			p.warn("the certificate of %s expires on %s; renew it on every node", s.URL, s.Expires.UTC().Format(time.DateOnly))
+		}
 	}
 }

@@ -77,7 +77,7 @@ var mayImport = map[string][]string{
 	// What a request comes to in a state.
 	"ops":      {"fitness", "client", "cluster", "config", "core", "redact", "settings", "replication", "status", "tiebreaker"},
 	"sites":    {"agent", "client", "cluster", "protect", "settings"},
-	"adoption": {"reach", "client", "cluster", "config", "readiness", "settings"},
+	"adoption": {"fitness", "reach", "client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
 	"api":    {"logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "history", "protect", "redact", "tiebreaker"},
 	"daemon": {"sites", "fitness", "recovery", "reach", "panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
