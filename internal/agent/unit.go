@@ -18,8 +18,5 @@ func (r *Runner) ReleaseUnit(ctx context.Context, name string) (active bool, err
 }
 
 func (r *Runner) runUnit(ctx context.Context, op event.Operation) event.Result {
-	if r.o.Configured != nil && !r.o.Configured(op.Resource) {
-		return r.systemd.RunRemoved(ctx, op)
-	}
-	return r.systemd.Run(ctx, op)
+	return r.systemd.RunUnlessReleased(ctx, op, func() bool { return r.o.Configured != nil && !r.o.Configured(op.Resource) })
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -36,21 +37,26 @@ func Claim(ctx context.Context, name string) error {
 	return systemctl(ctx, "disable", Unit(name))
 }
 
-// RunRemoved is Run for a resource that is no longer configured. A released unit is not the
-// cluster's any more, so its resource counts as stopped.
-func (a *Agent) RunRemoved(ctx context.Context, op event.Operation) event.Result {
+// removalLag is how long after the stop of a removed resource a node may learn of the removal.
+const removalLag = 10 * time.Second
+
+// RunUnlessReleased is Run, except that a released unit counts as stopped once its resource is removed.
+func (a *Agent) RunUnlessReleased(ctx context.Context, op event.Operation, removed func() bool) event.Result {
 	unit := Unit(op.Agent.Type)
 	if _, err := os.Stat(releasePath(unit)); err != nil {
 		return a.Run(ctx, op)
 	}
-	switch {
-	case op.Action == "stop":
-		a.watch(unit, "")
-		a.removeDropIn(ctx, unit) // a failed reload is no reason to fence the node
-		return event.Result{}
-	case op.Action == "monitor" && op.Interval == 0:
-		a.removeDropIn(ctx, unit)
-		return event.Result{Code: cluster.CodeNotRunning}
+	if op.Action == "stop" {
+		lag, cancel := context.WithTimeout(ctx, min(removalLag, op.Timeout/10))
+		defer cancel()
+		for !removed() && pause(lag) {
+		}
 	}
-	return a.Run(ctx, op)
+	code, ends := map[string]int{"stop": cluster.CodeOK, "monitor": cluster.CodeNotRunning}[op.Action]
+	if !ends || op.Interval > 0 || !removed() {
+		return a.Run(ctx, op)
+	}
+	a.watch(unit, "")
+	a.removeDropIn(ctx, unit) // a failed reload is no reason to fence the node
+	return event.Result{Code: code}
 }
