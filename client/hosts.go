@@ -38,6 +38,9 @@ type HostView struct {
 	SBDRuns    *bool             `json:"sbd_runs,omitempty"`
 	Files      map[string]string `json:"files,omitempty"` // of a report, by name
 	Error      *Refusal          `json:"error,omitempty"` // why it does not answer
+
+	// AddressLost: it has no quorum, and its host no longer has one of Addresses.
+	AddressLost bool `json:"address_lost,omitempty"`
 }
 
 // Watches tells whether two nodes are meant to hear each other.

@@ -67,6 +67,8 @@ type Result struct {
 	Stranded []string `json:"stranded,omitempty"`
 	// Gap names an instance that has to take over from a node in standby, and is not ready to.
 	Gap string `json:"gap,omitempty"`
+	// Uncommitted: a node without quorum has ended its own standby, so far only for stateless services.
+	Uncommitted bool `json:"uncommitted,omitempty"`
 	// Problem says why the order does not have the effect that its name suggests.
 	Problem     string   `json:"problem,omitempty"`
 	Loss        string   `json:"loss,omitempty"`        // what a forced promotion gives up

@@ -41,6 +41,9 @@ func ordering[T any](do func(*server, context.Context, client.Order) (T, error))
 func (s *server) give(ctx context.Context, o client.Order) (*client.Answer, error) {
 	var index uint64
 	c, err := ops.Run(func() (ops.Env, error) { return s.env(ctx), nil }, o, func(c *ops.Change) error {
+		if _, local := s.State(); !local.Quorate {
+			c.WithoutQuorum(local.Node)
+		}
 		if err := s.checkerOf(ctx, c).Admit(&c.Request); err != nil {
 			return err
 		}

@@ -126,7 +126,8 @@ func newLinkAdd() *cobra.Command {
 func newLinkChange() *cobra.Command {
 	return relinkCommand(&cobra.Command{
 		Use: "change LINK NETWORK | NODE=ADDRESS...", Short: "Change the addresses of nodes on a link", Args: cobra.MinimumNArgs(2),
-		Long:    "Change the addresses of some or all nodes on a link. To change the only link, add the new one and remove the old one.\n" + addressesHelp,
+		Long: "Change the addresses of some or all nodes on a link. To change the only link, add the new one and remove the old one.\n" +
+			"If a host has already lost its address, and with it quorum, run this on that host; it then needs no other link.\n" + addressesHelp,
 		Example: "  ha link change 2 10.0.3.0/24\n  ha link change 1 beta=10.0.1.22",
 	}, func(ctx context.Context, hosts []client.HostView, args []string) (*relinking, error) {
 		k, _, err := linkNumbered(hosts, args[0])

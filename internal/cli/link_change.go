@@ -49,13 +49,15 @@ keeps working; run it again to finish.`
 		if err != nil {
 			return err
 		}
+		// The daemon of such a host decides whether the change only replaces the lost address.
+		repairs := slices.ContainsFunc(hosts, func(h client.HostView) bool { return h.AddressLost })
 		for _, h := range hosts {
-			if h.Error != nil {
-				return fmt.Errorf("nothing was changed: links change only while all nodes are online, and %w", h.Error)
+			if h.Error != nil && !repairs {
+				return fmt.Errorf("nothing was changed: links change only while all nodes are online, and %w; if its address has changed, run 'ha link change' on %s", h.Error, h.Node)
 			}
 		}
 		r, err := plan(cmd.Context(), hosts, args)
-		if err == nil {
+		if err == nil && !repairs {
 			err = r.check(hosts)
 		}
 		if err != nil {
@@ -129,7 +131,7 @@ func (r *relinking) check(hosts []client.HostView) error {
 		}
 		for _, peer := range hosts {
 			if h.Watches(&peer) && !slices.ContainsFunc(h.Hears[peer.Node], func(l client.Link) bool { return l.Up && l.Link != r.link }) {
-				return fmt.Errorf("no other link works between %s and %s, so one of them would be fenced; see 'ha link list'", h.Node, peer.Node)
+				return fmt.Errorf("no other link works between %s and %s, so they would lose contact; see 'ha link list'", h.Node, peer.Node)
 			}
 		}
 	}

@@ -53,6 +53,8 @@ func nodeSwitch(use, do, attribute, value, short, done string) *cobra.Command {
 			return err
 		case *f.asJSON:
 			err = printJSON(out, map[string]any{"node": node, attribute: value, "until": until})
+		case a.Result.Uncommitted:
+			fmt.Fprintln(out, node, "may run stateless services; it has no quorum, so other resources have to wait")
 		case a.Result.Problem == "":
 			fmt.Fprintln(out, node, done+deadlineText(h, until))
 		}

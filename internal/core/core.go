@@ -258,7 +258,7 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 			c.scheduled(e)
 		}
 	case event.AddressHeld:
-		c.addressHeld(e)
+		c.holds, c.lastLocal = e.Update(c.holds), nil
 	case event.Requested:
 		c.requested(e)
 	case event.WatchdogState:
@@ -310,6 +310,7 @@ func (c *Core) settle() {
 		c.elect()
 		c.watchLeadership()
 		c.submitRecords()
+		c.submitStandbyEnd()
 		c.reportLapses()
 		c.keepReplicas()
 		c.keepRequests() // first, so that a leader carries out its own in this turn

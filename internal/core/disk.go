@@ -38,7 +38,8 @@ type disk struct {
 	remembered time.Duration
 	since      time.Duration // when the newest batch was handed out
 	recovered  time.Duration // when the last stall ended
-	failed     error         // of the batch that is out: it never becomes durable
+	failed     error         // of the batch that is out
+	retries    bool          // the driver repeats that batch; otherwise it never becomes durable
 	failedAt   time.Duration
 	done       bool // the first batch, which begins this incarnation, is durable
 }
@@ -141,7 +142,7 @@ func dueFrom(wanted bool, due, otherwise time.Duration) time.Duration {
 func (c *Core) persisted(e event.Persisted) {
 	d := &c.disk
 	if e.Err != nil {
-		c.diskFailed(e.Err)
+		c.diskFailed(e.Err, e.Retries)
 		return
 	}
 	if !d.out || e.Seq != d.seq {
@@ -151,7 +152,7 @@ func (c *Core) persisted(e event.Persisted) {
 		d.recovered = c.now.Mono
 		c.lapses.Stalled(c.now.Mono, c.now.Mono-d.since)
 	}
-	d.out, d.done = false, true
+	d.out, d.done, d.failed = false, true, nil
 	if d.forced != nil {
 		d.snapAt = d.forced.Snapshot.GetMetadata().GetIndex()
 		c.goOn()

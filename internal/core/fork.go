@@ -88,6 +88,10 @@ func (c *Core) forkCommands() []cluster.Command {
 	if f.Tiebreaker { // That proves nothing about the other node: the leader declares it lost like any other.
 		return append(commands, c.tiebreakerEvent(f))
 	}
+	if f.Readmits != "" {
+		return append(commands, cluster.Command{Event: &cluster.Event{Kind: "quorum", Severity: "warning", Node: c.self.Node,
+			Text: fmt.Sprintf("the state of %s is stale or damaged, so %s continues alone to readmit it", f.Readmits, c.self.Node)}})
+	}
 	reason := cmp.Or(f.Reason, "the other node of two lost its heartbeats")
 	if f.Result == cluster.FencingConfirmed {
 		reason = "quorum was forced"

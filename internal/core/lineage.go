@@ -91,7 +91,8 @@ func (c *Core) compare(p *heartbeat.Packet) (why string, over bool) {
 			if a.Branch < c.raft.Commit() && p.Leader != 0 {
 				return "it branched from ours and lacks what was committed here after that", false
 			}
-			return "", a.Branch >= c.raft.Commit() && p.Leader != 0 && p.Leader == p.RaftID
+			// In an unfenced pair, the other node may be unable to lead until this one asks to rejoin.
+			return "", a.Branch >= c.raft.Commit() && (p.Leader != 0 && p.Leader == p.RaftID || c.unfencedPair())
 		}
 	}
 	for _, a := range c.ancestors() {

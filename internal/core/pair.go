@@ -119,6 +119,19 @@ func (c *Core) voteTarget() []cluster.Incarnation {
 // mayNotVote returns what forbids to fence the other voter and go on alone, ""
 // if nothing does (SAFETY.md 6).
 func (c *Core) mayNotVote(m *cluster.Member) string {
+	switch why := c.mayNotContinue(m); {
+	case why != "":
+		return why
+	case !c.state.Agreed().Fencing:
+		return "fencing is switched off"
+	case len(c.endingRoutes(m.Name, c.fenceAction())) == 0:
+		return fmt.Sprintf("no fence device can cut the power of %s", m.Name)
+	}
+	return ""
+}
+
+// mayNotContinue returns what forbids to continue without the other voter even with a deciding vote.
+func (c *Core) mayNotContinue(m *cluster.Member) string {
 	v := c.peer(m.Name)
 	self := c.state.Member(c.self.Node)
 	_, synced := c.raft.Synced()
@@ -141,10 +154,6 @@ func (c *Core) mayNotVote(m *cluster.Member) string {
 		return fmt.Sprintf("%s has not confirmed, since this host booted, who votes", m.Name)
 	case self == nil || c.state.LossIsFinal(self):
 		return "this node is to be fenced itself"
-	case !c.state.Agreed().Fencing:
-		return "fencing is switched off"
-	case len(c.endingRoutes(m.Name, c.fenceAction())) == 0:
-		return fmt.Sprintf("no fence device can cut the power of %s", m.Name)
 	}
 	return ""
 }

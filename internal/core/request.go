@@ -21,6 +21,8 @@ type requests struct {
 	// carried are the newest that anybody's entries carried out, as applied here: who
 	// asks each new leader must not have it done twice.
 	carried []carriedOut
+	// standbyAt is when the end of this node's standby may be submitted again.
+	standbyAt time.Duration
 }
 
 // maxCarried is how many of them are remembered at least: far more than there are in
@@ -72,6 +74,10 @@ type proposal struct {
 func (c *Core) requested(e event.Requested) {
 	if e.Request.ForceQuorum {
 		c.forceQuorum(e.ID, &e.Request)
+		return
+	}
+	if e.Request.EndStandby {
+		c.endStandby(e)
 		return
 	}
 	if e.ID != 0 && slices.ContainsFunc(e.Request.Commands, func(x cluster.Command) bool { return x.Replication != nil && !x.Replication.From.IsZero() }) {

@@ -33,6 +33,9 @@ func (c *Core) keepAlone() {
 		c.keepOrder()
 	}
 	c.keepTiebreaker()
+	if c.fork == nil {
+		c.continueToReadmit()
+	}
 	if c.fork != nil {
 		c.tryFork()
 		return

@@ -87,21 +87,22 @@ func (c *Core) fallsBehind() bool {
 }
 
 // diskFailed takes a write error. The batch stays unanswered, as if the disk had stalled, so that
-// the others can move the services away. A node that no other one could relieve ends at once.
-func (c *Core) diskFailed(err error) {
-	if c.disk.first() || c.soleVoter() || c.disk.forced != nil {
+// the others can move the services away. A node that no other one could relieve ends at once,
+// unless the driver retries.
+func (c *Core) diskFailed(err error, retries bool) {
+	if c.disk.first() || c.soleVoter() && !retries || c.disk.forced != nil {
 		c.exit(diskExit(err))
 		return
 	}
-	c.disk.failed, c.disk.failedAt = err, c.now.Mono
+	c.disk.failed, c.disk.failedAt, c.disk.retries = err, c.now.Mono, retries
 	c.trace("ALARM: the disk failed: %v", err)
 }
 
 // retryDisk ends a daemon whose disk has failed, once no service is being moved: only a new
-// daemon can open the state again.
+// daemon can open the state again. While the driver retries, a restart would only interrupt VRRP.
 func (c *Core) retryDisk() {
 	d := &c.disk
-	if d.failed == nil || c.over || c.now.Mono-d.failedAt < diskRetry ||
+	if d.failed == nil || d.retries && !c.leave.asked || c.over || c.now.Mono-d.failedAt < diskRetry ||
 		slices.ContainsFunc(c.executor.Active(), func(r cluster.Running) bool { return r.InFlight != "" }) {
 		return
 	}

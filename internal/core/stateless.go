@@ -1,12 +1,8 @@
 package core
 
 import (
-	"slices"
-
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/autonomy"
-	"linuxha/internal/core/event"
-	"linuxha/internal/core/heartbeat"
 )
 
 // This file connects the stateless resources (SAFETY.md 14) to the core.
@@ -28,6 +24,8 @@ func (c *Core) keepStateless() {
 	if c.keeper == nil {
 		c.keeper = &autonomy.Keeper{}
 	}
+	c.noteStandbyEnd(c.identity.StandbyEnd.OrExpiry(c.state, c.self.Node, c.now.Wall))
+	c.keeper.IgnoreStandby(c.standbyEnded())
 	if request := c.keeper.Ask(c.now, c.state, c.self, c.number+1); request != nil {
 		c.number++
 		c.out.Schedule = request
@@ -46,22 +44,6 @@ func (c *Core) knowsRemoval() bool { return c.boot.removed != "" || c.hasApplied
 
 func (c *Core) hasAppliedRemoval() bool {
 	return c.state.Member(c.self.Node) == nil && c.removed(c.identity.RaftID)
-}
-
-// addressHeld takes a speaker's word. Heartbeats and views share the former list.
-func (c *Core) addressHeld(e event.AddressHeld) {
-	here := heartbeat.AddressOf(e.Resource)
-	remarks := []heartbeat.Address{heartbeat.HeardElsewhere(e.Resource), heartbeat.UnfitFor(e.Resource), heartbeat.NoLinkFor(e.Resource)}
-	c.holds = slices.DeleteFunc(slices.Clone(c.holds), func(a heartbeat.Address) bool { return a == here || slices.Contains(remarks, a) })
-	if e.Holds {
-		c.holds = slices.Insert(c.holds, 0, here) // a full packet leaves out the last ones
-	}
-	for i, applies := range []bool{e.Elsewhere, e.Unfit, e.NoLink} {
-		if applies {
-			c.holds = append(c.holds, remarks[i])
-		}
-	}
-	c.lastLocal = nil
 }
 
 // reviewReclassified ends the wait of the resources that are no longer stateless, once no member

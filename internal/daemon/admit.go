@@ -43,6 +43,9 @@ func (d *Daemon) admit(conn *tls.Conn, peer string) {
 		d.log.Warn("a node was not admitted", "node", request.Node, "from", conn.RemoteAddr().String(), "reason", err)
 		cause, _ := errors.AsType[refusalCause](err)
 		answer = &joinAnswer{Error: err.Error(), Cause: cause}
+		if _, local := d.State(); peer != "" && peer == request.Node && request.Borrowed != nil && local.Leader == "" {
+			answer.Loan = d.lend(d.signOf(&request, conn), *request.Borrowed)
+		}
 		if peer != "" {
 			d.turnAway(peer, conn.RemoteAddr().String(), err.Error())
 		}
@@ -77,14 +80,17 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 	patience := leaderTime
 	if request.Token == "" {
 		patience /= 5
-		if l := d.life.Load(); l != nil && peer == request.Node {
-			l.post(event.Looked{Node: peer, Sign: event.SignAsks, Lineage: request.History, Boot: request.Boot}) // it is up
+		if l := d.life.Load(); l != nil && peer != "" && peer == request.Node {
+			l.post(d.signOf(request, conn)) // it is up
 		}
 	}
 	led := func(s *cluster.State, l *event.Local) bool { return s.Lineage.ID != "" && l != nil && l.Leader != "" }
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	if !api.Await(ctx, d, led) {
+		if _, local := d.State(); slices.Contains(local.AwaitingForce, peer) {
+			return nil, joinRefusal{errNeedsForce, "there is no quorum without " + peer}
+		}
 		return nil, errors.New("this node knows no leader at the moment: ask another member, or try again")
 	}
 	state, _ := d.State()
@@ -112,7 +118,7 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 	case peer == request.Node:
 		known := state.Member(peer)
 		if hash := keys.Hash(conn.ConnectionState().PeerCertificates[0]); known == nil || (known.CertHash != "" && known.CertHash != hash) {
-			return nil, fmt.Errorf("%s is no longer a member: run 'ha token' on a member to get a token for rejoining", peer)
+			return nil, joinRefusal{errRemoved, peer + " is no longer a member: run 'ha token' on a member to get a token for rejoining"}
 		}
 		// The fence device would still switch the original. At the same addresses, it is taken for
 		// that host with new hardware.
@@ -162,6 +168,14 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 	}
 	d.log.Info("a node was admitted", "node", request.Node, "links", request.Links)
 	return answer, nil
+}
+
+// signOf is what the request of a host shows, whose certificate has the name that it asks for.
+func (d *Daemon) signOf(request *joinRequest, conn *tls.Conn) event.Looked {
+	state, _ := d.State()
+	m := state.Member(request.Node)
+	own := m != nil && d.fromMember(conn, request.Node) && slices.Equal(m.Links, request.Links) && !request.Copied && !request.Elsewhere
+	return event.Looked{Node: request.Node, Sign: event.SignAsks, Lineage: request.History, Boot: request.Boot, Clone: !own}
 }
 
 // withMember returns the members including m, whose admission this node may not have applied yet.

@@ -62,6 +62,7 @@ type Daemon struct {
 	forecaster  *forecast.Forecaster
 	metrics     http.Handler
 	strangers   strangers
+	moves       moves
 	view        view
 	attributes  attributes
 	copies      copies

@@ -53,11 +53,13 @@ func refusal(kind cluster.RefusalKind, format string, args ...any) *event.Refusa
 // serveHost answers a member.
 func (d *Daemon) serveHost(conn *tls.Conn, peer string) {
 	defer conn.Close()
-	var q client.HostQuestion
+	var q memberQuestion
 	if !d.readQuestion(conn, peer, &q) {
 		return
 	}
-	answer := d.answerHost(context.Background(), q) // each part has its own time limit
+	_, local := d.State()
+	d.moves.note(peer, q.MovedTo, local)
+	answer := d.answerHost(context.Background(), q.HostQuestion) // each part has its own time limit
 	conn.SetDeadline(time.Now().Add(checkTime))
 	if err := json.NewEncoder(conn).Encode(answer); err != nil {
 		d.log.Debug("cannot answer a query about this host", "from", peer, "error", err)
@@ -116,6 +118,7 @@ func (d *Daemon) answerHost(ctx context.Context, q client.HostQuestion) *client.
 func (d *Daemon) hostView() *client.HostView {
 	state, local := d.State()
 	v := &client.HostView{Index: state.Index, Node: d.settings.Node, Addresses: d.settings.Links, InFlight: local.InFlight, Hears: map[string][]client.Link{}}
+	v.AddressLost = d.lostLinks(local) != nil
 	v.OnlyVoters = local.OnlyVoters(state.Member(v.Node))
 	for _, p := range local.Peers {
 		for _, l := range p.Links {

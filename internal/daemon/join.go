@@ -23,7 +23,7 @@ import (
 // Bounds of the join protocol: one request, one answer, both JSON.
 const (
 	maxJoinRequest = 64 << 10
-	maxJoinAnswer  = 4 << 20
+	maxJoinAnswer  = 64 << 20 // it may include the state
 	joinTime       = 30 * time.Second
 )
 
@@ -43,14 +43,18 @@ type joinRequest struct {
 	Copied  bool   `json:"copied,omitempty"` // its state was stored on another machine
 	// Elsewhere: it has none of the addresses in Links, as after an unchanged copy of /etc/ha.
 	Elsewhere bool `json:"elsewhere,omitempty"`
+	// Borrowed is the revision of the state that it has borrowed, 0 if it has none. Nil: it cannot use one.
+	Borrowed *uint64 `json:"borrowed,omitempty"`
 }
 
 // refusalCause marks the refusals for which the refused host gives advice of its own.
 type refusalCause string
 
 const (
-	errClone     refusalCause = "clone"
-	errNameInUse refusalCause = "name-in-use"
+	errClone      refusalCause = "clone"
+	errNameInUse  refusalCause = "name-in-use"
+	errRemoved    refusalCause = "removed"
+	errNeedsForce refusalCause = "needs-force"
 )
 
 func (c refusalCause) Error() string { return string(c) }
@@ -79,6 +83,7 @@ type joinAnswer struct {
 	Links        []string         `json:"links,omitempty"` // of the member, for who asks without any
 	CheckFencing bool             `json:"check_fencing,omitempty"`
 	Unsafe       []string         `json:"unsafe_devices,omitempty"`
+	Loan         []byte           `json:"loan,omitempty"` // with Error: the member's state
 }
 
 // identity is what the joining node's store begins with. Counters go on from
@@ -222,8 +227,9 @@ func sourceAddress(to netip.AddrPort) (netip.Addr, error) {
 }
 
 // rejoin asks the members that this node knew for a place in the cluster, by the
-// certificate that it has: one after the other, as they can be reached.
-func rejoin(ctx context.Context, c *credentials, settings *Settings, members []cluster.Member, request joinRequest) (*joinAnswer, error) {
+// certificate that it has: one after the other, as they can be reached. lent gets each state
+// that comes with a refusal.
+func rejoin(ctx context.Context, c *credentials, settings *Settings, members []cluster.Member, request joinRequest, lent func([]byte)) (*joinAnswer, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	config := &tls.Config{
@@ -265,7 +271,12 @@ func rejoin(ctx context.Context, c *credentials, settings *Settings, members []c
 	errs := []error{}
 	refused := map[string]bool{}
 	for range dials {
-		r := <-results
+		var r reached
+		select {
+		case r = <-results:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
 		if r.err != nil {
 			errs = append(errs, r.err)
 			continue
@@ -277,6 +288,9 @@ func rejoin(ctx context.Context, c *credentials, settings *Settings, members []c
 		answer, err := askToJoin(ctx, r.conn, &request)
 		if err == nil {
 			return answer, nil
+		}
+		if answer != nil && answer.Loan != nil {
+			lent(answer.Loan)
 		}
 		refused[r.member] = true
 		errs = append(errs, fmt.Errorf("%s: %w", r.member, err))
@@ -340,7 +354,7 @@ func dialFirst(ctx context.Context, addresses []netip.AddrPort, protocol string,
 func askToJoin(ctx context.Context, conn *tls.Conn, request *joinRequest) (*joinAnswer, error) {
 	answer, err := exchange(ctx, conn, request)
 	if err == nil && answer.Error != "" {
-		return nil, joinRefusal{answer.Cause, answer.Error}
+		return answer, joinRefusal{answer.Cause, answer.Error}
 	}
 	return answer, err
 }

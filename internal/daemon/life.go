@@ -24,6 +24,7 @@ import (
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/register/caller"
 	"linuxha/internal/driver/relay"
+	"linuxha/internal/driver/store"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/driver/survey"
 	"linuxha/internal/driver/watchdog"
@@ -32,10 +33,11 @@ import (
 
 // life is one run of one core with its drivers.
 type life struct {
-	d       *Daemon
-	core    *core.Core
-	ended   chan struct{} // closed when the loop has ended
-	working sync.WaitGroup
+	d        *Daemon
+	core     event.Machine
+	stopping <-chan event.Stopping // nil on a borrowed state: Daemon.rejoin stops that
+	ended    chan struct{}         // closed when the loop has ended
+	working  sync.WaitGroup
 
 	events     chan event.Event
 	heartbeats chan event.HeartbeatReceived
@@ -101,8 +103,21 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	}
 	var seed [8]byte
 	rand.Read(seed[:]) // never fails
+	c, err := core.New(core.Options{
+		Node: d.settings.Node, Boot: d.boot, Machine: machineID(), Version: d.options.Version, Links: d.settings.Links,
+		Now: clock.Now(), Seed: binary.BigEndian.Uint64(seed[:]), Stored: stored, Peers: peers,
+	})
+	if err != nil {
+		return nil, err
+	}
+	l := d.newLife(c)
+	l.peers, l.stored, l.stopping = peers, stored.HardState.GetCommit(), d.stopping
+	return l.run(ctx, stored.Identity.Boot == d.boot)
+}
+
+func (d *Daemon) newLife(c event.Machine) *life {
 	l := &life{
-		d: d, ended: make(chan struct{}), peers: peers, stored: stored.HardState.GetCommit(),
+		d: d, ended: make(chan struct{}), core: c,
 		events: make(chan event.Event, eventQueue), heartbeats: make(chan event.HeartbeatReceived, heartbeatQueue),
 		saves: make(chan *event.Persist, 1), work: make(chan func(), workQueue), members: make(chan []cluster.Member, 1),
 		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), found: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
@@ -110,18 +125,17 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	}
 	l.validator = check.NewValidator(l.noteFinding, d.log)
 	l.checks, l.tiebreaker, l.relay = l.newSupervisor(), caller.New(), l.newRelay()
-	l.core, err = core.New(core.Options{
-		Node: d.settings.Node, Boot: d.boot, Machine: machineID(), Version: d.options.Version, Links: d.settings.Links,
-		Now: clock.Now(), Seed: binary.BigEndian.Uint64(seed[:]), Stored: stored, Peers: peers,
-	})
-	if err != nil {
-		return nil, err
-	}
+	return l
+}
+
+// run drives the core until it exits or ctx ends. restarted: another daemon has run in this boot.
+func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err error) {
+	d := l.d
 	if err := l.openBalancing(); err != nil {
 		return nil, err
 	}
 	l.runner, err = agent.New(agent.Options{
-		Node: d.settings.Node, Run: d.root.run(), Boot: d.boot, Restarted: stored.Identity.Boot == d.boot, Links: d.settings.Links, Tools: d.root.tools(), Log: d.log,
+		Node: d.settings.Node, Run: d.root.run(), Boot: d.boot, Restarted: restarted, Links: d.settings.Links, Tools: d.root.tools(), Log: d.log,
 		Results: func(r event.Result) {
 			l.balancing.ended(r)
 			l.post(event.OperationDone{Result: r})
@@ -229,7 +243,25 @@ func (l *life) save() {
 			if err != nil {
 				l.d.log.Error("the state cannot be written", "error", err)
 			}
+			l.post(event.Persisted{Seq: batch.Seq, Err: err, Retries: store.IsFull(err)})
+			if store.IsFull(err) {
+				l.saveWhenFreed(batch)
+			}
+		}
+	}
+}
+
+// saveWhenFreed repeats a batch for as long as the disk is full.
+func (l *life) saveWhenFreed(batch *event.Persist) {
+	for {
+		select {
+		case <-l.ended:
+			return
+		case <-time.After(diskFaultPause):
+		}
+		if err := l.d.store.Retry(batch); !store.IsFull(err) {
 			l.post(event.Persisted{Seq: batch.Seq, Err: err})
+			return
 		}
 	}
 }
@@ -277,6 +309,8 @@ func (l *life) connect() error {
 		l.links.Send(l.heartbeat)
 	}
 	l.working.Go(l.watchCarriers)
+	l.working.Go(l.announceMove)
+	d.forgetLoan()
 	d.isReady()
 	d.log.Info("this node takes part", "node", l.incarnation.Node, "incarnation", l.incarnation.Counter, "links", d.settings.Links)
 	return nil
@@ -340,7 +374,7 @@ func (d *Daemon) allowed(peer string, certificate *x509.Certificate) error {
 func (l *life) addresses() map[string][]netip.AddrPort {
 	out := map[string][]netip.AddrPort{}
 	for _, m := range l.peers {
-		addresses, err := link.ParseAddresses(m.Links)
+		addresses, err := link.ParseAddresses(l.d.moves.linksOf(&m))
 		if err != nil {
 			l.d.log.Error("a member's addresses cannot be used", "node", m.Name, "error", err)
 			continue

@@ -16,7 +16,7 @@ import (
 )
 
 // changeLinks gives this node other addresses, and starts the daemon anew with them. The
-// others learn them from its report, which needs a link that stays as it is.
+// others learn them from its report, which needs a link that stays as it is, or from announceMove.
 func (d *Daemon) changeLinks(ctx context.Context, by string, c *client.LinkChange) ([]string, error) {
 	links, err := d.resolveLinks(c.To)
 	if err != nil {
@@ -30,13 +30,16 @@ func (d *Daemon) changeLinks(ctx context.Context, by string, c *client.LinkChang
 	if err := d.CheckSuccessor(ctx, d.options.Program); err != nil {
 		return nil, fmt.Errorf("its daemon could not restart: %w", err)
 	}
-	if err := d.mayUse(settings.Links); err != nil || c.DryRun {
+	repairs := d.replacesLost(settings.Links)
+	if err := d.mayUse(settings.Links, repairs); err != nil || c.DryRun {
 		return settings.Links, err
 	}
 	if !slices.Equal(c.From, d.settings.Links) || !d.relinking.CompareAndSwap(false, true) {
 		return nil, errors.New("another change of its links is in progress: see 'ha link list'")
 	}
-	err = d.announce(ctx, cluster.Event{Kind: "node", Details: cluster.Ordered(by), Text: fmt.Sprintf("%s changes the links of %s to %s", by, settings.Node, strings.Join(settings.Links, ", "))})
+	if !repairs {
+		err = d.announce(ctx, cluster.Event{Kind: "node", Details: cluster.Ordered(by), Text: fmt.Sprintf("%s changes the links of %s to %s", by, settings.Node, strings.Join(settings.Links, ", "))})
+	}
 	if err == nil {
 		err = writeJSON(d.root.settings(), settings, 0o644)
 	}
@@ -49,26 +52,26 @@ func (d *Daemon) changeLinks(ctx context.Context, by string, c *client.LinkChang
 }
 
 // mayUse refuses links with which this node would be cut off from a member, or would share an
-// address with a service.
-func (d *Daemon) mayUse(links []string) error {
+// address with a service. One that repairs a lost address is cut off already.
+func (d *Daemon) mayUse(links []string, repairs bool) error {
 	state, local := d.State()
 	view := d.hostView()
 	members := slices.Clone(state.Members)
 	for i := range members {
 		m := &members[i]
-		if m.State != cluster.NodeOnline {
+		if m.State != cluster.NodeOnline && !repairs {
 			return refusal(cluster.RefusedUnsafe, "%s is %s and would not learn the new addresses: links change only while all nodes are online", m.Name, m.State)
 		}
 		if m.Name == view.Node {
 			m.Links = links
 			continue
 		}
-		stays := local.Unwatched(state, m)
+		stays := repairs || local.Unwatched(state, m)
 		for k := range min(len(links), len(view.Addresses)) {
 			stays = stays || links[k] == view.Addresses[k] && view.Up(m.Name, k)
 		}
 		if !stays {
-			return refusal(cluster.RefusedUnsafe, "no other link works between %s and %s, so one of them would be fenced: repair one first, or add one with 'ha link add'", view.Node, m.Name)
+			return refusal(cluster.RefusedUnsafe, "no other link works between %s and %s, so they would lose contact: repair one first, or add one with 'ha link add'", view.Node, m.Name)
 		}
 	}
 	known := config.CheckMembers(&state.Config, state.Members)

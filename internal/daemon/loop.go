@@ -34,7 +34,7 @@ func (l *life) loop(ctx context.Context) *event.Exit {
 		select {
 		case <-ctx.Done():
 			return nil
-		case s := <-l.d.stopping:
+		case s := <-l.stopping:
 			l.d.log.Info("asked to stop", "restart", s.Restart)
 			l.hear()
 			l.step(s)
@@ -136,7 +136,9 @@ func (l *life) handle(r event.Ready) {
 	}
 	l.act(&r)
 	if r.State != nil && r.State.Index >= l.stored { // before the answers: who has changed something then sees it
-		l.d.copies.note(r.State)
+		if r.Local == nil || !r.Local.Borrowed { // this host's own copy may be the newer one
+			l.d.copies.note(r.State)
+		}
 		l.d.view.setState(r.State)
 	}
 	for _, reply := range r.Replies {
@@ -158,6 +160,9 @@ func (l *life) handle(r event.Ready) {
 		}
 		l.d.view.setLocal(r.Local)
 		l.updateLinks(r.Local)
+		if l.d.moves.review(l.peers) {
+			l.updatePeers(nil)
+		}
 	}
 	l.guard(r.Watchdog)
 	for _, line := range r.Trace {
@@ -264,7 +269,7 @@ func (l *life) updateLinks(local *event.Local) {
 		if m.Name == l.d.settings.Node {
 			continue
 		}
-		if addresses, err := link.ParseAddresses(m.Links); err == nil && len(addresses) > 0 {
+		if addresses, err := link.ParseAddresses(l.d.moves.linksOf(&m)); err == nil && len(addresses) > 0 {
 			l.streams.SetPeer(m.Name, addresses, up[m.Name])
 		}
 	}

@@ -23,6 +23,7 @@ type outside struct {
 	reason  string // why it has no state
 	refusal error  // what came of the last request; nil: nothing yet
 	running []string
+	peers   []string
 	since   time.Time
 }
 
@@ -33,8 +34,8 @@ var errStopped = errors.New("asked to stop before this node took part")
 const rejoinPause = time.Second
 
 // rejoin drops the node's state, has a member admit it under a new Raft id, and
-// returns what its core starts from. Services are not touched, unless nobody lets the
-// node in within a lease, or it is asked to stop.
+// returns what its core starts from. Services are not stopped, unless nobody lets the
+// node in within a lease, or it is asked to stop. The stateless ones run by a borrowed state.
 func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit) (event.Stored, error) {
 	members, err := readMembers(d.root)
 	if err != nil {
@@ -43,6 +44,11 @@ func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit)
 	now := outside{reason: exit.Reason, running: agent.OnFile(d.root.run(), d.boot), since: time.Now()}
 	defer d.outside.Store(nil)
 	d.outside.Store(new(now))
+	for _, m := range members {
+		if m.Name != d.settings.Node {
+			now.peers = append(now.peers, m.Name)
+		}
+	}
 	if exists(d.root.Configuration()) {
 		d.log.Warn("the last configuration that this node knew is kept", "file", d.root.Configuration())
 	}
@@ -52,11 +58,18 @@ func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit)
 	request := joinRequest{Node: d.settings.Node, Links: d.settings.Links, Version: d.options.Version, Format: cluster.Format, Boot: d.boot, History: exit.History}
 	request.Copied = old.Identity.CopiedTo(machineID())
 	gaveUp := false
+	borrowed := d.newBorrower(old.Identity.Boot == d.boot)
+	defer borrowed.pause()
+	borrowed.resume(ctx)
 	for {
-		request.Elsewhere = request.Copied && !slices.ContainsFunc(d.linkAddresses(), isOwnAddress)
-		answer, err := rejoin(ctx, d.credentials, d.settings, members, request)
+		request.Elsewhere = !slices.ContainsFunc(d.linkAddresses(), isOwnAddress)
+		request.Borrowed = new(borrowed.revision())
+		answer, err := rejoin(ctx, d.credentials, d.settings, members, request, borrowed.take)
 		if err == nil {
 			return d.begin(old, answer)
+		}
+		if borrowed.refused(ctx, err); time.Since(now.since) > borrowAfter {
+			borrowed.resume(ctx)
 		}
 		if now.refusal == nil || err.Error() != now.refusal.Error() { // the same answer again and again is one line
 			d.log.Error("this node cannot rejoin yet", "error", err)
@@ -68,7 +81,8 @@ func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit)
 			return event.Stored{}, nil
 		case s := <-d.stopping:
 			if !s.Restart {
-				d.stopServices(ctx)
+				borrowed.pause()
+				d.stopServices(ctx, func(string) bool { return false })
 			}
 			return event.Stored{}, errStopped
 		case <-time.After(rejoinPause):
@@ -76,10 +90,15 @@ func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit)
 		if policy, lease := d.alone(members); !gaveUp && policy != "" && time.Since(now.since) > lease {
 			gaveUp = true
 			d.log.Error("no member has admitted this node: applying the no_quorum policy", "policy", policy)
+			if !slices.ContainsFunc(now.running, func(id string) bool { return !borrowed.runs(id) }) && borrowed.state != nil {
+				continue
+			}
 			if policy == "fence" && len(now.running) > 0 {
 				d.reset("quorum is lost, and the policy is to fence")
 			}
-			now.running = d.stopServices(ctx)
+			borrowed.pause()
+			now.running = d.stopServices(ctx, borrowed.runs)
+			borrowed.resume(ctx)
 			d.outside.Store(new(now))
 		}
 	}
@@ -103,9 +122,9 @@ func (d *Daemon) alone(members []cluster.Member) (policy string, lease time.Dura
 	return string(settings.QuorumStop), lease + cfg.QuorumGrace()
 }
 
-// stopServices stops what is on file as active, the last started first, and returns what
-// did not stop.
-func (d *Daemon) stopServices(ctx context.Context) (left []string) {
+// stopServices stops what is on file as active and not to be kept, the last started first, and
+// returns what did not stop.
+func (d *Daemon) stopServices(ctx context.Context, keep func(id string) bool) (left []string) {
 	results := make(chan event.Result, workQueue)
 	runner, err := agent.New(agent.Options{
 		Node: d.settings.Node, Run: d.root.run(), Boot: d.boot, Links: d.settings.Links, Tools: d.root.tools(), Log: d.log,
@@ -132,6 +151,9 @@ func (d *Daemon) stopServices(ctx context.Context) (left []string) {
 	}
 	slices.SortStableFunc(recorded.Active, func(a, b event.Operation) int { return compareIDs(b.ID, a.ID) })
 	for _, op := range recorded.Active {
+		if keep(op.Name) {
+			continue
+		}
 		actions := []string{"stop"}
 		if op.Action == "promote" {
 			actions = []string{"demote", "stop"}
@@ -183,9 +205,10 @@ func sameAnswers(refusal string) string {
 }
 
 func (o *outside) describe(root Root) *health.Outside {
-	out := &health.Outside{Reason: o.reason, Running: o.running}
+	out := &health.Outside{Reason: o.reason, Running: o.running, Peers: o.peers}
 	if err := o.refusal; err != nil {
 		out.Refusal, out.Clone, out.NameInUse = sameAnswers(err.Error()), errors.Is(err, errClone), errors.Is(err, errNameInUse)
+		out.NeedsForce = errors.Is(err, errNeedsForce)
 	}
 	if exists(root.Configuration()) {
 		out.ConfigCopy = root.Configuration()

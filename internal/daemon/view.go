@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/core/standby"
 	"linuxha/internal/status"
 )
 
@@ -62,6 +63,9 @@ func (d *Daemon) View() *status.View {
 	d.view.deriving.Lock()
 	defer d.view.deriving.Unlock()
 	state, local := d.State()
+	if local.StandbyEnded {
+		state = standby.Lifted(state, local.Node)
+	}
 	v := d.view.derived.Of(d.withOwnFindings(state, local), local, time.Now())
 	// A daemon that has never had quorum would go by the last event, which may be weeks older.
 	if t := d.view.formerQuorum.Load(); t != nil && local.Contact < 0 && !v.AsOf.IsZero() && t.After(v.AsOf) {

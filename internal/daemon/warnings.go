@@ -19,7 +19,7 @@ func (d *Daemon) Warnings() []client.Warning { return health.OfHost(d.hostFacts(
 // hostFacts measures this host.
 func (d *Daemon) hostFacts() *health.Host {
 	state, local := d.State()
-	h := &health.Host{Node: d.settings.Node, Now: time.Now(), State: state, Local: local, Links: d.settings.Links}
+	h := &health.Host{Node: d.settings.Node, Now: time.Now(), State: state, Local: local, Links: d.settings.Links, LostLinks: d.lostLinks(local)}
 	if o := d.outside.Load(); o != nil {
 		h.Outside = o.describe(d.root)
 		return h

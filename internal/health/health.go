@@ -148,7 +148,7 @@ func (f *facts) allows(k *kind) bool {
 	switch {
 	case f.Local.Removed != "":
 		return k.code == removed
-	case len(f.State.Members) == 0:
+	case len(f.State.Members) == 0, f.Local.Borrowed:
 		return k.code == NoState || k.code == diskStalled
 	}
 	return f.Current() || !k.has(tabled)

@@ -19,6 +19,8 @@ type Host struct {
 	State *cluster.State
 	Local *event.Local
 	Links []string // the addresses that the daemon uses
+	// LostLinks are those of Links, by index, that the host no longer has, while it has no quorum.
+	LostLinks []int
 
 	Outside *Outside // it has no state and asks to be admitted; nothing else is set then
 
@@ -47,6 +49,8 @@ type Host struct {
 type Outside struct {
 	Reason, Refusal  string
 	Clone, NameInUse bool // a member has refused it for that
+	NeedsForce       bool // a member can readmit it only after quorum was forced
+	Peers            []string
 	Running          []string
 	ConfigCopy       string // the file, if it exists
 }
@@ -119,6 +123,9 @@ func findOutside(h *Host) []problem {
 	if o.Refusal != "" {
 		p.text += "; so far: " + o.Refusal
 	}
+	if h.Local != nil && h.Local.Borrowed {
+		p.text += "; it runs the stateless services by a member's configuration"
+	}
 	if len(o.Running) > 0 {
 		p.text += "; it keeps running " + strings.Join(o.Running, ", ")
 	}
@@ -127,6 +134,8 @@ func findOutside(h *Host) []problem {
 		p.hint = forClones
 	} else if o.NameInUse { // the cluster works
 		p.hint = "if this host is a clone of a node: " + forClones + ". Otherwise wait for it to rejoin"
+	} else if o.NeedsForce {
+		p.hint = forceHint(strings.Join(o.Peers, " or "), h.Node)
 	} else if o.ConfigCopy != "" {
 		p.hint += ", of which this node has a copy: save " + o.ConfigCopy + " first"
 	}
@@ -169,7 +178,7 @@ func findWatchdogTimeout(h *Host) []problem {
 func findFullDisk(h *Host) []problem {
 	return when(h.DiskFree < min(64<<20, h.DiskSize/10), problem{
 		text: fmt.Sprintf("the disk that holds %s on %s is almost full: %d of %d MiB are free", stateDirectory, h.Node, h.DiskFree>>20, h.DiskSize>>20),
-		hint: "free space there: a node that cannot write its state loses its services, and is then fenced",
+		hint: "free space there: a node that cannot write its state takes no part in decisions",
 	})
 }
 
@@ -182,19 +191,26 @@ func findClockOffset(h *Host) []problem {
 }
 
 func findOtherAddress(h *Host) []problem {
+	if len(h.LostLinks) > 0 {
+		k := h.LostLinks[0]
+		return []problem{{
+			text: fmt.Sprintf("%s no longer has the address of its link %d, %s", h.Node, k+1, h.Links[k]),
+			hint: fmt.Sprintf("restore that address, or run on %s: ha link change %d %[1]s=NEW_ADDRESS", h.Node, k+1),
+		}}
+	}
 	m := h.State.Member(h.Node)
 	if m == nil || h.Local.Quorate || len(m.Links) == 0 || slices.Equal(m.Links, h.Links) {
 		return nil
 	}
 	return []problem{{
 		text: fmt.Sprintf("%s uses %s, but the other nodes expect it at %s", h.Node, strings.Join(h.Links, ", "), strings.Join(m.Links, ", ")),
-		hint: "keep at least one of these addresses working until the node has rejoined: the others learn its new addresses from it",
+		hint: "it announces its new addresses to the nodes that it reaches; for nodes of version 0.5, keep an old one working until it has rejoined",
 	}}
 }
 
 func findRefusedNode(h *Host) []problem {
 	r := h.Refused
-	if r == nil {
+	if r == nil || slices.Contains(h.Local.AwaitingForce, r.Node) { // no-quorum has the remedy
 		return nil
 	}
 	return []problem{{text: fmt.Sprintf("%s at %s asked to join and was refused: %s", r.Node, r.Address, r.Why), hint: "'ha status' on that host shows which services it is still running"}}

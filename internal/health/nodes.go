@@ -198,7 +198,7 @@ func findStalledDisks(f *facts) (out []problem) {
 		p := problem{object: node, hint: "check the disk that holds " + stateDirectory + " there; "}
 		if f.Peer(node).Disk.Failed {
 			p.severity, p.text = critical, fmt.Sprintf("the state disk of %s has failed: a write returned an error", node)
-			p.hint += "it may be full; its daemon restarts to try again, and the node is lost if that cannot start"
+			p.hint += "if it is full, free space, and the write is repeated; after another error the daemon restarts, and the node is lost if that fails"
 		} else {
 			p.text = fmt.Sprintf("the state disk of %s is stalled: a write has been waiting for more than %v", node, event.DiskStall)
 			p.hint += f.ifStallLasts(node)

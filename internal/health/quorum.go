@@ -128,6 +128,10 @@ func (f *facts) quorumHint() string {
 	switch {
 	case f.Local.Forked != "":
 		return "quorum does not return automatically after a split brain"
+	case slices.ContainsFunc(f.host, func(w client.Warning) bool { return w.Code == otherAddress }):
+		return "the other nodes cannot reach " + f.Node + " at its former address"
+	case f.Local.AwaitingForce != nil:
+		return subject(f.Local.AwaitingForce, "has", "have") + " no usable state; " + forceHint(f.Node, readiness.List(f.Local.AwaitingForce))
 	case self != nil && self.State == cluster.NodeLost && (s.OpenFencing(self.Name) != nil || s.FencingFailed(self)):
 		return "the others are fencing it: it rejoins when it has rebooted, or when that fails and it has stopped its services"
 	case f.Local.Suspect != "" && f.failedCall() == nil:
@@ -150,6 +154,11 @@ func (f *facts) quorumHint() string {
 		whom = fmt.Sprintf("%d of the voters %s", needed, strings.Join(missing, ", "))
 	}
 	return "bring back " + whom + "; if that is impossible, see 'ha quorum force --help'"
+}
+
+// forceHint is the remedy on both sides when nodes without state cannot be readmitted.
+func forceHint(on, asking string) string {
+	return fmt.Sprintf("to readmit %s, leave it running, and run on %s: ha quorum force (changes that only %[1]s knew of are lost)", asking, on)
 }
 
 // awaitedHint is for a booted node that lacks no voter, and waits for members that may have continued without it.

@@ -34,6 +34,9 @@ func findNoHolder(f *facts) (out []problem) {
 		if served, _ := f.State.Behind(p.ID); served != nil && len(f.Service(served.ID).On) == 0 {
 			x.hint = "it returns as soon as " + served.ID + " works on a node; after a repair, 'ha resource cleanup " + served.ID + "' retries at once"
 		}
+		if asking := f.Local.AwaitingForce; asking != nil {
+			x.severity, x.hint = warning, readiness.List(asking)+" may hold it: see 'ha status' there"
+		}
 		out = append(out, x)
 	}
 	return out
@@ -122,7 +125,7 @@ func (f *facts) downWithoutQuorum() (out []problem) {
 		finding := f.State.Finding(f.State.Member(f.Node), p.ID)
 		switch i := slices.IndexFunc(p.On, func(i client.Instance) bool { return i.Node == f.Node }); {
 		case f.Member(f.Node).Standby:
-			why, hint = "is kept stopped by the standby", "the standby cannot be ended without quorum"
+			why, hint = "is kept stopped by the standby", "run as root on "+f.Node+": ha node online "+f.Node
 		case finding.Withdrawn():
 			why, hint = "fails its health check", "check the service's log on "+f.Node+": "+finding.Reason
 		case i >= 0 && p.On[i].Failed != "":

@@ -19,6 +19,7 @@ const (
 	TiebreakerDegraded = "tiebreaker-degraded"
 
 	removed       = "removed"
+	otherAddress  = "other-address"
 	diskStalled   = "disk-stalled"
 	partlyStopped = "partly-stopped"
 	cannotStart   = "cannot-start"
@@ -249,8 +250,8 @@ var table = []kind{
 		meaning: "A node's heartbeats arrive, but TCP does not pass.", action: "Open TCP port 694 in both directions."},
 	{code: "isolated", severity: critical, find: findIsolation,
 		meaning: "One of two nodes does not reach the [clients' network](../concepts/two-node.md#the-clients-network).", action: "Check its cable, switch port and gateway."},
-	{code: "other-address", severity: critical, flags: shared, onHost: findOtherAddress,
-		meaning: "A node uses other addresses than the others expect.", action: changeLinks},
+	{code: otherAddress, severity: critical, flags: shared, onHost: findOtherAddress,
+		meaning: "A node uses other addresses than the others expect, or its host has lost the address of a link.", action: changeLinks},
 	{code: "link-down", severity: warning, find: findLinksDown,
 		meaning: "A link between the answering node and another is down.", action: "Run `ha link list`, and check cable, switch and firewall."},
 	{code: "few-links", severity: warning, find: findFewLinks,

@@ -144,6 +144,14 @@ func leftDown(s *cluster.State, plan *cluster.Plan, useless func(id string) bool
 	return down
 }
 
+// WithoutQuorum adapts the change for a node that cannot commit it. Only the end of that node's own
+// standby is possible then, and only for stateless services.
+func (c *Change) WithoutQuorum(node string) {
+	if s := c.env.State; c.order.Do == "online" && c.order.Node == node && s.Standby(node) && s.Agreed().HasStateless() {
+		c.Request.Commands, c.Request.EndStandby, c.Result.Uncommitted = nil, true, true
+	}
+}
+
 // leavesStandby notes that a node stays in standby for a reason that no command sets.
 func leavesStandby(c *Change) error {
 	node := c.order.Node

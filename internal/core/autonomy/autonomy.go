@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
+	"linuxha/internal/core/standby"
 )
 
 // Instance is what the executor knows of a resource on this node.
@@ -44,6 +45,14 @@ type Keeper struct {
 	recipes []*recipe
 	tried   map[string]backoff
 	due     time.Duration
+	online  bool // despite a standby
+}
+
+// IgnoreStandby sets whether the node's standby has ended without a commit.
+func (k *Keeper) IgnoreStandby(ended bool) {
+	if k.online != ended {
+		k.online, k.state, k.request = ended, nil, 0
+	}
 }
 
 // Ask returns the question for the scheduler, with the given id, if the last answer is out of date.
@@ -52,6 +61,9 @@ func (k *Keeper) Ask(now event.Time, s *cluster.State, self cluster.Incarnation,
 		return nil
 	}
 	k.state, k.request, k.recheck, k.recipes = s, id, 0, nil
+	if k.online {
+		s = standby.Lifted(s, self.Node)
+	}
 	return event.NewScheduleRequest(id, now.Wall, func() (*cluster.Config, *cluster.Status) { return placement.Alone(s, self, now.Wall) })
 }
 

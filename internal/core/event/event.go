@@ -56,6 +56,8 @@ type LinkChanged struct {
 type Persisted struct {
 	Seq uint64
 	Err error
+	// Retries: the disk is full, and the driver repeats the batch until it can report success.
+	Retries bool
 }
 
 // OperationDone is an agent's answer.
@@ -144,4 +146,10 @@ type Reply struct {
 	Text  string   // of ForceQuorum: what may be lost
 	// Admitted is the member as committed, if the request admitted one.
 	Admitted *cluster.Member
+}
+
+// Machine turns events into work: a core, or what stands in for it on a host without state.
+type Machine interface {
+	Step(now Time, ev Event)
+	Ready() Ready
 }

@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/core/standby"
 	"linuxha/internal/panics"
 	"linuxha/internal/replication"
 	"linuxha/internal/tiebreaker"
@@ -71,6 +72,8 @@ type Identity struct {
 	Tiebreaker tiebreaker.Memory `json:"tiebreaker,omitzero"`
 	// Calls are the fencings that this node began without a commit, until the log has them.
 	Calls []cluster.Fencing `json:"calls,omitempty"`
+	// StandbyEnd is the end of this node's standby without quorum, until the log has it.
+	StandbyEnd standby.End `json:"standby_end,omitzero"`
 	// Forced is why Lineage began with this node as sole voter, until its log says so.
 	Forced *Forced `json:"forced,omitempty"`
 	// Peers is the newest incarnation and log position seen of each peer, as of not
@@ -97,6 +100,8 @@ type Forced struct {
 	By     string                `json:"by,omitempty"`     // the administrator
 	// Tiebreaker: this node holds the record, and nobody is known to be off.
 	Tiebreaker bool `json:"tiebreaker,omitempty"`
+	// Readmits is the other of two voters, which has given up its state. It is not off.
+	Readmits string `json:"readmits,omitempty"`
 	// Switched are those of Off that a device has switched off, on his order.
 	Switched []string      `json:"switched,omitempty"`
 	Took     time.Duration `json:"took,omitempty"`   // from the decision to fence to its success
@@ -288,6 +293,11 @@ type Local struct {
 	Holds       []heartbeat.Address // the VRRP addresses that this node holds
 	Suspect     string              // the other of two voters, if this node is going to fence it
 	Tiebreaker  *tiebreaker.Report  // nil: none is configured or active
+
+	RaftID        uint64
+	Borrowed      bool     // it has no state of its own, and shows that of a member
+	StandbyEnded  bool     // its standby has ended for stateless resources, which the state does not show yet
+	AwaitingForce []string // members without state that only forced quorum can readmit
 }
 
 // DiskStall is from how long on a write counts as stalled.

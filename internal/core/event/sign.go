@@ -28,6 +28,7 @@ type Looked struct {
 	Cluster string // SignForeign: the name of that cluster
 	Lineage string // SignAsks: the history that it wants to take part in, "": any; SignIdle: its own, "": unknown
 	Boot    string // SignAsks: in which it asks
+	Clone   bool   // SignAsks: it may be another host than the member's own
 }
 
 func (Looked) isEvent() {}

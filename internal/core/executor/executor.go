@@ -38,6 +38,7 @@ type Executor struct {
 	stopping *stopping
 	checks   *checks         // nil with quorum
 	agreed   *cluster.Agreed // nil until Follow
+	keeps    bool            // see KeepStateless
 
 	out Output
 }

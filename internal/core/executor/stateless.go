@@ -121,8 +121,15 @@ func (x *Executor) Unreported(reclassified []string) bool {
 	})
 }
 
+// KeepStateless sets whether the leader's stops of stateless resources are refused, because the log
+// still has a standby that this node has ended.
+func (x *Executor) KeepStateless(keep bool) { x.keeps = keep }
+
 // outdated reports whether the leader has planned a start or stop without knowing what this node
 // did by itself. It would start a running instance again, or stop one that has been recovered.
 func (x *Executor) outdated(r *resource, j *job) bool {
+	if x.keeps && j.kind == ordered && j.op.Action == "stop" && x.stateless(r) {
+		return true
+	}
 	return j.kind == ordered && (j.op.Action == "start" || j.op.Action == "stop") && x.unreported(r)
 }

@@ -26,6 +26,8 @@ type Request struct {
 	Ask         bool `json:",omitempty"`
 	// Vouched are the only nodes that ForceQuorum may leave out; nil: any that is silent.
 	Vouched []string `json:",omitzero"`
+	// EndStandby ends the standby of a node without quorum, for its stateless resources.
+	EndStandby bool `json:",omitempty"`
 	// Refresh probes a resource again ("" all) on a node ("" all).
 	Refresh *cluster.HistoryForget
 	// Transfer hands leadership to a node ("": any caught-up voter).

@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -170,7 +171,7 @@ func (s *Store) Discard() error {
 }
 
 // Save makes p durable in one transaction. After a failure every further Save
-// fails: what reached the disk is then unknown until the next Open.
+// fails: what reached the disk is then unknown until the next Open or Retry.
 func (s *Store) Save(p *event.Persist) (err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -191,6 +192,24 @@ func (s *Store) Save(p *event.Persist) (err error) {
 	}()
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	return s.db.Update(func(tx *bbolt.Tx) error { return apply(tx, p) })
+}
+
+// IsFull reports whether a write has failed for lack of space.
+func IsFull(err error) bool {
+	// bbolt reports a failure to grow the file only as text.
+	is := func(e syscall.Errno) bool { return errors.Is(err, e) || strings.HasSuffix(err.Error(), e.Error()) }
+	return err != nil && (is(syscall.ENOSPC) || is(syscall.EDQUOT))
+}
+
+// Retry opens and verifies the file again, and repeats the batch whose Save has failed. That has the
+// same result whether or not the first attempt reached the disk.
+func (s *Store) Retry(p *event.Persist) error {
+	s.mu.Lock()
+	if s.broken = s.closeLocked(); s.broken == nil {
+		_, s.broken = s.open()
+	}
+	s.mu.Unlock()
+	return s.Save(p)
 }
 
 // Close lets go of the file.

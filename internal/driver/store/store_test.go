@@ -243,3 +243,22 @@ func BenchmarkSave(b *testing.B) {
 		}
 	}
 }
+
+// A batch that was reported as failed may have reached the disk.
+func TestRetry(t *testing.T) {
+	s, _, err := Open(filepath.Join(t.TempDir(), "state.db"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	if err := s.Save(batch(1)); err != nil {
+		t.Fatal(err)
+	}
+	s.broken = fmt.Errorf("file resize error: %v", syscall.ENOSPC)
+	if err := s.Save(batch(2)); !IsFull(err) || IsFull(syscall.EIO) {
+		t.Fatalf("a full disk is not told from other errors: %v", err)
+	}
+	if err := errors.Join(s.Retry(batch(1)), s.Save(batch(2))); err != nil {
+		t.Fatal(err)
+	}
+}

@@ -419,7 +419,7 @@ func (a *agents) step(op event.Operation, what string) {
 }
 
 func (a *agents) tell(r *agentRun) {
-	if a.h.daemon == nil || r.told {
+	if a.h.daemon == nil && a.h.borrowed == nil || r.told {
 		return
 	}
 	r.told = true

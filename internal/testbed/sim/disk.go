@@ -14,7 +14,8 @@ type disk struct {
 	stored event.Stored // what a start would find
 	writes []write      // handed out and not durable, oldest first
 	last   time.Duration
-	fail   int // how many faults make writes fail
+	fail   int  // how many faults make writes fail
+	full   bool // writes fail, and are repeated
 
 	tear    bool // some sync to come is torn by a loss of power
 	tearing bool // this one is
@@ -64,11 +65,21 @@ func (h *Host) persist(p *event.Persist) {
 			}
 		})
 	}
-	h.inLife(took, func() {
+	told := false
+	var sync func()
+	sync = func() {
+		if d.full {
+			if !told {
+				told = true
+				h.daemonStep(event.Persisted{Seq: p.Seq, Err: fmt.Errorf("no space left on device"), Retries: true})
+			}
+			h.inLife(2*time.Second, sync)
+			return
+		}
 		d.writes = d.writes[1:]
 		if d.fail > 0 {
 			w.count("write failed")
-			h.daemonStep(event.Persisted{Seq: p.Seq, Err: fmt.Errorf("no space left on device")})
+			h.daemonStep(event.Persisted{Seq: p.Seq, Err: fmt.Errorf("input/output error")})
 			return
 		}
 		lineage := d.stored.Identity.Lineage.ID
@@ -81,7 +92,8 @@ func (h *Host) persist(p *event.Persist) {
 			h.stepsOnDisk(p, lineage)
 		}
 		h.daemonStep(event.Persisted{Seq: p.Seq})
-	})
+	}
+	h.inLife(took, sync)
 }
 
 // crash: the power goes. A batch under way may have reached the disk.

@@ -44,9 +44,10 @@ type Host struct {
 	history   string            // the lineage that it asks to take part in; "": any
 	life      int               // grows with every start and end of a daemon
 	daemon    *daemon
-	next      bool   // the next version of ha is installed
-	stopped   bool   // an administrator stopped the daemon
-	agents    agents // what agents left behind in this boot
+	borrowed  *borrowing // nil unless it runs its site without state
+	next      bool       // the next version of ha is installed
+	stopped   bool       // an administrator stopped the daemon
+	agents    agents     // what agents left behind in this boot
 	dog       watchdog
 	owed      time.Duration     // until then a call of its former daemon may last
 	helped    help              // its newest call for the leader
@@ -144,7 +145,7 @@ func (h *Host) switchOff() {
 	h.w.note("%s: power off", h.name)
 	h.power = false
 	h.life++
-	h.daemon = nil
+	h.daemon, h.borrowed = nil, nil
 	h.disk.crash(h.w)
 	if h.w.db != nil {
 		h.server().Stop()
@@ -161,6 +162,7 @@ func (h *Host) start() {
 		h.join()
 		return
 	}
+	h.endBorrowing()
 	w := h.w
 	h.life++
 	h.calls, h.cancels, w.started = nil, map[callID]func(){}, w.now
@@ -352,6 +354,7 @@ func (h *Host) received(from string, m event.Message) {
 // daemonStep lets the core take an event, and does what it wants.
 func (h *Host) daemonStep(ev event.Event) {
 	if h.daemon == nil {
+		h.borrowedStep(ev)
 		return
 	}
 	if r, is := ev.(event.MessageReceived); is && r.Message.Fenced != nil {

@@ -45,6 +45,7 @@ func (h *Host) asksAll() {
 			continue
 		}
 		o.inLife(h.w.between(time.Millisecond, 20*time.Millisecond), func() { o.daemonStep(e) })
+		h.borrow(o.daemon, e)
 	}
 }
 

@@ -1,0 +1,174 @@
+package sim
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// A pair without fencing repairs itself (SAFETY.md 9 and 14).
+
+func (s *stage) isWell() bool { return s.well() == "" }
+
+func (s *stage) hasLeader() bool { return s.leader() > 0 }
+
+// damage has the next daemon of a host find its state torn. Unlike rot, it calls no administrator.
+func (s *stage) damage(n int) {
+	s.host(n).kill()
+	s.host(n).disk.stored.Torn = "a checksum is wrong"
+	s.host(n).start()
+}
+
+// asks has host n get a request to rejoin in the name of its peer, whatever that really does.
+func (s *stage) asks(n int, clone bool) {
+	s.host(n).daemonStep(event.Looked{Node: s.host(3 - n).name, Sign: event.SignAsks, Clone: clone})
+}
+
+func TestAPairReadmitsASnapshot(t *testing.T) {
+	for _, n := range []int{1, 2} {
+		play(t, site(2), func(s *stage) {
+			image := s.host(n).disk.stored
+			ops := s.begun(3 - n)
+			for range 2 { // by the second time, the image is of a former lineage
+				s.pass(10)
+				s.crash(n)
+				s.host(n).disk.stored = image
+				s.boot(n)
+				s.await(30, "it is readmitted", s.isWell)
+			}
+			s.wantBegun(ops)
+		})
+	}
+}
+
+func TestAReadmittedOwnerKeepsItsServices(t *testing.T) {
+	play(t, noFencing(shape(2)), func(s *stage) {
+		n := s.owner()
+		ran := len(s.host(n).agents.running())
+		s.damage(n)
+		s.never(20, "a service has moved", func() bool { return len(s.host(n).agents.running()) != ran })
+		s.await(10, "it is readmitted", s.isWell)
+	})
+}
+
+// n1 cannot know that n2 has continued alone, so n2 serves without being readmitted.
+func TestABootedNodeReadmitsNoPeer(t *testing.T) {
+	play(t, site(2), func(s *stage) {
+		s.crash(1, 2)
+		s.damage(2)
+		s.boot(1, 2)
+		s.never(30, "n1 leads", s.hasLeader)
+		if got := s.host(1).daemon.local.AwaitingForce; !slices.Equal(got, []string{"n2"}) {
+			t.Errorf("%v: n1 reports %v as awaiting forced quorum", s, got)
+		}
+		s.await(1, "n2 serves", s.servesSite(2))
+		s.crash(1)
+		s.host(2).agents.dieSilently(siteName)
+		s.await(15, "n2 restarts its site", s.servesSite(2))
+		s.boot(1)
+		s.pass(10)
+		ops := s.begun(2)
+		s.wish(1, event.Request{ForceQuorum: true})
+		s.await(30, "n2 is readmitted", s.isWell)
+		s.pass(10)
+		s.wantBegun(ops)
+	})
+}
+
+func TestOnlyAFreshRequestOfThePeerIsAVote(t *testing.T) {
+	for name, c := range map[string]struct {
+		shape        Shape
+		clone, early bool
+	}{
+		"a clone asks":          {shape: site(2), clone: true},
+		"it was heard since":    {shape: site(2), early: true},
+		"a watchdog is counted": {shape: noFencing(watchdogs(shape(2)))},
+	} {
+		t.Run(name, func(t *testing.T) {
+			play(t, c.shape, func(s *stage) {
+				if c.early {
+					s.asks(1, c.clone)
+					s.pass(1)
+				}
+				s.isolate(2)
+				s.pass(3)
+				if !c.early {
+					s.asks(1, c.clone)
+				}
+				s.never(20, "n1 continues alone", s.hasLeader)
+				s.heal(2)
+			})
+		})
+	}
+}
+
+// drain puts a node in standby as 'ha node standby' does.
+func (s *stage) drain(node string, lasts time.Duration) {
+	config := s.shape.config()
+	config.Nodes = []cluster.Node{{Name: node, Attributes: attributes("mode", "standby", "true")}}
+	r := apply(config)
+	r.Commands[0].Config.Deadline = &cluster.DeadlineChange{Hold: cluster.Hold{Kind: cluster.HoldStandby, Node: node}, For: lasts}
+	s.wish(s.leader(), r)
+	s.pass(5)
+}
+
+func TestAStandbyExpiresWithoutQuorum(t *testing.T) {
+	for _, n := range []int{1, 2} {
+		play(t, site(2), func(s *stage) {
+			s.drain(s.host(n).name, 40*time.Second)
+			s.crash(3 - n)
+			s.never(30, "it serves early", s.servesSite(n))
+			s.await(15, "it serves", s.servesSite(n))
+			s.pass(5)
+			s.quorumReturns(n, 3-n)
+		})
+	}
+}
+
+func TestAStandbyIsEndedWithoutQuorum(t *testing.T) {
+	play(t, site(2), func(s *stage) {
+		s.drain("n2", 0)
+		s.refused(s.wish(2, event.Request{EndStandby: true}), cluster.RefusedConflict, "with quorum")
+		s.crash(1)
+		s.never(20, "it serves unasked", s.servesSite(2))
+		s.wish(2, event.Request{EndStandby: true, By: "root"})
+		s.await(5, "it serves", s.servesSite(2))
+		s.crash(2)
+		s.boot(2)
+		s.await(15, "it serves after a boot", s.servesSite(2))
+		s.pass(5)
+		s.quorumReturns(2, 1)
+	})
+}
+
+func TestARenewedStandbyStays(t *testing.T) {
+	play(t, site(3), func(s *stage) {
+		s.drain("n3", 20*time.Second)
+		s.isolate(3)
+		s.await(30, "n3 serves", s.servesSite(3))
+		s.drain("n3", 0)
+		s.heal(3)
+		s.pass(30)
+		if !s.agreedState().Standby("n3") || s.has(3, siteName) {
+			t.Errorf("%v: n3 has ended the renewed standby", s)
+		}
+		s.wish(s.leader(), apply(s.shape.config()))
+	})
+}
+
+func TestFullDisksRestartNoDaemon(t *testing.T) {
+	play(t, site(2), func(s *stage) {
+		a, b := s.host(1), s.host(2)
+		lives := a.life + b.life
+		a.disk.full, b.disk.full = true, true
+		s.pass(60)
+		a.disk.full, b.disk.full = false, false
+		s.pass(5)
+		if r := s.wish(1, apply(s.shape.config())); r.Err != nil || a.life+b.life != lives || a.daemon.local.Disk.Failed {
+			t.Errorf("%v: a daemon has restarted, or its disk is still down: %v", s, r.Err)
+		}
+	})
+}
