@@ -77,8 +77,8 @@ func (c *Core) leadTransition() {
 		s.dirty, s.urgent = true, true // it is planned anew afterwards
 		return
 	}
-	reported := c.allReported() // and who was not heard when the last plan was made is asked
-	if !s.dirty || s.waits {
+	reported := c.allReported()                                          // and who was not heard when the last plan was made is asked
+	if !s.dirty || s.waits || c.keeper != nil && c.disksBlockCommits() { // a request would displace the keeper's
 		return
 	}
 	if c.engine.Active() && (s.urgent || now-s.since >= patience) {

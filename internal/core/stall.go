@@ -54,6 +54,11 @@ func (c *Core) disksWork() bool {
 	return c.majorityWrites(func(d event.Disk) bool { return !d.Stalled() })
 }
 
+// disksBlockCommits tells whether the reachable voters are a majority, but too many cannot write.
+func (c *Core) disksBlockCommits() bool {
+	return !c.majorityWrites(func(d event.Disk) bool { return !d.Failed }) && c.hearsMajority()
+}
+
 // majorityWrites tells whether the reachable voters whose disks are ok are a majority.
 func (c *Core) majorityWrites(ok func(event.Disk) bool) bool {
 	return c.raft.HasQuorum(func(id uint64) bool {

@@ -13,7 +13,8 @@ func (c *Core) keepStateless() {
 	if c.state.Agreed().HasStateless() && c.hasAppliedRemoval() && !c.over {
 		c.followLife()
 	}
-	alone := !c.quorate() && !c.leased() && !c.leave.asked && !c.knowsRemoval() && c.executor.Knows() && c.state.Agreed().HasStateless()
+	alone := c.state.Agreed().HasStateless() && (!c.quorate() && !c.leased() || c.disksBlockCommits()) &&
+		!c.leave.asked && !c.knowsRemoval() && c.executor.Knows()
 	if !alone {
 		if c.keeper != nil {
 			c.keeper = nil

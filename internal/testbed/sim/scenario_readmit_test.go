@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/testbed/tier"
 )
 
 // A pair without fencing repairs itself (SAFETY.md 9 and 14).
@@ -165,10 +166,31 @@ func TestFullDisksRestartNoDaemon(t *testing.T) {
 		lives := a.life + b.life
 		a.disk.full, b.disk.full = true, true
 		s.pass(60)
+		for n := 1; n <= 2; n++ {
+			s.host(n).agents.die(siteName)
+			s.await(5, "the site is restarted without a commit", s.servesSite(n))
+		}
 		a.disk.full, b.disk.full = false, false
 		s.pass(5)
 		if r := s.wish(1, apply(s.shape.config())); r.Err != nil || a.life+b.life != lives || a.daemon.local.Disk.Failed {
 			t.Errorf("%v: a daemon has restarted, or its disk is still down: %v", s, r.Err)
 		}
 	})
+}
+
+// Few random worlds are pairs without fencing, and fewer lose a state.
+func TestUnfencedPairsLoseTheirState(t *testing.T) {
+	const length = 3 * time.Minute
+	for seed := range uint64(tier.Pick(2, 6, 200)) {
+		s := noFencing(shape(2))
+		s.Seed, s.Stateless = seed, true
+		faults := planFaults(s, length)
+		for i := range 6 {
+			kind := []string{"bit rot", "set back", "torn write"}[(i+int(seed))%3]
+			faults = append(faults, at(float64(20+25*i), kind, 1+i%2, 3))
+		}
+		for _, b := range RunFaults(s, faults, Options{Length: length}).Breaches {
+			t.Errorf("seed %d: %v", seed, b)
+		}
+	}
 }

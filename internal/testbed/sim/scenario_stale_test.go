@@ -224,8 +224,9 @@ func TestBetweenTheHalvesOfAMigration(t *testing.T) {
 }
 
 // TestOneOfTwoIsRestoredFromBeforeAFork: its vote is lost, so the other one has no quorum until that is forced.
+// Without watchdogs it would be readmitted.
 func TestOneOfTwoIsRestoredFromBeforeAFork(t *testing.T) {
-	play(t, noFencing(shape(2)), func(s *stage) {
+	play(t, noFencing(watchdogs(shape(2))), func(s *stage) {
 		image := s.host(1).disk.stored
 		s.crash(2)
 		s.pass(5)
