@@ -38,6 +38,7 @@ type disk struct {
 	remembered time.Duration
 	since      time.Duration // when the newest batch was handed out
 	recovered  time.Duration // when the last stall ended
+	wasFull    time.Duration // when it was last known to be full; 0: never
 	failed     error         // of the batch that is out
 	retries    bool          // the driver repeats that batch; otherwise it never becomes durable
 	failedAt   time.Duration
@@ -151,6 +152,9 @@ func (c *Core) persisted(e event.Persisted) {
 	if c.diskOf(c.self.Node).Stalled() {
 		d.recovered = c.now.Mono
 		c.lapses.Stalled(c.now.Mono, c.now.Mono-d.since)
+	}
+	if e.NoRoom || d.failed != nil {
+		d.wasFull = c.now.Mono
 	}
 	d.out, d.done, d.failed = false, true, nil
 	if d.forced != nil {

@@ -73,6 +73,9 @@ func (c *Core) lostToItsDisk(name string, d event.Disk) bool {
 	if !c.diskIsDown(d) || c.diskOf(c.self.Node).Stalled() {
 		return false
 	}
+	if d.Failed && c.disk.wasFull > 0 && c.now.Mono-c.disk.wasFull < diskLimit {
+		return false // this node could not continue alone either, or space is being freed on both
+	}
 	m := c.other()
 	return m != nil && m.Name == name && fencing.TakesOverFromStalled(c.state, c.self.Node, name)
 }

@@ -243,7 +243,7 @@ func (l *life) save() {
 			if err != nil {
 				l.d.log.Error("the state cannot be written", "error", err)
 			}
-			l.post(event.Persisted{Seq: batch.Seq, Err: err, Retries: store.IsFull(err)})
+			l.post(event.Persisted{Seq: batch.Seq, Err: err, Retries: store.IsFull(err), NoRoom: l.d.store.NoRoom()})
 			if store.IsFull(err) {
 				l.saveWhenFreed(batch)
 			}

@@ -58,6 +58,8 @@ type Persisted struct {
 	Err error
 	// Retries: the disk is full, and the driver repeats the batch until it can report success.
 	Retries bool
+	// NoRoom: the batch has fitted into the file, but its disk is full.
+	NoRoom bool
 }
 
 // OperationDone is an agent's answer.

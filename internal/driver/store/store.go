@@ -201,6 +201,12 @@ func IsFull(err error) bool {
 	return err != nil && (is(syscall.ENOSPC) || is(syscall.EDQUOT))
 }
 
+// NoRoom reports whether the file could hardly grow. Writes succeed for as long as it has free pages.
+func (s *Store) NoRoom() bool {
+	var disk unix.Statfs_t
+	return unix.Statfs(s.path, &disk) == nil && disk.Blocks > 0 && disk.Bavail*uint64(disk.Bsize) < 1<<20
+}
+
 // Retry opens and verifies the file again, and repeats the batch whose Save has failed. That has the
 // same result whether or not the first attempt reached the disk.
 func (s *Store) Retry(p *event.Persist) error {

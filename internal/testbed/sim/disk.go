@@ -16,6 +16,7 @@ type disk struct {
 	last   time.Duration
 	fail   int  // how many faults make writes fail
 	full   bool // writes fail, and are repeated
+	noRoom bool // it is full, but writes still fit
 
 	tear    bool // some sync to come is torn by a loss of power
 	tearing bool // this one is
@@ -91,7 +92,7 @@ func (h *Host) persist(p *event.Persist) {
 		if w.watching() {
 			h.stepsOnDisk(p, lineage)
 		}
-		h.daemonStep(event.Persisted{Seq: p.Seq})
+		h.daemonStep(event.Persisted{Seq: p.Seq, NoRoom: d.noRoom})
 	}
 	h.inLife(took, sync)
 }

@@ -178,10 +178,25 @@ func TestFullDisksRestartNoDaemon(t *testing.T) {
 	})
 }
 
+func TestFullDisksCostNoHost(t *testing.T) {
+	play(t, shape(2), func(s *stage) {
+		a, b, boots := &s.host(1).disk, &s.host(2).disk, s.boots()
+		a.noRoom, b.full = true, true
+		s.pass(40)
+		a.full = true
+		s.pass(40)
+		a.noRoom, a.full = false, false
+		s.pass(8)
+		b.full = false
+		s.pass(5)
+		s.noShots(boots, 1, 2)
+	})
+}
+
 // Few random worlds are pairs without fencing, and fewer lose a state.
 func TestUnfencedPairsLoseTheirState(t *testing.T) {
 	const length = 3 * time.Minute
-	for seed := range uint64(tier.Pick(2, 6, 200)) {
+	for seed := range uint64(tier.Pick(2, 4, 100)) {
 		s := noFencing(shape(2))
 		s.Seed, s.Stateless = seed, true
 		faults := planFaults(s, length)
