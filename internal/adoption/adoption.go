@@ -187,7 +187,7 @@ func (r Request) unit(p *Proposal, hosts []Host, checks []cluster.Check) cluster
 	meta := []cluster.NVPair{retry}
 	if !r.Stateless {
 		// This replaces the rule for crash loops, whose ban would outlast a repair by minutes.
-		meta = append(meta, cluster.NVPair{Name: "migration-threshold", Value: "3"})
+		meta = append(meta, cluster.NVPair{Name: settings.MigrationThreshold.Name, Value: "3"})
 	}
 	unit.Meta = []cluster.AttrSet{{Pairs: meta}}
 	if !r.Stateless && r.web(first) { // its start takes about as long as the test of its configuration

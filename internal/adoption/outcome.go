@@ -23,6 +23,7 @@ type Outcome struct {
 
 // Judge requires one holder that answers at the virtual IP, and a fit backup.
 func (p *Proposal) Judge(s *cluster.State) Outcome {
+	s = s.WithConfig(s.Config) // a state from the API would make new services at each query, and they compare by identity
 	o := p.judge(s)
 	for i := range s.Members {
 		m, unit := &s.Members[i], p.Resources[0]
@@ -86,7 +87,7 @@ func whyUnfit(s *cluster.State, m *cluster.Member, service, address *cluster.Ser
 		return "it is not online"
 	}
 	for _, v := range []*cluster.Service{service, address} {
-		if f := fitness.Of(s, v, m.Name); f.Unfit() {
+		if f := fitness.In(s).Of(v, m.Name); f.Unfit() {
 			return f.Reason()
 		}
 		if v.Stateless && !s.ServesAll(m, v.Parts) {

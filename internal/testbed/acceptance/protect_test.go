@@ -81,6 +81,14 @@ func TestProtectHTTPS(t *testing.T) {
 		both("systemctl is-enabled "+unit+" && systemctl disable --now "+unit, "enabled")
 	}
 
-	both(issue + "; systemctl start nginx; nft 'add table inet f; add chain inet f i { type filter hook input priority 0; }; add rule inet f i meta l4proto 112 drop'")
-	run("host1", protect+"nginx || echo exit $?", "hold the virtual IP at once", "exit 3")
+	both(issue + "; systemctl start nginx; nft 'add table inet f; add chain inet f i { type filter hook input priority 0; }'")
+	for dropped, want := range map[string][]string{
+		"meta l4proto 112":                {"hold the virtual IP at once", "exit 3"},
+		"ip daddr 10.77.1.100":            {"of 10.77.1.100 do not answer", "exit 3"},
+		"iif != lo tcp dport { 80, 443 }": {"the virtual IP is not verified", "is protected"},
+	} {
+		both("nft 'flush chain inet f i; add rule inet f i " + dropped + " drop'")
+		run("host1", protect+"nginx || echo exit $?", want...)
+		run("host1", "ha unprotect --yes nginx")
+	}
 }
