@@ -308,3 +308,15 @@ func TestBalancerSkipsAServerStoppedInMaintenance(t *testing.T) {
 		t.Errorf("no warning of the saved table:\n%s", out)
 	}
 }
+
+func TestBalancerAllowsASafeStandby(t *testing.T) {
+	tier.Release(t)
+	s := upSite(t, front4)
+	s.configure("vrrp", lab.BalanceParams)
+	s.servedBy(allThree...)
+	holder := s.holder()
+	for range 2 {
+		s.sh("host1", "ha wait; ha node standby --if-safe "+holder)
+	}
+	s.servedBy(without(holder)...)
+}
