@@ -22,7 +22,7 @@ type Agreed struct {
 	replicated, vms []string // ids of primitives
 	placedAddresses []VirtualIP
 	endpoints       []*Endpoint
-	endpointsOf     map[*Service][]*Endpoint
+	endpointsOf     map[string][]*Endpoint // by service
 }
 
 type agreedResource struct {

@@ -31,13 +31,18 @@ var DefaultPorts = map[Agent]string{PostgresAgent: "5432", {Class: "ha", Type: "
 func (a *Agreed) Endpoints() []*Endpoint { return a.endpoints }
 
 // EndpointsOf returns those that belong to a service, or serve it.
-func (a *Agreed) EndpointsOf(v *Service) []*Endpoint { return a.endpointsOf[v] }
+func (a *Agreed) EndpointsOf(v *Service) []*Endpoint {
+	if v == nil {
+		return nil
+	}
+	return a.endpointsOf[v.ID]
+}
 
 func (a *agreement) findEndpoints() {
 	if a.format < FormatProbes {
 		return
 	}
-	a.endpointsOf = map[*Service][]*Endpoint{}
+	a.endpointsOf = map[string][]*Endpoint{}
 	colocated := map[*Service]*Service{}
 	for _, x := range slices.Backward(a.config.Colocations) {
 		if with := a.ServiceOf(x.With); with != nil && settings.ScoreOr(x.Score, 0) == settings.ScoreOr(Infinity, 0) {
@@ -62,7 +67,7 @@ func (a *agreement) findEndpoints() {
 		}
 		a.endpoints = append(a.endpoints, e)
 		for _, v := range slices.Compact([]*Service{own, e.Served}) {
-			a.endpointsOf[v] = append(a.endpointsOf[v], e)
+			a.endpointsOf[v.ID] = append(a.endpointsOf[v.ID], e)
 		}
 	}
 }
