@@ -9,6 +9,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/fitness"
 )
 
 func (s *server) pending(w http.ResponseWriter, r *http.Request) {
@@ -76,7 +77,7 @@ func (s *server) waits(ctx context.Context) (out []string) {
 // That has no end to wait for.
 func retried(s *cluster.State, node string) (ids []string) {
 	for _, x := range s.Rollouts {
-		if v := s.Agreed().ServiceOf(x.Resource); v != nil && x.Halted != "" && s.StartsInVain(node, x.Resource) {
+		if v := s.Agreed().ServiceOf(x.Resource); v != nil && x.Halted != "" && fitness.In(s).StartFails(x.Resource, node) {
 			ids = append(ids, v.Parts...)
 		}
 	}

@@ -224,7 +224,7 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	h := a.historyOf(m, c.Resource, true)
 	h.Agent = c.Agent
 	a.noteCrash(m, h, c)
-	known := h.ConfirmedBy(&c.Entry)
+	known, repeated := h.ConfirmedBy(&c.Entry), a.repeatsFailedStart(m, h, c)
 	if h.Record(c.Entry); known {
 		return nil
 	}
@@ -235,9 +235,28 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 		a.stopFailed(m, ConfiguredID(c.Resource))
 	}
 	a.historyGrants(m, c)
-	a.historyEvent(m, c.AsRun())
-	a.notifyOfResult(c.AsRun())
+	if !repeated {
+		a.historyEvent(m, c.AsRun())
+		a.notifyOfResult(c.AsRun())
+	}
 	return nil
+}
+
+// reportedRetries is how many failed starts in a row get events and alerts.
+const reportedRetries = 3
+
+// repeatsFailedStart reports whether a result is a further failed start of a stateless instance, or
+// the stop after one. Those go on forever, and would flood the event log and the alerts.
+func (a *applier) repeatsFailedStart(m *Member, h *ResourceHistory, c *HistoryChange) bool {
+	if a.s.FormatInUse() < FormatQuietRetries || !a.s.Agreed().RetriesStart(c.Resource) {
+		return false
+	}
+	starts := Counter{Instance: c.Resource, Operation: "start"}
+	if count, _ := strconv.Atoi(m.FailCount(starts)); count < reportedRetries || a.time.Sub(m.LastFailure(starts)) > time.Minute {
+		return false
+	}
+	failedStart := func(e *HistoryEntry) bool { return e != nil && e.Operation == "start" && e.Failed() }
+	return failedStart(&c.Entry) || c.Entry.Operation == "stop" && !c.Entry.Failed() && failedStart(h.Newest())
 }
 
 // countFailure sets the attributes that count failures.

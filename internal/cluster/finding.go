@@ -98,13 +98,6 @@ func (a *applier) findingEvent(m *Member, c *AttributeChange) {
 	a.event(e)
 }
 
-// StartsInVain reports whether a primitive fails its checks on a node although it was started anew
-// there. The cluster keeps trying, but nothing should count on the next attempt.
-func (s *State) StartsInVain(node, id string) bool {
-	m := s.Member(node)
-	return m != nil && s.Finding(m, id).State == CheckFailed && m.HistoryOf(id).StartedUnhealthy()
-}
-
 // StartedUnhealthy reports whether h, which may be nil, has a start that never passed its checks.
 func (h *ResourceHistory) StartedUnhealthy() bool {
 	return h != nil && slices.ContainsFunc(h.Operations, func(e HistoryEntry) bool { return e.Operation == "start" && e.RC == CodeUnhealthy })

@@ -62,6 +62,7 @@ const (
 	FormatRestartFindings = 17 // a new reason for a failed check does not halt a rolling restart
 	FormatRestartResource = 17 // the command that ends a step of a restart names its resource
 	FormatValidate        = 17 // resources have a validate command
+	FormatQuietRetries    = 17 // only the first failed starts of a stateless instance have events
 	FormatGuestDisks      = 17 // a guest starts from the images that it used last
 )
 

@@ -8,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/fitness"
 )
 
 func restart(c *Change) error {
@@ -48,7 +49,7 @@ func canRestart(c *Change) error {
 func sparesFormerVersion(c *Change) error {
 	s := c.env.State
 	for _, x := range s.Rollouts {
-		if node := s.RecoversFirst(&x); node != "" && c.resource().Contains(x.Resource) && (!slices.Contains(c.Result.From, node) || s.StartsInVain(node, x.Resource)) {
+		if node := s.RecoversFirst(&x); node != "" && c.resource().Contains(x.Resource) && (!slices.Contains(c.Result.From, node) || fitness.In(s).StartFails(x.Resource, node)) {
 			return refusal(cluster.RefusedConflict, "nothing was changed: the update of %s has failed on %s; "+
 				"repair that instance and run 'ha resource cleanup %[1]s', or go back with 'ha config rollback'", x.Resource, node)
 		}

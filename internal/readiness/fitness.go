@@ -79,13 +79,6 @@ func (m *Model) unhealthy(v *cluster.Service, nodes ...string) string {
 	return ""
 }
 
-// startFails reports whether the start of a primitive on a node is expected to fail.
-func (m *Model) startFails(at Place) bool {
-	return !m.Redefined[at.Resource] && slices.ContainsFunc(m.fitness.Faults(m.agreed.ServiceOf(at.Resource), at.Node), func(e fitness.Evidence) bool {
-		return e.Resource == at.Resource && (e.Source == fitness.Validate || e.Source == fitness.Start)
-	})
-}
-
 // mostSpares is for how many services and nodes a report has the fitness. Beyond that, it has only
 // the unfit ones.
 const mostSpares = 2000

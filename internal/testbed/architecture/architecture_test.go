@@ -49,7 +49,7 @@ var mayImport = map[string][]string{
 	"vrrp":         {},
 	"balance":      {},
 	"fitness":      {"cluster", "reach"},
-	"recovery":     {"cluster"},
+	"recovery":     {"fitness", "cluster"},
 	"reach":        {"cluster"},
 	"quorum":       {},
 	"replication":  {},
@@ -79,7 +79,7 @@ var mayImport = map[string][]string{
 	"sites":    {"agent", "client", "cluster", "protect", "settings"},
 	"adoption": {"fitness", "reach", "client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
-	"api":    {"logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "history", "protect", "redact", "tiebreaker"},
+	"api":    {"fitness", "logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "history", "protect", "redact", "tiebreaker"},
 	"daemon": {"sites", "fitness", "recovery", "reach", "panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
 	// The API checks and compares configurations.
 	"lab": {"client", "tier"},                                      // a client of the clusters that it forms

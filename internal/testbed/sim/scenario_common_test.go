@@ -1,7 +1,9 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -60,6 +62,9 @@ func TestASiteReturnsAfterItsFileIsRepaired(t *testing.T) {
 		s.pass(119)
 		if starts := len(*ops) / 2; s.has(1, siteName) || starts < 8 || starts > 20 {
 			s.t.Errorf("%v: %d attempts in two minutes", s, starts)
+		}
+		if n := strings.Count(fmt.Sprint(s.agreedState().Events), "failed on n1: did not come up"); n != 3 {
+			s.t.Errorf("%v: %d events of failed starts", s, n)
 		}
 		s.await(15, "both serve again", func() bool { return s.servesSite(1)() && s.servesSite(2)() })
 	})
