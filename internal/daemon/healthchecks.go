@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/fitness"
+	"linuxha/internal/spare"
 )
 
 // configuredChecks are the checks that this node runs, as of one configuration and moment.
@@ -148,6 +149,9 @@ func (l *life) followChecks() {
 func (l *life) reportFindings() {
 	ctx, cancel := l.context()
 	defer cancel()
+	var seen *cluster.State
+	var inspected *spare.Findings
+	var configured map[string]check.Validation
 	for {
 		select {
 		case <-l.ended:
@@ -157,7 +161,11 @@ func (l *life) reportFindings() {
 			l.checks.Refresh()
 		}
 		state, local := l.d.State()
-		l.validator.Keep(validations(state, local.Node))
+		if found := l.spare.Load(); state != seen || found != inspected {
+			seen, inspected, configured = state, found, l.validations(state)
+			l.onsets.Store(new(l.onsets.Load().Next(state, time.Now())))
+		}
+		l.validator.Keep(configured)
 		m := state.Member(local.Node)
 		// Before its report a restarted daemon has not found its resources.
 		if !local.Quorate || m == nil || m.Incarnation != local.Incarnation || !m.Reported || state.FormatInUse() < cluster.FormatChecks {

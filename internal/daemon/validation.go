@@ -19,7 +19,8 @@ import (
 const validateWait = 5 * time.Second
 
 // validations returns the validate commands of the resources that this node may run.
-func validations(s *cluster.State, node string) map[string]check.Validation {
+func (l *life) validations(s *cluster.State) map[string]check.Validation {
+	node, inspected := l.d.settings.Node, l.spare.Load()
 	m, all := s.Member(node), map[string]check.Validation{}
 	if m == nil || s.IsWitness(m) {
 		return nil
@@ -30,6 +31,7 @@ func validations(s *cluster.State, node string) map[string]check.Validation {
 		}
 		v := check.Validation{Command: command, Failures: m.FailCount(cluster.Counter{Instance: id, Operation: "start"})}
 		if !m.MayRun(id) {
+			v.Excluded = inspected != nil && slices.Contains(inspected.Excluded, id)
 			providers, addresses := config.Prerequisites(&s.Config, id)
 			v.Lacks = cmp.Or(slices.DeleteFunc(providers, m.MayRun)...)
 			for _, ip := range slices.DeleteFunc(addresses, m.MayRun) {
@@ -60,7 +62,7 @@ func (l *life) validate(ctx context.Context, ids ...string) {
 	defer cancel()
 	state, _ := l.d.State()
 	asked := time.Now()
-	l.validator.Keep(validations(state, l.d.settings.Node))
+	l.validator.Keep(l.validations(state))
 	var running sync.WaitGroup
 	for _, id := range ids {
 		running.Go(func() { l.validator.Renew(ctx, id, asked) })
@@ -90,13 +92,15 @@ func (l *life) decideRecovery(ctx context.Context, f recovery.Failure) recovery.
 	decide := func() recovery.Decision {
 		state, local := l.d.State()
 		return recovery.Decide(recovery.Situation{
-			Failure: f, State: state, Now: time.Now(), Node: local.Node, Quorate: local.Quorate, Invalid: invalid(),
+			Failure: f, State: state, Now: time.Now(), Node: local.Node, Quorate: local.Quorate, Invalid: invalid(), Onsets: *l.onsets.Load(),
 			Holders: func(address string) []string { return l.d.View().Holders(address) },
 		})
 	}
 	if d := decide(); d.Leave != "" {
 		return d
 	}
+	ctx, cancel := context.WithTimeout(ctx, validateWait)
+	defer cancel()
 	if l.validate(ctx, f.Resource); invalid() {
 		forecast.Validate(ctx, l.d, f.Resource)
 	}

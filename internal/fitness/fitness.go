@@ -109,9 +109,6 @@ func In(s *cluster.State) *Table {
 	return t
 }
 
-// Of is In(s).Of(v, node).
-func Of(s *cluster.State, v *cluster.Service, node string) Fitness { return In(s).Of(v, node) }
-
 // Of returns all evidence: what has failed, what has passed, and what is not verified.
 func (t *Table) Of(v *cluster.Service, node string) Fitness {
 	f, m := t.Faults(v, node), t.s.Member(node)

@@ -28,7 +28,7 @@ func TestVerdicts(t *testing.T) {
 		{served, "web", "a #no-gateway-ip 10.0.0.254", fitness.Unfit, true},
 	} {
 		s := statetest.Web(t, c.config, "a", c.attribute)
-		f := fitness.Of(s, s.Agreed().ServiceOf(c.service), c.attribute[:1])
+		f := fitness.In(s).Of(s.Agreed().ServiceOf(c.service), c.attribute[:1])
 		if f.Verdict() != c.want || f.Diverts() != c.diverts || (f.Reason() != "") != f.Unfit() {
 			t.Errorf("%s with %s: %s by %+v", c.service, c.attribute, f.Verdict(), f)
 		}

@@ -31,6 +31,8 @@ func move(c *Change) error {
 	case slices.Contains(from, o.Node):
 		told = &cluster.Move{Resource: r.ID, Node: o.Node, Away: o.Node} // what applying m makes of it
 	case o.Node != "":
+	case o.Force:
+		return refusal(cluster.RefusedInvalid, "--force needs the node: ha resource move %s NODE --force", r.ID)
 	case len(from) == 1:
 		m.Away = from[0]
 	default:

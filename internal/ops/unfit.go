@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -54,8 +55,14 @@ func losesFitness(s *cluster.State, table *fitness.Table, plan *cluster.Plan, id
 // targetIsFit refuses to move a running service to an unfit node.
 func targetIsFit(c *Change) error {
 	s, r := c.env.State, c.resource()
-	f := fitness.In(s).Faults(s.Agreed().ServiceOf(r.ID), c.order.Node)
-	override := "; to move it anyway, add --force"
+	v, to := s.Agreed().ServiceOf(r.ID), c.order.Node
+	for _, p := range cmp.Or(c.plan, &cluster.Plan{}).Placements {
+		if to == "" && v != nil && r.Contains(p.Resource) && placed(p, v.Promotable) && !slices.Contains(c.Result.From, p.Node) {
+			to = p.Node
+		}
+	}
+	f := fitness.In(s).Faults(v, to)
+	override := "; to move it anyway, name that node and add --force"
 	if c.Result.Problem != "" { // that names what excludes the node, except for what it lacks
 		f, override = f.Only(fitness.Prepare), ""
 	}
@@ -63,17 +70,22 @@ func targetIsFit(c *Change) error {
 		return nil
 	}
 	return refusal(cluster.RefusedConflict, "%s was not moved and still runs on %s: %s is unfit: %s%s",
-		r.ID, strings.Join(c.Result.From, ", "), c.order.Node, f.Reason(), override)
+		r.ID, strings.Join(c.Result.From, ", "), to, f.Reason(), override)
 }
 
-// passesValidation refuses to restart a service on a node where it would not start again.
+// passesValidation refuses a restart that stops a primitive on a node where it would not start again.
 func passesValidation(c *Change) error {
 	s := c.env.State
 	table := fitness.In(s)
-	for _, node := range c.Result.From {
-		for _, e := range table.Faults(s.Agreed().ServiceOf(c.order.Resource), node).Only(fitness.Validate) {
-			if slices.ContainsFunc(c.plan.Actions, func(a cluster.Action) bool { return a.Kind == cluster.ActionStop && a.Resource == e.Resource }) {
-				return refusal(cluster.RefusedUnsafe, "nothing was changed: on %s, %s; it would not start again, so correct its configuration first", node, e.Text)
+	for _, a := range c.plan.Actions {
+		if a.Kind != cluster.ActionStop {
+			continue
+		}
+		for _, node := range append([]string{a.Node}, c.Result.Rolling...) {
+			for _, e := range table.Faults(s.Agreed().ServiceOf(a.Resource), node).Only(fitness.Validate) {
+				if e.Resource == a.Resource {
+					return refusal(cluster.RefusedUnsafe, "nothing was changed: on %s, %s; it would not start again, so correct its configuration first", node, e.Text)
+				}
 			}
 		}
 	}

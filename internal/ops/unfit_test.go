@@ -19,7 +19,7 @@ func withValidatedApp(t *testing.T) *world {
 func TestOnlyForceMovesToANodeWhereValidateFails(t *testing.T) {
 	w, move := withValidatedApp(t), client.Order{Do: "move", Resource: "app", Node: "b"}
 	w.attribute("b", "#validate-app", "failed app exited with 1")
-	w.refused(move, cluster.RefusedConflict, "b is unfit: validate fails for app: app exited with 1; to move it anyway, add --force")
+	w.refused(move, cluster.RefusedConflict, "b is unfit: validate fails for app: app exited with 1; to move it anyway, name that node and add --force")
 	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "no node could run app")
 	if _, err := w.try(client.Order{Do: "standby", Node: "a"}); err != nil {
 		t.Errorf("a plain standby: %v", err)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/fitness"
 )
 
 // Failure is a check that has failed often enough to count as a failed monitor.
@@ -17,6 +18,8 @@ type Failure struct {
 	Futile bool
 	// Insists: the check itself sets on_fail = "restart".
 	Insists bool
+	// Starting: the start has timed out, and fails unless the instance is left running.
+	Starting bool
 }
 
 // RetryAfter is how long after a restart that did not help it is tried again, if no instance works.
@@ -30,6 +33,7 @@ type Situation struct {
 	Node    string
 	Quorate bool // otherwise State says nothing of the other nodes
 	Invalid bool // validate fails on this node
+	Onsets  Onsets
 	// Holders returns the nodes that hold a VRRP address.
 	Holders func(address string) []string
 }
@@ -44,34 +48,43 @@ type Decision struct {
 
 // Decide applies the rules of docs/concepts/checks.md.
 func Decide(x Situation) Decision {
-	v := x.State.Agreed().ServiceOf(x.Resource)
-	others := x.otherNodes()
-	mayStart := func(m *cluster.Member) bool { return m.Validation(x.Resource).State != cluster.ValidationFailed }
-	switch {
-	case x.Invalid && (v.IsPlainClone() || !slices.ContainsFunc(others, mayStart)):
-		return Decision{Leave: "validate fails, so it would not start again"}
-	case !v.IsPlainClone() || x.Insists || !x.State.Config.At(x.Now).RecoversByDefault(x.Resource):
-		return Decision{}
-	}
-
+	v, table, others := x.State.Agreed().ServiceOf(x.Resource), fitness.In(x.State), x.otherNodes()
+	coordinated := v.IsPlainClone() && !x.Insists && x.State.Config.At(x.Now).RecoversByDefault(x.Resource)
 	var failing []*cluster.Member
-	healthy := false
+	healthy, spare := false, false
 	for _, m := range others {
 		if x.State.Finding(m, x.Resource).Withdrawn() {
 			failing = append(failing, m)
 		} else if x.State.Presence(m, x.Resource) != cluster.Absent {
 			healthy = true
 		}
+		spare = spare || !table.Faults(v, m.Name).Unfit()
 	}
-	if x.Futile && !healthy {
+	withdrawalSuffices := coordinated && healthy && !x.hasFollowers(v)
+	switch {
+	case x.Starting && !x.State.Agreed().RetriesStart(x.Resource): // its dependents must not start
+		return Decision{}
+	case x.Invalid && (!spare || withdrawalSuffices):
+		return Decision{Leave: "validate fails, so it would not start again"}
+	case !coordinated:
+		return Decision{}
+	case x.Futile && !healthy:
 		return Decision{Leave: "a restart has not helped"}
 	}
 	for _, m := range failing {
-		if mayStart(m) && x.goesFirst(m, v) {
+		if x.Onsets.alike(x.Resource, m.Name, x.Node, x.Now) && m.Validation(x.Resource).State != cluster.ValidationFailed && x.goesFirst(m, v) {
 			return Decision{Leave: fmt.Sprintf("it fails on %s too, so the cause is probably shared", m.Name)}
 		}
 	}
 	return Decision{Tentative: healthy || failing != nil}
+}
+
+// hasFollowers reports whether resources are colocated with v. They leave only an instance that stops.
+func (x Situation) hasFollowers(v *cluster.Service) bool {
+	names := func(id string) bool { return x.State.Agreed().ServiceOf(id) == v }
+	return slices.ContainsFunc(x.State.Config.Colocations, func(c cluster.Colocation) bool {
+		return names(c.With) || slices.ContainsFunc(c.Sets, func(set cluster.ResourceSet) bool { return slices.ContainsFunc(set.Resources, names) })
+	})
 }
 
 // otherNodes returns the other nodes on which the cluster would recover the resource.

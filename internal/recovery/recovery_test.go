@@ -18,6 +18,7 @@ func TestWhichInstancesAreRestarted(t *testing.T) {
 		name, config              string
 		running, failing, invalid string // nodes; a holds the address
 		failure                   Failure
+		earlier, also             string // an attribute of an hour ago, and a further one
 		noQuorum                  bool
 		want                      string
 	}{
@@ -32,10 +33,17 @@ func TestWhichInstancesAreRestarted(t *testing.T) {
 		{name: "the state is stale", config: site, running: "abc", failing: "ab", noQuorum: true, want: "ab"},
 		{name: "explicit on_fail", config: site, running: "abc", failing: "abc", failure: Failure{Insists: true}, want: "abc"},
 		{name: "explicit threshold", config: strings.Replace(site, "stateless", "migration_threshold = 2, stateless", 1), running: "abc", failing: "abc", want: "abc"},
+		{name: "a spare has long been broken", config: site, running: "ab", failing: "ab", earlier: "b #check-web failed 404", want: "ab"},
+		{name: "withdrawn", config: site, running: "abc", failing: "a", invalid: "a"},
+		{name: "a follower has to move", config: site + `resource "job" { agent = "systemd:job" }; colocation "x" {; resource = "job"; with = "site"; score = infinity; }`, running: "abc", failing: "a", invalid: "a", want: "a"},
+		{name: "single, with an unprepared spare", config: single, running: "a", failing: "a", invalid: "ab", also: "c #unprepared-web true"},
 		{name: "single, with a spare", config: single, running: "a", failing: "a", invalid: "ab", want: "a"},
 		{name: "single, without one", config: single, running: "a", failing: "a", invalid: "abc"},
 	} {
 		var attributes []string
+		if c.also != "" {
+			attributes = append(attributes, c.also)
+		}
 		for _, node := range c.failing {
 			attributes = append(attributes, string(node)+" #check-web failed timed out")
 		}
@@ -43,6 +51,10 @@ func TestWhichInstancesAreRestarted(t *testing.T) {
 			attributes = append(attributes, string(node)+" #validate-web failed typo")
 		}
 		x := Situation{Failure: c.failure, State: statetest.Web(t, c.config, c.running, attributes...), Quorate: !c.noQuorum, Holders: func(string) []string { return []string{"a"} }}
+		if x.Now = time.Now(); c.earlier != "" {
+			x.Onsets = x.Onsets.Next(statetest.Web(t, c.config, c.running, c.earlier), x.Now.Add(-time.Hour))
+		}
+		x.Onsets = x.Onsets.Next(x.State, x.Now)
 		got := ""
 		for _, node := range strings.Split(c.failing, "") {
 			if x.Resource, x.Node, x.Invalid = "web", node, strings.Contains(c.invalid, node); Decide(x).Leave == "" {

@@ -26,6 +26,8 @@ type Agents interface {
 type Findings struct {
 	Strays      []Stray
 	CannotStart []Obstacle
+	// Excluded are the resources whose validate does not pass, but which would never come to the node.
+	Excluded []string
 }
 
 // Stray is a resource that is active although the cluster has not started it.
@@ -57,6 +59,9 @@ func Inspect(ctx context.Context, agents Agents, s *cluster.State, node string, 
 		if use.MayRun(node) && obstacle(ctx, agents, s, use.AgentUse) != "" {
 			suspects = append(suspects, use.AgentUse)
 		}
+		if result := m.Validation(use.Resource).State; result != "" && result != cluster.ValidationPassed && !s.Standby(node) {
+			f.Excluded = append(f.Excluded, use.Resource)
+		}
 		if !probed[use.Resource] { // the probe will find it, or the node is not meant to look
 			continue
 		}
@@ -65,7 +70,7 @@ func Inspect(ctx context.Context, agents Agents, s *cluster.State, node string, 
 			f.Strays = append(f.Strays, Stray{Resource: use.Resource, Stop: stop, Others: runsOn(s, use.Resource)})
 		}
 	}
-	if suspects == nil && f.Strays == nil {
+	if suspects == nil && f.Excluded == nil && f.Strays == nil {
 		return f, ctx.Err()
 	}
 
@@ -74,11 +79,15 @@ func Inspect(ctx context.Context, agents Agents, s *cluster.State, node string, 
 	if err != nil {
 		return Findings{}, fmt.Errorf("plan a failover to %s: %w", node, err)
 	}
-	f.Strays = slices.DeleteFunc(f.Strays, func(x Stray) bool { return unmanaged(plan, x.Resource, node) || awaitsRetry(s, m, x.Resource) })
-	for _, use := range suspects {
-		i := slices.IndexFunc(plan.Actions, func(a cluster.Action) bool {
-			return a.Kind == cluster.ActionStart && a.Resource == use.Resource && a.Node == node
+	f.Strays = slices.DeleteFunc(f.Strays, func(x Stray) bool { return unmanaged(plan, x.Resource, node) || awaitsRetry(s, m, x.Resource, now) })
+	startOf := func(id string) int {
+		return slices.IndexFunc(plan.Actions, func(a cluster.Action) bool {
+			return a.Kind == cluster.ActionStart && a.Resource == id && a.Node == node
 		})
+	}
+	f.Excluded = slices.DeleteFunc(f.Excluded, func(id string) bool { return startOf(id) >= 0 })
+	for _, use := range suspects {
+		i := startOf(use.Resource)
 		if i < 0 {
 			continue
 		}
@@ -143,7 +152,7 @@ func unmanaged(plan *cluster.Plan, resource, node string) bool {
 
 // awaitsRetry reports whether the cluster is about to start a stateless instance on m again, which
 // adopts one that runs.
-func awaitsRetry(s *cluster.State, m *cluster.Member, id string) bool {
+func awaitsRetry(s *cluster.State, m *cluster.Member, id string, now time.Time) bool {
 	count := m.FailCount(cluster.Counter{Instance: id, Operation: "start"})
-	return s.Agreed().RetriesStart(id) && count != "" && count != cluster.Infinity && !s.Vacates(m.Name, id)
+	return s.Agreed().RetriesStart(id) && count != "" && count != cluster.Infinity && !s.Vacates(m.Name, id) && s.Config.At(now).RecoversByDefault(id)
 }

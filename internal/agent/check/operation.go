@@ -95,6 +95,7 @@ func (s *Supervisor) awaitPass(ctx context.Context, i *instance) (reason string)
 			s.o.Changed()
 			if i.exit == "" {
 				timedOut = new(w.failure(i.resource, time.Now()))
+				timedOut.Starting = true
 			}
 		}
 		s.mu.Unlock()

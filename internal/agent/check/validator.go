@@ -33,6 +33,7 @@ type Validation struct {
 	Lacks string
 	// Addresses are the virtual IPs that start earlier but are not here, separated by spaces.
 	Addresses string
+	Excluded  bool   // constraints keep the resource off this node
 	Failures  string // changes with each failed start
 }
 
@@ -117,20 +118,37 @@ func (v *Validator) start(id string, r *validationRun) {
 	r.began, r.done = time.Now(), make(chan struct{})
 	go func(c Validation) {
 		v.slots <- struct{}{}
-		result, output := c.run()
-		<-v.slots
-		v.mu.Lock()
-		changed := r.result != result
-		close(r.done)
-		r.result, r.done = result, nil
-		v.mu.Unlock()
-		if changed {
-			// The output may quote a secret, so only this host's log gets it.
-			v.log.Info("validate has a new result", "resource", id, "state", result.State, "reason", result.Reason, "output", output)
-			v.changed()
+		var once sync.Once
+		end := func(result cluster.Validation, output string) {
+			once.Do(func() {
+				<-v.slots
+				v.publish(id, r, result, output)
+			})
 		}
+		// A process that waits for a dead disk cannot be killed. No other is started until it has ended.
+		unkillable := time.AfterFunc(validateTimeout+time.Second, func() { end(timedOut, "") })
+		end(c.run())
+		unkillable.Stop()
+		v.mu.Lock()
+		defer v.mu.Unlock()
+		close(r.done)
+		r.done = nil
 	}(r.Validation)
 }
+
+func (v *Validator) publish(id string, r *validationRun, result cluster.Validation, output string) {
+	v.mu.Lock()
+	changed := r.result != result
+	r.result = result
+	v.mu.Unlock()
+	if changed {
+		// The output may quote a secret, so only this host's log gets it.
+		v.log.Info("validate has a new result", "resource", id, "state", result.State, "reason", result.Reason, "output", output)
+		v.changed()
+	}
+}
+
+var timedOut = cluster.Validation{State: cluster.ValidationInconclusive, Reason: "validate timed out after " + settings.DurationText(validateTimeout)}
 
 // run runs the command once. Its output is returned only after a failure.
 func (c Validation) run() (result cluster.Validation, output string) {
@@ -154,7 +172,9 @@ func (c Validation) run() (result cluster.Validation, output string) {
 	}
 	switch {
 	case ctx.Err() != nil:
-		return inconclusive("validate timed out after " + settings.DurationText(validateTimeout))
+		return timedOut, output
+	case c.Excluded:
+		return inconclusive("it may not run there")
 	case c.Lacks != "":
 		return inconclusive("validate may need " + c.Lacks + ", which does not run there")
 	case slices.ContainsFunc(strings.Fields(c.Addresses), func(address string) bool { return strings.Contains(output, address) }):

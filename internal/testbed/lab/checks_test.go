@@ -102,7 +102,7 @@ func TestAStandbyReportsAStartThatNeverPassesItsChecks(t *testing.T) {
 
 	labtest.Shell(t, l, "host1", "ha node online "+holder)
 	await(t, l, "it is back", func(s *client.Status) bool { return lab.ServedBy(s) == holder })
-	wantOutput(t, l, "resource ban site", "the start of site-web has failed on", "exit 1")
+	wantOutput(t, l, "resource ban site", "the start of site-web has failed there", "exit 1")
 }
 
 func TestAUnitThatDiesBeforeItsChecksPassFailsItsStart(t *testing.T) {

@@ -37,7 +37,7 @@ func TestASiteRecoversFromALongOutage(t *testing.T) {
 		f.sh("host1", "ha wait")
 		must(t, f.lab.Crash("host2"))
 		f.heldBy("host1")
-		longOutage(t, f.lab, []string{"host1"}, 35*time.Second, lab.FrontClone, lab.FrontAddress) // its restarts back off to 30 s
+		longOutage(t, f.lab, []string{"host1"}, 35*time.Second, lab.FrontClone, lab.FrontAddress) // its restarts back off
 	})
 	t.Run("fence", func(t *testing.T) {
 		t.Parallel()
