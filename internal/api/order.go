@@ -29,7 +29,7 @@ func ordering[T any](do func(*server, context.Context, client.Order) (T, error))
 		var o client.Order
 		if decode(w, r, &o) {
 			if ops.NeedsFitness(o) {
-				s.Forecaster().Validate(r.Context())
+				forecast.Validate(r.Context(), s, "")
 			}
 			v, err := do(s, r.Context(), o)
 			answerUnless(w, v, err)

@@ -27,6 +27,3 @@ func Validate(ctx context.Context, d Source, resource string) {
 	}
 	d.CheckAgents(ctx, questions)
 }
-
-// Validate renews the results of all validate commands.
-func (f *Forecaster) Validate(ctx context.Context) { Validate(ctx, f.daemon, "") }
