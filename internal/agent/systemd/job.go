@@ -33,6 +33,8 @@ func (a *Agent) job(ctx context.Context, verb, unit string, queue queueFunc) eve
 	switch {
 	case err != nil:
 		return failed(fmt.Errorf("%s %s: %w", verb, unit, err))
+	case result == "canceled" && verb == "stop" && pause(ctx): // another job has replaced it, such as logrotate's reload
+		return a.job(ctx, verb, unit, queue)
 	case result == "done" || result == "skipped":
 		return event.Result{}
 	}

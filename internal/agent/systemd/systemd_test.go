@@ -265,6 +265,12 @@ func testUnits(t *testing.T) {
 		t.Errorf("after the wait: %s, %v", out, err)
 	}
 
+	unit("contested.service", "ExecStart=/bin/sleep 600\nExecStop=/bin/sh -c '! mkdir /run/once || systemctl start --no-block contested'\n")
+	run("contested", "start", cluster.CodeOK)
+	if run("contested", "stop", cluster.CodeOK); agent.Active(t.Context(), "contested") {
+		t.Error("it is active after a stop that another job has cancelled")
+	}
+
 	t.Run("prepare", testPrepare)
 	t.Run("journal", testJournal)
 	t.Run("timeouts", testTimeouts)
