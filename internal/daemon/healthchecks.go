@@ -163,7 +163,7 @@ func (l *life) reportFindings() {
 		state, local := l.d.State()
 		if found := l.spare.Load(); state != seen || found != inspected {
 			seen, inspected, configured = state, found, l.validations(state)
-			l.onsets.Store(new(l.onsets.Load().Next(state, time.Now())))
+			l.episodes.Store(new(l.episodes.Load().Next(state, time.Now())))
 		}
 		l.validator.Keep(configured)
 		m := state.Member(local.Node)

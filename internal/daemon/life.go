@@ -59,7 +59,7 @@ type life struct {
 	checks       *check.Supervisor
 	validator    *check.Validator
 	fitness      atomic.Pointer[ownFitness]
-	onsets       atomic.Pointer[recovery.Onsets]
+	episodes     atomic.Pointer[recovery.Episodes]
 	balancing    *balancing
 	configured   atomic.Pointer[configuredChecks]
 	gateways     survey.Gateways
@@ -125,7 +125,7 @@ func (d *Daemon) newLife(c event.Machine) *life {
 		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), found: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
 		inspectNow: make(chan struct{}, 1), tellNow: make(chan struct{}, 1),
 	}
-	l.onsets.Store(&recovery.Onsets{})
+	l.episodes.Store(&recovery.Episodes{})
 	l.validator = check.NewValidator(l.noteFinding, d.log)
 	l.checks, l.tiebreaker, l.relay = l.newSupervisor(), caller.New(), l.newRelay()
 	return l

@@ -92,7 +92,7 @@ func (l *life) decideRecovery(ctx context.Context, f recovery.Failure) recovery.
 	decide := func() recovery.Decision {
 		state, local := l.d.State()
 		return recovery.Decide(recovery.Situation{
-			Failure: f, State: state, Now: time.Now(), Node: local.Node, Quorate: local.Quorate, Invalid: invalid(), Onsets: *l.onsets.Load(),
+			Failure: f, State: state, Now: time.Now(), Node: local.Node, Quorate: local.Quorate, Invalid: invalid(), Episodes: l.episodes.Load().Next(state, time.Now()),
 			Holders: func(address string) []string { return l.d.View().Holders(address) },
 		})
 	}

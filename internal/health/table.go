@@ -190,7 +190,7 @@ var table = []kind{
 		meaning: "A write to `/var/lib/ha` has waited for 2 s. Critical if it has failed.", action: "[Check the disk](../concepts/fencing.md#a-stalled-state-disk)."},
 	{code: "no-gateway", severity: critical, find: findLostGateways,
 		meaning: "A node gets no answer from the [gateway of a virtual IP](../concepts/resources.md#virtual-ip), although another node did; or it has lost its default route while another node had one.", action: "Check its routes, cable, switch port and firewall."},
-	{code: "no-default-route", severity: critical, flags: shared | stableText, onHost: findVanishedRoutes,
+	{code: "no-default-route", severity: critical, flags: shared | stableText | unready | allServices, onHost: findVanishedRoutes,
 		meaning: "A node has lost the default route on the interface of a virtual IP. No other node is known to have one, and nothing moves.", action: "Restore the route. If it is not needed, set the parameter `gateway` to `none`."},
 	{code: "gateway-down", severity: warning, flags: shared | stableText, onHost: findSilentGateways,
 		meaning: "The gateway of a virtual IP has stopped answering a node, or has never answered one that lacks quorum. No other node is known to reach it, and nothing moves.", action: "Check that router."},

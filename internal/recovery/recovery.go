@@ -14,7 +14,7 @@ import (
 // Failure is a check that has failed often enough to count as a failed monitor.
 type Failure struct {
 	Resource string
-	// Futile: the check has not passed since the instance was started, less than RetryAfter ago.
+	// Futile: the instance was started less than RetryAfter ago, and has not been cured since.
 	Futile bool
 	// Insists: the check itself sets on_fail = "restart".
 	Insists bool
@@ -28,12 +28,12 @@ const RetryAfter = 5 * time.Minute
 // Situation is what a node knows when it decides.
 type Situation struct {
 	Failure
-	State   *cluster.State
-	Now     time.Time
-	Node    string
-	Quorate bool // otherwise State says nothing of the other nodes
-	Invalid bool // validate fails on this node
-	Onsets  Onsets
+	State    *cluster.State
+	Now      time.Time
+	Node     string
+	Quorate  bool // otherwise State says nothing of the other nodes
+	Invalid  bool // validate fails on this node
+	Episodes Episodes
 	// Holders returns the nodes that hold a VRRP address.
 	Holders func(address string) []string
 }
@@ -71,8 +71,13 @@ func Decide(x Situation) Decision {
 	case x.Futile && !healthy:
 		return Decision{Leave: "a restart has not helped"}
 	}
+	for _, m := range others {
+		if !slices.Contains(failing, m) && x.Episodes.open(x.Resource, m.Name, x.Now) {
+			return Decision{Leave: fmt.Sprintf("it has only just recovered on %s", m.Name)}
+		}
+	}
 	for _, m := range failing {
-		if x.Onsets.alike(x.Resource, m.Name, x.Node, x.Now) && m.Validation(x.Resource).State != cluster.ValidationFailed && x.goesFirst(m, v) {
+		if x.Episodes.alike(x.Resource, m.Name, x.Node, x.Now) && m.Validation(x.Resource).State != cluster.ValidationFailed && x.goesFirst(m, v) {
 			return Decision{Leave: fmt.Sprintf("it fails on %s too, so the cause is probably shared", m.Name)}
 		}
 	}

@@ -52,9 +52,9 @@ func TestWhichInstancesAreRestarted(t *testing.T) {
 		}
 		x := Situation{Failure: c.failure, State: statetest.Web(t, c.config, c.running, attributes...), Quorate: !c.noQuorum, Holders: func(string) []string { return []string{"a"} }}
 		if x.Now = time.Now(); c.earlier != "" {
-			x.Onsets = x.Onsets.Next(statetest.Web(t, c.config, c.running, c.earlier), x.Now.Add(-time.Hour))
+			x.Episodes = x.Episodes.Next(statetest.Web(t, c.config, c.running, c.earlier), x.Now.Add(-time.Hour))
 		}
-		x.Onsets = x.Onsets.Next(x.State, x.Now)
+		x.Episodes = x.Episodes.Next(x.State, x.Now)
 		got := ""
 		for _, node := range strings.Split(c.failing, "") {
 			if x.Resource, x.Node, x.Invalid = "web", node, strings.Contains(c.invalid, node); Decide(x).Leave == "" {
@@ -80,6 +80,18 @@ func TestATentativeDecisionHasToHold(t *testing.T) {
 		}
 		if x.Confirmed != c.want {
 			t.Errorf("%+v: %v", c, x.Confirmed)
+		}
+	}
+}
+
+func TestTheNextRestartWaitsForTheCureToLast(t *testing.T) {
+	const site = `resource "web" {; agent = "systemd:web"; check { tcp = 80 }; }; clone "site" { resource = "web" }`
+	x := Situation{Failure: Failure{Resource: "web"}, State: statetest.Web(t, site, "ab", "b #check-web failed 429"), Node: "b", Quorate: true}
+	passed := time.Unix(100, 0)
+	x.Episodes = x.Episodes.Next(statetest.Web(t, site, "ab", "a #check-web failed 429"), passed).Next(x.State, passed)
+	for after, want := range map[time.Duration]bool{CuredAfter / 2: false, CuredAfter: true} {
+		if x.Now = passed.Add(after); (Decide(x).Leave == "") != want {
+			t.Errorf("after %v: %+v", after, Decide(x))
 		}
 	}
 }

@@ -32,7 +32,9 @@ type tracker struct {
 	inherited     bool // the finding is not from this tracker's outcomes
 	recovery      recovery.Confirmation
 	insists       bool // on_fail is set explicitly
-	unproven      bool // it has not passed since a start
+	// unproven: it has not passed since a start, or not for long if it failed before that.
+	unproven bool
+	provenAt time.Time
 
 	// From a start to the first pass:
 	starting     bool
@@ -54,7 +56,7 @@ func (t *tracker) start(now time.Time, limit time.Duration) {
 
 func (t *tracker) add(now time.Time, o outcome) {
 	if o.verdict <= warned {
-		t.pass(o)
+		t.pass(now, o)
 		return
 	}
 	if o.verdict == slow && !t.starting {
@@ -84,8 +86,11 @@ func (t *tracker) add(now time.Time, o outcome) {
 // quietStart keeps the usual moments before a server listens out of the log.
 const quietStart = time.Second
 
-func (t *tracker) pass(o outcome) {
-	t.fails, t.unproven, t.recovery = 0, false, recovery.Confirmation{}
+func (t *tracker) pass(now time.Time, o outcome) {
+	if t.finding.State == cluster.CheckFailed {
+		t.provenAt = now.Add(recovery.CuredAfter)
+	}
+	t.fails, t.unproven, t.recovery = 0, t.unproven && now.Before(t.provenAt), recovery.Confirmation{}
 	if t.passes++; t.finding.State == cluster.CheckFailed && !t.starting && t.passes < t.Rise {
 		return
 	}

@@ -50,3 +50,17 @@ func TestTracker(t *testing.T) {
 		}
 	}
 }
+
+func TestARestartThatHelpsOnlyBrieflyIsFutile(t *testing.T) {
+	for passes, want := range map[int]bool{0: true, 2: true, 12: false} {
+		now, x := time.Unix(1, 0), newTracker(cluster.Check{}, cluster.Finding{State: cluster.CheckFailed})
+		x.start(now, time.Minute)
+		for range passes {
+			now = now.Add(time.Second)
+			x.add(now, outcome{})
+		}
+		if got := x.failure("web", now).Futile; got != want {
+			t.Errorf("after %d passes: %v", passes, got)
+		}
+	}
+}

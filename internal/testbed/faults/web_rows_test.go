@@ -209,7 +209,8 @@ var webFaults = []faults.Row{
 		Undo: "systemctl stop other" + restart,
 	},
 	{
-		Name: "started-outside-systemd", On: all, With: vrrp, Harmless: true,
+		// The cluster could not stop a server that is not in its unit, so it does not adopt one.
+		Name: "started-outside-systemd", On: all, With: vrrp, Harmless: true, Limit: []faults.Rule{faults.NoWorse},
 		Report: "https://github.com/certbot/certbot/issues/5486",
 		Do:     "systemctl stop nginx || true; nginx || true",
 		Undo:   "fuser --kill -TERM 443/tcp || true" + restart,
