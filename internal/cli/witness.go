@@ -138,6 +138,8 @@ command with --finish. Until then, the old token works too.`,
 	}
 	asJSON := addJSON(cmd)
 	finish := cmd.Flags().Bool("finish", false, "revoke all tokens of the cluster but the newest")
+	force := cmd.Flags().Bool("force", false, "print another token although a rotation is unfinished")
+	cmd.MarkFlagsMutuallyExclusive("force", "finish")
 	cmd.MarkFlagsMutuallyExclusive("json", "finish")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		name := args[0]
@@ -154,11 +156,8 @@ command with --finish. Until then, the old token works too.`,
 		if _, err := keepPrivate(cmd); err != nil {
 			return err
 		}
-		token, err := store.Rotate(cmd.Context(), name)
-		if err != nil {
-			return witnessError(name, err)
-		}
-		return printWitnessToken(cmd, name, token, *asJSON)
+		deliver := func(token string) error { return printWitnessToken(cmd, name, token, *asJSON) }
+		return witnessError(name, store.Rotate(cmd.Context(), name, *force, deliver))
 	}
 	return cmd
 }

@@ -43,12 +43,25 @@ func (s *Store) Add(ctx context.Context, name string) (string, error) {
 	})
 }
 
-// Rotate returns another token for a cluster's records. The older ones work until FinishRotation.
-func (s *Store) Rotate(ctx context.Context, name string) (string, error) {
+// Rotate delivers another token for a cluster's records. The older ones work until FinishRotation.
+// A token counts as the newest only once it is delivered, and replaces another such only with force.
+func (s *Store) Rotate(ctx context.Context, name string, force bool, deliver func(token string) error) error {
 	token := keys.NewToken(s.certificate.Leaf)
-	return token.String(), s.updateCluster(ctx, name, func(tx *bolt.Tx) error {
-		hash := []byte(token.Hash())
-		return errors.Join(tx.Bucket(clustersBucket).Put(hash, []byte(name)), tx.Bucket(serverBucket).Put(rotationKey(name), hash))
+	hash := []byte(token.Hash())
+	allowed := func(tx *bolt.Tx) error {
+		if !force && tx.Bucket(serverBucket).Get(rotationKey(name)) != nil {
+			return fmt.Errorf("%s already has a new token; install it on both nodes and run 'ha witness rotate %[1]s --finish', or use --force if it is lost", name)
+		}
+		return nil
+	}
+	if err := s.updateCluster(ctx, name, allowed); err != nil {
+		return err
+	}
+	if err := deliver(token.String()); err != nil { // it may block, so the store is not locked
+		return err
+	}
+	return s.updateCluster(ctx, name, func(tx *bolt.Tx) error {
+		return errors.Join(allowed(tx), tx.Bucket(clustersBucket).Put(hash, []byte(name)), tx.Bucket(serverBucket).Put(rotationKey(name), hash))
 	})
 }
 

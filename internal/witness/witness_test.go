@@ -153,17 +153,25 @@ func TestRotationKeepsTheRecord(t *testing.T) {
 	ctx := t.Context()
 	store, address, _ := serve(t, t.TempDir())
 	first := connect(address, must(store.Add(ctx, "web")))
+	rotate := func(force bool) (token string, err error) {
+		err = store.Rotate(ctx, "web", force, func(s string) error { token = s; return nil })
+		return token, err
+	}
+	expect(t, store.Rotate(ctx, "web", false, func(string) error { return fmt.Errorf("disk full") }), "disk full")
 	expect(t, store.FinishRotation(ctx, "web"), "only one token")
-	second := connect(address, must(store.Rotate(ctx, "web")))
+	must(rotate(false))
+	second := connect(address, must(rotate(true)))
+	_, err := rotate(false)
+	expect(t, err, "already has a new token")
 	expect(t, first.Swap(ctx, registertest.Name, "", []byte("both")), "")
 	expect(t, store.FinishRotation(ctx, "web"), "")
 	registertest.Expect(t, second, []byte("both"))
 	expect(t, first.Check(ctx, registertest.Name), "revoked")
 
-	third := connect(address, must(store.Rotate(ctx, "web")))
+	third := connect(address, must(rotate(false)))
 	expect(t, store.Remove(ctx, "web"), "")
 	expect(t, second.Check(ctx, registertest.Name), "revoked")
 	expect(t, third.Check(ctx, registertest.Name), "revoked")
-	_, err := store.Rotate(ctx, "web")
+	_, err = rotate(false)
 	expect(t, err, ErrUnknown.Error())
 }
