@@ -363,6 +363,18 @@ func TestAGroupRunsWhileTheImageOfANewMemberIsPulled(t *testing.T) {
 		if plans(cluster.ActionStop, "web") {
 			t.Errorf("%s: a failed pull stops the group", members)
 		}
+		running := f.s
+		if f.result("a", "web", "stop", cluster.CodeOK); !plans(cluster.ActionStart, "web") {
+			t.Errorf("%s: the group does not start again", members)
+		}
+		if f.must(cluster.Command{Forget: &cluster.HistoryForget{}}); !plans(cluster.ActionStart, "web") {
+			t.Errorf("%s: the group does not start after the loss of its history", members)
+		}
+		f.result("a", "shop", "stop", cluster.CodeOK)
+		if f.must(cluster.Command{Forget: &cluster.HistoryForget{}}); members == `"shop", "web"` && plans(cluster.ActionStart, "web") {
+			t.Error("the group starts without a container that it has had")
+		}
+		f.s = running
 		if f.pull("1", "", "a"); !plans(cluster.ActionStart, "shop") {
 			t.Errorf("%s: the container does not start", members)
 		}

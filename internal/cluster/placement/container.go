@@ -18,21 +18,40 @@ func deferNewContainers(s *cluster.State, c *cluster.Config) {
 }
 
 // wouldStopGroup reports whether a container that has never run lacks its image on a node that runs a
-// later member of its group.
-func wouldStopGroup(s *cluster.State, group, r *cluster.Resource) (stops bool) {
+// later member of its group, or on every node where such a member could start again.
+func wouldStopGroup(s *cluster.State, group, r *cluster.Resource) bool {
+	if inHistory(s, r.ID) {
+		return false
+	}
 	later := group.Children[1+slices.IndexFunc(group.Children, func(x cluster.Resource) bool { return x.ID == r.ID }):]
-	hasRun := func(e cluster.HistoryEntry) bool {
+	available := false
+	for i := range s.Members {
+		switch m := &s.Members[i]; {
+		case m.State != cluster.NodeOnline:
+		case m.Image(r.ID, s.ImageOn(r, m.Name)).Present:
+			available = available || !s.Standby(m.Name)
+		case slices.ContainsFunc(later, func(x cluster.Resource) bool { return m.MayRun(x.ID) }):
+			return true
+		}
+	}
+	took := s.Facts.Service(s.Agreed().ServiceOf(r.ID)).Took // it outlasts the history of a fenced node
+	hasRun := func(x cluster.Resource) bool {
+		_, started := took[x.ID+" start"]
+		_, stopped := took[x.ID+" stop"]
+		return started || stopped || inHistory(s, x.ID)
+	}
+	return !available && !hasRun(*r) && slices.ContainsFunc(later, hasRun)
+}
+
+// inHistory reports whether some node may run a primitive, or remembers having run it.
+func inHistory(s *cluster.State, id string) bool {
+	ran := func(e cluster.HistoryEntry) bool {
 		return e.Operation != "monitor" || e.IntervalMS > 0 || e.RC != cluster.CodeNotRunning
 	}
-	for i := range s.Members {
-		m := &s.Members[i]
-		if h := m.HistoryOf(r.ID); m.MayRun(r.ID) || h != nil && slices.ContainsFunc(h.Operations, hasRun) {
-			return false
-		}
-		serves := m.State == cluster.NodeOnline && slices.ContainsFunc(later, func(x cluster.Resource) bool { return m.MayRun(x.ID) })
-		stops = stops || serves && !m.Image(r.ID, s.ImageOn(r, m.Name)).Present
-	}
-	return stops
+	return slices.ContainsFunc(s.Members, func(m cluster.Member) bool {
+		h := m.HistoryOf(id)
+		return m.MayRun(id) || h != nil && slices.ContainsFunc(h.Operations, ran)
+	})
 }
 
 func withoutMember(resources []cluster.Resource, id string) (rest []cluster.Resource) {
