@@ -31,7 +31,8 @@ the resource may start again.
 
 A clone gets a rolling restart, unless it is promotable or unique. That halts at the first failed
 start or health check. The replicas of a postgres block also restart one at a time, followed by one
-switchover and the former primary. A member of a cloned group is restarted with its whole group.`,
+switchover and the former primary. The first member of a cloned group, or any member of a stateless
+one, is restarted with its whole group. Another member stops on all nodes at once.`,
 		Example: "  ha resource restart nginx",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeResources,
 	}
@@ -62,9 +63,14 @@ switchover and the former primary. A member of a cloned group is restarted with 
 		var halted error
 		if inCluster {
 			a, err := give(ctx, order)
-			switch {
-			case err != nil:
+			if err != nil {
 				return err
+			}
+			warnOf(cmd, a.Result)
+			if whole := a.Result.Resource; whole != "" && whole != r.ID {
+				fmt.Fprintf(cmd.ErrOrStderr(), "%s restarts with all of %s, one node at a time\n", r.ID, whole)
+			}
+			switch {
 			case *wait == 0 && *f.asJSON:
 				return printJSON(out, map[string]any{"resource": r.ID})
 			case *wait == 0:
@@ -75,9 +81,6 @@ switchover and the former primary. A member of a cloned group is restarted with 
 				progress := out
 				if stopped = true; *f.asJSON {
 					progress = io.Discard
-				}
-				if whole := a.Result.Resource; whole != "" && whole != r.ID {
-					fmt.Fprintf(progress, "%s restarts with all of %s, one node at a time\n", r.ID, whole)
 				}
 				halted, err = awaitRolling(ctx, progress, limit, a.Index, d)
 			} else {

@@ -13,9 +13,14 @@ import (
 
 func restart(c *Change) error {
 	s := c.env.State
-	// A member of a cloned group cannot stop on one node without its group, and must not stop on all at once.
+	// A member of a cloned group cannot stop on one node without its group, but the members before it
+	// may be storage, whose failed stop fences the node.
 	if id, v := c.order.Resource, s.Agreed().ServiceOf(c.order.Resource); v != nil && len(s.ActiveOn(c.resource())) > 1 && s.RollingOrder(id) == nil && s.RollingOrder(v.ID) != nil {
-		c.order.Resource, c.Result.Resource = v.ID, v.ID
+		if v.Stateless || v.Parts[0] == id {
+			c.order.Resource, c.Result.Resource = v.ID, v.ID
+		} else {
+			c.Result.Problem = id + " stops on all nodes at once; 'ha resource restart " + v.ID + "' restarts its whole group, one node at a time"
+		}
 	}
 	c.Result.From = s.ActiveOn(c.resource())
 	x := &cluster.Restart{Resource: c.order.Resource, Rolling: s.RollingOrder(c.order.Resource)}

@@ -116,6 +116,11 @@ clone "front" { resource = "stack" }
 		w.result(node, "php", "monitor", cluster.CodeOK)
 		w.result(node, "proxy", "monitor", cluster.CodeOK)
 	}
+	before := w.s
+	if r := w.give(client.Order{Do: "restart", Resource: "proxy"}); w.s.Restarts[0].Resource != "proxy" || r.Problem == "" {
+		t.Errorf("a later member: %+v", r)
+	}
+	w.s = before
 	r := w.give(client.Order{Do: "restart", Resource: "php"})
 	if x := w.s.Restarts[0]; r.Resource != "front" || len(x.Rolling) != 2 || len(x.Parts) != 2 {
 		t.Errorf("%+v, %+v", r, x)
