@@ -65,6 +65,8 @@ type Result struct {
 	Retried []string `json:"retried,omitempty"`
 	// Stranded are the services that are still down when a standby is repeated.
 	Stranded []string `json:"stranded,omitempty"`
+	// Outages are the services of any node that are down before a standby, although they should run.
+	Outages []string `json:"outages,omitempty"`
 	// Gap names an instance that has to take over from a node in standby, and is not ready to.
 	Gap string `json:"gap,omitempty"`
 	// Uncommitted: a node without quorum has ended its own standby, so far only for stateless services.

@@ -26,7 +26,7 @@ func newStandby() *cobra.Command {
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeNodes,
 	}
 	f, lasts := addOrderFlags(cmd), addFor(cmd, true)
-	ifSafe := cmd.Flags().Bool("if-safe", false, "refuse if a service would be left down or still is, and fail unless all have started in time")
+	ifSafe := cmd.Flags().Bool("if-safe", false, "refuse if a service is down or would be left down, and fail unless all have started in time")
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
 	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait for the stops, and then for the starts; 0: do not wait"+waitsForMigrations)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -128,15 +128,18 @@ func newStandby() *cobra.Command {
 	return cmd
 }
 
-// strandedBy lists the services that are down during a standby. That includes one which was between
-// two starts when the standby began, and so ran nowhere.
+// strandedBy lists the services that are down during a standby. That includes one which has failed
+// just after its takeover.
 func strandedBy(node string) outstanding {
 	return func(ctx context.Context) ([]string, error) {
 		v, err := preview(ctx, client.Order{Do: "standby", Node: node})
 		if err != nil {
 			return nil, err
 		}
-		return v.Result.Stranded, nil
+		if len(v.Result.Outages) == 0 {
+			return v.Result.Stranded, nil // an older daemon reports only these
+		}
+		return v.Result.Outages, nil
 	}
 }
 

@@ -46,7 +46,8 @@ func setMode(kind cluster.HoldKind, on bool) func(*Change) error {
 
 // keepsServices notes the services that a standby leaves down, and with IfSafe refuses it for them.
 func keepsServices(c *Change) error {
-	c.Result.Stranded = stranded(c.env.State, c.order.Node)
+	c.Result.Outages = outages(c.env.State, c.env.Now)
+	c.Result.Stranded = stranded(c.env.State, c.order.Node, c.Result.Outages)
 	if c.order.IfSafe && len(c.Result.Stranded) > 0 {
 		return refusal(cluster.RefusedUnsafe, "%s is already in standby, but no other node has taken over %s yet; see 'ha status', or undo the standby with 'ha node online %[1]s'",
 			c.order.Node, someOf(c.Result.Stranded))
@@ -81,7 +82,11 @@ func keepsServices(c *Change) error {
 	if err != nil {
 		return err
 	}
-	return c.leavesNoGap(c.order.Node, "")
+	if err := c.leavesNoGap(c.order.Node, ""); err != nil || len(c.Result.Outages) == 0 {
+		return err
+	}
+	// Where it last ran does not matter: a takeover can succeed and fail a moment later.
+	return refusal(cluster.RefusedUnsafe, "nothing was changed: %s should run, but is down; see 'ha status', and repair it or run 'ha resource stop %[1]s'", c.Result.Outages[0])
 }
 
 // noteDown notes the services that a standby leaves down, and which of them its plan still tries to start.

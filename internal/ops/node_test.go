@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -37,7 +38,7 @@ clone "site" { resource = "nginx" }`)
 	w.give(client.Order{Do: "online", Node: "a"})
 	w.attribute("b", "fail-count-nginx#start_0", "0")
 	w.attribute("a", "#check-nginx", "failed GET / returned 500")
-	w.give(client.Order{Do: "standby", Node: "a", IfSafe: true})
+	w.refused(client.Order{Do: "standby", Node: "a", IfSafe: true}, cluster.RefusedUnsafe, "site should run, but is down")
 }
 
 func TestAnUnhealthyReplicaIsNoSuccessor(t *testing.T) {
@@ -55,10 +56,13 @@ func TestAReplicaMayLeaveAnUnhealthyPrimaryUnlessItIsTheLast(t *testing.T) {
 	w.give(standby)
 }
 
-func TestAnUnhealthyServiceElsewhereAllowsAStandby(t *testing.T) {
+func TestAnUnhealthyServiceElsewhereAllowsOnlyAPlainStandby(t *testing.T) {
 	w := newWorld(t, cluster.Format, "")
 	w.attribute("a", "#check-web", "failed GET / returned 500")
-	w.give(client.Order{Do: "standby", Node: "b", IfSafe: true})
+	w.refused(client.Order{Do: "standby", Node: "b", IfSafe: true}, cluster.RefusedUnsafe, "web should run, but is down")
+	if r := w.give(client.Order{Do: "standby", Node: "b"}); len(r.Down)+len(r.Stranded) > 0 {
+		t.Errorf("the standby is blamed for it: %+v", r)
+	}
 }
 
 func TestASafeStandbyNeedsTheCheckOfTheNextNode(t *testing.T) {
@@ -213,5 +217,34 @@ func TestARepeatedStandbyAnswersForWhatItHasStopped(t *testing.T) {
 	w.result("b", "web", "start", cluster.CodeOK)
 	w.give(safe)
 	w.result("b", "web", "stop", cluster.CodeOK) // it ran there only briefly
-	w.refused(safe, cluster.RefusedUnsafe, "no other node has taken over web yet")
+	w.refused(safe, cluster.RefusedUnsafe, "web should run, but is down")
+	if r := w.give(client.Order{Do: "standby", Node: "a"}); len(r.Stranded) > 0 {
+		t.Errorf("a plain standby answers for a service of another node: %+v", r)
+	}
+}
+
+func TestOnlyAnUnintendedOutagePreventsASafeStandby(t *testing.T) {
+	w, safe := newWorld(t, cluster.Format, ""), client.Order{Do: "standby", Node: "b", IfSafe: true}
+	w.give(client.Order{Do: "ban", Resource: "web", Node: "b"})
+	w.result("a", "web", "start", 1)
+	w.result("a", "web", "stop", cluster.CodeOK)
+	w.s.Grants = slices.DeleteFunc(w.s.Grants, func(g cluster.Grant) bool { return g.Resource == "web" })
+	w.refused(safe, cluster.RefusedUnsafe, "nothing was changed: web should run, but is down")
+	w.give(client.Order{Do: "ban", Resource: "web", Node: "a", Force: true})
+	w.give(safe)
+	w.give(safe)
+}
+
+func TestATimeRuleDoesNotPreventASafeStandby(t *testing.T) {
+	w := newWorld(t, cluster.Format, `location "night" {
+  resource = "web"
+  rule     = "date spec hours=0-5"
+  score    = "-INFINITY"
+}`)
+	w.result("a", "web", "stop", cluster.CodeOK)
+	w.s.Grants = slices.DeleteFunc(w.s.Grants, func(g cluster.Grant) bool { return g.Resource == "web" })
+	safe := client.Order{Do: "standby", Node: "b", IfSafe: true}
+	w.give(safe)
+	w.now = w.now.Add(12 * time.Hour)
+	w.refused(safe, cluster.RefusedUnsafe, "web should run, but is down")
 }

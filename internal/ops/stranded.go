@@ -3,29 +3,44 @@ package ops
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
+	"linuxha/internal/config"
+	"linuxha/internal/scheduler"
 	"linuxha/internal/settings"
 )
 
-// stranded returns the services that are down although they should run, if a node is in standby.
-// Where they last ran does not matter: a takeover can succeed and fail a moment later.
-func stranded(s *cluster.State, node string) (services []string) {
-	if !s.Standby(node) {
+// outages returns the services that are down although they should run.
+func outages(s *cluster.State, now time.Time) (services []string) {
+	down := slices.DeleteFunc(slices.Clone(s.Agreed().Services()), func(v *cluster.Service) bool { return !s.Facts.Service(v).Down() })
+	if len(down) == 0 {
 		return nil
 	}
-	stopped := stoppedOnPurpose(s)
-	for _, v := range s.Agreed().Services() {
-		if behind, _ := s.Behind(v.ID); !stopped[v] && !stopped[behind] && s.Facts.Service(v).Down() {
+	stopped := stoppedOnPurpose(s, now)
+	for _, v := range down {
+		if behind, _ := s.Behind(v.ID); !stopped[v] && !stopped[behind] {
 			services = append(services, v.ID)
 		}
 	}
 	return services
 }
 
-// stoppedOnPurpose returns the services whose target role is stopped or whose ticket is elsewhere, and
-// those that a mandatory order or colocation stops with such a resource.
-func stoppedOnPurpose(s *cluster.State) map[*cluster.Service]bool {
+// stranded returns those of the services that last ran on a node in standby.
+func stranded(s *cluster.State, node string, down []string) (services []string) {
+	for _, id := range down {
+		if s.Standby(node) && slices.Contains(s.Facts.Service(s.Agreed().ServiceOf(id)).LastOn, node) {
+			services = append(services, id)
+		}
+	}
+	return services
+}
+
+// stoppedOnPurpose returns the services that the configuration lets run nowhere, and those that a
+// mandatory order or colocation stops with such a resource.
+func stoppedOnPurpose(s *cluster.State, now time.Time) map[*cluster.Service]bool {
+	ideal, err := planWithoutFaults(s, now)
 	c := s.Config
 	c.Orders = slices.DeleteFunc(slices.Clone(c.Orders), func(o cluster.Order) bool { return strings.EqualFold(o.Kind, "Optional") || o.Score == "0" })
 	for _, k := range c.Colocations {
@@ -36,7 +51,7 @@ func stoppedOnPurpose(s *cluster.State) map[*cluster.Service]bool {
 	dependents, stopped := c.Dependents(), map[*cluster.Service]bool{}
 	for _, v := range s.Agreed().Services() {
 		for _, r := range c.FindResource(v.ID).Primitives() {
-			if !v.Stopped && slices.Contains(v.Parts, r.ID) && !lacksTicket(s, r.ID) {
+			if !v.Stopped && slices.Contains(v.Parts, r.ID) && (err != nil || len(plannedOn(ideal, r.ID)) > 0) {
 				continue
 			}
 			for _, id := range append(dependents(r.ID), r.ID) {
@@ -49,14 +64,21 @@ func stoppedOnPurpose(s *cluster.State) map[*cluster.Service]bool {
 	return stopped
 }
 
-// lacksTicket reports whether a primitive depends on a ticket that is revoked or in standby.
-func lacksTicket(s *cluster.State, id string) bool {
-	covers := func(name string) bool {
-		r := s.Config.FindResource(name)
-		return r != nil && r.Contains(id)
+// planWithoutFaults places the resources as if every node were online, empty and free of failures.
+// Only bans, rules, tickets and other settings can keep one stopped there.
+func planWithoutFaults(s *cluster.State, now time.Time) (*cluster.Plan, error) {
+	cleaned, _ := s.Suppose(now, cluster.Command{Forget: &cluster.HistoryForget{Failcount: true}})
+	ideal, cfg := &cluster.State{Format: s.Format, Tickets: s.Tickets}, config.Editable(&s.Config)
+	excludes := func(p cluster.NVPair) bool { return p.Name == config.Standby || strings.HasPrefix(p.Name, "#health") }
+	for _, m := range cleaned.Members {
+		config.SetHold(cfg, cluster.Hold{Kind: cluster.HoldStandby, Node: m.Name}, false)
+		ideal.Members = append(ideal.Members, cluster.Member{
+			Name: m.Name, Witness: s.IsWitness(&m), State: cluster.NodeOnline, Reported: true, Attributes: slices.DeleteFunc(slices.Clone(m.Attributes), excludes),
+		})
 	}
-	return slices.ContainsFunc(s.Config.TicketRules, func(rule cluster.TicketRule) bool {
-		held := slices.ContainsFunc(s.Tickets, func(t cluster.Ticket) bool { return t.ID == rule.Ticket && t.Granted && !t.Standby })
-		return !held && (covers(rule.Resource) || slices.ContainsFunc(rule.Sets, func(set cluster.ResourceSet) bool { return slices.ContainsFunc(set.Resources, covers) }))
-	})
+	ideal = ideal.WithConfig(*cfg)
+	status, input := placement.Status(ideal, now), placement.OfflineConfig(cfg)
+	status.Quorate, status.SoftBans, status.StartBans = true, nil, nil
+	input.Nodes = placement.Config(ideal).Nodes
+	return scheduler.Schedule(input, status, now, scheduler.Options{})
 }
