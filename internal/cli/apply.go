@@ -44,7 +44,7 @@ applied. Nothing is changed. The exit code is 0, even if there are differences.`
 			return printJSON(cmd.OutOrStdout(), p)
 		}
 		printPlan(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), p.Plan)
-		printKept(cmd.OutOrStdout(), p.Kept)
+		printOverrides(cmd.OutOrStdout(), "are kept", p.Kept)
 		printRecords(cmd.OutOrStdout(), p.Records)
 		printWarnings(cmd.ErrOrStderr(), p.Warnings)
 		if len(p.Removes) > 0 {
@@ -239,12 +239,12 @@ func printFences(out io.Writer, st style, p *client.Plan) bool {
 	return any
 }
 
-// printKept lists what a file leaves as people have set it, and how to end that.
-func printKept(out io.Writer, kept []config.Kept) {
+// printOverrides lists overrides, and how to end each.
+func printOverrides(out io.Writer, fate string, kept []config.Kept) {
 	if len(kept) == 0 {
 		return
 	}
-	fmt.Fprintln(out, "\noverrides that are kept")
+	fmt.Fprintln(out, "\noverrides that", fate)
 	t := &table{}
 	for _, k := range kept {
 		what, ends := "in "+k.Set, ""

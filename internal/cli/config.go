@@ -29,7 +29,7 @@ func newConfigShow() *cobra.Command {
 		Short: "Print the running configuration",
 		Long: `Print the running configuration. Overrides (standby, maintenance, bans, stopped or unmanaged
 resources) and agents' records of which replica is current are omitted, so that a saved copy cannot
-bring them back. --json and 'ha plan' show them.`,
+bring them back. The overrides are listed on stderr; --json and 'ha plan' show both.`,
 		Example: `  ha config show > cluster.hcl      keep it in version control
   ha apply cluster.hcl              changes nothing`,
 		Args: cobra.NoArgs,
@@ -48,7 +48,10 @@ bring them back. --json and 'ha plan' show them.`,
 		if *asJSON {
 			return printJSON(cmd.OutOrStdout(), v)
 		}
-		_, err = cmd.OutOrStdout().Write(config.Format(config.WithoutOverrides(&v.Config)))
+		bare := config.WithoutOverrides(&v.Config)
+		_, err = cmd.OutOrStdout().Write(config.Format(bare))
+		omitted := config.KeepByHand(config.WithoutAgentRecords(&v.Config), config.Editable(bare))
+		printOverrides(cmd.ErrOrStderr(), "are omitted; a renamed resource or another cluster does not get them", omitted)
 		return err
 	}
 	return cmd

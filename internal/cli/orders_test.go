@@ -101,6 +101,7 @@ func standbyOutcomes(h *host) {
 	h.say(1, "nothing was changed|no node could run app", "node standby host2 --if-safe")
 	h.say(0, "no other node can run app", "node standby host2 --dry-run")
 	h.say(0, "warning: no other node can run app", "node standby host2 --wait 0")
+	h.say(0, "overrides that are omitted|ha node online host2", "config show")
 	h.say(0, "", "wait")
 	h.say(0, "no other node has taken over app", "node standby host2")
 	h.say(0, "", "node online host2")

@@ -45,7 +45,7 @@ func addProposal(cmd *cobra.Command) *proposal {
 func (o *proposal) showPlan(p *filePlan) {
 	out := o.cmd.OutOrStdout()
 	printPlan(out, styleOf(out), p.Plan)
-	printKept(out, p.Kept)
+	printOverrides(out, "are kept", p.Kept)
 	printRecords(out, p.Records)
 	printWarnings(o.cmd.ErrOrStderr(), p.Warnings)
 }
