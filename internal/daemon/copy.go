@@ -8,8 +8,10 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"linuxha/internal/agent"
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
@@ -35,6 +37,8 @@ type copies struct {
 	writing sync.Mutex
 	secrets redact.Past
 	recall  func() // adds the secrets of the history on disk
+	// learntBy has been asked for the metadata of former agents.
+	learntBy atomic.Pointer[agent.Runner]
 
 	mu       sync.Mutex // guards what follows, and is never held while the disk works
 	lineage  string

@@ -35,6 +35,16 @@ func (p *Past) Add(cfg *cluster.Config) {
 	})
 }
 
+// Agents returns those whose metadata decides what is secret.
+func (p *Past) Agents() (agents []cluster.Agent) {
+	for key := range p.values.Range {
+		if agent := key.(pastValue).agent; declaresPrivate(agent) && !slices.Contains(agents, agent) {
+			agents = append(agents, agent)
+		}
+	}
+	return agents
+}
+
 func (p *Past) secrets(metadata Metadata) (secrets []string) {
 	declared := map[cluster.Agent]*cluster.AgentMetadata{{}: nil}
 	for key := range p.values.Range {
