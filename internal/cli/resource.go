@@ -255,8 +255,15 @@ func newCleanup() *cobra.Command {
 	}
 	f := addOrderFlags(cmd)
 	node := cmd.Flags().String("node", "", "only on this node")
+	repaired := cmd.Flags().Bool("repaired", false, "use this fence device again, although it has reported a false success")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		order := client.Order{Do: "cleanup", Resource: strings.Join(args, ""), Node: *node}
+		if *repaired {
+			if order.Resource == "" || order.Node != "" {
+				return usage("--repaired needs the name of a fence device, and takes no --node")
+			}
+			order.Do = "device-repaired"
+		}
 		if *f.dryRun {
 			return f.show(order)
 		}
@@ -264,9 +271,12 @@ func newCleanup() *cobra.Command {
 			return err
 		}
 		if *f.asJSON {
-			return printJSON(cmd.OutOrStdout(), cluster.HistoryForget{Node: order.Node, Resource: order.Resource, Failcount: true})
+			return printJSON(cmd.OutOrStdout(), cluster.HistoryForget{Node: order.Node, Resource: order.Resource, Failcount: true, Repaired: *repaired})
 		}
 		fmt.Fprintln(cmd.OutOrStdout(), "fail counts reset")
+		if *repaired {
+			fmt.Fprintf(cmd.OutOrStdout(), "%s is used again; test it with 'ha fence NODE'\n", order.Resource)
+		}
 		return nil
 	}
 	return cmd

@@ -132,9 +132,6 @@ func (c *Culprit) Text() string {
 func (a *applier) cleanedUp(c *HistoryForget) {
 	a.cleanUpDevice(c.Resource)
 	a.forgetProbes(c.Resource)
-	if c.Failcount {
-		a.trustAgain(c.Resource)
-	}
 	for _, known := range a.s.Culprits {
 		left := slices.ContainsFunc(a.s.Members, func(m Member) bool { return !m.Off() && m.CannotStop(known.Resource) })
 		if matchesResource(known.Resource, c.Resource) && !left {

@@ -337,6 +337,11 @@ func (a *applier) forget(c *HistoryForget) *Rejection {
 	if c.Node != "" && a.s.Member(c.Node) == nil {
 		return reject(RefusedNotFound, "there is no node %s", c.Node)
 	}
+	if c.Repaired {
+		if no := a.trustAgain(c.Resource); no != nil {
+			return no
+		}
+	}
 	for i := range a.s.Members {
 		if c.Node != "" && a.s.Members[i].Name != c.Node || a.s.Members[i].Detached { // nobody could look again there
 			continue

@@ -210,6 +210,7 @@ type HistoryForget struct {
 	Resource  string `json:"resource,omitempty"`
 	Failcount bool   `json:"failcount,omitempty"` // only fail counts, and failed entries
 	Requested string `json:"requested,omitempty"` // who asked, if people did (format 2)
+	Repaired  bool   `json:"repaired,omitempty"`  // also the false report of this fence device (format 17)
 }
 
 // AttributeChange sets (or with Delete removes) a transient attribute.

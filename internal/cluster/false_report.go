@@ -120,10 +120,15 @@ func (a *applier) distrustRenamed(old *Config) {
 
 // trustAgain takes an administrator's word that a device was repaired, except while a node is lost:
 // the first call of the device would then decide a failover instead of a test.
-func (a *applier) trustAgain(device string) {
+func (a *applier) trustAgain(device string) *Rejection {
 	r := a.s.FalseReport(device)
-	if r == nil || a.s.FormatInUse() < FormatDeviceTrust || slices.ContainsFunc(a.s.Members, func(m Member) bool { return m.State == NodeLost }) {
-		return
+	if r == nil {
+		return reject(RefusedConflict, "%s is not a fence device that has reported a false success; see 'ha fence devices'", device)
+	}
+	if i := slices.IndexFunc(a.s.Members, func(m Member) bool { return m.State == NodeLost }); i >= 0 {
+		return reject(RefusedUnsafe, "%s is lost, and its failover would rely on the untested repair of %s; "+
+			"first bring it back, or power it off and run 'ha fence confirm %[1]s'", a.s.Members[i].Name, device)
 	}
 	a.s.Facts.FalseReports = slices.DeleteFunc(slices.Clone(a.s.Facts.FalseReports), func(o FalseReport) bool { return o.Digest == r.Digest })
+	return nil
 }

@@ -45,7 +45,7 @@ func TestAFalseReportFailsADrill(t *testing.T) {
 	}
 }
 
-func TestOnlyACleanupRestoresTheTrustInAnUnchangedDevice(t *testing.T) {
+func TestOnlyAConfirmedRepairRestoresTheTrustInAnUnchangedDevice(t *testing.T) {
 	w := newWorld(t, "a", "b", "c")
 	w.s.Format = FormatDeviceTrust
 	name := func(id string) Command {
@@ -65,6 +65,6 @@ func TestOnlyACleanupRestoresTheTrustInAnUnchangedDevice(t *testing.T) {
 	}
 	after("a rename", false, alarm("power"), name("pdu"))
 	after("a cleanup of everything", false, cleanup(""))
-	after("its cleanup", true, cleanup("pdu"))
-	after("a cleanup while a node is lost", false, alarm("pdu"), change(inc("a", 1, "b1"), NodeLost), cleanup("pdu"))
+	after("its cleanup", false, cleanup("pdu"))
+	after("its repair", true, Command{Forget: &HistoryForget{Resource: "pdu", Failcount: true, Repaired: true}})
 }

@@ -58,11 +58,12 @@ const (
 	FormatCheckVerify     = 17 // the option verify of a check
 	FormatNodeModes       = 17 // a transient standby or maintenance counts everywhere
 	FormatProbes          = 17 // nodes probe each other's ports; a drill has an observer, and can move a VRRP address
-	FormatDeviceTrust     = 17 // a false report follows a renamed device, and ends with its cleanup
+	FormatDeviceTrust     = 17 // a false report follows a renamed device, until its repair is confirmed
 	FormatRestartFindings = 17 // a new reason for a failed check does not halt a rolling restart
 	FormatRestartResource = 17 // the command that ends a step of a restart names its resource
 	FormatValidate        = 17 // resources have a validate command
 	FormatQuietRetries    = 17 // only the first failed starts of a stateless instance have events
+	FormatVRRPChecksum    = 17 // the parameter vrrp_checksum
 	FormatGuestDisks      = 17 // a guest starts from the images that it used last
 )
 
@@ -77,6 +78,10 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatValidate, "some node runs an older version of ha, which does not know validate: upgrade it first"
 	case c.Config != nil && c.Config.Config.hasCheck(func(c Check) bool { return c.Verify != "" }):
 		return FormatCheckVerify, "some node runs an older version of ha, whose checks have no option verify: upgrade it first"
+	case c.Config != nil && c.Config.Config.usesVRRPChecksum():
+		return FormatVRRPChecksum, "some node runs an older version of ha, which does not know vrrp_checksum: upgrade it first"
+	case c.Forget != nil && c.Forget.Repaired:
+		return FormatDeviceTrust, "some node runs an older version of ha: upgrade it first, or confirm the repair by renaming the device"
 	case c.Tiebreaker != nil, c.Config != nil && c.Config.Config.Tiebreaker != nil:
 		return FormatTiebreaker, "some node runs an older version of ha, which has no tie-breaker: upgrade it first"
 	case c.Config != nil && len(c.Config.Config.Containers()) > 0:
@@ -141,6 +146,15 @@ func (c *Command) Needs() (format int, refusal string) {
 
 func (c *Config) usesChecks() bool {
 	return c.HasChecks() || slices.ContainsFunc(c.VirtualIPs(), func(ip VirtualIP) bool { return ip.Serves != "" || ip.Gateway != "" })
+}
+
+func (c *Config) usesVRRPChecksum() bool {
+	sets := func(r Resource) bool {
+		return slices.ContainsFunc(r.Params, func(set AttrSet) bool {
+			return slices.ContainsFunc(set.Pairs, func(p NVPair) bool { return p.Name == "vrrp_checksum" })
+		})
+	}
+	return slices.ContainsFunc(c.Resources, sets) || slices.ContainsFunc(c.Templates, sets)
 }
 
 const (

@@ -79,10 +79,14 @@ func findUnsafeDevices(f *facts) (out []problem) {
 
 func findLyingDevices(f *facts) (out []problem) {
 	for _, d := range f.devices("lies") {
+		confirm := "run 'ha resource cleanup " + d.ID + " --repaired'"
+		if f.State.FormatInUse() < cluster.FormatDeviceTrust {
+			confirm = "rename it"
+		}
 		out = append(out, problem{
 			object: d.ID, text: fmt.Sprintf("fence device %s %s: %s", d.ID, fencing.Distrusted, d.Error), fix: listDevices,
 			hint: "check that it, and any other device of its level, controls the right machine and answers only when that is off; " +
-				"it is used again after you change its settings, or run 'ha resource cleanup " + d.ID + "' while no node is lost",
+				"it is used again after you change its settings, or " + confirm,
 		})
 	}
 	return out

@@ -80,3 +80,12 @@ func stopResource(c *Change) error {
 	}
 	return setMeta(config.TargetRole, "Stopped")(c)
 }
+
+// confirmRepair is a cleanup that also ends the distrust of a fence device.
+func confirmRepair(c *Change) error {
+	if len(c.resource().Children) > 0 {
+		return refusal(cluster.RefusedInvalid, "%s is a %s; name the fence device that was repaired", c.order.Resource, c.resource().Kind)
+	}
+	c.add(cluster.Command{Forget: &cluster.HistoryForget{Resource: c.order.Resource, Failcount: true, Repaired: true}})
+	return nil
+}

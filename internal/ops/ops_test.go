@@ -31,6 +31,7 @@ var examples = []struct {
 	{client.Order{Do: "unmanage", Resource: "web"}, "by anna: web is unmanaged"},
 	{client.Order{Do: "manage", Resource: "web"}, "by anna: web is managed again"},
 	{client.Order{Do: "cleanup"}, "anna cleans up all resources on all nodes"},
+	{client.Order{Do: "device-repaired", Resource: "power"}, "anna confirms the repair of fence device power"},
 	{client.Order{Do: "probe", Resource: "dbs", Node: "b"}, "anna probes dbs on b"},
 	{client.Order{Do: "forget-disks", Resource: "web"}, "anna deletes the record of the disks of web"},
 	{client.Order{Do: "rebuild", Resource: "pg", Node: "b"}, "anna rebuilds the replica of pg-server on b"},
@@ -75,6 +76,13 @@ func TestEveryOperation(t *testing.T) {
 				w.losePrimary()
 			case "forget-database":
 				w.s.Databases = withDatabase(t).s.Databases
+			case "device-repaired":
+				w.refused(x.Order, client.RefusedConflict, "false success")
+				digest := cluster.FenceDigest(w.s.Config.FenceParams(w.s.Config.FindResource("power")))
+				w.s.Facts.FalseReports = []cluster.FalseReport{{Device: "power", Digest: digest}}
+				w.s.Member("b").State = cluster.NodeLost
+				w.refused(x.Order, cluster.RefusedUnsafe, "b is lost")
+				w.s.Member("b").State = cluster.NodeOnline
 			case "forget-disks":
 				w.refused(x.Order, client.RefusedNotFound, "no record")
 				w.s.GuestDisks = []cluster.GuestDisks{{UUID: "1", Resource: "web", Disks: []cluster.GuestDisk{{Image: "/overlay"}}}}
@@ -363,5 +371,13 @@ func TestStoppingAFenceDeviceWarns(t *testing.T) {
 		if r := w.give(client.Order{Do: "stop", Resource: id}); (r.Problem != "") != warns {
 			t.Errorf("%s: %+v", id, r)
 		}
+	}
+}
+
+func TestTheVRRPChecksumNeedsItsFormat(t *testing.T) {
+	ip := cluster.Resource{ID: "ip", Params: cluster.Overriding(cluster.NVPair{Name: "vrrp_checksum", Value: "rfc9568"})}
+	change := cluster.Command{Config: &cluster.ConfigChange{Config: cluster.Config{Resources: []cluster.Resource{ip}}}}
+	if newWorld(t, cluster.FormatVRRPChecksum-1, "").s.TooNew(&change) == nil {
+		t.Error("it is accepted beside an older node")
 	}
 }

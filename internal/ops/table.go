@@ -70,6 +70,9 @@ func operations() []operation {
 		{name: "cleanup", command: "ha resource cleanup", role: operator, takes: list{resource, node}, mayBeGone: resource,
 			summary: "Clear failures and fail counts",
 			build:   forget(true), audit: forgetText("cleans up")},
+		{name: "device-repaired", command: "ha resource cleanup", role: admin, needs: list{resource},
+			summary: "Use a fence device again after a false success (`--repaired`)", newCommand: &cluster.Command{Forget: &cluster.HistoryForget{Repaired: true}},
+			build: confirmRepair, guard: isAccepted, refuses: "while a node is lost", audit: says("confirms the repair of fence device RESOURCE")},
 		{name: "probe", command: "ha resource probe", role: operator, takes: list{resource, node},
 			summary: "Erase the operation history, and probe again",
 			build:   forget(false), audit: forgetText("probes")},
@@ -89,7 +92,7 @@ func operations() []operation {
 
 		{name: "standby", command: "ha node standby", role: operator, needs: list{node}, takes: list{lasts, ifSafe},
 			summary: "Move all resources off a node and keep it empty",
-			build:   setMode(cluster.HoldStandby, true), guard: keepsServices, refuses: "with `if_safe`, if a service would be left down or without a ready instance, could not leave, or would move to a node whose older version cannot check that",
+			build:   setMode(cluster.HoldStandby, true), guard: keepsServices, refuses: "with `if_safe`, if a service is down, would be left down or without a ready instance, could not leave, or would move to a node whose older version cannot check that",
 			note: says("NODE in standby")},
 		{name: "online", command: "ha node online", role: operator, needs: list{node},
 			summary: "End the standby of a node, also one that was set until its next boot",

@@ -37,8 +37,8 @@ func TestAFencingTestExposesAWrongDevice(t *testing.T) {
 			}
 			labtest.Shell(t, l, "host1", `ha fence history --json | grep '"outcome": *"false success"'
 				ha config show | sed 's/"wrong"/"renamed"/' >/tmp/c.hcl; ha apply --yes /tmp/c.hcl`)
-			prints(t, l, patience, "host1", "ha fence devices || true", "renamed .* lies")
-			prints(t, l, patience, "host1", "ha resource cleanup renamed; ha fence devices | grep -q lies || echo trusted", "trusted")
+			prints(t, l, patience, "host1", "ha resource cleanup renamed; ha fence devices || true", "renamed .* lies")
+			prints(t, l, patience, "host1", "ha resource cleanup renamed --repaired; ha fence devices | grep -q lies || echo trusted", "trusted")
 		})
 	}
 }

@@ -73,6 +73,39 @@ func TestADeviceIsNotUsedAfterAFalseSuccess(t *testing.T) {
 	}
 }
 
+// TestARenamedDeviceStaysUnused renames and cleans up a device after a false success, which repairs nothing.
+func TestARenamedDeviceStaysUnused(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		const renamed = "pdu"
+		ask := func(c cluster.Command) {
+			s.ask(s.host(s.leader()), event.Request{Commands: []cluster.Command{c}})
+			s.pass(5)
+		}
+		c := s.shape.config()
+		digest := cluster.FenceDigest(c.FenceParams(c.FindResource(devicePower)))
+		ask(cluster.Command{Event: &cluster.Event{Kind: "alarm", Node: "n1", Resource: devicePower, Details: map[string]string{cluster.FalseReportDigest: digest}}})
+		c.FindResource(devicePower).ID, s.devices[0].id = renamed, renamed
+		s.wish(s.leader(), apply(c))
+		s.pass(5)
+		ask(cluster.Command{Forget: &cluster.HistoryForget{Resource: renamed, Failcount: true}})
+
+		owner := s.owner()
+		s.isolate(owner)
+		called := func() bool { return s.stats["fence device called"] > 0 }
+		s.never(30, "the device is called", called)
+		repair := cluster.Command{Forget: &cluster.HistoryForget{Resource: renamed, Failcount: true, Repaired: true}}
+		ask(repair)
+		s.never(60, "a repair is accepted while a node is lost", called)
+
+		s.heal(owner)
+		s.await(60, "the services run", func() bool { return s.leader() > 0 && s.served() })
+		s.pass(30)
+		ask(repair)
+		s.crash(s.owner())
+		s.await(60, "the repaired device allows a failover", func() bool { return called() && s.served() })
+	})
+}
+
 // TestADeviceResetsItsCaller tests the fencing of a pair whose ports are swapped.
 func TestADeviceResetsItsCaller(t *testing.T) {
 	play(t, shape(2), func(s *stage) {
