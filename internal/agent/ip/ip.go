@@ -258,7 +258,7 @@ func (a *Agent) hold(resource string, c config, p *place) (contested string) {
 	if old != nil {
 		close(old.stop)
 	}
-	h := &holding{resource: resource, config: c, place: *p, stop: make(chan struct{}), broken: p.problem()}
+	h := &holding{resource: resource, config: c, place: *p, stop: make(chan struct{}), broken: p.problem(), restores: limiter{window: time.Minute}}
 	a.held[resource] = h
 	if h.broken == "" && p.hasNeighbours() {
 		a.tell(h)

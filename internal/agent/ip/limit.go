@@ -1,6 +1,7 @@
 package ip
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -9,21 +10,23 @@ import (
 // limiter spaces the ARP frames of all addresses of this host: switches that inspect
 // ARP close a port that sends too many within a second.
 type limiter struct {
-	mu   sync.Mutex
-	sent []time.Time // within the last second, oldest first
+	window time.Duration // 0: a second
+	mu     sync.Mutex
+	sent   []time.Time // within the window, oldest first
 }
 
-// take counts a frame that leaves now if fewer than most have left within the last
-// second, and returns 0. Otherwise it returns how long to wait before the next try.
+// take counts a frame that leaves now if fewer than most have left within the
+// window, and returns 0. Otherwise it returns how long to wait before the next try.
 // With most = 0 there is no limit.
 func (l *limiter) take(now time.Time, most int) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for len(l.sent) > 0 && now.Sub(l.sent[0]) >= time.Second {
+	window := cmp.Or(l.window, time.Second)
+	for len(l.sent) > 0 && now.Sub(l.sent[0]) >= window {
 		l.sent = l.sent[1:]
 	}
 	if most > 0 && len(l.sent) >= most {
-		return time.Second - now.Sub(l.sent[len(l.sent)-most])
+		return window - now.Sub(l.sent[len(l.sent)-most])
 	}
 	l.sent = append(l.sent, now)
 	return 0

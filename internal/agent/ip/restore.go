@@ -11,7 +11,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// restoreRate is how often in a second an address is added again. Beyond that, another program is
+// restoreRate is how often in a minute an address is added again. Beyond that, another program is
 // fighting for the interface, and the address is better off on another node.
 const restoreRate = 10
 

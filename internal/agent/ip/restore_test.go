@@ -48,6 +48,13 @@ func TestRemovedAddressIsRestored(t *testing.T) {
 			monitor("after it was reported as stopped", false)
 
 			w.expect("start", address, cluster.CodeOK)
+			for range restoreRate {
+				w.agent.held["vip"].restores.take(time.Now().Add(-5*time.Second), restoreRate)
+			}
+			remove(address)
+			monitor("after too many removals", false)
+
+			w.expect("start", address, cluster.CodeOK)
 			remove(address)
 			remove(own)
 			monitor("without the host's own address", true)
