@@ -203,8 +203,18 @@ func IsFull(err error) bool {
 
 // NoRoom reports whether the file could hardly grow. Writes succeed for as long as it has free pages.
 func (s *Store) NoRoom() bool {
+	const room = 1 << 20
 	var disk unix.Statfs_t
-	return unix.Statfs(s.path, &disk) == nil && disk.Blocks > 0 && disk.Bavail*uint64(disk.Bsize) < 1<<20
+	if unix.Statfs(s.path, &disk) != nil || disk.Blocks == 0 || disk.Bavail*uint64(disk.Bsize) >= room {
+		return false
+	}
+	// Bavail excludes the blocks reserved for root, and Bfree includes some that even root cannot use.
+	trial, err := unix.Open(filepath.Dir(s.path), unix.O_TMPFILE|unix.O_WRONLY|unix.O_CLOEXEC, 0o600)
+	if err != nil {
+		return true
+	}
+	defer unix.Close(trial)
+	return unix.Fallocate(trial, 0, 0, room) != nil
 }
 
 // Retry opens and verifies the file again, and repeats the batch whose Save has failed. That has the

@@ -262,3 +262,22 @@ func TestRetry(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+func TestRootsReserveIsRoom(t *testing.T) {
+	image, dir := filepath.Join(t.TempDir(), "image"), t.TempDir()
+	if out, err := exec.Command("sh", "-c", `mkfs.ext4 -q -m 40 "$0" 16M && mount -o loop "$0" "$1"`, image, dir).CombinedOutput(); err != nil {
+		t.Skipf("cannot mount an ext4 image: %v: %s", err, out)
+	}
+	defer syscall.Unmount(dir, syscall.MNT_DETACH)
+	s, _, err := Open(filepath.Join(dir, "state.db"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	if err := os.WriteFile(filepath.Join(dir, "most"), make([]byte, 10<<20), 0o600); err != nil || s.NoRoom() {
+		t.Errorf("no room, although root's reserve is left: %v", err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "rest"), make([]byte, 10<<20), 0o600); !IsFull(err) || !s.NoRoom() {
+		t.Errorf("room on a full disk: %v", err)
+	}
+}
