@@ -11,6 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
 	"linuxha/internal/health"
 	"linuxha/internal/ops"
@@ -37,11 +38,29 @@ func ordering[T any](do func(*server, context.Context, client.Order) (T, error))
 	}
 }
 
+// quorumWait is how long a daemon that has just started may need to rejoin.
+const quorumWait = 5 * time.Second
+
+// preferQuorum lets this node catch up before it acts alone: what it does by an outdated
+// configuration is dropped later.
+func (s *server) preferQuorum(ctx context.Context, o client.Order) {
+	if state, local := s.State(); local.Quorate || !ops.WorksWithoutQuorum(o, state, local.Node) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, quorumWait)
+	defer cancel()
+	Await(ctx, s, func(state *cluster.State, local *event.Local) bool {
+		m := state.Member(local.Node)
+		return local.Quorate && m != nil && m.Incarnation == local.Incarnation
+	})
+}
+
 // give carries an order out.
 func (s *server) give(ctx context.Context, o client.Order) (*client.Answer, error) {
+	s.preferQuorum(ctx, o)
 	var index uint64
 	c, err := ops.Run(func() (ops.Env, error) { return s.env(ctx), nil }, o, func(c *ops.Change) error {
-		if _, local := s.State(); !local.Quorate {
+		if _, local := s.State(); !local.CanCommit() {
 			c.WithoutQuorum(local.Node)
 		}
 		if err := s.checkerOf(ctx, c).Admit(&c.Request); err != nil {

@@ -52,9 +52,13 @@ func nodeSwitch(use, do, attribute, value, short, done string) *cobra.Command {
 		case err != nil:
 			return err
 		case *f.asJSON:
-			err = printJSON(out, map[string]any{"node": node, attribute: value, "until": until})
+			result := map[string]any{"node": node, attribute: value, "until": until}
+			if a.Result.Uncommitted {
+				result["uncommitted"] = true
+			}
+			err = printJSON(out, result)
 		case a.Result.Uncommitted:
-			fmt.Fprintln(out, node, "may run stateless services; it has no quorum, so other resources have to wait")
+			fmt.Fprintln(out, node, "may run stateless services; the change cannot be committed yet, so other resources have to wait")
 		case a.Result.Problem == "":
 			fmt.Fprintln(out, node, done+deadlineText(h, until))
 		}

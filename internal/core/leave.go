@@ -113,7 +113,7 @@ func (c *Core) keepLeaving() {
 			return
 		}
 		c.exit(event.Exit{Reason: "restarting; services keep running"})
-	case (c.lead.active || c.leaderHeard() && !c.raft.Leads()) && !c.frozen() && !l.unled: // then no leader has anything stopped
+	case (c.lead.active || c.leaderHeard() && !c.raft.Leads()) && !c.frozen() && !c.disksBlockCommits() && !l.unled: // then no leader has anything stopped
 		l.led = c.now.Mono
 		if l.alone {
 			l.alone = false

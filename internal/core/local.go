@@ -53,12 +53,13 @@ func (c *Core) viewLocal() {
 		Node: c.self.Node, Incarnation: c.self, Role: g.role, Term: g.term, Lineage: c.identity.Lineage.ID, Restarted: c.boot.restarted,
 		Leader: g.leader, Quorate: g.quorate, Committed: c.raft.Commit(), InFlight: c.executor.InFlight(), Forked: g.forked, Awaited: c.boot.awaited, Removed: g.removed, Unheard: c.identity.Unheard, Large: c.large(),
 		Disk: c.diskOf(c.self.Node), Calls: c.identity.Calls, Holds: c.holds, Isolated: c.raft.Pair() && c.two.surveys.Isolated(),
-		Tiebreaker: c.tiebreakerReport(), RaftID: c.identity.RaftID, StandbyEnded: !g.quorate && c.standbyEnded(), AwaitingForce: c.awaitingForce(),
+		Tiebreaker: c.tiebreakerReport(), RaftID: c.identity.RaftID, Unwritable: g.quorate && c.disksBlockCommits(), AwaitingForce: c.awaitingForce(),
 	}
+	l.StandbyEnded = !l.CanCommit() && c.standbyEnded()
 	if m := c.other(); m != nil && c.races() && !l.Disk.Stalled() { // the record of a call is synced first
 		l.Suspect, l.Unmet = m.Name, c.two.unmet
 	}
-	if l.Behind = g.quorate && c.fallsBehind(); (!g.quorate || l.Behind) && c.executor.Knows() {
+	if l.Behind = g.quorate && c.fallsBehind(); (!l.CanCommit() || l.Behind) && c.executor.Knows() {
 		l.Own = append([]cluster.ResourceHistory{}, c.executor.Observed()...) // not nil
 	}
 	for i := range c.state.Members {

@@ -32,6 +32,9 @@ func (c *Core) continueToReadmit() {
 	if m == nil || c.order != nil || !c.gaveUpState(m.Name) || !c.unfencedPair() {
 		return
 	}
+	if s := c.signOf(m.Name); s.Copied || s.Former != "" && !c.related(s.Former) {
+		return // the original may still run, or the peer has continued without this node
+	}
 	if c.sure() && c.mayFenceAlone() && c.mayNotContinue(m) == "" {
 		c.fork = &forking{reason: event.Forced{Readmits: m.Name}}
 	}

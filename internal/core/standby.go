@@ -1,15 +1,17 @@
 package core
 
 import (
+	"fmt"
+
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/standby"
 )
 
-// endStandby takes 'ha node online' for this node while there is no leader.
+// endStandby takes 'ha node online' for this node while nothing can be committed.
 func (c *Core) endStandby(e event.Requested) {
 	reply := event.Reply{ID: e.ID, Index: c.state.Index}
-	if c.quorate() || !c.state.Standby(c.self.Node) {
+	if c.quorate() && !c.disksBlockCommits() || !c.state.Standby(c.self.Node) {
 		reply.Err = refuse(cluster.RefusedConflict, "%s has quorum, or is not in standby: check 'ha status', and try again", c.self.Node)
 	} else {
 		c.noteStandbyEnd(standby.End{Revision: c.state.Revision, By: e.Request.By})
@@ -29,9 +31,14 @@ func (c *Core) standbyEnded() bool { return c.identity.StandbyEnd.Applies(c.stat
 func (c *Core) submitStandbyEnd() {
 	c.executor.KeepStateless(c.standbyEnded() && c.state.Stop == nil && !c.leave.asked)
 	switch end := c.identity.StandbyEnd; {
-	case end == standby.End{} || !c.leaderHeard() || c.state.Revision < end.Revision:
+	case end == standby.End{} || !c.leaderHeard() || c.disksBlockCommits() || c.state.Revision < end.Revision:
 	case !c.standbyEnded():
 		c.noteStandbyEnd(standby.End{})
+		if node := c.self.Node; c.state.Standby(node) {
+			dropped := &cluster.Event{Kind: "node", Severity: "warning", Node: node,
+				Text: fmt.Sprintf("%s is in standby again: the standby was ended without quorum, but the configuration has changed; run 'ha node online %[1]s'", node)}
+			c.requested(event.Requested{Request: event.Request{Commands: []cluster.Command{{Event: dropped}}, By: end.By}})
+		}
 	case c.now.Mono >= c.requests.standbyAt:
 		c.requests.standbyAt = c.now.Mono + requestTime
 		c.requested(event.Requested{Request: event.Request{Commands: end.Commands(c.state, c.self.Node), By: end.By}})

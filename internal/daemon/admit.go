@@ -126,6 +126,9 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 		if request.Copied && (moved || request.Elsewhere) {
 			return nil, joinRefusal{errClone, "this host is a clone of " + peer + " at other addresses, and needs a join token"}
 		}
+		if request.Elsewhere { // a clone with emptied state, or the member after it has lost its addresses
+			return nil, joinRefusal{errNameInUse, fmt.Sprintf("this host has none of the addresses of %s (%s): restore one, unless it is a clone", peer, strings.Join(admit.Member.Links, ", "))}
+		}
 		newHost = request.Copied || moved // without its stored state, a host cannot tell that it is a copy
 	default:
 		return nil, errors.New("a node joins with a token, or with its own certificate")
@@ -174,8 +177,8 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 func (d *Daemon) signOf(request *joinRequest, conn *tls.Conn) event.Looked {
 	state, _ := d.State()
 	m := state.Member(request.Node)
-	own := m != nil && d.fromMember(conn, request.Node) && slices.Equal(m.Links, request.Links) && !request.Copied && !request.Elsewhere
-	return event.Looked{Node: request.Node, Sign: event.SignAsks, Lineage: request.History, Boot: request.Boot, Clone: !own}
+	own := m != nil && d.fromMember(conn, request.Node) && request.hasAddressesOf(m)
+	return event.Looked{Node: request.Node, Sign: event.SignAsks, Lineage: request.History, Boot: request.Boot, Clone: !own, Copied: request.Copied, Former: request.Former}
 }
 
 // withMember returns the members including m, whose admission this node may not have applied yet.

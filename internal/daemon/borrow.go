@@ -10,6 +10,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/interim"
+	"linuxha/internal/core/standby"
 	"linuxha/internal/driver/clock"
 )
 
@@ -25,8 +26,9 @@ const (
 
 // loan is a borrowed state, as it is kept for the next daemon of this boot.
 type loan struct {
-	Boot  string `json:"boot"`
-	State []byte `json:"state"`
+	Boot       string      `json:"boot"`
+	State      []byte      `json:"state"`
+	StandbyEnd standby.End `json:"standby_end,omitzero"`
 }
 
 func (r Root) loan() string { return r.path("run/ha/borrowed.json") }
@@ -49,6 +51,7 @@ type borrower struct {
 	d         *Daemon
 	restarted bool           // another daemon has run in this boot
 	state     *cluster.State // nil: none is borrowed
+	kept      loan           // belongs to the life, while one runs
 	stop      func()         // ends the life that runs them; nil: none does
 	ownName   time.Time      // when no other host was last known to use this node's name
 }
@@ -57,6 +60,7 @@ func (d *Daemon) newBorrower(restarted bool) *borrower {
 	b := &borrower{d: d, restarted: restarted, ownName: time.Now()}
 	var kept loan
 	if readJSON(d.root.loan(), &kept) == nil && kept.Boot == d.boot {
+		b.kept = kept
 		b.take(kept.State)
 	}
 	return b
@@ -80,8 +84,12 @@ func (b *borrower) take(data []byte) {
 		return
 	}
 	b.pause()
-	b.state = state
-	if err := writeJSON(b.d.root.loan(), loan{b.d.boot, data}, 0o600); err != nil {
+	b.state, b.kept.Boot, b.kept.State = state, b.d.boot, data
+	b.save()
+}
+
+func (b *borrower) save() {
+	if err := writeJSON(b.d.root.loan(), b.kept, 0o600); err != nil {
 		b.d.log.Warn("the borrowed state will not outlast this daemon", "error", err)
 	}
 }
@@ -95,7 +103,7 @@ func (b *borrower) refused(ctx context.Context, err error) {
 	if b.state != nil && (errors.Is(err, errRemoved) || errors.Is(err, errClone) || time.Since(b.ownName) > nameInUseLimit) {
 		b.pause()
 		b.d.stopServices(ctx, func(id string) bool { return !b.runs(id) })
-		b.state = nil
+		b.state, b.kept = nil, loan{}
 		b.d.forgetLoan()
 		b.d.view.forget()
 	}
@@ -111,7 +119,7 @@ func (b *borrower) resume(ctx context.Context) {
 	}
 	d := b.d
 	d.log.Warn("running the stateless services by a member's configuration", "revision", b.state.Revision)
-	l := d.newLife(interim.New(clock.Now(), d.settings.Node, d.boot, b.state))
+	l := d.newLife(savingNode{interim.New(clock.Now(), d.settings.Node, d.boot, b.state, b.kept.StandbyEnd), b})
 	ctx, cancel := context.WithCancel(ctx)
 	ended := make(chan struct{})
 	b.stop = func() { cancel(); <-ended }
@@ -121,6 +129,21 @@ func (b *borrower) resume(ctx context.Context) {
 			d.log.Error("cannot run the stateless services", "error", err)
 		}
 	}()
+}
+
+// savingNode saves the end of a standby before the request for it is answered.
+type savingNode struct {
+	*interim.Node
+	b *borrower
+}
+
+func (n savingNode) Ready() event.Ready {
+	r := n.Node.Ready()
+	if end := n.StandbyEnd(); end != n.b.kept.StandbyEnd {
+		n.b.kept.StandbyEnd = end
+		n.b.save()
+	}
+	return r
 }
 
 // pause leaves the services as they are, for another runner.

@@ -129,6 +129,14 @@ func writeConfiguration(root Root, s *cluster.State) error {
 	return writeFile(path, append([]byte(text), config.Format(config.WithoutAgentRecords(&s.Config))...), 0o600)
 }
 
+// lineageOfCopy returns the lineage that the copy names, or "" if there is no readable one.
+func lineageOfCopy(root Root) string {
+	text, _ := os.ReadFile(root.Configuration())
+	_, rest, _ := bytes.Cut(text, []byte("\n"+lineageMark))
+	id, _, _ := bytes.Cut(rest, []byte("\n"))
+	return string(id)
+}
+
 // readConfiguration reads the copy.
 func (d *Daemon) readConfiguration() (*cluster.Config, error) {
 	path := d.root.Configuration()

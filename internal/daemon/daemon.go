@@ -23,6 +23,7 @@ import (
 	"linuxha/internal/agent"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/core/standby"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/store"
 	"linuxha/internal/driver/stream"
@@ -296,13 +297,14 @@ func (d *Daemon) closing(what string, close func() error) {
 }
 
 // begin makes the store one of a node that has just been admitted.
-func (d *Daemon) begin(old event.Stored, answer *joinAnswer) (event.Stored, error) {
+func (d *Daemon) begin(old event.Stored, answer *joinAnswer, end standby.End) (event.Stored, error) {
 	if old.Torn != "" {
 		if err := d.store.Discard(); err != nil {
 			return event.Stored{}, err
 		}
 	}
 	batch := &event.Persist{Reset: true, Identity: answer.identity(old.Identity)}
+	batch.Identity.StandbyEnd = end
 	if err := d.store.Save(batch); err != nil {
 		return event.Stored{}, err
 	}

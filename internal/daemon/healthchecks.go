@@ -75,7 +75,7 @@ func (l *life) health(id string) plugin.Health {
 	if v != nil && v.ID == id {
 		parts = v.Parts
 	}
-	if local.Quorate && l.isUnreachable(state, v) {
+	if local.CanCommit() && l.isUnreachable(state, v) {
 		health = plugin.Unhealthy
 	}
 	for _, part := range parts {
@@ -168,7 +168,7 @@ func (l *life) reportFindings() {
 		l.validator.Keep(configured)
 		m := state.Member(local.Node)
 		// Before its report a restarted daemon has not found its resources.
-		if !local.Quorate || m == nil || m.Incarnation != local.Incarnation || !m.Reported || state.FormatInUse() < cluster.FormatChecks {
+		if !local.CanCommit() || m == nil || m.Incarnation != local.Incarnation || !m.Reported || state.FormatInUse() < cluster.FormatChecks {
 			continue
 		}
 		commands := slices.Concat(m.SetFindings(l.checks.Findings()), l.validationChanges(m), l.balancing.commands(m))
@@ -202,9 +202,9 @@ func (l *life) awaitApplied(ctx context.Context, index uint64) {
 	}
 }
 
-// withOwnFindings adds what a node without quorum has found and cannot commit.
+// withOwnFindings adds what this node has found and cannot commit.
 func (d *Daemon) withOwnFindings(state *cluster.State, local *event.Local) *cluster.State {
-	if l := d.life.Load(); l != nil && !local.Quorate {
+	if l := d.life.Load(); l != nil && !local.CanCommit() {
 		return state.WithFindings(local.Node, l.checks.Findings())
 	}
 	return state

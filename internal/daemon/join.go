@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -41,10 +42,18 @@ type joinRequest struct {
 	// History is the lineage that it wants to take part in; "": any.
 	History string `json:"history,omitempty"`
 	Copied  bool   `json:"copied,omitempty"` // its state was stored on another machine
+	// Former is the last lineage that it took part in; "": unknown.
+	Former string `json:"former,omitempty"`
 	// Elsewhere: it has none of the addresses in Links, as after an unchanged copy of /etc/ha.
 	Elsewhere bool `json:"elsewhere,omitempty"`
 	// Borrowed is the revision of the state that it has borrowed, 0 if it has none. Nil: it cannot use one.
 	Borrowed *uint64 `json:"borrowed,omitempty"`
+}
+
+// hasAddressesOf reports whether the host is known to have a member's addresses. Versions that
+// cannot borrow set Elsewhere only together with Copied.
+func (r *joinRequest) hasAddressesOf(m *cluster.Member) bool {
+	return r.Borrowed != nil && !r.Elsewhere && slices.Equal(m.Links, r.Links)
 }
 
 // refusalCause marks the refusals for which the refused host gives advice of its own.

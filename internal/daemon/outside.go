@@ -57,6 +57,7 @@ func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit)
 	}
 	request := joinRequest{Node: d.settings.Node, Links: d.settings.Links, Version: d.options.Version, Format: cluster.Format, Boot: d.boot, History: exit.History}
 	request.Copied = old.Identity.CopiedTo(machineID())
+	request.Former = cmp.Or(lineageOfCopy(d.root), old.Identity.Lineage.ID)
 	gaveUp := false
 	borrowed := d.newBorrower(old.Identity.Boot == d.boot)
 	defer borrowed.pause()
@@ -66,7 +67,8 @@ func (d *Daemon) rejoin(ctx context.Context, old event.Stored, exit *event.Exit)
 		request.Borrowed = new(borrowed.revision())
 		answer, err := rejoin(ctx, d.credentials, d.settings, members, request, borrowed.take)
 		if err == nil {
-			return d.begin(old, answer)
+			borrowed.pause()
+			return d.begin(old, answer, borrowed.kept.StandbyEnd)
 		}
 		if borrowed.refused(ctx, err); time.Since(now.since) > borrowAfter {
 			borrowed.resume(ctx)

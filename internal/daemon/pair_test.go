@@ -51,6 +51,7 @@ location "not-here" {
 `, mark)))
 	runs := func() error { _, err := os.Stat(mark); return err }
 	until(t, "the site runs", runs)
+	a.must("node", "standby", "node2")
 	a.shutDown()
 	b.shutDown()
 	if runs() == nil {
@@ -59,7 +60,12 @@ location "not-here" {
 	b.write("var/lib/ha/state.db", nil)
 	a.start()
 	b.start()
+	if out := b.eventually("node", "online", "node2", "--json"); !strings.Contains(out, "uncommitted") {
+		t.Errorf("the end of the standby is shown as committed: %s", out)
+	}
 	until(t, "the site runs by the borrowed state", runs)
+	b.kill()
+	b.start()
 	for _, n := range nodes {
 		until(t, n.name+" names the command", func() error {
 			if status, _ := n.run("status"); !strings.Contains(status, "run on node1: ha quorum force") {
@@ -70,6 +76,22 @@ location "not-here" {
 	}
 	a.must("quorum", "force", "--yes")
 	until(t, "it is readmitted", func() error { return online(nodes...) })
+	until(t, "the end of the standby is committed", func() error {
+		if s, err := a.client().State(t.Context()); err != nil || s.Standby("node2") {
+			return errors.Join(err, errors.New("node2 is in standby"))
+		}
+		return runs()
+	})
+
+	// A daemon that is about to rejoin does not act alone.
+	a.must("node", "standby", "node2")
+	b.shutDown()
+	a.eventually("node", "standby", "node1")
+	b.start()
+	if out := b.eventually("node", "online", "node2", "--json"); strings.Contains(out, "uncommitted") {
+		t.Errorf("the standby was ended by an outdated configuration: %s", out)
+	}
+	until(t, "the site runs again", runs)
 	b.shutDown()
 }
 

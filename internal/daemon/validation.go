@@ -79,7 +79,7 @@ func (l *life) validateAndReport(ctx context.Context, uses []cluster.AgentUse) (
 	l.validate(ctx, ids...)
 	for {
 		state, local := l.d.State()
-		if m := state.Member(local.Node); m == nil || !local.Quorate || ctx.Err() != nil || l.d.life.Load() != l || len(l.validationChanges(m)) == 0 {
+		if m := state.Member(local.Node); m == nil || !local.CanCommit() || ctx.Err() != nil || l.d.life.Load() != l || len(l.validationChanges(m)) == 0 {
 			return state.Index
 		}
 		l.awaitApplied(ctx, state.Index)
@@ -92,7 +92,7 @@ func (l *life) decideRecovery(ctx context.Context, f recovery.Failure) recovery.
 	decide := func() recovery.Decision {
 		state, local := l.d.State()
 		return recovery.Decide(recovery.Situation{
-			Failure: f, State: state, Now: time.Now(), Node: local.Node, Quorate: local.Quorate, Invalid: invalid(), Episodes: l.episodes.Load().Next(state, time.Now()),
+			Failure: f, State: state, Now: time.Now(), Node: local.Node, Quorate: local.Quorate, Unwritable: local.Unwritable, Invalid: invalid(), Episodes: l.episodes.Load().Next(state, time.Now()),
 			Holders: func(address string) []string { return l.d.View().Holders(address) },
 		})
 	}

@@ -47,7 +47,7 @@ func (f *facts) notRestarted(id, node string) string {
 		return ""
 	}
 	return recovery.Decide(recovery.Situation{
-		Failure: recovery.Failure{Resource: id}, State: f.State, Now: f.Time, Node: node, Quorate: f.Quorate, Holders: f.Holders,
+		Failure: recovery.Failure{Resource: id}, State: f.State, Now: f.Time, Node: node, Quorate: f.Quorate, Unwritable: f.Local.Unwritable, Holders: f.Holders,
 		Invalid: f.State.Member(node).Validation(id).State == cluster.ValidationFailed,
 	}).Leave
 }

@@ -149,10 +149,15 @@ func leftDown(s *cluster.State, plan *cluster.Plan, useless func(id string) bool
 	return down
 }
 
-// WithoutQuorum adapts the change for a node that cannot commit it. Only the end of that node's own
-// standby is possible then, and only for stateless services.
+// WorksWithoutQuorum reports whether a node can act on a request without a commit. Only the end of
+// its own standby is possible then, and only for stateless services.
+func WorksWithoutQuorum(o client.Order, s *cluster.State, node string) bool {
+	return o.Do == "online" && o.Node == node && s.Standby(node) && s.Agreed().HasStateless()
+}
+
+// WithoutQuorum adapts the change for a node that cannot commit it.
 func (c *Change) WithoutQuorum(node string) {
-	if s := c.env.State; c.order.Do == "online" && c.order.Node == node && s.Standby(node) && s.Agreed().HasStateless() {
+	if WorksWithoutQuorum(c.order, c.env.State, node) {
 		c.Request.Commands, c.Request.EndStandby, c.Result.Uncommitted = nil, true, true
 	}
 }

@@ -34,6 +34,8 @@ type Situation struct {
 	Quorate  bool // otherwise State says nothing of the other nodes
 	Invalid  bool // validate fails on this node
 	Episodes Episodes
+	// Unwritable: failed disks block commits, so the other nodes decide without sharing their results.
+	Unwritable bool
 	// Holders returns the nodes that hold a VRRP address.
 	Holders func(address string) []string
 }
@@ -70,6 +72,8 @@ func Decide(x Situation) Decision {
 		return Decision{}
 	case x.Futile && !healthy:
 		return Decision{Leave: "a restart has not helped"}
+	case x.Unwritable && x.holds(x.Node, v): // the address would have left for a healthy instance
+		return Decision{Leave: "it still holds the address, so the cause is probably shared"}
 	}
 	for _, m := range others {
 		if !slices.Contains(failing, m) && x.Episodes.open(x.Resource, m.Name, x.Now) {
@@ -81,7 +85,7 @@ func Decide(x Situation) Decision {
 			return Decision{Leave: fmt.Sprintf("it fails on %s too, so the cause is probably shared", m.Name)}
 		}
 	}
-	return Decision{Tentative: healthy || failing != nil}
+	return Decision{Tentative: x.Unwritable || healthy || failing != nil}
 }
 
 // hasFollowers reports whether resources are colocated with v. They leave only an instance that stops.
@@ -97,7 +101,7 @@ func (x Situation) otherNodes() (others []*cluster.Member) {
 	s := x.State
 	for i := range s.Members {
 		m := &s.Members[i]
-		if x.Quorate && m.Name != x.Node && m.State == cluster.NodeOnline && !s.IsWitness(m) && !s.Vacates(m.Name, x.Resource) && !s.InMaintenance(m.Incarnation) {
+		if x.Quorate && !x.Unwritable && m.Name != x.Node && m.State == cluster.NodeOnline && !s.IsWitness(m) && !s.Vacates(m.Name, x.Resource) && !s.InMaintenance(m.Incarnation) {
 			others = append(others, m)
 		}
 	}

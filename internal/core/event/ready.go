@@ -280,7 +280,7 @@ type Local struct {
 	Peers       []PeerView
 	Large       bool                      // satellites exchange heartbeats with voters only
 	InFlight    []string                  // operations running now
-	Own         []cluster.ResourceHistory // without quorum, or Behind: what this node knows of its resources, which its state lacks; else nil
+	Own         []cluster.ResourceHistory // unless CanCommit, or if Behind: what this node knows of its resources, which its state lacks; else nil
 	Forked      string                    // why nothing is granted: a node is heard whose history and ours have parted; "" if not
 	Awaited     []Awaited                 // for whom this node waits since it booted, before it may lead
 	Removed     string                    // the member that says that this node was removed; "" if none does
@@ -298,7 +298,11 @@ type Local struct {
 	Borrowed      bool     // it has no state of its own, and shows that of a member
 	StandbyEnded  bool     // its standby has ended for stateless resources, which the state does not show yet
 	AwaitingForce []string // members without state that only forced quorum can readmit
+	Unwritable    bool     // it has quorum, but too many voters cannot write to their disks
 }
+
+// CanCommit reports whether the state follows what the nodes report.
+func (l *Local) CanCommit() bool { return l.Quorate && !l.Unwritable }
 
 // DiskStall is from how long on a write counts as stalled.
 const DiskStall = 2 * time.Second

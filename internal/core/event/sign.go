@@ -29,6 +29,8 @@ type Looked struct {
 	Lineage string // SignAsks: the history that it wants to take part in, "": any; SignIdle: its own, "": unknown
 	Boot    string // SignAsks: in which it asks
 	Clone   bool   // SignAsks: it may be another host than the member's own
+	Copied  bool   // SignAsks: its state was stored on another machine
+	Former  string // SignAsks: the last lineage that it took part in, "": unknown
 }
 
 func (Looked) isEvent() {}

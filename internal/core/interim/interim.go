@@ -40,13 +40,16 @@ type Node struct {
 }
 
 // New returns a node that acts once it has had event.Recorded.
-func New(now event.Time, node, boot string, borrowed *cluster.State) *Node {
+func New(now event.Time, node, boot string, borrowed *cluster.State, end standby.End) *Node {
 	// The counter only keeps the IDs of operations apart from those of other daemons in this boot.
 	self := cluster.Incarnation{Node: node, Boot: boot, Counter: uint64(now.Boot)}
-	n := &Node{self: self, state: borrowed, executor: executor.New(self), started: now.Mono, now: now, out: event.Ready{State: borrowed}}
+	n := &Node{self: self, state: borrowed, end: end, executor: executor.New(self), started: now.Mono, now: now, out: event.Ready{State: borrowed}}
 	n.executor.Follow(now, borrowed.Agreed())
 	return n
 }
+
+// StandbyEnd returns what the driver has to pass on to the next Node, or to the core.
+func (n *Node) StandbyEnd() standby.End { return n.end }
 
 // Step takes one event.
 func (n *Node) Step(now event.Time, ev event.Event) {

@@ -13,11 +13,16 @@ import (
 // would switch the wrong machine.
 func TestACloneDoesNotReplaceItsOriginal(t *testing.T) {
 	tier.CI(t)
-	t.Run("with its own links", func(t *testing.T) { refusesClone(t, `sed -i 's/\.2\([:"]\)/.3\1/g' /etc/ha/node.json`) })
-	t.Run("unchanged", func(t *testing.T) { refusesClone(t, "true") })
+	const isClone = "is a clone of host2"
+	t.Run("with its own links", func(t *testing.T) { refusesClone(t, `sed -i 's/\.2\([:"]\)/.3\1/g' /etc/ha/node.json`, isClone) })
+	t.Run("unchanged", func(t *testing.T) { refusesClone(t, "true", isClone) })
+	t.Run("with emptied state", func(t *testing.T) {
+		tier.Release(t)
+		refusesClone(t, ": >/var/lib/ha/state.db", "none of the addresses of host2")
+	})
 }
 
-func refusesClone(t *testing.T, adapt string) {
+func refusesClone(t *testing.T, adapt, refusal string) {
 	l := formWith(t, 3, "", powerOfEach([]string{"host1", "host2", "host3"}, nil))
 	stopDaemons(t, l, "host3", "host2")
 	const archive = lab.SharedDisk + "/host2.tar"
@@ -26,7 +31,7 @@ func refusesClone(t *testing.T, adapt string) {
 	startDaemon(t, l, "host3")
 	labtest.Eventually(t, patience, "the clone is refused", func() bool {
 		stdout, stderr, _ := l.Output(t.Context(), "host3", "ha", "status")
-		return strings.Contains(stdout+stderr, "is a clone of host2")
+		return strings.Contains(stdout+stderr, refusal)
 	})
 	startDaemon(t, l, "host2")
 	labtest.Output(t, l, "host1", "ha", "wait", "host2", "online")

@@ -88,13 +88,13 @@ func (h *Host) checkSite() {
 		findings[siteName] = cluster.Finding{State: cluster.CheckFailed, Reason: "GET / timed out"}
 		p.check.recovery.Add(epoch.Add(w.now), recovery.Decide(recovery.Situation{
 			Failure: recovery.Failure{Resource: siteName, Futile: p.check.started > 0 && w.now-p.check.started < recovery.RetryAfter},
-			State:   state, Now: h.clocks().Wall, Node: h.name, Quorate: local.Quorate, Holders: h.view().Holders,
+			State:   state, Now: h.clocks().Wall, Node: h.name, Quorate: local.Quorate, Unwritable: local.Unwritable, Holders: h.view().Holders,
 		}))
 		if p.check.recovery.Confirmed {
 			defer h.daemonStep(event.ResourceNotice{Name: siteName, Reason: "its check fails"})
 		}
 	}
-	if commands := m.SetFindings(findings); len(commands) > 0 && local.Quorate && state.FormatInUse() >= cluster.FormatChecks {
+	if commands := m.SetFindings(findings); len(commands) > 0 && local.CanCommit() && state.FormatInUse() >= cluster.FormatChecks {
 		w.ask(h, event.Request{Commands: commands}, func(event.Reply) {})
 	}
 }

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -21,6 +22,7 @@ type disk struct {
 	tear    bool // some sync to come is torn by a loss of power
 	tearing bool // this one is
 
+	former   string // the lineage of a dropped state, which the copy of the configuration still names
 	outdated string // the lineage of a restored image, if the cluster had left it by then
 }
 
@@ -120,6 +122,21 @@ func (d *disk) killed(w *World) {
 		d.apply(d.writes[0].batch)
 	}
 	d.writes = nil
+}
+
+// noSpace fills a disk. Unlike after other write errors, its daemon keeps running and retries.
+const noSpace = "no space"
+
+// spaceFaults fills some disks at once, in every second world with a site.
+func spaceFaults(s Shape, length time.Duration, rng *rand.Rand) (faults []Fault) {
+	if !s.Stateless || rng.IntN(2) == 0 {
+		return nil
+	}
+	at := time.Duration(rng.Int64N(int64(length)))
+	for _, host := range rng.Perm(s.Nodes)[:1+rng.IntN(s.Nodes)] {
+		faults = append(faults, Fault{Kind: noSpace, Host: host, At: at, For: time.Duration(5+rng.IntN(60)) * time.Second})
+	}
+	return faults
 }
 
 // rot damages what a host's disk holds; its next daemon finds that.

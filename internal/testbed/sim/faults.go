@@ -138,6 +138,9 @@ func (w *World) begin(f Fault) {
 	case "full disk":
 		h.disk.fail++
 		end(func() { h.disk.fail-- })
+	case noSpace:
+		h.disk.full = true
+		end(func() { h.disk.full = false })
 	case "torn write":
 		h.disk.tear = true
 	case "bit rot":

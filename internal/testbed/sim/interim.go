@@ -6,6 +6,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/interim"
+	corestandby "linuxha/internal/core/standby"
 	"linuxha/internal/scheduler"
 )
 
@@ -22,7 +23,7 @@ func (h *Host) borrow(lender *daemon, asks event.Looked) {
 		return
 	}
 	h.w.count("state borrowed")
-	b := &borrowing{interim.New(h.clocks(), h.name, h.bootID(), s), s}
+	b := &borrowing{interim.New(h.clocks(), h.name, h.bootID(), s, corestandby.End{}), s}
 	h.borrowed = b
 	h.borrowedStep(h.agents.recorded())
 	h.agents.found()

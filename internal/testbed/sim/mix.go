@@ -26,7 +26,7 @@ var mix = []struct {
 // planFaults draws the faults of a seed's run, each kind by itself: what is added to
 // one leaves the others as they are.
 func planFaults(s Shape, length time.Duration) []Fault {
-	return inOrder(mixed(s, length, s.rand(2)), stuckStreams(s, length, s.rand(6)), beside(s, length, s.rand(5)), fitting(s, length, s.rand(7)), lateRequests(s, length, s.rand(8)), ofThree(s, length, s.rand(9)), lostRecords(s, length, s.rand(20)), wholeStops(s, length, s.rand(21)), detachments(s, length, s.rand(22)), greyFaults(s, length, s.rand(27)), storeFaults(s, length, s.rand(62)), commonFaults(s, length, s.rand(170)))
+	return inOrder(mixed(s, length, s.rand(2)), stuckStreams(s, length, s.rand(6)), beside(s, length, s.rand(5)), fitting(s, length, s.rand(7)), lateRequests(s, length, s.rand(8)), ofThree(s, length, s.rand(9)), lostRecords(s, length, s.rand(20)), wholeStops(s, length, s.rand(21)), detachments(s, length, s.rand(22)), greyFaults(s, length, s.rand(27)), storeFaults(s, length, s.rand(62)), commonFaults(s, length, s.rand(170)), spaceFaults(s, length, s.rand(183)))
 }
 
 func inOrder(lists ...[]Fault) []Fault {

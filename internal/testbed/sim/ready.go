@@ -218,7 +218,9 @@ func (h *Host) exited(e *event.Exit) {
 		if h.disk.stored.Torn == "" {
 			h.counter, h.records = h.disk.stored.Identity.Counter, h.disk.stored.Identity.Calls
 		}
+		former := h.disk.stored.Identity.Lineage.ID
 		h.disk.wipe()
+		h.disk.former = former
 		h.history = e.History
 		again(w.between(10*time.Millisecond, 200*time.Millisecond)) // it is the same daemon that asks
 	case e.Code != 0 && !h.next && (h.w.format > h.format() || h.storesNewerFormat()):
@@ -293,6 +295,9 @@ func (h *Host) join() {
 			return
 		}
 		id := event.Identity{Node: h.name, RaftID: member.RaftID, Lineage: via.daemon.state.Lineage, Machine: h.name, Calls: h.records}
+		if h.borrowed != nil {
+			id.StandbyEnd = h.borrowed.node.StandbyEnd()
+		}
 		if r.Admitted != nil {
 			id.Counter = max(h.counter, r.Admitted.Incarnation.Counter)
 		}

@@ -241,7 +241,7 @@ func (w *World) recover() time.Duration {
 		if h.stopped {
 			h.kill() // if it still stops, people lose patience
 		}
-		h.unplugged, h.noGateway = false, 0
+		h.unplugged, h.noGateway, h.disk.full = false, 0, false
 		h.filtered, h.slow, h.lag, h.disk.last, h.disk.fail, h.disk.tear, h.stopped = 0, 0, 0, 0, 0, false, false
 		for l := range w.net.paths {
 			h.carrier(l, true)

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -106,6 +107,41 @@ func TestOnlyAFreshRequestOfThePeerIsAVote(t *testing.T) {
 	}
 }
 
+func TestABackupInANewMachineAwaitsForce(t *testing.T) {
+	play(t, site(2), func(s *stage) {
+		s.isolate(2)
+		s.pass(3)
+		s.host(1).daemonStep(event.Looked{Node: "n2", Sign: event.SignAsks, Copied: true})
+		s.never(8, "n1 continues alone", s.hasLeader)
+		s.await(1, "n1 names the command", func() bool { return s.host(1).daemon.local.AwaitingForce != nil })
+		s.heal(2)
+	})
+}
+
+func TestAPeerThatWasForcedGivesNoVote(t *testing.T) {
+	play(t, site(2), func(s *stage) {
+		s.clock.stop = true
+		s.isolate(1)
+		s.pass(15)
+		s.force(2)
+		s.pass(5)
+		s.damage(2)
+		s.pass(2)
+		s.heal(1)
+		s.never(20, "n1 continues with its old log", s.hasLeader)
+		s.force(1)
+	})
+}
+
+func TestAReadmissionDoubtsTheRecord(t *testing.T) {
+	play(t, noFencing(replicated(2)), func(s *stage) {
+		epoch := s.db.record.Epoch
+		s.damage(3 - s.dbPrimary())
+		s.await(30, "the record is doubted", func() bool { return s.db.record.Doubted })
+		s.awaitCommits(30, epoch)
+	})
+}
+
 // drain puts a node in standby as 'ha node standby' does.
 func (s *stage) drain(node string, lasts time.Duration) {
 	config := s.shape.config()
@@ -156,6 +192,9 @@ func TestARenewedStandbyStays(t *testing.T) {
 		if !s.agreedState().Standby("n3") || s.has(3, siteName) {
 			t.Errorf("%v: n3 has ended the renewed standby", s)
 		}
+		if !slices.ContainsFunc(s.agreedState().Events, func(e cluster.Event) bool { return strings.Contains(e.Text, "n3 is in standby again") }) {
+			t.Errorf("%v: no event reports the dropped end", s)
+		}
 		s.wish(s.leader(), apply(s.shape.config()))
 	})
 }
@@ -174,6 +213,64 @@ func TestFullDisksRestartNoDaemon(t *testing.T) {
 		s.pass(5)
 		if r := s.wish(1, apply(s.shape.config())); r.Err != nil || a.life+b.life != lives || a.daemon.local.Disk.Failed {
 			t.Errorf("%v: a daemon has restarted, or its disk is still down: %v", s, r.Err)
+		}
+	})
+}
+
+func TestABorrowersStandbyStaysEnded(t *testing.T) {
+	play(t, site(2), func(s *stage) {
+		s.drain("n2", 0)
+		s.crash(1, 2)
+		s.damage(2)
+		s.boot(1, 2)
+		s.pass(30)
+		s.host(2).borrowedStep(event.Requested{Request: event.Request{EndStandby: true, By: "root"}})
+		s.await(5, "n2 serves", s.servesSite(2))
+		s.pass(5)
+		s.wish(1, event.Request{ForceQuorum: true})
+		s.quorumReturns(2)
+	})
+}
+
+// withOneFullDisk plays a script for a full disk on each node of a pair.
+func withOneFullDisk(t *testing.T, before, script func(s *stage, healthy int)) {
+	for n := 1; n <= 2; n++ {
+		play(t, site(2), func(s *stage) {
+			if before != nil {
+				before(s, n)
+			}
+			s.host(3 - n).disk.full = true
+			s.pass(15)
+			script(s, n)
+			s.host(3 - n).disk.full = false
+		})
+	}
+}
+
+func TestOneFullDiskAndADeadBackend(t *testing.T) {
+	withOneFullDisk(t, nil, func(s *stage, _ int) {
+		stops := s.siteStops()
+		s.beginCommon(Fault{Kind: deadBackend, For: time.Minute})
+		if s.pass(70); !slices.Equal(*stops, []int{2}) {
+			t.Errorf("%v: stopped on %v, while n1 holds the address", s, *stops)
+		}
+	})
+}
+
+func TestOneFullDiskLetsAStandbyEnd(t *testing.T) {
+	withOneFullDisk(t, func(s *stage, n int) { s.drain(s.host(n).name, 0) }, func(s *stage, n int) {
+		s.wish(n, event.Request{EndStandby: true, By: "root"})
+		s.await(5, "it serves", s.servesSite(n))
+		s.pass(5)
+		s.host(3 - n).disk.full = false
+		s.quorumReturns(n)
+	})
+}
+
+func TestOneFullDiskDelaysNoShutdown(t *testing.T) {
+	withOneFullDisk(t, nil, func(s *stage, n int) {
+		if s.stopInOrder(n); s.has(n, siteName) {
+			t.Errorf("%v: the site was left running", s)
 		}
 	})
 }

@@ -39,7 +39,7 @@ func (h *Host) asks() bool {
 
 // asksAll has every daemon that a host reaches hear that it wants to be let in.
 func (h *Host) asksAll() {
-	e := event.Looked{Node: h.name, Sign: event.SignAsks, Lineage: h.history, Boot: h.bootID()}
+	e := event.Looked{Node: h.name, Sign: event.SignAsks, Lineage: h.history, Former: h.disk.former, Boot: h.bootID()}
 	for _, o := range h.w.hosts {
 		if o == h || o.daemon == nil || !h.w.net.reaches(h, o) {
 			continue
