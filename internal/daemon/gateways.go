@@ -37,7 +37,8 @@ func (l *life) watchGateways() {
 		if l.lostGateways.Load() == nil {
 			l.inheritLostGateways(m)
 		}
-		if l.gateways.Rerouted() || state.Revision != revision || time.Since(located) > relocatePause {
+		relocate := l.gateways.Rerouted() || state.Revision != revision || time.Since(located) > relocatePause
+		if relocate {
 			revision, located = state.Revision, time.Now()
 			if err := l.gateways.Locate(l.gatewayTargets(state)); err != nil {
 				l.d.log.Warn("cannot find the gateways of the virtual IPs", "error", err)
@@ -49,7 +50,7 @@ func (l *life) watchGateways() {
 		if l.gateways.Probe(ctx) {
 			located = time.Time{} // the route or the carrier may have changed
 		}
-		l.confirmLostGateways(ctx)
+		l.confirmLostGateways(ctx, relocate)
 	}
 }
 
@@ -74,7 +75,7 @@ func (l *life) gatewayTargets(state *cluster.State) map[string]survey.Target {
 		if name, _ := l.runner.InterfaceFor(prefix.Addr(), ip.Link); name != "lo" {
 			configured, _ := netip.ParseAddr(ip.Gateway)
 			targets[ip.ID] = survey.Target{
-				Address: survey.Address{IP: prefix.Addr(), Interface: name}, Gateway: configured,
+				Address: survey.Address{IP: prefix.Addr(), Interface: name}, Gateway: configured, VRRP: ip.VRRP,
 				WasLost: lost[ip.ID] != "", WasUnrouted: lost[ip.ID] == cluster.NoRoute,
 			}
 		}
@@ -84,7 +85,7 @@ func (l *life) gatewayTargets(state *cluster.State) map[string]survey.Target {
 
 // confirmLostGateways asks the other nodes about each gateway that is lost here. If none of them
 // reaches it, the gateway itself has failed, and moving an address would only interrupt its service.
-func (l *life) confirmLostGateways(ctx context.Context) {
+func (l *life) confirmLostGateways(ctx context.Context, relocated bool) {
 	lost, before := map[string]string{}, *l.lostGateways.Load()
 	for _, id := range l.gateways.Unrouted() {
 		lost[id] = cluster.NoRoute
@@ -100,7 +101,16 @@ func (l *life) confirmLostGateways(ctx context.Context) {
 			open.Routes = append(open.Routes, id)
 		}
 	}
-	if len(open.Gateways) > 0 {
+	for _, id := range l.gateways.NeverRouted() {
+		switch {
+		case lost[id] != "":
+		case before[id] == cluster.NoRoute:
+			confirmed[id] = cluster.NoRoute
+		case relocated: // rarely, because a network without a router stays that way
+			lost[id], open.Routes = cluster.NoRoute, append(open.Routes, id)
+		}
+	}
+	if len(open.Gateways)+len(open.Routes) > 0 {
 		for _, answer := range l.askPeers(ctx, gateway.Interval, open) {
 			for _, id := range answer.Gateways {
 				if lost[id] != "" {

@@ -73,6 +73,8 @@ func (d *Daemon) serveReach(conn *tls.Conn, peer string) {
 	ctx, cancel := context.WithTimeout(context.Background(), readTime)
 	defer cancel()
 	_, local := d.State()
+	// A gateway that answers is no evidence of a route: it may be that of the other address family.
+	q.Gateways = slices.DeleteFunc(q.Gateways, func(id string) bool { return slices.Contains(q.Routes, id) })
 	answer := reachAnswer{Gateways: l.gateways.Steady(q.Gateways), Disks: len(q.Disks) > 0 && !local.Disk.Stalled() && check.Read(ctx, q.Disks)}
 	answer.Gateways, answer.Host = append(answer.Gateways, l.gateways.Routed(q.Routes)...), l.describeHost(q.Endpoint)
 	if err := json.NewEncoder(conn).Encode(answer); err != nil {

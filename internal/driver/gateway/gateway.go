@@ -16,7 +16,13 @@ import (
 // Gateway is the next hop of a default route.
 type Gateway struct {
 	Address   netip.Addr
-	Interface int // index
+	Interface int  // index
+	ForIPv4   bool // it has an IPv6 address, but is the next hop of an IPv4 route
+}
+
+// Routes reports whether g is a gateway for the family of an address.
+func (g Gateway) Routes(ip netip.Addr) bool {
+	return g.Address.IsValid() && (g.Address.Is4() || g.ForIPv4) == ip.Is4()
 }
 
 // List returns the gateways of all routing tables: IPv4 before IPv6, then those of the main
@@ -46,11 +52,12 @@ func List() ([]Gateway, error) {
 	})
 	var found []Gateway
 	add := func(ip net.IP, via netlink.Destination, index int) {
-		if v, ok := via.(*netlink.Via); ok { // an IPv4 route with an IPv6 next hop
+		v, forIPv4 := via.(*netlink.Via)
+		if forIPv4 {
 			ip = v.Addr
 		}
 		if address, ok := netip.AddrFromSlice(ip); ok {
-			found = append(found, Gateway{address.Unmap(), index})
+			found = append(found, Gateway{address.Unmap(), index, forIPv4})
 		}
 	}
 	for _, r := range routes {

@@ -20,8 +20,9 @@ import (
 type Target struct {
 	Address
 	Gateway     netip.Addr // invalid: the default gateway of its interface
-	WasLost     bool       // this node has reported that it alone has lost the gateway
-	WasUnrouted bool       // and that the cause is a vanished route
+	VRRP        bool
+	WasLost     bool // this node has reported that it alone has lost the gateway
+	WasUnrouted bool // and that the cause is a vanished route
 }
 
 // Gateways follows the gateways of the virtual IPs. One goroutine calls Locate and Probe, and any
@@ -35,6 +36,8 @@ type Gateways struct {
 	records map[gateway.Gateway]gateway.Record
 	routes  map[string]route      // by resource
 	hops    map[netip.Addr]string // as Rerouted last saw them
+	flags   map[string]uint32     // likewise, of the interfaces without a route
+	lacking []string              // see NeverRouted
 	failing bool                  // the last attempt to probe has ended in an error
 }
 
@@ -43,6 +46,7 @@ type Gateways struct {
 // so until it answers, even if its route expires.
 func (g *Gateways) Locate(targets map[string]Target) error {
 	of, routes := map[string]gateway.Gateway{}, map[string]route{}
+	var lacking []string
 	if len(targets) > 0 {
 		defaults, err := gateway.List()
 		if err != nil {
@@ -61,6 +65,8 @@ func (g *Gateways) Locate(targets map[string]Target) error {
 			}
 			if r := was.next(t, u, time.Now()); r.state != neverRouted {
 				routes[id] = r
+			} else if u.carrier && lacksRoute(t, interfaces) {
+				lacking = append(lacking, id)
 			}
 			if device != nil && t.Gateway.IsValid() {
 				u.gateway = gateway.Gateway{Address: t.Gateway, Interface: device.Index}
@@ -84,7 +90,7 @@ func (g *Gateways) Locate(targets map[string]Target) error {
 			records[x] = r
 		}
 	}
-	g.targets, g.of, g.records, g.routes = targets, of, records, routes
+	g.targets, g.of, g.records, g.routes, g.lacking = targets, of, records, routes, lacking
 	return nil
 }
 

@@ -52,3 +52,39 @@ func TestALostGatewayDoesNotStayLost(t *testing.T) {
 	target.WasLost = false
 	expect("it was taken out of service", false)
 }
+
+func TestRoutesOfADualStackHost(t *testing.T) {
+	if !nettest.Isolated(t) {
+		return
+	}
+	nettest.NewHost(t).Connect("front")
+	g := &Gateways{Log: slog.Default()}
+	after := func(command string, state routeState, lacking int) {
+		t.Helper()
+		nettest.Run(t, command)
+		if len(g.routes) > 0 && !g.Rerouted() {
+			t.Errorf("%s: not noticed", command)
+		}
+		if err := g.Locate(map[string]Target{"ip": {Address: Address{netip.MustParseAddr("10.1.0.100"), "front"}}}); err != nil {
+			t.Fatal(err)
+		}
+		r, watched := g.routes["ip"]
+		if r.state != state || len(g.NeverRouted()) != lacking {
+			t.Fatalf("%s: %+v, never routed: %v", command, r, g.NeverRouted())
+		}
+		if r.since = r.since.Add(-vanishAfter); watched {
+			g.routes["ip"] = r
+		}
+		if g.Rerouted(); g.Rerouted() {
+			t.Errorf("%s: the tables are listed without a change", command)
+		}
+	}
+	after("ip address add 10.1.0.10/24 dev front", neverRouted, 1)
+	after("ip -6 route add default via fe80::1 dev front", neverRouted, 1)
+	after("ip address add 10.1.0.100/24 dev front", neverRouted, 0)
+	after("ip route add default via 10.1.0.1", routed, 0)
+	after("ip -4 route delete default", vanished, 0)
+	after("ip -4 route add default via inet6 fe80::1 dev front", routed, 0)
+	after("ip link set front down", unplugged, 0)
+	after("ip link set front up", vanished, 0)
+}

@@ -86,8 +86,7 @@ func uplinkOf(ip netip.Addr, device *netlink.LinkAttrs, gateways []gateway.Gatew
 	const up = unix.IFF_UP | unix.IFF_LOWER_UP
 	u := uplink{carrier: device.RawFlags&up == up}
 	for _, g := range gateways {
-		sameFamily := func(g gateway.Gateway) bool { return g.Address.Is4() == ip.Is4() }
-		if g.Interface == device.Index && (!u.hasGateway() || sameFamily(g) && !sameFamily(u.gateway)) {
+		if g.Interface == device.Index && (!u.hasGateway() || g.Routes(ip) && !u.gateway.Routes(ip)) {
 			u.gateway = g
 		}
 	}
