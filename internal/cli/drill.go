@@ -93,6 +93,9 @@ The exit code is 1 if the drill is refused or fails.`,
 		fmt.Fprintf(text.out, "%s %s took %s over. It was down for %s; %s was expected.\n", text.good("Passed:"), d.To, d.Service, readiness.Length(d.Outage), readiness.Length(d.Expected))
 		if d.Observed {
 			fmt.Fprintf(text.out, "Measured from %s; %s answered before and after.\n", d.Observer, readiness.List(d.Addresses))
+			if d.Observer == d.To {
+				fmt.Fprintln(text.out, "That node is the new holder, so the downtime excludes the time that switches and routers take to follow.")
+			}
 		} else {
 			fmt.Fprintln(text.out, "No virtual IP answered probes before the drill, so it did not test whether clients reach the service.")
 		}

@@ -2,7 +2,6 @@ package daemon
 
 import (
 	"context"
-	"fmt"
 	"net/netip"
 	"slices"
 	"time"
@@ -53,12 +52,22 @@ func (l *life) observeDrill(ctx context.Context, id uint64) {
 		}
 		switch {
 		case worst.Verdict == reach.Closed:
-			l.commit(ctx, cluster.Command{Drill: &cluster.Drill{ID: id, Error: fmt.Sprintf("%s, although it did before the drill", worst.Text)}})
+			l.commit(ctx, failDrill(d, worst.Text)...)
 		case d.Observed || len(d.Addresses) == 0:
 		case meter.sample(state, d.Addresses[0]) && !d.Recovered.IsZero() && worst.Verdict != reach.Pending:
 			l.commit(ctx, cluster.Command{Drill: &cluster.Drill{ID: id, Observed: true, Outage: meter.down}})
 		}
 	}
+}
+
+// failDrill ends a drill after which an address is unreachable, and reverses its move. The probes
+// return a VRRP address.
+func failDrill(d *cluster.Drill, finding string) []cluster.Command {
+	commands := []cluster.Command{{Drill: &cluster.Drill{ID: d.ID, Error: finding + ", although it did before the drill"}}}
+	if !d.VRRP && !d.Fence {
+		commands = append(commands, cluster.Command{Move: &cluster.Move{Resource: d.Service, Node: d.From}})
+	}
+	return commands
 }
 
 // downtimeMeter adds up the time for which a virtual IP accepts no connections.

@@ -103,9 +103,9 @@ func (t *tally) count(probes []Probe) {
 		switch answer, port := t.Answers[p], p.To.Port(); {
 		case answer == Accepted && p.virtual:
 			t.memory.Worked[port] |= atVirtual
-		case answer == Accepted:
+		case answer == Accepted && p.running:
 			t.memory.Worked[port] |= atOwn
-		case answer == Reset && !p.running && !p.virtual:
+		case answer == Accepted, answer == Reset && !p.running && !p.virtual: // a listener there is another program
 			t.memory.Worked[port] |= byReset
 		}
 	}
@@ -173,6 +173,9 @@ func (t *tally) outcome(p Probe, was outcome) outcome {
 // virtual IP says nothing about the nodes' own addresses, which a firewall need not admit.
 func (t *tally) shouldWork(p Probe, listens bool) bool {
 	worked := t.memory.Worked[p.To.Port()]
+	if p.virtual && !listens { // a management port need not be bound there
+		return worked&atVirtual != 0
+	}
 	public := listens && (p.running || worked&atVirtual != 0)
 	return worked&atOwn != 0 || p.virtual && worked&atVirtual != 0 || worked&byReset != 0 && public && t.Answers[p] == NoAnswer
 }
@@ -191,13 +194,19 @@ func (t *tally) divert() (closedNodes string) {
 			r.Divert = false
 			continue
 		}
+		// A fault that only the virtual IP shows would be hidden once the traffic has left, and the node
+		// would pass for a good spare.
+		own := judge(t.s, e, m, append(others, *r), func(x report, port uint16) (outcome, bool) { return x.Own[port], false })
+		drilled := leftByFailedDrill(t.s, e, m)
+		mayLeave := own.Verdict == Closed || drilled
+		r.Divert = r.Divert && mayLeave
 		// It takes two rounds: a fault between two nodes shows, and ends, on one of them first.
-		t.after.divertible[node] = e.Served.Stateless && anotherPasses(t.s, e, m)
+		t.after.divertible[node] = mayLeave && e.Served.Stateless && anotherPasses(t.s, e, m)
 		switch {
 		case r.Divert || !t.after.divertible[node] || !t.before.divertible[node]:
 		case diverted(others) || !receives(t.s, e, m): // this moves no traffic
 			r.Divert = true
-		case t.Now.Sub(time.Unix(t.memory.Diverted, 0)).Abs() >= divertPause:
+		case drilled, t.Now.Sub(time.Unix(t.memory.Diverted, 0)).Abs() >= divertPause:
 			r.Divert, t.memory.Diverted = true, t.Now.Unix()
 		}
 		if closedNodes += node; r.Divert && t.after.divertible[node] {
@@ -206,6 +215,13 @@ func (t *tally) divert() (closedNodes string) {
 		closedNodes += ";"
 	}
 	return closedNodes
+}
+
+// leftByFailedDrill reports whether m has held the address since a drill that failed.
+func leftByFailedDrill(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) bool {
+	d, since := s.Facts.Drill, tenure(s, e, m)
+	return d != nil && d.Result == cluster.DrillFailed && d.From != m.Name && slices.Contains(d.Addresses, e.ID) &&
+		d.Begun.UnixMicro() <= since && since <= d.Ended.UnixMicro()
 }
 
 func (r *report) hasClosedPort() bool {

@@ -174,6 +174,7 @@ func judge(s *cluster.State, e *cluster.Endpoint, m *cluster.Member, reports []r
 			}
 		}
 	}
+	public := func(port uint16) bool { return slices.Contains(WorkingPorts(s, e), port) }
 	switch r.Answering, r.AnsweredTo = by[open].ports, by[open].probers; {
 	case by[closed].ports != nil:
 		r.Verdict, r.Text = Closed, by[closed].text("does not answer", "do not answer")
@@ -183,7 +184,7 @@ func judge(s *cluster.State, e *cluster.Endpoint, m *cluster.Member, reports []r
 		r.Verdict, r.Text = Unverified, by[silent].text("has never answered", "have never answered")
 	case by[unsent].ports != nil:
 		r.Verdict, r.Text = Unverified, by[unsent].text("cannot be probed by", "cannot be probed by")
-	case by[open].ports != nil:
+	case by[open].ports != nil && !slices.ContainsFunc(by[unbound].ports, public):
 		r.Verdict, r.Text = Open, by[open].text("answers", "answer")
 	default:
 		r.Verdict, r.Text = Unverified, by[unbound].text("has no listener at the address probed by", "have no listener at the address probed by")

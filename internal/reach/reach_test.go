@@ -34,7 +34,7 @@ type world struct {
 	s       *cluster.State
 	now     time.Time
 	probers map[string]*Prober
-	faults  map[string]Answer // by "NODE", "NODE virtual", "NODE own" or "from NODE"
+	faults  map[string]Answer // by "NODE", "NODE virtual", "NODE own", "from NODE" or "ADDRESS:PORT"
 	hosts   map[string]*Host
 
 	commits, plans, questions int
@@ -104,7 +104,7 @@ func (w *world) rounds(n int) {
 				r := Round{e, netip.AddrFrom4([4]byte{10, 0, 0, byte(m.RaftID)}), map[Probe]Answer{}, func(node string) *Host { w.questions++; return w.hosts[node] }, w.now}
 				for _, x := range Probes(w.s, e, m.Name) {
 					r.Answers[x] = Accepted
-					for _, key := range []string{x.Node, x.Node + map[bool]string{true: " virtual", false: " own"}[x.virtual], "from " + m.Name} {
+					for _, key := range []string{x.Node, x.Node + map[bool]string{true: " virtual", false: " own"}[x.virtual], "from " + m.Name, x.To.String()} {
 						if answer, faulty := w.faults[key]; faulty {
 							r.Answers[x] = answer
 						}
@@ -147,19 +147,21 @@ func TestVerdicts(t *testing.T) {
 		also         func(*world)
 		later, first string // if it has worked before, and if not; "" is the same
 	}{
-		"no fault":                {later: "open: open open"},
-		"the spare drops":         {faults: faults{"b": NoAnswer}, later: "open: open closed!"},
-		"the spare rejects":       {faults: faults{"b": Reset}, later: "open: open closed!"},
-		"the holder drops":        {faults: faults{"a": NoAnswer}, later: "closed: closed! open"},
-		"the address is filtered": {faults: faults{"a virtual": NoAnswer}, later: "closed: closed! open"},
-		"all drop":                {faults: faults{"a": NoAnswer, "b": NoAnswer}, later: "closed: closed closed", first: "unverified: unverified unverified"},
-		"only the address passes": {faults: faults{"a own": NoAnswer, "b": NoAnswer}, later: "open: open closed!", first: "open: open unverified"},
-		"nothing can be sent":     {faults: faults{"from b": NotSent}, later: "unverified: unverified open"},
-		"a stopped spare resets":  {faults{"b": Reset}, stopSpare, "open: open open", ""},
-		"a stopped spare drops":   {faults{"b": NoAnswer}, stopSpare, "open: open closed!", ""},
-		"only the spare is open":  {faults{"a": NoAnswer, "b": Reset}, stopSpare, "closed: closed open", ""},
-		"bound to the address":    {faults{"a own": Reset, "b": Reset}, bind("10.0.0.100"), "open: open unverified", ""},
-		"bound to loopback":       {faults{"a": Reset, "b": Reset}, bind("127.0.0.1"), "closed: closed closed", "unverified: unverified unverified"},
+		"no fault":                 {later: "open: open open"},
+		"the spare drops":          {faults: faults{"b": NoAnswer}, later: "open: open closed!"},
+		"the spare rejects":        {faults: faults{"b": Reset}, later: "open: open closed!"},
+		"the holder drops":         {faults: faults{"a": NoAnswer}, later: "closed: closed! open"},
+		"the address is filtered":  {faults: faults{"a virtual": NoAnswer}, later: "closed: closed open"},
+		"all drop":                 {faults: faults{"a": NoAnswer, "b": NoAnswer}, later: "closed: closed closed", first: "unverified: unverified unverified"},
+		"only the address passes":  {faults: faults{"a own": NoAnswer, "b": NoAnswer}, later: "open: open closed!", first: "open: open unverified"},
+		"nothing can be sent":      {faults: faults{"from b": NotSent}, later: "unverified: unverified open"},
+		"a stopped spare resets":   {faults{"b": Reset}, stopSpare, "open: open open", ""},
+		"a stopped spare drops":    {faults{"b": NoAnswer}, stopSpare, "open: open closed!", ""},
+		"only the spare is open":   {faults{"a": NoAnswer, "b": Reset}, stopSpare, "closed: closed open", ""},
+		"bound to the address":     {faults{"a own": Reset, "b": Reset}, bind("10.0.0.100"), "open: open unverified", ""},
+		"bound to its own address": {faults{"a virtual": Reset}, bind("10.0.0.1"), "closed: closed open", "unverified: unverified open"},
+		"another program listens":  {faults{"a": Reset}, func(w *world) { stopSpare(w); bind("127.0.0.1")(w) }, "closed: closed open", "unverified: unverified open"},
+		"bound to loopback":        {faults{"a": Reset, "b": Reset}, bind("127.0.0.1"), "closed: closed closed", "unverified: unverified unverified"},
 	} {
 		for healthy, want := range map[int]string{2: c.later, 0: cmp.Or(c.first, c.later)} {
 			t.Run(fmt.Sprint(name, " after ", healthy), func(t *testing.T) {
@@ -205,15 +207,41 @@ func TestNoFalseAlarm(t *testing.T) {
 func TestTrafficIsDivertedOnceInTenMinutes(t *testing.T) {
 	w := newWorld(t, "a", "b")
 	w.rounds(2)
-	w.faults["a virtual"], w.faults["b virtual"] = NoAnswer, NoAnswer
+	w.faults["a"] = NoAnswer
 	w.expect(failAfter, "closed: closed open")
 	w.expect(1, "closed: closed! open")
 	w.elect("b")
-	w.expect(0, "pending: open open")
+	w.expect(0, "pending: closed! open")
+	w.faults = map[string]Answer{"b": NoAnswer}
 	w.expect(int(divertPause/Interval)-1, "closed: open closed")
 	w.expect(1, "closed: open closed!")
 	w.s.Member("a").State = cluster.NodeLost
 	w.expect(0, "unverified: unverified unverified")
+}
+
+func TestAFailedDrillReturnsTheAddress(t *testing.T) {
+	w := newWorld(t, "a", "b")
+	w.rounds(2)
+	w.faults["b virtual"] = NoAnswer
+	for range 2 {
+		w.apply(cluster.Command{Drill: &cluster.Drill{Service: "ip", From: "a", To: "b", VRRP: true, Watch: time.Minute, Addresses: []string{"ip"}, Observer: "b"}})
+		w.elect("b")
+		w.expect(6, "closed: open closed")
+		w.apply(cluster.Command{Drill: &cluster.Drill{ID: w.s.OpenDrill().ID, Error: "no answer"}})
+		w.expect(2, "closed: open closed!")
+		w.elect("a")
+		w.expect(1, "open: open open")
+	}
+	w.elect("b")
+	w.expect(6, "closed: open closed")
+}
+
+func TestAnOpenPortDoesNotVouchForAnother(t *testing.T) {
+	w := newWorld(t, "a", "b")
+	w.configure(strings.Replace(site, "check {", "check { tcp = \"80\" }\ncheck {", 1))
+	w.hosts["a"], w.hosts["b"] = listeningOn("10.0.0.100"), listeningOn("10.0.0.100")
+	w.faults["10.0.0.1:443"], w.faults["10.0.0.2:443"] = Reset, NoAnswer
+	w.expect(6, "open: open unverified")
 }
 
 func TestThePastOutlastsRebootsButNoCleanup(t *testing.T) {

@@ -52,6 +52,8 @@ func TestVRRPProbesAndDrills(t *testing.T) {
 			first, drill := f.heldAmong(c.address, hosts), "ha drill --yes --watch 1s "+lab.FrontAddress
 			if out := f.sh("host1", drill); !strings.Contains(out, "answered before and after") {
 				t.Errorf("the drill has not measured: %s", out)
+			} else if c.nodes == 2 && !strings.Contains(out, "is the new holder") {
+				t.Errorf("the drill does not qualify its measurement: %s", out)
 			} else {
 				t.Log(out)
 			}
@@ -71,6 +73,7 @@ func TestVRRPProbesAndDrills(t *testing.T) {
 				if out := f.sh("host1", "! "+drill+" 2>&1"); !strings.Contains(out, "although it did before the drill") {
 					t.Errorf("the drill has not noticed the firewall: %s", out)
 				}
+				f.heldAmong(c.address, []string{holder})
 			}
 			for _, host := range hosts {
 				f.firewall(host, dropAddress)
@@ -82,6 +85,30 @@ func TestVRRPProbesAndDrills(t *testing.T) {
 			f.shows("ha check", "HA OK")
 		})
 	}
+}
+
+func TestAFailedDrillMovesBackWithoutVRRP(t *testing.T) {
+	tier.Release(t)
+	labtest.NeedPrograms(t, "nft")
+	t.Parallel()
+	f := upFront(t, lab.Spec{Nodes: 2, Links: 1}, 2, 1, front4)
+	f.apply(fmt.Sprintf(`resource "web" {
+  agent  = "ha:web"
+  params = { content = "x" }
+}
+resource "ip" {
+  agent  = "ha:ip"
+  params = { address = "%v" }
+}
+group "site" { members = ["web", "ip"] }
+`, front4))
+	f.sh("host1", "ha wait --timeout 30s")
+	first := f.heldAmong(front4, []string{"host1", "host2"})
+	f.firewall(otherOf(first), fmt.Sprintf("ip daddr %v drop", front4))
+	if out := f.sh("host1", "! ha drill --yes --watch 1s site 2>&1"); !strings.Contains(out, "although it did before the drill") {
+		t.Fatalf("the drill has not noticed the firewall: %s", out)
+	}
+	f.heldAmong(front4, []string{first})
 }
 
 // heldAmong waits until one of the hosts answers ARP or NDP for an address.
@@ -119,5 +146,17 @@ func TestVRRPFollowsTheDefaultRoute(t *testing.T) {
 	f.heldBy(otherOf(holder))
 	f.shows("ha check", holder+" has lost its default route: virtual IPs")
 	f.sh(holder, restore)
+	f.shows("ha check", "HA OK")
+}
+
+func TestVRRPAvoidsANodeThatNeverHadARoute(t *testing.T) {
+	tier.Release(t)
+	t.Parallel()
+	f := upFront(t, lab.Spec{Nodes: 2, Links: 1, Gateway: true}, 2, 1, front4)
+	f.sh("host2", "ip route del default")
+	f.apply(lab.FrontConfig(lab.CheckedServer, front4, ""))
+	f.shows("ha check", "host2 has lost its default route: virtual IPs")
+	f.heldBy("host1")
+	f.sh("host2", fmt.Sprint("ip route add default via ", lab.GatewayAddress))
 	f.shows("ha check", "HA OK")
 }
