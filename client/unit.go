@@ -13,7 +13,7 @@ type UnitQuestion struct {
 	URLs    []string `json:"urls,omitempty"`    // to request in place of the front pages
 	// Disable keeps systemd from starting the unit at boot, instead. It must be a configured resource.
 	Disable bool `json:"disable,omitempty"`
-	// Release makes the removal of that resource leave the unit running, and enables the unit if it is
+	// Release makes the removal of that resource leave the unit running, and enable it if it is
 	// active. Disable undoes it.
 	Release bool `json:"release,omitempty"`
 }
@@ -29,7 +29,8 @@ type UnitFacts struct {
 
 	Validate     string        `json:"validate,omitempty"` // the command that tests its configuration, if it is a known server
 	ValidateTook time.Duration `json:"validate_took,omitempty"`
-	Invalid      string        `json:"invalid,omitempty"` // why that test fails
+	Invalid      string        `json:"invalid,omitempty"`    // why that test fails
+	Untestable   string        `json:"untestable,omitempty"` // the setting of the unit because of which a known server has no Validate
 
 	Interface      string `json:"interface,omitempty"`       // that the address would use
 	AddressProblem string `json:"address_problem,omitempty"` // why it cannot be used here

@@ -151,7 +151,9 @@ func (r Request) checkHosts(hosts []Host) ([]Host, error) {
 }
 
 // web tells whether the unit is a web server or proxy.
-func (r Request) web(h Host) bool { return KnownStateless(r.Unit) || h.Validate != "" }
+func (r Request) web(h Host) bool {
+	return KnownStateless(r.Unit) || h.Validate != "" || h.Untestable != ""
+}
 
 func (r Request) choose(unfenced []string) (Takeover, error) {
 	switch {
@@ -181,6 +183,8 @@ func (r Request) unit(p *Proposal, hosts []Host, checks []cluster.Check) cluster
 	first := hosts[0]
 	if others := names(hosts, func(h Host) bool { return h.Validate != first.Validate }); others != nil {
 		p.warn("the unit on %s differs from that on %s, so the cluster will not test its configuration", readiness.List(others), first.Name)
+	} else if first.Untestable != "" {
+		p.warn("the unit sets %s, so the cluster will not test its configuration; add your own validate command with 'ha config edit'", first.Untestable)
 	} else {
 		unit.Validate = first.Validate
 	}

@@ -57,7 +57,8 @@ func TestPropose(t *testing.T) {
 		"not checked: https://n9/\n":         {onA(many...)},
 		`"200-399, 403"`:                     {onA(page("a.test", 403))},
 		`"nginx -t"`:                         {nginx},
-		`op "start"`:                         {nginx, stateful},
+		"sets LoadCredential, so":            {func(_ *Request, a, _ *Host, _ *cluster.Config) { a.Untestable = "LoadCredential" }},
+		`op "start"`:                         {nginx, stateful, onA(good)},
 		"expires on 2030-01-04":              {onA(good), onB(expiring)},
 		"502, so it is not checked":          {onA(good, page("b.test", 502))},
 		"port 80 is not checked":             {listens("10.0.0.9:80"), func(_ *Request, a, b *Host, _ *cluster.Config) { a.NonlocalBind, b.NonlocalBind = true, true }},
@@ -105,6 +106,13 @@ func TestPropose(t *testing.T) {
 		if !strings.Contains(got, want) {
 			t.Errorf("%s\nlacks %q", got, want)
 		}
+	}
+}
+
+func TestACertificateNeverStopsTheOnlyInstance(t *testing.T) {
+	c := Request{Unit: "app"}.checks([]site{page("a.test", 200)})
+	if len(c) != 2 || !c[0].Restarts() || c[0].Verify != "none" || c[1].Restarts() || c[1].Verify != "" {
+		t.Errorf("%+v", c)
 	}
 }
 

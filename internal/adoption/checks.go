@@ -11,7 +11,7 @@ import (
 	"linuxha/internal/settings"
 )
 
-// MostChecks bounds the checks of a unit, and so their CPU time.
+// MostChecks bounds the checked sites of a unit, and so the CPU time.
 const MostChecks = 10
 
 // rank orders sites by how much their check shows.
@@ -76,6 +76,13 @@ func (r Request) checks(sites []site) (checks []cluster.Check) {
 			c.OnFail = settings.CheckWithdraws
 		}
 		checks = append(checks, c)
+	}
+	// An expired certificate would fail every start of the only instance, so it gets its own check.
+	if !r.Stateless && len(checks) > 0 && checks[0].Restarts() && checks[0].UsesTLS() && checks[0].Verify != settings.VerifyNone {
+		certificate := checks[0]
+		certificate.OnFail, certificate.Interval = settings.CheckWithdraws, time.Duration(len(sites)+1)*time.Second
+		checks[0].Verify = settings.VerifyNone
+		checks = append(checks, certificate)
 	}
 	return checks
 }

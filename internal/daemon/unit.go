@@ -42,6 +42,10 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 	facts.Interface, facts.AddressProblem = l.runner.VacantAddress(ctx, q.Address)
 	facts.NonlocalBind = bindsNonlocal(address.Addr())
 	survey := sites.Survey{Listens: s.Listens, Virtual: address.Addr(), Web: q.Web}
+	state, _ := d.State()
+	for _, m := range state.Members {
+		survey.Nodes = append(survey.Nodes, m.Name)
+	}
 	for _, text := range q.URLs {
 		u, err := cluster.Check{HTTP: text}.URL()
 		if err != nil {
@@ -51,10 +55,13 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 	}
 	if server := sites.Recognize(s.Command); server != nil {
 		began := time.Now()
-		if survey.Hosts, err = server.VirtualHosts(ctx); err != nil {
+		if survey.Hosts, err = server.VirtualHosts(ctx, survey.Nodes); err != nil {
 			facts.Invalid = err.Error()
 		}
 		survey.Web, facts.Validate, facts.ValidateTook = true, server.Validate(), time.Since(began)
+		if s.Command.Omitted != "" {
+			facts.Validate, facts.Invalid, facts.Untestable = "", "", s.Command.Omitted
+		}
 	}
 	if s.Active {
 		facts.Sites = survey.Run(ctx)

@@ -3,7 +3,7 @@ package sites
 import "strings"
 
 // apacheHosts reads the output of 'httpd -t -D DUMP_VHOSTS'.
-func apacheHosts(dump string) (hosts []VirtualHost) {
+func apacheHosts(dump string, nodes []string) (hosts []VirtualHost) {
 	var address []string
 	for line := range strings.Lines(dump) {
 		switch words := strings.Fields(line); {
@@ -11,9 +11,9 @@ func apacheHosts(dump string) (hosts []VirtualHost) {
 		case words[len(words)-1] == "NameVirtualHost": // *:443 is a NameVirtualHost
 			address = words[:1]
 		case len(words) > 3 && words[2] == "namevhost": // port 443 namevhost NAME (FILE:LINE)
-			hosts = append(hosts, virtualHosts(address, words[3:4])...)
+			hosts = append(hosts, virtualHosts(address, words[3:4], nodes)...)
 		case strings.Contains(words[0], ":"): // *:443 NAME (FILE:LINE)
-			hosts = append(hosts, virtualHosts(words[:1], words[1:2])...)
+			hosts = append(hosts, virtualHosts(words[:1], words[1:2], nodes)...)
 		}
 	}
 	return hosts

@@ -40,7 +40,7 @@ var (
 
 // haproxyHosts returns the default site of each frontend, the names that its rules compare with
 // and, if there are none, those of its certificates. It does not read maps.
-func haproxyHosts(text string) (hosts []VirtualHost) {
+func haproxyHosts(text string, nodes []string) (hosts []VirtualHost) {
 	text = strings.ReplaceAll(haproxyComment.ReplaceAllString(text, ""), "\t", " ")
 	for _, section := range haproxySection.Split(text, -1) {
 		rules := haproxyName.FindAllStringSubmatch(section, -1)
@@ -58,7 +58,7 @@ func haproxyHosts(text string) (hosts []VirtualHost) {
 				}
 			}
 			for _, names := range sites {
-				hosts = append(hosts, virtualHosts(strings.Split(bind[1], ","), names)...)
+				hosts = append(hosts, virtualHosts(strings.Split(bind[1], ","), names, nodes)...)
 			}
 		}
 	}

@@ -14,14 +14,15 @@ var (
 
 // nginxReader follows the output of 'nginx -T', which has each file once, the main one first.
 type nginxReader struct {
+	nodes          []string
 	paths, texts   []string
 	blocks         []string // that are open
 	listens, names []string // of the open server block
 	hosts          []VirtualHost
 }
 
-func nginxHosts(dump string) []VirtualHost {
-	var r nginxReader
+func nginxHosts(dump string, nodes []string) []VirtualHost {
+	r := nginxReader{nodes: nodes}
 	for _, match := range nginxFile.FindAllStringSubmatch(dump, -1) {
 		r.paths = append(r.paths, match[1])
 	}
@@ -76,6 +77,6 @@ func (r *nginxReader) endServer() {
 	if r.listens == nil {
 		r.listens = []string{"80"}
 	}
-	r.hosts = append(r.hosts, virtualHosts(r.listens, r.names)...)
+	r.hosts = append(r.hosts, virtualHosts(r.listens, r.names, r.nodes)...)
 	r.listens, r.names = nil, nil
 }

@@ -21,7 +21,7 @@ type Server struct {
 	command []string // with the options that select its configuration
 	test    []string // the arguments that test the configuration
 	list    []string // those that also print what read needs
-	read    func(output string) []VirtualHost
+	read    func(output string, nodes []string) []VirtualHost
 }
 
 // Recognize returns nil for any other program.
@@ -38,7 +38,9 @@ func Recognize(c systemd.Command) *Server {
 	case "apachectl", "apache2ctl", "apache2", "httpd", "start_apache2":
 		return &Server{with("fdDCc"), []string{"-t"}, []string{"-t", "-D", "DUMP_VHOSTS"}, apacheHosts}
 	case "haproxy":
-		read := func(string) []VirtualHost { return haproxyHosts(haproxyText(options(c.Words[1:], "f"))) }
+		read := func(_ string, nodes []string) []VirtualHost {
+			return haproxyHosts(haproxyText(options(c.Words[1:], "f")), nodes)
+		}
 		return &Server{with("fC"), []string{"-c"}, []string{"-c"}, read}
 	}
 	return nil
@@ -64,7 +66,7 @@ func (s *Server) Validate() string {
 }
 
 // VirtualHosts tests the server's configuration, and returns the sites in it.
-func (s *Server) VirtualHosts(ctx context.Context) ([]VirtualHost, error) {
+func (s *Server) VirtualHosts(ctx context.Context, nodes []string) ([]VirtualHost, error) {
 	var complaints bytes.Buffer
 	cmd := protect.Command(ctx, s.command[0], slices.Concat(s.command[1:], s.list)...)
 	cmd.Dir, cmd.Stderr, cmd.WaitDelay = "/", &complaints, time.Second
@@ -72,5 +74,5 @@ func (s *Server) VirtualHosts(ctx context.Context) ([]VirtualHost, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %.400q", err, strings.Join(strings.Fields(complaints.String()), " "))
 	}
-	return s.read(string(out)), nil
+	return s.read(string(out), nodes), nil
 }

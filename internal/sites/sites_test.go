@@ -15,17 +15,18 @@ import (
 )
 
 func TestVirtualHosts(t *testing.T) {
+	nodes := []string{"web1", "Web2.lan"}
 	for want, hosts := range map[string][]VirtualHost{
 		"[{* 80 } {* 443 a.test} {::1 8443 a.test} {10.0.0.9 80 www.b.test}]": nginxHosts(`# configuration file /etc/nginx/nginx.conf:
 stream { server { listen 53; } }
 http { upstream u { server x:1; } include sites/*; }
 # configuration file /etc/nginx/sites/a:
 server { server_name _; return 200 "} # ;"; } # server { listen 1; }
-server { include /etc/nginx/tls; server_name ~^x *.a.test "A.test"; location / { return 301 /${uri}#x; } }
+server { include /etc/nginx/tls; server_name web1.test web2.test ~^x *.a.test "A.test"; location / { return 301 /${uri}#x; } }
 server { listen 10.0.0.9; listen unix:/run/s; server_name *.b.test; }
 # configuration file /etc/nginx/tls:
 listen 443 ssl; listen [::1]:8443 ssl;
-`),
+`, nodes),
 		"[{* 80 } {* 443 a.test} {* 443 b.test}]": apacheHosts(`VirtualHost configuration:
 *:80                   127.0.1.1 (/etc/apache2/sites-enabled/000-default.conf:1)
 *:443                  is a NameVirtualHost
@@ -33,14 +34,14 @@ listen 443 ssl; listen [::1]:8443 ssl;
          port 443 namevhost a.test (/etc/apache2/s.conf:5)
                  alias www.a.test
          port 443 namevhost b.test (/etc/apache2/s.conf:18)
-`),
+`, nodes),
 		"[{* 80 } {* 443 } {* 80 a.test} {* 443 a.test} {127.0.0.1 8404 }]": haproxyHosts(`frontend a
 	bind *:80,:::443
 	use_backend a if { req.hdr(Host),lower -i a.test } # hdr(host) b.test
 	acl c hdr(host) -f names.txt
 listen stats
 	bind 127.0.0.1:8404
-`),
+`, nodes),
 	} {
 		if got := strings.ReplaceAll(fmt.Sprint(hosts), "invalid IP", "*"); got != want {
 			t.Errorf("%s, want %s", got, want)

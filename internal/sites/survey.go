@@ -26,6 +26,7 @@ type Survey struct {
 	Listens []netip.AddrPort // by port
 	Virtual netip.Addr       // where clients will connect
 	Web     bool             // any of its ports may get a request
+	Nodes   []string         // the names of the cluster's members
 	Hosts   []VirtualHost
 	URLs    []*url.URL // to request in place of the front pages
 }
@@ -36,6 +37,7 @@ func (s Survey) Run(ctx context.Context) []client.Site {
 	found, places := make([]client.Site, len(targets)), make(chan struct{}, mostAtOnce)
 	var requests sync.WaitGroup
 	for i, t := range targets {
+		t.nodes = s.Nodes
 		places <- struct{}{}
 		requests.Go(func() {
 			found[i] = t.visit(ctx)

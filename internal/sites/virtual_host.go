@@ -18,7 +18,7 @@ type VirtualHost struct {
 }
 
 // virtualHosts returns a site for each address, such as "443", "*:443" or "[::1]:443".
-func virtualHosts(addresses, names []string) (hosts []VirtualHost) {
+func virtualHosts(addresses, names, nodes []string) (hosts []VirtualHost) {
 	for _, text := range addresses {
 		host, port := text, "80"
 		if i := strings.LastIndexAny(text, ":]"); i >= 0 && text[i] == ':' {
@@ -31,7 +31,7 @@ func virtualHosts(addresses, names []string) (hosts []VirtualHost) {
 			address = netip.Addr{}
 		}
 		if n, err := strconv.ParseUint(port, 10, 16); err == nil {
-			hosts = append(hosts, VirtualHost{address, uint16(n), publicName(names)})
+			hosts = append(hosts, VirtualHost{address, uint16(n), publicName(names, nodes)})
 		}
 	}
 	return hosts
@@ -39,19 +39,28 @@ func virtualHosts(addresses, names []string) (hosts []VirtualHost) {
 
 var hostName = regexp.MustCompile(`^[a-z0-9][a-z0-9_.-]*$`)
 
-// publicName picks one of a site's names, a wildcard last. This host's own name is of no use on other nodes.
-func publicName(names []string) string {
+// publicName picks one of a site's names, a wildcard last. It skips those of this host and of the
+// cluster's nodes, so that all nodes pick the same.
+func publicName(names, nodes []string) string {
 	self, _ := os.Hostname()
-	self, _, _ = strings.Cut(strings.ToLower(self), ".")
+	private := map[string]bool{"localhost": true, firstLabel(self): true}
+	for _, node := range nodes {
+		private[firstLabel(node)] = true
+	}
 	candidates := slices.Clone(names)
 	for _, name := range names {
 		candidates = append(candidates, strings.Replace(strings.TrimPrefix(name, "."), "*.", "www.", 1))
 	}
 	for _, name := range candidates {
 		name = strings.ToLower(name)
-		if first, _, _ := strings.Cut(name, "."); hostName.MatchString(name) && net.ParseIP(name) == nil && first != self && first != "localhost" {
+		if hostName.MatchString(name) && net.ParseIP(name) == nil && !private[firstLabel(name)] {
 			return name
 		}
 	}
 	return ""
+}
+
+func firstLabel(name string) string {
+	label, _, _ := strings.Cut(strings.ToLower(name), ".")
+	return label
 }

@@ -28,6 +28,7 @@ type target struct {
 	name    string
 	path    string   // "": the front page, or where that redirects to
 	schemes []string // to try in turn
+	nodes   []string // see publicName
 	skip    bool
 }
 
@@ -88,7 +89,7 @@ func (t target) frontPage(ctx context.Context, scheme string, c *cluster.Check) 
 	}
 	if response.TLS != nil && c.Host == "" {
 		leaf := response.TLS.PeerCertificates[0]
-		if name := publicName(slices.Concat(leaf.DNSNames, []string{leaf.Subject.CommonName})); name != "" {
+		if name := publicName(slices.Concat(leaf.DNSNames, []string{leaf.Subject.CommonName}), t.nodes); name != "" {
 			try(cluster.Check{HTTP: c.HTTP, Host: name})
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/settings"
 )
 
@@ -16,6 +17,8 @@ type Command struct {
 	// Prefix runs another command with the unit's user, directory and environment. It is empty if
 	// the unit sets none that the program could depend on.
 	Prefix []string
+	// Omitted names a setting that Prefix does not reproduce, so that the other command may fail.
+	Omitted string
 }
 
 var variable = regexp.MustCompile(`^\$\w+$|\$\{\w+\}`)
@@ -28,7 +31,7 @@ func commandOf(properties map[string]any) (c Command) {
 	}
 	program, _ := starts[0][0].(string)
 	argv, _ := starts[0][1].([]string)
-	environment, options := environmentOf(properties)
+	environment, options, secret := environmentOf(properties)
 	harmless := []string{"LANG", "APACHE_STARTED_BY_SYSTEMD"}
 	c.Words = []string{program}
 	for _, word := range argv[min(1, len(argv)):] {
@@ -48,6 +51,17 @@ func commandOf(properties map[string]any) (c Command) {
 	}
 	if len(environment) == 0 {
 		options = nil
+	} else if secret != "" {
+		c.Omitted = "Environment=" + secret
+	}
+	// These exist only while the unit runs, and a second unit with its RuntimeDirectory would delete that.
+	for _, setting := range []string{"RuntimeDirectory", "LoadCredential", "LoadCredentialEncrypted", "SetCredential", "SetCredentialEncrypted", "ImportCredential"} {
+		if list, _ := properties[setting].([][]any); len(list)+len(names(properties, setting)) > 0 {
+			c.Omitted = setting
+		}
+	}
+	for _, group := range names(properties, "SupplementaryGroups") {
+		options = append(options, "-p", "SupplementaryGroups="+group)
 	}
 	for _, setting := range []string{"User", "Group", "WorkingDirectory"} {
 		if value, _ := properties[setting].(string); value != "" {
@@ -68,13 +82,18 @@ func commandOf(properties map[string]any) (c Command) {
 }
 
 // environmentOf returns a unit's variables, and the options of systemd-run that set them. Those
-// name the files and not their contents, which may be secret.
-func environmentOf(properties map[string]any) (environment map[string]string, options []string) {
+// name the files and not their contents, which may be secret. They also omit the unit's own secret
+// variables, of which it returns one name.
+func environmentOf(properties map[string]any) (environment map[string]string, options []string, secret string) {
 	environment = map[string]string{}
 	assignments, _ := properties["Environment"].([]string)
 	for _, assignment := range assignments {
 		name, value, _ := strings.Cut(assignment, "=")
-		environment[name], options = value, append(options, "-E", assignment)
+		if environment[name] = value; cluster.SecretName(name) {
+			secret = name
+		} else {
+			options = append(options, "-E", assignment)
+		}
 	}
 	for pattern := range entries(properties["EnvironmentFiles"], 1) {
 		options = append(options, "-p", "EnvironmentFile=-"+pattern)
@@ -89,5 +108,5 @@ func environmentOf(properties map[string]any) (environment map[string]string, op
 			}
 		}
 	}
-	return environment, options
+	return environment, options, secret
 }

@@ -28,3 +28,21 @@ func TestCommandOf(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatAPrefixReproduces(t *testing.T) {
+	for setting, c := range map[string]struct {
+		value            any
+		options, omitted string
+	}{
+		"SupplementaryGroups": {[]string{"ssl-cert"}, "-p SupplementaryGroups=ssl-cert", ""},
+		"Environment":         {[]string{"A=b", "DB_PASSWORD=x"}, "-E A=b", "Environment=DB_PASSWORD"},
+		"RuntimeDirectory":    {[]string{"nginx"}, "", "RuntimeDirectory"},
+		"LoadCredential":      {[][]any{{"key", "/etc/key"}}, "", "LoadCredential"},
+		"SetCredential":       {[][]any{}, "", ""},
+	} {
+		got := commandOf(map[string]any{"ExecStart": [][]any{{"/sbin/nginx", []string{"nginx"}}}, setting: c.value})
+		if _, options, _ := strings.Cut(strings.Join(got.Prefix, " "), "--collect "); options != c.options || got.Omitted != c.omitted {
+			t.Errorf("%s: %+v", setting, got)
+		}
+	}
+}
