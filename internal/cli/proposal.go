@@ -72,8 +72,7 @@ func (o *proposal) apply(name string, doc *config.Document, running *client.Conf
 	case len(p.Removes) > 0 && !*o.allowRemoval:
 		return usage("nothing was changed: %s; if that is intended, add --allow-removal", removes(name, p))
 	case p.Trial != nil && !prolongs:
-		return fmt.Errorf("nothing was changed: the change by %s is unconfirmed, and this one would be rolled back with it;\n"+
-			"first run 'ha config confirm' or 'ha config rollback', or add --confirm-within", p.Trial.By)
+		return fmt.Errorf("nothing was changed: the change by %s is unconfirmed, and this one would be rolled back with it;\n%s", p.Trial.By, unconfirmedAdvice(o.cmd))
 	case len(p.Config) > 0 || prolongs:
 		if err := o.commit(doc.Config, p); err != nil {
 			return err
@@ -91,6 +90,14 @@ func (o *proposal) apply(name string, doc *config.Document, running *client.Conf
 		fmt.Fprintln(out, "applied")
 	}
 	return nil
+}
+
+func unconfirmedAdvice(cmd *cobra.Command) string {
+	const advice = "first run 'ha config confirm' or 'ha config rollback'"
+	if cmd.Flag("confirm-within").Hidden {
+		return advice
+	}
+	return advice + ", or add --confirm-within"
 }
 
 // tiebreakerWait covers the change to a store that works.

@@ -44,6 +44,7 @@ type handover struct {
 	unit          string
 	nodes, active []string
 	released      []string // the nodes that were asked to
+	submitted     bool     // all have agreed, so the removal was sent
 }
 
 func (o *proposal) unprotect(unit string) error {
@@ -78,7 +79,7 @@ func (o *proposal) unprotect(unit string) error {
 	}
 	o.prepare = h.release
 	if err := o.apply("the configuration without "+unit, doc, running); err != nil || *o.dryRun {
-		return errors.Join(err, disableUnit(context.WithoutCancel(ctx), unit, h.released))
+		return h.undo(context.WithoutCancel(ctx), err)
 	}
 	if _, err = waitFor(o.cmd, protectTime, pendingWork()); err == nil {
 		err = h.verify(ctx)
@@ -132,7 +133,16 @@ func (h *handover) release(ctx context.Context) error {
 			return fmt.Errorf("%s has started or stopped on %s meanwhile; try again", h.unit, node)
 		}
 	}
+	h.submitted = true
 	return nil
+}
+
+// undo takes the release back after a failure, unless the removal may still commit and would then stop the unit.
+func (h *handover) undo(ctx context.Context, failure error) error {
+	if no, refused := errors.AsType[*client.Refusal](failure); h.submitted && (!refused || no.Kind == client.RefusedTimeout) {
+		return fmt.Errorf("%w\n%s keeps running; if 'ha status' still lists it, run this command again", failure, h.unit)
+	}
+	return errors.Join(failure, disableUnit(ctx, h.unit, h.released))
 }
 
 func (h *handover) verify(ctx context.Context) (failures error) {

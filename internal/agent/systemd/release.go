@@ -14,8 +14,8 @@ import (
 // daemon does not stop the unit.
 func releasePath(unit string) string { return filepath.Join("/run/ha/released", unit) }
 
-// Release makes the removal of a unit's resource leave the unit running, and enables the unit if it
-// runs here. Until that removal the cluster starts and stops it as before.
+// Release makes the removal of a unit's resource leave the unit running. Until that removal, which
+// may never come, the unit stays disabled, and the cluster starts and stops it as before.
 func (a *Agent) Release(ctx context.Context, name string) (active bool, err error) {
 	unit := Unit(name)
 	state, err := a.settledState(ctx, unit)
@@ -25,11 +25,10 @@ func (a *Agent) Release(ctx context.Context, name string) (active bool, err erro
 	if err := os.MkdirAll(filepath.Dir(releasePath(unit)), 0o700); err != nil {
 		return false, err
 	}
-	if err := os.WriteFile(releasePath(unit), nil, 0o600); err != nil || state != "active" && state != "reloading" {
-		return false, err
-	}
-	return true, systemctl(ctx, "enable", unit)
+	return isRunning(state), os.WriteFile(releasePath(unit), nil, 0o600)
 }
+
+func isRunning(state string) bool { return state == "active" || state == "reloading" }
 
 // Claim keeps systemd from starting a unit at boot, and undoes a Release.
 func Claim(ctx context.Context, name string) error {
@@ -41,6 +40,7 @@ func Claim(ctx context.Context, name string) error {
 const removalLag = 10 * time.Second
 
 // RunUnlessReleased is Run, except that a released unit counts as stopped once its resource is removed.
+// If it runs, it is then enabled.
 func (a *Agent) RunUnlessReleased(ctx context.Context, op event.Operation, removed func() bool) event.Result {
 	unit := Unit(op.Agent.Type)
 	if _, err := os.Stat(releasePath(unit)); err != nil {
@@ -55,6 +55,9 @@ func (a *Agent) RunUnlessReleased(ctx context.Context, op event.Operation, remov
 	code, ends := map[string]int{"stop": cluster.CodeOK, "monitor": cluster.CodeNotRunning}[op.Action]
 	if !ends || op.Interval > 0 || !removed() {
 		return a.Run(ctx, op)
+	}
+	if state, _ := a.property(ctx, unit, "ActiveState"); isRunning(state) {
+		_ = systemctl(ctx, "enable", unit) // 'ha unprotect' verifies it
 	}
 	a.watch(unit, "")
 	a.removeDropIn(ctx, unit) // a failed reload is no reason to fence the node

@@ -34,7 +34,7 @@ http-request return status 200 if { hdr(host) -i a.test } || { hdr(host) -i b.te
 
 func TestProtectHTTPS(t *testing.T) {
 	tier.Release(t)
-	Need(t, "nginx-light", "apache2", "haproxy", "openssl", "nftables")
+	Need(t, "nginx-light", "apache2", "haproxy", "openssl", "nftables", "curl")
 	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})
 	run := func(host, commands string, want ...string) string {
 		t.Helper()
@@ -73,6 +73,10 @@ func TestProtectHTTPS(t *testing.T) {
 		run(spare, issue+",DNS:b.test; systemctl reload "+unit)
 		run(holder, issue+"; systemctl reload "+unit)
 		labtest.Eventually(t, patience, "the address moves to the "+unit+" whose new certificate has both names", func() bool { return holds(spare) && !holds(holder) })
+
+		// An unprotect that is interrupted after its first step.
+		run("host1", `curl -sS --unix-socket /run/ha/ha.sock --json '{"unit": {"name": "`+unit+`", "release": true}}' http://localhost/v1/hosts/host1`)
+		run("host1", "ls /run/ha/released; systemctl is-enabled "+unit+" || true", unit, "disabled")
 
 		run("host1", "ha unprotect --yes "+unit, "10.77.1.100 goes away")
 		if after := both(process); after != before || holds(spare) {
