@@ -133,6 +133,8 @@ func (t *tally) count(probes []Probe) {
 // outcome returns what to report of a probe, given what was reported.
 func (t *tally) outcome(p Probe, was outcome) outcome {
 	answer, sent := t.Answers[p]
+	wasPublic := t.memory.Worked[p.To.Port()]&atVirtual != 0
+	suspect := p.virtual && (wasPublic || t.reports[p.Node].Own[p.To.Port()] == closed)
 	switch {
 	case !sent: // the state has changed during the round
 		return was
@@ -140,7 +142,7 @@ func (t *tally) outcome(p Probe, was outcome) outcome {
 		return open
 	case answer == NotSent:
 		return unsent
-	case was == closed, was == silent && !t.shouldWork(p, true), was == unbound && !(p.virtual && t.shouldWork(p, false)) && p.running:
+	case was == closed, was == silent && !t.shouldWork(p, true), was == unbound && !suspect && p.running:
 		return was
 	}
 	h, asked := t.hosts[p.Node]
@@ -160,6 +162,8 @@ func (t *tally) outcome(p Probe, was outcome) outcome {
 	switch listens := !p.running || listensAt(p.To.Addr()); {
 	case !listens && listensAt(t.Endpoint.Address):
 		return unbound
+	case !listens && !wasPublic && listensAt(Source(t.Endpoint, t.s.Member(p.Node))): // a management port
+		return unbound
 	case t.shouldWork(p, listens):
 		return closed
 	case !listens:
@@ -173,9 +177,6 @@ func (t *tally) outcome(p Probe, was outcome) outcome {
 // virtual IP says nothing about the nodes' own addresses, which a firewall need not admit.
 func (t *tally) shouldWork(p Probe, listens bool) bool {
 	worked := t.memory.Worked[p.To.Port()]
-	if p.virtual && !listens { // a management port need not be bound there
-		return worked&atVirtual != 0
-	}
 	public := listens && (p.running || worked&atVirtual != 0)
 	return worked&atOwn != 0 || p.virtual && worked&atVirtual != 0 || worked&byReset != 0 && public && t.Answers[p] == NoAnswer
 }

@@ -161,6 +161,7 @@ func TestVerdicts(t *testing.T) {
 		"bound to the address":     {faults{"a own": Reset, "b": Reset}, bind("10.0.0.100"), "open: open unverified", ""},
 		"bound to its own address": {faults{"a virtual": Reset}, bind("10.0.0.1"), "closed: closed open", "unverified: unverified open"},
 		"another program listens":  {faults{"a": Reset}, func(w *world) { stopSpare(w); bind("127.0.0.1")(w) }, "closed: closed open", "unverified: unverified open"},
+		"one is bound to loopback": {faults{"a": Reset}, func(w *world) { w.hosts["a"] = listeningOn("127.0.0.1") }, "closed: closed! open", ""},
 		"bound to loopback":        {faults{"a": Reset, "b": Reset}, bind("127.0.0.1"), "closed: closed closed", "unverified: unverified unverified"},
 	} {
 		for healthy, want := range map[int]string{2: c.later, 0: cmp.Or(c.first, c.later)} {
