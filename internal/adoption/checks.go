@@ -61,8 +61,7 @@ func (r Request) checks(sites []site) (checks []cluster.Check) {
 		}
 		if s.Status >= 400 {
 			c.Status = fmt.Sprintf("200-399, %d", s.Status)
-		} else if s.Status/100 == 2 && (r.Stateless || i > 0) {
-			// This notices a redirect loop. But an intended redirect must not stop the only instance.
+		} else if s.Status/100 == 2 { // this notices a redirect loop
 			c.Status = "200-299"
 		}
 		if c.HTTP != "" { // a page that is merely slow must not cost clients their connections
@@ -77,12 +76,15 @@ func (r Request) checks(sites []site) (checks []cluster.Check) {
 		}
 		checks = append(checks, c)
 	}
-	// An expired certificate would fail every start of the only instance, so it gets its own check.
-	if !r.Stateless && len(checks) > 0 && checks[0].Restarts() && checks[0].UsesTLS() && checks[0].Verify != settings.VerifyNone {
-		certificate := checks[0]
-		certificate.OnFail, certificate.Interval = settings.CheckWithdraws, time.Duration(len(sites)+1)*time.Second
-		checks[0].Verify = settings.VerifyNone
-		checks = append(checks, certificate)
+	// A bad page or certificate is usually bad on every node. It would fail every start of the only
+	// instance, and take the other pages down too. So that is restarted only if it does not answer.
+	if !r.Stateless && len(checks) > 0 && checks[0].Restarts() && checks[0].HTTP != "" {
+		page, alive := checks[0], &checks[0]
+		page.OnFail, page.Interval = settings.CheckWithdraws, time.Duration(len(sites)+1)*time.Second
+		if alive.Status, alive.Timeout = "100-599", max(alive.Timeout, 10*time.Second); alive.UsesTLS() {
+			alive.Verify = settings.VerifyNone
+		}
+		checks = append(checks, page)
 	}
 	return checks
 }
@@ -113,6 +115,8 @@ func (r Request) describeChecks(sites []site, checks []cluster.Check) []string {
 	switch {
 	case !checks[0].Restarts():
 		effect += " It restarts nothing."
+	case !r.Stateless:
+		effect += " " + r.Unit + " is restarted if it stops answering."
 	case len(checks) == 1:
 		effect += " It can also restart " + r.Unit + "."
 	default:

@@ -56,7 +56,9 @@ func (t *Table) startFaults(m *cluster.Member, id string) (f Fitness) {
 	}
 	if at, failed := t.failedStart(m, id); failed {
 		e := fault(Start, id, "the start of %s has failed there; after a repair, run 'ha resource cleanup %[1]s'", id)
-		e.Failed = at
+		if e.Failed = at; t.s.Agreed().RetriesStart(id) {
+			e.Text = "the start of " + id + " has failed there"
+		}
 		f = append(f, e)
 	}
 	for i := range f {

@@ -92,7 +92,7 @@ var table = []kind{
 		meaning: "A node cannot take over a VRRP address, because an interface is missing or down.", action: "Check its interfaces, also the tracked ones and those of the sync group."},
 	{code: "held-outside", severity: warning, find: findOutsideHolders,
 		meaning: "A VRRP router that is no node of the cluster holds an address, as during a [migration](../start/keepalived.md).", action: "Stop that router to hand the address over."},
-	{code: "two-holders", severity: critical, find: findSeveralHolders,
+	{code: "two-holders", severity: critical, flags: unready, find: findSeveralHolders,
 		meaning: "Several nodes hold a VRRP address at once.", action: "Let IP protocol 112 pass between the nodes on the clients' network."},
 	{code: "address-unreachable", severity: critical, flags: unready, find: findUnreachableAddresses,
 		meaning: "A port of a virtual IP does not answer the [probes](../concepts/fitness.md#probes-from-peers) of other nodes, although it used to, or answers at a node's own address.", action: "[Check the firewall and the network](../operate/troubleshooting.md#a-port-or-a-virtual-ip-does-not-answer)."},
