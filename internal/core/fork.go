@@ -89,7 +89,6 @@ func (c *Core) forkCommands() []cluster.Command {
 		return append(commands, c.tiebreakerEvent(f))
 	}
 	if f.Readmits != "" {
-		commands = append(commands, c.doubts(lineage.ID)...) // the peer may have lost all trace of a forced quorum
 		return append(commands, cluster.Command{Event: &cluster.Event{Kind: "quorum", Severity: "warning", Node: c.self.Node,
 			Text: fmt.Sprintf("the state of %s is stale or damaged, so %s continues alone to readmit it", f.Readmits, c.self.Node)}})
 	}

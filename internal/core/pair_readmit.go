@@ -35,6 +35,9 @@ func (c *Core) continueToReadmit() {
 	if s := c.signOf(m.Name); s.Copied || s.Former != "" && !c.related(s.Former) {
 		return // the original may still run, or the peer has continued without this node
 	}
+	if len(c.state.Agreed().Replicated()) > 0 {
+		return // the peer may have lost all trace of a forced quorum, and of a promotion after it
+	}
 	if c.sure() && c.mayFenceAlone() && c.mayNotContinue(m) == "" {
 		c.fork = &forking{reason: event.Forced{Readmits: m.Name}}
 	}

@@ -133,12 +133,17 @@ func TestAPeerThatWasForcedGivesNoVote(t *testing.T) {
 	})
 }
 
-func TestAReadmissionDoubtsTheRecord(t *testing.T) {
+func TestAPairWithADatabaseAwaitsForce(t *testing.T) {
 	play(t, noFencing(replicated(2)), func(s *stage) {
-		epoch := s.db.record.Epoch
-		s.damage(3 - s.dbPrimary())
-		s.await(30, "the record is doubted", func() bool { return s.db.record.Doubted })
-		s.awaitCommits(30, epoch)
+		n, epoch := s.dbPrimary(), s.db.record.Epoch
+		s.damage(3 - n)
+		s.pass(10)
+		s.never(20, "it continues unasked", func() bool { return s.host(n).daemon.local.Quorate })
+		if waiting := s.host(n).daemon.local.AwaitingForce; len(waiting) != 1 || s.db.record.Epoch != epoch {
+			s.t.Errorf("%v: awaiting force for %v in epoch %d", s, waiting, s.db.record.Epoch)
+		}
+		s.force(n, 3-n)
+		s.awaitCommits(60, epoch)
 	})
 }
 
