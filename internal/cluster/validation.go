@@ -23,6 +23,7 @@ const (
 	ValidationPassed       ValidationState = "passed"
 	ValidationFailed       ValidationState = "failed"
 	ValidationInconclusive ValidationState = "inconclusive"
+	ValidationExcluded     ValidationState = "excluded" // it fails on a node that may not run the resource
 )
 
 // Validations returns the validate command of each primitive that has one, itself or by its template.

@@ -99,8 +99,6 @@ func (l *life) decideRecovery(ctx context.Context, f recovery.Failure) recovery.
 	if d := decide(); d.Leave != "" {
 		return d
 	}
-	ctx, cancel := context.WithTimeout(ctx, validateWait)
-	defer cancel()
 	if l.validate(ctx, f.Resource); invalid() {
 		forecast.Validate(ctx, l.d, f.Resource)
 	}

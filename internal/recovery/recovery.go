@@ -60,7 +60,7 @@ func Decide(x Situation) Decision {
 		} else if x.State.Presence(m, x.Resource) != cluster.Absent {
 			healthy = true
 		}
-		spare = spare || !table.Faults(v, m.Name).Unfit()
+		spare = spare || x.mayTakeOver(m, table.Faults(v, m.Name))
 	}
 	withdrawalSuffices := coordinated && healthy && !x.hasFollowers(v)
 	switch {
@@ -76,7 +76,7 @@ func Decide(x Situation) Decision {
 		return Decision{Leave: "it still holds the address, so the cause is probably shared"}
 	}
 	for _, m := range others {
-		if !slices.Contains(failing, m) && x.Episodes.open(x.Resource, m.Name, x.Now) {
+		if !slices.Contains(failing, m) && x.Episodes.open(x.Resource, m.Name, x.Now) && x.Episodes.alike(x.Resource, m.Name, x.Node, x.Now) {
 			return Decision{Leave: fmt.Sprintf("it has only just recovered on %s", m.Name)}
 		}
 	}
@@ -86,6 +86,12 @@ func Decide(x Situation) Decision {
 		}
 	}
 	return Decision{Tentative: x.Unwritable || healthy || failing != nil}
+}
+
+// mayTakeOver reports whether the cluster would try m, and nothing shows now that it would fail there.
+func (x Situation) mayTakeOver(m *cluster.Member, faults fitness.Fitness) bool {
+	return !faults.Only(fitness.Prepare, fitness.Validate, fitness.Check).Unfit() && m.Validation(x.Resource).State != cluster.ValidationExcluded &&
+		m.FailCount(cluster.Counter{Instance: x.Resource, Operation: "start"}) != cluster.Infinity
 }
 
 // hasFollowers reports whether resources are colocated with v. They leave only an instance that stops.

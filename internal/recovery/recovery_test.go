@@ -38,6 +38,8 @@ func TestWhichInstancesAreRestarted(t *testing.T) {
 		{name: "a follower has to move", config: site + `resource "job" { agent = "systemd:job" }; colocation "x" {; resource = "job"; with = "site"; score = infinity; }`, running: "abc", failing: "a", invalid: "a", want: "a"},
 		{name: "single, with an unprepared spare", config: single, running: "a", failing: "a", invalid: "ab", also: "c #unprepared-web true"},
 		{name: "single, with a spare", config: single, running: "a", failing: "a", invalid: "ab", want: "a"},
+		{name: "single, with a spare that once failed", config: single, running: "a", failing: "a", invalid: "ab", also: "c fail-count-web#start_0 1", want: "a"},
+		{name: "single, with an excluded node", config: single, running: "a", failing: "a", invalid: "ab", also: "c #validate-web excluded"},
 		{name: "single, without one", config: single, running: "a", failing: "a", invalid: "abc"},
 	} {
 		var attributes []string

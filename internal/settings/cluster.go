@@ -95,7 +95,7 @@ var (
 		Meaning: "A monitor that is removed from the configuration is cancelled."})
 	startupProbes = newFlag(ClusterOptions, true, Option{Name: "enable-startup-probes", By: Scheduler,
 		Meaning: "Before a resource is first started, it is probed on every node."})
-	placement = newChoice(ClusterOptions, PlaceDefault, Option{Name: "placement-strategy", By: Scheduler,
+	PlacementOption = newChoice(ClusterOptions, PlaceDefault, Option{Name: "placement-strategy", By: Scheduler,
 		Meaning: "Whether the `utilization` of nodes and resources counts.",
 		Choices: []Choice{
 			{"default", "ignored; each resource goes to the node with the fewest resources"},
@@ -249,7 +249,7 @@ func ReadCluster(v Values) Cluster {
 		Agreed: readAgreed(v),
 
 		Symmetric: symmetric.of(v), Maintenance: MaintenanceMode.of(v), StopAll: StopAll.of(v), StopRemoved: stopRemoved.of(v),
-		CancelRemoved: cancelRemoved.of(v), StartupProbes: startupProbes.of(v), Placement: placement.of(v), HealthStrategy: healthStrategy.of(v),
+		CancelRemoved: cancelRemoved.of(v), StartupProbes: startupProbes.of(v), Placement: PlacementOption.of(v), HealthStrategy: healthStrategy.of(v),
 		HealthBase: healthBase.of(v), HealthGreen: healthGreen.of(v), HealthYellow: healthYellow.of(v), HealthRed: healthRed.of(v),
 		Name: v[clusterName.Name], HaveWatchdog: haveWatchdog.of(v),
 

@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/config"
 	"linuxha/internal/panics"
 	"linuxha/internal/scheduler"
+	"linuxha/internal/settings"
 )
 
 // Agents is the node's agent runner.
@@ -141,7 +142,14 @@ func planAlone(s *cluster.State, m *cluster.Member, now time.Time) (_ *cluster.P
 		}
 		status.Nodes[i] = placement.NodeStatus(s, &bare)
 	}
-	return scheduler.Schedule(placement.Config(s), status, now, scheduler.Options{})
+	// A role, or room beside other resources, may take further nodes. That does not exclude this one.
+	c := placement.Config(s)
+	c.Options, c.Orders = append(cluster.Overriding(settings.PlacementOption.As(string(settings.PlaceDefault))), c.Options...), nil
+	c.Colocations = slices.DeleteFunc(slices.Clone(c.Colocations), func(x cluster.Colocation) bool { return settings.ScoreOr(x.Score, 0) <= 0 || x.Sets != nil })
+	for i := range c.Colocations {
+		c.Colocations[i].WithRole = ""
+	}
+	return scheduler.Schedule(c, status, now, scheduler.Options{})
 }
 
 // unmanaged reports whether an administrator has taken over a resource or the whole node.

@@ -3,6 +3,7 @@ package spare
 import (
 	"context"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
@@ -103,5 +104,20 @@ func TestInspect(t *testing.T) {
 			expect(host{missing: true}, missing)
 			expect(host{running: true}, running)
 		})
+	}
+}
+
+func TestOnlyAnExcludedNodeMayFailValidate(t *testing.T) {
+	const clone = `clone "db" {; resource = "disk"; promotable = true; };`
+	for rest, want := range map[string]int{
+		`location "l" {; resource = "app"; node = "n2"; score = -1; }`:                                         1,
+		clone + `colocation "c" {; resource = "app"; with = "db"; with_role = "Promoted"; score = infinity; }`: 0,
+		`colocation "c" {; resource = "app"; with = "disk"; score = -infinity; }`:                              0,
+	} {
+		s := state(t, "", strings.ReplaceAll(rest, ";", "\n"))
+		s.Members[1].Attributes = []cluster.NVPair{{Name: "#validate-app", Value: "failed typo"}}
+		if got, err := Inspect(t.Context(), host{}, s, "n2", time.Unix(1e9, 0)); err != nil || len(got.Excluded) != want {
+			t.Errorf("%s: %+v, %v", rest, got, err)
+		}
 	}
 }

@@ -174,7 +174,7 @@ func (c Validation) run() (result cluster.Validation, output string) {
 	case ctx.Err() != nil:
 		return timedOut, output
 	case c.Excluded:
-		return inconclusive("it may not run there")
+		return cluster.Validation{State: cluster.ValidationExcluded, Reason: "it may not run there"}, output
 	case c.Lacks != "":
 		return inconclusive("validate may need " + c.Lacks + ", which does not run there")
 	case slices.ContainsFunc(strings.Fields(c.Addresses), func(address string) bool { return strings.Contains(output, address) }):

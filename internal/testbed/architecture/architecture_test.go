@@ -64,7 +64,7 @@ var mayImport = map[string][]string{
 	"sim":          {"recovery", "history", "dbmodel", "cluster", "core", "scheduler", "client", "health", "status", "replication", "tiebreaker"},
 	// What would happen, and what has happened.
 	"readiness": {"fitness", "cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
-	"spare":     {"panics", "cluster", "config", "scheduler"},
+	"spare":     {"settings", "panics", "cluster", "config", "scheduler"},
 	"history":   {"cluster", "panics", "replication"},
 	"logs":      {"client", "cluster", "core"},
 	// The public package. TestDependencies there checks what it links.

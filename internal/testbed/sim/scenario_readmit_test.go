@@ -142,7 +142,7 @@ func TestAPairWithADatabaseAwaitsForce(t *testing.T) {
 		if waiting := s.host(n).daemon.local.AwaitingForce; len(waiting) != 1 || s.db.record.Epoch != epoch {
 			s.t.Errorf("%v: awaiting force for %v in epoch %d", s, waiting, s.db.record.Epoch)
 		}
-		s.force(n, 3-n)
+		s.wish(n, event.Request{ForceQuorum: true})
 		s.awaitCommits(60, epoch)
 	})
 }
