@@ -170,6 +170,8 @@ func (w *World) lookAfter() {
 		w.joinAgain()
 		if w.shape.Lying {
 			w.undoLies()
+		}
+		if w.shape.Lying || w.mayHaveBackfired() {
 			w.correctDevices()
 		}
 	}
@@ -290,6 +292,14 @@ func (w *World) undoLies() {
 			w.crash(h, 5*time.Second)
 		}
 	}
+}
+
+// mayHaveBackfired reports whether a sound device may be distrusted with good reason: two crashes of
+// its caller during one fencing look like a wrong plug. It can never be blamed for a survivor.
+func (w *World) mayHaveBackfired() bool {
+	leader := w.leader()
+	return leader != nil && leader.daemon.state != nil && slices.ContainsFunc(w.hosts, func(h *Host) bool { return h.boots > 2 }) &&
+		!slices.ContainsFunc(leader.daemon.state.Fencings, func(f cluster.Fencing) bool { return f.Error == cluster.Survived })
 }
 
 // correctDevices changes the devices' settings if the cluster distrusts one of them.
