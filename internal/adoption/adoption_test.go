@@ -111,7 +111,7 @@ func TestPropose(t *testing.T) {
 
 func TestABadPageOrCertificateNeverStopsTheOnlyInstance(t *testing.T) {
 	c := Request{Unit: "app"}.checks([]site{page("a.test", 200)})
-	if len(c) != 2 || !c[0].Restarts() || c[0].Verify != "none" || c[0].Status != "100-599" || c[1].Status != "200-299" || c[1].Restarts() || c[1].Verify != "" {
+	if len(c) != 2 || !c[0].Restarts() || c[0].Verify != "none" || c[0].Status != "100-599" || !strings.HasSuffix(c[0].HTTP, "/ha-alive") || c[1].Status != "200-299" || c[1].Restarts() || c[1].Verify != "" {
 		t.Errorf("%+v", c)
 	}
 }

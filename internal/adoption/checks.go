@@ -84,9 +84,24 @@ func (r Request) checks(sites []site) (checks []cluster.Check) {
 		if alive.Status, alive.Timeout = "100-599", max(alive.Timeout, 10*time.Second); alive.UsesTLS() {
 			alive.Verify = settings.VerifyNone
 		}
+		alive.HTTP = r.livenessURL(page)
 		checks = append(checks, page)
 	}
 	return checks
+}
+
+// livenessURL returns one on the server of a page that depends on no backend. Web servers reject a
+// null byte before they route a request; applications have their own answer for an unknown path.
+func (r Request) livenessURL(page cluster.Check) string {
+	u, err := page.URL()
+	if err != nil {
+		return page.HTTP
+	}
+	url := u.Scheme + "://" + u.Host + "/ha-alive"
+	if KnownStateless(r.Unit) {
+		url += "%00"
+	}
+	return url
 }
 
 // describeChecks shows what each check has seen, and what its failure will do.

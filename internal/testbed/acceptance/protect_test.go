@@ -96,3 +96,33 @@ func TestProtectHTTPS(t *testing.T) {
 		run("host1", "ha unprotect --yes nginx")
 	}
 }
+
+func TestAHangingPageStopsNoExclusiveServer(t *testing.T) {
+	tier.Release(t)
+	Need(t, "nginx-light", "nftables", "curl")
+	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})
+	run := func(host, commands string) string {
+		t.Helper()
+		out, err := shell(t.Context(), l, host, withToken(t, l, commands))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return out
+	}
+	const site = `server { listen 127.0.0.1:9000; return 200; } server { listen 80; location / { proxy_pass http://127.0.0.1:9000; } location /static { return 200 static; } }`
+	for _, host := range l.Nodes() {
+		run(host, "mkdir -p /var/log/nginx; echo '"+site+"' >/etc/nginx/sites-enabled/default")
+	}
+	run("host1", "systemctl start nginx; ha init --name web --link 10.77.1.1")
+	run("host2", "ha join 10.77.1.1 --token TOKEN")
+	run("host1", "ha protect nginx --address 10.77.1.100 --stateless=false --takeover fence --yes")
+	for _, host := range l.Nodes() {
+		run(host, "nft 'add table inet f; add chain inet f i { type filter hook input priority 0; }; add rule inet f i tcp dport 9000 drop'")
+	}
+	labtest.Eventually(t, patience, "the page is reported", func() bool { return strings.Contains(run("host1", "ha status"), "timed out") })
+
+	run("host1", "systemctl kill --signal STOP nginx")
+	labtest.Eventually(t, patience, "the frozen server is replaced, and gets its address", func() bool {
+		return strings.Contains(run("client", "curl --noproxy '*' -s -m 1 http://10.77.1.100/static || true"), "static")
+	})
+}
