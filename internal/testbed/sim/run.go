@@ -399,8 +399,8 @@ func (w *World) awaitsFormerCall() bool {
 		return slices.ContainsFunc(s.Fencings, func(f cluster.Fencing) bool {
 			m := s.Member(f.Target.Node)
 			inherited := f.Caller != h.name || slices.ContainsFunc(h.daemon.fencings, func(o cluster.Fencing) bool { return o.ID == f.ID }) // the former leader may be the same node
-			if h.leads() && inherited && m != nil && m.Incarnation == f.Target && (f.Result == cluster.FencingFailed && !f.Void || f.Open() && s.MayBeReadmitted(m) && w.returned(f.Target)) {
-				return m.State == cluster.NodeLost && f.Action != cluster.FenceOn
+			if h.leads() && inherited && m != nil && m.State == cluster.NodeLost && m.Incarnation == f.Target && (f.Result == cluster.FencingFailed && !f.Void || f.Open() && s.MayBeReadmitted(m) && w.returned(f.Target)) {
+				return f.Action != cluster.FenceOn
 			}
 			cutShort := f.Result == cluster.FencingConfirmed || f.Result == cluster.FencingFailed && f.Attempts == 0 && w.shape.Watchdog && inherited
 			return cutShort && f.Action != cluster.FenceOn && f.Caller != "" && m != nil && m.State == cluster.NodeFenced && m.Incarnation.Boot == f.Target.Boot
