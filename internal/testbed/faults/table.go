@@ -70,6 +70,7 @@ func Run(t *testing.T, s Service, row Row, place Place, takeover Takeover) {
 			struck := append(o.at(place), reference)
 			t.Logf("the fault strikes %v", struck)
 			ready = o.strike(row, struck)
+			o.collect()
 			if undo && o.undo(row, struck) || !undo && ready {
 				o.failOver()
 			}
@@ -125,7 +126,11 @@ func (o *observer) strike(row Row, on []string) (ready bool) {
 func (o *observer) undo(row Row, on []string) (ready bool) {
 	o.run(row.Undo, on...)
 	o.undone = o.now()
-	ready = o.watch(o.undone+greenWithin, func() bool { return o.healthy(steady) })
+	ready = o.watch(o.undone+greenWithin, func() bool {
+		healthy := o.healthy(steady)
+		o.collect() // the requests during 'ha ready' are judged too
+		return healthy && o.always(o.end-steady, o.end, served)
+	})
 	if !o.referenceWorks() {
 		o.t.Error("the row is wrong: its undo does not repair the reference host")
 	}
@@ -136,7 +141,6 @@ func (o *observer) undo(row Row, on []string) (ready bool) {
 func (o *observer) failOver() {
 	node := o.at(Serving)[0]
 	// The crash cuts the requests under way, which are no part of the recovery before it.
-	o.collect()
 	o.crashed = o.end
 	if err := o.lab.Crash(node); err != nil {
 		o.t.Fatal(err)
